@@ -230,7 +230,7 @@ func (b *bench) disturbances() (findings []result.Finding) {
 		}
 	}
 
-	findings = slices.Concat(findings, hosts.Aliases(b.manifest.Hosts), b.Measured.Findings())
+	findings = slices.Concat(findings, hosts.Aliases(b.manifest.Hosts), b.Measured.Findings(), b.Host.Unobserved())
 	if shared {
 		findings = append(findings, result.NewFinding(finding.SharedHost, 0, nil))
 	}

@@ -50,7 +50,7 @@
 // Heartbeats run on an idle connection, next to a saturated append lane, next to 64 MiB snapshots, and inside the
 // saturated lane, as without lanes.
 //
-// A row (one point of one run) is excluded if other processes used more than 20% of the CPUs. The result is invalid if
-// exclusions exceed a tenth of a transport's rows or a third of a point's runs, if a message was lost or dropped, or if
-// a point has fewer than six round trips.
+// A row (one point of one run) is excluded if other processes used more than 20% of the CPUs, of which at most 16
+// count. The result is invalid if exclusions exceed a tenth of a transport's rows or a third of a point's runs, if a
+// message was lost or dropped, or if a point has fewer than six round trips.
 package exchange

@@ -1,10 +1,15 @@
 package exchange
 
-import "time"
+import (
+	"time"
+
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+)
 
 // counters is a snapshot of host-wide counters. Unavailable counters are -1.
 type counters struct {
-	at time.Time
+	at   time.Time
+	cpus int // the number of CPUs in the times; 0 if unknown
 	// busy is the user and system time of all processes. softirq is the time in software interrupts. total is all CPU
 	// time, including idle time.
 	busy, softirq, total time.Duration
@@ -17,7 +22,7 @@ type counters struct {
 // Machine describes the host's activity while a command ran.
 type Machine struct {
 	// Foreign is the fraction of CPU time used by processes other than the endpoints and this process. It is -1 if
-	// unknown, or if the interval was too short for the kernel's tick resolution.
+	// unknown, or if the interval was too short for the kernel's tick resolution. It refers to at most 16 CPUs.
 	Foreign float64
 	// Softirq is the time spent in software interrupts, or -1 if unknown.
 	Softirq time.Duration
@@ -34,11 +39,12 @@ const foreignCPUMin = 200 * time.Millisecond
 func (m counters) since(before counters, own time.Duration) Machine {
 	d := Machine{Foreign: -1, Softirq: -1, LoopbackBytes: -1, LoopbackPackets: -1}
 	if total := m.total - before.total; before.total >= 0 && total > 0 {
-		if total >= foreignCPUMin {
+		counted := hostwatch.Counted(m.cpus) * float64(total)
+		if counted >= float64(foreignCPUMin) {
 			// Use the larger estimate, because either can be too low. Some processes may be hidden from /proc, and our own CPU
 			// time can exceed the host's busy time if the kernel charges interrupts to the interrupted process.
 			used := max(m.others-before.others, m.busy-before.busy-own, 0)
-			d.Foreign = min(1, float64(used)/float64(total))
+			d.Foreign = min(1, float64(used)/counted)
 		}
 		d.Softirq = m.softirq - before.softirq
 	}

@@ -21,6 +21,7 @@ func readMachine(own ...int) counters {
 
 	cpu := hostwatch.ReadCPU(proc, cpuset.Allowed("/"))
 	if cpu.Total > 0 {
+		m.cpus = cpu.CPUs
 		m.busy, m.softirq, m.total = seconds(cpu.Busy), seconds(cpu.SoftIRQ), seconds(cpu.Total)
 	}
 	if devices, err := proc.NetDev(); err == nil {

@@ -30,3 +30,12 @@ func TestCPUShareOfOtherProcesses(t *testing.T) {
 		}
 	}
 }
+
+func TestIdleCPUsDoNotHideOtherProcesses(t *testing.T) {
+	for cpus, want := range map[int]float64{1: 1, 2: 0.5, 8: 0.125, 64: 0.0625} {
+		after := counters{cpus: cpus, others: time.Second, total: time.Duration(cpus) * time.Second}
+		if got := after.since(counters{}, 0).Foreign; got != want {
+			t.Errorf("one of %d CPUs is busy: got the share %v, want %v", cpus, got, want)
+		}
+	}
+}

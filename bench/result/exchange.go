@@ -63,7 +63,7 @@ type ExchangeRow struct {
 	// LoopbackBytes and LoopbackPackets are the host-wide loopback interface counters, including headers.
 	LoopbackBytes   float64 `csv:"loopback_bytes"`
 	LoopbackPackets float64 `csv:"loopback_packets"`
-	// Foreign is the fraction of CPU time used by other processes and interrupts; see Disturbed.
+	// Foreign is the fraction of CPU time used by other processes and interrupts, of at most 16 CPUs; see Disturbed.
 	Foreign float64 `csv:"foreign"`
 }
 

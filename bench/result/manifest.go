@@ -110,6 +110,10 @@ type Environment struct {
 	Niceness *int `json:"niceness,omitempty"`
 	// Cgo is enabled or disabled, as in the build of raftmark. It is empty in older results.
 	Cgo string `json:"cgo,omitempty"`
+	// SMT is on if a core runs several of the CPUs (simultaneous multithreading), or else off. It is empty if unknown.
+	SMT string `json:"smt,omitempty"`
+	// Governor lists the frequency governors of the CPUs, such as powersave. It is empty if the host reports none.
+	Governor string `json:"governor,omitempty"`
 }
 
 // Timestamps in the record files are microseconds on the arm's clock, which is derived from the host's monotonic clock.

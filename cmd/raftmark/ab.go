@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/statusline"
 	"github.com/raftmark/raftmark/internal/version"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // The exit codes of git bisect run.
@@ -88,6 +89,9 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 		Clients:  f.options.Clients,
 		Seed:     f.options.Seed,
 		Notes:    plan.Notes,
+	}
+	for _, note := range hostwatch.Unsupported() {
+		setup.Notes = append(setup.Notes, format.Titled(note.String())+".")
 	}
 
 	if err := f.resolve(ctx, builder, &setup); err != nil {

@@ -51,6 +51,18 @@ var hostKinds = []Kind{
 		Advice: "Use an idle host, or let the system file start the server itself, without a daemon such as Docker.",
 	},
 	{
+		Code:     HostUnobserved,
+		Severity: warning,
+		Message:  "other processes could not be observed, so the numbers include any time in which the host was busy",
+		Advice:   "Use an idle host. raftmark needs /proc/stat on Linux, and /bin/ps on macOS.",
+	},
+	{
+		Code:     HostPartlyObserved,
+		Severity: note,
+		Message: "host pauses, disk stalls, CPU steal, swapping, thermal throttling and the nodes' memory were not " +
+			"observed, because that needs Linux",
+	},
+	{
 		Code:     OnlyBounds,
 		Severity: warning,
 		Advice:   AdviceBusy,

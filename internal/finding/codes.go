@@ -42,6 +42,8 @@ const (
 	DiskStalled              = "host-disk-stalled"
 	OnlyBounds               = "only-bounds"
 	ProcessesUnknown         = "processes-unknown"
+	HostUnobserved           = "host-unobserved"
+	HostPartlyObserved       = "host-partly-observed"
 	HostBusy                 = "host-busy"
 	ConcurrencyLimit         = "concurrency-limit"
 	GeneratorLimit           = "generator-limit"

@@ -40,3 +40,15 @@ func TestLimiterSetsGOMAXPROCSToOneExceptDuringBorrow(t *testing.T) {
 		}
 	}
 }
+
+func TestNodesShareCPUsOnlyOnSmallHosts(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	t.Setenv("GOMAXPROCS", "")
+
+	for cpus, nodesMin := range map[int]int{1: 2, 2: 2, 4: 4, 8: 8, 64: 64} {
+		runtime.GOMAXPROCS(cpus)
+		if Share(nodesMin-1) != nil || Share(nodesMin) == nil {
+			t.Errorf("%d CPUs: want GOMAXPROCS to be limited from %d nodes on", cpus, nodesMin)
+		}
+	}
+}

@@ -52,6 +52,13 @@ func (all *changes) compare(what string, was, now any) {
 	}
 }
 
+// compareKnown is like compare, but ignores a value that one of the results does not record.
+func (all *changes) compareKnown(what, was, now string) {
+	if was != "" && now != "" {
+		all.compare(what, was, now)
+	}
+}
+
 // differences returns the host and arm conditions that differ between two results and would confound a comparison.
 func differences(base, other *result.Result, pairs []pair) []change {
 	var all changes
@@ -160,6 +167,8 @@ func versions(base, other *result.Result) []change {
 		all.compareHosts(base, other, hosts.Program)
 	}
 
+	all.compareKnown("SMT", a.Environment.SMT, b.Environment.SMT)
+	all.compareKnown("frequency governor", a.Environment.Governor, b.Environment.Governor)
 	if a.Environment.Niceness != nil || b.Environment.Niceness != nil {
 		niceness := func(m result.Manifest) string {
 			if m.Environment.Niceness == nil {

@@ -68,3 +68,22 @@ func TestCompareChecksEveryHost(t *testing.T) {
 		t.Errorf("identical hosts are reported as different:\n%s", text)
 	}
 }
+
+func TestCompareNamesSMTAndGovernorIfBothResultsRecordThem(t *testing.T) {
+	gen := newResultGenerator(t)
+	candidate := gen.result(2, 6, 1)
+	candidate.Manifest.Environment.SMT = "on"
+	candidate.Manifest.Environment.Governor = "powersave"
+
+	for _, recorded := range []bool{false, true} {
+		base := gen.result(2, 6, 1)
+		if recorded {
+			base.Manifest.Environment.SMT = "off"
+			base.Manifest.Environment.Governor = "performance"
+		}
+		text := compare(t, versus.Options{}, base, candidate).Text()
+		if strings.Contains(text, "SMT") != recorded || strings.Contains(text, "powersave") != recorded {
+			t.Errorf("want both settings to be named: %t\n%s", recorded, text)
+		}
+	}
+}

@@ -231,11 +231,11 @@ func (r *search) mayExcuse() bool { return r.Repeatable && r.excused < excusedMa
 // rest waits until the nodes have finished the flushes and compactions left over from an overloaded attempt. That
 // background work would make the next attempt fail.
 func (r *search) rest(ctx context.Context) error {
-	const restMax, idleMax = 2 * time.Second, 0.2
+	const restMax = 2 * time.Second
 	from := r.Clock.Now() - scenario.SaturationPause
 	_, err := await.Until(ctx, restMax, func() bool {
 		last := r.Host.Last(0)
-		return last == nil || (last[0].From > from && last[0].Own < idleMax)
+		return last == nil || (last[0].From > from && last[0].AtRest())
 	})
 	return err
 }

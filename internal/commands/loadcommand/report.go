@@ -52,6 +52,9 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	report.Stats.Self = r.generator.Self()
 	report.add("", r.host.Check(report.Stats))
 	report.add("", r.host.Between(report.Stats.From, report.Stats.To).Interruptions())
+	if report.SameHost {
+		report.add("", hostwatch.Unsupported())
+	}
 
 	p50, ns := report.Stats.ServiceUs.P50, float64(r.fastest.ns.Load())
 	if p50 != nil && 1000**p50 < finding.QueueingMin*ns {

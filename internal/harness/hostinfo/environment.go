@@ -24,6 +24,8 @@ func Environment(dataDir, placement string) result.Environment {
 		Cgo:         version.Cgo(build),
 		Placement:   placement,
 		CPUModel:    cpuModel(),
+		SMT:         smt("/"),
+		Governor:    governor("/"),
 		MemoryBytes: memoryBytes(),
 		Filesystem:  filesystem(dataDir),
 		Virtual:     virtualization(),

@@ -32,3 +32,15 @@ func virtualization() string {
 	}
 	return ""
 }
+
+func smt(string) string {
+	cores, coresErr := unix.SysctlUint32("hw.physicalcpu")
+	threads, threadsErr := unix.SysctlUint32("hw.logicalcpu")
+	switch {
+	case coresErr != nil || threadsErr != nil:
+		return ""
+	case threads > cores:
+		return "on"
+	}
+	return "off"
+}

@@ -2,6 +2,7 @@ package hostinfo
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -39,4 +40,10 @@ func virtualization() string {
 		}
 	}
 	return strings.Join(found, ", ")
+}
+
+// smt returns whether simultaneous multithreading is "on" or "off", or "" if that is unknown.
+func smt(root string) string {
+	active, _ := os.ReadFile(filepath.Join(root, "sys/devices/system/cpu/smt/active"))
+	return map[string]string{"0": "off", "1": "on"}[strings.TrimSpace(string(active))]
 }

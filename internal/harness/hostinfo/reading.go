@@ -68,18 +68,10 @@ func (c Changes) Worst(other Changes) Changes {
 // Since returns the changes from before to r.
 func (r Reading) Since(before Reading) Changes {
 	return Changes{
-		StealPercent:     r.stealSince(before),
+		StealPercent:     100 * r.cpu.StealSince(before.cpu),
 		ThrottledPercent: r.limits.throttledSince(before.limits),
 		Events:           append(r.counts.since(before.counts), r.limits.since(before.limits)...),
 	}
-}
-
-// stealSince returns the CPU steal since before, in percent.
-func (r Reading) stealSince(before Reading) float64 {
-	if r.cpu.Total <= before.cpu.Total {
-		return 0
-	}
-	return 100 * (r.cpu.Steal - before.cpu.Steal) / (r.cpu.Total - before.cpu.Total)
 }
 
 // counts are host-wide event counters since boot. They are 0 if unavailable.

@@ -7,6 +7,7 @@ type CPUTimes struct {
 	Busy           float64 // user and system time
 	SoftIRQ, Steal float64
 	Total          float64 // including idle time
+	CPUs           int     // the number of CPUs in the sums
 	Partial        bool    // the host has further CPUs
 }
 
@@ -22,7 +23,9 @@ func ReadCPU(proc procfs.FS, allowed []int) (t CPUTimes) {
 	}
 
 	t.Partial = len(cpus) > 0 && len(cpus) == len(allowed) && len(cpus) < len(host.CPU)
+	t.CPUs = len(cpus)
 	if !t.Partial {
+		t.CPUs = len(host.CPU)
 		cpus = []procfs.CPUStat{host.CPUTotal}
 	}
 

@@ -16,6 +16,9 @@ import (
 	"github.com/raftmark/raftmark/internal/cpuset"
 )
 
+// seesKernel is set if samples include pauses, disk stalls, steal and throttling.
+const seesKernel = true
+
 // Main writes samples to out as JSON lines until a write fails, as it does once the parent process has exited.
 // The first line is empty, and reports that the process is ready.
 // throttled returns [Sample.Throttled] for the time since its last call.
@@ -38,7 +41,7 @@ func Main(out io.Writer, throttled func() float64) error {
 	}
 
 	s := Sample{Span: Span{To: clk.Now()}}
-	length := sampleMin
+	length := sampleLength(0)
 	for n := 1; ; n++ {
 		for s = (Sample{Span: Span{s.To, s.To}}); s.Length() < length; s.To = clk.Now() {
 			s.DiskStalls = append(s.DiskStalls, disks.poll(s.To)...)
@@ -50,16 +53,18 @@ func Main(out io.Writer, throttled func() float64) error {
 
 		before := usage
 		s.Others, s.Top = usage.sample()
-		if elapsed := usage.total - before.total; elapsed > 0 {
+		s.CPUs = usage.host.CPUs
+		s.Blind = usage.host.Total == 0
+		s.Steal = usage.host.StealSince(before.host)
+		if elapsed := usage.host.Total - before.host.Total; elapsed > 0 {
 			s.Own = (usage.own - before.own) / elapsed
-			s.Steal = (usage.steal - before.steal) / elapsed
 		}
 		s.Throttled = throttled()
 		if err := lines.Encode(s); err != nil {
 			return fmt.Errorf("write a sample: %w", err)
 		}
 
-		length = min(max(sampleMin, scansPerSample*(clk.Now()-s.To)), sampleMax)
+		length = sampleLength(clk.Now() - s.To)
 		if n%collectEvery == 0 {
 			runtime.GC()
 		}
@@ -67,10 +72,8 @@ func Main(out io.Writer, throttled func() float64) error {
 }
 
 const (
-	pauseMin = 2 * time.Millisecond
-	// On a host with many processes, samples are lengthened so that scanning /proc uses about 2% of one CPU.
-	sampleMin, sampleMax, scansPerSample = 200 * time.Millisecond, time.Second, 50
-	collectEvery                         = 25 // number of samples between manual GC cycles
+	pauseMin     = 2 * time.Millisecond
+	collectEvery = 25 // number of samples between manual GC cycles
 )
 
 // usage tracks the CPU time of the processes that do not descend from root. Times are in seconds.
@@ -80,8 +83,9 @@ type usage struct {
 	cpus   []int        // the CPUs that the benchmark may use
 	kernel map[int]bool // kernel threads, which mostly work for the system under test
 
-	total, busy, steal, own, others float64
-	byProcess                       map[int]float64
+	host        CPUTimes
+	own, others float64
+	byProcess   map[int]float64
 }
 
 // sample returns the fraction of the allowed CPUs that other processes have used since the last call, and the name of
@@ -126,15 +130,12 @@ func (u *usage) sample() (share float64, top string) {
 	if err != nil {
 		return 0, ""
 	}
-	host := ReadCPU(proc, u.cpus)
-	u.busy = host.Busy
-	u.steal = host.Steal
-	u.total = host.Total
-	if u.total <= before.total {
+	u.host = ReadCPU(proc, u.cpus)
+	if u.host.Total <= before.host.Total {
 		return 0, ""
 	}
 	// Both estimates can be too high, so use the lower one. The per-process sum jumps if a process is reaped during the
 	// scan, and it covers all CPUs. The total of the allowed CPUs includes kernel work.
-	others := min(u.others-before.others, u.busy-before.busy-(u.own-before.own))
-	return min(1, max(0, others)/(u.total-before.total)), top
+	others := min(u.others-before.others, u.host.Busy-before.host.Busy-(u.own-before.own))
+	return min(1, max(0, others)/(u.host.Total-before.host.Total)), top
 }

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// A sample counts as busy if other processes used at least the fraction BusyMin of the CPUs.
+	// A sample counts as busy if other processes used at least the fraction BusyMin of the [Counted] CPUs.
 	BusyMin = 0.25
 	// A window counts as disturbed if the host is busy for more than the fraction disturbedMin of it, or pauses for at
 	// least longPause. Shorter pauses are usually caused by the load itself, so repeating the run would not avoid them.
@@ -40,14 +40,14 @@ func (w Window) Length() (total time.Duration) {
 	return total
 }
 
-// Busy returns the spans in which other processes used at least BusyMin of the CPUs.
-func (w Window) Busy() []Span { return w.deprived(func(s Sample) float64 { return s.Others }) }
+// Busy returns the spans in which other processes used at least BusyMin of the [Counted] CPUs.
+func (w Window) Busy() []Span { return w.spansWhere(Sample.isBusy) }
 
-// deprived returns the spans in which the lost fraction of the CPUs is at least BusyMin.
-func (w Window) deprived(lost func(Sample) float64) (spans []Span) {
+// spansWhere returns the spans of the matching samples, and joins adjacent ones.
+func (w Window) spansWhere(matches func(Sample) bool) (spans []Span) {
 	for _, s := range w {
 		switch n := len(spans); {
-		case lost(s) < BusyMin:
+		case !matches(s):
 		case n > 0 && spans[n-1].To == s.From:
 			spans[n-1].To = s.To
 		default:
@@ -85,7 +85,8 @@ func (w Window) Stopped() []Span { return append(w.pauses(), w.diskStalls()...) 
 // Stalls returns the spans in which the host was busy or paused for a long time, a disk stalled, or the hypervisor
 // withheld the CPUs. Steal time during pauses does not count, because the load itself can cause throttling.
 func (w Window) Stalls() []Span {
-	return slices.Concat(w.Busy(), w.deprived(Sample.withheld), w.longPauses(), w.diskStalls())
+	withheld := w.spansWhere(func(s Sample) bool { return s.withheld() >= BusyMin })
+	return slices.Concat(w.Busy(), withheld, w.longPauses(), w.diskStalls())
 }
 
 func (w Window) longPauses() []Span {
@@ -153,7 +154,7 @@ func (w Window) busy() []result.Finding {
 	if busy.Seconds() <= disturbedMin*length.Seconds() {
 		return nil
 	}
-	values := finding.Values{"percent": 100 * BusyMin, "busy_s": busy.Seconds(), "observed_s": length.Seconds()}
+	values := finding.Values{"percent": 100 * w[0].busyMin(), "busy_s": busy.Seconds(), "observed_s": length.Seconds()}
 	if top := w.top(); top != "" {
 		values["process"], values[finding.Detail] = top, "mostly "+top
 	}
@@ -164,7 +165,7 @@ func (w Window) busy() []result.Finding {
 func (w Window) top() (name string) {
 	samples := map[string]int{}
 	for _, s := range w {
-		if s.Others < BusyMin || s.Top == "" {
+		if !s.isBusy() || s.Top == "" {
 			continue
 		}
 		samples[s.Top]++

@@ -37,6 +37,13 @@ func worstWarning(all []*model.Study, code result.FindingCode, by string) (found
 	return found, value
 }
 
+// anyHas reports whether any of the results has a finding with the given code.
+func anyHas(all []*model.Study, code result.FindingCode) bool {
+	return slices.ContainsFunc(all, func(s *model.Study) bool {
+		return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == code })
+	})
+}
+
 // HostCautions returns one caution for each kind of interference from the host or the load generator. If several
 // results or arms have the same kind, the caution describes the worst case.
 func HostCautions(all ...*model.Study) (cautions []string) {
@@ -48,9 +55,10 @@ func HostCautions(all ...*model.Study) (cautions []string) {
 	if _, wanted := worstWarning(all, finding.UDPBuffersCapped, "wanted_bytes"); wanted > 0 {
 		cautions = append(cautions, "The kernel capped QUIC's socket buffers, which can put QUIC at a disadvantage.")
 	}
-	if slices.ContainsFunc(all, func(s *model.Study) bool {
-		return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.LeaderVaried })
-	}) {
+	if anyHas(all, finding.HostUnobserved) {
+		cautions = append(cautions, "Other processes could not be observed, so the host may have been busy.")
+	}
+	if anyHas(all, finding.LeaderVaried) {
 		cautions = append(cautions, "The leader's place varied or was not as requested, which can explain differences "+
 			"between runs and arms. The scenario key leader fixes the place.")
 	}

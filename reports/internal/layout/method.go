@@ -114,12 +114,14 @@ func EnvironmentSection(s *model.Study) page.Section {
 	for _, row := range [][2]string{
 		{"host", s.Hosts.ClientsName()},
 		{"processor", fmt.Sprintf("%s, %d CPUs, %s", cmp.Or(e.CPUModel, "unknown"), e.CPUs, e.Arch)},
+		{"SMT", e.SMT},
+		{"frequency governor", e.Governor},
 		{procs, strconv.Itoa(e.GOMAXPROCS)},
 		{"memory", fmt.Sprintf("%.1f GiB", float64(e.MemoryBytes)/(1<<30))},
 		{"operating system", strings.TrimSpace(e.OS + " " + e.Kernel)},
 		{"file system of the data", data},
 		{"virtualization", cmp.Or(e.Virtual, "none found")},
-		{"CPU steal over the run", fmt.Sprintf("%.2f%%", e.StealPercent)},
+		{"CPU steal over the run", cpuSteal(e)},
 		{"Go", e.GoVersion},
 		{"placement", cmp.Or(e.Placement, "unknown")},
 	} {
@@ -155,6 +157,14 @@ func EnvironmentSection(s *model.Study) page.Section {
 			Fold("Effective options", page.Code(optionsText(s))), Fold("Scenario", page.Code(string(s.Scenario))),
 		),
 	}
+}
+
+// cpuSteal describes the CPU steal of a host.
+func cpuSteal(e result.Environment) string {
+	if e.OS == "darwin" {
+		return "not observed"
+	}
+	return fmt.Sprintf("%.2f%%", e.StealPercent)
 }
 
 // cpuQuota describes the CPU quota of a host. It returns "" if the host has none.
