@@ -39,7 +39,7 @@ BUILDVCS     := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo 
 TRIMPATH     := $(if $(findstring /raftmark@v,$(CURDIR)),,-trimpath)
 # Debug information takes an eighth of the compile time. Stack traces and profiles do not need it, but a debugger does:
 # use make build DEBUG=1.
-BUILDFLAGS    = $(TRIMPATH) $(if $(DEBUG),,-gcflags=all=-dwarf=false -ldflags=-w)
+BUILDFLAGS    = $(TRIMPATH) $(if $(filter 1,$(DEBUG)),,-gcflags=all=-dwarf=false -ldflags=-w)
 # With the same flags in the environment, make build, vet, lint, tests and the programs that they build share the build
 # cache, also between clones.
 SHARED        = GOFLAGS='$(strip $(BUILDFLAGS) $(TESTLIBS) $(shell $(GO) env GOFLAGS))'

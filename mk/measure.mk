@@ -83,7 +83,7 @@ profile: ## profile the closed loop (CPU, allocations, locks, blocking) with LOG
 
 build-peers: ## build bin/raftmark-peers, which measures other Raft libraries and servers
 	@mkdir -p bin
-	cd bench/peers && $(GO) build -trimpath -buildvcs=$(BUILDVCS) -o ../../bin/raftmark-peers ./cmd/raftmark-peers
+	cd bench/peers && $(GO) build $(BUILDFLAGS) -buildvcs=$(BUILDVCS) -o ../../bin/raftmark-peers ./cmd/raftmark-peers
 
 bench-peers: build-peers ## compare other Raft libraries with raftmark and the baseline (10 minutes, on an idle host); ARGS="--runs 5"
 	bin/raftmark-peers $(ARGS)
