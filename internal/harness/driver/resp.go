@@ -35,6 +35,7 @@ type respConn struct {
 	out       []byte
 	writing   bool // the writer goroutine has bytes that precede out
 	pending   []recipient
+	unsent    int         // number of requests at the end of pending that no write has taken yet
 	waiting   int         // number of callers and calls that are waiting for replies
 	expiry    *time.Timer // nil until the first call
 	expiresAt time.Time   // zero unless expiry is running
@@ -174,6 +175,7 @@ func (c *respConn) exchange(ctx context.Context, requests []Request, replies []R
 		c.out = appendCommand(c.out, r.Args)
 		c.pending = append(c.pending, recipient{caller: done})
 	}
+	c.unsent += len(requests)
 	c.waiting++
 	c.mu.Unlock()
 	c.wakeWriter()

@@ -16,6 +16,8 @@ const expiryIntervalMin = 2 * time.Millisecond
 // respCall is a [Conversation] in flight. It has one pending request at a time.
 type respCall struct {
 	product.Call
+	op           *loadgen.Op
+	sent         bool // op.Sent is set; guarded by conn.mu
 	conversation Conversation
 	client       *respClient
 	slot         *connpool.Slot[*respConn]
@@ -24,7 +26,7 @@ type respCall struct {
 
 // Start implements [Starter].
 func (c *respClient) Start(op *loadgen.Op, first Request, conversation Conversation, call product.Call) {
-	r := &respCall{Call: call, conversation: conversation, client: c}
+	r := &respCall{Call: call, op: op, conversation: conversation, client: c}
 	r.slot, r.conn = c.acquire(call.Deadline, op)
 	if r.conn.sock.Load() != nil {
 		r.send(first)
@@ -76,9 +78,26 @@ func (c *respConn) enqueue(call *respCall, request Request) error {
 	}
 	c.out = appendCommand(c.out, request.Args)
 	c.pending = append(c.pending, recipient{call: call})
+	c.unsent++
 	c.waiting++
 	c.expireBy(call.Deadline)
 	return nil
+}
+
+// markSent sets the send time of the calls whose first request is about to be written. The caller holds c.mu.
+func (c *respConn) markSent() {
+	var now time.Duration
+	for _, to := range c.pending[max(0, len(c.pending)-c.unsent):] {
+		if to.call == nil || to.call.sent {
+			continue
+		}
+		if now == 0 {
+			now = to.call.Clock.Now()
+		}
+		to.call.sent = true
+		to.call.op.Sent = now
+	}
+	c.unsent = 0
 }
 
 // expireBy schedules expire, unless it runs by then anyway. A timer per request would often wake another thread.

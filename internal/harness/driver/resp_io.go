@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"slices"
+	"time"
 
 	"github.com/raftmark/raftmark/internal/connpool"
 )
@@ -29,6 +30,7 @@ func (c *respConn) Flush() {
 	defer c.mu.Unlock()
 
 	if c.plaintext && !c.writing && len(c.out) > 0 && len(c.out) <= flushBytesMax {
+		c.markSent()
 		c.out = slices.Delete(c.out, 0, c.sock.Load().tryWrite(c.out))
 	}
 	if len(c.out) > 0 {
@@ -41,6 +43,7 @@ func (c *respConn) write(conn net.Conn) {
 	var batch []byte
 	for {
 		c.mu.Lock()
+		c.markSent()
 		batch, c.out = c.out, batch[:0]
 		c.writing = len(batch) > 0
 		c.mu.Unlock()
@@ -64,8 +67,9 @@ func (c *respConn) write(conn net.Conn) {
 // replyStream holds a batch from one read of the socket to the next. The requests that follow from the replies of one
 // read are thus written together, and never wait for the network.
 type replyStream struct {
-	conn io.Reader
-	held *connpool.Batch
+	conn   io.Reader
+	held   *connpool.Batch
+	readAt time.Duration // valid if held is set
 }
 
 func (s *replyStream) Read(p []byte) (int, error) {
@@ -73,11 +77,14 @@ func (s *replyStream) Read(p []byte) (int, error) {
 	return s.conn.Read(p)
 }
 
-func (s *replyStream) hold(batch *connpool.Batch) {
+// accept gives a call the time of the read, so that its latency excludes the handling of earlier replies.
+func (s *replyStream) accept(call *respCall) {
 	if s.held == nil {
-		s.held = batch
-		batch.Hold()
+		s.readAt = call.Clock.Now()
+		s.held = call.Batch
+		s.held.Hold()
 	}
+	call.op.Done = s.readAt
 }
 
 func (s *replyStream) flush() {
@@ -103,7 +110,7 @@ func (c *respConn) read(in *bufio.Reader, usage *Usage) {
 		}
 
 		if to.call != nil {
-			c.replies.hold(to.call.Batch)
+			c.replies.accept(to.call)
 		}
 		to.deliver(reply, nil)
 	}

@@ -45,6 +45,7 @@ func (t *Target) start(op *loadgen.Op, done func(*loadgen.Op)) bool {
 	deadline := time.Now().Add(op.Deadline - t.clock.Now())
 	sent.conn.starter.Start(op, product.Call{
 		Deadline: deadline,
+		Clock:    t.clock,
 		Batch:    &t.batch,
 		Done: func(err error) {
 			timedOut := err != nil && (t.open.Err() != nil || !time.Now().Before(deadline))

@@ -205,6 +205,7 @@ func (t *Target) execute(op *loadgen.Op, done func(*loadgen.Op), follow policy) 
 	ctx, cancel := context.WithTimeout(t.open, op.Deadline-t.clock.Now())
 	defer cancel()
 	outcome, err := follow(ctx, op)
+	op.Done = t.clock.Now()
 	t.complete(op, outcome, err, done)
 }
 
@@ -212,7 +213,6 @@ func (t *Target) complete(op *loadgen.Op, outcome loadgen.Outcome, err error, do
 	defer t.calls.Done()
 	op.Outcome = outcome
 	op.Err = err
-	op.Done = t.clock.Now()
 	done(op)
 }
 

@@ -136,12 +136,14 @@ type Starter interface {
 	// CanStart reports whether this connection supports Start.
 	CanStart() bool
 	// Start is like Do, but never blocks.
+	// It sets op.Sent when it writes the request, and op.Done when it reads a reply.
 	Start(op *loadgen.Op, call Call)
 }
 
 // Call holds the parameters of [Starter.Start].
 type Call struct {
 	Deadline time.Time
+	Clock    loadgen.Clock
 	Batch    *connpool.Batch // while it is held, the request may wait for its Flush
 	// Done receives the result exactly once, on any goroutine. It must not block, but may start another operation.
 	Done func(error)

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -103,8 +104,11 @@ func (f *File) emptyCall(
 	if !conn.CanStart() {
 		return inGoroutine(func() error { return conn.Do(ctx, new(*op)) }), end, nil
 	}
+
+	clk := clock.New()
 	return func(done func(error)) {
-		conn.Start(new(*op), product.Call{Deadline: time.Now().Add(calibrationTimeout), Batch: batch, Done: done})
+		deadline := time.Now().Add(calibrationTimeout)
+		conn.Start(new(*op), product.Call{Deadline: deadline, Clock: clk, Batch: batch, Done: done})
 	}, end, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -106,6 +107,26 @@ func TestLateReplyReachesNoOtherOperation(t *testing.T) {
 		if op := d.expect(read, loadgen.OK, 1); string(op.Value) != string(op.Key) {
 			t.Errorf("GET %s returned %q", op.Key, op.Value)
 		}
+	}
+}
+
+func TestServiceTimeRunsFromTheFirstRequestToTheLastReply(t *testing.T) {
+	d := newDialogue(t)
+	done := make(chan *loadgen.Op, 1)
+	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("a"), Value: []byte("v"), Deadline: d.clock.Now() + time.Hour}
+	submitted := d.clock.Now()
+	d.target.Submit(op, func(op *loadgen.Op) { done <- op })
+
+	d.answer("SET a v", "")
+	received := d.clock.Now()
+	must(io.WriteString(d.server, "+OK\r\n"))(t)
+	d.answer("WAIT 1 0", "")
+	confirmed := d.clock.Now()
+	must(io.WriteString(d.server, ":1\r\n"))(t)
+
+	d.expect(done, loadgen.OK, 1)
+	if times := []time.Duration{submitted, op.Sent, received, confirmed, op.Done}; !slices.IsSorted(times) {
+		t.Errorf("submitted, sent, received, confirmed and done at %v, want that order", times)
 	}
 }
 
