@@ -10,7 +10,7 @@ PKG          ?= ./...
 SEEDS        ?= 1000
 ARGS         ?=
 # make bench runs the overview. ARGS that change a scenario or its output apply to the standard scenario alone.
-SCENARIO     ?= $(if $(filter-out --dry-run --quiet -q,$(ARGS)),standard,overview)
+SCENARIO     ?= $(if $(filter-out --dry-run --quiet -q --summary --summary=% compact full,$(ARGS)),standard,overview)
 RACEFLAGS    ?=
 DIR          ?= $(shell ls -1d results/*-$(SCENARIO) $(if $(filter file,$(origin SCENARIO)),results/*-standard) 2>/dev/null \
 	| sort -t- -k1,1 -k2r | tail -n 1)
@@ -152,7 +152,7 @@ sim: build ## simulate SEEDS=1000 clusters for one virtual minute each; a failur
 	$(BIN) sim --seeds $(SEEDS) $(ARGS)
 
 bench: build ## measure latency, throughput, batching and failover (6 to 8 minutes on 2 cores); select with SCENARIO=failover ARGS="-r 500/s"
-	$(BIN) bench $(SCENARIO) $(ARGS)
+	$(BIN) bench $(SCENARIO) --summary compact $(ARGS)
 
 bench-smoke: build ## run a short first benchmark (under a minute)
 	@bash $(ROOT).ci/smoke $(BIN) $(ARGS)

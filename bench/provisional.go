@@ -28,7 +28,7 @@ func (b *bench) planProvisional(planned time.Duration) {
 			return
 		}
 		if err := b.writeProvisional(); err != nil {
-			b.Progress.Round("warning: write a provisional result: %v", err)
+			b.Progress.NoteFailure("write a provisional result: %v", err)
 		}
 		due = time.Now().Add(cmp.Or(b.opts.provisionalEvery, max(interval, provisionalPause*time.Since(started))))
 	}

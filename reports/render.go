@@ -19,6 +19,8 @@ type Rendered struct {
 	Page     string // path of the HTML page
 	Markdown string // path of the Markdown version
 	Headline string // plain-text summary: the main finding, the setup and the main tables
+	// Compact is the short form of Headline: the main finding, its numbers, and the warnings that qualify them.
+	Compact string
 	// Answer is the end of Headline: the ratios and the outcome of a comparison. It is empty for other results.
 	Answer string
 	// Question is the question that the experiment answers.
@@ -55,7 +57,8 @@ func RenderVectors(dir string) (Rendered, error) { return render(dir, true) }
 
 func render(dir string, vectorsOnly bool) (Rendered, error) {
 	if overview.Is(dir) {
-		return renderOverview(dir, vectorsOnly)
+		o := Overview{Dir: dir, vectorsOnly: vectorsOnly}
+		return o.Finish()
 	}
 	s, chapter, err := open(dir)
 	if err != nil {
@@ -103,6 +106,7 @@ func write(dir string, made layout.Report, vectorsOnly bool) (Rendered, error) {
 		Page:     filepath.Join(out, layout.PageFile),
 		Markdown: filepath.Join(out, layout.MarkdownFile),
 		Headline: made.Headline,
+		Compact:  made.Compact,
 		Answer:   made.Answer,
 		Question: d.Question,
 		Verdict:  d.Verdict,

@@ -37,6 +37,7 @@ type benchFlags struct {
 	quiet, dryRun, noFaults, pprof, live      bool
 	hosts, hostPrograms                       []string
 	loadHost, ssh, kubectl                    string
+	summary                                   summaryForm
 	workload                                  loadcommand.WorkloadFlags
 	service                                   serviceFlags
 	system                                    systemFlags
@@ -145,7 +146,11 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 
 	// Run the scenarios. A bad verdict does not stop the later ones, but an error or an interruption does.
 	var worst error
-	for _, scenario := range scenarios {
+	for i, scenario := range scenarios {
+		if i > 0 && f.summary.compact(cmd) {
+			fmt.Fprintln(cmd.OutOrStdout())
+		}
+
 		err := f.runScenario(cmd, scenario, labels, thresholds)
 		code := exit.Of(err)
 		if worst == nil || severity(code) > severity(exit.Of(worst)) {
@@ -183,31 +188,27 @@ func (f *benchFlags) runScenario(
 	interrupt.OutlivePipes()
 
 	// Measure. An outcome with a directory has a result to report, even after an error.
-	progress := newProgressView(cmd.ErrOrStderr(), f.progress, f.quiet)
+	progress := f.newProgress(cmd)
 	opts := f.options(s)
 	opts.Labels = labels
 	opts.Report = withLivePage(cmd, progress.update)
 	opts.Again = repeatsAllowed(s)
 
 	outcome, err := bench.Run(cmd.Context(), opts)
-	progress.clear()
 	if outcome.Dir == "" {
+		progress.clear()
 		return startError(cmd, err)
 	}
 
-	// Render the report, and print its headline, the findings and its answer.
+	// Render the report, and print its summary.
 	out := cmd.OutOrStdout()
 	rendered, renderErr := renderResult(outcome.Dir)
-	if renderErr == nil {
-		fmt.Fprintf(out, "\n%s\n\n", strings.TrimSpace(strings.TrimSuffix(rendered.Headline, rendered.Answer)))
-	}
 	outcome.Summary.FillFindings() // a load host may run an earlier release
-	printFindings(out, outcome.Summary)
-	if outcome.Summary.Verdict == result.VerdictOK {
-		printUndecided(out, outcome.Summary, f.continuation(s, outcome))
-	}
-	if rendered.Answer != "" {
-		fmt.Fprintf(out, "\n%s\n", rendered.Answer)
+	progress.clear()
+	if renderErr == nil && f.summary.compact(cmd) {
+		printCompactSummary(out, rendered, outcome.Summary, f.continuation(s, outcome))
+	} else {
+		printFullSummary(out, rendered, outcome.Summary, f.continuation(s, outcome))
 	}
 
 	// Print where the details are.
@@ -233,10 +234,15 @@ func repeatsAllowed(s bench.Scenario) int {
 	return (runs + 1) / 3
 }
 
-// printLocations prints the result directory, and any node data or stopped servers that the run left behind.
+// printLocations prints the result directory, and what the run left behind.
 func printLocations(cmd *cobra.Command, outcome bench.Outcome) {
+	fmt.Fprintf(cmd.OutOrStdout(), "results: %s\n", outcome.Dir)
+	printLeftovers(cmd, outcome)
+}
+
+// printLeftovers prints any node data or stopped servers that the run left behind.
+func printLeftovers(cmd *cobra.Command, outcome bench.Outcome) {
 	out := cmd.OutOrStdout()
-	fmt.Fprintf(out, "results: %s\n", outcome.Dir)
 	if outcome.DataDir != "" {
 		fmt.Fprintf(out, "node data kept: %s\n", strings.Join(append(outcome.HostData, outcome.DataDir), " "))
 	}
@@ -337,7 +343,7 @@ func (f *benchFlags) parse(scenarios int) (labels map[string]string, thresholds 
 		errs.Check(scenarios <= 1, "--output %s: cannot be used with %d scenarios", f.out, scenarios)
 	}
 
-	errs = append(errs, checkOutput(f.out))
+	errs = append(errs, f.summary.check(), checkOutput(f.out))
 	return labels, thresholds, errs.Err()
 }
 

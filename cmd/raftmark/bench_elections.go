@@ -18,10 +18,11 @@ import (
 
 // electionFlags are the flags of raftmark bench elections.
 type electionFlags struct {
-	study  election.Options
-	labels []string
-	out    string
-	quiet  bool
+	study   election.Options
+	labels  []string
+	out     string
+	quiet   bool
+	summary summaryForm
 }
 
 // newElectionsCommand returns the bench elections command. Unlike the other scenarios, elections is a subcommand,
@@ -52,6 +53,7 @@ Exit codes: 0 ok, 1 run error, 2 usage error, 6 safety violation in the simulati
 	flags.IntVar(&f.study.Workers, "parallel", 0, "concurrent trials; does not affect the results (default: one per CPU)")
 	flags.StringArrayVar(&f.labels, "label", nil, "key=value to record in the manifest (repeatable)")
 	flags.StringVarP(&f.out, "output", "o", "", "result directory, new or empty (default results/<utc>-elections)")
+	f.summary.bind(cmd)
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only the result, without progress")
 	return cmd
 }
@@ -68,7 +70,7 @@ func (f *electionFlags) checked() (election.Options, map[string]string, error) {
 			faults = append(faults, fmt.Errorf("--%s %d: must be at least 1", flag.name, flag.value))
 		}
 	}
-	faults = append(faults, checkOutput(f.out))
+	faults = append(faults, f.summary.check(), checkOutput(f.out))
 	o := f.study.WithDefaults()
 	return o, labels, errors.Join(append(faults, o.Validate())...)
 }
@@ -100,7 +102,7 @@ func (f *electionFlags) run(cmd *cobra.Command) error {
 		return err
 	}
 
-	fmt.Fprintf(cmd.OutOrStdout(), "\n%s\nresults: %s\n", renderedText(rendered), outcome.Dir)
+	fmt.Fprintf(cmd.OutOrStdout(), "\n%s\nresults: %s\n", f.summary.text(cmd, rendered), outcome.Dir)
 	return nil
 }
 

@@ -19,6 +19,15 @@ func say(out io.Writer, indent, text string, args ...any) {
 // printFindings prints the verdict, the validity findings, and the throughput and latency bounds of each overloaded arm
 // (benchmarked configuration). It prints each piece of advice only once.
 func printFindings(out io.Writer, summary result.Summary) {
+	printSelectedFindings(out, summary, func(result.Severity) bool { return true })
+}
+
+// printFailures is like printFindings, but omits the warnings and the notes.
+func printFailures(out io.Writer, summary result.Summary) {
+	printSelectedFindings(out, summary, result.Severity.Fails)
+}
+
+func printSelectedFindings(out io.Writer, summary result.Summary, selected func(result.Severity) bool) {
 	fmt.Fprintf(out, "verdict: %s\n", summary.Verdict)
 	var advice []string
 	for _, arm := range summary.Arms {
@@ -26,7 +35,8 @@ func printFindings(out io.Writer, summary result.Summary) {
 			say(out, "  ", "%s: OVERLOADED%s", arm.Name, overloadBounds(arm.Steady))
 		}
 
-		findings, counts := firstOfEach(summary.FindingsOf(arm.Name))
+		omitted := func(f result.Finding) bool { return !selected(f.Severity) }
+		findings, counts := firstOfEach(slices.DeleteFunc(slices.Clone(summary.FindingsOf(arm.Name)), omitted))
 		for _, f := range findings {
 			more := ""
 			if n := counts[f.Code]; n > alikeMax {

@@ -66,6 +66,7 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 		"check the scenario and its hosts or targets, print the arms and the expected duration, and exit")
 	flags.BoolVar(&f.pprof, "pprof", false, "store a CPU profile of each node with the result")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
+	f.summary.bind(cmd)
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only the result, without progress")
 }
 

@@ -155,10 +155,11 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	}
 
 	interrupt.OutlivePipes()
-	errs := o.runParts(cmd, parts, labels)
-	rendered, err := reports.Render(dir)
+	page := &reports.Overview{Dir: dir}
+	errs := o.runParts(cmd, parts, labels, page)
+	rendered, err := page.Finish()
 	if err == nil {
-		fmt.Fprintf(cmd.OutOrStdout(), "\n%s\nreport: %s\n", rendered.Headline, rendered.Page)
+		o.printSummary(cmd, rendered, dir)
 		live.From(cmd.Context()).AddReport(overview.Name, rendered.Page)
 	}
 
@@ -170,33 +171,29 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	return exit.Error{Code: exit.Of(worst), Err: errors.Join(errs...)}
 }
 
-// runParts runs the parts in order, shows their progress, and returns their errors.
-func (o *overviewCommand) runParts(cmd *cobra.Command, parts []*overviewPart, labels map[string]string) []error {
+// runParts runs the parts in order, shows their progress and answers, adds them to the page, and returns their errors.
+func (o *overviewCommand) runParts(
+	cmd *cobra.Command, parts []*overviewPart, labels map[string]string, page *reports.Overview,
+) []error {
 	var all []bench.Options
 	for _, p := range parts {
 		all = append(all, p.flags.options(p.Scenario))
 	}
 
+	progress := o.newProgress(cmd)
 	return sequence.Run(cmd.Context(), all, func(i int, part bench.Options) (result.Summary, error) {
-		progress := newProgressView(cmd.ErrOrStderr(), o.progress, o.quiet)
 		part.Labels = labels
 		part.Report = withLivePage(cmd, progress.update)
 		part.Again = repeatsAllowed(part.Scenario) + 1
-		progress.note(fmt.Sprintf("part %d of %d: %s, about %s", i+1, len(parts), part.Scenario.Name,
-			about(part.Scenario.Planned())))
+		progress.beginPart(i, parts)
 
 		outcome, err := o.measure(cmd.Context(), part)
-		progress.clear()
+		addToPage(page, progress, i, parts)
 		if outcome.Dir == "" {
 			return outcome.Summary, startError(cmd, err)
 		}
-		if outcome.Summary.Verdict != result.VerdictOK || outcome.Summary.Unverified() {
-			printFindings(cmd.OutOrStdout(), outcome.Summary)
-		} else if outcome.Summary.Sequential != nil {
-			printUndecided(cmd.OutOrStdout(), outcome.Summary, parts[i].flags.continuation(part.Scenario, outcome))
-		}
 
-		printLocations(cmd, outcome)
+		o.printPart(cmd, outcome, parts[i].flags.continuation(part.Scenario, outcome))
 		return outcome.Summary, verdictError(cmd, outcome, parts[i].thresholds, err)
 	})
 }

@@ -62,6 +62,7 @@ func outputsOfP99(t *testing.T, whole *result.RunLatencies) map[string]string {
 	return map[string]string{
 		"title":     rendered.Document.Title,
 		"terminal":  rendered.Headline,
+		"compact":   rendered.Compact,
 		"report":    read(rendered.Markdown),
 		"threshold": sentence,
 		"csv":       read(dir, "summary.csv"),
@@ -78,6 +79,7 @@ func TestAllOutputsQuoteTheSameP99(t *testing.T) {
 			want: map[string][]string{
 				"title":     {"p99 is 24 ms at"},
 				"terminal":  {"p99 latency: 24 ms", "2.00 ms 24.0 ms"},
+				"compact":   {"p99 latency 24 ms"},
 				"report":    {"p99 latency: **24 ms**", "| 2.00 ms | 24.0 ms |"},
 				"threshold": {"steady phase: passed with 24ms"},
 				"csv":       {"response,p99,us,3000,24000"},
@@ -89,6 +91,7 @@ func TestAllOutputsQuoteTheSameP99(t *testing.T) {
 			want: map[string][]string{
 				"title":     {"is 2.0 ms and p99 is 24 ms (100 ms with disturbed time)"},
 				"terminal":  {"2.00 ms 24.0 ms", "p99 latency is 100 ms instead of 24 ms"},
+				"compact":   {"p99 latency 24 ms", "p99 latency is 100 ms instead of 24 ms"},
 				"report":    {"| 2.00 ms | 24.0 ms |", "response, with disturbed time"},
 				"threshold": {"inconclusive with 100ms over all of the time (undisturbed time: passed with 24ms)"},
 				"csv":       {"response,p99,us,3000,24000"},

@@ -36,6 +36,9 @@ type progressView struct {
 	// output, in seconds since the start.
 	sparse bool
 	noted  float64
+	// If brief is set, routine notes are omitted.
+	brief bool
+	bar   *progressBar // replaces the status line; may be nil
 }
 
 func newProgressView(out io.Writer, form string, quiet bool) *progressView {
@@ -59,9 +62,12 @@ func (v *progressView) update(u bench.Update) {
 		if err == nil {
 			fmt.Fprintf(v.out, "%s\n", line)
 		}
+	case u.Note != "" && v.brief && !u.Urgent && !u.Warning:
 	case u.Note != "":
 		v.noted = u.ElapsedS
 		v.line.Note(u.String())
+	case v.bar != nil:
+		v.line.Show(v.bar.advance(u))
 	case !v.sparse || u.ElapsedS >= v.noted+time.Minute.Seconds():
 		v.noted = u.ElapsedS
 		v.line.Show(u.String())

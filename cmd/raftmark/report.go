@@ -22,10 +22,11 @@ import (
 // invalid or has a safety violation is still rendered, with a warning banner, but the nonzero exit code keeps scripts
 // from using its numbers.
 func newReportCommand() *cobra.Command {
-	return &cobra.Command{
+	var summary summaryForm
+	cmd := &cobra.Command{
 		Use:   "report DIR",
 		Short: "Render the report of a stored result again",
-		Long: `Render the report of a stored result to DIR/report, and print its headline.
+		Long: `Render the report of a stored result to DIR/report, and print its summary.
 
 The report depends only on the stored files, so rendering it again gives the same bytes. If DIR is from raftmark bench
 overview, the reports of its parts are rendered too. If DIR is from raftmark study, the page is DIR/index.html.
@@ -34,6 +35,9 @@ Exit codes: 0 valid, 1 the report could not be written, 2 DIR is not a result or
 5 invalid, unverified or overloaded, 6 safety violation. The report is also written with exit codes 5 and 6.`,
 		Args: wantArguments(1, 1, "report takes one result directory, got %d arguments"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := summary.check(); err != nil {
+				return exit.Usage(err)
+			}
 			if err := drawStudy(cmd, args[0]); !errors.Is(err, network.ErrNotStudy) {
 				return err
 			}
@@ -50,10 +54,13 @@ Exit codes: 0 valid, 1 the report could not be written, 2 DIR is not a result or
 				return err
 			}
 
-			cmd.Print(renderedText(rendered))
+			cmd.Print(summary.text(cmd, rendered))
 			return renderedExit(rendered)
 		},
 	}
+
+	summary.bind(cmd)
+	return cmd
 }
 
 // studyOf returns the directory of the network study (see raftmark study) that contains dir. ok is false if dir is not
@@ -75,15 +82,19 @@ func studyOf(dir string) (whole string, ok bool) {
 func renderedText(r reports.Rendered) string {
 	var b strings.Builder
 	if r.Stamp != "" {
-		fmt.Fprintf(&b, "%s\n", r.Stamp)
-		for _, reason := range r.Reasons {
-			b.WriteString(format.Hang("  - ", "    ", reason))
-		}
-		b.WriteString("\n")
+		fmt.Fprintf(&b, "%s\n%s\n", r.Stamp, reasonsText(r))
 	}
 	b.WriteString(r.Headline)
 	fmt.Fprintf(&b, "\nreport: %s\n", r.Page)
 	return b.String()
+}
+
+// reasonsText lists the reasons for a report's warning banner.
+func reasonsText(r reports.Rendered) (text string) {
+	for _, reason := range r.Reasons {
+		text += format.Hang("  - ", "    ", reason)
+	}
+	return text
 }
 
 var errUnverified = errors.New("the measurements are valid, but the history was not fully verified")

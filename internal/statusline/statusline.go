@@ -32,7 +32,7 @@ type Line struct {
 func New(out io.Writer, plain bool) *Line {
 	l := &Line{out: out, width: func() int { return widthDefault }, now: time.Now, started: time.Now()}
 	file, ok := out.(*os.File)
-	if !ok || plain || !term.IsTerminal(int(file.Fd())) {
+	if !ok || plain || !IsTerminal(file) {
 		return l
 	}
 
@@ -49,6 +49,12 @@ func New(out io.Writer, plain bool) *Line {
 		return widthDefault
 	}
 	return l
+}
+
+// IsTerminal reports whether out is a terminal.
+func IsTerminal(out io.Writer) bool {
+	file, ok := out.(*os.File)
+	return ok && term.IsTerminal(int(file.Fd()))
 }
 
 // Rewrites reports whether Show overwrites the previous status.

@@ -1,6 +1,8 @@
 package page
 
 import (
+	"slices"
+
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -24,14 +26,14 @@ type Document struct {
 	Warnings []string
 	Verdict  []string // the findings, each a short paragraph
 	Sections []Section
-	// Conditions describes the setup of an experiment and is shown before the first chart. If it is set, the HTML page has
+	// Conditions describes the setup of an experiment and is shown after the first chart. If it is set, the HTML page has
 	// a table of contents and expanded sections, and omits Verdict. Otherwise, the sections are collapsed.
 	Conditions []Fact
 	// Cautions are caveats that qualify the title. They follow the key numbers.
 	Cautions []string
 	// TailCautions are those of Cautions that concern only tail latencies. A preview of the page collapses them.
 	TailCautions []string
-	// Diagnosis names the main cause of the latency. It follows the cautions and links to the section with ID "diagnosis".
+	// Diagnosis names the main cause of the latency. It precedes Conditions and links to the section with ID "diagnosis".
 	Diagnosis string
 	// Overloaded is set if the measurement worked, but the system did not keep up with the load in some arm.
 	Overloaded bool
@@ -43,6 +45,19 @@ type Document struct {
 
 	// VectorsOnly is set if the charts have no PNG files.
 	VectorsOnly bool
+}
+
+// aroundConditions divides the leading blocks into those before and after the conditions. If a valid result begins with
+// a chart, that chart shows the answer and comes first.
+func (d Document) aroundConditions() (before, after []Block) {
+	blocks := slices.Concat(d.First, d.Next)
+	if len(blocks) == 0 || d.Stamp != "" {
+		return nil, blocks
+	}
+	if _, isChart := blocks[0].(Figure); !isChart {
+		return nil, blocks
+	}
+	return blocks[:1], blocks[1:]
 }
 
 // Number is a key number at the top of the page. Asterisks in Value enclose the parts to emphasize.

@@ -39,7 +39,6 @@ func HTML(d Document) string {
 	w.header(d)
 	w.printf("<main id=\"main\">\n")
 	w.reasons(d)
-	w.answers(d.Answers)
 
 	experiment := len(d.Conditions) > 0
 	if len(d.First) == 0 && !experiment {
@@ -49,9 +48,16 @@ func HTML(d Document) string {
 		w.numbers(d.Numbers)
 	}
 
+	w.answers(d.Answers)
 	w.trust(d)
+	w.cautions(d)
+
+	before, after := d.aroundConditions()
+	for _, b := range before {
+		b.html(w)
+	}
 	w.conditions(d)
-	for _, b := range slices.Concat(d.First, d.Next) {
+	for _, b := range after {
 		b.html(w)
 	}
 
@@ -127,7 +133,7 @@ func strong(text string) string {
 	if len(numbers) == 1 {
 		return numbers[0]
 	}
-	return "<span>" + strings.Join(numbers, " ·</span> <span>") + "</span>"
+	return "<span>" + strings.Join(numbers, " <span>·</span></span> <span>") + "</span>"
 }
 
 // trust writes the line that states the result's validity, with links to the Method and Data sections.
@@ -157,11 +163,14 @@ func (w *writer) trust(d Document) {
 	w.printf("</p>\n")
 }
 
-// conditions writes the cautions and the setup of an experiment.
-func (w *writer) conditions(d Document) {
+func (w *writer) cautions(d Document) {
 	for _, text := range d.Cautions {
 		w.printf("<p class=\"caution\">%s</p>\n", inline(text))
 	}
+}
+
+// conditions writes the diagnosis and the setup of an experiment.
+func (w *writer) conditions(d Document) {
 	if d.Diagnosis != "" {
 		link := ""
 		if slices.ContainsFunc(d.Sections, func(s Section) bool { return s.ID == "diagnosis" }) {

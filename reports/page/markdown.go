@@ -62,8 +62,16 @@ func Markdown(d Document) string {
 	}
 
 	w.answersMarkdown(d.Answers)
+	for _, text := range d.Cautions {
+		w.printf("> %s\n\n", plain(text))
+	}
+
+	before, after := d.aroundConditions()
+	for _, b := range before {
+		b.markdown(w)
+	}
 	w.conditionsMarkdown(d)
-	for _, b := range append(d.First[:len(d.First):len(d.First)], d.Next...) {
+	for _, b := range after {
 		b.markdown(w)
 	}
 
@@ -81,9 +89,6 @@ func Markdown(d Document) string {
 }
 
 func (w *writer) conditionsMarkdown(d Document) {
-	for _, text := range d.Cautions {
-		w.printf("> %s\n\n", plain(text))
-	}
 	if d.Diagnosis != "" {
 		w.printf("%s\n\n", plain(d.Diagnosis))
 	}

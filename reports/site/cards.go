@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
@@ -93,18 +94,10 @@ func (o summary) card(all []summary) card {
 
 	c := o.preview(overview.Name, first)
 	c.conditions, c.parts = o.conditions(all)
-	var numbers page.Numbers
 	cautions := []string{c.Caution}
 	tails := []string{c.TailCaution}
 	for _, answer := range o.rendered.Document.Answers {
 		for _, e := range answer.Findings {
-			if e.Stamp != "" {
-				numbers = append(numbers, page.Number{Name: answer.Question, Value: "*" + e.Stamp + "*"})
-			} else if e.Key.Value != "" {
-				numbers = append(numbers, e.Key)
-			} else if e.Link.Href != "" { // a part without its usual number
-				numbers = append(numbers, page.Number{Name: answer.Question, Value: e.Title})
-			}
 			main, tail := splitCautions(e.Document)
 			cautions = append(cautions, main...)
 			tails = append(tails, tail...)
@@ -112,7 +105,7 @@ func (o summary) card(all []summary) card {
 		}
 	}
 
-	c.Lead = slices.Compact(numbers)
+	c.Lead = page.Numbers(layout.KeyNumbers(o.rendered.Document.Answers...))
 	c.Body = links
 	c.Caution = strings.Join(format.Distinct(cautions...), " ")
 	c.TailCaution = strings.Join(format.Distinct(tails...), " ")

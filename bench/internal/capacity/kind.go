@@ -83,7 +83,8 @@ func (r *levels) Record(arm *experiment.Arm) {
 	r.kind.AddMeasured(host)
 	for _, p := range r.points {
 		if r.kind.Pairs == nil {
-			r.kind.Note(arm, "%s: %.0f/s  p50 %.0fµs", format.Plural(p.Proposers, "client"), p.PerS, p.P50Us)
+			r.kind.Note(arm, "%s: %.0f/s  p50 %s", format.Plural(p.Proposers, "client"), p.PerS,
+				experiment.ShortUs(int64(p.P50Us)))
 		}
 	}
 }

@@ -39,7 +39,7 @@ func (e *Experiment) checkpoint(ctx context.Context, number int, next []*Arm, to
 	e.Last = &Checkpoint{Rounds: number, Next: names(next), Took: took, State: state}
 	if err != nil {
 		e.Last = nil
-		e.Progress.Round("warning: round %d has no checkpoint: %v", number, err)
+		e.Progress.NoteFailure("round %d has no checkpoint: %v", number, err)
 	}
 }
 

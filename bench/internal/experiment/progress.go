@@ -33,6 +33,8 @@ type Update struct {
 	Note string `json:"note,omitempty"`
 	// Urgent marks a Note that the user must see even if progress is not shown.
 	Urgent bool `json:"urgent,omitempty"`
+	// Warning marks a Note about a failure. A view that omits the routine notes still shows it.
+	Warning bool `json:"warning,omitempty"`
 }
 
 // String formats the update as one line, with two spaces between fields. The most important fields come first, because
@@ -85,8 +87,10 @@ func ShortUs(us int64) string {
 		return "-"
 	case us < 1000:
 		return fmt.Sprintf("%dµs", us)
-	default:
+	case us < 1_000_000:
 		return fmt.Sprintf("%.1fms", float64(us)/1000)
+	default:
+		return fmt.Sprintf("%.2fs", float64(us)/1e6)
 	}
 }
 
@@ -246,13 +250,23 @@ func (p *Progress) Leader(node, term uint64) {
 }
 
 // Note immediately reports a message on its own line.
-func (p *Progress) Note(format string, args ...any) {
+func (p *Progress) Note(format string, args ...any) { p.tell(p.withNote(format, args...)) }
+
+// NoteFailure reports a warning about a failure that the experiment survives.
+func (p *Progress) NoteFailure(format string, args ...any) {
+	u := p.withNote("warning: "+format, args...)
+	u.Warning = true
+	p.tell(u)
+}
+
+func (p *Progress) withNote(format string, args ...any) Update {
 	p.mu.Lock()
+	defer p.mu.Unlock()
+
 	u := p.update
 	u.ElapsedS = time.Since(p.started).Seconds()
 	u.Note = fmt.Sprintf(format, args...)
-	p.mu.Unlock()
-	p.tell(u)
+	return u
 }
 
 // Warn reports an urgent warning.

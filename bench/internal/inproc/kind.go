@@ -254,9 +254,9 @@ func closedNote(p result.ClosedPoint) string {
 	}
 	p99 := "-"
 	if p.P99Us != nil {
-		p99 = fmt.Sprintf("%.0fµs", *p.P99Us)
+		p99 = experiment.ShortUs(int64(*p.P99Us))
 	}
-	return fmt.Sprintf("%.0f/s  p50 %.0fµs  p99 %s", p.PerS, p.P50Us, p99)
+	return fmt.Sprintf("%.0f/s  p50 %s  p99 %s", p.PerS, experiment.ShortUs(int64(p.P50Us)), p99)
 }
 
 // openPoints returns, for each rate, the run with the median p99. Invalid runs rank as slowest, because queueing delay

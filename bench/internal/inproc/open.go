@@ -142,7 +142,8 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 
 		point.P50Us, point.P99Us = *stats.ResponseUs.P50, *stats.ResponseUs.P99
 		judgeTail(arm, number, rate, point)
-		k.Progress.Note("open loop, %s: p50 %.0fµs  p99 %.0fµs  %s", rate, point.P50Us, point.P99Us, tailText(point))
+		k.Progress.Note("open loop, %s: p50 %s  p99 %s  %s", rate, experiment.ShortUs(int64(point.P50Us)),
+			experiment.ShortUs(int64(point.P99Us)), tailText(point))
 		points = append(points, point)
 	}
 
@@ -177,7 +178,7 @@ func tailText(p result.OpenPoint) string {
 	if tail == nil {
 		return "p99.9 -"
 	}
-	return fmt.Sprintf("p99.9 %.0fµs, %.2f times the p99", *p.P999Us, *tail)
+	return fmt.Sprintf("p99.9 %s, %.2f times the p99", experiment.ShortUs(int64(*p.P999Us)), *tail)
 }
 
 // worker is a System that reports the background work of its nodes.

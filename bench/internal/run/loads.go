@@ -37,7 +37,7 @@ func (r *Run) openStore(dir string, memoryBytes int, abort func(error)) (closeSt
 	failed, fail := context.WithCancelCause(context.Background())
 	r.store = spill.New(dir, memoryBytes, func(err error) {
 		if errors.Is(err, spill.ErrWrite) && r.loadsDone.Load() {
-			r.Progress.Note("warning: %v; the check continues in memory", err)
+			r.Progress.NoteFailure("%v; the check continues in memory", err)
 			return
 		}
 		fail(err)

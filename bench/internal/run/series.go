@@ -188,7 +188,7 @@ func (r *Run) startSeries(ctx context.Context) {
 				_, err = l.out.Write(line)
 			}
 			if err != nil {
-				r.Progress.Note("warning: the rest of this run is not recorded over time: %v", err)
+				r.Progress.NoteFailure("the rest of this run is not recorded over time: %v", err)
 				return
 			}
 		}

@@ -102,7 +102,7 @@ func (r *Run) startScrapes(ctx context.Context) (end func() *scraped.Cluster) {
 				return &o.Cluster
 			}
 		}
-		r.Progress.Note("warning: the servers' metrics are not recorded: %v", err)
+		r.Progress.NoteFailure("the servers' metrics are not recorded: %v", err)
 	}
 	return func() *scraped.Cluster { return nil }
 }
@@ -120,7 +120,7 @@ func (r *Run) takeProfile(ctx context.Context, t *Telemetry, p *processes, id ui
 	data, err := adminhttp.Get(ctx, node.AdminClient(), node.AdminAddr(),
 		fmt.Sprintf("/debug/pprof/profile?seconds=%d", length/time.Second))
 	if err != nil {
-		r.Progress.Note("warning: the CPU profile of node %d failed: %v", id, err)
+		r.Progress.NoteFailure("the CPU profile of node %d failed: %v", id, err)
 		return
 	}
 

@@ -90,7 +90,8 @@ func flagRules() []Rule {
 			AllFlagsBut: true,
 			With:        of("--resume"),
 			Why:         "the result supplies the settings",
-			Subjects:    append(of("--budget", "--threshold", "--live", "--progress", "--quiet", "--dry-run"), PlaceFlags()...),
+			Subjects: append(of("--budget", "--threshold", "--live", "--progress", "--summary", "--quiet", "--dry-run"),
+				PlaceFlags()...),
 		},
 		{Subjects: of("--hosts"), With: of(Testbed, Service), Why: "it places raftmark's own nodes"},
 		{

@@ -73,9 +73,11 @@ func spread(names []endName, height, low, high vg.Length) {
 const labelFar = 8
 
 // pointLabels draws the label of each point at the position with the smallest overlap with other elements.
-func pointLabels(series []Series) Mark {
+func pointLabels(series []Series, yAxis Axis) Mark {
 	series = slices.DeleteFunc(slices.Clone(series), func(s Series) bool { return s.Names == nil })
-	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
+	return func(c *draw.Canvas, x, unclamped func(float64) vg.Length) {
+		y := func(value float64) vg.Length { return unclamped(yAxis.clamp(value)) } // like the dots
+
 		var taken []vg.Rectangle
 		for _, s := range series {
 			for i, pt := range s.Points {

@@ -263,7 +263,7 @@ func (panel Panel) plot(x, y Axis, endLabels bool) *plot.Plot {
 		p.Add(s.dots(y))
 	}
 
-	p.Add(pointLabels(series))
+	p.Add(pointLabels(series, y))
 	if endLabels {
 		p.Add(endNames(series))
 	}

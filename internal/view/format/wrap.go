@@ -43,3 +43,14 @@ func Hang(first, indent, text string) string {
 	}
 	return b.String()
 }
+
+// Unruled returns the text of a table without the rules below its headers.
+func Unruled(text string) string {
+	var b strings.Builder
+	for line := range strings.Lines(text) {
+		if line == "\n" || strings.Trim(line, "- \n") != "" {
+			b.WriteString(line)
+		}
+	}
+	return b.String()
+}

@@ -72,6 +72,45 @@ func (e *Effects) Headline() Headline {
 	return Headline{Lead: e.sentence(clauses...)}
 }
 
+// Outcome returns the outcome of a comparison for which [Effects.Headline] has no title, because it has several
+// alternatives or no significant effect. Lead is about a further metric. Title is empty if the experiment's own title
+// says more.
+func (e *Effects) Outcome() Headline {
+	if _, mixed := model.ModeledLoss(e.result.Summary.Arms); mixed || len(e.metrics) == 0 {
+		return Headline{}
+	}
+
+	// An outage mostly follows from a timeout, a mean over all loads describes none of them, and the title of a
+	// throughput already names the systems.
+	key := e.metrics[0]
+	top := e.on(key)[0]
+	if key.OfFault() || key.At == analysis.AllPoints || (top.Axis == "system" && key.Name != analysis.ResponseP50) {
+		return Headline{}
+	}
+
+	var title string
+	switch pair := e.featured(key); {
+	case pair.detected() && pair.levels == 2:
+		title = pair.clause(metricName(key))
+	case top.detected() && len(e.environments()) == 1:
+		title = e.bestClause(key, metricName(key))
+	case !top.detected() && e.result.Summary.Sequential != nil: // the user asked for a decision
+		title = pair.clause(metricName(key))
+	}
+	if title == "" {
+		return Headline{}
+	}
+
+	h := Headline{Title: e.s.Sentence(model.Under(e.arms, title))}
+	for _, other := range e.metrics[1:] {
+		if c := e.featured(other); c.detected() {
+			h.Lead = e.sentence(c.clause(metricName(other)))
+			break
+		}
+	}
+	return h
+}
+
 // ranking reports whether the axis compares systems or more than two non-numeric alternatives. For such an axis, a
 // title about the two extremes would be misleading.
 func (c change) ranking() bool { return c.Axis == "system" || (c.levels > 2 && !numeric(c.From, c.To)) }

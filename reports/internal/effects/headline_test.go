@@ -1,8 +1,10 @@
 package effects_test
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
@@ -99,13 +101,45 @@ func TestUnusualMatricesRenderCleanly(t *testing.T) {
 			t.Parallel()
 			r := reporttest.Render(t, reporttest.Write(t, m.Write))
 			text := reporttest.Read(t, r.Markdown)
-			for _, text := range []string{r.Headline, text} {
+			for _, text := range []string{r.Headline, r.Compact, text} {
 				reporttest.Contains(t, text, "!NaN", "!+Inf", "!%!", "!e+", "!e-0", "!-9,223", "!\x1b")
 			}
 			reporttest.Contains(t, text, "!<script>", "!<i>", "![x](y)")
 			reporttest.Contains(t, reporttest.Read(t, r.Page), "!<script>x", "!<i>", "!<b>b")
 			if m.Runs > 1 {
 				reporttest.Contains(t, text, "!one run per arm")
+			}
+		})
+	}
+}
+
+func TestComparisonOfThreeLeadsWithItsOutcome(t *testing.T) {
+	for _, c := range []struct{ axis, slow, title string }{
+		{"transport=tcp,tls,quic", "quic", "switching from TLS to QUIC raises p50 latency by 27%"},
+		{"transport=tcp,tls,quic", "tls quic", "the best arm for p50 latency is “TCP”"},
+		{"log=one,two,three", "one three", "the best arm for p50 latency is “two”"},
+	} {
+		t.Run(c.slow, func(t *testing.T) {
+			t.Parallel()
+			m := reporttest.Matrix{Axes: []string{c.axis}, Runs: 5, Offered: 1000}
+			m.Edit = func(a *result.Arm) {
+				us := 1000.0
+				if _, value, _ := strings.Cut(a.Name, "="); strings.Contains(c.slow, value) {
+					us = 1270
+				}
+				for i := range a.SteadyRuns {
+					a.SteadyRuns[i].ResponseUs.P50 = new(us + float64(i))
+				}
+			}
+
+			r := reporttest.Render(t, reporttest.Write(t, m.Write))
+			reporttest.Contains(t, r.Document.Title, c.title)
+			reporttest.Contains(t, r.Document.Lead, "at 1,000 ops/s")
+			reporttest.Contains(t, r.Compact, c.title, "1.27 [", "!times as fast")
+
+			top, _, _ := strings.Cut(reporttest.Read(t, r.Page), `<dl class="conditions">`)
+			if n := strings.Count(top, "<figure"); n != 1 {
+				t.Errorf("got %d charts before the conditions, want 1", n)
 			}
 		})
 	}

@@ -52,7 +52,7 @@ func (e *Effects) answer(arms []string) string {
 		return format.Wrap("", heading+": not comparable, because TCP's loss is modeled.")
 	}
 
-	main := keys[max(0, slices.IndexFunc(keys, func(k analysis.Key) bool { return e.ranking(k, arms...).Affected }))]
+	main := e.mainKey(keys, arms)
 	duels := e.duels(main, arms)
 	name := e.namer(arms)
 	t, legend := e.ratioTable(keys, duels, name)
@@ -63,10 +63,44 @@ func (e *Effects) answer(arms []string) string {
 		text += format.Wrap("  ", e.verdict(keys, d, name))
 	}
 
-	if n := len(e.ranking(main, arms...).Others) - duelsMax; n > 0 {
-		text += format.Wrap("  ", "The report has "+format.Plural(n, "more arm")+".")
+	return text + format.Wrap("  ", e.omittedArms(main, arms))
+}
+
+// Ratios returns only the tables of [Effects.Summary], and the counts of stalls if there were any. It returns "" if no
+// arms can be compared.
+func (e *Effects) Ratios() string {
+	var b strings.Builder
+	for _, arms := range e.environments() {
+		keys := e.answerKeys(arms)
+		if len(keys) == 0 || e.mixed(arms) {
+			continue
+		}
+
+		main := e.mainKey(keys, arms)
+		t, legend := e.ratioTable(keys, e.duels(main, arms), e.namer(arms))
+		b.WriteString(format.Wrap("", "Ratios"+e.scope(arms)+" (95% CI"+legend+"):"))
+		b.WriteString(format.Unruled(t.Fit("  ", format.ConsoleWidth)))
+		b.WriteString(format.Wrap("  ", e.omittedArms(main, arms)))
+
+		subject, counts, _ := e.stallCounts(arms)
+		if counts != "" && slices.ContainsFunc(arms, func(arm string) bool { return e.stallsOf(arm) > 0 }) {
+			b.WriteString(format.Hang("! ", "  ", subject+": "+counts))
+		}
 	}
-	return text
+	return b.String()
+}
+
+// mainKey returns the first metric in which the arms differ, or else the first.
+func (e *Effects) mainKey(keys []analysis.Key, arms []string) analysis.Key {
+	return keys[max(0, slices.IndexFunc(keys, func(k analysis.Key) bool { return e.ranking(k, arms...).Affected }))]
+}
+
+// omittedArms says how many arms the table of ratios omits. It returns "" if the table has all.
+func (e *Effects) omittedArms(main analysis.Key, arms []string) string {
+	if n := len(e.ranking(main, arms...).Others) - duelsMax; n > 0 {
+		return "The report has " + format.Plural(n, "more arm") + "."
+	}
+	return ""
 }
 
 // ratioTable returns a table with a row per metric and a column per pair, and the legend of the marks that it uses.

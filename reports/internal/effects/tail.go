@@ -90,6 +90,7 @@ func (e *Effects) PercentilePlot() page.Block {
 	same.Level = true
 
 	var panels []chart.Panel
+	var pairs [][]stats.Comparison
 	var ticks plot.ConstantTicks
 	for _, p := range percentiles() {
 		ticks = append(ticks, plot.Tick{Value: p.oneIn, Label: p.name})
@@ -107,9 +108,12 @@ func (e *Effects) PercentilePlot() page.Block {
 			},
 		}
 
-		for i, c := range e.byPercentile(d) {
+		ratios := e.byPercentile(d)
+		pairs = append(pairs, ratios)
+		for i, c := range ratios {
 			data.Row(pair, percentiles()[i].name, c.Ratio, c.Low, c.High)
 			line.AddInterval(percentiles()[i].oneIn, c.Ratio, c.Low, c.High)
+			line.Names = append(line.Names, fmt.Sprintf("%.2f", c.Ratio))
 		}
 
 		if len(line.Points) > 0 {
@@ -130,7 +134,7 @@ func (e *Effects) PercentilePlot() page.Block {
 	stalls := strings.TrimPrefix(e.stalls(arms), e.StallCaution())
 	lines := chart.Lines{
 		X:      chart.Axis{Label: "percentile", Log: true, Ends: chart.Tight, Pad: .15, Ticks: ticks},
-		Y:      chart.Axis{Label: "ratio (log)", Unit: chart.Plain, Log: true, Ends: chart.Tight, Pad: .05},
+		Y:      ratioAxis(pairs),
 		Panels: panels,
 		Height: 130,
 	}
@@ -138,8 +142,36 @@ func (e *Effects) PercentilePlot() page.Block {
 	return page.Figure{
 		Figure: data.Figure("ratio-by-percentile", "Ratio by percentile"+e.scope(arms), lines.Draw),
 		Caption: strings.Join(format.Distinct(decided, "The band is the 95% confidence interval. A percentile is "+
-			"decided if its band excludes 1, or lies within 10% of it.", stalls), " "),
+			"decided if its band excludes 1, or lies within 10% of it. An inconclusive percentile can extend beyond "+
+			"the axis.", stalls), " "),
 	}
+}
+
+// ratioAxis returns an axis for the ratios of pairs by percentile. It covers the margin of equivalence, the medians and
+// all that is decided. One stall can widen the interval of a tail tenfold, so the rest gets only a limited space.
+func ratioAxis(pairs [][]stats.Comparison) chart.Axis {
+	const (
+		spaceShare = 0.15 // on each side, as a share of the covered range
+		narrow     = 5    // the span below which a log axis has too few ticks of its own
+	)
+
+	low := 1 / (1 + stats.DefaultMargin)
+	high := 1 + stats.DefaultMargin
+	for _, ratios := range pairs {
+		for i, c := range ratios {
+			if i == 0 || c.Outcome != stats.Inconclusive {
+				low = min(low, c.Low)
+				high = max(high, c.High)
+			}
+		}
+	}
+
+	space := math.Pow(high/low, spaceShare)
+	axis := chart.Axis{Label: "ratio (log)", Unit: chart.Plain, Log: true, Min: low / space, Max: high * space}
+	if axis.Max/axis.Min < narrow {
+		axis.Ticks = chart.LinearTicks(5, chart.Decimal)
+	}
+	return axis
 }
 
 // stallsOf returns the number of an arm's stalls.
@@ -163,11 +195,23 @@ func (e *Effects) StallCaution() string {
 // stalls states how often the arms stalled, and which stalls the measurement can have missed. It returns "" if the
 // result has no counts.
 func (e *Effects) stalls(names []string) string {
+	subject, counts, observedS := e.stallCounts(names)
+	if counts == "" {
+		return ""
+	}
+
+	unseen := math.Floor(10*stats.UnseenPeriod(observedS)) / 10
+	return fmt.Sprintf("%s, in %s s per arm: %s A stall that is rarer than one in %g s can go unseen.", subject,
+		format.About(observedS, math.Round), counts, unseen)
+}
+
+// stallCounts returns what counts as a stall, how often the arms stalled, and the shortest observed time of an arm.
+func (e *Effects) stallCounts(names []string) (subject, text string, observedS float64) {
 	arms := slices.DeleteFunc(slices.Clone(e.arms), func(a *model.Arm) bool {
 		return !slices.Contains(names, a.Name) || a.Steady == nil || a.Steady.StallUs == 0 || a.Overloaded
 	})
 	if len(arms) < 2 {
-		return ""
+		return "", "", 0
 	}
 
 	name := e.namer(names)
@@ -188,10 +232,8 @@ func (e *Effects) stalls(names []string) string {
 		counts = []string{"none"}
 	}
 
-	unseen := math.Floor(10*stats.UnseenPeriod(observed)) / 10
-	return fmt.Sprintf("Stalls of %s or more, in %s s per arm: %s. %sA stall that is rarer than one in "+
-		"%g s can go unseen.", format.Time(limitUs), format.About(observed, math.Round), format.Listed(counts),
-		e.stallsMoreOften(arms, name), unseen)
+	text = strings.TrimSpace(format.Listed(counts) + ". " + e.stallsMoreOften(arms, name))
+	return "Stalls of " + format.Time(limitUs) + " or more", text, observed
 }
 
 // stallsMoreOften names the arms that stalled in significantly more rounds than another one.

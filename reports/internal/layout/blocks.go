@@ -2,6 +2,7 @@ package layout
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -143,4 +144,21 @@ func eachFigureIn(blocks []page.Block, change func(*page.Figure)) {
 			eachFigureIn(b.Blocks, change)
 		}
 	}
+}
+
+// KeyNumbers returns a number for each excerpt of the answers. An excerpt that is not valid has its stamp instead.
+func KeyNumbers(answers ...page.Answer) (numbers []page.Number) {
+	for _, a := range answers {
+		for _, e := range a.Findings {
+			switch {
+			case e.Stamp != "":
+				numbers = append(numbers, page.Number{Name: a.Question, Value: "*" + e.Stamp + "*"})
+			case e.Key.Value != "":
+				numbers = append(numbers, e.Key)
+			case e.Link.Href != "": // a part without its usual number
+				numbers = append(numbers, page.Number{Name: a.Question, Value: e.Title})
+			}
+		}
+	}
+	return slices.Compact(numbers)
 }

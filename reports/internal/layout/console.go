@@ -13,14 +13,9 @@ import (
 // console renders the opening and the main tables as plain text that fits the console. It omits the findings of an
 // invalid or unsafe result.
 func console(d page.Document, witnesses []string, tables []*table.Table) string {
-	var numbers, evidence, conditions string
+	var numbers, conditions string
 	for _, n := range d.Numbers {
 		numbers += format.Hang("  ", "    ", n.Name+": "+strings.ReplaceAll(n.Value, "*", ""))
-	}
-
-	for line := range strings.SplitSeq(strings.Join(witnesses, "\n"), "\n") {
-		text := strings.TrimLeft(line, " ")
-		evidence += format.Hang(line[:len(line)-len(text)], "    ", text)
 	}
 
 	for _, c := range d.Conditions {
@@ -30,23 +25,39 @@ func console(d page.Document, witnesses []string, tables []*table.Table) string 
 	if d.Stamp == "" {
 		parts = []string{format.Wrap("", d.Title, d.Lead), numbers}
 	}
-	parts = append(parts, format.Wrap("", d.Cautions...), evidence, format.Wrap("", d.Diagnosis), conditions)
+	parts = append(parts, format.Wrap("", d.Cautions...), witnessText(witnesses), format.Wrap("", d.Diagnosis),
+		conditions)
 
 	for _, t := range tables {
-		if !t.Empty() {
-			name, _, _ := strings.Cut(t.Caption, ". ")
-			parts = append(parts, format.Wrap("", strings.TrimSuffix(name, ".")+":")+t.Fit("", format.ConsoleWidth))
-		}
+		parts = append(parts, tableText(t))
 	}
 
 	if len(d.Warnings) > 0 {
 		parts = append(parts, "NOT DURABLE\n"+format.Wrap("  ", d.Warnings...))
 	}
-	return printable(strings.Join(format.Distinct(parts...), "\n"))
+	return Printable(strings.Join(format.Distinct(parts...), "\n"))
 }
 
-// printable strips control characters, so that a label cannot inject terminal escapes.
-func printable(text string) string {
+// witnessText wraps the evidence of a safety violation, and keeps its indentation.
+func witnessText(witnesses []string) (wrapped string) {
+	for line := range strings.SplitSeq(strings.Join(witnesses, "\n"), "\n") {
+		text := strings.TrimLeft(line, " ")
+		wrapped += format.Hang(line[:len(line)-len(text)], "    ", text)
+	}
+	return wrapped
+}
+
+// tableText returns a table below the first sentence of its caption, or "" if it is empty.
+func tableText(t *table.Table) string {
+	if t.Empty() {
+		return ""
+	}
+	name, _, _ := strings.Cut(t.Caption, ". ")
+	return format.Wrap("", strings.TrimSuffix(name, ".")+":") + t.Fit("", format.ConsoleWidth)
+}
+
+// Printable strips control characters, so that a label cannot inject terminal escapes.
+func Printable(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r != '\n' && unicode.IsControl(r) {
 			return ' '

@@ -54,12 +54,13 @@ type Chapter struct {
 type Report struct {
 	page.Document
 	Headline string
+	Compact  string // the short form of Headline
 	Answer   string // the end of Headline: the answer of a comparison, or ""
 	Stamp    string // validity label from Judge; Document.Stamp is set only for INVALID and UNSAFE
 	Reasons  []string
 }
 
-// Open returns the summary at the top of a report. If an axis has an important effect, that effect replaces the
+// Open returns the summary at the top of a report. An important effect, or the outcome of a comparison, replaces the
 // chapter's title. The second return value holds the effect charts that the summary does not include.
 func Open(s *model.Study, c Chapter, e *effects.Effects) (Opening, []page.Block) {
 	o, h := c.Opening, e.Headline()
@@ -67,7 +68,13 @@ func Open(s *model.Study, c Chapter, e *effects.Effects) (Opening, []page.Block)
 	later := Present(e.HeatMap(), e.Plot(), e.PercentilePlot())
 	if h.Title == "" {
 		o.Title = s.Sentence(model.Under(s.Arms, cmp.Or(o.Title, "nothing was measured")))
-		o.Lead = append(o.Lead[:min(len(o.Lead), 2-len(h.Lead))], h.Lead...)
+		if outcome := e.Outcome(); outcome.Title != "" {
+			lead := slices.Concat([]string{o.Title + "."}, o.Lead, outcome.Lead)
+			o.Title = outcome.Title
+			o.Lead = lead[:min(len(lead), 2)]
+		} else {
+			o.Lead = append(o.Lead[:min(len(o.Lead), 2-len(h.Lead))], h.Lead...)
+		}
 		if s.Summary.Sequential != nil { // the pairs are the answer
 			o.Charts, later = append(Present(e.PercentilePlot(), e.Plot()), o.Charts...), Present(e.HeatMap())
 		}
@@ -162,10 +169,11 @@ func New(s *model.Study, c Chapter) Report {
 		tables = append(tables, errorsTable(s, "Most frequent errors", consoleErrorsMax))
 	}
 	if d.Stamp == "" {
-		r.Answer = printable(e.Summary())
+		r.Answer = Printable(e.Summary())
 	}
 
 	r.Document, r.Headline = d, console(d, lines, tables)
+	r.Compact = compact(s, c, d, e, lines)
 	if r.Answer != "" { // on the console, the answer has the stalls
 		r.Cautions = format.Distinct(append(r.Cautions, e.StallCaution())...)
 		r.TailCautions = append(r.TailCautions, e.StallCaution())

@@ -187,11 +187,13 @@ func safetyCautions(s *model.Study) (lines []string) {
 	return lines
 }
 
-func writes(s *model.Study) (total result.Safety) {
-	for _, a := range s.Arms {
-		total.Acked += a.Safety.Acked
-		total.Checkable += a.Safety.Checkable
-		total.Lost += a.Safety.Lost
+func writes(all ...*model.Study) (total result.Safety) {
+	for _, s := range all {
+		for _, a := range s.Arms {
+			total.Acked += a.Safety.Acked
+			total.Checkable += a.Safety.Checkable
+			total.Lost += a.Safety.Lost
+		}
 	}
 	return total
 }
@@ -247,8 +249,8 @@ func warningCount(s *model.Study) string {
 }
 
 // LostWrites returns the headline number of lost writes. Its value is empty if no write could be checked.
-func LostWrites(s *model.Study) page.Number {
-	total := writes(s)
+func LostWrites(all ...*model.Study) page.Number {
+	total := writes(all...)
 	if total.Checkable == 0 {
 		return page.Number{}
 	}

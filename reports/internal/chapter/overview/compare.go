@@ -199,7 +199,7 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 	} {
 		if p := named[part[0]]; p.valid() {
 			measured = p
-		} else if p.Name != "" {
+		} else if p.Name != "" && !p.Pending {
 			missing = append(missing, part[1])
 		}
 	}

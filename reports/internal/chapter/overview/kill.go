@@ -39,6 +39,7 @@ func (p Part) aroundKill() []page.Block {
 	}
 
 	var rates, latencies chart.Panel
+	var offered float64
 	for i, a := range p.Arms {
 		t := kills[a]
 		if t == nil {
@@ -71,6 +72,7 @@ func (p Part) aroundKill() []page.Block {
 			}
 		}
 
+		offered = max(offered, a.Rate())
 		rates.Series, latencies.Series = append(rates.Series, rate), append(latencies.Series, latency)
 	}
 
@@ -92,8 +94,25 @@ func (p Part) aroundKill() []page.Block {
 	return []page.Block{
 		figure("kill-throughput", "Throughput around a leader kill", "The kill with the median outage, at "+
 			format.Offered(p.Arms[0].Rate())+". The operations that waited are served after the election.", rates,
-			chart.Axis{Label: "acknowledged ops/s", Unit: chart.Count}),
+			rateAxis(rates, offered)),
 		figure("kill-latency", "Latency around a leader kill", "The slowest operation that completed in each interval.",
 			latencies, chart.Axis{Label: "maximum response time (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps}),
 	}
+}
+
+// rateAxis returns an axis that ends at about twice the offered rate. The backlog is served in a burst, which would
+// otherwise flatten the drop to zero. If the axis cuts off that burst, its label gives the peak.
+func rateAxis(rates chart.Panel, offered float64) chart.Axis {
+	var peak float64
+	for _, s := range rates.Series {
+		for _, point := range s.Points {
+			peak = max(peak, point.Y)
+		}
+	}
+
+	axis := chart.Axis{Label: "acknowledged ops/s", Unit: chart.Count, Limit: 2 * offered, Count: 4}.Fit(peak)
+	if peak > axis.Max {
+		axis.Label += " (peak of " + format.Ops(peak) + " cut off)"
+	}
+	return axis
 }

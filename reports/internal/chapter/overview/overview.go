@@ -14,9 +14,17 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
+// Report is the report of an overview.
+type Report struct {
+	layout.Report
+	// PartAnswers has the main finding of each part as one line, by the name of the part.
+	PartAnswers map[string]string
+}
+
 // New builds the overview report. It takes the most severe validity stamp of its parts. A part without a result counts
-// as invalid.
-func New(parts []Part, x overview.Index) layout.Report {
+// as invalid, unless it is pending.
+func New(parts []Part, x overview.Index) Report {
+	r := Report{PartAnswers: map[string]string{}}
 	named := map[string]Part{}
 	for _, p := range parts {
 		named[p.Name] = p
@@ -43,7 +51,9 @@ func New(parts []Part, x overview.Index) layout.Report {
 			if p := named[name]; x.Omitted[name] != "" {
 				omitted = append(omitted, x.Omitted[name])
 			} else if p.Name != "" {
-				a.Findings = append(a.Findings, p.excerpt(amend[i]))
+				e := p.excerpt(amend[i])
+				a.Findings = append(a.Findings, e)
+				r.PartAnswers[name] = p.answerLine(e)
 			}
 		}
 
@@ -56,7 +66,6 @@ func New(parts []Part, x overview.Index) layout.Report {
 		return a
 	}
 
-	var r layout.Report
 	r.Kicker, r.Title = "raftmark, a benchmark of Raft clusters · overview", title(light, search)
 	if x.Compared != "" {
 		var summary page.Excerpt
@@ -81,7 +90,9 @@ func New(parts []Part, x overview.Index) layout.Report {
 	)
 
 	r.Sections = []page.Section{partsSection(parts)}
-	describe(&r, parts)
+	r.Numbers = leadingNumbers(r.Answers)
+	describe(&r.Report, parts)
+	r.Compact = compact(r.Document, parts, x.Compared != "")
 	r.Headline = console(r.Document)
 	if x.Compared != "" {
 		r.Headline = format.Wrap("", r.Title+".") + "\n" + r.Headline
@@ -116,7 +127,13 @@ func describe(r *layout.Report, parts []Part) {
 	var void []string
 	var quoted []*model.Study
 	replaced := 0
+	pending := 0
 	for _, p := range parts {
+		if p.Pending {
+			pending++
+			continue
+		}
+
 		stamp := layout.StampInvalid
 		if p.Study != nil {
 			measured = append(measured, p)
@@ -140,7 +157,7 @@ func describe(r *layout.Report, parts []Part) {
 			"disturbed. Each part lists its own under Validity.")
 	}
 
-	r.Conditions = []page.Fact{{Name: "Valid parts", Value: fmt.Sprintf("%d of %d", len(parts)-len(void), len(parts))}}
+	r.Conditions = []page.Fact{{Name: "Valid parts", Value: fmt.Sprintf("%d of %d", len(quoted), len(parts)-pending)}}
 	if len(measured) > 0 {
 		first := measured[0]
 		r.Kicker += " · " + first.Manifest.Started.UTC().Format("2 January 2006")
@@ -162,6 +179,10 @@ func describe(r *layout.Report, parts []Part) {
 		r.Conditions = append(r.Conditions, layout.ProgramFacts(&first.Manifest)...)
 	}
 
+	if pending > 0 {
+		r.Lead = strings.TrimSpace(fmt.Sprintf("In progress: %d of %d parts are measured. Reload this page for more. %s",
+			len(parts)-pending, len(parts), r.Lead))
+	}
 	if len(void) > 0 {
 		r.Lead = strings.TrimSpace(r.Lead + " There is no valid result for " + format.Listed(void) + ".")
 	}
@@ -188,6 +209,9 @@ func partsSection(parts []Part) page.Section {
 			if n := layout.LostWrites(p.Study); n.Value != "" {
 				lost = strings.ReplaceAll(n.Value, "*", "")
 			}
+		}
+		if p.Pending {
+			validity = format.Absent("not measured yet")
 		}
 		if validity.Text == "" {
 			validity = table.Cell{Text: "valid", Tone: table.Good}

@@ -23,9 +23,25 @@ type Part struct {
 	*model.Study // nil if the part has no result
 	Name         string
 	Missing      string // why the result is missing
+	Pending      bool   // the overview is running, and has not reached the part
 	Href         string // link to the part's page, relative to the overview's page
 	Chapter      layout.Chapter
 	Report       layout.Report
+}
+
+// WithoutDetails drops the charts and sections that the overview does not quote. They refer to many operations, which
+// the garbage collector would otherwise scan while the next part is measured.
+func (p Part) WithoutDetails() Part {
+	rates, quoted := layout.Figure(p.Report.Document, "rates")
+
+	p.Chapter.Charts = nil
+	p.Chapter.Sections = nil
+	p.Report.First = nil
+	p.Report.Sections = nil
+	if quoted {
+		p.Report.First = []page.Block{rates}
+	}
+	return p
 }
 
 // valid reports whether the part's numbers may be quoted. An overloaded part counts as valid.
@@ -34,6 +50,10 @@ func (p Part) valid() bool { return p.Study != nil && p.Report.Document.Stamp ==
 // excerpt returns the summary of the part's report. If the part is valid, amend is called to adjust the summary.
 func (p Part) excerpt(amend func(*page.Excerpt)) page.Excerpt {
 	e := page.Excerpt{Link: page.Link{Href: p.Href, Text: "Full report (" + p.Name + ")"}}
+	if p.Pending {
+		e.Title = "The part " + p.Name + " is not measured yet"
+		return e
+	}
 	if p.Study == nil {
 		e.Stamp = "NO RESULT"
 		e.Reasons = []string{p.Missing}

@@ -1,0 +1,169 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/reports"
+	"github.com/raftmark/raftmark/reports/resulttest"
+)
+
+// compactSummaryOf returns what bench prints for a result before the two paths.
+func compactSummaryOf(t *testing.T, dir string) string {
+	t.Helper()
+	rendered, err := reports.RenderVectors(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored, err := result.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var out strings.Builder
+	printCompactSummary(&out, rendered, stored.Summary, []string{"raftmark"})
+	return out.String()
+}
+
+// wantOneScreen checks the size of a summary to which the two paths will be added.
+func wantOneScreen(t *testing.T, text string, linesMax int) {
+	t.Helper()
+	if n := strings.Count(text, "\n") + 2; n > linesMax {
+		t.Errorf("got %d lines with the paths, want at most %d:\n%s", n, linesMax, text)
+	}
+	for line := range strings.SplitSeq(text, "\n") {
+		if utf8.RuneCountInString(line) > 80 {
+			t.Errorf("got a line of over 80 columns: %s", line)
+		}
+	}
+}
+
+func TestCompactSummaryKeepsWhatChangesTheReading(t *testing.T) {
+	race.SkipSequential(t)
+	paused := func(percent float64) result.Finding {
+		return result.NewFinding(finding.HostPaused, 0, finding.Values{"percent": percent, "median_ms": 4.0, "max_ms": 9.0})
+	}
+	missed := result.NewFinding(finding.ReadsMissed, 0, finding.Values{"misses": 8, "reads": 9})
+
+	for want, f := range map[string]result.Finding{
+		"! Tail latencies include host pauses.": paused(2),
+		"up to 30.0% of the time":               paused(30),
+		"8 of 9 reads found no value":           missed,
+		"[nothing-measured]":                    result.NewFinding(finding.NothingMeasured, 0, nil),
+	} {
+		o := resulttest.Options{Arms: []string{"transport=tcp"}, Runs: 1, Trials: 3, Noops: 1, RatePS: 50}
+		o.Amend = func(s *result.Summary, _ *[]result.Trial) {
+			f.Arm = s.Arms[0].Name
+			s.Findings = []result.Finding{f}
+			if f.Severity.Fails() {
+				s.Verdict = result.VerdictInvalid
+			}
+		}
+		dir := filepath.Join(t.TempDir(), "result")
+		if err := resulttest.Write(dir, o); err != nil {
+			t.Fatal(err)
+		}
+
+		got := compactSummaryOf(t, dir)
+		if !strings.Contains(got, want) || strings.Contains(got, "median outage") == f.Severity.Fails() {
+			t.Errorf("got\n%swant %q, and the answer only if the result is valid", got, want)
+		}
+		wantOneScreen(t, got, 12)
+	}
+}
+
+func TestSummaryFlagIsChecked(t *testing.T) {
+	for _, command := range []string{"bench quick", "bench overview", "bench elections", "report missing"} {
+		wantRun(t, 2, `--summary "short": must be compact or full`, strings.Fields(command+" --summary short")...)
+	}
+}
+
+func TestOnlyCompactSummaryOmitsRoutineNotes(t *testing.T) {
+	for args, want := range map[string]bool{
+		"":                                   true,
+		"--summary compact":                  false,
+		"--summary compact --progress plain": true,
+		"--summary compact --progress json":  true,
+	} {
+		var f benchFlags
+		var out bytes.Buffer
+		cmd := &cobra.Command{}
+		cmd.SetOut(&out)
+		cmd.SetErr(&out)
+		f.bind(cmd)
+		if err := cmd.ParseFlags(strings.Fields(args)); err != nil {
+			t.Fatal(err)
+		}
+
+		progress := f.newProgress(cmd)
+		progress.update(bench.Update{Note: "routine"})
+		progress.update(bench.Update{Note: "no checkpoint", Warning: true})
+		if got := out.String(); strings.Contains(got, "routine") != want || !strings.Contains(got, "no checkpoint") {
+			t.Errorf("%q: got %q, want the warning, and the routine note: %v", args, got, want)
+		}
+	}
+}
+
+func TestProgressBarIncludesLaterParts(t *testing.T) {
+	bar := progressBar{started: time.Now(), part: "3/6 standard", later: 2 * time.Minute}
+	got := bar.advance(bench.Update{LeftS: 30, Run: 1, Runs: 4, Phase: "leader-kill", Trial: 2, Trials: 6})
+	if want := "2m30s left  3/6 standard  run 1/4  leader-kill 2/6"; !strings.HasSuffix(got, want) {
+		t.Errorf("got %q, want it to end with %q", got, want)
+	}
+}
+
+// The parts of the published overview take the place of measurements.
+func TestOverviewAnswersEarlyAndEndsOnOneScreen(t *testing.T) {
+	need.FullSuite(t)
+	need.Checkout(t, repoRoot)
+	race.SkipSequential(t)
+	loaded, _ := filepath.Glob(filepath.Join(repoRoot, "docs", "results", "*Z-failover-loaded"))
+	if len(loaded) == 0 {
+		t.Fatal("found no published overview")
+	}
+	published := strings.TrimSuffix(loaded[0], "failover-loaded")
+
+	var out, progress bytes.Buffer
+	dirs := map[string]string{}
+	cmd := newOverviewCommand(func(_ context.Context, o bench.Options) (bench.Outcome, error) {
+		if n := strings.Count(progress.String(), "/6 "); n != len(dirs) {
+			t.Errorf("got %d answers after %d parts:\n%s", n, len(dirs), &progress)
+		}
+
+		dirs[o.Scenario.Name] = o.Dir
+		if err := os.CopyFS(o.Dir, os.DirFS(published+o.Scenario.Name)); err != nil {
+			return bench.Outcome{}, err
+		}
+		stored, err := result.Open(o.Dir)
+		if err != nil {
+			return bench.Outcome{}, err
+		}
+		return bench.Outcome{Dir: o.Dir, Summary: stored.Summary}, nil
+	})
+	cmd.SetArgs([]string{"-o", t.TempDir(), "--summary", "compact"})
+	cmd.SetOut(&out)
+	cmd.SetErr(&progress)
+	if err := cmd.ExecuteContext(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+
+	if want := "the median commit takes"; !strings.Contains(progress.String(), want) {
+		t.Errorf("got the progress\n%swant %q in it", &progress, want)
+	}
+	summary, _, _ := strings.Cut(out.String(), "report: ")
+	wantOneScreen(t, summary, 30)
+	wantOneScreen(t, compactSummaryOf(t, dirs["latency"]), 20)
+}
