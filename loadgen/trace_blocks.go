@@ -5,6 +5,7 @@ import (
 	"container/heap"
 	"encoding/binary"
 	"iter"
+	"math/bits"
 	"slices"
 	"time"
 )
@@ -146,16 +147,21 @@ func (t *Trace) Between(from, to time.Duration) iter.Seq[*Entry] {
 	return func(yield func(*Entry) bool) {
 		blocks := t.blocksOf(from, to)
 		slices.SortFunc(blocks, func(a, b block) int { return cmp.Compare(a.first, b.first) })
-		var reading cursors
-		var spare []Entry
+		var reading, spare cursors
 		for len(blocks) > 0 || len(reading) > 0 {
 			if len(blocks) > 0 && (len(reading) == 0 || blocks[0].first <= reading[0].entry().Intended) {
-				if entries := t.read(spare[:0], blocks[0]); len(entries) > 0 {
-					slices.SortFunc(entries, func(a, b Entry) int { return bySchedule(&a, &b) })
-					heap.Push(&reading, &cursor{entries: entries})
+				c := &cursor{}
+				if n := len(spare); n > 0 {
+					c = spare[n-1]
+					spare = spare[:n-1]
+				}
+
+				c.entries = t.read(c.entries[:0], blocks[0])
+				if len(c.entries) > 0 {
+					c.sort(blocks[0])
+					heap.Push(&reading, c)
 				}
 				blocks = blocks[1:]
-				spare = nil
 				continue
 			}
 
@@ -169,7 +175,7 @@ func (t *Trace) Between(from, to time.Duration) iter.Seq[*Entry] {
 				heap.Fix(&reading, 0)
 			} else {
 				heap.Pop(&reading)
-				spare = c.entries
+				spare = append(spare, c)
 			}
 		}
 	}
@@ -185,10 +191,42 @@ func bySchedule(a, b *Entry) int {
 // cursor is a position in the sorted entries of a block.
 type cursor struct {
 	entries []Entry
-	at      int
+	order   []uint64 // sort keys, whose low indexBits are an index into entries
+	at      int      // in order
 }
 
-func (c *cursor) entry() *Entry { return &c.entries[c.at] }
+// A block has at most 1<<indexBits entries, because each field takes at least a byte.
+const (
+	indexBits = 11
+	indexMask = 1<<indexBits - 1
+	_         = uint(1<<indexBits - blockBytes/entryFields)
+)
+
+func (c *cursor) entry() *Entry { return &c.entries[c.order[c.at]&indexMask] }
+
+// sort moves the cursor to the first of its entries, which are those of b. It sorts integers, which is several times
+// faster than moving the entries.
+func (c *cursor) sort(b block) {
+	coarser := max(0, bits.Len64(uint64(b.last-b.first))+indexBits-64)
+	c.at = 0
+	c.order = slices.Grow(c.order[:0], len(c.entries))
+	for i := range c.entries {
+		c.order = append(c.order, uint64(c.entries[i].Intended-b.first)>>coarser<<indexBits|uint64(i))
+	}
+	slices.Sort(c.order)
+
+	exactly := func(x, y uint64) int { return bySchedule(&c.entries[x&indexMask], &c.entries[y&indexMask]) }
+	for rest := c.order; len(rest) > 0; {
+		ties := 1
+		for ties < len(rest) && rest[ties]>>indexBits == rest[0]>>indexBits {
+			ties++
+		}
+		if ties > 1 {
+			slices.SortFunc(rest[:ties], exactly)
+		}
+		rest = rest[ties:]
+	}
+}
 
 // cursors implements heap.Interface, with the earliest entry first.
 type cursors []*cursor

@@ -160,7 +160,11 @@ func (h *History) byKey() [][]*Op {
 	index := make(map[string]int, min(len(h.Ops), presizedKeysMax))
 	groupOf := make([]int, len(h.Ops))
 	var sizes []int
-	for i := range h.Ops {
+
+	// The final reads are in the order of their keys. Starting with them leaves little to sort.
+	first := max(0, slices.IndexFunc(h.Ops, func(op Op) bool { return op.Final }))
+	for n := range h.Ops {
+		i := (first + n) % len(h.Ops)
 		at, ok := index[h.Ops[i].Key]
 		if !ok {
 			at, sizes = len(sizes), append(sizes, 0)
