@@ -13,7 +13,7 @@ import (
 const resultOpBytes, temporaryOpBytes = 30, 80
 
 // checkDiskSpace returns an error if the operations of the arms do not fit into the free space of the result directory.
-// It does not count the nodes' data, whose size depends on the system. With a budget, only one round is certain.
+// The nodes' data has only a rough estimate, which causes a warning instead. With a budget, only one round is certain.
 func checkDiskSpace(arms []scenario.Arm, dir string, freeBytes uint64) error {
 	var operations, temporary float64
 	var names []string

@@ -56,6 +56,9 @@ type Options struct {
 	SSH, Kubectl string
 	// CalibrateEach is the duration of each calibration step. Default 800 ms, or down to 200 ms with a short budget.
 	CalibrateEach time.Duration
+	// Calibration is that of a recent experiment with local nodes, on the same host and disk. If it is set, only the
+	// transports that it lacks are calibrated.
+	Calibration *result.Calibration
 	// Again is the maximum number of runs to discard and repeat because of host interference: other busy processes, a host
 	// pause, a clock step, or a lagging network emulator. The summary lists each discarded run with its measurements.
 	// Paired rounds are repeated only if the interference broke them, and a round in slices counts once. Default 0. A

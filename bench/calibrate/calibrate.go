@@ -34,6 +34,8 @@ type Options struct {
 	// Transports lists the peer transports whose round-trip times are measured. Each measurement lasts min(Each,
 	// [TransportEachMax]). Default none.
 	Transports []Transport
+	// Earlier is a recent calibration of the same host and disk. Run then measures only the transports that it lacks.
+	Earlier *result.Calibration
 }
 
 // WithDefaults returns a copy with every zero field at its default.
@@ -56,6 +58,10 @@ func Run(ctx context.Context, opts Options) (result.Calibration, error) {
 	opts = opts.WithDefaults()
 	if err := opts.Validate(); err != nil {
 		return result.Calibration{}, fmt.Errorf("calibration options: %w", err)
+	}
+
+	if opts.Earlier != nil {
+		return extend(ctx, *opts.Earlier, opts)
 	}
 
 	var c result.Calibration

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/exchange"
@@ -28,6 +29,29 @@ type Transport struct {
 	// Links are optional fault rules that each endpoint applies to outgoing traffic. Link names this set of rules.
 	Links []faults.Rule
 	Link  string
+}
+
+// extend returns c with the round trips of opts.Transports, and measures those that c lacks.
+func extend(ctx context.Context, c result.Calibration, opts Options) (result.Calibration, error) {
+	var known []result.TransportRTT
+	var missing []Transport
+	for _, t := range opts.Transports {
+		i := slices.IndexFunc(c.Transports, func(rtt result.TransportRTT) bool {
+			return rtt.Name == t.Name && rtt.PayloadBytes == t.PayloadBytes && rtt.Link == t.Link
+		})
+		if i < 0 {
+			missing = append(missing, t)
+		} else {
+			known = append(known, c.Transports[i])
+		}
+	}
+
+	measured, err := measureTransports(ctx, opts.Dir, opts.Each, missing)
+	if err != nil {
+		return result.Calibration{}, fmt.Errorf("calibrate transports: %w", err)
+	}
+	c.Transports = append(known, measured...)
+	return c, nil
 }
 
 // measureTransports times the round trips of each transport between two endpoints in this process.

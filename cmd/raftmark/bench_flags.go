@@ -240,6 +240,7 @@ func (f *benchFlags) overrideClients(s *bench.Scenario) {
 		s.Closed.Proposers = f.clients
 	case s.Capacity != nil:
 		s.Capacity.Clients = f.clients
+		s.Capacity.ClientsMax = 0
 	case !movingRate(s):
 		removeFaults(s)
 		usual := bench.DefaultScenario()

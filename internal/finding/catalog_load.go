@@ -1,5 +1,7 @@
 package finding
 
+const adviceDiskSpace = "Free disk space, or choose a directory on a larger disk with --output."
+
 // loadKinds are the findings about the load.
 var loadKinds = []Kind{
 	{
@@ -90,13 +92,31 @@ var loadKinds = []Kind{
 		Severity: warning,
 		Message: "the closed loop may be limited by its {clients:0} clients and not by the system: the median service " +
 			"time is only {ratio:1} times the minimum",
-		Advice: "To measure the capacity, use more clients, or set closed.saturate.",
+		Advice: "To measure the capacity, use more clients, or set closed.saturate or capacity.clients_max.",
 	},
 	{
 		Code:     GeneratorLimit,
 		Severity: warning,
 		Message:  "the load generator may have limited the throughput",
 		Advice:   "The system may be faster. Give the load generator more CPUs or connections, or a host of its own.",
+	},
+	{
+		Code:     SearchRangeLimit,
+		Severity: warning,
+		Message:  "the cluster sustained {rate}, the highest rate of the search",
+		Advice:   "The system may be faster. Raise saturation.to.",
+	},
+	{
+		Code:     SearchDiskLimit,
+		Severity: warning,
+		Message:  "the search did not try {rate}, because its data would not fit into the {free_mb:0} MB of free disk space",
+		Advice:   adviceDiskSpace,
+	},
+	{
+		Code:     DiskFull,
+		Severity: warning,
+		Message:  "the nodes ran out of disk space, with {free_mb:0} MB free and a reserve of {reserve_mb:0} MB",
+		Advice:   adviceDiskSpace,
 	},
 	{
 		Code:     ProposalsFailed,

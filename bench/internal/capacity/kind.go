@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/run"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/turns"
@@ -19,15 +20,19 @@ import (
 // Kind implements the experiment.
 type Kind struct {
 	*run.Clusters
-	arms map[*experiment.Arm]*armRuns
+	arms   map[*experiment.Arm]*armRuns
+	growth growth
 }
 
 // armRuns holds the levels of each run of an arm.
-type armRuns struct{ points [][]result.ClosedPoint }
+type armRuns struct {
+	points  [][]result.ClosedPoint
+	fastest time.Duration // the minimum service time
+}
 
 // New returns the Kind for an experiment.
 func New(e *experiment.Experiment) *Kind {
-	k := &Kind{arms: experiment.Each(e, func(*experiment.Arm) *armRuns { return &armRuns{} })}
+	k := &Kind{arms: experiment.Each(e, func(*experiment.Arm) *armRuns { return &armRuns{fastest: loadgen.Forever} })}
 	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &levels{Run: r, kind: k} })
 	return k
 }
@@ -35,8 +40,9 @@ func New(e *experiment.Experiment) *Kind {
 // levels is the state of one run.
 type levels struct {
 	*run.Run
-	kind   *Kind
-	points []result.ClosedPoint
+	kind     *Kind
+	points   []result.ClosedPoint
+	finished bool
 }
 
 // Do measures each number of clients.
@@ -53,13 +59,20 @@ func (r *levels) Do(ctx context.Context) error {
 			}
 		}
 
-		for _, clients := range r.Scenario.Capacity.Clients {
+		for i, clients := range scenario.Levels(r.Scenario.Capacity) {
+			if i >= len(r.Scenario.Capacity.Clients) && !r.kind.growth.includes(i) {
+				break
+			}
+
 			l := &level{Run: r.Run, load: load, clients: clients, work: work}
+			l.done = func(perS float64) { r.kind.growth.observe(i, throughput{clients, perS}) }
 			if complete, err := l.measure(ctx); !complete {
 				return err
 			}
 			r.points = append(r.points, l.point(trace))
 		}
+
+		r.finished = true
 		return nil
 	})
 }
@@ -70,7 +83,7 @@ func (r *levels) Whole(time.Duration) bool { return false }
 // Record adds the levels of the run to its arm. It omits an unfinished run, unless it is the first.
 func (r *levels) Record(arm *experiment.Arm) {
 	runs := r.kind.arms[arm]
-	if len(r.points) == 0 || (len(r.points) < len(r.Scenario.Capacity.Clients) && len(runs.points) > 0) {
+	if len(r.points) == 0 || (!r.finished && len(runs.points) > 0) {
 		return
 	}
 
@@ -80,6 +93,7 @@ func (r *levels) Record(arm *experiment.Arm) {
 	}
 
 	runs.points = append(runs.points, r.points)
+	runs.fastest = min(runs.fastest, r.fastest())
 	r.kind.AddMeasured(host)
 	for _, p := range r.points {
 		if r.kind.Pairs == nil {
@@ -87,6 +101,19 @@ func (r *levels) Record(arm *experiment.Arm) {
 				experiment.ShortUs(int64(p.P50Us)))
 		}
 	}
+}
+
+// fastest returns the minimum service time of the more common class of operations, reads or writes. It includes the
+// first requests of each turn, which meet no queue.
+func (r *levels) fastest() time.Duration {
+	fastest := loadgen.Forever
+	writes := r.Scenario.Load.ReadShare <= 0.5
+	for e := range r.Ops.All() {
+		if e.Outcome == loadgen.OK && e.Kind.Writes() == writes {
+			fastest = min(fastest, e.Done-e.Intended)
+		}
+	}
+	return fastest
 }
 
 // Summarise adds the levels to the common cluster summary.
@@ -100,6 +127,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 	if len(sum.Closed) == 0 {
 		findings = append(findings, result.NewFinding(finding.NothingMeasured, 0, nil))
 	}
+	findings = append(findings, concurrencyLimit(sum.Closed, float64(k.arms[arm].fastest.Microseconds()))...)
 	return slices.Concat(findings, generatorLimits(sum.Closed, runtime.GOMAXPROCS(0)))
 }
 
@@ -120,6 +148,8 @@ func generatorLimits(points []result.ClosedPoint, cpus int) (findings []result.F
 			why = fmt.Sprintf("the clients spent %.0f%% of their time waiting to send", 100*p.Unsent)
 			if c := p.Connections; c.DepthMax == 1 && c.Max < p.Proposers {
 				why += fmt.Sprintf(", and had only %d connections", c.Max)
+			} else if limit := c.Max * c.DepthMax; limit > 0 && limit < p.Proposers {
+				why += fmt.Sprintf(", and had at most %d requests in flight; raise --conns", limit)
 			}
 		} else {
 			continue

@@ -40,10 +40,13 @@ type level struct {
 	load    *loadgen.Generator
 	clients int
 	work    *background // nil unless the nodes run on this host
+	// done receives an estimate of the throughput in the last turn, and so before any other arm continues.
+	done func(perS float64)
 
 	latency    time.Duration // the mean of the warm-up
 	slices     []hostwatch.Span
 	used       usage         // in the slices, including their lead-in
+	loaded     time.Duration // the length of the slices, including their lead-in
 	background time.Duration // the nodes' CPU time between and after the slices
 }
 
@@ -129,6 +132,12 @@ func (l *level) slice(ctx context.Context, lead, length time.Duration) (time.Dur
 
 	l.slices = append(l.slices, s)
 	l.used.add(before, l.read(ctx))
+	l.loaded += lead + s.Length()
+	if hostwatch.Total(l.slices) >= time.Duration(l.Scenario.Steady) {
+		draining := int64(len(l.slices) * l.clients) // these completed after their slice
+		l.done(float64(max(0, l.used.ok-draining)) / l.loaded.Seconds())
+	}
+
 	if l.used.notOK > 0 && l.Participant() != nil {
 		return 0, &experiment.MisleadingError{Why: fmt.Sprintf("%d requests failed", l.used.notOK), Stalled: true}
 	}

@@ -63,7 +63,7 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 		return fmt.Sprintf("%.0f nodes are too many for %g CPUs", nodes, host.CPUQuota)
 	}
 
-	return ""
+	return lacksSpace(e.FreeBytes(), arms...)
 }
 
 // runInSlices executes one round of arms that are compared with each other, if they can take turns in slices. It

@@ -106,6 +106,7 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 // EachRun executes the runs of all rounds. It stops at the first error other than [ErrAgain]. A run's directory is
 // removed unless the run fails, violates safety, or sets [Arm.KeepData].
 func (e *Experiment) EachRun(ctx context.Context, run RunFunc) error {
+	e.warnOfDiskSpace()
 	return e.EachRound(ctx, func(number int, arms []*Arm) error {
 		for _, group := range e.groups(arms) {
 			whole, err := e.runInSlices(ctx, group, number, run)
@@ -266,6 +267,9 @@ func (e *Experiment) runOnce(ctx context.Context, arm *Arm, number int, run RunF
 			err = nil
 		} else if e.Pairs != nil {
 			arm.Scenario.Runs = number
+		}
+		if !again {
+			e.reportFullDisk(arm)
 		}
 		return !arm.KeepData && !slices.ContainsFunc(arm.Findings[before:], Unsafe), err
 	})

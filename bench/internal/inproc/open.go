@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
@@ -24,6 +25,9 @@ import (
 // openTimeout is the timeout of an open-loop command. It is far longer than any measured outage.
 const openTimeout = 10 * time.Second
 
+// backlogWaitMin is the minimum wait for the commands of an open loop that has ended.
+const backlogWaitMin = 500 * time.Millisecond
+
 // coreTarget proposes the generator's operations to a system, with one goroutine per operation.
 type coreTarget struct {
 	system System
@@ -31,6 +35,9 @@ type coreTarget struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	work   sync.WaitGroup
+
+	submitted, answered atomic.Int64
+	abandoned           atomic.Bool
 }
 
 func newCoreTarget(system System, clk clock.Clock) *coreTarget {
@@ -40,6 +47,7 @@ func newCoreTarget(system System, clk clock.Clock) *coreTarget {
 
 // Submit proposes op. A command that was not acknowledged may have been applied.
 func (t *coreTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+	t.submitted.Add(1)
 	t.work.Go(func() {
 		op.Sent = t.clock.Now()
 		op.Attempts = 1
@@ -49,8 +57,22 @@ func (t *coreTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 		if op.Err != nil {
 			op.Outcome = loadgen.Unknown
 		}
+		if op.Err != nil && t.abandoned.Load() {
+			op.Deadline = op.Done // the latency is known only to exceed the time until now
+		}
+
+		t.answered.Add(1)
 		done(op)
 	})
+}
+
+// abandonBacklog cancels the operations in flight if they are the majority. Waiting for them would only time the queue
+// of an overloaded system.
+func (t *coreTarget) abandonBacklog() {
+	if answered := t.answered.Load(); answered > 0 && 2*answered < t.submitted.Load() {
+		t.abandoned.Store(true)
+		t.cancel()
+	}
 }
 
 // Close cancels the in-flight operations and waits for them.
@@ -93,6 +115,11 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		generator, err := loadgen.New(load, target, histograms)
 		if err != nil {
 			return err
+		}
+
+		if i == len(s.Open.Rates)-1 && s.Stops == nil { // otherwise, the backlog would delay the next measurement
+			length := load.Warmup + load.Duration
+			defer time.AfterFunc(length+max(length, backlogWaitMin), target.abandonBacklog).Stop()
 		}
 
 		before, _ := workOf(system)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -137,6 +138,7 @@ func statusOf(a *server.Status) NodeStatus {
 		Last:          uint64(a.Raft.LastIndex),
 		SnapshotBytes: a.Metrics.SnapshotBytesReceived,
 		writes:        a.Metrics.Writes,
+		disk:          a.Disk,
 		cpu:           time.Duration(a.CPUNs),
 	}
 
@@ -243,7 +245,7 @@ func (p *processes) Release() error {
 	if p.disposable {
 		var nodes sync.WaitGroup
 		for _, node := range p.Cluster.Nodes() {
-			nodes.Go(func() { _, _, _ = node.Kill() }) // the call below stops a node that remains
+			nodes.Go(func() { p.discard(node) })
 		}
 		nodes.Wait()
 	}
@@ -252,6 +254,15 @@ func (p *processes) Release() error {
 		err = errors.Join(err, p.lab.Close())
 	}
 	return err
+}
+
+// discard kills a node and deletes its local data, which is faster for all nodes at once. After an error, the node is
+// stopped with its cluster, and its data is deleted with the run's directory.
+func (p *processes) discard(node *cluster.Node) {
+	_, _, err := node.Kill()
+	if err == nil && filepath.Dir(node.DataDir()) == node.Dir() {
+		_ = os.RemoveAll(node.DataDir())
+	}
 }
 
 // Stages collects the traces of all nodes. The sample is empty if there is no leader or it does not respond.
@@ -295,8 +306,9 @@ type NodeStatus struct {
 	First, Last   uint64 // the log holds the indexes (First, Last]
 	SnapshotBytes uint64 // received since the process started
 
-	writes       uint64                  // synced log writes since the process started
-	cpu          time.Duration           // of the process
+	writes       uint64        // synced log writes since the process started
+	cpu          time.Duration // of the process
+	disk         server.DiskStatus
 	messagesSent uint64                  // to other nodes, of all message types
 	socket       transport.SocketMetrics // zero if the transport has no socket metrics
 	fec          *transport.FECMetrics   // nil without forward error correction

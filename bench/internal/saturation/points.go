@@ -76,6 +76,11 @@ func (r *search) saturate(ctx context.Context) error {
 		if !more || (r.late() && r.rates.low >= 0) {
 			break
 		}
+		if r.rates.low >= 0 && r.highestFitting(number, o.Hold, shortSpaceShare) < number {
+			r.rates.bound = result.BoundRange
+			break
+		}
+
 		p := &heldPoint{phase: result.SaturationSearch, share: -1, rate: rateOf(o, number), number: number, attempt: attempt}
 		if settled, err := r.attempt(ctx, p, o.Hold); err != nil || !settled {
 			return err
@@ -152,6 +157,14 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	r.rates.beginConfirmation()
 
 	for attempt, invalid := 1, 0; !r.confirmed && r.rates.low >= 0; attempt++ {
+		if err := r.rest(ctx); err != nil {
+			return false, err
+		}
+		if !r.fitConfirmation() {
+			r.confirmed = r.rates.settle()
+			break
+		}
+
 		p := &heldPoint{
 			phase:   result.SaturationSearch,
 			share:   -1,
@@ -161,10 +174,8 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 			confirm: true,
 		}
 
-		if err := r.rest(ctx); err != nil {
-			return false, err
-		}
 		if settled, err := r.attempt(ctx, p, o.Confirm); err != nil || !settled {
+			r.confirmed = r.DiskFull() && r.rates.settle()
 			return false, err
 		}
 		if p.outcome == result.OutcomeHeld {
@@ -267,6 +278,11 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	}
 
 	settled, err = r.settleSaturated(ctx)
+	if r.DiskFull() && p.outcome != result.OutcomeHeld { // no further attempt would measure the cluster
+		p.outcome = result.OutcomeInvalid
+		r.rates.bound = result.BoundRange
+		return false, err
+	}
 	if settled && p.outcome != result.OutcomeHeld && !p.confirm {
 		err = r.rest(ctx)
 	}
@@ -470,13 +486,15 @@ func (r *search) settleSaturated(ctx context.Context) (bool, error) {
 // Kind implements the experiment that searches for the highest rate that a cluster sustains.
 type Kind struct {
 	*run.Clusters
-	sums     map[*experiment.Arm]*armSums
-	teardown time.Duration // how long the next run waits; see teardownMax
+	sums      map[*experiment.Arm]*armSums
+	teardown  time.Duration  // how long the next run waits; see teardownMax
+	freeBytes func() float64 // of the disk
 }
 
 // New returns the Kind for an experiment.
 func New(e *experiment.Experiment) *Kind {
 	k := &Kind{sums: experiment.Each(e, func(*experiment.Arm) *armSums { return &armSums{} })}
+	k.freeBytes = e.FreeBytes
 	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &search{Run: r, kind: k} })
 	return k
 }
@@ -490,7 +508,8 @@ type search struct {
 	burst     *float64 // the highest rate that any attempt sustained; nil if there is no confirmation
 	confirmed bool
 	began     time.Duration
-	excused   time.Duration // see excuse
+	excused   time.Duration  // see excuse
+	diskLimit finding.Values // set if a rate did not fit on the disk
 	// knee is the highest sustained rate, and limit and above are the two lowest missed rates; see keepTelemetry.
 	knee, limit, above *heldPoint
 

@@ -56,6 +56,7 @@ func (r *search) Record(a *experiment.Arm) {
 	if knee, ok := r.rates.knee(); ok && !unconfirmed {
 		rate := rateOf(o, knee)
 		run.KneePerS = &rate
+		r.Findings = append(r.Findings, r.limits(knee)...)
 		run.WholePerS = new(wholeKnee(r.points, o, rate))
 		for _, p := range r.points {
 			if p.number == knee && p.outcome == result.OutcomeHeld {

@@ -31,7 +31,25 @@ func capacityIgnores(Scenario) []effectRule {
 // Capacity configures a closed loop through the client port: each client sends its next operation when it has the reply
 // to the previous one. Each number of clients gets the scenario's warm-up and steady phase, on the same cluster.
 type Capacity struct {
-	Clients []int `yaml:"clients"`
+	Clients    []int `yaml:"clients"`
+	ClientsMax int   `yaml:"clients_max,omitempty"`
+}
+
+// clientsGrowth is the factor between the levels that capacity.clients_max adds.
+const clientsGrowth = 4
+
+// Levels returns the numbers of clients that a run may measure: those of c.Clients, and then those up to c.ClientsMax.
+func Levels(c *Capacity) []int {
+	levels := slices.Clone(c.Clients)
+	if len(levels) == 0 {
+		return nil
+	}
+
+	for n := slices.Max(levels); n > 0 && n < min(c.ClientsMax, loadgen.ClientsMax); {
+		n = min(n*clientsGrowth, c.ClientsMax)
+		levels = append(levels, n)
+	}
+	return levels
 }
 
 // DefaultCapacity returns the defaults of the capacity section.
@@ -48,7 +66,7 @@ func (c *Capacity) clone() *Capacity {
 	if c == nil {
 		return nil
 	}
-	return &Capacity{Clients: slices.Clone(c.Clients)}
+	return &Capacity{Clients: slices.Clone(c.Clients), ClientsMax: c.ClientsMax}
 }
 
 func (s Scenario) validateCapacity(f *fieldErrors) {
@@ -64,9 +82,13 @@ func (s Scenario) validateCapacity(f *fieldErrors) {
 		f.need(n >= 1 && int64(n) <= limit && !slices.Contains(clients[:i], n), fmt.Sprintf("%s[%d]", at, i), n,
 			"1 to %d, and listed once", limit)
 	}
+	f.need(s.Capacity.ClientsMax >= 0 && int64(s.Capacity.ClientsMax) <= limit, "capacity.clients_max",
+		s.Capacity.ClientsMax, "0 to %d", limit)
 }
 
-// plannedCapacity allows half of the time under load for reading the writes back.
+// plannedCapacity allows half of the time under load for reading the writes back. It assumes that
+// capacity.clients_max adds one level.
 func (s Scenario) plannedCapacity() time.Duration {
-	return runOverhead + time.Duration(len(s.Capacity.Clients))*time.Duration(s.Warmup+s.Steady)*3/2
+	levels := min(len(Levels(s.Capacity)), len(s.Capacity.Clients)+1)
+	return runOverhead + time.Duration(levels)*time.Duration(s.Warmup+s.Steady)*3/2
 }

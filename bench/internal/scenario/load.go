@@ -115,7 +115,7 @@ func LoadOptions(s Scenario) loadgen.Options {
 		o.Workload.InsertShare = safetyInsertShare
 	}
 	if s.Capacity != nil {
-		o.Closed, o.Clients, o.Warmup = true, slices.Max(s.Capacity.Clients), 0
+		o.Closed, o.Clients, o.Warmup = true, slices.Max(Levels(s.Capacity)), 0
 		return o
 	}
 

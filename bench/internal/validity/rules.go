@@ -34,6 +34,8 @@ func Rules() []Rule {
 			"failure.", weighLag},
 		{"`load.lag_tolerance`", "Send lag within it is a warning.", tolerateLag},
 		{"overload", "If operations queued up and the generator was on time, the symptoms are overload.", overload},
+		{"full disk", "If operations failed or queued up in a run with `disk-full`, that finding is invalid, and its " +
+			"symptoms are warnings.", fullDisk},
 	}
 }
 
@@ -184,5 +186,27 @@ func tolerateLag(findings []result.Finding, c Conditions) []result.Finding {
 
 func overload(findings []result.Finding, _ Conditions) []result.Finding {
 	result.AttributeOverload(findings)
+	return findings
+}
+
+// fullDisk makes a full disk the reason for the verdict, in place of symptoms whose advice is to change the load.
+func fullDisk(findings []result.Finding, _ Conditions) []result.Finding {
+	for i, f := range findings {
+		cause := slices.IndexFunc(findings, func(full result.Finding) bool {
+			return full.Code == finding.DiskFull && (full.Run == f.Run || full.Run == 0 || f.Run == 0)
+		})
+		if cause < 0 || !f.Severity.Fails() {
+			continue
+		}
+
+		symptom := finding.Of(string(f.Code)).Symptom || is(f, finding.FirstRateMissed, finding.RateNotSustained,
+			finding.ClosedLoopStalled, finding.SearchStopped, finding.SearchNotSettled, finding.NotSettled)
+		if symptom {
+			findings[i].Severity = result.SeverityWarning
+		}
+		if symptom || is(f, finding.EndedEarly, finding.ReplicasBehind) {
+			findings[cause].Severity = result.SeverityInvalid
+		}
+	}
 	return findings
 }

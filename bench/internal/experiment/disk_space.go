@@ -1,0 +1,52 @@
+package experiment
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/storage"
+)
+
+// FreeBytes returns the free disk space of the result directory. It is infinite if it is unknown.
+func (e *Experiment) FreeBytes() float64 {
+	space, err := storage.MeasureSpace(e.Dir)
+	if err != nil {
+		return math.Inf(1)
+	}
+	return float64(space.FreeBytes)
+}
+
+// lacksSpace explains why the data of arms that run at once may not fit into freeBytes, or returns "".
+func lacksSpace(freeBytes float64, arms ...*Arm) string {
+	var data, reserve float64
+	for _, arm := range arms {
+		data += scenario.PlannedData(arm.Scenario)
+		reserve = max(reserve, scenario.DiskReserve(arm.Scenario))
+	}
+
+	if data == 0 || data+reserve <= freeBytes {
+		return ""
+	}
+	return fmt.Sprintf("the nodes may need %.0f MB of disk space, and %.0f MB are free", (data+reserve)/1e6, freeBytes/1e6)
+}
+
+// warnOfDiskSpace warns of the first arm whose data may not fit. The estimate is too rough to refuse the experiment.
+func (e *Experiment) warnOfDiskSpace() {
+	free := e.FreeBytes()
+	for _, arm := range e.Arms {
+		if why := lacksSpace(free, arm); why != "" {
+			e.Progress.Warn(why + " in " + e.Dir)
+			return
+		}
+	}
+}
+
+// reportFullDisk adds a finding if a run has left the local disk full. The run's data must still exist.
+func (e *Experiment) reportFullDisk(arm *Arm) {
+	free := e.FreeBytes()
+	if reserve := scenario.DiskReserve(arm.Scenario); scenario.UsesLocalDisk(arm.Scenario) && free < reserve {
+		arm.ReportOnce(finding.DiskFull, finding.Values{"free_mb": free / 1e6, "reserve_mb": reserve / 1e6})
+	}
+}
