@@ -30,6 +30,7 @@ const overviewDescription = "Commit latency, throughput, batching and pipelining
 type overviewCommand struct {
 	benchFlags
 	measure func(context.Context, bench.Options) (bench.Outcome, error)
+	sizes   overviewSizes
 }
 
 func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outcome, error)) *cobra.Command {
@@ -96,12 +97,13 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
-	if err := o.followNetwork(cmd, parts); err != nil {
+	if err := o.sizeForNetwork(cmd, parts, &index); err != nil {
 		return startError(cmd, err)
 	}
 
 	usual := outputDir("", overview.Name)
 	dir := cmp.Or(o.out, usual)
+	o.sizes.dir = dir
 	parent := cmp.Or(o.out, filepath.Dir(usual))
 	var scenarios []bench.Scenario
 	var notes []string
@@ -188,6 +190,7 @@ func (o *overviewCommand) runParts(
 		progress.beginPart(i, parts)
 
 		outcome, err := o.measure(cmd.Context(), part)
+		err = errors.Join(err, o.sizes.useCalibration(outcome.Summary.Calibration, parts[i+1:], all[i+1:]))
 		addToPage(page, progress, i, parts)
 		if outcome.Dir == "" {
 			return outcome.Summary, startError(cmd, err)

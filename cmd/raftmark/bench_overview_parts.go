@@ -7,7 +7,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -200,29 +199,6 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 		return nil, fmt.Errorf("%s: axes: must be left out, because the overview compares %s", file, plan.Compared)
 	}
 	return p, nil
-}
-
-// followNetwork adapts the built-in parts to the emulated round trip, and to that of the hosts.
-func (o *overviewCommand) followNetwork(cmd *cobra.Command, parts []*overviewPart) error {
-	var measured time.Duration
-	if first := parts[0]; first.Placement == bench.PlacementRemote {
-		found, err := bench.CheckHosts(cmd.Context(), first.flags.options(first.Scenario))
-		if err != nil {
-			return err
-		}
-		measured = sequence.RoundTrip(found)
-	}
-
-	for _, p := range parts {
-		if p.custom {
-			continue
-		}
-		sequence.FollowNetwork(&p.Scenario, measured, func(key string) bool {
-			return cmd.Flags().Changed(key) ||
-				slices.ContainsFunc(o.axes, func(setting string) bool { return strings.HasPrefix(setting, key+"=") })
-		})
-	}
-	return nil
 }
 
 // assignThresholds gives each threshold to the part that answers for its metric. The others have different loads.

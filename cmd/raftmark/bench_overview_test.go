@@ -113,7 +113,7 @@ func overviewParts(t *testing.T, args ...string) (map[string]*overviewPart, over
 	}
 	parts, index, err := o.parts(cmd, cmd.Flags().Args())
 	if err == nil {
-		err = o.followNetwork(cmd, parts)
+		err = o.sizeForNetwork(cmd, parts, &index)
 	}
 	if err != nil {
 		t.Fatalf("%q: %v", args, err)

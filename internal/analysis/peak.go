@@ -17,6 +17,17 @@ func Peak(arm *result.Arm) (best result.ClosedPoint) {
 	return best
 }
 
+// ListedLevels returns the levels of an arm's closed loop without those that capacity.clients_max added, which can
+// differ between repeats.
+func ListedLevels(arm *result.Arm) []result.ClosedPoint {
+	section, _ := arm.Config["capacity"].(map[string]any)
+	listed, _ := section["clients"].([]any)
+	if section["clients_max"] == nil {
+		return arm.Closed
+	}
+	return arm.Closed[:min(len(listed), len(arm.Closed))]
+}
+
 // AtPeak returns the key of a metric at an arm's [Peak].
 func AtPeak(arm *result.Arm, name string) Key { return Key{Name: name, At: ClosedPoint(Peak(arm))} }
 

@@ -63,7 +63,11 @@ func measuredOf(arm *result.Arm) (all measurements) {
 		all.cost("response p99", "ms", s.ResponseUs.P99, 1000, s.Bounded("p99"))
 	}
 
-	all.closed(arm.Closed)
+	listed := analysis.ListedLevels(arm)
+	if peak := analysis.Peak(arm); len(listed) < len(arm.Closed) {
+		all.rate("peak throughput, "+format.Bytes(float64(peak.PayloadBytes)), "ops/s", peak.PerS, peak.Disturbed)
+	}
+	all.closed(listed)
 	for _, f := range arm.Faults {
 		if f.Kind != result.KindNoOp {
 			all.cost("outage p50 after "+f.Kind, "ms", f.OutageMs.P50, 1, f.Disturbed)
@@ -87,8 +91,9 @@ func ratiosOf(r *result.Result, arm *result.Arm) (all measurements) {
 	}
 
 	keys := []analysis.Key{{Name: named.CommitP50}, {Name: named.ResponseP50}}
-	if n := len(arm.Closed); n > 0 {
-		keys = []analysis.Key{{Name: named.Throughput, At: analysis.ClosedPoint(arm.Closed[n-1])}}
+	levels := analysis.ListedLevels(arm)
+	if n := len(levels); n > 0 {
+		keys = []analysis.Key{{Name: named.Throughput, At: analysis.ClosedPoint(levels[n-1])}}
 	}
 
 	ratios := analysis.Ratios(r, first.Name, arm.Name)
@@ -96,7 +101,7 @@ func ratiosOf(r *result.Result, arm *result.Arm) (all measurements) {
 		if c, ok := ratios(key); ok {
 			name := strings.ReplaceAll(key.Name, ".", " ")
 			if key.At != "" {
-				name += ", " + format.Plural(arm.Closed[len(arm.Closed)-1].Proposers, "client") + ","
+				name += ", " + format.Plural(levels[len(levels)-1].Proposers, "client") + ","
 			}
 			all = append(all, measured{
 				metric: metric{name + " relative to " + values[0], "multiples", key.HigherIsBetter()},

@@ -59,6 +59,9 @@ func (t topic) of(r *result.Result, arm *result.Arm, time coverage) (kept []anal
 			best.At = "peak" // the other overview may have its peak at another level
 			kept = append(kept, best)
 		}
+		for _, added := range arm.Closed[len(analysis.ListedLevels(arm)):] {
+			kept = slices.DeleteFunc(kept, func(m analysis.Metric) bool { return m.At == analysis.ClosedPoint(added) })
+		}
 	}
 	return kept
 }

@@ -49,6 +49,8 @@ type Index struct {
 	Parts map[string]string `json:"parts"`
 	// Omitted maps each part that cannot apply to the settings to a sentence that says why.
 	Omitted map[string]string `json:"omitted,omitempty"`
+	// Sized maps each part whose defaults were too low for the network or the disk to a sentence that says what it got.
+	Sized map[string]string `json:"sized,omitempty"`
 	// Compared is the axis whose values the overview compares, if any.
 	Compared string `json:"compared,omitempty"`
 }

@@ -48,13 +48,14 @@ func (p Plan) Adapt(s *bench.Scenario) {
 	}
 	if p.budgeted(s.Name) {
 		s.Runs = 1
-		s.Steady = max(s.Steady, bench.Duration(2*time.Second)) // a round's start and checks take as long
+		s.Steady = bench.Duration(2 * time.Second) // a round's start and checks take as long
 	}
 	if p.Compared != "" && s.Name == overview.Standard {
 		s.Runs = 2
 	}
 
 	if p.Foreign() {
+		s.Trial.Settle = max(s.Trial.Settle, bench.Duration(300*time.Millisecond)) // their catch-up is not observable
 		s.Tracing = bench.DefaultScenario().Tracing
 		if slices.Contains([]string{overview.Latency, overview.Standard}, s.Name) {
 			s.Load.Rate = foreignRate
@@ -69,54 +70,4 @@ func (p Plan) ShareBudget(s *bench.Scenario) {
 	if p.budgeted(s.Name) && (p.Compared != "" || len(s.Axes) > 0) {
 		s.Budget = bench.Duration(cmp.Or(p.Budget, comparedBudget) / 2)
 	}
-}
-
-// FollowNetwork raises the limits and the lengths of a shortened part that are too low for its round trip, which is the
-// measured one plus the emulated one. given reports whether the user has set a flag or an axis.
-func FollowNetwork(s *bench.Scenario, measured time.Duration, given func(string) bool) {
-	var trip bench.Duration
-	arms, _ := bench.Arms(*s) // the caller has validated them
-	for _, arm := range arms {
-		trip = max(trip, bench.Duration(measured)+2*arm.Scenario.Link.Delay)
-	}
-
-	raise := func(flag string, d *bench.Duration, trips bench.Duration) {
-		if !given(flag) {
-			*d = max(*d, trips*trip)
-		}
-	}
-
-	switch {
-	case s.Saturation != nil:
-		raise("slo_p99", &s.Saturation.SLOP99, 5)
-	case s.Closed != nil:
-		raise("warmup", &s.Closed.Warmup, 20) // the proposers double with each round trip
-		raise("duration", &s.Closed.Duration, 12)
-	case s.Capacity != nil:
-		raise("warmup", &s.Warmup, 20)
-		raise("duration", &s.Steady, 60)
-		if s.Budget > 0 {
-			raise("budget", &s.Budget, 4000) // about seven rounds of two sides
-		}
-		const perS, clientsMax = 40_000, 4096 // enough clients that the round trip alone allows this rate
-		if !given("clients") {
-			s.Capacity.Clients[0] = max(s.Capacity.Clients[0], min(clientsMax, int(perS*time.Duration(trip).Seconds())))
-		}
-	}
-}
-
-// RoundTrip returns the longest round trip of a write on hosts: from the client to a node, and on to another node.
-// It is rounded up to a power of two in milliseconds, so that repeats get the same load and stay comparable.
-func RoundTrip(found bench.HostsFound) time.Duration {
-	var clientUs float64
-	for _, host := range found.Hosts {
-		if host.RoundTripUs.P50 != nil {
-			clientUs = max(clientUs, *host.RoundTripUs.P50)
-		}
-	}
-	trip := time.Millisecond
-	for trip < found.Slowest()+time.Duration(clientUs)*time.Microsecond {
-		trip *= 2
-	}
-	return trip
 }

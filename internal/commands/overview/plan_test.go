@@ -19,7 +19,7 @@ func TestDefaultsFollowTheRoundTripOfHosts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		FollowNetwork(&s, trip, func(string) bool { return given })
+		Size(&s, Host{RoundTrip: trip}, func(string) bool { return given })
 		if got := s.Saturation.SLOP99.String(); got != want {
 			t.Errorf("round trip %v, limit given %t: got the limit %s, want %s", trip, given, got, want)
 		}
@@ -41,7 +41,7 @@ func TestDefaultBudgetFollowsTheRoundTrip(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.plan.ShareBudget(&s)
-		FollowNetwork(&s, c.trip, func(flag string) bool { return flag == "budget" && c.plan.Budget > 0 })
+		Size(&s, Host{RoundTrip: c.trip}, func(flag string) bool { return flag == "budget" && c.plan.Budget > 0 })
 		if got := time.Duration(s.Budget); got != c.want {
 			t.Errorf("%+v with a round trip of %v: got the budget %v, want %v", c.plan, c.trip, got, c.want)
 		}

@@ -25,7 +25,8 @@ const (
 // Measure runs part number i, counted from 0. Its error has the exit code of that part.
 type Measure func(i int, part bench.Options) (result.Summary, error)
 
-// Run measures the parts in order until ctx is canceled, and returns their errors.
+// Run measures the parts in order until ctx is canceled, and returns their errors. measure may change the elements of
+// parts that have not run yet.
 func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []error) {
 	var search result.Summary
 	for i, part := range parts {

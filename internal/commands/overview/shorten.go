@@ -12,6 +12,10 @@ import (
 // about six minutes.
 func Shorten(s *bench.Scenario) {
 	switch s.Name {
+	case overview.Latency: // the same measured time, with one start less
+		s.Runs = 5
+		s.Steady = bench.Duration(2400 * time.Millisecond)
+
 	case overview.Throughput, overview.Loaded: // one search per transport takes minutes, and cannot rank them
 		s.Transport = "tcp"
 		s.Axes = nil
@@ -44,7 +48,8 @@ func Shorten(s *bench.Scenario) {
 		s.Steady = bench.Duration(6 * time.Second) // in a shorter phase, one slow second counts as drift
 
 		s.Faults = []bench.FaultPlan{{Kind: result.KindLeaderKill, Trials: 6}} // the minimum for an interval of the median
-		s.Trial.Settle, s.Trial.Watch = bench.Duration(300*time.Millisecond), bench.Duration(300*time.Millisecond)
+		s.Trial.Settle = bench.Duration(100 * time.Millisecond)                // the previous trial has waited for the recovery
+		s.Trial.Watch = bench.Duration(300 * time.Millisecond)
 		s.Axes["disconnect_hints"] = []string{"false", "true"}
 	}
 }

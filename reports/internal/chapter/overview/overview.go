@@ -27,6 +27,7 @@ func New(parts []Part, x overview.Index) Report {
 	r := Report{PartAnswers: map[string]string{}}
 	named := map[string]Part{}
 	for _, p := range parts {
+		p.sized = x.Sized[p.Name]
 		named[p.Name] = p
 	}
 

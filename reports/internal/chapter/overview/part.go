@@ -27,6 +27,8 @@ type Part struct {
 	Href         string // link to the part's page, relative to the overview's page
 	Chapter      layout.Chapter
 	Report       layout.Report
+
+	sized string // see overview.Index.Sized
 }
 
 // WithoutDetails drops the charts and sections that the overview does not quote. They refer to many operations, which
@@ -74,12 +76,16 @@ func (p Part) excerpt(amend func(*page.Excerpt)) page.Excerpt {
 	e.Title = p.sentence(cmp.Or(p.Chapter.Title, "nothing was measured"))
 	shared := layout.HostCautions(p.Study) // the overview lists these cautions once for all parts
 	e.Cautions = slices.DeleteFunc(slices.Clone(d.Cautions), func(c string) bool { return slices.Contains(shared, c) })
+	e.Cautions = append(e.Cautions, p.limits()...)
 	if p.count(finding.NotSettled) > 0 {
 		e.Cautions = append(e.Cautions, "The cluster did not settle after a fault, so the remaining trials were skipped.")
 	}
 
 	e.TailCautions = d.TailCautions
 	e.Overloaded, e.Trust = d.Overloaded, []string{p.setup()}
+	if p.sized != "" {
+		e.Trust = append(e.Trust, p.sized)
+	}
 	amend(&e)
 	e.First = layout.Present(e.First...)
 	return e

@@ -1,0 +1,65 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/testkit/race"
+)
+
+func TestOverviewIsSizedByItsFirstCalibration(t *testing.T) {
+	race.SkipSequential(t)
+	for _, c := range []struct {
+		fsyncUs           float64
+		args, want, sized string
+	}{
+		{100, "", `50ms {[256] 4096} ""`, ""},
+		{5000, "", `200ms {[1024] 4096} ""`, "slo_p99 200ms"},
+		{10_000, "", `200ms {[1024] 4096} ""`, "slo_p99 200ms"},
+		{30_000, "", `500ms {[4096] 16384} "16"`, "16 connections"},
+		{100, "-L sync_delay=30ms", `500ms {[4096] 16384} "16"`, "16 connections"},
+		{30_000, "-L sync=none", `50ms {[256] 4096} ""`, ""},
+		{30_000, "-L slo_p99=70ms -c 32 --conns 2", `70ms {[32] 0} "2"`, ""},
+	} {
+		ran := map[string]bench.Scenario{}
+		cmd := newOverviewCommand(func(_ context.Context, o bench.Options) (bench.Outcome, error) {
+			if err := o.Scenario.Validate(); err != nil || (o.Calibration == nil) != (len(ran) == 0) {
+				t.Errorf("%s: got the error %v and the calibration %v", o.Scenario.Name, err, o.Calibration)
+			}
+			ran[o.Scenario.Name] = o.Scenario
+
+			summary := result.Summary{Verdict: result.VerdictOK}
+			summary.Calibration.FsyncUs = result.Quantiles{N: 20, P50: &c.fsyncUs}
+			return bench.Outcome{Dir: o.Dir, Summary: summary}, nil
+		})
+
+		dir := t.TempDir()
+		cmd.SetArgs(append(strings.Fields(c.args), "--no-faults", "-o", dir))
+		cmd.SetOut(io.Discard)
+		cmd.SetErr(io.Discard)
+		if err := cmd.ExecuteContext(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+
+		capacity := ran[overview.Capacity]
+		got := fmt.Sprintf("%v %v %q", ran[overview.Throughput].Saturation.SLOP99, *capacity.Capacity, capacity.Load.Conns)
+		index, err := overview.Read(dir)
+		sized := index.Sized[overview.Throughput]
+		if err != nil || got != c.want || !strings.Contains(sized, c.sized) || (sized == "") != (c.sized == "") {
+			t.Errorf("fsync %g µs, %q: got %s, %q and %v, want %s and %q", c.fsyncUs, c.args, got, sized, err, c.want, c.sized)
+		}
+	}
+}
+
+func TestOverviewDryRunSaysWhatTheRoundTripChanges(t *testing.T) {
+	parts, _ := overviewParts(t, "-L", "rtt=60ms")
+	if notes := fmt.Sprint(parts[overview.Throughput].flags.notes); !strings.Contains(notes, "slo_p99 300ms") {
+		t.Errorf("got the notes %s, want the raised objective", notes)
+	}
+}

@@ -1,0 +1,24 @@
+package overview
+
+import (
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/view/format"
+)
+
+// limits returns one caution for each limit of the benchmark that may have lowered the part's throughput.
+func (p Part) limits() (cautions []string) {
+	for _, code := range []result.FindingCode{
+		finding.GeneratorLimit, finding.SearchRangeLimit, finding.SearchDiskLimit, finding.DiskFull,
+	} {
+		i := slices.IndexFunc(p.Summary.Findings, func(f result.Finding) bool { return f.Code == code })
+		if i >= 0 {
+			f := p.Summary.Findings[i]
+			f.Run = 0
+			cautions = append(cautions, format.Titled(f.String())+".")
+		}
+	}
+	return cautions
+}
