@@ -116,6 +116,9 @@ func (o Options) openHosts(ctx context.Context) (*hosts.Hosts, HostsFound, error
 		err = o.preflightHosts(all, found.Slowest())
 	}
 
+	ports, warnings := all.Ports(plaintextPorts(o.Scenario))
+	found.Ports = ports
+	found.Warnings = append(found.Warnings, warnings...)
 	found.Hosts = append(found.Hosts, hosts.Here(cmp.Or(o.clientsOn, agent.Local)))
 	return all, found, err
 }

@@ -34,6 +34,8 @@ import (
 //     false.
 //   - FEC bool (quic_fec): Add forward error correction to QUIC, so that a lost packet needs no retransmission.
 //     Default: false.
+//   - ClientTLS bool (client_tls): Encrypt the connections between the clients and the nodes with TLS. The benchmark
+//     creates the certificates. Default: false.
 //   - Log string (log): Storage engine of the Raft log: pebble, segments or mem. Default: pebble.
 //   - Sync string (sync): Whether log writes wait for the disk: fsync or none. Default: fsync.
 //   - RequireStable bool (require_stable): Invalidate the result if calibration finds that the storage does not persist

@@ -78,6 +78,8 @@ func (o Options) validateService() error {
 		return fmt.Errorf("service: set, want it left out with placement %s", o.Scenario.Placement)
 	case !on:
 		return nil
+	case o.Servers == nil && o.Service.CACert != "" && len(o.SystemFiles) > 0:
+		return errors.New("--cacert with --system: set the key tls in the file")
 	case o.Servers == nil:
 		return checkService(o.Scenario, o.controlled())
 	case o.Service != nil:

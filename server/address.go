@@ -110,7 +110,8 @@ func checkLoopback(address string) error {
 		return err
 	}
 	if transport.CheckLoopback(address) != nil {
-		return errors.New("want a loopback address, as in 127.0.0.1:7001, unless insecure is set")
+		return errors.New("want a loopback address, as in 127.0.0.1:7001, unless insecure is set " +
+			"or the port has TLS and authentication")
 	}
 	return nil
 }

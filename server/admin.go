@@ -48,7 +48,7 @@ func newAdmin(n *Node) *http.Server {
 	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
 	return &http.Server{
-		Handler:           n.unlessFailed(mux),
+		Handler:           n.guardAdmin(n.unlessFailed(mux)),
 		ReadHeaderTimeout: adminHeaderTimeout,
 		IdleTimeout:       adminIdleTimeout,
 		MaxHeaderBytes:    adminHeaderBytesMax,

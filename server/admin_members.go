@@ -31,6 +31,8 @@ type MembersAnswer struct {
 	Term        raft.Term   `json:"term"`
 	Leader      raft.NodeID `json:"leader"`
 	CommitIndex raft.Index  `json:"commit_index"`
+	// ClientTLS is set if the node's client port uses TLS.
+	ClientTLS bool `json:"client_tls,omitempty"`
 	Membership
 }
 
@@ -125,6 +127,7 @@ func (n *Node) membersAnswer() MembersAnswer {
 		Term:        s.Term,
 		Leader:      s.Leader,
 		CommitIndex: s.CommitIndex,
+		ClientTLS:   n.config.ClientTLS,
 		Membership:  n.membership(&s),
 	}
 }

@@ -11,7 +11,7 @@ import (
 // commands implements the Redis commands of the client port. Writes go through the log (commands_write.go,
 // commands_data.go, commands_session.go), and reads go to the state machine (commands_read.go, commands_order.go).
 // Other commands are answered immediately (commands_connection.go, commands_command.go, commands_cluster.go,
-// commands_transaction.go). commands_table.go lists all commands.
+// commands_transaction.go, commands_auth.go). commands_table.go lists all commands.
 type commands struct {
 	node  *Node
 	rows  []command
@@ -48,6 +48,8 @@ func (s *commands) Serve(c *resp.Conn, args [][]byte) {
 	switch row, refusal := s.find(args); {
 	case refusal != "":
 		c.ReplyError(refusal)
+	case !c.LoggedIn() && row.needsLogin():
+		refuseAnonymous(c, row)
 	case row.encode != nil:
 		s.serveKeys(c, row, args)
 	default:

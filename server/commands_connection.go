@@ -61,8 +61,8 @@ func (s *commands) selectDB(c *resp.Conn, args [][]byte) {
 	c.Reply(resp.AppendOK(nil))
 }
 
-// hello serves HELLO [protocol [AUTH default password] [SETNAME name]]. As in Redis without ACLs, the only user is
-// "default", and any password is accepted. An error leaves the connection unchanged.
+// hello serves HELLO [protocol [AUTH default password] [SETNAME name]]. An error leaves the protocol and the name
+// unchanged. As in Redis 7.0, a login remains valid even if a later option is wrong.
 func (s *commands) hello(c *resp.Conn, args [][]byte) {
 	protocol := c.Protocol()
 	name := []byte(c.ClientName)
@@ -84,17 +84,23 @@ func (s *commands) hello(c *resp.Conn, args [][]byte) {
 		case strings.EqualFold(string(args[i]), "SETNAME") && left >= 1:
 			name = args[i+1]
 			i++
-		case strings.EqualFold(string(args[i]), "AUTH") && left >= 2 && string(args[i+1]) == "default":
-			i += 2
 		case strings.EqualFold(string(args[i]), "AUTH") && left >= 2:
-			c.ReplyError("WRONGPASS invalid username-password pair or user is disabled.")
-			return
+			if !s.acceptsLogin(string(args[i+1]), args[i+2]) {
+				c.ReplyError(replyWrongPass)
+				return
+			}
+			c.LogIn()
+			i += 2
 		default:
 			c.ReplyError(fmt.Sprintf("ERR Syntax error in HELLO option '%s'", printable(args[i])))
 			return
 		}
 	}
 
+	if !c.LoggedIn() {
+		c.ReplyError(replyHelloNoAuth)
+		return
+	}
 	if !named(c, name) {
 		return
 	}

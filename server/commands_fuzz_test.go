@@ -83,9 +83,11 @@ func dialFuzz(t *testing.T, address string) net.Conn {
 }
 
 // startInMemory starts an in-memory single-node cluster, and returns its client address.
-func startInMemory(f testing.TB) string {
+func startInMemory(f testing.TB) string { return startWithPassword(f, "").ClientAddr() }
+
+// startWithPassword starts an in-memory single-node cluster, with the passwords in a file unless its name is empty.
+func startWithPassword(f testing.TB, passwordFile string) *Node {
 	f.Helper()
-	peers := map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:1"}}
 	link, err := transportmem.NewNetwork().Transport(
 		transport.Options{Self: 1, Cluster: "test", Peers: map[raft.NodeID]string{1: "127.0.0.1:1"}})
 	if err != nil {
@@ -95,9 +97,10 @@ func startInMemory(f testing.TB) string {
 	if err != nil {
 		f.Fatal(err)
 	}
+	peers := map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:1", Client: clients.Addr().String()}}
 	node, err := Start(Config{
 		Cluster: "test", Node: 1, DataDir: f.TempDir(), Peers: peers, Transport: TransportMem, PeerTransport: link,
-		LogStorage: StorageMem, Machine: MachineMem, ClientListener: clients,
+		LogStorage: StorageMem, Machine: MachineMem, ClientListener: clients, PasswordFile: passwordFile,
 	})
 	if err != nil {
 		f.Fatal(err)
@@ -108,7 +111,7 @@ func startInMemory(f testing.TB) string {
 			f.Fatal("the node is not ready")
 		}
 	}
-	return clients.Addr().String()
+	return node
 }
 
 // skipReply reads one reply and checks its syntax, without using package resp.

@@ -33,7 +33,7 @@ type command struct {
 
 // commandTable returns all commands. Flags and arities are those of Redis 7, where Redis has the command.
 func commandTable() []command {
-	return slices.Concat(keyCommands(), connectionCommands(), serverCommands())
+	return slices.Concat(keyCommands(), loginCommands(), connectionCommands(), serverCommands())
 }
 
 func keyCommands() []command {
@@ -132,6 +132,36 @@ func keyCommands() []command {
 	}
 }
 
+// loginCommands returns the commands that work before a login, because they have the flag no_auth.
+func loginCommands() []command {
+	return []command{
+		{
+			name:  "auth",
+			arity: -2,
+			flags: "noscript loading stale fast no_auth allow_busy",
+			group: "connection",
+			serve: (*commands).auth,
+			about: "AUTH [default] password: logs in",
+		},
+		{
+			name:  "hello",
+			arity: -1,
+			flags: "noscript loading stale fast no_auth allow_busy",
+			group: "connection",
+			serve: (*commands).hello,
+			about: "Selects the protocol version and describes the server",
+		},
+		{
+			name:  "quit",
+			arity: -1,
+			flags: "noscript loading stale fast no_auth allow_busy",
+			group: "connection",
+			serve: (*commands).quit,
+			about: "Closes the connection",
+		},
+	}
+}
+
 func connectionCommands() []command {
 	return []command{
 		{
@@ -150,22 +180,6 @@ func connectionCommands() []command {
 			group: "connection",
 			serve: (*commands).echo,
 			about: "Returns the argument",
-		},
-		{
-			name:  "hello",
-			arity: -1,
-			flags: "noscript loading stale fast no_auth allow_busy",
-			group: "connection",
-			serve: (*commands).hello,
-			about: "Selects the protocol version and describes the server",
-		},
-		{
-			name:  "quit",
-			arity: -1,
-			flags: "noscript loading stale fast no_auth allow_busy",
-			group: "connection",
-			serve: (*commands).quit,
-			about: "Closes the connection",
 		},
 		{
 			name:  "select",

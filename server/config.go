@@ -83,7 +83,7 @@ type Config struct {
 	// Node is the ID of this node. It must be listed in [Config.Peers] unless [Config.Join] is set. IDs are never
 	// reused: a node that lost its data directory joins under a new ID. Required.
 	Node raft.NodeID `yaml:"node" json:"node"`
-	// DataDir is the data directory. It is created if missing. Required.
+	// DataDir is the data directory. If it is missing, it is created with mode 0700. Required.
 	DataDir string `yaml:"data_dir" json:"data_dir"`
 	// AdoptCopiedFolder accepts a data directory that was copied or moved. This is safe only if the original is never
 	// used again. Set it for one start only, because it disables the check. Default: false.
@@ -100,22 +100,41 @@ type Config struct {
 	// [Config.Insecure] is set. The node advertises its own entry in [Config.Peers], or else this address. Default:
 	// this node's peer address in [Config.Peers].
 	PeerListen string `yaml:"peer_listen,omitempty" json:"peer_listen"`
-	// ClientListen is the listen address for Redis clients. It must be a loopback address unless [Config.Insecure] is
-	// set. Default: no client port.
+	// ClientListen is the listen address for Redis clients. It must be a loopback address, unless the port has TLS and a
+	// password or [Config.Insecure] is set. Default: no client port.
 	ClientListen string `yaml:"client_listen,omitempty" json:"client_listen"`
-	// AdminListen is the listen address of the admin port. It must be a loopback address unless [Config.Insecure] is
-	// set, and always with [Config.EnableFaults]. Default: no admin port.
+	// AdminListen is the listen address of the admin port. It must be a loopback address, unless the port has TLS and a
+	// token or [Config.Insecure] is set, and always with [Config.EnableFaults]. Default: no admin port.
 	AdminListen string `yaml:"admin_listen,omitempty" json:"admin_listen"`
-	// Insecure allows plaintext, unauthenticated ports on non-loopback addresses: the tcp transport, the client port
-	// and the admin port. Anyone who can reach such a port can read and change all data. The node lists the exposed
-	// ports at startup and in /status. Default: false.
+	// Insecure allows plaintext or unauthenticated ports on non-loopback addresses: the tcp transport, the client port
+	// and the admin port. Anyone who can reach or intercept such a port can read and change all data. The node lists the
+	// exposed ports at startup and in /status. Default: false.
 	Insecure bool `yaml:"insecure,omitempty" json:"insecure,omitempty"`
+
+	// ClientTLS serves the client port over TLS, with the node's certificate from [Config.TLSDir]. Default: false.
+	ClientTLS bool `yaml:"client_tls,omitempty" json:"client_tls,omitempty"`
+	// PasswordFile is a file with the passwords of the client port, one per line. The node accepts each of them, and
+	// reloads the file when it changes. Default: no password.
+	PasswordFile string `yaml:"password_file,omitempty" json:"password_file,omitempty"`
+	// PasswordEnv is the name of an environment variable to use instead of [Config.PasswordFile]. Default: no variable.
+	PasswordEnv string `yaml:"password_env,omitempty" json:"password_env,omitempty"`
+	// AdminTLS serves the admin port over TLS, with the node's certificate from [Config.TLSDir]. Default: false.
+	AdminTLS bool `yaml:"admin_tls,omitempty" json:"admin_tls,omitempty"`
+	// AdminTokenFile is a file with the bearer tokens of the admin port, in the format of [Config.PasswordFile]. Only
+	// /healthz, /readyz and /metrics need no token. Default: no token.
+	AdminTokenFile string `yaml:"admin_token_file,omitempty" json:"admin_token_file,omitempty"`
+	// AdminTokenEnv is the name of an environment variable to use instead of [Config.AdminTokenFile]. Default: no
+	// variable.
+	AdminTokenEnv string `yaml:"admin_token_env,omitempty" json:"admin_token_env,omitempty"`
+	// AdminHosts are further names that an admin port without a token accepts in the Host and Origin headers, such as
+	// the name of a proxy. Default: only IP addresses, the host's own names and the members' names.
+	AdminHosts []string `yaml:"admin_hosts,omitempty" json:"admin_hosts,omitempty"`
 
 	// Transport is the transport between nodes: tcp (plaintext), tls (mTLS), quic, or mem (within one process).
 	// Default: tcp.
 	Transport string `yaml:"transport" json:"transport" choice:"transport"`
 	// TLSDir is the directory with this node's certificate and key from raftmark certs. The node reloads the files when
-	// they change. Required with tls and quic.
+	// they change. Required with tls, quic, [Config.ClientTLS] and [Config.AdminTLS].
 	TLSDir string `yaml:"tls_dir,omitempty" json:"tls_dir,omitempty"`
 	// DeadPeerTimeout is how long a peer connection may be silent before the node closes it. Idle connections are
 	// probed four times per timeout. A lower value detects a lost peer sooner, but causes reconnects after a pause or a

@@ -68,8 +68,8 @@
 //	POST   /faults/disk, /faults/links   FaultsRequest, LinkFaultsRequest
 //	DELETE /faults/disk, /faults/links   removes all rules; ?name= selects link rules
 //
-// A failed POST returns an [AdminError]. The client and admin ports have no authentication, so they listen only on
-// loopback addresses unless [Config.Insecure] is set.
+// A failed POST returns an [AdminError]. The client and admin ports listen only on loopback addresses, unless they
+// have TLS and a secret ([Config.PasswordFile], [Config.AdminTokenFile]) or [Config.Insecure] is set.
 //
 // # Storage failures
 //
@@ -97,5 +97,5 @@
 //
 // # Limits
 //
-// There are no users, no TLS on the client port, no transactions, no key expiry and no publish/subscribe.
+// There are no users, no transactions, no key expiry and no publish/subscribe.
 package server

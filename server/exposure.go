@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// exposures describes the plaintext, unauthenticated ports and connections on non-loopback addresses. There are none
+// exposures describes the plaintext or unauthenticated ports and connections on non-loopback addresses. There are none
 // unless Config.Insecure is set.
 func (c Config) exposures() []string {
 	var all []string
@@ -23,11 +23,11 @@ func (c Config) exposures() []string {
 		}
 	}
 
-	if outside(c.ClientListen) {
-		all = append(all, fmt.Sprintf("client port %s: unauthenticated, plaintext", c.ClientListen))
+	if p := c.clientSecurity(); outside(p.listen) && !p.protected() {
+		all = append(all, fmt.Sprintf("client port %s: %s", p.listen, p.weakness()))
 	}
-	if outside(c.AdminListen) {
-		all = append(all, fmt.Sprintf("admin port %s: unauthenticated, plaintext, can change the membership", c.AdminListen))
+	if p := c.adminSecurity(); outside(p.listen) && !p.protected() {
+		all = append(all, fmt.Sprintf("admin port %s: %s, can change the membership", p.listen, p.weakness()))
 	}
 	return all
 }

@@ -36,7 +36,7 @@ identity_not_after_seconds Expiry of the node's certificate, in Unix time.
 identity_rereads_failed_total Failed reloads of the certificate files.
 identity_rereads_total Successful reloads of the certificate files.
 identity_revoked Entries in the revocation list.
-insecure_ports Plaintext, unauthenticated ports and peer connections on non-loopback addresses.
+insecure_ports Plaintext or unauthenticated ports and peer connections on non-loopback addresses.
 raft_commit_index Highest log index known to be committed.
 raft_durable_index Highest log index persisted on this node.
 raft_first_index Index up to which the log is compacted.

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -11,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/logqueue"
 	"github.com/raftmark/raftmark/internal/version"
 	"github.com/raftmark/raftmark/raft"
@@ -37,6 +39,9 @@ type Node struct {
 	clients  *resp.Server // nil without a client port
 	admin    *http.Server // nil without an admin port
 	adminNet net.Listener
+
+	password   *access.Verifier // nil without a password
+	adminToken *access.Verifier // nil without a token
 
 	changing         sync.RWMutex // orders membership changes; see changeInBackground
 	membersMu        sync.Mutex   // serializes writes to members
@@ -86,6 +91,9 @@ func Start(c Config) (*Node, error) {
 		membersChanged: make(chan struct{}, 1),
 	}
 
+	if err := n.openSecrets(); err != nil {
+		return nil, errors.Join(err, n.closeListeners())
+	}
 	if err := n.listen(); err != nil {
 		return nil, err
 	}
@@ -215,7 +223,10 @@ func (n *Node) serve() error {
 
 	n.commands = newCommands(n)
 	if l := n.config.ClientListener; l != nil {
-		clients, err := resp.NewServer(n.files.clients(l), n.commands, n.config.respOptions())
+		options := n.config.respOptions()
+		options.TLS = n.portTLS(n.config.clientSecurity())
+		options.RequireLogin = n.password != nil
+		clients, err := resp.NewServer(n.files.clients(l), n.commands, options)
 		if err != nil {
 			return errors.Join(err, n.closeListeners())
 		}
@@ -226,7 +237,12 @@ func (n *Node) serve() error {
 	if l := n.config.AdminListener; l != nil {
 		n.admin = newAdmin(n)
 		n.adminNet = l
-		n.serving.Go(func() { n.watchPort("admin port", n.admin.Serve(n.files.admin(l)), http.ErrServerClosed) })
+		l = n.files.admin(l)
+		config := n.portTLS(n.config.adminSecurity())
+		if config != nil {
+			l = tls.NewListener(l, config)
+		}
+		n.serving.Go(func() { n.watchPort("admin port", n.admin.Serve(l), http.ErrServerClosed) })
 	}
 	if n.clients != nil {
 		n.serving.Go(func() { n.watchPort("client port", n.clients.Serve(), resp.ErrClosed) })
@@ -242,6 +258,8 @@ func (n *Node) serve() error {
 	n.serving.Go(n.followCluster)
 	n.serving.Go(n.watchReplication)
 	n.serving.Go(n.watchRefusals)
+	n.serving.Go(func() { n.watchSecret(n.config.clientSecurity(), n.password) })
+	n.serving.Go(func() { n.watchSecret(n.config.adminSecurity(), n.adminToken) })
 	return nil
 }
 

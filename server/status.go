@@ -55,7 +55,7 @@ type Status struct {
 	Transport       *transport.Metrics `json:"transport,omitempty"`
 	// Identity describes the node's certificate. It is nil if the transport is plaintext.
 	Identity *identity.Status `json:"identity,omitempty"`
-	// Insecure lists the unauthenticated ports that other hosts can reach; see [Config.Insecure].
+	// Insecure lists the plaintext or unauthenticated ports that other hosts can reach; see [Config.Insecure].
 	Insecure []string `json:"insecure,omitempty"`
 	// Refused lists the peers whose data directory was wiped, copied or rolled back.
 	Refused []RefusedPeer `json:"refused,omitempty"`

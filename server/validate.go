@@ -58,6 +58,7 @@ func (c Config) Validate() error {
 	errs.Check(c.DataDir != "", "data_dir: empty, want a directory")
 	c.checkPeers(&errs)
 	c.checkListen(&errs)
+	c.checkPortSecurity(&errs)
 	c.checkParts(&errs)
 	c.checkTransport(&errs)
 	c.checkTimes(&errs)
@@ -141,7 +142,8 @@ func (c Config) checkListen(errs *valid.Errors) {
 		anywhere       bool
 	}{
 		{"peer_listen", c.PeerListen, encrypted || c.Insecure},
-		{"client_listen", c.ClientListen, c.Insecure}, {"admin_listen", c.AdminListen, c.Insecure && !c.EnableFaults},
+		{"client_listen", c.ClientListen, c.clientSecurity().protected() || c.Insecure},
+		{"admin_listen", c.AdminListen, (c.adminSecurity().protected() || c.Insecure) && !c.EnableFaults},
 	} {
 		check := checkLoopback
 		if l.anywhere {

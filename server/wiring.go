@@ -32,7 +32,7 @@ type parts struct {
 	log               replica.Log
 	machine           machine
 	transport         replica.Transport
-	identity          *identity.Identity // nil unless the transport encrypts
+	identity          *identity.Identity // nil unless a port uses TLS
 	snapshots         replica.Snapshots
 	claim             *storage.Claim      // the directory lock; set only if the log does not own it
 	dirLock           *storage.Claim      // the log's lock on the data directory; nil if the log is in memory
@@ -296,9 +296,9 @@ func (p *parts) admit(by transport.Greeting) error {
 	return p.settingsCheck.note(by, p.gate.member(by.Node))
 }
 
-// openIdentity loads the certificates, if the transport needs them.
+// openIdentity loads the certificates, if any port needs them.
 func (p *parts) openIdentity(c Config) error {
-	if !transportkind.Named(c.Transport).Encrypted {
+	if !transportkind.Named(c.Transport).Encrypted && !c.ClientTLS && !c.AdminTLS {
 		return nil
 	}
 	id, err := identity.Open(identity.Options{Files: identity.FilesIn(c.TLSDir, c.Node), Logger: c.Logger})
@@ -333,7 +333,9 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 		}
 	}
 
-	o.Identity = p.identity
+	if transportkind.Named(c.Transport).Encrypted {
+		o.Identity = p.identity
+	}
 	if p.identity != nil {
 		if err := p.identity.OfCluster(p.settingsCheck.now().ClusterID); err != nil {
 			return nil, ConfigError{fmt.Errorf("tls_dir: %w", err)}

@@ -213,8 +213,11 @@ func SyncDir(dir string) error {
 	return nil
 }
 
-// MakeDir durably creates dir and any missing parents.
-func MakeDir(dir string) error {
+// MakeDir durably creates dir and any missing parents. Only the owner can access a new dir. An existing one keeps its
+// mode.
+func MakeDir(dir string) error { return makeDir(filepath.Clean(dir), 0o700) }
+
+func makeDir(dir string, mode fs.FileMode) error {
 	info, err := os.Stat(dir)
 	if err == nil {
 		if !info.IsDir() {
@@ -227,11 +230,11 @@ func MakeDir(dir string) error {
 	}
 
 	if parent := filepath.Dir(dir); parent != dir {
-		if err := MakeDir(parent); err != nil {
+		if err := makeDir(parent, 0o755); err != nil {
 			return err
 		}
 	}
-	if err := os.Mkdir(dir, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := os.Mkdir(dir, mode); err != nil && !errors.Is(err, fs.ErrExist) {
 		return fmt.Errorf("create directory: %w", err)
 	}
 	return SyncDir(filepath.Dir(dir))

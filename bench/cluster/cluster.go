@@ -45,6 +45,8 @@ type Cluster struct {
 	binary  string
 	clock   clock.Clock
 	http    *http.Client
+	client  portCredentials
+	admin   portCredentials
 
 	changing sync.Mutex // serializes AddNode and RemoveNode
 
@@ -108,17 +110,7 @@ func prepare(o Options, configs []server.Config) error {
 	if err := os.MkdirAll(o.Dir, 0o755); err != nil {
 		return fmt.Errorf("create cluster directory: %w", err)
 	}
-	if !o.encrypted() {
-		return nil
-	}
-	ids := make([]raft.NodeID, len(configs))
-	for i, c := range configs {
-		ids[i] = c.Node
-	}
-	if err := writeCertificates(filepath.Join(o.Dir, "tls"), o.Name, ids); err != nil {
-		return fmt.Errorf("create certificates: %w", err)
-	}
-	return nil
+	return o.issueCertificates(configs...)
 }
 
 // start starts all nodes and waits until they are ready. If samePorts is set, the initial nodes reuse their ports.
@@ -129,6 +121,9 @@ func (c *Cluster) start(ctx context.Context, earlier clusterDir, samePorts bool)
 		return err
 	}
 	if err := prepare(c.options, configs); err != nil {
+		return err
+	}
+	if err := c.loadCredentials(); err != nil {
 		return err
 	}
 
@@ -176,6 +171,9 @@ func (c *Cluster) newNode(config server.Config) (*Node, error) {
 		return nil, fmt.Errorf("write configuration: %w", err)
 	}
 
+	if err := c.uploadSecrets(n.id); err != nil {
+		return nil, err
+	}
 	return n, c.options.place(n.id, text)
 }
 

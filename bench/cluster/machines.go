@@ -49,7 +49,7 @@ func (o Options) place(id raft.NodeID, config []byte) error {
 	if err := m.Write(id, path.Join(m.Folder(id), configName), config); err != nil {
 		return fmt.Errorf("upload the configuration of node %d: %w", id, err)
 	}
-	if !o.encrypted() {
+	if !o.needsCertificates() {
 		return nil
 	}
 

@@ -20,7 +20,7 @@ func (c *Cluster) Control() *control.Client {
 	for _, n := range c.Nodes() {
 		admins = append(admins, n.AdminAddr())
 	}
-	client := control.New(admins...)
+	client := control.New(admins...).Secure(c.AdminCredentials())
 	if network := c.options.Network; network != nil {
 		client.Through(network.DialAdmin)
 	}
@@ -115,13 +115,12 @@ func (c *Cluster) startJoining(ctx context.Context) (*Node, error) {
 		peers[n.id] = n.Addresses()
 	}
 
-	if c.options.encrypted() {
-		if err := writeCertificates(filepath.Join(c.options.Dir, "tls"), c.options.Name, []raft.NodeID{id}); err != nil {
-			return nil, fmt.Errorf("create certificate: %w", err)
-		}
+	config := c.options.joinConfig(id, peers)
+	if err := c.options.issueCertificates(config); err != nil {
+		return nil, err
 	}
 
-	n, err := c.newNode(c.options.joinConfig(id, peers))
+	n, err := c.newNode(config)
 	if err != nil {
 		return nil, err
 	}

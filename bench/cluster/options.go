@@ -150,13 +150,14 @@ func (o Options) configOf(id raft.NodeID, peers map[raft.NodeID]server.Peer) ser
 	if m := o.machines(); m != nil {
 		dir = m.Folder(id)
 		tls = path.Join(dir, "tls")
+		useUploadedSecrets(&c, dir)
 	}
 
 	c.Cluster, c.Node, c.DataDir, c.Peers = o.Name, id, filepath.Join(dir, "data"), peers
 	c.PeerListen = peers[id].Peer
 	c.ClientListen = peers[id].Client
 	c.AdminListen = peers[id].Admin
-	if o.encrypted() {
+	if o.needsCertificates() {
 		c.TLSDir = tls
 	}
 	return c

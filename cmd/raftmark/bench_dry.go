@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"text/tabwriter"
 	"time"
 
@@ -124,7 +125,7 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 		}
 	}
 
-	for _, warning := range found.Warnings {
-		fmt.Fprintln(cmd.OutOrStdout(), warning)
+	for _, line := range slices.Concat(found.Ports, found.Warnings) {
+		fmt.Fprintln(cmd.OutOrStdout(), line)
 	}
 }

@@ -18,7 +18,7 @@ type serviceFlags struct {
 func (f *serviceFlags) bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringSliceVar(&f.Targets, "targets", nil,
-		"measure a running cluster at these client addresses (host:port, comma-separated)")
+		"measure a running cluster at these client addresses (host:port or rediss://host:port, comma-separated)")
 	flags.StringVar(&f.Endpoint, "endpoint", "",
 		"send the load to this address in front of a running cluster, such as a load balancer; faults need --targets")
 	flags.StringVar(&f.Kill, "kill", "", "with --targets: command that kills the server at {host} and {port}")
@@ -42,6 +42,7 @@ func (f *serviceFlags) options() (*bench.Service, error) {
 	}
 	f.User = f.login.user
 	f.Password = f.login.password
+	f.CACert = f.login.caCert
 	service := f.Service
 	return &service, nil
 }

@@ -22,11 +22,13 @@ const day = 24 * time.Hour
 func newCertsCommand() *cobra.Command {
 	var dir, name string
 	var nodes int
+	var hosts []string
 	cmd := &cobra.Command{
 		Use:   "certs",
 		Short: "Create and manage mTLS certificates for a cluster",
 		Long: `Create a certificate authority (CA) and one certificate per node. --transport tls and quic use them for mutual
-TLS (mTLS). An existing CA and valid certificates are kept.
+TLS (mTLS). --client-tls and --admin-tls use them too, and need the names that clients connect to (--host). An existing
+CA and valid certificates with those names are kept.
 
 The directory also holds the CA key, ca.key. In a cluster of several hosts, keep the directory off the nodes. Give each
 node only ca.crt, revoked.txt and its own node-ID.crt and node-ID.key. Nodes reload changed files within seconds and
@@ -34,6 +36,7 @@ disconnect revoked peers. They log and ignore files that are not valid.
 
   raftmark certs init --cluster orders      create a CA
   raftmark certs issue 1 2 3                issue a key and a certificate to each node
+  raftmark certs export 1 DIR               copy only the files that node 1 needs
   raftmark certs show                       list certificates and expiry dates
   raftmark certs renew                      replace all keys and certificates
   raftmark certs revoke 3                   revoke all certificates of node 3
@@ -46,7 +49,7 @@ disconnect revoked peers. They log and ignore files that are not valid.
 			if err := transport.ValidateCluster(name); err != nil {
 				return exit.Usage(fmt.Errorf("--cluster: %w", err))
 			}
-			if err := cluster.WriteCertificates(dir, name, nodes); err != nil {
+			if err := issueMissing(dir, name, nodes, hosts); err != nil {
 				return err
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "%s: certificates of nodes 1 to %d of cluster %s\n",
@@ -58,9 +61,39 @@ disconnect revoked peers. They log and ignore files that are not valid.
 	cmd.PersistentFlags().StringVar(&dir, "dir", "raftmark-tls", "certificate directory")
 	cmd.Flags().StringVar(&name, "cluster", server.DefaultCluster, "name of the cluster")
 	cmd.Flags().IntVarP(&nodes, "nodes", "n", 3, "number of nodes")
+	hostFlag(cmd, &hosts)
 	cmd.AddCommand(newCertsInitCommand(&dir), newCertsIssueCommand(&dir), newCertsRenewCommand(&dir),
-		newCertsRevokeCommand(&dir), newCertsRotateCommand(&dir), newCertsShowCommand(&dir))
+		newCertsRevokeCommand(&dir), newCertsRotateCommand(&dir), newCertsShowCommand(&dir), newCertsExportCommand(&dir))
 	return cmd
+}
+
+// issueMissing ensures that dir has a CA, and certificates with the given hosts for the first nodes.
+func issueMissing(dir, name string, nodes int, hosts []string) error {
+	f, err := identity.OpenOrCreateFolder(dir, name)
+	if err != nil {
+		return err
+	}
+	if err := setHosts(f, hosts); err != nil {
+		return err
+	}
+
+	ids := make([]raft.NodeID, nodes)
+	for i := range ids {
+		ids[i] = raft.NodeID(i + 1)
+	}
+	return f.IssueMissing(ids, identity.NodeLifetime)
+}
+
+func hostFlag(cmd *cobra.Command, hosts *[]string) {
+	cmd.Flags().StringSliceVar(hosts, "host", nil,
+		"host names and IP addresses that clients connect to, in addition to loopback; {id} is the node's ID")
+}
+
+func setHosts(f *identity.Folder, hosts []string) error {
+	if err := f.SetHosts(hosts...); err != nil {
+		return exit.Usage(fmt.Errorf("--host: %w", err))
+	}
+	return nil
 }
 
 // next prints the user's next step.
@@ -118,7 +151,7 @@ func newCertsInitCommand(dir *string) *cobra.Command {
 }
 
 func newCertsIssueCommand(dir *string) *cobra.Command {
-	var clients []string
+	var clients, hosts []string
 	var days int
 	var clusterID server.ClusterID
 	cmd := &cobra.Command{
@@ -132,6 +165,9 @@ client certificate. Peer ports do not accept client certificates.`,
 				return err
 			}
 
+			if err := setHosts(f, hosts); err != nil {
+				return err
+			}
 			f.SetClusterID(uint64(clusterID))
 			names, err := namesOf(f, args, clients)
 			if err != nil {
@@ -156,6 +192,7 @@ client certificate. Peer ports do not accept client certificates.`,
 	cmd.Flags().StringArrayVar(&clients, "client", nil, "name of a client (repeatable)")
 	daysFlag(cmd, &days, "days", identity.NodeLifetime)
 	clusterIDFlag(cmd, &clusterID)
+	hostFlag(cmd, &hosts)
 	return cmd
 }
 
@@ -208,7 +245,7 @@ func issueAll(cmd *cobra.Command, f *identity.Folder, names []identity.Name, day
 }
 
 func newCertsRenewCommand(dir *string) *cobra.Command {
-	var clients []string
+	var clients, hosts []string
 	var days int
 	var clusterID server.ClusterID
 	cmd := &cobra.Command{
@@ -220,6 +257,9 @@ func newCertsRenewCommand(dir *string) *cobra.Command {
 				return err
 			}
 
+			if err := setHosts(f, hosts); err != nil {
+				return err
+			}
 			f.SetClusterID(uint64(clusterID))
 			var names []identity.Name
 			if len(args)+len(clients) > 0 {
@@ -248,6 +288,7 @@ func newCertsRenewCommand(dir *string) *cobra.Command {
 	cmd.Flags().StringArrayVar(&clients, "client", nil, "name of a client (repeatable)")
 	daysFlag(cmd, &days, "days", identity.NodeLifetime)
 	clusterIDFlag(cmd, &clusterID)
+	hostFlag(cmd, &hosts)
 	return cmd
 }
 

@@ -20,7 +20,7 @@ const (
 	freeTextFlags = "admin arm bandwidth base build client cluster compare config data-dir dir duration endpoint " +
 		"flap history host-program hosts kill kubectl label leader-of load-host name new node-admin " +
 		"noise-floor output password-file path peer probe ramp resume save ssh start steps stop targets " +
-		"timeout title tls-dir to token trace user warmup"
+		"timeout title tls-dir to token trace user warmup admin-token-file cacert host"
 )
 
 func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {

@@ -128,6 +128,7 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 	addSpaceFlags(cmd, &c.DiskReserve, &c.LogBytesMax)
 	addReadFlags(cmd, &c.Reads, &c.Lease)
 	addFaultsFlag(cmd, &c.EnableFaults)
+	addPortSecurityFlags(cmd, c)
 	set.bind(cmd)
 	return cmd
 }
@@ -240,9 +241,10 @@ func lostItsLog(n *cluster.Node) bool {
 
 // printClusterHelp prints the nodes' addresses and example commands.
 func printClusterHelp(w io.Writer, s localcluster.State, dir string) {
+	scheme := s.Security.AdminScheme()
 	fmt.Fprintf(w, "%d nodes over %s, data in %s\n\n", len(s.Nodes), s.Transport, dir)
 	for _, n := range s.Nodes {
-		fmt.Fprintf(w, "  node %d  redis %s  admin http://%s\n", n.ID, n.Client, n.Admin)
+		fmt.Fprintf(w, "  node %d  redis %s  admin %s://%s\n", n.ID, n.Client, scheme, n.Admin)
 	}
 
 	for _, id := range s.Missing {
@@ -262,12 +264,14 @@ Talk to it:
   raftmark ctl get greeting%s
   redis-cli -c -p %s set greeting hello
   redis-benchmark -p %s -t set,get -P 16 -c 32 -n 100000 -q     (node %d, the leader)
-  curl http://%s/status        (and /metrics, /readyz, /debug/pprof)
+  curl %s://%s/status        (and /metrics, /readyz, /debug/pprof)
   raftmark cluster status%s
   raftmark cluster add%s
   raftmark ctl members --admin %s
   raftmark cluster down%s
-`, admin, admin, portOf(first), portOf(s.Node(s.Leader)), s.Leader, first.Admin, suffix, suffix, first.Admin, suffix)
+`, admin, admin, portOf(first), portOf(s.Node(s.Leader)), s.Leader, scheme, first.Admin,
+		suffix, suffix, first.Admin, suffix)
+	printCredentialHelp(w, s.Security)
 }
 
 func portOf(n localcluster.Node) string {
@@ -351,7 +355,13 @@ func clusterStatus(cmd *cobra.Command, dir string) error {
 	if !running {
 		return fmt.Errorf("no cluster is running in %s", dir)
 	}
-	answers := askAll(cmd.Context(), s.Admins())
+
+	ports, err := new(adminLogin).resolveLocal(s)
+	if err != nil {
+		return err
+	}
+
+	answers := askAll(cmd.Context(), ports.addresses, ports.credentials)
 	for i := range answers {
 		answers[i].known = s.Nodes[i]
 	}

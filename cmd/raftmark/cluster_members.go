@@ -16,9 +16,13 @@ func newClusterAddCommand(dir *string) *cobra.Command {
 		Args:  noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			n, err := localcluster.Add(cmd.Context(), *dir)
-			if err == nil {
-				fmt.Fprintf(cmd.OutOrStdout(), "node %d  redis %s  admin http://%s\n", n.ID, n.Client, n.Admin)
+			if err != nil {
+				return err
 			}
+
+			state, _, err := localcluster.Read(*dir)
+			scheme := state.Security.AdminScheme()
+			fmt.Fprintf(cmd.OutOrStdout(), "node %d  redis %s  admin %s://%s\n", n.ID, n.Client, scheme, n.Admin)
 			return err
 		},
 	}

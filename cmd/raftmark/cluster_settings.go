@@ -34,6 +34,9 @@ func resolveSettings(cmd *cobra.Command, set setFlag, o *cluster.Options) (saved
 	if err == nil {
 		err = set.apply(cmd, &o.Config)
 	}
+	if err == nil {
+		err = makeSecretPathsAbsolute(&o.Config)
+	}
 	if err != nil || saved.file == "" {
 		return saved, err
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/exit"
@@ -46,6 +47,8 @@ func newCtlCommand() *cobra.Command {
 	var f ctlFlags
 	ctl.PersistentFlags().StringSliceVar(&f.admins, "admin", []string{adminDefault},
 		"admin addresses (host:port) of one or more nodes; without it, a cluster running in "+clusterDirDefault+" is used")
+	f.login.bind(ctl.PersistentFlags())
+
 	var asJSON bool
 	status := &cobra.Command{
 		Use:   "status",
@@ -56,7 +59,7 @@ func newCtlCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			answers := askAll(cmd.Context(), admins)
+			answers := askAll(cmd.Context(), admins, f.ports.credentials)
 			if asJSON {
 				return printJSON(cmd.OutOrStdout(), answers)
 			}
@@ -77,8 +80,12 @@ func newCtlCommand() *cobra.Command {
 
 // ctlFlags are the flags that all ctl commands share.
 type ctlFlags struct {
-	admins  []string
-	timeout time.Duration
+	admins       []string
+	timeout      time.Duration
+	login        adminLogin
+	passwordFile string
+
+	ports adminPorts // set by ctlFlags.addresses
 }
 
 func (f *ctlFlags) bind(cmd *cobra.Command, timeout time.Duration) {
@@ -95,7 +102,7 @@ func (f *ctlFlags) client(cmd *cobra.Command) (*control.Client, context.Context,
 		return nil, nil, nil, exit.Usage(fmt.Errorf("--timeout: %v, want more than 0", f.timeout))
 	}
 	ctx, cancel := context.WithTimeout(f.context(cmd), f.timeout)
-	return control.New(admins...), ctx, cancel, nil
+	return control.New(admins...).Secure(f.ports.credentials.TLS, f.ports.credentials.Secret), ctx, cancel, nil
 }
 
 // context returns the command's context, in which requests wait for nodes that are still starting.
@@ -106,19 +113,21 @@ func (f *ctlFlags) context(cmd *cobra.Command) context.Context {
 	return adminhttp.WithStartup(cmd.Context(), startupDefault)
 }
 
-// addresses returns the admin addresses to contact.
-func (f *ctlFlags) addresses(cmd *cobra.Command) ([]string, error) {
+// addresses returns the admin addresses to contact. It reads their credentials once, because a file may be a pipe.
+func (f *ctlFlags) addresses(cmd *cobra.Command) (_ []string, err error) {
+	if f.ports.addresses == nil {
+		f.ports, err = f.resolvePorts(cmd)
+	}
+	return f.ports.addresses, err
+}
+
+func (f *ctlFlags) resolvePorts(cmd *cobra.Command) (adminPorts, error) {
 	if !cmd.Flags().Changed("admin") {
 		if s, running, err := localcluster.Running(clusterDirDefault); err == nil && running && len(s.Nodes) > 0 {
-			return s.Admins(), nil
+			return f.login.resolveLocal(s)
 		}
 	}
-	for _, address := range f.admins {
-		if _, _, err := net.SplitHostPort(address); err != nil {
-			return nil, exit.Usage(fmt.Errorf("--admin: %q, want host:port", address))
-		}
-	}
-	return f.admins, nil
+	return f.login.resolve(f.admins)
 }
 
 // do runs request with a new client. If the request times out or is interrupted, the error says so.
@@ -294,23 +303,26 @@ type answer struct {
 }
 
 // askAll fetches the status from all admin ports concurrently.
-func askAll(ctx context.Context, addresses []string) []answer {
+func askAll(ctx context.Context, addresses []string, credentials access.Credentials) []answer {
+	base := &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}
+	client := &http.Client{Transport: adminhttp.NewTransport(base, credentials)}
+
 	answers := make([]answer, len(addresses))
 	var wg sync.WaitGroup
 	for i, address := range addresses {
 		wg.Go(func() {
 			answers[i].address = address
-			answers[i].status, answers[i].err = ask(ctx, address)
+			answers[i].status, answers[i].err = ask(ctx, client, address)
 		})
 	}
 	wg.Wait()
 	return answers
 }
 
-func ask(ctx context.Context, address string) (status server.Status, err error) {
+func ask(ctx context.Context, client *http.Client, address string) (status server.Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	err = adminhttp.Call(ctx, http.DefaultClient, http.MethodGet, address, "/status", nil, &status)
+	err = adminhttp.Call(ctx, client, http.MethodGet, address, "/status", nil, &status)
 	return status, err
 }
 

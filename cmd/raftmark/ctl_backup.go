@@ -53,7 +53,7 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 	}
 
 	update, endProgress := showBytes(cmd.ErrOrStderr(), "received")
-	d := backup.Download{Admins: admins, Timeout: f.timeout, Progress: update}
+	d := backup.Download{Admins: admins, Credentials: f.ports.credentials, Timeout: f.timeout, Progress: update}
 	var h backup.Header
 	var size int64
 	report := cmd.OutOrStdout()

@@ -47,9 +47,12 @@ func newKeyCommands(f *ctlFlags) []*cobra.Command {
 		},
 	}
 
-	f.bind(get, 5*time.Second)
-	f.bind(set, 5*time.Second)
-	return []*cobra.Command{get, set}
+	commands := []*cobra.Command{get, set}
+	for _, cmd := range commands {
+		f.bind(cmd, 5*time.Second)
+		addPasswordFlag(cmd, &f.passwordFile)
+	}
+	return commands
 }
 
 // operate finds the leader and executes one operation on it. The client repeats a write only if it was not applied.
@@ -71,13 +74,18 @@ func (f *ctlFlags) operate(cmd *cobra.Command, op *loadgen.Op) error {
 			return errors.New("no member has a client port")
 		}
 
+		login, err := f.ports.clientCredentials(now.ClientTLS, f.passwordFile)
+		if err != nil {
+			return err
+		}
+
 		clk := clock.New()
-		target, err := resp.New(resp.Options{Addrs: addresses, Clock: clk, Conns: 1})
+		target, err := resp.New(resp.Options{Addrs: addresses, TLS: login.TLS, Password: login.Secret, Clock: clk, Conns: 1})
 		if err != nil {
 			return err
 		}
 		if err := target.WaitReady(ctx); err != nil {
-			return errors.Join(err, target.Close())
+			return errors.Join(suggestPassword(err), target.Close())
 		}
 		if end, ok := ctx.Deadline(); ok {
 			op.Deadline = clk.Now() + time.Until(end)

@@ -29,7 +29,7 @@ var externalPrograms = map[string]bool{
 	"raftmark-peers": true, "bin/raftmark-peers": true,
 	"docker": true, "kubectl": true, "helm": true, "apt": true, "dnf": true, "tar": true, "sha256sum": true,
 	"git": true, "cd": true, "redis-cli": true, "redis-benchmark": true, "curl": true, "benchstat": true,
-	"xargs": true, "export": true, "deploy/rollout": true,
+	"xargs": true, "export": true, "deploy/rollout": true, "openssl": true, "mkdir": true,
 }
 
 // TestDocumentedCommands checks every command that the documentation shows: each line that starts with "$ " in a

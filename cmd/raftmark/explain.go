@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -33,6 +32,7 @@ const (
 )
 
 type explainFlags struct {
+	login    adminLogin
 	admins   []string
 	duration time.Duration
 	json     bool
@@ -75,6 +75,7 @@ Exit codes: 0 diagnosed, 1 the cluster could not be observed or, with --admin, w
 	}
 	flags := cmd.Flags()
 	flags.StringSliceVar(&f.admins, "admin", nil, "admin addresses (host:port) of one or more nodes of a running cluster")
+	f.login.bind(flags)
 	flags.DurationVarP(&f.duration, "duration", "d", 5*time.Second, "how long to observe a cluster (with --system: 15s)")
 	flags.StringVar(&f.system, "system", "", "diagnose another system from its metrics: etcd, or a system file")
 	flags.StringSliceVar(&f.targets, "targets", nil, "with --system: each member's metrics endpoint (host:port or URL)")
@@ -141,21 +142,28 @@ func (e *explained) serving() bool {
 	return len(e.recordings[0].Body) > 0 && reason.Code != diagnosis.NoQuorum && reason.Code != diagnosis.NoLeader
 }
 
+// observeNodes collects the telemetry of the cluster at --admin.
+func (f *explainFlags) observeNodes(cmd *cobra.Command) (collect.Seen, error) {
+	ports, err := f.login.resolve(f.admins)
+	if err != nil {
+		return collect.Seen{}, err
+	}
+	return collect.Cluster(cmd.Context(), ports.addresses, ports.credentials, f.duration)
+}
+
 func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {
 	if f.duration < observeMin || f.duration > observeMax {
 		return nil, exit.Usage(fmt.Errorf("--duration: %v, want %v to %v", f.duration, observeMin, observeMax))
 	}
 
-	for _, address := range f.admins {
-		if _, _, err := net.SplitHostPort(address); err != nil {
-			return nil, exit.Usage(fmt.Errorf("--admin: %q, want host:port", address))
-		}
+	if len(f.admins) == 0 && f.login != (adminLogin{}) {
+		return nil, exit.Usage(errors.New("--cacert and --admin-token-file need --admin"))
 	}
 
 	var seen collect.Seen
 	var err error
 	if len(f.admins) > 0 {
-		seen, err = collect.Cluster(cmd.Context(), f.admins, f.duration)
+		seen, err = f.observeNodes(cmd)
 	} else {
 		seen.Recording, err = f.scrape(cmd.Context())
 	}

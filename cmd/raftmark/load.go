@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"os"
@@ -10,18 +12,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/commands/loadcommand"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
-	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
 // passwordVariable is the environment variable for the password, as in redis-cli.
 const passwordVariable = "REDISCLI_AUTH"
-
-// passwordBytesMax is the maximum length of a password read from a file.
-const passwordBytesMax = 4 << 10
 
 // newLoadCommand returns the load command, which uses the Redis protocol by default.
 func newLoadCommand() *cobra.Command {
@@ -40,7 +39,7 @@ ok counts in the response percentiles as at least its timeout, so errors never i
 
 The load goes to the server that accepts writes, and follows it after a failover. For a Redis Cluster, one address is
 enough: each key goes to the master of its slot. The password comes from ` + passwordVariable + ` or --password-file,
-and is never printed.
+and is never printed. For TLS, write the targets as rediss://host:port, and name a private CA with --cacert.
 
 --workload takes a preset (ycsb-a, -b, -c, -d, -f), a YAML file or a YCSB property file; other flags override it.
 CAS, which --mix and ycsb-f can use, is a raftmark command that Redis does not have.
@@ -54,7 +53,7 @@ Exit code 5: the measurement is invalid or the server was overloaded. Exit code 
   raftmark load --targets 127.0.0.1:7001 --verify --history history.csv.gz
   raftmark load --targets 127.0.0.1:2379 --system etcd -r 500/s`,
 		AddressFlag:  "targets",
-		AddressUsage: "comma-separated server addresses, each host:port (required)",
+		AddressUsage: "comma-separated server addresses, each host:port or rediss://host:port (required)",
 		Bind: func(cmd *cobra.Command) {
 			login.bind(cmd)
 			system.bind(cmd)
@@ -64,6 +63,9 @@ Exit code 5: the measurement is invalid or the server was overloaded. Exit code 
 				return system.check(reach, load)
 			}
 			if err := login.read(); err != nil || len(reach.Addrs) == 0 { // a missing address is already reported
+				return err
+			}
+			if err := login.parseTargets(reach.Addrs); err != nil {
 				return err
 			}
 			return login.options(reach).Validate()
@@ -81,27 +83,39 @@ Exit code 5: the measurement is invalid or the server was overloaded. Exit code 
 // loadLogin holds the credentials for the load. There is no password flag, because command lines are visible to all
 // users of the host.
 type loadLogin struct {
-	user, file, password string
+	user, file, password, caCert string
+
+	// These fields are set by parseTargets.
+	addresses []string
+	tls       *tls.Config
 }
 
 func (l *loadLogin) bind(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&l.user, "user", "", "ACL user name (default: the server's default user)")
-	cmd.Flags().StringVar(&l.file, "password-file", "", "file that contains the password (default $"+passwordVariable+")")
+	addPasswordFlag(cmd, &l.file)
+	cmd.Flags().StringVar(&l.caCert, "cacert", "",
+		"CA certificate of the servers; selects TLS unless --targets has redis:// (default: the system's CAs)")
+}
+
+func addPasswordFlag(cmd *cobra.Command, file *string) {
+	cmd.Flags().StringVar(file, "password-file", "", "file that contains the password (default $"+passwordVariable+")")
+}
+
+func (l *loadLogin) parseTargets(targets []string) (err error) {
+	l.addresses, l.tls, err = access.ParseAddresses(targets, "redis", l.caCert)
+	if err != nil {
+		return fmt.Errorf("--targets: %w", err)
+	}
+	return nil
 }
 
 // read loads the password from --password-file or the environment.
 func (l *loadLogin) read() error {
-	l.password = os.Getenv(passwordVariable)
-	if l.file != "" {
-		text, err := textfile.Read(l.file)
-		if err != nil {
-			return fmt.Errorf("--password-file: %w", err)
-		}
-		l.password = strings.TrimRight(string(textfile.Decode(text)), "\n") // Decode strips a byte order mark
-		if l.password == "" || len(l.password) > passwordBytesMax {
-			return fmt.Errorf("--password-file %s: %d bytes: want 1 to %d", l.file, len(l.password), passwordBytesMax)
-		}
+	fromFile, err := access.Source{File: l.file}.First()
+	if err != nil {
+		return fmt.Errorf("--password-file: %w", err)
 	}
+	l.password = cmp.Or(fromFile, os.Getenv(passwordVariable))
 
 	if l.user != "" && l.password == "" {
 		return errors.New("--user without a password: set " + passwordVariable + " or use --password-file")
@@ -111,7 +125,8 @@ func (l *loadLogin) read() error {
 
 func (l *loadLogin) options(reach loadcommand.Reach) resp.Options {
 	return resp.Options{
-		Addrs:              reach.Addrs,
+		Addrs:              l.addresses,
+		TLS:                l.tls,
 		Conns:              reach.Pool.Min,
 		ConnsMax:           reach.Pool.Max,
 		InflightPerConnMax: reach.Pool.DepthMax,
@@ -125,9 +140,13 @@ func (l *loadLogin) options(reach loadcommand.Reach) resp.Options {
 // respTarget is a resp.Cluster that reports its settings.
 type respTarget struct{ *resp.Cluster }
 
-// WaitReady implements loadcommand.Target. After NOAUTH, its error explains how to supply a password.
+// WaitReady implements loadcommand.Target.
 func (t respTarget) WaitReady(ctx context.Context) error {
-	err := t.Cluster.WaitReady(ctx)
+	return suggestPassword(t.Cluster.WaitReady(ctx))
+}
+
+// suggestPassword adds to a NOAUTH error how to supply a password.
+func suggestPassword(err error) error {
 	var said resp.ReplyError
 	if errors.As(err, &said) && strings.HasPrefix(string(said), "NOAUTH") {
 		err = fmt.Errorf("%w Set %s or use --password-file", err, passwordVariable)
@@ -140,19 +159,22 @@ func (t respTarget) InfoServers() []eviction.Server {
 	o := t.Options()
 	addrs := slices.Concat(o.Addrs, strings.FieldsFunc(t.Leader(), func(r rune) bool { return r == ',' }))
 	slices.Sort(addrs)
-	return eviction.At(slices.Compact(addrs), o.User, o.Password)
+	return eviction.At(slices.Compact(addrs), o)
 }
 
 // Reentrant implements loadgen.Batcher.
 func (t respTarget) Reentrant(outer loadgen.Target) bool { return outer == t }
 
 // Settings implements loadcommand.Target.
-func (t respTarget) Settings() any { return respSettings{t.Options(), t.Masters()} }
+func (t respTarget) Settings() any {
+	return respSettings{t.Options(), t.Masters(), t.Options().TLS != nil}
+}
 
 // respSettings are the connection settings shown in the report.
 type respSettings struct {
 	resp.Options
 	Masters int
+	UsesTLS bool `json:"TLS,omitempty"`
 }
 
 // String implements fmt.Stringer.

@@ -45,7 +45,7 @@ func (l *loadSystem) check(reach loadcommand.Reach, load loadgen.Options) (err e
 	}
 
 	var errs valid.Errors
-	for _, flag := range []string{"user", "password-file"} {
+	for _, flag := range []string{"user", "password-file", "cacert"} {
 		errs.Check(!l.cmd.Flags().Changed(flag), "--%s with --system: set the credentials in the file", flag)
 	}
 

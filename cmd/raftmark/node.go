@@ -81,8 +81,8 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
 		"accept a copied or moved data directory; safe only if the original is never used again")
 	flags.StringVar(&c.Transport, "transport", server.TransportTCP, transportHelp())
 	addInsecureFlag(cmd, &c.Insecure)
-	flags.StringVar(&c.TLSDir, "tls-dir", "",
-		"certificate directory, for "+transportkind.Encrypted().And()+" (see raftmark certs)")
+	addPortSecurityFlags(cmd, c)
+	flags.StringVar(&c.TLSDir, "tls-dir", "", "certificate directory, for all ports with TLS (see raftmark certs)")
 	flags.StringVar(&c.LogStorage, "log-storage", server.StoragePebble, logStorageHelp)
 	flags.StringVar(&c.Machine, "state-machine", "", machineHelp)
 	addTimeFlags(cmd, &c.Heartbeat, &c.ElectionMin, &c.ElectionMax)
@@ -118,7 +118,7 @@ func transportHelp() string {
 // addInsecureFlag adds --insecure, which allows plaintext ports on non-loopback addresses.
 func addInsecureFlag(cmd *cobra.Command, insecure *bool) {
 	cmd.Flags().BoolVar(insecure, "insecure", false,
-		"allow plaintext, unauthenticated ports on non-loopback addresses: --transport tcp, client and admin")
+		"allow plaintext or unauthenticated ports on non-loopback addresses: --transport tcp, client and admin")
 }
 
 // addTimeFlags adds the flags for the heartbeat interval and the election timeout.

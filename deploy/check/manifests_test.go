@@ -24,6 +24,7 @@ func TestHelmAndKustomizeRenderSameObjects(t *testing.T) {
 		values map[string]any
 	}{
 		{"serve", []string{"serve", "load"}, nil},
+		{"secure", []string{"secure", "secure-load"}, map[string]any{"secure": true}},
 		{"bench", []string{"bench"}, map[string]any{"benchmark": true}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -139,5 +140,19 @@ func podTemplates(t *testing.T) map[string]corev1.PodTemplateSpec {
 	if len(pods) != 4 {
 		t.Fatalf("got %d pod templates, want 4: one node and one client template in each of the two deployments", len(pods))
 	}
+
+	secure := kustomize(t, "secure", "secure-load")
+	pods["secure node"] = secure["StatefulSet raftmark"].(*appsv1.StatefulSet).Spec.Template
+	pods["secure client"] = secure["Job raftmark-client"].(*batchv1.Job).Spec.Template
 	return pods
+}
+
+func TestSecureNodeSeesOnlyItsOwnKey(t *testing.T) {
+	node := podTemplates(t)["secure node"].Spec.Containers[0]
+	if slices.ContainsFunc(node.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == "tls" }) {
+		t.Error("the node's container mounts the Secret with the keys of all nodes")
+	}
+	if slices.Contains(node.Args, "--insecure") {
+		t.Errorf("the node's arguments contain --insecure: %q", node.Args)
+	}
 }

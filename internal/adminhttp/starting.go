@@ -2,6 +2,7 @@ package adminhttp
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"net"
 	"net/http"
@@ -25,11 +26,16 @@ func Starting(ctx context.Context, err error) bool {
 	if status, ok := errors.AsType[*StatusError](err); ok {
 		return status.Code == http.StatusServiceUnavailable
 	}
-	return errors.As(err, new(TransportError)) && !errors.Is(err, errNotAdminPort)
+	return errors.As(err, new(TransportError)) && !errors.Is(err, errNotAdminPort) && !handshakeRefused(err)
 }
 
 // NotSent reports whether a request failed before it had a connection, so that it cannot have taken effect.
 func NotSent(err error) bool {
 	failed, ok := errors.AsType[*net.OpError](err)
-	return (ok && failed.Op == "dial") || errors.Is(err, syscall.ECONNREFUSED)
+	return (ok && failed.Op == "dial") || errors.Is(err, syscall.ECONNREFUSED) || handshakeRefused(err)
+}
+
+// handshakeRefused reports whether the port has no TLS, or a certificate that the client does not trust.
+func handshakeRefused(err error) bool {
+	return errors.As(err, new(*tls.CertificateVerificationError)) || errors.Is(err, http.ErrSchemeMismatch)
 }

@@ -6,4 +6,6 @@
 // send it only when the page's script adds it to a request.
 //
 // The content security policy forbids the page to load anything from another origin.
+//
+// Other HTTP servers on loopback, such as a node's admin port, use [IsOwnName] and [SameOrigin].
 package localweb

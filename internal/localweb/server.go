@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"net"
 	"net/http"
-	"net/url"
 	"strconv"
 	"strings"
 	"sync"
@@ -92,15 +91,14 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	s.serving.RLock()
 	defer s.serving.RUnlock()
 
-	// Ignore the port in the Host header, because an SSH tunnel may use a different local port.
-	host := (&url.URL{Host: r.Host}).Hostname()
+	host := HostName(r.Host)
 	origin := r.Header.Get("Origin")
 	switch {
 	case r.Context().Err() != nil:
 		http.Error(w, "the server is stopping", http.StatusServiceUnavailable)
 	case host != "127.0.0.1" && host != "localhost":
 		http.Error(w, fmt.Sprintf("Host %q: must be 127.0.0.1 or localhost", r.Host), http.StatusForbidden)
-	case origin != "" && origin != "http://"+r.Host:
+	case !SameOrigin(r):
 		http.Error(w, fmt.Sprintf("Origin %q: must be http://%s", origin, r.Host), http.StatusForbidden)
 	default:
 		w.Header().Set("Content-Security-Policy", policy)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"strconv"
 	"strings"
 	"sync"
@@ -176,8 +175,7 @@ func mastersOf(ranges []slotRange) map[string]bool {
 // slots fetches the slot map from the node at addr. It returns no ranges if the server is not a cluster. Such a server
 // may reply with an error, stay silent, or close the connection, as proxies without that command do.
 func (t *Target) slots(addr string) ([]slotRange, error) {
-	dialer := net.Dialer{Timeout: t.opts.DialTimeout}
-	sock, err := dialer.DialContext(t.ctx, "tcp", addr)
+	sock, err := t.dial(addr)
 	if err != nil {
 		return nil, err
 	}

@@ -91,15 +91,14 @@ func (c *conn) openOnce() {
 // connect opens a socket, and sends calls over it until it breaks. It reports whether any call was answered, and
 // returns the dial, login or protocol error, if there was one.
 func (c *conn) connect(confirm bool) (answered bool, err error) {
-	dialer := net.Dialer{Timeout: c.t.opts.DialTimeout}
-	sock, err := dialer.DialContext(c.t.ctx, "tcp", c.node.addr)
+	timeout := c.t.loginTimeout()
+	sock, err := c.t.dial(c.node.addr)
 	if err != nil {
 		return false, err
 	}
 	defer sock.Close()
 	defer context.AfterFunc(c.t.ctx, func() { _ = sock.Close() })()
 
-	timeout := c.t.loginTimeout()
 	err = c.t.opts.login(sock, timeout)
 	if err == nil && confirm {
 		err = c.t.opts.confirmAccepted(sock, timeout)
@@ -110,7 +109,7 @@ func (c *conn) connect(confirm bool) (answered bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	return c.serve(sock.(*net.TCPConn))
+	return c.serve(sock)
 }
 
 // confirmAccepted checks that the server will keep the connection. At its connection limit, a server sends an error
@@ -125,7 +124,7 @@ func (o Options) confirmAccepted(sock net.Conn, timeout time.Duration) error {
 }
 
 // serve offers sock to the pool, and runs the reader and the writer until it breaks.
-func (c *conn) serve(sock *net.TCPConn) (answered bool, fault error) {
+func (c *conn) serve(sock net.Conn) (answered bool, fault error) {
 	out := newOutput(sock)
 	await := make([]*call, c.t.opts.InflightPerConnMax)
 	c.mu.Lock()

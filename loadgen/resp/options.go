@@ -2,6 +2,7 @@ package resp
 
 import (
 	"cmp"
+	"crypto/tls"
 	"net"
 	"time"
 
@@ -27,6 +28,9 @@ type Options struct {
 	// authentication.
 	User     string `json:",omitempty"`
 	Password string `json:"-"`
+	// TLS, if not nil, encrypts all connections. Without a ServerName, each server's certificate must be valid for the
+	// host in its address, also after a redirect. Default: plaintext.
+	TLS *tls.Config `json:"-"`
 	// Writes indicates that the load contains writes. A new leader must then accept a write, a DEL of ProbeKey, which
 	// rules out Redis replicas. Default false: a read is sufficient.
 	Writes bool `json:",omitempty"`

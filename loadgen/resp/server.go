@@ -112,9 +112,8 @@ func (s *Server) ask(ctx context.Context, connect bool, request []byte) (reply r
 		return reply, errors.Join(errNotConnected, err)
 	}
 
-	dialer := net.Dialer{Timeout: s.opts.DialTimeout}
-	if s.sock, err = dialer.DialContext(ctx, "tcp", s.addr); err != nil {
-		s.sock = nil
+	s.sock, err = s.opts.dial(ctx, s.addr, s.opts.DialTimeout)
+	if err != nil {
 		return reply, err
 	}
 	if err := s.opts.login(s.sock, s.opts.DialTimeout); err != nil {

@@ -29,7 +29,7 @@ func (t *Target) Flush() { t.held.Flush() }
 
 // output is the sending side of one socket.
 type output struct {
-	raw     syscall.RawConn
+	raw     syscall.RawConn       // nil with TLS
 	tryOnce func(fd uintptr) bool // stored to avoid an allocation per write
 
 	mu      sync.Mutex // held during a write, and acquired before conn.mu
@@ -37,9 +37,14 @@ type output struct {
 	written int // the socket has accepted batch[:written]
 }
 
-func newOutput(sock *net.TCPConn) *output {
+func newOutput(sock net.Conn) *output {
 	o := new(output)
-	o.raw, _ = sock.SyscallConn() // fails only for a nil connection
+	plaintext, ok := sock.(*net.TCPConn)
+	if !ok {
+		return o
+	}
+
+	o.raw, _ = plaintext.SyscallConn() // fails only for a nil connection
 	o.tryOnce = func(fd uintptr) bool {
 		n, _ := syscall.Write(int(fd), o.batch) // the writer goroutine meets any error again
 		o.written = max(0, n)
@@ -56,10 +61,10 @@ func (c *conn) wakeWriter() {
 }
 
 // Flush writes one batch on the caller's thread, which saves waking another thread. It never waits for the socket: the
-// writer goroutine sends whatever remains.
+// writer goroutine sends whatever remains. TLS has no nonblocking write, so the writer goroutine then sends everything.
 func (c *conn) Flush() {
 	o := c.output.Load()
-	if !o.mu.TryLock() {
+	if o.raw == nil || !o.mu.TryLock() {
 		c.wakeWriter()
 		return
 	}

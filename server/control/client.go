@@ -3,6 +3,7 @@ package control
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
@@ -45,6 +47,9 @@ type Client struct {
 	http  *http.Client
 	given []string
 
+	dial        func(ctx context.Context, network, address string) (net.Conn, error)
+	credentials access.Credentials
+
 	mu     sync.Mutex
 	admins []string // the given addresses, plus those learned from responses
 	// meant identifies the target cluster, as reported by the nodes at the given addresses. A field is zero until known.
@@ -56,18 +61,30 @@ type Client struct {
 
 // New returns a client for the given admin addresses. It needs at least one.
 func New(admins ...string) *Client {
-	return &Client{
-		http:   &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Second}},
-		given:  slices.Clone(admins),
-		admins: slices.Clone(admins),
-	}
+	c := &Client{given: slices.Clone(admins), admins: slices.Clone(admins)}
+	c.resetHTTP()
+	return c
 }
 
 // Through makes c open its connections with dial, for example to reach another network namespace. Call it before any
 // other method. It returns c.
 func (c *Client) Through(dial func(ctx context.Context, network, address string) (net.Conn, error)) *Client {
-	c.http.Transport = &http.Transport{DialContext: dial, MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Second}
+	c.dial = dial
+	c.resetHTTP()
 	return c
+}
+
+// Secure makes c use TLS unless config is nil, and send a bearer token unless it is empty. Call it before any request.
+// It returns c.
+func (c *Client) Secure(config *tls.Config, token string) *Client {
+	c.credentials = access.Credentials{TLS: config, Secret: token}
+	c.resetHTTP()
+	return c
+}
+
+func (c *Client) resetHTTP() {
+	base := &http.Transport{DialContext: c.dial, MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Second}
+	c.http = &http.Client{Transport: adminhttp.NewTransport(base, c.credentials)}
 }
 
 // Members queries all known nodes and returns the leader's view of the membership. Without a leader, it returns the

@@ -18,5 +18,5 @@
 //
 // # Limits
 //
-// The admin port has no authentication. By default it listens only on a loopback address.
+// For an admin port with TLS or a token, call [Client.Secure].
 package control

@@ -49,5 +49,5 @@
 // Replies are encoded by the redcon library. Its parser (v1.6.4) is not used, because it panics on a bulk length near
 // 2^63 and buffers without a limit.
 //
-// There is no support for TLS, authentication, publish/subscribe or blocking commands.
+// There is no support for publish/subscribe or blocking commands.
 package resp

@@ -2,6 +2,7 @@ package resp
 
 import (
 	"cmp"
+	"crypto/tls"
 	"log/slog"
 	"time"
 
@@ -77,6 +78,14 @@ type Options struct {
 	// also limits how long the client may leave a reply unread while other connections wait for that memory. After the
 	// timeout, the client gets an error that names the limit, and is disconnected. Default 10 s.
 	WriteTimeout time.Duration
+	// TLS, if not nil, encrypts all connections. Use it instead of a TLS listener, whose connections cannot continue
+	// after a write deadline. Default: plaintext.
+	TLS *tls.Config `json:"-"`
+	// RequireLogin limits a connection to 128 requests, of at most 10 arguments of 16 KiB, until the handler calls
+	// [Conn.LogIn]. The handler decides which requests it serves before that. Default false.
+	RequireLogin bool
+	// LoginTimeout is how long a connection may take for the TLS handshake and the login together. Default 10 s.
+	LoginTimeout time.Duration
 	// Logger receives connection events at level Debug; nil discards them.
 	Logger *slog.Logger
 }
@@ -94,6 +103,7 @@ func (o Options) WithDefaults() Options {
 	o.RequestTimeout = cmp.Or(o.RequestTimeout, DefaultRequestTimeout)
 	o.TimeoutReply = cmp.Or(o.TimeoutReply, "UNKNOWN outcome not known: timed out")
 	o.WriteTimeout = cmp.Or(o.WriteTimeout, DefaultWriteTimeout)
+	o.LoginTimeout = cmp.Or(o.LoginTimeout, loginTimeoutDefault)
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return o
 }
@@ -118,5 +128,6 @@ func (o Options) Validate() error {
 	errs.Between("RequestBytesMax", o.RequestBytesMax, 1, RequestBytesSkipMax)
 	errs.Check(o.RequestTimeout >= 0, "RequestTimeout: %v, want above 0", o.RequestTimeout)
 	errs.Check(o.WriteTimeout >= 0, "WriteTimeout: %v, want above 0", o.WriteTimeout)
+	errs.Check(o.LoginTimeout >= 0, "LoginTimeout: %v, want above 0", o.LoginTimeout)
 	return errs.Err()
 }

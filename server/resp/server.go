@@ -113,9 +113,14 @@ func (s *Server) start(nc net.Conn) {
 		return
 	}
 
+	if s.o.TLS != nil {
+		nc = newTLSConn(nc, s.o.TLS)
+	}
+
 	s.accepted.Add(1)
 	s.lastID++
 	c := newConn(s.lastID, nc, s)
+	c.startLoginTimer()
 	s.conns[c] = struct{}{}
 	s.wg.Add(2)
 	go func() {
@@ -125,6 +130,7 @@ func (s *Server) start(nc net.Conn) {
 	go func() {
 		defer s.wg.Done()
 		c.write()
+		c.stopLoginTimer()
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		delete(s.conns, c)

@@ -42,7 +42,8 @@ type Authority struct {
 	key     *ecdsa.PrivateKey
 	// trusted lists the CA certificates that nodes should trust, starting with cert.
 	trusted   []*x509.Certificate
-	clusterID uint64 // cluster ID in issued certificates; 0 matches any cluster with this name
+	clusterID uint64   // cluster ID in issued certificates; 0 matches any cluster with this name
+	hosts     []string // see Folder.SetHosts
 }
 
 // NewAuthority creates a CA with a new key for the named cluster.
@@ -124,6 +125,10 @@ func (a *Authority) Sign(name Name, valid Validity) (tls.Certificate, error) {
 		ExtKeyUsage: uses,
 		URIs:        []*url.URL{name.uri()},
 	}
+	if name.Role == RolePeer {
+		a.addHosts(template, name.Node)
+	}
+
 	cert, err := sign(template, a.cert, &key.PublicKey, a.key)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("issue certificate of %s: %w", name.label(), err)

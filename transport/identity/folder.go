@@ -1,6 +1,7 @@
 package identity
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -96,8 +97,11 @@ func (f *Folder) Issue(name Name, lifetime time.Duration) (Entry, error) {
 
 	certFile, keyFile := f.filesOf(name)
 	authority := *f.authority
-	if old, err := tls.LoadX509KeyPair(certFile, keyFile); err == nil && authority.clusterID == 0 {
-		authority.clusterID = clusterIDOf(old.Leaf) // a renewed certificate keeps its cluster ID
+	if old, err := tls.LoadX509KeyPair(certFile, keyFile); err == nil { // a renewal keeps the cluster ID and the hosts
+		authority.clusterID = cmp.Or(authority.clusterID, clusterIDOf(old.Leaf))
+		if len(authority.hosts) == 0 {
+			authority.hosts = hostsOf(old.Leaf)
+		}
 	}
 
 	pair, err := authority.Sign(name, valid)
@@ -114,13 +118,14 @@ func (f *Folder) Issue(name Name, lifetime time.Duration) (Entry, error) {
 	return f.entryOf(certFile)
 }
 
-// IssueMissing issues a certificate for each node that does not already have a certificate in StateOK.
+// IssueMissing issues a certificate for each node that does not already have a certificate in StateOK with the names
+// from [Folder.SetHosts].
 func (f *Folder) IssueMissing(ids []raft.NodeID, lifetime time.Duration) error {
 	for _, id := range ids {
 		name := PeerName(f.Cluster(), id)
 		certFile, keyFile := f.filesOf(name)
-		_, err := tls.LoadX509KeyPair(certFile, keyFile)
-		if err == nil {
+		pair, err := tls.LoadX509KeyPair(certFile, keyFile)
+		if err == nil && f.authority.hasHosts(pair.Leaf, id) {
 			if entry, err := f.entryOf(certFile); err == nil && entry.State == StateOK && entry.Name == name {
 				continue
 			}

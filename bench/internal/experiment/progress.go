@@ -272,6 +272,9 @@ func (p *Progress) withNote(format string, args ...any) Update {
 // Warn reports an urgent warning.
 func (p *Progress) Warn(text string) { p.tell(Update{Note: "warning: " + text, Urgent: true}) }
 
+// Announce reports an urgent message that is not a warning.
+func (p *Progress) Announce(text string) { p.tell(Update{Note: text, Urgent: true}) }
+
 // Round reports a message about the whole experiment, between two runs.
 func (p *Progress) Round(format string, args ...any) {
 	p.mu.Lock()

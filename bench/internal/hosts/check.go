@@ -28,8 +28,10 @@ type Found struct {
 	Trips [][]time.Duration
 	// Missing lists the unmet requirements that prevent the benchmark from running.
 	Missing []string
-	// Warnings has an entry for each host that is listed under several names.
+	// Warnings has an entry for each host that is listed under several names, and for exposed peer ports.
 	Warnings []string
+	// Ports describes the ports that the nodes will open, with one line per kind of port.
+	Ports []string
 }
 
 // Slowest returns the longest round trip between two hosts.
@@ -67,6 +69,7 @@ func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) 
 		return f, err
 	}
 	defer closeAll()
+	h.endpoints = endpoints
 
 	f.checkPaths(ctx, h, endpoints, networks, clientsHere)
 	for i, c := range h.agents {

@@ -18,6 +18,8 @@ type Hosts struct {
 	mu     sync.Mutex
 	agents []*agent.Client // copy-on-write
 	kept   map[string]bool // directories to keep, as HOST:DIR
+
+	endpoints []endpoint // set once, by Check
 }
 
 // Open starts an agent on each of the named hosts; see [agent.ParseHost].

@@ -74,7 +74,7 @@ func configValues(c server.Config) map[string]string {
 
 	for _, key := range []string{
 		"cluster", "node", "data_dir", "peers", "join", "peer_listen", "client_listen", "admin_listen", "tls_dir", "seed",
-		"disk_faults", "link_faults",
+		"disk_faults", "link_faults", "password_file", "admin_token_file",
 	} {
 		delete(plain, key)
 	}

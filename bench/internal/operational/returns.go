@@ -201,7 +201,7 @@ func appliedBy(statuses []run.NodeStatus, node uint64) uint64 {
 // commitBacklog writes in a closed loop until the planned number of writes is acknowledged.
 func (r *courseRun) commitBacklog(ctx context.Context) (b backlogRecord, err error) {
 	plan := r.Scenario.Course.Backlog
-	target, err := resp.New(resp.Options{Addrs: r.Nodes().ClientAddrs(), Clock: r.Clock})
+	target, err := resp.New(r.Nodes().ClientOptions(r.Clock))
 	if err != nil {
 		return b, fmt.Errorf("client of the backlog: %w", err)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -33,7 +34,8 @@ func (r *Run) Pinned(ctx context.Context, do func(*failover.Pinned, *product.Pro
 			return productErr
 		}
 
-		cluster, nodes, attachErr := file.Attach(nil, r.Nodes().ClientAddrs())
+		o := r.Nodes().ClientOptions(r.Clock)
+		cluster, nodes, attachErr := file.AttachWith(o.Addrs, access.Credentials{TLS: o.TLS, Secret: o.Password})
 		if attachErr != nil {
 			return attachErr
 		}

@@ -9,6 +9,8 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/usage"
 	"github.com/raftmark/raftmark/internal/invariant"
+	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/resp"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -51,6 +53,8 @@ type (
 type Nodes interface {
 	// ClientAddrs returns the client address of each node.
 	ClientAddrs() []string
+	// ClientOptions returns the addresses and the credentials of the client ports.
+	ClientOptions(clk loadgen.Clock) resp.Options
 	// NodeStatus returns the status of one node.
 	NodeStatus(ctx context.Context, node uint64) (NodeStatus, error)
 	// AddNode starts a node that waits to be added to the cluster, and returns when its ports accept connections.

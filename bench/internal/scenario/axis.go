@@ -43,6 +43,7 @@ func setters(s *Scenario) map[string]any {
 		"program":         &s.Program,
 		"leader":          &s.Leader,
 		"transport":       &s.Transport,
+		"client_tls":      &s.ClientTLS,
 		"stack":           stackAxis{s},
 		"log":             &s.Log,
 		"machine":         &s.Machine,

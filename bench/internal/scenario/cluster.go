@@ -62,6 +62,7 @@ func (s Scenario) processConfig() (server.Config, error) {
 	c.ElectionMin, c.ElectionMax = time.Duration(s.Election.Min), time.Duration(s.Election.Max)
 	c.DiskStallMax, c.EnableFaults = server.StallLimit(s.DiskStallMax), NeedsFaultPorts(s)
 	c.Insecure = PlacementOf(s).exposed
+	c.ClientTLS = s.ClientTLS
 	var errs []error
 	for _, key := range slices.Sorted(maps.Keys(s.Node)) {
 		errs = append(errs, settings.Set(&c, key, s.Node[key], true))

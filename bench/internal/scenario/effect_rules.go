@@ -46,7 +46,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 	return append(rules, []effectRule{
 		{s.Closed == nil, "only a closed loop in one process proposes in batches",
 			"closed.batch>batching"},
-		{!NodeProcesses(s), "it needs a cluster with one process per node", "leader"},
+		{!NodeProcesses(s), "it needs a cluster with one process per node", "leader client_tls"},
 		{s.Nodes == 1, "the only node is always the leader", "leader"},
 		{s.Budget == 0, "it needs a budget (--budget)", "precision"},
 		{!Foreign(s), "it needs a system file (--system)", AxisRouting},

@@ -40,6 +40,7 @@ type Scenario struct {
 	Leader        int    `yaml:"leader,omitempty"`
 	Transport     string `yaml:"transport" choice:"transport"`
 	Tuning        `yaml:",inline"`
+	ClientTLS     bool                `yaml:"client_tls,omitempty"`
 	Log           string              `yaml:"log" choice:"pebble,segments,mem"`
 	Sync          string              `yaml:"sync" choice:"fsync,none"`
 	RequireStable bool                `yaml:"require_stable,omitempty"`

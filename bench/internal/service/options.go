@@ -1,10 +1,12 @@
 package service
 
 import (
+	"crypto/tls"
 	"fmt"
 	"net"
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/valid"
@@ -14,7 +16,7 @@ import (
 // {address} and {node} identify the server, as do the variables RAFTMARK_HOST, RAFTMARK_PORT, RAFTMARK_ADDRESS and
 // RAFTMARK_NODE.
 type Options struct {
-	// Targets are the client addresses, as host:port. The first is node 1. Required.
+	// Targets are the client addresses, as host:port or, for TLS, rediss://host:port. The first is node 1. Required.
 	Targets []string
 	// Endpoint is an address in front of the servers, such as a load balancer, which receives the whole load. If it is
 	// also the only target, the servers are unknown, and so is their leader. Default: the load goes to the targets.
@@ -31,10 +33,30 @@ type Options struct {
 	// User and Password authenticate to each server. Default: none.
 	User     string
 	Password string `json:"-"`
+	// CACert is a PEM file with the CAs that sign the servers' certificates. It selects TLS for targets without a scheme.
+	// Default: the system's CAs.
+	CACert string `json:",omitempty"`
+}
+
+// withoutSchemes returns a copy whose addresses are host:port, and their TLS configuration, or nil for plaintext.
+func (o Options) withoutSchemes() (Options, *tls.Config, error) {
+	all, config, err := access.ParseAddresses(append(slices.Clone(o.Targets), o.Endpoint), "redis", o.CACert)
+	if err != nil {
+		return o, nil, fmt.Errorf("targets: %w", err)
+	}
+
+	o.Targets = all[:len(all)-1]
+	o.Endpoint = all[len(all)-1]
+	return o, config, nil
 }
 
 // Validate returns all errors in the options. It does not contact the servers.
 func (o Options) Validate() error {
+	o, _, err := o.withoutSchemes()
+	if err != nil {
+		return err
+	}
+
 	var errs valid.Errors
 	errs.Check(len(o.Targets) > 0, "targets: none, want host:port of each server")
 	for i, target := range o.Targets {

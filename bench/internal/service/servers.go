@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"strings"
@@ -28,6 +29,7 @@ type Servers struct {
 	opts  Options
 	clock clock.Clock
 	asked []server
+	tls   *tls.Config // nil for plaintext, and with a system file
 
 	described *Described // nil for Redis-protocol servers without a system file
 	turns     system.Turns
@@ -65,7 +67,11 @@ func OpenWithin(ctx context.Context, o Options, d *Described, within time.Durati
 		described: d,
 	}
 
-	if err = o.Validate(); err == nil {
+	err = o.Validate()
+	if err == nil {
+		s.opts, s.tls, err = o.withoutSchemes()
+	}
+	if err == nil {
 		s.found, err = s.find(ctx, s.firstStates(ctx, within))
 	}
 	if err != nil {
@@ -108,6 +114,7 @@ func (s *Servers) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Cl
 		Addrs:              addrs,
 		User:               s.opts.User,
 		Password:           s.opts.Password,
+		TLS:                s.tls,
 		Writes:             true,
 		SuspectAfter:       suspectAfter,
 		Clock:              clk,

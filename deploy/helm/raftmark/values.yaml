@@ -8,6 +8,10 @@ replicas: 3
 # tcp is plaintext and unauthenticated.
 transport: tls
 
+# TLS and authentication on the client and admin ports. It needs the transport tls or quic, certificates with the pods'
+# names, and the Secrets RELEASE-password and RELEASE-admin. With false, every pod in the namespace has full access.
+secure: false
+
 storage:
   size: 10Gi
   class: "" # empty: the default StorageClass

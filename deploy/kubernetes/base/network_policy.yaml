@@ -1,4 +1,4 @@
-# The client and admin ports are unauthenticated, so block traffic from other namespaces.
+# The client and admin ports may be unauthenticated, so block traffic from other namespaces.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: raftmark}

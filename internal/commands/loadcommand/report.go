@@ -106,6 +106,9 @@ func (r *Report) judgeSteps(steps []loadgen.Stats, host *hostwatch.Meter) {
 
 func sameHost(addrs []string) bool {
 	for _, addr := range addrs {
+		if _, rest, isURL := strings.Cut(addr, "://"); isURL {
+			addr = rest
+		}
 		host, _, _ := net.SplitHostPort(addr)
 		if ip := net.ParseIP(host); host == "localhost" || (ip != nil && ip.IsLoopback()) {
 			return true

@@ -100,11 +100,15 @@ func flagRules() []Rule {
 			Why:      "--hosts moves only a scenario with placement process",
 		},
 		{
-			Subjects: of("--kill", "--start", "--stop", "--leader-of", "--user", "--password-file"),
+			Subjects: of("--kill", "--start", "--stop", "--leader-of", "--user", "--password-file", "--cacert"),
 			Without:  of(Service),
 			Why:      "it is for running servers",
 		},
-		{Subjects: of("--user", "--password-file"), With: of("--system"), Why: "the system file has the credentials"},
+		{
+			Subjects: of("--user", "--password-file", "--cacert"),
+			With:     of("--system"),
+			Why:      "the system file has the credentials",
+		},
 		{Subjects: of("--set"), Without: of("--system"), Why: "-L changes a setting of raftmark's own nodes"},
 		{
 			Subjects: of("--pprof"),

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/await"
@@ -37,8 +38,11 @@ func (s *Seen) Diagnose() diagnosis.Diagnosis {
 
 // Cluster collects telemetry from a running cluster without adding load. One admin address is enough if the cluster's
 // membership lists the others.
-func Cluster(ctx context.Context, admins []string, duration time.Duration) (Seen, error) {
-	client, clk := &http.Client{Transport: &http.Transport{}, Timeout: requestTimeout}, clock.New()
+func Cluster(
+	ctx context.Context, admins []string, credentials access.Credentials, duration time.Duration,
+) (Seen, error) {
+	clk := clock.New()
+	client := &http.Client{Transport: adminhttp.NewTransport(&http.Transport{}, credentials), Timeout: requestTimeout}
 	defer client.CloseIdleConnections()
 
 	members, failures := findMembers(ctx, client, clk, admins, nil)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 	wait "github.com/raftmark/raftmark/internal/testkit/poll"
@@ -114,7 +115,7 @@ func TestDiagnosisIdentifiesSlowStateMachine(t *testing.T) {
 	var d diagnosis.Diagnosis
 	wait.Longer(t, "three commits", time.Second, func(duration time.Duration) bool {
 		before := commits.Load()
-		observation, _ := Cluster(t.Context(), []string{node.AdminAddr()}, duration)
+		observation, _ := Cluster(t.Context(), []string{node.AdminAddr()}, access.Credentials{}, duration)
 		d = observation.Diagnose()
 		return commits.Load()-before >= 3
 	})

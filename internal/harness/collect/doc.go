@@ -4,7 +4,7 @@
 //
 // Example, for a running cluster:
 //
-//	seen, err := collect.Cluster(ctx, []string{"127.0.0.1:7201"}, 5*time.Second)
+//	seen, err := collect.Cluster(ctx, []string{"127.0.0.1:7201"}, access.Credentials{}, 5*time.Second)
 //	d := seen.Diagnose()
 //
 // A collector decodes nothing until it stops, and polls only as often as the nodes' buffers require, so that it

@@ -28,11 +28,12 @@ func ServersOf(cluster any) []Server {
 	return nil
 }
 
-// At returns the servers at the given addresses. They keep no connection open.
-func At(addresses []string, user, password string) (servers []Server) {
+// At returns the servers at the given addresses. They use the credentials in options, and keep no connection open.
+func At(addresses []string, options resp.Options) (servers []Server) {
+	options.DialTimeout = queryTimeout
 	for _, address := range addresses {
 		info := func(ctx context.Context, section string) (string, error) {
-			server := resp.NewServer(address, resp.Options{User: user, Password: password, DialTimeout: queryTimeout})
+			server := resp.NewServer(address, options)
 			defer server.Close()
 			return server.Info(ctx, section)
 		}

@@ -64,7 +64,7 @@ func Control(b *Board, c *cluster.Cluster, dir string) (*Controls, error) {
 	k := &Controls{board: b, cluster: c, dir: dir, clock: loadgen.NewClock(), faults: map[int]nodeFaults{}}
 	k.system = &ownnodes.System{Cluster: c, Rules: "live"}
 	var err error
-	if k.target, err = resp.New(resp.Options{Addrs: k.system.ClientAddrs(), Clock: k.clock}); err != nil {
+	if k.target, err = resp.New(k.system.ClientOptions(k.clock)); err != nil {
 		return nil, fmt.Errorf("create the client of the live page: %w", err)
 	}
 	k.stopPolling = b.pollNodes(c, k.faultsOf)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/raft"
@@ -35,11 +36,18 @@ func ask(ctx context.Context, dir, path string, asked Node) (answer Node, err er
 		return answer, fmt.Errorf("no cluster is running in %s", dir)
 	}
 
+	token, err := s.Security.AdminToken.First()
+	if err != nil {
+		return answer, fmt.Errorf("read the admin token: %w", err)
+	}
+	client := &http.Client{Transport: adminhttp.NewTransport(&http.Transport{}, access.Credentials{Secret: token})}
+	defer client.CloseIdleConnections()
+
 	within, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
 
 	var rejected *adminhttp.StatusError
-	switch err := adminhttp.Call(within, http.DefaultClient, http.MethodPost, s.Keeper, path, asked, &answer); {
+	switch err := adminhttp.Call(within, client, http.MethodPost, s.Keeper, path, asked, &answer); {
 	case err == nil:
 		return answer, nil
 	case ctx.Err() != nil:

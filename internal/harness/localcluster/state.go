@@ -39,6 +39,7 @@ type State struct {
 	Keeper    string        `json:"keeper"` // the supervisor's host:port
 	Nodes     []Node        `json:"nodes"`
 	Missing   []raft.NodeID `json:"missing,omitempty"` // members that had no data at startup
+	Security  Security      `json:"security,omitzero"`
 }
 
 // Node describes one node of the cluster.
@@ -57,6 +58,7 @@ func StateOf(c *cluster.Cluster, leader raft.NodeID, transport string) State {
 		Transport: transport,
 		Leader:    leader,
 		Nodes:     nodesOf(c),
+		Security:  securityOf(c.Nodes()[0].Config()),
 	}
 }
 

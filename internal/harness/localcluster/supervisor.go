@@ -49,7 +49,7 @@ func keep(c *cluster.Cluster, dir string, state State) (k *supervisor, stop func
 	mux.HandleFunc("POST /remove", k.serve(k.remove))
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &http.Server{
-		Handler:           mux,
+		Handler:           state.Security.guard(mux),
 		ReadHeaderTimeout: headerWithin,
 		MaxHeaderBytes:    4 << 10,
 		BaseContext:       func(net.Listener) context.Context { return ctx },

@@ -81,15 +81,20 @@ func (s *System) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Cli
 	for _, n := range s.Cluster.Nodes() {
 		ids[n.ClientAddr()] = uint64(n.ID())
 	}
-	return resp.New(resp.Options{
-		Addrs:              s.ClientAddrs(),
-		Nodes:              ids,
-		Clock:              clk,
-		Writes:             s.Writes,
-		Conns:              size.Min,
-		ConnsMax:           size.Max,
-		InflightPerConnMax: size.DepthMax,
-	})
+
+	o := s.ClientOptions(clk)
+	o.Nodes = ids
+	o.Writes = s.Writes
+	o.Conns = size.Min
+	o.ConnsMax = size.Max
+	o.InflightPerConnMax = size.DepthMax
+	return resp.New(o)
+}
+
+// ClientOptions returns the addresses and the credentials of the client ports.
+func (s *System) ClientOptions(clk loadgen.Clock) resp.Options {
+	config, password := s.Cluster.ClientCredentials()
+	return resp.Options{Addrs: s.ClientAddrs(), TLS: config, Password: password, Clock: clk}
 }
 
 // Release stops all nodes and waits for them.

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/redact"
@@ -250,6 +251,19 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 	if err != nil {
 		return nil, nil, err
 	}
+	return c, nodes, nil
+}
+
+// AttachWith is like Attach, but uses the given credentials instead of the file's.
+func (f *File) AttachWith(targets []string, credentials access.Credentials) (product.Cluster, []product.Node, error) {
+	attached, nodes, err := f.Attach(nil, targets)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	c := attached.(*cluster)
+	c.tls = credentials.TLS
+	c.password = credentials.Secret
 	return c, nodes, nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/atomicfile"
 )
@@ -32,6 +33,8 @@ var ErrUnreachable = errors.New("no node answers")
 type Download struct {
 	// Admins are the addresses of the nodes' admin ports, which are tried in order.
 	Admins []string
+	// Credentials apply to all admin ports.
+	Credentials access.Credentials
 	// Timeout limits the wait for a node that can serve the backup, and each idle period during the transfer. It does not
 	// limit the total transfer time.
 	Timeout time.Duration
@@ -88,7 +91,7 @@ func (d Download) To(ctx context.Context, out io.Writer) (Header, int64, error) 
 // run tries the nodes in turn until one sends a complete backup. A node whose transfer failed is not retried. rewind
 // returns a fresh output for each attempt; its argument is the number of bytes that the previous attempt received.
 func (d Download) run(ctx context.Context, rewind func(received int64) (io.Writer, error)) (Header, int64, error) {
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	client := &http.Client{Transport: adminhttp.NewTransport(&http.Transport{DisableKeepAlives: true}, d.Credentials)}
 	out, err := rewind(0)
 	if err != nil {
 		return Header{}, 0, err

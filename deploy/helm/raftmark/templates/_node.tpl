@@ -1,9 +1,15 @@
 {{- define "raftmark.node" -}}
 {{- $name := include "raftmark.name" . -}}
+{{- $scheme := "" -}}
+{{- if .Values.secure }}{{ $scheme = ", scheme: HTTPS" }}{{ end -}}
 env:
   - {name: ID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
   - {name: GOMEMLIMIT, value: {{ .Values.goMemoryLimit | quote }}}
   - {name: TMPDIR, value: /data}
+  {{- if .Values.secure }}
+  - {name: RAFTMARK_CACERT, value: /tls/ca.crt}
+  - {name: RAFTMARK_ADMIN_TOKEN_FILE, value: /secrets/token}
+  {{- end }}
 args:
   - node
   - --id=$(ID)
@@ -12,7 +18,14 @@ args:
   {{- if ne .Values.transport "tcp" }}
   - --tls-dir=/tls
   {{- end }}
+  {{- if .Values.secure }}
+  - --client-tls
+  - --admin-tls
+  - --password-file=/secrets/password
+  - --admin-token-file=/secrets/token
+  {{- else }}
   - --insecure # the client and the admin port are open to the namespace
+  {{- end }}
   {{- range $id := untilStep 1 (int (add1 .Values.replicas)) 1 }}
   {{- $host := printf "%s-%d.%s" $name $id $name }}
   - --peer={{ $id }}={{ $host }}:7101/{{ $host }}:7001/{{ $host }}:7201
@@ -29,13 +42,30 @@ ports:
   - {name: client, containerPort: 7001}
   - {name: peer, containerPort: 7101}
   - {name: admin, containerPort: 7201}
-startupProbe: {httpGet: {path: /healthz, port: admin}, periodSeconds: 2, failureThreshold: 300}
-livenessProbe: {httpGet: {path: /healthz, port: admin}, timeoutSeconds: 5}
+startupProbe: {httpGet: {path: /healthz, port: admin{{ $scheme }} }, periodSeconds: 2, failureThreshold: 300}
+livenessProbe: {httpGet: {path: /healthz, port: admin{{ $scheme }} }, timeoutSeconds: 5}
 # Readiness only feeds the disruption budget, which must learn of a failed node at once.
-readinessProbe: {httpGet: {path: /readyz, port: admin}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 1}
+readinessProbe:
+  {httpGet: {path: /readyz, port: admin{{ $scheme }} }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 1}
 volumeMounts:
-  {{- if ne .Values.transport "tcp" }}
+  {{- if .Values.secure }}
+  - {name: own-tls, mountPath: /tls, readOnly: true}
+  - {name: secrets, mountPath: /secrets, readOnly: true}
+  {{- else if ne .Values.transport "tcp" }}
   - {name: tls, mountPath: /tls, readOnly: true}
   {{- end }}
   - {name: data, mountPath: /data}
+{{- end }}
+
+{{/*
+The pods of a StatefulSet share one Secret, and a subPath mount would never see a renewal. So containers without a port
+copy this node's files from it: one before the node starts, and one after each change.
+*/}}
+{{- define "raftmark.certs" -}}
+image: {{ .Values.image | quote }}
+imagePullPolicy: IfNotPresent
+env: [{name: ID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}]
+resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 128Mi}}
+securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+volumeMounts: [{name: tls, mountPath: /all-tls, readOnly: true}, {name: own-tls, mountPath: /tls}]
 {{- end }}

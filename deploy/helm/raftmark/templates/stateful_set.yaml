@@ -1,4 +1,7 @@
 {{- $name := include "raftmark.name" . }}
+{{- if and .Values.secure (or .Values.benchmark (eq .Values.transport "tcp")) }}
+{{- fail "secure: true, want false with transport tcp, and with benchmark, which creates its own secrets" }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -23,6 +26,9 @@ spec:
   template:
     metadata:
       labels: {{- include "raftmark.nodeLabels" . | nindent 8 }}
+      {{- if .Values.secure }}
+      annotations: {kubectl.kubernetes.io/default-container: raftmark}
+      {{- end }}
     spec:
       {{- include "raftmark.pod" . | nindent 6 }}
       {{- if .Values.benchmark }}
@@ -34,7 +40,22 @@ spec:
       containers:
         - {{- include "raftmark.container" . | nindent 10 }}
           {{- include "raftmark.node" . | nindent 10 }}
-      {{- if ne .Values.transport "tcp" }}
+      {{- if .Values.secure }}
+        - name: watch-certs
+          args: [certs, export, $(ID), /tls, --dir=/all-tls, --watch]
+          {{- include "raftmark.certs" . | nindent 10 }}
+      initContainers:
+        - name: copy-certs
+          args: [certs, export, $(ID), /tls, --dir=/all-tls]
+          {{- include "raftmark.certs" . | nindent 10 }}
+      volumes:
+        - {name: tls, secret: {secretName: {{ $name }}-tls, defaultMode: 0440}}
+        - {name: own-tls, emptyDir: {medium: Memory}}
+        - name: secrets
+          projected:
+            defaultMode: 0440
+            sources: [{secret: {name: {{ $name }}-password}}, {secret: {name: {{ $name }}-admin}}]
+      {{- else if ne .Values.transport "tcp" }}
       volumes: [{name: tls, secret: {secretName: {{ $name }}-tls, defaultMode: 0440}}]
       {{- end }}
       {{- end }}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/harness/ownnodes"
@@ -58,10 +59,11 @@ func Raftmark(s bench.Scenario, executable string) ab.Starter {
 			return nil, err
 		}
 
+		admin := adminhttp.NewTransport(&http.Transport{DisableCompression: true}, adminCredentials(nodes))
 		c := &raftmark{
 			Cluster: nodes,
 			system:  &ownnodes.System{Cluster: nodes, Rules: "ab", AllFiles: true, Writes: true},
-			http:    &http.Client{Transport: &http.Transport{DisableCompression: true}},
+			http:    &http.Client{Transport: admin},
 		}
 
 		if err := c.connect(ctx, c.system, s.Load.Conns); err != nil {
@@ -178,4 +180,9 @@ func (c *raftmark) get(ctx context.Context, n *cluster.Node, path string, takes 
 		return nil, fmt.Errorf("query node %d for %s: %w", n.ID(), path, err)
 	}
 	return data, nil
+}
+
+func adminCredentials(c *cluster.Cluster) access.Credentials {
+	config, token := c.AdminCredentials()
+	return access.Credentials{TLS: config, Secret: token}
 }

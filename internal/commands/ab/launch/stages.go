@@ -71,7 +71,7 @@ func typicalStages(traces []replica.Trace) []ab.Stage {
 
 // Diagnose implements ab.Diagnoser.
 func (c *raftmark) Diagnose(ctx context.Context, d time.Duration) (ab.Diagnosis, error) {
-	seen, err := collect.Cluster(ctx, []string{c.Nodes()[0].AdminAddr()}, d)
+	seen, err := collect.Cluster(ctx, []string{c.Nodes()[0].AdminAddr()}, adminCredentials(c.Cluster), d)
 	if err != nil {
 		return ab.Diagnosis{}, err
 	}

@@ -19,8 +19,21 @@ spec:
   containers:
     - {{- include "raftmark.container" . | nindent 6 }}
       args: [load, "--targets={{ join "," $targets }}", --connect-timeout=2m, --closed, --clients=4, --duration=20s,
-        --verify]
+        --verify{{ if .Values.secure }}, --cacert=/secrets/ca.crt, --password-file=/secrets/password{{ end }}]
       env: [{name: TMPDIR, value: /data}]
-      volumeMounts: [{name: data, mountPath: /data}]
-  volumes: [{name: data, emptyDir: {}}]
+      volumeMounts:
+        - {name: data, mountPath: /data}
+        {{- if .Values.secure }}
+        - {name: secrets, mountPath: /secrets, readOnly: true}
+        {{- end }}
+  volumes:
+    - {name: data, emptyDir: {}}
+    {{- if .Values.secure }}
+    - name: secrets
+      projected:
+        defaultMode: 0440
+        sources:
+          - secret: {name: {{ $name }}-password}
+          - secret: {name: {{ $name }}-tls, items: [{key: ca.crt, path: ca.crt}]}
+    {{- end }}
 {{- end }}

@@ -1,0 +1,118 @@
+package cluster
+
+import (
+	"cmp"
+	"crypto/rand"
+	"crypto/tls"
+	"fmt"
+	"net/http"
+	"path"
+	"path/filepath"
+
+	"github.com/raftmark/raftmark/internal/access"
+	"github.com/raftmark/raftmark/internal/adminhttp"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/transport/identity"
+)
+
+// The files with the secrets, in a remote node's directory.
+const (
+	passwordName   = "password"
+	adminTokenName = "admin-token"
+)
+
+// portCredentials let this process use the client ports or the admin ports.
+type portCredentials struct {
+	initial access.Credentials
+	source  access.Source // set if the nodes reload their secret from it
+}
+
+// current follows a rotation of the secret.
+func (p *portCredentials) current() (*tls.Config, string) {
+	secret, _ := p.source.First() // the nodes ignore an invalid file too
+	return p.initial.TLS, cmp.Or(secret, p.initial.Secret)
+}
+
+// ClientCredentials returns what a client needs for the client ports: the TLS configuration, or nil for plaintext, and
+// the password, or "". Nodes on remote hosts get a random password, unless Options.Config names one.
+func (c *Cluster) ClientCredentials() (config *tls.Config, password string) {
+	return c.client.current()
+}
+
+// AdminCredentials is like ClientCredentials, for the admin ports. [Cluster.Control] and [Node.AdminClient] use them.
+func (c *Cluster) AdminCredentials() (config *tls.Config, token string) { return c.admin.current() }
+
+// loadCredentials must run after the certificates are created, and before the first node starts.
+func (c *Cluster) loadCredentials() (err error) {
+	o := c.options
+	config := o.config()
+
+	c.client, err = o.portCredentials(config.ClientTLS, access.Source{File: config.PasswordFile, Env: config.PasswordEnv})
+	if err != nil {
+		return server.ConfigError{Err: fmt.Errorf("credentials of the client port: %w", err)}
+	}
+
+	token := access.Source{File: config.AdminTokenFile, Env: config.AdminTokenEnv}
+	c.admin, err = o.portCredentials(config.AdminTLS, token)
+	if err != nil {
+		return server.ConfigError{Err: fmt.Errorf("credentials of the admin port: %w", err)}
+	}
+
+	c.http.Transport = adminTransport{adminhttp.NewTransport(o.transport(), c.admin.initial), &c.admin}
+	return nil
+}
+
+func (o Options) portCredentials(useTLS bool, source access.Source) (p portCredentials, err error) {
+	p.initial.Secret, err = source.First()
+	if err != nil {
+		return p, err
+	}
+
+	if o.machines() == nil {
+		p.source = source
+	} else if !source.IsSet() {
+		p.initial.Secret = rand.Text()
+	}
+
+	if useTLS {
+		p.initial.TLS, err = access.ClientTLS(filepath.Join(o.Dir, "tls", identity.AuthorityFile))
+	}
+	return p, err
+}
+
+// useUploadedSecrets points a remote node's configuration to the files of [Cluster.uploadSecrets].
+func useUploadedSecrets(c *server.Config, dir string) {
+	c.PasswordFile = path.Join(dir, passwordName)
+	c.PasswordEnv = ""
+	c.AdminTokenFile = path.Join(dir, adminTokenName)
+	c.AdminTokenEnv = ""
+}
+
+// uploadSecrets writes the secrets to a remote node's directory. They are not stored on this host.
+func (c *Cluster) uploadSecrets(id raft.NodeID) error {
+	m := c.options.machines()
+	if m == nil {
+		return nil
+	}
+
+	for name, port := range map[string]portCredentials{passwordName: c.client, adminTokenName: c.admin} {
+		if err := m.Write(id, path.Join(m.Folder(id), name), []byte(port.initial.Secret+"\n")); err != nil {
+			return fmt.Errorf("upload the secrets of node %d: %w", id, err)
+		}
+	}
+	return nil
+}
+
+// adminTransport sends the current token with each request.
+type adminTransport struct {
+	adminhttp.Transport
+	credentials *portCredentials
+}
+
+// RoundTrip implements [http.RoundTripper].
+func (t adminTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	transport := t.Transport
+	_, transport.Token = t.credentials.current()
+	return transport.RoundTrip(r)
+}

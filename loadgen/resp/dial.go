@@ -1,0 +1,62 @@
+package resp
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"time"
+)
+
+var errHandshake = errors.New("TLS handshake")
+
+// dial connects to a node. Like a login, a handshake that times out gets more time in the next attempt.
+func (t *Target) dial(addr string) (net.Conn, error) {
+	timeout := t.loginTimeout()
+	sock, err := t.opts.dial(t.ctx, addr, timeout)
+	if errors.Is(err, errHandshake) && errors.Is(err, os.ErrDeadlineExceeded) {
+		t.timedOut(timeout)
+	}
+	return sock, err
+}
+
+// dial connects to a server. With TLS, it completes the handshake within handshakeTimeout.
+func (o Options) dial(ctx context.Context, addr string, handshakeTimeout time.Duration) (net.Conn, error) {
+	dialer := net.Dialer{Timeout: o.DialTimeout}
+	sock, err := dialer.DialContext(ctx, "tcp", addr)
+	if err != nil || o.TLS == nil {
+		return sock, err
+	}
+
+	config := o.TLS.Clone()
+	if config.ServerName == "" {
+		config.ServerName, _, _ = net.SplitHostPort(addr) // the dialer has accepted the address
+	}
+
+	session := tls.Client(sock, config)
+	_ = sock.SetDeadline(time.Now().Add(handshakeTimeout)) // if this fails, the handshake fails too
+	if err := session.HandshakeContext(ctx); err != nil {
+		_ = sock.Close()
+		return nil, fmt.Errorf("%w: %w", errHandshake, err)
+	}
+
+	_ = sock.SetDeadline(time.Time{})
+	return tlsConn{session}, nil
+}
+
+// tlsConn makes a TLS connection read and close like a socket.
+type tlsConn struct{ *tls.Conn }
+
+// Read returns either data or an error. The next call returns an error that arrived together with the data.
+func (c tlsConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if n > 0 {
+		return n, nil
+	}
+	return 0, err
+}
+
+// Close omits the close_notify alert, which would block for seconds if the server has stopped reading.
+func (c tlsConn) Close() error { return c.NetConn().Close() }
