@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/loadgen"
@@ -140,9 +141,10 @@ const generatorShareMax = 1.0 / 3
 
 // generatorLimits returns a warning for each level that the load generator may have limited.
 func generatorLimits(points []result.ClosedPoint, cpus int) (findings []result.Finding) {
+	busyMax := generatorShareMax * float64(min(cpus, hostwatch.CountedCPUsMax))
 	for _, p := range points {
 		var why string
-		if busy := p.GeneratorCPUUsPerOp * p.PerS / 1e6; busy >= generatorShareMax*float64(cpus) {
+		if busy := p.GeneratorCPUUsPerOp * p.PerS / 1e6; busy >= busyMax {
 			why = fmt.Sprintf("it kept %.1f of %d CPUs busy", busy, cpus)
 		} else if p.Unsent >= generatorShareMax {
 			why = fmt.Sprintf("the clients spent %.0f%% of their time waiting to send", 100*p.Unsent)
