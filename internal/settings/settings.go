@@ -56,6 +56,13 @@ func Set(to any, key, text string, once bool) error {
 	if once && !field.IsZero() {
 		return fmt.Errorf("%s: %q, but it is set already", key, text)
 	}
+	if plainNumber(field.Type()) && textfile.CountsBytes(key) && !isWhole(text) {
+		n, ok := quantity.Bytes(text)
+		if !ok {
+			return fmt.Errorf("%s: %q, want a number of bytes such as 8MiB", key, text)
+		}
+		text = strconv.FormatInt(n, 10)
+	}
 	if plainNumber(field.Type()) && !isWhole(text) { // the decoder would truncate 2.5 to 2
 		return fmt.Errorf("%s: %q, want a whole number", key, text)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -29,8 +30,8 @@ var ErrEmpty = errors.New("the file is empty")
 //   - a non-string key in a struct, which makes the decoder skip the whole struct;
 //   - a fraction in an integer field, which the decoder truncates.
 //
-// A field with the tag unit:"share" also accepts a percentage: 1% is 0.01. A field with the tag choice accepts
-// any letter case; see [choice.Normalize].
+// A field with the tag unit:"share" also accepts a percentage: 1% is 0.01. An integer whose key contains the word
+// "bytes" accepts a unit, as in 8MiB. A field with the tag choice accepts any letter case; see [choice.Normalize].
 func Unmarshal(text []byte, into any) error {
 	tokens := lexer.Tokenize(string(text))
 	if err := checkCommas(tokens); err != nil {
@@ -109,7 +110,13 @@ type field struct {
 	share bool
 }
 
-// walker checks a document against the type of its destination, and converts percentages.
+// CountsBytes reports whether the last key of a path, such as raft.tail_bytes_max, names a number of bytes.
+func CountsBytes(path string) bool {
+	key := path[strings.LastIndex(path, ".")+1:]
+	return slices.Contains(strings.Split(key, "_"), "bytes")
+}
+
+// walker checks a document against the type of its destination, and converts percentages and sizes.
 type walker struct {
 	anchors map[string]ast.Node
 	steps   int // nodes visited; limited because aliases can form a cycle
@@ -161,6 +168,8 @@ func (w *walker) walk(node ast.Node, f field) error {
 			node.Value = strconv.FormatFloat(n, 'f', -1, 64) // the decoder accepts a string for a float field
 		} else if n, err := strconv.ParseFloat(node.Value, 64); err == nil {
 			return checkInteger(node, n, f)
+		} else if isInteger(f.typ) && CountsBytes(f.path) {
+			return convertSize(node, f)
 		}
 	}
 
@@ -193,8 +202,24 @@ func (w *walker) entry(node *ast.MappingValueNode, f field) error {
 	return w.walk(node.Value, inner)
 }
 
+// convertSize replaces a size with its number of bytes. The decoder accepts a string for an integer field.
+func convertSize(node *ast.StringNode, f field) error {
+	n, ok := quantity.Bytes(node.Value)
+	if !ok {
+		return &Error{
+			Line: node.GetToken().Position.Line,
+			Err:  fmt.Errorf("%s: %.40q, want a number of bytes such as 8MiB", f.path, node.Value),
+		}
+	}
+
+	node.Value = strconv.FormatInt(n, 10)
+	return checkInteger(node, float64(n), f)
+}
+
+func isInteger(t reflect.Type) bool { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64 }
+
 func checkInteger(node ast.Node, n float64, f field) error {
-	if kind := f.typ.Kind(); kind < reflect.Int || kind > reflect.Uint64 || (n == math.Trunc(n) && math.Abs(n) < 1<<63) {
+	if !isInteger(f.typ) || (n == math.Trunc(n) && math.Abs(n) < 1<<63) {
 		return nil
 	}
 	at := node.GetToken()

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/redact"
+	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
 )
@@ -135,6 +136,9 @@ func (s *Scenario) Set(key, text string) error {
 		return &FieldError{Field: "axes." + key, Value: "unknown", Bound: bound}
 	}
 
+	if n, isInt := target.(*int); isInt && textfile.CountsBytes(key) {
+		target = (*byteCount)(n)
+	}
 	if err := setText(target, text); err != nil {
 		return &FieldError{Field: "axes." + key, Value: quoted(text), Bound: err.Error()}
 	}
@@ -163,6 +167,9 @@ func (s *Scenario) Set(key, text string) error {
 // share is a fraction that can also be written as a percentage.
 type share float64
 
+// byteCount is an integer that can also be written with a unit.
+type byteCount int
+
 func setText(target any, text string) error {
 	switch t := target.(type) {
 	case *string:
@@ -179,6 +186,12 @@ func setText(target any, text string) error {
 			return errors.New("a whole number")
 		}
 		*t = int(n)
+	case *byteCount:
+		n, ok := quantity.Bytes(text)
+		if !ok || n != int64(int(n)) {
+			return errors.New("a number of bytes such as 8MiB")
+		}
+		*t = byteCount(n)
 	case *float64:
 		n, ok := quantity.Number(text)
 		if !ok {

@@ -123,6 +123,8 @@ func TestIneffectiveKeyMessagesExplainAndSuggestAlternative(t *testing.T) {
 		"load: {read_share: 0}\naxes: {node.reads: [index, log]}":   "the load has no reads",
 		"load: {read_share: 0}\naxes: {node.reads: [index, lease]}": "",
 		"load: {read_share: 0}\nnode: {reads: index}":               "",
+		"axes: {inflight_bytes_max: [0, 8MiB]}":                     "0 and 8MiB run the same experiment",
+		"nodes: 1\nraft: {inflight_bytes_max: 8MiB}":                "",
 		"axes: {inflight_bytes_max: [0, 8388608]}":                  "0 and 8388608 run the same experiment",
 		"axes: {snapshot_log_bytes: [0, 67108864]}":                 "0 and 67108864 run the same experiment",
 		"axes: {node.client.keys_max: [0, 512]}":                    "0 and 512 run the same experiment",
