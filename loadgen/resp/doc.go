@@ -36,6 +36,7 @@
 //   - After MOVED, READONLY, CLUSTERDOWN, LOADING or MASTERDOWN, or a connection error before the request was written,
 //     the operation was definitely not applied. It waits for a leader, and is Failed at its deadline.
 //   - After TRYAGAIN, ASK or a second redirect, the operation was not applied either, and is retried after a backoff.
+//     A write is not resent if the time to its deadline is less than twice what the rejected attempt took.
 //   - After an UNKNOWN reply, a timeout, or a connection error once any part of the request was written, a write is
 //     Unknown and is never resent. A read is retried, and is Failed at its deadline.
 //   - After any other error reply, the operation is Failed without a retry.

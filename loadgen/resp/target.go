@@ -256,6 +256,10 @@ func late(op *loadgen.Op) error {
 func (t *Target) delay(c *call, limit, now time.Duration) {
 	c.backoff = min(max(2*c.backoff, t.opts.BackoffMin), limit)
 	c.retryAt = now + c.backoff
+	if c.isWrite() && c.op.Deadline-now < 2*(now-c.queued) {
+		c.retryAt = c.op.Deadline // the next reply would probably be late, and turn a definite failure into Unknown
+	}
+
 	t.mu.Lock()
 	if t.closed || len(t.delayed) >= t.opts.WaitingMax {
 		t.mu.Unlock()
