@@ -236,6 +236,8 @@ func (a *accountant) account(r *Request) (charges []charge) {
 			b.chargeQueue(a.blocker(m), item{Window, s.peer, s.stage.String()})
 		case s.stage == messageWait:
 			b.chargeQueue(a.blocker(m), item{Batching, s.peer, s.stage.String()})
+		case s.stage == held && m.Adaptive: // no setting would shorten this wait
+			b.chargeLike(a.chargeAll(segments[i+1:]))
 		case s.stage == held:
 			b.chargeQueue(a.chargeAll(segments[i+1:]), item{Window, s.node, s.stage.String()})
 		case r.backpressured(s.stage):

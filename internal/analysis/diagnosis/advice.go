@@ -95,6 +95,9 @@ func (c *Cause) advise(s Settings) {
 		c.Advice = "Find the quota in cpu.max or cpu.cfs_quota_us of the node's cgroup or a parent. Replace it with a CPU " +
 			"weight or a cpuset, which never stop the process. If it must stay, raise it or shorten its period."
 		return
+	case c.heavyWrites:
+		c.Advice = writeVolumeAdvice
+		return
 	case c.Code == Window && c.how == held.String():
 		c.Changes = s.raise("raft.uncommitted_entries_max", "raft.uncommitted_bytes_max")
 	case c.Code == Window:

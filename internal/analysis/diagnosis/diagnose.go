@@ -99,9 +99,10 @@ type Cause struct {
 	// Named is set if the headline names the cause. [Diagnosis.Reasons] and [Diagnosis.Causes] set it.
 	Named bool `json:"named,omitempty"`
 
-	Time    Micros   `json:"-"` // mean time per request
-	Changes []Change `json:"-"` // the settings that Advice proposes
-	how     string   // description of the largest contribution
+	Time        Micros   `json:"-"` // mean time per request
+	Changes     []Change `json:"-"` // the settings that Advice proposes
+	how         string   // description of the largest contribution
+	heavyWrites bool     // see Diagnosis.noteWriteVolume
 }
 
 // Finding is the diagnosis of one metric.
@@ -216,6 +217,7 @@ func Diagnose(recordings []Recording) Diagnosis {
 	}
 
 	d.settle(conditionsOf(accountants))
+	d.noteWriteVolume(recordings)
 	d.addMetrics(recordings)
 	return d
 }

@@ -134,9 +134,10 @@ type Commit struct {
 	Index    uint64 `json:"index"`
 	Proposed Micros `json:"proposed_us"`
 	Batched  Micros `json:"batched_us"`
-	Held     bool   `json:"held,omitempty"`    // delayed by the limit on uncommitted entries
-	Pending  uint64 `json:"pending,omitempty"` // number of unapplied earlier entries at proposal time
-	Write    Work   `json:"write"`             // the leader's log write
+	Held     bool   `json:"held,omitempty"`     // delayed by the limit on uncommitted entries
+	Adaptive bool   `json:"adaptive,omitempty"` // that limit was the admission window, which follows the bottleneck
+	Pending  uint64 `json:"pending,omitempty"`  // number of unapplied earlier entries at proposal time
+	Write    Work   `json:"write"`              // the leader's log write
 	// Quorum is the follower whose acknowledgement completed the majority. The leader counts toward that majority only if
 	// its log write finished before it applied the entry. Quorum is the leader in a single-node cluster, and 0 if unknown.
 	Quorum    uint64 `json:"quorum"`

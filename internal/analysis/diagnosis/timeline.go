@@ -192,6 +192,7 @@ func (t *timeline) commit(leader uint64, p mark) *Commit {
 		Index:     p.index,
 		Proposed:  p.at,
 		Batched:   p.until,
+		Adaptive:  covering(t.of(leader, telemetry.Held, leader), p.term, p.index).until == p.until,
 		Held:      covering(t.of(leader, telemetry.Held, 0), p.term, p.index).until == p.until,
 		Write:     work(t.of(leader, telemetry.Wrote, 0), p.term, p.index, p.until),
 		Committed: covering(t.of(leader, telemetry.Committed, 0), p.term, p.index).at,

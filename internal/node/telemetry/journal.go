@@ -16,6 +16,7 @@ const Schema = "raftmark.journal/1"
 type Kind string
 
 // The stages of a commit. Each mark covers the log entries after those of the previous mark, up to Mark.Index.
+// If the limit of a Held mark was admission control, the mark is repeated with the leader's own ID as the peer.
 const (
 	Proposed  Kind = "proposed"  // from the proposal until the leader's event loop dequeued it
 	Held      Kind = "held"      // like Proposed, for proposals that a limit delayed at least once
