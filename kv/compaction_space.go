@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/storage"
 )
 
 // errCompactionSpace aborts a compaction. Unlike a disk error, it does not stop the state machine.
@@ -20,6 +22,9 @@ const (
 	// spaceWait is how long a compaction that lacks space waits for the previous compaction's input files to be deleted.
 	// It also limits the retry rate.
 	spaceWait = 200 * time.Millisecond
+	// A compaction leaves keepFreeInodes to the flushes and the log, but at most 1/keepInodesPart of all inodes.
+	keepFreeInodes = 64
+	keepInodesPart = 32
 )
 
 // compactionSpaceFS aborts a compaction, automatic or manual, whose output would leave less than Options.KeepFreeBytes
@@ -31,7 +36,8 @@ type compactionSpaceFS struct {
 	disk    vfs.FS // used to query free space; its errors must not stop the state machine
 	dir     string
 	keep    uint64
-	aborted atomic.Pointer[func()] // called for each aborted compaction, if set
+	measure func(dir string) (storage.Space, error) // counts the inodes, if set
+	aborted atomic.Pointer[func()]                  // called for each aborted compaction, if set
 }
 
 // Unwrap implements vfs.FS.
@@ -39,11 +45,44 @@ func (fs *compactionSpaceFS) Unwrap() vfs.FS { return fs.FS }
 
 // Create implements vfs.FS.
 func (fs *compactionSpaceFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if category != compactionCategory || fs.keep == 0 {
+		return fs.FS.Create(name, category)
+	}
+	if err := fs.require(fs.hasInodes); err != nil {
+		return nil, err
+	}
+
 	file, err := fs.FS.Create(name, category)
-	if err != nil || category != compactionCategory || fs.keep == 0 {
-		return file, err
+	if err != nil {
+		return nil, err
 	}
 	return &compactionOutput{File: file, fs: fs, allowed: spaceCheckBytes}, nil
+}
+
+// require returns the error that aborts a compaction, unless enough is true now or after spaceWait.
+func (fs *compactionSpaceFS) require(enough func() bool) error {
+	if enough() {
+		return nil
+	}
+
+	time.Sleep(spaceWait)
+	if enough() {
+		return nil
+	}
+
+	if aborted := fs.aborted.Load(); aborted != nil {
+		(*aborted)()
+	}
+	return errCompactionSpace
+}
+
+// hasInodes reports whether another table may be created. It returns true if the free inodes cannot be determined.
+func (fs *compactionSpaceFS) hasInodes() bool {
+	if fs.measure == nil {
+		return true
+	}
+	space, err := fs.measure(fs.dir)
+	return err != nil || space.FreeInodes >= min(keepFreeInodes, space.TotalInodes/keepInodesPart)
 }
 
 // fits reports whether size more bytes may be written. It returns true if the free space cannot be determined.
@@ -65,14 +104,8 @@ func (f *compactionOutput) Write(p []byte) (int, error) {
 		size := max(len(p), spaceCheckBytes)
 		// Buffered bytes do not occupy disk space yet, and each concurrent compaction sees the same free space.
 		need := compactionsMax * (size + compactionBufferBytes)
-		if !f.fs.fits(need) {
-			time.Sleep(spaceWait)
-			if !f.fs.fits(need) {
-				if aborted := f.fs.aborted.Load(); aborted != nil {
-					(*aborted)()
-				}
-				return 0, errCompactionSpace
-			}
+		if err := f.fs.require(func() bool { return f.fs.fits(need) }); err != nil {
+			return 0, err
 		}
 		f.allowed = size
 	}

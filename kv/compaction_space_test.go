@@ -7,6 +7,8 @@ import (
 	"testing/synctest"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/storage"
 )
 
 // sizedFS is a disk of a fixed size, with all files in its root directory.
@@ -52,6 +54,20 @@ func TestConcurrentCompactionsLeaveKeepFreeBytes(t *testing.T) {
 		}
 		if usage, err := disk.GetDiskUsage(""); err != nil || usage.AvailBytes < keep {
 			t.Errorf("got %d free bytes (error %v), want at least %d", usage.AvailBytes, err, keep)
+		}
+	})
+}
+
+func TestCompactionsLeaveInodesForFlushes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fs := &compactionSpaceFS{FS: vfs.NewMem(), keep: 1}
+		fs.measure = func(string) (storage.Space, error) { return storage.Space{FreeInodes: 9, TotalInodes: 1e6}, nil }
+
+		if _, err := fs.Create("compacted", compactionCategory); !errors.Is(err, errCompactionSpace) {
+			t.Errorf("compaction: got %v, want it aborted", err)
+		}
+		if _, err := fs.Create("flushed", vfs.WriteCategoryUnspecified); err != nil {
+			t.Errorf("flush: %v", err)
 		}
 	})
 }

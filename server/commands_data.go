@@ -75,6 +75,7 @@ func (s *commands) propose(c *resp.Conn, r request) {
 		begin = c.BeginRead
 	}
 	if begin(&o.call, o, len(r.data)+r.reserved) {
+		o.proposal.Waited = o.call.Waited()
 		s.node.replica.Propose(&o.proposal)
 	}
 }

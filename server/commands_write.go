@@ -47,7 +47,9 @@ func (s *commands) write(c *resp.Conn, command []byte) {
 // Start implements resp.Batch.
 func (b *writeBatch) Start() {
 	list := make([]*replica.Proposal, 0, resp.BatchRequestsMax)
+	waited := b.call.Waited()
 	for i := range b.proposals {
+		b.proposals[i].Waited = waited
 		list = append(list, &b.proposals[i])
 	}
 	b.commands.node.replica.ProposeBatch(list)

@@ -345,7 +345,8 @@ type ClientLimits struct {
 	// KeysMax is the maximum number of keys in one MGET, DEL or EXISTS. Default: 512.
 	KeysMax int `yaml:"keys_max,omitempty" json:"keys_max"`
 	// RequestTimeout is how long a command waits for its outcome. A write then gets an UNKNOWN error, and may still be
-	// applied. Keep it below the clients' timeout, or they may resend the command. Default: 1.5s.
+	// applied. Keep it below the clients' timeout, or they may resend the command. Under overload, a write that has
+	// waited for half of it gets TRYAGAIN instead, and is not applied. Default: 1.5s.
 	RequestTimeout time.Duration `yaml:"request_timeout,omitempty" json:"request_timeout_ns"`
 }
 

@@ -44,6 +44,9 @@ func (c Config) replicaOptions() replica.Options {
 	o := replica.Options{Core: c.core()}
 	settings.Pass(&o, c)
 	settings.Pass(&o, c.Raft)
+	if c.ClientListener != nil { // without a client port, no request times out
+		o.ProposalTimeout = c.Client.RequestTimeout
+	}
 	return o
 }
 

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"go/ast"
@@ -18,7 +19,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
@@ -96,10 +96,8 @@ func documentedSettings(t *testing.T) (parsedSettings []setting) {
 // settingType returns the type of a setting as the reference page shows it.
 func settingType(field, goType string) string {
 	switch {
-	case goType == "ByteLimit":
+	case goType == "ByteLimit" || strings.Contains(field, "Bytes"):
 		return "size"
-	case strings.Contains(field, "Bytes"):
-		return "bytes"
 	case goType == "time.Duration" || goType == "StallLimit":
 		return "duration"
 	case goType == "bool":
@@ -122,9 +120,6 @@ func TestNodeSettingsPage(t *testing.T) {
 		fmt.Fprintf(&page, "\n## %s\n\n| Key | Type | Default | Meaning |\n| --- | --- | --- | --- |\n", section.title)
 		for _, s := range allSettings {
 			if s.structName == section.structName {
-				if n, ok := quantity.Bytes(s.defaultValue); ok && s.kind == "bytes" {
-					s.defaultValue = fmt.Sprintf("%d (%s)", n, s.defaultValue)
-				}
 				fmt.Fprintf(&page, "| `%s` | %s | %s | %s |\n", s.key, s.kind, s.defaultValue, s.meaning)
 				links = append(links, "["+s.structName+"."+s.field+"]", "`"+s.key+"`")
 			}
@@ -152,14 +147,33 @@ func TestDocumentedDefaults(t *testing.T) {
 		if s.structName == "Peer" || s.defaultValue == "required" || strings.Contains(s.defaultValue, " ") {
 			continue
 		}
-		if n, ok := quantity.Bytes(s.defaultValue); ok && s.kind == "bytes" {
-			s.defaultValue = fmt.Sprint(n)
-		}
 		var c Config
 		if err := settings.Set(&c, s.key, s.defaultValue, false); err != nil {
 			t.Errorf("%s: %v", s.key, err)
 		} else if !reflect.DeepEqual(effectiveSettings(c), effectiveSettings(Config{})) {
 			t.Errorf("%s: the actual default differs from the documented default %s", s.key, s.defaultValue)
+		}
+	}
+}
+
+func TestEverySizeAcceptsAUnit(t *testing.T) {
+	for _, s := range documentedSettings(t) {
+		if s.kind != "size" {
+			continue
+		}
+		inFile := strings.Replace(s.key, ".", ":\n  ", 1) + ": "
+
+		var want, set Config
+		parsed, err := ParseConfig([]byte(inFile + "1.5MiB"))
+		err = errors.Join(err, settings.Set(&want, s.key, "1572864", false), settings.Set(&set, s.key, "1.5MiB", false))
+		if err != nil || !reflect.DeepEqual(set, want) || !reflect.DeepEqual(parsed, want) {
+			t.Errorf("%s: 1.5MiB differs from 1572864 (error %v)", s.key, err)
+		}
+
+		for _, bad := range []string{"8 miles", "0.5B", "99999999999GiB"} {
+			if _, err := ParseConfig([]byte(inFile + bad)); err == nil || settings.Set(&set, s.key, bad, false) == nil {
+				t.Errorf("%s: %s was accepted", s.key, bad)
+			}
 		}
 	}
 }

@@ -2,6 +2,7 @@ package server
 
 import (
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -65,20 +66,90 @@ func TestReplicationWatch(t *testing.T) {
 		"not the leader": {step: func(s *raft.Status, _ *raft.PeerStatus) { *s = raft.Status{LastIndex: 9} }},
 	} {
 		peers := []raft.PeerStatus{{ID: 2, Active: true}}
-		s := raft.Status{Role: raft.Leader, Peers: peers}
+		s := raft.Status{Role: raft.Leader, Peers: peers, Configuration: raft.NewConfiguration(1, 2)}
 		var watch replicationWatch
 		commitStalled, warnings := false, 0
 		for i := range 2 * snapshotChecks {
 			if i%replicationChecks == 0 {
 				c.step(&s, &peers[0])
 			}
-			commit, followers := watch.check(&s)
-			commitStalled = commitStalled || commit
-			warnings += len(followers)
+			verdict := watch.check(&s, func(raft.NodeID) followerPath { return followerPath{} })
+			commitStalled = commitStalled || verdict.commitStalled
+			warnings += len(verdict.stalled)
 		}
 		if commitStalled != c.commitStalled || warnings != c.warnings {
 			t.Errorf("%s: got commitStalled = %v and %d warnings, want %v and %d", name, commitStalled, warnings,
 				c.commitStalled, c.warnings)
 		}
+	}
+}
+
+// stalledLeader returns the status of a leader of three nodes, whose last entry no follower has acknowledged.
+func stalledLeader() *raft.Status {
+	return &raft.Status{
+		ID:            1,
+		Role:          raft.Leader,
+		LastIndex:     1,
+		DurableIndex:  1,
+		Configuration: raft.NewConfiguration(1, 2, 3),
+		Peers:         []raft.PeerStatus{{ID: 2, Active: true}, {ID: 3, Active: true}},
+	}
+}
+
+func TestReplicationWatchTellsSlowLanesFromBrokenOnes(t *testing.T) {
+	type path = func(check uint64) followerPath
+	slow := func(uint64) followerPath { return followerPath{known: true, connected: true, breaks: 7} }
+	down := func(uint64) followerPath { return followerPath{known: true} }
+	breaking := func(i uint64) followerPath { return followerPath{known: true, connected: true, breaks: i / 4} }
+	repaired := func(i uint64) followerPath { return breaking(min(i, 4)) }
+	blocked := func(uint64) followerPath { return followerPath{known: true, connected: true, diskBlocked: true} }
+	unknown := func(uint64) followerPath { return followerPath{} }
+
+	for name, c := range map[string]struct {
+		paths             [2]path
+		stalled, stepDown bool
+	}{
+		"slow links":         {[2]path{slow, slow}, false, false},
+		"one broken lane":    {[2]path{slow, down}, false, false},
+		"reconnecting helps": {[2]path{repaired, repaired}, false, false},
+		"blocked disks":      {[2]path{blocked, blocked}, true, false},
+		"no lane reports":    {[2]path{unknown, unknown}, true, false},
+		"handshakes fail":    {[2]path{down, down}, true, true},
+		"connections break":  {[2]path{breaking, breaking}, true, true},
+	} {
+		var watch replicationWatch
+		var verdict replicationVerdict
+		stepDown := false
+		for i := range uint64(4 * replicationChecks) {
+			verdict = watch.check(stalledLeader(), func(id raft.NodeID) followerPath { return c.paths[id-2](i) })
+			stepDown = stepDown || verdict.stepDown
+		}
+
+		if verdict.commitStalled != c.stalled || stepDown != c.stepDown {
+			t.Errorf("%s: got stalled = %v and stepDown = %v, want %v and %v", name, verdict.commitStalled, stepDown,
+				c.stalled, c.stepDown)
+		}
+	}
+}
+
+func TestStepDownsBackOff(t *testing.T) {
+	down := func(raft.NodeID) followerPath { return followerPath{known: true} }
+	var watch replicationWatch
+	var got []int
+	for _, checksAsFollower := range []int{1, 1, 1, 1, 1, 2 * stepDownChecksMax} {
+		for range checksAsFollower {
+			watch.check(&raft.Status{}, down)
+		}
+
+		checks := 1
+		for checks < 2*stepDownChecksMax && !watch.check(stalledLeader(), down).stepDown {
+			checks++
+		}
+		watch.backOff()
+		got = append(got, checks/replicationChecks)
+	}
+
+	if want := []int{1, 4, 16, 64, 64, 1}; !slices.Equal(got, want) {
+		t.Errorf("got step-downs after %v times the limit, want %v", got, want)
 	}
 }

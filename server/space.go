@@ -16,7 +16,8 @@ type DiskStatus struct {
 	TotalBytes int64 `json:"total_bytes"`
 	// ReserveBytes is Config.DiskReserve; 0 when it is off.
 	ReserveBytes int64 `json:"reserve_bytes"`
-	// Low is set when FreeBytes falls below ReserveBytes, and cleared at 1.25 times ReserveBytes.
+	// Low is set when FreeBytes falls below ReserveBytes, and cleared at 1.25 times ReserveBytes. The same applies to
+	// the free inodes and their reserve.
 	Low bool `json:"low"`
 	// NoRoom is the reason why the node rejects writes: the disk is full, the log is at its size limit, or a snapshot
 	// does not fit. It is empty if the node accepts writes.
@@ -47,6 +48,9 @@ const (
 	primeFactor = 8
 	// memTablesOfDisk limits a memtable of the log to 1/memTablesOfDisk of the file system.
 	memTablesOfDisk = 64
+	// The reserve of inodes is inodeReserveMax, but at most 1/inodeReservePart of all inodes.
+	inodeReserveMax  = 256
+	inodeReservePart = 8
 )
 
 // diskSpace tracks the free space on the file system of the data directory.
@@ -57,10 +61,11 @@ type diskSpace struct {
 
 	reclaiming chan struct{} // semaphore of size 1, held during a state machine compaction
 
-	mu    sync.Mutex
-	space storage.Space
-	low   bool
-	err   error
+	mu        sync.Mutex
+	space     storage.Space
+	lowBytes  bool
+	lowInodes bool
+	err       error
 }
 
 func newDiskSpace(c Config) *diskSpace {
@@ -90,6 +95,12 @@ func (r *diskSpace) admit(part int64) error {
 		return fmt.Errorf("%w: %d bytes free on the file system of %s, want %d to start, 1/%d of disk_reserve %s",
 			ErrNoRoom, s.FreeBytes, r.dir, s.ReserveBytes/part, part, ByteLimit(s.ReserveBytes))
 	}
+
+	free, reserve := r.inodes(r.space)
+	if r.err == nil && free < reserve/part {
+		return fmt.Errorf("%w: %d inodes free on the file system of %s, want %d to start", ErrNoRoom, free, r.dir,
+			reserve/part)
+	}
 	return nil
 }
 
@@ -101,8 +112,22 @@ func (r *diskSpace) observe(space storage.Space, err error) {
 		return
 	}
 	r.space = space
-	free := clampBytes(space.FreeBytes)
-	r.low = free < r.reserve || (r.low && free < r.reserve+r.reserve/resumeReserves)
+	r.lowBytes = isLow(clampBytes(space.FreeBytes), r.reserve, r.lowBytes)
+	free, reserve := r.inodes(space)
+	r.lowInodes = isLow(free, reserve, r.lowInodes)
+}
+
+// isLow compares free bytes or inodes with their reserve, with hysteresis.
+func isLow(free, reserve int64, wasLow bool) bool {
+	return free < reserve || (wasLow && free < reserve+reserve/resumeReserves)
+}
+
+// inodes returns the free inodes and their reserve, which is 0 if Config.DiskReserve is off or inodes are unlimited.
+func (r *diskSpace) inodes(space storage.Space) (free, reserve int64) {
+	if r.reserve > 0 {
+		reserve = int64(min(inodeReserveMax, space.TotalInodes/inodeReservePart))
+	}
+	return clampBytes(space.FreeInodes), reserve
 }
 
 func clampBytes(n uint64) int64 { return int64(min(n, 1<<62)) }
@@ -114,7 +139,7 @@ func (r *diskSpace) status() DiskStatus {
 		FreeBytes:    clampBytes(r.space.FreeBytes),
 		TotalBytes:   clampBytes(r.space.TotalBytes),
 		ReserveBytes: r.reserve,
-		Low:          r.low,
+		Low:          r.lowBytes || r.lowInodes,
 	}
 	if r.err != nil {
 		s.Err = r.err.Error()
@@ -122,15 +147,29 @@ func (r *diskSpace) status() DiskStatus {
 	return s
 }
 
-// disk returns the disk state for the replica.
+// disk returns the disk state for the replica. Scarce inodes count as the same fraction of the reserve in bytes, so
+// that every threshold applies to both.
 func (r *diskSpace) disk() replica.Disk {
-	s := r.status()
-	return replica.Disk{Low: s.Low, FreeBytes: uint64(s.FreeBytes), ReserveBytes: uint64(s.ReserveBytes)}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	d := replica.Disk{
+		Low:          r.lowBytes || r.lowInodes,
+		FreeBytes:    uint64(clampBytes(r.space.FreeBytes)),
+		ReserveBytes: uint64(r.reserve),
+		LacksInodes:  r.lowInodes,
+	}
+
+	free, reserve := r.inodes(r.space)
+	if free < nearReserves*reserve {
+		d.FreeBytes = min(d.FreeBytes, d.ReserveBytes/uint64(reserve)*uint64(free))
+	}
+	return d
 }
 
 // pause returns how long to wait for the next measurement.
 func (r *diskSpace) pause() time.Duration {
-	if s := r.status(); s.Err == "" && s.FreeBytes/nearReserves < s.ReserveBytes {
+	if d := r.disk(); r.status().Err == "" && d.FreeBytes/nearReserves < d.ReserveBytes {
 		return spacePollNear
 	}
 	return spacePoll

@@ -63,8 +63,13 @@ func (n *Node) watchDeletes() {
 		case <-tick.C:
 		}
 
+		disk := n.space.disk()
+		if disk.LacksInodes { // a compaction creates files before it removes any
+			continue
+		}
+
 		total, deleted := m.DiskUsage()
-		if !reclaimDue(total, deleted, n.space.status().Low) || (deleted <= left && time.Now().Before(retryAt)) {
+		if !reclaimDue(total, deleted, disk.Low) || (deleted <= left && time.Now().Before(retryAt)) {
 			continue
 		}
 		if deleted > left {

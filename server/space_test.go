@@ -222,3 +222,21 @@ func TestLogPreallocationScalesWithFileSystem(t *testing.T) {
 		}
 	}
 }
+
+func TestInodesHaveAReserve(t *testing.T) {
+	r := diskSpace{reserve: 1 << 20}
+	for _, step := range []struct {
+		free, total uint64
+		low         bool
+	}{{256, 1e6, false}, {255, 1e6, true}, {319, 1e6, true}, {320, 1e6, false}, {0, 0, false}, {100, 200, false}} {
+		r.observe(storage.Space{FreeBytes: 1 << 30, FreeInodes: step.free, TotalInodes: step.total}, nil)
+		if d := r.disk(); d.Low != step.low || d.LacksInodes != step.low || r.status().Low != step.low {
+			t.Errorf("%d of %d inodes free: got %+v, want Low = %v", step.free, step.total, d, step.low)
+		}
+	}
+
+	r.measure = func(string) (storage.Space, error) { return storage.Space{FreeBytes: 1 << 30, TotalInodes: 1e6}, nil }
+	if err := r.admit(restartReserves); !errors.Is(err, ErrNoRoom) || r.disk().FreeBytes != 0 {
+		t.Errorf("start without inodes: got %v and %+v, want ErrNoRoom and no usable bytes", err, r.disk())
+	}
+}

@@ -13,6 +13,8 @@ type Space struct {
 	FreeBytes uint64
 	// TotalBytes is the size of the file system.
 	TotalBytes uint64
+	// FreeInodes and TotalInodes count files. TotalInodes is 0 if the file system has no such limit.
+	FreeInodes, TotalInodes uint64
 }
 
 // MeasureSpace returns the capacity of the file system that holds dir, or will hold it once it is created. It blocks if

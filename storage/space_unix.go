@@ -22,5 +22,10 @@ func statfs(path string) (Space, error) {
 
 func spaceOf(s *unix.Statfs_t) Space {
 	block := blockBytes(s)
-	return Space{FreeBytes: s.Bavail * block, TotalBytes: s.Blocks * block}
+	return Space{
+		FreeBytes:   s.Bavail * block,
+		TotalBytes:  s.Blocks * block,
+		FreeInodes:  s.Ffree,
+		TotalInodes: s.Files,
+	}
 }

@@ -3,6 +3,7 @@ package replica
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -47,6 +48,10 @@ func (r *Replica) Compact(ctx context.Context) error {
 }
 
 func (r *Replica) compactNow(ctx context.Context, c *compaction) error {
+	if why := r.Room(); errors.Is(why, errNoInodes) {
+		return fmt.Errorf("compact the log: %w", why)
+	}
+
 	select {
 	case r.compacting <- struct{}{}:
 	case <-ctx.Done():

@@ -47,6 +47,11 @@
 // Rejected or lost requests are retried until Options.ReadTimeout. A read that must not see a later proposal of the
 // same client is evaluated in that proposal's [Barrier].
 //
+// # Admission control
+//
+// With Options.ProposalTimeout, a leader limits the bytes between its append and its state machine to what the cluster
+// commits in a fraction of that time. Further proposals wait in order, and fail with ErrBusy before they enter the log.
+//
 // # Disk space
 //
 // The caller reports free space with [Replica.SetDisk], and the replica tracks its log size against

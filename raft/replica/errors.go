@@ -9,7 +9,8 @@ import (
 
 // Sentinel errors. Match them with errors.Is.
 var (
-	// ErrBusy means that a proposal was rejected because a queue is full. It was definitely not applied.
+	// ErrBusy means that a proposal was rejected because a queue is full, or too slow for Options.ProposalTimeout. It was
+	// definitely not applied.
 	ErrBusy = errors.New("proposal queue full")
 	// ErrDiskFull means that a proposal was rejected because this server's disk is full, its log has reached
 	// Options.LogBytesMax, or too few servers have space to form a quorum. The proposal was definitely not applied.

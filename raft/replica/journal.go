@@ -35,6 +35,9 @@ func (l *loop) journalBatch(taken []*Proposal, held int) {
 	}
 	if last := min(held, len(taken)) - 1; last >= 0 {
 		l.journal.mark(telemetry.Held, 0, taken[last].ID, taken[0].proposed, l.turnStart)
+		if l.admission.limiting {
+			l.journal.mark(telemetry.Held, l.id, taken[last].ID, taken[0].proposed, l.turnStart)
+		}
 	}
 
 	first := taken[0].proposed

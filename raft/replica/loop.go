@@ -33,6 +33,8 @@ type loop struct {
 	abstainFor  time.Duration
 	abstains    bool // set by Replica.Abstain
 
+	resignedUntil time.Duration // see Replica.Resign; 0 if the server may campaign
+
 	changes     []*changeWait
 	transfers   []*transferWait
 	successorBy time.Duration // proposals wait until this time for the transfer target to be elected
@@ -45,6 +47,7 @@ type loop struct {
 
 	gathering              gathering
 	proposalHold, readHold hold
+	admission              admission
 
 	lazy    lazyApply
 	stall   stall
@@ -281,6 +284,7 @@ func (l *loop) step(m raft.Message) {
 // one to be elected (see [space]).
 func (l *loop) tick() {
 	l.tickStall()
+	l.tickResignation()
 	if !l.abstainsForSpace() {
 		l.core.Tick()
 	}

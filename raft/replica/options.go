@@ -61,6 +61,10 @@ type Options struct {
 	// messages. At the limit, proposals fail with ErrBusy and messages are dropped. The same limits apply to proposals
 	// that wait to enter the log, and to those in the log that wait to be applied. Defaults 65536 and 64 MiB.
 	QueueEntriesMax, QueueBytesMax int
+	// ProposalTimeout, if positive, is how long callers wait for the outcome of a proposal. It enables admission control:
+	// a leader appends only as much as it can commit well within that time, and fails the proposals that have waited for
+	// half of it with ErrBusy (for a quarter, if commits are slow). Default 0: only the limits on size apply.
+	ProposalTimeout time.Duration
 	// HoldMax, if positive, delays new proposals and reads until the replication or heartbeat round in flight completes,
 	// so that batches are larger. It applies only while at least 16 requests are in flight and a round takes less than
 	// HoldMax. It raises throughput if CPU time is scarce, and otherwise adds up to one round of latency. Default 0:
@@ -175,6 +179,7 @@ func (o Options) Validate() error {
 	_, writesBack := o.Machine.(WriteBackMachine)
 	errs.Check(!o.Core.ApplyUnsynced || writesBack, "Core.ApplyUnsynced: true with a %T; want a WriteBackMachine",
 		o.Machine)
+	errs.Check(o.ProposalTimeout >= 0, "ProposalTimeout: %v; want at least 0", o.ProposalTimeout)
 	errs.Check(o.ReadTimeout >= o.TickInterval,
 		"ReadTimeout: %v; want at least TickInterval %v", o.ReadTimeout, o.TickInterval)
 	errs.Check(o.SnapshotLogBytes >= 1 || o.SnapshotLogBytes == SnapshotOff,

@@ -23,6 +23,8 @@ type Proposal struct {
 	// running it, as part of a snapshot or after its entry was overwritten and restored, Done has reported ErrUnknown
 	// before.
 	Barrier Barrier
+	// Waited is the part of Options.ProposalTimeout that has passed before the call of Propose.
+	Waited time.Duration
 
 	Result []byte
 	Err    error
@@ -119,6 +121,7 @@ func (l *loop) propose() {
 	l.proposalHold.reach(uint64(l.core.CommitIndex()), l.turnStart)
 
 	// Keep or refuse the backlog if it cannot enter the log now.
+	l.admission.advance(l.core.Term(), l.appliedIndex, l.turnStart)
 	if len(l.backlog) == 0 {
 		return
 	}
@@ -142,6 +145,7 @@ func (l *loop) propose() {
 	}
 
 	// Append as much of the backlog as the core accepts, in one batch.
+	l.refuseLate()
 	entries := make([]raft.Entry, l.proposalCapacity())
 	for i := range entries {
 		entries[i].Data = l.backlog[i].Data
@@ -157,6 +161,7 @@ func (l *loop) propose() {
 	for i, p := range l.backlog[:n] {
 		p.ID = raft.EntryID{Term: term, Index: prevIndex + raft.Index(i) + 1}
 	}
+	l.admission.appended(l.backlog[:n], l.turnStart)
 	l.traceBatch(l.backlog[:n])
 	l.journalBatch(l.backlog[:n], l.limited)
 
@@ -168,6 +173,7 @@ func (l *loop) propose() {
 	l.backlog = slices.Delete(l.backlog, 0, n)
 	l.refuseOverflow()
 	l.limited = len(l.backlog)
+	l.admission.limiting = l.limited > 0 && !l.admission.admits(0, l.backlog[0].size())
 }
 
 func (l *loop) refuseBacklog(err error) {
@@ -178,13 +184,17 @@ func (l *loop) refuseBacklog(err error) {
 }
 
 // proposalCapacity returns how many backlog proposals to offer the core, so that l.pending stays within the queue
-// limits. The core's limit on uncommitted entries is not enough: followers can commit entries while this node's disk or
-// state machine is stalled.
+// limits and the admission window. The core's limit on uncommitted entries is not enough: followers can commit entries
+// while this node's disk or state machine is stalled.
 func (l *loop) proposalCapacity() int {
 	n := 0
 	bytes := l.pendingBytes
 	for n < len(l.backlog) && len(l.pending)+n < l.inbox.entriesMax && bytes < l.inbox.bytesMax {
-		bytes += l.backlog[n].size()
+		size := l.backlog[n].size()
+		if !l.admission.admits(bytes-l.pendingBytes, size) {
+			break
+		}
+		bytes += size
 		n++
 	}
 	return n

@@ -113,6 +113,7 @@ func Start(o Options) (*Replica, error) {
 		size:         booted.size,
 		proposalHold: hold{max: o.HoldMax},
 		readHold:     hold{max: o.HoldMax},
+		admission:    admission{timeout: o.ProposalTimeout},
 		catchUps:     map[raft.NodeID]*catchUp{},
 		probing:      probing{prober: prober},
 	}

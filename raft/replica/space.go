@@ -15,7 +15,12 @@ type Disk struct {
 	Low bool
 	// FreeBytes is the free space, and ReserveBytes the amount that should stay free.
 	FreeBytes, ReserveBytes uint64
+	// LacksInodes means that Low is set because few more files can be created. The replica then does not compact its log
+	// to free space or on request, because a compaction creates files.
+	LacksInodes bool
 }
+
+var errNoInodes = fmt.Errorf("%w: the file system has too few free inodes (see df -i)", ErrDiskFull)
 
 // space is the state for handling a nearly full disk or a log that exceeds its budget (Options.LogBytesMax). A server
 // in either condition accepts no commands. It rejects proposals before appending them, drops the leader's entries and
@@ -104,6 +109,8 @@ func (l *loop) checkDiskSpace() {
 	}
 
 	switch {
+	case s.disk.Low && s.disk.LacksInodes:
+		s.localErr = errNoInodes
 	case s.disk.Low:
 		s.localErr = fmt.Errorf("%w: %d bytes free, reserve %d", ErrDiskFull, s.disk.FreeBytes, s.disk.ReserveBytes)
 	case over:
@@ -243,7 +250,7 @@ func (l *loop) attachDiskSpace(m *raft.Message) {
 // tickDiskSpace compacts the log, transfers leadership or rejects proposals if space is low.
 func (l *loop) tickDiskSpace() {
 	s := &l.space
-	if s.localErr != nil || l.nearBudget() {
+	if (s.localErr != nil || l.nearBudget()) && !s.disk.LacksInodes {
 		l.compactForSpace()
 	}
 	if l.core.Role() != raft.Leader {

@@ -309,3 +309,18 @@ func TestServerWithFullDiskAcceptsNoSnapshot(t *testing.T) {
 		c.awaitApplied(300)
 	})
 }
+
+func TestNoCompactionWithoutInodes(t *testing.T) {
+	options := replica.Options{SnapshotKeepEntries: replica.SnapshotKeepNone}
+	withClusterOptions(t, 1, logmem.Options{}, options, func(c *cluster) {
+		_, leader := c.leader()
+		c.mustPropose(leader, "before")
+		leader.SetDisk(replica.Disk{Low: true, LacksInodes: true, ReserveBytes: 1 << 20})
+		time.Sleep(2 * time.Second)
+
+		err := leader.Compact(c.t.Context())
+		if n := leader.Metrics().Compactions; n != 0 || !errors.Is(err, replica.ErrDiskFull) {
+			c.t.Errorf("got %d compactions and the error %v, want none and ErrDiskFull", n, err)
+		}
+	})
+}

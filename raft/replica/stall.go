@@ -10,10 +10,33 @@ import (
 // Stalled reports whether a disk operation or Machine.Apply currently exceeds Options.DiskStallMax.
 func (r *Replica) Stalled() bool { return r.stalled.Load() }
 
+// BlockedFollowers returns the followers whose last heartbeat reply to this leader reported a slow log write or a full
+// disk.
+func (r *Replica) BlockedFollowers() []raft.NodeID {
+	var blocked []raft.NodeID
+	err := r.command(func(l *loop) {
+		if l.stall.term != l.core.Term() {
+			return
+		}
+		for id, f := range l.stall.followers {
+			if f.writeAt == f.heardAt || l.space.lacksSpace(id, l.stall.term) {
+				blocked = append(blocked, id)
+			}
+		}
+	})
+	if err != nil {
+		return nil
+	}
+	return blocked
+}
+
 const (
 	// healthierBy is the factor by which a follower's delay must be below the leader's for the follower to count as
 	// healthier. It exceeds 2 because, on equally slow disks, a queued write waits for up to two fsyncs.
 	healthierBy = 3
+	// A leader that was saturated shortly before a stall tolerates saturatedStallFactor times Options.DiskStallMax. The
+	// load itself causes write stalls in the storage engines, and would do the same to the next leader.
+	saturatedStallFactor = 4
 	// slowFileMemory is the minimum time for which a server reports a slow file operation after it has completed. Slow
 	// background operations rarely overlap, so leadership would otherwise circle among equally slow servers.
 	slowFileMemory = 5 * time.Minute
@@ -100,11 +123,18 @@ func (l *loop) tickStall() {
 	if l.core.TransferTo() == raft.None {
 		failed := s.transferring
 		s.transferring = false
-		if stalled && l.core.Role() == raft.Leader && s.term == l.core.Term() {
+		if stalled && l.core.Role() == raft.Leader && s.term == l.core.Term() && !l.loadExplainsStall() {
 			l.transferForStall(failed)
 		}
 	}
 	l.updateAbstention()
+}
+
+// loadExplainsStall reports whether this leader's stall is short enough to be an effect of overload.
+func (l *loop) loadExplainsStall() bool {
+	age := max(l.stall.blocked, l.stall.file)
+	tolerated := saturatedStallFactor * l.stallMax
+	return age <= tolerated && l.admission.saturatedSince(l.turnStart-age-tolerated)
 }
 
 // isBlocked reports whether a log write or Apply exceeded the limit at the last tick.
@@ -116,7 +146,8 @@ func (l *loop) isBlocked() bool {
 // if the leader fails. A candidate continues, because its own vote may be the slow write.
 func (l *loop) updateAbstention() {
 	role := l.core.Role()
-	l.core.Abstain(l.abstains || (l.isBlocked() && role != raft.Leader && role != raft.Candidate))
+	blocked := l.isBlocked() && role != raft.Leader && role != raft.Candidate
+	l.core.Abstain(l.abstains || blocked || l.resignedUntil != 0)
 }
 
 // transferForStall moves leadership to a healthier follower, if there is one. failed means that a transfer has just

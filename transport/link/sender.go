@@ -22,6 +22,7 @@ type sender struct {
 	abandon context.CancelFunc // cancels the attempt in progress
 	begun   time.Time          // start time of the current attempt
 	took    time.Duration      // duration of the last successful attempt, or 0; reset by kick
+	breaks  uint64             // connections that have closed
 }
 
 const (
@@ -292,6 +293,7 @@ func (s *sender) disconnected(out Outgoing, err error) {
 	_ = out.Close()
 	s.peer.mu.Lock()
 	defer s.peer.mu.Unlock()
+	s.breaks++
 	if s.out == out {
 		s.out = nil
 		s.peer.changed(false)

@@ -161,6 +161,11 @@ func (t *Transport) Doubters() []raft.NodeID { return t.node.Doubters() }
 // Connections returns the peers with an inbound control lane connection, and those with an outbound one.
 func (t *Transport) Connections() (from, to []raft.NodeID) { return t.node.Connections() }
 
+// ReplicationState returns the state of the lanes that replicate to a peer; see [link.Node.ReplicationState].
+func (t *Transport) ReplicationState(id raft.NodeID) (connected bool, breaks uint64) {
+	return t.node.ReplicationState(id)
+}
+
 // Reconnect closes all connections and drops the queued messages. Each peer must accept this node again.
 func (t *Transport) Reconnect() { t.node.Reconnect() }
 

@@ -1,0 +1,97 @@
+package replica
+
+import (
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/raft"
+)
+
+// bottleneck models replication as one queue with a rate, followed by a fixed delay.
+type bottleneck struct {
+	bytesPerS float64
+	delay     time.Duration
+}
+
+// saturatedLog appends as much as an admission window allows, in steps of a virtual millisecond.
+type saturatedLog struct {
+	admission
+	now, busyUntil time.Duration
+	applied        raft.Index
+	dueAt          []time.Duration // when each entry in flight is applied
+}
+
+// run returns the used share of the bottleneck's rate, and the maximum time that a caller could have waited.
+func (s *saturatedLog) run(b bottleneck, size int, length time.Duration) (utilization float64, slowest time.Duration) {
+	p := &Proposal{Data: make([]byte, size)}
+	service := time.Duration(float64(p.size()) / b.bytesPerS * float64(time.Second))
+	for end := s.now + length; s.now < end; s.now += time.Millisecond {
+		for len(s.dueAt) > 0 && s.dueAt[0] <= s.now {
+			s.dueAt = s.dueAt[1:]
+			s.applied++
+			utilization += float64(service) / float64(length)
+		}
+		s.advance(1, s.applied, s.now)
+
+		for s.admits(0, p.size()) {
+			s.busyUntil = max(s.busyUntil, s.now) + service
+			s.dueAt = append(s.dueAt, s.busyUntil+b.delay)
+			slowest = max(slowest, s.waitMax()+s.busyUntil+b.delay-s.now)
+			p.ID.Index = s.applied + raft.Index(len(s.dueAt))
+			s.appended([]*Proposal{p}, s.now)
+		}
+	}
+	return utilization, slowest
+}
+
+func TestAdmissionWindowFollowsTheBottleneck(t *testing.T) {
+	const ms = time.Millisecond
+	for _, size := range []int{16 << 10, 256 << 10} {
+		s := saturatedLog{admission: admission{timeout: 1500 * ms}}
+		for _, b := range []bottleneck{
+			{20e6, 150 * ms}, {20e6, ms}, {20e6, 250 * ms}, {20e6, 30 * ms}, {2e6, ms}, {1e6, 30 * ms}, {20e6, 400 * ms},
+		} {
+			s.run(b, size, 6*time.Second)
+			utilization, slowest := s.run(b, size, 6*time.Second)
+			if utilization < 0.9 || slowest >= s.timeout {
+				t.Errorf("%d B through %+v: got %.2f of the rate and replies within %v, want 0.9 and %v", size, b,
+					utilization, slowest, s.timeout)
+			}
+		}
+	}
+}
+
+func TestOneStallKeepsTheAdmissionWindow(t *testing.T) {
+	s := saturatedLog{admission: admission{timeout: 1500 * time.Millisecond}}
+	b := bottleneck{20e6, time.Millisecond}
+	s.run(b, 16<<10, time.Second)
+	before := s.window
+
+	s.now += 2 * time.Second
+	s.run(b, 16<<10, time.Millisecond)
+	if s.window < before {
+		t.Errorf("got a window of %d B after the stall, want at least %d", s.window, before)
+	}
+}
+
+// With group commit, the first entry of a batch takes as long as the last one. That time is not the base latency.
+func TestAdmissionWindowSettlesIfBatchesCommitAtOnce(t *testing.T) {
+	a := admission{timeout: 1500 * time.Millisecond}
+	data := make([]byte, 16<<10)
+	var now time.Duration
+	var last raft.Index
+	for range 20 {
+		a.advance(1, last, now)
+		var batch []*Proposal
+		for a.admits(sizeOf(batch), len(data)+raft.EntryOverheadBytes) {
+			last++
+			batch = append(batch, &Proposal{Data: data, ID: raft.EntryID{Index: last}})
+		}
+		a.appended(batch, now)
+		now += time.Duration(sizeOf(batch)) * time.Microsecond
+	}
+
+	if a.latest > a.timeout/2 || a.window < 2*admissionMinBytes {
+		t.Errorf("at 1 MB/s: got commits of %v with a window of %d B", a.latest, a.window)
+	}
+}
