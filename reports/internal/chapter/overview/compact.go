@@ -53,7 +53,7 @@ func compact(d page.Document, parts []Part, compared bool) string {
 			measured = append(measured, p.Study)
 		}
 		if p.valid() {
-			quoted = append(quoted, p.withoutFixedRate())
+			quoted = append(quoted, p.withRelevantFindings())
 			d.TailCautions = append(d.TailCautions, steady.Unsteady(p.Study)...) // this summary quotes no p99
 		}
 	}
@@ -83,17 +83,15 @@ func compact(d page.Document, parts []Part, compared bool) string {
 	return layout.Printable(format.Words(text + layout.WarningLines(d, quoted...)))
 }
 
-// withoutFixedRate returns the part's result without the warnings that a combination of batching and pipelining missed
-// the fixed rate. That outcome is expected, and the compact summary quotes no number from that rate.
-func (p Part) withoutFixedRate() *model.Study {
-	if p.Name != overview.Batching {
-		return p.Study
-	}
-
+// withRelevantFindings returns the part's result without the findings that [Part.limits] states. It also drops those
+// about a combination of batching and pipelining that missed the fixed rate: that outcome is expected, and the compact
+// summary quotes no number from that rate.
+func (p Part) withRelevantFindings() *model.Study {
 	r := *p.Result
 	r.Summary.Findings = slices.DeleteFunc(slices.Clone(r.Summary.Findings), func(f result.Finding) bool {
 		kind := finding.Of(string(f.Code))
-		return kind.Symptom || result.Severity(kind.Severity) == result.SeverityOverload
+		missedRate := kind.Symptom || result.Severity(kind.Severity) == result.SeverityOverload
+		return slices.Contains(limitCodes(), f.Code) || (p.Name == overview.Batching && missedRate)
 	})
 
 	s := *p.Study

@@ -10,9 +10,7 @@ import (
 
 // limits returns one caution for each limit of the benchmark that may have lowered the part's throughput.
 func (p Part) limits() (cautions []string) {
-	for _, code := range []result.FindingCode{
-		finding.GeneratorLimit, finding.SearchRangeLimit, finding.SearchDiskLimit, finding.DiskFull,
-	} {
+	for _, code := range limitCodes() {
 		i := slices.IndexFunc(p.Summary.Findings, func(f result.Finding) bool { return f.Code == code })
 		if i >= 0 {
 			f := p.Summary.Findings[i]
@@ -21,4 +19,10 @@ func (p Part) limits() (cautions []string) {
 		}
 	}
 	return cautions
+}
+
+func limitCodes() []result.FindingCode {
+	return []result.FindingCode{
+		finding.GeneratorLimit, finding.SearchRangeLimit, finding.SearchDiskLimit, finding.DiskFull,
+	}
 }
