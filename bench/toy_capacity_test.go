@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
@@ -61,5 +62,37 @@ func TestClosedLoopThroughTheClientPort(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestClientsMaxAddsTheSameLevelsToAllArms(t *testing.T) {
+	t.Parallel()
+	s := toyScenario(t)
+	s.Faults = nil
+	s.Nodes = 1
+	s.Capacity = &Capacity{Clients: []int{2}, ClientsMax: 32}
+	s.Warmup = Duration(50 * ms)
+	s.Steady = Duration(500 * ms)
+	s.Budget = Duration(time.Second) // one round, with a checkpoint
+	s.Axes = map[string][]string{"log": {"pebble", "segments"}}
+
+	outcome, err := Run(t.Context(), Options{
+		Scenario:      s,
+		Dir:           filepath.Join(t.TempDir(), "result"),
+		Executable:    executable(t),
+		CalibrateEach: 10 * ms,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, arm := range outcome.Summary.Arms {
+		n := len(arm.Closed)
+		if n < 2 || n != len(outcome.Summary.Arms[0].Closed) || arm.Closed[1].Proposers != 8 {
+			t.Errorf("%s: got the levels %v, want 2, 8 and perhaps 32 clients in all arms", arm.Name, arm.Closed)
+		}
+		if listed := analysis.ListedLevels(&arm); len(listed) != 1 {
+			t.Errorf("%s: got the listed levels %v, want only the first", arm.Name, listed)
+		}
 	}
 }

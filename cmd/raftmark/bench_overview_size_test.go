@@ -52,7 +52,8 @@ func TestOverviewIsSizedByItsFirstCalibration(t *testing.T) {
 		index, err := overview.Read(dir)
 		sized := index.Sized[overview.Throughput]
 		if err != nil || got != c.want || !strings.Contains(sized, c.sized) || (sized == "") != (c.sized == "") {
-			t.Errorf("fsync %g µs, %q: got %s, %q and %v, want %s and %q", c.fsyncUs, c.args, got, sized, err, c.want, c.sized)
+			t.Errorf("fsync %g µs, %q: got %s, %q and %v, want %s and %q",
+				c.fsyncUs, c.args, got, sized, err, c.want, c.sized)
 		}
 	}
 }

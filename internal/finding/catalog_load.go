@@ -109,13 +109,13 @@ var loadKinds = []Kind{
 	{
 		Code:     SearchDiskLimit,
 		Severity: warning,
-		Message:  "the search did not try {rate}, because its data would not fit into the {free_mb:0} MB of free disk space",
+		Message:  "the search did not try {rate}, because its data would not fit into {free_mb:0} MB of free disk space",
 		Advice:   adviceDiskSpace,
 	},
 	{
 		Code:     DiskFull,
 		Severity: warning,
-		Message:  "the nodes ran out of disk space, with {free_mb:0} MB free and a reserve of {reserve_mb:0} MB",
+		Message:  "the nodes ran out of disk space: less than their reserve of {reserve_mb:0} MB was free",
 		Advice:   adviceDiskSpace,
 	},
 	{

@@ -29,7 +29,8 @@ func lacksSpace(freeBytes float64, arms ...*Arm) string {
 	if data == 0 || data+reserve <= freeBytes {
 		return ""
 	}
-	return fmt.Sprintf("the nodes may need %.0f MB of disk space, and %.0f MB are free", (data+reserve)/1e6, freeBytes/1e6)
+	return fmt.Sprintf("the nodes may need %.0f MB of disk space, and %.0f MB are free",
+		(data+reserve)/1e6, freeBytes/1e6)
 }
 
 // warnOfDiskSpace warns of the first arm whose data may not fit. The estimate is too rough to refuse the experiment.

@@ -48,7 +48,7 @@ func Shorten(s *bench.Scenario) {
 		s.Steady = bench.Duration(6 * time.Second) // in a shorter phase, one slow second counts as drift
 
 		s.Faults = []bench.FaultPlan{{Kind: result.KindLeaderKill, Trials: 6}} // the minimum for an interval of the median
-		s.Trial.Settle = bench.Duration(100 * time.Millisecond)                // the previous trial has waited for the recovery
+		s.Trial.Settle = bench.Duration(100 * time.Millisecond)                // each trial ends with a recovery
 		s.Trial.Watch = bench.Duration(300 * time.Millisecond)
 		s.Axes["disconnect_hints"] = []string{"false", "true"}
 	}
