@@ -36,10 +36,8 @@ func (r *Run) cpuClock(ctx context.Context) (turns.CPUClock, error) {
 // that has exited, such as a child of Redis that rewrites a file.
 func (r *Run) NodesCPU(ctx context.Context) (sum time.Duration) {
 	if p := r.selfReporting(); p != nil {
-		const allNodes = 0
 		used, _ := p.reportedCPU(ctx)
-		r.cpu[allNodes] = max(r.cpu[allNodes], used)
-		return r.cpu[allNodes]
+		return used
 	}
 
 	pids, _ := r.pids() // as in CPUClock
@@ -87,8 +85,13 @@ func (r *Run) selfReporting() *processes {
 	return p
 }
 
-// reportedCPU asks the nodes for their CPU time, and returns the sum.
-func (p *processes) reportedCPU(ctx context.Context) (sum time.Duration, ok bool) {
+// reportedCPU returns the CPU time that the nodes report, without the cost of reporting it.
+func (p *processes) reportedCPU(ctx context.Context) (used time.Duration, ok bool) {
+	return p.polled.Read(func() (time.Duration, bool) { return p.askCPU(ctx) })
+}
+
+// askCPU asks the nodes for their CPU time, and returns the sum.
+func (p *processes) askCPU(ctx context.Context) (sum time.Duration, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, cpuReportTimeout)
 	defer cancel()
 

@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/ownnodes"
 	"github.com/raftmark/raftmark/internal/harness/partition"
+	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/internal/harness/usage"
 	"github.com/raftmark/raftmark/internal/invariant"
 	"github.com/raftmark/raftmark/raft"
@@ -37,6 +38,7 @@ type processes struct {
 	disposable bool
 	// namedProgram is set if the axis program chose the executable.
 	namedProgram bool
+	polled       turns.Polled // see reportedCPU
 }
 
 // startProcesses starts the scenario's cluster in dir.

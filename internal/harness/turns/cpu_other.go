@@ -8,8 +8,8 @@ import "time"
 const KernelClocks = false
 
 // idleStep is how often Cycle checks whether a cluster is idle. The nodes report their own CPU time, and the step is
-// long enough that their replies do not look like background work.
-const idleStep = 10 * time.Millisecond
+// long enough that the varying cost of their replies does not look like background work.
+const idleStep = 20 * time.Millisecond
 
 // CPUTime reports that the CPU time of other processes is unknown.
 func CPUTime([]int) (total time.Duration, ok bool) { return 0, false }

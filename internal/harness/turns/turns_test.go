@@ -40,3 +40,22 @@ func TestNextTurnWaitsForBackgroundWork(t *testing.T) {
 		})
 	}
 }
+
+func TestPollingIsNotBackgroundWork(t *testing.T) {
+	for _, work := range []time.Duration{0, 5 * idleStep} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			var replies time.Duration
+			report := func() (time.Duration, bool) {
+				replies += idleStep / 2
+				return time.Second + replies + min(work, time.Since(began)), true
+			}
+
+			var cpu Polled
+			busy := AwaitIdle(func() (time.Duration, bool) { return cpu.Read(report) }, time.Second)
+			if used, _ := cpu.Read(report); busy != work || used != work {
+				t.Errorf("%v of work: got %v busy, and %v of CPU time", work, busy, used)
+			}
+		})
+	}
+}
