@@ -136,6 +136,7 @@ func (c *compiler) declarations() {
 	if s.Connections != nil {
 		c.between("connections", *s.Connections, 1, connectionsMax)
 	}
+	c.checkDisclosure()
 	if s.Ports == nil {
 		s.Ports = []string{"client"}
 	}

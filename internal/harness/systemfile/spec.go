@@ -49,6 +49,8 @@ type spec struct {
 	Metrics       *metricsSpec        `yaml:"metrics" doc:"The server's Prometheus metrics, for the diagnosis."`
 
 	Maintenance map[string][]stepSpec `yaml:"maintenance" doc:"Tasks for load.maintenance, such as a compaction."`
+
+	Disclose discloseSpec `yaml:"disclose" doc:"What a comparison with another system states."`
 }
 
 type fileSpec struct {

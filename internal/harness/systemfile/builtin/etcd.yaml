@@ -102,3 +102,7 @@ metrics:
     db-size: >-
       Run etcdctl compact, then etcdctl defrag on one member at a time, or raise --quota-backend-bytes. If writes are
       already rejected, finish with etcdctl alarm disarm.
+disclose:
+  features: >
+    keeps every revision of a key, commits its B+ tree at least every 100 ms under writes, and offers watches,
+    transactions, leases and range reads

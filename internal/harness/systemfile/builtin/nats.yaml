@@ -39,3 +39,5 @@ leader: # The leader of the bucket's stream. A server that has just started name
     json.account_details.0.stream_detail.name=KV_raftmark.cluster.leader and
     json.account_details.0.stream_detail.name=KV_raftmark.cluster.replicas.0
 ready: {port: monitor, http: GET /healthz}
+disclose:
+  features: is a message broker whose key-value store offers revisions, watches and expiry

@@ -11,10 +11,12 @@ durable: durability != "none"
 ordered: true
 renewal: "{{if election_timeout == 150}}50{{else}}{{election_timeout | div 10}}{{end}}ms"
 ports: [client, peer, admin]
+# The limit on connections allows for --conns per-client.
 start: >
   {{raftmark}} node --id {{id}} --data {{dir}}/data
   {{each " "}}--peer {{id}}={{peer}}/{{client}}/{{admin}}{{end}}
   {{if election_timeout != 150}}--election-min {{election_timeout}}ms --heartbeat {{election_timeout | div 10}}ms{{end}}
+  --set client.connections_max=20000
   {{if durability == "none"}}--set sync=none{{end}}
   {{if host != "127.0.0.1"}}--insecure{{end}}
 write: {resp: "SET {{key}} {{value}}", then: [{if: round_trips == 2, resp: PING}]}
@@ -22,3 +24,14 @@ read: {resp: "GET {{key}}"}
 cas: {resp: "CAS {{key}} {{old}} {{value}}", swapped: body == 1}
 definite: error and not error matches "^UNKNOWN"
 leader: {resp: INFO raft replication, leads: field.ready and body contains "role:master", follows: field.ready}
+disclose:
+  features: keeps only the latest value of a key, and has no revisions, watches, transactions, expiry or range reads
+  flush_bytes: 32MiB # a quarter of state_cache_bytes
+  tuning:
+    - >
+      sets GOMAXPROCS to 1 and holds requests for up to 4 ms to enlarge its batches, if its nodes use loopback
+      addresses on a host with no more CPUs than nodes (setting GOMAXPROCS in the environment turns both off)
+    - fills 64 MiB of log files before it serves, which makes fsync faster
+    - applies writes to a 128 MiB write-back cache, which also serves reads, and replays its log after a crash
+    - replies once any majority has synced a write, even if the leader's own fsync is still in progress
+    - was optimized with this benchmark, and with loads like this one

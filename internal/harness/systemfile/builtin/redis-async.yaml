@@ -26,3 +26,5 @@ leader:
   resp: INFO replication
   leads: field.role == "master"
   follows: field.master_link_status == "up"
+disclose:
+  features: keeps all data in memory, and offers data structures, transactions, scripts and expiry

@@ -75,3 +75,5 @@ leader:
   leads: field.role == "master" and body contains ",state=online,"
   follows: field.role == "slave" and field.master_link_status == "up"
 ready: {port: sentinel, resp: INFO sentinel, ok: field.sentinel_tilt == 0} # in TILT mode, a Sentinel does not vote
+disclose:
+  features: keeps all data in memory, and offers data structures, transactions, scripts and expiry

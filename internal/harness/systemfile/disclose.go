@@ -1,0 +1,51 @@
+package systemfile
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/internal/quantity"
+)
+
+// discloseSpec holds the facts that a report states if it compares the system with another.
+type discloseSpec struct {
+	Features   string   `yaml:"features" doc:"What the system offers or lacks, as a phrase that follows its name."`
+	Tuning     []string `yaml:"tuning" doc:"Settings and optimizations that help it in a benchmark, as such phrases."`
+	FlushBytes string   `yaml:"flush_bytes" doc:"How much data it buffers before it flushes its state, such as 32MiB."`
+}
+
+// Disclosure holds the values of the key "disclose". A field is zero if the file omits it.
+type Disclosure struct {
+	Features   string
+	Tuning     []string
+	FlushBytes int64
+}
+
+// Disclosure returns what a comparison with another system must state.
+func (f *File) Disclosure() Disclosure {
+	phrase := func(text string) string { return strings.TrimSuffix(strings.Join(strings.Fields(text), " "), ".") }
+
+	d := Disclosure{
+		Features: phrase(f.spec.Disclose.Features),
+		Tuning:   slices.Clone(f.spec.Disclose.Tuning),
+	}
+	for i, text := range d.Tuning {
+		d.Tuning[i] = phrase(text)
+	}
+	d.FlushBytes, _ = quantity.Bytes(f.spec.Disclose.FlushBytes) // 0 if it is omitted
+	return d
+}
+
+// checkDisclosure validates the key "disclose".
+func (c *compiler) checkDisclosure() {
+	d := c.spec.Disclose
+	size, ok := quantity.Bytes(d.FlushBytes)
+	c.check(d.FlushBytes == "" || (ok && size > 0), "disclose.flush_bytes", "%.60q, want a size above 0, such as 32MiB",
+		d.FlushBytes)
+
+	c.check(len(d.Tuning) <= listMax, "disclose.tuning", "%d items, want at most %d", len(d.Tuning), listMax)
+	for i, text := range d.Tuning {
+		c.check(strings.TrimSpace(text) != "", fmt.Sprintf("disclose.tuning[%d]", i), "empty, want a phrase")
+	}
+}
