@@ -2,8 +2,21 @@
 # The step of action.yml, which defines the AB_ variables. It builds the action's own raftmark, and runs raftmark ab.
 set -euo pipefail
 
+# The job's Go version and build settings are meant for its own project. This function runs in a subshell, so the
+# builds under test keep them. With GOTOOLCHAIN=auto, an older Go downloads the version that raftmark's go.mod needs.
+build_raftmark() (
+	unset GOOS GOARCH GOEXPERIMENT GO111MODULE
+	export GOTOOLCHAIN=auto GOWORK=off CGO_ENABLED=0 GOFLAGS='-trimpath -buildvcs=false'
+
+	if [[ $(go env GOTOOLCHAIN) != auto ]]; then # Go is missing, or too old to know this variable
+		echo "::error title=raftmark ab::The action needs Go 1.21 or later on the PATH. Run actions/setup-go before it."
+		exit 1
+	fi
+	go build -C "$GITHUB_ACTION_PATH" -o "$1" ./cmd/raftmark
+)
+
 work=$(mktemp -d "$RUNNER_TEMP/raftmark-ab.XXXXXX")
-go build -C "$GITHUB_ACTION_PATH" -trimpath -buildvcs=false -o "$work/raftmark" ./cmd/raftmark
+build_raftmark "$work/raftmark"
 
 has() { git rev-parse --quiet --verify "$1^{commit}" >/dev/null; }
 fetch() { # the first argument applies only to a shallow clone
