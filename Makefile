@@ -47,7 +47,7 @@ SHARED        = GOFLAGS='$(strip $(BUILDFLAGS) $(TESTLIBS) $(shell $(GO) env GOF
 # applies, so tools still share the standard library with the other builds.
 TOOLFLAGS    := -trimpath "-gcflags=all=-l -dwarf=false" -gcflags=std=-dwarf=false -ldflags=-w
 PEERS_LIBS   := go.etcd.io go.opentelemetry.io go.uber.org github.com/lni github.com/jackc github.com/hashicorp/raft \
-	github.com/grpc-ecosystem google.golang.org/grpc
+	github.com/grpc-ecosystem
 TESTLIBS     := "-gcflags=github.com/redis/go-redis/...=-N -l -dwarf=false" \
 	$(foreach lib,$(PEERS_LIBS),"-gcflags=$(lib)...=-l -dwarf=false")
 GOTEST        = $(SHARED) $(TESTER)

@@ -266,14 +266,23 @@ func (b *bench) resumeSystems(ctx context.Context) error {
 		if was := b.manifest.Systems[i].Version; err == nil && version != was {
 			err = fmt.Errorf("its version is %q, and was %q", version, was)
 		}
-		if err == nil && slices.IndexFunc(b.systems, func(o described) bool { return o.file == d.file }) == i {
-			err = b.Writer.WriteSystemFile(d.file.Name, d.file.Text())
+		if err == nil {
+			err = b.storeSystemFile(i)
 		}
 		if err != nil {
 			return fmt.Errorf("system %s: %w", d.file.Name, err)
 		}
 	}
 	return nil
+}
+
+// storeSystemFile copies an arm's system file into the result, unless an earlier arm has the same file.
+func (b *bench) storeSystemFile(arm int) error {
+	file := b.systems[arm].file
+	if slices.ContainsFunc(b.systems[:arm], func(d described) bool { return d.file == file }) {
+		return nil
+	}
+	return b.Writer.WriteSystemFile(file.Name, file.Text())
 }
 
 // describeSystems copies the system files into the result, calibrates their client drivers, and adds each arm's system
@@ -285,24 +294,26 @@ func (b *bench) describeSystems(ctx context.Context) error {
 		}
 	}
 
-	drivers := map[string]systemfile.Calibration{}
+	type client struct{ system, driver string }
+	drivers := map[client]systemfile.Calibration{}
 	for i, d := range b.systems {
 		s := d.arm.Scenario
 		p := d.product
 		s.Faults = b.Scenario.Faults // see fitSafety
 		b.Arms[i].Product = &p
-		driver, ok := drivers[d.file.Name]
+		key := client{d.file.Name, d.file.Driver(s.Vars)}
+		driver, ok := drivers[key]
 		if !ok {
-			err := b.Writer.WriteSystemFile(d.file.Name, d.file.Text())
+			err := b.storeSystemFile(i)
 			if err == nil {
 				limited, cancel := context.WithTimeout(ctx, max(30*time.Second, time.Duration(s.Trial.Recover)))
-				driver, err = d.file.Calibrate(limited) // this includes the start of a client process
+				driver, err = d.file.Calibrate(limited, s.Vars) // this includes the start of a client process
 				cancel()
 			}
 			if err != nil {
 				return fmt.Errorf("system %s: %w", d.file.Name, err)
 			}
-			drivers[d.file.Name] = driver
+			drivers[key] = driver
 		}
 
 		one := result.System{

@@ -263,14 +263,14 @@ func validateYAMLBlock(path, text string) error {
 	if err := yaml.Unmarshal([]byte(text), &keys); err != nil || keys["jobs"] != nil {
 		return err
 	}
-	isExcerpt := keys["login"] != nil || keys["maintenance"] != nil || keys["tls"] != nil
+	isExcerpt := keys["read"] == nil && (keys["login"] != nil || keys["maintenance"] != nil || keys["tls"] != nil)
 	if isExcerpt { // the block is part of a system file, so add the required keys
 		text += "\nversion: 1\nname: excerpt\nports: [client]\nstart: server {{client}}\nread: {http: 'GET /{{key}}'}\n"
 	}
 	if isExcerpt && keys["write"] == nil {
 		text += "write: {http: 'PUT /{{key}}', body: '{{value}}'}\n"
 	}
-	if keys["start"] != nil || isExcerpt {
+	if keys["start"] != nil || keys["read"] != nil || isExcerpt {
 		_, err := systemfile.Parse(path, []byte(text))
 		return err
 	}

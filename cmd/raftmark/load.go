@@ -29,7 +29,7 @@ func newLoadCommand() *cobra.Command {
 	return loadcommand.New(loadcommand.Destination{
 		Short: "Generate load on running servers and measure latency",
 		Long: `Generate load on a raftmark cluster or any other Redis-protocol server. With --system, a system file
-describes the protocol instead: HTTP, RESP or a client process.
+describes the protocol instead: HTTP, gRPC, RESP or a client process.
 
 The load is an open loop: operations start on a schedule, and response time is measured from the intended start, so it
 includes any queueing. --closed, or --rate max, runs a closed loop and measures service time instead.

@@ -69,7 +69,7 @@ func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {
 		return nil, err
 	}
 
-	settings := systemSettings{System: l.file.Name, Driver: l.file.Driver(), Addrs: reach.Addrs}
+	settings := systemSettings{System: l.file.Name, Driver: l.file.Driver(l.vars), Addrs: reach.Addrs}
 	vars := l.file.Vars()
 	maps.Copy(vars, l.vars)
 	for _, name := range slices.Sorted(maps.Keys(vars)) {

@@ -74,10 +74,10 @@ func TestLoadWithSystemFileQuotesErrorReply(t *testing.T) {
 	poll.Longer(t, "a second write, which follows the first reply", 200*time.Millisecond, func(d time.Duration) bool {
 		requests.Store(0)
 		_, _, stderr = runInProcess(t.Context(), "load", "--system", "etcd", "--targets", server.URL,
-			"--set", "durability=none", "--connect-timeout", d.String())
+			"--set", "api=gateway,durability=none", "--connect-timeout", d.String())
 		return requests.Load() > 1
 	})
-	if !strings.Contains(stderr, "write: got HTTP 403 read-only (with durability=none, election_timeout=1000, "+
+	if !strings.Contains(stderr, "write: got HTTP 403 read-only (with api=gateway, durability=none, election_timeout=1000, "+
 		"reads=linearizable;") {
 		t.Errorf("got %s, want an error that quotes the server's HTTP 403 reply and the system's variables", stderr)
 	}

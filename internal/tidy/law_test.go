@@ -171,6 +171,11 @@ var importRules = []importRule{
 		Why:  "only the benchmark client for NATS uses the NATS library",
 	},
 	{
+		Name: "L4", In: []string{"..."}, NotIn: []string{"internal/harness/driver"},
+		Deny: []string{"google.golang.org/grpc/..."},
+		Why:  "only the driver of system files speaks gRPC",
+	},
+	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"server"},
 		Deny: []string{"github.com/prometheus/client_golang/..."},
 		Why:  "only package server exports metrics, on its admin port",

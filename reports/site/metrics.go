@@ -96,6 +96,11 @@ func ratiosOf(r *result.Result, arm *result.Arm) (all measurements) {
 		keys = []analysis.Key{{Name: named.Throughput, At: analysis.ClosedPoint(levels[n-1])}}
 	}
 
+	base := values[0]
+	if driver := driverOf(r, first); driver != driverOf(r, arm) { // classOf covers only the arm's own driver
+		base += " through " + driver
+	}
+
 	ratios := analysis.Ratios(r, first.Name, arm.Name)
 	for _, key := range keys {
 		if c, ok := ratios(key); ok {
@@ -104,7 +109,7 @@ func ratiosOf(r *result.Result, arm *result.Arm) (all measurements) {
 				name += ", " + format.Plural(levels[len(levels)-1].Proposers, "client") + ","
 			}
 			all = append(all, measured{
-				metric: metric{name + " relative to " + values[0], "multiples", key.HigherIsBetter()},
+				metric: metric{name + " relative to " + base, "multiples", key.HigherIsBetter()},
 				value:  c.Ratio,
 			})
 		}
@@ -166,7 +171,7 @@ func (f *family) lines() ([]metric, []*line) {
 	for at, e := range f.entries {
 		for i := range e.result.Summary.Arms {
 			arm := &e.result.Summary.Arms[i]
-			class := classOf(arm)
+			class := classOf(e.result, arm)
 			if ambiguous[class] {
 				class += arm.Name
 			}

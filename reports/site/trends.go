@@ -118,14 +118,14 @@ func conditionsOf(r *result.Result) string {
 	return fmt.Sprintf("%s, GOMAXPROCS %d, placement %s, %s", hostOf(r), e.GOMAXPROCS, e.Placement, rest)
 }
 
-// classOf identifies the conditions of an arm: its durability and effective settings. It leaves out the seed, the
-// amount of measurement, and the measurements without a trend, which are no-op trials and the in-process open loop.
-func classOf(arm *result.Arm) string {
+// classOf identifies the conditions of an arm: its durability, client driver and effective settings. It leaves out the
+// seed, the amount of measurement, and the measurements without a trend: no-op trials and the in-process open loop.
+func classOf(r *result.Result, arm *result.Arm) string {
 	settings := model.Settings(arm.Config)
 	maps.DeleteFunc(settings, func(key, _ string) bool {
 		return model.RoleOf(key) == model.Amount || model.RoleOf(key) == model.Bookkeeping
 	})
-	class := fmt.Sprint(arm.Durability, settings) // sorts the keys
+	class := fmt.Sprint(arm.Durability, driverOf(r, arm), settings) // sorts the keys
 	plans, _ := arm.Config["faults"].([]any)
 	for _, plan := range plans {
 		config, _ := plan.(map[string]any)
@@ -139,13 +139,23 @@ func classOf(arm *result.Arm) string {
 	return class
 }
 
+// driverOf returns the client driver of an arm's system file, or "" if the arm has none.
+func driverOf(r *result.Result, arm *result.Arm) string {
+	for _, s := range r.Manifest.Systems {
+		if s.Arm == arm.Name {
+			return s.Driver
+		}
+	}
+	return ""
+}
+
 // ambiguous returns the classes that several arms of one result share. Only their names distinguish such arms.
 func (f *family) ambiguous() map[string]bool {
 	shared := map[string]bool{}
 	for _, e := range f.entries {
 		seen := map[string]bool{}
 		for i := range e.result.Summary.Arms {
-			class := classOf(&e.result.Summary.Arms[i])
+			class := classOf(e.result, &e.result.Summary.Arms[i])
 			shared[class] = shared[class] || seen[class]
 			seen[class] = true
 		}

@@ -1,4 +1,4 @@
-// Package driver sends the requests that a system file (see package systemfile) defines: over HTTP, over RESP (the
+// Package driver sends the requests that a system file (see package systemfile) defines: over HTTP, gRPC or RESP (the
 // Redis protocol), to a client process that speaks JSON lines, or by running a command.
 //
 //	client := driver.NewHTTP(driver.Options{Address: "127.0.0.1:2379", Usage: new(driver.Usage)})
@@ -13,6 +13,7 @@
 //  2. An error is [product.Refused] only if no byte of the request was sent. The caller interprets replies.
 //  3. Replies are bounded singly and in sum, and so are queues and connections. A request that would exceed a limit
 //     waits or fails. If the limit is a resource of this host, the error wraps its errno, such as EMFILE.
+//     The sum omits gRPC replies, which grpc-go buffers.
 //  4. Only a TCP connection attempt has a fixed timeout, after which the caller may retry.
 //
 // The RESP client is separate from loadgen/resp, which sends a fixed set of commands and finds the leader by itself.

@@ -3,12 +3,14 @@ package driver
 import (
 	"context"
 	"crypto/tls"
+	"encoding/base64"
 	"errors"
 	"net/http"
 	"strconv"
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/protoset"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -18,27 +20,42 @@ var errClosed = errors.New("the client is closed")
 type Options struct {
 	Address string      // host:port
 	TLS     *tls.Config // nil disables TLS
-	// User and Password are sent with AUTH (RESP) or Basic authentication (HTTP). Without a user, HTTP sends the
-	// password as a Bearer token.
+	// User and Password are sent with AUTH (RESP) or Basic authentication (HTTP and gRPC). Without a user, HTTP
+	// and gRPC send the password as a Bearer token.
 	User, Password string
-	// Conns is the maximum number of connections. The default is 8,192 for HTTP and a growing pool
+	// Conns is the maximum number of connections. The default is 8,192 for HTTP, 1 for gRPC and a growing pool
 	// for RESP.
 	Conns int
 	// Usage is shared by all clients of a cluster. Required.
 	Usage *Usage
 }
 
+// authorization returns the value of the Authorization header, or "" if there are no credentials.
+func (o Options) authorization() string {
+	switch {
+	case o.User != "":
+		return "Basic " + base64.StdEncoding.EncodeToString([]byte(o.User+":"+o.Password))
+	case o.Password != "":
+		return "Bearer " + o.Password
+	}
+	return ""
+}
+
 // Request is one request. Each driver uses only its own fields.
 type Request struct {
 	Method, Path string            // used by the HTTP driver
-	Header       map[string]string // used by the HTTP driver
-	Body         string            // used by the HTTP driver
+	RPC          *protoset.Method  // used by the gRPC driver
+	Header       map[string]string // used by the HTTP and gRPC drivers
+	Body         string            // used by the HTTP and gRPC drivers
 	Args         []string          // used by the RESP and Command drivers
 	Type         string            // used by the Process driver
 }
 
 // String returns the request without its headers, which may contain credentials.
 func (r Request) String() string {
+	if r.RPC != nil {
+		return strings.TrimSpace(r.Verb() + " " + r.Body)
+	}
 	if r.Method != "" {
 		return strings.TrimSpace(r.Method + " " + r.Path + " " + r.Body)
 	}
@@ -48,19 +65,23 @@ func (r Request) String() string {
 	return strings.Join(r.Args, " ")
 }
 
-// Verb returns the HTTP method or the name of the command.
+// Verb returns the HTTP or gRPC method, or the name of the command.
 func (r Request) Verb() string {
 	if len(r.Args) > 0 {
 		return r.Args[0]
+	}
+	if r.RPC != nil {
+		return r.RPC.Path[1:]
 	}
 	return r.Method
 }
 
 // Reply is the reply to a request.
 type Reply struct {
-	// Failed is set for an HTTP status other than 2xx, an error reply, or a non-zero exit code.
+	// Failed is set for an HTTP status other than 2xx, a gRPC status other than OK, an error reply, or a non-zero
+	// exit code.
 	Failed bool
-	// Status is the HTTP status, the exit code, or the error code of a client process.
+	// Status is the HTTP or gRPC status, the exit code, or the error code of a client process.
 	Status int
 	Header http.Header
 	Body   string

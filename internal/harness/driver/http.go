@@ -130,10 +130,8 @@ func (c *httpClient) request(ctx context.Context, r Request) (*http.Request, err
 		return nil, err
 	}
 
-	if c.options.User != "" {
-		request.SetBasicAuth(c.options.User, c.options.Password)
-	} else if c.options.Password != "" {
-		request.Header.Set("Authorization", "Bearer "+c.options.Password)
+	if value := c.options.authorization(); value != "" {
+		request.Header.Set("Authorization", value)
 	}
 	if strings.HasPrefix(r.Body, "{") || strings.HasPrefix(r.Body, "[") {
 		request.Header.Set("Content-Type", "application/json")
@@ -232,7 +230,7 @@ func (c *httpClient) connect(request context.Context, rank int) (*httpConn, erro
 	transport := &http.Transport{ // with DialContext, it speaks only HTTP/1.1
 		TLSClientConfig:        c.options.TLS,
 		DisableCompression:     true,
-		MaxResponseHeaderBytes: 1 << 20,
+		MaxResponseHeaderBytes: headerBytesMax,
 		DialContext:            func(context.Context, string, string) (net.Conn, error) { return conn.wire, nil },
 	}
 

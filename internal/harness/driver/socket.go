@@ -17,6 +17,8 @@ const (
 	// handshakeMin is the minimum timeout for TLS and authentication; see handshakeContext.
 	handshakeMin = 10 * time.Second
 
+	// headerBytesMax limits the size of a reply's headers.
+	headerBytesMax = 1 << 20
 	// replyBytesMax limits the size of a reply. It is large enough for the largest workload value after encoding.
 	replyBytesMax = 64 << 20
 	// repliesBytesMax limits the total size of the replies that the clients of a Usage are reading. Replies up to

@@ -26,7 +26,7 @@ const (
 
 // Calibration holds a driver's own overhead, measured without a real server.
 type Calibration struct {
-	Driver string // "http", "resp" or "process"
+	Driver string // "http", "grpc", "resp" or "process"
 	// P50 and P99 are latencies with one request in flight.
 	P50, P99 time.Duration
 	// MaxRate is the number of requests per second with 64 in flight. The no-op server shares the CPUs with the driver.
@@ -35,16 +35,21 @@ type Calibration struct {
 	Covers string
 }
 
-// Calibrate measures the file's driver for about a second, with the default variables. The HTTP and RESP drivers send
-// the file's write request to an in-process no-op server. A client process is sent echo messages, and may reply with
-// anything.
-func (f *File) Calibrate(ctx context.Context) (Calibration, error) {
+// Calibrate measures the file's driver for about a second, with the default variables; vars only select the driver.
+// The HTTP, gRPC and RESP drivers send the file's write request to an in-process no-op server. A client process is sent
+// echo messages, and may reply with anything.
+func (f *File) Calibrate(ctx context.Context, vars map[string]string) (Calibration, error) {
+	b := &binding{File: f, vars: f.Vars()}
+	if err := b.bindGRPC(vars); err != nil {
+		return Calibration{}, err
+	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 
-	result := Calibration{Driver: f.Driver()}
+	result := Calibration{Driver: f.Driver(vars)}
 	batch := new(connpool.Batch)
-	call, end, err := f.emptyCall(ctx, cancel, batch, &result)
+	call, end, err := b.emptyCall(ctx, cancel, batch, &result)
 	if err == nil {
 		defer end()
 		err = measure(ctx, call, batch, &result)
@@ -69,20 +74,26 @@ func inGoroutine(call func() error) asyncCall {
 }
 
 // emptyCall returns a function that sends one request without involving a real server, and a cleanup function.
-func (f *File) emptyCall(
+func (b *binding) emptyCall(
 	ctx context.Context, fail context.CancelCauseFunc, batch *connpool.Batch, result *Calibration,
 ) (call asyncCall, end func(), err error) {
-	port, err := driver.ServeEmpty(ctx, result.Driver == kindRESP, fail)
+	var port int
+	if result.Driver == kindGRPC {
+		port, err = driver.ServeEmptyGRPC(ctx, fail)
+	} else {
+		port, err = driver.ServeEmpty(ctx, result.Driver == kindRESP, fail)
+	}
 	if err != nil {
 		return nil, nil, err
 	}
 
-	n := product.Node{ID: 1, Dir: os.TempDir(), Ports: slices.Repeat([]int{port}, len(f.spec.Ports))}
+	n := product.Node{ID: 1, Dir: os.TempDir(), Ports: slices.Repeat([]int{port}, len(b.spec.Ports))}
+	b.nodes = []product.Node{n}
 	c := &cluster{
-		binding: &binding{File: f, vars: f.Vars(), nodes: []product.Node{n}},
+		binding: b,
 		clients: map[clientKey]driver.Client{},
 	}
-	if f.client != nil {
+	if b.client != nil {
 		result.Covers = "the pipes, JSON and the client process's message loop, but not its client library"
 		echo := &request{field: "echo", kind: kindMessage, message: "echo"}
 		return inGoroutine(func() error {

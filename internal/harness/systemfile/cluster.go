@@ -60,7 +60,7 @@ func (c *cluster) askOnce(ctx context.Context, r *request, s scope, to product.N
 	if err != nil {
 		return x, err
 	}
-	client, err := c.shared(r.kind, to, r.port)
+	client, err := c.shared(c.kindOf(r), to, r.port)
 	if err == nil {
 		err = client.With(ctx, nil, func(s driver.Sender) error { return x.send(ctx, s) })
 	}
@@ -88,7 +88,7 @@ func (c *cluster) Hide(text string) string { return c.hide(text) }
 
 // InfoServers implements the interface of [eviction.ServersOf].
 func (c *cluster) InfoServers() (servers []eviction.Server) {
-	if c.Driver() != kindRESP {
+	if c.Driver(c.vars) != kindRESP {
 		return nil
 	}
 
@@ -137,7 +137,7 @@ func (c *cluster) newClient(kind string, n product.Node, port, conns int) (drive
 	}
 
 	o := driver.Options{Address: address, TLS: c.tls, Password: c.password, Conns: conns, Usage: &c.usage}
-	if c.login != nil && kind == kindHTTP {
+	if c.login != nil && (kind == kindHTTP || kind == kindGRPC) {
 		o.Password = "" // the requests carry a token instead
 	} else if c.spec.Credentials != nil && c.password != "" {
 		o.User = c.spec.Credentials.User
@@ -146,6 +146,8 @@ func (c *cluster) newClient(kind string, n product.Node, port, conns int) (drive
 	switch kind {
 	case kindHTTP:
 		return driver.NewHTTP(o), nil
+	case kindGRPC:
+		return driver.NewGRPC(o), nil
 	case kindRESP:
 		return driver.NewRESP(o), nil
 	}
@@ -169,7 +171,7 @@ func (c *cluster) newClient(kind string, n product.Node, port, conns int) (drive
 	return driver.StartProcess(driver.ProcessOptions{Command: command, Args: args, Init: init})
 }
 
-// Dial implements [product.Cluster]. HTTP and RESP connections are opened lazily.
+// Dial implements [product.Cluster]. HTTP, gRPC and RESP connections are opened lazily.
 func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error) {
 	return c.DialPool(ctx, n, connpool.Size{})
 }
@@ -210,7 +212,7 @@ func (c *cluster) connections(n product.Node) int {
 func (c *cluster) dial(n product.Node, conns int) (*conn, error) {
 	write := c.operations[loadgen.Set]
 	conns = cmp.Or(conns, c.connections(n))
-	client, err := c.newClient(write.request.kind, n, write.request.port, conns)
+	client, err := c.newClient(c.kindOf(write.request), n, write.request.port, conns)
 	if err != nil {
 		return nil, product.Fatal(err)
 	}

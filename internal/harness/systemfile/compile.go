@@ -61,6 +61,7 @@ type compiled struct {
 	leads, follows, caughtUp *expr.Expr
 	ca, cert, key            *template
 	metrics                  *endpoint
+	compiledGRPC
 }
 
 type nodeFile struct {
@@ -86,6 +87,7 @@ func (f *File) compile() error {
 		c.roles()
 		c.access()
 		c.metrics = c.endpoint(c.spec.Metrics)
+		c.grpcKeys()
 	}
 	return errors.Join(c.errs...)
 }
@@ -97,7 +99,8 @@ func (f *File) at(field string) string { return f.Position(field) + ": " + field
 // section. The line of a section is that of its request, if it has one.
 func (f *File) Position(field string) string {
 	for path := field; path != ""; path = path[:max(0, strings.LastIndexAny(path, ".["))] {
-		if node := cmp.Or(f.find(path+".http"), f.find(path+".resp"), f.find(path)); node != nil && node.GetToken() != nil {
+		node := cmp.Or(f.find(path+".grpc"), f.find(path+".http"), f.find(path+".resp"), f.find(path))
+		if node != nil && node.GetToken() != nil {
 			return position(f.source, node.GetToken().Position.Line)
 		}
 	}
@@ -265,6 +268,7 @@ func (c *compiler) load() {
 	c.definite = c.condition("definite", s.Definite, forNode|forReply)
 	c.operation(loadgen.Set, "write", s.Write.Request, s.Write.Then, forKey|forValue)
 	read := c.operation(loadgen.Get, "read", s.Read.Request, s.Read.Then, forKey)
+	c.check(s.Read.GRPC == "" || s.Read.Value != "", "read.value", "missing, want a field such as json.value")
 	missing := s.Read.Missing
 	if s.Read.Value == "" && s.Read.HTTP != "" {
 		missing = cmp.Or(missing, "status == 404")
@@ -283,10 +287,10 @@ func (c *compiler) operation(kind loadgen.OpKind, field string, s requestSpec, t
 	c.operations[kind], op.rawKey = op, op.request.unfiltered("key")
 	first := c.operations[loadgen.Set].request
 	same := func(field string, r *request) {
-		c.check(r.kind == "" || first.kind == "" || (r.kind == first.kind && r.port == first.port), field,
-			"want the same protocol and port as write")
+		alike := r.kind == first.kind && r.hasGateway() == first.hasGateway() && r.port == first.port
+		c.check(r.kind == "" || first.kind == "" || alike, field, "want the same protocol and port as write")
 	}
-	if c.check(op.request.kind != kindRun && op.request.kind != kindMessage, field, "want http or resp") {
+	if c.check(op.request.kind != kindRun && op.request.kind != kindMessage, field, "want http, grpc or resp") {
 		same(field, op.request)
 	}
 	if !c.check(len(then) <= listMax, field+".then", "%d entries, want at most %d", len(then), listMax) {
@@ -337,7 +341,7 @@ func (c *compiler) steps(list string, specs []stepSpec, nodes string) (steps []s
 		c.check(slices.Contains([]string{"", nodes, "first", "others", "each"}, st.For), field+".for",
 			"%.60q, want first, others or each", st.For)
 		c.check(st.To == "" || (st.To == "first" && r.kind != kindRun), field+".to",
-			"%.60q, want first, with http, resp or message", st.To)
+			"%.60q, want first, with http, grpc, resp or message", st.To)
 		timeout, err := time.ParseDuration(st.Timeout)
 		c.check(st.Timeout == "" || (err == nil && timeout > 0), field+".timeout",
 			"%.60q, want a duration above 0", st.Timeout)
@@ -389,7 +393,8 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 
 	kinds := 0
 	for kind, given := range map[string]bool{
-		kindHTTP:    s.HTTP != "",
+		kindHTTP:    s.HTTP != "" && s.GRPC == "",
+		kindGRPC:    s.GRPC != "",
 		kindRESP:    s.RESP.given(),
 		kindRun:     s.Run.given(),
 		kindMessage: s.Message != "",
@@ -400,29 +405,23 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 		}
 	}
 
-	if !c.check(kinds == 1, field, "want exactly one of http, resp, run and message") {
+	if !c.check(kinds == 1, field, "want exactly one of http, grpc, resp, run and message") {
 		r.kind = ""
 		return r
 	}
 
-	c.check(r.kind == kindHTTP || (s.Body == "" && s.Headers == nil), field, "body and headers need http")
-	if s.Port != "" && c.check(r.kind == kindHTTP || r.kind == kindRESP, field+".port", "needs http or resp") {
+	c.check(r.hasBody() || (s.Body == "" && s.Headers == nil), field, "body and headers need http or grpc")
+	if s.Port != "" && c.check(r.hasBody() || r.kind == kindRESP, field+".port", "needs http, grpc or resp") {
 		r.port = slices.Index(c.spec.Ports, s.Port)
 		c.check(r.port >= 0, field+".port", "%.60q, want one of %s", s.Port, strings.Join(c.spec.Ports, ", "))
 	}
 
 	switch r.kind {
 	case kindHTTP:
-		parts := httpLine.FindStringSubmatch(strings.TrimSpace(s.HTTP))
-		if c.check(parts != nil, field+".http", "%.60q, want a method and a path, such as GET /status", s.HTTP) {
-			r.method, r.path = strings.ToUpper(parts[1]), c.template(field+".http", parts[2], names)
-		}
-		r.body, r.headers = c.template(field+".body", s.Body, names), map[string]*template{}
-		for _, name := range slices.Sorted(maps.Keys(s.Headers)) {
-			if c.check(headerName.MatchString(name), field+".headers", "%.60q is not a valid header name", name) {
-				r.headers[name] = c.template(field+".headers."+name, s.Headers[name], names)
-			}
-		}
+		c.httpParts(r, s, names)
+	case kindGRPC:
+		c.rpc(r, s)
+		c.httpParts(r, s, names)
 	case kindRESP:
 		r.args = c.words(field+".resp", s.RESP, names)
 	case kindRun:
@@ -433,6 +432,24 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 
 	r.names, r.needsLogin = c.names, slices.ContainsFunc(c.names, c.fromLogin)
 	return r
+}
+
+// httpParts compiles the keys "http", "body" and "headers" of a request.
+func (c *compiler) httpParts(r *request, s requestSpec, names use) {
+	parts := httpLine.FindStringSubmatch(strings.TrimSpace(s.HTTP))
+	c.check(parts != nil || s.HTTP == "", r.field+".http", "%.60q, want a method and a path, such as GET /status", s.HTTP)
+	if parts != nil {
+		r.method = strings.ToUpper(parts[1])
+		r.path = c.template(r.field+".http", parts[2], names)
+	}
+
+	r.body = c.template(r.field+".body", s.Body, names)
+	r.headers = map[string]*template{}
+	for _, name := range slices.Sorted(maps.Keys(s.Headers)) {
+		if c.check(headerName.MatchString(name), r.field+".headers", "%.60q is not a valid header name", name) {
+			r.headers[name] = c.template(r.field+".headers."+name, s.Headers[name], names)
+		}
+	}
 }
 
 func (c *compiler) condition(field, source string, names use) *expr.Expr {

@@ -22,11 +22,11 @@ type operation struct {
 	request *request
 	then    []*request
 	missing *expr.Expr // for reads: true if the key does not exist
-	rawKey  bool       // an HTTP request has {{key}} without a filter
+	rawKey  bool       // an HTTP or gRPC request has {{key}} without a filter
 	result  *expr.Expr // the value of a read, or whether a compare-and-set swapped
 }
 
-// conn executes operations over HTTP or RESP. It implements [product.Conn], and reconnects automatically.
+// conn executes operations over HTTP, gRPC or RESP. It implements [product.Conn], and reconnects automatically.
 type conn struct {
 	driver.Client
 	spare driver.Client // the second connection of Pipelines if Client has only one; otherwise nil
@@ -60,7 +60,7 @@ func (c *conn) prepare(ctx context.Context, op *loadgen.Op) (x exchange, err err
 		return x, product.Fatal(product.Refused(fmt.Errorf("%s: %s: the key %.60q needs escaping: use a key prefix of "+
 			"letters, digits and -_.:/, or the filter url, json or base64", s.source, o.request.field, s.key)))
 	}
-	if op.Kind.Writes() && o.request.kind == kindHTTP {
+	if op.Kind.Writes() && o.request.hasBody() {
 		s.value, s.old = driver.Text(op.Value), driver.Text(op.Old)
 	} else if op.Kind.Writes() {
 		s.value, s.old = string(op.Value), string(op.Old)

@@ -183,10 +183,11 @@ func TestCalibrateMeasuresEachDriver(t *testing.T) {
 `
 	for _, f := range []*File{
 		must(Load("redis"))(t), parse(t, fileHeader+httpKVSpec+"connections: 2"), parse(t, fileHeader+client),
+		must(Load("etcd"))(t),
 	} {
-		t.Run(f.Driver(), func(t *testing.T) {
+		t.Run(f.Driver(nil), func(t *testing.T) {
 			t.Parallel()
-			if c := must(f.Calibrate(t.Context()))(t); c.P50 <= 0 || c.P99 < c.P50 || c.MaxRate <= 0 {
+			if c := must(f.Calibrate(t.Context(), nil))(t); c.P50 <= 0 || c.P99 < c.P50 || c.MaxRate <= 0 {
 				t.Errorf("got calibration %+v, want a positive p50 and rate, and a p99 of at least the p50", c)
 			}
 		})

@@ -189,12 +189,16 @@ func (f *File) Uses(variable string) bool { return f.used[variable] }
 // Nodes returns the size of the cluster, or 0 if the file omits it.
 func (f *File) Nodes() int { return *cmp.Or(f.spec.Nodes, new(int)) }
 
-// Driver returns the name of the file's driver: "http", "resp" or "process".
-func (f *File) Driver() string {
+// Driver returns the name of the file's driver: "http", "grpc", "resp" or "process". vars override the defaults of the
+// file's variables.
+func (f *File) Driver(vars map[string]string) string {
 	if f.client != nil {
 		return "process"
 	}
-	return f.operations[loadgen.Set].request.kind
+
+	b := binding{File: f}
+	b.viaGateway, _ = f.usesGateway(vars) // creating a cluster reports the error
+	return b.kindOf(f.operations[loadgen.Set].request)
 }
 
 // Supports reports whether the file's driver can execute operations of a kind.

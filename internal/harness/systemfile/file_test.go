@@ -223,7 +223,7 @@ func FuzzParse(f *testing.F) {
 	f.Fuzz(func(_ *testing.T, text []byte) {
 		if file, err := Parse("s.yaml", text); err == nil {
 			_, _ = file.Product(nil)
-			_ = file.Driver()
+			_ = file.Driver(nil)
 		}
 	})
 }

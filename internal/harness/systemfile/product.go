@@ -241,7 +241,7 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 	}
 
 	if secure > 0 && (secure < len(targets) || f.client != nil) {
-		return nil, nil, errors.New("targets: https:// and rediss:// must be on all targets, and need HTTP or RESP")
+		return nil, nil, errors.New("targets: https:// and rediss:// must be on all targets, and need HTTP, gRPC or RESP")
 	}
 	if err := f.checkAttachable(); err != nil {
 		return nil, nil, err
@@ -298,6 +298,9 @@ func (f *File) newCluster(vars map[string]string, nodes []product.Node, secure b
 		within:   startWithinDefault,
 	}
 	c.secrets = f.Secrets(redact.New(), vars)
+	if err := c.bindGRPC(vars); err != nil {
+		return nil, err
+	}
 
 	if login := f.spec.Credentials; login != nil {
 		if c.password, err = f.readPassword(*login); err != nil {
@@ -381,14 +384,19 @@ func loadTLS(paths [3]string) (config *tls.Config, err error) {
 }
 
 func readPEM(name string) ([]byte, error) {
+	raw, err := readAtMost(name, pemBytesMax)
+	return textfile.Decode(raw), err
+}
+
+func readAtMost(name string, bytesMax int) ([]byte, error) {
 	file, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = file.Close() }()
-	raw, err := io.ReadAll(io.LimitReader(file, pemBytesMax+1))
-	if len(raw) > pemBytesMax {
-		return nil, fmt.Errorf("%s is longer than the maximum of %d MiB", name, pemBytesMax>>20)
+	raw, err := io.ReadAll(io.LimitReader(file, int64(bytesMax)+1))
+	if len(raw) > bytesMax {
+		return nil, fmt.Errorf("%s is longer than the maximum of %d MiB", name, bytesMax>>20)
 	}
-	return textfile.Decode(raw), err
+	return raw, err
 }

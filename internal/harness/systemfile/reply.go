@@ -1,6 +1,7 @@
 package systemfile
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -51,6 +52,8 @@ func (r *reply) String() string {
 	switch {
 	case r.kind == kindHTTP:
 		return strings.TrimSpace(fmt.Sprintf("HTTP %d %s", r.Status, r.Body))
+	case r.kind == kindGRPC:
+		return fmt.Sprintf("gRPC status %d %s", r.Status, cmp.Or(r.Error, r.Body))
 	case r.kind == kindRun:
 		return strings.TrimSpace(fmt.Sprintf("exit code %d %s %s", r.Status, r.Body, r.Error))
 	case r.Null:

@@ -20,6 +20,7 @@ import (
 // Request kinds, named after their YAML keys.
 const (
 	kindHTTP    = "http"
+	kindGRPC    = "grpc"
 	kindRESP    = "resp"
 	kindRun     = "run"
 	kindMessage = "message"
@@ -34,9 +35,10 @@ const (
 // request is a request template.
 type request struct {
 	field      string
-	kind       string
+	kind       string // see also binding.kindOf
 	port       int
 	method     string
+	rpc        string // the gRPC method
 	path, body *template
 	headers    map[string]*template
 	args       *command
@@ -48,13 +50,21 @@ type request struct {
 	needsLogin bool     // the login captures one of them
 }
 
+func (r *request) hasBody() bool { return r.kind == kindHTTP || r.kind == kindGRPC }
+
 func (r *request) render(s scope) (out driver.Request, err error) {
 	out = driver.Request{Method: r.method, Type: r.message}
 	if r.args != nil {
 		out.Args, err = r.args.render(s)
 		return out, err
 	}
-	if out.Path, err = r.path.render(s); err != nil {
+
+	if s.kindOf(r) == kindGRPC {
+		out = driver.Request{RPC: s.methods[r.rpc]}
+	} else {
+		out.Path, err = r.path.render(s)
+	}
+	if err != nil {
 		return out, err
 	}
 
@@ -114,7 +124,7 @@ func (x *exchange) send(ctx context.Context, to driver.Sender) error {
 
 // receive stores the reply.
 func (x *exchange) receive(got driver.Reply) error {
-	x.reply = &reply{Reply: got, kind: x.request.kind}
+	x.reply = &reply{Reply: got, kind: x.kindOf(x.request)}
 	if x.request.needsLogin && x.token != nil && x.is(x.expired) {
 		x.token.expired.Store(true)
 		return product.Refused(fmt.Errorf("%w: %w", errExpired, x.unexpected("")))

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/protoset"
 	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/redact"
@@ -105,6 +106,9 @@ type binding struct {
 	masker   *strings.Replacer // nil without a password
 	secrets  redact.Redactor   // of the file, its variables and the environment
 	session  *session          // nil if there are no servers, as in calibration
+
+	viaGateway bool                        // requests with both "grpc" and "http" use HTTP
+	methods    map[string]*protoset.Method // by name
 }
 
 // scope provides the placeholder values for one request or command. It implements [expr.Scope].

@@ -27,6 +27,8 @@ var (
 	errExpired = errors.New("the login has expired")
 	// wrongPassword lists the HTTP statuses with which servers reject a login.
 	wrongPassword = []int{http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden}
+	// wrongPasswordGRPC lists their equivalents: INVALID_ARGUMENT, UNAUTHENTICATED and PERMISSION_DENIED.
+	wrongPasswordGRPC = []int{3, 16, 7}
 )
 
 // session holds the values that a cluster's requests have captured. They exist only in memory. The nil session has a
@@ -112,12 +114,19 @@ func (c *cluster) logIn(ctx context.Context, r *request, n product.Node) error {
 			return nil
 		}
 		// Retrying a wrong password can lock the account. In a new cluster, the user may not have been replicated yet.
-		if n.Dir == "" && c.session.current() == nil && slices.Contains(wrongPassword, x.reply.Status) {
+		if n.Dir == "" && c.session.current() == nil && x.reply.rejectsLogin() {
 			err = product.Fatal(err)
 		}
 	}
 
 	return product.Refused(err) // r was not sent
+}
+
+func (r *reply) rejectsLogin() bool {
+	if r.kind == kindGRPC {
+		return slices.Contains(wrongPasswordGRPC, r.Status)
+	}
+	return slices.Contains(wrongPassword, r.Status)
 }
 
 func (f *File) fromLogin(name string) bool {

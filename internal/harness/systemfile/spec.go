@@ -36,6 +36,8 @@ type spec struct {
 	AfterStart    []stepSpec          `yaml:"after_start" doc:"Requests that follow every start of a node."`
 	Form          []stepSpec          `yaml:"form" doc:"Requests that form the cluster after its first start."`
 	Client        commandSpec         `yaml:"client" doc:"A client process, instead of write and read."`
+	Descriptors   string              `yaml:"descriptors" doc:"The path of a descriptor set for grpc requests, or etcd."`
+	Gateway       string              `yaml:"gateway" doc:"True if requests with both grpc and http use HTTP."`
 	Write         *writeSpec          `yaml:"write" doc:"The request that writes a key."`
 	Read          *readSpec           `yaml:"read" doc:"The request that reads a key."`
 	CAS           *casSpec            `yaml:"cas" doc:"The request that compares and sets a key."`
@@ -43,8 +45,8 @@ type spec struct {
 	Leader        *leaderSpec         `yaml:"leader" doc:"The request that asks a node for its role."`
 	Ready         *requestSpec        `yaml:"ready" doc:"A request that succeeds if a follower has caught up."`
 	Connections   *int                `yaml:"connections" doc:"The maximum number of connections per node."`
-	TLS           *tlsSpec            `yaml:"tls" doc:"Enables TLS for HTTP and RESP."`
-	Credentials   *credentialsSpec    `yaml:"credentials" doc:"The login for HTTP and RESP."`
+	TLS           *tlsSpec            `yaml:"tls" doc:"Enables TLS for HTTP, gRPC and RESP."`
+	Credentials   *credentialsSpec    `yaml:"credentials" doc:"The login for HTTP, gRPC and RESP."`
 	Login         *loginSpec          `yaml:"login" doc:"The request that obtains a token for other requests."`
 	Metrics       *metricsSpec        `yaml:"metrics" doc:"The server's Prometheus metrics, for the diagnosis."`
 
@@ -61,8 +63,9 @@ type fileSpec struct {
 
 type requestSpec struct {
 	HTTP    string            `yaml:"http" doc:"An HTTP method and path, such as GET /status."`
-	Body    string            `yaml:"body" doc:"The HTTP body."`
-	Headers map[string]string `yaml:"headers" doc:"HTTP headers."`
+	GRPC    string            `yaml:"grpc" doc:"A unary gRPC method, such as etcdserverpb.KV/Put."`
+	Body    string            `yaml:"body" doc:"The HTTP body, or the gRPC message as JSON."`
+	Headers map[string]string `yaml:"headers" doc:"HTTP headers or gRPC metadata."`
 	RESP    commandSpec       `yaml:"resp" doc:"A command of the Redis protocol."`
 	Run     commandSpec       `yaml:"run" doc:"A command to run."`
 	Message string            `yaml:"message" doc:"The type of a message to the client process."`

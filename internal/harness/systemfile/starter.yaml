@@ -28,6 +28,10 @@ read: {http: "GET /kv/{{key | url}}"}
 # For the Redis protocol:
 #   write: {resp: "SET {{key}} {{value}}"}
 #   read: {resp: "GET {{key}}"}
+# For gRPC, with the output of protoc --include_imports --descriptor_set_out=kv.binpb kv.proto:
+#   descriptors: kv.binpb
+#   write: {grpc: kv.Store/Put, body: '{"key": "{{key}}", "value": "{{value}}"}'}
+#   read: {grpc: kv.Store/Get, body: '{"key": "{{key}}"}', value: json.value, missing: status == 5}
 # For any other protocol, replace write and read with a client process:
 #   client: python3 client.py
 #   cas: {message: cas} # if the client implements compare-and-set

@@ -73,7 +73,12 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 		return nil, err
 	}
 
-	server, err := file.Product(map[string]string{"election_timeout": fmt.Sprint(p.Election.Milliseconds())})
+	vars := map[string]string{"election_timeout": fmt.Sprint(p.Election.Milliseconds())}
+	if p.Via == viaMetrics {
+		vars["api"] = "gateway" // the plants' rates and CPU limits are sized for it
+	}
+
+	server, err := file.Product(vars)
 	if err != nil {
 		return nil, err
 	}

@@ -181,7 +181,7 @@ func checkSystemFilesAreLoaded(t *testing.T, sample string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := f.Name + " " + f.Driver() + " " + f.Vars()["election_timeout"]; got != want {
+		if got := f.Name + " " + f.Driver(nil) + " " + f.Vars()["election_timeout"]; got != want {
 			t.Errorf("%s: name, driver and election timeout are %q, want %q", file, got, want)
 		}
 		if !f.Supports(loadgen.Set) || !f.Supports(loadgen.Get) {

@@ -6,6 +6,7 @@ vars:
   election_timeout: 1000
   durability: {default: hardened, one_of: [hardened, shipped, none]} # it ships hardened
   reads: {default: linearizable, one_of: [linearizable, serializable]}
+  api: {default: grpc, one_of: [grpc, gateway]} # etcd's own client uses gRPC; the JSON gateway is slower
 promise: '{{if durability == "none"}}written without fsync on{{else}}synced to the disks of{{end}} a majority'
 durable: durability != "none"
 renewal: "{{election_timeout | div 10}}ms"
@@ -17,12 +18,19 @@ start: >
   --initial-cluster {{each ","}}{{node}}=http://{{peer}}{{end}}
   --election-timeout {{election_timeout}} --heartbeat-interval {{election_timeout | div 10}}
   {{if durability == "none"}}--unsafe-no-fsync{{end}}
-write: {http: POST /v3/kv/put, body: '{"key": "{{key | base64}}", "value": "{{value | base64}}"}'}
+descriptors: etcd
+gateway: api == "gateway"
+write:
+  grpc: etcdserverpb.KV/Put
+  http: POST /v3/kv/put
+  body: '{"key": "{{key | base64}}", "value": "{{value | base64}}"}'
 read:
+  grpc: etcdserverpb.KV/Range
   http: POST /v3/kv/range
   body: '{"key": "{{key | base64}}"{{if reads == "serializable"}}, "serializable": true{{end}} }'
   value: json.kvs.0.value | unbase64
 cas:
+  grpc: etcdserverpb.KV/Txn
   http: POST /v3/kv/txn
   body: >
     {"compare": [{"key": "{{key | base64}}", "target": "VALUE", "value": "{{old | base64}}"}],
@@ -30,6 +38,7 @@ cas:
   swapped: json.succeeded
 definite: json.message matches "^etcdserver. (no leader|too many requests)$" # a put that exceeds the quota may be applied
 leader:
+  grpc: etcdserverpb.Maintenance/Status
   http: POST /v3/maintenance/status
   body: "{}"
   leads: json.leader == json.header.member_id
@@ -37,10 +46,14 @@ leader:
   caught_up: json.raftAppliedIndex >= leader.json.raftIndex
 maintenance:
   compact: # discards all old revisions; with physical, the reply waits until they are deleted
-    - {http: POST /v3/maintenance/status, body: "{}", capture: {revision: json.header.revision}}
-    - http: POST /v3/kv/compaction
+    - grpc: etcdserverpb.Maintenance/Status
+      http: POST /v3/maintenance/status
+      body: "{}"
+      capture: {revision: json.header.revision}
+    - grpc: etcdserverpb.KV/Compact
+      http: POST /v3/kv/compaction
       body: '{"revision": {{revision}}, "physical": true}'
-      ok: status == 200 or json.code == 11 # out of range: nothing was written since the last compaction
+      ok: status == 0 or status == 200 or json.code == 11 # out of range: no write since the last compaction
 metrics:
   ping: OPTIONS /version # from 3.6, a GET waits for the backend's lock
   alarms: {post: /v3/maintenance/status, field: errors, requires: dbSize} # an empty list is omitted

@@ -21,7 +21,12 @@ func File(name string) *systemfile.File { return must(systemfile.Load(name)) }
 
 // Product returns the server that f describes, with the given durability settings.
 func Product(f *systemfile.File, durability string) product.Product {
-	p := must(f.Product(map[string]string{"durability": durability}))
+	vars := map[string]string{"durability": durability}
+	if f.Name == "etcd" {
+		vars["api"] = "gateway" // as in the league's stored results, which do not record the driver
+	}
+
+	p := must(f.Product(vars))
 	if p.Tuned == "" {
 		return p
 	}

@@ -1,0 +1,140 @@
+package driver
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"sync"
+
+	"google.golang.org/grpc/metadata"
+
+	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// grpcConnsDefault matches the usual gRPC clients, which multiplex all calls to a server on one connection.
+const grpcConnsDefault = 1
+
+// grpcClient is a pool of HTTP/2 connections for unary calls.
+type grpcClient struct {
+	options       Options
+	authorization string
+
+	mu    sync.Mutex
+	pool  *connpool.Pool[*grpcConn] // a slot connects when it is first used
+	calls map[*grpcConn]int         // in flight on each open connection, including replaced ones; nil after Close
+}
+
+// NewGRPC returns a gRPC client that connects on demand.
+func NewGRPC(o Options) Client {
+	size := connpool.Fixed(cmp.Or(o.Conns, grpcConnsDefault))
+	size.DepthMax = math.MaxInt32 // the server sets the maximum number of streams
+	c := &grpcClient{
+		options:       o,
+		authorization: o.authorization(),
+		pool:          connpool.New[*grpcConn](size),
+		calls:         map[*grpcConn]int{},
+	}
+
+	for range size.Min {
+		c.pool.Add(nil)
+	}
+	return c
+}
+
+func (c *grpcClient) With(_ context.Context, op *loadgen.Op, use func(Sender) error) error {
+	return use(grpcSender{c, op})
+}
+
+// grpcSender sends the requests of one operation, which may be nil.
+type grpcSender struct {
+	*grpcClient
+	op *loadgen.Op
+}
+
+func (s grpcSender) Send(ctx context.Context, r Request) (Reply, error) {
+	message, err := r.RPC.EncodeRequest(r.Body)
+	if err != nil {
+		return Reply{}, product.Fatal(product.Refused(err))
+	}
+
+	if len(r.Header) > 0 || s.authorization != "" {
+		pairs := metadata.New(r.Header)
+		if s.authorization != "" && pairs["authorization"] == nil {
+			pairs.Set("authorization", s.authorization)
+		}
+		ctx = metadata.NewOutgoingContext(ctx, pairs)
+	}
+
+	slot, conn, err := s.acquire(ctx, s.op)
+	if err != nil {
+		return Reply{}, product.Refused(err)
+	}
+	defer s.release(slot, conn)
+	return conn.call(ctx, r.RPC, message)
+}
+
+// acquire chooses a connection. It replaces one that has failed, because grpc-go's backoff would prolong an outage.
+func (c *grpcClient) acquire(ctx context.Context, op *loadgen.Op) (*connpool.Slot[*grpcConn], *grpcConn, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.calls == nil {
+		return nil, nil, errClosed
+	}
+
+	slot := c.pool.Acquire(connpool.Request{}) // reads and writes can share a connection, because replies have no order
+	if op != nil {
+		op.Conns = c.pool.Busy()
+		op.Depth = slot.Depth()
+	}
+
+	if old := slot.Conn; old == nil || old.failed() {
+		deadline, _ := ctx.Deadline()
+		conn, err := newGRPCConn(c.options, deadline, c.pool.Busy()-1)
+		if err != nil {
+			c.pool.Release(slot)
+			return nil, nil, err
+		}
+		slot.Conn = conn
+		c.closeIfUnused(old)
+	}
+
+	c.calls[slot.Conn]++
+	return slot, slot.Conn, nil
+}
+
+func (c *grpcClient) release(slot *connpool.Slot[*grpcConn], conn *grpcConn) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.calls == nil {
+		return
+	}
+
+	c.pool.Release(slot)
+	c.calls[conn]--
+	if conn != slot.Conn {
+		c.closeIfUnused(conn)
+	}
+}
+
+// closeIfUnused closes a replaced connection after its last call. A server that shuts down gracefully refuses new
+// connections, but still answers those calls.
+func (c *grpcClient) closeIfUnused(conn *grpcConn) {
+	if conn != nil && c.calls[conn] == 0 {
+		delete(c.calls, conn)
+		go conn.close()
+	}
+}
+
+func (c *grpcClient) Close() error {
+	c.mu.Lock()
+	open := c.calls
+	c.calls = nil
+	c.mu.Unlock()
+
+	for conn := range open {
+		conn.close()
+	}
+	return nil
+}

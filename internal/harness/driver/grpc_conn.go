@@ -1,0 +1,199 @@
+package driver
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/connectivity"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/mem"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/stats"
+	"google.golang.org/grpc/status"
+
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/protoset"
+)
+
+// grpcConn is one connection of the pool. If the server closes it, grpc-go reconnects for the next call.
+type grpcConn struct {
+	channel *grpc.ClientConn
+	address string
+	wire    atomic.Pointer[grpcSocket] // the latest
+	dialErr atomic.Pointer[error]      // of the latest attempt; grpc-go keeps only its text
+	broken  atomic.Bool
+}
+
+// grpcSocket counts the bytes from the server.
+type grpcSocket struct {
+	*socket
+	received atomic.Int64
+}
+
+func (s *grpcSocket) Read(b []byte) (int, error) {
+	n, err := s.socket.Read(b)
+	s.received.Add(int64(n))
+	return n, err
+}
+
+// newGRPCConn does not connect yet. deadline is that of the first call, and rank is as for [Usage.dial].
+func newGRPCConn(o Options, deadline time.Time, rank int) (c *grpcConn, err error) {
+	c = &grpcConn{address: o.Address}
+	dial := func(ctx context.Context, _ string) (net.Conn, error) {
+		sock, err := o.Usage.dial(ctx, o.Address, rank)
+		c.dialErr.Store(&err)
+		if err != nil {
+			return nil, err
+		}
+
+		wire := &grpcSocket{socket: sock}
+		c.wire.Store(wire)
+		return wire, nil
+	}
+
+	security := insecure.NewCredentials()
+	if o.TLS != nil {
+		security = credentials.NewTLS(o.TLS)
+	}
+
+	c.channel, err = grpc.NewClient("passthrough:///"+url.PathEscape(o.Address),
+		grpc.WithContextDialer(dial),
+		grpc.WithNoProxy(),
+		grpc.WithTransportCredentials(security),
+		grpc.WithConnectParams(grpc.ConnectParams{
+			Backoff:           backoff.DefaultConfig,
+			MinConnectTimeout: max(time.Until(deadline), handshakeMin), // see handshakeContext
+		}),
+		grpc.WithDisableRetry(),
+		grpc.WithStatsHandler(trailerWatch{}),
+		grpc.WithMaxHeaderListSize(headerBytesMax),
+		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(bytesCodec{}), grpc.MaxCallRecvMsgSize(replyBytesMax)),
+	)
+	return c, err
+}
+
+func (c *grpcConn) failed() bool {
+	return c.broken.Load() || c.channel.GetState() == connectivity.TransientFailure
+}
+
+func (c *grpcConn) close() {
+	if wire := c.wire.Load(); wire != nil {
+		_ = wire.Close() // first, because grpc-go waits for a server that does not read
+	}
+	_ = c.channel.Close() // fails only if it is already closed
+}
+
+// call sends one message. It opens the stream separately, because Invoke does not report whether a failed call was
+// sent.
+func (c *grpcConn) call(ctx context.Context, method *protoset.Method, message []byte) (Reply, error) {
+	gotTrailers := new(atomic.Bool)
+	stream, err := c.channel.NewStream(context.WithValue(ctx, trailerWatch{}, gotTrailers), &grpc.StreamDesc{},
+		method.Path)
+	if err != nil {
+		return Reply{}, product.Refused(fmt.Errorf("send to %s: %w", c.address, c.noteUnsent(ctx, err)))
+	}
+	_ = stream.Context() // this disables the transparent retries, which WithDisableRetry leaves on
+
+	wire := c.wire.Load()
+	receivedBefore := wire.received.Load()
+	var answer []byte
+	err = stream.SendMsg(message)
+	if err == nil {
+		err = stream.RecvMsg(&answer)
+	}
+
+	switch {
+	case err == nil:
+		body, err := method.DecodeReply(answer)
+		return Reply{Header: headerOf(stream), Body: body}, err
+	case await.Expired(ctx):
+		err = cmp.Or(context.Cause(ctx), context.DeadlineExceeded)
+		if wire.received.Load() == receivedBefore { // after a partition, TCP's backoff would prolong the outage
+			c.broken.Store(true)
+		}
+	case gotTrailers.Load() && !wire.closed.Load():
+		return failedReply(status.Convert(err), headerOf(stream)), nil
+	default:
+		// grpc-go made up this status, such as UNAVAILABLE for a broken connection. It must not meet "definite".
+		err = errors.New(status.Convert(err).Message())
+	}
+	return Reply{}, fmt.Errorf("no valid gRPC reply from %s: %w", c.address, err)
+}
+
+// noteUnsent returns why a stream could not be opened. It marks the connection as broken, unless the call expired.
+func (c *grpcConn) noteUnsent(ctx context.Context, err error) error {
+	if await.Expired(ctx) {
+		return cmp.Or(context.Cause(ctx), context.DeadlineExceeded)
+	}
+
+	c.broken.Store(true)
+	if dialErr := c.dialErr.Load(); dialErr != nil && *dialErr != nil {
+		return *dialErr
+	}
+	return errors.New(status.Convert(err).Message())
+}
+
+// failedReply gives a server's error the body that a JSON gateway would send, so that one condition fits both.
+func failedReply(s *status.Status, header http.Header) Reply {
+	body, _ := json.Marshal(map[string]any{"code": int(s.Code()), "message": s.Message()}) // cannot fail for these types
+	return Reply{
+		Failed: true,
+		Status: int(s.Code()),
+		Header: header,
+		Body:   string(body),
+		Error:  cmp.Or(s.Message(), s.Code().String()),
+	}
+}
+
+// headerOf returns the initial and the trailing metadata of a finished call.
+func headerOf(stream grpc.ClientStream) http.Header {
+	initial, _ := stream.Header() // the caller has the call's error
+	header := http.Header{}
+	for _, pairs := range []metadata.MD{initial, stream.Trailer()} {
+		for name, values := range pairs {
+			header[http.CanonicalHeaderKey(name)] = values
+		}
+	}
+	return header
+}
+
+// trailerWatch is a [stats.Handler] that sets a flag when the server's status arrives. It is also the flag's key in the
+// call's context.
+type trailerWatch struct{}
+
+func (trailerWatch) TagRPC(ctx context.Context, _ *stats.RPCTagInfo) context.Context   { return ctx }
+func (trailerWatch) TagConn(ctx context.Context, _ *stats.ConnTagInfo) context.Context { return ctx }
+func (trailerWatch) HandleConn(context.Context, stats.ConnStats)                       {}
+
+func (w trailerWatch) HandleRPC(ctx context.Context, event stats.RPCStats) {
+	if _, ok := event.(*stats.InTrailer); ok {
+		ctx.Value(w).(*atomic.Bool).Store(true)
+	}
+}
+
+// bytesCodec passes on messages that are already encoded.
+type bytesCodec struct{}
+
+// Name is empty, so that the content type is application/grpc. Some servers match that exactly.
+func (bytesCodec) Name() string { return "" }
+
+func (bytesCodec) Marshal(message any) (mem.BufferSlice, error) {
+	return mem.BufferSlice{mem.SliceBuffer(message.([]byte))}, nil
+}
+
+func (bytesCodec) Unmarshal(data mem.BufferSlice, message any) error {
+	*message.(*[]byte) = data.Materialize()
+	return nil
+}

@@ -1,0 +1,40 @@
+package site
+
+import (
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/testkit/stored"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+)
+
+func TestTrendsKeepClientDriversApart(t *testing.T) {
+	ratios := 0
+	for part := range reporttest.RenamedArms() {
+		var f family
+		for _, driver := range []string{"http", "grpc"} {
+			r := reporttest.ReleasedPart(t, stored.Fifth, part)
+			r.Manifest.Systems = []result.System{{Arm: r.Summary.Arms[0].Name, Driver: driver}}
+			f.entries = append(f.entries, &entry{result: r})
+		}
+
+		metrics, lines := f.lines()
+		isRatio := map[string]bool{}
+		for _, m := range metrics {
+			if m.unit == "multiples" {
+				isRatio[m.name] = true
+				ratios++
+			}
+		}
+
+		for _, l := range lines {
+			dependsOnDriver := l.arm == f.entries[0].result.Summary.Arms[0].Name || isRatio[l.metric]
+			if joined := l.count() == 2; joined == dependsOnDriver {
+				t.Errorf("%s: %s of %s: got joined = %v, want the opposite", part, l.metric, l.arm, joined)
+			}
+		}
+	}
+	if ratios == 0 {
+		t.Error("the stored results have no ratio")
+	}
+}
