@@ -316,6 +316,7 @@ func (b *bench) describeSystems(ctx context.Context) error {
 			drivers[key] = driver
 		}
 
+		disclosed := d.file.Disclosure()
 		one := result.System{
 			Arm:           d.arm.Name,
 			Name:          d.file.Name,
@@ -323,6 +324,10 @@ func (b *bench) describeSystems(ctx context.Context) error {
 			File:          result.SystemFile(d.file.Name),
 			Vars:          map[string]string{},
 			Promise:       p.Promise,
+			Features:      disclosed.Features,
+			Tuning:        disclosed.Tuning,
+			FlushBytes:    disclosed.FlushBytes,
+			EntryBytes:    disclosed.EntryBytes,
 			LeaderUnknown: p.LeaderUnknown,
 			Routing:       p.Routing,
 			FUSE:          run.OnDisks(s),

@@ -20,6 +20,9 @@ func TestTitleSaysHowSystemsDifferBeforeItRanksThem(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	title := reporttest.Render(t, filepath.Join(dir, prefix+"overview")).Document.Title
-	reporttest.Contains(t, title, "Compared with etcd (the client protocols differ), raftmark has 53% lower")
+	r := reporttest.Render(t, filepath.Join(dir, prefix+"overview"))
+	reporttest.Contains(t, r.Document.Title, "Compared with etcd (the client protocols differ), raftmark has 53% lower")
+	reporttest.Contains(t, oneLine(r.Headline), "!Choose", "raftmark: with 256 clients: the load generator may have",
+		"possibly pipelined", "1000 ms for etcd and 150 ms for raftmark")
+	reporttest.Contains(t, reporttest.Read(t, r.Page), "geometric means of the kills")
 }

@@ -31,6 +31,11 @@ func (m Manifest) redacted(r redact.Redactor) Manifest {
 	for i := range m.Systems {
 		s := &m.Systems[i]
 		s.Vars, s.Title, s.Version, s.Promise = r.Pairs(s.Vars), r.Text(s.Title), r.Text(s.Version), r.Text(s.Promise)
+		s.Features = r.Text(s.Features)
+		s.Tuning = slices.Clone(s.Tuning)
+		for j, text := range s.Tuning {
+			s.Tuning[j] = r.Text(text)
+		}
 	}
 	return m
 }

@@ -12,6 +12,12 @@ type System struct {
 	// Promise is the durability guarantee that the system file states for an acknowledged write. It is empty for servers
 	// that were already running.
 	Promise string `json:"promise,omitempty"`
+	// Features, Tuning and FlushBytes come from the file's key "disclose": what the system offers or lacks, what helps
+	// it in a benchmark, and how much data it buffers before it flushes its state.
+	Features   string   `json:"features,omitempty"`
+	Tuning     []string `json:"tuning,omitempty"`
+	FlushBytes int64    `json:"flush_bytes,omitempty"`
+	EntryBytes int      `json:"entry_bytes,omitempty"` // what an entry takes in that buffer in addition to its value
 	// Routing names the nodes that received the load: leader, follower, all, any (the node that acknowledged last),
 	// endpoint, or pinned (every node, without failover, in a safety search).
 	// It is empty if the result does not record it.

@@ -6,6 +6,7 @@ load:
   payload: 128B
   key_dist: sequential # every acknowledged write is read back
   read_share: 0
+  conns: auto # both systems pipeline RESP over the same number of connections
   lag_tolerance: 50ms # near saturation, the nodes delay a generator on the same CPUs
 saturation:
   slo_p99: 50ms

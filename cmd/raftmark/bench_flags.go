@@ -114,6 +114,8 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 		if shortened && !f.lenient {
 			features = append(features, applies.Shortened)
 		}
+
+		f.equalizeSystems(cmd, name, s)
 		return f.combine(cmd, s, features...)
 	})
 	if err != nil {

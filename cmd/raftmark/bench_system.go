@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/commands/equalize"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
@@ -25,6 +26,7 @@ import (
 type systemFlags struct {
 	names []string // file names or built-in systems
 	set   []string
+	files []*systemfile.File // loaded from names
 }
 
 func (f *systemFlags) bind(cmd *cobra.Command) {
@@ -84,6 +86,7 @@ func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 		files = append(files, file)
 	}
 
+	f.system.files = files
 	f.spellVariables(s, files)
 	ownLoss := slices.ContainsFunc(files, func(file *systemfile.File) bool { _, ok := file.Vars()["loss"]; return ok })
 	for i, axis := range f.axes {
@@ -116,6 +119,14 @@ func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 	}
 
 	return nil
+}
+
+// equalizeSystems gives compared systems equal conditions, where neither the flags nor the named scenario set them.
+func (f *benchFlags) equalizeSystems(cmd *cobra.Command, name string, s *bench.Scenario) {
+	mayLengthen := bench.BuiltinYAML(name) != nil && !f.given(cmd)("duration")
+	if note := equalize.Systems(s, f.system.files, mayLengthen); note != "" {
+		f.notes = append(f.notes, s.Name+": "+note)
+	}
 }
 
 // spellVariables gives the values of variables with one_of the spelling of their system file, in s and in the flags.

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
@@ -57,6 +58,9 @@ type Comparison struct {
 	leftOut     []string           // the parts of two overviews that are not compared, and why
 	inTurns     string             // the command that compares the sides of two overviews in turns, if there is one
 	unmatched   []unmatchedMetric
+
+	sides    layout.Sides // empty unless different systems are compared
+	cautions []string     // of the sides
 }
 
 // unmatchedMetric is a secondary metric that only one side has. It affects only the limits that name it.
@@ -112,6 +116,7 @@ func (c *Comparison) addNew(base, fresh *result.Result, metrics selection) (chan
 		return nil, err
 	}
 
+	c.addSides(base, fresh)
 	c.checkCalibrations(base, fresh, pairs)
 	changed, first := changeTexts(append(variables(base, fresh, pairs), versions(base, fresh)...)), len(c.Rows)
 	for _, p := range pairs {
@@ -156,6 +161,7 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 
 	c.checkValidity(r)
 	c.checkLoss(arms)
+	c.addSides(r)
 	if slices.ContainsFunc(arms, func(a result.Arm) bool { return a.Steady != nil && a.Steady.DisturbedS > 0 }) {
 		c.Warnings = append(c.Warnings, "the values include time in which the host was busy, so quote only the changes")
 	}

@@ -6,6 +6,9 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // systemOf returns the manifest's record of an arm's system file, or the zero value.
@@ -40,4 +43,20 @@ func (all *changes) compareSystems(was, now result.System, r role) {
 	for _, name := range slices.Compact(names) {
 		text("vars."+name, was.Vars[name], now.Vars[name])
 	}
+}
+
+// addSides records the caveats of results that have different systems.
+func (c *Comparison) addSides(results ...*result.Result) {
+	if !slices.ContainsFunc(results, func(r *result.Result) bool { return len(r.Manifest.Systems) > 0 }) {
+		return
+	}
+
+	var studies []*model.Study
+	for _, r := range results {
+		studies = append(studies, model.New(r))
+	}
+
+	sides := layout.SidesOf(studies...)
+	c.sides = append(c.sides, sides...)
+	c.cautions = format.Distinct(append(c.cautions, sides.Cautions()...)...)
 }

@@ -205,6 +205,7 @@ func (c *Comparison) Text() string {
 	for _, w := range c.Warnings {
 		lines = append(lines, "WARNING: "+w)
 	}
+	lines = append(lines, c.cautions...)
 
 	if c.ofOverviews() {
 		return format.Wrap("", lines...) + "\n" + c.questionsText() + "\n" + format.Wrap("", c.caveats()...)
@@ -241,10 +242,11 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 
 	figure := plot.Ratios("ratios", "New divided by base, with 95% confidence intervals", panels, 1)
 	d := page.Document{
-		Title:   c.title(),
-		Kicker:  "raftmark · comparison",
-		Lead:    strings.Join(c.changes, " "),
-		Verdict: c.Sentences(),
+		Title:    c.title(),
+		Kicker:   "raftmark · comparison",
+		Lead:     strings.Join(c.changes, " "),
+		Verdict:  c.Sentences(),
+		Cautions: c.cautions,
 		First: []page.Block{page.Figure{
 			Figure:  figure,
 			Finding: "Ratio of each metric, new to base",
@@ -266,6 +268,9 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 		}
 	}
 
+	if len(c.sides) > 0 {
+		d.Sections = slices.Insert(d.Sections, 0, c.sides.Section())
+	}
 	if len(c.invalid) > 0 {
 		d.Stamp = "INVALID"
 		d.Reasons = c.invalid

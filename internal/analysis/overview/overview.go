@@ -28,6 +28,7 @@ const (
 // The questions that an overview answers.
 const (
 	QuestionCompared   = "Which is better, and by how much?"
+	QuestionSystems    = "What was measured, and under which conditions?"
 	QuestionLatency    = "How long does a commit take, and where does the time go?"
 	QuestionThroughput = "How much does it sustain?"
 	QuestionBatching   = "What do batching and pipelining buy?"

@@ -31,6 +31,8 @@ func (p Plan) budgeted(part string) bool {
 const (
 	// comparedBudget is the default budget of a comparing overview.
 	comparedBudget = 4 * time.Minute
+	// systemsBudget replaces it for systems. Their closed loop gets three quarters, because each run must flush.
+	systemsBudget = 8 * time.Minute
 	// foreignRate is a light load for systems that are ten times slower than raftmark.
 	foreignRate = 200
 )
@@ -67,7 +69,16 @@ func (p Plan) Adapt(s *bench.Scenario) {
 
 // ShareBudget gives a part its share of the budget, if it is measured until it is decided.
 func (p Plan) ShareBudget(s *bench.Scenario) {
-	if p.budgeted(s.Name) && (p.Compared != "" || len(s.Axes) > 0) {
+	if !p.budgeted(s.Name) || (p.Compared == "" && len(s.Axes) == 0) {
+		return
+	}
+
+	switch {
+	case p.Compared != "system":
 		s.Budget = bench.Duration(cmp.Or(p.Budget, comparedBudget) / 2)
+	case s.Name == overview.Capacity:
+		s.Budget = bench.Duration(cmp.Or(p.Budget, systemsBudget) / 4 * 3)
+	default:
+		s.Budget = bench.Duration(cmp.Or(p.Budget, systemsBudget) / 4)
 	}
 }

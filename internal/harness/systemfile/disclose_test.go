@@ -9,11 +9,12 @@ import (
 func TestDisclosure(t *testing.T) {
 	const file = "version: 1\nname: mine\nwrite: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\ndisclose: "
 	for text, want := range map[string]string{
-		"{features: has  watches., tuning: [batches], flush_bytes: 1KiB}": "{has watches [batches] 1024}",
+		"{features: has  watches., tuning: [batches], flush_bytes: 1KiB}": "{has watches [batches] 1024 0}",
 
-		"{flush_bytes: 4096}": "{ [] 4096}",
-		"{flush_bytes: much}": `disclose.flush_bytes: "much", want a size above 0`,
-		"{tuning: [a, ' ']}":  "disclose.tuning[1]: empty",
+		"{flush_bytes: 4096, entry_bytes: 8}": "{ [] 4096 8}",
+		"{entry_bytes: -1}":                   "disclose.entry_bytes: -1, want 0 to",
+		"{flush_bytes: much}":                 `disclose.flush_bytes: "much", want a size above 0`,
+		"{tuning: [a, ' ']}":                  "disclose.tuning[1]: empty",
 	} {
 		f, err := Parse("mine.yaml", []byte(file+text))
 		got := fmt.Sprint(err)

@@ -53,7 +53,10 @@ func (e *Effects) Headline() Headline {
 	for i, key := range e.metrics {
 		top := e.featured(key)
 		if top.Axis == "system" && top.detected() && len(e.arms) > 2 && i == 0 {
-			return Headline{Lead: e.sentence(e.bestClause(key, e.metricLabel(key)))}
+			return Headline{Lead: e.sentence(e.bestClause(key, e.metricLabel(key)), e.otherSide(top))}
+		}
+		if other := e.otherSide(top); other != "" {
+			return Headline{Lead: e.sentence(append(clauses, top.clause(metricName(key))+", but "+other)...)}
 		}
 
 		if i == 0 || (top.detected() && len(clauses) < 2) {
@@ -99,6 +102,10 @@ func (e *Effects) Outcome() Headline {
 	}
 	if title == "" {
 		return Headline{}
+	}
+
+	if other := e.otherSide(top); other != "" {
+		title += ", but " + other
 	}
 
 	h := Headline{Title: e.s.Sentence(model.Under(e.arms, title))}

@@ -143,6 +143,7 @@ func (e *Effects) shortLabel(key analysis.Key) string {
 }
 
 // verdict returns the outcome of a pair as a sentence, about the first metric that differs, or else the first.
+// If the other arm wins in another metric, the sentence says so.
 func (e *Effects) verdict(keys []analysis.Key, d duel, name func(string) string) string {
 	key := keys[max(0, slices.IndexFunc(keys, func(k analysis.Key) bool {
 		c, _ := e.compare(k, d)
@@ -172,5 +173,6 @@ func (e *Effects) verdict(keys []analysis.Key, d duel, name func(string) string)
 	if math.IsInf(c.High, 1) { // one side is only a bound
 		times = fmt.Sprintf("at least %.2f", c.Low)
 	}
-	return name(d.from) + " is " + times + " times as fast as " + name(d.to) + in
+	return name(d.from) + " is " + times + " times as fast as " + name(d.to) + " in " + e.metricLabel(key) +
+		e.drawback(keys, d.from, d.to) + "."
 }

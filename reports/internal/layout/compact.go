@@ -145,17 +145,24 @@ func tailDelays(all []*model.Study) string {
 	return "Tail latencies include " + format.Listed(causes) + "."
 }
 
-// warningsWithoutCaution returns the first warning of each code that no caution covers. A new code therefore appears in
-// the compact summary by default.
-func warningsWithoutCaution(all []*model.Study) (texts []string) {
-	covered := []result.FindingCode{
+// codesWithCaution returns the warnings that a report states in its own words.
+func codesWithCaution() []result.FindingCode {
+	return []result.FindingCode{
 		finding.HostBusy, finding.OnlyBounds, finding.CPUSteal, finding.CPUThrottled, finding.UDPBuffersCapped,
 		finding.HostPaused, finding.DiskStalled, finding.LatencyInflated, finding.WireInflated, finding.LeaderVaried,
 		finding.GeneratorLate, finding.ConcurrencyLimit, finding.DurabilityNone, finding.DurabilityMem,
 		finding.StorageUnstable, finding.OutageCorrected, finding.OutageCorrectedBound, finding.HostUnobserved,
 	}
+}
 
+// warningsWithoutCaution returns the first warning of each code that no caution covers. A new code therefore appears in
+// the compact summary by default.
+func warningsWithoutCaution(all []*model.Study) (texts []string) {
+	covered := codesWithCaution()
 	for _, s := range all {
+		if SidesOf(s) != nil && !unquotable(s) { // Sides.Cautions has them
+			continue
+		}
 		for _, f := range s.Summary.Findings {
 			if f.Severity != result.SeverityWarning || slices.Contains(covered, f.Code) {
 				continue

@@ -116,6 +116,12 @@ func delayCautions(all []*model.Study) (cautions []string) {
 	return cautions
 }
 
+// unquotable reports whether a result is invalid or unsafe.
+func unquotable(s *model.Study) bool {
+	stamp, _ := Judge(s)
+	return stamp == StampInvalid || stamp == StampUnsafe
+}
+
 // BusyCaution says what else ran on the host, and what that means for the numbers.
 func BusyCaution(all ...*model.Study) []string {
 	var busy, observed float64
@@ -153,7 +159,10 @@ func BusyCaution(all ...*model.Study) []string {
 	bounds = format.Distinct(bounds...)
 	if len(bounds) > 0 {
 		text += " Too little undisturbed time remained, so some or all " + format.Listed(bounds) +
-			" values are only bounds: an idle host may do better. Ratios remain valid."
+			" values are only bounds: an idle host may do better."
+		if !slices.ContainsFunc(all, unquotable) {
+			text += " Ratios remain valid."
+		}
 	}
 
 	both := divergences(all)

@@ -97,6 +97,9 @@ func Open(s *model.Study, c Chapter, e *effects.Effects) (Opening, []page.Block)
 	modeled, _ := model.ModeledLoss(s.Summary.Arms)
 	o.Cautions = format.Distinct(
 		slices.Concat(safetyCautions(s), []string{modeled}, overloads(s), HostCautions(s), o.Cautions)...)
+	if !unquotable(s) {
+		o.Cautions = append(o.Cautions, SidesOf(s).Cautions()...)
+	}
 	return o, later
 }
 
@@ -141,6 +144,7 @@ func New(s *model.Study, c Chapter) Report {
 	for _, section := range slices.Concat([]page.Section{
 		{ID: "headline", Title: "Headline", Blocks: append(Tables(c.Tables...), o.Charts[shown:]...)},
 		{ID: "effects", Title: "Effects", Blocks: append(effectCharts, e.Tables()...)},
+		SidesOf(s).Section(),
 	}, c.Sections, []page.Section{
 		{
 			ID:    "errors",

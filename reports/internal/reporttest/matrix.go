@@ -24,6 +24,9 @@ type Matrix struct {
 	Without string  // name of an arm to omit
 	// Edit, if set, changes each arm before it is written.
 	Edit func(*result.Arm)
+
+	Systems  []result.System
+	Findings []result.Finding
 }
 
 // Write writes the result to dir.
@@ -40,7 +43,7 @@ func (m Matrix) Write(dir string) error {
 		names = longer
 	}
 
-	summary, random := result.Summary{Verdict: result.VerdictOK}, rand.New(rand.NewPCG(1, 2))
+	summary, random := result.Summary{Verdict: result.VerdictOK, Findings: m.Findings}, rand.New(rand.NewPCG(1, 2))
 	for _, name := range slices.DeleteFunc(names, func(name string) bool { return name == m.Without }) {
 		arm := m.arm(name, random)
 		if m.Edit != nil {
@@ -59,6 +62,7 @@ func (m Matrix) Write(dir string) error {
 
 	manifest := result.Manifest{
 		Name:        "matrix",
+		Systems:     m.Systems,
 		Started:     time.Date(2026, 2, 3, 4, 5, 6, 0, time.UTC),
 		Environment: result.Environment{CPUs: 2, Placement: "inproc"},
 	}

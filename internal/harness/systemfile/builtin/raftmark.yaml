@@ -27,6 +27,7 @@ leader: {resp: INFO raft replication, leads: field.ready and body contains "role
 disclose:
   features: keeps only the latest value of a key, and has no revisions, watches, transactions, expiry or range reads
   flush_bytes: 32MiB # a quarter of state_cache_bytes
+  entry_bytes: 48 # the header of a record, and its place in the list of a flush
   tuning:
     - >
       sets GOMAXPROCS to 1 and holds requests for up to 4 ms to enlarge its batches, if its nodes use loopback

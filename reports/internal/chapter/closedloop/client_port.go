@@ -60,7 +60,7 @@ func (l *loops) describeClientPort(c *layout.Chapter) {
 		"Flushes and compactions that local nodes finish after their turn count against their arm: their CPU time, divided " +
 			"by the number of CPUs, is added to the measured time.",
 	}
-	c.Cautions = slices.Concat(c.Cautions, l.skewCaution(), l.peakCaution(), l.driverCaution())
+	c.Cautions = slices.Concat(c.Cautions, l.skewCaution(), l.peakCaution())
 }
 
 // skewed names the arms and loads whose mean latency, by Little's law, is far above their median. That is normal in a
@@ -115,20 +115,6 @@ func (l *loops) peakCaution() []string {
 			100*background)
 	}
 	return []string{text}
-}
-
-// driverCaution warns that the clients' protocols are part of a comparison of systems.
-func (l *loops) driverCaution() []string {
-	var drivers, each []string
-	for _, s := range l.Manifest.Systems {
-		drivers = append(drivers, s.Driver)
-		each = append(each, s.Name+" through "+s.Driver)
-	}
-	if len(format.Distinct(drivers...)) < 2 {
-		return nil
-	}
-	return []string{"The numbers include the cost of each client protocol: " + format.Listed(format.Distinct(each...)) +
-		". A system's native client may be faster."}
 }
 
 func (l *loops) knowsConnections() bool {

@@ -59,7 +59,7 @@ func compact(d page.Document, parts []Part, compared bool) string {
 	}
 
 	// The cautions of a part name that part, because they are no longer next to its numbers.
-	var cautions []string
+	cautions := sidesOf(parts).SharedCautions()
 	for _, a := range d.Answers {
 		for _, e := range a.Findings {
 			cautions = append(cautions, partCautions(e, parts, d.TailCautions, compared)...)
@@ -121,7 +121,7 @@ func partCautions(e page.Excerpt, parts []Part, omitted []string, withTail bool)
 // contrastText renders the tables of numbers in the first answer of a comparing overview, and its remarks.
 func contrastText(summary page.Excerpt) (text string) {
 	for _, block := range summary.First {
-		if t, ok := block.(page.Table); ok && !t.Columns[1].Text {
+		if t, ok := block.(page.Table); ok {
 			text += format.Unruled(withWrappedNames(t.Table).Fit("  ", format.ConsoleWidth)) + "\n"
 		}
 	}

@@ -102,33 +102,49 @@ func (p Part) quoted(a *model.Arm, name string) string {
 
 // unranked says why the ratio c of arm b to arm a must not rank them, or returns "".
 func (p Part) unranked(name string, c stats.Comparison, a, b *model.Arm) string {
-	slower := map[bool]*model.Arm{true: b, false: a}[c.Ratio < 1]
+	winner := a
+	loser := b
+	if (c.Ratio > 1) == keyOf(a, name).HigherIsBetter() {
+		winner, loser = loser, winner
+	}
+
+	closedLoop := len(a.Closed) > 0
+	limited := slices.ContainsFunc(p.Summary.FindingsOf(loser.Name), func(f result.Finding) bool {
+		return f.Code == finding.DriverLimit || f.Code == finding.GeneratorLimit
+	})
+
 	switch {
 	case name == metric.Outage && !p.sameTimeouts(a, b):
 		return "the election timeouts differ or are unknown"
 	case name == metric.PeakMemory && (!fillsCaches(a) || !fillsCaches(b)):
 		return "the load stored too little data to fill the caches"
-	case name == metric.Throughput && slices.ContainsFunc(p.Summary.FindingsOf(slower.Name), func(f result.Finding) bool {
-		return f.Code == finding.DriverLimit || f.Code == finding.GeneratorLimit
-	}):
+	case closedLoop && limited && name != metric.CPU:
 		return "the client may be the limit"
+	case closedLoop && p.SystemOf(a).Name != p.SystemOf(b).Name && p.Unflushed(winner):
+		return "the runs were too short to include a flush"
 	}
 	return ""
 }
 
 // sameTimeouts reports false if two arms are different systems whose election timeouts are not known to be equal.
 func (p Part) sameTimeouts(a, b *model.Arm) bool {
-	return p.system(a).Name == p.system(b).Name || (p.timeoutOf(a) != "" && p.timeoutOf(a) == p.timeoutOf(b))
+	timeout := p.ElectionTimeoutOf(a)
+	return p.SystemOf(a).Name == p.SystemOf(b).Name || (timeout != "" && timeout == p.ElectionTimeoutOf(b))
 }
 
 // terms returns the qualification that follows the baseline in the title of a comparison of systems.
 func (p Part) terms() string {
-	var promises, drivers []string
+	var features, promises, drivers []string
 	for _, s := range p.Manifest.Systems {
-		promises, drivers = append(promises, cmp.Or(s.Promise, s.Name)), append(drivers, s.Driver)
+		features = append(features, s.Features)
+		promises = append(promises, cmp.Or(s.Promise, s.Name))
+		drivers = append(drivers, s.Driver)
 	}
 
 	var differing []string
+	if len(format.Distinct(features...)) > 1 {
+		differing = append(differing, "features")
+	}
 	if len(format.Distinct(promises...)) > 1 {
 		differing = append(differing, "guarantees")
 	}
@@ -142,24 +158,8 @@ func (p Part) terms() string {
 	return " (the " + format.Listed(differing) + " differ)"
 }
 
-// system returns the record of an arm's system file. It is zero for raftmark's own nodes.
-func (p Part) system(a *model.Arm) result.System {
-	if i := slices.IndexFunc(p.Manifest.Systems, func(s result.System) bool { return s.Arm == a.Name }); i >= 0 {
-		return p.Manifest.Systems[i]
-	}
-	return result.System{}
-}
-
-// timeoutOf returns the election timeout that a system file states, or "".
-func (p Part) timeoutOf(a *model.Arm) string {
-	if ms := p.system(a).Vars["election_timeout"]; ms != "" {
-		return ms + " ms"
-	}
-	return ""
-}
-
-// compare returns the title and the first answer of a comparing overview.
-func compare(named map[string]Part) (title string, summary page.Excerpt) {
+// allContrasts returns the metrics of a comparing overview, most important first.
+func allContrasts(named map[string]Part, ofSystems bool) []contrast {
 	light := named[overview.Latency]
 	labels := map[string]string{
 		metric.CommitP50:    "median commit latency",
@@ -169,6 +169,8 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 		metric.Throughput:   "peak throughput",
 		metric.CPU:          "CPU time per write",
 		metric.Outage:       "outage after a leader kill",
+		metric.ServiceP50:   "median latency at the peak",
+		metric.ServiceP99:   "p99 latency at the peak",
 		metric.CommitP99:    "p99 commit latency",
 	}
 
@@ -183,10 +185,20 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 		}
 	}
 
-	all := slices.Concat(
+	atPeak := []string{metric.Throughput, metric.CPU}
+	if ofSystems {
+		atPeak = append(atPeak, metric.ServiceP50, metric.ServiceP99)
+	}
+
+	return slices.Concat(
 		light.contrasts(labels, metric.CommitP50, metric.ResponseP50), tail,
-		named[overview.Capacity].contrasts(labels, metric.Throughput, metric.CPU),
+		named[overview.Capacity].contrasts(labels, atPeak...),
 		light.contrasts(labels, metric.PeakMemory), named[overview.Standard].contrasts(labels, metric.Outage))
+}
+
+// compare returns the title and the first answer of a comparing overview.
+func compare(named map[string]Part, ofSystems bool) (title string, summary page.Excerpt) {
+	all := allContrasts(named, ofSystems)
 	if len(all) == 0 {
 		summary.Title = "No part has valid results for two sides."
 		return "The sides could not be compared", summary
@@ -204,12 +216,18 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 		}
 	}
 
+	conclude := verdict
+	if ofSystems {
+		conclude = measuredDifferences
+	}
+
 	base := name(measured.Arms[0])
 	var phrases, verdicts []string
 	var panels []plot.RatioPanel
 	for _, a := range measured.Arms[1:] {
 		own := slices.DeleteFunc(slices.Clone(all), func(c contrast) bool { return c.side != name(a) })
-		phrases, verdicts = append(phrases, name(a)+" "+differences(own)), append(verdicts, verdict(base, name(a), own))
+		phrases = append(phrases, name(a)+" "+differences(own))
+		verdicts = append(verdicts, conclude(base, name(a), own))
 		panel := plot.RatioPanel{Title: name(a) + " ÷ " + base}
 		for _, c := range own {
 			panel.Rows = append(panel.Rows, plot.RatioRow{
@@ -227,14 +245,11 @@ func compare(named map[string]Part) (title string, summary page.Excerpt) {
 	}
 
 	summary.Title = strings.Join(verdicts, " ")
-	summary.Lead = strings.Join(append(light.traffic(), unrankedReasons(all)...), " ")
+	summary.Lead = strings.Join(append(named[overview.Latency].traffic(), unrankedReasons(all)...), " ")
 	summary.First = slices.Insert(summary.First, 0, page.Block(page.Figure{
 		Figure:  plot.Ratios("sides", "Ratios with 95% confidence intervals (log scale)", panels, 1),
 		Caption: "The sides were measured in turns. Green is better, and orange is worse.",
 	}))
-	if t := measured.guarantees(); t != nil {
-		summary.First = append(summary.First, page.Table{Table: t})
-	}
 
 	title = "compared with " + base + measured.terms() + ", " + strings.Join(phrases, "; ")
 	if len(missing) > 0 {
@@ -282,6 +297,9 @@ func differences(all []contrast) string {
 		}
 	}
 
+	if len(lists) == 0 && slices.ContainsFunc(all, func(c contrast) bool { return c.Differs() }) {
+		return "shows no significant difference in the ranked metrics"
+	}
 	if len(lists) == 0 {
 		return "shows no significant difference"
 	}
@@ -311,14 +329,22 @@ func verdict(base, side string, all []contrast) string {
 	return fmt.Sprintf("Neither %s nor %s is shown to be better.", base, side)
 }
 
-// unrankedReasons returns a sentence for each metric that does not rank the sides.
-func unrankedReasons(all []contrast) (sentences []string) {
-	for _, c := range all {
-		if c.unranked != "" {
-			sentences = append(sentences, "The "+c.label+" is not ranked for "+c.side+", because "+c.unranked+".")
+// unrankedReasons returns a sentence for each reason why metrics do not rank a side.
+func unrankedReasons(all []contrast) []string {
+	return format.DistinctOf(all, func(c contrast) string {
+		if c.unranked == "" {
+			return ""
 		}
-	}
-	return sentences
+
+		var labels []string
+		for _, other := range all {
+			if other.side == c.side && other.unranked == c.unranked {
+				labels = append(labels, other.label)
+			}
+		}
+		verb := map[bool]string{false: " is", true: " are"}[len(labels) > 1]
+		return "The " + format.Listed(labels) + verb + " not ranked for " + c.side + ", because " + c.unranked + "."
+	})
 }
 
 // traffic returns a sentence for each side that sends many more or fewer bytes than the first. A result stores only the
@@ -363,23 +389,11 @@ func contrastTable(base, side string, all []contrast) *table.Table {
 		if c.key.Name == metric.SlowestOf100 {
 			t.Caption += " The tail is the slowest of each 100 operations."
 		}
+		if c.key.Name == metric.Outage {
+			t.Caption += " The outages are medians, and their ratio compares the geometric means of the kills."
+		}
 		t.Add(table.Of(c.label), table.Of(c.base), table.Of(c.own), outcome)
 	}
 
-	return t
-}
-
-// guarantees lists what the compared systems promise, and how they were reached. It returns nil without system files.
-func (p Part) guarantees() *table.Table {
-	if len(p.Manifest.Systems) == 0 {
-		return nil
-	}
-	t := format.Table("raftmark's authors wrote this benchmark. The numbers include each client protocol, and a system's "+
-		"native client may be faster.", 4, "system", "an acknowledged write is", "election timeout", "client")
-	for _, a := range p.Arms {
-		s := p.system(a)
-		t.Add(table.Of(name(a)), table.Of(cmp.Or(s.Promise, "not stated")), table.Of(cmp.Or(p.timeoutOf(a), "not stated")),
-			table.Of(s.Driver))
-	}
 	return t
 }

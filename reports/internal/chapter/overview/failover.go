@@ -75,7 +75,7 @@ func (p Part) outageDifference(arms []*model.Arm) (sentence, brief string) {
 		return "", ""
 	case !p.sameTimeouts(arms[0], arms[1]):
 		return "The outage follows the election timeout, which is " + each(arms, func(a *model.Arm) string {
-			return cmp.Or(p.timeoutOf(a), "not stated")
+			return cmp.Or(p.ElectionTimeoutOf(a), "not stated")
 		}) + ".", " (the election timeouts differ or are unknown)"
 	case c.Differs():
 		verdict = "The difference is significant"
@@ -85,7 +85,8 @@ func (p Part) outageDifference(arms []*model.Arm) (sentence, brief string) {
 		brief = " (equivalent within 10%)"
 	}
 
-	return fmt.Sprintf("%s: %s ÷ %s is %s.", verdict, name(arms[1]), name(arms[0]), c.Brief()), brief
+	return fmt.Sprintf("%s: the ratio of the geometric means, %s ÷ %s, is %s.", verdict, name(arms[1]), name(arms[0]),
+		c.Brief()), brief
 }
 
 // outages draws the outage of each trial.

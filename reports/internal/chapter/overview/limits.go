@@ -6,10 +6,15 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 )
 
 // limits returns one caution for each limit of the benchmark that may have lowered the part's throughput.
 func (p Part) limits() (cautions []string) {
+	if layout.SidesOf(p.Study) != nil { // the part's own cautions have them, for each system
+		return nil
+	}
+
 	for _, code := range limitCodes() {
 		i := slices.IndexFunc(p.Summary.Findings, func(f result.Finding) bool { return f.Code == code })
 		if i >= 0 {
@@ -23,6 +28,6 @@ func (p Part) limits() (cautions []string) {
 
 func limitCodes() []result.FindingCode {
 	return []result.FindingCode{
-		finding.GeneratorLimit, finding.SearchRangeLimit, finding.SearchDiskLimit, finding.DiskFull,
+		finding.GeneratorLimit, finding.DriverLimit, finding.SearchRangeLimit, finding.SearchDiskLimit, finding.DiskFull,
 	}
 }

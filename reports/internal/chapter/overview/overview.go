@@ -68,12 +68,6 @@ func New(parts []Part, x overview.Index) Report {
 	}
 
 	r.Kicker, r.Title = "raftmark, a benchmark of Raft clusters · overview", title(light, search)
-	if x.Compared != "" {
-		var summary page.Excerpt
-		r.Title, summary = compare(named)
-		r.Answers = []page.Answer{{Question: overview.QuestionCompared, Findings: []page.Excerpt{summary}}}
-	}
-
 	r.Answers = append(r.Answers,
 		answer(overview.QuestionLatency, []string{overview.Latency}, light.latency),
 		answer(overview.QuestionThroughput, []string{overview.Throughput, overview.Capacity}, search.speed,
@@ -91,6 +85,9 @@ func New(parts []Part, x overview.Index) Report {
 	)
 
 	r.Sections = []page.Section{partsSection(parts)}
+	if x.Compared != "" {
+		r.addComparison(named, sidesOf(parts))
+	}
 	r.Numbers = leadingNumbers(r.Answers)
 	describe(&r.Report, parts)
 	r.Compact = compact(r.Document, parts, x.Compared != "")
@@ -99,6 +96,21 @@ func New(parts []Part, x overview.Index) Report {
 		r.Headline = format.Wrap("", r.Title+".") + "\n" + r.Headline
 	}
 	return r
+}
+
+// addComparison puts the ratios of the sides before the other answers. sides is empty unless they are systems.
+func (r *Report) addComparison(named map[string]Part, sides layout.Sides) {
+	var summary page.Excerpt
+	r.Title, summary = compare(named, len(sides) > 0)
+	summary.Cautions = sides.SharedCautions()
+	repeatCautions(&summary, r.Answers)
+
+	question := overview.QuestionCompared
+	if len(sides) > 0 {
+		question = overview.QuestionSystems
+		r.Sections = slices.Insert(r.Sections, 0, sides.Section())
+	}
+	r.Answers = slices.Insert(r.Answers, 0, page.Answer{Question: question, Findings: []page.Excerpt{summary}})
 }
 
 // title states the commit latency and the sustained rate, if both are valid and belong to one transport.
@@ -180,6 +192,10 @@ func describe(r *layout.Report, parts []Part) {
 		r.Conditions = append(r.Conditions, layout.ProgramFacts(&first.Manifest)...)
 	}
 
+	if layout.SidesOf(quoted...) != nil {
+		r.Lead = "These numbers describe one load on one host, and do not say which system to use. Quote them with the " +
+			"caveats below the ratios."
+	}
 	if pending > 0 {
 		r.Lead = strings.TrimSpace(fmt.Sprintf("In progress: %d of %d parts are measured. Reload this page for more. %s",
 			len(parts)-pending, len(parts), r.Lead))

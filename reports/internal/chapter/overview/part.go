@@ -74,7 +74,8 @@ func (p Part) excerpt(amend func(*page.Excerpt)) page.Excerpt {
 	}
 
 	e.Title = p.sentence(cmp.Or(p.Chapter.Title, "nothing was measured"))
-	shared := layout.HostCautions(p.Study) // the overview lists these cautions once for all parts
+	// The overview lists these cautions once for all parts.
+	shared := slices.Concat(layout.HostCautions(p.Study), layout.SidesOf(p.Study).SharedCautions())
 	e.Cautions = slices.DeleteFunc(slices.Clone(d.Cautions), func(c string) bool { return slices.Contains(shared, c) })
 	e.Cautions = append(e.Cautions, p.limits()...)
 	if p.count(finding.NotSettled) > 0 {

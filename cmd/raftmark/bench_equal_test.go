@@ -1,0 +1,34 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/testkit/race"
+)
+
+func TestComparedSystemsGetEqualConditions(t *testing.T) {
+	race.SkipSequential(t)
+	const both = "--system etcd,raftmark "
+	// The election timeouts with and without faults, and the connections and the length of the closed loop.
+	for _, c := range []struct{ args, want string }{
+		{both, "1000|1000|per-client|15s"},
+		{"-L system=raftmark,etcd", "1000|1000|per-client|15s"},
+		{both + "--set election_timeout=300 --conns auto -d 3s", "300|300|auto|3s"},
+		{both + "-L election_timeout=300 --payload 16KiB", "300|300|per-client|2s"},
+		{both + "--budget 2m40s", "1000|1000|per-client|6s"},
+		{"--system redis,raftmark", "30000||per-client|15s"},
+		{"--system nats,etcd", "|||2s"},
+		{"--system raftmark -d 1s", "|||1s"},
+	} {
+		parts, _ := overviewParts(t, strings.Fields(c.args)...)
+		closed := parts[overview.Capacity]
+		got := fmt.Sprintf("%s|%s|%s|%v", parts[overview.Standard].Vars["election_timeout"],
+			closed.Vars["election_timeout"], closed.Load.Conns, closed.Steady)
+		if got != c.want {
+			t.Errorf("%s: got %s, want %s", c.args, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package reports_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/site"
+	"github.com/raftmark/raftmark/reports/versus"
+)
+
+// writeSystems writes an overview with a closed loop, in which raftmark has 23% more throughput and a 38% higher p50.
+// A run stores 1.28 MB, which take 1.76 MB of the buffer. It returns the directories of the overview and its part.
+func writeSystems(t *testing.T, flushBytes int64, findings ...result.Finding) (dir, part string) {
+	t.Helper()
+	m := reporttest.Matrix{Axes: []string{"system=other,raftmark"}, Runs: 6, Findings: findings}
+	m.Systems = []result.System{
+		{Arm: "system=other", Name: "other", Driver: "http", Features: "has watches"},
+		{Arm: "system=raftmark", Name: "raftmark", Driver: "resp", Tuning: []string{"holds writes"}, FlushBytes: flushBytes},
+	}
+	m.Systems[1].EntryBytes = 48
+	m.Edit = func(a *result.Arm) {
+		a.Config["capacity"] = map[string]any{"clients": []any{32.0}}
+		a.Config["load"] = map[string]any{"key_dist": "hashed", "payload": "128B"}
+		a.Safety.Acked = 60_000
+		a.Connections.Record(32, 1)
+		for run, points := range a.ClosedRuns {
+			p := &points[0]
+			p.PerS = 3000 + float64(run)
+			p.P50Us = 7000 + float64(run)
+			if a.Name == "system=raftmark" {
+				p.PerS *= 1.23
+				p.P50Us *= 1.38
+			}
+		}
+		a.Closed = result.ClosedMedians(a.ClosedRuns)
+	}
+
+	index := overview.Index{
+		Parts:    map[string]string{overview.Capacity: "part"},
+		Omitted:  map[string]string{},
+		Compared: "system",
+	}
+	for _, name := range []string{overview.Standard, overview.Throughput, overview.Batching, overview.Loaded} {
+		index.Omitted[name] = "It is left out."
+	}
+
+	dir = reporttest.Write(t, index.Write)
+	part = filepath.Join(dir, "part")
+	if err := m.Write(part); err != nil {
+		t.Fatal(err)
+	}
+	return dir, part
+}
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+func TestCaveatsAccompanyComparedSystemsEverywhere(t *testing.T) {
+	need.FullSuite(t)
+	t.Parallel()
+	limit := result.NewFinding(finding.GeneratorLimit, 0, nil)
+	limit.Arm = "system=raftmark"
+
+	dir, part := writeSystems(t, 2<<20, limit)
+	whole := reporttest.Render(t, dir)
+	single := reporttest.Render(t, part)
+
+	published := t.TempDir()
+	if _, err := site.Publish(published, []string{dir}, site.Options{Thin: true}); err != nil {
+		t.Fatal(err)
+	}
+
+	r, err := result.Open(part)
+	if err != nil {
+		t.Fatal(err)
+	}
+	arms, err := versus.CompareArms(r, versus.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	overviews, err := versus.CompareOverviews(dir, dir, "", versus.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	compared, _ := overviews.Document()
+
+	for place, text := range map[string]string{
+		"ratios":           strings.Join(whole.Document.Answers[0].Findings[0].Cautions, " "),
+		"overview summary": whole.Compact,
+		"part":             strings.Join(single.Document.Cautions, " "),
+		"part summary":     single.Compact,
+		"card":             reporttest.Read(t, filepath.Join(published, "index.html")),
+		"compare":          arms.Text(),
+		"comparison page":  strings.Join(compared.Cautions, " "),
+	} {
+		for _, want := range []string{
+			"other has watches", "tuning of raftmark", "http for other", "Each system: up to 32 connections, not pipelined",
+			"throughput of raftmark may omit the cost of flushing", "load generator may have limited",
+		} {
+			if n := strings.Count(oneLine(text), want); n != 1 {
+				t.Errorf("%s: got %q %d times, want once", place, want, n)
+			}
+		}
+	}
+
+	reporttest.Contains(t, reporttest.Read(t, whole.Page), "raftmark holds writes", "not ranked: 1.23",
+		"not ranked: 1.38")
+	reporttest.Contains(t, whole.Document.Title, "!higher peak throughput")
+}
+
+func TestComparisonOfSystemsGivesBothSidesAndNoAdvice(t *testing.T) {
+	t.Parallel()
+	dir, part := writeSystems(t, 1_500_000)
+	reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline), "!Choose", "!Which is better", "!flushing",
+		"raftmark has 23% higher peak throughput, but 38% higher median latency at the peak")
+
+	r := reporttest.Render(t, part)
+	reporttest.Contains(t, oneLine(r.Answer), "raftmark is 1.23 times as fast as other", "but has 38% higher p50")
+	reporttest.Contains(t, r.Document.Lead, "raises throughput by 23%", "other is better in p50")
+}

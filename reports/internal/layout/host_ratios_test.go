@@ -1,0 +1,24 @@
+package layout
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/reports/internal/model"
+)
+
+func TestOnlyValidResultHasValidRatios(t *testing.T) {
+	for _, verdict := range []result.Verdict{result.VerdictOK, result.VerdictInvalid, result.VerdictUnsafe} {
+		r := &result.Result{}
+		r.Summary.Verdict = verdict
+		r.Summary.Arms = []result.Arm{{Name: "a"}, {Name: "b"}}
+		r.Summary.Findings = []result.Finding{result.NewFinding(finding.OnlyBounds, 0, finding.Values{"what": "latency"})}
+
+		got := strings.Join(BusyCaution(model.New(r)), " ")
+		if want := verdict == result.VerdictOK; strings.Contains(got, "Ratios remain valid") != want {
+			t.Errorf("%s: got %q, want valid ratios = %v", verdict, got, want)
+		}
+	}
+}

@@ -1,0 +1,244 @@
+package layout
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+const (
+	sidesTitle = "How the systems differ"
+	notStated  = "not stated"
+)
+
+// Sides holds the arms of a comparison of different systems. Its methods state what qualifies their numbers, and
+// return nothing if it is empty.
+type Sides []side
+
+type side struct {
+	result.System
+	study *model.Study
+	arm   *model.Arm
+}
+
+// SidesOf returns the arms of the results, or nil unless they have different systems, one of them from a system file.
+func SidesOf(all ...*model.Study) (sides Sides) {
+	described := false
+	for _, s := range all {
+		described = described || len(s.Manifest.Systems) > 0
+		for _, a := range s.Arms {
+			system := s.SystemOf(a)
+			system.Name = cmp.Or(system.Name, a.System())
+			sides = append(sides, side{system, s, a})
+		}
+	}
+
+	if !described || !sides.differ(func(o side) string { return o.Name }) {
+		return nil
+	}
+	return sides
+}
+
+func (all Sides) differ(value func(side) string) bool { return len(format.DistinctOf(all, value)) > 1 }
+
+// each lists a value of each system, such as "http for etcd and resp for raftmark".
+func (all Sides) each(value func(side) string) string {
+	return format.Listed(format.DistinctOf(all, func(o side) string { return value(o) + " for " + o.Name }))
+}
+
+func (o side) promise() string { return cmp.Or(o.Promise, notStated) }
+func (o side) driver() string  { return cmp.Or(o.Driver, "the built-in client") }
+func (o side) timeout() string { return cmp.Or(o.study.ElectionTimeoutOf(o.arm), notStated) }
+
+// label names the arm, or its system if the result has no other arm.
+func (o side) label() string {
+	if len(o.study.Arms) == 1 {
+		return o.Name
+	}
+	label := format.Arm(o.arm.Plain())
+	if strings.Contains(label, ",") {
+		return "“" + label + "”"
+	}
+	return label
+}
+
+// atPeak reports whether the arm measured a maximum throughput.
+func (o side) atPeak() bool { return len(o.arm.Closed) > 0 || o.arm.Saturation != nil }
+
+// Cautions returns all caveats of the comparison.
+func (all Sides) Cautions() []string {
+	if len(all) == 0 {
+		return nil
+	}
+	return format.Distinct(slices.Concat(
+		all.SharedCautions(),
+		[]string{all.timeoutCaution(), all.connectionsCaution(), all.sharedCPUCaution()},
+		all.flushCautions(),
+		all.warnings(),
+	)...)
+}
+
+// SharedCautions returns those of [Sides.Cautions] that do not depend on the load.
+func (all Sides) SharedCautions() []string {
+	if len(all) == 0 {
+		return nil
+	}
+
+	scope := []string{"raftmark's authors wrote this benchmark, which measures only operations on single keys."}
+	var tuned []string
+	for _, o := range all {
+		if o.Features != "" {
+			scope = append(scope, o.Name+" "+o.Features+".")
+		}
+		if len(o.Tuning) > 0 {
+			tuned = append(tuned, o.Name)
+		}
+	}
+	if len(scope) == 1 {
+		scope = append(scope, "The systems may differ in their features, and so in their work per write.")
+	}
+	if len(tuned) > 0 {
+		scope = append(scope, "The tuning of "+format.Listed(format.Distinct(tuned...))+
+			" is part of the result, and the report lists it under “"+sidesTitle+"”.")
+	}
+
+	cautions := []string{strings.Join(format.Distinct(scope...), " ")}
+	if all.differ(side.promise) {
+		promises := format.DistinctOf(all, func(o side) string { return o.Name + ": " + o.promise() + "." })
+		cautions = append(cautions, "The guarantees for an acknowledged write differ. "+strings.Join(promises, " "))
+	}
+	if all.differ(side.driver) {
+		cautions = append(cautions, "The numbers include the cost of each client protocol: "+all.each(side.driver)+
+			". A system's native client may be faster.")
+	}
+	return cautions
+}
+
+func (all Sides) timeoutCaution() string {
+	unmatched := func(o side) bool {
+		return len(o.study.Kinds) > 0 && (o.timeout() == notStated || !slices.ContainsFunc(all, func(other side) bool {
+			return other.Name != o.Name && other.timeout() == o.timeout()
+		}))
+	}
+	if !slices.ContainsFunc(all, unmatched) {
+		return ""
+	}
+	return "Outages do not rank these systems, because the election timeout is " + all.each(side.timeout) + "."
+}
+
+// connectionsCaution states the connections behind a throughput, which depends on them more than on most settings.
+func (all Sides) connectionsCaution() string {
+	peaks := slices.DeleteFunc(slices.Clone(all), func(o side) bool { return !o.atPeak() })
+	if len(peaks) == 0 {
+		return ""
+	}
+
+	const prefix = "Throughputs and their ratio depend on `--conns`: a system is usually faster if its clients " +
+		"share connections, as gRPC clients normally do. "
+	if !peaks.differ(side.connections) {
+		return prefix + "Each system: " + peaks[0].connections() + "."
+	}
+	each := format.DistinctOf(peaks, func(o side) string { return o.label() + ": " + o.connections() + "." })
+	return prefix + strings.Join(each, " ")
+}
+
+func (o side) connections() string {
+	switch {
+	case o.arm.Connections.N > 0:
+		return o.arm.Connections.String()
+	case o.Driver == "process":
+		return "managed by its client process"
+	case o.Driver == "resp":
+		return "not recorded, and possibly pipelined"
+	}
+	return "not recorded"
+}
+
+// sharedCPUCaution warns that a costly client takes CPU time from its own servers.
+func (all Sides) sharedCPUCaution() string {
+	costs := format.DistinctOf(all, func(o side) string {
+		if len(o.arm.Closed) == 0 || o.study.OfService() {
+			return ""
+		}
+		return format.Time(analysis.Peak(&o.arm.Arm).GeneratorCPUUsPerOp) + " for " + o.label()
+	})
+	if len(costs) == 0 {
+		return ""
+	}
+
+	disk := ""
+	if us := all[0].study.Summary.Calibration.FsyncUs.P50; us != nil {
+		disk = ", on which an fsync takes " + format.Time(*us)
+	}
+	return fmt.Sprintf("The nodes and the load generator share %s and one disk%s. The generator's CPU time per "+
+		"operation is %s. With a host per node or a slower disk, the ratios can be very different.",
+		format.Plural(all[0].study.Manifest.Environment.CPUs, "CPU"), disk, format.Listed(costs))
+}
+
+func (all Sides) flushCautions() []string {
+	return format.DistinctOf(all, func(o side) string {
+		if !o.study.Unflushed(o.arm) {
+			return ""
+		}
+
+		number := "latency"
+		if o.atPeak() {
+			number = "throughput"
+		}
+		return fmt.Sprintf("The %s of %s may omit the cost of flushing its state: it buffers up to %s, and a run stored "+
+			"less.", number, o.label(), format.Bytes(float64(o.FlushBytes)))
+	})
+}
+
+// warnings returns each arm's first warning of each code that no other caution covers.
+func (all Sides) warnings() (texts []string) {
+	for _, o := range all {
+		covered := codesWithCaution()
+		for _, f := range o.study.Summary.FindingsOf(o.arm.Name) {
+			if f.Severity == result.SeverityWarning && !slices.Contains(covered, f.Code) {
+				covered = append(covered, f.Code)
+				texts = append(texts, o.label()+": "+o.study.Hosts.Named(f.String())+".")
+			}
+		}
+	}
+	return texts
+}
+
+// Section lists the conditions of each arm, and the tuning of each system.
+func (all Sides) Section() page.Section {
+	if len(all) == 0 {
+		return page.Section{}
+	}
+
+	t := format.Table("The stored data counts only the values of an average run. A write buffer also holds their "+
+		"keys and headers. Requests that share a gRPC connection do not wait for each other's replies.", 5,
+		"experiment", "system", "election timeout", "client", "connections", "stored data")
+	var items []string
+	for _, o := range all {
+		t.Add(table.Of(o.study.Manifest.Name), table.Of(o.label()), table.Of(o.timeout()), table.Of(o.driver()),
+			table.Of(o.connections()), table.Of(format.Bytes(o.arm.StoredBytes())))
+
+		for _, tuning := range o.Tuning {
+			items = append(items, o.Name+" "+tuning+".")
+		}
+		if len(o.Tuning) == 0 && o.Features == "" {
+			items = append(items, "The result does not record whether "+o.Name+" tunes itself for such a benchmark.")
+		} else if len(o.Tuning) == 0 {
+			items = append(items, "The system file lists no tuning of "+o.Name+". With other settings, it may do better.")
+		}
+	}
+
+	return page.Section{
+		ID:     "systems",
+		Title:  sidesTitle,
+		Blocks: []page.Block{page.List{Items: format.Distinct(items...)}, page.Table{Table: t}},
+	}
+}
