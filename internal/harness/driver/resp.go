@@ -29,6 +29,7 @@ type respConn struct {
 	fail      context.CancelCauseFunc
 	wake      chan struct{}
 	sock      atomic.Pointer[socket] // nil until connected
+	unwritten atomic.Bool            // unsent is above zero
 	replies   replyStream            // used only by the reader goroutine
 
 	mu        sync.Mutex

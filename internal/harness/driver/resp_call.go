@@ -79,6 +79,7 @@ func (c *respConn) enqueue(call *respCall, request Request) error {
 	c.out = appendCommand(c.out, request.Args)
 	c.pending = append(c.pending, recipient{call: call})
 	c.unsent++
+	c.unwritten.Store(true)
 	c.waiting++
 	c.expireBy(call.Deadline)
 	return nil
@@ -98,6 +99,7 @@ func (c *respConn) markSent() {
 		to.call.op.Sent = now
 	}
 	c.unsent = 0
+	c.unwritten.Store(false)
 }
 
 // expireBy schedules expire, unless it runs by then anyway. A timer per request would often wake another thread.

@@ -22,6 +22,8 @@ type respClient struct {
 
 	mu   sync.Mutex
 	pool *connpool.Pool[*respConn] // a slot connects when it is first used
+	// The slots of the latest read and write. The pool prefers them until their requests are written.
+	latestRead, latestWrite *connpool.Slot[*respConn]
 }
 
 // NewRESP returns a RESP client that connects on demand.
@@ -64,7 +66,17 @@ func (c *respClient) acquire(deadline time.Time, op *loadgen.Op) (*connpool.Slot
 	if op != nil {
 		request = connpool.Request{Writes: op.Kind.Writes(), Scheduled: !op.Closed, Due: op.Intended}
 	}
+
+	latest := &c.latestRead
+	if request.Writes {
+		latest = &c.latestWrite
+	}
+	if slot := *latest; slot != nil {
+		slot.Unwritten = slot.Conn.unwritten.Load()
+	}
+
 	slot := c.pool.Acquire(request)
+	*latest = slot
 	if op != nil {
 		op.Conns = c.pool.Busy()
 		op.Depth = slot.Depth()

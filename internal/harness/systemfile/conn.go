@@ -48,16 +48,16 @@ func (c *conn) Close() error {
 // Observe implements [product.Observable].
 func (c *conn) Observe(see func(request, reply string)) { c.see = c.scope.sanitized(see) }
 
-// prepare renders the first request of an operation.
-func (c *conn) prepare(ctx context.Context, op *loadgen.Op) (x exchange, err error) {
+// prepare renders the first request of an operation into x.
+func (c *conn) prepare(ctx context.Context, op *loadgen.Op, x *exchange) error {
 	o := c.scope.operations[op.Kind]
 	s := c.scope
 	if o == nil {
-		return x, product.Fatal(product.Refused(fmt.Errorf("%s has no request for %v operations", s.source, op.Kind)))
+		return product.Fatal(product.Refused(fmt.Errorf("%s has no request for %v operations", s.source, op.Kind)))
 	}
 	s.key = string(op.Key)
 	if o.rawKey && strings.ContainsFunc(s.key, needsEscape) {
-		return x, product.Fatal(product.Refused(fmt.Errorf("%s: %s: the key %.60q needs escaping: use a key prefix of "+
+		return product.Fatal(product.Refused(fmt.Errorf("%s: %s: the key %.60q needs escaping: use a key prefix of "+
 			"letters, digits and -_.:/, or the filter url, json or base64", s.source, o.request.field, s.key)))
 	}
 	if op.Kind.Writes() && o.request.hasBody() {
@@ -67,9 +67,10 @@ func (c *conn) prepare(ctx context.Context, op *loadgen.Op) (x exchange, err err
 	}
 
 	if err := c.login(ctx, o.request, s.node); err != nil {
-		return x, err
+		return err
 	}
-	return o.request.prepare(s)
+	x.scope = s
+	return x.prepare(o.request)
 }
 
 // Pipelines implements [product.Pipeliner] for RESP. It omits the follow-up ("then") requests, because waiting for
@@ -97,11 +98,10 @@ func (c *conn) pipeline(ctx context.Context, to driver.Pipeliner, ops []*loadgen
 	exchanges := make([]exchange, len(ops))
 	requests := make([]driver.Request, len(ops))
 	for i, op := range ops {
-		x, err := c.prepare(ctx, op)
-		if err != nil {
+		if err := c.prepare(ctx, op, &exchanges[i]); err != nil {
 			return
 		}
-		exchanges[i], requests[i] = x, x.sent
+		requests[i] = exchanges[i].sent
 	}
 
 	replies, unanswered := to.Pipeline(ctx, requests)
@@ -140,12 +140,12 @@ func (o *operation) apply(x *exchange, op *loadgen.Op) error {
 	}
 
 	if op.Kind == loadgen.CAS {
-		op.Swapped, err = o.result.True(x.scope)
+		op.Swapped, err = o.result.True(&x.scope)
 		return err
 	}
 
 	if op.Kind == loadgen.Get {
-		value, ok, err := o.result.Value(x.scope)
+		value, ok, err := o.result.Value(&x.scope)
 		if err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -21,23 +22,35 @@ type conversation struct {
 	followUps int // the number of follow-up requests that were sent or skipped
 }
 
-func (c *conn) newConversation(ctx context.Context, op *loadgen.Op) (*conversation, error) {
-	x, err := c.prepare(ctx, op)
-	if err != nil {
-		return nil, err
+// begin renders the first request of op.
+func (v *conversation) begin(ctx context.Context, c *conn, op *loadgen.Op) error {
+	err := c.prepare(ctx, op, &v.exchange)
+	v.conn = c
+	v.op = op
+	v.operation = c.scope.operations[op.Kind]
+	v.firstVerb = v.sent.Verb()
+	v.followUps = 0
+	return err
+}
+
+// pooledConversation is reused when it ends. Garbage collection would otherwise take CPU time from the servers.
+type pooledConversation struct{ conversation }
+
+var conversations = sync.Pool{New: func() any { return new(pooledConversation) }}
+
+// Next implements [driver.Conversation].
+func (v *pooledConversation) Next(got driver.Reply, err error) (*driver.Request, error) {
+	next, err := v.conversation.Next(got, err)
+	if next == nil {
+		conversations.Put(v)
 	}
-	return &conversation{
-		exchange:  x,
-		conn:      c,
-		op:        op,
-		operation: c.scope.operations[op.Kind],
-		firstVerb: x.sent.Verb(),
-	}, nil
+	return next, err
 }
 
 // Do implements [product.Conn].
 func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
-	v, err := c.newConversation(ctx, op)
+	var v conversation
+	err := v.begin(ctx, c, op)
 	if err != nil {
 		return err
 	}
@@ -62,8 +75,8 @@ func (c *conn) CanStart() bool {
 
 // Start implements [product.Starter].
 func (c *conn) Start(op *loadgen.Op, call product.Call) {
-	v, err := c.newConversation(context.Background(), op)
-	if err != nil {
+	v := conversations.Get().(*pooledConversation)
+	if err := v.begin(context.Background(), c, op); err != nil {
 		call.Done(err)
 		return
 	}
@@ -102,18 +115,12 @@ func (v *conversation) prepareFollowUp() (applies bool, err error) {
 	r := v.operation.then[v.followUps]
 	v.followUps++
 
-	s := v.scope
-	s.reply = nil
-	if applies, err := r.applies(s); !applies {
+	if applies, err := r.applies(&v.scope); !applies {
 		return false, err
 	}
 
-	next, err := r.prepare(s)
-	if err != nil {
-		return false, err
-	}
-	v.exchange = next
-	return true, nil
+	err = v.prepare(r)
+	return err == nil, err
 }
 
 // conclude returns the result of the attempt, given that of its last request.

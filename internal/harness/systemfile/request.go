@@ -90,7 +90,7 @@ func (r *request) unfiltered(name string) bool {
 }
 
 // applies evaluates the request's "if" condition. It returns true if there is no condition.
-func (r *request) applies(s scope) (bool, error) {
+func (r *request) applies(s expr.Scope) (bool, error) {
 	if r.when == nil {
 		return true, nil
 	}
@@ -100,18 +100,37 @@ func (r *request) applies(s scope) (bool, error) {
 // exchange holds a rendered request and its reply, if any.
 type exchange struct {
 	scope
-	request *request
-	sent    driver.Request
-	token   *captured // the captured values when the request was rendered
+	request  *request
+	sent     driver.Request
+	token    *captured // the captured values when the request was rendered
+	received reply     // what scope.reply points to
 }
 
 func (r *request) prepare(s scope) (exchange, error) {
-	token := s.session.current()
-	sent, err := r.render(s)
-	if err != nil {
-		return exchange{}, product.Fatal(product.Refused(err))
+	x := exchange{scope: s}
+	err := x.prepare(r)
+	return x, err
+}
+
+// prepare renders r as the next request. It reuses the memory of the previous request's arguments.
+func (x *exchange) prepare(r *request) error {
+	x.request = r
+	x.reply = nil
+	x.token = x.session.current()
+
+	if r.kind == kindRESP && r.args.split {
+		if args, ok := r.args.parts[0].AppendPlain(x.sent.Args[:0], &x.scope); ok {
+			x.sent = driver.Request{Args: args}
+			return nil
+		}
 	}
-	return exchange{scope: s, request: r, sent: sent, token: token}, nil
+
+	var err error
+	x.sent, err = r.render(x.scope)
+	if err != nil {
+		return product.Fatal(product.Refused(err))
+	}
+	return nil
 }
 
 func (x *exchange) send(ctx context.Context, to driver.Sender) error {
@@ -124,7 +143,8 @@ func (x *exchange) send(ctx context.Context, to driver.Sender) error {
 
 // receive stores the reply.
 func (x *exchange) receive(got driver.Reply) error {
-	x.reply = &reply{Reply: got, kind: x.kindOf(x.request)}
+	x.received = reply{Reply: got, kind: x.kindOf(x.request)}
+	x.reply = &x.received
 	if x.request.needsLogin && x.token != nil && x.is(x.expired) {
 		x.token.expired.Store(true)
 		return product.Refused(fmt.Errorf("%w: %w", errExpired, x.unexpected("")))
@@ -169,7 +189,7 @@ func (x *exchange) is(condition *expr.Expr) bool {
 	if condition == nil {
 		return false
 	}
-	is, _ := condition.True(x.scope)
+	is, _ := condition.True(&x.scope)
 	return is
 }
 

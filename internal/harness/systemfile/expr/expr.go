@@ -194,10 +194,22 @@ func (p *parser) pattern() (*regexp.Regexp, error) {
 	return pattern, nil
 }
 
-var (
-	number        = regexp.MustCompile(`^-?\d+(\.\d+)*$`)
-	leadingNumber = regexp.MustCompile(`^-?\d+(\.\d+)*`)
-)
+// leadingNumber returns the integer or dotted version at the start of text, or "". It runs for each operation of a
+// load, where a regular expression would be too slow.
+func leadingNumber(text string) string {
+	end := 0
+	for i := range len(text) {
+		switch c := text[i]; {
+		case c >= '0' && c <= '9':
+			end = i + 1
+		case c == '-' && i == 0:
+		case c == '.' && i > 0 && i == end:
+		default:
+			return text[:end]
+		}
+	}
+	return text[:end]
+}
 
 // compare applies a comparison operator. Integers and versions are ordered component by component, so 2.10 > 2.9.
 // Ordering comparisons of other text are false.
@@ -211,7 +223,8 @@ func compare(operator, a, b string) bool {
 		return strings.Contains(a, b)
 	}
 
-	a, b = leadingNumber.FindString(a), leadingNumber.FindString(b)
+	a = leadingNumber(a)
+	b = leadingNumber(b)
 	if a == "" || b == "" {
 		return false
 	}
@@ -221,8 +234,8 @@ func compare(operator, a, b string) bool {
 		var partA, partB string
 		partA, a, _ = strings.Cut(a, ".")
 		partB, b, _ = strings.Cut(b, ".")
-		x, _ := strconv.ParseInt(partA, 10, 64) // a missing part is 0, and a huge one saturates
-		y, _ := strconv.ParseInt(partB, 10, 64)
+		x, _ := strconv.ParseInt(cmp.Or(partA, "0"), 10, 64) // a huge part saturates
+		y, _ := strconv.ParseInt(cmp.Or(partB, "0"), 10, 64)
 		order = cmp.Compare(x, y)
 	}
 	return (order < 0 && operator[0] == '<') || (order > 0 && operator[0] == '>') || (order == 0 && len(operator) == 2)
@@ -264,7 +277,7 @@ func (p *parser) operand() (evaluator, error) {
 		token = token[1 : len(token)-1]
 	case foreign.MatchString(token):
 		return nil, fmt.Errorf("%.60q is not a valid name, want a form such as json.list.0.size >= 1 and field.a == 2", token)
-	case token != "true" && token != "false" && !number.MatchString(token):
+	case token != "true" && token != "false" && leadingNumber(token) != token:
 		p.names = append(p.names, token)
 		return func(s Scope) (string, bool, error) { return s.Lookup(token) }, p.known(token)
 	}

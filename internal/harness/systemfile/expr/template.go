@@ -11,6 +11,7 @@ import (
 type Template struct {
 	parts      []part
 	unfiltered []string
+	plain      []plainWord // nil unless AppendPlain can render the template
 }
 
 // emit receives the output of a template. The flag inserted is true for a placeholder's value, and false for the
@@ -43,6 +44,7 @@ func ParseTemplate(source string, known Known) (*Template, error) {
 		return nil, err
 	}
 	t.unfiltered = p.unfiltered
+	t.plain = plainWords(source, p.placeholders)
 	return t, nil
 }
 
@@ -79,10 +81,11 @@ func (t *Template) render(s Scope, out emit) error {
 }
 
 type templateParser struct {
-	rest       string
-	known      Known
-	inLoop     bool
-	unfiltered []string
+	rest         string
+	known        Known
+	inLoop       bool
+	placeholders []*Expr
+	unfiltered   []string
 }
 
 // block parses up to {{else}} or {{end}}, and returns that tag's tokens. It returns nil tokens at the end of the
@@ -144,6 +147,7 @@ func (p *templateParser) tag(tokens []string, depth int) (part, error) {
 	}
 
 	e, err := parseTokens(tokens, p.known)
+	p.placeholders = append(p.placeholders, e)
 	return func(s Scope, out emit) error {
 		value, ok, err := e.Value(s)
 		if err != nil {
