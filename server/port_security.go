@@ -63,7 +63,7 @@ func (p portSecurity) weakness() string {
 func (c Config) checkPortSecurity(errs *valid.Errors) {
 	for _, p := range []portSecurity{c.clientSecurity(), c.adminSecurity()} {
 		errs.Check(!p.tls || c.TLSDir != "", "tls_dir: empty, want a certificate directory with %s_tls", p.name)
-		errs.Check(p.secret.File == "" || p.secret.Env == "", "%[1]s_env: set, want none with %[1]s_file", p.secretKey)
+		errs.Check(!p.secret.Rereadable() || p.secret.Env == "", "%[1]s_env: set, want none with %[1]s_file", p.secretKey)
 	}
 
 	for _, host := range c.AdminHosts {
@@ -133,7 +133,8 @@ func (n *Node) portTLS(p portSecurity) *tls.Config {
 	host := localweb.HostName(p.advertised)
 	if host != "" && n.identity.Certificate().Leaf.VerifyHostname(host) != nil {
 		n.config.Logger.Warn("the certificate lacks the port's host name, so clients will refuse it: "+
-			"add it with raftmark certs renew --host", "node", uint64(n.config.Node), "port", p.name, "host", host)
+			"run raftmark certs renew --host with all names, which replace the current ones",
+			"node", uint64(n.config.Node), "port", p.name, "host", host)
 	}
 
 	return &tls.Config{

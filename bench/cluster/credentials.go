@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net/http"
+	"os"
 	"path"
 	"path/filepath"
 
@@ -64,6 +65,10 @@ func (c *Cluster) loadCredentials() (err error) {
 }
 
 func (o Options) portCredentials(useTLS bool, source access.Source) (p portCredentials, err error) {
+	if _, err := os.Stat(source.File); err == nil && !source.Rereadable() && o.machines() == nil {
+		return p, fmt.Errorf("%v: want a regular file, because every node reads it", source)
+	}
+
 	p.initial.Secret, err = source.First()
 	if err != nil {
 		return p, err

@@ -86,7 +86,7 @@ func issueMissing(dir, name string, nodes int, hosts []string) error {
 
 func hostFlag(cmd *cobra.Command, hosts *[]string) {
 	cmd.Flags().StringSliceVar(hosts, "host", nil,
-		"host names and IP addresses that clients connect to, in addition to loopback; {id} is the node's ID")
+		"all host names and IP addresses that clients use besides loopback; replaces earlier ones; {id} is the node's ID")
 }
 
 func setHosts(f *identity.Folder, hosts []string) error {

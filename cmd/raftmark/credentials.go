@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -113,7 +114,7 @@ func (p adminPorts) clientCredentials(useTLS bool, passwordFile string) (credent
 	source := p.password
 	source.File = cmp.Or(passwordFile, source.File)
 	password, err := source.First()
-	if err != nil {
+	if err != nil && !errors.Is(err, access.ErrUnset) {
 		return credentials, exit.Usage(fmt.Errorf("read the password: %w", err))
 	}
 	credentials.Secret = cmp.Or(password, os.Getenv(passwordVariable))

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -111,11 +110,14 @@ func (l *loadLogin) parseTargets(targets []string) (err error) {
 
 // read loads the password from --password-file or the environment.
 func (l *loadLogin) read() error {
-	fromFile, err := access.Source{File: l.file}.First()
-	if err != nil {
-		return fmt.Errorf("--password-file: %w", err)
+	l.password = os.Getenv(passwordVariable)
+	if l.file != "" {
+		password, err := access.ReadPassword(l.file)
+		if err != nil {
+			return fmt.Errorf("--password-file: %w", err)
+		}
+		l.password = password
 	}
-	l.password = cmp.Or(fromFile, os.Getenv(passwordVariable))
 
 	if l.user != "" && l.password == "" {
 		return errors.New("--user without a password: set " + passwordVariable + " or use --password-file")

@@ -191,7 +191,7 @@ func TestLoadReportsShedOperations(t *testing.T) {
 	server := startRESPServer(t)
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "SET" {
-			return []byte{} // no reply
+			<-t.Context().Done() // replies are in order, so the rest of the connection waits too
 		}
 		return nil
 	})

@@ -83,3 +83,19 @@ func FuzzSecretsAndAddresses(f *testing.F) {
 		}
 	})
 }
+
+func TestPasswordFileMayHaveSeveralLines(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "password")
+	if err := os.WriteFile(file, []byte("first\nsecond\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := ReadPassword(file); got != "first\nsecond" || err != nil {
+		t.Errorf("got %q and %v, want both lines", got, err)
+	}
+}
+
+func TestErrorOmitsASecretGivenAsTheVariableName(t *testing.T) {
+	if _, err := NewVerifier(Source{Env: "hunter2"}); err == nil || strings.Contains(err.Error(), "hunter2") {
+		t.Errorf("got %v, want an error without the name", err)
+	}
+}

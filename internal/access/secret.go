@@ -3,6 +3,7 @@ package access
 import (
 	"crypto/sha256"
 	"crypto/subtle"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -47,6 +48,29 @@ func (s Source) First() (string, error) {
 	return secrets[0], nil
 }
 
+// ReadPassword returns a file's whole text without the final line breaks. Redis allows line breaks inside a password.
+func ReadPassword(file string) (string, error) {
+	text, err := textfile.Read(file)
+	if err != nil {
+		return "", err
+	}
+
+	password := strings.TrimRight(string(textfile.Decode(text)), "\n")
+	if password == "" || len(password) > secretBytesMax {
+		return "", fmt.Errorf("%s: %d bytes: want 1 to %d", file, len(password), secretBytesMax)
+	}
+	return password, nil
+}
+
+// Rereadable reports whether the source is a regular file. Opening a pipe again would block.
+func (s Source) Rereadable() bool {
+	info, err := os.Stat(s.File)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// ErrUnset does not name the variable, because a likely mistake puts the secret in place of the name.
+var ErrUnset = errors.New("the environment variable is empty or not set: want the name of a variable, not its value")
+
 // read returns at least one secret, or an error.
 func (s Source) read() ([]string, error) {
 	text := []byte(os.Getenv(s.Env))
@@ -56,6 +80,8 @@ func (s Source) read() ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
+	} else if len(text) == 0 {
+		return nil, ErrUnset
 	}
 
 	secrets, err := parseSecrets(text)
