@@ -182,7 +182,8 @@ type Config struct {
 	TickInterval time.Duration `yaml:"tick_interval" json:"tick_interval_ns"`
 	// DiskStallMax is how long a disk operation may take before a leader transfers leadership to a healthier
 	// follower. It is at least one tick, or off. A lower value shortens the outage if the leader's disk hangs, but
-	// causes more leader changes on a disk with latency spikes. Default: 1s.
+	// causes more leader changes on a disk with latency spikes. An overloaded leader waits four times as long.
+	// Default: 1s.
 	DiskStallMax StallLimit `yaml:"disk_stall_max,omitempty" json:"disk_stall_max"`
 	// DiskReserve is the disk space to keep free, or off. Below it, the node rejects writes with DISKFULL, accepts no
 	// entries from the leader and transfers leadership, until 1.25 times the reserve is free. Votes, reads and deletes

@@ -6,6 +6,8 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/quorum"
+	"github.com/raftmark/raftmark/transport/quic"
+	"github.com/raftmark/raftmark/transport/tcp"
 )
 
 const (
@@ -185,11 +187,17 @@ func (c Config) replicationStallLimit() time.Duration {
 	return max(replicationStallMin, 2*c.ElectionMax)
 }
 
+// laneReporter is a transport that knows the state of its append lanes. With any other, a leader never steps down for
+// broken lanes.
+type laneReporter interface {
+	ReplicationState(raft.NodeID) (connected bool, breaks uint64)
+}
+
+var _, _ laneReporter = (*tcp.Transport)(nil), (*quic.Transport)(nil)
+
 // followerPaths returns a function that looks up the current state of a follower's lanes and disk.
 func (n *Node) followerPaths(s *raft.Status) func(raft.NodeID) followerPath {
-	lanes, known := n.transport.(interface {
-		ReplicationState(raft.NodeID) (connected bool, breaks uint64)
-	})
+	lanes, known := n.transport.(laneReporter)
 
 	var blocked []raft.NodeID
 	if slices.ContainsFunc(s.Peers, func(p raft.PeerStatus) bool { return p.Match < s.LastIndex }) {

@@ -116,7 +116,7 @@ func (a *admission) advance(term raft.Term, applied raft.Index, now time.Duratio
 func (a *admission) resize(s admissionSample, now time.Duration) {
 	a.latest = max(1, now-s.appendedAt)
 	if !s.queued || a.latest < a.base {
-		a.base = a.latest
+		a.base = min(a.latest, max(2*a.base, a.timeout/admissionQueuePart)) // one stall is not a longer round trip
 	}
 
 	target := a.target()

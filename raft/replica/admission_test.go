@@ -95,3 +95,14 @@ func TestAdmissionWindowSettlesIfBatchesCommitAtOnce(t *testing.T) {
 		t.Errorf("at 1 MB/s: got commits of %v with a window of %d B", a.latest, a.window)
 	}
 }
+
+func TestStallIsNotTheBaseLatency(t *testing.T) {
+	a := admission{timeout: 1500 * time.Millisecond}
+	a.advance(1, 0, 0)
+	a.appended([]*Proposal{{ID: raft.EntryID{Index: 1}}}, 0)
+	a.advance(1, 1, 2500*time.Millisecond)
+
+	if a.target() > a.timeout/2 {
+		t.Errorf("got a target of %v after one stall, want at most %v", a.target(), a.timeout/2)
+	}
+}

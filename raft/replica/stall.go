@@ -11,7 +11,7 @@ import (
 func (r *Replica) Stalled() bool { return r.stalled.Load() }
 
 // BlockedFollowers returns the followers whose last heartbeat reply to this leader reported a slow log write or a full
-// disk.
+// disk, or had no report.
 func (r *Replica) BlockedFollowers() []raft.NodeID {
 	var blocked []raft.NodeID
 	err := r.command(func(l *loop) {
@@ -19,7 +19,7 @@ func (r *Replica) BlockedFollowers() []raft.NodeID {
 			return
 		}
 		for id, f := range l.stall.followers {
-			if f.writeAt == f.heardAt || l.space.lacksSpace(id, l.stall.term) {
+			if !f.reports || f.writeAt == f.heardAt || l.space.lacksSpace(id, l.stall.term) {
 				blocked = append(blocked, id)
 			}
 		}

@@ -95,7 +95,7 @@ func (c *Cause) advise(s Settings) {
 		c.Advice = "Find the quota in cpu.max or cpu.cfs_quota_us of the node's cgroup or a parent. Replace it with a CPU " +
 			"weight or a cpuset, which never stop the process. If it must stay, raise it or shorten its period."
 		return
-	case c.heavyWrites:
+	case c.heavyWrites && c.Code == Compaction:
 		c.Advice = writeVolumeAdvice
 		return
 	case c.Code == Window && c.how == held.String():
@@ -157,6 +157,9 @@ func (c *Cause) advise(s Settings) {
 		Client: "Give the load generator its own CPUs, and place it closer to the leader.",
 	}[c.Code]
 
+	if c.heavyWrites {
+		c.Advice += " " + writeVolumeAdvice
+	}
 	if c.Node != 0 && (c.Code == Pause || c.Code == Disk) {
 		c.Advice += fmt.Sprintf(" Until then, keep the leadership off node %d (raftmark ctl transfer).", c.Node)
 	}

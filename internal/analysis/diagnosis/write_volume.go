@@ -5,7 +5,7 @@ import "fmt"
 // heavyWritesMin is the rate, in bytes of commands per second, from which the cluster's own writes can saturate a disk.
 const heavyWritesMin = 16e6
 
-const writeVolumeAdvice = "The disk's write bandwidth is the likely limit, because a node writes each value several " +
+const writeVolumeAdvice = "The disk's write bandwidth may be the limit, because a node writes each value several " +
 	"times. With the Pebble log, switch to log=segments (log_storage: segments), which saves one of these writes. " +
 	"Otherwise compress the values, or give each node a faster disk of its own."
 
