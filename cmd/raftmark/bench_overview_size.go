@@ -63,7 +63,12 @@ func (z *overviewSizes) size(p *overviewPart) {
 	}
 
 	p.Scenario = unsized.Clone()
-	chosen := sequence.Size(&p.Scenario, z.host, z.given)
+	chosen := sequence.Size(&p.Scenario, z.host, func(key string) bool {
+		if key == "threshold" {
+			return len(p.thresholds) > 0
+		}
+		return z.given(key)
+	})
 	if chosen != "" {
 		z.index.Sized[p.Name] = chosen
 	}

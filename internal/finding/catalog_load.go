@@ -91,7 +91,9 @@ var loadKinds = []Kind{
 		Code:     ConcurrencyLimit,
 		Severity: warning,
 		Message: "the closed loop may be limited by its {clients:0} clients and not by the system: the median service " +
-			"time is only {ratio:1} times the minimum",
+			"time is {ratio:1} times the minimum",
+		old: []string{"the closed loop may be limited by its {clients:0} clients and not by the system: the median " +
+			"service time is only {ratio:1} times the minimum"},
 		Advice: "To measure the capacity, use more clients, or set closed.saturate or capacity.clients_max.",
 	},
 	{

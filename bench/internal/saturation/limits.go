@@ -15,8 +15,8 @@ import (
 
 const (
 	// The shares of the spare disk space that one attempt may take. A short attempt leaves space for the long ones, and
-	// a confirmation for a lower rate, unless one has already lasted.
-	shortSpaceShare, confirmSpaceShare = 0.25, 0.7
+	// a confirmation for a lower rate, unless one has already lasted. Compactions always need some.
+	shortSpaceShare, confirmSpaceShare, lastSpaceShare = 0.25, 0.7, 0.85
 	// unflushedBytes is the data that a node may have accepted without having written it to its state.
 	unflushedBytes = 32 << 20
 	// traceOpBytes is the temporary disk space that the benchmark takes per operation.
@@ -47,7 +47,8 @@ func (r *search) highestFitting(wanted int, length scenario.Duration, share floa
 	}
 
 	if index < wanted {
-		r.diskLimit = finding.Values{"rate": scenario.Rate(rateOf(s.Saturation, index+1)), "free_mb": free / 1e6}
+		untried := max(index, r.rates.lasts) + 1
+		r.diskLimit = finding.Values{"rate": scenario.Rate(rateOf(s.Saturation, untried)), "free_mb": free / 1e6}
 	}
 	return index
 }
@@ -57,7 +58,7 @@ func (r *search) highestFitting(wanted int, length scenario.Duration, share floa
 func (r *search) fitConfirmation() bool {
 	share := confirmSpaceShare
 	if r.rates.lasts >= 0 {
-		share = 1
+		share = lastSpaceShare
 	}
 	r.rates.low = r.highestFitting(r.rates.low, r.Scenario.Saturation.Confirm, share)
 	return r.rates.low > r.rates.lasts

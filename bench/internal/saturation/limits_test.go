@@ -45,6 +45,9 @@ func TestConfirmationsStayWithinTheFreeDiskSpace(t *testing.T) {
 	if got := r.limits(fitting); len(got) != 1 || got[0].Code != finding.SearchDiskLimit {
 		t.Errorf("got %v, want %s", got, finding.SearchDiskLimit)
 	}
+	if want := scenario.Rate(rateOf(r.Scenario.Saturation, fitting+1)); r.diskLimit["rate"] != want {
+		t.Errorf("got the untried rate %v, want %v, the next above the sustained one", r.diskLimit["rate"], want)
+	}
 }
 
 func TestSearchNamesTheEndOfItsRange(t *testing.T) {

@@ -126,15 +126,21 @@ func (z *sizer) sizeInProcess() {
 }
 
 // sizeCapacity lets the clients grow until the throughput levels off. A budget is instead spent on a single level.
+// A threshold was written for the default level, and a service may have other users, so neither gets more clients.
 func (z *sizer) sizeCapacity() {
 	z.addConnections()
 	levels := time.Duration(1)
 	if c := z.Capacity; !z.given("clients") {
 		conns, _ := strconv.Atoi(z.Load.Conns) // 0 unless it is a number
 		limit := min(max(defaultRequests, min(conns, 64)*connRequests), inflightBytesMax/z.payloadMax())
-		first := max(z.disk.clients, min(defaultRequests, int(tripPerS*z.trip.Seconds())))
-		if z.Budget > 0 && z.disk.clients > 0 {
+		first := min(defaultRequests, int(tripPerS*z.trip.Seconds()))
+		switch {
+		case z.given("threshold") || z.Placement == bench.PlacementService:
+			limit = first
+		case z.Budget > 0 && z.disk.clients > 0:
 			first = defaultRequests
+		default:
+			first = max(first, z.disk.clients)
 		}
 		first = min(first, limit)
 		if first > c.Clients[0] {

@@ -68,8 +68,7 @@ func HostCautions(all ...*model.Study) (cautions []string) {
 			"that delay.")
 	}
 	if _, clients := worstWarning(all, finding.ConcurrencyLimit, "clients"); clients > 0 {
-		cautions = append(cautions, "Requests barely queued in some arms, so the number of clients may limit "+
-			"their throughput.")
+		cautions = append(cautions, "The number of clients may limit the throughput of some arms.")
 	}
 	return cautions
 }
