@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
@@ -254,6 +255,12 @@ func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err er
 		}
 	}
 	err = c.converge()
+	if err == nil {
+		err = b.checkKeys(victimNode)
+	}
+	if errors.Is(err, storage.ErrCorrupt) { // only a lookup reads a table's Bloom filter
+		err = errors.Join(err, c.converge()) // the node must stop at its next entry
+	}
 	if victimErr := victimNode.Err(); victimErr != nil {
 		return outcomeStopsLater, checkNamesComponent(victimErr)
 	}
@@ -263,7 +270,7 @@ func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err er
 	if s := victimNode.Status(); s.Recover != (raft.EntryID{}) {
 		return "", fmt.Errorf("the victim has caught up, but is still recovering: %+v", s)
 	}
-	if err := errors.Join(checkLogsMatch(c), b.checkKeys(victimNode)); err != nil {
+	if err := checkLogsMatch(c); err != nil {
 		return "", err
 	}
 	if difference == "" {
