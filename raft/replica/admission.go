@@ -20,6 +20,9 @@ const (
 	admissionGrowthMax = 4
 	// Entries may queue in the log for 1/admissionQueuePart of the timeout.
 	admissionQueuePart = 8
+	// A stall makes the outcome of the whole window unknown, and overloaded storage engines stall repeatedly. For
+	// admissionCautionTimeouts after one, entries may queue for only 1/admissionCautiousPart of the timeout.
+	admissionCautionTimeouts, admissionCautiousPart = 40, 32
 	// The backlog is searched for late proposals at most admissionSearches times per timeout.
 	admissionSearches = 64
 )
@@ -47,6 +50,7 @@ type admission struct {
 	latestAt    time.Duration // when that sample completed
 	slowFor     time.Duration // how long all samples have missed the target
 	saturatedAt time.Duration // when a sample last completed in time, but queued, while the window was full; or 0
+	cautionEnd  time.Duration // until when the queue stays shorter because of a stall
 	searchAt    time.Duration // earliest search for late proposals
 }
 
@@ -119,11 +123,15 @@ func (a *admission) resize(s admissionSample, now time.Duration) {
 		a.base = min(a.latest, max(2*a.base, a.timeout/admissionQueuePart)) // one stall is not a longer round trip
 	}
 
+	if a.limiting && a.latest > 2*a.target() && a.latest > a.timeout/3 {
+		a.cautionEnd = now + admissionCautionTimeouts*a.timeout
+	}
+
 	target := a.target()
 	factor := min(admissionGrowthMax, float64(target)/float64(a.latest))
 	a.slowFor += min(now-a.latestAt, target/4) // one stall counts little, however long it is
 	a.latestAt = now
-	if a.limiting && a.latest > a.timeout/admissionQueuePart/2 && a.latest < a.timeout*2/3 {
+	if a.limiting && a.latest > min(target, a.timeout/admissionQueuePart)/2 && a.latest < a.timeout*2/3 {
 		a.saturatedAt = now
 	}
 
@@ -141,7 +149,11 @@ func (a *admission) resize(s admissionSample, now time.Duration) {
 // target returns the acceptable latency of an entry. It includes the base latency twice, because an entry also waits
 // for the fsync in progress. It always exceeds the base latency, which no smaller window could lower.
 func (a *admission) target() time.Duration {
-	return min(2*a.base+a.timeout/admissionQueuePart, max(a.timeout/2, a.base+a.base/4))
+	queue := a.timeout / admissionQueuePart
+	if a.latestAt < a.cautionEnd {
+		queue = a.timeout / admissionCautiousPart
+	}
+	return min(2*a.base+queue, max(a.timeout/2, a.base+a.base/4))
 }
 
 // waitMax returns how long a proposal may wait for admission. The rest of the timeout is for its commit, with a margin.

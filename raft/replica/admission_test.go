@@ -106,3 +106,22 @@ func TestStallIsNotTheBaseLatency(t *testing.T) {
 		t.Errorf("got a target of %v after one stall, want at most %v", a.target(), a.timeout/2)
 	}
 }
+
+func TestStallUnderOverloadShortensTheQueueForAWhile(t *testing.T) {
+	s := saturatedLog{admission: admission{timeout: 1500 * time.Millisecond}}
+	b := bottleneck{20e6, time.Millisecond}
+	s.run(b, 16<<10, 3*time.Second)
+	before := s.window
+
+	s.limiting = true
+	s.now += time.Second
+	utilization, _ := s.run(b, 16<<10, 10*time.Second)
+	if s.window > before/2 || utilization < 0.9 {
+		t.Errorf("got %d B and %.2f of the rate, want at most half of %d B, and 0.9", s.window, utilization, before)
+	}
+
+	s.run(b, 16<<10, time.Minute)
+	if s.window < before*9/10 {
+		t.Errorf("a minute later: got %d B, want about %d", s.window, before)
+	}
+}
