@@ -80,7 +80,7 @@ func plausible(b []byte) bool {
 // notProtocol returns the error for data that is not RESP.
 func notProtocol(b []byte) error {
 	if len(b) >= 2 && b[0] == 21 && b[1] == 3 { // a TLS 1.x alert
-		return fmt.Errorf("%w but of TLS: the port wants TLS (rediss://)", ErrProtocol)
+		return fmt.Errorf("%w: the port wants TLS (rediss://)", ErrProtocol)
 	}
 	return fmt.Errorf("%w: %.40q; another port?", ErrProtocol, b)
 }

@@ -242,7 +242,7 @@ func (s *Servers) noLeaderError(states []state) error {
 				"give a command that prints the leader (--leader-of)", s.opts.label(uint64(i+1)), one.err)
 		}
 	}
-	err := errors.New("no server reports that it is the leader; for a load balancer, use --endpoint")
+	err := errors.New("no server reports that it is the leader: list all members; for a load balancer, use --endpoint")
 	if s.described != nil {
 		return product.Locate(s.described.Product, "leader", err)
 	}
