@@ -26,6 +26,8 @@ type Options struct {
 	// Conns is the maximum number of connections. The default is 8,192 for HTTP, 1 for gRPC and a growing pool
 	// for RESP.
 	Conns int
+	// Metadata makes the gRPC client set [Reply.Header], which costs time.
+	Metadata bool
 	// Usage is shared by all clients of a cluster. Required.
 	Usage *Usage
 }

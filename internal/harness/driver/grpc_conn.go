@@ -30,7 +30,7 @@ import (
 // grpcConn is one connection of the pool. If the server closes it, grpc-go reconnects for the next call.
 type grpcConn struct {
 	channel *grpc.ClientConn
-	address string
+	options Options
 	wire    atomic.Pointer[grpcSocket] // the latest
 	dialErr atomic.Pointer[error]      // of the latest attempt; grpc-go keeps only its text
 	broken  atomic.Bool
@@ -50,7 +50,7 @@ func (s *grpcSocket) Read(b []byte) (int, error) {
 
 // newGRPCConn does not connect yet. deadline is that of the first call, and rank is as for [Usage.dial].
 func newGRPCConn(o Options, deadline time.Time, rank int) (c *grpcConn, err error) {
-	c = &grpcConn{address: o.Address}
+	c = &grpcConn{options: o}
 	dial := func(ctx context.Context, _ string) (net.Conn, error) {
 		sock, err := o.Usage.dial(ctx, o.Address, rank)
 		c.dialErr.Store(&err)
@@ -102,7 +102,7 @@ func (c *grpcConn) call(ctx context.Context, method *protoset.Method, message []
 	stream, err := c.channel.NewStream(context.WithValue(ctx, trailerWatch{}, gotTrailers), &grpc.StreamDesc{},
 		method.Path)
 	if err != nil {
-		return Reply{}, product.Refused(fmt.Errorf("send to %s: %w", c.address, c.noteUnsent(ctx, err)))
+		return Reply{}, product.Refused(fmt.Errorf("send to %s: %w", c.options.Address, c.noteUnsent(ctx, err)))
 	}
 	_ = stream.Context() // this disables the transparent retries, which WithDisableRetry leaves on
 
@@ -117,19 +117,19 @@ func (c *grpcConn) call(ctx context.Context, method *protoset.Method, message []
 	switch {
 	case err == nil:
 		body, err := method.DecodeReply(answer)
-		return Reply{Header: headerOf(stream), Body: body}, err
+		return Reply{Header: c.headerOf(stream), Body: body}, err
 	case await.Expired(ctx):
 		err = cmp.Or(context.Cause(ctx), context.DeadlineExceeded)
 		if wire.received.Load() == receivedBefore { // after a partition, TCP's backoff would prolong the outage
 			c.broken.Store(true)
 		}
 	case gotTrailers.Load() && !wire.closed.Load():
-		return failedReply(status.Convert(err), headerOf(stream)), nil
+		return failedReply(status.Convert(err), c.headerOf(stream)), nil
 	default:
 		// grpc-go made up this status, such as UNAVAILABLE for a broken connection. It must not meet "definite".
 		err = errors.New(status.Convert(err).Message())
 	}
-	return Reply{}, fmt.Errorf("no valid gRPC reply from %s: %w", c.address, err)
+	return Reply{}, fmt.Errorf("no valid gRPC reply from %s: %w", c.options.Address, err)
 }
 
 // noteUnsent returns why a stream could not be opened. It marks the connection as broken, unless the call expired.
@@ -157,8 +157,12 @@ func failedReply(s *status.Status, header http.Header) Reply {
 	}
 }
 
-// headerOf returns the initial and the trailing metadata of a finished call.
-func headerOf(stream grpc.ClientStream) http.Header {
+// headerOf returns the initial and the trailing metadata of a finished call, if the options ask for it.
+func (c *grpcConn) headerOf(stream grpc.ClientStream) http.Header {
+	if !c.options.Metadata {
+		return nil
+	}
+
 	initial, _ := stream.Header() // the caller has the call's error
 	header := http.Header{}
 	for _, pairs := range []metadata.MD{initial, stream.Trailer()} {

@@ -66,6 +66,9 @@ type Target struct {
 	once  policy // replaces run if the target is [Pinned]; otherwise nil
 	batch connpool.Batch
 
+	jobs        chan job // received by idle workers
+	idleWorkers atomic.Int32
+
 	search [classes]search
 	wrote  atomic.Bool // a write was submitted
 
@@ -83,7 +86,7 @@ type Target struct {
 
 // New returns a target. It does not connect until the first operation.
 func New(nodes []product.Node, dial Dial, clk loadgen.Clock) *Target {
-	t := &Target{clock: clk}
+	t := &Target{clock: clk, jobs: make(chan job)}
 	t.open, t.end = context.WithCancel(context.Background())
 	t.failed, t.fail = context.WithCancelCause(context.Background())
 	for _, n := range nodes {
@@ -184,9 +187,9 @@ func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	}
 
 	if t.once != nil {
-		go t.execute(op, done, t.once)
+		t.dispatch(job{op, done, t.once})
 	} else if !t.start(op, done) {
-		go t.execute(op, done, t.run)
+		t.dispatch(job{op, done, t.run})
 	}
 }
 

@@ -90,19 +90,25 @@ type Method struct {
 func (m *Method) EncodeRequest(body string) ([]byte, error) {
 	message := dynamicpb.NewMessage(m.descriptor.Input())
 	if body != "" {
-		options := protojson.UnmarshalOptions{Resolver: m.types, AllowPartial: true} // Marshal checks the required fields
+		options := protojson.UnmarshalOptions{Resolver: m.types, AllowPartial: true} // the server checks required fields
 		if err := options.Unmarshal([]byte(body), message); err != nil {
 			return nil, fmt.Errorf("the body is not a valid %s: %w", m.descriptor.Input().FullName(), err)
 		}
 	}
-	return proto.Marshal(message)
+
+	// The wire format is rarely longer than JSON, so the buffer need not grow.
+	return proto.MarshalOptions{AllowPartial: true}.MarshalAppend(make([]byte, 0, len(body)), message)
 }
 
 // DecodeReply converts a reply to JSON, with the field names of the .proto file. It omits unknown and unset fields.
 func (m *Method) DecodeReply(wire []byte) (string, error) {
 	message := dynamicpb.NewMessage(m.descriptor.Output())
-	if err := (proto.UnmarshalOptions{Resolver: m.types, AllowPartial: true}).Unmarshal(wire, message); err != nil {
+	options := proto.UnmarshalOptions{Resolver: m.types, AllowPartial: true, DiscardUnknown: true}
+	if err := options.Unmarshal(wire, message); err != nil {
 		return "", fmt.Errorf("the reply is not a valid %s: %w", m.descriptor.Output().FullName(), err)
+	}
+	if m.descriptor.Output().Fields().Len() == 0 { // the usual reply to a write
+		return "{}", nil
 	}
 
 	text, err := protojson.MarshalOptions{Resolver: m.types, AllowPartial: true, UseProtoNames: true}.Marshal(message)

@@ -147,6 +147,7 @@ func (c *cluster) newClient(kind string, n product.Node, port, conns int) (drive
 	case kindHTTP:
 		return driver.NewHTTP(o), nil
 	case kindGRPC:
+		o.Metadata = c.readsHeaders()
 		return driver.NewGRPC(o), nil
 	case kindRESP:
 		return driver.NewRESP(o), nil

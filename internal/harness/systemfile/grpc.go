@@ -64,6 +64,16 @@ func (b *binding) kindOf(r *request) string {
 	return r.kind
 }
 
+// readsHeaders reports whether any condition or capture uses a header of a reply.
+func (f *File) readsHeaders() bool {
+	for name := range f.used {
+		if strings.HasPrefix(strings.TrimPrefix(name, "leader."), "header.") {
+			return true
+		}
+	}
+	return false
+}
+
 // usesGateway evaluates the key "gateway". vars override the defaults of the file's variables.
 func (f *File) usesGateway(vars map[string]string) (bool, error) {
 	if f.gateway == nil {
