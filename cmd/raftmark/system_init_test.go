@@ -77,8 +77,8 @@ func TestLoadWithSystemFileQuotesErrorReply(t *testing.T) {
 			"--set", "api=gateway,durability=none", "--connect-timeout", d.String())
 		return requests.Load() > 1
 	})
-	if !strings.Contains(stderr, "write: got HTTP 403 read-only (with api=gateway, durability=none, election_timeout=1000, "+
-		"reads=linearizable;") {
+	if !strings.Contains(stderr, "write: got HTTP 403 read-only (with api=gateway, durability=none, "+
+		"election_timeout=1000, reads=linearizable;") {
 		t.Errorf("got %s, want an error that quotes the server's HTTP 403 reply and the system's variables", stderr)
 	}
 }

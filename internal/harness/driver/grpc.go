@@ -16,9 +16,9 @@ import (
 // grpcConnsDefault matches the usual gRPC clients, which multiplex all calls to a server on one connection.
 const grpcConnsDefault = 1
 
-// heapBallast makes the garbage collector run less often. A call allocates about 10 KB, and the generator's live heap
-// can be as small as 4 MB. Unlike a higher GOGC, the ballast does not multiply the memory of a large run.
-var heapBallast = sync.OnceValue(func() []byte { return make([]byte, 16<<20) })
+// heapBallast makes the garbage collector run less often. A gRPC call allocates about 10 KB, and the generator's live
+// heap can be as small as 4 MB. Unlike a higher GOGC, the ballast does not multiply the memory of a large run.
+type heapBallast [16 << 20]byte
 
 // grpcClient is a pool of HTTP/2 connections for unary calls.
 type grpcClient struct {
@@ -32,7 +32,9 @@ type grpcClient struct {
 
 // NewGRPC returns a gRPC client that connects on demand.
 func NewGRPC(o Options) Client {
-	_ = heapBallast()
+	if o.Usage.ballast.Load() == nil {
+		o.Usage.ballast.Store(new(heapBallast))
+	}
 
 	size := connpool.Fixed(cmp.Or(o.Conns, grpcConnsDefault))
 	size.DepthMax = math.MaxInt32 // the server sets the maximum number of streams

@@ -36,7 +36,10 @@ var (
 )
 
 // Usage counts the sockets and the reply memory of the clients that share it.
-type Usage struct{ sockets, replies atomic.Int64 }
+type Usage struct {
+	sockets, replies atomic.Int64
+	ballast          atomic.Pointer[heapBallast] // nil without a gRPC client
+}
 
 // replySize accounts for the memory of one reply while it is being read.
 type replySize struct {
