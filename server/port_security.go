@@ -63,7 +63,7 @@ func (p portSecurity) weakness() string {
 func (c Config) checkPortSecurity(errs *valid.Errors) {
 	for _, p := range []portSecurity{c.clientSecurity(), c.adminSecurity()} {
 		errs.Check(!p.tls || c.TLSDir != "", "tls_dir: empty, want a certificate directory with %s_tls", p.name)
-		errs.Check(!p.secret.Rereadable() || p.secret.Env == "", "%[1]s_env: set, want none with %[1]s_file", p.secretKey)
+		errs.Check(p.secret.File == "" || p.secret.Env == "", "%[1]s_env: set, want none with %[1]s_file", p.secretKey)
 	}
 
 	for _, host := range c.AdminHosts {
@@ -96,7 +96,7 @@ func (n *Node) openSecrets() (err error) {
 
 // watchSecret reloads a port's secret until the node stops.
 func (n *Node) watchSecret(p portSecurity, verifier *access.Verifier) {
-	if p.secret.File == "" {
+	if !p.secret.Rereadable() {
 		return
 	}
 

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/redis/go-redis/v9"
@@ -210,4 +211,19 @@ func TestClusterClientOverTLSAcrossRotationAndFailover(t *testing.T) {
 			t.Errorf("/status failed with %d, or it or the log contains %q", status.Code, secret)
 		}
 	}
+}
+
+// Opening a named pipe again would block, and so would the node's shutdown.
+func TestSecretFromAPipeIsNotReloaded(t *testing.T) {
+	pipe := filepath.Join(t.TempDir(), "pipe")
+	if err := syscall.Mkfifo(pipe, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	defer func() {
+		if recover() != nil { // watching needs a node
+			t.Error("the pipe is watched")
+		}
+	}()
+	(*Node)(nil).watchSecret(portSecurity{secret: access.Source{File: pipe}}, nil)
 }
