@@ -19,7 +19,7 @@ func TestComparedSystemsGetEqualConditions(t *testing.T) {
 		{both + "--set election_timeout=300 --conns auto -d 3s", "300|300|auto|3s"},
 		{both + "-L election_timeout=300 --payload 16KiB", "300|300|per-client|2s"},
 		{both + "--budget 2m40s", "1000|1000|per-client|6s"},
-		{"--system redis,raftmark", "30000||per-client|15s"},
+		{"--system redis,raftmark", "||per-client|15s"},
 		{"--system nats,etcd", "|||2s"},
 		{"--system raftmark -d 1s", "|||1s"},
 	} {

@@ -33,10 +33,10 @@ func Systems(s *bench.Scenario, files []*systemfile.File, mayLengthen bool) stri
 	return "for equal conditions, the systems run with " + format.Listed(flags)
 }
 
-// idleTimeoutMaxMs is the longest election timeout that is imposed without faults, where it mostly delays each start.
-const idleTimeoutMaxMs = 5000
+// imposedTimeoutMaxMs is the longest election timeout that is imposed on other systems, whose every start it delays.
+const imposedTimeoutMaxMs = 5000
 
-// setElectionTimeout selects the longest default, so that no system runs with a timeout that it was not made for.
+// setElectionTimeout selects the longest default, so that no system runs with a shorter timeout than its own.
 func setElectionTimeout(s *bench.Scenario, files []*systemfile.File) (flag string) {
 	const name = systemfile.ElectionVar
 	if s.Vars[name] != "" || s.Axes[name] != nil || s.Axes["vars."+name] != nil {
@@ -57,7 +57,7 @@ func setElectionTimeout(s *bench.Scenario, files []*systemfile.File) (flag strin
 	}
 
 	longest := slices.Max(defaults)
-	if longest == slices.Min(defaults) || (len(s.Faults) == 0 && longest > idleTimeoutMaxMs) {
+	if longest == slices.Min(defaults) || longest > imposedTimeoutMaxMs {
 		return ""
 	}
 

@@ -14,9 +14,9 @@ const entryBytesMax = 1 << 20
 // discloseSpec holds the facts that a report states if it compares the system with another.
 type discloseSpec struct {
 	Features   string   `yaml:"features" doc:"What the system offers or lacks, as a phrase that follows its name."`
-	Tuning     []string `yaml:"tuning" doc:"Settings and optimizations that help it in a benchmark, as such phrases."`
+	Tuning     []string `yaml:"tuning" doc:"Settings and optimizations that help it in a benchmark."`
 	FlushBytes string   `yaml:"flush_bytes" doc:"How much data it buffers before it flushes its state, such as 32MiB."`
-	EntryBytes int      `yaml:"entry_bytes" doc:"What an entry takes in that buffer in addition to its value."`
+	EntryBytes int      `yaml:"entry_bytes" doc:"That buffer's overhead per entry, in bytes."`
 }
 
 // Disclosure holds the values of the key "disclose". A field is zero if the file omits it.

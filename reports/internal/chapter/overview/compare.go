@@ -118,6 +118,8 @@ func (p Part) unranked(name string, c stats.Comparison, a, b *model.Arm) string 
 		return "the election timeouts differ or are unknown"
 	case name == metric.PeakMemory && (!fillsCaches(a) || !fillsCaches(b)):
 		return "the load stored too little data to fill the caches"
+	case (name == metric.ServiceP50 || name == metric.ServiceP99) && keyOf(a, name).At != keyOf(b, name).At:
+		return "the peaks have different numbers of clients"
 	case closedLoop && limited && name != metric.CPU:
 		return "the client may be the limit"
 	case closedLoop && p.SystemOf(a).Name != p.SystemOf(b).Name && p.Unflushed(winner):
