@@ -41,8 +41,8 @@ func TestCertsKeepHostsAndExportOneKey(t *testing.T) {
 func startSecureNode(t *testing.T) *server.Node {
 	t.Helper()
 	wantRun(t, 0, "", "certs", "--dir", ".")
-	for _, name := range []string{"password", "token"} {
-		if err := os.WriteFile(name, []byte("hunter2-"+name+"\nnext\n"), 0o600); err != nil {
+	for name, more := range map[string]string{"password": "", "token": "next\n"} {
+		if err := os.WriteFile(name, []byte("hunter2-"+name+"\n"+more), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}

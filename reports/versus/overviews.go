@@ -261,11 +261,21 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 		return (len(was.Summary.Arms) == 1 && len(now.Summary.Arms) == 1) || counterpart(now, was, a.Name) != nil
 	}):
 		c.Notes = append(c.Notes, out+"the overviews measured it with different scenarios or arms.")
+	case t.part != overview.Latency && connsOf(was) != connsOf(now): // the overview chooses them by the disk
+		c.Notes = append(c.Notes, out+"the overviews measured it with different connections; set --conns.")
 	default:
 		return false
 	}
 
 	return true
+}
+
+// connsOf returns the configured connections of a result's first arm.
+func connsOf(r *result.Result) string {
+	if len(r.Summary.Arms) == 0 {
+		return ""
+	}
+	return cmp.Or(model.Settings(r.Summary.Arms[0].Config)["load.conns"], "auto")
 }
 
 // rateOf returns the configured rate of a result's first arm.

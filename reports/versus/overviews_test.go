@@ -76,3 +76,14 @@ func TestUnsafePartIsReportedEvenIfLeftOut(t *testing.T) {
 		t.Errorf("got the unsafe results %q, want the loaded part", c.Unsafe)
 	}
 }
+
+func TestPartWithOtherConnectionsIsLeftOut(t *testing.T) {
+	t.Parallel()
+	slowDisk := reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {
+		s.Arms[0].Config["load"] = map[string]any{"rate": "7000/s", "conns": "16"}
+	}}
+	base := reporttest.Write(t, reporttest.Overview{Loaded: loadedAt("7000/s")}.Write)
+
+	_, text := compareOverviews(t, base, reporttest.Write(t, slowDisk.Write))
+	reporttest.Contains(t, text, "commit p50", "failover-loaded is left out", "different connections")
+}

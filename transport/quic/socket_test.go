@@ -102,7 +102,8 @@ func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 		t.Errorf("got sender metrics %+v and receiver metrics %+v, want at least %d bytes in each", sent, received,
 			totalBytes)
 	}
-	if runtime.GOOS == "linux" && (sent.SendSegments < 2*sent.Sends || received.ReceiveSegments < 2*received.Receives) {
+	if runtime.GOOS == "linux" &&
+		(sent.SendSegments < 2*sent.Sends || received.ReceiveSegments < 2*received.Receives) {
 		t.Errorf("got %d datagrams in %d send calls and %d datagrams in %d receive calls, want at least 2 per call",
 			sent.SendSegments, sent.Sends, received.ReceiveSegments, received.Receives)
 	}

@@ -35,6 +35,8 @@ type conn struct {
 	// unchecked disables the validation of replies, for calibration.
 	unchecked bool
 	see       func(request, reply string) // may be nil
+
+	conversations sync.Pool // of *pooledConversation
 }
 
 // Close implements [product.Conn].

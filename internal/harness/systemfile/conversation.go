@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -36,13 +35,11 @@ func (v *conversation) begin(ctx context.Context, c *conn, op *loadgen.Op) error
 // pooledConversation is reused when it ends. Garbage collection would otherwise take CPU time from the servers.
 type pooledConversation struct{ conversation }
 
-var conversations = sync.Pool{New: func() any { return new(pooledConversation) }}
-
 // Next implements [driver.Conversation].
 func (v *pooledConversation) Next(got driver.Reply, err error) (*driver.Request, error) {
 	next, err := v.conversation.Next(got, err)
 	if next == nil {
-		conversations.Put(v)
+		v.conn.conversations.Put(v)
 	}
 	return next, err
 }
@@ -75,7 +72,11 @@ func (c *conn) CanStart() bool {
 
 // Start implements [product.Starter].
 func (c *conn) Start(op *loadgen.Op, call product.Call) {
-	v := conversations.Get().(*pooledConversation)
+	v, ok := c.conversations.Get().(*pooledConversation)
+	if !ok {
+		v = new(pooledConversation)
+	}
+
 	if err := v.begin(context.Background(), c, op); err != nil {
 		call.Done(err)
 		return

@@ -101,6 +101,7 @@ func cpuTime(pid int) (total time.Duration) {
 // undo even after an error.
 func limitCPU(pid int, cpus float64, onParent bool) (undo func() error, err error) {
 	const periodUs, quotaMinUs = 100_000, 1000 // the kernel's default and minimum
+
 	own, _ := os.ReadFile("/proc/self/cgroup") // without cgroups, Mkdir fails below
 	base := "/sys/fs/cgroup"
 	home := ""
