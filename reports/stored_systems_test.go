@@ -11,14 +11,11 @@ import (
 
 func TestTitleSaysHowSystemsDifferBeforeItRanksThem(t *testing.T) {
 	need.FullSuite(t)
-	need.Checkout(t, "..")
 	t.Parallel()
 	const prefix = "20270102T043433Z-"
 	dir := t.TempDir()
-	for _, part := range []string{"overview", "latency", "standard", "capacity"} {
-		if err := os.CopyFS(filepath.Join(dir, prefix+part), os.DirFS("../docs/results/"+prefix+part)); err != nil {
-			t.Fatal(err)
-		}
+	if err := os.CopyFS(dir, os.DirFS("testdata/systems")); err != nil {
+		t.Fatal(err)
 	}
 	r := reporttest.Render(t, filepath.Join(dir, prefix+"overview"))
 	reporttest.Contains(t, r.Document.Title, "Compared with etcd (the client protocols differ), raftmark has 53% lower")
