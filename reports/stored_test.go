@@ -54,6 +54,7 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 	}
 	latest := slices.Collect(maps.Values(contract.Latest(t, "../docs/results")))
 	for _, pattern := range []string{
+		"testdata/systems/*/summary.json",
 		"../docs/results/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
 		"../bench/result/testdata/*/summary.json", "../docs/network/cells", "testdata/ea6dfe55/*/summary.json",
 		filepath.Join(studies, "*", "cells"),
