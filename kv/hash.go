@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"bufio"
 	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
@@ -16,18 +17,22 @@ type Hash [sha256.Size]byte
 // String returns the hash in hexadecimal.
 func (h Hash) String() string { return hex.EncodeToString(h[:]) }
 
+// hashBufferBytes batches small records, because SHA-256 is much slower on single blocks.
+const hashBufferBytes = 16 << 10
+
 // hash returns the hash of the records that the function dump yields.
 func hash(dump func(yield func(key, value []byte) error) (raft.Index, error)) (raft.Index, Hash, error) {
 	sum := sha256.New()
+	buffered := bufio.NewWriterSize(sum, hashBufferBytes)
 	length := make([]byte, 0, 2*binary.MaxVarintLen64)
 	index, err := dump(func(key, value []byte) error {
 		length = binary.AppendUvarint(binary.AppendUvarint(length[:0], uint64(len(key))), uint64(len(value)))
-		sum.Write(length)
-		sum.Write(key)
-		sum.Write(value)
-		return nil
+		_, _ = buffered.Write(length) // an error is sticky
+		_, _ = buffered.Write(key)
+		_, err := buffered.Write(value)
+		return err
 	})
-	if err != nil {
+	if err := cmp.Or(err, buffered.Flush()); err != nil {
 		return 0, Hash{}, err
 	}
 

@@ -19,12 +19,16 @@ func (s ChainSum) String() string { return hex.EncodeToString(s[:]) }
 
 // add returns the chain extended by one entry.
 func (s ChainSum) add(index raft.Index, e *raft.Entry) (next ChainSum) {
+	input := make([]byte, 0, 512) // on the stack; one write of a small entry is faster than three
+	input = append(input, s[:]...)
+	input = binary.BigEndian.AppendUint64(input, uint64(index))
+	input = binary.BigEndian.AppendUint64(input, uint64(e.Term))
+	input = append(input, byte(e.Kind))
+	copied := min(len(e.Data), cap(input)-len(input))
+
 	sum := sha256.New()
-	sum.Write(s[:])
-	head := binary.BigEndian.AppendUint64(make([]byte, 0, 17), uint64(index))
-	head = append(binary.BigEndian.AppendUint64(head, uint64(e.Term)), byte(e.Kind))
-	sum.Write(head)
-	sum.Write(e.Data)
+	sum.Write(append(input, e.Data[:copied]...))
+	sum.Write(e.Data[copied:])
 	sum.Sum(next[:0])
 	return next
 }
