@@ -1,0 +1,209 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// UnderLoad applies one continuous load during the warm-up, the steady phase and the given callback, which runs last.
+// It returns when all operations have completed.
+func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) error {
+	if r.participant != nil { // the scenario has nothing but a steady phase
+		return r.inSlices(ctx)
+	}
+	if err := r.newGenerator(r.LoadOptions(), r.live, r.series); err != nil {
+		return err
+	}
+
+	load, stopLoad := context.WithCancel(context.Background())
+	defer stopLoad()
+
+	ended := make(chan error, 1)
+	go func() { ended <- r.generator.Run(load) }()
+	loaded, err := r.awaitPreload(ctx, ended)
+	r.Progress.Load(r.generator.Counters)
+	stopLive := r.live.Measure()
+	if loaded && err == nil {
+		var fast func() error
+		if fast, err = r.slowFollower(ctx); err == nil {
+			err = errors.Join(r.measure(ctx, then), fast())
+		}
+	}
+
+	r.Begin(observe.PhaseDrain)
+	stopLive()
+	stopLoad()
+	err = errors.Join(err, <-ended)
+	r.endLoad()
+	return err
+}
+
+// newGenerator creates the run's main load, whose operations also go to the given recorders.
+func (r *Run) newGenerator(o loadgen.Options, also ...loadgen.Recorder) (err error) {
+	r.trace = r.AddLoad("", "", o)
+	r.generator, err = loadgen.New(o, r.Target, loadgen.Tee(append(also, r.trace, r.Recent, &r.window)...))
+	return err
+}
+
+// endLoad collects the operations of the main load, which has ended.
+func (r *Run) endLoad() {
+	r.series.stop()
+	if r.telemetry != nil {
+		r.telemetry.Stop()
+	}
+
+	r.Progress.Load(nil)
+	r.To = r.Clock.Now()
+	r.Phases.End(r.To)
+	r.Ops = r.trace.Between
+	r.Errors = append(r.Errors, r.trace.Reasons(0, loadgen.Forever))
+	r.steadyErrors = append(r.steadyErrors, r.trace.Reasons(r.SteadyFrom, r.SteadyTo))
+
+	if r.SteadyTo > 0 && (len(r.Scenario.Faults) > 0 || r.Scenario.Course != nil) {
+		if n := r.Ops.Stats(r.SteadyTo, r.To).Limited; n > 0 {
+			r.Report(finding.ClientLimit, finding.Values{"operations": n, finding.At: "after the steady phase"})
+		}
+	}
+}
+
+// steady returns the statistics of the steady phase, once the load has ended.
+func (r *Run) steady() loadgen.Stats {
+	if r.Ops == nil {
+		return loadgen.Stats{}
+	}
+	if r.steadyStats == nil {
+		r.steadyStats = new(r.Ops.Stats(r.SteadyFrom, r.SteadyTo))
+	}
+	return *r.steadyStats
+}
+
+// self returns the statistics of the generator's process since the warm-up, or nil until the load has ended.
+func (r *Run) self() *loadgen.Self {
+	if r.generator == nil {
+		return nil
+	}
+	return r.generator.Self()
+}
+
+// measure steps through the phases while the load runs.
+func (r *Run) measure(ctx context.Context, then func(context.Context) error) (err error) {
+	if r.service != nil {
+		r.earlierWire, err = r.readLab()
+		if err != nil {
+			return err
+		}
+	}
+
+	r.telemetry = r.StartTelemetry(ctx, time.Duration(r.Scenario.Warmup), time.Duration(r.Scenario.Steady))
+	r.Begin(observe.PhaseWarmup)
+	if err := await.Pause(ctx, time.Duration(r.Scenario.Warmup)); err != nil {
+		return err
+	}
+
+	// The generator restarts its schedule after the warm-up. Wait for that restart.
+	anchored, err := await.Until(ctx, time.Second, func() bool { return !r.generator.Counters().Warmup })
+	if err != nil || !anchored {
+		return errors.Join(err, errors.New("the generator did not finish its warm-up"))
+	}
+
+	r.Begin(observe.PhaseSteady)
+	r.SteadyFrom = r.Clock.Now()
+	r.startSeries(ctx)
+	defer r.maintain(ctx)()
+
+	before, err := r.readCounters(ctx)
+	if err != nil {
+		return err
+	}
+
+	err = await.Pause(ctx, time.Duration(r.Scenario.Steady)-(r.Clock.Now()-r.SteadyFrom))
+	r.SteadyTo = r.Clock.Now()
+	if err != nil {
+		return err
+	}
+
+	// Operations still in flight were scheduled in the steady phase, so their latency counts.
+	if err := r.endSteady(ctx, before, settleMin); err != nil {
+		return err
+	}
+	if !r.prepareTrials() {
+		return nil
+	}
+	return then(ctx)
+}
+
+// prepareTrials computes the baseline of the steady phase, and reports whether the run continues.
+func (r *Run) prepareTrials() bool {
+	defer r.collecting()()
+	if len(r.Scenario.Faults) > 0 || r.Scenario.Course != nil { // otherwise, keep collecting while the load drains
+		r.telemetry.Stop()
+	} else if r.series != nil {
+		return false // there are no trials, and reading a long phase would delay the end of the load
+	}
+	if r.steadyOnly {
+		return false
+	}
+
+	r.Baseline = observe.BaselineOf(r.trace.Between, r.SteadyFrom, r.SteadyTo)
+	r.Baseline.Accepted = time.Duration(r.Scenario.Trial.RecoveredP99)
+	if r.Repeatable {
+		r.abandoned = r.reasonsToRepeat()
+	}
+	return len(r.abandoned) == 0 // otherwise, the run will be repeated
+}
+
+// counters are read before and after the steady phase.
+type counters struct {
+	wire   wireReading
+	limits hostinfo.Limits
+	lab    relay.Report
+}
+
+func (r *Run) readCounters(ctx context.Context) (counters, error) {
+	lab, err := r.readLab()
+	return counters{lab: lab, limits: hostinfo.ReadLimits("/"), wire: r.readWire(ctx)}, err
+}
+
+// endSteady records the counters of the steady phase. After the given time, it records the nodes' usage and stages.
+func (r *Run) endSteady(ctx context.Context, before counters, settle time.Duration) error {
+	after, err := r.readCounters(ctx)
+	if err != nil {
+		return err
+	}
+	r.steadyWire = after.lab.Sub(before.lab)
+	r.firstLeader = before.wire.leader
+	r.lastLeader = after.wire.leader
+	r.judgeLimits(before.limits, after.limits)
+	r.noteWire(before.wire, after.wire)
+
+	if r.sliced == nil { // slices have pauses, and end if a reply is late
+		r.committedPerS = commitRate(before.wire, after.wire)
+	}
+
+	r.Begin(observe.PhaseSettle)
+	if err := await.Pause(ctx, settle); err != nil {
+		return err
+	}
+	defer r.collecting()()
+
+	r.measureUsage()
+	// Sample the steady-state leader now, before a fault replaces it.
+	r.Stages.TakeSteady(r.SampleStages(ctx), r.Number, before.wire.commit, after.wire.commit)
+	return nil
+}
+
+// judgeLimits invalidates the run if the CPU quota throttled its steady phase.
+func (r *Run) judgeLimits(before, after hostinfo.Limits) {
+	r.Findings = append(r.Findings, after.Exhausted(before, r.Number)...)
+}
+
+// settleMin is the wait for the steady phase's last operations to complete, before the baseline is computed.
+const settleMin = 200 * time.Millisecond
