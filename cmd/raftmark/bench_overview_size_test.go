@@ -20,8 +20,8 @@ func TestOverviewIsSizedByItsFirstCalibration(t *testing.T) {
 		args, want, sized string
 	}{
 		{100, "", `50ms {[256] 4096} ""`, ""},
-		{5000, "", `200ms {[1024] 4096} ""`, "slo_p99 200ms"},
-		{10_000, "", `200ms {[1024] 4096} ""`, "slo_p99 200ms"},
+		{5000, "", `200ms {[1024] 16384} "16"`, "slo_p99 200ms"},
+		{10_000, "", `200ms {[1024] 16384} "16"`, "slo_p99 200ms"},
 		{30_000, "", `500ms {[4096] 16384} "16"`, "16 connections"},
 		{100, "-L sync_delay=30ms", `500ms {[4096] 16384} "16"`, "16 connections"},
 		{30_000, "-L sync=none", `50ms {[256] 4096} ""`, ""},

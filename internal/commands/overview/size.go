@@ -31,7 +31,7 @@ type diskStep struct {
 func diskSteps() []diskStep {
 	return []diskStep{
 		{},
-		{from: 2500 * time.Microsecond, write: 25 * time.Millisecond, clients: 1024},
+		{from: 2500 * time.Microsecond, write: 25 * time.Millisecond, clients: 1024, conns: 16},
 		{from: 15 * time.Millisecond, write: 62500 * time.Microsecond, clients: 4096, conns: 16},
 		{from: 50 * time.Millisecond, write: 250 * time.Millisecond, clients: 4096, conns: 16},
 	}
