@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
 )
 
 // The only follower receives heartbeats, but no entries.
@@ -34,6 +35,47 @@ func TestLeaderWithoutProgressIsNotReady(t *testing.T) {
 	if s := leader.Status(); !s.Ready {
 		t.Errorf("the leader is not ready after the commit: %s", s.NotReady)
 	}
+}
+
+// brokenLanes is a transport whose append lanes are down while broken is set. Heartbeats and votes still pass.
+type brokenLanes struct {
+	replica.Transport
+	broken *atomic.Bool
+}
+
+func (b brokenLanes) Send(m raft.Message) bool {
+	return (m.Kind != raft.MsgAppend || !b.broken.Load()) && b.Transport.Send(m)
+}
+
+func (b brokenLanes) ReplicationState(raft.NodeID) (connected bool, breaks uint64) {
+	return !b.broken.Load(), 0
+}
+
+func TestLeaderWithBrokenLanesLetsAnotherNodeLead(t *testing.T) {
+	need.FullSuite(t)
+	t.Parallel()
+	var broken [4]atomic.Bool
+	nodes := startCluster(t, 3, func(c *Config) {
+		c.PeerTransport = brokenLanes{c.PeerTransport, &broken[c.Node]}
+		c.ElectionMin, c.ElectionMax = 2*time.Second, 3*time.Second
+	})
+	first, _ := leaderOf(nodes)
+	broken[first.config.Node].Store(true)
+	dial(t, first.ClientAddr()).sendLines("SET k stuck")
+
+	var successor *Node
+	poll.Until(t, "another node leads", func() bool {
+		for _, node := range nodes {
+			if s := node.Status(); node != first && s.IsLeader() {
+				successor = node
+			}
+		}
+		return successor != nil
+	})
+
+	c := dial(t, successor.ClientAddr())
+	c.sendLines("SET k v")
+	c.expect("+OK")
 }
 
 func TestReplicationWatch(t *testing.T) {

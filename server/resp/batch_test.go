@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 )
 
 // batchHandler is a handler that groups reads ("R KEY") and writes ("W KEY") into batches, which the test completes.
@@ -194,5 +195,31 @@ func TestOnlyLargeReplyInBatchFailsWithoutMemory(t *testing.T) {
 		h.wantStarted(t, "")
 		expect(t, r, noReplyMemory, "+b")
 		h.wantStarted(t, "b")
+	})
+}
+
+// Admission control needs the wait, because it has used part of the request timeout.
+func TestCallReportsItsWaitForMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newBatchHandler()
+		const limit = 3 * freeBytes
+		s, c := startOnPipe(t, h, Options{InflightBytesMax: limit, InflightBytesAllMax: limit, RequestTimeout: time.Minute})
+		key := strings.Repeat("k", 2*freeBytes)
+		request := fmt.Sprintf("*2\r\n$1\r\nW\r\n$%d\r\n%s\r\n", len(key), key)
+
+		send(t, c, request)
+		first := <-h.startedBatches
+		send(t, dialPipe(t, s), request)
+		time.Sleep(time.Second)
+		if got := first.call.Waited(); got != 0 {
+			t.Errorf("the first call waited for %v, want 0", got)
+		}
+
+		first.call.Complete(0)
+		expect(t, bufio.NewReader(c), "+"+key)
+		second := <-h.startedBatches
+		if got := second.call.Waited(); got != time.Second {
+			t.Errorf("the second call waited for %v, want 1s", got)
+		}
 	})
 }
