@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/voters"
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/raft/quorum"
 	"github.com/raftmark/raftmark/transport/quic"
 	"github.com/raftmark/raftmark/transport/tcp"
 )
@@ -165,22 +165,7 @@ func (w *replicationWatch) backOff() {
 
 // isQuorum reports whether the nodes in set are a majority of the voters, or both majorities if c is joint.
 func isQuorum(c raft.Configuration, set map[raft.NodeID]bool) bool {
-	tally := func(votes func(raft.Member) bool) quorum.Result {
-		var included, voters int
-		for _, m := range c.Members {
-			if votes(m) {
-				voters++
-				if set[m.ID] {
-					included++
-				}
-			}
-		}
-		return quorum.Tally(included, 0, voters)
-	}
-
-	outgoing := tally(func(m raft.Member) bool { return m.Outgoing })
-	incoming := tally(func(m raft.Member) bool { return m.Voter })
-	return quorum.Joint(outgoing, incoming) == quorum.Won
+	return voters.Majority(c, func(id raft.NodeID) bool { return set[id] })
 }
 
 func (c Config) replicationStallLimit() time.Duration {

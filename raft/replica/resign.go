@@ -3,6 +3,7 @@ package replica
 import (
 	"time"
 
+	"github.com/raftmark/raftmark/internal/voters"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -27,7 +28,7 @@ func (l *loop) resign(term raft.Term) bool {
 	for _, p := range status.Peers {
 		reachable[p.ID] = p.Active && !p.Lost
 	}
-	if !majority(status.Configuration, func(id raft.NodeID) bool { return reachable[id] }) {
+	if !voters.Majority(status.Configuration, func(id raft.NodeID) bool { return reachable[id] }) {
 		return false
 	}
 

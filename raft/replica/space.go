@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/voters"
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/raft/quorum"
 )
 
 // Disk describes the file system that holds the log and the state machine. See [Replica.SetDisk].
@@ -351,7 +351,7 @@ func (l *loop) abstainsForSpace() bool {
 func (l *loop) successorWithSpace() raft.NodeID {
 	status := l.core.Status()
 	known := l.serversWithSpace(&status)
-	if !majority(status.Configuration, func(id raft.NodeID) bool { return id != l.id && known[id] }) {
+	if !voters.Majority(status.Configuration, func(id raft.NodeID) bool { return id != l.id && known[id] }) {
 		return raft.None
 	}
 	return bestVoter(&status, known)
@@ -408,31 +408,10 @@ func (l *loop) checkQuorumSpace() error {
 
 	status := l.core.Status()
 	known := l.serversWithSpace(&status)
-	if majority(status.Configuration, func(id raft.NodeID) bool { return id == l.id || known[id] }) {
+	if voters.Majority(status.Configuration, func(id raft.NodeID) bool { return id == l.id || known[id] }) {
 		return nil
 	}
 
 	slices.Sort(full)
 	return fmt.Errorf("%w: nodes %v are out of space, and there is no quorum without them", ErrDiskFull, full)
-}
-
-// majority reports whether the given predicate is true for a majority of the voters, or for both majorities if c is
-// joint (§6).
-func majority(c raft.Configuration, can func(raft.NodeID) bool) bool {
-	count := func(votes func(*raft.Member) bool) quorum.Result {
-		yes := 0
-		voters := 0
-		for i := range c.Members {
-			if m := &c.Members[i]; votes(m) {
-				voters++
-				if can(m.ID) {
-					yes++
-				}
-			}
-		}
-		return quorum.Tally(yes, 0, voters)
-	}
-
-	return quorum.Joint(count(func(m *raft.Member) bool { return m.Outgoing }),
-		count(func(m *raft.Member) bool { return m.Voter })) == quorum.Won
 }

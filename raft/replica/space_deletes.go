@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/voters"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -47,7 +48,7 @@ func (l *loop) canCommitDeletes() bool {
 		accepts[p.ID] = s.term == status.Term && s.deletes[p.ID] && p.Active && !p.Lost &&
 			(!s.full[p.ID] || p.Match >= status.CommitIndex)
 	}
-	return majority(status.Configuration, func(id raft.NodeID) bool { return accepts[id] })
+	return voters.Majority(status.Configuration, func(id raft.NodeID) bool { return accepts[id] })
 }
 
 // refuseForSpace refuses the proposals in the backlog, except those that free space and can commit.

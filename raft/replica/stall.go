@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/voters"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -203,7 +204,7 @@ func (l *loop) healthierSuccessor(blocked bool) (to raft.NodeID, exists bool) {
 		all = all && (p.Learner || withSpace[p.ID])
 	}
 
-	if !majority(status.Configuration, func(id raft.NodeID) bool { return votes[id] }) {
+	if !voters.Majority(status.Configuration, func(id raft.NodeID) bool { return votes[id] }) {
 		return raft.None, false
 	}
 

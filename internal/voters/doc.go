@@ -1,0 +1,2 @@
+// Package voters counts the voters of a Raft configuration, for decisions outside of the core.
+package voters
