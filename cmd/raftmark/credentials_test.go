@@ -2,6 +2,8 @@ package main
 
 import (
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -94,7 +96,10 @@ func TestCommandsUseTLSAndSecrets(t *testing.T) {
 		{"bench quick --no-faults --dry-run --password-file password" + targets, "leads", true},
 		{"ctl get k" + admin, "NOAUTH", false},
 		{"ctl snapshot --cacert ca.crt" + untrusted, "--admin-token-file", false},
-		{"ctl snapshot" + untrusted, "certificate", false},
+		{"ctl snapshot" + untrusted, "--cacert", false},
+		{"ctl members" + untrusted, "--cacert", false},
+		{"ctl backup none.backup" + untrusted, "--cacert", false},
+		{"load --targets rediss://" + node.ClientAddr(), "--cacert", false},
 		{"load --password-file token" + targets, "WRONGPASS", false},
 		{"load --targets rediss://:hunter2@" + node.ClientAddr(), "contains credentials", false},
 	} {
@@ -103,5 +108,15 @@ func TestCommandsUseTLSAndSecrets(t *testing.T) {
 		if (code == 0) != c.succeeds || !strings.Contains(output, c.want) || strings.Contains(output, "hunter2") {
 			t.Errorf("%s: got exit code %d and %q, want %q and no secret", c.command, code, output, c.want)
 		}
+	}
+}
+
+func TestStatusTellsRefusalFromUnreachable(t *testing.T) {
+	for status, want := range map[int]string{http.StatusUnauthorized: "unauthorized", http.StatusForbidden: "forbidden"} {
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }))
+		t.Cleanup(node.Close)
+
+		wantRun(t, 1, want+"  -", "ctl", "status", "--admin", node.URL)
+		wantRun(t, 1, "[]", "ctl", "status", "--json", "--admin", node.URL)
 	}
 }

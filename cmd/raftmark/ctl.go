@@ -64,7 +64,7 @@ func newCtlCommand() *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), answers)
 			}
 			err = printStatus(cmd.OutOrStdout(), answers)
-			if slices.ContainsFunc(answers, func(a answer) bool { return a.err == nil }) {
+			if slices.ContainsFunc(answers, func(a answer) bool { return a.err == nil || a.refusal() != "" }) {
 				return err
 			}
 			return suggestAdmin(cmd, err)
@@ -302,6 +302,15 @@ type answer struct {
 	err     error
 }
 
+// refusal returns "unauthorized" or "forbidden" if the node denied access, and "" otherwise.
+func (a answer) refusal() string {
+	status, ok := errors.AsType[*adminhttp.StatusError](a.err)
+	if !ok || (status.Code != http.StatusUnauthorized && status.Code != http.StatusForbidden) {
+		return ""
+	}
+	return strings.ToLower(http.StatusText(status.Code))
+}
+
 // askAll fetches the status from all admin ports concurrently.
 func askAll(ctx context.Context, addresses []string, credentials access.Credentials) []answer {
 	base := &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}
@@ -326,7 +335,7 @@ func ask(ctx context.Context, client *http.Client, address string) (status serve
 	return status, err
 }
 
-// printStatus prints a table, and returns an error that names the nodes that did not answer.
+// printStatus prints a table, and returns an error that names the nodes that sent no status.
 func printStatus(w io.Writer, answers []answer) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NODE\tROLE\tREADY\tTERM\tLEADER\tCOMMIT\tAPPLIED\tDISK\tCLIENT\tADMIN\tPID")
@@ -338,7 +347,14 @@ func printStatus(w io.Writer, answers []answer) error {
 			if a.known.ID != raft.None {
 				node = fmt.Sprint(a.known.ID)
 			}
-			fmt.Fprintf(table, "%s\tunreachable\tno\t-\t-\t-\t-\t-\t%s\t%s\t-\n", node, cmp.Or(a.known.Client, "-"), a.address)
+			role := "unreachable"
+			ready := "no"
+			if refusal := a.refusal(); refusal != "" {
+				role = refusal
+				ready = "-"
+			}
+			fmt.Fprintf(table, "%s\t%s\t%s\t-\t-\t-\t-\t-\t%s\t%s\t-\n",
+				node, role, ready, cmp.Or(a.known.Client, "-"), a.address)
 			errs = append(errs, fmt.Errorf("%s: %w", a.address, a.err))
 			continue
 		}

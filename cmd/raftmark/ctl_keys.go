@@ -85,7 +85,7 @@ func (f *ctlFlags) operate(cmd *cobra.Command, op *loadgen.Op) error {
 			return err
 		}
 		if err := target.WaitReady(ctx); err != nil {
-			return errors.Join(suggestPassword(err), target.Close())
+			return errors.Join(suggestCredentials(err), target.Close())
 		}
 		if end, ok := ctx.Deadline(); ok {
 			op.Deadline = clk.Now() + time.Until(end)

@@ -144,16 +144,16 @@ type respTarget struct{ *resp.Cluster }
 
 // WaitReady implements loadcommand.Target.
 func (t respTarget) WaitReady(ctx context.Context) error {
-	return suggestPassword(t.Cluster.WaitReady(ctx))
+	return suggestCredentials(t.Cluster.WaitReady(ctx))
 }
 
-// suggestPassword adds to a NOAUTH error how to supply a password.
-func suggestPassword(err error) error {
+// suggestCredentials adds the fix to a NOAUTH error, and to an error about the server's certificate.
+func suggestCredentials(err error) error {
 	var said resp.ReplyError
 	if errors.As(err, &said) && strings.HasPrefix(string(said), "NOAUTH") {
 		err = fmt.Errorf("%w Set %s or use --password-file", err, passwordVariable)
 	}
-	return err
+	return access.SuggestCertificateFix(err)
 }
 
 // InfoServers implements the interface of [eviction.ServersOf]. It includes the masters of a Redis Cluster.

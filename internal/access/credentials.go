@@ -3,6 +3,7 @@ package access
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -32,6 +33,21 @@ func ClientTLS(caFile string) (*tls.Config, error) {
 		return nil, fmt.Errorf("read the CA certificate: %s contains no PEM certificate", caFile)
 	}
 	return config, nil
+}
+
+// SuggestCertificateFix adds the fix to an error about a server's certificate. It returns other errors unchanged.
+func SuggestCertificateFix(err error) error {
+	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
+	switch {
+	case !errors.As(err, new(*tls.CertificateVerificationError)):
+		return err
+	case errors.As(err, new(x509.HostnameError)):
+		return fmt.Errorf("%w: connect to a name in the certificate, or see raftmark certs renew --host", err)
+	case isInvalid && invalid.Reason == x509.Expired:
+		return fmt.Errorf("%w: check this host's clock, or renew the certificate", err)
+	default:
+		return fmt.Errorf("%w: name the server's CA certificate with --cacert", err)
+	}
 }
 
 // ParseAddresses removes the URL schemes from addresses, and returns their TLS configuration, or nil for plaintext.

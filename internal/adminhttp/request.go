@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"sync/atomic"
+
+	"github.com/raftmark/raftmark/internal/access"
 )
 
 // The maximum sizes of a response body that is read into memory.
@@ -88,7 +90,7 @@ func Open(ctx context.Context, client *http.Client, method, address, path string
 		if replied.Load() && ctx.Err() == nil && !errors.As(err, &network) && !errors.Is(err, io.ErrUnexpectedEOF) {
 			err = fmt.Errorf("%w: %w", err, errNotAdminPort)
 		}
-		return nil, TransportError{err}
+		return nil, TransportError{access.SuggestCertificateFix(err)}
 	}
 
 	if response.StatusCode == http.StatusOK {
