@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"slices"
 	"sync"
+	"time"
 
 	"google.golang.org/grpc/metadata"
 
@@ -25,8 +27,11 @@ type grpcClient struct {
 	options       Options
 	authorization string
 
+	early       []*connpool.Slot[*grpcConn] // these connect after the first reply
+	connectOnce sync.Once
+
 	mu    sync.Mutex
-	pool  *connpool.Pool[*grpcConn] // a slot connects when it is first used
+	pool  *connpool.Pool[*grpcConn] // a slot connects at the latest when it is first used
 	calls map[*grpcConn]int         // in flight on each open connection, including replaced ones; nil after Close
 }
 
@@ -46,9 +51,36 @@ func NewGRPC(o Options) Client {
 	}
 
 	for range size.Min {
-		c.pool.Add(nil)
+		slot := c.pool.Add(nil)
+		if size.Min <= connpool.DefaultMax { // a larger size, such as that of per-client, is only a limit
+			c.early = append(c.early, slot)
+		}
 	}
 	return c
+}
+
+// connectEarly opens the unused connections in the background. An open loop would otherwise open them in its first
+// stall, where their handshakes would add to the measured latency.
+func (c *grpcClient) connectEarly() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.calls == nil {
+		return
+	}
+
+	for _, slot := range slices.Backward(c.early) { // the order in which the pool uses them
+		if slot.Conn != nil {
+			continue
+		}
+
+		conn, err := newGRPCConn(c.options, time.Time{}, len(c.calls))
+		if err != nil {
+			return // the slot's first call reports it
+		}
+		slot.Conn = conn
+		c.calls[conn] = 0
+		conn.channel.Connect()
+	}
 }
 
 func (c *grpcClient) With(_ context.Context, op *loadgen.Op, use func(Sender) error) error {
@@ -80,7 +112,12 @@ func (s grpcSender) Send(ctx context.Context, r Request) (Reply, error) {
 		return Reply{}, product.Refused(err)
 	}
 	defer s.release(slot, conn)
-	return conn.call(ctx, r.RPC, message)
+
+	reply, err := conn.call(ctx, r.RPC, message)
+	if err == nil {
+		s.connectOnce.Do(s.connectEarly)
+	}
+	return reply, err
 }
 
 // acquire chooses a connection. It replaces one that has failed, because grpc-go's backoff would prolong an outage.

@@ -36,16 +36,25 @@ type grpcConn struct {
 	broken  atomic.Bool
 }
 
-// grpcSocket counts the bytes from the server.
+// grpcSilenceMax is the time without any byte from the server after which an expired call ends its connection. After a
+// partition, TCP's backoff would otherwise prolong the outage.
+const grpcSilenceMax = 500 * time.Millisecond
+
+// grpcSocket tracks how long the server has been silent.
 type grpcSocket struct {
 	*socket
-	received atomic.Int64
+	unanswered atomic.Pointer[time.Time] // the start of the first call since the last read, or nil
 }
 
 func (s *grpcSocket) Read(b []byte) (int, error) {
 	n, err := s.socket.Read(b)
-	s.received.Add(int64(n))
+	s.unanswered.Store(nil)
 	return n, err
+}
+
+func (s *grpcSocket) silent() bool {
+	since := s.unanswered.Load()
+	return since != nil && time.Since(*since) >= grpcSilenceMax
 }
 
 // newGRPCConn does not connect yet. deadline is that of the first call, and rank is as for [Usage.dial].
@@ -107,7 +116,8 @@ func (c *grpcConn) call(ctx context.Context, method *protoset.Method, message []
 	_ = stream.Context() // this disables the transparent retries, which WithDisableRetry leaves on
 
 	wire := c.wire.Load()
-	receivedBefore := wire.received.Load()
+	wire.unanswered.CompareAndSwap(nil, new(time.Now()))
+
 	var answer []byte
 	err = stream.SendMsg(message)
 	if err == nil {
@@ -120,7 +130,7 @@ func (c *grpcConn) call(ctx context.Context, method *protoset.Method, message []
 		return Reply{Header: c.headerOf(stream), Body: body}, err
 	case await.Expired(ctx):
 		err = cmp.Or(context.Cause(ctx), context.DeadlineExceeded)
-		if wire.received.Load() == receivedBefore { // after a partition, TCP's backoff would prolong the outage
+		if wire.silent() {
 			c.broken.Store(true)
 		}
 	case gotTrailers.Load() && !wire.closed.Load():

@@ -188,11 +188,10 @@ func TestGRPCReplacesSilentConnection(t *testing.T) {
 	arrived := make(chan net.Conn)
 	conn := dial(t, grpcKVSpec, serveFrames(t, func(conn net.Conn, _ *http2.Framer, _ uint32) { arrived <- conn }))
 
-	var used [2]net.Conn
-	for i := range used {
+	expiredWrite := func() (used net.Conn) {
 		ctx, expire := context.WithCancelCause(t.Context())
 		go func() {
-			used[i] = <-arrived
+			used = <-arrived
 			expire(context.DeadlineExceeded)
 		}()
 
@@ -200,9 +199,46 @@ func TestGRPCReplacesSilentConnection(t *testing.T) {
 		if product.IsRefused(err) || !errors.Is(err, context.DeadlineExceeded) {
 			t.Fatalf("got %v, want a timeout with an unknown outcome", err)
 		}
+		return used
 	}
-	if used[0] == used[1] {
-		t.Error("the second write used the silent connection")
+
+	began := time.Now()
+	for first := expiredWrite(); expiredWrite() == first; {
+		if time.Since(began) > time.Minute {
+			t.Fatal("the silent connection is still in use")
+		}
+	}
+	if took := time.Since(began); took < 500*time.Millisecond {
+		t.Errorf("the connection was replaced after only %v of silence", took)
+	}
+}
+
+func TestGRPCOpensAFixedPoolBeforeItIsNeeded(t *testing.T) {
+	const conns = 8
+	opened := make(chan struct{}, 2*conns)
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+		w.Header().Set("Content-Type", "application/grpc")
+		w.Header().Set(http.TrailerPrefix+"Grpc-Status", "0")
+		_, _ = w.Write(make([]byte, 5)) // an empty message
+	}))
+	server.Config.ConnState = func(_ net.Conn, state http.ConnState) {
+		if state == http.StateNew {
+			opened <- struct{}{}
+		}
+	}
+	server.Config.Protocols = new(http.Protocols)
+	server.Config.Protocols.SetUnencryptedHTTP2(true)
+	server.Start()
+	t.Cleanup(server.Close)
+
+	must(0, writeKey(t, dialEtcd(t, nil, server.URL, fmt.Sprint(conns)), "k"))(t)
+	for i := range conns {
+		select {
+		case <-opened:
+		case <-time.After(time.Minute):
+			t.Fatalf("got %d connections after one write, want %d", i, conns)
+		}
 	}
 }
 
