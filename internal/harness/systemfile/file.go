@@ -9,6 +9,7 @@ import (
 	"maps"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -24,6 +25,8 @@ import (
 
 // formatVersion is the newest version of the file format.
 const formatVersion = 1
+
+var wholeNumber = regexp.MustCompile(`^-?\d+$`)
 
 //go:embed builtin/*.yaml
 var builtin embed.FS
