@@ -143,7 +143,8 @@ func (l *League) sections() []page.Section {
 	method := []string{
 		"All nodes and the client are processes on one host. The node counts are the league's choice, and not always what " +
 			"a server's documentation recommends: " + l.nodeCounts() + ".",
-		"One client for all servers offers 200 writes per second in an open loop.",
+		"One client for all servers offers 200 writes per second in an open loop. " +
+			"It uses the JSON gateway of etcd, which is slower than its gRPC API.",
 		"An outage is the longest time between two acknowledgements around a fault. It includes the time that the client " +
 			"takes to find a node that serves.",
 		"Each acknowledged write is read back at the end of its row. If it is missing, it counts as lost.",
