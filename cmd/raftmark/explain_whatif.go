@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/commands/probe/record"
 	"github.com/raftmark/raftmark/internal/commands/whatif"
@@ -122,8 +123,8 @@ func (p *predicted) predict(
 	r *result.Result, arm *result.Arm, probed *record.Probe, change whatif.Change, accuracy whatif.Accuracy,
 ) error {
 	system := result.System{Name: bench.SystemRaftmark}
-	if i := slices.IndexFunc(r.Manifest.Systems, func(s result.System) bool { return s.Arm == arm.Name }); i >= 0 {
-		system = r.Manifest.Systems[i]
+	if described := analysis.SystemOf(&r.Manifest, arm); described.Name != "" {
+		system = described
 		p.Notes = append(p.Notes, "The error was measured only on raftmark's own nodes. This system's in-flight window "+
 			"and batch limits are unknown, and the prediction assumes that they are not reached.")
 	}

@@ -97,7 +97,8 @@ func ratiosOf(r *result.Result, arm *result.Arm) (all measurements) {
 	}
 
 	base := values[0]
-	if driver := driverOf(r, first); driver != driverOf(r, arm) { // classOf covers only the arm's own driver
+	driver := analysis.SystemOf(&r.Manifest, first).Driver
+	if driver != analysis.SystemOf(&r.Manifest, arm).Driver { // classOf covers only the arm's own driver
 		base += " through " + driver
 	}
 

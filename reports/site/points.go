@@ -27,7 +27,7 @@ func (f *family) points() []point {
 		maps.DeleteFunc(labels, func(key, value string) bool {
 			return !slices.ContainsFunc(f.entries, func(e *entry) bool { return e.result.Manifest.Labels[key] != value })
 		})
-		points[i] = point{date: date, system: systemOf(m), labels: labelsOf(labels)}
+		points[i] = point{date: date, system: versionsOf(m), labels: labelsOf(labels)}
 	}
 	return points
 }
@@ -63,9 +63,9 @@ func labelsOf(labels map[string]string) string {
 	return strings.Join(texts, ", ")
 }
 
-// systemOf names the measured systems and their versions. The version in the manifest belongs to the benchmark, so it
-// applies only if the benchmark ran its own nodes.
-func systemOf(m *result.Manifest) string {
+// versionsOf names the measured systems and their versions. The version in the manifest belongs to the benchmark, so
+// it applies only if the benchmark ran its own nodes.
+func versionsOf(m *result.Manifest) string {
 	var names []string
 	for _, s := range m.Systems {
 		names = append(names, strings.TrimSpace(s.Name+" "+s.Version))

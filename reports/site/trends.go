@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
@@ -125,7 +126,7 @@ func classOf(r *result.Result, arm *result.Arm) string {
 	maps.DeleteFunc(settings, func(key, _ string) bool {
 		return model.RoleOf(key) == model.Amount || model.RoleOf(key) == model.Bookkeeping
 	})
-	class := fmt.Sprint(arm.Durability, driverOf(r, arm), settings) // sorts the keys
+	class := fmt.Sprint(arm.Durability, analysis.SystemOf(&r.Manifest, arm).Driver, settings) // sorts the keys
 	plans, _ := arm.Config["faults"].([]any)
 	for _, plan := range plans {
 		config, _ := plan.(map[string]any)
@@ -137,16 +138,6 @@ func classOf(r *result.Result, arm *result.Arm) string {
 	}
 
 	return class
-}
-
-// driverOf returns the client driver of an arm's system file, or "" if the arm has none.
-func driverOf(r *result.Result, arm *result.Arm) string {
-	for _, s := range r.Manifest.Systems {
-		if s.Arm == arm.Name {
-			return s.Driver
-		}
-	}
-	return ""
 }
 
 // ambiguous returns the classes that several arms of one result share. Only their names distinguish such arms.

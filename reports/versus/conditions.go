@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -123,7 +124,7 @@ func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 			of.compareClients(p)
 		}
 
-		of.compareSystems(systemOf(base, p.base), systemOf(other, p.fresh), r)
+		of.compareSystems(analysis.SystemOf(&base.Manifest, p.base), analysis.SystemOf(&other.Manifest, p.fresh), r)
 		for _, c := range of {
 			count[c]++
 			c.arm = p.fresh.Name

@@ -11,14 +11,6 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
-// systemOf returns the manifest's record of an arm's system file, or the zero value.
-func systemOf(r *result.Result, arm *result.Arm) result.System {
-	if i := slices.IndexFunc(r.Manifest.Systems, func(s result.System) bool { return s.Arm == arm.Name }); i >= 0 {
-		return r.Manifest.Systems[i]
-	}
-	return result.System{}
-}
-
 // compareSystems compares the external systems of two arms. Different faults do not prevent a comparison by themselves.
 // However, some faults require FUSE disks or an emulated network, which add latency to every operation. Both arms must
 // therefore agree in their use of these.

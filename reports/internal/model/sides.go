@@ -6,16 +6,12 @@ import (
 	"strconv"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/quantity"
 )
 
-// SystemOf returns the record of an arm's system file. It is zero for raftmark's own nodes.
-func (s *Study) SystemOf(a *Arm) result.System {
-	if i := slices.IndexFunc(s.Manifest.Systems, func(o result.System) bool { return o.Arm == a.Name }); i >= 0 {
-		return s.Manifest.Systems[i]
-	}
-	return result.System{}
-}
+// SystemOf is [analysis.SystemOf] for an arm of the study.
+func (s *Study) SystemOf(a *Arm) result.System { return analysis.SystemOf(&s.Manifest, &a.Arm) }
 
 // ElectionTimeoutOf returns the election timeout that an arm's system file states, or "".
 func (s *Study) ElectionTimeoutOf(a *Arm) string {
