@@ -1,6 +1,7 @@
 package reports_test
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -117,9 +118,35 @@ func TestComparisonOfSystemsGivesBothSidesAndNoAdvice(t *testing.T) {
 	t.Parallel()
 	dir, part := writeSystems(t, 1_500_000)
 	reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline), "!Choose", "!Which is better", "!flushing",
-		"raftmark has 23% higher peak throughput, but 38% higher median latency at the peak")
+		"raftmark has 23% higher peak throughput, but 38% higher median latency at the peak",
+		"CPU time of raftmark omit the work that it defers")
 
 	r := reporttest.Render(t, part)
 	reporttest.Contains(t, oneLine(r.Answer), "raftmark is 1.23 times as fast as other", "but has 38% higher p50")
+	reporttest.Contains(t, reporttest.Read(t, r.Page), "share connections.", "!gRPC")
 	reporttest.Contains(t, r.Document.Lead, "raises throughput by 23%", "other is better in p50")
+}
+
+func TestThroughputIsUnrankedOnlyIfTheClientMayLimitTheSlowerSystem(t *testing.T) {
+	t.Parallel()
+	for system, want := range map[string]string{
+		"other":    "Not ranked: raftmark has 23% higher peak throughput",
+		"raftmark": "compared with other, raftmark has 23% higher peak throughput",
+	} {
+		limit := result.NewFinding(finding.GeneratorLimit, 0, nil)
+		limit.Arm = "system=" + system
+
+		dir, _ := writeSystems(t, 1_500_000, limit)
+		reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline), want, "38% higher median latency at the peak",
+			"the client may be the limit", "load generator may have limited")
+	}
+}
+
+func TestLatencyOfComparedSystemsStatesTheShareOfTheClient(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/systems/20270102T043433Z-latency")); err != nil {
+		t.Fatal(err)
+	}
+	reporttest.Contains(t, strings.Join(reporttest.Render(t, dir).Document.Cautions, " "), "its median write takes")
 }

@@ -159,7 +159,7 @@ func BusyCaution(all ...*model.Study) []string {
 	if len(bounds) > 0 {
 		text += " Too little undisturbed time remained, so some or all " + format.Listed(bounds) +
 			" values are only bounds: an idle host may do better."
-		if !slices.ContainsFunc(all, unquotable) {
+		if !slices.ContainsFunc(all, unquotable) && SidesOf(all...) == nil { // contention slows systems unequally
 			text += " Ratios remain valid."
 		}
 	}

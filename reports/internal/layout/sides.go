@@ -54,6 +54,14 @@ func (all Sides) each(value func(side) string) string {
 	return format.Listed(format.DistinctOf(all, func(o side) string { return value(o) + " for " + o.Name }))
 }
 
+// ifGRPC returns text if any side uses gRPC, and "" otherwise.
+func (all Sides) ifGRPC(text string) string {
+	if slices.ContainsFunc(all, func(o side) bool { return o.Driver == "grpc" }) {
+		return text
+	}
+	return ""
+}
+
 func (o side) promise() string { return cmp.Or(o.Promise, notStated) }
 func (o side) driver() string  { return cmp.Or(o.Driver, "the built-in client") }
 func (o side) timeout() string { return cmp.Or(o.study.ElectionTimeoutOf(o.arm), notStated) }
@@ -80,8 +88,8 @@ func (all Sides) Cautions() []string {
 	}
 	return format.Distinct(slices.Concat(
 		all.SharedCautions(),
-		[]string{all.timeoutCaution(), all.connectionsCaution(), all.sharedCPUCaution()},
-		all.flushCautions(),
+		[]string{all.timeoutCaution(), all.connectionsCaution(), all.sharedCPUCaution(), all.driverCaution()},
+		format.DistinctOf(all, side.flushCaution),
 		all.warnings(),
 	)...)
 }
@@ -117,7 +125,7 @@ func (all Sides) SharedCautions() []string {
 	}
 	if all.differ(side.driver) {
 		cautions = append(cautions, "The numbers include the cost of each client protocol: "+all.each(side.driver)+
-			". A system's native client may be faster.")
+			". A system's native client may be faster"+all.ifGRPC(", and needs no conversion between JSON and gRPC")+".")
 	}
 	return cautions
 }
@@ -141,8 +149,8 @@ func (all Sides) connectionsCaution() string {
 		return ""
 	}
 
-	const prefix = "Throughputs and their ratio depend on `--conns`: a system is usually faster if its clients " +
-		"share connections, as gRPC clients normally do. "
+	prefix := "Throughputs and their ratio depend on `--conns`: a system is usually faster if its clients " +
+		"share connections" + peaks.ifGRPC(", as gRPC clients normally do") + ". "
 	if !peaks.differ(side.connections) {
 		return prefix + "Each system: " + peaks[0].connections() + "."
 	}
@@ -183,19 +191,39 @@ func (all Sides) sharedCPUCaution() string {
 		format.Plural(all[0].study.Manifest.Environment.CPUs, "CPU"), disk, format.Listed(costs))
 }
 
-func (all Sides) flushCautions() []string {
-	return format.DistinctOf(all, func(o side) string {
-		if !o.study.Unflushed(o.arm) {
-			return ""
-		}
+// driverCaution states the share of the protocols in a latency at a fixed rate. It is negligible in an outage.
+func (all Sides) driverCaution() string {
+	irrelevant := func(o side) bool { return o.DriverP50Us == 0 || o.atPeak() || len(o.study.Kinds) > 0 }
+	if !all.differ(side.driver) || slices.ContainsFunc(all, irrelevant) {
+		return ""
+	}
 
-		number := "latency"
-		if o.atPeak() {
-			number = "throughput"
-		}
+	return "The latencies include the benchmark's client. Against a server that does no work, its median write takes " +
+		all.each(func(o side) string { return format.Time(o.DriverP50Us) }) + "."
+}
+
+// flushesMin is the number of write buffers that a run must fill for the last, unflushed one to be negligible.
+const flushesMin = 20
+
+func (o side) flushCaution() string {
+	buffer := float64(o.FlushBytes)
+	stored := o.arm.StoredBytes()
+
+	number := "latency"
+	if o.atPeak() {
+		number = "throughput"
+	}
+
+	switch {
+	case o.study.Unflushed(o.arm):
 		return fmt.Sprintf("The %s of %s may omit the cost of flushing its state: it buffers up to %s, and a run stored "+
-			"less.", number, o.label(), format.Bytes(float64(o.FlushBytes)))
-	})
+			"less.", number, o.label(), format.Bytes(buffer))
+	case o.atPeak() && stored > 0 && stored < flushesMin*buffer:
+		return fmt.Sprintf("The throughput and CPU time of %s omit the work that it defers beyond a run: the flush of "+
+			"its last write buffer (%s when full; a run stored %s of values), and any later compactions.", o.label(),
+			format.Bytes(buffer), format.Bytes(stored))
+	}
+	return ""
 }
 
 // warnings returns each arm's first warning of each code that no other caution covers.
@@ -219,7 +247,7 @@ func (all Sides) Section() page.Section {
 	}
 
 	t := format.Table("The stored data counts only the values of an average run. A write buffer also holds their "+
-		"keys and headers. Requests that share a gRPC connection do not wait for each other's replies.", 5,
+		"keys and headers."+all.ifGRPC(" Requests that share a gRPC connection do not wait for each other's replies."), 5,
 		"experiment", "system", "election timeout", "client", "connections", "stored data")
 	var items []string
 	for _, o := range all {
@@ -234,6 +262,11 @@ func (all Sides) Section() page.Section {
 		} else if len(o.Tuning) == 0 {
 			items = append(items, "The system file lists no tuning of "+o.Name+". With other settings, it may do better.")
 		}
+	}
+
+	if !all.differ(func(o side) string { return cmp.Or(o.Routing, notStated) }) && all[0].Routing == "leader" {
+		items = append(items, "The client sends each request to the leader first. Its rules for retries and failover are "+
+			"the same for all systems, and may differ from those of their own clients.")
 	}
 
 	return page.Section{

@@ -93,7 +93,7 @@ func (p Part) aroundKill() []page.Block {
 
 	return []page.Block{
 		figure("kill-throughput", "Throughput around a leader kill", "The kill with the median outage, at "+
-			format.Offered(p.Arms[0].Rate())+". The operations that waited are served after the election.", rates,
+			format.Offered(p.Arms[0].Rate())+". A peak after the election consists of operations that waited.", rates,
 			rateAxis(rates, offered)),
 		figure("kill-latency", "Latency around a leader kill", "The slowest operation that completed in each interval.",
 			latencies, chart.Axis{Label: "maximum response time (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps}),
