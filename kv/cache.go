@@ -312,6 +312,18 @@ func (c *cache) unlink(i int) {
 	c.keys--
 }
 
+// headroom returns the bytes that can be added before eviction needs a flush.
+func (c *cache) headroom() int {
+	bytes := c.limit - c.size()
+	for _, s := range c.list {
+		if s.epoch > c.flushed {
+			break
+		}
+		bytes += len(s.memory)
+	}
+	return bytes
+}
+
 // evict drops the oldest segments until the cache is within its limit. It returns false if that needs a flush first.
 func (c *cache) evict() bool {
 	for c.size() > c.limit && len(c.list) > 0 {

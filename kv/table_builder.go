@@ -9,6 +9,7 @@ import (
 	"io"
 	"iter"
 	"os"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
@@ -52,8 +53,9 @@ func (b *tableBuilder) build(index raft.Index, r io.Reader) (raft.Index, error) 
 	return got, errors.Join(err, b.finish())
 }
 
-// buildFrom writes the applied index, followed by the cache records that are being flushed.
-func (b *tableBuilder) buildFrom(index raft.Index, sorted iter.Seq[cacheRecord]) error {
+// buildFrom writes the applied index, followed by the cache records that are being flushed. It subtracts their
+// sizes from unwritten.
+func (b *tableBuilder) buildFrom(index raft.Index, sorted iter.Seq[cacheRecord], unwritten *atomic.Int64) error {
 	if err := b.begin(index); err != nil {
 		return errors.Join(err, b.finish())
 	}
@@ -65,6 +67,7 @@ func (b *tableBuilder) buildFrom(index raft.Index, sorted iter.Seq[cacheRecord])
 		if err := b.add(kind, r.key(), r.value()); err != nil {
 			return errors.Join(err, b.finish())
 		}
+		unwritten.Add(-int64(r.size() + dirtyOverheadBytes))
 	}
 	return b.finish()
 }
