@@ -315,11 +315,8 @@ func (c *cache) unlink(i int) {
 // headroom returns the bytes that can be added before eviction needs a flush.
 func (c *cache) headroom() int {
 	bytes := c.limit - c.size()
-	for _, s := range c.list {
-		if s.epoch > c.flushed {
-			break
-		}
-		bytes += len(s.memory)
+	for i := 0; i < len(c.list) && c.list[i].epoch <= c.flushed; i++ {
+		bytes += len(c.list[i].memory)
 	}
 	return bytes
 }
@@ -360,6 +357,8 @@ type frozen struct {
 	segments
 	epoch   epoch
 	records []location // includes records that were superseded within the epoch
+
+	supersededBytes int // set by sorted; counted like cache.dirtyBytes
 }
 
 // freeze ends the current epoch.

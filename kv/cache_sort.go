@@ -28,6 +28,7 @@ func (f *frozen) sorted() iter.Seq[cacheRecord] {
 	for _, at := range f.records {
 		r := f.record(at)
 		if r.epoch() != f.epoch {
+			f.supersededBytes += r.size() + dirtyOverheadBytes
 			continue
 		}
 		if len(items) == 0 {

@@ -26,11 +26,16 @@ func (m *Pebble) slowDown(entries []raft.Entry) {
 		bytes += len(entries[i].Data)
 	}
 
+	delayMax := time.Duration(bytes) * time.Second / slowdownBytesPerS
+	if delayMax < slowdownPoll { // a sleep would take longer
+		return
+	}
+
 	began := time.Now()
 	defer m.telemetry.Finished(telemetry.WriteStall, began)
 	defer m.backlog.suspendPacing()()
 
-	end := began.Add(time.Duration(bytes) * time.Second / slowdownBytesPerS)
+	end := began.Add(delayMax)
 	for m.flushesLag() && time.Now().Before(end) {
 		m.cacheMu.Unlock()
 		time.Sleep(min(slowdownPoll, time.Until(end)))

@@ -10,14 +10,14 @@ import (
 )
 
 func TestApplySlowsDownBeforeTheCacheIsFull(t *testing.T) {
-	const valueBytes = MemTableBytesMin / 8
+	const valueBytes = MemTableBytesMin / 32
 	m := openTestPebble(t, vfs.NewMem())
 	logDurable := make(chan struct{})
 	m.AwaitLog(func(raft.Index) error { <-logDurable; return nil })
 
 	// No flush can proceed, so the cache needs no lock.
 	values := 0
-	for ; !m.flushesLag() && m.state.cache.headroom() > 2*valueBytes; values++ {
+	for ; !m.flushesLag() && m.state.cache.headroom() > MemTableBytesMin/2; values++ {
 		mustApply(t, m, AppendSet(nil, []byte{byte(values)}, make([]byte, valueBytes), 0))
 	}
 	if len(m.flushes) != 2 {

@@ -48,7 +48,7 @@ const LargeBytes = 32 << 10
 // Background activities and pauses. Their marks use only At and Until, except for [IsFlush].
 const (
 	Compaction Kind = "compaction"  // a background flush or compaction in a storage engine
-	WriteStall Kind = "write-stall" // a storage engine blocked writes until a flush or compaction had finished
+	WriteStall Kind = "write-stall" // a storage engine delayed writes because of a flush or compaction
 	Snapshot   Kind = "snapshot"    // background work: persisting the state machine, or reading or storing a snapshot
 	Truncation Kind = "truncation"  // the log writer removed the entries that a snapshot covers
 	View       Kind = "view"        // the state machine created a snapshot view, or was restored from a snapshot
