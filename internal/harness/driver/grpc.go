@@ -35,7 +35,7 @@ type grpcClient struct {
 	calls map[*grpcConn]int         // in flight on each open connection, including replaced ones; nil after Close
 }
 
-// NewGRPC returns a gRPC client that connects on demand.
+// NewGRPC returns a gRPC client that has not connected yet.
 func NewGRPC(o Options) Client {
 	if o.Usage.ballast.Load() == nil {
 		o.Usage.ballast.Store(new(heapBallast))
@@ -62,25 +62,28 @@ func NewGRPC(o Options) Client {
 // connectEarly opens the unused connections in the background. An open loop would otherwise open them in its first
 // stall, where their handshakes would add to the measured latency.
 func (c *grpcClient) connectEarly() {
+	go func() {
+		for _, slot := range slices.Backward(c.early) { // the order in which the pool uses them
+			c.connect(slot)
+		}
+	}()
+}
+
+// connect starts to open the connection of a slot, unless it has one or the client is closed.
+func (c *grpcClient) connect(slot *connpool.Slot[*grpcConn]) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.calls == nil {
+	if c.calls == nil || slot.Conn != nil {
 		return
 	}
 
-	for _, slot := range slices.Backward(c.early) { // the order in which the pool uses them
-		if slot.Conn != nil {
-			continue
-		}
-
-		conn, err := newGRPCConn(c.options, time.Time{}, len(c.calls))
-		if err != nil {
-			return // the slot's first call reports it
-		}
-		slot.Conn = conn
-		c.calls[conn] = 0
-		conn.channel.Connect()
+	conn, err := newGRPCConn(c.options, time.Time{}, len(c.calls))
+	if err != nil {
+		return // the slot's first call reports it
 	}
+	slot.Conn = conn
+	c.calls[conn] = 0
+	conn.channel.Connect()
 }
 
 func (c *grpcClient) With(_ context.Context, op *loadgen.Op, use func(Sender) error) error {

@@ -36,7 +36,7 @@ type grpcConn struct {
 	broken  atomic.Bool
 }
 
-// grpcSilenceMax is the time without any byte from the server after which an expired call ends its connection. After a
+// grpcSilenceMax is the time without any byte from the server after which an expired call closes its connection. After a
 // partition, TCP's backoff would otherwise prolong the outage.
 const grpcSilenceMax = 500 * time.Millisecond
 
