@@ -265,8 +265,8 @@ func (all Sides) Section() page.Section {
 	}
 
 	if !all.differ(func(o side) string { return cmp.Or(o.Routing, notStated) }) && all[0].Routing == "leader" {
-		items = append(items, "The client sends each request to the leader first. Its rules for retries and failover are "+
-			"the same for all systems, and may differ from those of their own clients.")
+		items = append(items, "The client sends each request to the leader first. Its rules for retries and failover "+
+			"may differ from those of the systems' own clients.")
 	}
 
 	return page.Section{
