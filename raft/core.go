@@ -54,6 +54,8 @@ type Core struct {
 
 	// termStart is the index of this leader's no-op entry.
 	termStart Index
+	// windowBytes is the value of the last SetWindowBytes.
+	windowBytes int
 	// verified is the last index at which this follower's log is known to match the current leader's.
 	verified Index
 

@@ -65,7 +65,7 @@ func (c *Core) sendEntries(p *peer) bool {
 	if p.progress.Window.Paced() && !c.fillsMessage(after) {
 		return false // later entries can join this message, whereas a full one gains nothing by waiting
 	}
-	span, bytes := c.tail.message(after, c.lastIndex(), c.cfg.MessageEntriesMax, c.cfg.MessageBytesMax)
+	span, bytes := c.tail.message(after, c.lastIndex(), c.cfg.MessageEntriesMax, c.messageBytesMax())
 	c.sendAppend(p, span, bytes)
 	return p.progress.State == progress.Replicate
 }
@@ -73,7 +73,21 @@ func (c *Core) sendEntries(p *peer) bool {
 // fillsMessage reports whether the entries after an index in the tail reach a limit of one message.
 func (c *Core) fillsMessage(after Index) bool {
 	last := c.lastIndex()
-	return last-after >= Index(c.cfg.MessageEntriesMax) || c.tail.size(after, last) >= c.cfg.MessageBytesMax
+	return last-after >= Index(c.cfg.MessageEntriesMax) || c.tail.size(after, last) >= c.messageBytesMax()
+}
+
+// SetWindowBytes tells a leader how many bytes of new entries the driver keeps in flight, or 0 if that is unknown. The
+// leader splits them into several messages. On a narrow link, a single message could take longer than an election
+// timeout, and heartbeats may queue behind it.
+func (c *Core) SetWindowBytes(bytes int) { c.windowBytes = bytes }
+
+// messageBytesMax returns the size limit of a message with entries from the tail.
+func (c *Core) messageBytesMax() int {
+	const windowMessages, splitBytesMin = 8, 128 << 10
+	if c.windowBytes == 0 || c.cfg.InflightMessagesMax < 2*windowMessages { // splitting needs pipelining
+		return c.cfg.MessageBytesMax
+	}
+	return min(c.cfg.MessageBytesMax, max(splitBytesMin, c.windowBytes/windowMessages))
 }
 
 // sendEmptyAppend sends an empty AppendEntries behind the messages in flight. A rejection shows that those messages

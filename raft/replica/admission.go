@@ -70,6 +70,14 @@ func (a *admission) admits(batchBytes, size int) bool {
 	return ahead < admissionMinBytes || ahead+size <= a.window || a.timeout == 0
 }
 
+// windowBytes returns the bytes that may be in flight, or 0 if admission control is disabled.
+func (a *admission) windowBytes() int {
+	if a.timeout == 0 {
+		return 0
+	}
+	return max(a.window, admissionMinBytes)
+}
+
 // appended starts timing proposals that have entered the log.
 func (a *admission) appended(proposals []*Proposal, now time.Duration) {
 	if a.timeout == 0 || len(proposals) == 0 {

@@ -110,3 +110,47 @@ func TestSaturatedLeaderToleratesALongerStall(t *testing.T) {
 		}
 	})
 }
+
+// narrowLink has one queue of 2 MB/s per peer, so heartbeats wait behind entries.
+type narrowLink struct {
+	replica.Transport
+	freeAt [4]time.Time
+}
+
+func (l *narrowLink) Send(m raft.Message) bool {
+	bytes := 1
+	for _, e := range m.Span.Entries {
+		bytes += len(e.Data)
+	}
+
+	delay := max(0, time.Until(l.freeAt[m.To])) + time.Duration(bytes)*time.Second/2e6
+	l.freeAt[m.To] = time.Now().Add(delay)
+	time.AfterFunc(delay, func() { l.Transport.Send(m) })
+	return true
+}
+
+func TestBurstOnANarrowLinkKeepsTheLeader(t *testing.T) {
+	options := replica.Options{ProposalTimeout: 1500 * time.Millisecond}
+	withClusterOptions(t, 3, logmem.Options{}, options, func(c *cluster) {
+		c.wrapTransport = func(link replica.Transport) replica.Transport { return &narrowLink{Transport: link} }
+		for _, id := range c.options.Core.Voters {
+			c.start(id, c.crash(id))
+		}
+		_, leader := c.leader()
+		c.mustPropose(leader, "first")
+		time.Sleep(time.Second)
+		term := leader.Status().Term
+
+		data := make([]byte, 16<<10)
+		proposals := make([]*replica.Proposal, 320)
+		for i := range proposals {
+			proposals[i] = &replica.Proposal{Data: data, Done: func(*replica.Proposal) {}}
+		}
+		leader.ProposeBatch(proposals)
+		time.Sleep(3 * time.Second)
+
+		if got := leader.Status().Term; got != term {
+			c.t.Errorf("got term %d, want %d", got, term)
+		}
+	})
+}
