@@ -16,6 +16,7 @@ func TestApplySlowsDownBeforeTheCacheIsFull(t *testing.T) {
 	m.AwaitLog(func(raft.Index) error { <-logDurable; return nil })
 
 	// No flush can proceed, so the cache needs no lock.
+	mustApply(t, m, AppendSet(nil, []byte{0}, []byte("superseded before the first flush"), 0))
 	values := 0
 	for ; !m.flushesLag() && m.state.cache.headroom() > MemTableBytesMin/2; values++ {
 		mustApply(t, m, AppendSet(nil, []byte{byte(values)}, make([]byte, valueBytes), 0))

@@ -50,7 +50,7 @@ type Config struct {
 
 	// MessageEntriesMax and MessageBytesMax limit one AppendEntries message, which may always carry one entry of any size.
 	// MessageEntriesMax is at most MessageEntriesLimit. Defaults 4096 and 1 MiB. Higher values mean fewer messages and
-	// more head-of-line blocking.
+	// more head-of-line blocking. [Core.SetWindowBytes] can lower the limit in bytes.
 	MessageEntriesMax, MessageBytesMax int
 	// InflightMessagesMax and InflightBytesMax limit the unacknowledged data per follower. Defaults 64 and 8 MiB. Lower
 	// values produce larger batches. A limit of one message disables pipelining. On a long link, the leader spreads the

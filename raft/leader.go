@@ -56,24 +56,24 @@ func (c *Core) sendEntries(p *peer) bool {
 			Term:     c.currentTerm,
 			After:    after,
 			Upto:     min(c.tail.prev.Index, after+Index(c.cfg.MessageEntriesMax)),
-			BytesMax: c.cfg.MessageBytesMax,
+			BytesMax: c.messageBytesMax(p),
 		})
 		return false
 	}
 
 	// The entries are in memory.
-	if p.progress.Window.Paced() && !c.fillsMessage(after) {
+	if p.progress.Window.Paced() && !c.fillsMessage(p, after) {
 		return false // later entries can join this message, whereas a full one gains nothing by waiting
 	}
-	span, bytes := c.tail.message(after, c.lastIndex(), c.cfg.MessageEntriesMax, c.messageBytesMax())
+	span, bytes := c.tail.message(after, c.lastIndex(), c.cfg.MessageEntriesMax, c.messageBytesMax(p))
 	c.sendAppend(p, span, bytes)
 	return p.progress.State == progress.Replicate
 }
 
 // fillsMessage reports whether the entries after an index in the tail reach a limit of one message.
-func (c *Core) fillsMessage(after Index) bool {
+func (c *Core) fillsMessage(p *peer, after Index) bool {
 	last := c.lastIndex()
-	return last-after >= Index(c.cfg.MessageEntriesMax) || c.tail.size(after, last) >= c.messageBytesMax()
+	return last-after >= Index(c.cfg.MessageEntriesMax) || c.tail.size(after, last) >= c.messageBytesMax(p)
 }
 
 // SetWindowBytes tells a leader how many bytes of new entries the driver keeps in flight, or 0 if that is unknown. The
@@ -81,13 +81,16 @@ func (c *Core) fillsMessage(after Index) bool {
 // timeout, and heartbeats may queue behind it.
 func (c *Core) SetWindowBytes(bytes int) { c.windowBytes = bytes }
 
-// messageBytesMax returns the size limit of a message with entries from the tail.
-func (c *Core) messageBytesMax() int {
-	const windowMessages, splitBytesMin = 8, 128 << 10
-	if c.windowBytes == 0 || c.cfg.InflightMessagesMax < 2*windowMessages { // splitting needs pipelining
+// messageBytesMax returns the size limit of a message with entries for a follower. The parts of the driver's window
+// take at most half of the messages that may be in flight, so that splitting does not limit the throughput.
+func (c *Core) messageBytesMax(p *peer) int {
+	const partsMax, partBytesMin = 8, 128 << 10
+
+	parts := min(partsMax, p.progress.Window.Limit()/2)
+	if c.windowBytes == 0 || parts < 2 {
 		return c.cfg.MessageBytesMax
 	}
-	return min(c.cfg.MessageBytesMax, max(splitBytesMin, c.windowBytes/windowMessages))
+	return min(c.cfg.MessageBytesMax, max(partBytesMin, c.windowBytes/parts))
 }
 
 // sendEmptyAppend sends an empty AppendEntries behind the messages in flight. A rejection shows that those messages

@@ -45,13 +45,14 @@ type admission struct {
 	inflight int               // sum of the samples' bytes
 	samples  []admissionSample // in index order
 
-	base        time.Duration // latency without a queue: the round trip and an fsync
-	latest      time.Duration // latency of the last sample
-	latestAt    time.Duration // when that sample completed
-	slowFor     time.Duration // how long all samples have missed the target
-	saturatedAt time.Duration // when a sample last completed in time, but queued, while the window was full; or 0
-	cautionEnd  time.Duration // until when the queue stays shorter because of a stall
-	searchAt    time.Duration // earliest search for late proposals
+	base         time.Duration // latency without a queue: the round trip and an fsync
+	baseRaisedAt time.Duration // when the base last grew
+	latest       time.Duration // latency of the last sample
+	latestAt     time.Duration // when that sample completed
+	slowFor      time.Duration // how long all samples have missed the target
+	saturatedAt  time.Duration // when a sample last completed in time, but queued, while the window was full; or 0
+	cautionEnd   time.Duration // until when the queue stays shorter because of a stall
+	searchAt     time.Duration // earliest search for late proposals
 }
 
 // admissionSample times consecutive entries that were appended together.
@@ -127,9 +128,7 @@ func (a *admission) advance(term raft.Term, applied raft.Index, now time.Duratio
 // resize adjusts the window to a sample that has just completed.
 func (a *admission) resize(s admissionSample, now time.Duration) {
 	a.latest = max(1, now-s.appendedAt)
-	if !s.queued || a.latest < a.base {
-		a.base = min(a.latest, max(2*a.base, a.timeout/admissionQueuePart)) // one stall is not a longer round trip
-	}
+	a.updateBase(s, now)
 
 	if a.limiting && a.latest > 2*a.target() && a.latest > a.timeout/3 {
 		a.cautionEnd = now + admissionCautionTimeouts*a.timeout
@@ -151,6 +150,18 @@ func (a *admission) resize(s admissionSample, now time.Duration) {
 		a.window = 0 // shrinking has not helped, so the round trip may have grown: drain the queue to measure it
 	case a.slowFor >= target:
 		a.window = min(a.window, int(factor*float64(s.total)))
+	}
+}
+
+// updateBase moves the base latency toward that of a sample that has just completed. One stall is not a longer round
+// trip, so all samples that were in flight together can at most double the base.
+func (a *admission) updateBase(s admissionSample, now time.Duration) {
+	switch {
+	case a.latest <= a.base:
+		a.base = a.latest
+	case !s.queued && s.appendedAt >= a.baseRaisedAt:
+		a.base = min(a.latest, max(2*a.base, a.timeout/admissionQueuePart))
+		a.baseRaisedAt = now
 	}
 }
 

@@ -99,8 +99,11 @@ func TestAdmissionWindowSettlesIfBatchesCommitAtOnce(t *testing.T) {
 func TestStallIsNotTheBaseLatency(t *testing.T) {
 	a := admission{timeout: 1500 * time.Millisecond}
 	a.advance(1, 0, 0)
-	a.appended([]*Proposal{{ID: raft.EntryID{Index: 1}}}, 0)
-	a.advance(1, 1, 2500*time.Millisecond)
+	const batches = 5
+	for i := range raft.Index(batches) {
+		a.appended([]*Proposal{{ID: raft.EntryID{Index: i + 1}}}, time.Duration(i)*time.Millisecond)
+	}
+	a.advance(1, batches, 2500*time.Millisecond)
 
 	if a.target() > a.timeout/2 {
 		t.Errorf("got a target of %v after one stall, want at most %v", a.target(), a.timeout/2)

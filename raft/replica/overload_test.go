@@ -114,6 +114,7 @@ func TestSaturatedLeaderToleratesALongerStall(t *testing.T) {
 // narrowLink has one queue of 2 MB/s per peer, so heartbeats wait behind entries.
 type narrowLink struct {
 	replica.Transport
+	mu     sync.Mutex
 	freeAt [4]time.Time
 }
 
@@ -123,6 +124,8 @@ func (l *narrowLink) Send(m raft.Message) bool {
 		bytes += len(e.Data)
 	}
 
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	delay := max(0, time.Until(l.freeAt[m.To])) + time.Duration(bytes)*time.Second/2e6
 	l.freeAt[m.To] = time.Now().Add(delay)
 	time.AfterFunc(delay, func() { l.Transport.Send(m) })
@@ -139,7 +142,7 @@ func TestBurstOnANarrowLinkKeepsTheLeader(t *testing.T) {
 		_, leader := c.leader()
 		c.mustPropose(leader, "first")
 		time.Sleep(time.Second)
-		term := leader.Status().Term
+		before := leader.Status()
 
 		data := make([]byte, 16<<10)
 		proposals := make([]*replica.Proposal, 320)
@@ -149,8 +152,12 @@ func TestBurstOnANarrowLinkKeepsTheLeader(t *testing.T) {
 		leader.ProposeBatch(proposals)
 		time.Sleep(3 * time.Second)
 
-		if got := leader.Status().Term; got != term {
-			c.t.Errorf("got term %d, want %d", got, term)
+		after := leader.Status()
+		if after.Term != before.Term {
+			c.t.Errorf("got term %d, want %d", after.Term, before.Term)
+		}
+		if got := after.CommitIndex - before.CommitIndex; got < 64 {
+			c.t.Errorf("got %d commits, want the 64 of the initial window", got)
 		}
 	})
 }
