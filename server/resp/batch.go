@@ -68,11 +68,21 @@ func (c *Conn) Flush() {
 }
 
 // flushingReader reads from the socket. It first begins the open batch, because the client may be waiting for it.
-type flushingReader struct{ c *Conn }
+type flushingReader struct {
+	c         *Conn
+	readBytes int // since the reader last passed the turnstile
+}
 
-func (r flushingReader) Read(p []byte) (int, error) {
+func (r *flushingReader) Read(p []byte) (int, error) {
 	r.c.Flush()
-	return r.c.net.Read(p)
+	if r.readBytes+len(p) >= turnBytes {
+		r.c.turns.pass()
+		r.readBytes = 0
+	}
+
+	n, err := r.c.net.Read(p)
+	r.readBytes += n
+	return n, err
 }
 
 // refuse rejects a call that was not admitted, with text as the error reply to each of its requests.

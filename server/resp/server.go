@@ -25,6 +25,7 @@ type Server struct {
 	o        Options
 	all      *budget // memory for the unanswered requests of all connections
 	unread   *unreadBudget
+	turns    turnstile
 	built    atomic.Int64 // see builtReplies
 
 	mu     sync.Mutex
@@ -49,6 +50,7 @@ func NewServer(l net.Listener, h Handler, o Options) (*Server, error) {
 		o:        o,
 		all:      newBudget(o.InflightBytesAllMax),
 		unread:   &unreadBudget{max: o.UnreadBytesAllMax},
+		turns:    newTurnstile(),
 		conns:    map[*Conn]struct{}{},
 	}, nil
 }
