@@ -144,9 +144,14 @@ func TestThroughputIsUnrankedOnlyIfTheClientMayLimitTheSlowerSystem(t *testing.T
 
 func TestLatencyOfComparedSystemsStatesTheShareOfTheClient(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("testdata/systems/20270102T043433Z-latency")); err != nil {
-		t.Fatal(err)
+	for _, scenario := range []string{"latency", "standard"} {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, os.DirFS("testdata/systems/20270102T043433Z-"+scenario)); err != nil {
+			t.Fatal(err)
+		}
+
+		r := reporttest.Render(t, dir)
+		reporttest.Contains(t, strings.Join(r.Document.Cautions, " "), "its median write takes")
+		reporttest.Contains(t, reporttest.Read(t, r.Page), "sends each request to the leader first")
 	}
-	reporttest.Contains(t, strings.Join(reporttest.Render(t, dir).Document.Cautions, " "), "its median write takes")
 }

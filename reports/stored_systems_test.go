@@ -3,6 +3,7 @@ package reports_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/testkit/need"
@@ -21,5 +22,8 @@ func TestTitleSaysHowSystemsDifferBeforeItRanksThem(t *testing.T) {
 	reporttest.Contains(t, r.Document.Title, "Compared with etcd (the client protocols differ), raftmark has 53% lower")
 	reporttest.Contains(t, oneLine(r.Headline), "!Choose", "raftmark: with 256 clients: the load generator may have",
 		"possibly pipelined", "1000 ms for etcd and 150 ms for raftmark")
+	if n := strings.Count(oneLine(r.Headline), "its median write takes"); n != 1 {
+		t.Errorf("got the latency of the clients %d times, want once", n)
+	}
 	reporttest.Contains(t, reporttest.Read(t, r.Page), "geometric means of the kills")
 }

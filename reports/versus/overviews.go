@@ -157,7 +157,7 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 			continue
 		}
 
-		if f := c.options.Floor; f != nil && t.part == overview.Loaded && rateOf(f) != rateOf(was) {
+		if f := c.options.Floor; f != nil && (t.rateDiffers(f, was) || t.connsDiffer(f, was)) {
 			c.options.Floor = nil
 		}
 		if t.part == overview.Latency {
@@ -254,20 +254,30 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 		c.leftOut = append(c.leftOut, out+"neither overview has it.")
 	case was == nil || now == nil:
 		c.Notes = append(c.Notes, out+"only one overview has it.")
-	case t.part == overview.Loaded && rateOf(was) != rateOf(now):
+	case t.rateDiffers(was, now):
 		c.leftOut = append(c.leftOut, fmt.Sprintf("%sits rate follows the sustained rate, and was %s in %s but %s in %s.",
 			out, rateOf(was), c.Base, rateOf(now), c.News[0]))
 	case was.Manifest.Name != now.Manifest.Name || !slices.ContainsFunc(now.Summary.Arms, func(a result.Arm) bool {
 		return (len(was.Summary.Arms) == 1 && len(now.Summary.Arms) == 1) || counterpart(now, was, a.Name) != nil
 	}):
 		c.Notes = append(c.Notes, out+"the overviews measured it with different scenarios or arms.")
-	case t.part != overview.Latency && connsOf(was) != connsOf(now): // the overview chooses them by the disk
+	case t.connsDiffer(was, now):
 		c.Notes = append(c.Notes, out+"the overviews measured it with different connections; set --conns.")
 	default:
 		return false
 	}
 
 	return true
+}
+
+// rateDiffers reports whether the overviews chose different rates for the topic's part.
+func (t topic) rateDiffers(a, b *result.Result) bool {
+	return t.part == overview.Loaded && rateOf(a) != rateOf(b)
+}
+
+// connsDiffer reports whether the overviews chose different connections for the topic's part, as they do by the disk.
+func (t topic) connsDiffer(a, b *result.Result) bool {
+	return t.part != overview.Latency && connsOf(a) != connsOf(b)
 }
 
 // connsOf returns the configured connections of a result's first arm.

@@ -88,7 +88,7 @@ func (all Sides) Cautions() []string {
 	}
 	return format.Distinct(slices.Concat(
 		all.SharedCautions(),
-		[]string{all.timeoutCaution(), all.connectionsCaution(), all.sharedCPUCaution(), all.driverCaution()},
+		[]string{all.timeoutCaution(), all.connectionsCaution(), all.sharedCPUCaution(), all.DriverCaution()},
 		format.DistinctOf(all, side.flushCaution),
 		all.warnings(),
 	)...)
@@ -191,15 +191,19 @@ func (all Sides) sharedCPUCaution() string {
 		format.Plural(all[0].study.Manifest.Environment.CPUs, "CPU"), disk, format.Listed(costs))
 }
 
-// driverCaution states the share of the protocols in a latency at a fixed rate. It is negligible in an outage.
-func (all Sides) driverCaution() string {
-	irrelevant := func(o side) bool { return o.DriverP50Us == 0 || o.atPeak() || len(o.study.Kinds) > 0 }
+// DriverCaution states the share of the protocols in a latency at a fixed rate.
+func (all Sides) DriverCaution() string {
+	irrelevant := func(o side) bool { return o.atPeak() || o.arm.Steady == nil }
 	if !all.differ(side.driver) || slices.ContainsFunc(all, irrelevant) {
 		return ""
 	}
 
+	measured := slices.DeleteFunc(slices.Clone(all), func(o side) bool { return o.DriverP50Us == 0 })
+	if len(measured) == 0 {
+		return ""
+	}
 	return "The latencies include the benchmark's client. Against a server that does no work, its median write takes " +
-		all.each(func(o side) string { return format.Time(o.DriverP50Us) }) + "."
+		measured.each(func(o side) string { return format.Time(o.DriverP50Us) }) + "."
 }
 
 // flushesMin is the number of write buffers that a run must fill for the last, unflushed one to be negligible.
@@ -264,7 +268,7 @@ func (all Sides) Section() page.Section {
 		}
 	}
 
-	if !all.differ(func(o side) string { return cmp.Or(o.Routing, notStated) }) && all[0].Routing == "leader" {
+	if !slices.ContainsFunc(all, func(o side) bool { return o.Routing != "leader" }) {
 		items = append(items, "The client sends each request to the leader first. Its rules for retries and failover "+
 			"may differ from those of the systems' own clients.")
 	}

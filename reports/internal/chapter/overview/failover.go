@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/faults"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 )
@@ -38,6 +39,9 @@ func (p Part) outage(d *page.Excerpt) {
 		plain = hinted
 		hinted = nil
 	}
+
+	negligible := layout.SidesOf(p.Study).DriverCaution() // this answer quotes no latency
+	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { return c == negligible })
 
 	difference, brief := p.outageDifference(plain)
 	if outages := each(plain, medianOutage); outages != "" && p.Arms[0].Steady != nil {
