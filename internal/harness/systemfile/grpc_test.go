@@ -202,8 +202,12 @@ func TestGRPCReplacesSilentConnection(t *testing.T) {
 		return used
 	}
 
+	// The server never grants more flow-control window, so a tight loop would use it up and block.
+	pace := time.NewTicker(10 * time.Millisecond)
+	defer pace.Stop()
+
 	began := time.Now()
-	for first := expiredWrite(); expiredWrite() == first; {
+	for first := expiredWrite(); expiredWrite() == first; <-pace.C {
 		if time.Since(began) > time.Minute {
 			t.Fatal("the silent connection is still in use")
 		}
