@@ -36,8 +36,8 @@ type grpcConn struct {
 	broken  atomic.Bool
 }
 
-// grpcSilenceMax is the time without any byte from the server after which an expired call closes its connection. After a
-// partition, TCP's backoff would otherwise prolong the outage.
+// grpcSilenceMax is the time without any byte from the server after which an expired call closes its connection.
+// After a partition, TCP's backoff would otherwise prolong the outage.
 const grpcSilenceMax = 500 * time.Millisecond
 
 // grpcSocket tracks how long the server has been silent.
