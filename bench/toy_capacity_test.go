@@ -13,10 +13,10 @@ import (
 
 func TestClosedLoopThroughTheClientPort(t *testing.T) {
 	const manyCPUs = "many CPUs"
-	for name, transports := range map[string][]string{
-		"whole run": {"tcp"},
-		"slices":    {"tcp", "tls"},
-		manyCPUs:    {"tcp", "tls"},
+	for name, axes := range map[string]map[string][]string{
+		"whole run": {"transport": {"tcp"}},
+		"slices":    {"transport": {"tcp", "tls"}},
+		manyCPUs:    {"client_tls": {"false", "true"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name == manyCPUs {
@@ -27,7 +27,7 @@ func TestClosedLoopThroughTheClientPort(t *testing.T) {
 			s := toyScenario(t)
 			s.Faults, s.Capacity, s.Load.KeyDist = nil, &Capacity{Clients: []int{32, 8}}, "hashed"
 			s.Warmup, s.Interleave = Duration(100*time.Millisecond), "slices"
-			s.Axes = map[string][]string{"transport": transports}
+			s.Axes = axes
 			outcome, err := Run(t.Context(), Options{
 				Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: executable(t), CalibrateEach: 10 * ms,
 			})
@@ -45,11 +45,14 @@ func TestClosedLoopThroughTheClientPort(t *testing.T) {
 					if name == manyCPUs && (nodes.Runtime["GOMAXPROCS"] != "8" || nodes.Config["raft.hold_max"] == "4ms") {
 						t.Errorf("%s: got the settings %v, want those of nodes with their own CPUs", arm.Name, nodes)
 					}
+					if got := nodes.Config["client_tls"]; (got == "true") != (arm.Name == "client_tls=true") {
+						t.Errorf("%s: the nodes have client_tls %q", arm.Name, got)
+					}
 				}
 				sliced := slices.ContainsFunc(outcome.Summary.FindingsOf(arm.Name), func(f result.Finding) bool {
 					return f.Code == finding.InSlices || f.Code == finding.StallDiscarded
 				})
-				if sliced != (len(transports) > 1) {
+				if sliced != (len(outcome.Summary.Arms) > 1) {
 					t.Errorf("%s: measured in slices: %t, with the findings %q", arm.Name, sliced, arm.Validity)
 				}
 				for _, p := range arm.Closed {
