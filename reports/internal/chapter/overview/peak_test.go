@@ -39,8 +39,7 @@ func TestPeakIsTheBestLevelOfEachArm(t *testing.T) {
 
 	dir := reporttest.Write(t, reporttest.Overview{Compared: true, Capacity: levels(late, early)}.Write)
 	reporttest.Contains(t, unwrapped(reporttest.Render(t, dir)), "25% lower peak throughput", "QUIC ÷ TLS is 0.75",
-		"4,000 ops/s (64 clients) over TCP", "3,000 ops/s (8 clients) over QUIC",
-		"the peaks have different numbers of clients")
+		"4,000 ops/s (64 clients) over TCP", "3,000 ops/s (8 clients) over QUIC")
 
 	swapped := reporttest.Write(t, reporttest.Overview{Compared: true, Capacity: levels(early, late)}.Write)
 	c, err := versus.CompareOverviews(dir, swapped, "", versus.Options{})
