@@ -154,7 +154,8 @@ func (a *admission) resize(s admissionSample, now time.Duration) {
 }
 
 // updateBase moves the base latency toward that of a sample that has just completed. One stall is not a longer round
-// trip, so all samples that were in flight together can at most double the base.
+// trip, so samples that were in flight together raise the base only once: to at most twice its value, or an eighth
+// of the timeout.
 func (a *admission) updateBase(s admissionSample, now time.Duration) {
 	switch {
 	case a.latest <= a.base:
