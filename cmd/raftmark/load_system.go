@@ -69,7 +69,7 @@ func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {
 		return nil, err
 	}
 
-	settings := systemSettings{System: l.file.Name, Driver: l.file.Driver(l.vars), Addrs: reach.Addrs}
+	settings := &systemSettings{System: l.file.Name, Driver: l.file.Driver(l.vars), Addrs: reach.Addrs}
 	vars := l.file.Vars()
 	maps.Copy(vars, l.vars)
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
@@ -87,7 +87,7 @@ func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {
 type systemTarget struct {
 	*failover.Target
 	cluster  product.Cluster
-	settings systemSettings
+	settings *systemSettings
 	verify   func(context.Context) error
 }
 
@@ -97,6 +97,9 @@ func (t systemTarget) WaitReady(ctx context.Context) error {
 	err := t.Target.WaitReady(ctx)
 	if err == nil {
 		err = t.verify(ctx)
+	}
+	if err == nil {
+		t.settings.ToLeader = t.PreferLeader(ctx, t.cluster.State)
 	}
 	if err == nil || t.Err() != nil || len(t.settings.Vars) == 0 {
 		return err
@@ -120,15 +123,20 @@ func (t systemTarget) Leader() string {
 	return ""
 }
 
-func (t systemTarget) Settings() any { return t.settings }
+func (t systemTarget) Settings() any { return *t.settings }
 func (t systemTarget) Close() error  { return errors.Join(t.Target.Close(), t.cluster.Close()) }
 
 type systemSettings struct {
 	System, Driver string
 	Addrs          []string
 	Vars           []string `json:",omitempty"` // NAME=VALUE
+	ToLeader       bool     // the load follows the leader among the targets
 }
 
 func (s systemSettings) String() string {
-	return fmt.Sprintf("system %s, %s driver", s.System, s.Driver)
+	text := fmt.Sprintf("system %s, %s driver", s.System, s.Driver)
+	if !s.ToLeader {
+		text += "; no target reports that it leads, so the load may have gone to a follower"
+	}
+	return text
 }

@@ -2,8 +2,10 @@ package failover
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/await"
@@ -32,8 +34,60 @@ func Route(ctx context.Context, client system.Client, routing string, look func(
 		return nil
 	}
 
+	update := t.routeUpdater(routing, look)
+	for !update(ctx) {
+		if err := await.Pause(ctx, lookSoon); err != nil {
+			return fmt.Errorf("routing %s: no node reports this role: %w", routing, err)
+		}
+	}
+
+	t.keepUpdating(update)
+	return nil
+}
+
+// StateQuery returns the role of a node, as [product.Cluster] does.
+type StateQuery func(context.Context, product.Node) (product.State, error)
+
+// PreferLeader is like [Route] with the routing leader, for nodes that may be only a part of their cluster. It queries
+// them once, and reports whether one of them is the leader. Otherwise, the target stays without a routing.
+func (t *Target) PreferLeader(ctx context.Context, state StateQuery) bool {
+	var tracker system.Tracker
+	update := t.routeUpdater(product.RouteLeader, func(ctx context.Context) []system.Seen {
+		return tracker.Observe(t.queryStates(ctx, state))
+	})
+	if !update(ctx) {
+		t.routes.Store(nil)
+		return false
+	}
+
+	t.keepUpdating(update)
+	return true
+}
+
+// queryStates queries all nodes concurrently. The state of a node that fails to answer is nil.
+func (t *Target) queryStates(ctx context.Context, state StateQuery) []*product.State {
+	ctx, cancel := context.WithTimeout(ctx, lookEvery)
+	defer cancel()
+
+	states := make([]*product.State, len(t.nodes))
+	var queries sync.WaitGroup
+	for i, e := range t.nodes {
+		queries.Go(func() {
+			if s, err := state(ctx, e.node); err == nil || errors.Is(err, product.ErrBehind) {
+				states[i] = &s
+			}
+		})
+	}
+
+	queries.Wait()
+	return states
+}
+
+// routeUpdater returns a function that sets the routes from the nodes' current roles, and reports whether the routing
+// selects any node.
+func (t *Target) routeUpdater(routing string, look func(context.Context) []system.Seen) func(context.Context) bool {
 	trustedAt := make([]uint64, len(t.nodes)) // the leader at the time when each node was last trusted
-	update := func(ctx context.Context) (found bool) {
+	return func(ctx context.Context) bool {
 		seen := look(ctx)
 		leader, _ := system.LeaderOf(seen) // 0 if there is none
 		for _, s := range seen {
@@ -46,13 +100,10 @@ func Route(ctx context.Context, client system.Client, routing string, look func(
 		t.routes.Store(r)
 		return len(r.chosen) > 0
 	}
+}
 
-	for !update(ctx) {
-		if err := await.Pause(ctx, lookSoon); err != nil {
-			return fmt.Errorf("routing %s: no node reports this role: %w", routing, err)
-		}
-	}
-
+// keepUpdating calls update periodically, and sooner after a failure, until the target is closed.
+func (t *Target) keepUpdating(update func(context.Context) bool) {
 	t.calls.Go(func() {
 		for last := t.clock.Now(); await.Pause(t.open, lookSoon) == nil; {
 			if t.diverted.Swap(false) || t.clock.Now()-last >= lookEvery {
@@ -61,7 +112,6 @@ func Route(ctx context.Context, client system.Client, routing string, look func(
 			}
 		}
 	})
-	return nil
 }
 
 func (t *Target) routesOf(routing string, leader uint64, seen []system.Seen) *routes {

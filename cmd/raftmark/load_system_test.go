@@ -1,0 +1,89 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/testkit/poll"
+)
+
+const forwardingSystem = `version: 1
+name: forwarding
+write: {http: "PUT /kv/{{key}}", body: "{{value}}"}
+read: {http: "GET /kv/{{key}}"}
+leader: {http: GET /role, leads: body == "leader"}
+`
+
+// forwardingNode accepts writes in any role, as a member of etcd does.
+type forwardingNode struct {
+	role       string
+	values     *sync.Map // shared by all nodes
+	loadWrites atomic.Int32
+}
+
+func (n *forwardingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	switch {
+	case r.URL.Path == "/role":
+		fmt.Fprint(w, n.role)
+	case r.Method == http.MethodPut:
+		value, _ := io.ReadAll(r.Body)
+		n.values.Store(r.URL.Path, string(value))
+		if !strings.HasPrefix(r.URL.Path, "/kv/raftmark:") {
+			n.loadWrites.Add(1)
+		}
+	default:
+		if value, ok := n.values.Load(r.URL.Path); ok {
+			fmt.Fprint(w, value)
+		} else {
+			http.NotFound(w, r)
+		}
+	}
+}
+
+func TestLoadWithSystemFileGoesToTheLeader(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "forwarding.yaml")
+	if err := os.WriteFile(file, []byte(forwardingSystem), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	const noLeader = -1
+	for _, leader := range []int{0, 1, 2, noLeader} {
+		t.Run(fmt.Sprintf("leader=%d", leader), func(t *testing.T) {
+			var values sync.Map
+			var nodes []*forwardingNode
+			var targets []string
+			for i := range 3 {
+				node := &forwardingNode{role: "follower", values: &values}
+				if i == leader {
+					node.role = "leader"
+				}
+				server := httptest.NewServer(node)
+				t.Cleanup(server.Close)
+				nodes = append(nodes, node)
+				targets = append(targets, server.URL)
+			}
+
+			// On a busy host, a short load can end before it has connected to the leader.
+			poll.Longer(t, "the load at the leader, or a warning", 200*time.Millisecond, func(d time.Duration) bool {
+				_, stdout, stderr := runInProcess(t.Context(), "load", "--system", file, "--closed", "-c", "1",
+					"--targets", strings.Join(targets, ","), "-w", "0s", "-d", d.String(), "-q")
+				t.Log(stdout, stderr)
+
+				warned := strings.Contains(stdout, "may have gone to a follower")
+				if leader == noLeader {
+					return warned
+				}
+				return !warned && nodes[leader].loadWrites.Load() > 0
+			})
+		})
+	}
+}
