@@ -14,12 +14,12 @@ func TestComparedSystemsGetEqualConditions(t *testing.T) {
 	const both = "--system etcd,raftmark "
 	// The election timeouts with and without faults, and the connections and the length of the closed loop.
 	for _, c := range []struct{ args, want string }{
-		{both, "1000|1000|per-client|15s"},
-		{"-L system=raftmark,etcd", "1000|1000|per-client|15s"},
+		{both, "1000|1000|per-client|18s"},
+		{"-L system=raftmark,etcd", "1000|1000|per-client|18s"},
 		{both + "--set election_timeout=300 --conns auto -d 3s", "300|300|auto|3s"},
 		{both + "-L election_timeout=300 --payload 16KiB", "300|300|per-client|2s"},
 		{both + "--budget 2m40s", "1000|1000|per-client|6s"},
-		{"--system redis,raftmark", "||per-client|15s"},
+		{"--system redis,raftmark", "||per-client|18s"},
 		{"--system nats,etcd", "|||2s"},
 		{"--system raftmark -d 1s", "|||1s"},
 	} {

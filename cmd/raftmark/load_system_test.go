@@ -72,18 +72,22 @@ func TestLoadWithSystemFileGoesToTheLeader(t *testing.T) {
 				targets = append(targets, server.URL)
 			}
 
-			// On a busy host, a short load can end before it has connected to the leader.
-			poll.Longer(t, "the load at the leader, or a warning", 200*time.Millisecond, func(d time.Duration) bool {
-				_, stdout, stderr := runInProcess(t.Context(), "load", "--system", file, "--closed", "-c", "1",
+			var stdout string
+			var total int32
+			poll.Longer(t, "50 writes", 200*time.Millisecond, func(d time.Duration) bool {
+				_, stdout, _ = runInProcess(t.Context(), "load", "--system", file, "--closed", "-c", "1",
 					"--targets", strings.Join(targets, ","), "-w", "0s", "-d", d.String(), "-q")
-				t.Log(stdout, stderr)
-
-				warned := strings.Contains(stdout, "may have gone to a follower")
-				if leader == noLeader {
-					return warned
-				}
-				return !warned && nodes[leader].loadWrites.Load() > 0
+				total = nodes[0].loadWrites.Load() + nodes[1].loadWrites.Load() + nodes[2].loadWrites.Load()
+				return total >= 50
 			})
+
+			if warned := strings.Contains(stdout, "may have gone to a follower"); warned != (leader == noLeader) {
+				t.Errorf("warning about a follower: got %v, want %v; output:\n%s", warned, !warned, stdout)
+			}
+			// Writes go to another node until the load has connected to the leader.
+			if leader != noLeader && nodes[leader].loadWrites.Load() <= total/2 {
+				t.Errorf("the leader got %d of %d writes, want most of them", nodes[leader].loadWrites.Load(), total)
+			}
 		})
 	}
 }

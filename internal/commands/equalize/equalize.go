@@ -125,7 +125,7 @@ func driversOf(s *bench.Scenario, files []*systemfile.File) (drivers []string) {
 const (
 	// A run is sized for a host that takes writeCost per write, plus byteCost per byte of its value. If the host is
 	// slower, the report warns that the run was too short.
-	writeCost = 50 * time.Microsecond
+	writeCost = 100 * time.Microsecond
 	byteCost  = 50 * time.Nanosecond
 
 	lengthMax = 30 * time.Second

@@ -35,4 +35,5 @@ disclose:
     - fills 64 MiB of log files before it serves, which makes fsync faster
     - applies writes to a 128 MiB write-back cache, which also serves reads, and replays its log after a crash
     - replies once any majority has synced a write, even if the leader's own fsync is still in progress
+    - sends a new commit index only with the next append or heartbeat, and lets followers apply small batches every 5 ms
     - was optimized with this benchmark, and with loads like this one
