@@ -19,15 +19,23 @@ import (
 // A run stores 1.28 MB, which take 1.76 MB of the buffer. It returns the directories of the overview and its part.
 func writeSystems(t *testing.T, flushBytes int64, findings ...result.Finding) (dir, part string) {
 	t.Helper()
+	return writeEditedSystems(t, flushBytes, func(*result.Arm) {}, findings...)
+}
+
+// writeEditedSystems is like writeSystems, and lets edit change the runs of each arm.
+func writeEditedSystems(t *testing.T, flushBytes int64, edit func(*result.Arm),
+	findings ...result.Finding,
+) (dir, part string) {
+	t.Helper()
 	m := reporttest.Matrix{Axes: []string{"system=other,raftmark"}, Runs: 6, Findings: findings}
 	m.Systems = []result.System{
-		{Arm: "system=other", Name: "other", Driver: "http", Features: "has watches"},
+		{Arm: "system=other", Name: "other", Driver: "http", Features: "has watches", DriverMaxPerS: 12_000},
 		{Arm: "system=raftmark", Name: "raftmark", Driver: "resp", Tuning: []string{"holds writes"}, FlushBytes: flushBytes},
 	}
 	m.Systems[1].EntryBytes = 48
 	m.Edit = func(a *result.Arm) {
 		a.Config["capacity"] = map[string]any{"clients": []any{32.0}}
-		a.Config["load"] = map[string]any{"key_dist": "hashed", "payload": "128B"}
+		a.Config["load"] = map[string]any{"key_dist": "hashed", "payload": "128B", "conns": "per-client"}
 		a.Safety.Acked = 60_000
 		a.Connections.Record(32, 1)
 		for run, points := range a.ClosedRuns {
@@ -39,6 +47,7 @@ func writeSystems(t *testing.T, flushBytes int64, findings ...result.Finding) (d
 				p.P50Us *= 1.38
 			}
 		}
+		edit(a)
 		a.Closed = result.ClosedMedians(a.ClosedRuns)
 	}
 
@@ -102,6 +111,7 @@ func TestCaveatsAccompanyComparedSystemsEverywhere(t *testing.T) {
 		for _, want := range []string{
 			"other has watches", "tuning of raftmark", "http for other", "Each system: up to 32 connections, not pipelined",
 			"throughput of raftmark may omit the cost of flushing", "load generator may have limited",
+			"it reaches 12,000 ops/s for other",
 		} {
 			if n := strings.Count(oneLine(text), want); n != 1 {
 				t.Errorf("%s: got %q %d times, want once", place, want, n)
@@ -110,7 +120,7 @@ func TestCaveatsAccompanyComparedSystemsEverywhere(t *testing.T) {
 	}
 
 	reporttest.Contains(t, reporttest.Read(t, whole.Page), "raftmark holds writes", "not ranked: 1.23",
-		"not ranked: 1.38")
+		"not ranked: 1.38", "in a closed loop (a connection per client; not ranked)")
 	reporttest.Contains(t, whole.Document.Title, "!higher peak throughput")
 }
 
@@ -154,4 +164,18 @@ func TestLatencyOfComparedSystemsStatesTheShareOfTheClient(t *testing.T) {
 		reporttest.Contains(t, strings.Join(r.Document.Cautions, " "), "its median write takes")
 		reporttest.Contains(t, reporttest.Read(t, r.Page), "sends each request to the leader first")
 	}
+}
+
+func TestLatenciesAtPeaksWithDifferentClientsAreNotRanked(t *testing.T) {
+	t.Parallel()
+	dir, _ := writeEditedSystems(t, 1_500_000, func(a *result.Arm) {
+		for run, points := range a.ClosedRuns {
+			more := points[0]
+			more.Proposers *= 4
+			more.PerS *= map[string]float64{"system=other": 0.5, "system=raftmark": 2}[a.Name]
+			a.ClosedRuns[run] = []result.ClosedPoint{points[0], more}
+		}
+	})
+	reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline), "raftmark has 2.5 times the peak throughput",
+		"because the peaks have different numbers of clients", "!but 38% higher median latency")
 }

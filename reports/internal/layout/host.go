@@ -20,8 +20,19 @@ func StealCaution(all ...*model.Study) []string {
 	if percent < stealCaution {
 		return nil
 	}
-	return []string{fmt.Sprintf("The hypervisor took %.0f%% of the CPU time (steal), which lowers throughput and raises "+
-		"latency. Measure again later, or on dedicated CPUs.", percent)}
+
+	where := ""
+	names := format.DistinctOf(all, func(s *model.Study) string { return s.Manifest.Name })
+	if len(names) > 1 {
+		where = " in " + format.Listed(format.DistinctOf(all, func(s *model.Study) string {
+			if _, own := worstWarning([]*model.Study{s}, finding.CPUSteal, "percent"); own < stealCaution {
+				return ""
+			}
+			return "`" + s.Manifest.Name + "`"
+		}))
+	}
+	return []string{fmt.Sprintf("The hypervisor took up to %.0f%% of the CPU time (steal)%s, which lowers throughput "+
+		"and raises latency. Measure again later, or on dedicated CPUs.", percent, where)}
 }
 
 // worstWarning returns the warning with the given code whose named value is the largest.

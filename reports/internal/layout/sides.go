@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -88,7 +89,8 @@ func (all Sides) Cautions() []string {
 	}
 	return format.Distinct(slices.Concat(
 		all.SharedCautions(),
-		[]string{all.timeoutCaution(), all.connectionsCaution(), all.sharedCPUCaution(), all.DriverCaution()},
+		[]string{all.timeoutCaution(), all.connectionsCaution(), all.sharedCPUCaution()},
+		[]string{all.DriverCaution(), all.driverRateCaution()},
 		format.DistinctOf(all, side.flushCaution),
 		all.warnings(),
 	)...)
@@ -206,6 +208,16 @@ func (all Sides) DriverCaution() string {
 		measured.each(func(o side) string { return format.Time(o.DriverP50Us) }) + "."
 }
 
+// driverRateCaution states the maximum rate of each protocol's client, which bounds a throughput.
+func (all Sides) driverRateCaution() string {
+	measured := slices.DeleteFunc(slices.Clone(all), func(o side) bool { return !o.atPeak() || o.DriverMaxPerS == 0 })
+	if !all.differ(side.driver) || len(measured) == 0 {
+		return ""
+	}
+	return "The benchmark's client also limits the throughputs. Against a server that does no work, it reaches " +
+		measured.each(func(o side) string { return format.Ops(o.DriverMaxPerS) }) + "."
+}
+
 // flushesMin is the number of write buffers that a run must fill for the last, unflushed one to be negligible.
 const flushesMin = 20
 
@@ -271,6 +283,10 @@ func (all Sides) Section() page.Section {
 	if !slices.ContainsFunc(all, func(o side) bool { return o.Routing != "leader" }) {
 		items = append(items, "The client sends each request to the leader first. Its rules for retries and failover "+
 			"may differ from those of the systems' own clients.")
+	}
+
+	if slices.ContainsFunc(all, func(o side) bool { return anyHas([]*model.Study{o.study}, finding.InSlices) }) {
+		items = append(items, "In interleaved slices, the idle cluster keeps running on the same CPUs and disk.")
 	}
 
 	return page.Section{

@@ -388,10 +388,14 @@ func contrastTable(base, side string, all []contrast) *table.Table {
 			outcome.Tone = table.Bad
 		}
 		outcome.Text += ": " + strings.ReplaceAll(c.Brief(), ", ", ",\u00a0")
-		if c.key.Name == metric.SlowestOf100 {
+		switch c.key.Name {
+		case metric.SlowestOf100:
 			t.Caption += " The tail is the slowest of each 100 operations."
-		}
-		if c.key.Name == metric.Outage {
+		case metric.CPU:
+			t.Caption += " The CPU time is that of all nodes at the peak."
+		case metric.PeakMemory:
+			t.Caption += " The memory is a node's maximum under the light load."
+		case metric.Outage:
 			t.Caption += " The outages are medians, and their ratio compares the geometric means of the kills."
 		}
 		t.Add(table.Of(c.label), table.Of(c.base), table.Of(c.own), outcome)

@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/faults"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -40,8 +41,10 @@ func (p Part) outage(d *page.Excerpt) {
 		hinted = nil
 	}
 
-	negligible := layout.SidesOf(p.Study).DriverCaution() // this answer quotes no latency
-	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { return c == negligible })
+	// This answer quotes no latency, and readers would apply these cautions to the latencies of another part.
+	aboutLatency := slices.Concat(d.TailCautions, steady.Unsteady(p.Study))
+	aboutLatency = append(aboutLatency, layout.SidesOf(p.Study).DriverCaution())
+	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { return slices.Contains(aboutLatency, c) })
 
 	difference, brief := p.outageDifference(plain)
 	if outages := each(plain, medianOutage); outages != "" && p.Arms[0].Steady != nil {
@@ -89,8 +92,9 @@ func (p Part) outageDifference(arms []*model.Arm) (sentence, brief string) {
 		brief = " (equivalent within 10%)"
 	}
 
-	return fmt.Sprintf("%s: the ratio of the geometric means, %s ÷ %s, is %s.", verdict, name(arms[1]), name(arms[0]),
-		c.Brief()), brief
+	kills := len(arms[0].Outages(result.KindLeaderKill)) + len(arms[1].Outages(result.KindLeaderKill))
+	return fmt.Sprintf("%s: the ratio of the geometric means, %s ÷ %s, is %s, from %s in total.", verdict,
+		name(arms[1]), name(arms[0]), c.Brief(), format.Plural(kills, "kill")), brief
 }
 
 // outages draws the outage of each trial.

@@ -56,7 +56,7 @@ func (p Part) peak(d *page.Excerpt) {
 	}
 
 	rate := func(a *model.Arm) string { return texts[a] }
-	d.Key = p.key("peak throughput of "+clients+" in a closed loop", p.Arms, rate)
+	d.Key = p.key("peak throughput of "+clients+" in a closed loop"+p.peakTerms(), p.Arms, rate)
 	d.Title = p.sentence(fmt.Sprintf("without a latency limit, %s in a closed loop reach a peak of %s",
 		clients, cmp.Or(each(p.Arms, rate), "nothing")))
 	var ratios []string

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
@@ -44,6 +46,26 @@ func measuredDifferences(base, side string, all []contrast) string {
 		text += " Not ranked: " + side + " has " + format.Listed(format.DistinctOf(unranked, contrast.change)) + "."
 	}
 	return text
+}
+
+// peakTerms qualifies the peak throughputs of different systems where they appear without their cautions.
+func (p Part) peakTerms() string {
+	if layout.SidesOf(p.Study) == nil {
+		return ""
+	}
+
+	var terms []string
+	if p.Setting("load.conns") == connpool.PerClient {
+		terms = append(terms, "a connection per client")
+	}
+	if slices.ContainsFunc(p.contrasts(nil, metric.Throughput), func(c contrast) bool { return c.unranked != "" }) {
+		terms = append(terms, "not ranked")
+	}
+
+	if len(terms) == 0 {
+		return ""
+	}
+	return " (" + strings.Join(terms, "; ") + ")"
 }
 
 // repeatCautions gives the summary of a comparison the cautions of the answers whose numbers it repeats.
