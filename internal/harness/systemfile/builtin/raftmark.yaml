@@ -32,6 +32,7 @@ disclose:
     - >
       sets GOMAXPROCS to 1 and holds requests for up to 4 ms to enlarge its batches, if its nodes use loopback
       addresses on a host with no more CPUs than nodes (setting GOMAXPROCS in the environment turns both off)
+    - raises its timer slack to 500 µs on Linux if its nodes use loopback addresses, so the Go runtime wakes less often
     - fills 64 MiB of log files before it serves, which makes fsync faster
     - applies writes to a 128 MiB write-back cache, which also serves reads, and replays its log after a crash
     - replies once any majority has synced a write, even if the leader's own fsync is still in progress
