@@ -166,6 +166,26 @@ func TestLatencyOfComparedSystemsStatesTheShareOfTheClient(t *testing.T) {
 	}
 }
 
+func TestOutageAnswerHasNoCautionsAboutLatency(t *testing.T) {
+	need.Checkout(t, "..")
+	need.FullSuite(t)
+	t.Parallel()
+	const name = "20270103T134721Z-"
+	root := t.TempDir()
+	for _, part := range []string{"overview", "latency", "standard", "capacity"} {
+		if err := os.CopyFS(filepath.Join(root, name+part), os.DirFS("../docs/results/"+name+part)); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	cautions := map[string]string{}
+	for _, a := range reporttest.Render(t, filepath.Join(root, name+"overview")).Document.Answers {
+		cautions[a.Question] = strings.Join(a.Findings[0].Cautions, " ")
+	}
+	reporttest.Contains(t, cautions[overview.QuestionLatency], "The latency of raftmark may omit", "Stalls of")
+	reporttest.Contains(t, cautions[overview.QuestionFailover], "!latenc", "!Stalls of")
+}
+
 func TestLatenciesAtPeaksWithDifferentClientsAreNotRanked(t *testing.T) {
 	t.Parallel()
 	dir, _ := writeEditedSystems(t, 1_500_000, func(a *result.Arm) {

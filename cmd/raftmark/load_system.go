@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/commands/loadcommand"
+	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -69,7 +70,7 @@ func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {
 		return nil, err
 	}
 
-	settings := &systemSettings{System: l.file.Name, Driver: l.file.Driver(l.vars), Addrs: reach.Addrs}
+	settings := systemSettings{System: l.file.Name, Driver: l.file.Driver(l.vars), Addrs: reach.Addrs}
 	vars := l.file.Vars()
 	maps.Copy(vars, l.vars)
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
@@ -80,15 +81,18 @@ func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {
 		return product.Verify(ctx, product.Product{Position: l.file.Position}, cluster, nodes, false)
 	}
 	target := failover.New(nodes, product.Dialer(cluster, reach.Pool), reach.Clock)
-	return systemTarget{target, cluster, settings, verify}, nil
+	return systemTarget{target, cluster, settings, verify, l.file.HasLeaderQuery(), new(error)}, nil
 }
 
 // systemTarget implements loadcommand.Target for a system file.
 type systemTarget struct {
 	*failover.Target
 	cluster  product.Cluster
-	settings *systemSettings
+	settings systemSettings
 	verify   func(context.Context) error
+
+	hasLeaderQuery bool
+	queryErr       *error // why the first leader query failed, if it did
 }
 
 // WaitReady implements loadcommand.Target. Its error lists the system file's variables, because their defaults may not
@@ -98,8 +102,8 @@ func (t systemTarget) WaitReady(ctx context.Context) error {
 	if err == nil {
 		err = t.verify(ctx)
 	}
-	if err == nil {
-		t.settings.ToLeader = t.PreferLeader(ctx, t.cluster.State)
+	if err == nil && t.hasLeaderQuery {
+		*t.queryErr = t.PreferLeader(ctx, t.cluster.State)
 	}
 	if err == nil || t.Err() != nil || len(t.settings.Vars) == 0 {
 		return err
@@ -117,26 +121,39 @@ func (systemTarget) Reentrant(outer loadgen.Target) bool {
 func (t systemTarget) InfoServers() []eviction.Server { return eviction.ServersOf(t.cluster) }
 
 func (t systemTarget) Leader() string {
-	if n, ok := t.Serving(); ok {
+	if n, ok := t.Serving(); ok && !t.missesLeader() {
 		return n.Address(0)
 	}
 	return ""
 }
 
-func (t systemTarget) Settings() any { return *t.settings }
-func (t systemTarget) Close() error  { return errors.Join(t.Target.Close(), t.cluster.Close()) }
+// missesLeader reports whether the system has a leader, but no target is known to be it.
+func (t systemTarget) missesLeader() bool { return t.hasLeaderQuery && !t.KnowsLeader() }
+
+func (t systemTarget) Settings() any {
+	settings := t.settings
+	if t.missesLeader() {
+		settings.Warning = "no target reports that it leads, so the load may have gone to a follower"
+	}
+	if err := *t.queryErr; err != nil {
+		settings.Warning += ": " + exit.OneLine(err).Error()
+	}
+	return settings
+}
+
+func (t systemTarget) Close() error { return errors.Join(t.Target.Close(), t.cluster.Close()) }
 
 type systemSettings struct {
 	System, Driver string
 	Addrs          []string
 	Vars           []string `json:",omitempty"` // NAME=VALUE
-	ToLeader       bool     // the load follows the leader among the targets
+	Warning        string   `json:",omitempty"`
 }
 
 func (s systemSettings) String() string {
 	text := fmt.Sprintf("system %s, %s driver", s.System, s.Driver)
-	if !s.ToLeader {
-		text += "; no target reports that it leads, so the load may have gone to a follower"
+	if s.Warning != "" {
+		text += "; " + s.Warning
 	}
 	return text
 }

@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,39 +49,51 @@ func Route(ctx context.Context, client system.Client, routing string, look func(
 // StateQuery returns the role of a node, as [product.Cluster] does.
 type StateQuery func(context.Context, product.Node) (product.State, error)
 
-// PreferLeader is like [Route] with the routing leader, for nodes that may be only a part of their cluster. It queries
-// them once, and reports whether one of them is the leader. Otherwise, the target stays without a routing.
-func (t *Target) PreferLeader(ctx context.Context, state StateQuery) bool {
-	var tracker system.Tracker
+// PreferLeader is like [Route] with the routing leader, for nodes that may be only a part of their cluster. If none of
+// them leads at the first query, the target stays without a routing, and PreferLeader returns a node's error, if any.
+func (t *Target) PreferLeader(ctx context.Context, state StateQuery) error {
+	tracker := system.Tracker{KeepIncumbent: true}
+	var errs []error
 	update := t.routeUpdater(product.RouteLeader, func(ctx context.Context) []system.Seen {
-		return tracker.Observe(t.queryStates(ctx, state))
+		var states []*product.State
+		states, errs = t.queryStates(ctx, state)
+		return tracker.Observe(states)
 	})
 	if !update(ctx) {
 		t.routes.Store(nil)
-		return false
+		return cmp.Or(errs...)
 	}
 
 	t.keepUpdating(update)
-	return true
+	return nil
 }
 
-// queryStates queries all nodes concurrently. The state of a node that fails to answer is nil.
-func (t *Target) queryStates(ctx context.Context, state StateQuery) []*product.State {
+// KnowsLeader reports whether the latest query of a routing found the leader.
+func (t *Target) KnowsLeader() bool {
+	r := t.routes.Load()
+	return r != nil && r.leader >= 0
+}
+
+// queryStates queries all nodes concurrently. A node that does not answer has an error instead of a state.
+func (t *Target) queryStates(ctx context.Context, state StateQuery) ([]*product.State, []error) {
 	ctx, cancel := context.WithTimeout(ctx, lookEvery)
 	defer cancel()
 
 	states := make([]*product.State, len(t.nodes))
+	errs := make([]error, len(t.nodes))
 	var queries sync.WaitGroup
 	for i, e := range t.nodes {
 		queries.Go(func() {
 			if s, err := state(ctx, e.node); err == nil || errors.Is(err, product.ErrBehind) {
 				states[i] = &s
+			} else {
+				errs[i] = err
 			}
 		})
 	}
 
 	queries.Wait()
-	return states
+	return states, errs
 }
 
 // routeUpdater returns a function that sets the routes from the nodes' current roles, and reports whether the routing
@@ -89,6 +102,10 @@ func (t *Target) routeUpdater(routing string, look func(context.Context) []syste
 	trustedAt := make([]uint64, len(t.nodes)) // the leader at the time when each node was last trusted
 	return func(ctx context.Context) bool {
 		seen := look(ctx)
+		if t.open.Err() != nil { // Close has interrupted the query
+			return false
+		}
+
 		leader, _ := system.LeaderOf(seen) // 0 if there is none
 		for _, s := range seen {
 			if i := s.Node - 1; leader != 0 && trustedAt[i] != leader {

@@ -160,3 +160,49 @@ func TestRoutingToAllNodesSkipsUnavailableNode(t *testing.T) {
 		}
 	})
 }
+
+func TestPreferLeaderKeepsTheIncumbentAndFollowsAnElection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startRoutedCluster(t, product.RouteAny)
+		var claims sync.Map // the IDs of the nodes that report that they lead
+		claims.Store(2, true)
+		err := c.PreferLeader(t.Context(), func(_ context.Context, n product.Node) (product.State, error) {
+			_, leads := claims.Load(n.ID)
+			return product.State{Leads: leads, Follows: !leads}, nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		check := func(when string, leader int) {
+			c.runLoad() // the roles are queried again meanwhile
+			if got := c.runLoad(); got[leader] != 60 || !c.KnowsLeader() {
+				t.Errorf("%s: got writes per node %v, want all at node %d", when, got, leader)
+			}
+		}
+		check("at the start", 2)
+		claims.Store(3, true)
+		check("with a second claim", 2)
+		claims.Delete(2)
+		check("after the election", 3)
+
+		claims.Clear()
+		if got := c.runLoad(); got[3] != 60 || c.KnowsLeader() {
+			t.Errorf("without a leader: got writes per node %v and KnowsLeader %v, want all at node 3 and false", got,
+				c.KnowsLeader())
+		}
+	})
+}
+
+func TestPreferLeaderReturnsTheErrorOfAFailedQuery(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startRoutedCluster(t, product.RouteAny)
+		want := errors.New("no monitor port")
+		err := c.PreferLeader(t.Context(), func(context.Context, product.Node) (product.State, error) {
+			return product.State{}, want
+		})
+		if !errors.Is(err, want) || c.KnowsLeader() {
+			t.Errorf("got error %v and KnowsLeader %v, want %v and false", err, c.KnowsLeader(), want)
+		}
+	})
+}

@@ -254,6 +254,9 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 	return c, nodes, nil
 }
 
+// HasLeaderQuery reports whether the file has the request "leader".
+func (f *File) HasLeaderQuery() bool { return f.leader != nil }
+
 // AttachWith is like Attach, but uses the given credentials instead of the file's.
 func (f *File) AttachWith(targets []string, credentials access.Credentials) (product.Cluster, []product.Node, error) {
 	attached, nodes, err := f.Attach(nil, targets)

@@ -90,7 +90,7 @@ func (all Sides) Cautions() []string {
 	return format.Distinct(slices.Concat(
 		all.SharedCautions(),
 		[]string{all.timeoutCaution(), all.connectionsCaution(), all.sharedCPUCaution()},
-		[]string{all.DriverCaution(), all.driverRateCaution()},
+		[]string{all.driverLatencyCaution(), all.driverRateCaution()},
 		format.DistinctOf(all, side.flushCaution),
 		all.warnings(),
 	)...)
@@ -193,8 +193,14 @@ func (all Sides) sharedCPUCaution() string {
 		format.Plural(all[0].study.Manifest.Environment.CPUs, "CPU"), disk, format.Listed(costs))
 }
 
-// DriverCaution states the share of the protocols in a latency at a fixed rate.
-func (all Sides) DriverCaution() string {
+// LatencyCautions returns those of [Sides.Cautions] that qualify only a latency at a fixed rate.
+func (all Sides) LatencyCautions() []string {
+	fixedRate := slices.DeleteFunc(slices.Clone(all), side.atPeak)
+	return append(format.DistinctOf(fixedRate, side.flushCaution), all.driverLatencyCaution())
+}
+
+// driverLatencyCaution states the share of the protocols in a latency at a fixed rate.
+func (all Sides) driverLatencyCaution() string {
 	irrelevant := func(o side) bool { return o.atPeak() || o.arm.Steady == nil }
 	if !all.differ(side.driver) || slices.ContainsFunc(all, irrelevant) {
 		return ""

@@ -42,8 +42,7 @@ func (p Part) outage(d *page.Excerpt) {
 	}
 
 	// This answer quotes no latency, and readers would apply these cautions to the latencies of another part.
-	aboutLatency := slices.Concat(d.TailCautions, steady.Unsteady(p.Study))
-	aboutLatency = append(aboutLatency, layout.SidesOf(p.Study).DriverCaution())
+	aboutLatency := slices.Concat(d.TailCautions, steady.Unsteady(p.Study), layout.SidesOf(p.Study).LatencyCautions())
 	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { return slices.Contains(aboutLatency, c) })
 
 	difference, brief := p.outageDifference(plain)
