@@ -21,18 +21,18 @@ func StealCaution(all ...*model.Study) []string {
 		return nil
 	}
 
-	where := ""
-	names := format.DistinctOf(all, func(s *model.Study) string { return s.Manifest.Name })
-	if len(names) > 1 {
-		where = " in " + format.Listed(format.DistinctOf(all, func(s *model.Study) string {
+	amount := fmt.Sprintf("%.0f%% of the CPU time (steal)", percent)
+	if len(format.DistinctOf(all, func(s *model.Study) string { return s.Manifest.Name })) > 1 {
+		affected := format.DistinctOf(all, func(s *model.Study) string {
 			if _, own := worstWarning([]*model.Study{s}, finding.CPUSteal, "percent"); own < stealCaution {
 				return ""
 			}
 			return "`" + s.Manifest.Name + "`"
-		}))
+		})
+		amount = "up to " + amount + " in " + format.Listed(affected)
 	}
-	return []string{fmt.Sprintf("The hypervisor took up to %.0f%% of the CPU time (steal)%s, which lowers throughput "+
-		"and raises latency. Measure again later, or on dedicated CPUs.", percent, where)}
+	return []string{"The hypervisor took " + amount + ", which lowers throughput and raises latency. Measure again " +
+		"later, or on dedicated CPUs."}
 }
 
 // worstWarning returns the warning with the given code whose named value is the largest.
