@@ -1,7 +1,6 @@
 package trials
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -15,21 +14,18 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// The cluster has recovered once the last recoveredWindow has at least recoveredShare of the expected acknowledgements,
-// and their p99 response time is close to that of the steady phase.
-const (
-	recoveredWindow = 400 * time.Millisecond
-	recoveredShare  = 0.8
-)
-
 // pausedTimeout bounds a status poll while a node is paused.
 const pausedTimeout = 250 * time.Millisecond
 
 // releaseLimit is the timeout for healing the fault of an aborted trial.
 const releaseLimit = 2 * time.Second
 
-// errNotSettled skips the remaining trials of a run, because trials on an unhealthy cluster would not be comparable.
-var errNotSettled = errors.New("the cluster did not settle within trial.recover")
+// notSettledError skips the remaining trials of a run, because trials on an unhealthy cluster would not be comparable.
+type notSettledError struct{ reason string }
+
+func (e notSettledError) Error() string {
+	return "the cluster did not settle within trial.recover: " + e.reason
+}
 
 // runTrials runs the trials of all fault kinds in a seeded random order.
 func (r *trials) runTrials(ctx context.Context) error {
@@ -64,8 +60,8 @@ func (r *trials) runTrials(ctx context.Context) error {
 				r.Progress.Note("%s", faultLine(&t, r.Recent))
 			}
 		}
-		if errors.Is(err, errNotSettled) {
-			r.Report(finding.NotSettled, finding.Values{"done": i, "trials": len(kinds)})
+		if notSettled, ok := errors.AsType[notSettledError](err); ok {
+			r.Report(finding.NotSettled, finding.Values{"done": i, "trials": len(kinds), finding.Detail: notSettled.reason})
 			return nil
 		}
 		if err != nil {
@@ -159,8 +155,8 @@ func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) 
 	}
 
 	healed := r.Clock.Now()
-	recovered, err := r.recovered(ctx, healed, &t.caughtUp)
-	if recovered {
+	unmet, err := r.awaitRecovery(ctx, healed, &t.caughtUp)
+	if unmet == "" {
 		t.recover = r.Clock.Now()
 		err = r.drain(ctx, time.Duration(r.Scenario.Trial.Recover)-(t.recover-healed))
 	}
@@ -183,13 +179,13 @@ func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, 
 	}
 
 	var caughtUp time.Duration
-	healthy, err := r.recovered(ctx, 0, &caughtUp)
+	unmet, err := r.awaitRecovery(ctx, 0, &caughtUp)
 	if err != nil {
 		return 0, err
 	}
 
-	if !healthy {
-		return 0, errNotSettled
+	if unmet != "" {
+		return 0, notSettledError{unmet}
 	}
 	if err := await.Pause(ctx, delay); err != nil {
 		return 0, err
@@ -201,7 +197,7 @@ func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, 
 		return ok
 	})
 	if err == nil && !led {
-		err = errNotSettled
+		err = notSettledError{noLeader}
 	}
 	return term, err
 }
@@ -252,46 +248,6 @@ func (r *trials) lookBriefly(ctx context.Context, t *trialRecord) []run.NodeStat
 		ctx = within
 	}
 	return r.Look(ctx)
-}
-
-// recovered waits until all nodes have applied the entries that were committed at the time of the call, and throughput
-// and latency match the steady phase. It ignores acknowledgements that are older than since. It returns false if
-// trial.recover expires. It sets *at to the time when the nodes caught up.
-func (r *trials) recovered(ctx context.Context, since time.Duration, at *time.Duration) (bool, error) {
-	*at = observe.Never
-	commit := uint64(0)
-	return await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
-		statuses := r.Look(ctx)
-		leader, ok := run.LeaderOf(statuses)
-		if !ok {
-			return false
-		}
-		commit = cmp.Or(commit, leader.Commit)
-		if !run.CaughtUp(statuses, r.Scenario.Nodes, commit) {
-			return false
-		}
-		if *at == observe.Never {
-			*at = r.Clock.Now()
-		}
-		return r.Clock.Now()-since >= recoveredWindow && r.servedAsBefore()
-	})
-}
-
-// drain waits for the operations that a client still holds although the cluster serves new ones, such as those that it
-// sent to a dead node. It then observes one more recoveredWindow, because the recovery time ends with the last one.
-func (r *trials) drain(ctx context.Context, limit time.Duration) error {
-	r.Recent.Mark(0)
-	_, err := await.Until(ctx, limit, func() bool {
-		return r.Recent.Drained(r.Clock.Now()-recoveredWindow, max(recoveredWindow, r.Baseline.Limit()))
-	})
-	return err
-}
-
-// servedAsBefore reports whether the throughput and p99 of the last recoveredWindow match the steady phase.
-func (r *trials) servedAsBefore() bool {
-	n, p99 := r.Recent.Window(r.Clock.Now() - recoveredWindow)
-	due := r.Baseline.PerS * recoveredWindow.Seconds()
-	return float64(n) >= recoveredShare*due && p99 <= r.Baseline.Limit()
 }
 
 // randomPhase returns a fault's delay, uniform in [0, heartbeat), so that the benchmark's timing does not bias the

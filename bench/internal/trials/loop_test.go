@@ -6,11 +6,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -42,9 +44,9 @@ func TestRecoveryWindowStartsAtHeal(t *testing.T) {
 		r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: healedAt + time.Hour, Done: healedAt + time.Hour})
 	}
 	var caughtUpAt time.Duration
-	ok, err := r.recovered(t.Context(), healedAt, &caughtUpAt)
-	if elapsed := s.clock.Now() - healedAt; !ok || err != nil || elapsed < recoveredWindow {
-		t.Errorf("got recovered = %t and error %v after %v, want recovery after at least %v", ok, err, elapsed,
+	unmet, err := r.awaitRecovery(t.Context(), healedAt, &caughtUpAt)
+	if elapsed := s.clock.Now() - healedAt; unmet != "" || err != nil || elapsed < recoveredWindow {
+		t.Errorf("got condition %q and error %v after %v, want recovery after at least %v", unmet, err, elapsed,
 			recoveredWindow)
 	}
 	if len(s.requestTimes) < 2 || caughtUpAt > s.requestTimes[1] {
@@ -68,9 +70,52 @@ func TestLatencyWithinAcceptedLimitCountsAsRecovered(t *testing.T) {
 		for range c.ackCount {
 			r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: doneAt - c.responseTime, Done: doneAt})
 		}
-		if got := r.servedAsBefore(); got != c.want {
-			t.Errorf("case %+v: got servedAsBefore() = %t, want the value of the case's want field", c, got)
+		if got := r.degradation(); (got == "") != c.want {
+			t.Errorf("case %+v: got degradation %q, want none exactly if the case's want field is true", c, got)
 		}
+	}
+}
+
+// fixedSystem always reports the same statuses.
+type fixedSystem struct {
+	run.System
+	statuses []run.NodeStatus
+}
+
+func (s fixedSystem) Status(context.Context, bool) []run.NodeStatus { return s.statuses }
+
+func TestClusterThatDoesNotSettleIsReportedWithTheReason(t *testing.T) {
+	leader := run.NodeStatus{Node: 1, Leads: true, Commit: 5, Applied: 5}
+	follower := run.NodeStatus{Node: 2, Applied: 5}
+	for _, c := range []struct {
+		statuses []run.NodeStatus
+		ackCount int
+		want     string
+	}{
+		{[]run.NodeStatus{follower}, 400, "no node answered as the leader"},
+		{[]run.NodeStatus{leader}, 400, "only 1 of 2 nodes answered"},
+		{[]run.NodeStatus{leader, {Node: 2, Applied: 4}}, 400, "a node had not applied the committed entries"},
+		{[]run.NodeStatus{leader, follower}, 100, "it served 250 ops/s, against 1000 in the steady phase"},
+		{[]run.NodeStatus{leader, follower}, 400, "p99 was 100.0 ms, above the limit of 10.5 ms"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := scenario.Scenario{Nodes: 2, Faults: []scenario.FaultPlan{{Kind: fault.LeaderKill, Trials: 1}}}
+			s.Trial.Recover = scenario.Duration(time.Second)
+			r := &trials{Run: run.New(s, 1, clock.New(), &experiment.Progress{})}
+			r.Sys = fixedSystem{statuses: c.statuses}
+			r.Recent = &observe.Recent{}
+			r.Baseline = steadyBaseline
+			doneAt := r.Clock.Now() + time.Hour // always inside the recovery window
+			for range c.ackCount {
+				r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: doneAt - 100*ms, Done: doneAt})
+			}
+
+			err := r.runTrials(t.Context())
+			if err != nil || len(r.Findings) != 1 || r.Findings[0].Code != finding.NotSettled ||
+				r.Findings[0].Values[finding.Detail] != c.want {
+				t.Errorf("got findings %+v and error %v, want not-settled with the detail %q", r.Findings, err, c.want)
+			}
+		})
 	}
 }
 
