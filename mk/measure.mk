@@ -36,9 +36,9 @@ bench-redis: build ## compare redis-benchmark with the load generator in alterna
 
 # -rounds N, as for bench-versus-redis, replaces the budget with a number of runs.
 QUORUM_ARGS   = $(patsubst -rounds%,--runs%,$(patsubst --rounds%,--runs%,$(ARGS)))
-QUORUM_LENGTH = $(if $(filter -rounds% --rounds%,$(ARGS)),--interleave slices -w 200ms -d 2s,--budget 5m)
+QUORUM_LENGTH = $(if $(filter -rounds% --rounds%,$(ARGS)),-w 200ms -d 2s,--budget 5m)
 
-bench-versus-quorum: build ## compare write throughput with etcd and with Redis (WAITAOF), in interleaved slices (5 minutes, on Linux); ARGS='--set confirm=wait' uses WAIT, and ARGS='-rounds 5' measures five rounds
+bench-versus-quorum: build ## compare write throughput with etcd and with Redis with WAITAOF (5 minutes, on Linux); ARGS='--set confirm=wait' uses WAIT, and ARGS='-rounds 5' measures five rounds
 	$(BIN) bench capacity --system raftmark,redis,etcd --set round_trips=2 -c 1,64 $(QUORUM_LENGTH) $(QUORUM_ARGS)
 
 bench-versus-redis: build ## run redis-benchmark in interleaved slices against raftmark and a Redis primary with two replicas (4 minutes, on an idle Linux host); ALSO=path adds another build

@@ -32,3 +32,23 @@ func TestComparedSystemsGetEqualConditions(t *testing.T) {
 		}
 	}
 }
+
+// Slices suit only the ratios of clusters whose idle work is alike.
+func TestOverviewMeasuresEachClusterAloneUnlessItComparesSettings(t *testing.T) {
+	race.SkipSequential(t)
+	for args, want := range map[string]string{
+		"":                       "runs",
+		"--interleave slices":    "slices",
+		"--budget 4m":            "slices",
+		"-L log=pebble,segments": "slices",
+		"--system etcd,raftmark": "runs",
+		"--system etcd,raftmark --interleave slices": "slices",
+	} {
+		parts, _ := overviewParts(t, strings.Fields(args)...)
+		for _, name := range []string{overview.Latency, overview.Capacity} {
+			if got := parts[name].Interleave; got != want {
+				t.Errorf("%q: part %s: got interleave %q, want %q", args, name, got, want)
+			}
+		}
+	}
+}

@@ -123,8 +123,7 @@ func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 
 // equalizeSystems gives compared systems equal conditions, where neither the flags nor the named scenario set them.
 func (f *benchFlags) equalizeSystems(cmd *cobra.Command, name string, s *bench.Scenario) {
-	mayLengthen := bench.BuiltinYAML(name) != nil && !f.given(cmd)("duration")
-	if note := equalize.Systems(s, f.system.files, mayLengthen); note != "" {
+	if note := equalize.Systems(s, f.system.files, bench.BuiltinYAML(name) != nil, f.given(cmd)); note != "" {
 		f.notes = append(f.notes, s.Name+": "+note)
 	}
 }

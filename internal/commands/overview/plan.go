@@ -50,6 +50,7 @@ func (p Plan) Adapt(s *bench.Scenario) {
 	}
 	if p.budgeted(s.Name) {
 		s.Runs = 1
+		s.Interleave = "slices"
 		s.Steady = bench.Duration(2 * time.Second) // a round's start and checks take as long
 	}
 	if p.Compared != "" && s.Name == overview.Standard {

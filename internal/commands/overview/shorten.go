@@ -9,11 +9,12 @@ import (
 )
 
 // Shorten reduces the built-in scenario of a part to what the overview's page shows, so that all parts together take
-// about six minutes.
+// about six minutes. The page leads with absolute numbers, so each cluster is measured alone, in whole runs.
 func Shorten(s *bench.Scenario) {
 	switch s.Name {
 	case overview.Latency: // the same measured time, with one start less
 		s.Runs = 5
+		s.Interleave = "runs"
 		s.Steady = bench.Duration(2400 * time.Millisecond)
 
 	case overview.Throughput, overview.Loaded: // one search per transport takes minutes, and cannot rank them
@@ -32,7 +33,7 @@ func Shorten(s *bench.Scenario) {
 		s.Axes = map[string][]string{"transport": {"tcp", "tls", "quic"}}
 		s.Capacity.Clients = []int{256}
 		s.Runs = 5
-		s.Interleave = "slices"
+		s.Interleave = "runs"
 		s.Warmup, s.Steady = bench.Duration(100*time.Millisecond), bench.Duration(time.Second)
 
 	case overview.Batching:

@@ -8,7 +8,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -289,10 +288,6 @@ func (all Sides) Section() page.Section {
 	if !slices.ContainsFunc(all, func(o side) bool { return o.Routing != "leader" }) {
 		items = append(items, "The client sends each request to the leader first. Its rules for retries and failover "+
 			"may differ from those of the systems' own clients.")
-	}
-
-	if slices.ContainsFunc(all, func(o side) bool { return anyHas([]*model.Study{o.study}, finding.InSlices) }) {
-		items = append(items, "In interleaved slices, the idle cluster keeps running on the same CPUs and disk.")
 	}
 
 	return page.Section{

@@ -36,3 +36,11 @@ func TestHighCPUStealAddsCaution(t *testing.T) {
 		}
 	}
 }
+
+func TestSlicesAddCautionAboutIdleClusters(t *testing.T) {
+	r := &result.Result{}
+	r.Summary.Findings = []result.Finding{result.NewFinding(finding.InSlices, 0, nil)}
+	if got := HostCautions(model.New(r)); len(got) != 1 || !strings.Contains(got[0], "--interleave runs") {
+		t.Errorf("got cautions %q, want one that names --interleave runs", got)
+	}
+}
