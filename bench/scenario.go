@@ -218,7 +218,7 @@ import (
 //   - Capacity.Clients []int (capacity.clients): Concurrency levels to measure, in this order and on the same cluster.
 //     Default: [1, 64, 1024].
 //   - Capacity.ClientsMax int (capacity.clients_max): Adds levels with four times the clients, up to this number, until
-//     the throughput levels off. The first round decides for all arms and rounds. Default: 0.
+//     the throughput levels off. The first run decides for all arms and rounds. Default: 0.
 //   - Closed *Closed (closed): A closed loop that proposes directly to Raft, without the client port. Requires
 //     placement inproc. Replaces load, steady and faults.
 //   - Closed.Proposers []int (closed.proposers): Concurrency levels to measure. Default: [1, 64, 256, 1024].

@@ -2,9 +2,11 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
@@ -49,6 +51,25 @@ func TestOverviewMeasuresEachClusterAloneUnlessItComparesSettings(t *testing.T) 
 			if got := parts[name].Interleave; got != want {
 				t.Errorf("%q: part %s: got interleave %q, want %q", args, name, got, want)
 			}
+		}
+	}
+}
+
+func TestComparedSystemsUseSlicesOnlyOnRequest(t *testing.T) {
+	race.SkipSequential(t)
+	dir := writeFiles(t, map[string]string{"own.yaml": "name: own\ninterleave: slices\n", "plain.yaml": "name: own\n"})
+	for name, want := range map[string]string{
+		"latency":                        "runs",
+		filepath.Join(dir, "plain.yaml"): "runs",
+		filepath.Join(dir, "own.yaml"):   "slices",
+	} {
+		s, err := bench.LoadScenario(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		f := benchFlags{system: systemFlags{names: []string{"etcd", "raftmark"}}}
+		if err := f.onSystems(name, &s); err != nil || s.Interleave != want {
+			t.Errorf("%s: got interleave %q and error %v, want %q", name, s.Interleave, err, want)
 		}
 	}
 }

@@ -100,6 +100,7 @@ func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 			return err
 		}
 	}
+	equalize.UseWholeRuns(s, files, bench.BuiltinYAML(name) != nil)
 
 	for _, text := range f.system.set {
 		key, value, ok := strings.Cut(text, "=")
@@ -123,7 +124,8 @@ func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 
 // equalizeSystems gives compared systems equal conditions, where neither the flags nor the named scenario set them.
 func (f *benchFlags) equalizeSystems(cmd *cobra.Command, name string, s *bench.Scenario) {
-	if note := equalize.Systems(s, f.system.files, bench.BuiltinYAML(name) != nil, f.given(cmd)); note != "" {
+	mayLengthen := bench.BuiltinYAML(name) != nil && !f.given(cmd)("duration")
+	if note := equalize.Systems(s, f.system.files, mayLengthen); note != "" {
 		f.notes = append(f.notes, s.Name+": "+note)
 	}
 }

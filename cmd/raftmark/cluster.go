@@ -32,6 +32,8 @@ const (
 	clusterPoll = 200 * time.Millisecond
 	// clusterRestartDelay is the delay before an exited node is restarted. It gives the user time to observe the failover.
 	clusterRestartDelay = 3 * time.Second
+	// clusterReadyTimeout is how long a start may take. It is long because a busy host or a slow disk delays the nodes.
+	clusterReadyTimeout = 2 * time.Minute
 	// clusterDownTimeout is how long raftmark cluster down waits for the cluster to stop.
 	clusterDownTimeout = 30 * time.Second
 )
@@ -82,6 +84,7 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.Dir = *dir
+			o.ReadyTimeout = clusterReadyTimeout
 			if !cmd.Flags().Changed("nodes") {
 				o.Nodes = 0 // selects 3, or the size of the existing cluster
 			} else if o.Nodes < 1 {

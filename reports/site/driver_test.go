@@ -38,3 +38,12 @@ func TestTrendsKeepClientDriversApart(t *testing.T) {
 		t.Error("the stored results have no ratio")
 	}
 }
+
+func TestTrendsKeepSlicesAndWholeRunsApart(t *testing.T) {
+	sliced := reporttest.ReleasedPart(t, stored.Sixth, "latency")
+	whole := *sliced
+	whole.Summary.Findings = nil
+	if arm := &sliced.Summary.Arms[0]; classOf(sliced, arm) == classOf(&whole, arm) {
+		t.Error("a result in slices and one in whole runs have the same class")
+	}
+}

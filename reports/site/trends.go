@@ -119,14 +119,16 @@ func conditionsOf(r *result.Result) string {
 	return fmt.Sprintf("%s, GOMAXPROCS %d, placement %s, %s", hostOf(r), e.GOMAXPROCS, e.Placement, rest)
 }
 
-// classOf identifies the conditions of an arm: its durability, client driver and effective settings. It leaves out the
-// seed, the amount of measurement, and the measurements without a trend: no-op trials and the in-process open loop.
+// classOf identifies the conditions of an arm: its durability, client driver, effective settings and use of slices. It
+// leaves out the seed, the amount of measurement, and the measurements without a trend: no-op trials and the in-process
+// open loop.
 func classOf(r *result.Result, arm *result.Arm) string {
 	settings := model.Settings(arm.Config)
 	maps.DeleteFunc(settings, func(key, _ string) bool {
 		return model.RoleOf(key) == model.Amount || model.RoleOf(key) == model.Bookkeeping
 	})
-	class := fmt.Sprint(arm.Durability, analysis.SystemOf(&r.Manifest, arm).Driver, settings) // sorts the keys
+	driver := analysis.SystemOf(&r.Manifest, arm).Driver
+	class := fmt.Sprint(arm.Durability, driver, analysis.InSlices(r), settings) // sorts the keys
 	plans, _ := arm.Config["faults"].([]any)
 	for _, plan := range plans {
 		config, _ := plan.(map[string]any)

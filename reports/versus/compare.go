@@ -118,6 +118,7 @@ func (c *Comparison) addNew(base, fresh *result.Result, metrics selection) (chan
 
 	c.addSides(base, fresh)
 	c.checkCalibrations(base, fresh, pairs)
+	c.checkSlices(base, fresh)
 	changed, first := changeTexts(append(variables(base, fresh, pairs), versions(base, fresh)...)), len(c.Rows)
 	for _, p := range pairs {
 		c.addRows(base, fresh, p, metrics)
@@ -127,6 +128,19 @@ func (c *Comparison) addNew(base, fresh *result.Result, metrics selection) (chan
 		c.markIdentical(filepath.Base(fresh.Dir), c.Rows[first:])
 	}
 	return changed, nil
+}
+
+// checkSlices warns if only one of two results was measured next to idle clusters.
+func (c *Comparison) checkSlices(base, fresh *result.Result) {
+	if analysis.InSlices(base) == analysis.InSlices(fresh) {
+		return
+	}
+	sliced := base
+	if analysis.InSlices(fresh) {
+		sliced = fresh
+	}
+	c.Warnings = append(c.Warnings, "only "+filepath.Base(sliced.Dir)+" was measured in slices, which may cause or "+
+		"hide a difference; repeat it with --interleave runs")
 }
 
 func (c *Comparison) describeChanges(name string, changed []string) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/versus"
 )
@@ -148,6 +149,22 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 		t.Logf("%s: %d of %d pairs differ", c.name, detections, pairs)
 		if 100*detections < c.min*pairs || 100*detections > c.max*pairs {
 			t.Errorf("%s: %d of %d pairs differ, want %d to %d%%", c.name, detections, pairs, c.min, c.max)
+		}
+	}
+}
+
+func TestSlicesOnOneSideOnlyWarn(t *testing.T) {
+	gen := newResultGenerator(t)
+	for _, sliced := range [][2]bool{{false, false}, {true, false}, {false, true}, {true, true}} {
+		sides := []*result.Result{gen.result(1, 6, 1), gen.result(2, 6, 1)}
+		for i, r := range sides {
+			if sliced[i] {
+				r.Summary.Findings = append(r.Summary.Findings, result.NewFinding(finding.InSlices, 0, nil))
+			}
+		}
+		text := compare(t, versus.Options{}, sides[0], sides[1]).Text()
+		if got := strings.Contains(text, "slices"); got != (sliced[0] != sliced[1]) {
+			t.Errorf("sides in slices %v: got a warning = %t, want one only if the sides differ:\n%s", sliced, got, text)
 		}
 	}
 }

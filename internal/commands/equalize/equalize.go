@@ -14,19 +14,15 @@ import (
 	"github.com/raftmark/raftmark/internal/view/format"
 )
 
-// Systems changes a scenario that compares the systems of files. It returns a note with the flags that are
-// equivalent to its changes, or "" if it made none. builtin is set unless the user wrote the scenario, and given
-// reports whether the user has set a flag.
-func Systems(s *bench.Scenario, files []*systemfile.File, builtin bool, given func(flag string) bool) string {
-	if len(files) < 2 || s.Placement != bench.PlacementTestbed || s.Safety != nil {
+// Systems changes a scenario that compares the systems of files. It lengthens the runs only if mayLengthen is set.
+// It returns a note with the flags that are equivalent to its changes, or "" if it made none.
+func Systems(s *bench.Scenario, files []*systemfile.File, mayLengthen bool) string {
+	if !compares(s, files) {
 		return ""
 	}
 
 	flags := []string{setElectionTimeout(s, files), setConnections(s, files)}
-	if !given("interleave") && (builtin || s.Interleave == "") {
-		flags = append(flags, useWholeRuns(s))
-	}
-	if builtin && !given("duration") {
+	if mayLengthen {
 		flags = append(flags, lengthenRuns(s, files))
 	}
 
@@ -35,6 +31,19 @@ func Systems(s *bench.Scenario, files []*systemfile.File, builtin bool, given fu
 		return ""
 	}
 	return "for equal conditions, the systems run with " + format.Listed(flags)
+}
+
+// UseWholeRuns keeps compared systems from running at once, unless the user's own scenario sets the key interleave.
+// In slices, the system whose idle cluster uses more CPU time would slow its rival down more than the rival slows it.
+// Call it before the flags apply, because a budget sizes the runs differently for slices.
+func UseWholeRuns(s *bench.Scenario, files []*systemfile.File, builtin bool) {
+	if compares(s, files) && (builtin || s.Interleave == "") {
+		s.Interleave = "runs"
+	}
+}
+
+func compares(s *bench.Scenario, files []*systemfile.File) bool {
+	return len(files) > 1 && s.Placement == bench.PlacementTestbed && s.Safety == nil
 }
 
 // imposedTimeoutMaxMs is the longest election timeout that is imposed on other systems, whose every start it delays.
@@ -124,17 +133,6 @@ func driversOf(s *bench.Scenario, files []*systemfile.File) (drivers []string) {
 		}
 	}
 	return drivers
-}
-
-// useWholeRuns keeps the systems from running at once. In slices, the system whose idle cluster uses more CPU time
-// would slow its rival down more than the rival slows it.
-func useWholeRuns(s *bench.Scenario) (flag string) {
-	sliced := s.Interleave == "slices" || (s.Interleave != "runs" && s.Budget > 0)
-	if !sliced || len(s.Faults) > 0 { // faults need whole runs anyway
-		return ""
-	}
-	s.Interleave = "runs"
-	return "--interleave runs"
 }
 
 const (

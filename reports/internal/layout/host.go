@@ -70,8 +70,8 @@ func HostCautions(all ...*model.Study) (cautions []string) {
 		cautions = append(cautions, "Other processes could not be observed, so the host may have been busy.")
 	}
 	if anyHas(all, finding.InSlices) {
-		cautions = append(cautions, "The arms took turns next to each other's idle clusters, which can raise latencies "+
-			"and lower throughputs. --interleave runs measures each cluster alone.")
+		cautions = append(cautions, "The arms took turns next to each other's idle clusters, which can raise all "+
+			"latencies and lower all throughputs. For absolute numbers, use --interleave runs.")
 	}
 	if anyHas(all, finding.LeaderVaried) {
 		cautions = append(cautions, "The leader's place varied or was not as requested, which can explain differences "+
