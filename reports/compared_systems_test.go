@@ -170,7 +170,7 @@ func TestOutageAnswerHasNoCautionsAboutLatency(t *testing.T) {
 	need.Checkout(t, "..")
 	need.FullSuite(t)
 	t.Parallel()
-	const name = "20270103T134721Z-"
+	const name = "20270103T173251Z-"
 	root := t.TempDir()
 	for _, part := range []string{"overview", "latency", "standard", "capacity"} {
 		if err := os.CopyFS(filepath.Join(root, name+part), os.DirFS("../docs/results/"+name+part)); err != nil {
@@ -182,8 +182,8 @@ func TestOutageAnswerHasNoCautionsAboutLatency(t *testing.T) {
 	for _, a := range reporttest.Render(t, filepath.Join(root, name+"overview")).Document.Answers {
 		cautions[a.Question] = strings.Join(a.Findings[0].Cautions, " ")
 	}
-	reporttest.Contains(t, cautions[overview.QuestionLatency], "The latency of raftmark may omit", "Stalls of")
-	reporttest.Contains(t, cautions[overview.QuestionFailover], "!latenc", "!Stalls of")
+	reporttest.Contains(t, cautions[overview.QuestionLatency], "The latency of raftmark may omit", "varies widely")
+	reporttest.Contains(t, cautions[overview.QuestionFailover], "!latenc")
 }
 
 func TestLatenciesAtPeaksWithDifferentClientsAreNotRanked(t *testing.T) {

@@ -103,6 +103,14 @@ func InSlices(r *result.Result) bool {
 	return slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.InSlices })
 }
 
+// InRounds reports whether the scenario of a result asked for its arms to take turns, in slices or in whole runs.
+func InRounds(r *result.Result) bool {
+	return slices.ContainsFunc(r.Summary.Arms, func(arm result.Arm) bool {
+		_, paired := Stopping(r, &arm)
+		return paired || arm.Config["interleave"] == "runs"
+	})
+}
+
 // Method describes how the arms of a result are compared in pairs. It returns "" if they are not.
 func Method(r *result.Result) string {
 	for i := range r.Summary.Arms {

@@ -9,7 +9,7 @@ import (
 )
 
 // Shorten reduces the built-in scenario of a part to what the overview's page shows, so that all parts together take
-// about six minutes. The page leads with absolute numbers, so each cluster is measured alone, in whole runs.
+// about seven minutes. The page leads with absolute numbers, so each cluster is measured alone, in whole runs.
 func Shorten(s *bench.Scenario) {
 	switch s.Name {
 	case overview.Latency: // the same measured time, with one start less
