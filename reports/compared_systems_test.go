@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/site"
 	"github.com/raftmark/raftmark/reports/versus"
@@ -166,10 +167,11 @@ func TestLatencyOfComparedSystemsStatesTheShareOfTheClient(t *testing.T) {
 	}
 }
 
-func TestOutageAnswerHasNoCautionsAboutLatency(t *testing.T) {
+// renderPublishedComparison renders a copy of the published overview of etcd and raftmark.
+func renderPublishedComparison(t *testing.T) reports.Rendered {
+	t.Helper()
 	need.Checkout(t, "..")
 	need.FullSuite(t)
-	t.Parallel()
 	const name = "20270103T173251Z-"
 	root := t.TempDir()
 	for _, part := range []string{"overview", "latency", "standard", "capacity"} {
@@ -177,9 +179,19 @@ func TestOutageAnswerHasNoCautionsAboutLatency(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	return reporttest.Render(t, filepath.Join(root, name+"overview"))
+}
 
+func TestDecidedTailStatesInconclusiveP99(t *testing.T) {
+	t.Parallel()
+	reporttest.Contains(t, reporttest.Read(t, renderPublishedComparison(t).Markdown), "58% lower tail latency",
+		"not the p99, whose ratio for raftmark is inconclusive: 0.52")
+}
+
+func TestOutageAnswerHasNoCautionsAboutLatency(t *testing.T) {
+	t.Parallel()
 	cautions := map[string]string{}
-	for _, a := range reporttest.Render(t, filepath.Join(root, name+"overview")).Document.Answers {
+	for _, a := range renderPublishedComparison(t).Document.Answers {
 		cautions[a.Question] = strings.Join(a.Findings[0].Cautions, " ")
 	}
 	reporttest.Contains(t, cautions[overview.QuestionLatency], "The latency of raftmark may omit", "varies widely")

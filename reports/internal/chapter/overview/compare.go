@@ -247,7 +247,8 @@ func compare(named map[string]Part, ofSystems bool) (title string, summary page.
 	}
 
 	summary.Title = strings.Join(verdicts, " ")
-	summary.Lead = strings.Join(append(named[overview.Latency].traffic(), unrankedReasons(all)...), " ")
+	light := named[overview.Latency]
+	summary.Lead = strings.Join(slices.Concat(light.traffic(), light.inconclusiveP99(all), unrankedReasons(all)), " ")
 	summary.First = slices.Insert(summary.First, 0, page.Block(page.Figure{
 		Figure:  plot.Ratios("sides", "Ratios with 95% confidence intervals (log scale)", panels, 1),
 		Caption: "The sides were measured in turns. Green is better, and orange is worse.",
@@ -347,6 +348,21 @@ func unrankedReasons(all []contrast) []string {
 		verb := map[bool]string{false: " is", true: " are"}[len(labels) > 1]
 		return "The " + format.Listed(labels) + verb + " not ranked for " + c.side + ", because " + c.unranked + "."
 	})
+}
+
+// inconclusiveP99 returns a sentence for each side whose tail latency differs while its p99 is inconclusive. Readers
+// would otherwise take the tail for the p99.
+func (p Part) inconclusiveP99(all []contrast) (sentences []string) {
+	for _, p99 := range p.contrasts(nil, metric.ResponseP99) {
+		tailDiffers := slices.ContainsFunc(all, func(c contrast) bool {
+			return c.side == p99.side && c.key.Name == metric.SlowestOf100 && c.Differs()
+		})
+		if tailDiffers && cmp.Or(p99.Outcome, stats.Inconclusive) == stats.Inconclusive {
+			sentences = append(sentences, fmt.Sprintf("The tail latency is not the p99, whose ratio for %s is "+
+				"inconclusive: %s.", p99.side, p99.Brief()))
+		}
+	}
+	return sentences
 }
 
 // traffic returns a sentence for each side that sends many more or fewer bytes than the first. A result stores only the
