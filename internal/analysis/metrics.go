@@ -93,22 +93,14 @@ func Stopping(r *result.Result, arm *result.Arm) (st stats.Stopping, paired bool
 	if s := r.Summary.Sequential; s != nil {
 		return stats.Stopping{Precision: s.Precision, Extensions: s.Extensions}, true
 	}
-	sliced := arm.Config["interleave"] == "slices"
-	return stats.Stopping{Fixed: sliced}, sliced
+	paired = arm.Config["interleave"] == "slices" || arm.Config["interleave"] == "runs"
+	return stats.Stopping{Fixed: paired}, paired
 }
 
 // InSlices reports whether any round of a result took turns in slices, which changes its absolute numbers. The
 // scenario's key interleave does not tell, because it is only a request.
 func InSlices(r *result.Result) bool {
 	return slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.InSlices })
-}
-
-// InRounds reports whether the scenario of a result asked for its arms to take turns, in slices or in whole runs.
-func InRounds(r *result.Result) bool {
-	return slices.ContainsFunc(r.Summary.Arms, func(arm result.Arm) bool {
-		_, paired := Stopping(r, &arm)
-		return paired || arm.Config["interleave"] == "runs"
-	})
 }
 
 // Method describes how the arms of a result are compared in pairs. It returns "" if they are not.

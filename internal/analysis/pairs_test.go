@@ -121,8 +121,8 @@ func TestDecidedPairStaysOpenUntilItIsPrecise(t *testing.T) {
 	}
 }
 
-func TestSlicesWithoutBudgetArePaired(t *testing.T) {
-	for interleave, want := range map[string]string{"slices": "worse", "runs": "inconclusive"} {
+func TestChosenInterleavingWithoutBudgetIsPaired(t *testing.T) {
+	for interleave, want := range map[string]string{"slices": "worse", "runs": "worse", "auto": "inconclusive"} {
 		r := roundsResult(nil, []float64{1.2, 1.2, 1.2})
 		for i := range r.Summary.Arms {
 			r.Summary.Arms[i].Config = map[string]any{"interleave": interleave}

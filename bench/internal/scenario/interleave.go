@@ -15,7 +15,9 @@ func WantsSlices(s Scenario) bool {
 }
 
 // Paired reports whether arms are compared round by round.
-func Paired(s Scenario) bool { return s.Budget > 0 || WantsSlices(s) }
+func Paired(s Scenario) bool {
+	return s.Budget > 0 || s.Interleave == InterleaveSlices || s.Interleave == InterleaveRuns
+}
 
 // NeedsWholeRuns explains why an arm cannot be measured in slices. It returns "" if the scenario allows them.
 func NeedsWholeRuns(s Scenario) string {

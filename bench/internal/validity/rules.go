@@ -29,8 +29,7 @@ func Rules() []Rule {
 			"growing queue or under 90% of the rate is invalid if other processes can explain it, as are failed operations.",
 			busyHost},
 		{"paired rounds", "Outside the network lab, drift and a rate above 90% are warnings in one round, or a quarter " +
-			"of them, unless a queue grew throughout. The same holds for five or more rounds with interleave: runs.",
-			fewRounds},
+			"of them, unless a queue grew throughout.", fewRounds},
 		{"outage", "With faults, send lag is invalid only if it is material for the median outage, or its run has another " +
 			"failure.", weighLag},
 		{"`load.lag_tolerance`", "Send lag within it is a warning.", tolerateLag},
@@ -121,9 +120,6 @@ func OnBusyHost(findings []result.Finding) []result.Finding {
 	return nil
 }
 
-// wholeRoundsMin is the number of rounds from which whole runs, chosen in place of slices, get the same tolerance.
-const wholeRoundsMin = 5
-
 // fewRounds keeps rounds that are unsteady by chance in the sample, because selecting rounds by latency would bias it.
 // A short warm-up shows in most rounds. In the network lab, a transport may fall behind in only some.
 func fewRounds(findings []result.Finding, c Conditions) []result.Finding {
@@ -135,9 +131,7 @@ func fewRounds(findings []result.Finding, c Conditions) []result.Finding {
 	}
 
 	few := c.Rounds > 1 && len(unsteady) <= max(1, c.Rounds/4)
-	inRounds := scenario.Paired(c.Scenario) ||
-		(c.Scenario.Interleave == scenario.InterleaveRuns && c.Rounds >= wholeRoundsMin)
-	if !few || !c.trials() || !inRounds || scenario.InLab(c.Scenario) {
+	if !few || !c.trials() || !scenario.Paired(c.Scenario) || scenario.InLab(c.Scenario) {
 		return findings
 	}
 

@@ -74,11 +74,11 @@ func (e *Effects) decidedUpTo(duels []duel, name func(string) string) string {
 }
 
 // PercentilePlot draws the ratio of each pair against the percentile, for the last environment. It returns nil unless
-// the arms were measured in rounds.
+// the arms were compared round by round.
 func (e *Effects) PercentilePlot() page.Block {
 	groups := e.environments()
 	arms := groups[len(groups)-1]
-	if !analysis.InRounds(e.result) || e.mixed(arms) {
+	if analysis.Method(e.result) == "" || e.mixed(arms) {
 		return nil
 	}
 

@@ -111,7 +111,7 @@ func (l *loops) peakCaution() []string {
 
 	text := fmt.Sprintf("This is the throughput on a small state: a run wrote at most %.0f MB.", max(1, bytes/1e6))
 	if background >= backgroundShown {
-		text += fmt.Sprintf(" Background work after the turns makes up as much as %.0f%% of the measured time.",
+		text += fmt.Sprintf(" Background work after the load makes up as much as %.0f%% of the measured time.",
 			100*background)
 	}
 	return []string{text}
