@@ -93,7 +93,10 @@ func Stopping(r *result.Result, arm *result.Arm) (st stats.Stopping, paired bool
 	if s := r.Summary.Sequential; s != nil {
 		return stats.Stopping{Precision: s.Precision, Extensions: s.Extensions}, true
 	}
-	paired = arm.Config["interleave"] == "slices" || arm.Config["interleave"] == "runs"
+
+	// The network study asks for whole runs too, but its rules treat them as independent samples.
+	interleave := arm.Config["interleave"]
+	paired = interleave == "slices" || (interleave == "runs" && arm.Config["placement"] != "netns")
 	return stats.Stopping{Fixed: paired}, paired
 }
 

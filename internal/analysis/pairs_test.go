@@ -122,13 +122,19 @@ func TestDecidedPairStaysOpenUntilItIsPrecise(t *testing.T) {
 }
 
 func TestChosenInterleavingWithoutBudgetIsPaired(t *testing.T) {
-	for interleave, want := range map[string]string{"slices": "worse", "runs": "worse", "auto": "inconclusive"} {
+	for _, c := range []struct{ interleave, placement, want string }{
+		{"slices", "process", "worse"},
+		{"runs", "process", "worse"},
+		{"auto", "process", "inconclusive"},
+		{"slices", "netns", "worse"},
+		{"runs", "netns", "inconclusive"},
+	} {
 		r := roundsResult(nil, []float64{1.2, 1.2, 1.2})
 		for i := range r.Summary.Arms {
-			r.Summary.Arms[i].Config = map[string]any{"interleave": interleave}
+			r.Summary.Arms[i].Config = map[string]any{"interleave": c.interleave, "placement": c.placement}
 		}
-		if effects, _ := Effects(r); effects[0].Outcome != want {
-			t.Errorf("%s: got %+v, want %s", interleave, effects[0], want)
+		if effects, _ := Effects(r); effects[0].Outcome != c.want {
+			t.Errorf("%s with placement %s: got %+v, want %s", c.interleave, c.placement, effects[0], c.want)
 		}
 	}
 }

@@ -14,9 +14,9 @@ func WantsSlices(s Scenario) bool {
 	return s.Interleave == InterleaveSlices || (s.Interleave != InterleaveRuns && s.Budget > 0)
 }
 
-// Paired reports whether arms are compared round by round.
+// Paired reports whether arms are compared round by round. It must agree with analysis.Stopping.
 func Paired(s Scenario) bool {
-	return s.Budget > 0 || s.Interleave == InterleaveSlices || s.Interleave == InterleaveRuns
+	return s.Budget > 0 || WantsSlices(s) || (s.Interleave == InterleaveRuns && s.Placement != PlacementNetns)
 }
 
 // NeedsWholeRuns explains why an arm cannot be measured in slices. It returns "" if the scenario allows them.
