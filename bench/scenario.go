@@ -203,8 +203,8 @@ import (
 //     are narrowed, 0 to 1. 0 means 5%. Default: 0.
 //   - Interleave string (interleave): How the arms of a round take turns. slices: all clusters run at once, and the
 //     load moves between them in short turns, unless that would mislead. runs: one whole run after another. Both
-//     compare the arms round by round, except for runs with placement netns. auto: slices with a budget, and otherwise
-//     whole runs that are compared as independent samples. Default: auto.
+//     compare the arms round by round; with placement netns, runs does so only with a budget. auto: slices with a
+//     budget, and otherwise whole runs that are compared as independent samples. Default: auto.
 //   - Seed uint64 (seed): Random seed for arrivals, keys, and the order and timing of faults. Default: 1.
 //   - System string (system): System under test. With closed, it can also be floor (the baseline: a replicated log
 //     without Raft) or a system of raftmark-peers; these ignore transport, log, machine, link and raft. With placement

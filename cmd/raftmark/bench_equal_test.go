@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
@@ -47,6 +48,9 @@ func TestOverviewMeasuresEachClusterAloneUnlessItComparesSettings(t *testing.T) 
 		"--system etcd,raftmark --interleave slices": "slices",
 	} {
 		parts, _ := overviewParts(t, strings.Fields(args)...)
+		if got := parts[overview.Standard].Interleave; got == "runs" {
+			t.Errorf("%q: got interleave %q for the leader kills, want them to remain independent samples", args, got)
+		}
 		for _, name := range []string{overview.Latency, overview.Capacity} {
 			if got := parts[name].Interleave; got != want {
 				t.Errorf("%q: part %s: got interleave %q, want %q", args, name, got, want)
@@ -58,18 +62,24 @@ func TestOverviewMeasuresEachClusterAloneUnlessItComparesSettings(t *testing.T) 
 func TestComparedSystemsUseSlicesOnlyOnRequest(t *testing.T) {
 	race.SkipSequential(t)
 	dir := writeFiles(t, map[string]string{"own.yaml": "name: own\ninterleave: slices\n", "plain.yaml": "name: own\n"})
-	for name, want := range map[string]string{
-		"latency":                        "runs",
-		filepath.Join(dir, "plain.yaml"): "runs",
-		filepath.Join(dir, "own.yaml"):   "slices",
+	for _, c := range []struct {
+		name   string
+		budget time.Duration
+		want   string
+	}{
+		{"latency", 0, "runs"},
+		{"standard", 0, ""},
+		{"standard", time.Minute, "runs"},
+		{filepath.Join(dir, "plain.yaml"), time.Minute, "runs"},
+		{filepath.Join(dir, "own.yaml"), 0, "slices"},
 	} {
-		s, err := bench.LoadScenario(name)
+		s, err := bench.LoadScenario(c.name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		f := benchFlags{system: systemFlags{names: []string{"etcd", "raftmark"}}}
-		if err := f.onSystems(name, &s); err != nil || s.Interleave != want {
-			t.Errorf("%s: got interleave %q and error %v, want %q", name, s.Interleave, err, want)
+		f := benchFlags{system: systemFlags{names: []string{"etcd", "raftmark"}}, budget: c.budget}
+		if err := f.onSystems(c.name, &s); err != nil || s.Interleave != c.want {
+			t.Errorf("%s with budget %v: got interleave %q and error %v, want %q", c.name, c.budget, s.Interleave, err, c.want)
 		}
 	}
 }

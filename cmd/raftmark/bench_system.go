@@ -100,7 +100,7 @@ func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 			return err
 		}
 	}
-	equalize.UseWholeRuns(s, files, bench.BuiltinYAML(name) != nil)
+	equalize.UseWholeRuns(s, files, bench.BuiltinYAML(name) != nil, f.budget)
 
 	for _, text := range f.system.set {
 		key, value, ok := strings.Cut(text, "=")

@@ -35,9 +35,11 @@ func Systems(s *bench.Scenario, files []*systemfile.File, mayLengthen bool) stri
 
 // UseWholeRuns keeps compared systems from running at once, unless the user's own scenario sets the key interleave.
 // In slices, the system whose idle cluster uses more CPU time would slow its rival down more than the rival slows it.
-// Call it before the flags apply, because a budget sizes the runs differently for slices.
-func UseWholeRuns(s *bench.Scenario, files []*systemfile.File, builtin bool) {
-	if compares(s, files) && (builtin || s.Interleave == "") {
+// Call it before the flags apply, because a budget sizes the runs differently for slices. budget is the one that
+// the flags will set. A scenario that would not use slices stays as it is, so its runs remain independent samples.
+func UseWholeRuns(s *bench.Scenario, files []*systemfile.File, builtin bool, budget time.Duration) {
+	sliced := s.Interleave == "slices" || s.Budget > 0 || budget > 0
+	if sliced && compares(s, files) && (builtin || s.Interleave == "") {
 		s.Interleave = "runs"
 	}
 }
