@@ -79,7 +79,8 @@ func TestComparedSystemsUseSlicesOnlyOnRequest(t *testing.T) {
 		}
 		f := benchFlags{system: systemFlags{names: []string{"etcd", "raftmark"}}, budget: c.budget}
 		if err := f.onSystems(c.name, &s); err != nil || s.Interleave != c.want {
-			t.Errorf("%s with budget %v: got interleave %q and error %v, want %q", c.name, c.budget, s.Interleave, err, c.want)
+			t.Errorf("%s with budget %v: got interleave %q and error %v, want %q",
+				c.name, c.budget, s.Interleave, err, c.want)
 		}
 	}
 }

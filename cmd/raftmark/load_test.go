@@ -20,6 +20,18 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
+// writeFiles creates a temporary directory with the given files.
+func writeFiles(t *testing.T, files map[string]string) (dir string) {
+	t.Helper()
+	dir = t.TempDir()
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
 // runInProcess runs raftmark in this process.
 func runInProcess(ctx context.Context, args ...string) (code int, stdout, stderr string) {
 	var out, err bytes.Buffer

@@ -49,18 +49,6 @@ func runWithLeakCheck(t *testing.T, dir string, args ...string) (code exit.Code,
 	return exit.Code(cmd.ProcessState.ExitCode()), out.String(), errOut.String()
 }
 
-// writeFiles creates a temporary directory with the given files.
-func writeFiles(t *testing.T, files map[string]string) (dir string) {
-	t.Helper()
-	dir = t.TempDir()
-	for name, text := range files {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return dir
-}
-
 const (
 	// idleServerYAML is the first part of a system file, which describes how to run an external system. This system's
 	// server runs, but listens on no port.
