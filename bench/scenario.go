@@ -202,9 +202,9 @@ import (
 //   - Precision float64 (precision): With a budget, the half-width to which the confidence intervals of the comparisons
 //     are narrowed, 0 to 1. 0 means 5%. Default: 0.
 //   - Interleave string (interleave): How the arms of a round take turns. slices: all clusters run at once, and the
-//     load moves between them in short turns, unless that would mislead. runs: one whole run after another. Both
-//     compare the arms round by round; with placement netns, runs does so only with a budget. auto: slices with a
-//     budget, and otherwise whole runs that are compared as independent samples. Default: auto.
+//     load moves between them in short turns, unless that would mislead. runs: one whole run after another. rounds: the
+//     same, but the arms are compared round by round even without a budget, as in slices. auto: slices with a budget,
+//     and otherwise runs. Default: auto.
 //   - Seed uint64 (seed): Random seed for arrivals, keys, and the order and timing of faults. Default: 1.
 //   - System string (system): System under test. With closed, it can also be floor (the baseline: a replicated log
 //     without Raft) or a system of raftmark-peers; these ignore transport, log, machine, link and raft. With placement

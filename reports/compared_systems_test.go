@@ -167,7 +167,8 @@ func TestLatencyOfComparedSystemsStatesTheShareOfTheClient(t *testing.T) {
 	}
 }
 
-// renderPublishedComparison renders a copy of the published overview of etcd and raftmark.
+// renderPublishedComparison renders a copy of the published overview of etcd and raftmark. That result had no stalls,
+// so the copy gets one per arm.
 func renderPublishedComparison(t *testing.T) reports.Rendered {
 	t.Helper()
 	need.Checkout(t, "..")
@@ -176,6 +177,14 @@ func renderPublishedComparison(t *testing.T) reports.Rendered {
 	root := t.TempDir()
 	for _, part := range []string{"overview", "latency", "standard", "capacity"} {
 		if err := os.CopyFS(filepath.Join(root, name+part), os.DirFS("../docs/results/"+name+part)); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for _, part := range []string{"latency", "standard"} {
+		path := filepath.Join(root, name+part, result.SummaryFile)
+		summary := strings.ReplaceAll(reporttest.Read(t, path), `"stall_us":`, `"stalls": 1, "stall_us":`)
+		if err := os.WriteFile(path, []byte(summary), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -194,8 +203,9 @@ func TestOutageAnswerHasNoCautionsAboutLatency(t *testing.T) {
 	for _, a := range renderPublishedComparison(t).Document.Answers {
 		cautions[a.Question] = strings.Join(a.Findings[0].Cautions, " ")
 	}
-	reporttest.Contains(t, cautions[overview.QuestionLatency], "The latency of raftmark may omit", "varies widely")
-	reporttest.Contains(t, cautions[overview.QuestionFailover], "!latenc")
+	reporttest.Contains(t, cautions[overview.QuestionLatency], "The latency of raftmark may omit", "varies widely",
+		"Stalls of")
+	reporttest.Contains(t, cautions[overview.QuestionFailover], "!latenc", "!Stalls of")
 }
 
 func TestLatenciesAtPeaksWithDifferentClientsAreNotRanked(t *testing.T) {

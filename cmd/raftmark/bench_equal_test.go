@@ -40,15 +40,15 @@ func TestComparedSystemsGetEqualConditions(t *testing.T) {
 func TestOverviewMeasuresEachClusterAloneUnlessItComparesSettings(t *testing.T) {
 	race.SkipSequential(t)
 	for args, want := range map[string]string{
-		"":                       "runs",
+		"":                       "rounds",
 		"--interleave slices":    "slices",
 		"--budget 4m":            "slices",
 		"-L log=pebble,segments": "slices",
-		"--system etcd,raftmark": "runs",
+		"--system etcd,raftmark": "rounds",
 		"--system etcd,raftmark --interleave slices": "slices",
 	} {
 		parts, _ := overviewParts(t, strings.Fields(args)...)
-		if got := parts[overview.Standard].Interleave; got == "runs" {
+		if got := parts[overview.Standard].Interleave; got == "rounds" {
 			t.Errorf("%q: got interleave %q for the leader kills, want them to remain independent samples", args, got)
 		}
 		for _, name := range []string{overview.Latency, overview.Capacity} {
@@ -67,10 +67,10 @@ func TestComparedSystemsUseSlicesOnlyOnRequest(t *testing.T) {
 		budget time.Duration
 		want   string
 	}{
-		{"latency", 0, "runs"},
+		{"latency", 0, "rounds"},
 		{"standard", 0, ""},
-		{"standard", time.Minute, "runs"},
-		{filepath.Join(dir, "plain.yaml"), time.Minute, "runs"},
+		{"standard", time.Minute, "rounds"},
+		{filepath.Join(dir, "plain.yaml"), time.Minute, "rounds"},
 		{filepath.Join(dir, "own.yaml"), 0, "slices"},
 	} {
 		s, err := bench.LoadScenario(c.name)

@@ -93,10 +93,7 @@ func Stopping(r *result.Result, arm *result.Arm) (st stats.Stopping, paired bool
 	if s := r.Summary.Sequential; s != nil {
 		return stats.Stopping{Precision: s.Precision, Extensions: s.Extensions}, true
 	}
-
-	// The network study asks for whole runs too, but its rules treat them as independent samples.
-	interleave := arm.Config["interleave"]
-	paired = interleave == "slices" || (interleave == "runs" && arm.Config["placement"] != "netns")
+	paired = arm.Config["interleave"] == "slices" || arm.Config["interleave"] == "rounds"
 	return stats.Stopping{Fixed: paired}, paired
 }
 

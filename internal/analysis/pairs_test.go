@@ -121,20 +121,14 @@ func TestDecidedPairStaysOpenUntilItIsPrecise(t *testing.T) {
 	}
 }
 
-func TestChosenInterleavingWithoutBudgetIsPaired(t *testing.T) {
-	for _, c := range []struct{ interleave, placement, want string }{
-		{"slices", "process", "worse"},
-		{"runs", "process", "worse"},
-		{"auto", "process", "inconclusive"},
-		{"slices", "netns", "worse"},
-		{"runs", "netns", "inconclusive"},
-	} {
+func TestSlicesAndRoundsWithoutBudgetArePaired(t *testing.T) {
+	for interleave, want := range map[string]string{"slices": "worse", "rounds": "worse", "runs": "inconclusive"} {
 		r := roundsResult(nil, []float64{1.2, 1.2, 1.2})
 		for i := range r.Summary.Arms {
-			r.Summary.Arms[i].Config = map[string]any{"interleave": c.interleave, "placement": c.placement}
+			r.Summary.Arms[i].Config = map[string]any{"interleave": interleave}
 		}
-		if effects, _ := Effects(r); effects[0].Outcome != c.want {
-			t.Errorf("%s with placement %s: got %+v, want %s", c.interleave, c.placement, effects[0], c.want)
+		if effects, _ := Effects(r); effects[0].Outcome != want {
+			t.Errorf("%s: got %+v, want %s", interleave, effects[0], want)
 		}
 	}
 }

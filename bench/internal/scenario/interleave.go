@@ -6,17 +6,19 @@ import "github.com/raftmark/raftmark/internal/harness/product"
 const (
 	InterleaveAuto   = "auto"
 	InterleaveSlices = "slices"
+	InterleaveRounds = "rounds"
 	InterleaveRuns   = "runs"
 )
 
 // WantsSlices reports whether the arms are to take turns in slices where that is possible.
 func WantsSlices(s Scenario) bool {
-	return s.Interleave == InterleaveSlices || (s.Interleave != InterleaveRuns && s.Budget > 0)
+	whole := s.Interleave == InterleaveRounds || s.Interleave == InterleaveRuns
+	return s.Interleave == InterleaveSlices || (!whole && s.Budget > 0)
 }
 
 // Paired reports whether arms are compared round by round. It must agree with analysis.Stopping.
 func Paired(s Scenario) bool {
-	return s.Budget > 0 || WantsSlices(s) || (s.Interleave == InterleaveRuns && s.Placement != PlacementNetns)
+	return s.Budget > 0 || WantsSlices(s) || s.Interleave == InterleaveRounds
 }
 
 // NeedsWholeRuns explains why an arm cannot be measured in slices. It returns "" if the scenario allows them.

@@ -67,7 +67,7 @@ type Scenario struct {
 	Runs          int                 `yaml:"runs"`
 	Budget        Duration            `yaml:"budget,omitempty"`
 	Precision     float64             `yaml:"precision,omitempty" unit:"share"`
-	Interleave    string              `yaml:"interleave,omitempty" choice:"auto,slices,runs"`
+	Interleave    string              `yaml:"interleave,omitempty" choice:"auto,slices,rounds,runs"`
 	Seed          uint64              `yaml:"seed"`
 	System        string              `yaml:"system,omitempty"`
 	Vars          map[string]string   `yaml:"vars,omitempty"`
@@ -250,7 +250,8 @@ func (s Scenario) Validate(others ...string) error {
 	f.need(s.Budget >= 0 && s.Budget <= phaseMax, "budget", s.Budget, "0s to %s", phaseMax)
 	f.need(s.Precision >= 0 && s.Precision <= 1, "precision", s.Precision, "0 to 1")
 	f.applies(s.Budget != 0, "--budget", s, "budget", s.Budget)
-	f.oneOf("interleave", cmp.Or(s.Interleave, InterleaveAuto), InterleaveAuto, InterleaveSlices, InterleaveRuns)
+	f.oneOf("interleave", cmp.Or(s.Interleave, InterleaveAuto),
+		InterleaveAuto, InterleaveSlices, InterleaveRounds, InterleaveRuns)
 	f.need(s.SlowFollower >= 0 && s.SlowFollower <= 0.9, "slow_follower", s.SlowFollower, "0 to 0.9")
 	f.need(s.SlowFollower == 0 || (s.Nodes >= 3 && s.Closed == nil), "slow_follower", s.SlowFollower,
 		"0 with fewer than 3 nodes, and with a closed section")

@@ -40,7 +40,7 @@ func Systems(s *bench.Scenario, files []*systemfile.File, mayLengthen bool) stri
 func UseWholeRuns(s *bench.Scenario, files []*systemfile.File, builtin bool, budget time.Duration) {
 	sliced := s.Interleave == "slices" || s.Budget > 0 || budget > 0
 	if sliced && compares(s, files) && (builtin || s.Interleave == "") {
-		s.Interleave = "runs"
+		s.Interleave = "rounds"
 	}
 }
 

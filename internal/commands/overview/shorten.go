@@ -14,7 +14,7 @@ func Shorten(s *bench.Scenario) {
 	switch s.Name {
 	case overview.Latency: // the same measured time, with one start less
 		s.Runs = 5
-		s.Interleave = "runs"
+		s.Interleave = "rounds"
 		s.Steady = bench.Duration(2400 * time.Millisecond)
 
 	case overview.Throughput, overview.Loaded: // one search per transport takes minutes, and cannot rank them
@@ -33,7 +33,7 @@ func Shorten(s *bench.Scenario) {
 		s.Axes = map[string][]string{"transport": {"tcp", "tls", "quic"}}
 		s.Capacity.Clients = []int{256}
 		s.Runs = 5
-		s.Interleave = "runs"
+		s.Interleave = "rounds"
 		s.Warmup, s.Steady = bench.Duration(100*time.Millisecond), bench.Duration(time.Second)
 
 	case overview.Batching:
