@@ -1,6 +1,7 @@
 package reports_test
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -184,7 +185,8 @@ func renderPublishedComparison(t *testing.T) reports.Rendered {
 	for _, part := range []string{"latency", "standard"} {
 		path := filepath.Join(root, name+part, result.SummaryFile)
 		summary := strings.ReplaceAll(reporttest.Read(t, path), `"stall_us":`, `"stalls": 1, "stall_us":`)
-		if err := os.WriteFile(path, []byte(summary), 0o600); err != nil {
+		checksums := filepath.Join(root, name+part, "SHA256SUMS")
+		if err := errors.Join(os.WriteFile(path, []byte(summary), 0o600), os.Remove(checksums)); err != nil {
 			t.Fatal(err)
 		}
 	}
