@@ -123,9 +123,9 @@ func (e *Experiment) EachRun(ctx context.Context, run RunFunc) error {
 	})
 }
 
-// conditions returns the [analysis.Conditions] of the arms, or nil with neither a budget nor slices.
+// conditions returns the [analysis.Conditions] of the arms, or nil if they are not paired.
 func (e *Experiment) conditions() map[string]string {
-	if e.Pairs == nil && !scenario.WantsSlices(e.Scenario) {
+	if e.Pairs == nil && !scenario.Paired(e.Scenario) {
 		return nil
 	}
 	return analysis.Conditions(names(e.Arms))

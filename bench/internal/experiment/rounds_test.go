@@ -63,6 +63,27 @@ func TestLaterRoundsMeasureOnlyInconclusiveComparisons(t *testing.T) {
 	}
 }
 
+func TestPairedWholeRunsWithTheSameLoadAreAdjacent(t *testing.T) {
+	var arms []*Arm
+	for _, name := range []string{
+		"log=pebble,rate=100", "log=pebble,rate=200", "log=segments,rate=100", "log=segments,rate=200",
+	} {
+		arm := &Arm{}
+		arm.Name = name
+		arms = append(arms, arm)
+	}
+
+	for interleave, want := range map[string][]string{
+		scenario.InterleaveRounds: {"log=pebble,rate=100", "log=segments,rate=100"},
+		scenario.InterleaveRuns:   names(arms),
+	} {
+		e := &Experiment{Arms: arms, Scenario: scenario.Scenario{Interleave: interleave}}
+		if got := names(e.groups(arms)[0]); !slices.Equal(got, want) {
+			t.Errorf("%s: got the first group %q, want %q", interleave, got, want)
+		}
+	}
+}
+
 func TestImpreciseLatenciesDoNotStarveFaultTrials(t *testing.T) {
 	latency := result.Pair{From: "a", To: "b", Metric: "tail_mean", Imprecise: true}
 	latency.Outcome = "worse"

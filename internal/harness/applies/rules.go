@@ -150,7 +150,7 @@ func flagRules() []Rule {
 			Effect:   Noted,
 			Subjects: of("--budget"),
 			With:     of(LongRun),
-			Why:      "leaves out the report's section Over time, because paired rounds record no intervals",
+			Why:      "leaves out the report's section Over time, because its rounds record no intervals",
 		},
 		{
 			Effect:   Noted,
