@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"sync"
 
+	"github.com/raftmark/raftmark/internal/forksafe"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -58,7 +59,7 @@ func NewClaimAfter(o Options, check func() error) (*Claim, error) {
 		c, err = identify(o)
 	}
 	if err != nil {
-		return nil, errors.Join(err, lock.Close())
+		return nil, errors.Join(err, forksafe.ReleaseLock(lock))
 	}
 
 	c.lock = lock
@@ -107,7 +108,7 @@ func (c *Claim) NoteLog() error {
 
 // Close releases the claim. Later calls return the same result.
 func (c *Claim) Close() error {
-	c.closeOnce.Do(func() { c.closeErr = c.lock.Close() })
+	c.closeOnce.Do(func() { c.closeErr = forksafe.ReleaseLock(c.lock) })
 	return c.closeErr
 }
 

@@ -313,6 +313,27 @@ func TestClaimLocksWithinProcess(t *testing.T) {
 	}
 }
 
+// A child process has a copy of the lock's descriptor from fork to exec. A program that starts other programs must be
+// able to restart its node at any time.
+func TestClosedClaimIsFreeWhileChildHasItsDescriptor(t *testing.T) {
+	o := testOptions(t.TempDir())
+	c := mustClaim(t, o)
+	child := exec.Command("sleep", "600")
+	child.ExtraFiles = []*os.File{c.lock} // extends that interval until the child exits
+	if err := child.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer child.Wait()
+	defer child.Process.Kill()
+
+	if err := c.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if got := mustClaim(t, o).Incarnation(); got != 2 {
+		t.Errorf("incarnation after Close = %d, want 2", got)
+	}
+}
+
 // TestClaimLocksBetweenProcesses re-executes the test binary to hold the claim, and then kills that process.
 func TestClaimLocksBetweenProcesses(t *testing.T) {
 	if dir := os.Getenv("RAFTMARK_TEST_CLAIM"); dir != "" {

@@ -13,9 +13,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/internal/descriptors"
+	"github.com/raftmark/raftmark/internal/forksafe"
 )
 
-// takeLock locks dir with flock. Closing the file or exiting the process releases the lock.
+// takeLock locks dir with flock. forksafe.ReleaseLock or the exit of the process releases the lock.
 func takeLock(dir string) (*os.File, error) {
 	lock, err := descriptors.Await(func() (*os.File, error) {
 		return os.OpenFile(filepath.Join(dir, lockName), os.O_CREATE|os.O_RDWR, 0o644)
@@ -36,7 +37,7 @@ func takeLock(dir string) (*os.File, error) {
 		_, err = lock.WriteAt([]byte(strconv.Itoa(os.Getpid())+"\n"), 0)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("lock directory %s: %w", dir, err), lock.Close())
+		return nil, errors.Join(fmt.Errorf("lock directory %s: %w", dir, err), forksafe.ReleaseLock(lock))
 	}
 
 	return lock, nil

@@ -10,8 +10,9 @@ import (
 	"runtime"
 	"slices"
 	"sync"
-	"syscall"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/forksafe"
 )
 
 // The port range. It lies below the ephemeral port range, so outgoing connections cannot take the ports of a node while
@@ -40,14 +41,8 @@ func (p *Ports) claim(address string, usable func(address string) bool) bool {
 		return usable(address)
 	}
 
-	// A child process holds copies of all sockets from fork to exec, which would keep the port bound after the check.
-	// Package os also forks once without the lock, to test for pidfd support. FindProcess completes that test.
-	if self, err := os.FindProcess(os.Getpid()); err == nil {
-		_ = self.Release() // cannot fail on Linux
-	}
-
-	syscall.ForkLock.RLock()
-	defer syscall.ForkLock.RUnlock()
+	unblock := forksafe.Block() // otherwise, a child process could keep the port bound after the check
+	defer unblock()
 
 	socket, err := net.Listen("unix", "@raftmark "+address)
 	if err != nil {

@@ -5,6 +5,8 @@ import (
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/raftmark/raftmark/internal/forksafe"
 )
 
 // ErrLocked means that another process holds the lock on the directory.
@@ -37,9 +39,5 @@ func Lock(dir string, wait bool) (unlock func(), err error) {
 		return nil, ErrLocked
 	}
 
-	return func() {
-		// Unlock explicitly. After Close alone, a child process between fork and exec would still hold the lock.
-		_ = unix.Flock(int(file.Fd()), unix.LOCK_UN)
-		_ = file.Close()
-	}, nil
+	return func() { _ = forksafe.ReleaseLock(file) }, nil
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/atomicfile"
+	"github.com/raftmark/raftmark/internal/forksafe"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/raft"
@@ -110,12 +111,15 @@ func Prepare(dir string) error {
 
 // Lock locks the cluster directory. The supervisor holds the lock while the cluster runs, which distinguishes a current
 // state file from one that a crash left behind. ok is false if another process holds the lock.
-func Lock(dir string) (release func(), ok bool, err error) {
+func Lock(dir string) (release func(), ok bool, err error) { return lock(dir, unix.LOCK_EX) }
+
+// lock takes the cluster directory's flock in the given mode, without waiting.
+func lock(dir string, mode int) (release func(), ok bool, err error) {
 	file, err := os.OpenFile(filepath.Join(dir, lockFile), os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return nil, false, fmt.Errorf("open cluster lock: %w", err)
 	}
-	err = unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB)
+	err = unix.Flock(int(file.Fd()), mode|unix.LOCK_NB)
 	if errors.Is(err, unix.EWOULDBLOCK) {
 		_ = file.Close()
 		return nil, false, nil
@@ -124,7 +128,7 @@ func Lock(dir string) (release func(), ok bool, err error) {
 		_ = file.Close()
 		return nil, false, fmt.Errorf("lock cluster directory: %w", err)
 	}
-	return func() { _ = file.Close() }, true, nil
+	return func() { _ = forksafe.ReleaseLock(file) }, true, nil
 }
 
 // Read returns the state of the last cluster that ran in dir. ok is false if there is no state file.
@@ -148,10 +152,10 @@ func Read(dir string) (s State, ok bool, err error) {
 // Running returns the state of the cluster in dir, and whether that cluster is running.
 func Running(dir string) (s State, running bool, err error) {
 	s, ok, err := Read(dir)
-	if err != nil || !ok || !exists(dir, lockFile) { // Lock would create the file, which marks a cluster directory
+	if err != nil || !ok || !exists(dir, lockFile) { // lock would create the file, which marks a cluster directory
 		return s, false, err
 	}
-	release, free, err := Lock(dir)
+	release, free, err := lock(dir, unix.LOCK_SH) // shared, so that a concurrent call does not look like a supervisor
 	if err != nil {
 		return s, false, err
 	}

@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/raftmark/raftmark/internal/forksafe"
 )
 
 const (
@@ -33,7 +35,7 @@ var ErrRunning = errors.New("its node is running")
 func CopyStopped(ctx context.Context, from, to string) error {
 	lock, err := os.Open(filepath.Join(from, lockName))
 	if err == nil {
-		defer func() { _ = lock.Close() }()
+		defer func() { _ = forksafe.ReleaseLock(lock) }()
 		err = unix.Flock(int(lock.Fd()), unix.LOCK_SH|unix.LOCK_NB)
 	}
 	switch {
