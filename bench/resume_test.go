@@ -16,18 +16,16 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/script"
 )
 
 // endless returns options for two arms that only an interruption stops. The executable runs nodes but no host monitor,
 // so that other tests do not cause repeated runs.
 func endless(t *testing.T, s Scenario) Options {
-	script := filepath.Join(t.TempDir(), "nodes-only")
-	text := fmt.Sprintf("#!/bin/sh\ntest \"$1\" = node && exec %q \"$@\"\n", executable(t))
-	if err := os.WriteFile(script, []byte(text), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	nodesOnly := filepath.Join(t.TempDir(), "nodes-only")
+	script.Write(t, nodesOnly, fmt.Sprintf(`test "$1" = node && exec %q "$@"`, executable(t)))
 	s.Budget, s.Runs = Duration(time.Hour), 100
-	return Options{Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: script,
+	return Options{Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: nodesOnly,
 		CalibrateEach: 10 * ms}
 }
 

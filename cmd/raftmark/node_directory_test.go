@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"os"
@@ -21,6 +20,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/loopback"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
@@ -94,18 +94,14 @@ func (p *nodeProcess) signalAndWait(t *testing.T, signal os.Signal) {
 	<-p.exited
 }
 
-// freeNodeAddresses returns currently free addresses for n nodes. The ports are below both the ephemeral range and the
-// range that local clusters use.
+// freeNodeAddresses returns free addresses for n nodes, and reserves them until the test ends.
 func freeNodeAddresses(t *testing.T, n int) map[raft.NodeID]server.Peer {
 	t.Helper()
-	var addresses []string
-	for len(addresses) < 3*n {
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 10000+rand.IntN(10000)))
-		if err != nil {
-			continue
-		}
-		defer func() { _ = l.Close() }()
-		addresses = append(addresses, l.Addr().String())
+	var ports loopback.Ports
+	t.Cleanup(func() { _ = ports.Close() })
+	addresses, err := ports.Addresses(3 * n)
+	if err != nil {
+		t.Fatal(err)
 	}
 	peers := map[raft.NodeID]server.Peer{}
 	for i := range n {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/script"
 )
 
 // fakeSSH returns a fake ssh that runs the remote command in a local shell, after the given login commands.
@@ -27,9 +28,7 @@ func wrapperScript(t *testing.T) string {
 		t.Fatal(err)
 	}
 	name := filepath.Join(t.TempDir(), "raftmark")
-	if err := os.WriteFile(name, []byte("#!/bin/sh\nexec '"+executable+"' \"$@\"\n"), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	script.Write(t, name, "exec '"+executable+`' "$@"`)
 	return name
 }
 

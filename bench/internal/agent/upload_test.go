@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/script"
 	"github.com/raftmark/raftmark/internal/version"
 )
 
@@ -66,18 +67,10 @@ func TestAgentHandlesReadOnlyAndNoexecHome(t *testing.T) {
 	}
 	// Simulate a noexec mount with a chmod that ignores files in the home directory.
 	home, bin := t.TempDir(), t.TempDir()
-	writeScript(t, bin, "chmod", `case $2 in `+home+`/*) ;; *) exec /bin/chmod "$@";; esac`)
+	script.Write(t, filepath.Join(bin, "chmod"), `case $2 in `+home+`/*) ;; *) exec /bin/chmod "$@";; esac`)
 	c, err = connectToFakeHost(t, Host{Name: "vm1"}, loginCommands+home+" PATH="+bin+":$PATH;")
 	if err != nil || !strings.HasPrefix(c.Hello().Dir, home) {
 		t.Fatalf("noexec home directory: got error %v, want a session directory under the home directory", err)
-	}
-}
-
-// writeScript writes an executable shell script with the given name to dir.
-func writeScript(t *testing.T, dir, name, script string) {
-	t.Helper()
-	if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
-		t.Fatal(err)
 	}
 }
 
@@ -89,8 +82,8 @@ func TestHostWithDifferentPlatformUsesInstalledBinary(t *testing.T) {
 		{"v0.0.1, go1.26", "it has raftmark v0.0.1: install raftmark"},
 	} {
 		bin := t.TempDir()
-		writeScript(t, bin, "uname", "echo Linux mips")
-		writeScript(t, bin, "raftmark",
+		script.Write(t, filepath.Join(bin, "uname"), "echo Linux mips")
+		script.Write(t, filepath.Join(bin, "raftmark"),
 			`[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+wrapperScript(t)+` "$@"`)
 		_, err := connectToFakeHost(t, Host{Name: "vm1", Dir: t.TempDir()}, "export PATH="+bin+":$PATH;")
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
