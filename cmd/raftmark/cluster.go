@@ -152,6 +152,12 @@ func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page 
 		return err
 	}
 
+	// The lock would make the state file of a crashed supervisor look current, and cluster down would signal its PID.
+	stateFile := filepath.Join(o.Dir, localcluster.StateFile)
+	if err := os.Remove(stateFile); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+
 	c, err := cluster.Start(cmd.Context(), o)
 	if server.IsConfig(err) {
 		return exit.Usage(saved.explain(err))
@@ -176,7 +182,7 @@ func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page 
 	if err != nil {
 		return errors.Join(err, c.Close())
 	}
-	defer func() { _ = os.Remove(filepath.Join(o.Dir, localcluster.StateFile)) }()
+	defer func() { _ = os.Remove(stateFile) }()
 
 	printClusterHelp(cmd.OutOrStdout(), state, o.Dir)
 	if err := saved.printChanges(cmd.OutOrStdout(), o); err != nil {

@@ -113,6 +113,25 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 	}
 }
 
+// The supervisor holds the lock while its nodes start, so a state file from before a crash would count as current.
+func TestClusterUpRemovesStaleStateBeforeStartingNodes(t *testing.T) {
+	dir := t.TempDir()
+	if err := localcluster.Prepare(dir); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, localcluster.StateFile), []byte(`{"pid": 4711}`), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel() // interrupts the start of the nodes
+	if code, _, stderr := runInProcess(ctx, "cluster", "up", "--dir", dir); code != int(exit.Interrupted) {
+		t.Fatalf("got exit code %d and %s, want %d", code, stderr, exit.Interrupted)
+	}
+	if s, ok, err := localcluster.Read(dir); err != nil || ok {
+		t.Errorf("got state %+v and error %v, want no state file", s, err)
+	}
+}
+
 func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 	dir := t.TempDir()
 	wantRun(t, int(exit.RunError), "no cluster is running in "+dir, "cluster", "status", "--dir", dir)

@@ -38,7 +38,7 @@ type Ports struct {
 // cluster, however briefly, can make the start of its node fail.
 func (p *Ports) claim(address string, usable func(address string) bool) bool {
 	if runtime.GOOS != "linux" {
-		return usable(address)
+		return usable(address) // without forksafe.Block, under which macOS cannot create a socket
 	}
 
 	unblock := forksafe.Block() // otherwise, a child process could keep the port bound after the check

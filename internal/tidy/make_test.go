@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/testkit/script"
 )
 
 // makeSandbox is a directory in which make runs the repository's Makefile, with shell scripts in place of programs.
@@ -27,9 +28,7 @@ func newSandbox(t *testing.T) makeSandbox { return makeSandbox{t, t.TempDir()} }
 // script writes a shell script, and returns the command that runs it.
 func (s makeSandbox) script(name, text string) string {
 	s.t.Helper()
-	if err := os.WriteFile(filepath.Join(s.dir, name), []byte("#!/bin/sh\n"+text+"\n"), 0o755); err != nil {
-		s.t.Fatal(err)
-	}
+	script.Write(s.t, filepath.Join(s.dir, name), text)
 	return "./" + name
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/loopback"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -75,14 +76,13 @@ func TestBlockedPathsAreReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer closeAll()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	var ports loopback.Ports
+	defer func() { _ = ports.Close() }()
+	addresses, err := ports.Addresses(1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	closedAddress := listener.Addr().String()
-	if err := listener.Close(); err != nil {
-		t.Fatal(err)
-	}
+	closedAddress := addresses[0]
 	endpoints[1].peers, endpoints[2].clients = closedAddress, closedAddress
 	f := Found{Hosts: make([]result.Host, 3), Trips: [][]time.Duration{make([]time.Duration, 3), nil, nil}}
 	f.Trips[1], f.Trips[2] = slices.Clone(f.Trips[0]), slices.Clone(f.Trips[0])
