@@ -85,15 +85,18 @@ func fastElections(c *Config) { c.ElectionMin = 600 * time.Millisecond }
 func electNode1(t *testing.T, node *Node, link *transportmem.Transport) {
 	t.Helper()
 	nextSendTime := time.Now()
+	var sentTerm raft.Term
 	poll.Until(t, "node 1 is the leader", func() bool {
 		s := node.Status()
-		if now := time.Now(); !s.IsLeader() && now.After(nextSendTime) { // resend, because the links may not be up yet
+		elected := s.IsLeader() && s.Raft.Term > sentTerm           // otherwise, a message in flight would depose it
+		if now := time.Now(); !elected && now.After(nextSendTime) { // resend, because the links may not be up yet
+			sentTerm = s.Raft.Term + 1
 			for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgTimeoutNow} {
-				link.Send(raft.Message{Kind: kind, From: 2, To: 1, Term: s.Raft.Term + 1})
+				link.Send(raft.Message{Kind: kind, From: 2, To: 1, Term: sentTerm})
 			}
 			nextSendTime = now.Add(100 * time.Millisecond)
 		}
-		return s.IsLeader()
+		return elected
 	})
 }
 

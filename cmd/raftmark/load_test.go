@@ -207,8 +207,8 @@ func TestLoadReportsShedOperations(t *testing.T) {
 		}
 		return nil
 	})
-	stdout := wantRun(t, int(exit.Invalid), "shed 195", "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "200ms",
-		"-w", "0s", "-q", "--max-inflight", "5", "--timeout", "2s")
+	stdout := wantRun(t, int(exit.Invalid), "shed 195", "load", "--targets", server.Addr(), "-r", "50/s", "-d", "4s",
+		"-w", "0s", "-q", "--max-inflight", "5", "--timeout", "6s")
 	if !strings.Contains(stdout, "INVALID: ") || !strings.Contains(stdout, "unknown 5") {
 		t.Error(stdout)
 	}

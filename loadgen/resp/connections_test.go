@@ -67,7 +67,8 @@ func TestReadsDoNotWaitForWrites(t *testing.T) {
 
 func TestSlowWritesDoNotDelayOthers(t *testing.T) {
 	server := startBlockingServer(t)
-	target := startTarget(t, Options{Addrs: []string{server.Addr()}})
+	// The pool does not replace an additional connection whose dial timed out until it is needed again.
+	target := startTarget(t, Options{Addrs: []string{server.Addr()}, DialTimeout: time.Minute})
 	for range 20 {
 		awaitIdleConns(t, target, 2)
 		target.Submit(newWrite(target, "slow", nil), func(*loadgen.Op) {})
