@@ -583,25 +583,3 @@ func TestPeerEncodingRoundTrips(t *testing.T) {
 		}
 	}
 }
-
-// After Stop, a child process between fork and exec still holds the node's listeners.
-func TestStartWaitsForPortThatIsAboutToBeReleased(t *testing.T) {
-	t.Parallel()
-	for name, setAddress := range map[string]func(*Config, string){
-		"client": func(c *Config, address string) { c.ClientListen = address },
-		"peer":   func(c *Config, address string) { c.PeerListen = address },
-	} {
-		c := singleNodeConfig(t.TempDir(), false)
-		c.LogStorage, c.Machine = StorageMem, MachineMem
-		holder := listenLowPort(t)
-		setAddress(&c, holder.Addr().String())
-		time.AfterFunc(100*time.Millisecond, func() { _ = holder.Close() })
-		n, err := Start(c)
-		if err != nil {
-			t.Fatalf("%s port: %v", name, err)
-		}
-		if err := n.Stop(t.Context()); err != nil {
-			t.Error(err)
-		}
-	}
-}

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/access"
-	"github.com/raftmark/raftmark/internal/forksafe"
 	"github.com/raftmark/raftmark/internal/logqueue"
 	"github.com/raftmark/raftmark/internal/version"
 	"github.com/raftmark/raftmark/raft"
@@ -125,7 +124,7 @@ func (n *Node) listen() error {
 		if *p.listener != nil || p.address == "" {
 			continue
 		}
-		l, err := forksafe.Bind(func() (net.Listener, error) { return net.Listen("tcp", p.address) })
+		l, err := net.Listen("tcp", p.address)
 		if err != nil {
 			return errors.Join(fmt.Errorf("%s: %w", p.field, err), n.closeListeners())
 		}

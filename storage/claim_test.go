@@ -313,8 +313,8 @@ func TestClaimLocksWithinProcess(t *testing.T) {
 	}
 }
 
-// A child process has a copy of the lock's descriptor from fork to exec. A program that starts other programs must be
-// able to restart its node at any time.
+// A child process has a copy of the lock's descriptor from fork to exec. That copy must not keep the directory
+// locked.
 func TestClosedClaimIsFreeWhileChildHasItsDescriptor(t *testing.T) {
 	o := testOptions(t.TempDir())
 	c := mustClaim(t, o)

@@ -148,13 +148,13 @@ func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page 
 	}
 	defer release()
 
-	if err := saved.beforeStart(o); err != nil {
-		return err
-	}
-
 	// The lock would make the state file of a crashed supervisor look current, and cluster down would signal its PID.
 	stateFile := filepath.Join(o.Dir, localcluster.StateFile)
 	if err := os.Remove(stateFile); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+
+	if err := saved.beforeStart(o); err != nil {
 		return err
 	}
 

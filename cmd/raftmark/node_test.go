@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
+	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/stored"
 )
 
@@ -115,6 +116,7 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 
 // The supervisor holds the lock while its nodes start, so a state file from before a crash would count as current.
 func TestClusterUpRemovesStaleStateBeforeStartingNodes(t *testing.T) {
+	need.FullSuite(t)
 	dir := t.TempDir()
 	if err := localcluster.Prepare(dir); err != nil {
 		t.Fatal(err)

@@ -12,7 +12,6 @@ import (
 
 	"golang.org/x/net/ipv4"
 
-	"github.com/raftmark/raftmark/internal/forksafe"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 )
@@ -73,7 +72,7 @@ func listen(address string) (*socket, error) {
 		return nil, err
 	}
 
-	udp, err := forksafe.Bind(func() (*net.UDPConn, error) { return net.ListenUDP("udp", at) })
+	udp, err := net.ListenUDP("udp", at)
 	if err != nil {
 		return nil, err
 	}

@@ -282,19 +282,3 @@ func receive(t *testing.T, s *socket) []byte {
 	}
 	return messages[0].Buffers[0][:messages[0].N]
 }
-
-// After Close, a child process between fork and exec still holds the socket.
-func TestListenWaitsForPortThatIsAboutToBeReleased(t *testing.T) {
-	holder, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	time.AfterFunc(100*time.Millisecond, func() { _ = holder.Close() })
-	s, err := listen(holder.LocalAddr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := s.Close(); err != nil {
-		t.Error(err)
-	}
-}

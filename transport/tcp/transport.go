@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/raftmark/raftmark/internal/forksafe"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
@@ -66,10 +65,7 @@ func (t *Transport) bind() (*net.TCPListener, error) {
 	if listener == nil {
 		var err error
 		config := net.ListenConfig{KeepAliveConfig: keepAlive, Control: setCongestion(t.options.Congestion)}
-		listener, err = forksafe.Bind(func() (net.Listener, error) {
-			return config.Listen(t.node.Context(), "tcp", t.options.Listen)
-		})
-		if err != nil {
+		if listener, err = config.Listen(t.node.Context(), "tcp", t.options.Listen); err != nil {
 			return nil, fmt.Errorf("Listen = %s: %w", t.options.Listen, err)
 		}
 	}

@@ -161,8 +161,9 @@ func Running(dir string) (s State, running bool, err error) {
 	}
 	if free {
 		release()
+		return s, false, nil
 	}
-	return s, !free, nil
+	return Read(dir) // the first read may have preceded the start of this supervisor
 }
 
 // nodesOf describes the nodes for the state file.
