@@ -353,29 +353,34 @@ func (c *Clusters) Measure(ctx context.Context) error {
 			return startProcesses(ctx, c.Experiment, dir, arm.Scenario, r.Seed)
 		}, p)
 
-		if r.sliced != nil {
-			r.sliced.stitch()
-		}
-		if c.again(arm, r, err) {
-			return experiment.ErrAgain
-		}
-
-		timed := r.SteadyTo > r.SteadyFrom && arm.Scenario.Safety == nil
-		if timed {
-			c.AddMeasured(r.hostUntil(r.To))
-		}
-
-		before := len(arm.Findings)
-		histories := make(chan error, 1) // they take as long as all other records
-		go func() { histories <- r.writeHistories(arm, c.Writer) }()
-		err = errors.Join(err, c.records[arm].take(r, p, c.Ops))
-		if runs := c.records[arm].steady.Runs; timed && c.Pairs == nil {
-			c.Note(arm, "steady state: %s", r.steadySummary(runs[len(runs)-1]))
-		}
-
-		arm.KeepData = arm.Product != nil && r.needsLogs(arm.Findings[before:])
-		return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, r.Ops, r.resolution(p)), <-histories)
+		return c.conclude(arm, r, p, err)
 	})
+}
+
+// conclude records a run that has ended with err, unless it must be repeated.
+func (c *Clusters) conclude(arm *experiment.Arm, r *Run, p Procedure, err error) error {
+	if r.sliced != nil {
+		r.sliced.stitch()
+	}
+	if c.again(arm, r, err) {
+		return experiment.ErrAgain
+	}
+
+	timed := r.SteadyTo > r.SteadyFrom && arm.Scenario.Safety == nil
+	if timed {
+		c.AddMeasured(r.hostUntil(r.To))
+	}
+
+	before := len(arm.Findings)
+	histories := make(chan error, 1) // they take as long as all other records
+	go func() { histories <- r.writeHistories(arm, c.Writer) }()
+	err = errors.Join(err, c.records[arm].take(r, p, c.Ops))
+	if runs := c.records[arm].steady.Runs; timed && c.Pairs == nil {
+		c.Note(arm, "steady state: %s", r.steadySummary(runs[len(runs)-1]))
+	}
+
+	arm.KeepData = arm.Product != nil && r.needsLogs(arm.Findings[before:])
+	return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, r.Ops, r.resolution(p)), <-histories)
 }
 
 // steadySummary describes the steady phase in one line, with the latencies that were recorded for it.
