@@ -126,7 +126,7 @@ func TestHostErrorRaisesOnlyTheMaximum(t *testing.T) {
 	}
 }
 
-func TestOnlyLatenciesAreJudgedOnTheMedianRun(t *testing.T) {
+func TestOnlyTheP99IsJudgedOnTheMedianRun(t *testing.T) {
 	for _, c := range []struct {
 		tolerance          tolerance
 		errors, hostErrors [repeats]float64
@@ -135,7 +135,9 @@ func TestOnlyLatenciesAreJudgedOnTheMedianRun(t *testing.T) {
 		{p99Tolerance, [...]float64{9000, 100, 0}, [repeats]float64{}, false},
 		{p99Tolerance, [...]float64{0, 9000, 501}, [repeats]float64{}, true},
 		{p99Tolerance, [...]float64{0, 0, math.NaN()}, [repeats]float64{}, true},
-		{p50Tolerance, [...]float64{60, 70, 500}, [...]float64{45, 5, 45}, false},
+		{p50Tolerance, [...]float64{60, 70, 90}, [...]float64{45, 45, 60}, false},
+		{p50Tolerance, [...]float64{60, 70, 76}, [...]float64{45, 45, 45}, true},
+		{p50Tolerance, [...]float64{60, 70, 60}, [...]float64{45, 5, 45}, true},
 		{p50Tolerance, [...]float64{145, 145, 145}, [...]float64{45, 900, 45}, true},
 		{capacityTolerance, [...]float64{0, 0, -51}, [repeats]float64{}, true},
 		{exact, [...]float64{0, 1, 0}, [repeats]float64{}, true},
@@ -155,7 +157,7 @@ func TestOnlyLatenciesAreJudgedOnTheMedianRun(t *testing.T) {
 }
 
 func TestMinimalClientIsNeverFasterThanTheTruth(t *testing.T) {
-	const requests = 2 * hostWarmupRequests
+	const requests = 200
 	var latencies []time.Duration
 	r := run{dir: t.TempDir()}
 	r.check = func(r *run) {

@@ -110,8 +110,7 @@ func (r *run) checkWrites() {
 
 func checkLatency(serverFlags string) func(*run) {
 	return repeated(func(r *run) {
-		host := r.measureHostErrors(serverFlags + varied)
-		r.measure(serverFlags+varied, r.openLoop(6, 0.5))
+		host := r.measureWithHostErrors(serverFlags+varied, 6, 0.5)
 		r.checkQuantiles("read_response", r.truth.measured(6).reads(), host.read)
 		r.checkQuantiles("write_response", r.truth.measured(6).writes(), host.write)
 		r.checkWrites()

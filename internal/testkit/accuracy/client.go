@@ -16,7 +16,8 @@ import (
 
 // The minimal client's load has the rate, the share of reads and the value size of the latency cases.
 const (
-	clientGap         = 2 * time.Millisecond
+	// clientGap differs slightly from raftmark's gap of 2 ms, so that the two clients pass through all relative phases.
+	clientGap         = 2010 * time.Microsecond
 	clientValueBytes  = 128
 	clientConnections = 64
 	// clientLead is how early the client wakes before a request is due. It then polls the clock.

@@ -18,7 +18,7 @@
 //
 // # The host error
 //
-// No client can report the truth, because the loopback round trip and the wake-up of its thread take time. Before each
+// No client can report the truth, because the loopback round trip and the wake-up of its thread take time. During each
 // run of a latency case, a minimal client in this command measures that error, and the tolerance of the p50 begins
 // there. The table still shows raftmark's whole error.
 //

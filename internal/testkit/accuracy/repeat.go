@@ -40,28 +40,25 @@ func repeated(check func(*run)) func(*run) {
 			for _, one := range runs {
 				rows = append(rows, one.rows[i])
 			}
-			r.addRow(r.combine(rows))
+			r.addRow(combine(rows))
 		}
 	}
 }
 
-// combine takes the rows of one check. For a latency, it judges the run with the median error against the median host
-// error. For any other check, and for a missing number, it returns a miss if any run has one.
-func (r *run) combine(rows []row) row {
-	if !rows[0].number.ofMedian {
-		return rows[max(0, slices.IndexFunc(rows, missed))]
+// combine takes the rows of one check. For a p99, it returns the run with the median error. For any other check, and
+// for a missing number, it returns a miss if any run has one, and otherwise the run that came closest to a miss.
+func combine(rows []row) row {
+	if i := slices.IndexFunc(rows, func(w row) bool { return math.IsNaN(w.number.error()) }); i >= 0 {
+		return rows[i]
 	}
 
-	var hostErrors []float64
-	for _, w := range rows {
-		if math.IsNaN(w.number.error() + w.number.hostError) {
-			return w
-		}
-		hostErrors = append(hostErrors, w.number.hostError)
+	if rows[0].number.ofMedian {
+		slices.SortFunc(rows, func(a, b row) int { return cmp.Compare(a.number.error(), b.number.error()) })
+		return rows[len(rows)/2]
 	}
 
-	slices.SortFunc(rows, func(a, b row) int { return cmp.Compare(a.number.error(), b.number.error()) })
-	median := rows[len(rows)/2]
-	median.number.hostError = percentile(hostErrors, 50)
-	return r.judge(median.name, median.number)
+	if i := slices.IndexFunc(rows, missed); i >= 0 {
+		return rows[i]
+	}
+	return slices.MinFunc(rows, func(a, b row) int { return cmp.Compare(a.number.slack(), b.number.slack()) })
 }

@@ -14,7 +14,7 @@ type tolerance struct {
 // These tolerances are requirements, and were not derived from measurements. If raftmark misses one, fix raftmark.
 // Counts are exact on any host. The others apply to an idle host.
 var (
-	p50Tolerance      = tolerance{share: 0.03, absolute: 30, unit: "µs", ofMedian: true}
+	p50Tolerance      = tolerance{share: 0.03, absolute: 30, unit: "µs"}
 	p99Tolerance      = tolerance{share: 0.10, absolute: 500, unit: "µs", ofMedian: true}
 	capacityTolerance = tolerance{share: 0.05, unit: "ops/s"}
 	outageTolerance   = tolerance{absolute: 5, unit: "ms"}
@@ -36,8 +36,11 @@ func (n number) errorRange() (low, high float64) {
 	return -margin, n.hostError + margin
 }
 
-// accurate is false if any value is NaN, which stands for a missing one.
-func (n number) accurate() bool {
+// slack is the distance of the error from the nearer end of its permitted range. It is negative outside of the range.
+func (n number) slack() float64 {
 	low, high := n.errorRange()
-	return n.error() >= low && n.error() <= high
+	return min(n.error()-low, high-n.error())
 }
+
+// accurate is false if any value is NaN, which stands for a missing one.
+func (n number) accurate() bool { return n.slack() >= 0 }
