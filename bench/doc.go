@@ -1,10 +1,11 @@
 // Package bench runs experiments on a Raft cluster. It applies a load, injects faults, checks that no acknowledged
 // write was lost, and writes a result directory that others can verify.
 //
-//	Scenario ──Arms──► kindOf ──► trials, course, saturation   one process per node
-//	                          ├──► core                         all nodes in this process
-//	                          └──► transports                   without Raft
-//	                                 │ Measure ──► run ──► run ──► ...      all arms, interleaved
+//	Scenario ──Arms──► kindOf ──► trials, capacity, saturation,   one process per node
+//	                          │    operational, safety
+//	                          ├──► inproc                         all nodes in this process
+//	                          └──► transports                     without Raft
+//	                                 │ Measure ──► run ──► run ──► ...        all arms, interleaved
 //	                                 │ Summarise, Write
 //	                                 ▼
 //	            bench/result: trials, timeline, operations, events, summary

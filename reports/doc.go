@@ -1,15 +1,15 @@
 // Package reports turns a result directory into a report: an HTML page, a Markdown version, and chart files.
 //
-//	result.Open ──► study ──► chapter/KIND ──► frame ──► report/index.html, report.md
-//	                  └─────► effects ───────────┘  └──► report/figures/*.svg *.png *.csv
+//	result.Open ──► model ──► chapter/KIND ──► layout ──► report/index.html, report.md
+//	                  └─────► effects ───────────┘   └──► report/figures/*.svg *.png *.csv
 //
 // A chapter is the report content for one kind of experiment: its main finding, tables and charts. Each chapter is a
 // package below internal/chapter. To support a new kind, add such a package and a case in chapters.go. All chapters
 // share these packages below internal:
 //
-//	frame     the common layout: summary, setup, charts, sections and validity
+//	layout    the common layout: summary, setup, charts, sections and validity
 //	effects   the effects of the settings that an experiment varies
-//	study     access to a result's settings and operations, by arm
+//	model     access to a result's settings and operations, by arm
 //	steady    steady-state latency and throughput
 //	faults    fault trials
 //	stages    the latency breakdown

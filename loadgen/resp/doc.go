@@ -50,6 +50,6 @@
 //  4. All queues are bounded: by Options.InflightPerConnMax per connection, and by Options.WaitingMax and
 //     WaitingBytesMax while waiting for a leader. An operation beyond these limits is Failed with [ErrOverload].
 //
-// The package does not support TLS, RESP3, or replies larger than Options.ReplyBytesMax, and it does not discover
-// masters that join a Redis Cluster during the run.
+// The package does not support RESP3, or replies larger than Options.ReplyBytesMax, and it does not discover masters
+// that join a Redis Cluster during the run.
 package resp

@@ -11,6 +11,7 @@
 //
 //	trials.go      faults, trial         fault trials
 //	course.go      course                operational scenarios
+//	capacity.go    capacity              closed loops through the client port
 //	saturation.go  saturation            the search for the maximum rate
 //	safety.go      safety                the search for safety violations
 //	core.go        closed, open, stops   in-process loops without the client port

@@ -7,7 +7,8 @@
 //	                                ──State─────► whether a node is the leader or a follower
 //	                                ──Dial──────► Conn ──Do──► one write or read
 //
-// Each product is a sibling package of this one, and has a page in docs/peers/league that justifies its settings.
+// Package systemfile implements the interface for any system file. Each of the league's products is a package below
+// bench/peers/league, and has a page in docs/peers/league that justifies its settings.
 //
 // # Obligations of a product
 //
