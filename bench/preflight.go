@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/hosts"
-	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/storage"
@@ -43,7 +43,7 @@ func (o Options) preflight(ctx context.Context) error {
 		kind := labKind{s.Nodes, s.RetransmitMin}
 		if err == nil && scenario.InLab(o.Scenario) && netlab.Inside() && !labs[kind] {
 			labs[kind] = true
-			err = run.TryLab(o.Executable, s)
+			err = sut.TryLab(o.Executable, s)
 		}
 
 		// A sync_delay that all arms share is left out with a warning instead; see fit.

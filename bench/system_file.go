@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -337,7 +337,7 @@ func (b *bench) describeSystems(ctx context.Context) error {
 			EntryBytes:    disclosed.EntryBytes,
 			LeaderUnknown: p.LeaderUnknown,
 			Routing:       p.Routing,
-			FUSE:          run.OnDisks(s),
+			FUSE:          sut.OnDisks(s),
 			Lab:           scenario.InLab(b.Scenario),
 			Driver:        driver.Driver,
 			DriverP50Us:   microseconds(driver.P50),

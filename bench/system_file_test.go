@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/run"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
@@ -70,7 +70,7 @@ func TestSyncDelayWithoutFUSEIsIgnoredWithWarning(t *testing.T) {
 	if err != nil || len(findings) != 1 || findings[0].Code != finding.SyncDelayIgnored || findings[0].Severity.Fails() {
 		t.Fatalf("got findings %v and error %v, want only a warning that sync_delay is ignored", findings, err)
 	}
-	if _, stored := config(o.Scenario)["sync_delay"]; stored || run.OnDisks(systems[0].arm.Scenario) {
+	if _, stored := config(o.Scenario)["sync_delay"]; stored || sut.OnDisks(systems[0].arm.Scenario) {
 		t.Error("the scenario still has sync_delay or uses FUSE disks, want neither")
 	}
 	o.Scenario.Faults = []FaultPlan{{Kind: "power-loss", Trials: 1}}

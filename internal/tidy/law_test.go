@@ -129,6 +129,20 @@ var importRules = []importRule{
 		Why: "a scenario is data: it must not depend on the code that runs it",
 	},
 	{
+		Name: "kinds", In: []string{"bench/internal/audit", "bench/internal/sut", "bench/internal/experiment"},
+		Deny: []string{"./bench/internal/run"}, Tests: true,
+		Why: "package run uses audit, sut and experiment, so they must not import it",
+	},
+	{
+		Name: "kinds", In: []string{"bench/internal/sut", "bench/internal/experiment"},
+		Deny: []string{"./bench/internal/audit"}, Tests: true,
+		Why: "package audit checks the cluster that sut operates, so sut and experiment must not import it",
+	},
+	{
+		Name: "kinds", In: []string{"bench/internal/experiment"}, Deny: []string{"./bench/internal/sut"}, Tests: true,
+		Why: "package sut starts the cluster of an experiment, so experiment must not import it",
+	},
+	{
 		Name: "kinds", In: []string{"bench/internal/observe"},
 		Deny: []string{"./bench/internal/...", "./bench/cluster", "os", "net/..."},
 		Why:  "package observe must be pure, so that the same operation records always produce the same statistics",

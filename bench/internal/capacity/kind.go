@@ -49,10 +49,10 @@ type levels struct {
 // Do measures each number of clients.
 func (r *levels) Do(ctx context.Context) error {
 	var work *background
-	if r.CPUClock(ctx) != nil {
+	if r.Cluster.CPUClock(ctx) != nil {
 		work = &background{
-			clock: func() turns.CPUClock { return r.CPUClock(ctx) },
-			read:  func() reading { return reading{r.Clock.Now(), r.NodesCPU(ctx)} },
+			clock: func() turns.CPUClock { return r.Cluster.CPUClock(ctx) },
+			read:  func() reading { return reading{r.Clock.Now(), r.Cluster.NodesCPU(ctx)} },
 		}
 		if err := work.calibrate(ctx); err != nil { // before a preload, whose compactions would count as idle time
 			return err

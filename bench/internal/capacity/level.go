@@ -59,7 +59,7 @@ type usage struct {
 
 func (l *level) read(ctx context.Context) usage {
 	c := l.load.Counters()
-	return usage{nodes: l.NodesCPU(ctx), generator: hostinfo.ProcessCPU(), ok: c.OK, notOK: c.Offered - c.OK}
+	return usage{nodes: l.Cluster.NodesCPU(ctx), generator: hostinfo.ProcessCPU(), ok: c.OK, notOK: c.Offered - c.OK}
 }
 
 func (u *usage) add(from, to usage) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -51,7 +52,7 @@ func (r *courseRun) restartOnce(ctx context.Context, node uint64, number int) er
 		}
 
 		record := restartRecord{node: node, entries: follower.Last - follower.First}
-		_, gone, err := r.Faults().Kill(ctx, node)
+		_, gone, err := r.Cluster.Faults().Kill(ctx, node)
 		if err != nil {
 			return err
 		}
@@ -59,7 +60,7 @@ func (r *courseRun) restartOnce(ctx context.Context, node uint64, number int) er
 		record.start = r.Clock.Now()
 		r.RecordAction(result.EventRestart, node, "")
 
-		if err := r.Faults().Restart(ctx, node); err != nil {
+		if err := r.Cluster.Faults().Restart(ctx, node); err != nil {
 			return err
 		}
 
@@ -75,12 +76,12 @@ func (r *courseRun) restartOnce(ctx context.Context, node uint64, number int) er
 }
 
 // leaderAnd waits until the leader and the given follower respond, and returns their statuses.
-func (r *courseRun) leaderAnd(ctx context.Context, node uint64) (leader, follower run.NodeStatus, err error) {
+func (r *courseRun) leaderAnd(ctx context.Context, node uint64) (leader, follower sut.NodeStatus, err error) {
 	answered, err := await.Until(ctx, time.Duration(r.Scenario.Course.StepMax), func() bool {
 		statuses := r.Look(ctx)
 		var leads bool
-		leader, leads = run.LeaderOf(statuses)
-		at := slices.IndexFunc(statuses, func(s run.NodeStatus) bool { return s.Node == node })
+		leader, leads = sut.LeaderOf(statuses)
+		at := slices.IndexFunc(statuses, func(s sut.NodeStatus) bool { return s.Node == node })
 		if at >= 0 {
 			follower = statuses[at]
 		}
@@ -99,13 +100,13 @@ func (r *courseRun) leaderAnd(ctx context.Context, node uint64) (leader, followe
 }
 
 // awaitApplied waits until a node's applied index reaches commit, and returns its status.
-func (r *courseRun) awaitApplied(ctx context.Context, node, commit uint64) (run.NodeStatus, error) {
+func (r *courseRun) awaitApplied(ctx context.Context, node, commit uint64) (sut.NodeStatus, error) {
 	for {
-		if s, err := r.Nodes().NodeStatus(ctx, node); err == nil && s.Applied >= commit {
+		if s, err := r.Cluster.Nodes().NodeStatus(ctx, node); err == nil && s.Applied >= commit {
 			return s, nil
 		}
 		if err := await.Pause(ctx, returnPoll); err != nil {
-			return run.NodeStatus{}, err
+			return sut.NodeStatus{}, err
 		}
 	}
 }
@@ -153,7 +154,7 @@ func (r *courseRun) runSnapshot(ctx context.Context) error {
 	nodes := []uint64{c.node}
 	err = r.step(ctx, stepStop, fmt.Sprintf("kill follower %d", c.node), nodes, func(ctx context.Context) error {
 		c.appliedAtStop = appliedBy(r.Look(ctx), c.node)
-		_, gone, err := r.Faults().Kill(ctx, c.node)
+		_, gone, err := r.Cluster.Faults().Kill(ctx, c.node)
 		r.Actions = append(r.Actions, run.Action{
 			At:   gone,
 			Node: c.node,
@@ -189,7 +190,7 @@ func (r *courseRun) runSnapshot(ctx context.Context) error {
 	return r.bringBack(ctx, c)
 }
 
-func appliedBy(statuses []run.NodeStatus, node uint64) uint64 {
+func appliedBy(statuses []sut.NodeStatus, node uint64) uint64 {
 	for _, s := range statuses {
 		if s.Node == node {
 			return s.Applied
@@ -201,7 +202,7 @@ func appliedBy(statuses []run.NodeStatus, node uint64) uint64 {
 // commitBacklog writes in a closed loop until the planned number of writes is acknowledged.
 func (r *courseRun) commitBacklog(ctx context.Context) (b backlogRecord, err error) {
 	plan := r.Scenario.Course.Backlog
-	target, err := resp.New(r.Nodes().ClientOptions(r.Clock))
+	target, err := resp.New(r.Cluster.Nodes().ClientOptions(r.Clock))
 	if err != nil {
 		return b, fmt.Errorf("client of the backlog: %w", err)
 	}
@@ -242,7 +243,7 @@ func (r *courseRun) commitBacklog(ctx context.Context) (b backlogRecord, err err
 
 // bringBack restarts the follower and waits until it has applied the entries that were committed at the restart.
 func (r *courseRun) bringBack(ctx context.Context, c *catchUpRecord) error {
-	leader, ok := run.LeaderOf(r.Look(ctx))
+	leader, ok := sut.LeaderOf(r.Look(ctx))
 	if !ok {
 		return errors.New("there is no leader at the time of the follower's restart")
 	}
@@ -254,7 +255,7 @@ func (r *courseRun) bringBack(ctx context.Context, c *catchUpRecord) error {
 	err := r.step(ctx, stepReturn, name, []uint64{c.node}, func(ctx context.Context) error {
 		c.start = r.Clock.Now()
 		r.RecordAction(result.EventRestart, c.node, "")
-		if err := r.Faults().Restart(ctx, c.node); err != nil {
+		if err := r.Cluster.Faults().Restart(ctx, c.node); err != nil {
 			return err
 		}
 		c.answers = r.Clock.Now()

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/raft"
@@ -197,7 +198,7 @@ func (r *courseRun) runMembers(ctx context.Context) error {
 	}
 
 	err = r.step(ctx, stepPromote, "promote "+nodeList(first), first, func(ctx context.Context) error {
-		return r.Nodes().Change(ctx, memberChanges("promote", first)...)
+		return r.Cluster.Nodes().Change(ctx, memberChanges("promote", first)...)
 	})
 	if err = errors.Join(err, r.coursePause(ctx)); err != nil {
 		return err
@@ -210,7 +211,7 @@ func (r *courseRun) runMembers(ctx context.Context) error {
 
 	name := fmt.Sprintf("promote %s, remove %s", nodeList(last), nodeList(original))
 	err = r.step(ctx, stepReplace, name, original, func(ctx context.Context) error {
-		return r.Nodes().Change(ctx, append(memberChanges("promote", last), memberChanges("remove", original)...)...)
+		return r.Cluster.Nodes().Change(ctx, append(memberChanges("promote", last), memberChanges("remove", original)...)...)
 	})
 	if err = errors.Join(err, r.coursePause(ctx)); err != nil {
 		return err
@@ -218,7 +219,7 @@ func (r *courseRun) runMembers(ctx context.Context) error {
 
 	err = r.step(ctx, stepStop, "stop "+nodeList(original), original, func(ctx context.Context) error {
 		for _, node := range original {
-			if _, _, err := r.Faults().Stop(ctx, node); err != nil {
+			if _, _, err := r.Cluster.Faults().Stop(ctx, node); err != nil {
 				return err
 			}
 			r.RecordAction(result.EventStop, node, "removed")
@@ -232,7 +233,7 @@ func (r *courseRun) runMembers(ctx context.Context) error {
 func (r *courseRun) join(ctx context.Context, n int) (nodes []uint64, err error) {
 	// Start the processes first: the step's name needs their IDs, and the step covers only the membership change.
 	for range n {
-		node, err := r.Nodes().AddNode(ctx)
+		node, err := r.Cluster.Nodes().AddNode(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("start a joining node: %w", err)
 		}
@@ -246,7 +247,7 @@ func (r *courseRun) join(ctx context.Context, n int) (nodes []uint64, err error)
 	}
 
 	err = r.step(ctx, stepAdd, name+nodeList(nodes), nodes, func(ctx context.Context) error {
-		return r.Nodes().Change(ctx, memberChanges("add", nodes)...)
+		return r.Cluster.Nodes().Change(ctx, memberChanges("add", nodes)...)
 	})
 	r.UpdateClientAddrs()
 	if err != nil {
@@ -265,11 +266,11 @@ func (r *courseRun) caughtUpWith(ctx context.Context, nodes []uint64) error {
 	commit, limit := uint64(0), time.Duration(r.Scenario.Course.StepMax)
 	reached, err := await.Until(ctx, limit, func() bool {
 		statuses := r.Look(ctx)
-		if leader, ok := run.LeaderOf(statuses); ok && commit == 0 {
+		if leader, ok := sut.LeaderOf(statuses); ok && commit == 0 {
 			commit = leader.Commit
 		}
 		return commit > 0 && !slices.ContainsFunc(nodes, func(node uint64) bool {
-			return !slices.ContainsFunc(statuses, func(s run.NodeStatus) bool { return s.Node == node && s.Applied >= commit })
+			return !slices.ContainsFunc(statuses, func(s sut.NodeStatus) bool { return s.Node == node && s.Applied >= commit })
 		})
 	})
 	if err == nil && !reached {

@@ -11,14 +11,16 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
 // laggingCluster is a cluster whose leader has committed more than its learner ever applies.
-type laggingCluster struct{ run.System }
+type laggingCluster struct{ system.System }
 
-func (laggingCluster) Status(context.Context, bool) []run.NodeStatus {
-	return []run.NodeStatus{{Node: 1, Leads: true, Commit: 9, Applied: 9}, {Node: 4, Commit: 9, Applied: 8}}
+func (laggingCluster) Status(context.Context, bool) []sut.NodeStatus {
+	return []sut.NodeStatus{{Node: 1, Leads: true, Commit: 9, Applied: 9}, {Node: 4, Commit: 9, Applied: 8}}
 }
 
 // A scenario step fails if its wait for the nodes to catch up times out or is canceled.
@@ -30,7 +32,7 @@ func TestNodesThatNeverCatchUpFailTheStep(t *testing.T) {
 			Kind: scenario.CourseMembers, StepMax: scenario.Duration(10 * time.Second),
 		}}
 		r := &courseRun{Run: run.New(s, 1, clock.New(), progress)}
-		r.Sys = laggingCluster{}
+		r.Cluster = sut.New(laggingCluster{}, s, r.Clock)
 		err := r.caughtUpWith(t.Context(), []uint64{1, 4})
 		if err == nil || !strings.Contains(err.Error(), "nodes 1, 4 caught up within course.step_max (10s)") {
 			t.Errorf("lagging node: got %v, want an error that names course.step_max", err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/analysis/series"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
@@ -41,16 +42,13 @@ func newActivitySampler(ctx context.Context, r *Run) *activitySampler {
 
 // addTo adds the nodes' usage to an interval, and the activities that have ended since the last call.
 func (s *activitySampler) addTo(ctx context.Context, i *series.Interval) {
-	if m, ok := s.r.Sys.(meter); ok && scenario.PlacementOf(s.r.Scenario).Local {
-		for _, id := range s.r.Sys.Members() {
-			u := m.Usage(id)
-			i.Nodes = append(i.Nodes,
-				series.Node{ID: id, PID: u.PID, MemoryBytes: int64(u.MemoryBytes), DiskBytes: int64(u.DiskBytes)})
-		}
+	for _, u := range s.r.Cluster.Usage() {
+		i.Nodes = append(i.Nodes,
+			series.Node{ID: u.ID, PID: u.PID, MemoryBytes: int64(u.MemoryBytes), DiskBytes: int64(u.DiskBytes)})
 	}
 	s.addHost(i)
-	if p, ok := s.r.Sys.(*processes); ok { // a request to another system could add to its latency
-		s.addNodes(ctx, p, i)
+	if own := s.r.Cluster.Own(); own != nil { // a request to another system could add to its latency
+		s.addNodes(ctx, own.Nodes(), i)
 	}
 }
 
@@ -75,11 +73,10 @@ func (s *activitySampler) addHost(i *series.Interval) {
 	add(series.HostBusy, w.Busy())
 }
 
-func (s *activitySampler) addNodes(ctx context.Context, p *processes, i *series.Interval) {
+func (s *activitySampler) addNodes(ctx context.Context, nodes []*cluster.Node, i *series.Interval) {
 	ctx, cancel := context.WithTimeout(ctx, activityTimeout)
 	defer cancel()
 
-	nodes := p.Cluster.Nodes()
 	journals := make([]telemetry.Journal, len(nodes))
 	var polls sync.WaitGroup
 	for k, node := range nodes {
@@ -94,7 +91,7 @@ func (s *activitySampler) addNodes(ctx context.Context, p *processes, i *series.
 		})
 	}
 
-	if leader, ok := LeaderOf(p.Status(ctx, false)); ok && leader.Term > s.term {
+	if leader, ok := sut.LeaderOf(s.r.Cluster.Status(ctx, false)); ok && leader.Term > s.term {
 		if s.term > 0 {
 			i.Add(series.Activity{Kind: series.Election, Node: leader.Node}, i.Span)
 		}

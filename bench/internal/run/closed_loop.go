@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -48,18 +49,18 @@ func (r *Run) UnderClosedLoop(ctx context.Context, measure func(*loadgen.Generat
 
 // measureClosed records the time that measure takes, and what the network lab did in it.
 func (r *Run) measureClosed(measure func() error) error {
-	before, err := r.readLab()
+	before, err := r.Cluster.ReadLab()
 	if err != nil {
 		return err
 	}
-	if r.service != nil {
+	if r.Cluster.External() {
 		r.earlierWire = before
 	}
 	defer r.live.Measure()()
 	r.Closed.From = r.Clock.Now()
 	err = measure()
 	r.Closed.To = r.Clock.Now()
-	after, labErr := r.readLab()
+	after, labErr := r.Cluster.ReadLab()
 	r.steadyWire = after.Sub(before)
 	return errors.Join(err, labErr)
 }
@@ -71,3 +72,11 @@ func (r *Run) faultFree() hostwatch.Span {
 
 // Participant returns the run's place in a round that is measured in slices, or nil for a whole run.
 func (r *Run) Participant() *experiment.Participant { return r.participant }
+
+// Pausable returns the run's cluster if it takes turns and can be paused between them, or else nil.
+func (r *Run) Pausable() turns.Pausable {
+	if r.participant == nil {
+		return nil
+	}
+	return r.Cluster.Pausable()
+}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/raft/replica"
 )
@@ -13,11 +14,11 @@ import (
 const nearReserves = 3
 
 // noteDiskSpace keeps the report with the minimum of free space.
-func (r *Run) noteDiskSpace(statuses []NodeStatus) {
+func (r *Run) noteDiskSpace(statuses []sut.NodeStatus) {
 	for _, s := range statuses {
 		fullest := r.fullestDisk.Load()
-		if s.disk.TotalBytes > 0 && (fullest == nil || s.disk.FreeBytes < fullest.FreeBytes) {
-			r.fullestDisk.Store(new(s.disk))
+		if s.Disk.TotalBytes > 0 && (fullest == nil || s.Disk.FreeBytes < fullest.FreeBytes) {
+			r.fullestDisk.Store(new(s.Disk))
 		}
 	}
 }

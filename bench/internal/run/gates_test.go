@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
@@ -51,7 +52,7 @@ func validityConditions(t *testing.T) []validityCondition {
 			modifyOp: func(e *loadgen.Entry) { e.Done += 4 * ms * (e.Intended / (2000 * ms)) }},
 		{name: "clock step", violation: "the clock is set back by 20 ms", processHealth: loadgen.Self{ClockStepUs: -20_000}},
 		{name: "telemetry", violation: "a node reports 3 dropped events",
-			modifyRun: func(r *Run) { r.noteDropped([]NodeStatus{{Node: 2, dropped: 3}}) }},
+			modifyRun: func(r *Run) { r.noteDropped([]sut.NodeStatus{{Node: 2, DroppedEvents: 3}}) }},
 		{name: "CPU quota", violation: "a quota of 1.5 CPUs is exhausted in 3 of 40 periods",
 			modifyRun: func(r *Run) {
 				throttledCgroupFiles := fakeroot.Files{
@@ -138,22 +139,6 @@ func TestOverloadIsDistinguishedFromFailedMeasurement(t *testing.T) {
 		}
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
-		}
-	}
-}
-
-func TestFollowerOfExcludesCurrentLeader(t *testing.T) {
-	deposedLeader, leader := NodeStatus{Node: 1, Leads: true, Term: 2}, NodeStatus{Node: 2, Leads: true, Term: 3}
-	follower := NodeStatus{Node: 3}
-	for _, c := range []struct {
-		statuses []NodeStatus
-		want     uint64
-	}{
-		{[]NodeStatus{leader, follower}, 3}, {[]NodeStatus{deposedLeader, leader}, 1}, {[]NodeStatus{leader}, 0},
-		{[]NodeStatus{follower}, 0},
-	} {
-		if got, err := FollowerOf(c.statuses); got != c.want || (err != nil) != (c.want == 0) {
-			t.Errorf("FollowerOf(%+v) = %d, %v; want %d", c.statuses, got, err, c.want)
 		}
 	}
 }

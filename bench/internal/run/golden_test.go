@@ -22,6 +22,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 )
 
@@ -79,7 +80,8 @@ func recordSyntheticRun(t *testing.T, dir string, inSlices bool) {
 
 	c := NewClusters(e, nil)
 	p := newSyntheticRun(e, inSlices)
-	must(p.execute(t.Context(), func(context.Context) (System, error) { return p.system, nil }, p))
+	start := func(context.Context) (*sut.Cluster, error) { return sut.New(p.system, e.Scenario, e.Clock), nil }
+	must(p.execute(t.Context(), start, p))
 	must(c.conclude(arm, p.Run, p, nil))
 
 	var sum result.Arm

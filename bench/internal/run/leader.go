@@ -1,8 +1,6 @@
 package run
 
 import (
-	"cmp"
-	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,29 +9,9 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 )
-
-// placeLeader transfers leadership to a node, and waits until that node has committed in its term.
-func (p *processes) placeLeader(ctx context.Context, node uint64) error {
-	boot, cancel := context.WithTimeout(ctx, experiment.BootMax)
-	defer cancel()
-	var last error
-	placed, err := await.Until(boot, experiment.BootMax, func() bool {
-		leader, ok := LeaderOf(p.Status(boot, false))
-		if ok && leader.Node != node { // a transfer fails if the node does not catch up within an election timeout
-			_, last = p.Cluster.Transfer(boot, raft.NodeID(node))
-		}
-		return ok && leader.Node == node
-	})
-	if placed {
-		return nil
-	}
-	return fmt.Errorf("make node %d the leader: %w", node, cmp.Or(context.Cause(ctx), last, err, context.DeadlineExceeded))
-}
 
 // leaders returns the nodes that led during the measurement, in order, from the polled statuses and from the events
 // between them.

@@ -12,8 +12,8 @@ import (
 // showLive shows the cluster on the live dashboard, if one is enabled, until stop is called.
 func (r *Run) showLive(ctx context.Context) (stop func()) {
 	r.live = live.From(ctx)
-	if p, ok := r.Sys.(*processes); ok {
-		return r.live.Watch(p.Cluster, r.Scenario.Tracing != scenario.TracingOff)
+	if own := r.Cluster.Own(); own != nil {
+		return r.live.Watch(own, r.Scenario.Tracing != scenario.TracingOff)
 	}
 	r.live.ClearCluster()
 	return func() {}

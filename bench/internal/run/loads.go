@@ -76,7 +76,7 @@ func (r *Run) checkLoads(ctx context.Context) error {
 // before it.
 func (r *Run) checkLoad(ctx context.Context, l *load) error {
 	if target, ok := r.Target.(interface{ RouteFinalReads(leaderKnown bool) }); ok {
-		target.RouteFinalReads(!r.LeaderUnknown())
+		target.RouteFinalReads(!r.Cluster.LeaderUnknown())
 	}
 
 	lost := check.LostReport{}
@@ -89,7 +89,7 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 
 		part.Began = r.from
 		r.evictions.Excuse(ctx, part)
-		if r.product != nil && r.product.Routing == product.RouteEndpoint {
+		if p := r.Cluster.Product(); p != nil && p.Routing == product.RouteEndpoint {
 			for i := range part.Ops {
 				part.Ops[i].Node = 0 // the client knows only the endpoint
 			}

@@ -51,6 +51,7 @@ func TestWriteLostInFirstMinuteOfLongRunHasWitness(t *testing.T) {
 		})
 	}
 	r.Target = forgetful{run: trace.Run(), lost: lost}
+	r.Cluster = clusterOf(nil)
 	if err := r.checkLoads(context.Background()); err != nil {
 		t.Fatal(err)
 	}
@@ -128,6 +129,7 @@ func TestKeyTooLargeForLinearizabilityIsCheckedForLostWrites(t *testing.T) {
 		if lost < writes {
 			r.Target = constant{value: []byte(loadgen.FormatValueID(trace.Run(), uint64(writes-1-lost)))}
 		}
+		r.Cluster = clusterOf(nil)
 		if err := r.checkLoads(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -160,6 +162,7 @@ func TestKeySampleFindsALostWriteAndCountsTheRest(t *testing.T) {
 	record(writes+1, loadgen.CAS) // it did not swap, so it wrote nothing
 
 	r.Target = forgetful{run: checked.Run(), lost: lost}
+	r.Cluster = clusterOf(nil)
 	if err := r.checkLoads(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -7,9 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
@@ -19,10 +21,10 @@ import (
 
 // corruptLogEntry corrupts the data of the n-th entry from the end of a stopped node's log. The term and index stay the
 // same, so Raft does not notice.
-func corruptLogEntry(t *testing.T, p *processes, node uint64, n raft.Index) raft.Index {
+func corruptLogEntry(t *testing.T, nodes *cluster.Cluster, node uint64, n raft.Index) raft.Index {
 	t.Helper()
 	log, err := logpebble.Open(storage.Options{
-		Dir: p.Cluster.Node(raft.NodeID(node)).DataDir(), Cluster: "bench", Node: raft.NodeID(node),
+		Dir: nodes.Node(raft.NodeID(node)).DataDir(), Cluster: "bench", Node: raft.NodeID(node),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -55,41 +57,37 @@ func corruptLogEntry(t *testing.T, p *processes, node uint64, n raft.Index) raft
 	return lastIndex - n + 1
 }
 
-// corruptingCluster is a cluster that corrupts one follower's log when the state hashes are requested at the end of the
-// run.
-type corruptingCluster struct {
-	*processes
+// corruptingProcedure corrupts one follower's log after the steady phase.
+type corruptingProcedure struct {
+	*Run
 	t              *testing.T
-	corruptedIndex raft.Index // 0 until the log has been corrupted
+	corruptedIndex raft.Index
 }
 
-func (c *corruptingCluster) Status(ctx context.Context, hash bool) []NodeStatus {
-	if hash && c.corruptedIndex == 0 {
-		statuses := c.processes.Status(ctx, false)
-		leader, _ := LeaderOf(statuses)
-		node := statuses[0].Node
-		if node == leader.Node {
-			node = statuses[1].Node
-		}
-		if _, _, err := c.Stop(ctx, node); err != nil {
-			c.t.Fatal(err)
-		}
-		c.corruptedIndex = corruptLogEntry(c.t, c.processes, node, 5)
-		if err := c.Restart(ctx, node); err != nil {
-			c.t.Fatal(err)
-		}
+func (c *corruptingProcedure) Do(ctx context.Context) error {
+	if err := c.UnderLoad(ctx, func(context.Context) error { return nil }); err != nil {
+		return err
 	}
-	return c.processes.Status(ctx, hash)
+
+	faults := c.Cluster.Faults()
+	if err := faults.AwaitCaughtUp(ctx); err != nil {
+		return err
+	}
+	node, err := c.Follower(ctx)
+	if err != nil {
+		return err
+	}
+
+	if _, _, err := faults.Stop(ctx, node); err != nil {
+		return err
+	}
+	c.corruptedIndex = corruptLogEntry(c.t, c.Cluster.Own(), node, 5)
+	return faults.Restart(ctx, node)
 }
 
-// idleProcedure is a procedure that does nothing after the steady phase.
-type idleProcedure struct{ *Run }
+func (*corruptingProcedure) Record(*experiment.Arm) {}
 
-func (c idleProcedure) Do(ctx context.Context) error {
-	return c.UnderLoad(ctx, func(context.Context) error { return nil })
-}
-func (idleProcedure) Record(*experiment.Arm)   {}
-func (idleProcedure) Whole(time.Duration) bool { return false }
+func (*corruptingProcedure) Whole(time.Duration) bool { return false }
 
 // A one-byte difference in one node's log is detected, and the index of the entry is reported. This holds even if the
 // state machine applied the correct entry and no client was affected.
@@ -100,24 +98,19 @@ func TestDivergentLogIsReportedAsSafetyViolation(t *testing.T) {
 	s.Load.KeyDist = "sequential"
 	program, dir := benchtest.Program(t, t.TempDir()), t.TempDir()
 	need.Cluster(t)
-	var sys *corruptingCluster
 	clk := clock.New()
 	progress := experiment.StartProgress(nil, time.Minute, 1)
 	defer progress.Stop()
 	r := New(s, 1, clk, progress)
-	err := r.execute(t.Context(), func(ctx context.Context) (System, error) {
-		startedSystem, err := startProcesses(ctx, &experiment.Experiment{Executable: program, Clock: clk}, dir, s, 1)
-		if err != nil {
-			return nil, err
-		}
-		nodes, _ := startedSystem.(*processes)
-		sys = &corruptingCluster{processes: nodes, t: t}
-		return sys, nil
-	}, idleProcedure{r})
+	p := &corruptingProcedure{Run: r, t: t}
+	err := r.execute(t.Context(), func(ctx context.Context) (*sut.Cluster, error) {
+		e := &experiment.Experiment{Executable: program, Clock: clk}
+		return sut.Start(ctx, e, dir, experiment.NewArm(scenario.Arm{Scenario: s}), 1)
+	}, p)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := fmt.Sprintf("from %d to %[1]d", sys.corruptedIndex); r.safety.Logs != "violation" ||
+	if want := fmt.Sprintf("from %d to %[1]d", p.corruptedIndex); r.safety.Logs != "violation" ||
 		!strings.Contains(benchtest.Text(r.Findings), want) {
 		t.Errorf("got safety result %+v and findings %q, want a log violation that contains %q", r.safety, r.Findings, want)
 	}

@@ -9,7 +9,9 @@ import (
 	"testing/synctest"
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
 // storedLog describes an idle node. The node's log starts after compactedIndex, and each byte of entries represents one
@@ -21,15 +23,15 @@ type storedLog struct {
 
 // storedLogCluster is a cluster of storedLog nodes. It implements only Status and LogChain.
 type storedLogCluster struct {
-	System
+	system.System
 	nodes []storedLog
 }
 
-func (c *storedLogCluster) Status(context.Context, bool) []NodeStatus {
-	statuses := make([]NodeStatus, 0, len(c.nodes))
+func (c *storedLogCluster) Status(context.Context, bool) []sut.NodeStatus {
+	statuses := make([]sut.NodeStatus, 0, len(c.nodes))
 	for _, n := range c.nodes {
-		statuses = append(statuses, NodeStatus{Node: n.node, First: n.compactedIndex, Applied: n.appliedIndex,
-			hash: n.stateHash})
+		statuses = append(statuses, sut.NodeStatus{Node: n.node, First: n.compactedIndex, Applied: n.appliedIndex,
+			Hash: n.stateHash})
 	}
 	return statuses
 }
@@ -43,7 +45,7 @@ func (c *storedLogCluster) LogChain(_ context.Context, node, after, upto uint64)
 }
 
 func TestSingleNodePassesLogComparison(t *testing.T) {
-	r := &Run{Number: 1, Sys: &storedLogCluster{nodes: []storedLog{{1, 0, 4, "abcd", "s"}}}}
+	r := &Run{Number: 1, Cluster: clusterOf(&storedLogCluster{nodes: []storedLog{{1, 0, 4, "abcd", "s"}}})}
 	r.Scenario.Nodes = 1
 	if err := r.checkLogs(t.Context()); err != nil || r.safety.Logs != "ok" || len(r.Findings) > 0 {
 		t.Errorf("got log verdict %q, findings %q and error %v, want ok and no findings", r.safety.Logs, r.Findings, err)
@@ -85,7 +87,7 @@ func TestLogComparisonVerdicts(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				r := &Run{Number: 1, Sys: &storedLogCluster{nodes: c.nodes}}
+				r := &Run{Number: 1, Cluster: clusterOf(&storedLogCluster{nodes: c.nodes})}
 				r.Scenario.Nodes = 3
 				if err := r.checkLogs(t.Context()); err != nil {
 					t.Fatal(err)

@@ -96,8 +96,8 @@ func (r *Run) self() *loadgen.Self {
 
 // measure steps through the phases while the load runs.
 func (r *Run) measure(ctx context.Context, then func(context.Context) error) (err error) {
-	if r.service != nil {
-		r.earlierWire, err = r.readLab()
+	if r.Cluster.External() {
+		r.earlierWire, err = r.Cluster.ReadLab()
 		if err != nil {
 			return err
 		}
@@ -169,7 +169,7 @@ type counters struct {
 }
 
 func (r *Run) readCounters(ctx context.Context) (counters, error) {
-	lab, err := r.readLab()
+	lab, err := r.Cluster.ReadLab()
 	return counters{lab: lab, limits: hostinfo.ReadLimits("/"), wire: r.readWire(ctx)}, err
 }
 
@@ -197,7 +197,7 @@ func (r *Run) endSteady(ctx context.Context, before counters, settle time.Durati
 
 	r.measureUsage()
 	// Sample the steady-state leader now, before a fault replaces it.
-	sample := r.SampleStages(ctx)
+	sample := r.Cluster.SampleStages(ctx)
 	if r.sliced != nil { // a lead-in does not count, because its cluster is cold
 		sample = sample.During(r.sliced.slices)
 	}

@@ -20,7 +20,7 @@ import (
 // own client again. do also receives the description of the system.
 func (r *Run) Pinned(ctx context.Context, do func(*failover.Pinned, *product.Product) error) (err error) {
 	own := r.Target
-	described := r.product
+	described := r.Cluster.Product()
 	target, ok := own.(*failover.Target)
 	if !ok { // the client of raftmark's own nodes follows redirects, unlike the one that their system file describes
 		file, loadErr := systemfile.Load(scenario.SystemRaftmark)
@@ -34,7 +34,7 @@ func (r *Run) Pinned(ctx context.Context, do func(*failover.Pinned, *product.Pro
 			return productErr
 		}
 
-		o := r.Nodes().ClientOptions(r.Clock)
+		o := r.Cluster.Nodes().ClientOptions(r.Clock)
 		cluster, nodes, attachErr := file.AttachWith(o.Addrs, access.Credentials{TLS: o.TLS, Secret: o.Password})
 		if attachErr != nil {
 			return attachErr

@@ -7,7 +7,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -43,6 +42,6 @@ func (a *record) judgeReads() []result.Finding {
 
 // watchEvictions counts the keys that the servers evict. stop reports them.
 func (r *Run) watchEvictions(ctx context.Context) (stop func()) {
-	r.evictions = eviction.Start(ctx, eviction.ServersOf(r.Sys))
+	r.evictions = r.Cluster.WatchEvictions(ctx)
 	return func() { r.Findings = append(r.Findings, r.evictions.Stop(ctx, r.Number)...) }
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/nodesettings"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
+	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/analysis/series"
@@ -322,14 +324,13 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		defer func() { err = including(err, closeStore()) }()
 
 		if c.Service != nil {
-			r.serve(c.Service)
+			r.keys = serviceKeys + loadgen.FreshKeyPrefix()
 		}
 		if len(c.Arms) > 1 { // the default depends on the latency, so it would differ between the arms
 			r.batchInterval = loadgen.BatchIntervalMin
 		}
 
 		r.Host = c.Host
-		r.product = arm.Product
 		r.profile = c.Profile
 		r.Repeatable = c.RepeatsLeft > 0 && time.Duration(r.Scenario.Steady) < series.LongRun
 		r.steadyOnly = arm.SteadyOnly
@@ -343,14 +344,8 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		defer func() { err = including(err, closeSeries()) }()
 
 		p := c.procedure(r)
-		err = r.execute(ctx, func(ctx context.Context) (System, error) {
-			if c.Service != nil {
-				return c.Service, nil
-			}
-			if arm.Product != nil {
-				return startTestbed(ctx, c.Experiment, dir, arm, r.Seed)
-			}
-			return startProcesses(ctx, c.Experiment, dir, arm.Scenario, r.Seed)
+		err = r.execute(ctx, func(ctx context.Context) (*sut.Cluster, error) {
+			return sut.Start(ctx, c.Experiment, dir, arm, r.Seed)
 		}, p)
 
 		return c.conclude(arm, r, p, err)
@@ -416,4 +411,14 @@ func (c *Clusters) Write(out *result.Writer) error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// needsLogs reports whether the user needs the servers' logs to understand the run: an operation of the steady phase
+// failed, or a finding other than measurement noise makes the run invalid.
+func (r *Run) needsLogs(findings []result.Finding) bool {
+	pinned := r.Scenario.Safety != nil // followers refuse the operations of pinned clients
+	findings = validity.Judge(findings, validity.Conditions{Scenario: r.Scenario})
+	return (!pinned && r.steady().NotOK() > 0) || slices.ContainsFunc(findings, func(f result.Finding) bool {
+		return f.Severity == result.SeverityInvalid && !f.Noise()
+	})
 }

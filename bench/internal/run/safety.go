@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -26,8 +27,8 @@ const stateHashLimit = 5 * time.Second
 func (r *Run) checkSafety(ctx context.Context) (err error) {
 	r.Progress.Phase("check", 0, 0)
 	defer func() {
-		if p, ok := r.Sys.(*processes); ok {
-			p.disposable = err == nil && !slices.ContainsFunc(r.Findings, experiment.Unsafe)
+		if err == nil && !slices.ContainsFunc(r.Findings, experiment.Unsafe) {
+			r.Cluster.MarkDisposable()
 		}
 	}()
 
@@ -130,9 +131,9 @@ func (r *Run) checkLogs(ctx context.Context) error {
 		return nil // other systems do not expose their logs
 	}
 
-	var statuses []NodeStatus
+	var statuses []sut.NodeStatus
 	allAligned := func(hash bool) bool {
-		statuses = r.status(ctx, hash)
+		statuses = r.Cluster.Status(ctx, hash)
 		return len(statuses) == r.Scenario.Nodes && sameApplied(statuses)
 	}
 
@@ -150,23 +151,23 @@ func (r *Run) checkLogs(ctx context.Context) error {
 }
 
 // compareStates compares the states of those nodes that have applied the same index.
-func (r *Run) compareStates(statuses []NodeStatus) {
+func (r *Run) compareStates(statuses []sut.NodeStatus) {
 	for i, s := range statuses {
-		first := slices.IndexFunc(statuses, func(o NodeStatus) bool { return o.Applied == s.Applied })
-		if other := statuses[first]; first < i && s.hash != other.hash {
+		first := slices.IndexFunc(statuses, func(o sut.NodeStatus) bool { return o.Applied == s.Applied })
+		if other := statuses[first]; first < i && s.Hash != other.Hash {
 			r.differentLogs(finding.StatesDiffer, finding.Values{
 				"index":       s.Applied,
 				"node":        s.Node,
-				"state":       s.hash,
+				"state":       s.Hash,
 				"other":       other.Node,
-				"other_state": other.hash,
+				"other_state": other.Hash,
 			})
 		}
 	}
 }
 
-func sameApplied(statuses []NodeStatus) bool {
-	return !slices.ContainsFunc(statuses, func(s NodeStatus) bool { return s.Applied != statuses[0].Applied })
+func sameApplied(statuses []sut.NodeStatus) bool {
+	return !slices.ContainsFunc(statuses, func(s sut.NodeStatus) bool { return s.Applied != statuses[0].Applied })
 }
 
 func (r *Run) undecidedLogs(code result.FindingCode, values finding.Values) {
@@ -180,7 +181,7 @@ func (r *Run) differentLogs(code result.FindingCode, values finding.Values) {
 }
 
 // compareChains compares the chain hashes of the entries that all responding nodes still have and have applied.
-func (r *Run) compareChains(ctx context.Context, statuses []NodeStatus) error {
+func (r *Run) compareChains(ctx context.Context, statuses []sut.NodeStatus) error {
 	var rows []result.LogChain
 	var err error
 	for range chainTries {
@@ -191,7 +192,7 @@ func (r *Run) compareChains(ctx context.Context, statuses []NodeStatus) error {
 		if rows, err = r.chains(ctx, statuses); err == nil {
 			break
 		}
-		statuses = r.status(ctx, true)
+		statuses = r.Cluster.Status(ctx, true)
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
@@ -244,9 +245,9 @@ func sameState(rows []result.LogChain) bool {
 }
 
 // chains requests from each node the chain hash of the log range that all of them have.
-func (r *Run) chains(ctx context.Context, statuses []NodeStatus) ([]result.LogChain, error) {
-	after := slices.MaxFunc(statuses, func(a, b NodeStatus) int { return cmp.Compare(a.First, b.First) }).First
-	upto := slices.MinFunc(statuses, func(a, b NodeStatus) int { return cmp.Compare(a.Applied, b.Applied) }).Applied
+func (r *Run) chains(ctx context.Context, statuses []sut.NodeStatus) ([]result.LogChain, error) {
+	after := slices.MaxFunc(statuses, func(a, b sut.NodeStatus) int { return cmp.Compare(a.First, b.First) }).First
+	upto := slices.MinFunc(statuses, func(a, b sut.NodeStatus) int { return cmp.Compare(a.Applied, b.Applied) }).Applied
 	if after > upto {
 		return nil, fmt.Errorf("a node has compacted its log up to %d, and another has applied no more than %d", after, upto)
 	}
@@ -262,9 +263,9 @@ func (r *Run) chains(ctx context.Context, statuses []NodeStatus) ([]result.LogCh
 			After:      after,
 			Upto:       upto,
 			StateIndex: s.Applied,
-			State:      s.hash,
+			State:      s.Hash,
 		}
-		nodes.Go(func() { rows[i].Chain, errs[i] = r.logChain(ctx, s.Node, after, upto) })
+		nodes.Go(func() { rows[i].Chain, errs[i] = r.Cluster.LogChain(ctx, s.Node, after, upto) })
 	}
 
 	nodes.Wait()
@@ -277,8 +278,8 @@ func (r *Run) firstDifference(ctx context.Context, a, b *result.LogChain) findin
 	same, other := a.After, a.Upto // invariant: the logs match up to "same", and differ by "other"
 	for other-same > 1 {
 		middle := same + (other-same)/2
-		x, errX := r.logChain(ctx, a.Node, a.After, middle)
-		y, errY := r.logChain(ctx, b.Node, a.After, middle)
+		x, errX := r.Cluster.LogChain(ctx, a.Node, a.After, middle)
+		y, errY := r.Cluster.LogChain(ctx, b.Node, a.After, middle)
 		if errX != nil || errY != nil {
 			break
 		}

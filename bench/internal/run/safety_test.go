@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
@@ -34,8 +35,8 @@ func TestUndecidedLinearizabilitySaysWhatItMissed(t *testing.T) {
 // Failover phases are derived from node events. If a node dropped events, the phases may be wrong.
 func TestDroppedNodeEventsInvalidateRun(t *testing.T) {
 	r := New(scenario.Scenario{}, 3, clock.New(), nil)
-	r.noteDropped([]NodeStatus{{Node: 1}, {Node: 2, dropped: 4}})
-	r.noteDropped([]NodeStatus{{Node: 1}, {Node: 2, dropped: 1}}) // the node restarted
+	r.noteDropped([]sut.NodeStatus{{Node: 1}, {Node: 2, DroppedEvents: 4}})
+	r.noteDropped([]sut.NodeStatus{{Node: 1}, {Node: 2, DroppedEvents: 1}}) // the node restarted
 	r.judgeEvents()
 	if want := "run 3: node 2 dropped 4 of its events"; len(r.Findings) != 1 ||
 		!strings.HasPrefix(r.Findings[0].Line(), want) {

@@ -31,6 +31,7 @@ func TestSeriesIsReadableBeforeTheResultIsWritten(t *testing.T) {
 	progress := experiment.StartProgress(nil, 0, 1)
 	defer progress.Stop()
 	r := New(s, 2, clock.New(), progress)
+	r.Cluster = clusterOf(nil)
 	closeSeries, err := NewClusters(e, nil).openSeries(e.Arms[0], r)
 	if err != nil {
 		t.Fatal(err)

@@ -63,7 +63,7 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 
 	r.sliced = l
 	l.startLoad = func() { go func() { l.ended <- r.generator.Run(load) }() }
-	cpu, err := r.cpuClock(ctx)
+	cpu, err := r.Cluster.ReadCPUClock(ctx)
 	if err != nil {
 		return err
 	}
@@ -234,7 +234,7 @@ func (l *slicedLoad) stitch() {
 	kept := observe.NewStitch(spans)
 	l.kept = kept
 	if len(l.slices) > 0 {
-		l.Recorded = append(l.Recorded, l.telemetry.digest(l.Ops, l.SteadyFrom, l.SteadyTo, l.loaded, l.paused))
+		l.Recorded = append(l.Recorded, l.telemetry.digest(l.Ops, l.SteadyFrom, l.SteadyTo, l.loaded, l.Cluster.Pauses()))
 		l.telemetry = nil
 		paused := hostwatch.Sample{Span: hostwatch.Span{From: kept.At(l.SteadyFrom), To: kept.At(l.SteadyTo)}}
 		l.host = l.Host.Between(l.SteadyFrom, l.SteadyTo)

@@ -34,13 +34,13 @@ func (r *Run) slowFollower(ctx context.Context) (end func() error, err error) {
 // slowDown alternately pauses and resumes a node until ctx is done, and leaves it running.
 func (r *Run) slowDown(ctx context.Context, node uint64, stopped time.Duration) error {
 	for ctx.Err() == nil {
-		if s, err := r.Nodes().NodeStatus(ctx, node); err == nil && s.Leads {
+		if s, err := r.Cluster.Nodes().NodeStatus(ctx, node); err == nil && s.Leads {
 			_ = await.Pause(ctx, slowPeriod)
 			continue
 		}
-		_, _, err := r.Faults().Pause(ctx, node)
+		_, _, err := r.Cluster.Faults().Pause(ctx, node)
 		_ = await.Pause(ctx, stopped) // returns early if ctx is done
-		if err = errors.Join(err, r.Faults().Resume(ctx, node)); err != nil {
+		if err = errors.Join(err, r.Cluster.Faults().Resume(ctx, node)); err != nil {
 			return fmt.Errorf("slow node %d down: %w", node, err)
 		}
 		_ = await.Pause(ctx, slowPeriod-stopped)

@@ -43,9 +43,7 @@ func (r *Run) awaitPreload(ctx context.Context, ended chan error) (loaded bool, 
 // maintain runs the scenario's maintenance tasks periodically. stop waits for those in progress, and records them all.
 func (r *Run) maintain(ctx context.Context) (stop func()) {
 	tasks, _ := product.ParseTasks(r.Scenario.Load.Maintenance)
-	attempts := product.RunTasks(ctx, tasks, r.Clock.Now, func(ctx context.Context, task string) error {
-		return r.Sys.(maintainer).Maintain(ctx, task)
-	})
+	attempts := product.RunTasks(ctx, tasks, r.Clock.Now, r.Cluster.Maintain)
 	return func() {
 		reported := map[string]bool{}
 		for _, a := range attempts() {
@@ -69,12 +67,9 @@ func (r *Run) maintain(ctx context.Context) (stop func()) {
 
 // measureUsage records the memory and the disk space of each node, if the nodes run on this host.
 func (r *Run) measureUsage() {
-	if m, ok := r.Sys.(meter); ok && scenario.PlacementOf(r.Scenario).Local {
-		for _, id := range r.Sys.Members() {
-			u := m.Usage(id)
-			r.usage = append(r.usage,
-				result.NodeUsage{Run: r.Number, Node: id, PeakMemoryBytes: u.PeakMemoryBytes, DiskBytes: u.DiskBytes})
-		}
+	for _, u := range r.Cluster.Usage() {
+		r.usage = append(r.usage,
+			result.NodeUsage{Run: r.Number, Node: u.ID, PeakMemoryBytes: u.PeakMemoryBytes, DiskBytes: u.DiskBytes})
 	}
 }
 

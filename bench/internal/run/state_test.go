@@ -10,11 +10,12 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
 // failingMaintenanceSystem is a system whose maintenance tasks fail.
 type failingMaintenanceSystem struct {
-	System
+	system.System
 	calls chan struct{}
 }
 
@@ -30,7 +31,8 @@ func TestFailedMaintenanceIsReported(t *testing.T) {
 	} {
 		sys := failingMaintenanceSystem{calls: make(chan struct{}, 100)}
 		r := New(scenario.Scenario{Load: scenario.Load{Maintenance: "compact:100ms"}}, 1, clock.New(), nil)
-		r.Sys, r.Actions = sys, []Action{{Kind: precedingEvent}}
+		r.Cluster = clusterOf(sys)
+		r.Actions = []Action{{Kind: precedingEvent}}
 		stop := r.maintain(t.Context())
 		<-sys.calls
 		stop()

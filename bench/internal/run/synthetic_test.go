@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -88,19 +89,19 @@ func (s *syntheticSystem) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	done(op)
 }
 
-func (s *syntheticSystem) Status(context.Context, bool) (statuses []NodeStatus) {
+func (s *syntheticSystem) Status(context.Context, bool) (statuses []sut.NodeStatus) {
 	for _, node := range s.Members() {
-		statuses = append(statuses, NodeStatus{
+		statuses = append(statuses, sut.NodeStatus{
 			Node:         node,
 			Leads:        node == 1,
 			Term:         1,
 			Commit:       s.commit,
 			Applied:      s.commit,
 			First:        10,
-			hash:         "state",
-			writes:       s.commit / node,
-			messagesSent: 2 * s.commit,
-			socket:       transport.SocketMetrics{Sends: 1 + s.commit, SendBytes: 100 * s.commit},
+			Hash:         "state",
+			Writes:       s.commit / node,
+			MessagesSent: 2 * s.commit,
+			Socket:       transport.SocketMetrics{Sends: 1 + s.commit, SendBytes: 100 * s.commit},
 		})
 	}
 	return statuses
@@ -174,7 +175,7 @@ func (r *syntheticRun) runWhole(ctx context.Context) {
 	r.committedPerS = commitRate(before, after)
 	r.Begin(observe.PhaseSettle)
 	r.measureUsage()
-	r.Stages.TakeSteady(r.SampleStages(ctx), r.Number, before.commit, after.commit)
+	r.Stages.TakeSteady(r.Cluster.SampleStages(ctx), r.Number, before.commit, after.commit)
 	r.offer(200 * ms)
 
 	r.Begin(result.KindLeaderKill)
@@ -215,7 +216,7 @@ func (r *syntheticRun) takeTurns(ctx context.Context) {
 	r.noteWire(before, after)
 	r.Begin(observe.PhaseSettle)
 	r.measureUsage()
-	r.Stages.TakeSteady(r.SampleStages(ctx).During(l.slices), r.Number, before.commit, after.commit)
+	r.Stages.TakeSteady(r.Cluster.SampleStages(ctx).During(l.slices), r.Number, before.commit, after.commit)
 }
 
 func (r *syntheticRun) elect(node uint64) {

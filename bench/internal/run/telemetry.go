@@ -9,14 +9,17 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/analysis/scraped"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/collect"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/scrape"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/loadgen"
@@ -59,20 +62,20 @@ func (r *Run) StartTelemetry(ctx context.Context, warmup, length time.Duration) 
 	}
 
 	var profiling sync.WaitGroup
-	leader := func() NodeStatus { return NodeStatus{} }
-	if p, ok := r.Sys.(*processes); ok {
-		for _, node := range p.Cluster.Nodes() {
+	leader := func() sut.NodeStatus { return sut.NodeStatus{} }
+	if nodes := r.Cluster.Own(); nodes != nil {
+		for _, node := range nodes.Nodes() {
 			if own != nil {
 				source := collect.Admin(node.AdminClient(), node.AdminAddr())
 				source.Clock = node.Clock()
 				sources = append(sources, source)
 			}
 			if r.profile {
-				profiling.Go(func() { r.takeProfile(ctx, t, p, uint64(node.ID()), warmup, length) })
+				profiling.Go(func() { r.takeProfile(ctx, t, node, warmup, length) })
 			}
 		}
 	} else {
-		leader = func() NodeStatus { s, _ := LeaderOf(r.status(ctx, false)); return s }
+		leader = func() sut.NodeStatus { s, _ := sut.LeaderOf(r.Cluster.Status(ctx, false)); return s }
 	}
 
 	before := leader()
@@ -93,7 +96,7 @@ func (r *Run) StartTelemetry(ctx context.Context, warmup, length time.Duration) 
 // startScrapes reads the servers' metrics, and returns a function that reads them again. No scrape runs in between,
 // because it would add to the measured latency.
 func (r *Run) startScrapes(ctx context.Context) (end func() *scraped.Cluster) {
-	if source := scrape.SourceOf(r.Sys); source != nil && r.Scenario.Tracing != scenario.TracingOff {
+	if source := r.Cluster.Metrics(); source != nil && r.Scenario.Tracing != scenario.TracingOff {
 		o := scrape.Start(source)
 		err := o.Round(ctx)
 		if err == nil {
@@ -107,7 +110,7 @@ func (r *Run) startScrapes(ctx context.Context) (end func() *scraped.Cluster) {
 	return func() *scraped.Cluster { return nil }
 }
 
-func (r *Run) takeProfile(ctx context.Context, t *Telemetry, p *processes, id uint64, warmup, length time.Duration) {
+func (r *Run) takeProfile(ctx context.Context, t *Telemetry, node *cluster.Node, warmup, length time.Duration) {
 	length = max(time.Second, min(length, profileMax))
 	ctx, cancel := context.WithTimeout(ctx, warmup+length+profileGrace)
 	defer cancel()
@@ -116,7 +119,7 @@ func (r *Run) takeProfile(ctx context.Context, t *Telemetry, p *processes, id ui
 		return
 	}
 
-	node := p.node(id)
+	id := uint64(node.ID())
 	data, err := adminhttp.Get(ctx, node.AdminClient(), node.AdminAddr(),
 		fmt.Sprintf("/debug/pprof/profile?seconds=%d", length/time.Second))
 	if err != nil {
@@ -134,14 +137,14 @@ func (t *Telemetry) Digest(ops observe.Ops, from, to time.Duration) Recorded {
 	return t.digest(ops, from, to, 0, nil)
 }
 
-// digest is like Digest. If loaded is not 0, the load ran for only that part of the interval. paused is nil
-// unless the nodes were paused in the rest.
-func (t *Telemetry) digest(ops observe.Ops, from, to, loaded time.Duration, paused *pausedNodes) Recorded {
+// digest is like Digest. If loaded is not 0, the load ran for only that part of the interval. paused lists the
+// times in the rest for which the nodes were paused.
+func (t *Telemetry) digest(ops observe.Ops, from, to, loaded time.Duration, paused hostwatch.Spans) Recorded {
 	t.Stop()
 	recording := diagnosis.DigestStream(diagnosis.Observation{
 		From:          from,
 		To:            to,
-		Journals:      paused.withoutPauses(t.collector.Journals()),
+		Journals:      withoutPauses(t.collector.Journals(), paused),
 		LeaderChanged: t.leaderChanged,
 		Loaded:        loaded,
 	}, func(yield func(diagnosis.Operation) bool) {
@@ -220,4 +223,19 @@ func (c *Clusters) WriteTelemetry(out *result.Writer) error {
 		err = out.WriteAttachment(result.TelemetryFile, data)
 	}
 	return errors.Join(append(errs, err)...)
+}
+
+// withoutPauses removes the pauses between turns from the nodes' journals, so that the diagnosis does not blame them.
+func withoutPauses(journals []diagnosis.Journal, paused hostwatch.Spans) []diagnosis.Journal {
+	for _, j := range journals {
+		for i, s := range j.Series {
+			if s.Kind != telemetry.Pause || j.Node == 0 { // node 0 is the load generator
+				continue
+			}
+			j.Series[i].Marks = slices.DeleteFunc(s.Marks, func(m telemetry.Mark) bool {
+				return paused.Contain(j.Offset + (m.At+m.Until)/2)
+			})
+		}
+	}
+	return journals
 }

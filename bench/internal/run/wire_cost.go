@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/transport"
 )
@@ -26,20 +27,20 @@ func (r *Run) readWire(ctx context.Context) wireReading {
 	statuses := r.Look(ctx)
 	reading := wireReading{ok: len(statuses) == r.Scenario.Nodes, answered: len(statuses), writes: map[uint64]uint64{}}
 	reading.at = r.Clock.Now()
-	if leader, ok := LeaderOf(statuses); ok {
+	if leader, ok := sut.LeaderOf(statuses); ok {
 		reading.leader = leader.Node
 	}
 
 	for _, s := range statuses {
 		reading.commit = max(reading.commit, s.Commit)
-		reading.messages += s.messagesSent
-		reading.writes[s.Node] = s.writes
-		reading.socket.Sends += s.socket.Sends
-		reading.socket.Receives += s.socket.Receives
-		reading.socket.SendSegments += s.socket.SendSegments
-		reading.socket.SendBytes += s.socket.SendBytes
+		reading.messages += s.MessagesSent
+		reading.writes[s.Node] = s.Writes
+		reading.socket.Sends += s.Socket.Sends
+		reading.socket.Receives += s.Socket.Receives
+		reading.socket.SendSegments += s.Socket.SendSegments
+		reading.socket.SendBytes += s.Socket.SendBytes
 
-		if f := s.fec; f != nil {
+		if f := s.FEC; f != nil {
 			addFEC(&reading.fec, 1, result.FEC{
 				SourcePackets: int64(f.SourcePackets),
 				RepairPackets: int64(f.RepairPackets),
@@ -50,7 +51,7 @@ func (r *Run) readWire(ctx context.Context) wireReading {
 			})
 		}
 
-		reading.ok = reading.ok && s.socket != (transport.SocketMetrics{})
+		reading.ok = reading.ok && s.Socket != (transport.SocketMetrics{})
 	}
 
 	return reading

@@ -125,7 +125,7 @@ func (r *search) recovered(ctx context.Context) (bool, error) {
 	within, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 
-	if err := r.Faults().AwaitCaughtUp(within); within.Err() != nil {
+	if err := r.Cluster.Faults().AwaitCaughtUp(within); within.Err() != nil {
 		return false, context.Cause(ctx)
 	} else if err != nil {
 		return false, err
@@ -148,7 +148,7 @@ func (c sameLeader) Leader(context.Context) (uint64, error) { return c.leader, n
 
 // run executes a step. It skips the step if the cluster has no leader to aim at.
 func (r *search) run(ctx context.Context, s step, random *rand.Rand) error {
-	c := sameLeader{Cluster: r.Faults()}
+	c := sameLeader{Cluster: r.Cluster.Faults()}
 	if led, err := await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
 		var err error
 		c.leader, err = c.Cluster.Leader(ctx)

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -273,8 +274,8 @@ func (r *search) settleSaturated(ctx context.Context) (bool, error) {
 
 	settled, err := await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
 		statuses := r.Look(ctx)
-		leader, ok := run.LeaderOf(statuses)
-		return ok && run.CaughtUp(statuses, r.Scenario.Nodes, leader.Commit)
+		leader, ok := sut.LeaderOf(statuses)
+		return ok && sut.CaughtUp(statuses, r.Scenario.Nodes, leader.Commit)
 	})
 
 	r.To = r.Clock.Now()

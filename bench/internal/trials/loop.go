@@ -8,8 +8,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/observe"
-	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
 )
@@ -46,9 +46,9 @@ func (r *trials) runTrials(ctx context.Context) error {
 			caughtUp: observe.Never,
 			recover:  observe.Never,
 			end:      observe.Never,
-			wait:     randomPhase(r.Random, r.FaultWithin()),
+			wait:     randomPhase(r.Random, r.Cluster.FaultWithin()),
 			silent:   scenario.Foreign(r.Scenario),
-			inTurn:   r.LeaderUnknown(),
+			inTurn:   r.Cluster.LeaderUnknown(),
 		}
 		err := r.trial(ctx, &t, i+1, len(kinds))
 		if t.injected {
@@ -90,13 +90,13 @@ func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error 
 	if t.term, err = r.settle(ctx, t.wait); err != nil {
 		return err
 	}
-	if err := f.Prepare(ctx, r.Faults()); err != nil {
+	if err := f.Prepare(ctx, r.Cluster.Faults()); err != nil {
 		return err
 	}
 
 	r.Begin(t.kind)
 	r.Progress.Phase(t.kind, n, total)
-	injection, err := f.Inject(ctx, r.Faults())
+	injection, err := f.Inject(ctx, r.Cluster.Faults())
 	if err != nil {
 		return err
 	}
@@ -112,8 +112,8 @@ func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error 
 	}
 
 	r.Note(injection.Steps)
-	r.Note(fault.Hits(t.kind, t.node, r.Sys.Members(), t.inject))
-	if err := f.Check(ctx, r.Faults()); err != nil {
+	r.Note(fault.Hits(t.kind, t.node, r.Cluster.Members(), t.inject))
+	if err := f.Check(ctx, r.Cluster.Faults()); err != nil {
 		return err
 	}
 	return r.afterFault(ctx, f, t)
@@ -126,7 +126,7 @@ func (r *trials) release(f fault.Fault, t *trialRecord) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), releaseLimit)
 	defer cancel()
-	if err := f.Heal(ctx, r.Faults()); err != nil {
+	if err := f.Heal(ctx, r.Cluster.Faults()); err != nil {
 		r.Report(finding.HealFailed, finding.Values{finding.Detail: err})
 	}
 }
@@ -135,7 +135,7 @@ func (r *trials) release(f fault.Fault, t *trialRecord) {
 func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) error {
 	committed := uint64(0)
 	if t.traits().Disk {
-		if leader, ok := run.LeaderOf(r.Look(ctx)); ok {
+		if leader, ok := sut.LeaderOf(r.Look(ctx)); ok {
 			committed = leader.Commit
 		}
 	}
@@ -148,9 +148,9 @@ func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) 
 	}
 	if t.traits().Heals() {
 		t.heal = r.Clock.Now()
-		r.Note(fault.Heals(t.kind, t.node, r.Sys.Members(), t.heal))
+		r.Note(fault.Heals(t.kind, t.node, r.Cluster.Members(), t.heal))
 	}
-	if err := f.Heal(ctx, r.Faults()); err != nil {
+	if err := f.Heal(ctx, r.Cluster.Faults()); err != nil {
 		return err
 	}
 
@@ -165,7 +165,7 @@ func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) 
 	}
 
 	t.end = r.Clock.Now()
-	if leader, ok := run.LeaderOf(r.Look(ctx)); ok && t.silent {
+	if leader, ok := sut.LeaderOf(r.Look(ctx)); ok && t.silent {
 		t.seen = int(leader.Term - t.term)
 	}
 	return nil
@@ -192,7 +192,7 @@ func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, 
 	}
 
 	led, err := await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
-		leader, ok := run.LeaderOf(r.Look(ctx))
+		leader, ok := sut.LeaderOf(r.Look(ctx))
 		term = leader.Term
 		return ok
 	})
@@ -205,7 +205,7 @@ func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, 
 // stagesUnder records the stage traces of the node with the disk fault, if that node is still the leader. It keeps only
 // proposals after the given index, which was the commit index when the fault took effect.
 func (r *trials) stagesUnder(ctx context.Context, t *trialRecord, committed uint64) {
-	r.Stages.Take(r.SampleStages(ctx).Of(t.node).Between(committed, 0), r.Number, t.kind)
+	r.Stages.Take(r.Cluster.SampleStages(ctx).Of(t.node).Between(committed, 0), r.Number, t.kind)
 }
 
 // watch keeps the fault active for the observation window. If the fault forces an election, the window starts once a
@@ -218,7 +218,7 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 	if t.node != 0 {
 		tookOver, err := await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
 			asked := r.Clock.Now()
-			leader, ok := run.LeaderOf(r.lookBriefly(ctx, t))
+			leader, ok := sut.LeaderOf(r.lookBriefly(ctx, t))
 			switch {
 			case !ok, t.silent && t.traits().Links && leader.Node == t.node: // a partitioned leader may still claim to lead
 				return false
@@ -241,7 +241,7 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 
 // lookBriefly is like Look, but uses a short timeout if the fault pauses a node, which would otherwise delay every
 // poll.
-func (r *trials) lookBriefly(ctx context.Context, t *trialRecord) []run.NodeStatus {
+func (r *trials) lookBriefly(ctx context.Context, t *trialRecord) []sut.NodeStatus {
 	if t.traits().Pauses {
 		within, cancel := context.WithTimeout(ctx, pausedTimeout)
 		defer cancel()

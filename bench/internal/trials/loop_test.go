@@ -11,22 +11,24 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
 // healthySystem is a single-node cluster that has applied all committed entries. It records the time of each status
 // request.
 type healthySystem struct {
-	run.System
+	system.System
 	clock        clock.Clock
 	requestTimes []time.Duration
 }
 
-func (s *healthySystem) Status(context.Context, bool) []run.NodeStatus {
+func (s *healthySystem) Status(context.Context, bool) []sut.NodeStatus {
 	s.requestTimes = append(s.requestTimes, s.clock.Now())
-	return []run.NodeStatus{{Node: 1, Leads: true, Commit: 1, Applied: 1}}
+	return []sut.NodeStatus{{Node: 1, Leads: true, Commit: 1, Applied: 1}}
 }
 
 // A system has recovered once it has served clients normally for recoveredWindow after the fault was healed. The
@@ -36,7 +38,11 @@ func TestRecoveryWindowStartsAtHeal(t *testing.T) {
 	singleNode := scenario.Scenario{Nodes: 1}
 	singleNode.Trial.Recover = scenario.Duration(time.Minute)
 	r := &trials{Run: &run.Run{
-		Sys: s, Clock: s.clock, Progress: &experiment.Progress{}, Recent: &observe.Recent{}, Baseline: steadyBaseline,
+		Cluster:  sut.New(s, singleNode, s.clock),
+		Clock:    s.clock,
+		Progress: &experiment.Progress{},
+		Recent:   &observe.Recent{},
+		Baseline: steadyBaseline,
 		Scenario: singleNode,
 	}}
 	healedAt := s.clock.Now()
@@ -78,31 +84,31 @@ func TestLatencyWithinAcceptedLimitCountsAsRecovered(t *testing.T) {
 
 // fixedSystem always reports the same statuses.
 type fixedSystem struct {
-	run.System
-	statuses []run.NodeStatus
+	system.System
+	statuses []sut.NodeStatus
 }
 
-func (s fixedSystem) Status(context.Context, bool) []run.NodeStatus { return s.statuses }
+func (s fixedSystem) Status(context.Context, bool) []sut.NodeStatus { return s.statuses }
 
 func TestClusterThatDoesNotSettleIsReportedWithTheReason(t *testing.T) {
-	leader := run.NodeStatus{Node: 1, Leads: true, Commit: 5, Applied: 5}
-	follower := run.NodeStatus{Node: 2, Applied: 5}
+	leader := sut.NodeStatus{Node: 1, Leads: true, Commit: 5, Applied: 5}
+	follower := sut.NodeStatus{Node: 2, Applied: 5}
 	for _, c := range []struct {
-		statuses []run.NodeStatus
+		statuses []sut.NodeStatus
 		ackCount int
 		want     string
 	}{
-		{[]run.NodeStatus{follower}, 400, "no node answered as the leader"},
-		{[]run.NodeStatus{leader}, 400, "only 1 of 2 nodes answered"},
-		{[]run.NodeStatus{leader, {Node: 2, Applied: 4}}, 400, "a node had not applied the committed entries"},
-		{[]run.NodeStatus{leader, follower}, 100, "it served 250 ops/s, against 1000 in the steady phase"},
-		{[]run.NodeStatus{leader, follower}, 400, "p99 was 100.0 ms, above the limit of 10.5 ms"},
+		{[]sut.NodeStatus{follower}, 400, "no node answered as the leader"},
+		{[]sut.NodeStatus{leader}, 400, "only 1 of 2 nodes answered"},
+		{[]sut.NodeStatus{leader, {Node: 2, Applied: 4}}, 400, "a node had not applied the committed entries"},
+		{[]sut.NodeStatus{leader, follower}, 100, "it served 250 ops/s, against 1000 in the steady phase"},
+		{[]sut.NodeStatus{leader, follower}, 400, "p99 was 100.0 ms, above the limit of 10.5 ms"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := scenario.Scenario{Nodes: 2, Faults: []scenario.FaultPlan{{Kind: fault.LeaderKill, Trials: 1}}}
 			s.Trial.Recover = scenario.Duration(time.Second)
 			r := &trials{Run: run.New(s, 1, clock.New(), &experiment.Progress{})}
-			r.Sys = fixedSystem{statuses: c.statuses}
+			r.Cluster = sut.New(fixedSystem{statuses: c.statuses}, s, r.Clock)
 			r.Recent = &observe.Recent{}
 			r.Baseline = steadyBaseline
 			doneAt := r.Clock.Now() + time.Hour // always inside the recovery window

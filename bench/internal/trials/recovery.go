@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/observe"
-	"github.com/raftmark/raftmark/bench/internal/run"
+	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/internal/await"
 )
 
@@ -28,7 +28,7 @@ func (r *trials) awaitRecovery(ctx context.Context, since time.Duration, at *tim
 	commit := uint64(0)
 	check := func() (unmet string) {
 		statuses := r.Look(ctx)
-		leader, ok := run.LeaderOf(statuses)
+		leader, ok := sut.LeaderOf(statuses)
 		if !ok {
 			return noLeader
 		}
@@ -36,7 +36,7 @@ func (r *trials) awaitRecovery(ctx context.Context, since time.Duration, at *tim
 		if len(statuses) < r.Scenario.Nodes {
 			return fmt.Sprintf("only %d of %d nodes answered", len(statuses), r.Scenario.Nodes)
 		}
-		if !run.CaughtUp(statuses, r.Scenario.Nodes, commit) {
+		if !sut.CaughtUp(statuses, r.Scenario.Nodes, commit) {
 			return "a node had not applied the committed entries"
 		}
 		if *at == observe.Never {

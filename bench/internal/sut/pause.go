@@ -1,17 +1,14 @@
-package run
+package sut
 
 import (
 	"cmp"
-	"slices"
 	"syscall"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
-	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/turns"
-	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -29,17 +26,25 @@ type pausedNodes struct {
 	spans hostwatch.Spans // the pauses so far
 }
 
-// Pausable returns the run's cluster if it can be paused between its turns, or else nil.
-func (r *Run) Pausable() turns.Pausable {
-	p, ok := r.Sys.(*processes)
-	if !ok || r.participant == nil || !scenario.Pausable(r.Scenario) {
+// Pausable returns the cluster if it can be paused between its turns, or else nil.
+func (c *Cluster) Pausable() turns.Pausable {
+	p, ok := c.system.(*processes)
+	if !ok || !scenario.Pausable(c.scenario) {
 		return nil
 	}
 
-	if r.paused == nil {
-		r.paused = &pausedNodes{nodes: p, clock: r.Clock, limit: pauseMax(r.started)}
+	if c.paused == nil {
+		c.paused = &pausedNodes{nodes: p, clock: c.clock, limit: pauseMax(c.settings)}
 	}
-	return r.paused
+	return c.paused
+}
+
+// Pauses returns the times between turns for which the nodes were paused, on the host's clock.
+func (c *Cluster) Pauses() hostwatch.Spans {
+	if c.paused == nil {
+		return nil
+	}
+	return c.paused.spans
 }
 
 // pauseMax returns the limit for nodes with the given settings. QUIC's idle timeout is twice the dead peer timeout.
@@ -78,24 +83,4 @@ func (p *pausedNodes) signal(s syscall.Signal) {
 			_ = syscall.Kill(pid, s) // a node that has exited ends the run
 		}
 	}
-}
-
-// withoutPauses removes the pauses between turns from the nodes' journals, so that the diagnosis does not blame them.
-// It does nothing if p is nil.
-func (p *pausedNodes) withoutPauses(journals []diagnosis.Journal) []diagnosis.Journal {
-	if p == nil {
-		return journals
-	}
-
-	for _, j := range journals {
-		for i, s := range j.Series {
-			if s.Kind != telemetry.Pause || j.Node == 0 { // node 0 is the load generator
-				continue
-			}
-			j.Series[i].Marks = slices.DeleteFunc(s.Marks, func(m telemetry.Mark) bool {
-				return p.spans.Contain(j.Offset + (m.At+m.Until)/2)
-			})
-		}
-	}
-	return journals
 }

@@ -1,4 +1,4 @@
-package run
+package sut
 
 import (
 	"context"
@@ -6,6 +6,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/internal/harness/eviction"
+	"github.com/raftmark/raftmark/internal/harness/scrape"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/usage"
 	"github.com/raftmark/raftmark/internal/invariant"
@@ -13,9 +16,6 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp"
 	"github.com/raftmark/raftmark/server"
 )
-
-// System is the cluster of a run.
-type System = system.System
 
 // Optional interfaces that expose a system's internals. Without them, a run records only client operations and the
 // polled node roles.
@@ -74,43 +74,99 @@ var _ interface {
 } = (*processes)(nil)
 
 // Faults adapts the system to the interface that fault injection uses.
-func (r *Run) Faults() fault.Cluster { return system.Adapt(r.Sys, r.Clock) }
+func (c *Cluster) Faults() fault.Cluster { return system.Adapt(c.system, c.clock) }
 
 // Nodes returns the system's Nodes interface. Validation rejects scenarios that need it on a system that lacks it.
-func (r *Run) Nodes() Nodes {
-	nodes, ok := r.Sys.(Nodes)
-	invariant.Check(ok, "%T has no raftmark nodes", r.Sys)
+func (c *Cluster) Nodes() Nodes {
+	nodes, ok := c.system.(Nodes)
+	invariant.Check(ok, "%T has no raftmark nodes", c.system)
 	return nodes
 }
 
 // SampleStages returns the timings of the leader's sampled proposals, if the system traces them.
-func (r *Run) SampleStages(ctx context.Context) observe.StageSample {
-	if t, ok := r.Sys.(tracer); ok {
+func (c *Cluster) SampleStages(ctx context.Context) observe.StageSample {
+	if t, ok := c.system.(tracer); ok {
 		return t.Stages(ctx)
 	}
 	return observe.StageSample{}
 }
 
-func (r *Run) nodeEvents() ([]observe.Event, error) {
-	if t, ok := r.Sys.(tracer); ok {
+// Events returns the events that the nodes have recorded so far, if the system traces them.
+func (c *Cluster) Events() ([]observe.Event, error) {
+	if t, ok := c.system.(tracer); ok {
 		return t.Events()
 	}
 	return nil, nil
 }
 
-func (r *Run) status(ctx context.Context, hash bool) (statuses []NodeStatus) {
-	if s, ok := r.Sys.(reporter); ok {
+// Status returns the status of each node that responds, with the hash of its state if hash is set. Other systems report
+// only roles and terms.
+func (c *Cluster) Status(ctx context.Context, hash bool) (statuses []NodeStatus) {
+	if s, ok := c.system.(reporter); ok {
 		return s.Status(ctx, hash)
 	}
-	for _, seen := range r.Sys.Look(ctx) {
+	for _, seen := range c.system.Look(ctx) {
 		statuses = append(statuses, NodeStatus{Node: seen.Node, Leads: seen.Leads, Term: seen.Term})
 	}
 	return statuses
 }
 
-func (r *Run) logChain(ctx context.Context, node, after, upto uint64) (string, error) {
-	if h, ok := r.Sys.(logHasher); ok {
+// LogChain returns the chain hash of a node's stored entries (after, upto].
+func (c *Cluster) LogChain(ctx context.Context, node, after, upto uint64) (string, error) {
+	if h, ok := c.system.(logHasher); ok {
 		return h.LogChain(ctx, node, after, upto)
 	}
 	return "", errors.New("the system does not expose its logs")
+}
+
+// NodeUsage is the memory and the disk space of one node.
+type NodeUsage struct {
+	ID uint64
+	usage.Node
+}
+
+// Usage returns the usage of each node, or nil unless the nodes run on this host.
+func (c *Cluster) Usage() (all []NodeUsage) {
+	if m, ok := c.system.(meter); ok && scenario.PlacementOf(c.scenario).Local {
+		for _, id := range c.system.Members() {
+			all = append(all, NodeUsage{ID: id, Node: m.Usage(id)})
+		}
+	}
+	return all
+}
+
+// Maintain runs a maintenance task of the system file. Validation rejects tasks for a system that has none.
+func (c *Cluster) Maintain(ctx context.Context, task string) error {
+	m, ok := c.system.(maintainer)
+	invariant.Check(ok, "%T has no maintenance tasks", c.system)
+	return m.Maintain(ctx, task)
+}
+
+// Metrics returns the source of the servers' metrics, or nil unless the system file maps them.
+func (c *Cluster) Metrics() *scrape.Source { return scrape.SourceOf(c.system) }
+
+// WatchEvictions starts to count the keys that the servers evict. It returns nil unless they can evict keys.
+func (c *Cluster) WatchEvictions(ctx context.Context) *eviction.Watch {
+	return eviction.Start(ctx, eviction.ServersOf(c.system))
+}
+
+// CancelOnNodeExit calls cancel if a node exits unexpectedly, until stop is called.
+func (c *Cluster) CancelOnNodeExit(cancel context.CancelCauseFunc) (stop func()) {
+	s, ok := c.system.(supervisor)
+	if !ok {
+		return func() {}
+	}
+
+	stopped := make(chan struct{})
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		select {
+		case <-s.Failed():
+			cancel(s.Failure())
+		case <-stopped:
+		}
+	}()
+
+	return func() { close(stopped); <-done }
 }

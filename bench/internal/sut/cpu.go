@@ -1,4 +1,4 @@
-package run
+package sut
 
 import (
 	"context"
@@ -15,17 +15,18 @@ const cpuReportTimeout = 2 * time.Second
 
 // CPUClock returns the clock of the nodes' current processes. It is nil unless their background work can be observed on
 // this host.
-func (r *Run) CPUClock(ctx context.Context) turns.CPUClock {
-	cpu, _ := r.cpuClock(ctx) // a node that cannot list its processes has exited, which ends the run
+func (c *Cluster) CPUClock(ctx context.Context) turns.CPUClock {
+	cpu, _ := c.ReadCPUClock(ctx) // a node that cannot list its processes has exited, which ends the run
 	return cpu
 }
 
-func (r *Run) cpuClock(ctx context.Context) (turns.CPUClock, error) {
-	if p := r.selfReporting(); p != nil {
+// ReadCPUClock is like CPUClock, but fails if a node cannot list its processes.
+func (c *Cluster) ReadCPUClock(ctx context.Context) (turns.CPUClock, error) {
+	if p := c.selfReporting(); p != nil {
 		return func() (time.Duration, bool) { return p.reportedCPU(ctx) }, nil
 	}
 
-	pids, err := r.pids()
+	pids, err := c.pids()
 	if len(pids) == 0 {
 		return nil, err
 	}
@@ -34,37 +35,37 @@ func (r *Run) cpuClock(ctx context.Context) (turns.CPUClock, error) {
 
 // NodesCPU returns the CPU time of all nodes so far, or 0 if it is unknown. It keeps the last reading of a process
 // that has exited, such as a child of Redis that rewrites a file.
-func (r *Run) NodesCPU(ctx context.Context) (sum time.Duration) {
-	if p := r.selfReporting(); p != nil {
+func (c *Cluster) NodesCPU(ctx context.Context) (sum time.Duration) {
+	if p := c.selfReporting(); p != nil {
 		used, _ := p.reportedCPU(ctx)
 		return used
 	}
 
-	pids, _ := r.pids() // as in CPUClock
-	if s, ok := r.Sys.(reporter); ok && len(pids) == 0 {
+	pids, _ := c.pids() // as in CPUClock
+	if s, ok := c.system.(reporter); ok && len(pids) == 0 {
 		for _, status := range s.Status(ctx, false) {
-			r.cpu[int(status.Node)] = status.cpu
+			c.cpu[int(status.Node)] = status.CPU
 		}
 	}
 
 	for _, pid := range pids {
 		if used, ok := turns.CPUTime([]int{pid}); ok {
-			r.cpu[pid] = max(r.cpu[pid], used)
+			c.cpu[pid] = max(c.cpu[pid], used)
 		}
 	}
 
-	for _, used := range r.cpu {
+	for _, used := range c.cpu {
 		sum += used
 	}
 	return sum
 }
 
 // pids returns the processes of the nodes, if this host's kernel reports their CPU time.
-func (r *Run) pids() (pids []int, err error) {
-	if !turns.KernelClocks || !scenario.PlacementOf(r.Scenario).Local {
+func (c *Cluster) pids() (pids []int, err error) {
+	if !turns.KernelClocks || !scenario.PlacementOf(c.scenario).Local {
 		return nil, nil
 	}
-	switch s := r.Sys.(type) {
+	switch s := c.system.(type) {
 	case *processes:
 		for _, node := range s.Cluster.Nodes() {
 			pids = append(pids, node.Pid())
@@ -77,9 +78,9 @@ func (r *Run) pids() (pids []int, err error) {
 
 // selfReporting returns the local nodes if they must be asked for their CPU time, or else nil. Another build may reply
 // with its whole status, which costs enough to look like background work.
-func (r *Run) selfReporting() *processes {
-	p, ok := r.Sys.(*processes)
-	if turns.KernelClocks || !ok || p.namedProgram || !scenario.PlacementOf(r.Scenario).Local {
+func (c *Cluster) selfReporting() *processes {
+	p, ok := c.system.(*processes)
+	if turns.KernelClocks || !ok || p.namedProgram || !scenario.PlacementOf(c.scenario).Local {
 		return nil
 	}
 	return p

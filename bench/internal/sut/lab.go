@@ -1,4 +1,4 @@
-package run
+package sut
 
 import (
 	"context"
@@ -7,18 +7,14 @@ import (
 	"net"
 	"net/netip"
 	"os/exec"
-	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -123,37 +119,9 @@ func (l *lab) record(number int, r, steady relay.Report) result.Network {
 	}
 }
 
-// judgeNetwork checks that the lab emulated the configured network, without extra delay or loss.
-func (r *Run) judgeNetwork(n result.Network) {
-	r.judgeLateness(r.steadyWire.Lateness.At, r.quorumRTTUs(n.ConfiguredRTTUs))
-	if p50 := n.RTTUs.P50; p50 != nil && finding.Material(*p50-n.ConfiguredRTTUs, n.ConfiguredRTTUs) {
-		r.Report(finding.WireSlow, finding.Values{"rtt_ms": *p50 / 1000, "configured_ms": n.ConfiguredRTTUs / 1000})
-	}
-	if n.LostByWire > 0 {
-		r.Report(finding.WireLoss, finding.Values{"packets": n.LostByWire})
-	}
-}
-
-// steadyElections returns the length of the steady phase and the number of elections in it, which are all spurious.
-func (r *Run) steadyElections() (time.Duration, int) {
-	n := 0
-	spans := []hostwatch.Span{r.faultFree()}
-	if r.sliced != nil {
-		spans = r.sliced.slices
-	}
-	for i := range r.Events {
-		e := &r.Events[i]
-		during := func(s hostwatch.Span) bool { return e.At >= s.From && e.At < s.To }
-		if e.Event.Kind == replica.EventLeader && slices.ContainsFunc(spans, during) {
-			n++
-		}
-	}
-	return hostwatch.Total(spans), n
-}
-
 // lab returns the nodes' network lab, or nil.
-func (r *Run) lab() *lab {
-	switch s := r.Sys.(type) {
+func (c *Cluster) lab() *lab {
+	switch s := c.system.(type) {
 	case *processes:
 		return s.lab
 	case *productNodes:
@@ -166,35 +134,25 @@ func (r *Run) lab() *lab {
 	return nil
 }
 
-// readLab returns the network emulator's counters, or zeros without a lab.
-func (r *Run) readLab() (relay.Report, error) {
-	if l := r.lab(); l != nil {
+// ReadLab returns the network emulator's counters, or zeros without a lab.
+func (c *Cluster) ReadLab() (relay.Report, error) {
+	if l := c.lab(); l != nil {
 		return l.Wire.Report()
 	}
 	return relay.Report{}, nil
 }
 
-// noteNetwork records and checks the network emulator's report, if there is a lab.
-func (r *Run) noteNetwork() error {
-	l := r.lab()
+// Network summarizes the network emulator's activity in a run, or returns nil without a lab. earlier holds the counters
+// from before the run, and steady those of its steady phase.
+func (c *Cluster) Network(run int, earlier, steady relay.Report) (*result.Network, error) {
+	l := c.lab()
 	if l == nil {
-		return nil
+		return nil, nil
 	}
 
 	report, err := l.Wire.Report()
 	if err != nil {
-		return fmt.Errorf("read the network emulator's report: %w", err)
+		return nil, fmt.Errorf("read the network emulator's report: %w", err)
 	}
-	report = report.Sub(r.earlierWire)
-
-	n := l.record(r.Number, report, r.steadyWire)
-	if !scenario.Foreign(r.Scenario) { // other systems do not report election events
-		calm, elections := r.steadyElections()
-		n.CalmS = calm.Seconds()
-		n.CalmElections = elections
-	}
-
-	r.network = &n
-	r.judgeNetwork(n)
-	return nil
+	return new(l.record(run, report.Sub(earlier), steady)), nil
 }

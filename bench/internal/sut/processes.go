@@ -1,4 +1,4 @@
-package run
+package sut
 
 import (
 	"cmp"
@@ -18,19 +18,19 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/ownnodes"
 	"github.com/raftmark/raftmark/internal/harness/partition"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/internal/harness/usage"
 	"github.com/raftmark/raftmark/internal/invariant"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
-	"github.com/raftmark/raftmark/transport"
 )
 
 // stagesTimeout bounds the requests for stage traces.
 const stagesTimeout = 2 * time.Second
 
-// processes is a System with one raftmark process per node. It implements the optional introspection interfaces.
+// processes is a system with one raftmark process per node. It implements the optional introspection interfaces.
 type processes struct {
 	ownnodes.System
 	lab *lab // nil if the nodes use loopback
@@ -47,7 +47,7 @@ type processes struct {
 // its previous start, and the outages of a run would not be independent.
 func startProcesses(
 	ctx context.Context, e *experiment.Experiment, dir string, s scenario.Scenario, seed uint64,
-) (System, error) {
+) (system.System, error) {
 	options := scenario.ClusterOptions(s, dir, cmp.Or(s.Program, e.Executable))
 	options.ReadyTimeout = experiment.BootMax
 	p := &processes{System: ownnodes.System{Rules: "trial"}, namedProgram: s.Program != ""}
@@ -125,33 +125,6 @@ func (p *processes) hashes(ctx context.Context) []NodeStatus {
 
 	wg.Wait()
 	return slices.DeleteFunc(statuses, func(s NodeStatus) bool { return s.Node == 0 })
-}
-
-func statusOf(a *server.Status) NodeStatus {
-	s := NodeStatus{
-		Node:          uint64(a.Node),
-		Leads:         a.IsLeader(),
-		Term:          uint64(a.Raft.Term),
-		Commit:        uint64(a.Raft.CommitIndex),
-		Applied:       uint64(a.Raft.LastApplied),
-		hash:          a.StateHash,
-		dropped:       a.EventsDropped,
-		First:         uint64(a.Raft.FirstIndex),
-		Last:          uint64(a.Raft.LastIndex),
-		SnapshotBytes: a.Metrics.SnapshotBytesReceived,
-		writes:        a.Metrics.Writes,
-		disk:          a.Disk,
-		cpu:           time.Duration(a.CPUNs),
-	}
-
-	if t := a.Transport; t != nil {
-		s.socket = t.Socket
-		s.fec = t.FEC
-		for _, lane := range t.Lanes {
-			s.messagesSent += lane.MessagesSent
-		}
-	}
-	return s
 }
 
 func (p *processes) LogChain(ctx context.Context, id, after, upto uint64) (string, error) {
@@ -295,68 +268,20 @@ func (p *processes) Stages(ctx context.Context) observe.StageSample {
 	return observe.JoinStages(own, others)
 }
 
-// NodeStatus is the status that a node reports.
-type NodeStatus struct {
-	Node    uint64
-	Leads   bool // the node is the leader and has committed in its term
-	Term    uint64
-	Commit  uint64
-	Applied uint64
-	hash    string // hash of the state at Applied; "" if not reported
-	dropped uint64 // events dropped since the process started
-
-	First, Last   uint64 // the log holds the indexes (First, Last]
-	SnapshotBytes uint64 // received since the process started
-
-	writes       uint64        // synced log writes since the process started
-	cpu          time.Duration // of the process
-	disk         server.DiskStatus
-	messagesSent uint64                  // to other nodes, of all message types
-	socket       transport.SocketMetrics // zero if the transport has no socket metrics
-	fec          *transport.FECMetrics   // nil without forward error correction
-}
-
-// LeaderOf returns the leader with the highest term among statuses, or false if there is none.
-func LeaderOf(statuses []NodeStatus) (leader NodeStatus, ok bool) {
-	for _, s := range statuses {
-		if s.Leads && (!ok || s.Term > leader.Term) {
-			leader = s
-			ok = true
+// placeLeader transfers leadership to a node, and waits until that node has committed in its term.
+func (p *processes) placeLeader(ctx context.Context, node uint64) error {
+	boot, cancel := context.WithTimeout(ctx, experiment.BootMax)
+	defer cancel()
+	var last error
+	placed, err := await.Until(boot, experiment.BootMax, func() bool {
+		leader, ok := LeaderOf(p.Status(boot, false))
+		if ok && leader.Node != node { // a transfer fails if the node does not catch up within an election timeout
+			_, last = p.Cluster.Transfer(boot, raft.NodeID(node))
 		}
+		return ok && leader.Node == node
+	})
+	if placed {
+		return nil
 	}
-	return leader, ok
-}
-
-// FollowerOf returns a node other than the leader. It fails if there is no leader or no other node.
-func FollowerOf(statuses []NodeStatus) (node uint64, err error) {
-	leader, ok := LeaderOf(statuses)
-	if !ok {
-		return 0, errors.New("no node is the leader")
-	}
-	for _, s := range statuses {
-		if s.Node != leader.Node {
-			return s.Node, nil
-		}
-	}
-	return 0, errors.New("no follower responds")
-}
-
-// CaughtUp reports whether all n nodes responded and have applied up to commit.
-func CaughtUp(statuses []NodeStatus, n int, commit uint64) bool {
-	if len(statuses) < n {
-		return false
-	}
-	for _, s := range statuses {
-		if s.Applied < commit {
-			return false
-		}
-	}
-	return true
-}
-
-// readSettings asks the nodes for their settings, if they are raftmark nodes.
-func (r *Run) readSettings(ctx context.Context) {
-	if p, ok := r.Sys.(*processes); ok {
-		r.started = p.Cluster.Statuses(ctx)
-	}
+	return fmt.Errorf("make node %d the leader: %w", node, cmp.Or(context.Cause(ctx), last, err, context.DeadlineExceeded))
 }

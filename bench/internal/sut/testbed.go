@@ -1,17 +1,14 @@
-package run
+package sut
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
-	"github.com/raftmark/raftmark/bench/internal/validity"
-	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
@@ -32,7 +29,7 @@ type productNodes struct {
 // says so.
 func startTestbed(
 	ctx context.Context, e *experiment.Experiment, dir string, arm *experiment.Arm, seed uint64,
-) (_ System, err error) {
+) (_ system.System, err error) {
 	s := arm.Scenario
 	n := &productNodes{watched: make(chan struct{}), failed: make(chan struct{})}
 	o := testbed.Options{
@@ -90,61 +87,4 @@ func (n *productNodes) Release() error {
 	n.stop()
 	<-n.watched
 	return n.Close()
-}
-
-// LeaderUnknown reports whether the system cannot identify its leader. Faults then target the nodes round-robin.
-func (r *Run) LeaderUnknown() bool { return r.product != nil && r.product.LeaderUnknown }
-
-// FaultWithin returns the upper bound of the random delay before a fault.
-func (r *Run) FaultWithin() time.Duration {
-	if r.product != nil && r.product.Renewal > 0 {
-		return r.product.Renewal
-	}
-	if s, ok := r.service.(interface{ Renewal() time.Duration }); ok && s.Renewal() > 0 {
-		return s.Renewal()
-	}
-	return scenario.FaultWithin(r.Scenario)
-}
-
-// needsLogs reports whether the user needs the servers' logs to understand the run: an operation of the steady phase
-// failed, or a finding other than measurement noise makes the run invalid.
-func (r *Run) needsLogs(findings []result.Finding) bool {
-	pinned := r.Scenario.Safety != nil // followers refuse the operations of pinned clients
-	findings = validity.Judge(findings, validity.Conditions{Scenario: r.Scenario})
-	return (!pinned && r.steady().NotOK() > 0) || slices.ContainsFunc(findings, func(f result.Finding) bool {
-		return f.Severity == result.SeverityInvalid && !f.Noise()
-	})
-}
-
-// clientEvery is the interval at which a run checks its client for a failure.
-const clientEvery = 100 * time.Millisecond
-
-// cancelOnClientFailure cancels the run if its client fails permanently, for example if a client process prints
-// malformed output. Otherwise the failure would be measured as an outage of the system.
-func (r *Run) cancelOnClientFailure(ctx context.Context, cancel context.CancelCauseFunc) (stop func() error) {
-	client, ok := r.Target.(interface{ Err() error })
-	if !ok {
-		return func() error { return nil }
-	}
-
-	ctx, end := context.WithCancel(ctx)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		for await.Pause(ctx, clientEvery) == nil {
-			if err := client.Err(); err != nil {
-				cancel(err)
-			}
-		}
-	}()
-
-	return func() error { end(); <-done; return client.Err() }
-}
-
-// including joins cause and err, unless err already wraps cause.
-func including(err, cause error) error {
-	if cause == nil || errors.Is(err, cause) {
-		return err
-	}
-	return errors.Join(cause, err)
 }

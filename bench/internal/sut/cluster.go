@@ -1,0 +1,121 @@
+package sut
+
+import (
+	"context"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/harness/failover"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/system"
+	"github.com/raftmark/raftmark/server"
+)
+
+// Cluster is the system under test of one run.
+type Cluster struct {
+	// system must not be embedded or wrapped: other packages detect its abilities by type assertion.
+	system   system.System
+	scenario scenario.Scenario
+	clock    clock.Clock
+	product  *product.Product // from the system file, or nil
+	external bool
+
+	settings []server.Status       // see ReadSettings
+	cpu      map[int]time.Duration // see NodesCPU
+	paused   *pausedNodes          // see Pausable
+}
+
+// New returns the Cluster of a running system.
+func New(sys system.System, s scenario.Scenario, clk clock.Clock) *Cluster {
+	return &Cluster{system: sys, scenario: s, clock: clk, cpu: map[int]time.Duration{}}
+}
+
+// Start starts a fresh cluster for one run of an arm in dir, unless the experiment measures an external service. The
+// caller must call Release.
+func Start(
+	ctx context.Context, e *experiment.Experiment, dir string, arm *experiment.Arm, seed uint64,
+) (*Cluster, error) {
+	var sys system.System
+	var err error
+	switch {
+	case e.Service != nil:
+		sys = e.Service
+	case arm.Product != nil:
+		sys, err = startTestbed(ctx, e, dir, arm, seed)
+	default:
+		sys, err = startProcesses(ctx, e, dir, arm.Scenario, seed)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	c := New(sys, arm.ScenarioOfRun(), e.Clock)
+	c.product = arm.Product
+	c.external = e.Service != nil
+	return c, nil
+}
+
+// Release ends the run's use of the cluster. It stops the nodes, unless they are external.
+func (c *Cluster) Release() error { return c.system.Release() }
+
+// External reports whether the cluster is a service that the benchmark did not start.
+func (c *Cluster) External() bool { return c.external }
+
+// Product returns the description from the system file, or nil if there is none.
+func (c *Cluster) Product() *product.Product { return c.product }
+
+// Members returns all nodes, including those that are down.
+func (c *Cluster) Members() []uint64 { return c.system.Members() }
+
+// NewClient returns a client with the scenario's connections. The caller closes it.
+func (c *Cluster) NewClient() (system.Client, error) {
+	return system.NewClient(c.system, c.clock, c.scenario.Load.Conns)
+}
+
+// AwaitReady waits until the cluster serves the client's requests, by the route that the system file asks for.
+func (c *Cluster) AwaitReady(ctx context.Context, client system.Client) error {
+	if err := client.WaitReady(ctx); err != nil || c.product == nil {
+		return err
+	}
+	return failover.Route(ctx, client, c.product.Routing, c.system.Look)
+}
+
+// LeaderUnknown reports whether the system cannot identify its leader. Faults then target the nodes round-robin.
+func (c *Cluster) LeaderUnknown() bool { return c.product != nil && c.product.LeaderUnknown }
+
+// FaultWithin returns the upper bound of the random delay before a fault.
+func (c *Cluster) FaultWithin() time.Duration {
+	if c.product != nil && c.product.Renewal > 0 {
+		return c.product.Renewal
+	}
+	if s, ok := c.system.(interface{ Renewal() time.Duration }); ok && c.external && s.Renewal() > 0 {
+		return s.Renewal()
+	}
+	return scenario.FaultWithin(c.scenario)
+}
+
+// Own returns the nodes if they are raftmark processes that the benchmark started without a system file, or else nil.
+func (c *Cluster) Own() *cluster.Cluster {
+	if p, ok := c.system.(*processes); ok {
+		return p.Cluster
+	}
+	return nil
+}
+
+// ReadSettings asks the nodes for their settings, if they are raftmark nodes. Pausable depends on them.
+func (c *Cluster) ReadSettings(ctx context.Context) []server.Status {
+	if own := c.Own(); own != nil {
+		c.settings = own.Statuses(ctx)
+	}
+	return c.settings
+}
+
+// MarkDisposable tells Release that the nodes' data will be deleted, because the run has passed its checks.
+func (c *Cluster) MarkDisposable() {
+	if p, ok := c.system.(*processes); ok {
+		p.disposable = true
+	}
+}
