@@ -50,30 +50,30 @@ nfpms:
 checksum:
   name_template: SHA256SUMS
 
+# make package sets the variable with packaging/snapshot-version. GoReleaser's own version is 0.0.0 without tags.
 snapshot:
-  version_template: "{{ incminor .Version }}-snapshot{{ if ne .ShortCommit \"none\" }}.{{ .ShortCommit }}{{ end }}"
+  version_template: "{{ .Env.SNAPSHOT_VERSION }}"
 
 changelog:
   disable: true # CHANGELOG.md is written for people
 
-# The formula goes to the release's files: who has a tap puts it there.
-brews:
+# The cask is attached to the release, from where a maintainer copies it to a tap. It installs the binary of its name.
+homebrew_casks:
   - homepage: https://github.com/raftmark/raftmark
     description: Benchmark and analysis suite for Raft clusters
-    license: Apache-2.0
     repository: { owner: raftmark, name: homebrew-tap }
     skip_upload: true
-    install: |
-      bin.install "raftmark"
-      man1.install "man/raftmark.1.gz"
-      bash_completion.install "completions/raftmark.bash" => "raftmark"
-      zsh_completion.install "completions/_raftmark"
-      fish_completion.install "completions/raftmark.fish"
-    test: |
-      assert_match version.to_s, shell_output("#{bin}/raftmark version")
+    manpages: [man/raftmark.1.gz]
+    completions:
+      bash: completions/raftmark.bash
+      zsh: completions/_raftmark
+      fish: completions/raftmark.fish
+    caveats: |
+      raftmark is not notarized. If macOS refuses to open it, remove its quarantine attribute:
+        xattr -d com.apple.quarantine #{staged_path}/raftmark
 
 release:
   github: { owner: raftmark, name: raftmark }
   draft: true
   extra_files:
-    - glob: bin/packages/homebrew/*.rb
+    - glob: bin/packages/homebrew/Casks/*.rb

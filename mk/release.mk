@@ -63,10 +63,11 @@ release-check: release-ref build cross-build ## fail if HEAD is slower than the 
 	$(GO) test -v -count=1 -tags campaign -run '^TestTransportsKeepTheirSpeed$$' -timeout 0 ./internal/commands/ab/campaign -base '$(RELEASE_BASE)'
 	$(BIN) ab --base '$(RELEASE_BASE)' --new HEAD $(ARGS)
 
-package: ## build archives, deb, rpm, checksums and a Homebrew formula in bin/packages; PUBLISH=yes releases a tag
-	$(GORELEASER) release --clean $(if $(PUBLISH),,--snapshot)
+package: ## build archives, deb, rpm, checksums and a Homebrew cask in bin/packages; PUBLISH=yes releases a tag
+	version=$$($(ROOT)packaging/snapshot-version) && \
+	SNAPSHOT_VERSION=$$version $(GORELEASER) release --clean $(if $(PUBLISH),,--snapshot)
 	$(MAKE) test-package
-	@cd bin/packages && echo 'built in bin/packages:' && ls -lh *.tar.gz *.deb *.rpm SHA256SUMS homebrew/*.rb | \
+	@cd bin/packages && echo 'built in bin/packages:' && ls -lh *.tar.gz *.deb *.rpm SHA256SUMS homebrew/Casks/*.rb | \
 		awk '{ printf "  %6s  %s\n", $$5, $$NF }'
 
 test-package: ## unpack the deb from bin/packages and run raftmark bench quick with it (1 minute)

@@ -153,6 +153,48 @@ func TestReleaseCheckFindsUntaggedReleaseInChangelog(t *testing.T) {
 	}
 }
 
+func TestSnapshotPackagesAreNamedAfterTheLatestRelease(t *testing.T) {
+	const repository = `git init -q -b main
+		git config user.name Test; git config user.email test@example.com
+		git commit -q --allow-empty -m first; `
+	const table = "| Release | Commit |\n| --- | --- |\n| 0.9.0 | `1111111` |\n| 0.10.2 | `2222222` |\n"
+
+	// GoReleaser must take the version from the variable that the fake below prints.
+	config, err := os.ReadFile(filepath.Join(root, ".goreleaser.yaml"))
+	if want := `version_template: "{{ .Env.SNAPSHOT_VERSION }}"`; err != nil || !strings.Contains(string(config), want) {
+		t.Errorf(".goreleaser.yaml lacks %s (error %v)", want, err)
+	}
+
+	for name, c := range map[string]struct{ changelog, setup, want string }{
+		"source archive":     {table, "", `0\.11\.0-snapshot`},
+		"clone without tags": {table, repository, `0\.11\.0-snapshot\.[0-9a-f]{7,}`},
+		"older tag":          {table, repository + "git tag v0.3.0", `0\.11\.0-snapshot\.[0-9a-f]{7,}`},
+		"newer tag":          {table, repository + "git tag v1.2.3; git tag v2.0.0-rc1", `1\.3\.0-snapshot\.[0-9a-f]{7,}`},
+		"no release":         {"# Changelog\n", repository, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSandbox(t)
+			if err := os.WriteFile(filepath.Join(s.dir, "CHANGELOG.md"), []byte(c.changelog), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			if out, ok := s.run("sh", "-ec", c.setup); !ok {
+				t.Fatal(out)
+			}
+
+			// The fake fails, so that make stops before it tests the packages.
+			out, _ := s.make("-s", "package", "GORELEASER="+s.script("goreleaser", `echo "built $SNAPSHOT_VERSION"; exit 1`))
+
+			want := `(?m)^built ` + c.want + `$`
+			if c.want == "" {
+				want = "found no release"
+			}
+			if !regexp.MustCompile(want).MatchString(out) || c.want == "" && strings.Contains(out, "built") {
+				t.Errorf("make package: got %q, want a match of %q", out, want)
+			}
+		})
+	}
+}
+
 func TestVulnCheckSkipsOnlyIfDefaultDatabaseIsUnreachable(t *testing.T) {
 	const unreachableScript = "echo fetching vulnerabilities: no such host; exit 1"
 	for name, c := range map[string]struct{ checker, setting, want string }{

@@ -38,3 +38,23 @@ func TestEveryReleaseHasNumberAndChangelogSection(t *testing.T) {
 		}
 	}
 }
+
+// The table decides the version of make package, so it must not lag behind the sections. The first section needs no
+// row: it is either Unreleased, or a release whose commit does not exist yet.
+func TestChangelogTableListsTheReleasedSections(t *testing.T) {
+	changelog, err := os.ReadFile(filepath.Join(root, "CHANGELOG.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	sections := regexp.MustCompile(`(?m)^## (\S+)`).FindAllStringSubmatch(string(changelog), -1)
+	if len(sections) < 2 {
+		t.Fatalf("found %d sections in CHANGELOG.md, want at least 2", len(sections))
+	}
+
+	for _, section := range sections[1:] {
+		if !strings.Contains(string(changelog), "\n| "+section[1]+" | `") {
+			t.Errorf("the table in CHANGELOG.md has no row for the release %s", section[1])
+		}
+	}
+}
