@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/spacetime"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -156,6 +157,11 @@ func listTopics() ([]topic, error) {
 		return nil, err
 	}
 
+	systems, err := systemRows()
+	if err != nil {
+		return nil, err
+	}
+
 	var faults, networks, scripts [][]string
 	for _, name := range spacetime.BuiltinNames() {
 		scripts = append(scripts, []string{name, shortened(spacetime.Describe(name), listWidth)})
@@ -172,10 +178,7 @@ func listTopics() ([]topic, error) {
 		{"scenarios", "scenarios (raftmark bench NAME) and their expected durations", scenarios},
 		{"faults", "faults", faults},
 		{"networks", "networks (link.profile, with placement netns) and their one-way conditions", networks},
-		{"systems", "systems", [][]string{
-			{"raftmark", "the built-in Raft implementation"},
-			{"floor", "the baseline: a replicated log without Raft (closed loop only)"},
-		}},
+		{"systems", "systems", systems},
 		{"transports", "transports", transportRows()},
 		{"storages", "storages", [][]string{
 			{"pebble", "Raft log or state machine on Pebble"},
@@ -188,6 +191,27 @@ func listTopics() ([]topic, error) {
 		{"metrics", "metrics (bench --threshold, compare --max-regression)", metricRows()},
 		{listScripts, "protocol scripts (raftmark trace NAME)", scripts},
 	}, nil
+}
+
+// systemRows returns the systems that are part of this program, and then those that have a built-in system file.
+func systemRows() ([][]string, error) {
+	rows := [][]string{
+		{bench.SystemRaftmark, "the built-in Raft implementation"},
+		{"floor", "the baseline: a replicated log without Raft (closed loop only)"},
+	}
+
+	for _, name := range systemfile.Builtin() {
+		if name == bench.SystemRaftmark {
+			continue
+		}
+
+		file, err := systemfile.Load(name)
+		if err != nil {
+			return nil, err
+		}
+		rows = append(rows, []string{name, fmt.Sprintf("system file for %s (--system %s)", file.Title(), name)})
+	}
+	return rows, nil
 }
 
 // transportRows returns the transports and their descriptions.

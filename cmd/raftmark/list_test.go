@@ -2,11 +2,13 @@ package main
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
@@ -95,6 +97,23 @@ func TestListShowsOneTopic(t *testing.T) {
 	wantRun(t, 2, `unknown topic "fault": want scenarios, faults,`, "list", "fault")
 	wantRun(t, 0, "on or off, default on\n      Whether an AppendEntries", "list", "axes")
 	wantRun(t, 0, "duration, default 500ms\n      Minimum fault-free time", "list", "keys")
+}
+
+// A script that reads the output of an earlier release finds the same heading and first rows, and one name per line.
+func TestListSystemsAppendsTheBuiltinSystemFiles(t *testing.T) {
+	race.SkipSequential(t)
+	heading, rows, _ := strings.Cut(wantRun(t, 0, "NATS JetStream", "list", "systems"), "\n")
+
+	var got []string
+	for line := range strings.Lines(rows) {
+		got = append(got, strings.Fields(line)[0])
+	}
+
+	others := slices.DeleteFunc(systemfile.Builtin(), func(name string) bool { return name == "raftmark" })
+	want := append([]string{"raftmark", "floor"}, others...)
+	if heading != "systems" || !slices.Equal(got, want) {
+		t.Errorf("got the heading %q and the systems %q, want \"systems\" and %q", heading, got, want)
+	}
 }
 
 func TestListedScenarioRoundTrips(t *testing.T) {

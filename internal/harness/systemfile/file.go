@@ -160,6 +160,9 @@ func position(file string, line int) string {
 // Text returns the file's content, including any secrets.
 func (f *File) Text() []byte { return slices.Clone(f.text) }
 
+// Title returns the system's name in reports.
+func (f *File) Title() string { return cmp.Or(f.spec.Title, f.Name) }
+
 // Password returns the password of the file's credentials, or "" if there is none or it cannot be read.
 func (f *File) Password() (password string) {
 	if login := f.spec.Credentials; login != nil {

@@ -48,7 +48,7 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 	p := product.Product{
 		Position:      func(name string) string { return cmp.Or(positions[name], f.Position(name)) },
 		Name:          f.Name,
-		Title:         cmp.Or(f.spec.Title, f.Name),
+		Title:         f.Title(),
 		Programs:      programs,
 		Install:       f.spec.Install,
 		Nodes:         f.nodeCount(),
