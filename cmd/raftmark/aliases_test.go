@@ -27,7 +27,7 @@ func TestHelpAndDocsUseOneSpellingPerFlag(t *testing.T) {
 		}
 	}
 	for _, cmd := range visibleCommands(newRootCommand()) {
-		check(cmd.CommandPath(), strings.Join([]string{cmd.Short, cmd.Long, cmd.UsageString()}, "\n"))
+		check(cmd.CommandPath(), strings.Join([]string{cmd.Short, cmd.Long, helpOf(t, cmd)}, "\n"))
 	}
 	eachDocument(t, func(path, text string) {
 		if path != "CHANGELOG.md" {

@@ -60,8 +60,8 @@ func newBenchCommand() *cobra.Command {
 A scenario is a YAML file or the name of a built-in scenario (see raftmark list). The default is ` +
 			bench.DefaultScenarioName + `.
 Flags override the scenario in all arms. Each result is written to its own directory.
+
 With --resume DIR and --budget, the benchmark adds rounds to an inconclusive or interrupted result that had a budget.
-raftmark bench overview runs several scenarios and sums them up on one page.
 
 With --system, the benchmark starts and measures another system, such as etcd, from a system file (see raftmark system).
 The variables of that file are axes.
@@ -69,8 +69,30 @@ The variables of that file are axes.
 With --targets, it measures running servers, which speak the Redis protocol unless --system describes them.
 Your commands kill and start the servers; {host}, {port}, {address} and {node} are replaced in them.
 
-Exit codes: 0 ok, 1 run error, 2 usage or configuration error, 3 threshold failed, 4 threshold inconclusive,
-5 invalid, unverified or overloaded, 6 safety violation, 130 interrupted (partial results are kept and marked).`,
+The exit code gives the outcome:
+
+  0    ok
+  1    run error
+  2    usage or configuration error
+  3    threshold failed
+  4    threshold inconclusive
+  5    invalid, unverified or overloaded
+  6    safety violation
+  130  interrupted (partial results are kept and marked)`,
+		Example: `  # Run a short first benchmark on a local cluster
+  raftmark bench quick
+
+  # Compare two transports until the comparison is decided
+  raftmark bench --no-faults -L transport=tls,quic --budget 2m
+
+  # Compare the peak throughput of two systems
+  raftmark bench capacity --system etcd,raftmark
+
+  # Measure a cluster that is already running
+  raftmark bench quick --no-faults --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
+
+  # Fail a CI job if failover is too slow
+  raftmark bench failover --threshold 'outage.p95<800ms'`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			err := f.run(cmd, args)
 			return f.service.Redactor().WithCommands(f.ssh, f.kubectl).Error(err)

@@ -36,9 +36,12 @@ func newCheckCommand() *cobra.Command {
 		Long: `Check a history from raftmark load --history, or all histories in a result directory of raftmark bench.
 
 Lost writes: each key's final value must come from a write that no later acknowledged write should have replaced.
+
 Linearizability: each key must behave like a register whose operations take effect between their start and their end.
 A key to which the same value is written more than once takes longer to check.
+
 Pipeline order (for the pipelines of bench safety): a connection's commands must take effect in the order sent.
+
 Log agreement (directories only): all nodes of a run must have the same log entries and the same state.
 
 In a directory, the files must match their checksums. The verdict is unknown if final reads or a node's log are

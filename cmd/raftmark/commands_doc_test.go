@@ -75,8 +75,8 @@ func commandRows(cmd *cobra.Command, commandByRow map[string]string) string {
 		if f.Hidden || path == "bench overview" && f.Name != "axis" && f.Name != "output" {
 			return
 		}
-		value, usage := pflag.UnquoteUsage(f)
-		name := strings.TrimSpace("--" + f.Name + " " + strings.TrimSuffix(value, "Array"))
+		value, usage := describeFlag(f)
+		name := strings.TrimSpace("--" + f.Name + " " + value)
 		if f.Shorthand != "" {
 			name = "-" + f.Shorthand + ", " + name
 		}
@@ -85,11 +85,11 @@ func commandRows(cmd *cobra.Command, commandByRow map[string]string) string {
 			settings = append(settings, "`"+flagName+f.Name+"`")
 			return
 		}
-		if f.Name == "timeout" && usage == ctlTimeoutUsage {
+		if f.Name == "timeout" && f.Usage == ctlTimeoutUsage {
 			timeout = " `--timeout`: " + f.DefValue + "."
 			return
 		}
-		usage = tableCell(usage + defaultNote(f))
+		usage = tableCell(usage)
 		if cmd.PersistentFlags().Lookup(f.Name) != nil {
 			usage += "; also applies to the subcommands"
 		}

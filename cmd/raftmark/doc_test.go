@@ -81,7 +81,9 @@ func checkDocumentedCommand(t *testing.T, words []string) {
 // checkRaftmarkCommand parses args as raftmark would. It also runs the command, if the command exits immediately.
 func checkRaftmarkCommand(t *testing.T, args []string) {
 	t.Helper()
-	cmd, rest, err := newRootCommand().Find(args)
+	root := newRootCommand()
+	root.InitDefaultCompletionCmd()
+	cmd, rest, err := root.Find(args)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -47,12 +47,23 @@ ones override earlier ones. The other flags override them all.
 CAS, which --mix and ycsb-f can use, is a raftmark command that Redis does not have.
 
 Exit code 5: the measurement is invalid or the server was overloaded. Exit code 6: --verify found lost writes.`,
-		Example: `  raftmark load --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003 -r 5000/s -d 10s
-  raftmark load --targets 127.0.0.1:7001 -r max -c 64 --payload 1KiB --read-share 0.5
-  raftmark load --targets 127.0.0.1:7001 --steps 1000/s:10s,2000/s:10s,4000/s:10s
-  raftmark load --targets 127.0.0.1:7001 --ramp 100/s..5000/s -d 30s --spacing poisson --payload 64B..4KiB
+		Example: `  # Offer a constant rate (an open loop)
+  raftmark load --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003 -r 5000/s
+
+  # Measure the throughput of 64 clients (a closed loop)
+  raftmark load --targets 127.0.0.1:7001 -r max -c 64 --payload 1KiB
+
+  # Raise the rate in steps, or continuously
+  raftmark load --targets 127.0.0.1:7001 --steps 1000/s:10s,2000/s:10s
+  raftmark load --targets 127.0.0.1:7001 --ramp 100/s..5000/s -d 30s
+
+  # Run a YCSB workload
   raftmark load --targets 127.0.0.1:7001 --workload ycsb-a -r 2000/s
+
+  # Check for lost writes, and record the history for raftmark check
   raftmark load --targets 127.0.0.1:7001 --verify --history history.csv.gz
+
+  # Send the load to etcd
   raftmark load --targets 127.0.0.1:2379 --system etcd -r 500/s`,
 		AddressFlag:  "targets",
 		AddressUsage: "comma-separated server addresses, each host:port or rediss://host:port (required)",

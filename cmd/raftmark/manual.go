@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -80,35 +81,37 @@ func writeCommands(b *strings.Builder, above *cobra.Command) {
 		}
 		writeText(b, text)
 		writeExample(b, cmd.Example)
-		cmd.NonInheritedFlags().VisitAll(func(f *pflag.Flag) { writeFlag(b, f) })
+		writeFlags(b, cmd)
 		writeCommands(b, cmd)
+	}
+}
+
+// writeFlags writes the flags of a command, in the groups of its help.
+func writeFlags(b *strings.Builder, cmd *cobra.Command) {
+	sections := flagGroups().sections(cmd)
+	for _, section := range sections {
+		flags := slices.DeleteFunc(section.flags, func(f *pflag.Flag) bool { return f.Name == "help" })
+		if len(sections) > 1 && len(flags) > 0 {
+			fmt.Fprintf(b, ".PP\n.B %s\n", roff(section.title))
+		}
+
+		for _, f := range flags {
+			writeFlag(b, f)
+		}
 	}
 }
 
 // writeFlag writes a flag's help text.
 func writeFlag(b *strings.Builder, f *pflag.Flag) {
-	if f.Hidden || f.Name == "help" {
-		return
-	}
-	value, usage := pflag.UnquoteUsage(f)
+	value, meaning := describeFlag(f)
 	name := "\\fB\\-\\-" + roff(f.Name) + "\\fR"
 	if f.Shorthand != "" {
 		name = "\\fB\\-" + f.Shorthand + "\\fR, " + name
 	}
-	value = strings.TrimSuffix(strings.TrimSuffix(value, "Array"), "s")
 	if value != "" {
 		name += " \\fI" + roff(value) + "\\fR"
 	}
-	fmt.Fprintf(b, ".TP\n%s\n%s\n", name, roff(usage+defaultNote(f)))
-}
-
-// defaultNote returns the remark on a flag's default value, or "" if the default is a zero value.
-func defaultNote(f *pflag.Flag) string {
-	switch f.DefValue {
-	case "", "0", "0s", "[]", "false":
-		return ""
-	}
-	return " (default " + f.DefValue + ")"
+	fmt.Fprintf(b, ".TP\n%s\n%s\n", name, roff(meaning))
 }
 
 // writeText writes the paragraphs of a help text. Indented paragraphs keep their line breaks.

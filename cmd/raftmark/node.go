@@ -57,15 +57,22 @@ func newNodeCommand() *cobra.Command {
 Configure the node with flags or with a YAML file (--config); docs/reference/node-settings.md lists all settings.
 The default is a single-node cluster with client port 7001, admin port 7201 and data in raftmark-data/node-1.
 
-  raftmark node --id 1 --peer 1=127.0.0.1:7101/127.0.0.1:7001/127.0.0.1:7201 \
-                       --peer 2=127.0.0.1:7102/127.0.0.1:7002/127.0.0.1:7202 ...
-
 With --join, the node is not an initial member. It needs only its own addresses, and waits until raftmark ctl members
-add adds it to a running cluster:
-
-  raftmark node --id 4 --join --peer 4=127.0.0.1:7104/127.0.0.1:7004/127.0.0.1:7204
+add adds it to a running cluster.
 
 If the node refuses to start, look up the message in docs/reference/startup.md.`,
+		Example: `  # Run a single-node cluster
+  raftmark node
+
+  # Run the first of three nodes; each node gets the same --peer flags
+  raftmark node --id 1 --peer 1=127.0.0.1:7101/127.0.0.1:7001/127.0.0.1:7201 ` +
+			`--peer 2=127.0.0.1:7102/127.0.0.1:7002/127.0.0.1:7202 --peer 3=127.0.0.1:7103/127.0.0.1:7003/127.0.0.1:7203
+
+  # Start a node that waits to be added to a running cluster
+  raftmark node --id 4 --join --peer 4=127.0.0.1:7104/127.0.0.1:7004/127.0.0.1:7204
+
+  # Read the settings from a file
+  raftmark node --config node.yaml`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd) },
 	}

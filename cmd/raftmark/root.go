@@ -41,13 +41,13 @@ func newRootCommand() *cobra.Command {
 		Short: "Benchmark Raft consensus: throughput, tail latency and failover time",
 		Long: `raftmark benchmarks Raft consensus: throughput, tail latency, and the outage that clients see during a fault.
 It measures its own Raft cluster or, with --system, any other replicated system, and checks for lost writes.`,
-		Example: `  raftmark bench quick                         run a short first benchmark
-  raftmark bench quick -L transport=tcp,quic   compare two configurations
-  raftmark bench quick --system etcd           measure another system
-  raftmark list                                list the main scenarios
-  raftmark cluster up                          start a local three-node cluster
-  raftmark learn                               explore Raft in interactive lessons
-  raftmark completion --help                   set up shell completion`,
+		Example: `  raftmark bench quick                        # run a short first benchmark
+  raftmark bench quick -L transport=tcp,quic  # compare two configurations
+  raftmark bench quick --system etcd          # measure another system
+  raftmark list                               # list the main scenarios
+  raftmark cluster up                         # start a local three-node cluster
+  raftmark learn                              # explore Raft in lessons
+  raftmark completion --help                  # set up shell completion`,
 		Version:           version.Of().String(),
 		SilenceUsage:      true,
 		SilenceErrors:     true,
@@ -65,6 +65,7 @@ It measures its own Raft cluster or, with --system, any other replicated system,
 	acceptSpellings(root)
 	addFlagAliases(root)
 	addCompletions(root)
+	installHelp(root, flagGroups())
 	return root
 }
 

@@ -21,8 +21,9 @@ comments, which a rendered page does not show:
 
   <!-- claims:
   run = results/20260102T150405Z-standard
+  tcp = run.arms[transport=tcp]
   -->
-  p99 is <!-- claim: run.arms[transport=tcp].steady.response_us.p99 us -->1.93 ms<!-- /claim -->
+  <!-- claim: tcp.steady.response_us.p99 us -->1.93 ms<!-- /claim -->
 
 For each value, verify prints the file and line, the expected text, the query, the stored value and the result.
 --write updates the files. The documentation of package reports/claims has the full syntax: table templates,

@@ -1,0 +1,51 @@
+package main
+
+import "strings"
+
+// flagGroups returns the headings under which --help and the manual page list the flags of the larger commands. The
+// most used groups and flags come first.
+func flagGroups() flagGroupsByCommand {
+	group := func(title, flags string) flagGroup { return flagGroup{title: title, flags: strings.Fields(flags)} }
+
+	workload := group("Workload", "workload payload read-share mix keys key-dist hot-share filler preload")
+	timing := group("Elections and reads", "heartbeat election-min election-max reads lease")
+
+	bench := []flagGroup{
+		group("Comparison", "axis budget precision resume interleave"),
+		group("Length of the run", "profile duration warmup runs trials no-faults"),
+		group("Load", "rate clients schedule conns max-inflight timeout seed"),
+		workload,
+		group("Other systems", "system set"),
+		group("Running servers", "targets endpoint kill stop start leader-of user password-file cacert"),
+		group("Several hosts", "hosts load-host host-program ssh kubectl"),
+		group("Checks and output", "dry-run threshold output label summary progress quiet live pprof"),
+	}
+
+	return flagGroupsByCommand{
+		"raftmark bench":          bench,
+		"raftmark bench overview": bench,
+		"raftmark load": {
+			group("Servers", "targets system set user password-file cacert connect-timeout"),
+			group("Load", "rate duration warmup closed clients conns max-inflight timeout seed"),
+			group("Arrivals", "schedule steps ramp spacing"),
+			workload,
+			group("Checks and output", "verify history json progress quiet"),
+		},
+		"raftmark node": {
+			group("Configuration", "config set"),
+			group("Membership", "id peer join cluster"),
+			group("Transport and security", "transport tls-dir insecure"),
+			group("Client port", "password-file client-tls client-cert-file client-key-file unread-bytes-max"),
+			group("Admin port", "admin-token-file admin-tls admin-cert-file admin-key-file enable-faults"),
+			group("Storage", "data-dir log-storage state-machine log-bytes-max disk-reserve disk-stall-max adopt-copied-dir"),
+			timing,
+			group("Process", "verbose exit-with-parent"),
+		},
+		"raftmark cluster up": {
+			group("Cluster", "nodes name transport set detach live enable-faults"),
+			group("Security", "password-file client-tls admin-token-file admin-tls"),
+			group("Storage", "log-storage state-machine log-bytes-max disk-reserve disk-stall-max"),
+			timing,
+		},
+	}
+}
