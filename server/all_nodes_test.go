@@ -17,7 +17,7 @@ import (
 )
 
 // Each test in this file takes all nodes out of service at once, for one of the reasons that
-// docs/reference/out-of-service.md lists. The other reasons are tested in space_test.go, in raft/liveness_test.go, in
+// docs/reference/startup.md lists. The other reasons are tested in space_test.go, in raft/liveness_test.go, in
 // cmd/raftmark/node_environment_test.go, and in all_stalled_test.go, log_budget_test.go, queue_limits_test.go and
 // space_test.go of raft/replica.
 

@@ -230,17 +230,22 @@ func (row startCase) run(t *testing.T, c Config) {
 	}
 }
 
-// TestStartupTableIsDocumented checks that the table in the manual has every tested row.
+// TestStartupTableIsDocumented checks that the tables in the manual have every tested row.
 func TestStartupTableIsDocumented(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join("..", "docs", "reference", "startup.md"))
-	if err != nil {
-		t.Fatal(err)
+	var pages string
+	for _, name := range []string{"startup.md", "compatibility.md"} {
+		page, err := os.ReadFile(filepath.Join("..", "docs", "reference", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		pages += string(page)
 	}
+
 	for _, f := range startFixtures(nil) {
 		for _, row := range f.rows {
 			line := fmt.Sprintf("| %s | %s | %s |", row.dir, row.settings, row.outcome)
-			if !strings.Contains(string(page), line) {
-				t.Errorf("docs/reference/startup.md has no line\n%s", line)
+			if !strings.Contains(pages, line) {
+				t.Errorf("neither startup.md nor compatibility.md in docs/reference has the line\n%s", line)
 			}
 		}
 	}

@@ -24,7 +24,7 @@ format. In that case:
   1. older releases cannot open a directory after its upgrade: list those releases in CHANGELOG.md;
   2. a truncated WAL must still be readable, and corruption inside a WAL must be detected: run make test-storage;
   3. syncs must not become slower: run make bench-storage;
-  4. update the format in docs/explanation/storage.md, and add a data directory written in the old format
+  4. update the format in docs/reference/compatibility.md, and add a data directory written in the old format
      by the latest release to internal/testkit/stored.
 `, pebble.FormatNewest, reviewedFormat, EngineFormat)
 }

@@ -42,9 +42,9 @@
 //
 // # Changing a format
 //
-// Keep reading the old version, record a sample of it, and update the table in docs/explanation/storage.md. Raise the
-// version only if older programs would misread the new format. A new version of commands or configurations also raises
-// the Raft log's version, because older programs check that before they write. node.yaml and similar files omit
+// Keep reading the old version, record a sample of it, and update the table in docs/reference/compatibility.md. Raise
+// the version only if older programs would misread the new format. A new version of commands or configurations also
+// raises the Raft log's version, because older programs check that before they write. node.yaml and similar files omit
 // "version:" while it is 1, because older programs do not know the key.
 //
 // # Adding a sample
