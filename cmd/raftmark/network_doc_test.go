@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 )
 
-// TestNetworkPage checks the tables in docs/how-to/emulate-a-network.md against the link profiles, which are predefined
+// TestNetworkPage checks the tables in docs/reference/network-lab.md against the link profiles, which are predefined
 // network conditions. -update rewrites the tables.
 func TestNetworkPage(t *testing.T) {
 	var profiles, sources strings.Builder
@@ -22,6 +22,6 @@ func TestNetworkPage(t *testing.T) {
 			}
 		}
 	}
-	checkGeneratedTables(t, "how-to/emulate-a-network.md",
+	checkGeneratedTables(t, "reference/network-lab.md",
 		map[string]string{"profiles": profiles.String(), "sources": sources.String()})
 }
