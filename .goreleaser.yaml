@@ -68,9 +68,8 @@ homebrew_casks:
       bash: completions/raftmark.bash
       zsh: completions/_raftmark
       fish: completions/raftmark.fish
-    caveats: |
-      raftmark is not notarized. If macOS refuses to open it, remove its quarantine attribute:
-        xattr -d com.apple.quarantine #{staged_path}/raftmark
+    # One line: some versions of GoReleaser turn each line into a Ruby expression, of which only the last is shown.
+    caveats: "raftmark is not notarized. If macOS refuses to open it, run: xattr -d com.apple.quarantine #{staged_path}/raftmark"
 
 release:
   github: { owner: raftmark, name: raftmark }
