@@ -91,8 +91,8 @@ The exit code gives the outcome:
   # Measure a cluster that is already running
   raftmark bench quick --no-faults --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
 
-  # Fail a CI job if failover is too slow
-  raftmark bench failover --threshold 'outage.p95<800ms'`,
+  # Fail a CI job if the median outage is too long
+  raftmark bench failover --threshold 'outage.p50<500ms'`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			err := f.run(cmd, args)
 			return f.service.Redactor().WithCommands(f.ssh, f.kubectl).Error(err)
