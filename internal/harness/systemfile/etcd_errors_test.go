@@ -3,6 +3,8 @@ package systemfile
 import (
 	"net/http"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -72,19 +74,56 @@ func TestEtcdErrorNamesTheLimit(t *testing.T) {
 	}
 }
 
-// etcd refuses to start if a setting is in both a flag and the environment.
-func TestEtcdQuotaIsRaisedUnlessTheEnvironmentSetsIt(t *testing.T) {
-	f := parse(t, string(must(os.ReadFile("builtin/etcd.yaml"))(t)))
-	place := product.Place{Nodes: []product.Node{{ID: 1, Dir: t.TempDir(), Ports: []int{1, 2}}}}
+// etcd refuses to start if a setting is in both a flag and the environment, even with an empty value.
+func TestEtcdQuotaIsRaisedUnlessTheUserMaySetIt(t *testing.T) {
+	const variable = "ETCD_QUOTA_BACKEND_BYTES"
+	binary := must(exec.LookPath("true"))(t)
+	wrapper := filepath.Join(t.TempDir(), "wrapper")
+	if err := os.WriteFile(wrapper, []byte("#!/bin/sh\nexport "+variable+"=16000000\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
 
-	for quota, wantFlag := range map[string]bool{"": true, "0": false, "16000000": false} {
-		t.Setenv("ETCD_QUOTA_BACKEND_BYTES", quota)
-		c := must(must(f.Product(nil))(t).New(place))(t)
-
-		args := must(c.Commands(place.Nodes[0]))(t)[0].Args
-		if slices.Contains(args, "--quota-backend-bytes") != wantFlag {
-			t.Errorf("quota %q in the environment: got %q, want the quota's flag = %v", quota, args, wantFlag)
+	install := func(t *testing.T, program string) string {
+		path := filepath.Join(t.TempDir(), "etcd")
+		if err := os.Symlink(program, path); err != nil {
+			t.Fatal(err)
 		}
+		return path
+	}
+
+	for name, c := range map[string]struct {
+		inPath, build string
+		quota         *string
+		wantFlag      bool
+	}{
+		"binary":               {inPath: binary, wantFlag: true},
+		"variable":             {inPath: binary, quota: new("16000000")},
+		"empty variable":       {inPath: binary, quota: new("")},
+		"wrapper":              {inPath: wrapper},
+		"wrapper as the build": {inPath: binary, build: wrapper},
+		"binary as the build":  {inPath: wrapper, build: binary, wantFlag: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("PATH", filepath.Dir(install(t, c.inPath)))
+			t.Setenv(variable, "") // restores the variable after the test
+			if c.quota != nil {
+				t.Setenv(variable, *c.quota)
+			} else if err := os.Unsetenv(variable); err != nil {
+				t.Fatal(err)
+			}
+
+			f := parse(t, string(must(os.ReadFile("builtin/etcd.yaml"))(t)))
+			if c.build != "" {
+				f = must(f.WithServer(nil, install(t, c.build)))(t)
+			}
+			place := product.Place{Nodes: []product.Node{{ID: 1, Dir: t.TempDir(), Ports: []int{1, 2}}}}
+			cluster := must(must(f.Product(nil))(t).New(place))(t)
+
+			args := must(cluster.Commands(place.Nodes[0]))(t)[0].Args
+			if slices.Contains(args, "--quota-backend-bytes") != c.wantFlag {
+				t.Errorf("got %q, want the quota's flag = %v", args, c.wantFlag)
+			}
+		})
 	}
 }
 

@@ -55,6 +55,9 @@ const firstStart = "first_start"
 // which may be a secret.
 const hasEnv = "has_env."
 
+// isScript is the prefix of the names that tell whether a program is a script, which may wrap the real one.
+const isScript = "is_script."
+
 // known returns a function that rejects placeholder names outside the groups in u, and records the others as used.
 func (c *compiler) known(u use) expr.Known {
 	names := slices.Concat(slices.Sorted(maps.Keys(c.spec.Vars)), fileNames)
@@ -89,7 +92,8 @@ func (c *compiler) known(u use) expr.Known {
 		case slices.Contains(names, name), u&forReply != 0 && rest != "" && slices.Contains(replyPrefixes, prefix),
 			u&forNode != 0 && (slices.Contains(nodeNames, own) || c.port(strings.TrimSuffix(own, ".port")) >= 0):
 			return nil
-		case u&forNode != 0 && prefix+"." == hasEnv && envName.MatchString(rest):
+		case u&forNode != 0 && prefix+"." == hasEnv && envName.MatchString(rest),
+			u&forNode != 0 && prefix+"." == isScript && rest != "":
 			return nil
 		case slices.Contains(c.captures, name):
 			return fmt.Errorf("the captured value %s works only in requests, init, start and sidecars", name)
@@ -217,7 +221,10 @@ func (s scope) declared(name string) (string, bool, error) {
 	case name == firstStart:
 		return strconv.FormatBool(s.firstStart), true, nil
 	case strings.HasPrefix(name, hasEnv):
-		return strconv.FormatBool(os.Getenv(name[len(hasEnv):]) != ""), true, nil
+		_, set := os.LookupEnv(name[len(hasEnv):])
+		return strconv.FormatBool(set), true, nil
+	case strings.HasPrefix(name, isScript):
+		return strconv.FormatBool(startsWithShebang(s.executable(name[len(isScript):]))), true, nil
 	case ofLeader:
 		return s.leaderReply.lookup(part)
 	default:
@@ -322,8 +329,8 @@ func (c *command) render(s scope) (args []string, err error) {
 
 func (c *command) words(s scope) (words []expr.Word, err error) {
 	defer func() {
-		if c.process && s.build != "" && len(words) > 0 && words[0].Text == s.server {
-			words[0].Text = s.build
+		if c.process && len(words) > 0 {
+			words[0].Text = s.executable(words[0].Text)
 		}
 	}()
 

@@ -1,6 +1,11 @@
 package systemfile
 
-import "fmt"
+import (
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+)
 
 // WithServer returns a copy of the file that runs a different server executable, whose absolute path is given by build.
 // That executable replaces the program of the "start" key in every command.
@@ -22,4 +27,29 @@ func (f *File) WithServer(vars map[string]string, build string) (*File, error) {
 	other.server = words[0].Text
 	other.build = build
 	return &other, nil
+}
+
+// executable returns what runs in place of a program that the file names.
+func (f *File) executable(program string) string {
+	if f.build != "" && program == f.server {
+		return f.build
+	}
+	return program
+}
+
+// startsWithShebang reports whether a program can be found and read, and starts with "#!".
+func startsWithShebang(program string) bool {
+	path, err := exec.LookPath(program)
+	if err != nil {
+		return false
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+
+	var start [2]byte
+	_, err = io.ReadFull(file, start[:])
+	return err == nil && string(start[:]) == "#!"
 }

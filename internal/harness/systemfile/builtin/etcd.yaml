@@ -12,14 +12,14 @@ durable: durability != "none"
 renewal: "{{election_timeout | div 10}}ms"
 ports: [client, peer]
 # etcd keeps every revision, so a benchmark soon fills the default quota of 2 GiB. 8 GiB is its recommended maximum.
-# etcd refuses to start if a setting is in both a flag and the environment.
+# etcd refuses to start if a setting is in both a flag and the environment, and a wrapper script may set either.
 start: >
   etcd --name {{node}} --data-dir {{dir}}/data --log-level warn
   --listen-client-urls http://{{client}} --advertise-client-urls http://{{client}}
   --listen-peer-urls http://{{peer}} --initial-advertise-peer-urls http://{{peer}}
   --initial-cluster {{each ","}}{{node}}=http://{{peer}}{{end}}
   --election-timeout {{election_timeout}} --heartbeat-interval {{election_timeout | div 10}}
-  {{if not has_env.ETCD_QUOTA_BACKEND_BYTES}}--quota-backend-bytes 8589934592{{end}}
+  {{if not has_env.ETCD_QUOTA_BACKEND_BYTES and not is_script.etcd}}--quota-backend-bytes 8589934592{{end}}
   {{if durability == "none"}}--unsafe-no-fsync{{end}}
 descriptors: etcd
 gateway: api == "gateway"
@@ -120,7 +120,9 @@ metrics:
     diverged: >-
       Check the targets, and confirm with etcdctl endpoint status and endpoint hashkv. Keep clients away from the member,
       and save each member's data before you replace one.
-    disk: Look for other users of the disk (iostat -x, pidstat -d). etcd's FAQ recommends a dedicated or a faster disk.
+    disk: >-
+      Look for other users of the disk (iostat -x and pidstat -d on Linux, fs_usage on macOS).
+      etcd's FAQ recommends a dedicated or a faster disk.
     link-delay: >-
       Measure the round trip between the members with ping, because etcd's own probes can report twice as much.
       If the distance is intended, put the leader near a majority (etcdctl move-leader).
