@@ -32,6 +32,7 @@ type heldPoint struct {
 	number   int // index of the rate in the grid; -1 for a fraction of the knee
 	attempt  int
 	from, to time.Duration
+	omitted  hostwatch.Spans // the parts of [from, to) that are not judged
 
 	workload  loadgen.Workload
 	ops       observe.Ops
@@ -166,7 +167,8 @@ func (r *search) offer(ctx context.Context, p *heldPoint, c control) (*loadgen.S
 func (r *search) measure(p *heldPoint, over period) {
 	p.from = over.From
 	p.to = over.To
-	p.stats = statsWithout(p.ops, p.from, p.to, over.omitted)
+	p.omitted = over.omitted
+	p.stats = statsWithout(p.ops, p.from, p.to, p.omitted)
 	p.disturbed = p.interference(r.hostDuring(over))
 }
 
@@ -218,12 +220,11 @@ func (p *heldPoint) judge(slo, lagTolerance time.Duration, host *hostwatch.Meter
 	missed := p.over(slo)
 	own := slices.DeleteFunc(host.Check(p.stats), ofSystem)
 	lowest := observe.Inflated(own)
-	service := p.stats.ServiceUs.P99
 	lag := p.stats.SendLagUs.P99
 	limit := float64(slo.Microseconds())
 	tolerance := time.Duration(math.MaxInt64)
 	switch {
-	case len(missed) > 0 && ((observe.OrAbsent(lag) > limit && lowest == "p50") || (service != nil && *service <= limit)):
+	case len(missed) > 0 && len(own) > 0 && ((observe.OrAbsent(lag) > limit && lowest == "p50") || p.servedWithin(slo)):
 		own = observe.As(result.SeverityInvalid, own...)
 		tolerance = 0
 	case p.phase == result.SaturationShare && lowest == "p50":
@@ -244,6 +245,27 @@ func (p *heldPoint) judge(slo, lagTolerance time.Duration, host *hostwatch.Meter
 		p.outcome = result.OutcomeHeld
 		p.inflated = own
 	}
+}
+
+// servedWithin reports whether p99 is within the SLO without the send lag. The service time alone cannot show that: it
+// omits the wait in the generator's backlog, for a leader and for a connection, which the system causes.
+func (p *heldPoint) servedWithin(slo time.Duration) bool {
+	if service := p.stats.ServiceUs.P99; service == nil || *service > float64(slo.Microseconds()) {
+		return false
+	}
+
+	dispatched := 0
+	slow := 0
+	for e := range p.ops.Due(p.from, p.to) {
+		if e.Dispatched < 0 || p.omitted.Contain(e.Intended) {
+			continue
+		}
+		dispatched++
+		if e.Outcome == loadgen.Shed || e.Done-e.Dispatched > slo {
+			slow++
+		}
+	}
+	return float64(slow) <= slowShareMax*float64(dispatched)
 }
 
 // ofSystem reports whether a violation concerns the system, not the generator.

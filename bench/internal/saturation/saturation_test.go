@@ -201,6 +201,23 @@ func TestAttemptOutcomes(t *testing.T) {
 		"large send lag": {
 			delaySends(15*ms, 10), result.OutcomeInvalid, "send lag", "achieved",
 		},
+		"wait in the backlog with a small send lag": {
+			func(e *loadgen.Entry) {
+				delaySends(2*ms, 1)(e)
+				if e.Seq%20 == 0 {
+					e.Sent += 20 * ms
+					e.Done += 20 * ms
+				}
+			},
+			result.OutcomeMissed, "p99", "generator",
+		},
+		"shed from the backlog with a small send lag": {
+			func(e *loadgen.Entry) {
+				delaySends(2*ms, 1)(e)
+				benchtest.End(e, e.Seq%20 == 0, loadgen.Shed)
+			},
+			result.OutcomeMissed, "shed", "generator",
+		},
 		"overload with a small send lag": {
 			func(e *loadgen.Entry) { delaySends(2*ms, 10)(e); e.Done += e.Intended / 4 },
 			result.OutcomeMissed, "achieved", "generator",
