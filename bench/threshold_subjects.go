@@ -265,7 +265,7 @@ func (t Threshold) judge(s subject) judgement {
 	if s.lowerBound && (v < t.limit || (t.above && v == t.limit)) {
 		return s.judged(HeldUnknown, ", %s is only a lower bound", t.format(v))
 	}
-	if low := *t.statistic(&s.low); low != nil && outage.Coarse(*low, v) && *low < t.limit && t.limit <= v {
+	if low := *t.statistic(&s.low); outage.CoarseStatistic(low, value) && *low < t.limit && t.limit <= v {
 		return s.judged(HeldUnknown, ", the load is too sparse: it lies between %s and %s", t.format(*low), t.format(v))
 	}
 	if (t.above && v > t.limit) || (!t.above && v < t.limit) {

@@ -73,7 +73,7 @@ func (c *ciEntries) add(name string, m metric.Metric, value *float64, n int64) {
 func (c *ciEntries) addBounded(name string, m metric.Metric, low, value *float64, n int64) {
 	added := len(c.smaller)
 	c.add(name, m, value, n)
-	if low != nil && len(c.smaller) > added && outage.Coarse(*low, *value) {
+	if len(c.smaller) > added && outage.CoarseStatistic(low, value) {
 		c.smaller[added].Extra += fmt.Sprintf("; %s (at least %.0f ms)", ciCoarse, math.Floor(*low))
 	}
 }

@@ -14,7 +14,8 @@ type FaultSummary struct {
 	// ReadOutageMs is the same interval between successful reads. It is omitted unless the load has reads and writes.
 	ReadOutageMs Quantiles `json:"read_outage_ms,omitzero"`
 	// OutageLowMs has the lower bounds of the outages, which omit the time between the operations that tested the
-	// cluster. A statistic of OutageMs is only an upper bound if it exceeds this one by over 10 ms and 10%.
+	// cluster. A statistic of OutageMs is only an upper bound if it exceeds this one by over 10 ms and 5%, or by
+	// over 40 ms. It is omitted for the control.
 	OutageLowMs Quantiles `json:"outage_low_ms,omitzero"`
 	// ReadOutageLowMs has the lower bounds of ReadOutageMs.
 	ReadOutageLowMs Quantiles `json:"read_outage_low_ms,omitzero"`

@@ -46,9 +46,10 @@ type Metric struct {
 	Missing int
 	// Disturbed is set by [AbsoluteMetrics] and [UndisturbedMetrics] if a busy host makes the values only bounds.
 	Disturbed bool
-	// Coarse is set if the load was too sparse to resolve an outage, whose values are then upper bounds.
-	Coarse bool
 }
+
+// Coarse reports whether the load was too sparse to resolve an outage, whose values are then upper bounds.
+func (m Metric) Coarse() bool { return m.Slack > 0 }
 
 // metrics collects metrics in the order in which they are first added.
 type metrics struct {
@@ -207,12 +208,14 @@ func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
 		}
 
 		ms.round = 0
+		var own []result.Trial
 		for i := range r.Trials {
 			t := &r.Trials[i]
 			if t.Arm != arm.Name || t.Kind != f.Kind {
 				continue
 			}
 
+			own = append(own, *t)
 			ms.round++
 			for _, field := range metric.Fault.Fields() {
 				switch _, measured := field.Value(t); {
@@ -226,14 +229,18 @@ func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
 				}
 			}
 		}
+
+		for _, field := range metric.Fault.Fields() {
+			if m := ms.byKey[Key{field.Name, f.Kind}]; m != nil {
+				m.Slack = OutageBounds(own, f.Kind, field.Name).Slack()
+			}
+		}
 	}
 
 	for _, f := range r.Summary.FindingsOf(arm.Name) {
 		kind, _ := f.Values["kind"].(string)
 		if m := ms.byKey[Key{Outage, kind}]; m != nil && f.Code == finding.OutageCorrectedBound {
 			m.LowerBound = true
-		} else if m != nil && f.Code == finding.OutageCoarse {
-			m.Coarse = true
 		}
 	}
 }

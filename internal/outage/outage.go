@@ -63,15 +63,3 @@ func between(times []time.Duration, from, to time.Duration) []time.Duration {
 	end, _ := slices.BinarySearch(times, to+1)
 	return times[first:max(first, end)]
 }
-
-// An outage is coarse if its bounds differ by more than toleranceMs, and by more than toleranceShare of the upper one.
-// Poisson writes at 200/s leave about 10 ms idle, which must not mark an ordinary failover of 200 ms.
-const (
-	toleranceMs    = 10
-	toleranceShare = 0.1
-)
-
-// Coarse reports whether an outage with these bounds, in milliseconds, must be quoted as an upper bound.
-func Coarse(lowMs, highMs float64) bool {
-	return highMs-lowMs > max(toleranceMs, toleranceShare*highMs)
-}

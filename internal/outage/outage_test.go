@@ -1,6 +1,7 @@
 package outage
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -88,7 +89,12 @@ func TestOnlyMaterialIdleTimeIsCoarse(t *testing.T) {
 		lowMs, highMs float64
 		want          bool
 	}{
-		{173, 190, false}, // a failover at 200 ops/s
+		{181, 190, false},
+		{173, 190, true},
+		{476, 500, false},
+		{474, 500, true},
+		{1961, 2000, false},
+		{1950, 2000, true}, // within 5%, but too far from the nodes' own record
 		{4, 12, false},
 		{4, 20, true},
 		{200, 250, true},
@@ -96,5 +102,24 @@ func TestOnlyMaterialIdleTimeIsCoarse(t *testing.T) {
 		if got := Coarse(c.lowMs, c.highMs); got != c.want {
 			t.Errorf("between %v and %v ms: got %v, want %v", c.lowMs, c.highMs, got, c.want)
 		}
+	}
+}
+
+func TestOnlySampleWithCoarseMedianHasSlack(t *testing.T) {
+	var s Sample
+	if s.Coarse(.5) || s.Slack() != 0 {
+		t.Error("an empty sample is coarse")
+	}
+
+	s.Add(200, 0)
+	s.Add(200, 0)
+	s.Add(3200, 3000)
+	if s.Coarse(.5) || s.Slack() != 0 || !s.Coarse(1) {
+		t.Errorf("%v: want only a coarse maximum, and no slack", s)
+	}
+
+	s.Add(400, 200)
+	if low, high := s.Quantile(.5); low != 200 || high != 300 || math.Abs(s.Slack()-math.Pow(16*2, 1.0/4)) > 1e-9 {
+		t.Errorf("got a median of %v to %v ms with the slack %v, want 200 to 300 ms and 2.38", low, high, s.Slack())
 	}
 }

@@ -26,6 +26,9 @@ type Group struct {
 	Values []float64
 	// LowerBound is set if the true values may be larger, such as latencies under overload.
 	LowerBound bool
+	// Slack is the factor by which the true geometric mean may be smaller, such as that of outages under a sparse load.
+	// Zero means exact values. The interval is widened by it on one side.
+	Slack float64
 	// Step is the ratio between adjacent values if they are quantized to a geometric grid, such as the rates of a
 	// saturation search. Zero means continuous values. The interval is widened by the quantization error.
 	Step float64
@@ -139,6 +142,11 @@ func (r Rule) P(a, b Group) float64 {
 	center := estimate(terms)
 	deviation, freedom, grid, ok := spread(terms, 0)
 	grid += math.Log1p(r.Drift)
+	if below, above := slack(terms); center > 0 {
+		grid += below
+	} else {
+		grid += above
+	}
 	if !ok || math.Abs(center) <= grid || (a.LowerBound && center > 0) || (b.LowerBound && center < 0) {
 		return 1
 	}
@@ -160,6 +168,7 @@ type summary struct {
 	n              int // 0 if the group is unusable
 	mean, variance float64
 	lowerBound     bool
+	slack          float64
 	step           float64
 	byRound        []float64 // nil unless the group has rounds
 	final          bool
@@ -181,6 +190,7 @@ func summarize(g Group) summary {
 	s := summary{n: len(logs), lowerBound: g.LowerBound, step: math.Log(max(1, g.Step))}
 	if s.n > 0 {
 		s.mean, s.byRound, s.final = stat.Mean(logs, nil), byRound(g.Rounds, logs), g.Final
+		s.slack = math.Log(max(1, g.Slack))
 		s.stopping = g.Stopping
 		s.needsLong = g.NeedsLong
 		s.long = g.Long
@@ -263,6 +273,18 @@ func spread(terms []term, more int) (deviation, freedom, grid float64, ok bool) 
 	return math.Sqrt(variance), variance * variance / squares, grid, true
 }
 
+// slack returns how far the true log ratio may lie below and above its estimate, because of [Group.Slack].
+func slack(terms []term) (below, above float64) {
+	for _, t := range terms {
+		if t.weight > 0 {
+			below += t.weight * t.slack
+		} else if t.weight < 0 {
+			above -= t.weight * t.slack
+		}
+	}
+	return below, above
+}
+
 // interval returns the confidence interval of the log ratio, with the given number of extra runs per group.
 func (r Rule) interval(terms []term, more int) (low, high float64) {
 	deviation, freedom, half, ok := spread(terms, more)
@@ -278,8 +300,9 @@ func (r Rule) interval(terms []term, more int) (low, high float64) {
 		half += tQuantile(1-corrected/2, freedom) * deviation
 	}
 
-	low = center - half
-	high = center + half
+	below, above := slack(terms)
+	low = center - half - below
+	high = center + half + above
 	for _, t := range terms {
 		switch {
 		case t.lowerBound && t.weight > 0:

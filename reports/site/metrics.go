@@ -71,9 +71,8 @@ func measuredOf(arm *result.Arm) (all measurements) {
 	all.closed(listed)
 	for _, f := range arm.Faults {
 		if f.Kind != result.KindNoOp {
-			low, high := f.OutageLowMs.P50, f.OutageMs.P50
-			coarse := low != nil && high != nil && outage.Coarse(*low, *high)
-			all.cost("outage p50 after "+f.Kind, "ms", high, 1, f.Disturbed || coarse)
+			coarse := outage.CoarseStatistic(f.OutageLowMs.P50, f.OutageMs.P50)
+			all.cost("outage p50 after "+f.Kind, "ms", f.OutageMs.P50, 1, f.Disturbed || coarse)
 			all.cost("leaderless p50 after "+f.Kind, "ms", f.LeaderlessMs.P50, 1, f.Disturbed)
 		}
 	}

@@ -33,6 +33,8 @@ func (r *Row) inconclusive(moreRuns int, wider string) string {
 		return "inconclusive: " + stats.StallsDiffer
 	case r.BaseMissing != r.NewMissing:
 		return "inconclusive: the sides lack different numbers of values"
+	case (r.base.Coarse() || r.fresh.Coarse()) && moreRuns == 0:
+		return "inconclusive: an outage is only an upper bound; try a higher rate of writes"
 	case r.paired() && !r.base.Stopping.Fixed && !bounded:
 		bench = "a larger bench --budget"
 	case (moreRuns == 0 || needed > stats.MoreRunsMax) && r.drift > driftMin && !bounded:

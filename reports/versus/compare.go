@@ -270,7 +270,7 @@ func (c *Comparison) checkValidity(r *result.Result) {
 	}
 
 	for _, f := range r.Summary.Findings {
-		if f.Code == finding.OutageCoarse { // the metric stays comparable under the same load
+		if f.Code == finding.OutageCoarse {
 			c.Warnings = format.Distinct(append(c.Warnings, fmt.Sprintf("%s, %s: %s", filepath.Base(r.Dir), f.Arm, f))...)
 		}
 	}

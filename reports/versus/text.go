@@ -109,6 +109,8 @@ func mean(m analysis.Metric) table.Cell {
 
 	if m.LowerBound {
 		cell.Text = "≥ " + cell.Text
+	} else if m.Coarse() {
+		cell.Text = "≤ " + cell.Text
 	}
 	return cell
 }

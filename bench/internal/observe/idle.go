@@ -1,13 +1,13 @@
 package observe
 
 import (
-	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/outage"
-	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -53,36 +53,17 @@ func (g Gap) Coarse(idle time.Duration) bool {
 	return outage.Coarse(Milliseconds(g.To-g.From-idle), Milliseconds(g.To-g.From))
 }
 
-// LowerBounds returns the distributions of the trials' outages and read outages without their idle time.
-func LowerBounds(trials []result.Trial) (outages, readOutages result.Quantiles) {
-	var writes, reads []float64
-	for i := range trials {
-		t := &trials[i]
-		writes = append(writes, t.OutageMs-t.OutageIdleMs)
-		if t.ReadOutageMs > 0 {
-			reads = append(reads, t.ReadOutageMs-t.ReadOutageIdleMs)
-		}
-	}
-	return QuantilesOf(writes), QuantilesOf(reads)
+// LowerBounds returns the distributions of the outages and read outages of a fault kind without their idle time.
+func LowerBounds(trials []result.Trial, kind string) (outages, readOutages result.Quantiles) {
+	return QuantilesOf(analysis.OutageBounds(trials, kind, metric.Outage).LowsMs),
+		QuantilesOf(analysis.OutageBounds(trials, kind, metric.ReadOutage).LowsMs)
 }
 
 // CoarseOutages returns a warning for each fault kind whose median outage is only an upper bound.
 func CoarseOutages(trials []result.Trial, faults []result.FaultSummary) (findings []result.Finding) {
 	for _, f := range faults {
-		var lows, highs []float64
-		for i := range trials {
-			if t := &trials[i]; t.Kind == f.Kind {
-				lows = append(lows, t.OutageMs-t.OutageIdleMs)
-				highs = append(highs, t.OutageMs)
-			}
-		}
-		if f.Kind == result.KindNoOp || f.NoFailover != nil || len(highs) == 0 {
-			continue
-		}
-
-		low := stats.Median(slices.Sorted(slices.Values(lows)))
-		high := stats.Median(slices.Sorted(slices.Values(highs)))
-		if outage.Coarse(low, high) {
+		if s := analysis.OutageBounds(trials, f.Kind, metric.Outage); f.NoFailover == nil && s.Coarse(.5) {
+			low, high := s.Quantile(.5)
 			findings = append(findings,
 				result.NewFinding(finding.OutageCoarse, 0, finding.Values{"kind": f.Kind, "low_ms": low, "high_ms": high}))
 		}

@@ -411,7 +411,7 @@ func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 		f := result.FaultSummary{Kind: plan.Kind, PhasesMs: map[string]result.Quantiles{}}
 		setQuantiles(&f, own)
 		f.Trials = f.OutageMs.N
-		f.OutageLowMs, f.ReadOutageLowMs = observe.LowerBounds(own)
+		f.OutageLowMs, f.ReadOutageLowMs = observe.LowerBounds(own, f.Kind)
 		for _, name := range result.PhaseNames() {
 			f.PhasesMs[name] = observe.QuantilesOf(byPhase[name])
 		}
@@ -453,6 +453,6 @@ func setUndisturbed(f *result.FaultSummary, trials []result.Trial) {
 	if disturbed > 0 && f.NoFailover == nil && float64(len(undisturbed)) >= finding.UndisturbedMin*float64(len(trials)) {
 		f.Undisturbed = &result.UndisturbedTrials{}
 		setQuantiles(f.Undisturbed, undisturbed)
-		f.Undisturbed.OutageLowMs, f.Undisturbed.ReadOutageLowMs = observe.LowerBounds(undisturbed)
+		f.Undisturbed.OutageLowMs, f.Undisturbed.ReadOutageLowMs = observe.LowerBounds(undisturbed, f.Kind)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/outage"
 	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
@@ -31,11 +33,9 @@ func (a *Arm) OutageDisturbed(kind string) bool {
 	return slices.ContainsFunc(a.Faults, func(f result.FaultSummary) bool { return f.Kind == kind && f.Disturbed })
 }
 
-// OutageCoarse reports whether the load was too sparse to resolve the quantile q of a fault kind's outages. The control
-// is never coarse, because it exists to measure the gaps of the load.
+// OutageCoarse reports whether the load was too sparse to resolve the quantile q of a fault kind's outages.
 func (a *Arm) OutageCoarse(kind string, q float64) bool {
-	lows := a.Sample(kind, func(t *result.Trial) (float64, bool) { return t.OutageMs - t.OutageIdleMs, true })
-	return kind != result.KindNoOp && coarse(lows, a.Outages(kind), q)
+	return analysis.OutageBounds(a.Trials[kind], kind, metric.Outage).Coarse(q)
 }
 
 // OutageBounded reports whether that quantile is only an upper bound, for either reason.
@@ -46,14 +46,7 @@ func (a *Arm) OutageBounded(kind string, q float64) bool {
 // ReadOutages is like [Arm.Outages] for the reads of a mixed load. sparse is like [Arm.OutageCoarse] for the median.
 func (a *Arm) ReadOutages(kind string) (ms stat.Sample, sparse bool) {
 	ms = a.Sample(kind, func(t *result.Trial) (float64, bool) { return t.ReadOutageMs, t.ReadOutageMs > 0 })
-	lows := a.Sample(kind, func(t *result.Trial) (float64, bool) {
-		return t.ReadOutageMs - t.ReadOutageIdleMs, t.ReadOutageMs > 0
-	})
-	return ms, kind != result.KindNoOp && coarse(lows, ms, .5)
-}
-
-func coarse(lows, highs stat.Sample, q float64) bool {
-	return len(highs) > 0 && outage.Coarse(lows.OrderStatistic(q), highs.OrderStatistic(q))
+	return ms, analysis.OutageBounds(a.Trials[kind], kind, metric.ReadOutage).Coarse(.5)
 }
 
 // IdleMark returns the mark of a single outage of which idleMs can be idle time.

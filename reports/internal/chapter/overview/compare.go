@@ -84,7 +84,7 @@ func (p Part) quoted(a *model.Arm, name string) string {
 		bound := ""
 		if m.LowerBound || (m.Disturbed && m.HigherIsBetter()) {
 			bound = "≥ "
-		} else if m.Disturbed || m.Coarse {
+		} else if m.Disturbed || m.Coarse() {
 			bound = "≤ "
 		}
 		return bound + text(m.Quoted(&a.Arm))

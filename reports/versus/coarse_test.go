@@ -1,0 +1,75 @@
+package versus_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/reports/versus"
+)
+
+// outageBounds are the bounds of all outages of one side, in milliseconds.
+type outageBounds struct{ low, high float64 }
+
+// set gives the trials of an arm these bounds, with a little noise.
+func (b outageBounds) set(r *result.Result, arm string) {
+	for i := range r.Trials {
+		if t := &r.Trials[i]; t.Arm == arm {
+			noise := 1 + 0.01*float64(i%3)
+			t.OutageMs = noise * b.high
+			t.OutageIdleMs = noise * (b.high - b.low)
+		}
+	}
+}
+
+func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
+	gen := newResultGenerator(t)
+	for name, c := range map[string]struct {
+		base, fresh outageBounds
+		verdict     versus.Verdict
+		gate        versus.Gate
+	}{
+		"exact and equal":         {outageBounds{400, 400}, outageBounds{400, 400}, versus.Same, versus.GateHeld},
+		"exact and longer":        {outageBounds{200, 200}, outageBounds{400, 400}, versus.Worse, versus.GateFailed},
+		"equal bounds":            {outageBounds{4, 400}, outageBounds{4, 400}, versus.CannotResolve, versus.GateUnknown},
+		"longer only as a bound":  {outageBounds{200, 200}, outageBounds{4, 400}, versus.CannotResolve, versus.GateUnknown},
+		"shorter than a bound":    {outageBounds{4, 400}, outageBounds{200, 200}, versus.CannotResolve, versus.GateUnknown},
+		"no lower bound":          {outageBounds{0, 400}, outageBounds{200, 200}, versus.CannotResolve, versus.GateUnknown},
+		"above the upper bound":   {outageBounds{4, 400}, outageBounds{1000, 1200}, versus.Worse, versus.GateFailed},
+		"below the lower bound":   {outageBounds{1000, 1200}, outageBounds{4, 400}, versus.Better, versus.GateHeld},
+		"bounds within the limit": {outageBounds{375, 400}, outageBounds{375, 400}, versus.Same, versus.GateHeld},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := gen.result(1, 6, 1)
+			r.Summary.Arms = r.Summary.Arms[:2]
+			base := r.Summary.Arms[0].Name
+			fresh := r.Summary.Arms[1].Name
+			c.base.set(r, base)
+			c.fresh.set(r, fresh)
+
+			comparison, err := versus.CompareArms(r, versus.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			row := findRow(t, comparison, fresh, "outage after leader-kill")
+			if row.Verdict != c.verdict || (c.verdict == versus.CannotResolve && row.P < 0.05) {
+				t.Errorf("got %q with p = %g, want %q", row.Verdict, row.P, c.verdict)
+			}
+			if text := wantGate(t, comparison, "outage[leader-kill]", c.gate); c.gate == versus.GateUnknown {
+				if shown := fmt.Sprint(comparison.Table()); !strings.Contains(text, "upper bound") ||
+					!strings.Contains(shown, "≤ ") {
+					t.Errorf("got %q and %s, want both to say that an outage is a bound", text, shown)
+				}
+			}
+
+			// A report's effects follow the same rule.
+			effect, ok := analysis.Ratios(r, base, fresh)(analysis.Key{Name: analysis.Outage, At: result.KindLeaderKill})
+			if !ok || (effect.Outcome == stats.Inconclusive) != (c.verdict == versus.CannotResolve) {
+				t.Errorf("got the effect %+v, want it to agree with %q", effect, c.verdict)
+			}
+		})
+	}
+}
