@@ -6,7 +6,7 @@ import "time"
 const backlogPoll = time.Millisecond
 
 // heldWrite is a write in the backlog, where it waits for the throttle. It counts as in flight, so Options.InflightMax
-// limits the backlog. Its value is built only when it leaves.
+// limits the backlog. Its value is built only if it is sent, because most writes of an overload are shed.
 type heldWrite struct {
 	seq      uint64
 	intended time.Duration
@@ -58,13 +58,15 @@ func (p *pacer) advanceBacklog() bool {
 	p.backlog = p.backlog[1:]
 	g.throttle.backlogged.Store(len(p.backlog) > 0)
 
-	op := g.newOp(g.source, oldest.seq, oldest.intended)
+	op := g.emptyOp(oldest.seq, oldest.intended)
 	op.heldAt = oldest.heldAt
 	if expired {
 		p.batch.flush() // a pacer that only sheds neither fills its batch nor sleeps
+		g.source.fillUpTo(op, IDBytes)
 		op.Err = errBacklog
 		g.shed(op, p.now)
 	} else {
+		g.source.fill(op)
 		p.submit(op)
 	}
 	return true

@@ -211,6 +211,13 @@ func (g *Generator) stoppedEarly() bool {
 
 // newOp builds the operation with sequence number seq and the given intended start.
 func (g *Generator) newOp(source *source, seq uint64, intended time.Duration) *Op {
+	op := g.emptyOp(seq, intended)
+	source.fill(op)
+	return op
+}
+
+// emptyOp returns an operation that a source has yet to fill.
+func (g *Generator) emptyOp(seq uint64, intended time.Duration) *Op {
 	op, ok := g.ops.Get().(*Op)
 	invariant.Check(ok, "the pool holds operations")
 	*op = Op{
@@ -225,8 +232,6 @@ func (g *Generator) newOp(source *source, seq uint64, intended time.Duration) *O
 		Deadline:   intended + g.opts.Timeout,
 		Closed:     g.opts.Closed,
 	}
-
-	source.fill(op)
 	return op
 }
 

@@ -85,7 +85,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 	if _, known := source.seen.writer(3); known {
 		t.Error("after a failed CAS: the generator still treats the key's value as known")
 	}
-	read := Op{Kind: Get, Key: failedCAS.Key, Value: source.appendValueOf(nil, 77)}
+	read := Op{Kind: Get, Key: failedCAS.Key, Value: source.appendValueOf(nil, 77, math.MaxInt)}
 	source.seen.learn(&read, source.run)
 	if writer, known := source.seen.writer(3); !known || writer != 77 {
 		t.Errorf("after a read: got writer = operation %d, known = %v; want operation 77, true", writer,

@@ -54,7 +54,7 @@ type Op struct {
 	Kind  OpKind
 	Key   []byte
 	Value []byte // value to write (Set, CAS), or value read (Get; nil if the key does not exist)
-	Old   []byte // value that a CAS expects
+	Old   []byte // value that a CAS expects; like Value, it has only its ID if the write is shed from the backlog
 
 	Number  int64 // result of an Incr
 	Swapped bool  // whether CAS found Old, and wrote Value

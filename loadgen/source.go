@@ -1,6 +1,7 @@
 package loadgen
 
 import (
+	"math"
 	"math/rand/v2"
 	"sync/atomic"
 )
@@ -71,7 +72,10 @@ func makeFiller(workload Workload, seed uint64) []byte {
 }
 
 // fill generates the operation from op.Seq, reusing the buffers of op.
-func (s *source) fill(op *Op) {
+func (s *source) fill(op *Op) { s.fillUpTo(op, math.MaxInt) }
+
+// fillUpTo is like fill, but truncates the values to bytesMax, which is at least IDBytes.
+func (s *source) fillUpTo(op *Op, bytesMax int) {
 	op.Kind = s.kind(op.Seq)
 	key := s.key(op.Kind, op.Seq)
 	op.Key = appendKey(op.Key[:0], s.workload.KeyPrefix, key)
@@ -82,14 +86,14 @@ func (s *source) fill(op *Op) {
 		return
 	}
 
-	op.Value = s.appendValue(op.Value, op.Seq)
+	op.Value = s.appendValue(op.Value, op.Seq, bytesMax)
 	if op.Kind == CAS {
 		writer, known := s.seen.writer(key)
 		if !known {
 			op.Kind = Set
 			return
 		}
-		op.Old = s.appendValueOf(op.Old, writer)
+		op.Old = s.appendValueOf(op.Old, writer, bytesMax)
 	}
 }
 
@@ -165,17 +169,17 @@ func (s *source) chosen(seq uint64) uint64 {
 }
 
 // appendValue appends the value that operation seq writes. It must be called after kind and key.
-func (s *source) appendValue(b []byte, seq uint64) []byte {
-	length := s.workload.size(s.random)
+func (s *source) appendValue(b []byte, seq uint64, bytesMax int) []byte {
+	length := min(s.workload.size(s.random), bytesMax)
 	b = appendValueID(b, s.run, seq)
 	at := s.random.IntN(fillerBytes)
 	return append(b, s.filler[at:at+length-IDBytes]...)
 }
 
 // appendValueOf regenerates and appends the value that the earlier operation seq wrote.
-func (s *source) appendValueOf(b []byte, seq uint64) []byte {
+func (s *source) appendValueOf(b []byte, seq uint64, bytesMax int) []byte {
 	s.key(s.kind(seq), seq)
-	return s.appendValue(b, seq)
+	return s.appendValue(b, seq, bytesMax)
 }
 
 // seen holds what the replies have shown. Each number is the Seq of a write plus one, or 0 if it is unknown.

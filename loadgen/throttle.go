@@ -40,7 +40,7 @@ type throttle struct {
 	mu       sync.Mutex
 	credit   int64
 	fastest  time.Duration // the minimum latency so far
-	base     time.Duration // the latency of the latest write that began with less than throttleBytes unanswered
+	base     time.Duration // the mean latency of recent writes that began with less than throttleBytes unanswered
 	endedAt  time.Duration // of the latest write
 	probedAt time.Duration
 
@@ -111,7 +111,7 @@ func (t *throttle) end(op *Op) {
 		t.acknowledged = true
 		t.fastest = min(t.fastest, latency)
 		if op.ticket.ahead < throttleBytes {
-			t.base = latency
+			t.addToBase(latency, op.ticket)
 		}
 
 		overloaded := unanswered >= throttleBytes && latency > t.fastest+queueingSeen
@@ -128,6 +128,13 @@ func (t *throttle) end(op *Op) {
 	earned := int64(gain * float64(op.ticket.cost))
 	creditMax := int64(gain * float64(op.ticket.ahead+op.ticket.cost))
 	t.credit = max(t.credit, min(t.credit+earned, creditMax))
+}
+
+// addToBase averages over about one round trip. Under lasting overload, no further write updates the base, so a single
+// write that met a stall would lengthen the queue for good. The caller holds t.mu.
+func (t *throttle) addToBase(latency time.Duration, write ticket) {
+	weight := float64(write.cost) / float64(write.ahead+write.cost)
+	t.base += time.Duration(weight * float64(latency-t.base))
 }
 
 // goal returns the latency that the throttle aims at. The caller holds t.mu.

@@ -148,6 +148,19 @@ func TestOverloadKeepsGoodputAndDefiniteOutcomes(t *testing.T) {
 	}
 }
 
+// The stall delays the last few of the first throttleBytes. Later writes always have more than that ahead of them.
+func TestStallAtTheStartDoesNotLengthenTheQueueForGood(t *testing.T) {
+	opts := tenfoldLoad(300, 256<<10)
+	opts.Timeout = 4 * time.Second
+	opts.Warmup = 2 * time.Second
+	s, _ := runOnModel(t, opts, fifoServer(300).withOutage(19*time.Millisecond, 700*time.Millisecond))
+
+	// Without the stall, throttleBytes take 213 ms.
+	if got := *s.ServiceUs.P50; got > 500_000 {
+		t.Errorf("the median write was at the server for %.0f µs, want at most 250 ms more than the first 16 MiB", got)
+	}
+}
+
 func TestBacklogCountsAgainstTheServer(t *testing.T) {
 	opts := tenfoldLoad(300, 256<<10)
 	opts.Workload.ReadShare = 0.2
@@ -335,6 +348,24 @@ func TestPauseWaitsForTheBacklog(t *testing.T) {
 			t.Error(err)
 		}
 	})
+}
+
+func TestWriteThatIsShedFromTheBacklogGetsOnlyItsID(t *testing.T) {
+	var value string
+	record := recorderFunc(func(op *Op) { value = string(op.Value) })
+	g, err := New(Options{Workload: Workload{PayloadBytes: 256 << 10}}, new(batchingTarget), record)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	now := g.clock.Now()
+	p := pacer{g: g, batch: batch{g: g}}
+	p.backlog = []heldWrite{{seq: g.count(), intended: now - time.Minute, heldAt: now}}
+	p.advanceBacklog()
+
+	if want := FormatValueID(g.source.run, 0); value != want {
+		t.Errorf("got %d bytes that start with %.16q, want only %q", len(value), value, want)
+	}
 }
 
 func TestSheddingFromTheBacklogSendsTheOpenBatch(t *testing.T) {
