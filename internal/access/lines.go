@@ -14,6 +14,8 @@ const (
 	secretBytesMin = 8
 	// wrappedEndBytesMin applies to a line that continues the base64 text of the previous line.
 	wrappedEndBytesMin = 16
+	// slashedSecretBytesMin applies to base64 text that begins like a comment.
+	slashedSecretBytesMin = 16
 )
 
 // flaw is the reason why a line is not a secret.
@@ -91,12 +93,22 @@ func flawOf(text, previous string) flaw {
 // isComment recognizes the comments of configuration tools, the boundaries of PEM, and rules such as "========".
 func isComment(text string) bool {
 	text = strings.TrimSpace(text)
-	for _, prefix := range []string{"#", ";", "// ", "-----"} { // base64 text can begin with two slashes
+	for _, prefix := range []string{"#", ";", "-----"} {
 		if strings.HasPrefix(text, prefix) {
 			return true
 		}
 	}
-	return strings.Trim(text, "-=*_ ") == ""
+	if strings.HasPrefix(text, "//") && !isBase64Secret(text) {
+		return true
+	}
+	return strings.Trim(text, "-=*_/ ") == ""
+}
+
+// isBase64Secret reports whether a tool may have generated the text. One in 4,096 such secrets begins with two slashes.
+// Two slashes in front of a hex or base64 secret disable it, because they leave an invalid length.
+func isBase64Secret(text string) bool {
+	_, err := base64.StdEncoding.DecodeString(text)
+	return err == nil && len(text) >= slashedSecretBytesMin
 }
 
 // continuesBase64 reports whether two lines are one base64 text, as openssl (64 columns) or base64 (76) wraps it.

@@ -30,6 +30,9 @@ func TestOnlySecretsAreAcceptedAndSent(t *testing.T) {
 		accepted []int // indexes of lines
 	}{
 		"comments":           {[]string{"#", "# Ansible managed ", "\t; by Puppet", "// generated", secret}, []int{4}},
+		"without a space":    {[]string{";generated", "//generated", "//\tby Puppet", "//Production", secret}, []int{4}},
+		"slashes":            {[]string{"//" + secret, strings.Repeat("/", 40), "//do-not-edit-this", secret}, []int{3}},
+		"base64 with //":     {[]string{"# comment", "//9hQx3kT0b+Zr1uVw8yAg==", secret}, []int{1, 2}},
 		"disabled secret":    {[]string{"#" + secret, secret}, []int{1}},
 		"boundaries":         {[]string{"-----BEGIN SECRET-----", secret, "==========", "   "}, []int{1}},
 		"short lines":        {[]string{"hunter2", secret, "EOF"}, []int{1}},
