@@ -26,6 +26,9 @@ type clientPort struct {
 	leader   *node
 	accepted chan net.Conn
 	close    func()
+	// turn, if not nil, lets writes reach the replica one at a time, a microsecond apart. Otherwise, the Go scheduler
+	// decides how many of the writes of one instant share an fsync.
+	turn chan struct{}
 }
 
 func (p *clientPort) Addr() net.Addr { return nil }
@@ -60,6 +63,12 @@ func (p *clientPort) Serve(c *resp.Conn, args [][]byte) {
 	w := &clientWrite{call: resp.Call{WindowBytes: size + raft.EntryOverheadBytes}}
 	if !c.Begin(&w.call, w, size) {
 		return
+	}
+
+	if p.turn != nil {
+		p.turn <- struct{}{}
+		time.Sleep(time.Microsecond)
+		<-p.turn
 	}
 
 	w.proposal = replica.Proposal{
@@ -111,8 +120,19 @@ func withClientPort(t *testing.T, disk narrowDisk, test func(*testing.T, *client
 	})
 }
 
-func TestBulkLoadsAreSlowedDownButNotRejected(t *testing.T) {
-	const total = 16 << 20
+// bulkLoad is an import of bulkLoadBytes through pipelining connections.
+type bulkLoad struct {
+	disk          narrowDisk
+	size, loaders int
+}
+
+const (
+	bulkLoadBytes = 16 << 20
+	smallWrites   = 5 // concurrently with the load
+)
+
+// forEachBulkLoad runs a subtest per load, each with a new node.
+func forEachBulkLoad(t *testing.T, test func(*testing.T, *clientPort, bulkLoad)) {
 	for name, disk := range map[string]narrowDisk{
 		"2 MB/s":             {perByte: 500},
 		"5 MB/s, slow fsync": {perByte: 200, fsync: 100 * time.Millisecond},
@@ -121,27 +141,54 @@ func TestBulkLoadsAreSlowedDownButNotRejected(t *testing.T) {
 			for _, loaders := range []int{1, 4} {
 				t.Run(fmt.Sprintf("%s, %d B, %d loaders", name, size, loaders), func(t *testing.T) {
 					withClientPort(t, disk, func(t *testing.T, port *clientPort) {
-						began := time.Now()
-						var loads sync.WaitGroup
-						for range loaders {
-							loads.Go(func() { port.pipe(t, size, total/size/loaders) })
-						}
-						loads.Go(func() {
-							for range 5 {
-								port.pipe(t, 1, 1)
-							}
-						})
-						loads.Wait()
-
-						// The scheduler decides how many writes share an fsync. At worst, each 256 KiB has its own.
-						if took, want := time.Since(began), total*(disk.perByte+disk.fsync/(256<<10))*11/10; took > want {
-							t.Errorf("the load took %v, want at most %v", took, want)
-						}
+						test(t, port, bulkLoad{disk, size, loaders})
 					})
 				})
 			}
 		}
 	}
+}
+
+// run sends the load and a few small writes. It fails the test if a write fails, or if the load takes longer than the
+// disk needs for its bytes and the given number of fsyncs. Pacing must therefore never leave the disk idle.
+func (b bulkLoad) run(t *testing.T, port *clientPort, fsyncs int) {
+	began := time.Now()
+	var loads sync.WaitGroup
+	for range b.loaders {
+		loads.Go(func() { port.pipe(t, b.size, bulkLoadBytes/b.size/b.loaders) })
+	}
+	loads.Go(func() {
+		for range smallWrites {
+			port.pipe(t, 1, 1)
+		}
+	})
+	loads.Wait()
+
+	const headers = 20 * time.Millisecond // for writing the entries' headers
+	want := bulkLoadBytes*b.disk.perByte + time.Duration(fsyncs)*b.disk.fsync + headers
+	if took := time.Since(began); took > want {
+		t.Errorf("the load took %v, want at most %v", took, want)
+	}
+}
+
+func TestBulkLoadsAreSlowedDownButNotRejected(t *testing.T) {
+	forEachBulkLoad(t, func(t *testing.T, port *clientPort, load bulkLoad) {
+		port.turn = make(chan struct{}, 1)
+
+		// The target latency covers two fsyncs, and what the disk writes in an eighth of the timeout. The window may
+		// average a tenth less, and holds only whole writes. Two consecutive fsyncs commit a whole window.
+		window := int(resp.DefaultRequestTimeout / 8 / load.disk.perByte)
+		writesPerWindow := window * 9 / 10 / load.size
+		writes := bulkLoadBytes / load.size
+		load.run(t, port, (2*writes+writesPerWindow-1)/writesPerWindow)
+	})
+}
+
+// Without turns, new writes race with the writer and the applier. At worst, each one then has its own fsync.
+func TestBulkLoadsAreNotRejectedInAnySchedule(t *testing.T) {
+	forEachBulkLoad(t, func(t *testing.T, port *clientPort, load bulkLoad) {
+		load.run(t, port, bulkLoadBytes/load.size+smallWrites)
+	})
 }
 
 func TestAdmittedProposalsAreNotRejectedByTheWindow(t *testing.T) {
