@@ -41,6 +41,8 @@ type Node struct {
 	admin    *http.Server // nil without an admin port
 	adminNet net.Listener
 
+	adminHandshakes *handshake.Limiter // nil unless the admin port has TLS
+
 	password   *access.Verifier // nil without a password
 	adminToken *access.Verifier // nil without a token
 	// certificates holds the certificates of the ports that have their own, by the port's name.
@@ -246,7 +248,8 @@ func (n *Node) serve() error {
 		l = n.files.admin(l)
 		config := n.portTLS(n.config.adminSecurity())
 		if config != nil {
-			l = handshake.ForHTTP(n.admin, l, config)
+			n.adminHandshakes = handshake.NewLimiter()
+			l = n.adminHandshakes.ForHTTP(n.admin, l, config)
 		}
 		n.serving.Go(func() { n.watchPort("admin port", n.admin.Serve(l), http.ErrServerClosed) })
 	}

@@ -6,9 +6,9 @@ import (
 	"net/http"
 )
 
-// ForHTTP returns the TLS listener that server must serve, with a limiter of its own. It sets server.ConnState, because
-// package http runs the handshakes itself, and reports only the first request.
-func ForHTTP(server *http.Server, l net.Listener, config *tls.Config) net.Listener {
+// ForHTTP returns the TLS listener that server must serve. It sets server.ConnState, because package http runs the
+// handshakes itself, and reports only the first request.
+func (l *Limiter) ForHTTP(server *http.Server, plain net.Listener, config *tls.Config) net.Listener {
 	server.ConnState = func(conn net.Conn, state http.ConnState) {
 		if secure, ok := conn.(*tls.Conn); ok && state == http.StateActive {
 			if limited, ok := secure.NetConn().(*Conn); ok {
@@ -16,7 +16,7 @@ func ForHTTP(server *http.Server, l net.Listener, config *tls.Config) net.Listen
 			}
 		}
 	}
-	return tls.NewListener(listener{Listener: l, limiter: NewLimiter()}, config)
+	return tls.NewListener(listener{Listener: plain, limiter: l}, config)
 }
 
 // listener limits the connections that it accepts.

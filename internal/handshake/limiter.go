@@ -5,12 +5,14 @@ import (
 	"net"
 	"os"
 	"runtime"
+	"sync/atomic"
 	"time"
 )
 
 // Limiter limits the handshakes of one port. Each port has its own, so that a peer never queues behind clients.
 type Limiter struct {
-	slots chan struct{}
+	slots   chan struct{}
+	waiting atomic.Int64
 }
 
 // NewLimiter returns a limiter with one slot per two CPUs, and at least one.
@@ -18,8 +20,17 @@ func NewLimiter() *Limiter {
 	return &Limiter{slots: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
 }
 
+// Free returns the number of slots that no handshake holds.
+func (l *Limiter) Free() int { return cap(l.slots) - len(l.slots) }
+
+// Waiting returns the number of handshakes that wait for their turn.
+func (l *Limiter) Waiting() int { return int(l.waiting.Load()) }
+
 // acquire waits for a slot, until closed is closed or the deadline passes. A zero deadline never passes.
 func (l *Limiter) acquire(closed <-chan struct{}, deadline time.Time) error {
+	l.waiting.Add(1)
+	defer l.waiting.Add(-1)
+
 	var expired <-chan time.Time
 	if !deadline.IsZero() {
 		timer := time.NewTimer(time.Until(deadline))

@@ -176,7 +176,7 @@ func TestHTTPHandlersHoldNoSlot(t *testing.T) {
 			t.Errorf("got %d held slots in the handler, want 0", held)
 		}
 	})
-	server.Listener = ForHTTP(server.Config, server.Listener, certified.TLS)
+	server.Listener = NewLimiter().ForHTTP(server.Config, server.Listener, certified.TLS)
 	server.Start()
 	defer server.Close()
 

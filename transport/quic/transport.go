@@ -59,6 +59,7 @@ type Transport struct {
 	quic         *quicgo.Transport
 	listener     *quicgo.Listener
 	retryLimiter retryLimiter
+	handshakes   *handshake.Limiter
 	// tokens stores the address validation tokens from peers, with their round-trip times, for reconnects.
 	tokens quicgo.TokenStore
 	// probes holds the peer to probe next. It is nil without WatchPorts.
@@ -74,8 +75,9 @@ const connectionIDBytes = 8
 // New checks the options and binds the socket; nothing is accepted before Start.
 func New(options transport.Options) (*Transport, error) {
 	t := &Transport{
-		sessions: map[raft.NodeID]*session{},
-		tokens:   quicgo.NewLRUTokenStore(transport.PeersMax, 2),
+		handshakes: handshake.NewLimiter(),
+		sessions:   map[raft.NodeID]*session{},
+		tokens:     quicgo.NewLRUTokenStore(transport.PeersMax, 2),
 	}
 	node, err := link.NewNode(options, t.dial, transport.CheckReachable)
 	if err != nil {
@@ -135,7 +137,7 @@ func (t *Transport) Start(deliver func(raft.Message), peer func(id raft.NodeID, 
 		return fmt.Errorf("start transport: %w", transport.ErrStarted)
 	}
 
-	serverTLS := handshake.NewLimiter().Pace(t.options.Identity.ServerTLS(t.serverTLS()))
+	serverTLS := t.handshakes.Pace(t.options.Identity.ServerTLS(t.serverTLS()))
 	listener, err := t.quic.Listen(serverTLS, t.config())
 	if err != nil {
 		return fmt.Errorf("listen on %s: %w", t.Addr(), err)
