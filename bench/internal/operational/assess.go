@@ -9,7 +9,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
-	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -147,7 +146,7 @@ func stepOf(o observe.Observations, s stepRecord, gaps []observe.Gap, arm observ
 // leaderless returns the intervals of [from, to] in which no leader could commit. Such an interval starts when the
 // leader steps down, starts a leadership transfer, or is stopped by the benchmark. No interval starts if a new leader
 // has already committed in a later term.
-func leaderless(o observe.Observations, actions []run.Action, from, to time.Duration) []observe.Gap {
+func leaderless(o observe.Observations, actions []observe.Action, from, to time.Duration) []observe.Gap {
 	type change struct {
 		at     time.Duration
 		node   uint64

@@ -33,7 +33,7 @@ func TestLeaderlessPeriodsAreDerivedFromEvents(t *testing.T) {
 		event(107*ms, 2, replica.EventTermCommitted),
 		event(500*ms, 3, replica.EventTermCommitted),
 	}}
-	killActions := []run.Action{
+	killActions := []observe.Action{
 		{At: 300 * ms, Node: 1, Kind: "kill"}, {At: 400 * ms, Node: 2, Kind: "kill"}, {At: 450 * ms, Kind: "phase"},
 	}
 	got := leaderless(o, killActions, 0, 600*ms)

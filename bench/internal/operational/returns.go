@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/observe"
-	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
@@ -56,7 +55,8 @@ func (r *courseRun) restartOnce(ctx context.Context, node uint64, number int) er
 		if err != nil {
 			return err
 		}
-		r.Actions = append(r.Actions, run.Action{At: gone, Node: node, Kind: result.EventKill, Note: "started again at once"})
+		r.Actions = append(r.Actions,
+			observe.Action{At: gone, Node: node, Kind: result.EventKill, Note: "started again at once"})
 		record.start = r.Clock.Now()
 		r.RecordAction(result.EventRestart, node, "")
 
@@ -155,7 +155,7 @@ func (r *courseRun) runSnapshot(ctx context.Context) error {
 	err = r.step(ctx, stepStop, fmt.Sprintf("kill follower %d", c.node), nodes, func(ctx context.Context) error {
 		c.appliedAtStop = appliedBy(r.Look(ctx), c.node)
 		_, gone, err := r.Cluster.Faults().Kill(ctx, c.node)
-		r.Actions = append(r.Actions, run.Action{
+		r.Actions = append(r.Actions, observe.Action{
 			At:   gone,
 			Node: c.node,
 			Kind: result.EventKill,

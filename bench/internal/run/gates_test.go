@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
 	"github.com/raftmark/raftmark/loadgen"
@@ -140,5 +141,17 @@ func TestOverloadIsDistinguishedFromFailedMeasurement(t *testing.T) {
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 		}
+	}
+}
+
+// Failover phases are derived from node events. If a node dropped events, the phases may be wrong.
+func TestDroppedNodeEventsInvalidateRun(t *testing.T) {
+	r := New(scenario.Scenario{}, 3, clock.New(), nil)
+	r.noteDropped([]sut.NodeStatus{{Node: 1}, {Node: 2, DroppedEvents: 4}})
+	r.noteDropped([]sut.NodeStatus{{Node: 1}, {Node: 2, DroppedEvents: 1}}) // the node restarted
+	r.judgeEvents()
+	if want := "run 3: node 2 dropped 4 of its events"; len(r.Findings) != 1 ||
+		!strings.HasPrefix(r.Findings[0].Line(), want) {
+		t.Errorf("got %q, want only %q", r.Findings, want)
 	}
 }

@@ -110,11 +110,13 @@ func TestDivergentLogIsReportedAsSafetyViolation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := fmt.Sprintf("from %d to %[1]d", p.corruptedIndex); r.safety.Logs != "violation" ||
+
+	safety := r.checker.Outcome().Safety
+	if want := fmt.Sprintf("from %d to %[1]d", p.corruptedIndex); safety.Logs != "violation" ||
 		!strings.Contains(benchtest.Text(r.Findings), want) {
-		t.Errorf("got safety result %+v and findings %q, want a log violation that contains %q", r.safety, r.Findings, want)
+		t.Errorf("got safety result %+v and findings %q, want a log violation that contains %q", safety, r.Findings, want)
 	}
-	if r.safety.Lost != 0 || r.safety.Linearizable != "ok" || r.safety.LogEntries < 50 {
-		t.Errorf("got %+v, want no lost writes, a linearizable history and at least 50 compared entries", r.safety)
+	if safety.Lost != 0 || safety.Linearizable != "ok" || safety.LogEntries < 50 {
+		t.Errorf("got %+v, want no lost writes, a linearizable history and at least 50 compared entries", safety)
 	}
 }

@@ -3,12 +3,8 @@ package run
 import (
 	"context"
 	"errors"
-	"sync"
-	"time"
 
-	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/failover"
@@ -51,48 +47,4 @@ func (r *Run) Pinned(ctx context.Context, do func(*failover.Pinned, *product.Pro
 	err = do(pinned, described)
 	r.Target = own
 	return errors.Join(including(err, failure()), pinned.Close())
-}
-
-// AddPipelines records the history of a search's pipelined commands, and the result of checking their order.
-func (r *Run) AddPipelines(history *check.History, order check.Result) {
-	if len(history.Ops) == 0 {
-		r.safety.PipelineOrder = result.SafetyUnknown
-		return
-	}
-	r.pipelines = history
-	r.safety.Witness = r.locate(order.Witness)
-	r.safety.PipelineOrder = string(order.Verdict)
-	r.safety.PipelinedOps = order.Checked
-}
-
-// checkUnfinished checks the history of a safety search that failed before its final reads. A node that crashes or
-// cannot restart must not hide an earlier violation. It also checks an interrupted run of a budget, which is discarded
-// unless it has a violation.
-func (r *Run) checkUnfinished(ctx context.Context) {
-	discarded := r.Scenario.Budget > 0 && ctx.Err() != nil && r.Scenario.Machine != "null"
-	if (r.Scenario.Safety == nil && !discarded) || len(r.loads) == 0 || r.loads[0].readBack {
-		return
-	}
-	l := r.loads[0]
-	if linear := r.linearizableParts(ctx, l, linearizableLimit); linear.Verdict == check.VerdictViolation {
-		r.judge(l.name, check.LostReport{}, linear)
-	}
-}
-
-// linearizableParts checks the parts of l. Once ctx is canceled, the remaining parts share the time limit grace.
-func (r *Run) linearizableParts(ctx context.Context, l *load, grace time.Duration) (linear check.Result) {
-	deadline := sync.OnceValue(func() time.Duration { return r.Clock.Now() + grace })
-	defer context.AfterFunc(ctx, func() { deadline() })()
-	_, _ = l.EachPart(func(part *check.History) error {
-		limit := linearizableLimit
-		if ctx.Err() != nil {
-			limit = deadline() - r.Clock.Now()
-			if limit <= 0 {
-				return ctx.Err()
-			}
-		}
-		linear = r.linearizable(ctx, linear, part, limit)
-		return nil
-	})
-	return linear
 }

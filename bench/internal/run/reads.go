@@ -1,7 +1,6 @@
 package run
 
 import (
-	"context"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
@@ -38,10 +37,4 @@ func (a *record) judgeReads() []result.Finding {
 		return nil
 	}
 	return []result.Finding{result.NewFinding(finding.ReadsMissed, 0, values)}
-}
-
-// watchEvictions counts the keys that the servers evict. stop reports them.
-func (r *Run) watchEvictions(ctx context.Context) (stop func()) {
-	r.evictions = r.Cluster.WatchEvictions(ctx)
-	return func() { r.Findings = append(r.Findings, r.evictions.Stop(ctx, r.Number)...) }
 }

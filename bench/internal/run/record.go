@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/bench/internal/audit"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/nodesettings"
 	"github.com/raftmark/raftmark/bench/internal/observe"
@@ -73,6 +74,8 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 		a.settings.Add(&r.started[i])
 	}
 
+	checked := r.checker.Outcome()
+	r.Errors = append(r.Errors, checked.Errors...)
 	a.errors = append(a.errors, r.Errors...)
 	a.steadyErrors = append(a.steadyErrors, r.steadyErrors...)
 	a.replies.Add(r.Number, r.Errors)
@@ -88,8 +91,8 @@ func (a *record) take(r *Run, p Procedure, ops *result.OpsWriter) error {
 	a.recordEvents(r)
 	a.recordStages(&r.Stages)
 	a.recordTelemetry(r)
-	a.addSafety(r.safety)
-	for _, row := range r.chainRows {
+	a.addSafety(checked.Safety)
+	for _, row := range checked.Chains {
 		row.Arm = a.Name
 		a.Chains = append(a.Chains, row)
 	}
@@ -229,7 +232,7 @@ func (a *record) addSafety(s result.Safety) {
 	if !scenario.Foreign(a.Scenario) {
 		s.Logs = cmp.Or(s.Logs, string(check.VerdictUnknown))
 	}
-	a.safety = sumOf(a.safety, s)
+	a.safety = audit.Sum(a.safety, s)
 }
 
 // resolution returns how much detail is stored of a run that has ended.
@@ -320,7 +323,7 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		ctx, abort := context.WithCancelCause(ctx)
 		defer abort(nil)
 
-		closeStore := r.openStore(c.Writer.Dir(), spill.MemoryBytes, abort)
+		closeStore := r.checker.OpenStore(c.Writer.Dir(), spill.MemoryBytes, abort)
 		defer func() { err = including(err, closeStore()) }()
 
 		if c.Service != nil {
@@ -368,7 +371,7 @@ func (c *Clusters) conclude(arm *experiment.Arm, r *Run, p Procedure, err error)
 
 	before := len(arm.Findings)
 	histories := make(chan error, 1) // they take as long as all other records
-	go func() { histories <- r.writeHistories(arm, c.Writer) }()
+	go func() { histories <- r.checker.WriteHistories(arm, c.Writer) }()
 	err = errors.Join(err, c.records[arm].take(r, p, c.Ops))
 	if runs := c.records[arm].steady.Runs; timed && c.Pairs == nil {
 		c.Note(arm, "steady state: %s", r.steadySummary(runs[len(runs)-1]))

@@ -260,10 +260,11 @@ func (l *slicedLoad) stitch() {
 		l.Events[i].At = kept.At(l.Events[i].At)
 	}
 	if l.SteadyTo > 0 {
-		l.Actions = append(l.Actions, Action{At: l.slices[0].From, Kind: result.EventPhase, Note: observe.PhaseSteady})
+		l.Actions = append(l.Actions,
+			observe.Action{At: l.slices[0].From, Kind: result.EventPhase, Note: observe.PhaseSteady})
 	}
 
-	slices.SortStableFunc(l.Actions, func(a, b Action) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(l.Actions, func(a, b observe.Action) int { return cmp.Compare(a.At, b.At) })
 	l.Phases = observe.PhaseLog{}
 	for i := range l.Actions {
 		a := &l.Actions[i]

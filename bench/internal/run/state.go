@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/internal/audit"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
@@ -51,13 +52,13 @@ func (r *Run) maintain(ctx context.Context) (stop func()) {
 			if a.Err != nil {
 				note += " and failed"
 			}
-			r.Actions = append(r.Actions, Action{At: a.From, Kind: result.EventMaintenance, Note: note})
+			r.Actions = append(r.Actions, observe.Action{At: a.From, Kind: result.EventMaintenance, Note: note})
 			if a.Err == nil || reported[a.Task] || ctx.Err() != nil {
 				continue
 			}
 			reported[a.Task] = true
 			values := finding.Values{"task": a.Task, finding.Detail: a.Err}
-			if faults := injected(r.Actions); len(faults) > 0 && faults[0].At < a.To {
+			if faults := audit.Injected(r.Actions); len(faults) > 0 && faults[0].At < a.To {
 				values[finding.AfterFault] = true
 			}
 			r.Report(finding.MaintenanceFailed, values)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
@@ -32,7 +33,7 @@ func TestFailedMaintenanceIsReported(t *testing.T) {
 		sys := failingMaintenanceSystem{calls: make(chan struct{}, 100)}
 		r := New(scenario.Scenario{Load: scenario.Load{Maintenance: "compact:100ms"}}, 1, clock.New(), nil)
 		r.Cluster = clusterOf(sys)
-		r.Actions = []Action{{Kind: precedingEvent}}
+		r.Actions = []observe.Action{{Kind: precedingEvent}}
 		stop := r.maintain(t.Context())
 		<-sys.calls
 		stop()

@@ -288,7 +288,7 @@ func (r *syntheticRun) Record(arm *experiment.Arm) {
 			r.Actions[i].At -= 3 * ms
 		}
 	}
-	r.Actions = append(r.Actions, Action{At: r.SteadyTo - ms, Kind: result.EventAnomaly, Note: "added by Record"})
+	r.Actions = append(r.Actions, observe.Action{At: r.SteadyTo - ms, Kind: result.EventAnomaly, Note: "added by Record"})
 
 	arm.Report(finding.NotRecovered, r.Number, nil)
 	r.Report(finding.SafetyUntested, finding.Values{"faults": len(r.Events), "reads": r.Ops.Stats(0, r.To).OK})

@@ -363,7 +363,7 @@ func (r *trials) Record(a *experiment.Arm) {
 
 		if len(odd) > 0 {
 			r.Actions = append(r.Actions,
-				run.Action{At: t.end, Kind: result.EventAnomaly, Note: observe.Messages(t.locate(0, odd))})
+				observe.Action{At: t.end, Kind: result.EventAnomaly, Note: observe.Messages(t.locate(0, odd))})
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package run
+package audit
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/system"
@@ -45,10 +46,10 @@ func (c *storedLogCluster) LogChain(_ context.Context, node, after, upto uint64)
 }
 
 func TestSingleNodePassesLogComparison(t *testing.T) {
-	r := &Run{Number: 1, Cluster: clusterOf(&storedLogCluster{nodes: []storedLog{{1, 0, 4, "abcd", "s"}}})}
-	r.Scenario.Nodes = 1
-	if err := r.checkLogs(t.Context()); err != nil || r.safety.Logs != "ok" || len(r.Findings) > 0 {
-		t.Errorf("got log verdict %q, findings %q and error %v, want ok and no findings", r.safety.Logs, r.Findings, err)
+	f := newFixture(scenario.Scenario{Nodes: 1}, 1, &storedLogCluster{nodes: []storedLog{{1, 0, 4, "abcd", "s"}}})
+	if err := f.checkLogs(t.Context()); err != nil || f.outcome.Safety.Logs != "ok" || len(f.findings) > 0 {
+		t.Errorf("got log verdict %q, findings %q and error %v, want ok and no findings",
+			f.outcome.Safety.Logs, f.findings, err)
 	}
 }
 
@@ -87,18 +88,18 @@ func TestLogComparisonVerdicts(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				r := &Run{Number: 1, Cluster: clusterOf(&storedLogCluster{nodes: c.nodes})}
-				r.Scenario.Nodes = 3
-				if err := r.checkLogs(t.Context()); err != nil {
+				f := newFixture(scenario.Scenario{Nodes: 3}, 1, &storedLogCluster{nodes: c.nodes})
+				if err := f.checkLogs(t.Context()); err != nil {
 					t.Fatal(err)
 				}
-				findings := benchtest.Text(r.Findings)
-				if r.safety.Logs != c.wantVerdict || !strings.Contains(findings, c.wantMessage) {
-					t.Errorf("got verdict %q with findings %s, want %q with %s", r.safety.Logs, findings, c.wantVerdict, c.wantMessage)
+				findings := benchtest.Text(f.findings)
+				if f.outcome.Safety.Logs != c.wantVerdict || !strings.Contains(findings, c.wantMessage) {
+					t.Errorf("got verdict %q with findings %s, want %q with %s",
+						f.outcome.Safety.Logs, findings, c.wantVerdict, c.wantMessage)
 				}
-				if hasUnsafeFinding := benchtest.Count(r.Findings,
+				if hasUnsafeFinding := benchtest.Count(f.findings,
 					result.SeverityUnsafe) > 0; hasUnsafeFinding != (c.wantVerdict == "violation") {
-					t.Errorf("got verdict %q and findings %q, want an unsafe finding only for a violation", c.wantVerdict, r.Findings)
+					t.Errorf("got verdict %q and findings %q, want an unsafe finding only for a violation", c.wantVerdict, f.findings)
 				}
 			})
 		})

@@ -1,4 +1,4 @@
-package run
+package audit
 
 import (
 	"sync/atomic"
@@ -8,8 +8,8 @@ import (
 
 // SampleKeys returns a recorder that passes the operations on one key in oneIn to the history that is checked. It keeps
 // all operations on such a key, so each check of that key is complete. It only counts the other acknowledged writes.
-func (r *Run) SampleKeys(oneIn int, checked *loadgen.Trace) loadgen.Recorder {
-	return keySample{oneIn: uint64(oneIn), checked: checked, unchecked: &r.unchecked}
+func (c *Checker) SampleKeys(oneIn int, checked *loadgen.Trace) loadgen.Recorder {
+	return keySample{oneIn: uint64(oneIn), checked: checked, unchecked: &c.unchecked}
 }
 
 type keySample struct {

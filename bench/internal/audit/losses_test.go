@@ -1,16 +1,18 @@
-package run
+package audit
 
 import (
 	"reflect"
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 )
 
 func TestLostWritesAreGroupedByCurrentAndNextFault(t *testing.T) {
 	const ms = time.Millisecond
-	actions := []Action{
+	actions := []observe.Action{
 		{At: 10 * ms, Kind: result.EventPhase, Note: "leader-kill"}, {At: 20 * ms, Kind: result.EventKill},
 		{At: 30 * ms, Kind: result.EventRestart}, {At: 40 * ms, Kind: result.EventPhase, Note: "leader-shutdown"},
 		{At: 50 * ms, Kind: result.EventOrderStop},
@@ -39,9 +41,10 @@ func TestLostWritesAreGroupedByCurrentAndNextFault(t *testing.T) {
 // the faults that overlap it.
 func TestWitnessListsOverlappingFaults(t *testing.T) {
 	const us = time.Microsecond
-	r := &Run{Number: 2, from: 1000 * us}
+	f := newFixture(scenario.Scenario{}, 2, nil)
+	f.Began = 1000 * us
 	addAction := func(at time.Duration, node uint64, kind, note string) {
-		r.Actions = append(r.Actions, Action{At: r.from + at*us, Node: node, Kind: kind, Note: note})
+		f.Actions = append(f.Actions, observe.Action{At: f.Began + at*us, Node: node, Kind: kind, Note: note})
 	}
 	addAction(1, 1, result.EventKill, "leader-kill") // before the first witness operation
 	addAction(2, 1, result.EventRestart, "")
@@ -53,7 +56,7 @@ func TestWitnessListsOverlappingFaults(t *testing.T) {
 	addAction(31, 1, result.EventPause, "a note")
 	addAction(35, 1, result.EventResume, "")
 	addAction(60, 2, result.EventKill, "leader-kill") // after the last witness operation
-	got := r.locate(&result.Witness{Ops: []result.WitnessOp{{SentUs: 1010, DoneUs: 1011}, {SentUs: 1040, DoneUs: 1041}}})
+	got := f.locate(&result.Witness{Ops: []result.WitnessOp{{SentUs: 1010, DoneUs: 1011}, {SentUs: 1040, DoneUs: 1041}}})
 	want := &result.Witness{
 		Run: 2, Ops: []result.WitnessOp{{SentUs: 10, DoneUs: 11}, {SentUs: 40, DoneUs: 41}},
 		Faults: []result.WitnessFault{

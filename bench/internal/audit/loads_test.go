@@ -1,4 +1,4 @@
-package run
+package audit
 
 import (
 	"bytes"
@@ -12,7 +12,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/spill"
 	"github.com/raftmark/raftmark/internal/testkit/need"
@@ -38,34 +37,33 @@ func TestWriteLostInFirstMinuteOfLongRunHasWitness(t *testing.T) {
 	const writes, lost, every = 120_000, 1000, 30 * time.Millisecond
 	s := scenario.Default()
 	s.Load.KeyDist = string(loadgen.KeysSequential)
-	r := New(s, 1, clock.New(), nil)
-	r.store = spill.New(t.TempDir(), 0, nil)
-	defer r.store.Close()
-	o := r.LoadOptions().WithDefaults()
-	trace := r.AddLoad("", "", o)
-	r.from = r.Clock.Now() - writes*every
+	f := newFixture(s, 1, nil)
+	f.store = spill.New(t.TempDir(), 0, nil)
+	defer f.store.Close()
+	o := f.loadOptions()
+	trace := f.AddLoad("", "", o)
+	f.Began = f.options.Clock.Now() - writes*every
 	for seq := range uint64(writes) {
-		at := r.from + time.Duration(seq)*every
+		at := f.Began + time.Duration(seq)*every
 		trace.Record(&loadgen.Op{
 			Seq: seq, Kind: loadgen.Set, Key: []byte(o.Workload.Key(seq)), Intended: at, Sent: at, Done: at + 1, Node: 2,
 		})
 	}
-	r.Target = forgetful{run: trace.Run(), lost: lost}
-	r.Cluster = clusterOf(nil)
-	if err := r.checkLoads(context.Background()); err != nil {
+	f.Target = forgetful{run: trace.Run(), lost: lost}
+	if err := f.checkLoads(context.Background()); err != nil {
 		t.Fatal(err)
 	}
-	got, w := r.safety, r.safety.Witness
+	got, w := f.outcome.Safety, f.outcome.Safety.Witness
 	if got.Acked != writes || got.Checkable != writes || got.Lost != 1 || got.CheckedOps != 2*writes ||
-		!slices.ContainsFunc(r.Findings, func(f result.Finding) bool { return f.Code == finding.WritesLost }) {
-		t.Errorf("got %+v and findings %q, want all %d writes verified, and one lost", got, r.Findings, writes)
+		!slices.ContainsFunc(f.findings, func(x result.Finding) bool { return x.Code == finding.WritesLost }) {
+		t.Errorf("got %+v and findings %q, want all %d writes verified, and one lost", got, f.findings, writes)
 	}
 	if w == nil || w.Kind != result.WitnessLost || w.Key != o.Workload.Key(lost) || w.Ops[0].Node != 2 ||
 		w.Ops[0].SentUs/1e6 < 29 || w.Ops[0].SentUs/1e6 > 30 {
 		t.Errorf("got witness %+v, want the write that node 2 acknowledged at 30 s", w)
 	}
 	var file bytes.Buffer
-	if err := r.loads[0].Write(&file); err != nil {
+	if err := f.loads[0].Write(&file); err != nil {
 		t.Fatal(err)
 	}
 	if h, err := check.Read(&file, check.ReadLimits{}); err != nil || len(h.Ops) != 2*writes || !h.Ops[writes].Final {
@@ -75,26 +73,28 @@ func TestWriteLostInFirstMinuteOfLongRunHasWitness(t *testing.T) {
 
 func TestStoreWriteErrorAbortsOnlyTheLoad(t *testing.T) {
 	for _, done := range []bool{false, true} {
-		r := New(scenario.Default(), 1, clock.New(), experiment.StartProgress(nil, time.Second, 1))
+		f := New(Options{Progress: experiment.StartProgress(nil, time.Second, 1)})
 		var aborted error
-		closeStore := r.openStore(filepath.Join(t.TempDir(), "missing"), 0, func(err error) { aborted = err })
-		r.loadsDone.Store(done)
-		r.store.Put([]byte{1})
+		closeStore := f.OpenStore(filepath.Join(t.TempDir(), "missing"), 0, func(err error) { aborted = err })
+		if done {
+			f.EndLoads()
+		}
+		f.store.Put([]byte{1})
 		if err := closeStore(); (err == nil) != done || (aborted == nil) != done {
 			t.Errorf("load done = %v: got error %v and abort %v, want them only during the load", done, err, aborted)
 		}
-		r.Progress.Stop()
+		f.options.Progress.Stop()
 	}
 }
 
 func TestInterruptedCheckStopsAtSharedDeadline(t *testing.T) {
-	r := New(scenario.Default(), 1, clock.New(), nil)
-	o := r.LoadOptions().WithDefaults()
-	r.AddLoad("", "", o).Record(&loadgen.Op{Kind: loadgen.Set, Key: []byte(o.Workload.Key(0)), Done: 1})
+	f := newFixture(scenario.Default(), 1, nil)
+	o := f.loadOptions()
+	f.AddLoad("", "", o).Record(&loadgen.Op{Kind: loadgen.Set, Key: []byte(o.Workload.Key(0)), Done: 1})
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	for grace, want := range map[time.Duration]int64{0: 0, time.Hour: 1} {
-		if got := r.linearizableParts(ctx, r.loads[0], grace); got.Checked != want {
+		if got := f.linearizableParts(ctx, f.loads[0], grace); got.Checked != want {
 			t.Errorf("grace %v: got %+v, want %d checked operations", grace, got, want)
 		}
 	}
@@ -114,29 +114,28 @@ func (c constant) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 func TestKeyTooLargeForLinearizabilityIsCheckedForLostWrites(t *testing.T) {
 	const writes = 70_000 // more than the check keeps as evidence
 	for _, lost := range []int64{0, 3, writes - 1, writes} {
-		r := New(scenario.Default(), 1, clock.New(), nil)
-		r.store = spill.New(t.TempDir(), spill.MemoryBytes, nil)
-		defer r.store.Close()
-		o := r.LoadOptions().WithDefaults()
-		trace := r.AddLoad("", "", o)
-		r.loads[0].KeyOpsMax = 100
+		f := newFixture(scenario.Default(), 1, nil)
+		f.store = spill.New(t.TempDir(), spill.MemoryBytes, nil)
+		defer f.store.Close()
+		o := f.loadOptions()
+		trace := f.AddLoad("", "", o)
+		f.loads[0].KeyOpsMax = 100
 		key := []byte(o.Workload.Key(0))
 		for seq := range uint64(writes) {
 			at := 2 * (time.Duration(seq) - writes)
 			trace.Record(&loadgen.Op{Seq: seq, Kind: loadgen.Set, Key: key, Intended: at, Sent: at, Done: at + 1})
 		}
-		r.Target = constant{}
+		f.Target = constant{}
 		if lost < writes {
-			r.Target = constant{value: []byte(loadgen.FormatValueID(trace.Run(), uint64(writes-1-lost)))}
+			f.Target = constant{value: []byte(loadgen.FormatValueID(trace.Run(), uint64(writes-1-lost)))}
 		}
-		r.Cluster = clusterOf(nil)
-		if err := r.checkLoads(t.Context()); err != nil {
+		if err := f.checkLoads(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		got := r.safety
-		summary := result.Summary{Findings: r.Findings}
+		got := f.outcome.Safety
+		summary := result.Summary{Findings: f.findings}
 		if got.Acked != writes || got.Lost != lost || (got.Witness != nil) != (lost > 0) || !summary.Unverified() {
-			t.Errorf("got %+v and findings %q, want %d of %d writes lost, and a skipped key", got, r.Findings, lost, writes)
+			t.Errorf("got %+v and findings %q, want %d of %d writes lost, and a skipped key", got, f.findings, lost, writes)
 		}
 	}
 }
@@ -145,14 +144,14 @@ func TestKeySampleFindsALostWriteAndCountsTheRest(t *testing.T) {
 	const writes, oneIn, lost = 64, 4, 8
 	s := scenario.Default()
 	s.Load.KeyDist = string(loadgen.KeysSequential)
-	r := New(s, 1, clock.New(), nil)
-	o := r.LoadOptions().WithDefaults()
-	checked := r.AddLoad("", "", o)
-	sample := r.SampleKeys(oneIn, checked)
+	f := newFixture(s, 1, nil)
+	o := f.loadOptions()
+	checked := f.AddLoad("", "", o)
+	sample := f.SampleKeys(oneIn, checked)
 
-	r.from = r.Clock.Now() - time.Second
+	f.Began = f.options.Clock.Now() - time.Second
 	record := func(seq uint64, kind loadgen.OpKind) {
-		at := r.from + time.Duration(seq)*time.Millisecond
+		at := f.Began + time.Duration(seq)*time.Millisecond
 		key := []byte(o.Workload.Key(seq))
 		sample.Record(&loadgen.Op{Seq: seq, Kind: kind, Key: key, Intended: at, Sent: at, Done: at + 1})
 	}
@@ -161,12 +160,11 @@ func TestKeySampleFindsALostWriteAndCountsTheRest(t *testing.T) {
 	}
 	record(writes+1, loadgen.CAS) // it did not swap, so it wrote nothing
 
-	r.Target = forgetful{run: checked.Run(), lost: lost}
-	r.Cluster = clusterOf(nil)
-	if err := r.checkLoads(t.Context()); err != nil {
+	f.Target = forgetful{run: checked.Run(), lost: lost}
+	if err := f.checkLoads(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if got := r.safety; got.Acked != writes || got.Checkable != writes/oneIn || got.Lost != 1 {
+	if got := f.outcome.Safety; got.Acked != writes || got.Checkable != writes/oneIn || got.Lost != 1 {
 		t.Errorf("got %+v, want %d writes, a quarter of them checked, and one lost", got, writes)
 	}
 }

@@ -1,4 +1,4 @@
-package run
+package audit
 
 import (
 	"cmp"
@@ -31,13 +31,13 @@ type load struct {
 	readBack   bool   // its keys were read back and checked
 }
 
-// openStore creates the store of the traces. A read error aborts the run. A write error loses nothing, so it aborts the
+// OpenStore creates the store of the traces. A read error aborts the run. A write error loses nothing, so it aborts the
 // run only during the load, whose operations could exhaust the memory. closeStore returns the error that aborted it.
-func (r *Run) openStore(dir string, memoryBytes int, abort func(error)) (closeStore func() error) {
+func (c *Checker) OpenStore(dir string, memoryBytes int, abort func(error)) (closeStore func() error) {
 	failed, fail := context.WithCancelCause(context.Background())
-	r.store = spill.New(dir, memoryBytes, func(err error) {
-		if errors.Is(err, spill.ErrWrite) && r.loadsDone.Load() {
-			r.Progress.NoteFailure("%v; the check continues in memory", err)
+	c.store = spill.New(dir, memoryBytes, func(err error) {
+		if errors.Is(err, spill.ErrWrite) && c.loadsDone.Load() {
+			c.options.Progress.NoteFailure("%v; the check continues in memory", err)
 			return
 		}
 		fail(err)
@@ -45,27 +45,30 @@ func (r *Run) openStore(dir string, memoryBytes int, abort func(error)) (closeSt
 	})
 	return func() error {
 		defer fail(nil)
-		_ = r.store.Close() // its errors were handled above
+		_ = c.store.Close() // its errors were handled above
 		return context.Cause(failed)
 	}
 }
 
 // NewTrace returns a trace of any length, which is readable until the run is recorded.
-func (r *Run) NewTrace(seed uint64) *loadgen.Trace { return loadgen.NewStoredTrace(seed, r.store) }
+func (c *Checker) NewTrace(seed uint64) *loadgen.Trace { return loadgen.NewStoredTrace(seed, c.store) }
 
 // AddLoad registers a load whose keys are read back at the end of the run, and returns the trace that must record it.
-func (r *Run) AddLoad(part, name string, o loadgen.Options) *loadgen.Trace {
-	l := &load{Load: verify.New(o, r.store), part: part, name: name}
-	r.loads = append(r.loads, l)
+func (c *Checker) AddLoad(part, name string, o loadgen.Options) *loadgen.Trace {
+	l := &load{Load: verify.New(o, c.store), part: part, name: name}
+	c.loads = append(c.loads, l)
 	return l.Trace
 }
 
+// EndLoads tells the Checker that no load will record further operations.
+func (c *Checker) EndLoads() { c.loadsDone.Store(true) }
+
 // checkLoads stops at the first error, because the remaining reads would fail too.
-func (r *Run) checkLoads(ctx context.Context) error {
-	r.safety.Acked += r.unchecked.Swap(0)
-	for _, l := range r.loads {
-		if err := r.checkLoad(ctx, l); err != nil {
-			r.safety.Linearizable = worseOf(r.safety.Linearizable, string(check.VerdictUnknown))
+func (c inspection) checkLoads(ctx context.Context) error {
+	c.outcome.Safety.Acked += c.unchecked.Swap(0)
+	for _, l := range c.loads {
+		if err := c.checkLoad(ctx, l); err != nil {
+			c.outcome.Safety.Linearizable = worseOf(c.outcome.Safety.Linearizable, string(check.VerdictUnknown))
 			return fmt.Errorf("read the keys of %s back: %w", cmp.Or(l.name, "the load"), err)
 		}
 	}
@@ -74,22 +77,22 @@ func (r *Run) checkLoads(ctx context.Context) error {
 
 // checkLoad reads back the keys of one load and checks its history. An error does not hide a violation that was found
 // before it.
-func (r *Run) checkLoad(ctx context.Context, l *load) error {
-	if target, ok := r.Target.(interface{ RouteFinalReads(leaderKnown bool) }); ok {
-		target.RouteFinalReads(!r.Cluster.LeaderUnknown())
+func (c inspection) checkLoad(ctx context.Context, l *load) error {
+	if target, ok := c.Target.(interface{ RouteFinalReads(leaderKnown bool) }); ok {
+		target.RouteFinalReads(!c.Cluster.LeaderUnknown())
 	}
 
 	lost := check.LostReport{}
 	linear := check.Result{Verdict: check.VerdictOK}
 	var checking sync.WaitGroup // a part is checked while the next one is read back
 	skipped, err := l.EachPart(func(part *check.History) error {
-		if _, err := l.ReadBack(ctx, r.Target, part); err != nil {
+		if _, err := l.ReadBack(ctx, c.Target, part); err != nil {
 			return err
 		}
 
-		part.Began = r.from
-		r.evictions.Excuse(ctx, part)
-		if p := r.Cluster.Product(); p != nil && p.Routing == product.RouteEndpoint {
+		part.Began = c.Began
+		c.Evictions.Excuse(ctx, part)
+		if p := c.Cluster.Product(); p != nil && p.Routing == product.RouteEndpoint {
 			for i := range part.Ops {
 				part.Ops[i].Node = 0 // the client knows only the endpoint
 			}
@@ -98,45 +101,36 @@ func (r *Run) checkLoad(ctx context.Context, l *load) error {
 		checking.Wait()
 		checking.Go(func() {
 			lost.Add(check.LostWrites(part))
-			linear = r.linearizable(ctx, linear, part, linearizableLimit)
+			linear = c.linearizable(ctx, linear, part, linearizableLimit)
 		})
 		return nil
 	})
 
 	checking.Wait()
-	if err == nil && !r.evictions.ExcuseKeys(skipped.Keys) {
-		_, err = l.CheckSkipped(ctx, r.Target, skipped, r.from, &lost)
+	if err == nil && !c.Evictions.ExcuseKeys(skipped.Keys) {
+		_, err = l.CheckSkipped(ctx, c.Target, skipped, c.Began, &lost)
 	}
 	if err != nil && check.Worse(lost.Verdict(), linear.Verdict) != check.VerdictViolation {
 		return err
 	}
 
 	l.readBack = true
-	r.Errors = append(r.Errors, l.Final.Reasons(0, loadgen.Forever))
-	r.judge(l.name, lost, linear)
-	if r.evictions.Excused() > 0 {
-		r.safety.Linearizable = worseOf(r.safety.Linearizable, string(check.VerdictUnknown))
+	c.outcome.Errors = append(c.outcome.Errors, l.Final.Reasons(0, loadgen.Forever))
+	c.judge(l.name, lost, linear)
+	if c.Evictions.Excused() > 0 {
+		c.outcome.Safety.Linearizable = worseOf(c.outcome.Safety.Linearizable, string(check.VerdictUnknown))
 	}
 	if skipped.Keys > 0 {
-		r.reportGap(l.name, finding.KeysSkipped,
+		c.reportGap(l.name, finding.KeysSkipped,
 			finding.Values{"keys": skipped.Keys, "operations": skipped.Ops, "acked": skipped.Acked})
 	}
 
 	return err
 }
 
-// reportGap reports what a check did not cover. The safety verdict is then unknown.
-func (r *Run) reportGap(name string, code result.FindingCode, values finding.Values) {
-	if name != "" {
-		values[finding.At] = name
-	}
-	r.safety.Linearizable = worseOf(r.safety.Linearizable, string(check.VerdictUnknown))
-	r.Report(code, values)
-}
-
 // linearizable checks a part, and adds the result to that of the earlier parts. A safety search gets more than limit,
 // unless ctx is canceled before or during the check. The abandoned check only reads the part, and stops at its limit.
-func (r *Run) linearizable(
+func (c *Checker) linearizable(
 	ctx context.Context, sum check.Result, part *check.History, limit time.Duration,
 ) check.Result {
 	within := func(limit time.Duration) check.Result {
@@ -145,7 +139,7 @@ func (r *Run) linearizable(
 		return sum
 	}
 
-	if r.Scenario.Safety != nil && ctx.Err() == nil {
+	if c.options.Scenario.Safety != nil && ctx.Err() == nil {
 		done := make(chan check.Result, 1)
 		go func() { done <- within(safetySearchLimit) }()
 		select {
@@ -157,18 +151,36 @@ func (r *Run) linearizable(
 	return within(limit)
 }
 
-// writeHistories writes the client histories of a run, for "raftmark check". The main load's history is written even if
+// linearizableParts checks the parts of l. Once ctx is canceled, the remaining parts share the time limit grace.
+func (c *Checker) linearizableParts(ctx context.Context, l *load, grace time.Duration) (linear check.Result) {
+	deadline := sync.OnceValue(func() time.Duration { return c.options.Clock.Now() + grace })
+	defer context.AfterFunc(ctx, func() { deadline() })()
+	_, _ = l.EachPart(func(part *check.History) error {
+		limit := linearizableLimit
+		if ctx.Err() != nil {
+			limit = deadline() - c.options.Clock.Now()
+			if limit <= 0 {
+				return ctx.Err()
+			}
+		}
+		linear = c.linearizable(ctx, linear, part, limit)
+		return nil
+	})
+	return linear
+}
+
+// WriteHistories writes the client histories of a run, for "raftmark check". The main load's history is written even if
 // its keys were not read back.
-func (r *Run) writeHistories(arm *experiment.Arm, out *result.Writer) error {
+func (c *Checker) WriteHistories(arm *experiment.Arm, out *result.Writer) error {
 	var errs []error
-	name := fmt.Sprintf("run%d-%s", r.Number, arm.FileName())
-	for _, l := range r.loads {
+	name := fmt.Sprintf("run%d-%s", c.options.Run, arm.FileName())
+	for _, l := range c.loads {
 		if l.readBack || l.part == "" {
 			errs = append(errs, out.WriteHistory(name, l.part, l.Write))
 		}
 	}
-	if r.pipelines != nil {
-		errs = append(errs, out.WriteHistory(name, "pipelines", r.pipelines.Write))
+	if c.pipelines != nil {
+		errs = append(errs, out.WriteHistory(name, "pipelines", c.pipelines.Write))
 	}
 	return errors.Join(errs...)
 }

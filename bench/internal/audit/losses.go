@@ -1,4 +1,4 @@
-package run
+package audit
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 )
@@ -16,8 +17,8 @@ import (
 // lossesNamed is the maximum number of lost writes to list for an external system. Some systems lose many by design.
 const lossesNamed = 3
 
-// injected returns the fault injections in chronological order. Each Note is set to the name of the fault's phase.
-func injected(actions []Action) (faults []Action) {
+// Injected returns the fault injections in chronological order. Each Note is set to the name of the fault's phase.
+func Injected(actions []observe.Action) (faults []observe.Action) {
 	phase := ""
 	for _, a := range actions {
 		switch a.Kind {
@@ -25,7 +26,7 @@ func injected(actions []Action) (faults []Action) {
 			phase = a.Note
 		case result.EventKill, result.EventOrderStop, result.EventPause, result.EventOrderTransfer, result.EventBreakDisk,
 			result.EventCutLinks:
-			faults = append(faults, Action{At: a.At, Kind: a.Kind, Node: a.Node, Note: phase})
+			faults = append(faults, observe.Action{At: a.At, Kind: a.Kind, Node: a.Node, Note: phase})
 		}
 	}
 	return faults
@@ -34,7 +35,7 @@ func injected(actions []Action) (faults []Action) {
 // lossesText groups the lost writes by the fault in effect, if any, and the next fault: either can be the cause. It
 // reports how long before the next fault they were sent. Writes lost for lack of replication closely precede it, while
 // writes lost for lack of fsync can be much older. It returns "" if there were no faults.
-func lossesText(sent []time.Duration, actions []Action) string {
+func lossesText(sent []time.Duration, actions []observe.Action) string {
 	type loss struct {
 		when    string
 		n       int
@@ -42,14 +43,14 @@ func lossesText(sent []time.Duration, actions []Action) string {
 	}
 
 	var all []loss
-	faults := injected(actions)
+	faults := Injected(actions)
 	ends := make([]time.Duration, len(faults))
 	for i, f := range faults {
 		ends[i] = endOf(f, actions, math.MaxInt64)
 	}
 
 	for _, at := range sent {
-		i := slices.IndexFunc(faults, func(f Action) bool { return f.At >= at })
+		i := slices.IndexFunc(faults, func(f observe.Action) bool { return f.At >= at })
 		when := "before the end of the run"
 		before := time.Duration(0)
 		if i >= 0 {
@@ -106,7 +107,7 @@ func healing(kind string) string {
 }
 
 // endOf returns when a fault was healed, or unhealed if it never was. A leadership transfer ends at once.
-func endOf(f Action, actions []Action, unhealed time.Duration) time.Duration {
+func endOf(f observe.Action, actions []observe.Action, unhealed time.Duration) time.Duration {
 	heal := healing(f.Kind)
 	if heal == "" {
 		return f.At
@@ -120,16 +121,16 @@ func endOf(f Action, actions []Action, unhealed time.Duration) time.Duration {
 }
 
 // faultIntervals pairs each injection with its healing. A fault that was not healed lasts until endUs.
-func (r *Run) faultIntervals(endUs int64) (all []result.WitnessFault) {
-	actions := slices.Clone(r.Actions)
-	slices.SortStableFunc(actions, func(a, b Action) int { return cmp.Compare(a.At, b.At) })
+func (c inspection) faultIntervals(endUs int64) (all []result.WitnessFault) {
+	actions := slices.Clone(c.Actions)
+	slices.SortStableFunc(actions, func(a, b observe.Action) int { return cmp.Compare(a.At, b.At) })
 	for i, a := range actions {
 		if healing(a.Kind) == "" && a.Kind != result.EventOrderTransfer {
 			continue
 		}
-		at := (a.At - r.from).Microseconds()
-		end := endOf(a, actions[i:], max(a.At, r.from+time.Duration(endUs)*time.Microsecond))
-		f := result.WitnessFault{Kind: a.Kind, Nodes: []uint64{a.Node}, FromUs: at, ToUs: (end - r.from).Microseconds()}
+		at := (a.At - c.Began).Microseconds()
+		end := endOf(a, actions[i:], max(a.At, c.Began+time.Duration(endUs)*time.Microsecond))
+		f := result.WitnessFault{Kind: a.Kind, Nodes: []uint64{a.Node}, FromUs: at, ToUs: (end - c.Began).Microseconds()}
 		if slices.Contains(fault.Kinds(), a.Note) {
 			f.Kind = a.Note
 		}
@@ -144,20 +145,20 @@ func (r *Run) faultIntervals(endUs int64) (all []result.WitnessFault) {
 }
 
 // locate moves a witness, which may be nil, to the run's clock, and adds the faults.
-func (r *Run) locate(w *result.Witness) *result.Witness {
+func (c inspection) locate(w *result.Witness) *result.Witness {
 	if w == nil {
 		return nil
 	}
 
-	w.Run = r.Number
+	w.Run = c.options.Run
 	for i := range w.Ops {
-		w.Ops[i].SentUs -= r.from.Microseconds()
-		w.Ops[i].DoneUs -= r.from.Microseconds()
+		w.Ops[i].SentUs -= c.Began.Microseconds()
+		w.Ops[i].DoneUs -= c.Began.Microseconds()
 	}
 
 	end := slices.MaxFunc(w.Ops, func(a, b result.WitnessOp) int { return cmp.Compare(a.DoneUs, b.DoneUs) }).DoneUs
 	between := make([]int, len(w.Ops)+1)
-	for _, f := range r.faultIntervals(end) {
+	for _, f := range c.faultIntervals(end) {
 		next := slices.IndexFunc(w.Ops, func(op result.WitnessOp) bool { return op.SentUs > f.ToUs })
 		during := slices.ContainsFunc(w.Ops, func(op result.WitnessOp) bool {
 			return f.FromUs <= op.DoneUs && op.SentUs <= f.ToUs
@@ -172,8 +173,8 @@ func (r *Run) locate(w *result.Witness) *result.Witness {
 }
 
 // named returns the lost writes that are listed as examples in the result.
-func (r *Run) named(examples []string) []string {
-	if scenario.Foreign(r.Scenario) {
+func (c *Checker) named(examples []string) []string {
+	if scenario.Foreign(c.options.Scenario) {
 		return examples[:min(len(examples), lossesNamed)]
 	}
 	return examples
