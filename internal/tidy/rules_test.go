@@ -16,6 +16,7 @@ func Rules(localPaths ...string) []Rule {
 		{Name: "random", Check: checkRandomness},
 		{Name: "globals", Check: checkGlobals},
 		{Name: "panics", Check: checkPanics},
+		{Name: "readonly", Check: checkReadOnly},
 		{Name: "nameable", Check: checkNameable},
 		{Name: "docs", Check: checkDocs},
 		{Name: "names", Check: checkNames},

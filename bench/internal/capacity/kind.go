@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
@@ -82,19 +83,19 @@ func (r *levels) Do(ctx context.Context) error {
 func (r *levels) Whole(time.Duration) bool { return false }
 
 // Record adds the levels of the run to its arm. It omits an unfinished run, unless it is the first.
-func (r *levels) Record(arm *experiment.Arm) {
+func (r *levels) Record(m *run.Measurement, arm *experiment.Arm) run.Notes {
 	runs := r.kind.arms[arm]
 	if len(r.points) == 0 || (!r.finished && len(runs.points) > 0) {
-		return
+		return run.Notes{}
 	}
 
-	host := r.Host.Between(r.Closed.From, r.Closed.To)
+	host := m.Host.Between(m.Closed.From, m.Closed.To)
 	for i := range r.points {
 		r.points[i].Disturbed = len(host.Foreign()) > 0
 	}
 
 	runs.points = append(runs.points, r.points)
-	runs.fastest = min(runs.fastest, r.fastest())
+	runs.fastest = min(runs.fastest, r.fastest(m.Ops))
 	r.kind.AddMeasured(host)
 	for _, p := range r.points {
 		if r.kind.Pairs == nil {
@@ -102,14 +103,16 @@ func (r *levels) Record(arm *experiment.Arm) {
 				experiment.ShortUs(int64(p.P50Us)))
 		}
 	}
+
+	return run.Notes{}
 }
 
 // fastest returns the minimum service time of the more common class of operations, reads or writes. It includes the
 // first requests of each turn, which meet no queue.
-func (r *levels) fastest() time.Duration {
+func (r *levels) fastest(ops observe.Ops) time.Duration {
 	fastest := loadgen.Forever
 	writes := r.Scenario.Load.ReadShare <= 0.5
-	for e := range r.Ops.All() {
+	for e := range ops.All() {
 		if e.Outcome == loadgen.OK && e.Kind.Writes() == writes {
 			fastest = min(fastest, e.Done-e.Intended)
 		}

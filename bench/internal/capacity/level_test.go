@@ -39,9 +39,9 @@ func TestArmPaysForItsBackgroundWork(t *testing.T) {
 		p := l.point(trace)
 		if p.PerS != want[0] || p.Background != want[1] || p.N != 2000 || math.Abs(p.P50Us-1000) > 2 ||
 			p.CPUUsPerOp != float64((time.Second+l.background).Microseconds())/2500 ||
-			p.GeneratorCPUUsPerOp != 100 || p.Unsent != 0.25 || len(l.Findings) > 0 {
+			p.GeneratorCPUUsPerOp != 100 || p.Unsent != 0.25 || len(l.Findings()) > 0 {
 			t.Errorf("with %v per CPU in the background: got %v and %v, want the rate and the share %v", background, p,
-				l.Findings, want)
+				l.Findings(), want)
 		}
 	}
 }
@@ -82,9 +82,9 @@ func TestFailedOperationsInvalidateALevel(t *testing.T) {
 	l, trace := oneClient(func(seq uint64) loadgen.Outcome {
 		return map[bool]loadgen.Outcome{true: loadgen.Failed, false: loadgen.OK}[seq%2 == 0]
 	})
-	if p := l.point(trace); p.PerS != 500 || p.Failed != 1000 || len(l.Findings) != 1 ||
-		l.Findings[0].Code != finding.NotAcknowledged || !l.Findings[0].Severity.Fails() {
-		t.Errorf("got %v and %v, want 500 ops/s and an invalid result", p, l.Findings)
+	if p := l.point(trace); p.PerS != 500 || p.Failed != 1000 || len(l.Findings()) != 1 ||
+		l.Findings()[0].Code != finding.NotAcknowledged || !l.Findings()[0].Severity.Fails() {
+		t.Errorf("got %v and %v, want 500 ops/s and an invalid result", p, l.Findings())
 	}
 }
 

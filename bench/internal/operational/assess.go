@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -30,14 +31,14 @@ func (c *record) covers(t time.Duration) bool {
 }
 
 // Record summarizes the operational scenario of a run, and reports findings that invalidate it.
-func (r *courseRun) Record(a *experiment.Arm) {
+func (r *courseRun) Record(m *run.Measurement, a *experiment.Arm) (notes run.Notes) {
 	c := r.course
 	if c == nil {
-		return
+		return notes
 	}
 
-	o := observe.NewRecords(r.Ops, r.Events, r.Baseline).Around(c.segments[0].from, r.To)
-	gaps := leaderless(o, r.Actions, c.segments[0].from, c.end)
+	o := observe.NewRecords(m.Ops, m.Events, r.Baseline).Around(c.segments[0].from, m.To)
+	gaps := leaderless(o, m.Actions, c.segments[0].from, c.end)
 	course := result.Course{
 		Kind:       c.kind,
 		Run:        r.Number,
@@ -49,9 +50,10 @@ func (r *courseRun) Record(a *experiment.Arm) {
 	}
 
 	for _, s := range c.segments {
-		segment, findings := segmentOf(o, s, a.Clock, r.Host)
+		segment, findings := segmentOf(o, s, a.Clock, m.Host)
 		course.Segments = append(course.Segments, segment)
-		r.Findings = append(r.Findings, observe.In(r.Number, finding.Values{finding.At: "segment " + s.name}, findings...)...)
+		at := finding.Values{finding.At: "segment " + s.name}
+		notes.Findings = append(notes.Findings, observe.In(r.Number, at, findings...)...)
 	}
 
 	slices.SortStableFunc(course.Segments, func(x, y result.Segment) int { return cmp.Compare(x.FromUs, y.FromUs) })
@@ -67,13 +69,14 @@ func (r *courseRun) Record(a *experiment.Arm) {
 
 	if c.catchUp != nil {
 		course.CatchUp = catchUpOf(o, c.catchUp, c.end, a.Clock)
-		r.judgeCatchUp(course.CatchUp)
+		r.judgeCatchUp(&notes, course.CatchUp)
 	}
 	if c.kind == scenario.CourseRestart {
 		course.Restarts = c.restartResults(a.Clock)
-		r.judgeRestarts(course.Restarts)
+		r.judgeRestarts(&notes, course.Restarts)
 	}
 	r.kind.courses[a] = append(r.kind.courses[a], course)
+	return notes
 }
 
 // segmentOf summarizes a segment. A control segment, in which no step runs, must meet the validity conditions of a
@@ -308,17 +311,17 @@ func catchUpOf(o observe.Observations, c *catchUpRecord, end time.Duration, arm 
 }
 
 // judgeCatchUp checks that the follower caught up, and that it did so from a snapshot.
-func (r *courseRun) judgeCatchUp(u *result.CatchUp) {
+func (r *courseRun) judgeCatchUp(notes *run.Notes, u *result.CatchUp) {
 	if u.CaughtUpUs < 0 {
-		r.Report(finding.CatchUpIncomplete, nil)
+		notes.Report(finding.CatchUpIncomplete, r.Number, nil)
 	}
 	if want := int64(r.Scenario.Course.Backlog.Entries); u.Behind < want {
-		r.Report(finding.BacklogShort, finding.Values{"entries": u.Behind, "expected": want})
+		notes.Report(finding.BacklogShort, r.Number, finding.Values{"entries": u.Behind, "expected": want})
 	}
 	if u.LogFirst < u.AppliedAtStop {
-		r.Report(finding.SnapshotNotNeeded, finding.Values{"applied": u.AppliedAtStop, "first": u.LogFirst})
+		notes.Report(finding.SnapshotNotNeeded, r.Number, finding.Values{"applied": u.AppliedAtStop, "first": u.LogFirst})
 	}
 	if u.Snapshots == 0 {
-		r.Report(finding.SnapshotNotInstalled, nil)
+		notes.Report(finding.SnapshotNotInstalled, r.Number, nil)
 	}
 }

@@ -74,8 +74,9 @@ func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 	s := scenario.Scenario{Course: &scenario.Course{Backlog: scenario.Backlog{Entries: 1000}}}
 	r := &courseRun{Run: &run.Run{Number: 2, Scenario: s}}
 	validCatchUp := result.CatchUp{Behind: 1000, AppliedAtStop: 50, LogFirst: 900, CaughtUpUs: 7, Snapshots: 1}
-	if r.judgeCatchUp(&validCatchUp); len(r.Findings) != 0 {
-		t.Errorf("valid catch-up: got findings %q, want none", r.Findings)
+	var notes run.Notes
+	if r.judgeCatchUp(&notes, &validCatchUp); len(notes.Findings) != 0 {
+		t.Errorf("valid catch-up: got findings %q, want none", notes.Findings)
 	}
 	for wantText, violate := range map[string]func(*result.CatchUp){
 		"did not catch up": func(u *result.CatchUp) { u.CaughtUpUs = -1 },
@@ -85,9 +86,9 @@ func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 	} {
 		invalidCatchUp := validCatchUp
 		violate(&invalidCatchUp)
-		r.Findings = nil
-		r.judgeCatchUp(&invalidCatchUp)
-		if got := r.Findings; benchtest.Count(got, result.SeverityInvalid) != 1 ||
+		notes.Findings = nil
+		r.judgeCatchUp(&notes, &invalidCatchUp)
+		if got := notes.Findings; benchtest.Count(got, result.SeverityInvalid) != 1 ||
 			!strings.Contains(got[0].String(), wantText) {
 			t.Errorf("got findings %q, want one finding of severity invalid that contains %q", got, wantText)
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
@@ -55,8 +56,7 @@ func (r *courseRun) restartOnce(ctx context.Context, node uint64, number int) er
 		if err != nil {
 			return err
 		}
-		r.Actions = append(r.Actions,
-			observe.Action{At: gone, Node: node, Kind: result.EventKill, Note: "started again at once"})
+		r.AddAction(observe.Action{At: gone, Node: node, Kind: result.EventKill, Note: "started again at once"})
 		record.start = r.Clock.Now()
 		r.RecordAction(result.EventRestart, node, "")
 
@@ -127,13 +127,13 @@ func (c *record) restartResults(arm observe.Clock) []result.Restart {
 }
 
 // judgeRestarts checks that all restarts were done, with logs of the planned length.
-func (r *courseRun) judgeRestarts(restarts []result.Restart) {
+func (r *courseRun) judgeRestarts(notes *run.Notes, restarts []result.Restart) {
 	if want := r.Scenario.Course.Restarts; len(restarts) < want {
-		r.Report(finding.RestartsIncomplete, finding.Values{"done": len(restarts), "restarts": want})
+		notes.Report(finding.RestartsIncomplete, r.Number, finding.Values{"done": len(restarts), "restarts": want})
 	}
 	for i, x := range restarts {
 		if want := int64(r.Scenario.Course.Backlog.Entries); x.Entries < want && r.Scenario.Raft.SnapshotLogBytes == -1 {
-			r.Report(finding.BacklogShort,
+			notes.Report(finding.BacklogShort, r.Number,
 				finding.Values{finding.At: fmt.Sprintf("restart %d", i+1), "entries": x.Entries, "expected": want})
 		}
 	}
@@ -155,7 +155,7 @@ func (r *courseRun) runSnapshot(ctx context.Context) error {
 	err = r.step(ctx, stepStop, fmt.Sprintf("kill follower %d", c.node), nodes, func(ctx context.Context) error {
 		c.appliedAtStop = appliedBy(r.Look(ctx), c.node)
 		_, gone, err := r.Cluster.Faults().Kill(ctx, c.node)
-		r.Actions = append(r.Actions, observe.Action{
+		r.AddAction(observe.Action{
 			At:   gone,
 			Node: c.node,
 			Kind: result.EventKill,

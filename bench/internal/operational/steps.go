@@ -88,7 +88,7 @@ type backlogRecord struct {
 func (r *courseRun) runCourse(ctx context.Context) error {
 	r.course = &record{kind: r.Scenario.Course.Kind}
 	r.course.segments = append(r.course.segments,
-		segmentRecord{name: segmentBefore, from: r.SteadyFrom, to: r.SteadyTo, control: true})
+		segmentRecord{name: segmentBefore, from: r.Steady().From, to: r.Steady().To, control: true})
 	var err error
 	switch r.course.kind {
 	case scenario.CourseMembers, scenario.CourseRestart:

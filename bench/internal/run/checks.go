@@ -33,8 +33,8 @@ func (r *Run) subject() audit.Subject {
 	return audit.Subject{
 		Cluster:   r.Cluster,
 		Target:    r.Target,
-		Began:     r.from,
-		Actions:   r.Actions,
+		Began:     r.observed.From,
+		Actions:   r.observed.Actions,
 		Evictions: r.evictions,
 	}
 }
@@ -42,14 +42,14 @@ func (r *Run) subject() audit.Subject {
 // watchEvictions counts the keys that the servers evict. stop reports them.
 func (r *Run) watchEvictions(ctx context.Context) (stop func()) {
 	r.evictions = r.Cluster.WatchEvictions(ctx)
-	return func() { r.Findings = append(r.Findings, r.evictions.Stop(ctx, r.Number)...) }
+	return func() { r.AddFindings(r.evictions.Stop(ctx, r.Number)...) }
 }
 
 // checkSafety runs the final checks. The nodes' data is kept unless the run passes them.
 func (r *Run) checkSafety(ctx context.Context) error {
 	r.Progress.Phase("check", 0, 0)
 	err := r.checker.Check(ctx, r.subject())
-	if err == nil && !slices.ContainsFunc(r.Findings, experiment.Unsafe) {
+	if err == nil && !slices.ContainsFunc(r.Findings(), experiment.Unsafe) {
 		r.Cluster.MarkDisposable()
 	}
 	return err

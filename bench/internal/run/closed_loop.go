@@ -1,13 +1,11 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -57,17 +55,12 @@ func (r *Run) measureClosed(measure func() error) error {
 		r.earlierWire = before
 	}
 	defer r.live.Measure()()
-	r.Closed.From = r.Clock.Now()
+	r.observed.Closed.From = r.Clock.Now()
 	err = measure()
-	r.Closed.To = r.Clock.Now()
+	r.observed.Closed.To = r.Clock.Now()
 	after, labErr := r.Cluster.ReadLab()
 	r.steadyWire = after.Sub(before)
 	return errors.Join(err, labErr)
-}
-
-// faultFree returns the measured time under load: the steady phase, or the levels of a closed loop.
-func (r *Run) faultFree() hostwatch.Span {
-	return cmp.Or(r.Closed, hostwatch.Span{From: r.SteadyFrom, To: r.SteadyTo})
 }
 
 // Participant returns the run's place in a round that is measured in slices, or nil for a whole run.

@@ -36,7 +36,9 @@ func (r *Run) judgeDiskSpace() {
 		return
 	}
 
-	rejected := slices.ContainsFunc(r.Events, func(e observe.Event) bool { return e.Event.Kind == replica.EventDiskFull })
+	rejected := slices.ContainsFunc(r.observed.Events, func(e observe.Event) bool {
+		return e.Event.Kind == replica.EventDiskFull
+	})
 	if disk.Low || (rejected && disk.FreeBytes < nearReserves*disk.ReserveBytes) {
 		r.Report(finding.DiskFull,
 			finding.Values{"free_mb": float64(disk.FreeBytes) / 1e6, "reserve_mb": float64(disk.ReserveBytes) / 1e6})

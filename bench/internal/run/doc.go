@@ -1,11 +1,33 @@
 // Package run provides the common parts of experiments on multi-process clusters: a fresh cluster per run, the client
-// load, fault injection, the final safety checks, and the recording of results.
+// load, and the recording of results. Each kind of experiment supplies a [Procedure]. If a run fails, its partial
+// results are recorded.
 //
-//	Clusters ──a run──► start ──► ready ──► Procedure.Do ──► collect events ──► check writes, histories, logs
-//	                                            │
-//	           UnderLoad: warm-up │ steady │ experiment steps │ drain       under one continuous load
+//	sut.Start ──► Run: Procedure.Do ──► audit.Checker ──► Measurement ──► record, Procedure.Record
+//	                       │
+//	  UnderLoad: warm-up │ steady │ experiment steps │ drain       under one continuous load
 //
 // In interleaved slices, the warm-up and the steady phase run in turns with other arms instead; see slicedLoad.
 //
-// Each kind of experiment supplies a [Procedure]. If a run fails, its partial results are recorded.
+// # Clocks
+//
+//   - The host's clock is monotonic, and shared by all processes of a host. A [Run] uses only this clock.
+//   - The run's clock is the host's, except for an open loop in slices. There it is the stitched clock, which omits the
+//     time between the slices. [Measurement] says which of the two each of its fields uses.
+//   - The arm's clock starts at 0, and joins the runs of an arm. The result's timeline, events and operations use it;
+//     see [observe.Clock].
+//
+// # From one operation to summary.json
+//
+// This is the path of an open loop's steady phase. A closed loop and a saturation search compute their latencies from
+// the traces in their own packages.
+//
+//  1. The generator passes the completed operation to the run's trace (newGenerator). Its response time is Done minus
+//     Intended. The other recorders serve the live page, the series and the waits of a run, and not the summary.
+//  2. When the load has ended, endLoad makes the trace, without the preload, the run's Ops.
+//  3. finish returns the Measurement. In slices, stitched first drops each operation that was due outside the warm-up
+//     and the slices, and shifts all times of each other operation by the same amount.
+//  4. Unless the run is repeated, recordSteady passes the operations that were due in [SteadyFrom, SteadyTo) to the
+//     arm's [observe.Steady]. It pools all runs in two sets of histograms: of all time, and of the undisturbed time.
+//  5. [Clusters.Summarise] takes the quantiles from one set; see [observe.Steady.Quotable]. Package bench writes them
+//     as steady.response_us of the arm. The sample in ops.csv.gz and the timeline are not inputs of the summary.
 package run

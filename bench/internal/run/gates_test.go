@@ -77,7 +77,7 @@ func (condition validityCondition) findings() []result.Finding {
 		condition.modifyRun(r)
 	}
 	r.judgeEvents()
-	c.records[arm].runs, arm.Findings = 1, r.Findings
+	c.records[arm].runs, arm.Findings = 1, r.Findings()
 	ops := observe.OpsOf(benchtest.Ops(0, 4000*ms, condition.modifyOp))
 	c.records[arm].steady.Add(1, observe.SteadyPhase{Ops: ops, To: 4000 * ms, Self: &condition.processHealth})
 	return validity.Judge(c.Summarise(arm, &result.Arm{}), validity.Conditions{Scenario: arm.Scenario})
@@ -150,8 +150,8 @@ func TestDroppedNodeEventsInvalidateRun(t *testing.T) {
 	r.noteDropped([]sut.NodeStatus{{Node: 1}, {Node: 2, DroppedEvents: 4}})
 	r.noteDropped([]sut.NodeStatus{{Node: 1}, {Node: 2, DroppedEvents: 1}}) // the node restarted
 	r.judgeEvents()
-	if want := "run 3: node 2 dropped 4 of its events"; len(r.Findings) != 1 ||
-		!strings.HasPrefix(r.Findings[0].Line(), want) {
-		t.Errorf("got %q, want only %q", r.Findings, want)
+	if want := "run 3: node 2 dropped 4 of its events"; len(r.Findings()) != 1 ||
+		!strings.HasPrefix(r.Findings()[0].Line(), want) {
+		t.Errorf("got %q, want only %q", r.Findings(), want)
 	}
 }

@@ -23,7 +23,8 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 	invalid := func(why string) {
 		r.Report(finding.WireLate, finding.Values{"late_ms": p99 / 1000, "limit_ms": limitUs / 1000, finding.Detail: why})
 	}
-	waited := observe.WaitedUs(r.Ops, r.faultFree().From, r.faultFree().To)
+	m := r.observing()
+	waited := observe.WaitedUs(m.Ops, m.faultFree().From, m.faultFree().To)
 	switch {
 	case finding.Material(2*late(.5), rttUs): // this lowers the throughput of a window, however long the latency is
 		invalid("the typical round trip was longer than configured")
@@ -44,7 +45,7 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 		case q == .5:
 			invalid(fmt.Sprintf("they can explain %.1f ms of the median response time of %.1f ms", added/1000, response/1000))
 		default:
-			r.inflated = append(r.inflated, result.NewFinding(finding.WireInflated, r.Number, finding.Values{
+			m.inflated = append(m.inflated, result.NewFinding(finding.WireInflated, r.Number, finding.Values{
 				"added_us":    added,
 				"quantile":    fmt.Sprintf("p%.0f", 100*q),
 				"response_us": response,

@@ -48,8 +48,10 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 	} {
 		random := rand.New(rand.NewPCG(1, 2))
 		var packets, punctual []float64
-		r := &Run{Scenario: scenario.Default(), Number: 1, SteadyTo: 10_000 * ms}
-		r.Ops = observe.OpsOf(benchtest.Ops(0, r.SteadyTo, func(e *loadgen.Entry) {
+		r := &Run{Scenario: scenario.Default(), Number: 1}
+		m := r.observing()
+		m.SteadyTo = 10_000 * ms
+		m.Ops = observe.OpsOf(benchtest.Ops(0, m.SteadyTo, func(e *loadgen.Entry) {
 			took := 11 * ms
 			if c.tail == 0 { // a queue
 				took = time.Second
@@ -74,18 +76,18 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 		late := func(q float64) float64 { return stats.Quantile(packets, q) }
 		r.judgeLateness(late, cmp.Or(c.rttUs, 10_000))
 		var got result.FindingCode
-		if len(r.Findings) > 0 {
-			got = r.Findings[0].Code
+		if len(r.Findings()) > 0 {
+			got = r.Findings()[0].Code
 		}
 		steady := observe.NewSteady()
-		steady.Add(1, observe.SteadyPhase{Ops: r.Ops, To: r.SteadyTo})
-		steady.Amend(0, r.inflated)
+		steady.Add(1, observe.SteadyPhase{Ops: m.Ops, To: m.SteadyTo})
+		steady.Amend(0, m.inflated)
 		sum, _ := steady.Summary()
 		if got != c.want || sum.Inflated != c.inflated || steady.Runs[0].Inflated != c.inflated {
 			t.Errorf("%s: got finding %q and inflated quantile %q, want %q and %q", c.name, got, sum.Inflated, c.want,
 				c.inflated)
 		}
-		waited := observe.WaitedUs(r.Ops, 0, r.SteadyTo)
+		waited := observe.WaitedUs(m.Ops, 0, m.SteadyTo)
 		for _, q := range []float64{.5, .9, .95, .99} {
 			added := waited(q) - stats.Quantile(punctual, q)
 			if bound := addedMax(waited, q, late, 2); bound < added {
@@ -96,12 +98,13 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 }
 
 func TestRunWhoseRepliesAreAllLateReportsItsCommitRate(t *testing.T) {
-	r := &Run{SteadyTo: 2000 * ms}
-	r.Ops = observe.OpsOf(benchtest.Ops(0, r.SteadyTo, func(e *loadgen.Entry) { e.Outcome = loadgen.Unknown }))
+	m := &Measurement{SteadyTo: 2000 * ms}
+	m.Ops = observe.OpsOf(benchtest.Ops(0, m.SteadyTo, func(e *loadgen.Entry) { e.Outcome = loadgen.Unknown }))
+	m.steady = m.Ops.Stats(0, m.SteadyTo)
 	before := wireReading{at: time.Second, leader: 1, commit: 30}
-	r.committedPerS = commitRate(before, wireReading{at: 3 * time.Second, leader: 1, commit: 600})
+	m.committedPerS = commitRate(before, wireReading{at: 3 * time.Second, leader: 1, commit: 600})
 	const want = "committed 285/s, acknowledged in time 0/s"
-	if got := r.steadySummary(result.SteadyRun{}); got[:min(len(got), len(want))] != want {
+	if got := m.steadySummary(result.SteadyRun{}); got[:min(len(got), len(want))] != want {
 		t.Errorf("got %q, want the prefix %q", got, want)
 	}
 	if got := commitRate(wireReading{}, before); got != 0 {
@@ -110,12 +113,13 @@ func TestRunWhoseRepliesAreAllLateReportsItsCommitRate(t *testing.T) {
 }
 
 func TestProgressLineQuotesTheRecordedLatencies(t *testing.T) {
-	r := &Run{SteadyTo: 1000 * ms}
-	r.Ops = observe.OpsOf(benchtest.Ops(0, r.SteadyTo, func(e *loadgen.Entry) { e.Done += 3 * ms }))
+	m := &Measurement{SteadyTo: 1000 * ms}
+	m.Ops = observe.OpsOf(benchtest.Ops(0, m.SteadyTo, func(e *loadgen.Entry) { e.Done += 3 * ms }))
+	m.steady = m.Ops.Stats(0, m.SteadyTo)
 	recorded := result.SteadyRun{ResponseUs: result.Quantiles{P99: new(2900.0)}, Whole: &result.RunLatencies{}}
 
 	const want = "p99 2.9ms (undisturbed time)"
-	if got := r.steadySummary(recorded); !strings.HasSuffix(got, want) {
+	if got := m.steadySummary(recorded); !strings.HasSuffix(got, want) {
 		t.Errorf("got %q, want the suffix %q", got, want)
 	}
 }

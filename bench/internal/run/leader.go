@@ -16,15 +16,15 @@ import (
 // leaders returns the nodes that led during the measurement, in order, from the polled statuses and from the events
 // between them.
 func (r *Run) leaders() []uint64 {
-	from := r.SteadyFrom
-	to := r.SteadyTo
+	from := r.observed.SteadyFrom
+	to := r.observed.SteadyTo
 	if to == 0 {
 		from = r.readyAt
 		to = r.Clock.Now()
 	}
 	nodes := []uint64{r.firstLeader}
-	for i := range r.Events {
-		if e := &r.Events[i]; e.Event.Kind == replica.EventLeader && e.At >= from && e.At < to {
+	for i := range r.observed.Events {
+		if e := &r.observed.Events[i]; e.Event.Kind == replica.EventLeader && e.At >= from && e.At < to {
 			nodes = append(nodes, e.Node)
 		}
 	}
@@ -34,7 +34,7 @@ func (r *Run) leaders() []uint64 {
 // quorumRTTUs returns the shortest round trip from a leader of the run to its quorum, or else that of the slowest link.
 func (r *Run) quorumRTTUs(slowestUs float64) float64 {
 	us := slowestUs
-	for _, node := range r.led {
+	for _, node := range r.observed.led {
 		if trip := scenario.QuorumTrip(r.Scenario, int(node)); trip > 0 || len(r.Scenario.Links) > 0 {
 			us = min(us, float64(trip.Nanoseconds())/1000)
 		}
@@ -43,12 +43,12 @@ func (r *Run) quorumRTTUs(slowestUs float64) float64 {
 }
 
 // recordLeaders adds the leaders of a run, if they are known.
-func (a *record) recordLeaders(r *Run) {
-	if len(r.led) > 0 {
-		trip := scenario.QuorumTrip(a.Scenario, int(r.led[0]))
+func (a *record) recordLeaders(m *Measurement) {
+	if len(m.led) > 0 {
+		trip := scenario.QuorumTrip(a.Scenario, int(m.led[0]))
 		a.leaders = append(a.leaders, result.RunLeader{
-			Run:         r.Number,
-			Nodes:       r.led,
+			Run:         m.Number,
+			Nodes:       m.led,
 			QuorumRTTUs: float64(trip.Nanoseconds()) / 1000,
 		})
 	}

@@ -40,7 +40,7 @@ func TestLeaderThatVariesOnUnequalLinksIsReported(t *testing.T) {
 		clusters := NewClusters(e, nil)
 		for i, runs := range c.arms {
 			for _, led := range runs {
-				clusters.records[e.Arms[i]].recordLeaders(&Run{led: led})
+				clusters.records[e.Arms[i]].recordLeaders(&Measurement{led: led})
 			}
 		}
 		if got := clusters.judgeLeaders(e.Arms[0]); (len(got) > 0) != c.want {
@@ -51,7 +51,8 @@ func TestLeaderThatVariesOnUnequalLinksIsReported(t *testing.T) {
 
 func TestLeadersAreThoseOfTheSteadyPhase(t *testing.T) {
 	elected := replica.Event{Kind: replica.EventLeader}
-	r := &Run{SteadyFrom: 10 * ms, SteadyTo: 20 * ms, firstLeader: 1, lastLeader: 1, Events: []observe.Event{
+	r := &Run{firstLeader: 1, lastLeader: 1}
+	r.observed = Measurement{SteadyFrom: 10 * ms, SteadyTo: 20 * ms, Events: []observe.Event{
 		{At: 5 * ms, Node: 2, Event: elected}, {At: 12 * ms, Node: 3, Event: elected},
 		{At: 15 * ms, Node: 1, Event: elected}, {At: 25 * ms, Node: 2, Event: elected},
 	}}
@@ -66,7 +67,7 @@ func TestLatenessIsComparedWithTheQuorumRoundTrip(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, led := range map[float64][]uint64{2000: {3, 1}, 80_000: nil} {
-		if got := (&Run{Scenario: s, led: led}).quorumRTTUs(80_000); got != want {
+		if got := (&Run{Scenario: s, observed: Measurement{led: led}}).quorumRTTUs(80_000); got != want {
 			t.Errorf("leaders %v: got %v µs, want %v µs", led, got, want)
 		}
 	}

@@ -85,7 +85,7 @@ func (c *corruptingProcedure) Do(ctx context.Context) error {
 	return faults.Restart(ctx, node)
 }
 
-func (*corruptingProcedure) Record(*experiment.Arm) {}
+func (*corruptingProcedure) Record(*Measurement, *experiment.Arm) Notes { return Notes{} }
 
 func (*corruptingProcedure) Whole(time.Duration) bool { return false }
 
@@ -113,8 +113,8 @@ func TestDivergentLogIsReportedAsSafetyViolation(t *testing.T) {
 
 	safety := r.checker.Outcome().Safety
 	if want := fmt.Sprintf("from %d to %[1]d", p.corruptedIndex); safety.Logs != "violation" ||
-		!strings.Contains(benchtest.Text(r.Findings), want) {
-		t.Errorf("got safety result %+v and findings %q, want a log violation that contains %q", safety, r.Findings, want)
+		!strings.Contains(benchtest.Text(r.Findings()), want) {
+		t.Errorf("got safety result %+v and findings %q, want a log violation that contains %q", safety, r.Findings(), want)
 	}
 	if safety.Lost != 0 || safety.Linearizable != "ok" || safety.LogEntries < 50 {
 		t.Errorf("got %+v, want no lost writes, a linearizable history and at least 50 compared entries", safety)

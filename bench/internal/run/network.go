@@ -25,12 +25,12 @@ func (r *Run) judgeNetwork(n result.Network) {
 // steadyElections returns the length of the steady phase and the number of elections in it, which are all spurious.
 func (r *Run) steadyElections() (time.Duration, int) {
 	n := 0
-	spans := []hostwatch.Span{r.faultFree()}
+	spans := []hostwatch.Span{r.observed.faultFree()}
 	if r.sliced != nil {
 		spans = r.sliced.slices
 	}
-	for i := range r.Events {
-		e := &r.Events[i]
+	for i := range r.observed.Events {
+		e := &r.observed.Events[i]
 		during := func(s hostwatch.Span) bool { return e.At >= s.From && e.At < s.To }
 		if e.Event.Kind == replica.EventLeader && slices.ContainsFunc(spans, during) {
 			n++
@@ -52,7 +52,7 @@ func (r *Run) noteNetwork() error {
 		n.CalmElections = elections
 	}
 
-	r.network = n
+	r.observed.network = n
 	r.judgeNetwork(*n)
 	return nil
 }

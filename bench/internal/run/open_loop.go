@@ -62,36 +62,18 @@ func (r *Run) endLoad() {
 	}
 
 	r.Progress.Load(nil)
-	r.To = r.Clock.Now()
-	r.Phases.End(r.To)
-	r.Ops = observe.Ops(r.trace.Between).WithoutPreload()
-	r.Errors = append(r.Errors, r.trace.Reasons(0, loadgen.Forever))
-	r.steadyErrors = append(r.steadyErrors, r.trace.Reasons(r.SteadyFrom, r.SteadyTo))
+	r.EndPhase()
+	r.CountErrors(r.trace)
 
-	if r.SteadyTo > 0 && (len(r.Scenario.Faults) > 0 || r.Scenario.Course != nil) {
-		if n := r.Ops.Stats(r.SteadyTo, r.To).Limited; n > 0 {
+	m := r.observing()
+	m.Ops = observe.Ops(r.trace.Between).WithoutPreload()
+	m.steadyErrors = append(m.steadyErrors, r.trace.Reasons(m.SteadyFrom, m.SteadyTo))
+
+	if m.SteadyTo > 0 && (len(r.Scenario.Faults) > 0 || r.Scenario.Course != nil) {
+		if n := m.Ops.Stats(m.SteadyTo, m.To).Limited; n > 0 {
 			r.Report(finding.ClientLimit, finding.Values{"operations": n, finding.At: "after the steady phase"})
 		}
 	}
-}
-
-// steady returns the statistics of the steady phase, once the load has ended.
-func (r *Run) steady() loadgen.Stats {
-	if r.Ops == nil {
-		return loadgen.Stats{}
-	}
-	if r.steadyStats == nil {
-		r.steadyStats = new(r.Ops.Stats(r.SteadyFrom, r.SteadyTo))
-	}
-	return *r.steadyStats
-}
-
-// self returns the statistics of the generator's process since the warm-up, or nil until the load has ended.
-func (r *Run) self() *loadgen.Self {
-	if r.generator == nil {
-		return nil
-	}
-	return r.generator.Self()
 }
 
 // measure steps through the phases while the load runs.
@@ -116,7 +98,7 @@ func (r *Run) measure(ctx context.Context, then func(context.Context) error) (er
 	}
 
 	r.Begin(observe.PhaseSteady)
-	r.SteadyFrom = r.Clock.Now()
+	r.observed.SteadyFrom = r.Clock.Now()
 	r.startSeries(ctx)
 	defer r.maintain(ctx)()
 
@@ -125,8 +107,8 @@ func (r *Run) measure(ctx context.Context, then func(context.Context) error) (er
 		return err
 	}
 
-	err = await.Pause(ctx, time.Duration(r.Scenario.Steady)-(r.Clock.Now()-r.SteadyFrom))
-	r.SteadyTo = r.Clock.Now()
+	err = await.Pause(ctx, time.Duration(r.Scenario.Steady)-(r.Clock.Now()-r.observed.SteadyFrom))
+	r.observed.SteadyTo = r.Clock.Now()
 	if err != nil {
 		return err
 	}
@@ -153,12 +135,12 @@ func (r *Run) prepareTrials() bool {
 		return false
 	}
 
-	r.Baseline = observe.BaselineOf(r.trace.Between, r.SteadyFrom, r.SteadyTo)
+	r.Baseline = observe.BaselineOf(r.trace.Between, r.observed.SteadyFrom, r.observed.SteadyTo)
 	r.Baseline.Accepted = time.Duration(r.Scenario.Trial.RecoveredP99)
 	if r.Repeatable {
-		r.abandoned = r.reasonsToRepeat()
+		r.observed.abandoned = new(r.snapshot()).reasonsToRepeat()
 	}
-	return len(r.abandoned) == 0 // otherwise, the run will be repeated
+	return len(r.observed.abandoned) == 0 // otherwise, the run will be repeated
 }
 
 // counters are read before and after the steady phase.
@@ -183,10 +165,10 @@ func (r *Run) endSteady(ctx context.Context, before counters, settle time.Durati
 	r.firstLeader = before.wire.leader
 	r.lastLeader = after.wire.leader
 	r.judgeLimits(before.limits, after.limits)
-	r.noteWire(before.wire, after.wire)
+	r.observed.wire = costBetween(before.wire, after.wire, r.Scenario.Nodes)
 
 	if r.sliced == nil { // slices have pauses, and end if a reply is late
-		r.committedPerS = commitRate(before.wire, after.wire)
+		r.observed.committedPerS = commitRate(before.wire, after.wire)
 	}
 
 	r.Begin(observe.PhaseSettle)
@@ -201,13 +183,13 @@ func (r *Run) endSteady(ctx context.Context, before counters, settle time.Durati
 	if r.sliced != nil { // a lead-in does not count, because its cluster is cold
 		sample = sample.During(r.sliced.slices)
 	}
-	r.Stages.TakeSteady(sample, r.Number, before.wire.commit, after.wire.commit)
+	r.observed.stages.TakeSteady(sample, r.Number, before.wire.commit, after.wire.commit)
 	return nil
 }
 
 // judgeLimits invalidates the run if the CPU quota throttled its steady phase.
 func (r *Run) judgeLimits(before, after hostinfo.Limits) {
-	r.Findings = append(r.Findings, after.Exhausted(before, r.Number)...)
+	r.AddFindings(after.Exhausted(before, r.Number)...)
 }
 
 // settleMin is the wait for the steady phase's last operations to complete, before the baseline is computed.

@@ -49,7 +49,7 @@ func TestPreloadReachesOnlyTheHistory(t *testing.T) {
 		if !r.Recent.ServedSince(start + time.Second/2) {
 			t.Error("got no service in the second half of the load, want the reads to count")
 		}
-		if got, want := r.Ops.Stats(0, r.To).OK, r.generator.Counters().OK; got != want {
+		if got, want := r.observed.Ops.Stats(0, r.observed.To).OK, r.generator.Counters().OK; got != want {
 			t.Errorf("got %d measured operations, want the %d reads", got, want)
 		}
 

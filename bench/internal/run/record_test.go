@@ -22,19 +22,19 @@ func TestLoadStepsAreSummarizedSeparately(t *testing.T) {
 		t.Fatal(err)
 	}
 	armRecord := newRecord(experiment.NewArm(scenario.Arm{Name: "a", Scenario: s}))
-	r := &Run{Scenario: s, Number: 2, SteadyTo: 4000 * ms}
-	r.window.SetWindow(0, 4000*ms)
-	r.Ops = observe.OpsOf(benchtest.Ops(0, 4000*ms, func(e *loadgen.Entry) {
+	m := &Measurement{Scenario: s, Number: 2, SteadyTo: 4000 * ms}
+	m.window.To = 4000 * ms
+	m.Ops = observe.OpsOf(benchtest.Ops(0, 4000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms {
 			e.Done += 50 * ms
 		}
 	}))
-	armRecord.recordSteps(r)
+	armRecord.recordSteps(m)
 	if len(armRecord.steps) != 2 || armRecord.steps[0].Run != 2 || armRecord.steps[1].ResponseUs.N != 3000 ||
 		*armRecord.steps[0].ResponseUs.P50 >= 50_000 || *armRecord.steps[1].ResponseUs.P50 < 50_000 {
 		t.Errorf("got steps %+v, want a fast step of 1000 operations and a slow step of 3000", armRecord.steps)
 	}
-	armRecord.steady.Add(2, observe.SteadyPhase{Ops: r.Ops, To: 4000 * ms})
+	armRecord.steady.Add(2, observe.SteadyPhase{Ops: m.Ops, To: 4000 * ms})
 	_, findings := armRecord.steady.Summary()
 	if text := benchtest.Text(findings); strings.Contains(text, "not steady") {
 		t.Errorf("got findings %q, want no latency drift finding for a stepped load", text)

@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/loadgen"
@@ -51,7 +52,8 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		arm := experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()})
 		e := &experiment.Experiment{Arms: []*experiment.Arm{arm}, RepeatsLeft: c.repeatsLeft}
 		e.Progress = experiment.StartProgress(nil, time.Second, 1)
-		r := &Run{Number: 3, To: c.length, SteadyTo: 4000 * ms, Ops: observe.OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp))}
+		r := New(scenario.Scenario{}, 3, clock.New(), e.Progress)
+		r.observed = Measurement{To: c.length, SteadyTo: 4000 * ms, Ops: observe.OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp))}
 		r.paired = c.paired
 		if r.Host = new(hostwatch.Meter); c.hostBusy {
 			r.Host.Add(hostwatch.Sample{Span: hostwatch.Span{To: 4 * time.Second}, Others: 0.5})
@@ -59,7 +61,7 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		for _, code := range c.findingCodes {
 			r.Report(code, nil)
 		}
-		got := NewClusters(e, nil).again(arm, r, nil)
+		got := NewClusters(e, nil).again(arm, r.finish(), nil)
 		e.Progress.Stop()
 		if got != c.wantRepeat || got != (e.RepeatsLeft < c.repeatsLeft) || got != (len(arm.Findings) == 1) {
 			t.Errorf("%s: got repeat = %v, %d repeats remaining and findings %q; want repeat = %v, with one finding per repeat",

@@ -5,9 +5,9 @@ package run
 const serviceKeys = "raftmark:"
 
 // keysNote describes the prefix of the keys that remain on a service.
-func (r *Run) keysNote() string {
-	if r.keys == "" {
+func (m *Measurement) keysNote() string {
+	if m.keys == "" {
 		return ""
 	}
-	return "; its keys begin with " + r.keys
+	return "; its keys begin with " + m.keys
 }

@@ -1,16 +1,13 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
@@ -29,29 +26,23 @@ const (
 //
 //	turn:  lead-in │ slice │ extension, while there is a backlog │ lead-out, until the slice's operations are complete
 //
-// The operations that are due in the slice and its extension are counted, however late their replies.
+// The operations that are due in the slice and its extension are counted, however late their replies. The trace holds
+// all operations, and [Measurement.stitched] removes the others when the run has ended.
 type slicedLoad struct {
 	*Run
 	resume    func()
 	startLoad func()
 	ended     chan error
 
-	ready   time.Duration  // when the cluster began to wait for its first turn
-	warmup  hostwatch.Span // from the start of the first turn, including any preload
-	slices  []hostwatch.Span
+	turnTimes
 	loaded  time.Duration // the length of all turns after the warm-up
 	before  counters
 	traffic wireCost // of the sampled turns
-
-	// Set by stitch. The evidence about the host keeps the host's clock.
-	kept         observe.Stitch
-	host         hostwatch.Window
-	interference hostwatch.Interference
 }
 
 // inSlices applies the warm-up and the steady phase in turns with the other arms of the round.
 func (r *Run) inSlices(ctx context.Context) (err error) {
-	l := &slicedLoad{Run: r, ready: r.Clock.Now(), ended: make(chan error, 1)}
+	l := &slicedLoad{Run: r, turnTimes: turnTimes{ready: r.Clock.Now()}, ended: make(chan error, 1)}
 	o := r.LoadOptions()
 	o.Warmup = 0 // the first turn is the warm-up
 	if err := r.newGenerator(o); err != nil {
@@ -78,12 +69,12 @@ func (r *Run) inSlices(ctx context.Context) (err error) {
 	})
 
 	if n := len(l.slices); n > 0 {
-		r.SteadyFrom = l.slices[0].From
-		r.SteadyTo = l.slices[n-1].To
+		r.observed.SteadyFrom = l.slices[0].From
+		r.observed.SteadyTo = l.slices[n-1].To
 	}
 	if complete {
 		err = r.endSteady(ctx, l.before, 0)
-		r.wire = l.traffic
+		r.observed.wire = l.traffic
 	}
 
 	r.Begin(observe.PhaseDrain)
@@ -143,9 +134,8 @@ func (l *slicedLoad) turn(ctx context.Context, lead, length time.Duration) (time
 	}
 	before := l.readWire(ctx)
 	took, err := l.slice(ctx, lead, length)
-	l.wire = wireCost{}
-	l.noteWire(before, l.readWire(ctx))
-	l.traffic.add(l.wire)
+	l.observed.wire = costBetween(before, l.readWire(ctx), l.Scenario.Nodes) // until all turns are complete
+	l.traffic.add(l.observed.wire)
 	return took, err
 }
 
@@ -221,57 +211,4 @@ func (l *slicedLoad) drain(ctx context.Context) error {
 func (l *slicedLoad) review() (time.Duration, []float64) {
 	all := hostwatch.Span{From: l.slices[0].From, To: l.slices[len(l.slices)-1].To}
 	return l.fastest(observe.Thirds(l.trace.Between, all)), observe.Trends(l.trace.Between, l.slices)
-}
-
-// stitch removes the time between the slices from the run's records, and the operations that were due in it. The run
-// then has one continuous steady phase. The history and the telemetry keep the host's clock.
-func (l *slicedLoad) stitch() {
-	spans := []hostwatch.Span{{From: l.from, To: l.ready}}
-	if l.warmup.To > 0 {
-		spans = append(append(spans, l.warmup), l.slices...)
-	}
-
-	kept := observe.NewStitch(spans)
-	l.kept = kept
-	if len(l.slices) > 0 {
-		l.Recorded = append(l.Recorded, l.telemetry.digest(l.Ops, l.SteadyFrom, l.SteadyTo, l.loaded, l.Cluster.Pauses()))
-		l.telemetry = nil
-		paused := hostwatch.Sample{Span: hostwatch.Span{From: kept.At(l.SteadyFrom), To: kept.At(l.SteadyTo)}}
-		l.host = l.Host.Between(l.SteadyFrom, l.SteadyTo)
-		l.interference = l.InterferenceBetween(l.SteadyFrom, l.SteadyTo)
-		for _, sample := range l.host {
-			paused.Pauses = append(paused.Pauses, slices.DeleteFunc(slices.Clone(sample.Pauses), func(p hostwatch.Span) bool {
-				return kept.At(p.From) == kept.At(p.To)
-			})...)
-		}
-		l.Host = &hostwatch.Meter{}
-		l.Host.Add(paused)
-		l.SteadyFrom = paused.From
-		l.SteadyTo = paused.To
-	}
-
-	l.Ops = kept.Ops(l.Ops)
-	l.To = kept.At(l.To)
-	for e := range l.Ops.All() {
-		l.To = max(l.To, e.Done)
-	}
-
-	for i := range l.Events {
-		l.Events[i].At = kept.At(l.Events[i].At)
-	}
-	if l.SteadyTo > 0 {
-		l.Actions = append(l.Actions,
-			observe.Action{At: l.slices[0].From, Kind: result.EventPhase, Note: observe.PhaseSteady})
-	}
-
-	slices.SortStableFunc(l.Actions, func(a, b observe.Action) int { return cmp.Compare(a.At, b.At) })
-	l.Phases = observe.PhaseLog{}
-	for i := range l.Actions {
-		a := &l.Actions[i]
-		a.At = kept.At(a.At)
-		if a.Kind == result.EventPhase {
-			l.Phases.Begin(a.Note, a.At)
-		}
-	}
-	l.Phases.End(l.To)
 }

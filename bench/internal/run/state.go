@@ -52,13 +52,13 @@ func (r *Run) maintain(ctx context.Context) (stop func()) {
 			if a.Err != nil {
 				note += " and failed"
 			}
-			r.Actions = append(r.Actions, observe.Action{At: a.From, Kind: result.EventMaintenance, Note: note})
+			r.AddAction(observe.Action{At: a.From, Kind: result.EventMaintenance, Note: note})
 			if a.Err == nil || reported[a.Task] || ctx.Err() != nil {
 				continue
 			}
 			reported[a.Task] = true
 			values := finding.Values{"task": a.Task, finding.Detail: a.Err}
-			if faults := audit.Injected(r.Actions); len(faults) > 0 && faults[0].At < a.To {
+			if faults := audit.Injected(r.observed.Actions); len(faults) > 0 && faults[0].At < a.To {
 				values[finding.AfterFault] = true
 			}
 			r.Report(finding.MaintenanceFailed, values)
@@ -69,7 +69,7 @@ func (r *Run) maintain(ctx context.Context) (stop func()) {
 // measureUsage records the memory and the disk space of each node, if the nodes run on this host.
 func (r *Run) measureUsage() {
 	for _, u := range r.Cluster.Usage() {
-		r.usage = append(r.usage,
+		r.observed.usage = append(r.observed.usage,
 			result.NodeUsage{Run: r.Number, Node: u.ID, PeakMemoryBytes: u.PeakMemoryBytes, DiskBytes: u.DiskBytes})
 	}
 }

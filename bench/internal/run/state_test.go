@@ -33,15 +33,15 @@ func TestFailedMaintenanceIsReported(t *testing.T) {
 		sys := failingMaintenanceSystem{calls: make(chan struct{}, 100)}
 		r := New(scenario.Scenario{Load: scenario.Load{Maintenance: "compact:100ms"}}, 1, clock.New(), nil)
 		r.Cluster = clusterOf(sys)
-		r.Actions = []observe.Action{{Kind: precedingEvent}}
+		r.AddAction(observe.Action{Kind: precedingEvent})
 		stop := r.maintain(t.Context())
 		<-sys.calls
 		stop()
-		f := validity.Judge(r.Findings, validity.Conditions{Scenario: r.Scenario})
+		f := validity.Judge(r.Findings(), validity.Conditions{Scenario: r.Scenario})
 		if len(f) != 1 || f[0].Code != finding.MaintenanceFailed || f[0].Severity != want ||
-			r.Actions[1].Kind != result.EventMaintenance {
+			r.observed.Actions[1].Kind != result.EventMaintenance {
 			t.Errorf("after a %s event: got findings %+v and events %+v, "+
-				"want one finding of severity %s and a maintenance event", precedingEvent, f, r.Actions, want)
+				"want one finding of severity %s and a maintenance event", precedingEvent, f, r.observed.Actions, want)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
@@ -167,15 +168,15 @@ func (r *syntheticRun) runWhole(ctx context.Context) {
 	r.Begin(observe.PhaseSteady)
 	before := r.readWire(ctx)
 	steady := r.offer(8 * time.Second)
-	r.SteadyFrom = steady.From
-	r.SteadyTo = steady.To
+	r.observed.SteadyFrom = steady.From
+	r.observed.SteadyTo = steady.To
 
 	after := r.readWire(ctx)
-	r.noteWire(before, after)
-	r.committedPerS = commitRate(before, after)
+	r.observed.wire = costBetween(before, after, r.Scenario.Nodes)
+	r.observed.committedPerS = commitRate(before, after)
 	r.Begin(observe.PhaseSettle)
 	r.measureUsage()
-	r.Stages.TakeSteady(r.Cluster.SampleStages(ctx), r.Number, before.commit, after.commit)
+	r.observed.stages.TakeSteady(r.Cluster.SampleStages(ctx), r.Number, before.commit, after.commit)
 	r.offer(200 * ms)
 
 	r.Begin(result.KindLeaderKill)
@@ -190,7 +191,7 @@ func (r *syntheticRun) runWhole(ctx context.Context) {
 
 // takeTurns applies a warm-up and four slices, each with a lead-in and a lead-out.
 func (r *syntheticRun) takeTurns(ctx context.Context) {
-	l := &slicedLoad{Run: r.Run, ready: r.Clock.Now()}
+	l := &slicedLoad{Run: r.Run, turnTimes: turnTimes{ready: r.Clock.Now()}}
 	r.sliced = l
 	time.Sleep(400 * ms)
 	r.telemetry = r.StartTelemetry(ctx, 0, 0)
@@ -210,13 +211,13 @@ func (r *syntheticRun) takeTurns(ctx context.Context) {
 		l.loaded += r.offer(20*ms).To - leadIn.From
 	}
 
-	r.SteadyFrom = l.slices[0].From
-	r.SteadyTo = l.slices[3].To
+	r.observed.SteadyFrom = l.slices[0].From
+	r.observed.SteadyTo = l.slices[3].To
 	after := r.readWire(ctx)
-	r.noteWire(before, after)
+	r.observed.wire = costBetween(before, after, r.Scenario.Nodes)
 	r.Begin(observe.PhaseSettle)
 	r.measureUsage()
-	r.Stages.TakeSteady(r.Cluster.SampleStages(ctx).During(l.slices), r.Number, before.commit, after.commit)
+	r.observed.stages.TakeSteady(r.Cluster.SampleStages(ctx).During(l.slices), r.Number, before.commit, after.commit)
 }
 
 func (r *syntheticRun) elect(node uint64) {
@@ -282,14 +283,18 @@ func traceOf(op *loadgen.Op) replica.Trace {
 func (r *syntheticRun) Whole(at time.Duration) bool { return r.killedAt > 0 && at >= r.killedAt }
 
 // Record does what the kinds of experiment do: it moves an action, adds one, and adds findings to the arm and the run.
-func (r *syntheticRun) Record(arm *experiment.Arm) {
-	for i := range r.Actions {
-		if r.Actions[i].Kind == result.EventKill {
-			r.Actions[i].At -= 3 * ms
+func (r *syntheticRun) Record(m *Measurement, arm *experiment.Arm) Notes {
+	notes := Notes{Actions: slices.Clone(m.Actions)}
+	for i := range notes.Actions {
+		if notes.Actions[i].Kind == result.EventKill {
+			notes.Actions[i].At -= 3 * ms
 		}
 	}
-	r.Actions = append(r.Actions, observe.Action{At: r.SteadyTo - ms, Kind: result.EventAnomaly, Note: "added by Record"})
+	added := observe.Action{At: m.SteadyTo - ms, Kind: result.EventAnomaly, Note: "added by Record"}
+	notes.Actions = append(notes.Actions, added)
 
 	arm.Report(finding.NotRecovered, r.Number, nil)
-	r.Report(finding.SafetyUntested, finding.Values{"faults": len(r.Events), "reads": r.Ops.Stats(0, r.To).OK})
+	values := finding.Values{"faults": len(m.Events), "reads": m.Ops.Stats(0, m.To).OK}
+	notes.Report(finding.SafetyUntested, r.Number, values)
+	return notes
 }

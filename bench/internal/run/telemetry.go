@@ -172,9 +172,10 @@ func (t *Telemetry) digest(ops observe.Ops, from, to, loaded time.Duration, paus
 }
 
 // recordTelemetry adds the recordings of a run.
-func (a *record) recordTelemetry(r *Run) {
-	if r.telemetry != nil && r.SteadyTo > r.SteadyFrom {
-		r.Recorded = append(r.Recorded, r.telemetry.Digest(r.Ops, r.SteadyFrom, r.SteadyTo))
+func (a *record) recordTelemetry(m *Measurement) {
+	recorded := m.recorded
+	if m.telemetry != nil && m.hasSteady() {
+		recorded = append(slices.Clip(recorded), m.telemetry.Digest(m.Ops, m.SteadyFrom, m.SteadyTo))
 	}
 
 	slowest := func(x Recorded) diagnosis.Micros {
@@ -184,9 +185,9 @@ func (a *record) recordTelemetry(r *Run) {
 		return x.Slowest[0].Done - x.Slowest[0].Intended
 	}
 
-	for _, x := range r.Recorded {
+	for _, x := range recorded {
 		x.Arm = a.Name
-		x.Run = r.Number
+		x.Run = m.Number
 		a.recorded = append(a.recorded, x)
 		if len(a.recorded) > recordingsMax {
 			slices.SortStableFunc(a.recorded[recordingsMax-1:], func(x, y Recorded) int {

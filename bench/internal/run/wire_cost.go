@@ -84,15 +84,15 @@ type wireCost struct {
 	logCommits, logWrites, leaderWrites uint64 // available even without socket metrics
 }
 
-// noteWire records the network traffic of the steady phase, if it is known.
-func (r *Run) noteWire(before, after wireReading) {
-	r.noteLogWrites(before, after)
+// costBetween returns the activity of the given number of nodes between two readings, as far as it is known.
+func costBetween(before, after wireReading, nodes int) wireCost {
+	w := logWritesBetween(before, after, nodes)
 	if !before.ok || !after.ok || after.commit <= before.commit || after.socket.SendBytes < before.socket.SendBytes {
-		return // a node did not respond, or has restarted
+		return w // a node did not respond, or has restarted
 	}
+
 	a := after.socket
 	b := before.socket
-	w := &r.wire
 	w.commits = after.commit - before.commit
 	w.messages = after.messages - before.messages
 	w.bytes = a.SendBytes - b.SendBytes
@@ -100,27 +100,30 @@ func (r *Run) noteWire(before, after wireReading) {
 	w.calls = a.Sends + a.Receives - b.Sends - b.Receives
 	w.fec = after.fec
 	addFEC(&w.fec, -1, before.fec)
+	return w
 }
 
-// noteLogWrites records the log syncs between two readings, if the leader and all processes stayed the same.
-func (r *Run) noteLogWrites(before, after wireReading) {
+// logWritesBetween returns the log syncs between two readings, if the leader and all processes stayed the same.
+func logWritesBetween(before, after wireReading, nodes int) wireCost {
 	if after.commit <= before.commit || before.leader == 0 || before.leader != after.leader ||
-		before.answered != r.Scenario.Nodes || after.answered != r.Scenario.Nodes {
-		return
+		before.answered != nodes || after.answered != nodes {
+		return wireCost{}
 	}
 
 	var all uint64
 	for node, writes := range after.writes {
 		was, known := before.writes[node]
 		if !known || writes < was {
-			return // the node has restarted
+			return wireCost{} // the node has restarted
 		}
 		all += writes - was
 	}
 
-	r.wire.logCommits = after.commit - before.commit
-	r.wire.logWrites = all
-	r.wire.leaderWrites = after.writes[after.leader] - before.writes[after.leader]
+	return wireCost{
+		logCommits:   after.commit - before.commit,
+		logWrites:    all,
+		leaderWrites: after.writes[after.leader] - before.writes[after.leader],
+	}
 }
 
 func (w *wireCost) add(other wireCost) {

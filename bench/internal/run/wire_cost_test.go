@@ -13,9 +13,7 @@ func TestNetworkCostPerCommitNeedsTwoValidReadings(t *testing.T) {
 		Sends: 10, Receives: 20, SendSegments: 30, SendBytes: 1000}}
 	secondReading := wireReading{ok: true, commit: 200, messages: 410, socket: transport.SocketMetrics{
 		Sends: 210, Receives: 220, SendSegments: 330, SendBytes: 51_000}}
-	r := &Run{}
-	r.noteWire(firstReading, secondReading)
-	cost := r.wire.perCommit()
+	cost := costBetween(firstReading, secondReading, 0).perCommit()
 	if cost == nil || cost.Commits != 100 || cost.Messages != 4 || cost.Bytes != 500 || *cost.Segments != 3 ||
 		cost.Calls != 4 {
 		t.Errorf("got %+v, want 100 commits, each with 4 messages, 500 bytes, 3 segments and 4 system calls", cost)
@@ -25,9 +23,7 @@ func TestNetworkCostPerCommitNeedsTwoValidReadings(t *testing.T) {
 		"nothing was committed": {firstReading, {ok: true, commit: 100, socket: secondReading.socket}},
 		"a node restarted":      {secondReading, {ok: true, commit: 300, socket: firstReading.socket}},
 	} {
-		r := &Run{}
-		r.noteWire(readings[0], readings[1])
-		if cost := r.wire.perCommit(); cost != nil {
+		if cost := costBetween(readings[0], readings[1], 0).perCommit(); cost != nil {
 			t.Errorf("%s: got %+v, want no cost per commit", name, cost)
 		}
 	}
@@ -40,12 +36,12 @@ func TestSegmentCountIsNullIfNotMeasured(t *testing.T) {
 }
 
 func TestFECCountersCoverOnlyTheSteadyPhases(t *testing.T) {
-	r, total := &Run{}, wireCost{}
-	r.noteWire(
+	var total wireCost
+	one := costBetween(
 		wireReading{ok: true, commit: 1, fec: result.FEC{SourcePackets: 10, Repaired: 1, Unrepaired: 5}},
-		wireReading{ok: true, commit: 2, fec: result.FEC{SourcePackets: 110, Repaired: 4, Unrepaired: 5}})
-	total.add(r.wire)
-	total.add(r.wire)
+		wireReading{ok: true, commit: 2, fec: result.FEC{SourcePackets: 110, Repaired: 4, Unrepaired: 5}}, 0)
+	total.add(one)
+	total.add(one)
 	if got, want := total.perCommit().FEC, (result.FEC{SourcePackets: 200, Repaired: 6}); got == nil || *got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

@@ -40,7 +40,7 @@ func (*search) Whole(time.Duration) bool { return false }
 
 // Record counts the operations that were sent during each fault. A run is invalid unless a fault took effect, and at
 // least one successful read was sent after the first fault.
-func (r *search) Record(a *experiment.Arm) {
+func (r *search) Record(m *run.Measurement, a *experiment.Arm) (notes run.Notes) {
 	rows := r.kind.coverage[a]
 	rowOf := func(e episode) *result.FaultCoverage {
 		return &rows[slices.IndexFunc(rows, func(row result.FaultCoverage) bool { return row.Fault == e.name })]
@@ -53,7 +53,7 @@ func (r *search) Record(a *experiment.Arm) {
 	}
 
 	reads := 0
-	for op := range r.Ops.All() {
+	for op := range m.Ops.All() {
 		if op.Outcome == loadgen.OK && !op.Kind.Writes() && len(r.episodes) > 0 && op.Sent >= r.episodes[0].from {
 			reads++
 		}
@@ -77,8 +77,9 @@ func (r *search) Record(a *experiment.Arm) {
 	}
 
 	if reads == 0 { // each fault is preceded by an acknowledged write
-		r.Report(finding.SafetyUntested, finding.Values{"faults": len(r.episodes), "reads": reads})
+		notes.Report(finding.SafetyUntested, r.Number, finding.Values{"faults": len(r.episodes), "reads": reads})
 	}
+	return notes
 }
 
 // episodeAt returns the episode that was in progress at the given time, if any.

@@ -18,9 +18,9 @@ func TestRunWithoutReadsAfterFirstFaultIsReported(t *testing.T) {
 			Run: &run.Run{}, episodes: []episode{{name: "power-loss", from: 2, to: 3}},
 			kind: &Kind{coverage: map[*experiment.Arm][]result.FaultCoverage{arm: {{Fault: "power-loss"}}}},
 		}
-		r.Ops = observe.OpsOf([]loadgen.Entry{{Kind: loadgen.Get, Outcome: loadgen.OK, Sent: readSentAt}})
-		if r.Record(arm); len(r.Findings) != wantFindings {
-			t.Errorf("first fault at 2 ns, single read sent at %d ns: got findings %v, want %d findings", readSentAt, r.Findings,
+		ops := observe.OpsOf([]loadgen.Entry{{Kind: loadgen.Get, Outcome: loadgen.OK, Sent: readSentAt}})
+		if got := r.Record(&run.Measurement{Ops: ops}, arm).Findings; len(got) != wantFindings {
+			t.Errorf("first fault at 2 ns, single read sent at %d ns: got findings %v, want %d findings", readSentAt, got,
 				wantFindings)
 		}
 	}

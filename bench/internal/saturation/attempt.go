@@ -157,9 +157,8 @@ func (r *search) offer(ctx context.Context, p *heldPoint, c control) (*loadgen.S
 	r.Progress.Load(nil)
 	p.ops = trace.Between
 	p.acked = generator.Counters().OK
-	r.Errors = append(r.Errors, trace.Reasons(0, loadgen.Forever))
-	r.To = r.Clock.Now()
-	r.Phases.End(r.To)
+	r.CountErrors(trace)
+	r.EndPhase()
 	return generator.Self(), cmp.Or(context.Cause(ctx), err)
 }
 
@@ -187,7 +186,7 @@ func (r *search) noteOmitted(p *heldPoint, omitted hostwatch.Spans) {
 	}
 
 	p.wholeStats = new(p.ops.Stats(p.from, p.to))
-	r.Findings = append(r.Findings, result.NewFinding(finding.MeasuredAgain, 0, finding.Values{
+	r.AddFindings(result.NewFinding(finding.MeasuredAgain, 0, finding.Values{
 		"replaced_s": replaced,
 		finding.Detail: fmt.Sprintf(
 			"run %d: %.1f s at %s, because the host was disturbed; with that time, the attempt measured %s", r.Number,
@@ -300,8 +299,7 @@ func (r *search) settleSaturated(ctx context.Context) (bool, error) {
 		return ok && sut.CaughtUp(statuses, r.Scenario.Nodes, leader.Commit)
 	})
 
-	r.To = r.Clock.Now()
-	r.Phases.End(r.To)
+	r.EndPhase()
 	if err == nil && !settled {
 		last := r.points[len(r.points)-1]
 		r.Report(finding.SearchNotSettled,

@@ -56,7 +56,7 @@ func (r *search) Do(ctx context.Context) error {
 	for _, p := range r.points {
 		all = append(all, p.ops)
 	}
-	r.Ops, r.Recorded = observe.Concat(all...), r.recordings()
+	r.SetLoads(observe.Concat(all...), r.recordings())
 	return err
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
@@ -29,9 +30,9 @@ type armSums struct {
 }
 
 // Record adds the search of a run to the arm.
-func (r *search) Record(a *experiment.Arm) {
+func (r *search) Record(_ *run.Measurement, a *experiment.Arm) (notes run.Notes) {
 	if r.rates == nil {
-		return // the search never started
+		return notes // the search never started
 	}
 
 	o := r.Scenario.Saturation
@@ -55,7 +56,7 @@ func (r *search) Record(a *experiment.Arm) {
 		rate := rateOf(o, knee)
 		run.KneePerS = &rate
 		run.Cause = r.boundCause(knee)
-		r.Findings = append(r.Findings, r.limits(knee)...)
+		notes.Findings = append(notes.Findings, r.limits(knee)...)
 		run.WholePerS = new(wholeKnee(attempts, o, rate))
 		for _, p := range attempts {
 			if p.number == knee && p.outcome == result.OutcomeHeld {
@@ -71,16 +72,17 @@ func (r *search) Record(a *experiment.Arm) {
 		run.NextPerS, run.Why = &rate, observe.Messages(why)
 	}
 	if run.KneePerS == nil {
-		r.Findings = append(r.Findings, noKnee(run, why))
+		notes.Findings = append(notes.Findings, noKnee(run, why))
 	}
 
 	sums.runs = append(sums.runs, run)
-	r.Findings = append(r.Findings, pipeliningLimit(r.Number, attempts)...)
-	r.Findings = append(r.Findings, shareFaults(r.Number, attempts)...)
-	r.Findings = append(r.Findings, inflation(r.Number, attempts)...)
+	notes.Findings = append(notes.Findings, pipeliningLimit(r.Number, attempts)...)
+	notes.Findings = append(notes.Findings, shareFaults(r.Number, attempts)...)
+	notes.Findings = append(notes.Findings, inflation(r.Number, attempts)...)
 	if run.KneePerS != nil && o.Confirm == 0 {
 		r.Progress.Note("%s was held for %s", scenario.Rate(*run.KneePerS), o.Hold)
 	}
+	return notes
 }
 
 // pipeliningLimit warns if the search ended where the client begins to pipeline on fewer connections. A server that

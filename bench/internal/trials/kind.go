@@ -328,13 +328,14 @@ func (r *trials) Whole(at time.Duration) bool {
 	return i < len(r.records) && at >= r.records[i].inject-aroundFault
 }
 
-// Record adds a row for each trial, and reports its anomalies.
-func (r *trials) Record(a *experiment.Arm) {
+// Record adds a row for each trial, and reports its anomalies. It moves each injection to the onset of its fault.
+func (r *trials) Record(m *run.Measurement, a *experiment.Arm) run.Notes {
 	if len(r.records) == 0 {
-		return
+		return run.Notes{}
 	}
 
-	records := observe.NewRecords(r.Ops, r.Events, r.Baseline)
+	actions := slices.Clone(m.Actions)
+	records := observe.NewRecords(m.Ops, m.Events, r.Baseline)
 	for _, t := range r.records {
 		o := records.Around(t.from, t.end)
 		t.number = 1
@@ -345,9 +346,9 @@ func (r *trials) Record(a *experiment.Arm) {
 		}
 
 		if onset := t.onset(o); onset < t.inject {
-			for i := range r.Actions {
-				if r.Actions[i].At == t.inject {
-					r.Actions[i].At = onset
+			for i := range actions {
+				if actions[i].At == t.inject {
+					actions[i].At = onset
 				}
 			}
 			t.inject = onset
@@ -355,17 +356,19 @@ func (r *trials) Record(a *experiment.Arm) {
 
 		row, odd := assess(o, t, a.Clock)
 		out := o.Outage(t.command, t.end)
-		disturbed := r.InterferenceBetween(out.From, out.To).Foreign.Within(out.From, out.To)
+		disturbed := m.InterferenceBetween(out.From, out.To).Foreign.Within(out.From, out.To)
 		row.DisturbedMs = float64(hostwatch.Total(disturbed).Microseconds()) / 1000
 		a.Trials = append(a.Trials, row)
-		r.recordUnder(a, &t)
+		r.recordUnder(m, a, &t)
 		a.Findings = append(a.Findings, t.locate(r.Number, odd)...)
 
 		if len(odd) > 0 {
-			r.Actions = append(r.Actions,
+			actions = append(actions,
 				observe.Action{At: t.end, Kind: result.EventAnomaly, Note: observe.Messages(t.locate(0, odd))})
 		}
 	}
+
+	return run.Notes{Actions: actions}
 }
 
 // locate tags the findings with the run, the fault kind and the trial number.
@@ -374,16 +377,16 @@ func (t *trialRecord) locate(run int, findings []result.Finding) []result.Findin
 }
 
 // recordUnder records the operations that were scheduled while a fault was active. It ignores instantaneous faults.
-func (r *trials) recordUnder(a *experiment.Arm, t *trialRecord) {
+func (r *trials) recordUnder(m *run.Measurement, a *experiment.Arm, t *trialRecord) {
 	if !t.traits().Lasts() || t.heal == observe.Never {
 		return
 	}
 	under := r.kind.under[a][t.kind]
 	if under == nil {
 		under = observe.NewSteady()
-		under.Host, r.kind.under[a][t.kind] = r.Host, under
+		under.Host, r.kind.under[a][t.kind] = m.Host, under
 	}
-	a.Findings = append(a.Findings, t.locate(r.Number, under.AddDuring(r.Ops, t.inject, t.heal))...)
+	a.Findings = append(a.Findings, t.locate(r.Number, under.AddDuring(m.Ops, t.inject, t.heal))...)
 }
 
 // Summarise adds the fault summaries to the common cluster summary.

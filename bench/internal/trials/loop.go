@@ -205,7 +205,7 @@ func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, 
 // stagesUnder records the stage traces of the node with the disk fault, if that node is still the leader. It keeps only
 // proposals after the given index, which was the commit index when the fault took effect.
 func (r *trials) stagesUnder(ctx context.Context, t *trialRecord, committed uint64) {
-	r.Stages.Take(r.Cluster.SampleStages(ctx).Of(t.node).Between(committed, 0), r.Number, t.kind)
+	r.AddStages(r.Cluster.SampleStages(ctx).Of(t.node).Between(committed, 0), t.kind)
 }
 
 // watch keeps the fault active for the observation window. If the fault forces an election, the window starts once a

@@ -117,9 +117,9 @@ func TestClusterThatDoesNotSettleIsReportedWithTheReason(t *testing.T) {
 			}
 
 			err := r.runTrials(t.Context())
-			if err != nil || len(r.Findings) != 1 || r.Findings[0].Code != finding.NotSettled ||
-				r.Findings[0].Values[finding.Detail] != c.want {
-				t.Errorf("got findings %+v and error %v, want not-settled with the detail %q", r.Findings, err, c.want)
+			if err != nil || len(r.Findings()) != 1 || r.Findings()[0].Code != finding.NotSettled ||
+				r.Findings()[0].Values[finding.Detail] != c.want {
+				t.Errorf("got findings %+v and error %v, want not-settled with the detail %q", r.Findings(), err, c.want)
 			}
 		})
 	}

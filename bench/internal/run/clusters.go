@@ -1,0 +1,170 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/sut"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/series"
+	"github.com/raftmark/raftmark/internal/spill"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// Clusters measures the arms of an experiment on a fresh multi-process cluster per run, and records the results. A
+// [Procedure] defines what happens in a run.
+type Clusters struct {
+	*experiment.Experiment
+	procedure func(*Run) Procedure
+	records   map[*experiment.Arm]*record
+}
+
+// NewClusters returns a Clusters that calls p to create the procedure of each run.
+func NewClusters(e *experiment.Experiment, p func(*Run) Procedure) *Clusters {
+	return &Clusters{Experiment: e, procedure: p, records: experiment.Each(e, newRecord)}
+}
+
+// Measure executes all runs. It also records the partial results of a failed run.
+func (c *Clusters) Measure(ctx context.Context) error {
+	return c.EachRun(ctx, func(ctx context.Context, arm *experiment.Arm, number int, dir string) (err error) {
+		r := New(arm.ScenarioOfRun(), number, c.Clock, c.Progress)
+		ctx, abort := context.WithCancelCause(ctx)
+		defer abort(nil)
+
+		closeStore := r.checker.OpenStore(c.Writer.Dir(), spill.MemoryBytes, abort)
+		defer func() { err = including(err, closeStore()) }()
+
+		if c.Service != nil {
+			r.keys = serviceKeys + loadgen.FreshKeyPrefix()
+		}
+		if len(c.Arms) > 1 { // the default depends on the latency, so it would differ between the arms
+			r.batchInterval = loadgen.BatchIntervalMin
+		}
+
+		r.Host = c.Host
+		r.profile = c.Profile
+		r.Repeatable = c.RepeatsLeft > 0 && time.Duration(r.Scenario.Steady) < series.LongRun
+		r.steadyOnly = arm.SteadyOnly
+		r.participant = arm.Participant
+		r.paired = c.Paired()
+
+		closeSeries, err := c.openSeries(arm, r)
+		if err != nil {
+			return err
+		}
+		defer func() { err = including(err, closeSeries()) }()
+
+		p := c.procedure(r)
+		err = r.execute(ctx, func(ctx context.Context) (*sut.Cluster, error) {
+			return sut.Start(ctx, c.Experiment, dir, arm, r.Seed)
+		}, p)
+
+		return c.conclude(arm, r, p, err)
+	})
+}
+
+// conclude finishes a run that has ended with err, and records it unless it must be repeated.
+func (c *Clusters) conclude(arm *experiment.Arm, r *Run, p Procedure, err error) error {
+	m := r.finish()
+	if c.again(arm, m, err) {
+		return experiment.ErrAgain
+	}
+
+	timed := m.hasSteady() && arm.Scenario.Safety == nil
+	if timed {
+		c.AddMeasured(m.hostUntil(m.To))
+	}
+
+	before := len(arm.Findings)
+	histories := make(chan error, 1) // they take as long as all other records
+	go func() { histories <- r.checker.WriteHistories(arm, c.Writer) }()
+	err = errors.Join(err, c.records[arm].take(m, p, c.Ops))
+	if runs := c.records[arm].steady.Runs; timed && c.Pairs == nil {
+		c.Note(arm, "steady state: %s", m.steadySummary(runs[len(runs)-1]))
+	}
+
+	arm.KeepData = arm.Product != nil && m.needsLogs(arm.Findings[before:])
+	return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, m.Ops, m.resolution(p)), <-histories)
+}
+
+// Summarise summarizes an arm, including its steady phases.
+func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
+	others := c.SummariseClusters(arm, sum)
+	a := c.records[arm]
+	steady, findings := a.steady.Summary()
+	sum.Steady = steady
+	sum.Wire = a.wire.perCommit()
+	sum.Connections = a.steady.Histograms.Stats().Connections
+	sum.SteadySteps = a.steps
+	sum.Usage = a.usage
+
+	if steady != nil {
+		steady.PeakMemoryBytes, steady.DiskBytes = peakUsage(a.usage, 0)
+		steady.CommitUs = sum.StagesUs["answered"]
+	}
+	if steady != nil && steady.Whole != nil {
+		steady.Whole.CommitUs = observe.StageQuantiles(observe.Unmarked(a.Stages), nil, observe.PhaseSteady)["answered"]
+	}
+
+	undisturbed := observe.CommitsByRun(a.Stages)
+	whole := observe.CommitsByRun(observe.Unmarked(a.Stages))
+	for i := range a.steady.Runs {
+		run := &a.steady.Runs[i]
+		run.PeakMemoryBytes, run.DiskBytes = peakUsage(a.usage, run.Run)
+		run.CommitUs = whole[run.Run]
+		if run.Whole != nil {
+			run.CommitUs = undisturbed[run.Run]
+			run.Whole.CommitUs = whole[run.Run]
+		}
+	}
+
+	if a.runs > 1 {
+		sum.SteadyRuns = a.steady.Runs
+	}
+	return slices.Concat(a.steadyReplies.Quote(findings), others)
+}
+
+// SummariseClusters fills in the parts of the summary that do not depend on the kind of load, and returns their
+// findings.
+func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []result.Finding {
+	a := c.records[arm]
+	sum.NodeSettings = a.settings.Groups
+	sum.Safety = a.safety
+	sum.Reads = a.reads
+	sum.CAS = a.cas
+	sum.Network = a.network
+	sum.Leaders = a.leaders
+	sum.Errors = observe.ErrorGroups(a.errors, a.steadyErrors)
+
+	if a.runs == 0 {
+		sum.Safety.Linearizable = "unknown"
+		if a.safety.Logs != "" {
+			sum.Safety.Logs = "unknown"
+		}
+	}
+
+	stages := a.QuotableStages()
+	sum.StagesUs = observe.StageQuantiles(stages, a.Followers, observe.PhaseSteady)
+	sum.StageGroups = observe.StageGroupsOf(stages, a.Followers, observe.PhaseSteady)
+	sum.StageClock = a.stageClock
+	sum.LogWrites = a.wire.logWritesPerCommit()
+	return slices.Concat(a.replies.Quote(arm.Findings), a.settings.Warnings, c.judgeLeaders(arm), a.judgeReads())
+}
+
+// Write writes the distributions of the steady phases.
+func (c *Clusters) Write(out *result.Writer) error {
+	errs := []error{c.WriteTelemetry(out)}
+	for _, arm := range c.Arms {
+		if steady := c.records[arm].steady; steady.Duration > 0 {
+			for _, name := range arm.ExportNames() {
+				errs = append(errs, out.WritePercentiles("response-"+name, steady.Quotable().Response()),
+					out.WritePercentiles("service-"+name, steady.Quotable().Service()))
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
