@@ -13,7 +13,7 @@ type Steady struct {
 	DurationS    float64   `json:"duration_s"`     // the total over all runs
 	OfferedPerS  float64   `json:"offered_per_s"`  // operations scheduled per second
 	AchievedPerS float64   `json:"achieved_per_s"` // operations acknowledged per second
-	ResponseUs   Quantiles `json:"response_us"`    // from the intended start to the reply
+	ResponseUs   Quantiles `json:"response_us"`    // from the intended start to the reply, or else the timeout
 	ServiceUs    Quantiles `json:"service_us"`     // from the first send to the reply
 	SendLagUs    Quantiles `json:"send_lag_us"`    // from the intended start to the dispatch
 	OK           int64     `json:"ok"`             // acknowledged

@@ -35,7 +35,8 @@ func (s Stitch) At(t time.Duration) time.Duration {
 	return min(t, s.spans[i].To) - s.removed[i]
 }
 
-// Ops returns the operations that were due in the spans. Each moves as a whole, and so keeps its latency.
+// Ops returns the operations that were due in the spans. Each moves as a whole, and so keeps its latency. The result
+// is a view that copies nothing: each query reads ops again from its start.
 func (s Stitch) Ops(ops Ops) Ops {
 	return func(from, to time.Duration) iter.Seq[*loadgen.Entry] {
 		return func(yield func(*loadgen.Entry) bool) {

@@ -43,7 +43,7 @@ func NewSteady() *Steady {
 // Add records the steady phase of one run, and checks its validity conditions (see R16 in
 // docs/explanation/methodology.md). Each run is checked separately, because pooling would hide a bad run.
 func (s *Steady) Add(number int, p SteadyPhase) {
-	whole := s.Window(p.Ops, p.From, p.To)
+	whole := s.addWindow(p.Ops, p.From, p.To)
 	waited := waitedOf(p.Ops, p.From, p.To)
 	findings := p.Check(s.Host, whole)
 	if whole.NotOK() > 0 {
@@ -142,13 +142,13 @@ func censoring(ops Ops, to time.Duration, waited distribution) finding.Values {
 
 // AddDuring records a period with a fault, [from, to), and returns its findings.
 func (s *Steady) AddDuring(ops Ops, from, to time.Duration) []result.Finding {
-	findings := During(s.Window(ops, from, to), s.Host)
+	findings := During(s.addWindow(ops, from, to), s.Host)
 	s.findings = append(s.findings, findings...)
 	return findings
 }
 
-// Window adds the operations scheduled in [from, to), and returns the statistics of that window alone.
-func (s *Steady) Window(ops Ops, from, to time.Duration) loadgen.Stats {
+// addWindow adds the operations scheduled in [from, to), and returns the statistics of that window alone.
+func (s *Steady) addWindow(ops Ops, from, to time.Duration) loadgen.Stats {
 	one := ops.Stats(from, to)
 	s.acked += one.AchievedPerS * one.DurationS
 	s.Duration += to - from
@@ -219,27 +219,28 @@ func averageScalarLatencies(record any, runs []result.SteadyRun) {
 	}
 }
 
-// Sums returns the statistics of all windows combined.
+// Sums returns the statistics of all windows combined. Counts and rates cover all of their time, and quantiles the time
+// that [Steady.Quotable] selects.
 func (s *Steady) Sums() *result.Steady {
-	stats := s.Histograms.Stats()
+	all := s.Histograms.Stats()
 	quoted := s.Quotable().Stats()
-	stats.DurationS = s.Duration.Seconds()
-	stats.OfferedPerS = float64(stats.Offered) / stats.DurationS
-	stats.AchievedPerS = s.acked / stats.DurationS
+	all.DurationS = s.Duration.Seconds()
+	all.OfferedPerS = float64(all.Offered) / all.DurationS
+	all.AchievedPerS = s.acked / all.DurationS
 	return &result.Steady{
-		DurationS:       stats.DurationS,
-		OfferedPerS:     stats.OfferedPerS,
-		AchievedPerS:    stats.AchievedPerS,
+		DurationS:       all.DurationS,
+		OfferedPerS:     all.OfferedPerS,
+		AchievedPerS:    all.AchievedPerS,
 		ResponseUs:      result.Quantiles(quoted.ResponseUs),
 		ServiceUs:       result.Quantiles(quoted.ServiceUs),
 		ReadResponseUs:  result.Quantiles(quoted.ReadResponseUs),
 		WriteResponseUs: result.Quantiles(quoted.WriteResponseUs),
 		SendLagUs:       result.Quantiles(quoted.SendLagUs),
 		Inflated:        Inflated(s.findings),
-		OK:              stats.OK,
-		Failed:          stats.Failed,
-		Unknown:         stats.Unknown,
-		Shed:            stats.Shed,
+		OK:              all.OK,
+		Failed:          all.Failed,
+		Unknown:         all.Unknown,
+		Shed:            all.Shed,
 	}
 }
 

@@ -148,22 +148,22 @@ func setLatencies(bin *result.TimelineBin, responsesUs []int64) {
 	}
 }
 
-// Clock converts the host's clock to an arm's clock: microseconds since the arm's epoch. Runs of different arms are
-// interleaved, so an arm's clock skips the time between its runs. Within a run, it is the host's clock minus a
-// constant.
+// Clock converts a run's clock to an arm's clock: microseconds since the arm's epoch. Runs of different arms are
+// interleaved, so an arm's clock skips the time between its runs. Within a run, it is the run's clock minus a constant.
+// The run's clock is the host's, or the stitched one for a run in slices.
 type Clock struct {
 	Name   string
-	offset time.Duration // arm = host - offset
+	offset time.Duration // arm = run - offset
 }
 
-// Next returns the clock for a new run. The parameters from and armFrom are the run's start time on the host's clock
+// Next returns the clock for a new run. The parameters from and armFrom are the run's start time on the run's clock
 // and on the arm's clock, respectively.
 func (c Clock) Next(from, armFrom time.Duration) Clock {
 	c.offset = from - armFrom
 	return c
 }
 
-// Us converts a host timestamp to microseconds on the arm's clock. It returns -1 for [Never].
+// Us converts a time on the run's clock to microseconds on the arm's clock. It returns -1 for [Never].
 func (c Clock) Us(at time.Duration) int64 {
 	if at == Never {
 		return -1

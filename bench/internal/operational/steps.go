@@ -323,8 +323,8 @@ func (r *courseRun) Do(ctx context.Context) error {
 	return r.UnderLoad(ctx, r.runCourse)
 }
 
-// Whole reports whether all operations at the given time are stored, rather than a sample.
-func (r *courseRun) Whole(at time.Duration) bool { return r.course.covers(at) }
+// KeepsAllOps reports whether all operations at the given time are stored, rather than a sample.
+func (r *courseRun) KeepsAllOps(at time.Duration) bool { return r.course.covers(at) }
 
 // Summarise adds the results of the operational scenarios to the common cluster summary.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {

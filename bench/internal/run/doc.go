@@ -22,10 +22,11 @@
 // the traces in their own packages.
 //
 //  1. The generator passes the completed operation to the run's trace (newGenerator). Its response time is Done minus
-//     Intended. The other recorders serve the live page, the series and the waits of a run, and not the summary.
+//     Intended. An operation that did not succeed counts at least until its Deadline. The other recorders serve the
+//     live page, the series and the waits of a run, and not the summary.
 //  2. When the load has ended, endLoad makes the trace, without the preload, the run's Ops.
 //  3. finish returns the Measurement. In slices, stitched first drops each operation that was due outside the warm-up
-//     and the slices, and shifts all times of each other operation by the same amount.
+//     and the slices, and moves each remaining operation back by the gaps before its slice. Its latency is unchanged.
 //  4. Unless the run is repeated, recordSteady passes the operations that were due in [SteadyFrom, SteadyTo) to the
 //     arm's [observe.Steady]. It pools all runs in two sets of histograms: of all time, and of the undisturbed time.
 //  5. [Clusters.Summarise] takes the quantiles from one set; see [observe.Steady.Quotable]. Package bench writes them

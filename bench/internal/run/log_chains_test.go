@@ -87,7 +87,7 @@ func (c *corruptingProcedure) Do(ctx context.Context) error {
 
 func (*corruptingProcedure) Record(*Measurement, *experiment.Arm) Notes { return Notes{} }
 
-func (*corruptingProcedure) Whole(time.Duration) bool { return false }
+func (*corruptingProcedure) KeepsAllOps(time.Duration) bool { return false }
 
 // A one-byte difference in one node's log is detected, and the index of the entry is reported. This holds even if the
 // state machine applied the correct entry and no client was affected.

@@ -35,8 +35,11 @@ type Measurement struct {
 	Ops                  observe.Ops   // without the preload; nil if no load has ended
 	Events               []observe.Event
 	Actions              []observe.Action
-	Host                 *hostwatch.Meter // on the stitched clock, it has only the host's pauses
 	phases               observe.PhaseLog
+
+	// Host has the host's samples, on the host's clock. In slices, it has a single sample, which spans the stitched
+	// steady phase and lists only pauses. Those keep the host's clock, so only their lengths may be used.
+	Host *hostwatch.Meter
 
 	// These fields always use the host's clock.
 	Closed    hostwatch.Span // the levels of a closed loop, which has no steady phase
@@ -66,7 +69,8 @@ type Measurement struct {
 	abandoned []result.Finding // interference that aborted the run after its steady phase
 }
 
-// snapshot returns what the run has observed so far. All of its times are on the host's clock.
+// snapshot returns what the run has observed so far. It is not stitched: unlike in the result of [Run.finish], all of
+// its times are on the host's clock.
 func (r *Run) snapshot() Measurement {
 	m := r.observed
 	m.Scenario = r.Scenario
@@ -120,7 +124,7 @@ func (m *Measurement) steadyPhase() observe.SteadyPhase {
 		OneOfRounds:  m.paired && m.Scenario.Runs > 1,
 	}
 	if m.sliced != nil {
-		p.Interference = p.Convert(m.sliced.kept.At)
+		p.Interference = p.Interference.Convert(m.sliced.kept.At)
 	}
 	return p
 }
@@ -150,7 +154,7 @@ func (m *Measurement) hostUntil(to time.Duration) hostwatch.Window {
 
 // resolution returns how much detail is stored of the run.
 func (m *Measurement) resolution(p Procedure) observe.Resolution {
-	return observe.NewResolution(&m.phases, p.Whole, m.From, m.To)
+	return observe.NewResolution(&m.phases, p.KeepsAllOps, m.From, m.To)
 }
 
 // steadySummary describes the steady phase in one line, with the latencies that were recorded for it.

@@ -191,7 +191,7 @@ func (a *record) recordChecks(checks audit.Outcome) {
 	}
 }
 
-// writeOps writes a run's operations: all of them where [Procedure.Whole] is true, and a sample elsewhere.
+// writeOps writes a run's operations: all of them where [Procedure.KeepsAllOps] is true, and a sample elsewhere.
 func (a *record) writeOps(m *Measurement, p Procedure, ops *result.OpsWriter) error {
 	ratio := m.resolution(p).Sampler()
 	for e := range m.Ops.All() {

@@ -26,8 +26,8 @@ const (
 //
 //	turn:  lead-in │ slice │ extension, while there is a backlog │ lead-out, until the slice's operations are complete
 //
-// The operations that are due in the slice and its extension are counted, however late their replies. The trace holds
-// all operations, and [Measurement.stitched] removes the others when the run has ended.
+// The operations that are due in the slice and its extension are counted, however late their replies. So are those of
+// a lead-out in which a stall began. The trace holds all operations, and [Measurement.stitched] hides the others.
 type slicedLoad struct {
 	*Run
 	resume    func()

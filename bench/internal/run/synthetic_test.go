@@ -279,8 +279,8 @@ func traceOf(op *loadgen.Op) replica.Trace {
 	}
 }
 
-// Whole implements Procedure.
-func (r *syntheticRun) Whole(at time.Duration) bool { return r.killedAt > 0 && at >= r.killedAt }
+// KeepsAllOps implements Procedure.
+func (r *syntheticRun) KeepsAllOps(at time.Duration) bool { return r.killedAt > 0 && at >= r.killedAt }
 
 // Record does what the kinds of experiment do: it moves an action, adds one, and adds findings to the arm and the run.
 func (r *syntheticRun) Record(m *Measurement, arm *experiment.Arm) Notes {

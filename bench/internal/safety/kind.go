@@ -36,7 +36,7 @@ func New(e *experiment.Experiment) *Kind {
 }
 
 // Whole returns false, because the history file already has every operation.
-func (*search) Whole(time.Duration) bool { return false }
+func (*search) KeepsAllOps(time.Duration) bool { return false }
 
 // Record counts the operations that were sent during each fault. A run is invalid unless a fault took effect, and at
 // least one successful read was sent after the first fault.

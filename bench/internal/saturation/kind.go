@@ -61,7 +61,7 @@ func (r *search) Do(ctx context.Context) error {
 }
 
 // Whole returns false: there are millions of operations, so only a sample is stored.
-func (r *search) Whole(time.Duration) bool { return false }
+func (r *search) KeepsAllOps(time.Duration) bool { return false }
 
 // Summarise adds the search results to the common cluster summary.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {

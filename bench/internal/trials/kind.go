@@ -321,9 +321,9 @@ type trials struct {
 // Do runs the trials after the steady phase, under the same load.
 func (r *trials) Do(ctx context.Context) error { return r.UnderLoad(ctx, r.runTrials) }
 
-// Whole reports whether all operations at the given time are stored, rather than a sample. That is the case from
+// KeepsAllOps reports whether all operations at the given time are stored, rather than a sample. That is the case from
 // shortly before a fault until the end of its trial.
-func (r *trials) Whole(at time.Duration) bool {
+func (r *trials) KeepsAllOps(at time.Duration) bool {
 	i := sort.Search(len(r.records), func(i int) bool { return r.records[i].end >= at })
 	return i < len(r.records) && at >= r.records[i].inject-aroundFault
 }
