@@ -79,7 +79,7 @@ func (r *levels) Do(ctx context.Context) error {
 	})
 }
 
-// Whole returns false: there are millions of operations, so only a sample is stored.
+// KeepsAllOps returns false: there are millions of operations, so only a sample is stored.
 func (r *levels) KeepsAllOps(time.Duration) bool { return false }
 
 // Record adds the levels of the run to its arm. It omits an unfinished run, unless it is the first.

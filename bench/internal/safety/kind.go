@@ -35,7 +35,7 @@ func New(e *experiment.Experiment) *Kind {
 	return k
 }
 
-// Whole returns false, because the history file already has every operation.
+// KeepsAllOps returns false, because the history file already has every operation.
 func (*search) KeepsAllOps(time.Duration) bool { return false }
 
 // Record counts the operations that were sent during each fault. A run is invalid unless a fault took effect, and at

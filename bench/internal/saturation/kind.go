@@ -60,7 +60,7 @@ func (r *search) Do(ctx context.Context) error {
 	return err
 }
 
-// Whole returns false: there are millions of operations, so only a sample is stored.
+// KeepsAllOps returns false: there are millions of operations, so only a sample is stored.
 func (r *search) KeepsAllOps(time.Duration) bool { return false }
 
 // Summarise adds the search results to the common cluster summary.
