@@ -235,6 +235,7 @@ func (b *bench) disturbances() (findings []result.Finding) {
 	}
 
 	findings = slices.Concat(findings, hosts.Aliases(b.manifest.Hosts), b.Measured.Findings(), b.Host.Unobserved())
+	findings = append(findings, b.systems.versionWarnings(b.manifest.Hosts)...)
 	if shared {
 		findings = append(findings, result.NewFinding(finding.SharedHost, 0, nil))
 	}

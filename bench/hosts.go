@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/hosts"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/transportkind"
 )
 
@@ -32,12 +33,17 @@ func (o Options) validateHosts() error {
 	if err = errors.Join(err, agent.CheckPrograms(o.HostPrograms)); err != nil {
 		return err
 	}
+
+	features := scenario.Features(o.Scenario)
 	for _, h := range all {
 		if kind := o.deletes(); kind != "" && !h.IsPod() {
 			return fmt.Errorf("host %s: no pod, which fault %s deletes; want pod/NAME of a StatefulSet", h.Name, kind)
 		}
+		if bound, why := applies.Match(applies.Refused, applies.Pods, features); bound != "" && h.InKubernetes() {
+			return fmt.Errorf("host %s: must be %s: %s", h.Name, bound, why)
+		}
 	}
-	if n := len(o.Hosts); o.Scenario.Placement == PlacementRemote && n < o.maxNodes() {
+	if n := len(o.Hosts); scenario.Remote(o.Scenario) && n < o.maxNodes() {
 		return fmt.Errorf("hosts: %d, want one for each of the %d nodes", n, o.maxNodes())
 	}
 	return nil
@@ -80,9 +86,18 @@ func CheckHosts(ctx context.Context, opts Options) (HostsFound, error) {
 	if err := opts.Validate(); err != nil {
 		return HostsFound{}, err
 	}
-	all, found, err := opts.openHosts(ctx)
+
+	systems, err := opts.loadSystems()
+	if err != nil {
+		return HostsFound{}, err
+	}
+
+	all, found, err := opts.openHosts(ctx, systems)
 	if all != nil {
 		all.Close()
+	}
+	if err == nil {
+		err = opts.checkLoadHost(ctx, systems)
 	}
 	return found, err
 }
@@ -90,8 +105,9 @@ func CheckHosts(ctx context.Context, opts Options) (HostsFound, error) {
 // HostsFound is the result of [CheckHosts].
 type HostsFound = hosts.Found
 
-// openHosts connects to the hosts and checks them. If the check fails, it returns the open hosts with the error.
-func (o Options) openHosts(ctx context.Context) (*hosts.Hosts, HostsFound, error) {
+// openHosts connects to the hosts, checks them, and deploys the systems, if any. If that fails, it returns the open
+// hosts with the error.
+func (o Options) openHosts(ctx context.Context, systems descriptions) (*hosts.Hosts, HostsFound, error) {
 	wanted := o.Hosts
 	if o.Scenario.Course == nil { // an operational scenario may add nodes
 		wanted = wanted[:o.maxNodes()]
@@ -108,7 +124,15 @@ func (o Options) openHosts(ctx context.Context) (*hosts.Hosts, HostsFound, error
 		}
 	}
 
-	found, err := all.Check(ctx, networks(o.Scenario), o.LoadHost == "")
+	paths := hosts.OwnPaths(networks(o.Scenario))
+	if len(systems) > 0 {
+		paths = hosts.SystemPaths(systems.ports())
+	}
+	if err := systems.deploy(ctx, all); err != nil {
+		return all, HostsFound{}, err
+	}
+
+	found, err := all.Check(ctx, paths, o.LoadHost == "")
 	if err == nil && len(found.Missing) > 0 {
 		err = errors.New(strings.Join(found.Missing, "\n"))
 	}
@@ -116,7 +140,17 @@ func (o Options) openHosts(ctx context.Context) (*hosts.Hosts, HostsFound, error
 		err = o.preflightHosts(all, found.Slowest())
 	}
 
-	ports, warnings := all.Ports(plaintextPorts(o.Scenario))
+	for _, d := range systems {
+		line := fmt.Sprintf("version of %s: %s", d.file.Name, versionsByHost(d.hostVersions, found.Hosts))
+		if !slices.Contains(found.Versions, line) {
+			found.Versions = append(found.Versions, line)
+		}
+	}
+	for _, warning := range systems.versionWarnings(found.Hosts) {
+		found.Warnings = append(found.Warnings, warning.Line())
+	}
+
+	ports, warnings := describePorts(all, o.Scenario, systems)
 	found.Ports = ports
 	found.Warnings = append(found.Warnings, warnings...)
 	found.Hosts = append(found.Hosts, hosts.Here(cmp.Or(o.clientsOn, agent.Local)))

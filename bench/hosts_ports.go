@@ -17,13 +17,21 @@ func plaintextPorts(s Scenario) (plaintext hosts.Plaintext) {
 	return plaintext
 }
 
+// describePorts returns the ports that the nodes will open on the hosts, and the warnings about them.
+func describePorts(on *hosts.Hosts, s Scenario, systems descriptions) (lines, warnings []string) {
+	if len(systems) > 0 {
+		return systems.systemPorts(on)
+	}
+	return on.Ports(plaintextPorts(s))
+}
+
 // announcePorts reports which ports the nodes will open on remote hosts, before the first node starts.
 func (b *bench) announcePorts() {
 	if b.Hosts == nil {
 		return
 	}
 
-	lines, warnings := b.Hosts.Ports(plaintextPorts(b.Scenario))
+	lines, warnings := describePorts(b.Hosts, b.Scenario, b.systems)
 	for _, line := range lines {
 		b.Progress.Announce(line)
 	}

@@ -8,12 +8,14 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/internal/hosts"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/program"
 )
 
@@ -27,42 +29,57 @@ type job struct {
 	Labels        map[string]string `json:"labels"`
 	CalibrateEach time.Duration     `json:"calibrate_each"`
 	Families      *result.Families  `json:"families,omitempty"`
+	Systems       carriedSystems    `json:"systems,omitzero"`
+}
+
+// reachLoadHost starts an agent on the load host.
+func (o Options) reachLoadHost(ctx context.Context) (*agent.Client, error) {
+	where, err := hosts.Parse([]string{o.LoadHost})
+	if err != nil {
+		return nil, err
+	}
+
+	clients, err := agent.ReachAll(ctx, where, o.agentOptions())
+	if err != nil {
+		return nil, err
+	}
+	return clients[0], nil
 }
 
 // runOnLoadHost runs the experiment on the load host and downloads its result.
-func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error) {
+func (o Options) runOnLoadHost(ctx context.Context, systems descriptions) (outcome Outcome, err error) {
 	text, err := scenario.Marshal(o.Scenario)
 	if err != nil {
 		return outcome, err
 	}
 
-	where, err := hosts.Parse([]string{o.LoadHost})
-	if err != nil {
-		return outcome, err
-	}
 	if _, err := result.Create(o.Dir); err != nil { // fail now, not after hours of measuring
 		return outcome, err
 	}
 	defer func() { _ = os.Remove(o.Dir) }() // succeeds only if nothing was downloaded
 
-	clients, err := agent.ReachAll(ctx, where, o.agentOptions())
+	there, err := o.reachLoadHost(ctx)
 	if err != nil {
 		return outcome, err
 	}
-
-	there := clients[0]
 	defer there.Close()
+
+	carried, err := systems.carry(ctx, there)
+	if err != nil {
+		return outcome, err
+	}
 
 	far := path.Join(there.Hello().Dir, "result")
 	answer, err := there.Carry(ctx, []string{program.Carried}, job{
 		Scenario:      string(text),
 		Hosts:         o.Hosts,
-		LoadHost:      where[0].Name,
+		LoadHost:      there.Name(),
 		Dir:           far,
 		Command:       o.Command,
 		Labels:        o.Labels,
 		CalibrateEach: o.CalibrateEach,
 		Families:      o.Families,
+		Systems:       carried,
 	}, o.agentOptions(), func(text json.RawMessage) {
 		var u Update
 		if json.Unmarshal(text, &u) == nil && o.Report != nil {
@@ -96,7 +113,9 @@ func (o Options) runOnLoadHost(ctx context.Context) (outcome Outcome, err error)
 	}
 
 	if ended.Error != "" {
-		err = errors.Join(errors.New(ended.Error), err)
+		// Name the local files instead of their copies, which the load host removes.
+		local := strings.NewReplacer(far, o.Dir, (&product.Host{Dir: there.Hello().Dir}).Mirror("/"), "")
+		err = errors.Join(errors.New(local.Replace(ended.Error)), err)
 	}
 	return outcome, err
 }
@@ -122,7 +141,15 @@ func ServeCarried() error {
 			return nil, fmt.Errorf("read the scenario: %w", err)
 		}
 
+		for name, value := range j.Systems.Env {
+			if err := os.Setenv(name, value); err != nil {
+				return nil, fmt.Errorf("set %s: %w", name, err)
+			}
+		}
+
+		reach.CarriedLocally = j.LoadHost == agent.Local
 		outcome, err := Run(ctx, Options{
+			SystemFiles:   j.Systems.Files,
 			Scenario:      s,
 			Dir:           j.Dir,
 			Hosts:         j.Hosts,

@@ -41,9 +41,9 @@ type Options struct {
 	// file whose name matches its Scenario.System. With Service, a single file describes the running servers. This program
 	// must implement raftmark's hidden subcommands "keep", "disk" and "wire".
 	SystemFiles []string
-	// Hosts run the nodes with [PlacementRemote]. Each is an SSH destination, ssh://USER@HOST:PORT, pod/NAME or "local".
-	// The optional suffix =ADDRESS sets the address at which other hosts reach the host. The optional suffix :/DIR or
-	// :~/DIR sets its data directory.
+	// Hosts run the nodes with [PlacementRemote] or [PlacementTestbed]. Each is an SSH destination, ssh://USER@HOST:PORT,
+	// pod/NAME or "local". The optional suffix =ADDRESS sets the address at which other hosts reach the host. The optional
+	// suffix :/DIR or :~/DIR sets its data directory.
 	Hosts []string
 	// HostPrograms are builds of Executable for hosts with a different OS or architecture, one per platform. By default,
 	// such a host runs its installed raftmark, which must have the same version.
@@ -102,12 +102,21 @@ func (o Options) WithDefaults() (Options, error) {
 		o.Command = ownCommand()
 	}
 
+	o = o.placed()
 	each := scenario.CalibrateEach
 	if o.Scenario.Budget > 0 { // the calibration is paid from the budget
 		each = min(each, max(time.Duration(o.Scenario.Budget)/400, each/4))
 	}
 	o.CalibrateEach = cmp.Or(o.CalibrateEach, each)
 	return o, nil
+}
+
+// placed returns a copy whose scenario knows whether the nodes of its system files run on remote hosts.
+func (o Options) placed() Options {
+	if len(o.Hosts) > 0 && o.Scenario.Placement == PlacementTestbed {
+		o.Scenario = scenario.OnHosts(o.Scenario)
+	}
+	return o
 }
 
 // ownCommand returns this process's command line, without the host-specific directory of the executable.
@@ -128,6 +137,8 @@ func (o Options) redacted(r redact.Redactor) Options {
 
 // Validate returns all validation errors. Call WithDefaults first.
 func (o Options) Validate() error {
+	o = o.placed()
+
 	var faults []error
 	if o.Dir == "" {
 		faults = append(faults, &scenario.FieldError{Field: "Dir", Value: `""`, Bound: "the result directory"})

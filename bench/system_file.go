@@ -34,6 +34,7 @@ func NeedsLab(s Scenario) bool { return scenario.InLab(s) }
 // returns the servers that it found. Otherwise it verifies that this host can start every arm and inject the faults.
 // [CheckHosts] does so for remote nodes.
 func CheckSystems(ctx context.Context, o Options) ([]ServerFound, error) {
+	o = o.placed()
 	if o.Resume {
 		e, unlock, err := openEarlier(o.Dir)
 		if err != nil {
@@ -68,6 +69,8 @@ type described struct {
 	arm     Arm
 	file    *systemfile.File
 	product product.Product
+
+	hostVersions []string // the system's version on each remote host; see deploy
 }
 
 // descriptions has one entry per arm. It is empty if the experiment uses no system files.
@@ -232,7 +235,13 @@ func (o *Options) fitToHost(ctx context.Context, all descriptions) (omitted []re
 	}
 
 	for _, d := range all {
-		if err := testbed.Installed(d.product); err != nil {
+		switch {
+		case !scenario.Remote(o.Scenario):
+			err = testbed.Installed(d.product)
+		case o.LoadHost == "": // the hosts check their own programs
+			err = d.file.CheckClient(ctx, d.arm.Scenario.Vars)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -328,6 +337,7 @@ func (b *bench) describeSystems(ctx context.Context) error {
 			Arm:           d.arm.Name,
 			Name:          d.file.Name,
 			Title:         p.Title,
+			HostVersions:  d.hostVersions,
 			File:          result.SystemFile(d.file.Name),
 			Vars:          map[string]string{},
 			Promise:       p.Promise,

@@ -108,7 +108,7 @@ test-peers-quick: ## run the quick tests of bench/peers, which need no installed
 	cd bench/peers && $(GO) mod tidy -diff && all=$$($(GO) list ./...) && \
 	$(GOTEST) $(TESTFLAGS) -skip '$(PEERS_TIMED)' $(PEERS_QUICK)
 
-check-systems: build ## run raftmark system check with real etcd, Redis and NATS (1 minute); fetches missing servers; select with ARGS=etcd
+check-systems: build ## run raftmark system check with real etcd, Redis and NATS, and etcd over sshd (2 minutes); fetches missing servers; select with ARGS=etcd
 	GO='$(GO)' GOFLAGS='$(TOOLFLAGS) $(shell $(GO) env GOFLAGS)' bash $(ROOT).ci/systems $(BIN) $(ARGS)
 
 check-deploy: ## validate the manifests in deploy/ against the Kubernetes API types (2 minutes the first time)

@@ -7,6 +7,9 @@ type System struct {
 	Title   string `json:"title"`
 	Version string `json:"version,omitempty"` // version of the program that the benchmark started
 	File    string `json:"file"`              // the copy of the system file in the result directory
+	// HostVersions has the version on each remote host, in the order of Manifest.Hosts. If they differ, Version lists
+	// all of them.
+	HostVersions []string `json:"host_versions,omitempty"`
 	// Vars has the effective value of each variable of the file.
 	Vars map[string]string `json:"vars,omitempty"`
 	// Promise is the durability guarantee that the system file states for an acknowledged write. It is empty for servers

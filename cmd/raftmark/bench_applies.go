@@ -38,7 +38,7 @@ func movingRate(s *bench.Scenario) bool {
 // scenario or of a flag.
 func fixedSlices(s *bench.Scenario) bool {
 	needsWholeRuns := len(s.Faults) > 0 || movingRate(s) ||
-		s.Placement == bench.PlacementRemote || s.Placement == bench.PlacementService
+		bench.NeedsHosts(*s) || s.Placement == bench.PlacementService
 	return s.Interleave == "slices" && s.Budget == 0 && len(s.Axes) > 0 && !needsWholeRuns
 }
 
@@ -62,10 +62,11 @@ func (f *benchFlags) combine(cmd *cobra.Command, s *bench.Scenario, features ...
 		"--interleave slices": fixedSlices(s),
 	})...)
 
+	features = append(features, applies.Placement(s.Placement))
 	features = append(features, applies.Present(map[string]bool{
-		applies.Placement(s.Placement): true,
-		applies.Lab:                    bench.NeedsLab(*s),
-		applies.Arms:                   len(s.Axes) > 0,
+		applies.Remote: bench.NeedsHosts(*s),
+		applies.Lab:    bench.NeedsLab(*s),
+		applies.Arms:   len(s.Axes) > 0,
 		applies.LongRun: !closedLoop(s) && s.Saturation == nil && s.Safety == nil &&
 			time.Duration(s.Warmup+s.Steady) >= series.RecordedFrom,
 	})...)

@@ -57,7 +57,7 @@ func (f *benchFlags) printDryRun(cmd *cobra.Command, scenarios []bench.Scenario)
 			}
 		}
 
-		if s.Placement != bench.PlacementRemote {
+		if !bench.NeedsHosts(s) {
 			continue
 		}
 
@@ -85,7 +85,7 @@ func plusPreload(scenarios ...bench.Scenario) string {
 func (f *benchFlags) preflight(cmd *cobra.Command, scenarios []bench.Scenario) error {
 	for _, s := range scenarios {
 		_, err := bench.CheckSystems(cmd.Context(), f.options(s))
-		if err == nil && s.Placement == bench.PlacementRemote {
+		if err == nil && bench.NeedsHosts(s) {
 			_, err = bench.CheckHosts(cmd.Context(), f.options(s))
 		}
 		if err != nil {
@@ -133,7 +133,7 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 		}
 	}
 
-	for _, line := range slices.Concat(found.Ports, found.Warnings) {
+	for _, line := range slices.Concat(found.Versions, found.Ports, found.Warnings) {
 		fmt.Fprintln(cmd.OutOrStdout(), line)
 	}
 }

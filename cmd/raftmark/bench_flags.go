@@ -87,8 +87,8 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 		if f.amend != nil {
 			f.amend(s)
 		}
-		if len(f.hosts) > 0 && s.Placement == bench.PlacementProcess {
-			s.Placement = bench.PlacementRemote
+		if len(f.hosts) > 0 {
+			*s = bench.OnHosts(*s)
 		}
 
 		limit := s.Trial.Recover

@@ -34,7 +34,7 @@ func (o *overviewCommand) sizeForNetwork(cmd *cobra.Command, parts []*overviewPa
 			slices.ContainsFunc(o.axes, func(setting string) bool { return strings.HasPrefix(setting, key+"=") })
 	}
 
-	if first := parts[0]; first.Placement == bench.PlacementRemote {
+	if first := parts[0]; bench.NeedsHosts(first.Scenario) {
 		found, err := bench.CheckHosts(cmd.Context(), first.flags.options(first.Scenario))
 		if err != nil {
 			return err

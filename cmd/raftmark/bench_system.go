@@ -162,6 +162,9 @@ func (f *benchFlags) spellVariables(s *bench.Scenario, files []*systemfile.File)
 func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfile.File) error {
 	builtin := bench.BuiltinYAML(name) != nil
 	on, dropped := bench.OnTestbed(*s, files[0].Name)
+	if len(f.hosts) > 0 {
+		on = bench.OnHosts(on)
+	}
 	if len(dropped) > 0 && !builtin {
 		return fmt.Errorf("%s: must be left out with --system: only raftmark's own nodes have these settings; "+
 			"to vary the file's vars in a scenario, set placement: %s", strings.Join(dropped, ", "), bench.PlacementTestbed)
@@ -187,6 +190,9 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 
 		on.Faults = slices.DeleteFunc(on.Faults, func(plan bench.FaultPlan) bool {
 			why := testbed.Unsupported(p, plan.Kind)
+			if why == "" && len(f.hosts) > 0 {
+				why = bench.Unsupported(on, plan.Kind)
+			}
 			if why != "" {
 				f.notes = append(f.notes, fmt.Sprintf("%s: the fault %s is left out: %s", s.Name, plan.Kind, why))
 			}

@@ -218,6 +218,12 @@ var hostKinds = []Kind{
 		old:      []string{"the hosts {hosts} are one machine: their nodes share its kernel and processors"},
 	},
 	{
+		Code:     SystemVersionsDiffer,
+		Severity: warning,
+		Message:  "the hosts have different versions of {system}: {versions}",
+		Advice:   "Install the same version on all hosts.",
+	},
+	{
 		Code:     HostVersion,
 		Severity: warning,
 		Advice:   adviceProgram,

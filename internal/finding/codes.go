@@ -70,6 +70,7 @@ const (
 	DriverLimit              = "driver-limit"
 	LeaderUnknown            = "leader-unknown"
 	HostsAliased             = "hosts-aliased"
+	SystemVersionsDiffer     = "system-versions-differ"
 	HostVersion              = "host-version"
 	HostBuild                = "host-build"
 	MeasuredAgain            = "measured-again"

@@ -19,7 +19,10 @@ import (
 
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/supervisor"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
@@ -45,6 +48,10 @@ func TestMain(m *testing.M) {
 		}
 		if err != nil {
 			fmt.Fprintln(os.Stderr, "raftmark:", err)
+			os.Exit(1)
+		}
+	case program.Keep:
+		if supervisor.Main(os.Stdin, os.Stdout) != nil {
 			os.Exit(1)
 		}
 	case roleNode:
@@ -157,8 +164,8 @@ func TestCloseCleansUpSession(t *testing.T) {
 				t.Errorf("stat of the session directory after Close: got error %v, want directory exists = %v", err, keep)
 			}
 			<-node.Done()
-			if _, err := c.Read(path.Join(c.Hello().Dir, "x")); !errors.Is(err, ErrLost) {
-				t.Errorf("a call after Close: got %v, want %v", err, ErrLost)
+			if _, err := c.Read(path.Join(c.Hello().Dir, "x")); !errors.Is(err, product.ErrHostLost) {
+				t.Errorf("a call after Close: got %v, want %v", err, product.ErrHostLost)
 			}
 		})
 	}

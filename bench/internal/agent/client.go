@@ -21,6 +21,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/version"
 )
 
@@ -38,6 +39,7 @@ type Client struct {
 	uid     string  // pod UID; set by ExpectReturn
 	deleted atomic.Bool
 	kept    atomic.Bool        // set by Keep
+	copied  sync.Map           // the destinations of Copy
 	conn    io.ReadWriteCloser // underlies session
 	session *yamux.Session
 	hello   Hello
@@ -132,17 +134,14 @@ func (c *Client) call(do string, in, out any) error {
 	return call.Close()
 }
 
-// ErrLost reports that the connection to a host was lost. The agent then cleans up on its own.
-var ErrLost = errors.New("the connection was lost")
-
-// wrapError adds the host and the operation to err. If the connection was lost, it returns ErrLost instead.
+// wrapError adds the host and the operation to err. If the connection was lost, it wraps [product.ErrHostLost] instead.
 func (c *Client) wrapError(do string, err error) error {
 	select {
 	case <-c.Lost():
 		if w, ok := c.conn.(*tunnel); ok && w.stderr.last() != "" {
-			return fmt.Errorf("host %s: %w: %s", c.host.Name, ErrLost, w.stderr.last())
+			return fmt.Errorf("host %s: %w: %s", c.host.Name, product.ErrHostLost, w.stderr.last())
 		}
-		return fmt.Errorf("host %s: %w", c.host.Name, ErrLost)
+		return fmt.Errorf("host %s: %w", c.host.Name, product.ErrHostLost)
 	default:
 		return fmt.Errorf("host %s: %s: %w", c.host.Name, do, err)
 	}
@@ -224,11 +223,11 @@ func (c *Client) RoundTrips(network, address string, n int) (trips []time.Durati
 	return trips, c.call("reach", endpoint{Network: network, Address: address, Count: n}, &trips)
 }
 
-// claim is a reservation of ports on a host.
-type claim struct{ *stream }
+// lease is a call that holds a resource of a host, such as ports, until it is closed.
+type lease struct{ *stream }
 
-// Close releases the ports and waits until they are free.
-func (c *claim) Close() error {
+// Close releases the resource and waits until it is free.
+func (c lease) Close() error {
 	err := c.stream.Close() // closes only the sending direction
 	_ = c.SetReadDeadline(time.Now().Add(callMax))
 	_, readErr := io.Copy(io.Discard, c.stream)
@@ -238,10 +237,10 @@ func (c *claim) Close() error {
 // Claim reserves the requested ports, or the next free ones, at an address of the host. The agent runs an echo server
 // on each port until the caller closes held.
 func (c *Client) Claim(address string, wanted ...int) (ports []int, held io.Closer, err error) {
-	got := claimed{Address: address, Ports: wanted}
+	got := claimed{Address: address, Ports: slices.Clone(wanted)} // the reply overwrites them
 	call, err := c.open("claim", got, &got)
 	if err == nil {
-		return got.Ports, &claim{call}, nil
+		return got.Ports, lease{call}, nil
 	}
 	if errors.Is(err, syscall.EADDRNOTAVAIL) {
 		err = fmt.Errorf("host %s: it has no address %s; give one of its addresses, as in %s=10.0.0.5", c.host.Name, address,

@@ -1,5 +1,6 @@
 // Package agent performs a benchmark's operations on a remote host. It starts, signals and waits for nodes, reads and
-// writes their files, reads the host's clock, and connects to its ports.
+// writes their files, reads the host's clock, and connects to its ports. For the nodes of a system file, it serves
+// the operations of package nodehost, and relays the requests of package supervisor.
 //
 //	raftmark bench                      ssh -T HOST │ kubectl exec -i POD │ a pipe
 //	  Reach ──► Client ═══════════════ standard input and output ═══════════════ Serve ──► processes, files, ports
@@ -17,6 +18,6 @@
 // # Invariants
 //
 //  1. When its input closes, an agent terminates its processes and removes its files, unless told to keep them.
-//  2. Files are written, read and removed only in the session's directory.
+//  2. The file requests reach only the session's directory. The commands of a system file have no such limit.
 //  3. A [Client] converts remote timestamps to this process's clock, and gives a bound for the error.
 package agent

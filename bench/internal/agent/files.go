@@ -14,6 +14,8 @@ type file struct {
 	Name string `json:"name"`
 	Size int64  `json:"size,omitempty"` // length of the data that follows
 	Run  bool   `json:"run,omitempty"`  // make the file executable by its owner
+	// Mode, if not 0, replaces the private permissions of the file, and makes its directories readable.
+	Mode os.FileMode `json:"mode,omitempty"`
 }
 
 // within returns name relative to the session directory, or an error if it is outside.
@@ -34,13 +36,18 @@ func (s *server) write(call *stream, f file) error {
 		if err != nil {
 			return err
 		}
-		if err := s.files.MkdirAll(filepath.Dir(name), 0o700); err != nil {
-			return err
-		}
 
 		mode := os.FileMode(0o600)
-		if f.Run {
+		dirMode := os.FileMode(0o700)
+		switch {
+		case f.Run:
 			mode = 0o700
+		case f.Mode != 0:
+			mode = f.Mode.Perm() | 0o200 // the file may be written again, as part of its directory
+			dirMode = 0o755
+		}
+		if err := s.files.MkdirAll(filepath.Dir(name), dirMode); err != nil {
+			return err
 		}
 
 		out, err := s.files.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode)

@@ -122,6 +122,9 @@ func (h Host) pod() (name, namespace string, ok bool) {
 // IsPod reports whether the host names a pod directly, rather than through a resource such as a Job.
 func (h Host) IsPod() bool { return strings.HasPrefix(h.Name, "pod/") }
 
+// InKubernetes reports whether the host is reached with kubectl.
+func (h Host) InKubernetes() bool { return h.Name != Local && !h.overSSH() }
+
 // overSSH reports whether the host is reached over ssh.
 func (h Host) overSSH() bool {
 	return strings.HasPrefix(h.Name, sshScheme) || (h.Name != Local && !strings.Contains(h.Name, "/"))

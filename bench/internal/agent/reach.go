@@ -35,6 +35,8 @@ type Options struct {
 	SSH string
 	// Kubectl replaces the kubectl command, as in "kubectl --context lab". Default: kubectl.
 	Kubectl string
+	// CarriedLocally is set in a process that [Client.Carry] has started on the host Local.
+	CarriedLocally bool
 
 	// through, if not nil, replaces ssh and kubectl. It returns a connection to an agent after the handshake. throughPod
 	// likewise replaces askPod.
@@ -49,7 +51,8 @@ func (o Options) kubectl() string { return cmp.Or(o.Kubectl, "kubectl") }
 // errors of all failed hosts.
 func ReachAll(ctx context.Context, hosts []Host, o Options) ([]*Client, error) {
 	program := packed(o)
-	if o.through == nil && !slices.ContainsFunc(hosts, func(h Host) bool { return h.Name != Local }) {
+	runsHere := o.through == nil || o.CarriedLocally
+	if runsHere && !slices.ContainsFunc(hosts, func(h Host) bool { return h.Name != Local }) {
 		hosts = slices.Clone(hosts)
 		for i := range hosts { // all hosts are local, so listen on loopback only
 			hosts[i].Address = cmp.Or(hosts[i].Address, "127.0.0.1")

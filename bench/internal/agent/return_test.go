@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
@@ -74,8 +75,8 @@ func testPodReplacement(t *testing.T, signal string) {
 	}); !exited {
 		t.Errorf("a process of the deleted pod is still running: %v", err)
 	}
-	if _, err := c.Read(name); !errors.Is(err, ErrLost) || !c.Deleted() {
-		t.Errorf("reading from the deleted pod: got %v, want %v", err, ErrLost)
+	if _, err := c.Read(name); !errors.Is(err, product.ErrHostLost) || !c.Deleted() {
+		t.Errorf("reading from the deleted pod: got %v, want %v", err, product.ErrHostLost)
 	}
 	h := c.host
 	h.Dir = c.Hello().Dir

@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/version"
 )
@@ -47,6 +48,8 @@ type server struct {
 	files  *os.Root // rooted at dir
 	clock  clock.Clock
 	before hostinfo.Reading
+
+	operations nodehost.Server
 
 	mu        sync.Mutex
 	processes map[int]*child.Process
@@ -178,6 +181,10 @@ func (s *server) do(call *stream, r request) error {
 		return with(call, r, s.start)
 	case "attach":
 		return with(call, r, s.attach)
+	case "operate":
+		return with(call, r, s.operate)
+	case "supervise":
+		return s.supervise(call)
 	case "folder":
 		return with(call, r, s.sendDir)
 	case "signal":

@@ -146,20 +146,28 @@ func (e *Experiment) InDir(name string, do func(dir string) (succeeded bool, err
 		return errors.Join(err, os.RemoveAll(dir))
 	}
 	if err != nil || !succeeded {
-		if e.Hosts != nil {
-			err = errors.Join(err, e.Hosts.Keep())
-		}
 		return err
 	}
 
-	err = os.RemoveAll(dir)
-	if e.Hosts != nil {
-		err = errors.Join(err, e.Hosts.Remove(name))
-	}
-	if err != nil {
+	if err := os.RemoveAll(dir); err != nil {
 		return fmt.Errorf("remove the run's data directory: %w", err)
 	}
 	return nil
+}
+
+// leaveHosts keeps or removes the data of a run on the remote hosts, if there are any. It adds its errors to runErr,
+// unless runErr already reports a lost host.
+func (e *Experiment) leaveHosts(name string, keep bool, runErr error) error {
+	if e.Hosts == nil {
+		return runErr
+	}
+	if keep {
+		return errors.Join(runErr, e.Hosts.Keep())
+	}
+	if err := e.Hosts.Remove(name); err != nil && !errors.Is(runErr, product.ErrHostLost) {
+		return errors.Join(runErr, fmt.Errorf("remove the run's data directory: %w", err))
+	}
+	return runErr
 }
 
 // Arm accumulates the records of one arm's runs, for the result files that several kinds of experiment share.

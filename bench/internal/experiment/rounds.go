@@ -258,7 +258,9 @@ func (e *Experiment) givesUp(number int) bool {
 
 // runOnce executes one run, and reports whether it must be repeated.
 func (e *Experiment) runOnce(ctx context.Context, arm *Arm, number int, run RunFunc) (again bool, err error) {
-	err = e.InDir(fmt.Sprintf("run%d-%s", number, arm.FileName()), func(dir string) (bool, error) {
+	name := fmt.Sprintf("run%d-%s", number, arm.FileName())
+	unsafe := false
+	err = e.InDir(name, func(dir string) (bool, error) {
 		before := len(arm.Findings)
 		arm.KeepData = false
 		err := run(ctx, arm, number, dir)
@@ -271,8 +273,12 @@ func (e *Experiment) runOnce(ctx context.Context, arm *Arm, number int, run RunF
 		if !again {
 			e.reportFullDisk(arm)
 		}
-		return !arm.KeepData && !slices.ContainsFunc(arm.Findings[before:], Unsafe), err
+		unsafe = slices.ContainsFunc(arm.Findings[before:], Unsafe)
+		return !arm.KeepData && !unsafe, err
 	})
+
+	// After an error, the logs of raftmark's own nodes stay on their hosts. The testbed has copied those of its nodes.
+	err = e.leaveHosts(name, unsafe || (err != nil && (arm.Product == nil || ctx.Err() != nil)), err)
 	if err != nil {
 		return false, fmt.Errorf("run %d of %s: %w", number, arm.Name, err)
 	}

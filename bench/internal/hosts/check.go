@@ -32,6 +32,8 @@ type Found struct {
 	Warnings []string
 	// Ports describes the ports that the nodes will open, with one line per kind of port.
 	Ports []string
+	// Versions has one line for each system file, with the system's version on each host.
+	Versions []string
 }
 
 // Slowest returns the longest round trip between two hosts.
@@ -42,10 +44,22 @@ func (f *Found) Slowest() (slowest time.Duration) {
 	return slowest
 }
 
+// Paths are the connections that a cluster needs.
+type Paths struct {
+	Networks []string // the protocols between the nodes: tcp, udp or both
+	Peers    []int    // the preferred ports that the other nodes connect to
+	Clients  []int    // the preferred ports that the load generator connects to
+}
+
+// OwnPaths returns the paths that raftmark's own nodes need.
+func OwnPaths(networks []string) Paths {
+	return Paths{Networks: networks, Peers: []int{peerPort}, Clients: []int{clientPort}}
+}
+
 // Check verifies that nodes can run on the hosts. It measures their disks, their clocks and the round trips between
-// them. If clientsHere is set, it also measures the round trips from this host. networks lists the nodes' protocols:
-// tcp, udp or both. If ctx is canceled during the check, the connections to the hosts are closed.
-func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) (Found, error) {
+// them. If clientsHere is set, it also measures the round trips from this host. If ctx is canceled during the check,
+// the connections to the hosts are closed.
+func (h *Hosts) Check(ctx context.Context, paths Paths, clientsHere bool) (Found, error) {
 	defer context.AfterFunc(ctx, h.Close)() // aborts all calls
 	f := Found{Hosts: make([]result.Host, len(h.agents)), Trips: make([][]time.Duration, len(h.agents))}
 	err := h.each(func(i int, c *agent.Client) (err error) {
@@ -64,14 +78,14 @@ func (h *Hosts) Check(ctx context.Context, networks []string, clientsHere bool) 
 	for _, alias := range Aliases(f.Hosts) {
 		f.Warnings = append(f.Warnings, alias.Line())
 	}
-	endpoints, closeAll, err := h.claimEndpoints()
+	endpoints, closeAll, err := h.claimEndpoints(paths)
 	if err != nil {
 		return f, err
 	}
 	defer closeAll()
 	h.endpoints = endpoints
 
-	f.checkPaths(ctx, h, endpoints, networks, clientsHere)
+	f.checkPaths(ctx, h, endpoints, paths, clientsHere)
 	for i, c := range h.agents {
 		f.Hosts[i].ClockBoundUs = float64(c.ClockBound().Nanoseconds()) / 1000
 	}
@@ -88,11 +102,12 @@ func (h *Hosts) Preflight(config server.Config, n int) error {
 	return nil
 }
 
-// endpoint holds the peer and client addresses on which a host's node would listen.
-type endpoint struct{ peers, clients string }
+// endpoint holds the addresses on which a host's node would listen, by preferred port.
+type endpoint map[int]string
 
 // claimEndpoints starts echo servers on each host's endpoint.
-func (h *Hosts) claimEndpoints() (endpoints []endpoint, closeAll func(), err error) {
+func (h *Hosts) claimEndpoints(paths Paths) (endpoints []endpoint, closeAll func(), err error) {
+	wanted := slices.Compact(slices.Sorted(slices.Values(slices.Concat(paths.Peers, paths.Clients))))
 	var claims []io.Closer
 	closeAll = func() {
 		for _, c := range claims {
@@ -108,7 +123,7 @@ func (h *Hosts) claimEndpoints() (endpoints []endpoint, closeAll func(), err err
 		var ports []int
 		var claim io.Closer
 		if err == nil {
-			ports, claim, err = c.Claim(c.Address(), peerPort, clientPort)
+			ports, claim, err = c.Claim(c.Address(), wanted...)
 		}
 		if err != nil {
 			closeAll()
@@ -116,8 +131,13 @@ func (h *Hosts) claimEndpoints() (endpoints []endpoint, closeAll func(), err err
 		}
 
 		claims = append(claims, claim)
-		d := endpoint{peers: at(c.Address(), ports[0]), clients: at(c.Address(), ports[1])}
-		if slices.Contains(endpoints, d) { // two hosts on separate private networks have the same address
+		d := endpoint{}
+		for i, port := range ports {
+			d[wanted[i]] = at(c.Address(), port)
+		}
+
+		// Two hosts on separate private networks can have the same address.
+		if slices.ContainsFunc(endpoints, func(other endpoint) bool { return maps.Equal(other, d) }) {
 			closeAll()
 			return nil, nil, fmt.Errorf("host %s: another host also has the address %s; give a unique address, "+
 				"as in %s=10.0.0.5", c.Name(), c.Address(), c.Name())
@@ -129,7 +149,7 @@ func (h *Hosts) claimEndpoints() (endpoints []endpoint, closeAll func(), err err
 }
 
 // checkPaths measures the round trip to each host, from this host and from every other host.
-func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, networks []string, clientsHere bool) {
+func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, paths Paths, clientsHere bool) {
 	var mu sync.Mutex
 	const firewall = "check the firewall."
 	lacks := func(from, to, endpoint, network, ask string, err error) {
@@ -140,13 +160,16 @@ func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, 
 	}
 
 	for to, endpoint := range endpoints { // one target at a time, to avoid CPU contention on it
-		if clientsHere {
-			trips, err := agent.RoundTrips(ctx, "tcp", endpoint.clients, checkTrips)
+		for i := 0; clientsHere && i < len(paths.Clients); i++ {
+			address := endpoint[paths.Clients[i]]
+			trips, err := agent.RoundTrips(ctx, "tcp", address, checkTrips)
 			if err != nil && ctx.Err() == nil {
-				lacks("the load host", h.agents[to].Name(), endpoint.clients, "tcp",
+				lacks("the load host", h.agents[to].Name(), address, "tcp",
 					firewall+" To run the clients elsewhere, use --load-host", err)
 			}
-			f.Hosts[to].RoundTripUs = observe.QuantilesOf(microseconds(trips))
+			if i == 0 {
+				f.Hosts[to].RoundTripUs = observe.QuantilesOf(microseconds(trips))
+			}
 		}
 
 		if ctx.Err() != nil {
@@ -157,14 +180,16 @@ func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, 
 			if from == to {
 				return nil
 			}
-			for _, network := range networks {
-				trips, err := c.RoundTrips(network, endpoint.peers, checkTrips)
-				if err != nil {
-					lacks(c.Name(), h.agents[to].Name(), endpoint.peers, network, firewall, err)
-					continue
+			for _, network := range paths.Networks {
+				for _, port := range paths.Peers {
+					trips, err := c.RoundTrips(network, endpoint[port], checkTrips)
+					if err != nil {
+						lacks(c.Name(), h.agents[to].Name(), endpoint[port], network, firewall, err)
+						continue
+					}
+					slices.Sort(trips)
+					f.Trips[from][to] = max(f.Trips[from][to], trips[len(trips)/2])
 				}
-				slices.Sort(trips)
-				f.Trips[from][to] = max(f.Trips[from][to], trips[len(trips)/2])
 			}
 			return nil
 		})

@@ -2,7 +2,8 @@
 //
 //	Open ──► an agent on each host ──► Check: properties of the hosts, and unmet requirements
 //	            │
-//	            └──► Place ──► the network of one run's cluster ──► Remove, or Keep
+//	            ├──► Place ──► the network of one run's cluster ──► Remove, or Keep
+//	            └──► Deploy ──► NodeHosts, on which the testbed runs the nodes of a system file
 //
 // Node n runs on the n-th host. If there are more nodes than hosts, the additional nodes share them.
 package hosts

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
 // Hosts are the hosts of an experiment, with an agent on each. Its methods are safe for concurrent use.
@@ -19,7 +20,8 @@ type Hosts struct {
 	agents []*agent.Client // copy-on-write
 	kept   map[string]bool // directories to keep, as HOST:DIR
 
-	endpoints []endpoint // set once, by Check
+	endpoints []endpoint      // set once, by Check
+	nodeHosts []*product.Host // set once, by Deploy
 }
 
 // Open starts an agent on each of the named hosts; see [agent.ParseHost].
@@ -88,7 +90,7 @@ func (h *Hosts) Remove(run string) error {
 func (h *Hosts) Keep() error {
 	return h.each(func(_ int, c *agent.Client) error {
 		err := c.Keep()
-		if errors.Is(err, agent.ErrLost) && !c.Deleted() {
+		if errors.Is(err, product.ErrHostLost) && !c.Deleted() {
 			return nil
 		}
 		if c.Deleted() { // a deleted pod keeps its directory

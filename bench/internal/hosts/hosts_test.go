@@ -71,7 +71,7 @@ func TestBlockedPathsAreReported(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	h := openFakeHosts(t, "vm1", "vm2", "vm3")
-	endpoints, closeAll, err := h.claimEndpoints()
+	endpoints, closeAll, err := h.claimEndpoints(OwnPaths(nil))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,10 +83,10 @@ func TestBlockedPathsAreReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	closedAddress := addresses[0]
-	endpoints[1].peers, endpoints[2].clients = closedAddress, closedAddress
+	endpoints[1][peerPort], endpoints[2][clientPort] = closedAddress, closedAddress
 	f := Found{Hosts: make([]result.Host, 3), Trips: [][]time.Duration{make([]time.Duration, 3), nil, nil}}
 	f.Trips[1], f.Trips[2] = slices.Clone(f.Trips[0]), slices.Clone(f.Trips[0])
-	f.checkPaths(t.Context(), h, endpoints, []string{"tcp", "udp"}, true)
+	f.checkPaths(t.Context(), h, endpoints, OwnPaths([]string{"tcp", "udp"}), true)
 	want := []string{
 		"the load host cannot reach vm3 at " + closedAddress + " over tcp: check the firewall. To run the clients elsewhere",
 		"vm1 cannot reach vm2 at " + closedAddress + " over tcp: check the firewall.",

@@ -14,8 +14,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
@@ -123,7 +123,7 @@ func (p *Place) Write(id raft.NodeID, name string, data []byte) error {
 // removes its files.
 func (p *Place) Read(id raft.NodeID, name string) ([]byte, error) {
 	data, err := p.hosts.of(uint64(id)).Read(name)
-	if errors.Is(err, agent.ErrLost) {
+	if errors.Is(err, product.ErrHostLost) {
 		return nil, fs.ErrNotExist
 	}
 	return data, err

@@ -14,10 +14,10 @@ type Plaintext struct{ Peer, Client bool }
 func (h *Hosts) Ports(plaintext Plaintext) (lines, warnings []string) {
 	var peers, clients, public []string
 	for _, e := range h.endpoints {
-		peers = append(peers, e.peers)
-		clients = append(clients, e.clients)
-		if isPublic(e.peers) {
-			public = append(public, e.peers)
+		peers = append(peers, e[peerPort])
+		clients = append(clients, e[clientPort])
+		if isPublic(e[peerPort]) {
+			public = append(public, e[peerPort])
 		}
 	}
 

@@ -69,6 +69,9 @@ func HasSteady(s Scenario) bool { return KindOf(s).Steady }
 // axis, which a flag can add, so arms count as present.
 func Features(s Scenario) []string {
 	features := []string{applies.Placement(PlacementOf(s).name), applies.Arms}
+	if s.Placement == PlacementTestbed && Remote(s) {
+		features = append(features, applies.Remote)
+	}
 	for _, kind := range s.selectedKinds() {
 		features = append(features, applies.Section(kind.Section))
 	}

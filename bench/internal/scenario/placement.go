@@ -9,7 +9,7 @@ const (
 	PlacementNetns   = "netns"   // the network lab: one network namespace per node, with emulated links
 	PlacementRemote  = "remote"  // one process per node, each on its own host
 	PlacementService = "service" // an existing cluster that the benchmark does not start or configure
-	PlacementTestbed = "testbed" // a cluster that the benchmark starts on this host from a system file, once per run
+	PlacementTestbed = "testbed" // a cluster that the benchmark starts from a system file, once per run
 )
 
 // Placement describes the capabilities of a placement.
@@ -48,7 +48,11 @@ func placements() []Placement {
 
 // PlacementOf returns the capabilities of the scenario's placement. They are derived on each call and never stored. An
 // invalid placement is treated as the default, so that Validate reports it without cascading errors.
-func PlacementOf(s Scenario) Placement { return placementNamed(s.Placement) }
+func PlacementOf(s Scenario) Placement {
+	p := placementNamed(s.Placement)
+	p.Local = p.Local && !Remote(s)
+	return p
+}
 
 func placementNamed(name string) Placement {
 	all := placements()

@@ -81,6 +81,8 @@ type Scenario struct {
 	Saturation    *Saturation         `yaml:"saturation,omitempty"`
 	Safety        *Safety             `yaml:"safety,omitempty"`
 	Axes          map[string][]string `yaml:"axes,omitempty"`
+
+	testbedOnHosts bool // see OnHosts
 }
 
 // Election bounds the election timeout, which is drawn uniformly between Min and Max.

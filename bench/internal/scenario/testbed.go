@@ -15,13 +15,18 @@ func InLab(s Scenario) bool {
 	if s.Placement != PlacementTestbed {
 		return s.Placement == PlacementNetns
 	}
+	needsLab := func(p FaultPlan) bool { return fault.Of(p.Kind).Links || fault.Of(p.Kind).Lab }
+	return !Remote(s) && (emulatesLinks(s) || slices.ContainsFunc(s.Faults, needsLab))
+}
+
+// emulatesLinks reports whether a key or an axis sets the properties of a link.
+func emulatesLinks(s Scenario) bool {
 	for key := range s.Axes {
 		if key == axisRTT || within(key, "link", "retransmit_min") {
 			return true
 		}
 	}
-	return !s.Link.IsZero() || len(s.Links) > 0 || !s.ClientLink.IsZero() || s.RetransmitMin != 0 ||
-		slices.ContainsFunc(s.Faults, func(p FaultPlan) bool { return fault.Of(p.Kind).Links || fault.Of(p.Kind).Lab })
+	return !s.Link.IsZero() || len(s.Links) > 0 || !s.ClientLink.IsZero() || s.RetransmitMin != 0
 }
 
 // OnTestbed adapts a scenario to the named system file, which describes another system under test. It keeps the load,
@@ -89,6 +94,8 @@ func (s Scenario) validateTestbed(f *fieldErrors) {
 	if s.Placement != PlacementTestbed {
 		return
 	}
+	s.validateTestbedOnHosts(f)
+
 	const bound = "left out with a system file"
 	f.need(validName.MatchString(s.System) && s.System != SystemFloor, "system", quoted(s.System),
 		"the name of a system file: 1 to 64 letters, digits, '-', '_' or '.', and not "+SystemFloor)

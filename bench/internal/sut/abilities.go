@@ -125,9 +125,10 @@ type NodeUsage struct {
 	usage.Node
 }
 
-// Usage returns the usage of each node, or nil unless the nodes run on this host.
+// Usage returns the usage of each node, or nil unless the nodes run on this host or on the testbed.
 func (c *Cluster) Usage() (all []NodeUsage) {
-	if m, ok := c.system.(meter); ok && scenario.PlacementOf(c.scenario).Local {
+	measurable := scenario.PlacementOf(c.scenario).Local || c.scenario.Placement == scenario.PlacementTestbed
+	if m, ok := c.system.(meter); ok && measurable {
 		for _, id := range c.system.Members() {
 			all = append(all, NodeUsage{ID: id, Node: m.Usage(id)})
 		}

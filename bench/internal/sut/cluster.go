@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/system"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -23,14 +24,14 @@ type Cluster struct {
 	product  *product.Product // from the system file, or nil
 	external bool
 
-	settings []server.Status       // see ReadSettings
-	cpu      map[int]time.Duration // see NodesCPU
-	paused   *pausedNodes          // see Pausable
+	settings []server.Status                   // see ReadSettings
+	cpu      map[testbed.Process]time.Duration // see NodesCPU
+	paused   *pausedNodes                      // see Pausable
 }
 
 // New returns the Cluster of a running system.
 func New(sys system.System, s scenario.Scenario, clk clock.Clock) *Cluster {
-	return &Cluster{system: sys, scenario: s, clock: clk, cpu: map[int]time.Duration{}}
+	return &Cluster{system: sys, scenario: s, clock: clk, cpu: map[testbed.Process]time.Duration{}}
 }
 
 // Start starts a fresh cluster for one run of an arm in dir, unless the experiment measures an external service. The

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/internal/adminhttp"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/internal/harness/turns"
 )
 
@@ -44,13 +45,18 @@ func (c *Cluster) NodesCPU(ctx context.Context) (sum time.Duration) {
 	pids, _ := c.pids() // as in CPUClock
 	if s, ok := c.system.(reporter); ok && len(pids) == 0 {
 		for _, status := range s.Status(ctx, false) {
-			c.cpu[int(status.Node)] = status.CPU
+			c.cpu[testbed.Process{Node: int(status.Node)}] = status.CPU
 		}
 	}
 
 	for _, pid := range pids {
 		if used, ok := turns.CPUTime([]int{pid}); ok {
-			c.cpu[pid] = max(c.cpu[pid], used)
+			c.noteCPU(testbed.Process{PID: pid}, used)
+		}
+	}
+	if s, ok := c.system.(*productNodes); ok && scenario.Remote(c.scenario) {
+		for process, used := range s.CPUTimes(ctx) {
+			c.noteCPU(process, used)
 		}
 	}
 
@@ -59,6 +65,8 @@ func (c *Cluster) NodesCPU(ctx context.Context) (sum time.Duration) {
 	}
 	return sum
 }
+
+func (c *Cluster) noteCPU(p testbed.Process, used time.Duration) { c.cpu[p] = max(c.cpu[p], used) }
 
 // pids returns the processes of the nodes, if this host's kernel reports their CPU time.
 func (c *Cluster) pids() (pids []int, err error) {

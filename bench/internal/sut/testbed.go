@@ -37,6 +37,7 @@ func startTestbed(
 		Dir:         dir,
 		Disks:       OnDisks(s),
 		Hosts:       scenario.InLab(e.Scenario),
+		Remote:      e.Hosts.NodeHosts(),
 		StartWithin: time.Duration(s.Trial.Recover),
 		SyncDelay:   time.Duration(s.SyncDelay),
 	}

@@ -15,6 +15,8 @@ const (
 // The other features that are not flags.
 const (
 	Lab          = "the network lab"
+	FUSE         = "the FUSE disks of a system file's nodes"
+	Pods         = "hosts in Kubernetes"
 	Faults       = "faults"
 	Arms         = "arms to compare"
 	OpenLoop     = "a steady open loop"
@@ -80,6 +82,9 @@ func kindRules() []Rule {
 			With:     of(Testbed, Service, Remote, Inproc, exchange),
 			Why:      "it names the executable of raftmark's nodes on this host",
 		},
+		{Subjects: of(Lab), With: of(Remote), Why: "another system's links are emulated and cut only on one host"},
+		{Subjects: of(FUSE), With: of(Remote), Why: "another system's disks are emulated only on one host"},
+		{Subjects: of(Pods), With: of(Testbed), Why: "its nodes need ssh destinations, or local"},
 		{Subjects: of("--budget"), With: of(Section("safety")), Why: "a safety search compares nothing"},
 	}
 }
@@ -93,11 +98,11 @@ func flagRules() []Rule {
 			Subjects: append(of("--budget", "--threshold", "--live", "--progress", "--summary", "--quiet", "--dry-run"),
 				PlaceFlags()...),
 		},
-		{Subjects: of("--hosts"), With: of(Testbed, Service), Why: "it places raftmark's own nodes"},
+		{Subjects: of("--hosts"), With: of(Service), Why: "it places the nodes that raftmark starts"},
 		{
 			Subjects: of("--hosts", "--load-host", "--host-program"),
 			Without:  of(Remote),
-			Why:      "--hosts moves only a scenario with placement process",
+			Why:      "--hosts moves only a scenario with placement process, or a system file",
 		},
 		{
 			Subjects: of("--kill", "--start", "--stop", "--leader-of", "--user", "--password-file", "--cacert"),

@@ -2,6 +2,7 @@ package product
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os/exec"
 	"regexp"
@@ -18,6 +19,18 @@ func (p Product) Missing() (missing []string) {
 		}
 	}
 	return missing
+}
+
+// NotInstalled returns the error for programs that a host lacks, with the hint to install them.
+func (p Product) NotInstalled(h *Host, missing []string) error {
+	text := fmt.Sprintf("system %s: %s not found on PATH", p.Name, strings.Join(missing, ", "))
+	if h != nil {
+		text += " of host " + h.Name
+	}
+	if p.Install != "" {
+		text += "; to install it: " + p.Install
+	}
+	return errors.New(text)
 }
 
 // VersionOf returns a function that runs a program and extracts the first version number from its output.

@@ -16,6 +16,7 @@ type Node struct {
 	Dir   string // an existing directory that outlives the node's processes
 	Host  string // IP address; "" means 127.0.0.1
 	Ports []int
+	On    *Host // the remote host that has Dir and runs the node; nil for this host
 }
 
 // IP returns the address on which the node listens, and at which its peers and clients reach it.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -35,8 +36,8 @@ type Source struct {
 	Ping func(ctx context.Context, member int) error
 	// Lists returns the lists that a member provides. It is optional.
 	Lists func(ctx context.Context, member int) map[scraped.List][]scraped.Item
-	// PIDs returns a member's processes on this host. It is optional.
-	PIDs func(member int) []int
+	// Proc returns the result of [ReadProc] for a member's processes, on their host. It is optional.
+	Proc func(ctx context.Context, member int) Values
 }
 
 // SourceOf returns the source of a cluster, or nil if the cluster exports no metrics.
@@ -78,8 +79,8 @@ func (o *Observer) Round(ctx context.Context) error {
 			s.Took = seconds(time.Since(start))
 			if err != nil {
 				s.Error, s.Hung = err.Error(), await.Expired(ctx) && !product.IsRefused(err)
-			} else if o.source.PIDs != nil {
-				readProc(o.source.PIDs(i), values)
+			} else if o.source.Proc != nil {
+				maps.Copy(values, o.source.Proc(ctx, i))
 			}
 			m.Scrapes = append(m.Scrapes, s)
 			if product.IsFatal(err) {
@@ -95,8 +96,9 @@ func (o *Observer) Round(ctx context.Context) error {
 	return cmp.Or(cmp.Or(fatal...), fmt.Errorf("no target replied: %s", o.Members[0].Scrapes[0].Error))
 }
 
-// readProc adds the quantities that /proc has, if any.
-func readProc(pids []int, values Values) {
+// ReadProc returns the quantities that /proc has for the processes and this host, if any.
+func ReadProc(pids []int) Values {
+	values := Values{}
 	var running, waiting float64
 	for _, pid := range pids {
 		threads, _ := procfs.AllThreads(pid)
@@ -115,6 +117,7 @@ func readProc(pids []int, values Values) {
 			values[scraped.IOPressure] = scraped.Value{Sum: float64(io.Some.Total) / 1e6}
 		}
 	}
+	return values
 }
 
 // Observe scrapes and pings a cluster for a duration. The intervals are random, so that the samples cannot lock onto

@@ -1,7 +1,9 @@
 package supervisor
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os/exec"
@@ -19,6 +21,11 @@ type Options struct {
 	Commands []product.Command // in start order
 	Dir      string            // default working directory
 	Log      string            // file to which the commands' output is appended
+
+	// On is the remote host that has these paths and runs the processes; nil for this host.
+	On *product.Host `json:"-"`
+	// ShownLog replaces Log in errors, if it is not empty.
+	ShownLog string `json:"-"`
 }
 
 // requestTimeout bounds a request. It is long because the supervisor has its own timeouts, and killing it would orphan
@@ -27,8 +34,14 @@ const requestTimeout = time.Hour
 
 // Node controls the processes of one node. Its methods are safe for concurrent use, and run one at a time.
 type Node struct {
-	worker *child.Worker
+	worker worker
 	log    string
+}
+
+// worker is a supervisor process, on this host or on another.
+type worker interface {
+	Tell(ctx context.Context, takes time.Duration, request, answer any) error
+	Close() error
 }
 
 // request is one line of input to the supervisor. It has at most one field set, and gets one answer.
@@ -63,6 +76,32 @@ func Available() error {
 
 // Start starts the processes of a node.
 func Start(o Options) (*Node, error) {
+	w, err := connect(o.On)
+	if err != nil {
+		return nil, err
+	}
+
+	n := &Node{w, cmp.Or(o.ShownLog, o.Log)}
+	if _, err := n.tell(request{Start: &o}); err != nil {
+		return nil, errors.Join(err, n.Close())
+	}
+	return n, nil
+}
+
+// connect starts a supervisor process on a host.
+func connect(h *product.Host) (worker, error) {
+	if h == nil {
+		return startWorker()
+	}
+
+	conn, err := h.Supervise()
+	if err != nil {
+		return nil, err
+	}
+	return &remote{conn: conn, answers: json.NewDecoder(conn)}, nil
+}
+
+func startWorker() (*child.Worker, error) {
 	if err := Available(); err != nil {
 		return nil, err
 	}
@@ -71,17 +110,7 @@ func Start(o Options) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-
-	worker, err := child.StartWorker("node supervisor", exec.Command(own, program.Keep))
-	if err != nil {
-		return nil, err
-	}
-
-	n := &Node{worker, o.Log}
-	if _, err := n.tell(request{Start: &o}); err != nil {
-		return nil, errors.Join(err, n.Close())
-	}
-	return n, nil
+	return child.StartWorker("node supervisor", exec.Command(own, program.Keep))
 }
 
 // Kill sends SIGKILL to all processes, and returns when they have exited.

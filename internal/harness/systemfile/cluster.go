@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
+	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -41,7 +42,11 @@ type clientKey struct {
 	node, port int
 }
 
-func (c *cluster) scope(n product.Node) scope { return scope{binding: c.binding, node: n} }
+// scope returns the placeholder values of a node, for use on its host.
+func (c *cluster) scope(n product.Node) scope { return scope{binding: c.binding, node: n, on: n.On} }
+
+// clientScope returns the placeholder values of a node, for use on this host.
+func (c *cluster) clientScope(n product.Node) scope { return scope{binding: c.binding, node: n} }
 
 // ask renders a request with the placeholder values of scope s, and sends it to a node. It repeats the request after an
 // expired login, which would otherwise make the node appear to be down.
@@ -56,6 +61,7 @@ func (c *cluster) askOnce(ctx context.Context, r *request, s scope, to product.N
 	if err := c.logIn(ctx, r, to); err != nil {
 		return exchange{}, err
 	}
+	s.on = to.On
 	x, err := r.prepare(s)
 	if err != nil {
 		return x, err
@@ -153,12 +159,17 @@ func (c *cluster) newClient(kind string, n product.Node, port, conns int) (drive
 		return driver.NewRESP(o), nil
 	}
 
-	env, err := c.environment(c.scope(n))
-	if err != nil || kind == kindRun {
-		return driver.Command{Dir: c.here, Env: env}, err
+	if kind == kindRun {
+		env, err := c.environment(c.scope(n))
+		return nodehost.Command{On: n.On, Dir: n.On.Mirror(c.here), Env: env}, err
 	}
 
-	args, err := c.client.render(c.scope(n))
+	env, err := c.environment(c.clientScope(n))
+	if err != nil {
+		return nil, err
+	}
+
+	args, err := c.client.render(c.clientScope(n))
 	if err != nil {
 		return nil, err
 	}

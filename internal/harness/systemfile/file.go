@@ -195,6 +195,9 @@ func (f *File) Uses(variable string) bool { return f.used[variable] }
 // Nodes returns the size of the cluster, or 0 if the file omits it.
 func (f *File) Nodes() int { return *cmp.Or(f.spec.Nodes, new(int)) }
 
+// Ports returns the names of a node's ports.
+func (f *File) Ports() []string { return slices.Clone(f.spec.Ports) }
+
 // Driver returns the name of the file's driver: "http", "grpc", "resp" or "process". vars override the defaults of the
 // file's variables.
 func (f *File) Driver(vars map[string]string) string {

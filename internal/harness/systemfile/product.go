@@ -19,6 +19,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/harness/driver"
+	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/internal/textfile"
@@ -111,24 +112,43 @@ func (f *File) isOrdered(s scope) (bool, error) {
 	return ordered, err
 }
 
-// programs returns the programs that the file runs, except for those in a node's directory, and their positions.
-func (f *File) programs(s scope) (programs []string, positions map[string]string) {
-	commands := slices.Concat(f.processes, f.init, []*command{f.client, f.serverVersion})
-	requests := []*request{f.leader, f.ready, f.login}
-	for _, step := range slices.Concat(f.form, f.afterStart) {
+// controlRequests returns the requests that form, restart and query a cluster.
+func (f *File) controlRequests() []*request {
+	requests := append([]*request{f.leader, f.ready, f.login}, requestsOf(f.form, f.afterStart)...)
+	return slices.DeleteFunc(requests, func(r *request) bool { return r == nil })
+}
+
+func requestsOf(lists ...[]step) (requests []*request) {
+	for _, step := range slices.Concat(lists...) {
 		requests = append(requests, step.request)
 	}
+	return requests
+}
 
-	for _, r := range requests {
-		if r != nil && r.kind == kindRun && r.when == nil {
+// nodeCommands returns the commands that always run on the hosts of the nodes. Some may be nil.
+func (f *File) nodeCommands() []*command {
+	commands := slices.Concat(f.processes, f.init, []*command{f.serverVersion})
+	for _, r := range f.controlRequests() {
+		if r.kind == kindRun && r.when == nil {
 			commands = append(commands, r.args)
 		}
 	}
+	return commands
+}
 
+// programs returns the programs that the file runs, except for those in a node's directory, and their positions.
+func (f *File) programs(s scope) (programs []string, positions map[string]string) {
+	return f.programsOf(s, append(f.nodeCommands(), f.client), f.spec.Requires)
+}
+
+// programsOf is like programs, for the given commands and required programs. Paths are those on the host of s.
+func (f *File) programsOf(
+	s scope, commands []*command, required []string,
+) (programs []string, positions map[string]string) {
 	positions = map[string]string{}
 	add := func(name, at string) {
 		if strings.Contains(name, "/") {
-			name = f.path(name)
+			name = s.hostPath(name)
 		}
 		if positions[name] == "" && !strings.HasPrefix(name, s.node.Dir+"/") {
 			programs, positions[name] = append(programs, name), at[:strings.LastIndex(at, ": ")]
@@ -144,13 +164,13 @@ func (f *File) programs(s scope) (programs []string, positions map[string]string
 		}
 	}
 
-	for _, name := range f.spec.Requires {
+	for _, name := range required {
 		add(name, f.at("requires"))
 	}
 	return programs, positions
 }
 
-// findVersion returns the first version number that the file's command prints, or "".
+// findVersion returns the first version number that the file's command prints on the host of s, or "".
 func (f *File) findVersion(ctx context.Context, s scope) (string, error) {
 	if f.serverVersion == nil {
 		return "", nil
@@ -165,7 +185,7 @@ func (f *File) findVersion(ctx context.Context, s scope) (string, error) {
 	defer cancel()
 
 	x := exchange{scope: s, request: &request{field: "server_version", kind: kindRun}, sent: driver.Request{Args: args}}
-	if err := x.send(ctx, driver.Command{Dir: f.here}); err != nil {
+	if err := x.send(ctx, nodehost.Command{On: s.on, Dir: s.on.Mirror(f.here)}); err != nil {
 		return "", x.failure(err)
 	}
 
@@ -193,8 +213,18 @@ func (f *File) place(vars map[string]string, place product.Place) (product.Clust
 	if err != nil {
 		return nil, err
 	}
-	if c.version, err = f.findVersion(context.Background(), f.sample(vars)); err != nil {
-		return nil, err
+
+	c.versions = map[int]string{}
+	byHost := map[*product.Host]string{}
+	for _, n := range nodes {
+		if _, known := byHost[n.On]; !known {
+			s := f.sample(vars)
+			s.on = n.On
+			if byHost[n.On], err = f.findVersion(context.Background(), s); err != nil {
+				return nil, err
+			}
+		}
+		c.versions[n.ID] = byHost[n.On]
 	}
 
 	c.within = cmp.Or(place.StartWithin, c.within)
@@ -202,7 +232,7 @@ func (f *File) place(vars map[string]string, place product.Place) (product.Clust
 	dry.session = nil // nothing has been captured yet
 	for _, n := range nodes {
 		for _, first := range []bool{true, false} {
-			if _, err := c.plan(scope{binding: &dry, node: n, firstStart: first}); err != nil {
+			if _, err := c.plan(scope{binding: &dry, node: n, firstStart: first, on: n.On}); err != nil {
 				return nil, err
 			}
 		}
@@ -312,7 +342,7 @@ func (f *File) newCluster(vars map[string]string, nodes []product.Node, secure b
 		c.masker = newMasker(login.User, c.password)
 	}
 	if secure || f.spec.TLS != nil {
-		if c.tls, err = f.tlsConfig(c.scope(nodes[0])); err != nil {
+		if c.tls, err = f.tlsConfig(c.clientScope(nodes[0])); err != nil {
 			return nil, fmt.Errorf("%s: tls: %w", f.source, err)
 		}
 	}

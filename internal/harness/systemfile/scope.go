@@ -2,21 +2,20 @@ package systemfile
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/protoset"
 	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
-	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
@@ -112,7 +111,7 @@ type binding struct {
 	*File
 	vars     map[string]string
 	nodes    []product.Node
-	version  string // the server's version; empty if unknown
+	versions map[int]string // the server's version on each node's host, by node ID; empty if unknown
 	password string
 	masker   *strings.Replacer // nil without a password
 	secrets  redact.Redactor   // of the file, its variables and the environment
@@ -129,6 +128,7 @@ type scope struct {
 	key, value, old    string
 	reply, leaderReply *reply
 	firstStart         bool
+	on                 *product.Host // the host whose paths and environment apply; nil for this host
 }
 
 // sample returns a scope for the first node of a dummy cluster, for rendering templates before a cluster exists.
@@ -191,13 +191,13 @@ func (s scope) Lookup(name string) (value string, ok bool, err error) {
 	case "majority":
 		value = strconv.Itoa(len(s.nodes)/2 + 1)
 	case "version":
-		return s.version, s.version != "", nil
+		return s.versions[s.node.ID], s.versions[s.node.ID] != "", nil
 	case "password":
 		value = s.password
 	case "here":
-		value = s.here
+		value = s.on.Mirror(s.here)
 	case "raftmark":
-		value = raftmarkProgram()
+		value = nodehost.Raftmark(s.on)
 	default:
 		return s.declared(name)
 	}
@@ -221,10 +221,10 @@ func (s scope) declared(name string) (string, bool, error) {
 	case name == firstStart:
 		return strconv.FormatBool(s.firstStart), true, nil
 	case strings.HasPrefix(name, hasEnv):
-		_, set := os.LookupEnv(name[len(hasEnv):])
-		return strconv.FormatBool(set), true, nil
+		return strconv.FormatBool(s.isSet(name[len(hasEnv):])), true, nil
 	case strings.HasPrefix(name, isScript):
-		return strconv.FormatBool(startsWithShebang(s.executable(name[len(isScript):]))), true, nil
+		script, err := nodehost.IsScript(context.Background(), s.on, s.executable(name[len(isScript):]))
+		return strconv.FormatBool(script), true, err
 	case ofLeader:
 		return s.leaderReply.lookup(part)
 	default:
@@ -238,6 +238,15 @@ func (s scope) declared(name string) (string, bool, error) {
 	return address, true, err
 }
 
+// isSet reports whether an environment variable is set on the host of s.
+func (s scope) isSet(variable string) bool {
+	if s.on != nil {
+		return slices.Contains(s.on.Env, variable)
+	}
+	_, set := os.LookupEnv(variable)
+	return set
+}
+
 // address returns the host:port of a node's port. For a server that was already running, it returns an error if the
 // user did not specify that port.
 func (b *binding) address(n product.Node, port int) (string, error) {
@@ -246,22 +255,6 @@ func (b *binding) address(n product.Node, port int) (string, error) {
 			strings.ToUpper(strings.Join(b.spec.Ports[:port+1], "/")))
 	}
 	return n.Address(port), nil
-}
-
-// raftmarkProgram locates raftmark. It tries the current executable, then that executable's directory, and then PATH.
-func raftmarkProgram() string {
-	const name = "raftmark"
-	own, err := program.Path()
-	if err != nil {
-		return name
-	}
-	if info, ok := debug.ReadBuildInfo(); ok && strings.TrimSuffix(info.Path, ".test") == info.Main.Path+"/cmd/"+name {
-		return own
-	}
-	if sibling, err := exec.LookPath(filepath.Join(filepath.Dir(own), name)); err == nil {
-		return sibling
-	}
-	return name
 }
 
 // template is text with placeholders. The nil template is empty.
@@ -288,12 +281,12 @@ func (t *template) renderIn(s *scope) (string, error) {
 
 // locate prefixes a template error with its position. An error from {{fail}} is prefixed with the server's name and
 // version instead.
-func (b *binding) locate(at string, err error) error {
+func (s *scope) locate(at string, err error) error {
 	switch {
 	case err == nil:
 		return nil
 	case errors.As(err, new(*expr.Failure)):
-		at = strings.TrimSpace(b.Name + " " + b.version)
+		at = strings.TrimSpace(s.Name + " " + s.versions[s.node.ID])
 	}
 	return fmt.Errorf("%s: %w", at, err)
 }
@@ -322,7 +315,7 @@ func (c *command) render(s scope) (args []string, err error) {
 		args = append(args, w.Text)
 	}
 	if c.process && strings.Contains(args[0], "/") {
-		args[0] = s.path(args[0])
+		args[0] = s.hostPath(args[0])
 	}
 	return args, nil
 }
@@ -348,6 +341,14 @@ func (c *command) words(s scope) (words []expr.Word, err error) {
 		}
 	}
 	return words, nil
+}
+
+// hostPath resolves a path relative to the system file, or to its copy on the host of s.
+func (s scope) hostPath(name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return s.on.Mirror(s.path(name))
 }
 
 // path resolves a path relative to the system file.

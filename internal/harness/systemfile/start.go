@@ -2,20 +2,15 @@ package systemfile
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
-	"os/user"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"syscall"
 
 	"github.com/raftmark/raftmark/internal/harness/driver"
+	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/program"
 )
@@ -73,9 +68,16 @@ func (c *cluster) environment(s scope) (env []string, err error) {
 
 // checkPrograms returns an error if one of the file's programs has changed since an earlier start. This program is
 // exempt, because its running image is started, unless a script or a wrapper starts it by its path.
-func (c *cluster) checkPrograms(p plan) error {
+func (c *cluster) checkPrograms(h *product.Host, p plan) error {
 	own, _ := program.Path() // after an error, the path is empty and passes the check
-	names, _ := c.programs(c.sample(c.vars))
+	s := c.sample(c.vars)
+	names, _ := c.programs(s)
+	if h != nil {
+		own = h.Raftmark
+		s.on = h
+		names, _ = c.programsOf(s, c.nodeCommands(), c.spec.Requires)
+	}
+
 	names = slices.DeleteFunc(names, func(name string) bool { return name == own })
 	indirect := slices.Clone(p.files)
 	for _, process := range p.processes {
@@ -86,10 +88,8 @@ func (c *cluster) checkPrograms(p plan) error {
 		names = append(names, own)
 	}
 
-	for _, name := range names {
-		if err := c.watch.Check(name); err != nil {
-			return fmt.Errorf("%s: %w", c.source, err)
-		}
+	if err := nodehost.CheckUnchanged(context.Background(), h, c.watch, names); err != nil {
+		return fmt.Errorf("%s: %w", c.source, err)
 	}
 	return nil
 }
@@ -104,36 +104,22 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 
 	p, err := c.plan(s)
 	if err == nil {
-		err = c.checkPrograms(p)
+		err = c.checkPrograms(n.On, p)
 	}
 	if err != nil {
 		return nil, err
 	}
 
-	owner, err := c.owner()
-	if err == nil {
-		err = chown(n.Dir, owner)
-	}
+	wasEmpty, err := nodehost.Prepare(context.Background(), n.On, c.directory(n, p))
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", c.source, err)
 	}
 
-	entries, err := os.ReadDir(n.Dir)
-	if err != nil {
-		return nil, err
-	}
-
-	for i, file := range c.files {
-		if err := c.writeFile(n, file.fileSpec, p.files[i], owner); err != nil {
-			return nil, err
-		}
-	}
-
-	for i := 0; (s.firstStart || len(entries) == 0) && i < len(p.init); i++ {
+	for i := 0; (s.firstStart || wasEmpty) && i < len(p.init); i++ {
 		r := &request{field: fmt.Sprintf("init[%d]", i), kind: kindRun}
 		x := exchange{scope: s, request: r, sent: driver.Request{Args: p.init[i]}}
 		ctx, cancel := context.WithTimeout(context.Background(), c.within)
-		err := x.send(ctx, driver.Command{Dir: n.Dir, Env: p.env, User: owner})
+		err := x.send(ctx, nodehost.Command{On: n.On, Dir: n.Dir, Env: p.env, User: c.spec.User})
 		cancel()
 		if err == nil {
 			err = x.check()
@@ -151,52 +137,20 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	return p.processes, nil
 }
 
-// writeFile writes and syncs a file, so that a power loss does not truncate it.
-func (c *cluster) writeFile(n product.Node, file fileSpec, text string, owner *syscall.Credential) error {
-	name, flags, mode := n.Path(file.Path), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, fs.FileMode(0o644)
-	if file.Once {
-		flags |= os.O_EXCL
+// directory returns a node's directory with its rendered files.
+func (c *cluster) directory(n product.Node, p plan) nodehost.Directory {
+	d := nodehost.Directory{Path: n.Dir, User: c.spec.User}
+	for i, file := range c.files {
+		mode := fs.FileMode(0o644)
+		if c.password != "" && strings.Contains(p.files[i], c.password) {
+			mode = 0o600
+		}
+		d.Files = append(d.Files, nodehost.File{
+			Path: file.Path,
+			Data: []byte(p.files[i]),
+			Mode: mode,
+			Once: file.Once,
+		})
 	}
-	if c.password != "" && strings.Contains(text, c.password) {
-		mode = 0o600
-	}
-	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-		return err
-	}
-
-	out, err := os.OpenFile(name, flags, mode)
-	if errors.Is(err, fs.ErrExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-
-	_, err = out.WriteString(text)
-	err = errors.Join(err, out.Sync(), out.Close())
-	for path := filepath.Clean(file.Path); err == nil && path != "."; path = filepath.Dir(path) {
-		err = chown(n.Path(path), owner)
-	}
-	return err
-}
-
-// owner returns the user that runs the nodes, or nil for the user of this process.
-func (c *cluster) owner() (*syscall.Credential, error) {
-	if c.spec.User == "" || os.Getuid() != 0 {
-		return nil, nil
-	}
-	found, err := user.Lookup(c.spec.User)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", c.source, err)
-	}
-	uid, errUID := strconv.ParseUint(found.Uid, 10, 32)
-	gid, errGID := strconv.ParseUint(found.Gid, 10, 32)
-	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, errors.Join(errUID, errGID)
-}
-
-func chown(name string, owner *syscall.Credential) error {
-	if owner == nil {
-		return nil
-	}
-	return os.Lchown(name, int(owner.Uid), int(owner.Gid))
+	return d
 }

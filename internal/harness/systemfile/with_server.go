@@ -1,11 +1,6 @@
 package systemfile
 
-import (
-	"fmt"
-	"io"
-	"os"
-	"os/exec"
-)
+import "fmt"
 
 // WithServer returns a copy of the file that runs a different server executable, whose absolute path is given by build.
 // That executable replaces the program of the "start" key in every command.
@@ -35,21 +30,4 @@ func (f *File) executable(program string) string {
 		return f.build
 	}
 	return program
-}
-
-// startsWithShebang reports whether a program can be found and read, and starts with "#!".
-func startsWithShebang(program string) bool {
-	path, err := exec.LookPath(program)
-	if err != nil {
-		return false
-	}
-	file, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer file.Close()
-
-	var start [2]byte
-	_, err = io.ReadFull(file, start[:])
-	return err == nil && string(start[:]) == "#!"
 }

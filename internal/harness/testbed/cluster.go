@@ -16,10 +16,10 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/partition"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/scrape"
-	"github.com/raftmark/raftmark/internal/harness/supervisor"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/usage"
 	"github.com/raftmark/raftmark/internal/loopback"
@@ -188,12 +188,28 @@ func (c *Cluster) Maintain(ctx context.Context, task string) (err error) {
 // Usage returns the resource usage of a node, or zeros if it is down.
 func (c *Cluster) Usage(id uint64) usage.Node {
 	n := c.nodes[id-1]
-	var pids []int
-	_ = n.does(func(run *supervisor.Node) (err error) { // a node that is down has no processes
-		pids, err = run.PIDs()
+	used, _ := nodehost.Usage(context.Background(), n.at.On, n.pids(), n.at.Dir) // Watch reports a lost host
+	return used
+}
+
+// Process identifies a process among those of all hosts.
+type Process struct{ Node, PID int }
+
+// CPUTimes returns the CPU time of each process of the running nodes.
+func (c *Cluster) CPUTimes(ctx context.Context) map[Process]time.Duration {
+	var mu sync.Mutex
+	all := map[Process]time.Duration{}
+	_ = c.each(func(n *member) error { // Watch reports a lost host
+		times, err := nodehost.CPUTimes(ctx, n.at.On, n.pids())
+
+		mu.Lock()
+		defer mu.Unlock()
+		for pid, used := range times {
+			all[Process{Node: n.at.ID, PID: pid}] = used
+		}
 		return err
 	})
-	return usage.Of(pids, n.at.Dir)
+	return all
 }
 
 // InfoServers implements the interface of [eviction.ServersOf].
@@ -203,9 +219,9 @@ func (c *Cluster) InfoServers() []eviction.Server { return eviction.ServersOf(c.
 func (c *Cluster) Metrics() *scrape.Source {
 	s := scrape.SourceOf(c.servers)
 	if s != nil {
-		s.PIDs = func(i int) (pids []int) {
-			_ = c.nodes[i].does(func(run *supervisor.Node) (err error) { pids, err = run.PIDs(); return err })
-			return pids
+		s.Proc = func(ctx context.Context, i int) scrape.Values {
+			values, _ := nodehost.ProcMetrics(ctx, c.nodes[i].at.On, c.nodes[i].pids()) // they are optional
+			return values
 		}
 	}
 	return s

@@ -1,9 +1,10 @@
-// Package testbed runs the nodes of a third-party server (a product) on this host, injects faults and finds the leader.
-// Package bench measures the product through it.
+// Package testbed runs the nodes of a third-party server (a product) on this host or on remote ones, injects
+// faults and finds the leader. Package bench measures the product through it.
 //
 //	product.Product ──► Start ──► a directory, ports and a supervisor per node ──► system.Service
 //	                                ├─ with Disks: a FUSE disk per node, which can stall, slow down or lose power
-//	                                └─ with Hosts: the node has its own host in the network lab
+//	                                ├─ with Hosts: the node has its own host in the network lab
+//	                                └─ with Remote: the directory, the ports and the supervisor are on a remote host
 //
 // Example:
 //

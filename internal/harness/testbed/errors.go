@@ -1,11 +1,11 @@
 package testbed
 
 import (
+	"context"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
@@ -50,26 +50,23 @@ func (m *member) exit(err error) error {
 
 // excerpt returns the first and the last lines of the log, without overlap, or nothing if it is unreadable.
 func (m *member) excerpt() (head, tail []string) {
-	file, err := os.Open(m.log)
+	log, err := nodehost.ReadLog(context.Background(), m.at.On, m.ownLog(), tailBytes)
 	if err != nil {
 		return nil, nil
 	}
-	defer func() { _ = file.Close() }()
 
-	size, _ := file.Seek(0, io.SeekEnd)
-	lines := func(from int64) []string {
-		text, _ := io.ReadAll(io.NewSectionReader(file, from, tailBytes))
+	lines := func(text []byte) []string {
 		if m.hide != nil {
 			text = []byte(m.hide(string(text)))
 		}
 		return strings.FieldsFunc(string(text), func(c rune) bool { return c == '\n' || c == '\r' })
 	}
-	tail = lines(max(0, size-tailBytes))
+	tail = lines(log.Tail)
 
 	cut := max(0, len(tail)-tailLines)
 	head = tail[:cut]
-	if size > tailBytes {
-		head = lines(0)
+	if log.Size > tailBytes {
+		head = lines(log.Head)
 	}
 	return head[:min(len(head), headLines)], tail[cut:]
 }

@@ -16,7 +16,7 @@ import (
 // member is one node: its directory and ports, its processes and its disk.
 type member struct {
 	at      product.Node
-	log     string
+	log     string           // on this host; a remote node's log is copied there at the end
 	options fusedisk.Options // Mount is empty if the node uses no FUSE disk
 	delay   time.Duration    // added to every sync on the FUSE disk
 	enter   func(start func() error) error
@@ -65,7 +65,9 @@ func (m *member) start(ctx context.Context, servers product.Cluster) (err error)
 		m.run, err = supervisor.Start(supervisor.Options{
 			Commands: commands,
 			Dir:      m.at.Dir,
-			Log:      m.log,
+			Log:      m.ownLog(),
+			On:       m.at.On,
+			ShownLog: m.log,
 		})
 		return err
 	})
@@ -79,6 +81,9 @@ func (m *member) check() error {
 		return nil
 	}
 	exits, err := m.run.Exits()
+	if errors.Is(err, product.ErrHostLost) {
+		return err
+	}
 	if err == nil && len(exits) > 0 {
 		err = fmt.Errorf("%s; see %s", exits[0], m.log)
 	}
@@ -108,6 +113,15 @@ func (m *member) does(what func(*supervisor.Node) error) error {
 		return fmt.Errorf("node %d is not running", m.at.ID)
 	}
 	return what(m.run)
+}
+
+// pids returns the node's processes on its host, or nothing if the node is down.
+func (m *member) pids() (pids []int) {
+	_ = m.does(func(run *supervisor.Node) (err error) {
+		pids, err = run.PIDs()
+		return err
+	})
+	return pids
 }
 
 // age makes a new server's initial files durable, as the kernel's writeback would after 30 s.
@@ -169,7 +183,12 @@ func (m *member) close() error {
 	if m.runs() {
 		err = errors.Join(err, m.end((*supervisor.Node).Kill))
 	}
-	return errors.Join(err, m.unplug())
+
+	err = errors.Join(err, m.unplug(), m.copyLog())
+	if errors.Is(err, product.ErrHostLost) { // the agent kills the processes itself
+		return nil
+	}
+	return err
 }
 
 // breakDisk stalls or delays the syncs.

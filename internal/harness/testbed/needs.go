@@ -53,11 +53,7 @@ func Installed(p product.Product) error {
 	if len(missing) == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("system %s: %s not found on PATH", p.Name, strings.Join(missing, ", "))
-	if p.Install != "" {
-		text += "; to install it: " + p.Install
-	}
-	return product.Locate(p, missing[0], errors.New(text))
+	return product.Locate(p, missing[0], p.NotInstalled(nil, missing))
 }
 
 // Unavailable returns an error that lists which of the given fault kinds this process cannot inject, and why. If a kind

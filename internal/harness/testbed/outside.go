@@ -1,17 +1,13 @@
 package testbed
 
 import (
+	"context"
 	"fmt"
 	"net"
-	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
 
-	"github.com/prometheus/procfs"
-
+	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/supervisor"
 )
 
 // OutsideWork returns the evidence that processes other than the nodes' own may do the system's work, as under Docker
@@ -20,17 +16,18 @@ import (
 // Note: the owner of a port does not identify the server, because it can be a proxy such as docker-proxy. With NAT, the
 // port has no owner at all.
 func (c *Cluster) OutsideWork() string {
-	nodeOfPID := map[int]int{}
+	var all []socket
 	for _, n := range c.nodes {
-		_ = n.does(func(run *supervisor.Node) error { // a node without processes has no listener either
-			pids, err := run.PIDs()
-			for _, pid := range pids {
-				nodeOfPID[pid] = n.at.ID
+		sockets, _ := nodehost.Sockets(context.Background(), n.at.On, n.pids()) // Watch reports a lost host
+		for _, s := range sockets {
+			seen := socket{listening: s.Listening, local: s.Local, remote: s.Remote}
+			if s.Own {
+				seen.node = n.at.ID
 			}
-			return err
-		})
+			all = append(all, seen)
+		}
 	}
-	return outsideWork(c.places(), readSockets(nodeOfPID))
+	return outsideWork(c.places(), all)
 }
 
 // socket is a listening or established TCP socket.
@@ -70,44 +67,4 @@ func outsideWork(nodes []product.Node, sockets []socket) string {
 		}
 	}
 	return ""
-}
-
-// readSockets lists the sockets in the network namespaces of the given processes. The sockets of a process that cannot
-// be inspected, such as one of another user, belong to no node.
-func readSockets(nodeOfPID map[int]int) (sockets []socket) {
-	const established, listening = 0x01, 0x0A // the states in /proc/net/tcp
-
-	nodeOfFile := map[string]int{}
-	tables := map[string]procfs.NetTCP{} // by namespace
-	for pid, node := range nodeOfPID {
-		dir := filepath.Join(procfs.DefaultMountPoint, strconv.Itoa(pid))
-		descriptors, _ := filepath.Glob(filepath.Join(dir, "fd", "*")) // the pattern is valid
-		for _, descriptor := range descriptors {
-			file, _ := os.Readlink(descriptor)
-			nodeOfFile[file] = node
-		}
-
-		namespace, _ := os.Readlink(filepath.Join(dir, "ns", "net"))
-		proc, err := procfs.NewFS(dir)
-		if err == nil && len(tables[namespace]) == 0 {
-			v4, _ := proc.NetTCP()  //nolint:staticcheck // netlink, its replacement, sees only our own network namespace
-			v6, _ := proc.NetTCP6() //nolint:staticcheck // likewise; absent without IPv6
-			tables[namespace] = slices.Concat(v4, v6)
-		}
-	}
-
-	for _, table := range tables {
-		for _, line := range table {
-			if line.St != established && line.St != listening {
-				continue
-			}
-			sockets = append(sockets, socket{
-				node:      nodeOfFile[fmt.Sprintf("socket:[%d]", line.Inode)],
-				listening: line.St == listening,
-				local:     net.TCPAddr{IP: line.LocalAddr, Port: int(line.LocalPort)},
-				remote:    net.TCPAddr{IP: line.RemAddr, Port: int(line.RemPort)},
-			})
-		}
-	}
-	return sockets
 }

@@ -2,8 +2,6 @@ package testbed
 
 import (
 	"net"
-	"os"
-	"slices"
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -36,21 +34,6 @@ func TestWorkOutsideOfTheNodesIsDetected(t *testing.T) {
 		if got := outsideWork(nodes, append(c.sockets, listener(2, 20))); (got != "") != c.want {
 			t.Errorf("%s: got the evidence %q, want evidence = %v", c.name, got, c.want)
 		}
-	}
-}
-
-func TestSocketsBelongToTheNodeOfTheirProcess(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = listener.Close() }()
-
-	sockets := readSockets(map[int]int{os.Getpid(): 7})
-	if !slices.ContainsFunc(sockets, func(s socket) bool {
-		return s.node == 7 && s.listening && s.local.String() == listener.Addr().String()
-	}) {
-		t.Errorf("got %v, want a listener of node 7 on %v", sockets, listener.Addr())
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
 	"github.com/raftmark/raftmark/internal/harness/system"
@@ -44,6 +45,9 @@ type Options struct {
 	// Lab is an optional network lab to use with Hosts, with one host per node. The cluster closes it. Default: a new lab
 	// with a one-way delay of 50 µs.
 	Lab *netlab.Lab
+	// Remote, if not empty, has a host for each node, instead of Disks and Hosts. A node's directory is then in a
+	// subdirectory of product.Host.Dir that is named like Dir. Close copies the logs to Dir.
+	Remote []*product.Host
 	// StartWithin limits each stage of a start, and a graceful shutdown. Default: 10 minutes, and 15 s for a shutdown.
 	StartWithin time.Duration
 }
@@ -102,7 +106,7 @@ func (c *Cluster) launch(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if err := c.place(); err != nil {
+	if err := c.place(ctx); err != nil {
 		return err
 	}
 
@@ -145,23 +149,9 @@ func (c *Cluster) start(ctx context.Context, n *member) error {
 }
 
 // place creates the directories of the nodes, and finds ports for them.
-func (c *Cluster) place() error {
-	p := c.opts.Product
-	addresses, err := c.ports.Addresses(p.Nodes * p.Ports)
-	if err != nil {
-		return err
-	}
-
-	for id := 1; id <= p.Nodes; id++ {
+func (c *Cluster) place(ctx context.Context) error {
+	for id := 1; id <= c.opts.Product.Nodes; id++ {
 		at := product.Node{ID: id, Dir: filepath.Join(c.opts.Dir, fmt.Sprintf("node%d", id))}
-		for _, address := range addresses[(id-1)*p.Ports : id*p.Ports] {
-			port, err := strconv.Atoi(address[strings.LastIndexByte(address, ':')+1:])
-			if err != nil {
-				return err
-			}
-			at.Ports = append(at.Ports, port)
-		}
-
 		n := &member{log: at.Dir + ".log", delay: c.opts.SyncDelay}
 		n.enter = func(start func() error) error { return start() }
 		if c.lab != nil {
@@ -173,13 +163,39 @@ func (c *Cluster) place() error {
 		if c.opts.Disks {
 			n.options = fusedisk.Options{Folder: at.Dir + "-disk", Mount: at.Dir}
 		}
-
 		c.nodes = append(c.nodes, n)
-		if err := os.MkdirAll(at.Dir, 0o755); err != nil {
-			return err
-		}
 	}
 
+	assign := c.placeLocally
+	if len(c.opts.Remote) > 0 {
+		assign = c.placeRemotely
+	}
+	if err := errors.Join(assign(), os.MkdirAll(c.opts.Dir, 0o755)); err != nil {
+		return err
+	}
+
+	return c.each(func(n *member) error {
+		_, err := nodehost.Prepare(ctx, n.at.On, nodehost.Directory{Path: n.at.Dir})
+		return err
+	})
+}
+
+// placeLocally finds ports on this host for the nodes.
+func (c *Cluster) placeLocally() error {
+	each := c.opts.Product.Ports
+	addresses, err := c.ports.Addresses(len(c.nodes) * each)
+	if err != nil {
+		return err
+	}
+
+	for i, address := range addresses {
+		port, err := strconv.Atoi(address[strings.LastIndexByte(address, ':')+1:])
+		if err != nil {
+			return err
+		}
+		n := c.nodes[i/each]
+		n.at.Ports = append(n.at.Ports, port)
+	}
 	return nil
 }
 
@@ -236,7 +252,7 @@ func (c *Cluster) Watch(ctx context.Context) error {
 // Err returns an error if a node's process has exited unexpectedly.
 func (c *Cluster) Err() error { return c.exited() }
 
-// PIDs returns the process IDs of all nodes. All nodes must be running.
+// PIDs returns the process IDs of all nodes. All nodes must be running on this host.
 func (c *Cluster) PIDs() (pids []int, err error) {
 	for _, n := range c.nodes {
 		err = errors.Join(err, n.does(func(run *supervisor.Node) error {
@@ -248,10 +264,12 @@ func (c *Cluster) PIDs() (pids []int, err error) {
 	return pids, err
 }
 
-// exited returns an error for the first node on which a process has exited unexpectedly.
+// exited returns an error for the first node on which a process has exited unexpectedly, or whose host is lost.
 func (c *Cluster) exited() error {
 	for _, n := range c.nodes {
-		if err := n.check(); err != nil {
+		if err := n.check(); errors.Is(err, product.ErrHostLost) {
+			return err
+		} else if err != nil {
 			return product.Locate(c.opts.Product, "start", err)
 		}
 	}

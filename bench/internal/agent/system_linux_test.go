@@ -1,0 +1,141 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/harness/driver"
+	"github.com/raftmark/raftmark/internal/harness/nodehost"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/supervisor"
+)
+
+func startNodeHost(t *testing.T) (*Client, *product.Host) {
+	t.Helper()
+	c := startLocalAgent(t)
+	h, err := c.NodeHost(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c, h
+}
+
+func eventually(t *testing.T, what string, condition func() bool) {
+	t.Helper()
+	if met, _ := await.Until(t.Context(), time.Minute, condition); !met {
+		t.Fatalf("timed out waiting until %s", what)
+	}
+}
+
+func hasExited(pid int) bool { return errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) }
+
+func TestLostConnectionKillsAPausedNodeAndRemovesItsFiles(t *testing.T) {
+	c, h := startNodeHost(t)
+	n, err := supervisor.Start(supervisor.Options{
+		Commands: []product.Command{{Program: "sleep", Args: []string{"1000"}}},
+		Dir:      h.Dir,
+		Log:      filepath.Join(h.Dir, "node.log"),
+		On:       h,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	pids, err := n.PIDs()
+	if err = errors.Join(err, n.Pause()); err != nil || len(pids) != 1 || hasExited(pids[0]) {
+		t.Fatalf("got the processes %v and the error %v, want one that exists", pids, err)
+	}
+
+	_ = c.conn.Close()
+	<-c.Lost()
+	if _, err := n.Exits(); !errors.Is(err, product.ErrHostLost) {
+		t.Errorf("got %v, want %v", err, product.ErrHostLost)
+	}
+
+	eventually(t, "the node has exited", func() bool { return hasExited(pids[0]) })
+	eventually(t, "the session directory is removed", func() bool {
+		_, err := os.Stat(h.Dir)
+		return errors.Is(err, os.ErrNotExist)
+	})
+}
+
+func TestCanceledCommandIsKilledOnItsHost(t *testing.T) {
+	_, h := startNodeHost(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+
+	done := make(chan error, 1)
+	go func() {
+		request := driver.Request{Args: []string{"sh", "-c", "echo $$ >pid; exec sleep 1000"}}
+		_, err := nodehost.Command{On: h, Dir: h.Dir}.Send(ctx, request)
+		done <- err
+	}()
+
+	var pid int
+	eventually(t, "the command runs", func() bool {
+		text, _ := os.ReadFile(filepath.Join(h.Dir, "pid"))
+		pid, _ = strconv.Atoi(strings.TrimSpace(string(text)))
+		return pid != 0
+	})
+
+	cancel()
+	if err := <-done; !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want %v", err, context.Canceled)
+	}
+	eventually(t, "the command has exited", func() bool { return hasExited(pid) })
+}
+
+func TestOperationsCanExceedTheLimitOfALine(t *testing.T) {
+	_, h := startNodeHost(t)
+	file := nodehost.File{Path: "large", Data: slices.Repeat([]byte{0xff, '\n'}, lineMax), Mode: 0o600}
+	dir := nodehost.Directory{Path: h.Dir, Files: []nodehost.File{file}}
+	if _, err := nodehost.Prepare(t.Context(), h, dir); err != nil {
+		t.Fatal(err)
+	}
+
+	log, err := nodehost.ReadLog(t.Context(), h, filepath.Join(h.Dir, file.Path), 2*lineMax)
+	if err != nil || !slices.Equal(log.Head, file.Data) {
+		t.Errorf("got %d bytes and the error %v, want the %d that were written", len(log.Head), err, len(file.Data))
+	}
+}
+
+func TestCopyKeepsModesAndSkipsHiddenFiles(t *testing.T) {
+	c, h := startNodeHost(t)
+	local := t.TempDir()
+	modes := map[string]os.FileMode{"bin/run": 0o700, "key": 0o600, ".env": 0o600, ".git/config": 0o600}
+	for name, mode := range modes {
+		name = filepath.Join(local, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, nil, mode)); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	if err := c.Copy(local, h.Mirror(local)); err != nil {
+		t.Fatal(err)
+	}
+	for name, mode := range modes {
+		info, err := os.Stat(h.Mirror(filepath.Join(local, name)))
+		if hidden := name[0] == '.'; hidden != (err != nil) || (!hidden && info.Mode() != mode) {
+			t.Errorf("%s: got %v and the error %v, want mode %v unless it is hidden", name, info, err, mode)
+		}
+	}
+}
+
+func TestCopyRejectsALargeDirectory(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "sparse")
+	if err := errors.Join(os.WriteFile(name, nil, 0o600), os.Truncate(name, copyBytesMax+1)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := listFiles(filepath.Dir(name)); err == nil {
+		t.Error("got no error for a directory above the limit")
+	}
+}

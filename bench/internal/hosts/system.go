@@ -1,0 +1,69 @@
+package hosts
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/internal/agent"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
+)
+
+// SystemPaths returns the paths that the nodes of a system file need, if each has n ports. A file does not say which
+// ports its nodes and its client process connect to, so all of them must be open to all hosts.
+func SystemPaths(n int) Paths {
+	ports := product.PreferredPorts(n)
+	return Paths{Networks: []string{"tcp"}, Peers: ports, Clients: ports}
+}
+
+// Deploy prepares the hosts of the first nodes to run a system, and returns the system's version on each of them.
+func (h *Hosts) Deploy(
+	ctx context.Context, file *systemfile.File, vars map[string]string, nodes int,
+) ([]string, error) {
+	if h.nodeHosts == nil {
+		all := make([]*product.Host, len(h.agents))
+		err := h.each(func(i int, c *agent.Client) (err error) {
+			all[i], err = c.NodeHost(ctx)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+		h.nodeHosts = all
+	}
+
+	versions := make([]string, nodes)
+	return versions, h.each(func(i int, _ *agent.Client) (err error) {
+		if i < nodes {
+			versions[i], err = file.Deploy(ctx, h.nodeHosts[i], vars, nodes)
+		}
+		return err
+	})
+}
+
+// NodeHosts returns the hosts as Deploy has prepared them, in the order of their nodes. It returns nil if h is nil.
+func (h *Hosts) NodeHosts() []*product.Host { return cmp.Or(h, &Hosts{}).nodeHosts }
+
+// SystemPorts describes the named ports that the nodes of a system will open, as [Hosts.Check] has found them. It
+// returns one line per port, and a warning if an address is public.
+func (h *Hosts) SystemPorts(system string, names []string) (lines, warnings []string) {
+	var public []string
+	for i, port := range product.PreferredPorts(len(names)) {
+		var addresses []string
+		for _, e := range h.endpoints {
+			addresses = append(addresses, e[port])
+		}
+		lines = append(lines, fmt.Sprintf("%s ports of %s: %s", names[i], system, strings.Join(addresses, ", ")))
+		public = append(public, slices.DeleteFunc(addresses, func(address string) bool { return !isPublic(address) })...)
+	}
+
+	if len(public) > 0 {
+		warnings = append(warnings, fmt.Sprintf("%s listens on public addresses (%s), and raftmark adds no password to it: "+
+			"anyone who reaches them may control the system; use a firewall, or private addresses as in vm1=10.0.0.5",
+			system, strings.Join(public, ", ")))
+	}
+	return lines, warnings
+}

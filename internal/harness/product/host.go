@@ -1,0 +1,56 @@
+package product
+
+import (
+	"context"
+	"errors"
+	"io"
+	"path"
+)
+
+// ErrHostLost reports that the connection to a host was lost. Its agent then cleans up on its own.
+var ErrHostLost = errors.New("the connection was lost")
+
+// Host is a remote host that runs nodes. A nil Host stands for this host. Package nodehost operates on both.
+type Host struct {
+	Agent
+	Name string
+	// Address is the IP address at which the other hosts reach the host.
+	Address string
+	// Dir is the directory of the agent's session. The agent removes it when its connection closes.
+	Dir string
+	// Raftmark is the path of the raftmark executable on the host.
+	Raftmark string
+	// Env has the names of the agent's environment variables. The nodes inherit them.
+	Env []string
+}
+
+// Agent is the connection to a remote host. Its errors name the host. Its methods must be safe for concurrent use.
+type Agent interface {
+	// Call performs an operation of package nodehost on the host.
+	Call(ctx context.Context, operation string, in, out any) error
+	// Supervise returns a connection to supervisor.Serve on the host.
+	Supervise() (io.ReadWriteCloser, error)
+	// Claim reserves the wanted ports, or the next free ones, until the caller closes held.
+	Claim(address string, wanted ...int) (ports []int, held io.Closer, err error)
+	// Copy copies a local file or directory to a path below Host.Dir, unless it has done so before.
+	Copy(local, remote string) error
+}
+
+// Mirror returns the path of the host's copy of a local file, whose path must be absolute. The copies keep their
+// relative positions, so that a path such as ../bin/server stays valid.
+func (h *Host) Mirror(local string) string {
+	if h == nil {
+		return local
+	}
+	return path.Join(h.Dir, "files", local)
+}
+
+// PreferredPorts returns the first n of the ports 7000, 7100, 7200 and so on. A node on a remote host listens on them
+// if they are free, so that the user can open them in a firewall.
+func PreferredPorts(n int) []int {
+	ports := make([]int, n)
+	for i := range ports {
+		ports[i] = 7000 + 100*i
+	}
+	return ports
+}

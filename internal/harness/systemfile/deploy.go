@@ -1,0 +1,253 @@
+package systemfile
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/internal/harness/driver"
+	"github.com/raftmark/raftmark/internal/harness/nodehost"
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+// Deploy prepares a remote host to run the nodes of a cluster of the given size. It copies the files that their
+// commands name, checks that their programs are installed, and returns the server's version on that host.
+func (f *File) Deploy(ctx context.Context, h *product.Host, vars map[string]string, nodes int) (string, error) {
+	all, err := f.resolve(vars)
+	if err != nil {
+		return "", err
+	}
+
+	s := f.sample(all)
+	s.on = h
+	if err := f.install(ctx, s, f.nodeCommands(), f.spec.Requires, f.nodeFiles(all, nodes)); err != nil {
+		return "", err
+	}
+	if err := f.checkUser(ctx, h); err != nil {
+		return "", err
+	}
+
+	version, err := f.findVersion(ctx, s)
+	if err != nil {
+		return "", fmt.Errorf("system %s on host %s: %w", f.Name, h.Name, err)
+	}
+	return cmp.Or(version, product.VersionUnknown), nil
+}
+
+// DeployClient prepares the load host to run the benchmark. It copies the system file and all files that it names, and
+// checks that its client is installed. It returns the argument for [Load] on that host.
+func (f *File) DeployClient(ctx context.Context, h *product.Host, vars map[string]string, nodes int) (string, error) {
+	all, err := f.resolve(vars)
+	if err != nil {
+		return "", err
+	}
+
+	s := f.sample(all)
+	s.on = h
+	files := slices.Concat(f.nodeFiles(all, nodes), f.clientFiles(all, nodes))
+	if err := f.install(ctx, s, []*command{f.client}, nil, files); err != nil || f.isBuiltin() {
+		return f.source, err
+	}
+
+	// The text is sent instead of the file, which may be a pipe.
+	own := nodehost.File{Path: filepath.Base(f.source), Data: f.text, Mode: 0o600}
+	_, err = nodehost.Prepare(ctx, h, nodehost.Directory{Path: h.Mirror(f.here), Files: []nodehost.File{own}})
+	return h.Mirror(filepath.Join(f.here, own.Path)), err
+}
+
+// CheckClient returns an error if this host lacks the program of the file's client process.
+func (f *File) CheckClient(ctx context.Context, vars map[string]string) error {
+	all, err := f.resolve(vars)
+	if err != nil {
+		return err
+	}
+	return f.checkInstalled(ctx, f.sample(all), []*command{f.client}, nil)
+}
+
+// PasswordEnv returns the name of the environment variable that holds the password, or "".
+func (f *File) PasswordEnv() string {
+	return cmp.Or(f.spec.Credentials, &credentialsSpec{}).PasswordEnv
+}
+
+func (f *File) isBuiltin() bool { return slices.Contains(Builtin(), f.source) }
+
+// install copies files to the host of s, and checks the programs there.
+func (f *File) install(ctx context.Context, s scope, commands []*command, required, files []string) error {
+	if _, err := nodehost.Prepare(ctx, s.on, nodehost.Directory{Path: s.on.Mirror(f.here)}); err != nil {
+		return err
+	}
+	for _, name := range files {
+		if err := s.on.Copy(name, s.on.Mirror(name)); err != nil {
+			return fmt.Errorf("%s: %w", f.source, err)
+		}
+	}
+	return f.checkInstalled(ctx, s, commands, required)
+}
+
+// checkInstalled returns an error if the host of s lacks the program of a command, or a required one.
+func (f *File) checkInstalled(ctx context.Context, s scope, commands []*command, required []string) error {
+	programs, positions := f.programsOf(s, commands, required)
+	missing, err := nodehost.Missing(ctx, s.on, programs)
+	if err != nil || len(missing) == 0 {
+		return err
+	}
+
+	p := product.Product{Name: f.Name, Install: f.spec.Install}
+	return fmt.Errorf("%s: %w", positions[missing[0]], p.NotInstalled(s.on, missing))
+}
+
+// checkUser returns an error if the file's user cannot run a process in the agent's directory.
+func (f *File) checkUser(ctx context.Context, h *product.Host) error {
+	if f.spec.User == "" {
+		return nil
+	}
+
+	dir := filepath.Join(h.Dir, "user-"+f.Name)
+	if _, err := nodehost.Prepare(ctx, h, nodehost.Directory{Path: dir, User: f.spec.User, Through: h.Dir}); err != nil {
+		return fmt.Errorf("%s: %w", f.Position("user"), err)
+	}
+
+	probe := nodehost.Command{On: h, Dir: dir, User: f.spec.User}
+	if _, err := probe.Send(ctx, driver.Request{Args: []string{"true"}}); err != nil {
+		return fmt.Errorf("%s: user %s cannot enter %s; give the host another directory, as in %s:/var/tmp: %w",
+			f.Position("user"), f.spec.User, h.Dir, h.Name, err)
+	}
+	return nil
+}
+
+// hereMark replaces {{here}} while the templates are searched for paths.
+const hereMark = "/raftmark-here-mark"
+
+// pathEnds are the characters that can follow a path in a command or a configuration file.
+const pathEnds = " \t\r\n\"'`,;:()<>|&]}"
+
+// references collects the local files that rendered templates name. It ignores errors of the templates, which a
+// cluster reports before it starts.
+type references struct {
+	*File
+	paths map[string]bool
+}
+
+// collect calls visit for the first and the later starts of each node, and returns the absolute paths that it adds.
+func (f *File) collect(vars map[string]string, nodes int, visit func(references, scope)) []string {
+	if f.isBuiltin() {
+		return nil
+	}
+
+	marked := *f
+	marked.here = hereMark
+	marked.spec.Nodes = &nodes
+	s := marked.sample(vars)
+
+	r := references{File: f, paths: map[string]bool{}}
+	for _, s.node = range s.nodes {
+		for _, s.firstStart = range []bool{true, false} {
+			for _, t := range f.env {
+				r.template(t, s)
+			}
+			visit(r, s)
+		}
+	}
+	return slices.Sorted(maps.Keys(r.paths))
+}
+
+// nodeFiles returns the files that the nodes' hosts need.
+func (f *File) nodeFiles(vars map[string]string, nodes int) []string {
+	return f.collect(vars, nodes, func(r references, s scope) {
+		for _, c := range slices.Concat(f.init, f.processes) {
+			r.command(c, s, false)
+		}
+		for _, file := range f.files {
+			r.template(file.text, s)
+		}
+		for _, name := range f.spec.Requires {
+			r.program(name)
+		}
+
+		r.command(f.serverVersion, s, true)
+		tasks := slices.Collect(maps.Values(f.maintenance))
+		for _, request := range slices.Concat(f.controlRequests(), requestsOf(tasks...)) {
+			if request.kind == kindRun {
+				r.command(request.args, s, true)
+			}
+		}
+	})
+}
+
+// clientFiles returns the files that only the load host needs.
+func (f *File) clientFiles(vars map[string]string, nodes int) []string {
+	return f.collect(vars, nodes, func(r references, s scope) {
+		r.command(f.client, s, true)
+		r.file(f.spec.Descriptors)
+		r.file(cmp.Or(f.spec.Credentials, &credentialsSpec{}).PasswordFile)
+
+		for _, t := range []*template{f.ca, f.cert, f.key} {
+			name, _ := t.render(s)
+			r.text(name)
+			r.file(name)
+		}
+	})
+}
+
+func (r references) template(t *template, s scope) {
+	text, _ := t.render(s)
+	r.text(text)
+}
+
+// command adds a command's program and the paths in its arguments. inHere says that it runs in the file's directory,
+// where each of its words can be a relative path.
+func (r references) command(c *command, s scope, inHere bool) {
+	if c == nil {
+		return
+	}
+
+	words, _ := c.words(s)
+	for i, w := range words {
+		r.text(w.Text)
+		if i == 0 {
+			r.program(w.Text)
+		} else if inHere {
+			r.file(w.Text)
+			for _, part := range strings.FieldsFunc(w.Text, func(c rune) bool { return strings.ContainsRune(pathEnds+"=", c) }) {
+				r.file(part)
+			}
+		}
+	}
+}
+
+// program adds a program that is given as a relative path.
+func (r references) program(name string) {
+	if strings.Contains(name, "/") {
+		r.file(name)
+	}
+}
+
+// file adds a relative path if it names a file. A directory counts only as ./NAME, because most words are not paths.
+func (r references) file(name string) {
+	if filepath.IsAbs(name) {
+		return
+	}
+	if info, err := os.Stat(r.path(name)); err == nil && (info.Mode().IsRegular() || strings.HasPrefix(name, "./")) {
+		r.paths[r.path(name)] = true
+	}
+}
+
+// text adds each path that starts with {{here}}. A name can contain spaces, so the longest path that exists counts.
+func (r references) text(text string) {
+	const pathBytesMax = 4096
+
+	for _, rest := range strings.Split(text, hereMark)[1:] {
+		for end := min(len(rest), pathBytesMax); end >= 0; end = strings.LastIndexAny(rest[:end], pathEnds) {
+			name := filepath.Clean(r.here + rest[:end])
+			if _, err := os.Stat(name); err == nil {
+				r.paths[name] = true
+				break
+			}
+		}
+	}
+}

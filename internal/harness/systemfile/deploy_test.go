@@ -1,0 +1,54 @@
+package systemfile
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+func TestHostsGetOnlyTheFilesThatTheirCommandsName(t *testing.T) {
+	const text = `version: 1
+name: sample
+vars: {mode: fast}
+env: {PYTHONPATH: "{{here}}/lib:/usr/lib"}
+requires: [./helper]
+files: [{path: conf, text: 'cert = "{{here}}/{{node}}.pem"; log = {{here}}/absent'}]
+start: ["../bin/server", "{{here}}/{{mode}} mode.conf", "unnamed"]
+form: [{run: python3 form.py data}]
+client: sh -c "exec python3 client.py"
+credentials: {password_file: password}
+`
+	here := filepath.Join(t.TempDir(), "system")
+	nodes := []string{"../bin/server", "fast mode.conf", "form.py", "helper", "lib", "n1.pem", "n2.pem"}
+	client := []string{"client.py", "lib", "password"}
+	others := []string{"lib/module.py", "n3.pem", "slow mode.conf", "unnamed", "data/file"}
+	for _, name := range slices.Concat(others, nodes, client) {
+		if name == "lib" {
+			continue
+		}
+		name = filepath.Join(here, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, nil, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	f, err := Parse(filepath.Join(here, "sample.yaml"), []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	relative := func(paths []string) []string {
+		for i := range paths {
+			paths[i], _ = filepath.Rel(here, paths[i])
+		}
+		return paths
+	}
+	if got := relative(f.nodeFiles(f.Vars(), 2)); !slices.Equal(got, nodes) {
+		t.Errorf("the nodes' hosts get %q, want %q", got, nodes)
+	}
+	if got := relative(f.clientFiles(f.Vars(), 2)); !slices.Equal(got, client) {
+		t.Errorf("the load host also gets %q, want %q", got, client)
+	}
+}
