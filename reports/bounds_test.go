@@ -55,8 +55,8 @@ func TestBoundKeepsItsMark(t *testing.T) {
 		},
 		"ratio to one overloaded run": {
 			reporttest.Matrix{Axes: []string{"pipelining=on,off"}, Runs: 1, Offered: 2000}.Write,
-			[]string{"one side is only a bound", "p50 latency ≥ 395.25 [no interval]", "throughput ≤ 0.88"},
-			[]string{"p50 latency ≥ 395.25 [no interval]"},
+			[]string{"in its only run", "p50 latency ≥ 395.25 [no interval]", "throughput ≤ 0.88"},
+			[]string{"one side is only a bound", "p50 latency ≥ 395.25 [no interval]"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

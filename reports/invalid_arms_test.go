@@ -207,8 +207,9 @@ func TestOverloadedArmDoesNotHideTheLatencyOfTheOther(t *testing.T) {
 	m.Edit = func(a *result.Arm) { a.Name = strings.TrimPrefix(a.Name, "pipelining=") } // no axis, so no effect
 
 	r := reporttest.Render(t, reporttest.Write(t, m.Write))
-	reporttest.Contains(t, r.Compact, "p50 latency is 13 ms (on), but the cluster achieves 1,800 ops/s (off) of the "+
-		"2,000 ops/s offered", "13 ms on · ≥ 5 s off")
+	reporttest.Contains(t, r.Document.Lead, "p50 latency is 13 ms (on), but the cluster achieves 1,800 ops/s (off) of "+
+		"the 2,000 ops/s offered")
+	reporttest.Contains(t, r.Compact, "off is overloaded at 2,000 ops/s", "13 ms on · ≥ 5 s off")
 }
 
 func TestIncompleteSafetyCheckOfInvalidArmIsShown(t *testing.T) {

@@ -3,6 +3,8 @@ package label
 import (
 	"slices"
 	"strings"
+
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // Arms holds the labels of the arms of one result.
@@ -151,6 +153,9 @@ func (s setting) words(ambiguous bool) string {
 			return "1 " + nouns[0]
 		}
 		return s.value + " " + nouns[1]
+	}
+	if s.key == "stack" { // format.Words would capitalize "quic", but not "tls/vegas"
+		s.value = format.Stack(s.value)
 	}
 	if ambiguous || !isName(s.value) {
 		return Axis(s.key) + " " + s.value

@@ -14,12 +14,33 @@ import (
 // word matches one word. File names, paths, key=value pairs and a setting "transport: tls" count as single words.
 var word = regexp.MustCompile(`(?:transport: )?[\pL\d][\pL\d_./=-]*`)
 
-// Words replaces the transport names in text with their labels, such as "TCP".
+// commonStack matches the stacks that cannot be mistaken for a path.
+var commonStack = regexp.MustCompile(`^[a-z]+(/(bbr|cubic|reno|fec|datagrams|rto=[\d.]+\pL+))*$`)
+
+// Stack returns the label of a transport with its tuning, such as "QUIC" or "TLS/BBR/rto=10ms". It returns any other
+// text unchanged.
+func Stack(name string) string {
+	parts := strings.Split(name, "/")
+	label := transportkind.Named(parts[0]).Label
+	if label == "" {
+		return name
+	}
+
+	parts[0] = label
+	for i, part := range parts {
+		if part == "bbr" || part == "cubic" || part == "fec" {
+			parts[i] = strings.ToUpper(part)
+		}
+	}
+	return strings.Join(parts, "/")
+}
+
+// Words replaces the names of transports and stacks in text with their labels, such as "TCP" and "QUIC/FEC".
 func Words(text string) string {
 	return word.ReplaceAllStringFunc(text, func(found string) string {
 		name := strings.TrimRight(found, "./-")
-		if label := transportkind.Named(name).Label; label != "" {
-			return label + found[len(name):]
+		if commonStack.MatchString(name) {
+			return Stack(name) + found[len(name):]
 		}
 		return found
 	})

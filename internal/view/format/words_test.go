@@ -26,3 +26,17 @@ func TestFormats(t *testing.T) {
 		}
 	}
 }
+
+func TestWordsLabelsStacksButNotPaths(t *testing.T) {
+	for text, want := range map[string]string{
+		"tls/bbr, quic and quic/fec.": "TLS/BBR, QUIC and QUIC/FEC.",
+		"tls/cubic/rto=10ms":          "TLS/CUBIC/rto=10ms",
+		"stack=quic/fec":              "stack=quic/fec",
+		"quic/summary.json":           "quic/summary.json",
+		"results/fec":                 "results/fec",
+	} {
+		if got := Words(text); got != want {
+			t.Errorf("Words(%q) = %q, want %q", text, got, want)
+		}
+	}
+}

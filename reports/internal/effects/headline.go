@@ -231,7 +231,7 @@ func (c change) clause(metric string) string {
 
 // undecided describes an inconclusive comparison of two alternatives.
 func (c change) undecided(metric string) string {
-	pair := c.From + " and " + c.To
+	pair := valueName(c.Axis, c.From) + " and " + valueName(c.Axis, c.To)
 	if c.Axis == "transport" {
 		pair = format.Words(pair)
 	} else if c.Axis != "system" && c.Axis != "stack" {

@@ -41,7 +41,10 @@ func TestHeadlineNamesVariedSettings(t *testing.T) {
 			reporttest.Matrix{Axes: switchAxes[1:], Runs: 3, Without: "pipelining=off,batching=on"},
 			"times without batching", "",
 		},
-		"overload": {reporttest.Matrix{Axes: switchAxes, Runs: 3, Offered: 1000}, "raises throughput at least 12 times", ""},
+		"overload": {
+			reporttest.Matrix{Axes: switchAxes, Runs: 3, Offered: 1000}, "2 arms are overloaded at 1,000 ops/s",
+			"raises throughput at least 12 times",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -73,7 +76,7 @@ func TestOverloadedArmShowsLatencyAsLowerBound(t *testing.T) {
 	if r.Stamp != reports.StampOverloaded || r.Document.Stamp != "" {
 		t.Errorf("got result stamp %q and page stamp %q, want OVERLOADED and no page stamp", r.Stamp, r.Document.Stamp)
 	}
-	reporttest.Contains(t, r.Document.Title, " or ") // either batching or pipelining avoids the overload
+	reporttest.Contains(t, r.Document.Lead, " or ") // either batching or pipelining avoids the overload
 	for _, text := range []string{r.Headline, reporttest.Read(t, r.Markdown)} {
 		reporttest.Contains(t, text, "OVERLOADED: “batching off, pipelining off” achieved 8", "of the 1,000 ops/s offered",
 			"≥ 5 s", "!5.00 s", "!5.0 s", "!INVALID", "!quiet")

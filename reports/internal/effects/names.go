@@ -95,8 +95,16 @@ func with(axis, value string) string {
 	case analysis.Impairs(axis) && magnitude(value) == 0:
 		return "with no added " + axisName(axis)
 	default:
-		return "with " + axisName(axis) + " " + value
+		return "with " + axisName(axis) + " " + valueName(axis, value)
 	}
+}
+
+// valueName returns a value of an axis as the labels of the arms spell it.
+func valueName(axis, value string) string {
+	if axis == "stack" {
+		return format.Stack(value)
+	}
+	return value
 }
 
 // subject names the change as the subject of a sentence.
@@ -113,7 +121,8 @@ func (c change) subject() string {
 	case c.Axis == "transport":
 		return format.Words("switching from " + c.From + " to " + c.To)
 	default:
-		return fmt.Sprintf("switching the %s from %s to %s", axisName(c.Axis), c.From, c.To)
+		return fmt.Sprintf("switching the %s from %s to %s", axisName(c.Axis), valueName(c.Axis, c.From),
+			valueName(c.Axis, c.To))
 	}
 }
 
@@ -137,7 +146,7 @@ func (c change) label() string {
 	if c.hinted {
 		return fmt.Sprintf("%s → %s (raftmark with hints)", c.From, c.To)
 	}
-	return fmt.Sprintf("%s %s → %s", axisName(c.Axis), c.From, c.To)
+	return fmt.Sprintf("%s %s → %s", axisName(c.Axis), valueName(c.Axis, c.From), valueName(c.Axis, c.To))
 }
 
 func (c change) unit() string {

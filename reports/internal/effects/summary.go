@@ -1,6 +1,7 @@
 package effects
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -32,7 +33,9 @@ func (e *Effects) answerKeys(arms []string) []analysis.Key {
 	if len(keys) == 0 {
 		keys = slices.Clone(e.metrics)
 	}
-	keys = slices.DeleteFunc(keys, func(k analysis.Key) bool { return k.Part() || e.ranking(k, arms...).Best == "" })
+	keys = slices.DeleteFunc(keys, func(k analysis.Key) bool {
+		return k.Part() || e.onlyOfferedRate(k, arms) || e.ranking(k, arms...).Best == ""
+	})
 	if slices.Contains(keys, analysis.Key{Name: metric.SlowestOf100}) { // one stall can set the other tail metrics
 		keys = slices.DeleteFunc(keys, func(k analysis.Key) bool {
 			return k.Name == analysis.TailMean || k.Name == analysis.ResponseP99
@@ -41,20 +44,21 @@ func (e *Effects) answerKeys(arms []string) []analysis.Key {
 	return keys[:min(len(keys), answerRowsMax)]
 }
 
-func (e *Effects) answer(arms []string) string {
+func (e *Effects) answer(group []string) string {
+	arms, overloaded := e.contenders(group)
 	keys := e.answerKeys(arms)
 	if len(keys) == 0 {
 		return ""
 	}
 
-	heading := "Summary" + e.scope(arms)
+	heading := "Summary" + e.scope(group)
 	if e.mixed(arms) {
 		return format.Wrap("", heading+": not comparable, because TCP's loss is modeled.")
 	}
 
 	main := e.mainKey(keys, arms)
 	duels := e.duels(main, arms)
-	name := e.namer(arms)
+	name := e.namer(group)
 	t, legend := e.ratioTable(keys, duels, name)
 	text := format.Wrap("", heading+" (ratios with 95% CI"+legend+"):")
 	text += t.Fit("  ", format.ConsoleWidth)
@@ -63,23 +67,24 @@ func (e *Effects) answer(arms []string) string {
 		text += format.Wrap("  ", e.verdict(keys, d, name))
 	}
 
-	return text + format.Wrap("  ", e.omittedArms(main, arms))
+	return text + format.Wrap("  ", overloaded, e.omittedArms(main, arms))
 }
 
 // Ratios returns only the tables of [Effects.Summary]. It returns "" if no arms can be compared.
 func (e *Effects) Ratios() string {
 	var b strings.Builder
-	for _, arms := range e.environments() {
+	for _, group := range e.environments() {
+		arms, overloaded := e.contenders(group)
 		keys := e.answerKeys(arms)
 		if len(keys) == 0 || e.mixed(arms) {
 			continue
 		}
 
 		main := e.mainKey(keys, arms)
-		t, legend := e.ratioTable(keys, e.duels(main, arms), e.namer(arms))
-		b.WriteString(format.Wrap("", "Ratios"+e.scope(arms)+" (95% CI"+legend+"):"))
+		t, legend := e.ratioTable(keys, e.duels(main, arms), e.namer(group))
+		b.WriteString(format.Wrap("", "Ratios"+e.scope(group)+" (95% CI"+legend+"):"))
 		b.WriteString(format.Unruled(t.Fit("  ", format.ConsoleWidth)))
-		b.WriteString(format.Wrap("  ", e.omittedArms(main, arms)))
+		b.WriteString(format.Wrap("  ", overloaded, e.omittedArms(main, arms)))
 	}
 	return b.String()
 }
@@ -136,13 +141,17 @@ func (e *Effects) shortLabel(key analysis.Key) string {
 	return e.metricLabel(key)
 }
 
-// verdict returns the outcome of a pair as a sentence, about the first quotable metric that differs, or else the
-// first. If the other arm wins in another metric, the sentence says so.
-func (e *Effects) verdict(keys []analysis.Key, d duel, name func(string) string) string {
-	key := keys[max(0, slices.IndexFunc(keys, func(k analysis.Key) bool {
+// verdictKey returns the first quotable metric in which a pair differs, or else the first.
+func (e *Effects) verdictKey(keys []analysis.Key, d duel) analysis.Key {
+	return keys[max(0, slices.IndexFunc(keys, func(k analysis.Key) bool {
 		c, _ := e.compare(k, d)
 		return c.Differs() && slices.Contains(e.quotable(keys), k)
 	}))]
+}
+
+// verdict returns the outcome of a pair as a sentence. If the other arm wins in another metric, the sentence says so.
+func (e *Effects) verdict(keys []analysis.Key, d duel, name func(string) string) string {
+	key := e.verdictKey(keys, d)
 	c, _ := e.compare(key, d)
 	in := " in " + e.metricLabel(key) + "."
 	switch c.Outcome {
@@ -156,7 +165,7 @@ func (e *Effects) verdict(keys []analysis.Key, d duel, name func(string) string)
 		d = duel{d.to, d.from}
 	case stats.Worse:
 	default:
-		return "This result does not rank " + name(d.from) + " and " + name(d.to) + in
+		return cmp.Or(e.overloadVerdict(d, name), "This result does not rank "+name(d.from)+" and "+name(d.to)+in)
 	}
 
 	if c.Ratio < 1 {

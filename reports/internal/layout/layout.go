@@ -65,18 +65,23 @@ type Report struct {
 }
 
 // Open returns the summary at the top of a report. An important effect, or the outcome of a comparison, replaces the
-// chapter's title. The second return value holds the effect charts that the summary does not include.
+// chapter's title. If only some arms are overloaded, the title says that instead, and the other title opens the lead.
+// The second return value holds the effect charts that the summary does not include.
 func Open(s *model.Study, c Chapter, e *effects.Effects) (Opening, []page.Block) {
 	o, h := c.Opening, e.Headline()
 	o.Lead, o.Charts = format.Distinct(o.Lead...), Present(o.Charts...)
 	later := Present(e.HeatMap(), e.Plot())
+	overload := e.OverloadTitle()
+
 	if h.Title == "" {
 		o.Title = s.Sentence(model.Under(s.Arms, cmp.Or(o.Title, "nothing was measured")))
-		if outcome := e.Outcome(); outcome.Title != "" {
+		switch outcome := e.Outcome(); {
+		case overload != "": // it states the outcome
+		case outcome.Title != "":
 			lead := slices.Concat([]string{o.Title + "."}, o.Lead, outcome.Lead)
 			o.Title = outcome.Title
 			o.Lead = lead[:min(len(lead), 2)]
-		} else {
+		default:
 			o.Lead = append(o.Lead[:min(len(o.Lead), 2-len(h.Lead))], h.Lead...)
 		}
 		if s.Summary.Sequential != nil { // the pairs are the answer
@@ -94,6 +99,11 @@ func Open(s *model.Study, c Chapter, e *effects.Effects) (Opening, []page.Block)
 		} else if o.Lead = h.Lead; len(h.Lead) == 0 {
 			o.Lead = own
 		}
+	}
+
+	if overload != "" {
+		o.Lead = append([]string{o.Title + "."}, o.Lead[:min(1, len(o.Lead))]...)
+		o.Title = overload
 	}
 
 	o.Numbers = slices.DeleteFunc(append(slices.Clone(o.Numbers), LostWrites(s)),
