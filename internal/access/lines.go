@@ -105,10 +105,12 @@ func isComment(text string) bool {
 }
 
 // isBase64Secret reports whether a tool may have generated the text. One in 4,096 such secrets begins with two slashes.
-// Two slashes in front of a hex or base64 secret disable it, because they leave an invalid length.
+// Two slashes in front of a padded base64 secret disable it, because they leave an invalid length. In front of a hex
+// secret, they may leave a valid one.
 func isBase64Secret(text string) bool {
+	_, hexErr := hex.DecodeString(strings.TrimPrefix(text, "//"))
 	_, err := base64.StdEncoding.DecodeString(text)
-	return err == nil && len(text) >= slashedSecretBytesMin
+	return hexErr != nil && err == nil && len(text) >= slashedSecretBytesMin
 }
 
 // continuesBase64 reports whether two lines are one base64 text, as openssl (64 columns) or base64 (76) wraps it.

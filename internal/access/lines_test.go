@@ -34,6 +34,7 @@ func TestOnlySecretsAreAcceptedAndSent(t *testing.T) {
 		"slashes":            {[]string{"//" + secret, strings.Repeat("/", 40), "//do-not-edit-this", secret}, []int{3}},
 		"base64 with //":     {[]string{"# comment", "//9hQx3kT0b+Zr1uVw8yAg==", secret}, []int{1, 2}},
 		"disabled secret":    {[]string{"#" + secret, secret}, []int{1}},
+		"disabled hex":       {[]string{"//" + secret + "a7", secret}, []int{1}}, // also valid base64 text
 		"boundaries":         {[]string{"-----BEGIN SECRET-----", secret, "==========", "   "}, []int{1}},
 		"short lines":        {[]string{"hunter2", secret, "EOF"}, []int{1}},
 		"rotation":           {[]string{"hunter22", "correct horse battery", secret}, []int{0, 1, 2}},
