@@ -48,13 +48,13 @@ func (o Outcome) String() string {
 
 // Op is one logical operation and its result. Timestamps are nanoseconds on the run's clock; -1 means that the event
 // did not occur. The generator owns an Op until Submit, the target owns it until it calls done, and the recorder owns
-// it after that.
+// it after that. If a write is shed from the backlog, Value and Old have only their first [IDBytes] bytes.
 type Op struct {
 	Seq   uint64 // the operation's number in the run, from 0
 	Kind  OpKind
 	Key   []byte
 	Value []byte // value to write (Set, CAS), or value read (Get; nil if the key does not exist)
-	Old   []byte // value that a CAS expects; like Value, it has only its ID if the write is shed from the backlog
+	Old   []byte // value that a CAS expects
 
 	Number  int64 // result of an Incr
 	Swapped bool  // whether CAS found Old, and wrote Value
