@@ -67,7 +67,7 @@ With --system, the benchmark starts and measures another system, such as etcd, f
 The variables of that file are axes.
 
 With --targets, it measures running servers, which speak the Redis protocol unless --system describes them.
-Your commands kill and start the servers; {host}, {port}, {address} and {node} are replaced in them.
+Faults use your commands in --kill, --stop and --start; {host}, {port}, {address} and {node} are replaced in them.
 
 The exit code gives the outcome:
 

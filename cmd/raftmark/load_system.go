@@ -34,7 +34,7 @@ func (l *loadSystem) bind(cmd *cobra.Command) {
 	l.cmd = cmd
 	cmd.Flags().StringVar(&l.name, "system", "",
 		"use the driver of a system file, or of "+strings.Join(systemfile.Builtin(), ", "))
-	cmd.Flags().StringToStringVar(&l.vars, "set", nil, "set a variable of the system file: `NAME=VALUE`")
+	cmd.Flags().StringToStringVar(&l.vars, "set", nil, "with --system: `NAME=VALUE` sets a variable of the file")
 }
 
 func (l *loadSystem) check(reach loadcommand.Reach, load loadgen.Options) (err error) {

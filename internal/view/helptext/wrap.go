@@ -125,8 +125,8 @@ func commandLine(margin, command string) string {
 	return b.String() + line + "\n"
 }
 
-// unbreakable splits a command at the spaces where it can be continued: outside quotes and comments, and not between
-// a flag and its value.
+// unbreakable splits a command at the spaces where it can be continued: outside quotes, parentheses and comments, and
+// not between a flag and its value.
 func unbreakable(command string) (parts []string) {
 	var quote rune
 	start := 0
@@ -139,6 +139,8 @@ func unbreakable(command string) (parts []string) {
 			}
 		case r == '\'' || r == '"':
 			quote = r
+		case r == '(':
+			quote = ')'
 		case r == '#' && i == word:
 			return append(parts, command[start:])
 		case r == ' ':

@@ -36,3 +36,13 @@ func TestContinuedCommandMeansTheSameToTheShell(t *testing.T) {
 		t.Errorf("got the arguments\n%s\nwant\n%s", got, want)
 	}
 }
+
+func TestCommandSubstitutionStaysOnOneLine(t *testing.T) {
+	const command = "raftmark completion zsh > $(brew --prefix)/share/zsh/site-functions/_raftmark"
+	const want = `    raftmark completion zsh > \
+        $(brew --prefix)/share/zsh/site-functions/_raftmark
+`
+	if got := commandLine(Indent+Indent, command); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
