@@ -36,6 +36,7 @@ type Measurement struct {
 	Events               []observe.Event
 	Actions              []observe.Action
 	phases               observe.PhaseLog
+	steady               loadgen.Stats // of Ops in the steady phase; the summary has its own histograms
 
 	// Host has the host's samples, on the host's clock. In slices, it has a single sample, which spans the stitched
 	// steady phase and lists only pauses. Those keep the host's clock, so only their lengths may be used.
@@ -50,7 +51,6 @@ type Measurement struct {
 	sliced    *slicedHost // nil unless the run's clock is stitched
 
 	// The remaining fields have no timestamps, except for the witness of a violation, which counts from From.
-	steady        loadgen.Stats // of Ops in the steady phase; the summary has its own histograms
 	self          *loadgen.Self // of the generator's process since the warm-up; nil unless the main load has ended
 	committedPerS float64       // in the steady phase; 0 if unknown
 	wire          wireCost      // network traffic of the steady phase
@@ -91,6 +91,7 @@ func (r *Run) finish() *Measurement {
 	r.finished = true
 	m := r.snapshot()
 	m.checks = r.checker.Outcome()
+	r.telemetry = nil // the nodes' journals are large, and a run in slices keeps only their digest
 
 	if l := r.sliced; l != nil {
 		if len(l.slices) > 0 { // the nodes' journals use the host's clock, so they need the operations before stitching
