@@ -46,7 +46,7 @@ func TestActionKindsAreResultConstants(t *testing.T) {
 			t.Errorf("%s: the action kind is the literal %q, want a constant from package result", file, kind)
 		}
 	}
-	dirs := []string{"internal/run", "internal/trials", "internal/operational", "internal/saturation"}
+	dirs := []string{"internal/run", "internal/audit", "internal/trials", "internal/operational", "internal/saturation"}
 	inspectSources(t, dirs, func(file string, n ast.Node) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
