@@ -22,9 +22,9 @@ import (
 )
 
 // The history file is CSV, compressed with gzip, or with Brotli once published. A comment line with the schema version
-// and the number of dropped operations is followed by one row per operation. Times are microseconds on the run's clock,
-// and -1 means never. Send times are rounded down and completion times up, so that rounding adds no ordering
-// constraints. Values are stored as IDs.
+// and the number of dropped operations is followed by one row per operation. Times are microseconds on the load
+// generator's clock, and -1 means never. Send times are rounded down and completion times up, so that rounding adds no
+// ordering constraints. Values are stored as IDs.
 //
 //	# raftmark.history/1 dropped=0
 //	seq,kind,key,value,sent_us,done_us,outcome

@@ -144,7 +144,7 @@ func (c inspection) faultIntervals(endUs int64) (all []result.WitnessFault) {
 	return all
 }
 
-// locate moves a witness, which may be nil, to the run's clock, and adds the faults.
+// locate makes the times of a witness, which may be nil, count from the start of the run, and adds the faults.
 func (c inspection) locate(w *result.Witness) *result.Witness {
 	if w == nil {
 		return nil
