@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/commands/equalize"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
@@ -190,9 +191,6 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 
 		on.Faults = slices.DeleteFunc(on.Faults, func(plan bench.FaultPlan) bool {
 			why := testbed.Unsupported(p, plan.Kind)
-			if why == "" && len(f.hosts) > 0 {
-				why = bench.Unsupported(on, plan.Kind)
-			}
 			if why != "" {
 				f.notes = append(f.notes, fmt.Sprintf("%s: the fault %s is left out: %s", s.Name, plan.Kind, why))
 			}
@@ -200,6 +198,9 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 		})
 	}
 
+	if builtin && on.Safety == nil && bench.NeedsHosts(on) {
+		f.omitLocalFaults(&on)
+	}
 	if s.Nodes == bench.DefaultScenario().Nodes && !scenarioSets(name, "$.nodes") {
 		on.Nodes = nodes
 	}
@@ -215,6 +216,25 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 
 	*s = on
 	return s.Axis("system=" + strings.Join(names, ","))
+}
+
+// omitLocalFaults removes the faults that cannot be injected on remote hosts, with a note. If only control trials would
+// remain, it removes none, so that validation rejects the scenario.
+func (f *benchFlags) omitLocalFaults(s *bench.Scenario) {
+	possible := func(plan bench.FaultPlan) bool {
+		return plan.Kind != fault.NoOp && bench.Unsupported(*s, plan.Kind) == ""
+	}
+	if !slices.ContainsFunc(s.Faults, possible) {
+		return
+	}
+
+	s.Faults = slices.DeleteFunc(s.Faults, func(plan bench.FaultPlan) bool {
+		why := bench.Unsupported(*s, plan.Kind)
+		if why != "" {
+			f.notes = append(f.notes, fmt.Sprintf("%s: skipping the fault %s, because %s", s.Name, plan.Kind, why))
+		}
+		return why != ""
+	})
 }
 
 // scenarioSets reports whether the user's scenario file has a key, even if its value is the default.
