@@ -250,3 +250,25 @@ func TestLatenciesAtPeaksWithDifferentClientsAreNotRanked(t *testing.T) {
 	reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline), "raftmark has 2.5 times the peak throughput",
 		"because the peaks have different numbers of clients", "!but 38% higher median latency")
 }
+
+func TestOnlySystemsOnOneHostAreSaidToShareItsCPUs(t *testing.T) {
+	t.Parallel()
+	_, part := writeSystems(t, 0)
+	for _, remote := range []bool{false, true} {
+		r, err := result.Open(part)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if remote {
+			r.Manifest.Hosts = []result.Host{{Name: "vm1", Node: 1}, {Name: "vm2", Node: 2}, {Name: "vm3", Node: 3}}
+		}
+
+		compared, err := versus.CompareArms(r, versus.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Contains(oneLine(compared.Text()), "and one disk"); got == remote {
+			t.Errorf("remote = %v: got the caveat about shared CPUs = %v", remote, got)
+		}
+	}
+}

@@ -177,6 +177,9 @@ func (f *benchFlags) resumed(cmd *cobra.Command, dir string) (bench.Scenario, er
 		return s, err
 	}
 	s.Budget += bench.Duration(f.budget)
+	if len(f.hosts) > 0 && s.Placement == bench.PlacementTestbed { // its scenario does not record the hosts
+		s = bench.OnHosts(s)
+	}
 	if err := cmp.Or(f.combine(cmd, &s), f.options(s).Validate()); err != nil {
 		return s, fmt.Errorf("resume %s: %w", dir, err)
 	}

@@ -184,7 +184,7 @@ func (o side) connections() string {
 // sharedCPUCaution warns that a costly client takes CPU time from its own servers.
 func (all Sides) sharedCPUCaution() string {
 	costs := format.DistinctOf(all, func(o side) string {
-		if len(o.arm.Closed) == 0 || o.study.OfService() {
+		if len(o.arm.Closed) == 0 || o.study.OfService() || o.study.Hosts.Several() || o.study.Hosts.Apart() {
 			return ""
 		}
 		return format.Time(analysis.Peak(&o.arm.Arm).GeneratorCPUUsPerOp) + " for " + o.label()

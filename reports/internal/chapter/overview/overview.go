@@ -221,8 +221,12 @@ func describe(r *layout.Report, parts []Part) {
 	if r.Stamp == layout.StampUnsafe {
 		r.Lead = ""
 	} else if layout.SidesOf(quoted...) != nil {
-		r.Lead = "These numbers describe one load on one host, and do not say which system to use. Quote them with the " +
-			"caveats."
+		where := "one host"
+		if quoted[0].Hosts.Several() {
+			where = "these hosts"
+		}
+		r.Lead = "These numbers describe one load on " + where + ", and do not say which system to use. Quote them with " +
+			"the caveats."
 	}
 	if pending > 0 {
 		r.Lead = strings.TrimSpace(fmt.Sprintf("In progress: %d of %d parts are measured. Reload this page for more. %s",
