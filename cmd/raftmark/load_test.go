@@ -253,8 +253,10 @@ func TestLoadExamplesRun(t *testing.T) {
 		return cmd.PreRunE(cmd, nil)
 	}
 	for line := range strings.Lines(newLoadCommand().Example) {
-		if err := validateFlags(strings.Fields(line)[2:]); err != nil {
-			t.Errorf("%s: %v", strings.TrimSpace(line), err)
+		for _, words := range splitCommandLine(strings.TrimSpace(line)) {
+			if err := validateFlags(words[2:]); err != nil {
+				t.Errorf("%s: %v", strings.TrimSpace(line), err)
+			}
 		}
 	}
 	server := startRESPServer(t)
