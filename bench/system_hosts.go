@@ -22,9 +22,6 @@ func OnHosts(s Scenario) Scenario { return scenario.OnHosts(s) }
 // NeedsHosts reports whether a scenario's nodes run on Options.Hosts.
 func NeedsHosts(s Scenario) bool { return scenario.Remote(s) }
 
-// Unsupported returns the reason why a scenario's cluster does not support a kind of fault, or "".
-func Unsupported(s Scenario, kind string) string { return scenario.Unsupported(s, kind) }
-
 // deploy prepares the hosts for the system of each arm, and records the versions that they have.
 func (all descriptions) deploy(ctx context.Context, on *hosts.Hosts) error {
 	for i := range all {

@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/commands/equalize"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/internal/textfile"
@@ -221,15 +222,17 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 // omitLocalFaults removes the faults that cannot be injected on remote hosts, with a note. If only control trials would
 // remain, it removes none, so that validation rejects the scenario.
 func (f *benchFlags) omitLocalFaults(s *bench.Scenario) {
-	possible := func(plan bench.FaultPlan) bool {
-		return plan.Kind != fault.NoOp && bench.Unsupported(*s, plan.Kind) == ""
+	whyNot := func(plan bench.FaultPlan) string {
+		_, why := applies.Match(applies.Refused, applies.OfFault(plan.Kind), []string{applies.Remote})
+		return why
 	}
+	possible := func(plan bench.FaultPlan) bool { return plan.Kind != fault.NoOp && whyNot(plan) == "" }
 	if !slices.ContainsFunc(s.Faults, possible) {
 		return
 	}
 
 	s.Faults = slices.DeleteFunc(s.Faults, func(plan bench.FaultPlan) bool {
-		why := bench.Unsupported(*s, plan.Kind)
+		why := whyNot(plan)
 		if why != "" {
 			f.notes = append(f.notes, fmt.Sprintf("%s: skipping the fault %s, because %s", s.Name, plan.Kind, why))
 		}

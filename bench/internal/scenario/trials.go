@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/storage"
 )
 
@@ -93,7 +94,7 @@ func (s Scenario) validateFault(f *fieldErrors, field, kind string) {
 		"left out unless placement is %s, with hosts that are pods", PlacementRemote)
 	f.need(!traits.Power || Foreign(s), field, quoted(kind),
 		"left out without a system file, whose nodes run on FUSE disks (example: --system raftmark)")
-	s.validateFaultOnHosts(f, field, kind)
+	f.applies(s.Placement == PlacementTestbed, applies.OfFault(kind), s, field, quoted(kind))
 	syncs := s.Log != "mem" && s.Sync != string(storage.SyncNone)
 	f.need(syncs || (!traits.Disk && kind != fault.Chaos), field, quoted(kind),
 		"left out with log mem or sync none: there is no fsync to slow down or stall")

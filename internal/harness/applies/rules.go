@@ -1,6 +1,10 @@
 package applies
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/fault"
+)
 
 // The placements, as features.
 const (
@@ -40,6 +44,17 @@ func Placement(name string) string {
 		"service": Service,
 		"testbed": Testbed,
 	}[name]
+}
+
+// OfFault returns the feature that a kind of fault needs with a system file: Lab, FUSE or "".
+func OfFault(kind string) string {
+	switch traits := fault.Of(kind); {
+	case traits.Links || traits.Lab:
+		return Lab
+	case traits.Disk || traits.Power || kind == fault.PowerLoss:
+		return FUSE
+	}
+	return ""
 }
 
 // Section returns the feature for a section that selects a kind of scenario.
