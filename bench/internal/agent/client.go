@@ -163,7 +163,7 @@ func (c *Client) write(f file, data io.Reader) error {
 
 	err = call.send(map[string]any{"do": "write", "with": f})
 	if err == nil {
-		_, err = io.Copy(call, data)
+		_, err = io.CopyN(call, data, f.Size) // the agent waits for exactly this size, even if the file has changed
 	}
 	if err == nil {
 		err = call.replied(nil)

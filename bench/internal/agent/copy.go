@@ -1,6 +1,8 @@
 package agent
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -16,7 +18,7 @@ const (
 )
 
 // Copy implements [product.Agent]. It follows symbolic links to files, and skips the hidden entries of a directory.
-func (c *Client) Copy(local, remote string) error {
+func (c *Client) Copy(ctx context.Context, local, remote string) error {
 	if _, done := c.copied.Load(remote); done {
 		return nil
 	}
@@ -32,7 +34,9 @@ func (c *Client) Copy(local, remote string) error {
 		}
 
 		f.Name = path.Join(remote, f.Name)
-		err = c.write(f, in)
+		stop := context.AfterFunc(ctx, func() { _ = in.Close() }) // aborts a long copy
+		err = errors.Join(c.write(f, in), ctx.Err())
+		stop()
 		_ = in.Close() // it was only read
 		if err != nil {
 			return err

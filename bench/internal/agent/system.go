@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"sync"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/harness/nodehost"
@@ -81,43 +82,58 @@ func (s *server) operate(call *stream, operation string) error {
 }
 
 // Supervise implements [product.Agent].
-func (c *Client) Supervise() (io.ReadWriteCloser, error) {
+func (c *Client) Supervise() (product.Worker, error) {
 	call, err := c.open("supervise", nil, nil)
 	if err != nil {
 		return nil, err
 	}
-	return supervised{lease{call}, c}, nil
+	return &supervised{client: c, call: lease{call}}, nil
 }
 
+// supervise starts a supervisor process, and relays requests to it. When the stream closes, it kills the node's
+// processes, and returns after they have exited.
 func (s *server) supervise(call *stream) error {
-	if err := call.answer(nil, nil); err != nil {
-		return err
+	worker, err := supervisor.StartWorker()
+	if err != nil {
+		return call.answer(nil, err)
 	}
-	return supervisor.Serve(call)
+
+	for err = call.answer(nil, nil); err == nil; {
+		var request, answer json.RawMessage
+		if err = call.receive(&request); err == nil {
+			failure := worker.Tell(context.Background(), supervisor.RequestTimeout, request, &answer)
+			err = call.answer(answer, failure)
+		}
+	}
+	return worker.Close() // a disconnect is the normal end of the loop
 }
 
-// supervised is the connection to a supervisor. Its errors name the host. Close waits until the processes have exited.
+// supervised is the connection to a supervisor. It has no timeout, because the keepalives detect a lost host.
 type supervised struct {
-	lease
 	client *Client
+	mu     sync.Mutex // held from sending a request until its answer is read
+	call   lease
 }
 
-// Read implements [io.Reader].
-func (s supervised) Read(p []byte) (int, error) {
-	n, err := s.lease.Read(p)
-	return n, s.wrap(err)
+// Tell implements [product.Worker].
+func (s *supervised) Tell(_ context.Context, _ time.Duration, request, answer any) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if err := s.call.send(request); err != nil {
+		return s.wrap(err)
+	}
+	return s.wrap(s.call.replied(answer))
 }
 
-// Write implements [io.Writer].
-func (s supervised) Write(p []byte) (int, error) {
-	n, err := s.lease.Write(p)
-	return n, s.wrap(err)
+// Close implements [product.Worker].
+func (s *supervised) Close() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.wrap(s.call.Close())
 }
 
-// Close implements [io.Closer].
-func (s supervised) Close() error { return s.wrap(s.lease.Close()) }
-
-func (s supervised) wrap(err error) error {
+func (s *supervised) wrap(err error) error {
 	if err == nil {
 		return nil
 	}

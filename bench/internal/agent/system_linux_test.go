@@ -119,7 +119,7 @@ func TestCopyKeepsModesAndSkipsHiddenFiles(t *testing.T) {
 		}
 	}
 
-	if err := c.Copy(local, h.Mirror(local)); err != nil {
+	if err := c.Copy(t.Context(), local, h.Mirror(local)); err != nil {
 		t.Fatal(err)
 	}
 	for name, mode := range modes {
@@ -137,5 +137,54 @@ func TestCopyRejectsALargeDirectory(t *testing.T) {
 	}
 	if _, err := listFiles(filepath.Dir(name)); err == nil {
 		t.Error("got no error for a directory above the limit")
+	}
+}
+
+func TestCanceledCopyStops(t *testing.T) {
+	c, h := startNodeHost(t)
+	local := t.TempDir()
+	for _, name := range []string{"first", "second"} {
+		if err := os.WriteFile(filepath.Join(local, name), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if err := c.Copy(ctx, local, h.Mirror(local)); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want %v", err, context.Canceled)
+	}
+	if _, err := os.Stat(h.Mirror(filepath.Join(local, "second"))); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("Stat of the second file returned %v, want ErrNotExist", err)
+	}
+}
+
+func TestFileThatChangesItsSizeDoesNotHangTheCopy(t *testing.T) {
+	c, h := startNodeHost(t)
+	listed := file{Name: filepath.Join(h.Dir, "log"), Size: 4}
+
+	if err := c.write(listed, strings.NewReader("ab")); err == nil {
+		t.Error("got no error for a file that has shrunk")
+	}
+
+	listed.Name += ".grown"
+	if err := c.write(listed, strings.NewReader(strings.Repeat("a", 4<<20))); err != nil {
+		t.Fatal(err)
+	}
+	if text, err := os.ReadFile(listed.Name); string(text) != "aaaa" {
+		t.Errorf("got %.20q and the error %v, want the 4 bytes that were listed", text, err)
+	}
+}
+
+func TestSupervisorErrorsReachTheCaller(t *testing.T) {
+	_, h := startNodeHost(t)
+	_, err := supervisor.Start(supervisor.Options{
+		Commands: []product.Command{{Program: "no-such-server"}},
+		Dir:      h.Dir,
+		Log:      filepath.Join(h.Dir, "node.log"),
+		On:       h,
+	})
+	if err == nil || !strings.Contains(err.Error(), "no-such-server") || errors.Is(err, product.ErrHostLost) {
+		t.Errorf("got %v, want an error that names the program", err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"path"
+	"time"
 )
 
 // ErrHostLost reports that the connection to a host was lost. Its agent then cleans up on its own.
@@ -28,12 +29,18 @@ type Host struct {
 type Agent interface {
 	// Call performs an operation of package nodehost on the host.
 	Call(ctx context.Context, operation string, in, out any) error
-	// Supervise returns a connection to supervisor.Serve on the host.
-	Supervise() (io.ReadWriteCloser, error)
+	// Supervise starts a process of package supervisor on the host.
+	Supervise() (Worker, error)
 	// Claim reserves the wanted ports, or the next free ones, until the caller closes held.
 	Claim(address string, wanted ...int) (ports []int, held io.Closer, err error)
 	// Copy copies a local file or directory to a path below Host.Dir, unless it has done so before.
-	Copy(local, remote string) error
+	Copy(ctx context.Context, local, remote string) error
+}
+
+// Worker is a process that answers requests, on this host or on another. Close waits until it has exited.
+type Worker interface {
+	Tell(ctx context.Context, takes time.Duration, request, answer any) error
+	Close() error
 }
 
 // Mirror returns the path of the host's copy of a local file, whose path must be absolute. The copies keep their

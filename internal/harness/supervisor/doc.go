@@ -9,7 +9,7 @@
 //	err = n.Close()
 //
 // A program that calls Start must call [Main] from its subcommand [program.Keep]. On a remote host, the agent
-// calls [Serve], which relays the same requests to a supervisor process there.
+// relays the same requests to a supervisor process there; see [StartWorker].
 //
 // Some servers start daemons, such as PostgreSQL under Patroni and Erlang's port mapper. The supervisor is a subreaper,
 // so all processes of a node remain its descendants. It kills them when its input closes, even if its parent was

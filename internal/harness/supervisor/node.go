@@ -3,7 +3,6 @@ package supervisor
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os/exec"
@@ -28,20 +27,14 @@ type Options struct {
 	ShownLog string `json:"-"`
 }
 
-// requestTimeout bounds a request. It is long because the supervisor has its own timeouts, and killing it would orphan
+// RequestTimeout bounds a request. It is long because the supervisor has its own timeouts, and killing it would orphan
 // its servers.
-const requestTimeout = time.Hour
+const RequestTimeout = time.Hour
 
 // Node controls the processes of one node. Its methods are safe for concurrent use, and run one at a time.
 type Node struct {
-	worker worker
+	worker product.Worker
 	log    string
-}
-
-// worker is a supervisor process, on this host or on another.
-type worker interface {
-	Tell(ctx context.Context, takes time.Duration, request, answer any) error
-	Close() error
 }
 
 // request is one line of input to the supervisor. It has at most one field set, and gets one answer.
@@ -89,19 +82,15 @@ func Start(o Options) (*Node, error) {
 }
 
 // connect starts a supervisor process on a host.
-func connect(h *product.Host) (worker, error) {
+func connect(h *product.Host) (product.Worker, error) {
 	if h == nil {
-		return startWorker()
+		return StartWorker()
 	}
-
-	conn, err := h.Supervise()
-	if err != nil {
-		return nil, err
-	}
-	return &remote{conn: conn, answers: json.NewDecoder(conn)}, nil
+	return h.Supervise()
 }
 
-func startWorker() (*child.Worker, error) {
+// StartWorker starts a supervisor process on this host. An agent relays the requests of a remote [Node] to it.
+func StartWorker() (*child.Worker, error) {
 	if err := Available(); err != nil {
 		return nil, err
 	}
@@ -169,7 +158,7 @@ func (n *Node) PIDs() ([]int, error) {
 }
 
 func (n *Node) tell(o request) (a answer, err error) {
-	if err := n.worker.Tell(context.Background(), requestTimeout, o, &a); err != nil {
+	if err := n.worker.Tell(context.Background(), RequestTimeout, o, &a); err != nil {
 		return a, err
 	}
 	if a.Error != "" {

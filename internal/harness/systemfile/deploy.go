@@ -82,7 +82,7 @@ func (f *File) install(ctx context.Context, s scope, commands []*command, requir
 		return err
 	}
 	for _, name := range files {
-		if err := s.on.Copy(name, s.on.Mirror(name)); err != nil {
+		if err := s.on.Copy(ctx, name, s.on.Mirror(name)); err != nil {
 			return fmt.Errorf("%s: %w", f.source, err)
 		}
 	}
