@@ -89,7 +89,7 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions) (outco
 
 	left := func(err error) error { // keeps the result on the load host, and adds its location to err
 		if keepErr := there.Keep(); keepErr != nil {
-			return err
+			return fmt.Errorf("%w; the result could not be copied from the load host", err)
 		}
 		return fmt.Errorf("%w; what there is of the result stays in %s:%s", err, there.Name(), far)
 	}

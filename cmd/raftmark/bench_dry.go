@@ -114,8 +114,13 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 
 	fmt.Fprintln(table)
 	for i, h := range nodes {
+		roundTrip := "not measured" // a dry run does not measure from a load host
+		if h.RoundTripUs.N > 0 {
+			roundTrip = format.P50(h.RoundTripUs).Text
+		}
+
 		fmt.Fprintf(table, "%d\t%s\t%d\t%s\t%s\t%s\t%s", h.Node, h.Name, h.Environment.CPUs, h.Environment.Kernel,
-			format.P50(h.FsyncUs).Text, format.Duration(h.ClockBoundUs), format.P50(h.RoundTripUs).Text)
+			format.P50(h.FsyncUs).Text, format.Duration(h.ClockBoundUs), roundTrip)
 		for to, trip := range found.Trips[i] {
 			if to == i {
 				fmt.Fprint(table, "\t")
