@@ -130,7 +130,8 @@ func TestProvisionalResultWithoutRunsRendersAndIsReplaced(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if b.planProvisional(provisionalInterval - 1); b.Idle != nil {
+			b.planProvisional(provisionalInterval - 1)
+			if b.Idle != nil {
 				t.Error("a short experiment writes provisional results")
 			}
 			b.planProvisional(provisionalInterval)

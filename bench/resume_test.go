@@ -103,7 +103,8 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 	for i, arm := range r.Summary.Arms {
 		was, n := first.Summary.Arms[i], 0
 		for j, run := range arm.SteadyRuns {
-			if n += run.ResponseUs.N; run.Run != j+1 {
+			n += run.ResponseUs.N
+			if run.Run != j+1 {
 				t.Errorf("%s: got run %d in round %d", arm.Name, run.Run, j+1)
 			}
 		}
@@ -159,7 +160,8 @@ func TestResumeRefusesAndLeavesTheResultUntouched(t *testing.T) {
 	if _, err := readCheckpoint(o.Dir, first.Manifest.Finished); err == nil {
 		t.Error("got no error for the checkpoint of another result")
 	}
-	if e.Host = "another"; e.checkIdentity("") == nil {
+	e.Host = "another"
+	if e.checkIdentity("") == nil {
 		t.Error("got no error for another host")
 	}
 	if err := os.WriteFile(filepath.Join(o.Dir, result.TrialsFile), nil, 0o600); err != nil {

@@ -36,7 +36,8 @@ func TestClientRoutingFollowsSystemFileAndOptions(t *testing.T) {
 		if err := os.WriteFile(o.SystemFiles[0], []byte(commonFields+c.file), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if o.Scenario, _ = OnTestbed(DefaultScenario(), "mock"); c.endpoint != "" {
+		o.Scenario, _ = OnTestbed(DefaultScenario(), "mock")
+		if c.endpoint != "" {
 			o.Scenario, o.Service = OnService(DefaultScenario(), 3), &Service{Endpoint: c.endpoint}
 		}
 		for axis := range strings.FieldsSeq(c.axes) {

@@ -74,7 +74,8 @@ leader: {http: GET /role, leads: status == 200}
 			t.Errorf("target %s: leader-kill lacks %q, want it to lack --targets only if the target is the endpoint",
 				address, unmetRequirements)
 		}
-		if sealed.Store(address == target.URL); sealed.Load() {
+		sealed.Store(address == target.URL)
+		if sealed.Load() {
 			if err := servers.Restart(t.Context(), 1); err != nil || sealed.Load() {
 				t.Errorf("Restart: got error %v, want the after_start request /unseal to have been sent", err)
 			}

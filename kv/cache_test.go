@@ -24,7 +24,8 @@ func TestCacheMatchesModel(t *testing.T) {
 				pendingFlushes = append(pendingFlushes, c.freeze())
 			}
 			for r := range pendingFlushes[0].sorted() {
-				if engineValues[string(r.key()[1:])] = string(r.value()); r.tombstone() {
+				engineValues[string(r.key()[1:])] = string(r.value())
+				if r.tombstone() {
 					delete(engineValues, string(r.key()[1:]))
 				}
 			}
@@ -145,7 +146,8 @@ func TestFrozenRecordsWithSharedPrefixAreSorted(t *testing.T) {
 		for r := range frozenRecords.sorted() {
 			got = append(got, string(r.key()[1:]))
 		}
-		if slices.Sort(want); !slices.Equal(got, want) {
+		slices.Sort(want)
+		if !slices.Equal(got, want) {
 			t.Errorf("prefix %.12q: got %d keys, want the %d written keys in sorted order", prefix, len(got), len(want))
 		}
 		c.close()

@@ -67,7 +67,8 @@ func TestBufferAddsAtMostOneFullSync(t *testing.T) {
 			t.Fatal(err)
 		}
 		counted := &fullSyncFile{File: file}
-		if file = counted; buffered {
+		file = counted
+		if buffered {
 			file = &bufferedTable{File: counted, buffer: bufio.NewWriterSize(counted, compactionBufferBytes)}
 		}
 		file = vfs.NewSyncingFile(withDescriptor{file}, vfs.SyncingFileOptions{BytesPerSync: compactionBufferBytes})

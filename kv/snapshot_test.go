@@ -114,7 +114,8 @@ func TestCloseInvalidatesViews(t *testing.T) {
 	v, idleView := mustSnapshot(t, m), mustSnapshot(t, m)
 	closeResult, pieces := make(chan error, 1), 0
 	err := v.Stream(func([]byte) error {
-		if pieces++; pieces > 1 {
+		pieces++
+		if pieces > 1 {
 			return nil
 		}
 		go func() { closeResult <- m.Close() }()

@@ -99,7 +99,8 @@ func newStagingSubject(h *history) *sweep.Subject[raft.Index] {
 			return recoverAndRun(fs, ledger.Possible(), func(f *follower, index raft.Index) error {
 				ledger.Settle(index)
 				for range 2 {
-					if index += 10 * raft.Index(1+rng.IntN(4)); index > historyLength {
+					index += 10 * raft.Index(1+rng.IntN(4))
+					if index > historyLength {
 						break
 					}
 					chunks := f.snapshotChunks(index, h.streams[int(index)])

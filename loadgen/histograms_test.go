@@ -155,7 +155,8 @@ func TestReadsAndWritesAreSeparatedOnlyIfThereAreBoth(t *testing.T) {
 	}
 	for _, kind := range []OpKind{Set, Incr, CAS} {
 		op := okOp(0, time.Millisecond)
-		if op.Kind = kind; kind == CAS {
+		op.Kind = kind
+		if kind == CAS {
 			op.Outcome = Failed
 		}
 		h.Record(op)

@@ -25,7 +25,8 @@ func TestMixMatchesConfiguredShares(t *testing.T) {
 			t.Fatalf("operation %d: got kind %v with key %s, want a counter key if and only if the kind is INCR", op.Seq,
 				op.Kind, op.Key)
 		}
-		if countByKind[op.Kind]++; number%counterKeys == 0 {
+		countByKind[op.Kind]++
+		if number%counterKeys == 0 {
 			hotKeyOps++
 		}
 	}
@@ -62,7 +63,8 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 	}
 	for n := range uint64(w.Keys) {
 		op := Op{Seq: PreloadSeq + n}
-		if source.fill(&op); op.Kind != Set || string(op.Key) != w.Key(n) {
+		source.fill(&op)
+		if op.Kind != Set || string(op.Key) != w.Key(n) {
 			t.Fatalf("preload operation %d: got %v of key %s, want a SET of the key with the same index", n,
 				op.Kind, op.Key)
 		}
@@ -71,7 +73,8 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 	casCount := 0
 	for seq := range uint64(5000) {
 		op := Op{Seq: seq}
-		if source.fill(&op); op.Kind == CAS {
+		source.fill(&op)
+		if op.Kind == CAS {
 			casCount++
 		}
 		apply(&op)
@@ -212,7 +215,8 @@ func (s *storeTarget) Submit(op *Op, done func(*Op)) {
 		op.Number = n + 1
 		s.store[key] = strconv.FormatInt(op.Number, 10)
 	case CAS:
-		if op.Swapped = ok && value == string(op.Old); op.Swapped {
+		op.Swapped = ok && value == string(op.Old)
+		if op.Swapped {
 			s.store[key] = string(op.Value)
 		}
 	}

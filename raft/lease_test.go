@@ -203,7 +203,8 @@ func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 		if granted := len(sent) == 1 && !sent[0].Reject; granted != (lease == 0) {
 			t.Errorf("LeaseNanos %d, %d ticks after the restart: got pre-vote granted = %v", lease, electionTicks-1, granted)
 		}
-		if sent = node.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 7, Transfer: true}); len(sent) != 1 ||
+		sent = node.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 7, Transfer: true})
+		if len(sent) != 1 ||
 			sent[0].Reject {
 			t.Errorf("LeaseNanos %d: got %+v, want a vote for the transfer target", lease, sent)
 		}

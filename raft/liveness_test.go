@@ -323,7 +323,8 @@ func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 	}
 	for _, staleSeq := range []uint64{0, 1} { // sequence numbers from an older term, or from before the acknowledgement
 		rejection.Seq = staleSeq
-		if node.recv(t, rejection); node.core.Status().Peers[0].Lost {
+		node.recv(t, rejection)
+		if node.core.Status().Peers[0].Lost {
 			t.Fatalf("a stale rejection with Seq %d was treated as a lost disk", staleSeq)
 		}
 	}

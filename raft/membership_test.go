@@ -153,7 +153,8 @@ func TestConfigurationSurvivesRestart(t *testing.T) {
 	boot.Log.First, boot.Applied = raft.EntryID{Term: 1, Index: 2}, 2
 	boot.Log.Configuration, boot.Log.ConfigurationIndex = raft.NewConfiguration(1, 7), 2
 	boot.Configurations = nil
-	if node = newTestNode(t, raft.Config{}, boot); node.configuration() != "1 7" {
+	node = newTestNode(t, raft.Config{}, boot)
+	if node.configuration() != "1 7" {
 		t.Errorf("got configuration %q, want voters 1 and 7, the configuration of the compacted log prefix",
 			node.configuration())
 	}

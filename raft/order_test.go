@@ -82,7 +82,8 @@ func (c *tiedCluster) tick() {
 func (c *tiedCluster) elect() (leader raft.NodeID, ticks int) {
 	c.t.Helper()
 	for c.settle(); c.Leader() == nil; c.settle() {
-		if ticks++; ticks > 100 {
+		ticks++
+		if ticks > 100 {
 			c.t.Fatal("no leader after 100 ticks")
 		}
 		c.tick()
@@ -110,11 +111,13 @@ func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 					c.deliver(rng.IntN(c.Packets()))
 				}
 			case 2:
-				if c.Release(id); rng.IntN(2) == 0 {
+				c.Release(id)
+				if rng.IntN(2) == 0 {
 					c.Hold(id) // batch several events into one Ready, so that a request can overtake a reply
 				}
 			default:
-				if ticksLeft[id]--; ticksLeft[id] >= 0 {
+				ticksLeft[id]--
+				if ticksLeft[id] >= 0 {
 					c.Tick(id)
 					c.Release(id) // the driver processes a Ready after each tick
 				}
@@ -196,7 +199,8 @@ func TestOlderReleaseCanStillSplitTheVote(t *testing.T) {
 	c.Crash(1, 0, 0)
 	c.Timeout(2)
 	c.Timeout(3)
-	if c.settle(); c.Leader() != nil {
+	c.settle()
+	if c.Leader() != nil {
 		t.Fatalf("got leader %d, want a split vote", c.Leader().ID())
 	}
 	c.Timeout(2)

@@ -172,7 +172,8 @@ func randomConfig(rng *rand.Rand, seed uint64) raft.Config {
 func (s *schedule) step() {
 	r := s.rng.IntN(s.totalWeight)
 	for _, a := range s.actions {
-		if r -= a.weight; r < 0 {
+		r -= a.weight
+		if r < 0 {
 			a.do(s)
 			break
 		}

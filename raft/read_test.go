@@ -338,7 +338,8 @@ func TestForwardedReadExpires(t *testing.T) {
 	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 	node.core.ReadIndex(1)
 	for tick := 1; tick <= electionTicks; tick++ {
-		if node.handleReady(); len(node.reads) > 0 {
+		node.handleReady()
+		if len(node.reads) > 0 {
 			t.Fatalf("tick %d: got %+v, want the read still pending", tick, node.reads)
 		}
 		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
@@ -363,7 +364,8 @@ func TestReadReplyCommitsOnlyMatchingEntries(t *testing.T) {
 		"wrong Seq":      {Kind: raft.MsgReadIndexReply, From: 2, Term: 2, Commit: 3, Seq: m.Seq + 1},
 		"not the leader": {Kind: raft.MsgReadIndexReply, From: 3, Term: 2, Commit: 3, Seq: m.Seq},
 	} {
-		if node.recv(t, invalidReply); len(node.reads) > 0 {
+		node.recv(t, invalidReply)
+		if len(node.reads) > 0 {
 			t.Errorf("%s: got reads %+v, want none", name, node.reads)
 		}
 	}

@@ -275,7 +275,8 @@ func TestRestoreWaitsForPendingApplies(t *testing.T) {
 		t.Fatalf("got %+v, want a chunk to be stored first", r)
 	}
 	node.core.ChunkStored(r.StoreChunks[0], nil)
-	if node.core.Ready(&r); r.Restore != nil || len(r.Apply) > 0 {
+	node.core.Ready(&r)
+	if r.Restore != nil || len(r.Apply) > 0 {
 		t.Fatalf("got %+v, want neither Restore nor Apply while the state machine is busy", r)
 	}
 	node.core.Applied(2)
@@ -513,7 +514,8 @@ func TestFailedChunkWriteRestartsTransfer(t *testing.T) {
 			t.Errorf("Chunk.Done = %v: got reply %+v with chunk %+v, want a rejection at offset 0", done, m, m.Chunk)
 		}
 		node.core.ChunkStored(chunkWrite, nil) // a late completion from the failed attempt
-		if node.core.Ready(&r); r.Restore != nil {
+		node.core.Ready(&r)
+		if r.Restore != nil {
 			t.Errorf("Chunk.Done = %v: restored a snapshot that could not be stored", done)
 		}
 	}

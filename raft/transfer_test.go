@@ -285,7 +285,8 @@ func TestLowPriorityDelaysOnlyFirstCampaign(t *testing.T) {
 			ticks := 0
 			for node.handleReady(); len(node.takeSent()) == 0; node.handleReady() {
 				node.core.Tick()
-				if ticks++; ticks > 10*electionTicks {
+				ticks++
+				if ticks > 10*electionTicks {
 					t.Fatalf("server %d never campaigns", id)
 				}
 			}

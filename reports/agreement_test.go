@@ -92,7 +92,8 @@ func samplesByMetric(r *result.Result, a result.Arm) map[string][]float64 {
 	if s := a.Saturation; s != nil {
 		add(map[string]*float64{"limit": &s.SLOP99Us, "confirm": new(1e6 * s.ConfirmS)})
 		for _, run := range s.Runs {
-			if add(map[string]*float64{"knee": run.KneePerS}); run.Bound == result.BoundSystem {
+			add(map[string]*float64{"knee": run.KneePerS})
+			if run.Bound == result.BoundSystem {
 				add(map[string]*float64{"next": run.NextPerS, "burst": run.BurstPerS})
 			}
 		}
@@ -205,7 +206,8 @@ func (data storedData) disagreements(text string) (mismatches []string, claims i
 		if ok && (m[2] != "" || metric == "longest") {
 			ok = matches(m[3])(values[len(values)-1]) && (m[2] == "" || matches(m[2])(values[0]))
 		}
-		if claims++; !ok {
+		claims++
+		if !ok {
 			mismatches = append(mismatches, fmt.Sprintf("%q in %q: the stored values of %q are %v", m[0], text, metric, values))
 		}
 	}
@@ -218,7 +220,8 @@ func (data storedData) disagreements(text string) (mismatches []string, claims i
 		beatsClaimedBest := func(d armValue) bool {
 			return d.label != m[4] && d.x != arms[i].x && (d.x > arms[i].x) == (m[2] == "throughput")
 		}
-		if claims++; i < 0 || slices.ContainsFunc(arms, beatsClaimedBest) {
+		claims++
+		if i < 0 || slices.ContainsFunc(arms, beatsClaimedBest) {
 			mismatches = append(mismatches, fmt.Sprintf("%q: the stored values are %v", m[0], arms))
 		}
 	}
@@ -259,7 +262,8 @@ func wantSummaryMatchesData(t *testing.T, dir string, d page.Document) {
 	}
 	for _, text := range texts {
 		mismatches, claims := data.disagreements(text)
-		if totalClaims += claims; len(mismatches) > 0 {
+		totalClaims += claims
+		if len(mismatches) > 0 {
 			t.Error(strings.Join(mismatches, "\n"))
 		}
 	}
@@ -343,7 +347,8 @@ func TestAgreementCheckRejectsFalseClaims(t *testing.T) {
 	} {
 		altered := strings.Replace(text, edit[0], edit[1], 1)
 		mismatches, _ := data.disagreements(altered)
-		if mismatches = append(mismatches, data.misformattedRates(altered)...); (len(mismatches) == 0) != (altered == text) {
+		mismatches = append(mismatches, data.misformattedRates(altered)...)
+		if (len(mismatches) == 0) != (altered == text) {
 			t.Errorf("%q replaced with %q: got disagreements %q, want at least one for altered text and none for the original",
 				edit[0],
 				edit[1], mismatches)

@@ -40,7 +40,8 @@ func TestErrorCodesAreSafeForClientRetries(t *testing.T) {
 		}
 		unknownErr := fmt.Errorf("%w: %w", replica.ErrUnknown, err)
 		text = s.refusal(unknownErr, nil)
-		if code, _, _ = strings.Cut(text, " "); retriedCodes[code] || strings.Contains(text, notExecuted) {
+		code, _, _ = strings.Cut(text, " ")
+		if retriedCodes[code] || strings.Contains(text, notExecuted) {
 			t.Errorf("%v: got %q, want a non-retryable reply, because the command may have been executed", unknownErr, text)
 		}
 	}

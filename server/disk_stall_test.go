@@ -68,7 +68,8 @@ func (s *historyRecorder) setOrGet(c *redis.Client, key, value string) bool {
 	} else {
 		err = c.Set(context.Background(), key, value, 0).Err()
 	}
-	if op.Done = time.Since(s.startTime); err != nil && !errors.Is(err, redis.Nil) {
+	op.Done = time.Since(s.startTime)
+	if err != nil && !errors.Is(err, redis.Nil) {
 		op.Outcome = loadgen.Unknown
 	}
 	s.mu.Lock()
@@ -142,7 +143,8 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 				outputs[leader.config.Node].Lock()
 				defer outputs[leader.config.Node].Unlock()
 			}
-			if test.rule.Action = faultfs.Stall; leader.faults.Add(test.rule) != nil {
+			test.rule.Action = faultfs.Stall
+			if leader.faults.Add(test.rule) != nil {
 				t.Fatal("the fault rule was rejected")
 			}
 			var clientGroup sync.WaitGroup

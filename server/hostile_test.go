@@ -374,7 +374,8 @@ func TestHostileIdleConnections(t *testing.T) {
 			dialFailures++
 			continue
 		}
-		if openConns = append(openConns, c); len(openConns) > 512 {
+		openConns = append(openConns, c)
+		if len(openConns) > 512 {
 			_ = openConns[0].Close()
 			openConns = openConns[1:]
 		}

@@ -425,7 +425,8 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 	} {
 		otherNode := startTCPNode(t, c)
 		poll.Until(t, name+" is refused", func() bool { return otherNode.timesRefused(transport.RefusedCluster) > 0 })
-		if _ = otherNode.Abort(); n.quarantine.silent() || n.Status().IsLeader() {
+		_ = otherNode.Abort()
+		if n.quarantine.silent() || n.Status().IsLeader() {
 			t.Fatalf("%s: node 1 is quarantined: %v, is the leader: %v; want neither", name, n.quarantine.silent(),
 				n.Status().IsLeader())
 		}

@@ -239,7 +239,8 @@ func checkStopWithoutReserve(t *testing.T, dir string) {
 		if err != nil {
 			break
 		}
-		if ackedCount++; ackedCount > smallDiskBytes/len(value) {
+		ackedCount++
+		if ackedCount > smallDiskBytes/len(value) {
 			t.Fatalf("%d values of %d bytes were acknowledged, which exceeds the size of the disk", ackedCount, len(value))
 		}
 	}

@@ -94,7 +94,8 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _ = response.Body.Close(); response.StatusCode != http.StatusOK {
+		_ = response.Body.Close()
+		if response.StatusCode != http.StatusOK {
 			t.Fatalf("POST /reclaim: %s", response.Status)
 		}
 		sstableBytes, _ = n.machine.(reclaimer).DiskUsage()

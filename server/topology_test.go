@@ -84,7 +84,8 @@ func TestIPv6HostsHaveNoBrackets(t *testing.T) {
 			membersCopy := *follower.members.Load()
 			membersCopy.peers = peers
 			follower.members.Store(&membersCopy)
-			if got = fmt.Sprint(queryInline(t, c, command)); strings.Contains(got, want) {
+			got = fmt.Sprint(queryInline(t, c, command))
+			if strings.Contains(got, want) {
 				break
 			}
 		}

@@ -154,7 +154,8 @@ func TestDiskIDIsUniqueAndStable(t *testing.T) {
 		if err := c.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if c = mustClaim(t, o); c.Disk() != diskID {
+		c = mustClaim(t, o)
+		if c.Disk() != diskID {
 			t.Fatalf("after a restart: Disk() = %d, want the unchanged ID %d", c.Disk(), diskID)
 		}
 	}

@@ -28,7 +28,8 @@ func TestDefaultsAreValidAndSurviveJSON(t *testing.T) {
 	if err := json.Unmarshal(data, &got); err != nil {
 		t.Fatal(err)
 	}
-	if got = got.WithDefaults(); !reflect.DeepEqual(got, o) {
+	got = got.WithDefaults()
+	if !reflect.DeepEqual(got, o) {
 		t.Errorf("after a JSON round trip: got %+v, want %+v", got, o)
 	}
 }

@@ -56,7 +56,8 @@ func applyToRegister(op *Op, value string) string {
 		}
 	case loadgen.Incr:
 		n, _ := strconv.Atoi(value)
-		if value = strconv.Itoa(n + 1); op.Outcome == loadgen.OK {
+		value = strconv.Itoa(n + 1)
+		if op.Outcome == loadgen.OK {
 			op.Value = value
 		}
 	}

@@ -205,7 +205,8 @@ func TestLostWriteReportNamesAcknowledgingNodeAndTime(t *testing.T) {
 	if !strings.Contains(got.Examples[0], "node 2 acknowledged b at 2.500 s") || got.Witness.Ops[1] != want {
 		t.Errorf("got examples %q and witness %+v, want both to identify the lost write %+v", got.Examples, got.Witness, want)
 	}
-	if h.Dropped = 1; LostWrites(h).Witness != nil || Linearizable(h, time.Minute).Witness != nil {
+	h.Dropped = 1
+	if LostWrites(h).Witness != nil || Linearizable(h, time.Minute).Witness != nil {
 		t.Error("got a witness for an incomplete history, in which a dropped write could explain the reads")
 	}
 }

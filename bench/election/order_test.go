@@ -125,7 +125,8 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 			outages, secondTerms := make([]time.Duration, trials), 0
 			for i := range outages {
 				var terms raft.Term
-				if outages[i], terms = c.run(t, uint64(i+1)); terms > 1 {
+				outages[i], terms = c.run(t, uint64(i+1))
+				if terms > 1 {
 					secondTerms++
 				}
 			}

@@ -149,7 +149,8 @@ func TestBenchstatReadsBenchmarkText(t *testing.T) {
 					t.Errorf("column %s, row %s: got %d values, want %d; all rows: %v", arm, c.row, got, c.wantValues, rows)
 				}
 			}
-			if slices.Sort(arms); !slices.Equal(arms, c.arms) {
+			slices.Sort(arms)
+			if !slices.Equal(arms, c.arms) {
 				t.Errorf("got columns %q, want %q", arms, c.arms)
 			}
 		})

@@ -192,7 +192,8 @@ func checkIntervalLog(t *testing.T, r *result.Result) {
 		if err != nil || i.From < last.From {
 			t.Fatalf("got an interval at %v after one at %v, and error %v; want them sorted", i.From, last.From, err)
 		}
-		if last = i; i.From.Seconds() >= fromS && i.From.Seconds() <= toS {
+		last = i
+		if i.From.Seconds() >= fromS && i.From.Seconds() <= toS {
 			want += i.Histogram.TotalCount()
 		}
 	}

@@ -48,7 +48,8 @@ func TestOverviewRunsItsParts(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var scenariosRun []string
 		cmd := newOverviewCommand(func(_ context.Context, o bench.Options) (bench.Outcome, error) {
-			if scenariosRun = append(scenariosRun, o.Scenario.Name); o.Scenario.Name == overview.Loaded {
+			scenariosRun = append(scenariosRun, o.Scenario.Name)
+			if o.Scenario.Name == overview.Loaded {
 				scenariosRun[len(scenariosRun)-1] += "@" + o.Scenario.Load.Rate.String()
 			}
 			summary := result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{

@@ -107,7 +107,8 @@ func checkRevokeArguments(t *testing.T, dir string, runCerts func(exit.Code, str
 		t.Fatal(err)
 	}
 	_, line, _ := strings.Cut(string(issuedList), "/authority ")
-	if fields = strings.Fields(line); len(fields) == 0 {
+	fields = strings.Fields(line)
+	if len(fields) == 0 {
 		t.Fatalf("issued.txt lists no CA certificate:\n%s", issuedList)
 	}
 	runCerts(exit.OK, fields[0]+": revoked", "revoke", fields[0]) // the CA certificate from before the rotation

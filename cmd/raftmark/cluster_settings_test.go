@@ -101,7 +101,8 @@ func TestInapplicableSettingsAreDropped(t *testing.T) {
 			config{Transport: "quic", EnableFaults: true, LinkFaults: rules[1:]},
 		},
 	} {
-		if dropInapplicable(&c.input, config{}); !reflect.DeepEqual(c.input, c.want) {
+		dropInapplicable(&c.input, config{})
+		if !reflect.DeepEqual(c.input, c.want) {
 			t.Errorf("got %+v, want %+v", c.input, c.want)
 		}
 	}

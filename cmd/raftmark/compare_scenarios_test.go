@@ -30,7 +30,8 @@ func TestRecommendedScenariosHaveEnoughRuns(t *testing.T) {
 				if flag := runsFlagPattern.FindStringSubmatch(m[2]); flag != nil {
 					s.Runs, _ = strconv.Atoi(flag[1])
 				}
-				if scenarioCount++; err != nil || s.Runs < minRuns {
+				scenarioCount++
+				if err != nil || s.Runs < minRuns {
 					t.Errorf("%s recommends scenario %s with %d runs, want at least %d runs (load error %v)", page, m[1], s.Runs,
 						minRuns, err)
 				}

@@ -42,7 +42,8 @@ func TestListShowsMainScenariosInGroups(t *testing.T) {
 		_, section, _ := strings.Cut(text, "\n"+group.text)
 		section, _, _ = strings.Cut(section, "\n\n")
 		for _, name := range group.scenarios {
-			if scenarioCount++; !strings.Contains(section, "\n  "+name+"  ") {
+			scenarioCount++
+			if !strings.Contains(section, "\n  "+name+"  ") {
 				t.Errorf("%s is missing under %q in\n%s", name, group.text, text)
 			}
 		}

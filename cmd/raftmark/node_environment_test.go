@@ -71,7 +71,8 @@ func TestNodeSurvivesClosedLogPipe(t *testing.T) {
 	p.awaitWhileRunning(t, "a write is acknowledged and a log line is dropped", func() bool {
 		return node.write(1) == 1 && node.status().LogLinesDropped > 0
 	})
-	if p.signalAndWait(t, syscall.SIGTERM); !p.cmd.ProcessState.Success() {
+	p.signalAndWait(t, syscall.SIGTERM)
+	if !p.cmd.ProcessState.Success() {
 		t.Errorf("after SIGTERM: got %v, want exit code 0", p.cmd.ProcessState)
 	}
 }
@@ -102,7 +103,8 @@ func TestSystemCheckSurvivesClosedOutputPipe(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := startWithClosedOutput(t, dir, "system", "check", "system.yaml")
-	if <-p.exited; p.cmd.ProcessState.ExitCode() != int(exit.RunError) {
+	<-p.exited
+	if p.cmd.ProcessState.ExitCode() != int(exit.RunError) {
 		t.Errorf("got %v, want exit code %d", p.cmd.ProcessState, exit.RunError)
 	}
 	if status, err := os.ReadFile(statusFile); string(status) != fmt.Sprintln(128+int(syscall.SIGPIPE)) {

@@ -141,7 +141,8 @@ func (c *combination) run(interruptAt string, args []string, want ...exit.Code) 
 	cmd := exec.CommandContext(c.Context(), self, args...)
 	cmd.Dir = c.dir
 	pipe, err := cmd.StdoutPipe()
-	if cmd.Stderr = cmd.Stdout; err == nil {
+	cmd.Stderr = cmd.Stdout
+	if err == nil {
 		err = cmd.Start()
 	}
 	if err != nil {

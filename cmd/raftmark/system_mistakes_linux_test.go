@@ -42,7 +42,8 @@ func serveToyStore(args []string) error {
 	}
 	role, leader, dir := "leader", *id, "."
 	if *join != "" {
-		if leader, dir = *join, ".."; leader != *id {
+		leader, dir = *join, ".."
+		if leader != *id {
 			role = "follower"
 		}
 	}

@@ -49,7 +49,8 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 	for i, transport := range []string{"tcp", "quic"} {
 		r.Summary.Arms[2+i].Config = map[string]any{"transport": transport, "link": map[string]any{"loss": 0.01}}
 	}
-	if Decide(r); len(r.Summary.Sequential.Pairs) != 2 {
+	Decide(r)
+	if len(r.Summary.Sequential.Pairs) != 2 {
 		t.Errorf("TCP and QUIC with packet loss: got pairs %+v, want only the pairs without packet loss",
 			r.Summary.Sequential.Pairs)
 	}

@@ -56,7 +56,8 @@ func TestSlowOutputStillReceivesLines(t *testing.T) {
 		out := &blockedOutput{unblock: make(chan struct{})}
 		l := Wrap(slog.New(slog.NewTextHandler(out, nil)))
 		for i := range recordsMax + 40 {
-			if l.Info("event"); i >= recordsMax+20 && i%2 == 0 {
+			l.Info("event")
+			if i >= recordsMax+20 && i%2 == 0 {
 				out.unblock <- struct{}{}
 			}
 			synctest.Wait()

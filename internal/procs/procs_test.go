@@ -9,10 +9,12 @@ import (
 // is restored between Borrow and Return, and after a series of slow blocking calls. Share's argument is the node count.
 func TestLimiterSetsGOMAXPROCSToOneExceptDuringBorrow(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(3))
-	if t.Setenv("GOMAXPROCS", "3"); Share(3) != nil {
+	t.Setenv("GOMAXPROCS", "3")
+	if Share(3) != nil {
 		t.Error("GOMAXPROCS was limited although the user set it")
 	}
-	if t.Setenv("GOMAXPROCS", ""); Share(2) != nil {
+	t.Setenv("GOMAXPROCS", "")
+	if Share(2) != nil {
 		t.Error("GOMAXPROCS was limited although there are more CPUs than nodes")
 	}
 	l := Share(3)
@@ -35,7 +37,8 @@ func TestLimiterSetsGOMAXPROCSToOneExceptDuringBorrow(t *testing.T) {
 		{"slow calls above the threshold", func() { reportSlowCalls(5) }, 3},
 		{"a fast call", func() { diskCalls.Took(0) }, 1},
 	} {
-		if step.action(); runtime.GOMAXPROCS(0) != step.want {
+		step.action()
+		if runtime.GOMAXPROCS(0) != step.want {
 			t.Errorf("%s: GOMAXPROCS is %d, want %d", step.name, runtime.GOMAXPROCS(0), step.want)
 		}
 	}

@@ -61,7 +61,8 @@ func TestWriteErrorDoesNotHideReadError(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.fail(ErrWrite, fs.ErrPermission)
-	if get(); len(reported) != 2 || errors.Is(reported[1], ErrWrite) {
+	get()
+	if len(reported) != 2 || errors.Is(reported[1], ErrWrite) {
 		t.Errorf("got %v, want a write error and then a read error", reported)
 	}
 }

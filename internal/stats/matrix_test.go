@@ -97,7 +97,8 @@ func TestInteractingAxesHaveConditionalEffects(t *testing.T) {
 			best = append(best, r.Cell)
 		}
 	}
-	if slices.Sort(best); !slices.Equal(best, []int{1, 2, 3, 5, 6, 7}) {
+	slices.Sort(best)
+	if !slices.Equal(best, []int{1, 2, 3, 5, 6, 7}) {
 		t.Errorf("got best cells %v, want all cells except 0 and 4", best)
 	}
 }

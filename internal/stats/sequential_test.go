@@ -106,7 +106,8 @@ func TestLargeRegressionShortcutStaysWithinFalseAlarmBudget(t *testing.T) {
 		for len(blocks) == 0 || blocks[len(blocks)-1].Effect > 0 { // a negative effect in any block rules out the shortcut
 			// The noise is so large that the shortcut's minimum slowdown (grossRatioMin) never applies.
 			a, b, c := 100*r.NormFloat64(), 100*r.NormFloat64(), 100*r.NormFloat64()
-			if blocks = append(blocks, Block{c - (a+b)/2, a - b}); NewSequence(blocks).gross(0, metrics) {
+			blocks = append(blocks, Block{c - (a+b)/2, a - b})
+			if NewSequence(blocks).gross(0, metrics) {
 				falseAlarms++
 				break
 			}

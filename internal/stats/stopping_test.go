@@ -90,7 +90,8 @@ func (e experiment) run(random *rand.Rand) (all []judged, rounds int) {
 			for arm, ratio := range e.ratios {
 				for m, deviation := range e.deviations {
 					g := &groups[arm][m]
-					if g.Stopping = (Stopping{Precision: DefaultPrecision, Extensions: extension}); running[arm] {
+					g.Stopping = (Stopping{Precision: DefaultPrecision, Extensions: extension})
+					if running[arm] {
 						g.Values = append(g.Values, ratio*math.Exp(deviation/math.Sqrt2*e.draw(random, arm)))
 						g.Rounds, g.Final = append(g.Rounds, rounds), left == 1
 					}
@@ -108,7 +109,8 @@ func (e experiment) run(random *rand.Rand) (all []judged, rounds int) {
 			})
 			running = next
 		}
-		if all = compare(); extension == e.extensions || slices.ContainsFunc(all, e.missed) {
+		all = compare()
+		if extension == e.extensions || slices.ContainsFunc(all, e.missed) {
 			return all, rounds
 		}
 	}
@@ -119,7 +121,8 @@ func (e experiment) rate(t *testing.T, name string, event func([]judged) bool) f
 	random, n, rounds := rand.New(rand.NewPCG(1, 2)), 0.0, 0
 	for range *attempts {
 		all, used := e.run(random)
-		if rounds += used; event(all) {
+		rounds += used
+		if event(all) {
 			n++
 		}
 	}

@@ -46,7 +46,8 @@ func TestWorkflowRunsEveryCIStep(t *testing.T) {
 		definedSteps = append(definedSteps, step[1])
 	}
 	jobSteps := slices.Compact(slices.Sorted(strings.FieldsSeq(strings.Join(jobs, " "))))
-	if slices.Sort(definedSteps); len(definedSteps) == 0 || !slices.Equal(jobSteps, definedSteps) {
+	slices.Sort(definedSteps)
+	if len(definedSteps) == 0 || !slices.Equal(jobSteps, definedSteps) {
 		t.Errorf("the workflow's jobs run the steps %v, want all steps that .ci/run defines: %v", jobSteps, definedSteps)
 	}
 }

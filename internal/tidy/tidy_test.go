@@ -95,7 +95,8 @@ func parseFixture(t *testing.T, source []byte) (tree *Tree, want []string) {
 		t.Fatal(err)
 	}
 	for line := range strings.Lines(string(archive.Comment)) {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
+		line = strings.TrimSpace(line)
+		if line != "" && !strings.HasPrefix(line, "#") {
 			want = append(want, line)
 		}
 	}

@@ -104,7 +104,8 @@ func (e *buildEnv) checkBuild(method, source string, want Build, flags ...string
 	if got.Go == "" {
 		e.Errorf("%s: the program reports no Go version", method)
 	}
-	if got.Go = ""; got != want {
+	got.Go = ""
+	if got != want {
 		e.Errorf("%s: got %+v, want %+v", method, got, want)
 	}
 }

@@ -33,7 +33,8 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 	}
 	for want := int64(1); want <= 3; want++ {
 		op := incr()
-		if checkOutcome(t, op, loadgen.OK); op.Number != want {
+		checkOutcome(t, op, loadgen.OK)
+		if op.Number != want {
 			t.Errorf("INCR returned %d, want %d", op.Number, want)
 		}
 	}
@@ -43,7 +44,8 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 		want       bool
 	}{{"a", "b", true}, {"a", "c", false}, {"b", "c", true}} {
 		op := cas(c.old, c.value)
-		if checkOutcome(t, op, loadgen.OK); op.Swapped != c.want {
+		checkOutcome(t, op, loadgen.OK)
+		if op.Swapped != c.want {
 			t.Errorf("CAS from %s to %s: got Swapped = %v, want %v", c.old, c.value, op.Swapped, c.want)
 		}
 	}

@@ -33,7 +33,8 @@ func runLoad(t *testing.T, opts loadgen.Options, addrs []string, duringLoad func
 	var background sync.WaitGroup
 	if duringLoad != nil {
 		background.Go(func() {
-			if duringLoad(g); opts.Duration == 0 {
+			duringLoad(g)
+			if opts.Duration == 0 {
 				stop()
 			}
 		})

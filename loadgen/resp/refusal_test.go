@@ -255,7 +255,8 @@ func TestWaitReadyToleratesSlowProbesAndLogins(t *testing.T) {
 		target.Know(server.Addr()) // added late, so that the first request to it uses the short timeout
 		waitReady(t, target)
 		timeoutWhenReady := target.loginTimeout()
-		if target.timedOut(time.Hour); timeoutWhenReady <= shortTimeout || target.loginTimeout() >= time.Hour {
+		target.timedOut(time.Hour)
+		if timeoutWhenReady <= shortTimeout || target.loginTimeout() >= time.Hour {
 			t.Errorf("password %q: got login timeout %v after WaitReady and %v after reporting a 1 h timeout, "+
 				"want the first above 10 ms and the second below 1 h", password, timeoutWhenReady, target.loginTimeout())
 		}

@@ -102,7 +102,8 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 		serverB.Answer(nil)
 	}()
 	op := submitAndWait(target, loadgen.Get, "k", "", time.Minute)
-	if checkOutcome(t, op, loadgen.OK); string(op.Value) != "new" || target.Leader() != serverB.Addr() {
+	checkOutcome(t, op, loadgen.OK)
+	if string(op.Value) != "new" || target.Leader() != serverB.Addr() {
 		t.Errorf("got value %q from %s, want value \"new\" from %s", op.Value, target.Leader(), serverB.Addr())
 	}
 }

@@ -223,13 +223,15 @@ func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 	p.Adapt(9)
 	p.Sent(1, 1)
 	p.Sent(2, 1)
-	if p.Rejected(1, 0); p.Window.Limit() != 4 {
+	p.Rejected(1, 0)
+	if p.Window.Limit() != 4 {
 		t.Errorf("after a rejection: got a limit of %d messages, want 4", p.Window.Limit())
 	}
 	fixedProgress := New(0, 32, 1<<20)
 	fixedProgress.Accepted(0)
 	for _, fastestMatch := range []uint64{9, 0} {
-		if fixedProgress.Adapt(fastestMatch); fixedProgress.Window.Limit() != 32 {
+		fixedProgress.Adapt(fastestMatch)
+		if fixedProgress.Window.Limit() != 32 {
 			t.Errorf("a fixed window changed its limit to %d messages, want 32", fixedProgress.Window.Limit())
 		}
 	}
@@ -237,7 +239,8 @@ func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 		w := NewWindow(limit, 1)
 		w.MakeAdaptive()
 		for range 100 {
-			if w.Widen(); w.Limit() < 1 || w.Limit() > limit || w.Full() {
+			w.Widen()
+			if w.Limit() < 1 || w.Limit() > limit || w.Full() {
 				t.Fatalf("a window with a maximum of %d messages was widened to %d messages", limit, w.Limit())
 			}
 		}
@@ -282,7 +285,8 @@ func TestSnapshotStateSendsNothing(t *testing.T) {
 	if !p.Accepted(20) || p.State != Snapshot || p.Match != 20 || p.Next != 21 {
 		t.Errorf("got %+v, want state Snapshot, match index 20 and next index 21", p)
 	}
-	if p.FallBack(); p.State != Probe || p.Next != 21 || !p.CanSend() {
+	p.FallBack()
+	if p.State != Probe || p.Next != 21 || !p.CanSend() {
 		t.Errorf("got %+v, want a probe after index 20", p)
 	}
 }
@@ -292,7 +296,8 @@ func TestSnapshotStateSendsNothing(t *testing.T) {
 func TestProbeIsRetriedAtSameIndex(t *testing.T) {
 	p := New(100, 1, 1)
 	p.Sent(100, 0)
-	if p.FallBack(); p.Next != 101 || !p.CanSend() {
+	p.FallBack()
+	if p.Next != 101 || !p.CanSend() {
 		t.Errorf("got %+v, want the same probe again", p)
 	}
 }

@@ -120,7 +120,8 @@ func TestRepeatedSlowFileOperationsDoNotKeepMovingLeadership(t *testing.T) {
 			c.t.Errorf("got %d leader changes, want 2 (one to each node whose disk had not stalled yet)", got)
 		}
 		time.Sleep(10 * time.Minute)
-		if stallLeader(); c.term()-term != 3 {
+		stallLeader()
+		if c.term()-term != 3 {
 			c.t.Error("got no leader change after 10 minutes, want one because the followers' earlier stalls have expired")
 		}
 	})
@@ -187,7 +188,8 @@ func TestSlowLogOnAllNodesKeepsTheLeader(t *testing.T) {
 						time.Sleep(time.Duration(i) * 100 * time.Millisecond)
 						ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 						_, err := leader.ProposeWait(ctx, fmt.Append(nil, fsyncDuration, i))
-						if cancel(); err != nil {
+						cancel()
+						if err != nil {
 							c.t.Fatalf("%d nodes with fsyncs of %v: %v", n, fsyncDuration, err)
 						}
 					}
@@ -234,7 +236,8 @@ func TestHungApplyOnAllNodesKeepsTheLeader(t *testing.T) {
 		}
 		time.AfterFunc(10*time.Second, func() { close(resume) })
 		c.mustPropose(leader, "held")
-		if c.mustPropose(leader, "after"); c.term() != term {
+		c.mustPropose(leader, "after")
+		if c.term() != term {
 			c.t.Errorf("got term %d, want the unchanged term %d", c.term(), term)
 		}
 	})
@@ -279,7 +282,8 @@ func TestNonReportingFollowerTakesOverOnlyIfWritesAreBlocked(t *testing.T) {
 		id, leader := c.newLeaderWithNonReportingFollowers(d)
 		term := c.term()
 		d.startOperation(8 * time.Second)
-		if c.writeFor(9 * time.Second); c.term() != term {
+		c.writeFor(9 * time.Second)
+		if c.term() != term {
 			c.t.Fatal("a slow file operation moved leadership to a follower that does not report its disk delays")
 		}
 		d.fsyncDuration.Store(int64(time.Hour))

@@ -93,7 +93,8 @@ func TestBacklogIsProposedWhenDiskRecovers(t *testing.T) {
 	l.core.Synced(l.ready.Write)
 	l.mustStep(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Match: l.core.LastIndex()})
 	l.ready.SendNow, l.ready.Append, l.ready.Write = nil, nil, 0
-	if l.core.Ready(&l.ready); len(l.ready.Apply) == 0 {
+	l.core.Ready(&l.ready)
+	if len(l.ready.Apply) == 0 {
 		t.Fatal("Ready has no entries to apply")
 	}
 	for _, a := range l.ready.Apply {

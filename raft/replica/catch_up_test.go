@@ -230,7 +230,8 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 				c.await("the leader offers another snapshot", func() bool { return leader.Metrics().SnapshotsCreated > 1 })
 				capacity.Store(math.MaxInt32)
 				start := time.Now()
-				if c.awaitApplied(500); restarted.Room() != nil || time.Since(start) > 10*time.Second {
+				c.awaitApplied(500)
+				if restarted.Room() != nil || time.Since(start) > 10*time.Second {
 					c.t.Errorf("got a catch-up time of %v after space was freed, want at most 10s; got Room() = %v, want nil",
 						time.Since(start), restarted.Room())
 				}

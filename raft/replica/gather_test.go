@@ -74,11 +74,13 @@ func TestLeaderYieldsOnlyIfRequestsAreQueued(t *testing.T) {
 	}
 	yieldsBefore := g.yields
 	g.inbox.post(addHeartbeat)
-	if g.gather(); g.yields > yieldsBefore {
+	g.gather()
+	if g.yields > yieldsBefore {
 		t.Error("the leader yielded with only a message queued")
 	}
 	g.inbox.read(&Read{})
-	if g.gather(); g.yields == yieldsBefore {
+	g.gather()
+	if g.yields == yieldsBefore {
 		t.Error("the leader did not yield with a read queued")
 	}
 }
@@ -110,7 +112,8 @@ func TestLoopKeepsYieldingIfLongYieldsAreRare(t *testing.T) {
 		g := newYieldingLoop(t).becomeLeader(t)
 		const iterations = 20000
 		for i := range iterations {
-			if g.yieldTime = 100 * time.Microsecond; i%500 == 0 {
+			g.yieldTime = 100 * time.Microsecond
+			if i%500 == 0 {
 				g.yieldTime = gatherLong + 1
 			}
 			g.iterate(t, nil)

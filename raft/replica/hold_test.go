@@ -38,7 +38,8 @@ func TestProposalsAreHeldOnlyUnderLoadWithFastCommits(t *testing.T) {
 				l.mustStep(t, raft.Message{Kind: raft.MsgAppendReply, From: from, Match: l.core.LastIndex()})
 			}
 		}
-		if l.propose(); len(l.backlog) != step.wantHeld {
+		l.propose()
+		if len(l.backlog) != step.wantHeld {
 			t.Errorf("%s: got %d proposals held back, want %d", step.name, len(l.backlog), step.wantHeld)
 		}
 		l.core.Ready(&l.ready)

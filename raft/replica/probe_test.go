@@ -32,7 +32,8 @@ func (p *portTransport) Start(deliver func(raft.Message), _ func(raft.NodeID, bo
 func (p *portTransport) WatchPorts(closed func(raft.NodeID)) { p.report = closed }
 
 func (p *portTransport) ProbePort(id raft.NodeID) {
-	if p.probes.Add(1); p.closedPort.Load() == uint64(id) {
+	p.probes.Add(1)
+	if p.closedPort.Load() == uint64(id) {
 		p.report(id)
 	}
 }
@@ -73,7 +74,8 @@ func TestProbesFindCrashedLeaderOfIdleCluster(t *testing.T) {
 			id, _ := c.leader()
 			c.crash(id)
 			ports[id].closedPort.Store(uint64(id))
-			if time.Sleep(failover); c.currentLeader() == nil {
+			time.Sleep(failover)
+			if c.currentLeader() == nil {
 				c.t.Errorf("crash after %v: no leader within %v", phase, failover)
 			}
 		})
@@ -92,7 +94,8 @@ func TestClosedPortOutlastsLateMessageOfLeader(t *testing.T) {
 			ports[id].deliver(raft.Message{Kind: raft.MsgHeartbeat, From: leader, To: id, Term: elected[len(elected)-1].Term})
 			time.Sleep(time.Microsecond)
 		}
-		if time.Sleep(failover); c.currentLeader() == nil {
+		time.Sleep(failover)
+		if c.currentLeader() == nil {
 			c.t.Errorf("no leader within %v", failover)
 		}
 	})
@@ -108,7 +111,8 @@ func TestReportExpiresWhileNodeAbstains(t *testing.T) {
 		c.await("another leader", func() bool { l := full.Status().Leader; return l != id && l != raft.None })
 		leader := full.Status().Leader
 		ports[id].report(leader)
-		if waitForHeartbeats(); full.Status().Leader != leader {
+		waitForHeartbeats()
+		if full.Status().Leader != leader {
 			c.t.Errorf("after one false report: got the leader %d, want %d", full.Status().Leader, leader)
 		}
 	})

@@ -257,7 +257,8 @@ func (s failingSnapshots) Create(snapshot raft.Snapshot, stream func(write func(
 
 func (s failingSnapshots) Store(c raft.Chunk) error {
 	if s.failure.step == "during transfer" {
-		if s.failure.chunksBeforeFailure--; s.failure.chunksBeforeFailure < 0 {
+		s.failure.chunksBeforeFailure--
+		if s.failure.chunksBeforeFailure < 0 {
 			return errPower
 		}
 	}

@@ -60,7 +60,8 @@ func TestLeaderWithFullDiskTransfersLeadershipAndRecovers(t *testing.T) {
 			t.Errorf("node with the full disk: got %d more commands applied, want at most 4 because the node drops appends", n-1)
 		}
 		leader.SetDisk(ampleDisk())
-		if c.awaitApplied(51); len(leader.events.ofKind(replica.EventDiskRoom)) != 1 || leader.Room() != nil {
+		c.awaitApplied(51)
+		if len(leader.events.ofKind(replica.EventDiskRoom)) != 1 || leader.Room() != nil {
 			t.Errorf("after space was freed: got the events %v, want one EventDiskRoom and Room() = nil", leader.events.list)
 		}
 	})

@@ -73,7 +73,8 @@ func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
 			c.mustPropose(leader, command)
 			done, index := make(chan error, 1), leader.Status().LastIndex
 			go func() { done <- leader.stateMachine.awaitLog(index) }()
-			if synctest.Wait(); len(done) > 0 {
+			synctest.Wait()
+			if len(done) > 0 {
 				c.t.Fatalf("awaitLog returned before entry %d was durable", index)
 			}
 			return done

@@ -16,7 +16,8 @@ func TestMarkLabelsDoNotOverlap(t *testing.T) {
 		var marks []CourseMark
 		markTimeS := 0.0
 		for i := range 2 + random.IntN(12) {
-			if markTimeS += random.ExpFloat64() * 3; markTimeS > 39 {
+			markTimeS += random.ExpFloat64() * 3
+			if markTimeS > 39 {
 				break
 			}
 			text := fmt.Sprintf("step %d of some length", i)

@@ -24,7 +24,8 @@ func TestTrendsContinueThroughRenamedAndShortenedArms(t *testing.T) {
 				got = append(got, l.arm)
 			}
 		}
-		if got = slices.Compact(got); !slices.Equal(got, want) {
+		got = slices.Compact(got)
+		if !slices.Equal(got, want) {
 			t.Errorf("%s: got trends of %q, want %q", part, got, want)
 		}
 	}

@@ -23,7 +23,8 @@ func TestInTurnsKeepsTheSharedSettings(t *testing.T) {
 		{"a", "pebble", "pebble", ""},
 	} {
 		got := inTurns(base, measured(c.commit, command, map[string]any{"log": c.log, "machine": c.machine}))
-		if got = strings.ReplaceAll(got, "'", ""); !strings.HasSuffix(got, c.want) || (got == "") != (c.want == "") {
+		got = strings.ReplaceAll(got, "'", "")
+		if !strings.HasSuffix(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%+v: got %q", c, got)
 		}
 	}

@@ -33,7 +33,8 @@ func TestRenamedArmsAreMatchedByTheirSettings(t *testing.T) {
 			for i := range c.Rows {
 				got = append(got, c.Rows[i].Arm)
 			}
-			if got = slices.Compact(got); !slices.Equal(got, want) {
+			got = slices.Compact(got)
+			if !slices.Equal(got, want) {
 				t.Errorf("%s: compared the arms %q, want %q", part, got, want)
 			}
 			reporttest.Contains(t, c.Text(), "!transport quic", "!transport tcp", "!raft.")

@@ -160,7 +160,8 @@ func TestChangeClassifiesFailures(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	polls := 0
 	leaderlessAdmin.onGet = func() {
-		if polls++; polls == 2 {
+		polls++
+		if polls == 2 {
 			cancel() // cancel during the second poll, so that Change returns the error of the first poll
 		}
 	}

@@ -142,7 +142,8 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 					t.Errorf("a pipeline of large reads was rejected after %v, want exactly one request timeout", elapsed)
 				}
 				for got := ""; len(got) != largeReplyBytes; {
-					if got = roundTrip(t, healthyConn, "GET %d", largeReplyBytes); time.Since(start) > 3*DefaultWriteTimeout {
+					got = roundTrip(t, healthyConn, "GET %d", largeReplyBytes)
+					if time.Since(start) > 3*DefaultWriteTimeout {
 						t.Fatalf("slow readers still hold %d bytes after three write timeouts", s.unreadBytes())
 					}
 				}

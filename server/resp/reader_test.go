@@ -136,7 +136,8 @@ func FuzzReaderInPlace(f *testing.F) {
 	parse := func(src io.Reader) (transcript []byte) {
 		for r := newReader(src, Options{RequestBytesMax: 40, ArgsMax: 2}); ; {
 			args, err := r.next()
-			if transcript = fmt.Appendf(transcript, "%q %v\n", args, err); err != nil && !errors.As(err, new(tooLargeError)) {
+			transcript = fmt.Appendf(transcript, "%q %v\n", args, err)
+			if err != nil && !errors.As(err, new(tooLargeError)) {
 				return transcript
 			}
 		}

@@ -256,7 +256,8 @@ func TestConnectionsShareInflightLimit(t *testing.T) {
 	}
 	h.complete("a")
 	got := []string{<-h.startedNames, <-h.startedNames}
-	if slices.Sort(got); !slices.Equal(got, []string{"c", "d"}) {
+	slices.Sort(got)
+	if !slices.Equal(got, []string{"c", "d"}) {
 		t.Fatalf("requests %v started, want c and d", got)
 	}
 	send(t, dial(t, s), "TAKE 1 small\r\n") // a small request on an idle connection bypasses the shared limit

@@ -259,7 +259,8 @@ func TestProtocolErrorDoesNotDiscardEarlierReplies(t *testing.T) {
 	unreadRequests, _ := makePings(100_000)
 	send(t, c, string(requests)+"*1\r\n$-1\r\n"+string(unreadRequests))
 	got, err := io.ReadAll(r)
-	if want = append(want, "-ERR Protocol error: invalid bulk length\r\n"...); err != nil || !bytes.Equal(got, want) {
+	want = append(want, "-ERR Protocol error: invalid bulk length\r\n"...)
+	if err != nil || !bytes.Equal(got, want) {
 		t.Errorf("got %d bytes and error %v, want %d bytes and no error", len(got), err, len(want))
 	}
 	var opErr *net.OpError

@@ -194,7 +194,8 @@ func TestCorruptionInsideWALIsDetected(t *testing.T) {
 					usedBytes, err)
 			}
 			if err == nil && got != last {
-				if silentLosses++; silentLosses < 10 {
+				silentLosses++
+				if silentLosses < 10 {
 					t.Errorf("WALPrimeBytes %d: bit flipped at offset %d of %d: the log ends at %v, want %v or an error",
 						primeBytes, offset, usedBytes, got, last)
 				}

@@ -80,7 +80,8 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 			last = span.Last()
 		}
 		if start == 2 { // the previous start skips this wait, so that Close interrupts the prefilling
-			if l.priming.Wait(); !isPrefilled() {
+			l.priming.Wait()
+			if !isPrefilled() {
 				t.Error("the WALs were not prefilled after the first append")
 			}
 		}

@@ -227,7 +227,8 @@ func applyWithSync() (tuning, func()) {
 // spansBytes returns the total encoded size of spans.
 func spansBytes(spans []raft.Span) (bytes int) {
 	for _, s := range spans {
-		if bytes += len(s.Encoded); s.Encoded == nil {
+		bytes += len(s.Encoded)
+		if s.Encoded == nil {
 			bytes += len(raft.AppendEntries(nil, s.Entries))
 		}
 	}

@@ -221,7 +221,8 @@ func TestSweepConvert(t *testing.T) {
 			disk, opsUntilFault := crashClone(originalDisk, 100, 0), mutations-i*step
 			_, _ = conversion{o, sweep.NewFS(disk, func(op sweep.Op) *sweep.Fault {
 				if op.Kind.Changes() {
-					if opsUntilFault--; opsUntilFault == 0 {
+					opsUntilFault--
+					if opsUntilFault == 0 {
 						return &sweep.Fault{Err: syscall.ENOSPC}
 					}
 				}

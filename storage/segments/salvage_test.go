@@ -267,7 +267,8 @@ func TestOpenNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
 					state, err := openLoadAndClose(testOptions("/node"), disk, kind, nil)
 					after := readTree(t, disk, "/node")
 					if err != nil {
-						if refusedStarts++; !maps.Equal(before, after) {
+						refusedStarts++
+						if !maps.Equal(before, after) {
 							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log was refused (%v), but files changed", name,
 								keptBytes, err)
 						}

@@ -21,7 +21,8 @@ func wantIdle(t *testing.T, label string) {
 	for range 10 {
 		begin := cpuTime(t)
 		time.Sleep(window)
-		if minCPUTime = min(minCPUTime, cpuTime(t)-begin); minCPUTime < busyThreshold {
+		minCPUTime = min(minCPUTime, cpuTime(t)-begin)
+		if minCPUTime < busyThreshold {
 			return
 		}
 	}

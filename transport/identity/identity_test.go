@@ -76,8 +76,10 @@ func handshake(t *testing.T, server *tls.Config, client *tls.Config) (peer raft.
 		_ = b.Close()
 	}()
 	conn := tls.Server(a, server)
-	if serverErr = conn.Handshake(); serverErr == nil {
-		if peer, serverErr = PeerOf(conn.ConnectionState()); serverErr == nil {
+	serverErr = conn.Handshake()
+	if serverErr == nil {
+		peer, serverErr = PeerOf(conn.ConnectionState())
+		if serverErr == nil {
 			_, serverErr = conn.Write([]byte{1})
 		}
 	}

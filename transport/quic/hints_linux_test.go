@@ -37,7 +37,8 @@ func TestClosedPortIsReportedAndClosesNothing(t *testing.T) {
 		a.ProbePort(2)
 		select {
 		case id := <-closed:
-			if reports++; id != 2 {
+			reports++
+			if id != 2 {
 				t.Fatalf("got a report of node %d, want 2", id)
 			}
 		case <-time.After(100 * time.Millisecond):

@@ -113,7 +113,8 @@ func TestICMPMessageMustQuoteASentDatagramOnce(t *testing.T) {
 	f.send()
 	for _, quoted := range []string{"guessed", "", "sent", "out"} { // "out" was sent to another address
 		f.provoke(f.UDPConn.WriteMsgUDP, []byte(quoted), nil)
-		if f.send(); len(f.reported) != 1 {
+		f.send()
+		if len(f.reported) != 1 {
 			t.Fatalf("after a message that quotes %q: got %d reports, want only the first", quoted, len(f.reported))
 		}
 	}
@@ -123,7 +124,8 @@ func TestICMPMessageMustQuoteASentDatagramOnce(t *testing.T) {
 func TestICMPMessageMustNotQuoteALongHeader(t *testing.T) {
 	f := newICMPFixture(t, "127.0.0.1:0", "127.0.0.1")
 	f.provoke(f.WriteMsgUDP, append([]byte{0xc0, 0, 0, 0, 0, quoteBytes}, make([]byte, quoteBytes)...), nil)
-	if f.send(); len(f.reported) != 0 {
+	f.send()
+	if len(f.reported) != 0 {
 		t.Errorf("reported %v, want nothing", f.reported)
 	}
 }
@@ -165,7 +167,8 @@ func TestInjectedFaultsDropICMPMessages(t *testing.T) {
 	node.socket.gate = nil
 	node.reportClosed(3, func(id raft.NodeID) { closed <- id })
 	first := <-closed
-	if _ = node.Close(); first != 3 || len(closed) != 0 {
+	_ = node.Close()
+	if first != 3 || len(closed) != 0 {
 		t.Errorf("got a report of node %d and %d more, want only node 3", first, len(closed))
 	}
 }

@@ -128,7 +128,8 @@ func TestPausedArmPaysForAllWorkOutsideOfItsSlices(t *testing.T) {
 			paused += 1000 * ms
 		}
 
-		if charged += b.finishPaused(t.Context()); charged != work-3*length {
+		charged += b.finishPaused(t.Context())
+		if charged != work-3*length {
 			t.Errorf("got a charge of %v, want %v", charged, work-3*length)
 		}
 	})

@@ -108,7 +108,8 @@ func (s *sliceScript) failSlices(fails func(n int) bool) {
 	n := 0
 	s.latency = 50 * ms // one slice per arm
 	s.slice = func(_ string, length time.Duration) (time.Duration, error) {
-		if n++; fails(n) {
+		n++
+		if fails(n) {
 			return 0, &MisleadingError{Why: "a backlog", Stalled: true}
 		}
 		return length, nil

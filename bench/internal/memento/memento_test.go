@@ -39,7 +39,8 @@ func TestRestoreReturnsToTheSavedState(t *testing.T) {
 		t.Fatalf("got the error %v, or the function was lost", err)
 	}
 	want := sample(after)
-	if want.skipped, got.callback = "kept", nil; !reflect.DeepEqual(got, want) || got.next.owner != after {
+	want.skipped, got.callback = "kept", nil
+	if !reflect.DeepEqual(got, want) || got.next.owner != after {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 	for n := range data {

@@ -75,7 +75,8 @@ func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 	r := &courseRun{Run: &run.Run{Number: 2, Scenario: s}}
 	validCatchUp := result.CatchUp{Behind: 1000, AppliedAtStop: 50, LogFirst: 900, CaughtUpUs: 7, Snapshots: 1}
 	var notes run.Notes
-	if r.judgeCatchUp(&notes, &validCatchUp); len(notes.Findings) != 0 {
+	r.judgeCatchUp(&notes, &validCatchUp)
+	if len(notes.Findings) != 0 {
 		t.Errorf("valid catch-up: got findings %q, want none", notes.Findings)
 	}
 	for wantText, violate := range map[string]func(*result.CatchUp){

@@ -20,7 +20,8 @@ type unresponsiveLeaderCluster struct {
 
 func (c *unresponsiveLeaderCluster) Status(context.Context, bool) []sut.NodeStatus {
 	followerStatuses := []sut.NodeStatus{{Node: 1}}
-	if c.missedReplies--; c.missedReplies >= 0 {
+	c.missedReplies--
+	if c.missedReplies >= 0 {
 		return followerStatuses
 	}
 	return append(followerStatuses, sut.NodeStatus{Node: 2, Leads: true, Term: 1})

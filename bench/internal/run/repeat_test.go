@@ -55,7 +55,8 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		r := New(scenario.Scenario{}, 3, clock.New(), e.Progress)
 		r.observed = Measurement{To: c.length, SteadyTo: 4000 * ms, Ops: observe.OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp))}
 		r.paired = c.paired
-		if r.Host = new(hostwatch.Meter); c.hostBusy {
+		r.Host = new(hostwatch.Meter)
+		if c.hostBusy {
 			r.Host.Add(hostwatch.Sample{Span: hostwatch.Span{To: 4 * time.Second}, Others: 0.5})
 		}
 		for _, code := range c.findingCodes {

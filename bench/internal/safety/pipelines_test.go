@@ -48,7 +48,8 @@ func (m modelServer) Pipelines(_ context.Context, a, b []*loadgen.Op) {
 			op.Outcome = loadgen.Failed
 			continue
 		case roll < 3 && op.Kind.Writes():
-			if op.Outcome = loadgen.Unknown; roll == 1 {
+			op.Outcome = loadgen.Unknown
+			if roll == 1 {
 				executionOrder = slices.Insert(executionOrder, m.random.IntN(len(executionOrder)+1), op)
 			}
 			continue

@@ -35,7 +35,8 @@ func runSearch(
 			t.Fatalf("got rate index %d (maximum %d) and attempt %d (maximum 3), want both within range", rateIndex, topOf(&o),
 				attempt)
 		}
-		if attempts++; attempts > 1000 {
+		attempts++
+		if attempts > 1000 {
 			t.Fatal("the search did not finish within 1000 attempts")
 		}
 		s.learn(simulatedSystem(rateOf(&o, rateIndex), attempt))
@@ -234,7 +235,8 @@ func TestAttemptOutcomes(t *testing.T) {
 	}
 	p := newAttempt(delayReplies(20 * ms))
 	p.stats.Self = &loadgen.Self{ClockStepUs: 1e6}
-	if p.judge(10*ms, 0, nil); p.outcome != result.OutcomeInvalid {
+	p.judge(10*ms, 0, nil)
+	if p.outcome != result.OutcomeInvalid {
 		t.Errorf("got %s after a clock step, want invalid", p.outcome)
 	}
 }
@@ -360,7 +362,8 @@ func TestMissedRateOnBusyHostIsInvalid(t *testing.T) {
 	for delay, want := range map[time.Duration]string{0: result.OutcomeHeld, 20 * ms: result.OutcomeInvalid} {
 		p := newAttempt(func(e *loadgen.Entry) { e.Done += delay })
 		p.disturbed = findingsWithCodes("host-busy")
-		if p.judge(10*ms, 0, nil); p.outcome != want {
+		p.judge(10*ms, 0, nil)
+		if p.outcome != want {
 			t.Errorf("delay %v: got %s, want %s", delay, p.outcome, want)
 		}
 	}

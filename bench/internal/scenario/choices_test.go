@@ -135,7 +135,8 @@ func TestListedChoicesAreNormalized(t *testing.T) {
 	} {
 		for _, name := range names {
 			*field = strings.ToUpper(name)
-			if s.normalizeFields(); *field != name {
+			s.normalizeFields()
+			if *field != name {
 				t.Errorf("got %s, want %s", *field, name)
 			}
 		}

@@ -70,7 +70,8 @@ func TestEveryAxisIsDocumented(t *testing.T) {
 		}
 	}
 	want := append(AxisKeys(), "node.KEY")
-	if slices.Sort(names); !slices.Equal(names, slices.Sorted(slices.Values(want))) {
+	slices.Sort(names)
+	if !slices.Equal(names, slices.Sorted(slices.Values(want))) {
 		t.Errorf("internal/harness/scenariodoc/axes.txt has %v, want %v", names, want)
 	}
 }

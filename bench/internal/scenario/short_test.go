@@ -14,7 +14,8 @@ func TestLevelsShareTheLengthOfAShortRun(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if s.UseShortRuns(); s.Steady.String() != want || s.Validate() != nil {
+		s.UseShortRuns()
+		if s.Steady.String() != want || s.Validate() != nil {
 			t.Errorf("%q: got %v per level (error %v), want %s", text, s.Steady, s.Validate(), want)
 		}
 	}

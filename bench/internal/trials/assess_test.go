@@ -289,7 +289,8 @@ func TestTrialWithoutAFailover(t *testing.T) {
 	trial := leaderKillTrial()
 	trial.silent, trial.gaveUp = true, true
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
-		if e.Kind = loadgen.Set; e.Intended >= 1000*ms && e.Intended < 2100*ms {
+		e.Kind = loadgen.Set
+		if e.Intended >= 1000*ms && e.Intended < 2100*ms {
 			e.Done = 2100 * ms
 		}
 	})

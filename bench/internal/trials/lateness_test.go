@@ -17,7 +17,8 @@ func (a anomalies) invalid() bool { return benchtest.Count(a, result.SeverityInv
 func TestKillTakesEffectWhenLeaderStopsReplying(t *testing.T) {
 	const ms = time.Millisecond
 	entries := benchtest.Ops(0, 1000*ms, func(e *loadgen.Entry) {
-		if e.Done = e.Intended; e.Intended > 402*ms {
+		e.Done = e.Intended
+		if e.Intended > 402*ms {
 			e.Done = max(e.Done, 600*ms)
 		}
 	})

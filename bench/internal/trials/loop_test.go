@@ -165,7 +165,8 @@ func TestTrialDoesNotWaitAfterAPreload(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if recent.Mark(0); !recent.Drained(0, time.Hour) {
+	recent.Mark(0)
+	if !recent.Drained(0, time.Hour) {
 		t.Error("all operations have completed, but some count as in flight")
 	}
 }

@@ -56,7 +56,8 @@ func TestOutageUnrelatedToFailoverIsReported(t *testing.T) {
 
 func TestDelayOfTheClientIsDistinguishedFromThatOfTheCluster(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
-		if drainBacklog(e); e.Intended >= 1000*ms && e.Intended < 1005*ms {
+		drainBacklog(e)
+		if e.Intended >= 1000*ms && e.Intended < 1005*ms {
 			e.Done = 2500 * ms
 		}
 	})

@@ -54,7 +54,8 @@ func TestDiagnosisOfRecordedIncidents(t *testing.T) {
 		d.Advise(nil)
 		text := d.Headline()
 		for _, c := range d.Causes() {
-			if text += " " + c.Evidence; c.Code != Unknown && (c.Advice != "") != c.Named {
+			text += " " + c.Evidence
+			if c.Code != Unknown && (c.Advice != "") != c.Named {
 				t.Errorf("%s: cause %s: got advice %q, want advice if and only if the cause is reported to the user", name, c.Code,
 					c.Advice)
 			}

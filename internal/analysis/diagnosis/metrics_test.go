@@ -35,7 +35,8 @@ func checkReportedCauses(t *testing.T, name string, r Recording, want string) {
 	d := Diagnose([]Recording{r})
 	var got []string
 	for _, c := range d.Reasons() {
-		if got = append(got, c.Subject()); c.Advice == "" {
+		got = append(got, c.Subject())
+		if c.Advice == "" {
 			t.Errorf("%s: cause %s has no advice", name, c.Code)
 		}
 	}

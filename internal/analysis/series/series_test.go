@@ -93,7 +93,8 @@ func TestWorstFindsAnActivityThatEndedLater(t *testing.T) {
 	if d := worst[0].During; len(d) != 1 || d[0].Kind != Compaction || d[0].Node != 2 || d[0].BusyUs != 390_000 {
 		t.Errorf("got %+v, want only node 2's compaction for 390 ms", d)
 	}
-	if worst = Worst(intervals, 10, true); len(worst) != 1 || worst[0].During[0].Name != "leader-kill" {
+	worst = Worst(intervals, 10, true)
+	if len(worst) != 1 || worst[0].During[0].Name != "leader-kill" {
 		t.Errorf("during faults, got %+v, want the kill", worst)
 	}
 }
@@ -147,7 +148,8 @@ func TestTrendsIgnoreFaultsAndRestarts(t *testing.T) {
 			us, leaking = int64(100*n), Node{ID: 1, PID: 8, MemoryBytes: int64(n - 40)}
 		}
 		lines = append(lines, lineOf(t, n, us, func(i *Interval) {
-			if i.Nodes = []Node{leaking}; n >= 50 {
+			i.Nodes = []Node{leaking}
+			if n >= 50 {
 				i.Add(Activity{Kind: Fault}, i.Span)
 			}
 		}))

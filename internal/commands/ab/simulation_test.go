@@ -49,7 +49,8 @@ func newSimulatedHost(seed uint64, regression injectedRegression) *simulatedHost
 	for at := host.now; at < 12*time.Minute; {
 		at += time.Duration(host.ExpFloat64() * float64(10*time.Second))
 		pause := hostwatch.Span{From: at, To: at + time.Duration(100+host.IntN(300))*ms}
-		if host.pauses, at = append(host.pauses, pause), pause.To; host.IntN(4) > 0 {
+		host.pauses, at = append(host.pauses, pause), pause.To
+		if host.IntN(4) > 0 {
 			host.recordedPauses = append(host.recordedPauses, pause)
 		}
 	}
@@ -59,7 +60,8 @@ func newSimulatedHost(seed uint64, regression injectedRegression) *simulatedHost
 // serve simulates a batch of entries that arrives at the given time, and returns it as one operation.
 func (host *simulatedHost) serve(arm Arm, at, serviceTime time.Duration, entries int) operation {
 	start, entriesBefore := at, host.entries[arm]
-	if host.entries[arm] += entries; arm == New {
+	host.entries[arm] += entries
+	if arm == New {
 		if host.entriesPerStall > 0 && entriesBefore/host.entriesPerStall != host.entries[arm]/host.entriesPerStall {
 			host.stalledUntil = at + 400*ms
 		} else if host.stallPeriod > 0 && at%host.stallPeriod < 400*ms {

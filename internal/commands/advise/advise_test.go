@@ -74,7 +74,8 @@ func TestSpuriousElectionRateFallsAsTimeoutGrows(t *testing.T) {
 		previousRate = estimate.Value
 	}
 	prices := []Price{{Spurious: Estimate{2, 1, 3}}, {Spurious: Estimate{3, 0, 5}}}
-	if makeMonotone(prices); prices[0].Spurious != (Estimate{3, 1, 5}) {
+	makeMonotone(prices)
+	if prices[0].Spurious != (Estimate{3, 1, 5}) {
 		t.Errorf("after makeMonotone: got estimate %+v, want 3 with an interval of 1 to 5", prices[0].Spurious)
 	}
 }

@@ -13,7 +13,8 @@ import (
 type brokenPipe struct{ writesLeft int }
 
 func (p *brokenPipe) Write(b []byte) (int, error) {
-	if p.writesLeft--; p.writesLeft < 0 {
+	p.writesLeft--
+	if p.writesLeft < 0 {
 		return 0, syscall.EPIPE
 	}
 	return len(b), nil

@@ -145,7 +145,8 @@ func TestVerifyReportsUnwritableTemporaryDirectory(t *testing.T) {
 	h, r := &history{store: spill.New(missing, 0, nil)}, &loadRun{generator: generator}
 	h.store.Put([]byte{1})
 	h.complete(t.Context(), r)
-	if h.end(); len(r.report.Warnings) != 1 || len(r.report.Failures) != 0 {
+	h.end()
+	if len(r.report.Warnings) != 1 || len(r.report.Failures) != 0 {
 		t.Errorf("later: got warnings %q and failures %q, want one warning", r.report.Warnings, r.report.Failures)
 	}
 }

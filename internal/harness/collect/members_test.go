@@ -57,8 +57,9 @@ func TestClusterHealthDiagnosis(t *testing.T) {
 		}
 	}
 	var observation Seen
-	if observation.assess(memberStatuses(1, 1, 0, []uint64{1, 2, 3}),
-		memberStatuses(1, 1, 0, []uint64{2, 3})); !observation.Recording.NoLeader {
+	observation.assess(memberStatuses(1, 1, 0, []uint64{1, 2, 3}),
+		memberStatuses(1, 1, 0, []uint64{2, 3}))
+	if !observation.Recording.NoLeader {
 		t.Errorf("after the leader stopped responding: got %+v, want NoLeader to be set", observation.Recording)
 	}
 }

@@ -105,7 +105,8 @@ func TestHandshakeTimeoutIsLargerOfRequestTimeoutAndMinimum(t *testing.T) {
 		for timeout, want := range map[time.Duration]time.Duration{time.Second: handshakeMin, time.Hour: time.Hour} {
 			began := time.Now()
 			handshakeCtx, cancel := handshakeContext(t.Context(), began.Add(timeout))
-			if <-handshakeCtx.Done(); time.Since(began) != want {
+			<-handshakeCtx.Done()
+			if time.Since(began) != want {
 				t.Errorf("timeout %v: the handshake expired after %v, want %v", timeout, time.Since(began), want)
 			}
 			cancel()

@@ -89,7 +89,8 @@ func TestClientStaysWithAcknowledgingNode(t *testing.T) {
 			t.Fatalf("got outcome %v after %d attempts (error: %v), want OK after 1 attempt", op.Outcome, op.Attempts, op.Err)
 		}
 	}
-	if cluster.mu.Lock(); slices.ContainsFunc(cluster.requests, func(n int) bool { return n != 2 }) {
+	cluster.mu.Lock()
+	if slices.ContainsFunc(cluster.requests, func(n int) bool { return n != 2 }) {
 		t.Errorf("got requests to nodes %v, want only node 2", cluster.requests)
 	}
 	cluster.mu.Unlock()
@@ -275,7 +276,8 @@ func TestWaitReadyReportsEachNode(t *testing.T) {
 	var requests [2]int
 	for i, err := range []error{refuseRequest(ctx), errors.New("unknown command")} {
 		cluster.setReply(i+1, func(context.Context) error {
-			if requests[i]++; min(requests[0], requests[1]) > 1 {
+			requests[i]++
+			if min(requests[0], requests[1]) > 1 {
 				cancel()
 			}
 			return err

@@ -114,7 +114,8 @@ func floodTCP(t *testing.T, lab *Lab, from int) func() uint64 {
 	go func() {
 		for buffer := make([]byte, 64<<10); ; {
 			n, err := receiver.Read(buffer)
-			if received.Add(uint64(n)); err != nil {
+			received.Add(uint64(n))
+			if err != nil {
 				return
 			}
 		}

@@ -12,7 +12,8 @@ func TestUntilRetriesUntilSuccessOrDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began, attemptsLeft, errRefused := time.Now(), 3, errors.New("refused")
 		attempt := func() error {
-			if attemptsLeft--; attemptsLeft > 0 {
+			attemptsLeft--
+			if attemptsLeft > 0 {
 				return errRefused
 			}
 			return nil

@@ -81,7 +81,8 @@ func handleRESPConn(raw net.Conn) {
 		reply := "+OK"
 		switch value, ok := values[args[1]]; {
 		case args[0] == "AUTH":
-			if authenticated = args[n-1] == password && (n == 2 || args[1] == "u"); !authenticated {
+			authenticated = args[n-1] == password && (n == 2 || args[1] == "u")
+			if !authenticated {
 				reply = "-WRONGPASS " + args[n-1]
 			}
 		case !authenticated:

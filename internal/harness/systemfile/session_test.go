@@ -59,7 +59,8 @@ func TestLoginIsSharedAndRepeatedAfterExpiry(t *testing.T) {
 		t.Cleanup(func() { _ = workerConn.Close() })
 		readers.Go(func() { checkRead(t, workerConn, "k", "") })
 	}
-	if readers.Wait(); authStore.logins.Load() != 1 {
+	readers.Wait()
+	if authStore.logins.Load() != 1 {
 		t.Errorf("got %d logins, want 1", authStore.logins.Load())
 	}
 	authStore.validTokenNumber.Store(0)

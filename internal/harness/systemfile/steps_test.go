@@ -141,7 +141,8 @@ func TestExamplesAreValidAndUnchangedByRedaction(t *testing.T) {
 	}
 	for _, name := range names {
 		f := must(Load(name))(t)
-		if must(f.Product(nil))(t); string(f.Text()) != string(f.text) {
+		must(f.Product(nil))(t)
+		if string(f.Text()) != string(f.text) {
 			t.Errorf("%s: Text redacted part of a file that has no secrets:\n%s", name, f.Text())
 		}
 	}

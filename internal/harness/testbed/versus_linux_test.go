@@ -132,7 +132,8 @@ func startAll(t *testing.T, systems []*comparedSystem) (all []runningCluster) {
 	for i, s := range systems {
 		o := Options{Product: must(s.file.Product(s.vars))(t), Dir: t.TempDir()}
 		started.Go(func() {
-			if clusters[i], errs[i] = Start(t.Context(), o); errs[i] == nil {
+			clusters[i], errs[i] = Start(t.Context(), o)
+			if errs[i] == nil {
 				t.Cleanup(func() { _ = clusters[i].Close() })
 			}
 		})

@@ -12,7 +12,8 @@ func TestOrdersBalancePositionsAndPredecessors(t *testing.T) {
 		positions, predecessors := map[[2]int]int{}, map[[2]int]int{}
 		for _, order := range Orders(rand.New(rand.NewPCG(1, 2)), n, 2*n) {
 			for i, cluster := range order {
-				if positions[[2]int{i, cluster}]++; i > 0 {
+				positions[[2]int{i, cluster}]++
+				if i > 0 {
 					predecessors[[2]int{order[i-1], cluster}]++
 				}
 			}

@@ -21,7 +21,8 @@ func TestEachKeyIsInOneSmallPartOrSkipped(t *testing.T) {
 		}
 		var ops, keys int
 		skipped, err := l.EachPart(func(part *check.History) error {
-			if ops, keys = ops+len(part.Ops), keys+len(part.WrittenKeys()); len(part.Ops) > 150 {
+			ops, keys = ops+len(part.Ops), keys+len(part.WrittenKeys())
+			if len(part.Ops) > 150 {
 				t.Errorf("%s: got a part of %d operations, want at most 150", dist, len(part.Ops))
 			}
 			return nil

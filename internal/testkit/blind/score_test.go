@@ -150,7 +150,8 @@ func TestOnlyFailedSetupIsRepeated(t *testing.T) {
 	}{{0, 1, 0, false}, {1, 2, 0, false}, {9, attemptsMax, 0, true}, {1, 1, time.Second, true}} {
 		attempts := 0
 		_, err := attempt(t.Context(), io.Discard, run{}, func(r *run) error {
-			if attempts++; attempts > c.failures {
+			attempts++
+			if attempts > c.failures {
 				return nil
 			}
 			r.Took = c.took

@@ -95,7 +95,8 @@ func (c *userCluster) onAny(what string, try func(context.Context, *replica.Repl
 		for _, r := range c.running {
 			ctx, cancel := context.WithTimeout(c.t.Context(), 5*time.Second)
 			err = try(ctx, r)
-			if cancel(); err == nil {
+			cancel()
+			if err == nil {
 				return
 			}
 		}

@@ -89,7 +89,8 @@ func (l *userLog) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) 
 	}
 	span := raft.Span{Prev: d.entryID(after)}
 	for _, e := range d.entries[after-d.log.First.Index : upto-d.log.First.Index] {
-		if bytesMax -= e.Size(); bytesMax < 0 && len(span.Entries) > 0 {
+		bytesMax -= e.Size()
+		if bytesMax < 0 && len(span.Entries) > 0 {
 			break
 		}
 		span.Entries = append(span.Entries, e)
@@ -341,11 +342,13 @@ func (s *userSnapshots) Store(c raft.Chunk) error {
 	if c.Offset != uint64(len(s.incoming)) {
 		return raft.ErrOutOfRange
 	}
-	if s.incoming = append(s.incoming, c.Data...); !c.Done {
+	s.incoming = append(s.incoming, c.Data...)
+	if !c.Done {
 		return nil
 	}
 	state, ok := bytes.CutPrefix(s.incoming, []byte(userMarker))
-	if s.incoming = nil; !ok {
+	s.incoming = nil
+	if !ok {
 		return io.ErrUnexpectedEOF
 	}
 	s.disk.mu.Lock()

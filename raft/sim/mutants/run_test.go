@@ -136,7 +136,8 @@ func testMutant(t *testing.T, m Mutant) (v verdict) {
 	}
 	if len(m.Tests) == 0 {
 		timeout := simulationTimeout
-		if v.runLimit = *seeds; v.passes() { // already killed, so simulate only briefly
+		v.runLimit = *seeds
+		if v.passes() { // already killed, so simulate only briefly
 			v.runLimit, timeout = (v.runLimit+briefRunDivisor-1)/briefRunDivisor, timeout/briefRunDivisor
 		}
 		v.runsToKill, v.violation, v.err = simulate(t.Context(), t.TempDir(), overlay, v.runLimit, timeout)

@@ -52,7 +52,8 @@ func TestOnlyLossLimitedConnectionsAreReported(t *testing.T) {
 				t.Errorf("%s: got %d warnings, want %d: %s", name, got, c.warnings, &log)
 			}
 			close(done)
-			if synctest.Wait(); len(m.Limited()) > 0 {
+			synctest.Wait()
+			if len(m.Limited()) > 0 {
 				t.Errorf("%s: closed connections are still listed: %v", name, m.Limited())
 			}
 		})

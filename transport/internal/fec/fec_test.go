@@ -112,11 +112,13 @@ func TestOverflowOfAShortQueueIsNotHidden(t *testing.T) {
 	}
 	p.send(3000, 100, busy)
 	repaired := p.counters.Repaired.Load()
-	if p.send(1000, 100, busy); p.counters.Repaired.Load() != repaired || p.counters.Congested.Load() == 0 {
+	p.send(1000, 100, busy)
+	if p.counters.Repaired.Load() != repaired || p.counters.Congested.Load() == 0 {
 		t.Error("repairs continue, want every loss passed on")
 	}
 	p.fate = p.lossy(0.01, 1)
-	if p.send(3000, 100, busy); p.counters.Repaired.Load() == repaired {
+	p.send(3000, 100, busy)
+	if p.counters.Repaired.Load() == repaired {
 		t.Error("repairs did not resume after the congestion")
 	}
 }
@@ -220,7 +222,8 @@ func TestVeryLateDatagramsDoNotResetTheDecoder(t *testing.T) {
 	p.send(100, 100, busy)
 	sent := 0
 	p.fate = func(int) (time.Duration, bool) {
-		if sent++; sent <= 10 {
+		sent++
+		if sent <= 10 {
 			return 2 * slots * busy, true
 		}
 		return 2 * oneWay, true // a queue, which a reset guard would take for the base delay
@@ -318,7 +321,8 @@ func BenchmarkPacket(b *testing.B) {
 	encoder, decoder := New(1, 2*oneWay, &Counters{})
 	packet, now, sent := make([]byte, 1100), time.Duration(0), 0
 	emit := func(datagram []byte) {
-		if sent++; sent%101 != 0 {
+		sent++
+		if sent%101 != 0 {
 			decoder.Receive(datagram, nil, now, func(_, _ []byte) {})
 		}
 	}

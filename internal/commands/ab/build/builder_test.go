@@ -138,7 +138,8 @@ func TestAmbiguousAndReplacedExecutablesAreErrors(t *testing.T) {
 	if err != nil || build.Verify() != nil {
 		t.Fatalf("got build error %v and Verify error %v, want neither", err, build.Verify())
 	}
-	if write("two"); build.Verify() == nil {
+	write("two")
+	if build.Verify() == nil {
 		t.Error("got no error for a replaced executable")
 	}
 }

@@ -224,7 +224,8 @@ func resample(recordedBlocks []ab.Block, limits ab.Limits, shuffle bool) (report
 			}
 			blocks = append(blocks, b)
 			decide := ab.Decide
-			if r.Seconds += b.Seconds; r.Seconds+b.Seconds*3/2 > budget.Seconds() {
+			r.Seconds += b.Seconds
+			if r.Seconds+b.Seconds*3/2 > budget.Seconds() {
 				decide = ab.Conclude
 			}
 			r.Verdict = decide(blocks, limits)

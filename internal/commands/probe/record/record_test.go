@@ -91,11 +91,13 @@ func TestNonlinearOrFractionalCountIsNotRounded(t *testing.T) {
 
 func TestWritesPerFsync(t *testing.T) {
 	l := Load{Windows: []Window{{80, 10}, {70, 10}, {90, 10}, {80, 10}, {0, 10}, {160, 20}}}
-	if l.estimate(); *l.WritesPerFsync != (Estimate{8, 0, 9}) {
+	l.estimate()
+	if *l.WritesPerFsync != (Estimate{8, 0, 9}) {
 		t.Errorf("got %+v writes per fsync, want 8 with an interval of 0 to 9", l.WritesPerFsync)
 	}
 	l.Windows[2].Fsyncs = 0
-	if l.estimate(); l.WritesPerFsync != nil {
+	l.estimate()
+	if l.WritesPerFsync != nil {
 		t.Errorf("got %+v writes per fsync, want no estimate if a time window has no fsync", l.WritesPerFsync)
 	}
 }

@@ -28,7 +28,8 @@ func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
 		"What does a leader failure cost?", "over TCP With the setting", "over TCP with hints",
 	} {
 		var found bool
-		if _, rest, found = strings.Cut(rest, want); !found {
+		_, rest, found = strings.Cut(rest, want)
+		if !found {
 			t.Fatalf("got no %q after the previous phrase in:\n%s", want, r.Headline)
 		}
 	}
