@@ -82,8 +82,10 @@ func toyScenario(t *testing.T) scenario.Scenario {
 	}
 	const second = scenario.Duration(time.Second)
 	s.Name, s.Runs, s.Axes, s.Node = "toy", 1, nil, smallPrefill()
-	s.Load.Rate, s.Election = 200, toyElection
-	s.Warmup, s.Steady = second/2, second
+	s.Load.Rate = 200
+	s.Election = toyElection
+	s.Warmup = second / 2
+	s.Steady = second
 	s.Trial = scenario.TrialLimits{Settle: second / 10, Watch: second / 5, Recover: 60 * second}
 	s.Trial.RecoveredP99 = second // other tests can slow the host down after the steady phase
 	for i := range s.Faults {

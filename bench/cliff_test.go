@@ -22,10 +22,12 @@ func TestCliffScenarioCountsBackgroundWork(t *testing.T) {
 	if s.Open.TailMax != 3 || s.Open.Rates[0] != 20_000 || time.Duration(s.Open.Duration) != 10*time.Minute {
 		t.Errorf("got open-loop settings %+v, want ten minutes at 20000/s with a p99.9 limit of 3 times the p99", s.Open)
 	}
-	s.Log, s.Election = inprocLog(), slowElection
+	s.Log = inprocLog()
+	s.Election = slowElection
 	s.Closed.Warmup, s.Closed.Duration = 0, scenario.Duration(300*ms)
 	s.Open.Rates, s.Open.Warmup, s.Open.Duration = []scenario.Rate{200}, 0, scenario.Duration(5*time.Second)
-	s.Raft.SnapshotLogEntries, s.Raft.SnapshotKeepEntries = 100, 10
+	s.Raft.SnapshotLogEntries = 100
+	s.Raft.SnapshotKeepEntries = 10
 	r, _ := runInprocScenario(t, s)
 	arm := r.Summary.Arms[0]
 	if len(arm.Open) != 1 || arm.Open[0].Work == nil || arm.Open[0].TailMax != 3 {

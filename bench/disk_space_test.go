@@ -30,7 +30,8 @@ func TestArmsInSlicesNeedTheirTemporaryFilesAtOnce(t *testing.T) {
 	for interleave, fits := range map[string]bool{scenario.InterleaveRuns: true, scenario.InterleaveSlices: false} {
 		s := scenario.Default()
 		s.Load.Rate, s.Warmup, s.Steady, s.Runs = 100_000, 0, Duration(1000*time.Second), 1
-		s.Faults, s.Interleave = nil, interleave
+		s.Faults = nil
+		s.Interleave = interleave
 		arms := []scenario.Arm{{Name: "tcp", Scenario: s}, {Name: "quic", Scenario: s}}
 		if err := checkDiskSpace(arms, "out", 18e9); (err == nil) != fits {
 			t.Errorf("interleave %s: got %v, want fits = %v", interleave, err, fits)

@@ -72,7 +72,8 @@ func TestUnstableStorageFindings(t *testing.T) {
 		{"", "fsync", true, 0, 0},
 	} {
 		s := scenario.Default()
-		s.Sync, s.RequireStable = c.sync, c.requireStable
+		s.Sync = c.sync
+		s.RequireStable = c.requireStable
 		b := &bench{calibration: result.Calibration{Storage: result.Storage{Verdict: c.verdict}}}
 		got := validity.Judge(b.storage(s), validity.Conditions{Scenario: s})
 		if benchtest.Count(got, result.SeverityInvalid) != c.wantInvalid ||
@@ -87,7 +88,8 @@ func TestArmsWithDifferentRuntimesAreReported(t *testing.T) {
 		runtime := map[string]string{"GOMAXPROCS": procs}
 		return result.Arm{Name: "nodes=1", NodeSettings: []result.NodeSettings{{Runtime: runtime}}}
 	}
-	b, earlier := &bench{Experiment: &experiment.Experiment{}}, []result.Arm{{Name: "system=etcd"}, arm("2")}
+	b := &bench{Experiment: &experiment.Experiment{}}
+	earlier := []result.Arm{{Name: "system=etcd"}, arm("2")}
 	const want = "the nodes ran with GOMAXPROCS 1, but with 2 in nodes=1"
 	if got := b.runtimeDifferences(earlier, arm("1")); len(got) != 1 || got[0].String() != want {
 		t.Errorf("got %v, want %q", got, want)

@@ -16,7 +16,8 @@ import (
 // Package result must not import the node packages, so it has its own list of event kinds for the reports. That list
 // must include every event kind that a node emits.
 func TestResultPackageListsAllNodeEventKinds(t *testing.T) {
-	knownKinds, count := result.EventKinds(), 0
+	knownKinds := result.EventKinds()
+	count := 0
 	inspectSources(t, []string{"../raft/replica", "../server"}, func(file string, n ast.Node) {
 		spec, ok := n.(*ast.ValueSpec)
 		if !ok || len(spec.Values) != 1 || !strings.HasPrefix(spec.Names[0].Name, "Event") {

@@ -47,7 +47,10 @@ func inprocLog() string { return race.Pick(server.StoragePebble, server.StorageS
 // rates.
 func inprocScenario(system string, rates ...scenario.Rate) scenario.Scenario {
 	s := scenario.Default()
-	s.Name, s.Placement, s.Machine, s.System = "inproc", scenario.PlacementInproc, "null", system
+	s.Name = "inproc"
+	s.Placement = scenario.PlacementInproc
+	s.Machine = "null"
+	s.System = system
 	closedLoop := scenario.DefaultClosed()
 	closedLoop.Proposers, closedLoop.Warmup, closedLoop.Duration = []int{1}, 0, scenario.Duration(300*ms)
 	s.Closed, s.Log, s.Election = &closedLoop, inprocLog(), toyElection
@@ -120,7 +123,8 @@ func TestInprocLeaderStopCausesFailover(t *testing.T) {
 	s.Axes = map[string][]string{"system": {scenario.SystemFloor, scenario.SystemRaftmark}}
 	s.Stops = &scenario.Stops{Trials: 2, Rate: 200, Settle: scenario.Duration(200 * ms)}
 	r, _ := runInprocScenario(t, s)
-	baselineArm, raftmarkArm := r.Summary.Arms[0], r.Summary.Arms[1]
+	baselineArm := r.Summary.Arms[0]
+	raftmarkArm := r.Summary.Arms[1]
 	if len(baselineArm.Faults) != 0 || !strings.Contains(strings.Join(baselineArm.Validity, "\n"),
 		"note: no outage was measured: ") {
 		t.Errorf("baseline: got fault results %+v and validity messages %q, want no trials and a note", baselineArm.Faults,

@@ -32,7 +32,8 @@ func runToyLinkFaults(t *testing.T, transport string, kinds []string) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "result")
 	s := toyScenario(t)
-	s.Load.Rate, s.Transport = 300, transport
+	s.Load.Rate = 300
+	s.Transport = transport
 	s.Link.Delay = scenario.Duration(time.Millisecond)
 	s.Trial.Watch = scenario.Duration(300 * time.Millisecond)
 	s.Faults = nil

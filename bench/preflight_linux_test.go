@@ -30,7 +30,9 @@ func TestImpossibleArmIsRefusedBeforeResultIsCreated(t *testing.T) {
 			t.Fatal(err)
 		}
 		if c.remote {
-			o.Scenario.Placement, o.Scenario.Nodes, o.Scenario.Faults = PlacementRemote, 2, nil
+			o.Scenario.Placement = PlacementRemote
+			o.Scenario.Nodes = 2
+			o.Scenario.Faults = nil
 			o.Hosts, o.Executable = []string{"local:" + t.TempDir(), "local:" + t.TempDir()}, executable(t)
 		}
 		if _, err := CheckSystems(t.Context(), o); (err == nil) != c.remote {

@@ -17,7 +17,8 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
 	s := toyScenario(t)
-	s.Load.Rate, s.Election = 300, slowElection
+	s.Load.Rate = 300
+	s.Election = slowElection
 	s.Trial.Watch = scenario.Duration(300 * time.Millisecond)
 	s.Faults = nil
 	for _, kind := range []string{

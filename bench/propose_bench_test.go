@@ -87,7 +87,8 @@ func proposeAll(b *testing.B, replicatedLog proposer, proposers, size, n int) {
 	var workers sync.WaitGroup
 	for worker := range proposers {
 		workers.Go(func() {
-			key, value := binary.BigEndian.AppendUint64(nil, uint64(worker)), make([]byte, size)
+			key := binary.BigEndian.AppendUint64(nil, uint64(worker))
+			value := make([]byte, size)
 			for proposalCount.Add(1) <= int64(n) {
 				// Use a new buffer each time, because the log retains it.
 				if err := replicatedLog.Propose(b.Context(), kv.AppendSet(nil, key, value, 0)); err != nil {

@@ -24,7 +24,8 @@ import (
 func endless(t *testing.T, s Scenario) Options {
 	nodesOnly := filepath.Join(t.TempDir(), "nodes-only")
 	script.Write(t, nodesOnly, fmt.Sprintf(`test "$1" = node && exec %q "$@"`, executable(t)))
-	s.Budget, s.Runs = Duration(time.Hour), 100
+	s.Budget = Duration(time.Hour)
+	s.Runs = 100
 	return Options{Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: nodesOnly,
 		CalibrateEach: 10 * ms}
 }
@@ -72,7 +73,8 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	s := toyScenario(t)
-	s.Faults, s.Axes = nil, map[string][]string{"batching": {"on", "off"}}
+	s.Faults = nil
+	s.Axes = map[string][]string{"batching": {"on", "off"}}
 	s.Warmup, s.Load.LagTolerance = Duration(100*ms), Duration(time.Second)
 	o := endless(t, s)
 	first := interruptAfter(t, o, 1)
@@ -83,7 +85,8 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 	if q := r.Summary.Sequential; err != nil || rounds < 2 || len(histories) != 2*rounds || q.Extensions != 1 {
 		t.Fatalf("got %d rounds, the histories %v, %+v and the error %v", rounds, histories, q, err)
 	}
-	operations, ends := map[string]int64{}, map[string]int64{}
+	operations := map[string]int64{}
+	ends := map[string]int64{}
 	for _, bin := range r.Timeline {
 		operations[bin.Arm], ends[bin.Arm] = operations[bin.Arm]+bin.Offered, bin.StartUs+bin.WidthUs
 	}
@@ -101,7 +104,8 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 		sampled[row.Arm] = row.IntendedUs
 	}
 	for i, arm := range r.Summary.Arms {
-		was, n := first.Summary.Arms[i], 0
+		was := first.Summary.Arms[i]
+		n := 0
 		for j, run := range arm.SteadyRuns {
 			n += run.ResponseUs.N
 			if run.Run != j+1 {

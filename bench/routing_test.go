@@ -38,7 +38,8 @@ func TestClientRoutingFollowsSystemFileAndOptions(t *testing.T) {
 		}
 		o.Scenario, _ = OnTestbed(DefaultScenario(), "mock")
 		if c.endpoint != "" {
-			o.Scenario, o.Service = OnService(DefaultScenario(), 3), &Service{Endpoint: c.endpoint}
+			o.Scenario = OnService(DefaultScenario(), 3)
+			o.Service = &Service{Endpoint: c.endpoint}
 		}
 		for axis := range strings.FieldsSeq(c.axes) {
 			if err := o.Scenario.Axis(axis); err != nil {

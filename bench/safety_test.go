@@ -27,12 +27,14 @@ func buildMutantNode(t *testing.T, name string) string {
 	}
 	mutatedFiles, err := allMutants[slices.IndexFunc(allMutants,
 		func(m mutants.Mutant) bool { return m.Name == name })].Apply("..")
-	dir, replacements := t.TempDir(), map[string]string{}
+	dir := t.TempDir()
+	replacements := map[string]string{}
 	for file, text := range mutatedFiles {
 		copyPath := filepath.Join(dir, filepath.Base(file))
 		replacements[filepath.Join("..", file)], err = copyPath, errors.Join(err, os.WriteFile(copyPath, []byte(text), 0o600))
 	}
-	overlay, path := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "node")
+	overlay := filepath.Join(dir, "overlay.json")
+	path := filepath.Join(dir, "node")
 	data, jsonErr := json.Marshal(map[string]any{"Replace": replacements})
 	if err := errors.Join(err, jsonErr, os.WriteFile(overlay, data, 0o600)); err != nil {
 		t.Fatal(err)
@@ -52,7 +54,8 @@ func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 		t.Fatal(err)
 	}
 	need.Cluster(t)
-	s.Node, s.Safety.Duration = smallPrefill(), 1
+	s.Node = smallPrefill()
+	s.Safety.Duration = 1
 	s.Election = slowElection // the partitioned leader must not step down before the fault pauses it
 	s.Trial.Settle, s.Trial.Watch = 0, Duration(400*ms)
 	outcome, err := Run(t.Context(), Options{
@@ -103,7 +106,8 @@ func TestSafetyScenarioOmitsUnsupportedFaults(t *testing.T) {
 	if len(findings) != len(s.Faults)-1 || findings[0].Code != finding.LeftOut {
 		t.Errorf("got findings %v, want one for each omitted fault", findings)
 	}
-	o.Scenario.Log, o.Scenario.Machine = "mem", "mem"
+	o.Scenario.Log = "mem"
+	o.Scenario.Machine = "mem"
 	if _, err := o.fitSafety(t.Context(), nil); err == nil {
 		t.Error("got no error for an in-memory single node, which supports none of the faults")
 	}

@@ -90,7 +90,8 @@ func TestFaultFreeScenariosRunEndToEnd(t *testing.T) {
 		t.Parallel()
 		s := toyScenario(t)
 		s.Faults, s.Steady = nil, scenario.Duration(2*time.Second)
-		s.Load.Schedule, s.Load.Steps = "step", scenario.Steps{{Rate: 100, For: time.Second}, {Rate: 400, For: time.Second}}
+		s.Load.Schedule = "step"
+		s.Load.Steps = scenario.Steps{{Rate: 100, For: time.Second}, {Rate: 400, For: time.Second}}
 		arm := runToyScenario(t, s)
 		if len(arm.SteadySteps) != 2 {
 			t.Fatalf("got %d steps, want 2", len(arm.SteadySteps))

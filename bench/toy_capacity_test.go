@@ -25,8 +25,11 @@ func TestClosedLoopThroughTheClientPort(t *testing.T) {
 				t.Parallel()
 			}
 			s := toyScenario(t)
-			s.Faults, s.Capacity, s.Load.KeyDist = nil, &Capacity{Clients: []int{32, 8}}, "hashed"
-			s.Warmup, s.Interleave = Duration(100*time.Millisecond), "slices"
+			s.Faults = nil
+			s.Capacity = &Capacity{Clients: []int{32, 8}}
+			s.Load.KeyDist = "hashed"
+			s.Warmup = Duration(100 * time.Millisecond)
+			s.Interleave = "slices"
 			s.Axes = axes
 			outcome, err := Run(t.Context(), Options{
 				Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: executable(t), CalibrateEach: 10 * ms,

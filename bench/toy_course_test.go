@@ -22,16 +22,24 @@ func toyOperationalScenario(t *testing.T, name string) scenario.Scenario {
 	}
 	const second = scenario.Duration(time.Second)
 	s.Name, s.Runs, s.Node = "toy", 1, smallPrefill()
-	s.Load.Rate, s.Election = 200, toyElection
-	s.Warmup, s.Steady = second/4, second
-	s.Course.Pause, s.Course.After, s.Course.StepMax = second/4, second, 60*second
+	s.Load.Rate = 200
+	s.Election = toyElection
+	s.Warmup = second / 4
+	s.Steady = second
+	s.Course.Pause = second / 4
+	s.Course.After = second
+	s.Course.StepMax = 60 * second
 	s.Course.Backlog = scenario.Backlog{Entries: 5000, Clients: 64, Payload: 64, Keys: 2000}
 	// Keep little of the log in memory and on disk, so that a lagging node needs a snapshot.
-	s.Axes, s.Course.Restarts = nil, 2
+	s.Axes = nil
+	s.Course.Restarts = 2
 	if name != scenario.CourseRestart {
-		s.Raft.SnapshotLogEntries, s.Raft.SnapshotKeepEntries = 1000, 100
+		s.Raft.SnapshotLogEntries = 1000
+		s.Raft.SnapshotKeepEntries = 100
 	}
-	s.Raft.TailEntriesMax, s.Raft.UncommittedEntriesMax, s.Raft.MessageEntriesMax = 500, 250, 64
+	s.Raft.TailEntriesMax = 500
+	s.Raft.UncommittedEntriesMax = 250
+	s.Raft.MessageEntriesMax = 64
 	return s
 }
 

@@ -24,7 +24,10 @@ func TestTransportBenchmarkEndToEnd(t *testing.T) {
 	}
 	x := s.Exchange
 	s.Runs = 1
-	x.Sizes, x.InFlight, x.Connections, x.Snapshot = []scenario.Size{256, 1 << 20}, []int{1, 32}, 2, 4<<20
+	x.Sizes = []scenario.Size{256, 1 << 20}
+	x.InFlight = []int{1, 32}
+	x.Connections = 2
+	x.Snapshot = 4 << 20
 	x.Warmup, x.Duration, x.Lanes = 0, scenario.Duration(40*ms), scenario.Duration(60*ms)
 	const measurementsPerRun = 3 + 2 + 4 + 2 // 3 echo, 2 stream, 4 heartbeat and 2 connection measurements
 	want := 3 * s.Runs * measurementsPerRun
@@ -48,7 +51,8 @@ func TestTransportBenchmarkEndToEnd(t *testing.T) {
 		warned := slices.ContainsFunc(r.Summary.FindingsOf(arm.Name), func(f result.Finding) bool {
 			return f.Code == finding.UDPOffloadMissing && f.Values["gso"] == "off"
 		})
-		offload, quic := arm.Exchange.Ledger.Offload, arm.Name == "transport=quic"
+		offload := arm.Exchange.Ledger.Offload
+		quic := arm.Name == "transport=quic"
 		if warned != quic || strings.HasPrefix(offload, "GSO off") != quic {
 			t.Errorf("%s: got offload %q and warning %v, want GSO off and a warning for QUIC only", arm.Name, offload, warned)
 		}

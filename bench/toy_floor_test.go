@@ -15,7 +15,8 @@ func checkMinimumLatency(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	arm, c := r.Summary.Arms[0], r.Summary.Calibration
+	arm := r.Summary.Arms[0]
+	c := r.Summary.Calibration
 	if len(c.Transports) != 1 || c.Transports[0].Name != "tcp" || c.Transports[0].HeartbeatRTTUs.N == 0 {
 		t.Fatalf("got transport calibrations %+v, want round-trip samples for tcp only", c.Transports)
 	}

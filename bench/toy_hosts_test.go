@@ -17,9 +17,11 @@ import (
 // agents locally. It injects a leader kill and a power loss.
 func TestExperimentThroughHostAgents(t *testing.T) {
 	t.Parallel()
-	dir, hostDir := filepath.Join(t.TempDir(), "result"), t.TempDir()
+	dir := filepath.Join(t.TempDir(), "result")
+	hostDir := t.TempDir()
 	s := toyScenario(t)
-	s.Placement, s.Transport = PlacementRemote, server.TransportTLS
+	s.Placement = PlacementRemote
+	s.Transport = server.TransportTLS
 	s.Faults = []scenario.FaultPlan{{Kind: fault.LeaderKill, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1}}
 	host := "local:" + hostDir
 	outcome, err := Run(t.Context(), Options{

@@ -17,8 +17,10 @@ import (
 // generator runs on a separate host, which cannot delete pods itself. Each replacement pod has a new address.
 func TestLeaderPodDeletionCausesFailover(t *testing.T) {
 	t.Parallel()
-	dir, program := t.TempDir(), executable(t)
-	resultDir, file := filepath.Join(dir, "result"), filepath.Join(dir, "pods.yaml")
+	dir := t.TempDir()
+	program := executable(t)
+	resultDir := filepath.Join(dir, "result")
+	file := filepath.Join(dir, "pods.yaml")
 	if err := os.WriteFile(file, []byte(`
 placement: remote
 load: {rate: 200/s, key_dist: sequential}

@@ -19,9 +19,17 @@ func TestSaturationSearchEndToEnd(t *testing.T) {
 	s := toyScenario(t)
 	search := scenario.DefaultSaturation()
 	const second = scenario.Duration(time.Second)
-	search.From, search.To, search.Growth, search.Refine, search.SLOP99 = 400, 800, 2, 0, 5*second
-	search.Warmup, search.Hold, search.Shares, search.ShareHold = second/10, second, []float64{0.5}, 2*second
-	s.Faults, s.Saturation = nil, &search
+	search.From = 400
+	search.To = 800
+	search.Growth = 2
+	search.Refine = 0
+	search.SLOP99 = 5 * second
+	search.Warmup = second / 10
+	search.Hold = second
+	search.Shares = []float64{0.5}
+	search.ShareHold = 2 * second
+	s.Faults = nil
+	s.Saturation = &search
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
 		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
@@ -66,9 +74,17 @@ func TestSaturationSearchConfirmsMaximumRate(t *testing.T) {
 	s := toyScenario(t)
 	search := scenario.DefaultSaturation()
 	const second = scenario.Duration(time.Second)
-	search.From, search.To, search.Growth, search.Refine, search.SLOP99 = 400, 800, 2, 0, 5*second
-	search.Warmup, search.Hold, search.Confirm, search.Shares = second/10, second, 2*second, nil
-	s.Faults, s.Saturation = nil, &search
+	search.From = 400
+	search.To = 800
+	search.Growth = 2
+	search.Refine = 0
+	search.SLOP99 = 5 * second
+	search.Warmup = second / 10
+	search.Hold = second
+	search.Confirm = 2 * second
+	search.Shares = nil
+	s.Faults = nil
+	s.Saturation = &search
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
 		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,

@@ -21,7 +21,8 @@ import (
 // finds a node through its PID file, and the start command restarts the node.
 func startService(t *testing.T) Service {
 	t.Helper()
-	program, dir := executable(t), t.TempDir()
+	program := executable(t)
+	dir := t.TempDir()
 	c, err := cluster.Start(t.Context(), cluster.Options{
 		Nodes: 3, Dir: dir, Binary: program, ReadyTimeout: experiment.BootMax,
 		ElectionMin: 2 * time.Second, ElectionMax: 4 * time.Second, // no spurious elections on a busy host

@@ -12,7 +12,8 @@ import (
 // Flushes are normally rate-limited (paced). The method urgent reports whether pacing is suspended, which must happen
 // only if several flushes are pending.
 func TestFlushPacingIsSuspendedOnlyIfSeveralFlushesArePending(t *testing.T) {
-	m, logDurable := openTestPebble(t, vfs.NewMem()), make(chan struct{})
+	m := openTestPebble(t, vfs.NewMem())
+	logDurable := make(chan struct{})
 	m.AwaitLog(func(raft.Index) error { <-logDurable; return nil })
 	for i, want := range []bool{false, true} {
 		mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, MemTableBytesMin/2), 0),

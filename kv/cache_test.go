@@ -17,7 +17,8 @@ func TestCacheMatchesModel(t *testing.T) {
 	for seed := range uint64(4) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		c := newCache(256<<10, true)
-		latestValues, engineValues := map[string]string{}, map[string]string{}
+		latestValues := map[string]string{}
+		engineValues := map[string]string{}
 		var pendingFlushes []frozen
 		flushOne := func() {
 			if len(pendingFlushes) == 0 {
@@ -29,7 +30,8 @@ func TestCacheMatchesModel(t *testing.T) {
 					delete(engineValues, string(r.key()[1:]))
 				}
 			}
-			c.flushed, pendingFlushes = pendingFlushes[0].epoch, pendingFlushes[1:]
+			c.flushed = pendingFlushes[0].epoch
+			pendingFlushes = pendingFlushes[1:]
 		}
 		var delayedFills []func()
 		for step := range 40_000 {
@@ -54,8 +56,10 @@ func TestCacheMatchesModel(t *testing.T) {
 				value, found, cached := c.get(key)
 				if !cached {
 					engineValue, exists := engineValues[string(key)]
-					value, found = []byte(engineValue), exists
-					ch, missPosition := &change{prefix: prefixData, key: key, value: value, tombstone: !found}, c.mark()
+					value = []byte(engineValue)
+					found = exists
+					ch := &change{prefix: prefixData, key: key, value: value, tombstone: !found}
+					missPosition := c.mark()
 					if fill := func() { c.fill(ch, missPosition) }; n < 600 { // this fill runs many steps later
 						delayedFills = append(delayedFills, fill)
 					} else {
@@ -114,7 +118,8 @@ func TestFrozenRecordsAreSorted(t *testing.T) {
 func TestStaleCacheFillIsDropped(t *testing.T) {
 	c := newCache(256<<10, false)
 	defer c.close()
-	key, missPosition := []byte("k"), c.mark()
+	key := []byte("k")
+	missPosition := c.mark()
 	c.put(&change{prefix: prefixData, key: key, value: []byte("new")})
 	for i, cached := 0, true; cached; _, _, cached = c.get(key) {
 		i++

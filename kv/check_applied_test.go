@@ -48,7 +48,8 @@ func checkManifestTruncations(t *testing.T, tablesPerOpen ...int) {
 	must(err)
 	file, err := disk.Open(storeInfo.ManifestFilename)
 	must(err)
-	records, boundaries := record.NewReader(file, 0), []int64{0}
+	records := record.NewReader(file, 0)
+	boundaries := []int64{0}
 	for r, err := records.Next(); err == nil; r, err = records.Next() {
 		_, err = io.Copy(io.Discard, r)
 		must(err)
@@ -69,7 +70,8 @@ func checkManifestTruncations(t *testing.T, tablesPerOpen ...int) {
 				must(err)
 				return slices.Sorted(slices.Values(slices.DeleteFunc(names, func(n string) bool { return n == "LOCK" })))
 			}
-			filesBefore, name := listFiles(), fmt.Sprintf("tables per open %v, %d manifest records, log compacted to index %d",
+			filesBefore := listFiles()
+			name := fmt.Sprintf("tables per open %v, %d manifest records, log compacted to index %d",
 				tablesPerOpen, i, compactedIndex)
 			err = CheckApplied(o, compactedIndex)
 			if filesAfter := listFiles(); !slices.Equal(filesBefore, filesAfter) {

@@ -175,8 +175,10 @@ func FuzzApply(f *testing.F) {
 		f.Add(s.encoded, AppendSet(nil, []byte("k"), []byte("7"), 0))
 	}
 	f.Fuzz(func(t *testing.T, a, b []byte) {
-		onDisk, inMemory := newStateMachine(t, "pebble"), newStateMachine(t, "mem")
-		got, want := mustApply(t, onDisk, a, b, a), mustApply(t, inMemory, a, b, a)
+		onDisk := newStateMachine(t, "pebble")
+		inMemory := newStateMachine(t, "mem")
+		got := mustApply(t, onDisk, a, b, a)
+		want := mustApply(t, inMemory, a, b, a)
 		for i := range got {
 			if !reflect.DeepEqual(got[i], want[i]) {
 				t.Errorf("reply %d differs: Pebble returned %+v, Mem returned %+v", i, got[i], want[i])

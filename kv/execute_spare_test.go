@@ -9,8 +9,10 @@ import (
 
 // A read barrier splits a span, so short spans are common. They share a buffer, but must not overwrite earlier replies.
 func TestShortSpansShareAReplyBuffer(t *testing.T) {
-	m, command := NewMem(), AppendIncr(nil, []byte("n"))
-	replies, copies := make([][]byte, 300), make([][]byte, 300)
+	m := NewMem()
+	command := AppendIncr(nil, []byte("n"))
+	replies := make([][]byte, 300)
+	copies := make([][]byte, 300)
 	buffers := 0
 	for i := range replies {
 		before := cap(m.execute.spare)

@@ -23,7 +23,9 @@ func TestLayeredMapMatchesPlainMap(t *testing.T) {
 		return out
 	}
 	rng := rand.New(rand.NewPCG(23, 24))
-	l, model, views := newLayered(), map[string]string{}, []view{}
+	l := newLayered()
+	model := map[string]string{}
+	views := []view{}
 	copyCount := 0
 	for i := range 20_000 {
 		key := fmt.Appendf(nil, "%d", rng.IntN(40))

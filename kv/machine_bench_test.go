@@ -38,7 +38,8 @@ func benchApply(b *testing.B, kind string, entries int, workload string) {
 	}
 	defer m.Close()
 	rng := rand.New(rand.NewPCG(1, 1))
-	value, commands := make([]byte, 128), make([]raft.Entry, 1<<16)
+	value := make([]byte, 128)
+	commands := make([]raft.Entry, 1<<16)
 	for i := range commands {
 		key := binary.BigEndian.AppendUint64(nil, rng.Uint64N(1_000_000))
 		data := AppendSet(nil, key, value, 0)

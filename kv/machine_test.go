@@ -122,8 +122,12 @@ func arrayReply(r ...Reply) Reply { return Reply{Kind: ReplyArray, Array: r} }
 
 // TestCommands runs the same commands on each state machine, both as a single span and with one span per command.
 func TestCommands(t *testing.T) {
-	k, n, a, b := []byte("k"), []byte("n"), []byte("a"), []byte("b")
-	one, two := []byte("one"), []byte("two")
+	k := []byte("k")
+	n := []byte("n")
+	a := []byte("a")
+	b := []byte("b")
+	one := []byte("one")
+	two := []byte("two")
 	notInteger := errorReply("ERR value is not an integer or out of range")
 	steps := []struct {
 		command []byte
@@ -169,7 +173,8 @@ func TestCommands(t *testing.T) {
 	}
 	for _, kind := range stateMachineKinds {
 		t.Run(kind, func(t *testing.T) {
-			batched, unbatched := newStateMachine(t, kind), newStateMachine(t, kind)
+			batched := newStateMachine(t, kind)
+			unbatched := newStateMachine(t, kind)
 			var commands [][]byte
 			for i, s := range steps {
 				if got := mustApply(t, unbatched, s.command)[0]; !reflect.DeepEqual(got, s.want) {
@@ -217,7 +222,8 @@ func randomCommand(rng *rand.Rand) []byte {
 // boundaries.
 func TestStateMachinesAgreeOnRandomCommands(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
-	onDisk, inMemory := newStateMachine(t, "pebble"), newStateMachine(t, "mem")
+	onDisk := newStateMachine(t, "pebble")
+	inMemory := newStateMachine(t, "mem")
 	for range 300 {
 		commands := make([][]byte, 1+rng.IntN(20))
 		for i := range commands {
@@ -316,7 +322,8 @@ func isInjectedError(err error) bool {
 // TestFailedFlushStopsStateMachine fails every disk write. Commands succeed until the first flush, and later calls
 // return the error of that flush.
 func TestFailedFlushStopsStateMachine(t *testing.T) {
-	disk, writeFault := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
+	disk := vfs.NewMem()
+	writeFault := errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
 	m := openTestPebble(t, errorfs.Wrap(disk, &writeFault))
 	writeFault.On()
 	deadline := time.Now().Add(time.Minute)
@@ -345,7 +352,8 @@ func TestFailedFlushStopsStateMachine(t *testing.T) {
 func TestLargeValuesAndReplies(t *testing.T) {
 	for _, kind := range stateMachineKinds {
 		m := newStateMachine(t, kind)
-		key, value := bytes.Repeat([]byte("k"), KeyBytesMax), make([]byte, ValueBytesMax)
+		key := bytes.Repeat([]byte("k"), KeyBytesMax)
+		value := make([]byte, ValueBytesMax)
 		set := AppendSet(nil, key, value, 0)
 		if len(set) > raft.EntryDataBytesMax {
 			t.Fatalf("largest SET of %d bytes does not fit in an entry", len(set))

@@ -72,7 +72,8 @@ func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 	need.FullSuite(t)
 	const padding = 4 << 10
 	pairCount := race.Pick(5200, 1100) // with the race detector, the state grows to only twice the cache size
-	m, model := openTestPebble(t, vfs.NewMem()), NewMem()
+	m := openTestPebble(t, vfs.NewMem())
+	model := NewMem()
 	keyPair := func(i int) [][]byte { return [][]byte{fmt.Append(nil, "a", i), fmt.Append(nil, "b", i)} }
 	done := make(chan struct{})
 	var readers sync.WaitGroup
@@ -95,12 +96,14 @@ func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 		}
 	})
 	for step := range pairCount * 3 / 2 {
-		keys, value := keyPair(step%pairCount), fmt.Appendf(nil, "%08d%s", step, strings.Repeat(".", padding))
+		keys := keyPair(step % pairCount)
+		value := fmt.Appendf(nil, "%08d%s", step, strings.Repeat(".", padding))
 		for _, target := range []stateMachine{m, model} {
 			mustApply(t, target, AppendSet(nil, keys[0], value, 0), AppendSet(nil, keys[1], value, 0))
 		}
 		m.cacheMu.RLock()
-		size, c := m.state.cache.size(), m.state.cache
+		size := m.state.cache.size()
+		c := m.state.cache
 		m.cacheMu.RUnlock()
 		if size > c.limit+2*c.segmentBytes {
 			t.Fatalf("cache size: got %d bytes, want at most the limit of %d plus two segments", size, c.limit)
@@ -119,7 +122,8 @@ func (noLinksFS) Link(_, name string) error {
 }
 
 func TestFlushWithoutHardLinks(t *testing.T) {
-	m, model := openTestPebble(t, noLinksFS{vfs.NewMem()}), NewMem()
+	m := openTestPebble(t, noLinksFS{vfs.NewMem()})
+	model := NewMem()
 	for _, target := range []stateMachine{m, model} {
 		mustApply(t, target, AppendSet(nil, []byte("k"), []byte("v"), 0))
 	}
@@ -146,7 +150,8 @@ func TestReadsThatFillCacheTriggerFlush(t *testing.T) {
 // eviction.
 func TestOverwritesOfALargeStateFlushInLargeBatches(t *testing.T) {
 	const flushes, valueBytes = 24, 4 << 10
-	m, rng := openTestPebble(t, vfs.NewMem()), rand.New(rand.NewPCG(1, 1))
+	m := openTestPebble(t, vfs.NewMem())
+	rng := rand.New(rand.NewPCG(1, 1))
 	for range flushes * MemTableBytesMin / valueBytes {
 		mustApply(t, m, AppendSet(nil, fmt.Appendf(nil, "%04d", rng.IntN(2000)), make([]byte, valueBytes), 0))
 		if err := m.lastFlush.wait(); err != nil {

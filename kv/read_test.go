@@ -77,7 +77,8 @@ func TestReadMatchesApply(t *testing.T) {
 // value to a pair of keys. Each read must see a consistent state that includes every Apply call that finished before
 // the read began.
 func TestReadConcurrentWithApply(t *testing.T) {
-	a, b := []byte("a"), []byte("b")
+	a := []byte("a")
+	b := []byte("b")
 	for _, kind := range stateMachineKinds {
 		m := newStateMachine(t, kind)
 		mustApply(t, m, AppendSet(nil, a, make([]byte, 8), 0), AppendSet(nil, b, make([]byte, 8), 0))
@@ -142,7 +143,8 @@ func TestReadConcurrentWithApply(t *testing.T) {
 
 // GetCached must stop at a key that is on disk but not in the cache, instead of reporting that key as absent.
 func TestGetCachedStopsAtFirstCacheMiss(t *testing.T) {
-	fs, keys := vfs.NewMem(), bytes.Fields([]byte("a b a"))
+	fs := vfs.NewMem()
+	keys := bytes.Fields([]byte("a b a"))
 	m := openTestPebble(t, fs)
 	wantCachedValues := func(want string) {
 		t.Helper()
@@ -171,7 +173,8 @@ func TestPrefetchCachesPresentAndAbsentKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	m = openTestPebble(t, fs)
-	keys, got := bytes.Fields([]byte("bb b a bb")), ""
+	keys := bytes.Fields([]byte("bb b a bb"))
+	got := ""
 	m.Prefetch(keys)
 	m.GetCached(keys, func(value []byte, found bool) bool { got += fmt.Sprintf("%s:%t ", value, found); return true })
 	if want := "2:true :false 1:true 2:true "; got != want {

@@ -102,7 +102,8 @@ func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 }
 
 func TestFreesSpaceClassifiesCommands(t *testing.T) {
-	del, set := AppendDel(nil, []byte("k")), AppendSet(nil, []byte("k"), nil, 0)
+	del := AppendDel(nil, []byte("k"))
+	set := AppendSet(nil, []byte("k"), nil, 0)
 	for _, command := range [][]byte{del, AppendSession(nil, 1, 2, 1, del), AppendOpenSession(nil)} {
 		if !FreesSpace(command) {
 			t.Errorf("FreesSpace(%x) = false, want true", command)

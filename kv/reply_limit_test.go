@@ -16,7 +16,9 @@ type replyLimiter interface {
 }
 
 func TestReadWithinReturnsOnlySizeOfOversizedReply(t *testing.T) {
-	largeKey, smallKey, missingKey := []byte("big"), []byte("small"), []byte("none")
+	largeKey := []byte("big")
+	smallKey := []byte("small")
+	missingKey := []byte("none")
 	for _, kind := range stateMachineKinds {
 		m := newPopulatedStateMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
 		mustApply(t, m, AppendSet(nil, largeKey, make([]byte, 512<<10), 0), AppendSet(nil, smallKey, []byte("v"), 0))
@@ -57,7 +59,8 @@ func TestReadWithinReturnsOnlySizeOfOversizedReply(t *testing.T) {
 // The limit on reply memory is local to a node, so the limit must not affect the replicated state. The replicated state
 // includes the cached replies of client sessions.
 func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
-	k, value := []byte("k"), bytes.Repeat([]byte("v"), 10_000)
+	k := []byte("k")
+	value := bytes.Repeat([]byte("v"), 10_000)
 	for _, kind := range stateMachineKinds {
 		unlimited := newPopulatedStateMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
 		limited := newPopulatedStateMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
@@ -83,7 +86,8 @@ func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
 		for _, step := range steps {
 			commands = append(commands, step.command)
 		}
-		got, want := mustApply(t, limited, commands...), mustApply(t, unlimited, commands...)
+		got := mustApply(t, limited, commands...)
+		want := mustApply(t, unlimited, commands...)
 		for i, step := range steps {
 			if step.omitted {
 				want[i] = Reply{Kind: ReplyError, Text: ReplyOmitted}

@@ -27,7 +27,8 @@ func describeReply(r Reply) string {
 
 // TestSessionAppliesEachCommandOnce checks duplicate detection within one session (Ongaro's Raft thesis, §6.3).
 func TestSessionAppliesEachCommandOnce(t *testing.T) {
-	n, k := []byte("n"), []byte("k")
+	n := []byte("n")
+	k := []byte("k")
 	incr := AppendIncr(nil, n)
 	largeSet := AppendSet(nil, k, make([]byte, SessionReplyBytesMax), FlagGet)
 	for _, kind := range stateMachineKinds {
@@ -114,7 +115,8 @@ func TestTotalSizeOfCachedRepliesIsBounded(t *testing.T) {
 // A GET that reuses the sequence number of a SET receives the cached reply of that SET. A later GET in the same Apply
 // call must not mistake that cached reply for the value of the key.
 func TestCachedReplyIsNotMistakenForValue(t *testing.T) {
-	k, oldValue := []byte("k"), make([]byte, 2*sharedBytesMin)
+	k := []byte("k")
+	oldValue := make([]byte, 2*sharedBytesMin)
 	for _, kind := range stateMachineKinds {
 		got := mustApply(t, newStateMachine(t, kind), AppendOpenSession(nil), AppendSet(nil, k, oldValue, 0),
 			AppendSession(nil, 1, 1, 0, AppendSet(nil, k, []byte("new"), FlagGet)),
@@ -193,7 +195,8 @@ func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefi
 		return Reply{}, SessionExpired
 	}
 	s := m.sessions[position]
-	s.lastActiveIndex, s.ack = m.index, max(s.ack, c.Ack)
+	s.lastActiveIndex = m.index
+	s.ack = max(s.ack, c.Ack)
 	for seq := range s.replies {
 		if seq < s.ack {
 			delete(s.replies, seq)
@@ -251,8 +254,10 @@ func (c *sessionClient) nextCommand(rng *rand.Rand) []byte {
 // returned error describes the first difference from sessionModel.
 func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte) []byte) error {
 	fs := vfs.NewCrashableMem()
-	onDisk, inMemory := openTestPebble(t, fs), NewMem()
-	model, clients := &sessionModel{data: NewMem()}, []*sessionClient{}
+	onDisk := openTestPebble(t, fs)
+	inMemory := NewMem()
+	model := &sessionModel{data: NewMem()}
+	clients := []*sessionClient{}
 	var log [][]byte
 	for round := range rounds {
 		var commands [][]byte
@@ -268,7 +273,8 @@ func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([
 			}
 		}
 		log = append(log, commands...)
-		pebbleReplies, memReplies := mustApply(t, onDisk, commands...), []Reply{}
+		pebbleReplies := mustApply(t, onDisk, commands...)
+		memReplies := []Reply{}
 		for _, c := range commands {
 			memReplies = append(memReplies, mustApply(t, inMemory, c)...)
 		}
@@ -358,7 +364,8 @@ func TestExactlyOnceDetectsLostSessionTable(t *testing.T) {
 // reach the leader's state.
 func TestFollowerSessionsMatchLeader(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
-	leader, followers := NewMem(), []stateMachine{NewMem(), openTestPebble(t, vfs.NewMem())}
+	leader := NewMem()
+	followers := []stateMachine{NewMem(), openTestPebble(t, vfs.NewMem())}
 	c := &sessionClient{id: 1, commands: map[uint64][]byte{}}
 	mustApply(t, leader, AppendOpenSession(nil))
 	log := [][]byte{AppendOpenSession(nil)}

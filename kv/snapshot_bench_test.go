@@ -31,7 +31,8 @@ func benchSnapshot(b *testing.B, kind string) {
 		m = p
 	}
 	defer m.Close()
-	rng, value := rand.New(rand.NewPCG(1, 1)), make([]byte, 128)
+	rng := rand.New(rand.NewPCG(1, 1))
+	value := make([]byte, 128)
 	var prev raft.EntryID
 	commands := make([]raft.Entry, entries)
 	apply := func(nextKey func() uint64) time.Duration {

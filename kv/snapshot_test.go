@@ -111,8 +111,10 @@ func TestCloseInvalidatesViews(t *testing.T) {
 	for i := range 8 {
 		mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, streamPieceBytes), 0))
 	}
-	v, idleView := mustSnapshot(t, m), mustSnapshot(t, m)
-	closeResult, pieces := make(chan error, 1), 0
+	v := mustSnapshot(t, m)
+	idleView := mustSnapshot(t, m)
+	closeResult := make(chan error, 1)
+	pieces := 0
 	err := v.Stream(func([]byte) error {
 		pieces++
 		if pieces > 1 {
@@ -196,7 +198,8 @@ func TestCrashDuringRestore(t *testing.T) {
 	for range 60 {
 		log = append(log, randomCommand(rng))
 	}
-	hashByIndex, model := map[raft.Index]Hash{}, NewMem()
+	hashByIndex := map[raft.Index]Hash{}
+	model := NewMem()
 	for i := 0; ; i++ {
 		_, h, err := model.Hash()
 		if err != nil {
@@ -266,7 +269,8 @@ func TestCrashDuringPersist(t *testing.T) {
 				}
 			},
 			func(fs *vfs.MemFS, crashPoint string) {
-				m, model := open(fs), NewMem()
+				m := open(fs)
+				model := NewMem()
 				applied, err := m.Applied()
 				if err != nil || applied < 20 || crashPoint == "after completion" && applied != 60 {
 					t.Fatalf("%s: %s: Applied() = %d, %v, want at least 20, and 60 once Persist has returned", kind, crashPoint,
@@ -367,7 +371,8 @@ func TestInMemoryStateMachinesRecoverPersistedState(t *testing.T) {
 
 // A failed Persist is not retried, even if the disk has recovered.
 func TestFailedPersistIsSticky(t *testing.T) {
-	base, writeFault := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
+	base := vfs.NewMem()
+	writeFault := errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
 	for kind, open := range durableStateMachines(t) {
 		m := open(errorfs.Wrap(base, &writeFault))
 		mustApply(t, m, AppendSet(nil, []byte("k"), nil, 0))

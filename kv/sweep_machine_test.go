@@ -200,7 +200,9 @@ func (r *stateMachineRun) start() error {
 		_ = m.Close()
 		return err
 	}
-	r.stateMachine, r.appliedIndex, r.operationID = m, appliedIndex, -1
+	r.stateMachine = m
+	r.appliedIndex = appliedIndex
+	r.operationID = -1
 	r.ledger.Settle(appliedIndex)
 	return nil
 }
@@ -277,7 +279,8 @@ func (r *stateMachineRun) apply() error {
 	); err != nil {
 		return err
 	}
-	r.appliedIndex, r.operationID = lastIndex, operationID
+	r.appliedIndex = lastIndex
+	r.operationID = operationID
 	return nil
 }
 
@@ -292,7 +295,8 @@ func (r *stateMachineRun) persist() (err error) {
 			err = closeErr
 		}
 	}()
-	operationID, index := r.operationID, r.appliedIndex
+	operationID := r.operationID
+	index := r.appliedIndex
 	if r.rng.IntN(2) == 0 {
 		if err := r.apply(); err != nil {
 			return err
@@ -328,7 +332,8 @@ func (r *stateMachineRun) restore() error {
 		return err
 	}
 	r.ledger.Done(operationID)
-	r.appliedIndex, r.operationID = snapshotIndex, operationID
+	r.appliedIndex = snapshotIndex
+	r.operationID = operationID
 	return nil
 }
 

@@ -38,7 +38,8 @@ func TestApplyWithoutResultsReachesSameState(t *testing.T) {
 func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 	for _, kind := range stateMachineKinds {
 		m := newStateMachine(t, kind)
-		k, value := []byte("k"), make([]byte, 1<<20)
+		k := []byte("k")
+		value := make([]byte, 1<<20)
 		mustApply(t, m, AppendSet(nil, k, value, 0))
 		var commands [][]byte
 		for range 50 {
@@ -66,7 +67,9 @@ func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 	for _, kind := range stateMachineKinds {
 		m := newStateMachine(t, kind)
-		k, oldValue, value := []byte("k"), make([]byte, 1<<20), bytes.Repeat([]byte("v"), 1<<20)
+		k := []byte("k")
+		oldValue := make([]byte, 1<<20)
+		value := bytes.Repeat([]byte("v"), 1<<20)
 		var commands [][]byte
 		for range 100 {
 			commands = append(commands, AppendGet(nil, k), AppendExists(nil, k))

@@ -25,7 +25,8 @@ func (h *batchingTarget) Flush() {
 }
 
 func TestWaitingForABatchCountsAsLatency(t *testing.T) {
-	target, h := new(batchingTarget), NewHistograms()
+	target := new(batchingTarget)
+	h := NewHistograms()
 	g, err := New(Options{Rate: 2000, Duration: 200 * time.Millisecond, BatchInterval: 10 * time.Millisecond}, target, h)
 	if err != nil {
 		t.Fatal(err)

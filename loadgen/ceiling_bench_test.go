@@ -35,7 +35,9 @@ func BenchmarkNullTarget(b *testing.B) {
 func benchNull(b *testing.B, opts Options) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for range b.N {
-		opts.Clock, opts.Duration, opts.Warmup = clock.New(), 2*time.Second, 200*time.Millisecond
+		opts.Clock = clock.New()
+		opts.Duration = 2 * time.Second
+		opts.Warmup = 200 * time.Millisecond
 		h := NewHistograms()
 		g, err := New(opts, delayTarget{clock: opts.Clock}, h)
 		if err != nil {
@@ -49,7 +51,8 @@ func benchNull(b *testing.B, opts Options) {
 		}
 		cpu = processTime(b) - cpu
 		runtime.ReadMemStats(&after)
-		s, opCount := h.Stats(), float64(g.Counters().Offered)
+		s := h.Stats()
+		opCount := float64(g.Counters().Offered)
 		b.ReportMetric(s.AchievedPerS, "ops/s")
 		b.ReportMetric(*s.SendLagUs.P50, "lag-p50-µs")
 		b.ReportMetric(*s.SendLagUs.P99, "lag-p99-µs")

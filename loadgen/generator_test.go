@@ -19,9 +19,11 @@ type delayTarget struct {
 }
 
 func (d delayTarget) Submit(op *Op, done func(*Op)) {
-	op.Sent, op.Attempts = d.clock.Now(), 1
+	op.Sent = d.clock.Now()
+	op.Attempts = 1
 	reply := func() {
-		op.Done, op.Outcome = d.clock.Now(), OK
+		op.Done = d.clock.Now()
+		op.Outcome = OK
 		done(op)
 	}
 	switch {

@@ -12,7 +12,8 @@ func BenchmarkRecord(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		op.Intended += 100 * time.Microsecond
-		op.Dispatched, op.Sent = op.Intended, op.Intended+10*time.Microsecond
+		op.Dispatched = op.Intended
+		op.Sent = op.Intended + 10*time.Microsecond
 		op.Done = op.Sent + time.Duration(op.Seq%5000)*time.Microsecond
 		op.Seq++
 		h.Record(&op)

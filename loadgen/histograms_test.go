@@ -43,7 +43,8 @@ func TestQuantilesMatchExactValues(t *testing.T) {
 // docs/explanation/methodology.md).
 func TestErrorsNeverImproveAPercentile(t *testing.T) {
 	for _, outcome := range []Outcome{Failed, Unknown, Shed} {
-		withoutErrors, withErrors := NewHistograms(), NewHistograms()
+		withoutErrors := NewHistograms()
+		withErrors := NewHistograms()
 		for i := range 10_000 {
 			op := okOp(time.Duration(i)*time.Millisecond, time.Duration(1+i%100)*time.Millisecond)
 			withoutErrors.Record(op)
@@ -54,7 +55,8 @@ func TestErrorsNeverImproveAPercentile(t *testing.T) {
 			op.Outcome = outcome
 			withErrors.Record(op)
 		}
-		baseline, degraded := withoutErrors.Stats().ResponseUs, withErrors.Stats().ResponseUs
+		baseline := withoutErrors.Stats().ResponseUs
+		degraded := withErrors.Stats().ResponseUs
 		if *degraded.P50 < *baseline.P50 || *degraded.P90 < *baseline.P90 || *degraded.P99 < *baseline.P99 ||
 			*degraded.P999 < *baseline.P999 {
 			t.Errorf("adding operations with outcome %v lowered a percentile: p50 went from %v to %v, p99 from %v to %v",
@@ -118,7 +120,8 @@ func TestQuantilesRequireMinimumSample(t *testing.T) {
 }
 
 func TestWindowExcludesOtherOperations(t *testing.T) {
-	trace, h := NewTrace(1, 0), NewHistograms()
+	trace := NewTrace(1, 0)
+	h := NewHistograms()
 	recorder := Tee(h, trace)
 	recorder.(Windowed).SetWindow(time.Second, 2*time.Second)
 	for i := range 3000 {

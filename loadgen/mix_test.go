@@ -18,7 +18,8 @@ import (
 func TestMixMatchesConfiguredShares(t *testing.T) {
 	const n = 100_000
 	w := Workload{ReadShare: 0.4, IncrShare: 0.2, CASShare: 0.1, HotShare: 0.5, Keys: 1000, PayloadBytes: 16}
-	countByKind, hotKeyOps := map[OpKind]int{}, 0
+	countByKind := map[OpKind]int{}
+	hotKeyOps := 0
 	for _, op := range generateOps(t, w, 5, n) {
 		number, ok := KeyNumber(op.Key)
 		if !ok || IsCounter(number) != (op.Kind == Incr) {
@@ -159,7 +160,9 @@ func TestLatestDistributionFavorsRecentWrites(t *testing.T) {
 				writePositions[n] = len(writePositions)
 			}
 		}
-		reads, hits, recentHits := 0, 0, 0
+		reads := 0
+		hits := 0
+		recentHits := 0
 		for _, op := range generateOps(t, w, 6, 50_000) {
 			key, _ := KeyNumber(op.Key)
 			if op.Kind == Set {
@@ -195,7 +198,9 @@ type storeTarget struct {
 
 func (s *storeTarget) Submit(op *Op, done func(*Op)) {
 	s.mu.Lock()
-	op.Sent, op.Attempts, op.Outcome = s.clock.Now(), 1, OK
+	op.Sent = s.clock.Now()
+	op.Attempts = 1
+	op.Outcome = OK
 	key := string(op.Key)
 	value, ok := s.store[key]
 	switch op.Kind {
@@ -209,7 +214,8 @@ func (s *storeTarget) Submit(op *Op, done func(*Op)) {
 	case Incr:
 		n, err := strconv.ParseInt("0"+value, 10, 64)
 		if err != nil {
-			op.Outcome, op.Err = Failed, err
+			op.Outcome = Failed
+			op.Err = err
 			break
 		}
 		op.Number = n + 1
@@ -232,7 +238,8 @@ func (*storeTarget) Close() error { return nil }
 func TestAllOperationKindsSucceedAfterPreload(t *testing.T) {
 	clk := clock.New()
 	target := &storeTarget{clock: clk, store: map[string]string{}}
-	h, trace := NewHistograms(), NewTrace(1, 0)
+	h := NewHistograms()
+	trace := NewTrace(1, 0)
 	opts := Options{
 		Rate: 5000, Duration: 200 * time.Millisecond, Clock: clk,
 		Workload: Workload{Preload: true, Keys: 100, ReadShare: 0.25, IncrShare: 0.25, CASShare: 0.25},
@@ -289,7 +296,8 @@ func TestFailedPreloadAbortsRun(t *testing.T) {
 type rejectingTarget struct{ clock clock.Clock }
 
 func (r rejectingTarget) Submit(op *Op, done func(*Op)) {
-	op.Sent, op.Attempts = r.clock.Now(), 1
+	op.Sent = r.clock.Now()
+	op.Attempts = 1
 	op.Done, op.Outcome, op.Err = op.Sent, Failed, fmt.Errorf("no")
 	done(op)
 }

@@ -7,7 +7,9 @@ import (
 )
 
 func TestPauseDelaysScheduleWithoutSkippingOperations(t *testing.T) {
-	served, trace, clk := make(chan struct{}, 1<<16), NewTrace(1, 0), NewClock()
+	served := make(chan struct{}, 1<<16)
+	trace := NewTrace(1, 0)
+	clk := NewClock()
 	target := TargetFunc(func(context.Context, *Op) error { served <- struct{}{}; return nil })
 	defer target.Close()
 	g, err := New(Options{Rate: 1000, Clock: clk}, target, trace)
@@ -20,7 +22,8 @@ func TestPauseDelaysScheduleWithoutSkippingOperations(t *testing.T) {
 	go func() { ended <- g.Run(ctx) }()
 	<-served
 	resume := g.Pause()
-	paused, started := clk.Now(), int(g.Counters().Offered)
+	paused := clk.Now()
+	started := int(g.Counters().Offered)
 	<-time.After(5 * time.Millisecond) // five operations would be due
 	resumed := clk.Now()
 	resume()
@@ -35,7 +38,8 @@ func TestPauseDelaysScheduleWithoutSkippingOperations(t *testing.T) {
 	resume()
 	entries := trace.Entries()
 	for i := 1; i < len(entries); i++ {
-		before, e := entries[i-1].Intended, entries[i]
+		before := entries[i-1].Intended
+		e := entries[i]
 		if i == started && (before > paused || e.Intended < resumed) ||
 			i != started && e.Intended-before != time.Millisecond || e.Seq != uint64(i) {
 			t.Errorf("operation %d has number %d and was due at %v, after %v; want 1 ms between operations, except for "+

@@ -26,9 +26,11 @@ func (q *queueTarget) Submit(op *Op, done func(*Op)) {
 	defer q.mu.Unlock()
 	q.inflight++
 	q.peak = max(q.peak, q.inflight)
-	op.Outcome, op.Value = OK, q.value
+	op.Outcome = OK
+	op.Value = q.value
 	if q.limit > 0 && q.inflight > q.limit {
-		op.Outcome, op.Value = Failed, nil
+		op.Outcome = Failed
+		op.Value = nil
 	}
 	wait := max(0, time.Until(q.free)) + q.service
 	q.free = time.Now().Add(wait)
@@ -62,7 +64,8 @@ func TestReadBackAdaptsItsWindow(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				trace, began := NewTrace(1, 0), time.Now()
+				trace := NewTrace(1, 0)
+				began := time.Now()
 				if err := ReadBack(t.Context(), c.target, keys, 0, 10*time.Second, clock.New(), trace); err != nil {
 					t.Fatal(err)
 				}

@@ -30,7 +30,9 @@ func TestPoissonScheduleMeanAndDeviation(t *testing.T) {
 			t.Fatalf("due time %v is earlier than the previous one, %v", due, previousDue)
 		}
 		gap := (due - previousDue).Seconds()
-		sum, sumOfSquares, previousDue = sum+gap, sumOfSquares+gap*gap, due
+		sum = sum + gap
+		sumOfSquares = sumOfSquares + gap*gap
+		previousDue = due
 	}
 	mean := sum / n
 	deviation := math.Sqrt(sumOfSquares/n - mean*mean)
@@ -60,7 +62,8 @@ func allSchedules() map[string]Options {
 
 func TestScheduleIsDeterministicPerSeed(t *testing.T) {
 	for name, o := range allSchedules() {
-		a, b := scheduleFromOptions(o), scheduleFromOptions(o)
+		a := scheduleFromOptions(o)
+		b := scheduleFromOptions(o)
 		o.Seed = 6
 		reseededSchedule := scheduleFromOptions(o)
 		equalCount := 0

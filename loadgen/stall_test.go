@@ -18,13 +18,15 @@ type stallingTarget struct {
 }
 
 func (s stallingTarget) Submit(op *Op, done func(*Op)) {
-	op.Sent, op.Attempts = s.clock.Now(), 1
+	op.Sent = s.clock.Now()
+	op.Attempts = 1
 	replyAt := op.Sent + time.Millisecond
 	if replyAt > s.from && op.Sent < s.to {
 		replyAt = s.to + time.Millisecond
 	}
 	time.AfterFunc(replyAt-op.Sent, func() {
-		op.Done, op.Outcome = s.clock.Now(), OK
+		op.Done = s.clock.Now()
+		op.Outcome = OK
 		done(op)
 	})
 }
@@ -47,7 +49,8 @@ func runInVirtualTime(
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		opts.Clock = clock.New()
-		h, trace := NewHistograms(), NewTrace(1, 0)
+		h := NewHistograms()
+		trace := NewTrace(1, 0)
 		g, err := New(opts, newTarget(opts.Clock), Tee(h, trace))
 		if err != nil {
 			t.Fatal(err)
@@ -124,9 +127,11 @@ type waitingTarget struct {
 
 func (w waitingTarget) Submit(op *Op, done func(*Op)) {
 	time.AfterFunc(w.delay, func() {
-		op.Sent, op.Attempts = w.clock.Now(), 1
+		op.Sent = w.clock.Now()
+		op.Attempts = 1
 		time.AfterFunc(time.Millisecond, func() {
-			op.Done, op.Outcome = w.clock.Now(), OK
+			op.Done = w.clock.Now()
+			op.Outcome = OK
 			done(op)
 		})
 	})

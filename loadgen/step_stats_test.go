@@ -34,7 +34,8 @@ func TestStepStatsAreSeparatePerStep(t *testing.T) {
 		}
 		for i, want := range opts.Steps {
 			s := got[i]
-			wantOps, sawStall := int64(want.Rate*want.For.Seconds()), *s.ResponseUs.Max > 100_000
+			wantOps := int64(want.Rate * want.For.Seconds())
+			sawStall := *s.ResponseUs.Max > 100_000
 			if s.Offered != wantOps || s.OK != wantOps || s.DurationS != want.For.Seconds() || sawStall != (i == 1) {
 				t.Errorf("step %d: got %d operations in %v s and a maximum latency of %v µs, "+
 					"want %d operations in %v, with a stall only in step 1", i, s.Offered, s.DurationS,

@@ -61,7 +61,8 @@ func TestTargetFuncOutcomes(t *testing.T) {
 		{"deadline exceeded", func(ctx context.Context, _ *Op) error { <-ctx.Done(); return ctx.Err() }, Unknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			target, completed := TargetFunc(c.f), make(chan *Op, 1)
+			target := TargetFunc(c.f)
+			completed := make(chan *Op, 1)
 			target.Submit(&Op{Dispatched: time.Hour, Deadline: time.Hour + 20*time.Millisecond},
 				func(op *Op) { completed <- op })
 			if op := <-completed; op.Outcome != c.want || (op.Err == nil) != (c.want == OK) || op.Attempts != 1 {
@@ -90,7 +91,8 @@ func TestTargetFuncCloseCancelsCalls(t *testing.T) {
 }
 
 func TestStatsStringIncludesReasons(t *testing.T) {
-	got, want := fmt.Sprint(Stats{Reasons: &[]Reason{{Outcome: "failed", Text: "no", N: 3}}}), `"text":"no"`
+	got := fmt.Sprint(Stats{Reasons: &[]Reason{{Outcome: "failed", Text: "no", N: 3}}})
+	want := `"text":"no"`
 	if !strings.Contains(got, want) {
 		t.Errorf("got %s, want it to contain %s", got, want)
 	}

@@ -9,7 +9,8 @@ import (
 
 // shuffledTrace has several blocks of entries with arbitrary fields, which it also returns in the order of scheduling.
 func shuffledTrace(store Store) (*Trace, []Entry) {
-	random, entries := rand.New(rand.NewPCG(1, 2)), make([]Entry, 10_000)
+	random := rand.New(rand.NewPCG(1, 2))
+	entries := make([]Entry, 10_000)
 	for i := range entries {
 		at := time.Duration(i/2) * time.Millisecond
 		entries[i] = Entry{
@@ -58,10 +59,14 @@ func TestUnreadableBlockCountsAsDropped(t *testing.T) {
 }
 
 func BenchmarkTraceRecord(b *testing.B) {
-	op, trace := &Op{Kind: Set, Key: []byte(Workload{}.Key(7))}, NewTrace(1, 1<<62)
+	op := &Op{Kind: Set, Key: []byte(Workload{}.Key(7))}
+	trace := NewTrace(1, 1<<62)
 	for b.Loop() {
-		op.Seq, op.Intended = op.Seq+1, op.Intended+100_000
-		op.Dispatched, op.Sent, op.Done = op.Intended+30_000, op.Intended+40_000, op.Intended+900_000
+		op.Seq = op.Seq + 1
+		op.Intended = op.Intended + 100_000
+		op.Dispatched = op.Intended + 30_000
+		op.Sent = op.Intended + 40_000
+		op.Done = op.Intended + 900_000
 		trace.Record(op)
 	}
 }

@@ -15,14 +15,16 @@ type failingTarget struct {
 }
 
 func (f failingTarget) Submit(op *Op, done func(*Op)) {
-	op.Sent, op.Attempts = f.clock.Now(), 1
+	op.Sent = f.clock.Now()
+	op.Attempts = 1
 	if op.Sent >= f.from && op.Sent < f.to {
 		op.Done, op.Outcome, op.Err = op.Sent, Failed, errors.New("broken")
 		done(op)
 		return
 	}
 	time.AfterFunc(time.Millisecond, func() {
-		op.Done, op.Outcome = f.clock.Now(), OK
+		op.Done = f.clock.Now()
+		op.Outcome = OK
 		done(op)
 	})
 }
@@ -45,9 +47,9 @@ func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 	from := totalStats.From
 	for second := range time.Duration(5) {
 		secondStart := from + second*time.Second
-		got, want := StatsOf(entries, secondStart, secondStart+time.Second),
-			StatsOf(faultFreeEntries, faultFreeEntries[0].Intended+second*time.Second,
-				faultFreeEntries[0].Intended+(second+1)*time.Second)
+		got := StatsOf(entries, secondStart, secondStart+time.Second)
+		want := StatsOf(faultFreeEntries, faultFreeEntries[0].Intended+second*time.Second,
+			faultFreeEntries[0].Intended+(second+1)*time.Second)
 		if second == 2 {
 			// The last operation before the errors takes 1 ms, so it may complete within this second.
 			if got.OK != 0 || got.Failed != 1000 || got.ServiceUs.N != 0 || got.AchievedPerS > 1 ||

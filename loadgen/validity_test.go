@@ -30,12 +30,14 @@ type queueingTarget struct {
 
 func (q *queueingTarget) Submit(op *Op, done func(*Op)) {
 	q.mu.Lock()
-	op.Sent, op.Attempts = q.clock.Now(), 1
+	op.Sent = q.clock.Now()
+	op.Attempts = 1
 	q.freeAt = max(q.freeAt, op.Sent) + q.serviceTime
 	latency := q.freeAt - op.Sent + q.rtt + time.Duration(float64(q.jitter)*q.random.Float64())
 	q.mu.Unlock()
 	time.AfterFunc(latency, func() {
-		op.Done, op.Outcome = q.clock.Now(), OK
+		op.Done = q.clock.Now()
+		op.Outcome = OK
 		done(op)
 	})
 }
@@ -80,7 +82,8 @@ func invalidReasons(t *testing.T, opts Options, srv serverModel) (reasons []stri
 	synctest.Test(t, func(t *testing.T) {
 		opts.Clock = clock.New()
 		target := &queueingTarget{serverModel: srv, clock: opts.Clock, random: rand.New(rand.NewPCG(1, 2))}
-		runStats, steps := NewHistograms(), NewStepStats(opts.Steps)
+		runStats := NewHistograms()
+		steps := NewStepStats(opts.Steps)
 		g, err := New(opts, target, Tee(runStats, steps))
 		if err != nil {
 			t.Fatal(err)
@@ -106,9 +109,11 @@ type failEveryNthTarget struct {
 }
 
 func (r failEveryNthTarget) Submit(op *Op, done func(*Op)) {
-	op.Sent, op.Attempts = r.clock.Now(), 1
+	op.Sent = r.clock.Now()
+	op.Attempts = 1
 	time.AfterFunc(time.Millisecond, func() {
-		op.Done, op.Outcome = r.clock.Now(), OK
+		op.Done = r.clock.Now()
+		op.Outcome = OK
 		if op.Seq%r.nth == r.nth-1 {
 			op.Outcome = Failed
 		}

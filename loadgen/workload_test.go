@@ -66,8 +66,11 @@ func TestOperationDependsOnlyOnSeedAndSeq(t *testing.T) {
 
 func TestNewKeysAreWrittenOnceAndReadsHit(t *testing.T) {
 	for dist, wantAscending := range map[KeyDist][2]int{KeysSequential: {100, 100}, KeysHashed: {45, 55}} {
-		writtenKeys, last := map[string]bool{}, ""
-		reads, hits, ascending := 0, 0, 0
+		writtenKeys := map[string]bool{}
+		last := ""
+		reads := 0
+		hits := 0
+		ascending := 0
 		for _, op := range generateOps(t, Workload{KeyDist: dist, ReadShare: 0.3}, 3, 10_000) {
 			key := string(op.Key)
 			switch {

@@ -100,7 +100,8 @@ func (l *lastCommand) Save() ([]byte, error)       { return l.text[:], nil }
 func (l *lastCommand) Load(saved []byte) error     { copy(l.text[:], saved); return nil }
 
 func TestSnapshotIsUnaffectedByLaterApply(t *testing.T) {
-	dir, state := t.TempDir(), &lastCommand{}
+	dir := t.TempDir()
+	state := &lastCommand{}
 	m, err := machine.Open(dir, state)
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,8 @@ import (
 // the same code path.
 func TestReplicationAllocatesNothingPerEntry(t *testing.T) {
 	cluster := newThreeNodeCluster(t, raft.Config{TailEntriesMax: 64})
-	entries, data := make([]raft.Entry, 1), make([]byte, 128)
+	entries := make([]raft.Entry, 1)
+	data := make([]byte, 128)
 	replicateEntry := func() {
 		entries[0] = raft.Entry{Data: data}
 		cluster.cores[0].Propose(entries)

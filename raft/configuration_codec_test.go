@@ -37,7 +37,8 @@ func randomConfiguration(rng *rand.Rand) raft.Configuration {
 		m := raft.Member{ID: id, Priority: uint8(rng.IntN(256)), Address: strings.Repeat("x", rng.IntN(40))}
 		switch kind := rng.IntN(4); {
 		case kind < 2 || len(c.Members) == 0:
-			m.Voter, m.Outgoing = true, kind == 1
+			m.Voter = true
+			m.Outgoing = kind == 1
 		case kind == 2:
 			m.Learner, m.Outgoing = true, rng.IntN(2) == 0
 		default:

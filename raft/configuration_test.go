@@ -65,7 +65,8 @@ func (model setModel) withChanges(changes []raft.Change) (setModel, error) {
 
 // matches reports whether a non-joint configuration equals the model.
 func (model setModel) matches(c raft.Configuration) bool {
-	voters, learners := map[raft.NodeID]bool{}, map[raft.NodeID]bool{}
+	voters := map[raft.NodeID]bool{}
+	learners := map[raft.NodeID]bool{}
 	for _, m := range c.Members {
 		if m.Voter {
 			voters[m.ID] = true
@@ -99,7 +100,8 @@ var changeErrors = []error{raft.ErrBadChange, raft.ErrMember, raft.ErrIDUsed, ra
 // than one voter changes. The quorums of consecutive configurations always intersect (Raft paper §6, Raft thesis §4.1).
 func TestChangesMatchSetModel(t *testing.T) {
 	rng := rand.New(rand.NewPCG(11, 12))
-	acceptedCount, jointCount := 0, 0
+	acceptedCount := 0
+	jointCount := 0
 	for range 2000 {
 		n := 1 + rng.IntN(5)
 		var ids []raft.NodeID
@@ -143,7 +145,8 @@ func TestChangesMatchSetModel(t *testing.T) {
 				t.Fatalf("%v after changes %v: got %v (validation error: %v), want %+v", configuration, changes, next,
 					err, want)
 			}
-			configuration, model = next, want
+			configuration = next
+			model = want
 		}
 	}
 	if acceptedCount < 5000 || jointCount < 500 {
@@ -170,7 +173,10 @@ func checkJoint(t *testing.T, old, next setModel, c raft.Configuration) {
 
 // isQuorum reports whether set, a bit mask of server IDs, is a quorum of c. It counts the voters directly.
 func isQuorum(c raft.Configuration, set uint64) bool {
-	newVotes, oldVotes, newVoters, oldVoters := 0, 0, 0, 0
+	newVotes := 0
+	oldVotes := 0
+	newVoters := 0
+	oldVoters := 0
 	for _, m := range c.Members {
 		vote := int(set >> m.ID & 1)
 		if m.Voter {
@@ -198,7 +204,8 @@ func checkQuorumsIntersect(t *testing.T, a, b raft.Configuration) {
 		return // too many subsets to enumerate
 	}
 	for bits := range uint64(1) << len(ids) {
-		set, complement := uint64(0), uint64(0)
+		set := uint64(0)
+		complement := uint64(0)
 		for i, id := range ids {
 			set |= bits >> i & 1 << id
 			complement |= (^bits >> i & 1) << id

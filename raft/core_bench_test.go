@@ -18,7 +18,8 @@ type threeNodeCluster struct {
 func newThreeNodeCluster(tb testing.TB, cfg raft.Config) *threeNodeCluster {
 	tb.Helper()
 	cluster := &threeNodeCluster{}
-	cfg.Voters, cfg.ElectionTicksMin = []raft.NodeID{1, 2, 3}, electionTicks
+	cfg.Voters = []raft.NodeID{1, 2, 3}
+	cfg.ElectionTicksMin = electionTicks
 	for i := range cluster.cores {
 		cfg.ID = raft.NodeID(i + 1)
 		core, err := raft.New(cfg, raft.Boot{})

@@ -15,7 +15,8 @@ import (
 // newSoleLeader returns a sole voter that has just committed the no-op of term 1.
 func newSoleLeader(t *testing.T, cfg raft.Config) *testNode {
 	t.Helper()
-	cfg.ID, cfg.Voters = 1, []raft.NodeID{1}
+	cfg.ID = 1
+	cfg.Voters = []raft.NodeID{1}
 	node := newTestNode(t, cfg, raft.Boot{})
 	for node.core.Role() != raft.Leader {
 		node.core.Tick()
@@ -331,23 +332,38 @@ func TestConfigValidationReportsEachError(t *testing.T) {
 		{"not a voter", func(c *raft.Config) { c.Voters = []raft.NodeID{2, 3} },
 			[]string{"ID: 1 is not one of the servers 2 3"}},
 		{"negative lease", func(c *raft.Config) { c.LeaseNanos = -1 }, []string{"LeaseNanos: -1; want at least 0"}},
-		{"lease without check quorum", func(c *raft.Config) { c.LeaseNanos, c.NoCheckQuorum = 5, true },
+		{"lease without check quorum", func(c *raft.Config) {
+			c.LeaseNanos = 5
+			c.NoCheckQuorum = true
+		},
 			[]string{"LeaseNanos: 5 with NoCheckQuorum"}},
 		{"voter 0", func(c *raft.Config) { c.Voters = []raft.NodeID{1, 0} }, []string{"Members: 0 is not a valid server ID"}},
 		{"duplicate voter", func(c *raft.Config) { c.Voters = []raft.NodeID{1, 2, 2} },
 			[]string{"Members: 2 is listed twice"}},
 		{"election timeout of 1 tick", func(c *raft.Config) { c.ElectionTicksMin = 1 },
 			[]string{"ElectionTicksMin: 1; want at least 2"}},
-		{"maximum election timeout below the minimum", func(c *raft.Config) { c.ElectionTicksMin, c.ElectionTicksMax = 9, 8 },
+		{"maximum election timeout below the minimum", func(c *raft.Config) {
+			c.ElectionTicksMin = 9
+			c.ElectionTicksMax = 8
+		},
 			[]string{"ElectionTicksMax: 8 is below ElectionTicksMin 9"}},
 		{"heartbeat interval equals the election timeout",
-			func(c *raft.Config) { c.ElectionTicksMin, c.HeartbeatTicks = 9, 9 },
+			func(c *raft.Config) {
+				c.ElectionTicksMin = 9
+				c.HeartbeatTicks = 9
+			},
 			[]string{"HeartbeatTicks: 9; want below ElectionTicksMin 9"}},
 		{"negative heartbeat interval", func(c *raft.Config) { c.HeartbeatTicks = -1 },
 			[]string{"HeartbeatTicks: -1; want at least 1"}},
 		{"negative limits", func(c *raft.Config) {
-			c.MessageEntriesMax, c.MessageBytesMax, c.InflightMessagesMax, c.InflightBytesMax = -1, -2, -3, -4
-			c.UncommittedEntriesMax, c.UncommittedBytesMax, c.TailEntriesMax, c.TailBytesMax = -5, -6, -7, -8
+			c.MessageEntriesMax = -1
+			c.MessageBytesMax = -2
+			c.InflightMessagesMax = -3
+			c.InflightBytesMax = -4
+			c.UncommittedEntriesMax = -5
+			c.UncommittedBytesMax = -6
+			c.TailEntriesMax = -7
+			c.TailBytesMax = -8
 			c.ApplyBytesMax = -9
 		}, []string{"MessageEntriesMax: -1", "MessageBytesMax: -2", "InflightMessagesMax: -3", "InflightBytesMax: -4",
 			"UncommittedEntriesMax: -5", "UncommittedBytesMax: -6", "TailEntriesMax: -7", "TailBytesMax: -8",

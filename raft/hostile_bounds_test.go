@@ -18,7 +18,9 @@ func (d *fuzzDriver) checkInvariants() {
 	case s.CommitIndex < d.commit:
 		d.t.Fatalf("after %+v: commit index decreased from %d to %d", d.lastAction, d.commit, s.CommitIndex)
 	}
-	d.term, d.vote, d.commit = s.Term, s.Vote, s.CommitIndex
+	d.term = s.Term
+	d.vote = s.Vote
+	d.commit = s.CommitIndex
 	for _, r := range d.resourceUsages(&s) {
 		if r.usage > r.limit {
 			d.t.Fatalf("after %+v: got %d %s, want at most %d:\n%+v", d.lastAction, r.usage, r.resource, r.limit, s)

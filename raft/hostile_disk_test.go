@@ -86,7 +86,8 @@ func (d *fuzzDriver) start(boot raft.Boot) {
 	}
 	d.core = core
 	d.term, d.vote, d.commit = core.Term(), core.Status().Vote, core.CommitIndex()
-	d.ticks, d.leaderContactTick = 0, math.MaxUint64
+	d.ticks = 0
+	d.leaderContactTick = math.MaxUint64
 }
 
 func (d *fuzzDriver) hasInput() bool { return d.programOffset < len(d.program) }
@@ -166,7 +167,9 @@ func (d *fuzzDriver) queueWork(r *raft.Ready) {
 	d.sent = d.sent[max(0, len(d.sent)-sentMax):]
 	if r.Restore != nil {
 		d.restores = append(d.restores, *r.Restore)
-		d.base, d.entries, d.applies = r.Restore.Last, nil, nil
+		d.base = r.Restore.Last
+		d.entries = nil
+		d.applies = nil
 	}
 	for _, s := range r.Append {
 		if s.Prev.Index < d.base.Index || s.Prev != d.entryID(s.Prev.Index) {
@@ -218,7 +221,8 @@ func (d *fuzzDriver) sync(n int) {
 		return
 	}
 	w := d.writes[n-1]
-	d.durableIndex, d.hardState = max(d.durableIndex, w.upto), w.hardState
+	d.durableIndex = max(d.durableIndex, w.upto)
+	d.hardState = w.hardState
 	d.writes = slices.Delete(d.writes, 0, n)
 	d.core.Synced(w.id)
 	d.handleReady()
@@ -347,6 +351,8 @@ func (d *fuzzDriver) restart() {
 			boot.Configurations = append(boot.Configurations, raft.ConfigurationAt{Index: raft.Index(i + 1), Configuration: c})
 		}
 	}
-	d.fetches, d.chunkReads, d.sent = nil, nil, nil
+	d.fetches = nil
+	d.chunkReads = nil
+	d.sent = nil
 	d.start(boot)
 }

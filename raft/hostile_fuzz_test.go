@@ -120,7 +120,8 @@ func (d *fuzzDriver) step(m raft.Message) {
 	isRemoved := before.Committed.Removed(m.From)
 	_, isMember := before.Configuration.Member(m.From)
 	fromLeader := m.From == before.Leader && m.Term == before.Term
-	hadRecentLeader, queueWasFull := d.hasRecentLeader(), len(d.writes) >= 256 || d.waitingMessages() >= 256
+	hadRecentLeader := d.hasRecentLeader()
+	queueWasFull := len(d.writes) >= 256 || d.waitingMessages() >= 256
 	err := d.core.Step(m)
 	after := d.core.Status()
 	unchanged := after.Term == before.Term && after.Vote == before.Vote && after.LastIndex == before.LastIndex &&
@@ -157,7 +158,8 @@ func (d *fuzzDriver) repeatLastMessage(times int, fieldMask byte) {
 			m.Span.Prev = m.Span.Last()
 		}
 		if fieldMask&8 != 0 {
-			m.Commit, m.Match = m.Commit+1, m.Match+1
+			m.Commit = m.Commit + 1
+			m.Match = m.Match + 1
 		}
 		if fieldMask&16 != 0 && m.Chunk != nil {
 			chunk := *m.Chunk
@@ -220,7 +222,8 @@ func (d *fuzzDriver) nextMessage(op byte) raft.Message {
 	if op >= 0xf0 {
 		m.To = raft.NodeID(d.nextByte() % 5)
 	}
-	last, commit := uint64(d.core.LastIndex()), uint64(d.core.CommitIndex())
+	last := uint64(d.core.LastIndex())
+	commit := uint64(d.core.CommitIndex())
 	flags := d.nextByte()
 	if flags&1 != 0 {
 		m.Last = raft.EntryID{Term: raft.Term(d.nextNumber(uint64(d.core.Term()))), Index: raft.Index(d.nextNumber(last))}
@@ -237,7 +240,8 @@ func (d *fuzzDriver) nextMessage(op byte) raft.Message {
 	if flags&16 != 0 {
 		m.Seq = d.nextNumber(d.seq)
 	}
-	m.Reject, m.Transfer = flags&32 != 0, flags&128 != 0
+	m.Reject = flags&32 != 0
+	m.Transfer = flags&128 != 0
 	if flags&64 != 0 {
 		m.Chunk = d.nextChunk(last, m.Term)
 	}
@@ -302,7 +306,8 @@ func (d *fuzzDriver) nextConfigurationData(bits byte) []byte {
 
 func (d *fuzzDriver) nextConfiguration() raft.Configuration {
 	var c raft.Configuration
-	members, flags := d.nextByte(), d.nextByte()
+	members := d.nextByte()
+	flags := d.nextByte()
 	for id := raft.NodeID(1); id <= 8; id++ {
 		if members&(1<<(id-1)) == 0 {
 			continue
@@ -319,7 +324,8 @@ func (d *fuzzDriver) nextConfiguration() raft.Configuration {
 	if flags&8 != 0 {
 		for len(c.Members) < raft.MembersMax {
 			id := c.LastID + 1
-			c.Members, c.LastID = append(c.Members, raft.Member{ID: id, Voter: true}), id
+			c.Members = append(c.Members, raft.Member{ID: id, Voter: true})
+			c.LastID = id
 		}
 	}
 	return c
@@ -331,7 +337,8 @@ func (d *fuzzDriver) nextChunk(last uint64, messageTerm raft.Term) *raft.Chunk {
 		return &raft.Chunk{}
 	}
 	c := &raft.Chunk{Offset: d.nextNumber(d.snapshotOffset), Done: d.nextByte()%4 == 0, Data: make([]byte, d.nextSize())}
-	term, index := raft.Term(d.nextNumber(uint64(messageTerm))), raft.Index(d.nextNumber(last+4))
+	term := raft.Term(d.nextNumber(uint64(messageTerm)))
+	index := raft.Index(d.nextNumber(last + 4))
 	c.Snapshot = raft.Snapshot{
 		Last: raft.EntryID{Term: term, Index: index}, ConfigurationIndex: raft.Index(d.nextNumber(0)),
 		Configuration: raft.NewConfiguration(1, 2, 3),

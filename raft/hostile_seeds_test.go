@@ -86,7 +86,9 @@ func TestUnknownServerCannotDisruptFollower(t *testing.T) {
 		{Kind: raft.MsgSnapshot, Chunk: chunkOf(snapshotUpto(5, 9), 0, "x", true)}, {Kind: raft.MsgTimeoutNow},
 	} {
 		node := newFollowerOfServer2(t)
-		m.From, m.To, m.Term = 9, 1, 77
+		m.From = 9
+		m.To = 1
+		m.Term = 77
 		before := node.core.Status()
 		if err := node.core.Step(m); err != nil {
 			t.Errorf("%v: got %v, want no error: the sender may be a member that is not known yet", m.Kind, err)
@@ -122,7 +124,8 @@ func newLeaderWithLaggingFollower(t *testing.T) *testNode {
 func (node *testNode) discardReady() (fetches, chunks int) {
 	var r raft.Ready
 	for node.core.Ready(&r) {
-		fetches, chunks = fetches+len(r.Fetch), chunks+len(r.ReadChunks)
+		fetches = fetches + len(r.Fetch)
+		chunks = chunks + len(r.ReadChunks)
 	}
 	return fetches, chunks
 }
@@ -130,7 +133,8 @@ func (node *testNode) discardReady() (fetches, chunks int) {
 // A follower's replies may request new entries or snapshots faster than the leader's disk can read them. The number of
 // pending disk reads for that follower must stay bounded.
 func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
-	node, pendingReads := newLeaderWithLaggingFollower(t), 0
+	node := newLeaderWithLaggingFollower(t)
+	pendingReads := 0
 	for range 100 {
 		next := node.core.Status().Peers[1].Next
 		node.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true, Match: next - 1,
@@ -142,7 +146,8 @@ func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
 		t.Errorf("got %d pending fetches for one follower, want 1 to 4", pendingReads)
 	}
 
-	node, pendingReads = newLeaderWithLaggingFollower(t), 0
+	node = newLeaderWithLaggingFollower(t)
+	pendingReads = 0
 	node.compact(t, 18)
 	node.step(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 3, Term: 1, Seq: 1})
 	node.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true,

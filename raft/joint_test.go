@@ -12,7 +12,8 @@ import (
 // randomVoterSets returns random old and new voter sets from servers 1 to 6. Server 1 is in at least one of them.
 func randomVoterSets(rng *rand.Rand) (oldVoters, newVoters []raft.NodeID) {
 	for len(oldVoters) == 0 || len(newVoters) == 0 || (oldVoters[0] != 1 && newVoters[0] != 1) {
-		oldVoters, newVoters = nil, nil
+		oldVoters = nil
+		newVoters = nil
 		for id := raft.NodeID(1); id <= 6; id++ {
 			if rng.IntN(2) == 0 {
 				oldVoters = append(oldVoters, id)
@@ -40,13 +41,15 @@ func peersOf(c raft.Configuration) []raft.NodeID {
 // configurations." This test compares elections with random voter sets and random votes against a direct count.
 func TestJointElectionNeedsBothMajorities(t *testing.T) {
 	rng := rand.New(rand.NewPCG(17, 18))
-	wonCount, lostCount := 0, 0
+	wonCount := 0
+	lostCount := 0
 	for range 3000 {
 		oldVoters, newVoters := randomVoterSets(rng)
 		c := jointConfiguration(oldVoters, newVoters)
 		node := newServerWithConfiguration(t, c)
 		node.campaignWithPreVotesFrom(t, peersOf(c))
-		grantedVotes, rejectedVotes := uint64(1)<<1, uint64(0)
+		grantedVotes := uint64(1) << 1
+		rejectedVotes := uint64(0)
 		for _, id := range peersOf(c) {
 			choice := rng.IntN(3)
 			if choice == 0 || node.core.Role() != raft.Candidate {

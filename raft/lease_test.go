@@ -276,7 +276,8 @@ func TestStrayMessagesDoNotBreakLeasePromise(t *testing.T) {
 	} {
 		node := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 5}, raft.Boot{})
 		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 5, Seq: 1})
-		stray.From, stray.Term = 3, 7
+		stray.From = 3
+		stray.Term = 7
 		node.recv(t, stray)
 		for _, term := range []raft.Term{7, 8} {
 			for _, m := range node.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: term}) {

@@ -35,9 +35,11 @@ func TestPartitionDoesNotIncreaseTerms(t *testing.T) {
 			if rng.IntN(2) == 0 {
 				partitioned = ids[n-n/2:]
 			}
-			symmetric, inbound := rng.IntN(3) > 0, rng.IntN(2) == 0
+			symmetric := rng.IntN(3) > 0
+			inbound := rng.IntN(2) == 0
 			c.shouldDrop = func(m raft.Message) bool {
-				senderIsolated, receiverIsolated := slices.Contains(partitioned, m.From), slices.Contains(partitioned, m.To)
+				senderIsolated := slices.Contains(partitioned, m.From)
+				receiverIsolated := slices.Contains(partitioned, m.To)
 				return senderIsolated != receiverIsolated && (symmetric || receiverIsolated == inbound)
 			}
 			c.tick(1 + rng.IntN(5*electionTicks))

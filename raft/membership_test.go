@@ -42,7 +42,8 @@ func jointConfiguration(oldVoters, newVoters []raft.NodeID) raft.Configuration {
 	}
 	for id := range raft.NodeID(20) {
 		if m := members[id]; m.Voter || m.Outgoing {
-			c.Members, c.LastID = append(c.Members, *m), id
+			c.Members = append(c.Members, *m)
+			c.LastID = id
 		}
 	}
 	return c
@@ -150,8 +151,10 @@ func TestConfigurationSurvivesRestart(t *testing.T) {
 	if got, want := node.configuration(), "1 2 3 4"; got != want {
 		t.Errorf("after truncating the uncommitted entry: got %q, want %q", got, want)
 	}
-	boot.Log.First, boot.Applied = raft.EntryID{Term: 1, Index: 2}, 2
-	boot.Log.Configuration, boot.Log.ConfigurationIndex = raft.NewConfiguration(1, 7), 2
+	boot.Log.First = raft.EntryID{Term: 1, Index: 2}
+	boot.Applied = 2
+	boot.Log.Configuration = raft.NewConfiguration(1, 7)
+	boot.Log.ConfigurationIndex = 2
 	boot.Configurations = nil
 	node = newTestNode(t, raft.Config{}, boot)
 	if node.configuration() != "1 7" {

@@ -49,7 +49,8 @@ func newTiedCluster(t *testing.T, nodes int, members raft.Configuration, legacyS
 
 // deliver delivers the oldest message that has the same sender and receiver as packet i, because links preserve order.
 func (c *tiedCluster) deliver(i int) {
-	m, oldest := c.Packet(i), 0
+	m := c.Packet(i)
+	oldest := 0
 	for c.Packet(oldest).From != m.From || c.Packet(oldest).To != m.To {
 		oldest++
 	}

@@ -42,7 +42,8 @@ func (l linkLoad) run(t *testing.T) (waitMax, inflightMax int) {
 		for _, m := range appendsTo(node.takeSent(), 2) {
 			inflight = append(inflight, acknowledgement{now + l.roundTrip, m.Span.LastIndex()})
 			if at := proposed[m.Span.Prev.Index+1]; at >= 2*l.roundTrip {
-				waitMax, inflightMax = max(waitMax, now-at), max(inflightMax, len(inflight))
+				waitMax = max(waitMax, now-at)
+				inflightMax = max(inflightMax, len(inflight))
 			}
 		}
 	}

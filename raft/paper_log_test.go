@@ -322,7 +322,8 @@ func TestRepliesWaitForDurableState(t *testing.T) {
 		}}, raft.MsgAppendReply},
 	} {
 		node := newServer(t, 3, 1)
-		c.m.From, c.m.To = 2, 1
+		c.m.From = 2
+		c.m.To = 1
 		if err := node.core.Step(c.m); err != nil {
 			t.Fatal(err)
 		}

@@ -25,9 +25,11 @@ func TestRandomSchedules(t *testing.T) {
 		runSeed(t, *seedFlag, 20_000, func(line string) { t.Log(line) })
 		return
 	}
-	seeds, steps := *seedsFlag, 20_000
+	seeds := *seedsFlag
+	steps := 20_000
 	if testing.Short() {
-		seeds, steps = max(1, seeds/10), 20_000
+		seeds = max(1, seeds/10)
+		steps = 20_000
 	}
 	if race.Enabled {
 		seeds = max(1, seeds/5)
@@ -343,7 +345,8 @@ func (s *schedule) restart() {
 }
 
 func (s *schedule) cutLink() {
-	a, b := s.randomNode().ID(), s.randomNode().ID()
+	a := s.randomNode().ID()
+	b := s.randomNode().ID()
 	s.c.Cut(a, b)
 	if s.rng.IntN(2) == 0 {
 		s.c.Cut(b, a)

@@ -478,7 +478,8 @@ func TestReadsAreCorrectUnderRandomReplies(t *testing.T) {
 	confirmedCount := 0
 	for range 300 {
 		node := newLeader(t, raft.Config{ReadsMax: 1 + rng.IntN(30)}, 5)
-		requests, completions := map[uint64]request{}, map[uint64]int{}
+		requests := map[uint64]request{}
+		completions := map[uint64]int{}
 		var lastSeq uint64
 		var inFlight []raft.Message
 		ackedSeqs := map[raft.NodeID]uint64{}

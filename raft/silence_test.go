@@ -175,7 +175,8 @@ func TestAdaptiveTimeoutRejectsIncompatibleSettings(t *testing.T) {
 		"no check quorum": func(c *raft.Config) { c.NoCheckQuorum = true },
 	} {
 		cfg := adaptiveConfig()
-		cfg.ID, cfg.Voters = 1, []raft.NodeID{1}
+		cfg.ID = 1
+		cfg.Voters = []raft.NodeID{1}
 		if _, err := raft.New(cfg, raft.Boot{}); err != nil {
 			t.Fatal(err)
 		}

@@ -22,7 +22,9 @@ type snapshotCluster struct {
 // disk, and restarts the follower, which loses its partial snapshot. The data in flight must stay within its bounds.
 // After the faults stop, the follower must catch up and have the exact bytes of the snapshot.
 func TestSnapshotTransferSurvivesRandomFaults(t *testing.T) {
-	seeds, restoreCount, restarts := uint64(300), 0, 0
+	seeds := uint64(300)
+	restoreCount := 0
+	restarts := 0
 	if testing.Short() || race.Enabled {
 		seeds = 40
 	}
@@ -83,7 +85,8 @@ func (s *snapshotCluster) randomStep() {
 		if s.rng.IntN(4) == 0 { // the leader compacts as far as it can
 			if c, ok := s.nodes[1].core.Compact(s.nodes[1].entryID(s.nodes[1].applied)); ok {
 				n := s.nodes[1]
-				n.log, n.base = slices.Clone(n.log[c.Last.Index-n.base.Index:]), c.Last
+				n.log = slices.Clone(n.log[c.Last.Index-n.base.Index:])
+				n.base = c.Last
 			}
 		}
 	case 4, 5:
@@ -129,9 +132,14 @@ func (s *snapshotCluster) restart() {
 		boot.Log.Configuration = old.restores[len(old.restores)-1].Configuration
 	}
 	cfg := s.cfg
-	cfg.ID, cfg.Voters, cfg.Incarnation = 3, []raft.NodeID{1, 2, 3}, uint64(s.restarts)
+	cfg.ID = 3
+	cfg.Voters = []raft.NodeID{1, 2, 3}
+	cfg.Incarnation = uint64(s.restarts)
 	follower := newTestNode(s.t, cfg, boot)
-	follower.base, follower.log, follower.diskStalled, follower.restores = old.base, old.log, true, old.restores
+	follower.base = old.base
+	follower.log = old.log
+	follower.diskStalled = true
+	follower.restores = old.restores
 	s.nodes[3] = follower
 }
 
@@ -200,7 +208,8 @@ func TestLeaderLimitsChunksToStalledFollower(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 2})
 	c.heal()
 	c.nodes[3].diskStalled = true
-	seenOffsets, chunks := map[uint64]bool{}, 0
+	seenOffsets := map[uint64]bool{}
+	chunks := 0
 	c.shouldDrop = func(m raft.Message) bool {
 		if m.Kind != raft.MsgSnapshot || len(m.Chunk.Data) == 0 {
 			return false

@@ -135,7 +135,8 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 	} {
 		node := newServer(t, 3, terms...)
 		s := snapshotUpto(3, 6)
-		s.Configuration, s.ConfigurationIndex = raft.NewConfiguration(1, 2, 4), 5
+		s.Configuration = raft.NewConfiguration(1, 2, 4)
+		s.ConfigurationIndex = 5
 		for i, data := range []string{"the ", "sta", "te"} {
 			offset := []uint64{0, 4, 7}[i]
 			sent := node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 4, Seq: uint64(i + 1),
@@ -258,7 +259,9 @@ func TestRestoreWaitsForPendingApplies(t *testing.T) {
 	node := newServer(t, 3, 1, 1)
 	step := func(m raft.Message) {
 		t.Helper()
-		m.From, m.To, m.Term = 2, 1, 1
+		m.From = 2
+		m.To = 1
+		m.Term = 1
 		if err := node.core.Step(m); err != nil {
 			t.Fatal(err)
 		}
@@ -376,7 +379,8 @@ func TestCompactionDoesNotRestartSnapshotTransfer(t *testing.T) {
 		c.settle()
 		node := c.nodes[1]
 		if s, ok := node.core.Compact(node.entryID(node.applied)); ok {
-			node.log, node.base = slices.Clone(node.log[s.Last.Index-node.base.Index:]), s.Last
+			node.log = slices.Clone(node.log[s.Last.Index-node.base.Index:])
+			node.base = s.Last
 		}
 	}
 	if len(c.nodes[3].restores) != 1 || firstChunkSends > 3 { // the first chunk is dropped twice
@@ -421,7 +425,8 @@ func TestForceCompactIgnoresSnapshotInFlight(t *testing.T) {
 	if !ok || s.Last != node.entryID(node.applied) {
 		t.Fatalf("ForceCompact: got last entry %v and ok = %v, want last entry %v", s.Last, ok, node.entryID(node.applied))
 	}
-	node.log, node.base = slices.Clone(node.log[s.Last.Index-node.base.Index:]), s.Last
+	node.log = slices.Clone(node.log[s.Last.Index-node.base.Index:])
+	node.base = s.Last
 	c.heal()
 	c.tick(4 * electionTicks)
 	c.requireSameLogs(1, 2, 3)

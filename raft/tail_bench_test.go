@@ -10,7 +10,8 @@ func BenchmarkTail(b *testing.B) {
 	for _, entriesMax := range []int{1024, 65536} {
 		b.Run(fmt.Sprintf("kept=%d", entriesMax), func(b *testing.B) {
 			const batch = 64
-			entries, data := make([]Entry, batch), make([]byte, 128)
+			entries := make([]Entry, batch)
+			data := make([]byte, 128)
 			for i := range entries {
 				entries[i] = Entry{Term: 1, Kind: EntryCommand, Data: data}
 			}

@@ -29,7 +29,8 @@ func TestEvictedEntriesAreReleased(t *testing.T) {
 		if i%3 != 0 {
 			continue
 		}
-		heapBytes, tailBytes := heapInUse()-initialHeap, node.core.Status().TailBytes
+		heapBytes := heapInUse() - initialHeap
+		tailBytes := node.core.Status().TailBytes
 		// The tail stores entries in chunks, and one live entry can retain the whole oldest chunk. The rest of the slack
 		// covers the entry arrays.
 		if limit := tailBytes + batchSize*1200 + tailBytes/10 + 128<<10; heapBytes > limit {

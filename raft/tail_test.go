@@ -58,16 +58,20 @@ func (m *tailModel) truncate() {
 }
 
 func (m *tailModel) evict() {
-	entriesMax, bytesMax := m.rng.IntN(2000), m.rng.IntN(600<<10)
-	uncommittedCount, uncommittedBytes := int(m.last()-m.commit), entriesSize(m.entries[m.commit-m.prev.Index:])
+	entriesMax := m.rng.IntN(2000)
+	bytesMax := m.rng.IntN(600 << 10)
+	uncommittedCount := int(m.last() - m.commit)
+	uncommittedBytes := entriesSize(m.entries[m.commit-m.prev.Index:])
 	m.tail.forget(m.commit, entriesMax, bytesMax, uncommittedCount, uncommittedBytes)
-	bytes, n := entriesSize(m.entries), 0
+	bytes := entriesSize(m.entries)
+	n := 0
 	for m.prev.Index+Index(n) < m.commit && (len(m.entries)-n-uncommittedCount > entriesMax ||
 		bytes-uncommittedBytes > bytesMax) {
 		bytes -= m.entries[n].Size()
 		n++
 	}
-	m.prev, m.entries = m.id(m.prev.Index+Index(n)), m.entries[n:]
+	m.prev = m.id(m.prev.Index + Index(n))
+	m.entries = m.entries[n:]
 }
 
 // read calls tail.message and tail.span for a random range. The message must contain as many entries as the limits
@@ -75,8 +79,10 @@ func (m *tailModel) evict() {
 func (m *tailModel) read() {
 	after := m.randomIndex(m.prev.Index, m.last())
 	upto := m.randomIndex(after, m.last())
-	entriesMax, bytesMax := 1+m.rng.IntN(3000), m.rng.IntN(1<<20)
-	n, bytes := 0, 0
+	entriesMax := 1 + m.rng.IntN(3000)
+	bytesMax := m.rng.IntN(1 << 20)
+	n := 0
+	bytes := 0
 	for rest := m.entries[after-m.prev.Index : upto-m.prev.Index]; n < min(len(rest), entriesMax); n++ {
 		if size := rest[n].Size(); n > 0 && bytes+size > bytesMax {
 			break
@@ -114,7 +120,8 @@ func TestTailMatchesSliceModel(t *testing.T) {
 		m := &tailModel{t: t, rng: rand.New(rand.NewPCG(seed, 1)), term: 1}
 		if seed%2 == 0 { // start from a snapshot
 			m.prev = EntryID{Term: 1, Index: Index(seed)}
-			m.commit, m.tail.prev = m.prev.Index, m.prev
+			m.commit = m.prev.Index
+			m.tail.prev = m.prev
 		}
 		steps := []func(){m.append, m.append, m.truncate, m.evict, m.read, m.read}
 		for range 120 {

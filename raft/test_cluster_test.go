@@ -34,7 +34,9 @@ func newTestCluster(t *testing.T, cfg raft.Config, ids ...raft.NodeID) *testClus
 func (c *testCluster) start(id raft.NodeID, voters []raft.NodeID) {
 	c.t.Helper()
 	cfg := c.cfg
-	cfg.ID, cfg.Voters, cfg.Seed = id, voters, uint64(id)
+	cfg.ID = id
+	cfg.Voters = voters
+	cfg.Seed = uint64(id)
 	c.nodes[id] = newTestNode(c.t, cfg, raft.Boot{})
 	c.ids = append(c.ids, id)
 }
@@ -148,7 +150,8 @@ func (c *testCluster) configuration(id raft.NodeID) string {
 func (c *testCluster) requireSameLogs(ids ...raft.NodeID) {
 	c.t.Helper()
 	for _, id := range ids {
-		node, first := c.nodes[id], c.nodes[ids[0]]
+		node := c.nodes[id]
+		first := c.nodes[ids[0]]
 		last := first.core.LastIndex()
 		if node.core.LastIndex() != last || node.core.CommitIndex() != last || node.applied != last ||
 			node.entryID(last) != first.entryID(last) {

@@ -50,7 +50,9 @@ func (node *testNode) handleReady() {
 		node.reads = append(node.reads, r.Reads...)
 		if r.Restore != nil {
 			node.restores = append(node.restores, *r.Restore)
-			node.base, node.log, node.applied = r.Restore.Last, nil, r.Restore.Last.Index
+			node.base = r.Restore.Last
+			node.log = nil
+			node.applied = r.Restore.Last.Index
 		}
 		for _, s := range r.Append {
 			if n := s.Prev.Index - node.base.Index; int(n) < len(node.log) {
@@ -58,7 +60,8 @@ func (node *testNode) handleReady() {
 			}
 			node.log = append(node.log, s.Entries...)
 		}
-		stores, reads := slices.Clone(r.StoreChunks), slices.Clone(r.ReadChunks)
+		stores := slices.Clone(r.StoreChunks)
+		reads := slices.Clone(r.ReadChunks)
 		fetches := slices.Clone(r.Fetch)
 		for _, a := range r.Apply {
 			node.applied = a.Upto
@@ -136,7 +139,8 @@ func (node *testNode) compact(t *testing.T, upto raft.Index) raft.Snapshot {
 	if !ok {
 		t.Fatalf("server %d refuses to compact up to %d", node.core.Status().ID, upto)
 	}
-	node.log, node.base = slices.Clone(node.log[s.Last.Index-node.base.Index:]), s.Last
+	node.log = slices.Clone(node.log[s.Last.Index-node.base.Index:])
+	node.base = s.Last
 	return s
 }
 

@@ -162,7 +162,8 @@ func TestLeaderDropsAcknowledgementBeyondLog(t *testing.T) {
 		{Kind: raft.MsgAppendReply, Match: 2}, {Kind: raft.MsgAppendReply, Match: math.MaxUint64},
 		{Kind: raft.MsgSnapshotReply, Match: 1 << 62, Chunk: &raft.Chunk{Done: true}},
 	} {
-		m.From, m.Term = 2, 1
+		m.From = 2
+		m.Term = 1
 		node.recv(t, m)
 	}
 	if s := node.core.Status(); s.Dropped != 3 || s.Peers[0].Match != 1 || s.CommitIndex != 1 {

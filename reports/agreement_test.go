@@ -49,7 +49,8 @@ func readStoredData(t *testing.T, dir string) storedData {
 		for metric, sample := range samplesByMetric(r, a) {
 			slices.Sort(sample)
 			metric, _, _ = strings.Cut(metric, "/")
-			name, median := format.Arm(label.Of(names).Of(a.Name)), (sample[(len(sample)-1)/2]+sample[len(sample)/2])/2
+			name := format.Arm(label.Of(names).Of(a.Name))
+			median := (sample[(len(sample)-1)/2] + sample[len(sample)/2]) / 2
 			data[metric] = append(data[metric], armValue{a.Name, name, 2 * configuredUs(a, "link", "delay"), median})
 		}
 	}
@@ -166,7 +167,8 @@ func parseNumber(text string) float64 {
 // roundsTo reports whether text is x, rounded to the digits shown. A lower bound may also be rounded down.
 func roundsTo(x float64, text, metric string, lowerBound bool) bool {
 	_, decimals, _ := strings.Cut(text, ".")
-	shown, step := parseNumber(text), math.Pow10(-len(decimals))
+	shown := parseNumber(text)
+	step := math.Pow10(-len(decimals))
 	if twoDigitStep := math.Pow10(len(strconv.Itoa(int(shown))) - 2); metric == "throughput" ||
 		metric == "carried" || lowerBound {
 		if math.Mod(shown, twoDigitStep) == 0 {
@@ -181,14 +183,20 @@ func (data storedData) disagreements(text string) (mismatches []string, claims i
 	text = strings.ReplaceAll(text, "*", "")
 	for _, span := range quantityPattern.FindAllStringIndex(text, -1) {
 		m := quantityPattern.FindStringSubmatch(text[span[0]:])
-		before, after := strings.ToLower(text[:span[0]])+"#", text[span[1]:]
-		phrases, unit, metric, phraseEnd := ratePhrases, 1.0, "", -1
+		before := strings.ToLower(text[:span[0]]) + "#"
+		after := text[span[1]:]
+		phrases := ratePhrases
+		unit := 1.0
+		metric := ""
+		phraseEnd := -1
 		if us, ok := map[string]float64{"µs": 1, "ms": 1e3, "s": 1e6}[m[4]]; ok {
-			phrases, unit = durationPhrases, us
+			phrases = durationPhrases
+			unit = us
 		}
 		for phrase, name := range phrases {
 			if i := strings.LastIndex(before, phrase); i >= 0 && i+len(phrase) > phraseEnd {
-				metric, phraseEnd = name, i+len(phrase)
+				metric = name
+				phraseEnd = i + len(phrase)
 			}
 		}
 		values := slices.SortedFunc(slices.Values(data[metric]), func(a, b armValue) int { return cmp.Compare(a.x, b.x) })
@@ -246,7 +254,9 @@ func (data storedData) misformattedRates(text string) (mismatches []string) {
 // against the result stored in dir.
 func wantSummaryMatchesData(t *testing.T, dir string, d page.Document) {
 	t.Helper()
-	data, texts, totalClaims := readStoredData(t, dir), []string{d.Title, d.Lead}, 0
+	data := readStoredData(t, dir)
+	texts := []string{d.Title, d.Lead}
+	totalClaims := 0
 	for _, n := range d.Numbers {
 		texts = append(texts, n.Name+": "+n.Value)
 	}
@@ -292,11 +302,13 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 	}
 	for seed := range 4 {
 		random := rand.New(rand.NewPCG(52, uint64(seed)))
-		rate, noise := 1000+random.IntN(40_000), .002+.03*random.Float64()
+		rate := 1000 + random.IntN(40_000)
+		noise := .002 + .03*random.Float64()
 		configure := func(s *result.Summary, _ *[]result.Trial) { // with random arrivals, the measured rate is slightly off
 			for _, a := range s.Arms {
 				a.Config["load"] = map[string]any{"rate": fmt.Sprintf("%d/s", rate)}
-				a.Steady.OfferedPerS, a.Steady.AchievedPerS = 1.007*float64(rate), 1.007*float64(rate)
+				a.Steady.OfferedPerS = 1.007 * float64(rate)
+				a.Steady.AchievedPerS = 1.007 * float64(rate)
 			}
 		}
 		trials := resulttest.Options{Seed: random.Uint64(), Trials: 3 + seed, RatePS: 100, Runs: seed, Amend: configure}
@@ -310,7 +322,8 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 			"overview": func(dir string) error {
 				// The overview report reads Arm.Closed, which should be the median run, but reporttest.Matrix stores the last
 				// run there. With negligible noise, the two runs are equal.
-				partDir, partAxes := filepath.Join(dir, "..", "a-"+overview.Batching), append(axes[:2:2], "rtt=0,10ms")
+				partDir := filepath.Join(dir, "..", "a-"+overview.Batching)
+				partAxes := append(axes[:2:2], "rtt=0,10ms")
 				return errors.Join(reporttest.Overview{Search: search, Loaded: configure, Released: true}.Write(dir),
 					os.RemoveAll(partDir), reporttest.Matrix{Axes: partAxes, Runs: 3, Noise: 1e-9}.Write(partDir))
 			},

@@ -54,7 +54,8 @@ func stretchToDay(dir string, r *result.Result) error {
 			&t.FirstWriteUs, &t.RecoverUs, &t.HealUs, &t.CaughtUpUs, &t.EndUs)
 	}
 	arm := &r.Summary.Arms[0]
-	arm.Steady.OfferedPerS, arm.Steady.AchievedPerS = dayRate, dayRate
+	arm.Steady.OfferedPerS = dayRate
+	arm.Steady.AchievedPerS = dayRate
 	for i := range r.Events {
 		stretch(&r.Events[i].TimeUs)
 	}

@@ -32,7 +32,8 @@ func TestNonDurableResultIsMarkedProminently(t *testing.T) {
 				Durability: c.durability, Storage: c.storage,
 			}
 			rendered := reporttest.Render(t, reporttest.WriteTrials(t, o))
-			page, text := reporttest.Read(t, rendered.Page), reporttest.Read(t, rendered.Markdown)
+			page := reporttest.Read(t, rendered.Page)
+			text := reporttest.Read(t, rendered.Markdown)
 			if c.want == "" {
 				if strings.Contains(page+text+rendered.Headline, "NOT DURABLE") {
 					t.Error("a result on stable storage is marked NOT DURABLE")

@@ -20,7 +20,8 @@ func writeDay(t *testing.T, dir string) {
 	var file []byte
 	random := rand.New(rand.NewPCG(1, 2))
 	for n := range int64(2880) {
-		from, h := n*30e6, series.NewHistogram()
+		from := n * 30e6
+		h := series.NewHistogram()
 		i := series.Interval{Run: 1, Span: series.Span{FromUs: from, ToUs: from + 30e6}}
 		i.Slowest = series.Span{FromUs: from, ToUs: from + 9000 + random.Int64N(9000)}
 		if n == 1000 {

@@ -33,9 +33,11 @@ func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
 		dir = t.TempDir()
 	}
 	twoArms := reporttest.Small()
-	twoArms.Trials, twoArms.Runs = 12, 3
+	twoArms.Trials = 12
+	twoArms.Runs = 3
 	manyFaults := manyArmsAndFaults()
-	manyFaults.Arms, manyFaults.Trials = nil, 2
+	manyFaults.Arms = nil
+	manyFaults.Trials = 2
 	invalid := reporttest.Small()
 	invalid.Verdict = result.VerdictInvalid
 	invalid.Arms = []string{"transport=tcp"}

@@ -151,7 +151,8 @@ func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
 		}
 		for _, path := range []string{rendered.Page, rendered.Markdown} {
 			text := reporttest.Read(t, path)
-			stamp, conditionsOffset := strings.Index(text, c.stamp), strings.Index(strings.ToLower(text), "conditions")
+			stamp := strings.Index(text, c.stamp)
+			conditionsOffset := strings.Index(strings.ToLower(text), "conditions")
 			if stamp < 0 || conditionsOffset >= 0 && stamp > conditionsOffset || !strings.Contains(text, c.reason) {
 				t.Errorf("%s: want the stamp %s before the measurement conditions, and the reason %q", path, c.stamp, c.reason)
 			}

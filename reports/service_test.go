@@ -10,7 +10,8 @@ import (
 // The page of an external service reports what the clients observed, and claims nothing about the nodes' internals.
 func TestExternalServicePage(t *testing.T) {
 	o := reporttest.Small()
-	o.Arms, o.Service = []string{"system=service"}, []string{"10.0.0.1:6379", "10.0.0.2:6379", "10.0.0.3:6379"}
+	o.Arms = []string{"system=service"}
+	o.Service = []string{"10.0.0.1:6379", "10.0.0.2:6379", "10.0.0.3:6379"}
 	dir := cachedReport(t, o).dir
 	page := reporttest.Read(t, dir, result.ReportDir, "report.md")
 	wantContains(t, page, "3 servers, redis 7.2.4", "an existing service", "10.0.0.2:6379",

@@ -48,7 +48,8 @@ func TestVerdictStartsWithLostWrites(t *testing.T) {
 func TestManyFaultKindsGetOverviewChart(t *testing.T) {
 	rendered := cachedReport(t, manyArmsAndFaults())
 	html := reporttest.Read(t, rendered.Page)
-	overviewOffset, firstChartOffset := strings.Index(html, `id="fig-outages-by-fault"`), strings.Index(html, "<figure")
+	overviewOffset := strings.Index(html, `id="fig-outages-by-fault"`)
+	firstChartOffset := strings.Index(html, "<figure")
 	if overviewOffset < 0 || overviewOffset > firstChartOffset+60 {
 		t.Error("the overview is not the first chart")
 	}

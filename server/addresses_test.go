@@ -85,8 +85,9 @@ func TestMemberAnnouncesItsNewAddress(t *testing.T) {
 func TestNodeStartsWithUndialableAddressOfRemovedMember(t *testing.T) {
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1)}
 	oldConfiguration := c.initialConfiguration()
-	oldConfiguration.Members, oldConfiguration.LastID = append(oldConfiguration.Members,
-		raft.Member{ID: 2, Voter: true, Address: "peer=gone.invalid:1"}), 2
+	oldConfiguration.Members = append(oldConfiguration.Members,
+		raft.Member{ID: 2, Voter: true, Address: "peer=gone.invalid:1"})
+	oldConfiguration.LastID = 2
 	newConfiguration := raft.Configuration{Members: oldConfiguration.Members[:1], LastID: 2}
 	log, err := pebble.Open(storage.Options{Dir: c.DataDir, Cluster: "test", Node: 1, Sync: storage.SyncNone})
 	if err != nil {
@@ -138,8 +139,8 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 // Node 2 announces private addresses that are valid only behind its NAT. The private addresses must not replace the
 // working addresses in the log.
 func TestAnnouncedAddressDoesNotReplaceWorkingAddress(t *testing.T) {
-	addressesInLog, privateAddresses := Peer{Peer: "host:1", Client: "host:2"},
-		Peer{Peer: "172.17.0.2:1", Client: "172.17.0.2:2"}
+	addressesInLog := Peer{Peer: "host:1", Client: "host:2"}
+	privateAddresses := Peer{Peer: "172.17.0.2:1", Client: "172.17.0.2:2"}
 	configuration := raft.Configuration{Members: []raft.Member{{ID: 2, Voter: true, Address: addressesInLog.Encode()}}}
 	for _, self := range []raft.NodeID{1, 2} {
 		c := Config{Node: self, Peers: map[raft.NodeID]Peer{self: privateAddresses}}

@@ -32,7 +32,9 @@ type threeNodeCluster struct {
 func startThreeNodeCluster(t *testing.T, c Config) *threeNodeCluster {
 	t.Helper()
 	cluster := &threeNodeCluster{t: t, configs: map[raft.NodeID]Config{}, nodes: map[raft.NodeID]*Node{}}
-	c.Peers, c.EnableFaults, c.WALPrimeBytes = freshPeers(t, 1, 3), true, -1
+	c.Peers = freshPeers(t, 1, 3)
+	c.EnableFaults = true
+	c.WALPrimeBytes = -1
 	for id := range c.Peers {
 		c.Node, c.DataDir = id, t.TempDir()
 		cluster.configs[id] = c
@@ -112,7 +114,10 @@ func TestClusterServesWritesWhileAllStateFlushesHang(t *testing.T) {
 func TestClusterKeepsLeaderWhileAllLogsHang(t *testing.T) {
 	t.Parallel()
 	cluster := &threeNodeCluster{t: t, nodes: startCluster(t, 3,
-		func(c *Config) { c.LogStorage, c.EnableFaults = StoragePebble, true })}
+		func(c *Config) {
+			c.LogStorage = StoragePebble
+			c.EnableFaults = true
+		})}
 	cluster.write("before")
 	cluster.inject(faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Stall})
 	writeResult := make(chan error, 1)

@@ -16,7 +16,8 @@ import (
 func TestClientLibraries(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	leader, _ := leaderOf(nodes)
-	addresses, placeholders := map[string]string{}, []string{}
+	addresses := map[string]string{}
+	placeholders := []string{}
 	for _, id := range sortedIDs(nodes) {
 		role := "leader"
 		if nodes[id] != leader {

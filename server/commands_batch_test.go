@@ -13,12 +13,14 @@ import (
 
 func TestBatchedCommandsGetIndividualReplies(t *testing.T) {
 	n := startCluster(t, 1, func(c *Config) { c.LogStorage = StoragePebble })[1]
-	c, largeValue := dial(t, n.ClientAddr()), strings.Repeat("v", 100_000)
+	c := dial(t, n.ClientAddr())
+	largeValue := strings.Repeat("v", 100_000)
 	c.sendArray("SET", "large", largeValue)
 	c.sendLines("SET a x", "INCR a", "SET a y NX", "INCR n", "INCR n", "SET gone 1", "DEL gone")
 	c.expect("+OK", "+OK", "-ERR value is not an integer or out of range", "$-1", ":1", ":2", "+OK", ":1")
 
-	readsBefore, latencySamples := n.Status().Metrics.Reads, n.replica.Latencies().Read.Count
+	readsBefore := n.Status().Metrics.Reads
+	latencySamples := n.replica.Latencies().Read.Count
 	c.sendLines("GET a", "GET large", "EXISTS a n", "GET n", "GET gone", "SET n 3", "GET none", "HELLO 3")
 	// The replies before HELLO 3 still use RESP2.
 	c.expect("$1", "x", "$100000", largeValue, ":2", "$1", "2", "$-1", "+OK",

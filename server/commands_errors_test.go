@@ -91,7 +91,8 @@ func TestUnknownOutcomeIsReportedBeforeClientRetries(t *testing.T) {
 			}
 		}
 	}
-	servedBefore, begin := leader.commands.served.Load(), time.Now()
+	servedBefore := leader.commands.served.Load()
+	begin := time.Now()
 	err := client.Incr(ctx, "n").Err()
 	if err == nil || !strings.HasPrefix(err.Error(), "UNKNOWN ") {
 		t.Errorf("INCR without a majority: got %v, want UNKNOWN", err)

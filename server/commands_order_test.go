@@ -25,7 +25,8 @@ func (b blockingBarrier) Run()        { b() }
 // blockApply blocks the leader's applier, and returns a function that releases it.
 func blockApply(t *testing.T, leader *Node) (release func()) {
 	t.Helper()
-	blocked, released := make(chan struct{}), make(chan struct{})
+	blocked := make(chan struct{})
+	released := make(chan struct{})
 	release = sync.OnceFunc(func() { close(released) })
 	t.Cleanup(release)
 	leader.replica.Propose(&replica.Proposal{
@@ -68,9 +69,14 @@ func TestReadPrecedesLaterWritesToOtherKeys(t *testing.T) {
 	for _, mode := range []string{ReadsIndex, ReadsLease, ReadsLog} {
 		for _, storage := range []string{StorageMem, StoragePebble} {
 			t.Run(mode+"/"+storage, func(t *testing.T) {
-				leader := startLeader(t, func(c *Config) { c.Reads, c.LogStorage = mode, storage })
-				firstClient, secondClient := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
-				session, entries := firstClient.openSession(), raft.Index(2)
+				leader := startLeader(t, func(c *Config) {
+					c.Reads = mode
+					c.LogStorage = storage
+				})
+				firstClient := dial(t, leader.ClientAddr())
+				secondClient := dial(t, leader.ClientAddr())
+				session := firstClient.openSession()
+				entries := raft.Index(2)
 				if mode == ReadsLog {
 					entries += 2
 				}
@@ -127,7 +133,8 @@ func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 // The next read in the pipeline bypasses the log, and must not see an older state than the re-executed read did.
 func TestPipelinedReadsStayMonotonicAfterReexecution(t *testing.T) {
 	leader := startLeader(t, nil)
-	c, otherClient := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
+	c := dial(t, leader.ClientAddr())
+	otherClient := dial(t, leader.ClientAddr())
 	c.sendLines("SET data " + strings.Repeat("o", 10_000))
 	c.expect("+OK")
 	sessionPrefix := "SESSION DO " + c.openSession()
@@ -206,8 +213,12 @@ func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 func TestWriteWaitsForExpensiveReads(t *testing.T) {
 	const limit = 64 << 10
 	value := strings.Repeat("v", 10_000)
-	leader := startLeader(t, func(c *Config) { c.Client.InflightBytesMax, c.Client.InflightBytesAllMax = limit, limit })
-	c, otherClient := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
+	leader := startLeader(t, func(c *Config) {
+		c.Client.InflightBytesMax = limit
+		c.Client.InflightBytesAllMax = limit
+	})
+	c := dial(t, leader.ClientAddr())
+	otherClient := dial(t, leader.ClientAddr())
 	for _, test := range []struct {
 		read    string
 		repeats int
@@ -219,7 +230,8 @@ func TestWriteWaitsForExpensiveReads(t *testing.T) {
 		c.sendLines("SET large " + value)
 		c.expect("+OK")
 		release := blockApply(t, leader)
-		wantServed, lastIndex := leader.commands.served.Load(), leader.replica.Status().LastIndex
+		wantServed := leader.commands.served.Load()
+		lastIndex := leader.replica.Status().LastIndex
 		c.sendLines(slices.Concat([]string{"SET x 1"}, slices.Repeat([]string{test.read}, test.repeats),
 			[]string{"DEL large"})...)
 		wantServed += uint64(test.repeats) + 2
@@ -244,7 +256,10 @@ func TestWriteWaitsForExpensiveReads(t *testing.T) {
 func TestLargeRepliesBetweenWrites(t *testing.T) {
 	const limit, keys = 64 << 10, 100
 	value := strings.Repeat("v", 10_000)
-	leader := startLeader(t, func(c *Config) { c.Client.InflightBytesMax, c.Client.InflightBytesAllMax = limit, limit })
+	leader := startLeader(t, func(c *Config) {
+		c.Client.InflightBytesMax = limit
+		c.Client.InflightBytesAllMax = limit
+	})
 	c := dial(t, leader.ClientAddr())
 	var setThenGet, getThenDelete []string
 	for i := range keys {
@@ -293,7 +308,8 @@ func TestSmallEarlyRepliesReuseTheirMemory(t *testing.T) {
 	var out []byte
 	// AllocsPerRun rounds down, which hides the node's background work and the pool's occasional misses.
 	allocations := testing.AllocsPerRun(2000, func() {
-		b.data, b.order = keys, readOrder{reserved: 64}
+		b.data = keys
+		b.order = readOrder{reserved: 64}
 		b.Run()
 		out = out[:0]
 		for i := range b.reads {

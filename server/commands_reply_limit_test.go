@@ -45,8 +45,10 @@ func TestRepliesAboveTheLimitsAreServed(t *testing.T) {
 		t.Run(mode, func(t *testing.T) {
 			leader, _ := leaderOf(startCluster(t, 3, func(c *Config) {
 				c.Reads = mode
-				c.Client.InflightBytesMax, c.Client.InflightBytesAllMax = 64<<10, 64<<10
-				c.Client.UnreadBytesMax, c.Client.UnreadBytesAllMax = 64<<10, 64<<10
+				c.Client.InflightBytesMax = 64 << 10
+				c.Client.InflightBytesAllMax = 64 << 10
+				c.Client.UnreadBytesMax = 64 << 10
+				c.Client.UnreadBytesAllMax = 64 << 10
 			}))
 			c := dial(t, leader.ClientAddr())
 			c.sendArray("SET", "k", value)
@@ -110,16 +112,19 @@ func (g hookedReadMachine) ReadWithin(command []byte, limit int) (reply []byte, 
 // In a read-only pipeline, a read whose reply was omitted for lack of memory is executed again. The reads after it must
 // not return older values.
 func TestReadOnlyPipelineKeepsOrderWhenReadIsReexecuted(t *testing.T) {
-	oldValue, newValue := strings.Repeat("o", 10_000), strings.Repeat("l", 10_000)
+	oldValue := strings.Repeat("o", 10_000)
+	newValue := strings.Repeat("l", 10_000)
 	leader, _ := leaderOf(startCluster(t, 3, func(c *Config) {
-		c.Reads, c.Client.RequestTimeout = ReadsLog, time.Minute
+		c.Reads = ReadsLog
+		c.Client.RequestTimeout = time.Minute
 	}))
 	readGate := make(chan struct{})
 	release := sync.OnceFunc(func() { close(readGate) })
 	defer release()
 	leader.commands.limited = hookedReadMachine{leader.commands.limited, func() { <-readGate }}
 	leader.commands.limited.LimitReplies(func() int { return 0 })
-	c, writer := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
+	c := dial(t, leader.ClientAddr())
+	writer := dial(t, leader.ClientAddr())
 	c.sendArray("SET", "k", oldValue)
 	c.expect("+OK")
 	session := c.openSession()

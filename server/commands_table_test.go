@@ -121,7 +121,8 @@ func readReply(r *bufio.Reader) (any, error) {
 	if err != nil || len(line) < 3 {
 		return nil, fmt.Errorf("%q: %w", line, err)
 	}
-	kind, body := line[0], strings.TrimRight(line[1:], "\r\n")
+	kind := line[0]
+	body := strings.TrimRight(line[1:], "\r\n")
 	n, _ := strconv.Atoi(body)
 	switch {
 	case kind == '-':

@@ -22,8 +22,15 @@ func TestSettingsReachComponentOptions(t *testing.T) {
 	checkPassedToComponents(t, c.Client, enforcedByNode, c.respOptions())
 
 	c.FEC = true
-	c.DeadPeerTimeout, c.Congestion, c.AppendStreams, c.HeartbeatDatagrams = time.Second, "bbr", 3, true
-	c.Insecure, c.TickInterval, c.DiskStallMax, c.LogBytesMax, c.TraceOneIn = true, time.Minute, 5, 6, 7
+	c.DeadPeerTimeout = time.Second
+	c.Congestion = "bbr"
+	c.AppendStreams = 3
+	c.HeartbeatDatagrams = true
+	c.Insecure = true
+	c.TickInterval = time.Minute
+	c.DiskStallMax = 5
+	c.LogBytesMax = 6
+	c.TraceOneIn = 7
 	if got := c.transportOptions(); got.DeadPeerTimeout != time.Second || got.Congestion != "bbr" ||
 		!got.FEC ||
 		got.AppendStreams != 3 || !got.HeartbeatDatagrams || !got.Insecure || got.Cluster != c.Cluster || got.Self != c.Node {

@@ -57,21 +57,30 @@ func TestValidationErrorReportsFieldValueAndLimit(t *testing.T) {
 			[]string{"transport: mem works within one process only"}},
 		{"no certificates", func(c *Config) { c.Transport = TransportQUIC },
 			[]string{"tls_dir: empty, want a certificate directory when transport is quic"}},
-		{"durable state, log in memory", func(c *Config) { c.LogStorage, c.Machine = StorageMem, MachinePebble },
+		{"durable state, log in memory", func(c *Config) {
+			c.LogStorage = StorageMem
+			c.Machine = MachinePebble
+		},
 			[]string{"machine: pebble needs a durable log"}},
 		{"unknown sync mode", func(c *Config) { c.Sync = "maybe" }, []string{`sync: "maybe", want one of fsync, none`}},
-		{"wildcard listen addresses", func(c *Config) { c.ClientListen, c.AdminListen = "0.0.0.0:7001", ":7201" },
+		{"wildcard listen addresses", func(c *Config) {
+			c.ClientListen = "0.0.0.0:7001"
+			c.AdminListen = ":7201"
+		},
 			[]string{`client_listen: "0.0.0.0:7001", want a loopback`, `admin_listen: ":7201", want host:port`}},
 		{"duplicate address", func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:7101"} },
 			[]string{`peers.2.peer: "127.0.0.1:7101" is also peers.1.peer`}},
 		{"no peer address", func(c *Config) { c.Peers[2] = Peer{} }, []string{"peers.2.peer: empty, want host:port"}},
 		{"port out of range", func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:70000"} },
 			[]string{`peers.2.peer: "127.0.0.1:70000", want a port from 0 to 65535`}},
-		{"negative client limits", func(c *Config) { c.Client.KeysMax, c.Client.RequestTimeout = -1, -1 },
+		{"negative client limits", func(c *Config) {
+			c.Client.KeysMax = -1
+			c.Client.RequestTimeout = -1
+		},
 			[]string{"client.keys_max: -1, want 1 to 16384", "client.request_timeout: -1ns"}},
 		{"limits on unread replies", func(c *Config) {
-			c.Client.UnreadBytesMax, c.Client.UnreadBytesAllMax = BytesOff,
-				1<<40
+			c.Client.UnreadBytesMax = BytesOff
+			c.Client.UnreadBytesAllMax = 1 << 40
 		}, []string{
 			"client.unread_bytes_max: off, want 64KiB to 1GiB",
 			"client.unread_bytes_all_max: 1024GiB, want client.unread_bytes_max off to 16GiB",
@@ -82,13 +91,24 @@ func TestValidationErrorReportsFieldValueAndLimit(t *testing.T) {
 			[]string{"raft: InflightMessagesMax: -1; want at least 1"}},
 		{"messages longer than a frame", func(c *Config) { c.Raft.MessageBytesMax = 32 << 20 },
 			[]string{"raft.message_bytes_max: 33554432, want at most 8388608"}},
-		{"TCP-only option", func(c *Config) { c.Transport, c.TLSDir, c.Congestion = TransportQUIC, "d", "cubic" },
+		{"TCP-only option", func(c *Config) {
+			c.Transport = TransportQUIC
+			c.TLSDir = "d"
+			c.Congestion = "cubic"
+		},
 			[]string{`congestion: "cubic", want none unless transport is ` + transportkind.Congestion.Transports().Or()}},
-		{"QUIC-only options", func(c *Config) { c.AppendStreams, c.HeartbeatDatagrams = 2, true },
+		{"QUIC-only options", func(c *Config) {
+			c.AppendStreams = 2
+			c.HeartbeatDatagrams = true
+		},
 			[]string{"append_streams: 2, want 1 unless transport is quic", "heartbeat_datagrams: true"}},
 		{"dead peer timeout too long", func(c *Config) { c.DeadPeerTimeout = time.Hour },
 			[]string{"dead_peer_timeout: 1h0m0s, want 20ms to 1m0s"}},
-		{"several errors", func(c *Config) { c.DataDir, c.Transport, c.Heartbeat = "", "x", time.Hour },
+		{"several errors", func(c *Config) {
+			c.DataDir = ""
+			c.Transport = "x"
+			c.Heartbeat = time.Hour
+		},
 			[]string{"data_dir", "transport", "heartbeat"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -113,7 +133,8 @@ func TestPeerListenerReplacesPeerAddress(t *testing.T) {
 	if err := c.Validate(); err != nil || c.PeerListen != l.Addr().String() {
 		t.Errorf("got %q, %v, want %v", c.PeerListen, err, l.Addr())
 	}
-	c.Congestion, c.PeerListener = "cubic", brokenListener{l}
+	c.Congestion = "cubic"
+	c.PeerListener = brokenListener{l}
 	err := c.Validate()
 	for _, want := range []string{`congestion: "cubic", want none with PeerListener`, "want a *net.TCPListener"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -125,7 +146,9 @@ func TestPeerListenerReplacesPeerAddress(t *testing.T) {
 // Client limits that pass validation must also be accepted by the client port, which opens only after the storage.
 func TestMaximumClientLimitsAreAcceptedByClientPort(t *testing.T) {
 	c := validConfig("d")
-	c.Client.KeysMax, c.Client.KeyBytesMax, c.Client.ValueBytesMax = keysLimit, keyBytesLimit, valueBytesLimit
+	c.Client.KeysMax = keysLimit
+	c.Client.KeyBytesMax = keyBytesLimit
+	c.Client.ValueBytesMax = valueBytesLimit
 	c = c.WithDefaults()
 	if err := c.Validate(); err != nil {
 		t.Fatal(err)
@@ -218,8 +241,10 @@ func TestDefaultDeadPeerTimeoutOutlastsALostSegment(t *testing.T) {
 
 func TestDurationsAreRoundedToTicks(t *testing.T) {
 	c := validConfig("d")
-	c.TickInterval, c.Heartbeat = 10*time.Millisecond, 44*time.Millisecond
-	c.ElectionMin, c.ElectionMax = 100*time.Millisecond, 255*time.Millisecond
+	c.TickInterval = 10 * time.Millisecond
+	c.Heartbeat = 44 * time.Millisecond
+	c.ElectionMin = 100 * time.Millisecond
+	c.ElectionMax = 255 * time.Millisecond
 	core := c.WithDefaults().core()
 	if core.HeartbeatTicks != 4 || core.ElectionTicksMin != 10 || core.ElectionTicksMax != 26 {
 		t.Errorf("got heartbeat %d, election timeout %d..%d ticks; want 4 and 10..26", core.HeartbeatTicks,
@@ -239,8 +264,10 @@ func TestLeaseIsLimitedByRoundedElectionTimeout(t *testing.T) {
 		{146 * time.Millisecond, 131 * time.Millisecond, false},
 	} {
 		config := validConfig("d")
-		config.Reads, config.Lease = ReadsLease, c.lease
-		config.TickInterval, config.ElectionMin = 10*time.Millisecond, c.electionMin
+		config.Reads = ReadsLease
+		config.Lease = c.lease
+		config.TickInterval = 10 * time.Millisecond
+		config.ElectionMin = c.electionMin
 		err := config.WithDefaults().Validate()
 		if (err == nil) != c.ok || err != nil && !strings.Contains(err.Error(), "130ms") {
 			t.Errorf("election_min %v, lease %v: got %v, want an error only for a lease above 130ms", c.electionMin, c.lease,

@@ -103,7 +103,8 @@ func TestStartRefusesNewerCustomStateWithoutWriting(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	state, incarnations := filepath.Join(storage.OwnMachineDir(dir), "STATE"), filepath.Join(dir, "INCARNATION")
+	state := filepath.Join(storage.OwnMachineDir(dir), "STATE")
+	incarnations := filepath.Join(dir, "INCARNATION")
 	if err := errors.Join(n.Stop(t.Context()), os.WriteFile(state, []byte("rmstate\x09"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
@@ -135,7 +136,9 @@ func TestStartReportsOpenMachineFailure(t *testing.T) {
 
 func TestCustomStateMachineRejectsConflictingSettings(t *testing.T) {
 	c := singleNodeConfig("data", true)
-	c.Machine, c.LogStorage, c.ClientListen = MachineMem, StorageMem, "127.0.0.1:7001"
+	c.Machine = MachineMem
+	c.LogStorage = StorageMem
+	c.ClientListen = "127.0.0.1:7001"
 	err := c.WithDefaults().Validate()
 	for _, want := range []string{
 		`machine: "mem", want none`, `log_storage: "mem", want pebble`, `client_listen: "127.0.0.1:7001", want none`,
@@ -149,7 +152,8 @@ func TestCustomStateMachineRejectsConflictingSettings(t *testing.T) {
 // A node that starts after the log was compacted receives the state as a snapshot.
 func TestCustomStateMachineReceivesSnapshot(t *testing.T) {
 	t.Parallel()
-	peers, listeners := map[raft.NodeID]Peer{}, map[raft.NodeID]net.Listener{}
+	peers := map[raft.NodeID]Peer{}
+	listeners := map[raft.NodeID]net.Listener{}
 	for id := raft.NodeID(1); id <= 3; id++ {
 		listeners[id] = listen(t)
 		peers[id] = Peer{Peer: listeners[id].Addr().String()}
@@ -157,7 +161,10 @@ func TestCustomStateMachineReceivesSnapshot(t *testing.T) {
 	states := map[raft.NodeID]*countMachine{}
 	start := func(id raft.NodeID) *replica.Replica {
 		c := singleNodeConfig(t.TempDir(), true)
-		c.Node, c.Peers, c.PeerListener, c.Raft.SnapshotKeepEntries = id, peers, listeners[id], replica.SnapshotKeepNone
+		c.Node = id
+		c.Peers = peers
+		c.PeerListener = listeners[id]
+		c.Raft.SnapshotKeepEntries = replica.SnapshotKeepNone
 		c.Raft.TailBytesMax = 1 << 10 // otherwise the leader would send the entries from memory
 		c.OpenMachine = func(dir string) (replica.Machine, error) {
 			states[id] = &countMachine{}
@@ -171,7 +178,8 @@ func TestCustomStateMachineReceivesSnapshot(t *testing.T) {
 		return n.Replica()
 	}
 	initialReplicas := []*replica.Replica{start(1), start(2)}
-	largeCommand, deadline := make([]byte, 1<<20), time.Now().Add(waitLimit)
+	largeCommand := make([]byte, 1<<20)
+	deadline := time.Now().Add(waitLimit)
 	for committed := 0; committed < 5; {
 		for _, r := range initialReplicas {
 			if _, err := r.ProposeWait(t.Context(), largeCommand); err == nil {

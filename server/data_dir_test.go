@@ -131,7 +131,8 @@ func TestDataDirWatchFailsOnlyAfterTwoConsecutiveMisses(t *testing.T) {
 
 func TestDataDirWatchAbandonsAHungCheck(t *testing.T) {
 	d := watchedDir(t, "data")
-	done, resume := make(chan struct{}), make(chan struct{})
+	done := make(chan struct{})
+	resume := make(chan struct{})
 	defer close(resume)
 	d.paths = d.paths[:1]
 	d.stat = func(string) (fs.FileInfo, error) {

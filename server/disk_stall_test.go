@@ -38,9 +38,13 @@ func (o *hangingOutput) Write(p []byte) (int, error) {
 func startWithFaults(t *testing.T, c Config, output *hangingOutput) *Node {
 	t.Helper()
 	addrs := c.Peers[c.Node]
-	c.Cluster, c.WALPrimeBytes, c.EnableFaults = "test", storage.WALPrimeOff, true
+	c.Cluster = "test"
+	c.WALPrimeBytes = storage.WALPrimeOff
+	c.EnableFaults = true
 	c.Sync = cmp.Or(c.Sync, storage.SyncNone)
-	c.PeerListen, c.ClientListen, c.AdminListen = addrs.Peer, addrs.Client, addrs.Admin
+	c.PeerListen = addrs.Peer
+	c.ClientListen = addrs.Client
+	c.AdminListen = addrs.Admin
 	c.ElectionMin, c.Client.RequestTimeout = time.Second, waitLimit // no request times out
 	c.Logger = slog.New(slog.NewTextHandler(output, nil))
 	n, err := Start(c)
@@ -85,7 +89,8 @@ func (s *historyRecorder) setOrGet(c *redis.Client, key, value string) bool {
 // The test fails if that takes waitLimit. That is also the request timeout, so a client fails the test if only the
 // timeout releases it. Package replica checks the time until the leadership transfer, in virtual time.
 func (s *historyRecorder) runUntilFailover(t *testing.T, nodes map[raft.NodeID]*Node, firstID raft.NodeID, key string) {
-	ticker, clients := time.NewTicker(2*time.Millisecond), map[raft.NodeID]*redis.Client{}
+	ticker := time.NewTicker(2 * time.Millisecond)
+	clients := map[raft.NodeID]*redis.Client{}
 	defer ticker.Stop()
 	for id, n := range nodes {
 		clients[id] = newRedisClient(t, n)
@@ -122,8 +127,10 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			peers, nodes := freshPeers(t, 1, 3), map[raft.NodeID]*Node{}
-			outputs, history := make([]hangingOutput, 4), &historyRecorder{startTime: time.Now()}
+			peers := freshPeers(t, 1, 3)
+			nodes := map[raft.NodeID]*Node{}
+			outputs := make([]hangingOutput, 4)
+			history := &historyRecorder{startTime: time.Now()}
 			for id := range peers {
 				c := Config{Node: id, DataDir: t.TempDir(), Peers: peers, Machine: test.stateMachine}
 				if test.rule.Path == "log/" {
@@ -201,7 +208,8 @@ func TestAbandonedBackupFreesItsSlot(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		r, _ := http.NewRequestWithContext(ctx, http.MethodPost, "/backup", strings.NewReader("{}"))
 		r.Header.Set("Content-Type", "application/json")
-		w, want := httptest.NewRecorder(), handlersReturned.Load()+1
+		w := httptest.NewRecorder()
+		want := handlersReturned.Load() + 1
 		go func() { handler(w, r); handlersReturned.Add(1) }()
 		poll.Until(t, "an operation hangs", func() bool { return n.watch.Oldest().Age() > 10*time.Millisecond })
 		cancel()

@@ -59,7 +59,8 @@ func ExampleStart() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 
-	listeners, peers := make([]net.Listener, 3), map[raft.NodeID]server.Peer{}
+	listeners := make([]net.Listener, 3)
+	peers := map[raft.NodeID]server.Peer{}
 	for i := range listeners {
 		if listeners[i], err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 			log.Fatal(err)

@@ -18,7 +18,8 @@ func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
 		return c.WithDefaults()
 	}
 	onAllInterfaces := func(c Config) Config {
-		c.ClientListen, c.AdminListen = "0.0.0.0:7001", "0.0.0.0:7201"
+		c.ClientListen = "0.0.0.0:7001"
+		c.AdminListen = "0.0.0.0:7201"
 		return c
 	}
 	withFaultInjection := onAllInterfaces(newConfig(TransportTLS, true))

@@ -75,7 +75,8 @@ func TestStartFailsWithoutPeersFile(t *testing.T) {
 	if err := os.Remove(filepath.Join(config.DataDir, "PEERS")); err != nil {
 		t.Fatal(err)
 	}
-	config.ClientListener, config.AdminListener = nil, nil
+	config.ClientListener = nil
+	config.AdminListener = nil
 	if _, err := Start(config); !IsStorage(err) || !errors.Is(err, storage.ErrCorrupt) ||
 		!strings.Contains(err.Error(), "no PEERS") {
 		t.Errorf("Start = %v, want ErrCorrupt for PEERS", err)

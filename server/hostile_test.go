@@ -212,7 +212,8 @@ func (p *writeLoad) stopAndWait() {
 
 // rate returns the acknowledged writes per second over the given duration.
 func (p *writeLoad) rate(duration time.Duration) float64 {
-	begin, ackedBefore := time.Now(), p.acked.Load()
+	begin := time.Now()
+	ackedBefore := p.acked.Load()
 	time.Sleep(duration)
 	return float64(p.acked.Load()-ackedBefore) / time.Since(begin).Seconds()
 }
@@ -283,7 +284,8 @@ func TestHostileVotesFromNonMember(t *testing.T) {
 		cluster := startLoadedCluster(t, transportName)
 		const nonMemberID raft.NodeID = 9
 		sender := cluster.nonMemberTransport(nonMemberID)
-		sent, rounds := 0, shortOrFull(300, 20_000)
+		sent := 0
+		rounds := shortOrFull(300, 20_000)
 		for range rounds {
 			for targetID := range cluster.peers {
 				for _, kind := range []raft.MessageKind{raft.MsgPreVote, raft.MsgVote, raft.MsgHeartbeat, raft.MsgAppend} {
@@ -331,7 +333,8 @@ func TestHostileRemovedMember(t *testing.T) {
 		for range shortOrFull(2, 8) {
 			senders = append(senders, cluster.nonMemberTransport(removedID))
 		}
-		begin, refusalsBefore := time.Now(), cluster.refusals(transport.RefusedRemoved)
+		begin := time.Now()
+		refusalsBefore := cluster.refusals(transport.RefusedRemoved)
 		done := func() bool { // connecting can be slow on a busy host
 			return cluster.refusals(transport.RefusedRemoved) > refusalsBefore || time.Since(begin) > 10*time.Second
 		}
@@ -362,7 +365,8 @@ func TestHostileIdleConnections(t *testing.T) {
 			_ = c.Close()
 		}
 	}()
-	dialCount, dialFailures := shortOrFull(300, 10_000), 0
+	dialCount := shortOrFull(300, 10_000)
+	dialFailures := 0
 	target := cluster.peers[cluster.leader.Status().Node].Peer
 	for i := range dialCount {
 		dialer := net.Dialer{Timeout: waitLimit}
@@ -407,7 +411,8 @@ func TestHostileClients(t *testing.T) {
 	// The short version measures briefly, while other packages' tests run. It therefore checks only that the cluster
 	// serves clients during and after the overload. The full version also checks the rates.
 	begin := time.Now()
-	recoveryLoad, recoveryRate := startLoad(t, address, 16, 1), 0.0
+	recoveryLoad := startLoad(t, address, 16, 1)
+	recoveryRate := 0.0
 	for minimum := shortOrFull(0.1, 0.9); recoveryRate < minimum*peakRate && time.Since(begin) < 2*waitLimit; {
 		recoveryRate = recoveryLoad.rate(100 * time.Millisecond)
 	}

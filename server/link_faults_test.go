@@ -12,7 +12,10 @@ import (
 
 // withTCPAndFaults selects the TCP transport, which supports link faults, and enables fault injection.
 func withTCPAndFaults(c *Config) {
-	c.Transport, c.PeerTransport, c.PeerListen, c.EnableFaults = TransportTCP, nil, "127.0.0.1:0", true
+	c.Transport = TransportTCP
+	c.PeerTransport = nil
+	c.PeerListen = "127.0.0.1:0"
+	c.EnableFaults = true
 }
 
 // linkRulesOf decodes the link fault rules from a reply of the admin port.
@@ -93,7 +96,8 @@ func TestLinkFaultsNeedFlagAndTransportSupport(t *testing.T) {
 			Direction: linkfaults.Both, Action: linkfaults.Cut, Lane: "append",
 		}}},
 	} {
-		c.Node, c.Peers = 1, map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:1"}}
+		c.Node = 1
+		c.Peers = map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:1"}}
 		if err := c.WithDefaults().Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: got %v, want an error containing %q", c.LinkFaults, err, want)
 		}

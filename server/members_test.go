@@ -37,7 +37,9 @@ func startTCPNode(t *testing.T, c Config) *Node {
 	c.ElectionMin, c.Heartbeat = 300*time.Millisecond, 30*time.Millisecond // tolerates a busy host
 	c.Client.RequestTimeout = waitLimit
 	addrs := c.Peers[c.Node]
-	c.PeerListen, c.ClientListen, c.AdminListen = addrs.Peer, addrs.Client, addrs.Admin
+	c.PeerListen = addrs.Peer
+	c.ClientListen = addrs.Client
+	c.AdminListen = addrs.Admin
 	var n *Node
 	var err error
 	// If another test forks, its child holds a copy of a closed listener until it calls exec.
@@ -389,7 +391,8 @@ func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 			peers := freshPeers(t, 1, 2)
 			start := func(id raft.NodeID, dir string) *Node {
 				c := Config{Node: id, DataDir: dir, Peers: map[raft.NodeID]Peer{id: peers[id]}, Join: id > 1, Machine: stateMachine}
-				c.Raft.SnapshotKeepEntries, c.Raft.TailEntriesMax = -1, 4
+				c.Raft.SnapshotKeepEntries = -1
+				c.Raft.TailEntriesMax = 4
 				return startTCPNode(t, c)
 			}
 			dirs := []string{t.TempDir(), t.TempDir()}
@@ -434,7 +437,8 @@ func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 func TestWipedNodeIsRefused(t *testing.T) {
 	nodes, peers := startTCPCluster(t, 3)
 	_, follower := leaderOf(nodes)
-	id, config := follower.config.Node, follower.Config()
+	id := follower.config.Node
+	config := follower.Config()
 	poll.Until(t, "all peers have recorded the follower's disk", func() bool {
 		for peerID, n := range nodes {
 			text, err := os.ReadFile(filepath.Join(n.Config().DataDir, "PEERS"))

@@ -54,8 +54,10 @@ func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 	}
 	n := &Node{config: Config{Node: 1, Transport: TransportTCP, Logger: slog.New(slog.DiscardHandler)}}
 	n.settingsCheck = newSettingsCheck(n.config, storage.Cluster{})
-	self, second := member(1, "127.0.0.1:1"), member(2, "127.0.0.1:2")
-	third, fourth := member(3, "127.0.0.1:3"), member(4, "h:4")
+	self := member(1, "127.0.0.1:1")
+	second := member(2, "127.0.0.1:2")
+	third := member(3, "127.0.0.1:3")
+	fourth := member(4, "h:4")
 	peers, removedUpTo := n.transportPeers(&raft.Status{
 		Committed:     raft.Configuration{Members: []raft.Member{self, second}, LastID: 2},
 		Configuration: raft.Configuration{Members: []raft.Member{self, third, fourth}, LastID: 4},

@@ -31,8 +31,10 @@ const waitLimit = time.Minute
 // long, so that the leader is stable on a busy host. Tests that need a failover pass fastElections.
 func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*Node {
 	t.Helper()
-	network, links := transportmem.NewNetwork(), map[raft.NodeID]*transportmem.Transport{}
-	peers, clients := map[raft.NodeID]Peer{}, map[raft.NodeID]net.Listener{}
+	network := transportmem.NewNetwork()
+	links := map[raft.NodeID]*transportmem.Transport{}
+	peers := map[raft.NodeID]Peer{}
+	clients := map[raft.NodeID]net.Listener{}
 	for id := raft.NodeID(1); id <= raft.NodeID(n); id++ {
 		clients[id] = listen(t)
 		peers[id] = Peer{Peer: fmt.Sprintf("127.0.0.1:%d", id), Client: clients[id].Addr().String()}
@@ -50,7 +52,8 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 		}
 		c.Client.RequestTimeout = waitLimit
 		if n == 1 { // a single node cannot lose an election, so short timeouts are safe
-			c.Heartbeat, c.ElectionMin = 10*time.Millisecond, 20*time.Millisecond
+			c.Heartbeat = 10 * time.Millisecond
+			c.ElectionMin = 20 * time.Millisecond
 		}
 		links[id] = link
 		if change != nil {
@@ -168,9 +171,13 @@ func (c *conn) expect(want ...string) {
 }
 
 func TestCommands(t *testing.T) {
-	nodes := startCluster(t, 1, func(c *Config) { c.Client.ValueBytesMax, c.Client.KeyBytesMax = 1000, 20 })
+	nodes := startCluster(t, 1, func(c *Config) {
+		c.Client.ValueBytesMax = 1000
+		c.Client.KeyBytesMax = 20
+	})
 	c := dial(t, nodes[1].ClientAddr())
-	longValue, longKey := strings.Repeat("v", 1001), strings.Repeat("k", 21)
+	longValue := strings.Repeat("v", 1001)
+	longKey := strings.Repeat("k", 21)
 	for _, row := range []struct{ command, want string }{
 		{"PING", "+PONG"}, {"ping hi", "$2|hi"}, {"ECHO x", "$1|x"}, {"SELECT 0", "+OK"},
 		{"SELECT 1", "-ERR SELECT is not allowed in cluster mode"},
@@ -226,7 +233,8 @@ func TestPipelineKeepsOrder(t *testing.T) {
 		_ = w.Flush()
 	}()
 	for i := range n {
-		value, ping := fmt.Sprint(i), fmt.Sprintf("p%d", i)
+		value := fmt.Sprint(i)
+		ping := fmt.Sprintf("p%d", i)
 		want = append(want, "+OK", fmt.Sprintf("$%d", len(ping)), ping, fmt.Sprintf("$%d", len(value)), value,
 			fmt.Sprintf(":%d", i+1))
 	}
@@ -279,7 +287,8 @@ func checkRoleReplies(t *testing.T, leader, follower *Node) {
 	t.Helper()
 	ctx := context.Background()
 	newClient := func(n *Node) *redis.Client { return redis.NewClient(&redis.Options{Addr: n.ClientAddr()}) }
-	leaderClient, followerClient := newClient(leader), newClient(follower)
+	leaderClient := newClient(leader)
+	followerClient := newClient(follower)
 	defer func() { _, _ = leaderClient.Close(), followerClient.Close() }()
 	if role, err := leaderClient.Do(ctx, "ROLE").Slice(); err != nil || role[0] != "master" || len(role[2].([]any)) != 2 {
 		t.Errorf("ROLE of the leader: got %v, %v", role, err)

@@ -20,7 +20,8 @@ func (brokenListener) Accept() (net.Conn, error) { return nil, errBroken }
 func TestListenerFailureAtStartupStopsTheNode(t *testing.T) {
 	for _, brokenPort := range []string{"client", "admin"} {
 		for range 20 { // the outcome depends on goroutine scheduling
-			client, admin := listen(t), listen(t)
+			client := listen(t)
+			admin := listen(t)
 			c := Config{
 				Cluster: "test", Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
 				LogStorage: StorageMem, ClientListener: client, AdminListener: admin,

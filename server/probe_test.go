@@ -23,7 +23,8 @@ func TestNodeWatchesPortsOnlyWithDisconnectHints(t *testing.T) {
 	for hints, want := range map[bool]int32{false: 0, true: 1} {
 		var calls atomic.Int32
 		startCluster(t, 1, func(c *Config) {
-			c.Raft.DisconnectHints, c.PeerTransport = hints, watchCounter{c.PeerTransport, &calls}
+			c.Raft.DisconnectHints = hints
+			c.PeerTransport = watchCounter{c.PeerTransport, &calls}
 		})
 		if got := calls.Load(); got != want {
 			t.Errorf("disconnect_hints %v: got %d calls of WatchPorts, want %d", hints, got, want)

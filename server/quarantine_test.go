@@ -36,7 +36,8 @@ func TestIdleNodeDoesNotPollTransportMetrics(t *testing.T) {
 			t.Fatalf("got a transport of type %T, want the in-memory transport", c.PeerTransport)
 		}
 		counting := &countingTransport{Transport: link}
-		transports, c.PeerTransport = append(transports, counting), counting
+		transports = append(transports, counting)
+		c.PeerTransport = counting
 	})
 	initialMetricsCalls := make(map[*countingTransport]int64) // startCluster's readiness check called Metrics
 	for _, c := range transports {

@@ -105,7 +105,8 @@ func TestNodeKeepsDataAfterPeerListIsExtended(t *testing.T) {
 
 func TestNotReadyReasonReportsInvalidCertificate(t *testing.T) {
 	n := startCluster(t, 3, func(*Config) {})[1]
-	s, issueTime := n.replica.Status(), time.Now()
+	s := n.replica.Status()
+	issueTime := time.Now()
 	status := Status{Identity: &identity.Status{NotBefore: issueTime, NotAfter: issueTime.Add(time.Hour)}}
 	for age, want := range map[time.Duration]string{-time.Minute: "not valid before", 2 * time.Hour: "expired at"} {
 		if got := n.notReady(&s, &status, issueTime.Add(age)); !strings.Contains(got, want) {
@@ -144,7 +145,10 @@ func TestNullStateMachineRefusesDirectoryWithKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		c = n.config
-		c.Machine, c.ClientListener, c.AdminListener, c.known = MachineNull, nil, nil, nil
+		c.Machine = MachineNull
+		c.ClientListener = nil
+		c.AdminListener = nil
+		c.known = nil
 		n, err := Start(c)
 		if isConfigErr := errors.As(err, new(ConfigError)); isConfigErr != (stateMachine != MachineNull) {
 			t.Errorf("null state machine after %s: got %v, want a ConfigError only if the state machine changed", stateMachine,

@@ -70,7 +70,8 @@ func (c *conn) bulk() string {
 func TestFollowerReads(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	leader, follower := leaderOf(nodes)
-	w, r := dial(t, leader.ClientAddr()), dial(t, follower.ClientAddr())
+	w := dial(t, leader.ClientAddr())
+	r := dial(t, follower.ClientAddr())
 	r.sendLines("READONLY")
 	r.expect("+OK")
 	for i := range 50 {

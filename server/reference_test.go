@@ -76,7 +76,8 @@ func documentedSettings(t *testing.T) (parsedSettings []setting) {
 				continue
 			}
 			key, _, _ := strings.Cut(reflect.StructTag(strings.Trim(f.Tag.Value, "`")).Get("yaml"), ",")
-			field, goType := f.Names[0].Name, types.ExprString(f.Type)
+			field := f.Names[0].Name
+			goType := types.ExprString(f.Type)
 			if key == "-" || structs[goType] != nil {
 				continue
 			}

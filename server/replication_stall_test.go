@@ -22,7 +22,8 @@ func TestLeaderWithoutProgressIsNotReady(t *testing.T) {
 	nodes := startCluster(t, 2, func(c *Config) {
 		c.PeerTransport = &appendDropper{c.PeerTransport, &blockedID}
 		c.Logger = slog.New(slog.NewTextHandler(&log, nil))
-		c.ElectionMin, c.ElectionMax = 2*time.Second, 3*time.Second
+		c.ElectionMin = 2 * time.Second
+		c.ElectionMax = 3 * time.Second
 	})
 	leader, follower := leaderOf(nodes)
 	blockedID.Store(uint64(follower.config.Node))
@@ -57,7 +58,8 @@ func TestLeaderWithBrokenLanesLetsAnotherNodeLead(t *testing.T) {
 	var broken [4]atomic.Bool
 	nodes := startCluster(t, 3, func(c *Config) {
 		c.PeerTransport = brokenLanes{c.PeerTransport, &broken[c.Node]}
-		c.ElectionMin, c.ElectionMax = 2*time.Second, 3*time.Second
+		c.ElectionMin = 2 * time.Second
+		c.ElectionMax = 3 * time.Second
 	})
 	first, _ := leaderOf(nodes)
 	broken[first.config.Node].Store(true)
@@ -96,21 +98,28 @@ func TestReplicationWatch(t *testing.T) {
 			s.CommitIndex++
 		}},
 		"stopped follower": {step: func(s *raft.Status, p *raft.PeerStatus) {
-			s.LastIndex, s.CommitIndex, p.Active = 9, 9, false
+			s.LastIndex = 9
+			s.CommitIndex = 9
+			p.Active = false
 		}},
 		"slow snapshot": {step: func(s *raft.Status, p *raft.PeerStatus) {
-			s.LastIndex, s.CommitIndex, p.State = 9, 9, "snapshot"
+			s.LastIndex = 9
+			s.CommitIndex = 9
+			p.State = "snapshot"
 			p.SnapshotBytes++
 		}},
 		"stalled snapshot": {warnings: 1, step: func(s *raft.Status, p *raft.PeerStatus) {
-			s.LastIndex, s.CommitIndex, p.State = 9, 9, "snapshot"
+			s.LastIndex = 9
+			s.CommitIndex = 9
+			p.State = "snapshot"
 		}},
 		"not the leader": {step: func(s *raft.Status, _ *raft.PeerStatus) { *s = raft.Status{LastIndex: 9} }},
 	} {
 		peers := []raft.PeerStatus{{ID: 2, Active: true}}
 		s := raft.Status{Role: raft.Leader, Peers: peers, Configuration: raft.NewConfiguration(1, 2)}
 		var watch replicationWatch
-		commitStalled, warnings := false, 0
+		commitStalled := false
+		warnings := 0
 		for i := range 2 * snapshotChecks {
 			if i%replicationChecks == 0 {
 				c.step(&s, &peers[0])

@@ -20,7 +20,8 @@ import (
 func stoppedNodeConfig(t *testing.T, logStorage, stateMachine string) Config {
 	t.Helper()
 	c := singleNodeConfig(t.TempDir(), false)
-	c.LogStorage, c.Machine = logStorage, stateMachine
+	c.LogStorage = logStorage
+	c.Machine = stateMachine
 	n := startSingleLeader(t, c)
 	mustSetKey(t, "k", "v", n)
 	if err := errors.Join(n.replica.Compact(t.Context()), n.Abort()); err != nil {
@@ -110,7 +111,8 @@ func TestRestoreWithLogOnSeparateDisk(t *testing.T) {
 	t.Parallel()
 	options := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, stoppedNodeConfig(t, "", "")))}
 	for _, logStorage := range []string{StoragePebble, StorageSegments} {
-		c, logDisk := singleNodeConfig(t.TempDir(), false), t.TempDir()
+		c := singleNodeConfig(t.TempDir(), false)
+		logDisk := t.TempDir()
 		c.LogStorage = logStorage
 		err := errors.Join(os.Symlink(logDisk, storage.LogDir(c.DataDir)),
 			os.Mkdir(filepath.Join(logDisk, "lost+found"), 0o700))
@@ -160,7 +162,8 @@ func TestRestoreFromNodeStoppedDuringSnapshotInstall(t *testing.T) {
 		must(err)
 		command := kv.AppendSet(nil, []byte("k"), []byte("new"), 0)
 		setEntry := raft.Entry{Term: state.Last.Term, Kind: raft.EntryCommand, Data: command}
-		leaderState, span := kv.NewMem(), raft.Span{Entries: slices.Repeat([]raft.Entry{setEntry}, 50)}
+		leaderState := kv.NewMem()
+		span := raft.Span{Entries: slices.Repeat([]raft.Entry{setEntry}, 50)}
 		must(leaderState.Apply(span, nil))
 		view, err := leaderState.Snapshot()
 		must(err)

@@ -88,7 +88,9 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 		t.Run(log, func(t *testing.T) {
 			t.Parallel()
 			c := singleNodeConfig(t.TempDir(), false)
-			c.LogStorage, c.Machine, c.Raft.SnapshotKeepEntries = log, stateMachine, -1
+			c.LogStorage = log
+			c.Machine = stateMachine
+			c.Raft.SnapshotKeepEntries = -1
 			oldNode := startSingleLeader(t, c)
 			mustSetKey(t, "compacted", "1", oldNode)
 			if err := oldNode.replica.Compact(t.Context()); err != nil {
@@ -98,14 +100,16 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 			_ = oldNode.Abort()
 			var commitIndex raft.Index
 			editLog(t, c, func(s raft.LogState) (raft.HardState, raft.Span) {
-				commitIndex, s.HardState.Commit = s.Last.Index, s.Last.Index
+				commitIndex = s.Last.Index
+				s.HardState.Commit = s.Last.Index
 				setCommand := kv.AppendSet(nil, []byte("in doubt"), []byte("3"), 0)
 				return s.HardState, raft.Span{
 					Prev: s.Last, Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryCommand, Data: setCommand}},
 				}
 			})
 			// The log is on a separate disk.
-			link, disk := storage.LogDir(c.DataDir), filepath.Join(t.TempDir(), "log")
+			link := storage.LogDir(c.DataDir)
+			disk := filepath.Join(t.TempDir(), "log")
 			if err := errors.Join(os.Rename(link, disk), os.Symlink(disk, link)); err != nil {
 				t.Fatal(err)
 			}
@@ -207,7 +211,8 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 			openSessions(oldNode)
 			for i := range 3 { // restore the same backup twice, then a backup taken from the second restored cluster
 				c := singleNodeConfig(t.TempDir(), false)
-				c.LogStorage, c.Machine = log, stateMachine
+				c.LogStorage = log
+				c.Machine = stateMachine
 				n, _ := restoreSingle(t, c, RestoreOptions{From: backupPath, Token: fmt.Sprint(i)})
 				if i == 1 {
 					backupPath = backUpToFile(t, n)
@@ -238,15 +243,16 @@ func TestRestoreSkipsIndexesOnlyForKnownStateMachines(t *testing.T) {
 	type wrapper struct{ *statemachine.Machine }
 	options := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), true))),
 		Token: "token"}
-	knownTypeConfig, unknownTypeConfig := singleNodeConfig(t.TempDir(), true), singleNodeConfig(t.TempDir(), true)
+	knownTypeConfig := singleNodeConfig(t.TempDir(), true)
+	unknownTypeConfig := singleNodeConfig(t.TempDir(), true)
 	unknownTypeConfig.OpenMachine = func(dir string) (replica.Machine, error) {
 		m, err := statemachine.Open(dir, &countMachine{})
 		return wrapper{m}, err
 	}
 	knownTypeNode, r := restoreSingle(t, knownTypeConfig, options)
 	unknownTypeNode, _ := restoreSingle(t, unknownTypeConfig, options)
-	knownTypeGap, unknownTypeGap := knownTypeNode.Status().Raft.LastIndex-r.Last.Index,
-		unknownTypeNode.Status().Raft.LastIndex-r.Last.Index
+	knownTypeGap := knownTypeNode.Status().Raft.LastIndex - r.Last.Index
+	unknownTypeGap := unknownTypeNode.Status().Raft.LastIndex - r.Last.Index
 	if knownTypeGap < 1<<36 || unknownTypeGap > 10 || knownTypeNode.ClusterID() == unknownTypeNode.ClusterID() {
 		t.Errorf("known, unknown type: got index gaps %d, %d and cluster IDs %v, %v; want >= 2^36, <= 10 and distinct IDs",
 			knownTypeGap, unknownTypeGap,
@@ -269,8 +275,8 @@ func TestRestoreComparesCustomStateMachineKinds(t *testing.T) {
 		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &namedCounter{kind: kind}) }
 		return c
 	}
-	options, dir := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, configWithKind(t.TempDir(), "a")))},
-		t.TempDir()
+	options := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, configWithKind(t.TempDir(), "a")))}
+	dir := t.TempDir()
 	if _, err := Restore(t.Context(), configWithKind(dir, "b"), options); !IsConfig(err) {
 		t.Errorf("restore with another kind of state machine: got %v, want a configuration error", err)
 	}
@@ -360,7 +366,8 @@ func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 		t.Errorf("canceled restore: got %v and the files %v (ReadDir error %v), want Canceled and no files", err, leftovers,
 			readErr)
 	}
-	c.DataDir, c.AdoptCopiedFolder = crashedDir, true
+	c.DataDir = crashedDir
+	c.AdoptCopiedFolder = true
 	checkStartFails(t, c, "interrupted")
 }
 
@@ -386,8 +393,10 @@ func TestRestoredDirectoryRequiresSameStateMachine(t *testing.T) {
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: backupPath}); err != nil {
 		t.Fatal(err)
 	}
-	nullConfig, inMemoryConfig := c, c
-	nullConfig.Machine, inMemoryConfig.LogStorage = MachineNull, StorageMem
+	nullConfig := c
+	inMemoryConfig := c
+	nullConfig.Machine = MachineNull
+	inMemoryConfig.LogStorage = StorageMem
 	checkStartFails(t, nullConfig, "restored with machine mem")
 	checkStartFails(t, singleNodeConfig(c.DataDir, true), "restored with machine mem")
 	checkStartFails(t, inMemoryConfig, "would ignore the restored data")

@@ -66,7 +66,8 @@ func awaitIncarnation(t *testing.T, nodes map[raft.NodeID]*Node, id raft.NodeID,
 func TestRolledBackNodeIsRefused(t *testing.T) {
 	nodes, peers := startTCPCluster(t, 3)
 	_, follower := leaderOf(nodes)
-	id, config := follower.config.Node, follower.Config()
+	id := follower.config.Node
+	config := follower.Config()
 	awaitIncarnation(t, nodes, id, 1)
 	stop := func(n *Node) {
 		t.Helper()
@@ -88,7 +89,8 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	}
 
 	restoredConfig := config
-	restoredConfig.ClientListener, restoredConfig.AdminListener = nil, nil
+	restoredConfig.ClientListener = nil
+	restoredConfig.AdminListener = nil
 	if _, err := Start(restoredConfig); !IsConfig(err) || !errors.Is(err, storage.ErrCopied) ||
 		!strings.Contains(err.Error(), "--adopt-copied-dir") || !strings.Contains(err.Error(), "with a new ID") {
 		t.Fatalf("Start on a copied directory: got %v, want ErrCopied with advice to adopt the directory or use a new ID",

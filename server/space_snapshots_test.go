@@ -158,9 +158,12 @@ func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
 	disks := map[raft.NodeID]*fakeDisk{1: {}, 2: {}, 3: {}}
 	nodes := startCluster(t, 3, func(c *Config) {
 		disks[c.Node].free.Store(8 << 20)
-		c.DiskReserve, c.measureSpace = 1<<20, disks[c.Node].measure
-		c.LogStorage, c.Machine = StoragePebble, MachinePebble
-		c.Raft.SnapshotKeepEntries, c.Raft.TailBytesMax = -1, 64<<10
+		c.DiskReserve = 1 << 20
+		c.measureSpace = disks[c.Node].measure
+		c.LogStorage = StoragePebble
+		c.Machine = MachinePebble
+		c.Raft.SnapshotKeepEntries = -1
+		c.Raft.TailBytesMax = 64 << 10
 	})
 	leader, follower := leaderOf(nodes)
 	freeBytes := &disks[follower.config.Node].free

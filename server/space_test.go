@@ -26,7 +26,10 @@ func (f *fakeDisk) measure(string) (storage.Space, error) {
 func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 	var f fakeDisk
 	f.free.Store(2 << 20)
-	nodes := startCluster(t, 3, func(c *Config) { c.DiskReserve, c.measureSpace = 1<<20, f.measure })
+	nodes := startCluster(t, 3, func(c *Config) {
+		c.DiskReserve = 1 << 20
+		c.measureSpace = f.measure
+	})
 	leader, _ := leaderOf(nodes)
 	c := dial(t, leader.ClientAddr())
 	c.sendLines("SET k before")
@@ -187,7 +190,8 @@ func TestDiskConfigIsChecked(t *testing.T) {
 		t.Fatalf("default configuration: got the disk reserve %v and the error %v, want DefaultDiskReserve and no error",
 			c.DiskReserve, c.Validate())
 	}
-	c.DiskReserve, c.LogBytesMax = 1000, -2
+	c.DiskReserve = 1000
+	c.LogBytesMax = -2
 	err := c.Validate()
 	for _, want := range []string{
 		"disk_reserve: 1000, want at least 1MiB, or off", "log_bytes_max: -2, want more than 0, or off",

@@ -118,10 +118,13 @@ func bootstrappedDir(configure func(*Config)) func(*testing.T, Config) {
 func formerMemberDir(peers map[raft.NodeID]Peer, asLeader bool) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) {
 		c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]}
-		n, otherNode := startTCPNode(t, c), startTCPNode(t, Config{Node: 2, DataDir: t.TempDir(), Peers: c.Peers})
-		transferSource, transferTarget := n, otherNode
+		n := startTCPNode(t, c)
+		otherNode := startTCPNode(t, Config{Node: 2, DataDir: t.TempDir(), Peers: c.Peers})
+		transferSource := n
+		transferTarget := otherNode
 		if asLeader {
-			transferSource, transferTarget = otherNode, n
+			transferSource = otherNode
+			transferTarget = n
 		}
 		poll.Until(t, "node 1 has the intended role and a cluster ID", func() bool {
 			if transferSource.isLeader() {
@@ -172,7 +175,9 @@ func TestFailedFirstStartDoesNotPersistBootstrapMode(t *testing.T) {
 	for name, causeFailure := range failures {
 		for _, join := range []bool{true, false} {
 			c := Config{Cluster: "test", Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Join: !join}
-			c.Sync, c.Machine, c.WALPrimeBytes = storage.SyncNone, MachineMem, storage.WALPrimeOff
+			c.Sync = storage.SyncNone
+			c.Machine = MachineMem
+			c.WALPrimeBytes = storage.WALPrimeOff
 			failingConfig := c
 			causeFailure(&failingConfig)
 			if n, err := Start(failingConfig); err == nil {
@@ -180,7 +185,8 @@ func TestFailedFirstStartDoesNotPersistBootstrapMode(t *testing.T) {
 			}
 			c.Join = join
 			n := startTCPNode(t, c)
-			isWaiting, initialVoters := n.replica.Status().Configuration.IsZero(), n.settingsCheck.now().Founders
+			isWaiting := n.replica.Status().Configuration.IsZero()
+			initialVoters := n.settingsCheck.now().Founders
 			if isWaiting != join || (initialVoters == 0) != join {
 				t.Errorf("%s, then Join=%v: got waiting=%v, initial voters %x; want waiting without voters only with Join",
 					name, join, isWaiting, initialVoters)
@@ -210,7 +216,8 @@ func (row startCase) run(t *testing.T, c Config) {
 	c.Logger = slog.New(slog.NewTextHandler(&logOutput, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	row.configure(&c)
 	if row.err != nil {
-		c.Cluster, c.PeerListen = "test", c.Peers[c.Node].Peer
+		c.Cluster = "test"
+		c.PeerListen = c.Peers[c.Node].Peer
 		if n, err := Start(c); !errors.Is(err, row.err) {
 			t.Errorf("Start = %v, %v; want %v", n, err, row.err)
 		}

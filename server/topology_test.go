@@ -38,7 +38,8 @@ func TestTopologyRepliesOmitDeadLeader(t *testing.T) {
 			return !strings.Contains(fmt.Sprint(ranges), deadID)
 		})
 		poll.Until(t, "CLUSTER SHARDS and CLUSTER NODES report one leader and one failed node", func() bool {
-			shards, text := fmt.Sprint(queryInline(t, c, "CLUSTER SHARDS")), fmt.Sprint(queryInline(t, c, "CLUSTER NODES"))
+			shards := fmt.Sprint(queryInline(t, c, "CLUSTER SHARDS"))
+			text := fmt.Sprint(queryInline(t, c, "CLUSTER NODES"))
 			return strings.Count(shards, "role master") == 1 && strings.Count(shards, "health failed") == 1 &&
 				strings.Count(text, "master") == 1 && strings.Count(text, "slave,fail") == 1
 		})

@@ -144,7 +144,8 @@ func TestClusterRecordPersistsAcrossClaims(t *testing.T) {
 }
 
 func TestDiskIDIsUniqueAndStable(t *testing.T) {
-	o, otherOptions := testOptions(t.TempDir()), testOptions(t.TempDir())
+	o := testOptions(t.TempDir())
+	otherOptions := testOptions(t.TempDir())
 	c := mustClaim(t, o)
 	diskID := c.Disk()
 	if diskID == 0 || diskID == mustClaim(t, otherOptions).Disk() {
@@ -199,7 +200,8 @@ func TestClaimUpgradesDirectoriesInOlderFormats(t *testing.T) {
 }
 
 func TestRefusedClaimChangesNothing(t *testing.T) {
-	otherCluster, otherNode := func(o *Options) { o.Cluster = "prod" }, func(o *Options) { o.Node = 4 }
+	otherCluster := func(o *Options) { o.Cluster = "prod" }
+	otherNode := func(o *Options) { o.Node = 4 }
 	keepOptions := func(*Options) {}
 	cases := []struct {
 		name          string

@@ -88,7 +88,8 @@ func TestCopiedDirectoryIsRefused(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			parent := t.TempDir()
-			srcDir, dstDir := filepath.Join(parent, "from"), filepath.Join(parent, "to")
+			srcDir := filepath.Join(parent, "from")
+			dstDir := filepath.Join(parent, "to")
 			first := mustClaim(t, testOptions(srcDir))
 			requireStableInodes(t, srcDir)
 			first.Close()
@@ -115,7 +116,8 @@ func TestCopiedDirectoryIsRefused(t *testing.T) {
 // The test overwrites the files with a backup, as cp does. The directory and the IDENTITY file keep their inodes. The
 // INCARNATION file is replaced at each start, so the inode number recorded in its backup no longer matches.
 func TestDirectoryRestoredInPlaceIsRefused(t *testing.T) {
-	dir, backup := t.TempDir(), t.TempDir()
+	dir := t.TempDir()
+	backup := t.TempDir()
 	mustClaim(t, testOptions(dir)).Close()
 	requireStableInodes(t, dir)
 	copyDir(t, dir, backup)
@@ -130,7 +132,8 @@ func TestDirectoryRestoredInPlaceIsRefused(t *testing.T) {
 
 // With AdoptCopied, a node accepts (adopts) a copied directory. Later claims succeed without the option.
 func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
-	srcDir, dstDir := t.TempDir(), filepath.Join(t.TempDir(), "to")
+	srcDir := t.TempDir()
+	dstDir := filepath.Join(t.TempDir(), "to")
 	originalClaim := mustClaim(t, testOptions(srcDir))
 	requireStableInodes(t, srcDir)
 	originalClaim.Close()

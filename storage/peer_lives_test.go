@@ -297,7 +297,8 @@ func TestAdmitOfKnownPeerDoesNoIO(t *testing.T) {
 
 // After one failed write of PEERS, every Admit returns that error, even if the next write would succeed.
 func TestPeersWriteErrorIsSticky(t *testing.T) {
-	first, next := firstIncarnation(20), firstIncarnation(20).next()
+	first := firstIncarnation(20)
+	next := firstIncarnation(20).next()
 	forkedIncarnation := Life{Disk: 20, Incarnation: 1, Nonce: 5}
 	for name, incarnation := range map[string]Life{"new incarnation": next, "forked incarnation": forkedIncarnation} {
 		t.Run(name, func(t *testing.T) {

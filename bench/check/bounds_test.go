@@ -114,11 +114,17 @@ func TestSameLogsComparesNodeLogsAndStates(t *testing.T) {
 		"equal":             {nil, VerdictOK},
 		"different entries": {func(n *NodeLog) { n.Chain = "d" }, VerdictViolation},
 		"different state":   {func(n *NodeLog) { n.State = "t" }, VerdictViolation},
-		"different range":   {func(n *NodeLog) { n.Upto, n.Chain = 9, "d" }, VerdictUnknown},
-		"different index":   {func(n *NodeLog) { n.StateIndex, n.State = 9, "t" }, VerdictUnknown},
-		"different run":     {func(n *NodeLog) { n.Run = "run 2" }, VerdictUnknown},
-		"the same node":     {func(n *NodeLog) { n.Node = 1 }, VerdictUnknown},
-		"a larger cluster":  {func(n *NodeLog) { n.Nodes = 3 }, VerdictOK}, // the first log defines the cluster size
+		"different range": {func(n *NodeLog) {
+			n.Upto = 9
+			n.Chain = "d"
+		}, VerdictUnknown},
+		"different index": {func(n *NodeLog) {
+			n.StateIndex = 9
+			n.State = "t"
+		}, VerdictUnknown},
+		"different run":    {func(n *NodeLog) { n.Run = "run 2" }, VerdictUnknown},
+		"the same node":    {func(n *NodeLog) { n.Node = 1 }, VerdictUnknown},
+		"a larger cluster": {func(n *NodeLog) { n.Nodes = 3 }, VerdictOK}, // the first log defines the cluster size
 	} {
 		got := SameLogs([]NodeLog{nodeLog(1, nil), nodeLog(2, c.change)})
 		if got.Verdict != c.want || (c.want == VerdictOK) != (len(got.Examples) == 0) {

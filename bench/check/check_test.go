@@ -173,7 +173,9 @@ func TestAllWritesToUniqueKeysAreCheckable(t *testing.T) {
 		op := set(fmt.Sprint(i), 10*i, 10*i+25, loadgen.OK)
 		op.Key = fmt.Sprint("k", i)
 		read := finalRead(op.Value)
-		read.Key, read.Sent, read.Done = op.Key, 2000, 2001
+		read.Key = op.Key
+		read.Sent = 2000
+		read.Done = 2001
 		ops = append(ops, op, read)
 	}
 	if got := LostWrites(&History{Ops: ops}); got.Acked != 100 || got.Checkable != 100 || got.Lost != 0 {
@@ -289,7 +291,8 @@ func TestOptimizedCheckMatchesFullSearch(t *testing.T) {
 	for round := range 3000 {
 		ops := simulateRegister(random, 2+random.IntN(20))
 		for range random.IntN(3) {
-			i, j := random.IntN(len(ops)), random.IntN(len(ops))
+			i := random.IntN(len(ops))
+			j := random.IntN(len(ops))
 			if ops[i].Kind == loadgen.Get {
 				ops[i].Value = ops[j].Value
 			}
@@ -340,7 +343,8 @@ func TestTimeoutOrIncompleteHistoryGivesUnknown(t *testing.T) {
 func TestFromTrace(t *testing.T) {
 	opts := loadgen.Options{}.WithDefaults()
 	w := opts.Workload
-	trace, finalReads := loadgen.NewTrace(opts.Seed, 0), loadgen.NewTrace(opts.Seed, 0)
+	trace := loadgen.NewTrace(opts.Seed, 0)
+	finalReads := loadgen.NewTrace(opts.Seed, 0)
 	valueID := func(seq uint64) string { return loadgen.FormatValueID(loadgen.RunID(opts.Seed), seq) }
 	record := func(target *loadgen.Trace, kind loadgen.OpKind, seq, key uint64, value string, outcome loadgen.Outcome) {
 		op := &loadgen.Op{Seq: seq, Kind: kind, Key: []byte(w.Key(key)), Sent: 1, Done: 2, Outcome: outcome}

@@ -28,7 +28,8 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 	var steps []step
 	for i := range n {
 		op := &ops[i]
-		sent, latency := time.Duration(random.IntN(10*n)), time.Duration(1+random.IntN(40))
+		sent := time.Duration(random.IntN(10 * n))
+		latency := time.Duration(1 + random.IntN(40))
 		*op = Op{
 			Seq: uint64(i), Kind: kinds[random.IntN(len(kinds))], Key: "k", Sent: sent, Done: sent + latency,
 		}
@@ -56,7 +57,8 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 	ops[n] = Op{Seq: uint64(n), Key: "k", Final: true, Sent: end, Done: end + 1}
 	steps = append(steps, step{end, &ops[n]})
 	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
-	value, number := "", int64(0)
+	value := ""
+	number := int64(0)
 	for _, s := range steps {
 		applyOp(s.op, random.IntN(2) == 0, &value, &number)
 	}
@@ -99,7 +101,8 @@ func workloadMixes() map[string][]loadgen.OpKind {
 func TestCorrectCASAndCountersPass(t *testing.T) {
 	for name, kinds := range workloadMixes() {
 		random := rand.New(rand.NewPCG(3, 3))
-		swaps, mismatches := 0, 0
+		swaps := 0
+		mismatches := 0
 		for round := range 300 {
 			h := &History{Ops: simulateMixed(random, 2+random.IntN(120), kinds...)}
 			if report := LostWrites(h); report.Verdict() != VerdictOK {
@@ -200,7 +203,8 @@ func isCounterOps(ops []Op) bool {
 
 // corruptReply changes the reply of one random operation, which may make the history non-linearizable.
 func corruptReply(random *rand.Rand, ops []Op) {
-	op, otherOp := &ops[random.IntN(len(ops))], &ops[random.IntN(len(ops))]
+	op := &ops[random.IntN(len(ops))]
+	otherOp := &ops[random.IntN(len(ops))]
 	switch {
 	case op.Outcome != loadgen.OK:
 	case op.Kind == loadgen.Get:

@@ -78,7 +78,8 @@ func TestPipelineOrderReturnsUnknownForUnsupportedRounds(t *testing.T) {
 
 func TestPipelinedHistoryIsReadInWholeRounds(t *testing.T) {
 	const rounds = 20
-	h, path := &History{}, filepath.Join(t.TempDir(), "history.csv.gz")
+	h := &History{}
+	path := filepath.Join(t.TempDir(), "history.csv.gz")
 	for round := range uint32(rounds) {
 		h.Ops = append(h.Ops, pipelinedRound(round+1, crossedReads)...)
 	}

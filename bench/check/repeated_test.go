@@ -115,7 +115,8 @@ func TestRepeatedValuesAgreeWithTheReference(t *testing.T) {
 				for range random.IntN(4) {
 					corruptReply(random, ops)
 				}
-				h, want := &History{Ops: slices.Clone(ops)}, referenceCheck(ops)
+				h := &History{Ops: slices.Clone(ops)}
+				want := referenceCheck(ops)
 				if got := Linearizable(h, time.Hour).Verdict; got != want {
 					t.Fatalf("round %d: got %s, want %s for %+v", round, got, want, ops)
 				}

@@ -45,14 +45,16 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 		},
 	} {
 		random := rand.New(rand.NewPCG(7, 7))
-		rounds, sizes := race.Pick(400, 100), []int{}
+		rounds := race.Pick(400, 100)
+		sizes := []int{}
 		for round := range rounds {
 			ops := generate(random, 2+random.IntN(14))
 			for range random.IntN(4) {
 				corruptReply(random, ops)
 			}
 			h := &History{Ops: ops}
-			got, want := Linearizable(h, time.Hour), referenceCheck(ops)
+			got := Linearizable(h, time.Hour)
+			want := referenceCheck(ops)
 			if got.Verdict != want || (got.Witness != nil) != (want == VerdictViolation) {
 				t.Fatalf("%s, round %d: got %+v, want verdict %s for history %+v", name, round, got, want, ops)
 			}
@@ -126,7 +128,8 @@ func simulateOutages(random *rand.Rand, n int, requestDelayMax, replyDelayMax ti
 		}
 	}
 	slices.SortFunc(events, func(a, b event) int { return cmp.Or(cmp.Compare(a.at, b.at), a.phase-b.phase) })
-	value, lastObservedValue := "", "none"
+	value := ""
+	lastObservedValue := "none"
 	for _, e := range events {
 		switch op := &ops[e.seq]; {
 		case e.phase == 0 && op.Kind == loadgen.CAS:
@@ -196,8 +199,11 @@ func TestViolationNamesTheKeyOfTheWitness(t *testing.T) {
 }
 
 func TestLostWriteReportNamesAcknowledgingNodeAndTime(t *testing.T) {
-	lostWrite, lastRead := set("b", 12*time.Second, 12500*time.Millisecond, loadgen.OK), finalRead("a")
-	lostWrite.Node, lastRead.Sent, lastRead.Done = 2, time.Minute, time.Minute
+	lostWrite := set("b", 12*time.Second, 12500*time.Millisecond, loadgen.OK)
+	lastRead := finalRead("a")
+	lostWrite.Node = 2
+	lastRead.Sent = time.Minute
+	lastRead.Done = time.Minute
 	h := &History{Began: 10 * time.Second, Ops: []Op{set("a", 10*time.Second, 11*time.Second, loadgen.OK), lostWrite,
 		lastRead}}
 	got := LostWrites(h)

@@ -12,7 +12,8 @@ type unreadableStore struct{}
 func (unreadableStore) Put([]byte) func() []byte { return func() []byte { return nil } }
 
 func TestHistoryOfUnreadableTraceIsIncomplete(t *testing.T) {
-	w, trace := loadgen.Options{}.WithDefaults().Workload, loadgen.NewStoredTrace(1, unreadableStore{})
+	w := loadgen.Options{}.WithDefaults().Workload
+	trace := loadgen.NewStoredTrace(1, unreadableStore{})
 	for seq := range uint64(5000) {
 		trace.Record(&loadgen.Op{Seq: seq, Kind: loadgen.Set, Key: []byte(w.Key(0))})
 	}

@@ -23,9 +23,11 @@ var dayRate = flag.Float64("day-rate", 0.5, "operations per second in the simula
 // operations to w one simulated hour at a time, because they are generated faster than a disk can store them.
 func writeSimulatedDay(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 	t.Helper()
-	hourStart, trace := time.Hour, loadgen.NewTrace(o.Seed, 0)
+	hourStart := time.Hour
+	trace := loadgen.NewTrace(o.Seed, 0)
 	schedule := loadgen.NewSchedule(o, time.Hour)
-	runID, lastValues := loadgen.RunID(o.Seed), make([]string, o.Workload.Keys)
+	runID := loadgen.RunID(o.Seed)
+	lastValues := make([]string, o.Workload.Keys)
 	for ; ; ops++ {
 		dueTime := schedule.Next()
 		if dueTime >= hourStart+time.Hour {
@@ -75,7 +77,8 @@ func TestDayLongHistoryIsCheckedCompletely(t *testing.T) {
 		t.Errorf("wrote %d operations, want %d", ops, want)
 	}
 	var combinedResult Result
-	parts, opsRead := 0, 0
+	parts := 0
+	opsRead := 0
 	limits := ReadLimits{OpsMax: min(ops/4, 4<<20)}
 	err = EachPart(path, limits, func(h *History) error {
 		parts++
@@ -111,7 +114,8 @@ func TestCheckingInPartsMatchesCheckingWholeHistory(t *testing.T) {
 		t.Fatal(err)
 	}
 	var lostReport LostReport
-	combinedResult, parts := Result{Verdict: VerdictOK}, 0
+	combinedResult := Result{Verdict: VerdictOK}
+	parts := 0
 	err := EachPart(path, ReadLimits{OpsMax: 150}, func(part *History) error {
 		parts++
 		lostReport.Add(LostWrites(part))
@@ -211,7 +215,8 @@ func TestHistoryRecordedByFirstReleasePasses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lostReport, linearizability := LostWrites(h), Linearizable(h, time.Minute)
+	lostReport := LostWrites(h)
+	linearizability := Linearizable(h, time.Minute)
 	if len(h.Ops) != 440 || lostReport.Acked == 0 || lostReport.Verdict() != VerdictOK ||
 		linearizability.Verdict != VerdictOK {
 		t.Errorf("got %d operations, lost-write report %+v and linearizability result %+v; want 440 and both verdicts ok",

@@ -95,7 +95,8 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	}
 	catchUpTime := time.Since(startTime)
 	time.Sleep(catchUpTime / 2) // keep sampling, because the follower's compactions continue after it has caught up
-	rate, peaks := currentRate(), stopWatching()
+	rate := currentRate()
+	peaks := stopWatching()
 	stop()
 
 	snapshotsInstalled := m.status(follower).Metrics.SnapshotsInstalled
@@ -189,7 +190,8 @@ type catchUpLoad struct {
 
 // rateSince returns a function that returns the acknowledged writes per second from now until it is called.
 func (l *catchUpLoad) rateSince() func() float64 {
-	startTime, initialCount := time.Now(), l.ackedWrites.Load()
+	startTime := time.Now()
+	initialCount := l.ackedWrites.Load()
 	return func() float64 { return float64(l.ackedWrites.Load()-initialCount) / time.Since(startTime).Seconds() }
 }
 
@@ -219,7 +221,8 @@ func (l *catchUpLoad) write(ctx context.Context, dueTime time.Time, period time.
 		return err
 	}
 	defer func() { _ = conn.Close() }()
-	reader, value := bufio.NewReader(conn), make([]byte, l.valueBytes)
+	reader := bufio.NewReader(conn)
+	value := make([]byte, l.valueBytes)
 	random := rand.NewChaCha8([32]byte{byte(rand.Int())})
 	for batch := []byte(nil); ctx.Err() == nil; batch, dueTime = batch[:0], dueTime.Add(period) {
 		time.Sleep(time.Until(dueTime))

@@ -310,7 +310,8 @@ func TestStartFailureIncludesLastLogLine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file, log := filepath.Join(o.Dir, "node.yaml"), filepath.Join(o.Dir, "node.log")
+	file := filepath.Join(o.Dir, "node.yaml")
+	log := filepath.Join(o.Dir, "node.log")
 	if err := os.WriteFile(file, config, 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -377,9 +378,11 @@ func TestConfigMergesWithLegacyFields(t *testing.T) {
 		Raft:   server.RaftLimits{NoPreVote: true, TailBytesMax: 3},
 		Client: server.ClientLimits{KeysMax: 4, ConnectionsMax: 5},
 	}
-	raftLimits, clientLimits := server.RaftLimits{TailBytesMax: 6}, server.ClientLimits{KeysMax: 7}
+	raftLimits := server.RaftLimits{TailBytesMax: 6}
+	clientLimits := server.ClientLimits{KeysMax: 7}
 	want := config
-	want.TraceOneIn, want.Raft.TailBytesMax = 8, 6
+	want.TraceOneIn = 8
+	want.Raft.TailBytesMax = 6
 	inprocConfigs, err := InprocOptions{Nodes: 1, Config: config, TraceOneIn: 8,
 		Raft: raftLimits}.configs(new(loopback.Ports))
 	if err != nil {

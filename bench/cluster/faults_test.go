@@ -63,7 +63,8 @@ func TestKillAllRequiresAllNodesRunning(t *testing.T) {
 func TestDiskFaultsTakeEffectAndAreCleared(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 1, EnableFaults: true})
-	adminAddr, r := c.Node(1).AdminAddr(), client(t, c)
+	adminAddr := c.Node(1).AdminAddr()
+	r := client(t, c)
 	const delay = 150 * time.Millisecond
 	rule := faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Delay, Delay: faultfs.Duration(delay)}
 	if _, err := c.Control().AddFaults(t.Context(), adminAddr, rule); err != nil {

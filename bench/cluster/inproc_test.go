@@ -88,7 +88,8 @@ func TestInprocProposalsShareOneLeaderLookup(t *testing.T) {
 	for range proposals {
 		go func() { outcomes <- c.Propose(ctx, kv.AppendSet(nil, []byte("k"), []byte("v"), 0)) }()
 	}
-	buffer, stacks := make([]byte, 4<<20), ""
+	buffer := make([]byte, 4<<20)
+	stacks := ""
 	if _, err := await.Until(ctx, time.Hour, func() bool {
 		stacks = string(buffer[:runtime.Stack(buffer, true)])
 		return strings.Count(stacks, "(*Inproc).Propose(")+len(outcomes) >= proposals

@@ -190,7 +190,8 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 	if err := conn.SetDeadline(time.Now().Add(2 * testTimeout)); err != nil {
 		return lost, err
 	}
-	in, out := bufio.NewReader(conn), bufio.NewWriter(conn)
+	in := bufio.NewReader(conn)
+	out := bufio.NewWriter(conn)
 	var unreadKeys []int
 	for k := range c.sent {
 		unreadKeys = append(unreadKeys, k)

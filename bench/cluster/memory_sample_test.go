@@ -39,9 +39,11 @@ type memorySample struct {
 // sample records one sample per node. It skips the metrics of the paused node.
 func (m *memoryTrial) sample(phase string) {
 	m.t.Helper()
-	now, ops := time.Now(), m.load.acknowledged.Load()
+	now := time.Now()
+	ops := m.load.acknowledged.Load()
 	rate := float64(ops-m.lastOps) / now.Sub(m.lastSampleTime).Seconds()
-	m.lastOps, m.lastSampleTime = ops, now
+	m.lastOps = ops
+	m.lastSampleTime = now
 	for _, n := range m.c.Nodes() {
 		s := memorySample{at: now.Sub(m.start), phase: phase, node: n.ID(), role: "follower", writesPerS: rate}
 		switch n {
@@ -60,7 +62,8 @@ func (m *memoryTrial) sample(phase string) {
 				m.t.Fatalf("metrics of node %d: %v", n.ID(), err)
 			}
 			s.goRuntimeBytes = values["go_memstats_sys_bytes"] - values["go_memstats_heap_released_bytes"]
-			s.heapInuse, s.goroutines = values["go_memstats_heap_inuse_bytes"], values["go_goroutines"]
+			s.heapInuse = values["go_memstats_heap_inuse_bytes"]
+			s.goroutines = values["go_goroutines"]
 			s.logBytes = values["raftmark_replica_log_bytes"]
 			s.nonGoRSS = max(0, s.rss-s.goRuntimeBytes) // an underestimate if some runtime memory is not resident
 		}
@@ -144,13 +147,18 @@ func peakUsageOf(samples []memorySample, node raft.NodeID) memorySample {
 		if s.node != node {
 			continue
 		}
-		peak.node, peak.role = s.node, s.role
+		peak.node = s.node
+		peak.role = s.role
 		peak.writesPerS = max(peak.writesPerS, s.writesPerS)
-		peak.rss, peak.rssFile = max(peak.rss, s.rss), max(peak.rssFile, s.rssFile)
+		peak.rss = max(peak.rss, s.rss)
+		peak.rssFile = max(peak.rssFile, s.rssFile)
 		peak.nonGoRSS = max(peak.nonGoRSS, s.nonGoRSS)
-		peak.goRuntimeBytes, peak.heapInuse = max(peak.goRuntimeBytes, s.goRuntimeBytes), max(peak.heapInuse, s.heapInuse)
-		peak.goroutines, peak.logBytes = max(peak.goroutines, s.goroutines), max(peak.logBytes, s.logBytes)
-		peak.logDisk, peak.stateMachineDisk = max(peak.logDisk, s.logDisk), max(peak.stateMachineDisk, s.stateMachineDisk)
+		peak.goRuntimeBytes = max(peak.goRuntimeBytes, s.goRuntimeBytes)
+		peak.heapInuse = max(peak.heapInuse, s.heapInuse)
+		peak.goroutines = max(peak.goroutines, s.goroutines)
+		peak.logBytes = max(peak.logBytes, s.logBytes)
+		peak.logDisk = max(peak.logDisk, s.logDisk)
+		peak.stateMachineDisk = max(peak.stateMachineDisk, s.stateMachineDisk)
 		peak.snapshotDisk = max(peak.snapshotDisk, s.snapshotDisk)
 	}
 	return peak
@@ -183,7 +191,8 @@ func (m *memoryTrial) table() string {
 	}
 	b.WriteString("\n| leader's resource | measured | limit | derivation |\n|---|---|---|---|\n")
 	for _, l := range m.bounds() {
-		peakValue, limit := inMiB(l.peakValue), inMiB(l.limit)
+		peakValue := inMiB(l.peakValue)
+		limit := inMiB(l.limit)
 		if l.name == "goroutines" {
 			peakValue, limit = strconv.FormatInt(l.peakValue, 10), strconv.FormatInt(l.limit, 10)
 		}

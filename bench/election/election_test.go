@@ -148,7 +148,9 @@ func TestCrashTimeIsUniformWithinHeartbeatInterval(t *testing.T) {
 func TestShutdownTransfersLeadership(t *testing.T) {
 	race.SkipSequential(t)
 	arm := paperArm(ms(150, 300))
-	arm.Protocol, arm.Load, arm.Ending = product(), true, Shutdown
+	arm.Protocol = product()
+	arm.Load = true
+	arm.Ending = Shutdown
 	for seed := range uint64(10) {
 		outcome, err := runTrial(t.Context(), arm, smallStudyOptions(), seed)
 		if err != nil {
@@ -231,13 +233,15 @@ func TestRunHourCountsSpuriousElections(t *testing.T) {
 		t.Errorf("without faults: got %+v and error %v, want no elections", h, err)
 	}
 	o.Disturbance.PauseEvery = 5 * time.Second
-	o.Disturbance.PauseMin, o.Disturbance.PauseMax = 600*time.Millisecond, 600*time.Millisecond
+	o.Disturbance.PauseMin = 600 * time.Millisecond
+	o.Disturbance.PauseMax = 600 * time.Millisecond
 	h, err := runHour(t.Context(), arm, o, 1)
 	if err != nil || h.Elections == 0 || h.Needless != 0 || h.Without < 150*time.Millisecond {
 		t.Errorf("pauses of 600 ms: got %+v, %v; want elections, none of them spurious", h, err)
 	}
 	o.Disturbance = noDisturbance
-	o.Disturbance.LossOneIn, o.Disturbance.LossDelay = 20, 400*time.Millisecond
+	o.Disturbance.LossOneIn = 20
+	o.Disturbance.LossDelay = 400 * time.Millisecond
 	if h, err = runHour(t.Context(), arm, o, 1); err != nil || h.Needless == 0 {
 		t.Errorf("lost heartbeats: got %+v, %v; want spurious elections", h, err)
 	}
@@ -253,7 +257,10 @@ func TestRunHourCountsSpuriousElections(t *testing.T) {
 
 func TestValidateReportsAllInvalidOptions(t *testing.T) {
 	o := smallStudyOptions()
-	o.Trials, o.Hours, o.Tick, o.RatePerS = -1, hoursMax+1, 3*time.Millisecond, -1
+	o.Trials = -1
+	o.Hours = hoursMax + 1
+	o.Tick = 3 * time.Millisecond
+	o.RatePerS = -1
 	o.Model.SyncMax = -time.Second
 	o.Disturbance.LossOneIn = -1
 	err := o.Validate()

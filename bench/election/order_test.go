@@ -49,7 +49,8 @@ func (test electionCase) run(t *testing.T, seed uint64) (time.Duration, raft.Ter
 	for c.next() <= crashTime {
 		c.advance()
 	}
-	term, tieWinner := c.nodes[0].Seen.Term, &c.nodes[test.servers-1]
+	term := c.nodes[0].Seen.Term
+	tieWinner := &c.nodes[test.servers-1]
 	c.crash(0)
 	if test.followerCrashes {
 		c.crash(1)
@@ -78,10 +79,13 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 		OneWayMin: 50 * time.Microsecond, OneWayMax: 400 * time.Microsecond,
 		SyncMin: 500 * time.Microsecond, SyncMax: 4 * time.Millisecond,
 	}
-	slowDisk, wan := lan, lan
+	slowDisk := lan
+	wan := lan
 	slowDisk.SyncMax = 40 * time.Millisecond
-	wan.OneWayMin, wan.OneWayMax = 25*time.Millisecond, 26*time.Millisecond
-	defaultTimeouts, equalTimeouts := ms(150, 300), ms(150, 150)
+	wan.OneWayMin = 25 * time.Millisecond
+	wan.OneWayMax = 26 * time.Millisecond
+	defaultTimeouts := ms(150, 300)
+	equalTimeouts := ms(150, 150)
 	trials := *crashesPerCase
 	for _, c := range []struct {
 		electionCase
@@ -122,7 +126,8 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			outages, secondTerms := make([]time.Duration, trials), 0
+			outages := make([]time.Duration, trials)
+			secondTerms := 0
 			for i := range outages {
 				var terms raft.Term
 				outages[i], terms = c.run(t, uint64(i+1))

@@ -33,13 +33,15 @@ func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 	if race.Enabled {
 		o.Length = 30 * time.Second // the race detector is slow, so only check that the outages end
 	}
-	defaults, adaptive := Detections()[0], Detections()[5]
+	defaults := Detections()[0]
+	adaptive := Detections()[5]
 	results, err := Vanish(t.Context(), o, Places(), []Detection{defaults, adaptive})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i := 0; i < len(results); i += 2 {
-		withDefaults, withAdaptive := &results[i], &results[i+1]
+		withDefaults := &results[i]
+		withAdaptive := &results[i+1]
 		if minOutages := int(o.Length/o.Every) - 2; len(withDefaults.Outages) < minOutages ||
 			len(withAdaptive.Outages) < minOutages {
 			t.Fatalf("%s: got %d completed outages with default timeouts and %d with adaptive ones, want at least %d each",
@@ -48,7 +50,8 @@ func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 		if race.Enabled {
 			continue
 		}
-		defaultMedian, adaptiveMedian := withDefaults.Outages[9], withAdaptive.Outages[9]
+		defaultMedian := withDefaults.Outages[9]
+		adaptiveMedian := withAdaptive.Outages[9]
 		switch {
 		case i == 0 && (adaptiveMedian > 50*time.Millisecond || defaultMedian < 150*time.Millisecond ||
 			withAdaptive.Asked > 0):

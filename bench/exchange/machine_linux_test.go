@@ -12,7 +12,8 @@ import (
 // It must parse process names that contain parentheses, and skip malformed stat files.
 func TestCPUTimeOfOtherProcessesExcludesGivenPIDs(t *testing.T) {
 	const statFields = " S 1 7 7 0 -1 4 1 2 3 4 5 6 7 8 20 0 1 0 99"
-	dir, zeroFields := t.TempDir(), strings.Repeat(" 0", 30)
+	dir := t.TempDir()
+	zeroFields := strings.Repeat(" 0", 30)
 	for name, text := range map[string]string{
 		"7": "7 (a) b) (c)" + statFields + zeroFields, "8": "8 (b)" + statFields + zeroFields, "9": "",
 		"10": "10 (cut) S 1 7",

@@ -270,7 +270,8 @@ func TestLeaderDiskFaults(t *testing.T) {
 // A fault that affected no operation has not been tested, so Check must fail.
 func TestCheckFailsIfDiskFaultAffectsNoOperation(t *testing.T) {
 	c := startFakeCluster(t, 1)
-	c.leader, c.faultsHaveNoEffect = 1, true
+	c.leader = 1
+	c.faultsHaveNoEffect = true
 	f := c.prepareFault(LeaderDiskStall, Options{})
 	if _, err := f.Inject(t.Context(), c); err != nil {
 		t.Fatal(err)

@@ -240,7 +240,8 @@ func TestChaos(t *testing.T) {
 	need.FullSuite(t)
 	kinds := map[string]bool{}
 	for seed := range uint64(40) {
-		first, second := newChaos(Options{Seed: seed}), newChaos(Options{Seed: seed})
+		first := newChaos(Options{Seed: seed})
+		second := newChaos(Options{Seed: seed})
 		if !slices.Equal(first.plan, second.plan) || len(first.plan) != chaosFaults {
 			t.Fatalf("seed %d: got the plans %v and %v, want identical plans of chaosFaults steps", seed, first.plan,
 				second.plan)

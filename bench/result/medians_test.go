@@ -28,7 +28,8 @@ func TestStoredMediansAreCorrected(t *testing.T) {
 
 // correctMedians also corrects the medians across runs of the heartbeat, connection and saturation measurements.
 func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
-	r, storedMedian := &Result{}, func() Median { lowerMiddle := 2.0; return Median{N: 4, Median: &lowerMiddle} }
+	r := &Result{}
+	storedMedian := func() Median { lowerMiddle := 2.0; return Median{N: 4, Median: &lowerMiddle} }
 	for run, v := range []float64{4, 1, 8, 2} {
 		r.Exchange = append(r.Exchange,
 			ExchangeRow{Arm: "a", Mode: ModeHeartbeat, Beside: BesideAppend, P99Us: v, BytesPerS: v, SnapshotUs: -1},
@@ -50,7 +51,9 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 	}
 	r.Summary.Arms = []Arm{{Name: "a", Exchange: exchange, Saturation: s}}
 	r.correctMedians()
-	heartbeat, connect, point := exchange.Heartbeats[0], exchange.Connections[0], s.Points[0]
+	heartbeat := exchange.Heartbeats[0]
+	connect := exchange.Connections[0]
+	point := s.Points[0]
 	for name, got := range map[string]float64{
 		"heartbeat":                         *heartbeat.P99Us.Median,
 		"background traffic":                *heartbeat.BesideBytesPerS.Median,
@@ -73,7 +76,9 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 
 // For closed-loop results with two runs, earlier releases stored both runs but reported the slower one as the median.
 func TestStoredMediansOfClosedLoopsAreCorrected(t *testing.T) {
-	r, slowRun, fastRun := &Result{}, ClosedPoint{PerS: 100, N: 10, P50Us: 8}, ClosedPoint{PerS: 300, N: 30, P50Us: 2}
+	r := &Result{}
+	slowRun := ClosedPoint{PerS: 100, N: 10, P50Us: 8}
+	fastRun := ClosedPoint{PerS: 300, N: 30, P50Us: 2}
 	r.Summary.Arms = []Arm{{Name: "a", Closed: []ClosedPoint{slowRun}, ClosedRuns: [][]ClosedPoint{{fastRun}, {slowRun}}}}
 	r.correctMedians()
 	if got := r.Summary.Arms[0].Closed[0]; got != (ClosedPoint{PerS: 200, N: 20, P50Us: 5}) {

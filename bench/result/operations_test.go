@@ -41,7 +41,8 @@ func storeUnsplit(t *testing.T, kinds ...string) *result.Result {
 			if both := phases[2*i : 2*i+2]; both == "ss" || both == "sd" {
 				took = time.Duration(1+i/5) * map[string]time.Duration{"get": 100, "set": 300}[kind] * time.Microsecond
 			}
-			h, from := hdrhistogram.NewPacked(1000, int64(time.Minute), 3), time.Duration(i)*width
+			h := hdrhistogram.NewPacked(1000, int64(time.Minute), 3)
+			from := time.Duration(i) * width
 			err = errors.Join(err, h.RecordValues(int64(took), 10), log.Write("a", "ok", kind, from, from+width, h))
 		}
 	}

@@ -41,7 +41,9 @@ func TestResultTypesDoNotPrintPointerAddresses(t *testing.T) {
 }
 
 func TestQuantilesPrintAsJSONAndSupportLookup(t *testing.T) {
-	minimum, p50, maximum := 3.0, 4.5, 9.0
+	minimum := 3.0
+	p50 := 4.5
+	maximum := 9.0
 	q := Quantiles{N: 7, Min: &minimum, P50: &p50, Max: &maximum}
 	if got, want := fmt.Sprint(Steady{ResponseUs: q}), `{"n":7,"min":3,"p50":4.5,"p90":null,"p95":null,"p99":null,`+
 		`"p999":null,"max":9}`; !strings.Contains(got, want) {

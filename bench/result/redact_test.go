@@ -57,7 +57,8 @@ func TestTextWithoutSecretsIsNotRedacted(t *testing.T) {
 	t.Setenv("REDISCLI_AUTH", "1")
 	command := []string{"raftmark", "--start", "docker exec -u redis:redis r1 redis-server 2>&1", "--label", "auth=off"}
 	labels := map[string]string{"system": "redis", "auth": "off", "first-pass": "yes", "rack": "1"}
-	r.Manifest.Command, r.Manifest.Labels = command, labels
+	r.Manifest.Command = command
+	r.Manifest.Labels = labels
 	w := newWriter(t)
 	if err := errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary),
 		w.Close()); err != nil {

@@ -297,7 +297,8 @@ func TestSummaryIsCheckedBeforeItIsWritten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	low, high := 1.0, 2.0
+	low := 1.0
+	high := 2.0
 	err = w.WriteSummary(result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{
 		{Name: "a", Steady: &result.Steady{ResponseUs: result.Quantiles{N: 9, P50: &high, P99: &low}}}, {Name: "a"},
 	}})

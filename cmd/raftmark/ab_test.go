@@ -46,7 +46,8 @@ func TestABExitCodes(t *testing.T) {
 		{abOutcomeError(ab.Pass), 0, 0}, {abOutcomeError(ab.Regression), 3, 1}, {abOutcomeError(ab.Inconclusive), 4, 125},
 		{abOutcomeError(ab.Invalid), 5, 125}, {armError(ab.New), 1, 125}, {armError(ab.Control), 1, 128},
 	} {
-		code, bisectCode := exit.Of((&abFlags{}).exitError(c.err)), exit.Of((&abFlags{bisect: true}).exitError(c.err))
+		code := exit.Of((&abFlags{}).exitError(c.err))
+		bisectCode := exit.Of((&abFlags{bisect: true}).exitError(c.err))
 		if code != c.wantCode || bisectCode != c.wantBisectCode {
 			t.Errorf("error %v: got exit code %d without --bisect and %d with it, want %d and %d", c.err, code, bisectCode,
 				c.wantCode, c.wantBisectCode)
@@ -59,7 +60,8 @@ func TestABExitCodes(t *testing.T) {
 func TestABComparesRealClusters(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	dir, scenario := t.TempDir(), filepath.Join(t.TempDir(), "toy.yaml")
+	dir := t.TempDir()
+	scenario := filepath.Join(t.TempDir(), "toy.yaml")
 	text := "{nodes: 2, log: segments, machine: mem, sync: none, disk_stall_max: 'off', load: {timeout: 1m}, " +
 		"election: {min: 2s, max: 3s}}"
 	if err := os.WriteFile(scenario, []byte(text), 0o644); err != nil {

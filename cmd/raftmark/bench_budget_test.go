@@ -16,7 +16,8 @@ import (
 
 // The budget is the time limit of a benchmark. If a comparison is inconclusive, bench suggests a longer run.
 func TestOnlyInconclusiveResultSuggestsACommand(t *testing.T) {
-	inconclusiveEstimate, conclusiveEstimate := result.Estimate{Outcome: "inconclusive"}, result.Estimate{Outcome: "worse"}
+	inconclusiveEstimate := result.Estimate{Outcome: "inconclusive"}
+	conclusiveEstimate := result.Estimate{Outcome: "worse"}
 	imprecise := result.Pair{Estimate: conclusiveEstimate, Imprecise: true}
 	args := withoutFlags(strings.Fields("raftmark bench -o a --budget=5m -ob quick"), "--budget", "-o")
 	for _, c := range []struct {
@@ -84,7 +85,8 @@ func TestAdviceToResumeAllowsFiveRounds(t *testing.T) {
 }
 
 func TestAdviceResumesOnlyAResultWithACheckpoint(t *testing.T) {
-	s, o := bench.Scenario{Budget: bench.Duration(5 * time.Minute)}, bench.Outcome{Dir: t.TempDir()}
+	s := bench.Scenario{Budget: bench.Duration(5 * time.Minute)}
+	o := bench.Outcome{Dir: t.TempDir()}
 	advice := func() string { return strings.Join(new(benchFlags).continuation(s, o), " ") }
 	if got := advice(); strings.Contains(got, "--resume") || !strings.HasSuffix(got, " --budget 15m0s") {
 		t.Errorf("without a checkpoint: got %q, want the same command with a larger budget", got)
@@ -104,7 +106,9 @@ func TestResumeRejectsWhatWouldChangeTheScenario(t *testing.T) {
 		"--budget 1m -q": "manifest.json is missing",
 	} {
 		cmd := newBenchCommand()
-		cmd.SilenceErrors, cmd.SilenceUsage, cmd.Args = true, true, cobra.ArbitraryArgs
+		cmd.SilenceErrors = true
+		cmd.SilenceUsage = true
+		cmd.Args = cobra.ArbitraryArgs
 		cmd.SetArgs(append(strings.Fields(flags), "--resume", t.TempDir()))
 		if err := cmd.Execute(); exit.Of(err) != exit.UsageError || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want a usage error with %q", flags, err, want)

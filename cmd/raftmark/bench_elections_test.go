@@ -53,7 +53,8 @@ func TestElectionStudyIsDeterministic(t *testing.T) {
 		"report/figures/figure-16.svg", "report/figures/figure-16-product.csv", "report/figures/rules.svg",
 		"report/figures/frontier.svg",
 	} {
-		first, second := readFile(t, filepath.Join(dirs[0], name)), readFile(t, filepath.Join(dirs[1], name))
+		first := readFile(t, filepath.Join(dirs[0], name))
+		second := readFile(t, filepath.Join(dirs[1], name))
 		if len(first) == 0 || !bytes.Equal(first, second) {
 			t.Errorf("%s is empty, or differs between the two runs", name)
 		}

@@ -111,7 +111,8 @@ func TestLossAxisUsesNetworkLabIfAvailable(t *testing.T) {
 	} {
 		s := bench.DefaultScenario()
 		c.f.preferLab(&s, func() error { return c.labErr })
-		notes, axisErrs := strings.Join(c.f.notes, ""), c.f.overrideAxes(&s)
+		notes := strings.Join(c.f.notes, "")
+		axisErrs := c.f.overrideAxes(&s)
 		arms, err := bench.Arms(s)
 		if err = errors.Join(append(axisErrs, err)...); err != nil {
 			t.Fatal(err)

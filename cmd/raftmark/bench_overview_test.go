@@ -107,7 +107,8 @@ func TestOverviewDryRunAndUsageErrors(t *testing.T) {
 // overviewParts returns the parts that a command line selects, by name, and the overview's index.
 func overviewParts(t *testing.T, args ...string) (map[string]*overviewPart, overview.Index) {
 	t.Helper()
-	o, cmd := &overviewCommand{}, &cobra.Command{}
+	o := &overviewCommand{}
+	cmd := &cobra.Command{}
 	o.bind(cmd)
 	if err := cmd.ParseFlags(args); err != nil {
 		t.Fatal(err)
@@ -173,7 +174,9 @@ func TestOverviewAppliesFlagsWhereTheyHaveAnEffect(t *testing.T) {
 	if len(index.Omitted) > 0 {
 		t.Fatalf("omitted: %v", index.Omitted)
 	}
-	latency, capacity, standard := parts[overview.Latency], parts[overview.Capacity], parts[overview.Standard]
+	latency := parts[overview.Latency]
+	capacity := parts[overview.Capacity]
+	standard := parts[overview.Standard]
 	got := fmt.Sprint(latency.Load.Rate, latency.Capacity, latency.Budget, capacity.Capacity.Clients, capacity.Budget,
 		capacity.Load.Payload, standard.Load.Rate, standard.Faults[0].Trials, standard.Budget,
 		parts[overview.Throughput].Saturation.SLOP99)

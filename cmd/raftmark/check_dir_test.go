@@ -28,7 +28,8 @@ func TestCheckReportsUnpublishedHistories(t *testing.T) {
 func TestCheckVerifiesPublishedHistories(t *testing.T) {
 	need.FullSuite(t)
 	race.SkipSequential(t)
-	dir, site := filepath.Join(t.TempDir(), "one"), filepath.Join(t.TempDir(), "site")
+	dir := filepath.Join(t.TempDir(), "one")
+	site := filepath.Join(t.TempDir(), "site")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,8 @@ func TestRecommendedScenariosHaveEnoughRuns(t *testing.T) {
 	const minRuns = 3
 	commandPattern := regexp.MustCompile(`(?m)^\$ \S*raftmark\S* bench ([a-z][a-z-]*)( .*-o .*)$`)
 	tableRowPattern := regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\|()")
-	runsFlagPattern, scenarioCount := regexp.MustCompile(`--runs (\d+)`), 0
+	runsFlagPattern := regexp.MustCompile(`--runs (\d+)`)
+	scenarioCount := 0
 	for page, patterns := range map[string][]*regexp.Regexp{
 		"compare-configurations.md": {commandPattern, tableRowPattern}, "gate-ci.md": {commandPattern},
 	} {

@@ -74,8 +74,9 @@ func TestCompareDetectsKnownRegression(t *testing.T) {
 	race.SkipSequential(t)
 	root := t.TempDir()
 	options := resulttest.Options{Trials: 24, Noops: 1, RatePS: 40, SteadyS: 1}
-	baseDir, repeatDir, slowerDir := filepath.Join(root, "base"), filepath.Join(root, "again"),
-		filepath.Join(root, "slower")
+	baseDir := filepath.Join(root, "base")
+	repeatDir := filepath.Join(root, "again")
+	slowerDir := filepath.Join(root, "slower")
 	for dir, seed := range map[string]uint64{baseDir: 1, repeatDir: 2, slowerDir: 3} {
 		options.Seed = seed
 		if err := resulttest.Write(dir, options); err != nil {

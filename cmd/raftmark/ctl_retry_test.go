@@ -22,7 +22,8 @@ func newFakeStartingNode(t *testing.T, clientAddr string) (address string, mutat
 	var requests atomic.Int32
 	mutations = new(atomic.Int32)
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		reply, n := server.MembersAnswer{Node: 1}, requests.Add(1)
+		reply := server.MembersAnswer{Node: 1}
+		n := requests.Add(1)
 		reply.Members = []server.Member{{ID: 1, Peer: server.Peer{Client: clientAddr}}}
 		switch {
 		case r.Method != http.MethodGet && !strings.HasPrefix(r.URL.Path, "/backup"):

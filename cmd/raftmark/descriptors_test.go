@@ -56,7 +56,8 @@ func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 				}
 				idleConns = append(idleConns, c)
 			}
-			lastConn, reply := idleConns[len(idleConns)-1], make([]byte, 100)
+			lastConn := idleConns[len(idleConns)-1]
+			reply := make([]byte, 100)
 			_ = lastConn.SetReadDeadline(time.Now().Add(time.Minute))
 			n, err := lastConn.Read(reply)
 			if got := string(reply[:n]); !strings.HasPrefix(got, "-ERR max number of clients reached: ") &&

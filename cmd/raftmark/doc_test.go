@@ -452,13 +452,15 @@ func splitCommandLine(text string) [][]string {
 func shellWords(text string) []string {
 	var words []string
 	var word strings.Builder
-	inWord, quote := false, rune(0)
+	inWord := false
+	quote := rune(0)
 	for _, r := range text {
 		switch {
 		case quote != 0 && r == quote:
 			quote = 0
 		case quote == 0 && (r == '\'' || r == '"'):
-			quote, inWord = r, true
+			quote = r
+			inWord = true
 		case quote == 0 && r == ' ':
 			if inWord {
 				words = append(words, word.String())

@@ -22,7 +22,8 @@ func TestExplainDiagnosesExternalSystemFromMetrics(t *testing.T) {
 		fmt.Fprintln(w, "etcd_server_has_leader 0")
 	}))
 	defer server.Close()
-	savePath, etcdArgs := filepath.Join(t.TempDir(), "saved"), "--system etcd --targets "+server.URL
+	savePath := filepath.Join(t.TempDir(), "saved")
+	etcdArgs := "--system etcd --targets " + server.URL
 	for _, args := range [][]string{append(strings.Fields(etcdArgs), "-d", "100ms", "--save", savePath), {savePath}} {
 		var out bytes.Buffer
 		code := run(t.Context(), append([]string{"explain", "--json"}, args...), &out, &out)

@@ -42,8 +42,10 @@ func newFaultyNode(t *testing.T) *faultyNode {
 func (node *faultyNode) assignPorts() {
 	node.t.Helper()
 	peers := freeNodeAddresses(node.t, 1)
-	node.config.Peers, node.config.PeerListen = peers, peers[1].Peer
-	node.config.ClientListen, node.config.AdminListen = peers[1].Client, peers[1].Admin
+	node.config.Peers = peers
+	node.config.PeerListen = peers[1].Peer
+	node.config.ClientListen = peers[1].Client
+	node.config.AdminListen = peers[1].Admin
 }
 
 // start starts the node. If a concurrent test has taken one of the node's ports, it retries with new ports.
@@ -150,7 +152,8 @@ func (node *faultyNode) wantStorageFailure(component, reason string) {
 func (node *faultyNode) wantStorageFailedEvent(component string) {
 	node.t.Helper()
 	events, err := os.ReadFile(filepath.Join(node.config.DataDir, server.EventsFile))
-	eventCount, want := strings.Count(string(events), `"kind":"storage_failed"`), fmt.Sprintf(`"part":%q`, component)
+	eventCount := strings.Count(string(events), `"kind":"storage_failed"`)
+	want := fmt.Sprintf(`"part":%q`, component)
 	if err != nil || eventCount != 1 || !strings.Contains(string(events), want) {
 		node.t.Errorf("got %d storage_failed events, want one that contains %s (read error %v)\n%s", eventCount, want, err,
 			events)
@@ -160,7 +163,8 @@ func (node *faultyNode) wantStorageFailedEvent(component string) {
 // restartAndCheckAckedWrites restarts the node without faults, and checks that it has every acknowledged write.
 func (node *faultyNode) restartAndCheckAckedWrites() {
 	node.t.Helper()
-	node.config.EnableFaults, node.config.DiskFaults = false, nil
+	node.config.EnableFaults = false
+	node.config.DiskFaults = nil
 	node.start()
 	node.withClient(func(send func(string) string) {
 		for _, key := range node.ackedKeys {

@@ -155,7 +155,8 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 			}
 			t.Parallel() // each subtest spends most of its time calibrating
 			dir := t.TempDir()
-			scenario, resultDir := filepath.Join(dir, "faulty.yaml"), filepath.Join(dir, c.mode, "result")
+			scenario := filepath.Join(dir, "faulty.yaml")
+			resultDir := filepath.Join(dir, c.mode, "result")
 			if err := os.Mkdir(filepath.Dir(resultDir), 0o755); err != nil {
 				t.Fatal(err)
 			}
@@ -188,7 +189,8 @@ func TestBenchDetectsReorderedPipelinedRead(t *testing.T) {
 	need.Cluster(t)
 	t.Setenv(faultEnv, "1")
 	dir := filepath.Join(t.TempDir(), faultPipeline)
-	scenario, resultDir := dir+".yaml", filepath.Join(dir, "result")
+	scenario := dir + ".yaml"
+	resultDir := filepath.Join(dir, "result")
 	text := walPrefillYAML +
 		"name: faulty\nnodes: 1\nload: {rate: 100/s, keys: 8, read_share: 0.5, timeout: 5s}\nwarmup: 0s\n" +
 		"steady: 2s\nsafety: {duration: 1ms}\nfaults: [{kind: power-loss}]\ntrial: {watch: 200ms, recover: 2m}\n"

@@ -18,7 +18,8 @@ import (
 // TestFindingsAreDocumented checks docs/reference/findings.md against the catalog of findings, which are the errors
 // and warnings that a result can have. -update rewrites the page.
 func TestFindingsAreDocumented(t *testing.T) {
-	placeholder, kindsBySeverity := regexp.MustCompile(`\{(\w+)[^}]*\}`), map[string][]finding.Kind{}
+	placeholder := regexp.MustCompile(`\{(\w+)[^}]*\}`)
+	kindsBySeverity := map[string][]finding.Kind{}
 	for _, k := range finding.Catalog() {
 		severity := k.Severity
 		if k.Symptom {
@@ -52,7 +53,8 @@ func TestFindingsAreDocumented(t *testing.T) {
 }
 
 func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
-	p50, timeout := 2e6, 5e6
+	p50 := 2e6
+	timeout := 5e6
 	steady := &result.Steady{
 		OfferedPerS: 1000, AchievedPerS: 25, ResponseUs: result.Quantiles{P50: &p50, P99: &timeout}, OK: 90, Shed: 10,
 	}

@@ -18,7 +18,8 @@ func TestBenchInTheNetworkLab(t *testing.T) {
 	need.Lab(t)
 	need.Cluster(t)
 	dir := t.TempDir()
-	scenarioPath, resultDir := filepath.Join(dir, "lab.yaml"), filepath.Join(dir, "out")
+	scenarioPath := filepath.Join(dir, "lab.yaml")
+	resultDir := filepath.Join(dir, "out")
 	if err := os.WriteFile(scenarioPath, []byte(walPrefillYAML+`name: lab
 placement: netns
 leader: 3

@@ -54,7 +54,9 @@ func (p *nodeProcess) logged(substr string) bool {
 func startNode(t *testing.T, c server.Config) *nodeProcess {
 	t.Helper()
 	addrs := c.Peers[c.Node]
-	c.PeerListen, c.ClientListen, c.AdminListen = addrs.Peer, addrs.Client, addrs.Admin
+	c.PeerListen = addrs.Peer
+	c.ClientListen = addrs.Client
+	c.AdminListen = addrs.Admin
 	c.Sync, c.Machine = storage.SyncNone, server.MachineMem // only processes crash, so fsync is not needed
 	return startProcess(t, c)
 }
@@ -142,7 +144,8 @@ func tryWrite(peers map[raft.NodeID]server.Peer, value string) bool {
 // The test makes an operator's mistakes on a cluster of processes. A node refuses to start on a data directory that was
 // copied or rolled back. If the operator forces the start, the peers reject the node and keep serving.
 func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
-	dir, peers := t.TempDir(), freeNodeAddresses(t, 3)
+	dir := t.TempDir()
+	peers := freeNodeAddresses(t, 3)
 	config := func(id raft.NodeID) server.Config {
 		return server.Config{
 			Node: id, DataDir: filepath.Join(dir, fmt.Sprint("node-", id)), Peers: peers,
@@ -242,7 +245,8 @@ func overwriteFromBackup(t *testing.T, dir, backup string) {
 // readAllFiles returns the contents of all files below dir, by relative path.
 func readAllFiles(t *testing.T, dir string) map[string][]byte {
 	t.Helper()
-	files, tree := map[string][]byte{}, os.DirFS(dir)
+	files := map[string][]byte{}
+	tree := os.DirFS(dir)
 	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() {
 			files[name], err = fs.ReadFile(tree, name)
@@ -258,7 +262,8 @@ func readAllFiles(t *testing.T, dir string) map[string][]byte {
 func TestReplacementNodeReusesAddressesOfDeadNode(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	dir, peers := t.TempDir(), freeNodeAddresses(t, 3)
+	dir := t.TempDir()
+	peers := freeNodeAddresses(t, 3)
 	start := func(id raft.NodeID, peers map[raft.NodeID]server.Peer) *nodeProcess {
 		return startNode(t, server.Config{
 			Node: id, DataDir: filepath.Join(dir, fmt.Sprint("node-", id)), Peers: peers, Join: id > 3,
@@ -267,7 +272,8 @@ func TestReplacementNodeReusesAddressesOfDeadNode(t *testing.T) {
 	}
 	start(1, peers)
 	start(2, peers)
-	oldNode, oldAddrs := start(3, peers), peers[3]
+	oldNode := start(3, peers)
+	oldAddrs := peers[3]
 	poll.Until(t, "node 3 is ready", func() bool { return strings.HasPrefix(readiness(oldAddrs), "ok") })
 	replace := func() (int, string) {
 		code, stdout, stderr := runInProcess(t.Context(), "ctl", "members", "replace", "3", "4", "--admin", peers[1].Admin,

@@ -29,7 +29,9 @@ func startWithClosedOutput(t *testing.T, dir string, args ...string) *nodeProces
 		t.Fatal(err)
 	}
 	p := &nodeProcess{cmd: exec.Command(executable, args...), exited: make(chan struct{})}
-	p.cmd.Dir, p.cmd.Stdout, p.cmd.Stderr = dir, w, w
+	p.cmd.Dir = dir
+	p.cmd.Stdout = w
+	p.cmd.Stderr = w
 	p.cmd.Env = append(os.Environ(), "TMPDIR="+dir)
 	if err := errors.Join(r.Close(), p.cmd.Start(), w.Close()); err != nil {
 		t.Fatal(err)
@@ -92,7 +94,8 @@ func TestSystemCheckSurvivesClosedOutputPipe(t *testing.T) {
 	need.Linux(t, "starting the nodes of a system file")
 	t.Parallel()
 	dir := t.TempDir()
-	script, statusFile := filepath.Join(dir, "server.sh"), filepath.Join(dir, "status")
+	script := filepath.Join(dir, "server.sh")
+	statusFile := filepath.Join(dir, "status")
 	systemFile := "version: 1\nname: exits\nports: [client]\nstart: sh " + script + "\n" +
 		"write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
 	scriptText := fmt.Sprintf("sh -c 'kill -PIPE $$'; echo $? >%[1]s.$$; mv %[1]s.$$ %[1]s; exit 3", statusFile)

@@ -27,7 +27,8 @@ func TestHealingFaultsKeepsUnrelatedFaultRules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	healedSystem, otherSystem := &ownnodes.System{Cluster: c, Rules: "own"}, &ownnodes.System{Cluster: c, Rules: "other"}
+	healedSystem := &ownnodes.System{Cluster: c, Rules: "own"}
+	otherSystem := &ownnodes.System{Cluster: c, Rules: "other"}
 	defer func() { _ = healedSystem.Release() }()
 	wantRules := func(diskRules, linkRules int, errs ...error) {
 		t.Helper()

@@ -246,7 +246,8 @@ func (c *combination) checkPage() {
 	if read("site/one/benchfmt.txt") != read("one/benchfmt.txt") {
 		c.Error("the site has other rounds than the result")
 	}
-	v, page := c.values, read("site/one/report/report.md")
+	v := c.values
+	page := read("site/one/report/report.md")
 	closed := v[featureKind] == "closed" || v[featureKind] == "capacity"
 	reads := map[string]string{"0": " 0% reads", "0.5": " 50% reads", "1": " 100% reads"}[v[featureMix]]
 	for text, want := range map[string]bool{

@@ -63,7 +63,8 @@ func TestRestoreFromStandardInput(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
 	t.Setenv("TMPDIR", dir)
-	stateMachine, backupData := kv.NewMem(), new(bytes.Buffer)
+	stateMachine := kv.NewMem()
+	backupData := new(bytes.Buffer)
 	err := stateMachine.Apply(raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryNoop}}}, nil)
 	snapshot, snapshotErr := stateMachine.Snapshot()
 	header := backup.Header{Index: 1, Term: 1, Machine: kv.Kind}
@@ -73,7 +74,8 @@ func TestRestoreFromStandardInput(t *testing.T) {
 	for flag, filesCreated := range map[string]int{"--dry-run": 0, "--data-dir=new": 1, "--dir=new": 1} {
 		restore := func(ctx context.Context, in io.Reader, substr string, wantFiles int) {
 			t.Helper()
-			cmd, out := newRestoreCommand(), new(bytes.Buffer)
+			cmd := newRestoreCommand()
+			out := new(bytes.Buffer)
 			cmd.SetArgs([]string{"-", flag})
 			cmd.SetIn(in)
 			cmd.SetOut(out)

@@ -162,7 +162,8 @@ func (s *resultSource) table(queue ...string) string {
 		title = strings.Replace(title, "summaryRow", "summary.csv", 1)
 		var keysWithoutDescription, rows []string
 		for _, f := range s.structs[name].Fields.List {
-			key, text := "`"+keyOf(f)+"`", f.Doc.Text()+f.Comment.Text()
+			key := "`" + keyOf(f) + "`"
+			text := f.Doc.Text() + f.Comment.Text()
 			goType := strings.TrimPrefix(types.ExprString(f.Type), "*")
 			elementType := goType[strings.LastIndexAny(goType, "]*")+1:]
 			if s.structs[elementType] != nil && (f.Names == nil || keyOf(f) != "") {
@@ -204,7 +205,8 @@ func (s *resultSource) commentToCell(structName, subject, comment string) string
 	// A capitalized word is a field name if it has inner capitals, or if it does not begin a sentence.
 	return regexp.MustCompile(`(\. |\.)?\b[A-Z]\w*`).ReplaceAllStringFunc(text, func(match string) string {
 		word := strings.TrimLeft(match, ". ")
-		prefix, key := strings.TrimSuffix(match, word), s.keys[structName+"."+word]
+		prefix := strings.TrimSuffix(match, word)
+		key := s.keys[structName+"."+word]
 		switch hasInnerCapital := word[1:] != strings.ToLower(word[1:]); {
 		case word == "CSV" || word == "CPUs":
 			key = ""

@@ -25,7 +25,8 @@ func TestScenariosPage(t *testing.T) {
 	checkGeneratedTables(t, "reference/scenarios.md", map[string]string{
 		"scenarios": scenarioTable(t), "keys": keyTable(), "axes": axisTable(), "combinations": combinationTable(t),
 	})
-	file, want := filepath.Join(repoRoot, "bench", "scenario.go"), scenarioSource()
+	file := filepath.Join(repoRoot, "bench", "scenario.go")
+	want := scenarioSource()
 	if *update {
 		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
@@ -47,7 +48,8 @@ func checkGeneratedTables(t *testing.T, name string, tables map[string]string) {
 	}
 	text := string(data)
 	for marker, table := range tables {
-		begin, end := "<!-- "+marker+" -->\n", "<!-- /"+marker+" -->"
+		begin := "<!-- " + marker + " -->\n"
+		end := "<!-- /" + marker + " -->"
 		head, rest, foundBegin := strings.Cut(text, begin)
 		currentTable, tail, foundEnd := strings.Cut(rest, end)
 		if !foundBegin || !foundEnd {
@@ -120,7 +122,9 @@ func combinationTable(t *testing.T) string {
 	var b strings.Builder
 	b.WriteString("| subject | condition | effect | reason |\n| --- | --- | --- | --- |\n")
 	for _, r := range applies.Rules() {
-		subjects, condition, why := list(r.Subjects), "with "+list(r.With), r.Why
+		subjects := list(r.Subjects)
+		condition := "with " + list(r.With)
+		why := r.Why
 		if r.AllFlagsBut {
 			subjects = "all flags but " + subjects
 		}

@@ -15,7 +15,8 @@ import (
 // the charts.
 func TestPublishedStudy(t *testing.T) {
 	race.SkipSequential(t)
-	publishedDir, dir := filepath.Join(repoRoot, "docs", "network"), t.TempDir()
+	publishedDir := filepath.Join(repoRoot, "docs", "network")
+	dir := t.TempDir()
 	if err := os.CopyFS(filepath.Join(dir, "cells"), os.DirFS(filepath.Join(publishedDir, "cells"))); err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,8 @@ func runWithLeakCheck(t *testing.T, dir string, args ...string) (code exit.Code,
 		t.Fatal(err)
 	}
 	var out, errOut bytes.Buffer
-	cmd, envMarker := exec.Command(executable, args...), "TMPDIR="+dir
+	cmd := exec.Command(executable, args...)
+	envMarker := "TMPDIR=" + dir
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, append(os.Environ(), envMarker), &out, &errOut
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		t.Fatal(err)
@@ -206,7 +207,8 @@ func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 		t.Run(durability, func(t *testing.T) {
 			t.Parallel()
 			r, code, output := benchPowerLoss(t, durability, faults)
-			safety, wantLoss := r.Summary.Arms[0].Safety, durability == "none"
+			safety := r.Summary.Arms[0].Safety
+			wantLoss := durability == "none"
 			if len(r.Trials) == 0 || safety.Checkable == 0 || (safety.Lost > 0) != wantLoss ||
 				(code == exit.Unsafe) != wantLoss {
 				t.Errorf("got exit code %d, %d trials and safety result %+v; want at least one trial, and writes lost = %v\n%s",

@@ -36,13 +36,18 @@ func init() {
 // 200.
 func serveToyStore(args []string) error {
 	flags := flag.NewFlagSet(toyStoreArg, flag.ExitOnError)
-	id, listen, join := flags.String("id", "", ""), flags.String("listen", "", ""), flags.String("join", "", "")
+	id := flags.String("id", "", "")
+	listen := flags.String("listen", "", "")
+	join := flags.String("join", "", "")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
-	role, leader, dir := "leader", *id, "."
+	role := "leader"
+	leader := *id
+	dir := "."
 	if *join != "" {
-		leader, dir = *join, ".."
+		leader = *join
+		dir = ".."
 		if leader != *id {
 			role = "follower"
 		}

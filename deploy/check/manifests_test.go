@@ -28,7 +28,8 @@ func TestHelmAndKustomizeRenderSameObjects(t *testing.T) {
 		{"bench", []string{"bench"}, map[string]any{"benchmark": true}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			fromKustomize, fromHelm := kustomize(t, c.dirs...), helm(t, c.values)
+			fromKustomize := kustomize(t, c.dirs...)
+			fromHelm := helm(t, c.values)
 			normalizeClient(fromKustomize)
 			normalizeClient(fromHelm)
 			names := maps.Clone(fromKustomize)
@@ -49,7 +50,8 @@ func normalizeClient(rendered objects) {
 		rendered[pod] = &corev1.Pod{ObjectMeta: j.Spec.Template.ObjectMeta, Spec: j.Spec.Template.Spec}
 	}
 	if p, ok := rendered[pod].(*corev1.Pod); ok {
-		p.TypeMeta, p.ObjectMeta = metav1.TypeMeta{}, metav1.ObjectMeta{Labels: p.Labels}
+		p.TypeMeta = metav1.TypeMeta{}
+		p.ObjectMeta = metav1.ObjectMeta{Labels: p.Labels}
 		p.Spec.Containers[0].Args = nil
 	}
 }

@@ -30,7 +30,8 @@ settings: {client.keys_max: 1000000, election_min: 300ms, raft.disconnect_hints:
 	if !ok {
 		t.Fatal("no StatefulSet raftmark")
 	}
-	pod, claim := statefulSet.Spec.Template.Spec, statefulSet.Spec.VolumeClaimTemplates[0].Spec
+	pod := statefulSet.Spec.Template.Spec
+	claim := statefulSet.Spec.VolumeClaimTemplates[0].Spec
 	for _, want := range []string{
 		"--transport=tcp", "--peer=5=raftmark-5.raftmark:7101/raftmark-5.raftmark:7001/raftmark-5.raftmark:7201",
 		"--set=client.keys_max=1000000", "--set=election_min=300ms", "--set=raft.disconnect_hints=true",

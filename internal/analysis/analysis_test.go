@@ -92,7 +92,9 @@ func syntheticMatrix(random *rand.Rand, runs int, factor float64) *result.Result
 
 func TestEffectsFalsePositiveAndDetectionRates(t *testing.T) {
 	const matrices = 200
-	random, falsePositives, detections := rand.New(rand.NewPCG(1, 2)), 0, 0
+	random := rand.New(rand.NewPCG(1, 2))
+	falsePositives := 0
+	detections := 0
 	for i := range matrices {
 		if _, best := Effects(syntheticMatrix(random, 3+i%4, 1)); len(best) > 0 {
 			falsePositives++

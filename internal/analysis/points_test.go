@@ -42,7 +42,9 @@ func effectAcrossSizes(random *rand.Rand, factor, runNoise float64) (combinedEff
 // sizes were treated as independent samples.
 func TestEffectAcrossMessageSizesIgnoresPerRunNoise(t *testing.T) {
 	const resultCount = 40
-	random, falsePositives, detections := rand.New(rand.NewPCG(5, 6)), 0, 0
+	random := rand.New(rand.NewPCG(5, 6))
+	falsePositives := 0
+	detections := 0
 	for range resultCount {
 		if effectAcrossSizes(random, 1, 0.3).Outcome != string(stats.Inconclusive) {
 			falsePositives++

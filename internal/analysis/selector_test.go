@@ -3,7 +3,8 @@ package analysis
 import "testing"
 
 func TestSelectorMatches(t *testing.T) {
-	outageKey, throughputKey := Key{Outage, "leader-kill"}, Key{Throughput, "proposers=64,payload=128B"}
+	outageKey := Key{Outage, "leader-kill"}
+	throughputKey := Key{Throughput, "proposers=64,payload=128B"}
 	for _, c := range []struct {
 		text string
 		key  Key

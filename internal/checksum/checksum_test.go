@@ -9,7 +9,8 @@ import (
 )
 
 func TestReadReportsTheInvalidLine(t *testing.T) {
-	sumA, sumB := strings.Repeat("1", 64), strings.Repeat("2", 64)
+	sumA := strings.Repeat("1", 64)
+	sumB := strings.Repeat("2", 64)
 	want := List{"b/c d": sumB, "a": sumA}
 	var validList strings.Builder
 	if err := want.Write(&validList); err != nil {

@@ -6,7 +6,8 @@ import (
 )
 
 func TestTwoClocksAgree(t *testing.T) {
-	a, b := New(), New()
+	a := New()
+	b := New()
 	now := time.Now()
 	if diff := (a.At(now) - b.At(now)).Abs(); diff > a.Error()+b.Error() {
 		t.Errorf("two clocks on one host differ by %v, want at most the sum of their error bounds %v and %v", diff,

@@ -75,8 +75,10 @@ func syntheticResult(worseFamily string) *result.Result {
 		fillRecord(metric.Steady, arm.Steady, 0)
 		fillRecord(metric.Fault, &arm.Faults[0], 0)
 		for run := range 6 {
-			steady, point := result.SteadyRun{Run: run + 1}, result.ClosedPoint{Proposers: 8, N: 1000}
-			knee, trial := result.SaturationRun{Bound: result.BoundSystem}, result.Trial{Arm: name, Kind: result.KindLeaderKill}
+			steady := result.SteadyRun{Run: run + 1}
+			point := result.ClosedPoint{Proposers: 8, N: 1000}
+			knee := result.SaturationRun{Bound: result.BoundSystem}
+			trial := result.Trial{Arm: name, Kind: result.KindLeaderKill}
 			for source, record := range map[metric.Source]any{
 				metric.Steady: &steady, metric.Closed: &point, metric.Knee: &knee, metric.Fault: &trial,
 			} {
@@ -101,7 +103,8 @@ func readFile(t *testing.T, path ...string) string {
 }
 
 func TestEveryMetricIsDocumentedComparedAndExported(t *testing.T) {
-	gateDocs, abDocs := "", readFile(t, "..", "..", "docs", "how-to", "gate-ci.md")
+	gateDocs := ""
+	abDocs := readFile(t, "..", "..", "docs", "how-to", "gate-ci.md")
 	abDocs, gateDocs, _ = strings.Cut(abDocs, "### Metric names")
 	for _, m := range metric.All() {
 		t.Run(m.Name, func(t *testing.T) {
@@ -188,7 +191,8 @@ func gateOutcome(t *testing.T, r *result.Result, name string) versus.Gate {
 
 func checkCompare(t *testing.T, m metric.Metric) {
 	t.Helper()
-	unchangedResult, worse := syntheticResult(""), syntheticResult(m.Family())
+	unchangedResult := syntheticResult("")
+	worse := syntheticResult(m.Family())
 	if gateOutcome(t, unchangedResult, m.Name) != versus.GateHeld || gateOutcome(t, worse, m.Name) != versus.GateFailed {
 		t.Error("compare: a limit on the metric does not distinguish a regression from no change")
 	}

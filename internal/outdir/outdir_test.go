@@ -45,7 +45,8 @@ func dirWith(t *testing.T, sets ...files) string {
 // checkFiles checks that dir contains exactly the given files.
 func checkFiles(t *testing.T, dir string, sets ...files) {
 	t.Helper()
-	got, want := files{}, files{}
+	got := files{}
+	want := files{}
 	for _, f := range sets {
 		maps.Copy(want, f)
 	}

@@ -99,7 +99,8 @@ func TestKnownSecretValuesAreRedacted(t *testing.T) {
 func TestShortSecretIsRedactedOnlyAsWholeCommandArgument(t *testing.T) {
 	r := New().withEnvironment([]string{"REDISCLI_AUTH=1"})
 	const command = `tool 127.0.0.1:35581 ? '?' "?"; ssh h "tool \"?\"" 1>f 2>&1 r1 -1 ?`
-	got, want := r.Command(strings.ReplaceAll(command, "?", "1")), strings.ReplaceAll(command, "?", Mask)
+	got := r.Command(strings.ReplaceAll(command, "?", "1"))
+	want := strings.ReplaceAll(command, "?", Mask)
 	if got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

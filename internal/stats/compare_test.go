@@ -51,7 +51,8 @@ func TestCoverageAndFalsePositives(t *testing.T) {
 		for _, n := range []int{3, 5, 12} {
 			const repetitions = 2000
 			r := rand.New(rand.NewPCG(1, uint64(n)))
-			coveringIntervals, falsePositives := 0, 0
+			coveringIntervals := 0
+			falsePositives := 0
 			for range repetitions {
 				base := simulateGroup(r, n, 100, c.a)
 				if got := (Rule{}).Compare(base, simulateGroup(r, n, 150, c.b)); got.Low <= 1.5 && 1.5 <= got.High {
@@ -90,7 +91,8 @@ func TestWelchInterval(t *testing.T) {
 
 func TestCompareOutcomes(t *testing.T) {
 	groupOf := func(values ...float64) Group { return Group{Values: values} }
-	base, slowGroup := groupOf(99, 100, 101), groupOf(148, 150, 152)
+	base := groupOf(99, 100, 101)
+	slowGroup := groupOf(148, 150, 152)
 	slowLowerBound := Group{Values: slowGroup.Values, LowerBound: true}
 	singleLowerBound := func(v float64) Group { return Group{Values: []float64{v}, LowerBound: true} }
 	// grid returns three equal results of a search over a grid whose points differ by a factor of 1.2.
@@ -129,7 +131,8 @@ func TestCompareOutcomes(t *testing.T) {
 }
 
 func TestMoreRunsEstimatesRequiredSampleSize(t *testing.T) {
-	a, b := Group{Values: []float64{80, 100, 125}}, Group{Values: []float64{96, 120, 150}}
+	a := Group{Values: []float64{80, 100, 125}}
+	b := Group{Values: []float64{96, 120, 150}}
 	n := 3 + Rule{}.Compare(a, b).MoreRuns
 	// The half-width of the confidence interval is t·s·√(2/n), where s = 0.223 is the standard deviation of the
 	// logarithms. It falls below the observed difference, ln 1.2, at n = 13.
@@ -152,7 +155,8 @@ func TestBonferroniCorrectedIntervalsCoverJointly(t *testing.T) {
 			for range studies {
 				hasMiss := map[int]int{}
 				for range studySize {
-					a, b := simulateGroup(r, runs, 1, spread), simulateGroup(r, runs, 2, spread)
+					a := simulateGroup(r, runs, 1, spread)
+					b := simulateGroup(r, runs, 2, spread)
 					for _, comparisons := range []int{1, studySize} {
 						if c := (Rule{Comparisons: comparisons}).Compare(a, b); c.Low > 2 || c.High < 2 {
 							hasMiss[comparisons] = 1
@@ -171,7 +175,8 @@ func TestBonferroniCorrectedIntervalsCoverJointly(t *testing.T) {
 }
 
 func TestRegressionOutcomes(t *testing.T) {
-	base, higherGroup := Group{Values: []float64{99, 100, 101}}, Group{Values: []float64{128, 130, 132}}
+	base := Group{Values: []float64{99, 100, 101}}
+	higherGroup := Group{Values: []float64{128, 130, 132}}
 	for _, c := range []struct {
 		rule  Rule
 		a, b  Group

@@ -38,7 +38,8 @@ func effectsOf(cells []Cell) []Effect {
 func TestLargestInjectedEffectRanksFirst(t *testing.T) {
 	const matrices = 200
 	r := rand.New(rand.NewPCG(40, 1))
-	rankedFirstCount, falsePositives := 0, 0
+	rankedFirstCount := 0
+	falsePositives := 0
 	for range matrices {
 		sizes := make([]int, 2+r.IntN(2))
 		injectedRatios := make([]float64, len(sizes))

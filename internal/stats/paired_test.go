@@ -16,8 +16,10 @@ func runUntilConclusive(random *rand.Rand, rule Rule, factor float64, rounds int
 		hostOffset := 0.5 * random.NormFloat64()
 		a.Values = append(a.Values, math.Exp(hostOffset+0.1*random.NormFloat64()))
 		b.Values = append(b.Values, factor*math.Exp(hostOffset+0.1*random.NormFloat64()))
-		a.Rounds, a.Final = append(a.Rounds, round), round == rounds
-		b.Rounds, b.Final = a.Rounds, a.Final
+		a.Rounds = append(a.Rounds, round)
+		a.Final = round == rounds
+		b.Rounds = a.Rounds
+		b.Final = a.Final
 		c = rule.Compare(a, b)
 	}
 	return c, a, b

@@ -58,7 +58,8 @@ const analysesMax = 30
 
 // outcomeRate returns the fraction of simulated experiments in which any interim analysis has the outcome want.
 func (n blockNoise) outcomeRate(want GateOutcome, effect, limit float64, experiments int) float64 {
-	r, count := rand.New(rand.NewPCG(1, 2)), 0
+	r := rand.New(rand.NewPCG(1, 2))
+	count := 0
 	for range experiments {
 		var blocks []Block
 		for range analysesMax {
@@ -81,7 +82,8 @@ func TestSequenceErrorRatesWithInterimAnalyses(t *testing.T) {
 	race.SkipSequential(t)
 	limit := math.Log(1.1)
 	for _, n := range noiseModels() {
-		falseAlarms, passes := n.outcomeRate(GateRegression, 0, 0, 400), n.outcomeRate(GatePass, limit, limit, 400)
+		falseAlarms := n.outcomeRate(GateRegression, 0, 0, 400)
+		passes := n.outcomeRate(GatePass, limit, limit, 400)
 		t.Logf("%s: false alarm rate with a limit of 0: %.1f%%; false pass rate with an effect at the limit: %.1f%%", n.name,
 			100*falseAlarms, 100*passes)
 		// If nearly all noise comes from the candidate build, the control measurements overstate the degrees of freedom, so
@@ -100,12 +102,15 @@ func TestSequenceErrorRatesWithInterimAnalyses(t *testing.T) {
 func TestLargeRegressionShortcutStaysWithinFalseAlarmBudget(t *testing.T) {
 	race.SkipSequential(t)
 	const experiments, metrics = 200_000, 13
-	r, falseAlarms := rand.New(rand.NewPCG(3, 4)), 0
+	r := rand.New(rand.NewPCG(3, 4))
+	falseAlarms := 0
 	for range experiments {
 		var blocks []Block
 		for len(blocks) == 0 || blocks[len(blocks)-1].Effect > 0 { // a negative effect in any block rules out the shortcut
 			// The noise is so large that the shortcut's minimum slowdown (grossRatioMin) never applies.
-			a, b, c := 100*r.NormFloat64(), 100*r.NormFloat64(), 100*r.NormFloat64()
+			a := 100 * r.NormFloat64()
+			b := 100 * r.NormFloat64()
+			c := 100 * r.NormFloat64()
 			blocks = append(blocks, Block{c - (a+b)/2, a - b})
 			if NewSequence(blocks).gross(0, metrics) {
 				falseAlarms++
@@ -135,8 +140,10 @@ func TestSequencePassesIdenticalBuildsAndDetectsSlowdown(t *testing.T) {
 // the interim analyses, the noise in this test would leave more than 10% of the experiments inconclusive.
 func TestFinalAnalysisIsConclusiveOnNoisyHost(t *testing.T) {
 	race.SkipSequential(t)
-	n, limit := blockNoise{clusterSigma: 0.09}, math.Log(1.1)
-	passes, detections := n.outcomeRate(GatePass, 0, limit, 400), n.outcomeRate(GateRegression, math.Log(1.2), limit, 400)
+	n := blockNoise{clusterSigma: 0.09}
+	limit := math.Log(1.1)
+	passes := n.outcomeRate(GatePass, 0, limit, 400)
+	detections := n.outcomeRate(GateRegression, math.Log(1.2), limit, 400)
 	t.Logf("pass rate of identical builds: %.1f%%; detection rate of a 20%% slowdown: %.1f%%", 100*passes, 100*detections)
 	if passes < 0.95 || detections < 0.93 {
 		t.Error("want a pass rate of at least 0.95 and a detection rate of at least 0.93")
@@ -179,7 +186,8 @@ func TestSequenceGate(t *testing.T) {
 }
 
 func TestNewBlockIgnoresDriftAndAStall(t *testing.T) {
-	base, candidate := []float64{1, 2, 3, 4, 5}, []float64{1.5, 2.5, 90, 4.5, 5.5}
+	base := []float64{1, 2, 3, 4, 5}
+	candidate := []float64{1.5, 2.5, 90, 4.5, 5.5}
 	if got, want := NewBlock(base, base, candidate), (Block{Effect: 0.5}); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

@@ -93,7 +93,8 @@ func (e experiment) run(random *rand.Rand) (all []judged, rounds int) {
 					g.Stopping = (Stopping{Precision: DefaultPrecision, Extensions: extension})
 					if running[arm] {
 						g.Values = append(g.Values, ratio*math.Exp(deviation/math.Sqrt2*e.draw(random, arm)))
-						g.Rounds, g.Final = append(g.Rounds, rounds), left == 1
+						g.Rounds = append(g.Rounds, rounds)
+						g.Final = left == 1
 					}
 				}
 			}
@@ -118,7 +119,9 @@ func (e experiment) run(random *rand.Rand) (all []judged, rounds int) {
 
 // rate returns the fraction of simulated experiments for which event is true.
 func (e experiment) rate(t *testing.T, name string, event func([]judged) bool) float64 {
-	random, n, rounds := rand.New(rand.NewPCG(1, 2)), 0.0, 0
+	random := rand.New(rand.NewPCG(1, 2))
+	n := 0.0
+	rounds := 0
 	for range *attempts {
 		all, used := e.run(random)
 		rounds += used
@@ -158,7 +161,9 @@ func TestStoppingByWidthKeepsCoverage(t *testing.T) {
 func TestErrorRateStaysBoundedIfUserWaitsForDifference(t *testing.T) {
 	e := experiment{ratios: []float64{1, 1}, deviations: []float64{0.2}, draw: normalNoise, rounds: 6, extensions: 8}
 	e.checkErrors(t, "extended", 1.5*alpha)
-	e.rounds, e.extensions, e.impatient = 20, 0, true
+	e.rounds = 20
+	e.extensions = 0
+	e.impatient = true
 	e.checkErrors(t, "interrupted", 1.5*alpha)
 }
 

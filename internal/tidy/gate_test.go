@@ -59,7 +59,8 @@ func TestWorkflowsInstallTheLatestPatchOfGo(t *testing.T) {
 	latestPatchPattern := regexp.MustCompile(`go-version: "` + regexp.QuoteMeta(minorVersion) + `"\s+check-latest: true`)
 	for _, name := range []string{"ci.yml", "release.yml", "scheduled.yml"} {
 		workflow := repositoryFile(t, ".github/workflows/"+name)
-		got, want := len(latestPatchPattern.FindAllString(workflow, -1)), strings.Count(workflow, "actions/setup-go@")
+		got := len(latestPatchPattern.FindAllString(workflow, -1))
+		want := strings.Count(workflow, "actions/setup-go@")
 		if got != want || want == 0 {
 			t.Errorf("%s: only %d of %d setup-go steps install the latest patch release of Go %s", name, got, want, minorVersion)
 		}

@@ -247,7 +247,8 @@ func TestSelectedTestsExist(t *testing.T) {
 			}
 		}
 	}
-	flagPattern, name := regexp.MustCompile(`[-.](?:run|bench) '([^']*)'`), regexp.MustCompile(`[A-Z]\w+`)
+	flagPattern := regexp.MustCompile(`[-.](?:run|bench) '([^']*)'`)
+	name := regexp.MustCompile(`[A-Z]\w+`)
 	makeVariable := regexp.MustCompile(`\$\([A-Z]+\)`)
 	patternCount := 0
 	for _, text := range tree.Texts {

@@ -70,7 +70,8 @@ func checkDocs(t *Tree) []Violation {
 	var out []Violation
 	for _, dir := range t.Dirs() {
 		pkg := t.Packages[dir]
-		hasCode, hasDoc := false, false
+		hasCode := false
+		hasDoc := false
 		for _, f := range pkg.Files {
 			hasCode = hasCode || !f.Test
 			isDoc := path.Base(f.Path) == "doc.go"

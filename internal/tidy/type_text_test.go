@@ -79,7 +79,8 @@ func (e *exportedAPI) signature(t *types.Signature) string {
 		}
 		return out
 	}
-	params, results := tuple(t.Params()), tuple(t.Results())
+	params := tuple(t.Params())
+	results := tuple(t.Results())
 	if t.Variadic() {
 		params[len(params)-1] = "..." + strings.TrimPrefix(params[len(params)-1], "[]")
 	}

@@ -68,7 +68,8 @@ func (e *buildEnv) write(name, text string) {
 func (e *buildEnv) run(dir, name string, args ...string) string {
 	e.Helper()
 	cmd := exec.CommandContext(e.Context(), name, args...)
-	cmd.Dir, cmd.Env = dir, e.env
+	cmd.Dir = dir
+	cmd.Env = e.env
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()

@@ -140,7 +140,8 @@ func TestConnectionBeyondTheServersLimitIsNotUsed(t *testing.T) {
 
 // The writes time out long before SuspectAfter, and the reads in between succeed.
 func TestLeaderThatServesOnlyReadsIsLeft(t *testing.T) {
-	old, successor := startBlockingServer(t), startServer(t)
+	old := startBlockingServer(t)
+	successor := startServer(t)
 	target := startTarget(t, Options{Addrs: []string{old.Addr()}, SuspectAfter: time.Hour})
 	awaitIdleConns(t, target, 4)
 	target.Know(successor.Addr())

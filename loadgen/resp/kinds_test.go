@@ -13,7 +13,10 @@ import (
 // submitOpAndWait submits op and waits for it to complete.
 func submitOpAndWait(target *Target, op *loadgen.Op, timeout time.Duration) *loadgen.Op {
 	now := target.clock.Now()
-	op.Intended, op.Sent, op.Done, op.Deadline = now, -1, -1, now+timeout
+	op.Intended = now
+	op.Sent = -1
+	op.Done = -1
+	op.Deadline = now + timeout
 	completed := make(chan struct{})
 	target.Submit(op, func(*loadgen.Op) { close(completed) })
 	<-completed

@@ -33,7 +33,8 @@ func runWithDelay(
 	t.Cleanup(func() { _ = server.Close() })
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}, Conns: conns, Clock: opts.Clock})
 	waitReady(t, target)
-	h, trace := loadgen.NewHistograms(), loadgen.NewTrace(1, 0)
+	h := loadgen.NewHistograms()
+	trace := loadgen.NewTrace(1, 0)
 	g, err := loadgen.New(opts, target, loadgen.Tee(h, trace))
 	if err != nil {
 		t.Fatal(err)
@@ -124,7 +125,8 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 				}
 				got := time.Duration(*c.got * float64(time.Microsecond))
 				// Histograms have a precision of 0.1 % and round up to whole microseconds.
-				low, high := exactQuantile(serverTimes, c.q), quantileUpperBound(injectedDelays, addedDelays, c.q)
+				low := exactQuantile(serverTimes, c.q)
+				high := quantileUpperBound(injectedDelays, addedDelays, c.q)
 				if c.q == 0.5 { // the median may lie between the two middle samples
 					high = quantileUpperBound(injectedDelays, addedDelays, min(1, 0.5+1/float64(len(ops))))
 				}

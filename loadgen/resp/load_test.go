@@ -23,7 +23,8 @@ func runLoad(t *testing.T, opts loadgen.Options, addrs []string, duringLoad func
 	opts.Clock = clock.New()
 	target := startTarget(t, Options{Addrs: addrs, Clock: opts.Clock})
 	waitReady(t, target)
-	h, trace := loadgen.NewHistograms(), loadgen.NewTrace(1, 0)
+	h := loadgen.NewHistograms()
+	trace := loadgen.NewTrace(1, 0)
 	g, err := loadgen.New(opts, target, loadgen.Tee(h, trace))
 	if err != nil {
 		t.Fatal(err)
@@ -116,7 +117,8 @@ func TestErrorBurst(t *testing.T) {
 
 // Operations that are due during a leader outage wait for the new leader, and no write is applied twice.
 func TestLoadSurvivesLeaderChange(t *testing.T) {
-	oldLeader, newLeader := startServer(t), startServer(t)
+	oldLeader := startServer(t)
+	newLeader := startServer(t)
 	replyClusterDown := func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN no leader") }
 	newLeader.Answer(replyClusterDown)
 	stats, entries := runLoad(t, loadgen.Options{

@@ -38,7 +38,8 @@ func replySlowly(resptest.Request) []byte {
 // The target treats the server that accepts writes (the Redis primary) as the leader, even if a replica replies to a
 // read probe first. After a failover, the target finds the new leader without a redirect.
 func TestWritesFindThePrimary(t *testing.T) {
-	serverA, serverB := startServer(t), startServer(t)
+	serverA := startServer(t)
+	serverB := startServer(t)
 	serverA.Answer(replyAsReplica)
 	serverB.Answer(replySlowly)
 	target := startTarget(t, Options{Addrs: []string{serverA.Addr(), serverB.Addr()}, Writes: true})
@@ -140,7 +141,8 @@ func TestPassword(t *testing.T) {
 
 // If servers shard the keys without publishing a slot map, each operation succeeds after a few redirects.
 func TestRedirectRetriesAreBounded(t *testing.T) {
-	serverA, serverB := startServer(t), startServer(t)
+	serverA := startServer(t)
+	serverB := startServer(t)
 	serveKeysWithParity := func(server, otherServer *resptest.Server, parity byte) resptest.Answer {
 		return func(r resptest.Request) []byte {
 			if key := r.Args[0]; key[len(key)-1]%2 != parity {
@@ -245,7 +247,8 @@ func TestClusterFallsBackToStandaloneServer(t *testing.T) {
 
 func TestWaitReadyToleratesSlowProbesAndLogins(t *testing.T) {
 	for _, password := range []string{"", "password"} {
-		server, loadingServer := startServer(t), startServer(t)
+		server := startServer(t)
+		loadingServer := startServer(t)
 		loadingServer.Answer(func(resptest.Request) []byte { return []byte("-LOADING\r\n") })
 		server.Answer(replySlowly)
 		const shortTimeout = 10 * time.Millisecond

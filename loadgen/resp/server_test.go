@@ -67,7 +67,8 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 // A primary that is killed and restarts as a replica serves stale reads. The target must not send reads to that
 // replica, even while the new primary is unavailable.
 func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
-	serverA, serverB := startServer(t), startServer(t)
+	serverA := startServer(t)
+	serverB := startServer(t)
 	serverB.Answer(replyAsReplica)
 	target := startTarget(t, Options{Addrs: []string{serverA.Addr(), serverB.Addr()}, Writes: true})
 	waitReady(t, target)
@@ -110,7 +111,8 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 
 // A replica that was not probed before the primary was found must not receive reads after the primary fails.
 func TestReplicaThatConnectsLateIsNotUsedForReads(t *testing.T) {
-	primary, replica := startServer(t), startServer(t)
+	primary := startServer(t)
+	replica := startServer(t)
 	target := startTarget(t, Options{Addrs: []string{primary.Addr()}, Writes: true})
 	waitReady(t, target)
 	firstProbe := make(chan string, 1)

@@ -90,7 +90,8 @@ func TestSetAndGet(t *testing.T) {
 }
 
 func TestMovedRedirectsAllLaterOperations(t *testing.T) {
-	leader, follower := startServer(t), startServer(t)
+	leader := startServer(t)
+	follower := startServer(t)
 	follower.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+leader.Addr()) })
 	target := startTarget(t, Options{Addrs: []string{follower.Addr()}}) // the leader is not in the list
 	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
@@ -240,7 +241,8 @@ func TestOutcomesWhenDeadlineExpires(t *testing.T) {
 
 // A paused leader keeps its connections open. The target must probe the other nodes before its operations time out.
 func TestTargetSwitchesAwayFromPausedLeader(t *testing.T) {
-	pausedLeader, otherServer := startServer(t), startServer(t)
+	pausedLeader := startServer(t)
+	otherServer := startServer(t)
 	otherServer.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+pausedLeader.Addr()) })
 	target := startTarget(t, Options{Addrs: []string{pausedLeader.Addr(), otherServer.Addr()},
 		SuspectAfter: 20 * time.Millisecond})
@@ -256,7 +258,9 @@ func TestTargetSwitchesAwayFromPausedLeader(t *testing.T) {
 func TestTargetFindsNewLeaderAfterCrash(t *testing.T) {
 	const electionTime = 100 * time.Millisecond
 	clk := clock.New()
-	leader, nextLeader, follower := startServer(t), startServer(t), startServer(t)
+	leader := startServer(t)
+	nextLeader := startServer(t)
+	follower := startServer(t)
 	replyClusterDown := func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN no leader") }
 	nextLeader.Answer(replyClusterDown)
 	follower.Answer(replyClusterDown)

@@ -36,20 +36,33 @@ func writeLayers(t *testing.T) {
 func TestLaterLayersOverrideOnlyWhatTheySet(t *testing.T) {
 	writeLayers(t)
 	for names, change := range map[string]func(w *loadgen.Workload){
-		"mix size":        func(w *loadgen.Workload) { w.Keys = 400 },
-		"mix reads":       func(w *loadgen.Workload) { w.ReadShare = 1.5 / 4.5 },
-		"mix length":      func(w *loadgen.Workload) { w.PayloadBytes = 100 },
-		"mix database":    func(*loadgen.Workload) {},
-		"mix uniform":     func(w *loadgen.Workload) { w.Preload = false },
-		"ycsb-a size":     func(w *loadgen.Workload) { w.Keys = 400 },
-		"ycsb-a reads":    func(w *loadgen.Workload) { w.ReadShare = 0.75 },
-		"ycsb-d size":     func(w *loadgen.Workload) { w.Keys = 400 },
-		"ycsb-f ycsb-a":   func(w *loadgen.Workload) { w.CASShare = 0 },
-		"ycsb-a hot":      func(w *loadgen.Workload) { w.KeyDist, w.HotspotOps = loadgen.KeysHotspot, 0.9 },
-		"hot uniform":     func(w *loadgen.Workload) { w.KeyDist, w.HotspotOps, w.Preload = loadgen.KeysUniform, 0, false },
+		"mix size":      func(w *loadgen.Workload) { w.Keys = 400 },
+		"mix reads":     func(w *loadgen.Workload) { w.ReadShare = 1.5 / 4.5 },
+		"mix length":    func(w *loadgen.Workload) { w.PayloadBytes = 100 },
+		"mix database":  func(*loadgen.Workload) {},
+		"mix uniform":   func(w *loadgen.Workload) { w.Preload = false },
+		"ycsb-a size":   func(w *loadgen.Workload) { w.Keys = 400 },
+		"ycsb-a reads":  func(w *loadgen.Workload) { w.ReadShare = 0.75 },
+		"ycsb-d size":   func(w *loadgen.Workload) { w.Keys = 400 },
+		"ycsb-f ycsb-a": func(w *loadgen.Workload) { w.CASShare = 0 },
+		"ycsb-a hot": func(w *loadgen.Workload) {
+			w.KeyDist = loadgen.KeysHotspot
+			w.HotspotOps = 0.9
+		},
+		"hot uniform": func(w *loadgen.Workload) {
+			w.KeyDist = loadgen.KeysUniform
+			w.HotspotOps = 0
+			w.Preload = false
+		},
 		"ordered inserts": func(*loadgen.Workload) {},
-		"counters reads":  func(w *loadgen.Workload) { w.ReadShare, w.IncrShare = 0.6, 0.2 },
-		"counters length": func(w *loadgen.Workload) { w.PayloadBytes, w.Sizes = 500, loadgen.Sizes{} },
+		"counters reads": func(w *loadgen.Workload) {
+			w.ReadShare = 0.6
+			w.IncrShare = 0.2
+		},
+		"counters length": func(w *loadgen.Workload) {
+			w.PayloadBytes = 500
+			w.Sizes = loadgen.Sizes{}
+		},
 	} {
 		want, err := Load(strings.Fields(names)[0])
 		if err != nil {

@@ -48,7 +48,9 @@ func TestScriptIsRecorded(t *testing.T) {
 	if countByFate[chronicle.Lost] != 1 || countByFate[chronicle.Received] < 10 {
 		t.Errorf("got message counts %v, want 1 lost message and at least 10 received messages", countByFate)
 	}
-	sawElection, sawCrash, previousTime := false, false, time.Duration(0)
+	sawElection := false
+	sawCrash := false
+	previousTime := time.Duration(0)
 	for _, step := range r.Steps {
 		sawElection = sawElection || step.Kind == chronicle.StepRole && step.Role == raft.Leader && step.Node == 1
 		sawCrash = sawCrash || step.Kind == chronicle.StepDown && step.Node == 3

@@ -169,7 +169,8 @@ func TestFlowControlSurvivesNetworkFaults(t *testing.T) {
 			m.randomStep()
 		}
 		if m.rng.IntN(2) == 0 { // drop all messages in flight
-			m.requests, m.replies = nil, nil
+			m.requests = nil
+			m.replies = nil
 		}
 		for range 6 {
 			m.replies = append(m.replies, reply{heartbeat: true})

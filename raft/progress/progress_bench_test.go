@@ -7,7 +7,8 @@ func BenchmarkPipeline(b *testing.B) {
 	const window = 64
 	p := New(0, window, 1<<20)
 	p.Accepted(0) // leave the probe state
-	sent, acked := uint64(0), uint64(0)
+	sent := uint64(0)
+	acked := uint64(0)
 	b.ReportAllocs()
 	for b.Loop() {
 		for p.CanSend() {

@@ -98,7 +98,8 @@ func randomVoterSet(rng *rand.Rand, servers int) voterSet { return voterSet(rng.
 // hasMajority reports whether the bit mask set contains a majority of the voters. It is always true if there are no
 // voters.
 func (voters voterSet) hasMajority(set uint) bool {
-	votes, total := 0, 0
+	votes := 0
+	total := 0
 	for i := range 16 {
 		if voters>>i&1 == 1 {
 			total++
@@ -136,7 +137,8 @@ func TestJointVoteEqualsItsDefinition(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 8))
 	for range 200_000 {
 		servers := 1 + rng.IntN(7)
-		oldSet, newSet := randomVoterSet(rng, servers), randomVoterSet(rng, servers)
+		oldSet := randomVoterSet(rng, servers)
+		newSet := randomVoterSet(rng, servers)
 		granted := uint(rng.Uint64N(1 << servers))
 		rejected := uint(rng.Uint64N(1<<servers)) &^ granted
 		tally := func(voters voterSet) Result {
@@ -159,7 +161,8 @@ func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 		for i := range positions {
 			positions[i] = rng.Uint64N(8)
 		}
-		oldSet, newSet := randomVoterSet(rng, servers), randomVoterSet(rng, servers)|1
+		oldSet := randomVoterSet(rng, servers)
+		newSet := randomVoterSet(rng, servers) | 1
 		committedBy := func(voters voterSet) uint64 {
 			var members []uint64
 			for i, p := range positions {

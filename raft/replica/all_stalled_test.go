@@ -51,7 +51,8 @@ func withSlowDisks(t *testing.T, n int, core raft.Config, test func(*cluster, ma
 	withClusterOptions(t, n, logmem.Options{}, replica.Options{Core: core}, func(c *cluster) {
 		disks := map[raft.NodeID]*slowDisk{}
 		for _, id := range c.options.Core.Voters {
-			d, o := &slowDisk{Log: c.crash(id)}, c.options
+			d := &slowDisk{Log: c.crash(id)}
+			o := c.options
 			disks[id], o.Log, o.OldestDiskOperation = d, d, d.operationAge
 			if _, err := c.boot(id, d.Log, o); err != nil {
 				c.t.Fatal(err)
@@ -230,7 +231,8 @@ func TestHungLeaderStepsDownOnceFollowersRecover(t *testing.T) {
 func TestHungApplyOnAllNodesKeepsTheLeader(t *testing.T) {
 	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, _ map[raft.NodeID]*slowDisk) {
 		_, leader := c.leader()
-		term, resume := c.term(), make(chan struct{})
+		term := c.term()
+		resume := make(chan struct{})
 		for _, n := range c.nodes {
 			n.stateMachine.hold(resume)
 		}
@@ -350,7 +352,8 @@ func TestHungLeaderStepsDownOnlyIfQuorumCanVote(t *testing.T) {
 		withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 			id, leader := c.leader()
 			hungID, follower := c.follower()
-			term, resume := c.term(), make(chan struct{})
+			term := c.term()
+			resume := make(chan struct{})
 			defer close(resume)
 			if logHangs {
 				disks[hungID].fsyncDuration.Store(int64(time.Hour))

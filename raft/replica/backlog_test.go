@@ -92,7 +92,9 @@ func TestBacklogIsProposedWhenDiskRecovers(t *testing.T) {
 	l.core.Ready(&l.ready)
 	l.core.Synced(l.ready.Write)
 	l.mustStep(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Match: l.core.LastIndex()})
-	l.ready.SendNow, l.ready.Append, l.ready.Write = nil, nil, 0
+	l.ready.SendNow = nil
+	l.ready.Append = nil
+	l.ready.Write = 0
 	l.core.Ready(&l.ready)
 	if len(l.ready.Apply) == 0 {
 		t.Fatal("Ready has no entries to apply")

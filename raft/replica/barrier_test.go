@@ -25,10 +25,10 @@ func (b *countingBarrier) Run() {
 func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
-		firstBarrier, rejectedAndNextBarrier := &countingBarrier{stateMachine: leader.stateMachine},
-			&countingBarrier{stateMachine: leader.stateMachine}
-		sharedBarrier, lastBarrier := &countingBarrier{stateMachine: leader.stateMachine},
-			&countingBarrier{stateMachine: leader.stateMachine}
+		firstBarrier := &countingBarrier{stateMachine: leader.stateMachine}
+		rejectedAndNextBarrier := &countingBarrier{stateMachine: leader.stateMachine}
+		sharedBarrier := &countingBarrier{stateMachine: leader.stateMachine}
+		lastBarrier := &countingBarrier{stateMachine: leader.stateMachine}
 		barriers := []replica.Barrier{firstBarrier, nil, sharedBarrier, sharedBarrier, rejectedAndNextBarrier,
 			rejectedAndNextBarrier, nil, lastBarrier}
 		const rejectedIndex = 4
@@ -46,9 +46,10 @@ func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 				t.Errorf("command %s: got result %q, %v, want the result to echo the command", p.Data, p.Result, p.Err)
 			}
 		}
-		got, want := slices.Concat(firstBarrier.appliedCounts, sharedBarrier.appliedCounts,
+		got := slices.Concat(firstBarrier.appliedCounts, sharedBarrier.appliedCounts,
 			rejectedAndNextBarrier.appliedCounts,
-			lastBarrier.appliedCounts), []int{0, 2, 4, 6}
+			lastBarrier.appliedCounts)
+		want := []int{0, 2, 4, 6}
 		if !slices.Equal(got, want) {
 			t.Errorf("commands applied before each barrier ran: got %v, want %v", got, want)
 		}

@@ -19,7 +19,8 @@ func (c *cluster) storeReceivedSnapshot(id raft.NodeID, s raft.Snapshot, command
 	for _, command := range commands {
 		view.commands = append(view.commands, []byte(command))
 	}
-	leaderDir, followerDir := openSnapshotDir(c.t, c.t.TempDir()), openSnapshotDir(c.t, c.dirs[id])
+	leaderDir := openSnapshotDir(c.t, c.t.TempDir())
+	followerDir := openSnapshotDir(c.t, c.dirs[id])
 	if err := leaderDir.Create(s, view.Stream); err != nil {
 		c.t.Fatal(err)
 	}
@@ -31,7 +32,8 @@ func (c *cluster) storeReceivedSnapshot(id raft.NodeID, s raft.Snapshot, command
 		if err != nil {
 			c.t.Fatal(err)
 		}
-		offset, done = offset+uint64(len(chunk.Data)), chunk.Done
+		offset = offset + uint64(len(chunk.Data))
+		done = chunk.Done
 	}
 	for _, dir := range []replica.Snapshots{leaderDir, followerDir} {
 		if err := dir.Close(); err != nil {

@@ -19,7 +19,8 @@ func TestUnboundedLogLimitsEntriesRetainedForCatchUp(t *testing.T) {
 		{1 << 30, 1 << 21, followerIndex},
 	} {
 		l := &loop{Replica: &Replica{}}
-		l.logBytesMax, l.appliedIndex = c.logBytesMax, followerIndex+c.followerLag
+		l.logBytesMax = c.logBytesMax
+		l.appliedIndex = followerIndex + c.followerLag
 		l.catchUps = map[raft.NodeID]*catchUp{2: {needs: followerIndex}}
 		if got := l.keptForCatchUps(requestedIndex); got != c.want {
 			t.Errorf("%+v: got compaction index %d, want the index in the want field", c, got)

@@ -103,7 +103,8 @@ func (s slowStore) Store(c raft.Chunk) error {
 // the leader creates the snapshot, sends the snapshot, and sends the subsequent entries.
 func TestFollowerCatchesUpWithOneSnapshotUnderLoad(t *testing.T) {
 	o := frequentCompactionOptions()
-	o.Core.InflightMessagesMax, o.Core.MessageEntriesMax = 1, 4
+	o.Core.InflightMessagesMax = 1
+	o.Core.MessageEntriesMax = 4
 	withFileAndStreamedSnapshots(t, o, func(c *cluster, streaming bool) {
 		id, leader, restart := c.makeLaggingFollower()
 		leaderID := leader.Status().ID

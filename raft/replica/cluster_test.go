@@ -157,8 +157,10 @@ func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*nod
 		c.t.Fatal(err)
 	}
 	n := &node{log: log, stateMachine: c.diskOf(id).open(), events: &events{}}
-	o.Core.ID, o.Core.Incarnation = id, c.startCount
-	o.Transport, o.Observe = link, n.events.observe
+	o.Core.ID = id
+	o.Core.Incarnation = c.startCount
+	o.Transport = link
+	o.Observe = n.events.observe
 	if c.wrapTransport != nil {
 		o.Transport = c.wrapTransport(link)
 	}
@@ -227,7 +229,8 @@ func (c *cluster) leader() (raft.NodeID, *node) {
 		var highestTerm raft.Term
 		for id, n := range c.nodes {
 			if s := n.Status(); s.TermCommitted && s.Term > highestTerm {
-				leaderID, highestTerm = id, s.Term
+				leaderID = id
+				highestTerm = s.Term
 			}
 		}
 		if leaderID != raft.None {

@@ -43,7 +43,8 @@ func TestCompactionIgnoresLaggingFollowersOncePerFullPeriod(t *testing.T) {
 		t.Errorf("got short period %+v and full period %+v, want 1/8 of the configured limits and the full configured limits",
 			shortPeriod, trigger.period(false))
 	}
-	pace, lastFullPeriodIndex := compactionPace{}, raft.Index(0)
+	pace := compactionPace{}
+	lastFullPeriodIndex := raft.Index(0)
 	for applied := raft.Index(10); applied <= 300; applied += 10 { // ten entries of ten bytes fill one short period
 		pace.since.add(10, 100)
 		c := trigger.begin(&pace, applied, shortPeriod)

@@ -32,7 +32,8 @@ func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 			l.inbox.take(&l.work)
 			l.observePeers()
 		}
-		connected, disconnected := peerHint{id: 2, up: true}, peerHint{id: 2}
+		connected := peerHint{id: 2, up: true}
+		disconnected := peerHint{id: 2}
 		deliverHints(burstSize, connected, connected, connected, peerHint{id: 3, up: true})
 		deliverHints(0, disconnected)
 		deliverHints(0, peerHint{id: 3})

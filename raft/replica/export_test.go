@@ -11,8 +11,9 @@ type QueueUsage struct {
 func (r *Replica) QueueUsage() QueueUsage {
 	var usage QueueUsage
 	r.inbox.mu.Lock()
-	usage.ProposalBytes, usage.MessageBytes, usage.Proposals = r.inbox.proposalBytes, r.inbox.messageBytes,
-		len(r.inbox.todo.proposals)
+	usage.ProposalBytes = r.inbox.proposalBytes
+	usage.MessageBytes = r.inbox.messageBytes
+	usage.Proposals = len(r.inbox.todo.proposals)
 	r.inbox.mu.Unlock()
 	r.writes.each(func(t *writeTask) {
 		for i := range t.spans {

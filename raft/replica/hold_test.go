@@ -29,7 +29,8 @@ func TestProposalsAreHeldOnlyUnderLoadWithFastCommits(t *testing.T) {
 		{"a slow round has committed", 50 * ms, true, 20, 0},
 		{"during the round after a slow round", 51 * ms, false, 5, 0},
 	} {
-		l.turnStart, l.work.proposals = step.startTime, nil
+		l.turnStart = step.startTime
+		l.work.proposals = nil
 		for range step.newProposals {
 			l.work.proposals = append(l.work.proposals, &Proposal{})
 		}

@@ -114,7 +114,8 @@ func TestLogSizeIsKnownAfterRestart(t *testing.T) {
 		waitForHeartbeats()
 		checkLogBytes := func(stage string, r *node) {
 			status := r.Status()
-			got, want := r.Metrics().LogBytes, 36*int64(status.LastIndex-status.FirstIndex)
+			got := r.Metrics().LogBytes
+			want := 36 * int64(status.LastIndex-status.FirstIndex)
 			if got < want-200 || got > want+200 {
 				t.Errorf("LogBytes = %d %s, want about %d", got, stage, want)
 			}

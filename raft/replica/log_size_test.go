@@ -22,17 +22,20 @@ func TestLogMeterMatchesExactModel(t *testing.T) {
 				if len(sizes) > 1 {
 					compactionIndex := firstIndex + raft.Index(rng.IntN(len(sizes)))
 					m.compact(compactionIndex)
-					sizes, firstIndex = append([]int(nil), sizes[compactionIndex-firstIndex:]...), compactionIndex
+					sizes = append([]int(nil), sizes[compactionIndex-firstIndex:]...)
+					firstIndex = compactionIndex
 				}
 			case 1:
 				lastIndex -= raft.Index(rng.IntN(min(len(sizes), 50) + 1))
 				fallthrough
 			default:
-				n, batchBytes := 1+rng.IntN(40), 0
+				n := 1 + rng.IntN(40)
+				batchBytes := 0
 				sizes = sizes[:lastIndex-firstIndex]
 				for range n {
 					size := 100 + rng.IntN(10)
-					sizes, batchBytes = append(sizes, size), batchBytes+size
+					sizes = append(sizes, size)
+					batchBytes = batchBytes + size
 				}
 				m.append(lastIndex, lastIndex+raft.Index(n), batchBytes)
 			}

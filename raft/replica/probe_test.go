@@ -41,7 +41,8 @@ func (p *portTransport) ProbePort(id raft.NodeID) {
 // withProbers runs test on three nodes that have a portTransport and a leader.
 func withProbers(t *testing.T, hints bool, test func(*cluster, map[raft.NodeID]*portTransport)) {
 	withCluster(t, 0, logmem.Options{}, raft.Config{DisconnectHints: hints}, func(c *cluster) {
-		ports, closedPort := map[raft.NodeID]*portTransport{}, new(atomic.Uint64)
+		ports := map[raft.NodeID]*portTransport{}
+		closedPort := new(atomic.Uint64)
 		c.options.Core.Voters = []raft.NodeID{1, 2, 3}
 		for _, id := range c.options.Core.Voters {
 			c.wrapTransport = func(inner replica.Transport) replica.Transport {

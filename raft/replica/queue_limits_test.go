@@ -67,7 +67,9 @@ func (c *cluster) checkQueueLimits(n *node) {
 	c.t.Helper()
 	o := c.options
 	const maxItemBytes = 4 << 10 // the size of the largest queue item, which is a message
-	usage, s, m := n.QueueUsage(), n.Status(), n.Metrics()
+	usage := n.QueueUsage()
+	s := n.Status()
+	m := n.Metrics()
 	for _, row := range []struct {
 		name        string
 		size, limit int

@@ -59,7 +59,8 @@ func TestCompactionRetainsEntriesForPreviousLeader(t *testing.T) {
 // in the log when the snapshot is complete.
 func TestCompactionRetainsEntriesAfterSlowSnapshot(t *testing.T) {
 	o := frequentCompactionOptions()
-	o.SnapshotLogEntries, o.SnapshotKeepEntries = 400, replica.SnapshotKeepNone
+	o.SnapshotLogEntries = 400
+	o.SnapshotKeepEntries = replica.SnapshotKeepNone
 	withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
 		id, _ := c.follower()
 		log := c.crash(id)
@@ -91,8 +92,10 @@ func TestLogIsCompacted(t *testing.T) {
 		}
 		c.awaitApplied(1000)
 		for id, n := range c.nodes {
-			s, m := n.Status(), n.Metrics()
-			retainedEntries, compactionEvents := s.LastIndex-s.FirstIndex, len(n.events.ofKind(replica.EventCompacted))
+			s := n.Status()
+			m := n.Metrics()
+			retainedEntries := s.LastIndex - s.FirstIndex
+			compactionEvents := len(n.events.ofKind(replica.EventCompacted))
 			if retainedEntries > 250 || m.Compactions < 5 || compactionEvents < 5 {
 				t.Errorf(
 					"node %d: got %d retained entries and %d compactions, want at most 250 entries and at least 5 compactions",

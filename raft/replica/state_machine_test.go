@@ -73,7 +73,8 @@ func (d *durableState) save(applied raft.Index, commands [][]byte) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if applied > d.applied {
-		d.applied, d.commands = applied, commands
+		d.applied = applied
+		d.commands = commands
 	}
 }
 
@@ -134,7 +135,8 @@ func (m *recordingStateMachine) Restore(index raft.Index, state io.Reader) error
 	if m.injectedErr != nil {
 		return m.injectedErr
 	}
-	m.applied, m.commands = index, commands
+	m.applied = index
+	m.commands = commands
 	m.disk.save(index, commands)
 	return nil
 }

@@ -32,7 +32,8 @@ func BenchmarkTraceShared(b *testing.B) {
 		c.commit(64) // fill the tracer's ring buffer
 	}
 	t := &c.tracers[0]
-	stop, listCounts := make(chan struct{}), make(chan int)
+	stop := make(chan struct{})
+	listCounts := make(chan int)
 	go func() {
 		listCount := 0
 		for {
@@ -92,7 +93,8 @@ func (c *tracedCluster) commit(batchSize int) {
 			leader.mu.Lock()
 			leader.lead(1)
 			if record := leader.begin(id, 1); record != nil {
-				record.proposed, record.batched = proposalTime, now
+				record.proposed = proposalTime
+				record.batched = now
 			}
 			leader.mu.Unlock()
 		}

@@ -32,7 +32,8 @@ func wantTrace(t *testing.T, tr *tracer, id raft.EntryID, wantReceived, wantWrit
 // write.
 func TestTraceOfReplacementEntryUsesTimesOfNewWrite(t *testing.T) {
 	tr := newTestTracer(16)
-	oldSpan, newSpan := commandSpan(0, 1, 1, 1, 1, 1, 1), commandSpan(3, 2, 2, 2)
+	oldSpan := commandSpan(0, 1, 1, 1, 1, 1, 1)
+	newSpan := commandSpan(3, 2, 2, 2)
 	tr.received(oldSpan, 1, 1)
 	tr.wrote([]raft.Span{*oldSpan}, 2, 3)
 	tr.received(newSpan, 2, 4)
@@ -47,7 +48,8 @@ func TestTraceOfReplacementEntryUsesTimesOfNewWrite(t *testing.T) {
 // take its times from that write, unless the write contains both entries.
 func TestTraceIgnoresWriteOfReplacedEntry(t *testing.T) {
 	tr := newTestTracer(16)
-	oldSpan, newSpan := commandSpan(1, 1, 1, 1), commandSpan(3, 2)
+	oldSpan := commandSpan(1, 1, 1, 1)
+	newSpan := commandSpan(3, 2)
 	tr.received(oldSpan, 1, 1)
 	tr.received(newSpan, 2, 2)
 	tr.wrote([]raft.Span{*oldSpan}, 3, 4)

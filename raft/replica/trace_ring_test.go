@@ -99,7 +99,8 @@ func TestTraceIgnoresAcksFromOtherTerms(t *testing.T) {
 func TestTraceSamplingIsUniformAcrossBatchPositions(t *testing.T) {
 	const entries, samplingInterval = 1 << 18, 16
 	for _, batchSize := range []int{1, 8, 16, 64, 100} {
-		counts, total := make([]int, batchSize), 0
+		counts := make([]int, batchSize)
+		total := 0
 		for i := range entries {
 			if traceHash(raft.Index(i)) < traceBound(samplingInterval) {
 				counts[i%batchSize]++
@@ -109,7 +110,8 @@ func TestTraceSamplingIsUniformAcrossBatchPositions(t *testing.T) {
 		if relativeRate := float64(total) * samplingInterval / entries; relativeRate < .97 || relativeRate > 1.03 {
 			t.Errorf("sampled %d of %d entries, want one in %d", total, entries, samplingInterval)
 		}
-		expected, chiSquared := float64(total)/float64(batchSize), 0.0
+		expected := float64(total) / float64(batchSize)
+		chiSquared := 0.0
 		for _, n := range counts {
 			chiSquared += (float64(n) - expected) * (float64(n) - expected) / expected
 		}

@@ -71,7 +71,8 @@ func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
 	withStalledLeader(t, replica.DiskStallIgnored, func(c *cluster, leader *node, disk *stallingLog) {
 		proposeAndAwaitLog := func(command string) <-chan error {
 			c.mustPropose(leader, command)
-			done, index := make(chan error, 1), leader.Status().LastIndex
+			done := make(chan error, 1)
+			index := leader.Status().LastIndex
 			go func() { done <- leader.stateMachine.awaitLog(index) }()
 			synctest.Wait()
 			if len(done) > 0 {
@@ -79,7 +80,8 @@ func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
 			}
 			return done
 		}
-		firstResult, secondResult := proposeAndAwaitLog("first"), proposeAndAwaitLog("second")
+		firstResult := proposeAndAwaitLog("first")
+		secondResult := proposeAndAwaitLog("second")
 		disk.resume <- struct{}{}
 		if err := <-firstResult; err != nil {
 			c.t.Errorf("awaitLog after the sync: got %v, want nil", err)

@@ -79,7 +79,8 @@ func TestCoverageFlagsRunsWithoutFaults(t *testing.T) {
 	}
 	o := Options{Seed: 1}.WithDefaults()
 	p := drawPlan(o)
-	p.classes, p.duration = classesAll, 2*time.Second
+	p.classes = classesAll
+	p.duration = 2 * time.Second
 	inactiveWorld := newWorld(o, p)
 	inactiveWorld.healed = true // disables every injector, although the plan includes all of them
 	inactiveWorld.guarded(inactiveWorld.runPhases)
@@ -106,8 +107,14 @@ func TestEveryFaultClassOccurs(t *testing.T) {
 	race.SkipSequential(t)
 	o := Options{Seed: 2}.WithDefaults()
 	p := scriptedPlan(2)
-	p.classes, p.duration, p.servers, p.every = classesAll, 3*time.Minute, 5, map[Class]time.Duration{}
-	p.network.datagrams, p.network.loss, p.network.duplicate, p.network.replay = true, 0.02, 0.02, 0.1
+	p.classes = classesAll
+	p.duration = 3 * time.Minute
+	p.servers = 5
+	p.every = map[Class]time.Duration{}
+	p.network.datagrams = true
+	p.network.loss = 0.02
+	p.network.duplicate = 0.02
+	p.network.replay = 0.1
 	for _, c := range classesAll.List() {
 		p.every[c] = 2 * time.Second
 	}

@@ -28,13 +28,16 @@ func get(value int64, start, end int) *op {
 
 func cas(old, value, swapped int64, start, end int, result outcome) *op {
 	o := timedOp(opCAS, start, end, result)
-	o.old, o.value, o.got = old, value, swapped
+	o.old = old
+	o.value = value
+	o.got = swapped
 	return o
 }
 
 func incr(count int64, start, end int, result outcome) *op {
 	o := timedOp(opIncr, start, end, result)
-	o.key, o.got = 0, count
+	o.key = 0
+	o.got = count
 	return o
 }
 

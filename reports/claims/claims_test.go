@@ -139,11 +139,14 @@ func TestTemplateLoopsExpandToLines(t *testing.T) {
 
 func TestExpressions(t *testing.T) {
 	fx := newFixture(t, "")
-	maxOutageMs, maxLeaderlessMs, kills := 0.0, 0.0, 0
+	maxOutageMs := 0.0
+	maxLeaderlessMs := 0.0
+	kills := 0
 	for _, trial := range fx.result.Trials {
 		if trial.Arm == "transport=tcp" && trial.Kind == "leader-kill" {
-			maxOutageMs, maxLeaderlessMs, kills = max(maxOutageMs, trial.OutageMs), max(maxLeaderlessMs, trial.LeaderlessMs),
-				kills+1
+			maxOutageMs = max(maxOutageMs, trial.OutageMs)
+			maxLeaderlessMs = max(maxLeaderlessMs, trial.LeaderlessMs)
+			kills = kills + 1
 		}
 	}
 	for expression, want := range map[string]string{

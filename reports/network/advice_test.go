@@ -49,7 +49,8 @@ func writeAdvice(t *testing.T, m model, amend func(stacks.Load, *result.Summary)
 					arm := &s.Arms[i]
 					arm.Config["load"] = map[string]any{"payload": fmt.Sprintf("%dB", load.PayloadBytes)}
 					_, capacity := m(strings.TrimPrefix(arm.Name, stacks.ArmPrefix), rtt, loss)
-					arm.Steady.OfferedPerS, arm.Steady.AchievedPerS = load.PerS, min(load.PerS, capacity)
+					arm.Steady.OfferedPerS = load.PerS
+					arm.Steady.AchievedPerS = min(load.PerS, capacity)
 					if capacity < load.PerS {
 						s.Verdict = result.VerdictInvalid
 						arm.Validity = []string{"run 2: achieved 120.0/s of 200.0/s offered: below 99 %"}

@@ -119,7 +119,8 @@ func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 	if strings.Contains(html, "no difference") {
 		t.Error(`the page describes an inconclusive comparison as "no difference"`)
 	}
-	o.RoundTripsMs, o.LossPercent = []float64{10}, []float64{1}
+	o.RoundTripsMs = []float64{10}
+	o.LossPercent = []float64{1}
 	if got, want := studyTitle(t, o), titlePrefix+"worse in 1 of 1 network"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -155,7 +156,8 @@ func TestOverloadedTransportCannotWinOrTie(t *testing.T) {
 			t.Fatal(err)
 		}
 		contains(t, s.Ratios().Markdown(), "no ratio under overload")
-		o.RoundTripsMs, o.LossPercent = []float64{50}, []float64{3}
+		o.RoundTripsMs = []float64{50}
+		o.LossPercent = []float64{3}
 		if got := studyTitle(t, o); got != "OVERLOADED" {
 			t.Errorf("study of the overloaded network only: got title %q, want OVERLOADED", got)
 		}

@@ -148,7 +148,9 @@ func TestOverloadedTransportHasNoRatio(t *testing.T) {
 		if loss == 3 && rtt == 50 {
 			s.Arms[0].Steady.AchievedPerS = 120
 			late := s.Arms[1].Steady
-			late.AchievedPerS, late.CommittedPerS, late.Unknown = 0, 105, 1000
+			late.AchievedPerS = 0
+			late.CommittedPerS = 105
+			late.Unknown = 1000
 		}
 	}})
 	contains(t, html, "no ratio", "120/s of 200/s: overloaded", "105/s committed of 200/s: overloaded")
@@ -184,7 +186,8 @@ func TestEachPayloadSizeGetsItsOwnChart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	largePayload := studyWithQUICRatio(constantRatio(4))
-	largePayload.Payload, largePayload.RoundTripsMs = "16KiB", []float64{10}
+	largePayload.Payload = "16KiB"
+	largePayload.RoundTripsMs = []float64{10}
 	for _, o := range []resulttest.NetworkOptions{studyWithQUICRatio(constantRatio(.5)), largePayload} {
 		if err := resulttest.WriteNetworks(dir, o); err != nil {
 			t.Fatal(err)

@@ -13,8 +13,8 @@ import (
 // timeout must be visible too, because the caption refers to it.
 func TestLogAxesShowAllOutagesAndElectionTimeout(t *testing.T) {
 	dashedLine := regexp.MustCompile(`stroke-dasharray="3 3" d="M([\d.]+) `)
-	shortOutages, longOutages := stat.Sorted([]float64{0, 0, 4, 5, 6, 7}),
-		stat.Sorted([]float64{2e3, 2e3, 3e3, 3e3, 4e3, 9e4})
+	shortOutages := stat.Sorted([]float64{0, 0, 4, 5, 6, 7})
+	longOutages := stat.Sorted([]float64{2e3, 2e3, 3e3, 3e3, 4e3, 9e4})
 	for _, f := range []Figure{
 		FaultDots("dots", []string{"a"}, []FaultRow{{Kind: "noop", Outages: []stat.Sample{shortOutages}, Control: true},
 			{Kind: "leader-kill", Outages: []stat.Sample{longOutages}}}, 150),

@@ -22,8 +22,10 @@ func TestAlternativesAreOneSetting(t *testing.T) {
 }
 
 func TestCardsKeepWhatDistinguishesThem(t *testing.T) {
-	three, five := conditions{{Name: "Cluster", Value: "3 nodes"}}, conditions{{Name: "Cluster", Value: "5 nodes"}}
-	log, delay := conditions{{Name: "Cluster", Value: "pebble log"}}, conditions{{Name: "Injected", Value: "a delay"}}
+	three := conditions{{Name: "Cluster", Value: "3 nodes"}}
+	five := conditions{{Name: "Cluster", Value: "5 nodes"}}
+	log := conditions{{Name: "Cluster", Value: "pebble log"}}
+	delay := conditions{{Name: "Injected", Value: "a delay"}}
 	all := []conditions{
 		slices.Concat(three, log, delay), slices.Concat(three, log, delay), slices.Concat(five, log, delay),
 		slices.Concat(five, log),

@@ -21,9 +21,11 @@ func TestOverviewIsOneCard(t *testing.T) {
 	need.FullSuite(t)
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
-	siteDir, dirs := filepath.Join(baseDir, "site"), []string{}
+	siteDir := filepath.Join(baseDir, "site")
+	dirs := []string{}
 	for i, durability := range []result.Durability{result.DurabilityFsync, result.DurabilityMem} {
-		name, index := string(durability), overview.Index{Parts: map[string]string{}}
+		name := string(durability)
+		index := overview.Index{Parts: map[string]string{}}
 		for _, part := range overview.Parts() {
 			index.Parts[part] = name + "-" + part
 		}
@@ -65,7 +67,8 @@ func TestTrendsHaveThroughputAndNamedPoints(t *testing.T) {
 		"saturation of a release": {
 			func(dir string) error { return resulttest.WriteSaturation(dir, resulttest.SaturationOptions{Runs: 1}) },
 			func(m *result.Manifest, n string) {
-				m.Version, m.Labels = "v1.0.0", map[string]string{"pr": n, "ci": "yes"}
+				m.Version = "v1.0.0"
+				m.Labels = map[string]string{"pr": n, "ci": "yes"}
 			},
 			[]string{"sustained throughput", "Higher is better", "2030-01-01 01:00 · raftmark v1.0.0 · pr=1: "},
 		},

@@ -19,8 +19,8 @@ func TestPublishMultiHostResults(t *testing.T) {
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	multiHost := resulttest.Options{Hosts: []string{"me@vm1", "me@vm2", "vm3"}}
-	a, b := makeResult(t, baseDir, "a", multiHost, withNthCommit(0)),
-		makeResult(t, baseDir, "b", multiHost, withNthCommit(1))
+	a := makeResult(t, baseDir, "a", multiHost, withNthCommit(0))
+	b := makeResult(t, baseDir, "b", multiHost, withNthCommit(1))
 	bbrResult := makeResult(t, baseDir, "other", multiHost, func(m *result.Manifest) {
 		withNthCommit(2)(m)
 		m.Hosts[1].Network.Congestion = "bbr"

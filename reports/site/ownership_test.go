@@ -83,7 +83,8 @@ func TestPublishKeepsUserFiles(t *testing.T) {
 	need.FullSuite(t)
 	race.SkipSequential(t)
 	t.Parallel()
-	siteDir, results := t.TempDir(), writeResultSeries(t, 2)
+	siteDir := t.TempDir()
+	results := writeResultSeries(t, 2)
 	userFiles := []string{
 		"README.md", "CNAME", ".git/HEAD", "manifest.json", "trends/notes.txt", "trends/README.md", "trends/figures/own.svg",
 		"compare/a..b/notes.txt", "compare/x..y/index.html", "app/manifest.json", "downloads/SHA256SUMS",
@@ -143,7 +144,8 @@ func TestPublishUpdatesSiteWrittenByEarlierRelease(t *testing.T) {
 	need.FullSuite(t)
 	race.SkipSequential(t)
 	t.Parallel()
-	siteDir, results := t.TempDir(), writeResultSeries(t, 3)
+	siteDir := t.TempDir()
+	results := writeResultSeries(t, 3)
 	publish(t, siteDir, site.Options{}, results[:2]...)
 	for _, name := range []string{"README.md", "trends/README.md"} {
 		text := strings.TrimSuffix(read(t, siteDir, name), "\n"+outdir.Marker+"\n")
@@ -170,7 +172,8 @@ func TestPublishUpdatesSiteWrittenByEarlierRelease(t *testing.T) {
 func TestConcurrentPublishesAllAddTheirResults(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	siteDir, results := filepath.Join(t.TempDir(), "site"), writeResultSeries(t, 4)
+	siteDir := filepath.Join(t.TempDir(), "site")
+	results := writeResultSeries(t, 4)
 	var wg sync.WaitGroup
 	for _, dir := range results {
 		wg.Go(func() {
@@ -187,7 +190,8 @@ func TestPublishCleansUpAfterInterruption(t *testing.T) {
 	need.FullSuite(t)
 	race.SkipSequential(t)
 	t.Parallel()
-	siteDir, results := t.TempDir(), writeResultSeries(t, 2)
+	siteDir := t.TempDir()
+	results := writeResultSeries(t, 2)
 	publish(t, siteDir, site.Options{}, results...)
 	var leftovers []string
 	for _, name := range []string{"c", "a/report/update", "trends/update"} {
@@ -215,7 +219,8 @@ func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
 	}
-	home, results := t.TempDir(), writeResultSeries(t, 3)
+	home := t.TempDir()
+	results := writeResultSeries(t, 3)
 	git := func(dir string, args ...string) error {
 		cmd := exec.Command("git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com"}, args...)...)
 		cmd.Dir = dir
@@ -229,7 +234,8 @@ func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
 		publish(t, dir, site.Options{}, result)
 		must(t, errors.Join(git(dir, "add", "-A"), git(dir, "commit", "-m", "Add a result")))
 	}
-	firstClone, secondClone := filepath.Join(home, "first"), filepath.Join(home, "second")
+	firstClone := filepath.Join(home, "first")
+	secondClone := filepath.Join(home, "second")
 	must(t, git(home, "init", firstClone))
 	commit(firstClone, results[0])
 	must(t, git(home, "clone", firstClone, secondClone))

@@ -23,7 +23,10 @@ import (
 func makeResult(t *testing.T, dir, name string, o resulttest.Options, change func(*result.Manifest)) string {
 	t.Helper()
 	path := filepath.Join(dir, name)
-	o.Trials, o.Noops, o.RatePS, o.SteadyS = 6, 1, 40, 2
+	o.Trials = 6
+	o.Noops = 1
+	o.RatePS = 40
+	o.SteadyS = 2
 	if err := resulttest.Write(path, o); err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +89,8 @@ func TestSiteIsIndependentOfPublishOrder(t *testing.T) {
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, withNthCommit(0))
 	b := makeResult(t, baseDir, "b", resulttest.Options{Seed: 2}, withNthCommit(1))
-	singleCallSite, incrementalSite := filepath.Join(baseDir, "once"), filepath.Join(baseDir, "twice")
+	singleCallSite := filepath.Join(baseDir, "once")
+	incrementalSite := filepath.Join(baseDir, "twice")
 	compare := site.Options{Compare: [][2]string{{"a", "b"}}}
 	publish(t, singleCallSite, compare, a, b)
 	if p := publish(t, incrementalSite, site.Options{}, b); p.Results != 1 || len(p.Added) != 1 {
@@ -214,7 +218,8 @@ func TestIndexMarksCorruptResult(t *testing.T) {
 func TestIndexShowsCardForEveryResult(t *testing.T) {
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
-	siteDir, saturationDir := filepath.Join(baseDir, "site"), filepath.Join(baseDir, "saturation")
+	siteDir := filepath.Join(baseDir, "site")
+	saturationDir := filepath.Join(baseDir, "saturation")
 	if err := resulttest.WriteSaturation(saturationDir, resulttest.SaturationOptions{}); err != nil {
 		t.Fatal(err)
 	}
@@ -367,7 +372,8 @@ func TestThinCopyKeepsReportPage(t *testing.T) {
 		os.WriteFile(filepath.Join(a, "history", "logs.csv"), []byte("arm,run\n"), 0o644)); err != nil {
 		t.Fatal(err)
 	}
-	fullSite, thinSite := filepath.Join(baseDir, "whole"), filepath.Join(baseDir, "thin")
+	fullSite := filepath.Join(baseDir, "whole")
+	thinSite := filepath.Join(baseDir, "thin")
 	publish(t, fullSite, site.Options{}, a)
 	publish(t, thinSite, site.Options{Thin: true, Histories: true}, a)
 	if p := publish(t, thinSite, site.Options{}, a); len(p.Added) != 0 || p.Results != 1 {

@@ -23,7 +23,8 @@ func TestIntervalRankMatchesCriticalValues(t *testing.T) {
 func TestRatioIntervalHasNominalCoverage(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, c := range []struct{ n, m, rounds int }{{6, 6, 2000}, {12, 8, 1000}, {40, 40, 400}} {
-		coveredCount, falsePositives := 0, 0
+		coveredCount := 0
+		falsePositives := 0
 		for range c.rounds {
 			drawSample := func(n int, factor float64) Sample {
 				values := make([]float64, n)
@@ -32,7 +33,8 @@ func TestRatioIntervalHasNominalCoverage(t *testing.T) {
 				}
 				return Sorted(values)
 			}
-			a, b := drawSample(c.n, 1), drawSample(c.m, 1.5)
+			a := drawSample(c.n, 1)
+			b := drawSample(c.m, 1.5)
 			low, high, ok := RatioInterval(a, b)
 			if !ok {
 				t.Fatalf("sample sizes %d and %d: got no confidence interval", c.n, c.m)

@@ -84,7 +84,8 @@ func TestIntervalCoversTheTrueQuantile(t *testing.T) {
 }
 
 func TestDisjoint(t *testing.T) {
-	lowSample, highSample := sequenceSample(10), make(stat.Sample, 10)
+	lowSample := sequenceSample(10)
+	highSample := make(stat.Sample, 10)
 	for i := range highSample {
 		highSample[i] = 100 + float64(i)
 	}

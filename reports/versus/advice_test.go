@@ -45,7 +45,8 @@ func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
 		{8, versus.CannotResolve, versus.GateUnknown},
 	} {
 		got := compare(t, versus.Options{}, gen.result(1, 1, 1), gen.result(2, 1, c.factor))
-		p50, p99 := findRow(t, got, "transport=tcp", "response p50"), findRow(t, got, "transport=tcp", "response p99")
+		p50 := findRow(t, got, "transport=tcp", "response p50")
+		p99 := findRow(t, got, "transport=tcp", "response p99")
 		gate, lines := checkGate(t, got, "response.p50", .1)
 		if p50.Verdict != c.want || p99.Verdict != versus.CannotResolve || gate != c.gate {
 			t.Errorf("latency factor %v: got verdicts %s for p50 and %s for p99, and gate %v: %s", c.factor, p50.Verdict,

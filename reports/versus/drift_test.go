@@ -43,7 +43,8 @@ func TestGateUsesNoiseFloor(t *testing.T) {
 func TestDriftAllowanceExcludesInjectedDelay(t *testing.T) {
 	gen := newResultGenerator(t)
 	for floorUs, want := range map[float64]versus.Gate{600: versus.GateUnknown, 10_600: versus.GateFailed} {
-		base, candidate := gen.result(1, 8, 11), gen.result(2, 8, 11*1.41)
+		base := gen.result(1, 8, 11)
+		candidate := gen.result(2, 8, 11*1.41)
 		for _, r := range []*result.Result{base, candidate} {
 			r.Calibration.RTTUs.P50, r.Calibration.FsyncUs.P50 = new(50.0), new(500.0)
 			r.Summary.Arms = r.Summary.Arms[:1]
@@ -119,7 +120,8 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 // only in that time count as equal.
 func TestStorageCheckTimingsDoNotPreventComparison(t *testing.T) {
 	gen := newResultGenerator(t)
-	base, candidate := gen.result(1, 6, 1), gen.result(2, 6, 1)
+	base := gen.result(1, 6, 1)
+	candidate := gen.result(2, 6, 1)
 	base.Manifest.Storage = result.StorageSuspicious + ": the median time was 9µs"
 	for storage, wantWarnings := range map[string]int{
 		result.StorageSuspicious + ": the median time was 11µs": 0, result.StorageHonest: 1,

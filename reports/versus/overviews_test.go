@@ -59,7 +59,8 @@ func TestOverviewsAreComparedByQuestion(t *testing.T) {
 
 func TestPartOfOnlyOneOverviewPassesNoLimit(t *testing.T) {
 	t.Parallel()
-	base, fresh := reporttest.Write(t, reporttest.Overview{}.Write), reporttest.Write(t, reporttest.Overview{}.Write)
+	base := reporttest.Write(t, reporttest.Overview{}.Write)
+	fresh := reporttest.Write(t, reporttest.Overview{}.Write)
 	if err := os.RemoveAll(filepath.Join(fresh, "..", "a-latency")); err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,8 @@ func pairedResult(precision float64) *result.Result {
 		arm := result.Arm{Name: name, Steady: &result.Steady{}}
 		for round := range 20 - 10*i {
 			us := float64(1000 + 4000*(round/10))
-			p50, tail := us*(1+float64(i)*(0.8+0.4*float64(round%2))), 9*us+float64(i*round)
+			p50 := us * (1 + float64(i)*(0.8+0.4*float64(round%2)))
+			tail := 9*us + float64(i*round)
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
 				Run: round + 1, TailMeanUs: tail, ResponseUs: result.Quantiles{N: 1000, P50: &p50, P99: &tail},
 			})

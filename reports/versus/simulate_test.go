@@ -40,7 +40,8 @@ func noisyCopy(base *result.Result, random *rand.Rand, runs int, sigma, factor f
 		for n := range runs {
 			// The quantiles of a run are correlated: a disturbance affects both.
 			runFactor := factor * heavyTailedNoise(random, sigma)
-			p50, p99 := 1000*runFactor, 4000*runFactor*heavyTailedNoise(random, sigma/2)
+			p50 := 1000 * runFactor
+			p99 := 4000 * runFactor * heavyTailedNoise(random, sigma/2)
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
 				Run: n + 1, ResponseUs: result.Quantiles{N: 1000, P50: &p50, P99: &p99},
 			})
@@ -62,9 +63,11 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 	base := newResultGenerator(t).result(1, 5, 1)
 	for _, c := range []struct{ runs, pairs int }{{3, 200}, {10, 200}, {100, 50}} {
 		random := rand.New(rand.NewPCG(17, uint64(c.runs)))
-		falsePositives, rows := 0, 0
+		falsePositives := 0
+		rows := 0
 		for range c.pairs {
-			a, b := noisyCopy(base, random, c.runs, simulatedSigma, 1), noisyCopy(base, random, c.runs, simulatedSigma, 1)
+			a := noisyCopy(base, random, c.runs, simulatedSigma, 1)
+			b := noisyCopy(base, random, c.runs, simulatedSigma, 1)
 			comparison := compare(t, versus.Options{Floor: a}, a, b) // a zero noise floor gives the minimum drift allowance
 			rows = len(comparison.Rows)
 			for i := range comparison.Rows {
@@ -131,14 +134,16 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 		{"control: a noise floor that hides the drift", "base", 1, 20, 100},
 		{"control: a real change", "", 2.5, 95, 100},
 	} {
-		random, detections := rand.New(rand.NewPCG(56, 2)), 0
+		random := rand.New(rand.NewPCG(56, 2))
+		detections := 0
 		driftedResult := func(factor float64) *result.Result {
 			r := noisyCopy(base, random, runs, simulatedSigma, factor*math.Exp(drift/math.Sqrt2*random.NormFloat64()))
 			r.Trials = nil // outages depend on timeouts, which host drift does not affect
 			return r
 		}
 		for range pairs {
-			a, b := driftedResult(1), driftedResult(c.factor)
+			a := driftedResult(1)
+			b := driftedResult(c.factor)
 			o := versus.Options{Floor: map[string]*result.Result{"repeat": driftedResult(1), "base": a}[c.noiseFloor]}
 			if slices.ContainsFunc(compare(t, o, a, b).Rows, func(r versus.Row) bool {
 				return r.Verdict == versus.Worse || r.Verdict == versus.Better && c.factor == 1

@@ -19,7 +19,8 @@ func TestComparisonTitleAndLeadParagraph(t *testing.T) {
 	if d, _ := c.Document(); d.Title != want {
 		t.Errorf("got %q, want %q", d.Title, want)
 	}
-	r.Manifest.Commit, r.Manifest.Environment.GOMAXPROCS = strings.Repeat("c0ffee1", 5), 7
+	r.Manifest.Commit = strings.Repeat("c0ffee1", 5)
+	r.Manifest.Environment.GOMAXPROCS = 7
 	d, _ := compare(t, versus.Options{Anyway: true}, gen.result(3, 12, 1), r).Document()
 	if !strings.Contains(d.Lead, "commit c0ffee1") || !strings.Contains(d.Lead, "different conditions: GOMAXPROCS 7") {
 		t.Errorf("the lead paragraph does not name the differing commit and GOMAXPROCS: %s", d.Lead)

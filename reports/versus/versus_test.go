@@ -110,7 +110,9 @@ func TestRatioMatchesRowValues(t *testing.T) {
 	table := c.Table()
 	_, figure := c.Document()
 	for _, row := range table.Rows {
-		base, candidate, ratio := parseNumber(t, row[3].Exact), parseNumber(t, row[4].Exact), row[5].Text
+		base := parseNumber(t, row[3].Exact)
+		candidate := parseNumber(t, row[4].Exact)
+		ratio := row[5].Text
 		if want := 100 * (candidate/base - 1); math.Abs(parseNumber(t, ratio)-want) > .5 {
 			t.Errorf("%s: base value %v and new value %v are shown as a change of %s, want %.1f%%", row[1].Text, base, candidate,
 				ratio, want)
@@ -127,7 +129,8 @@ func TestRatioMatchesRowValues(t *testing.T) {
 // size must not be reported as significant.
 func TestSmallHostDriftIsNotSignificant(t *testing.T) {
 	gen := newResultGenerator(t)
-	base, candidate := gen.result(1, 40, 1), gen.result(2, 40, 1.03)
+	base := gen.result(1, 40, 1)
+	candidate := gen.result(2, 40, 1.03)
 	for noiseFloor, want := range map[*result.Result]versus.Verdict{nil: versus.CannotResolve, base: versus.Same} {
 		o := versus.Options{Floor: noiseFloor, Threshold: .15} // includes the minimum drift allowance of 5%
 		got := findRow(t, compare(t, o, base, candidate), "transport=quic", "response p50")
@@ -156,7 +159,8 @@ func TestChangeIsDetectedWithItsMagnitude(t *testing.T) {
 // A difference is not reported if it is within the A/A noise floor or below the threshold.
 func TestNoiseFloorAndThresholdHideSmallDifferences(t *testing.T) {
 	gen := newResultGenerator(t)
-	base, candidate := gen.result(1, 8, 1), gen.result(2, 8, 1.2)
+	base := gen.result(1, 8, 1)
+	candidate := gen.result(2, 8, 1.2)
 	const arm, metric = "transport=quic", "response p50"
 	for _, c := range []struct {
 		name string
@@ -348,7 +352,10 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 5))
 		for i := range r.Summary.Arms {
 			arm := &r.Summary.Arms[i]
-			arm.Steady, arm.SteadyRuns, arm.Faults, arm.ClosedRuns = nil, nil, nil, nil
+			arm.Steady = nil
+			arm.SteadyRuns = nil
+			arm.Faults = nil
+			arm.ClosedRuns = nil
 			for range 6 {
 				arm.ClosedRuns = append(arm.ClosedRuns, []result.ClosedPoint{{
 					Proposers: 64, PayloadBytes: 128, N: 1000,

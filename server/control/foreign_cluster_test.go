@@ -64,7 +64,8 @@ func freeAddress(t *testing.T) string {
 // mistake that node for the target cluster's leader, whether or not the target cluster has a cluster ID yet.
 func TestClientIgnoresLeaderOfAnotherCluster(t *testing.T) {
 	for _, hasID := range []bool{false, true} {
-		firstAddress, sharedAddress := freeAddress(t), freeAddress(t)
+		firstAddress := freeAddress(t)
+		sharedAddress := freeAddress(t)
 		target := newTestCluster(firstAddress, sharedAddress)
 		firstNode := target.start(t, 1)
 		if hasID {

@@ -18,7 +18,8 @@ func TestReservedReplyMemoryIsHeldUntilReplyIsSent(t *testing.T) {
 		checkMemory := func(stage string, wantCharged, wantInflight int) {
 			t.Helper()
 			synctest.Wait()
-			chargedBytes, inflightBytes := initialAvailable-s.ReplyBytesAvailable(), int(s.InflightBytes())
+			chargedBytes := initialAvailable - s.ReplyBytesAvailable()
+			inflightBytes := int(s.InflightBytes())
 			if chargedBytes != wantCharged || inflightBytes/1000 != wantInflight/1000 { // the requests add a few bytes
 				t.Errorf("%s: got %d bytes charged for replies and %d bytes in flight, want %d and %d", stage, chargedBytes,
 					inflightBytes, wantCharged, wantInflight)

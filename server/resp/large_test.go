@@ -34,7 +34,8 @@ func (s *sizedReply) AppendReply(dst []byte, _ Protocol) []byte {
 
 func (s *sizedReply) AppendReplyWithin(dst []byte, p Protocol, limit int) ([]byte, int) {
 	if requiredBytes := s.bytes; requiredBytes > limit && !s.prebuilt {
-		s.bytes, s.growth = s.bytes+s.growth, 0
+		s.bytes = s.bytes + s.growth
+		s.growth = 0
 		return dst, requiredBytes
 	}
 	return s.AppendReply(dst, p), 0
@@ -46,7 +47,8 @@ func (s *sizedReply) AppendReplyWithin(dst []byte, p Protocol, limit int) ([]byt
 type sizedReplyHandler struct{ builtBytes, writeCount atomic.Int64 }
 
 func (s *sizedReplyHandler) Serve(c *Conn, args [][]byte) {
-	call, reply := &Call{}, &sizedReply{builtBytes: &s.builtBytes}
+	call := &Call{}
+	reply := &sizedReply{builtBytes: &s.builtBytes}
 	for i, field := range []*int{&reply.bytes, &reply.growth}[:len(args)-1] {
 		*field, _ = strconv.Atoi(string(args[i+1]))
 	}
@@ -161,7 +163,8 @@ func TestLargeRepliesAboveLimitsAreAllServed(t *testing.T) {
 		for i := range 20 {
 			c := dialPipe(t, s)
 			clients.Go(func() {
-				size, growth := 70_000+40_000*i, 50_000*(i%2)
+				size := 70_000 + 40_000*i
+				growth := 50_000 * (i % 2)
 				send(t, c, fmt.Sprintf("INCR\r\nGET %d %d\r\nGET 4\r\n", size, growth))
 				want := AppendSimple([]byte(":1\r\n"), strings.Repeat("x", size+growth-3))
 				want = append(want, "+x\r\n"...)
@@ -270,7 +273,8 @@ func TestSmallPipelineIsServedWhileStalledClientHoldsMemory(t *testing.T) {
 		})
 		send(t, stalledConn, fmt.Sprintf("LOGGET %d\r\n", inflightLimit-1))
 		synctest.Wait()
-		c, start := dialPipe(t, s), time.Now()
+		c := dialPipe(t, s)
+		start := time.Now()
 		send(t, c, strings.Repeat("LOGGET 4\r\n", 5))
 		expect(t, bufio.NewReader(c), "+x", "+x", "+x", "+x", "+x")
 		if elapsed := time.Since(start); elapsed >= DefaultRequestTimeout {

@@ -143,7 +143,8 @@ func FuzzReaderInPlace(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, in string) {
-		got, want := parse(strings.NewReader(in)), parse(iotest.OneByteReader(strings.NewReader(in)))
+		got := parse(strings.NewReader(in))
+		want := parse(iotest.OneByteReader(strings.NewReader(in)))
 		if !bytes.Equal(got, want) {
 			t.Errorf("got\n%swant\n%s", got, want)
 		}

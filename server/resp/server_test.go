@@ -46,7 +46,8 @@ func newManualHandler() *manualHandler {
 
 func (h *manualHandler) Serve(c *Conn, args [][]byte) {
 	name := string(args[len(args)-1])
-	begin, bytes := c.Begin, 1
+	begin := c.Begin
+	bytes := 1
 	windowBytes := 0
 	switch string(args[0]) {
 	case "HOLD":

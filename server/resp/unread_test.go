@@ -279,7 +279,8 @@ func requestsExceedingUnreadLimit() string {
 func TestMemoryShortageIsReportedWithinTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := smallLimits
-		o.InflightBytesMax, o.InflightBytesAllMax = 1<<20, 1<<20
+		o.InflightBytesMax = 1 << 20
+		o.InflightBytesAllMax = 1 << 20
 		h := newManualHandler()
 		s, idleConn := startOnPipe(t, h, o)
 		send(t, idleConn, requestsExceedingUnreadLimit()+"TAKE 900000 held\r\n")
@@ -344,7 +345,8 @@ func TestCutOffConnectionIsClosedIfClientStaysIdle(t *testing.T) {
 type mixedHandler struct{}
 
 func (mixedHandler) Serve(c *Conn, args [][]byte) {
-	call, reply := &Call{}, encoded(AppendSimple(nil, strings.Repeat("x", 50_000*len(args))))
+	call := &Call{}
+	reply := encoded(AppendSimple(nil, strings.Repeat("x", 50_000*len(args))))
 	started := false
 	switch string(args[0]) {
 	case "GET":
@@ -379,7 +381,8 @@ func TestClosedConnectionsReleaseAllMemory(t *testing.T) {
 			for range rng.IntN(30) {
 				requests.WriteString([]string{"GET k", "SET k v", "PING", "MGET", "GETSET", "*x"}[rng.IntN(41)/8] + "\r\n")
 			}
-			bytesToRead, lifetime := rng.Int64N(2_000_000), time.Duration(rng.Int64N(int64(30*time.Second)))
+			bytesToRead := rng.Int64N(2_000_000)
+			lifetime := time.Duration(rng.Int64N(int64(30 * time.Second)))
 			go func() { _, _ = io.WriteString(c, requests.String()) }()
 			go func() { _, _ = io.CopyN(io.Discard, c, bytesToRead) }()
 			time.AfterFunc(lifetime, func() { _ = c.Close() })

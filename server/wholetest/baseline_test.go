@@ -41,7 +41,9 @@ func baselineOptions() replica.Options {
 		DiskStallMax: replica.DiskStallIgnored, TraceOneIn: replica.TraceOff,
 		SnapshotLogEntries: 40, SnapshotKeepEntries: 8,
 	}
-	o.Core.SnapshotChunkBytes, o.Core.SnapshotInflightBytes, o.Core.TailEntriesMax = 4<<10, 16<<10, 16
+	o.Core.SnapshotChunkBytes = 4 << 10
+	o.Core.SnapshotInflightBytes = 16 << 10
+	o.Core.TailEntriesMax = 16
 	return o
 }
 
@@ -56,7 +58,8 @@ type scriptedCluster struct {
 // killed after the victim has received a snapshot, but before it installs the snapshot. No written data is lost in
 // either case.
 func newBaseline(killed, inSegments bool) (b baseline, err error) {
-	b.name, b.useSegments = "stopped", inSegments
+	b.name = "stopped"
+	b.useSegments = inSegments
 	d := newDisk(vfs.NewCrashableMem(), 100, 1)
 	if killed {
 		b.name = "killed"
@@ -214,7 +217,8 @@ func (s *scriptedCluster) forceSnapshot(id raft.NodeID) error {
 	installsBefore := s.events.snapshotsInstalled()
 	s.setConnected(id, false)
 	for {
-		followerLast, leaderStatus := s.node(id).Status().LastIndex, s.leader().Status()
+		followerLast := s.node(id).Status().LastIndex
+		leaderStatus := s.leader().Status()
 		if leaderStatus.FirstIndex > followerLast &&
 			leaderStatus.LastIndex-raft.Index(leaderStatus.TailEntries) > followerLast {
 			break

@@ -144,7 +144,8 @@ func TestSweepClaimCorruption(t *testing.T) {
 	}
 	stride := s.Pick(5, 1)
 	s.Each((len(cases)+stride-1)/stride, func(i int) error {
-		kind, number := cases[i*stride].kind, cases[i*stride].number
+		kind := cases[i*stride].kind
+		number := cases[i*stride].number
 		c, err := newClaimedDir(filepath.Join(t.TempDir(), "data"))
 		if err != nil {
 			return err

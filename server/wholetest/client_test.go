@@ -99,7 +99,8 @@ func (cl *client) write() {
 		cl.handleError(replica.ErrBusy)
 		return
 	}
-	h, powerLost := cl.c.history, &cl.c.disk.powerLost
+	h := cl.c.history
+	powerLost := &cl.c.disk.powerLost
 	size := cl.size()
 	id, value := h.newValue(size)
 	op := check.Op{Kind: loadgen.Set, Key: cl.key(id, size), Value: id, Sent: h.call()}
@@ -134,7 +135,8 @@ func (cl *client) read() {
 
 // readKeys reads keys linearizably on n, and records the results in the history.
 func (c *cluster) readKeys(ctx context.Context, n *node, keys []string, final bool) error {
-	h, powerLost := c.history, &c.disk.powerLost
+	h := c.history
+	powerLost := &c.disk.powerLost
 	sent := h.call()
 	if _, err := n.ReadIndex(ctx); err != nil {
 		return err

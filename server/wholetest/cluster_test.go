@@ -223,13 +223,18 @@ func (c *cluster) run(id raft.NodeID, p nodeStorage) error {
 		return errors.Join(err, p.close())
 	}
 	o := c.options
-	o.Core.ID, o.Core.Incarnation, o.Core.Seed = id, c.startCount, c.disk.seed
+	o.Core.ID = id
+	o.Core.Incarnation = c.startCount
+	o.Core.Seed = c.disk.seed
 	if int(id) <= c.voters { // the other nodes join the cluster later
 		for v := 1; v <= c.voters; v++ {
 			o.Core.Voters = append(o.Core.Voters, raft.NodeID(v))
 		}
 	}
-	o.Log, o.Machine, o.Snapshots, o.Transport = p.log, p.stateMachine, p.snapshots, link
+	o.Log = p.log
+	o.Machine = p.stateMachine
+	o.Snapshots = p.snapshots
+	o.Transport = link
 	powerLost := &c.disk.powerLost
 	o.Observe = func(e replica.Event) {
 		if !powerLost.Load() { // an event after the power loss may not be durable
@@ -300,7 +305,8 @@ func (c *cluster) leader() (best *node) {
 	var bestTerm raft.Term
 	for _, n := range c.running() {
 		if s := n.Status(); s.TermCommitted && s.Term > bestTerm {
-			best, bestTerm = n, s.Term
+			best = n
+			bestTerm = s.Term
 		}
 	}
 	return best

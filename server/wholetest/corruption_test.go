@@ -74,7 +74,8 @@ func (p *nodeStorage) state() (s state, err error) {
 // compare returns the outcome that describes how s differs from the state before the corruption, or "" if the states
 // are equal. It returns an error for a difference that the node has not detected.
 func (s *state) compare(before *state) (difference string, err error) {
-	current, previous := s.log.HardState, before.log.HardState
+	current := s.log.HardState
+	previous := before.log.HardState
 	tailLost := current.Recover != (raft.EntryID{})
 	switch {
 	case current.Term < previous.Term || current.Term == previous.Term && current.Vote != previous.Vote &&
@@ -114,7 +115,8 @@ func compareOverlap(
 	aPrev raft.Index, a []raft.Entry, bPrev raft.Index, b []raft.Entry, tailLost bool,
 ) (index raft.Index, ok bool) {
 	for index := max(aPrev, bPrev) + 1; index <= aPrev+raft.Index(len(a)) && index <= bPrev+raft.Index(len(b)); index++ {
-		x, y := &a[index-aPrev-1], &b[index-bPrev-1]
+		x := &a[index-aPrev-1]
+		y := &b[index-bPrev-1]
 		if !sameEntry(x, y) && (!tailLost || x.Term == y.Term) {
 			return index, false
 		}
@@ -184,7 +186,8 @@ const rejoinOneIn = 4
 
 // describe summarizes the victim's data directory.
 func (b *baseline) describe() string {
-	bytes, count := 0, 0
+	bytes := 0
+	count := 0
 	for name, data := range b.files {
 		if strings.HasPrefix(name, dataDir(victim)) && !strings.HasSuffix(name, "/") {
 			bytes += len(data)
@@ -210,7 +213,8 @@ func (b *baseline) runCorruption(t *testing.T, number int, d corruption) (outcom
 	}
 	err = inBubble(t, func() (err error) {
 		c := newCluster(3, baselineOptions(), newDisk(vfs.NewCrashableMem(), 0, 2))
-		c.startCount, c.usesSegments = 1000, b.usesSegments
+		c.startCount = 1000
+		c.usesSegments = b.usesSegments
 		c.disk.fs = corruptFiles.load()
 		outcome, err = b.rejoin(c, difference)
 		return errors.Join(err, c.failures.err())

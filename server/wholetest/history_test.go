@@ -35,7 +35,8 @@ func (h *history) done(op check.Op, stillAcknowledged func() bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.clock++
-	op.Done, op.Seq = h.clock, uint64(len(h.ops))
+	op.Done = h.clock
+	op.Seq = uint64(len(h.ops))
 	if op.Outcome == loadgen.OK && !stillAcknowledged() {
 		if op.Kind == loadgen.Get {
 			return // discard the read, which may have seen a write that the power loss destroyed

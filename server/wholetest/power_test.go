@@ -50,8 +50,10 @@ func (s params) options() replica.Options {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored, TraceOneIn: replica.TraceOff}
 	o.Core.PromoteLagMax = 64
 	if s.needsSnapshots {
-		o.SnapshotLogEntries, o.SnapshotKeepEntries = 40, 8
-		o.Core.SnapshotChunkBytes, o.Core.SnapshotInflightBytes = 4<<10, 16<<10
+		o.SnapshotLogEntries = 40
+		o.SnapshotKeepEntries = 8
+		o.Core.SnapshotChunkBytes = 4 << 10
+		o.Core.SnapshotInflightBytes = 16 << 10
 		o.Core.TailEntriesMax = 64
 	}
 	return o
@@ -258,7 +260,8 @@ func (c *cluster) checkStatesEqual(lastIndex raft.Index) error {
 			return fmt.Errorf("node %d: %w", m.ID, err)
 		}
 		if i == 0 {
-			wantIndex, want = index, hash
+			wantIndex = index
+			want = hash
 		}
 		if index < lastIndex || index != wantIndex || hash != want {
 			return fmt.Errorf("node %d has hash %v at index %d, another member has %v at %d; want equal states at index >= %d",

@@ -57,7 +57,8 @@ func callsByOperationKind(t *testing.T, f *FS, dir string) map[Op]map[string]fun
 		}
 	}
 	category := vfs.WriteCategoryUnspecified
-	dataFile, dirFile := must(f.OpenReadWrite(logPath("a"), category))(t), must(f.OpenDir(logPath("")))(t)
+	dataFile := must(f.OpenReadWrite(logPath("a"), category))(t)
+	dirFile := must(f.OpenDir(logPath("")))(t)
 	t.Cleanup(func() { _ = errors.Join(dataFile.Close(), dirFile.Close()) })
 	closeOpened := func(file vfs.File, err error) error {
 		if err == nil {
@@ -108,7 +109,8 @@ func TestRuleMatchesOnlyItsOperationKind(t *testing.T) {
 		wantHits := int64(0)
 		for op, callsByName := range calls {
 			for name, call := range callsByName {
-				err, wantEIO := call(), failingOp == op || failingOp == Any
+				err := call()
+				wantEIO := failingOp == op || failingOp == Any
 				if wantEIO != errors.Is(err, syscall.EIO) || !wantEIO && err != nil {
 					t.Errorf("with an error rule for %s: %s returned %v, want EIO: %v", failingOp, name, err, wantEIO)
 				}

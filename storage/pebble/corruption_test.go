@@ -230,7 +230,8 @@ func largestWAL(t *testing.T, fs vfs.FS) (path string, usedBytes int) {
 		if strings.HasSuffix(name, ".log") {
 			// A recycled WAL ends with stale data from its previous use, so search for the last entry.
 			if n := strings.LastIndex(string(readFile(t, fs, candidate)), "of term 1"); n > usedBytes {
-				path, usedBytes = candidate, n
+				path = candidate
+				usedBytes = n
 			}
 		}
 	}
@@ -287,7 +288,8 @@ func TestAnyFailedWriteStopsLog(t *testing.T) {
 		o.WALPrimeBytes = primeBytes
 		recycledWALFaults := 0
 		for successfulOps, finished := 0, false; !finished; successfulOps += 1 + successfulOps/race.Pick(20, 3) {
-			fs, faultInjector := vfs.NewCrashableMem(), &faultInjector{err: syscall.EIO, after: successfulOps}
+			fs := vfs.NewCrashableMem()
+			faultInjector := &faultInjector{err: syscall.EIO, after: successfulOps}
 			lastAcked, err := runUntilFailure(o, newFaultyFS(fs, faultInjector), runs)
 			finished = err == nil
 			if err != nil && !errors.Is(err, syscall.EIO) && !strings.Contains(err.Error(), syscall.EIO.Error()) {

@@ -39,7 +39,8 @@ func TestEntriesCompactedInMemtableAreNotFlushed(t *testing.T) {
 		}
 		return disk.tables.Load()
 	}
-	defaultBytes, forgetOffBytes := tableBytesWritten(tuning{}), tableBytesWritten(tuning{forgetOff: true})
+	defaultBytes := tableBytesWritten(tuning{})
+	forgetOffBytes := tableBytesWritten(tuning{forgetOff: true})
 	t.Logf("bytes written to SSTables: %d by default, %d with forgetOff", defaultBytes, forgetOffBytes)
 	// Even with forgetOff, some bytes never reach SSTables: a delayed flush covers two memtables, and omits the entries of
 	// the first memtable that are deleted in the second.
@@ -67,7 +68,8 @@ func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	m := measurement{log: l, load: load{compactBytes: 1 << 40}, hs: raft.HardState{Term: 1, Vote: 1}}
-	s, appendedBytes := makeSpan(1, 200<<10), int64(0)
+	s := makeSpan(1, 200<<10)
+	appendedBytes := int64(0)
 	for ; appendedBytes < 100<<20; appendedBytes += int64(len(s.Encoded)) {
 		wait, err := m.append([]raft.Span{s})
 		if err == nil {

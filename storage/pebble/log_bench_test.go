@@ -49,7 +49,9 @@ func benchAppend(b *testing.B, primeBytes, entries, depth int) {
 		start time.Time
 	}
 	// Up to depth appends are in flight. This goroutine waits for them in order.
-	tokens, queue, done := make(chan struct{}, depth), make(chan pendingAppend, depth), make(chan []time.Duration)
+	tokens := make(chan struct{}, depth)
+	queue := make(chan pendingAppend, depth)
+	done := make(chan []time.Duration)
 	go func() {
 		var latencies []time.Duration
 		for p := range queue {
@@ -68,7 +70,8 @@ func benchAppend(b *testing.B, primeBytes, entries, depth int) {
 	b.ResetTimer()
 	for range b.N {
 		tokens <- struct{}{}
-		span.Prev, hs.Commit = prev, prev.Index
+		span.Prev = prev
+		hs.Commit = prev.Index
 		start := time.Now()
 		wait, err := l.Append(&hs, []raft.Span{span})
 		if err != nil {

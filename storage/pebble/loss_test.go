@@ -316,7 +316,8 @@ func TestWatermarkFromAnotherHistoryIsRefused(t *testing.T) {
 // TestReopenWithOtherSyncMode switches a log between SyncFsync and SyncNone across restarts. With
 // SyncNone, the watermark covers only the data that was durable at Open or Close.
 func TestReopenWithOtherSyncMode(t *testing.T) {
-	fsyncOptions, noSyncOptions := testOptions("/node"), testOptions("/node")
+	fsyncOptions := testOptions("/node")
+	noSyncOptions := testOptions("/node")
 	noSyncOptions.Sync = storage.SyncNone
 	for _, percent := range []int{0, 50, 100} {
 		fs := vfs.NewCrashableMem()

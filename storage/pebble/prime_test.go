@@ -58,7 +58,8 @@ func TestPrimePrefillsWALsAndLeavesNoData(t *testing.T) {
 // A new store prefills its WALs in Open. An existing store does so in the background after the first append, and must
 // lose no concurrent append.
 func TestRestartPrefillsInTheBackground(t *testing.T) {
-	fs, o := vfs.NewMem(), testOptions("/node")
+	fs := vfs.NewMem()
+	o := testOptions("/node")
 	o.WALPrimeBytes = 4 * o.MemTableBytes
 	var last raft.EntryID
 	for start := range 3 {

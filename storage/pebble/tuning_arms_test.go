@@ -72,7 +72,9 @@ func disabledTuningArms() []arm {
 			o.ApplyCompressionSettings(func() pebble.DBCompressionSettings { return pebble.DBCompressionFastest })
 		}),
 		engineArm("Pebble's default L0 thresholds", func(o *pebble.Options) {
-			o.L0CompactionThreshold, o.L0CompactionFileThreshold, o.L0StopWritesThreshold = 4, 500, 12
+			o.L0CompactionThreshold = 4
+			o.L0CompactionFileThreshold = 500
+			o.L0StopWritesThreshold = 12
 		}),
 		// Pebble adds a second level once the base level exceeds this size.
 		engineArm("Pebble's default base level size (64 MiB)", func(o *pebble.Options) { o.LBaseMaxBytes = 64 << 20 }),

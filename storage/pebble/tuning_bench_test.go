@@ -71,7 +71,8 @@ func benchTunings() error {
 	if err != nil {
 		return err
 	}
-	hostAtStart, rounds := describeHost(), 0
+	hostAtStart := describeHost()
+	rounds := 0
 	start := time.Now()
 	for roundTime := time.Duration(0); rounds == 0 || time.Since(start)+roundTime < *tuningsDuration; rounds++ {
 		roundStart := time.Now()
@@ -198,7 +199,8 @@ func TestTuningArmsRunWithTinyLoad(t *testing.T) {
 			if armOptions != nil {
 				armOptions(o)
 			}
-			o.MemTableBytes, o.CacheBytes = storage.MemTableBytesMin, storage.CacheBytesMin
+			o.MemTableBytes = storage.MemTableBytesMin
+			o.CacheBytes = storage.CacheBytesMin
 		}
 		s, err := measure(a, load{
 			phaseDuration: time.Millisecond, pipelineBytes: 3 << 20, pipelineTimeout: 10 * time.Second, compactBytes: 1 << 20,

@@ -45,7 +45,9 @@ func (f *flusher) run() {
 		if f.submittedCount == f.syncedCount {
 			return
 		}
-		targetCount, batches, db := f.submittedCount, f.batches, f.db
+		targetCount := f.submittedCount
+		batches := f.batches
+		db := f.db
 		f.batches = nil
 		f.mu.Unlock()
 		err := recoverPanic(func() error { return f.flush(db, batches) })
@@ -131,7 +133,9 @@ func waiterSync() (tuning, func()) {
 	var lastDB *pebble.DB
 	syncUpto := func(seq uint64) error {
 		mu.Lock()
-		targetCount, db, alreadySynced := submittedCount, lastDB, syncedCount >= seq
+		targetCount := submittedCount
+		db := lastDB
+		alreadySynced := syncedCount >= seq
 		mu.Unlock()
 		if alreadySynced {
 			return nil

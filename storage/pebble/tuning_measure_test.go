@@ -178,7 +178,8 @@ func (m *measurement) start() usage {
 }
 
 func (m *measurement) since(u usage) usage {
-	elapsed, cpu := time.Since(u.startTime), processCPU()
+	elapsed := time.Since(u.startTime)
+	cpu := processCPU()
 	var memory runtime.MemStats
 	runtime.ReadMemStats(&memory)
 	return usage{diskCounts: m.disk.take(), startTime: u.startTime, elapsed: elapsed, cpu: cpu - u.cpu,

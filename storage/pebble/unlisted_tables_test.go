@@ -52,7 +52,8 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 			}
 			return closer.Close()
 		})
-		salvageDir, tableSaved := fmt.Sprintf("/kv/salvage/%d", round), false
+		salvageDir := fmt.Sprintf("/kv/salvage/%d", round)
+		tableSaved := false
 		names, _ := fs.List(salvageDir)
 		for _, name := range names {
 			tableSaved = tableSaved || strings.HasSuffix(name, ".sst") &&

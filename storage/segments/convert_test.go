@@ -122,7 +122,8 @@ func TestConvertResumesInterruptedConversion(t *testing.T) {
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
-		c, convertedDir := conversion{o, pebble.SystemFS()}, logkind.ConvertedDir(o.Dir)
+		c := conversion{o, pebble.SystemFS()}
+		convertedDir := logkind.ConvertedDir(o.Dir)
 		if err := errors.Join(c.stage(logkind.Pebble, logkind.Segments), os.Rename(c.staging(), convertedDir)); err != nil {
 			t.Fatal(err)
 		}
@@ -168,7 +169,8 @@ func TestSweepConvert(t *testing.T) {
 	s := sweep.Start(t, "convert-log: crash or error at every disk mutation")
 	o := testOptions("/node")
 	for _, sourceKind := range []string{logkind.Pebble, logkind.Segments} {
-		targetKind, originalDisk := otherKind(sourceKind), vfs.NewCrashableMem()
+		targetKind := otherKind(sourceKind)
+		originalDisk := vfs.NewCrashableMem()
 		appendTenEntries(t, originalDisk, sourceKind, 1, false)
 		checkContents := func(disk vfs.FS, kind string) error {
 			state, err := openLoadAndClose(o, disk, kind, nil)
@@ -199,7 +201,8 @@ func TestSweepConvert(t *testing.T) {
 			return errors.Join(logkind.Check(disk.List, o.Dir, targetKind), checkContents(disk, targetKind))
 		}
 		var clones []*vfs.MemFS
-		liveDisk, mutations := crashClone(originalDisk, 100, 0), 0
+		liveDisk := crashClone(originalDisk, 100, 0)
+		mutations := 0
 		if _, err := (conversion{o, sweep.NewFS(liveDisk, func(op sweep.Op) *sweep.Fault {
 			if op.Kind.Changes() {
 				mutations++
@@ -218,7 +221,8 @@ func TestSweepConvert(t *testing.T) {
 		s.Each(len(clones), func(i int) error { s.Clone(); return checkRecovery(clones[i]) })
 		step := s.Pick(race.Pick(13, 53), 1)
 		s.Each(mutations/step, func(i int) error {
-			disk, opsUntilFault := crashClone(originalDisk, 100, 0), mutations-i*step
+			disk := crashClone(originalDisk, 100, 0)
+			opsUntilFault := mutations - i*step
 			_, _ = conversion{o, sweep.NewFS(disk, func(op sweep.Op) *sweep.Fault {
 				if op.Kind.Changes() {
 					opsUntilFault--
@@ -253,14 +257,17 @@ func newClosedLogDir(t *testing.T, kind string) (storage.Options, logmodel.State
 // If the test runs as root, it first changes the owner of the files to another user.
 func TestConvertKeepsLocationAndOwner(t *testing.T) {
 	o, model := newClosedLogDir(t, logkind.Pebble)
-	logTargetDir, uid, gid := filepath.Join(t.TempDir(), "disk"), os.Getuid(), os.Getgid()
+	logTargetDir := filepath.Join(t.TempDir(), "disk")
+	uid := os.Getuid()
+	gid := os.Getgid()
 	if err := errors.Join(os.Rename(storage.LogDir(o.Dir), logTargetDir), os.Symlink(logTargetDir, storage.LogDir(o.Dir)),
 		os.WriteFile(filepath.Join(logTargetDir, "notes"), nil, 0o600),
 		os.Remove(filepath.Join(o.Dir, lockName))); err != nil {
 		t.Fatal(err)
 	}
 	if uid == 0 && os.Chown(logTargetDir, 1234, 5678) == nil {
-		uid, gid = 1234, 5678
+		uid = 1234
+		gid = 5678
 	}
 	walk := func(visit func(name string, info fs.FileInfo, mode fs.FileMode) error) {
 		for _, root := range []string{o.Dir, logTargetDir} {

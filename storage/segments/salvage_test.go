@@ -59,7 +59,8 @@ func openLoadAndClose(
 func appendTenEntries(t *testing.T, fs vfs.FS, kind string, term raft.Term, clearRecover bool) {
 	t.Helper()
 	_, err := openLoadAndClose(testOptions("/node"), fs, kind, func(l raftLog, state raft.LogState) {
-		hs, last := raft.HardState{Term: term, Recover: state.HardState.Recover}, state.Last
+		hs := raft.HardState{Term: term, Recover: state.HardState.Recover}
+		last := state.Last
 		if clearRecover {
 			hs.Recover = raft.EntryID{}
 		}
@@ -162,7 +163,8 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 func TestSalvageSurvivesInterruptedOpen(t *testing.T) {
 	need.FullSuite(t)
 	forEachLogKind(t, func(t *testing.T, kind string) {
-		fs, o := vfs.NewCrashableMem(), testOptions("/node")
+		fs := vfs.NewCrashableMem()
+		o := testOptions("/node")
 		appendTenEntries(t, fs, kind, 1, false)
 		name, contents := corruptEntryOfTerm(t, fs, 1)
 		fs = crashClone(fs, 100, 0)
@@ -175,7 +177,8 @@ func TestSalvageSurvivesInterruptedOpen(t *testing.T) {
 					err, sets, name)
 			}
 		}
-		liveDisk, lastSalvageOp := crashClone(fs, 100, 0), 0
+		liveDisk := crashClone(fs, 100, 0)
+		lastSalvageOp := 0
 		if _, err := openLoadAndClose(o, sweep.NewFS(liveDisk, func(op sweep.Op) *sweep.Fault {
 			if strings.HasPrefix(op.Path, salvageDir) {
 				lastSalvageOp = op.Number
@@ -222,7 +225,8 @@ func TestSalvageWithoutHardLinks(t *testing.T) {
 // Raft has recovered the lost entries.
 func TestNumberOfSalvageSetsIsBounded(t *testing.T) {
 	forEachLogKind(t, func(t *testing.T, kind string) {
-		fs, term := vfs.NewMem(), raft.Term(0)
+		fs := vfs.NewMem()
+		term := raft.Term(0)
 		loseTail := func(clearRecover bool) error {
 			term++
 			appendTenEntries(t, fs, kind, term, clearRecover)
@@ -248,7 +252,8 @@ func TestNumberOfSalvageSetsIsBounded(t *testing.T) {
 // saved.
 func TestOpenNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
 	forEachLogKind(t, func(t *testing.T, kind string) {
-		fs, refusedStarts := vfs.NewCrashableMem(), 0
+		fs := vfs.NewCrashableMem()
+		refusedStarts := 0
 		for term := range raft.Term(3) {
 			appendTenEntries(t, fs, kind, term+1, false)
 		}

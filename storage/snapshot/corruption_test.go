@@ -82,7 +82,8 @@ func TestMisplacedBlocksAreDetected(t *testing.T) {
 	original := encodeFile(t, snapshotAt(7, 30), state)
 	headerBytes := len(encodeHeader(version, appendName(nil, snapshotAt(7, 30))))
 	block := func(i int) []byte { return original[headerBytes+i*blockBytes : headerBytes+(i+1)*blockBytes] }
-	header, trailer := original[:headerBytes], original[len(original)-trailerBytes:]
+	header := original[:headerBytes]
+	trailer := original[len(original)-trailerBytes:]
 	for i, order := range [][]int{{1, 0, 2}, {0, 2, 1}, {0, 1, 1}, {0, 1}, {0, 1, 2, 2}, {}, {1, 2}} {
 		corrupted := bytes.Clone(header)
 		for _, b := range order {
@@ -95,7 +96,8 @@ func TestMisplacedBlocksAreDetected(t *testing.T) {
 // TestCorruptReceivedSnapshotIsDetected corrupts the file of a received snapshot while the server is stopped.
 func TestCorruptReceivedSnapshotIsDetected(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
-	s, state := snapshotAt(3, 40), randomState(100_000)
+	s := snapshotAt(3, 40)
+	state := randomState(100_000)
 	original := encodeFile(t, s, state)
 	for offset := 0; offset < len(original); offset += 1 + len(original)/50 {
 		for _, truncate := range []bool{false, true} {

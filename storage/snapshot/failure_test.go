@@ -14,7 +14,8 @@ import (
 // A Folder stores the snapshots that a node creates or receives. After a disk error, every later call returns that
 // error and does not access the disk. In particular, a failed sync is never retried.
 func TestDiskErrorsAreSticky(t *testing.T) {
-	s, state := snapshotAt(1, 10), randomState(200_000)
+	s := snapshotAt(1, 10)
+	state := randomState(200_000)
 	chunks := splitIntoChunks(s, encodeFile(t, s, state), 64<<10)
 	store := func(f *Folder) error { return storeAll(f, chunks) }
 	create := func(f *Folder) error { return f.Create(s, newStateStream(state)) }
@@ -52,7 +53,8 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 			if err := c.setup(f); err != nil {
 				t.Fatal(err)
 			}
-			c.rule.Action, c.rule.Count = faultfs.Error, 1
+			c.rule.Action = faultfs.Error
+			c.rule.Count = 1
 			countAllOps := faultfs.Rule{Op: faultfs.Any, Action: faultfs.Delay, Delay: 1}
 			if err := fs.Add(c.rule); err != nil {
 				t.Fatal(err)

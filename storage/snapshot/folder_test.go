@@ -138,7 +138,8 @@ func TestTransferRoundTrip(t *testing.T) {
 	}
 	o := Options{Dir: t.TempDir()}
 	for i, size := range []int{0, 1, blockDataBytes - 1, blockDataBytes, blockDataBytes + 1, 3 * blockDataBytes, 1 << 20} {
-		s, state := snapshotAt(3, raft.Index(10+i)), randomState(size)
+		s := snapshotAt(3, raft.Index(10+i))
+		state := randomState(size)
 		if err := sender.Create(s, newStateStream(state)); err != nil {
 			t.Fatal(err)
 		}
@@ -156,7 +157,8 @@ func TestTransferRoundTrip(t *testing.T) {
 			if err := receiver.Store(c); err != nil {
 				t.Fatal(err)
 			}
-			offset, done = offset+uint64(len(c.Data)), c.Done
+			offset = offset + uint64(len(c.Data))
+			done = c.Done
 		}
 		wantReceived(t, receiver, s, state)
 		if err := receiver.Close(); err != nil {
@@ -178,7 +180,8 @@ func TestTransferRoundTrip(t *testing.T) {
 
 func TestReadOfReplacedSnapshot(t *testing.T) {
 	f := mustOpen(t, Options{Dir: t.TempDir()})
-	oldSnapshot, state := snapshotAt(1, 10), randomState(300_000)
+	oldSnapshot := snapshotAt(1, 10)
+	state := randomState(300_000)
 	if _, err := f.Read(oldSnapshot.Last, 0, 10); !errors.Is(err, raft.ErrOutOfRange) {
 		t.Errorf("Read before Create = %v, want ErrOutOfRange", err)
 	}
@@ -259,7 +262,8 @@ func TestFailedCreateKeepsPreviousSnapshot(t *testing.T) {
 func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 	dir := t.TempDir()
 	f := mustOpen(t, Options{Dir: dir})
-	s, state := snapshotAt(1, 10), randomState(150_000)
+	s := snapshotAt(1, 10)
+	state := randomState(150_000)
 	for offset := int64(100); offset < 150_000; offset += 20_011 {
 		if err := f.Create(s, newStateStream(state)); err != nil {
 			t.Fatal(err)
@@ -292,7 +296,8 @@ func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 func TestStoreAcceptsOnlyTheNextChunk(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
 	f := mustOpen(t, o)
-	snapshotA, stateA := snapshotAt(1, 10), randomState(100_000)
+	snapshotA := snapshotAt(1, 10)
+	stateA := randomState(100_000)
 	snapshotB := snapshotAt(2, 10)
 	chunks := splitIntoChunks(snapshotA, encodeFile(t, snapshotA, stateA), 30_000)
 	wantRefused := func(c raft.Chunk) {

@@ -14,7 +14,8 @@ import (
 func TestHostileStreams(t *testing.T) {
 	o := Options{Dir: t.TempDir(), BytesMax: 150_000}
 	f := mustOpen(t, o)
-	oldSnapshot, oldState := snapshotAt(1, 5), randomState(1000)
+	oldSnapshot := snapshotAt(1, 5)
+	oldState := randomState(1000)
 	if err := storeAll(f, splitIntoChunks(oldSnapshot, encodeFile(t, oldSnapshot, oldState), 100)); err != nil {
 		t.Fatal(err)
 	}

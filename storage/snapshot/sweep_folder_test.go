@@ -207,7 +207,8 @@ func (w *sweepWorkload) create(s testSnapshot) error {
 		if err != nil {
 			return err
 		}
-		got, done = append(got, c.Data...), c.Done
+		got = append(got, c.Data...)
+		done = c.Done
 	}
 	if !bytes.Equal(got, s.file) {
 		return sweep.Violation("wrong data for the created snapshot %v: got %d bytes, want %d",

@@ -88,7 +88,8 @@ func TestShortWrite(t *testing.T) {
 // After a failed sync of a file, another sync of that file reports success but persists nothing. Resyncs counts such
 // retries.
 func TestFailedSyncLosesData(t *testing.T) {
-	disk, faultInjected := vfs.NewCrashableMem(), false
+	disk := vfs.NewCrashableMem()
+	faultInjected := false
 	fs := NewFS(disk, func(op Op) *Fault {
 		if op.Kind == Sync && !faultInjected {
 			faultInjected = true
@@ -124,7 +125,8 @@ func TestFailedSyncLosesData(t *testing.T) {
 // counts the acknowledged writes that began after the disk failed.
 func TestLedger(t *testing.T) {
 	l := NewLedger("a")
-	b, c := l.Begin("b"), l.Begin("c")
+	b := l.Begin("b")
+	c := l.Begin("c")
 	wantPossible := func(states string) {
 		t.Helper()
 		if got := strings.Join(l.Possible(), ""); got != states {

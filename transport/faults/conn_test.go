@@ -361,9 +361,11 @@ func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
 	for _, direction := range []Direction{Out, In} {
 		l := newLinks(t, Rule{Direction: direction, Action: Delay, Delay: Duration(delay), Jitter: Duration(delay / 2)})
 		conn, peer := connPairWithRules(t, l)
-		sender, receiver := conn, peer
+		sender := conn
+		receiver := peer
 		if direction == In {
-			sender, receiver = peer, conn
+			sender = peer
+			receiver = conn
 		}
 		begin := time.Now()
 		go func() {

@@ -87,7 +87,9 @@ func sendDatagrams(l *Links, peer raft.NodeID, n int) (passed []bool, delays []t
 func TestDatagramLossIsDeterminedBySeed(t *testing.T) {
 	const n = 10_000
 	dropRule := Rule{Direction: Out, Action: Drop, Probability: .01}
-	first, second, otherSeed := New(DatagramLevel, 5), New(DatagramLevel, 5), New(DatagramLevel, 6)
+	first := New(DatagramLevel, 5)
+	second := New(DatagramLevel, 5)
+	otherSeed := New(DatagramLevel, 6)
 	for _, l := range []*Links{first, second, otherSeed} {
 		mustAdd(t, l, dropRule)
 	}
@@ -123,7 +125,8 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	}
 	mustAdd(t, l, Rule{Name: "delay", Direction: Out, Action: Delay, Delay: 5 * ms, Jitter: 2 * ms})
 	_, delays := sendDatagrams(l, 2, 1000)
-	low, high := slices.Min(delays), slices.Max(delays)
+	low := slices.Min(delays)
+	high := slices.Max(delays)
 	if low < 3*time.Millisecond || high > 7*time.Millisecond || high-low < 3*time.Millisecond {
 		t.Errorf("got delays from %v to %v, want about 3 to 7 ms", low, high)
 	}
@@ -175,7 +178,8 @@ func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 		}
 	}
 	l := newLinks(t, Rule{Direction: Out, Action: Drop, Probability: .25})
-	delayedCount, n := 0, 2000
+	delayedCount := 0
+	n := 2000
 	for range n {
 		p := l.inForce.Load().schedule(link{peer: 2, direction: Out}, 100, now)
 		if p.lost {
@@ -194,7 +198,8 @@ func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 func TestFlappingCutAlternates(t *testing.T) {
 	recordTransitions := func() (transitionTimes []time.Duration) {
 		l := newLinks(t, Rule{Direction: Both, Action: Cut, FlapMin: 2 * ms, FlapMax: 20 * ms, Seed: 3})
-		begin, wasConnected := time.Now(), false
+		begin := time.Now()
+		wasConnected := false
 		for len(transitionTimes) < 4 {
 			ruleSet := l.inForce.Load()
 			if isConnected := !ruleSet.cut(link{peer: 2, direction: Out}); isConnected != wasConnected {
@@ -208,7 +213,8 @@ func TestFlappingCutAlternates(t *testing.T) {
 		_ = l.Close()
 		return transitionTimes
 	}
-	first, second := recordTransitions(), recordTransitions()
+	first := recordTransitions()
+	second := recordTransitions()
 	for i := range first {
 		if d := (first[i] - second[i]).Abs(); d > 15*time.Millisecond {
 			t.Logf("transition %d took %v in run 1 and %v in run 2: the host is slow, or the seed is ignored", i, first[i],

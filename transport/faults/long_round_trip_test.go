@@ -40,7 +40,8 @@ func startSatellitePair(t *testing.T, kind string, o transport.Options) (nodes [
 	must(err)
 	addresses := map[raft.NodeID]string{}
 	for i := range nodes {
-		o.Self, o.Cluster = raft.NodeID(i+1), "faults"
+		o.Self = raft.NodeID(i + 1)
+		o.Cluster = "faults"
 		level := faults.ConnectionLevel
 		if kind == "quic" {
 			level = faults.DatagramLevel
@@ -82,7 +83,8 @@ func exchangeOnAllLanes(t *testing.T, nodes [2]*satelliteNode) {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	for begin := time.Now(); time.Since(begin) < waitTimeout; <-tick.C {
-		done, now := true, uint64(time.Since(begin))
+		done := true
+		now := uint64(time.Since(begin))
 		for i, n := range nodes {
 			for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgAppend, raft.MsgSnapshot} {
 				m := raft.Message{Kind: kind, From: raft.NodeID(i + 1), To: raft.NodeID(2 - i), Term: 1, Seq: now}

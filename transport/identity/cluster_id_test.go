@@ -29,7 +29,9 @@ func TestCertificateIsBoundToClusterID(t *testing.T) {
 		return id
 	}
 	certChain := func(id *Identity) []*x509.Certificate { return []*x509.Certificate{id.current.Load().pair.Leaf} }
-	withoutID, inCluster7, inCluster8 := issueIdentity(1, 0), issueIdentity(2, 7), issueIdentity(3, 8)
+	withoutID := issueIdentity(1, 0)
+	inCluster7 := issueIdentity(2, 7)
+	inCluster8 := issueIdentity(3, 8)
 	for _, c := range []struct {
 		localClusterID uint64
 		peer           *Identity

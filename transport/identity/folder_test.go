@@ -36,7 +36,8 @@ func TestKeysAreIgnoredByGit(t *testing.T) {
 // The test simulates a crash after each step of a CA rotation, and checks that the certificate directory remains
 // usable.
 func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
-	name1, name2 := PeerName("c", 1), PeerName("c", 2)
+	name1 := PeerName("c", 1)
+	name2 := PeerName("c", 2)
 	for steps := range 5 {
 		f := newCertDir(t, name1, name2)
 		node1, _ := openNode1(t, f, time.Hour)

@@ -53,7 +53,9 @@ func wantClosed(t *testing.T, label string, closeErrs chan error, reason Reason)
 
 func TestGuardClosesConnectionOfRevokedPeer(t *testing.T) {
 	a := newTestAuthority(t, "c")
-	node1, node2, node3 := issue(t, a, 1), issue(t, a, 2), issue(t, a, 3)
+	node1 := issue(t, a, 1)
+	node2 := issue(t, a, 2)
+	node3 := issue(t, a, 3)
 	stateFromNode2, stateToNode1 := connectTLS(t, node1.ServerTLS(basicOptions), node2.ClientTLS(basicOptions, 1))
 	stateFromNode3, _ := connectTLS(t, node1.ServerTLS(basicOptions), node3.ClientTLS(basicOptions, 1))
 	revokedConn, releaseRevoked := guardConn(node1, stateFromNode2)
@@ -143,7 +145,9 @@ func TestGuardClosesConnectionOnExpiry(t *testing.T) {
 // TLS sessions can be resumed, but a revocation invalidates all earlier session tickets.
 func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 	a := newTestAuthority(t, "c")
-	server, client, otherClient := issue(t, a, 1), issue(t, a, 2), issue(t, a, 3)
+	server := issue(t, a, 1)
+	client := issue(t, a, 2)
+	otherClient := issue(t, a, 3)
 	resumptionOptions := TLSOptions{Protocol: "p", Resumption: true}
 	dialResumes := func(from *Identity) bool {
 		t.Helper()
@@ -192,7 +196,9 @@ func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 func TestParseRevocationList(t *testing.T) {
 	a := newTestAuthority(t, "c")
 	leaf := func() *x509.Certificate { return issue(t, a, 1).current.Load().pair.Leaf }
-	cert1, cert2, cert3 := leaf(), leaf(), leaf()
+	cert1 := leaf()
+	cert2 := leaf()
+	cert3 := leaf()
 	text := "# lost\r\n\n  00" + Serial(cert1) + " # of node 1\n" + Fingerprint(cert2) + "\n"
 	r, err := parseRevoked([]byte(text))
 	if err != nil || len(r) != 2 || !r.has(cert1) || !r.has(cert2) || r.has(cert3) {

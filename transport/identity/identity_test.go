@@ -90,7 +90,8 @@ func handshake(t *testing.T, server *tls.Config, client *tls.Config) (peer raft.
 
 func TestNodesOfOneClusterAuthenticateEachOther(t *testing.T) {
 	a := newTestAuthority(t, "Orders.eu-1_x")
-	node1, node2 := issue(t, a, 1), issue(t, a, 1<<63)
+	node1 := issue(t, a, 1)
+	node2 := issue(t, a, 1<<63)
 	peer, serverErr, clientErr := handshake(t, node2.ServerTLS(basicOptions), node1.ClientTLS(basicOptions, 1<<63))
 	if serverErr != nil || clientErr != nil || peer != 1 {
 		t.Errorf("got peer %d, server error %v and client error %v; want peer 1 and no errors", peer, serverErr, clientErr)
@@ -103,18 +104,21 @@ func TestNodesOfOneClusterAuthenticateEachOther(t *testing.T) {
 func TestInvalidPeerCertificatesAreRefused(t *testing.T) {
 	a := newTestAuthority(t, "c")
 	server := issue(t, a, 2)
-	sameNameCA, otherClusterCA := newTestAuthority(t, "c"), newTestAuthority(t, "d")
+	sameNameCA := newTestAuthority(t, "c")
+	otherClusterCA := newTestAuthority(t, "d")
 	// imposter returns node 1's client configuration with a different certificate.
 	configWithCert := func(pair tls.Certificate, _ error) *tls.Config {
 		config := issue(t, a, 1).ClientTLS(basicOptions, 2)
 		config.Certificates = []tls.Certificate{pair}
 		return config
 	}
-	now, oneHour := time.Now(), ValidFor(time.Hour)
+	now := time.Now()
+	oneHour := ValidFor(time.Hour)
 	pastValidity := Validity{now.Add(-2 * time.Hour), now.Add(-time.Hour)}
 	futureValidity := Validity{now.Add(time.Hour), now.Add(2 * time.Hour)}
 	tls12 := issue(t, a, 1).ClientTLS(basicOptions, 2)
-	tls12.MinVersion, tls12.MaxVersion = tls.VersionTLS12, tls.VersionTLS12
+	tls12.MinVersion = tls.VersionTLS12
+	tls12.MaxVersion = tls.VersionTLS12
 	for name, c := range map[string]struct {
 		client *tls.Config
 		reason Reason
@@ -222,7 +226,8 @@ func TestIdentityFilesRoundTrip(t *testing.T) {
 }
 
 func TestMismatchedFilesAreRefused(t *testing.T) {
-	dir, otherDir := t.TempDir(), t.TempDir()
+	dir := t.TempDir()
+	otherDir := t.TempDir()
 	if err := issue(t, newTestAuthority(t, "c"), 1).WriteFiles(dir); err != nil {
 		t.Fatal(err)
 	}

@@ -85,7 +85,8 @@ func canConnect(t *testing.T, a, b *Identity) bool {
 
 // The CA is rotated while two nodes run. One node always reloads before the other.
 func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
-	name1, name2 := PeerName("c", 1), PeerName("c", 2)
+	name1 := PeerName("c", 1)
+	name2 := PeerName("c", 2)
 	f := newCertDir(t, name1, name2)
 	a, _ := openNode1(t, f, time.Hour)
 	b, err := Open(Options{Files: FilesIn(f.dir, 2), RereadInterval: time.Hour})
@@ -136,7 +137,8 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, peerFiles := FilesIn(f.dir, 1), FilesIn(f.dir, 2)
+	files := FilesIn(f.dir, 1)
+	peerFiles := FilesIn(f.dir, 2)
 	expiredPair, err := f.authority.Sign(PeerName("c", 1),
 		Validity{time.Now().Add(-2 * time.Hour), time.Now().Add(-time.Hour)})
 	if err != nil {
@@ -212,7 +214,8 @@ func TestPeriodicReloadToleratesSwapInProgress(t *testing.T) {
 	id, log := openNode1(t, f, RereadIntervalMin)
 	slowSwaps := 0 // counts swaps slow enough for two polls to see mismatched files, as on a busy disk
 	for range 20 {
-		oldSerial, swapStart := id.Status().Serial, time.Now()
+		oldSerial := id.Status().Serial
+		swapStart := time.Now()
 		if _, err := f.Issue(PeerName("c", 1), time.Hour); err != nil {
 			t.Fatal(err)
 		}

@@ -142,7 +142,8 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 		"wrong cluster":            {func(w *wire.Welcome) { w.Cluster = "d" }, transport.RefusedCluster, false},
 		"wrong node ID":            {func(w *wire.Welcome) { w.Node = 3 }, transport.RefusedNode, false},
 		"refusal from a peer with a newer protocol version": {func(w *wire.Welcome) {
-			w.Head, w.Refusal = wire.Head{Protocol: 9, ProtocolMin: 8}, transport.RefusedVersion
+			w.Head = wire.Head{Protocol: 9, ProtocolMin: 8}
+			w.Refusal = transport.RefusedVersion
 		}, transport.RefusedVersion, true},
 	} {
 		w := validReply
@@ -153,9 +154,11 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 			t.Errorf("%s: got %v, want refusal reason %v", name, err, c.reason)
 		}
 		after := n.Metrics()
-		countsBefore, countsAfter := before.Refusals, after.Refusals
+		countsBefore := before.Refusals
+		countsAfter := after.Refusals
 		if c.refusedByPeer {
-			countsBefore, countsAfter = before.RefusedBy, after.RefusedBy
+			countsBefore = before.RefusedBy
+			countsAfter = after.RefusedBy
 		}
 		if reason := c.reason.String(); countsAfter[reason] != countsBefore[reason]+1 {
 			t.Errorf("%s: the refusal was counted %d times, want once", name, countsAfter[reason]-countsBefore[reason])

@@ -23,7 +23,8 @@ func withPacedReader(t *testing.T, test func(t *testing.T, r *wire.Reader, peer 
 		pace(r, &transport.Options{BodyRateMin: paceTestRate, DeadPeerTimeout: time.Second})
 		replyCounts := make(chan int, 1)
 		go func() {
-			count, replyReader := 0, wire.NewReader(remote, 0)
+			count := 0
+			replyReader := wire.NewReader(remote, 0)
 			for {
 				if _, err := replyReader.Next(); err != nil {
 					replyCounts <- count
@@ -214,7 +215,8 @@ func TestEachProbeGetsAReply(t *testing.T) {
 func TestPacingStartsWithPartlyBufferedFrame(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		local, remote := net.Pipe()
-		handshake, frame := wire.KeepAlive(), wire.AppendFrame(nil, wire.KindMessages, make([]byte, 1000))
+		handshake := wire.KeepAlive()
+		frame := wire.AppendFrame(nil, wire.KindMessages, make([]byte, 1000))
 		go func() {
 			writeSlowly(remote, append(handshake, frame[:20]...), 100, time.Second)
 			writeSlowly(remote, frame[20:], 100, 100*time.Millisecond)

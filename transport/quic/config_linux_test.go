@@ -25,7 +25,8 @@ func TestStatusReportsGSORejectedByDevice(t *testing.T) {
 		t.Skip("quic-go does not synchronize its fallback")
 	}
 	p := newNodePair(t)
-	a, b := p.open(1, 1, ""), p.open(2, 1, "")
+	a := p.open(1, 1, "")
+	b := p.open(2, 1, "")
 	a.RejectGSO()
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())

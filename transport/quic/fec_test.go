@@ -14,7 +14,8 @@ import (
 
 // connect opens and starts both nodes, and waits until each reaches the other.
 func (p *nodePair) connect() {
-	a, b := p.open(1, 1, ""), p.open(2, 1, "")
+	a := p.open(1, 1, "")
+	b := p.open(2, 1, "")
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())
 	p.awaitDelivery(1, 2, 1)
@@ -27,7 +28,8 @@ func TestFECIsUsedOnlyIfBothNodesOfferIt(t *testing.T) {
 		p.fec = fec
 		p.connect()
 		for id := 1; id <= 2; id++ {
-			m, both := p.nodes[id].Metrics().FEC, fec[1] && fec[2]
+			m := p.nodes[id].Metrics().FEC
+			both := fec[1] && fec[2]
 			if (m != nil) != fec[id] || m != nil && ((m.Peers == 1) != both || (m.SourcePackets > 0) != both) {
 				t.Errorf("FEC set on %v: node %d has the FEC metrics %+v", fec[1:], id, m)
 			}
@@ -131,7 +133,8 @@ func startNAT(t *testing.T, clientAddr, serverAddr string) (address string, rebi
 func TestFECFollowsNATRebinding(t *testing.T) {
 	p := newNodePair(t)
 	p.fec = [3]bool{1: true, 2: true}
-	client, server := p.open(1, 1, ""), p.open(2, 1, "")
+	client := p.open(1, 1, "")
+	server := p.open(2, 1, "")
 	nat, rebind := startNAT(t, client.Addr(), server.Addr())
 	// Node 2 learns of node 1 from its handshake, so the only connection passes through the NAT.
 	if err := server.Start(func(m raft.Message) { p.delivered[2] <- m }, func(raft.NodeID, bool) {}); err != nil {

@@ -32,7 +32,8 @@ func initialPacket(t *testing.T) []byte {
 func TestInitialPacketFloodTriggersRetryPackets(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the measured heap size depends on the GC percentage
 	p := newNodePair(t)
-	a, b := p.open(1, 1, ""), p.open(2, 1, "")
+	a := p.open(1, 1, "")
+	b := p.open(2, 1, "")
 	p.start(1, b.Addr())
 	runtime.GC()
 	var before, after runtime.MemStats

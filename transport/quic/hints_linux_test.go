@@ -14,7 +14,8 @@ var _ replica.Prober = (*quic.Transport)(nil)
 // watchedPair connects two nodes. It returns the peers that node 1 reports as closed.
 func watchedPair(t *testing.T) (*nodePair, <-chan raft.NodeID) {
 	p := newNodePair(t)
-	a, b := p.open(1, 1, ""), p.open(2, 1, "")
+	a := p.open(1, 1, "")
+	b := p.open(2, 1, "")
 	closed := make(chan raft.NodeID, 1<<12)
 	a.WatchPorts(func(id raft.NodeID) { closed <- id })
 	p.start(1, b.Addr())
@@ -27,7 +28,8 @@ func watchedPair(t *testing.T) (*nodePair, <-chan raft.NodeID) {
 // ICMP is unauthenticated, so it must not close a connection or the transport.
 func TestClosedPortIsReportedAndClosesNothing(t *testing.T) {
 	p, closed := watchedPair(t)
-	a, b := p.nodes[1], p.nodes[2]
+	a := p.nodes[1]
+	b := p.nodes[2]
 	if err := b.SimulateCrash(); err != nil {
 		t.Fatal(err)
 	}

@@ -171,7 +171,8 @@ func (c *rawConn) Close() error { return c.conn.CloseWithError(0, "") }
 // Random datagrams from many sockets must not prevent the nodes from connecting.
 func TestRandomDatagramsDoNotPreventConnections(t *testing.T) {
 	p := newNodePair(t)
-	a, b := p.open(1, 1, ""), p.open(2, 1, "")
+	a := p.open(1, 1, "")
+	b := p.open(2, 1, "")
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())
 	garbage := make([]byte, 1200)
@@ -193,18 +194,22 @@ func TestRandomDatagramsDoNotPreventConnections(t *testing.T) {
 // TestHostileInitials floods a node with distinct QUIC Initial packets from many loopback addresses. The sender never
 // reads the replies, which simulates forged source addresses.
 func TestHostileInitials(t *testing.T) {
-	packets, duration := 300, 300*time.Millisecond
+	packets := 300
+	duration := 300 * time.Millisecond
 	if transporttest.HostileLong() {
-		packets, duration = 3000, 10*time.Second
+		packets = 3000
+		duration = 10 * time.Second
 	}
 	p := newNodePair(t)
-	a, b := p.open(1, 1, ""), p.open(2, 1, "")
+	a := p.open(1, 1, "")
+	b := p.open(2, 1, "")
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())
 	p.awaitDelivery(1, 2, 1)
 	p.awaitDelivery(2, 1, 2)
 	initialPackets := captureInitialPackets(t, packets)
-	disconnectsBefore, heapBefore := b.Metrics().Disconnects, liveHeapBytes()
+	disconnectsBefore := b.Metrics().Disconnects
+	heapBefore := liveHeapBytes()
 
 	deadline := time.Now().Add(duration)
 	var sent atomic.Int64

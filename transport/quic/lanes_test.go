@@ -92,7 +92,8 @@ func TestHeartbeatDatagramsBypassStalledControlLane(t *testing.T) {
 		for deadline := time.Now().Add(time.Minute); controlLaneMetrics().MessagesQueued > 0 && time.Now().Before(deadline); {
 			time.Sleep(time.Millisecond)
 		}
-		bypassed, timeout := false, 300*time.Millisecond
+		bypassed := false
+		timeout := 300 * time.Millisecond
 		if useDatagrams { // a busy host may need longer
 			timeout = time.Minute
 		}
@@ -121,7 +122,10 @@ func TestFullAppendWindowDoesNotBlockHeartbeats(t *testing.T) {
 			<-release
 		}
 	}
-	p.connectNodes(func(o *transport.Options) { o.ReceiveWindowBytes, o.WriteTimeout = 256<<10, time.Minute })
+	p.connectNodes(func(o *transport.Options) {
+		o.ReceiveWindowBytes = 256 << 10
+		o.WriteTimeout = time.Minute
+	})
 	t.Cleanup(func() { close(release) }) // must run before Close, which waits for deliveries
 	data := make([]byte, 64<<10)
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: data}}}
@@ -149,7 +153,10 @@ func TestWriteDeadlineGrowsWithFrameSize(t *testing.T) {
 			<-release
 		}
 	}
-	p.connectNodes(func(o *transport.Options) { o.ReceiveWindowBytes, o.WriteTimeout = 64<<10, timeout })
+	p.connectNodes(func(o *transport.Options) {
+		o.ReceiveWindowBytes = 64 << 10
+		o.WriteTimeout = timeout
+	})
 	t.Cleanup(unblock) // must run before Close, which waits for deliveries
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 512<<10)}}}
 	p.nodes[1].Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Seq: 1 << 20})

@@ -104,7 +104,8 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 			p.awaitDelivery(2, 1, 2)
 			// Test both the dialing and the accepting end of the shared connection.
 			for senderID := 1; senderID <= 2; senderID++ {
-				receiverID, timeout := 3-senderID, time.After(deliveryTimeout)
+				receiverID := 3 - senderID
+				timeout := time.After(deliveryTimeout)
 				for done := false; !done; {
 					p.sendEntry(senderID, raft.MsgAppend, 0, 32<<10)
 					select {
@@ -146,7 +147,8 @@ func (w *logWatcher) Write(line []byte) (int, error) {
 func TestUnresponsivePeerWarningMentionsMTU(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	p, log := newNodePair(t), &logWatcher{text: "UDP payloads of 1200 bytes (MTU)", seen: make(chan struct{})}
+	p := newNodePair(t)
+	log := &logWatcher{text: "UDP payloads of 1200 bytes (MTU)", seen: make(chan struct{})}
 	p.nodes[1] = newTransport(t, transport.Options{
 		Self: 1, Cluster: "pair", Incarnation: 1, Identity: p.identities[1], Logger: slog.New(slog.NewTextHandler(log, nil)),
 	})

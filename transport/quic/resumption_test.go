@@ -20,7 +20,8 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	a, b := p.open(1, 1, ""), p.open(2, 1, "")
+	a := p.open(1, 1, "")
+	b := p.open(2, 1, "")
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())
 	p.awaitDelivery(1, 2, 1)
@@ -38,8 +39,8 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 		reconnectTime := p.awaitDelivery(2, 1, seq)
 		reconnectTime += p.awaitDelivery(1, 2, seq+1)
 		after := p.identities[1].Handshakes()
-		fullHandshakes, resumedHandshakes = after.Done-before.Done-(after.Resumed-before.Resumed),
-			after.Resumed-before.Resumed
+		fullHandshakes = after.Done - before.Done - (after.Resumed - before.Resumed)
+		resumedHandshakes = after.Resumed - before.Resumed
 		t.Logf("reconnected in both directions after %v, with %d full and %d resumed TLS handshakes", reconnectTime,
 			fullHandshakes, resumedHandshakes)
 		return fullHandshakes, resumedHandshakes

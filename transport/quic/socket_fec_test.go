@@ -11,7 +11,8 @@ import (
 
 // Nothing arrives after the gap, so only the alarm can release the held packets. They exceed one read batch.
 func TestPacketsBehindAnUnrepairedGapAreReleased(t *testing.T) {
-	sender, receiver := openSocket(t), newFECSocket(openSocket(t))
+	sender := openSocket(t)
+	receiver := newFECSocket(openSocket(t))
 	from, _ := sender.LocalAddr().(*net.UDPAddr)
 	to, _ := receiver.LocalAddr().(*net.UDPAddr)
 	encoder, decoder := fec.New(1, 0, &receiver.counters)
@@ -47,7 +48,8 @@ func TestPacketsBehindAnUnrepairedGapAreReleased(t *testing.T) {
 
 // A size that QUIC confirms before the negotiation must still fit the path when the packets get a header.
 func TestPathMTUProbeHasHeaderUnlessPeerDeclined(t *testing.T) {
-	sender, receiver := newFECSocket(openSocket(t)), newFECSocket(openSocket(t))
+	sender := newFECSocket(openSocket(t))
+	receiver := newFECSocket(openSocket(t))
 	to, _ := receiver.LocalAddr().(*net.UDPAddr)
 	_ = receiver.SetReadDeadline(time.Now().Add(time.Minute))
 	check := func(when string, size, want int) {

@@ -59,7 +59,8 @@ func (f *icmpFixture) provoke(write func(b, oob []byte, to *net.UDPAddr) (int, i
 	}
 	raw, _ := f.SyscallConn()
 	_ = raw.Control(func(fd uintptr) {
-		n, err := 0, error(unix.EINTR)
+		n := 0
+		err := error(unix.EINTR)
 		for err == unix.EINTR { //nolint:errorlint // a bare error number
 			n, err = unix.Poll([]unix.PollFd{{Fd: int32(fd)}}, 15000)
 		}

@@ -41,7 +41,8 @@ func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sender, receiver := openSocket(t), openSocket(t)
+	sender := openSocket(t)
+	receiver := openSocket(t)
 	config := &quicgo.Config{MaxIncomingUniStreams: 1}
 	server := &quicgo.Transport{Conn: receiver}
 	client := &quicgo.Transport{Conn: sender}
@@ -96,7 +97,8 @@ func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 	if _, err := got.ReadFrom(stream); err != nil || got.Len() != totalBytes {
 		t.Fatalf("read %d bytes (error %v), want 4 MiB", got.Len(), err)
 	}
-	sent, received := sender.metrics(), receiver.metrics()
+	sent := sender.metrics()
+	received := receiver.metrics()
 	t.Logf("sender %+v, receiver %+v", sent, received)
 	if sent.SendBytes < totalBytes || received.ReceiveBytes < totalBytes {
 		t.Errorf("got sender metrics %+v and receiver metrics %+v, want at least %d bytes in each", sent, received,
@@ -141,7 +143,8 @@ func TestTemporaryReadErrorsAreRetried(t *testing.T) {
 
 // The test sends seven datagrams with one call, and reads them four at a time.
 func TestCoalescedDatagramsAreSplitOnRead(t *testing.T) {
-	sender, receiver := openSocket(t), openSocket(t)
+	sender := openSocket(t)
+	receiver := openSocket(t)
 	address, ok := receiver.LocalAddr().(*net.UDPAddr)
 	if !ok {
 		t.Fatal(receiver.LocalAddr())
@@ -214,7 +217,8 @@ func (g *testGate) Datagram(_ raft.NodeID, outgoing bool, _ int) (time.Duration,
 func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 	for _, outgoing := range []bool{true, false} {
 		gate := &testGate{outgoing: outgoing, delay: 30 * time.Millisecond}
-		sender, receiver := openSocket(t), openSocket(t)
+		sender := openSocket(t)
+		receiver := openSocket(t)
 		if outgoing {
 			sender.gate = gate
 		} else {

@@ -69,7 +69,9 @@ func TestMessagesResumeAfterPathMTUShrinks(t *testing.T) {
 			log := &logWatcher{text: "the path MTU has shrunk", seen: make(chan struct{})}
 			for id := 1; id <= 2; id++ {
 				o := c.options
-				o.Self, o.Cluster, o.Identity = raft.NodeID(id), "pair", p.identities[id]
+				o.Self = raft.NodeID(id)
+				o.Cluster = "pair"
+				o.Identity = p.identities[id]
 				o.DeadPeerTimeout, o.Logger = stallTestTimeout, slog.New(slog.NewTextHandler(log, nil))
 				o.RoundTripMax = 10 * time.Second // so that the deadline of a partial frame does not expire first
 				p.nodes[id] = newTransport(t, o)
@@ -103,7 +105,8 @@ func TestSlowLinkDoesNotStall(t *testing.T) {
 	log := &logWatcher{text: "connection stalled", seen: make(chan struct{})}
 	p.connectNodes(func(o *transport.Options) {
 		o.DeadPeerTimeout, o.Logger = stallTestTimeout, slog.New(slog.NewTextHandler(log, nil))
-		o.AppendStreams, o.HeartbeatDatagrams = 2, true
+		o.AppendStreams = 2
+		o.HeartbeatDatagrams = true
 		if o.Self == 1 {
 			o.Faults = link
 		}

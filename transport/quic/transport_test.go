@@ -101,7 +101,8 @@ func (p *nodePair) awaitDelivery(from, to int, seq uint64) time.Duration {
 
 func TestRestartedNodeIsReachableAfterDialingItsPeer(t *testing.T) {
 	p := newNodePair(t)
-	a, b := p.open(1, 1, ""), p.open(2, 1, "")
+	a := p.open(1, 1, "")
+	b := p.open(2, 1, "")
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())
 	p.awaitDelivery(1, 2, 1)
@@ -119,7 +120,8 @@ func TestRestartedNodeIsReachableAfterDialingItsPeer(t *testing.T) {
 
 func TestRestartedNodeIsReachableAfterStatelessReset(t *testing.T) {
 	p := newNodePair(t)
-	a, b := p.open(1, 1, ""), p.open(2, 1, "")
+	a := p.open(1, 1, "")
+	b := p.open(2, 1, "")
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())
 	p.awaitDelivery(1, 2, 1)

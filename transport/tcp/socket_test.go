@@ -23,8 +23,8 @@ func TestQUICOnlyOptionsAreRefused(t *testing.T) {
 
 // TestSocketMetricsCountTraffic sends one message of a known size and compares what both ends counted.
 func TestSocketMetricsCountTraffic(t *testing.T) {
-	a, b := newTransport(t, transport.Options{Self: 1, Cluster: "c"}),
-		newTransport(t, transport.Options{Self: 2, Cluster: "c"})
+	a := newTransport(t, transport.Options{Self: 1, Cluster: "c"})
+	b := newTransport(t, transport.Options{Self: 2, Cluster: "c"})
 	delivered := make(chan raft.Message, 1)
 	start := func(node *tcp.Transport, peers map[raft.NodeID]string) {
 		if err := node.SetPeers(peers, 0); err != nil {
@@ -43,7 +43,8 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 		}
 		time.Sleep(time.Millisecond)
 	}
-	senderBefore, receiverBefore := a.Metrics().Socket, b.Metrics().Socket
+	senderBefore := a.Metrics().Socket
+	receiverBefore := b.Metrics().Socket
 	m := raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Span: raft.Span{
 		Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 100<<10)}},
 	}}
@@ -58,7 +59,8 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 		}
 		time.Sleep(time.Millisecond)
 	}
-	senderAfter, receiverAfter := a.Metrics().Socket, b.Metrics().Socket
+	senderAfter := a.Metrics().Socket
+	receiverAfter := b.Metrics().Socket
 	wantBytes := uint64(len(m.Span.Encoded) + wire.HeaderBytes)
 	if got := senderAfter.SendBytes - senderBefore.SendBytes; got < wantBytes || got > wantBytes+1000 {
 		t.Errorf("sent %d bytes, want %d plus a small overhead", got, wantBytes)

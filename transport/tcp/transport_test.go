@@ -66,7 +66,8 @@ func TestCallerSuppliedListener(t *testing.T) {
 	if _, err := tcp.New(o); err == nil || !strings.Contains(err.Error(), "Congestion") {
 		t.Errorf("Listener with Congestion: got %v, want an error that names Congestion", err)
 	}
-	o.Congestion, o.Listener = "", struct{ net.Listener }{listener}
+	o.Congestion = ""
+	o.Listener = struct{ net.Listener }{listener}
 	if _, err := tcp.New(o); err == nil || !strings.Contains(err.Error(), "*net.TCPListener") {
 		t.Errorf("wrapped listener: got %v, want an error that names the required type", err)
 	}
@@ -84,7 +85,8 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 		}
 		return node
 	}
-	shortTimeoutNode, longTimeoutNode := start(200*time.Millisecond), start(time.Minute)
+	shortTimeoutNode := start(200 * time.Millisecond)
+	longTimeoutNode := start(time.Minute)
 	validHandshake := wire.Hello{Head: wire.OwnHead(), From: 2, To: 1, Incarnation: 1, Cluster: "c"}
 	handshakeFrame := slices.Clip(wire.AppendFrame(nil, wire.KindHello, validHandshake.Append(nil)))
 	newerVersion := validHandshake

@@ -16,7 +16,8 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 		m.Chunk.Data = bytes.Repeat([]byte("s"), size)
 		return m
 	}
-	longChunk, shortChunk := snapshotMessage(256<<10), snapshotMessage(100)
+	longChunk := snapshotMessage(256 << 10)
+	shortChunk := snapshotMessage(100)
 	longChunkLongEntries := snapshotMessage(5000) // encodable, although real messages never have both
 	longChunkLongEntries.Span = raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand,
 		Data: make([]byte, 5000)}}}

@@ -85,7 +85,8 @@ func TestProtocol4HandshakeIsAccepted(t *testing.T) {
 // A handshake in protocol version 5 lacks the state machine name and the address list.
 func TestProtocol5HandshakeIsAccepted(t *testing.T) {
 	want := exampleHello().Standing
-	want.Machine, want.Addresses = "", ""
+	want.Machine = ""
+	want.Addresses = ""
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_5").Payload)
 	if err != nil || hello.Protocol != 5 || hello.Standing != want {
 		t.Errorf("hello: got %+v, %v; want protocol 5 with empty Machine and Addresses", hello, err)
@@ -99,7 +100,9 @@ func TestProtocol5HandshakeIsAccepted(t *testing.T) {
 // Nodes that run an earlier release read at most HelloBytesMax bytes of a handshake, so the longest hello must fit.
 func TestLongestHelloFitsHelloBytesMax(t *testing.T) {
 	h := exampleHello()
-	h.From, h.To, h.LeaseMax = math.MaxUint64, math.MaxUint64, transport.LeaseLimit
+	h.From = math.MaxUint64
+	h.To = math.MaxUint64
+	h.LeaseMax = transport.LeaseLimit
 	h.Previous, h.Cluster = make([]uint64, transport.PreviousMax), strings.Repeat("c", clusterBytesMax)
 	h.Address = strings.Repeat("h", 253) + ":65535" // the longest DNS name
 	h.Machine = strings.Repeat("m", transport.MachineBytesMax)

@@ -33,21 +33,30 @@ func exampleMessage(kind raft.MessageKind) raft.Message {
 			{Term: 7, Kind: raft.EntryNoop},
 			{Term: 7, Kind: raft.EntryCommand, Data: []byte("set x 1")},
 		}}
-		m.Commit, m.Seq = 69_999, 12
+		m.Commit = 69_999
+		m.Seq = 12
 	case raft.MsgAppendReply:
-		m.Match, m.Seq, m.Reject = 70_002, 12, true
+		m.Match = 70_002
+		m.Seq = 12
+		m.Reject = true
 		m.Last = raft.EntryID{Term: 5, Index: 69_000}
 	case raft.MsgHeartbeat:
-		m.Commit, m.Seq = 69_999, 1<<63+1
+		m.Commit = 69_999
+		m.Seq = 1<<63 + 1
 	case raft.MsgHeartbeatReply, raft.MsgReadIndex, raft.MsgRecover:
 		m.Seq = 1<<63 + 1
 	case raft.MsgSnapshot:
-		m.Chunk, m.Seq = exampleChunk(), 13
+		m.Chunk = exampleChunk()
+		m.Seq = 13
 		m.Chunk.Data = []byte("state of the machine")
 	case raft.MsgSnapshotReply:
-		m.Chunk, m.Match, m.Seq = exampleChunk(), 70_000, 13
+		m.Chunk = exampleChunk()
+		m.Match = 70_000
+		m.Seq = 13
 	case raft.MsgReadIndexReply:
-		m.Commit, m.Seq, m.Reject = 70_000, 1<<63+1, true
+		m.Commit = 70_000
+		m.Seq = 1<<63 + 1
+		m.Reject = true
 	}
 	if kind == raft.MsgVote {
 		m.Transfer = true
@@ -234,7 +243,8 @@ func decodeAll(t *testing.T, payload []byte) (messages []raft.Message) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		messages, payload = append(messages, m), rest
+		messages = append(messages, m)
+		payload = rest
 	}
 	return messages
 }

@@ -127,7 +127,8 @@ func TestAgentStartsPausesAndKillsProcess(t *testing.T) {
 		t.Fatal(err)
 	}
 	<-p.Done()
-	exitStatus, errorBound := p.End(), c.ClockBound()+time.Millisecond
+	exitStatus := p.End()
+	errorBound := c.ClockBound() + time.Millisecond
 	if exitStatus.How != "signal: killed" || exitStatus.Code >= 0 {
 		t.Errorf("got exit status %+v, want termination by SIGKILL", exitStatus)
 	}
@@ -150,7 +151,8 @@ func TestCloseCleansUpSession(t *testing.T) {
 		t.Run(fmt.Sprintf("keep=%v", keep), func(t *testing.T) {
 			t.Parallel()
 			c := startLocalAgent(t)
-			node, unresponsiveProcess := startProcess(t, c, roleNode), startProcess(t, c, roleUnresponsive)
+			node := startProcess(t, c, roleNode)
+			unresponsiveProcess := startProcess(t, c, roleUnresponsive)
 			if keep {
 				if err := c.Keep(); err != nil {
 					t.Fatal(err)
@@ -220,7 +222,8 @@ func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	c := startLocalAgent(t)
-	dir, outsideDir := c.Hello().Dir, t.TempDir()
+	dir := c.Hello().Dir
+	outsideDir := t.TempDir()
 	largeContent := strings.Repeat("x", 1<<20) // so large that it is still being sent when the agent rejects the path
 	name := path.Join(dir, "a", "b")
 	if err := c.Write(name, []byte(largeContent)); err != nil {
@@ -260,7 +263,8 @@ func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 func TestClockConversionStaysWithinErrorBound(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	c, localClock := startLocalAgent(t), clock.New()
+	c := startLocalAgent(t)
+	localClock := clock.New()
 	if errorBound := c.ClockBound(); errorBound <= 0 || errorBound > time.Second {
 		t.Errorf("got a clock error bound of %v, want above 0 and at most 1s", errorBound)
 	}
@@ -293,7 +297,8 @@ func TestTunnelCarriesDataInBothDirections(t *testing.T) {
 		}
 		ends := []net.Conn{localEnd, remoteEnd}
 		for i, sender := range ends {
-			received, receiver := make([]byte, 4), ends[1-i]
+			received := make([]byte, 4)
+			receiver := ends[1-i]
 			if _, err := sender.Write([]byte("word")); err != nil {
 				t.Fatal(err)
 			}
@@ -375,7 +380,8 @@ func TestAgentRejectsInvalidRequests(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		requestStream, writeDone := newStream(conn), make(chan struct{})
+		requestStream := newStream(conn)
+		writeDone := make(chan struct{})
 		go func() {
 			_, _ = io.WriteString(requestStream, r.text) // the agent may not read all of it
 			close(writeDone)

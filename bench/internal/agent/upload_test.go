@@ -54,7 +54,8 @@ func connectToFakeHost(t *testing.T, h Host, loginCommands string) (*Client, err
 func TestAgentHandlesReadOnlyAndNoexecHome(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	home, tmp := t.TempDir(), t.TempDir()
+	home := t.TempDir()
+	tmp := t.TempDir()
 	loginCommands := "unset XDG_CACHE_HOME; export TMPDIR=" + tmp + " HOME="
 	c, err := connectToFakeHost(t, Host{Name: "vm1", Dir: "~/data"}, loginCommands+home+";")
 	if err != nil || filepath.Dir(c.Hello().Dir) != home+"/data" {

@@ -53,7 +53,8 @@ func TestWriteLostInFirstMinuteOfLongRunHasWitness(t *testing.T) {
 	if err := f.checkLoads(context.Background()); err != nil {
 		t.Fatal(err)
 	}
-	got, w := f.outcome.Safety, f.outcome.Safety.Witness
+	got := f.outcome.Safety
+	w := f.outcome.Safety.Witness
 	if got.Acked != writes || got.Checkable != writes || got.Lost != 1 || got.CheckedOps != 2*writes ||
 		!slices.ContainsFunc(f.findings, func(x result.Finding) bool { return x.Code == finding.WritesLost }) {
 		t.Errorf("got %+v and findings %q, want all %d writes verified, and one lost", got, f.findings, writes)

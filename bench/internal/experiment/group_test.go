@@ -35,7 +35,8 @@ func newSliceScript(t *testing.T) *sliceScript {
 		Experiment: newBudgetedExperiment(t, 0, nil), disturbed: func(string) bool { return false },
 		slice: func(_ string, length time.Duration) (time.Duration, error) { return length, nil },
 	}
-	s.Pairs, s.Scenario.Interleave = nil, scenario.InterleaveSlices
+	s.Pairs = nil
+	s.Scenario.Interleave = scenario.InterleaveSlices
 	for _, arm := range s.Arms {
 		arm.Scenario.Nodes = 1
 	}
@@ -89,7 +90,8 @@ func TestArmsTakeTurnsInSlicesThatAreLongComparedWithLatency(t *testing.T) {
 }
 
 func TestExtendedSliceShortensLaterOnes(t *testing.T) {
-	s, measured := newSliceScript(t), map[string]time.Duration{}
+	s := newSliceScript(t)
+	measured := map[string]time.Duration{}
 	s.slice = func(arm string, length time.Duration) (time.Duration, error) {
 		if arm == "b" && measured[arm] == 0 {
 			length += 200 * ms
@@ -165,7 +167,8 @@ func TestTrendNeedsManyAgreeingSlices(t *testing.T) {
 		"half of the slices":        {[][]float64{slices.Repeat([]float64{0.99, 9}, 4)}, 0},
 		"one round among many":      {[][]float64{slices.Repeat([]float64{1}, 32), slices.Repeat([]float64{2}, 16)}, 0},
 	} {
-		failsIn, history := 0, &sliceHistory{}
+		failsIn := 0
+		history := &sliceHistory{}
 		for i, trends := range c.rounds {
 			l := Load{history: history, Review: func() (time.Duration, []float64) { return ms, trends }}
 			if l.review() != nil {
@@ -210,7 +213,9 @@ func TestUnsuitableScenarioIsMeasuredInWholeRuns(t *testing.T) {
 
 func TestBrokenRoundIsRepeatedForAllArms(t *testing.T) {
 	s := newSliceScript(t)
-	s.RepeatsLeft, s.latency, s.disturbed = 1, 50*ms, func(arm string) bool { return arm == "b" }
+	s.RepeatsLeft = 1
+	s.latency = 50 * ms
+	s.disturbed = func(arm string) bool { return arm == "b" }
 	err := s.EachRun(t.Context(), s.run)
 	if err != nil || len(s.log) != 9 || !strings.HasSuffix(s.log, "ABC") || !s.allHave(finding.MeasuredAgain) {
 		t.Errorf("got %q and error %v, want two cycles, of which the second is recorded, and a note for each arm", s.log, err)
@@ -219,7 +224,8 @@ func TestBrokenRoundIsRepeatedForAllArms(t *testing.T) {
 
 func TestFailureOfOneArmEndsRoundWithoutRecordingOthers(t *testing.T) {
 	failure := errors.New("failure")
-	atStart, inSlice := newSliceScript(t), newSliceScript(t)
+	atStart := newSliceScript(t)
+	inSlice := newSliceScript(t)
 	atStart.startErr = map[string]error{"b": failure}
 	inSlice.slice = func(arm string, length time.Duration) (time.Duration, error) {
 		return length, map[string]error{"b": failure}[arm]

@@ -19,7 +19,8 @@ func TestProgressShowsKeyFieldsIn80Columns(t *testing.T) {
 	if got := u.String(); !strings.Contains(got[:79], "leader 1  p99 987.6ms") {
 		t.Errorf("first 79 columns: got %q, want the leader and the p99", got[:79])
 	}
-	u.Arm, u.Phase = "quic", "leader-kill"
+	u.Arm = "quic"
+	u.Phase = "leader-kill"
 	if got := u.String(); !strings.Contains(got[:79], "trial 100/100") {
 		t.Errorf("first 79 columns: got %q, want the trial number", got[:79])
 	}

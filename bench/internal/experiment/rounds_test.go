@@ -90,7 +90,8 @@ func TestImpreciseLatenciesDoNotStarveFaultTrials(t *testing.T) {
 	for _, outageOpen := range []bool{true, false} {
 		e := newBudgetedExperiment(t, time.Hour, nil)
 		outage := latency
-		outage.Metric, outage.Imprecise = "outage", outageOpen
+		outage.Metric = "outage"
+		outage.Imprecise = outageOpen
 		e.Pairs = func() []result.Pair { return []result.Pair{latency, outage} }
 		e.Arms[0].Scenario.Faults = []scenario.FaultPlan{{}}
 		if arms := e.next(1, e.Arms); len(arms) != 2 || arms[0].SteadyOnly == outageOpen {
@@ -102,8 +103,10 @@ func TestImpreciseLatenciesDoNotStarveFaultTrials(t *testing.T) {
 
 func TestExperimentStopsIfFirstRoundUsesHalfTheBudgetWithoutResult(t *testing.T) {
 	for remainingBudget, want := range map[time.Duration]int{59 * time.Minute: 3, 30 * time.Minute: 1} {
-		e, rounds := newBudgetedExperiment(t, remainingBudget, nil), 0
-		e.Scenario.Budget, e.Scenario.Runs = scenario.Duration(time.Hour), 3
+		e := newBudgetedExperiment(t, remainingBudget, nil)
+		rounds := 0
+		e.Scenario.Budget = scenario.Duration(time.Hour)
+		e.Scenario.Runs = 3
 		err := e.EachRound(t.Context(), func(int, []*Arm) error { rounds++; return nil })
 		if err != nil || rounds != want {
 			t.Errorf("no valid comparison, %v of a 1 h budget remaining: got %d rounds and error %v, want %d rounds",

@@ -11,7 +11,8 @@ import (
 )
 
 func TestArmsHaveDistinctFileNames(t *testing.T) {
-	e, got := &Experiment{}, []string{}
+	e := &Experiment{}
+	got := []string{}
 	for i, name := range []string{"v=a/b", "v=a:b", "v=A_b", "v=a_b-2"} {
 		e.AddArm(scenario.Arm{Name: name})
 		got = append(got, e.Arms[i].FileName())

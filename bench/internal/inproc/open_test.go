@@ -76,7 +76,8 @@ func TestHighTailLatencyRatioCausesWarning(t *testing.T) {
 	}
 	point.Held = 0 // the rate was not sustained, so the tail is not checked
 	judgeTail(arm, 3, 100, point)
-	point.Held, point.TailMax = 1, 10
+	point.Held = 1
+	point.TailMax = 10
 	judgeTail(arm, 4, 100, point)
 	if len(arm.Findings) != 1 {
 		t.Errorf("got findings %q, want no new warning for an unsustained run or a tail within the limit", arm.Findings)

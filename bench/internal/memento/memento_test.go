@@ -29,7 +29,8 @@ func sample(o *owner) *record {
 }
 
 func TestRestoreReturnsToTheSavedState(t *testing.T) {
-	before, after := &owner{"before"}, &owner{"after"}
+	before := &owner{"before"}
+	after := &owner{"after"}
 	data, err := Save([]any{before}, sample(before))
 	if err != nil {
 		t.Fatal(err)
@@ -39,7 +40,8 @@ func TestRestoreReturnsToTheSavedState(t *testing.T) {
 		t.Fatalf("got the error %v, or the function was lost", err)
 	}
 	want := sample(after)
-	want.skipped, got.callback = "kept", nil
+	want.skipped = "kept"
+	got.callback = nil
 	if !reflect.DeepEqual(got, want) || got.next.owner != after {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

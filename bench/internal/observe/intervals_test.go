@@ -25,7 +25,8 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	startTime, entries := time.Hour, []loadgen.Entry{}
+	startTime := time.Hour
+	entries := []loadgen.Entry{}
 	const opSpacing = 10 * time.Millisecond
 	for n := range 200 { // two seconds of load, with no operations from 0.5 s to 1 s
 		intendedAt := startTime + time.Duration(n)*opSpacing
@@ -69,11 +70,13 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 		got[h.Tag()][h.StartTimeMs()] = intervalStats{h.TotalCount(), time.Duration(h.Max()).Round(time.Millisecond)}
 	}
 	for interval := range int64(8) {
-		startMs, wantOK, wantFailed := 3000+250*interval, intervalStats{22, time.Millisecond},
-			intervalStats{3, 5 * time.Second}
+		startMs := 3000 + 250*interval
+		wantOK := intervalStats{22, time.Millisecond}
+		wantFailed := intervalStats{3, 5 * time.Second}
 		switch {
 		case interval == 2 || interval == 3:
-			wantOK, wantFailed = intervalStats{}, intervalStats{}
+			wantOK = intervalStats{}
+			wantFailed = intervalStats{}
 		case interval%2 == 1:
 			wantOK.n, wantFailed.n = 23, 2
 		}

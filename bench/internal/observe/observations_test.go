@@ -51,7 +51,8 @@ func TestRecoveryWaitsForBacklog(t *testing.T) {
 func TestPersistentFailuresNeverRecover(t *testing.T) {
 	o := New(benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Seq%20 == 0 { // 5 failures in each 100 ms window
-			e.Outcome, e.Done = loadgen.Failed, e.Intended+ms/10
+			e.Outcome = loadgen.Failed
+			e.Done = e.Intended + ms/10
 		}
 	}), nil, steadyBaseline)
 	if got := o.Recovery(500*ms, 1400*ms, 3000*ms); got != Never {

@@ -34,9 +34,13 @@ func (q queueModel) entries(phaseLength time.Duration) (ops []loadgen.Entry) {
 			Outcome: loadgen.Shed}
 		if len(inflight) < q.inflightMax {
 			freeAt = max(freeAt, now) + q.serviceTime
-			e.Dispatched, e.Sent, e.Done, e.Outcome = now, now, freeAt, loadgen.OK
+			e.Dispatched = now
+			e.Sent = now
+			e.Done = freeAt
+			e.Outcome = loadgen.OK
 			if q.serverTimeout > 0 && freeAt-now > q.serverTimeout {
-				e.Done, e.Outcome = now+q.serverTimeout, loadgen.Unknown
+				e.Done = now + q.serverTimeout
+				e.Outcome = loadgen.Unknown
 			}
 			inflight = append(inflight, e.Done)
 		}

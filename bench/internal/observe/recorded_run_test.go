@@ -23,7 +23,8 @@ func recordedRun(t *testing.T) *loadgen.Trace {
 	const us, s = time.Microsecond, time.Second
 	store := spill.New(t.TempDir(), 1<<16, nil)
 	t.Cleanup(func() { _ = store.Close() })
-	random, trace := rand.New(rand.NewPCG(8, 3)), loadgen.NewStoredTrace(1, store)
+	random := rand.New(rand.NewPCG(8, 3))
+	trace := loadgen.NewStoredTrace(1, store)
 	var ops []*loadgen.Op
 	for at := s; at < 41*s; at += time.Duration(random.IntN(2000)) * us {
 		op := &loadgen.Op{
@@ -36,11 +37,15 @@ func recordedRun(t *testing.T) *loadgen.Trace {
 				op.Done += 3 * s
 			}
 		case n < 100:
-			op.Outcome, op.Dispatched, op.Sent, op.Done = loadgen.Shed, -1, -1, at
+			op.Outcome = loadgen.Shed
+			op.Dispatched = -1
+			op.Sent = -1
+			op.Done = at
 		case n < 200:
 			op.Outcome = loadgen.Failed
 		case at < 22*s:
-			op.Outcome, op.Done = loadgen.Unknown, op.Deadline
+			op.Outcome = loadgen.Unknown
+			op.Done = op.Deadline
 		default:
 			op.Done += 26*s - at
 		}
@@ -61,7 +66,9 @@ func TestStreamedRunGivesTheNumbersOfOneInMemory(t *testing.T) {
 	ops := Ops(recordedRun(t).Between)
 	var got strings.Builder
 	for _, w := range [][2]time.Duration{{2 * s, 19 * s}, {19 * s, 21 * s}, {23 * s, 24 * s}, {19 * s, 39 * s}} {
-		from, to, steady := w[0], w[1], NewSteady()
+		from := w[0]
+		to := w[1]
+		steady := NewSteady()
 		steady.Add(1, SteadyPhase{Ops: ops, From: from, To: to})
 		sums, findings := steady.Summary()
 		fmt.Fprintf(&got, "%v\n%v\n%v\n%.6g/s, tail mean %.5g\n%s\n", w, sums.ResponseUs, sums.ServiceUs,

@@ -38,17 +38,22 @@ func TestLongRunKeepsFullResolutionOnlyAroundFaults(t *testing.T) {
 	if len(bins) < 45_000 || len(bins) > 45_400 {
 		t.Errorf("got %d bins, want 45,000 of 80 ms and about 300 of 10 ms", len(bins))
 	}
-	end, offered, ok := from, int64(0), int64(0)
+	end := from
+	offered := int64(0)
+	ok := int64(0)
 	for _, b := range bins {
 		start := time.Duration(b.StartUs) * time.Microsecond
 		if start != end {
 			t.Fatalf("a bin starts at %v, want %v", start, end)
 		}
-		end, offered, ok = start+time.Duration(b.WidthUs)*time.Microsecond, offered+b.Offered, ok+b.OK
+		end = start + time.Duration(b.WidthUs)*time.Microsecond
+		offered = offered + b.Offered
+		ok = ok + b.OK
 		if end-start > BinWidth && (whole(start) || whole(end-1) || phases.at(end-1) != b.Phase) {
 			t.Fatalf("got the wide bin %+v in a fault or across a phase boundary", b)
 		}
-		due, done := int64((end-from-1)/(70*ms))+1, int64((end-from-1+45*ms)/(70*ms))-1
+		due := int64((end-from-1)/(70*ms)) + 1
+		done := int64((end-from-1+45*ms)/(70*ms)) - 1
 		if n := int64(len(entries)); offered != min(n, due) || ok != min(n, max(0, done)) || b.InFlight != offered-ok {
 			t.Fatalf("at %v: got %d offered, %d ok and %d in flight, want %d and %d", end, offered, ok, b.InFlight, due, done)
 		}

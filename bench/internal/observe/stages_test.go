@@ -89,7 +89,8 @@ func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 			t.Errorf("clock offset %v: got %d of %d timestamp pairs out of order and findings %q, want 1 of 8 and a warning",
 				offset, record.Disordered, record.Steps, record.Findings)
 		}
-		skewedFollower, accurateFollower := record.Followers[0], record.Followers[1]
+		skewedFollower := record.Followers[0]
+		accurateFollower := record.Followers[1]
 		times := [...]int64{skewedFollower.ReceivedUs, skewedFollower.WritingUs, skewedFollower.DurableUs,
 			skewedFollower.SentUs, skewedFollower.AckedUs}
 		if times != [...]int64{-1, -1, -1, 40, 500} {
@@ -223,7 +224,8 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 		case 3:
 			f.ReceivedUs = -1
 		case 5:
-			r.QuorumUs, r.QuorumBy = -1, 0
+			r.QuorumUs = -1
+			r.QuorumBy = 0
 		}
 		r.CommitUs = max(r.QuorumUs, r.AppendedUs) + randomDelay()
 		r.AppliedUs = max(r.CommitUs, r.DurableUs) + randomDelay()

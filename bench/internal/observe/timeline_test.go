@@ -41,7 +41,8 @@ func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 		if b.StartUs != int64(i)*10_000 || b.WidthUs != 10_000 {
 			t.Fatalf("bin %d: got start %d µs and width %d µs, want consecutive bins of 10 ms", i, b.StartUs, b.WidthUs)
 		}
-		offered, ok = offered+b.Offered, ok+b.OK
+		offered = offered + b.Offered
+		ok = ok + b.OK
 	}
 	if offered != 3000 || ok != 3000 {
 		t.Errorf("got %d offered and %d successful operations, want 3000 each", offered, ok)
@@ -107,7 +108,9 @@ func TestSteadyPhaseValidityConditions(t *testing.T) {
 		"unknown outcome":   {func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Unknown) }, "1 ended unknown"},
 		"rate not achieved": {func(e *loadgen.Entry) { benchtest.End(e, e.Seq%50 == 0, loadgen.Failed) }, "below 99%"},
 		"late generator": {func(e *loadgen.Entry) {
-			e.Dispatched, e.Sent, e.Done = e.Dispatched+2*ms, e.Sent+2*ms, e.Done+2*ms
+			e.Dispatched = e.Dispatched + 2*ms
+			e.Sent = e.Sent + 2*ms
+			e.Done = e.Done + 2*ms
 		}, "generator was late"},
 		"latency drift":           {func(e *loadgen.Entry) { e.Done += e.Intended / 100 }, "was not steady"},
 		"no successful operation": {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Failed) }, "none of"},
@@ -143,7 +146,9 @@ func TestValidityConditionsApplyToEachRun(t *testing.T) {
 	for want, violateCondition := range map[string]func(e *loadgen.Entry){
 		"run 2: send lag added up to 5003 µs to the p99": func(e *loadgen.Entry) {
 			if e.Seq%80 == 0 { // 1.25% of this run's operations, 0.1% of all runs
-				e.Dispatched, e.Sent, e.Done = e.Dispatched+5*ms, e.Sent+5*ms, e.Done+5*ms
+				e.Dispatched = e.Dispatched + 5*ms
+				e.Sent = e.Sent + 5*ms
+				e.Done = e.Done + 5*ms
 			}
 		},
 		"run 2: achieved": func(e *loadgen.Entry) { // 2% of this run's operations, 0.2% of all runs
@@ -224,7 +229,8 @@ func TestHistogramQuantilesMatchSample(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got, want := HistogramQuantiles(h), QuantilesOf(values)
+	got := HistogramQuantiles(h)
+	want := QuantilesOf(values)
 	for name, pair := range map[string][2]*float64{
 		"p50": {got.P50, want.P50}, "p90": {got.P90, want.P90}, "p95": {got.P95, want.P95}, "p99": {got.P99, want.P99},
 	} {

@@ -100,7 +100,8 @@ func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 	opsWithSendLag := func(lag time.Duration) []loadgen.Entry {
 		return benchtest.Ops(0, 1000*ms, func(e *loadgen.Entry) {
-			e.Dispatched, e.Sent = e.Intended+lag, e.Intended+lag
+			e.Dispatched = e.Intended + lag
+			e.Sent = e.Intended + lag
 			e.Done = e.Intended + lag + 20*ms
 		})
 	}
@@ -114,7 +115,8 @@ func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 			t.Errorf("send lag %v: got findings %q, want %d findings", c.lag, findings, c.want)
 		}
 	}
-	s.control, s.name = true, segmentAfter
+	s.control = true
+	s.name = segmentAfter
 	if _, findings := segmentOf(observe.New(opsWithSendLag(5*ms), nil, steadyBaseline), s, observe.Clock{},
 		nil); len(findings) == 0 {
 		t.Error("got no finding for a late generator in a control segment (a period without steps), want one")

@@ -34,7 +34,9 @@ func validityConditions(t *testing.T) []validityCondition {
 	delaySends := func(delay time.Duration, everyNth uint64) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) {
 			if e.Seq%everyNth == 0 {
-				e.Dispatched, e.Sent, e.Done = e.Dispatched+delay, e.Sent+delay, e.Done+delay
+				e.Dispatched = e.Dispatched + delay
+				e.Sent = e.Sent + delay
+				e.Done = e.Done + delay
 			}
 		}
 	}
@@ -103,10 +105,14 @@ func TestEveryViolatedValidityConditionIsReported(t *testing.T) {
 // an invalid measurement.
 func TestOverloadIsDistinguishedFromFailedMeasurement(t *testing.T) {
 	addSendLag := func(e *loadgen.Entry, delay time.Duration) {
-		e.Dispatched, e.Sent, e.Done = e.Dispatched+delay, e.Sent+delay, e.Done+delay
+		e.Dispatched = e.Dispatched + delay
+		e.Sent = e.Sent + delay
+		e.Done = e.Done + delay
 	}
 	failOp := func(e *loadgen.Entry, outcome loadgen.Outcome, latency time.Duration) {
-		e.Outcome, e.Done, e.Deadline = outcome, e.Intended+latency, e.Intended+5000*ms
+		e.Outcome = outcome
+		e.Done = e.Intended + latency
+		e.Deadline = e.Intended + 5000*ms
 	}
 	for _, c := range []struct {
 		name     string

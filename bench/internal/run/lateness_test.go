@@ -67,7 +67,8 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 				if random.Float64() < c.lateShare {
 					late = c.late
 				}
-				packets, took = append(packets, float64(late.Microseconds())), took+late
+				packets = append(packets, float64(late.Microseconds()))
+				took = took + late
 			}
 			e.Done = e.Intended + took
 		}))

@@ -96,7 +96,8 @@ func TestDivergentLogIsReportedAsSafetyViolation(t *testing.T) {
 	s := scenario.Default()
 	s.Load.Rate, s.Warmup, s.Steady = 200, scenario.Duration(500*time.Millisecond), scenario.Duration(500*time.Millisecond)
 	s.Load.KeyDist = "sequential"
-	program, dir := benchtest.Program(t, t.TempDir()), t.TempDir()
+	program := benchtest.Program(t, t.TempDir())
+	dir := t.TempDir()
 	need.Cluster(t)
 	clk := clock.New()
 	progress := experiment.StartProgress(nil, time.Minute, 1)

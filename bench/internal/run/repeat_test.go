@@ -18,7 +18,9 @@ import (
 // A run is repeated only if the host disturbed the measurement, never because of the behavior of the system under test.
 func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 	delaySend := func(e *loadgen.Entry) {
-		e.Dispatched, e.Sent, e.Done = e.Dispatched+5*ms, e.Sent+5*ms, e.Done+5*ms
+		e.Dispatched = e.Dispatched + 5*ms
+		e.Sent = e.Sent + 5*ms
+		e.Done = e.Done + 5*ms
 	}
 	delayReply := func(e *loadgen.Entry) { e.Done += 500 * ms }
 	failOneOp := func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Failed) }

@@ -22,7 +22,9 @@ func (readyTarget) WaitReady(context.Context) error { return nil }
 func TestBacklogExtendsSlice(t *testing.T) {
 	const ms = time.Millisecond
 	s := scenario.Default()
-	s.Warmup, s.Load.Rate, s.Load.Schedule = 0, 1000, "const"
+	s.Warmup = 0
+	s.Load.Rate = 1000
+	s.Load.Schedule = "const"
 	l := &slicedLoad{Run: New(s, 1, clock.New(), experiment.StartProgress(nil, 0, 0))}
 	defer l.Progress.Stop()
 	var last atomic.Uint64 // the operation that ends the stall

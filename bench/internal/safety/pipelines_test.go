@@ -41,7 +41,8 @@ func (m modelServer) Pipelines(_ context.Context, a, b []*loadgen.Op) {
 	}
 	state := map[string][]byte{}
 	for len(executionOrder) > 0 {
-		op, roll := executionOrder[0], m.random.IntN(8)
+		op := executionOrder[0]
+		roll := m.random.IntN(8)
 		switch executionOrder = executionOrder[1:]; {
 		case op.Outcome == loadgen.Unknown: // a delayed write
 		case roll == 0:

@@ -16,7 +16,10 @@ func (instantTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) { done(op) }
 func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
 	target := wholeState{Target: instantTarget{}}
 	for _, prefix := range []string{"a", "b"} {
-		attempt := newAttempt(func(e *loadgen.Entry) { e.Kind, e.Key = loadgen.Set, e.Seq })
+		attempt := newAttempt(func(e *loadgen.Entry) {
+			e.Kind = loadgen.Set
+			e.Key = e.Seq
+		})
 		for e := range attempt.ops.All() {
 			attempt.noteReadable(e)
 		}

@@ -179,7 +179,9 @@ func TestAttemptOutcomes(t *testing.T) {
 	delaySends := func(d time.Duration, everyNth uint64) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) {
 			if e.Seq%everyNth == 0 {
-				e.Dispatched, e.Sent, e.Done = e.Dispatched+d, e.Sent+d, e.Done+d
+				e.Dispatched = e.Dispatched + d
+				e.Sent = e.Sent + d
+				e.Done = e.Done + d
 			}
 		}
 	}
@@ -246,12 +248,15 @@ func TestAttemptOutcomes(t *testing.T) {
 func TestFractionsOfKneeMustMeetValidityConditions(t *testing.T) {
 	attemptAtFraction := func(share float64, modifyOp func(e *loadgen.Entry)) *heldPoint {
 		p := newAttempt(modifyOp)
-		p.phase, p.share = result.SaturationShare, share
+		p.phase = result.SaturationShare
+		p.share = share
 		p.judge(10*ms, 0, nil)
 		return p
 	}
 	delaySend := func(e *loadgen.Entry) {
-		e.Dispatched, e.Sent, e.Done = e.Dispatched+2*ms, e.Sent+2*ms, e.Done+2*ms
+		e.Dispatched = e.Dispatched + 2*ms
+		e.Sent = e.Sent + 2*ms
+		e.Done = e.Done + 2*ms
 	}
 	findings := shareFaults(2, []*heldPoint{
 		attemptAtFraction(0.3, delaySend), attemptAtFraction(0.3, func(*loadgen.Entry) {}),

@@ -35,7 +35,8 @@ func TestShorthandAxesReachTheNodes(t *testing.T) {
 			"batching=off,pipelining=false,rtt=10ms": {1, 1, 10 * time.Millisecond},
 		} {
 			s := arms[name]
-			c, rtt := ClusterOptions(s, "data", "raftmark").Config, time.Duration(0)
+			c := ClusterOptions(s, "data", "raftmark").Config
+			rtt := time.Duration(0)
 			if s.Placement == PlacementInproc {
 				c = InprocOptions(s).Config
 			}
@@ -55,7 +56,8 @@ func TestShorthandAxesReachTheNodes(t *testing.T) {
 
 func TestRTTArmsShareTheirTimeouts(t *testing.T) {
 	arms := parseArms(t, "placement: netns\nlink: {profile: ocean}\naxes: {rtt: [0, 100ms]}")
-	zeroRTTArm, highRTTArm := arms["rtt=0"], arms["rtt=100ms"]
+	zeroRTTArm := arms["rtt=0"]
+	highRTTArm := arms["rtt=100ms"]
 	if zeroRTTArm.Election.Min != Duration(time.Second) || zeroRTTArm.Election != highRTTArm.Election ||
 		zeroRTTArm.Heartbeat != highRTTArm.Heartbeat {
 		t.Errorf("got election timeouts %v and %v, want equal timeouts with a minimum of 1s", zeroRTTArm.Election,

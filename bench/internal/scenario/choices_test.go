@@ -37,7 +37,8 @@ func TestAxesAcceptAnyCase(t *testing.T) {
 		testedKeys[key] = true
 		firstValue, _, _ := strings.Cut(values, ",")
 		for _, values := range []string{values, firstValue} {
-			lowercaseScenario, uppercaseScenario := Default(), Default()
+			lowercaseScenario := Default()
+			uppercaseScenario := Default()
 			if err := lowercaseScenario.Axis(key + "=" + values); err != nil {
 				t.Fatal(err)
 			}

@@ -19,7 +19,8 @@ func TestNodesEnableFaultInjectionOnlyWhenNeeded(t *testing.T) {
 		t.Error("a scenario without disk faults starts nodes with --enable-faults")
 	}
 	s.Faults = append(s.Faults, FaultPlan{Kind: fault.LeaderDiskSlow, Trials: 1})
-	s.DiskStallMax, s.Sync = StallLimit(server.StallOff), "none"
+	s.DiskStallMax = StallLimit(server.StallOff)
+	s.Sync = "none"
 	if o := ClusterOptions(s, "", "").Config; !o.EnableFaults || o.DiskStallMax != server.StallOff || o.Sync != "none" {
 		t.Errorf("got %+v, want the scenario's settings", o)
 	}
@@ -29,7 +30,11 @@ func TestDurabilityOfAnArm(t *testing.T) {
 	for want, change := range map[result.Durability]func(*Scenario){
 		result.DurabilityFsync: func(*Scenario) {},
 		result.DurabilityNone:  func(s *Scenario) { s.Sync = "none" },
-		result.DurabilityMem:   func(s *Scenario) { s.Log, s.Machine, s.Sync = "mem", "mem", "none" },
+		result.DurabilityMem: func(s *Scenario) {
+			s.Log = "mem"
+			s.Machine = "mem"
+			s.Sync = "none"
+		},
 	} {
 		s := Default()
 		change(&s)
@@ -63,7 +68,8 @@ func builtinScenarios(t *testing.T) map[string]Scenario {
 
 func TestTracesOfTheWholeSteadyPhaseFitInANode(t *testing.T) {
 	s := Default()
-	s.Load.Rate, s.Load.ReadShare = 5000, 0
+	s.Load.Rate = 5000
+	s.Load.ReadShare = 0
 	for _, steady := range []time.Duration{time.Second, 30 * time.Second, time.Hour, 24 * time.Hour} {
 		s.Steady = Duration(steady)
 		traces := 5000 * steady.Seconds() / float64(max(s.traceOneIn(), 16))

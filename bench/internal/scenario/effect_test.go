@@ -161,8 +161,13 @@ func TestIneffectiveKeyMessagesExplainAndSuggestAlternative(t *testing.T) {
 
 func TestEffectRulesReferToExistingKeys(t *testing.T) {
 	s := Default()
-	s.Closed, s.Open, s.Stops, s.Course = &Closed{}, &Open{}, &Stops{}, &Course{}
-	s.Exchange, s.Saturation, s.Node = &Exchange{}, &Saturation{}, map[string]string{"reads": "log"}
+	s.Closed = &Closed{}
+	s.Open = &Open{}
+	s.Stops = &Stops{}
+	s.Course = &Course{}
+	s.Exchange = &Exchange{}
+	s.Saturation = &Saturation{}
+	s.Node = map[string]string{"reads": "log"}
 	knownKeys := append(AxisKeys(), "trials")
 	for key := range valuesOf(s) {
 		knownKeys = append(knownKeys, key)

@@ -24,7 +24,10 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 	}{
 		{"tcp", func(*Scenario) {}, 10 + 50 + 1000},
 		{"quic", func(s *Scenario) { s.Transport = "quic" }, 10 + 100 + 1000},
-		{"one node", func(s *Scenario) { s.Nodes, s.Transport = 1, "mem" }, 10 + 1000},
+		{"one node", func(s *Scenario) {
+			s.Nodes = 1
+			s.Transport = "mem"
+		}, 10 + 1000},
 		{"link delay", func(s *Scenario) { s.Link.Delay = Duration(5 * time.Millisecond) }, 10 + 10_050 + 1000},
 		{"sync delay", func(s *Scenario) { s.SyncDelay = Duration(2 * time.Millisecond) }, 10 + 50 + 3000},
 		{"in-memory log", func(s *Scenario) { s.Log = "mem" }, 10 + 50},
@@ -33,7 +36,10 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 		{"calibration without a median", func(s *Scenario) { s.Transport = "tls" }, 0},
 		{"uncalibrated congestion control", func(s *Scenario) { s.Congestion = "reno" }, 0},
 		{"uncalibrated transport", func(s *Scenario) { s.Transport = "mem" }, 0},
-		{"system other than raftmark", func(s *Scenario) { s.System, s.Closed = SystemFloor, &Closed{Payload: 128} }, 0},
+		{"system other than raftmark", func(s *Scenario) {
+			s.System = SystemFloor
+			s.Closed = &Closed{Payload: 128}
+		}, 0},
 		{"transport benchmark", func(s *Scenario) { s.Exchange = &Exchange{} }, 0},
 	} {
 		s := baseScenario

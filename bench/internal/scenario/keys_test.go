@@ -16,7 +16,9 @@ import (
 func defaultsOfAllKeys() map[string]any {
 	s := Default()
 	s.Closed, s.Course, s.Exchange = new(DefaultClosed()), new(DefaultCourse()), new(DefaultExchange())
-	s.Saturation, s.Open, s.Stops = new(DefaultSaturation()), &Open{}, &Stops{}
+	s.Saturation = new(DefaultSaturation())
+	s.Open = &Open{}
+	s.Stops = &Stops{}
 	s.Safety, s.Capacity = new(defaultSafety()), new(DefaultCapacity())
 	s.Tick = Duration(server.DefaultTickInterval)
 	values := s.resolved()

@@ -20,7 +20,8 @@ func TestKindAndPlacementAreDerivedFromCurrentFields(t *testing.T) {
 		t.Errorf("after changing the fields: got kind %q and NodeProcesses = %v, want closed and false", got,
 			NodeProcesses(s))
 	}
-	s.Closed, s.Placement = nil, PlacementService
+	s.Closed = nil
+	s.Placement = PlacementService
 	if got := KindOf(s).Section; got != "" || !Foreign(s) {
 		t.Errorf("external service: got kind %q and Foreign = %v, want no kind and true", got, Foreign(s))
 	}

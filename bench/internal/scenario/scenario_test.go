@@ -18,7 +18,9 @@ func TestAbsentFieldsAreDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := Default()
-	want.Name, want.Load.Rate, want.Faults = "x", 500, []FaultPlan{{Kind: "noop", Trials: 1}}
+	want.Name = "x"
+	want.Load.Rate = 500
+	want.Faults = []FaultPlan{{Kind: "noop", Trials: 1}}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got\n%+v\nwant\n%+v", got, want)
 	}

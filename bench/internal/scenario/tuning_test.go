@@ -51,7 +51,9 @@ func TestUnsupportedTuningIsRejected(t *testing.T) {
 		s := Default()
 		for _, axis := range strings.Fields(axes) {
 			if placement, ok := strings.CutPrefix(axis, "placement="); ok {
-				s.Placement, s.AppendStreams, field = placement, 2, "placement"
+				s.Placement = placement
+				s.AppendStreams = 2
+				field = "placement"
 			} else if err := s.Axis(axis); err != nil {
 				t.Fatal(err)
 			}

@@ -138,7 +138,8 @@ func TestLeaderOfCommandDeterminesLeader(t *testing.T) {
 // A kill command that fails is an error, not a fault that the system survived.
 func TestFailedKillCommandIsAnError(t *testing.T) {
 	o, _ := startRoleServers(t, masterReply)
-	o.Kill, o.Start = "exit 1", "true"
+	o.Kill = "exit 1"
+	o.Start = "true"
 	s, err := Open(t.Context(), o, nil, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -162,7 +163,8 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 	o, _ := startRoleServers(t, replicaReply)
 	dir := t.TempDir()
 	o.Targets = append(o.Targets, server.Addr())
-	o.Kill, o.Start = "touch "+dir+"/killed-{node}", "touch "+dir+"/started-{node}"
+	o.Kill = "touch " + dir + "/killed-{node}"
+	o.Start = "touch " + dir + "/started-{node}"
 	s, err := Open(t.Context(), o, nil, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -207,7 +209,8 @@ func TestSlowKillCommandReportsExitTimeAndAllStoppedServers(t *testing.T) {
 	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	o.Kill, o.Start = "cat "+fifo, "true"
+	o.Kill = "cat " + fifo
+	o.Start = "true"
 	s, err := Open(t.Context(), o, nil, 0)
 	if err != nil {
 		t.Fatal(err)

@@ -3,7 +3,8 @@ package sut
 import "testing"
 
 func TestFollowerOfExcludesCurrentLeader(t *testing.T) {
-	deposedLeader, leader := NodeStatus{Node: 1, Leads: true, Term: 2}, NodeStatus{Node: 2, Leads: true, Term: 3}
+	deposedLeader := NodeStatus{Node: 1, Leads: true, Term: 2}
+	leader := NodeStatus{Node: 2, Leads: true, Term: 3}
 	follower := NodeStatus{Node: 3}
 	for _, c := range []struct {
 		statuses []NodeStatus

@@ -20,7 +20,8 @@ const ms = time.Millisecond
 // Each arm is measured first and last equally often, because its position in the order may affect the measurement.
 func TestArmOrderIsBalanced(t *testing.T) {
 	const arms, runs, points = 3, 6, 36
-	timesFirst, timesLast := map[int]int{}, map[int]int{}
+	timesFirst := map[int]int{}
+	timesLast := map[int]int{}
 	for run := range runs {
 		for point := range points {
 			var order []int
@@ -46,12 +47,17 @@ func TestArmOrderIsBalanced(t *testing.T) {
 // stream mode per run. During each measurement, other processes used the fraction otherCPU of the CPU.
 func newExchangeRecord(runs int, otherCPU float64, roundTrips int64) *record {
 	s := scenario.Default()
-	s.Exchange, s.Runs = &scenario.Exchange{Sizes: []scenario.Size{64}, InFlight: []int{1}}, runs
+	s.Exchange = &scenario.Exchange{Sizes: []scenario.Size{64}, InFlight: []int{1}}
+	s.Runs = runs
 	armRecord := newRecord(experiment.NewArm(scenario.Arm{Name: "transport=tcp", Scenario: s}))
 	for run := range runs {
 		for _, mode := range []string{result.ModeEcho, result.ModeStream} {
 			row := newRow("transport=tcp", run+1)
-			row.Mode, row.SizeBytes, row.InFlight, row.N, row.Foreign = mode, 64, 1, roundTrips, otherCPU
+			row.Mode = mode
+			row.SizeBytes = 64
+			row.InFlight = 1
+			row.N = roundTrips
+			row.Foreign = otherCPU
 			if mode == result.ModeStream {
 				row.InFlight = exchange.StreamWindow(64)
 			}
@@ -141,7 +147,8 @@ func TestSlowestHeartbeatIsCheckedAgainstLimit(t *testing.T) {
 		armRecord := newExchangeRecord(1, 0.01, 1000)
 		armRecord.arm.Scenario.Exchange.HeartbeatMax = scenario.Duration(50 * ms)
 		for _, background := range []exchange.Background{exchange.Append, exchange.OneLane} {
-			latencies, sendLags := hdrhistogram.New(100, int64(time.Minute), 3), hdrhistogram.New(100, int64(time.Minute), 3)
+			latencies := hdrhistogram.New(100, int64(time.Minute), 3)
+			sendLags := hdrhistogram.New(100, int64(time.Minute), 3)
 			for range 500 {
 				_ = latencies.RecordValue(int64(ms))
 				_ = sendLags.RecordValue(int64(ms / 100))
@@ -176,7 +183,8 @@ func TestSlowestHeartbeatIsCheckedAgainstLimit(t *testing.T) {
 func TestLateHeartbeatsInvalidateResult(t *testing.T) {
 	armRecord := newExchangeRecord(1, 0.01, 1000)
 	armRecord.arm.Scenario.Exchange.HeartbeatMax = scenario.Duration(50 * ms)
-	latencies, sendLags := hdrhistogram.New(100, int64(time.Minute), 3), hdrhistogram.New(100, int64(time.Minute), 3)
+	latencies := hdrhistogram.New(100, int64(time.Minute), 3)
+	sendLags := hdrhistogram.New(100, int64(time.Minute), 3)
 	for range 500 {
 		_ = latencies.RecordValue(int64(ms))
 		_ = sendLags.RecordValue(int64(30 * ms))

@@ -113,7 +113,8 @@ func TestOutageBeginsAtTheLastAcknowledgement(t *testing.T) {
 
 func TestNoOpHasNoOutageAndNoPhases(t *testing.T) {
 	trial := leaderKillTrial()
-	trial.kind, trial.node = "noop", 0
+	trial.kind = "noop"
+	trial.node = 0
 	o := observe.New(benchtest.Ops(0, 3000*ms, func(*loadgen.Entry) {}), failoverEvents()[:2], steadyBaseline)
 	row, findings := assess(o, trial, observe.Clock{})
 	if row.OutageMs != 1 || row.LeaderlessMs != 0 || row.DetectUs != -1 || row.CommitUs != -1 || row.LatencyDebtOpS != 0 {
@@ -129,7 +130,8 @@ func TestNoOpHasNoOutageAndNoPhases(t *testing.T) {
 func TestLateTimeoutsDoNotLengthenOutage(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 1400*ms {
-			e.Outcome, e.Done = loadgen.Unknown, e.Intended+10*time.Second
+			e.Outcome = loadgen.Unknown
+			e.Done = e.Intended + 10*time.Second
 		}
 	})
 	row, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), leaderKillTrial(), observe.Clock{})
@@ -148,7 +150,8 @@ func TestErrorsNeverImproveATrial(t *testing.T) {
 	for _, outcome := range []loadgen.Outcome{loadgen.Failed, loadgen.Unknown, loadgen.Shed} {
 		entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 			if e.Intended >= 1000*ms && e.Intended < 1400*ms {
-				e.Outcome, e.Done = outcome, e.Intended+10*time.Microsecond
+				e.Outcome = outcome
+				e.Done = e.Intended + 10*time.Microsecond
 			}
 		})
 		row, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), leaderKillTrial(), observe.Clock{})
@@ -206,7 +209,8 @@ func TestOutageThatDidNotEndIsAnomalous(t *testing.T) {
 // its end.
 func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 	trial := leaderKillTrial()
-	trial.kind, trial.node = fault.NoOp, 0
+	trial.kind = fault.NoOp
+	trial.node = 0
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 2960*ms && e.Intended < 2980*ms {
 			e.Done = 2980 * ms
@@ -221,7 +225,11 @@ func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 // A trial can end between two acknowledgements. The outage then lasts until the second acknowledgement.
 func TestOutageIsMeasuredPastEndOfTrial(t *testing.T) {
 	trial := leaderKillTrial()
-	trial.kind, trial.node, trial.command, trial.inject, trial.heal = fault.NoOp, 0, 1000*ms, 1000*ms, observe.Never
+	trial.kind = fault.NoOp
+	trial.node = 0
+	trial.command = 1000 * ms
+	trial.inject = 1000 * ms
+	trial.heal = observe.Never
 	trial.end = 1000*ms + 200*time.Microsecond
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Done > 1000*ms && e.Done < 1010*ms { // a gap that spans the end of the trial
@@ -238,7 +246,8 @@ func TestOutageIsMeasuredPastEndOfTrial(t *testing.T) {
 // A trial that did not recover within its time limit makes the result invalid (see docs/explanation/methodology.md).
 func TestTrialThatDidNotRecoverIsInvalid(t *testing.T) {
 	trial := leaderKillTrial()
-	trial.caughtUp, trial.recover = observe.Never, observe.Never
+	trial.caughtUp = observe.Never
+	trial.recover = observe.Never
 	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), failoverEvents(), steadyBaseline)
 	row, findings := assess(o, trial, observe.Clock{})
 	if row.CaughtUpUs != -1 || !findings.invalid() {
@@ -287,7 +296,8 @@ func ksUniform(sample []float64) (d float64) {
 // No new leader is elected. Clients are served again only because the benchmark restarts the old leader at 2 s.
 func TestTrialWithoutAFailover(t *testing.T) {
 	trial := leaderKillTrial()
-	trial.silent, trial.gaveUp = true, true
+	trial.silent = true
+	trial.gaveUp = true
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		e.Kind = loadgen.Set
 		if e.Intended >= 1000*ms && e.Intended < 2100*ms {
@@ -337,7 +347,8 @@ func TestFaultConfirmedAfterTheElectionIsAFailover(t *testing.T) {
 	for _, kind := range []string{result.KindLeaderKill, result.KindLeaderPause} {
 		for _, confirmed := range []time.Duration{1385 * ms, 1395 * ms, 1600 * ms} {
 			trial := leaderKillTrial()
-			trial.kind, trial.inject = kind, confirmed
+			trial.kind = kind
+			trial.inject = confirmed
 			trial.inject = trial.onset(o)
 			row, findings := assess(o, trial, observe.Clock{})
 			if findings.text() != "" || row.InjectUs != 999_500 || row.DetectUs != 1_250_000 || row.CommitUs != 1_390_000 {

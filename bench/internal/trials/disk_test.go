@@ -92,7 +92,8 @@ func TestPowerLossTrialHasRestartAndFirstWritePhases(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		switch {
 		case e.Intended == 999*ms: // in flight when the power is cut
-			e.Outcome, e.Done = loadgen.Unknown, 1000*ms
+			e.Outcome = loadgen.Unknown
+			e.Done = 1000 * ms
 		case e.Intended >= 1000*ms && e.Intended < 2340*ms:
 			e.Done = 2345 * ms
 		case e.Intended >= 2340*ms && e.Intended < 2345*ms:

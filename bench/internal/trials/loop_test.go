@@ -156,8 +156,12 @@ func (instantTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 func (instantTarget) Close() error { return nil }
 
 func TestTrialDoesNotWaitAfterAPreload(t *testing.T) {
-	recent, o := &observe.Recent{}, scenario.LoadOptions(scenario.Default())
-	o.Warmup, o.Duration, o.Workload.Preload, o.Workload.Keys = 0, 10*ms, true, 4
+	recent := &observe.Recent{}
+	o := scenario.LoadOptions(scenario.Default())
+	o.Warmup = 0
+	o.Duration = 10 * ms
+	o.Workload.Preload = true
+	o.Workload.Keys = 4
 	g, err := loadgen.New(o, instantTarget{}, recent)
 	if err == nil {
 		err = g.Run(t.Context())

@@ -9,7 +9,8 @@ import (
 )
 
 func TestFaultProgressLineShowsNodeAndOutage(t *testing.T) {
-	recent, trial := &observe.Recent{}, leaderKillTrial()
+	recent := &observe.Recent{}
+	trial := leaderKillTrial()
 	recordSuccesses := func(from, to, interval time.Duration) {
 		for at := from; at <= to; at += interval {
 			recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: at, Done: at})

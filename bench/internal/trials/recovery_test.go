@@ -23,7 +23,8 @@ func drainBacklog(e *loadgen.Entry) {
 func TestRecoveryTimeIsIndependentOfPollTime(t *testing.T) {
 	trial := leaderKillTrial()
 	for _, pollTime := range []time.Duration{1700 * ms, 2300 * ms, 2900 * ms} {
-		trial.caughtUp, trial.recover = pollTime, pollTime
+		trial.caughtUp = pollTime
+		trial.recover = pollTime
 		row, findings := assess(observe.New(benchtest.Ops(0, 3000*ms, drainBacklog), failoverEvents(), steadyBaseline),
 			trial, observe.Clock{})
 		// The last operation that the outage delayed gets its reply at 1599.5 ms.

@@ -55,7 +55,9 @@ func TestOnlyTheSystemsOwnSymptomsFail(t *testing.T) {
 		return func(e *loadgen.Entry) {
 			if e.Intended >= from {
 				const lag = 1500 * time.Microsecond
-				e.Dispatched, e.Sent, e.Done = e.Dispatched+lag, e.Sent+lag, e.Done+lag
+				e.Dispatched = e.Dispatched + lag
+				e.Sent = e.Sent + lag
+				e.Done = e.Done + lag
 			}
 		}
 	}

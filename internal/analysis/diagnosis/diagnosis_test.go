@@ -164,9 +164,12 @@ func TestWindowStallCausedByLossIsAttributedToLoss(t *testing.T) {
 	r := syntheticRecording(func(int, *stageDurations, func(telemetry.Kind, uint64, time.Duration)) {})
 	for i := range r.Tail {
 		q := &r.Tail[i]
-		p, stall := q.Commit.quorumPath(), Micros(200_000)
+		p := q.Commit.quorumPath()
+		stall := Micros(200_000)
 		p.Blocker = &Path{Node: 2, Sent: p.Sent, Received: p.Received + stall, Acked: p.Received + stall}
-		p.Released, p.Acked, q.Done = p.Released+stall, p.Acked+stall, q.Done+stall
+		p.Released = p.Released + stall
+		p.Acked = p.Acked + stall
+		q.Done = q.Done + stall
 		r.Spans = append(r.Spans, Span{Kind: telemetry.Retransmits, Node: 1, From: q.Sent, To: q.Done, Amount: 1})
 	}
 	d := Diagnose([]Recording{r})
@@ -202,8 +205,13 @@ func TestFailoverOutageIsAttributedToElection(t *testing.T) {
 		Kind: "leader-kill", Terms: 1, LastAckUs: 1000, DetectUs: 151_000, CommitUs: 161_000, FirstAckUs: 201_000,
 		OutageMs: 200,
 	}
-	otherSystem, followerKill, noFailover := leaderKill, leaderKill, leaderKill
-	otherSystem.DetectUs, otherSystem.CommitUs, followerKill.Terms, noFailover.NoFailoverMs = -1, -1, 0, 100
+	otherSystem := leaderKill
+	followerKill := leaderKill
+	noFailover := leaderKill
+	otherSystem.DetectUs = -1
+	otherSystem.CommitUs = -1
+	followerKill.Terms = 0
+	noFailover.NoFailoverMs = 100
 	for trial, want := range map[result.Trial]Code{leaderKill: Election, otherSystem: Election, followerKill: "",
 		noFailover: ""} {
 		d := OfArm(&result.Result{Trials: []result.Trial{trial}}, &result.Arm{}, nil)
@@ -225,7 +233,8 @@ func TestTraceShowsSlowestRequestOnEveryNode(t *testing.T) {
 	if err != nil || json.Unmarshal(out.Bytes(), &trace) != nil {
 		t.Fatalf("got error %v and trace %s, want valid JSON", err, &out)
 	}
-	processes, fsyncs := 0, 0
+	processes := 0
+	fsyncs := 0
 	for _, e := range trace.TraceEvents {
 		if e.Name == "process_name" {
 			processes++

@@ -111,7 +111,8 @@ func TestHealthCausesRankAboveLatencyCauses(t *testing.T) {
 // state machine. The client is the cause only if it dispatches the request late.
 func TestBackpressureIsNotAttributedToClient(t *testing.T) {
 	r := syntheticRecording(func(_ int, c *stageDurations, _ func(telemetry.Kind, uint64, time.Duration)) {
-		c.lag, c.apply = 500*ms, 20*ms
+		c.lag = 500 * ms
+		c.apply = 20 * ms
 	})
 	for lag, want := range map[Micros]Code{1: Apply, 500_000: Client} {
 		for _, requests := range [][]Request{r.Body, r.Tail} {

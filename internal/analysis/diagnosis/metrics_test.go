@@ -217,7 +217,8 @@ func TestMemberWithOtherDataIsNamed(t *testing.T) {
 		r := scrapesIn(t, "testdata/etcd-operators.scrapes.gz")["healthy"]
 		for i, m := range r.Metrics.Members {
 			for round, s := range m.Scrapes {
-				applied, revision := 0.0, 0.0
+				applied := 0.0
+				revision := 0.0
 				if i == 1 {
 					applied, revision = c.second(round)
 				}

@@ -15,7 +15,8 @@ import (
 func lineOf(t testing.TB, n int, us int64, amend func(*Interval)) []byte {
 	t.Helper()
 	from := int64(n) * 1e6
-	i, h := Interval{Run: 1, Span: Span{from, from + 1e6}, Slowest: Span{from, from + us}}, NewHistogram()
+	i := Interval{Run: 1, Span: Span{from, from + 1e6}, Slowest: Span{from, from + us}}
+	h := NewHistogram()
 	if amend != nil {
 		amend(&i)
 	}
@@ -37,7 +38,8 @@ func intervalsOf(t *testing.T, lines ...[]byte) []Interval {
 }
 
 func TestFileCutAtAnyByteKeepsItsCompleteLines(t *testing.T) {
-	first, second := lineOf(t, 0, 100, nil), lineOf(t, 1, 100, nil)
+	first := lineOf(t, 0, 100, nil)
+	second := lineOf(t, 1, 100, nil)
 	for n := range second {
 		if got := intervalsOf(t, first, second[:n]); len(got) != 1 {
 			t.Fatalf("with %d bytes of the second line, got %d intervals, want 1", n, len(got))
@@ -100,7 +102,8 @@ func TestWorstFindsAnActivityThatEndedLater(t *testing.T) {
 }
 
 func TestAddKeepsTheSpansOfTheSlowestOperation(t *testing.T) {
-	i, short := Interval{Slowest: Span{0, 10}}, Span{2, 3}
+	i := Interval{Slowest: Span{0, 10}}
+	short := Span{2, 3}
 	i.Add(Activity{Kind: Pause}, Span{20, 30}, Span{40, 50}, Span{60, 70}, Span{80, 90}, short)
 	if a := i.Activities[0]; a.Count != 5 || a.BusyUs != 41 || len(a.Spans) != spansMax || a.Spans[0] != short {
 		t.Errorf("got %+v, want 5 pauses of 41 µs in total, and the short one first", a)
@@ -124,7 +127,9 @@ func TestTrendDetectsDriftButNotNoiseOrWarmUp(t *testing.T) {
 	} {
 		right := 0
 		for seed := range uint64(200) {
-			random, noise, run := rand.New(rand.NewPCG(seed, 1)), 0.0, make([]Interval, 300)
+			random := rand.New(rand.NewPCG(seed, 1))
+			noise := 0.0
+			run := make([]Interval, 300)
 			for n := range run {
 				run[n].Span = Span{int64(n), int64(n + 1)}
 				noise = .8*noise + .05*random.NormFloat64()
@@ -143,9 +148,11 @@ func TestTrendDetectsDriftButNotNoiseOrWarmUp(t *testing.T) {
 func TestTrendsIgnoreFaultsAndRestarts(t *testing.T) {
 	var lines [][]byte
 	for n := range 90 {
-		us, leaking := int64(100), Node{ID: 1, PID: 7, MemoryBytes: int64(100 + n)}
+		us := int64(100)
+		leaking := Node{ID: 1, PID: 7, MemoryBytes: int64(100 + n)}
 		if n >= 50 {
-			us, leaking = int64(100*n), Node{ID: 1, PID: 8, MemoryBytes: int64(n - 40)}
+			us = int64(100 * n)
+			leaking = Node{ID: 1, PID: 8, MemoryBytes: int64(n - 40)}
 		}
 		lines = append(lines, lineOf(t, n, us, func(i *Interval) {
 			i.Nodes = []Node{leaking}

@@ -24,7 +24,8 @@ func jump(at, factor float64) func(float64) float64 {
 // published hour, and the given correlation between neighboring intervals. A share of them has a spike of
 // 20 times the value.
 func noisyTrend(seed uint64, intervals int, correlation, spikes float64, shape func(float64) float64) Trend {
-	random, run := rand.New(rand.NewPCG(seed, 2)), make([]Interval, intervals)
+	random := rand.New(rand.NewPCG(seed, 2))
+	run := make([]Interval, intervals)
 	noise := random.NormFloat64()
 	for n := range run {
 		x := float64(n) / float64(intervals)
@@ -68,7 +69,8 @@ func TestStepsAreFoundAndNotInvented(t *testing.T) {
 		{"among spikes", jump(.5, 15), .02, .5, 15},
 		{"partly recovers", func(x float64) float64 { return jump(.4, 15)(x) / jump(.85, 3)(x) }, 0, .4, 15},
 	} {
-		runs, wrong := 0, 0
+		runs := 0
+		wrong := 0
 		for _, intervals := range []int{60, 720} { // five minutes and one hour
 			for _, correlation := range []float64{0, .6, .9} {
 				for range seeds {

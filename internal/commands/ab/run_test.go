@@ -68,7 +68,8 @@ func shortRunOptions(t *testing.T, base, candidate Starter) Options {
 
 func TestRunStopsAtFirstConclusiveVerdict(t *testing.T) {
 	for fsyncs, want := range map[int64]Outcome{1: Pass, 2: Regression} {
-		base, candidate := &fakeBuild{fsyncsPerWrite: 1}, &fakeBuild{fsyncsPerWrite: fsyncs}
+		base := &fakeBuild{fsyncsPerWrite: 1}
+		candidate := &fakeBuild{fsyncsPerWrite: fsyncs}
 		o := shortRunOptions(t, base.start, candidate.start)
 		result, err := Run(t.Context(), o)
 		if err != nil || result.Verdict.Outcome != want || len(result.Blocks) != 3 {
@@ -98,7 +99,8 @@ func TestRunStopsAtFirstConclusiveVerdict(t *testing.T) {
 }
 
 func TestRunReportsWhichBuildFailed(t *testing.T) {
-	base, startErr := &fakeBuild{fsyncsPerWrite: 1}, errors.New("broken")
+	base := &fakeBuild{fsyncsPerWrite: 1}
+	startErr := errors.New("broken")
 	o := shortRunOptions(t, base.start, func(context.Context, string) (Cluster, error) { return nil, startErr })
 	_, err := Run(t.Context(), o)
 	if armErr, ok := errors.AsType[*ArmError](err); !ok || armErr.Arm != New || !errors.Is(err, startErr) {
@@ -140,7 +142,8 @@ func TestMaintenanceFailureAfterPreloadStopsRun(t *testing.T) {
 	}
 	o := shortRunOptions(t, start, start)
 	o.Workload = loadgen.Workload{Keys: keys, Preload: true}
-	o.Open, o.Maintenance = 300*time.Millisecond, []product.Task{{Name: "compact", Every: time.Millisecond}}
+	o.Open = 300 * time.Millisecond
+	o.Maintenance = []product.Task{{Name: "compact", Every: time.Millisecond}}
 	_, err := Run(t.Context(), o)
 	if n, ok := errors.AsType[preloadCountError](err); !ok || n != keys {
 		t.Errorf("got error %v after %d preloaded keys, want a maintenance error after %d preloaded keys", err, n, keys)

@@ -49,7 +49,8 @@ func newSimulatedHost(seed uint64, regression injectedRegression) *simulatedHost
 	for at := host.now; at < 12*time.Minute; {
 		at += time.Duration(host.ExpFloat64() * float64(10*time.Second))
 		pause := hostwatch.Span{From: at, To: at + time.Duration(100+host.IntN(300))*ms}
-		host.pauses, at = append(host.pauses, pause), pause.To
+		host.pauses = append(host.pauses, pause)
+		at = pause.To
 		if host.IntN(4) > 0 {
 			host.recordedPauses = append(host.recordedPauses, pause)
 		}
@@ -59,7 +60,8 @@ func newSimulatedHost(seed uint64, regression injectedRegression) *simulatedHost
 
 // serve simulates a batch of entries that arrives at the given time, and returns it as one operation.
 func (host *simulatedHost) serve(arm Arm, at, serviceTime time.Duration, entries int) operation {
-	start, entriesBefore := at, host.entries[arm]
+	start := at
+	entriesBefore := host.entries[arm]
 	host.entries[arm] += entries
 	if arm == New {
 		if host.entriesPerStall > 0 && entriesBefore/host.entriesPerStall != host.entries[arm]/host.entriesPerStall {
@@ -89,7 +91,8 @@ func (host *simulatedHost) simulateClosedLoop(serviceTime time.Duration, operati
 			began := host.now
 			for len(turnOps) < operations && host.now-began < turnStretchMax*time.Duration(operations)*serviceTime {
 				op := host.serve(Arm(arm), host.now, serviceTime, entries)
-				turnOps, host.now = append(turnOps, op), op.To
+				turnOps = append(turnOps, op)
+				host.now = op.To
 			}
 			r.Turns[arm] = Turn{OK: len(turnOps), Seconds: (host.now - began).Seconds(),
 				P50Us: stats.Median(latencies(turnOps, nil))}
@@ -103,12 +106,14 @@ func (host *simulatedHost) simulateClosedLoop(serviceTime time.Duration, operati
 // simulateBlock simulates one block of a comparison: newly started clusters under serial, concurrent and open-loop
 // load.
 func (host *simulatedHost) simulateBlock() (b Block) {
-	host.entries, host.now = [arms]int{}, host.now+2*time.Second
+	host.entries = [arms]int{}
+	host.now = host.now + 2*time.Second
 	for arm := range host.speedBias {
 		host.speedBias[arm] = math.Exp(0.025 * host.NormFloat64())
 	}
 	b.Serial, b.Concurrent = host.simulateClosedLoop(ms, 50, 1), host.simulateClosedLoop(3*ms, 20, 48)
-	b.Rate, b.Open.Rounds = 200, make([]Round, 1)
+	b.Rate = 200
+	b.Open.Rounds = make([]Round, 1)
 	for arm := range arms {
 		for at := host.now; at < host.now+DefaultOpen; at += time.Duration(host.ExpFloat64() * float64(5*ms)) {
 			op := host.serve(arm, at, ms, 1)
@@ -135,9 +140,12 @@ func TestSimulatedComparisons(t *testing.T) {
 		"rare stalls": {stallPeriod: 15 * time.Second}, "tail only": {lateFraction: 0.03},
 		"grows with the state": {delayPerEntry: 20}, "memory leak": {leakPerEntry: 3.0 / 1024},
 	} {
-		outcomes, totalBlocks := map[Outcome]int{}, 0
+		outcomes := map[Outcome]int{}
+		totalBlocks := 0
 		for seed := range *seeds {
-			host, blocks, v := newSimulatedHost(uint64(seed), regression), []Block{}, Verdict{}
+			host := newSimulatedHost(uint64(seed), regression)
+			blocks := []Block{}
+			v := Verdict{}
 			for !v.Final() {
 				blocks = append(blocks, host.simulateBlock())
 				v = decide(blocks, Limits{All: DefaultLimit}, len(blocks) == blocksMax)
@@ -146,7 +154,8 @@ func TestSimulatedComparisons(t *testing.T) {
 			totalBlocks += len(blocks)
 		}
 		t.Logf("%s: %v, after %.1f blocks on average", name, outcomes, float64(totalBlocks)/float64(*seeds))
-		wrongOutcomes, wrongOutcomesMax := outcomes[Pass], *seeds/20
+		wrongOutcomes := outcomes[Pass]
+		wrongOutcomesMax := *seeds / 20
 		if regression == (injectedRegression{}) {
 			wrongOutcomes, wrongOutcomesMax = *seeds-outcomes[Pass], *seeds/10
 		}
@@ -160,7 +169,9 @@ func TestStallIsExcludedOnlyDuringRecordedPause(t *testing.T) {
 	pause := hostwatch.Span{From: 100 * ms, To: 500 * ms}
 	for _, recordedPauses := range [][]hostwatch.Span{nil, {{From: 200 * ms, To: 500 * ms}, pause}} {
 		host := newSimulatedHost(1, injectedRegression{})
-		host.now, host.pauses, host.speedBias = 0, []hostwatch.Span{pause}, [arms]float64{1, 1, 1}
+		host.now = 0
+		host.pauses = []hostwatch.Span{pause}
+		host.speedBias = [arms]float64{1, 1, 1}
 		b := Block{Concurrent: host.simulateClosedLoop(3*ms, 20, 1), Serial: host.simulateClosedLoop(ms, 5, 1),
 			Open: host.simulateClosedLoop(ms, 5, 1)}
 		b.reduce(recordedPauses)

@@ -47,11 +47,13 @@ func TestDecide(t *testing.T) {
 	noisyTail := func(i int) map[string]float64 { return map[string]float64{ServiceP99: []float64{0.5, 2.5}[i%2]} }
 	recurringStalls := func(i int) map[string]float64 { return map[string]float64{Stalls: []float64{80, 0, 0}[i%3]} }
 	singleStall := func(i int) map[string]float64 { return map[string]float64{Stalls: 50 * float64(1-min(i, 1))} }
-	noChange, slowP50, slowP99 := constantFactor("", 1), syntheticBlocks(6, constantFactor(ResponseP50, 1.2)),
-		syntheticBlocks(6, constantFactor(ResponseP99, 3))
+	noChange := constantFactor("", 1)
+	slowP50 := syntheticBlocks(6, constantFactor(ResponseP50, 1.2))
+	slowP99 := syntheticBlocks(6, constantFactor(ResponseP99, 3))
 	ignoreMetric := func(name string) Limits { return Limits{All: 0.1, Ignored: []string{name}} }
 	lowTotalThroughput := syntheticBlocks(6, constantFactor(TotalThroughput, 0.8))
-	tenPercentLimit, ignoreFsyncs := Limits{All: 0.1}, Limits{All: 0.1, Ignored: []string{Fsyncs}}
+	tenPercentLimit := Limits{All: 0.1}
+	ignoreFsyncs := Limits{All: 0.1, Ignored: []string{Fsyncs}}
 	withLimit := func(name string, limit float64) Limits {
 		return Limits{All: 0.1, Named: map[string]float64{name: limit}}
 	}
@@ -128,7 +130,8 @@ func TestDecide(t *testing.T) {
 
 // Decide is an interim test that allows for more measurements. Conclude is the final test, when the budget is used up.
 func TestConcludeResolvesBorderlineResult(t *testing.T) {
-	blocks, limits := syntheticBlocks(30, constantFactor(ServiceP50, 1.092)), Limits{All: 0.1}
+	blocks := syntheticBlocks(30, constantFactor(ServiceP50, 1.092))
+	limits := Limits{All: 0.1}
 	if interimVerdict, finalVerdict := Decide(blocks, limits),
 		Conclude(blocks, limits); interimVerdict.Outcome != Inconclusive || finalVerdict.Outcome != Pass {
 		t.Errorf("got metric %+v from Decide and %+v from Conclude, "+

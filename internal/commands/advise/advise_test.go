@@ -44,7 +44,8 @@ func TestAdviceRecommendsShortestAcceptableElectionTimeout(t *testing.T) {
 		if advice.Best < 0 || advice.Prices[advice.Best].Min != c.want {
 			t.Fatalf("%+v: want a recommended minimum election timeout of %v, got\n%s", c.network, c.want, advice)
 		}
-		p50, p95 := advice.Prices[advice.Best].OutageP50, advice.Prices[advice.Best].OutageP95
+		p50 := advice.Prices[advice.Best].OutageP50
+		p95 := advice.Prices[advice.Best].OutageP95
 		if ratio := p50.Value / c.want.Seconds(); ratio < 0.5 || ratio > 3 || p95.Value < p50.Value || p50.Low >= p50.High {
 			t.Errorf("%+v: got outage p50 %+v and p95 %+v, want a p50 of 0.5 to 3 election timeouts and a p95 at least as long",
 				c.network, p50, p95)
@@ -95,8 +96,8 @@ func TestSpuriousElectionEstimateMatchesContinuousSimulation(t *testing.T) {
 		if o.Network.Loss > 0 {
 			environment.LossOneIn = 20
 		} else {
-			environment.PauseEvery, environment.Pauses = 5*time.Second,
-				[]election.Quantile{{Below: 70 * ms}, {Share: 1, Below: 70 * ms}}
+			environment.PauseEvery = 5 * time.Second
+			environment.Pauses = []election.Quantile{{Below: 70 * ms}, {Share: 1, Below: 70 * ms}}
 		}
 		simulations, err := election.Vanish(t.Context(), election.VanishOptions{Length: duration + 1, Every: duration},
 			[]election.Place{environment}, []election.Detection{{Timeouts: timeouts, Heartbeat: timeouts.Heartbeat()}})

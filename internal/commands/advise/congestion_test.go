@@ -19,7 +19,8 @@ func TestLossLimitsMatchNetworkLab(t *testing.T) {
 		{Network{RoundTrip: 150 * ms, Loss: 0.01}, 113, 169},
 	} {
 		cubic, quic := c.network.lossLimits()
-		cubic, quic = cubic/1024, quic/1024
+		cubic = cubic / 1024
+		quic = quic / 1024
 		if math.Abs(cubic/c.cubic-1) > 0.25 || math.Abs(quic/c.quic-1) > 0.25 {
 			t.Errorf("%+v: got %.0f writes per second with CUBIC and %.0f with QUIC, want them within 25%%", c, cubic, quic)
 		}

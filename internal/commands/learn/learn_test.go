@@ -186,8 +186,8 @@ func TestElectionTimersCountDown(t *testing.T) {
 
 // The query parameter "do" lists the user's actions, each in the form STEP.VERB.ARGUMENTS.
 func TestActionLeavesEarlierFramesUnchanged(t *testing.T) {
-	scriptedFrames, framesWithAction := runQuery(t, "scene=figure-7").Frames,
-		runQuery(t, "scene=figure-7&do=8.crash.1").Frames
+	scriptedFrames := runQuery(t, "scene=figure-7").Frames
+	framesWithAction := runQuery(t, "scene=figure-7&do=8.crash.1").Frames
 	for step := range 8 {
 		if formatNodes(scriptedFrames[step]) != formatNodes(framesWithAction[step]) ||
 			scriptedFrames[step].Say != framesWithAction[step].Say {
@@ -273,7 +273,8 @@ func TestRandomActionsAreSafe(t *testing.T) {
 	verbs := []string{"write", "write", "crash", "restart", "restart", "timeout", "slow", "fast", "isolate", "cut", "heal"}
 	for _, c := range allScenes() {
 		for seed := range uint64(3) {
-			random, step := rand.New(rand.NewPCG(seed, 0)), 0
+			random := rand.New(rand.NewPCG(seed, 0))
+			step := 0
 			var actions []string
 			for range 40 {
 				step += random.IntN(5)

@@ -23,7 +23,8 @@ func TestCommandValidatesFlagsWithDestination(t *testing.T) {
 		AddressFlag: "somewhere", AddressUsage: "addresses",
 		Bind: func(cmd *cobra.Command) { cmd.Flags().StringVar(&customFlag, "own", "", "of this destination") },
 		Check: func(r Reach, l loadgen.Options) error {
-			connOptions, loadOptions = r, l
+			connOptions = r
+			loadOptions = l
 			return checkErr
 		},
 		Open: func(Reach) (Target, error) { return nil, io.ErrUnexpectedEOF },

@@ -142,7 +142,8 @@ func TestVerifyReportsUnwritableTemporaryDirectory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, r := &history{store: spill.New(missing, 0, nil)}, &loadRun{generator: generator}
+	h := &history{store: spill.New(missing, 0, nil)}
+	r := &loadRun{generator: generator}
 	h.store.Put([]byte{1})
 	h.complete(t.Context(), r)
 	h.end()

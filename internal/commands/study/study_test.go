@@ -23,7 +23,8 @@ func TestEachCellHasValidScenario(t *testing.T) {
 		cells       int
 		maxDuration time.Duration
 	}{"quick": {Quick().Plan(), 12, 30 * time.Minute}, "full": {Full().Plan(), 30, 2 * time.Hour}} {
-		names, plannedDuration := map[string]bool{}, time.Duration(0)
+		names := map[string]bool{}
+		plannedDuration := time.Duration(0)
 		for _, cell := range c.plan.Cells {
 			s, err := c.plan.scenario(cell)
 			if err != nil {
@@ -61,7 +62,8 @@ func portablePlan() Plan {
 }
 
 func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
-	dir, plan := t.TempDir(), portablePlan()
+	dir := t.TempDir()
+	plan := portablePlan()
 	plan.Cells = plan.Cells[:4]
 	for _, c := range plan.Cells[:3] {
 		writeCell(t, dir, plan, c, "{}")
@@ -101,7 +103,8 @@ func writeCell(t *testing.T, dir string, plan Plan, c Cell, summary string) {
 }
 
 func TestCellFromBusyHostIsMeasuredAgain(t *testing.T) {
-	dir, plan := t.TempDir(), portablePlan()
+	dir := t.TempDir()
+	plan := portablePlan()
 	plan.Cells = plan.Cells[:1]
 	writeCell(t, dir, plan, plan.Cells[0],
 		`{"arms": [{"validity": ["run 1: the wire was late: the machine was too busy"]}]}`)
@@ -121,7 +124,8 @@ func TestCellWithWarningsOrLostWritesIsNotMeasuredAgain(t *testing.T) {
 			"warning: host-loss trial 1: the generator was late"]}]}`,
 		`{"arms": [{"validity": ["run 1: the generator was late"], "safety": {"lost": 3}}]}`,
 	} {
-		dir, plan := t.TempDir(), portablePlan()
+		dir := t.TempDir()
+		plan := portablePlan()
 		plan.Cells = plan.Cells[:1]
 		writeCell(t, dir, plan, plan.Cells[0], summary)
 		err := Run(t.Context(), Options{Dir: dir, Plan: plan, Begin: func(Cell, int, int) {
@@ -134,7 +138,8 @@ func TestCellWithWarningsOrLostWritesIsNotMeasuredAgain(t *testing.T) {
 }
 
 func TestCellsFromDifferentPlanAreRejected(t *testing.T) {
-	dir, plan := t.TempDir(), portablePlan()
+	dir := t.TempDir()
+	plan := portablePlan()
 	writeCell(t, dir, plan, plan.Cells[0], "{}")
 	plan.Runs--
 	if err := Run(t.Context(), Options{Dir: dir, Plan: plan}); err == nil || !strings.Contains(err.Error(), "--output") {
@@ -176,7 +181,8 @@ func TestHeavyLoadSkipsStacksWithFarTooLittleCapacity(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		dir, plan := t.TempDir(), Quick().Plan()
+		dir := t.TempDir()
+		plan := Quick().Plan()
 		writeCell(t, dir, plan, plan.Cells[0], string(text))
 		got, err := Folder{Path: dir}.withoutSlowStacks(plan.Cells[1])
 		if err != nil || !slices.Equal(got.Stacks, c.want) {
@@ -191,7 +197,8 @@ func TestHeavyLoadSkipsStacksWithFarTooLittleCapacity(t *testing.T) {
 }
 
 func TestCellIsFinishedIfMeasuredWithAtLeastRequestedBudget(t *testing.T) {
-	dir, storedPlan := t.TempDir(), Quick().Plan().WithBudget(time.Hour)
+	dir := t.TempDir()
+	storedPlan := Quick().Plan().WithBudget(time.Hour)
 	c := storedPlan.Cells[1]
 	writeCell(t, dir, storedPlan, c, "{}")
 	for budget, want := range map[time.Duration]bool{time.Minute: true, time.Hour: true, 2 * time.Hour: false} {

@@ -56,9 +56,12 @@ func TestWaitingForTheLeadersDiskTakesLonger(t *testing.T) {
 }
 
 func TestPredictRejectsUnsupportedBaselines(t *testing.T) {
-	cpuBound, smallWindow, miscalibrated := newBaseline(100, Raftmark()), newBaseline(4000, Raftmark()),
-		newBaseline(100, Raftmark())
-	cpuBound.MedianUs, smallWindow.Window, miscalibrated.FsyncUs = 50_000, 64, 20_000
+	cpuBound := newBaseline(100, Raftmark())
+	smallWindow := newBaseline(4000, Raftmark())
+	miscalibrated := newBaseline(100, Raftmark())
+	cpuBound.MedianUs = 50_000
+	smallWindow.Window = 64
+	miscalibrated.FsyncUs = 20_000
 	for want, b := range map[error]Baseline{
 		errCPU: cpuBound, errWindow: smallWindow, errDisk: newBaseline(500, Path{Replica: 1, RoundTrips: 1}),
 		errCalibration: miscalibrated,

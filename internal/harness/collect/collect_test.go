@@ -75,7 +75,8 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	replies, value := bufio.NewReader(conn), strings.Repeat("x", telemetry.LargeBytes)
+	replies := bufio.NewReader(conn)
+	value := strings.Repeat("x", telemetry.LargeBytes)
 	for _, request := range []string{
 		fmt.Sprintf("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$%d\r\n%s\r\n", len(value), value), "GET k\r\n",
 	} {

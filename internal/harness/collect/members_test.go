@@ -19,11 +19,13 @@ func TestClusterHealthDiagnosis(t *testing.T) {
 	memberStatuses := func(leader uint64, commit raft.Index, stuckNode raft.NodeID,
 		respondingNodes []uint64) (statuses []member) {
 		var m member
-		m.Raft.Leader, m.Raft.CommitIndex = leader, uint64(commit)
+		m.Raft.Leader = leader
+		m.Raft.CommitIndex = uint64(commit)
 		for id := raft.NodeID(1); id <= 3; id++ {
 			memberEntry := server.Member{ID: id, Peer: server.Peer{Admin: "listed"}, Active: true, Match: commit}
 			if id == stuckNode {
-				memberEntry.Match, memberEntry.Lag = 0, commit
+				memberEntry.Match = 0
+				memberEntry.Lag = commit
 			}
 			m.Raft.Members.Members = append(m.Raft.Members.Members, memberEntry)
 		}
@@ -78,7 +80,9 @@ func (s statusTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 // node 3 reaches a node of a different cluster, and the guess for node 4 reaches no node.
 func TestWrongAdminAddressGuessIsNotMemberFailure(t *testing.T) {
 	newStatus := func(node, leader uint64, peerPort int) (s status) {
-		s.Node, s.Raft.Leader, s.UptimeNs = node, leader, time.Hour
+		s.Node = node
+		s.Raft.Leader = leader
+		s.UptimeNs = time.Hour
 		for id := raft.NodeID(1); id <= 4; id++ {
 			peer := server.Peer{Peer: fmt.Sprintf("127.0.0.%d:%d", id, peerPort)}
 			s.Raft.Members.Members = append(s.Raft.Members.Members, server.Member{ID: id, Peer: peer, Active: true})

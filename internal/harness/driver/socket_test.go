@@ -66,8 +66,11 @@ func TestRESPOverTLSWithASlowHandshake(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = listener.Close() }()
-	o.Address, o.User, o.Password = listener.Addr().String(), "user", "password"
-	c, ping := NewRESP(o), Request{Args: []string{"PING"}}
+	o.Address = listener.Addr().String()
+	o.User = "user"
+	o.Password = "password"
+	c := NewRESP(o)
+	ping := Request{Args: []string{"PING"}}
 	defer func() { _ = c.Close() }()
 	shortCtx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()

@@ -37,7 +37,8 @@ func (c *routedCluster) observeNodes(context.Context) (nodeStates []system.Seen)
 func (c *routedCluster) setLeaderAndHandlers(leader uint64, writeHandlers map[int]func(context.Context) error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.leader, c.writeHandlers = leader, writeHandlers
+	c.leader = leader
+	c.writeHandlers = writeHandlers
 }
 
 type routedConn struct {

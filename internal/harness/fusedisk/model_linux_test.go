@@ -55,7 +55,8 @@ func (m *model) sync(file int) {
 
 // step applies a random operation to the file system and to the model.
 func (m *model) step(r *rand.Rand, dir string) error {
-	name, otherName := fmt.Sprint(r.IntN(5)), fmt.Sprint(r.IntN(5))
+	name := fmt.Sprint(r.IntN(5))
+	otherName := fmt.Sprint(r.IntN(5))
 	path := filepath.Join(dir, name)
 	file, exists := m.live.names[name]
 	operationKind := r.IntN(8)
@@ -98,7 +99,8 @@ func (m *model) step(r *rand.Rand, dir string) error {
 
 func (m *model) write(r *rand.Rand, path string, file int) error {
 	oldContent := m.live.data[file]
-	offset, text := r.IntN(len(oldContent)+1), strings.Repeat(string(rune('a'+r.IntN(26))), 1+r.IntN(6000))
+	offset := r.IntN(len(oldContent) + 1)
+	text := strings.Repeat(string(rune('a'+r.IntN(26))), 1+r.IntN(6000))
 	if r.IntN(2) == 0 {
 		offset = len(oldContent)
 	}
@@ -149,7 +151,8 @@ func TestDiskMatchesPowerLossModel(t *testing.T) {
 	disk := mountTestDisk(t)
 	for seed := range uint64(seeds) {
 		disk.restartEmpty()
-		m, r := newModel(), rand.New(rand.NewPCG(seed, 0))
+		m := newModel()
+		r := rand.New(rand.NewPCG(seed, 0))
 		for range r.IntN(steps) {
 			if err := m.step(r, disk.options.Mount); err != nil {
 				t.Fatalf("seed %d: %v\n%q", seed, err, m.operationLog)

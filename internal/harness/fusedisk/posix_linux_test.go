@@ -35,7 +35,8 @@ func TestPreallocatedFileKeepsOnlySyncedDataAfterPowerLoss(t *testing.T) {
 
 func TestFileLocksAreExclusive(t *testing.T) {
 	disk := mountTestDisk(t)
-	first, second := disk.open("lock", os.O_RDWR|os.O_CREATE), disk.open("lock", os.O_RDWR)
+	first := disk.open("lock", os.O_RDWR|os.O_CREATE)
+	second := disk.open("lock", os.O_RDWR)
 	disk.must(syscall.Flock(int(first.Fd()), syscall.LOCK_EX|syscall.LOCK_NB))
 	if err := syscall.Flock(int(second.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); !errors.Is(err, syscall.EWOULDBLOCK) {
 		t.Errorf("flock of a locked file: got %v, want EWOULDBLOCK", err)

@@ -25,11 +25,13 @@ func (disk *testDisk) awaitBlocked(want int) fusedisk.Counts {
 
 func TestStalledSyncResumesAfterHeal(t *testing.T) {
 	disk := mountTestDisk(t)
-	f, otherFile := disk.open("log", os.O_RDWR|os.O_CREATE), disk.open("other", os.O_RDWR|os.O_CREATE)
+	f := disk.open("log", os.O_RDWR|os.O_CREATE)
+	otherFile := disk.open("other", os.O_RDWR|os.O_CREATE)
 	disk.must(disk.Stall())
 	_, err := f.WriteString("text") // succeeds, because no sync is blocked yet
 	disk.must(err)
-	syncResult, writeResult := make(chan error, 1), make(chan error, 1)
+	syncResult := make(chan error, 1)
+	writeResult := make(chan error, 1)
 	go func() { syncResult <- f.Sync() }()
 	disk.awaitBlocked(1)
 	go func() {
@@ -109,7 +111,8 @@ func TestCloseDuringStallUnblocksSync(t *testing.T) {
 func TestBackgroundWritebackPersistsData(t *testing.T) {
 	disk := mountTestDisk(t)
 	disk.must(disk.Close())
-	disk.options.Commit, disk.options.Writeback = time.Millisecond, time.Millisecond
+	disk.options.Commit = time.Millisecond
+	disk.options.Writeback = time.Millisecond
 	disk.start()
 	disk.must(os.WriteFile(disk.path("file"), []byte("text"), 0o600))
 	for deadline := time.Now().Add(20 * time.Second); ; {

@@ -31,17 +31,20 @@ func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 		reading := diskReading{inFlight: c.inFlight}
 		for reading.at = 10 * ms; reading.at < time.Second; reading.at += 10 * ms {
 			if reading.at <= waitStart || reading.at >= waitStart+c.wait {
-				reading.completed, reading.bytes = reading.completed+10, reading.bytes+100<<10
+				reading.completed = reading.completed + 10
+				reading.bytes = reading.bytes + 100<<10
 			} else if c.unsampled {
 				continue
 			}
 			switch reading.at {
 			case 100 * ms: // this large write and discard are too early to have caused the wait
-				reading.bytes, reading.discards = reading.bytes+1<<30, reading.discards+1
+				reading.bytes = reading.bytes + 1<<30
+				reading.discards = reading.discards + 1
 			case waitStart - 20*ms:
 				reading.bytes += c.bytesBefore
 			case waitStart + c.wait:
-				reading.bytes, reading.discards = reading.bytes+c.bytesDuring, reading.discards+c.discards
+				reading.bytes = reading.bytes + c.bytesDuring
+				reading.discards = reading.discards + c.discards
 			}
 			if stall, ok := detector.add(reading); ok {
 				got = append(got, stall)

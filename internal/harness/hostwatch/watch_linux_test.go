@@ -63,7 +63,8 @@ func TestCPUUsageOfOtherProcessesExcludesDescendants(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _, _ = busyProcess.Process.Kill(), busyProcess.Wait() }()
-	parentUsage, unrelatedUsage := usage{proc: proc, root: os.Getpid()}, usage{proc: proc, root: -1}
+	parentUsage := usage{proc: proc, root: os.Getpid()}
+	unrelatedUsage := usage{proc: proc, root: -1}
 	unrelatedUsage.sample()
 	countedByUnrelated, _ := await.Until(t.Context(), time.Minute, func() bool {
 		share, _ := unrelatedUsage.sample()

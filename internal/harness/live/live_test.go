@@ -76,7 +76,8 @@ func TestSampleWithoutAcknowledgementsHasNoLatency(t *testing.T) {
 
 // A Board holds the data that the live web page displays during a benchmark.
 func TestRecordAllocatesNothing(t *testing.T) {
-	b, op := NewBoard(""), &loadgen.Op{Done: ms}
+	b := NewBoard("")
+	op := &loadgen.Op{Done: ms}
 	if n := testing.AllocsPerRun(100, func() { b.Record(op) }); n > 0 {
 		t.Errorf("got %v allocations per operation, want 0", n)
 	}
@@ -118,7 +119,10 @@ func TestOnlyLeaderChangeWithinRunCountsAsElection(t *testing.T) {
 
 func TestClearClusterRemovesViewAndDiagnosis(t *testing.T) {
 	b := NewBoard("")
-	b.change(func(s *state) { s.View, s.Diagnosis = &clusterview.View{}, []string{"of raftmark"} })
+	b.change(func(s *state) {
+		s.View = &clusterview.View{}
+		s.Diagnosis = []string{"of raftmark"}
+	})
 	b.ClearCluster()
 	b.SetLeader(2, 1, 1)
 	b.SetLeader(2, 3, 2)
@@ -158,7 +162,8 @@ func sendRequest(t *testing.T, s *localweb.Server, method, path, body string) (i
 }
 
 func TestBenchmarkPageIsReadOnly(t *testing.T) {
-	b, page := NewBoard(""), filepath.Join(t.TempDir(), "index.html")
+	b := NewBoard("")
+	page := filepath.Join(t.TempDir(), "index.html")
 	s := servePage(t, b, nil)
 	if code, _ := sendRequest(t, s, "POST", "action", `{"do":"kill"}`); code != http.StatusMethodNotAllowed {
 		t.Errorf("POST of an action: got status %d, want 405", code)

@@ -27,7 +27,8 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	started, release := make(chan struct{}), make(chan struct{})
+	started := make(chan struct{})
+	release := make(chan struct{})
 	handler := supervisor.serve(func(context.Context, Node) (Node, error) {
 		close(started)
 		<-release

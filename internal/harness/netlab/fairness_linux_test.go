@@ -44,7 +44,8 @@ func TestFECSharesABottleneck(t *testing.T) {
 	}
 	var plan relay.Plan
 	for i := range 2 * len(cases) {
-		c, from := cases[i/2], 2*i+1
+		c := cases[i/2]
+		from := 2*i + 1
 		link := relay.Link{
 			Delay: c.roundTrip / 2, Loss: c.loss, Rate: bottleneckRate, Queue: int(bottleneckRate * c.queue.Seconds()),
 		}
@@ -73,7 +74,8 @@ func TestFECSharesABottleneck(t *testing.T) {
 		shares[i] = float64(f.quic()-before[i][1]) / float64(f.quic()-before[i][1]+f.tcp()-before[i][0])
 	}
 	for i, c := range cases {
-		plain, fec := shares[2*i], shares[2*i+1]
+		plain := shares[2*i]
+		fec := shares[2*i+1]
 		text := fmt.Sprintf("round trip %v, queue %v, loss %v%%, TCP first %v: quic %.1f%%, quic/fec %.1f%%, ratio %.2f",
 			c.roundTrip, c.queue, 100*c.loss, c.tcpFirst, 100*plain, 100*fec, fec/plain)
 		if plain > 0 && fec > 0 && fec <= fairnessMax*plain {

@@ -20,7 +20,8 @@ func TestApartIsolatesOperationFromCanceledRequest(t *testing.T) {
 		t.Errorf("got value %q and error %v, want the value that the callback read", op.Value, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	apartReturned, copyModified := make(chan struct{}), make(chan struct{})
+	apartReturned := make(chan struct{})
+	copyModified := make(chan struct{})
 	err := Apart(ctx, op, func(opCopy *loadgen.Op) error {
 		cancel()
 		<-apartReturned

@@ -10,7 +10,9 @@ import (
 
 func TestUntilRetriesUntilSuccessOrDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		began, attemptsLeft, errRefused := time.Now(), 3, errors.New("refused")
+		began := time.Now()
+		attemptsLeft := 3
+		errRefused := errors.New("refused")
 		attempt := func() error {
 			attemptsLeft--
 			if attemptsLeft > 0 {

@@ -101,7 +101,8 @@ func TestCloseTerminatesAllDescendants(t *testing.T) {
 
 // If the parent is killed during a request, the supervisor writes its reply to a closed pipe.
 func TestServersExitIfReplyCannotBeSent(t *testing.T) {
-	dir, cmd := t.TempDir(), exec.Command(os.Args[0], program.Keep)
+	dir := t.TempDir()
+	cmd := exec.Command(os.Args[0], program.Keep)
 	in, out, err := child.Pipes(cmd)
 	if err != nil {
 		t.Fatal(err)

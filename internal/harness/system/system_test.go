@@ -72,7 +72,8 @@ func TestCheckAcceptsExactlyTheSupportedFaults(t *testing.T) {
 			t.Errorf("%T: got supported faults %s, want %s", s, got, want)
 		}
 		for _, kind := range kinds {
-			ctx, c := t.Context(), Adapt(s, clk)
+			ctx := t.Context()
+			c := Adapt(s, clk)
 			f, err := fault.New(kind, fault.Options{})
 			if err = cmp.Or(err, f.Prepare(ctx, c)); err != nil {
 				t.Fatal(err)

@@ -44,7 +44,8 @@ func TestTrackerPrefersNewestLeadershipClaim(t *testing.T) {
 // With KeepIncumbent, the current leader remains the leader if a restarted node also claims leadership. Each Seen value
 // lists a node ID, whether the node is the leader, and the term.
 func TestTrackerPrefersCurrentLeaderOverRestartedNode(t *testing.T) {
-	leaderState, followerState := &product.State{Leads: true}, &product.State{Follows: true}
+	leaderState := &product.State{Leads: true}
+	followerState := &product.State{Follows: true}
 	tracker := Tracker{KeepIncumbent: true}
 	for i, step := range []struct {
 		states []*product.State

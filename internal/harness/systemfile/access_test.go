@@ -43,11 +43,13 @@ func mutualTLS(t *testing.T) (server *tls.Config, withCert, withoutCert string) 
 	certTemplate.IPAddresses = []net.IP{{127, 0, 0, 1}}
 	der := must(x509.CreateCertificate(rand.Reader, certTemplate, certTemplate, public, private))(t)
 	writePEM := func(kind string, der []byte) string {
-		name, text := filepath.Join(t.TempDir(), "a.pem"), pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
+		name := filepath.Join(t.TempDir(), "a.pem")
+		text := pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
 		must(0, os.WriteFile(name, []byte("\ufeff"+strings.ReplaceAll(string(text), "\n", "\r\n")), 0o600))(t)
 		return name
 	}
-	cert, key := writePEM("CERTIFICATE", der), writePEM("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(private))(t))
+	cert := writePEM("CERTIFICATE", der)
+	key := writePEM("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(private))(t))
 	server = &tls.Config{
 		Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: private}},
 		ClientAuth:   tls.RequireAndVerifyClientCert, ClientCAs: x509.NewCertPool(),
@@ -70,7 +72,9 @@ func serveRESP(t *testing.T, config *tls.Config) string {
 }
 
 func handleRESPConn(raw net.Conn) {
-	conn, values, authenticated := textproto.NewConn(raw), map[string]string{}, false
+	conn := textproto.NewConn(raw)
+	values := map[string]string{}
+	authenticated := false
 	defer func() { _ = conn.Close() }()
 	for line, err := conn.ReadLine(); err == nil; line, err = conn.ReadLine() {
 		n, _ := strconv.Atoi(line[1:])

@@ -204,7 +204,8 @@ read: {http: "GET /{{key}}", value: json.kv.0.value}
 leader: {http: GET /status, leads: json.typo}
 `).Attach(nil, []string{server.URL})
 	must(0, err)(t)
-	conn, got := must(c.Dial(t.Context(), nodes[0]))(t), ""
+	conn := must(c.Dial(t.Context(), nodes[0]))(t)
+	got := ""
 	defer func() { _, _ = conn.Close(), c.Close() }()
 	conn.(product.Observable).Observe(func(request, reply string) { got = request + ", " + reply })
 	checkRead(t, retryingConn{conn}, "k", "")

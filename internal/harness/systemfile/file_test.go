@@ -178,7 +178,8 @@ func TestTruncatedReplyContainsNoPartOfSecret(t *testing.T) {
 		body := strings.Repeat("x", summaryBytesMax-len("HTTP 500  ")-len(secret)+5) + " " + secret
 		x := exchange{scope: scope{binding: b}}
 		x.reply = &reply{kind: kindHTTP}
-		x.reply.Status, x.reply.Body = 500, body
+		x.reply.Status = 500
+		x.reply.Body = body
 		if err := x.unexpected(""); strings.Contains(err.Error(), "made") {
 			t.Errorf("got %v, want an error without any part of the secret", err)
 		}
@@ -202,7 +203,8 @@ func TestErrorIsRedactedEvenIfFileHasNoCredentials(t *testing.T) {
 }
 
 func TestSchemaAndReferencePageListEveryKey(t *testing.T) {
-	schema, doc := must(Schema())(t), string(must(os.ReadFile(referencePage))(t))
+	schema := must(Schema())(t)
+	doc := string(must(os.ReadFile(referencePage))(t))
 	source := string(must(os.ReadFile("spec.go"))(t)) + string(must(os.ReadFile("metrics.go"))(t))
 	keys := regexp.MustCompile(`yaml:"(\w+)"`).FindAllStringSubmatch(source, -1)
 	if !json.Valid(schema) || len(keys) < 40 {

@@ -57,7 +57,8 @@ func TestMetricsWithCertificatesFromTheEnvironment(t *testing.T) {
 	server.TLS = config
 	server.StartTLS()
 	defer server.Close()
-	etcd, tlsFiles := must(Load("etcd"))(t), parse(t, fileHeader+httpKVSpec+withCert).spec.TLS
+	etcd := must(Load("etcd"))(t)
+	tlsFiles := parse(t, fileHeader+httpKVSpec+withCert).spec.TLS
 	t.Setenv("ETCDCTL_CACERT", tlsFiles.CA)
 	t.Setenv("ETCDCTL_CERT", tlsFiles.Cert)
 	for _, key := range []string{"", password} {

@@ -118,7 +118,8 @@ func (syncingCluster) Commands(product.Node) ([]product.Command, error) {
 func TestCutPowerPausesProcessesAndDiscardsUnsyncedData(t *testing.T) {
 	c := startIdleCluster(t, true)
 	node := c.nodes[0]
-	processes, file := node.run, node.at.Path("unsynced")
+	processes := node.run
+	file := node.at.Path("unsynced")
 	if err := os.WriteFile(file, []byte("data"), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -46,7 +46,8 @@ type comparedSystem struct {
 // that their background work stays in their own slices.
 func compareInSlices(t *testing.T, loads []string, systems []*comparedSystem) {
 	for _, s := range systems {
-		s.rates, s.p99s = map[int][]float64{}, map[int][]float64{}
+		s.rates = map[int][]float64{}
+		s.p99s = map[int][]float64{}
 	}
 	for round := range *rounds {
 		if !t.Run(fmt.Sprint("round ", round+1), func(t *testing.T) { measureRound(t, len(loads), systems) }) {
@@ -94,7 +95,8 @@ func measureRound(t *testing.T, loads int, systems []*comparedSystem) {
 		defer c.signal(syscall.SIGCONT)
 	}
 	for load := range loads {
-		operations, seconds := make([]float64, len(clusters)), make([]float64, len(clusters))
+		operations := make([]float64, len(clusters))
+		seconds := make([]float64, len(clusters))
 		p99s := make([][]float64, len(clusters))
 		for slice := range 1 + slicesPerLoad {
 			for _, i := range rand.Perm(len(clusters)) {
@@ -127,7 +129,8 @@ func measureRound(t *testing.T, loads int, systems []*comparedSystem) {
 
 // startAll starts the clusters concurrently, because each waits seconds for its first election.
 func startAll(t *testing.T, systems []*comparedSystem) (all []runningCluster) {
-	clusters, errs := make([]*Cluster, len(systems)), make([]error, len(systems))
+	clusters := make([]*Cluster, len(systems))
+	errs := make([]error, len(systems))
 	var started sync.WaitGroup
 	for i, s := range systems {
 		o := Options{Product: must(s.file.Product(s.vars))(t), Dir: t.TempDir()}

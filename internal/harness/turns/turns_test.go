@@ -9,7 +9,8 @@ import (
 
 func TestOrdersBalancePositionsAndPredecessors(t *testing.T) {
 	for n := 1; n <= 8; n++ {
-		positions, predecessors := map[[2]int]int{}, map[[2]int]int{}
+		positions := map[[2]int]int{}
+		predecessors := map[[2]int]int{}
 		for _, order := range Orders(rand.New(rand.NewPCG(1, 2)), n, 2*n) {
 			for i, cluster := range order {
 				positions[[2]int{i, cluster}]++

@@ -15,7 +15,8 @@ func TestMappedFilesArePartOfTheMemory(t *testing.T) {
 }
 
 func TestDiskUsageExcludesSparseFileHoles(t *testing.T) {
-	dir, data := t.TempDir(), make([]byte, 1<<20)
+	dir := t.TempDir()
+	data := make([]byte, 1<<20)
 	_, _ = rand.Read(data)
 	file := filepath.Join(dir, "sparse")
 	if err := errors.Join(os.WriteFile(file, data, 0o600), os.Truncate(file, 1<<30)); err != nil {

@@ -12,7 +12,8 @@ import (
 func TestEachKeyIsInOneSmallPartOrSkipped(t *testing.T) {
 	for _, dist := range []loadgen.KeyDist{loadgen.KeysUniform, loadgen.KeysSequential} {
 		l := New(loadgen.Options{Workload: loadgen.Workload{KeyDist: dist}}, nil)
-		l.partOps, l.KeyOpsMax = 100, 500
+		l.partOps = 100
+		l.KeyOpsMax = 500
 		for seq := range uint64(3000) {
 			key := (seq/3 + 1) * min(1, seq%3)
 			l.Trace.Record(&loadgen.Op{
@@ -46,7 +47,8 @@ func (s *countingStore) Put(block []byte) func() []byte {
 func TestHotKeyIsCopiedAtMostTwice(t *testing.T) {
 	store := &countingStore{}
 	l := New(loadgen.Options{Workload: loadgen.Workload{KeyDist: loadgen.KeysLatest}}, store)
-	l.partOps, l.KeyOpsMax = 100, 500
+	l.partOps = 100
+	l.KeyOpsMax = 500
 	for seq := range uint64(20_000) {
 		l.Trace.Record(&loadgen.Op{Seq: seq, Kind: loadgen.Set, Key: []byte(l.options.Workload.Key(min(seq, 50)))})
 	}

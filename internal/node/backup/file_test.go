@@ -100,8 +100,10 @@ func TestReaderRejectsInvalidFiles(t *testing.T) {
 	file := encode(t, testHeader, pattern(2*frameBytes), 1000)
 	const frame, endFrameBytes = lengthBytes + frameBytes + sumBytes, lengthBytes + sumBytes
 	headerEnd := len(file) - endFrameBytes - 2*frame
-	header, frameA, frameB, endFrame := file[:headerEnd], file[headerEnd:headerEnd+frame],
-		file[headerEnd+frame:headerEnd+2*frame], file[headerEnd+2*frame:]
+	header := file[:headerEnd]
+	frameA := file[headerEnd : headerEnd+frame]
+	frameB := file[headerEnd+frame : headerEnd+2*frame]
+	endFrame := file[headerEnd+2*frame:]
 	for name, c := range map[string]struct {
 		file []byte
 		want error

@@ -184,7 +184,8 @@ func protocolViolations() []violationCase {
 			w.Check.Followers(l)
 		}},
 		{RuleTerms, "campaign without a pre-vote quorum", func(w *World, _, f *Node) {
-			f.Disk.Hard.Term, f.Disk.Hard.Vote = 9, f.ID
+			f.Disk.Hard.Term = 9
+			f.Disk.Hard.Vote = f.ID
 			w.Check.Sends(f, &raft.Message{Kind: raft.MsgVote, From: f.ID, To: 1, Term: 9})
 		}},
 		{RuleBounded, "message has too many entries", func(w *World, l, f *Node) {
@@ -194,7 +195,8 @@ func protocolViolations() []violationCase {
 			})
 		}},
 		{RuleBounded, "in-memory log exceeds its limits", func(w *World, l, _ *Node) {
-			l.Config.TailEntriesMax, l.Config.UncommittedEntriesMax = -slackEntries, -1
+			l.Config.TailEntriesMax = -slackEntries
+			l.Config.UncommittedEntriesMax = -1
 			w.Check.Bounded(l)
 		}},
 		{RuleReadIndex, "read index below the commit index", func(w *World, l, _ *Node) {

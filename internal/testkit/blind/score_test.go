@@ -57,8 +57,10 @@ func TestPlanHasDocumentedRunCounts(t *testing.T) {
 }
 
 func TestVerdictComparesReportedWithInjectedCauses(t *testing.T) {
-	disk, pause := cause{Code: "disk", Node: 2}, cause{Code: "pause"}
-	oneCause, twoCauses := plant{Causes: []string{"disk"}}, plant{Causes: []string{"disk", "pause"}}
+	disk := cause{Code: "disk", Node: 2}
+	pause := cause{Code: "pause"}
+	oneCause := plant{Causes: []string{"disk"}}
+	twoCauses := plant{Causes: []string{"disk", "pause"}}
 	// Means lists the faults that were injected to provoke the cause. The diagnosis may report them too.
 	election := plant{Causes: []string{"election"}, Means: []string{"pause"}}
 	for i, c := range []struct {

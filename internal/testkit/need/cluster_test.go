@@ -6,7 +6,8 @@ import "testing"
 
 func TestSlotsLimitClustersAcrossTestBinaries(t *testing.T) {
 	dir := t.TempDir()
-	first, second := &slots{dir: dir, count: 2}, &slots{dir: dir, count: 2}
+	first := &slots{dir: dir, count: 2}
+	second := &slots{dir: dir, count: 2}
 	checkFree := func(t *testing.T, want bool) {
 		t.Helper()
 		file, err := (&slots{dir: dir, count: 2}).await()

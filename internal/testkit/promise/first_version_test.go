@@ -37,7 +37,8 @@ func (k *keys) Record(op *loadgen.Op) {
 func TestProgramForTheFirstVersion(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	clients, admin := listen(t), listen(t)
+	clients := listen(t)
+	admin := listen(t)
 	link, err := mem.NewNetwork().Transport(transport.Options{
 		Self: 1, Cluster: "demo", Peers: map[raft.NodeID]string{1: "127.0.0.1:7101"},
 	})
@@ -60,7 +61,8 @@ func TestProgramForTheFirstVersion(t *testing.T) {
 	if err := target.WaitReady(ctx); err != nil {
 		t.Fatal(err)
 	}
-	recorded, histograms := &keys{seen: map[string]bool{}}, loadgen.NewHistograms()
+	recorded := &keys{seen: map[string]bool{}}
+	histograms := loadgen.NewHistograms()
 	g, err := loadgen.New(loadgen.Options{
 		Rate: 500, Duration: 200 * time.Millisecond, Workload: loadgen.Workload{Keys: 10},
 	}, target, loadgen.Tee(recorded, histograms))

@@ -49,7 +49,8 @@ func (c *userCluster) start(id raft.NodeID) {
 	if c.disks[id] == nil {
 		c.disks[id] = &userDisk{}
 	}
-	disk, core := c.disks[id], raft.Config{ID: id, SnapshotChunkBytes: 64}
+	disk := c.disks[id]
+	core := raft.Config{ID: id, SnapshotChunkBytes: 64}
 	if slices.Contains(c.initialVoters, id) {
 		core.Voters = c.initialVoters
 	}

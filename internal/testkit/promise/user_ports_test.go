@@ -110,9 +110,11 @@ func (l *userLog) Compact(upto raft.Snapshot) error {
 	case index <= d.log.Last.Index && d.entryID(index) == upto.Last:
 		d.entries = slices.Clone(d.entries[index-d.log.First.Index:])
 	default:
-		d.entries, d.log.Last = nil, upto.Last
+		d.entries = nil
+		d.log.Last = upto.Last
 	}
-	d.log.First, d.log.ConfigurationIndex = upto.Last, upto.ConfigurationIndex
+	d.log.First = upto.Last
+	d.log.ConfigurationIndex = upto.ConfigurationIndex
 	d.log.Configuration = firstFields(upto.Configuration)
 	return nil
 }

@@ -70,7 +70,8 @@ func TestRecordOwnMachine(t *testing.T) {
 	if sampleName == "" {
 		t.Skip("RAFTMARK_RECORD_LIBRARY_AS is not set")
 	}
-	dir, sampleDir := t.TempDir(), filepath.Join("testdata", sampleName+"-own-machine")
+	dir := t.TempDir()
+	sampleDir := filepath.Join("testdata", sampleName+"-own-machine")
 	node := startCustomMachineNode(t, dir)
 	propose(t, node, "ab", "ab")
 	if err := node.Replica().Compact(t.Context()); err != nil {

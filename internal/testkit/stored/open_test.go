@@ -64,7 +64,9 @@ func nodeConfig(t *testing.T, dir string, id uint64, network *mem.Network) serve
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Transport, c.TLSDir, c.PeerTransport = server.TransportMem, "", link
+	c.Transport = server.TransportMem
+	c.TLSDir = ""
+	c.PeerTransport = link
 	for _, listener := range []*net.Listener{&c.ClientListener, &c.AdminListener} {
 		if *listener, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 			t.Fatal(err)
@@ -77,7 +79,8 @@ func nodeConfig(t *testing.T, dir string, id uint64, network *mem.Network) serve
 // that were copied from elsewhere.
 func startAll(t *testing.T, dir string, want Want, adoptCopies bool) map[uint64]*server.Node {
 	t.Helper()
-	network, nodes := mem.NewNetwork(), map[uint64]*server.Node{}
+	network := mem.NewNetwork()
+	nodes := map[uint64]*server.Node{}
 	for _, id := range want.Members {
 		c := nodeConfig(t, dir, id, network)
 		c.AdoptCopiedFolder = adoptCopies

@@ -45,7 +45,8 @@ func TestRecord(t *testing.T) {
 // names a released binary and a sample.
 func newRecorder(t *testing.T, suffix string) *recorder {
 	t.Helper()
-	program, sampleName := os.Getenv("RAFTMARK_RECORD"), os.Getenv("RAFTMARK_RECORD_AS")
+	program := os.Getenv("RAFTMARK_RECORD")
+	sampleName := os.Getenv("RAFTMARK_RECORD_AS")
 	if program == "" || sampleName == "" {
 		t.Skip("RAFTMARK_RECORD and RAFTMARK_RECORD_AS are not set")
 	}
@@ -167,9 +168,11 @@ func (r *recorder) nodeConfig(id int) string {
 		b.WriteString("log_storage: segments\n")
 	}
 	b.WriteString("peers:\n")
-	from, to := 1, 3
+	from := 1
+	to := 3
 	if id == 4 {
-		from, to = 4, 4
+		from = 4
+		to = 4
 	}
 	for peer := from; peer <= to; peer++ {
 		fmt.Fprintf(&b, "  %d:\n    peer: %s\n    client: %s\n    admin: %s\n",

@@ -70,7 +70,8 @@ func TestRestoredClusterRejectsOldNodeWithoutClusterID(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	dir, _ := unpackSample(t, First)
-	listeners, peers := map[raft.NodeID]net.Listener{}, map[raft.NodeID]server.Peer{}
+	listeners := map[raft.NodeID]net.Listener{}
+	peers := map[raft.NodeID]server.Peer{}
 	for id := raft.NodeID(1); id <= 4; id++ { // these addresses replace the stored ones, which must not be dialed
 		listeners[id] = listen(t)
 		peers[id] = server.Peer{Peer: listeners[id].Addr().String()}

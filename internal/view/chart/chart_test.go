@@ -15,7 +15,8 @@ import (
 // Fit chooses an axis range that covers the values. It ignores the values that the axis cannot show: NaN, infinity, and
 // zero on a logarithmic axis.
 func TestFitCoversTheValuesThatAnAxisCanShow(t *testing.T) {
-	nan, inf := math.NaN(), math.Inf(1)
+	nan := math.NaN()
+	inf := math.Inf(1)
 	for name, c := range map[string]struct {
 		axis             Axis
 		values           []float64
@@ -65,8 +66,10 @@ func TestTickLabels(t *testing.T) {
 func TestChartsDrawEmptyAndNonFiniteValues(t *testing.T) {
 	for _, values := range [][]float64{nil, {0}, {5}, {0, 5, math.NaN(), math.Inf(1), 7}, {5, math.Inf(1)}} {
 		for _, logarithmic := range []bool{false, true} {
-			axis, style := Axis{Log: logarithmic}, Style{Label: "arm", Tint: Blue, Width: 1, Glyph: draw.CircleGlyph{}}
-			series, lane := Series{Style: style, Band: .1}, Lane{Text: "text"}
+			axis := Axis{Log: logarithmic}
+			style := Style{Label: "arm", Tint: Blue, Width: 1, Glyph: draw.CircleGlyph{}}
+			series := Series{Style: style, Band: .1}
+			lane := Lane{Text: "text"}
 			for i, v := range values {
 				series.AddInterval(float64(i), v, v/2, v*2)
 				lane.AddRange(Style{Tint: Blue, Box: true}, 0, v)

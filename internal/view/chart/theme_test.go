@@ -14,7 +14,8 @@ func TestTextHasSufficientContrast(t *testing.T) {
 			if textTint.Light() != style.Color {
 				continue
 			}
-			lightContrast, dark := contrast(textTint.Light(), Ground.Light()), contrast(textTint.dark(), Ground.dark())
+			lightContrast := contrast(textTint.Light(), Ground.Light())
+			dark := contrast(textTint.dark(), Ground.dark())
 			if min(lightContrast, dark) < 4.5 {
 				t.Errorf("%s: text color %s has a contrast of %.1f in the light theme and %.1f in the dark theme, "+
 					"want at least 4.5", tint.Name(), textTint.Name(), lightContrast, dark)

@@ -103,7 +103,8 @@ const tableHeader = "| Mutant | Class | Broken rule | Simulated runs until detec
 	"|---|---|---|---|---|---|\n"
 
 func tableRow(v *verdict) string {
-	message, n := v.violation, "–"
+	message := v.violation
+	n := "–"
 	if v.runsToKill > 0 {
 		n = fmt.Sprint(v.runsToKill)
 	} else if len(v.mutant.Tests) == 0 && v.violation == "" {
@@ -138,7 +139,8 @@ func testMutant(t *testing.T, m Mutant) (v verdict) {
 		timeout := simulationTimeout
 		v.runLimit = *seeds
 		if v.passes() { // already killed, so simulate only briefly
-			v.runLimit, timeout = (v.runLimit+briefRunDivisor-1)/briefRunDivisor, timeout/briefRunDivisor
+			v.runLimit = (v.runLimit + briefRunDivisor - 1) / briefRunDivisor
+			timeout = timeout / briefRunDivisor
 		}
 		v.runsToKill, v.violation, v.err = simulate(t.Context(), t.TempDir(), overlay, v.runLimit, timeout)
 	}

@@ -35,7 +35,8 @@ func renderWithLags(t *testing.T, m reporttest.Matrix, lags ...lag) reports.Rend
 					"offered_per_s":  a.Steady.OfferedPerS,
 					"min_percent":    99,
 				})
-				f.Arm, f.Severity = l.arm, l.severity
+				f.Arm = l.arm
+				f.Severity = l.severity
 				s.Findings = append(s.Findings, f)
 			}
 			if l.severity.Fails() {
@@ -135,7 +136,8 @@ func TestTitleNeedsAnOverloadedArmAndOneThatCarriesTheSameLoad(t *testing.T) {
 	rates := reporttest.Matrix{Axes: []string{"rate=100/s,200/s"}, Runs: 3}
 	rates.Edit = func(a *result.Arm) {
 		if a.Name == "rate=100/s" {
-			a.Steady.OfferedPerS, a.Steady.AchievedPerS = 100, 100
+			a.Steady.OfferedPerS = 100
+			a.Steady.AchievedPerS = 100
 		}
 	}
 

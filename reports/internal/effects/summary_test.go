@@ -17,7 +17,8 @@ import (
 func setRunP99s(a *result.Arm, ms ...float64) {
 	for i := range a.SteadyRuns {
 		q := &a.SteadyRuns[i].ResponseUs
-		q.P50, q.P99 = new(1000+float64(i)), new(1000*ms[i])
+		q.P50 = new(1000 + float64(i))
+		q.P99 = new(1000 * ms[i])
 	}
 }
 
@@ -94,13 +95,20 @@ func writeRounds(t *testing.T, edit func(*result.Arm)) reports.Rendered {
 	m.Edit = func(a *result.Arm) {
 		a.Config["interleave"], a.Steady.StallUs, a.Steady.DurationS = "slices", 50_000, 18
 		for i := range a.SteadyRuns {
-			run, us, noise := &a.SteadyRuns[i], 1000+float64(i), 1.0
+			run := &a.SteadyRuns[i]
+			us := 1000 + float64(i)
+			noise := 1.0
 			if a.Name == "transport=quic" {
-				us, noise, run.Stalls = 1.3*us+float64(i%2), []float64{0.3, 2}[i%2], 1
+				us = 1.3*us + float64(i%2)
+				noise = []float64{0.3, 2}[i%2]
+				run.Stalls = 1
 			}
 			a.Steady.Stalls += run.Stalls
 			q := &run.ResponseUs
-			q.P50, q.P90, q.P95, q.P99 = &us, new(2*us), new(9*us*noise), new(20*us*noise)
+			q.P50 = &us
+			q.P90 = new(2 * us)
+			q.P95 = new(9 * us * noise)
+			q.P99 = new(20 * us * noise)
 			run.SlowestOf100Us = 5 * us
 		}
 		edit(a)
@@ -128,8 +136,11 @@ func TestArmThatStallsIsNotCalledEquivalent(t *testing.T) {
 	t.Parallel()
 	r := writeRounds(t, func(a *result.Arm) {
 		for i := range a.SteadyRuns {
-			run, us := &a.SteadyRuns[i], 1000+float64(i%2*len(a.Name))
-			run.ResponseUs.P50, run.ResponseUs.P90, run.ResponseUs.N = &us, &us, analysis.LongRunOperations
+			run := &a.SteadyRuns[i]
+			us := 1000 + float64(i%2*len(a.Name))
+			run.ResponseUs.P50 = &us
+			run.ResponseUs.P90 = &us
+			run.ResponseUs.N = analysis.LongRunOperations
 			run.SlowestOf100Us = us
 		}
 	})

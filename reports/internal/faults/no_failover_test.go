@@ -20,8 +20,11 @@ func TestTrialWithoutFailoverIsReportedAsLowerBound(t *testing.T) {
 	}
 	for i := range r.Trials {
 		if trial := &r.Trials[i]; trial.Kind == result.KindLeaderKill && trial.Trial == 2 {
-			trial.LastAckUs, trial.HealUs, trial.OutageMs = trial.InjectUs, trial.InjectUs+7_060_000, 7770
-			trial.FirstAckUs, trial.EndUs = trial.InjectUs+7_770_000, trial.InjectUs+8_000_000
+			trial.LastAckUs = trial.InjectUs
+			trial.HealUs = trial.InjectUs + 7_060_000
+			trial.OutageMs = 7770
+			trial.FirstAckUs = trial.InjectUs + 7_770_000
+			trial.EndUs = trial.InjectUs + 8_000_000
 		}
 	}
 	dir := reporttest.Write(t, func(dir string) error {

@@ -18,7 +18,8 @@ func TestRecoveryFromAKnownTimeline(t *testing.T) {
 	for i := range int64(400) {
 		b := result.TimelineBin{Arm: "a", StartUs: i * 10_000, WidthUs: 10_000, Offered: 10, OK: 10}
 		if i >= 200 && i < 230 {
-			b.OK, b.InFlight = 0, 10*(i-199)
+			b.OK = 0
+			b.InFlight = 10 * (i - 199)
 		} else if i == 230 {
 			b.OK = 310
 		}

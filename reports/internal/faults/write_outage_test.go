@@ -68,7 +68,8 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		arm, code := &r.Summary.Arms[0], result.FindingCode("")
+		arm := &r.Summary.Arms[0]
+		code := result.FindingCode("")
 		for _, f := range r.Summary.Findings {
 			code += f.Code
 		}

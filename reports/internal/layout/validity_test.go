@@ -18,7 +18,9 @@ func TestIncompleteSafetyCheckAddsCautionInsteadOfPass(t *testing.T) {
 		r.Summary.Arms = []result.Arm{{Name: "a", Safety: result.Safety{Acked: 4, Linearizable: result.SafetyOK}}}
 		r.Summary.Findings = []result.Finding{{Code: code, Arm: "a", Severity: result.SeverityOverload}}
 		s := model.New(r)
-		passText, cautions, rows := safetyChecks(s)+safetyPassed(s), safetyCautions(s), safetyTable(s).Rows
+		passText := safetyChecks(s) + safetyPassed(s)
+		cautions := safetyCautions(s)
+		rows := safetyTable(s).Rows
 		if (passText == "") != wantIncomplete || (len(cautions) == 1) != wantIncomplete ||
 			strings.Contains(fmt.Sprint(rows), "incomplete") != wantIncomplete {
 			t.Errorf("%s: got pass text %q, cautions %q and table rows %v; want incomplete = %v", code, passText, cautions, rows,

@@ -12,7 +12,9 @@ func TestArmsHaveDistinctChartNames(t *testing.T) {
 	for _, name := range []string{"v=1.5", "v=1-5", "v=a", "v=A", "v=a-4", "v=é", "v=è"} {
 		r.Summary.Arms = append(r.Summary.Arms, result.Arm{Name: name})
 	}
-	s, names, labels := New(r), map[string]bool{}, map[string]bool{}
+	s := New(r)
+	names := map[string]bool{}
+	labels := map[string]bool{}
 	for _, a := range s.Arms {
 		names[format.Slug(a.Name)+a.Suffix], labels[format.Slug(a.Label)+a.Suffix] = true, true
 	}

@@ -27,7 +27,8 @@ func TestTimelineDoesNotInterpolateAcrossOutagesOrGaps(t *testing.T) {
 	bin := func(start, ok int64) result.TimelineBin {
 		b := result.TimelineBin{StartUs: start, WidthUs: 10_000, Offered: 10, OK: ok, P50Us: 900, P99Us: -1, MaxUs: 4000}
 		if ok == 0 {
-			b.P50Us, b.MaxUs = -1, -1
+			b.P50Us = -1
+			b.MaxUs = -1
 		}
 		return b
 	}
@@ -58,7 +59,8 @@ func TestTimelineDoesNotInterpolateAcrossOutagesOrGaps(t *testing.T) {
 
 // The narrow bins around a fault neither shorten a column nor outweigh its other bins.
 func TestTimelineMergesBinsOfMixedWidthByTime(t *testing.T) {
-	a, at := &model.Arm{}, int64(0)
+	a := &model.Arm{}
+	at := int64(0)
 	for _, width := range []int64{40, 10, 10, 10, 10, 40, 40, 40, 40} {
 		a.Bins = append(a.Bins, result.TimelineBin{StartUs: at, WidthUs: width * 1000, OK: width, P50Us: 4000 / width})
 		at += width * 1000

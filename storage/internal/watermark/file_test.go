@@ -59,7 +59,8 @@ func TestCorruptSlotFallsBackToPreviousMark(t *testing.T) {
 // TestTornSlotFallsBackToPreviousMark tears the write of the newest slot at every byte, and then fills that slot with
 // garbage.
 func TestTornSlotFallsBackToPreviousMark(t *testing.T) {
-	beforeWrite, afterWrite := fileWithMarks(7, 6, 8), fileWithMarks(7, 9, 8)
+	beforeWrite := fileWithMarks(7, 6, 8)
+	afterWrite := fileWithMarks(7, 9, 8)
 	for tornOffset := range markBytes {
 		raw := bytes.Clone(beforeWrite)
 		copy(raw[markStride:], afterWrite[markStride:markStride+tornOffset])

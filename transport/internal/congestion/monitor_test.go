@@ -30,7 +30,8 @@ func TestOnlyLossLimitedConnectionsAreReported(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var m Monitor
 			var log bytes.Buffer
-			logger, done := slog.New(slog.NewTextHandler(&log, nil)), make(chan struct{})
+			logger := slog.New(slog.NewTextHandler(&log, nil))
+			done := make(chan struct{})
 			for _, peer := range []raft.NodeID{2, 3} {
 				n := uint64(0)
 				go m.Watch(Connection{Node: 1, Peer: peer, Done: done, Logger: logger, Remedy: "use-bbr", Sample: func() Sample {

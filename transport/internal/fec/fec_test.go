@@ -25,7 +25,8 @@ func TestRandomLossIsRepairedInOrder(t *testing.T) {
 		p.send(1, 0, c.interval)
 		p.fate = p.lossy(c.loss, c.burst)
 		p.send(c.packets, 0, c.interval)
-		missing, repaired := p.missing(), p.counters.Repaired.Load()
+		missing := p.missing()
+		repaired := p.counters.Repaired.Load()
 		if missing != 0 || repaired == 0 || p.counters.Unrepaired.Load() != 0 || !slices.IsSorted(p.delivered) {
 			t.Errorf("%s: %d packets are missing and %d repaired, in order: %v; want all packets in order",
 				name, missing, repaired, slices.IsSorted(p.delivered))
@@ -40,7 +41,8 @@ func TestEveryRepairedPacketEqualsTheOriginal(t *testing.T) {
 	for seed := range uint64(40) {
 		p := newPath(t, seed)
 		lossy := p.lossy(0.2*p.rng.Float64(), 1+20*p.rng.Float64()*p.rng.Float64())
-		reorder, spread := p.rng.Float64()*float64(seed%2), 1+p.rng.Int64N(int64(150*time.Millisecond))
+		reorder := p.rng.Float64() * float64(seed%2)
+		spread := 1 + p.rng.Int64N(int64(150*time.Millisecond))
 		lost := 0
 		p.fate = func(size int) (time.Duration, bool) {
 			delay, ok := lossy(size)
@@ -55,7 +57,8 @@ func TestEveryRepairedPacketEqualsTheOriginal(t *testing.T) {
 		p.send(1000, 0, time.Duration(1+p.rng.Int64N(int64(2*time.Millisecond))))
 		p.fate = p.lossy(0, 1)
 		p.send(1, 0, 0)
-		missing, unrepaired := p.missing(), int(p.counters.Unrepaired.Load())
+		missing := p.missing()
+		unrepaired := int(p.counters.Unrepaired.Load())
 		if missing > lost || reorder == 0 && missing != unrepaired {
 			t.Errorf("seed %d: %d packets are missing, of %d lost datagrams; counted %d", seed, missing, lost, unrepaired)
 		}
@@ -67,7 +70,8 @@ func TestEveryRepairedPacketEqualsTheOriginal(t *testing.T) {
 }
 
 func TestOverheadUnderLoad(t *testing.T) {
-	p, wire := newPath(t, 1), 0
+	p := newPath(t, 1)
+	wire := 0
 	p.fate = func(size int) (time.Duration, bool) { wire += size; return oneWay, true }
 	p.send(2000, 1100, busy)
 	if overhead := int(p.counters.OverheadBytes.Load()); overhead != wire-2000*1100 || overhead > 2000*1100*27/100 {
@@ -86,7 +90,8 @@ func TestCongestionIsNotHidden(t *testing.T) {
 		lossy := p.lossy(c.loss, 1)
 		p.fate = func(size int) (time.Duration, bool) { delay, ok := lossy(size); return delay + c.queue, ok }
 		p.send(1500, 100, busy)
-		repaired, repairs := p.counters.Repaired.Load(), p.counters.RepairPackets.Load()
+		repaired := p.counters.Repaired.Load()
+		repairs := p.counters.RepairPackets.Load()
 		p.send(1000, 100, busy)
 		if p.counters.Repaired.Load() != repaired || p.counters.RepairPackets.Load() != repairs ||
 			p.counters.Congested.Load() == 0 {
@@ -148,7 +153,8 @@ func TestNoiseIsNotCongestion(t *testing.T) {
 }
 
 func TestBaseDelayFollowsANewRoute(t *testing.T) {
-	g, now := guard{queueMax: queueThresholdMin}, time.Duration(0)
+	g := guard{queueMax: queueThresholdMin}
+	now := time.Duration(0)
 	run := func(d, delay time.Duration) bool {
 		for until := now + d; now < until; now += 5 * time.Millisecond {
 			g.arrived(stampOf(now), now+delay)
@@ -263,7 +269,8 @@ func TestNewDecoderDoesNotWaitForEarlierPackets(t *testing.T) {
 
 // After a pause, the packets of a burst that overtake the others arrive in a row.
 func TestEarlyPacketsDoNotLowerTheBaseDelay(t *testing.T) {
-	p, sent := newPath(t, 1), 0
+	p := newPath(t, 1)
+	sent := 0
 	p.send(100, 100, busy)
 	p.wait(time.Second)
 	p.fate = func(int) (time.Duration, bool) { sent++; return oneWay * time.Duration(min(1, sent%7)), true }
@@ -319,7 +326,9 @@ func FuzzDecoder(f *testing.F) {
 // BenchmarkPacket encodes and decodes packets with a full window and 1% loss.
 func BenchmarkPacket(b *testing.B) {
 	encoder, decoder := New(1, 2*oneWay, &Counters{})
-	packet, now, sent := make([]byte, 1100), time.Duration(0), 0
+	packet := make([]byte, 1100)
+	now := time.Duration(0)
+	sent := 0
 	emit := func(datagram []byte) {
 		sent++
 		if sent%101 != 0 {

@@ -94,7 +94,8 @@ func TestSubmodulesAreCheckedOutAtTheirRecordedCommits(t *testing.T) {
 }
 
 func TestResolveMergeBaseAndShallowClone(t *testing.T) {
-	b, shallowClone := newTestRepository(t, ""), &Builder{Repository: t.TempDir()}
+	b := newTestRepository(t, "")
+	shallowClone := &Builder{Repository: t.TempDir()}
 	t.Setenv("CLONE", shallowClone.Repository)
 	runShell(t, b.Repository, `g branch side "$(g commit-tree -p HEAD^ -m side 'HEAD^{tree}')"
 		g clone -q --depth=1 "file://$PWD" "$CLONE"`)

@@ -30,9 +30,11 @@ func TestBudgetCampaign(t *testing.T) {
 	names := strings.NewReplacer("election=150ms..", "", "/50ms", "",
 		"300ms", "base", "301ms", "identical", "302ms", "slower", "303ms", "stalling")
 	for run := 1; run <= *stallRuns+*runs; run++ {
-		planted, rate := "302ms", "1000/s"
+		planted := "302ms"
+		rate := "1000/s"
 		if run <= *stallRuns { // at this rate, a short run reaches 10,000 entries
-			planted, rate = "303ms", "5000/s"
+			planted = "303ms"
+			rate = "5000/s"
 		}
 		dir := filepath.Join(*outputDir, fmt.Sprintf("budget-%d", run))
 		if _, err := os.Stat(dir); err != nil { // otherwise, reuse the result

@@ -103,13 +103,15 @@ func saveRateTables(t *testing.T, text string) {
 func buildMutant(t *testing.T, mutant mutants.Mutant) string {
 	dir := filepath.Join(*outputDir, mutant.Name)
 	changedFiles, err := mutant.Apply(repositoryRoot)
-	errs, replacements := []error{err, os.MkdirAll(dir, 0o755)}, map[string]string{}
+	errs := []error{err, os.MkdirAll(dir, 0o755)}
+	replacements := map[string]string{}
 	for file, text := range changedFiles {
 		original, err := filepath.Abs(filepath.Join(repositoryRoot, file))
 		replacements[original] = filepath.Join(dir, filepath.Base(file)+".txt")
 		errs = append(errs, err, os.WriteFile(replacements[original], []byte(text), 0o644))
 	}
-	overlay, executable := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "raftmark")
+	overlay := filepath.Join(dir, "overlay.json")
+	executable := filepath.Join(dir, "raftmark")
 	text, err := json.Marshal(map[string]any{"Replace": replacements})
 	if err := errors.Join(append(errs, err, os.WriteFile(overlay, text, 0o644))...); err != nil {
 		t.Fatal(err)
@@ -252,7 +254,9 @@ const rateColumns = "| limit | pass | regression | other | median time | maximum
 
 // formatRates formats the outcome counts and the durations of the reports as the table cells of rateColumns.
 func formatRates(limit float64, reports []report.Report) string {
-	outcomes, stages, metrics := map[ab.Outcome]int{}, map[string]int{}, map[string]int{}
+	outcomes := map[ab.Outcome]int{}
+	stages := map[string]int{}
+	metrics := map[string]int{}
 	var seconds []float64
 	for _, r := range reports {
 		outcomes[r.Outcome]++
@@ -267,7 +271,8 @@ func formatRates(limit float64, reports []report.Report) string {
 		}
 	}
 	slices.Sort(seconds)
-	pass, regression := outcomes[ab.Pass], outcomes[ab.Regression]
+	pass := outcomes[ab.Pass]
+	regression := outcomes[ab.Regression]
 	return fmt.Sprintf("| %g%% | %d | %d | %d | %.0f s | %.0f s | %s | %s |", 100*limit, pass, regression,
 		len(reports)-pass-regression, stats.Median(seconds), slices.Max(seconds), formatCounts(stages), formatCounts(metrics))
 }

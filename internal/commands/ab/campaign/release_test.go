@@ -56,7 +56,8 @@ func TestTransportsKeepTheirSpeed(t *testing.T) {
 // benchmark. The executables are the base build, the base build again as a control, and the new build.
 func checkBenchmarkSlowdown(t *testing.T, executables []string, benchmark string) {
 	const slowdownMax, blocksMax = 0.5, 60
-	blocks, random := map[string][]stats.Block{}, rand.New(rand.NewPCG(3, 3))
+	blocks := map[string][]stats.Block{}
+	random := rand.New(rand.NewPCG(3, 3))
 	for n, undecided := 1, true; undecided; n++ {
 		var logTimes [3]map[string][]float64
 		for _, arm := range random.Perm(len(logTimes)) {

@@ -42,7 +42,8 @@ type monitoredCluster struct {
 // browser fetches the page's state once. In production, the page diagnoses the cluster for one second out of every ten.
 // This test runs the diagnosis more often: in every eighth turn.
 func (w *monitoredCluster) Observe() (loadgen.Recorder, func()) {
-	stopWatching, stopMeasuring := w.board.Watch(w.Cluster, false), w.board.Measure()
+	stopWatching := w.board.Watch(w.Cluster, false)
+	stopMeasuring := w.board.Measure()
 	w.turns++
 	var browser sync.WaitGroup
 	browser.Go(func() {

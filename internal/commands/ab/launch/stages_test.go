@@ -15,7 +15,8 @@ func TestStageDurationsIgnoreStalledAndUnfinishedTraces(t *testing.T) {
 		Batched: 2 * us, Appended: 6 * us, Writing: 10 * us, Committed: 100 * us, Durable: 120 * us,
 		Applied: 150 * us, Answered: 160 * us,
 	}
-	stalledTrace, unfinishedTrace := typicalTrace, typicalTrace
+	stalledTrace := typicalTrace
+	unfinishedTrace := typicalTrace
 	stalledTrace.Answered, unfinishedTrace.Answered = time.Second, replica.NotSeen
 	got := typicalStages([]replica.Trace{stalledTrace, typicalTrace, unfinishedTrace, typicalTrace, typicalTrace})
 	var want []ab.Stage

@@ -61,7 +61,8 @@ func TestReportDescribesEachOutcome(t *testing.T) {
 		{comparisonResult(100, 100, 100), errors.New("interrupted"), []string{"INCOMPLETE: interrupted"}, 0, 1},
 	} {
 		setup := Setup{Base: build.Build{Cgo: "enabled"}, New: build.Build{Name: "<b>|@all*a://b", Cgo: "disabled"}}
-		r, dir := New(setup, c.result, c.failure), t.TempDir()
+		r := New(setup, c.result, c.failure)
+		dir := t.TempDir()
 		for _, want := range c.wantTexts {
 			if !strings.Contains(r.Text(), want) {
 				t.Errorf("the report lacks %q:\n%s", want, r.Text())

@@ -41,7 +41,8 @@ func newWriteProbe(counts ...Count) *Probe {
 
 func TestEstimateRecoversTrueFsyncCount(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	coveringIntervals, integerEstimates := 0, 0
+	coveringIntervals := 0
+	integerEstimates := 0
 	const probes = 200
 	for i := range probes {
 		want := int64(i % 5)

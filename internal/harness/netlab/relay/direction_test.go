@@ -104,10 +104,14 @@ func TestJitterPreservesPacketOrder(t *testing.T) {
 		t.Error("jitter reordered closely spaced packets")
 	}
 	const gap = 2*jitter + 1
-	minimum, maximum, sum := time.Duration(math.MaxInt64), time.Duration(0), time.Duration(0)
+	minimum := time.Duration(math.MaxInt64)
+	maximum := time.Duration(0)
+	sum := time.Duration(0)
 	for i, packetOutcome := range send(newDirection(link, 3), n, gap) {
 		packetDelay := packetOutcome.arrivalTime - time.Duration(i)*gap
-		minimum, maximum, sum = min(minimum, packetDelay), max(maximum, packetDelay), sum+packetDelay
+		minimum = min(minimum, packetDelay)
+		maximum = max(maximum, packetDelay)
+		sum = sum + packetDelay
 	}
 	if minimum < delay-jitter || minimum > delay-jitter*99/100 || maximum > delay+jitter || maximum < delay+jitter*99/100 {
 		t.Errorf("widely spaced packets took %v to %v, want %v ± %v", minimum, maximum, delay, jitter)
@@ -155,9 +159,11 @@ func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
 	}
 	// Two directions with the same seed are independent.
 	const n = 100_000
-	forward, reverse := newDirection(lossyLink, 9), &direction{way: Way{From: 2, To: 1}}
+	forward := newDirection(lossyLink, 9)
+	reverse := &direction{way: Way{From: 2, To: 1}}
 	reverse.change(lossyLink.WithDefaults(), 9)
-	reverseOutcomes, lostInBoth := send(reverse, n, 1), 0.0
+	reverseOutcomes := send(reverse, n, 1)
+	lostInBoth := 0.0
 	for i, packetOutcome := range send(forward, n, 1) {
 		if !packetOutcome.delivered && !reverseOutcomes[i].delivered {
 			lostInBoth++

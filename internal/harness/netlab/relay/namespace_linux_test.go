@@ -59,7 +59,9 @@ func reexec(variable, value string, attributes *syscall.SysProcAttr) error {
 	c := exec.Command("/proc/self/exe", os.Args[1:]...)
 	c.Args[0] = os.Args[0]
 	c.Env = append(os.Environ(), variable+"="+value)
-	c.Stdin, c.Stdout, c.Stderr = os.Stdin, os.Stdout, os.Stderr
+	c.Stdin = os.Stdin
+	c.Stdout = os.Stdout
+	c.Stderr = os.Stderr
 	c.SysProcAttr = attributes
 	return c.Run()
 }

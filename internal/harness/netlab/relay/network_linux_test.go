@@ -73,7 +73,8 @@ func dial(t testing.TB, h host, address string) net.Conn {
 // measureRoundTrips returns the sorted durations of n sequential round trips.
 func measureRoundTrips(t testing.TB, c net.Conn, n int) []time.Duration {
 	t.Helper()
-	b, times := make([]byte, 128), make([]time.Duration, n)
+	b := make([]byte, 128)
+	times := make([]time.Duration, n)
 	for i := range times {
 		began := time.Now()
 		if _, err := c.Write(b); err != nil {

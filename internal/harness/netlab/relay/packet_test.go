@@ -20,9 +20,11 @@ func TestPacketHeapOrdersByDueTimeThenSequenceNumber(t *testing.T) {
 
 // take copies a payload into a pooled packet, or returns nil if the pool is full. give returns a packet to the pool.
 func TestPoolIsBoundedAndReusesPackets(t *testing.T) {
-	smallPayload, largePayload := []byte("small"), bytes.Repeat([]byte("large"), 1000)
+	smallPayload := []byte("small")
+	largePayload := bytes.Repeat([]byte("large"), 1000)
 	p := pool{packetsMax: 3, bytesMax: 16 << 10}
-	a, b := p.take(smallPayload), p.take(largePayload)
+	a := p.take(smallPayload)
+	b := p.take(largePayload)
 	if a == nil || !bytes.Equal(a.data, smallPayload) || b == nil || !bytes.Equal(b.data, largePayload) {
 		t.Fatalf("got packets %v and %v, want copies of the small and the large payload", a, b)
 	}

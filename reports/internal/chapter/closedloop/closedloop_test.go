@@ -121,9 +121,9 @@ func TestLibraryComparisonLabelsHints(t *testing.T) {
 			t.Errorf("%+v: the report says that hints are off by default = %v, want true only if hints were measured",
 				test.options, mentioned)
 		}
-		defaultRow, hintsRow := strings.Index(rendered.Headline, "\nraftmark  "),
-			strings.Index(rendered.Headline, "\nraftmark "+
-				"with hints ")
+		defaultRow := strings.Index(rendered.Headline, "\nraftmark  ")
+		hintsRow := strings.Index(rendered.Headline, "\nraftmark "+
+			"with hints ")
 		if (hintsRow >= 0) != test.options.Hints || test.options.Default && (defaultRow < 0 || defaultRow > hintsRow) {
 			t.Errorf("%+v: want a row with hints only if hints were measured, and after the row without hints; got:\n%s",
 				test.options, rendered.Headline)

@@ -178,7 +178,8 @@ func TestPartsAgreeWithTheHeadline(t *testing.T) {
 		i := slices.IndexFunc(c.Rows, func(row versus.Row) bool {
 			return row.Arm == "transport=tls" && (row.Metric == "commit p50" || strings.HasPrefix(row.Metric, "time a command"))
 		})
-		low, high := c.Rows[i].Low, c.Rows[i].High
+		low := c.Rows[i].Low
+		high := c.Rows[i].High
 		if part == overview.Capacity { // a row has the time per command
 			low, high = 1/high, 1/low
 		}

@@ -131,7 +131,8 @@ func TestBriefRecoveryIsDistinguishedFromNoRecovery(t *testing.T) {
 				func(t result.Trial) bool { return t.Kind != result.KindNoOp })]
 			f := result.NewFinding(finding.NotRecovered, 1,
 				finding.Values{finding.Fault: firstFaultTrial.Kind, finding.Trial: firstFaultTrial.Trial})
-			f.Arm, f.Severity = firstFaultTrial.Arm, result.SeverityWarning
+			f.Arm = firstFaultTrial.Arm
+			f.Severity = result.SeverityWarning
 			s.FillFindings()
 			s.Findings = append(s.Findings, f)
 		},
@@ -166,7 +167,8 @@ func TestInvalidPartReportsHighCPUSteal(t *testing.T) {
 		invalidFinding := result.NewFinding(finding.NothingMeasured, 0, nil)
 		stealFinding := result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": 26.0})
 		invalidFinding.Arm, stealFinding.Arm = s.Arms[0].Name, s.Arms[0].Name
-		s.Verdict, s.Findings = result.VerdictInvalid, []result.Finding{invalidFinding, stealFinding}
+		s.Verdict = result.VerdictInvalid
+		s.Findings = []result.Finding{invalidFinding, stealFinding}
 	}}.Write))
 	reporttest.Contains(t, unwrapped(r), "no valid result for failover-loaded", "took 26% of the CPU time")
 }

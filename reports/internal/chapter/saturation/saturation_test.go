@@ -75,7 +75,8 @@ func TestResultWithoutSustainedRateIsStamped(t *testing.T) {
 // Validation rejects inconsistent data, such as a row for an unknown arm, an unknown outcome, or a knee above a rate
 // that was not sustained.
 func TestInconsistentSearchIsRejected(t *testing.T) {
-	knee, nextRate := 900.0, 800.0
+	knee := 900.0
+	nextRate := 800.0
 	s := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK, Arms: []result.Arm{{
 		Name: "a", Saturation: &result.Saturation{
 			Runs:   []result.SaturationRun{{Run: 1, KneePerS: &knee, NextPerS: &nextRate, Bound: "bogus"}},

@@ -16,7 +16,8 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 func TestSlowDiskReportWithoutFaultTrials(t *testing.T) {
 	t.Parallel()
 	o := reporttest.Small()
-	o.Arms, o.Runs = []string{"transport=tcp"}, 3
+	o.Arms = []string{"transport=tcp"}
+	o.Runs = 3
 	o.Amend = func(s *result.Summary, trials *[]result.Trial) {
 		a := &s.Arms[0]
 		*trials, a.Faults, a.Config["sync_delay"] = nil, nil, "40ms"
