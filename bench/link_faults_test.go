@@ -85,7 +85,7 @@ func checkLinkTrial(t *testing.T, r *result.Result, kind string) {
 	}
 	eventCounts := map[string]int{}
 	for _, e := range r.Events {
-		if e.Kind == "cut-links" && e.Node == trial.Node || e.Kind == "heal-links" {
+		if (e.Kind == "cut-links" && e.Node == trial.Node) || e.Kind == "heal-links" {
 			eventCounts[e.Kind]++
 		}
 	}

@@ -45,7 +45,7 @@ func TestThresholdOnReadsIsCheckedAgainstTheReadShare(t *testing.T) {
 		s := DefaultScenario()
 		s.Runs, s.Steady, s.Load.Rate, s.Load.ReadShare = 1, Duration(time.Second), 1000, c.share
 		err := errors.Join(threshold.Possible(s), threshold.Decidable(s))
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+		if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("read_share %v: got %v, want %q", c.share, err, c.want)
 		}
 	}

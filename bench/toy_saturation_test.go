@@ -56,7 +56,7 @@ func TestSaturationSearchEndToEnd(t *testing.T) {
 	}
 	for i, row := range r.Saturation {
 		if row.OfferedPerS < row.RatePerS*0.7 || row.OfferedPerS > row.RatePerS*1.4 || row.N == 0 ||
-			i > 0 && row.FromUs < r.Saturation[i-1].ToUs {
+			(i > 0 && row.FromUs < r.Saturation[i-1].ToUs) {
 			t.Errorf("got attempt %+v, want samples at about the configured rate, and no overlap with the previous attempt", row)
 		}
 	}

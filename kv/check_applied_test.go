@@ -84,7 +84,7 @@ func checkManifestTruncations(t *testing.T, tablesPerOpen ...int) {
 			m, err := OpenPebble(o)
 			must(err)
 			applied, err := m.Applied()
-			if err != nil || applied < compactedIndex || applied == 0 && m.db.Metrics().Total().TablesCount > 0 {
+			if err != nil || applied < compactedIndex || (applied == 0 && m.db.Metrics().Total().TablesCount > 0) {
 				t.Errorf("%s: CheckApplied accepted an inconsistent store: Applied() = %d, %v", name, applied, err)
 			}
 			must(m.Close())

@@ -70,7 +70,7 @@ func TestSessionAppliesEachCommandOnce(t *testing.T) {
 		}
 		for i, s := range steps {
 			got := mustApply(t, m, s.command)[0]
-			if s.errPrefix != "" && !isError(got, s.errPrefix) || s.errPrefix == "" && !reflect.DeepEqual(got, s.want) {
+			if (s.errPrefix != "" && !isError(got, s.errPrefix)) || (s.errPrefix == "" && !reflect.DeepEqual(got, s.want)) {
 				t.Errorf("%s: step %d: got reply %s, want reply %s or, if set, an error with the prefix [%s]", kind, i,
 					describeReply(got), describeReply(s.want), s.errPrefix)
 			}
@@ -177,7 +177,7 @@ type modelSession struct {
 func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefix string) {
 	m.index++
 	var c Command
-	if len(command) == 0 || c.Decode(command) != nil || c.Session == 0 && c.Op != OpOpenSession {
+	if len(command) == 0 || c.Decode(command) != nil || (c.Session == 0 && c.Op != OpOpenSession) {
 		return mustApply(t, m.data, command)[0], ""
 	}
 	if c.Op == OpOpenSession {
@@ -281,7 +281,7 @@ func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([
 		for i, c := range commands {
 			want, errPrefix := model.apply(t, c)
 			for _, r := range []Reply{pebbleReplies[i], memReplies[i]} {
-				if errPrefix != "" && !isError(r, errPrefix) || errPrefix == "" && !reflect.DeepEqual(r, want) {
+				if (errPrefix != "" && !isError(r, errPrefix)) || (errPrefix == "" && !reflect.DeepEqual(r, want)) {
 					return fmt.Errorf("round %d: command %x: got reply %s, want reply %s or, if set, an error with the prefix [%s]",
 						round, c, describeReply(r), describeReply(want), errPrefix)
 				}

@@ -272,7 +272,7 @@ func TestCrashDuringPersist(t *testing.T) {
 				m := open(fs)
 				model := NewMem()
 				applied, err := m.Applied()
-				if err != nil || applied < 20 || crashPoint == "after completion" && applied != 60 {
+				if err != nil || applied < 20 || (crashPoint == "after completion" && applied != 60) {
 					t.Fatalf("%s: %s: Applied() = %d, %v, want at least 20, and 60 once Persist has returned", kind, crashPoint,
 						applied, err)
 				}
@@ -314,7 +314,7 @@ func TestCrashDuringRestoreInMemory(t *testing.T) {
 			func(fs *vfs.MemFS, crashPoint string) {
 				m := open(fs)
 				applied, err := m.Applied()
-				if err != nil || applied != 2 && applied != index || crashPoint == "after completion" && applied != index {
+				if err != nil || (applied != 2 && applied != index) || (crashPoint == "after completion" && applied != index) {
 					t.Errorf("%s: %s: Applied() = %d, %v, want the restored index (or 2 if Restore had not returned)", kind,
 						crashPoint, applied, err)
 				}

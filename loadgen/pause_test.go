@@ -40,8 +40,8 @@ func TestPauseDelaysScheduleWithoutSkippingOperations(t *testing.T) {
 	for i := 1; i < len(entries); i++ {
 		before := entries[i-1].Intended
 		e := entries[i]
-		if i == started && (before > paused || e.Intended < resumed) ||
-			i != started && e.Intended-before != time.Millisecond || e.Seq != uint64(i) {
+		if (i == started && (before > paused || e.Intended < resumed)) ||
+			(i != started && e.Intended-before != time.Millisecond) || e.Seq != uint64(i) {
 			t.Errorf("operation %d has number %d and was due at %v, after %v; want 1 ms between operations, except for "+
 				"the pause from %v to %v before operation %d", i, e.Seq, e.Intended, before, paused, resumed, started)
 		}

@@ -182,7 +182,7 @@ func TestScheduleValidationErrors(t *testing.T) {
 		{Options{Schedule: ScheduleRamp, RampTo: 5, Duration: second, Spacing: SchedulePoisson}, ""},
 	} {
 		err := c.opts.WithDefaults().Validate()
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+		if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%+v: got %v, want %q", c.opts, err, c.want)
 		}
 	}

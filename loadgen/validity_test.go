@@ -68,8 +68,8 @@ func TestValidityRequiresSustainedRate(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			reasons := invalidReasons(t, c.opts, c.serverModel)
-			if sustained := len(reasons) == 0; sustained != c.sustained || !sustained &&
-				!strings.Contains(reasons[0], "below 99%") {
+			if sustained := len(reasons) == 0; sustained != c.sustained || (!sustained &&
+				!strings.Contains(reasons[0], "below 99%")) {
 				t.Errorf("got invalidity reasons %q, want rate sustained = %v", reasons, c.sustained)
 			}
 		})

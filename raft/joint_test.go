@@ -178,7 +178,7 @@ func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 		// All servers receive the joint entry, but their acknowledgements are dropped.
 		c.shouldDrop = func(m raft.Message) bool {
 			otherPreVote := m.Kind == raft.MsgPreVote && m.From != successor
-			return otherPreVote || m.Kind == raft.MsgAppendReply && m.To == 1
+			return otherPreVote || (m.Kind == raft.MsgAppendReply && m.To == 1)
 		}
 		c.change(1, changes...)
 		c.tick(2)

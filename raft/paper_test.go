@@ -355,7 +355,7 @@ func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 		}
 		// Timeouts range from electionTicks to 2*electionTicks. In a few runs, the timer therefore expires electionTicks or
 		// more after the event even without a reset.
-		if c.wantReset && resets != rounds || !c.wantReset && resets > rounds/4 {
+		if (c.wantReset && resets != rounds) || (!c.wantReset && resets > rounds/4) {
 			t.Errorf("%s: the timer was reset in %d of %d runs", c.name, resets, rounds)
 		}
 	}

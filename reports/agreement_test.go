@@ -175,7 +175,7 @@ func roundsTo(x float64, text, metric string, lowerBound bool) bool {
 			step = max(step, twoDigitStep)
 		}
 	}
-	return math.Abs(x-shown) <= step*(.5+1e-9) || lowerBound && shown <= x && x < shown+step
+	return math.Abs(x-shown) <= step*(.5+1e-9) || (lowerBound && shown <= x && x < shown+step)
 }
 
 // disagreements returns the numeric claims in text that the stored data do not support, and the total number of claims.

@@ -57,7 +57,7 @@ func TestOverviewReportsSmallestSample(t *testing.T) {
 	o := manyArmsAndFaults()
 	o.Amend = func(s *result.Summary, trials *[]result.Trial) {
 		*trials = slices.DeleteFunc(*trials, func(t result.Trial) bool {
-			return t.Kind == result.KindLeaderPause && t.Trial > 2 || t.Kind == result.KindFlapping && t.Arm == s.Arms[0].Name
+			return (t.Kind == result.KindLeaderPause && t.Trial > 2) || t.Kind == result.KindFlapping && t.Arm == s.Arms[0].Name
 		})
 		for i := range s.Arms {
 			arm := &s.Arms[i]

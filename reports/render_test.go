@@ -153,7 +153,7 @@ func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
 			text := reporttest.Read(t, path)
 			stamp := strings.Index(text, c.stamp)
 			conditionsOffset := strings.Index(strings.ToLower(text), "conditions")
-			if stamp < 0 || conditionsOffset >= 0 && stamp > conditionsOffset || !strings.Contains(text, c.reason) {
+			if stamp < 0 || (conditionsOffset >= 0 && stamp > conditionsOffset) || !strings.Contains(text, c.reason) {
 				t.Errorf("%s: want the stamp %s before the measurement conditions, and the reason %q", path, c.stamp, c.reason)
 			}
 			for _, unwanted := range []string{"✓ Valid", "the median outage is", "Outages in "} {

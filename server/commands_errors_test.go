@@ -35,7 +35,7 @@ func TestErrorCodesAreSafeForClientRetries(t *testing.T) {
 	for _, err := range notExecutedErrors {
 		text := s.refusal(err, nil)
 		code, _, _ := strings.Cut(text, " ")
-		if code == "UNKNOWN" || code != "MOVED" && !strings.HasSuffix(text, notExecuted) {
+		if code == "UNKNOWN" || (code != "MOVED" && !strings.HasSuffix(text, notExecuted)) {
 			t.Errorf("%v: got %q, want a reply that reports the command as not executed", err, text)
 		}
 		unknownErr := fmt.Errorf("%w: %w", replica.ErrUnknown, err)

@@ -162,7 +162,7 @@ type droppingTransport struct {
 }
 
 func (d droppingTransport) Send(m raft.Message) bool {
-	return m.To == 1 && d.dropping.Load() || d.Transport.Send(m)
+	return (m.To == 1 && d.dropping.Load()) || d.Transport.Send(m)
 }
 
 // The leader replicates a write, but receives no acknowledgements. The next leader commits the write, and confirms the

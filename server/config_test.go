@@ -269,7 +269,7 @@ func TestLeaseIsLimitedByRoundedElectionTimeout(t *testing.T) {
 		config.TickInterval = 10 * time.Millisecond
 		config.ElectionMin = c.electionMin
 		err := config.WithDefaults().Validate()
-		if (err == nil) != c.ok || err != nil && !strings.Contains(err.Error(), "130ms") {
+		if (err == nil) != c.ok || (err != nil && !strings.Contains(err.Error(), "130ms")) {
 			t.Errorf("election_min %v, lease %v: got %v, want an error only for a lease above 130ms", c.electionMin, c.lease,
 				err)
 		}

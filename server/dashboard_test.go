@@ -59,7 +59,7 @@ func (s scrape) check(query, legend string) error {
 		if m[2] == "(" || slices.Contains([]string{"sum", "and"}, name) {
 			continue
 		}
-		if s.labels[name] == nil || m[3] != "" && s.types[name] == "gauge" {
+		if s.labels[name] == nil || (m[3] != "" && s.types[name] == "gauge") {
 			return fmt.Errorf("%s is not exported, or is a gauge in a rate", name)
 		}
 		knownLabels, usedLabels = append(knownLabels, s.labels[name]...), append(usedLabels, labelNames(m[2])...)

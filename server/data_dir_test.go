@@ -97,7 +97,7 @@ func TestDataDirCheck(t *testing.T) {
 			if err := errors.Join(d.check(), test.change()); err != nil {
 				t.Fatal(err)
 			}
-			if err := d.check(); (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
+			if err := d.check(); (err == nil) != (test.want == "") || (err != nil && !strings.Contains(err.Error(), test.want)) {
 				t.Errorf("got %v, want %q", err, test.want)
 			}
 		})

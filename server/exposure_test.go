@@ -46,7 +46,7 @@ func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
 			if err := test.config.Validate(); err != nil {
 				text = err.Error()
 			}
-			if got, want := strings.Count(text, "_listen"), len(test.wantErrs); got != want || want == 0 && text != "" {
+			if got, want := strings.Count(text, "_listen"), len(test.wantErrs); got != want || (want == 0 && text != "") {
 				t.Errorf("got %d validation errors, want %d: %s", got, want, text)
 			}
 			for _, want := range test.wantErrs {

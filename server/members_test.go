@@ -442,7 +442,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 	poll.Until(t, "all peers have recorded the follower's disk", func() bool {
 		for peerID, n := range nodes {
 			text, err := os.ReadFile(filepath.Join(n.Config().DataDir, "PEERS"))
-			if err != nil || peerID != id && !strings.Contains(string(text), fmt.Sprintf("\n%d: ", id)) {
+			if err != nil || (peerID != id && !strings.Contains(string(text), fmt.Sprintf("\n%d: ", id))) {
 				return false
 			}
 		}

@@ -170,7 +170,7 @@ func TestReadWithoutAQuorumFails(t *testing.T) {
 	start := time.Now()
 	c.sendLines("GET k")
 	line, err := c.r.ReadString('\n')
-	if err != nil || !strings.HasPrefix(line, "-CLUSTERDOWN") && !strings.HasPrefix(line, "-TRYAGAIN") {
+	if err != nil || (!strings.HasPrefix(line, "-CLUSTERDOWN") && !strings.HasPrefix(line, "-TRYAGAIN")) {
 		t.Errorf("got %q, %v after %v, want CLUSTERDOWN or TRYAGAIN", line, err, time.Since(start))
 	}
 	_ = leader

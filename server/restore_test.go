@@ -337,7 +337,7 @@ func TestRestoreRejectsInvalidSourceOrTarget(t *testing.T) {
 			c.change(&target)
 		}
 		_, err := Restore(t.Context(), target, RestoreOptions{From: c.source})
-		if err == nil || c.wantErr != nil && !errors.Is(err, c.wantErr) || !strings.Contains(err.Error(), c.wantText) ||
+		if err == nil || (c.wantErr != nil && !errors.Is(err, c.wantErr)) || !strings.Contains(err.Error(), c.wantText) ||
 			strings.Contains(err.Error(), "\n") {
 			t.Errorf("got the error %q, want one line that wraps %v and contains %q", err, c.wantErr, c.wantText)
 		}

@@ -49,8 +49,8 @@ func awaitIncarnation(t *testing.T, nodes map[raft.NodeID]*Node, id raft.NodeID,
 			recorded := false
 			for line := range strings.Lines(string(text)) {
 				words := strings.Fields(line)
-				recorded = recorded || len(words) == 4 && words[0] == fmt.Sprintf("%d:", id) &&
-					words[2] == fmt.Sprint(incarnation)
+				recorded = recorded || (len(words) == 4 && words[0] == fmt.Sprintf("%d:", id) &&
+					words[2] == fmt.Sprint(incarnation))
 			}
 			if !recorded {
 				return false

@@ -90,7 +90,7 @@ func TestLeaseMismatchIsReported(t *testing.T) {
 			return !slices.ContainsFunc([]*Node{nodes[1], nodes[2]}, func(n *Node) bool {
 				s := n.Status()
 				wantMismatch := LeaseDispute{Node: 3, Lease: s.Config.Lease}
-				return len(s.LeaseDisputes) > 0 != want || want && s.LeaseDisputes[0] != wantMismatch
+				return len(s.LeaseDisputes) > 0 != want || (want && s.LeaseDisputes[0] != wantMismatch)
 			})
 		}
 	}

@@ -178,7 +178,7 @@ func TestClaimUpgradesDirectoriesInOlderFormats(t *testing.T) {
 			}
 			firstClaim := mustClaim(t, o)
 			firstLife := firstClaim.Life()
-			if firstLife.Disk == 0 || version == identityHeader2 && firstLife.Disk != 77 || firstLife.Incarnation != 5 ||
+			if firstLife.Disk == 0 || (version == identityHeader2 && firstLife.Disk != 77) || firstLife.Incarnation != 5 ||
 				firstLife.Nonce == 0 ||
 				len(firstLife.Previous) != 0 {
 				t.Fatalf("Life() = %+v, want a disk ID, incarnation 5, a nonce and no previous nonces", firstLife)

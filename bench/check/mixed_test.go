@@ -39,7 +39,7 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 			if op.Outcome == loadgen.Unknown {
 				at = sent + time.Duration(random.IntN(200))
 			}
-			if op.Outcome == loadgen.Failed || op.Outcome == loadgen.Unknown && random.IntN(2) == 0 {
+			if op.Outcome == loadgen.Failed || (op.Outcome == loadgen.Unknown && random.IntN(2) == 0) {
 				at = loadgen.Forever // the write never takes effect
 			}
 		}

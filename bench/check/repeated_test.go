@@ -87,7 +87,7 @@ func simulateRepeatedValues(random *rand.Rand, n int, kinds []loadgen.OpKind) []
 			op.Sent -= time.Duration(random.IntN(60))
 			op.Done = op.Sent + 1 // the write may take effect after its client gave up
 		}
-		if op.Outcome == loadgen.OK || op.Outcome == loadgen.Unknown && random.IntN(2) == 0 {
+		if op.Outcome == loadgen.OK || (op.Outcome == loadgen.Unknown && random.IntN(2) == 0) {
 			value = applyToRegister(&op, value)
 		}
 		ops = append(ops, op)

@@ -91,7 +91,7 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 			}
 		}
 		slices.Sort(sizes)
-		if n := len(sizes); n < rounds/10 || name != "incr" && (sizes[n/2] > 3 || sizes[n*9/10] > 6) {
+		if n := len(sizes); n < rounds/10 || (name != "incr" && (sizes[n/2] > 3 || sizes[n*9/10] > 6)) {
 			t.Errorf("%s: got %d witnesses, of size p50 %d and p90 %d; want at least 1 per 10 rounds, p50 <= 3 and p90 <= 6",
 				name, n, sizes[n/2], sizes[n*9/10])
 		}

@@ -51,7 +51,7 @@ func TestIncompleteHistoryIsMarked(t *testing.T) {
 			t.Errorf("%s: Close returned %v, want no error", name, err)
 		}
 		h, err := ReadFile(path, ReadLimits{})
-		if err != nil || (h.Dropped > 0) != c.wantIncomplete || !c.diskFull && len(h.Ops) != 10 {
+		if err != nil || (h.Dropped > 0) != c.wantIncomplete || (!c.diskFull && len(h.Ops) != 10) {
 			t.Fatalf("%s: read back history %+v with error %v, want dropped operations only if it is incomplete", name, h, err)
 		}
 		if got := Linearizable(h, time.Minute).Verdict; (got == VerdictOK) == c.wantIncomplete {

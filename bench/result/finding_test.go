@@ -108,7 +108,7 @@ func TestMessagesOfPublishedResultsHaveCodes(t *testing.T) {
 		}
 		s.FillFindings()
 		for _, f := range s.Findings {
-			if f.Code == finding.Other || f.Severity.Fails() && s.Verdict == VerdictOK {
+			if f.Code == finding.Other || (f.Severity.Fails() && s.Verdict == VerdictOK) {
 				t.Errorf("%s with verdict %s: finding %s is classified as %s/%s, want a known code that fits the verdict", file,
 					s.Verdict, f, f.Code, f.Severity)
 			}

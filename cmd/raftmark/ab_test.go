@@ -80,8 +80,8 @@ func TestABComparesRealClusters(t *testing.T) {
 	contract.Check(t, "run ab", contract.AB(t, dir))
 	for _, m := range got.Metrics {
 		mustBePositive := m.Name == ab.Messages || m.Name == ab.NetworkBytes || m.Name == ab.DiskUse ||
-			(m.Name == ab.CPU || m.Name == ab.Memory) && runtime.GOOS == "linux"
-		if (m.Required || mustBePositive) && m.New <= 0 || m.Name == ab.Fsyncs && m.Outcome == ab.NotAvailable {
+			((m.Name == ab.CPU || m.Name == ab.Memory) && runtime.GOOS == "linux")
+		if ((m.Required || mustBePositive) && m.New <= 0) || (m.Name == ab.Fsyncs && m.Outcome == ab.NotAvailable) {
 			t.Errorf("%s was not measured:\n%s", m.Name, stdout)
 		}
 	}

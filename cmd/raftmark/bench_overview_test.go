@@ -145,7 +145,7 @@ func TestOverviewComparesOneAxisInEveryPartThatApplies(t *testing.T) {
 			t.Errorf("%s: compares %q and omits %v, want %s and %s", c.args, index.Compared, index.Omitted, c.axis, c.omitted)
 		}
 		for name, p := range parts {
-			if len(p.Axes[c.axis]) != 2 || len(p.Axes) > 1 && name != overview.Batching {
+			if len(p.Axes[c.axis]) != 2 || (len(p.Axes) > 1 && name != overview.Batching) {
 				t.Errorf("%s: %s has the axes %v", c.args, name, p.Axes)
 			}
 		}
@@ -189,7 +189,7 @@ func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
 	all, _ := overviewParts(t, "-L", "transport=quic", "-L", "log=segments")
 	for _, s := range all {
 		varies := s.Name == overview.Latency || s.Name == overview.Standard || s.Name == overview.Capacity
-		if s.Log != "segments" || varies != (len(s.Axes["transport"]) > 1) || !varies && s.Transport != "quic" {
+		if s.Log != "segments" || varies != (len(s.Axes["transport"]) > 1) || (!varies && s.Transport != "quic") {
 			t.Errorf("%s: got log %s, transport %s and axes %v", s.Name, s.Log, s.Transport, s.Axes)
 		}
 	}

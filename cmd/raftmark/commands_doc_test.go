@@ -72,7 +72,7 @@ func commandRows(cmd *cobra.Command, commandByRow map[string]string) string {
 	path := strings.TrimPrefix(cmd.CommandPath(), "raftmark ")
 	repeatedFlagsByCommand := map[string][]string{}
 	cmd.NonInheritedFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Hidden || path == "bench overview" && f.Name != "axis" && f.Name != "output" {
+		if f.Hidden || (path == "bench overview" && f.Name != "axis" && f.Name != "output") {
 			return
 		}
 		value, usage := describeFlag(f)

@@ -47,7 +47,7 @@ func TestCompletions(t *testing.T) {
 		}
 		want := strings.Fields(c.want)
 		hasMissingWord := slices.ContainsFunc(want, func(word string) bool { return !slices.Contains(got, word) })
-		if code != 0 || hasMissingWord || c.exactMatch && len(got) != len(want) {
+		if code != 0 || hasMissingWord || (c.exactMatch && len(got) != len(want)) {
 			t.Errorf("%q: got exit code %d and completions %q, want exit code 0 and completions %q; standard error: %s", c.line,
 				code, got, want, stderr)
 		}

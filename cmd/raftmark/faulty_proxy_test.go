@@ -108,8 +108,8 @@ func proxyClient(client net.Conn, nodeAddr, mode string, affectedCount *atomic.I
 			return
 		}
 		name := strings.ToUpper(string(command.Args[0]))
-		isAffected := mode == faultLostWrite && name == "SET" || mode == faultStaleRead && name == "GET" ||
-			mode == faultPipeline && name == "GET" && strings.HasPrefix(string(command.Args[1]), "pipeline:")
+		isAffected := (mode == faultLostWrite && name == "SET") || (mode == faultStaleRead && name == "GET") ||
+			(mode == faultPipeline && name == "GET" && strings.HasPrefix(string(command.Args[1]), "pipeline:"))
 		if isAffected && !strings.HasPrefix(string(command.Args[1]), "raftmark:") &&
 			(mode == faultPipeline || affectedCount.Add(1)%faultInterval == 0) {
 			command.Args[1] = []byte("wrongkey")

@@ -144,14 +144,14 @@ func TestHelpFitsTheConsoleAndShowsEveryFlag(t *testing.T) {
 			}
 
 			const nameColumn = len("  -h, ")
-			isRow := strings.HasPrefix(line, "      --") || strings.HasPrefix(line, "  -") && strings.Contains(line, ", --")
+			isRow := strings.HasPrefix(line, "      --") || (strings.HasPrefix(line, "  -") && strings.Contains(line, ", --"))
 			if isRow {
 				rowsByFlag[strings.Fields(line[nameColumn:])[0]]++
 			}
 		}
 
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
-			if got := rowsByFlag["--"+f.Name]; f.Hidden && got > 0 || !f.Hidden && got == 0 {
+			if got := rowsByFlag["--"+f.Name]; (f.Hidden && got > 0) || (!f.Hidden && got == 0) {
 				t.Errorf("%s: --%s (hidden: %t) has %d rows in the help", cmd.CommandPath(), f.Name, f.Hidden, got)
 			}
 		})

@@ -70,7 +70,7 @@ func TestLoadVerifyAndCheckGiveSameVerdict(t *testing.T) {
 		"--keys", "50", "--read-share", "0.3", "--verify", "--history", historyPath}
 	// A busy host may invalidate the measurements, but must not affect the safety verdict.
 	code, stdout, stderr := runInProcess(t.Context(), args...)
-	if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "lost: 0, phantom: 0") {
+	if (code != int(exit.OK) && code != int(exit.Invalid)) || !strings.Contains(stdout, "lost: 0, phantom: 0") {
 		t.Fatalf("got exit code %d, want a completed run with no lost or phantom writes\n%s%s", code, stdout, stderr)
 	}
 	wantRun(t, int(exit.OK), "linearizable: ok", "check", historyPath)
@@ -85,7 +85,7 @@ func TestLoadVerifiesAllOperationTypes(t *testing.T) {
 	code, stdout, stderr := runInProcess(t.Context(), "load", "--targets", server.Addr(), "-w", "100ms", "-q",
 		"--steps", "1000/s:200ms,3000/s:200ms", "--spacing", "poisson", "--workload", "ycsb-f", "--keys", "200",
 		"--mix", "get=0.3,set=0.2,incr=0.2,cas=0.3", "--payload", "16B..200B", "--verify", "--history", historyPath)
-	if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "lost: 0, phantom: 0") ||
+	if (code != int(exit.OK) && code != int(exit.Invalid)) || !strings.Contains(stdout, "lost: 0, phantom: 0") ||
 		!strings.Contains(stdout, "steps 1000/s:200ms,3000/s:200ms poisson") ||
 		!strings.Contains(stdout, "not ok  lag p99") || !strings.Contains(stdout, "failed 0 ") {
 		t.Fatalf("got exit code %d, want a completed run with per-step results and no failed, lost or phantom writes\n%s%s",
@@ -103,7 +103,7 @@ func TestRepeatedLoadWithSameSeedPassesVerification(t *testing.T) {
 		code, stdout, stderr := runInProcess(t.Context(), "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "300ms",
 			"-w", "0s", "-q", "--seed", "7", "--keys", "20", "--mix", "get=0.4,set=0.2,incr=0.2,cas=0.2", "--verify",
 			"--history", historyPath)
-		if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "lost: 0, phantom: 0") {
+		if (code != int(exit.OK) && code != int(exit.Invalid)) || !strings.Contains(stdout, "lost: 0, phantom: 0") {
 			t.Fatalf("got exit code %d, want a completed run with no lost or phantom writes\n%s%s", code, stdout, stderr)
 		}
 		wantRun(t, int(exit.OK), "linearizable: ok", "check", historyPath)
@@ -265,7 +265,7 @@ func TestLoadExamplesRun(t *testing.T) {
 	for payload := range strings.SplitSeq(examples, ", ") {
 		code, stdout, stderr := runInProcess(t.Context(), "load", "--targets", server.Addr(), "-r", "200/s", "-d", "50ms",
 			"-w", "0s", "-q", "--payload", payload)
-		if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "failed 0  unknown 0") {
+		if (code != int(exit.OK) && code != int(exit.Invalid)) || !strings.Contains(stdout, "failed 0  unknown 0") {
 			t.Errorf("--payload %s: got exit code %d, want a completed run in which every operation succeeds\n%s%s", payload,
 				code, stdout, stderr)
 		}

@@ -59,7 +59,7 @@ var toyScenarios = map[string]string{
 func possible(c []string) bool {
 	closed := c[featureKind] == "closed"
 	return (c[featureFaults] == "" || hasFaults(c)) &&
-		(!closed || c[featureMix] == "0" && !strings.HasPrefix(c[featurePlacement], "--"))
+		(!closed || (c[featureMix] == "0" && !strings.HasPrefix(c[featurePlacement], "--")))
 }
 
 // coveringSet returns combinations in which each pair of values occurs. A pair occurs in a possible combination if it

@@ -130,7 +130,7 @@ func addKeys(names map[string]string, prefix, tag string, typ reflect.Type, pare
 	for _, f := range reflect.VisibleFields(typ) {
 		key, options, _ := strings.Cut(f.Tag.Get(tag), ",")
 		switch {
-		case len(f.Index) > 1 || key == "-" || !f.IsExported() && !f.Anonymous:
+		case len(f.Index) > 1 || key == "-" || (!f.IsExported() && !f.Anonymous):
 		case key == "" && (f.Anonymous || strings.Contains(options, "inline")):
 			addKeys(names, prefix, tag, f.Type, append(parents, typ))
 		case key != "":

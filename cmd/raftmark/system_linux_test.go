@@ -88,7 +88,7 @@ func TestBrokenSystemFileReportsOneErrorAndLeaksNoProcess(t *testing.T) {
 				t.Fatal(err)
 			}
 			commands := [][]string{{"system", "check", "broken.yaml", "--timeout", c.timeout}}
-			if c.clientScript == "" && c.timeout == "1m" ||
+			if (c.clientScript == "" && c.timeout == "1m") ||
 				strings.HasPrefix(c.clientScript, "echo") { // bench is slow in the other cases
 				commands = append(commands, []string{"bench", "short.yaml", "--system", "broken.yaml", "-q"})
 			}
@@ -96,7 +96,7 @@ func TestBrokenSystemFileReportsOneErrorAndLeaksNoProcess(t *testing.T) {
 				need.Cluster(t)
 				code, out, stderrText := runWithLeakCheck(t, dir, args...)
 				if code != exit.RunError || strings.Count(stderrText, "\n") != 1 || !strings.Contains(stderrText, c.wantError) ||
-					i == 0 && !strings.Contains(out, c.wantStdout) {
+					(i == 0 && !strings.Contains(out, c.wantStdout)) {
 					t.Errorf("%s: got exit code %d and\n%s%s\nwant a one-line error with %q, and output with %q", args[0], code, out,
 						stderrText, c.wantError, c.wantStdout)
 				}

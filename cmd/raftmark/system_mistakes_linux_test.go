@@ -199,7 +199,7 @@ func TestCorrectSystemFileIsBenchmarked(t *testing.T) {
 	}
 	dir, code, output := benchStore(t, correctSystemFile, time.Minute)
 	r, err := result.Open(filepath.Join(dir, "out"))
-	if err != nil || code != exit.OK && code != exit.Invalid || // a busy host invalidates the timing
+	if err != nil || (code != exit.OK && code != exit.Invalid) || // a busy host invalidates the timing
 		r.Summary.Arms[0].Safety.Checkable == 0 {
 		t.Errorf("got exit code %d (read error %v), want a result whose writes were checked for loss\n%s", code, err, output)
 	}

@@ -72,7 +72,7 @@ func TestRolloutNeverStopsASecondPod(t *testing.T) {
 			cmd.Dir = dir
 			cmd.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "ROLLOUT_TIMEOUT=1")
 			out, err := cmd.CombinedOutput()
-			if (err == nil) != c.wantSuccess || !c.wantSuccess && !strings.Contains(string(out), "rollout: ") {
+			if (err == nil) != c.wantSuccess || (!c.wantSuccess && !strings.Contains(string(out), "rollout: ")) {
 				t.Errorf("rollout: got error %v, want success = %v; output:\n%s", err, c.wantSuccess, out)
 			}
 			if evicted, err := os.ReadFile(filepath.Join(dir, "evicted")); err != nil || string(evicted) != c.evicted {

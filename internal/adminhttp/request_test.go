@@ -36,7 +36,7 @@ func TestCallClassifiesErrors(t *testing.T) {
 	} {
 		got := 0
 		err := Call(t.Context(), node.Client(), http.MethodPost, node.Listener.Addr().String(), c.path, 7, &got)
-		if err == nil && (c.wantMessage != "" || got != 7) || err != nil && err.Error() != c.wantMessage ||
+		if (err == nil && (c.wantMessage != "" || got != 7)) || (err != nil && err.Error() != c.wantMessage) ||
 			errors.As(err, new(*StatusError)) != c.wantStatusError ||
 			errors.As(err, new(TransportError)) != c.wantTransportError {
 			t.Errorf("got reply %d and error %#v, want the reply 7 if the case has no message, or else the error of case %+v",

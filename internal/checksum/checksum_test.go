@@ -24,7 +24,7 @@ func TestReadReportsTheInvalidLine(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, line, err := Read(path, filepath.IsLocal)
-		if line != wantLine || (err != nil) != (line > 0) || err == nil && !maps.Equal(got, want) {
+		if line != wantLine || (err != nil) != (line > 0) || (err == nil && !maps.Equal(got, want)) {
 			t.Errorf("after appending %q: got list %v, invalid line %d and error %v, want invalid line %d (0 for no error)",
 				extraLine, got, line, err, wantLine)
 		}

@@ -113,7 +113,7 @@ func TestEveryMetricIsDocumentedComparedAndExported(t *testing.T) {
 			}
 			quotedName := "`" + m.Name + "`"
 			isPrimary := m.Gated() && !m.Secondary // secondary metrics are documented by "raftmark list metrics" instead
-			if m.AB != nil && !strings.Contains(abDocs, quotedName) || isPrimary && !strings.Contains(gateDocs, quotedName) {
+			if (m.AB != nil && !strings.Contains(abDocs, quotedName)) || (isPrimary && !strings.Contains(gateDocs, quotedName)) {
 				t.Error("docs/how-to/gate-ci.md does not list the metric")
 			}
 			if !m.Gated() {

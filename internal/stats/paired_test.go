@@ -47,8 +47,8 @@ func TestPairedComparisonKeepsErrorRatesWithEarlyStopping(t *testing.T) {
 			if got.Outcome == c.outcome {
 				n++
 			}
-			if p, excludesOne := rule.P(a, b), got.Low > 1 || got.High < 1; excludesOne && p > 0.051 ||
-				!excludesOne && p < 0.049 {
+			if p, excludesOne := rule.P(a, b), got.Low > 1 || got.High < 1; (excludesOne && p > 0.051) ||
+				(!excludesOne && p < 0.049) {
 				t.Fatalf("%s: p = %g is inconsistent with the confidence interval %s", c.name, p, got.Bounds())
 			}
 		}

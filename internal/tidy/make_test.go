@@ -188,7 +188,7 @@ func TestSnapshotPackagesAreNamedAfterTheLatestRelease(t *testing.T) {
 			if c.want == "" {
 				want = "found no release"
 			}
-			if !regexp.MustCompile(want).MatchString(out) || c.want == "" && strings.Contains(out, "built") {
+			if !regexp.MustCompile(want).MatchString(out) || (c.want == "" && strings.Contains(out, "built")) {
 				t.Errorf("make package: got %q, want a match of %q", out, want)
 			}
 		})

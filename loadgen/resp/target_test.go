@@ -64,7 +64,7 @@ func submitAndWait(target *Target, kind loadgen.OpKind, key, value string, timeo
 // checkOutcome checks that op has the wanted outcome, and that its timestamps and attempt count are consistent.
 func checkOutcome(t *testing.T, op *loadgen.Op, want loadgen.Outcome) {
 	t.Helper()
-	attemptsConsistent := op.Sent == -1 && op.Attempts == 0 || op.Sent >= op.Intended && op.Attempts > 0
+	attemptsConsistent := (op.Sent == -1 && op.Attempts == 0) || (op.Sent >= op.Intended && op.Attempts > 0)
 	if op.Outcome != want || op.Done < op.Sent || !attemptsConsistent {
 		t.Errorf("got outcome %v (error %v, %d attempts, intended at %v, sent at %v, done at %v), want outcome %v",
 			op.Outcome, op.Err, op.Attempts, op.Intended, op.Sent, op.Done, want)
@@ -161,10 +161,10 @@ func TestErrorReplies(t *testing.T) {
 		var op *loadgen.Op
 		poll.Longer(t, "the allowed attempts", 300*time.Millisecond, func(timeout time.Duration) bool {
 			op = submitAndWait(target, c.kind, "k", "v", timeout)
-			return op.Attempts > 1 || c.maxAttempts > 0 && op.Attempts > 0
+			return op.Attempts > 1 || (c.maxAttempts > 0 && op.Attempts > 0)
 		})
 		checkOutcome(t, op, c.want)
-		if c.maxAttempts > 0 && op.Attempts > c.maxAttempts || c.maxAttempts == 0 && op.Attempts < 2 {
+		if (c.maxAttempts > 0 && op.Attempts > c.maxAttempts) || (c.maxAttempts == 0 && op.Attempts < 2) {
 			t.Errorf("reply %s to %v: got %d attempts, want %d (0 means at least 2)", c.reply, c.kind, op.Attempts,
 				c.maxAttempts)
 		}

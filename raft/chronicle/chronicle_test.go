@@ -52,8 +52,8 @@ func TestScriptIsRecorded(t *testing.T) {
 	sawCrash := false
 	previousTime := time.Duration(0)
 	for _, step := range r.Steps {
-		sawElection = sawElection || step.Kind == chronicle.StepRole && step.Role == raft.Leader && step.Node == 1
-		sawCrash = sawCrash || step.Kind == chronicle.StepDown && step.Node == 3
+		sawElection = sawElection || (step.Kind == chronicle.StepRole && step.Role == raft.Leader && step.Node == 1)
+		sawCrash = sawCrash || (step.Kind == chronicle.StepDown && step.Node == 3)
 		if step.At < previousTime {
 			t.Errorf("the step time decreased from %d to %d", previousTime, step.At)
 		}

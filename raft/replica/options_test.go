@@ -15,7 +15,7 @@ func TestLeaseMustBeTwoTicksShorterThanElectionTimeout(t *testing.T) {
 	for lease, wantValid := range map[time.Duration]bool{0: true, maxLease: true, maxLease + 1: false} {
 		o := replica.Options{Core: raft.Config{ID: 1, Voters: []raft.NodeID{1}, LeaseNanos: int64(lease)}}.WithDefaults()
 		got := o.Validate().Error() // never nil, since Log and Transport are missing
-		if valid := !strings.Contains(got, "Lease"); valid != wantValid || !valid && !strings.Contains(got, wantError) {
+		if valid := !strings.Contains(got, "Lease"); valid != wantValid || (!valid && !strings.Contains(got, wantError)) {
 			t.Errorf("lease of %v: got the validation errors %v, want lease accepted = %v", lease, got, wantValid)
 		}
 	}

@@ -72,7 +72,7 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 func checkInOrder(t *testing.T, role string, r *replica.Replica, steps ...time.Duration) {
 	t.Helper()
 	for i, timestamp := range steps {
-		if timestamp == replica.NotSeen || i > 0 && timestamp < steps[i-1] {
+		if timestamp == replica.NotSeen || (i > 0 && timestamp < steps[i-1]) {
 			t.Errorf("%s %d: step %d is missing or out of order; step times: %v", role, r.Status().ID, i, steps)
 		}
 	}

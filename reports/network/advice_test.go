@@ -173,7 +173,7 @@ func TestAdviceTitle(t *testing.T) {
 		strings.Replace(fecFrom, "BBR", "CUBIC", 1) + "50 ms round trip and 0%" + ample: func(
 			stack string, rtt, _ float64,
 		) (float64, float64) {
-			if rtt == 10 && stack == stacks.BBR || rtt == 50 && stack == stacks.FEC {
+			if (rtt == 10 && stack == stacks.BBR) || (rtt == 50 && stack == stacks.FEC) {
 				return 55, 8000
 			}
 			return 200, 8000

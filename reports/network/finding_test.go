@@ -82,7 +82,7 @@ func TestTitle(t *testing.T) {
 			"QUIC pays off from 1% loss at 1 ms RTT and from 3% at 10 ms; otherwise, use TCP",
 		},
 		{ // QUIC also wins in one network with less than 3% loss
-			studyWithQUICRatio(ratioWhere(func(rtt, loss float64) bool { return loss == 3 || loss == 0 && rtt == 1 }, .5, 1)),
+			studyWithQUICRatio(ratioWhere(func(rtt, loss float64) bool { return loss == 3 || (loss == 0 && rtt == 1) }, .5, 1)),
 			"QUIC pays off from 3% loss",
 		},
 		{singleRun, titlePrefix + "inconclusive in 9 of 9 networks"},

@@ -146,7 +146,7 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 			b := driftedResult(c.factor)
 			o := versus.Options{Floor: map[string]*result.Result{"repeat": driftedResult(1), "base": a}[c.noiseFloor]}
 			if slices.ContainsFunc(compare(t, o, a, b).Rows, func(r versus.Row) bool {
-				return r.Verdict == versus.Worse || r.Verdict == versus.Better && c.factor == 1
+				return r.Verdict == versus.Worse || (r.Verdict == versus.Better && c.factor == 1)
 			}) {
 				detections++
 			}

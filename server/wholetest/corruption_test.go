@@ -78,8 +78,8 @@ func (s *state) compare(before *state) (difference string, err error) {
 	previous := before.log.HardState
 	tailLost := current.Recover != (raft.EntryID{})
 	switch {
-	case current.Term < previous.Term || current.Term == previous.Term && current.Vote != previous.Vote &&
-		previous.Vote != raft.None:
+	case current.Term < previous.Term || (current.Term == previous.Term && current.Vote != previous.Vote &&
+		previous.Vote != raft.None):
 		return "", fmt.Errorf("silent corruption: lost vote: got %+v, was %+v", current, previous)
 	case !tailLost && (s.log.First != before.log.First || s.log.ConfigurationIndex != before.log.ConfigurationIndex ||
 		!s.log.Configuration.Equal(before.log.Configuration)):

@@ -59,7 +59,7 @@ func (d *disk) beforeOp(op errorfs.Op) error {
 		return nil
 	}
 	d.delaySync(op)
-	if d.ops.Add(1) == d.powerLossAtOp.Load() || d.powerLossTrigger != nil && d.powerLossTrigger(op) {
+	if d.ops.Add(1) == d.powerLossAtOp.Load() || (d.powerLossTrigger != nil && d.powerLossTrigger(op)) {
 		d.powerLoss()
 	}
 	return nil
@@ -73,7 +73,7 @@ func (d *disk) delaySync(op errorfs.Op) {
 	default:
 		return
 	}
-	isLogSync := strings.HasSuffix(op.Path, ".log") && inFlushLoop() || strings.HasSuffix(op.Path, ".segment")
+	isLogSync := (strings.HasSuffix(op.Path, ".log") && inFlushLoop()) || strings.HasSuffix(op.Path, ".segment")
 	if d.syncDelayMax == 0 || d.powerLost.Load() || !isLogSync {
 		return
 	}

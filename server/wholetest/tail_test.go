@@ -73,7 +73,7 @@ func (l *lostTailCluster) zeroTail() error {
 	prefix := dataDir(victim) + "/log/"
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(l.files)), func(name string) bool {
 		return !strings.HasPrefix(name, prefix) || len(l.files[name]) == 0 ||
-			!strings.HasSuffix(name, ".log") && !strings.HasSuffix(name, ".segment")
+			(!strings.HasSuffix(name, ".log") && !strings.HasSuffix(name, ".segment"))
 	})
 	if len(names) == 0 {
 		return errors.New("no write-ahead log")

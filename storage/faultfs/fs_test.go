@@ -111,7 +111,7 @@ func TestRuleMatchesOnlyItsOperationKind(t *testing.T) {
 			for name, call := range callsByName {
 				err := call()
 				wantEIO := failingOp == op || failingOp == Any
-				if wantEIO != errors.Is(err, syscall.EIO) || !wantEIO && err != nil {
+				if wantEIO != errors.Is(err, syscall.EIO) || (!wantEIO && err != nil) {
 					t.Errorf("with an error rule for %s: %s returned %v, want EIO: %v", failingOp, name, err, wantEIO)
 				}
 				if wantEIO {

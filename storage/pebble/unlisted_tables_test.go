@@ -56,8 +56,8 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 		tableSaved := false
 		names, _ := fs.List(salvageDir)
 		for _, name := range names {
-			tableSaved = tableSaved || strings.HasSuffix(name, ".sst") &&
-				strings.Contains(string(readFile(t, fs, salvageDir+"/"+name)), key)
+			tableSaved = tableSaved || (strings.HasSuffix(name, ".sst") &&
+				strings.Contains(string(readFile(t, fs, salvageDir+"/"+name)), key))
 		}
 		salvageDirs, _ := fs.List("/kv/salvage")
 		if !tableSaved || len(names) != 2 || len(salvageDirs) != min(round, watermark.SalvagesMax) ||

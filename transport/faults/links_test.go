@@ -185,7 +185,7 @@ func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 		if p.lost {
 			delayedCount++
 		}
-		if p.lost != p.due.After(now) || p.again && p.due.Sub(now) < 600*time.Millisecond {
+		if p.lost != p.due.After(now) || (p.again && p.due.Sub(now) < 600*time.Millisecond) {
 			t.Fatalf("got delivery %+v, want a delay only if the packet is lost, and at least 600 ms if it is lost twice", p)
 		}
 	}

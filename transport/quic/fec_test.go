@@ -30,7 +30,7 @@ func TestFECIsUsedOnlyIfBothNodesOfferIt(t *testing.T) {
 		for id := 1; id <= 2; id++ {
 			m := p.nodes[id].Metrics().FEC
 			both := fec[1] && fec[2]
-			if (m != nil) != fec[id] || m != nil && ((m.Peers == 1) != both || (m.SourcePackets > 0) != both) {
+			if (m != nil) != fec[id] || (m != nil && ((m.Peers == 1) != both || (m.SourcePackets > 0) != both)) {
 				t.Errorf("FEC set on %v: node %d has the FEC metrics %+v", fec[1:], id, m)
 			}
 			if remedy := p.nodes[id].Remedy(raft.NodeID(3 - id)); strings.Contains(remedy, "quic_fec") == both {

@@ -45,7 +45,7 @@ func TestInitialPacketFloodTriggersRetryPackets(t *testing.T) {
 	defer func() { _ = floodConn.Close() }()
 	packets := 0
 	deadline := time.Now().Add(time.Minute) // a busy node drops most packets of a burst
-	for ; packets < 5000 || a.Retries() < 500 && time.Now().Before(deadline); packets++ {
+	for ; packets < 5000 || (a.Retries() < 500 && time.Now().Before(deadline)); packets++ {
 		if _, err := floodConn.Write(initialPacket(t)); err != nil {
 			t.Fatal(err)
 		}

@@ -24,7 +24,7 @@ func TestSampleShowsWindowAndUnsentData(t *testing.T) {
 	}
 	for chunk, n := make([]byte, 1<<20), 0; !sampleOf(conn).Waiting; n++ { // the peer never reads
 		_ = conn.SetWriteDeadline(time.Now().Add(50 * time.Millisecond))
-		if _, err := conn.Write(chunk); n == 200 || err != nil && !errors.Is(err, os.ErrDeadlineExceeded) {
+		if _, err := conn.Write(chunk); n == 200 || (err != nil && !errors.Is(err, os.ErrDeadlineExceeded)) {
 			t.Fatalf("after %d writes: got %+v and error %v, want waiting data", n, sampleOf(conn), err)
 		}
 	}

@@ -28,7 +28,7 @@ func TestVersionNegotiation(t *testing.T) {
 	} {
 		for _, pair := range [][2]Head{{c.a, c.b}, {c.b, c.a}} {
 			got, ok := pair[0].Common(pair[1])
-			if ok != (c.want > 0) || ok && got != c.want {
+			if ok != (c.want > 0) || (ok && got != c.want) {
 				t.Errorf("%v and %v: got common version %d (ok = %v), want %d", pair[0], pair[1], got, ok, c.want)
 			}
 		}

@@ -87,7 +87,7 @@ func TestHostWithDifferentPlatformUsesInstalledBinary(t *testing.T) {
 		script.Write(t, filepath.Join(bin, "raftmark"),
 			`[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+wrapperScript(t)+` "$@"`)
 		_, err := connectToFakeHost(t, Host{Name: "vm1", Dir: t.TempDir()}, "export PATH="+bin+":$PATH;")
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+		if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("installed version %s: got error %v, want error text %q (empty means no error)", c.version, err, c.want)
 		}
 	}

@@ -64,7 +64,7 @@ func TestLeaderKillTrialHasSeparateTimeoutPerStep(t *testing.T) {
 				recentOps.Record(&loadgen.Op{Kind: loadgen.Set, Outcome: loadgen.OK, Done: k.Clock.Now() + time.Hour})
 				_, err := k.stopLeader(t.Context(), &slowRestartSystem{restartTime: c.restartTime, catchUpTime: c.catchUpTime},
 					recentOps, c.settleTime)
-				if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+				if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
 					t.Errorf("got error %v, want error text %q (empty means no error)", err, c.want)
 				}
 			})

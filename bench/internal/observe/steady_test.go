@@ -27,7 +27,7 @@ func TestGeneratorHealthIsCheckedPerRun(t *testing.T) {
 		s.Add(2, SteadyPhase{Ops: OpsOf(entries), To: 4000 * ms, Self: &c.processHealth})
 		_, findings := s.Summary()
 		text := benchtest.Text(findings)
-		if c.want == "" && text != "" || !strings.Contains(text, c.want) || strings.Contains(text, "run 1:") {
+		if (c.want == "" && text != "") || !strings.Contains(text, c.want) || strings.Contains(text, "run 1:") {
 			t.Errorf("%s: got findings %q, want %q for run 2 only", name, text, c.want)
 		}
 	}

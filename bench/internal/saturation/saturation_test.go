@@ -133,7 +133,7 @@ func TestSearchDecidesEachRateByMajorityOfThreeAttempts(t *testing.T) {
 			}
 			s.learn(outcome)
 		}
-		if c.wantSustained != (s.low == secondIndex) || !c.wantSustained && (s.high != secondIndex || s.bound != c.bound) {
+		if c.wantSustained != (s.low == secondIndex) || (!c.wantSustained && (s.high != secondIndex || s.bound != c.bound)) {
 			t.Errorf("%s: got the unexpected search interval %d to %d or limiting cause %s after the attempts at rate index %d",
 				name, s.low, s.high, s.bound, secondIndex)
 		}
@@ -229,8 +229,8 @@ func TestAttemptOutcomes(t *testing.T) {
 		p := newAttempt(c.modifyOp)
 		p.judge(10*ms, 0, nil)
 		messages := observe.Messages(p.why)
-		if p.outcome != c.outcome || !strings.Contains(messages, c.want) || c.unwantedText != "" &&
-			strings.Contains(messages, c.unwantedText) {
+		if p.outcome != c.outcome || !strings.Contains(messages, c.want) || (c.unwantedText != "" &&
+			strings.Contains(messages, c.unwantedText)) {
 			t.Errorf("%s: got outcome %s with reason %q, want outcome %s with reason %q", name, p.outcome, messages, c.outcome,
 				c.want)
 		}
@@ -420,8 +420,8 @@ func TestStallsDoNotEndBurstRateSearch(t *testing.T) {
 			rate := rateOf(&o, rateIndex)
 			p := newAttempt(func(e *loadgen.Entry) {
 				inLongStall := i > 0 && slices.Contains(c.stalls, -i)
-				if rate > c.p50LimitRate || inLongStall || e.Seq%10 == 0 &&
-					(rate > c.p99LimitRate || slices.Contains(c.stalls, i)) {
+				if rate > c.p50LimitRate || inLongStall || (e.Seq%10 == 0 &&
+					(rate > c.p99LimitRate || slices.Contains(c.stalls, i))) {
 					e.Done += 20 * ms
 				}
 			})
@@ -430,7 +430,7 @@ func TestStallsDoNotEndBurstRateSearch(t *testing.T) {
 			r.learn(p)
 		}
 		knee, ok := r.rates.knee()
-		if r.rates.high != knee+1 || ok != (c.want > 0) || ok && rateOf(&o, knee) != c.want {
+		if r.rates.high != knee+1 || ok != (c.want > 0) || (ok && rateOf(&o, knee) != c.want) {
 			t.Errorf("%s: got search state %+v, want a burst rate of %v/s", name, r.rates, c.want)
 		}
 	}

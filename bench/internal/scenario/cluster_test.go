@@ -73,7 +73,7 @@ func TestTracesOfTheWholeSteadyPhaseFitInANode(t *testing.T) {
 	for _, steady := range []time.Duration{time.Second, 30 * time.Second, time.Hour, 24 * time.Hour} {
 		s.Steady = Duration(steady)
 		traces := 5000 * steady.Seconds() / float64(max(s.traceOneIn(), 16))
-		if traces > 7500 || steady > time.Second && traces < 6000 {
+		if traces > 7500 || (steady > time.Second && traces < 6000) {
 			t.Errorf("%v at 5,000 writes per second gives %.0f traces, want about 7,000", steady, traces)
 		}
 	}

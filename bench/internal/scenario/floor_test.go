@@ -45,7 +45,7 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 		s := baseScenario
 		test.change(&s)
 		got := FloorUs(s, &c)
-		if (got == nil) != (test.want == 0) || got != nil && *got != test.want {
+		if (got == nil) != (test.want == 0) || (got != nil && *got != test.want) {
 			t.Errorf("%s: got an estimated minimum latency of %v µs, want %v", test.name, valueOrNil(got), test.want)
 		}
 	}

@@ -42,7 +42,7 @@ func TestEveryKeyIsDocumentedWithItsDefault(t *testing.T) {
 	for _, e := range scenariodoc.Keys() {
 		want, exists := defaults[e.Name]
 		delete(defaults, e.Name)
-		if !exists || e.Unit == "" || e.Meaning == "" || e.Default == "" && want != nil {
+		if !exists || e.Unit == "" || e.Meaning == "" || (e.Default == "" && want != nil) {
 			t.Errorf("documentation entry %+v: want a key that exists, is listed once, and has a unit, "+
 				"a default and a description", e)
 		}

@@ -79,8 +79,8 @@ func TestReportedRolesTrackFailover(t *testing.T) {
 	} {
 		roleReplies[0].Store(step.node1Reply)
 		roleReplies[1].Store(step.node2Reply)
-		if got := describeRoles(t, s); got != step.want && step.want != "" || step.want == "" &&
-			strings.Contains(got, "leads") {
+		if got := describeRoles(t, s); (got != step.want && step.want != "") || (step.want == "" &&
+			strings.Contains(got, "leads")) {
 			t.Errorf("got %q, want %q", got, step.want)
 		}
 	}

@@ -136,7 +136,7 @@ func TestEvidenceAboutTheHostSelectsTheTimeOfAbsoluteNumbers(t *testing.T) {
 			run.ResponseUs.N != c.operations || run.Disturbed != c.bound {
 			t.Errorf("%s: got %d operations, and slow, bound and whole = %v", c.name, sum.ResponseUs.N, got)
 		}
-		if sum.OK != 4000 || sum.Stalls != 1 || c.paired && *run.Whole.ResponseUs.P99 < 50_000 {
+		if sum.OK != 4000 || sum.Stalls != 1 || (c.paired && *run.Whole.ResponseUs.P99 < 50_000) {
 			t.Errorf("%s: got %+v and %+v, want counts, stalls and ratios from all operations", c.name, sum, run.Whole)
 		}
 	}

@@ -215,7 +215,7 @@ func TestFailoverOutageIsAttributedToElection(t *testing.T) {
 	for trial, want := range map[result.Trial]Code{leaderKill: Election, otherSystem: Election, followerKill: "",
 		noFailover: ""} {
 		d := OfArm(&result.Result{Trials: []result.Trial{trial}}, &result.Arm{}, nil)
-		if got, _ := d.Reason(); got.Code != want || want != "" && got.Time != 200_000 || d.Trials == "" {
+		if got, _ := d.Reason(); got.Code != want || (want != "" && got.Time != 200_000) || d.Trials == "" {
 			t.Errorf("trial %+v: got diagnosis %+v, want a diagnosis with the main cause %q", trial, d, want)
 		}
 	}

@@ -76,8 +76,8 @@ func TestStepsAreFoundAndNotInvented(t *testing.T) {
 				for range seeds {
 					runs++
 					s := noisyTrend(uint64(runs), intervals, correlation, c.spikes, c.shape).Step
-					if (s == nil) != (c.at == 0) || s != nil &&
-						(math.Abs(float64(s.AtUs)/1e6-c.at) > .02 || math.Abs(s.After/s.Before/c.factor-1) > .34) {
+					if (s == nil) != (c.at == 0) || (s != nil &&
+						(math.Abs(float64(s.AtUs)/1e6-c.at) > .02 || math.Abs(s.After/s.Before/c.factor-1) > .34)) {
 						wrong++
 					}
 				}

@@ -159,7 +159,7 @@ func TestSimulatedComparisons(t *testing.T) {
 		if regression == (injectedRegression{}) {
 			wrongOutcomes, wrongOutcomesMax = *seeds-outcomes[Pass], *seeds/10
 		}
-		if wrongOutcomes > wrongOutcomesMax || regression == (injectedRegression{}) && outcomes[Regression] > *seeds/100 {
+		if wrongOutcomes > wrongOutcomesMax || (regression == (injectedRegression{}) && outcomes[Regression] > *seeds/100) {
 			t.Errorf("%s: got outcome counts %v, want at most %d wrong outcomes", name, outcomes, wrongOutcomesMax)
 		}
 	}

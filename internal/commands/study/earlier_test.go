@@ -39,7 +39,7 @@ func TestStudyOfEarlierReleaseIsResumed(t *testing.T) {
 			s, errPlan := plan.scenario(c)
 			summary, errRead := folder.summary(c.Name())
 			done, err := folder.Finished(c.Name(), s)
-			if err := errors.Join(errPlan, errRead, err, s.Validate()); err != nil || !done && summary.Verdict == "ok" {
+			if err := errors.Join(errPlan, errRead, err, s.Validate()); err != nil || (!done && summary.Verdict == "ok") {
 				t.Errorf("%s: %s: got finished = %v and error %v, want a valid cell to be kept", file, c.Name(), done, err)
 			}
 		}

@@ -33,7 +33,7 @@ func TestEachCellHasValidScenario(t *testing.T) {
 			if err := s.Validate(); err != nil {
 				t.Errorf("%s: %v", cell.Name(), err)
 			}
-			if len(s.Axes["stack"]) != len(cell.Stacks) || s.Runs != c.plan.Runs && cell.Load != stacks.Capacity() {
+			if len(s.Axes["stack"]) != len(cell.Stacks) || (s.Runs != c.plan.Runs && cell.Load != stacks.Capacity()) {
 				t.Errorf("%s: got %d runs of the transport stacks %v, want %d runs of %v", cell.Name(), s.Runs, s.Axes["stack"],
 					c.plan.Runs, cell.Stacks)
 			}

@@ -39,7 +39,7 @@ func TestEveryRuleCanMatch(t *testing.T) {
 			matched := false
 			for _, list := range [][]string{nil, r.With, append(of(Service), r.With...)} {
 				bound, why := Match(r.Effect, subject, list)
-				matched = matched || bound != "" && why == r.Why
+				matched = matched || (bound != "" && why == r.Why)
 			}
 			if !matched {
 				t.Errorf("%s: an earlier rule hides %q", subject, r.Why)

@@ -37,7 +37,7 @@ func TestFindingReportsPauseLengthAndPeriod(t *testing.T) {
 		}).Between(0, time.Minute)
 		got := window.Findings()
 		if len(got) != 1 || got[0].Values["median_ms"] != 8.0 || (got[0].Values["period_ms"] == 100.0) != periodic ||
-			!periodic && got[0].Values["period_ms"] != nil || len(window.Disturbances()) != 0 {
+			(!periodic && got[0].Values["period_ms"] != nil) || len(window.Disturbances()) != 0 {
 			t.Errorf("periodic = %v: got findings %v and disturbances %v; "+
 				"want one finding of 8 ms pauses, with a period only if periodic, and no disturbance", periodic, got,
 				window.Disturbances())

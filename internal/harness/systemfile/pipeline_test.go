@@ -83,7 +83,7 @@ func TestOrderedSettingIsOptionalAndRequiresRESP(t *testing.T) {
 	} {
 		p, err := parse(t, text).Product(nil)
 		got := map[bool]string{true: "ordered", false: "unordered"}[p.Ordered]
-		if err == nil && got != want || err != nil && (want[0] != ':' || !strings.Contains(err.Error(), want)) {
+		if (err == nil && got != want) || (err != nil && (want[0] != ':' || !strings.Contains(err.Error(), want))) {
 			t.Errorf("got ordering %s and error %v, want the ordering or error %s for the file:\n%s", got, err, want, text)
 		}
 	}

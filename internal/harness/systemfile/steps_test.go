@@ -113,7 +113,7 @@ func TestVerifyDetectsWrongKeyOrPathInSystemFile(t *testing.T) {
 			nodes := serveNodes(t, new(fakeStore).ServeHTTP)
 			p := must(parse(t, fileHeader+text).Product(nil))(t)
 			err := product.Verify(ctx, p, newUnstartedCluster(t, text+"start: x", nodes), nodes, true)
-			if !strings.Contains(fmt.Sprint(err), want) || err != nil && !strings.HasPrefix(err.Error(), "s.yaml:4: ") {
+			if !strings.Contains(fmt.Sprint(err), want) || (err != nil && !strings.HasPrefix(err.Error(), "s.yaml:4: ")) {
 				t.Errorf("got %v, want a result that contains the subtest's name; an error must start with s.yaml:4", err)
 			}
 		})

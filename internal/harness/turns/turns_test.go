@@ -21,7 +21,7 @@ func TestOrdersBalancePositionsAndPredecessors(t *testing.T) {
 		}
 		for a := range n {
 			for b := range n {
-				if pair := [2]int{a, b}; positions[pair] != 2 || a != b && predecessors[pair] != 2 {
+				if pair := [2]int{a, b}; positions[pair] != 2 || (a != b && predecessors[pair] != 2) {
 					t.Errorf("%d clusters: cluster %d has position %d %d times, and follows cluster %d %d times, want 2 each",
 						n, b, a, positions[pair], a, predecessors[pair])
 				}

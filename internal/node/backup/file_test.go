@@ -139,7 +139,7 @@ func FuzzReader(f *testing.F) {
 			h, state, err := decode(file)
 			isKnownError := slices.ContainsFunc([]error{nil, ErrNotBackup, ErrTruncated, ErrCorrupt, storage.ErrFormat},
 				func(want error) bool { return errors.Is(err, want) })
-			if !isKnownError || len(state) > len(file) || err == nil && (h.Index == 0 || h.Term == 0) {
+			if !isKnownError || len(state) > len(file) || (err == nil && (h.Index == 0 || h.Term == 0)) {
 				t.Fatalf("got header %+v, %d bytes of state and error %v, want a valid backup or a known error", h, len(state), err)
 			}
 			if err != nil {

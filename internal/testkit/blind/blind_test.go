@@ -53,7 +53,7 @@ func TestTracesOfRecordedRunsFollowTheFormat(t *testing.T) {
 		for _, e := range trace.TraceEvents {
 			isMetadata := e.Ph == "M" && e.Args.Name != "" && (e.Name == "process_name" || e.Name == "thread_name")
 			isValidSlice := e.Ph == "X" && e.Name != "" && e.Tid > 0 && e.Dur > 0 && e.Ts >= sliceEndByThread[e.Tid]
-			if e.Pid <= 0 || !isMetadata && !isValidSlice {
+			if e.Pid <= 0 || (!isMetadata && !isValidSlice) {
 				t.Fatalf("%s: event %+v is incomplete, or overlaps the previous slice of its thread, which ends at %d", file, e,
 					sliceEndByThread[e.Tid])
 			}

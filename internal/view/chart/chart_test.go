@@ -152,7 +152,7 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 				}
 			}
 			checkNoOverlap(t, fmt.Sprintf("%s at %g px", name, width), positions, labels)
-			if len(labels) == 0 || width == 1080 && len(labels) < 7 {
+			if len(labels) == 0 || (width == 1080 && len(labels) < 7) {
 				t.Errorf("%s at %g px: got the labels %q, want at least 1 label, and at least 7 at full width", name, width, labels)
 			}
 		}

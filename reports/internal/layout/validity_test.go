@@ -33,7 +33,7 @@ func TestHighCPUStealAddsCaution(t *testing.T) {
 	for percent, want := range map[float64]int{3: 0, 28: 1} {
 		r := &result.Result{}
 		r.Summary.Findings = []result.Finding{result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": percent})}
-		if got := HostCaveats(model.New(r)).Texts(); len(got) != want || want > 0 && !strings.Contains(got[0], "28%") {
+		if got := HostCaveats(model.New(r)).Texts(); len(got) != want || (want > 0 && !strings.Contains(got[0], "28%")) {
 			t.Errorf("%v%% CPU steal: got cautions %q, want %d cautions", percent, got, want)
 		}
 	}

@@ -59,7 +59,7 @@ func TestEveryRepairedPacketEqualsTheOriginal(t *testing.T) {
 		p.send(1, 0, 0)
 		missing := p.missing()
 		unrepaired := int(p.counters.Unrepaired.Load())
-		if missing > lost || reorder == 0 && missing != unrepaired {
+		if missing > lost || (reorder == 0 && missing != unrepaired) {
 			t.Errorf("seed %d: %d packets are missing, of %d lost datagrams; counted %d", seed, missing, lost, unrepaired)
 		}
 		repaired += p.counters.Repaired.Load()

@@ -262,7 +262,7 @@ func formatRates(limit float64, reports []report.Report) string {
 		outcomes[r.Outcome]++
 		seconds = append(seconds, r.Seconds)
 		for _, m := range r.Metrics {
-			if m.Outcome == ab.Regression || r.Outcome != ab.Regression && m.Blocking() {
+			if m.Outcome == ab.Regression || (r.Outcome != ab.Regression && m.Blocking()) {
 				metrics[m.Name]++
 			}
 		}

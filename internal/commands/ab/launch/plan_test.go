@@ -22,8 +22,8 @@ func TestPlanRejectsSystemFileWithUnusedProgramVariable(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err := NewPlan(DefaultScenario, path, nil)
-		if (err == nil) != usesProgram || !usesProgram &&
-			!strings.Contains(err.Error(), "store.yaml:3: the variable program is unused") {
+		if (err == nil) != usesProgram || (!usesProgram &&
+			!strings.Contains(err.Error(), "store.yaml:3: the variable program is unused")) {
 			t.Errorf("%s: got error %v, want an unused-variable error only if the start command lacks {{program}}",
 				commandLines, err)
 		}

@@ -124,7 +124,7 @@ func TestLibraryComparisonLabelsHints(t *testing.T) {
 		defaultRow := strings.Index(rendered.Headline, "\nraftmark  ")
 		hintsRow := strings.Index(rendered.Headline, "\nraftmark "+
 			"with hints ")
-		if (hintsRow >= 0) != test.options.Hints || test.options.Default && (defaultRow < 0 || defaultRow > hintsRow) {
+		if (hintsRow >= 0) != test.options.Hints || (test.options.Default && (defaultRow < 0 || defaultRow > hintsRow)) {
 			t.Errorf("%+v: want a row with hints only if hints were measured, and after the row without hints; got:\n%s",
 				test.options, rendered.Headline)
 		}
