@@ -119,8 +119,11 @@ func TestEndToEndExperimentWithLeaderKill(t *testing.T) {
 	s.Node = nil // use the default write-ahead log preallocation
 	s.Election = slowElection
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 200 * ms,
-		Report: func(u Update) { t.Log(u) },
+		Scenario:      s,
+		Dir:           dir,
+		Executable:    executable(t),
+		CalibrateEach: 200 * ms,
+		Report:        func(u Update) { t.Log(u) },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -207,7 +210,10 @@ func TestInterruptedExperimentKeepsPartialResult(t *testing.T) {
 	s.Steady = scenario.Duration(time.Minute)
 	s.Runs = 50
 	outcome, err := Run(ctx, Options{
-		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
+		Scenario:      s,
+		Dir:           dir,
+		Executable:    executable(t),
+		CalibrateEach: 20 * ms,
 		Report: func(u Update) {
 			if u.Phase == observe.PhaseSteady {
 				interrupt()
@@ -249,7 +255,10 @@ func TestNodesThatCannotStartAreAnError(t *testing.T) {
 	}
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
-		Scenario: toyScenario(t), Dir: dir, Executable: program, CalibrateEach: 10 * ms,
+		Scenario:      toyScenario(t),
+		Dir:           dir,
+		Executable:    program,
+		CalibrateEach: 10 * ms,
 	})
 	if err == nil || !strings.Contains(err.Error(), "start the cluster") {
 		t.Errorf("got %v, want an error about starting the cluster", err)

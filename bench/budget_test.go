@@ -18,7 +18,9 @@ func TestExhaustedTimeBudgetStopsAfterOneRound(t *testing.T) {
 	s := toyScenario(t)
 	s.Faults, s.Budget, s.Axes = nil, scenario.Duration(ms), map[string][]string{"transport": {"tcp", "quic"}}
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: executable(t),
+		Scenario:      s,
+		Dir:           filepath.Join(t.TempDir(), "result"),
+		Executable:    executable(t),
 		CalibrateEach: 10 * ms,
 	})
 	if err != nil {

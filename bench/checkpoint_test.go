@@ -18,8 +18,10 @@ import (
 // `memento:"-"`.
 func TestEveryKindWithABudgetAccumulatesOnlyData(t *testing.T) {
 	seen := map[reflect.Type]bool{
-		reflect.TypeFor[experiment.Experiment](): true, reflect.TypeFor[experiment.Progress](): true,
-		reflect.TypeFor[hostwatch.Meter](): true, reflect.TypeFor[any](): true,
+		reflect.TypeFor[experiment.Experiment](): true,
+		reflect.TypeFor[experiment.Progress]():   true,
+		reflect.TypeFor[hostwatch.Meter]():       true,
+		reflect.TypeFor[any]():                   true,
 	}
 	var walk func(path string, of reflect.Type)
 	walk = func(path string, of reflect.Type) {

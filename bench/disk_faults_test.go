@@ -21,7 +21,10 @@ func TestDiskFaultsEndToEnd(t *testing.T) {
 		{Kind: fault.LeaderDiskStall, Trials: 1}, {Kind: fault.LeaderDiskSlow, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1},
 	}
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 40 * ms,
+		Scenario:      s,
+		Dir:           dir,
+		Executable:    executable(t),
+		CalibrateEach: 40 * ms,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -45,8 +45,11 @@ func TestHostInterferenceIsReported(t *testing.T) {
 		before, after     files
 	}{
 		{"memory limit", "a limit of 512 MiB is reached twice", nil, files{
-			"proc/self/mountinfo": "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/\n",
-			"sys/fs/cgroup/memory.max": "536870912\n", "sys/fs/cgroup/memory.events": "max 2\n"}},
+			"proc/self/mountinfo":         "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n",
+			"proc/self/cgroup":            "0::/\n",
+			"sys/fs/cgroup/memory.max":    "536870912\n",
+			"sys/fs/cgroup/memory.events": "max 2\n",
+		}},
 		{"steal", "the hypervisor takes 2% of the CPU time", nil, files{"proc/stat": "cpu 98 0 0 0 0 0 0 2 0 0\n"}},
 		{"swap", "the host swaps 300 pages", files{"proc/vmstat": "pgfault 9\npswpin 100\npswpout 5\n"},
 			files{"proc/vmstat": "pgfault 99\npswpin 300\npswpout 105\n"}},

@@ -104,9 +104,11 @@ func TestRemainingTimeIsEstimatedForCustomSystem(t *testing.T) {
 	s.Closed.Duration = scenario.Duration(1100 * ms) // updates come once per second
 	remainingSeconds := 0.0
 	_, err := Run(t.Context(), Options{
-		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), CalibrateEach: 20 * ms,
-		Systems: []inproc.Candidate{{Name: "slow", Start: startSlowSystem}},
-		Report:  func(u Update) { remainingSeconds = max(remainingSeconds, u.LeftS) },
+		Scenario:      s,
+		Dir:           filepath.Join(t.TempDir(), "result"),
+		CalibrateEach: 20 * ms,
+		Systems:       []inproc.Candidate{{Name: "slow", Start: startSlowSystem}},
+		Report:        func(u Update) { remainingSeconds = max(remainingSeconds, u.LeftS) },
 	})
 	if err != nil || remainingSeconds == 0 {
 		t.Errorf("got error %v and a maximum estimate of %v s remaining, want no error and a positive estimate", err,

@@ -41,7 +41,10 @@ func runToyLinkFaults(t *testing.T, transport string, kinds []string) {
 		s.Faults = append(s.Faults, scenario.FaultPlan{Kind: kind, Trials: 1})
 	}
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 40 * ms,
+		Scenario:      s,
+		Dir:           dir,
+		Executable:    executable(t),
+		CalibrateEach: 40 * ms,
 	})
 	if err != nil {
 		t.Fatal(err)

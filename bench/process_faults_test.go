@@ -28,7 +28,10 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 		s.Faults = append(s.Faults, scenario.FaultPlan{Kind: kind, Trials: 1})
 	}
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 40 * ms,
+		Scenario:      s,
+		Dir:           dir,
+		Executable:    executable(t),
+		CalibrateEach: 40 * ms,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +55,14 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 		eventCounts[e.Kind]++
 	}
 	for eventKind, want := range map[string]int{
-		"pause": 1, "resume": 1, "slow": 1, "end-slow": 1, "order-transfer": 1, "order-stop": 4, "caught-up": 3, "kill": 1,
+		"pause":          1,
+		"resume":         1,
+		"slow":           1,
+		"end-slow":       1,
+		"order-transfer": 1,
+		"order-stop":     4,
+		"caught-up":      3,
+		"kill":           1,
 	} {
 		if eventCounts[eventKind] < want {
 			t.Errorf("got %d events of kind %q, want at least %d; all event counts: %v", eventCounts[eventKind], eventKind,

@@ -66,7 +66,10 @@ func startSystem(b *testing.B, system string) proposer {
 		replicatedLog, err = floor.Start(floor.Options{Dir: b.TempDir()})
 	} else {
 		replicatedLog, err = cluster.StartInproc(b.Context(), cluster.InprocOptions{
-			Dir: b.TempDir(), Transport: "tcp", LogStorage: system, Machine: "null",
+			Dir:        b.TempDir(),
+			Transport:  "tcp",
+			LogStorage: system,
+			Machine:    "null",
 		})
 	}
 	if err != nil {

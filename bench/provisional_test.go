@@ -48,8 +48,12 @@ func TestKilledBenchmarkKeepsItsCompleteRuns(t *testing.T) {
 		s := toyScenario(t)
 		s.Runs = 10
 		_, err := Run(t.Context(), Options{
-			Scenario: s, Dir: dir, Executable: os.Getenv(nodeEnv), CalibrateEach: 20 * ms, provisionalEvery: 1,
-			Report: func(u Update) { fmt.Println(u.Run > 1 && u.Phase != observe.PhaseStart) },
+			Scenario:         s,
+			Dir:              dir,
+			Executable:       os.Getenv(nodeEnv),
+			CalibrateEach:    20 * ms,
+			provisionalEvery: 1,
+			Report:           func(u Update) { fmt.Println(u.Run > 1 && u.Phase != observe.PhaseStart) },
 		})
 		t.Fatalf("the benchmark was not killed: %v", err)
 	}

@@ -26,8 +26,12 @@ func endless(t *testing.T, s Scenario) Options {
 	script.Write(t, nodesOnly, fmt.Sprintf(`test "$1" = node && exec %q "$@"`, executable(t)))
 	s.Budget = Duration(time.Hour)
 	s.Runs = 100
-	return Options{Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: nodesOnly,
-		CalibrateEach: 10 * ms}
+	return Options{
+		Scenario:      s,
+		Dir:           filepath.Join(t.TempDir(), "result"),
+		Executable:    nodesOnly,
+		CalibrateEach: 10 * ms,
+	}
 }
 
 // interruptAfter runs o, and interrupts it at the first update of a run after the given number of rounds.

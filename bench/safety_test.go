@@ -59,7 +59,9 @@ func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 	s.Election = slowElection // the partitioned leader must not step down before the fault pauses it
 	s.Trial.Settle, s.Trial.Watch = 0, Duration(400*ms)
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: program,
+		Scenario:   s,
+		Dir:        filepath.Join(t.TempDir(), "result"),
+		Executable: program,
 	})
 	if err != nil {
 		t.Fatal(err)

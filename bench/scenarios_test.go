@@ -107,7 +107,10 @@ func TestFaultFreeScenariosRunEndToEnd(t *testing.T) {
 func runToyScenario(t *testing.T, s scenario.Scenario) result.Arm {
 	t.Helper()
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: executable(t), CalibrateEach: 10 * ms,
+		Scenario:      s,
+		Dir:           filepath.Join(t.TempDir(), "result"),
+		Executable:    executable(t),
+		CalibrateEach: 10 * ms,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -52,8 +52,9 @@ leader: {http: GET /role, leads: status == 200}
 	}
 	for _, address := range []string{endpoint.URL, target.URL} {
 		o := Options{
-			Scenario: OnService(DefaultScenario(), 1), SystemFiles: []string{file},
-			Service: &Service{Targets: []string{address}, Endpoint: endpoint.URL, Kill: "true", Start: "true"},
+			Scenario:    OnService(DefaultScenario(), 1),
+			SystemFiles: []string{file},
+			Service:     &Service{Targets: []string{address}, Endpoint: endpoint.URL, Kill: "true", Start: "true"},
 		}
 		systems, err := o.loadSystems()
 		if err != nil {

@@ -37,7 +37,9 @@ func TestLoadNearClientDriverLimitCausesWarning(t *testing.T) {
 // servers that are already running.
 func TestSystemFileSettingsDoNotApplyToRunningServers(t *testing.T) {
 	systems, err := Options{
-		Scenario: OnService(DefaultScenario(), 3), Service: &Service{}, SystemFiles: []string{"etcd"},
+		Scenario:    OnService(DefaultScenario(), 3),
+		Service:     &Service{},
+		SystemFiles: []string{"etcd"},
 	}.loadSystems()
 	if err != nil {
 		t.Fatal(err)

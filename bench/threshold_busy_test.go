@@ -14,9 +14,12 @@ func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {
 		Closed: []result.ClosedPoint{{Proposers: 1, PerS: 1000, N: 1000, Disturbed: true}},
 		Faults: []result.FaultSummary{{Kind: result.KindLeaderKill, OutageMs: latency(300), Disturbed: true}},
 	}
-	oneBusyRun := result.Arm{Steady: &result.Steady{ResponseUs: latency(1000)}, SteadyRuns: []result.SteadyRun{
-		{Run: 1, ResponseUs: latency(1000)}, {Run: 2, ResponseUs: latency(27118), Disturbed: true},
-	}}
+	oneBusyRun := result.Arm{
+		Steady: &result.Steady{ResponseUs: latency(1000)},
+		SteadyRuns: []result.SteadyRun{
+			{Run: 1, ResponseUs: latency(1000)}, {Run: 2, ResponseUs: latency(27118), Disturbed: true},
+		},
+	}
 	for _, c := range []struct {
 		arm  result.Arm
 		text string
@@ -43,14 +46,17 @@ func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {
 func TestThresholdPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
 	q := func(v float64) result.Quantiles { return result.Quantiles{N: 1000, P99: &v, Max: &v} }
 	steady := func(seconds float64, whole result.Quantiles, runs ...result.SteadyRun) result.Arm {
-		return result.Arm{SteadyRuns: runs, Steady: &result.Steady{
-			DurationS:    seconds,
-			DisturbedS:   seconds - 10,
-			OfferedPerS:  1000,
-			AchievedPerS: 900,
-			ResponseUs:   q(2000),
-			Whole:        &result.RunLatencies{ResponseUs: whole},
-		}}
+		return result.Arm{
+			SteadyRuns: runs,
+			Steady: &result.Steady{
+				DurationS:    seconds,
+				DisturbedS:   seconds - 10,
+				OfferedPerS:  1000,
+				AchievedPerS: 900,
+				ResponseUs:   q(2000),
+				Whole:        &result.RunLatencies{ResponseUs: whole},
+			},
+		}
 	}
 	run := result.SteadyRun{ResponseUs: q(2000), Whole: &result.RunLatencies{ResponseUs: q(1e5)}}
 	writes := steady(20, q(1e5))

@@ -16,7 +16,9 @@ func TestThresholdsSeparateReadsFromWrites(t *testing.T) {
 		SteadyRuns: []result.SteadyRun{{Run: 1, ReadResponseUs: quantiles(900), WriteResponseUs: quantiles(3000)}},
 	}
 	for text, want := range map[string]Held{
-		"read_response.p99<1ms": HeldYes, "read_response.p99<800us": HeldNo, "write_response.p99<1ms": HeldNo,
+		"read_response.p99<1ms":   HeldYes,
+		"read_response.p99<800us": HeldNo,
+		"write_response.p99<1ms":  HeldNo,
 		"write_response.p99.9<1s": HeldUnknown,
 	} {
 		threshold, err := ParseThreshold(text)

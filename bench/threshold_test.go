@@ -21,10 +21,18 @@ func TestThresholds(t *testing.T) {
 		},
 	}
 	for text, want := range map[string]Held{
-		"outage.p50<800ms": HeldYes, "outage.p50<400ms": HeldNo, "outage.max>600ms": HeldYes,
-		"outage.p95<800ms": HeldUnknown, "response.p99<5ms": HeldYes, "response.p99 < 4ms": HeldNo,
-		"leaderless.p50<1s": HeldUnknown, "outage.p50[noop]<2ms": HeldNo, "outage.p50[leader-kill]<800ms": HeldYes,
-		"outage.p50[power-loss]<1s": HeldUnknown, "outage<800ms": HeldYes, "outage[leader-kill]<400ms": HeldNo,
+		"outage.p50<800ms":              HeldYes,
+		"outage.p50<400ms":              HeldNo,
+		"outage.max>600ms":              HeldYes,
+		"outage.p95<800ms":              HeldUnknown,
+		"response.p99<5ms":              HeldYes,
+		"response.p99 < 4ms":            HeldNo,
+		"leaderless.p50<1s":             HeldUnknown,
+		"outage.p50[noop]<2ms":          HeldNo,
+		"outage.p50[leader-kill]<800ms": HeldYes,
+		"outage.p50[power-loss]<1s":     HeldUnknown,
+		"outage<800ms":                  HeldYes,
+		"outage[leader-kill]<400ms":     HeldNo,
 	} {
 		threshold, err := ParseThreshold(text)
 		if err != nil {
@@ -56,7 +64,8 @@ func TestMisspeltThresholdIsAnError(t *testing.T) {
 func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 	quantiles := func(n int, v float64) result.Quantiles { return result.Quantiles{N: n, P50: &v, P99: &v} }
 	arm := result.Arm{
-		Name: "a", Steady: &result.Steady{ResponseUs: quantiles(9000, 900)},
+		Name:   "a",
+		Steady: &result.Steady{ResponseUs: quantiles(9000, 900)},
 		SteadyRuns: []result.SteadyRun{{Run: 1, ResponseUs: quantiles(3000, 800)},
 			{Run: 2, ResponseUs: quantiles(3000, 7000)}, {Run: 3}},
 		Faults: []result.FaultSummary{
@@ -101,10 +110,16 @@ func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 		{Kind: result.KindFollowerKill, Trials: 1}, {Kind: result.KindChaos, Trials: 1},
 	}
 	for text, wantMeasurable := range map[string][2]bool{ // measurable without faults, and with faults
-		"response.p99<5ms": {true, true}, "outage.p50<1s": {false, true}, "outage.p50[power-loss]<1s": {false, false},
-		"leaderless.max[noop]<1ms": {false, true}, "outage.p50[follower-kill]<1s": {false, true},
-		"leaderless.p50[follower-kill]<1s": {false, false}, "leaderless.p50[chaos]<1s": {false, false},
-		"latency_debt<5": {false, true}, "latency_debt[follower-kill]<5": {false, true}, "cpu<20us": {false, false},
+		"response.p99<5ms":                 {true, true},
+		"outage.p50<1s":                    {false, true},
+		"outage.p50[power-loss]<1s":        {false, false},
+		"leaderless.max[noop]<1ms":         {false, true},
+		"outage.p50[follower-kill]<1s":     {false, true},
+		"leaderless.p50[follower-kill]<1s": {false, false},
+		"leaderless.p50[chaos]<1s":         {false, false},
+		"latency_debt<5":                   {false, true},
+		"latency_debt[follower-kill]<5":    {false, true},
+		"cpu<20us":                         {false, false},
 	} {
 		threshold, err := ParseThreshold(text)
 		if err != nil {
@@ -138,8 +153,11 @@ func TestThresholdOnTrialsWithoutFailover(t *testing.T) {
 			t.Fatal(err)
 		}
 		outcome, explanation := threshold.Check(result.Arm{Faults: []result.FaultSummary{
-			{Kind: result.KindLeaderKill, Trials: 3,
-				NoFailover: &result.NoFailover{Trials: c.trialsWithoutFailover, WithinMs: 7000}},
+			{
+				Kind:       result.KindLeaderKill,
+				Trials:     3,
+				NoFailover: &result.NoFailover{Trials: c.trialsWithoutFailover, WithinMs: 7000},
+			},
 		}})
 		if outcome != c.want || !strings.Contains(explanation, "no failover within 7 s") {
 			t.Errorf("with no failover in %d of 3 trials: got the message '%s', want a no-failover message and outcome %s",
@@ -157,7 +175,10 @@ func TestThresholdOnOutageLowerBound(t *testing.T) {
 		{Kind: result.KindLeaderKill, Trials: 1, OutageMs: result.Quantiles{N: 1, Max: &outageMs}, OutageLowerBound: true},
 	}}
 	for text, want := range map[string]Held{
-		"outage.max<1s": HeldUnknown, "outage.max>1s": HeldUnknown, "outage.max<0.1s": HeldNo, "outage.max>0.1s": HeldYes,
+		"outage.max<1s":   HeldUnknown,
+		"outage.max>1s":   HeldUnknown,
+		"outage.max<0.1s": HeldNo,
+		"outage.max>0.1s": HeldYes,
 	} {
 		threshold, err := ParseThreshold(text)
 		if err != nil {
@@ -218,7 +239,10 @@ func TestThresholdReportsRequiredSampleSize(t *testing.T) {
 	s.Name, s.Runs, s.Load.Rate, s.Steady = "small", 3, 100, scenario.Duration(10*time.Second)
 	s.Faults = []scenario.FaultPlan{{Kind: result.KindLeaderKill, Trials: 4}, {Kind: result.KindNoOp, Trials: 1}}
 	for text, want := range map[string]string{
-		"outage<1s": "", "outage.max<1s": "", "response.p99<1s": "", "throughput>1/s": "",
+		"outage<1s":        "",
+		"outage.max<1s":    "",
+		"response.p99<1s":  "",
+		"throughput>1/s":   "",
 		"outage.p95<1s":    "needs 72 trials of leader-kill per arm, and scenario small has 12; set --trials to 24",
 		"outage[noop]<1s":  "needs 6 trials of noop",
 		"response.p999<1s": "needs 3688 operations per arm, and scenario small has 3000; raise --duration",

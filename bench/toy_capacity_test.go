@@ -32,7 +32,10 @@ func TestClosedLoopThroughTheClientPort(t *testing.T) {
 			s.Interleave = "slices"
 			s.Axes = axes
 			outcome, err := Run(t.Context(), Options{
-				Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: executable(t), CalibrateEach: 10 * ms,
+				Scenario:      s,
+				Dir:           filepath.Join(t.TempDir(), "result"),
+				Executable:    executable(t),
+				CalibrateEach: 10 * ms,
 			})
 			if err != nil || outcome.Summary.Verdict == result.VerdictUnsafe {
 				t.Fatalf("got the verdict %s and the error %v", outcome.Summary.Verdict, err)

@@ -49,8 +49,11 @@ func runToyOperationalScenario(t *testing.T, name string) result.Arm {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
-		Scenario: toyOperationalScenario(t, name), Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
-		Report: func(update Update) { t.Log(update) },
+		Scenario:      toyOperationalScenario(t, name),
+		Dir:           dir,
+		Executable:    executable(t),
+		CalibrateEach: 20 * ms,
+		Report:        func(update Update) { t.Log(update) },
 	})
 	if err != nil {
 		t.Fatal(err)

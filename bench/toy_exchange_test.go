@@ -63,7 +63,10 @@ func runToyExchange(t *testing.T, s scenario.Scenario) *result.Result {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
+		Scenario:      s,
+		Dir:           dir,
+		Executable:    executable(t),
+		CalibrateEach: 20 * ms,
 	})
 	if err != nil {
 		t.Fatal(err)

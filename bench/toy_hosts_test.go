@@ -25,8 +25,12 @@ func TestExperimentThroughHostAgents(t *testing.T) {
 	s.Faults = []scenario.FaultPlan{{Kind: fault.LeaderKill, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1}}
 	host := "local:" + hostDir
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
-		Hosts: []string{host, host, host}, Report: func(u Update) { t.Log(u) },
+		Scenario:      s,
+		Dir:           dir,
+		Executable:    executable(t),
+		CalibrateEach: 20 * ms,
+		Hosts:         []string{host, host, host},
+		Report:        func(u Update) { t.Log(u) },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -93,7 +97,11 @@ func TestInvalidHostsAreRejectedBeforeResultIsCreated(t *testing.T) {
 	} {
 		dir := filepath.Join(t.TempDir(), "result")
 		_, err := Run(t.Context(), Options{
-			Scenario: s, Dir: dir, Executable: "raftmark", SSH: "false", Hosts: strings.Split(c.hosts, ","),
+			Scenario:   s,
+			Dir:        dir,
+			Executable: "raftmark",
+			SSH:        "false",
+			Hosts:      strings.Split(c.hosts, ","),
 		})
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want %s", c.hosts, err, c.want)

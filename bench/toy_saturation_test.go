@@ -32,8 +32,11 @@ func TestSaturationSearchEndToEnd(t *testing.T) {
 	s.Saturation = &search
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
-		Report: func(u Update) { t.Log(u) },
+		Scenario:      s,
+		Dir:           dir,
+		Executable:    executable(t),
+		CalibrateEach: 20 * ms,
+		Report:        func(u Update) { t.Log(u) },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -87,7 +90,10 @@ func TestSaturationSearchConfirmsMaximumRate(t *testing.T) {
 	s.Saturation = &search
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 20 * ms,
+		Scenario:      s,
+		Dir:           dir,
+		Executable:    executable(t),
+		CalibrateEach: 20 * ms,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -24,8 +24,12 @@ func startService(t *testing.T) Service {
 	program := executable(t)
 	dir := t.TempDir()
 	c, err := cluster.Start(t.Context(), cluster.Options{
-		Nodes: 3, Dir: dir, Binary: program, ReadyTimeout: experiment.BootMax,
-		ElectionMin: 2 * time.Second, ElectionMax: 4 * time.Second, // no spurious elections on a busy host
+		Nodes:        3,
+		Dir:          dir,
+		Binary:       program,
+		ReadyTimeout: experiment.BootMax,
+		ElectionMin:  2 * time.Second,
+		ElectionMax:  4 * time.Second, // no spurious elections on a busy host
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -63,8 +67,12 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 	s := OnService(toyScenario(t), 3)
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
-		Scenario: s, Dir: dir, Executable: "nowhere", Service: &service, CalibrateEach: 20 * ms,
-		Report: func(u Update) { t.Log(u) },
+		Scenario:      s,
+		Dir:           dir,
+		Executable:    "nowhere",
+		Service:       &service,
+		CalibrateEach: 20 * ms,
+		Report:        func(u Update) { t.Log(u) },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -146,7 +154,10 @@ func TestServiceValidationListsMissingOptions(t *testing.T) {
 	s.Faults = nil
 	startTime := time.Now()
 	_, err = Run(t.Context(), Options{
-		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: "nowhere", Service: &Service{Targets: targets},
+		Scenario:   s,
+		Dir:        filepath.Join(t.TempDir(), "result"),
+		Executable: "nowhere",
+		Service:    &Service{Targets: targets},
 	})
 	if err == nil || !strings.Contains(err.Error(), "node 2 (127.0.0.1:2) is unreachable") {
 		t.Errorf("got %v after %v, want an immediate error that names the unreachable node", err, time.Since(startTime))

@@ -54,18 +54,26 @@ func TestSessionAppliesEachCommandOnce(t *testing.T) {
 			{command: AppendSession(nil, 1, 9, 1, incr), errPrefix: SessionExpired},
 			{command: AppendSession(nil, 2, 5, 3, AppendIncr(nil, k)), want: intReply(1)},
 			{command: AppendSession(nil, 2, 6, 3, largeSet), want: bulkReply("1")},
-			{command: AppendSession(nil, 2, 7, 3, AppendSet(nil, k, []byte("small"), FlagGet)),
-				want: bulkReply(string(make([]byte, SessionReplyBytesMax)))},
+			{
+				command: AppendSession(nil, 2, 7, 3, AppendSet(nil, k, []byte("small"), FlagGet)),
+				want:    bulkReply(string(make([]byte, SessionReplyBytesMax))),
+			},
 			{command: AppendSession(nil, 2, 7, 3, largeSet), errPrefix: SessionReplyLost},
 			{command: AppendSession(nil, 2, 6, 3, largeSet), want: bulkReply("1")},
 			{command: AppendGet(nil, k), want: bulkReply("small")},
-			{command: AppendSession(nil, 2, 8, 3, AppendIncr(nil, k)),
-				want: errorReply("ERR value is not an integer or out of range")},
+			{
+				command: AppendSession(nil, 2, 8, 3, AppendIncr(nil, k)),
+				want:    errorReply("ERR value is not an integer or out of range"),
+			},
 			{command: AppendSet(nil, k, []byte("5"), 0), want: okReply},
-			{command: AppendSession(nil, 2, 8, 3, AppendIncr(nil, k)),
-				want: errorReply("ERR value is not an integer or out of range")},
-			{command: AppendSession(nil, 2, 9, 3, []byte("rubbish")),
-				want: errorReply("ERR malformed command: version 114, want 1")},
+			{
+				command: AppendSession(nil, 2, 8, 3, AppendIncr(nil, k)),
+				want:    errorReply("ERR value is not an integer or out of range"),
+			},
+			{
+				command: AppendSession(nil, 2, 9, 3, []byte("rubbish")),
+				want:    errorReply("ERR malformed command: version 114, want 1"),
+			},
 			{command: AppendGet(nil, n), want: bulkReply("3")},
 		}
 		for i, s := range steps {

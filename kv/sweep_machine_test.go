@@ -120,8 +120,11 @@ func newSweepSubject(
 	return &sweep.Subject[raft.Index]{
 		Live: func(fs vfs.FS, ledger *sweep.Ledger[raft.Index], rng *rand.Rand) error {
 			r := &stateMachineRun{
-				history: h, open: func() (stateMachine, error) { return open(fs) }, closePersists: closePersists,
-				ledger: ledger, rng: rng,
+				history:       h,
+				open:          func() (stateMachine, error) { return open(fs) },
+				closePersists: closePersists,
+				ledger:        ledger,
+				rng:           rng,
 			}
 			return r.run(steps)
 		},

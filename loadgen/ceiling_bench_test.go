@@ -14,9 +14,19 @@ import (
 // BenchmarkNullTarget measures the generator alone, on one core, against a target that replies immediately. It reports
 // the achieved rate, the send lag and the cost per operation. Run it with -benchtime=1x.
 func BenchmarkNullTarget(b *testing.B) {
-	mixedWorkload := Workload{ReadShare: 0.5, IncrShare: 0.1, CASShare: 0.1, KeyDist: KeysZipfian, Sizes: Sizes{
-		Dist: SizesLognormal, Min: 16, Max: 4096, Median: 128, Sigma: 1,
-	}}
+	mixedWorkload := Workload{
+		ReadShare: 0.5,
+		IncrShare: 0.1,
+		CASShare:  0.1,
+		KeyDist:   KeysZipfian,
+		Sizes: Sizes{
+			Dist:   SizesLognormal,
+			Min:    16,
+			Max:    4096,
+			Median: 128,
+			Sigma:  1,
+		},
+	}
 	for _, c := range []struct {
 		name string
 		opts Options

@@ -147,8 +147,13 @@ func TestRunReturnsWhenTargetIsStuck(t *testing.T) {
 		closeCalls := make(chan struct{}, 1)
 		target := delayTarget{clock: clk, delay: -1, onClose: func() { closeCalls <- struct{}{} }}
 		g, err := New(Options{
-			Rate: 100, Closed: closedLoop, Clients: 3, Duration: 50 * time.Millisecond, Timeout: 100 * time.Millisecond,
-			Drain: 50 * time.Millisecond, Clock: clk,
+			Rate:     100,
+			Closed:   closedLoop,
+			Clients:  3,
+			Duration: 50 * time.Millisecond,
+			Timeout:  100 * time.Millisecond,
+			Drain:    50 * time.Millisecond,
+			Clock:    clk,
 		}, target, NewHistograms())
 		if err != nil {
 			t.Fatal(err)

@@ -10,8 +10,12 @@ import (
 // okOp returns a successful operation that was sent on time and has the given latency.
 func okOp(intended, latency time.Duration) *Op {
 	return &Op{
-		Intended: intended, Dispatched: intended, Sent: intended, Done: intended + latency,
-		Deadline: intended + 10*time.Second, Attempts: 1,
+		Intended:   intended,
+		Dispatched: intended,
+		Sent:       intended,
+		Done:       intended + latency,
+		Deadline:   intended + 10*time.Second,
+		Attempts:   1,
 	}
 }
 
@@ -128,7 +132,8 @@ func TestWindowExcludesOtherOperations(t *testing.T) {
 		recorder.Record(okOp(time.Duration(i)*time.Millisecond, 500*time.Microsecond))
 	}
 	for name, s := range map[string]Stats{
-		"from the histograms": h.Stats(), "from the trace": StatsOf(trace.Entries(), time.Second, 2*time.Second),
+		"from the histograms": h.Stats(),
+		"from the trace":      StatsOf(trace.Entries(), time.Second, 2*time.Second),
 	} {
 		if s.Offered != 1000 || s.OfferedPerS != 1000 || s.AchievedPerS != 1000 || s.DurationS != 1 {
 			t.Errorf("%s: got %+v, want 1000 operations in 1 s", name, s)

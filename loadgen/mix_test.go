@@ -46,7 +46,11 @@ func TestMixMatchesConfiguredShares(t *testing.T) {
 // length.
 func TestCASExpectsLastSeenValue(t *testing.T) {
 	w := Workload{
-		CASShare: 0.5, Keys: 50, Preload: true, KeyDist: KeysZipfian, Sizes: Sizes{Dist: SizesUniform, Min: 16, Max: 300},
+		CASShare: 0.5,
+		Keys:     50,
+		Preload:  true,
+		KeyDist:  KeysZipfian,
+		Sizes:    Sizes{Dist: SizesUniform, Min: 16, Max: 300},
 	}.withDefaults(8)
 	source := newSource(w, 8)
 	state := map[string][]byte{}
@@ -241,7 +245,9 @@ func TestAllOperationKindsSucceedAfterPreload(t *testing.T) {
 	h := NewHistograms()
 	trace := NewTrace(1, 0)
 	opts := Options{
-		Rate: 5000, Duration: 200 * time.Millisecond, Clock: clk,
+		Rate:     5000,
+		Duration: 200 * time.Millisecond,
+		Clock:    clk,
 		Workload: Workload{Preload: true, Keys: 100, ReadShare: 0.25, IncrShare: 0.25, CASShare: 0.25},
 	}
 	g, err := New(opts, target, Tee(h, trace))

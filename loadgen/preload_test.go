@@ -55,18 +55,34 @@ func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 		wantText    string
 	}{
 		"interrupted": {keys: 1000, interrupted: true, timeLimit: 2 * time.Second, want: []error{context.Canceled}},
-		"interrupted while waiting for the last replies": {keys: 2, interrupted: true, timeLimit: 2 * time.Second,
-			want: []error{context.Canceled}},
+		"interrupted while waiting for the last replies": {
+			keys:        2,
+			interrupted: true,
+			timeLimit:   2 * time.Second,
+			want:        []error{context.Canceled},
+		},
 		"interrupted, and target ignores Close": {
-			keys: 2, interrupted: true, ignoreClose: true, timeLimit: 3 * time.Second, want: []error{context.Canceled, ErrStuck},
+			keys:        2,
+			interrupted: true,
+			ignoreClose: true,
+			timeLimit:   3 * time.Second,
+			want:        []error{context.Canceled, ErrStuck},
 		},
 		"timeout": {keys: 2, timeLimit: 61 * time.Second, wantText: "ended failed: no"},
 		"target ignores Close": {
-			keys: 2, ignoreClose: true, timeLimit: 62 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no",
+			keys:        2,
+			ignoreClose: true,
+			timeLimit:   62 * time.Second,
+			want:        []error{ErrStuck},
+			wantText:    "ended failed: no",
 		},
 		// All in-flight slots stay occupied, so the preload waits for two timeouts.
 		"in-flight limit reached": {
-			keys: 1000, ignoreClose: true, timeLimit: 123 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no",
+			keys:        1000,
+			ignoreClose: true,
+			timeLimit:   123 * time.Second,
+			want:        []error{ErrStuck},
+			wantText:    "ended failed: no",
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -78,7 +94,10 @@ func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 			clk := clock.New()
 			target := &hangingTarget{rejectingTarget: rejectingTarget{clk}, ignoreClose: c.ignoreClose}
 			g, err := New(Options{
-				Duration: time.Second, Timeout: time.Minute, Clock: clk, Workload: Workload{Preload: true, Keys: c.keys},
+				Duration: time.Second,
+				Timeout:  time.Minute,
+				Clock:    clk,
+				Workload: Workload{Preload: true, Keys: c.keys},
 			}, target, NewHistograms())
 			if err != nil {
 				t.Fatal(err)

@@ -115,9 +115,12 @@ func countUntil(t *testing.T, s *Schedule, from, to time.Duration) (n int) {
 }
 
 func TestStepScheduleRunsStepsInOrder(t *testing.T) {
-	s := scheduleFromOptions(Options{Schedule: ScheduleStep, Steps: []Step{
-		{100, time.Second}, {1000, 2 * time.Second}, {10, time.Second},
-	}})
+	s := scheduleFromOptions(Options{
+		Schedule: ScheduleStep,
+		Steps: []Step{
+			{100, time.Second}, {1000, 2 * time.Second}, {10, time.Second},
+		},
+	})
 	for i, want := range []int{100, 1000, 1000, 10, 10, 10} { // the rate of the last step continues after that step ends
 		got := 0
 		for s.peek() < time.Duration(i+1)*time.Second {

@@ -57,8 +57,14 @@ func TestGCPauseQuantiles(t *testing.T) {
 func TestEachViolatedConditionInvalidatesResult(t *testing.T) {
 	us := func(v float64) *float64 { return &v }
 	validStats := Stats{
-		OK: 1000, Offered: 1000, OfferedPerS: 1000, AchievedPerS: 1000, ResponseUs: Quantiles{P50: us(500)},
-		ServiceUs: Quantiles{P50: us(450)}, SendLagUs: Quantiles{N: 1000, P99: us(5000)}, Self: &Self{},
+		OK:           1000,
+		Offered:      1000,
+		OfferedPerS:  1000,
+		AchievedPerS: 1000,
+		ResponseUs:   Quantiles{P50: us(500)},
+		ServiceUs:    Quantiles{P50: us(450)},
+		SendLagUs:    Quantiles{N: 1000, P99: us(5000)},
+		Self:         &Self{},
 	}
 	if got := validStats.Invalid(); len(got) != 0 {
 		t.Fatalf("valid stats: Invalid() = %q, want no reasons", got)

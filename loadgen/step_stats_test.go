@@ -12,8 +12,10 @@ import (
 func TestStepStatsAreSeparatePerStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		opts := Options{
-			Schedule: ScheduleStep, Steps: []Step{{100, time.Second}, {1000, time.Second}, {500, 2 * time.Second}},
-			Warmup: time.Second, Clock: clock.New(),
+			Schedule: ScheduleStep,
+			Steps:    []Step{{100, time.Second}, {1000, time.Second}, {500, 2 * time.Second}},
+			Warmup:   time.Second,
+			Clock:    clock.New(),
 		}
 		steps := NewStepStats(opts.Steps)
 		stallStart := opts.Clock.Now() + 2500*time.Millisecond

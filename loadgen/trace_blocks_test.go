@@ -14,10 +14,22 @@ func shuffledTrace(store Store) (*Trace, []Entry) {
 	for i := range entries {
 		at := time.Duration(i/2) * time.Millisecond
 		entries[i] = Entry{
-			Seq: uint64(i), Intended: at, Dispatched: at + 1, Sent: -1, Done: at + time.Duration(1<<random.IntN(30)),
-			Deadline: Forever - time.Duration(i%3), Key: random.Uint64(), Value: random.Int64() - 2, Old: ValueNone,
-			Node: uint64(i % 5), Attempts: uint16(i * 7), Redirects: uint16(i), Kind: OpKind(i % 4),
-			Outcome: Outcome(i / 4 % 4), Swapped: i%7 == 0, flags: uint8(i),
+			Seq:        uint64(i),
+			Intended:   at,
+			Dispatched: at + 1,
+			Sent:       -1,
+			Done:       at + time.Duration(1<<random.IntN(30)),
+			Deadline:   Forever - time.Duration(i%3),
+			Key:        random.Uint64(),
+			Value:      random.Int64() - 2,
+			Old:        ValueNone,
+			Node:       uint64(i % 5),
+			Attempts:   uint16(i * 7),
+			Redirects:  uint16(i),
+			Kind:       OpKind(i % 4),
+			Outcome:    Outcome(i / 4 % 4),
+			Swapped:    i%7 == 0,
+			flags:      uint8(i),
 		}
 	}
 	trace := NewStoredTrace(1, store)

@@ -132,8 +132,10 @@ func TestErrorsInvalidateOpenAndClosedLoops(t *testing.T) {
 		}
 		for nth, want := range map[uint64]string{5000: "", 900: "1 of 1000 operations were not acknowledged: 1 failed"} {
 			stats, _ := runInVirtualTime(t, opts, func(clk clock.Clock) Target {
-				return failEveryNthTarget{clock: clk,
-					nth: nth}
+				return failEveryNthTarget{
+					clock: clk,
+					nth:   nth,
+				}
 			})
 			got := strings.Join(stats.Invalid(), "\n")
 			if stats.Closed != closedLoop || !strings.Contains(got, want) || (want == "") != (got == "") {

@@ -158,8 +158,11 @@ func TestValidateReportsEveryInvalidField(t *testing.T) {
 // The default in-flight limit shrinks with the maximum value size, so that the defaults are valid for every payload.
 func TestDefaultInflightMaxFitsEveryPayload(t *testing.T) {
 	for text, want := range map[string]int{
-		"128B": 1 << 16, "64B..4KiB": 1 << 16, "lognormal(256B,1.2,64KiB)": 1 << 15, "128B:90,4KiB:9,64KiB:1": 1 << 15,
-		"64MiB": 32,
+		"128B":                      1 << 16,
+		"64B..4KiB":                 1 << 16,
+		"lognormal(256B,1.2,64KiB)": 1 << 15,
+		"128B:90,4KiB:9,64KiB:1":    1 << 15,
+		"64MiB":                     32,
 	} {
 		fixedSize, sizes, err := ParseSizes(text)
 		if err != nil {

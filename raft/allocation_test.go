@@ -33,8 +33,9 @@ func TestReplicationAllocatesNothingPerEntry(t *testing.T) {
 // The decoder allocates in proportion to the input size, even if the length fields in the input are huge.
 func TestDecodeConfigurationAllocatesInProportionToInput(t *testing.T) {
 	for name, src := range map[string][]byte{
-		"64 members": {1, 64, 64}, "huge address length": {1, 1, 1, 1, 1, 0, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
-		"huge member count": {1, 1, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
+		"64 members":          {1, 64, 64},
+		"huge address length": {1, 1, 1, 1, 1, 0, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
+		"huge member count":   {1, 1, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
 	} {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)

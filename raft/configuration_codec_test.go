@@ -14,9 +14,12 @@ import (
 
 // Stored logs, stored snapshots and servers that run other releases depend on these exact bytes.
 func TestConfigurationEncodingIsStable(t *testing.T) {
-	c := raft.Configuration{LastID: 300, Members: []raft.Member{
-		{ID: 1, Voter: true, Outgoing: true, Priority: 2, Address: "a:1"}, {ID: 200, Learner: true, Outgoing: true},
-	}}
+	c := raft.Configuration{
+		LastID: 300,
+		Members: []raft.Member{
+			{ID: 1, Voter: true, Outgoing: true, Priority: 2, Address: "a:1"}, {ID: 200, Learner: true, Outgoing: true},
+		},
+	}
 	const want = "01ac0202" + "01030203613a31" + "c801060000"
 	if got := hex.EncodeToString(c.AppendTo(nil)); got != want {
 		t.Errorf("got %s, want %s", got, want)

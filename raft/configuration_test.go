@@ -322,15 +322,24 @@ func TestChangeCannotRemoveLastVoter(t *testing.T) {
 }
 
 func TestConfigurationMemberQueries(t *testing.T) {
-	c := raft.Configuration{LastID: 9, Members: []raft.Member{
-		{ID: 2, Outgoing: true}, {ID: 3, Voter: true, Outgoing: true}, {ID: 5, Learner: true}, {ID: 8, Voter: true},
-	}}
+	c := raft.Configuration{
+		LastID: 9,
+		Members: []raft.Member{
+			{ID: 2, Outgoing: true}, {ID: 3, Voter: true, Outgoing: true}, {ID: 5, Learner: true}, {ID: 8, Voter: true},
+		},
+	}
 	if err := c.Validate(); err != nil {
 		t.Fatal(err)
 	}
 	for id, want := range map[raft.NodeID]struct{ isVoter, removed bool }{
-		1: {false, true}, 2: {true, false}, 3: {true, false}, 5: {false, false}, 7: {false, true}, 8: {true, false},
-		9: {false, true}, 10: {false, false},
+		1:  {false, true},
+		2:  {true, false},
+		3:  {true, false},
+		5:  {false, false},
+		7:  {false, true},
+		8:  {true, false},
+		9:  {false, true},
+		10: {false, false},
 	} {
 		if got := c.IsVoter(id); got != want.isVoter {
 			t.Errorf("IsVoter(%d) = %v, want %v", id, got, want.isVoter)

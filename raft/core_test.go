@@ -172,9 +172,16 @@ func TestTruncationIsAlwaysWritten(t *testing.T) {
 	}
 	node := newTestNode(t, raft.Config{UncommittedEntriesMax: 1}, boot)
 	node.log = slices.Clone(entries)
-	m := raft.Message{Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{
-		Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(2, 2),
-	}}
+	m := raft.Message{
+		Kind: raft.MsgAppend,
+		From: 2,
+		To:   1,
+		Term: 2,
+		Span: raft.Span{
+			Prev:    raft.EntryID{Term: 1, Index: 1},
+			Entries: entriesOf(2, 2),
+		},
+	}
 	if err := node.core.Step(m); err != nil {
 		t.Fatal(err)
 	}
@@ -223,9 +230,15 @@ func TestSentEntriesNeverChange(t *testing.T) {
 		node.handleReady()
 	}
 	sent := node.takeSent()
-	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 3, Term: 2, Span: raft.Span{
-		Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(2, 2, 2),
-	}})
+	node.recv(t, raft.Message{
+		Kind: raft.MsgAppend,
+		From: 3,
+		Term: 2,
+		Span: raft.Span{
+			Prev:    raft.EntryID{Term: 1, Index: 1},
+			Entries: entriesOf(2, 2, 2),
+		},
+	})
 	if got, want := node.terms(), "[1 2 2 2]"; got != want {
 		t.Fatalf("got log %s, want %s", got, want)
 	}
@@ -291,10 +304,17 @@ func TestCandidateWaitsForSlowVoteWrite(t *testing.T) {
 func TestMaximumLimitsDoNotOverflow(t *testing.T) {
 	const limit = math.MaxInt
 	cfg := raft.Config{
-		ElectionTicksMin: 10, ElectionTicksMax: 20, MessageEntriesMax: raft.MessageEntriesLimit,
-		MessageBytesMax: limit, InflightMessagesMax: limit,
-		InflightBytesMax: limit, UncommittedEntriesMax: limit, UncommittedBytesMax: limit, TailEntriesMax: limit,
-		TailBytesMax: limit, ApplyBytesMax: limit,
+		ElectionTicksMin:      10,
+		ElectionTicksMax:      20,
+		MessageEntriesMax:     raft.MessageEntriesLimit,
+		MessageBytesMax:       limit,
+		InflightMessagesMax:   limit,
+		InflightBytesMax:      limit,
+		UncommittedEntriesMax: limit,
+		UncommittedBytesMax:   limit,
+		TailEntriesMax:        limit,
+		TailBytesMax:          limit,
+		ApplyBytesMax:         limit,
 	}
 	c, err := rafttest.New(rafttest.Options{Config: cfg})
 	if err != nil {
@@ -400,7 +420,8 @@ func TestNewRejectsInconsistentBootState(t *testing.T) {
 	entries := []raft.Entry{{Term: 1, Kind: raft.EntryNoop}, {Term: 2, Kind: raft.EntryNoop}}
 	validBoot := raft.Boot{
 		Log: raft.LogState{
-			HardState: raft.HardState{Term: 3, Vote: 2, Commit: 1}, Last: raft.EntryID{Term: 2, Index: 2},
+			HardState: raft.HardState{Term: 3, Vote: 2, Commit: 1},
+			Last:      raft.EntryID{Term: 2, Index: 2},
 		},
 		Tail:    raft.Span{Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entries[1:]},
 		Applied: 1,

@@ -10,7 +10,10 @@ type MemoryUsage struct {
 // MemoryUsage returns the core's current memory usage.
 func (c *Core) MemoryUsage() MemoryUsage {
 	usage := MemoryUsage{
-		UncommittedBytes: c.uncommittedBytes, DiskBytes: c.disk.bytes, ApplyBytes: c.applyBytes, Reads: c.reads.len(),
+		UncommittedBytes: c.uncommittedBytes,
+		DiskBytes:        c.disk.bytes,
+		ApplyBytes:       c.applyBytes,
+		Reads:            c.reads.len(),
 	}
 	for i := range c.peers {
 		usage.Inflight = max(usage.Inflight, c.peers[i].progress.Window.Len())

@@ -46,11 +46,18 @@ func stepRandomMessages(t *testing.T, seed uint64) (droppedCount uint64) {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	leaseNanos := int64(rng.IntN(2))
 	node := newTestNode(t, raft.Config{
-		ElectionTicksMin: 3, NoCheckQuorum: leaseNanos == 0 && rng.IntN(2) == 0, NoPreVote: rng.IntN(2) == 0, Seed: seed,
-		UncommittedEntriesMax: 1 + rng.IntN(20), TailEntriesMax: 1 + rng.IntN(20), MessageEntriesMax: 1 + rng.IntN(5),
-		InflightMessagesMax: 1 + rng.IntN(3),
-		SnapshotChunkBytes:  1 + rng.IntN(4), SnapshotInflightBytes: 1 + rng.IntN(9), LeaseNanos: leaseNanos,
-		AdaptiveWindow: rng.IntN(2) == 0,
+		ElectionTicksMin:      3,
+		NoCheckQuorum:         leaseNanos == 0 && rng.IntN(2) == 0,
+		NoPreVote:             rng.IntN(2) == 0,
+		Seed:                  seed,
+		UncommittedEntriesMax: 1 + rng.IntN(20),
+		TailEntriesMax:        1 + rng.IntN(20),
+		MessageEntriesMax:     1 + rng.IntN(5),
+		InflightMessagesMax:   1 + rng.IntN(3),
+		SnapshotChunkBytes:    1 + rng.IntN(4),
+		SnapshotInflightBytes: 1 + rng.IntN(9),
+		LeaseNanos:            leaseNanos,
+		AdaptiveWindow:        rng.IntN(2) == 0,
 	}, raft.Boot{})
 	for i := range int64(300) {
 		switch rng.IntN(10) {
@@ -123,9 +130,15 @@ func randomMessage(rng *rand.Rand, c *raft.Core) raft.Message {
 		return raft.Index(number(uint64(c.LastIndex())))
 	}
 	m := raft.Message{
-		Kind: raft.MessageKind(rng.IntN(15)), From: raft.NodeID(2 + rng.IntN(2)), To: 1, Term: term(),
-		Last: raft.EntryID{Term: term(), Index: index()}, Match: index(), Commit: index(), Reject: rng.IntN(2) == 0,
-		Span: raft.Span{Prev: raft.EntryID{Term: term(), Index: index()}},
+		Kind:   raft.MessageKind(rng.IntN(15)),
+		From:   raft.NodeID(2 + rng.IntN(2)),
+		To:     1,
+		Term:   term(),
+		Last:   raft.EntryID{Term: term(), Index: index()},
+		Match:  index(),
+		Commit: index(),
+		Reject: rng.IntN(2) == 0,
+		Span:   raft.Span{Prev: raft.EntryID{Term: term(), Index: index()}},
 	}
 	if rng.IntN(2) == 0 {
 		voters := []raft.NodeID{1, 2, 3, 4, 5, 6}[rng.IntN(3) : 3+rng.IntN(4)]
@@ -135,7 +148,9 @@ func randomMessage(rng *rand.Rand, c *raft.Core) raft.Message {
 				Configuration:      raft.NewConfiguration(voters...),
 				ConfigurationIndex: index(),
 			},
-			Offset: number(2), Data: make([]byte, rng.IntN(5)), Done: rng.IntN(2) == 0,
+			Offset: number(2),
+			Data:   make([]byte, rng.IntN(5)),
+			Done:   rng.IntN(2) == 0,
 		}
 		m.Transfer = rng.IntN(2) == 0
 	}

@@ -61,11 +61,25 @@ func newFuzzDriver(t *testing.T, program []byte) *fuzzDriver {
 	d := &fuzzDriver{t: t, program: program}
 	options := d.nextByte()
 	d.cfg = raft.Config{
-		ID: 1, Voters: []raft.NodeID{1, 2, 3}, ElectionTicksMin: 10, HeartbeatTicks: 2, Seed: uint64(options),
-		UncommittedEntriesMax: 8, UncommittedBytesMax: 2 << 10, TailEntriesMax: 8, TailBytesMax: 2 << 10,
-		MessageEntriesMax: 4, MessageBytesMax: 1 << 10, InflightMessagesMax: 4, InflightBytesMax: 2 << 10,
-		ApplyBytesMax: 1 << 10, SnapshotChunkBytes: 128, SnapshotInflightBytes: 512, ReadsMax: 8,
-		NoPreVote: options&1 != 0, AdaptiveWindow: options&2 != 0,
+		ID:                    1,
+		Voters:                []raft.NodeID{1, 2, 3},
+		ElectionTicksMin:      10,
+		HeartbeatTicks:        2,
+		Seed:                  uint64(options),
+		UncommittedEntriesMax: 8,
+		UncommittedBytesMax:   2 << 10,
+		TailEntriesMax:        8,
+		TailBytesMax:          2 << 10,
+		MessageEntriesMax:     4,
+		MessageBytesMax:       1 << 10,
+		InflightMessagesMax:   4,
+		InflightBytesMax:      2 << 10,
+		ApplyBytesMax:         1 << 10,
+		SnapshotChunkBytes:    128,
+		SnapshotInflightBytes: 512,
+		ReadsMax:              8,
+		NoPreVote:             options&1 != 0,
+		AdaptiveWindow:        options&2 != 0,
 	}
 	if options&4 != 0 {
 		d.cfg.LeaseNanos = 1
@@ -296,8 +310,12 @@ func (d *fuzzDriver) completeChunkReads(ok bool) {
 			d.core.ChunkRead(r, raft.Chunk{}, raft.ErrOutOfRange)
 		} else {
 			n := min(uint64(r.BytesMax), snapshotStreamBytes-r.Offset)
-			d.core.ChunkRead(r, raft.Chunk{Snapshot: snapshot, Offset: r.Offset, Data: make([]byte, n),
-				Done: r.Offset+n == snapshotStreamBytes}, nil)
+			d.core.ChunkRead(r, raft.Chunk{
+				Snapshot: snapshot,
+				Offset:   r.Offset,
+				Data:     make([]byte, n),
+				Done:     r.Offset+n == snapshotStreamBytes,
+			}, nil)
 		}
 		d.handleReady()
 	}
@@ -340,8 +358,11 @@ func (d *fuzzDriver) restart() {
 	}
 	log := raft.LogState{HardState: d.hardState, Last: d.entryID(d.lastIndex())}
 	tailStart := max(d.hardState.Commit, d.applied)
-	boot := raft.Boot{Log: log, Applied: d.applied,
-		Tail: raft.Span{Prev: d.entryID(tailStart), Entries: slices.Clone(d.entries[tailStart:])}}
+	boot := raft.Boot{
+		Log:     log,
+		Applied: d.applied,
+		Tail:    raft.Span{Prev: d.entryID(tailStart), Entries: slices.Clone(d.entries[tailStart:])},
+	}
 	for i, e := range d.entries {
 		if e.Kind == raft.EntryConfig {
 			c, err := raft.DecodeConfiguration(e.Data)

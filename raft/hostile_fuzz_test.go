@@ -202,8 +202,11 @@ func (d *fuzzDriver) replyHonestly(offsetFromNewest int) {
 		m.Kind = raft.MsgHeartbeatReply
 	case raft.MsgSnapshot:
 		m.Kind = raft.MsgSnapshotReply
-		m.Chunk = &raft.Chunk{Snapshot: raft.Snapshot{Last: sent.Chunk.Snapshot.Last}, Done: sent.Chunk.Done,
-			Offset: sent.Chunk.Offset + uint64(len(sent.Chunk.Data))}
+		m.Chunk = &raft.Chunk{
+			Snapshot: raft.Snapshot{Last: sent.Chunk.Snapshot.Last},
+			Done:     sent.Chunk.Done,
+			Offset:   sent.Chunk.Offset + uint64(len(sent.Chunk.Data)),
+		}
 		m.Match = sent.Chunk.Snapshot.Last.Index
 	case raft.MsgReadIndex, raft.MsgRecover:
 		m.Kind, m.Commit = raft.MsgReadIndexReply, d.core.CommitIndex()
@@ -217,7 +220,10 @@ func (d *fuzzDriver) replyHonestly(offsetFromNewest int) {
 // nextMessage decodes a message from the program. The numeric fields are arbitrary, but usually plausible.
 func (d *fuzzDriver) nextMessage(op byte) raft.Message {
 	m := raft.Message{
-		Kind: raft.MessageKind(op % 17), From: d.nextSender(), To: 1, Term: raft.Term(d.nextNumber(uint64(d.core.Term()))),
+		Kind: raft.MessageKind(op % 17),
+		From: d.nextSender(),
+		To:   1,
+		Term: raft.Term(d.nextNumber(uint64(d.core.Term()))),
 	}
 	if op >= 0xf0 {
 		m.To = raft.NodeID(d.nextByte() % 5)
@@ -313,7 +319,10 @@ func (d *fuzzDriver) nextConfiguration() raft.Configuration {
 			continue
 		}
 		c.Members = append(c.Members, raft.Member{
-			ID: id, Voter: id < 4 || flags&1 != 0, Learner: id >= 4 && flags&1 == 0, Outgoing: flags&2 != 0 && id%2 == 0,
+			ID:       id,
+			Voter:    id < 4 || flags&1 != 0,
+			Learner:  id >= 4 && flags&1 == 0,
+			Outgoing: flags&2 != 0 && id%2 == 0,
 			Priority: uint8(id) & (flags >> 4),
 		})
 		c.LastID = id
@@ -340,8 +349,9 @@ func (d *fuzzDriver) nextChunk(last uint64, messageTerm raft.Term) *raft.Chunk {
 	term := raft.Term(d.nextNumber(uint64(messageTerm)))
 	index := raft.Index(d.nextNumber(last + 4))
 	c.Snapshot = raft.Snapshot{
-		Last: raft.EntryID{Term: term, Index: index}, ConfigurationIndex: raft.Index(d.nextNumber(0)),
-		Configuration: raft.NewConfiguration(1, 2, 3),
+		Last:               raft.EntryID{Term: term, Index: index},
+		ConfigurationIndex: raft.Index(d.nextNumber(0)),
+		Configuration:      raft.NewConfiguration(1, 2, 3),
 	}
 	if d.nextByte()%4 == 0 {
 		c.Snapshot.Configuration = d.nextConfiguration()

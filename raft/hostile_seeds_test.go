@@ -137,8 +137,15 @@ func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
 	pendingReads := 0
 	for range 100 {
 		next := node.core.Status().Peers[1].Next
-		node.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true, Match: next - 1,
-			Last: raft.EntryID{Term: 1, Index: 1}, Seq: 1})
+		node.step(t, raft.Message{
+			Kind:   raft.MsgAppendReply,
+			From:   3,
+			Term:   1,
+			Reject: true,
+			Match:  next - 1,
+			Last:   raft.EntryID{Term: 1, Index: 1},
+			Seq:    1,
+		})
 		fetches, _ := node.discardReady()
 		pendingReads += fetches
 	}
@@ -150,8 +157,14 @@ func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
 	pendingReads = 0
 	node.compact(t, 18)
 	node.step(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 3, Term: 1, Seq: 1})
-	node.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true,
-		Match: node.core.Status().Peers[1].Next - 1, Seq: 1})
+	node.step(t, raft.Message{
+		Kind:   raft.MsgAppendReply,
+		From:   3,
+		Term:   1,
+		Reject: true,
+		Match:  node.core.Status().Peers[1].Next - 1,
+		Seq:    1,
+	})
 	for i := range uint64(100) {
 		_, chunks := node.discardReady()
 		pendingReads += chunks
@@ -169,8 +182,14 @@ func TestBogusRejectionsDoNotResendChunks(t *testing.T) {
 	node := newLeaderWithLaggingFollower(t)
 	node.compact(t, 18)
 	node.step(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 3, Term: 1, Seq: 1})
-	node.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true,
-		Match: node.core.Status().Peers[1].Next - 1, Seq: 1})
+	node.step(t, raft.Message{
+		Kind:   raft.MsgAppendReply,
+		From:   3,
+		Term:   1,
+		Reject: true,
+		Match:  node.core.Status().Peers[1].Next - 1,
+		Seq:    1,
+	})
 	node.handleReady()
 	chunksSent := 0
 	for i := range uint64(100) {
@@ -181,8 +200,14 @@ func TestBogusRejectionsDoNotResendChunks(t *testing.T) {
 				lastSnapshot = m.Chunk.Snapshot
 			}
 		}
-		node.step(t, raft.Message{Kind: raft.MsgSnapshotReply, From: 3, Term: 1, Reject: true, Seq: 1<<40 + i,
-			Chunk: &raft.Chunk{Snapshot: lastSnapshot, Offset: i % 2}})
+		node.step(t, raft.Message{
+			Kind:   raft.MsgSnapshotReply,
+			From:   3,
+			Term:   1,
+			Reject: true,
+			Seq:    1<<40 + i,
+			Chunk:  &raft.Chunk{Snapshot: lastSnapshot, Offset: i % 2},
+		})
 		node.handleReady()
 	}
 	if chunksSent == 0 || chunksSent > 4 {
@@ -215,8 +240,13 @@ func TestMaliciousLeaderCannotExhaustMemory(t *testing.T) {
 		prev := raft.EntryID{}
 		for range 100 {
 			entries := []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: data}}
-			node.step(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Commit: c.commit,
-				Span: raft.Span{Prev: prev, Entries: entries}})
+			node.step(t, raft.Message{
+				Kind:   raft.MsgAppend,
+				From:   2,
+				Term:   2,
+				Commit: c.commit,
+				Span:   raft.Span{Prev: prev, Entries: entries},
+			})
 			prev = raft.EntryID{Term: 1, Index: node.core.LastIndex()}
 			if c.stalled {
 				node.discardReady()

@@ -229,7 +229,9 @@ func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 func TestRestartedServerDoesNotCampaignDuringLease(t *testing.T) {
 	for _, noPreVote := range []bool{false, true} {
 		node := newTestNode(t, raft.Config{
-			ElectionTicksMin: electionTicks, QuietTicks: 5 * electionTicks, NoPreVote: noPreVote,
+			ElectionTicksMin: electionTicks,
+			QuietTicks:       5 * electionTicks,
+			NoPreVote:        noPreVote,
 		}, raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3}}})
 		for range 5*electionTicks - 1 {
 			node.core.Tick()

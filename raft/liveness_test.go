@@ -109,7 +109,10 @@ func TestLeaderResendsLostWindow(t *testing.T) {
 			for _, m := range node.takeSent() {
 				if m.To == 2 && m.Kind == raft.MsgHeartbeat {
 					probes = append(probes, appendsTo(node.recv(t, raft.Message{
-						Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq,
+						Kind: raft.MsgHeartbeatReply,
+						From: 2,
+						Term: 1,
+						Seq:  m.Seq,
 					}), 2)...)
 				}
 			}
@@ -120,8 +123,13 @@ func TestLeaderResendsLostWindow(t *testing.T) {
 		}
 		// Lost window: the follower rejects the probe, and the leader resends from the first entry.
 		sent := node.recv(t, raft.Message{
-			Kind: raft.MsgAppendReply, From: 2, Term: 1, Seq: probes[0].Seq, Reject: true,
-			Match: probes[0].Span.Prev.Index, Last: raft.EntryID{Term: 1, Index: 1},
+			Kind:   raft.MsgAppendReply,
+			From:   2,
+			Term:   1,
+			Seq:    probes[0].Seq,
+			Reject: true,
+			Match:  probes[0].Span.Prev.Index,
+			Last:   raft.EntryID{Term: 1, Index: 1},
 		})
 		resent := appendsTo(sent, 2)
 		if len(resent) != 1 || resent[0].Span.Prev.Index != 1 || len(resent[0].Span.Entries) != 1 {
@@ -154,7 +162,13 @@ func TestAcknowledgementEndsProbeState(t *testing.T) {
 	node.becomeLeader(t, 3)
 	reject := func(index raft.Index, hint raft.EntryID) []raft.Message {
 		return appendsTo(node.recv(t, raft.Message{
-			Kind: raft.MsgAppendReply, From: 2, Term: 2, Reject: true, Match: index, Last: hint, Seq: 1,
+			Kind:   raft.MsgAppendReply,
+			From:   2,
+			Term:   2,
+			Reject: true,
+			Match:  index,
+			Last:   hint,
+			Seq:    1,
 		}), 2)
 	}
 	sent := reject(3, raft.EntryID{Term: 1, Index: 1})
@@ -247,7 +261,11 @@ func TestRejectedChunksResetElectionTimer(t *testing.T) {
 			node.core.Tick()
 		}
 		sent := node.recv(t, raft.Message{
-			Kind: raft.MsgSnapshot, From: 2, Term: 1, Seq: i, Chunk: chunkOf(snapshotUpto(1, 9), 5+i, "x", false),
+			Kind:  raft.MsgSnapshot,
+			From:  2,
+			Term:  1,
+			Seq:   i,
+			Chunk: chunkOf(snapshotUpto(1, 9), 5+i, "x", false),
 		})
 		if m := requireOne(t, sent, raft.MsgSnapshotReply); !m.Reject || m.Chunk.Offset != 0 || node.core.Leader() != 2 {
 			t.Fatalf("got %+v and leader %d, want a rejection at offset 0 and leader 2", m, node.core.Leader())
@@ -321,7 +339,12 @@ func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 	node.handleReady()
 	ack(2)
 	rejection := raft.Message{
-		Kind: raft.MsgAppendReply, From: 2, Term: 1, Reject: true, Match: 4, Last: raft.EntryID{Term: 1, Index: 1},
+		Kind:   raft.MsgAppendReply,
+		From:   2,
+		Term:   1,
+		Reject: true,
+		Match:  4,
+		Last:   raft.EntryID{Term: 1, Index: 1},
 	}
 	for _, staleSeq := range []uint64{0, 1} { // sequence numbers from an older term, or from before the acknowledgement
 		rejection.Seq = staleSeq

@@ -90,9 +90,15 @@ func TestConfigurationTakesEffectWhenAppended(t *testing.T) {
 			s.Configuration, s.ConfigurationIndex, s.CommitIndex)
 	}
 	node := newServer(t, 3, 1)
-	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
-		Prev: node.entryID(1), Entries: []raft.Entry{configEntry(1, raft.NewConfiguration(1, 2, 3, 4, 5))},
-	}})
+	node.recv(t, raft.Message{
+		Kind: raft.MsgAppend,
+		From: 2,
+		Term: 1,
+		Span: raft.Span{
+			Prev:    node.entryID(1),
+			Entries: []raft.Entry{configEntry(1, raft.NewConfiguration(1, 2, 3, 4, 5))},
+		},
+	})
 	if got, want := node.configuration(), "1 2 3 4 5"; got != want {
 		t.Errorf("follower: got %q, want %q", got, want)
 	}
@@ -107,18 +113,33 @@ func TestConfigurationTakesEffectWhenAppended(t *testing.T) {
 // entries can be truncated like any others, even several in a row.
 func TestTruncationRevertsConfiguration(t *testing.T) {
 	node := newServer(t, 3, 1)
-	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1,
-		Span: raft.Span{Prev: node.entryID(1), Entries: []raft.Entry{
-			configEntry(1, raft.NewConfiguration(1, 2, 3, 4)), {Term: 1, Kind: raft.EntryCommand},
-			configEntry(1, raft.NewConfiguration(1, 2, 3, 4, 5)),
-		}}})
-	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 3, Term: 2,
-		Span: raft.Span{Prev: node.entryID(3), Entries: entriesOf(2)}})
+	node.recv(t, raft.Message{
+		Kind: raft.MsgAppend,
+		From: 2,
+		Term: 1,
+		Span: raft.Span{
+			Prev: node.entryID(1),
+			Entries: []raft.Entry{
+				configEntry(1, raft.NewConfiguration(1, 2, 3, 4)), {Term: 1, Kind: raft.EntryCommand},
+				configEntry(1, raft.NewConfiguration(1, 2, 3, 4, 5)),
+			},
+		},
+	})
+	node.recv(t, raft.Message{
+		Kind: raft.MsgAppend,
+		From: 3,
+		Term: 2,
+		Span: raft.Span{Prev: node.entryID(3), Entries: entriesOf(2)},
+	})
 	if got, want := node.configuration(), "1 2 3 4"; got != want {
 		t.Errorf("after truncating the second configuration: got %q, want %q", got, want)
 	}
-	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 3,
-		Span: raft.Span{Prev: node.entryID(1), Entries: entriesOf(3)}})
+	node.recv(t, raft.Message{
+		Kind: raft.MsgAppend,
+		From: 2,
+		Term: 3,
+		Span: raft.Span{Prev: node.entryID(1), Entries: entriesOf(3)},
+	})
 	if got, want := node.configuration(), "1 2 3"; got != want {
 		t.Errorf("after truncating both configurations: got %q, want %q", got, want)
 	}
@@ -146,8 +167,12 @@ func TestConfigurationSurvivesRestart(t *testing.T) {
 	if got, want := node.configuration(), "1 2 3 4 5"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2,
-		Span: raft.Span{Prev: node.entryID(2), Entries: entriesOf(2)}})
+	node.recv(t, raft.Message{
+		Kind: raft.MsgAppend,
+		From: 2,
+		Term: 2,
+		Span: raft.Span{Prev: node.entryID(2), Entries: entriesOf(2)},
+	})
 	if got, want := node.configuration(), "1 2 3 4"; got != want {
 		t.Errorf("after truncating the uncommitted entry: got %q, want %q", got, want)
 	}
@@ -240,8 +265,12 @@ func TestVoteRequestsCannotDeposeActiveLeader(t *testing.T) {
 				continue
 			}
 			before := c.core(id).Status()
-			sent := c.nodes[id].recv(t, raft.Message{Kind: raft.MsgVote, From: from, Term: 7,
-				Last: raft.EntryID{Term: 6, Index: 99}})
+			sent := c.nodes[id].recv(t, raft.Message{
+				Kind: raft.MsgVote,
+				From: from,
+				Term: 7,
+				Last: raft.EntryID{Term: 6, Index: 99},
+			})
 			after := c.core(id).Status()
 			if len(sent) > 0 || after.Term != before.Term || after.Role != before.Role || after.Leader != before.Leader {
 				t.Errorf("server %d, RequestVote from %d: sent %+v, status before %+v, after %+v", id, from, sent, before, after)
@@ -309,8 +338,12 @@ func TestChangeRequiresCommitInCurrentTerm(t *testing.T) {
 // configuration". The reason is that the server's own configuration may be outdated.
 func TestRequestsFromNonMembersAreProcessed(t *testing.T) {
 	node := newServer(t, 3, 1)
-	sent := node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 9, Term: 2,
-		Span: raft.Span{Prev: node.entryID(1), Entries: entriesOf(2)}})
+	sent := node.recv(t, raft.Message{
+		Kind: raft.MsgAppend,
+		From: 9,
+		Term: 2,
+		Span: raft.Span{Prev: node.entryID(1), Entries: entriesOf(2)},
+	})
 	if m := requireOne(t, sent, raft.MsgAppendReply); m.Reject || m.To != 9 || m.Match != 2 || node.core.Leader() != 9 {
 		t.Errorf("got %+v and leader %d, want entry 2 accepted from leader 9", m, node.core.Leader())
 	}
@@ -473,8 +506,13 @@ func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 		c.isolate(1)
 		c.tick(3 * electionTicks)
 		for _, id := range []raft.NodeID{2, 3} {
-			err := c.core(id).Step(raft.Message{Kind: raft.MsgVote, From: 4, To: id, Term: 99,
-				Last: raft.EntryID{Term: 98, Index: 99}})
+			err := c.core(id).Step(raft.Message{
+				Kind: raft.MsgVote,
+				From: 4,
+				To:   id,
+				Term: 99,
+				Last: raft.EntryID{Term: 98, Index: 99},
+			})
 			if err == nil || c.core(id).Term() > 20 {
 				t.Errorf("server %d accepted a RequestVote of term 99 from a removed server: %v, term %d",
 					id, err, c.core(id).Term())
@@ -487,11 +525,18 @@ func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 // vote.
 func TestRemovedServerIsAcceptedUntilRemovalIsCommitted(t *testing.T) {
 	node := newServer(t, 3, 1)
-	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
-		Prev: node.entryID(1), Entries: []raft.Entry{configEntry(1, raft.Configuration{
-			Members: []raft.Member{{ID: 1, Voter: true}, {ID: 2, Voter: true}}, LastID: 3,
-		})},
-	}})
+	node.recv(t, raft.Message{
+		Kind: raft.MsgAppend,
+		From: 2,
+		Term: 1,
+		Span: raft.Span{
+			Prev: node.entryID(1),
+			Entries: []raft.Entry{configEntry(1, raft.Configuration{
+				Members: []raft.Member{{ID: 1, Voter: true}, {ID: 2, Voter: true}},
+				LastID:  3,
+			})},
+		},
+	})
 	vote := raft.Message{Kind: raft.MsgVote, From: 3, To: 1, Term: 2, Last: raft.EntryID{Term: 1, Index: 2}}
 	for range electionTicks {
 		node.core.Tick()
@@ -512,9 +557,16 @@ func TestRemovedServerIsAcceptedUntilRemovalIsCommitted(t *testing.T) {
 func TestRemovedLeaderIsFollowedUntilItStepsDown(t *testing.T) {
 	node := newServer(t, 3, 1)
 	withoutLeader := raft.Configuration{Members: []raft.Member{{ID: 1, Voter: true}, {ID: 3, Voter: true}}, LastID: 3}
-	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 2, Span: raft.Span{
-		Prev: node.entryID(1), Entries: []raft.Entry{configEntry(1, withoutLeader)},
-	}})
+	node.recv(t, raft.Message{
+		Kind:   raft.MsgAppend,
+		From:   2,
+		Term:   1,
+		Commit: 2,
+		Span: raft.Span{
+			Prev:    node.entryID(1),
+			Entries: []raft.Entry{configEntry(1, withoutLeader)},
+		},
+	})
 	if got := node.core.CommitIndex(); got != 2 {
 		t.Fatalf("got commit index %d, want 2, the entry that removes the leader", got)
 	}

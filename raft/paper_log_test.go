@@ -56,7 +56,10 @@ func TestFollowerEnforcesLogMatching(t *testing.T) {
 	} {
 		node := newServer(t, 3, c.log...)
 		reply := requireOne(t, node.recv(t, raft.Message{
-			Kind: raft.MsgAppend, From: 2, Term: 5, Span: raft.Span{Prev: c.prev, Entries: entriesOf(c.entries...)},
+			Kind: raft.MsgAppend,
+			From: 2,
+			Term: 5,
+			Span: raft.Span{Prev: c.prev, Entries: entriesOf(c.entries...)},
 		}), raft.MsgAppendReply)
 		if reply.Reject != c.wantReject || reply.Match != c.wantMatch {
 			t.Errorf("%s: got Reject %v and Match %d, want Reject %v and Match %d", c.name, reply.Reject, reply.Match,
@@ -300,7 +303,10 @@ func TestPreVoteDoesNotIncreaseTerm(t *testing.T) {
 	}
 	follower := newServer(t, 3, 1)
 	reply := requireOne(t, follower.recv(t, raft.Message{
-		Kind: raft.MsgPreVote, From: 2, Term: 9, Last: raft.EntryID{Term: 1, Index: 1},
+		Kind: raft.MsgPreVote,
+		From: 2,
+		Term: 9,
+		Last: raft.EntryID{Term: 1, Index: 1},
 	}), raft.MsgPreVoteReply)
 	if s := follower.core.Status(); reply.Reject || reply.Term != 9 || s.Term != 1 || s.Vote != raft.None {
 		t.Errorf("got reply %+v, term %d and vote %d; want a pre-vote granted for term 9, term 1 and no vote",
@@ -317,9 +323,14 @@ func TestRepliesWaitForDurableState(t *testing.T) {
 	}{
 		{"vote", raft.Message{Kind: raft.MsgVote, Term: 2, Last: raft.EntryID{Term: 1, Index: 1}}, raft.MsgVoteReply},
 		{"rejected vote in a new term", raft.Message{Kind: raft.MsgVote, Term: 2}, raft.MsgVoteReply},
-		{"append", raft.Message{Kind: raft.MsgAppend, Term: 2, Span: raft.Span{
-			Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(2),
-		}}, raft.MsgAppendReply},
+		{"append", raft.Message{
+			Kind: raft.MsgAppend,
+			Term: 2,
+			Span: raft.Span{
+				Prev:    raft.EntryID{Term: 1, Index: 1},
+				Entries: entriesOf(2),
+			},
+		}, raft.MsgAppendReply},
 	} {
 		node := newServer(t, 3, 1)
 		c.m.From = 2
@@ -336,9 +347,15 @@ func TestRepliesWaitForDurableState(t *testing.T) {
 		}
 		// A reply that needs no write of its own still waits for the earlier writes.
 		if c.want == raft.MsgAppendReply {
-			emptyAppend := raft.Message{Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{
-				Prev: raft.EntryID{Term: 2, Index: 2},
-			}}
+			emptyAppend := raft.Message{
+				Kind: raft.MsgAppend,
+				From: 2,
+				To:   1,
+				Term: 2,
+				Span: raft.Span{
+					Prev: raft.EntryID{Term: 2, Index: 2},
+				},
+			}
 			if err := node.core.Step(emptyAppend); err != nil {
 				t.Fatal(err)
 			}
@@ -393,7 +410,11 @@ func TestLeaderRejectsAppendEntriesInOwnTerm(t *testing.T) {
 	node := newServer(t, 3, 1)
 	node.becomeLeader(t, 3)
 	err := node.core.Step(raft.Message{
-		Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{Entries: entriesOf(2)},
+		Kind: raft.MsgAppend,
+		From: 2,
+		To:   1,
+		Term: 2,
+		Span: raft.Span{Entries: entriesOf(2)},
 	})
 	if err == nil || node.core.Role() != raft.Leader || node.core.LastIndex() != 2 {
 		t.Errorf("got error %v, role %v and last index %d; want an error and an unchanged leader",

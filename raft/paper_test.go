@@ -128,8 +128,12 @@ func TestStaleTermRequestsAreRejected(t *testing.T) {
 	for _, kind := range []raft.MessageKind{raft.MsgPreVote, raft.MsgVote, raft.MsgAppend, raft.MsgHeartbeat} {
 		node := newServer(t, 3, 1, 5)
 		sent := node.recv(t, raft.Message{
-			Kind: kind, From: 2, Term: 4, Last: raft.EntryID{Term: 4, Index: 9}, Commit: 2,
-			Span: raft.Span{Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(4)},
+			Kind:   kind,
+			From:   2,
+			Term:   4,
+			Last:   raft.EntryID{Term: 4, Index: 9},
+			Commit: 2,
+			Span:   raft.Span{Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(4)},
 		})
 		if len(sent) != 1 || !sent[0].Reject || sent[0].Term != 5 {
 			t.Errorf("%v from term 4 to a server in term 5: got %+v, want a rejection with term 5", kind, sent)

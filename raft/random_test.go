@@ -101,14 +101,19 @@ func newSchedule(seed uint64, trace func(string)) (*schedule, error) {
 	rng := rand.New(rand.NewPCG(seed, 0x5eed))
 	cfg := randomConfig(rng, seed)
 	c, err := rafttest.New(rafttest.Options{
-		Nodes: []int{1, 2, 3, 3, 3, 3, 4, 5, 5, 6}[rng.IntN(10)], Joining: []int{0, 0, 1, 3}[rng.IntN(4)],
-		Config: cfg, Trace: trace,
+		Nodes:   []int{1, 2, 3, 3, 3, 3, 4, 5, 5, 6}[rng.IntN(10)],
+		Joining: []int{0, 0, 1, 3}[rng.IntN(4)],
+		Config:  cfg,
+		Trace:   trace,
 	})
 	if err != nil {
 		return nil, err
 	}
 	s := &schedule{
-		c: c, rng: rng, termHadLeader: map[raft.Term]bool{}, persistOneIn: map[raft.NodeID]int{},
+		c:                 c,
+		rng:               rng,
+		termHadLeader:     map[raft.Term]bool{},
+		persistOneIn:      map[raft.NodeID]int{},
 		newestFirstWeight: []int{0, 0, 1, 3}[rng.IntN(4)],
 		usesLeases:        cfg.LeaseNanos > 0,
 	}
@@ -154,15 +159,24 @@ func newSchedule(seed uint64, trace func(string)) (*schedule, error) {
 func randomConfig(rng *rand.Rand, seed uint64) raft.Config {
 	pick := func(values ...int) int { return values[rng.IntN(len(values))] }
 	cfg := raft.Config{
-		ElectionTicksMin: pick(3, 6, 10), Seed: seed,
-		NoPreVote: rng.IntN(5) == 0, NoCheckQuorum: rng.IntN(5) == 0,
-		MessageEntriesMax: pick(1, 2, 5, 0), MessageBytesMax: pick(1, 100, 0),
-		InflightMessagesMax: pick(1, 2, 4, 0), InflightBytesMax: pick(1, 100, 0),
-		UncommittedEntriesMax: pick(1, 2, 8, 0), UncommittedBytesMax: pick(1, 100, 0, 0),
-		TailEntriesMax: pick(1, 2, 8, 0), TailBytesMax: pick(1, 100, 0),
-		ApplyBytesMax: pick(1, 100, 0), AdaptiveWindow: rng.IntN(4) == 0,
-		SnapshotChunkBytes: pick(3, 8, 0), SnapshotInflightBytes: pick(1, 8, 0),
-		PromoteLagMax: pick(1, 0), ReadsMax: pick(1, 3, 0),
+		ElectionTicksMin:      pick(3, 6, 10),
+		Seed:                  seed,
+		NoPreVote:             rng.IntN(5) == 0,
+		NoCheckQuorum:         rng.IntN(5) == 0,
+		MessageEntriesMax:     pick(1, 2, 5, 0),
+		MessageBytesMax:       pick(1, 100, 0),
+		InflightMessagesMax:   pick(1, 2, 4, 0),
+		InflightBytesMax:      pick(1, 100, 0),
+		UncommittedEntriesMax: pick(1, 2, 8, 0),
+		UncommittedBytesMax:   pick(1, 100, 0, 0),
+		TailEntriesMax:        pick(1, 2, 8, 0),
+		TailBytesMax:          pick(1, 100, 0),
+		ApplyBytesMax:         pick(1, 100, 0),
+		AdaptiveWindow:        rng.IntN(4) == 0,
+		SnapshotChunkBytes:    pick(3, 8, 0),
+		SnapshotInflightBytes: pick(1, 8, 0),
+		PromoteLagMax:         pick(1, 0),
+		ReadsMax:              pick(1, 3, 0),
 	}
 	cfg.ElectionTicksMax = cfg.ElectionTicksMin*2 + rng.IntN(cfg.ElectionTicksMin)
 	if !cfg.NoCheckQuorum && rng.IntN(4) == 0 {

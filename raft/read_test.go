@@ -191,7 +191,8 @@ func TestReplyToStaleTermHasNoSeq(t *testing.T) {
 		m := raft.Message{Kind: kind, From: 2, Term: 4, Seq: 9}
 		if kind == raft.MsgSnapshot {
 			m.Chunk = &raft.Chunk{Snapshot: raft.Snapshot{
-				Last: raft.EntryID{Term: 4, Index: 9}, Configuration: raft.NewConfiguration(1, 2, 3),
+				Last:          raft.EntryID{Term: 4, Index: 9},
+				Configuration: raft.NewConfiguration(1, 2, 3),
 			}}
 		}
 		reply := requireOne(t, node.recv(t, m), raft.MsgAppendReply)

@@ -171,7 +171,8 @@ func TestFollowersWithDifferentTimeoutsElectLeader(t *testing.T) {
 // which a false suspicion would disrupt the cluster.
 func TestAdaptiveTimeoutRejectsIncompatibleSettings(t *testing.T) {
 	for name, change := range map[string]func(*raft.Config){
-		"a lease": func(c *raft.Config) { c.LeaseNanos = 1 }, "no pre-vote": func(c *raft.Config) { c.NoPreVote = true },
+		"a lease":         func(c *raft.Config) { c.LeaseNanos = 1 },
+		"no pre-vote":     func(c *raft.Config) { c.NoPreVote = true },
 		"no check quorum": func(c *raft.Config) { c.NoCheckQuorum = true },
 	} {
 		cfg := adaptiveConfig()

@@ -33,7 +33,9 @@ func TestSnapshotTransferSurvivesRandomFaults(t *testing.T) {
 		s := &snapshotCluster{rng: rng}
 		chunkBytes := 1 + rng.IntN(4)
 		s.testCluster = newLaggingCluster(t, raft.Config{
-			SnapshotChunkBytes: chunkBytes, SnapshotInflightBytes: 1 + rng.IntN(9), AdaptiveWindow: rng.IntN(2) == 0,
+			SnapshotChunkBytes:    chunkBytes,
+			SnapshotInflightBytes: 1 + rng.IntN(9),
+			AdaptiveWindow:        rng.IntN(2) == 0,
 		})
 		s.nodes[3].diskStalled = true
 		for range 400 {
@@ -123,7 +125,8 @@ func (s *snapshotCluster) restart() {
 	boot := raft.Boot{
 		Log: raft.LogState{
 			HardState: raft.HardState{Term: st.Term, Vote: st.Vote, Commit: st.CommitIndex},
-			First:     old.base, Last: old.entryID(st.LastIndex),
+			First:     old.base,
+			Last:      old.entryID(st.LastIndex),
 		},
 		Tail:    raft.Span{Prev: old.entryID(st.CommitIndex), Entries: slices.Clone(old.log[st.CommitIndex-old.base.Index:])},
 		Applied: old.applied,

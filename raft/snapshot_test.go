@@ -17,7 +17,8 @@ var errDisk = errors.New("injected disk error")
 // snapshotUpto returns the metadata of a snapshot of a three-server cluster.
 func snapshotUpto(term raft.Term, index raft.Index) raft.Snapshot {
 	return raft.Snapshot{
-		Last: raft.EntryID{Term: term, Index: index}, Configuration: raft.NewConfiguration(1, 2, 3),
+		Last:          raft.EntryID{Term: term, Index: index},
+		Configuration: raft.NewConfiguration(1, 2, 3),
 	}
 }
 
@@ -33,7 +34,9 @@ func TestCompactDiscardsAppliedEntries(t *testing.T) {
 	node.handleReady()
 	last := raft.EntryID{Term: 1, Index: 6}
 	for name, id := range map[string]raft.EntryID{
-		"zero ID": {}, "beyond the log": {Term: 1, Index: 7}, "far beyond": {Term: 1, Index: 1 << 60},
+		"zero ID":        {},
+		"beyond the log": {Term: 1, Index: 7},
+		"far beyond":     {Term: 1, Index: 1 << 60},
 	} {
 		if s, ok := node.core.Compact(id); ok || node.core.FirstIndex() != 0 {
 			t.Errorf("%s: Compact returned %+v, want no compaction", name, s)
@@ -89,9 +92,16 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 				latest = raft.ConfigurationAt{Index: index, Configuration: raft.NewConfiguration(1, 2, raft.NodeID(3+index))}
 				e = configEntry(1, latest.Configuration)
 			}
-			node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: index, Span: raft.Span{
-				Prev: node.entryID(index - 1), Entries: []raft.Entry{e},
-			}})
+			node.recv(t, raft.Message{
+				Kind:   raft.MsgAppend,
+				From:   2,
+				Term:   1,
+				Commit: index,
+				Span: raft.Span{
+					Prev:    node.entryID(index - 1),
+					Entries: []raft.Entry{e},
+				},
+			})
 			configurationAt[index] = latest
 			if rng.IntN(6) == 0 {
 				node.compact(t, index-raft.Index(rng.IntN(int(index-node.base.Index))))
@@ -117,7 +127,10 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 func TestStaleTermSnapshotIsRejected(t *testing.T) {
 	node := newServer(t, 3, 1, 5)
 	reply := requireOne(t, node.recv(t, raft.Message{
-		Kind: raft.MsgSnapshot, From: 2, Term: 4, Chunk: chunkOf(snapshotUpto(4, 9), 0, snapshotData, true),
+		Kind:  raft.MsgSnapshot,
+		From:  2,
+		Term:  4,
+		Chunk: chunkOf(snapshotUpto(4, 9), 0, snapshotData, true),
 	}), raft.MsgAppendReply)
 	if !reply.Reject || reply.Term != 5 || node.core.Leader() != raft.None || len(node.receivedData) > 0 {
 		t.Errorf("got reply %+v, leader %d and %d bytes stored; want a rejection with term 5, no leader and nothing stored",
@@ -131,7 +144,9 @@ func TestStaleTermSnapshotIsRejected(t *testing.T) {
 // entire log. Reset state machine using snapshot contents (and load snapshot's cluster configuration)."
 func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 	for name, terms := range map[string][]raft.Term{
-		"an empty log": nil, "a shorter log": {1, 1}, "a conflicting suffix": {1, 1, 2, 2, 2, 2, 2, 2},
+		"an empty log":         nil,
+		"a shorter log":        {1, 1},
+		"a conflicting suffix": {1, 1, 2, 2, 2, 2, 2, 2},
 	} {
 		node := newServer(t, 3, terms...)
 		s := snapshotUpto(3, 6)
@@ -139,8 +154,13 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 		s.ConfigurationIndex = 5
 		for i, data := range []string{"the ", "sta", "te"} {
 			offset := []uint64{0, 4, 7}[i]
-			sent := node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 4, Seq: uint64(i + 1),
-				Chunk: chunkOf(s, offset, data, i == 2)})
+			sent := node.recv(t, raft.Message{
+				Kind:  raft.MsgSnapshot,
+				From:  2,
+				Term:  4,
+				Seq:   uint64(i + 1),
+				Chunk: chunkOf(s, offset, data, i == 2),
+			})
 			m := requireOne(t, sent, raft.MsgSnapshotReply)
 			switch {
 			case i < 2 && (m.Chunk.Done || m.Chunk.Offset != offset+uint64(len(data)) || m.Reject || m.Seq != uint64(i+1)):
@@ -166,8 +186,12 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 				st.ConfigurationIndex)
 		}
 		// The log continues after the snapshot.
-		node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 4,
-			Span: raft.Span{Prev: s.Last, Entries: entriesOf(4)}})
+		node.recv(t, raft.Message{
+			Kind: raft.MsgAppend,
+			From: 2,
+			Term: 4,
+			Span: raft.Span{Prev: s.Last, Entries: entriesOf(4)},
+		})
 		if got, want := node.terms(), "[4]"; got != want || node.core.LastIndex() != 7 {
 			t.Errorf("%s: after the next append, got terms %s and last index %d, want terms %s and last index 7", name, got,
 				node.core.LastIndex(), want)
@@ -181,7 +205,11 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 func TestSnapshotOfAPrefixRetainsTheLog(t *testing.T) {
 	node := newServer(t, 3, 1, 1, 1, 1)
 	m := requireOne(t, node.recv(t, raft.Message{
-		Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: 3, Chunk: chunkOf(snapshotUpto(1, 3), 0, snapshotData, true),
+		Kind:  raft.MsgSnapshot,
+		From:  2,
+		Term:  2,
+		Seq:   3,
+		Chunk: chunkOf(snapshotUpto(1, 3), 0, snapshotData, true),
 	}), raft.MsgSnapshotReply)
 	s := node.core.Status()
 	if len(node.restores) != 0 || node.terms() != "[1 1 1 1]" || s.LastIndex != 4 || s.CommitIndex != 3 {
@@ -199,7 +227,10 @@ func TestOutdatedSnapshotIsIgnored(t *testing.T) {
 	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 3, Span: raft.Span{Prev: node.entryID(3)}})
 	before := node.core.Status()
 	m := requireOne(t, node.recv(t, raft.Message{
-		Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 2), 0, snapshotData, true),
+		Kind:  raft.MsgSnapshot,
+		From:  2,
+		Term:  1,
+		Chunk: chunkOf(snapshotUpto(1, 2), 0, snapshotData, true),
 	}), raft.MsgSnapshotReply)
 	if fmt.Sprint(node.core.Status()) != fmt.Sprint(before) || len(node.restores)+len(node.receivedData) > 0 ||
 		!m.Chunk.Done ||
@@ -208,10 +239,18 @@ func TestOutdatedSnapshotIsIgnored(t *testing.T) {
 			node.core.Status(), m)
 	}
 	// A newer snapshot replaces a partially received one.
-	node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1,
-		Chunk: chunkOf(snapshotUpto(1, 9), 0, "abc", false)})
-	node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1,
-		Chunk: chunkOf(snapshotUpto(1, 12), 0, snapshotData, true)})
+	node.recv(t, raft.Message{
+		Kind:  raft.MsgSnapshot,
+		From:  2,
+		Term:  1,
+		Chunk: chunkOf(snapshotUpto(1, 9), 0, "abc", false),
+	})
+	node.recv(t, raft.Message{
+		Kind:  raft.MsgSnapshot,
+		From:  2,
+		Term:  1,
+		Chunk: chunkOf(snapshotUpto(1, 12), 0, snapshotData, true),
+	})
 	if len(node.restores) != 1 || node.restores[0].Last.Index != 12 || string(node.receivedData) != snapshotData {
 		t.Errorf("restored snapshots %+v with data %q, want only the newer snapshot", node.restores, node.receivedData)
 	}
@@ -225,8 +264,14 @@ func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
 		for range electionTicks - 1 {
 			node.core.Tick()
 		}
-		node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: offset, Chunk: chunkOf(
-			snapshotUpto(2, 9), offset, snapshotData[offset:offset+1], int(offset) == len(snapshotData)-1)})
+		node.recv(t, raft.Message{
+			Kind: raft.MsgSnapshot,
+			From: 2,
+			Term: 2,
+			Seq:  offset,
+			Chunk: chunkOf(
+				snapshotUpto(2, 9), offset, snapshotData[offset:offset+1], int(offset) == len(snapshotData)-1),
+		})
 		if s := node.core.Status(); s.Role != raft.Follower || s.Term != 2 || s.Vote != 2 || s.Leader != 2 {
 			t.Fatalf("after chunk %d: got %+v, want a follower in term 2 whose leader and vote are server 2", offset, s)
 		}
@@ -234,8 +279,12 @@ func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
 	if len(node.restores) != 1 {
 		t.Errorf("restored snapshots %+v, want exactly one", node.restores)
 	}
-	if m := requireOne(t, node.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2,
-		Last: raft.EntryID{Term: 9, Index: 9}}),
+	if m := requireOne(t, node.recv(t, raft.Message{
+		Kind: raft.MsgVote,
+		From: 3,
+		Term: 2,
+		Last: raft.EntryID{Term: 9, Index: 9},
+	}),
 		raft.MsgVoteReply); !m.Reject {
 		t.Error("granted a second vote in term 2")
 	}
@@ -245,8 +294,12 @@ func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
 func TestCandidateAcceptsSnapshot(t *testing.T) {
 	node := newServer(t, 3, 1)
 	node.campaign(t, 3)
-	node.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2,
-		Chunk: chunkOf(snapshotUpto(1, 9), 0, snapshotData, true)})
+	node.recv(t, raft.Message{
+		Kind:  raft.MsgSnapshot,
+		From:  2,
+		Term:  2,
+		Chunk: chunkOf(snapshotUpto(1, 9), 0, snapshotData, true),
+	})
 	if len(node.restores) != 1 || node.core.Role() != raft.Follower || node.core.Leader() != 2 {
 		t.Errorf("got restored snapshots %+v, role %v and leader %d; want one snapshot, a follower and leader 2",
 			node.restores,
@@ -498,8 +551,14 @@ func TestFailedChunkWriteRestartsTransfer(t *testing.T) {
 	s := snapshotUpto(1, 9)
 	step := func(chunk *raft.Chunk, seq uint64) raft.Ready {
 		t.Helper()
-		if err := node.core.Step(raft.Message{Kind: raft.MsgSnapshot, From: 2, To: 1, Term: 1, Seq: seq,
-			Chunk: chunk}); err != nil {
+		if err := node.core.Step(raft.Message{
+			Kind:  raft.MsgSnapshot,
+			From:  2,
+			To:    1,
+			Term:  1,
+			Seq:   seq,
+			Chunk: chunk,
+		}); err != nil {
 			t.Fatal(err)
 		}
 		var r raft.Ready
@@ -530,7 +589,11 @@ func TestFailedChunkWriteRestartsTransfer(t *testing.T) {
 func TestSnapshotIsInstalledAfterLeaderChange(t *testing.T) {
 	node := newServer(t, 3, 1)
 	if err := node.core.Step(raft.Message{
-		Kind: raft.MsgSnapshot, From: 2, To: 1, Term: 1, Chunk: chunkOf(snapshotUpto(1, 9), 0, snapshotData, true),
+		Kind:  raft.MsgSnapshot,
+		From:  2,
+		To:    1,
+		Term:  1,
+		Chunk: chunkOf(snapshotUpto(1, 9), 0, snapshotData, true),
 	}); err != nil {
 		t.Fatal(err)
 	}
@@ -553,11 +616,20 @@ func TestSnapshotIsDiscardedIfLogCatchesUp(t *testing.T) {
 	node := newServer(t, 3, 1)
 	node.diskStalled = true
 	node.recv(t, raft.Message{
-		Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 3), 0, snapshotData, true),
+		Kind:  raft.MsgSnapshot,
+		From:  2,
+		Term:  1,
+		Chunk: chunkOf(snapshotUpto(1, 3), 0, snapshotData, true),
 	})
-	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
-		Prev: node.entryID(1), Entries: entriesOf(1, 1, 1),
-	}})
+	node.recv(t, raft.Message{
+		Kind: raft.MsgAppend,
+		From: 2,
+		Term: 1,
+		Span: raft.Span{
+			Prev:    node.entryID(1),
+			Entries: entriesOf(1, 1, 1),
+		},
+	})
 	for _, c := range node.pendingChunks {
 		node.storeChunk(c)
 	}

@@ -119,8 +119,10 @@ func (node *testNode) readChunk(r raft.ReadChunk) {
 	}
 	end := min(r.Offset+uint64(r.BytesMax), uint64(len(snapshotData)))
 	node.core.ChunkRead(r, raft.Chunk{
-		Snapshot: snapshot, Offset: r.Offset, Data: []byte(snapshotData)[r.Offset:end],
-		Done: end == uint64(len(snapshotData)),
+		Snapshot: snapshot,
+		Offset:   r.Offset,
+		Data:     []byte(snapshotData)[r.Offset:end],
+		Done:     end == uint64(len(snapshotData)),
 	}, nil)
 }
 

@@ -37,16 +37,24 @@ func TestTransferCatchesUpTargetFirst(t *testing.T) {
 		t.Errorf("sent %v, want the entries and no TimeoutNow", got)
 	}
 	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 3})
-	if got := countByKind(node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
-		Match: 2})); got[raft.MsgTimeoutNow] > 0 {
+	if got := countByKind(node.recv(t, raft.Message{
+		Kind:  raft.MsgAppendReply,
+		From:  2,
+		Term:  1,
+		Match: 2,
+	})); got[raft.MsgTimeoutNow] > 0 {
 		t.Error("sent TimeoutNow to a server that lacks an entry")
 	}
 	sent := node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 3})
 	if m := requireOne(t, sent, raft.MsgTimeoutNow); m.To != 2 || m.Term != 1 {
 		t.Errorf("got %+v, want TimeoutNow to server 2 in term 1", m)
 	}
-	if got := countByKind(node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
-		Match: 3})); got[raft.MsgTimeoutNow] > 0 {
+	if got := countByKind(node.recv(t, raft.Message{
+		Kind:  raft.MsgAppendReply,
+		From:  2,
+		Term:  1,
+		Match: 3,
+	})); got[raft.MsgTimeoutNow] > 0 {
 		t.Error("sent TimeoutNow twice")
 	}
 	node.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: raft.EntryID{Term: 1, Index: 3}, Transfer: true})
@@ -126,8 +134,13 @@ func TestTransferFlagOverridesActiveLeader(t *testing.T) {
 	// The flag does not bypass the election restriction.
 	node := newServer(t, 3, 1, 1)
 	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-	if m := requireOne(t, node.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: node.entryID(1),
-		Transfer: true}),
+	if m := requireOne(t, node.recv(t, raft.Message{
+		Kind:     raft.MsgVote,
+		From:     3,
+		Term:     2,
+		Last:     node.entryID(1),
+		Transfer: true,
+	}),
 		raft.MsgVoteReply); !m.Reject {
 		t.Error("granted a vote to a candidate with a shorter log")
 	}
@@ -272,8 +285,12 @@ func newPrioritizedServer(t *testing.T, id raft.NodeID) *testNode {
 	t.Helper()
 	c := raft.NewConfiguration(1, 2, 3)
 	c.Members[1].Priority, c.Members[2].Priority = 5, 200
-	return newTestNode(t, raft.Config{ID: id, ElectionTicksMin: electionTicks, ElectionTicksMax: electionTicks,
-		Bootstrap: c}, raft.Boot{})
+	return newTestNode(t, raft.Config{
+		ID:               id,
+		ElectionTicksMin: electionTicks,
+		ElectionTicksMax: electionTicks,
+		Bootstrap:        c,
+	}, raft.Boot{})
 }
 
 // Before its first campaign, a server waits one extra election timeout for each priority level above its own. After

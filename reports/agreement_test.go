@@ -71,7 +71,8 @@ func configuredUs(a result.Arm, section, key string) float64 {
 // "outage/KIND".
 func samplesByMetric(r *result.Result, a result.Arm) map[string][]float64 {
 	samples := map[string][]float64{
-		"round trip": {2 * configuredUs(a, "link", "delay")}, "hold": {configuredUs(a, "saturation", "hold")},
+		"round trip": {2 * configuredUs(a, "link", "delay")},
+		"hold":       {configuredUs(a, "saturation", "hold")},
 	}
 	add := func(values map[string]*float64) {
 		for metric, x := range values {
@@ -142,20 +143,40 @@ var (
 	bestArmPattern = regexp.MustCompile(`(?i)(?:with a (\d+) ms round trip, )?the best arm for (\S+)[^“]* is “([^”]+)”` +
 		`(?:, (?:equivalent within 10% to|but its comparison with) “([^”]+)”)?`)
 	combinationArms = map[string]string{
-		"neither": "batching=off,pipelining=off", "pipelining": "batching=off,pipelining=on",
-		"batching": "batching=on,pipelining=off", "both": "batching=on,pipelining=on",
+		"neither":    "batching=off,pipelining=off",
+		"pipelining": "batching=off,pipelining=on",
+		"batching":   "batching=on,pipelining=off",
+		"both":       "batching=on,pipelining=on",
 	}
 	// These tables map a phrase to a metric. The closest phrase before a quantity determines that quantity's metric. In a
 	// phrase, # stands for the quantity itself.
 	ratePhrases = map[string]string{
-		"sustain": "knee", "next rate": "next", "burst of": "burst", "at #": "offered", "of the #": "offered",
-		"commits": "throughput", "throughput": "throughput", "achieves": "throughput", "carried": "carried",
-		"serves": "throughput",
+		"sustain":    "knee",
+		"next rate":  "next",
+		"burst of":   "burst",
+		"at #":       "offered",
+		"of the #":   "offered",
+		"commits":    "throughput",
+		"throughput": "throughput",
+		"achieves":   "throughput",
+		"carried":    "carried",
+		"serves":     "throughput",
 	}
 	durationPhrases = map[string]string{
-		"p50": "p50", "p99": "p99", "within #": "limit", "for #": "confirm", "burst of #": "hold", "outage": "outage",
-		"longest outage in": "longest", "same measurement": "control", "peak latency": "peak", "rtt #": "round trip",
-		"recovery time": "recovery", "with a #": "round trip", "a p99 of #": "missed p99", "during #": "missed after",
+		"p50":               "p50",
+		"p99":               "p99",
+		"within #":          "limit",
+		"for #":             "confirm",
+		"burst of #":        "hold",
+		"outage":            "outage",
+		"longest outage in": "longest",
+		"same measurement":  "control",
+		"peak latency":      "peak",
+		"rtt #":             "round trip",
+		"recovery time":     "recovery",
+		"with a #":          "round trip",
+		"a p99 of #":        "missed p99",
+		"during #":          "missed after",
 	}
 )
 
@@ -349,9 +370,14 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 }
 
 func TestAgreementCheckRejectsFalseClaims(t *testing.T) {
-	data := storedData{"offered": {{label: "A", x: 22_400}}, "p99": {{label: "A", x: 2340}}, "throughput": {
-		{label: "A", x: 43_099}, {label: "B", rttUs: 1e4, x: 5285}, {label: "C", rttUs: 1e4, x: 84},
-	}, "round trip": {{label: "B", x: 1e4}}}
+	data := storedData{
+		"offered": {{label: "A", x: 22_400}},
+		"p99":     {{label: "A", x: 2340}},
+		"throughput": {
+			{label: "A", x: 43_099}, {label: "B", rttUs: 1e4, x: 5285}, {label: "C", rttUs: 1e4, x: 84},
+		},
+		"round trip": {{label: "B", x: 1e4}},
+	}
 	const text = "It commits 84 to 43,000 ops/s. Throughput: *5300 ops/s* (B). p99 is 2.3 ms at " +
 		"22,400 ops/s. With a 10 ms round trip, the best arm for throughput is “B”. Load: 22,400/s."
 	for _, edit := range [][2]string{

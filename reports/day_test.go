@@ -72,8 +72,15 @@ func stretchToDay(dir string, r *result.Result) error {
 		}
 		n := width * dayRate / 1e6
 		bins = append(bins, result.TimelineBin{
-			Arm: arm.Name, StartUs: at, WidthUs: width, Phase: "steady", Offered: n, OK: n - random.Int64N(n/10),
-			P50Us: 1000 + random.Int64N(1000), P99Us: -1, MaxUs: 2000 + random.Int64N(500_000),
+			Arm:     arm.Name,
+			StartUs: at,
+			WidthUs: width,
+			Phase:   "steady",
+			Offered: n,
+			OK:      n - random.Int64N(n/10),
+			P50Us:   1000 + random.Int64N(1000),
+			P99Us:   -1,
+			MaxUs:   2000 + random.Int64N(500_000),
 		})
 	}
 	w, err := result.Create(dir)
@@ -103,8 +110,14 @@ func opsOfDay(trials []result.Trial, random *rand.Rand) (ops []result.OpRow) {
 				done = max(at, t.FirstAckUs+(at-t.InjectUs)/5)
 			}
 			ops = append(ops, result.OpRow{
-				Arm: t.Arm, Kind: "set", IntendedUs: at, SentUs: at, DoneUs: done + 500 + int64(2000*random.ExpFloat64()),
-				Outcome: "ok", Attempts: 1, SampledOneIn: oneIn,
+				Arm:          t.Arm,
+				Kind:         "set",
+				IntendedUs:   at,
+				SentUs:       at,
+				DoneUs:       done + 500 + int64(2000*random.ExpFloat64()),
+				Outcome:      "ok",
+				Attempts:     1,
+				SampledOneIn: oneIn,
 			})
 		}
 	}

@@ -28,8 +28,13 @@ func TestNonDurableResultIsMarkedProminently(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			o := resulttest.Options{
-				Arms: []string{"transport=tcp"}, Trials: 1, Noops: 1, RatePS: 100, SteadyS: 1,
-				Durability: c.durability, Storage: c.storage,
+				Arms:       []string{"transport=tcp"},
+				Trials:     1,
+				Noops:      1,
+				RatePS:     100,
+				SteadyS:    1,
+				Durability: c.durability,
+				Storage:    c.storage,
 			}
 			rendered := reporttest.Render(t, reporttest.WriteTrials(t, o))
 			page := reporttest.Read(t, rendered.Page)

@@ -35,7 +35,10 @@ func writeDay(t *testing.T, dir string) {
 		}
 		for id := range uint64(3) {
 			i.Nodes = append(i.Nodes, series.Node{
-				ID: id + 1, PID: 1, MemoryBytes: 100<<20 + random.Int64N(1<<20) + int64(id%2)*n<<16, DiskBytes: n << 20,
+				ID:          id + 1,
+				PID:         1,
+				MemoryBytes: 100<<20 + random.Int64N(1<<20) + int64(id%2)*n<<16,
+				DiskBytes:   n << 20,
 			})
 			for _, kind := range []series.Kind{series.Flush, series.Compaction, series.Snapshot} {
 				i.Add(series.Activity{Kind: kind, Node: id + 1},

@@ -95,7 +95,8 @@ func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
 		t.Error(err)
 	}
 	for name, o := range map[string]resulttest.NetworkOptions{
-		"networks": {}, "network": {RoundTripsMs: []float64{10}, LossPercent: []float64{1}, Runs: 2},
+		"networks": {},
+		"network":  {RoundTripsMs: []float64{10}, LossPercent: []float64{1}, Runs: 2},
 	} {
 		if err := resulttest.WriteNetworks(filepath.Join(dir, name), o); err != nil {
 			t.Fatal(err)

@@ -14,7 +14,10 @@ import (
 // that the verdict does not list each one.
 func manyArmsAndFaults() resulttest.Options {
 	return resulttest.Options{
-		Arms: []string{"transport=tcp", "transport=tls", "transport=quic", "transport=udp"}, Trials: 6, Noops: 1, RatePS: 50,
+		Arms:    []string{"transport=tcp", "transport=tls", "transport=quic", "transport=udp"},
+		Trials:  6,
+		Noops:   1,
+		RatePS:  50,
 		SteadyS: 2,
 		More:    []string{result.KindLeaderPause, result.KindPowerLoss, result.KindFollowerKill, result.KindFlapping},
 	}

@@ -16,7 +16,9 @@ func TestLinearizabilityWitnessIsShownAndEscaped(t *testing.T) {
 	o.Amend = func(s *result.Summary, _ *[]result.Trial) {
 		s.Verdict, s.Arms[0].Safety.Linearizable = result.VerdictUnsafe, result.SafetyViolation
 		s.Arms[0].Safety.Witness = &result.Witness{
-			Kind: result.WitnessOrder, Run: 1, Key: maliciousText,
+			Kind: result.WitnessOrder,
+			Run:  1,
+			Key:  maliciousText,
 			Ops: []result.WitnessOp{
 				{Kind: "set", Node: 1, Value: "a1b2c30000000011", Outcome: "ok", SentUs: 1000, DoneUs: 2000},
 				{Kind: "set", Node: 2, Value: maliciousText, Outcome: "ok", SentUs: 5000, DoneUs: 6000},

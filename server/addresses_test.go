@@ -116,7 +116,10 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 		return nodes[1].Status().IsLeader()
 	})
 	nodes[4] = startTCPNode(t, Config{
-		Node: 4, DataDir: t.TempDir(), Join: true, Peers: map[raft.NodeID]Peer{4: extraPeers[4], 2: extraPeers[5]},
+		Node:    4,
+		DataDir: t.TempDir(),
+		Join:    true,
+		Peers:   map[raft.NodeID]Peer{4: extraPeers[4], 2: extraPeers[5]},
 	})
 	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: extraPeers[4]})
 	promote := MemberChange{Op: "promote", ID: 4}

@@ -58,7 +58,11 @@ func adminCall(t *testing.T, n *Node, method, path, body string) (status int, te
 func newRedisClient(t *testing.T, n *Node) *redis.Client {
 	t.Helper()
 	c := redis.NewClient(&redis.Options{
-		Addr: n.ClientAddr(), MaxRetries: -1, ReadTimeout: waitLimit, WriteTimeout: waitLimit, DisableIdentity: true,
+		Addr:            n.ClientAddr(),
+		MaxRetries:      -1,
+		ReadTimeout:     waitLimit,
+		WriteTimeout:    waitLimit,
+		DisableIdentity: true,
 	})
 	t.Cleanup(func() { _ = c.Close() })
 	return c

@@ -113,11 +113,14 @@ func TestClusterServesWritesWhileAllStateFlushesHang(t *testing.T) {
 
 func TestClusterKeepsLeaderWhileAllLogsHang(t *testing.T) {
 	t.Parallel()
-	cluster := &threeNodeCluster{t: t, nodes: startCluster(t, 3,
-		func(c *Config) {
-			c.LogStorage = StoragePebble
-			c.EnableFaults = true
-		})}
+	cluster := &threeNodeCluster{
+		t: t,
+		nodes: startCluster(t, 3,
+			func(c *Config) {
+				c.LogStorage = StoragePebble
+				c.EnableFaults = true
+			}),
+	}
 	cluster.write("before")
 	cluster.inject(faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Stall})
 	writeResult := make(chan error, 1)
@@ -182,26 +185,34 @@ func TestAllNodesStopAndRestart(t *testing.T) {
 		stop       func(*threeNodeCluster)
 		isExpected func(error) bool
 	}{
-		"disk error": {isExpected: IsStorage, stop: func(cluster *threeNodeCluster) {
-			cluster.inject(faultfs.Rule{Op: faultfs.Any, Path: "kv/", Action: faultfs.Error})
-			for _, n := range cluster.nodes {
-				_ = n.replica.Compact(cluster.t.Context()) // fails with the injected error
-			}
-		}},
-		"port failure": {isExpected: func(err error) bool { return err != nil && !IsStorage(err) },
+		"disk error": {
+			isExpected: IsStorage,
+			stop: func(cluster *threeNodeCluster) {
+				cluster.inject(faultfs.Rule{Op: faultfs.Any, Path: "kv/", Action: faultfs.Error})
+				for _, n := range cluster.nodes {
+					_ = n.replica.Compact(cluster.t.Context()) // fails with the injected error
+				}
+			},
+		},
+		"port failure": {
+			isExpected: func(err error) bool { return err != nil && !IsStorage(err) },
 			stop: func(cluster *threeNodeCluster) {
 				for _, n := range cluster.nodes {
 					_ = n.adminNet.Close()
 				}
-			}},
-		"graceful stop with lease reads": {reads: ReadsLease, isExpected: func(err error) bool { return err == nil },
+			},
+		},
+		"graceful stop with lease reads": {
+			reads:      ReadsLease,
+			isExpected: func(err error) bool { return err == nil },
 			stop: func(cluster *threeNodeCluster) {
 				var stopGroup sync.WaitGroup
 				for _, n := range cluster.nodes {
 					stopGroup.Go(func() { _ = n.Stop(cluster.t.Context()) }) // the error is checked below through Node.Wait
 				}
 				stopGroup.Wait()
-			}},
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -264,10 +275,13 @@ func TestClusterRecoversFromIsolationOfAllNodes(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	var isolated atomic.Bool
-	cluster := &threeNodeCluster{t: t, nodes: startCluster(t, 3, func(c *Config) {
-		fastElections(c)
-		c.PeerTransport = filteredTransport{c.PeerTransport, func(raft.Message) bool { return !isolated.Load() }}
-	})}
+	cluster := &threeNodeCluster{
+		t: t,
+		nodes: startCluster(t, 3, func(c *Config) {
+			fastElections(c)
+			c.PeerTransport = filteredTransport{c.PeerTransport, func(raft.Message) bool { return !isolated.Load() }}
+		}),
+	}
 	isolated.Store(true)
 	for _, n := range cluster.nodes {
 		awaitNotReady(t, n, "no leader known")

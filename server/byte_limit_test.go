@@ -7,8 +7,11 @@ import (
 
 func TestByteLimitRoundTripsThroughConfigFile(t *testing.T) {
 	for text, want := range map[string]ByteLimit{
-		"disk_reserve: off\n": BytesOff, "disk_reserve: 256MiB\n": 256 << 20,
-		"disk_reserve: 5_000\n": 5000, "disk_reserve: 64KB\n": 64_000, "node: 1\n": 0,
+		"disk_reserve: off\n":    BytesOff,
+		"disk_reserve: 256MiB\n": 256 << 20,
+		"disk_reserve: 5_000\n":  5000,
+		"disk_reserve: 64KB\n":   64_000,
+		"node: 1\n":              0,
 	} {
 		c, err := ParseConfig([]byte(text))
 		if err != nil || c.DiskReserve != want {
@@ -33,8 +36,13 @@ func TestByteLimitRoundTripsThroughConfigFile(t *testing.T) {
 
 func TestByteLimitUsesTheLargestUnit(t *testing.T) {
 	for want, l := range map[string]ByteLimit{
-		"off": BytesOff, "0": 0, "1023": 1023, "1KiB": 1 << 10, "1025KiB": 1<<20 + 1<<10,
-		"256MiB": 256 << 20, "2GiB": 2 << 30,
+		"off":     BytesOff,
+		"0":       0,
+		"1023":    1023,
+		"1KiB":    1 << 10,
+		"1025KiB": 1<<20 + 1<<10,
+		"256MiB":  256 << 20,
+		"2GiB":    2 << 30,
 	} {
 		if got := l.String(); got != want {
 			t.Errorf("got %s, want %s", got, want)

@@ -70,8 +70,11 @@ func TestTelemetryRecordsCachedAndUncachedLargeReads(t *testing.T) {
 func TestExpiredBatchKeepsKnownOutcomes(t *testing.T) {
 	s := startCluster(t, 1, nil)[1].commands
 	okReply := kv.AppendReply(nil, kv.Reply{Kind: kv.ReplyOK})
-	b := &writeBatch{commands: s, proposals: []replica.Proposal{{Result: okReply}, {Result: okReply},
-		{Err: replica.ErrBusy}}}
+	b := &writeBatch{
+		commands: s,
+		proposals: []replica.Proposal{{Result: okReply}, {Result: okReply},
+			{Err: replica.ErrBusy}},
+	}
 	b.done(1 << 2)
 	b.done(1 << 0)
 	var codes []string

@@ -18,8 +18,14 @@ import (
 
 // retriedCodes lists the error codes on which client libraries retry automatically.
 var retriedCodes = map[string]bool{
-	"ASK": true, "CLUSTERDOWN": true, "LOADING": true, "MASTERDOWN": true, "MOVED": true, "NOREPLICAS": true,
-	"READONLY": true, "TRYAGAIN": true,
+	"ASK":         true,
+	"CLUSTERDOWN": true,
+	"LOADING":     true,
+	"MASTERDOWN":  true,
+	"MOVED":       true,
+	"NOREPLICAS":  true,
+	"READONLY":    true,
+	"TRYAGAIN":    true,
 }
 
 // A command with an unknown outcome must not get a retryable error. A command that was not executed must not be
@@ -58,10 +64,18 @@ func TestErrorsAreDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	for code, wantCell := range map[string]string{
-		"MOVED slot host:port": "no", "CLUSTERDOWN": "no", "TRYAGAIN": "no", "DISKFULL": "no", "ERR": "no", "NOPROTO": "no",
-		"EXECABORT": "nothing since `MULTI`", "UNKNOWN": "possibly, now or later", kv.SessionFull: "no",
-		kv.SessionExpired: "not this attempt; earlier ones are unknown", kv.SessionStale: "not this attempt",
-		kv.SessionReplyLost: "once, earlier",
+		"MOVED slot host:port": "no",
+		"CLUSTERDOWN":          "no",
+		"TRYAGAIN":             "no",
+		"DISKFULL":             "no",
+		"ERR":                  "no",
+		"NOPROTO":              "no",
+		"EXECABORT":            "nothing since `MULTI`",
+		"UNKNOWN":              "possibly, now or later",
+		kv.SessionFull:         "no",
+		kv.SessionExpired:      "not this attempt; earlier ones are unknown",
+		kv.SessionStale:        "not this attempt",
+		kv.SessionReplyLost:    "once, earlier",
 	} {
 		_, row, found := strings.Cut(string(page), "\n| `"+code+"` | ")
 		row, _, _ = strings.Cut(row, "\n")

@@ -99,8 +99,16 @@ func startWithPassword(f testing.TB, passwordFile string) *Node {
 	}
 	peers := map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:1", Client: clients.Addr().String()}}
 	node, err := Start(Config{
-		Cluster: "test", Node: 1, DataDir: f.TempDir(), Peers: peers, Transport: TransportMem, PeerTransport: link,
-		LogStorage: StorageMem, Machine: MachineMem, ClientListener: clients, PasswordFile: passwordFile,
+		Cluster:        "test",
+		Node:           1,
+		DataDir:        f.TempDir(),
+		Peers:          peers,
+		Transport:      TransportMem,
+		PeerTransport:  link,
+		LogStorage:     StorageMem,
+		Machine:        MachineMem,
+		ClientListener: clients,
+		PasswordFile:   passwordFile,
 	})
 	if err != nil {
 		f.Fatal(err)

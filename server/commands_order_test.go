@@ -30,7 +30,8 @@ func blockApply(t *testing.T, leader *Node) (release func()) {
 	release = sync.OnceFunc(func() { close(released) })
 	t.Cleanup(release)
 	leader.replica.Propose(&replica.Proposal{
-		Data: kv.AppendIncr(nil, []byte("blocker")), Done: func(*replica.Proposal) {},
+		Data:    kv.AppendIncr(nil, []byte("blocker")),
+		Done:    func(*replica.Proposal) {},
 		Barrier: blockingBarrier(func() { close(blocked); <-released }),
 	})
 	<-blocked

@@ -44,7 +44,9 @@ func TestSettingsReachComponentOptions(t *testing.T) {
 
 func TestRoundTripMaxIsDerivedFromElectionTimeout(t *testing.T) {
 	for electionMin, want := range map[time.Duration]time.Duration{
-		150 * time.Millisecond: time.Second, 2 * time.Second: 2 * time.Second, time.Minute: 3 * time.Second,
+		150 * time.Millisecond: time.Second,
+		2 * time.Second:        2 * time.Second,
+		time.Minute:            3 * time.Second,
 	} {
 		if got := (Config{ElectionMin: electionMin}).transportOptions().RoundTripMax; got != want {
 			t.Errorf("election_min %v: RoundTripMax %v, want %v", electionMin, got, want)

@@ -18,7 +18,9 @@ import (
 
 func validConfig(dir string) Config {
 	return Config{
-		Cluster: "test", Node: 1, DataDir: dir,
+		Cluster: "test",
+		Node:    1,
+		DataDir: dir,
 		Peers: map[raft.NodeID]Peer{
 			1: {Peer: "127.0.0.1:7101", Client: "127.0.0.1:7001", Admin: "127.0.0.1:7201"},
 			2: {Peer: "127.0.0.1:7102", Client: "127.0.0.1:7002", Admin: "127.0.0.1:7202"},
@@ -293,8 +295,12 @@ func TestStartRefusesDirectoryOfAnotherCluster(t *testing.T) {
 
 func TestSnakeCaseConversion(t *testing.T) {
 	for in, want := range map[string]string{
-		"SyncP99": "sync_p99", "MessagesIn": "messages_in", "EntriesAWriteP50": "entries_a_write_p50",
-		"DialsFailed": "dials_failed", "PID": "pid", "HTTPPort": "http_port",
+		"SyncP99":          "sync_p99",
+		"MessagesIn":       "messages_in",
+		"EntriesAWriteP50": "entries_a_write_p50",
+		"DialsFailed":      "dials_failed",
+		"PID":              "pid",
+		"HTTPPort":         "http_port",
 	} {
 		if got := snake(in); got != want {
 			t.Errorf("%s: got %s, want %s", in, got, want)

@@ -32,7 +32,10 @@ func (c *countMachine) Load(saved []byte) error {
 // countMachine.
 func singleNodeConfig(dir string, custom bool) Config {
 	c := Config{
-		Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}}, WALPrimeBytes: storage.WALPrimeOff,
+		Node:          1,
+		DataDir:       dir,
+		Peers:         map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
+		WALPrimeBytes: storage.WALPrimeOff,
 	}
 	if custom {
 		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &countMachine{}) }

@@ -84,8 +84,13 @@ func TestDashboardQueriesMatchTheMetrics(t *testing.T) {
 	}
 	s := parseScrape(text)
 	for query, legend := range map[string]string{
-		"raftmark_nothing": "", `raftmark_ready{node="1"}`: "", "sum by (peer) (raftmark_ready)": "", "1": "",
-		"raftmark_ready": "{{peer}}", "rate(raftmark_raft_term[1m])": "", "label_values(raftmark_ready, node)": "",
+		"raftmark_nothing":                   "",
+		`raftmark_ready{node="1"}`:           "",
+		"sum by (peer) (raftmark_ready)":     "",
+		"1":                                  "",
+		"raftmark_ready":                     "{{peer}}",
+		"rate(raftmark_raft_term[1m])":       "",
+		"label_values(raftmark_ready, node)": "",
 	} {
 		if s.check(query, legend) == nil {
 			t.Errorf("the invalid query %s with the legend %q was accepted", query, legend)

@@ -122,8 +122,11 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 		"log and logger output hang": {rule: faultfs.Rule{Op: faultfs.Any, Path: "log/"}, logOutputHangs: true},
 		"state read hangs":           {rule: faultfs.Rule{Op: faultfs.Read, Path: "kv/"}},
 		"state flush hangs":          {rule: faultfs.Rule{Op: faultfs.Sync, Path: "kv/"}, takeSnapshot: true},
-		"snapshot creation hangs": {rule: faultfs.Rule{Op: faultfs.Create, Path: "kv/"}, takeSnapshot: true,
-			stateMachine: MachineMem},
+		"snapshot creation hangs": {
+			rule:         faultfs.Rule{Op: faultfs.Create, Path: "kv/"},
+			takeSnapshot: true,
+			stateMachine: MachineMem,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -73,7 +73,9 @@ func ExampleStart() {
 	for i := range nodes {
 		wg.Go(func() {
 			node, err := server.Start(server.Config{
-				Node: raft.NodeID(i + 1), Peers: peers, PeerListener: listeners[i],
+				Node:          raft.NodeID(i + 1),
+				Peers:         peers,
+				PeerListener:  listeners[i],
 				DataDir:       filepath.Join(dir, strconv.Itoa(i+1)),
 				WALPrimeBytes: storage.WALPrimeOff, // speeds up the start; omit in production, where a preallocated log is faster
 				OpenMachine:   func(dir string) (replica.Machine, error) { return machine.Open(dir, &auction{}) },

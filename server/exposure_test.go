@@ -11,9 +11,15 @@ import (
 func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
 	newConfig := func(transport string, insecure bool) Config {
 		c := Config{
-			Node: 1, DataDir: t.TempDir(), Transport: transport, Insecure: insecure, TLSDir: "tls",
-			PeerListen: "0.0.0.0:7101", ClientListen: "127.0.0.1:7001", AdminListen: "127.0.0.1:7201",
-			Peers: map[raft.NodeID]Peer{1: {Peer: "192.0.2.1:7101"}, 2: {Peer: "192.0.2.2:7101"}},
+			Node:         1,
+			DataDir:      t.TempDir(),
+			Transport:    transport,
+			Insecure:     insecure,
+			TLSDir:       "tls",
+			PeerListen:   "0.0.0.0:7101",
+			ClientListen: "127.0.0.1:7001",
+			AdminListen:  "127.0.0.1:7201",
+			Peers:        map[raft.NodeID]Peer{1: {Peer: "192.0.2.1:7101"}, 2: {Peer: "192.0.2.2:7101"}},
 		}
 		return c.WithDefaults()
 	}
@@ -74,9 +80,13 @@ func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
 func TestInsecureNodeReportsItsExposure(t *testing.T) {
 	log := &lockedBuffer{}
 	c := Config{
-		Node: 1, DataDir: t.TempDir(), LogStorage: StorageMem, Insecure: true, PeerListen: "127.0.0.1:0",
-		Peers:  map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}, 2: {Peer: "nowhere.invalid:7101"}},
-		Logger: slog.New(slog.NewTextHandler(log, nil)),
+		Node:       1,
+		DataDir:    t.TempDir(),
+		LogStorage: StorageMem,
+		Insecure:   true,
+		PeerListen: "127.0.0.1:0",
+		Peers:      map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}, 2: {Peer: "nowhere.invalid:7101"}},
+		Logger:     slog.New(slog.NewTextHandler(log, nil)),
 	}
 	n, err := Start(c)
 	if err != nil {

@@ -18,7 +18,10 @@ func TestEventFileWriteErrorStopsTheNode(t *testing.T) {
 	}
 	listener := listen(t)
 	n, err := Start(Config{
-		Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: listener.Addr().String()}}, PeerListen: "127.0.0.1:0",
+		Node:          1,
+		DataDir:       dir,
+		Peers:         map[raft.NodeID]Peer{1: {Peer: listener.Addr().String()}},
+		PeerListen:    "127.0.0.1:0",
 		WALPrimeBytes: race.WALPrimeBytesSmall,
 	})
 	_ = listener.Close()

@@ -217,9 +217,12 @@ func TestConfiguredDiskFaultFailsStart(t *testing.T) {
 	listener := listen(t)
 	defer func() { _ = listener.Close() }()
 	c := Config{
-		Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: {Peer: listener.Addr().String()}},
-		PeerListen: "127.0.0.1:0", EnableFaults: true,
-		DiskFaults: []faultfs.Rule{{Op: faultfs.Sync, Path: "kv/", Action: faultfs.Error}},
+		Node:         1,
+		DataDir:      t.TempDir(),
+		Peers:        map[raft.NodeID]Peer{1: {Peer: listener.Addr().String()}},
+		PeerListen:   "127.0.0.1:0",
+		EnableFaults: true,
+		DiskFaults:   []faultfs.Rule{{Op: faultfs.Sync, Path: "kv/", Action: faultfs.Error}},
 	}
 	if _, err := Start(c); !IsStorage(err) || !errors.Is(err, syscall.EIO) || !strings.Contains(err.Error(), PartMachine) {
 		t.Errorf("Start = %v, want EIO in the state machine", err)

@@ -114,8 +114,10 @@ func TestGateRespondsWhilePeersFileWriteHangs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			g, err := openGate(Config{
-				Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}},
-				Logger: slog.New(slog.DiscardHandler),
+				Node:    1,
+				DataDir: lockedDataDir(t),
+				Peers:   map[raft.NodeID]Peer{1: {}, 2: {}},
+				Logger:  slog.New(slog.DiscardHandler),
 			})
 			if err != nil {
 				t.Fatal(err)
@@ -150,17 +152,24 @@ func TestGateRespondsWhilePeersFileWriteHangs(t *testing.T) {
 // If a node becomes a member while the gate is admitting it as a non-member, the gate must still record that node in
 // the PEERS file.
 func TestGateRecordsNodeThatJoinsDuringAdmission(t *testing.T) {
-	c := Config{Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}},
-		Logger: slog.New(slog.DiscardHandler)}
+	c := Config{
+		Node:    1,
+		DataDir: lockedDataDir(t),
+		Peers:   map[raft.NodeID]Peer{1: {}},
+		Logger:  slog.New(slog.DiscardHandler),
+	}
 	g, err := openGate(c)
 	if err != nil {
 		t.Fatal(err)
 	}
-	joiningStore := joiningPeerStore{record: g.incarnations, join: func() {
-		if err := g.follow(raft.Configuration{Members: []raft.Member{{ID: 1}, {ID: 3}}}); err != nil {
-			t.Error(err)
-		}
-	}}
+	joiningStore := joiningPeerStore{
+		record: g.incarnations,
+		join: func() {
+			if err := g.follow(raft.Configuration{Members: []raft.Member{{ID: 1}, {ID: 3}}}); err != nil {
+				t.Error(err)
+			}
+		},
+	}
 	g.incarnations = joiningStore
 	if err := g.admit(3, storage.Life{Disk: 3, Incarnation: 1, Nonce: 4}); err != nil {
 		t.Fatal(err)
@@ -193,7 +202,10 @@ func (r joiningPeerStore) Admit(node raft.NodeID, incarnation storage.Life, memb
 // handshake. The gate must not record that process in place of the real member, which connects later.
 func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 	c := Config{
-		Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}, 3: {}}, Logger: slog.New(slog.DiscardHandler),
+		Node:    1,
+		DataDir: lockedDataDir(t),
+		Peers:   map[raft.NodeID]Peer{1: {}, 3: {}},
+		Logger:  slog.New(slog.DiscardHandler),
 	}
 	g, err := openGate(c)
 	if err != nil {

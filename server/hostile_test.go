@@ -63,7 +63,12 @@ func startLoadedCluster(t *testing.T, transportName string) *loadedCluster {
 			t.Fatal(err)
 		}
 		cluster.nodes[id] = startTCPNode(t, Config{
-			Node: id, DataDir: t.TempDir(), Peers: cluster.peers, Transport: transportName, TLSDir: dir, LogStorage: StorageMem,
+			Node:       id,
+			DataDir:    t.TempDir(),
+			Peers:      cluster.peers,
+			Transport:  transportName,
+			TLSDir:     dir,
+			LogStorage: StorageMem,
 		})
 	}
 	cluster.leader = awaitLeader(t, cluster.nodes)
@@ -236,8 +241,14 @@ func (p *writeLoad) p99Latencies() (p99Before, p99During time.Duration) {
 func (cluster *loadedCluster) nonMemberTransport(id raft.NodeID) replica.Transport {
 	cluster.t.Helper()
 	o := transport.Options{
-		Self: id, Cluster: "test", Identity: cluster.identity(id), Disk: 1, Nonce: 1, Peers: map[raft.NodeID]string{},
-		BackoffMin: time.Millisecond, BackoffMax: time.Millisecond,
+		Self:       id,
+		Cluster:    "test",
+		Identity:   cluster.identity(id),
+		Disk:       1,
+		Nonce:      1,
+		Peers:      map[raft.NodeID]string{},
+		BackoffMin: time.Millisecond,
+		BackoffMax: time.Millisecond,
 	}
 	for id, peer := range cluster.peers {
 		o.Peers[id] = peer.Peer

@@ -32,7 +32,10 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 	n := startSingle(t, func(c *Config) {
 		withTCPAndFaults(c)
 		c.LinkFaults = []linkfaults.Rule{{
-			Name: "arm", Direction: linkfaults.Out, Action: linkfaults.Delay, Delay: linkfaults.Duration(5e6),
+			Name:      "arm",
+			Direction: linkfaults.Out,
+			Action:    linkfaults.Delay,
+			Delay:     linkfaults.Duration(5e6),
 		}}
 	})
 	checkRulesAfter := func(method, path, body string, want ...string) string {
@@ -92,9 +95,15 @@ func TestLinkFaultsNeedFlagAndTransportSupport(t *testing.T) {
 	for want, c := range map[string]Config{
 		"want none unless enable_faults": {Transport: TransportTCP, LinkFaults: cutRules},
 		"want none with transport mem":   {Transport: TransportMem, LinkFaults: cutRules, EnableFaults: true},
-		"rules[0].lane": {Transport: TransportQUIC, EnableFaults: true, LinkFaults: []linkfaults.Rule{{
-			Direction: linkfaults.Both, Action: linkfaults.Cut, Lane: "append",
-		}}},
+		"rules[0].lane": {
+			Transport:    TransportQUIC,
+			EnableFaults: true,
+			LinkFaults: []linkfaults.Rule{{
+				Direction: linkfaults.Both,
+				Action:    linkfaults.Cut,
+				Lane:      "append",
+			}},
+		},
 	} {
 		c.Node = 1
 		c.Peers = map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:1"}}

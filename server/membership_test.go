@@ -72,7 +72,10 @@ func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 // records the disk ID in the PEERS file only once the node becomes a member.
 func TestDiskIDIsRecordedWhenNodeBecomesMember(t *testing.T) {
 	c := Config{
-		Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}}, Logger: slog.New(slog.DiscardHandler),
+		Node:    1,
+		DataDir: lockedDataDir(t),
+		Peers:   map[raft.NodeID]Peer{1: {}, 2: {}},
+		Logger:  slog.New(slog.DiscardHandler),
 	}
 	open := func() *gate {
 		g, err := openGate(c)

@@ -46,9 +46,17 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 			t.Fatal(err)
 		}
 		c := Config{
-			Cluster: "test", Node: id, DataDir: t.TempDir(), Peers: peers, Transport: TransportMem, PeerTransport: link,
-			LogStorage: StorageMem, ClientListener: clients[id], AdminListener: listen(t),
-			ElectionMin: 5 * time.Second, WALPrimeBytes: race.WALPrimeBytesSmall,
+			Cluster:        "test",
+			Node:           id,
+			DataDir:        t.TempDir(),
+			Peers:          peers,
+			Transport:      TransportMem,
+			PeerTransport:  link,
+			LogStorage:     StorageMem,
+			ClientListener: clients[id],
+			AdminListener:  listen(t),
+			ElectionMin:    5 * time.Second,
+			WALPrimeBytes:  race.WALPrimeBytesSmall,
 		}
 		c.Client.RequestTimeout = waitLimit
 		if n == 1 { // a single node cannot lose an election, so short timeouts are safe
@@ -377,8 +385,11 @@ func TestAdminPort(t *testing.T) {
 	c.sendLines("SET k v")
 	c.expect("+OK")
 	for path, want := range map[string]string{
-		"/healthz": "ok", "/readyz": "ok", "/metrics": "\nraftmark_raft_is_leader 1\n", "/debug/pprof/": "goroutine",
-		"/stages": `"voters":[1,2,3],"voters_from":`,
+		"/healthz":      "ok",
+		"/readyz":       "ok",
+		"/metrics":      "\nraftmark_raft_is_leader 1\n",
+		"/debug/pprof/": "goroutine",
+		"/stages":       `"voters":[1,2,3],"voters_from":`,
 	} {
 		if code, body := adminGet(t, leader, path); code != http.StatusOK || !strings.Contains(body, want) {
 			t.Errorf("%s: got %d, %.2000q, want %q", path, code, body, want)
@@ -425,7 +436,9 @@ func checkLogChains(t *testing.T, nodes ...*Node) {
 		t.Errorf("%s: got %+v, want the same hash from two different nodes", path, replies)
 	}
 	for query, want := range map[string]int{
-		"?upto=99999999": http.StatusRequestedRangeNotSatisfiable, "?after=x": http.StatusBadRequest, "": http.StatusOK,
+		"?upto=99999999": http.StatusRequestedRangeNotSatisfiable,
+		"?after=x":       http.StatusBadRequest,
+		"":               http.StatusOK,
 	} {
 		if code, body := adminGet(t, nodes[0], "/log/chain"+query); code != want {
 			t.Errorf("/log/chain%s: got %d %s, want %d", query, code, body, want)

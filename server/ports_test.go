@@ -23,8 +23,13 @@ func TestListenerFailureAtStartupStopsTheNode(t *testing.T) {
 			client := listen(t)
 			admin := listen(t)
 			c := Config{
-				Cluster: "test", Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
-				LogStorage: StorageMem, ClientListener: client, AdminListener: admin,
+				Cluster:        "test",
+				Node:           1,
+				DataDir:        t.TempDir(),
+				Peers:          map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
+				LogStorage:     StorageMem,
+				ClientListener: client,
+				AdminListener:  admin,
 			}
 			if brokenPort == "client" {
 				c.ClientListener = brokenListener{client}

@@ -60,8 +60,10 @@ func TestWipedBootstrapNodeAcknowledgesNoWrites(t *testing.T) {
 			poll.Until(t, "the wiped node has a new cluster ID", func() bool { return wipedNode.ClusterID() != 0 })
 			nodes[2] = joinTCP(t, 2, nodes[2].config.DataDir, secondPeer)
 		}
-		awaitNotReady(t, wipedNode, map[bool]string{false: "quarantined: ",
-			true: "If this node lost its data"}[reconnectsLate])
+		awaitNotReady(t, wipedNode, map[bool]string{
+			false: "quarantined: ",
+			true:  "If this node lost its data",
+		}[reconnectsLate])
 		poll.Until(t, "the wiped node is quarantined", wipedNode.quarantined.Load)
 		abortNodes(t, nodes[2])
 		wipedNode.claims.last.Store(nil) // as if the last handshake from the old cluster were long ago

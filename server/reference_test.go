@@ -186,10 +186,16 @@ type optionalMetricsCollector struct{ nodeCollector }
 func (optionalMetricsCollector) Collect(out chan<- prometheus.Metric) {
 	oneCount := map[string]uint64{"any": 1}
 	collectStatus(out, Status{
-		Raft: Raft{Peers: []raft.PeerStatus{{ID: 2}}}, Identity: &identity.Status{},
+		Raft:             Raft{Peers: []raft.PeerStatus{{ID: 2}}},
+		Identity:         &identity.Status{},
 		PortCertificates: []PortCertificate{{Port: "client"}},
-		Transport: &transport.Metrics{Handshakes: &identity.Handshakes{}, Drops: oneCount, Refusals: oneCount,
-			RefusedBy: oneCount, FEC: &transport.FECMetrics{}},
+		Transport: &transport.Metrics{
+			Handshakes: &identity.Handshakes{},
+			Drops:      oneCount,
+			Refusals:   oneCount,
+			RefusedBy:  oneCount,
+			FEC:        &transport.FECMetrics{},
+		},
 	})
 }
 

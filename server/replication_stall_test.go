@@ -93,10 +93,13 @@ func TestReplicationWatch(t *testing.T) {
 			s.CommitIndex++
 			p.Match++
 		}},
-		"stalled minority": {warnings: 1, step: func(s *raft.Status, _ *raft.PeerStatus) {
-			s.LastIndex++
-			s.CommitIndex++
-		}},
+		"stalled minority": {
+			warnings: 1,
+			step: func(s *raft.Status, _ *raft.PeerStatus) {
+				s.LastIndex++
+				s.CommitIndex++
+			},
+		},
 		"stopped follower": {step: func(s *raft.Status, p *raft.PeerStatus) {
 			s.LastIndex = 9
 			s.CommitIndex = 9
@@ -108,11 +111,14 @@ func TestReplicationWatch(t *testing.T) {
 			p.State = "snapshot"
 			p.SnapshotBytes++
 		}},
-		"stalled snapshot": {warnings: 1, step: func(s *raft.Status, p *raft.PeerStatus) {
-			s.LastIndex = 9
-			s.CommitIndex = 9
-			p.State = "snapshot"
-		}},
+		"stalled snapshot": {
+			warnings: 1,
+			step: func(s *raft.Status, p *raft.PeerStatus) {
+				s.LastIndex = 9
+				s.CommitIndex = 9
+				p.State = "snapshot"
+			},
+		},
 		"not the leader": {step: func(s *raft.Status, _ *raft.PeerStatus) { *s = raft.Status{LastIndex: 9} }},
 	} {
 		peers := []raft.PeerStatus{{ID: 2, Active: true}}

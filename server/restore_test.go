@@ -104,7 +104,8 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 				s.HardState.Commit = s.Last.Index
 				setCommand := kv.AppendSet(nil, []byte("in doubt"), []byte("3"), 0)
 				return s.HardState, raft.Span{
-					Prev: s.Last, Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryCommand, Data: setCommand}},
+					Prev:    s.Last,
+					Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryCommand, Data: setCommand}},
 				}
 			})
 			// The log is on a separate disk.
@@ -241,8 +242,10 @@ func TestRestoreSkipsIndexesOnlyForKnownStateMachines(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	type wrapper struct{ *statemachine.Machine }
-	options := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), true))),
-		Token: "token"}
+	options := RestoreOptions{
+		From:  backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), true))),
+		Token: "token",
+	}
 	knownTypeConfig := singleNodeConfig(t.TempDir(), true)
 	unknownTypeConfig := singleNodeConfig(t.TempDir(), true)
 	unknownTypeConfig.OpenMachine = func(dir string) (replica.Machine, error) {
@@ -320,12 +323,18 @@ func TestRestoreRejectsInvalidSourceOrTarget(t *testing.T) {
 		{source: runningNode.config.DataDir, wantErr: backup.ErrRunning},
 		{source: validBackup + ".missing", wantErr: fs.ErrNotExist},
 		{source: t.TempDir(), wantText: "no IDENTITY"},
-		{source: sourceDir, change: func(c *Config) { c.DataDir = filepath.Join(sourceDir, "a", "b") },
-			wantText: "inside the source"},
+		{
+			source:   sourceDir,
+			change:   func(c *Config) { c.DataDir = filepath.Join(sourceDir, "a", "b") },
+			wantText: "inside the source",
+		},
 		{source: validBackup, change: func(c *Config) { c.DataDir = runningNode.config.DataDir }, wantText: "not empty"},
 		{source: validBackup, change: func(c *Config) { c.Machine = MachineNull }, wantText: kv.Kind},
-		{source: validBackup, change: func(c *Config) { c.OpenMachine = singleNodeConfig("", true).OpenMachine },
-			wantText: kv.Kind},
+		{
+			source:   validBackup,
+			change:   func(c *Config) { c.OpenMachine = singleNodeConfig("", true).OpenMachine },
+			wantText: kv.Kind,
+		},
 		{source: validBackup, change: func(c *Config) { c.LogStorage = StorageMem }, wantText: "log_storage: mem"},
 		{source: validBackup, change: func(c *Config) { c.Join = true }, wantText: "join: set"},
 		{source: validBackup, change: func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:0"} }, wantText: "token: empty"},
@@ -355,12 +364,15 @@ func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	crashedDir := filepath.Join(t.TempDir(), "crashed")
-	_, err := Restore(ctx, c, RestoreOptions{From: backupPath, Progress: func(int64) {
-		if err := os.CopyFS(crashedDir, os.DirFS(c.DataDir)); err != nil {
-			t.Error(err)
-		}
-		cancel()
-	}})
+	_, err := Restore(ctx, c, RestoreOptions{
+		From: backupPath,
+		Progress: func(int64) {
+			if err := os.CopyFS(crashedDir, os.DirFS(c.DataDir)); err != nil {
+				t.Error(err)
+			}
+			cancel()
+		},
+	})
 	if leftovers, readErr := os.ReadDir(c.DataDir); !errors.Is(err, context.Canceled) || readErr != nil ||
 		len(leftovers) > 0 {
 		t.Errorf("canceled restore: got %v and the files %v (ReadDir error %v), want Canceled and no files", err, leftovers,

@@ -98,8 +98,11 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	}
 	var log lockedBuffer
 	rolledBackNode := startTCPNode(t, Config{
-		Node: id, DataDir: config.DataDir, Peers: peers, AdoptCopiedFolder: true,
-		Logger: slog.New(slog.NewTextHandler(&log, nil)),
+		Node:              id,
+		DataDir:           config.DataDir,
+		Peers:             peers,
+		AdoptCopiedFolder: true,
+		Logger:            slog.New(slog.NewTextHandler(&log, nil)),
 	})
 	poll.Until(t, "/readyz reports the rollback", func() bool {
 		code, text := adminGet(t, rolledBackNode, "/readyz")
@@ -146,8 +149,10 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 func TestGateLogsRefusalOncePerIncarnation(t *testing.T) {
 	var log lockedBuffer
 	g, err := openGate(Config{
-		Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}},
-		Logger: slog.New(slog.NewTextHandler(&log, nil)),
+		Node:    1,
+		DataDir: lockedDataDir(t),
+		Peers:   map[raft.NodeID]Peer{1: {}, 2: {}},
+		Logger:  slog.New(slog.NewTextHandler(&log, nil)),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -184,8 +189,12 @@ func TestGateLogsRefusalOncePerIncarnation(t *testing.T) {
 
 // When a non-member becomes a member, the gate records its latest incarnation.
 func TestGateRecordsLatestIncarnationOfNewMember(t *testing.T) {
-	c := Config{Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}},
-		Logger: slog.New(slog.DiscardHandler)}
+	c := Config{
+		Node:    1,
+		DataDir: lockedDataDir(t),
+		Peers:   map[raft.NodeID]Peer{1: {}},
+		Logger:  slog.New(slog.DiscardHandler),
+	}
 	g, err := openGate(c)
 	if err != nil {
 		t.Fatal(err)

@@ -81,8 +81,12 @@ func TestSmallDisk(t *testing.T) {
 func startOnSmallDisk(t *testing.T, dir string, reserve ByteLimit) (*Node, error) {
 	t.Helper()
 	c := Config{
-		Cluster: "test", Node: 1, DataDir: filepath.Join(dir, "data"), DiskReserve: reserve,
-		Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}}, ClientListener: listen(t),
+		Cluster:        "test",
+		Node:           1,
+		DataDir:        filepath.Join(dir, "data"),
+		DiskReserve:    reserve,
+		Peers:          map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
+		ClientListener: listen(t),
 	}
 	c.Client.RequestTimeout = waitLimit
 	n, err := Start(c)

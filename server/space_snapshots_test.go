@@ -21,8 +21,12 @@ import (
 // free disk space from measure.
 func configWithFakeDisk(dir string, measure func(string) (storage.Space, error)) Config {
 	return Config{
-		Cluster: "test", Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
-		DiskReserve: 1 << 20, measureSpace: measure,
+		Cluster:      "test",
+		Node:         1,
+		DataDir:      dir,
+		Peers:        map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
+		DiskReserve:  1 << 20,
+		measureSpace: measure,
 	}
 }
 
@@ -123,8 +127,9 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 	poll.Until(t, "writes are refused", func() bool { return strings.HasPrefix(query("SET k v"), "-DISKFULL ") })
 	session := strings.TrimPrefix(query("SESSION OPEN"), ":")
 	for command, want := range map[string]string{
-		"DEL k2 k3 k4": ":3", "SESSION DO " + session + " 1 1 DEL k5 k6": ":2",
-		"SESSION DO " + session + " 2 1 SET k v": "-DISKFULL ",
+		"DEL k2 k3 k4": ":3",
+		"SESSION DO " + session + " 1 1 DEL k5 k6": ":2",
+		"SESSION DO " + session + " 2 1 SET k v":   "-DISKFULL ",
 	} {
 		if got := query(command); !strings.HasPrefix(got, want) {
 			t.Errorf("%s on a full disk: got %q, want %q", command, got, want)

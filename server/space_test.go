@@ -127,8 +127,12 @@ func TestStartFailsWithTooLittleDiskSpace(t *testing.T) {
 	dir := t.TempDir() + "/node"
 	var f fakeDisk
 	c := Config{
-		Cluster: "test", Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
-		DiskReserve: 1 << 20, measureSpace: f.measure,
+		Cluster:      "test",
+		Node:         1,
+		DataDir:      dir,
+		Peers:        map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
+		DiskReserve:  1 << 20,
+		measureSpace: f.measure,
 	}
 	f.free.Store(1<<19 - 1)
 	n, err := Start(c)
@@ -184,7 +188,10 @@ func TestHungSpaceMeasurementDoesNotBlockAbort(t *testing.T) {
 
 func TestDiskConfigIsChecked(t *testing.T) {
 	c := Config{
-		Cluster: "test", Node: 1, DataDir: "x", Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
+		Cluster: "test",
+		Node:    1,
+		DataDir: "x",
+		Peers:   map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
 	}.WithDefaults()
 	if c.DiskReserve != DefaultDiskReserve || c.Validate() != nil {
 		t.Fatalf("default configuration: got the disk reserve %v and the error %v, want DefaultDiskReserve and no error",
@@ -215,9 +222,12 @@ func TestLogPreallocationScalesWithFileSystem(t *testing.T) {
 		{90_000, 100_000, 16, 0}, {500, 100_000, 16, storage.WALPrimeOff}, {250, 300, 4, storage.WALPrimeOff},
 		{10, 20, 1, storage.WALPrimeOff},
 	} {
-		c := Config{DiskReserve: DefaultDiskReserve, measureSpace: func(string) (storage.Space, error) {
-			return storage.Space{FreeBytes: uint64(row.freeMiB) << 20, TotalBytes: uint64(row.totalMiB) << 20}, nil
-		}}
+		c := Config{
+			DiskReserve: DefaultDiskReserve,
+			measureSpace: func(string) (storage.Space, error) {
+				return storage.Space{FreeBytes: uint64(row.freeMiB) << 20, TotalBytes: uint64(row.totalMiB) << 20}, nil
+			},
+		}
 		var o storage.Options
 		c.fitLog(&o)
 		if o.MemTableBytes>>20 != row.memTableMiB || o.WALPrimeBytes != row.walPrimeBytes {

@@ -8,7 +8,9 @@ import (
 
 func TestStallLimitRoundTripsThroughConfigFile(t *testing.T) {
 	for text, want := range map[string]StallLimit{
-		"disk_stall_max: off\n": StallOff, "disk_stall_max: 250ms\n": StallLimit(250 * time.Millisecond), "node: 1\n": 0,
+		"disk_stall_max: off\n":   StallOff,
+		"disk_stall_max: 250ms\n": StallLimit(250 * time.Millisecond),
+		"node: 1\n":               0,
 	} {
 		c, err := ParseConfig([]byte(text))
 		if err != nil || c.DiskStallMax != want {

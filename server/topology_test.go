@@ -96,8 +96,10 @@ func TestIPv6HostsHaveNoBrackets(t *testing.T) {
 		t.Errorf("got %v, want %s", query("GET foo", want), want)
 	}
 	for command, want := range map[string]string{
-		"CLUSTER NODES": fmt.Sprintf(" ::1:%d@0 master ", 7000+status.Leader), "CLUSTER SLOTS": "[::1 70",
-		"CLUSTER SHARDS": "endpoint ::1 ", "ROLE": "[slave ::1 70",
+		"CLUSTER NODES":  fmt.Sprintf(" ::1:%d@0 master ", 7000+status.Leader),
+		"CLUSTER SLOTS":  "[::1 70",
+		"CLUSTER SHARDS": "endpoint ::1 ",
+		"ROLE":           "[slave ::1 70",
 	} {
 		if got := query(command, want); !strings.Contains(got, want) || strings.Contains(got, "[::1]") {
 			t.Errorf("%s: got %s, want %q in it", command, got, want)

@@ -192,8 +192,14 @@ func TestFileIdentityComparisonAndParsing(t *testing.T) {
 // stable. It includes types on which the other tests cannot run.
 func TestStableInodesByFileSystem(t *testing.T) {
 	for fsType, want := range map[string][2]bool{
-		"ext4": {true, true}, "xfs": {true, true}, "btrfs": {true, true}, "apfs": {true, true}, "nfs": {true, true},
-		"overlay": {false, true}, "0x65735546": {false, false}, "": {false, false},
+		"ext4":       {true, true},
+		"xfs":        {true, true},
+		"btrfs":      {true, true},
+		"apfs":       {true, true},
+		"nfs":        {true, true},
+		"overlay":    {false, true},
+		"0x65735546": {false, false},
+		"":           {false, false},
 	} {
 		if dirsStable, filesStable := stableInodes(fsType); dirsStable != want[0] || filesStable != want[1] {
 			t.Errorf("stableInodes(%q) = %v, %v, want %v", fsType, dirsStable, filesStable, want)

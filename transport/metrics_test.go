@@ -10,19 +10,38 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 
 func TestMetricsTable(t *testing.T) {
 	m := Metrics{
-		Connects: 4, Accepts: 4, Disconnects: 1, DialsFailed: 2,
-		Drops:     map[string]uint64{DropQueueFull.String(): 3, DropUnknownPeer.String(): 0, DropCut.String(): 5},
-		Refusals:  map[string]uint64{RefusedStale.String(): 0},
-		RefusedBy: map[string]uint64{RefusedDisk.String(): 2}, Peers: 2, LearnedPeers: 1,
-		DeadPeers: 6, Greetings: 1, GreetingsMost: 12,
+		Connects:      4,
+		Accepts:       4,
+		Disconnects:   1,
+		DialsFailed:   2,
+		Drops:         map[string]uint64{DropQueueFull.String(): 3, DropUnknownPeer.String(): 0, DropCut.String(): 5},
+		Refusals:      map[string]uint64{RefusedStale.String(): 0},
+		RefusedBy:     map[string]uint64{RefusedDisk.String(): 2},
+		Peers:         2,
+		LearnedPeers:  1,
+		DeadPeers:     6,
+		Greetings:     1,
+		GreetingsMost: 12,
 		Socket: SocketMetrics{
-			Sends: 9, Receives: 8, SendSegments: 20, ReceiveSegments: 19, SendBytes: 3000, ReceiveBytes: 2000, Retransmits: 1,
+			Sends:           9,
+			Receives:        8,
+			SendSegments:    20,
+			ReceiveSegments: 19,
+			SendBytes:       3000,
+			ReceiveBytes:    2000,
+			Retransmits:     1,
 		},
 	}
 	m.Lanes[LaneControl] = LaneMetrics{MessagesSent: 10, BytesSent: 250, FramesSent: 9}
 	m.Lanes[LaneAppend] = LaneMetrics{
-		MessagesSent: 1_000_000, BytesSent: 150_000_000, FramesSent: 2000, MessagesReceived: 1_000_000,
-		BytesReceived: 20_000_000, FramesReceived: 1999, MessagesQueued: 7, BytesQueued: 1200,
+		MessagesSent:     1_000_000,
+		BytesSent:        150_000_000,
+		FramesSent:       2000,
+		MessagesReceived: 1_000_000,
+		BytesReceived:    20_000_000,
+		FramesReceived:   1999,
+		MessagesQueued:   7,
+		BytesQueued:      1200,
 	}
 	const path = "testdata/metrics.golden"
 	if *update {

@@ -44,13 +44,29 @@ func TestValidateNamesEveryInvalidField(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := Options{
-		Cluster: "not a name", QueueMessagesMax: -1, QueueBytesMax: 5, FrameBytesMax: 1 << 30, BatchBytesMax: -2,
-		DialTimeout: -1, HandshakeTimeout: -1, WriteTimeout: -1, BackoffMin: -1, BackoffMax: time.Hour,
-		Identity:  nodeIdentity,
-		Advertise: strings.Repeat("a", 2000), LearnedPeersMax: -1, LearnedIdleTimeout: -1,
-		DeadPeerTimeout: time.Millisecond, BodyRateMin: -1, GreetingsMax: -1, GreetingsPerAddressMax: 2,
-		ConnectionsPerAddressMax: 1, Congestion: "Not a name", AppendStreams: 99, ReceiveWindowBytes: 1,
-		RoundTripMax: time.Hour,
+		Cluster:                  "not a name",
+		QueueMessagesMax:         -1,
+		QueueBytesMax:            5,
+		FrameBytesMax:            1 << 30,
+		BatchBytesMax:            -2,
+		DialTimeout:              -1,
+		HandshakeTimeout:         -1,
+		WriteTimeout:             -1,
+		BackoffMin:               -1,
+		BackoffMax:               time.Hour,
+		Identity:                 nodeIdentity,
+		Advertise:                strings.Repeat("a", 2000),
+		LearnedPeersMax:          -1,
+		LearnedIdleTimeout:       -1,
+		DeadPeerTimeout:          time.Millisecond,
+		BodyRateMin:              -1,
+		GreetingsMax:             -1,
+		GreetingsPerAddressMax:   2,
+		ConnectionsPerAddressMax: 1,
+		Congestion:               "Not a name",
+		AppendStreams:            99,
+		ReceiveWindowBytes:       1,
+		RoundTripMax:             time.Hour,
 	}
 	err = o.WithDefaults().Validate()
 	if err == nil {
@@ -70,8 +86,16 @@ func TestValidateNamesEveryInvalidField(t *testing.T) {
 
 func TestClusterNames(t *testing.T) {
 	for name, wantValid := range map[string]bool{
-		"c": true, "a-b_c.d2": true, strings.Repeat("x", 64): true,
-		"": false, ".": false, "a..b": false, "a.": false, "a b": false, "a/b": false, strings.Repeat("x", 65): false,
+		"c":                     true,
+		"a-b_c.d2":              true,
+		strings.Repeat("x", 64): true,
+		"":                      false,
+		".":                     false,
+		"a..b":                  false,
+		"a.":                    false,
+		"a b":                   false,
+		"a/b":                   false,
+		strings.Repeat("x", 65): false,
 	} {
 		if err := ValidateCluster(name); (err == nil) != wantValid {
 			t.Errorf("ValidateCluster(%q) = %v; success expected: %v", name, err, wantValid)
@@ -81,8 +105,15 @@ func TestClusterNames(t *testing.T) {
 
 func TestPlaintextRequiresLoopback(t *testing.T) {
 	for address, wantValid := range map[string]bool{
-		"127.0.0.1:0": true, "127.8.9.10:1": true, "[::1]:1": true, "localhost:1": true,
-		":1": false, "0.0.0.0:1": false, "10.0.0.1:1": false, "[::]:1": false, "example.org:1": false,
+		"127.0.0.1:0":   true,
+		"127.8.9.10:1":  true,
+		"[::1]:1":       true,
+		"localhost:1":   true,
+		":1":            false,
+		"0.0.0.0:1":     false,
+		"10.0.0.1:1":    false,
+		"[::]:1":        false,
+		"example.org:1": false,
 	} {
 		err := CheckLoopback(address)
 		if (err == nil) != wantValid || (err != nil && !errors.Is(err, ErrPlaintext)) {

@@ -17,7 +17,8 @@ func TestRunTakesAllMeasurementsAndRemovesItsFiles(t *testing.T) {
 	poll.Longer(t, "enough samples of every measurement", 50*time.Millisecond, func(each time.Duration) bool {
 		var err error
 		if c, err = Run(context.Background(), Options{
-			Dir: dir, Each: each,
+			Dir:        dir,
+			Each:       each,
 			Transports: []Transport{{Name: "tcp", PayloadBytes: 128}, {Name: "quic", PayloadBytes: 64}},
 		}); err != nil {
 			t.Fatal(err)

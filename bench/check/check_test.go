@@ -273,8 +273,9 @@ func checkByFullSearch(ops []Op) Verdict {
 			continue
 		}
 		operations = append(operations, porcupine.Operation{
-			Input: access{kind: op.Kind, value: op.Value, old: op.Old, answered: op.Outcome == loadgen.OK, swapped: op.Swapped},
-			Call:  int64(op.Sent), Return: int64(done),
+			Input:  access{kind: op.Kind, value: op.Value, old: op.Old, answered: op.Outcome == loadgen.OK, swapped: op.Swapped},
+			Call:   int64(op.Sent),
+			Return: int64(done),
 		})
 	}
 	if porcupine.CheckOperations(register(""), operations) {

@@ -31,7 +31,11 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 		sent := time.Duration(random.IntN(10 * n))
 		latency := time.Duration(1 + random.IntN(40))
 		*op = Op{
-			Seq: uint64(i), Kind: kinds[random.IntN(len(kinds))], Key: "k", Sent: sent, Done: sent + latency,
+			Seq:  uint64(i),
+			Kind: kinds[random.IntN(len(kinds))],
+			Key:  "k",
+			Sent: sent,
+			Done: sent + latency,
 		}
 		at := sent + time.Duration(random.IntN(int(latency)+1))
 		if op.Kind.Writes() {
@@ -289,7 +293,14 @@ func TestFailedCASRequiresInterveningWrite(t *testing.T) {
 	}
 	cas := func(old, value string, sent time.Duration, outcome loadgen.Outcome, swapped bool) Op {
 		return Op{
-			Kind: loadgen.CAS, Key: "k", Old: old, Value: value, Sent: sent, Done: sent + 1, Outcome: outcome, Swapped: swapped,
+			Kind:    loadgen.CAS,
+			Key:     "k",
+			Old:     old,
+			Value:   value,
+			Sent:    sent,
+			Done:    sent + 1,
+			Outcome: outcome,
+			Swapped: swapped,
 		}
 	}
 	finalRead := func(value string) Op { return Op{Key: "k", Value: value, Sent: 100, Done: 101, Final: true} }

@@ -16,10 +16,13 @@ func pipelinedRound(round uint32, text string) (ops []Op) {
 		for command := range strings.SplitSeq(commands, ",") {
 			words := append(strings.Fields(command), "ok")
 			ops = append(ops, Op{
-				Round: round, Connection: uint32(connection + 1), Seq: uint64(len(ops)), Key: words[1],
-				Kind:    map[string]loadgen.OpKind{"set": loadgen.Set, "incr": loadgen.Incr}[words[0]],
-				Value:   strings.Trim(words[2], "-"),
-				Outcome: map[string]loadgen.Outcome{"failed": loadgen.Failed, "unknown": loadgen.Unknown}[words[3]],
+				Round:      round,
+				Connection: uint32(connection + 1),
+				Seq:        uint64(len(ops)),
+				Key:        words[1],
+				Kind:       map[string]loadgen.OpKind{"set": loadgen.Set, "incr": loadgen.Incr}[words[0]],
+				Value:      strings.Trim(words[2], "-"),
+				Outcome:    map[string]loadgen.Outcome{"failed": loadgen.Failed, "unknown": loadgen.Unknown}[words[3]],
 			})
 		}
 	}

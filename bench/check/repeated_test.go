@@ -73,8 +73,11 @@ func simulateRepeatedValues(random *rand.Rand, n int, kinds []loadgen.OpKind) []
 	for i := range n {
 		at := time.Duration(1000 + 10*i)
 		op := Op{
-			Seq: uint64(i), Kind: kinds[random.IntN(len(kinds))], Key: "k",
-			Sent: at - time.Duration(random.IntN(12)), Done: at + time.Duration(random.IntN(12)),
+			Seq:  uint64(i),
+			Kind: kinds[random.IntN(len(kinds))],
+			Key:  "k",
+			Sent: at - time.Duration(random.IntN(12)),
+			Done: at + time.Duration(random.IntN(12)),
 		}
 		if op.Kind == loadgen.Set || op.Kind == loadgen.CAS {
 			op.Value = values[random.IntN(len(values))]

@@ -204,8 +204,11 @@ func TestLostWriteReportNamesAcknowledgingNodeAndTime(t *testing.T) {
 	lostWrite.Node = 2
 	lastRead.Sent = time.Minute
 	lastRead.Done = time.Minute
-	h := &History{Began: 10 * time.Second, Ops: []Op{set("a", 10*time.Second, 11*time.Second, loadgen.OK), lostWrite,
-		lastRead}}
+	h := &History{
+		Began: 10 * time.Second,
+		Ops: []Op{set("a", 10*time.Second, 11*time.Second, loadgen.OK), lostWrite,
+			lastRead},
+	}
 	got := LostWrites(h)
 	want := result.WitnessOp{Kind: "set", Node: 2, Value: "b", Outcome: "ok", SentUs: 12e6, DoneUs: 12.5e6}
 	if !strings.Contains(got.Examples[0], "node 2 acknowledged b at 2.500 s") || got.Witness.Ops[1] != want {

@@ -24,9 +24,11 @@ func TestIncompleteHistoryIsMarked(t *testing.T) {
 		dropped          int64
 		wantIncomplete   bool
 	}{
-		"complete": {}, "dropped operations": {dropped: 3, wantIncomplete: true},
-		"disk full": {diskFull: true, wantIncomplete: true},
-		"pipe":      {isPipe: true}, "pipe with dropped operations": {isPipe: true, dropped: 3, wantIncomplete: true},
+		"complete":                     {},
+		"dropped operations":           {dropped: 3, wantIncomplete: true},
+		"disk full":                    {diskFull: true, wantIncomplete: true},
+		"pipe":                         {isPipe: true},
+		"pipe with dropped operations": {isPipe: true, dropped: 3, wantIncomplete: true},
 	} {
 		path := filepath.Join(t.TempDir(), "h.csv.gz")
 		w, err := Create(path, o.Seed, o.Workload)

@@ -41,8 +41,13 @@ func writeSimulatedDay(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 		}
 		key := ops * 7919 % len(lastValues)
 		op := loadgen.Op{
-			Seq: uint64(ops), Key: []byte(o.Workload.Key(uint64(key))), Intended: dueTime, Dispatched: dueTime, Sent: dueTime,
-			Done: dueTime + 50*time.Microsecond, Attempts: 1,
+			Seq:        uint64(ops),
+			Key:        []byte(o.Workload.Key(uint64(key))),
+			Intended:   dueTime,
+			Dispatched: dueTime,
+			Sent:       dueTime,
+			Done:       dueTime + 50*time.Microsecond,
+			Attempts:   1,
 		}
 		if ops%4 == 0 {
 			lastValues[key] = loadgen.FormatValueID(runID, op.Seq)
@@ -101,7 +106,12 @@ func TestCheckingInPartsMatchesCheckingWholeHistory(t *testing.T) {
 		key := string(rune('a' + i%20))
 		at := time.Duration(i) * time.Millisecond
 		h.Ops = append(h.Ops, Op{
-			Seq: i, Kind: loadgen.Set, Key: key, Value: loadgen.FormatValueID(1, i), Sent: at, Done: at + time.Microsecond,
+			Seq:   i,
+			Kind:  loadgen.Set,
+			Key:   key,
+			Value: loadgen.FormatValueID(1, i),
+			Sent:  at,
+			Done:  at + time.Microsecond,
 		})
 		if i >= 380 { // the last write of half of the keys is lost
 			read := Op{Seq: 1000 + i, Final: true, Key: key, Sent: time.Second, Done: 2 * time.Second}
@@ -158,7 +168,12 @@ func TestTruncatedHistoryIsReadable(t *testing.T) {
 	for i := range entries {
 		at := time.Duration(i) * time.Second
 		entries[i] = loadgen.Entry{
-			Seq: uint64(i), Kind: loadgen.Set, Key: uint64(i), Value: int64(i), Sent: at, Done: at + 1,
+			Seq:   uint64(i),
+			Kind:  loadgen.Set,
+			Key:   uint64(i),
+			Value: int64(i),
+			Sent:  at,
+			Done:  at + 1,
 		}
 	}
 	if err := errors.Join(w.Write(entries, false), w.Flush()); err != nil {

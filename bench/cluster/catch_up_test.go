@@ -47,15 +47,23 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	stateBytes := int64(envNumber(t, catchUpStateEnv, 0, 100) * 1e6)
 	valueBytes := int(envNumber(t, memoryValueEnv, memoryValueDefault, 1))
 	c := startCluster(t, Options{
-		Nodes: 3, LogStorage: server.StoragePebble, Machine: server.MachinePebble, Sync: storage.SyncFsync,
+		Nodes:      3,
+		LogStorage: server.StoragePebble,
+		Machine:    server.MachinePebble,
+		Sync:       storage.SyncFsync,
 		// Measuring the sustainable rate saturates the host, and elections are not under test.
-		Heartbeat: 250 * time.Millisecond, ElectionMin: 2500 * time.Millisecond, ElectionMax: 4 * time.Second,
+		Heartbeat:    250 * time.Millisecond,
+		ElectionMin:  2500 * time.Millisecond,
+		ElectionMax:  4 * time.Second,
 		DiskStallMax: server.StallLimit(20 * time.Second),
 		Config:       server.Config{WALPrimeBytes: storage.WALPrimeBytesDefault},
 	})
 	leader := awaitLeader(t, c)
 	load := &catchUpLoad{
-		t: t, address: leader.ClientAddr(), keys: stateBytes / int64(catchUpKeySize+valueBytes), valueBytes: valueBytes,
+		t:          t,
+		address:    leader.ClientAddr(),
+		keys:       stateBytes / int64(catchUpKeySize+valueBytes),
+		valueBytes: valueBytes,
 	}
 	stop := load.start(0)
 	for load.ackedWrites.Load() < load.keys*3/2 && !t.Failed() { // write all keys, and let compactions stabilize

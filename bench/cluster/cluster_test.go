@@ -320,7 +320,9 @@ func TestStartFailureIncludesLastLogLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	p, err := child.Start(child.Spec{
-		Program: testBinary, Log: log, Args: []string{"node", "--config", file, "--exit-with-parent"},
+		Program: testBinary,
+		Log:     log,
+		Args:    []string{"node", "--config", file, "--exit-with-parent"},
 	}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -374,17 +376,22 @@ func TestValidateReportsInvalidOptions(t *testing.T) {
 // precedence.
 func TestConfigMergesWithLegacyFields(t *testing.T) {
 	config := server.Config{
-		Heartbeat: time.Second, TraceOneIn: 2,
-		Raft:   server.RaftLimits{NoPreVote: true, TailBytesMax: 3},
-		Client: server.ClientLimits{KeysMax: 4, ConnectionsMax: 5},
+		Heartbeat:  time.Second,
+		TraceOneIn: 2,
+		Raft:       server.RaftLimits{NoPreVote: true, TailBytesMax: 3},
+		Client:     server.ClientLimits{KeysMax: 4, ConnectionsMax: 5},
 	}
 	raftLimits := server.RaftLimits{TailBytesMax: 6}
 	clientLimits := server.ClientLimits{KeysMax: 7}
 	want := config
 	want.TraceOneIn = 8
 	want.Raft.TailBytesMax = 6
-	inprocConfigs, err := InprocOptions{Nodes: 1, Config: config, TraceOneIn: 8,
-		Raft: raftLimits}.configs(new(loopback.Ports))
+	inprocConfigs, err := InprocOptions{
+		Nodes:      1,
+		Config:     config,
+		TraceOneIn: 8,
+		Raft:       raftLimits,
+	}.configs(new(loopback.Ports))
 	if err != nil {
 		t.Fatal(err)
 	}

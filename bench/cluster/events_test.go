@@ -42,13 +42,23 @@ func TestSampledStagesAreCorrectedForClockDrift(t *testing.T) {
 	}
 	trace := func(at time.Duration) replica.Trace {
 		return replica.Trace{
-			Proposed: replica.NotSeen, Batched: replica.NotSeen, Appended: replica.NotSeen, Answered: replica.NotSeen,
-			Received: at, Writing: at + 20, Durable: at + 400, Committed: replica.NotSeen, Applied: replica.NotSeen,
-			Peers: []replica.TracePeer{{Sent: at + 5, Acked: replica.NotSeen}},
+			Proposed:  replica.NotSeen,
+			Batched:   replica.NotSeen,
+			Appended:  replica.NotSeen,
+			Answered:  replica.NotSeen,
+			Received:  at,
+			Writing:   at + 20,
+			Durable:   at + 400,
+			Committed: replica.NotSeen,
+			Applied:   replica.NotSeen,
+			Peers:     []replica.TracePeer{{Sent: at + 5, Acked: replica.NotSeen}},
 		}
 	}
-	stages := server.StagesAnswer{StartedNs: int64(10 * time.Second), ClockErrorNs: 300,
-		Traces: []replica.Trace{trace(0), trace(time.Minute)}}
+	stages := server.StagesAnswer{
+		StartedNs:    int64(10 * time.Second),
+		ClockErrorNs: 300,
+		Traces:       []replica.Trace{trace(0), trace(time.Minute)},
+	}
 	convertStages(&stages, toLocal)
 	for i, at := range []time.Duration{10 * time.Second, 70 * time.Second} {
 		got := stages.Traces[i]

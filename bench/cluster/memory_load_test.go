@@ -65,8 +65,12 @@ func startMemoryLoad(t *testing.T, address string, valueBytes int) *memoryLoad {
 		}
 		t.Cleanup(func() { _ = conn.Close() })
 		l.clients = append(l.clients, &memoryClient{
-			id: id, valueBytes: valueBytes, conn: conn, in: bufio.NewReader(conn),
-			sent: make([]uint64, keys), acked: make([]uint64, keys),
+			id:         id,
+			valueBytes: valueBytes,
+			conn:       conn,
+			in:         bufio.NewReader(conn),
+			sent:       make([]uint64, keys),
+			acked:      make([]uint64, keys),
 		})
 	}
 	for _, c := range l.clients {

@@ -224,8 +224,11 @@ func TestRunHourCountsSpuriousElections(t *testing.T) {
 	o := smallStudyOptions()
 	o.HourLength = 20 * time.Second
 	noDisturbance := Disturbance{
-		PauseEvery: time.Hour * 1000, PauseMin: time.Millisecond, PauseMax: time.Millisecond, PauseShape: 1,
-		LossOneIn: 1 << 40,
+		PauseEvery: time.Hour * 1000,
+		PauseMin:   time.Millisecond,
+		PauseMax:   time.Millisecond,
+		PauseShape: 1,
+		LossOneIn:  1 << 40,
 	}
 	arm := paperArm(ms(150, 300))
 	o.Disturbance = noDisturbance

@@ -30,8 +30,13 @@ type electionCase struct {
 func (test electionCase) run(t *testing.T, seed uint64) (time.Duration, raft.Term) {
 	t.Helper()
 	c, err := newCluster(Arm{
-		Name: test.name, Timeouts: test.timeouts, Protocol: product(), Priorities: Equal, Model: test.model,
-		servers: test.servers, heartbeat: 50 * time.Millisecond,
+		Name:       test.name,
+		Timeouts:   test.timeouts,
+		Protocol:   product(),
+		Priorities: Equal,
+		Model:      test.model,
+		servers:    test.servers,
+		heartbeat:  50 * time.Millisecond,
 	}, vanishTick, seed)
 	if err == nil {
 		err = c.prologue()
@@ -76,8 +81,10 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 	race.SkipSequential(t)
 	need.FullSuite(t)
 	lan := Model{
-		OneWayMin: 50 * time.Microsecond, OneWayMax: 400 * time.Microsecond,
-		SyncMin: 500 * time.Microsecond, SyncMax: 4 * time.Millisecond,
+		OneWayMin: 50 * time.Microsecond,
+		OneWayMax: 400 * time.Microsecond,
+		SyncMin:   500 * time.Microsecond,
+		SyncMax:   4 * time.Millisecond,
 	}
 	slowDisk := lan
 	wan := lan
@@ -93,32 +100,65 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 		outageMax            time.Duration // 0 means no limit
 	}{
 		{electionCase: electionCase{name: "3 servers on a LAN", servers: 3, model: lan, timeouts: defaultTimeouts}},
-		{electionCase: electionCase{name: "3 servers on a LAN, aligned ticks", servers: 3, model: lan,
+		{electionCase: electionCase{
+			name:         "3 servers on a LAN, aligned ticks",
+			servers:      3,
+			model:        lan,
 			timeouts:     defaultTimeouts,
-			alignedTicks: true}},
-		{electionCase: electionCase{name: "3 servers, equal timeouts", servers: 3, model: lan, timeouts: equalTimeouts,
-			alignedTicks: true}},
-		{electionCase: electionCase{name: "3 servers, slow disk, aligned ticks", servers: 3, model: slowDisk,
+			alignedTicks: true,
+		}},
+		{electionCase: electionCase{
+			name:         "3 servers, equal timeouts",
+			servers:      3,
+			model:        lan,
+			timeouts:     equalTimeouts,
+			alignedTicks: true,
+		}},
+		{electionCase: electionCase{
+			name:         "3 servers, slow disk, aligned ticks",
+			servers:      3,
+			model:        slowDisk,
 			timeouts:     defaultTimeouts,
-			alignedTicks: true}},
+			alignedTicks: true,
+		}},
 		{electionCase: electionCase{name: "3 servers on a WAN", servers: 3, model: wan, timeouts: defaultTimeouts}},
-		{electionCase: electionCase{name: "5 servers on a LAN, aligned ticks", servers: 5, model: lan,
-			timeouts:     defaultTimeouts,
-			alignedTicks: true}, secondTermPercentMax: 1},
-		{electionCase: electionCase{name: "5 servers on a WAN", servers: 5, model: wan, timeouts: defaultTimeouts},
-			secondTermPercentMax: 1},
-		{electionCase: electionCase{name: "5 servers on a WAN, a follower also crashes", servers: 5, model: wan,
-			timeouts:        defaultTimeouts,
-			followerCrashes: true}},
 		{
-			electionCase: electionCase{name: "5 servers on a WAN, tie winner crashes", servers: 5, model: wan,
+			electionCase: electionCase{
+				name:         "5 servers on a LAN, aligned ticks",
+				servers:      5,
+				model:        lan,
+				timeouts:     defaultTimeouts,
+				alignedTicks: true,
+			},
+			secondTermPercentMax: 1,
+		},
+		{
+			electionCase:         electionCase{name: "5 servers on a WAN", servers: 5, model: wan, timeouts: defaultTimeouts},
+			secondTermPercentMax: 1,
+		},
+		{electionCase: electionCase{
+			name:            "5 servers on a WAN, a follower also crashes",
+			servers:         5,
+			model:           wan,
+			timeouts:        defaultTimeouts,
+			followerCrashes: true,
+		}},
+		{
+			electionCase: electionCase{
+				name:             "5 servers on a WAN, tie winner crashes",
+				servers:          5,
+				model:            wan,
 				timeouts:         defaultTimeouts,
-				tieWinnerCrashes: true},
+				tieWinnerCrashes: true,
+			},
 			secondTermPercentMax: 1,
 		},
 		{
 			electionCase: electionCase{
-				name: "5 servers, equal timeouts, tie winner crashes", servers: 5, model: lan, timeouts: equalTimeouts,
+				name:             "5 servers, equal timeouts, tie winner crashes",
+				servers:          5,
+				model:            lan,
+				timeouts:         equalTimeouts,
 				alignedTicks:     true,
 				tieWinnerCrashes: true,
 			},

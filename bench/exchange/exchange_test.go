@@ -39,7 +39,9 @@ func startPair(t *testing.T, transport string) *exchange.Pair {
 	}
 	dir := t.TempDir()
 	pair, err := exchange.Start(t.Context(), exchange.Options{
-		Executable: testBinary, Dir: dir, Transport: transport,
+		Executable: testBinary,
+		Dir:        dir,
+		Transport:  transport,
 		// Do not drop in-flight messages if a busy host stalls an endpoint for a second.
 		Config: &server.Config{DeadPeerTimeout: 30 * time.Second},
 	})
@@ -112,13 +114,19 @@ func TestEchoAndStreamLoopsReportMeasurements(t *testing.T) {
 func TestDroppedMessageFailsLoop(t *testing.T) {
 	pair := startPair(t, "tcp")
 	_, err := pair.Loop(t.Context(), exchange.Loop{
-		Mode: exchange.Echo, SizeBytes: 4 << 20, InFlight: 64, Duration: 10 * ms,
+		Mode:      exchange.Echo,
+		SizeBytes: 4 << 20,
+		InFlight:  64,
+		Duration:  10 * ms,
 	})
 	if !errors.Is(err, exchange.ErrLost) {
 		t.Errorf("got %v, want ErrLost", err)
 	}
 	if _, err := pair.Loop(t.Context(), exchange.Loop{
-		Mode: exchange.Echo, SizeBytes: 64, InFlight: 1, Duration: 10 * ms,
+		Mode:      exchange.Echo,
+		SizeBytes: 64,
+		InFlight:  1,
+		Duration:  10 * ms,
 	}); err != nil {
 		t.Errorf("Loop after the failed one: got %v, want no error", err)
 	}
@@ -133,7 +141,10 @@ func TestHeartbeatsUnderEachBackgroundLoad(t *testing.T) {
 			var backgroundBytes int64
 			poll.Longer(t, "background traffic", 100*ms, func(duration time.Duration) bool {
 				b, err := pair.Beat(t.Context(), exchange.Beat{
-					Background: background, Every: 2 * ms, Duration: duration, SnapshotBytes: 4 << 20,
+					Background:    background,
+					Every:         2 * ms,
+					Duration:      duration,
+					SnapshotBytes: 4 << 20,
 				})
 				if err != nil {
 					t.Fatal(err)
@@ -170,7 +181,10 @@ func TestConnectMeasuresEachConnection(t *testing.T) {
 		}
 		// The endpoints are still connected.
 		if _, err := pair.Loop(t.Context(), exchange.Loop{
-			Mode: exchange.Echo, SizeBytes: 64, InFlight: 1, Duration: 10 * ms,
+			Mode:      exchange.Echo,
+			SizeBytes: 64,
+			InFlight:  1,
+			Duration:  10 * ms,
 		}); err != nil {
 			t.Error(err)
 		}

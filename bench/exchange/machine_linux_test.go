@@ -15,9 +15,12 @@ func TestCPUTimeOfOtherProcessesExcludesGivenPIDs(t *testing.T) {
 	dir := t.TempDir()
 	zeroFields := strings.Repeat(" 0", 30)
 	for name, text := range map[string]string{
-		"7": "7 (a) b) (c)" + statFields + zeroFields, "8": "8 (b)" + statFields + zeroFields, "9": "",
-		"10": "10 (cut) S 1 7",
-		"11": "11 (ksoftirqd/1)" + statFields + zeroFields, "net": "no process",
+		"7":   "7 (a) b) (c)" + statFields + zeroFields,
+		"8":   "8 (b)" + statFields + zeroFields,
+		"9":   "",
+		"10":  "10 (cut) S 1 7",
+		"11":  "11 (ksoftirqd/1)" + statFields + zeroFields,
+		"net": "no process",
 	} {
 		if err := os.MkdirAll(filepath.Join(dir, name), 0o755); err != nil {
 			t.Fatal(err)

@@ -23,8 +23,12 @@ func TestCPUShareOfOtherProcesses(t *testing.T) {
 		{"interval too short", 100 * ms, 100 * ms, 0, 190 * ms, -1},
 	} {
 		before := counters{busy: time.Hour, others: time.Hour, total: 3 * time.Hour, loBytes: -1}
-		after := counters{busy: time.Hour + c.hostBusyTime, others: time.Hour + c.otherProcessTime, total: 3*time.Hour +
-			c.totalTime}
+		after := counters{
+			busy:   time.Hour + c.hostBusyTime,
+			others: time.Hour + c.otherProcessTime,
+			total: 3*time.Hour +
+				c.totalTime,
+		}
 		if got := after.since(before, c.ownUsage).Foreign; got != c.want {
 			t.Errorf("%s: got a CPU share of %v for other processes, want %v", c.name, got, c.want)
 		}

@@ -36,9 +36,17 @@ func startFakeCluster(t *testing.T, n int) *fakeCluster {
 	if _, err := exec.LookPath("sleep"); err != nil {
 		t.Fatalf("the test needs sleep(1): %v", err)
 	}
-	s := &fakeCluster{t: t, startTime: time.Now(), processes: map[uint64]*exec.Cmd{}, leader: 2,
-		diskFaults: map[uint64]DiskFault{}, hits: map[uint64]uint64{}, cuts: map[uint64][]LinkCut{},
-		pauseCounts: map[uint64]int{}, resumeCounts: map[uint64]int{}}
+	s := &fakeCluster{
+		t:            t,
+		startTime:    time.Now(),
+		processes:    map[uint64]*exec.Cmd{},
+		leader:       2,
+		diskFaults:   map[uint64]DiskFault{},
+		hits:         map[uint64]uint64{},
+		cuts:         map[uint64][]LinkCut{},
+		pauseCounts:  map[uint64]int{},
+		resumeCounts: map[uint64]int{},
+	}
 	t.Cleanup(func() {
 		for id := range s.processes {
 			if _, _, err := s.Kill(context.Background(), id); err != nil {

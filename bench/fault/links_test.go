@@ -29,7 +29,11 @@ func TestLinkFaults(t *testing.T) {
 		{Bridge, 3, map[uint64][]LinkCut{2: cutsTo(1)}},
 		{Bridge, 5, map[uint64][]LinkCut{2: cutsTo(3, 4), 1: cutsTo(3, 4)}}, // node 5 bridges the groups {1, 2} and {3, 4}
 		{Flapping, 3, map[uint64][]LinkCut{2: {{
-			Send: true, Receive: true, FlapMin: 50 * time.Millisecond, FlapMax: 500 * time.Millisecond, Seed: 9,
+			Send:    true,
+			Receive: true,
+			FlapMin: 50 * time.Millisecond,
+			FlapMax: 500 * time.Millisecond,
+			Seed:    9,
 		}}}},
 	} {
 		s := startFakeCluster(t, c.nodes)

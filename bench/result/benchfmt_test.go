@@ -96,8 +96,10 @@ func writeClosedLoopResult(dir string) error {
 	var arms []result.Arm
 	for _, name := range []string{"transport=tcp,disk=a/b, election=12-24", "transport=quic,disk=a/b, election=12-24"} {
 		arms = append(arms, result.Arm{
-			Name: name, Closed: run, ClosedRuns: [][]result.ClosedPoint{run, run, run},
-			Open: []result.OpenPoint{{OfferedPerS: 500, AchievedPerS: 499, P50Us: 300, P99Us: 900, N: 5000}},
+			Name:       name,
+			Closed:     run,
+			ClosedRuns: [][]result.ClosedPoint{run, run, run},
+			Open:       []result.OpenPoint{{OfferedPerS: 500, AchievedPerS: 499, P50Us: 300, P99Us: 900, N: 5000}},
 		})
 	}
 	return errors.Join(w.WriteManifest(result.Manifest{Name: "closed: a name\nof two lines"}),

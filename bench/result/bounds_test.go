@@ -14,7 +14,8 @@ import (
 
 func TestOversizedFilesAreRejected(t *testing.T) {
 	for name, want := range map[string]string{
-		result.SummaryFile: "summary.json: it has 17 MiB: want at most 16", result.TimelineFile: "want at most 512",
+		result.SummaryFile:  "summary.json: it has 17 MiB: want at most 16",
+		result.TimelineFile: "want at most 512",
 	} {
 		dir := filepath.Join(t.TempDir(), "fixture")
 		if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1}); err != nil {

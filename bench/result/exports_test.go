@@ -32,7 +32,10 @@ func writeElectionStudy(dir string) error {
 			trials = append(trials, result.ElectionTrial{Arm: name, Trial: i + 1, ElectUs: us})
 		}
 		study.Arms = append(study.Arms, result.ElectionArm{
-			Name: name, MinMs: 150, MaxMs: 300, TimeMs: result.Quantiles{N: 3, P50: new(200.0)},
+			Name:   name,
+			MinMs:  150,
+			MaxMs:  300,
+			TimeMs: result.Quantiles{N: 3, P50: new(200.0)},
 		})
 		summary.Arms = append(summary.Arms, result.Arm{Name: name})
 	}

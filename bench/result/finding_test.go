@@ -147,7 +147,11 @@ func TestFindingsAreValidatedOnRead(t *testing.T) {
 		t.Errorf("finding with an unknown code: got result %v and error %v, want it shown as a warning", r, err)
 	}
 	for field, invalidValue := range map[string]string{
-		"code": `"A b"`, "severity": `"bad"`, "arm": `"b"`, "run": "-1", "values": `{"n": [1]}`,
+		"code":     `"A b"`,
+		"severity": `"bad"`,
+		"arm":      `"b"`,
+		"run":      "-1",
+		"values":   `{"n": [1]}`,
 	} {
 		if _, err := openWithFinding(validFields + `, "` + field + `": ` + invalidValue); err == nil ||
 			!strings.Contains(err.Error(), "findings[0]."+field) {

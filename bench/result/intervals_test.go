@@ -216,7 +216,10 @@ func TestPercentileFileMatchesHistogram(t *testing.T) {
 		t.Errorf("got last row %+v, want percentile 1, the total count and the maximum value", previousRow)
 	}
 	for key, want := range map[string]string{
-		"Mean": "2.00", "Max": "24.0", "Total count": strconv.Itoa(n), "SubBuckets": "2048",
+		"Mean":        "2.00",
+		"Max":         "24.0",
+		"Total count": strconv.Itoa(n),
+		"SubBuckets":  "2048",
 	} {
 		if !strings.HasPrefix(footer[key], want) {
 			t.Errorf("footer: %s = %q, want %s", key, footer[key], want)

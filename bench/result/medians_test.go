@@ -12,9 +12,16 @@ func TestStoredMediansAreCorrected(t *testing.T) {
 		r.Exchange = append(r.Exchange, ExchangeRow{Arm: "a", Run: i + 1, Mode: ModeEcho, P50Us: ms})
 	}
 	lowerMiddle := 300.0
-	r.Summary.Arms = []Arm{{Name: "a", Faults: []FaultSummary{{
-		Kind: KindLeaderKill, OutageMs: quantiles(6, 300), LatencyDebtOpS: quantiles(6, 310), LeaderlessMs: quantiles(5, 300),
-	}}, Exchange: &Exchange{Cells: []ExchangeCell{{Mode: ModeEcho, P50Us: Median{N: 6, Median: &lowerMiddle}}}}}}
+	r.Summary.Arms = []Arm{{
+		Name: "a",
+		Faults: []FaultSummary{{
+			Kind:           KindLeaderKill,
+			OutageMs:       quantiles(6, 300),
+			LatencyDebtOpS: quantiles(6, 310),
+			LeaderlessMs:   quantiles(5, 300),
+		}},
+		Exchange: &Exchange{Cells: []ExchangeCell{{Mode: ModeEcho, P50Us: Median{N: 6, Median: &lowerMiddle}}}},
+	}}
 	r.correctMedians()
 	f := r.Summary.Arms[0].Faults[0]
 	if *f.OutageMs.P50 != 350 || *f.LatencyDebtOpS.P50 != 310 || *f.LeaderlessMs.P50 != 300 {
@@ -45,7 +52,12 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 	}
 	s := &Saturation{
 		Points: []SaturationPoint{{
-			OfferedPerS: 500, AchievedPerS: 2, P50Us: 2, P99Us: 2, P50OverUs: storedMedian(), P99OverUs: storedMedian(),
+			OfferedPerS:  500,
+			AchievedPerS: 2,
+			P50Us:        2,
+			P99Us:        2,
+			P50OverUs:    storedMedian(),
+			P99OverUs:    storedMedian(),
 		}, {OfferedPerS: 600, Invalid: 4}},
 		Shares: []SaturationShares{{Share: .6, P99Us: storedMedian()}},
 	}

@@ -30,8 +30,11 @@ func storeUnsplit(t *testing.T, kinds ...string) *result.Result {
 	phases := "wwwssssssk" + "wwwssssssd"
 	for i, c := range phases {
 		bins = append(bins, result.TimelineBin{
-			Arm: "a", StartUs: int64(i) * width.Microseconds() / 2, WidthUs: width.Microseconds() / 2, Offered: 10,
-			Phase: map[rune]string{'w': "warmup", 's': "steady", 'k': "leader-kill", 'd': "drain"}[c],
+			Arm:     "a",
+			StartUs: int64(i) * width.Microseconds() / 2,
+			WidthUs: width.Microseconds() / 2,
+			Offered: 10,
+			Phase:   map[rune]string{'w': "warmup", 's': "steady", 'k': "leader-kill", 'd': "drain"}[c],
 		})
 	}
 	bins[len(bins)-1].Offered = 0
@@ -47,15 +50,22 @@ func storeUnsplit(t *testing.T, kinds ...string) *result.Result {
 		}
 	}
 	arm := result.Arm{
-		Name: "a", Config: map[string]any{"load": map[string]any{"read_share": 0.5}},
-		Steady: &result.Steady{}, SteadyRuns: []result.SteadyRun{{Run: 1}, {Run: 2}},
+		Name:       "a",
+		Config:     map[string]any{"load": map[string]any{"read_share": 0.5}},
+		Steady:     &result.Steady{},
+		SteadyRuns: []result.SteadyRun{{Run: 1}, {Run: 2}},
 		Saturation: &result.Saturation{Shares: []result.SaturationShares{{Share: 0.5}}},
 	}
 	var rows []result.SaturationRow // the steady phases also serve as attempts at half the knee
 	for run := range int64(2) {
 		rows = append(rows, result.SaturationRow{
-			Arm: "a", Run: int(run + 1), Phase: result.SaturationShare, Share: 0.5, Outcome: result.OutcomeHeld,
-			FromUs: run*1_250_000 + 375_000, ToUs: run*1_250_000 + 1_125_000,
+			Arm:     "a",
+			Run:     int(run + 1),
+			Phase:   result.SaturationShare,
+			Share:   0.5,
+			Outcome: result.OutcomeHeld,
+			FromUs:  run*1_250_000 + 375_000,
+			ToUs:    run*1_250_000 + 1_125_000,
 		})
 	}
 	err = errors.Join(err, log.Close(), w.WriteManifest(result.Manifest{}), w.WriteTimeline(bins), w.WriteSaturation(rows),

@@ -17,8 +17,15 @@ import (
 // between those hosts.
 func TestPhasesShorterThanClockErrorAreOmitted(t *testing.T) {
 	trial := result.Trial{
-		Kind: result.KindLeaderKill, InjectUs: 1000, DetectUs: 201_000, ElectUs: 201_500, CommitUs: 201_600,
-		FirstAckUs: 201_900, RecoverUs: 201_900, HealUs: 300_000, CaughtUpUs: 300_100,
+		Kind:       result.KindLeaderKill,
+		InjectUs:   1000,
+		DetectUs:   201_000,
+		ElectUs:    201_500,
+		CommitUs:   201_600,
+		FirstAckUs: 201_900,
+		RecoverUs:  201_900,
+		HealUs:     300_000,
+		CaughtUpUs: 300_100,
 	}
 	for _, c := range []struct {
 		clockErrorUs int64

@@ -34,14 +34,24 @@ func TestResultRoundTrip(t *testing.T) {
 		t.Fatal(err)
 	}
 	p50 := 1.5
-	trials := []result.Trial{{Arm: "a,\"b\"", Kind: "leader-kill", Trial: 1, Node: 1<<64 - 1, InjectUs: 7, LastAckUs: -1,
-		OutageMs: 0.1}}
+	trials := []result.Trial{{
+		Arm:       "a,\"b\"",
+		Kind:      "leader-kill",
+		Trial:     1,
+		Node:      1<<64 - 1,
+		InjectUs:  7,
+		LastAckUs: -1,
+		OutageMs:  0.1,
+	}}
 	ops := []result.OpRow{
 		{Arm: "a,\"b\"", Kind: "get", IntendedUs: 1, SentUs: 2, DoneUs: 3, Outcome: "ok", Attempts: 1, SampledOneIn: 1},
 		{Arm: "a,\"b\"", Kind: "set", IntendedUs: 2, SentUs: -1, DoneUs: -1, Outcome: "shed", SampledOneIn: 9},
 	}
-	bins := []result.TimelineBin{{Arm: "a,\"b\"", WidthUs: 10, Phase: "steady"}, {Arm: "a,\"b\"", StartUs: 10,
-		WidthUs: 10}}
+	bins := []result.TimelineBin{{Arm: "a,\"b\"", WidthUs: 10, Phase: "steady"}, {
+		Arm:     "a,\"b\"",
+		StartUs: 10,
+		WidthUs: 10,
+	}}
 	events := []result.Event{{Arm: "a,\"b\"", TimeUs: 4, Node: 2, Kind: "leader", Note: "line\nbreak"}}
 	for _, err := range []error{
 		w.WriteManifest(result.Manifest{Name: "x", Seed: 1<<64 - 1}),
@@ -51,12 +61,17 @@ func TestResultRoundTrip(t *testing.T) {
 		w.WriteEvents(events),
 		w.WriteStages(nil),
 		w.WriteOps(slices.Values(ops)),
-		w.WriteSummary(result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{{
-			Name: "a,\"b\"",
-			Faults: []result.FaultSummary{{
-				Kind: "leader-kill", Trials: 1, OutageMs: result.Quantiles{N: 1, Min: &p50},
+		w.WriteSummary(result.Summary{
+			Verdict: result.VerdictOK,
+			Arms: []result.Arm{{
+				Name: "a,\"b\"",
+				Faults: []result.FaultSummary{{
+					Kind:     "leader-kill",
+					Trials:   1,
+					OutageMs: result.Quantiles{N: 1, Min: &p50},
+				}},
 			}},
-		}}}),
+		}),
 		w.Close(),
 	} {
 		if err != nil {
@@ -299,9 +314,12 @@ func TestSummaryIsCheckedBeforeItIsWritten(t *testing.T) {
 	}
 	low := 1.0
 	high := 2.0
-	err = w.WriteSummary(result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{
-		{Name: "a", Steady: &result.Steady{ResponseUs: result.Quantiles{N: 9, P50: &high, P99: &low}}}, {Name: "a"},
-	}})
+	err = w.WriteSummary(result.Summary{
+		Verdict: result.VerdictOK,
+		Arms: []result.Arm{
+			{Name: "a", Steady: &result.Steady{ResponseUs: result.Quantiles{N: 9, P50: &high, P99: &low}}}, {Name: "a"},
+		},
+	})
 	for _, want := range []string{"arms[0].steady.response_us.p99: 1 is below p50 2", `arms[1].name: "a"`} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want it to contain %q", err, want)

@@ -33,8 +33,11 @@ func TestOnlyInconclusiveResultSuggestsACommand(t *testing.T) {
 			"1 of 2 comparisons inconclusive; to measure until decided"},
 		{result.Summary{Sequential: &result.Sequential{Precision: 0.05, Pairs: []result.Pair{imprecise}}},
 			"1 of 1 comparison decided, but short of the precision of ±5%; to measure until precise"},
-		{result.Summary{Sequential: &result.Sequential{Precision: 0.05, Pairs: []result.Pair{imprecise,
-			{Estimate: inconclusiveEstimate, Imprecise: true}}}},
+		{result.Summary{Sequential: &result.Sequential{
+			Precision: 0.05,
+			Pairs: []result.Pair{imprecise,
+				{Estimate: inconclusiveEstimate, Imprecise: true}},
+		}},
 			"1 of 2 comparisons inconclusive, and 1 decided, but short of the precision of ±5%; to measure until decided"},
 	} {
 		var out strings.Builder
@@ -101,9 +104,11 @@ func TestAdviceResumesOnlyAResultWithACheckpoint(t *testing.T) {
 
 func TestResumeRejectsWhatWouldChangeTheScenario(t *testing.T) {
 	for flags, want := range map[string]string{
-		"--budget 1m quick": "scenario quick: must be left out", "--budget 1m -L nodes=3,5": "--axis: must be left out",
-		"--budget 1m -o x": "--output: must be left out", "-q": "needs the time to add",
-		"--budget 1m -q": "manifest.json is missing",
+		"--budget 1m quick":        "scenario quick: must be left out",
+		"--budget 1m -L nodes=3,5": "--axis: must be left out",
+		"--budget 1m -o x":         "--output: must be left out",
+		"-q":                       "needs the time to add",
+		"--budget 1m -q":           "manifest.json is missing",
 	} {
 		cmd := newBenchCommand()
 		cmd.SilenceErrors = true

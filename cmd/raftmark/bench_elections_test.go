@@ -30,10 +30,18 @@ func TestElectionStudyIsDeterministic(t *testing.T) {
 	var summaryText string
 	for _, workers := range []int{1, 2} {
 		dir := filepath.Join(t.TempDir(), "result")
-		_, err := bench.RunElections(t.Context(), bench.ElectionOptions{Dir: dir, Study: election.Options{
-			Seed: 3, Trials: 8, TrialsWithoutRandomness: 1, Hours: 1, HourLength: time.Minute, TrialMax: 2 * time.Second,
-			Workers: workers,
-		}})
+		_, err := bench.RunElections(t.Context(), bench.ElectionOptions{
+			Dir: dir,
+			Study: election.Options{
+				Seed:                    3,
+				Trials:                  8,
+				TrialsWithoutRandomness: 1,
+				Hours:                   1,
+				HourLength:              time.Minute,
+				TrialMax:                2 * time.Second,
+				Workers:                 workers,
+			},
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

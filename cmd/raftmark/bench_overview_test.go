@@ -52,10 +52,13 @@ func TestOverviewRunsItsParts(t *testing.T) {
 			if o.Scenario.Name == overview.Loaded {
 				scenariosRun[len(scenariosRun)-1] += "@" + o.Scenario.Load.Rate.String()
 			}
-			summary := result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{
-				{Config: map[string]any{"transport": "quic"}, Saturation: &result.Saturation{MaxPerS: 9000}},
-				{Config: map[string]any{"transport": "tcp"}, Saturation: &result.Saturation{MaxPerS: 20_000}},
-			}}
+			summary := result.Summary{
+				Verdict: result.VerdictOK,
+				Arms: []result.Arm{
+					{Config: map[string]any{"transport": "quic"}, Saturation: &result.Saturation{MaxPerS: 9000}},
+					{Config: map[string]any{"transport": "tcp"}, Saturation: &result.Saturation{MaxPerS: 20_000}},
+				},
+			}
 			switch {
 			case o.Scenario.Name != c.affectedPart:
 			case c.event == "error":

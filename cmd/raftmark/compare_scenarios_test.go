@@ -19,7 +19,8 @@ func TestRecommendedScenariosHaveEnoughRuns(t *testing.T) {
 	runsFlagPattern := regexp.MustCompile(`--runs (\d+)`)
 	scenarioCount := 0
 	for page, patterns := range map[string][]*regexp.Regexp{
-		"compare-configurations.md": {commandPattern, tableRowPattern}, "gate-ci.md": {commandPattern},
+		"compare-configurations.md": {commandPattern, tableRowPattern},
+		"gate-ci.md":                {commandPattern},
 	} {
 		text, err := os.ReadFile(filepath.Join(repoRoot, "docs", "how-to", page))
 		if err != nil {

@@ -24,8 +24,13 @@ func TestCtlManagesLinkFaults(t *testing.T) {
 		wantRun(t, int(exit.UsageError), c.want, append([]string{"ctl", "faults", "links"}, strings.Fields(c.args)...)...)
 	}
 	n, err := server.Start(server.Config{
-		Node: 1, DataDir: t.TempDir(), LogStorage: server.StorageMem, AdminListen: "127.0.0.1:0", PeerListen: "127.0.0.1:0",
-		Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:1"}}, EnableFaults: true,
+		Node:         1,
+		DataDir:      t.TempDir(),
+		LogStorage:   server.StorageMem,
+		AdminListen:  "127.0.0.1:0",
+		PeerListen:   "127.0.0.1:0",
+		Peers:        map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:1"}},
+		EnableFaults: true,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -17,8 +17,13 @@ import (
 // The test replaces each command's RunE function with one that records the effective --timeout.
 func TestCtlUsesPerCommandDefaultTimeouts(t *testing.T) {
 	for command, want := range map[string]time.Duration{
-		"transfer": 10 * time.Second, "snapshot": time.Minute, "members": 5 * time.Second, "members list": 5 * time.Second,
-		"members add": 5 * time.Minute, "members replace": 5 * time.Minute, "members remove": time.Minute,
+		"transfer":        10 * time.Second,
+		"snapshot":        time.Minute,
+		"members":         5 * time.Second,
+		"members list":    5 * time.Second,
+		"members add":     5 * time.Minute,
+		"members replace": 5 * time.Minute,
+		"members remove":  time.Minute,
 	} {
 		for flagValue, want := range map[string]time.Duration{"": want, "7s": 7 * time.Second} {
 			args := append([]string{"ctl"}, strings.Fields(command)...)

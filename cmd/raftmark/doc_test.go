@@ -26,10 +26,26 @@ var raftmarkPaths = []string{"bin/raftmark", "./bin/raftmark", "./raftmark-base"
 // externalPrograms lists the documented programs from outside this module. They are not run, and need not be installed.
 // The commands of raftmark-peers are checked in its own module.
 var externalPrograms = map[string]bool{
-	"raftmark-peers": true, "bin/raftmark-peers": true,
-	"docker": true, "kubectl": true, "helm": true, "apt": true, "dnf": true, "tar": true, "sha256sum": true,
-	"git": true, "cd": true, "redis-cli": true, "redis-benchmark": true, "curl": true, "benchstat": true,
-	"xargs": true, "export": true, "deploy/rollout": true, "openssl": true, "mkdir": true,
+	"raftmark-peers":     true,
+	"bin/raftmark-peers": true,
+	"docker":             true,
+	"kubectl":            true,
+	"helm":               true,
+	"apt":                true,
+	"dnf":                true,
+	"tar":                true,
+	"sha256sum":          true,
+	"git":                true,
+	"cd":                 true,
+	"redis-cli":          true,
+	"redis-benchmark":    true,
+	"curl":               true,
+	"benchstat":          true,
+	"xargs":              true,
+	"export":             true,
+	"deploy/rollout":     true,
+	"openssl":            true,
+	"mkdir":              true,
 }
 
 // TestDocumentedCommands checks every command that the documentation shows: each line that starts with "$ " in a

@@ -31,9 +31,15 @@ type faultyNode struct {
 
 func newFaultyNode(t *testing.T) *faultyNode {
 	t.Helper()
-	node := &faultyNode{t: t, config: server.Config{
-		Node: 1, DataDir: filepath.Join(t.TempDir(), "data"), EnableFaults: true, WALPrimeBytes: race.WALPrimeBytesSmall,
-	}}
+	node := &faultyNode{
+		t: t,
+		config: server.Config{
+			Node:          1,
+			DataDir:       filepath.Join(t.TempDir(), "data"),
+			EnableFaults:  true,
+			WALPrimeBytes: race.WALPrimeBytesSmall,
+		},
+	}
 	node.assignPorts()
 	return node
 }
@@ -304,8 +310,13 @@ func TestCtlManagesDiskFaults(t *testing.T) {
 		wantRun(t, int(exit.UsageError), c.want, append([]string{"ctl", "faults"}, strings.Fields(c.args)...)...)
 	}
 	n, err := server.Start(server.Config{
-		Node: 1, DataDir: t.TempDir(), LogStorage: server.StorageMem, AdminListen: "127.0.0.1:0", PeerListen: "127.0.0.1:0",
-		Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:1"}}, EnableFaults: true,
+		Node:         1,
+		DataDir:      t.TempDir(),
+		LogStorage:   server.StorageMem,
+		AdminListen:  "127.0.0.1:0",
+		PeerListen:   "127.0.0.1:0",
+		Peers:        map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:1"}},
+		EnableFaults: true,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -328,8 +339,12 @@ func TestCtlManagesDiskFaults(t *testing.T) {
 	checkRules("1 1 sync|1 2 write|1 3 write", "list")
 	checkRules("1 - no faults", "clear")
 	nodeWithoutFaults, err := server.Start(server.Config{
-		Node: 1, DataDir: t.TempDir(), LogStorage: server.StorageMem, AdminListen: "127.0.0.1:0", PeerListen: "127.0.0.1:0",
-		Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:1"}},
+		Node:        1,
+		DataDir:     t.TempDir(),
+		LogStorage:  server.StorageMem,
+		AdminListen: "127.0.0.1:0",
+		PeerListen:  "127.0.0.1:0",
+		Peers:       map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:1"}},
 	})
 	if err != nil {
 		t.Fatal(err)

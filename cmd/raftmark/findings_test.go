@@ -56,16 +56,23 @@ func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
 	p50 := 2e6
 	timeout := 5e6
 	steady := &result.Steady{
-		OfferedPerS: 1000, AchievedPerS: 25, ResponseUs: result.Quantiles{P50: &p50, P99: &timeout}, OK: 90, Shed: 10,
+		OfferedPerS:  1000,
+		AchievedPerS: 25,
+		ResponseUs:   result.Quantiles{P50: &p50, P99: &timeout},
+		OK:           90,
+		Shed:         10,
 	}
 	for _, c := range []struct{ reason, want, unwanted string }{
 		{"run 1: achieved 25.0/s of 1000.0/s offered: below 99 %",
 			"slow: OVERLOADED: completed 25 of 1000 ops/s, response time p50 ≥ 2.00 s, 10% of operations not ack", "quieter"},
 		{"run 1: the generator was late", "quieter", "OVERLOADED"},
 	} {
-		s := result.Summary{Verdict: result.VerdictInvalid, Arms: []result.Arm{
-			{Name: "fast"}, {Name: "slow", Steady: steady, Validity: []string{c.reason}},
-		}}
+		s := result.Summary{
+			Verdict: result.VerdictInvalid,
+			Arms: []result.Arm{
+				{Name: "fast"}, {Name: "slow", Steady: steady, Validity: []string{c.reason}},
+			},
+		}
 		s.FillFindings()
 		var out strings.Builder
 		printFindings(&out, s)

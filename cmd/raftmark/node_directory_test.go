@@ -148,8 +148,11 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 	peers := freeNodeAddresses(t, 3)
 	config := func(id raft.NodeID) server.Config {
 		return server.Config{
-			Node: id, DataDir: filepath.Join(dir, fmt.Sprint("node-", id)), Peers: peers,
-			Heartbeat: 30 * time.Millisecond, ElectionMin: 300 * time.Millisecond, // tolerates a busy host
+			Node:        id,
+			DataDir:     filepath.Join(dir, fmt.Sprint("node-", id)),
+			Peers:       peers,
+			Heartbeat:   30 * time.Millisecond,
+			ElectionMin: 300 * time.Millisecond, // tolerates a busy host
 		}
 	}
 	nodes := map[raft.NodeID]*nodeProcess{}
@@ -266,8 +269,13 @@ func TestReplacementNodeReusesAddressesOfDeadNode(t *testing.T) {
 	peers := freeNodeAddresses(t, 3)
 	start := func(id raft.NodeID, peers map[raft.NodeID]server.Peer) *nodeProcess {
 		return startNode(t, server.Config{
-			Node: id, DataDir: filepath.Join(dir, fmt.Sprint("node-", id)), Peers: peers, Join: id > 3,
-			Heartbeat: 30 * time.Millisecond, ElectionMin: 300 * time.Millisecond, WALPrimeBytes: storage.WALPrimeOff,
+			Node:          id,
+			DataDir:       filepath.Join(dir, fmt.Sprint("node-", id)),
+			Peers:         peers,
+			Join:          id > 3,
+			Heartbeat:     30 * time.Millisecond,
+			ElectionMin:   300 * time.Millisecond,
+			WALPrimeBytes: storage.WALPrimeOff,
 		})
 	}
 	start(1, peers)

@@ -155,10 +155,19 @@ func startThreeNodeCluster(t *testing.T, wrapper ...string) (nodes []*faultyNode
 	t.Helper()
 	peers := freeNodeAddresses(t, 3)
 	for id, addrs := range peers {
-		node := &faultyNode{t: t, config: server.Config{
-			Node: id, DataDir: filepath.Join(t.TempDir(), "data"), Peers: peers, WALPrimeBytes: -1, ElectionMin: time.Second,
-			PeerListen: addrs.Peer, ClientListen: addrs.Client, AdminListen: addrs.Admin,
-		}}
+		node := &faultyNode{
+			t: t,
+			config: server.Config{
+				Node:          id,
+				DataDir:       filepath.Join(t.TempDir(), "data"),
+				Peers:         peers,
+				WALPrimeBytes: -1,
+				ElectionMin:   time.Second,
+				PeerListen:    addrs.Peer,
+				ClientListen:  addrs.Client,
+				AdminListen:   addrs.Admin,
+			},
+		}
 		node.process = startProcess(t, node.config, wrapper...)
 		nodes = append(nodes, node)
 	}

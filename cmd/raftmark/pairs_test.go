@@ -251,7 +251,8 @@ func (c *combination) checkPage() {
 	closed := v[featureKind] == "closed" || v[featureKind] == "capacity"
 	reads := map[string]string{"0": " 0% reads", "0.5": " 50% reads", "1": " 100% reads"}[v[featureMix]]
 	for text, want := range map[string]bool{
-		"closed loop": closed, reads: v[featureKind] != "closed",
+		"closed loop": closed,
+		reads:         v[featureKind] != "closed",
 		"leader-kill": hasFaults(v) && v[featureFaults] == "",
 		"Over time":   v[featureKind] == "long" && v[featureRounds] == "once",
 	} {

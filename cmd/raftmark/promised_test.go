@@ -31,9 +31,13 @@ func TestReleasedCommandsAndKeysStillExist(t *testing.T) {
 	currentNames := map[string]string{}
 	addCommands(currentNames, newRootCommand())
 	for file, typ := range map[string]any{
-		"scenario": bench.Scenario{}, "configuration": server.Config{}, "status": server.Status{},
-		"members": server.MembersAnswer{}, "stages": server.StagesAnswer{},
-		"summary.json": result.Summary{}, "manifest.json": result.Manifest{},
+		"scenario":      bench.Scenario{},
+		"configuration": server.Config{},
+		"status":        server.Status{},
+		"members":       server.MembersAnswer{},
+		"stages":        server.StagesAnswer{},
+		"summary.json":  result.Summary{},
+		"manifest.json": result.Manifest{},
 	} {
 		tag := "json"
 		if file == "scenario" || file == "configuration" {

@@ -19,7 +19,9 @@ func TestReportExitCodes(t *testing.T) {
 	need.FullSuite(t)
 	race.SkipSequential(t)
 	for verdict, want := range map[result.Verdict]exit.Code{
-		result.VerdictOK: exit.OK, result.VerdictInvalid: exit.Invalid, result.VerdictUnsafe: exit.Unsafe,
+		result.VerdictOK:      exit.OK,
+		result.VerdictInvalid: exit.Invalid,
+		result.VerdictUnsafe:  exit.Unsafe,
 	} {
 		dir := filepath.Join(t.TempDir(), "result")
 		err := resulttest.Write(dir, resulttest.Options{Trials: 1, Noops: 1, RatePS: 50, SteadyS: 1, Verdict: verdict})
@@ -58,11 +60,17 @@ func TestUnverifiedResultKeepsItsLatencyButPassesNoGate(t *testing.T) {
 	race.SkipSequential(t)
 	dir := filepath.Join(t.TempDir(), "result")
 	err := resulttest.Write(dir, resulttest.Options{
-		Trials: 1, Noops: 1, RatePS: 50, SteadyS: 1, Arms: []string{"transport=tcp"},
+		Trials:  1,
+		Noops:   1,
+		RatePS:  50,
+		SteadyS: 1,
+		Arms:    []string{"transport=tcp"},
 		Amend: func(s *result.Summary, _ *[]result.Trial) {
 			s.FillFindings()
 			s.Findings = append(s.Findings, result.Finding{
-				Code: finding.LinearizabilityUndecided, Severity: result.SeverityWarning, Arm: s.Arms[0].Name,
+				Code:     finding.LinearizabilityUndecided,
+				Severity: result.SeverityWarning,
+				Arm:      s.Arms[0].Name,
 			})
 		},
 	})

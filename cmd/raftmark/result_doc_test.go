@@ -33,8 +33,10 @@ func TestResultFormatPage(t *testing.T) {
 		s.constants["SummarySchema"], s.constants["ManifestSchema"], s.constants["ElectionsSchema"],
 		s.constants["csvVersion"], readResultSource(t, "bench/check").constants["fileSchema"])
 	tables := map[string]string{
-		"versions": versions, "summary": s.table("Summary"), "manifest": s.table("Manifest"),
-		"records": s.table(append(csvRowStructs, "Event")...),
+		"versions": versions,
+		"summary":  s.table("Summary"),
+		"manifest": s.table("Manifest"),
+		"records":  s.table(append(csvRowStructs, "Event")...),
 	}
 	s.table("Elections") // adds the objects of elections.json to goDocStructs
 	for _, name := range s.goDocStructs {
@@ -70,8 +72,11 @@ type resultSource struct {
 func readResultSource(t *testing.T, dir string) *resultSource {
 	t.Helper()
 	s := &resultSource{
-		structs: map[string]*ast.StructType{}, docs: map[string]string{}, constants: map[string]string{},
-		keys: map[string]string{}, describedStructs: map[string]bool{},
+		structs:          map[string]*ast.StructType{},
+		docs:             map[string]string{},
+		constants:        map[string]string{},
+		keys:             map[string]string{},
+		describedStructs: map[string]bool{},
 	}
 	paths, _ := filepath.Glob(filepath.Join(repoRoot, dir, "*.go")) // the pattern is valid
 	for _, path := range slices.DeleteFunc(paths, func(p string) bool { return strings.HasSuffix(p, "_test.go") }) {

@@ -23,7 +23,10 @@ import (
 func TestScenariosPage(t *testing.T) {
 	race.SkipSequential(t)
 	checkGeneratedTables(t, "reference/scenarios.md", map[string]string{
-		"scenarios": scenarioTable(t), "keys": keyTable(), "axes": axisTable(), "combinations": combinationTable(t),
+		"scenarios":    scenarioTable(t),
+		"keys":         keyTable(),
+		"axes":         axisTable(),
+		"combinations": combinationTable(t),
 	})
 	file := filepath.Join(repoRoot, "bench", "scenario.go")
 	want := scenarioSource()
@@ -115,8 +118,10 @@ func combinationTable(t *testing.T) string {
 		return strings.Join(cells, ", ")
 	}
 	effects := []string{
-		applies.Refused: "error", applies.Noted: "note",
-		applies.Omitted: "the overview omits the part", applies.Skipped: "that part of the overview ignores it",
+		applies.Refused: "error",
+		applies.Noted:   "note",
+		applies.Omitted: "the overview omits the part",
+		applies.Skipped: "that part of the overview ignores it",
 	}
 	const flagPattern = `-L( transport=\S+)?|--[a-z][a-z-]*( 10m| A,B| slices)?`
 	var b strings.Builder

@@ -139,7 +139,8 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 	dir := writeFiles(t, map[string]string{
 		"s.yaml":     "version: 1\nname: s\nnodes: 5\nvars: {used: a, idle: a}\nstart: sh {{used}}\n" + respOperationsYAML,
-		"plain.yaml": shortScenario, "three.yaml": shortScenario + "nodes: 3\n",
+		"plain.yaml": shortScenario,
+		"three.yaml": shortScenario + "nodes: 3\n",
 	})
 	t.Chdir(dir)
 	for _, c := range []struct{ scenario, axis, want string }{
@@ -202,7 +203,8 @@ func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 		t.Skip(err)
 	}
 	for durability, faults := range map[string]string{
-		"none": "{kind: power-loss}", "hardened": "{kind: power-loss}, {kind: leader-power-loss}",
+		"none":     "{kind: power-loss}",
+		"hardened": "{kind: power-loss}, {kind: leader-power-loss}",
 	} {
 		t.Run(durability, func(t *testing.T) {
 			t.Parallel()

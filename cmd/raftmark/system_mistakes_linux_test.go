@@ -139,7 +139,8 @@ var mistakes = map[string]struct {
 // benchStore runs a short benchmark of the system that file describes. The timeout applies to each startup stage.
 func benchStore(t *testing.T, file string, timeout time.Duration) (dir string, code exit.Code, output string) {
 	dir = writeFiles(t, map[string]string{
-		"store.yaml": file, "short.yaml": fmt.Sprintf("%strial: {recover: %v}", shortScenario, timeout),
+		"store.yaml": file,
+		"short.yaml": fmt.Sprintf("%strial: {recover: %v}", shortScenario, timeout),
 	})
 	need.Cluster(t)
 	code, out, stderr := runWithLeakCheck(t, dir, "bench", "short.yaml", "--system", "store.yaml", "-o", "out", "-q")
@@ -161,8 +162,11 @@ func startStore(t *testing.T, file string, timeout time.Duration) (dir string, c
 		return dir, exit.UsageError, err.Error()
 	}
 	need.Cluster(t)
-	c, err := testbed.Start(t.Context(), testbed.Options{Product: p, Dir: filepath.Join(dir, "data"),
-		StartWithin: timeout})
+	c, err := testbed.Start(t.Context(), testbed.Options{
+		Product:     p,
+		Dir:         filepath.Join(dir, "data"),
+		StartWithin: timeout,
+	})
 	if err != nil {
 		return dir, exit.RunError, err.Error()
 	}

@@ -153,29 +153,61 @@ func corruptions() []corruption {
 		{name: "trials missing", substr: "trials.csv: missing", corrupt: remove(result.TrialsFile)},
 		{name: "trials missing, no checksums", substr: "trials", corrupt: remove(result.TrialsFile, result.ChecksumsFile)},
 		{name: "summary truncated", substr: "summary.json", corrupt: truncate(result.SummaryFile)},
-		{name: "summary truncated, no checksums", substr: "summary.json",
-			corrupt: withoutChecksums(truncate(result.SummaryFile))},
+		{
+			name:    "summary truncated, no checksums",
+			substr:  "summary.json",
+			corrupt: withoutChecksums(truncate(result.SummaryFile)),
+		},
 		{name: "trials truncated", substr: "trials.csv: truncated or changed", corrupt: truncate(result.TrialsFile)},
-		{name: "trials truncated, no checksums", substr: "trials.csv",
-			corrupt: withoutChecksums(truncate(result.TrialsFile))},
-		{name: "timeline truncated, no checksums", substr: "timeline.csv",
-			corrupt: withoutChecksums(truncate(result.TimelineFile))},
-		{name: "events truncated, no checksums", substr: "events.jsonl",
-			corrupt: withoutChecksums(truncate(result.EventsFile))},
+		{
+			name:    "trials truncated, no checksums",
+			substr:  "trials.csv",
+			corrupt: withoutChecksums(truncate(result.TrialsFile)),
+		},
+		{
+			name:    "timeline truncated, no checksums",
+			substr:  "timeline.csv",
+			corrupt: withoutChecksums(truncate(result.TimelineFile)),
+		},
+		{
+			name:    "events truncated, no checksums",
+			substr:  "events.jsonl",
+			corrupt: withoutChecksums(truncate(result.EventsFile)),
+		},
 		{name: "ops truncated", substr: "ops.csv.gz: truncated or changed", corrupt: truncate(result.OpsFile)},
-		{name: "ops truncated, no checksums", substr: "ops.csv.gz", corrupt: withoutChecksums(truncate(result.OpsFile)),
-			onlyOpsReaders: true},
-		{name: "bit flip", substr: "summary.json", corrupt: func(t *testing.T, dir string) {
-			editFile(t, dir, result.SummaryFile, func(data []byte) []byte { data[len(data)/2] ^= 1; return data })
-		}},
-		{name: "newer summary schema", substr: "raftmark.summary/2",
-			corrupt: replaceText(result.SummaryFile, "raftmark.summary/1", "raftmark.summary/2")},
-		{name: "newer manifest schema", substr: "raftmark.manifest/9",
-			corrupt: replaceText(result.ManifestFile, "raftmark.manifest/1", "raftmark.manifest/9")},
-		{name: "schema of another tool", substr: "k6.summary/1",
-			corrupt: replaceText(result.SummaryFile, "raftmark.summary/1", "k6.summary/1")},
-		{name: "trials from another run", substr: "trials.csv",
-			corrupt: replaceText(result.TrialsFile, "transport=tcp", "transport=udp")},
+		{
+			name:           "ops truncated, no checksums",
+			substr:         "ops.csv.gz",
+			corrupt:        withoutChecksums(truncate(result.OpsFile)),
+			onlyOpsReaders: true,
+		},
+		{
+			name:   "bit flip",
+			substr: "summary.json",
+			corrupt: func(t *testing.T, dir string) {
+				editFile(t, dir, result.SummaryFile, func(data []byte) []byte { data[len(data)/2] ^= 1; return data })
+			},
+		},
+		{
+			name:    "newer summary schema",
+			substr:  "raftmark.summary/2",
+			corrupt: replaceText(result.SummaryFile, "raftmark.summary/1", "raftmark.summary/2"),
+		},
+		{
+			name:    "newer manifest schema",
+			substr:  "raftmark.manifest/9",
+			corrupt: replaceText(result.ManifestFile, "raftmark.manifest/1", "raftmark.manifest/9"),
+		},
+		{
+			name:    "schema of another tool",
+			substr:  "k6.summary/1",
+			corrupt: replaceText(result.SummaryFile, "raftmark.summary/1", "k6.summary/1"),
+		},
+		{
+			name:    "trials from another run",
+			substr:  "trials.csv",
+			corrupt: replaceText(result.TrialsFile, "transport=tcp", "transport=udp"),
+		},
 		{name: "no schema", substr: "schema", corrupt: replaceText(result.SummaryFile, `"schema"`, `"scheme"`)},
 	}
 }

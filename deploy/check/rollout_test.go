@@ -53,8 +53,13 @@ func TestRolloutNeverStopsASecondPod(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		for file, text := range map[string]string{
-			"kubectl": fakeKubectl, "db-1": c.pods[0], "db-2": c.pods[1], "db-3": c.pods[2],
-			"replacement": c.replacement, "budget": c.budget, "evicted": "",
+			"kubectl":     fakeKubectl,
+			"db-1":        c.pods[0],
+			"db-2":        c.pods[1],
+			"db-3":        c.pods[2],
+			"replacement": c.replacement,
+			"budget":      c.budget,
+			"evicted":     "",
 		} {
 			// Write the files before the parallel tests start: a script cannot be executed while a forked process has it open
 			// for writing.

@@ -37,11 +37,16 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 			want: []Metric{metric(Throughput, closedLoopPoint, 900, 900), metric(ServiceP50, closedLoopPoint, 70, 70)},
 		},
 		"saturation search": {
-			arm: result.Arm{Saturation: &result.Saturation{Step: 1.2, Runs: []result.SaturationRun{
-				{KneePerS: ptr(500), Bound: result.BoundGenerator}, {Bound: result.BoundSystem},
-			}}},
+			arm: result.Arm{Saturation: &result.Saturation{
+				Step: 1.2,
+				Runs: []result.SaturationRun{
+					{KneePerS: ptr(500), Bound: result.BoundGenerator}, {Bound: result.BoundSystem},
+				},
+			}},
 			want: []Metric{{
-				Key: Key{Throughput, Knee}, Group: stats.Group{Values: []float64{500}, LowerBound: true, Step: 1.2}, Missing: 1,
+				Key:     Key{Throughput, Knee},
+				Group:   stats.Group{Values: []float64{500}, LowerBound: true, Step: 1.2},
+				Missing: 1,
 			}},
 		},
 		"fault trials": {
@@ -82,7 +87,8 @@ func syntheticMatrix(random *rand.Rand, runs int, factor float64) *result.Result
 		}
 		for range runs {
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
-				AchievedPerS: 1e6 / *withNoise(1000), ResponseUs: result.Quantiles{P50: withNoise(500), P99: withNoise(2000)},
+				AchievedPerS: 1e6 / *withNoise(1000),
+				ResponseUs:   result.Quantiles{P50: withNoise(500), P99: withNoise(2000)},
 			})
 		}
 		r.Summary.Arms = append(r.Summary.Arms, arm)
@@ -146,9 +152,12 @@ func TestOverloadedThroughputIsLowerBoundIfRunIsAbandonedOrKeepsUp(t *testing.T)
 		firstRunPerS    float64
 		abandoned, want bool
 	}{{500, false, false}, {500, true, true}, {1000, false, true}} {
-		arm := result.Arm{Steady: &result.Steady{}, SteadyRuns: []result.SteadyRun{
-			{OfferedPerS: 1000, AchievedPerS: c.firstRunPerS}, {OfferedPerS: 1000, AchievedPerS: 500},
-		}}
+		arm := result.Arm{
+			Steady: &result.Steady{},
+			SteadyRuns: []result.SteadyRun{
+				{OfferedPerS: 1000, AchievedPerS: c.firstRunPerS}, {OfferedPerS: 1000, AchievedPerS: 500},
+			},
+		}
 		r := result.Result{Summary: result.Summary{Findings: []result.Finding{
 			{Severity: result.SeverityOverload, Values: finding.Values{finding.Abandoned: c.abandoned}},
 		}}}
@@ -163,7 +172,8 @@ func TestOversizedMatrixIsNotAnalyzed(t *testing.T) {
 		var r result.Result
 		for i := range arms {
 			r.Summary.Arms = append(r.Summary.Arms, result.Arm{
-				Name: fmt.Sprint("a=", i), Steady: &result.Steady{ResponseUs: result.Quantiles{P50: ptr(5)}},
+				Name:   fmt.Sprint("a=", i),
+				Steady: &result.Steady{ResponseUs: result.Quantiles{P50: ptr(5)}},
 			})
 		}
 		if effects, _ := Effects(&r); (len(effects) > 0) != (arms == sizeMax) {

@@ -20,12 +20,16 @@ func TestThroughputOfOverloadedArmIsItsCommitRate(t *testing.T) {
 		{name: "stored without a commit rate", achieved: 20, want: 20, lowerBound: true},
 	} {
 		arm := result.Arm{
-			Name: "a", Config: map[string]any{"load": map[string]any{"read_share": c.readShare}},
+			Name:   "a",
+			Config: map[string]any{"load": map[string]any{"read_share": c.readShare}},
 			Steady: &result.Steady{OfferedPerS: 2000, AchievedPerS: c.achieved, CommittedPerS: c.committed, Unknown: 100},
 		}
-		r := &result.Result{Summary: result.Summary{Arms: []result.Arm{arm}, Findings: []result.Finding{
-			{Arm: "a", Severity: result.SeverityOverload, Values: finding.Values{finding.Abandoned: true}},
-		}}}
+		r := &result.Result{Summary: result.Summary{
+			Arms: []result.Arm{arm},
+			Findings: []result.Finding{
+				{Arm: "a", Severity: result.SeverityOverload, Values: finding.Values{finding.Abandoned: true}},
+			},
+		}}
 		m := Metrics(r, &arm)[0]
 		if m.Name != Throughput || m.Values[0] != c.want || m.LowerBound != c.lowerBound || Carried(arm.Steady) != c.want {
 			t.Errorf("%s: got %+v and %v carried, want %v with lower bound = %v", c.name, m, Carried(arm.Steady), c.want,

@@ -22,8 +22,12 @@ func effectAcrossSizes(random *rand.Rand, factor, runNoise float64) (combinedEff
 			for size := range 20 {
 				if run != i || size < 19 {
 					r.Exchange = append(r.Exchange, result.ExchangeRow{
-						Arm: name, Run: run, Mode: result.ModeEcho, SizeBytes: 1 << size, InFlight: 1,
-						P50Us: runFactor * math.Exp(float64(size)+0.2*random.NormFloat64()),
+						Arm:       name,
+						Run:       run,
+						Mode:      result.ModeEcho,
+						SizeBytes: 1 << size,
+						InFlight:  1,
+						P50Us:     runFactor * math.Exp(float64(size)+0.2*random.NormFloat64()),
 					})
 				}
 			}

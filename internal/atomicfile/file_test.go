@@ -31,7 +31,9 @@ func TestWriteSetsFileMode(t *testing.T) {
 	defer syscall.Umask(syscall.Umask(0o027))
 	path := filepath.Join(t.TempDir(), "f")
 	for o, want := range map[Options]fs.FileMode{
-		{}: 0o640, {Mode: 0o644, Sync: SyncFile}: 0o644, {Mode: 0o600, Sync: SyncAll}: 0o600,
+		{}:                            0o640,
+		{Mode: 0o644, Sync: SyncFile}: 0o644,
+		{Mode: 0o600, Sync: SyncAll}:  0o600,
 	} {
 		mustSucceed(t, Write(path, []byte(want.String()), o))
 		checkOnlyFile(t, path, want.String())

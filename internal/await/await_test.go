@@ -18,7 +18,8 @@ func TestExpiredDoesNotWaitForTheTimer(t *testing.T) {
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
 	for ctx, want := range map[context.Context]bool{
-		t.Context(): false, canceled: true,
+		t.Context(): false,
+		canceled:    true,
 		unfiredTimerContext{t.Context(), time.Now()}:                true,
 		unfiredTimerContext{t.Context(), time.Now().Add(time.Hour)}: false,
 	} {

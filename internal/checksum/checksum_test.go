@@ -17,7 +17,12 @@ func TestReadReportsTheInvalidLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	for extraLine, wantLine := range map[string]int{
-		"": 0, sumA + "  a\r\n": 0, sumB + "  a\n": 3, sumA + " e\n": 3, "12  e\n": 3, sumA + "  ../e\n": 3,
+		"":                0,
+		sumA + "  a\r\n":  0,
+		sumB + "  a\n":    3,
+		sumA + " e\n":     3,
+		"12  e\n":         3,
+		sumA + "  ../e\n": 3,
 	} {
 		path := filepath.Join(t.TempDir(), "list")
 		if err := os.WriteFile(path, []byte(validList.String()+extraLine), 0o600); err != nil {

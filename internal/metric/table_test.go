@@ -33,9 +33,14 @@ func setField(f metric.Field, record any, v float64) {
 
 func TestEveryMetricFieldExistsInItsResultRecord(t *testing.T) {
 	records := map[metric.Source]any{
-		metric.Steady: &result.Steady{}, metric.Closed: &result.ClosedPoint{}, metric.Knee: &result.SaturationRun{},
-		metric.Fault: &result.Trial{}, metric.Open: &result.OpenPoint{}, metric.Share: &result.SaturationRow{},
-		metric.Exchange: &result.ExchangeRow{}, metric.Step: &result.Step{},
+		metric.Steady:   &result.Steady{},
+		metric.Closed:   &result.ClosedPoint{},
+		metric.Knee:     &result.SaturationRun{},
+		metric.Fault:    &result.Trial{},
+		metric.Open:     &result.OpenPoint{},
+		metric.Share:    &result.SaturationRow{},
+		metric.Exchange: &result.ExchangeRow{},
+		metric.Step:     &result.Step{},
 	}
 	for source := range metric.Sources {
 		for _, f := range source.Fields() {
@@ -69,8 +74,10 @@ func syntheticResult(worseFamily string) *result.Result {
 			}
 		}
 		arm := result.Arm{
-			Name: name, Steady: &result.Steady{StallUs: 50_000}, Saturation: &result.Saturation{},
-			Faults: []result.FaultSummary{{Kind: result.KindLeaderKill, Trials: 6}},
+			Name:       name,
+			Steady:     &result.Steady{StallUs: 50_000},
+			Saturation: &result.Saturation{},
+			Faults:     []result.FaultSummary{{Kind: result.KindLeaderKill, Trials: 6}},
 		}
 		fillRecord(metric.Steady, arm.Steady, 0)
 		fillRecord(metric.Fault, &arm.Faults[0], 0)
@@ -80,7 +87,10 @@ func syntheticResult(worseFamily string) *result.Result {
 			knee := result.SaturationRun{Bound: result.BoundSystem}
 			trial := result.Trial{Arm: name, Kind: result.KindLeaderKill}
 			for source, record := range map[metric.Source]any{
-				metric.Steady: &steady, metric.Closed: &point, metric.Knee: &knee, metric.Fault: &trial,
+				metric.Steady: &steady,
+				metric.Closed: &point,
+				metric.Knee:   &knee,
+				metric.Fault:  &trial,
 			} {
 				fillRecord(source, record, run)
 			}

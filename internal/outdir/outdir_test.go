@@ -67,13 +67,17 @@ func reportWithChart(name, svg string) files {
 	return files{
 		"index.html":  `<a href="` + path + `.svg"> <a href="` + path + `.csv">` + footer,
 		"report.md":   "# " + name + "\nFiles: [data](" + path + ".csv)",
-		path + ".svg": svg, path + ".csv": name,
+		path + ".svg": svg,
+		path + ".csv": name,
 	}
 }
 
 func TestUpdateReplacesPageAndKeepsUserFiles(t *testing.T) {
 	userFiles := files{
-		"notes.txt": "mine", "README.md": "mine", "figures/copy.svg": chart, "figures/old.png": "mine",
+		"notes.txt":          "mine",
+		"README.md":          "mine",
+		"figures/copy.svg":   chart,
+		"figures/old.png":    "mine",
 		"figures/more/a.csv": "mine",
 	}
 	for _, svg := range []string{chart, legacyChart, "<<<<<<< HEAD\n" + chart, ""} {

@@ -7,9 +7,15 @@ import (
 
 func TestDuration(t *testing.T) {
 	for text, want := range map[string]time.Duration{
-		"0": 0, "250ms": 250 * time.Millisecond, "1.5\u00a0ms": 1500 * time.Microsecond, "685 µs": 685 * time.Microsecond,
-		"2min": 2 * time.Minute, "2 min 30 s": 150 * time.Second, "1d": 24 * time.Hour, "0.5d1h": 13 * time.Hour,
-		"-1s": -time.Second,
+		"0":           0,
+		"250ms":       250 * time.Millisecond,
+		"1.5\u00a0ms": 1500 * time.Microsecond,
+		"685 µs":      685 * time.Microsecond,
+		"2min":        2 * time.Minute,
+		"2 min 30 s":  150 * time.Second,
+		"1d":          24 * time.Hour,
+		"0.5d1h":      13 * time.Hour,
+		"-1s":         -time.Second,
 	} {
 		if got, ok := Duration(text); !ok || got != want {
 			t.Errorf("%q: got %v, %t; want %v", text, got, ok, want)

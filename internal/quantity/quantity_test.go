@@ -4,10 +4,23 @@ import "testing"
 
 func TestBytesParsesSizes(t *testing.T) {
 	for text, want := range map[string]int64{
-		"0": 0, "128": 128, " 128B ": 128, "1_000": 1000, "1_000_000B": 1e6,
-		"64KB": 64_000, "64kB": 64_000, "64KiB": 64 << 10,
-		"1.5KiB": 1536, "2 MiB": 2 << 20, "3MB": 3e6, "1GiB": 1 << 30, "2GB": 2e9, "1e3": 1000, "-5B": -5,
-		"9007199254740993": 1<<53 + 1, "8589934591GiB": 8589934591 << 30,
+		"0":                0,
+		"128":              128,
+		" 128B ":           128,
+		"1_000":            1000,
+		"1_000_000B":       1e6,
+		"64KB":             64_000,
+		"64kB":             64_000,
+		"64KiB":            64 << 10,
+		"1.5KiB":           1536,
+		"2 MiB":            2 << 20,
+		"3MB":              3e6,
+		"1GiB":             1 << 30,
+		"2GB":              2e9,
+		"1e3":              1000,
+		"-5B":              -5,
+		"9007199254740993": 1<<53 + 1,
+		"8589934591GiB":    8589934591 << 30,
 	} {
 		if got, ok := Bytes(text); !ok || got != want {
 			t.Errorf("Bytes(%q) = %d, %v, want %d, true", text, got, ok, want)
@@ -24,9 +37,22 @@ func TestBytesParsesSizes(t *testing.T) {
 
 func TestPerSecondParsesRates(t *testing.T) {
 	for text, want := range map[string]float64{
-		"5000": 5000, "5_000/s": 5000, "5k/s": 5000, "5K": 5000, "0.5M/s": 5e5, "300/m": 5, " 1e3 / s ": 1000, "0/s": 0,
-		"300/min": 5, "300/MIN": 5, "6k/minute": 100, "7200/h": 2, "5/sec": 5, "5k ops/s": 5000,
-		"60 req/min": 1, "5K RPS": 5000,
+		"5000":       5000,
+		"5_000/s":    5000,
+		"5k/s":       5000,
+		"5K":         5000,
+		"0.5M/s":     5e5,
+		"300/m":      5,
+		" 1e3 / s ":  1000,
+		"0/s":        0,
+		"300/min":    5,
+		"300/MIN":    5,
+		"6k/minute":  100,
+		"7200/h":     2,
+		"5/sec":      5,
+		"5k ops/s":   5000,
+		"60 req/min": 1,
+		"5K RPS":     5000,
 	} {
 		if got, ok := PerSecond(text); !ok || got != want {
 			t.Errorf("PerSecond(%q) = %v, %v, want %v, true", text, got, ok, want)

@@ -60,14 +60,24 @@ func TestPassMergesNestedStructs(t *testing.T) {
 func TestSetParsesValueByYAMLKey(t *testing.T) {
 	var c config
 	for key, text := range map[string]string{
-		"streams": "2", "pause": "50ms", "size": "off", "name": "a b", "on": "true", "inner.max": "7",
+		"streams":   "2",
+		"pause":     "50ms",
+		"size":      "off",
+		"name":      "a b",
+		"on":        "true",
+		"inner.max": "7",
 	} {
 		if err := Set(&c, key, text, true); err != nil {
 			t.Error(err)
 		}
 	}
 	if want := (config{
-		Streams: 2, Pause: 50 * time.Millisecond, Size: 3, Name: "a b", On: true, Inner: inner{Max: 7},
+		Streams: 2,
+		Pause:   50 * time.Millisecond,
+		Size:    3,
+		Name:    "a b",
+		On:      true,
+		Inner:   inner{Max: 7},
 	}); c != want {
 		t.Errorf("got  %+v\nwant %+v", c, want)
 	}

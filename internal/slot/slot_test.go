@@ -5,8 +5,16 @@ import "testing"
 // The expected slots come from the Redis Cluster specification, its reference implementation and redis-server.
 func TestOfMatchesRedisClusterHashSlots(t *testing.T) {
 	for key, want := range map[string]int{
-		"123456789": 0x31c3, "foo": 12182, "{foo}bar": 12182, "a{foo}{b}": 12182,
-		"somekey": 11058, "foo{hash_tag}": 2515, "": 0, "foo{}{bar}": 8363, "{bar": 4015, "foo{{bar}}zap": 4015,
+		"123456789":     0x31c3,
+		"foo":           12182,
+		"{foo}bar":      12182,
+		"a{foo}{b}":     12182,
+		"somekey":       11058,
+		"foo{hash_tag}": 2515,
+		"":              0,
+		"foo{}{bar}":    8363,
+		"{bar":          4015,
+		"foo{{bar}}zap": 4015,
 	} {
 		if got := Of([]byte(key)); got != want {
 			t.Errorf("key %q: got hash slot %d, want %d", key, got, want)

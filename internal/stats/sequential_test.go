@@ -25,8 +25,13 @@ func noiseModels() []blockNoise {
 	return []blockNoise{
 		{name: "normal", measurementSigma: 0.1},
 		{name: "constant offset per cluster", measurementSigma: 0.02, clusterSigma: 0.05},
-		{name: "stalls and a noisy neighbor", measurementSigma: 0.05, clusterSigma: 0.01, stallProbability: 0.1,
-			noisyNeighbor: true},
+		{
+			name:             "stalls and a noisy neighbor",
+			measurementSigma: 0.05,
+			clusterSigma:     0.01,
+			stallProbability: 0.1,
+			noisyNeighbor:    true,
+		},
 		{name: "noisy candidate", measurementSigma: 0.03, candidateSigma: 0.05},
 	}
 }

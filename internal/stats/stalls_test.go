@@ -7,7 +7,10 @@ import (
 
 func TestGroupsWithDifferentStallsAreNotEquivalent(t *testing.T) {
 	for stalls, want := range map[[2]int]Outcome{
-		{0, 0}: Equivalent, {20, 21}: Equivalent, {0, 1}: Inconclusive, {14, 10}: Inconclusive,
+		{0, 0}:   Equivalent,
+		{20, 21}: Equivalent,
+		{0, 1}:   Inconclusive,
+		{14, 10}: Inconclusive,
 	} {
 		values := []float64{100, 101, 100, 99}
 		c := Rule{}.Compare(Group{Values: values, Stalls: stalls[0]}, Group{Values: values, Stalls: stalls[1]})

@@ -53,7 +53,12 @@ func TestPlainLinesBecomeLessFrequent(t *testing.T) {
 func TestFitDropsTrailingFieldsBeforeTruncating(t *testing.T) {
 	const line = "leader 1  p99 12.5ms  batching=off,pipelining=off,transport=quic"
 	for columns, want := range map[int]string{
-		1: "…", 16: "leader 1", 20: "leader 1  p99 12.5ms", 30: "leader 1  p99 12.5ms", 50: line[:49] + "…", 64: line,
+		1:  "…",
+		16: "leader 1",
+		20: "leader 1  p99 12.5ms",
+		30: "leader 1  p99 12.5ms",
+		50: line[:49] + "…",
+		64: line,
 	} {
 		if got := fit(line, columns); got != want {
 			t.Errorf("%d columns: got %q, want %q", columns, got, want)

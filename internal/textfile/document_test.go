@@ -67,7 +67,10 @@ func TestFileMustContainOneYAMLDocument(t *testing.T) {
 		}
 	}
 	for text, line := range map[string]int{
-		"a: 1\n---\na: 2\n": 3, "a: 1\n...\na: 2\n": 3, "---\n---\na: 1\n": 3, "---\n# nothing\n---\n\na: 1\n": 5,
+		"a: 1\n---\na: 2\n":             3,
+		"a: 1\n...\na: 2\n":             3,
+		"---\n---\na: 1\n":              3,
+		"---\n# nothing\n---\n\na: 1\n": 5,
 	} {
 		_, err := Document([]byte(text), 1)
 		if fileErr := (*Error)(nil); !errors.As(err, &fileErr) || !errors.Is(err, errDocuments) || fileErr.Line != line {

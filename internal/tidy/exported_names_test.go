@@ -38,7 +38,9 @@ type exportedAPI struct {
 // describeAPI returns the API that the packages export.
 func describeAPI(packages []*types.Package) *exportedAPI {
 	e := &exportedAPI{
-		entries: map[string]string{}, publicNames: map[*types.TypeName]string{}, aliases: map[string]string{},
+		entries:         map[string]string{},
+		publicNames:     map[*types.TypeName]string{},
+		aliases:         map[string]string{},
 		isInternalEntry: map[string]bool{},
 	}
 	eachName := func(f func(name string, o types.Object)) {

@@ -104,7 +104,8 @@ func TestAPIChangesAreReported(t *testing.T) {
 		releasedList.WriteString(name + ": " + description + "\n")
 	}
 	promises, err := promise.Read(fstest.MapFS{
-		promise.Released: {Data: []byte(releasedList.String())}, promise.Additions: {},
+		promise.Released:  {Data: []byte(releasedList.String())},
+		promise.Additions: {},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -51,7 +51,9 @@ func checkImports(t *Tree) []Violation {
 			for _, imp := range imports(f) {
 				if problem := rule.violation(imp.path, transitiveImports); problem != "" {
 					out = append(out, Violation{
-						Rule: "imports", Path: f.Path, Line: t.line(imp.pos),
+						Rule: "imports",
+						Path: f.Path,
+						Line: t.line(imp.pos),
 						What: fmt.Sprintf("%s: %s imports %s: %s", rule.Name, pkg.Dir, problem, rule.Why),
 					})
 				}

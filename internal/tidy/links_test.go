@@ -27,7 +27,10 @@ func checkLinks(t *Tree) []Violation {
 				}
 				if !t.has(path.Join(path.Dir(text.Path), target)) {
 					out = append(out, Violation{
-						Rule: "links", Path: text.Path, Line: i + 1, What: "link to " + target + ", which does not exist",
+						Rule: "links",
+						Path: text.Path,
+						Line: i + 1,
+						What: "link to " + target + ", which does not exist",
 					})
 				}
 			}

@@ -111,7 +111,13 @@ func TestReleaseCheckRequiresRefOtherThanHEAD(t *testing.T) {
 	}
 	program := s.script("raftmark", `echo "compared $3"`)
 	for ref, want := range map[string]bool{
-		"": false, "main": false, "v2": false, "v2...HEAD": false, "v9": false, "v1": true, "v1...HEAD": true,
+		"":          false,
+		"main":      false,
+		"v2":        false,
+		"v2...HEAD": false,
+		"v9":        false,
+		"v1":        true,
+		"v1...HEAD": true,
 	} {
 		args := []string{"release-check", "BIN=" + program}
 		if ref != "" {

@@ -30,7 +30,10 @@ func checkMentions(t *Tree) []Violation {
 		for _, name := range testMention.FindAll(line, -1) {
 			if !declaredTests[string(name)] {
 				out = append(out, Violation{
-					Rule: "mentions", Path: p, Line: lineNumber, What: "names " + string(name) + ", which does not exist",
+					Rule: "mentions",
+					Path: p,
+					Line: lineNumber,
+					What: "names " + string(name) + ", which does not exist",
 				})
 			}
 		}
@@ -62,7 +65,10 @@ func checkAnchors(t *Tree) []Violation {
 			}
 			if !anchors[page][fragment] {
 				out = append(out, Violation{
-					Rule: "anchors", Path: p, Line: lineNumber, What: "link to #" + fragment + ", which is not a heading of " + page,
+					Rule: "anchors",
+					Path: p,
+					Line: lineNumber,
+					What: "link to #" + fragment + ", which is not a heading of " + page,
 				})
 			}
 		}

@@ -21,9 +21,14 @@ func checkNameable(t *Tree) []Violation {
 			for name, node := range exportedTypes(decl) {
 				eachQualifiedType(node, func(pkgName *ast.Ident, s *ast.SelectorExpr) {
 					if internalPackages[pkgName.Name] {
-						out = append(out, Violation{Rule: "nameable", Path: f.Path, Line: t.line(s.Pos()), What: fmt.Sprintf(
-							"%s refers to %s.%s, which other modules cannot name: give it an alias in a public package, and use that",
-							name, pkgName.Name, s.Sel.Name)})
+						out = append(out, Violation{
+							Rule: "nameable",
+							Path: f.Path,
+							Line: t.line(s.Pos()),
+							What: fmt.Sprintf(
+								"%s refers to %s.%s, which other modules cannot name: give it an alias in a public package, and use that",
+								name, pkgName.Name, s.Sel.Name),
+						})
 					}
 				})
 			}

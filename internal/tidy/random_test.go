@@ -10,8 +10,15 @@ const randPath = "math/rand/v2"
 
 // seededNames lists the names in math/rand/v2 that define, create or use a seeded source.
 var seededNames = map[string]bool{
-	"Rand": true, "Source": true, "PCG": true, "ChaCha8": true, "Zipf": true,
-	"New": true, "NewPCG": true, "NewChaCha8": true, "NewZipf": true,
+	"Rand":       true,
+	"Source":     true,
+	"PCG":        true,
+	"ChaCha8":    true,
+	"Zipf":       true,
+	"New":        true,
+	"NewPCG":     true,
+	"NewChaCha8": true,
+	"NewZipf":    true,
 }
 
 // globalSourceExemptions maps each directory that may use the global source to the justification.
@@ -34,7 +41,9 @@ func checkRandomness(t *Tree) []Violation {
 			}
 			if x, ok := sel.X.(*ast.Ident); ok && x.Name == name && !seededNames[sel.Sel.Name] {
 				out = append(out, Violation{
-					Rule: "random", Path: f.Path, Line: t.line(sel.Pos()),
+					Rule: "random",
+					Path: f.Path,
+					Line: t.line(sel.Pos()),
 					What: name + "." + sel.Sel.Name + " uses the global source: use a seeded one, so that runs are reproducible",
 				})
 			}

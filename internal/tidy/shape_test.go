@@ -96,7 +96,10 @@ func checkDocs(t *Tree) []Violation {
 		}
 		if hasCode && !hasDoc {
 			out = append(out, Violation{
-				Rule: "docs", Path: path.Join(dir, "doc.go"), Line: 1, What: "missing: each package needs a doc.go",
+				Rule: "docs",
+				Path: path.Join(dir, "doc.go"),
+				Line: 1,
+				What: "missing: each package needs a doc.go",
 			})
 		}
 	}
@@ -143,7 +146,10 @@ func checkFormat(t *Tree) []Violation {
 		want, err := format.Source(f.Src)
 		if err == nil && !bytes.Equal(want, f.Src) {
 			out = append(out, Violation{
-				Rule: "format", Path: f.Path, Line: firstDifference(f.Src, want), What: "not formatted with gofmt: run make fmt",
+				Rule: "format",
+				Path: f.Path,
+				Line: firstDifference(f.Src, want),
+				What: "not formatted with gofmt: run make fmt",
 			})
 		}
 	})

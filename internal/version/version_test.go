@@ -15,9 +15,12 @@ const (
 // archives created by other versions of git, and third-party programs that import this module.
 func TestOfDerivesVersionFromArchiveAndBuildInfo(t *testing.T) {
 	buildInfoWithVCS := func(path, version string) *debug.BuildInfo {
-		return &debug.BuildInfo{Main: debug.Module{Path: path, Version: version}, Settings: []debug.BuildSetting{
-			{Key: "vcs.revision", Value: commitHash}, {Key: "vcs.modified", Value: "true"},
-		}}
+		return &debug.BuildInfo{
+			Main: debug.Module{Path: path, Version: version},
+			Settings: []debug.BuildSetting{
+				{Key: "vcs.revision", Value: commitHash}, {Key: "vcs.modified", Value: "true"},
+			},
+		}
 	}
 	const archive = "commit $Format:%H$\n" // as in a clone; the real one is expanded if the tests run in an archive
 	const sourceFile = "/src/raftmark/internal/version/version.go"

@@ -31,7 +31,10 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 	}
 	cas := func(old, value string) *loadgen.Op {
 		return submitOpAndWait(target, &loadgen.Op{
-			Kind: loadgen.CAS, Key: []byte("k"), Old: []byte(old), Value: []byte(value),
+			Kind:  loadgen.CAS,
+			Key:   []byte("k"),
+			Old:   []byte(old),
+			Value: []byte(value),
 		}, 5*time.Second)
 	}
 	for want := int64(1); want <= 3; want++ {
@@ -71,7 +74,10 @@ func TestIncrAndCASAreNotResent(t *testing.T) {
 		target := startTarget(t, Options{Addrs: []string{server.Addr()}, Clock: clock.New()})
 		waitReady(t, target)
 		op := submitOpAndWait(target, &loadgen.Op{
-			Kind: kind, Key: []byte("k"), Old: []byte("a"), Value: []byte("b"),
+			Kind:  kind,
+			Key:   []byte("k"),
+			Old:   []byte("a"),
+			Value: []byte("b"),
 		}, 150*time.Millisecond)
 		checkOutcome(t, op, loadgen.Unknown)
 		if n := requestCount.Load(); n != 1 || op.Attempts != 1 {

@@ -63,8 +63,11 @@ func TestRunReturnsWhenServerDies(t *testing.T) {
 	for _, closedLoop := range []bool{false, true} {
 		server := startServer(t)
 		stats, entries := runLoad(t, loadgen.Options{
-			Rate: 2000, Closed: closedLoop, Clients: 4, Timeout: 300 * time.Millisecond,
-			Drain: time.Minute, // a busy host may notice a timeout late
+			Rate:    2000,
+			Closed:  closedLoop,
+			Clients: 4,
+			Timeout: 300 * time.Millisecond,
+			Drain:   time.Minute, // a busy host may notice a timeout late
 		}, []string{server.Addr()}, func(g *loadgen.Generator) {
 			// Wait for the counters instead of sleeping, because a busy host can stall for any length of time.
 			for g.Counters().OK == 0 {
@@ -122,7 +125,9 @@ func TestLoadSurvivesLeaderChange(t *testing.T) {
 	replyClusterDown := func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN no leader") }
 	newLeader.Answer(replyClusterDown)
 	stats, entries := runLoad(t, loadgen.Options{
-		Rate: 2000, Duration: time.Second, Workload: loadgen.Workload{KeyDist: loadgen.KeysSequential},
+		Rate:     2000,
+		Duration: time.Second,
+		Workload: loadgen.Workload{KeyDist: loadgen.KeysSequential},
 	}, []string{oldLeader.Addr(), newLeader.Addr()}, func(g *loadgen.Generator) {
 		waitOffered(g, 500)
 		_ = oldLeader.Close()

@@ -89,7 +89,11 @@ func newComparisonTarget(b *testing.B, clients int) (target *Target, addr string
 func measureClosedLoop(b *testing.B, target *Target, clients int) roundResult {
 	h := loadgen.NewHistograms()
 	g, err := loadgen.New(loadgen.Options{
-		Closed: true, Clients: clients, Duration: roundDuration, Clock: target.clock, Seed: uint64(target.clock.Now()),
+		Closed:   true,
+		Clients:  clients,
+		Duration: roundDuration,
+		Clock:    target.clock,
+		Seed:     uint64(target.clock.Now()),
 		Workload: loadgen.Workload{PayloadBytes: payloadBytes, Keys: keyCount},
 	}, target, h)
 	if err != nil {
@@ -120,8 +124,11 @@ func measureRedisBenchmark(b *testing.B, tool, addr string, clients, requests in
 	if err != nil || len(rows) != 2 || len(rows[0]) != len(rows[1]) {
 		b.Fatalf("cannot parse the output of redis-benchmark %q: %v", out, err)
 	}
-	for column, field := range map[string]*float64{"rps": &result.perS, "p50_latency_ms": &result.p50,
-		"p99_latency_ms": &result.p99} {
+	for column, field := range map[string]*float64{
+		"rps":            &result.perS,
+		"p50_latency_ms": &result.p50,
+		"p99_latency_ms": &result.p99,
+	} {
 		columnIndex := slices.Index(rows[0], column)
 		if columnIndex < 0 {
 			b.Fatalf("the output of redis-benchmark has no column %s, only %q", column, rows[0])

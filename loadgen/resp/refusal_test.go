@@ -252,8 +252,11 @@ func TestWaitReadyToleratesSlowProbesAndLogins(t *testing.T) {
 		loadingServer.Answer(func(resptest.Request) []byte { return []byte("-LOADING\r\n") })
 		server.Answer(replySlowly)
 		const shortTimeout = 10 * time.Millisecond
-		target := startTarget(t, Options{Addrs: []string{loadingServer.Addr()}, Password: password,
-			DialTimeout: shortTimeout})
+		target := startTarget(t, Options{
+			Addrs:       []string{loadingServer.Addr()},
+			Password:    password,
+			DialTimeout: shortTimeout,
+		})
 		target.replyTimeout.Store(int64(shortTimeout))
 		target.Know(server.Addr()) // added late, so that the first request to it uses the short timeout
 		waitReady(t, target)

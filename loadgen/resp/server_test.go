@@ -38,7 +38,8 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 		}
 	}
 	for reply, want := range map[string]string{
-		"redis_version:7.2.4\r\nos:Linux": "redis 7.2.4", "redis_version:7.2.4\r\nserver_name:raftmark": "raftmark",
+		"redis_version:7.2.4\r\nos:Linux":                                   "redis 7.2.4",
+		"redis_version:7.2.4\r\nserver_name:raftmark":                       "raftmark",
 		"redis_version:7.2.4\r\nserver_name:valkey\r\nvalkey_version:8.0.1": "valkey 8.0.1",
 	} {
 		bulkReply := string(redcon.AppendBulkString(nil, reply))

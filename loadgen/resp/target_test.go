@@ -50,7 +50,12 @@ func waitReady(t *testing.T, target *Target) {
 func submitAndWait(target *Target, kind loadgen.OpKind, key, value string, timeout time.Duration) *loadgen.Op {
 	now := target.clock.Now()
 	op := &loadgen.Op{
-		Kind: kind, Key: []byte(key), Intended: now, Sent: -1, Done: -1, Deadline: now + timeout,
+		Kind:     kind,
+		Key:      []byte(key),
+		Intended: now,
+		Sent:     -1,
+		Done:     -1,
+		Deadline: now + timeout,
 	}
 	if kind == loadgen.Set {
 		op.Value = []byte(value)
@@ -120,8 +125,13 @@ func TestServiceTimeExcludesWaitForLeader(t *testing.T) {
 	completed := make(chan *loadgen.Op, 1)
 	now := target.clock.Now()
 	op := &loadgen.Op{
-		Kind: loadgen.Set, Key: []byte("k"), Intended: now, Dispatched: now, Sent: -1, Done: -1,
-		Deadline: now + 10*time.Second,
+		Kind:       loadgen.Set,
+		Key:        []byte("k"),
+		Intended:   now,
+		Dispatched: now,
+		Sent:       -1,
+		Done:       -1,
+		Deadline:   now + 10*time.Second,
 	}
 	target.Submit(op, func(op *loadgen.Op) { completed <- op })
 	serverStart := target.clock.Now()
@@ -244,8 +254,10 @@ func TestTargetSwitchesAwayFromPausedLeader(t *testing.T) {
 	pausedLeader := startServer(t)
 	otherServer := startServer(t)
 	otherServer.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+pausedLeader.Addr()) })
-	target := startTarget(t, Options{Addrs: []string{pausedLeader.Addr(), otherServer.Addr()},
-		SuspectAfter: 20 * time.Millisecond})
+	target := startTarget(t, Options{
+		Addrs:        []string{pausedLeader.Addr(), otherServer.Addr()},
+		SuspectAfter: 20 * time.Millisecond,
+	})
 	waitReady(t, target)
 	pausedLeader.Answer(func(resptest.Request) []byte { return []byte{} })
 	otherServer.Answer(nil)
@@ -344,9 +356,14 @@ func TestNextReply(t *testing.T) {
 
 func TestMovedToParsesRedirectAddress(t *testing.T) {
 	for input, want := range map[string]string{
-		"MOVED 0 10.0.0.1:7": "10.0.0.1:7", "MOVED 0 :7": "127.0.0.1:7",
-		"MOVED 3999 ::1:6381": "[::1]:6381", "MOVED 0 [fe80::2]:7": "[fe80::2]:7", "MOVED 0 ?:7": "127.0.0.1:7",
-		"MOVED 0": "", "MOVED 0 nowhere": "", "MOVED 0 x:": "",
+		"MOVED 0 10.0.0.1:7":  "10.0.0.1:7",
+		"MOVED 0 :7":          "127.0.0.1:7",
+		"MOVED 3999 ::1:6381": "[::1]:6381",
+		"MOVED 0 [fe80::2]:7": "[fe80::2]:7",
+		"MOVED 0 ?:7":         "127.0.0.1:7",
+		"MOVED 0":             "",
+		"MOVED 0 nowhere":     "",
+		"MOVED 0 x:":          "",
 	} {
 		if got := movedTo([]byte(input), "127.0.0.1:5"); got != want {
 			t.Errorf("%q: got %q, want %q", input, got, want)

@@ -7,8 +7,14 @@ import (
 
 func TestParseRate(t *testing.T) {
 	for in, want := range map[string]Rate{
-		"5000": {PerSecond: 5000}, "5000/s": {PerSecond: 5000}, "5k/s": {PerSecond: 5000}, "0.5/s": {PerSecond: 0.5},
-		"300/m": {PerSecond: 5}, "max": {Max: true}, "MAX": {Max: true}, " 1e3/s ": {PerSecond: 1000},
+		"5000":    {PerSecond: 5000},
+		"5000/s":  {PerSecond: 5000},
+		"5k/s":    {PerSecond: 5000},
+		"0.5/s":   {PerSecond: 0.5},
+		"300/m":   {PerSecond: 5},
+		"max":     {Max: true},
+		"MAX":     {Max: true},
+		" 1e3/s ": {PerSecond: 1000},
 	} {
 		if got, err := ParseRate(in); err != nil || got != want {
 			t.Errorf("%q: got %+v, %v, want %+v", in, got, err, want)
@@ -23,8 +29,15 @@ func TestParseRate(t *testing.T) {
 
 func TestParseSize(t *testing.T) {
 	for in, want := range map[string]Size{
-		"0": 0, "128": 128, "128B": 128, "1KiB": 1024, "1kB": 1000, "1.5KiB": 1536, "2 MiB": 2 << 20,
-		"1GiB": 1 << 30, "3MB": 3e6,
+		"0":      0,
+		"128":    128,
+		"128B":   128,
+		"1KiB":   1024,
+		"1kB":    1000,
+		"1.5KiB": 1536,
+		"2 MiB":  2 << 20,
+		"1GiB":   1 << 30,
+		"3MB":    3e6,
 	} {
 		if got, err := ParseSize(in); err != nil || got != want {
 			t.Errorf("%q: got %d, %v, want %d", in, got, err, want)

@@ -41,10 +41,16 @@ func newModel(t *testing.T, seed uint64) *model {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(seed, 51))
 	m := &model{
-		t: t, seed: seed, rng: rng, last: rng.Uint64N(30), entriesPerMessage: 1 + rng.Uint64N(4), bytesPerEntry: 1 +
+		t:                 t,
+		seed:              seed,
+		rng:               rng,
+		last:              rng.Uint64N(30),
+		entriesPerMessage: 1 + rng.Uint64N(4),
+		bytesPerEntry: 1 +
 			rng.IntN(20),
-		messagesMax: []int{1, 2, 3, 8, 64, math.MaxInt}[rng.IntN(6)], bytesMax: 1 + rng.IntN(200),
-		adaptive: rng.IntN(2) == 0,
+		messagesMax: []int{1, 2, 3, 8, 64, math.MaxInt}[rng.IntN(6)],
+		bytesMax:    1 + rng.IntN(200),
+		adaptive:    rng.IntN(2) == 0,
 	}
 	m.followerLast = rng.Uint64N(m.last + 1)
 	m.p = New(m.last, m.messagesMax, m.bytesMax)

@@ -54,12 +54,15 @@ func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
 			l := newLeaderLoop(t, c.entriesMax, c.bytesMax)
 			rejectedCount := 0
 			for range 100 {
-				l.work.proposals = []*Proposal{{Data: make([]byte, proposalBytes), Done: func(p *Proposal) {
-					if !errors.Is(p.Err, ErrBusy) {
-						t.Errorf("got %v, want ErrBusy", p.Err)
-					}
-					rejectedCount++
-				}}}
+				l.work.proposals = []*Proposal{{
+					Data: make([]byte, proposalBytes),
+					Done: func(p *Proposal) {
+						if !errors.Is(p.Err, ErrBusy) {
+							t.Errorf("got %v, want ErrBusy", p.Err)
+						}
+						rejectedCount++
+					},
+				}}
 				l.propose()
 				l.core.Ready(&l.ready)
 				for _, from := range []raft.NodeID{2, 3} {

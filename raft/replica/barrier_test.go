@@ -36,7 +36,9 @@ func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 		var batch []*replica.Proposal
 		for i, b := range barriers {
 			batch = append(batch, &replica.Proposal{
-				Data: fmt.Append(nil, i), Barrier: b, Done: func(p *replica.Proposal) { done <- p },
+				Data:    fmt.Append(nil, i),
+				Barrier: b,
+				Done:    func(p *replica.Proposal) { done <- p },
 			})
 		}
 		batch[rejectedIndex].Data = make([]byte, raft.EntryDataBytesMax+1)

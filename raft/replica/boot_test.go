@@ -47,7 +47,9 @@ func (c *cluster) storeReceivedSnapshot(id raft.NodeID, s raft.Snapshot, command
 func TestStartInstallsReceivedSnapshotWithHigherTerm(t *testing.T) {
 	withCluster(t, 0, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		s := raft.Snapshot{
-			Last: raft.EntryID{Term: 5, Index: 100}, Configuration: raft.NewConfiguration(1, 2, 3), ConfigurationIndex: 7,
+			Last:               raft.EntryID{Term: 5, Index: 100},
+			Configuration:      raft.NewConfiguration(1, 2, 3),
+			ConfigurationIndex: 7,
 		}
 		c.storeReceivedSnapshot(9, s, "a", "b")
 		n := c.start(9, c.newLog())

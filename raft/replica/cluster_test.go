@@ -92,8 +92,14 @@ func withClusterOptions(t *testing.T, n int, logOptions logmem.Options, options 
 	}
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{
-			t: t, network: netmem.NewNetwork(), logOptions: logOptions, options: options, dirs: dirs,
-			nodes: map[raft.NodeID]*node{}, disks: map[raft.NodeID]*durableState{}, peers: map[raft.NodeID]string{},
+			t:          t,
+			network:    netmem.NewNetwork(),
+			logOptions: logOptions,
+			options:    options,
+			dirs:       dirs,
+			nodes:      map[raft.NodeID]*node{},
+			disks:      map[raft.NodeID]*durableState{},
+			peers:      map[raft.NodeID]string{},
 		}
 		for id := raft.NodeID(1); id <= idMax; id++ {
 			c.peers[id] = fmt.Sprintf("mem:%d", id)
@@ -151,7 +157,10 @@ func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*nod
 	c.t.Helper()
 	c.startCount++
 	link, err := c.network.Transport(transport.Options{
-		Self: id, Cluster: "test", Incarnation: c.startCount, Peers: c.peers,
+		Self:        id,
+		Cluster:     "test",
+		Incarnation: c.startCount,
+		Peers:       c.peers,
 	})
 	if err != nil {
 		c.t.Fatal(err)

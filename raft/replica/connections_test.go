@@ -19,9 +19,14 @@ func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 		if err := core.Step(raft.Message{Kind: raft.MsgHeartbeat, From: 2, To: 1, Term: 1}); err != nil {
 			t.Fatal(err)
 		}
-		l := &loop{core: core, Replica: &Replica{
-			logger: slog.New(slog.DiscardHandler), observe: func(Event) {}, inbox: newInbox(1, 1),
-		}}
+		l := &loop{
+			core: core,
+			Replica: &Replica{
+				logger:  slog.New(slog.DiscardHandler),
+				observe: func(Event) {},
+				inbox:   newInbox(1, 1),
+			},
+		}
 		deliverHints := func(burstSize int, hints ...peerHint) {
 			for i := range burstSize {
 				l.inbox.peerHint(3, i%2 == 0)

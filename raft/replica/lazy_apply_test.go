@@ -19,7 +19,11 @@ func TestFollowerDefersSmallBatchesUntilNextTick(t *testing.T) {
 		tickInterval                             time.Duration
 	}{
 		"long tick interval": {
-			role: raft.Follower, batches: 1, entries: 1, tickInterval: time.Second, wantImmediate: 1,
+			role:          raft.Follower,
+			batches:       1,
+			entries:       1,
+			tickInterval:  time.Second,
+			wantImmediate: 1,
 		},
 		"deferred bytes at the limit":       {role: raft.Follower, batches: 2, entries: 1},
 		"read does not need the batch":      {role: raft.Follower, batches: 1, entries: 1, readIndex: 7},
@@ -33,7 +37,8 @@ func TestFollowerDefersSmallBatchesUntilNextTick(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			l := &loop{Replica: &Replica{applies: newQueue[applyTask]()}, seen: seen{role: c.role}}
 			l.lazy = newLazyApply(Options{
-				TickInterval: c.tickInterval, Core: raft.Config{ApplyBytesMax: 4 * raft.EntryOverheadBytes},
+				TickInterval: c.tickInterval,
+				Core:         raft.Config{ApplyBytesMax: 4 * raft.EntryOverheadBytes},
 			})
 			l.submittedReads = []readBatch{{reads: []*Read{{}}}}
 			l.takeRead(raft.Read{Index: max(1, c.readIndex)})

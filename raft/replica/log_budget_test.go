@@ -16,7 +16,8 @@ import (
 func smallLogOptions() replica.Options {
 	return replica.Options{
 		Core:             raft.Config{UncommittedBytesMax: 16 << 10, MessageBytesMax: 4 << 10, TailBytesMax: 4 << 10},
-		SnapshotLogBytes: 16 << 10, LogBytesMax: 64 << 10,
+		SnapshotLogBytes: 16 << 10,
+		LogBytesMax:      64 << 10,
 	}
 }
 

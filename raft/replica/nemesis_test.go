@@ -33,7 +33,10 @@ func TestNoWriteIsLostUnderRandomFaults(t *testing.T) {
 			}
 			withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
 				nem := &nemesis{
-					cluster: c, rng: rand.New(rand.NewPCG(seed, 0)), nextID: 4, crashedLogs: map[raft.NodeID]*logmem.Log{},
+					cluster:     c,
+					rng:         rand.New(rand.NewPCG(seed, 0)),
+					nextID:      4,
+					crashedLogs: map[raft.NodeID]*logmem.Log{},
 				}
 				stopWriters := c.writeUnderLoad(4)
 				stopReads := c.readUnderLoad(2)

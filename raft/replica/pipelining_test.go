@@ -196,12 +196,16 @@ func TestAdmittedProposalsAreNotRejectedByTheWindow(t *testing.T) {
 		var pending sync.WaitGroup
 		for range 16 {
 			pending.Add(1)
-			port.leader.Propose(&replica.Proposal{Data: make([]byte, 256<<10), Admitted: true, Done: func(p *replica.Proposal) {
-				defer pending.Done()
-				if p.Err != nil {
-					t.Errorf("got %v, want no error", p.Err)
-				}
-			}})
+			port.leader.Propose(&replica.Proposal{
+				Data:     make([]byte, 256<<10),
+				Admitted: true,
+				Done: func(p *replica.Proposal) {
+					defer pending.Done()
+					if p.Err != nil {
+						t.Errorf("got %v, want no error", p.Err)
+					}
+				},
+			})
 		}
 		pending.Wait()
 	})

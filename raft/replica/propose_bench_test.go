@@ -93,13 +93,17 @@ func startInMemoryCluster(b *testing.B) *replica.Replica {
 			b.Fatal(err)
 		}
 		link, err := network.Transport(transport.Options{
-			Self: id, Cluster: "bench", Peers: map[raft.NodeID]string{1: "1", 2: "2", 3: "3"},
+			Self:    id,
+			Cluster: "bench",
+			Peers:   map[raft.NodeID]string{1: "1", 2: "2", 3: "3"},
 		})
 		if err != nil {
 			b.Fatal(err)
 		}
 		r, err := replica.Start(replica.Options{
-			Core: raft.Config{ID: id, Voters: []raft.NodeID{1, 2, 3}, ElectionTicksMin: 200}, Log: log, Transport: link,
+			Core:      raft.Config{ID: id, Voters: []raft.NodeID{1, 2, 3}, ElectionTicksMin: 200},
+			Log:       log,
+			Transport: link,
 			Machine:   &discardingStateMachine{recordingStateMachine{disk: &durableState{}}},
 			Snapshots: openSnapshotDir(b, b.TempDir()),
 			Observe: func(e replica.Event) {

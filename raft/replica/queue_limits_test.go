@@ -33,12 +33,15 @@ func (c *cluster) flood(payload string) (stopProposing func() uint64) {
 			}
 			for range 50 {
 				inFlight.Add(1)
-				n.Propose(&replica.Proposal{Data: []byte(payload), Done: func(p *replica.Proposal) {
-					if p.Err == nil {
-						successCount.Add(1)
-					}
-					inFlight.Done()
-				}})
+				n.Propose(&replica.Proposal{
+					Data: []byte(payload),
+					Done: func(p *replica.Proposal) {
+						if p.Err == nil {
+							successCount.Add(1)
+						}
+						inFlight.Done()
+					},
+				})
 			}
 		}
 	})
@@ -54,11 +57,19 @@ func (c *cluster) flood(payload string) (stopProposing func() uint64) {
 func smallQueueOptions() replica.Options {
 	return replica.Options{
 		Core: raft.Config{
-			MessageBytesMax: 4 << 10, InflightBytesMax: 16 << 10, UncommittedBytesMax: 48 << 10, TailBytesMax: 24 << 10,
-			ApplyBytesMax: 20 << 10, SnapshotChunkBytes: 2 << 10, SnapshotInflightBytes: 8 << 10,
+			MessageBytesMax:       4 << 10,
+			InflightBytesMax:      16 << 10,
+			UncommittedBytesMax:   48 << 10,
+			TailBytesMax:          24 << 10,
+			ApplyBytesMax:         20 << 10,
+			SnapshotChunkBytes:    2 << 10,
+			SnapshotInflightBytes: 8 << 10,
 		},
-		QueueBytesMax: 40 << 10, SnapshotLogBytes: 64 << 10, LogBytesMax: 256 << 10, SnapshotKeepEntries: 16,
-		DiskStallMax: replica.DiskStallIgnored,
+		QueueBytesMax:       40 << 10,
+		SnapshotLogBytes:    64 << 10,
+		LogBytesMax:         256 << 10,
+		SnapshotKeepEntries: 16,
+		DiskStallMax:        replica.DiskStallIgnored,
 	}
 }
 

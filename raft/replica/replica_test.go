@@ -280,12 +280,15 @@ func TestStopCompletesEveryProposalOnce(t *testing.T) {
 		var wg sync.WaitGroup
 		wg.Add(n)
 		for range n {
-			leader.Propose(&replica.Proposal{Data: []byte("x"), Done: func(p *replica.Proposal) {
-				mu.Lock()
-				completions[p]++
-				mu.Unlock()
-				wg.Done()
-			}})
+			leader.Propose(&replica.Proposal{
+				Data: []byte("x"),
+				Done: func(p *replica.Proposal) {
+					mu.Lock()
+					completions[p]++
+					mu.Unlock()
+					wg.Done()
+				},
+			})
 		}
 		if err := leader.stop(); err != nil {
 			t.Error(err)

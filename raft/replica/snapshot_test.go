@@ -17,9 +17,13 @@ import (
 func frequentCompactionOptions() replica.Options {
 	return replica.Options{
 		Core: raft.Config{
-			TailEntriesMax: 16, MessageEntriesMax: 32, SnapshotChunkBytes: 64, SnapshotInflightBytes: 256,
+			TailEntriesMax:        16,
+			MessageEntriesMax:     32,
+			SnapshotChunkBytes:    64,
+			SnapshotInflightBytes: 256,
 		},
-		SnapshotLogEntries: 100, SnapshotKeepEntries: 20,
+		SnapshotLogEntries:  100,
+		SnapshotKeepEntries: 20,
 	}
 }
 

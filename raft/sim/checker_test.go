@@ -125,12 +125,25 @@ func TestEveryFaultClassOccurs(t *testing.T) {
 	}
 	c := &w.cov
 	for name, count := range map[string]uint64{
-		"messages lost": c.Dropped, "messages duplicated": c.Duplicates, "messages replayed": c.Replays,
-		"connections reset": c.Resets, "links congested": c.Clogs, "one-way cuts": c.Cuts, "partitions": c.Partitions,
-		"flapping links": c.Flaps, "crashes": c.Crashes, "full-cluster crashes": c.CrashesAll, "disk stalls": c.Stalls,
-		"syncs failed": c.DiskErrors, "process pauses": c.Freezes, "clock drifts": c.Drifts, "disks lost": c.Wipes,
-		"changes requested": c.ChangesSimple + c.ChangesJoint + c.ChangesRefused, "transfers": c.Transfers,
-		"writes lost": c.LostWrites, "state machines persisted": c.Persists,
+		"messages lost":            c.Dropped,
+		"messages duplicated":      c.Duplicates,
+		"messages replayed":        c.Replays,
+		"connections reset":        c.Resets,
+		"links congested":          c.Clogs,
+		"one-way cuts":             c.Cuts,
+		"partitions":               c.Partitions,
+		"flapping links":           c.Flaps,
+		"crashes":                  c.Crashes,
+		"full-cluster crashes":     c.CrashesAll,
+		"disk stalls":              c.Stalls,
+		"syncs failed":             c.DiskErrors,
+		"process pauses":           c.Freezes,
+		"clock drifts":             c.Drifts,
+		"disks lost":               c.Wipes,
+		"changes requested":        c.ChangesSimple + c.ChangesJoint + c.ChangesRefused,
+		"transfers":                c.Transfers,
+		"writes lost":              c.LostWrites,
+		"state machines persisted": c.Persists,
 	} {
 		if count == 0 {
 			t.Errorf("no %s in three minutes with all fault classes", name)

@@ -9,8 +9,12 @@ import (
 // timedOp returns an operation on key 1, a register, with start and end times in seconds. Key 0 is a counter.
 func timedOp(kind opKind, start, end int, result outcome) *op {
 	return &op{
-		kind: kind, key: 1, call: time.Duration(start) * time.Second, back: time.Duration(end) * time.Second,
-		result: result, done: true,
+		kind:   kind,
+		key:    1,
+		call:   time.Duration(start) * time.Second,
+		back:   time.Duration(end) * time.Second,
+		result: result,
+		done:   true,
 	}
 }
 

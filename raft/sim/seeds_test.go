@@ -32,7 +32,9 @@ func TestMain(m *testing.M) {
 // 100 or more seeds, as in `make race`, the runs must also exercise every fault class.
 func TestSeeds(t *testing.T) {
 	o := CampaignOptions{
-		From: *fromFlag, Seeds: *seedsFlag, Run: Options{Duration: time.Duration(*secondsFlag * float64(time.Second))},
+		From:  *fromFlag,
+		Seeds: *seedsFlag,
+		Run:   Options{Duration: time.Duration(*secondsFlag * float64(time.Second))},
 	}
 	if *longFlag {
 		o.Seeds *= 10

@@ -27,7 +27,11 @@ func newFixture(t *testing.T, verdict result.Verdict) *fixture {
 	fx := &fixture{t: t, dir: t.TempDir()}
 	run := filepath.Join(fx.dir, "run")
 	if err := resulttest.Write(run, resulttest.Options{
-		Trials: 6, Noops: 1, RatePS: 50, SteadyS: 8, Verdict: verdict,
+		Trials:  6,
+		Noops:   1,
+		RatePS:  50,
+		SteadyS: 8,
+		Verdict: verdict,
 	}); err != nil {
 		t.Fatal(err)
 	}

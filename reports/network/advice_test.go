@@ -36,7 +36,9 @@ func writeAdvice(t *testing.T, m model, amend func(stacks.Load, *result.Summary)
 	for _, load := range []stacks.Load{stacks.Capacity(), stacks.Heavy(), stacks.Light()} {
 		part := t.TempDir()
 		err := resulttest.WriteNetworks(part, resulttest.NetworkOptions{
-			RoundTripsMs: []float64{10, 50}, LossPercent: losses, Stacks: stacks.All(),
+			RoundTripsMs: []float64{10, 50},
+			LossPercent:  losses,
+			Stacks:       stacks.All(),
 			P99Ms: func(stack string, rtt, loss float64) float64 {
 				p99, capacity := m(stack, rtt, loss)
 				if load == stacks.Heavy() && capacity < load.PerS {

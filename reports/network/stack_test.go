@@ -10,7 +10,9 @@ import (
 func armWithP99s(runsMs ...float64) result.Arm {
 	pooledUs := 33e3
 	a := result.Arm{Steady: &result.Steady{
-		OfferedPerS: 200, AchievedPerS: 200, ResponseUs: result.Quantiles{P99: &pooledUs},
+		OfferedPerS:  200,
+		AchievedPerS: 200,
+		ResponseUs:   result.Quantiles{P99: &pooledUs},
 	}}
 	for _, ms := range runsMs {
 		us := ms * 1e3

@@ -11,7 +11,10 @@ import (
 // (Void), or an outage that did not end (Endless).
 func TestServerOutageChartAnnotatesRows(t *testing.T) {
 	o := ServerOptions{
-		Name: "waits", Title: "waits", Servers: []string{"one", "two"}, Settings: []string{"default", "tuned"},
+		Name:     "waits",
+		Title:    "waits",
+		Servers:  []string{"one", "two"},
+		Settings: []string{"default", "tuned"},
 	}
 	leaderKillChart := func(rows ...ServerRow) Figure {
 		return ServerWaits(o, []ServerPanel{{Kind: "leader-kill", Title: "Leader killed", Rows: rows}})

@@ -380,7 +380,11 @@ func TestThinCopyKeepsReportPage(t *testing.T) {
 		t.Errorf("the full result was added next to its thin copy: %+v", p)
 	}
 	for name, want := range map[string]bool{
-		"timeline.csv": false, "timeline.csv.gz": true, "ops.csv.gz": false, "trials.csv": true, "history/logs.csv": true,
+		"timeline.csv":     false,
+		"timeline.csv.gz":  true,
+		"ops.csv.gz":       false,
+		"trials.csv":       true,
+		"history/logs.csv": true,
 	} {
 		if _, err := os.Stat(filepath.Join(thinSite, "a", name)); (err == nil) != want {
 			t.Errorf("%s exists in the thin copy: got %v, want %v", name, err == nil, want)

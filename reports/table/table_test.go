@@ -13,17 +13,24 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 
 func sampleTable() *table.Table {
 	t := &table.Table{Caption: "Times & counts", Columns: table.Columns("arm", "p50", "p99", "lost")}
-	t.Add(table.Of("transport=tcp"), table.Time(812.34567), table.Cell{Text: "n/a (n=10 < " +
-		"368)", Tone: table.Missing},
+	t.Add(table.Of("transport=tcp"), table.Time(812.34567), table.Cell{
+		Text: "n/a (n=10 < " +
+			"368)",
+		Tone: table.Missing,
+	},
 		table.Of("0"))
-	t.Add(table.Cell{Text: "a|b <c>", Href: "a&b.html"}, table.Time(1_234_567), table.PerSecond(2), table.Cell{Text: "3 " +
-		"LOST", Tone: table.Bad})
+	t.Add(table.Cell{Text: "a|b <c>", Href: "a&b.html"}, table.Time(1_234_567), table.PerSecond(2), table.Cell{
+		Text: "3 " +
+			"LOST",
+		Tone: table.Bad,
+	})
 	return t
 }
 
 func TestTableGolden(t *testing.T) {
 	for name, got := range map[string]string{
-		"table.golden.txt": sampleTable().Text(), "table.golden.md": sampleTable().Markdown(),
+		"table.golden.txt":  sampleTable().Text(),
+		"table.golden.md":   sampleTable().Markdown(),
 		"table.golden.html": sampleTable().HTML(),
 	} {
 		path := filepath.Join("testdata", name)

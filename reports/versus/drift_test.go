@@ -70,7 +70,9 @@ func TestModeledLossIsInconclusive(t *testing.T) {
 			r.Summary.Arms[1] = gen.result(2, 12, factor).Summary.Arms[1]
 			for i, transport := range []string{"tcp", "quic"} {
 				r.Summary.Arms[i].Config = map[string]any{
-					"transport": transport, "placement": placement, "link": map[string]any{"loss": .01},
+					"transport": transport,
+					"placement": placement,
+					"link":      map[string]any{"loss": .01},
 				}
 			}
 			c := compareArms(t, versus.Options{Floor: gen.result(3, 12, 5)}, r) // CompareArms ignores the noise floor
@@ -124,7 +126,8 @@ func TestStorageCheckTimingsDoNotPreventComparison(t *testing.T) {
 	candidate := gen.result(2, 6, 1)
 	base.Manifest.Storage = result.StorageSuspicious + ": the median time was 9µs"
 	for storage, wantWarnings := range map[string]int{
-		result.StorageSuspicious + ": the median time was 11µs": 0, result.StorageHonest: 1,
+		result.StorageSuspicious + ": the median time was 11µs": 0,
+		result.StorageHonest: 1,
 	} {
 		candidate.Manifest.Storage = storage
 		c := compare(t, versus.Options{}, base, candidate)

@@ -13,7 +13,8 @@ func TestDifferencesInNodeSettingsAreListed(t *testing.T) {
 	arm := func(log string, config, runtime values) *result.Arm {
 		config["log_storage"], config["machine"] = log, cmp.Or(config["machine"], "pebble")
 		return &result.Arm{
-			Config: map[string]any{"log": log}, NodeSettings: []result.NodeSettings{{Config: config, Runtime: runtime}},
+			Config:       map[string]any{"log": log},
+			NodeSettings: []result.NodeSettings{{Config: config, Runtime: runtime}},
 		}
 	}
 	base := arm("pebble", values{"raft.hold_max": "4ms"}, values{"GOGC": "100", "udp.gso": "on"})
@@ -24,7 +25,8 @@ func TestDifferencesInNodeSettingsAreListed(t *testing.T) {
 			values{"raft.hold_max": "4ms", "machine": "mem"}, nil),
 		"the nodes' raft.hold_max (none), not 4ms": arm("pebble", values{}, nil), // nodes of an earlier release
 		"the nodes' GOGC 50, not 100": { // a transport benchmark
-			Config: base.Config, NodeSettings: []result.NodeSettings{{Runtime: values{"GOGC": "50"}}},
+			Config:       base.Config,
+			NodeSettings: []result.NodeSettings{{Runtime: values{"GOGC": "50"}}},
 		},
 		"": {Config: base.Config}, // a result of an earlier release
 	} {

@@ -13,7 +13,8 @@ import (
 // p50 is about twice the first arm's, and its tail the same.
 func pairedResult(precision float64) *result.Result {
 	r := &result.Result{Summary: result.Summary{
-		Verdict: result.VerdictOK, Sequential: &result.Sequential{Precision: precision},
+		Verdict:    result.VerdictOK,
+		Sequential: &result.Sequential{Precision: precision},
 	}}
 	for i, name := range []string{"v=a", "v=b"} {
 		arm := result.Arm{Name: name, Steady: &result.Steady{}}
@@ -22,7 +23,9 @@ func pairedResult(precision float64) *result.Result {
 			p50 := us * (1 + float64(i)*(0.8+0.4*float64(round%2)))
 			tail := 9*us + float64(i*round)
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
-				Run: round + 1, TailMeanUs: tail, ResponseUs: result.Quantiles{N: 1000, P50: &p50, P99: &tail},
+				Run:        round + 1,
+				TailMeanUs: tail,
+				ResponseUs: result.Quantiles{N: 1000, P50: &p50, P99: &tail},
 			})
 		}
 		r.Summary.Arms = append(r.Summary.Arms, arm)

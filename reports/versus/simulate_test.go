@@ -43,7 +43,8 @@ func noisyCopy(base *result.Result, random *rand.Rand, runs int, sigma, factor f
 			p50 := 1000 * runFactor
 			p99 := 4000 * runFactor * heavyTailedNoise(random, sigma/2)
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
-				Run: n + 1, ResponseUs: result.Quantiles{N: 1000, P50: &p50, P99: &p99},
+				Run:        n + 1,
+				ResponseUs: result.Quantiles{N: 1000, P50: &p50, P99: &p99},
 			})
 		}
 	}

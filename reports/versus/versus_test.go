@@ -51,7 +51,8 @@ func (gen resultGenerator) result(seed uint64, runs int, factor float64) *result
 				return &us
 			}
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
-				Run: n + 1, ResponseUs: result.Quantiles{N: 1000, P50: withNoise(1000), P99: withNoise(4000)},
+				Run:        n + 1,
+				ResponseUs: result.Quantiles{N: 1000, P50: withNoise(1000), P99: withNoise(4000)},
 			})
 		}
 	}
@@ -358,8 +359,11 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 			arm.ClosedRuns = nil
 			for range 6 {
 				arm.ClosedRuns = append(arm.ClosedRuns, []result.ClosedPoint{{
-					Proposers: 64, PayloadBytes: 128, N: 1000,
-					PerS: perS * (1 + .02*random.Float64()), P50Us: 900 + 90*random.Float64(),
+					Proposers:    64,
+					PayloadBytes: 128,
+					N:            1000,
+					PerS:         perS * (1 + .02*random.Float64()),
+					P50Us:        900 + 90*random.Float64(),
 				}})
 			}
 			arm.Closed = arm.ClosedRuns[2]

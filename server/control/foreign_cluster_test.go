@@ -30,9 +30,16 @@ func (c *testCluster) start(t *testing.T, id raft.NodeID) *server.Node {
 		t.Fatal(err)
 	}
 	n, err := server.Start(server.Config{
-		Cluster: "same", Node: id, DataDir: t.TempDir(), Peers: c.peers, AdminListen: c.peers[id].Admin,
-		Transport: server.TransportMem, PeerTransport: link, LogStorage: server.StorageMem,
-		ElectionMin: 300 * time.Millisecond, Heartbeat: 30 * time.Millisecond, // tolerates a busy host
+		Cluster:       "same",
+		Node:          id,
+		DataDir:       t.TempDir(),
+		Peers:         c.peers,
+		AdminListen:   c.peers[id].Admin,
+		Transport:     server.TransportMem,
+		PeerTransport: link,
+		LogStorage:    server.StorageMem,
+		ElectionMin:   300 * time.Millisecond,
+		Heartbeat:     30 * time.Millisecond, // tolerates a busy host
 	})
 	if err != nil {
 		t.Fatal(err)

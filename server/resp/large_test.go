@@ -188,7 +188,9 @@ func TestSlowReaderCannotHoldSharedInflightMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const inflightLimit = 1 << 20
 		s, slowConn := startOnPipe(t, &sizedReplyHandler{}, Options{
-			InflightBytesMax: inflightLimit, InflightBytesAllMax: inflightLimit, UnreadBytesMax: writeBatchBytes * 4,
+			InflightBytesMax:    inflightLimit,
+			InflightBytesAllMax: inflightLimit,
+			UnreadBytesMax:      writeBatchBytes * 4,
 		})
 		done := make(chan struct{})
 		defer func() { s.Close(); <-done }()
@@ -269,7 +271,9 @@ func TestSmallPipelineIsServedWhileStalledClientHoldsMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const inflightLimit = 1 << 20
 		s, stalledConn := startOnPipe(t, &sizedReplyHandler{}, Options{
-			InflightBytesMax: inflightLimit, InflightBytesAllMax: inflightLimit, UnreadBytesMax: writeBatchBytes,
+			InflightBytesMax:    inflightLimit,
+			InflightBytesAllMax: inflightLimit,
+			UnreadBytesMax:      writeBatchBytes,
 		})
 		send(t, stalledConn, fmt.Sprintf("LOGGET %d\r\n", inflightLimit-1))
 		synctest.Wait()

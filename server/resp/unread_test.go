@@ -50,7 +50,9 @@ func TestClientCanSendLongPipelineBeforeReading(t *testing.T) {
 
 // smallLimits is a set of options with limits that a test reaches quickly.
 var smallLimits = Options{
-	InflightRequestsMax: 10, UnreadBytesMax: writeBatchBytes, UnreadBytesAllMax: writeBatchBytes + 1<<10,
+	InflightRequestsMax: 10,
+	UnreadBytesMax:      writeBatchBytes,
+	UnreadBytesAllMax:   writeBatchBytes + 1<<10,
 }
 
 const unreadLimitError = "-ERR unread_bytes_max: 65536 bytes of replies are unread; " +
@@ -371,7 +373,10 @@ func (mixedHandler) Serve(c *Conn, args [][]byte) {
 func TestClosedConnectionsReleaseAllMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := Options{
-			InflightBytesMax: 1 << 17, InflightBytesAllMax: 1 << 18, UnreadBytesMax: 1 << 18, UnreadBytesAllMax: 1 << 19,
+			InflightBytesMax:    1 << 17,
+			InflightBytesAllMax: 1 << 18,
+			UnreadBytesMax:      1 << 18,
+			UnreadBytesAllMax:   1 << 19,
 		}
 		s, _ := startOnPipe(t, mixedHandler{}, o)
 		rng := rand.New(rand.NewPCG(1, 2))

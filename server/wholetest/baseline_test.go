@@ -38,8 +38,10 @@ type baseline struct {
 // baselineOptions returns options that trigger compactions and snapshots with little data.
 func baselineOptions() replica.Options {
 	o := replica.Options{
-		DiskStallMax: replica.DiskStallIgnored, TraceOneIn: replica.TraceOff,
-		SnapshotLogEntries: 40, SnapshotKeepEntries: 8,
+		DiskStallMax:        replica.DiskStallIgnored,
+		TraceOneIn:          replica.TraceOff,
+		SnapshotLogEntries:  40,
+		SnapshotKeepEntries: 8,
 	}
 	o.Core.SnapshotChunkBytes = 4 << 10
 	o.Core.SnapshotInflightBytes = 16 << 10

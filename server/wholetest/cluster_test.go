@@ -87,9 +87,16 @@ type cluster struct {
 
 func newCluster(voters int, options replica.Options, d *disk) *cluster {
 	c := &cluster{
-		network: netmem.NewNetwork(), peers: map[raft.NodeID]string{}, voters: voters, options: options,
-		history: &history{}, disk: d, nodes: map[raft.NodeID]*node{}, activeIDs: map[raft.NodeID]bool{},
-		events: eventCounts{leaders: map[raft.Term]raft.NodeID{}}, usesSegments: func(raft.NodeID) bool { return false },
+		network:      netmem.NewNetwork(),
+		peers:        map[raft.NodeID]string{},
+		voters:       voters,
+		options:      options,
+		history:      &history{},
+		disk:         d,
+		nodes:        map[raft.NodeID]*node{},
+		activeIDs:    map[raft.NodeID]bool{},
+		events:       eventCounts{leaders: map[raft.Term]raft.NodeID{}},
+		usesSegments: func(raft.NodeID) bool { return false },
 	}
 	for id := raft.NodeID(1); id <= idMax; id++ {
 		c.peers[id] = fmt.Sprintf("mem:%d", id)
@@ -134,8 +141,12 @@ func dataDir(id raft.NodeID) string { return fmt.Sprintf("/node%d", id) }
 // storageOptions returns minimal sizes, to keep a cluster cheap.
 func storageOptions(id raft.NodeID) storage.Options {
 	return storage.Options{
-		Dir: dataDir(id), Cluster: "whole", Node: id, MemTableBytes: storage.MemTableBytesMin,
-		CacheBytes: storage.CacheBytesMin, WALPrimeBytes: storage.WALPrimeOff,
+		Dir:           dataDir(id),
+		Cluster:       "whole",
+		Node:          id,
+		MemTableBytes: storage.MemTableBytesMin,
+		CacheBytes:    storage.CacheBytesMin,
+		WALPrimeBytes: storage.WALPrimeOff,
 	}
 }
 
@@ -180,7 +191,10 @@ func openNodeStorage(id raft.NodeID, fs vfs.FS, inSegments bool) (p nodeStorage,
 		return p, err
 	}
 	if p.stateMachine, err = kv.OpenPebble(kv.Options{
-		Dir: storage.MachineDir(dataDir(id)), MemTableBytes: kv.MemTableBytesMin, CacheBytes: kv.CacheBytesMin, FS: fs,
+		Dir:           storage.MachineDir(dataDir(id)),
+		MemTableBytes: kv.MemTableBytesMin,
+		CacheBytes:    kv.CacheBytesMin,
+		FS:            fs,
 	}); err != nil {
 		return p, err
 	}
@@ -217,7 +231,10 @@ func (c *cluster) run(id raft.NodeID, p nodeStorage) error {
 	defer c.mu.Unlock()
 	c.startCount++
 	link, err := c.network.Transport(transport.Options{
-		Self: id, Cluster: "whole", Incarnation: c.startCount, Peers: c.peers,
+		Self:        id,
+		Cluster:     "whole",
+		Incarnation: c.startCount,
+		Peers:       c.peers,
 	})
 	if err != nil {
 		return errors.Join(err, p.close())

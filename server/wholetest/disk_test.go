@@ -41,8 +41,11 @@ type disk struct {
 // newDisk returns a disk backed by mem.
 func newDisk(mem *vfs.MemFS, keptPercent int, seed uint64) *disk {
 	d := &disk{
-		mem: &crashfs.FS{MemFS: mem}, keptPercent: keptPercent, seed: seed, cloneReady: make(chan struct{}),
-		rng: rand.New(rand.NewPCG(seed, 0x5d)),
+		mem:         &crashfs.FS{MemFS: mem},
+		keptPercent: keptPercent,
+		seed:        seed,
+		cloneReady:  make(chan struct{}),
+		rng:         rand.New(rand.NewPCG(seed, 0x5d)),
 	}
 	d.fs = errorfs.Wrap(d.mem, errorfs.InjectorFunc(d.beforeOp))
 	return d
@@ -104,7 +107,8 @@ func (d *disk) powerLoss() {
 	d.once.Do(func() {
 		d.powerLost.Store(true)
 		d.clone = d.mem.CrashClone(vfs.CrashCloneCfg{
-			UnsyncedDataPercent: d.keptPercent, RNG: rand.New(rand.NewPCG(d.seed, 0xc1)),
+			UnsyncedDataPercent: d.keptPercent,
+			RNG:                 rand.New(rand.NewPCG(d.seed, 0xc1)),
 		})
 		close(d.cloneReady)
 	})

@@ -37,8 +37,13 @@ type params struct {
 
 func randomParams(rng *rand.Rand) params {
 	s := params{
-		voters: 3, clients: 2 + rng.IntN(6), changesMembership: rng.IntN(3) == 0, needsSnapshots: rng.IntN(2) == 0,
-		useLargeValues: rng.IntN(4) == 0, faultFree: rng.IntN(4) == 0, diskOpsMax: 1 << (6 + rng.IntN(7)),
+		voters:            3,
+		clients:           2 + rng.IntN(6),
+		changesMembership: rng.IntN(3) == 0,
+		needsSnapshots:    rng.IntN(2) == 0,
+		useLargeValues:    rng.IntN(4) == 0,
+		faultFree:         rng.IntN(4) == 0,
+		diskOpsMax:        1 << (6 + rng.IntN(7)),
 	}
 	if rng.IntN(4) == 0 {
 		s.voters = 5
@@ -71,8 +76,11 @@ func runScenario(t *testing.T, s *sweep.Sweep, seed uint64) error {
 	c := &scenario{params: randomParams(rng), rng: rng, sweep: s}
 	c.cluster = newCluster(c.params.voters, c.params.options(), nil)
 	c.usesSegments = func(id raft.NodeID) bool { return (seed+uint64(id))%2 == 0 } // mix both log implementations
-	c.operator = &operator{c: c.cluster, rng: rand.New(rand.NewPCG(seed, 0x0b)),
-		changesMembership: c.params.changesMembership}
+	c.operator = &operator{
+		c:                 c.cluster,
+		rng:               rand.New(rand.NewPCG(seed, 0x0b)),
+		changesMembership: c.params.changesMembership,
+	}
 	if err := inBubble(t, c.run); err != nil {
 		return fmt.Errorf("%+v: %w", c.params, err)
 	}
@@ -200,16 +208,19 @@ func (c *scenario) verifyFinalState(mem *vfs.MemFS) {
 // recordStats adds the injected faults and the outcomes to the statistics of the sweep.
 func (c *scenario) recordStats() {
 	for name, n := range map[string]int{
-		"kill of a node": c.operator.kills, "membership change": c.operator.changes,
+		"kill of a node":    c.operator.kills,
+		"membership change": c.operator.changes,
 	} {
 		for range n {
 			c.sweep.Fault(name)
 		}
 	}
 	for name, n := range map[string]int{
-		"writes acknowledged": c.history.acked, "operations linearizable": len(c.history.ops),
-		"elections won": c.events.elections, "compactions": c.events.compactions,
-		"snapshots installed": c.events.snapshotInstalls,
+		"writes acknowledged":     c.history.acked,
+		"operations linearizable": len(c.history.ops),
+		"elections won":           c.events.elections,
+		"compactions":             c.events.compactions,
+		"snapshots installed":     c.events.snapshotInstalls,
 	} {
 		for range n {
 			c.sweep.Outcome(name)

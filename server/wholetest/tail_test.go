@@ -31,8 +31,11 @@ type lostTailCluster struct {
 // newLostTailCluster commits entries while the lagging node is disconnected, so that only the victim and one other node
 // have them, and then cuts the power. The state machines have persisted nothing, so they will replay the log.
 func newLostTailCluster(c *cluster) (l *lostTailCluster, err error) {
-	l = &lostTailCluster{scriptedCluster: &scriptedCluster{cluster: c, want: map[string]string{}}, upToDateID: 1,
-		laggingID: 3}
+	l = &lostTailCluster{
+		scriptedCluster: &scriptedCluster{cluster: c, want: map[string]string{}},
+		upToDateID:      1,
+		laggingID:       3,
+	}
 	err = runInOrder(
 		c.startAll,
 		func() error { return l.makeLeader(l.upToDateID) },

@@ -69,8 +69,10 @@ func callsByOperationKind(t *testing.T, f *FS, dir string) map[Op]map[string]fun
 	errorOnly := func(_ any, err error) error { return err }
 	return map[Op]map[string]func() error{
 		Sync: {
-			"Sync": dataFile.Sync, "SyncData": dataFile.SyncData, "dir.Sync": dirFile.Sync,
-			"SyncTo": func() error { return errorOnly(dataFile.SyncTo(1)) },
+			"Sync":     dataFile.Sync,
+			"SyncData": dataFile.SyncData,
+			"dir.Sync": dirFile.Sync,
+			"SyncTo":   func() error { return errorOnly(dataFile.SyncTo(1)) },
 		},
 		Write: {
 			"Write":       func() error { return errorOnly(dataFile.Write([]byte("data"))) },

@@ -14,7 +14,8 @@ import (
 
 func snapshotAt(term raft.Term, index raft.Index) raft.Snapshot {
 	return raft.Snapshot{
-		Last: raft.EntryID{Term: term, Index: index}, Configuration: raft.NewConfiguration(1, 2, 3),
+		Last:               raft.EntryID{Term: term, Index: index},
+		Configuration:      raft.NewConfiguration(1, 2, 3),
 		ConfigurationIndex: index - 1,
 	}
 }

@@ -47,8 +47,12 @@ func TestConformanceWithPrefilledWALs(t *testing.T) {
 // testOptions returns options with small sizes, so that opening a log is fast.
 func testOptions(dir string) storage.Options {
 	return storage.Options{
-		Dir: dir, Cluster: "test", Node: 1, WALPrimeBytes: storage.WALPrimeOff, MemTableBytes: storage.MemTableBytesMin,
-		CacheBytes: storage.CacheBytesMin,
+		Dir:           dir,
+		Cluster:       "test",
+		Node:          1,
+		WALPrimeBytes: storage.WALPrimeOff,
+		MemTableBytes: storage.MemTableBytesMin,
+		CacheBytes:    storage.CacheBytesMin,
 	}
 }
 

@@ -33,12 +33,15 @@ func tuningArm(name string, t tuning) arm {
 
 // memTableArm returns an arm with the given memtable size.
 func memTableArm(name string, bytes int) arm {
-	return arm{name: name, options: func(o *storage.Options) {
-		o.MemTableBytes = bytes
-		if o.WALPrimeBytes != storage.WALPrimeOff {
-			o.WALPrimeBytes = 2 * bytes
-		}
-	}}
+	return arm{
+		name: name,
+		options: func(o *storage.Options) {
+			o.MemTableBytes = bytes
+			if o.WALPrimeBytes != storage.WALPrimeOff {
+				o.WALPrimeBytes = 2 * bytes
+			}
+		},
+	}
 }
 
 // disableWALPrefill turns off the prefilling (priming) of WAL files.
@@ -62,9 +65,12 @@ func arms() []arm {
 // disabledTuningArms returns arms that each disable one tuning that is enabled by default.
 func disabledTuningArms() []arm {
 	return []arm{
-		tuningArm("Pebble format 016 (old WAL format)", tuning{reopenOff: true, engine: func(o *pebble.Options) {
-			o.FormatMajorVersion = pebble.FormatVirtualSSTables // the oldest format that supports log compaction
-		}}),
+		tuningArm("Pebble format 016 (old WAL format)", tuning{
+			reopenOff: true,
+			engine: func(o *pebble.Options) {
+				o.FormatMajorVersion = pebble.FormatVirtualSSTables // the oldest format that supports log compaction
+			},
+		}),
 		{name: "WALs not prefilled", options: disableWALPrefill},
 		memTableArm("memtable 4 MiB", 4<<20),
 		memTableArm("memtable 64 MiB", 64<<20),
@@ -78,15 +84,21 @@ func disabledTuningArms() []arm {
 		}),
 		// Pebble adds a second level once the base level exceeds this size.
 		engineArm("Pebble's default base level size (64 MiB)", func(o *pebble.Options) { o.LBaseMaxBytes = 64 << 20 }),
-		tuningArm("hard state and entries share SSTables", tuning{guardOff: true, engine: func(o *pebble.Options) {
-			o.Experimental.SpanPolicyFunc = nil
-		}}),
+		tuningArm("hard state and entries share SSTables", tuning{
+			guardOff: true,
+			engine: func(o *pebble.Options) {
+				o.Experimental.SpanPolicyFunc = nil
+			},
+		}),
 		// Compact does not delete obsolete entries from the memtable.
 		tuningArm("compacted entries stay in the memtable", tuning{forgetOff: true}),
 		tuningArm("no FailStopFS", tuning{failStopOff: true}),
-		{name: "watermark synced continuously", options: func(o *storage.Options) {
-			o.WatermarkSyncInterval = storage.WatermarkSyncAlways
-		}},
+		{
+			name: "watermark synced continuously",
+			options: func(o *storage.Options) {
+				o.WatermarkSyncInterval = storage.WatermarkSyncAlways
+			},
+		},
 		tuningArm("no watermark", tuning{watermarkOff: true}),
 	}
 }
@@ -113,8 +125,11 @@ func rejectedArms() []arm {
 		}),
 		engineArm("WALBytesPerSync 1 MiB", func(o *pebble.Options) { o.WALBytesPerSync = 1 << 20 }),
 		{name: "no fallocate", disk: func(f *countingFS) { f.preallocateOff = true }},
-		{name: "WALs not prefilled, no fallocate", options: disableWALPrefill,
-			disk: func(f *countingFS) { f.preallocateOff = true }},
+		{
+			name:    "WALs not prefilled, no fallocate",
+			options: disableWALPrefill,
+			disk:    func(f *countingFS) { f.preallocateOff = true },
+		},
 		engineArm("2 memtables", func(o *pebble.Options) { o.MemTableStopWritesThreshold = 2 }),
 		engineArm("6 memtables", func(o *pebble.Options) { o.MemTableStopWritesThreshold = 6 }),
 		engineArm("no automatic compactions", func(o *pebble.Options) { o.DisableAutomaticCompactions = true }),

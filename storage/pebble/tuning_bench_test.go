@@ -170,9 +170,11 @@ func measureInProcess(name, dir string) error {
 		return fmt.Errorf("no arm %q", name)
 	}
 	s, err := measure(allArms[i], load{
-		phaseDuration: 500 * time.Millisecond,
-		pipelineBytes: 96 << 20, pipelineTimeout: 3 * time.Second, compactBytes: 16 << 20,
-		prime: true,
+		phaseDuration:   500 * time.Millisecond,
+		pipelineBytes:   96 << 20,
+		pipelineTimeout: 3 * time.Second,
+		compactBytes:    16 << 20,
+		prime:           true,
 	}, dir, vfs.Default)
 	if err != nil {
 		return err
@@ -203,7 +205,10 @@ func TestTuningArmsRunWithTinyLoad(t *testing.T) {
 			o.CacheBytes = storage.CacheBytesMin
 		}
 		s, err := measure(a, load{
-			phaseDuration: time.Millisecond, pipelineBytes: 3 << 20, pipelineTimeout: 10 * time.Second, compactBytes: 1 << 20,
+			phaseDuration:   time.Millisecond,
+			pipelineBytes:   3 << 20,
+			pipelineTimeout: 10 * time.Second,
+			compactBytes:    1 << 20,
 		}, "/toy", vfs.NewMem())
 		if err != nil {
 			t.Fatalf("%s: %v", a.name, err)

@@ -56,8 +56,13 @@ type measurement struct {
 
 // measure opens a log with the configuration a in dir on fs, and runs all phases of the workload.
 func measure(a arm, workload load, dir string, fs vfs.FS) (_ sample, err error) {
-	m := &measurement{load: workload, arm: a, disk: &countingFS{FS: fs}, hs: raft.HardState{Term: 1, Vote: 1},
-		metrics: sample{}}
+	m := &measurement{
+		load:    workload,
+		arm:     a,
+		disk:    &countingFS{FS: fs},
+		hs:      raft.HardState{Term: 1, Vote: 1},
+		metrics: sample{},
+	}
 	o := storage.Options{Dir: filepath.Join(dir, "node"), Cluster: "bench", Node: 1}
 	if !workload.prime {
 		disableWALPrefill(&o)
@@ -182,8 +187,13 @@ func (m *measurement) since(u usage) usage {
 	cpu := processCPU()
 	var memory runtime.MemStats
 	runtime.ReadMemStats(&memory)
-	return usage{diskCounts: m.disk.take(), startTime: u.startTime, elapsed: elapsed, cpu: cpu - u.cpu,
-		mallocs: memory.Mallocs - u.mallocs}
+	return usage{
+		diskCounts: m.disk.take(),
+		startTime:  u.startTime,
+		elapsed:    elapsed,
+		cpu:        cpu - u.cpu,
+		mallocs:    memory.Mallocs - u.mallocs,
+	}
 }
 
 // processCPU returns the CPU time that this process has used.

@@ -16,7 +16,8 @@ import (
 func TestConformanceWithoutApplyNoSyncWait(t *testing.T) {
 	need.FullSuite(t)
 	for name, tune := range map[string]func() (tuning, func()){
-		"sync on a separate goroutine": logDataSync, "sync on the waiting goroutine": waiterSync,
+		"sync on a separate goroutine":  logDataSync,
+		"sync on the waiting goroutine": waiterSync,
 	} {
 		t.Run(name, func(t *testing.T) {
 			storagetest.Run(t, func(t *testing.T) storagetest.Disk { return tunedDisk(t, vfs.NewCrashableMem(), tune) })

@@ -23,8 +23,12 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 	withStore := func(action func(db *pebble.DB) error) {
 		t.Helper()
 		db, err := OpenEngine("/kv", &pebble.Options{
-			FS: fs, DisableWAL: true, FormatMajorVersion: EngineFormat, DisableAutomaticCompactions: true,
-			MaxOpenFiles: openFilesMax, Logger: storage.NewFailure("engine", slog.New(slog.NewTextHandler(&out, nil))),
+			FS:                          fs,
+			DisableWAL:                  true,
+			FormatMajorVersion:          EngineFormat,
+			DisableAutomaticCompactions: true,
+			MaxOpenFiles:                openFilesMax,
+			Logger:                      storage.NewFailure("engine", slog.New(slog.NewTextHandler(&out, nil))),
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -41,7 +41,11 @@ func TestConformanceWithPrefilledSegments(t *testing.T) {
 // testOptions returns options with small sizes, so that opening a log is fast.
 func testOptions(dir string) storage.Options {
 	return storage.Options{
-		Dir: dir, Cluster: "test", Node: 1, WALPrimeBytes: storage.WALPrimeOff, MemTableBytes: storage.MemTableBytesMin,
+		Dir:           dir,
+		Cluster:       "test",
+		Node:          1,
+		WALPrimeBytes: storage.WALPrimeOff,
+		MemTableBytes: storage.MemTableBytesMin,
 	}
 }
 

@@ -18,7 +18,9 @@ func snapshotAt(term raft.Term, index raft.Index) raft.Snapshot {
 	c := raft.NewConfiguration(1, 2, raft.NodeID(index))
 	c.Members[0].Address = "localhost:1"
 	return raft.Snapshot{
-		Last: raft.EntryID{Term: term, Index: index}, Configuration: c, ConfigurationIndex: index / 2,
+		Last:               raft.EntryID{Term: term, Index: index},
+		Configuration:      c,
+		ConfigurationIndex: index / 2,
 	}
 }
 
@@ -77,8 +79,12 @@ func splitIntoChunks(s raft.Snapshot, file []byte, size int) []raft.Chunk {
 	var chunks []raft.Chunk
 	for offset := 0; offset < len(file); offset += size {
 		end := min(offset+size, len(file))
-		chunks = append(chunks, raft.Chunk{Snapshot: s, Offset: uint64(offset), Data: file[offset:end],
-			Done: end == len(file)})
+		chunks = append(chunks, raft.Chunk{
+			Snapshot: s,
+			Offset:   uint64(offset),
+			Data:     file[offset:end],
+			Done:     end == len(file),
+		})
 	}
 	return chunks
 }

@@ -47,8 +47,12 @@ func newSweepSubject(t *testing.T, steps int) *sweep.Subject[int] {
 	return &sweep.Subject[int]{
 		Initial: noSnapshot,
 		Live: func(fs vfs.FS, ledger *sweep.Ledger[int], rng *rand.Rand) error {
-			r := &sweepWorkload{sentSnapshots: snapshots, open: func() (*Folder, error) { return open(fs) }, ledger: ledger,
-				rng: rng}
+			r := &sweepWorkload{
+				sentSnapshots: snapshots,
+				open:          func() (*Folder, error) { return open(fs) },
+				ledger:        ledger,
+				rng:           rng,
+			}
 			return r.run(steps)
 		},
 		Check: func(fs vfs.FS, possibleStates []int) error {

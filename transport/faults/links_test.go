@@ -33,7 +33,11 @@ func TestAddRejectsInvalidRulesAtomically(t *testing.T) {
 		`bandwidth: 1, want none`:     {ConnectionLevel, Rule{Direction: Out, Action: Cut, Bandwidth: 1}},
 		`flap_min: 0s, flap_max: 1ms`: {ConnectionLevel, Rule{Direction: Out, Action: Cut, FlapMax: ms}},
 		`flap_min: 1ms, flap_max: 1ms`: {ConnectionLevel, Rule{
-			Direction: Out, Action: Delay, Delay: ms, FlapMin: ms, FlapMax: ms,
+			Direction: Out,
+			Action:    Delay,
+			Delay:     ms,
+			FlapMin:   ms,
+			FlapMax:   ms,
 		}},
 	} {
 		l := New(c.level, 1)
@@ -58,7 +62,14 @@ func TestAddRejectsInvalidRulesAtomically(t *testing.T) {
 
 func TestRuleJSONRoundTrip(t *testing.T) {
 	want := Rule{
-		Name: "n", Peer: 2, Direction: In, Lane: "append", Action: Delay, Delay: 5 * ms, Jitter: ms, Seed: 9,
+		Name:      "n",
+		Peer:      2,
+		Direction: In,
+		Lane:      "append",
+		Action:    Delay,
+		Delay:     5 * ms,
+		Jitter:    ms,
+		Seed:      9,
 	}
 	text, err := json.Marshal(want)
 	var got Rule
@@ -159,9 +170,15 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 	now := time.Now()
 	chunkDueAfter := func(after time.Duration, lost, again bool) chunk {
-		return chunk{delivery: delivery{
-			due: now.Add(after), lost: lost, again: again, roundTrip: 10 * time.Millisecond,
-		}, data: []byte{1}}
+		return chunk{
+			delivery: delivery{
+				due:       now.Add(after),
+				lost:      lost,
+				again:     again,
+				roundTrip: 10 * time.Millisecond,
+			},
+			data: []byte{1},
+		}
 	}
 	h := &half{}
 	h.push(chunkDueAfter(200*time.Millisecond, true, false))

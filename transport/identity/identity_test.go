@@ -129,7 +129,10 @@ func TestInvalidPeerCertificatesAreRefused(t *testing.T) {
 		"no certificate":                {configWithCert(tls.Certificate{}, nil), ReasonNone},
 		"client certificate":            {configWithCert(a.Sign(ClientName("c", "ops"), oneHour)), ReasonRole},
 		"CA certificate": {configWithCert(tls.Certificate{
-			Certificate: [][]byte{a.cert.Raw}, PrivateKey: a.key, Leaf: a.cert}, nil), ReasonRole},
+			Certificate: [][]byte{a.cert.Raw},
+			PrivateKey:  a.key,
+			Leaf:        a.cert,
+		}, nil), ReasonRole},
 		"expired":       {configWithCert(a.Sign(PeerName("c", 1), pastValidity)), ReasonExpired},
 		"not yet valid": {configWithCert(a.Sign(PeerName("c", 1), futureValidity)), ReasonExpired},
 		"TLS 1.2":       {tls12, ""},

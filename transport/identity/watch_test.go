@@ -53,7 +53,9 @@ func openNode1(t *testing.T, f *Folder, interval time.Duration) (*Identity, *loc
 	t.Helper()
 	log := &lockedBuffer{}
 	id, err := Open(Options{
-		Files: FilesIn(f.dir, 1), RereadInterval: interval, Logger: slog.New(slog.NewTextHandler(log, nil)),
+		Files:          FilesIn(f.dir, 1),
+		RereadInterval: interval,
+		Logger:         slog.New(slog.NewTextHandler(log, nil)),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -190,8 +192,10 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 			t.Errorf("%s: the node no longer connects to its peer", c.name)
 		}
 		for name, text := range map[string][]byte{
-			files.Authority: savedFiles.authority, files.Certificate: savedFiles.certificate, files.Key: savedFiles.key,
-			files.Revoked: savedFiles.revoked,
+			files.Authority:   savedFiles.authority,
+			files.Certificate: savedFiles.certificate,
+			files.Key:         savedFiles.key,
+			files.Revoked:     savedFiles.revoked,
 		} {
 			if err := os.WriteFile(name, text, 0o600); err != nil {
 				t.Fatal(err)

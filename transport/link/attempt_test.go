@@ -45,7 +45,10 @@ func startNodeWithFakeDialer(
 		}
 	}
 	n, err := NewNode(transport.Options{
-		Self: 1, Cluster: "c", Incarnation: 10, Peers: map[raft.NodeID]string{2: "127.0.0.1:2"},
+		Self:        1,
+		Cluster:     "c",
+		Incarnation: 10,
+		Peers:       map[raft.NodeID]string{2: "127.0.0.1:2"},
 		DialTimeout: time.Minute,
 	}, dial, func(string) error { return nil })
 	if err != nil {
@@ -209,7 +212,10 @@ func TestIdleConnectionIsProbedInTime(t *testing.T) {
 			return nil, ctx.Err()
 		}
 		n, err := NewNode(transport.Options{
-			Self: 1, Cluster: "c", Incarnation: 10, Peers: map[raft.NodeID]string{2: "127.0.0.1:2"},
+			Self:            1,
+			Cluster:         "c",
+			Incarnation:     10,
+			Peers:           map[raft.NodeID]string{2: "127.0.0.1:2"},
 			DeadPeerTimeout: 800 * time.Millisecond,
 		}, dial, func(string) error { return nil })
 		if err != nil {

@@ -21,8 +21,11 @@ func startAcceptOnlyNode(t *testing.T, change func(*transport.Options)) (*Node, 
 	t.Helper()
 	log := &lockedLog{}
 	o := transport.Options{
-		Self: 1, Cluster: "c", Incarnation: 10, Peers: map[raft.NodeID]string{2: "127.0.0.1:2"},
-		Logger: slog.New(slog.NewTextHandler(log, nil)),
+		Self:        1,
+		Cluster:     "c",
+		Incarnation: 10,
+		Peers:       map[raft.NodeID]string{2: "127.0.0.1:2"},
+		Logger:      slog.New(slog.NewTextHandler(log, nil)),
 	}
 	if change != nil {
 		change(&o)
@@ -67,8 +70,14 @@ func (l *lockedLog) contains(substring string) bool {
 // incarnation increases at each restart of the node, and the instance identifies the sending process.
 func handshakeFromNode2(incarnation, instance uint64, lane transport.Lane) wire.Hello {
 	return wire.Hello{
-		Head: wire.OwnHead(), Lane: lane, From: 2, To: 1, Incarnation: incarnation, Instance: instance, Cluster: "c",
-		Address: "127.0.0.1:2",
+		Head:        wire.OwnHead(),
+		Lane:        lane,
+		From:        2,
+		To:          1,
+		Incarnation: incarnation,
+		Instance:    instance,
+		Cluster:     "c",
+		Address:     "127.0.0.1:2",
 	}
 }
 
@@ -288,7 +297,12 @@ func TestDuplicateIsDetectedAcrossInboundAndOutboundConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 	reply := wire.Welcome{
-		Head: wire.OwnHead(), Node: 2, Cluster: "c", Incarnation: 5, Instance: 50, Address: "127.0.0.1:2",
+		Head:        wire.OwnHead(),
+		Node:        2,
+		Cluster:     "c",
+		Incarnation: 5,
+		Instance:    50,
+		Address:     "127.0.0.1:2",
 	}
 	if err := n.CheckWelcome(reply, 2); err != nil {
 		t.Errorf("reply from the process that dialed: got %v, want nil", err)

@@ -56,8 +56,11 @@ func TestUnreachablePeerIsLoggedWithoutFlooding(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var p failingPeer
 		n, err := NewNode(transport.Options{
-			Self: 1, Cluster: "c", Incarnation: 10, Peers: map[raft.NodeID]string{2: "peer:2"},
-			Logger: slog.New(slog.NewTextHandler(&p, &slog.HandlerOptions{Level: slog.LevelWarn})),
+			Self:        1,
+			Cluster:     "c",
+			Incarnation: 10,
+			Peers:       map[raft.NodeID]string{2: "peer:2"},
+			Logger:      slog.New(slog.NewTextHandler(&p, &slog.HandlerOptions{Level: slog.LevelWarn})),
 		}, p.dial, func(string) error { return nil })
 		if err == nil {
 			err = n.Start(func(raft.Message) {}, func(raft.NodeID, bool) {})

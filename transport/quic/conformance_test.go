@@ -20,15 +20,19 @@ func TestConformance(t *testing.T) {
 func TestConformanceWithStreams(t *testing.T) {
 	need.FullSuite(t)
 	transporttest.Run(t, newNetwork, transporttest.Config{
-		Secure: true, Proxy: transporttest.ProxyUDP, Unordered: true,
-		Change: func(o *transport.Options) { o.AppendStreams = 4 },
+		Secure:    true,
+		Proxy:     transporttest.ProxyUDP,
+		Unordered: true,
+		Change:    func(o *transport.Options) { o.AppendStreams = 4 },
 	})
 }
 
 func TestConformanceWithFEC(t *testing.T) {
 	need.FullSuite(t)
 	transporttest.Run(t, newNetwork, transporttest.Config{
-		Secure: true, Proxy: transporttest.ProxyUDP, Change: func(o *transport.Options) { o.FEC = true },
+		Secure: true,
+		Proxy:  transporttest.ProxyUDP,
+		Change: func(o *transport.Options) { o.FEC = true },
 	})
 }
 

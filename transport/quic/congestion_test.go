@@ -23,7 +23,11 @@ func TestCongestionWindowLimitsOnlyHeavyLoad(t *testing.T) {
 			t.Fatal(err)
 		}
 		p.nodes[id] = newTransport(t, transport.Options{
-			Self: raft.NodeID(id), Cluster: "pair", Incarnation: 1, Identity: p.identities[id], Faults: links,
+			Self:            raft.NodeID(id),
+			Cluster:         "pair",
+			Incarnation:     1,
+			Identity:        p.identities[id],
+			Faults:          links,
 			DeadPeerTimeout: transporttest.Patience(),
 		})
 	}
@@ -34,7 +38,10 @@ func TestCongestionWindowLimitsOnlyHeavyLoad(t *testing.T) {
 	defer ticker.Stop()
 	send := func(bytes int) (limited time.Duration) {
 		p.nodes[1].Send(raft.Message{
-			Kind: raft.MsgAppend, From: 1, To: 2, Term: 1,
+			Kind: raft.MsgAppend,
+			From: 1,
+			To:   2,
+			Term: 1,
 			Span: raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, bytes)}}},
 		})
 		<-ticker.C

@@ -27,7 +27,8 @@ import (
 func TestHostile(t *testing.T) {
 	need.FullSuite(t)
 	transporttest.RunHostile(t, newNetwork, transporttest.Config{
-		Secure: true, Proxy: transporttest.ProxyUDP,
+		Secure:  true,
+		Proxy:   transporttest.ProxyUDP,
 		Hostile: &transporttest.Hostile{Name: "quic", Protocol: "raftmark/1", Knock: dialQUIC, Idle: openStalledHandshake},
 	})
 }
@@ -100,7 +101,8 @@ func dialQUIC(target string, sourceAddr net.IP, config *tls.Config) (transportte
 	defer cancel()
 	c := &rawConn{transport: &quicgo.Transport{Conn: socket}}
 	c.conn, err = c.transport.Dial(ctx, targetAddr, config, &quicgo.Config{
-		KeepAlivePeriod: 100 * time.Millisecond, EnableDatagrams: true,
+		KeepAlivePeriod: 100 * time.Millisecond,
+		EnableDatagrams: true,
 	})
 	if err == nil {
 		c.handshake, err = c.conn.OpenStreamSync(ctx)

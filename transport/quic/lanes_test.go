@@ -19,7 +19,10 @@ func (p *nodePair) connectNodes(change func(*transport.Options)) {
 	p.t.Helper()
 	for id := 1; id <= 2; id++ {
 		options := transport.Options{
-			Self: raft.NodeID(id), Cluster: "pair", Incarnation: 1, Identity: p.identities[id],
+			Self:            raft.NodeID(id),
+			Cluster:         "pair",
+			Incarnation:     1,
+			Identity:        p.identities[id],
 			DeadPeerTimeout: transporttest.Patience(),
 		}
 		change(&options)
@@ -43,9 +46,16 @@ func TestAppendsAreSpreadOverStreams(t *testing.T) {
 	data := make([]byte, 3000)
 	go func() {
 		for seq := range uint64(appends) {
-			m := raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Seq: seq + 1, Span: raft.Span{
-				Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: data}},
-			}}
+			m := raft.Message{
+				Kind: raft.MsgAppend,
+				From: 1,
+				To:   2,
+				Term: 1,
+				Seq:  seq + 1,
+				Span: raft.Span{
+					Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: data}},
+				},
+			}
 			for !p.nodes[1].Send(m) {
 				time.Sleep(time.Millisecond)
 			}

@@ -76,17 +76,25 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 		maxPayload, wantPacketSize int
 		faults, fec                bool
 	}{
-		"QUIC minimum": {1200, 1200, false, false}, "VPN": {1252, 1220, false, false},
-		"Ethernet": {1472, 1400, false, false}, "Ethernet with fault injection": {1472, 1400, true, false},
-		"QUIC minimum with FEC": {1200, 1200, false, true}, "VPN with FEC": {1252, 1220, false, true},
-		"Ethernet with FEC": {1472, 1400, false, true},
+		"QUIC minimum":                  {1200, 1200, false, false},
+		"VPN":                           {1252, 1220, false, false},
+		"Ethernet":                      {1472, 1400, false, false},
+		"Ethernet with fault injection": {1472, 1400, true, false},
+		"QUIC minimum with FEC":         {1200, 1200, false, true},
+		"VPN with FEC":                  {1252, 1220, false, true},
+		"Ethernet with FEC":             {1472, 1400, false, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newNodePair(t)
 			for id := 1; id <= 2; id++ {
 				o := transport.Options{
-					Self: raft.NodeID(id), Cluster: "pair", Incarnation: 1, Identity: p.identities[id], HeartbeatDatagrams: true,
-					DeadPeerTimeout: transporttest.Patience(), FEC: c.fec,
+					Self:               raft.NodeID(id),
+					Cluster:            "pair",
+					Incarnation:        1,
+					Identity:           p.identities[id],
+					HeartbeatDatagrams: true,
+					DeadPeerTimeout:    transporttest.Patience(),
+					FEC:                c.fec,
 				}
 				if c.faults {
 					o.Faults = faults.New(faults.DatagramLevel, 1)
@@ -150,7 +158,11 @@ func TestUnresponsivePeerWarningMentionsMTU(t *testing.T) {
 	p := newNodePair(t)
 	log := &logWatcher{text: "UDP payloads of 1200 bytes (MTU)", seen: make(chan struct{})}
 	p.nodes[1] = newTransport(t, transport.Options{
-		Self: 1, Cluster: "pair", Incarnation: 1, Identity: p.identities[1], Logger: slog.New(slog.NewTextHandler(log, nil)),
+		Self:        1,
+		Cluster:     "pair",
+		Incarnation: 1,
+		Identity:    p.identities[1],
+		Logger:      slog.New(slog.NewTextHandler(log, nil)),
 	})
 	p.start(1, listenUDP(t).LocalAddr().String())
 	select {

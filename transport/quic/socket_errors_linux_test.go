@@ -42,8 +42,12 @@ func TestRefusedDatagramIsPacketLoss(t *testing.T) {
 
 func TestSendErrorsThatArePacketLoss(t *testing.T) {
 	for errno, want := range map[syscall.Errno]bool{
-		syscall.EPERM: true, syscall.ENOBUFS: true, syscall.ENETUNREACH: true,
-		syscall.EIO: false, syscall.EMSGSIZE: false, syscall.EBADF: false,
+		syscall.EPERM:       true,
+		syscall.ENOBUFS:     true,
+		syscall.ENETUNREACH: true,
+		syscall.EIO:         false,
+		syscall.EMSGSIZE:    false,
+		syscall.EBADF:       false,
 	} {
 		if got := isPacketLoss(&net.OpError{Err: os.NewSyscallError("sendmsg", errno)}); got != want {
 			t.Errorf("%v: got %v, want %v", errno, got, want)

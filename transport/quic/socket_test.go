@@ -127,7 +127,9 @@ func TestTemporaryReadErrorsAreRetried(t *testing.T) {
 		t.Errorf("a read interrupted by wake (%v) is not retried, want a retry", err)
 	}
 	for err, want := range map[error]bool{
-		readError(syscall.EINTR): true, readError(syscall.EBADF): false, net.ErrClosed: false,
+		readError(syscall.EINTR): true,
+		readError(syscall.EBADF): false,
+		net.ErrClosed:            false,
 	} {
 		if got := s.again(err); got != want {
 			t.Errorf("retry after the error %v: got %v, want %v", err, got, want)

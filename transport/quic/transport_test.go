@@ -46,8 +46,14 @@ func newNodePair(t *testing.T) *nodePair {
 func (p *nodePair) open(id int, incarnation uint64, listenAddr string) *quic.Transport {
 	p.t.Helper()
 	node, err := quic.New(transport.Options{
-		Self: raft.NodeID(id), Cluster: "pair", Incarnation: incarnation, Listen: listenAddr, Identity: p.identities[id],
-		DeadPeerTimeout: transporttest.Patience(), FEC: p.fec[id], Faults: p.faults[id],
+		Self:            raft.NodeID(id),
+		Cluster:         "pair",
+		Incarnation:     incarnation,
+		Listen:          listenAddr,
+		Identity:        p.identities[id],
+		DeadPeerTimeout: transporttest.Patience(),
+		FEC:             p.fec[id],
+		Faults:          p.faults[id],
 	})
 	if err != nil {
 		p.t.Fatal(err)
@@ -85,7 +91,12 @@ func (p *nodePair) awaitDelivery(from, to int, seq uint64) time.Duration {
 	begin := time.Now()
 	for time.Since(begin) < deliveryTimeout {
 		p.nodes[from].Send(raft.Message{
-			Kind: raft.MsgHeartbeat, From: raft.NodeID(from), To: raft.NodeID(to), Seq: seq, Term: 1 << 40, Commit: 1 << 40,
+			Kind:   raft.MsgHeartbeat,
+			From:   raft.NodeID(from),
+			To:     raft.NodeID(to),
+			Seq:    seq,
+			Term:   1 << 40,
+			Commit: 1 << 40,
 		})
 		select {
 		case m := <-p.delivered[to]:

@@ -19,7 +19,8 @@ import (
 func TestHostile(t *testing.T) {
 	need.FullSuite(t)
 	transporttest.RunHostile(t, newNetwork, transporttest.Config{
-		Secure: true, Proxy: transporttest.ProxyTCP,
+		Secure:  true,
+		Proxy:   transporttest.ProxyTCP,
 		Hostile: &transporttest.Hostile{Name: "tls", Protocol: "raftmark/1", Knock: dialTLS, Idle: openIdleConnection},
 	})
 }

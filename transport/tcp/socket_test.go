@@ -45,9 +45,15 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 	}
 	senderBefore := a.Metrics().Socket
 	receiverBefore := b.Metrics().Socket
-	m := raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Span: raft.Span{
-		Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 100<<10)}},
-	}}
+	m := raft.Message{
+		Kind: raft.MsgAppend,
+		From: 1,
+		To:   2,
+		Term: 1,
+		Span: raft.Span{
+			Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 100<<10)}},
+		},
+	}
 	m.Span.Encoded = raft.AppendEntries(nil, m.Span.Entries)
 	if !a.Send(m) {
 		t.Fatal("Send refused the message")

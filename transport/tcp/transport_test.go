@@ -78,7 +78,10 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 	delivered := make(chan raft.Message, 10)
 	start := func(handshakeTimeout time.Duration) *tcp.Transport {
 		node := newTransport(t, transport.Options{
-			Self: 1, Cluster: "c", Peers: map[raft.NodeID]string{2: "127.0.0.1:9"}, HandshakeTimeout: handshakeTimeout,
+			Self:             1,
+			Cluster:          "c",
+			Peers:            map[raft.NodeID]string{2: "127.0.0.1:9"},
+			HandshakeTimeout: handshakeTimeout,
 		})
 		if err := node.Start(func(m raft.Message) { delivered <- m }, func(raft.NodeID, bool) {}); err != nil {
 			t.Fatal(err)

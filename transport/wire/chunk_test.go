@@ -19,8 +19,11 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 	longChunk := snapshotMessage(256 << 10)
 	shortChunk := snapshotMessage(100)
 	longChunkLongEntries := snapshotMessage(5000) // encodable, although real messages never have both
-	longChunkLongEntries.Span = raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand,
-		Data: make([]byte, 5000)}}}
+	longChunkLongEntries.Span = raft.Span{Entries: []raft.Entry{{
+		Term: 1,
+		Kind: raft.EntryCommand,
+		Data: make([]byte, 5000),
+	}}}
 	longChunkLongEntries = withEncodedSpan(longChunkLongEntries)
 	longChunkShortEntries := snapshotMessage(5000)
 	longChunkShortEntries.Span = withEncodedSpan(exampleMessage(raft.MsgAppend)).Span
@@ -63,19 +66,33 @@ func TestLargestChunkFitsSizeBound(t *testing.T) {
 	var members []raft.Member
 	for i := range raft.MembersMax {
 		members = append(members, raft.Member{
-			ID: maxU64 - raft.MembersMax + raft.NodeID(i+1), Voter: true, Outgoing: true, Priority: 255,
-			Address: strings.Repeat("a", raft.AddressBytesMax),
+			ID:       maxU64 - raft.MembersMax + raft.NodeID(i+1),
+			Voter:    true,
+			Outgoing: true,
+			Priority: 255,
+			Address:  strings.Repeat("a", raft.AddressBytesMax),
 		})
 	}
 	id := raft.EntryID{Term: maxU64, Index: maxU64}
 	m := raft.Message{
-		Kind: raft.MsgSnapshot, From: maxU64, To: maxU64, Term: maxU64, Last: id, Span: raft.Span{Prev: id}, Match: maxU64,
-		Commit: maxU64, Seq: maxU64,
+		Kind:   raft.MsgSnapshot,
+		From:   maxU64,
+		To:     maxU64,
+		Term:   maxU64,
+		Last:   id,
+		Span:   raft.Span{Prev: id},
+		Match:  maxU64,
+		Commit: maxU64,
+		Seq:    maxU64,
 		Chunk: &raft.Chunk{
 			Snapshot: raft.Snapshot{
-				Last: id, Configuration: raft.Configuration{Members: members, LastID: maxU64}, ConfigurationIndex: maxU64,
+				Last:               id,
+				Configuration:      raft.Configuration{Members: members, LastID: maxU64},
+				ConfigurationIndex: maxU64,
 			},
-			Offset: maxU64, Done: true, Data: make([]byte, 256<<10),
+			Offset: maxU64,
+			Done:   true,
+			Data:   make([]byte, 256<<10),
 		},
 	}
 	src := AppendMessage(nil, &m)

@@ -24,33 +24,61 @@ const versioningAdvice = "Nodes of other builds read these bytes. If the change 
 
 func exampleHello() Hello {
 	return Hello{
-		Head: exampleHead(), Lane: transport.LaneAppend, From: 1, To: 300, Incarnation: 0x0102030405060708,
-		Instance: 0x5152535455565758,
-		Disk:     0x1112131415161718, Nonce: 0x2122232425262728, Previous: []uint64{0x3132333435363738, 0x4142434445464748},
-		Cluster: "golden", Address: "127.0.0.1:7001",
+		Head:        exampleHead(),
+		Lane:        transport.LaneAppend,
+		From:        1,
+		To:          300,
+		Incarnation: 0x0102030405060708,
+		Instance:    0x5152535455565758,
+		Disk:        0x1112131415161718,
+		Nonce:       0x2122232425262728,
+		Previous:    []uint64{0x3132333435363738, 0x4142434445464748},
+		Cluster:     "golden",
+		Address:     "127.0.0.1:7001",
 		Standing: transport.Standing{
-			ClusterID: 0x6162636465666768, Founders: 0x7172737475767778, LeaseMax: time.Second,
-			Machine: "kv/1", Addresses: "peer=127.0.0.1:7001",
+			ClusterID: 0x6162636465666768,
+			Founders:  0x7172737475767778,
+			LeaseMax:  time.Second,
+			Machine:   "kv/1",
+			Addresses: "peer=127.0.0.1:7001",
 		},
 	}
 }
 
 func exampleWelcome() Welcome {
 	return Welcome{
-		Head: exampleHead(), Refusal: transport.RefusedStale, Node: 300, Incarnation: 9, Instance: 12, Disk: 10, Nonce: 11,
-		Cluster: "golden", Address: "127.0.0.1:7300",
+		Head:        exampleHead(),
+		Refusal:     transport.RefusedStale,
+		Node:        300,
+		Incarnation: 9,
+		Instance:    12,
+		Disk:        10,
+		Nonce:       11,
+		Cluster:     "golden",
+		Address:     "127.0.0.1:7300",
 	}
 }
 
 // fullMessage has every field set that a message of its kind can carry, whether or not the kind uses it.
 func fullMessage(kind raft.MessageKind) raft.Message {
 	m := raft.Message{
-		Kind: kind, From: 1, To: 300, Term: 1 << 20, Last: raft.EntryID{Term: 6, Index: 70_000},
-		Span: raft.Span{Prev: raft.EntryID{Term: 5, Index: 60_000}, Entries: []raft.Entry{
-			{Term: 6, Kind: raft.EntryCommand, Data: []byte("set x 1")}, {Term: 7, Kind: raft.EntryNoop},
-			{Term: 7, Kind: raft.EntryConfig, Data: raft.NewConfiguration(1, 2, 300).AppendTo(nil)},
-		}},
-		Match: 1 << 32, Commit: 1 << 40, Seq: math.MaxUint64, Reject: true, Transfer: true,
+		Kind: kind,
+		From: 1,
+		To:   300,
+		Term: 1 << 20,
+		Last: raft.EntryID{Term: 6, Index: 70_000},
+		Span: raft.Span{
+			Prev: raft.EntryID{Term: 5, Index: 60_000},
+			Entries: []raft.Entry{
+				{Term: 6, Kind: raft.EntryCommand, Data: []byte("set x 1")}, {Term: 7, Kind: raft.EntryNoop},
+				{Term: 7, Kind: raft.EntryConfig, Data: raft.NewConfiguration(1, 2, 300).AppendTo(nil)},
+			},
+		},
+		Match:    1 << 32,
+		Commit:   1 << 40,
+		Seq:      math.MaxUint64,
+		Reject:   true,
+		Transfer: true,
 	}
 	if hasChunk(kind) {
 		m.Chunk = exampleChunk()
@@ -77,7 +105,8 @@ func TestGoldenBytes(t *testing.T) {
 		"keep_alive": KeepAlive(),
 	}
 	for name, handshake := range map[string][]byte{
-		"hello_zero": Hello{Head: OwnHead()}.Append(nil), "welcome_zero": Welcome{Head: OwnHead()}.Append(nil),
+		"hello_zero":   Hello{Head: OwnHead()}.Append(nil),
+		"welcome_zero": Welcome{Head: OwnHead()}.Append(nil),
 	} {
 		frames[name] = AppendFrame(nil, KindHello, handshake)
 		frames[name][3] = map[byte]byte{'h': byte(KindHello), 'w': byte(KindWelcome)}[name[0]]
@@ -146,7 +175,9 @@ func checkNoUnusedGolden(t *testing.T, frames map[string][]byte) {
 func TestGoldenBytesDecode(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		for suffix, want := range map[string]raft.Message{
-			"": withEncodedSpan(exampleMessage(kind)), "_full": fullMessage(kind), "_zero": zeroMessage(kind),
+			"":      withEncodedSpan(exampleMessage(kind)),
+			"_full": fullMessage(kind),
+			"_zero": zeroMessage(kind),
 		} {
 			frame := goldenFrame(t, "message_"+kind.String()+suffix)
 			if got := decodeAll(t, frame.Payload); !reflect.DeepEqual(got, []raft.Message{want}) {

@@ -39,8 +39,10 @@ func TestVersionNegotiation(t *testing.T) {
 // can report a version mismatch. A handshake consists of a Hello and its reply, a Welcome.
 func TestHandshakeHeadIsDecodableInEveryVersion(t *testing.T) {
 	for golden, want := range map[string]uint64{
-		"hello_of_protocol_2.golden": 2, "welcome_of_protocol_2.golden": 2,
-		"hello_of_protocol_3.golden": 3, "welcome_of_protocol_3.golden": 3,
+		"hello_of_protocol_2.golden":   2,
+		"welcome_of_protocol_2.golden": 2,
+		"hello_of_protocol_3.golden":   3,
+		"welcome_of_protocol_3.golden": 3,
 	} {
 		head, err := readGoldenHead(t, filepath.Join("testdata", golden))
 		if err != nil || head != (Head{Protocol: want, ProtocolMin: want}) || head.Readable() {

@@ -184,9 +184,16 @@ func FuzzRoundTrip(f *testing.F) {
 	f.Add(uint8(6), uint64(1)<<63, uint64(0), uint64(1), uint64(0), uint64(127), []byte{}, uint8(0), false)
 	f.Fuzz(func(t *testing.T, kind uint8, a, b, c, d, e uint64, data []byte, count uint8, reject bool) {
 		m := raft.Message{
-			Kind: raft.MessageKind(kind%13 + 1), From: raft.NodeID(a), To: raft.NodeID(b), Term: raft.Term(c),
-			Last: raft.EntryID{Term: raft.Term(d), Index: raft.Index(e)}, Match: raft.Index(a ^ c),
-			Commit: raft.Index(b ^ d), Seq: c ^ e, Reject: reject, Transfer: !reject,
+			Kind:     raft.MessageKind(kind%13 + 1),
+			From:     raft.NodeID(a),
+			To:       raft.NodeID(b),
+			Term:     raft.Term(c),
+			Last:     raft.EntryID{Term: raft.Term(d), Index: raft.Index(e)},
+			Match:    raft.Index(a ^ c),
+			Commit:   raft.Index(b ^ d),
+			Seq:      c ^ e,
+			Reject:   reject,
+			Transfer: !reject,
 		}
 		m.Chunk = fuzzedChunk(m.Kind, a, b, data, count)
 		m.Span.Prev = raft.EntryID{Term: raft.Term(e), Index: raft.Index(d)}
@@ -223,7 +230,11 @@ func fuzzedChunk(kind raft.MessageKind, a, b uint64, data []byte, count uint8) *
 	var members []raft.Member
 	for i := range min(int(count), raft.MembersMax) {
 		members = append(members, raft.Member{
-			ID: raft.NodeID(i + 1), Voter: true, Outgoing: a&(1<<(i%64)) != 0, Priority: uint8(b), Address: string(data),
+			ID:       raft.NodeID(i + 1),
+			Voter:    true,
+			Outgoing: a&(1<<(i%64)) != 0,
+			Priority: uint8(b),
+			Address:  string(data),
 		})
 		if len(data) > raft.AddressBytesMax {
 			members[i].Address = ""
@@ -231,10 +242,12 @@ func fuzzedChunk(kind raft.MessageKind, a, b uint64, data []byte, count uint8) *
 	}
 	c := &raft.Chunk{
 		Snapshot: raft.Snapshot{
-			Last: raft.EntryID{Term: raft.Term(a), Index: raft.Index(b)}, ConfigurationIndex: raft.Index(a & b),
-			Configuration: raft.Configuration{Members: members, LastID: raft.NodeID(max(b, uint64(len(members))))},
+			Last:               raft.EntryID{Term: raft.Term(a), Index: raft.Index(b)},
+			ConfigurationIndex: raft.Index(a & b),
+			Configuration:      raft.Configuration{Members: members, LastID: raft.NodeID(max(b, uint64(len(members))))},
 		},
-		Offset: a ^ b, Done: b%2 == 0,
+		Offset: a ^ b,
+		Done:   b%2 == 0,
 	}
 	if kind == raft.MsgSnapshot && len(data) > 0 {
 		c.Data = data

@@ -29,10 +29,13 @@ func exampleMessage(kind raft.MessageKind) raft.Message {
 	case raft.MsgPreVoteReply, raft.MsgVoteReply:
 		m.Reject = true
 	case raft.MsgAppend:
-		m.Span = raft.Span{Prev: raft.EntryID{Term: 6, Index: 70_000}, Entries: []raft.Entry{
-			{Term: 7, Kind: raft.EntryNoop},
-			{Term: 7, Kind: raft.EntryCommand, Data: []byte("set x 1")},
-		}}
+		m.Span = raft.Span{
+			Prev: raft.EntryID{Term: 6, Index: 70_000},
+			Entries: []raft.Entry{
+				{Term: 7, Kind: raft.EntryNoop},
+				{Term: 7, Kind: raft.EntryCommand, Data: []byte("set x 1")},
+			},
+		}
 		m.Commit = 69_999
 		m.Seq = 12
 	case raft.MsgAppendReply:
@@ -65,17 +68,24 @@ func exampleMessage(kind raft.MessageKind) raft.Message {
 }
 
 func exampleChunk() *raft.Chunk {
-	jointConfig := raft.Configuration{LastID: 300, Members: []raft.Member{
-		{ID: 1, Voter: true, Outgoing: true, Priority: 2, Address: "127.0.0.1:7001"},
-		{ID: 2, Outgoing: true},
-		{ID: 300, Voter: true},
-		{ID: 301, Learner: true, Address: "[::1]:7301"},
-	}}
+	jointConfig := raft.Configuration{
+		LastID: 300,
+		Members: []raft.Member{
+			{ID: 1, Voter: true, Outgoing: true, Priority: 2, Address: "127.0.0.1:7001"},
+			{ID: 2, Outgoing: true},
+			{ID: 300, Voter: true},
+			{ID: 301, Learner: true, Address: "[::1]:7301"},
+		},
+	}
 	jointConfig.LastID = 310
 	return &raft.Chunk{
-		Snapshot: raft.Snapshot{Last: raft.EntryID{Term: 6, Index: 70_000}, Configuration: jointConfig,
-			ConfigurationIndex: 69_000},
-		Offset: 1 << 20, Done: true,
+		Snapshot: raft.Snapshot{
+			Last:               raft.EntryID{Term: 6, Index: 70_000},
+			Configuration:      jointConfig,
+			ConfigurationIndex: 69_000,
+		},
+		Offset: 1 << 20,
+		Done:   true,
 	}
 }
 
@@ -118,8 +128,17 @@ func TestMaximumFieldValuesFitMessageOverhead(t *testing.T) {
 	const maxU64 = 1<<64 - 1
 	id := raft.EntryID{Term: maxU64, Index: maxU64}
 	m := raft.Message{
-		Kind: raft.MsgAppend, From: maxU64, To: maxU64, Term: maxU64, Last: id, Match: maxU64, Commit: maxU64, Seq: maxU64,
-		Reject: true, Transfer: true, Span: raft.Span{Prev: id},
+		Kind:     raft.MsgAppend,
+		From:     maxU64,
+		To:       maxU64,
+		Term:     maxU64,
+		Last:     id,
+		Match:    maxU64,
+		Commit:   maxU64,
+		Seq:      maxU64,
+		Reject:   true,
+		Transfer: true,
+		Span:     raft.Span{Prev: id},
 	}
 	src := AppendMessage(nil, &m)
 	if len(src) > MessageOverheadBytes {
@@ -133,24 +152,43 @@ func TestMaximumFieldValuesFitMessageOverhead(t *testing.T) {
 
 func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 	hello := Hello{
-		Head: exampleHead(), Lane: 2, From: 1 << 40, To: 2, Incarnation: 1<<64 - 1, Instance: 9, Disk: 7, Nonce: 8,
-		Previous: []uint64{1, 1<<64 - 1}, Cluster: "a.b-c", Address: "host:1",
+		Head:        exampleHead(),
+		Lane:        2,
+		From:        1 << 40,
+		To:          2,
+		Incarnation: 1<<64 - 1,
+		Instance:    9,
+		Disk:        7,
+		Nonce:       8,
+		Previous:    []uint64{1, 1<<64 - 1},
+		Cluster:     "a.b-c",
+		Address:     "host:1",
 	}
 	if got, err := DecodeHello(hello.Append(nil)); err != nil || !reflect.DeepEqual(got, hello) {
 		t.Errorf("hello: got %+v, %v, want %+v", got, err, hello)
 	}
 	welcome := Welcome{
-		Head: OwnHead(), Node: 2, Incarnation: 3, Instance: 1<<64 - 1, Disk: 1<<64 - 1,
-		Nonce: 1<<64 - 1, Previous: make([]uint64, transport.PreviousMax), Cluster: strings.Repeat("x", clusterBytesMax),
-		Address: strings.Repeat("y", raft.AddressBytesMax),
+		Head:        OwnHead(),
+		Node:        2,
+		Incarnation: 3,
+		Instance:    1<<64 - 1,
+		Disk:        1<<64 - 1,
+		Nonce:       1<<64 - 1,
+		Previous:    make([]uint64, transport.PreviousMax),
+		Cluster:     strings.Repeat("x", clusterBytesMax),
+		Address:     strings.Repeat("y", raft.AddressBytesMax),
 	}
 	src := welcome.Append(nil)
 	if got, err := DecodeWelcome(src); err != nil || !reflect.DeepEqual(got, welcome) {
 		t.Errorf("handshake reply: got %+v, %v, want %+v", got, err, welcome)
 	}
 	longestHello := Hello{
-		Head: Head{Protocol: 1<<64 - 1, ProtocolMin: 1<<64 - 1, Required: 1<<64 - 1, Optional: 1<<64 - 1},
-		From: 1<<64 - 1, To: 1<<64 - 1, Previous: welcome.Previous, Cluster: welcome.Cluster, Address: welcome.Address,
+		Head:     Head{Protocol: 1<<64 - 1, ProtocolMin: 1<<64 - 1, Required: 1<<64 - 1, Optional: 1<<64 - 1},
+		From:     1<<64 - 1,
+		To:       1<<64 - 1,
+		Previous: welcome.Previous,
+		Cluster:  welcome.Cluster,
+		Address:  welcome.Address,
 	}
 	if n := len(longestHello.Append(nil)); n > HelloBytesMax {
 		t.Errorf("hello takes %d bytes, want at most %d", n, HelloBytesMax)

@@ -44,7 +44,8 @@ func TestProgramIsUploadedOnce(t *testing.T) {
 	var firstUpload os.FileInfo
 	for range 2 {
 		clients, err := ReachAll(t.Context(), []Host{{Name: "vm1", Dir: t.TempDir() + "/it's new"}}, Options{
-			Program: program, SSH: fakeSSH(`echo; seq -s " " 5000; echo "Welcome to vm1"; printf "no line end";`),
+			Program: program,
+			SSH:     fakeSSH(`echo; seq -s " " 5000; echo "Welcome to vm1"; printf "no line end";`),
 		})
 		if err != nil {
 			t.Fatal(err)

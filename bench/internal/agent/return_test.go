@@ -28,7 +28,8 @@ func startPod(t *testing.T, signal string) (*Client, string) {
 	}
 	podsDir := t.TempDir()
 	clients, err := ReachAll(t.Context(), []Host{{Name: "pod/a", Address: "127.0.0.1"}}, Options{
-		Program: executable, Kubectl: fmt.Sprintf("env SIGNAL=%s sh testdata/kubectl.sh %s %s", signal, podsDir, executable),
+		Program: executable,
+		Kubectl: fmt.Sprintf("env SIGNAL=%s sh testdata/kubectl.sh %s %s", signal, podsDir, executable),
 	})
 	if err != nil {
 		t.Fatal(err)

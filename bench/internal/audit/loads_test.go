@@ -46,7 +46,13 @@ func TestWriteLostInFirstMinuteOfLongRunHasWitness(t *testing.T) {
 	for seq := range uint64(writes) {
 		at := f.Began + time.Duration(seq)*every
 		trace.Record(&loadgen.Op{
-			Seq: seq, Kind: loadgen.Set, Key: []byte(o.Workload.Key(seq)), Intended: at, Sent: at, Done: at + 1, Node: 2,
+			Seq:      seq,
+			Kind:     loadgen.Set,
+			Key:      []byte(o.Workload.Key(seq)),
+			Intended: at,
+			Sent:     at,
+			Done:     at + 1,
+			Node:     2,
 		})
 	}
 	f.Target = forgetful{run: trace.Run(), lost: lost}

@@ -31,8 +31,12 @@ type storedLogCluster struct {
 func (c *storedLogCluster) Status(context.Context, bool) []sut.NodeStatus {
 	statuses := make([]sut.NodeStatus, 0, len(c.nodes))
 	for _, n := range c.nodes {
-		statuses = append(statuses, sut.NodeStatus{Node: n.node, First: n.compactedIndex, Applied: n.appliedIndex,
-			Hash: n.stateHash})
+		statuses = append(statuses, sut.NodeStatus{
+			Node:    n.node,
+			First:   n.compactedIndex,
+			Applied: n.appliedIndex,
+			Hash:    n.stateHash,
+		})
 	}
 	return statuses
 }

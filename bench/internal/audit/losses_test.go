@@ -58,7 +58,8 @@ func TestWitnessListsOverlappingFaults(t *testing.T) {
 	addAction(60, 2, result.EventKill, "leader-kill") // after the last witness operation
 	got := f.locate(&result.Witness{Ops: []result.WitnessOp{{SentUs: 1010, DoneUs: 1011}, {SentUs: 1040, DoneUs: 1041}}})
 	want := &result.Witness{
-		Run: 2, Ops: []result.WitnessOp{{SentUs: 10, DoneUs: 11}, {SentUs: 40, DoneUs: 41}},
+		Run: 2,
+		Ops: []result.WitnessOp{{SentUs: 10, DoneUs: 11}, {SentUs: 40, DoneUs: 41}},
 		Faults: []result.WitnessFault{
 			{Kind: "power-loss", Nodes: []uint64{1, 2}, FromUs: 20, ToUs: 25},
 			{Kind: "leader-isolate", Nodes: []uint64{1}, FromUs: 30, ToUs: 41},

@@ -14,7 +14,8 @@ import (
 // An unfinished check leaves the measurements valid, unless safety is all that the run tests.
 func TestUndecidedLinearizabilitySaysWhatItMissed(t *testing.T) {
 	for search, severity := range map[*scenario.Safety]result.Severity{
-		nil: result.SeverityWarning, {}: result.SeverityInvalid,
+		nil: result.SeverityWarning,
+		{}:  result.SeverityInvalid,
 	} {
 		f := newFixture(scenario.Scenario{Safety: search}, 3, nil)
 		f.judge("", check.LostReport{Acked: 10, Checkable: 10, Keys: 10},

@@ -22,13 +22,19 @@ func oneClient(outcome func(seq uint64) loadgen.Outcome) (*level, *loadgen.Trace
 	for seq := range uint64(10_000) {
 		at := time.Duration(seq) * time.Millisecond
 		trace.Record(&loadgen.Op{
-			Seq: seq, Intended: at, Dispatched: at, Sent: at + time.Millisecond/4, Done: at + time.Millisecond,
-			Outcome: outcome(seq),
+			Seq:        seq,
+			Intended:   at,
+			Dispatched: at,
+			Sent:       at + time.Millisecond/4,
+			Done:       at + time.Millisecond,
+			Outcome:    outcome(seq),
 		})
 	}
 	return &level{
-		Run: &run.Run{}, clients: 1, used: usage{nodes: time.Second, generator: time.Second / 4, ok: 2500},
-		slices: []hostwatch.Span{{From: time.Second, To: 2 * time.Second}, {From: 5 * time.Second, To: 6 * time.Second}},
+		Run:     &run.Run{},
+		clients: 1,
+		used:    usage{nodes: time.Second, generator: time.Second / 4, ok: 2500},
+		slices:  []hostwatch.Span{{From: time.Second, To: 2 * time.Second}, {From: 5 * time.Second, To: 6 * time.Second}},
 	}, trace
 }
 
@@ -57,10 +63,13 @@ func TestArmKeepsItsTurnDuringBackgroundWork(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			b := &background{clock: func() turns.CPUClock { return nil }, read: func() reading {
-				at := time.Since(began)
-				return reading{at, time.Duration(idle*float64(at)) + min(max(0, at-idleWindow), c.work)/5}
-			}}
+			b := &background{
+				clock: func() turns.CPUClock { return nil },
+				read: func() reading {
+					at := time.Since(began)
+					return reading{at, time.Duration(idle*float64(at)) + min(max(0, at-idleWindow), c.work)/5}
+				},
+			}
 			if err := b.calibrate(t.Context()); err != nil {
 				t.Fatal(err)
 			}

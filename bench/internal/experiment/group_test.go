@@ -32,8 +32,9 @@ type sliceScript struct {
 
 func newSliceScript(t *testing.T) *sliceScript {
 	s := &sliceScript{
-		Experiment: newBudgetedExperiment(t, 0, nil), disturbed: func(string) bool { return false },
-		slice: func(_ string, length time.Duration) (time.Duration, error) { return length, nil },
+		Experiment: newBudgetedExperiment(t, 0, nil),
+		disturbed:  func(string) bool { return false },
+		slice:      func(_ string, length time.Duration) (time.Duration, error) { return length, nil },
 	}
 	s.Pairs = nil
 	s.Scenario.Interleave = scenario.InterleaveSlices
@@ -49,7 +50,8 @@ func (s *sliceScript) run(_ context.Context, arm *Arm, number int, _ string) err
 	}
 	if arm.Participant != nil {
 		_, err := arm.Participant.TakeTurns(Load{
-			Length: 480 * ms, WarmUp: func() (time.Duration, error) { return s.latency, nil },
+			Length: 480 * ms,
+			WarmUp: func() (time.Duration, error) { return s.latency, nil },
 			Slice: func(_, length time.Duration) (time.Duration, error) {
 				s.log += arm.Name
 				return s.slice(arm.Name, length)
@@ -185,10 +187,11 @@ func TestSlicesAreSizedFromWarmLatency(t *testing.T) {
 	history := &sliceHistory{}
 	for _, want := range []time.Duration{480 * ms, 120 * ms} {
 		got, _, err := takeTurns(rand.New(rand.NewPCG(1, 1)), []Load{{
-			Length: 480 * ms, history: history,
-			WarmUp: func() (time.Duration, error) { return 20 * ms, nil },
-			Slice:  func(_, length time.Duration) (time.Duration, error) { return length, nil },
-			Review: func() (time.Duration, []float64) { return ms, nil },
+			Length:  480 * ms,
+			history: history,
+			WarmUp:  func() (time.Duration, error) { return 20 * ms, nil },
+			Slice:   func(_, length time.Duration) (time.Duration, error) { return length, nil },
+			Review:  func() (time.Duration, []float64) { return ms, nil },
 		}})
 		if err != nil || got.slice != want {
 			t.Errorf("got slices of %v and error %v, want %v", got.slice, err, want)

@@ -13,8 +13,19 @@ import (
 // The first 80 columns of the progress line show the leader and the p99, even if the arm and phase names are long.
 func TestProgressShowsKeyFieldsIn80Columns(t *testing.T) {
 	u := Update{
-		ElapsedS: 12_345, Run: 100, Runs: 240, Arm: strings.Repeat("a", 60), Phase: "64 proposers, 128B", Trial: 100,
-		Trials: 100, Offered: 100_000, Achieved: 100_000, P50Us: 123_400, P99Us: 987_600, Leader: 1, Term: 2,
+		ElapsedS: 12_345,
+		Run:      100,
+		Runs:     240,
+		Arm:      strings.Repeat("a", 60),
+		Phase:    "64 proposers, 128B",
+		Trial:    100,
+		Trials:   100,
+		Offered:  100_000,
+		Achieved: 100_000,
+		P50Us:    123_400,
+		P99Us:    987_600,
+		Leader:   1,
+		Term:     2,
 	}
 	if got := u.String(); !strings.Contains(got[:79], "leader 1  p99 987.6ms") {
 		t.Errorf("first 79 columns: got %q, want the leader and the p99", got[:79])
@@ -60,7 +71,13 @@ func TestRemainingTimeTracksCurrentRun(t *testing.T) {
 			t.Errorf("last update: got %q, want an update without a remaining time", got)
 		}
 		for second, want := range map[int]string{
-			1: "2m9s left", 60: "1m10s left", 61: "49s left", 90: "20s left", 107: "3s left", 115: "", 120: "",
+			1:   "2m9s left",
+			60:  "1m10s left",
+			61:  "49s left",
+			90:  "20s left",
+			107: "3s left",
+			115: "",
+			120: "",
 		} {
 			if got := remainingTexts[second-1]; got != want {
 				t.Errorf("remaining time after %d s: got %q, want %q", second, got, want)

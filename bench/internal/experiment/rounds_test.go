@@ -17,7 +17,10 @@ import (
 // comparison, such as "a b outage" (two arms and a metric), to the last round in which its outcome is inconclusive.
 func newBudgetedExperiment(t *testing.T, budget time.Duration, inconclusiveUntil map[string]int) *Experiment {
 	e := &Experiment{
-		Dir: t.TempDir(), Scenario: scenario.Default(), Progress: StartProgress(nil, 0, 0), Clock: clock.New(),
+		Dir:      t.TempDir(),
+		Scenario: scenario.Default(),
+		Progress: StartProgress(nil, 0, 0),
+		Clock:    clock.New(),
 	}
 	t.Cleanup(e.Progress.Stop)
 	e.Scenario.Interleave = scenario.InterleaveRuns
@@ -116,8 +119,10 @@ func TestExperimentStopsIfFirstRoundUsesHalfTheBudgetWithoutResult(t *testing.T)
 }
 
 func TestRunsAreNotRepeatedIfFirstRoundUsesHalfTheBudget(t *testing.T) {
-	for remainingBudget, want := range map[time.Duration][]bool{59 * time.Minute: {true, true},
-		30 * time.Minute: {false, true}} {
+	for remainingBudget, want := range map[time.Duration][]bool{
+		59 * time.Minute: {true, true},
+		30 * time.Minute: {false, true},
+	} {
 		e := newBudgetedExperiment(t, remainingBudget, map[string]int{"a b tail_mean": 1})
 		e.Scenario.Budget = scenario.Duration(time.Hour)
 		repeatableByRound := make([]bool, 2)

@@ -122,8 +122,10 @@ func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 	if err := placement.Write(103, path.Join(placement.Folder(103), "node.yaml"), nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := placement.Run(103, child.Spec{Args: []string{"node"},
-		Log: path.Join(placement.Folder(103), "node.log")}); err != nil {
+	if _, err := placement.Run(103, child.Spec{
+		Args: []string{"node"},
+		Log:  path.Join(placement.Folder(103), "node.log"),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	for _, address := range addresses {

@@ -22,9 +22,13 @@ type record struct {
 
 func sample(o *owner) *record {
 	return &record{
-		owner: o, zero: new(float64), rows: []int64{-1, 1 << 40}, empty: []string{},
-		values: map[string]any{"f": 0.5, "s": "x", "b": true, "nil": nil}, byOwner: map[*owner][2]bool{o: {false, true}},
-		next: &record{owner: o},
+		owner:   o,
+		zero:    new(float64),
+		rows:    []int64{-1, 1 << 40},
+		empty:   []string{},
+		values:  map[string]any{"f": 0.5, "s": "x", "b": true, "nil": nil},
+		byOwner: map[*owner][2]bool{o: {false, true}},
+		next:    &record{owner: o},
 	}
 }
 

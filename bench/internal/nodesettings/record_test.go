@@ -11,9 +11,16 @@ import (
 )
 
 func TestNodeSettingsAreGroupedAndJudged(t *testing.T) {
-	capped := &server.RuntimeStatus{GOMAXPROCS: 1, GOMEMLIMIT: -1, UDP: &server.UDPStatus{
-		ReceiveBufferBytes: 7 << 20, SendBufferBytes: 4 << 20, WantedBytes: 7 << 20, GSO: true,
-	}}
+	capped := &server.RuntimeStatus{
+		GOMAXPROCS: 1,
+		GOMEMLIMIT: -1,
+		UDP: &server.UDPStatus{
+			ReceiveBufferBytes: 7 << 20,
+			SendBufferBytes:    4 << 20,
+			WantedBytes:        7 << 20,
+			GSO:                true,
+		},
+	}
 	var all Record
 	for run := range uint64(2) {
 		for i, runtime := range []*server.RuntimeStatus{capped, capped, nil} { // node 3 is an earlier release

@@ -33,8 +33,12 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 		if n >= 50 && n < 100 {
 			continue
 		}
-		e := loadgen.Entry{Kind: loadgen.Set, Intended: intendedAt, Done: intendedAt + time.Millisecond,
-			Deadline: intendedAt + 5*time.Second}
+		e := loadgen.Entry{
+			Kind:     loadgen.Set,
+			Intended: intendedAt,
+			Done:     intendedAt + time.Millisecond,
+			Deadline: intendedAt + 5*time.Second,
+		}
 		if n%10 == 0 {
 			e.Outcome = loadgen.Failed
 		}

@@ -30,8 +30,13 @@ func (q queueModel) entries(phaseLength time.Duration) (ops []loadgen.Entry) {
 		for len(inflight) > 0 && inflight[0] <= now {
 			inflight = inflight[1:]
 		}
-		e := loadgen.Entry{Intended: dueAt, Dispatched: -1, Done: now, Deadline: dueAt + 30*time.Second,
-			Outcome: loadgen.Shed}
+		e := loadgen.Entry{
+			Intended:   dueAt,
+			Dispatched: -1,
+			Done:       now,
+			Deadline:   dueAt + 30*time.Second,
+			Outcome:    loadgen.Shed,
+		}
 		if len(inflight) < q.inflightMax {
 			freeAt = max(freeAt, now) + q.serviceTime
 			e.Dispatched = now

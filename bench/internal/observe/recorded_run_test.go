@@ -28,8 +28,13 @@ func recordedRun(t *testing.T) *loadgen.Trace {
 	var ops []*loadgen.Op
 	for at := s; at < 41*s; at += time.Duration(random.IntN(2000)) * us {
 		op := &loadgen.Op{
-			Seq: uint64(len(ops)), Kind: loadgen.OpKind(random.IntN(2)), Intended: at, Dispatched: at + 20*us,
-			Sent: at + 30*us, Done: at + time.Duration(100+random.IntN(int(at/s*at/s)*60))*us, Deadline: at + 4*s,
+			Seq:        uint64(len(ops)),
+			Kind:       loadgen.OpKind(random.IntN(2)),
+			Intended:   at,
+			Dispatched: at + 20*us,
+			Sent:       at + 30*us,
+			Done:       at + time.Duration(100+random.IntN(int(at/s*at/s)*60))*us,
+			Deadline:   at + 4*s,
 		}
 		switch n := random.IntN(1000); {
 		case at < 20*s || at > 26*s:

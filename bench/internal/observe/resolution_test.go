@@ -14,8 +14,12 @@ func withoutFaults(phases *PhaseLog, from, to time.Duration) Resolution {
 
 func TestScaleGrowsWithTheRun(t *testing.T) {
 	for length, want := range map[time.Duration]int{
-		0: 1, 10*time.Minute + 30*time.Second: 1, 12 * time.Minute: 2, 61 * time.Minute: 8, 25 * time.Hour: 240,
-		7 * 24 * time.Hour: 960,
+		0:                               1,
+		10*time.Minute + 30*time.Second: 1,
+		12 * time.Minute:                2,
+		61 * time.Minute:                8,
+		25 * time.Hour:                  240,
+		7 * 24 * time.Hour:              960,
 	} {
 		if got := scaleOf(length); got != want {
 			t.Errorf("scale of %v: got %d, want %d", length, got, want)

@@ -25,11 +25,18 @@ func threeNodeTraces() (leader server.StagesAnswer, followers []server.StagesAns
 	leaderTime := func(d time.Duration) time.Duration { return 5*time.Second + d }
 	leader = server.StagesAnswer{Node: 1, StartedNs: 1e9, ClockErrorNs: 300, Voters: threeVoters()}
 	leader.Traces = []replica.Trace{{
-		ID: id, Proposed: leaderTime(0), Batched: leaderTime(10 * microsecond), Appended: leaderTime(30 * microsecond),
-		Received: replica.NotSeen,
-		Writing:  leaderTime(50 * microsecond), Durable: leaderTime(950 * microsecond),
-		Committed: leaderTime(620 * microsecond), Applied: leaderTime(1000 * microsecond),
-		Answered: leaderTime(1010 * microsecond), Batch: 7, Written: 9,
+		ID:        id,
+		Proposed:  leaderTime(0),
+		Batched:   leaderTime(10 * microsecond),
+		Appended:  leaderTime(30 * microsecond),
+		Received:  replica.NotSeen,
+		Writing:   leaderTime(50 * microsecond),
+		Durable:   leaderTime(950 * microsecond),
+		Committed: leaderTime(620 * microsecond),
+		Applied:   leaderTime(1000 * microsecond),
+		Answered:  leaderTime(1010 * microsecond),
+		Batch:     7,
+		Written:   9,
 		Peers: []replica.TracePeer{
 			{ID: 2, Sent: leaderTime(40 * microsecond), Acked: leaderTime(500 * microsecond), Inflight: 3},
 			{ID: 3, Sent: leaderTime(45 * microsecond), Acked: leaderTime(610 * microsecond), Inflight: 1},
@@ -39,10 +46,18 @@ func threeNodeTraces() (leader server.StagesAnswer, followers []server.StagesAns
 		durable time.Duration) server.StagesAnswer {
 		// The time of the proposal on this follower's clock.
 		proposalTime := 5*time.Second + time.Second - time.Duration(startedNs)
-		return server.StagesAnswer{Node: node, StartedNs: startedNs, ClockErrorNs: 200, Traces: []replica.Trace{{
-			ID: id, Proposed: replica.NotSeen, Received: proposalTime + received, Writing: proposalTime + writing,
-			Durable: proposalTime + durable,
-		}}}
+		return server.StagesAnswer{
+			Node:         node,
+			StartedNs:    startedNs,
+			ClockErrorNs: 200,
+			Traces: []replica.Trace{{
+				ID:       id,
+				Proposed: replica.NotSeen,
+				Received: proposalTime + received,
+				Writing:  proposalTime + writing,
+				Durable:  proposalTime + durable,
+			}},
+		}
 	}
 	return leader, []server.StagesAnswer{
 		followerTraces(2, 7e8, 100*microsecond, 120*microsecond, 420*microsecond),
@@ -57,14 +72,34 @@ func TestStagesOfAllNodesAreJoined(t *testing.T) {
 		t.Fatalf("got %+v, want one proposal row and two follower rows", sample)
 	}
 	want := result.StageRow{
-		Node: 1, Term: 4, Index: 70, BatchedUs: 10, AppendedUs: 30, WritingUs: 50, DurableUs: 950, QuorumUs: 610,
-		QuorumBy: 3, CommitUs: 620, AppliedUs: 1000, AnsweredUs: 1010, Batch: 7, Written: 9,
+		Node:       1,
+		Term:       4,
+		Index:      70,
+		BatchedUs:  10,
+		AppendedUs: 30,
+		WritingUs:  50,
+		DurableUs:  950,
+		QuorumUs:   610,
+		QuorumBy:   3,
+		CommitUs:   620,
+		AppliedUs:  1000,
+		AnsweredUs: 1010,
+		Batch:      7,
+		Written:    9,
 	}
 	if got := sample.rows[0]; got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 	wantFollower := result.FollowerStageRow{
-		Term: 4, Index: 70, Node: 2, SentUs: 40, ReceivedUs: 100, WritingUs: 120, DurableUs: 420, AckedUs: 500, InFlight: 3,
+		Term:       4,
+		Index:      70,
+		Node:       2,
+		SentUs:     40,
+		ReceivedUs: 100,
+		WritingUs:  120,
+		DurableUs:  420,
+		AckedUs:    500,
+		InFlight:   3,
 	}
 	if got := sample.followers[0]; got.FollowerStageRow != wantFollower || got.compared != 4 || got.disordered != 0 {
 		t.Errorf("got %+v, want %+v with four timestamp comparisons, all in causal order", got, wantFollower)
@@ -208,8 +243,15 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 	var followers []result.FollowerStageRow
 	for i := range 3000 {
 		randomDelay := func() int64 { return random.Int64N(300) }
-		r := result.StageRow{Run: i % 3, Term: 1, Index: uint64(i), Node: 1, Phase: PhaseSteady, BatchedUs: randomDelay(),
-			Batch: 4}
+		r := result.StageRow{
+			Run:       i % 3,
+			Term:      1,
+			Index:     uint64(i),
+			Node:      1,
+			Phase:     PhaseSteady,
+			BatchedUs: randomDelay(),
+			Batch:     4,
+		}
 		r.AppendedUs = r.BatchedUs + randomDelay()
 		r.WritingUs = r.AppendedUs + randomDelay()
 		r.DurableUs = r.WritingUs + randomDelay()

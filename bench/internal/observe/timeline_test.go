@@ -59,7 +59,12 @@ func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 		t.Errorf("bin after the outage: got %+v, want 1010 successful operations and a maximum latency of 1005 ms", b)
 	}
 	for binIndex, want := range map[int]string{
-		0: "warmup", 49: "warmup", 50: "steady", 99: "steady", 100: "leader-kill", 299: "leader-kill",
+		0:   "warmup",
+		49:  "warmup",
+		50:  "steady",
+		99:  "steady",
+		100: "leader-kill",
+		299: "leader-kill",
 	} {
 		if bins[binIndex].Phase != want {
 			t.Errorf("bin %d: got phase %q, want %q", binIndex, bins[binIndex].Phase, want)
@@ -184,7 +189,12 @@ func TestErrorsRaiseResponseTime(t *testing.T) {
 
 func TestQuantilesAreOmittedForSmallSamples(t *testing.T) {
 	for n, want := range map[int][3]bool{
-		5: {}, 6: {true}, 36: {true}, 71: {true}, 72: {true, true}, 368: {true, true, true},
+		5:   {},
+		6:   {true},
+		36:  {true},
+		71:  {true},
+		72:  {true, true},
+		368: {true, true, true},
 	} {
 		values := make([]float64, n)
 		for i := range values {
@@ -232,7 +242,10 @@ func TestHistogramQuantilesMatchSample(t *testing.T) {
 	got := HistogramQuantiles(h)
 	want := QuantilesOf(values)
 	for name, pair := range map[string][2]*float64{
-		"p50": {got.P50, want.P50}, "p90": {got.P90, want.P90}, "p95": {got.P95, want.P95}, "p99": {got.P99, want.P99},
+		"p50": {got.P50, want.P50},
+		"p90": {got.P90, want.P90},
+		"p95": {got.P95, want.P95},
+		"p99": {got.P99, want.P99},
 	} {
 		if math.Abs(*pair[0]-*pair[1]) > 0.3 { // adjacent samples differ by 1 µs
 			t.Errorf("%s: got %v, want %v", name, *pair[0], *pair[1])

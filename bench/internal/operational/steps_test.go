@@ -29,7 +29,8 @@ func TestNodesThatNeverCatchUpFailTheStep(t *testing.T) {
 		progress := experiment.StartProgress(nil, time.Minute, 1)
 		defer progress.Stop()
 		s := scenario.Scenario{Course: &scenario.Course{
-			Kind: scenario.CourseMembers, StepMax: scenario.Duration(10 * time.Second),
+			Kind:    scenario.CourseMembers,
+			StepMax: scenario.Duration(10 * time.Second),
 		}}
 		r := &courseRun{Run: run.New(s, 1, clock.New(), progress)}
 		r.Cluster = sut.New(laggingCluster{}, s, r.Clock)

@@ -46,24 +46,38 @@ func validityConditions(t *testing.T) []validityCondition {
 	return []validityCondition{
 		{name: "send lag", violation: "one send in 80 is 5 ms late", modifyOp: delaySends(5*ms, 80)},
 		{name: "late sends", violation: "every send is 2 ms late", modifyOp: delaySends(2*ms, 1)},
-		{name: "achieved rate", violation: "a server 100 ms away completes 984 of 1000 ops/s",
-			modifyOp: func(e *loadgen.Entry) { e.Done += 100*ms + e.Intended/60 }},
+		{
+			name:      "achieved rate",
+			violation: "a server 100 ms away completes 984 of 1000 ops/s",
+			modifyOp:  func(e *loadgen.Entry) { e.Done += 100*ms + e.Intended/60 },
+		},
 		{name: "failed", violation: "one operation of 4000 is refused", modifyOp: setOutcome(7, loadgen.Failed)},
 		{name: "unknown", violation: "one operation gets no reply", modifyOp: setOutcome(7, loadgen.Unknown)},
 		{name: "shed", violation: "one operation exceeds the in-flight limit", modifyOp: setOutcome(7, loadgen.Shed)},
-		{name: "steady", violation: "latency rises by 4 ms in the second half",
-			modifyOp: func(e *loadgen.Entry) { e.Done += 4 * ms * (e.Intended / (2000 * ms)) }},
+		{
+			name:      "steady",
+			violation: "latency rises by 4 ms in the second half",
+			modifyOp:  func(e *loadgen.Entry) { e.Done += 4 * ms * (e.Intended / (2000 * ms)) },
+		},
 		{name: "clock step", violation: "the clock is set back by 20 ms", processHealth: loadgen.Self{ClockStepUs: -20_000}},
-		{name: "telemetry", violation: "a node reports 3 dropped events",
-			modifyRun: func(r *Run) { r.noteDropped([]sut.NodeStatus{{Node: 2, DroppedEvents: 3}}) }},
-		{name: "CPU quota", violation: "a quota of 1.5 CPUs is exhausted in 3 of 40 periods",
+		{
+			name:      "telemetry",
+			violation: "a node reports 3 dropped events",
+			modifyRun: func(r *Run) { r.noteDropped([]sut.NodeStatus{{Node: 2, DroppedEvents: 3}}) },
+		},
+		{
+			name:      "CPU quota",
+			violation: "a quota of 1.5 CPUs is exhausted in 3 of 40 periods",
 			modifyRun: func(r *Run) {
 				throttledCgroupFiles := fakeroot.Files{
-					"proc/self/mountinfo": "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/\n",
-					"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/cpu.stat": "nr_periods 40\nnr_throttled 3\n",
+					"proc/self/mountinfo":    "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n",
+					"proc/self/cgroup":       "0::/\n",
+					"sys/fs/cgroup/cpu.max":  "150000 100000\n",
+					"sys/fs/cgroup/cpu.stat": "nr_periods 40\nnr_throttled 3\n",
 				}
 				r.judgeLimits(hostinfo.Limits{}, hostinfo.ReadLimits(throttledCgroupFiles.Root(t)))
-			}},
+			},
+		},
 	}
 }
 

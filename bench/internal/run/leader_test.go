@@ -52,10 +52,14 @@ func TestLeaderThatVariesOnUnequalLinksIsReported(t *testing.T) {
 func TestLeadersAreThoseOfTheSteadyPhase(t *testing.T) {
 	elected := replica.Event{Kind: replica.EventLeader}
 	r := &Run{firstLeader: 1, lastLeader: 1}
-	r.observed = Measurement{SteadyFrom: 10 * ms, SteadyTo: 20 * ms, Events: []observe.Event{
-		{At: 5 * ms, Node: 2, Event: elected}, {At: 12 * ms, Node: 3, Event: elected},
-		{At: 15 * ms, Node: 1, Event: elected}, {At: 25 * ms, Node: 2, Event: elected},
-	}}
+	r.observed = Measurement{
+		SteadyFrom: 10 * ms,
+		SteadyTo:   20 * ms,
+		Events: []observe.Event{
+			{At: 5 * ms, Node: 2, Event: elected}, {At: 12 * ms, Node: 3, Event: elected},
+			{At: 15 * ms, Node: 1, Event: elected}, {At: 25 * ms, Node: 2, Event: elected},
+		},
+	}
 	if got, want := r.leaders(), []uint64{1, 3, 1}; !slices.Equal(got, want) {
 		t.Errorf("got leaders %v, want %v", got, want)
 	}

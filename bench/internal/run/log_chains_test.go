@@ -24,7 +24,9 @@ import (
 func corruptLogEntry(t *testing.T, nodes *cluster.Cluster, node uint64, n raft.Index) raft.Index {
 	t.Helper()
 	log, err := logpebble.Open(storage.Options{
-		Dir: nodes.Node(raft.NodeID(node)).DataDir(), Cluster: "bench", Node: raft.NodeID(node),
+		Dir:     nodes.Node(raft.NodeID(node)).DataDir(),
+		Cluster: "bench",
+		Node:    raft.NodeID(node),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -41,15 +41,27 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		{name: "a late generator broke a paired round", modifyOp: delaySend, paired: true, repeatsLeft: 1, wantRepeat: true},
 		{name: "a long run was disturbed", modifyOp: leaveUnchanged, hostBusy: true, length: time.Hour, repeatsLeft: 1},
 		{name: "no repeats left", modifyOp: delaySend, hostBusy: true},
-		{name: "the emulated network delivered packets late", modifyOp: leaveUnchanged,
+		{
+			name:         "the emulated network delivered packets late",
+			modifyOp:     leaveUnchanged,
 			findingCodes: []result.FindingCode{finding.WireLate},
-			repeatsLeft:  1, wantRepeat: true},
+			repeatsLeft:  1,
+			wantRepeat:   true,
+		},
 		{name: "the system was slow", modifyOp: delayReply, repeatsLeft: 1},
-		{name: "overloaded system and slightly late generator",
-			modifyOp: func(e *loadgen.Entry) { delaySend(e); e.Done += e.Intended }, repeatsLeft: 1},
+		{
+			name:        "overloaded system and slightly late generator",
+			modifyOp:    func(e *loadgen.Entry) { delaySend(e); e.Done += e.Intended },
+			repeatsLeft: 1,
+		},
 		{name: "an operation failed", modifyOp: failOneOp, repeatsLeft: 1},
-		{name: "busy host and a safety violation", modifyOp: delaySend, hostBusy: true,
-			findingCodes: []result.FindingCode{finding.WritesLost}, repeatsLeft: 1},
+		{
+			name:         "busy host and a safety violation",
+			modifyOp:     delaySend,
+			hostBusy:     true,
+			findingCodes: []result.FindingCode{finding.WritesLost},
+			repeatsLeft:  1,
+		},
 	} {
 		arm := experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()})
 		e := &experiment.Experiment{Arms: []*experiment.Arm{arm}, RepeatsLeft: c.repeatsLeft}

@@ -28,7 +28,8 @@ func (s failingMaintenanceSystem) Maintain(context.Context, string) error {
 // A failed maintenance task invalidates a fault-free run. After a node was killed, the failure is only a warning.
 func TestFailedMaintenanceIsReported(t *testing.T) {
 	for precedingEvent, want := range map[string]result.Severity{
-		result.EventPhase: result.SeverityInvalid, result.EventKill: result.SeverityWarning,
+		result.EventPhase: result.SeverityInvalid,
+		result.EventKill:  result.SeverityWarning,
 	} {
 		sys := failingMaintenanceSystem{calls: make(chan struct{}, 100)}
 		r := New(scenario.Scenario{Load: scenario.Load{Maintenance: "compact:100ms"}}, 1, clock.New(), nil)

@@ -22,9 +22,12 @@ type metricsSystem struct{ system.System }
 func (metricsSystem) Look(context.Context) []system.Seen { return nil }
 
 func (metricsSystem) Metrics() *scrape.Source {
-	return &scrape.Source{Addresses: []string{"a"}, Scrape: func(context.Context, int) (scrape.Values, error) {
-		return scrape.Values{scraped.Writes: {Sum: 1}}, nil
-	}}
+	return &scrape.Source{
+		Addresses: []string{"a"},
+		Scrape: func(context.Context, int) (scrape.Values, error) {
+			return scrape.Values{scraped.Writes: {Sum: 1}}, nil
+		},
+	}
 }
 
 func TestTelemetryScrapesMetricsAtStartAndEnd(t *testing.T) {

@@ -9,10 +9,28 @@ import (
 )
 
 func TestNetworkCostPerCommitNeedsTwoValidReadings(t *testing.T) {
-	firstReading := wireReading{ok: true, commit: 100, messages: 10, socket: transport.SocketMetrics{
-		Sends: 10, Receives: 20, SendSegments: 30, SendBytes: 1000}}
-	secondReading := wireReading{ok: true, commit: 200, messages: 410, socket: transport.SocketMetrics{
-		Sends: 210, Receives: 220, SendSegments: 330, SendBytes: 51_000}}
+	firstReading := wireReading{
+		ok:       true,
+		commit:   100,
+		messages: 10,
+		socket: transport.SocketMetrics{
+			Sends:        10,
+			Receives:     20,
+			SendSegments: 30,
+			SendBytes:    1000,
+		},
+	}
+	secondReading := wireReading{
+		ok:       true,
+		commit:   200,
+		messages: 410,
+		socket: transport.SocketMetrics{
+			Sends:        210,
+			Receives:     220,
+			SendSegments: 330,
+			SendBytes:    51_000,
+		},
+	}
 	cost := costBetween(firstReading, secondReading, 0).perCommit()
 	if cost == nil || cost.Commits != 100 || cost.Messages != 4 || cost.Bytes != 500 || *cost.Segments != 3 ||
 		cost.Calls != 4 {

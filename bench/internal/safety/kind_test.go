@@ -15,8 +15,9 @@ func TestRunWithoutReadsAfterFirstFaultIsReported(t *testing.T) {
 	for readSentAt, wantFindings := range map[time.Duration]int{1: 1, 2: 0, 9: 0} {
 		arm := &experiment.Arm{}
 		r := search{
-			Run: &run.Run{}, episodes: []episode{{name: "power-loss", from: 2, to: 3}},
-			kind: &Kind{coverage: map[*experiment.Arm][]result.FaultCoverage{arm: {{Fault: "power-loss"}}}},
+			Run:      &run.Run{},
+			episodes: []episode{{name: "power-loss", from: 2, to: 3}},
+			kind:     &Kind{coverage: map[*experiment.Arm][]result.FaultCoverage{arm: {{Fault: "power-loss"}}}},
 		}
 		ops := observe.OpsOf([]loadgen.Entry{{Kind: loadgen.Get, Outcome: loadgen.OK, Sent: readSentAt}})
 		if got := r.Record(&run.Measurement{Ops: ops}, arm).Findings; len(got) != wantFindings {

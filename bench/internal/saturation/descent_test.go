@@ -211,49 +211,81 @@ func TestDescentFindsTheKnownRate(t *testing.T) {
 	}{
 		"constant capacity": {
 			queue:    queue{capacity: constant(3000)},
-			overload: 3000, low: 2750, high: 3000, tookMax: 100 * second,
+			overload: 3000,
+			low:      2750,
+			high:     3000,
+			tookMax:  100 * second,
 		},
 		"bursts are faster": {
 			queue:    queue{capacity: constant(3000)},
-			overload: 4500, low: 2700, high: 3000, tookMax: 60 * second,
+			overload: 4500,
+			low:      2700,
+			high:     3000,
+			tookMax:  60 * second,
 		},
 		"bursts were slowed down": {
 			queue:    queue{capacity: constant(3000)},
-			overload: 2500, low: 2650, high: 3000, tookMax: 130 * second,
+			overload: 2500,
+			low:      2650,
+			high:     3000,
+			tookMax:  130 * second,
 		},
 		"one long stall": {
 			queue:    queue{capacity: except(3000, 0, span(10*second, second))},
-			overload: 4500, low: 2550, high: 3000, tookMax: 75 * second,
+			overload: 4500,
+			low:      2550,
+			high:     3000,
+			tookMax:  75 * second,
 		},
 		"frequent stalls within a raised limit": {
-			queue: queue{capacity: except(3000, 0, shortStalls...)},
-			limit: 150 * ms, overload: 4500, low: 2550, high: 2950, tookMax: 70 * second,
+			queue:    queue{capacity: except(3000, 0, shortStalls...)},
+			limit:    150 * ms,
+			overload: 4500,
+			low:      2550,
+			high:     2950,
+			tookMax:  70 * second,
 		},
 		// The capacity is 3000/s after 100,000 operations, and 2700/s after 200,000.
 		"capacity falls as the state grows": {
 			queue:    queue{capacity: func(_ time.Duration, n int) float64 { return 3300 - 0.003*float64(n) }},
-			overload: 4500, low: 2450, high: 3060, tookMax: 100 * second,
+			overload: 4500,
+			low:      2450,
+			high:     3060,
+			tookMax:  100 * second,
 		},
 		// The tail reaches 1% at 2000/s, without a backlog.
 		"tail grows with the rate": {
 			queue:    queue{capacity: constant(50_000), slowOne: func(r float64) float64 { return 0.01 * math.Pow(r/2000, 8) }},
-			overload: 3000, low: 1750, high: 2050, tookMax: 100 * second,
+			overload: 3000,
+			low:      1750,
+			high:     2050,
+			tookMax:  100 * second,
 		},
 		// Random arrivals queue for 50 ms from about 90% of this capacity on.
 		"low rate": {
 			queue:    queue{capacity: constant(450)},
-			overload: 600, low: 340, high: 430, tookMax: 100 * second,
+			overload: 600,
+			low:      340,
+			high:     430,
+			tookMax:  100 * second,
 		},
 		"slow disk": {
-			queue: queue{capacity: constant(3000), latency: 300 * ms},
-			limit: 500 * ms, overload: 4500, low: 2650, high: 3020, tookMax: 75 * second,
+			queue:    queue{capacity: constant(3000), latency: 300 * ms},
+			limit:    500 * ms,
+			overload: 4500,
+			low:      2650,
+			high:     3020,
+			tookMax:  75 * second,
 		},
 		"disturbed host": {
 			queue: queue{
 				capacity: except(3000, 0.5, neighbor),
 				busy:     hostwatch.Spans{span(neighbor.From-50*ms, 2*neighbor.Length())},
 			},
-			overload: 4500, low: 2700, high: 3000, tookMax: 75 * second,
+			overload: 4500,
+			low:      2700,
+			high:     3000,
+			tookMax:  75 * second,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

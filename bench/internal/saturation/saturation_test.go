@@ -166,8 +166,13 @@ func TestNoiseDoesNotBiasKnee(t *testing.T) {
 func newAttempt(modifyOp func(e *loadgen.Entry)) *heldPoint {
 	entries := benchtest.Ops(0, 4000*ms, modifyOp)
 	return &heldPoint{
-		from: 0, to: 4000 * ms, ops: observe.OpsOf(entries), stats: loadgen.StatsOf(entries, 0, 4000*ms),
-		phase: result.SaturationSearch, share: -1, rate: 1000,
+		from:  0,
+		to:    4000 * ms,
+		ops:   observe.OpsOf(entries),
+		stats: loadgen.StatsOf(entries, 0, 4000*ms),
+		phase: result.SaturationSearch,
+		share: -1,
+		rate:  1000,
 	}
 }
 
@@ -308,8 +313,17 @@ func TestSaturationSummary(t *testing.T) {
 			share = 0.3
 		}
 		return result.SaturationRow{
-			Run: run, Phase: phase, Share: share, RatePerS: rate, OfferedPerS: rate, AchievedPerS: rate,
-			P50Us: p50, P99Us: 3 * p50, P999Us: -1, MaxUs: 9 * p50, Outcome: outcome,
+			Run:          run,
+			Phase:        phase,
+			Share:        share,
+			RatePerS:     rate,
+			OfferedPerS:  rate,
+			AchievedPerS: rate,
+			P50Us:        p50,
+			P99Us:        3 * p50,
+			P999Us:       -1,
+			MaxUs:        9 * p50,
+			Outcome:      outcome,
 		}
 	}
 	knee := func(v float64) *float64 { return &v }
@@ -336,8 +350,11 @@ func TestSaturationSummary(t *testing.T) {
 	if p := got.Shares[0]; p.P50Us.N != 2 || *p.P50Us.Median != 75 || p.P999Us.Median != nil || p.MaxUs != 720 {
 		t.Errorf("got %+v, want latencies from the last attempt of each run", p)
 	}
-	summary := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK,
-		Arms: []result.Arm{{Name: "a", Saturation: got}}}
+	summary := result.Summary{
+		Schema:  result.SummarySchema,
+		Verdict: result.VerdictOK,
+		Arms:    []result.Arm{{Name: "a", Saturation: got}},
+	}
 	if err := summary.Validate(); err != nil {
 		t.Error(err)
 	}
@@ -353,7 +370,8 @@ func findingsWithCodes(codes ...result.FindingCode) (findings []result.Finding) 
 
 func TestMissedFirstRateIsAnOverloadUnlessTheGeneratorWasLate(t *testing.T) {
 	for limitingCause, want := range map[string]result.Severity{
-		result.BoundSystem: result.SeverityOverload, result.BoundGenerator: result.SeverityInvalid,
+		result.BoundSystem:    result.SeverityOverload,
+		result.BoundGenerator: result.SeverityInvalid,
 	} {
 		f := noKnee(result.SaturationRun{Run: 1, NextPerS: new(float64), Bound: limitingCause}, nil)
 		if f.Severity != want || strings.Contains(f.Advice(), "quieter") != (limitingCause == result.BoundGenerator) {

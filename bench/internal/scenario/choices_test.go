@@ -132,7 +132,9 @@ func TestListedChoicesAreNormalized(t *testing.T) {
 	s := Default()
 	s.Faults = make([]FaultPlan, 1)
 	for field, names := range map[*string][]string{
-		&s.Placement: placementNames(), &s.Link.Profile: profileNames(), &s.Faults[0].Kind: fault.Kinds(),
+		&s.Placement:      placementNames(),
+		&s.Link.Profile:   profileNames(),
+		&s.Faults[0].Kind: fault.Kinds(),
 	} {
 		for _, name := range names {
 			*field = strings.ToUpper(name)

@@ -11,7 +11,9 @@ import (
 func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 	withMedian := func(p50 float64) result.Quantiles { return result.Quantiles{N: 1000, P50: &p50} }
 	c := result.Calibration{
-		FsyncUs: withMedian(1000), RTTUs: withMedian(10), Transports: []result.TransportRTT{
+		FsyncUs: withMedian(1000),
+		RTTUs:   withMedian(10),
+		Transports: []result.TransportRTT{
 			{Name: "tcp", PayloadBytes: 128, RTTUs: withMedian(50)}, {Name: "quic", PayloadBytes: 128, RTTUs: withMedian(100)},
 			{Name: "tcp", PayloadBytes: 128, Link: "delay 5ms", RTTUs: withMedian(10_050)}, {Name: "tls", PayloadBytes: 128},
 		},

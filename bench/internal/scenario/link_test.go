@@ -14,7 +14,10 @@ func TestLinkConditions(t *testing.T) {
 		t.Error("got fault injection enabled for the default link settings, want it disabled")
 	}
 	for key, value := range map[string]string{
-		"link.delay": "5ms", "link.jitter": "1ms", "link.loss": "0.01", "link.bandwidth": "100MB/s",
+		"link.delay":     "5ms",
+		"link.jitter":    "1ms",
+		"link.loss":      "0.01",
+		"link.bandwidth": "100MB/s",
 	} {
 		if err := s.Axis(key + "=" + value); err != nil {
 			t.Fatal(err)
@@ -24,8 +27,11 @@ func TestLinkConditions(t *testing.T) {
 		{Name: "arm", Direction: linkfaults.Out, Action: linkfaults.Bandwidth, Bandwidth: 100_000_000},
 		{Name: "arm", Direction: linkfaults.Out, Action: linkfaults.Drop, Probability: .01},
 		{
-			Name: "arm", Direction: linkfaults.Out, Action: linkfaults.Delay, Delay: linkfaults.Duration(5 * time.Millisecond),
-			Jitter: linkfaults.Duration(time.Millisecond),
+			Name:      "arm",
+			Direction: linkfaults.Out,
+			Action:    linkfaults.Delay,
+			Delay:     linkfaults.Duration(5 * time.Millisecond),
+			Jitter:    linkfaults.Duration(time.Millisecond),
 		},
 	}
 	o := ClusterOptions(s, "", "").Config

@@ -21,7 +21,11 @@ func TestStepsAndRampsReachTheGenerator(t *testing.T) {
 		"ramp": {
 			"name: x\nwarmup: 1s\nsteady: 2s\nload: {schedule: ramp, rate: 100/s, ramp_to: 500/s, spacing: const}\n", 700,
 			loadgen.Options{
-				Rate: 100, RampTo: 500, Schedule: loadgen.ScheduleRamp, Spacing: loadgen.ScheduleConst, Duration: 2 * time.Second,
+				Rate:     100,
+				RampTo:   500,
+				Schedule: loadgen.ScheduleRamp,
+				Spacing:  loadgen.ScheduleConst,
+				Duration: 2 * time.Second,
 			},
 		},
 		"poisson": {"name: x\nwarmup: 1s\nsteady: 2s\nload: {rate: 50/s}\n", 150,

@@ -21,8 +21,12 @@ func TestSyncDelayDelaysCommits(t *testing.T) {
 		t.Fatalf("got node configuration %+v, want fault injection with one disk fault rule", o)
 	}
 	nodes, err := cluster.StartInproc(t.Context(), cluster.InprocOptions{
-		Dir: t.TempDir(), Transport: "tcp", LogStorage: "pebble", Machine: "mem", DiskFaults: s.diskRules(),
-		Config: server.Config{WALPrimeBytes: race.WALPrimeBytesSmall},
+		Dir:        t.TempDir(),
+		Transport:  "tcp",
+		LogStorage: "pebble",
+		Machine:    "mem",
+		DiskFaults: s.diskRules(),
+		Config:     server.Config{WALPrimeBytes: race.WALPrimeBytesSmall},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -110,9 +110,11 @@ func TestLeaderOfCommandDeterminesLeader(t *testing.T) {
 	}
 	host, port, _ := strings.Cut(o.Targets[1], ":")
 	for leaderOf, want := range map[string]string{
-		"echo 2": "1, 2 leads in 1", "echo " + o.Targets[1]: "1, 2 leads in 1",
-		"echo " + host + "; echo " + port: "1, 2 leads in 1", "echo localhost " + port: "1, 2 leads in 1",
-		"echo a warning >&2; echo 2": "1, 2 leads in 1",
+		"echo 2":                          "1, 2 leads in 1",
+		"echo " + o.Targets[1]:            "1, 2 leads in 1",
+		"echo " + host + "; echo " + port: "1, 2 leads in 1",
+		"echo localhost " + port:          "1, 2 leads in 1",
+		"echo a warning >&2; echo 2":      "1, 2 leads in 1",
 	} {
 		o.LeaderOf = leaderOf
 		s, err := Open(t.Context(), o, nil, 0)
@@ -126,7 +128,9 @@ func TestLeaderOfCommandDeterminesLeader(t *testing.T) {
 		s.Close()
 	}
 	for leaderOf, want := range map[string]string{
-		"echo 3": "want one of " + o.Targets[0], "true": "no server reports that it is the leader", "exit 3": "exit status 3",
+		"echo 3": "want one of " + o.Targets[0],
+		"true":   "no server reports that it is the leader",
+		"exit 3": "exit status 3",
 	} {
 		o.LeaderOf = leaderOf
 		if _, err := Open(t.Context(), o, nil, 0); err == nil || !strings.Contains(err.Error(), want) {

@@ -124,10 +124,13 @@ func TestDisturbedRowsAreLeftOut(t *testing.T) {
 }
 
 func TestSocketSummaryCoversAllSockets(t *testing.T) {
-	socketSummary := ledgerOf(exchange.Facts{TLS: "TLS 1.3", Sockets: []exchange.Socket{
-		{Network: "tcp", Congestion: "cubic", SendBufferBytes: 5, ReceiveBufferBytes: 7, SegmentBytes: 1448},
-		{Network: "tcp", Congestion: "cubic", SendBufferBytes: 3, ReceiveBufferBytes: 9, SegmentBytes: 1400},
-	}})
+	socketSummary := ledgerOf(exchange.Facts{
+		TLS: "TLS 1.3",
+		Sockets: []exchange.Socket{
+			{Network: "tcp", Congestion: "cubic", SendBufferBytes: 5, ReceiveBufferBytes: 7, SegmentBytes: 1448},
+			{Network: "tcp", Congestion: "cubic", SendBufferBytes: 3, ReceiveBufferBytes: 9, SegmentBytes: 1400},
+		},
+	})
 	if socketSummary.SendBufferBytes != [2]int{3, 5} || socketSummary.ReceiveBufferBytes != [2]int{7, 9} ||
 		socketSummary.SegmentBytes != 1448 ||
 		socketSummary.Congestion != "cubic (kernel)" || socketSummary.Connections != 2 {

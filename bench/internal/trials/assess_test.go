@@ -26,9 +26,19 @@ var steadyBaseline = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 // and the trial ends at 3 s.
 func leaderKillTrial() trialRecord {
 	return trialRecord{
-		kind: "leader-kill", number: 1, node: 2, term: 3, injected: true, wait: 17 * ms,
-		from: 500 * ms, command: 999 * ms, inject: 1000 * ms, heal: 2000 * ms, caughtUp: 2300 * ms,
-		recover: 2300 * ms, end: 3000 * ms,
+		kind:     "leader-kill",
+		number:   1,
+		node:     2,
+		term:     3,
+		injected: true,
+		wait:     17 * ms,
+		from:     500 * ms,
+		command:  999 * ms,
+		inject:   1000 * ms,
+		heal:     2000 * ms,
+		caughtUp: 2300 * ms,
+		recover:  2300 * ms,
+		end:      3000 * ms,
 	}
 }
 
@@ -65,11 +75,28 @@ func TestAssessComputesPhasesOfKnownFailover(t *testing.T) {
 	o := observe.New(entries, failoverEvents(), steadyBaseline)
 	row, findings := assess(o, leaderKillTrial(), observe.Clock{Name: "transport=tcp"})
 	want := result.Trial{
-		Arm: "transport=tcp", Kind: "leader-kill", Trial: 1, Node: 2, PhaseUs: 17_000,
-		CommandUs: 999_000, InjectUs: 1_000_000, LastAckUs: 999_500, DetectUs: 1_250_000, ElectUs: 1_380_000,
-		CommitUs: 1_390_000, FirstAckUs: 1_400_000, RecoverUs: 1_400_000, HealUs: 2_000_000, CaughtUpUs: 2_300_000,
-		EndUs: 3_000_000, FirstWriteUs: 1_400_000,
-		Rounds: 3, Terms: 3, OutageMs: 400.5, LeaderlessMs: 390, OK: 2001, // counted from the kill command
+		Arm:          "transport=tcp",
+		Kind:         "leader-kill",
+		Trial:        1,
+		Node:         2,
+		PhaseUs:      17_000,
+		CommandUs:    999_000,
+		InjectUs:     1_000_000,
+		LastAckUs:    999_500,
+		DetectUs:     1_250_000,
+		ElectUs:      1_380_000,
+		CommitUs:     1_390_000,
+		FirstAckUs:   1_400_000,
+		RecoverUs:    1_400_000,
+		HealUs:       2_000_000,
+		CaughtUpUs:   2_300_000,
+		EndUs:        3_000_000,
+		FirstWriteUs: 1_400_000,
+		Rounds:       3,
+		Terms:        3,
+		OutageMs:     400.5,
+		LeaderlessMs: 390,
+		OK:           2001, // counted from the kill command
 		OutageIdleMs: 0.5,
 	}
 	latencyDebt := row.LatencyDebtOpS
@@ -86,7 +113,12 @@ func TestAssessComputesPhasesOfKnownFailover(t *testing.T) {
 	}
 	got := row.PhasesMs()
 	for name, want := range map[string]float64{
-		"detect": 250, "elect": 130, "first_commit": 10, "client": 10, "recover": 0, "catch_up": 300,
+		"detect":       250,
+		"elect":        130,
+		"first_commit": 10,
+		"client":       10,
+		"recover":      0,
+		"catch_up":     300,
 	} {
 		if got[name] != want {
 			t.Errorf("phase %s: got %v ms, want %v", name, got[name], want)

@@ -28,7 +28,9 @@ func phaseNamesOf(row result.Trial) []string { return slices.Sorted(maps.Keys(ro
 // If disk_stall_max is set, the leader detects its own disk stall, and another node becomes the leader without a crash.
 func TestStallWithANewLeader(t *testing.T) {
 	events := slices.Insert(failoverEvents(), 2, observe.Event{
-		At: 1200 * ms, Node: 2, Event: replica.Event{Kind: replica.EventDiskStall, Term: 3},
+		At:    1200 * ms,
+		Node:  2,
+		Event: replica.Event{Kind: replica.EventDiskStall, Term: 3},
 	})
 	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), events, steadyBaseline)
 	row, findings := assess(o, trialWithFault(fault.LeaderDiskStall), observe.Clock{})
@@ -126,8 +128,15 @@ func TestPowerLossTrialHasRestartAndFirstWritePhases(t *testing.T) {
 // agree.
 func TestResultAndFaultPackagesAgreeOnFaultKinds(t *testing.T) {
 	row := result.Trial{
-		InjectUs: 1, DetectUs: 2, ElectUs: 3, CommitUs: 4, FirstAckUs: 5, RecoverUs: 7,
-		HealUs: 1, CaughtUpUs: 8, FirstWriteUs: 6,
+		InjectUs:     1,
+		DetectUs:     2,
+		ElectUs:      3,
+		CommitUs:     4,
+		FirstAckUs:   5,
+		RecoverUs:    7,
+		HealUs:       1,
+		CaughtUpUs:   8,
+		FirstWriteUs: 6,
 	}
 	for _, kind := range fault.Kinds() {
 		row.Kind = kind

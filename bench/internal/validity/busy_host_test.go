@@ -25,7 +25,9 @@ func measure(change func(*loadgen.Entry), host func(*hostwatch.Sample)) *observe
 	}
 	s := observe.NewSteady()
 	s.Add(1, observe.SteadyPhase{
-		Ops: observe.OpsOf(benchtest.Ops(0, 4*second, change)), To: 4 * second, Interference: samples.Interference(),
+		Ops:          observe.OpsOf(benchtest.Ops(0, 4*second, change)),
+		To:           4 * second,
+		Interference: samples.Interference(),
 	})
 	return s
 }

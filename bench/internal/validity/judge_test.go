@@ -34,10 +34,13 @@ func rounds(s scenario.Scenario, n int) Conditions { return Conditions{Scenario:
 
 // outage returns the conditions of an experiment with leader kills and a control.
 func outage(s scenario.Scenario, ms float64) Conditions {
-	return Conditions{Scenario: s, Faults: []result.FaultSummary{
-		{Kind: result.KindNoOp, Trials: 1, OutageMs: result.Quantiles{P50: new(5.0)}},
-		{Kind: result.KindLeaderKill, Trials: 6, OutageMs: result.Quantiles{P50: &ms}},
-	}}
+	return Conditions{
+		Scenario: s,
+		Faults: []result.FaultSummary{
+			{Kind: result.KindNoOp, Trials: 1, OutageMs: result.Quantiles{P50: new(5.0)}},
+			{Kind: result.KindLeaderKill, Trials: 6, OutageMs: result.Quantiles{P50: &ms}},
+		},
+	}
 }
 
 func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {

@@ -56,7 +56,9 @@ func syntheticRecording(
 	}
 	for node := uint64(1); node <= 2; node++ {
 		j := telemetry.Journal{
-			Node: node, Now: time.Hour, Voters: []uint64{1, 2},
+			Node:     node,
+			Now:      time.Hour,
+			Voters:   []uint64{1, 2},
 			Measured: []telemetry.Kind{telemetry.RunQueue, telemetry.Retransmits},
 		}
 		for key, marks := range series {
@@ -202,8 +204,13 @@ func TestCauseIsUnknownWithoutStageDurationsUnlessLeaderChanged(t *testing.T) {
 
 func TestFailoverOutageIsAttributedToElection(t *testing.T) {
 	leaderKill := result.Trial{
-		Kind: "leader-kill", Terms: 1, LastAckUs: 1000, DetectUs: 151_000, CommitUs: 161_000, FirstAckUs: 201_000,
-		OutageMs: 200,
+		Kind:       "leader-kill",
+		Terms:      1,
+		LastAckUs:  1000,
+		DetectUs:   151_000,
+		CommitUs:   161_000,
+		FirstAckUs: 201_000,
+		OutageMs:   200,
 	}
 	otherSystem := leaderKill
 	followerKill := leaderKill
@@ -212,8 +219,12 @@ func TestFailoverOutageIsAttributedToElection(t *testing.T) {
 	otherSystem.CommitUs = -1
 	followerKill.Terms = 0
 	noFailover.NoFailoverMs = 100
-	for trial, want := range map[result.Trial]Code{leaderKill: Election, otherSystem: Election, followerKill: "",
-		noFailover: ""} {
+	for trial, want := range map[result.Trial]Code{
+		leaderKill:   Election,
+		otherSystem:  Election,
+		followerKill: "",
+		noFailover:   "",
+	} {
 		d := OfArm(&result.Result{Trials: []result.Trial{trial}}, &result.Arm{}, nil)
 		if got, _ := d.Reason(); got.Code != want || (want != "" && got.Time != 200_000) || d.Trials == "" {
 			t.Errorf("trial %+v: got diagnosis %+v, want a diagnosis with the main cause %q", trial, d, want)
@@ -272,12 +283,18 @@ func TestCriticalPathOmitsLeaderWriteIfFollowersFormQuorum(t *testing.T) {
 	marks := func(at, until Micros) []mark { return []mark{{term: 1, index: 1, at: at, until: until}} }
 	for leaderWriteTime, want := range map[Micros]struct{ quorum, writerNode uint64 }{250: {2, 1}, 20_000: {3, 0}} {
 		commitTime := min(leaderWriteTime, 300)
-		tl := &timeline{voters: []uint64{1, 2, 3}, series: map[seriesKey][]mark{
-			{1, telemetry.Wrote, 0}: marks(20, leaderWriteTime),
-			{1, telemetry.Sent, 2}:  marks(20, 20), {1, telemetry.Acked, 2}: marks(200, 200),
-			{1, telemetry.Sent, 3}: marks(20, 20), {1, telemetry.Acked, 3}: marks(300, 300),
-			{1, telemetry.Committed, 0}: marks(commitTime, commitTime), {1, telemetry.Applied, 0}: marks(310, 320),
-		}}
+		tl := &timeline{
+			voters: []uint64{1, 2, 3},
+			series: map[seriesKey][]mark{
+				{1, telemetry.Wrote, 0}:     marks(20, leaderWriteTime),
+				{1, telemetry.Sent, 2}:      marks(20, 20),
+				{1, telemetry.Acked, 2}:     marks(200, 200),
+				{1, telemetry.Sent, 3}:      marks(20, 20),
+				{1, telemetry.Acked, 3}:     marks(300, 300),
+				{1, telemetry.Committed, 0}: marks(commitTime, commitTime),
+				{1, telemetry.Applied, 0}:   marks(310, 320),
+			},
+		}
 		c := tl.commit(1, marks(10, 20)[0])
 		var writerNode uint64
 		for _, s := range criticalPath(&Request{Done: 400, Commit: c}) {

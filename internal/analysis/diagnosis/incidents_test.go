@@ -169,8 +169,9 @@ func TestElectionIsDetectedFromFollowerJournals(t *testing.T) {
 func TestTimelineDerivesPausesMessagesAndMembers(t *testing.T) {
 	at := func(index uint64, us Micros) mark { return mark{1, index, us, us} }
 	tl := &timeline{
-		measured: map[uint64][]telemetry.Kind{1: nil, 2: nil}, voters: []uint64{1, 2, 3},
-		read: map[uint64]Micros{1: 2e6, 2: 2e6},
+		measured: map[uint64][]telemetry.Kind{1: nil, 2: nil},
+		voters:   []uint64{1, 2, 3},
+		read:     map[uint64]Micros{1: 2e6, 2: 2e6},
 		series: map[seriesKey][]mark{
 			{1, telemetry.Pause, 0}:    {{at: 20_000, until: 60_000}},
 			{1, telemetry.Appended, 0}: {{100, 1, 10, 10}, {5000, 3, 1000, 1000}},
@@ -193,15 +194,23 @@ func TestTimelineDerivesPausesMessagesAndMembers(t *testing.T) {
 
 func TestDigestKeepsCongestedTimePerLink(t *testing.T) {
 	stage := []telemetry.Mark{{Term: 1, Index: 1, At: 2500 * ms, Until: 2500 * ms}}
-	o := Observation{From: 2 * time.Second, To: 4 * time.Second, Journals: []Journal{{Journal: telemetry.Journal{
-		Node: 1, Now: time.Hour, Series: []telemetry.Series{
-			{Kind: telemetry.Sent, Peer: 2, Marks: stage}, {Kind: telemetry.Sent, Peer: 3, Marks: stage},
-			{Kind: telemetry.Congested, Peer: 2, Marks: []telemetry.Mark{{At: time.Second, Until: 3500 * ms}}},
-		},
-	}}}}
+	o := Observation{
+		From: 2 * time.Second,
+		To:   4 * time.Second,
+		Journals: []Journal{{Journal: telemetry.Journal{
+			Node: 1,
+			Now:  time.Hour,
+			Series: []telemetry.Series{
+				{Kind: telemetry.Sent, Peer: 2, Marks: stage}, {Kind: telemetry.Sent, Peer: 3, Marks: stage},
+				{Kind: telemetry.Congested, Peer: 2, Marks: []telemetry.Mark{{At: time.Second, Until: 3500 * ms}}},
+			},
+		}}},
+	}
 	for _, node := range []uint64{2, 3} {
 		o.Journals = append(o.Journals, Journal{Journal: telemetry.Journal{
-			Node: node, Now: time.Hour, Series: []telemetry.Series{{Kind: telemetry.Received, Marks: stage}},
+			Node:   node,
+			Now:    time.Hour,
+			Series: []telemetry.Series{{Kind: telemetry.Received, Marks: stage}},
 		}})
 	}
 	if links := Digest(o).Links; len(links) != 2 || links[0].Congested != 1_500_000 || links[1].Congested != 0 {

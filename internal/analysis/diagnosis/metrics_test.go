@@ -51,9 +51,16 @@ func checkReportedCauses(t *testing.T, name string, r Recording, want string) {
 func TestDiagnosisOfRecordedEtcdIncidents(t *testing.T) {
 	recordings := etcdScrapes(t)
 	for name, want := range map[string]string{
-		"mild CPU limit": "cpu (node 1)", "CPU limit": "cpu (node 2)", "peer delay": "link-delay",
-		"slow disk": "disk (node 3)", "one killed": "member-down (node 3)", "two killed": "no-quorum",
-		"large values": "large-values", "disk neighbor": "disk", "busy": "nothing", "healthy": "nothing",
+		"mild CPU limit":   "cpu (node 1)",
+		"CPU limit":        "cpu (node 2)",
+		"peer delay":       "link-delay",
+		"slow disk":        "disk (node 3)",
+		"one killed":       "member-down (node 3)",
+		"two killed":       "no-quorum",
+		"large values":     "large-values",
+		"disk neighbor":    "disk",
+		"busy":             "nothing",
+		"healthy":          "nothing",
 		"distant follower": "link-delay (to node 2)",
 	} {
 		checkReportedCauses(t, name, recordings[name], want)

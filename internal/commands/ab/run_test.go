@@ -60,9 +60,16 @@ func (c *fakeCluster) Delay(_ context.Context, metric string, d time.Duration) (
 // shortRunOptions returns the options of a very short comparison between two fake builds.
 func shortRunOptions(t *testing.T, base, candidate Starter) Options {
 	return Options{
-		Base: base, New: candidate, Dir: filepath.Join(t.TempDir(), "data"), Clients: 2, Rounds: 6,
-		Turn: time.Millisecond, Open: 5 * time.Millisecond, Timeout: time.Minute, Budget: time.Hour,
-		Limits: Limits{All: 0.1, Ignored: []string{Throughput, Stalls}},
+		Base:    base,
+		New:     candidate,
+		Dir:     filepath.Join(t.TempDir(), "data"),
+		Clients: 2,
+		Rounds:  6,
+		Turn:    time.Millisecond,
+		Open:    5 * time.Millisecond,
+		Timeout: time.Minute,
+		Budget:  time.Hour,
+		Limits:  Limits{All: 0.1, Ignored: []string{Throughput, Stalls}},
 	}
 }
 

@@ -94,8 +94,11 @@ func (host *simulatedHost) simulateClosedLoop(serviceTime time.Duration, operati
 				turnOps = append(turnOps, op)
 				host.now = op.To
 			}
-			r.Turns[arm] = Turn{OK: len(turnOps), Seconds: (host.now - began).Seconds(),
-				P50Us: stats.Median(latencies(turnOps, nil))}
+			r.Turns[arm] = Turn{
+				OK:      len(turnOps),
+				Seconds: (host.now - began).Seconds(),
+				P50Us:   stats.Median(latencies(turnOps, nil)),
+			}
 			p.measured[arm], p.Totals[arm].Values = append(p.measured[arm], turnOps...), map[string]float64{}
 		}
 		p.Rounds = append(p.Rounds, r)
@@ -136,9 +139,13 @@ func TestSimulatedComparisons(t *testing.T) {
 	need.FullSuite(t)
 	const blocksMax = 25
 	for name, regression := range map[string]injectedRegression{
-		"identical": {}, "stall per entries": {entriesPerStall: 10_000}, "frequent stalls": {stallPeriod: 2500 * ms},
-		"rare stalls": {stallPeriod: 15 * time.Second}, "tail only": {lateFraction: 0.03},
-		"grows with the state": {delayPerEntry: 20}, "memory leak": {leakPerEntry: 3.0 / 1024},
+		"identical":            {},
+		"stall per entries":    {entriesPerStall: 10_000},
+		"frequent stalls":      {stallPeriod: 2500 * ms},
+		"rare stalls":          {stallPeriod: 15 * time.Second},
+		"tail only":            {lateFraction: 0.03},
+		"grows with the state": {delayPerEntry: 20},
+		"memory leak":          {leakPerEntry: 3.0 / 1024},
 	} {
 		outcomes := map[Outcome]int{}
 		totalBlocks := 0
@@ -172,8 +179,11 @@ func TestStallIsExcludedOnlyDuringRecordedPause(t *testing.T) {
 		host.now = 0
 		host.pauses = []hostwatch.Span{pause}
 		host.speedBias = [arms]float64{1, 1, 1}
-		b := Block{Concurrent: host.simulateClosedLoop(3*ms, 20, 1), Serial: host.simulateClosedLoop(ms, 5, 1),
-			Open: host.simulateClosedLoop(ms, 5, 1)}
+		b := Block{
+			Concurrent: host.simulateClosedLoop(3*ms, 20, 1),
+			Serial:     host.simulateClosedLoop(ms, 5, 1),
+			Open:       host.simulateClosedLoop(ms, 5, 1),
+		}
 		b.reduce(recordedPauses)
 		stalls := 0.0
 		for _, totals := range b.Open.Totals {

@@ -23,9 +23,13 @@ func syntheticBlocks(n int, change func(i int) map[string]float64) (blocks []Blo
 			}
 			p.Rounds[0].Turns[arm] = Turn{OK: 1000, Seconds: 2 / value(Throughput, 1), P50Us: value(ServiceP50, 500)}
 			p.Totals[arm].Values = map[string]float64{
-				ServiceP99: value(ServiceP99, 900), Fsyncs: value(Fsyncs, 3), Allocations: value(Allocations, 0.01),
-				TotalThroughput: value(TotalThroughput, 1000), ResponseP99: value(ResponseP99, 900), Stalls: value(Stalls, 0.1),
-				ResponseP50: value(ResponseP50, 500),
+				ServiceP99:      value(ServiceP99, 900),
+				Fsyncs:          value(Fsyncs, 3),
+				Allocations:     value(Allocations, 0.01),
+				TotalThroughput: value(TotalThroughput, 1000),
+				ResponseP99:     value(ResponseP99, 900),
+				Stalls:          value(Stalls, 0.1),
+				ResponseP50:     value(ResponseP50, 500),
 			}
 			p.Totals[arm].Stages = []Stage{{"queue", value("queue", 100)}, {"apply", value("apply", 10)}}
 		}

@@ -36,8 +36,12 @@ func TestAdviceRecommendsShortestAcceptableElectionTimeout(t *testing.T) {
 		{Network{RoundTrip: 300 * ms}, "quiet", 1000 * ms},
 		{Network{RoundTrip: 100 * ms, Loss: 0.01}, "1ms/1h", 1000 * ms},
 	}[:race.Pick(4, 1)] {
-		advice, err := For(t.Context(), Options{Network: c.network, Pauses: mustParsePauses(t, c.pauses), Needless: 1,
-			Trials: 40})
+		advice, err := For(t.Context(), Options{
+			Network:  c.network,
+			Pauses:   mustParsePauses(t, c.pauses),
+			Needless: 1,
+			Trials:   40,
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

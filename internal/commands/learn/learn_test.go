@@ -157,8 +157,9 @@ func TestPreVoteKeepsTheLeader(t *testing.T) {
 
 func TestBatchingAndPipeliningAreFaster(t *testing.T) {
 	for id, want := range map[string]string{
-		"stop-and-wait": "42 steps and 12 messages", "batching": "14 steps and 4 messages",
-		"pipelining": "12 steps and 12 messages",
+		"stop-and-wait": "42 steps and 12 messages",
+		"batching":      "14 steps and 4 messages",
+		"pipelining":    "12 steps and 12 messages",
 	} {
 		if explainedFrames, _ := sceneFrames(t, id); !strings.Contains(explainedFrames[1].Say, want) {
 			t.Errorf("%s: got explanation %q, want it to contain %s", id, explainedFrames[1].Say, want)

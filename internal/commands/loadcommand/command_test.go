@@ -20,8 +20,9 @@ func TestCommandValidatesFlagsWithDestination(t *testing.T) {
 	customFlag := ""
 	checkErr := errors.New("host unreachable")
 	cmd := New(Destination{
-		AddressFlag: "somewhere", AddressUsage: "addresses",
-		Bind: func(cmd *cobra.Command) { cmd.Flags().StringVar(&customFlag, "own", "", "of this destination") },
+		AddressFlag:  "somewhere",
+		AddressUsage: "addresses",
+		Bind:         func(cmd *cobra.Command) { cmd.Flags().StringVar(&customFlag, "own", "", "of this destination") },
 		Check: func(r Reach, l loadgen.Options) error {
 			connOptions = r
 			loadOptions = l

@@ -48,9 +48,10 @@ func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 		}
 	})}
 	cmd := New(Destination{
-		AddressFlag: "somewhere", AddressUsage: "addresses",
-		Check: func(Reach, loadgen.Options) error { return nil },
-		Open:  func(Reach) (Target, error) { return target, nil },
+		AddressFlag:  "somewhere",
+		AddressUsage: "addresses",
+		Check:        func(Reach, loadgen.Options) error { return nil },
+		Open:         func(Reach) (Target, error) { return target, nil },
 	})
 	cmd.SetArgs(strings.Fields("--somewhere a:1 -r 100/s -d 100ms -w 0s --timeout 1ms -q --history " + path))
 	cmd.SetOut(t.Output())
@@ -67,7 +68,10 @@ func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 // /dev/null.
 func TestHistoryWarnsAboutDiskSpace(t *testing.T) {
 	f := &loadFlags{opts: loadgen.Options{
-		Schedule: loadgen.ScheduleRamp, Rate: 1, RampTo: 1e9, Duration: 1e5 * time.Hour,
+		Schedule: loadgen.ScheduleRamp,
+		Rate:     1,
+		RampTo:   1e9,
+		Duration: 1e5 * time.Hour,
 	}.WithDefaults()}
 	for path, want := range map[string]bool{filepath.Join(t.TempDir(), "h.csv.gz"): true, "/dev/null": false} {
 		h, err := openHistory(path, false, f.opts)

@@ -15,14 +15,21 @@ func failoverRecord() chronicle.Record {
 	roleChange := func(at time.Duration, node raft.NodeID, role raft.Role) chronicle.Step {
 		return chronicle.Step{Kind: chronicle.StepRole, At: at, Node: node, Role: role, Term: raft.Term(node)}
 	}
-	r := chronicle.Record{End: 3 * time.Second, Steps: []chronicle.Step{
-		roleChange(time.Second, 1, raft.Leader), roleChange(1500*time.Millisecond, 1, raft.Follower),
-		roleChange(1800*time.Millisecond, 2, raft.Leader),
-	}}
+	r := chronicle.Record{
+		End: 3 * time.Second,
+		Steps: []chronicle.Step{
+			roleChange(time.Second, 1, raft.Leader), roleChange(1500*time.Millisecond, 1, raft.Follower),
+			roleChange(1800*time.Millisecond, 2, raft.Leader),
+		},
+	}
 	for range 5 {
 		for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgVote} {
 			r.Messages = append(r.Messages, chronicle.Message{
-				From: 1, To: 2, Kind: kind, Sent: 1600 * time.Millisecond, Ended: 1601 * time.Millisecond,
+				From:  1,
+				To:    2,
+				Kind:  kind,
+				Sent:  1600 * time.Millisecond,
+				Ended: 1601 * time.Millisecond,
 			})
 		}
 	}

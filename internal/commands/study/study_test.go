@@ -71,13 +71,17 @@ func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
 	errStop := errors.New("stopped by the test")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	var startedCells []string
-	err := Run(ctx, Options{Dir: dir, Plan: plan, Begin: func(c Cell, finishedCount, cells int) {
-		startedCells = append(startedCells, c.Name())
-		if finishedCount != 3 || cells != 4 {
-			t.Errorf("%d of %d cells are finished, want 3 of 4", finishedCount, cells)
-		}
-		cancel(errStop)
-	}})
+	err := Run(ctx, Options{
+		Dir:  dir,
+		Plan: plan,
+		Begin: func(c Cell, finishedCount, cells int) {
+			startedCells = append(startedCells, c.Name())
+			if finishedCount != 3 || cells != 4 {
+				t.Errorf("%d of %d cells are finished, want 3 of 4", finishedCount, cells)
+			}
+			cancel(errStop)
+		},
+	})
 	if err == nil || len(startedCells) != 1 || startedCells[0] != plan.Cells[3].Name() {
 		t.Errorf("got started cells %v and error %v, want only the last cell and an error", startedCells, err)
 	}
@@ -110,8 +114,11 @@ func TestCellFromBusyHostIsMeasuredAgain(t *testing.T) {
 		`{"arms": [{"validity": ["run 1: the wire was late: the machine was too busy"]}]}`)
 	remeasured := false
 	ctx, cancel := context.WithCancel(t.Context())
-	_ = Run(ctx, Options{Dir: dir, Plan: plan,
-		Begin: func(Cell, int, int) { remeasured = true; cancel() }}) // canceled early
+	_ = Run(ctx, Options{
+		Dir:   dir,
+		Plan:  plan,
+		Begin: func(Cell, int, int) { remeasured = true; cancel() },
+	}) // canceled early
 	if !remeasured {
 		t.Error("a cell that was invalid because of a busy host was not measured again")
 	}
@@ -128,9 +135,13 @@ func TestCellWithWarningsOrLostWritesIsNotMeasuredAgain(t *testing.T) {
 		plan := portablePlan()
 		plan.Cells = plan.Cells[:1]
 		writeCell(t, dir, plan, plan.Cells[0], summary)
-		err := Run(t.Context(), Options{Dir: dir, Plan: plan, Begin: func(Cell, int, int) {
-			t.Errorf("the cell was measured again: %s", summary)
-		}})
+		err := Run(t.Context(), Options{
+			Dir:  dir,
+			Plan: plan,
+			Begin: func(Cell, int, int) {
+				t.Errorf("the cell was measured again: %s", summary)
+			},
+		})
 		if err != nil {
 			t.Error(err)
 		}
@@ -173,7 +184,8 @@ func TestHeavyLoadSkipsStacksWithFarTooLittleCapacity(t *testing.T) {
 		for i, stack := range stacks.All() {
 			name := stacks.ArmPrefix + stack
 			summary.Arms = append(summary.Arms, result.Arm{
-				Name: name, Steady: &result.Steady{OfferedPerS: 8000, AchievedPerS: c.capacities[i]},
+				Name:     name,
+				Steady:   &result.Steady{OfferedPerS: 8000, AchievedPerS: c.capacities[i]},
 				Validity: []string{"run 1: achieved 120.0/s of 200.0/s offered: below 99 %"},
 			})
 		}

@@ -63,7 +63,9 @@ func TestPredictRejectsUnsupportedBaselines(t *testing.T) {
 	smallWindow.Window = 64
 	miscalibrated.FsyncUs = 20_000
 	for want, b := range map[error]Baseline{
-		errCPU: cpuBound, errWindow: smallWindow, errDisk: newBaseline(500, Path{Replica: 1, RoundTrips: 1}),
+		errCPU:         cpuBound,
+		errWindow:      smallWindow,
+		errDisk:        newBaseline(500, Path{Replica: 1, RoundTrips: 1}),
 		errCalibration: miscalibrated,
 	} {
 		if _, err := Predict(b, Hardware{FsyncUs: 2000, RTTUs: 30_000}); !errors.Is(err, want) {
@@ -76,10 +78,17 @@ func TestBaselineIsDerivedFromBenchmarkResult(t *testing.T) {
 	baselineWith := func(key string, value any) (Baseline, error) {
 		r := &result.Result{}
 		r.Summary.Calibration.FsyncUs.P50, r.Summary.Calibration.RTTUs.P50 = new(500.0), new(20.0)
-		arm := &result.Arm{Durability: "fsync", Steady: &result.Steady{OfferedPerS: 1000}, Config: map[string]any{
-			"placement": "process", "nodes": 5, "sync_delay": "2ms", "link": map[string]any{"delay": "3ms"},
-			"load": map[string]any{"schedule": "const", "payload": "1MiB", "read_share": 0.25},
-		}}
+		arm := &result.Arm{
+			Durability: "fsync",
+			Steady:     &result.Steady{OfferedPerS: 1000},
+			Config: map[string]any{
+				"placement":  "process",
+				"nodes":      5,
+				"sync_delay": "2ms",
+				"link":       map[string]any{"delay": "3ms"},
+				"load":       map[string]any{"schedule": "const", "payload": "1MiB", "read_share": 0.25},
+			},
+		}
 		arm.Steady.ResponseUs.P50, arm.Config[key] = new(9000.0), value
 		return BaselineOf(r, arm, Raftmark())
 	}
@@ -92,8 +101,13 @@ func TestBaselineIsDerivedFromBenchmarkResult(t *testing.T) {
 		t.Errorf("with await_leader_sync: got baseline %+v and error %v, want %+v", got, err, want)
 	}
 	for key, value := range map[string]any{
-		"placement": "remote", "nodes": 0, "link": map[string]any{"loss": 0.01}, "links": []any{1}, "sync_delay": "x",
-		"load": map[string]any{"schedule": "poisson", "read_share": 0.9}, "client_link": map[string]any{"delay": "1ms"},
+		"placement":   "remote",
+		"nodes":       0,
+		"link":        map[string]any{"loss": 0.01},
+		"links":       []any{1},
+		"sync_delay":  "x",
+		"load":        map[string]any{"schedule": "poisson", "read_share": 0.9},
+		"client_link": map[string]any{"delay": "1ms"},
 	} {
 		if _, err := baselineWith(key, value); err == nil {
 			t.Errorf("setting %s = %v: got no error, want the result to be rejected as a baseline", key, value)
@@ -139,7 +153,11 @@ func TestPredictionsOutsideValidatedRangeAreRejected(t *testing.T) {
 			accuracy)
 	}
 	for h, wantAccepted := range map[Hardware]bool{
-		{1000, 50_000}: true, {0, 2000}: true, {999, 2000}: false, {20_001, 2000}: false, {1000, 50_001}: false,
+		{1000, 50_000}: true,
+		{0, 2000}:      true,
+		{999, 2000}:    false,
+		{20_001, 2000}: false,
+		{1000, 50_001}: false,
 	} {
 		if err := accuracy.Check(newBaseline(500, Raftmark()), h); (err == nil) != wantAccepted {
 			t.Errorf("%+v: got %v, want accepted = %v", h, err, wantAccepted)

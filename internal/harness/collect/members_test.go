@@ -91,7 +91,9 @@ func TestWrongAdminAddressGuessIsNotMemberFailure(t *testing.T) {
 	}
 	for leader := range uint64(5) {
 		client := &http.Client{Transport: statusTransport{
-			"127.0.0.1:1": newStatus(1, leader, 2), "127.0.0.2:1": newStatus(2, leader, 2), "127.0.0.3:1": newStatus(3, 3, 9),
+			"127.0.0.1:1": newStatus(1, leader, 2),
+			"127.0.0.2:1": newStatus(2, leader, 2),
+			"127.0.0.3:1": newStatus(3, 3, 9),
 		}}
 		members, _ := findMembers(t.Context(), client, clock.New(), []string{"127.0.0.1:1"}, nil)
 		var observation Seen

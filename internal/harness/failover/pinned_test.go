@@ -54,9 +54,13 @@ func TestPinnedClientsDoNotFailOver(t *testing.T) {
 		c.setLeaderAndHandlers(3, map[int]func(context.Context) error{1: hangUntilCanceled, 2: refuseRequest})
 		phaseStart := c.clock.Now()
 		want := map[outcomeKey]int{
-			{1, loadgen.Set, loadgen.Unknown}: PinnedClients, {1, loadgen.Set, loadgen.Shed}: 10 - PinnedClients,
-			{2, loadgen.Set, loadgen.Failed}: 10, {3, loadgen.Set, loadgen.OK}: 10,
-			{1, loadgen.Get, loadgen.OK}: 10, {2, loadgen.Get, loadgen.OK}: 10, {3, loadgen.Get, loadgen.OK}: 10,
+			{1, loadgen.Set, loadgen.Unknown}: PinnedClients,
+			{1, loadgen.Set, loadgen.Shed}:    10 - PinnedClients,
+			{2, loadgen.Set, loadgen.Failed}:  10,
+			{3, loadgen.Set, loadgen.OK}:      10,
+			{1, loadgen.Get, loadgen.OK}:      10,
+			{2, loadgen.Get, loadgen.OK}:      10,
+			{3, loadgen.Get, loadgen.OK}:      10,
 		}
 		if got := runLoad(loadgen.Set, loadgen.Get); !maps.Equal(got, want) {
 			t.Errorf("got outcome counts %v, want %v", got, want)

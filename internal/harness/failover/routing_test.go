@@ -107,8 +107,11 @@ func TestRoutingFollowsTheLeader(t *testing.T) {
 				}
 			}
 			check("before the election", want[0])
-			c.setLeaderAndHandlers(3, map[int]func(context.Context) error{1: hangUntilCanceled, 2: hangUntilCanceled,
-				3: hangUntilCanceled})
+			c.setLeaderAndHandlers(3, map[int]func(context.Context) error{
+				1: hangUntilCanceled,
+				2: hangUntilCanceled,
+				3: hangUntilCanceled,
+			})
 			c.runLoad() // these writes stay pending
 			c.setLeaderAndHandlers(1, nil)
 			c.runLoad()
@@ -121,15 +124,20 @@ func TestRoutingFollowsTheLeader(t *testing.T) {
 
 func TestWritesFailOverFromReadOnlyLeader(t *testing.T) {
 	failRequest := func(context.Context) error { return errors.New("no quorum") }
-	for name, oldLeaderHandler := range map[string]func(context.Context) error{"hangs": hangUntilCanceled,
-		"refuses": refuseRequest, "fails": failRequest} {
+	for name, oldLeaderHandler := range map[string]func(context.Context) error{
+		"hangs":   hangUntilCanceled,
+		"refuses": refuseRequest,
+		"fails":   failRequest,
+	} {
 		for _, routing := range []string{product.RouteLeader, product.RouteAny} {
 			synctest.Test(t, func(t *testing.T) {
 				c := startRoutedCluster(t, routing)
 				c.setLeaderAndHandlers(3, map[int]func(context.Context) error{1: refuseRequest, 2: refuseRequest})
 				c.runLoad()
-				c.setLeaderAndHandlers(3, map[int]func(context.Context) error{1: refuseRequest,
-					3: oldLeaderHandler}) // node 3 still claims to be the leader
+				c.setLeaderAndHandlers(3, map[int]func(context.Context) error{
+					1: refuseRequest,
+					3: oldLeaderHandler,
+				}) // node 3 still claims to be the leader
 				c.runLoad()
 				if got := c.runLoad(); got[2] < 58 {
 					t.Errorf("routing %s, write on the old leader %s: got writes per node %v, want at least 58 on node 2", routing,

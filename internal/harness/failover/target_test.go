@@ -246,9 +246,12 @@ func (cluster funcConn) Do(context.Context, *loadgen.Op) error { return cluster(
 func (funcConn) Close() error                                  { return nil }
 
 func TestConnNeedNotBeComparable(t *testing.T) {
-	e := &endpoint{clock: loadgen.NewClock(), dial: func(context.Context, product.Node) (product.Conn, error) {
-		return funcConn(func() error { return product.Gone(errors.New("closed"), true) }), nil
-	}}
+	e := &endpoint{
+		clock: loadgen.NewClock(),
+		dial: func(context.Context, product.Node) (product.Conn, error) {
+			return funcConn(func() error { return product.Gone(errors.New("closed"), true) }), nil
+		},
+	}
 	e.connect(t.Context())
 	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); !product.IsGone(err) || e.conn != nil {
 		t.Errorf("got error %v and connection %v, want a connection failure and a nil connection", err, e.conn)

@@ -34,10 +34,15 @@ type testDisk struct {
 func mountTestDisk(t testing.TB) *testDisk {
 	t.Helper()
 	dir := t.TempDir()
-	disk := &testDisk{t: t, options: fusedisk.Options{
-		Folder: filepath.Join(dir, "backing"), Mount: filepath.Join(dir, "data"),
-		Commit: time.Hour, Writeback: time.Hour, // only the tests trigger journal commits and writeback
-	}}
+	disk := &testDisk{
+		t: t,
+		options: fusedisk.Options{
+			Folder:    filepath.Join(dir, "backing"),
+			Mount:     filepath.Join(dir, "data"),
+			Commit:    time.Hour,
+			Writeback: time.Hour, // only the tests trigger journal commits and writeback
+		},
+	}
 	disk.start()
 	t.Cleanup(func() {
 		if err := disk.Close(); err != nil {

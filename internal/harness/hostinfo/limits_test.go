@@ -21,19 +21,27 @@ func TestReadCgroupLimits(t *testing.T) {
 	}{
 		"operating system without cgroups": {},
 		"cgroup v2, without limits": {fakeroot.Files{
-			"proc/self/mountinfo": cgroupV2Mount, "proc/self/cgroup": "0::/user.slice\n",
-			"sys/fs/cgroup/user.slice/cpu.max": "max 100000\n", "sys/fs/cgroup/user.slice/memory.max": "max\n",
-			"sys/fs/cgroup/user.slice/cpu.stat": "usage_usec 5\nnr_periods 0\nnr_throttled 0\n",
+			"proc/self/mountinfo":                 cgroupV2Mount,
+			"proc/self/cgroup":                    "0::/user.slice\n",
+			"sys/fs/cgroup/user.slice/cpu.max":    "max 100000\n",
+			"sys/fs/cgroup/user.slice/memory.max": "max\n",
+			"sys/fs/cgroup/user.slice/cpu.stat":   "usage_usec 5\nnr_periods 0\nnr_throttled 0\n",
 		}, Limits{}},
 		"cgroup v2, in a container": {fakeroot.Files{
-			"proc/self/mountinfo": cgroupV2Mount, "proc/self/cgroup": "0::/\n",
-			"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/memory.max": "1073741824\n",
-			"sys/fs/cgroup/cpu.stat": cpuStat, "sys/fs/cgroup/memory.events": "low 0\nhigh 0\nmax 7\noom 0\n",
+			"proc/self/mountinfo":         cgroupV2Mount,
+			"proc/self/cgroup":            "0::/\n",
+			"sys/fs/cgroup/cpu.max":       "150000 100000\n",
+			"sys/fs/cgroup/memory.max":    "1073741824\n",
+			"sys/fs/cgroup/cpu.stat":      cpuStat,
+			"sys/fs/cgroup/memory.events": "low 0\nhigh 0\nmax 7\noom 0\n",
 		}, Limits{processors: 1.5, memory: 1 << 30, quotas: []periods{{200, 30}}, full: 7}},
 		"cgroup v2, limit on the parent group": {fakeroot.Files{
-			"proc/self/mountinfo": cgroupV2Mount, "proc/self/cgroup": "0::/pod/main\n",
-			"sys/fs/cgroup/pod/cpu.max": "200000 100000\n", "sys/fs/cgroup/pod/main/cpu.max": "400000 100000\n",
-			"sys/fs/cgroup/pod/cpu.stat": cpuStat, "sys/fs/cgroup/pod/main/memory.max": "4096\n",
+			"proc/self/mountinfo":               cgroupV2Mount,
+			"proc/self/cgroup":                  "0::/pod/main\n",
+			"sys/fs/cgroup/pod/cpu.max":         "200000 100000\n",
+			"sys/fs/cgroup/pod/main/cpu.max":    "400000 100000\n",
+			"sys/fs/cgroup/pod/cpu.stat":        cpuStat,
+			"sys/fs/cgroup/pod/main/memory.max": "4096\n",
 		}, Limits{processors: 2, memory: 4096, quotas: []periods{{}, {200, 30}}}},
 		"cgroup v1, in a container that sees the host's cgroup paths": {fakeroot.Files{
 			"proc/self/mountinfo": "31 30 0:27 /docker/ab /sys/fs/cgroup/cpu,cpuacct ro - cgroup cgroup rw,cpu,cpuacct\n" +
@@ -78,9 +86,11 @@ func TestProcessorNameFromCPUInfo(t *testing.T) {
 
 func TestUnusedQuotaOfParentDoesNotDiluteThrottling(t *testing.T) {
 	root := fakeroot.Files{
-		"proc/self/mountinfo": "30 23 0:26 / /cg rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/main\n",
-		"cg/cpu.max": "400000 100000\n", "cg/main/cpu.max": "100000 100000\n",
-		"cg/main/cpu.stat": "nr_periods 50\nnr_throttled 2\n",
+		"proc/self/mountinfo": "30 23 0:26 / /cg rw - cgroup2 cgroup2 rw\n",
+		"proc/self/cgroup":    "0::/main\n",
+		"cg/cpu.max":          "400000 100000\n",
+		"cg/main/cpu.max":     "100000 100000\n",
+		"cg/main/cpu.stat":    "nr_periods 50\nnr_throttled 2\n",
 	}.Root(t)
 	throttled := WatchQuota(root)
 	for dir, text := range map[string]string{"cg": "nr_periods 100\n", "cg/main": "nr_periods 150\nnr_throttled 90\n"} {

@@ -102,7 +102,9 @@ func TestSendLagIsAttributedToLoadGeneratorUnlessHostPaused(t *testing.T) {
 	} {
 		got := ""
 		for _, f := range c.host.Check(loadgen.Stats{
-			To: 20 * time.Second, OK: 1, SendLagUs: loadgen.Quantiles{P99: &c.lag},
+			To:         20 * time.Second,
+			OK:         1,
+			SendLagUs:  loadgen.Quantiles{P99: &c.lag},
 			ResponseUs: loadgen.Quantiles{P50: &c.p50, P99: &c.p99},
 			ServiceUs:  loadgen.Quantiles{P50: new(1000.0), P99: new(20_000.0)},
 		}) {

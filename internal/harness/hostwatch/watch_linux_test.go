@@ -90,7 +90,8 @@ func TestOnlyAllowedCPUsAreJudged(t *testing.T) {
 			return fmt.Sprintf("%s %d 0 0 %d 0 0 0 0 0 0\n", name, seconds*busy, seconds*idle)
 		}
 		return filepath.Join(fakeroot.Files{
-			"proc/7/stat": process("far", 100, 0), "proc/8/stat": process("near", 10, 2),
+			"proc/7/stat": process("far", 100, 0),
+			"proc/8/stat": process("near", 10, 2),
 			"proc/stat": times("cpu", 110, 290) + times("cpu0", 100, 0) + times("cpu1", 0, 100) + times("cpu2", 10, 90) +
 				times("cpu3", 0, 100),
 		}.Root(t), "proc")

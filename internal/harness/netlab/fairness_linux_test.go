@@ -47,7 +47,10 @@ func TestFECSharesABottleneck(t *testing.T) {
 		c := cases[i/2]
 		from := 2*i + 1
 		link := relay.Link{
-			Delay: c.roundTrip / 2, Loss: c.loss, Rate: bottleneckRate, Queue: int(bottleneckRate * c.queue.Seconds()),
+			Delay: c.roundTrip / 2,
+			Loss:  c.loss,
+			Rate:  bottleneckRate,
+			Queue: int(bottleneckRate * c.queue.Seconds()),
 		}
 		plan.Pairs = append(plan.Pairs,
 			relay.Pair{From: from, To: from + 1, Link: link}, relay.Pair{From: from + 1, To: from, Link: link})
@@ -133,8 +136,14 @@ func floodQUIC(t *testing.T, lab *Lab, from int, fec bool) func() uint64 {
 	var nodes [2]*quic.Transport
 	for i := range nodes {
 		o := transport.Options{
-			Self: raft.NodeID(i + 1), Cluster: "fairness", Incarnation: 1, FEC: fec, RoundTripMax: time.Second,
-			Listen: netip.AddrPortFrom(lab.Addr(from+i), 0).String(), DeadPeerTimeout: time.Minute, WriteTimeout: time.Minute,
+			Self:            raft.NodeID(i + 1),
+			Cluster:         "fairness",
+			Incarnation:     1,
+			FEC:             fec,
+			RoundTripMax:    time.Second,
+			Listen:          netip.AddrPortFrom(lab.Addr(from+i), 0).String(),
+			DeadPeerTimeout: time.Minute,
+			WriteTimeout:    time.Minute,
 		}
 		o.Identity, err = authority.Issue(o.Self)
 		must(t, err)
@@ -143,7 +152,10 @@ func floodQUIC(t *testing.T, lab *Lab, from int, fec bool) func() uint64 {
 	}
 	send := func(raft.Message) {
 		nodes[0].Send(raft.Message{
-			Kind: raft.MsgAppend, From: 1, To: 2, Term: 1,
+			Kind: raft.MsgAppend,
+			From: 1,
+			To:   2,
+			Term: 1,
 			Span: raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, messageBytes)}}},
 		})
 	}

@@ -71,9 +71,13 @@ func openLab(t *testing.T, o Options) *Lab {
 
 func TestRoundTripIncludesLinkDelays(t *testing.T) {
 	const shortDelay, longDelay = 2 * time.Millisecond, 20 * time.Millisecond
-	lab := openLab(t, Options{Hosts: 3, Plan: relay.Plan{
-		All: relay.Link{Delay: shortDelay}, Pairs: []relay.Pair{{To: 3, Link: relay.Link{Delay: longDelay}}},
-	}})
+	lab := openLab(t, Options{
+		Hosts: 3,
+		Plan: relay.Plan{
+			All:   relay.Link{Delay: shortDelay},
+			Pairs: []relay.Pair{{To: 3, Link: relay.Link{Delay: longDelay}}},
+		},
+	})
 	for _, c := range []struct {
 		from, to int
 		want     time.Duration

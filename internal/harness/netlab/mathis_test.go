@@ -35,9 +35,14 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		mathisConstant = 1.31
 		tolerance      = 0.25
 	)
-	lab := openLab(t, Options{Hosts: 1, Plan: relay.Plan{
-		All: relay.Link{Delay: delay}, Pairs: []relay.Pair{{From: 1, Link: relay.Link{Delay: delay, Loss: loss}}}, Seed: 1,
-	}})
+	lab := openLab(t, Options{
+		Hosts: 1,
+		Plan: relay.Plan{
+			All:   relay.Link{Delay: delay},
+			Pairs: []relay.Pair{{From: 1, Link: relay.Link{Delay: delay, Loss: loss}}},
+			Seed:  1,
+		},
+	})
 	address := startStreamingServer(t, lab, 1)
 	conns := make([]net.Conn, connections)
 	for i := range conns {

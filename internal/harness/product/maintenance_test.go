@@ -11,7 +11,15 @@ import (
 func FuzzParseTasks(f *testing.F) {
 	// Each seed input maps to its number of tasks, or to -1 if it is invalid.
 	for text, want := range map[string]int{
-		"": 0, "none": 0, "a:1s": 1, "a: 1s + b:1m": 2, "a": -1, ":1s": -1, "a:0s": -1, "a:1s+a:2s": -1, "a:1s+": -1,
+		"":             0,
+		"none":         0,
+		"a:1s":         1,
+		"a: 1s + b:1m": 2,
+		"a":            -1,
+		":1s":          -1,
+		"a:0s":         -1,
+		"a:1s+a:2s":    -1,
+		"a:1s+":        -1,
 	} {
 		if tasks, ok := ParseTasks(text); ok != (want >= 0) || len(tasks) != max(0, want) {
 			f.Errorf("%q: got tasks %v and ok = %v, want %d tasks", text, tasks, ok, want)

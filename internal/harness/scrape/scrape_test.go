@@ -29,7 +29,9 @@ io_broken{op="sync"} NaN
 
 var selectors = map[scraped.Quantity]Selector{
 	scraped.LogFsync: {
-		Name: regexp.MustCompile("io_.*"), Labels: map[string]*regexp.Regexp{"op": regexp.MustCompile("sync")}, Scale: 1e-3,
+		Name:   regexp.MustCompile("io_.*"),
+		Labels: map[string]*regexp.Regexp{"op": regexp.MustCompile("sync")},
+		Scale:  1e-3,
 	},
 }
 

@@ -39,7 +39,8 @@ func startNodeWithDaemon(t *testing.T, script string) (n *Node, pids []int) {
 	dir := t.TempDir()
 	n, err := Start(Options{
 		Commands: []product.Command{{Program: "sh", Args: []string{"-c", script}}},
-		Dir:      dir, Log: filepath.Join(dir, "log"),
+		Dir:      dir,
+		Log:      filepath.Join(dir, "log"),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -110,7 +111,8 @@ func TestServersExitIfReplyCannotBeSent(t *testing.T) {
 	requests := json.NewEncoder(in)
 	err = requests.Encode(request{Start: &Options{
 		Commands: []product.Command{{Program: "sh", Args: []string{"-c", spawnDaemon + "exec sleep 600"}}},
-		Dir:      dir, Log: filepath.Join(dir, "log"),
+		Dir:      dir,
+		Log:      filepath.Join(dir, "log"),
 	}})
 	if err = errors.Join(err, json.NewDecoder(out).Decode(new(answer))); err != nil {
 		t.Fatal(err)
@@ -170,7 +172,9 @@ func TestStopShutsDownGracefullyOrKillsAfterTimeout(t *testing.T) {
 func TestStartReportsMissingProgram(t *testing.T) {
 	dir := t.TempDir()
 	_, err := Start(Options{
-		Commands: []product.Command{{Program: "no-such-server"}}, Dir: dir, Log: filepath.Join(dir, "log"),
+		Commands: []product.Command{{Program: "no-such-server"}},
+		Dir:      dir,
+		Log:      filepath.Join(dir, "log"),
 	})
 	if err == nil || !strings.Contains(err.Error(), "no-such-server") {
 		t.Errorf("got %v, want an error that names the missing program", err)
@@ -185,9 +189,13 @@ func TestServerRunsAsConfiguredUser(t *testing.T) {
 	if err := os.Chmod(filepath.Dir(dir), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	n, err := Start(Options{Commands: []product.Command{
-		{Program: "sh", Args: []string{"-c", "id -u >new; mv new own; exec sleep 600"}, User: "nobody"},
-	}, Dir: dir, Log: filepath.Join(dir, "log")})
+	n, err := Start(Options{
+		Commands: []product.Command{
+			{Program: "sh", Args: []string{"-c", "id -u >new; mv new own; exec sleep 600"}, User: "nobody"},
+		},
+		Dir: dir,
+		Log: filepath.Join(dir, "log"),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -52,7 +52,8 @@ func mutualTLS(t *testing.T) (server *tls.Config, withCert, withoutCert string) 
 	key := writePEM("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(private))(t))
 	server = &tls.Config{
 		Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: private}},
-		ClientAuth:   tls.RequireAndVerifyClientCert, ClientCAs: x509.NewCertPool(),
+		ClientAuth:   tls.RequireAndVerifyClientCert,
+		ClientCAs:    x509.NewCertPool(),
 	}
 	server.ClientCAs.AddCert(must(x509.ParseCertificate(der))(t))
 	return server, fmt.Sprintf("tls: {server_name: db.test, ca: %q, cert: %[1]q, key: %q}\n", cert, key),

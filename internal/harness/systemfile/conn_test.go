@@ -79,7 +79,8 @@ func TestFailedHTTPWriteIsIndefiniteByDefaultAndNotResent(t *testing.T) {
 	defer server.Close()
 	checkWriteThenRead(t, dial(t, httpKVSpec, server.URL))
 	for text, definite := range map[string]bool{
-		httpKVSpec: false, httpKVSpec + "definite: status == 307": true,
+		httpKVSpec:                             false,
+		httpKVSpec + "definite: status == 307": true,
 		"write: {http: PUT /kv/k, then: [{http: PUT /kv/moved}]}\nread: {http: GET /}\ndefinite: status == 307": false,
 	} {
 		if err := writeKey(t, dial(t, text, server.URL), "moved"); err == nil || product.IsRefused(err) != definite {
@@ -101,7 +102,10 @@ func TestReadDistinguishesErrorFromMissingKey(t *testing.T) {
 	}))
 	defer server.Close()
 	for readSpec, wantMissing := range map[string]bool{
-		"GET /404": true, "GET /503": false, "GET /200, value: json.v": true, "GET /503, value: json.v": false,
+		"GET /404":                true,
+		"GET /503":                false,
+		"GET /200, value: json.v": true,
+		"GET /503, value: json.v": false,
 		"GET /503, value: json.v, missing: not json.v":           false,
 		"GET /404, value: json.v, missing: not json.v":           true,
 		"GET /200, value: json.v, missing: status == 404":        false,

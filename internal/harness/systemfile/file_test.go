@@ -148,9 +148,16 @@ func TestConditionsParseWithoutSpacesAroundOperators(t *testing.T) {
 	s.reply = &reply{}
 	s.reply.Body = `{"code": 500, "role": "a", "kvs": [{"key": "YQ==", "size": 2}]}`
 	for source, want := range map[string]bool{
-		"not json.code==500": false, "json.code==500": true, "json.code!=500": false, "json.code!=200": true,
-		"json.code>=500": true, "json.code<500": false, `json.role=="a"`: true, "json.code=500": true,
-		"json.kvs.key=YQ==.size==2": true, "json.kvs.key=YQ==.size>2": false,
+		"not json.code==500":        false,
+		"json.code==500":            true,
+		"json.code!=500":            false,
+		"json.code!=200":            true,
+		"json.code>=500":            true,
+		"json.code<500":             false,
+		`json.role=="a"`:            true,
+		"json.code=500":             true,
+		"json.kvs.key=YQ==.size==2": true,
+		"json.kvs.key=YQ==.size>2":  false,
 	} {
 		e := must(expr.Parse(source, func(string) error { return nil }))(t)
 		if got, err := e.True(s); got != want || err != nil {

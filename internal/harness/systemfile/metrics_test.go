@@ -120,7 +120,11 @@ func TestEtcdListsAndLabelPatterns(t *testing.T) {
 
 func TestAlarmsNeedStatusReply(t *testing.T) {
 	for body, want := range map[string]bool{
-		`{"dbSize": "20480"}`: true, `{}`: false, `null`: false, `{"status": "ok"}`: false, `{"errors": ["login"]}`: false,
+		`{"dbSize": "20480"}`:   true,
+		`{}`:                    false,
+		`null`:                  false,
+		`{"status": "ok"}`:      false,
+		`{"errors": ["login"]}`: false,
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, body) }))
 		source, release, err := must(Load("etcd"))(t).AttachMetrics([]string{server.URL})

@@ -78,8 +78,10 @@ func TestOrderedSettingIsOptionalAndRequiresRESP(t *testing.T) {
 	const httpFile = "version: 1\nname: store\n" +
 		"write: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
 	for text, want := range map[string]string{
-		orderedFile: "ordered", strings.Replace(orderedFile, "ordered: true\n", "", 1): "unordered",
-		httpFile + "ordered: false": "unordered", httpFile + "ordered: true": ":5: ordered: true, but only resp",
+		orderedFile: "ordered",
+		strings.Replace(orderedFile, "ordered: true\n", "", 1): "unordered",
+		httpFile + "ordered: false":                            "unordered",
+		httpFile + "ordered: true":                             ":5: ordered: true, but only resp",
 	} {
 		p, err := parse(t, text).Product(nil)
 		got := map[bool]string{true: "ordered", false: "unordered"}[p.Ordered]

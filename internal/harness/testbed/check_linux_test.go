@@ -44,16 +44,22 @@ func (f *faultyCluster) Do(_ context.Context, op *loadgen.Op) error {
 
 // runCheckOnFaultyCluster runs Check on a one-node faulty cluster, and returns the steps that Check reported.
 func runCheckOnFaultyCluster(t *testing.T, f *faultyCluster) (steps []Step, err error) {
-	err = Check(t.Context(), Options{Dir: t.TempDir(), StartWithin: 10 * time.Second, Product: product.Product{
-		Title: "x", Nodes: 1, Ports: 1,
-		Version: func(context.Context) (string, error) { return product.VersionUnknown, nil },
-		New: func(p product.Place) (product.Cluster, error) {
-			if l, err := net.Listen("tcp", p.Nodes[0].Address(0)); err == nil { // only shortens Check's wait for the port
-				t.Cleanup(func() { _ = l.Close() })
-			}
-			return f, nil
+	err = Check(t.Context(), Options{
+		Dir:         t.TempDir(),
+		StartWithin: 10 * time.Second,
+		Product: product.Product{
+			Title:   "x",
+			Nodes:   1,
+			Ports:   1,
+			Version: func(context.Context) (string, error) { return product.VersionUnknown, nil },
+			New: func(p product.Place) (product.Cluster, error) {
+				if l, err := net.Listen("tcp", p.Nodes[0].Address(0)); err == nil { // only shortens Check's wait for the port
+					t.Cleanup(func() { _ = l.Close() })
+				}
+				return f, nil
+			},
 		},
-	}}, func(s Step) { steps = append(steps, s) })
+	}, func(s Step) { steps = append(steps, s) })
 	return steps, err
 }
 
@@ -74,12 +80,16 @@ func TestCheckShowsNoServerLogForAFailedClient(t *testing.T) {
 
 func TestNodeExitErrorIncludesLogHeadAndTail(t *testing.T) {
 	for _, lastLine := range []string{"20", "9000"} {
-		c := newCluster(Options{Dir: t.TempDir(), Product: product.Product{
-			Nodes: 1, Ports: 1,
-			New: func(product.Place) (product.Cluster, error) {
-				return &faultyCluster{script: "seq " + lastLine + "; exit 2"}, nil
+		c := newCluster(Options{
+			Dir: t.TempDir(),
+			Product: product.Product{
+				Nodes: 1,
+				Ports: 1,
+				New: func(product.Place) (product.Cluster, error) {
+					return &faultyCluster{script: "seq " + lastLine + "; exit 2"}, nil
+				},
 			},
-		}})
+		})
 		t.Cleanup(func() { _ = c.Close() })
 		if err := c.launch(t.Context()); err != nil {
 			t.Fatal(err)
@@ -92,9 +102,12 @@ func TestNodeExitErrorIncludesLogHeadAndTail(t *testing.T) {
 }
 
 func TestNoLeaderErrorIncludesLeaderQuery(t *testing.T) {
-	k := &checker{Cluster: &Cluster{servers: &faultyCluster{}, nodes: []*member{
-		{at: product.Node{ID: 1}}, {at: product.Node{ID: 2}, run: new(supervisor.Node)},
-	}}}
+	k := &checker{Cluster: &Cluster{
+		servers: &faultyCluster{},
+		nodes: []*member{
+			{at: product.Node{ID: 1}}, {at: product.Node{ID: 2}, run: new(supervisor.Node)},
+		},
+	}}
 	e, ok := errors.AsType[*product.ExchangeError](k.withLeaderQuery(t.Context(), system.ErrNoLeader))
 	if !ok || e.Request != "node 2: ROLE" || e.Reply != "node 2: primary" {
 		t.Errorf("got %#v, want an ExchangeError with the leader query and reply of node 2", e)

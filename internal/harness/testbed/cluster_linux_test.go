@@ -45,10 +45,17 @@ func (idleCluster) Close() error               { return nil }
 // loss.
 func startIdleCluster(t *testing.T, withDisks bool) *Cluster {
 	t.Helper()
-	c, err := Start(t.Context(), Options{Dir: t.TempDir(), Disks: withDisks, Product: product.Product{
-		Name: "idle", Nodes: 3, Ports: 1, Version: func(context.Context) (string, error) { return "1.0", nil },
-		New: func(product.Place) (product.Cluster, error) { return idleCluster{}, nil },
-	}})
+	c, err := Start(t.Context(), Options{
+		Dir:   t.TempDir(),
+		Disks: withDisks,
+		Product: product.Product{
+			Name:    "idle",
+			Nodes:   3,
+			Ports:   1,
+			Version: func(context.Context) (string, error) { return "1.0", nil },
+			New:     func(product.Place) (product.Cluster, error) { return idleCluster{}, nil },
+		},
+	})
 	if errors.Is(err, fusedisk.ErrUnavailable) {
 		t.Skip(err)
 	} else if err != nil {

@@ -38,7 +38,10 @@ func TestVersusRedis(t *testing.T) {
 		systems = append(systems, &comparedSystem{name: filepath.Base(build), file: file, vars: longTimeouts(), slice: slice})
 	}
 	compareInSlices(t, loads, append(systems, &comparedSystem{
-		name: "Redis", file: must(systemfile.Load("redis-async"))(t), prepare: disableRewrites, slice: slice,
+		name:    "Redis",
+		file:    must(systemfile.Load("redis-async"))(t),
+		prepare: disableRewrites,
+		slice:   slice,
 	}))
 }
 

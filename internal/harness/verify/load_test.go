@@ -17,7 +17,10 @@ func TestEachKeyIsInOneSmallPartOrSkipped(t *testing.T) {
 		for seq := range uint64(3000) {
 			key := (seq/3 + 1) * min(1, seq%3)
 			l.Trace.Record(&loadgen.Op{
-				Seq: seq, Kind: loadgen.Set, Key: []byte(l.options.Workload.Key(key)), Intended: time.Duration(seq),
+				Seq:      seq,
+				Kind:     loadgen.Set,
+				Key:      []byte(l.options.Workload.Key(key)),
+				Intended: time.Duration(seq),
 			})
 		}
 		var ops, keys int

@@ -25,16 +25,20 @@ func TestDownloadRetriesUntilANodeServesTheBackup(t *testing.T) {
 	file := encode(t, testHeader, pattern(3*frameBytes), 1000)
 	var requests atomic.Int32
 	var progress int64
-	d := Download{Timeout: time.Minute, Progress: func(n int64) { progress = n }, Admins: []string{
-		serve(t, http.NotFound),
-		serve(t, func(w http.ResponseWriter, _ *http.Request) {
-			if requests.Add(1) == 1 {
-				http.Error(w, `{"error": "no leader"}`, http.StatusServiceUnavailable)
-				return
-			}
-			_, _ = w.Write(file)
-		}),
-	}}
+	d := Download{
+		Timeout:  time.Minute,
+		Progress: func(n int64) { progress = n },
+		Admins: []string{
+			serve(t, http.NotFound),
+			serve(t, func(w http.ResponseWriter, _ *http.Request) {
+				if requests.Add(1) == 1 {
+					http.Error(w, `{"error": "no leader"}`, http.StatusServiceUnavailable)
+					return
+				}
+				_, _ = w.Write(file)
+			}),
+		},
+	}
 	path := filepath.Join(t.TempDir(), "backup")
 	h, size, err := d.ToFile(t.Context(), path)
 	if err != nil || h != testHeader || size != int64(len(file)) || progress != size {
@@ -91,14 +95,17 @@ func TestDownloadSwitchesNodesAfterStall(t *testing.T) {
 	t.Parallel()
 	file := encode(t, testHeader, pattern(3*heldBackBytes), 1000)
 	for _, bytesBeforeStall := range []int{100, 2 * heldBackBytes} {
-		d := Download{Timeout: 2 * time.Second, Admins: []string{
-			serve(t, func(w http.ResponseWriter, r *http.Request) {
-				_, _ = w.Write(file[:bytesBeforeStall])
-				w.(http.Flusher).Flush()
-				<-t.Context().Done()
-			}),
-			serve(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(file) }),
-		}}
+		d := Download{
+			Timeout: 2 * time.Second,
+			Admins: []string{
+				serve(t, func(w http.ResponseWriter, r *http.Request) {
+					_, _ = w.Write(file[:bytesBeforeStall])
+					w.(http.Flusher).Flush()
+					<-t.Context().Done()
+				}),
+				serve(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(file) }),
+			},
+		}
 		path := filepath.Join(t.TempDir(), "backup")
 		_, _, err := d.ToFile(t.Context(), path)
 		if got, _ := os.ReadFile(path); err != nil || !bytes.Equal(got, file) {

@@ -13,8 +13,13 @@ import (
 )
 
 var testHeader = Header{
-	Cluster: "test", ClusterID: 1<<63 + 1, Node: 2, Index: 9, Term: 3, Machine: "kv",
-	Taken: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
+	Cluster:   "test",
+	ClusterID: 1<<63 + 1,
+	Node:      2,
+	Index:     9,
+	Term:      3,
+	Machine:   "kv",
+	Taken:     time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
 }
 
 // encode returns a backup file with the given state, which is written in pieces of pieceBytes.
@@ -130,8 +135,11 @@ func FuzzReader(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		// The fuzzer cannot guess checksums, so also build a file that has data as its header and a correct checksum.
 		checksummedFile := bytes.NewBufferString(magic + "\x01")
-		w := writer{out: checksummedFile, sum: checksum(0, checksummedFile.Bytes()),
-			frame: append(make([]byte, lengthBytes), data...)}
+		w := writer{
+			out:   checksummedFile,
+			sum:   checksum(0, checksummedFile.Bytes()),
+			frame: append(make([]byte, lengthBytes), data...),
+		}
 		if err := errors.Join(w.flush(), w.flush()); err != nil {
 			t.Fatal(err)
 		}

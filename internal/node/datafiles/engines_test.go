@@ -57,8 +57,12 @@ func (n *node) open() {
 	n.files = datafiles.New(pebble.SystemFS())
 	must(n.t, n.files.Watch(n.dir, storage.LogDir(n.dir), storage.MachineDir(n.dir)))
 	o := storage.Options{
-		Dir: n.dir, Cluster: "test", Node: 1, MemTableBytes: fileBytes, WALPrimeBytes: 2 * fileBytes,
-		Logger: slog.New(slog.NewTextHandler(&n.warnings, &slog.HandlerOptions{Level: slog.LevelWarn})),
+		Dir:           n.dir,
+		Cluster:       "test",
+		Node:          1,
+		MemTableBytes: fileBytes,
+		WALPrimeBytes: 2 * fileBytes,
+		Logger:        slog.New(slog.NewTextHandler(&n.warnings, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
 	var err error
 	if n.engine == "pebble" {
@@ -72,7 +76,9 @@ func (n *node) open() {
 		n.t.Fatalf("the log ends at %v (error %v), want %v", state.Last, err, n.last)
 	}
 	n.machine, err = kv.OpenPebble(kv.Options{
-		Dir: storage.MachineDir(n.dir), FS: n.files, MemTableBytes: kv.MemTableBytesMin,
+		Dir:           storage.MachineDir(n.dir),
+		FS:            n.files,
+		MemTableBytes: kv.MemTableBytesMin,
 	})
 	must(n.t, err)
 }
@@ -148,7 +154,10 @@ func logrotate(path string) error {
 
 func TestLostWALIsRepaired(t *testing.T) {
 	for name, cleanup := range map[string]func(string) error{
-		"removed": os.Remove, "truncated": truncate, "copied": replaceWithCopy, "rotated": logrotate,
+		"removed":   os.Remove,
+		"truncated": truncate,
+		"copied":    replaceWithCopy,
+		"rotated":   logrotate,
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := startNode(t, "pebble")

@@ -39,8 +39,10 @@ func TestPausesAfterSSTableWritesAndRemovals(t *testing.T) {
 		{"wal.log", false, ms, 0, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			fs := &FS{FS: slowRemoveFS{vfs.NewMem(), c.stepDuration},
-				Urgent: func(vfs.DiskWriteCategory) bool { return c.isUrgent }}
+			fs := &FS{
+				FS:     slowRemoveFS{vfs.NewMem(), c.stepDuration},
+				Urgent: func(vfs.DiskWriteCategory) bool { return c.isUrgent },
+			}
 			file, err := fs.Create(c.name, vfs.WriteCategoryUnspecified)
 			if err != nil {
 				t.Fatal(err)

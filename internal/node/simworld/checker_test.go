@@ -162,7 +162,11 @@ func protocolViolations() []violationCase {
 		}},
 		{RulePromises, "entry is acknowledged before it is durable", func(w *World, l, f *Node) {
 			w.Check.Sends(f, &raft.Message{
-				Kind: raft.MsgAppendReply, From: f.ID, To: l.ID, Term: l.Core.Term(), Match: f.Disk.Log.LastIndex() + 1,
+				Kind:  raft.MsgAppendReply,
+				From:  f.ID,
+				To:    l.ID,
+				Term:  l.Core.Term(),
+				Match: f.Disk.Log.LastIndex() + 1,
 			})
 		}},
 		{RulePromises, "heartbeat is sent before its term is durable", func(w *World, l, f *Node) {
@@ -191,7 +195,11 @@ func protocolViolations() []violationCase {
 		{RuleBounded, "message has too many entries", func(w *World, l, f *Node) {
 			l.Config.MessageEntriesMax = 1
 			w.Check.Sends(l, &raft.Message{
-				Kind: raft.MsgAppend, From: l.ID, To: f.ID, Term: l.Core.Term(), Span: l.Log.Span(0, 2),
+				Kind: raft.MsgAppend,
+				From: l.ID,
+				To:   f.ID,
+				Term: l.Core.Term(),
+				Span: l.Log.Span(0, 2),
 			})
 		}},
 		{RuleBounded, "in-memory log exceeds its limits", func(w *World, l, _ *Node) {

@@ -65,8 +65,9 @@ func TestProcReadsLinuxCounters(t *testing.T) {
 	const schedstat = "proc/self/task/7/schedstat"
 	files := fstest.MapFS{}
 	for name, text := range map[string]string{
-		schedstat:   "100 20 3\n",
-		"proc/stat": "cpu 1 0 1 50 9 0 0 4\ncpu0 0\ncpu1 0\n", "proc/pressure/io": "some avg10=0.00 total=6\n",
+		schedstat:          "100 20 3\n",
+		"proc/stat":        "cpu 1 0 1 50 9 0 0 4\ncpu0 0\ncpu1 0\n",
+		"proc/pressure/io": "some avg10=0.00 total=6\n",
 	} {
 		files[name] = &fstest.MapFile{Data: []byte(text)}
 	}
@@ -121,7 +122,8 @@ func TestThrottledTimeIsWallTime(t *testing.T) {
 	for stat, files := range map[string]fakeroot.Files{
 		"throttled_usec 1200000": {"sys/fs/cgroup/cpu.max": "200000 100000\n"},
 		"throttled_time 1200000000": {
-			"sys/fs/cgroup/cpu.cfs_quota_us": "200000", "sys/fs/cgroup/cpu.cfs_period_us": "100000",
+			"sys/fs/cgroup/cpu.cfs_quota_us":  "200000",
+			"sys/fs/cgroup/cpu.cfs_period_us": "100000",
 		},
 	} {
 		files["proc/self/cgroup"], files["sys/fs/cgroup/cpu.stat"] = "0::/\n", "nr_throttled 5\nthrottled_time 0\n"

@@ -40,16 +40,24 @@ func TestProgramForTheFirstVersion(t *testing.T) {
 	clients := listen(t)
 	admin := listen(t)
 	link, err := mem.NewNetwork().Transport(transport.Options{
-		Self: 1, Cluster: "demo", Peers: map[raft.NodeID]string{1: "127.0.0.1:7101"},
+		Self:    1,
+		Cluster: "demo",
+		Peers:   map[raft.NodeID]string{1: "127.0.0.1:7101"},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
 	node, err := server.Start(server.Config{
-		Cluster: "demo", Node: 1, DataDir: dir, Transport: server.TransportMem, PeerTransport: link,
+		Cluster:        "demo",
+		Node:           1,
+		DataDir:        dir,
+		Transport:      server.TransportMem,
+		PeerTransport:  link,
 		Peers:          map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:7101", Client: clients.Addr().String()}},
-		ClientListener: clients, AdminListener: admin, DiskReserve: server.ByteLimit(-1),
+		ClientListener: clients,
+		AdminListener:  admin,
+		DiskReserve:    server.ByteLimit(-1),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -64,7 +72,9 @@ func TestProgramForTheFirstVersion(t *testing.T) {
 	recorded := &keys{seen: map[string]bool{}}
 	histograms := loadgen.NewHistograms()
 	g, err := loadgen.New(loadgen.Options{
-		Rate: 500, Duration: 200 * time.Millisecond, Workload: loadgen.Workload{Keys: 10},
+		Rate:     500,
+		Duration: 200 * time.Millisecond,
+		Workload: loadgen.Workload{Keys: 10},
 	}, target, loadgen.Tee(recorded, histograms))
 	if err != nil {
 		t.Fatal(err)

@@ -28,8 +28,11 @@ type userCluster struct {
 
 func startUserCluster(t *testing.T, initialVoters ...raft.NodeID) *userCluster {
 	c := &userCluster{
-		t: t, initialVoters: initialVoters, disks: map[raft.NodeID]*userDisk{}, machines: map[raft.NodeID]*userMachine{},
-		running: map[raft.NodeID]*replica.Replica{},
+		t:             t,
+		initialVoters: initialVoters,
+		disks:         map[raft.NodeID]*userDisk{},
+		machines:      map[raft.NodeID]*userMachine{},
+		running:       map[raft.NodeID]*replica.Replica{},
 	}
 	t.Cleanup(func() {
 		for id := range c.running {
@@ -57,9 +60,12 @@ func (c *userCluster) start(id raft.NodeID) {
 	persisted := userState{disk.state.Index, slices.Clone(disk.state.Commands)}
 	c.machines[id] = &userMachine{t: c.t, disk: disk, state: persisted}
 	r, err := replica.Start(replica.Options{
-		Core: core, SnapshotKeepEntries: replica.SnapshotKeepNone,
-		Log: &userLog{t: c.t, disk: disk}, Machine: c.machines[id], Snapshots: &userSnapshots{disk: disk},
-		Transport: &userTransport{t: c.t, network: &c.network, id: id, stop: make(chan struct{})},
+		Core:                core,
+		SnapshotKeepEntries: replica.SnapshotKeepNone,
+		Log:                 &userLog{t: c.t, disk: disk},
+		Machine:             c.machines[id],
+		Snapshots:           &userSnapshots{disk: disk},
+		Transport:           &userTransport{t: c.t, network: &c.network, id: id, stop: make(chan struct{})},
 	})
 	if err != nil {
 		c.t.Fatalf("start node %d: %v", id, err)

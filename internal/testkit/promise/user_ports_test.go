@@ -124,7 +124,12 @@ func firstFields(c raft.Configuration) raft.Configuration {
 	kept := raft.Configuration{LastID: c.LastID}
 	for _, m := range c.Members {
 		kept.Members = append(kept.Members, raft.Member{
-			ID: m.ID, Voter: m.Voter, Outgoing: m.Outgoing, Learner: m.Learner, Priority: m.Priority, Address: m.Address,
+			ID:       m.ID,
+			Voter:    m.Voter,
+			Outgoing: m.Outgoing,
+			Learner:  m.Learner,
+			Priority: m.Priority,
+			Address:  m.Address,
 		})
 	}
 	return kept

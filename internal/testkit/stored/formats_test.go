@@ -83,8 +83,12 @@ func TestStoredRestoredClusterOpensIntact(t *testing.T) {
 func checkRestoredClusterOpens(t *testing.T, sample string) {
 	dir, want := unpackSample(t, sample+restoredSuffix)
 	node, err := server.Start(server.Config{
-		Cluster: "stored", Node: 3, DataDir: filepath.Join(dir, "node-3"), AdoptCopiedFolder: true,
-		Peers: map[raft.NodeID]server.Peer{3: {Peer: "127.0.0.1:0"}}, Machine: server.MachineMem,
+		Cluster:           "stored",
+		Node:              3,
+		DataDir:           filepath.Join(dir, "node-3"),
+		AdoptCopiedFolder: true,
+		Peers:             map[raft.NodeID]server.Peer{3: {Peer: "127.0.0.1:0"}},
+		Machine:           server.MachineMem,
 	})
 	if err == nil {
 		_ = node.Abort()
@@ -104,8 +108,11 @@ func checkBackupIsRestored(t *testing.T, sample string) {
 		t.Fatal(err)
 	}
 	c := server.Config{
-		Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:0"}},
-		ClientListener: listen(t), AdminListener: listen(t),
+		Node:           1,
+		DataDir:        t.TempDir(),
+		Peers:          map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:0"}},
+		ClientListener: listen(t),
+		AdminListener:  listen(t),
 	}
 	last := map[string]raft.Index{Third: 46, Fourth: 46, Fifth: 45, Sixth: 46, Seventh: 46}[sample]
 	r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join("testdata", sample, backupFile)})

@@ -42,8 +42,12 @@ func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 	eachSample(t, func(t *testing.T, dir string, want Want) {
 		for _, id := range want.Members {
 			c := server.Config{
-				Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:0"}},
-				Machine: server.MachineMem, ClientListener: listen(t), AdminListener: listen(t),
+				Node:           1,
+				DataDir:        t.TempDir(),
+				Peers:          map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:0"}},
+				Machine:        server.MachineMem,
+				ClientListener: listen(t),
+				AdminListener:  listen(t),
 			}
 			r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join(dir, fmt.Sprint("node-", id))})
 			if err != nil || r.FromClusterID.String() != want.ClusterID {
@@ -77,14 +81,22 @@ func TestRestoredClusterRejectsOldNodeWithoutClusterID(t *testing.T) {
 		peers[id] = server.Peer{Peer: listeners[id].Addr().String()}
 	}
 	survivor := start(t, server.Config{
-		Cluster: "stored", Node: 2, DataDir: filepath.Join(dir, "node-2"), AdoptCopiedFolder: true, Peers: peers,
-		PeerListener: listeners[2],
+		Cluster:           "stored",
+		Node:              2,
+		DataDir:           filepath.Join(dir, "node-2"),
+		AdoptCopiedFolder: true,
+		Peers:             peers,
+		PeerListener:      listeners[2],
 	})
 	nodes := map[uint64]*server.Node{}
 	for _, id := range []raft.NodeID{1, 3} {
 		c := server.Config{
-			Cluster: "stored", Node: id, DataDir: t.TempDir(), PeerListener: listeners[id], ClientListener: listen(t),
-			Peers: map[raft.NodeID]server.Peer{1: peers[1], 2: peers[2], 3: peers[3]},
+			Cluster:        "stored",
+			Node:           id,
+			DataDir:        t.TempDir(),
+			PeerListener:   listeners[id],
+			ClientListener: listen(t),
+			Peers:          map[raft.NodeID]server.Peer{1: peers[1], 2: peers[2], 3: peers[3]},
 		}
 		o := server.RestoreOptions{From: filepath.Join(dir, "node-4"), Token: "token"}
 		if _, err := server.Restore(t.Context(), c, o); err != nil {

@@ -87,15 +87,27 @@ func TestUnusualMatricesRenderCleanly(t *testing.T) {
 	const eightLevels, batchingAxis = "=1,2,4,8,16,32,64,128", "batching=on,off"
 	for name, m := range map[string]reporttest.Matrix{
 		"axis with one value": {Axes: []string{"transport=tcp"}, Runs: 3},
-		"64 noisy arms": {Axes: []string{"keys" + eightLevels, "payload" + eightLevels}, Runs: 2,
-			Noise: .3},
-		"two noisy runs": {Axes: []string{"keys=1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16"}, Runs: 2,
-			Noise: .9},
-		"missing arm": {Axes: []string{batchingAxis, "pipelining=on,off"}, Runs: 3,
-			Without: "batching=on,pipelining=off"},
+		"64 noisy arms": {
+			Axes:  []string{"keys" + eightLevels, "payload" + eightLevels},
+			Runs:  2,
+			Noise: .3,
+		},
+		"two noisy runs": {
+			Axes:  []string{"keys=1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16"},
+			Runs:  2,
+			Noise: .9,
+		},
+		"missing arm": {
+			Axes:    []string{batchingAxis, "pipelining=on,off"},
+			Runs:    3,
+			Without: "batching=on,pipelining=off",
+		},
 		"all overloaded": {Axes: []string{batchingAxis}, Runs: 3, Offered: 1e6},
-		"markup in values": {Axes: []string{"log=<script>x,a*b,[x](y),\x1b[2J", "pipelining=on,off",
-			batchingAxis}, Runs: 3},
+		"markup in values": {
+			Axes: []string{"log=<script>x,a*b,[x](y),\x1b[2J", "pipelining=on,off",
+				batchingAxis},
+			Runs: 3,
+		},
 		"markup in a key":                 {Axes: []string{"<i>%s=a*b,c*d"}, Runs: 1},
 		"unusual numbers":                 {Axes: []string{"rtt=-1,1e308,0x10"}, Runs: 2},
 		"values that parse as NaN or Inf": {Axes: []string{"a=nan,infinity,%", "b=1,2"}, Runs: 2},

@@ -25,12 +25,17 @@ func setRunP99s(a *result.Arm, ms ...float64) {
 func TestOnlyProvenEquivalenceIsClaimed(t *testing.T) {
 	t.Parallel()
 	p99MsByArm := map[string][]float64{
-		"log=best": {1.19, 1.2, 1.21}, "log=same": {1.2, 1.21, 1.22}, "log=noisy": {2.3, 30.1, 2.8},
-		"log=far": {3, 11.8, 46.4}, "log=worse": {50, 51, 52},
+		"log=best":  {1.19, 1.2, 1.21},
+		"log=same":  {1.2, 1.21, 1.22},
+		"log=noisy": {2.3, 30.1, 2.8},
+		"log=far":   {3, 11.8, 46.4},
+		"log=worse": {50, 51, 52},
 	}
 	m := reporttest.Matrix{
-		Axes: []string{"log=best,same,noisy,far,worse"}, Runs: 3, Offered: 1000,
-		Edit: func(a *result.Arm) { setRunP99s(a, p99MsByArm[a.Name]...) },
+		Axes:    []string{"log=best,same,noisy,far,worse"},
+		Runs:    3,
+		Offered: 1000,
+		Edit:    func(a *result.Arm) { setRunP99s(a, p99MsByArm[a.Name]...) },
 	}
 	dir := reporttest.Write(t, m.Write)
 	stored, err := result.Open(dir)

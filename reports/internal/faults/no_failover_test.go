@@ -37,8 +37,10 @@ func TestTrialWithoutFailoverIsReportedAsLowerBound(t *testing.T) {
 	})
 	rendered := reporttest.Render(t, dir)
 	for name, text := range map[string]string{
-		"console": rendered.Headline, "title": rendered.Document.Title, "verdict": strings.Join(rendered.Verdict, " "),
-		"report": reporttest.Read(t, rendered.Markdown),
+		"console": rendered.Headline,
+		"title":   rendered.Document.Title,
+		"verdict": strings.Join(rendered.Verdict, " "),
+		"report":  reporttest.Read(t, rendered.Markdown),
 	} {
 		if !strings.Contains(text, "no failover within 7 s") || strings.Contains(text, "7.77 s") {
 			t.Errorf("%s: want \"no failover within 7 s\" instead of the stored outage, got\n%s", name, text)

@@ -45,8 +45,10 @@ func TestTitleStatesMedianOutageOfEachArm(t *testing.T) {
 		killPrefix + "190 ms to 2.1 s (n = 1)":          {{kill: {180, 200}}, {kill: {2100}}},
 		"inject meteor, and the median outage is 20 ms": {{"meteor": outagesWithMedian(20)}},
 		"": {{}},
-		"the median outage is 9.0 to 206 ms across 2 fault types": {{kill: outagesWithMedian(206),
-			slow: outagesWithMedian(9)}},
+		"the median outage is 9.0 to 206 ms across 2 fault types": {{
+			kill: outagesWithMedian(206),
+			slow: outagesWithMedian(9),
+		}},
 	} {
 		if got := newTrials(arms...).Opening().Title; got != want {
 			t.Errorf("got %q, want %q", got, want)

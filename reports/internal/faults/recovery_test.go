@@ -12,9 +12,12 @@ import (
 // Under a load of 1,000 ops/s, an outage lasts from 2.0 to 2.3 s, and the backlog drains in the next 10 ms bin.
 func TestRecoveryFromAKnownTimeline(t *testing.T) {
 	const kind = result.KindLeaderKill
-	r := &result.Result{Summary: result.Summary{Arms: []result.Arm{{Name: "a"}}}, Trials: []result.Trial{
-		{Arm: "a", Kind: kind, Trial: 1, CommandUs: 2_000_000, RecoverUs: 2_350_000, EndUs: 4_000_000},
-	}}
+	r := &result.Result{
+		Summary: result.Summary{Arms: []result.Arm{{Name: "a"}}},
+		Trials: []result.Trial{
+			{Arm: "a", Kind: kind, Trial: 1, CommandUs: 2_000_000, RecoverUs: 2_350_000, EndUs: 4_000_000},
+		},
+	}
 	for i := range int64(400) {
 		b := result.TimelineBin{Arm: "a", StartUs: i * 10_000, WidthUs: 10_000, Offered: 10, OK: 10}
 		if i >= 200 && i < 230 {

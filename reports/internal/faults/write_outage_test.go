@@ -16,13 +16,33 @@ import (
 func writeLeaderKillResult(t *testing.T, readOutageMs float64, firstWriteUs int64, writesUs []int64) string {
 	t.Helper()
 	ms := 300.0
-	arm := result.Arm{Name: "system=mock", Faults: []result.FaultSummary{{
-		Kind: result.KindLeaderKill, Trials: 1, OutageMs: result.Quantiles{N: 1, Min: &ms, Max: &ms},
-	}}}
+	arm := result.Arm{
+		Name: "system=mock",
+		Faults: []result.FaultSummary{{
+			Kind:     result.KindLeaderKill,
+			Trials:   1,
+			OutageMs: result.Quantiles{N: 1, Min: &ms, Max: &ms},
+		}},
+	}
 	trial := result.Trial{
-		Arm: arm.Name, Kind: result.KindLeaderKill, Trial: 1, CommandUs: 1e6, InjectUs: 1e6, LastAckUs: 1.4e6,
-		DetectUs: -1, ElectUs: -1, CommitUs: -1, FirstAckUs: 1.7e6, FirstWriteUs: firstWriteUs, RecoverUs: 4.2e6,
-		HealUs: 4.5e6, CaughtUpUs: 5e6, EndUs: 5e6, OutageMs: ms, LeaderlessMs: -1, ReadOutageMs: readOutageMs,
+		Arm:          arm.Name,
+		Kind:         result.KindLeaderKill,
+		Trial:        1,
+		CommandUs:    1e6,
+		InjectUs:     1e6,
+		LastAckUs:    1.4e6,
+		DetectUs:     -1,
+		ElectUs:      -1,
+		CommitUs:     -1,
+		FirstAckUs:   1.7e6,
+		FirstWriteUs: firstWriteUs,
+		RecoverUs:    4.2e6,
+		HealUs:       4.5e6,
+		CaughtUpUs:   5e6,
+		EndUs:        5e6,
+		OutageMs:     ms,
+		LeaderlessMs: -1,
+		ReadOutageMs: readOutageMs,
 	}
 	return reporttest.Write(t, func(dir string) error {
 		w, err := result.Create(dir)

@@ -14,20 +14,41 @@ func TestConditionsAreDerivedFromConfiguration(t *testing.T) {
 	r := &result.Result{}
 	r.Manifest.Environment.CPUs = 2
 	r.Summary.Arms = []result.Arm{
-		{Name: "nodes=3", Durability: "fsync", Config: map[string]any{
-			"nodes": 3.0, "machine": nil, "sync_delay": "40ms", "heartbeat": "50ms", "tick": "1ms", "seed": 7.0,
-		}},
-		{Name: "nodes=7", Durability: "none", Config: map[string]any{
-			"nodes": 7.0, "machine": nil, "sync_delay": "40ms", "heartbeat": "50ms", "tick": "1ms", "future": true,
-			"link": map[string]any{"delay": "5ms", "loss": .01, "jitter": "1ms"},
-		}},
+		{
+			Name:       "nodes=3",
+			Durability: "fsync",
+			Config: map[string]any{
+				"nodes":      3.0,
+				"machine":    nil,
+				"sync_delay": "40ms",
+				"heartbeat":  "50ms",
+				"tick":       "1ms",
+				"seed":       7.0,
+			},
+		},
+		{
+			Name:       "nodes=7",
+			Durability: "none",
+			Config: map[string]any{
+				"nodes":      7.0,
+				"machine":    nil,
+				"sync_delay": "40ms",
+				"heartbeat":  "50ms",
+				"tick":       "1ms",
+				"future":     true,
+				"link":       map[string]any{"delay": "5ms", "loss": .01, "jitter": "1ms"},
+			},
+		},
 	}
 	want := []page.Fact{
 		{Name: "Cluster", Value: "3 or 7 nodes, null state machine"},
 		{Name: "Placement", Value: "separate processes on one 2-core host"},
 		{Name: "Durability", Value: promises["fsync"] + "; or " + promises["none"]},
-		{Name: "Injected", Value: "a 40 ms disk sync delay, in some arms: a 10 ms round trip, link jitter 1ms, " +
-			"1% packet loss"},
+		{
+			Name: "Injected",
+			Value: "a 40 ms disk sync delay, in some arms: a 10 ms round trip, link jitter 1ms, " +
+				"1% packet loss",
+		},
 		{Name: "Non-default", Value: "future true (some arms), tick 1ms"},
 		{Name: "Safety", Value: "not checked"},
 	}

@@ -12,7 +12,9 @@ import (
 
 func TestIncompleteSafetyCheckAddsCautionInsteadOfPass(t *testing.T) {
 	for code, wantIncomplete := range map[result.FindingCode]bool{
-		finding.KeysUnread: true, finding.TraceFull: true, finding.GeneratorLate: false,
+		finding.KeysUnread:    true,
+		finding.TraceFull:     true,
+		finding.GeneratorLate: false,
 	} {
 		r := &result.Result{}
 		r.Summary.Arms = []result.Arm{{Name: "a", Safety: result.Safety{Acked: 4, Linearizable: result.SafetyOK}}}

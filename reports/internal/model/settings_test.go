@@ -22,7 +22,8 @@ func TestLabelNamesSystemOnlyIfAmbiguous(t *testing.T) {
 		for _, log := range []string{"pebble", "segments"} {
 			for _, system := range c.systems {
 				r.Summary.Arms = append(r.Summary.Arms, result.Arm{
-					Name: "log=" + log + ",system=" + system, Config: map[string]any{"system": system},
+					Name:   "log=" + log + ",system=" + system,
+					Config: map[string]any{"system": system},
 				})
 			}
 		}

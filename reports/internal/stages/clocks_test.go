@@ -16,7 +16,9 @@ func TestClockErrorMergesNetworkStages(t *testing.T) {
 		group.Parts = append(group.Parts, result.StagePart{Name: name, MeanUs: us})
 	}
 	r := &result.Result{Summary: result.Summary{Arms: []result.Arm{{
-		Name: "transport=tcp", StageGroups: []result.StageGroup{group}, StageClock: &result.StageClock{ErrorUs: 100},
+		Name:        "transport=tcp",
+		StageGroups: []result.StageGroup{group},
+		StageClock:  &result.StageClock{ErrorUs: 100},
 	}}}}
 	r.Manifest.Hosts = []result.Host{{Name: "vm1", Node: 1}, {Name: "vm2", Node: 2}}
 	s := model.New(r)

@@ -18,7 +18,9 @@ import (
 func testMark(seq uint64) Mark {
 	return Mark{
 		End:  End{Seq: seq, Chain: Chain(seq * 31), Last: raft.EntryID{Term: 4, Index: raft.Index(seq)}},
-		Term: 5, Vote: 2, Lost: raft.EntryID{Term: 3, Index: 9},
+		Term: 5,
+		Vote: 2,
+		Lost: raft.EntryID{Term: 3, Index: 9},
 	}
 }
 

@@ -60,8 +60,10 @@ func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 					w.synced, w.syncing, w.writing)
 			}
 			// After a power loss, the slot that is being written may contain anything.
-			crashedDisk := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50,
-				RNG: rand.New(rand.NewPCG(uint64(round), 0))})
+			crashedDisk := fs.CrashClone(vfs.CrashCloneCfg{
+				UnsyncedDataPercent: 50,
+				RNG:                 rand.New(rand.NewPCG(uint64(round), 0)),
+			})
 			if m, err := Newest(crashedDisk, "/"); err != nil || m.Seq < durableSeq {
 				t.Errorf("round %d: after a power loss, the newest mark has sequence number %d (error %v), want at least %d",
 					round, m.Seq, err, durableSeq)

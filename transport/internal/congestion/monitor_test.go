@@ -34,15 +34,26 @@ func TestOnlyLossLimitedConnectionsAreReported(t *testing.T) {
 			done := make(chan struct{})
 			for _, peer := range []raft.NodeID{2, 3} {
 				n := uint64(0)
-				go m.Watch(Connection{Node: 1, Peer: peer, Done: done, Logger: logger, Remedy: "use-bbr", Sample: func() Sample {
-					s := Sample{
-						Window: 15_000, RoundTrip: 52 * time.Millisecond, RoundTripMin: 50 * time.Millisecond,
-						Sent: 75_000 * n, Lost: 750 * n, Waiting: true,
-					}
-					c.change(&s, n)
-					n++
-					return s
-				}})
+				go m.Watch(Connection{
+					Node:   1,
+					Peer:   peer,
+					Done:   done,
+					Logger: logger,
+					Remedy: "use-bbr",
+					Sample: func() Sample {
+						s := Sample{
+							Window:       15_000,
+							RoundTrip:    52 * time.Millisecond,
+							RoundTripMin: 50 * time.Millisecond,
+							Sent:         75_000 * n,
+							Lost:         750 * n,
+							Waiting:      true,
+						}
+						c.change(&s, n)
+						n++
+						return s
+					},
+				})
 			}
 			<-time.After(length)
 			synctest.Wait()

@@ -17,8 +17,11 @@ func TestRandomLossIsRepairedInOrder(t *testing.T) {
 		interval    time.Duration
 		packets     int
 	}{
-		"1%": {0.01, 1, busy, 5000}, "5%": {0.05, 1, busy, 5000}, "3% in bursts": {0.03, 4, busy, 10000},
-		"light load": {0.03, 3, 5 * time.Millisecond, 2000}, "heartbeats": {0.03, 2, 50 * time.Millisecond, 500},
+		"1%":           {0.01, 1, busy, 5000},
+		"5%":           {0.05, 1, busy, 5000},
+		"3% in bursts": {0.03, 4, busy, 10000},
+		"light load":   {0.03, 3, 5 * time.Millisecond, 2000},
+		"heartbeats":   {0.03, 2, 50 * time.Millisecond, 500},
 	} {
 		p := newPath(t, 1)
 		p.encoder.next = math.MaxUint32 - 300 // the numbers wrap around

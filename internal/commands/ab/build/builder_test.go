@@ -148,7 +148,9 @@ func TestAmbiguousAndReplacedExecutablesAreErrors(t *testing.T) {
 func TestBuildErrorsReportCause(t *testing.T) {
 	b := newTestRepository(t, `if grep -q one server; then echo no compiler; exit 7; fi`)
 	for name, want := range map[string]string{
-		"HEAD^": "exit status 7: no compiler", "HEAD": "did not create an executable", "--all": "neither an executable",
+		"HEAD^":                               "exit status 7: no compiler",
+		"HEAD":                                "did not create an executable",
+		"--all":                               "neither an executable",
 		filepath.Join(b.Repository, "server"): "is not executable",
 	} {
 		if _, err := buildRevision(t.Context(), t, b, name); err == nil || !strings.Contains(err.Error(), want) {

@@ -16,9 +16,12 @@ const repositoryRoot = "../../../.."
 func regressionMutants() []mutants.Mutant {
 	return []mutants.Mutant{
 		{Name: "identical"}, slowdownMutant(5), slowdownMutant(10), slowdownMutant(20),
-		{Name: "extra-fsync", Edits: []mutants.Edit{{
-			File: "storage/pebble/log.go", Old: "\tl.noteMemtable(p)\n",
-			New: `	l.noteMemtable(p)
+		{
+			Name: "extra-fsync",
+			Edits: []mutants.Edit{{
+				File: "storage/pebble/log.go",
+				Old:  "\tl.noteMemtable(p)\n",
+				New: `	l.noteMemtable(p)
 	first := wait
 	wait = func() error {
 		if err := first(); err != nil {
@@ -27,7 +30,8 @@ func regressionMutants() []mutants.Mutant {
 		return l.db.LogData(nil, pebble.Sync)
 	}
 `,
-		}}},
+			}},
+		},
 		injectBeforeApply("apply-sleep", "plantedtime.Sleep(10 * plantedtime.Millisecond)"),
 		// The leader stalls for 400 ms per 10,000 entries.
 		injectBeforeApply("stall-per-entries", `if wanted != nil && span.Prev.Index/10000 != span.LastIndex()/10000 {
@@ -99,11 +103,14 @@ func injectBeforeApply(name, code string) mutants.Mutant {
 		declaration = "type applier struct {"
 		variables   = "var plantedLast, plantedCount, _ = plantedtime.Time{}, 0, plantedsyscall.Mmap\n\n"
 	)
-	return mutants.Mutant{Name: name, Edits: []mutants.Edit{
-		{File: file, Old: "import (\n", New: "import (\n\tplantedtime \"time\"\n\tplantedsyscall \"syscall\"\n"},
-		{File: file, Old: declaration, New: variables + declaration},
-		{File: file, Old: call, New: code + "\n" + call},
-	}}
+	return mutants.Mutant{
+		Name: name,
+		Edits: []mutants.Edit{
+			{File: file, Old: "import (\n", New: "import (\n\tplantedtime \"time\"\n\tplantedsyscall \"syscall\"\n"},
+			{File: file, Old: declaration, New: variables + declaration},
+			{File: file, Old: call, New: code + "\n" + call},
+		},
+	}
 }
 
 func TestRegressionMutantsApplyToSource(t *testing.T) {

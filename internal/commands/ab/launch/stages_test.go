@@ -12,8 +12,13 @@ import (
 func TestStageDurationsIgnoreStalledAndUnfinishedTraces(t *testing.T) {
 	const us = time.Microsecond
 	typicalTrace := replica.Trace{
-		Batched: 2 * us, Appended: 6 * us, Writing: 10 * us, Committed: 100 * us, Durable: 120 * us,
-		Applied: 150 * us, Answered: 160 * us,
+		Batched:   2 * us,
+		Appended:  6 * us,
+		Writing:   10 * us,
+		Committed: 100 * us,
+		Durable:   120 * us,
+		Applied:   150 * us,
+		Answered:  160 * us,
 	}
 	stalledTrace := typicalTrace
 	unfinishedTrace := typicalTrace

@@ -14,7 +14,8 @@ import (
 func encodeProfile(t testing.TB, counts map[string]int64) []byte {
 	p := &profile.Profile{
 		SampleType: []*profile.ValueType{{Type: "samples", Unit: "count"}},
-		PeriodType: &profile.ValueType{Type: "cpu", Unit: "nanoseconds"}, Period: 10e6,
+		PeriodType: &profile.ValueType{Type: "cpu", Unit: "nanoseconds"},
+		Period:     10e6,
 	}
 	location := func(name string) *profile.Location {
 		f := &profile.Function{ID: uint64(len(p.Function) + 1), Name: name}

@@ -23,7 +23,10 @@ func comparisonResult(p50s ...float64) (r ab.Result) {
 			p.Rounds[0].Turns[arm] = ab.Turn{OK: 100, Seconds: 1, P50Us: us}
 			p.Totals[arm] = ab.Totals{
 				Values: map[string]float64{
-					ab.ServiceP99: float64(1000 + 200*((i+arm)%3)), ab.TotalThroughput: 100, ab.ResponseP99: 900, ab.Stalls: 0,
+					ab.ServiceP99:      float64(1000 + 200*((i+arm)%3)),
+					ab.TotalThroughput: 100,
+					ab.ResponseP99:     900,
+					ab.Stalls:          0,
 				},
 				Stages: []ab.Stage{{Name: "apply", Us: us - 50}, {Name: "queue", Us: 50}},
 			}

@@ -33,8 +33,11 @@ func noisyMeasurements(random *rand.Rand, delayedStep Delayed, latency func(dela
 
 // newWriteProbe returns a probe of writes at the leader, with estimates computed from the given measurements.
 func newWriteProbe(counts ...Count) *Probe {
-	p := &Probe{Schema: Schema, DelaysUs: injectedDelaysUs,
-		Paths: []Path{{Op: Write, At: Leader, Status: Served, Counts: counts}}}
+	p := &Probe{
+		Schema:   Schema,
+		DelaysUs: injectedDelaysUs,
+		Paths:    []Path{{Op: Write, At: Leader, Status: Served, Counts: counts}},
+	}
 	p.Estimate()
 	return p
 }

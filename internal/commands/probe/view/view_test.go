@@ -20,12 +20,20 @@ func readFile(t *testing.T, path string) string {
 
 func TestPageShowsOnlyMeasuredValues(t *testing.T) {
 	p := &record.Probe{
-		Title: "<b>db", Version: "1.0", DelaysUs: []int64{20_000, 50_000}, Notes: []string{"Round trips were not measured."},
+		Title:     "<b>db",
+		Version:   "1.0",
+		DelaysUs:  []int64{20_000, 50_000},
+		Notes:     []string{"Round trips were not measured."},
 		PowerLoss: &record.PowerLoss{Acknowledged: 100, Checked: 3},
 		Paths: []record.Path{
-			{Op: record.Write, At: record.Leader, Status: record.Served, Counts: []record.Count{
-				{Of: record.Fsyncs, Estimate: record.Estimate{Value: 1.2, Low: 0.9, High: 1.8}},
-			}},
+			{
+				Op:     record.Write,
+				At:     record.Leader,
+				Status: record.Served,
+				Counts: []record.Count{
+					{Of: record.Fsyncs, Estimate: record.Estimate{Value: 1.2, Low: 0.9, High: 1.8}},
+				},
+			},
 			{Op: record.Write, At: record.Follower, Status: record.Refused, Reply: "MOVED"},
 		},
 	}

@@ -31,8 +31,15 @@ func TestValidationErrorNamesFieldValueAndBound(t *testing.T) {
 			t.Errorf("%+v:\ngot  %v\nwant %s", c.plan, err, c.want)
 		}
 	}
-	extremeLink := Link{Delay: DelayMax, Jitter: DelayMax, Reorder: 1, Loss: 1, Burst: BurstMax, Rate: RateMin,
-		Queue: QueueMax}
+	extremeLink := Link{
+		Delay:   DelayMax,
+		Jitter:  DelayMax,
+		Reorder: 1,
+		Loss:    1,
+		Burst:   BurstMax,
+		Rate:    RateMin,
+		Queue:   QueueMax,
+	}
 	for _, p := range []Plan{{}, {All: extremeLink, Pairs: []Pair{{From: 1, To: HostMax, Link: extremeLink}}}} {
 		if err := p.Validate(); err != nil {
 			t.Errorf("%+v: %v", p, err)
@@ -43,9 +50,12 @@ func TestValidationErrorNamesFieldValueAndBound(t *testing.T) {
 func TestLastMatchingHostPairSelectsLink(t *testing.T) {
 	// This test identifies each link by its rate. In a Pair, an omitted From or To matches any host.
 	link := func(rate int64) Link { return Link{Rate: rate, Queue: 1} }
-	p := Plan{All: link(1), Pairs: []Pair{
-		{From: 1, Link: link(2)}, {To: 2, Link: link(3)}, {From: 3, To: 2, Link: link(4)},
-	}}
+	p := Plan{
+		All: link(1),
+		Pairs: []Pair{
+			{From: 1, Link: link(2)}, {To: 2, Link: link(3)}, {From: 3, To: 2, Link: link(4)},
+		},
+	}
 	for _, c := range []struct {
 		from, to int
 		want     int64

@@ -33,24 +33,32 @@ func TestClosedLoopReportGolden(t *testing.T) {
 // A closed-loop benchmark that adds clients until saturation may stop below its configured maximum (here at 9 of 32
 // clients).
 func TestSaturatedClosedLoopShowsActiveClientCount(t *testing.T) {
-	m := reporttest.Matrix{Axes: []string{"batching=off,on"}, Runs: 3, Edit: func(a *result.Arm) {
-		a.Config["closed"] = map[string]any{"saturate": true}
-		for _, run := range a.ClosedRuns {
-			run[0].Active = 9
-		}
-	}}
+	m := reporttest.Matrix{
+		Axes: []string{"batching=off,on"},
+		Runs: 3,
+		Edit: func(a *result.Arm) {
+			a.Config["closed"] = map[string]any{"saturate": true}
+			for _, run := range a.ClosedRuns {
+				run[0].Active = 9
+			}
+		},
+	}
 	text := reporttest.Read(t, reporttest.Render(t, reporttest.Write(t, m.Write)).Markdown)
 	reporttest.Contains(t, text, " 9 |", "! 32 |", "throughput (up to 32 clients", "!(32 clients")
 }
 
 func TestSlowOutliersQualifyTheThroughputOfAClosedLoop(t *testing.T) {
 	for meanPerMedian, want := range map[float64]bool{2: false, 6: true} {
-		m := reporttest.Matrix{Axes: []string{"batching=off,on"}, Runs: 3, Edit: func(a *result.Arm) {
-			a.Config["capacity"] = map[string]any{"clients": []any{32}}
-			for _, run := range a.ClosedRuns {
-				run[0].P50Us /= meanPerMedian
-			}
-		}}
+		m := reporttest.Matrix{
+			Axes: []string{"batching=off,on"},
+			Runs: 3,
+			Edit: func(a *result.Arm) {
+				a.Config["capacity"] = map[string]any{"clients": []any{32}}
+				for _, run := range a.ClosedRuns {
+					run[0].P50Us /= meanPerMedian
+				}
+			},
+		}
 		d := reporttest.Render(t, reporttest.Write(t, m.Write)).Document
 		cautioned := strings.Contains(strings.Join(d.Cautions, " "), "A minority of slow operations")
 		if cautioned != want || strings.Contains(d.Title, "outliers limit") != want {
@@ -61,14 +69,18 @@ func TestSlowOutliersQualifyTheThroughputOfAClosedLoop(t *testing.T) {
 
 // A mix of reads and writes is skewed by nature. Each arm's own mix decides, whatever the others have.
 func TestSlowOutliersAreJudgedForEachArm(t *testing.T) {
-	m := reporttest.Matrix{Axes: []string{"read_share=0,0.5,1"}, Runs: 3, Edit: func(a *result.Arm) {
-		share, _ := strconv.ParseFloat(strings.TrimPrefix(a.Name, "read_share="), 64)
-		a.Config["load"] = map[string]any{"read_share": share}
-		a.Config["capacity"] = map[string]any{"clients": []any{32}}
-		for _, run := range a.ClosedRuns {
-			run[0].P50Us /= 6
-		}
-	}}
+	m := reporttest.Matrix{
+		Axes: []string{"read_share=0,0.5,1"},
+		Runs: 3,
+		Edit: func(a *result.Arm) {
+			share, _ := strconv.ParseFloat(strings.TrimPrefix(a.Name, "read_share="), 64)
+			a.Config["load"] = map[string]any{"read_share": share}
+			a.Config["capacity"] = map[string]any{"clients": []any{32}}
+			for _, run := range a.ClosedRuns {
+				run[0].P50Us /= 6
+			}
+		},
+	}
 
 	cautions := strings.Join(reporttest.Render(t, reporttest.Write(t, m.Write)).Document.Cautions, " ")
 	reporttest.Contains(t, cautions, "A minority of slow operations", " 0 with 32 clients", " 1 with 32 clients", "!0.5")
@@ -77,19 +89,23 @@ func TestSlowOutliersAreJudgedForEachArm(t *testing.T) {
 // The arms differ only at a load that is not the headline's. That ratio belongs in the tables.
 func TestTitleQuotesOnlyTheLoadOfItsNumbers(t *testing.T) {
 	for _, slowdown := range []float64{1.3, 3} {
-		m := reporttest.Matrix{Axes: []string{"transport=tls,quic"}, Runs: 5, Edit: func(a *result.Arm) {
-			a.Config["capacity"] = map[string]any{"clients": []any{4, 32}}
-			for i, run := range a.ClosedRuns {
-				low := run[0]
-				low.Proposers = 4
-				low.PerS /= 4
-				if a.Name == "transport=quic" {
-					low.PerS /= slowdown
+		m := reporttest.Matrix{
+			Axes: []string{"transport=tls,quic"},
+			Runs: 5,
+			Edit: func(a *result.Arm) {
+				a.Config["capacity"] = map[string]any{"clients": []any{4, 32}}
+				for i, run := range a.ClosedRuns {
+					low := run[0]
+					low.Proposers = 4
+					low.PerS /= 4
+					if a.Name == "transport=quic" {
+						low.PerS /= slowdown
+					}
+					run[0].PerS *= 1 + float64(i)/2
+					a.ClosedRuns[i] = []result.ClosedPoint{low, run[0]}
 				}
-				run[0].PerS *= 1 + float64(i)/2
-				a.ClosedRuns[i] = []result.ClosedPoint{low, run[0]}
-			}
-		}}
+			},
+		}
 
 		r := reporttest.Render(t, reporttest.Write(t, m.Write))
 		reporttest.Contains(t, r.Document.Title, "32 clients")
@@ -152,8 +168,11 @@ func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 		mentioned map[string]bool
 	}{
 		{resulttest.ClosedOptions{}, map[string]bool{inProcessCaveat: true, hintsOffByDefault: false, noDefaultArm: false}},
-		{resulttest.ClosedOptions{Hints: true}, map[string]bool{inProcessCaveat: true, hintsOffByDefault: true,
-			noDefaultArm: true}},
+		{resulttest.ClosedOptions{Hints: true}, map[string]bool{
+			inProcessCaveat:   true,
+			hintsOffByDefault: true,
+			noDefaultArm:      true,
+		}},
 		{resulttest.ClosedOptions{Hints: true, Default: true}, map[string]bool{hintsOffByDefault: true, noDefaultArm: false}},
 	} {
 		rendered := reporttest.Render(t, writeResult(t, test.options))
@@ -178,7 +197,8 @@ func TestLatencyCliffIsReported(t *testing.T) {
 	normalReport := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{})).Markdown)
 	cliffReport := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{Cliff: true})).Markdown)
 	for text, want := range map[string][2]string{
-		normalReport: {"1.33, at most 3", "a cliff"}, cliffReport: {"5.33, a cliff: above 3", "at most 3"},
+		normalReport: {"1.33, at most 3", "a cliff"},
+		cliffReport:  {"5.33, a cliff: above 3", "at most 3"},
 	} {
 		if !strings.Contains(text, want[0]) || strings.Contains(text, want[1]) {
 			t.Errorf("want %q and not %q in the report", want[0], want[1])

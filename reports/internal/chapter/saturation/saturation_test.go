@@ -77,12 +77,17 @@ func TestResultWithoutSustainedRateIsStamped(t *testing.T) {
 func TestInconsistentSearchIsRejected(t *testing.T) {
 	knee := 900.0
 	nextRate := 800.0
-	s := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK, Arms: []result.Arm{{
-		Name: "a", Saturation: &result.Saturation{
-			Runs:   []result.SaturationRun{{Run: 1, KneePerS: &knee, NextPerS: &nextRate, Bound: "bogus"}},
-			Points: []result.SaturationPoint{{OfferedPerS: 800, P50Us: 5, P99Us: 4}, {OfferedPerS: 500}},
-		},
-	}}}
+	s := result.Summary{
+		Schema:  result.SummarySchema,
+		Verdict: result.VerdictOK,
+		Arms: []result.Arm{{
+			Name: "a",
+			Saturation: &result.Saturation{
+				Runs:   []result.SaturationRun{{Run: 1, KneePerS: &knee, NextPerS: &nextRate, Bound: "bogus"}},
+				Points: []result.SaturationPoint{{OfferedPerS: 800, P50Us: 5, P99Us: 4}, {OfferedPerS: 500}},
+			},
+		}},
+	}
 	err := s.Validate()
 	for _, want := range []string{
 		`bound: "bogus"`, "the knee is not below", "p99_us: 4 is below p50 5", "offered_per_s: 500 is not above 800",
@@ -92,7 +97,9 @@ func TestInconsistentSearchIsRejected(t *testing.T) {
 		}
 	}
 	for want, edit := range map[string][2]string{
-		"outcome": {",held,", ",kept,"}, "phase": {",search,", ",find,"}, "not an arm": {"transport=quic", "transport=ipx"},
+		"outcome":    {",held,", ",kept,"},
+		"phase":      {",search,", ",find,"},
+		"not an arm": {"transport=quic", "transport=ipx"},
 	} {
 		dir := writeResult(t, resulttest.SaturationOptions{Runs: 1})
 		path := filepath.Join(dir, result.SaturationFile)
