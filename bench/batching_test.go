@@ -19,6 +19,7 @@ func TestBatchingSettingsAffectThroughput(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s.Log = server.StorageSegments // this log storage starts without preallocating files
 	s.Runs, s.Closed.Warmup, s.Closed.Duration = 3, 0,
 		scenario.Duration(500*ms) // the median of 3 runs tolerates a busy host
@@ -27,6 +28,7 @@ func TestBatchingSettingsAffectThroughput(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	r, _ := runInprocScenario(t, s)
 	rates := map[string]float64{}
 	for _, arm := range r.Summary.Arms {
@@ -36,6 +38,7 @@ func TestBatchingSettingsAffectThroughput(t *testing.T) {
 		}
 		rates[arm.Name] = arm.Closed[0].PerS
 	}
+
 	unbatchedArm := "inflight_messages_max=1,message_entries_max=1"
 	fastestArm := slices.MaxFunc(r.Summary.Arms, func(a, b result.Arm) int {
 		return int(a.Closed[0].PerS - b.Closed[0].PerS)

@@ -128,6 +128,7 @@ func TestEndToEndExperimentWithLeaderKill(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// A busy host may invalidate the measurement, but safety must hold regardless.
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
@@ -145,6 +146,7 @@ func TestEndToEndExperimentWithLeaderKill(t *testing.T) {
 		t.Errorf("got leftover data directory %q and leftover processes %q, want neither", outcome.DataDir,
 			processesIn(t, dir))
 	}
+
 	checkToyResult(t, dir)
 	contract.Check(t, "run trials", contract.Result(t, dir))
 	checkMinimumLatency(t, dir)
@@ -161,6 +163,7 @@ func checkToyResult(t *testing.T, dir string) {
 		t.Fatalf("got %d trials, %d events and %d timeline bins; want 2, at least 1 and at least 100", len(r.Trials),
 			len(r.Events), len(r.Timeline))
 	}
+
 	for _, trial := range r.Trials {
 		if trial.Kind == "noop" {
 			if trial.Node != 0 || trial.CommitUs != -1 {
@@ -168,6 +171,7 @@ func checkToyResult(t *testing.T, dir string) {
 			}
 			continue
 		}
+
 		stepTimesUs := []int64{
 			trial.CommandUs, trial.InjectUs, trial.DetectUs, trial.ElectUs, trial.CommitUs, trial.FirstAckUs,
 			trial.HealUs, trial.CaughtUpUs,
@@ -185,6 +189,7 @@ func checkToyResult(t *testing.T, dir string) {
 			t.Errorf("got trial %+v, want a new term and an outage of at least 100 ms that covers the leaderless time", trial)
 		}
 	}
+
 	rows := 0
 	for _, err := range r.Ops() {
 		if err != nil {
@@ -206,6 +211,7 @@ func TestInterruptedExperimentKeepsPartialResult(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "result")
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
+
 	s := toyScenario(t)
 	s.Steady = scenario.Duration(time.Minute)
 	s.Runs = 50
@@ -233,6 +239,7 @@ func TestInterruptedExperimentKeepsPartialResult(t *testing.T) {
 	if outcome.DataDir == "" {
 		t.Error("the data of the nodes was deleted, want it kept")
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -253,6 +260,7 @@ func TestNodesThatCannotStartAreAnError(t *testing.T) {
 	if err != nil {
 		t.Fatalf("the test needs false(1): %v", err)
 	}
+
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
 		Scenario:      toyScenario(t),

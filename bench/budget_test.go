@@ -26,10 +26,12 @@ func TestExhaustedTimeBudgetStopsAfterOneRound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := result.Open(outcome.Dir)
 	if err != nil || r.Summary.Sequential == nil {
 		t.Fatalf("got error %v or a summary without the round-by-round comparison (Summary.Sequential), want neither", err)
 	}
+
 	for _, arm := range r.Summary.Arms {
 		if arm.Safety.Violated() || arm.Safety.Acked == 0 || len(arm.SteadyRuns) > 0 {
 			t.Errorf("arm %s: got safety report %+v and %d per-run statistics, want writes without violations and 0 statistics",

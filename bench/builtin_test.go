@@ -71,6 +71,7 @@ func TestProfilesDivideTrialsAmongRuns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		withoutProfile := s.Clone()
 		if err := s.UseProfile(p.Name); err != nil {
 			t.Fatal(err)
@@ -78,6 +79,7 @@ func TestProfilesDivideTrialsAmongRuns(t *testing.T) {
 		if err := s.Validate(); err != nil {
 			t.Errorf("%s: %v", p.Name, err)
 		}
+
 		for _, plan := range s.Faults {
 			want := p.Trials
 			if plan.Kind == "noop" {
@@ -87,11 +89,13 @@ func TestProfilesDivideTrialsAmongRuns(t *testing.T) {
 				t.Errorf("profile %s: got %d trials of %s over all runs, want %d", p.Name, got, plan.Kind, want)
 			}
 		}
+
 		if p.Name == "quick" && withoutProfile.Planned() >= s.Planned() {
 			t.Errorf("got a planned duration of %v without a profile and %v with profile quick, want the first shorter",
 				withoutProfile.Planned(), s.Planned())
 		}
 	}
+
 	s := scenario.Default()
 	if err := s.UseProfile("quick"); err == nil {
 		t.Error("UseProfile succeeded for a scenario without faults")

@@ -23,6 +23,7 @@ func TestEveryKindWithABudgetAccumulatesOnlyData(t *testing.T) {
 		reflect.TypeFor[hostwatch.Meter]():       true,
 		reflect.TypeFor[any]():                   true,
 	}
+
 	var walk func(path string, of reflect.Type)
 	walk = func(path string, of reflect.Type) {
 		if seen[of] {
@@ -46,6 +47,7 @@ func TestEveryKindWithABudgetAccumulatesOnlyData(t *testing.T) {
 		default:
 		}
 	}
+
 	for _, k := range []kind{
 		&trials.Kind{}, &inproc.Kind{}, &transports.Kind{}, &saturation.Kind{}, &operational.Kind{}, &capacity.Kind{},
 	} {

@@ -22,6 +22,7 @@ func TestCliffScenarioCountsBackgroundWork(t *testing.T) {
 	if s.Open.TailMax != 3 || s.Open.Rates[0] != 20_000 || time.Duration(s.Open.Duration) != 10*time.Minute {
 		t.Errorf("got open-loop settings %+v, want ten minutes at 20000/s with a p99.9 limit of 3 times the p99", s.Open)
 	}
+
 	s.Log = inprocLog()
 	s.Election = slowElection
 	s.Closed.Warmup, s.Closed.Duration = 0, scenario.Duration(300*ms)
@@ -33,6 +34,7 @@ func TestCliffScenarioCountsBackgroundWork(t *testing.T) {
 	if len(arm.Open) != 1 || arm.Open[0].Work == nil || arm.Open[0].TailMax != 3 {
 		t.Fatalf("got open-loop results %+v, want one result with background work counters", arm.Open)
 	}
+
 	// Each of the 3 nodes receives 1000 entries. After every 100 entries, it flushes its state machine and compacts its
 	// log.
 	w := *arm.Open[0].Work
@@ -55,6 +57,7 @@ func TestTailLatencyLimit(t *testing.T) {
 			t.Errorf("case %+v: got Cliff() = %v and Tail() = %v", c, p.Cliff(), p.Tail())
 		}
 	}
+
 	if (result.OpenPoint{P999Us: &p999Us, TailMax: 3}).Tail() != nil {
 		t.Error("got a tail ratio for a p99 of 0, want nil")
 	}

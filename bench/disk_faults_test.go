@@ -29,6 +29,7 @@ func TestDiskFaultsEndToEnd(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 ||
@@ -39,10 +40,12 @@ func TestDiskFaultsEndToEnd(t *testing.T) {
 	if leftover := processesIn(t, dir); len(leftover) > 0 {
 		t.Errorf("got leftover processes %q, want none", leftover)
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	armName := arm.Name
 	if !r.Manifest.FaultPorts || r.Manifest.Durability[armName] != result.DurabilityFsync || arm.Durability != "fsync" ||
 		r.Manifest.Storage == "" || r.Manifest.Storage != r.Calibration.Storage.Verdict {
@@ -50,6 +53,7 @@ func TestDiskFaultsEndToEnd(t *testing.T) {
 			r.Manifest,
 			arm.Durability)
 	}
+
 	checkDiskFaultTrials(t, r)
 	checkPowerLoss(t, r)
 }
@@ -123,10 +127,12 @@ func checkPowerLoss(t *testing.T, r *result.Result) {
 		t.Errorf("got trial %+v, want an outage of at least 700 ms and a successful write after power returns",
 			powerLossTrial)
 	}
+
 	phases := summary.PhasesMs
 	if phases[result.PhaseFirstWrite].N != 1 || phases[result.PhaseDetect].N != 0 || summary.Under != nil {
 		t.Errorf("got %+v, want a first-write phase, no detection phase and no statistics during the fault", summary)
 	}
+
 	killedNodes := map[uint64]bool{}
 	for _, e := range r.Events {
 		if e.Kind == "kill" {

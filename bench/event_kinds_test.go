@@ -47,6 +47,7 @@ func TestActionKindsAreResultConstants(t *testing.T) {
 			t.Errorf("%s: the action kind is the literal %q, want a constant from package result", file, kind)
 		}
 	}
+
 	dirs := []string{"internal/run", "internal/audit", "internal/trials", "internal/operational", "internal/saturation"}
 	inspectSources(t, dirs, func(file string, n ast.Node) {
 		switch n := n.(type) {
@@ -71,6 +72,7 @@ func TestActionKindsAreResultConstants(t *testing.T) {
 			}
 		}
 	})
+
 	inspectSources(t, []string{"fault"}, func(file string, n ast.Node) { // each step of a fault is recorded as an action
 		if kv, ok := n.(*ast.KeyValueExpr); ok {
 			if id, ok := kv.Key.(*ast.Ident); ok && id.Name == "Kind" {

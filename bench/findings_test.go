@@ -31,6 +31,7 @@ func decisionsFor(t *testing.T, codes ...result.FindingCode) decisions {
 	for _, code := range codes {
 		arms[0].Report(code, 1, finding.Values{"code": "late-sends", "severity": "invalid"})
 	}
+
 	b := &bench{Experiment: &experiment.Experiment{Arms: arms}, kind: noopKind{}}
 	w, err := result.Create(t.TempDir())
 	if err != nil {
@@ -39,10 +40,12 @@ func decisionsFor(t *testing.T, codes ...result.FindingCode) decisions {
 	if err := errors.Join(w.WriteManifest(result.Manifest{}), w.WriteSummary(b.summary(false, nil))); err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := result.Open(w.Dir())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s := r.Summary
 	if got := s.Arms[1].Reasons(); len(got) > 0 {
 		t.Errorf("findings %s: the second arm is invalid for the reasons %q, want it unaffected", codes, got)
@@ -57,6 +60,7 @@ func TestVerdictIsIndependentOfMessageWording(t *testing.T) {
 	const invalid = result.VerdictInvalid
 	originalCatalog := slices.Clone(finding.Catalog())
 	t.Cleanup(func() { copy(finding.Catalog(), originalCatalog) })
+
 	for _, wording := range []string{"", "the generator was late: the machine was too busy", "all is well"} {
 		for i := range finding.Catalog() {
 			finding.Catalog()[i].Message = cmp.Or(wording, originalCatalog[i].Message)

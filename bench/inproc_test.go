@@ -137,6 +137,7 @@ func TestInprocLeaderStopCausesFailover(t *testing.T) {
 		t.Fatalf("got fault results %+v, want 2 leader-stop trials; findings:\n%s", raftmarkArm.Faults,
 			strings.Join(raftmarkArm.Validity, "\n"))
 	}
+
 	for _, trial := range r.Trials {
 		if trial.Node == 0 || trial.InjectUs < trial.CommandUs || trial.LastAckUs >= trial.FirstAckUs ||
 			trial.FirstAckUs < trial.InjectUs || trial.CaughtUpUs <= trial.HealUs || trial.OK == 0 {

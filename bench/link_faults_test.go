@@ -40,6 +40,7 @@ func runToyLinkFaults(t *testing.T, transport string, kinds []string) {
 	for _, kind := range kinds {
 		s.Faults = append(s.Faults, scenario.FaultPlan{Kind: kind, Trials: 1})
 	}
+
 	outcome, err := Run(t.Context(), Options{
 		Scenario:      s,
 		Dir:           dir,
@@ -49,6 +50,7 @@ func runToyLinkFaults(t *testing.T, transport string, kinds []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 ||
@@ -56,6 +58,7 @@ func runToyLinkFaults(t *testing.T, transport string, kinds []string) {
 		t.Errorf("got verdict %s and safety report %+v, want all acknowledged writes verified and none lost",
 			outcome.Summary.Verdict, arm.Safety)
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -63,6 +66,7 @@ func runToyLinkFaults(t *testing.T, transport string, kinds []string) {
 	if !r.Manifest.FaultPorts {
 		t.Error("got Manifest.FaultPorts false, want fault injection enabled on the nodes")
 	}
+
 	for _, kind := range kinds {
 		checkLinkTrial(t, r, kind)
 	}
@@ -86,6 +90,7 @@ func checkLinkTrial(t *testing.T, r *result.Result, kind string) {
 			t.Errorf("%s: got %+v, want a new leader and an outage", kind, trial)
 		}
 	}
+
 	eventCounts := map[string]int{}
 	for _, e := range r.Events {
 		if (e.Kind == "cut-links" && e.Node == trial.Node) || e.Kind == "heal-links" {

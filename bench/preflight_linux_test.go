@@ -38,6 +38,7 @@ func TestImpossibleArmIsRefusedBeforeResultIsCreated(t *testing.T) {
 		if _, err := CheckSystems(t.Context(), o); (err == nil) != c.remote {
 			t.Errorf("%s, remote %v: CheckSystems got %v, want an error only for local nodes", c.axis, c.remote, err)
 		}
+
 		_, err := Run(t.Context(), o)
 		if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: got %v, want one line with %q", c.axis, err, c.want)

@@ -27,6 +27,7 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 	} {
 		s.Faults = append(s.Faults, scenario.FaultPlan{Kind: kind, Trials: 1})
 	}
+
 	outcome, err := Run(t.Context(), Options{
 		Scenario:      s,
 		Dir:           dir,
@@ -36,6 +37,7 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 ||
@@ -46,14 +48,17 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 	if leftover := processesIn(t, dir); len(leftover) > 0 {
 		t.Errorf("got leftover processes %q, want none", leftover)
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	eventCounts := map[string]int{}
 	for _, e := range r.Events {
 		eventCounts[e.Kind]++
 	}
+
 	for eventKind, want := range map[string]int{
 		"pause":          1,
 		"resume":         1,
@@ -69,6 +74,7 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 				want, eventCounts)
 		}
 	}
+
 	checkLeaderChangeTrials(t, r)
 	checkTrialsWithoutOutage(t, r)
 }
@@ -82,6 +88,7 @@ func checkLeaderChangeTrials(t *testing.T, r *result.Result) {
 		summary.Under == nil {
 		t.Errorf("got %+v, want a new leader while the old one is paused", pauseTrial)
 	}
+
 	for _, kind := range []string{fault.LeaderShutdown, fault.LeaderTransfer} {
 		trial, summary := trialOf(t, r, kind)
 		if trial.CommandUs != trial.InjectUs || trial.CommitUs < trial.InjectUs || trial.Terms < 1 || summary.Under != nil {
@@ -110,6 +117,7 @@ func checkTrialsWithoutOutage(t *testing.T, r *result.Result) {
 			t.Errorf("%s: got %+v, want a fault of at least 0.3 s during which client operations succeed", kind, trial)
 		}
 	}
+
 	for _, kind := range []string{fault.RollingRestart, fault.Chaos} {
 		trial, summary := trialOf(t, r, kind)
 		if trial.HealUs <= trial.InjectUs || trial.CommitUs != -1 || trial.LeaderlessMs != -1 || summary.Under == nil {

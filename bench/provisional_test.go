@@ -60,6 +60,7 @@ func TestKilledBenchmarkKeepsItsCompleteRuns(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("finds processes in /proc")
 	}
+
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
 	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^"+t.Name()+"$")
@@ -71,6 +72,7 @@ func TestKilledBenchmarkKeepsItsCompleteRuns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	summary := filepath.Join(dir, result.SummaryFile)
 	var first []byte                                                              // the summary without runs
 	for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != "true"; { // until later nodes run
@@ -78,6 +80,7 @@ func TestKilledBenchmarkKeepsItsCompleteRuns(t *testing.T) {
 			first, _ = os.ReadFile(summary)
 		}
 	}
+
 	_ = child.Process.Kill()
 	_ = child.Wait() // it was killed
 	tick := time.Tick(20 * ms)
@@ -105,6 +108,7 @@ func TestKilledBenchmarkKeepsItsCompleteRuns(t *testing.T) {
 	if err := os.Rename(trials, trials+".new"); err != nil {
 		t.Fatal(err)
 	}
+
 	openUnfinished(t, dir)
 	if err := os.Rename(trials+".new", trials); err != nil {
 		t.Fatal(err)
@@ -123,21 +127,25 @@ func TestProvisionalResultWithoutRunsRendersAndIsReplaced(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, s := range builtin {
 		kind := fmt.Sprint(scenario.KindOf(s).Section)
 		if _, err := scenario.Arms(s); err != nil || scenario.InLab(s) || seen[kind] {
 			continue
 		}
+
 		seen[kind] = true
 		t.Run(s.Name, func(t *testing.T) {
 			b, err := newBench(Options{Scenario: s, Dir: t.TempDir()}, nil, nil, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			b.planProvisional(provisionalInterval - 1)
 			if b.Idle != nil {
 				t.Error("a short experiment writes provisional results")
 			}
+
 			b.planProvisional(provisionalInterval)
 			b.Idle()
 			openUnfinished(t, b.Dir)
@@ -147,10 +155,12 @@ func TestProvisionalResultWithoutRunsRendersAndIsReplaced(t *testing.T) {
 			if _, err := b.finish(false, nil); err != nil {
 				t.Fatal(err)
 			}
+
 			r, err := result.Open(b.Dir)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			unfinished := func(f result.Finding) bool { return f.Code == finding.Unfinished }
 			if r.Manifest.Interrupted || r.Manifest.Finished.IsZero() || slices.ContainsFunc(r.Summary.Findings, unfinished) {
 				t.Errorf("got %+v and %v, want a finished result", r.Manifest, r.Summary.Findings)

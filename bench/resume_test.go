@@ -58,10 +58,12 @@ func interruptAfter(t *testing.T, o Options, rounds int) *result.Result {
 		t.Fatalf("got the error %v, the node data %q and the findings %v, want an interrupted result without node data",
 			err, outcome.DataDir, outcome.Summary.Findings)
 	}
+
 	r, err := result.Open(o.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, f := range r.Summary.Findings {
 		if f.Code == finding.Interrupted || !r.Manifest.Interrupted {
 			t.Fatalf("got %v and the manifest %+v, want a valid result that is marked as interrupted", f, r.Manifest)
@@ -89,17 +91,20 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 	if q := r.Summary.Sequential; err != nil || rounds < 2 || len(histories) != 2*rounds || q.Extensions != 1 {
 		t.Fatalf("got %d rounds, the histories %v, %+v and the error %v", rounds, histories, q, err)
 	}
+
 	operations := map[string]int64{}
 	ends := map[string]int64{}
 	for _, bin := range r.Timeline {
 		operations[bin.Arm], ends[bin.Arm] = operations[bin.Arm]+bin.Offered, bin.StartUs+bin.WidthUs
 	}
+
 	for i, err := range r.Intervals() {
 		if err != nil {
 			t.Fatal(err)
 		}
 		operations[i.Arm] -= i.Histogram.TotalCount()
 	}
+
 	sampled := map[string]int64{}
 	for row, err := range r.Ops() {
 		if err != nil || row.IntendedUs < sampled[row.Arm] || row.IntendedUs >= ends[row.Arm] {
@@ -107,6 +112,7 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 		}
 		sampled[row.Arm] = row.IntendedUs
 	}
+
 	for i, arm := range r.Summary.Arms {
 		was := first.Summary.Arms[i]
 		n := 0
@@ -132,6 +138,7 @@ func TestResumeRefusesAndLeavesTheResultUntouched(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o := endless(t, s)
 	first := interruptAfter(t, o, 1)
 	o.Resume = true
@@ -142,6 +149,7 @@ func TestResumeRefusesAndLeavesTheResultUntouched(t *testing.T) {
 			t.Errorf("got the runs %v, want whole rounds after %v", arm.ClosedRuns, was)
 		}
 	}
+
 	before, _ := listed(o.Dir)
 	o.Scenario.Budget *= 2
 	for want, change := range map[string]func(*Options){
@@ -155,12 +163,14 @@ func TestResumeRefusesAndLeavesTheResultUntouched(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	outcome, err := Run(ctx, o)
 	if after, _ := listed(o.Dir); err != nil || !outcome.Interrupted || !maps.Equal(before, after) || !opens(o.Dir) {
 		t.Errorf("interrupted before a round: got the error %v, or the result has changed", err)
 	}
+
 	e := &earlier{}
 	if err := e.read(o.Dir); err != nil {
 		t.Fatal(err)
@@ -168,6 +178,7 @@ func TestResumeRefusesAndLeavesTheResultUntouched(t *testing.T) {
 	if _, err := readCheckpoint(o.Dir, first.Manifest.Finished); err == nil {
 		t.Error("got no error for the checkpoint of another result")
 	}
+
 	e.Host = "another"
 	if e.checkIdentity("") == nil {
 		t.Error("got no error for another host")

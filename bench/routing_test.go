@@ -19,6 +19,7 @@ func TestClientRoutingFollowsSystemFileAndOptions(t *testing.T) {
 		leaderQuery  = "leader: {http: GET /status, leads: body == 1}\n"
 		withVars     = "start: server {{client}} {{routing}}\nvars: {routing: a}\n" + leaderQuery
 	)
+
 	for _, c := range []struct{ file, axes, endpoint, want string }{
 		{startCommand + leaderQuery, "", "", "leader map[];"},
 		{startCommand + leaderQuery, "routing=follower,all", "", "follower map[];all map[];"},
@@ -36,16 +37,19 @@ func TestClientRoutingFollowsSystemFileAndOptions(t *testing.T) {
 		if err := os.WriteFile(o.SystemFiles[0], []byte(commonFields+c.file), 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		o.Scenario, _ = OnTestbed(DefaultScenario(), "mock")
 		if c.endpoint != "" {
 			o.Scenario = OnService(DefaultScenario(), 3)
 			o.Service = &Service{Endpoint: c.endpoint}
 		}
+
 		for axis := range strings.FieldsSeq(c.axes) {
 			if err := o.Scenario.Axis(axis); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		systems, err := o.loadSystems()
 		got := fmt.Sprint(err)
 		for _, d := range systems {

@@ -25,6 +25,7 @@ func buildMutantNode(t *testing.T, name string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	mutatedFiles, err := allMutants[slices.IndexFunc(allMutants,
 		func(m mutants.Mutant) bool { return m.Name == name })].Apply("..")
 	dir := t.TempDir()
@@ -33,12 +34,14 @@ func buildMutantNode(t *testing.T, name string) string {
 		copyPath := filepath.Join(dir, filepath.Base(file))
 		replacements[filepath.Join("..", file)], err = copyPath, errors.Join(err, os.WriteFile(copyPath, []byte(text), 0o600))
 	}
+
 	overlay := filepath.Join(dir, "overlay.json")
 	path := filepath.Join(dir, "node")
 	data, jsonErr := json.Marshal(map[string]any{"Replace": replacements})
 	if err := errors.Join(err, jsonErr, os.WriteFile(overlay, data, 0o600)); err != nil {
 		t.Fatal(err)
 	}
+
 	build := exec.Command("go", "build", "-overlay", overlay, "-ldflags=-s", "-o", path, "./testdata/node")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)
@@ -53,6 +56,7 @@ func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	need.Cluster(t)
 	s.Node = smallPrefill()
 	s.Safety.Duration = 1
@@ -66,6 +70,7 @@ func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Logf("%+v %q", outcome.Summary.Arms[0].Coverage, outcome.Summary.Arms[0].Validity)
 	return outcome.Summary
 }

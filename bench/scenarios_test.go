@@ -86,6 +86,7 @@ func TestFaultFreeScenariosRunEndToEnd(t *testing.T) {
 			runToyScenario(t, s)
 		})
 	}
+
 	t.Run("steps", func(t *testing.T) {
 		t.Parallel()
 		s := toyScenario(t)

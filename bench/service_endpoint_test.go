@@ -29,6 +29,7 @@ func TestEndpointReceivesLoadAndTargetsReceiveControlRequests(t *testing.T) {
 		}
 	}))
 	defer endpoint.Close()
+
 	var sealed atomic.Bool
 	target := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/unseal" {
@@ -40,6 +41,7 @@ func TestEndpointReceivesLoadAndTargetsReceiveControlRequests(t *testing.T) {
 		}
 	}))
 	defer target.Close()
+
 	file := filepath.Join(t.TempDir(), "s.yaml")
 	if err := os.WriteFile(file, []byte(`version: 1
 name: s
@@ -50,21 +52,25 @@ leader: {http: GET /role, leads: status == 200}
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, address := range []string{endpoint.URL, target.URL} {
 		o := Options{
 			Scenario:    OnService(DefaultScenario(), 1),
 			SystemFiles: []string{file},
 			Service:     &Service{Targets: []string{address}, Endpoint: endpoint.URL, Kill: "true", Start: "true"},
 		}
+
 		systems, err := o.loadSystems()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		testbed, closeAll, err := o.openService(t.Context(), systems)
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(closeAll)
+
 		servers := testbed.(*service.Servers)
 		client, err := servers.Client(loadgen.NewClock())
 		if err != nil || client.WaitReady(t.Context()) != nil || client.Close() != nil {
@@ -75,6 +81,7 @@ leader: {http: GET /role, leads: status == 200}
 			t.Errorf("target %s: leader-kill lacks %q, want it to lack --targets only if the target is the endpoint",
 				address, unmetRequirements)
 		}
+
 		sealed.Store(address == target.URL)
 		if sealed.Load() {
 			if err := servers.Restart(t.Context(), 1); err != nil || sealed.Load() {

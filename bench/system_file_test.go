@@ -60,6 +60,7 @@ func TestSyncDelayWithoutFUSEIsIgnoredWithWarning(t *testing.T) {
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Setenv("TMPDIR", file) // TMPDIR is not a directory, so no FUSE disk can be mounted there
 	s, _ := OnTestbed(DefaultScenario(), "store")
 	s.Faults, s.SyncDelay = nil, Duration(5*time.Millisecond)
@@ -68,6 +69,7 @@ func TestSyncDelayWithoutFUSEIsIgnoredWithWarning(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	findings, err := o.fitToHost(t.Context(), systems)
 	if err != nil || len(findings) != 1 || findings[0].Code != finding.SyncDelayIgnored || findings[0].Severity.Fails() {
 		t.Fatalf("got findings %v and error %v, want only a warning that sync_delay is ignored", findings, err)
@@ -75,6 +77,7 @@ func TestSyncDelayWithoutFUSEIsIgnoredWithWarning(t *testing.T) {
 	if _, stored := config(o.Scenario)["sync_delay"]; stored || sut.OnDisks(systems[0].arm.Scenario) {
 		t.Error("the scenario still has sync_delay or uses FUSE disks, want neither")
 	}
+
 	o.Scenario.Faults = []FaultPlan{{Kind: "power-loss", Trials: 1}}
 	if _, err := o.fitToHost(t.Context(), systems); err == nil {
 		t.Error("got no error for a power loss without FUSE")

@@ -14,12 +14,14 @@ func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {
 		Closed: []result.ClosedPoint{{Proposers: 1, PerS: 1000, N: 1000, Disturbed: true}},
 		Faults: []result.FaultSummary{{Kind: result.KindLeaderKill, OutageMs: latency(300), Disturbed: true}},
 	}
+
 	oneBusyRun := result.Arm{
 		Steady: &result.Steady{ResponseUs: latency(1000)},
 		SteadyRuns: []result.SteadyRun{
 			{Run: 1, ResponseUs: latency(1000)}, {Run: 2, ResponseUs: latency(27118), Disturbed: true},
 		},
 	}
+
 	for _, c := range []struct {
 		arm  result.Arm
 		text string
@@ -58,6 +60,7 @@ func TestThresholdPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T)
 			},
 		}
 	}
+
 	run := result.SteadyRun{ResponseUs: q(2000), Whole: &result.RunLatencies{ResponseUs: q(1e5)}}
 	writes := steady(20, q(1e5))
 	writes.Config = map[string]any{"load": map[string]any{"read_share": 0.0}}

@@ -15,6 +15,7 @@ func TestThresholdsSeparateReadsFromWrites(t *testing.T) {
 		Steady:     &result.Steady{ReadResponseUs: quantiles(500), WriteResponseUs: quantiles(3000)},
 		SteadyRuns: []result.SteadyRun{{Run: 1, ReadResponseUs: quantiles(900), WriteResponseUs: quantiles(3000)}},
 	}
+
 	for text, want := range map[string]Held{
 		"read_response.p99<1ms":   HeldYes,
 		"read_response.p99<800us": HeldNo,

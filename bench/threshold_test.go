@@ -20,6 +20,7 @@ func TestThresholds(t *testing.T) {
 			{Kind: "leader-kill", OutageMs: result.Quantiles{N: 10, P50: pointerTo(420), Max: pointerTo(700)}},
 		},
 	}
+
 	for text, want := range map[string]Held{
 		"outage.p50<800ms":              HeldYes,
 		"outage.p50<400ms":              HeldNo,
@@ -75,6 +76,7 @@ func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 			{Kind: result.KindLeaderPause, OutageMs: result.Quantiles{N: 3}},
 		},
 	}
+
 	for text, want := range map[string]struct {
 		outcome Held
 		message string
@@ -109,6 +111,7 @@ func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 		{Kind: result.KindLeaderKill, Trials: 1}, {Kind: result.KindNoOp, Trials: 1},
 		{Kind: result.KindFollowerKill, Trials: 1}, {Kind: result.KindChaos, Trials: 1},
 	}
+
 	for text, wantMeasurable := range map[string][2]bool{ // measurable without faults, and with faults
 		"response.p99<5ms":                 {true, true},
 		"outage.p50<1s":                    {false, true},
@@ -197,12 +200,14 @@ func TestThroughputThreshold(t *testing.T) {
 		}
 		return arm
 	}
+
 	closedLoopArm := result.Arm{Closed: []result.ClosedPoint{{Proposers: 1},
 		{Proposers: 64, PerS: 9000, N: 9, P50Us: 700}}}
 	maxRate := 800.0
 	generatorLimitedArm := result.Arm{Saturation: &result.Saturation{
 		Runs: []result.SaturationRun{{KneePerS: &maxRate, Bound: result.BoundGenerator}},
 	}}
+
 	for _, c := range []struct {
 		text string
 		arm  result.Arm

@@ -24,6 +24,7 @@ func TestClosedLoopThroughTheClientPort(t *testing.T) {
 			} else {
 				t.Parallel()
 			}
+
 			s := toyScenario(t)
 			s.Faults = nil
 			s.Capacity = &Capacity{Clients: []int{32, 8}}
@@ -40,6 +41,7 @@ func TestClosedLoopThroughTheClientPort(t *testing.T) {
 			if err != nil || outcome.Summary.Verdict == result.VerdictUnsafe {
 				t.Fatalf("got the verdict %s and the error %v", outcome.Summary.Verdict, err)
 			}
+
 			for _, arm := range outcome.Summary.Arms {
 				if safety := arm.Safety; safety.Acked == 0 || safety.Checkable != safety.Acked || safety.Linearizable != "ok" {
 					t.Errorf("%s: got %+v, want all writes verified", arm.Name, safety)
@@ -47,6 +49,7 @@ func TestClosedLoopThroughTheClientPort(t *testing.T) {
 				if len(arm.Closed) != 2 || arm.Closed[0].Proposers != 32 || arm.Closed[1].Proposers != 8 || arm.Steady != nil {
 					t.Fatalf("%s: got the levels %v, want 32 and 8 clients", arm.Name, arm.Closed)
 				}
+
 				for _, nodes := range arm.NodeSettings {
 					if name == manyCPUs && (nodes.Runtime["GOMAXPROCS"] != "8" || nodes.Config["raft.hold_max"] == "4ms") {
 						t.Errorf("%s: got the settings %v, want those of nodes with their own CPUs", arm.Name, nodes)
@@ -55,12 +58,14 @@ func TestClosedLoopThroughTheClientPort(t *testing.T) {
 						t.Errorf("%s: the nodes have client_tls %q", arm.Name, got)
 					}
 				}
+
 				sliced := slices.ContainsFunc(outcome.Summary.FindingsOf(arm.Name), func(f result.Finding) bool {
 					return f.Code == finding.InSlices || f.Code == finding.StallDiscarded
 				})
 				if sliced != (len(outcome.Summary.Arms) > 1) {
 					t.Errorf("%s: measured in slices: %t, with the findings %q", arm.Name, sliced, arm.Validity)
 				}
+
 				for _, p := range arm.Closed {
 					// By Little's law, the rate times the mean latency is at most the number of clients. The median is at most
 					// twice the mean.

@@ -20,6 +20,7 @@ func toyOperationalScenario(t *testing.T, name string) scenario.Scenario {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	const second = scenario.Duration(time.Second)
 	s.Name, s.Runs, s.Node = "toy", 1, smallPrefill()
 	s.Load.Rate = 200
@@ -30,6 +31,7 @@ func toyOperationalScenario(t *testing.T, name string) scenario.Scenario {
 	s.Course.After = second
 	s.Course.StepMax = 60 * second
 	s.Course.Backlog = scenario.Backlog{Entries: 5000, Clients: 64, Payload: 64, Keys: 2000}
+
 	// Keep little of the log in memory and on disk, so that a lagging node needs a snapshot.
 	s.Axes = nil
 	s.Course.Restarts = 2
@@ -37,6 +39,7 @@ func toyOperationalScenario(t *testing.T, name string) scenario.Scenario {
 		s.Raft.SnapshotLogEntries = 1000
 		s.Raft.SnapshotKeepEntries = 100
 	}
+
 	s.Raft.TailEntriesMax = 500
 	s.Raft.UncommittedEntriesMax = 250
 	s.Raft.MessageEntriesMax = 64
@@ -58,6 +61,7 @@ func runToyOperationalScenario(t *testing.T, name string) result.Arm {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// A busy host may invalidate the measurement, but safety must hold regardless.
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
@@ -78,6 +82,7 @@ func runToyOperationalScenario(t *testing.T, name string) result.Arm {
 	if len(arm.Courses) != 1 {
 		t.Fatalf("got %d operational scenario results, want 1", len(arm.Courses))
 	}
+
 	for _, step := range arm.Courses[0].Steps {
 		if step.DoneUs < step.FromUs || step.EndUs < step.DoneUs {
 			t.Errorf("got %+v, want FromUs <= DoneUs <= EndUs", step)
@@ -96,6 +101,7 @@ func TestMembershipScenarioGrowsAndReplacesNodes(t *testing.T) {
 	for _, s := range course.Steps {
 		steps = append(steps, s.Kind)
 	}
+
 	for _, s := range course.Segments {
 		segments = append(segments, s.Name)
 	}
@@ -108,6 +114,7 @@ func TestMembershipScenarioGrowsAndReplacesNodes(t *testing.T) {
 	if want := "before during after"; strings.Join(segments, " ") != want {
 		t.Errorf("got segments %q, want %s", segments, want)
 	}
+
 	for _, want := range []string{"1 2 3 → 1 2 3 4 5", "1 2 3 4 5", "1 2 3 4 5 → 4 5 6"} {
 		if !slices.Contains(members, want) {
 			t.Errorf("got memberships %q, want %q among them", members, want)
@@ -116,6 +123,7 @@ func TestMembershipScenarioGrowsAndReplacesNodes(t *testing.T) {
 	if n := len(members); n == 0 || members[n-1] != "4 5 6" {
 		t.Errorf("got memberships %q, want 4 5 6 at the end", members)
 	}
+
 	for _, kind := range []string{"joint", "left-joint", "leader"} {
 		if !slices.ContainsFunc(course.Marks, func(m result.Mark) bool { return m.Kind == kind }) {
 			t.Errorf("got timeline markers %+v, want one of kind %s", course.Marks, kind)

@@ -22,6 +22,7 @@ func TestTransportBenchmarkEndToEnd(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	x := s.Exchange
 	s.Runs = 1
 	x.Sizes = []scenario.Size{256, 1 << 20}
@@ -35,6 +36,7 @@ func TestTransportBenchmarkEndToEnd(t *testing.T) {
 	if len(r.Exchange) != want {
 		t.Fatalf("got %d rows, want %d", len(r.Exchange), want)
 	}
+
 	for _, row := range r.Exchange {
 		if row.N == 0 || row.Lost != 0 || row.MaxUs <= 0 {
 			t.Errorf("got %+v, want latency samples and no loss", row)
@@ -43,6 +45,7 @@ func TestTransportBenchmarkEndToEnd(t *testing.T) {
 			t.Errorf("got %+v, want CPU time, allocations and socket bytes", row)
 		}
 	}
+
 	for _, arm := range r.Summary.Arms {
 		checkToyExchange(t, arm)
 		if len(arm.NodeSettings) != 1 || arm.NodeSettings[0].Runtime["GOGC"] != "137" {
@@ -71,11 +74,13 @@ func runToyExchange(t *testing.T, s scenario.Scenario) *result.Result {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, outcome.Summary.Arms[0].Validity) // the host may be busy
 	if outcome.DataDir != "" || len(processesIn(t, dir)) > 0 {
 		t.Errorf("got leftover data directory %q and leftover processes %q, want neither", outcome.DataDir,
 			processesIn(t, dir))
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -92,6 +97,7 @@ func checkToyExchange(t *testing.T, arm result.Arm) {
 		t.Errorf("%s: got measurements %+v, want 6, with the echo of 32 in-flight 1 MiB messages marked as skipped",
 			arm.Name, x.Cells)
 	}
+
 	for _, h := range x.Heartbeats {
 		// Heartbeats have a latency limit only during bulk traffic. The limit is not evaluated (Held is nil) if a busy host
 		// disturbed the only run.
@@ -101,6 +107,7 @@ func checkToyExchange(t *testing.T, arm result.Arm) {
 				arm.Name, h)
 		}
 	}
+
 	encrypted := arm.Name != "transport=tcp"
 	if got := x.Ledger.TLS; encrypted != strings.HasPrefix(got, "TLS 1.3") || (x.Ledger.Handshakes > 0) != encrypted {
 		t.Errorf("%s: got transport settings %+v, want TLS 1.3 and handshakes only for encrypted transports", arm.Name,

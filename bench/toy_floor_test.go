@@ -15,6 +15,7 @@ func checkMinimumLatency(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arm := r.Summary.Arms[0]
 	c := r.Summary.Calibration
 	if len(c.Transports) != 1 || c.Transports[0].Name != "tcp" || c.Transports[0].HeartbeatRTTUs.N == 0 {
@@ -26,6 +27,7 @@ func checkMinimumLatency(t *testing.T, dir string) {
 		}
 		return
 	}
+
 	want := *c.RTTUs.P50 + *c.Transports[0].RTTUs.P50 + *c.FsyncUs.P50
 	if arm.FloorUs == nil {
 		t.Errorf("got no minimum latency, want %v", want)

@@ -35,20 +35,24 @@ func TestExperimentThroughHostAgents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity) // the host may be busy
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Acked < 200 ||
 		arm.Safety.Checkable != arm.Safety.Acked {
 		t.Errorf("got verdict %s, safety %+v, want at least 200 writes and none lost", outcome.Summary.Verdict, arm.Safety)
 	}
+
 	checkNoLeftovers(t, hostDir)
 	if outcome.DataDir != "" || len(outcome.HostData) > 0 {
 		t.Errorf("got leftover local data %q and leftover data on hosts %q, want neither", outcome.DataDir, outcome.HostData)
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	checkManifestHosts(t, r)
 	for _, kind := range []string{fault.LeaderKill, fault.PowerLoss} {
 		trial, _ := trialOf(t, r, kind)

@@ -33,6 +33,7 @@ runs: 1
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	command := append(isolatedScriptCommand(t, "nsenter setsid", "pods.sh", dir, program, "run"), program, "bench", file,
 		"-o", resultDir,
 		"--hosts", "pod/a,pod/b,pod/c", "--load-host", "local:"+filepath.Join(dir, "load"),
@@ -42,6 +43,7 @@ runs: 1
 	if err != nil && (!errors.As(err, &exitErr) || exitErr.ExitCode() != int(exit.Invalid)) { // the host may be busy
 		t.Fatalf("got %v\n%s", err, output)
 	}
+
 	r, err := result.Open(resultDir)
 	if err != nil {
 		t.Fatal(err)
@@ -52,6 +54,7 @@ runs: 1
 	if len(r.Trials) != 2 {
 		t.Fatalf("got %d trials, want 2\n%s", len(r.Trials), output)
 	}
+
 	for _, trial := range r.Trials {
 		if trial.InjectUs < trial.CommandUs || trial.CommitUs < trial.InjectUs || trial.Terms < 1 ||
 			trial.CaughtUpUs < trial.HealUs {

@@ -41,6 +41,7 @@ func TestSaturationSearchEndToEnd(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Linearizable != "ok" ||
@@ -48,6 +49,7 @@ func TestSaturationSearchEndToEnd(t *testing.T) {
 		t.Errorf("got verdict %s and safety report %+v, want a linearizable history with at least 300 writes, all verified",
 			outcome.Summary.Verdict, arm.Safety)
 	}
+
 	contract.Check(t, "run saturation", contract.Result(t, dir))
 	r, err := result.Open(dir)
 	if err != nil {
@@ -57,12 +59,14 @@ func TestSaturationSearchEndToEnd(t *testing.T) {
 		t.Fatalf("got saturation summary %+v and attempts %+v, want a search that starts at 400/s and no steady phase",
 			arm.Saturation, r.Saturation)
 	}
+
 	for i, row := range r.Saturation {
 		if row.OfferedPerS < row.RatePerS*0.7 || row.OfferedPerS > row.RatePerS*1.4 || row.N == 0 ||
 			(i > 0 && row.FromUs < r.Saturation[i-1].ToUs) {
 			t.Errorf("got attempt %+v, want samples at about the configured rate, and no overlap with the previous attempt", row)
 		}
 	}
+
 	for _, phase := range []string{result.SaturationSearch, observe.PhaseSettle} {
 		if !slices.ContainsFunc(r.Timeline, func(b result.TimelineBin) bool { return b.Phase == phase }) {
 			t.Errorf("the timeline has no phase %q", phase)
@@ -98,15 +102,18 @@ func TestSaturationSearchConfirmsMaximumRate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arm := outcome.Summary.Arms[0]
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Acked == 0 {
 		t.Errorf("got verdict %s and safety report %+v, want acknowledged writes and none lost", outcome.Summary.Verdict,
 			arm.Safety)
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// A busy host can invalidate every short attempt, which leaves no rate to confirm.
 	foundRate := arm.Saturation.Runs[0].BurstPerS != nil
 	confirmed := slices.ContainsFunc(r.Saturation, func(row result.SaturationRow) bool {

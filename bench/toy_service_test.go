@@ -34,12 +34,14 @@ func startService(t *testing.T) Service {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	pidFilePattern := filepath.Join(dir, "{node}.pid")
 	service := Service{
 		Kill: fmt.Sprintf(`kill -9 "$(cat '%s')"`, pidFilePattern),
 		Start: fmt.Sprintf(`'%s' node --config '%s' >'%s' 2>&1 </dev/null & echo $! >'%s'`, program,
 			filepath.Join(dir, "node-{node}", "node.yaml"), filepath.Join(dir, "{node}.log"), pidFilePattern),
 	}
+
 	for _, node := range c.Nodes() {
 		service.Targets = append(service.Targets, node.ClientAddr())
 		file := strings.ReplaceAll(pidFilePattern, "{node}", fmt.Sprint(node.ID()))
@@ -77,6 +79,7 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if safety := arm.Safety; outcome.Summary.Verdict == result.VerdictUnsafe || safety.Linearizable != "ok" ||
@@ -84,15 +87,18 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 		t.Errorf("got verdict %s and safety report %+v, want at least 200 verified writes and no comparison of Raft logs",
 			outcome.Summary.Verdict, safety)
 	}
+
 	for _, message := range arm.Validity {
 		if strings.Contains(message, "leader-kill") && !strings.HasPrefix(message, "note: ") {
 			t.Errorf("got validity message %q, want the trial to be valid although external servers report no events", message)
 		}
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	killTrial, _ := trialOf(t, r, "leader-kill")
 	if killTrial.Terms != 1 || killTrial.OutageMs < 50 || killTrial.CommitUs != -1 || killTrial.LeaderlessMs != -1 ||
 		killTrial.CaughtUpUs < killTrial.HealUs {
@@ -101,6 +107,7 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 	if noopTrial, _ := trialOf(t, r, "noop"); noopTrial.Terms != 0 {
 		t.Errorf("got %d leader changes in the no-op trial, want 0", noopTrial.Terms)
 	}
+
 	for _, key := range []string{"transport", "election", "log", "machine"} {
 		if value, ok := arm.Config[key]; ok {
 			t.Errorf("got the setting %s = %v, which does not apply to externally managed servers", key, value)
@@ -110,6 +117,7 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 		servers[0].Program != "raftmark" {
 		t.Errorf("got manifest servers %+v, want raftmark servers at the addresses %q", servers, service.Targets)
 	}
+
 	foundServers, err := FindService(t.Context(), service)
 	if err != nil || !slices.ContainsFunc(foundServers, func(f ServerFound) bool { return f.Leads }) {
 		t.Errorf("FindService after the benchmark: got servers %+v and error %v, want all running and one leader",
@@ -123,6 +131,7 @@ func TestServiceValidationListsMissingOptions(t *testing.T) {
 	for _, kind := range []string{"noop", "leader-kill", "leader-pause", "leader-shutdown"} {
 		s.Faults = append(s.Faults, scenario.FaultPlan{Kind: kind, Trials: 1})
 	}
+
 	targets := []string{"127.0.0.1:1", "127.0.0.1:2"}
 	for _, c := range []struct {
 		service Service
@@ -147,10 +156,12 @@ func TestServiceValidationListsMissingOptions(t *testing.T) {
 			t.Errorf("got\n%v\nwant\n%s", err, strings.Join(c.want, "\n"))
 		}
 	}
+
 	_, err := Run(t.Context(), Options{Scenario: s, Dir: t.TempDir(), Executable: "nowhere"})
 	if err == nil || !strings.Contains(err.Error(), "want its servers (--targets)") {
 		t.Errorf("got %v without a service, want an error about --targets", err)
 	}
+
 	s.Faults = nil
 	startTime := time.Now()
 	_, err = Run(t.Context(), Options{

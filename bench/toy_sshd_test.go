@@ -25,6 +25,7 @@ func isolatedScriptCommand(t *testing.T, programs, script string, args ...string
 	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
 		t.Skip("simulated hosts need Linux and root")
 	}
+
 	missingPrograms, err := exec.Command("sh", "-c", systemPath+
 		`for p in ip unshare `+programs+`; do command -v $p >/dev/null || echo $p; done`).Output()
 	if err != nil {
@@ -33,6 +34,7 @@ func isolatedScriptCommand(t *testing.T, programs, script string, args ...string
 	if len(missingPrograms) > 0 {
 		t.Skipf("simulated hosts need these missing programs: %s", strings.Fields(string(missingPrograms)))
 	}
+
 	argv := []string{"unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"}
 	const probeScript = `mount -t tmpfs tmpfs /run && ip netns add h1 && ip link add h1 type veth peer name eth0 netns h1`
 	if out, err := exec.Command(argv[0], append(argv[1:], "sh", "-c",
@@ -55,6 +57,7 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	command := append(isolatedScriptCommand(t, "ssh ssh-keygen sshd", "hosts.sh", dir), executable(t), "bench", file,
 		"--hosts", "h1,h2,h3", "--ssh", "ssh -F "+dir+"/ssh_config",
 		"-L", "transport=quic", "-w", "500ms", "-d", "1s", "--trials", "1", "-o", resultDir)
@@ -64,10 +67,12 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 		log, _ := os.ReadFile(filepath.Join(dir, "sshd.log")) // the log may not exist yet
 		t.Fatalf("got %v\n%s\n%s", err, out, log)
 	}
+
 	r, err := result.Open(resultDir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	checkManifestHosts(t, r)
 	if h := r.Manifest.Hosts[1]; h.Name != "h2" || h.Network.MTU != 1500 {
 		t.Errorf("got second host %+v, want the name h2 and an MTU of 1500", h)
@@ -78,6 +83,7 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 	if trial, _ := trialOf(t, r, fault.LeaderKill); trial.CommitUs < trial.InjectUs {
 		t.Errorf("got %+v, want a new leader", trial)
 	}
+
 	cachedFiles, err := filepath.Glob(dir + "/cache/raftmark/*")
 	if err != nil || len(cachedFiles) != 1 || !strings.HasPrefix(filepath.Base(cachedFiles[0]), "raftmark-") {
 		t.Errorf("got cached files %q and error %v, want only the raftmark binary", cachedFiles, err)

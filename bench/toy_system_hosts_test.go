@@ -74,6 +74,7 @@ func hostedOptions(t *testing.T) (o Options, hostDirs []string) {
 		CalibrateEach: 20 * ms,
 		SystemFiles:   []string{filepath.Join(here, "hosted.yaml")},
 	}
+
 	for _, version := range []string{"1.0", "1.0", "1.1"} {
 		dir := filepath.Join(t.TempDir(), version)
 		hostDirs = append(hostDirs, dir)
@@ -92,6 +93,7 @@ func TestSystemFileRunsOnHostsAndLeavesNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, dir := range append(dirs, loadDir) {
 		checkNoLeftovers(t, dir)
 	}
@@ -105,6 +107,7 @@ func TestSystemFileRunsOnHostsAndLeavesNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	checkManifestHosts(t, r)
 	if trial, _ := trialOf(t, r, fault.LeaderKill); trial.InjectUs < trial.CommandUs || trial.HealUs < 0 {
 		t.Errorf("got trial %+v, want a kill and a restart", trial)
@@ -131,6 +134,7 @@ func TestFailedSystemLeavesItsLogsHereAndNothingOnTheHosts(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "status 3; see "+outcome.DataDir) {
 		t.Fatalf("got %v, want the exit status and a log in %s", err, outcome.DataDir)
 	}
+
 	for _, dir := range dirs {
 		checkNoLeftovers(t, dir)
 	}
@@ -160,6 +164,7 @@ func TestInterruptedSystemKeepsItsDataOnTheHosts(t *testing.T) {
 	if err != nil || !outcome.Interrupted || len(outcome.HostData) != 3 {
 		t.Errorf("got %v and the kept data %q, want an interruption that keeps data on 3 hosts", err, outcome.HostData)
 	}
+
 	for _, dir := range dirs {
 		if left := processesIn(t, dir); len(left) > 0 {
 			t.Errorf("got the leftover processes %q, want none", left)

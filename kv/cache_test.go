@@ -33,6 +33,7 @@ func TestCacheMatchesModel(t *testing.T) {
 			c.flushed = pendingFlushes[0].epoch
 			pendingFlushes = pendingFlushes[1:]
 		}
+
 		var delayedFills []func()
 		for step := range 40_000 {
 			key := fmt.Append(nil, rng.IntN(1+rng.IntN(5000)))
@@ -71,10 +72,12 @@ func TestCacheMatchesModel(t *testing.T) {
 						found, want, exists)
 				}
 			}
+
 			for !c.evict() {
 				flushOne()
 			}
 		}
+
 		for pendingFlushes = append(pendingFlushes, c.freeze()); len(pendingFlushes) > 0; {
 			flushOne()
 		}
@@ -103,6 +106,7 @@ func TestFrozenRecordsAreSorted(t *testing.T) {
 		c.put(&change{prefix: prefix, key: key, value: make([]byte, rng.IntN(30))})
 		keys[string(prefix)+string(key)] = true
 	}
+
 	var got []string
 	frozenRecords := c.freeze()
 	for r := range frozenRecords.sorted() {
@@ -127,10 +131,12 @@ func TestStaleCacheFillIsDropped(t *testing.T) {
 		c.flushed = c.freeze().epoch
 		c.evict()
 	}
+
 	c.fill(&change{prefix: prefixData, key: key, value: []byte("old")}, missPosition)
 	if value, _, cached := c.get(key); cached {
 		t.Errorf("the cache returned %q, want a miss because the storage engine has a newer value", value)
 	}
+
 	c.fill(&change{prefix: prefixData, key: key, value: []byte("new")}, c.mark())
 	if value, _, _ := c.get(key); string(value) != "new" {
 		t.Errorf("after an up-to-date fill: got value %q, want \"new\"", value)

@@ -32,6 +32,7 @@ func checkManifestTruncations(t *testing.T, tablesPerOpen ...int) {
 			t.Fatal(err)
 		}
 	}
+
 	var lastIndex raft.Index
 	disk := vfs.NewCrashableMem()
 	for _, tables := range tablesPerOpen {
@@ -44,6 +45,7 @@ func checkManifestTruncations(t *testing.T, tablesPerOpen ...int) {
 		}
 		must(m.Close())
 	}
+
 	storeInfo, err := pebble.Peek("/kv", disk)
 	must(err)
 	file, err := disk.Open(storeInfo.ManifestFilename)
@@ -58,6 +60,7 @@ func checkManifestTruncations(t *testing.T, tablesPerOpen ...int) {
 	if len(boundaries) < 3 {
 		t.Fatalf("got the record boundaries %v, want at least 3 boundaries", boundaries)
 	}
+
 	for i, size := range boundaries {
 		for _, compactedIndex := range []raft.Index{0, lastIndex} {
 			o := Options{Dir: "/kv", FS: disk.CrashClone(vfs.CrashCloneCfg{})}
@@ -70,6 +73,7 @@ func checkManifestTruncations(t *testing.T, tablesPerOpen ...int) {
 				must(err)
 				return slices.Sorted(slices.Values(slices.DeleteFunc(names, func(n string) bool { return n == "LOCK" })))
 			}
+
 			filesBefore := listFiles()
 			name := fmt.Sprintf("tables per open %v, %d manifest records, log compacted to index %d",
 				tablesPerOpen, i, compactedIndex)
@@ -80,6 +84,7 @@ func checkManifestTruncations(t *testing.T, tablesPerOpen ...int) {
 			if err != nil && i < len(boundaries)-1 {
 				continue
 			}
+
 			must(err)
 			m, err := OpenPebble(o)
 			must(err)

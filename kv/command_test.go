@@ -81,6 +81,7 @@ func TestCommandDecodeRejectsMalformedInput(t *testing.T) {
 		"1 bytes":                   AppendSession(nil, 1, 1, 1, []byte{1}),
 		"operation 99 ":             AppendSession(nil, 1, 1, 1, []byte{1, 99}),
 	}
+
 	for wantText, src := range cases {
 		var c Command
 		if err := c.Decode(src); !errors.Is(err, ErrCommand) || !strings.Contains(err.Error(), strings.TrimSpace(wantText)) {
@@ -96,12 +97,14 @@ func TestReplyRoundTrip(t *testing.T) {
 		{Kind: ReplyArray, Array: []Reply{}},
 		{Kind: ReplyArray, Array: []Reply{{Kind: ReplyNil}, {Kind: ReplyBulk, Bulk: []byte("a")}, {Kind: ReplyNil}}},
 	}
+
 	for _, want := range replies {
 		got, err := DecodeReply(AppendReply(nil, want))
 		if err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("decoded %+v, %v, want %+v", got, err, want)
 		}
 	}
+
 	malformedReplies := [][]byte{
 		{}, {0}, {9}, {1, 1}, {3}, {4, 5, 'a'}, {5, 2, 1}, {5, 1, 2}, {5, 1, 5, 0}, {6, 1}, {5, 0xff},
 	}

@@ -16,6 +16,7 @@ func TestCompactionOutputIsBufferedUntilSynced(t *testing.T) {
 			return err
 		}
 	}
+
 	for name, c := range map[string]struct {
 		call func(vfs.File) error
 		want int64
@@ -31,6 +32,7 @@ func TestCompactionOutputIsBufferedUntilSynced(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, n := range []int{200, size - 200} {
 			if _, err := file.Write(bytes.Repeat([]byte{1}, n)); err != nil {
 				t.Fatal(err)
@@ -39,6 +41,7 @@ func TestCompactionOutputIsBufferedUntilSynced(t *testing.T) {
 		if err := c.call(file); err != nil {
 			t.Fatal(err)
 		}
+
 		info, err := disk.Stat("1.sst")
 		if err != nil {
 			t.Fatal(err)

@@ -43,6 +43,7 @@ func TestConcurrentCompactionsLeaveKeepFreeBytes(t *testing.T) {
 			}
 			outputs = append(outputs, file)
 		}
+
 		for len(outputs) > 0 { // the compactions take turns until all are aborted
 			file := outputs[0]
 			outputs = outputs[1:]
@@ -52,6 +53,7 @@ func TestConcurrentCompactionsLeaveKeepFreeBytes(t *testing.T) {
 				t.Fatal(err, closeErr)
 			}
 		}
+
 		if usage, err := disk.GetDiskUsage(""); err != nil || usage.AvailBytes < keep {
 			t.Errorf("got %d free bytes (error %v), want at least %d", usage.AvailBytes, err, keep)
 		}

@@ -28,6 +28,7 @@ func TestShortSpansShareAReplyBuffer(t *testing.T) {
 			buffers++
 		}
 	}
+
 	for i := range replies {
 		if !bytes.Equal(replies[i], copies[i]) {
 			t.Fatalf("reply %d changed from %q to %q", i, copies[i], replies[i])

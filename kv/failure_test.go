@@ -66,12 +66,14 @@ func TestReadErrorsAreSticky(t *testing.T) {
 		if err := m.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		m = openTestPebble(t, fs) // reopen to start with an empty cache
 		// Fail every read, because Pebble's background reads of table statistics could consume a one-time failure.
 		mustAddRules(t, fs, faultfs.Rule{Op: faultfs.Read, Action: faultfs.Error})
 		if err := read(m); !errors.Is(err, syscall.EIO) {
 			t.Errorf("%s: got %v, want EIO", name, err)
 		}
+
 		wantDiskFailure(t, name, m.Failure(), syscall.EIO)
 		fs.Clear()
 		if err := read(m); !errors.Is(err, syscall.EIO) {
@@ -127,6 +129,7 @@ func TestWriteErrorsAreSticky(t *testing.T) {
 		stateMachine
 		Failure() *storage.Failure
 	}
+
 	for kind, open := range durableStateMachines(t) {
 		for _, rule := range []faultfs.Rule{
 			{Op: faultfs.Sync, Path: "kv/", Action: faultfs.Error, Count: 1},
@@ -142,14 +145,17 @@ func TestWriteErrorsAreSticky(t *testing.T) {
 			if err := tryPersist(m); err == nil {
 				t.Errorf("%s: Persist succeeded, want an error", name)
 			}
+
 			want := error(syscall.ENOSPC)
 			if rule.Op == faultfs.Sync {
 				want = syscall.EIO
 			}
+
 			wantDiskFailure(t, name, m.Failure(), want)
 			if err := tryPersist(m); !errors.Is(err, want) {
 				t.Errorf("%s: second Persist: got %v, want %v", name, err, want)
 			}
+
 			_ = m.Close()
 			if laterOperations := fs.Rules()[1].Matched; laterOperations != 0 {
 				t.Errorf("%s: got %d disk operations after the error, want 0", name, laterOperations)

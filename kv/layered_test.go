@@ -15,6 +15,7 @@ func TestLayeredMapMatchesPlainMap(t *testing.T) {
 		want map[string]string
 		era  int
 	}
+
 	toStrings := func(base map[string][]byte) map[string]string {
 		out := map[string]string{}
 		for k, v := range base {
@@ -22,11 +23,13 @@ func TestLayeredMapMatchesPlainMap(t *testing.T) {
 		}
 		return out
 	}
+
 	rng := rand.New(rand.NewPCG(23, 24))
 	l := newLayered()
 	model := map[string]string{}
 	views := []view{}
 	copyCount := 0
+
 	for i := range 20_000 {
 		key := fmt.Appendf(nil, "%d", rng.IntN(40))
 		switch n := rng.IntN(40); {
@@ -54,6 +57,7 @@ func TestLayeredMapMatchesPlainMap(t *testing.T) {
 			l.set(key, []byte(value))
 			model[string(key)] = value
 		}
+
 		if value, found := l.get(key); found != (model[string(key)] != "") || string(value) != model[string(key)] {
 			t.Fatalf("step %d: get(%s) = %q, want %q", i, key, value, model[string(key)])
 		}
@@ -61,6 +65,7 @@ func TestLayeredMapMatchesPlainMap(t *testing.T) {
 			t.Fatalf("step %d: all() = %v, want %v", i, toStrings(l.all()), model)
 		}
 	}
+
 	if copyCount == 0 {
 		t.Error("freeze never copied the map, so the copy-on-write path is untested")
 	}

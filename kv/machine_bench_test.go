@@ -37,6 +37,7 @@ func benchApply(b *testing.B, kind string, entries int, workload string) {
 		m = NewNull()
 	}
 	defer m.Close()
+
 	rng := rand.New(rand.NewPCG(1, 1))
 	value := make([]byte, 128)
 	commands := make([]raft.Entry, 1<<16)
@@ -48,6 +49,7 @@ func benchApply(b *testing.B, kind string, entries int, workload string) {
 		}
 		commands[i] = raft.Entry{Term: 1, Kind: raft.EntryCommand, Data: data}
 	}
+
 	results := make([][]byte, entries)
 	var prev raft.EntryID
 	b.ReportAllocs()
@@ -59,6 +61,7 @@ func benchApply(b *testing.B, kind string, entries int, workload string) {
 		}
 		prev = s.Last()
 	}
+
 	b.StopTimer()
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "commands/s")
 }

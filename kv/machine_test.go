@@ -73,10 +73,12 @@ func mustApply(t testing.TB, m stateMachine, commands ...[]byte) []Reply {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	results := make([][]byte, len(commands))
 	if err := m.Apply(spanOf(applied, commands...), results); err != nil {
 		t.Fatalf("Apply() = %v", err)
 	}
+
 	replies := make([]Reply, len(commands))
 	for i, r := range results {
 		if len(commands[i]) == 0 {
@@ -89,6 +91,7 @@ func mustApply(t testing.TB, m stateMachine, commands ...[]byte) []Reply {
 			t.Fatalf("decode result %d (command %.20x): %v", i, commands[i], err)
 		}
 	}
+
 	if got, _ := m.Applied(); got != applied+raft.Index(len(commands)) {
 		t.Fatalf("Applied() = %d, want %d", got, applied+raft.Index(len(commands)))
 	}
@@ -171,6 +174,7 @@ func TestCommands(t *testing.T) {
 		{[]byte("rubbish"), errorReply("ERR malformed command: version 114, want 1")},
 		{[]byte{1}, errorReply("ERR malformed command: 1 bytes")},
 	}
+
 	for _, kind := range stateMachineKinds {
 		t.Run(kind, func(t *testing.T) {
 			batched := newStateMachine(t, kind)
@@ -247,6 +251,7 @@ func TestCrashRecoversPrefixOfAppliedLog(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	m := openTestPebble(t, fs)
 	var log [][]byte
+
 	for round := range race.Pick(12, 3) {
 		flushedCount := 0
 		for i := range 30 {
@@ -264,6 +269,7 @@ func TestCrashRecoversPrefixOfAppliedLog(t *testing.T) {
 				flushedCount = len(log)
 			}
 		}
+
 		cfg := vfs.CrashCloneCfg{UnsyncedDataPercent: []int{0, 50, 100}[round%3], RNG: rng}
 		fs = fs.CrashClone(cfg)
 		_ = m.Close()
@@ -276,6 +282,7 @@ func TestCrashRecoversPrefixOfAppliedLog(t *testing.T) {
 			t.Fatalf("round %d: recovered %d of %d commands after the crash, want at least the %d flushed commands", round,
 				applied, len(log), flushedCount)
 		}
+
 		model := NewMem()
 		mustApply(t, model, log[:applied]...)
 		requireSameHash(t, m, model)
@@ -295,6 +302,7 @@ func TestCloseFlushesAppliedState(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	mustApply(t, m, AppendSet(nil, []byte("k"), []byte("v"), 0), nil)
 	_, hashBefore, err := m.Hash()
 	if err != nil {
@@ -307,6 +315,7 @@ func TestCloseFlushesAppliedState(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer m.Close()
+
 	if index, hashAfter, err := m.Hash(); err != nil || index != 2 || hashAfter != hashBefore {
 		t.Errorf("after reopening: got index %d, hash %v, error %v; want index 2 and hash %v", index, hashAfter, err,
 			hashBefore)
@@ -337,12 +346,14 @@ func TestFailedFlushStopsStateMachine(t *testing.T) {
 			t.Fatalf("Apply(%d) = %v, want ErrInjected", index, err)
 		}
 	}
+
 	if _, err := m.Applied(); !isInjectedError(err) {
 		t.Errorf("Applied after a failure = %v, want ErrInjected", err)
 	}
 	if err := m.Close(); err != nil {
 		t.Errorf("Close after a failure = %v, want nil", err)
 	}
+
 	reopened := openTestPebble(t, disk)
 	if index, err := reopened.Applied(); err != nil || index != 0 {
 		t.Errorf("after reopening: Applied() = %d, %v, want 0 because nothing reached the disk", index, err)
@@ -358,6 +369,7 @@ func TestLargeValuesAndReplies(t *testing.T) {
 		if len(set) > raft.EntryDataBytesMax {
 			t.Fatalf("largest SET of %d bytes does not fit in an entry", len(set))
 		}
+
 		got := mustApply(t, m, set, AppendGet(nil, key), AppendMGet(nil, key, key), AppendMGet(nil, key))
 		if got[0].Kind != ReplyOK || len(got[1].Bulk) != ValueBytesMax || len(got[3].Array[0].Bulk) != ValueBytesMax {
 			t.Errorf(

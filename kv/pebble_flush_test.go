@@ -24,6 +24,7 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 		stateMachine
 		AwaitLog(func(raft.Index) error)
 	}
+
 	for name, open := range map[string]func(vfs.FS) (logAwaiter, error){
 		"pebble": func(fs vfs.FS) (logAwaiter, error) {
 			return OpenPebble(Options{Dir: "kv", MemTableBytes: MemTableBytesMin, FS: fs})
@@ -37,12 +38,14 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			m.AwaitLog(func(index raft.Index) error {
 				if index > 1 {
 					return raft.ErrClosed
 				}
 				return nil
 			})
+
 			for _, want := range []error{nil, raft.ErrClosed} {
 				mustApply(t, m, AppendSet(nil, []byte("k"), make([]byte, MemTableBytesMin), 0)) // starts a flush
 				view, err := m.Snapshot()
@@ -53,6 +56,7 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 					t.Errorf("Persist at index %d = %v, want %v", view.Index(), err, want)
 				}
 			}
+
 			if err := m.Close(); err != nil {
 				t.Errorf("Close() = %v", err)
 			}
@@ -95,6 +99,7 @@ func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 			}
 		}
 	})
+
 	for step := range pairCount * 3 / 2 {
 		keys := keyPair(step % pairCount)
 		value := fmt.Appendf(nil, "%08d%s", step, strings.Repeat(".", padding))
@@ -109,6 +114,7 @@ func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 			t.Fatalf("cache size: got %d bytes, want at most the limit of %d plus two segments", size, c.limit)
 		}
 	}
+
 	close(done)
 	readers.Wait()
 	requireSameHash(t, m, model)

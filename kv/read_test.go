@@ -27,10 +27,12 @@ func TestReadMatchesApply(t *testing.T) {
 			if len(c) == 0 {
 				continue
 			}
+
 			got, err := m.Read(c)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			_, hashBefore, _ := m.Hash()
 			want := mustApply(t, m, c)[0]
 			_, hashAfter, _ := m.Hash()
@@ -44,11 +46,13 @@ func TestReadMatchesApply(t *testing.T) {
 				}
 				continue
 			}
+
 			reads++
 			if hashBefore != hashAfter || !reflect.DeepEqual(reply, want) {
 				t.Errorf("%s: Read of %x = %+v, want %+v", kind, c, reply, want)
 			}
 		}
+
 		if reads == 0 {
 			t.Error("the random commands included no reads")
 		}
@@ -68,6 +72,7 @@ func TestReadMatchesApply(t *testing.T) {
 			t.Errorf("%s: Read after Close = %v, want ErrClosed", kind, err)
 		}
 	}
+
 	if got, err := NewNull().Read(AppendGet(nil, nil)); err != nil || !bytes.Equal(got, appendOK(nil)) {
 		t.Errorf("null state machine: Read = %x, %v, want an OK reply", got, err)
 	}
@@ -86,6 +91,7 @@ func TestReadConcurrentWithApply(t *testing.T) {
 		lastValue := uint64(0) // the value that the last Apply call wrote to both keys
 		stop := make(chan struct{})
 		var readers sync.WaitGroup
+
 		for range 3 {
 			readers.Go(func() {
 				command := AppendMGet(nil, a, b)
@@ -95,6 +101,7 @@ func TestReadConcurrentWithApply(t *testing.T) {
 						return
 					default:
 					}
+
 					mu.Lock()
 					minValue := lastValue
 					mu.Unlock()
@@ -103,6 +110,7 @@ func TestReadConcurrentWithApply(t *testing.T) {
 						t.Error(err)
 						return
 					}
+
 					got, err := DecodeReply(encodedReply)
 					if err != nil || len(got.Array) != 2 || !bytes.Equal(got.Array[0].Bulk, got.Array[1].Bulk) ||
 						binary.BigEndian.Uint64(got.Array[0].Bulk) < minValue {
@@ -112,6 +120,7 @@ func TestReadConcurrentWithApply(t *testing.T) {
 				}
 			})
 		}
+
 		var snapshotTasks sync.WaitGroup
 		for i := uint64(1); i <= 600; i++ {
 			n := binary.BigEndian.AppendUint64(nil, i)
@@ -135,6 +144,7 @@ func TestReadConcurrentWithApply(t *testing.T) {
 				mustRestore(t, m, index, streamOf(t, m))
 			}
 		}
+
 		close(stop)
 		readers.Wait()
 		snapshotTasks.Wait()
@@ -154,11 +164,13 @@ func TestGetCachedStopsAtFirstCacheMiss(t *testing.T) {
 			t.Errorf("GetCached returned the values %q, want %q", got, want)
 		}
 	}
+
 	mustApply(t, m, AppendSet(nil, keys[0], []byte("1"), 0), AppendSet(nil, keys[1], []byte("2"), 0))
 	wantCachedValues("1,2,1,")
 	if err := m.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	wantCachedValues("")
 	m = openTestPebble(t, fs)
 	mustApply(t, m, AppendSet(nil, keys[0], []byte("3"), 0))

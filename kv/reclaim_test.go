@@ -16,12 +16,14 @@ func newLargeState(t *testing.T) (m *Pebble, keys [][]byte, apply func(...[]byte
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = m.Close() })
+
 	apply = func(commands ...[]byte) {
 		appliedIndex, _ := m.Applied()
 		if err := m.Apply(spanOf(appliedIndex, commands...), nil); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	for i := range 640 {
 		keys = append(keys, fmt.Appendf(nil, "key%04d", i))
 		apply(AppendSet(nil, keys[i], bytes.Repeat([]byte{byte(i)}, 64<<10), 0))
@@ -43,6 +45,7 @@ func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
 	if got := view.(*pebbleView).EstimateStreamBytes(); got < 30<<20 || got > 41<<20 {
 		t.Errorf("EstimateStreamBytes() = %d, want 30 to 41 MiB for a stream of %d bytes", got, len(want))
 	}
+
 	pieces := 0
 	err = view.Stream(func(piece []byte) (err error) {
 		if !bytes.HasPrefix(want, piece) {
@@ -76,6 +79,7 @@ func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 		tableBytes, _ = m.DiskUsage()
 		return shortfall, tableBytes
 	}
+
 	reclaim(1 << 30)
 	for i := 1; i < 4; i++ { // delete three of every four keys
 		for k := i; k < len(keys); k += 4 {
@@ -85,6 +89,7 @@ func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 	if _, deletedBytes := m.DiskUsage(); deletedBytes < 29<<20 || deletedBytes > 31<<20 {
 		t.Errorf("DiskUsage reports %d deleted bytes, want about 30 MiB", deletedBytes)
 	}
+
 	_, hashBefore, _ := m.Hash()
 	if shortfall, tableBytes := reclaim(100 << 10); shortfall == 0 || tableBytes < 40<<20 {
 		t.Errorf(

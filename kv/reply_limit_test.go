@@ -39,6 +39,7 @@ func TestReadWithinReturnsOnlySizeOfOversizedReply(t *testing.T) {
 				t.Errorf("%s: ReadWithin at the exact limit = %d bytes, %v, want the same reply as Read", kind, len(reply), err)
 			}
 		}
+
 		limiter.LimitReplies(func() int { return 4 << 20 })
 		mget := AppendMGet(nil, smallKey, largeKey, missingKey, largeKey, smallKey, largeKey)
 		want, _ := m.Read(mget)
@@ -48,6 +49,7 @@ func TestReadWithinReturnsOnlySizeOfOversizedReply(t *testing.T) {
 					got.Kind, got.Text)
 			}
 		}
+
 		reply, _, _ := limiter.ReadWithin(AppendMGet(nil, slices.Repeat([][]byte{largeKey}, 40)...), 1000)
 		if got, err := DecodeReply(reply); err != nil || !isError(got, "ERR") {
 			t.Errorf("%s: MGET with a reply above ReplyBytesMax: got reply kind %v (decode error %v), want an error reply",
@@ -82,10 +84,12 @@ func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
 			{AppendSet(nil, k, []byte("small"), FlagGet), false},
 			{AppendGet(nil, k), false},
 		}
+
 		var commands [][]byte
 		for _, step := range steps {
 			commands = append(commands, step.command)
 		}
+
 		got := mustApply(t, limited, commands...)
 		want := mustApply(t, unlimited, commands...)
 		for i, step := range steps {
@@ -97,6 +101,7 @@ func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
 					want[i].Kind)
 			}
 		}
+
 		_, limitedHash, _ := limited.Hash()
 		if _, unlimitedHash, _ := unlimited.Hash(); limitedHash != unlimitedHash {
 			t.Errorf("%s: the reply limit changed the state hash", kind)

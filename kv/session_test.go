@@ -31,12 +31,14 @@ func TestSessionAppliesEachCommandOnce(t *testing.T) {
 	k := []byte("k")
 	incr := AppendIncr(nil, n)
 	largeSet := AppendSet(nil, k, make([]byte, SessionReplyBytesMax), FlagGet)
+
 	for _, kind := range stateMachineKinds {
 		m := newStateMachine(t, kind)
 		got := mustApply(t, m, nil, AppendOpenSession(nil))
 		if !reflect.DeepEqual(got[1], intReply(2)) {
 			t.Fatalf("%s: OpenSession at index 2 = %+v, want session ID 2", kind, got[1])
 		}
+
 		steps := []struct {
 			command   []byte
 			want      Reply
@@ -76,6 +78,7 @@ func TestSessionAppliesEachCommandOnce(t *testing.T) {
 			},
 			{command: AppendGet(nil, n), want: bulkReply("3")},
 		}
+
 		for i, s := range steps {
 			got := mustApply(t, m, s.command)[0]
 			if (s.errPrefix != "" && !isError(got, s.errPrefix)) || (s.errPrefix == "" && !reflect.DeepEqual(got, s.want)) {
@@ -144,6 +147,7 @@ func TestLeastRecentlyActiveSessionIsEvicted(t *testing.T) {
 		for i := range commands {
 			commands[i] = AppendOpenSession(nil)
 		}
+
 		mustApply(t, m, commands...)
 		set := AppendSet(nil, []byte("k"), nil, 0)
 		got := mustApply(t, m, AppendSession(nil, 2, 1, 1, set), AppendSession(nil, 1, 1, 1, set),
@@ -154,6 +158,7 @@ func TestLeastRecentlyActiveSessionIsEvicted(t *testing.T) {
 				t.Errorf("%s: command %d: got reply %+v, want a SessionExpired error: %v", kind, i, got[i], want)
 			}
 		}
+
 		sessionRecords := 0
 		dump := m.(interface {
 			records(func(key, value []byte) error) (raft.Index, error)
@@ -198,10 +203,12 @@ func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefi
 		m.sessions = append(m.sessions, &modelSession{id: m.index, lastActiveIndex: m.index, replies: map[uint64]Reply{}})
 		return intReply(int64(m.index)), ""
 	}
+
 	position := slices.IndexFunc(m.sessions, func(s *modelSession) bool { return s.id == c.Session })
 	if position < 0 {
 		return Reply{}, SessionExpired
 	}
+
 	s := m.sessions[position]
 	s.lastActiveIndex = m.index
 	s.ack = max(s.ack, c.Ack)
@@ -216,10 +223,12 @@ func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefi
 	if r, found := s.replies[c.Seq]; found {
 		return r, ""
 	}
+
 	isRead := c.Op == OpGet || c.Op == OpMGet || c.Op == OpExists
 	if !isRead && len(s.replies) == SessionRepliesMax {
 		return Reply{}, SessionFull
 	}
+
 	c.Session = 0
 	r := mustApply(t, m.data, AppendCommand(nil, c))[0]
 	if !isRead {
@@ -245,6 +254,7 @@ func (c *sessionClient) nextCommand(rng *rand.Rand) []byte {
 	case 1: // out of order
 		seq += rng.Uint64N(3)
 	}
+
 	c.nextSeq = max(c.nextSeq, seq+1)
 	if c.commands[seq] == nil {
 		for c.commands[seq] == nil {
@@ -267,6 +277,7 @@ func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([
 	model := &sessionModel{data: NewMem()}
 	clients := []*sessionClient{}
 	var log [][]byte
+
 	for round := range rounds {
 		var commands [][]byte
 		for range 1 + rng.IntN(12) {
@@ -280,12 +291,14 @@ func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([
 				commands = append(commands, randomCommand(rng))
 			}
 		}
+
 		log = append(log, commands...)
 		pebbleReplies := mustApply(t, onDisk, commands...)
 		memReplies := []Reply{}
 		for _, c := range commands {
 			memReplies = append(memReplies, mustApply(t, inMemory, c)...)
 		}
+
 		for i, c := range commands {
 			want, errPrefix := model.apply(t, c)
 			for _, r := range []Reply{pebbleReplies[i], memReplies[i]} {
@@ -295,6 +308,7 @@ func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([
 				}
 			}
 		}
+
 		switch rng.IntN(12) {
 		case 0: // Restore the in-memory state machine from Pebble.
 			inMemory = NewMem()
@@ -325,6 +339,7 @@ func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([
 				}
 			}
 		}
+
 		if err := compareHashes(onDisk, inMemory); err != nil {
 			return fmt.Errorf("round %d: %w", round, err)
 		}
@@ -381,6 +396,7 @@ func TestFollowerSessionsMatchLeader(t *testing.T) {
 		log = append(log, c.nextCommand(rng))
 		mustApply(t, leader, log[len(log)-1])
 	}
+
 	for _, m := range followers {
 		for offset := 0; offset < len(log); {
 			n := 1 + rng.IntN(min(40, len(log)-offset))

@@ -31,6 +31,7 @@ func benchSnapshot(b *testing.B, kind string) {
 		m = p
 	}
 	defer m.Close()
+
 	rng := rand.New(rand.NewPCG(1, 1))
 	value := make([]byte, 128)
 	var prev raft.EntryID
@@ -48,14 +49,17 @@ func benchSnapshot(b *testing.B, kind string) {
 		prev = s.Last()
 		return time.Since(start)
 	}
+
 	keyCount := uint64(0)
 	for keyCount < keys {
 		apply(func() uint64 { keyCount++; return keyCount })
 	}
+
 	randomKey := func() uint64 { return rng.Uint64N(keys) }
 	var baselineLatencies, snapshotLatencies []time.Duration
 	var maxSnapshotTime, persistTime, streamTime, closeTime time.Duration
 	b.ResetTimer()
+
 	for range b.N {
 		for range 2000 {
 			baselineLatencies = append(baselineLatencies, apply(randomKey))
@@ -65,6 +69,7 @@ func benchSnapshot(b *testing.B, kind string) {
 		if err != nil {
 			b.Fatal(err)
 		}
+
 		maxSnapshotTime = max(maxSnapshotTime, time.Since(start))
 		done := make(chan error, 1)
 		go func() {
@@ -77,6 +82,7 @@ func benchSnapshot(b *testing.B, kind string) {
 			persistTime, streamTime, closeTime = persistTime+t1.Sub(t0), streamTime+t2.Sub(t1), closeTime+time.Since(t2)
 			done <- err
 		}()
+
 		for inProgress := true; inProgress; {
 			snapshotLatencies = append(snapshotLatencies, apply(randomKey))
 			select {
@@ -89,6 +95,7 @@ func benchSnapshot(b *testing.B, kind string) {
 			}
 		}
 	}
+
 	b.StopTimer()
 	ms := func(d time.Duration) float64 { return float64(d) / 1e6 }
 	b.ReportMetric(ms(maxSnapshotTime), "ms/taken-max")

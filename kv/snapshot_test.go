@@ -39,6 +39,7 @@ func TestViewDoesNotChange(t *testing.T) {
 				t.Errorf("%s: view is at index %d, want %d", kind, views[len(views)-1].view.Index(), got)
 			}
 		}
+
 		checkViews := func() {
 			for i, v := range views {
 				if !bytes.Equal(streamOfView(t, v.view), v.want) {
@@ -46,6 +47,7 @@ func TestViewDoesNotChange(t *testing.T) {
 				}
 			}
 		}
+
 		for range 5 {
 			takeView()
 			takeView() // a second view of the same state
@@ -54,6 +56,7 @@ func TestViewDoesNotChange(t *testing.T) {
 			}
 			checkViews()
 		}
+
 		model := NewMem()
 		applied, _ := m.Applied()
 		mustRestore(t, model, applied, streamOf(t, m))
@@ -67,6 +70,7 @@ func TestViewDoesNotChange(t *testing.T) {
 			mustApply(t, m, c)
 			mustApply(t, restoreSource, c)
 		}
+
 		checkViews()
 		for len(views) > 0 {
 			v := views[0]
@@ -111,6 +115,7 @@ func TestCloseInvalidatesViews(t *testing.T) {
 	for i := range 8 {
 		mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, streamPieceBytes), 0))
 	}
+
 	v := mustSnapshot(t, m)
 	idleView := mustSnapshot(t, m)
 	closeResult := make(chan error, 1)
@@ -166,6 +171,7 @@ func crashAtEveryWrite[M any](
 		}
 		return nil
 	}))
+
 	m := open(fs)
 	prepare(m)
 	setRecording := func(enabled bool) {
@@ -173,12 +179,14 @@ func crashAtEveryWrite[M any](
 		defer mu.Unlock()
 		recording = enabled
 	}
+
 	setRecording(true)
 	operation(m)
 	setRecording(false)
 	if len(crashedDisks) == 0 {
 		t.Fatal("nothing was written")
 	}
+
 	for i, fs := range crashedDisks {
 		check(fs, fmt.Sprintf("crash %d of %d", i+1, len(crashedDisks)))
 	}
@@ -193,11 +201,13 @@ func TestCrashDuringRestore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	stream := streamOf(t, source)
 	var log [][]byte
 	for range 60 {
 		log = append(log, randomCommand(rng))
 	}
+
 	hashByIndex := map[raft.Index]Hash{}
 	model := NewMem()
 	for i := 0; ; i++ {
@@ -211,6 +221,7 @@ func TestCrashDuringRestore(t *testing.T) {
 		}
 		mustApply(t, model, log[i])
 	}
+
 	hashByIndex[index] = hash
 
 	crashesByIndex := map[raft.Index]int{}
@@ -253,11 +264,13 @@ func TestCrashDuringPersist(t *testing.T) {
 	for range 60 {
 		log = append(log, AppendSet(nil, fmt.Appendf(nil, "%d", rng.IntN(30)), []byte{byte(len(log))}, 0))
 	}
+
 	prepare := func(m stateMachine) {
 		mustApply(t, m, log[:20]...)
 		persist(t, m)
 		mustApply(t, m, log[20:]...)
 	}
+
 	for kind, open := range durableStateMachines(t) {
 		var earlierView raft.View
 		crashAtEveryWrite(t, open, prepare,
@@ -333,6 +346,7 @@ func TestInMemoryStateMachinesRecoverPersistedState(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	mustApply(t, m, AppendOpenSession(nil), AppendSession(nil, 1, 1, 1, AppendIncr(nil, []byte("n"))))
 	olderView := mustSnapshot(t, m)
 	mustApply(t, m, AppendIncr(nil, []byte("n")))
@@ -340,23 +354,28 @@ func TestInMemoryStateMachinesRecoverPersistedState(t *testing.T) {
 	if err := olderView.Persist(); err != nil { // must not overwrite the newer state
 		t.Fatal(err)
 	}
+
 	reopened, err := OpenMem(MemOptions{Dir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	requireSameHash(t, m, reopened)
 	if got := mustApply(t, reopened, AppendSession(nil, 1, 1, 1, AppendIncr(nil, []byte("n"))))[0]; got.Int != 1 {
 		t.Errorf("retried INCR after reopening: got %+v, want the cached reply 1", got)
 	}
+
 	null, err := OpenNull(MemOptions{Dir: dir})
 	if index, appliedErr := null.Applied(); err != nil || appliedErr != nil || index != 3 {
 		t.Errorf("OpenNull on the same directory: got applied index %d (errors: %v, %v), want 3", index, err, appliedErr)
 	}
+
 	path := filepath.Join(dir, statefile.Name)
 	state, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	state[len(state)/2] ^= 1
 	if err := os.WriteFile(path, state, 0o644); err != nil {
 		t.Fatal(err)

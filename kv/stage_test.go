@@ -94,6 +94,7 @@ func newStagingSubject(h *history) *sweep.Subject[raft.Index] {
 		}
 		return errors.Join(err, f.close())
 	}
+
 	return &sweep.Subject[raft.Index]{
 		Live: func(fs vfs.FS, ledger *sweep.Ledger[raft.Index], rng *rand.Rand) error {
 			return recoverAndRun(fs, ledger.Possible(), func(f *follower, index raft.Index) error {
@@ -171,6 +172,7 @@ func TestBadSnapshotIsNotStaged(t *testing.T) {
 				name, err, received, statErr == nil)
 		}
 	}
+
 	if err := errors.Join(f.store(f.snapshotChunks(400, state)), f.install()); err != nil {
 		t.Errorf("installing a valid snapshot after the invalid ones: %v", err)
 	}

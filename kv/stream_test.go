@@ -76,6 +76,7 @@ func filterStream(t testing.TB, stream []byte, keep func(key []byte) bool) []byt
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var out []byte
 	w := newStreamWriter(index, func(piece []byte) error {
 		out = append(out, piece...)
@@ -113,6 +114,7 @@ func TestSnapshotStreamRestoresAcrossImplementations(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		stream := streamOf(t, source)
 		for _, targetKind := range stateMachineKinds {
 			target := newPopulatedStateMachine(t, targetKind, rand.New(rand.NewPCG(3, 4)), 100)
@@ -127,6 +129,7 @@ func TestSnapshotStreamRestoresAcrossImplementations(t *testing.T) {
 				t.Errorf("%s restored from %s: GET after a session INCR = %+v, want a value", targetKind, sourceKind, got)
 			}
 		}
+
 		null := NewNull()
 		mustRestore(t, null, index, stream)
 		mustRestore(t, NewNull(), index, streamOf(t, null))
@@ -145,25 +148,30 @@ func TestMalformedStreamLeavesStateUnchanged(t *testing.T) {
 	source := newPopulatedStateMachine(t, "mem", rng, 8)
 	index, _ := source.Applied()
 	stream := streamOf(t, source)
+
 	for _, kind := range append(stateMachineKinds, "null") {
 		var m stateMachine = NewNull()
 		if kind != "null" {
 			m = newPopulatedStateMachine(t, kind, rng, 20)
 		}
+
 		_, hashBefore, err := m.Hash()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		applied, _ := m.Applied()
 		wantRejected := func(name string, index raft.Index, stream []byte) {
 			if err := m.Restore(index, bytes.NewReader(stream)); !errors.Is(err, ErrStream) {
 				t.Fatalf("%s: %s: Restore = %v, want ErrStream", kind, name, err)
 			}
 		}
+
 		stride := 1
 		if kind == "pebble" {
 			stride = 7 // each attempt builds a table, which is slow
 		}
+
 		for n := 0; n < len(stream); n += stride {
 			wantRejected(fmt.Sprintf("truncated at %d", n), index, stream[:n])
 		}
@@ -172,6 +180,7 @@ func TestMalformedStreamLeavesStateUnchanged(t *testing.T) {
 			corruptStream[bit/8] ^= 1 << (bit % 8)
 			wantRejected(fmt.Sprintf("bit %d flipped", bit), index, corruptStream)
 		}
+
 		wantRejected("trailing byte", index, append(bytes.Clone(stream), 0))
 		wantRejected("wrong index", index+1, stream)
 		failingReader := io.MultiReader(bytes.NewReader(stream[:len(stream)/2]), iotest.ErrReader(io.ErrClosedPipe))
@@ -207,6 +216,7 @@ func TestStreamRefusesImpossibleRecords(t *testing.T) {
 		"two sessions active": {session(7, "\x09\x00"), session(8, "\x09\x00")},
 		"value bytes of":      {{"\x01a", strings.Repeat("x", ValueBytesMax+1)}},
 	}
+
 	for wantText, records := range cases {
 		var stream []byte
 		w := newStreamWriter(100, func(piece []byte) error {

@@ -35,6 +35,7 @@ func newHistory(t *testing.T) *history {
 	m := NewMem()
 	_, h.hashes[0], _ = m.Hash()
 	sessions := []uint64{}
+
 	for index := 1; index <= historyLength; index++ {
 		command := randomCommand(rng)
 		switch n := rng.IntN(20); {
@@ -51,14 +52,17 @@ func newHistory(t *testing.T) *history {
 			command = AppendSession(nil, sessions[rng.IntN(len(sessions))], uint64(1+rng.IntN(30)), 0,
 				AppendIncr(nil, []byte("counter")))
 		}
+
 		h.commands = append(h.commands, command)
 		if err := m.Apply(spanOf(raft.Index(index-1), command), nil); err != nil {
 			t.Fatal(err)
 		}
+
 		_, hash, err := m.Hash()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		h.hashes = append(h.hashes, hash)
 		if index%10 == 0 {
 			h.streams[index] = snapshotBytes(t, m)
@@ -237,6 +241,7 @@ func (r *stateMachineRun) checkStopped(err error) error {
 		return err
 	}
 	defer func() { _ = r.stateMachine.Close() }() // may report the same failure again
+
 	if sweep.Violated(err) {
 		return err
 	}
@@ -245,11 +250,13 @@ func (r *stateMachineRun) checkStopped(err error) error {
 			return sweep.Violation("Restore succeeded after the failure %w", err)
 		}
 	}
+
 	v, snapshotErr := r.stateMachine.Snapshot()
 	if snapshotErr != nil {
 		return err
 	}
 	defer func() { _ = v.Close() }()
+
 	if r.operationID >= 0 && v.Persist() == nil && !slices.Contains(r.ledger.Possible()[:1], v.Index()) {
 		return sweep.Violation("Persist succeeded after the failure %w", err)
 	}
@@ -298,6 +305,7 @@ func (r *stateMachineRun) persist() (err error) {
 			err = closeErr
 		}
 	}()
+
 	operationID := r.operationID
 	index := r.appliedIndex
 	if r.rng.IntN(2) == 0 {
@@ -308,11 +316,13 @@ func (r *stateMachineRun) persist() (err error) {
 	if err := v.Persist(); err != nil {
 		return err
 	}
+
 	r.markDurable(operationID)
 	stream := r.history.streams[int(index)]
 	if stream == nil {
 		return nil
 	}
+
 	var got bytes.Buffer
 	if err := v.Stream(func(p []byte) error { _, err := got.Write(p); return err }); err != nil {
 		return err

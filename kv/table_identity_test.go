@@ -26,6 +26,7 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	disk := vfs.NewCrashableMem()
 	m, err := OpenPebble(Options{Dir: "/kv", FS: disk})
 	must(err)
@@ -33,12 +34,14 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 		mustApply(t, m, AppendSet(nil, []byte(key), fmt.Appendf(nil, "a longer value than an index: %d", i), 0))
 		must(m.flush())
 	}
+
 	must(m.Close())
 	listFiles := func(fs vfs.FS) []string {
 		names, err := fs.List("/kv")
 		must(err)
 		return slices.DeleteFunc(slices.Sorted(slices.Values(names)), func(name string) bool { return name == "LOCK" })
 	}
+
 	tables := slices.DeleteFunc(listFiles(disk), func(name string) bool { return !strings.HasSuffix(name, ".sst") })
 	fileSize := func(name string) int64 {
 		file, err := disk.Open("/kv/" + name)
@@ -47,6 +50,7 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 		must(errors.Join(err, file.Close()))
 		return n
 	}
+
 	wantRefused := func(name string, fs vfs.FS) {
 		filesBefore := listFiles(fs)
 		m, err := OpenPebble(Options{Dir: "/kv", FS: fs})
@@ -58,6 +62,7 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 				filesAfter, filesBefore)
 		}
 	}
+
 	pairCount := 0
 	for i, a := range tables {
 		for _, b := range tables[i+1:] {
@@ -73,12 +78,14 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 			wantRefused("copy "+a+" over "+b, fs)
 		}
 	}
+
 	otherDisk := vfs.NewMem() // the disk of another replica, which flushed at a different index
 	m, err = OpenPebble(Options{Dir: "/kv", FS: otherDisk})
 	must(err)
 	for range 2 {
 		mustApply(t, m, AppendIncr(nil, []byte("n")))
 	}
+
 	must(m.Close())
 	must(vfs.CopyAcrossFS(disk, "/kv/"+tables[0], otherDisk, "/kv/"+tables[0]))
 	wantRefused("applied-index table copied from another node", otherDisk)

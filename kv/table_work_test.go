@@ -32,6 +32,7 @@ func TestTablesMethodCountsFlushesAndCompactions(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if got := m.Tables().Flushes - initialCounts.Flushes; got < rounds {
 		t.Errorf("got %d flushes, want at least %d (one per Persist)", got, rounds)
 	}

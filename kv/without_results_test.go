@@ -28,6 +28,7 @@ func TestApplyWithoutResultsReachesSameState(t *testing.T) {
 			requireSameHash(t, withResults, m)
 		}
 	}
+
 	if err := NewNull().Apply(spanOf(0, nil, []byte("rubbish")), nil); err != nil {
 		t.Error(err)
 	}
@@ -46,12 +47,14 @@ func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 			commands = append(commands, AppendGet(nil, k), AppendMGet(nil, k, k), AppendExists(nil, k),
 				AppendSet(nil, k, nil, FlagNX|FlagGet))
 		}
+
 		span := spanOf(1, commands...)
 		var statsBefore, statsAfter runtime.MemStats
 		runtime.ReadMemStats(&statsBefore)
 		if err := m.Apply(span, nil); err != nil {
 			t.Fatal(err)
 		}
+
 		runtime.ReadMemStats(&statsAfter)
 		// The limit allows for Pebble's internal allocations, and is far below the size of 200 copies of the value.
 		if allocatedBytes := statsAfter.TotalAlloc - statsBefore.TotalAlloc; allocatedBytes > uint64(16*len(value)) {
@@ -74,6 +77,7 @@ func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 		for range 100 {
 			commands = append(commands, AppendGet(nil, k), AppendExists(nil, k))
 		}
+
 		allCommands := slices.Concat([][]byte{AppendSet(nil, k, oldValue, 0)}, commands,
 			[][]byte{AppendSet(nil, k, value, 0)}, commands, [][]byte{AppendDel(nil, k)}, commands)
 		var statsBefore, statsAfter runtime.MemStats
@@ -82,11 +86,13 @@ func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 		if err := m.Apply(spanOf(0, allCommands...), results); err != nil {
 			t.Fatal(err)
 		}
+
 		runtime.ReadMemStats(&statsAfter)
 		// The limit is far below the size of 200 copies of the value.
 		if allocatedBytes := statsAfter.TotalAlloc - statsBefore.TotalAlloc; allocatedBytes > 32<<20 {
 			t.Errorf("%s: 200 GETs of two 1 MiB values allocated %d KiB, want at most 32 MiB", kind, allocatedBytes>>10)
 		}
+
 		var want Reply
 		var c Command
 		for i, result := range results {

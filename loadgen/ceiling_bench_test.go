@@ -27,6 +27,7 @@ func BenchmarkNullTarget(b *testing.B) {
 			Sigma:  1,
 		},
 	}
+
 	for _, c := range []struct {
 		name string
 		opts Options
@@ -53,12 +54,14 @@ func benchNull(b *testing.B, opts Options) {
 		if err != nil {
 			b.Fatal(err)
 		}
+
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		cpu := processTime(b)
 		if err := g.Run(b.Context()); err != nil {
 			b.Fatal(err)
 		}
+
 		cpu = processTime(b) - cpu
 		runtime.ReadMemStats(&after)
 		s := h.Stats()

@@ -19,16 +19,19 @@ func TestSetClientsChangesTheOperationsInFlight(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	g.SetClients(0)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	ended := make(chan error)
 	go func() { ended <- g.Run(ctx) }()
+
 	for _, c := range []struct{ clients, want int }{{3, 3}, {100, 8}, {1, 1}} {
 		g.SetClients(c.clients)
 		for range 50 { // each reply starts exactly one operation
 			(<-target)()
 		}
+
 		poll.Until(t, "all clients have an operation in flight", func() bool { return len(target) >= c.want })
 		drained := make(chan struct{})
 		go func() { g.SetClients(0); close(drained) }()
@@ -40,6 +43,7 @@ func TestSetClientsChangesTheOperationsInFlight(t *testing.T) {
 		if len(target) != c.want {
 			t.Fatalf("%d clients: got %d operations in flight, want %d", c.clients, len(target), c.want)
 		}
+
 		for range c.want {
 			select {
 			case <-drained:
@@ -50,6 +54,7 @@ func TestSetClientsChangesTheOperationsInFlight(t *testing.T) {
 		}
 		<-drained
 	}
+
 	stop() // a load without clients can be stopped
 	if err := <-ended; err != nil || len(target) > 0 {
 		t.Errorf("got the error %v and %d further operations, want neither", err, len(target))

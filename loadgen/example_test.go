@@ -23,6 +23,7 @@ func ExampleTargetFunc() {
 	if err := generator.Run(context.Background()); err != nil {
 		fmt.Println(err)
 	}
+
 	stats := histograms.Stats()
 	p99, hasEnoughSamples := stats.ResponseUs.At(.99)
 	fmt.Println(stats.OK, "calls ended ok,", stats.NotOK(), "did not")

@@ -56,6 +56,7 @@ func TestWarmupBacklogDoesNotCarryOver(t *testing.T) {
 			trace.Record(op)
 		}
 	}
+
 	target := &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 200*time.Millisecond}
 	g, err := New(opts, target, Tee(window.recorderFunc,
 		windowStartRecorder(func(from time.Duration) { window.from = from })))
@@ -65,10 +66,12 @@ func TestWarmupBacklogDoesNotCarryOver(t *testing.T) {
 	if err := g.Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	entries := trace.Entries()
 	if n := len(entries); n < 4950 || n > 5050 {
 		t.Errorf("got %d operations in the first second, want 5000 ± 1%%", n)
 	}
+
 	for i := 1; i < len(entries); i++ {
 		if gap := entries[i].Intended - entries[i-1].Intended; gap < 199*time.Microsecond {
 			t.Fatalf("operation %d is scheduled %v after its predecessor, want 200 µs", i, gap)
@@ -161,6 +164,7 @@ func TestRunReturnsWhenTargetIsStuck(t *testing.T) {
 		if err := g.Run(t.Context()); !errors.Is(err, ErrStuck) {
 			t.Errorf("closed loop = %v: got %v, want %v", closedLoop, err, ErrStuck)
 		}
+
 		select {
 		case <-closeCalls:
 		default:
@@ -206,6 +210,7 @@ func TestCountersUpdateDuringRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	wg.Go(func() {
@@ -213,6 +218,7 @@ func TestCountersUpdateDuringRun(t *testing.T) {
 			t.Error(err)
 		}
 	})
+
 	deadline := time.Now().Add(time.Minute)
 	for c := g.Counters(); c.LastPerS < 1800 || c.LastP50 < time.Millisecond; c = g.Counters() {
 		if time.Now().After(deadline) {
@@ -220,6 +226,7 @@ func TestCountersUpdateDuringRun(t *testing.T) {
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
+
 	cancel()
 	wg.Wait()
 	if c := g.Counters(); c.InFlight != 0 || c.OK != c.Offered {

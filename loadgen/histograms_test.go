@@ -30,6 +30,7 @@ func TestQuantilesMatchExactValues(t *testing.T) {
 		latencies[i] = time.Duration(random.ExpFloat64() * float64(3*time.Millisecond)) // a mean of 3 ms and a long tail
 		h.Record(okOp(0, latencies[i]))
 	}
+
 	slices.Sort(latencies)
 	q := h.Stats().ResponseUs
 	for _, c := range []struct {
@@ -54,11 +55,13 @@ func TestErrorsNeverImproveAPercentile(t *testing.T) {
 			withoutErrors.Record(op)
 			withErrors.Record(op)
 		}
+
 		for i := range 5000 { // fast failures
 			op := okOp(time.Duration(i)*time.Millisecond, 10*time.Microsecond)
 			op.Outcome = outcome
 			withErrors.Record(op)
 		}
+
 		baseline := withoutErrors.Stats().ResponseUs
 		degraded := withErrors.Stats().ResponseUs
 		if *degraded.P50 < *baseline.P50 || *degraded.P90 < *baseline.P90 || *degraded.P99 < *baseline.P99 ||
@@ -110,6 +113,7 @@ func TestQuantilesRequireMinimumSample(t *testing.T) {
 			t.Errorf("MinimumSample(%v) = %d, want %d", c.q, got, c.want)
 		}
 	}
+
 	h := NewHistograms()
 	for range 367 {
 		h.Record(okOp(0, time.Millisecond))
@@ -117,6 +121,7 @@ func TestQuantilesRequireMinimumSample(t *testing.T) {
 	if q := h.Stats().ResponseUs; q.P99 != nil || q.P95 == nil {
 		t.Errorf("367 samples: got p99 %v and p95 %v, want a p95 but no p99", q.P99, q.P95)
 	}
+
 	h.Record(okOp(0, time.Millisecond))
 	if q := h.Stats().ResponseUs; q.P99 == nil {
 		t.Error("368 samples: got no p99, want one")

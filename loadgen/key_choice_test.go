@@ -41,6 +41,7 @@ func TestReadsFindAKeyCheaplyAtAnyReadShare(t *testing.T) {
 					s.seen.learn(&op, s.run)
 				}
 			}
+
 			for n := range uint64(keys) {
 				apply(PreloadSeq + n)
 			}
@@ -134,6 +135,7 @@ func TestContinuedLoadKnowsThePreloadedValues(t *testing.T) {
 	if err := errors.Join(firstErr, second.Run(t.Context())); err != nil || trace.Len() != 10 {
 		t.Fatalf("got %d operations and error %v, want 10", trace.Len(), err)
 	}
+
 	for i, e := range trace.Entries() {
 		if e.Kind != CAS || e.Seq != uint64(10+i) {
 			t.Errorf("got %v as operation %d, want a CAS as operation %d", e.Kind, e.Seq, 10+i)

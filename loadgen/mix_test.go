@@ -31,6 +31,7 @@ func TestMixMatchesConfiguredShares(t *testing.T) {
 			hotKeyOps++
 		}
 	}
+
 	// The generator has not seen a value for any key, so it replaces every CAS with a SET.
 	for kind, want := range map[OpKind]float64{Get: 0.4, Incr: 0.2, Set: 0.4} {
 		if got := float64(countByKind[kind]) / n; math.Abs(got-want) > 0.01 {
@@ -52,6 +53,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 		KeyDist:  KeysZipfian,
 		Sizes:    Sizes{Dist: SizesUniform, Min: 16, Max: 300},
 	}.withDefaults(8)
+
 	source := newSource(w, 8)
 	state := map[string][]byte{}
 	apply := func(op *Op) {
@@ -66,6 +68,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 		state[key] = bytes.Clone(op.Value)
 		source.seen.learn(op, source.run)
 	}
+
 	for n := range uint64(w.Keys) {
 		op := Op{Seq: PreloadSeq + n}
 		source.fill(&op)
@@ -75,6 +78,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 		}
 		apply(&op)
 	}
+
 	casCount := 0
 	for seq := range uint64(5000) {
 		op := Op{Seq: seq}
@@ -84,6 +88,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 		}
 		apply(&op)
 	}
+
 	if casCount < 2300 || casCount > 2700 {
 		t.Errorf("%d of 5000 operations are CAS, want about half", casCount)
 	}
@@ -93,6 +98,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 	if _, known := source.seen.writer(3); known {
 		t.Error("after a failed CAS: the generator still treats the key's value as known")
 	}
+
 	read := Op{Kind: Get, Key: failedCAS.Key, Value: source.appendValueOf(nil, 77, math.MaxInt)}
 	source.seen.learn(&read, source.run)
 	if writer, known := source.seen.writer(3); !known || writer != 77 {
@@ -121,11 +127,13 @@ func TestValueSizeDistributions(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		w := Workload{PayloadBytes: fixedSize, Sizes: sizes, Filler: FillerConstant}
 		lengths := make([]int, 0, n)
 		for _, op := range generateOps(t, w, 4, n) {
 			lengths = append(lengths, len(op.Value))
 		}
+
 		slices.Sort(lengths)
 		if diff := check(lengths); diff != "" {
 			t.Errorf("%s: %s", text, diff)
@@ -133,6 +141,7 @@ func TestValueSizeDistributions(t *testing.T) {
 		if lengths[n-1] > w.PayloadMax() {
 			t.Errorf("sizes %s: got a value of %d bytes, want at most %d", text, lengths[n-1], w.PayloadMax())
 		}
+
 		reparsedFixedSize, reparsedSizes, err := ParseSizes(w.withDefaults(1).PayloadText())
 		if err != nil || reparsedFixedSize != fixedSize || reparsedSizes.String() != sizes.String() {
 			t.Errorf("sizes %s changed after formatting them as %s and parsing again", text, w.PayloadText())
@@ -164,6 +173,7 @@ func TestLatestDistributionFavorsRecentWrites(t *testing.T) {
 				writePositions[n] = len(writePositions)
 			}
 		}
+
 		reads := 0
 		hits := 0
 		recentHits := 0
@@ -184,6 +194,7 @@ func TestLatestDistributionFavorsRecentWrites(t *testing.T) {
 				}
 			}
 		}
+
 		// The sum of k^-1.2 is 2.47 for k up to 10 and 4.34 for k up to 1000, so 57% of the reads should hit the ten most
 		// recently written keys. The tolerance is needed because the generator only estimates which key was written last.
 		if float64(hits) < 0.99*float64(reads) || math.Abs(float64(recentHits)/float64(reads)-0.57) > 0.03 {
@@ -230,6 +241,7 @@ func (s *storeTarget) Submit(op *Op, done func(*Op)) {
 			s.store[key] = string(op.Value)
 		}
 	}
+
 	s.mu.Unlock()
 	op.Done = s.clock.Now()
 	done(op)
@@ -250,6 +262,7 @@ func TestAllOperationKindsSucceedAfterPreload(t *testing.T) {
 		Clock:    clk,
 		Workload: Workload{Preload: true, Keys: 100, ReadShare: 0.25, IncrShare: 0.25, CASShare: 0.25},
 	}
+
 	g, err := New(opts, target, Tee(h, trace))
 	if err != nil {
 		t.Fatal(err)
@@ -261,6 +274,7 @@ func TestAllOperationKindsSucceedAfterPreload(t *testing.T) {
 		t.Errorf("got %d offered, %d successful and %d traced operations, want 1000, 1000 and 1100", s.Offered, s.OK,
 			trace.Len())
 	}
+
 	countByKind := map[OpKind]int{}
 	for _, e := range trace.Entries() {
 		countByKind[e.Kind]++
@@ -269,6 +283,7 @@ func TestAllOperationKindsSucceedAfterPreload(t *testing.T) {
 			t.Fatalf("got %+v, want a GET that finds a value, a CAS that swaps or an INCR with a positive result", e)
 		}
 	}
+
 	for kind, minimum := range map[OpKind]int{Get: 200, Set: 300, Incr: 200, CAS: 200} {
 		if countByKind[kind] < minimum {
 			t.Errorf("got %d operations of kind %v, want at least %d", countByKind[kind], kind, minimum)

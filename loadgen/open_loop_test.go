@@ -27,6 +27,7 @@ func TestSetRateChangesTheSpacingWithoutABurst(t *testing.T) {
 	for range g.Counters().Offered + 5 {
 		<-served
 	}
+
 	stop()
 	if err := <-ended; err != nil {
 		t.Fatal(err)
@@ -43,6 +44,7 @@ func TestSetRateChangesTheSpacingWithoutABurst(t *testing.T) {
 			t.Fatalf("operation %d: got a gap of %v, want %v", i, gap, want)
 		}
 	}
+
 	if want != 2*time.Millisecond {
 		t.Errorf("got %d operations 1 ms apart, want the last ones 2 ms apart", len(entries))
 	}

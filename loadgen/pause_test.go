@@ -12,10 +12,12 @@ func TestPauseDelaysScheduleWithoutSkippingOperations(t *testing.T) {
 	clk := NewClock()
 	target := TargetFunc(func(context.Context, *Op) error { served <- struct{}{}; return nil })
 	defer target.Close()
+
 	g, err := New(Options{Rate: 1000, Clock: clk}, target, trace)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	ended := make(chan error)
@@ -30,11 +32,13 @@ func TestPauseDelaysScheduleWithoutSkippingOperations(t *testing.T) {
 	for range started + 5 {
 		<-served
 	}
+
 	resume = g.Pause()
 	stop() // a paused generator can be stopped
 	if err := <-ended; err != nil {
 		t.Fatal(err)
 	}
+
 	resume()
 	entries := trace.Entries()
 	for i := 1; i < len(entries); i++ {

@@ -91,6 +91,7 @@ func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 			if c.interrupted {
 				time.AfterFunc(time.Second, cancel)
 			}
+
 			clk := clock.New()
 			target := &hangingTarget{rejectingTarget: rejectingTarget{clk}, ignoreClose: c.ignoreClose}
 			g, err := New(Options{
@@ -102,6 +103,7 @@ func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			start := clk.Now()
 			err = g.Run(ctx)
 			elapsed := clk.Now() - start
@@ -113,11 +115,13 @@ func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 			if err == nil || !strings.Contains(err.Error(), c.wantText) {
 				t.Errorf("%s: got %v, want %q", name, err, c.wantText)
 			}
+
 			for _, want := range c.want {
 				if !errors.Is(err, want) {
 					t.Errorf("%s: got %v, want %v", name, err, want)
 				}
 			}
+
 			target.ignoreClose = false
 			_ = target.Close() // releases the goroutines that wait for the pending writes
 			synctest.Wait()

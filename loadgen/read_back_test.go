@@ -50,6 +50,7 @@ func TestReadBackAdaptsItsWindow(t *testing.T) {
 	for i := range keys {
 		keys[i] = strconv.Itoa(i)
 	}
+
 	for name, c := range map[string]struct {
 		target *queueTarget
 		peak   int

@@ -21,6 +21,7 @@ func TestReasonsQuoteServerErrors(t *testing.T) {
 	for port := range 3 {
 		record(Failed, fmt.Errorf("MOVED 1%d 127.0.0.1:700%d", port, port))
 	}
+
 	record(Unknown, errors.New("connection broken"))
 	record(Failed, errors.New("ERR \x1b[2J gone\r\n"))
 	record(OK, nil)
@@ -29,6 +30,7 @@ func TestReasonsQuoteServerErrors(t *testing.T) {
 	if got := joinReasons(*s.Reasons); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
+
 	for i := range 100 {
 		record(Failed, errors.New(strings.Repeat("x", i+1)))
 	}
@@ -39,6 +41,7 @@ func TestReasonsQuoteServerErrors(t *testing.T) {
 	if got := len(*h.Stats().Reasons); got != reasonsMax || n != 105 {
 		t.Errorf("got %d reasons for %d operations, want %d reasons for 105 operations", got, n, reasonsMax)
 	}
+
 	s = Stats{Offered: 7, Reasons: &[]Reason{{Outcome: "failed", Text: "NOAUTH", N: 7}}}
 	if got := strings.Join(s.Invalid(), "\n"); !strings.Contains(got, "acknowledged: NOAUTH") {
 		t.Errorf("got invalidity reasons %s, want them to quote the server's NOAUTH error", got)

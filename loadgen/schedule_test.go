@@ -34,6 +34,7 @@ func TestPoissonScheduleMeanAndDeviation(t *testing.T) {
 		sumOfSquares = sumOfSquares + gap*gap
 		previousDue = due
 	}
+
 	mean := sum / n
 	deviation := math.Sqrt(sumOfSquares/n - mean*mean)
 	if math.Abs(mean-0.001) > 0.00002 || math.Abs(deviation-mean) > 0.03*mean {

@@ -20,6 +20,7 @@ func TestSelfMonitorDetectsGCPausesAndClockSteps(t *testing.T) {
 		t.Errorf("got health data %+v and warnings %v, want at least 5 GC pauses and no warning", health,
 			Stats{Self: &health}.Disturbed())
 	}
+
 	for _, step := range []time.Duration{-time.Second, 50 * time.Millisecond} {
 		w := newSelfWatch(clock.New())
 		w.begin()
@@ -69,6 +70,7 @@ func TestEachViolatedConditionInvalidatesResult(t *testing.T) {
 	if got := validStats.Invalid(); len(got) != 0 {
 		t.Fatalf("valid stats: Invalid() = %q, want no reasons", got)
 	}
+
 	for _, c := range []struct {
 		violate func(*Stats)
 		want    string

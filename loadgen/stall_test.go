@@ -84,6 +84,7 @@ func TestStallDelaysOnlyOperationsDueDuringIt(t *testing.T) {
 	if mean := sum / time.Duration(max(1, delayedCount)); (mean - 501*time.Millisecond).Abs() > 2*time.Millisecond {
 		t.Errorf("mean response time of the delayed operations is %v, want 501 ms", mean)
 	}
+
 	// The operations due in the first 100 ms of the stall are 1% of all operations, and they wait for at least 0.9 s.
 	if p50, p99 := *stats.ResponseUs.P50, *stats.ResponseUs.P99; p50 > 1001 || p99 < 895_000 || p99 > 905_000 {
 		t.Errorf("got response times of %v µs at p50 and %v µs at p99, want 1000 and 901000", p50, p99)

@@ -17,6 +17,7 @@ func TestStepStatsAreSeparatePerStep(t *testing.T) {
 			Warmup:   time.Second,
 			Clock:    clock.New(),
 		}
+
 		steps := NewStepStats(opts.Steps)
 		stallStart := opts.Clock.Now() + 2500*time.Millisecond
 		target := stallingTarget{clock: opts.Clock, from: stallStart, to: stallStart + 300*time.Millisecond}
@@ -24,16 +25,19 @@ func TestStepStatsAreSeparatePerStep(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		g.sleeper = func(clk clock.Clock) (func(time.Duration), func()) {
 			return func(at time.Duration) { time.Sleep(at - clk.Now()) }, func() {}
 		}
 		if err := g.Run(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+
 		got := steps.Stats()
 		if len(got) != 3 {
 			t.Fatalf("got %d steps, want 3", len(got))
 		}
+
 		for i, want := range opts.Steps {
 			s := got[i]
 			wantOps := int64(want.Rate * want.For.Seconds())

@@ -21,17 +21,20 @@ func TestStreamDeliversAllOperationsInOrder(t *testing.T) {
 			deliveries <- struct{}{}
 			return nil
 		}, 0)
+
 		for seq := range uint64(opCount) {
 			s.Record(&Op{Seq: seq})
 			if seq == 2*traceChunk {
 				<-deliveries // chunks are delivered before Close
 			}
 		}
+
 		droppedCount, err := s.Close()
 		if int(droppedCount) != opCount-capacity || (err != nil) != (capacity < opCount) || len(storedEntries) != capacity {
 			t.Errorf("sink capacity %d: got %d stored entries, %d dropped entries and error %v, "+
 				"want drops and an error only if the sink is full", capacity, len(storedEntries), droppedCount, err)
 		}
+
 		for i, e := range storedEntries {
 			if e.Seq != uint64(i) {
 				t.Fatalf("got operation %d at position %d, want the operations in sequence order", e.Seq, i)

@@ -27,6 +27,7 @@ func TestGeneratorFillsInMissingTimestamps(t *testing.T) {
 	if err := g.Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	s := h.Stats()
 	for name, q := range map[string]Quantiles{"response": s.ResponseUs, "service": s.ServiceUs} {
 		if minimum, ok := q.At(0); !ok || minimum < 2000 || minimum > 1e6 {
@@ -36,6 +37,7 @@ func TestGeneratorFillsInMissingTimestamps(t *testing.T) {
 	if s.Negative > 0 || s.OK == 0 {
 		t.Errorf("got %v, want successful operations and no negative latency", s)
 	}
+
 	var reads []*Op
 	recorder := recorderFunc(func(op *Op) { reads = append(reads, op) })
 	if err := ReadBack(t.Context(), noTimestampsTarget{}, []string{"a"}, 0, time.Second, Clock{}, recorder); err != nil {

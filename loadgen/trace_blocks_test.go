@@ -32,6 +32,7 @@ func shuffledTrace(store Store) (*Trace, []Entry) {
 			flags:      uint8(i),
 		}
 	}
+
 	trace := NewStoredTrace(1, store)
 	for _, e := range slices.SortedFunc(slices.Values(entries), func(a, b Entry) int { return int(a.Done - b.Done) }) {
 		trace.add(&e)

@@ -42,6 +42,7 @@ func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 			return failingTarget{clock: clk, from: from, to: from + burstLength}
 		})
 	}
+
 	_, faultFreeEntries := runWithErrorBurst(0)
 	totalStats, entries := runWithErrorBurst(time.Second)
 	from := totalStats.From
@@ -65,6 +66,7 @@ func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 				second, got.OK, *got.ResponseUs.P99, got.Censored, want.OK, *want.ResponseUs.P99)
 		}
 	}
+
 	if totalStats.OK != 4000 || totalStats.Failed != 1000 || totalStats.ServiceUs.N != 4000 ||
 		*totalStats.ServiceUs.Max > 1001 {
 		t.Errorf("whole run: got %d successes, %d failures, %d service times and a maximum service time of %v µs, "+

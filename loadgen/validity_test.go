@@ -52,6 +52,7 @@ func TestValidityRequiresSustainedRate(t *testing.T) {
 	oneSecond := Options{Rate: 1000, Duration: time.Second}
 	ramp := Options{Schedule: ScheduleRamp, Rate: 10, RampTo: 2000, Duration: time.Second}
 	steps := Options{Schedule: ScheduleStep, Steps: []Step{{100, time.Second}, {1000, time.Second}, {300, time.Second}}}
+
 	for name, c := range map[string]struct {
 		opts        Options
 		serverModel serverModel

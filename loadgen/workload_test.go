@@ -71,6 +71,7 @@ func TestNewKeysAreWrittenOnceAndReadsHit(t *testing.T) {
 		reads := 0
 		hits := 0
 		ascending := 0
+
 		for _, op := range generateOps(t, Workload{KeyDist: dist, ReadShare: 0.3}, 3, 10_000) {
 			key := string(op.Key)
 			switch {
@@ -88,6 +89,7 @@ func TestNewKeysAreWrittenOnceAndReadsHit(t *testing.T) {
 				writtenKeys[key], last = true, key
 			}
 		}
+
 		if reads < 2700 || reads > 3300 || float64(hits) < 0.99*float64(reads) {
 			t.Errorf("%s: %d of %d reads hit a written key, want nearly all of about 3000 reads", dist, hits, reads)
 		}
@@ -123,6 +125,7 @@ func TestKeyDistributions(t *testing.T) {
 		}
 		return c
 	}
+
 	chiSquare := 0.0
 	for _, c := range keyFrequencies(KeysUniform) {
 		chiSquare += (c - n/keys) * (c - n/keys) / (n / keys)
@@ -130,6 +133,7 @@ func TestKeyDistributions(t *testing.T) {
 	if chiSquare > 170 { // 99 degrees of freedom: p < 0.00001
 		t.Errorf("uniform: got a chi-square statistic of %v, want at most 170", chiSquare)
 	}
+
 	zipfFrequencies := keyFrequencies(KeysZipfian)
 	for k := 1; k < 8; k++ { // P(k) ~ (1+k)^-s
 		want := math.Pow(1/float64(k+1), 1.5)
@@ -173,6 +177,7 @@ func TestDefaultInflightMaxFitsEveryPayload(t *testing.T) {
 			t.Errorf("%s: got InflightMax %d and error %v, want %d", text, o.InflightMax, err, want)
 		}
 	}
+
 	o := Options{InflightMax: 1 << 16, Workload: Workload{PayloadBytes: 1 << 20}}.WithDefaults()
 	if err := o.Validate(); err == nil {
 		t.Error("an explicit InflightMax that exceeds the memory limit was accepted")

@@ -106,11 +106,13 @@ func TestSnapshotIsUnaffectedByLaterApply(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	apply(t, m, "a")
 	snapshot, err := m.Snapshot()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	apply(t, m, "b")
 	if err := errors.Join(snapshot.Persist(), snapshot.Close(), m.Close()); err != nil {
 		t.Fatal(err)
@@ -131,14 +133,17 @@ func TestRestoreIsAtomicAndDurable(t *testing.T) {
 	if err := m.Restore(9, io.MultiReader(strings.NewReader("half"), failingReader{})); !errors.Is(err, io.ErrClosedPipe) {
 		t.Errorf("Restore from a failing reader: got %v, want %v", err, io.ErrClosedPipe)
 	}
+
 	wantState(t, m, list, 2, "old")
 	if err := m.Restore(9, strings.NewReader("new words")); err != nil {
 		t.Fatal(err)
 	}
+
 	wantState(t, m, list, 9, "new words")
 	if err := m.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	m, list = openMachine(t, dir)
 	wantState(t, m, list, 9, "new words")
 }
@@ -153,11 +158,13 @@ func TestOpenDetectsEveryCorruption(t *testing.T) {
 	if err := m.Restore(300, strings.NewReader("state")); err != nil {
 		t.Fatal(err)
 	}
+
 	path := filepath.Join(dir, "STATE")
 	intactFile, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i := range intactFile {
 		flippedFile := bytes.Clone(intactFile)
 		flippedFile[i] ^= 1

@@ -49,6 +49,7 @@ func randomConfiguration(rng *rand.Rand) raft.Configuration {
 		}
 		c.Members = append(c.Members, m)
 	}
+
 	c.LastID = id + raft.NodeID(rng.Uint64N(3))
 	c.ClusterID = rng.Uint64() * rng.Uint64N(2)
 	return c
@@ -94,6 +95,7 @@ func TestDecodeConfigurationRejectsMalformedInput(t *testing.T) {
 				c.want)
 		}
 	}
+
 	for n := range validInput {
 		if _, err := raft.DecodeConfiguration(validInput[:n]); !errors.Is(err, raft.ErrConfigurationEncoding) {
 			t.Errorf("input truncated to %d of %d bytes: got %v, want ErrConfigurationEncoding", n, len(validInput), err)
@@ -106,6 +108,7 @@ func FuzzDecodeConfiguration(f *testing.F) {
 	for range 20 {
 		f.Add(randomConfiguration(rng).AppendTo(nil))
 	}
+
 	f.Add([]byte{})
 	f.Add([]byte{1, 0, 0})
 	f.Add([]byte{1, 1, 1, 1, 1, 0, 0xff, 0xff, 0xff, 0xff, 0x0f})
@@ -122,6 +125,7 @@ func FuzzDecodeConfiguration(f *testing.F) {
 		if err := c.Validate(); err != nil {
 			t.Fatalf("decoded configuration %+v is invalid: %v", c, err)
 		}
+
 		// Varints have non-canonical forms, so the bytes need not round-trip, but the value must.
 		encoded := c.AppendTo(nil)
 		if decoded, err := raft.DecodeConfiguration(encoded); err != nil || !decoded.Equal(c) || len(encoded) > len(src) {

@@ -38,6 +38,7 @@ func (model setModel) withChanges(changes []raft.Change) (setModel, error) {
 		case c.Kind != raft.AddLearner && !isMember:
 			return setModel{}, raft.ErrNotMember
 		}
+
 		changedIDs[c.ID] = true
 		switch {
 		case c.Kind == raft.AddLearner:
@@ -57,6 +58,7 @@ func (model setModel) withChanges(changes []raft.Change) (setModel, error) {
 			return setModel{}, raft.ErrBadChange
 		}
 	}
+
 	if len(changes) == 0 || len(next.voters) == 0 {
 		return setModel{}, raft.ErrBadChange
 	}
@@ -110,6 +112,7 @@ func TestChangesMatchSetModel(t *testing.T) {
 			ids = append(ids, raft.NodeID(id+1))
 			model.voters[raft.NodeID(id+1)] = true
 		}
+
 		configuration := raft.NewConfiguration(ids...)
 		for range 20 {
 			changes := randomChanges(rng, model.lastID)
@@ -122,6 +125,7 @@ func TestChangesMatchSetModel(t *testing.T) {
 				}
 				continue
 			}
+
 			acceptedCount++
 			changedVoters := 0
 			for id := range want.lastID + 1 {
@@ -134,6 +138,7 @@ func TestChangesMatchSetModel(t *testing.T) {
 					configuration,
 					changes, next, changedVoters)
 			}
+
 			checkQuorumsIntersect(t, configuration, next)
 			if next.Joint() {
 				jointCount++
@@ -145,10 +150,12 @@ func TestChangesMatchSetModel(t *testing.T) {
 				t.Fatalf("%v after changes %v: got %v (validation error: %v), want %+v", configuration, changes, next,
 					err, want)
 			}
+
 			configuration = next
 			model = want
 		}
 	}
+
 	if acceptedCount < 5000 || jointCount < 500 {
 		t.Errorf("too little coverage: %d changes accepted, %d of them joint", acceptedCount, jointCount)
 	}
@@ -203,6 +210,7 @@ func checkQuorumsIntersect(t *testing.T, a, b raft.Configuration) {
 	if len(ids) > 12 || a.LastID > 63 || b.LastID > 63 {
 		return // too many subsets to enumerate
 	}
+
 	for bits := range uint64(1) << len(ids) {
 		set := uint64(0)
 		complement := uint64(0)
@@ -222,6 +230,7 @@ func TestChangePreservesOtherMemberFields(t *testing.T) {
 	for i := range c.Members {
 		c.Members[i].Address, c.Members[i].Priority = fmt.Sprintf("host%d:1", i+1), uint8(i+1)
 	}
+
 	originalText := c.String()
 	next, err := c.With([]raft.Change{
 		{Kind: raft.Remove, ID: 1}, {Kind: raft.Demote, ID: 2}, {Kind: raft.Reprioritize, ID: 3, Priority: 9},
@@ -233,6 +242,7 @@ func TestChangePreservesOtherMemberFields(t *testing.T) {
 	if got, want := next.String(), "1 2 3 → +2 3 +4"; got != want || c.String() != originalText {
 		t.Errorf("got result %q and original configuration %q, want %q and %q", got, c, want, originalText)
 	}
+
 	want := []raft.Member{
 		{ID: 2, Learner: true, Priority: 2, Address: "host2:1"}, {ID: 3, Voter: true, Priority: 9, Address: "host3:1"},
 		{ID: 4, Learner: true, Priority: 7, Address: "host4:1"},
@@ -252,19 +262,23 @@ func TestChangeErrorsStateTheCause(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	base, err = base.With([]raft.Change{{Kind: raft.Remove, ID: 7}})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	fullConfiguration := raft.Configuration{}
 	for id := range raft.NodeID(raft.MembersMax) {
 		fullConfiguration.Members = append(fullConfiguration.Members, raft.Member{ID: id + 1, Voter: true})
 	}
+
 	fullConfiguration.LastID = raft.MembersMax
 	joint, err := base.With([]raft.Change{{Kind: raft.Remove, ID: 1}, {Kind: raft.Remove, ID: 2}})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		name    string
 		base    raft.Configuration
@@ -331,6 +345,7 @@ func TestConfigurationMemberQueries(t *testing.T) {
 	if err := c.Validate(); err != nil {
 		t.Fatal(err)
 	}
+
 	for id, want := range map[raft.NodeID]struct{ isVoter, removed bool }{
 		1:  {false, true},
 		2:  {true, false},
@@ -348,6 +363,7 @@ func TestConfigurationMemberQueries(t *testing.T) {
 			t.Errorf("Removed(%d) = %v, want %v", id, got, want.removed)
 		}
 	}
+
 	if got, want := c.String(), "2 3 → 3 +5 8"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -59,6 +59,7 @@ func TestProposeAcceptsPrefixUpToCap(t *testing.T) {
 		if got := node.core.Propose(commands(7, 10)); got != c.wantAcceptedNext {
 			t.Errorf("%s: the second call accepted %d of 7 entries, want %d", c.name, got, c.wantAcceptedNext)
 		}
+
 		node.handleReady()
 		want := raft.Index(1 + c.wantAccepted + c.wantAcceptedNext)
 		if got := node.core.CommitIndex(); got != want {
@@ -143,6 +144,7 @@ func TestLeaderWithFullWriteQueueStepsDown(t *testing.T) {
 		node.core.Propose(entriesOf(1))
 		node.core.Ready(&raft.Ready{}) // one write per entry, and none completes
 	}
+
 	term := node.core.Term()
 	lastOfLongerLog := raft.EntryID{Term: term, Index: 999}
 	for _, c := range []struct {
@@ -185,6 +187,7 @@ func TestTruncationIsAlwaysWritten(t *testing.T) {
 	if err := node.core.Step(m); err != nil {
 		t.Fatal(err)
 	}
+
 	node.handleReady()
 	if got, want := node.terms(), "[1 2]"; got != want || node.core.LastIndex() != 2 {
 		t.Errorf("got terms %s on disk and last index %d in memory, want terms %s and last index 2", got,
@@ -205,6 +208,7 @@ func TestTruncatedPendingEntriesAreNotWritten(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	deliver(1, raft.EntryID{}, 1, 1, 1)
 	deliver(1, raft.EntryID{Term: 1, Index: 3}, 1, 1)
 	deliver(2, raft.EntryID{Term: 1, Index: 2}, 2)
@@ -229,6 +233,7 @@ func TestSentEntriesNeverChange(t *testing.T) {
 		node.core.Propose(commands(1, 1)) // one at a time, so that the log's array has spare capacity
 		node.handleReady()
 	}
+
 	sent := node.takeSent()
 	node.recv(t, raft.Message{
 		Kind: raft.MsgAppend,
@@ -242,6 +247,7 @@ func TestSentEntriesNeverChange(t *testing.T) {
 	if got, want := node.terms(), "[1 2 2 2]"; got != want {
 		t.Fatalf("got log %s, want %s", got, want)
 	}
+
 	for _, m := range sent {
 		for _, e := range m.Span.Entries {
 			if e.Term != 1 {
@@ -249,6 +255,7 @@ func TestSentEntriesNeverChange(t *testing.T) {
 			}
 		}
 	}
+
 	if len(sent) != 3 {
 		t.Errorf("got %d messages, want 3 messages, all to the follower that replied", len(sent))
 	}
@@ -261,14 +268,17 @@ func TestOwnVoteCountsWhenDurable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var r raft.Ready
 	if err := core.Step(raft.Message{Kind: raft.MsgHeartbeat, From: 2, To: 1, Term: 1}); err != nil {
 		t.Fatal(err)
 	}
+
 	core.Ready(&r)
 	for core.Term() < 2 {
 		core.Tick()
 	}
+
 	core.Ready(&r)
 	core.Synced(1)
 	if err := core.Step(raft.Message{Kind: raft.MsgVoteReply, From: 2, To: 1, Term: 2}); err != nil {
@@ -277,6 +287,7 @@ func TestOwnVoteCountsWhenDurable(t *testing.T) {
 	if got := core.Role(); got != raft.Candidate {
 		t.Errorf("only the write of term 1 is durable: got role %v in term 2, want candidate", got)
 	}
+
 	core.Synced(2)
 	if got := core.Role(); got != raft.Leader {
 		t.Errorf("the vote in term 2 is durable: got role %v, want leader", got)
@@ -316,10 +327,12 @@ func TestMaximumLimitsDoNotOverflow(t *testing.T) {
 		TailBytesMax:          limit,
 		ApplyBytesMax:         limit,
 	}
+
 	c, err := rafttest.New(rafttest.Options{Config: cfg})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c.Timeout(1)
 	c.Settle()
 	for range 3 {
@@ -342,6 +355,7 @@ func TestConfigValidationReportsEachError(t *testing.T) {
 	if err := validConfig.WithDefaults().Validate(); err != nil {
 		t.Fatalf("the defaults are invalid: %v", err)
 	}
+
 	for _, c := range []struct {
 		name   string
 		change func(*raft.Config)
@@ -426,10 +440,12 @@ func TestNewRejectsInconsistentBootState(t *testing.T) {
 		Tail:    raft.Span{Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entries[1:]},
 		Applied: 1,
 	}
+
 	cfg := raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}}
 	if _, err := raft.New(cfg, validBoot); err != nil {
 		t.Fatal(err)
 	}
+
 	for name, change := range map[string]func(*raft.Boot){
 		"applied index beyond the log": func(b *raft.Boot) { b.Applied = 3 },
 		"commit index beyond the log":  func(b *raft.Boot) { b.Log.HardState.Commit = 3 },
@@ -452,6 +468,7 @@ func TestLeaderRetriesFailedFetch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c.Timeout(1)
 	c.Settle()
 	c.Crash(3, 0, 0)
@@ -459,6 +476,7 @@ func TestLeaderRetriesFailedFetch(t *testing.T) {
 		c.Propose(1, "x")
 		c.Settle()
 	}
+
 	c.Restart(3)
 	failedFetches := 0
 	for range 100 {
@@ -474,6 +492,7 @@ func TestLeaderRetriesFailedFetch(t *testing.T) {
 		}
 		c.Tick(1)
 	}
+
 	if failedFetches != 3 || c.Node(3).Durable() != c.Node(1).Durable() {
 		t.Errorf("after %d failed fetches, the last durable entry of node 3 is %v, want %v", failedFetches,
 			c.Node(3).Durable(),

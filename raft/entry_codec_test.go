@@ -94,6 +94,7 @@ func TestDecodeEntriesRejectsMalformedInput(t *testing.T) {
 			t.Errorf("%s: got %v, want ErrEntryEncoding containing %q", c.name, err, c.want)
 		}
 	}
+
 	for n := range validInput {
 		if _, err := raft.DecodeEntries(validInput[:n], 2); !errors.Is(err, raft.ErrEntryEncoding) {
 			t.Errorf("input truncated to %d of %d bytes: got %v, want ErrEntryEncoding", n, len(validInput), err)
@@ -138,6 +139,7 @@ func FuzzDecodeEntries(f *testing.F) {
 		if len(entries) != count {
 			t.Fatalf("got %d entries, want %d", len(entries), count)
 		}
+
 		// Varints have non-canonical forms, so the bytes need not round-trip, but the values must.
 		decoded, err := raft.DecodeEntries(raft.AppendEntries(nil, entries), count)
 		if err != nil {

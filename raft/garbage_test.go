@@ -43,6 +43,7 @@ func stepRandomMessages(t *testing.T, seed uint64) (droppedCount uint64) {
 				p, m, debug.Stack(), seed)
 		}
 	}()
+
 	rng := rand.New(rand.NewPCG(seed, 1))
 	leaseNanos := int64(rng.IntN(2))
 	node := newTestNode(t, raft.Config{
@@ -59,6 +60,7 @@ func stepRandomMessages(t *testing.T, seed uint64) (droppedCount uint64) {
 		LeaseNanos:            leaseNanos,
 		AdaptiveWindow:        rng.IntN(2) == 0,
 	}, raft.Boot{})
+
 	for i := range int64(300) {
 		switch rng.IntN(10) {
 		case 0:
@@ -122,6 +124,7 @@ func randomMessage(rng *rand.Rand, c *raft.Core) raft.Message {
 			return base + rng.Uint64N(5) - min(base, 2)
 		}
 	}
+
 	term := func() raft.Term { return raft.Term(number(uint64(c.Term()))) }
 	index := func() raft.Index {
 		if rng.IntN(2) == 0 {
@@ -129,6 +132,7 @@ func randomMessage(rng *rand.Rand, c *raft.Core) raft.Message {
 		}
 		return raft.Index(number(uint64(c.LastIndex())))
 	}
+
 	m := raft.Message{
 		Kind:   raft.MessageKind(rng.IntN(15)),
 		From:   raft.NodeID(2 + rng.IntN(2)),
@@ -160,6 +164,7 @@ func randomMessage(rng *rand.Rand, c *raft.Core) raft.Message {
 	if rng.IntN(20) == 0 {
 		m.From = raft.NodeID(rng.IntN(6))
 	}
+
 	entryTerm := m.Span.Prev.Term
 	for range rng.IntN(6) {
 		if rng.IntN(3) == 0 {
@@ -174,6 +179,7 @@ func randomMessage(rng *rand.Rand, c *raft.Core) raft.Message {
 		}
 		m.Span.Entries = append(m.Span.Entries, e)
 	}
+
 	if rng.IntN(2) == 0 && entryTerm < 1<<40 {
 		m.Term = max(m.Term, entryTerm)
 	}

@@ -50,6 +50,7 @@ func (d *fuzzDriver) resourceUsages(s *raft.Status) []resourceUsage {
 	for i := range d.chunkWrites {
 		chunkBytes += len(d.chunkWrites[i].Chunk.Data)
 	}
+
 	members := max(3, len(s.Configuration.Members))
 	// The core raises a configured limit that is below the default to the default (see uncommittedLimits).
 	uncommittedBytes := 4*max(c.UncommittedBytesMax, 16<<20) + raft.EntryDataBytesMax + hostileMessageBytes

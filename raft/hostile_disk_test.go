@@ -87,6 +87,7 @@ func newFuzzDriver(t *testing.T, program []byte) *fuzzDriver {
 	if options&8 != 0 {
 		d.cfg.Voters = nil // a joining server
 	}
+
 	d.start(raft.Boot{})
 	return d
 }
@@ -178,6 +179,7 @@ func (d *fuzzDriver) queueWork(r *raft.Ready) {
 	for i := range d.sent {
 		d.seq = max(d.seq, d.sent[i].Seq)
 	}
+
 	d.sent = d.sent[max(0, len(d.sent)-sentMax):]
 	if r.Restore != nil {
 		d.restores = append(d.restores, *r.Restore)
@@ -185,6 +187,7 @@ func (d *fuzzDriver) queueWork(r *raft.Ready) {
 		d.entries = nil
 		d.applies = nil
 	}
+
 	for _, s := range r.Append {
 		if s.Prev.Index < d.base.Index || s.Prev != d.entryID(s.Prev.Index) {
 			d.t.Fatalf("after %+v: got an append after entry %v, which is not in the log range (%v, %d]", d.lastAction, s.Prev,
@@ -201,12 +204,14 @@ func (d *fuzzDriver) queueWork(r *raft.Ready) {
 		n := s.Prev.Index - d.base.Index
 		d.entries = append(d.entries[:n:n], s.Entries...)
 	}
+
 	if r.Write != 0 {
 		d.writes = append(d.writes, pendingWrite{id: r.Write, hardState: *r.HardState, upto: d.lastIndex()})
 	}
 	if n := len(d.writes); n > 0 {
 		d.writes[n-1].waitingMessages += len(r.SendAfterSync)
 	}
+
 	d.applies = append(d.applies, r.Apply...)
 	d.fetches = append(d.fetches, r.Fetch...)
 	d.chunkReads = append(d.chunkReads, r.ReadChunks...)
@@ -253,6 +258,7 @@ func (d *fuzzDriver) apply() {
 	if len(d.restores) > 0 {
 		return // the write that resets the log must be durable before the snapshot is restored
 	}
+
 	for _, a := range d.applies {
 		if a.Span.Prev.Index != d.applied || a.Upto < d.applied || a.Upto > d.lastIndex() {
 			d.t.Fatalf("after %+v: invalid apply range (%d, %d] with applied index %d and last log index %d",
@@ -260,6 +266,7 @@ func (d *fuzzDriver) apply() {
 		}
 		d.applied = a.Upto
 	}
+
 	d.applies = nil
 	d.core.Applied(d.applied)
 	d.handleReady()
@@ -356,6 +363,7 @@ func (d *fuzzDriver) restart() {
 	if len(d.writes)+len(d.restores)+len(d.applies)+len(d.chunkWrites) > 0 || d.base.Index > 0 {
 		return
 	}
+
 	log := raft.LogState{HardState: d.hardState, Last: d.entryID(d.lastIndex())}
 	tailStart := max(d.hardState.Commit, d.applied)
 	boot := raft.Boot{
@@ -363,6 +371,7 @@ func (d *fuzzDriver) restart() {
 		Applied: d.applied,
 		Tail:    raft.Span{Prev: d.entryID(tailStart), Entries: slices.Clone(d.entries[tailStart:])},
 	}
+
 	for i, e := range d.entries {
 		if e.Kind == raft.EntryConfig {
 			c, err := raft.DecodeConfiguration(e.Data)
@@ -372,6 +381,7 @@ func (d *fuzzDriver) restart() {
 			boot.Configurations = append(boot.Configurations, raft.ConfigurationAt{Index: raft.Index(i + 1), Configuration: c})
 		}
 	}
+
 	d.fetches = nil
 	d.chunkReads = nil
 	d.sent = nil

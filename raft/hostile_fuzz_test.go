@@ -136,6 +136,7 @@ func (d *fuzzDriver) step(m raft.Message) {
 		d.t.Fatalf("a server outside configuration %v changed the state of a follower of server %d:\n%+v\n%+v",
 			before.Configuration, before.Leader, before, after)
 	}
+
 	if m.Kind == raft.MsgAppend || m.Kind == raft.MsgHeartbeat || m.Kind == raft.MsgSnapshot {
 		if err == nil && after.Leader == m.From && m.Term == after.Term &&
 			!queueWasFull { // with a full write queue, the core may drop m
@@ -175,6 +176,7 @@ func (d *fuzzDriver) repeatLastMessage(times int, fieldMask byte) {
 			m.Last.Index++
 			m.Reject = !m.Reject
 		}
+
 		d.step(m)
 		d.handleReady()
 		if fieldMask&128 != 0 {
@@ -213,6 +215,7 @@ func (d *fuzzDriver) replyHonestly(offsetFromNewest int) {
 	default:
 		return
 	}
+
 	d.lastMessage = m
 	d.step(m)
 }
@@ -228,6 +231,7 @@ func (d *fuzzDriver) nextMessage(op byte) raft.Message {
 	if op >= 0xf0 {
 		m.To = raft.NodeID(d.nextByte() % 5)
 	}
+
 	last := uint64(d.core.LastIndex())
 	commit := uint64(d.core.CommitIndex())
 	flags := d.nextByte()
@@ -246,6 +250,7 @@ func (d *fuzzDriver) nextMessage(op byte) raft.Message {
 	if flags&16 != 0 {
 		m.Seq = d.nextNumber(d.seq)
 	}
+
 	m.Reject = flags&32 != 0
 	m.Transfer = flags&128 != 0
 	if flags&64 != 0 {
@@ -274,6 +279,7 @@ func (d *fuzzDriver) nextSpan(last, commit uint64, messageTerm raft.Term) raft.S
 	if shape&0x80 != 0 {
 		baseIndex = commit
 	}
+
 	index := raft.Index(d.nextNumber(baseIndex))
 	prev := raft.EntryID{Index: index}
 	if term, ok := d.core.TermAt(index); ok && shape&0x40 == 0 {
@@ -281,6 +287,7 @@ func (d *fuzzDriver) nextSpan(last, commit uint64, messageTerm raft.Term) raft.S
 	} else {
 		prev.Term = raft.Term(d.nextNumber(uint64(d.core.Term())))
 	}
+
 	s := raft.Span{Prev: prev}
 	term := prev.Term
 	for range shape % 9 {
@@ -327,6 +334,7 @@ func (d *fuzzDriver) nextConfiguration() raft.Configuration {
 		})
 		c.LastID = id
 	}
+
 	if flags&4 != 0 {
 		c.LastID = raft.NodeID(d.nextNumber(uint64(c.LastID)))
 	}

@@ -22,6 +22,7 @@ func hostileSeeds() map[string][]byte {
 	appendConfiguration := []byte{0x5a, 2, current, 2 | 8, 1, current, 0x44, 0x0f, 0, next}
 	vote := []byte{0x14, 2, next, 1, current, current}
 	rejectedVote := []byte{0x14, 2, current, 1, 0, 0} // the reply to this request waits for the disk
+
 	// An AppendEntries message with eight entries from an earlier term.
 	appendOldEntries := []byte{0x5a, 2, next, 2, 8, current, 1, 1, 1, 1, 1, 1, 1, 1}
 	snapshot := []byte{0x1a, 2, next, 64, 1, 0, 1, 3, current, current, 0, 1}
@@ -149,6 +150,7 @@ func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
 		fetches, _ := node.discardReady()
 		pendingReads += fetches
 	}
+
 	if pendingReads == 0 || pendingReads > 4 {
 		t.Errorf("got %d pending fetches for one follower, want 1 to 4", pendingReads)
 	}
@@ -165,6 +167,7 @@ func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
 		Match:  node.core.Status().Peers[1].Next - 1,
 		Seq:    1,
 	})
+
 	for i := range uint64(100) {
 		_, chunks := node.discardReady()
 		pendingReads += chunks
@@ -172,6 +175,7 @@ func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
 		finalReply.Chunk = &raft.Chunk{Done: true}
 		node.step(t, finalReply) // start the next snapshot
 	}
+
 	if pendingReads == 0 || pendingReads > 4 {
 		t.Errorf("got %d snapshot chunk reads for one follower, want 1 to 4", pendingReads)
 	}
@@ -190,6 +194,7 @@ func TestBogusRejectionsDoNotResendChunks(t *testing.T) {
 		Match:  node.core.Status().Peers[1].Next - 1,
 		Seq:    1,
 	})
+
 	node.handleReady()
 	chunksSent := 0
 	for i := range uint64(100) {
@@ -210,6 +215,7 @@ func TestBogusRejectionsDoNotResendChunks(t *testing.T) {
 		})
 		node.handleReady()
 	}
+
 	if chunksSent == 0 || chunksSent > 4 {
 		t.Errorf("%d chunks were sent, want 1 to 4", chunksSent)
 	}
@@ -254,6 +260,7 @@ func TestMaliciousLeaderCannotExhaustMemory(t *testing.T) {
 				node.handleReady()
 			}
 		}
+
 		usage := node.core.MemoryUsage()
 		if got := max(usage.UncommittedBytes, usage.DiskBytes); got < limit-2*size || got > limit+2*size {
 			t.Errorf("%s: the follower retains %d bytes, want about %d", c.name, got, limit)

@@ -62,6 +62,7 @@ func TestJointElectionNeedsBothMajorities(t *testing.T) {
 			}
 			node.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: id, Term: node.core.Term(), Reject: choice == 2})
 		}
+
 		want := raft.Candidate
 		switch {
 		case isQuorum(c, grantedVotes):
@@ -71,11 +72,13 @@ func TestJointElectionNeedsBothMajorities(t *testing.T) {
 			want = raft.Follower
 			lostCount++
 		}
+
 		if got := node.core.Role(); got != want {
 			t.Fatalf("configuration %v, granted votes %b, rejected votes %b: got role %v, want %v", c, grantedVotes,
 				rejectedVotes, got, want)
 		}
 	}
+
 	if wonCount < 300 || lostCount < 300 {
 		t.Errorf("too little coverage: %d elections won, %d lost", wonCount, lostCount)
 	}
@@ -92,6 +95,7 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 		if len(peersOf(c)) == 0 {
 			continue // a sole voter commits everything without acknowledgements
 		}
+
 		node := newServerWithConfiguration(t, c)
 		node.campaignWithPreVotesFrom(t, peersOf(c))
 		for _, id := range peersOf(c) {
@@ -99,6 +103,7 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 				node.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: id, Term: 1})
 			}
 		}
+
 		node.core.Propose(commands(5, 1))
 		node.handleReady()
 		match := map[raft.NodeID]raft.Index{1: 6}
@@ -113,6 +118,7 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		want := raft.Index(0)
 		for index := raft.Index(1); index <= 6; index++ {
 			set := uint64(0)
@@ -125,6 +131,7 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 				want = index
 			}
 		}
+
 		if got := node.core.CommitIndex(); got != want {
 			t.Fatalf("configuration %v, match indexes %v: got commit index %d, want %d", c, match, got, want)
 		}
@@ -132,6 +139,7 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 			runsWithCommit++
 		}
 	}
+
 	if runsWithCommit < 300 {
 		t.Errorf("too little coverage: only %d runs committed an entry", runsWithCommit)
 	}
@@ -161,6 +169,7 @@ func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 		for _, id := range []raft.NodeID{4, 5} {
 			c.join(1, id)
 		}
+
 		newConfigSenders := map[raft.NodeID]int{}
 		c.onSend = func(m raft.Message) {
 			for _, e := range m.Span.Entries {
@@ -169,12 +178,14 @@ func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 				}
 			}
 		}
+
 		changes := []raft.Change{
 			{Kind: raft.Promote, ID: 4}, {Kind: raft.Promote, ID: 5}, {Kind: raft.Remove, ID: 2}, {Kind: raft.Remove, ID: 3},
 		}
 		if successor == 2 {
 			changes = changes[:2]
 		}
+
 		// All servers receive the joint entry, but their acknowledgements are dropped.
 		c.shouldDrop = func(m raft.Message) bool {
 			otherPreVote := m.Kind == raft.MsgPreVote && m.From != successor
@@ -189,12 +200,14 @@ func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 		if successor != 1 {
 			c.elect(successor)
 		}
+
 		c.heal()
 		c.tick(2 * electionTicks)
 		want := map[bool]string{true: "1 2 3 4 5", false: "1 4 5"}[successor == 2]
 		if got := c.configuration(successor); got != want || c.core(successor).Role() != raft.Leader {
 			t.Errorf("leader %d: got configuration %q, want %q", successor, got, want)
 		}
+
 		configEntries := 0
 		for _, e := range c.nodes[successor].log {
 			if e.Kind == raft.EntryConfig {

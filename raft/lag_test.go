@@ -18,6 +18,7 @@ func TestLagIsMeasuredInTime(t *testing.T) {
 		}
 		node.handleReady()
 	}
+
 	heartbeat := func(term raft.Term, commit raft.Index) {
 		node.core.Tick()
 		step(raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: term, Match: commit})
@@ -29,12 +30,14 @@ func TestLagIsMeasuredInTime(t *testing.T) {
 		}
 		step(raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: span, Commit: upto})
 	}
+
 	checkLag := func(description string, want uint64) {
 		t.Helper()
 		if got := node.core.Status().LagTicks; got != want {
 			t.Errorf("%s: got a lag of %d ticks, want %d", description, got, want)
 		}
 	}
+
 	checkLag("without a leader", raft.LagUnknown)
 	heartbeat(1, 100)
 	receiveEntries(2)
@@ -46,6 +49,7 @@ func TestLagIsMeasuredInTime(t *testing.T) {
 		checkLag("one heartbeat behind", 1)
 		receiveEntries(commit)
 	}
+
 	for range 30 {
 		heartbeat(1, 501)
 	}

@@ -45,15 +45,18 @@ func TestLeaseStartsWhenHeartbeatsAreSent(t *testing.T) {
 	if node.readsLocally(1) {
 		t.Fatal("got a lease before any follower replied")
 	}
+
 	node.core.SetClock(1090)
 	node.ackRound(t, 2, seq)
 	if !node.readsLocally(2) {
 		t.Error("no lease at time 1090, although the heartbeats sent at time 1000 were acknowledged")
 	}
+
 	node.core.SetClock(1099)
 	if !node.readsLocally(3) {
 		t.Error("no lease at time 1099, want it valid until time 1100")
 	}
+
 	node.core.SetClock(1100)
 	if node.readsLocally(4) {
 		t.Error("a lease of 100 ns that started at time 1000 is still valid at time 1100")
@@ -114,11 +117,13 @@ func TestTransferEndsTheLease(t *testing.T) {
 	if err := node.core.Transfer(2); err != nil {
 		t.Fatal(err)
 	}
+
 	node.handleReady()
 	requireOne(t, node.takeSent(), raft.MsgTimeoutNow)
 	if node.readsLocally(1) {
 		t.Error("the lease is still valid after TimeoutNow was sent")
 	}
+
 	for range electionTicks {
 		node.core.Tick()
 	}
@@ -157,6 +162,7 @@ func TestLeaseIsSuspendedWhileNotTrusted(t *testing.T) {
 	if node.readsLocally(1) {
 		t.Error("the lease is used although leases are not trusted")
 	}
+
 	node.takeSent()
 	seq := node.heartbeat(t)
 	node.core.TrustLeases(true)
@@ -164,6 +170,7 @@ func TestLeaseIsSuspendedWhileNotTrusted(t *testing.T) {
 	if node.readsLocally(2) {
 		t.Error("a heartbeat sent while leases were not trusted started a lease")
 	}
+
 	node.takeSent()
 	node.core.SetClock(1010)
 	node.ackRound(t, 3, node.heartbeat(t))
@@ -209,14 +216,17 @@ func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 			t.Errorf("LeaseNanos %d: got %+v, want a vote for the transfer target", lease, sent)
 		}
 	}
+
 	node := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, boot)
 	for range electionTicks {
 		node.core.Tick()
 	}
+
 	node.takeSent()
 	if sent := node.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 5}); len(sent) != 1 || sent[0].Reject {
 		t.Errorf("got %+v, want a vote after the promise has expired", sent)
 	}
+
 	newNode := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
 	if sent := newNode.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}); len(sent) != 1 || sent[0].Reject {
 		t.Errorf("got %+v from a new server, want a vote", sent)

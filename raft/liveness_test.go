@@ -30,6 +30,7 @@ func TestPartitionDoesNotIncreaseTerms(t *testing.T) {
 		c := newTestCluster(t, raft.Config{}, ids...)
 		c.elect(1)
 		term := c.core(1).Term()
+
 		for range 20 {
 			partitioned := ids[1 : 1+n/2]
 			if rng.IntN(2) == 0 {
@@ -47,6 +48,7 @@ func TestPartitionDoesNotIncreaseTerms(t *testing.T) {
 			c.heal()
 			c.tick(1 + rng.IntN(5))
 		}
+
 		c.tick(electionTicks)
 		for _, id := range ids {
 			if s := c.core(id).Status(); s.Term != term || s.Leader != 1 {
@@ -72,6 +74,7 @@ func TestClusterRecoversFromAnySingleLostMessage(t *testing.T) {
 			c.propose(1, 5)
 			c.settle()
 		}
+
 		c.core(1).ReadIndex(1)
 		c.tick(4 * (electionTicks / 3))
 		c.requireSameLogs(1, 2, 3)
@@ -98,6 +101,7 @@ func TestLeaderResendsLostWindow(t *testing.T) {
 			t.Fatalf("window size %d: got %d messages in flight, want as many of the 5 entries as the window allows", window,
 				len(initialAppends))
 		}
+
 		// Slow follower: it replies to two heartbeats before the entries are durable. The leader probes it with an empty
 		// AppendEntries, and resends nothing.
 		var probes []raft.Message
@@ -117,10 +121,12 @@ func TestLeaderResendsLostWindow(t *testing.T) {
 				}
 			}
 		}
+
 		if len(probes) == 0 || len(probes[0].Span.Entries) > 0 {
 			t.Fatalf("window size %d: sent %+v to a follower that acknowledged nothing, want an empty AppendEntries", window,
 				probes)
 		}
+
 		// Lost window: the follower rejects the probe, and the leader resends from the first entry.
 		sent := node.recv(t, raft.Message{
 			Kind:   raft.MsgAppendReply,
@@ -131,6 +137,7 @@ func TestLeaderResendsLostWindow(t *testing.T) {
 			Match:  probes[0].Span.Prev.Index,
 			Last:   raft.EntryID{Term: 1, Index: 1},
 		})
+
 		resent := appendsTo(sent, 2)
 		if len(resent) != 1 || resent[0].Span.Prev.Index != 1 || len(resent[0].Span.Entries) != 1 {
 			t.Errorf("window size %d: got %+v, want the first entry resent", window, resent)
@@ -171,10 +178,12 @@ func TestAcknowledgementEndsProbeState(t *testing.T) {
 			Seq:    1,
 		}), 2)
 	}
+
 	sent := reject(3, raft.EntryID{Term: 1, Index: 1})
 	if len(sent) != 1 || sent[0].Span.Prev.Index != 1 || node.core.Status().Peers[0].State != "probe" {
 		t.Fatalf("got %+v, want a probe after entry 1", sent)
 	}
+
 	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 4})
 	for i := range 3 {
 		node.core.Propose(commands(1, 1))
@@ -222,6 +231,7 @@ func TestReorderedPipelineConverges(t *testing.T) {
 			}
 			c.settle()
 		}
+
 		c.heal()
 		c.tick(electionTicks)
 		c.requireSameLogs(1, 2, 3)
@@ -297,6 +307,7 @@ func TestRemovedServerCampaignsUntilRemovalIsCommitted(t *testing.T) {
 		if s := c.core(1).Status(); s.Role == raft.Leader || c.configuration(1) != c.configuration(2) {
 			t.Errorf("%v: got %+v, want server 1 to have stepped down, with the same configuration", change, s)
 		}
+
 		term := c.core(1).Term()
 		c.isolate(1)
 		c.tick(5*electionTicks, 1)
@@ -346,6 +357,7 @@ func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 		Match:  4,
 		Last:   raft.EntryID{Term: 1, Index: 1},
 	}
+
 	for _, staleSeq := range []uint64{0, 1} { // sequence numbers from an older term, or from before the acknowledgement
 		rejection.Seq = staleSeq
 		node.recv(t, rejection)
@@ -353,6 +365,7 @@ func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 			t.Fatalf("a stale rejection with Seq %d was treated as a lost disk", staleSeq)
 		}
 	}
+
 	node.core.Propose(commands(1, 1))
 	node.handleReady()
 	rejection.Seq = appendsTo(node.takeSent(), 2)[0].Seq
@@ -360,10 +373,12 @@ func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 	if p := node.core.Status().Peers[0]; !p.Lost {
 		t.Fatalf("got peer status %+v, want Lost set", p)
 	}
+
 	ack(3)
 	if got := node.core.CommitIndex(); got != 1 {
 		t.Errorf("got commit index %d, want 1: of five servers, only the leader and server 3 still have the entries", got)
 	}
+
 	node.reads = nil
 	seq := node.read(t, 1, 4)
 	node.ackRound(t, 2, seq)
@@ -376,11 +391,13 @@ func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 	if err := node.core.Transfer(2); !errors.Is(err, raft.ErrNoQuorum) {
 		t.Errorf("transfer to the server that lost its disk: got %v, want %v", err, raft.ErrNoQuorum)
 	}
+
 	node.core.Propose(commands(1, 1))
 	node.handleReady()
 	if sent := appendsTo(node.takeSent(), 2); len(sent) > 0 {
 		t.Errorf("sent %+v to the server that lost its disk, want nothing", sent)
 	}
+
 	ack(4)
 	if got := node.core.CommitIndex(); got != 4 {
 		t.Errorf("got commit index %d, want 4: three servers have that entry", got)

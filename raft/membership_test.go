@@ -89,6 +89,7 @@ func TestConfigurationTakesEffectWhenAppended(t *testing.T) {
 		t.Errorf("leader: got configuration %q at index %d and commit index %d, want the uncommitted configuration 1 2 3 4",
 			s.Configuration, s.ConfigurationIndex, s.CommitIndex)
 	}
+
 	node := newServer(t, 3, 1)
 	node.recv(t, raft.Message{
 		Kind: raft.MsgAppend,
@@ -102,6 +103,7 @@ func TestConfigurationTakesEffectWhenAppended(t *testing.T) {
 	if got, want := node.configuration(), "1 2 3 4 5"; got != want {
 		t.Errorf("follower: got %q, want %q", got, want)
 	}
+
 	node.campaignWithPreVotesFrom(t, []raft.NodeID{2, 3}) // with the server's own pre-vote, this is a majority of five
 	node.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: 2, Term: 2})
 	if got := node.core.Role(); got != raft.Candidate {
@@ -125,6 +127,7 @@ func TestTruncationRevertsConfiguration(t *testing.T) {
 			},
 		},
 	})
+
 	node.recv(t, raft.Message{
 		Kind: raft.MsgAppend,
 		From: 3,
@@ -134,6 +137,7 @@ func TestTruncationRevertsConfiguration(t *testing.T) {
 	if got, want := node.configuration(), "1 2 3 4"; got != want {
 		t.Errorf("after truncating the second configuration: got %q, want %q", got, want)
 	}
+
 	node.recv(t, raft.Message{
 		Kind: raft.MsgAppend,
 		From: 2,
@@ -162,11 +166,13 @@ func TestConfigurationSurvivesRestart(t *testing.T) {
 			{Index: 3, Configuration: raft.NewConfiguration(1, 2, 3, 4, 5)},
 		},
 	}
+
 	node := newTestNode(t, raft.Config{}, boot)
 	node.log = log
 	if got, want := node.configuration(), "1 2 3 4 5"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
+
 	node.recv(t, raft.Message{
 		Kind: raft.MsgAppend,
 		From: 2,
@@ -176,6 +182,7 @@ func TestConfigurationSurvivesRestart(t *testing.T) {
 	if got, want := node.configuration(), "1 2 3 4"; got != want {
 		t.Errorf("after truncating the uncommitted entry: got %q, want %q", got, want)
 	}
+
 	boot.Log.First = raft.EntryID{Term: 1, Index: 2}
 	boot.Applied = 2
 	boot.Log.Configuration = raft.NewConfiguration(1, 7)
@@ -211,6 +218,7 @@ func TestRemovedLeaderTransfersLeadership(t *testing.T) {
 		if got := leader.CommitIndex(); got != 1 {
 			t.Errorf("%v: got commit index %d, want 1: only one of the three other servers has the entry", changes, got)
 		}
+
 		c.heal()
 		c.tick(1, 1)
 		c.tick(electionTicks)
@@ -218,6 +226,7 @@ func TestRemovedLeaderTransfersLeadership(t *testing.T) {
 			t.Errorf("%v: got %v with commit index %d, want a follower whose removal is committed",
 				changes, s.Role, s.CommitIndex)
 		}
+
 		successor := raft.None
 		for _, id := range []raft.NodeID{2, 3} {
 			if c.core(id).Role() == raft.Leader {
@@ -291,11 +300,13 @@ func TestOneChangeAtATime(t *testing.T) {
 		!strings.Contains(err.Error(), "1 2 3 +4") {
 		t.Errorf("got %v, want %v naming the pending configuration", err, raft.ErrChangePending)
 	}
+
 	c.heal()
 	c.tick(electionTicks)
 	if err := c.core(1).ChangeConfig(nextChange); err != nil {
 		t.Errorf("after the previous change was committed: got %v", err)
 	}
+
 	c.settle()
 	// Joint change: the first acknowledgements commit C_old,new, and the leader appends C_new in the same call.
 	c.change(1, raft.Change{Kind: raft.Remove, ID: 2}, raft.Change{Kind: raft.Remove, ID: 3})
@@ -303,6 +314,7 @@ func TestOneChangeAtATime(t *testing.T) {
 		!strings.Contains(err.Error(), "→") {
 		t.Errorf("got %v, want %v naming the joint configuration", err, raft.ErrChangePending)
 	}
+
 	c.nodes[1].handleReady()
 	last := c.core(1).LastIndex()
 	c.nodes[1].recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: last})
@@ -365,6 +377,7 @@ func TestLearnerVotesButNeverCampaigns(t *testing.T) {
 	for range 10 * electionTicks {
 		node.core.Tick()
 	}
+
 	node.handleReady()
 	if s := node.core.Status(); s.Role != raft.Follower || s.Term != 0 || len(node.takeSent()) != 0 {
 		t.Errorf("learner without a leader: got %+v, want a follower in term 0 that sends no messages", s)
@@ -372,17 +385,20 @@ func TestLearnerVotesButNeverCampaigns(t *testing.T) {
 	if m := requireOne(t, node.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}), raft.MsgVoteReply); m.Reject {
 		t.Error("a learner rejected a vote request")
 	}
+
 	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 	if sent := node.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1}); len(sent) > 0 ||
 		node.core.Role() != raft.Follower {
 		t.Errorf("learner after TimeoutNow: got role %v and messages %+v, want role follower and no messages",
 			node.core.Role(), sent)
 	}
+
 	joiningServer := newTestNode(t, raft.Config{ID: 7, Voters: []raft.NodeID{}, ElectionTicksMin: electionTicks},
 		raft.Boot{})
 	for range 10 * electionTicks {
 		joiningServer.core.Tick()
 	}
+
 	joiningServer.handleReady()
 	if got := joiningServer.core.Role(); got != raft.Follower || len(joiningServer.takeSent()) > 0 {
 		t.Errorf("server with an empty configuration: got role %v, want a follower that sends no messages", got)
@@ -397,6 +413,7 @@ func TestLearnersDoNotCountTowardQuorum(t *testing.T) {
 	for _, id := range []raft.NodeID{4, 5} {
 		c.join(1, id)
 	}
+
 	c.tick(electionTicks)
 	c.requireSameLogs(1, 2, 3, 4, 5)
 	before := c.core(1).CommitIndex()
@@ -409,11 +426,13 @@ func TestLearnersDoNotCountTowardQuorum(t *testing.T) {
 	if got, want := c.core(5).LastIndex(), c.core(1).LastIndex(); got != want {
 		t.Errorf("the learner's last index is %d, want %d", got, want)
 	}
+
 	c.core(1).ReadIndex(1)
 	c.settle()
 	if len(c.nodes[1].reads) > 0 {
 		t.Errorf("learners confirmed a read: %+v", c.nodes[1].reads)
 	}
+
 	c.tick(3 * electionTicks)
 	if c.core(1).Role() == raft.Leader {
 		t.Error("the leader did not step down, although it hears only from learners")
@@ -434,6 +453,7 @@ func TestPromotionRequiresCaughtUpLearner(t *testing.T) {
 		"server 4 matches up to 2 of 8; want at most 5") {
 		t.Errorf("got %v, want %v stating the match index and the maximum lag", err, raft.ErrNotCaughtUp)
 	}
+
 	c.heal()
 	c.tick(electionTicks)
 	c.isolate(4)
@@ -442,10 +462,12 @@ func TestPromotionRequiresCaughtUpLearner(t *testing.T) {
 	if err := c.core(1).ChangeConfig(promote); err != nil {
 		t.Errorf("promoting a learner that is 5 entries behind: got %v, want no error", err)
 	}
+
 	c.tick(electionTicks)
 	if got, want := c.configuration(1), "1 2 3 4"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
+
 	secondCluster := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	secondCluster.elect(1)
 	secondCluster.join(1, 4)
@@ -493,6 +515,7 @@ func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 		} else if !noPreVote && got != term {
 			t.Errorf("with pre-vote, the removed server reached term %d, want %d", got, term)
 		}
+
 		for _, id := range []raft.NodeID{1, 2, 3} {
 			if s := c.core(id).Status(); s.Term != term || s.Leader != 1 {
 				t.Errorf("NoPreVote %v: server %d has term %d and leader %d, want term %d and leader 1", noPreVote, id, s.Term,
@@ -502,6 +525,7 @@ func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 		if c.core(2).Status().Dropped == 0 {
 			t.Error("the removed server's messages were not counted as dropped")
 		}
+
 		// The removed server's requests are rejected even without a leader, because its removal is committed.
 		c.isolate(1)
 		c.tick(3 * electionTicks)
@@ -537,14 +561,17 @@ func TestRemovedServerIsAcceptedUntilRemovalIsCommitted(t *testing.T) {
 			})},
 		},
 	})
+
 	vote := raft.Message{Kind: raft.MsgVote, From: 3, To: 1, Term: 2, Last: raft.EntryID{Term: 1, Index: 2}}
 	for range electionTicks {
 		node.core.Tick()
 	}
+
 	node.takeSent()
 	if m := requireOne(t, node.recv(t, vote), raft.MsgVoteReply); m.Reject {
 		t.Error("server 3 was rejected, although its removal is not committed")
 	}
+
 	node.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 3, Span: raft.Span{Prev: node.entryID(2)}, Commit: 2})
 	vote.Term = 4
 	if err := node.core.Step(vote); err == nil || node.core.Term() != 3 {
@@ -570,6 +597,7 @@ func TestRemovedLeaderIsFollowedUntilItStepsDown(t *testing.T) {
 	if got := node.core.CommitIndex(); got != 2 {
 		t.Fatalf("got commit index %d, want 2, the entry that removes the leader", got)
 	}
+
 	m := requireOne(t, node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1, Seq: 5}),
 		raft.MsgHeartbeatReply)
 	if m.Seq != 5 {
@@ -591,16 +619,19 @@ func TestSilentLearnerIsNotPromoted(t *testing.T) {
 	if err := node.core.ChangeConfig([]raft.Change{{Kind: raft.AddLearner, ID: 4}}); err != nil {
 		t.Fatal(err)
 	}
+
 	node.handleReady()
 	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: node.core.Term(), Match: node.core.LastIndex()})
 	promote := []raft.Change{{Kind: raft.Promote, ID: 4}}
 	if err := node.core.ChangeConfig(promote); !errors.Is(err, raft.ErrNotCaughtUp) {
 		t.Errorf("learner that never replied: got %v, want ErrNotCaughtUp", err)
 	}
+
 	node.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 4, Term: node.core.Term(), Seq: 1})
 	if err := node.core.ChangeConfig(promote); !errors.Is(err, raft.ErrNotCaughtUp) {
 		t.Errorf("learner with an unknown match index: got %v, want ErrNotCaughtUp", err)
 	}
+
 	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 4, Term: node.core.Term(), Match: node.core.LastIndex()})
 	if err := node.core.ChangeConfig(promote); err != nil {
 		t.Errorf("learner that has caught up: got %v", err)

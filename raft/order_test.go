@@ -35,6 +35,7 @@ func newTiedCluster(t *testing.T, nodes int, members raft.Configuration, legacyS
 		}
 		o.Disks[id+1] = disk
 	}
+
 	c, err := rafttest.New(o)
 	if err != nil {
 		t.Fatal(err)
@@ -102,6 +103,7 @@ func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 		for range 7 {
 			c.tick()
 		}
+
 		ticksLeft := map[raft.NodeID]int{2: 8, 3: 8} // few enough ticks that each server times out only once
 		for range 200 {
 			switch id := raft.NodeID(2 + rng.IntN(2)); rng.IntN(5) {
@@ -124,6 +126,7 @@ func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 				}
 			}
 		}
+
 		c.Release(2)
 		c.Release(3)
 		if leader, ticks := c.elect(); ticks > 0 || c.Node(leader).Core().Term() != 2 {
@@ -138,6 +141,7 @@ func TestTiedPreVotesElectALeaderInOneTerm(t *testing.T) {
 	for i := range joint.Members { // the old voters are 1 2 3, and the new voters are 3 4 5
 		joint.Members[i].Outgoing, joint.Members[i].Voter = i <= 2, i >= 2
 	}
+
 	prioritized := raft.NewConfiguration(1, 2, 3)
 	prioritized.Members[1].Priority = 1
 	for _, c := range []struct {
@@ -189,6 +193,7 @@ func TestTiedPreVotesElectALeaderInOneTerm(t *testing.T) {
 			for _, id := range c.crashedServers {
 				cluster.Crash(id, 0, 0)
 			}
+
 			for _, link := range c.cutLinks {
 				cluster.Cut(link[0], link[1])
 			}
@@ -199,6 +204,7 @@ func TestTiedPreVotesElectALeaderInOneTerm(t *testing.T) {
 					}
 				}
 			}
+
 			leader, delay := cluster.elect()
 			if term := cluster.Leader().Core().Term(); leader != c.wantLeader || delay != c.wantDelay || term != 2 {
 				t.Errorf("got leader %d in term %d after %d ticks, want leader %d in term 2 after %d ticks",

@@ -27,6 +27,7 @@ func (l linkLoad) run(t *testing.T) (waitMax, inflightMax int) {
 	}
 	var inflight []acknowledgement
 	proposed := map[raft.Index]int{}
+
 	for now := range 5*l.roundTrip + 4*stepsPerTick {
 		for ; len(inflight) > 0 && inflight[0].at <= now; inflight = inflight[1:] {
 			node.core.Step(raft.Message{Kind: raft.MsgAppendReply, From: 2, To: 1, Term: 1, Match: inflight[0].match})

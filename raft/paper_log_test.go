@@ -25,6 +25,7 @@ func TestLeaderRetriesAppends(t *testing.T) {
 			}
 		}
 	}
+
 	if retries < 40 {
 		t.Errorf("got %d retries for %d heartbeat replies, want at least 40", retries, 50)
 	}
@@ -144,6 +145,7 @@ func TestLeaderIgnoresStaleAcknowledgements(t *testing.T) {
 	if got := match(); got != 0 {
 		t.Errorf("in term 2, an acknowledgement from term 1 set the match index to %d, want 0", got)
 	}
+
 	ack(2, 3, false)
 	ack(2, 1, false)
 	ack(2, 2, true)
@@ -151,6 +153,7 @@ func TestLeaderIgnoresStaleAcknowledgements(t *testing.T) {
 	if got, want := match(), raft.Index(3); got != want {
 		t.Errorf("after late replies: got match index %d, want %d", got, want)
 	}
+
 	ack(2, 99, false)
 	if got, want := match(), raft.Index(3); got != want {
 		t.Errorf("after an acknowledgement beyond the log: got match index %d, want %d", got, want)
@@ -245,11 +248,13 @@ func TestServerWithActiveLeaderGrantsNoVote(t *testing.T) {
 		} else {
 			node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		}
+
 		request := raft.Message{From: 3, Term: 2, Last: raft.EntryID{Term: 1, Index: 9}}
 		request.Kind = raft.MsgVote
 		if sent := node.recv(t, request); len(sent) != 0 || node.core.Term() != 1 {
 			t.Errorf("isLeader %v, RequestVote: got %+v and term %d, want no reply and term 1", isLeader, sent, node.core.Term())
 		}
+
 		request.Kind = raft.MsgPreVote
 		if sent := node.recv(t, request); len(sent) != 1 || !sent[0].Reject || node.core.Term() != 1 {
 			t.Errorf("isLeader %v, PreVote: got %+v and term %d, want a rejection and term 1", isLeader, sent, node.core.Term())
@@ -257,6 +262,7 @@ func TestServerWithActiveLeaderGrantsNoVote(t *testing.T) {
 		if isLeader {
 			continue
 		}
+
 		for range electionTicks {
 			node.core.Tick()
 		}
@@ -301,6 +307,7 @@ func TestPreVoteDoesNotIncreaseTerm(t *testing.T) {
 	if got := node.core.Term(); got != 1 {
 		t.Errorf("an isolated server is in term %d, want 1", got)
 	}
+
 	follower := newServer(t, 3, 1)
 	reply := requireOne(t, follower.recv(t, raft.Message{
 		Kind: raft.MsgPreVote,
@@ -338,6 +345,7 @@ func TestRepliesWaitForDurableState(t *testing.T) {
 		if err := node.core.Step(c.m); err != nil {
 			t.Fatal(err)
 		}
+
 		var r raft.Ready
 		if !node.core.Ready(&r) || len(r.SendNow) != 0 || r.Write == 0 || r.HardState == nil {
 			t.Fatalf("%s: got %+v, want a write and nothing to be sent now", c.name, r)
@@ -345,6 +353,7 @@ func TestRepliesWaitForDurableState(t *testing.T) {
 		if len(r.SendAfterSync) != 1 || r.SendAfterSync[0].Kind != c.want || r.HardState.Term != 2 {
 			t.Errorf("%s: got %+v, want %v after term 2 is durable", c.name, r, c.want)
 		}
+
 		// A reply that needs no write of its own still waits for the earlier writes.
 		if c.want == raft.MsgAppendReply {
 			emptyAppend := raft.Message{
@@ -379,6 +388,7 @@ func TestLeaderWritesInParallel(t *testing.T) {
 	if !node.core.Ready(&r) || len(r.SendNow) != 2 || len(r.Append) != 1 || len(r.SendAfterSync) != 0 {
 		t.Fatalf("got %+v, want two AppendEntries sent concurrently with the write", r)
 	}
+
 	ack := raft.Message{Kind: raft.MsgAppendReply, From: 2, To: 1, Term: 1, Match: 2}
 	if err := node.core.Step(ack); err != nil {
 		t.Fatal(err)
@@ -386,6 +396,7 @@ func TestLeaderWritesInParallel(t *testing.T) {
 	if got := node.core.CommitIndex(); got != 1 {
 		t.Errorf("got commit index %d, want 1: the entry is durable on one follower, and the leader's write is pending", got)
 	}
+
 	ack.From = 3
 	if err := node.core.Step(ack); err != nil {
 		t.Fatal(err)
@@ -393,11 +404,13 @@ func TestLeaderWritesInParallel(t *testing.T) {
 	if got := node.core.CommitIndex(); got != 2 {
 		t.Errorf("got commit index %d, want 2: the entry is durable on both followers, which form a majority", got)
 	}
+
 	write := r.Write
 	node.core.Ready(&r)
 	if len(r.Apply) != 0 {
 		t.Errorf("got apply work %+v, want none before the leader's own write is durable", r.Apply)
 	}
+
 	node.core.Synced(write)
 	if !node.core.Ready(&r) || len(r.Apply) != 1 || r.Apply[0].Upto != 2 {
 		t.Errorf("got %+v, want entry 2 to be applied", r.Apply)

@@ -182,6 +182,7 @@ func TestElectionTimeoutStartsElection(t *testing.T) {
 	for range 2 * electionTicks {
 		node.core.Tick()
 	}
+
 	node.handleReady()
 	for i, m := range node.takeSent() {
 		if want := (raft.EntryID{Term: 4, Index: 2}); m.Kind != raft.MsgPreVote || m.Term != 5 || m.Last != want {
@@ -191,6 +192,7 @@ func TestElectionTimeoutStartsElection(t *testing.T) {
 	if s := node.core.Status(); s.Term != 4 || s.Vote != raft.None {
 		t.Errorf("the pre-vote changed the term to %d and the vote to %d", s.Term, s.Vote)
 	}
+
 	sent := node.recv(t, raft.Message{Kind: raft.MsgPreVoteReply, From: 2, Term: 5})
 	if s := node.core.Status(); s.Term != 5 || s.Vote != 1 || s.Role != raft.Candidate {
 		t.Errorf("got %+v, want a candidate in term 5 that voted for itself", s)
@@ -264,6 +266,7 @@ func TestStepDownKeepsTheVote(t *testing.T) {
 			}
 			node.handleReady()
 		}
+
 		for range electionTicks {
 			node.core.Tick() // let the server forget the current leader
 		}
@@ -271,6 +274,7 @@ func TestStepDownKeepsTheVote(t *testing.T) {
 		if s := node.core.Status(); s.Role == role || s.Term != 1 || s.Vote != 1 {
 			t.Fatalf("%v stepped down: got %+v, want a vote for itself in term 1", role, s)
 		}
+
 		node.core.Step(raft.Message{Kind: raft.MsgVote, From: 3, To: 1, Term: 1, Last: raft.EntryID{Term: 1, Index: 9}})
 		node.handleReady()
 		for _, m := range node.takeSent() {
@@ -314,6 +318,7 @@ func TestElectionTimeoutsAreRandom(t *testing.T) {
 			t.Fatalf("got an election timeout of %d ticks, want %d to %d", ticks, electionTicks, 2*electionTicks)
 		}
 	}
+
 	for ticks := electionTicks; ticks <= 2*electionTicks; ticks++ {
 		if countByTimeout[ticks] < 1000/(electionTicks+1)/3 {
 			t.Errorf("only %d of 1000 election timeouts were %d ticks long, want a uniform distribution", countByTimeout[ticks],
@@ -357,6 +362,7 @@ func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 				resets++
 			}
 		}
+
 		// Timeouts range from electionTicks to 2*electionTicks. In a few runs, the timer therefore expires electionTicks or
 		// more after the event even without a reset.
 		if (c.wantReset && resets != rounds) || (!c.wantReset && resets > rounds/4) {

@@ -25,6 +25,7 @@ func TestRandomSchedules(t *testing.T) {
 		runSeed(t, *seedFlag, 20_000, func(line string) { t.Log(line) })
 		return
 	}
+
 	seeds := *seedsFlag
 	steps := 20_000
 	if testing.Short() {
@@ -34,6 +35,7 @@ func TestRandomSchedules(t *testing.T) {
 	if race.Enabled {
 		seeds = max(1, seeds/5)
 	}
+
 	var counts eventCounts
 	for seed := range uint64(seeds) {
 		counts.add(runSeed(t, seed+1, steps, nil))
@@ -41,6 +43,7 @@ func TestRandomSchedules(t *testing.T) {
 			return
 		}
 	}
+
 	t.Logf("%d seeds: %+v", seeds, counts)
 	counts.checkCoverage(t, seeds)
 }
@@ -53,10 +56,12 @@ func runSeed(t *testing.T, seed uint64, steps int, trace func(string)) (counts e
 			t.Fatalf("%v\n%s\n%s", p, debug.Stack(), replayCommand)
 		}
 	}()
+
 	s, err := newSchedule(seed, trace)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, replayCommand)
 	}
+
 	for step := range steps {
 		s.step()
 		if err := s.c.Err(); err != nil {
@@ -66,6 +71,7 @@ func runSeed(t *testing.T, seed uint64, steps int, trace func(string)) (counts e
 	if err := s.heal(); err != nil {
 		t.Fatalf("after all faults stopped: %v\n%s", err, replayCommand)
 	}
+
 	s.counts.Committed = int(s.c.Committed())
 	s.counts.Reads = s.c.SafeReads()
 	return s.counts
@@ -109,6 +115,7 @@ func newSchedule(seed uint64, trace func(string)) (*schedule, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s := &schedule{
 		c:                 c,
 		rng:               rng,
@@ -117,10 +124,12 @@ func newSchedule(seed uint64, trace func(string)) (*schedule, error) {
 		newestFirstWeight: []int{0, 0, 1, 3}[rng.IntN(4)],
 		usesLeases:        cfg.LeaseNanos > 0,
 	}
+
 	for _, n := range c.Nodes() {
 		s.ids = append(s.ids, n.ID())
 		s.persistOneIn[n.ID()] = []int{1, 1, 1, 10}[rng.IntN(4)]
 	}
+
 	// Each fault class is disabled, rare or frequent for the whole run.
 	faultWeight := func(weightMax int) int { return []int{0, 1, weightMax}[rng.IntN(3)] }
 	s.actions = []action{
@@ -149,6 +158,7 @@ func newSchedule(seed uint64, trace func(string)) (*schedule, error) {
 		{faultWeight(5), (*schedule).cutLink},
 		{8, (*schedule).healLinks},
 	}
+
 	for _, a := range s.actions {
 		s.totalWeight += a.weight
 	}
@@ -178,6 +188,7 @@ func randomConfig(rng *rand.Rand, seed uint64) raft.Config {
 		PromoteLagMax:         pick(1, 0),
 		ReadsMax:              pick(1, 3, 0),
 	}
+
 	cfg.ElectionTicksMax = cfg.ElectionTicksMin*2 + rng.IntN(cfg.ElectionTicksMin)
 	if !cfg.NoCheckQuorum && rng.IntN(4) == 0 {
 		cfg.LeaseNanos = int64(cfg.ElectionTicksMin-1) * tickNanos

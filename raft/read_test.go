@@ -88,16 +88,19 @@ func TestReadWaitsForTheNoop(t *testing.T) {
 	if len(node.reads) > 0 {
 		t.Fatalf("got %+v before an entry of the term was committed", node.reads)
 	}
+
 	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 2, Match: 2})
 	if len(node.reads) > 0 {
 		t.Fatalf("got %+v, want no read: the round of heartbeats has only just started", node.reads)
 	}
+
 	node.core.ReadIndex(2)
 	node.handleReady()
 	var lastSeq uint64
 	for _, m := range node.takeSent() {
 		lastSeq = max(lastSeq, m.Seq)
 	}
+
 	node.ackRound(t, 2, lastSeq)
 	if got := confirmedTokens(node.reads); got != "[1 2]" || node.reads[0].Index != 2 {
 		t.Errorf("got %+v, want both reads confirmed at index 2", node.reads)
@@ -142,17 +145,20 @@ func TestStaleRepliesDoNotConfirmLaterRead(t *testing.T) {
 	if secondSeq <= firstSeq {
 		t.Fatalf("the second read's round has Seq %d, want more than the first round's Seq %d", secondSeq, firstSeq)
 	}
+
 	for range 3 {
 		node.ackRound(t, 2, firstSeq)
 	}
 	if got := node.ackRound(t, 3, firstSeq); confirmedTokens(got) != "[1]" || got[0].Index != 1 {
 		t.Errorf("got %+v, want the first read confirmed at index 1", got)
 	}
+
 	for id := raft.NodeID(2); id <= 5; id++ {
 		if got := node.ackRound(t, id, firstSeq); len(got) > 0 {
 			t.Errorf("duplicate replies to the first round: got %+v, want no read", got)
 		}
 	}
+
 	node.ackRound(t, 4, secondSeq)
 	if got := node.ackRound(t, 5, secondSeq); confirmedTokens(got) != "[2]" {
 		t.Errorf("got %+v, want the second read confirmed", got)
@@ -172,10 +178,12 @@ func TestReplyToAnyLaterMessageConfirmsRead(t *testing.T) {
 			seq = m.Seq
 		}
 	}
+
 	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 2, Seq: seq})
 	if got := confirmedTokens(node.reads); got != "[1]" {
 		t.Errorf("got confirmed reads %s, want [1]", got)
 	}
+
 	// A reply to a message that the leader never sent confirms no read.
 	node.read(t, 2, 2)
 	if got := node.ackRound(t, 2, 1<<40); len(got) > 0 {
@@ -218,6 +226,7 @@ func TestReadsShareHeartbeatRounds(t *testing.T) {
 			}
 		}
 	}
+
 	if heartbeats < 1 || heartbeats > 4 {
 		t.Errorf("got %d rounds in flight for 1000 reads, want at most 4", heartbeats)
 	}
@@ -230,6 +239,7 @@ func TestReadsShareHeartbeatRounds(t *testing.T) {
 			}
 		}
 	}
+
 	if got := len(node.reads); got != 1000 {
 		t.Errorf("%d reads completed, want 1000", got)
 	}
@@ -260,6 +270,7 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 	if got := c.nodes[1].reads; len(got) > 0 {
 		t.Errorf("got reads %+v, want none: only the old voters have replied", got)
 	}
+
 	c.shouldDrop = func(m raft.Message) bool { return m.Kind == raft.MsgAppendReply || m.From == 2 || m.From == 3 }
 	c.core(1).ReadIndex(2)
 	c.settle()
@@ -267,6 +278,7 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 	if got := confirmedTokens(c.nodes[1].reads); got != "[1]" {
 		t.Errorf("got confirmed reads %s, want [1]: only read 1 has both majorities", got)
 	}
+
 	c.heal()
 	c.tick(electionTicks, 1)
 	if got := confirmedTokens(c.nodes[1].reads); got != "[1 2]" {
@@ -316,16 +328,19 @@ func TestFollowerReadsThroughItsLeader(t *testing.T) {
 	if got := c.nodes[2].reads; len(got) != 1 || got[0].Err != nil || got[0].Token != 5 || got[0].Index != 4 {
 		t.Fatalf("got %+v, want read 5 confirmed at index 4", got)
 	}
+
 	// The reply carries the commit index, so the read need not wait for the next heartbeat.
 	if got := c.core(2).CommitIndex(); got != 4 {
 		t.Errorf("the follower's commit index is %d, want 4", got)
 	}
+
 	c.isolate(1)
 	c.core(3).ReadIndex(6)
 	c.tick(1, 3)
 	if got := c.nodes[3].reads; len(got) > 0 {
 		t.Errorf("leader isolated: got reads %+v, want none before the election timeout", got)
 	}
+
 	c.tick(electionTicks, 3)
 	if got := c.nodes[3].reads; len(got) != 1 || !errors.Is(got[0].Err, raft.ErrNotLeader) {
 		t.Errorf("leader isolated: got %+v, want a rejection within an election timeout", got)
@@ -370,6 +385,7 @@ func TestReadReplyCommitsOnlyMatchingEntries(t *testing.T) {
 			t.Errorf("%s: got reads %+v, want none", name, node.reads)
 		}
 	}
+
 	node.recv(t, reply)
 	node.recv(t, reply)
 	if len(node.reads) != 1 || node.reads[0].Index != 3 || node.core.CommitIndex() != 1 {
@@ -408,6 +424,7 @@ func TestReadIndexErrors(t *testing.T) {
 	for token := uint64(2); token <= 4; token++ {
 		node.core.ReadIndex(token)
 	}
+
 	node.handleReady()
 	if len(node.reads) != 2 || !errors.Is(node.reads[0].Err, raft.ErrNotLeader) || node.reads[0].Token != 1 ||
 		!strings.Contains(node.reads[0].Err.Error(), "no leader is known") {
@@ -417,16 +434,19 @@ func TestReadIndexErrors(t *testing.T) {
 		!strings.Contains(r.Err.Error(), "limit is 2") {
 		t.Errorf("got %+v, want token 4 rejected with an ErrBusy that states the limit", r)
 	}
+
 	// Reads forwarded by followers count toward the leader's limit.
 	node = newLeader(t, raft.Config{ReadsMax: 2}, 3)
 	for seq := uint64(1); seq <= 3; seq++ {
 		node.recv(t, raft.Message{Kind: raft.MsgReadIndex, From: 2, Term: 1, Seq: seq})
 	}
+
 	node.core.ReadIndex(9)
 	node.handleReady()
 	if len(node.reads) != 1 || !errors.Is(node.reads[0].Err, raft.ErrBusy) {
 		t.Errorf("got %+v, want %v", node.reads, raft.ErrBusy)
 	}
+
 	// A follower rejects a read that another follower forwards to it.
 	node = newServer(t, 3)
 	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
@@ -445,6 +465,7 @@ func TestReadsCompleteOnSlowNetwork(t *testing.T) {
 	node.core.ReadIndex(1)
 	node.handleReady()
 	var delayed [][]raft.Message
+
 	for tick := range 100 {
 		node.core.Tick()
 		node.handleReady()
@@ -462,6 +483,7 @@ func TestReadsCompleteOnSlowNetwork(t *testing.T) {
 			t.Fatalf("tick %d: got reads %v, want one, confirmed by the heartbeats sent 25 ticks earlier", tick, node.reads)
 		}
 	}
+
 	if node.core.Role() != raft.Leader || !node.readsLocally(2) {
 		t.Errorf("got role %v, want a leader that holds a lease from the acknowledged heartbeats", node.core.Role())
 	}
@@ -477,6 +499,7 @@ func TestReadsAreCorrectUnderRandomReplies(t *testing.T) {
 		commit  raft.Index
 	}
 	confirmedCount := 0
+
 	for range 300 {
 		node := newLeader(t, raft.Config{ReadsMax: 1 + rng.IntN(30)}, 5)
 		requests := map[uint64]request{}
@@ -484,6 +507,7 @@ func TestReadsAreCorrectUnderRandomReplies(t *testing.T) {
 		var lastSeq uint64
 		var inFlight []raft.Message
 		ackedSeqs := map[raft.NodeID]uint64{}
+
 		for token := range uint64(200) {
 			switch rng.IntN(6) {
 			case 0, 1:
@@ -510,11 +534,13 @@ func TestReadsAreCorrectUnderRandomReplies(t *testing.T) {
 					inFlight = slices.Delete(inFlight, i, i+1)
 				}
 			}
+
 			node.handleReady()
 			for _, m := range node.takeSent() {
 				lastSeq = max(lastSeq, m.Seq)
 				inFlight = append(inFlight, m)
 			}
+
 			for _, m := range inFlight {
 				lastSeq = max(lastSeq, m.Seq)
 			}
@@ -537,17 +563,20 @@ func TestReadsAreCorrectUnderRandomReplies(t *testing.T) {
 			}
 			node.reads = nil
 		}
+
 		node.core.StepDown()
 		node.handleReady()
 		for _, r := range node.reads {
 			completions[r.Token]++
 		}
+
 		for token := range requests {
 			if completions[token] != 1 {
 				t.Fatalf("read %d completed %d times, want once", token, completions[token])
 			}
 		}
 	}
+
 	if confirmedCount < 1000 {
 		t.Errorf("too little coverage: only %d reads were confirmed", confirmedCount)
 	}

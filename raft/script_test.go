@@ -88,14 +88,17 @@ func TestScriptsAreDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	paths, err := filepath.Glob("testdata/*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	const scriptsMin = 40
 	if len(paths) < scriptsMin {
 		t.Errorf("got %d scripts, want at least %d", len(paths), scriptsMin)
 	}
+
 	for _, path := range paths {
 		name := strings.TrimSuffix(filepath.Base(path), ".txt")
 		if !strings.Contains(string(document), "["+name+"](../../raft/"+path+")") {

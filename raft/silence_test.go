@@ -102,14 +102,17 @@ func TestAdaptiveTimeoutGrowsAfterSpuriousElection(t *testing.T) {
 		}
 		return m.To == 1
 	}
+
 	c.tick(10, 2, 3)
 	if c.core(3).Role() != raft.Leader {
 		t.Fatalf("server 3 is %v after 10 ticks without a heartbeat; want the leader", c.core(3).Role())
 	}
+
 	c.heal()
 	for _, m := range queuedMessages {
 		_ = c.core(1).Step(m)
 	}
+
 	c.settle()
 	c.tick(2)
 	for pause := range 10 {

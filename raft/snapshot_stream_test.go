@@ -28,6 +28,7 @@ func TestSnapshotTransferSurvivesRandomFaults(t *testing.T) {
 	if testing.Short() || race.Enabled {
 		seeds = 40
 	}
+
 	for seed := range seeds {
 		rng := rand.New(rand.NewPCG(seed, 33))
 		s := &snapshotCluster{rng: rng}
@@ -46,6 +47,7 @@ func TestSnapshotTransferSurvivesRandomFaults(t *testing.T) {
 		s.healAndCatchUp(t, seed)
 		restarts += s.restarts
 	}
+
 	if restarts < int(seeds) || restoreCount == 0 {
 		t.Errorf("too little coverage: %d restarts, %d snapshots restored under faults", restarts, restoreCount)
 	}
@@ -134,6 +136,7 @@ func (s *snapshotCluster) restart() {
 	if len(old.restores) > 0 {
 		boot.Log.Configuration = old.restores[len(old.restores)-1].Configuration
 	}
+
 	cfg := s.cfg
 	cfg.ID = 3
 	cfg.Voters = []raft.NodeID{1, 2, 3}
@@ -177,6 +180,7 @@ func (s *snapshotCluster) healAndCatchUp(t *testing.T, seed uint64) {
 	for _, c := range follower.pendingChunks {
 		follower.storeChunk(c)
 	}
+
 	for range 40 * electionTicks {
 		s.collectMessages()
 		for len(s.inFlight) > 0 {
@@ -185,6 +189,7 @@ func (s *snapshotCluster) healAndCatchUp(t *testing.T, seed uint64) {
 			_ = s.nodes[m.To].core.Step(m)
 			s.collectMessages()
 		}
+
 		proposed := 0
 		for _, id := range s.ids {
 			n := s.nodes[id]
@@ -193,6 +198,7 @@ func (s *snapshotCluster) healAndCatchUp(t *testing.T, seed uint64) {
 				proposed++
 			}
 		}
+
 		if last := s.nodes[1].core.CommitIndex(); proposed > 0 && follower.applied+5 > last && len(follower.restores) > 0 {
 			if got := string(follower.receivedData); len(follower.restores) > 0 && got != snapshotData && got != "" {
 				t.Fatalf("seed %d: restored the wrong snapshot data %q", seed, got)
@@ -200,6 +206,7 @@ func (s *snapshotCluster) healAndCatchUp(t *testing.T, seed uint64) {
 			return
 		}
 	}
+
 	t.Fatalf("seed %d (chunk size %d, window of %d bytes, %d restarts): server 3 did not catch up: %v; leader %+v",
 		seed, s.cfg.SnapshotChunkBytes, s.cfg.SnapshotInflightBytes, s.restarts, follower.core.Status(),
 		fmt.Sprintf("%+v", s.nodes[1].core.Status()))

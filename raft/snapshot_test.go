@@ -42,6 +42,7 @@ func TestCompactDiscardsAppliedEntries(t *testing.T) {
 			t.Errorf("%s: Compact returned %+v, want no compaction", name, s)
 		}
 	}
+
 	s, ok := node.core.Compact(raft.EntryID{Term: 1, Index: 4})
 	if !ok || s.Last.Index != 4 || s.Configuration.String() != "1" || node.core.FirstIndex() != 4 {
 		t.Errorf("got snapshot %+v and first index %d, want both at index 4", s, node.core.FirstIndex())
@@ -92,6 +93,7 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 				latest = raft.ConfigurationAt{Index: index, Configuration: raft.NewConfiguration(1, 2, raft.NodeID(3+index))}
 				e = configEntry(1, latest.Configuration)
 			}
+
 			node.recv(t, raft.Message{
 				Kind:   raft.MsgAppend,
 				From:   2,
@@ -102,10 +104,12 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 					Entries: []raft.Entry{e},
 				},
 			})
+
 			configurationAt[index] = latest
 			if rng.IntN(6) == 0 {
 				node.compact(t, index-raft.Index(rng.IntN(int(index-node.base.Index))))
 			}
+
 			for i := raft.Index(0); i <= index; i++ {
 				s, ok := node.core.SnapshotOf(raft.EntryID{Term: 1, Index: i})
 				if ok != (i >= node.base.Index) {
@@ -152,6 +156,7 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 		s := snapshotUpto(3, 6)
 		s.Configuration = raft.NewConfiguration(1, 2, 4)
 		s.ConfigurationIndex = 5
+
 		for i, data := range []string{"the ", "sta", "te"} {
 			offset := []uint64{0, 4, 7}[i]
 			sent := node.recv(t, raft.Message{
@@ -172,6 +177,7 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 				t.Errorf("%s: got reply %+v with chunk %+v, want Done and match index 6", name, m, m.Chunk)
 			}
 		}
+
 		st := node.core.Status()
 		if len(node.restores) != 1 || node.restores[0].Last != s.Last || string(node.receivedData) != snapshotData ||
 			node.applied != 6 {
@@ -185,6 +191,7 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 			t.Errorf("%s: got configuration %v at index %d, want 1 2 4 at index 5", name, st.Configuration,
 				st.ConfigurationIndex)
 		}
+
 		// The log continues after the snapshot.
 		node.recv(t, raft.Message{
 			Kind: raft.MsgAppend,
@@ -238,6 +245,7 @@ func TestOutdatedSnapshotIsIgnored(t *testing.T) {
 		t.Errorf("got status %+v and reply %+v; want an unchanged status, and a reply with Done and match index 3",
 			node.core.Status(), m)
 	}
+
 	// A newer snapshot replaces a partially received one.
 	node.recv(t, raft.Message{
 		Kind:  raft.MsgSnapshot,
@@ -245,6 +253,7 @@ func TestOutdatedSnapshotIsIgnored(t *testing.T) {
 		Term:  1,
 		Chunk: chunkOf(snapshotUpto(1, 9), 0, "abc", false),
 	})
+
 	node.recv(t, raft.Message{
 		Kind:  raft.MsgSnapshot,
 		From:  2,
@@ -276,6 +285,7 @@ func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
 			t.Fatalf("after chunk %d: got %+v, want a follower in term 2 whose leader and vote are server 2", offset, s)
 		}
 	}
+
 	if len(node.restores) != 1 {
 		t.Errorf("restored snapshots %+v, want exactly one", node.restores)
 	}
@@ -319,22 +329,26 @@ func TestRestoreWaitsForPendingApplies(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	var r raft.Ready
 	step(raft.Message{Kind: raft.MsgAppend, Commit: 1, Span: raft.Span{Prev: node.entryID(2)}})
 	if !node.core.Ready(&r) || len(r.Apply) != 1 {
 		t.Fatalf("got %+v, want entry 1 to be applied", r)
 	}
+
 	step(raft.Message{Kind: raft.MsgSnapshot, Chunk: chunkOf(snapshotUpto(1, 9), 0, snapshotData, true)})
 	step(raft.Message{Kind: raft.MsgAppend, Commit: 2, Span: raft.Span{Prev: node.entryID(2)}})
 	node.core.Ready(&r)
 	if len(r.StoreChunks) != 1 || r.Restore != nil {
 		t.Fatalf("got %+v, want a chunk to be stored first", r)
 	}
+
 	node.core.ChunkStored(r.StoreChunks[0], nil)
 	node.core.Ready(&r)
 	if r.Restore != nil || len(r.Apply) > 0 {
 		t.Fatalf("got %+v, want neither Restore nor Apply while the state machine is busy", r)
 	}
+
 	node.core.Applied(2)
 	node.core.Ready(&r)
 	if r.Restore == nil || r.Write == 0 || len(r.SendAfterSync) != 1 || len(r.SendNow) != 0 {
@@ -388,21 +402,25 @@ func TestNoSnapshotForUnreachableFollower(t *testing.T) {
 			chunks++
 		}
 	}
+
 	c.tick(10*electionTicks, 1, 2)
 	if chunks > 0 {
 		t.Errorf("%d chunks were sent to a server that has been silent for 10 election timeouts", chunks)
 	}
+
 	c.heal()
 	c.shouldDrop = func(m raft.Message) bool { return m.Kind == raft.MsgSnapshot && m.Chunk.Offset > 2 }
 	c.tick(electionTicks, 1, 2)
 	if p := c.core(1).Status().Peers[1]; p.State != "snapshot" || p.SnapshotBytes != 3 {
 		t.Errorf("got %+v, want a snapshot transfer with 3 bytes stored", p)
 	}
+
 	c.isolate(3)
 	c.tick(3*electionTicks, 1, 2)
 	if p := c.core(1).Status().Peers[1]; p.State == "snapshot" {
 		t.Errorf("got %+v, want the transfer to the unreachable server aborted", p)
 	}
+
 	c.heal()
 	c.tick(3 * electionTicks)
 	c.requireSameLogs(1, 2, 3)
@@ -418,6 +436,7 @@ func TestCompactionDoesNotRestartSnapshotTransfer(t *testing.T) {
 			firstChunkSends++
 		}
 	}
+
 	chunkCount := 0
 	c.shouldDrop = func(m raft.Message) bool { // deliver one chunk every one or two heartbeats
 		if m.Kind != raft.MsgSnapshot || len(m.Chunk.Data) == 0 {
@@ -426,6 +445,7 @@ func TestCompactionDoesNotRestartSnapshotTransfer(t *testing.T) {
 		chunkCount++
 		return chunkCount%3 != 0
 	}
+
 	for range 20 * electionTicks {
 		c.tick(1)
 		c.propose(1, 2)
@@ -436,10 +456,12 @@ func TestCompactionDoesNotRestartSnapshotTransfer(t *testing.T) {
 			node.base = s.Last
 		}
 	}
+
 	if len(c.nodes[3].restores) != 1 || firstChunkSends > 3 { // the first chunk is dropped twice
 		t.Errorf("got %d restores and %d transmissions of the first chunk, want 1 restore and at most 3 transmissions",
 			len(c.nodes[3].restores), firstChunkSends)
 	}
+
 	c.heal()
 	c.tick(electionTicks)
 	c.requireSameLogs(1, 2, 3)
@@ -528,6 +550,7 @@ func TestLeaderDiscardsMismatchedChunkReads(t *testing.T) {
 		if len(node.deferredChunkReads) != 1 {
 			t.Fatalf("%s: got %d chunk reads, want 1", name, len(node.deferredChunkReads))
 		}
+
 		r := node.deferredChunkReads[0]
 		chunk := chunkOf(raft.Snapshot{Last: node.base, Configuration: raft.NewConfiguration(1, 2, 3)}, 0, snapshotData, true)
 		corrupt(&r, chunk)
@@ -537,6 +560,7 @@ func TestLeaderDiscardsMismatchedChunkReads(t *testing.T) {
 				chunksSent++
 			}
 		}
+
 		node.core.ChunkRead(r, *chunk, nil)
 		c.settle()
 		if chunksSent > 0 {
@@ -568,6 +592,7 @@ func TestFailedChunkWriteRestartsTransfer(t *testing.T) {
 		}
 		return r
 	}
+
 	for _, done := range []bool{false, true} {
 		r := step(chunkOf(s, 0, snapshotData, done), 4)
 		chunkWrite := r.StoreChunks[0]
@@ -597,6 +622,7 @@ func TestSnapshotIsInstalledAfterLeaderChange(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	var r raft.Ready
 	node.core.Ready(&r)
 	chunkWrite := r.StoreChunks[0]
@@ -621,6 +647,7 @@ func TestSnapshotIsDiscardedIfLogCatchesUp(t *testing.T) {
 		Term:  1,
 		Chunk: chunkOf(snapshotUpto(1, 3), 0, snapshotData, true),
 	})
+
 	node.recv(t, raft.Message{
 		Kind: raft.MsgAppend,
 		From: 2,
@@ -630,6 +657,7 @@ func TestSnapshotIsDiscardedIfLogCatchesUp(t *testing.T) {
 			Entries: entriesOf(1, 1, 1),
 		},
 	})
+
 	for _, c := range node.pendingChunks {
 		node.storeChunk(c)
 	}

@@ -39,6 +39,7 @@ func TestEvictedEntriesAreReleased(t *testing.T) {
 				limit>>10)
 		}
 	}
+
 	if s := node.core.Status(); s.TailEntries != entriesMax {
 		t.Fatalf("the tail has %d entries, want its limit of %d", s.TailEntries, entriesMax)
 	}

@@ -89,12 +89,14 @@ func (m *tailModel) read() {
 		}
 		bytes += rest[n].Size()
 	}
+
 	want := Span{Prev: m.id(after), Entries: m.entries[after-m.prev.Index:][:n]}
 	message, size := m.tail.message(after, upto, entriesMax, bytesMax)
 	if len(message.Entries) != n || size != bytes || cap(message.Entries) != n {
 		m.t.Fatalf("message for range (%d, %d]: got %d entries and %d bytes, want %d entries and %d bytes",
 			after, upto, len(message.Entries), size, n, bytes)
 	}
+
 	span, _ := m.tail.span(after, upto, entriesMax, bytesMax)
 	if (len(span.Entries) == 0) != (n == 0) || len(span.Entries) > n {
 		m.t.Fatalf("span for range (%d, %d]: got %d entries, want 1 to %d", after, upto, len(span.Entries), n)
@@ -123,12 +125,14 @@ func TestTailMatchesSliceModel(t *testing.T) {
 			m.commit = m.prev.Index
 			m.tail.prev = m.prev
 		}
+
 		steps := []func(){m.append, m.append, m.truncate, m.evict, m.read, m.read}
 		for range 120 {
 			steps[m.rng.IntN(len(steps))]()
 			m.commit = m.randomIndex(m.commit, m.last())
 			m.check()
 		}
+
 		for _, r := range m.returnedSpans {
 			for i := range r.span.Entries {
 				if got, want := r.span.Entries[i], r.want.Entries[i]; got.Term != want.Term || &got.Data[0] != &want.Data[0] {

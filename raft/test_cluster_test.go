@@ -126,6 +126,7 @@ func (c *testCluster) elect(id raft.NodeID) *raft.Core {
 		}
 		c.settle()
 	}
+
 	c.t.Fatalf("server %d is %v in term %d, want a leader", id, core.Role(), core.Term())
 	return nil
 }

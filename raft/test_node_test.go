@@ -54,12 +54,14 @@ func (node *testNode) handleReady() {
 			node.log = nil
 			node.applied = r.Restore.Last.Index
 		}
+
 		for _, s := range r.Append {
 			if n := s.Prev.Index - node.base.Index; int(n) < len(node.log) {
 				node.log = node.log[:n:n] // force a copy, because the truncated entries may still be referenced
 			}
 			node.log = append(node.log, s.Entries...)
 		}
+
 		stores := slices.Clone(r.StoreChunks)
 		reads := slices.Clone(r.ReadChunks)
 		fetches := slices.Clone(r.Fetch)
@@ -69,6 +71,7 @@ func (node *testNode) handleReady() {
 		if r.Write != 0 {
 			node.core.Synced(r.Write)
 		}
+
 		node.core.Applied(node.applied)
 		for _, f := range fetches {
 			if f.After < node.base.Index {
@@ -78,6 +81,7 @@ func (node *testNode) handleReady() {
 			n := f.After - node.base.Index
 			node.core.Fetched(f, raft.Span{Prev: node.entryID(f.After), Entries: slices.Clone(node.log[n : n+1])}, nil)
 		}
+
 		for _, s := range stores {
 			if node.diskStalled {
 				node.pendingChunks = append(node.pendingChunks, s)
@@ -85,6 +89,7 @@ func (node *testNode) handleReady() {
 			}
 			node.storeChunk(s)
 		}
+
 		for _, r := range reads {
 			node.readChunk(r)
 		}
@@ -108,15 +113,18 @@ func (node *testNode) readChunk(r raft.ReadChunk) {
 		node.deferredChunkReads = append(node.deferredChunkReads, r)
 		return
 	}
+
 	snapshotID := r.Of
 	if snapshotID == (raft.EntryID{}) {
 		snapshotID = node.entryID(node.applied)
 	}
+
 	snapshot, ok := node.core.SnapshotOf(snapshotID)
 	if !ok || r.Offset > uint64(len(snapshotData)) {
 		node.core.ChunkRead(r, raft.Chunk{}, raft.ErrOutOfRange)
 		return
 	}
+
 	end := min(r.Offset+uint64(r.BytesMax), uint64(len(snapshotData)))
 	node.core.ChunkRead(r, raft.Chunk{
 		Snapshot: snapshot,

@@ -32,10 +32,12 @@ func TestTransferCatchesUpTargetFirst(t *testing.T) {
 	if n := node.core.Propose(commands(1, 1)); n != 0 || node.core.TransferTo() != 2 {
 		t.Errorf("accepted %d commands with transfer target %d, want 0 commands and target 2", n, node.core.TransferTo())
 	}
+
 	node.handleReady()
 	if got := countByKind(node.takeSent()); got[raft.MsgTimeoutNow] > 0 || got[raft.MsgAppend] != 2 {
 		t.Errorf("sent %v, want the entries and no TimeoutNow", got)
 	}
+
 	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 3})
 	if got := countByKind(node.recv(t, raft.Message{
 		Kind:  raft.MsgAppendReply,
@@ -45,6 +47,7 @@ func TestTransferCatchesUpTargetFirst(t *testing.T) {
 	})); got[raft.MsgTimeoutNow] > 0 {
 		t.Error("sent TimeoutNow to a server that lacks an entry")
 	}
+
 	sent := node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 3})
 	if m := requireOne(t, sent, raft.MsgTimeoutNow); m.To != 2 || m.Term != 1 {
 		t.Errorf("got %+v, want TimeoutNow to server 2 in term 1", m)
@@ -57,6 +60,7 @@ func TestTransferCatchesUpTargetFirst(t *testing.T) {
 	})); got[raft.MsgTimeoutNow] > 0 {
 		t.Error("sent TimeoutNow twice")
 	}
+
 	node.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: raft.EntryID{Term: 1, Index: 3}, Transfer: true})
 	if s := node.core.Status(); s.Role != raft.Follower || s.TransferTo != raft.None || s.Vote != 2 {
 		t.Errorf("got %+v, want a follower that votes for its successor", s)
@@ -75,16 +79,19 @@ func TestTimeoutNowStartsElection(t *testing.T) {
 	if got := countByKind(sent); got[raft.MsgVote] != 2 || len(got) != 1 {
 		t.Fatalf("sent %v, want RequestVote to both peers", got)
 	}
+
 	for _, m := range sent {
 		if !m.Transfer {
 			t.Errorf("%+v lacks the Transfer flag, so servers that hear from the leader would ignore it", m)
 		}
 	}
+
 	// If that election fails, the next one is a regular election.
 	for range 6 * electionTicks {
 		node.core.Tick()
 		node.handleReady()
 	}
+
 	for _, m := range node.takeSent() {
 		if m.Transfer || m.Kind == raft.MsgVote {
 			t.Errorf("next election: got %+v, want pre-votes", m)
@@ -105,6 +112,7 @@ func TestTimeoutNowFromNonLeaderIsIgnored(t *testing.T) {
 			t.Errorf("%s: got %+v, want a follower", name, s)
 		}
 	}
+
 	node := newServer(t, 3, 1, 2)
 	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2})
 	if err := node.core.Step(raft.Message{Kind: raft.MsgTimeoutNow, From: 3, To: 1, Term: 2}); err == nil ||
@@ -112,6 +120,7 @@ func TestTimeoutNowFromNonLeaderIsIgnored(t *testing.T) {
 		t.Errorf("TimeoutNow from a non-leader: got error %v and role %v, want an error and role follower", err,
 			node.core.Role())
 	}
+
 	leaderless := newServer(t, 3, 1)
 	leaderless.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1})
 	if got := leaderless.core.Role(); got != raft.Follower {
@@ -131,6 +140,7 @@ func TestTransferFlagOverridesActiveLeader(t *testing.T) {
 			t.Errorf("Transfer = %v: got %+v, want a vote only if the flag is set", transfer, sent)
 		}
 	}
+
 	// The flag does not bypass the election restriction.
 	node := newServer(t, 3, 1, 1)
 	node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
@@ -157,6 +167,7 @@ func TestTransferAbortsAfterElectionTimeout(t *testing.T) {
 		if err := c.core(1).Transfer(2); err != nil {
 			t.Fatal(err)
 		}
+
 		c.settle()
 		ticks := 0
 		for c.core(1).Propose(commands(1, 1)) == 0 && ticks < 10*electionTicks {
@@ -166,14 +177,17 @@ func TestTransferAbortsAfterElectionTimeout(t *testing.T) {
 			c.tick(1, 1, 3)
 			ticks++
 		}
+
 		if ticks != electionTicks || c.core(1).Role() != raft.Leader {
 			t.Errorf("%v lost: got role %v after commands were rejected for %d ticks, want role leader after %d ticks", lostKind,
 				c.core(1).Role(), ticks, electionTicks)
 		}
+
 		c.heal()
 		if err := c.core(1).Transfer(3); err != nil {
 			t.Errorf("%v lost, second transfer: %v", lostKind, err)
 		}
+
 		c.settle()
 		if c.core(3).Role() != raft.Leader {
 			t.Errorf("%v lost, second transfer: server 3 is %v, want leader", lostKind, c.core(3).Role())
@@ -218,10 +232,12 @@ func TestTransferWithoutTargetPicksBestVoter(t *testing.T) {
 		for i := range configuration.Members {
 			configuration.Members[i].Priority = c.priorities[configuration.Members[i].ID]
 		}
+
 		node := newServerWithConfiguration(t, configuration)
 		for node.core.Role() == raft.Follower {
 			node.core.Tick()
 		}
+
 		node.handleReady()
 		node.becomeLeader(t, 4)
 		node.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 5, Term: 1, Seq: 1})
@@ -251,6 +267,7 @@ func TestTransferErrors(t *testing.T) {
 			t.Errorf("%s: got error %v, want %v containing %q", name, err, wantErr, wantText)
 		}
 	}
+
 	checkTransferError("requested on a follower", 2, 3, raft.ErrNotLeader, "transfer leadership to 3")
 	checkTransferError("to a non-member", 1, 9, raft.ErrNotMember, "the members are 1 2 3 4 +5")
 	checkTransferError("to itself", 1, 1, raft.ErrNotVoter, "it is already the leader")
@@ -259,16 +276,19 @@ func TestTransferErrors(t *testing.T) {
 	if got := c.core(1); got.TransferTo() != raft.None || got.LastIndex() != last || got.Role() != raft.Leader {
 		t.Errorf("rejected transfers changed the leader to %+v", got.Status())
 	}
+
 	c.shouldDrop = func(raft.Message) bool { return true }
 	c.propose(1, 1)
 	if err := c.core(1).Transfer(2); err != nil {
 		t.Fatal(err)
 	}
+
 	checkTransferError("during another transfer", 1, 3, raft.ErrTransferring, "to 2")
 	if err := c.core(1).ChangeConfig([]raft.Change{{Kind: raft.AddLearner, ID: 6}}); !errors.Is(err,
 		raft.ErrTransferring) {
 		t.Errorf("ChangeConfig during a transfer: got %v, want %v", err, raft.ErrTransferring)
 	}
+
 	singleServer := newTestCluster(t, raft.Config{}, 1)
 	singleServer.elect(1)
 	if err := singleServer.core(1).Transfer(raft.None); !errors.Is(err, raft.ErrNoQuorum) {
@@ -315,6 +335,7 @@ func TestLowPriorityDelaysOnlyFirstCampaign(t *testing.T) {
 		if got := timeoutsUntilCampaign(); got != 1 {
 			t.Errorf("server %d campaigns again after %d election timeouts, want 1", id, got)
 		}
+
 		// Hearing from a leader restores the extra wait.
 		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})
 		node.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})

@@ -31,6 +31,7 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 		change(&s)
 		return chunkOf(s, 0, "x", false)
 	}
+
 	for _, c := range []struct {
 		name, want string
 		m          raft.Message

@@ -40,10 +40,12 @@ func readStoredData(t *testing.T, dir string) storedData {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var names []string
 	for _, a := range r.Summary.Arms {
 		names = append(names, a.Name)
 	}
+
 	data := storedData{}
 	for _, a := range r.Summary.Arms {
 		for metric, sample := range samplesByMetric(r, a) {
@@ -86,6 +88,7 @@ func samplesByMetric(r *result.Result, a result.Arm) map[string][]float64 {
 		add(map[string]*float64{"offered": new(cmp.Or(rate, s.OfferedPerS)), "throughput": &s.AchievedPerS})
 		add(map[string]*float64{"p50": s.ResponseUs.P50, "p99": s.ResponseUs.P99})
 	}
+
 	for _, p := range slices.Concat(a.ClosedRuns...) { // the headline quotes the load with the most clients
 		if p.PayloadBytes == a.Closed[0].PayloadBytes && p.Proposers == a.Closed[len(a.Closed)-1].Proposers {
 			add(map[string]*float64{"throughput": &p.PerS, "p50": &p.P50Us, "p99": p.P99Us})
@@ -115,6 +118,7 @@ func samplesByMetric(r *result.Result, a result.Arm) map[string][]float64 {
 			add(map[string]*float64{"p50": s.Shares[0].P50Us.Median})
 		}
 	}
+
 	for _, t := range r.Trials {
 		if us, peak := 1e3*t.OutageMs, 0.0; t.Arm == a.Name && t.Kind == result.KindNoOp {
 			add(map[string]*float64{"control": &us})
@@ -214,12 +218,14 @@ func (data storedData) disagreements(text string) (mismatches []string, claims i
 			phrases = durationPhrases
 			unit = us
 		}
+
 		for phrase, name := range phrases {
 			if i := strings.LastIndex(before, phrase); i >= 0 && i+len(phrase) > phraseEnd {
 				metric = name
 				phraseEnd = i + len(phrase)
 			}
 		}
+
 		values := slices.SortedFunc(slices.Values(data[metric]), func(a, b armValue) int { return cmp.Compare(a.x, b.x) })
 		if i := slices.IndexFunc(values, func(d armValue) bool {
 			return strings.HasPrefix(after, " "+d.label) || strings.HasPrefix(after, " ("+d.label+")") ||
@@ -228,6 +234,7 @@ func (data storedData) disagreements(text string) (mismatches []string, claims i
 		}); i >= 0 { // the text names an arm
 			values = values[i : i+1]
 		}
+
 		matches := func(text string) func(armValue) bool {
 			return func(d armValue) bool { return roundsTo(d.x/unit, text, metric, m[1] != "") }
 		}
@@ -235,11 +242,13 @@ func (data storedData) disagreements(text string) (mismatches []string, claims i
 		if ok && (m[2] != "" || metric == "longest") {
 			ok = matches(m[3])(values[len(values)-1]) && (m[2] == "" || matches(m[2])(values[0]))
 		}
+
 		claims++
 		if !ok {
 			mismatches = append(mismatches, fmt.Sprintf("%q in %q: the stored values of %q are %v", m[0], text, metric, values))
 		}
 	}
+
 	for _, m := range bestArmPattern.FindAllStringSubmatch(text, -1) {
 		arms := slices.DeleteFunc(slices.Clone(data[m[2]]), func(d armValue) bool {
 			return m[1] != "" && d.rttUs != 1e3*parseNumber(m[1])
@@ -281,6 +290,7 @@ func wantSummaryMatchesData(t *testing.T, dir string, d page.Document) {
 	for _, n := range d.Numbers {
 		texts = append(texts, n.Name+": "+n.Value)
 	}
+
 	for _, block := range d.First {
 		if b, ok := block.(page.Table); ok {
 			for _, row := range b.Rows {
@@ -291,6 +301,7 @@ func wantSummaryMatchesData(t *testing.T, dir string, d page.Document) {
 			}
 		}
 	}
+
 	for _, text := range texts {
 		mismatches, claims := data.disagreements(text)
 		totalClaims += claims
@@ -298,10 +309,12 @@ func wantSummaryMatchesData(t *testing.T, dir string, d page.Document) {
 			t.Error(strings.Join(mismatches, "\n"))
 		}
 	}
+
 	if totalClaims == 0 || d.Stamp != "" {
 		t.Errorf("got %d numeric claims and the warning stamp %q, want at least one claim and no warning stamp", totalClaims,
 			d.Stamp)
 	}
+
 	for _, c := range d.Conditions {
 		texts = append(texts, c.Value)
 	}
@@ -321,6 +334,7 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 			writers[filepath.Base(sourceDir)] = func(dir string) error { return os.CopyFS(dir, os.DirFS(sourceDir)) }
 		}
 	}
+
 	for seed := range 4 {
 		random := rand.New(rand.NewPCG(52, uint64(seed)))
 		rate := 1000 + random.IntN(40_000)
@@ -332,6 +346,7 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 				a.Steady.AchievedPerS = 1.007 * float64(rate)
 			}
 		}
+
 		trials := resulttest.Options{Seed: random.Uint64(), Trials: 3 + seed, RatePS: 100, Runs: seed, Amend: configure}
 		search := resulttest.SaturationOptions{Runs: 1 + random.IntN(6), LateGenerator: seed%2 == 1}
 		axes := []string{"batching=off,on", "pipelining=off,on", "rtt=0,10ms"}[:2+seed%2]
@@ -352,6 +367,7 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 			writers[fmt.Sprintf("%s-%d", name, seed)] = write
 		}
 	}
+
 	for name, write := range writers {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -378,6 +394,7 @@ func TestAgreementCheckRejectsFalseClaims(t *testing.T) {
 		},
 		"round trip": {{label: "B", x: 1e4}},
 	}
+
 	const text = "It commits 84 to 43,000 ops/s. Throughput: *5300 ops/s* (B). p99 is 2.3 ms at " +
 		"22,400 ops/s. With a 10 ms round trip, the best arm for throughput is “B”. Load: 22,400/s."
 	for _, edit := range [][2]string{

@@ -59,6 +59,7 @@ func writeEditedSystems(t *testing.T, flushBytes int64, edit func(*result.Arm),
 		Omitted:  map[string]string{},
 		Compared: "system",
 	}
+
 	for _, name := range []string{overview.Standard, overview.Throughput, overview.Batching, overview.Loaded} {
 		index.Omitted[name] = "It is left out."
 	}
@@ -104,14 +105,17 @@ func TestCaveatsAccompanyComparedSystemsEverywhere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arms, err := versus.CompareArms(r, versus.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	overviews, err := versus.CompareOverviews(dir, dir, "", versus.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	compared, _ := overviews.Document()
 
 	for place, text := range map[string]string{
@@ -136,10 +140,12 @@ func TestCaveatsAccompanyComparedSystemsEverywhere(t *testing.T) {
 	if n := len(compared.Cautions); n != 3 || compared.MoreCautions.Href != "#caveats" {
 		t.Errorf("got %d caveats and the link %q on the comparison page, want 3 and a link", n, compared.MoreCautions.Href)
 	}
+
 	card := reporttest.Read(t, published, "index.html")
 	if n := strings.Count(card, `class="caution"`); n != 3 {
 		t.Errorf("got %d caveats on the card, want 3", n)
 	}
+
 	reporttest.Contains(t, card, "authors wrote this benchmark", `/report/index.html#caveats">`)
 	for _, text := range []string{whole.Compact, single.Compact} {
 		reporttest.Contains(t, text, "raftmark's authors wrote this benchmark", "more caveats, under “Caveats”")

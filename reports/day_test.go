@@ -48,23 +48,27 @@ func stretchToDay(dir string, r *result.Result) error {
 			}
 		}
 	}
+
 	for i := range r.Trials {
 		t := &r.Trials[i]
 		stretch(&t.CommandUs, &t.InjectUs, &t.LastAckUs, &t.DetectUs, &t.ElectUs, &t.CommitUs, &t.FirstAckUs,
 			&t.FirstWriteUs, &t.RecoverUs, &t.HealUs, &t.CaughtUpUs, &t.EndUs)
 	}
+
 	arm := &r.Summary.Arms[0]
 	arm.Steady.OfferedPerS = dayRate
 	arm.Steady.AchievedPerS = dayRate
 	for i := range r.Events {
 		stretch(&r.Events[i].TimeUs)
 	}
+
 	for at := int64(0); at < dayUs; at += 10_000_000 {
 		r.Events = append(r.Events, result.Event{Arm: arm.Name, TimeUs: at, Node: 1, Kind: "compacted"})
 	}
 	slices.SortStableFunc(r.Events, func(a, b result.Event) int { return cmp.Compare(a.TimeUs, b.TimeUs) })
 	random := rand.New(rand.NewPCG(1, 1))
 	var bins []result.TimelineBin
+
 	for at := int64(0); at < dayUs; at += bins[len(bins)-1].WidthUs {
 		width := int64(4_000_000)
 		if at%dayPeriod < dayActive {
@@ -83,10 +87,12 @@ func stretchToDay(dir string, r *result.Result) error {
 			MaxUs:   2000 + random.Int64N(500_000),
 		})
 	}
+
 	w, err := result.Create(dir)
 	if err != nil {
 		return err
 	}
+
 	return errors.Join(w.WriteManifest(r.Manifest), w.WriteScenario(r.Scenario), w.WriteTrials(r.Trials),
 		w.WriteTimeline(bins), w.WriteEvents(r.Events), w.WriteStages(r.Stages),
 		w.WriteOps(slices.Values(opsOfDay(r.Trials, random))), writeDayIntervals(w, arm.Name), w.WriteSummary(r.Summary),
@@ -99,11 +105,13 @@ func opsOfDay(trials []result.Trial, random *rand.Rand) (ops []result.OpRow) {
 	ranked := slices.SortedStableFunc(slices.Values(kills), func(a, b result.Trial) int {
 		return cmp.Compare(a.OutageMs, b.OutageMs)
 	})
+
 	for _, t := range kills {
 		oneIn := 500
 		if t.Trial == ranked[len(ranked)-1].Trial || t.Trial == ranked[(len(ranked)-1)/2].Trial {
 			oneIn = 1
 		}
+
 		for at := t.InjectUs - 1e6; at < t.EndUs; at += int64(oneIn) * 1e6 / dayRate {
 			done := at
 			if at >= t.InjectUs {

@@ -36,6 +36,7 @@ func TestNonDurableResultIsMarkedProminently(t *testing.T) {
 				Durability: c.durability,
 				Storage:    c.storage,
 			}
+
 			rendered := reporttest.Render(t, reporttest.WriteTrials(t, o))
 			page := reporttest.Read(t, rendered.Page)
 			text := reporttest.Read(t, rendered.Markdown)
@@ -57,6 +58,7 @@ func TestNonDurableResultIsMarkedProminently(t *testing.T) {
 			if offset := strings.Index(page, `role="alert"`); offset < 0 || offset > strings.Index(page, "<h1") {
 				t.Error("the page has no alert before its findings")
 			}
+
 			chartCount := strings.Count(page, "<figure")
 			if got := strings.Count(page, "NOT DURABLE: "); chartCount == 0 || got < chartCount {
 				t.Errorf("got %d captions with the warning, want %d (one per chart)", got, chartCount)

@@ -31,6 +31,7 @@ func TestHeatMapAndScatterPlotData(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := 0
 	for op, err := range r.Ops() {
 		if err != nil {
@@ -38,6 +39,7 @@ func TestHeatMapAndScatterPlotData(t *testing.T) {
 		}
 		want += op.SampledOneIn
 	}
+
 	got := 0
 	for _, row := range chartRows(t, dir, "latency-heat-map") {
 		count, err := strconv.Atoi(row[5])
@@ -46,6 +48,7 @@ func TestHeatMapAndScatterPlotData(t *testing.T) {
 		}
 		got += count
 	}
+
 	if got != want {
 		t.Errorf("the heat map has %d operations, want %d", got, want)
 	}

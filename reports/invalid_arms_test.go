@@ -90,6 +90,7 @@ func TestInvalidArmDoesNotHideTheOthers(t *testing.T) {
 		a.Coverage = []result.FaultCoverage{{Fault: result.KindLeaderKill, Injected: 4}}
 		a.Safety = result.Safety{Acked: 10, Checkable: 10, CheckedOps: 500, Linearizable: result.SafetyOK}
 	}
+
 	course := func(dir string) error {
 		err := resulttest.WriteCourse(dir, resulttest.CourseOptions{})
 		editSummary(t, dir, func(s *result.Summary) {
@@ -140,6 +141,7 @@ func TestInvalidArmDoesNotHideTheOthers(t *testing.T) {
 			if r.Stamp != reports.StampInvalid || r.Document.Stamp != "" {
 				t.Errorf("got the stamp %q, and %q on the page; want an invalid result with a title", r.Stamp, r.Document.Stamp)
 			}
+
 			reporttest.Contains(t, r.Compact, append(c.want, clause, reason)...)
 			reporttest.Contains(t, r.Headline, clause, reason)
 			reporttest.Contains(t, strings.Join(r.Reasons, " "), "Do not quote the numbers of QUIC.", "!from this report")

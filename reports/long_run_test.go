@@ -33,6 +33,7 @@ func writeDay(t *testing.T, dir string) {
 			i.Add(series.Activity{Kind: series.Fault, Name: result.KindLeaderKill}, i.Slowest)
 			i.Add(series.Activity{Kind: series.Election, Node: 1}, i.Span)
 		}
+
 		for id := range uint64(3) {
 			i.Nodes = append(i.Nodes, series.Node{
 				ID:          id + 1,
@@ -45,6 +46,7 @@ func writeDay(t *testing.T, dir string) {
 					series.Span{FromUs: from + 1e6, ToUs: from + 1e6 + random.Int64N(20e6)})
 			}
 		}
+
 		err := errors.Join(h.RecordValues(1000, 9000), h.RecordValues(4000+random.Int64N(1000), 1000))
 		line, lineErr := i.Line(h)
 		if err := errors.Join(err, lineErr); err != nil {
@@ -52,6 +54,7 @@ func writeDay(t *testing.T, dir string) {
 		}
 		file = append(file, line...)
 	}
+
 	if err := os.WriteFile(filepath.Join(dir, result.SeriesFile), file, 0o644); err != nil {
 		t.Fatal(err)
 	}

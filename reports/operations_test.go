@@ -20,6 +20,7 @@ func TestReportSeparatesReadsFromWrites(t *testing.T) {
 		reporttest.Contains(t, reporttest.Read(t, path), "read response", "write response", "of reads and of writes",
 			"comes from the interval log")
 	}
+
 	_, console, _ := strings.Cut(rendered.Headline, "Steady state by operation:\n")
 	console, _, _ = strings.Cut(console, "\n\n")
 	reporttest.Contains(t, console, " read ", " write ")

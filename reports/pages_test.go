@@ -32,6 +32,7 @@ func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
 	if dir == "" {
 		dir = t.TempDir()
 	}
+
 	twoArms := reporttest.Small()
 	twoArms.Trials = 12
 	twoArms.Runs = 3
@@ -48,6 +49,7 @@ func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
 	axes := []string{"transport=tcp,quic", "batching=on,off", "pipelining=on,off", "rtt=0,10ms"}
 	multiHost := reporttest.Small()
 	multiHost.Hosts = []string{"me@vm1.example.org", "vm2.example.org", "pod/benchmarks/raftmark-3"}
+
 	for name, write := range map[string]func(dir string) error{
 		"two-arms":    func(dir string) error { return resulttest.Write(dir, twoArms) },
 		"faults":      func(dir string) error { return resulttest.Write(dir, manyFaults) },
@@ -83,10 +85,12 @@ func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
 			seen[label[1]] = true
 		}
 	}
+
 	r, err := result.Open(filepath.Join(dir, "two-arms"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	comparison, err := versus.CompareArms(r, versus.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -94,6 +98,7 @@ func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
 	if _, err := comparison.WritePage(filepath.Join(dir, "compare")); err != nil {
 		t.Error(err)
 	}
+
 	for name, o := range map[string]resulttest.NetworkOptions{
 		"networks": {},
 		"network":  {RoundTripsMs: []float64{10}, LossPercent: []float64{1}, Runs: 2},
@@ -105,6 +110,7 @@ func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
 			t.Error(err)
 		}
 	}
+
 	publishedNames := []string{"two-arms", "invalid", "volatile", "saturation"}
 	sources := make([]string, len(publishedNames))
 	for i, name := range publishedNames {

@@ -72,6 +72,7 @@ func TestOverviewReportsSmallestSample(t *testing.T) {
 			arm.Faults = slices.DeleteFunc(arm.Faults, func(f result.FaultSummary) bool { return f.Trials == 0 })
 		}
 	}
+
 	rendered := reporttest.Render(t, reporttest.WriteTrials(t, o))
 	verdict := strings.Join(rendered.Verdict, "\n")
 	reporttest.Contains(t, verdict, "across 5 fault types (n = 2)")

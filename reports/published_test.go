@@ -23,6 +23,7 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 	if err != nil || len(publishedSummaries) == 0 {
 		t.Fatalf("got %v, %v, want published results", publishedSummaries, err)
 	}
+
 	releaseSummaries, _ := filepath.Glob(filepath.Join("testdata", "ea6dfe55", "*", result.SummaryFile))
 	for _, summary := range append(publishedSummaries, releaseSummaries...) {
 		sourceDir := filepath.Dir(summary)
@@ -57,6 +58,7 @@ func formattedKeyNumbers(a *result.Arm) (texts []string) {
 		q := a.Steady.ResponseUs
 		addDurations(1, q.P50, q.P99, q.P999, q.Max)
 	}
+
 	for _, f := range a.Faults {
 		addDurations(1e3, f.OutageMs.P50, f.OutageMs.Min, f.OutageMs.Max)
 	}

@@ -52,6 +52,7 @@ func cachedReport(t *testing.T, o resulttest.Options) report {
 	if o.Amend != nil {
 		t.Fatal("options with Amend cannot be cached: use reporttest.WriteTrials and reporttest.Render")
 	}
+
 	renderOnce, _ := sharedReports.LoadOrStore(fmt.Sprintf("%+v", o), sync.OnceValue(func() report {
 		r := report{}
 		if r.dir, r.err = os.MkdirTemp(sharedDir, ""); r.err != nil {
@@ -63,6 +64,7 @@ func cachedReport(t *testing.T, o resulttest.Options) report {
 		}
 		return r
 	}))
+
 	r := renderOnce.(func() report)()
 	if r.err != nil {
 		t.Fatal(r.err)
@@ -94,6 +96,7 @@ func TestRenderIsDeterministic(t *testing.T) {
 	transportResultDir := reporttest.Write(t, func(dir string) error {
 		return resulttest.WriteExchange(dir, resulttest.ExchangeOptions{})
 	})
+
 	for _, c := range []struct {
 		dir    string
 		render func(t *testing.T, dir string) reports.Rendered
@@ -149,6 +152,7 @@ func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
 		if rendered.Stamp != c.stamp {
 			t.Errorf("got warning stamp %q, want %q", rendered.Stamp, c.stamp)
 		}
+
 		for _, path := range []string{rendered.Page, rendered.Markdown} {
 			text := reporttest.Read(t, path)
 			stamp := strings.Index(text, c.stamp)

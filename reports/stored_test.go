@@ -52,6 +52,7 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	latest := slices.Collect(maps.Values(contract.Latest(t, "../docs/results")))
 	for _, pattern := range []string{
 		"testdata/systems/*/summary.json",
@@ -100,6 +101,7 @@ func (o outputs) addResult(t *testing.T, dir string, latest bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o.addCharts(t, filepath.Dir(rendered.Page))
 	d := rendered.Document
 	values := tableValues(slices.Concat(d.First, d.Next), d.Sections)
@@ -109,6 +111,7 @@ func (o outputs) addResult(t *testing.T, dir string, latest bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	exports := o.addExports(t, r)
 	if name := r.Manifest.Name; latest && slices.Contains(contract.Published(), name) {
 		contract.Check(t, "published "+name, contract.Exports(t, exports), contract.Charts(t, filepath.Dir(rendered.Page)))
@@ -116,6 +119,7 @@ func (o outputs) addResult(t *testing.T, dir string, latest bool) {
 	if strings.HasSuffix(t.Name(), completeResult) {
 		contract.Check(t, "raw data", contract.Charts(t, filepath.Dir(rendered.Page)))
 	}
+
 	effects, _ := analysis.Effects(r)
 	for _, e := range effects {
 		o["effects-"+e.Metric] += fmt.Sprintf("%s %s %s %s %.6g %s %s %s\n", e.At, e.Axis, e.From, e.To, e.Ratio,
@@ -233,11 +237,13 @@ func (o outputs) check(t *testing.T, id, artifacts string) {
 			t.Fatal(err)
 		}
 	}
+
 	if *update {
 		if err := os.WriteFile(golden, []byte(strings.Join(got, "")), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	goldenText, _ := os.ReadFile(golden) // a new result has no golden file, and fails below
 	want := slices.Collect(strings.Lines(string(goldenText)))
 	for _, line := range got {
@@ -245,6 +251,7 @@ func (o outputs) check(t *testing.T, id, artifacts string) {
 			t.Errorf("output %s is not in the golden file %s; run with -update to accept it", strings.TrimSpace(line), golden)
 		}
 	}
+
 	for _, line := range want {
 		if !slices.Contains(got, line) {
 			t.Errorf("output %s is in the golden file, but was not produced", strings.TrimSpace(line))

@@ -56,11 +56,13 @@ func TestManyFaultKindsGetOverviewChart(t *testing.T) {
 	if overviewOffset < 0 || overviewOffset > firstChartOffset+60 {
 		t.Error("the overview is not the first chart")
 	}
+
 	for _, kind := range []string{"leader-pause", "power-loss", "follower-kill", "flapping"} {
 		if !strings.Contains(html, `<a href="#`+kind+`">`+kind+`</a>`) || !strings.Contains(html, `id="`+kind+`"`) {
 			t.Errorf("the section for %s, or the link to that section, is missing", kind)
 		}
 	}
+
 	collapsedOffset := strings.Index(html, `<details class="figures">`)
 	if chartOffset := strings.Index(html, `id="fig-overlay-leader-pause"`); collapsedOffset < 0 ||
 		chartOffset < collapsedOffset {
@@ -69,6 +71,7 @@ func TestManyFaultKindsGetOverviewChart(t *testing.T) {
 	if got, want := len(chartRows(t, rendered.dir, "outages-by-fault")), 4*(5*6+1); got != want {
 		t.Errorf("the overview has %d trials, want %d", got, want)
 	}
+
 	singleFaultPage := reporttest.Read(t, cachedReport(t, reporttest.Small()).Page)
 	if strings.Index(singleFaultPage, "fig-overlay-leader-kill") > strings.Index(singleFaultPage,
 		`<details class="figures">`) ||

@@ -30,6 +30,7 @@ func TestLinearizabilityWitnessIsShownAndEscaped(t *testing.T) {
 			},
 		}
 	}
+
 	rendered := reporttest.Render(t, reporttest.WriteTrials(t, o))
 	reporttest.Contains(t, rendered.Headline, "no order of these 3 operations", "!\x1b",
 		"\n  0.001000–0.002000 s  node 1 acknowledged write of #17\n", ", after power-loss of nodes 1, 2\n",
@@ -39,6 +40,7 @@ func TestLinearizabilityWitnessIsShownAndEscaped(t *testing.T) {
 	if len(pages) != 1 {
 		t.Fatalf("got witness pages %q, want one visualization from the Porcupine checker", pages)
 	}
+
 	reporttest.Contains(t, reporttest.Read(t, pages[0]), "node 1 read #17", "!<img src=x",
 		`"StateDescription":"\u0026#34;\u0026lt;/script`)
 }

@@ -56,6 +56,7 @@ func TestNodeJoinsAfterAllMembersMoved(t *testing.T) {
 	for id, n := range nodes {
 		nodes[id] = startTCPNode(t, Config{Node: id, DataDir: n.config.DataDir, Peers: peers})
 	}
+
 	awaitAddresses(t, nodes, peers)
 
 	nodes[3], peers[3] = joinTCP(t, 3, t.TempDir(), thirdPeer), thirdPeer
@@ -115,12 +116,14 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 		}
 		return nodes[1].Status().IsLeader()
 	})
+
 	nodes[4] = startTCPNode(t, Config{
 		Node:    4,
 		DataDir: t.TempDir(),
 		Join:    true,
 		Peers:   map[raft.NodeID]Peer{4: extraPeers[4], 2: extraPeers[5]},
 	})
+
 	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: extraPeers[4]})
 	promote := MemberChange{Op: "promote", ID: 4}
 	poll.Until(t, "the promotion is refused with an error that names node 2", func() bool {
@@ -131,6 +134,7 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 		}
 		return strings.Contains(err.Error(), "and node 2 (")
 	})
+
 	awaitNotReady(t, nodes[4], "voters [2] in one direction only")
 	abortNodes(t, nodes[2]) // a voter that is down must not block its replacement
 	delete(nodes, 2)

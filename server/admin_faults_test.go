@@ -102,11 +102,13 @@ func TestAdminPortInjectsDiskStall(t *testing.T) {
 	if rules := diskRulesOf(t, n); len(rules) != 0 {
 		t.Fatalf("got the fault rules %v at startup, want none", rules)
 	}
+
 	status, text := adminCall(t, n, http.MethodPost, "/faults/disk",
 		`{"rules":[{"op":"sync","path":"log/","action":"stall"}]}`)
 	if status != http.StatusOK || !strings.Contains(text, `"action": "stall"`) {
 		t.Fatalf("POST = %d, %s", status, text)
 	}
+
 	setResult := make(chan error, 1)
 	go func() { setResult <- c.Set(t.Context(), "during", "2", 0).Err() }()
 	poll.Until(t, "a sync is stalled", func() bool { r := diskRulesOf(t, n)[0]; return r.Hits > 0 && r.Waiting > 0 })
@@ -150,11 +152,13 @@ func TestStopReleasesInjectedStall(t *testing.T) {
 	if err := n.faults.Add(faultfs.Rule{Op: faultfs.Sync, Action: faultfs.Stall}); err != nil {
 		t.Fatal(err)
 	}
+
 	c := newRedisClient(t, n)
 	go func() { _ = c.Set(t.Context(), "key", "value", 0).Err() }()
 	poll.Until(t, "a sync is stalled", func() bool { return n.faults.Rules()[0].Waiting > 0 })
 	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
 	defer cancel()
+
 	stopResult := make(chan error, 1)
 	go func() { stopResult <- n.Stop(ctx) }()
 	select {

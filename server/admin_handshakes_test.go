@@ -20,6 +20,7 @@ func TestAdminPortLimitsHandshakes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	node := startCluster(t, 1, func(c *Config) {
 		c.TLSDir = dir
 		c.AdminTLS = true

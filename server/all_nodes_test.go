@@ -121,6 +121,7 @@ func TestClusterKeepsLeaderWhileAllLogsHang(t *testing.T) {
 				c.EnableFaults = true
 			}),
 	}
+
 	cluster.write("before")
 	cluster.inject(faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Stall})
 	writeResult := make(chan error, 1)
@@ -160,6 +161,7 @@ func TestExpiredCertificatesOnAllNodesAreRenewedWithoutRestart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	issue := func(lifetime time.Duration) {
 		for id := raft.NodeID(1); id <= 3; id++ {
 			if _, err := authority.Issue(identity.PeerName("test", id), lifetime); err != nil {
@@ -167,11 +169,13 @@ func TestExpiredCertificatesOnAllNodesAreRenewedWithoutRestart(t *testing.T) {
 			}
 		}
 	}
+
 	issue(5 * time.Second)
 	cluster := startThreeNodeCluster(t, Config{Transport: TransportTLS, TLSDir: dir})
 	for _, n := range cluster.nodes {
 		awaitNotReady(t, n, "its certificate expired")
 	}
+
 	cluster.await("the loss of the leader", func(n *Node) bool { return n.replica.Status().Leader == raft.None })
 	issue(time.Hour)
 	cluster.write("after")
@@ -241,6 +245,7 @@ func TestLostLogTailOnAllNodesNeedsARestore(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	abortNodes(t, cluster.allNodes()...)
 	for _, n := range cluster.nodes {
 		editLog(t, n.config, func(s raft.LogState) (raft.HardState, raft.Span) {
@@ -249,6 +254,7 @@ func TestLostLogTailOnAllNodesNeedsARestore(t *testing.T) {
 			return hs, raft.Span{Prev: s.Last}
 		})
 	}
+
 	cluster.start()
 	for id, n := range cluster.nodes {
 		awaitNotReady(t, n, "its disk lost the end of the log")
@@ -256,6 +262,7 @@ func TestLostLogTailOnAllNodesNeedsARestore(t *testing.T) {
 			t.Errorf("node %d: got the role %v, want follower", id, role)
 		}
 	}
+
 	abortNodes(t, cluster.allNodes()...)
 	n, _ := restoreSingle(t, singleNodeConfig(t.TempDir(), false), RestoreOptions{From: cluster.configs[1].DataDir})
 	if got := keysOf(t, n); got["before"] != "v" {

@@ -86,6 +86,7 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 	var writers sync.WaitGroup
 	ctx, stopLoad := context.WithCancel(t.Context())
 	defer func() { stopLoad(); writers.Wait() }()
+
 	for w := range lastAckedKeys {
 		writers.Go(func() {
 			for i := int64(1); setKey(ctx, fmt.Sprint(w, "-", i), fmt.Sprint(i), oldNodes[1], oldNodes[2],
@@ -94,6 +95,7 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 			}
 		})
 	}
+
 	poll.Until(t, "over 200 writes are acknowledged and the cluster has an ID",
 		func() bool { return lastAckedKeys[0].Load() > 200 && oldNodes[1].ClusterID() != 0 })
 	_, follower := leaderOf(oldNodes)
@@ -101,6 +103,7 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 	for w := range ackedBeforeBackup {
 		ackedBeforeBackup[w] = lastAckedKeys[w].Load()
 	}
+
 	backupPath := downloadBackup(t, follower)
 	stopLoad()
 	for _, n := range oldNodes {
@@ -114,11 +117,13 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 	for id := range peers {
 		nodes[id] = startTCPNode(t, restoreTCPConfig(t, id, peers, backupPath, "first"))
 	}
+
 	mustSetKey(t, "after", "restore", nodes[1], nodes[2], nodes[3])
 	// A new member can get the restored state only from a snapshot.
 	newPeers := freshPeers(t, 4, 4)
 	nodes[4] = startTCPNode(t, Config{Node: 4, DataDir: t.TempDir(), Peers: newPeers, Join: true})
 	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: newPeers[4]})
+
 	for id, n := range nodes {
 		keys := keysOf(t, n)
 		for w, lastKey := range ackedBeforeBackup {
@@ -170,6 +175,7 @@ func TestStalledBackupsBlockNeitherWritesNorShutdown(t *testing.T) {
 			t.Errorf("backup %d: got the status %s, want 503 only for the backup that exceeds backupsMax", i+1, r.Status)
 		}
 	}
+
 	mustSetKey(t, "k", "v", n)
 	go func() { _ = n.Abort() }()
 	select {

@@ -26,6 +26,7 @@ func TestByteLimitRoundTripsThroughConfigFile(t *testing.T) {
 			t.Errorf("%q: got %v, %v after a round trip, want %v", text, decoded.DiskReserve, err, want)
 		}
 	}
+
 	for _, text := range []string{"much", "-1", "-1MiB", "1.5B", "9223372036854775807GiB", ""} {
 		var l ByteLimit
 		if err := l.UnmarshalText([]byte(text)); err == nil || !strings.Contains(err.Error(), "or off") {

@@ -45,6 +45,7 @@ func checkStartRefused(t *testing.T, c Config, dir, text string) {
 		}
 		return files
 	}
+
 	before := readFiles()
 	n, err := Start(c)
 	if err == nil {
@@ -63,6 +64,7 @@ func TestFailedStartLeavesStateMachineFilesUnchanged(t *testing.T) {
 	if err := os.Truncate(filepath.Join(dir, "MANIFEST-000001"), 39); err != nil { // keeps only the first record
 		t.Fatal(err)
 	}
+
 	checkStartRefused(t, c, dir, "the log is compacted up to")
 
 	// A crash during the installation of a snapshot also leaves the log ahead of the state machine. checkState must accept
@@ -70,6 +72,7 @@ func TestFailedStartLeavesStateMachineFilesUnchanged(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(storage.SnapshotDir(c.DataDir), "received.snap"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	var p parts
 	c = c.WithDefaults()
 	if err := p.openLog(c); err != nil {

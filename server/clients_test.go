@@ -29,6 +29,7 @@ func TestClientLibraries(t *testing.T) {
 			"port <of "+role+">",
 			redisID(id), "<id of "+role+">")
 	}
+
 	datadriven.Walk(t, "testdata/clients", func(t *testing.T, path string) {
 		queryInline(t, dial(t, addresses["leader"]), "DEL k n {a}n key:__rand_int__ counter:__rand_int__")
 		connections := map[string]*conn{}
@@ -56,6 +57,7 @@ func (c *conn) replay(lines string, placeholders *strings.Replacer) string {
 		}
 		requests = append(requests, request)
 	}
+
 	if _, err := io.WriteString(c, strings.Join(requests, "")); err != nil {
 		c.t.Fatal(err)
 	}

@@ -84,6 +84,7 @@ func TestEveryCommandNeedsThePassword(t *testing.T) {
 		requests = append(requests, name+strings.Repeat(" 1", max(row.arity, -row.arity)-len(strings.Fields(name))))
 		want = append(want, reply)
 	}
+
 	for _, row := range commandTable() {
 		if (row.serve != nil || row.encode != nil) && !slices.Contains([]string{"auth", "hello", "quit"}, row.name) {
 			add(row.name, row)
@@ -111,6 +112,7 @@ func FuzzBeforeLogin(f *testing.F) {
 	} {
 		f.Add([]byte(seed))
 	}
+
 	node := startWithPassword(f, secretFile(f, testPassword))
 	lastIndex := settledLastIndex(f, node)
 
@@ -129,6 +131,7 @@ func FuzzBeforeLogin(f *testing.F) {
 		if bytes.ContainsAny(requests, "qQ\\") { // QUIT, which an inline command may spell with escapes
 			replies = bytes.TrimSuffix(replies, []byte("+OK\r\n"))
 		}
+
 		for line := range bytes.Lines(replies) {
 			if line[0] != '-' {
 				t.Fatalf("got %q after %.200q, want only errors", line, requests)

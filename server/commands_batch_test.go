@@ -56,11 +56,13 @@ func TestTelemetryRecordsCachedAndUncachedLargeReads(t *testing.T) {
 			t.Fatalf("after %s: got %d large reads, want %d", step, got, want)
 		}
 	}
+
 	checkLargeReads("a write", 0) // the first call to Journal starts the recording
 	b := &readBatch{commands: n.commands, data: []byte("kx"), reads: []batchedRead{{end: 1}, {begin: 1, end: 2}}}
 	for i := range b.reads {
 		n.commands.appendRead(nil, b.command(i), resp.RESP2, 1<<20)
 	}
+
 	checkLargeReads("a large and a small uncached GET", 1)
 	b.appendCached(nil, n.commands.limited.(*kv.Pebble), resp.RESP2, b.reads, 1<<20)
 	checkLargeReads("a cached GET", 2)

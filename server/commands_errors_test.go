@@ -51,6 +51,7 @@ func TestErrorCodesAreSafeForClientRetries(t *testing.T) {
 			t.Errorf("%v: got %q, want a non-retryable reply, because the command may have been executed", unknownErr, text)
 		}
 	}
+
 	expiredReply := (&op{commands: s}).Expired()
 	if code, _, _ := strings.Cut(expiredReply, " "); code != "UNKNOWN" {
 		t.Errorf("expired command: got %q, want UNKNOWN", expiredReply)
@@ -63,6 +64,7 @@ func TestErrorsAreDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for code, wantCell := range map[string]string{
 		"MOVED slot host:port": "no",
 		"CLUSTERDOWN":          "no",
@@ -94,10 +96,12 @@ func TestUnknownOutcomeIsReportedBeforeClientRetries(t *testing.T) {
 	leader, _ := leaderOf(nodes)
 	client := redis.NewClient(&redis.Options{Addr: leader.ClientAddr(), PoolSize: 1})
 	defer func() { _ = client.Close() }()
+
 	ctx := context.Background()
 	if err := client.Incr(ctx, "n").Err(); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, n := range nodes {
 		if n != leader {
 			if err := n.Abort(); err != nil {
@@ -105,6 +109,7 @@ func TestUnknownOutcomeIsReportedBeforeClientRetries(t *testing.T) {
 			}
 		}
 	}
+
 	servedBefore := leader.commands.served.Load()
 	begin := time.Now()
 	err := client.Incr(ctx, "n").Err()
@@ -114,11 +119,13 @@ func TestUnknownOutcomeIsReportedBeforeClientRetries(t *testing.T) {
 	if sendCount := leader.commands.served.Load() - servedBefore; sendCount != 1 {
 		t.Errorf("the command was sent %d times, want once", sendCount)
 	}
+
 	const jedisTimeout = 2 * time.Second // the shortest default timeout of the client libraries
 	if timeout := leader.config.Client.RequestTimeout; timeout >= jedisTimeout || time.Since(begin) < timeout {
 		t.Errorf("got the reply after %v, want it after the request timeout %v, which must be below %v", time.Since(begin),
 			timeout, jedisTimeout)
 	}
+
 	noRetryClient := redis.NewClient(&redis.Options{Addr: leader.ClientAddr(), MaxRetries: -1})
 	defer func() { _ = noRetryClient.Close() }()
 	if err := noRetryClient.Get(ctx, "n").Err(); err == nil || strings.HasPrefix(err.Error(), "UNKNOWN ") {

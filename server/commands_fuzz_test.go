@@ -35,6 +35,7 @@ func FuzzClient(f *testing.F) {
 	} {
 		f.Add([]byte(seedInput))
 	}
+
 	address := startInMemory(f)
 	f.Fuzz(func(t *testing.T, requests []byte) {
 		c := dialFuzz(t, address)
@@ -53,6 +54,7 @@ func FuzzClient(f *testing.F) {
 				t.Fatalf("after %.200q: %v", requests, err)
 			}
 		}
+
 		otherClient := dialFuzz(t, address)
 		defer func() { _ = otherClient.Close() }()
 		if _, err := io.WriteString(otherClient, "PING\r\n"); err != nil {
@@ -93,10 +95,12 @@ func startWithPassword(f testing.TB, passwordFile string) *Node {
 	if err != nil {
 		f.Fatal(err)
 	}
+
 	clients, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		f.Fatal(err)
 	}
+
 	peers := map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:1", Client: clients.Addr().String()}}
 	node, err := Start(Config{
 		Cluster:        "test",
@@ -114,6 +118,7 @@ func startWithPassword(f testing.TB, passwordFile string) *Node {
 		f.Fatal(err)
 	}
 	f.Cleanup(func() { _ = node.Abort() })
+
 	for deadline := time.Now().Add(waitLimit); !node.Status().Ready; time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			f.Fatal("the node is not ready")
@@ -134,6 +139,7 @@ func skipReply(r *bufio.Reader, depth int) error {
 	if !strings.HasSuffix(line, "\r\n") || len(line) < 3 || depth > 8 {
 		return fmt.Errorf("%.60q is not a valid reply", line)
 	}
+
 	body := line[1 : len(line)-2]
 	switch line[0] {
 	case '+', '-':
@@ -144,10 +150,12 @@ func skipReply(r *bufio.Reader, depth int) error {
 	case '_':
 		return nil
 	}
+
 	n, err := strconv.Atoi(body)
 	if err != nil {
 		return fmt.Errorf("%.60q is not a valid reply", line)
 	}
+
 	switch {
 	case line[0] == ':' || n == -1:
 		return nil

@@ -81,6 +81,7 @@ func TestReadPrecedesLaterWritesToOtherKeys(t *testing.T) {
 				if mode == ReadsLog {
 					entries += 2
 				}
+
 				for round := range 12 {
 					unlockExchange := [][]string{
 						{"DEL lock", ":1"},
@@ -115,6 +116,7 @@ func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	release := blockApply(t, n)
 	n.replica.SetDisk(replica.Disk{Low: true, FreeBytes: 1 << 20, ReserveBytes: 2 << 20})
 	const reads = 150 // enough for three batches of reads
@@ -125,6 +127,7 @@ func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 	for range reads {
 		c.expect("$3", "old")
 	}
+
 	c.expect("_")
 	c.expectPrefix("-DISKFULL")
 	c.expect(":1")
@@ -147,6 +150,7 @@ func TestPipelinedReadsStayMonotonicAfterReexecution(t *testing.T) {
 			<-reexecute
 		}
 	}}
+
 	release := blockApply(t, leader)
 	c.sendAndCommit(leader, 1, sessionPrefix+" 1 0 GET data", "EXISTS flag", sessionPrefix+" 2 0 EXISTS other")
 	otherClient.sendAndCommit(leader, 2, "SET flag 1", "SET data new")
@@ -197,6 +201,7 @@ func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
+
 			dropping.Store(false)
 			if firstByte, _ := c.r.Peek(1); catchUpSource == "log" &&
 				string(firstByte) != "-" { // the read may time out on a slow host
@@ -220,6 +225,7 @@ func TestWriteWaitsForExpensiveReads(t *testing.T) {
 	})
 	c := dial(t, leader.ClientAddr())
 	otherClient := dial(t, leader.ClientAddr())
+
 	for _, test := range []struct {
 		read    string
 		repeats int
@@ -242,6 +248,7 @@ func TestWriteWaitsForExpensiveReads(t *testing.T) {
 			t.Errorf("%.10s: the log grew by %d entries, want at most 2, because DEL must wait for the reads", test.read,
 				entries)
 		}
+
 		release()
 		otherClient.expect("+OK")
 		c.expect("+OK")
@@ -267,14 +274,17 @@ func TestLargeRepliesBetweenWrites(t *testing.T) {
 		setThenGet = append(setThenGet, fmt.Sprintf("SET %d %s", i, value), fmt.Sprint("GET ", i))
 		getThenDelete = append(getThenDelete, fmt.Sprint("GET ", i), fmt.Sprint("DEL ", i))
 	}
+
 	c.sendLines(setThenGet...)
 	for range keys {
 		c.expect("+OK", "$10000", value)
 	}
+
 	c.sendLines(getThenDelete...)
 	for range keys {
 		c.expect("$10000", value, ":1")
 	}
+
 	poll.Until(t, "all memory is released", func() bool {
 		return leader.clients.InflightBytes() == 0 && leader.clients.ReplyBytesAvailable() == 2*limit
 	})
@@ -307,6 +317,7 @@ func TestSmallEarlyRepliesReuseTheirMemory(t *testing.T) {
 	b := &readBatch{commands: n.commands, reads: []batchedRead{{end: 1}, {begin: 1, end: 2}}}
 	keys := []byte("ab")
 	var out []byte
+
 	// AllocsPerRun rounds down, which hides the node's background work and the pool's occasional misses.
 	allocations := testing.AllocsPerRun(2000, func() {
 		b.data = keys

@@ -50,6 +50,7 @@ func TestRepliesAboveTheLimitsAreServed(t *testing.T) {
 				c.Client.UnreadBytesMax = 64 << 10
 				c.Client.UnreadBytesAllMax = 64 << 10
 			}))
+
 			c := dial(t, leader.ClientAddr())
 			c.sendArray("SET", "k", value)
 			c.expect("+OK")
@@ -58,6 +59,7 @@ func TestRepliesAboveTheLimitsAreServed(t *testing.T) {
 				c.sendLines(line)
 				c.expectBulk(value)
 			}
+
 			c.sendLines("MGET k none k")
 			c.expect("*3")
 			c.expectBulk(value)
@@ -121,6 +123,7 @@ func TestReadOnlyPipelineKeepsOrderWhenReadIsReexecuted(t *testing.T) {
 	readGate := make(chan struct{})
 	release := sync.OnceFunc(func() { close(readGate) })
 	defer release()
+
 	leader.commands.limited = hookedReadMachine{leader.commands.limited, func() { <-readGate }}
 	leader.commands.limited.LimitReplies(func() int { return 0 })
 	c := dial(t, leader.ClientAddr())
@@ -164,6 +167,7 @@ func TestSetGetReservesMemoryForOldValue(t *testing.T) {
 		}
 		return 0
 	})
+
 	c.sendLines("SET k v GET")
 	c.expectBulk(value)
 	if got := <-reservedBytes; got < int64(len(value)) {

@@ -69,6 +69,7 @@ func TestCommandListsTheServedCommands(t *testing.T) {
 	if count := queryInline(t, c, "COMMAND COUNT"); count != len(commandInfos) || len(commandInfos) == 0 {
 		t.Errorf("COMMAND COUNT: got %v, want %d", count, len(commandInfos))
 	}
+
 	for _, info := range commandInfos {
 		row := info.([]any)
 		if row[1] == -1 { // accepts any number of arguments
@@ -79,10 +80,12 @@ func TestCommandListsTheServedCommands(t *testing.T) {
 			t.Errorf("got %v, want %s", got, want)
 		}
 	}
+
 	names := queryInline(t, c, "COMMAND LIST").([]any)
 	if !slices.Contains(names, any("cluster|slots")) || !slices.Contains(names, any("get")) {
 		t.Errorf("COMMAND LIST: got %v", names)
 	}
+
 	for command, want := range map[string]string{
 		"COMMAND INFO nosuch get|x":                "[<nil> <nil>]",
 		"COMMAND LIST FILTERBY PATTERN *get":       "[get mget config|get]",
@@ -121,6 +124,7 @@ func readReply(r *bufio.Reader) (any, error) {
 	if err != nil || len(line) < 3 {
 		return nil, fmt.Errorf("%q: %w", line, err)
 	}
+
 	kind := line[0]
 	body := strings.TrimRight(line[1:], "\r\n")
 	n, _ := strconv.Atoi(body)
@@ -140,6 +144,7 @@ func readReply(r *bufio.Reader) (any, error) {
 	case kind == '%':
 		n *= 2
 	}
+
 	list := make([]any, n)
 	for i := range list {
 		if list[i], err = readReply(r); err != nil {

@@ -19,6 +19,7 @@ func TestSettingsReachComponentOptions(t *testing.T) {
 	if o.Core.ApplyUnsynced || !validConfig("d").WithDefaults().replicaOptions().Core.ApplyUnsynced {
 		t.Error("ApplyUnsynced: want false if AwaitLeaderSync is set, and true by default")
 	}
+
 	checkPassedToComponents(t, c.Client, enforcedByNode, c.respOptions())
 
 	c.FEC = true

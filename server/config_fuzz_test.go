@@ -15,6 +15,7 @@ func FuzzConfig(f *testing.F) {
 	if defaults, err := (Config{Cluster: "c", Node: 1, DataDir: "/d"}).WithDefaults().Encode(); err == nil {
 		f.Add(defaults)
 	}
+
 	f.Fuzz(func(t *testing.T, text []byte) {
 		c, err := ParseConfig(text)
 		if err != nil {

@@ -165,6 +165,7 @@ func TestConfigRoundTrips(t *testing.T) {
 	if want.TraceOneIn != replica.TraceOneInDefault {
 		t.Errorf("TraceOneIn = %d, want the default filled in", want.TraceOneIn)
 	}
+
 	want.Logger = nil
 	want.Raft.InflightMessagesMax = 7
 	text, err := want.Encode()
@@ -174,10 +175,12 @@ func TestConfigRoundTrips(t *testing.T) {
 	if !strings.Contains(string(text), "heartbeat: 50ms") {
 		t.Errorf("durations are not encoded as text:\n%s", text)
 	}
+
 	file := filepath.Join(t.TempDir(), "node.yaml")
 	if err := os.WriteFile(file, text, 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	got, err := ReadConfig(file)
 	if err != nil {
 		t.Fatal(err)
@@ -185,10 +188,12 @@ func TestConfigRoundTrips(t *testing.T) {
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("YAML: got %+v, want %+v", got, want)
 	}
+
 	asJSON, err := json.Marshal(want)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var decoded Config
 	if err := json.Unmarshal(asJSON, &decoded); err != nil || !reflect.DeepEqual(decoded, want) {
 		t.Errorf("JSON: got %+v, %v, want %+v", decoded, err, want)

@@ -53,6 +53,7 @@ func TestCustomStateMachineSurvivesRestart(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		awaitRead(t, n.Replica())
 		result, err := n.Replica().ProposeWait(t.Context(), []byte("count"))
 		if want := fmt.Sprint(run + 1); err != nil || string(result) != want {
@@ -64,6 +65,7 @@ func TestCustomStateMachineSurvivesRestart(t *testing.T) {
 		if err := n.Replica().Compact(t.Context()); err != nil { // the command is now only in the state machine
 			t.Error(err)
 		}
+
 		response, err := http.Get("http://" + n.AdminAddr() + "/status?hash=1")
 		if err != nil || response.StatusCode != http.StatusInternalServerError {
 			t.Errorf("hash of a custom state machine: got %v, %v, want an error", response, err)
@@ -106,11 +108,13 @@ func TestStartRefusesNewerCustomStateWithoutWriting(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	state := filepath.Join(storage.OwnMachineDir(dir), "STATE")
 	incarnations := filepath.Join(dir, "INCARNATION")
 	if err := errors.Join(n.Stop(t.Context()), os.WriteFile(state, []byte("rmstate\x09"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
+
 	before, err := os.ReadFile(incarnations)
 	if err != nil {
 		t.Fatal(err)
@@ -161,6 +165,7 @@ func TestCustomStateMachineReceivesSnapshot(t *testing.T) {
 		listeners[id] = listen(t)
 		peers[id] = Peer{Peer: listeners[id].Addr().String()}
 	}
+
 	states := map[raft.NodeID]*countMachine{}
 	start := func(id raft.NodeID) *replica.Replica {
 		c := singleNodeConfig(t.TempDir(), true)
@@ -180,6 +185,7 @@ func TestCustomStateMachineReceivesSnapshot(t *testing.T) {
 		t.Cleanup(func() { _ = n.Abort() })
 		return n.Replica()
 	}
+
 	initialReplicas := []*replica.Replica{start(1), start(2)}
 	largeCommand := make([]byte, 1<<20)
 	deadline := time.Now().Add(waitLimit)
@@ -192,12 +198,14 @@ func TestCustomStateMachineReceivesSnapshot(t *testing.T) {
 			}
 		}
 	}
+
 	for _, r := range initialReplicas {
 		awaitRead(t, r)
 		if err := r.Compact(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	want := states[1].n
 	lateReplica := start(3)
 	awaitRead(t, lateReplica)

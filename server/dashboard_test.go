@@ -51,6 +51,7 @@ func (s scrape) check(query, legend string) error {
 	for _, m := range labelList.FindAllStringSubmatch(query, -1) {
 		usedLabels = append(usedLabels, strings.Fields(strings.ReplaceAll(m[1]+m[2], ",", " "))...)
 	}
+
 	for _, m := range legendName.FindAllStringSubmatch(legend, -1) {
 		usedLabels = append(usedLabels, m[1])
 	}
@@ -64,6 +65,7 @@ func (s scrape) check(query, legend string) error {
 		}
 		knownLabels, usedLabels = append(knownLabels, s.labels[name]...), append(usedLabels, labelNames(m[2])...)
 	}
+
 	if i := slices.IndexFunc(usedLabels, func(l string) bool { return !slices.Contains(knownLabels, l) }); i >= 0 ||
 		knownLabels == nil {
 		return fmt.Errorf("the query uses the labels %q, but its series have only %q", usedLabels, knownLabels)
@@ -82,6 +84,7 @@ func TestDashboardQueriesMatchTheMetrics(t *testing.T) {
 			t.Errorf("the %s latency histogram is empty after two writes and a read", kind)
 		}
 	}
+
 	s := parseScrape(text)
 	for query, legend := range map[string]string{
 		"raftmark_nothing":                   "",
@@ -96,6 +99,7 @@ func TestDashboardQueriesMatchTheMetrics(t *testing.T) {
 			t.Errorf("the invalid query %s with the legend %q was accepted", query, legend)
 		}
 	}
+
 	var dashboard struct {
 		Panels []struct {
 			Targets []struct{ Expr, LegendFormat string }
@@ -104,6 +108,7 @@ func TestDashboardQueriesMatchTheMetrics(t *testing.T) {
 			List []struct{ Type, Query string }
 		}
 	}
+
 	file, err := os.ReadFile("../deploy/grafana/raftmark.json")
 	if err == nil {
 		err = json.Unmarshal(file, &dashboard)
@@ -111,6 +116,7 @@ func TestDashboardQueriesMatchTheMetrics(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var queries [][2]string
 	for _, p := range dashboard.Panels {
 		for _, target := range p.Targets {
@@ -120,11 +126,13 @@ func TestDashboardQueriesMatchTheMetrics(t *testing.T) {
 	if want := strings.Count(string(file), `"expr"`); len(queries) != want || want == 0 {
 		t.Errorf("parsed %d queries from the dashboard, want %d", len(queries), want)
 	}
+
 	for _, v := range dashboard.Templating.List {
 		if v.Type == "query" {
 			queries = append(queries, [2]string{v.Query})
 		}
 	}
+
 	for _, q := range queries {
 		if err := s.check(q[0], q[1]); err != nil {
 			t.Errorf("%s: %v", q[0], err)

@@ -38,14 +38,17 @@ func watchedDir(t *testing.T, path string) *dataDir {
 			t.Fatal(err)
 		}
 	}
+
 	t.Chdir(parent)
 	if err := errors.Join(os.Mkdir("data/snapshot", 0o755), os.Symlink("data", "link")); err != nil {
 		t.Fatal(err)
 	}
+
 	files := datafiles.New(pebble.SystemFS())
 	if err := files.Watch(path, path+"/log", path+"/kv"); err != nil {
 		t.Fatal(err)
 	}
+
 	d, err := openDataDir(Config{DataDir: path}.WithDefaults(), files)
 	if err != nil {
 		t.Fatal(err)
@@ -60,6 +63,7 @@ func TestDataDirCheck(t *testing.T) {
 	replace := func(path string) func() error {
 		return func() error { return errors.Join(os.Rename(path, "old"), os.CopyFS(path, os.DirFS("old"))) }
 	}
+
 	for name, test := range map[string]struct {
 		path   string
 		change func() error
@@ -175,6 +179,7 @@ func TestNodeSurvivesCleanupOfEmptyFilesAndLogs(t *testing.T) {
 					return len(wals) > 0 && log.Tables().Flushes > 0
 				})
 			}
+
 			mustSetKey(t, "after", "v", n)
 			if err := errors.Join(n.replica.Compact(t.Context()), n.snapshots.Discard(), n.Abort()); err != nil {
 				t.Fatal(err)

@@ -95,6 +95,7 @@ func (s *historyRecorder) runUntilFailover(t *testing.T, nodes map[raft.NodeID]*
 	for id, n := range nodes {
 		clients[id] = newRedisClient(t, n)
 	}
+
 	for targetID, i, deadline := firstID, 0, time.Now().Add(waitLimit); time.Now().Before(deadline); i++ {
 		value := ""
 		if key != "cold" && i%2 == 1 {
@@ -141,6 +142,7 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 				}
 				nodes[id] = startWithFaults(t, c, &outputs[id])
 			}
+
 			poll.Until(t, "a key is set", func() bool {
 				return history.setOrGet(newRedisClient(t, awaitLeader(t, nodes)), "cold",
 					"1")
@@ -148,15 +150,18 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 			if test.rule.Op == faultfs.Read {
 				restartWithColdCaches(t, nodes, outputs)
 			}
+
 			leader := awaitLeader(t, nodes)
 			if test.logOutputHangs {
 				outputs[leader.config.Node].Lock()
 				defer outputs[leader.config.Node].Unlock()
 			}
+
 			test.rule.Action = faultfs.Stall
 			if leader.faults.Add(test.rule) != nil {
 				t.Fatal("the fault rule was rejected")
 			}
+
 			var clientGroup sync.WaitGroup
 			for _, key := range []string{"cold", "a", "a", "b"} {
 				clientGroup.Go(func() { history.runUntilFailover(t, nodes, leader.config.Node, key) })
@@ -164,6 +169,7 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 			if test.takeSnapshot {
 				go func() { _ = leader.replica.Compact(t.Context()) }()
 			}
+
 			clientGroup.Wait()
 			poll.Until(t, "/readyz fails, and names the hung disk and the path", func() bool {
 				status, text := adminGet(t, leader, "/readyz")
@@ -173,6 +179,7 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 			if r := check.Linearizable(&check.History{Ops: history.ops}, waitLimit); r.Verdict != "ok" || r.Ops < 5 {
 				t.Errorf("linearizability check: got %+v, want the verdict ok for at least 5 operations", r)
 			}
+
 			leader.faults.Clear()
 			poll.Until(t, "the node is ready again", func() bool { return leader.Status().Ready })
 		})
@@ -205,6 +212,7 @@ func TestAbandonedBackupFreesItsSlot(t *testing.T) {
 	if err := n.faults.Add(faultfs.Rule{Op: faultfs.Any, Path: "kv/", Action: faultfs.Stall}); err != nil {
 		t.Fatal(err)
 	}
+
 	var handlersReturned atomic.Int32
 	handler := n.backupHandler()
 	for range backupsMax + 1 {

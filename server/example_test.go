@@ -56,6 +56,7 @@ func ExampleStart() {
 		log.Fatal(err)
 	}
 	defer os.RemoveAll(dir)
+
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 
@@ -86,6 +87,7 @@ func ExampleStart() {
 			nodes[i] = node
 		})
 	}
+
 	wg.Wait()
 
 	for _, bid := range []string{"40", "42", "41"} {

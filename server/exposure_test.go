@@ -23,11 +23,13 @@ func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
 		}
 		return c.WithDefaults()
 	}
+
 	onAllInterfaces := func(c Config) Config {
 		c.ClientListen = "0.0.0.0:7001"
 		c.AdminListen = "0.0.0.0:7201"
 		return c
 	}
+
 	withFaultInjection := onAllInterfaces(newConfig(TransportTLS, true))
 	withFaultInjection.EnableFaults = true
 	for name, test := range map[string]struct {
@@ -55,6 +57,7 @@ func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
 			if got, want := strings.Count(text, "_listen"), len(test.wantErrs); got != want || (want == 0 && text != "") {
 				t.Errorf("got %d validation errors, want %d: %s", got, want, text)
 			}
+
 			for _, want := range test.wantErrs {
 				if !strings.Contains(text, want) {
 					t.Errorf("got the errors %q, want one with %q", text, want)
@@ -63,10 +66,12 @@ func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
 			if test.wantErrs != nil {
 				return
 			}
+
 			exposed := test.config.exposures()
 			if len(exposed) != len(test.wantExposures) {
 				t.Fatalf("got the exposures %q, want %q", exposed, test.wantExposures)
 			}
+
 			for i, want := range test.wantExposures {
 				if !strings.Contains(exposed[i], want) {
 					t.Errorf("got the exposures %q, want %q", exposed, test.wantExposures)
@@ -88,11 +93,13 @@ func TestInsecureNodeReportsItsExposure(t *testing.T) {
 		Peers:      map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}, 2: {Peer: "nowhere.invalid:7101"}},
 		Logger:     slog.New(slog.NewTextHandler(log, nil)),
 	}
+
 	n, err := Start(c)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = n.Abort() }()
+
 	if got := n.Status().Insecure; len(got) != 1 || !strings.Contains(got[0], "nowhere.invalid:7101: plaintext") {
 		t.Errorf("Status().Insecure = %q, want the peer's address", got)
 	}

@@ -88,6 +88,7 @@ func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 			return write([]byte("state"))
 		})
 	}
+
 	for caseName, c := range map[string]struct {
 		rule    faultfs.Rule
 		trigger func(*testing.T, *Node) error
@@ -120,16 +121,19 @@ func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 			if err := setTestKey(t, n); err != nil {
 				t.Fatal(err)
 			}
+
 			c.rule.Count = 1 // fail only once: a retry would succeed, and the second rule would count it
 			addDiskFaults(t, n, c.rule, faultfs.Rule{Op: c.rule.Op, Path: c.rule.Path, Action: faultfs.Delay, Delay: 1})
 			if err := c.trigger(t, n); err == nil {
 				t.Error("the operation succeeded despite the disk error")
 			}
+
 			awaitStorageFailure(t, n, c.part, c.want)
 			if rules := n.faults.Rules(); rules[0].Hits != 1 || rules[1].Matched != 0 {
 				t.Errorf("got %d errors and %d retries, want one error and no retry",
 					rules[0].Hits, rules[1].Matched)
 			}
+
 			failureEvents := eventsOf(t, n.config.DataDir, EventStorageFailed)
 			if len(failureEvents) != 1 || failureEvents[0].Part != c.part ||
 				!strings.Contains(failureEvents[0].Err, c.want.Error()) {
@@ -165,6 +169,7 @@ func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 	if status, text := adminCall(t, n, http.MethodGet, "/healthz", ""); status != http.StatusOK {
 		t.Errorf("/healthz of a healthy node = %d, %s", status, text)
 	}
+
 	addDiskFaults(t, n, faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Stall})
 	go func() { _ = newRedisClient(t, n).Set(t.Context(), "key", "never acknowledged", 0).Err() }()
 	poll.Until(t, "a sync hangs", func() bool { return n.faults.Rules()[0].Waiting > 0 })
@@ -182,16 +187,19 @@ func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 			t.Errorf("%s = %d while the node stops, want 503", path, status)
 		}
 	}
+
 	_, metrics := adminCall(t, n, http.MethodGet, "/metrics", "")
 	for _, want := range []string{`raftmark_storage_failed{part="machine"} 1`, `raftmark_storage_failed{part="log"} 0`} {
 		if !strings.Contains(metrics, want) {
 			t.Errorf("/metrics lacks %s", want)
 		}
 	}
+
 	awaitStorageFailure(t, n, PartMachine, syscall.EIO)
 	if stopDelay := time.Since(start); stopDelay < failGrace/2 {
 		t.Errorf("the node stopped after %v, too early to have waited for the hung sync", stopDelay)
 	}
+
 	shutDownReturned := make(chan struct{})
 	go func() { n.shutDown(t.Context(), func() {}); close(shutDownReturned) }()
 	select {
@@ -202,6 +210,7 @@ func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 	if n.faults.Rules()[0].Waiting == 0 {
 		t.Error("the sync is no longer hung, want it to stay hung during the shutdown")
 	}
+
 	// Once the disk recovers, the abandoned goroutines keep using the directory until they have closed the storage.
 	n.faults.Clear()
 	poll.Until(t, "the data directory is unlocked", func() bool {

@@ -44,6 +44,7 @@ func TestPeersFileWriteErrorStopsTheNode(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(obstacle, "full"), 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	handshake := transport.Greeting{Node: 1, Disk: 9, Incarnation: 1, Nonce: 5}
 	if err := n.gate.admitHandshake(handshake); err == nil {
 		t.Error("the peer was admitted although it could not be recorded")
@@ -54,6 +55,7 @@ func TestPeersFileWriteErrorStopsTheNode(t *testing.T) {
 	if err := n.gate.admitHandshake(handshake); err == nil {
 		t.Error("the failed write was retried")
 	}
+
 	awaitStorageFailure(t, n, PartPeers, syscall.ENOTEMPTY)
 	if refusedPeers := n.gate.list(); len(refusedPeers) > 0 {
 		t.Errorf("got the refused peers %+v, want none", refusedPeers)
@@ -107,6 +109,7 @@ func TestGateRespondsWhilePeersFileWriteHangs(t *testing.T) {
 		}
 		return c
 	}
+
 	incarnation := storage.Life{Disk: 3, Incarnation: 1, Nonce: 4}
 	for name, operation := range map[string]func(*gate) error{
 		"handshake of a member":       func(g *gate) error { return g.admit(2, incarnation) },
@@ -125,6 +128,7 @@ func TestGateRespondsWhilePeersFileWriteHangs(t *testing.T) {
 			if err := g.admit(3, incarnation); err != nil {
 				t.Fatal(err)
 			}
+
 			stalledStore := stalledPeerStore{record: g.incarnations, entered: make(chan struct{}), resume: make(chan struct{})}
 			g.incarnations = stalledStore
 			done := make(chan error, 1)
@@ -136,11 +140,13 @@ func TestGateRespondsWhilePeersFileWriteHangs(t *testing.T) {
 				_ = g.admit(4, incarnation) // a non-member, which is not written to disk
 				close(responded)
 			}()
+
 			select {
 			case <-responded:
 			case <-time.After(waitLimit):
 				t.Error("the gate is blocked by the hung write")
 			}
+
 			close(stalledStore.resume)
 			if err := <-done; err != nil {
 				t.Error(err)
@@ -158,10 +164,12 @@ func TestGateRecordsNodeThatJoinsDuringAdmission(t *testing.T) {
 		Peers:   map[raft.NodeID]Peer{1: {}},
 		Logger:  slog.New(slog.DiscardHandler),
 	}
+
 	g, err := openGate(c)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	joiningStore := joiningPeerStore{
 		record: g.incarnations,
 		join: func() {
@@ -170,6 +178,7 @@ func TestGateRecordsNodeThatJoinsDuringAdmission(t *testing.T) {
 			}
 		},
 	}
+
 	g.incarnations = joiningStore
 	if err := g.admit(3, storage.Life{Disk: 3, Incarnation: 1, Nonce: 4}); err != nil {
 		t.Fatal(err)
@@ -207,10 +216,12 @@ func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 		Peers:   map[raft.NodeID]Peer{1: {}, 3: {}},
 		Logger:  slog.New(slog.DiscardHandler),
 	}
+
 	g, err := openGate(c)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, step := range []struct {
 		name      string
 		handshake transport.Greeting
@@ -226,12 +237,14 @@ func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 			t.Errorf("%s: got %v, want the refusal %v", step.name, err, step.refusal)
 		}
 	}
+
 	if text := readFile(t, filepath.Join(c.DataDir, "PEERS")); !strings.Contains(text, "\n3: 9 1 4\n") {
 		t.Errorf("the member is not recorded:\n%s", text)
 	}
 	if refusedPeers := g.list(); len(refusedPeers) != 1 || refusedPeers[0].Disk != 7 {
 		t.Errorf("got the refused peers %+v, want only the leftover process", refusedPeers)
 	}
+
 	// A node that runs on a copy of the member's data directory has the same incarnation number but another nonce. The
 	// gate refuses that node and marks the member as forked, even if the handshake was only proposed.
 	copyHandshake := transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 5, Proposed: true}

@@ -57,6 +57,7 @@ func startLoadedCluster(t *testing.T, transportName string) *loadedCluster {
 	if cluster.authority, err = identity.NewAuthority("test"); err != nil {
 		t.Fatal(err)
 	}
+
 	for id := range cluster.peers {
 		dir := t.TempDir()
 		if err := cluster.identity(id).WriteFiles(dir); err != nil {
@@ -71,6 +72,7 @@ func startLoadedCluster(t *testing.T, transportName string) *loadedCluster {
 			LogStorage: StorageMem,
 		})
 	}
+
 	cluster.leader = awaitLeader(t, cluster.nodes)
 	cluster.load = startLoad(t, cluster.leader.ClientAddr(), 4, 1)
 	cluster.load.await(shortOrFull(200, 5000))
@@ -161,6 +163,7 @@ func (p *writeLoad) runClient(address, key string, pipeline int) {
 		return
 	}
 	defer func() { _ = c.Close() }()
+
 	requests := strings.Repeat("SET "+key+" 0123456789012345678901234567890123456789\r\n", pipeline)
 	r := bufio.NewReader(c)
 	for {
@@ -169,11 +172,13 @@ func (p *writeLoad) runClient(address, key string, pipeline int) {
 			return
 		default:
 		}
+
 		begin := time.Now()
 		_ = c.SetDeadline(begin.Add(waitLimit))
 		if _, err := io.WriteString(c, requests); err != nil {
 			return
 		}
+
 		for range pipeline {
 			line, err := r.ReadString('\n')
 			if err != nil {
@@ -189,6 +194,7 @@ func (p *writeLoad) runClient(address, key string, pipeline int) {
 				return
 			}
 		}
+
 		latency := time.Since(begin)
 		p.mu.Lock()
 		p.phaseLatencies[p.phase] = append(p.phaseLatencies[p.phase], latency)
@@ -250,6 +256,7 @@ func (cluster *loadedCluster) nonMemberTransport(id raft.NodeID) replica.Transpo
 		BackoffMin: time.Millisecond,
 		BackoffMax: time.Millisecond,
 	}
+
 	for id, peer := range cluster.peers {
 		o.Peers[id] = peer.Peer
 	}
@@ -264,6 +271,7 @@ func (cluster *loadedCluster) nonMemberTransport(id raft.NodeID) replica.Transpo
 		cluster.t.Fatal(err)
 	}
 	cluster.t.Cleanup(func() { _ = t.Close() })
+
 	if err := t.Start(func(raft.Message) {}, func(raft.NodeID, bool) {}); err != nil {
 		cluster.t.Fatal(err)
 	}
@@ -309,6 +317,7 @@ func TestHostileVotesFromNonMember(t *testing.T) {
 			}
 			time.Sleep(100 * time.Microsecond)
 		}
+
 		maxReceived := func() (n uint64) {
 			for _, node := range cluster.nodes {
 				n = max(n, node.Status().Transport.Lanes[transport.LaneControl].MessagesReceived)
@@ -318,6 +327,7 @@ func TestHostileVotesFromNonMember(t *testing.T) {
 		if maxReceived() == 0 {
 			t.Error("no node received a control message")
 		}
+
 		cluster.checkStable("votes of an outsider, term 2^64-1", "terms and leader unchanged",
 			fmt.Sprintf("%d messages", sent))
 	})
@@ -334,16 +344,19 @@ func TestHostileRemovedMember(t *testing.T) {
 				removedID = id
 			}
 		}
+
 		removedNode := cluster.nodes[removedID]
 		changeMembers(t, cluster.nodes, MemberChange{Op: "remove", ID: removedID})
 		if err := removedNode.Abort(); err != nil {
 			t.Fatal(err)
 		}
+
 		delete(cluster.nodes, removedID)
 		var senders []replica.Transport
 		for range shortOrFull(2, 8) {
 			senders = append(senders, cluster.nonMemberTransport(removedID))
 		}
+
 		begin := time.Now()
 		refusalsBefore := cluster.refusals(transport.RefusedRemoved)
 		done := func() bool { // connecting can be slow on a busy host
@@ -357,10 +370,12 @@ func TestHostileRemovedMember(t *testing.T) {
 			}
 			time.Sleep(time.Millisecond)
 		}
+
 		refusalCount := cluster.refusals(transport.RefusedRemoved) - refusalsBefore
 		if refusalCount == 0 {
 			t.Error("no node refused the removed member")
 		}
+
 		cluster.checkStable("removed member floods votes", "refused, `removed`; terms and leader unchanged",
 			fmt.Sprintf("%d refused in %v", refusalCount, time.Since(begin).Round(100*time.Millisecond)))
 	})
@@ -376,6 +391,7 @@ func TestHostileIdleConnections(t *testing.T) {
 			_ = c.Close()
 		}
 	}()
+
 	dialCount := shortOrFull(300, 10_000)
 	dialFailures := 0
 	target := cluster.peers[cluster.leader.Status().Node].Peer
@@ -395,10 +411,12 @@ func TestHostileIdleConnections(t *testing.T) {
 			openConns = openConns[1:]
 		}
 	}
+
 	m := cluster.leader.Status().Transport
 	if m.GreetingsMost > 64 {
 		t.Errorf("got %d concurrent handshakes, want at most 64", m.GreetingsMost)
 	}
+
 	cluster.checkStable("idle connections at the leader", "at most 64 handshakes; leader unchanged",
 		fmt.Sprintf("%d opened, at most %d handshakes", dialCount-dialFailures, m.GreetingsMost))
 }
@@ -427,6 +445,7 @@ func TestHostileClients(t *testing.T) {
 	for minimum := shortOrFull(0.1, 0.9); recoveryRate < minimum*peakRate && time.Since(begin) < 2*waitLimit; {
 		recoveryRate = recoveryLoad.rate(100 * time.Millisecond)
 	}
+
 	recoveryTime := time.Since(begin)
 	recoveryLoad.stopAndWait()
 	measurement := fmt.Sprintf("peak %.0f/s, goodput %.0f/s (%.0f %%), %d errors, recovered in %v",
@@ -437,6 +456,7 @@ func TestHostileClients(t *testing.T) {
 	if maximum := shortOrFull(waitLimit, 5*time.Second); recoveryTime > maximum {
 		t.Errorf("%s: want a recovery within %v\n%s", measurement, maximum, cluster.describeNodes())
 	}
+
 	baselineLatencies := cluster.load.phaseLatencies[0]
 	cluster.load = startLoad(t, address, 4, 1)
 	cluster.load.startAttackPhase()

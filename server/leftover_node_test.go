@@ -29,6 +29,7 @@ func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 		}
 		nodes[id] = start(id)
 	}
+
 	poll.Until(t, "both nodes are quarantined and waiting for node 3", func() bool {
 		for _, n := range nodes {
 			if text := n.Status().NotReady; !n.quarantined.Load() || !strings.HasSuffix(text, "waiting for [3]") {
@@ -40,6 +41,7 @@ func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 	if err := oldNodes[3].Abort(); err != nil {
 		t.Fatal(err)
 	}
+
 	nodes[3] = start(3)
 	poll.Until(t, "nodes 1 and 2 have left quarantine",
 		func() bool { return !nodes[1].quarantined.Load() && !nodes[2].quarantined.Load() })
@@ -52,6 +54,7 @@ func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 		}
 		return true
 	})
+
 	w := startWriter(t, peers, 1)
 	w.awaitMore(t, 10)
 	w.stopAndVerify(t, awaitLeader(t, nodes))

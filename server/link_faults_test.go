@@ -38,6 +38,7 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 			Delay:     linkfaults.Duration(5e6),
 		}}
 	})
+
 	checkRulesAfter := func(method, path, body string, want ...string) string {
 		t.Helper()
 		status, text := adminCall(t, n, method, path, body)
@@ -53,10 +54,12 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 		}
 		return text
 	}
+
 	text := checkRulesAfter(http.MethodGet, "/faults", "", "arm")
 	if r := linkRulesOf(t, text)[0]; r.Level != linkfaults.ConnectionLevel || !strings.Contains(text, `"delay": "5ms"`) {
 		t.Errorf("got the rule %+v from %s, want a connection-level delay of 5ms", r, text)
 	}
+
 	checkRulesAfter(http.MethodPost, "/faults/links", `{"rules":[{"name":"a","direction":"both","action":"cut"},
 		{"name":"b","peer":2,"direction":"in","lane":"append","action":"drop","probability":0.01}]}`, "arm", "a", "b")
 	checkRulesAfter(http.MethodDelete, "/faults/links?name=a", "", "arm", "b")
@@ -72,6 +75,7 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 			t.Errorf("POST %s = %d, %s, want 400 with %q", body, status, text, want)
 		}
 	}
+
 	checkRulesAfter(http.MethodDelete, "/faults/links", "")
 	if n.Status().Config.EnableFaults != true {
 		t.Error("Status().Config.EnableFaults = false, want true")
@@ -86,11 +90,13 @@ func TestLinkFaultsNeedFlagAndTransportSupport(t *testing.T) {
 		!strings.Contains(text, "--enable-faults") || nodeWithoutFaults.links != nil {
 		t.Errorf("POST without --enable-faults = %d, %s, want 404 with the flag's name", status, text)
 	}
+
 	inMemoryNode := startSingle(t, withFaults)
 	if status, text := adminCall(t, inMemoryNode, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
 		!strings.Contains(text, "transport mem does not support link faults") {
 		t.Errorf("POST with the in-memory transport = %d, %s, want 404 with the reason", status, text)
 	}
+
 	cutRules := []linkfaults.Rule{{Direction: linkfaults.Both, Action: linkfaults.Cut}}
 	for want, c := range map[string]Config{
 		"want none unless enable_faults": {Transport: TransportTCP, LinkFaults: cutRules},

@@ -42,6 +42,7 @@ func startTCPNode(t *testing.T, c Config) *Node {
 	c.AdminListen = addrs.Admin
 	var n *Node
 	var err error
+
 	// If another test forks, its child holds a copy of a closed listener until it calls exec.
 	poll.Until(t, "the ports are free", func() bool {
 		n, err = Start(c)
@@ -118,11 +119,13 @@ func postJSON(t *testing.T, address, path string, body, result any) error {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := http.Post("http://"+address+path, "application/json", bytes.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = r.Body.Close() }()
+
 	reply, err := io.ReadAll(r.Body)
 	if err != nil {
 		t.Fatal(err)
@@ -133,6 +136,7 @@ func postJSON(t *testing.T, address, path string, body, result any) error {
 		}
 		return nil
 	}
+
 	var adminErr AdminError
 	if err := json.Unmarshal(reply, &adminErr); err != nil {
 		t.Fatalf("%s: %s: %s", path, r.Status, reply)
@@ -205,6 +209,7 @@ func (w *writer) run(ctx context.Context) {
 			}
 			r = bufio.NewReader(c)
 		}
+
 		n := w.next.Add(1)
 		fmt.Fprintf(c, "SET n%d %d\r\n", n, n)
 		_ = c.SetReadDeadline(time.Now().Add(waitLimit))
@@ -222,6 +227,7 @@ func (w *writer) run(ctx context.Context) {
 		}
 		time.Sleep(time.Millisecond)
 	}
+
 	if c != nil {
 		_ = c.Close()
 	}
@@ -286,12 +292,14 @@ func TestClusterGrowsAndShrinksUnderLoad(t *testing.T) {
 				s.Raft.Role, s.NotReady)
 		}
 	}
+
 	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: newPeers[4]},
 		MemberChange{Op: "add", ID: 5, Peer: newPeers[5]})
 	got := changeMembers(t, nodes, MemberChange{Op: "promote", ID: 4}, MemberChange{Op: "promote", ID: 5})
 	if got.Configuration != "1 2 3 4 5" || !got.Committed || got.Joint {
 		t.Errorf("after the promotion: got %+v, want the committed, non-joint configuration 1 2 3 4 5", got.Membership)
 	}
+
 	changeMembers(t, nodes, MemberChange{Op: "add", ID: 6, Peer: newPeers[6]})
 	w.awaitMore(t, 100)
 	changeMembers(t, nodes, MemberChange{Op: "promote", ID: 6},
@@ -300,6 +308,7 @@ func TestClusterGrowsAndShrinksUnderLoad(t *testing.T) {
 	for id := range oldNodes {
 		delete(nodes, id)
 	}
+
 	leader := awaitLeader(t, nodes)
 	w.awaitMore(t, 100)
 	w.stopAndVerify(t, leader)
@@ -310,6 +319,7 @@ func TestClusterGrowsAndShrinksUnderLoad(t *testing.T) {
 		int64(portOf(t, leader.ClientAddr())) != shardNodes[0].Port {
 		t.Errorf("CLUSTER SHARDS: got %+v, want the three remaining nodes, the leader first", shardNodes)
 	}
+
 	poll.Until(t, "the old nodes report their removal", func() bool {
 		for _, n := range oldNodes {
 			if s := n.Status(); !s.Removed || s.Ready {
@@ -318,6 +328,7 @@ func TestClusterGrowsAndShrinksUnderLoad(t *testing.T) {
 		}
 		return true
 	})
+
 	checkRemovedNodesRedirect(t, oldNodes, leader)
 	if err := postJSON(t, leader.AdminAddr(), "/members", MembersRequest{Changes: []MemberChange{
 		{Op: "add", ID: 2, Peer: peers[2]},
@@ -347,6 +358,7 @@ func checkRemovedNodesRedirect(t *testing.T, removedNodes map[raft.NodeID]*Node,
 			return redirectTargets[leader.ClientAddr()] && len(redirectTargets) > 1
 		})
 	}
+
 	r := redis.NewClusterClient(&redis.ClusterOptions{Addrs: seedAddresses})
 	defer func() { _ = r.Close() }()
 	if err := r.Set(context.Background(), "k", "v", 0).Err(); err != nil {
@@ -395,6 +407,7 @@ func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 				c.Raft.TailEntriesMax = 4
 				return startTCPNode(t, c)
 			}
+
 			dirs := []string{t.TempDir(), t.TempDir()}
 			nodes := map[raft.NodeID]*Node{1: start(1, dirs[0])}
 			c := dial(t, awaitLeader(t, nodes).ClientAddr())
@@ -402,11 +415,13 @@ func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 				c.sendLines("SET k v")
 				c.expect("+OK")
 			}
+
 			var snapshotReply SnapshotAnswer
 			err := postJSON(t, nodes[1].AdminAddr(), "/snapshot", struct{}{}, &snapshotReply)
 			if err != nil || snapshotReply.FirstIndex < 100 {
 				t.Fatalf("snapshot: got %+v, %v", snapshotReply, err)
 			}
+
 			joiner := start(2, dirs[1])
 			changeMembers(t, nodes, MemberChange{Op: "add", ID: 2, Peer: peers[2]})
 			changeMembers(t, nodes, MemberChange{Op: "promote", ID: 2})
@@ -416,6 +431,7 @@ func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
+
 			nodes = map[raft.NodeID]*Node{1: start(1, dirs[0]), 2: start(2, dirs[1])}
 			awaitLeader(t, nodes)
 			var hashes [2]stateHash
@@ -454,6 +470,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 	if err := os.RemoveAll(config.DataDir); err != nil {
 		t.Fatal(err)
 	}
+
 	delete(nodes, id)
 	wipedNode := startTCPNode(t, Config{Node: id, DataDir: config.DataDir, Peers: peers})
 	poll.Until(t, "the wiped node reports why it is not ready", func() bool {
@@ -466,6 +483,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 	if refusals := wipedNode.Status().Transport.RefusedBy["disk"]; refusals == 0 {
 		t.Error("/status of the wiped node counts no refusal for the reason \"disk\"")
 	}
+
 	poll.Until(t, "a peer reports the refusal, and the wiped node is quarantined", func() bool {
 		refusals := 0
 		for _, n := range nodes {
@@ -490,12 +508,14 @@ func TestStoppedLeaderTransfersLeadership(t *testing.T) {
 	for id, n := range nodes {
 		peers[id] = Peer{Client: n.ClientAddr()}
 	}
+
 	leader, _ := leaderOf(nodes)
 	w := startWriter(t, peers, 2)
 	w.awaitMore(t, 50)
 	if err := leader.Stop(context.Background()); err != nil {
 		t.Fatal(err)
 	}
+
 	delete(nodes, leader.config.Node)
 	w.awaitMore(t, 50)
 	w.mu.Lock()
@@ -513,6 +533,7 @@ func TestAdminPortRejectsInvalidRequests(t *testing.T) {
 	singleChange := func(op string, id raft.NodeID) MembersRequest {
 		return MembersRequest{Changes: []MemberChange{{Op: op, ID: id}}}
 	}
+
 	for _, c := range []struct {
 		node       *Node
 		path       string
@@ -540,10 +561,12 @@ func TestAdminPortRejectsInvalidRequests(t *testing.T) {
 			t.Errorf("%s %+v: got %+v, want %s: %s", c.path, c.body, err, c.code, c.want)
 		}
 	}
+
 	r, err := http.Post("http://"+leader.AdminAddr()+"/members", "text/plain", strings.NewReader("{}"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_ = r.Body.Close()
 	if r.StatusCode != http.StatusUnsupportedMediaType {
 		t.Errorf("POST with text/plain, as a browser form sends: got %s, want 415", r.Status)
@@ -557,6 +580,7 @@ func TestTransferAndSnapshotOnDemand(t *testing.T) {
 	for range 20 {
 		c.sendLines("INCR n")
 	}
+
 	for i := range 20 {
 		c.expect(fmt.Sprintf(":%d", i+1))
 	}
@@ -565,6 +589,7 @@ func TestTransferAndSnapshotOnDemand(t *testing.T) {
 		snapshotReply.FirstIndex < 20 {
 		t.Errorf("snapshot: got %+v, %v", snapshotReply, err)
 	}
+
 	var transferReply MembersAnswer
 	if err := postJSON(t, leader.AdminAddr(), "/transfer", TransferRequest{To: follower.config.Node},
 		&transferReply); err != nil {

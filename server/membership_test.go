@@ -21,6 +21,7 @@ func TestUnusableAddressesAreRefused(t *testing.T) {
 		change(&p)
 		return p
 	}
+
 	for _, c := range []struct {
 		peer Peer
 		want string
@@ -41,6 +42,7 @@ func TestUnusableAddressesAreRefused(t *testing.T) {
 			t.Errorf("%+v: got %v, want %q", c.peer, err, c.want)
 		}
 	}
+
 	if membership := nodes[1].Status().Raft.Members; membership.LastID != 1 {
 		t.Errorf("got the members %+v, want only node 1", membership)
 	}
@@ -77,6 +79,7 @@ func TestDiskIDIsRecordedWhenNodeBecomesMember(t *testing.T) {
 		Peers:   map[raft.NodeID]Peer{1: {}, 2: {}},
 		Logger:  slog.New(slog.DiscardHandler),
 	}
+
 	open := func() *gate {
 		g, err := openGate(c)
 		if err != nil {
@@ -84,6 +87,7 @@ func TestDiskIDIsRecordedWhenNodeBecomesMember(t *testing.T) {
 		}
 		return g
 	}
+
 	g := open()
 	admit := func(node raft.NodeID, disk uint64, want error) {
 		t.Helper()
@@ -92,12 +96,14 @@ func TestDiskIDIsRecordedWhenNodeBecomesMember(t *testing.T) {
 			t.Errorf("node %d with disk %d: got %v, want %v", node, disk, err, want)
 		}
 	}
+
 	initialPeersFile := readFile(t, filepath.Join(c.DataDir, "PEERS"))
 	admit(3, 30, nil)
 	admit(3, 31, nil)
 	if peersFile := readFile(t, filepath.Join(c.DataDir, "PEERS")); peersFile != initialPeersFile {
 		t.Errorf("a non-member was recorded in PEERS:\n%s", peersFile)
 	}
+
 	admit(2, 20, nil)
 	admit(2, 21, storage.ErrOtherDisk)
 	for node := raft.NodeID(100); node < 100+2*nonMembersMax; node++ {
@@ -106,6 +112,7 @@ func TestDiskIDIsRecordedWhenNodeBecomesMember(t *testing.T) {
 	if n := len(g.nonMembers); n > nonMembersMax {
 		t.Errorf("%d non-members are tracked, want at most %d", n, nonMembersMax)
 	}
+
 	admit(3, 32, nil)
 	member := func(id raft.NodeID) raft.Member { return raft.Member{ID: id, Voter: true} }
 	err := g.follow(raft.Configuration{Members: []raft.Member{member(1), member(3)}},
@@ -113,6 +120,7 @@ func TestDiskIDIsRecordedWhenNodeBecomesMember(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	admit(4, 40, nil)
 	for range 2 {
 		admit(3, 31, storage.ErrOtherDisk)

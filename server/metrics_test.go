@@ -14,6 +14,7 @@ func TestMetricTypesMatchTheirNames(t *testing.T) {
 	if status != http.StatusOK {
 		t.Fatalf("got %d, %s", status, text)
 	}
+
 	types := map[string]string{}
 	for line := range strings.Lines(text) {
 		if rest, ok := strings.CutPrefix(line, "# TYPE raftmark_"); ok {
@@ -24,12 +25,14 @@ func TestMetricTypesMatchTheirNames(t *testing.T) {
 	if len(types) < 50 {
 		t.Fatalf("got %d metrics, want at least 50: %v", len(types), types)
 	}
+
 	countersWithoutSuffix := map[string]bool{"clients_accepted": true, "clients_refused": true, "adoptions": true}
 	for name := range countersWithoutSuffix {
 		if types[name] == "" {
 			t.Errorf("no metric raftmark_%s", name)
 		}
 	}
+
 	for name, got := range types {
 		want := "gauge"
 		if strings.HasSuffix(name, "_total") || countersWithoutSuffix[name] {
@@ -41,6 +44,7 @@ func TestMetricTypesMatchTheirNames(t *testing.T) {
 			t.Errorf("raftmark_%s: got a %s, want a %s", name, got, want)
 		}
 	}
+
 	if types["clients_connected"] != "gauge" || types["descriptors_in_use"] != "gauge" {
 		t.Errorf("got %v, want clients_connected and descriptors_in_use as gauges", types)
 	}

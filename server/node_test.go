@@ -39,12 +39,14 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 		clients[id] = listen(t)
 		peers[id] = Peer{Peer: fmt.Sprintf("127.0.0.1:%d", id), Client: clients[id].Addr().String()}
 	}
+
 	nodes := map[raft.NodeID]*Node{}
 	for id := range peers {
 		link, err := network.Transport(transport.Options{Self: id, Cluster: "test", Peers: addresses(peers)})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		c := Config{
 			Cluster:        "test",
 			Node:           id,
@@ -58,15 +60,18 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 			ElectionMin:    5 * time.Second,
 			WALPrimeBytes:  race.WALPrimeBytesSmall,
 		}
+
 		c.Client.RequestTimeout = waitLimit
 		if n == 1 { // a single node cannot lose an election, so short timeouts are safe
 			c.Heartbeat = 10 * time.Millisecond
 			c.ElectionMin = 20 * time.Millisecond
 		}
+
 		links[id] = link
 		if change != nil {
 			change(&c)
 		}
+
 		node, err := Start(c)
 		if err != nil {
 			t.Fatal(err)
@@ -74,6 +79,7 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 		t.Cleanup(func() { _ = node.Abort() })
 		nodes[id] = node
 	}
+
 	if n > 1 {
 		electNode1(t, nodes[1], links[2])
 	}
@@ -186,6 +192,7 @@ func TestCommands(t *testing.T) {
 	c := dial(t, nodes[1].ClientAddr())
 	longValue := strings.Repeat("v", 1001)
 	longKey := strings.Repeat("k", 21)
+
 	for _, row := range []struct{ command, want string }{
 		{"PING", "+PONG"}, {"ping hi", "$2|hi"}, {"ECHO x", "$1|x"}, {"SELECT 0", "+OK"},
 		{"SELECT 1", "-ERR SELECT is not allowed in cluster mode"},
@@ -213,6 +220,7 @@ func TestCommands(t *testing.T) {
 		c.sendLines(row.command)
 		c.expect(strings.Split(row.want, "|")...)
 	}
+
 	if _, err := c.r.ReadByte(); !errors.Is(err, io.EOF) {
 		t.Errorf("after QUIT: got %v, want EOF", err)
 	}
@@ -261,6 +269,7 @@ func TestFollowerRedirectsAndClusterClientFollows(t *testing.T) {
 	defer cancel()
 	client := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{follower.ClientAddr()}})
 	defer func() { _ = client.Close() }()
+
 	if err := client.Set(ctx, "foo", "bar", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
@@ -270,6 +279,7 @@ func TestFollowerRedirectsAndClusterClientFollows(t *testing.T) {
 	if _, err := client.Get(ctx, "nothing").Result(); !errors.Is(err, redis.Nil) {
 		t.Errorf("got %v, want %v", err, redis.Nil)
 	}
+
 	pipe := client.Pipeline()
 	var results []*redis.IntCmd
 	for range 100 {
@@ -278,11 +288,13 @@ func TestFollowerRedirectsAndClusterClientFollows(t *testing.T) {
 	if _, err := pipe.Exec(ctx); err != nil {
 		t.Fatal(err)
 	}
+
 	for i, r := range results {
 		if r.Val() != int64(i+1) {
 			t.Fatalf("INCR %d: got %d", i, r.Val())
 		}
 	}
+
 	shards, err := client.ClusterShards(ctx).Result()
 	if err != nil || len(shards) != 1 || len(shards[0].Nodes) != 3 {
 		t.Errorf("CLUSTER SHARDS: got %+v, %v, want one shard of three nodes", shards, err)
@@ -298,6 +310,7 @@ func checkRoleReplies(t *testing.T, leader, follower *Node) {
 	leaderClient := newClient(leader)
 	followerClient := newClient(follower)
 	defer func() { _, _ = leaderClient.Close(), followerClient.Close() }()
+
 	if role, err := leaderClient.Do(ctx, "ROLE").Slice(); err != nil || role[0] != "master" || len(role[2].([]any)) != 2 {
 		t.Errorf("ROLE of the leader: got %v, %v", role, err)
 	}
@@ -395,11 +408,13 @@ func TestAdminPort(t *testing.T) {
 			t.Errorf("%s: got %d, %.2000q, want %q", path, code, body, want)
 		}
 	}
+
 	var cpu map[string]int64
 	_, cpuBody := adminGet(t, leader, "/status?cpu=1")
 	if err := json.Unmarshal([]byte(cpuBody), &cpu); err != nil || len(cpu) != 1 || cpu["cpu_ns"] <= 0 {
 		t.Errorf("/status?cpu=1: got %q, want only the CPU time", cpuBody)
 	}
+
 	statusWithHash := func(n *Node) Status {
 		var s Status
 		_, body := adminGet(t, n, "/status?hash=1")
@@ -408,11 +423,13 @@ func TestAdminPort(t *testing.T) {
 		}
 		return s
 	}
+
 	want := statusWithHash(leader)
 	if want.StateHash == "" || want.Incarnation != 1 || want.PID != os.Getpid() ||
 		want.Listen.Client != leader.ClientAddr() {
 		t.Errorf("/status: got %+v, want a state hash, incarnation 1, this PID and the client address", want)
 	}
+
 	poll.Until(t, "the follower has the leader's state", func() bool {
 		return statusWithHash(follower).StateHash == want.StateHash
 	})
@@ -432,6 +449,7 @@ func checkLogChains(t *testing.T, nodes ...*Node) {
 		}
 		replies = append(replies, reply)
 	}
+
 	if replies[0].Sum != replies[1].Sum || len(replies[0].Sum) != 64 || replies[0].Node == replies[1].Node {
 		t.Errorf("%s: got %+v, want the same hash from two different nodes", path, replies)
 	}
@@ -451,10 +469,12 @@ func TestEventsAreRecorded(t *testing.T) {
 	if err := nodes[1].Stop(context.Background()); err != nil {
 		t.Fatal(err)
 	}
+
 	text, err := os.ReadFile(filepath.Join(nodes[1].Config().DataDir, EventsFile))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var kinds []string
 	lastTimeNs := int64(0)
 	for line := range strings.Lines(string(text)) {
@@ -466,6 +486,7 @@ func TestEventsAreRecorded(t *testing.T) {
 		lastTimeNs = e.TimeNs
 		kinds = append(kinds, string(e.Kind))
 	}
+
 	allKinds := strings.Join(kinds, " ")
 	for _, want := range []string{"start", "campaign", "leader", "term_committed", "stop"} {
 		if !strings.Contains(allKinds, want) {

@@ -34,6 +34,7 @@ func TestPipelineIsReadOnlyAsFarAsTheAdmissionWindow(t *testing.T) {
 			if status, text := adminCall(t, n, http.MethodPost, "/faults/disk", stall); status != http.StatusOK {
 				t.Fatalf("POST = %d, %s", status, text)
 			}
+
 			go func() { _, _ = io.WriteString(c, strings.Repeat(test.request, writes)) }() // expect reports a failure
 			poll.Until(t, "the window is full", func() bool { return n.commands.served.Load()-before >= wantRead })
 

@@ -65,6 +65,7 @@ func (ca ownCertificate) issue(t *testing.T, key crypto.Signer, template x509.Ce
 	if isRoot {
 		ca = ownCertificate{cert: &template, key: key}
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, &template, ca.cert, key.Public(), ca.key)
 	if err != nil {
 		t.Fatal(err)
@@ -190,6 +191,7 @@ func TestPortsServeAndReloadTheirOwnCertificates(t *testing.T) {
 		c.AdminCertFile = "admin.crt"
 		c.AdminKeyFile = "admin.key"
 	})[1]
+
 	wantServed := func(address, host string) {
 		t.Helper()
 		poll.Until(t, "a client verifies "+host, func() bool { return root.verifies(address, host) })
@@ -251,6 +253,7 @@ func TestNodeWarnsOfSkippedLinesAndReadableData(t *testing.T) {
 			c.PasswordFile = secretFile(t, "# Ansible managed\n"+testPassword)
 			c.Logger = slog.New(slog.NewTextHandler(log, nil))
 		})
+
 		poll.Until(t, "the start is logged", func() bool { return log.count("node started") > 0 })
 
 		if got := log.count("chmod 700"); got != wantWarnings {

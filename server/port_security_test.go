@@ -153,6 +153,7 @@ func TestClusterClientOverTLSAcrossRotationAndFailover(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	config, err := access.ClientTLS(filepath.Join(dir, identity.AuthorityFile))
 	if err != nil {
 		t.Fatal(err)
@@ -170,6 +171,7 @@ func TestClusterClientOverTLSAcrossRotationAndFailover(t *testing.T) {
 		c.AdminTokenFile = tokens
 		c.Logger = slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	})
+
 	first := nodes[1]
 	client := redis.NewClusterClient(&redis.ClusterOptions{
 		Addrs:     []string{nodes[2].ClientAddr()},
@@ -177,6 +179,7 @@ func TestClusterClientOverTLSAcrossRotationAndFailover(t *testing.T) {
 		TLSConfig: config,
 	})
 	defer client.Close()
+
 	poll.Until(t, "a write succeeds", func() bool { return client.Set(t.Context(), "k", "v", 0).Err() == nil })
 
 	// Rotate both secrets, and add a host name to the certificates.
@@ -189,6 +192,7 @@ func TestClusterClientOverTLSAcrossRotationAndFailover(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	poll.Until(t, "the old secrets are refused", func() bool {
 		return !first.password.Accepts([]byte("old-password")) && !first.adminToken.Accepts([]byte("old"))
 	})
@@ -198,6 +202,7 @@ func TestClusterClientOverTLSAcrossRotationAndFailover(t *testing.T) {
 			return err == nil && c.NetConn().Close() == nil
 		})
 	}
+
 	status := serveWithToken(first, "GET /status", testToken)
 
 	_ = first.Abort()

@@ -36,10 +36,12 @@ func TestListenerFailureAtStartupStopsTheNode(t *testing.T) {
 			} else {
 				c.AdminListener = brokenListener{admin}
 			}
+
 			n, err := Start(c)
 			if err != nil {
 				t.Fatalf("%s port broken: %v", brokenPort, err)
 			}
+
 			select {
 			case <-n.Done():
 			case <-time.After(waitLimit):
@@ -48,6 +50,7 @@ func TestListenerFailureAtStartupStopsTheNode(t *testing.T) {
 			if err := n.Wait(); !errors.Is(err, errBroken) || IsStorage(err) {
 				t.Errorf("%s port broken: stopped with %v, want %v", brokenPort, err, errBroken)
 			}
+
 			for _, l := range []net.Listener{client, admin} {
 				if conn, err := net.Dial("tcp", l.Addr().String()); err == nil {
 					_ = conn.Close()

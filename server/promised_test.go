@@ -43,12 +43,14 @@ func routes(t *testing.T) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var patterns []string
 	for _, name := range names {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		ast.Inspect(file, func(n ast.Node) bool {
 			call, ok := n.(*ast.CallExpr)
 			if !ok || len(call.Args) != 2 {

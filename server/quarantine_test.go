@@ -39,10 +39,12 @@ func TestIdleNodeDoesNotPollTransportMetrics(t *testing.T) {
 		transports = append(transports, counting)
 		c.PeerTransport = counting
 	})
+
 	initialMetricsCalls := make(map[*countingTransport]int64) // startCluster's readiness check called Metrics
 	for _, c := range transports {
 		initialMetricsCalls[c] = c.metricsCalls.Load()
 	}
+
 	for id, c := range transports {
 		initialChecks := c.timesRefusedCalls.Load()
 		poll.Until(t, "the node has checked for refusals ten times",

@@ -55,11 +55,13 @@ func TestWipedBootstrapNodeAcknowledgesNoWrites(t *testing.T) {
 		if reconnectsLate {
 			abortNodes(t, nodes[2])
 		}
+
 		wipedNode := startTCPNode(t, Config{Node: 1, DataDir: t.TempDir(), Peers: peers})
 		if reconnectsLate {
 			poll.Until(t, "the wiped node has a new cluster ID", func() bool { return wipedNode.ClusterID() != 0 })
 			nodes[2] = joinTCP(t, 2, nodes[2].config.DataDir, secondPeer)
 		}
+
 		awaitNotReady(t, wipedNode, map[bool]string{
 			false: "quarantined: ",
 			true:  "If this node lost its data",
@@ -71,6 +73,7 @@ func TestWipedBootstrapNodeAcknowledgesNoWrites(t *testing.T) {
 			t.Errorf("reconnectsLate=%v: got role %v and cleared() = %v, want role follower and cleared() = false",
 				reconnectsLate, s.Role, wipedNode.cleared())
 		}
+
 		c := dial(t, wipedNode.ClientAddr())
 		c.sendLines("SET k v")
 		c.expect("-CLUSTERDOWN no leader; this attempt was not executed")
@@ -92,6 +95,7 @@ func TestNodeKeepsDataAfterPeerListIsExtended(t *testing.T) {
 	for id, dir := range []string{firstNode.config.DataDir, t.TempDir(), t.TempDir()} {
 		nodes[raft.NodeID(id+1)] = startTCPNode(t, Config{Node: raft.NodeID(id + 1), DataDir: dir, Peers: peers})
 	}
+
 	poll.Until(t, "node 1 is quarantined", nodes[1].quarantined.Load)
 	awaitNotReady(t, nodes[1], fmt.Sprintf("its %d entries may be the only copy", nodes[1].replica.Status().LastIndex))
 	abortNodes(t, nodes[2], nodes[3])
@@ -146,6 +150,7 @@ func TestNullStateMachineRefusesDirectoryWithKeys(t *testing.T) {
 		if err := errors.Join(n.replica.Compact(t.Context()), n.Abort()); err != nil {
 			t.Fatal(err)
 		}
+
 		c = n.config
 		c.Machine = MachineNull
 		c.ClientListener = nil

@@ -29,6 +29,7 @@ func TestReadsAtTheLeader(t *testing.T) {
 				c.sendLines("GET k", "MGET k none", "EXISTS k k")
 				c.expect("$1", "v", "*2", "$1", "v", "$-1", ":2")
 			}
+
 			s := leader.Status()
 			if logGrew := s.Raft.LastIndex > indexBefore; logGrew != (mode == ReadsLog) {
 				t.Errorf("the last log index went from %d to %d, want it to grow only with ReadsLog", indexBefore, s.Raft.LastIndex)
@@ -36,11 +37,13 @@ func TestReadsAtTheLeader(t *testing.T) {
 			if s.Reads != mode || s.Config.Lease > 0 != (mode == ReadsLease) {
 				t.Errorf("/status: got reads %q, lease %v", s.Reads, s.Config.Lease)
 			}
+
 			c.sendLines("INFO raft")
 			if text := c.bulk(); !strings.Contains(text, "reads:"+mode+"\r\n") ||
 				!strings.Contains(text, fmt.Sprintf("lease_ms:%d\r\n", s.Config.Lease.Milliseconds())) {
 				t.Errorf("INFO: got %q", text)
 			}
+
 			f := dial(t, follower.ClientAddr())
 			f.sendLines("GET k")
 			f.expect(fmt.Sprintf("-MOVED %d %s", slot.Of([]byte("k")), leader.ClientAddr()))
@@ -81,6 +84,7 @@ func TestFollowerReads(t *testing.T) {
 		r.sendLines("GET k")
 		r.expect(fmt.Sprintf("$%d", len(value)), value)
 	}
+
 	movedReply := fmt.Sprintf("-MOVED %d %s", slot.Of([]byte("k")), leader.ClientAddr())
 	r.sendLines("SET k x", "READWRITE", "GET k")
 	r.expect(movedReply, "+OK", movedReply)
@@ -109,6 +113,7 @@ func TestPipelinedReadsKeepTheirOrder(t *testing.T) {
 		lines = append(lines, "SET c 1", "EXISTS"+strings.Repeat(" x", 64)+" c", "DEL c")
 		want = append(want, "+OK", ":1", ":1")
 	}
+
 	sendResult := make(chan error, 1)
 	go func() {
 		_, err := io.WriteString(c, strings.Join(lines, "\r\n")+"\r\n")
@@ -129,12 +134,14 @@ func TestSessions(t *testing.T) {
 	if err != nil || line[0] != ':' {
 		t.Fatalf("SESSION OPEN: got %q, %v", line, err)
 	}
+
 	id := strings.TrimSpace(line[1:])
 	checkSessionDo := func(args, want string) {
 		t.Helper()
 		c.sendLines("SESSION DO " + id + " " + args)
 		c.expect(strings.Split(want, "|")...)
 	}
+
 	checkSessionDo("1 0 INCR n", ":1")
 	checkSessionDo("1 0 INCR n", ":1") // a retry
 	checkSessionDo("2 0 incr n", ":2")

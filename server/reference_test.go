@@ -63,12 +63,14 @@ func documentedSettings(t *testing.T) (parsedSettings []setting) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	structs := map[string]*ast.StructType{}
 	for node := range ast.Preorder(file) {
 		if spec, ok := node.(*ast.TypeSpec); ok {
 			structs[spec.Name.Name], _ = spec.Type.(*ast.StructType)
 		}
 	}
+
 	comment := regexp.MustCompile(`^(\w+) (?:is |are )?(.+) (?:Default: (.+)|(Required.*))\.$`)
 	for _, section := range sections {
 		for _, f := range structs[section.structName].Fields.List {
@@ -144,6 +146,7 @@ func TestDocumentedDefaults(t *testing.T) {
 		c.Raft = RaftLimits{} // the Raft defaults are compared through the replica options
 		return []any{c, o.Core.WithDefaults(), o.SnapshotLogBytes, o.SnapshotLogEntries, o.SnapshotKeepEntries}
 	}
+
 	for _, s := range documentedSettings(t) {
 		if s.structName == "Peer" || s.defaultValue == "required" || strings.Contains(s.defaultValue, " ") {
 			continue
@@ -223,11 +226,13 @@ func TestMetricsPage(t *testing.T) {
 				f.GetName(), labels, strings.ToLower(f.GetType().String()), f.GetHelp())
 		}
 	}
+
 	for line := range strings.Lines(strings.TrimSpace(metricHelp)) {
 		if name, _, _ := strings.Cut(line, " "); rows["raftmark_"+name] == "" {
 			t.Errorf("metricHelp describes %s, which is not exported", name)
 		}
 	}
+
 	page := "\n| Metric | Type | Meaning |\n| --- | --- | --- |\n"
 	for _, name := range slices.Sorted(maps.Keys(rows)) {
 		page += rows[name]

@@ -25,6 +25,7 @@ func TestLeaderWithoutProgressIsNotReady(t *testing.T) {
 		c.ElectionMin = 2 * time.Second
 		c.ElectionMax = 3 * time.Second
 	})
+
 	leader, follower := leaderOf(nodes)
 	blockedID.Store(uint64(follower.config.Node))
 	c := dial(t, leader.ClientAddr())
@@ -61,6 +62,7 @@ func TestLeaderWithBrokenLanesLetsAnotherNodeLead(t *testing.T) {
 		c.ElectionMin = 2 * time.Second
 		c.ElectionMax = 3 * time.Second
 	})
+
 	first, _ := leaderOf(nodes)
 	broken[first.config.Node].Store(true)
 	dial(t, first.ClientAddr()).sendLines("SET k stuck")

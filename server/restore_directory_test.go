@@ -37,6 +37,7 @@ func TestFirstStartAfterRestoreRequiresSamePeers(t *testing.T) {
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: stoppedNodeConfig(t, "", "").DataDir}); err != nil {
 		t.Fatal(err)
 	}
+
 	threeNodeConfig := c
 	threeNodeConfig.Peers = freshPeers(t, 1, 3)
 	threeNodeConfig.Peers[1] = c.Peers[1]
@@ -47,6 +48,7 @@ func TestFirstStartAfterRestoreRequiresSamePeers(t *testing.T) {
 	if !IsConfig(err) || !strings.Contains(err.Error(), "restored with nodes [1]") {
 		t.Fatalf("Start with other peers: got %v, want a configuration error that names the restored nodes", err)
 	}
+
 	n = startSingleLeader(t, c)
 	mustSetKey(t, "k", "2", n)
 	_ = n.Abort()
@@ -119,6 +121,7 @@ func TestRestoreWithLogOnSeparateDisk(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		ctx, cancel := context.WithCancel(t.Context())
 		_, err = Restore(ctx, c, RestoreOptions{From: options.From, Progress: func(int64) { cancel() }})
 		cancel()
@@ -128,11 +131,13 @@ func TestRestoreWithLogOnSeparateDisk(t *testing.T) {
 			t.Fatalf("canceled restore: got %v, data directory %v, log directory %v; want Canceled and no new files", err,
 				dataEntries, logEntries)
 		}
+
 		n, _ := restoreSingle(t, c, options)
 		if diskEntries, _ := entriesOf(logDisk); keysOf(t, n)["k"] != "v" || len(diskEntries) == 0 {
 			t.Errorf("%s log: got the keys %v and the files %v on the log disk, want k=v and at least one file", logStorage,
 				keysOf(t, n), diskEntries)
 		}
+
 		c.DataDir = t.TempDir()
 		if err := os.Symlink(logDisk, storage.LogDir(c.DataDir)); err != nil {
 			t.Fatal(err)
@@ -154,6 +159,7 @@ func TestRestoreFromNodeStoppedDuringSnapshotInstall(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	for _, logReplaced := range []bool{false, true} {
 		c := stoppedNodeConfig(t, StoragePebble, MachinePebble).WithDefaults()
 		p, err := c.openStorage()
@@ -177,10 +183,12 @@ func TestRestoreFromNodeStoppedDuringSnapshotInstall(t *testing.T) {
 		if logReplaced {
 			must(p.log.Compact(sentSnapshot))
 		}
+
 		must(errors.Join(view.Close(), snapshots.Close(), p.close()))
 		if !hasFile(c.DataDir, "kv/staged/*.sst") || !hasFile(c.DataDir, "snapshot/received.snap") {
 			t.Fatal("the snapshot is not staged")
 		}
+
 		n, r := restoreSingle(t, singleNodeConfig(t.TempDir(), false), RestoreOptions{From: c.DataDir})
 		if got := keysOf(t, n); got["k"] != "new" || r.Last != sentSnapshot.Last {
 			t.Errorf("logReplaced=%t: got the keys %v and the result %+v, want k=new at the snapshot's index", logReplaced, got,

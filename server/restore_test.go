@@ -96,6 +96,7 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 			if err := oldNode.replica.Compact(t.Context()); err != nil {
 				t.Fatal(err)
 			}
+
 			mustSetKey(t, "committed", "2", oldNode)
 			_ = oldNode.Abort()
 			var commitIndex raft.Index
@@ -108,12 +109,14 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 					Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryCommand, Data: setCommand}},
 				}
 			})
+
 			// The log is on a separate disk.
 			link := storage.LogDir(c.DataDir)
 			disk := filepath.Join(t.TempDir(), "log")
 			if err := errors.Join(os.Rename(link, disk), os.Symlink(disk, link)); err != nil {
 				t.Fatal(err)
 			}
+
 			diskBefore := fingerprint(t, disk)
 
 			want := map[string]string{"compacted": "1", "committed": "2"}
@@ -131,6 +134,7 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 				}
 				want["in doubt"] = "3"
 			}
+
 			if fingerprint(t, disk) != diskBefore {
 				t.Error("the log was modified")
 			}
@@ -169,6 +173,7 @@ func TestRestoreCustomStateMachine(t *testing.T) {
 			t.Errorf("got %q, %v, want %s", got, err, want)
 		}
 	}
+
 	checkNextCount(oldNode, "1")
 	backupPath := backUpToFile(t, oldNode)
 	checkNextCount(oldNode, "2")
@@ -198,6 +203,7 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 				}
 				return reply
 			}
+
 			incr := func(id int64) []byte { return kv.AppendSession(nil, uint64(id), 1, 1, kv.AppendIncr(nil, []byte("n"))) }
 			var sessionsAfterBackup []int64
 			openSessions := func(n *Node) {
@@ -205,11 +211,13 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 					sessionsAfterBackup = append(sessionsAfterBackup, propose(n, kv.AppendOpenSession(nil)).Int)
 				}
 			}
+
 			oldNode := startSingleLeader(t, singleNodeConfig(t.TempDir(), false))
 			sessionInBackup := propose(oldNode, kv.AppendOpenSession(nil)).Int
 			propose(oldNode, incr(sessionInBackup))
 			backupPath := backUpToFile(t, oldNode)
 			openSessions(oldNode)
+
 			for i := range 3 { // restore the same backup twice, then a backup taken from the second restored cluster
 				c := singleNodeConfig(t.TempDir(), false)
 				c.LogStorage = log
@@ -218,6 +226,7 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 				if i == 1 {
 					backupPath = backUpToFile(t, n)
 				}
+
 				otherClusterSessions := sessionsAfterBackup
 				openSessions(n)
 				_ = n.Abort()
@@ -278,6 +287,7 @@ func TestRestoreComparesCustomStateMachineKinds(t *testing.T) {
 		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &namedCounter{kind: kind}) }
 		return c
 	}
+
 	options := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, configWithKind(t.TempDir(), "a")))}
 	dir := t.TempDir()
 	if _, err := Restore(t.Context(), configWithKind(dir, "b"), options); !IsConfig(err) {
@@ -290,6 +300,7 @@ func TestRestoreComparesCustomStateMachineKinds(t *testing.T) {
 		_ = n.Abort()
 		t.Fatal("Start with another kind of state machine succeeded, want an error")
 	}
+
 	n := startSingleLeader(t, configWithKind(dir, "a"))
 	mustSetKey(t, "k", "v", n)
 	_ = n.Abort()
@@ -309,6 +320,7 @@ func TestRestoreRejectsInvalidSourceOrTarget(t *testing.T) {
 		}
 		return path
 	}
+
 	sourceDir := t.TempDir()
 	for _, c := range []struct {
 		source   string
@@ -363,6 +375,7 @@ func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 	c := singleNodeConfig(t.TempDir(), false)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+
 	crashedDir := filepath.Join(t.TempDir(), "crashed")
 	_, err := Restore(ctx, c, RestoreOptions{
 		From: backupPath,
@@ -378,6 +391,7 @@ func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 		t.Errorf("canceled restore: got %v and the files %v (ReadDir error %v), want Canceled and no files", err, leftovers,
 			readErr)
 	}
+
 	c.DataDir = crashedDir
 	c.AdoptCopiedFolder = true
 	checkStartFails(t, c, "interrupted")
@@ -405,6 +419,7 @@ func TestRestoredDirectoryRequiresSameStateMachine(t *testing.T) {
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: backupPath}); err != nil {
 		t.Fatal(err)
 	}
+
 	nullConfig := c
 	inMemoryConfig := c
 	nullConfig.Machine = MachineNull
@@ -416,6 +431,7 @@ func TestRestoredDirectoryRequiresSameStateMachine(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(c.DataDir, restoredName), newerVersionFile, 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	checkStartFails(t, c, "found version 2")
 
 	nullConfig.DataDir = t.TempDir()
@@ -452,6 +468,7 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 				n.Status().IsLeader())
 		}
 	}
+
 	if got := keysOf(t, startTCPNode(t, restoreTCPConfig(t, 2, peers, firstBackup, "token"))); got["k"] != "1" {
 		t.Errorf("got the keys %v, want k=1 from the first backup", got)
 	}

@@ -76,11 +76,13 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		}
 		delete(nodes, id)
 	}
+
 	backup := filepath.Join(t.TempDir(), "backup")
 	stop(follower)
 	if err := os.CopyFS(backup, os.DirFS(config.DataDir)); err != nil {
 		t.Fatal(err)
 	}
+
 	nodes[id] = startTCPNode(t, Config{Node: id, DataDir: config.DataDir, Peers: peers})
 	awaitIncarnation(t, nodes, id, 2)
 	stop(nodes[id])
@@ -96,6 +98,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		t.Fatalf("Start on a copied directory: got %v, want ErrCopied with advice to adopt the directory or use a new ID",
 			err)
 	}
+
 	var log lockedBuffer
 	rolledBackNode := startTCPNode(t, Config{
 		Node:              id,
@@ -104,6 +107,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		AdoptCopiedFolder: true,
 		Logger:            slog.New(slog.NewTextHandler(&log, nil)),
 	})
+
 	poll.Until(t, "/readyz reports the rollback", func() bool {
 		code, text := adminGet(t, rolledBackNode, "/readyz")
 		return code == http.StatusServiceUnavailable && strings.Contains(text, "was rolled back or copied")
@@ -112,6 +116,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	if rolledBackNode.quarantine.Send(raft.Message{Kind: raft.MsgVote, From: id, To: id%3 + 1}) {
 		t.Error("the quarantined node sent a message")
 	}
+
 	s := rolledBackNode.Status()
 	if s.Adoptions != 1 || s.Transport.RefusedBy["life"] == 0 || s.Raft.Role == raft.Leader.String() {
 		t.Errorf("rolled-back node: got %d adoptions, refusals %v, role %s; want 1 adoption, a \"life\" refusal, not leader",
@@ -120,6 +125,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	if log.count("copied data directory adopted") != 1 {
 		t.Error("the adoption of the directory was not logged")
 	}
+
 	poll.Until(t, "a peer reports the refusal", func() bool {
 		for _, n := range nodes {
 			for _, refusedPeer := range n.Status().Refused {
@@ -132,12 +138,14 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		}
 		return false
 	})
+
 	_, metrics := adminGet(t, rolledBackNode, "/metrics")
 	for _, want := range []string{`raftmark_transport_refused_by_total{reason="life"}`, "raftmark_adoptions 1\n"} {
 		if !strings.Contains(metrics, want) {
 			t.Errorf("the metrics of the refused node lack %s", want)
 		}
 	}
+
 	w := startWriter(t, peers, 1)
 	before := w.count()
 	poll.Until(t, "the other nodes acknowledge writes", func() bool { return w.count() > before+10 })
@@ -157,6 +165,7 @@ func TestGateLogsRefusalOncePerIncarnation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	checkHandshake := func(incarnation, nonce uint64, want transport.Refusal) {
 		t.Helper()
 		err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 20, Incarnation: incarnation, Nonce: nonce})
@@ -164,10 +173,12 @@ func TestGateLogsRefusalOncePerIncarnation(t *testing.T) {
 			t.Errorf("handshake of incarnation %d with nonce %d: got %v, want %v", incarnation, nonce, err, want)
 		}
 	}
+
 	checkHandshake(7, 70, transport.RefusedNone)
 	for range 3 {
 		checkHandshake(7, 71, transport.RefusedLife)
 	}
+
 	checkHandshake(6, 60, transport.RefusedLife)
 	if refusedPeers := g.list(); len(refusedPeers) != 1 || refusedPeers[0].Count != 4 ||
 		refusedPeers[0].Incarnation != 6 || refusedPeers[0].Disk != 20 {
@@ -176,10 +187,12 @@ func TestGateLogsRefusalOncePerIncarnation(t *testing.T) {
 	if n := log.count("peer refused"); n != 2 {
 		t.Errorf("got %d log lines about refusals, want one for each of the two incarnations", n)
 	}
+
 	checkHandshake(7, 70, transport.RefusedNone)
 	if n := log.count("peer admitted again"); n != 1 || len(g.list()) != 0 {
 		t.Errorf("got %d log lines about the readmission and the refused peers %+v, want one line and no peers", n, g.list())
 	}
+
 	checkHandshake(7, 0, transport.RefusedUndecided)
 	if err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 21, Incarnation: 8, Nonce: 1}); transport.ReasonOf(err) !=
 		transport.RefusedDisk {
@@ -195,10 +208,12 @@ func TestGateRecordsLatestIncarnationOfNewMember(t *testing.T) {
 		Peers:   map[raft.NodeID]Peer{1: {}},
 		Logger:  slog.New(slog.DiscardHandler),
 	}
+
 	g, err := openGate(c)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	first := storage.Life{Disk: 30, Incarnation: 1, Nonce: 11}
 	second := storage.Life{Disk: 30, Incarnation: 2, Nonce: 12, Previous: []uint64{11}}
 	for _, incarnation := range []storage.Life{first, second} {
@@ -206,6 +221,7 @@ func TestGateRecordsLatestIncarnationOfNewMember(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	members := raft.Configuration{Members: []raft.Member{{ID: 1, Voter: true}, {ID: 3, Voter: true}}}
 	if err := g.follow(members); err != nil {
 		t.Fatal(err)

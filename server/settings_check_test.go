@@ -21,6 +21,7 @@ func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
 		return transport.Greeting{Node: 2, Protocol: transport.StandingProtocol, Standing: s}
 	}
 	oldProtocolHandshake := transport.Greeting{Node: 2, Protocol: transport.StandingProtocol - 1}
+
 	for _, c := range []struct {
 		name  string
 		local transport.Standing
@@ -94,11 +95,13 @@ func TestLeaseMismatchIsReported(t *testing.T) {
 			})
 		}
 	}
+
 	poll.Until(t, "nodes 1 and 2 report that node 3 has no lease", mismatchReported(true))
 	awaitLeader(t, nodes)
 	if err := nodes[3].Abort(); err != nil {
 		t.Fatal(err)
 	}
+
 	start(3, node3Dir, ReadsLease)
 	poll.Until(t, "no lease mismatch is reported", mismatchReported(false))
 }
@@ -121,16 +124,19 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 			return true
 		}
 	}
+
 	poll.Until(t, "the first cluster has an ID", allHaveClusterID(firstCluster))
 	dirs := map[raft.NodeID]string{}
 	for id := range secondPeers {
 		dirs[id] = t.TempDir()
 		secondCluster[id] = startTCPNode(t, Config{Node: id, DataDir: dirs[id], Peers: secondPeers})
 	}
+
 	poll.Until(t, "the second cluster has an ID", allHaveClusterID(secondCluster))
 	if err := errors.Join(firstCluster[3].Abort(), secondCluster[3].Abort()); err != nil {
 		t.Fatal(err)
 	}
+
 	delete(firstCluster, 3)
 	secondPeers[3] = peers[3] // node 3 of the second cluster reuses the address of the first cluster's node 3
 	secondCluster[3] = startTCPNode(t, Config{Node: 3, DataDir: dirs[3], Peers: secondPeers})
@@ -142,6 +148,7 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 		}
 		return refusalCount > 0
 	})
+
 	for _, nodes := range []map[raft.NodeID]*Node{firstCluster, secondCluster} {
 		if got := awaitLeader(t, nodes).Status().Raft.Members.Configuration; got != "1 2 3" {
 			t.Errorf("got the members %s, want 1 2 3", got)

@@ -51,10 +51,12 @@ func TestSmallDisk(t *testing.T) {
 		t.Run("node stops without reserve", func(t *testing.T) { checkStopWithoutReserve(t, filepath.Join(dir, "b")) })
 		return
 	}
+
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	child := exec.Command(self, "-test.run=^TestSmallDisk$", "-test.v", "-test.timeout=60s")
 	child.Env = append(os.Environ(), smallDiskEnv+"="+t.TempDir())
 	child.SysProcAttr = &syscall.SysProcAttr{
@@ -63,6 +65,7 @@ func TestSmallDisk(t *testing.T) {
 		GidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getgid(), Size: 1}},
 		Pdeathsig:   syscall.SIGKILL,
 	}
+
 	output, err := child.CombinedOutput()
 	var exit *exec.ExitError
 	switch {
@@ -108,6 +111,7 @@ func fillDiskUntilFree(t *testing.T, dir string, freeBytes uint64) (release func
 		t.Fatal(err)
 	}
 	defer func() { _ = file.Close() }()
+
 	block := make([]byte, 64<<10)
 	for {
 		space, err := storage.MeasureSpace(dir)
@@ -121,6 +125,7 @@ func fillDiskUntilFree(t *testing.T, dir string, freeBytes uint64) (release func
 			t.Fatal(err)
 		}
 	}
+
 	return func() {
 		if err := os.Remove(name); err != nil {
 			t.Fatal(err)
@@ -136,6 +141,7 @@ func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c := dial(t, n.ClientAddr())
 	c.sendLines("SET k before")
 	c.expect("+OK")
@@ -148,6 +154,7 @@ func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 		}
 		return line
 	}
+
 	ackedValue := "before"
 	poll.Until(t, "writes are refused", func() bool {
 		line := set("during")
@@ -156,6 +163,7 @@ func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 		}
 		return strings.HasPrefix(line, "-DISKFULL ")
 	})
+
 	c.sendLines("GET k")
 	c.expect(fmt.Sprintf("$%d", len(ackedValue)), ackedValue)
 	if err := n.Abort(); err != nil {
@@ -164,10 +172,12 @@ func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 	if _, err := startOnSmallDisk(t, dir, reserve); !errors.Is(err, ErrNoRoom) {
 		t.Fatalf("Start with only 1/32 of the disk reserve free: got %v, want ErrNoRoom", err)
 	}
+
 	release()
 	if n, err = startOnSmallDisk(t, dir, reserve); err != nil {
 		t.Fatal(err)
 	}
+
 	c = dial(t, n.ClientAddr())
 	c.sendLines("GET k")
 	c.expect(fmt.Sprintf("$%d", len(ackedValue)), ackedValue)
@@ -192,6 +202,7 @@ func checkCompactionOnFullDisk(t *testing.T, dir string) {
 			t.Fatal(err)
 		}
 	}
+
 	n, err := startOnSmallDisk(t, dir, reserve)
 	must(err)
 	m := n.machine.(*kv.Pebble)
@@ -201,6 +212,7 @@ func checkCompactionOnFullDisk(t *testing.T, dir string) {
 		_, err := proposeSet(n, string(keys[i]), strings.Repeat("v", 256<<10))
 		must(err)
 	}
+
 	must(n.reclaimMachine(t.Context(), m))
 	view, err := m.Snapshot()
 	must(err)
@@ -210,6 +222,7 @@ func checkCompactionOnFullDisk(t *testing.T, dir string) {
 	if err := n.reclaimMachine(t.Context(), m); !errors.Is(err, replica.ErrDiskFull) {
 		t.Fatalf("compaction with an open snapshot: got %v, want ErrDiskFull", err)
 	}
+
 	must(m.Failure().Get())
 	must(view.Close())
 	poll.Until(t, "the space is reclaimed", func() bool {
@@ -217,6 +230,7 @@ func checkCompactionOnFullDisk(t *testing.T, dir string) {
 		sstableBytes, _ := m.DiskUsage()
 		return err == nil && sstableBytes < 1<<20
 	})
+
 	must(n.Abort())
 	release()
 	defer fillDiskUntilFree(t, dir, reserve/12)()
@@ -235,6 +249,7 @@ func checkStopWithoutReserve(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	release := fillDiskUntilFree(t, dir, 8<<20)
 	ackedCount := 0
 	value := strings.Repeat("v", 256<<10)
@@ -248,6 +263,7 @@ func checkStopWithoutReserve(t *testing.T, dir string) {
 			t.Fatalf("%d values of %d bytes were acknowledged, which exceeds the size of the disk", ackedCount, len(value))
 		}
 	}
+
 	select {
 	case <-n.Done():
 	case <-time.After(waitLimit):
@@ -258,10 +274,12 @@ func checkStopWithoutReserve(t *testing.T, dir string) {
 	} else {
 		t.Log(err)
 	}
+
 	release()
 	if n, err = startOnSmallDisk(t, dir, BytesOff); err != nil {
 		t.Fatal(err)
 	}
+
 	c := dial(t, n.ClientAddr())
 	for i := range ackedCount {
 		c.sendLines(fmt.Sprintf("GET k%d", i))
@@ -270,6 +288,7 @@ func checkStopWithoutReserve(t *testing.T, dir string) {
 			t.Fatal(err)
 		}
 	}
+
 	t.Logf("read back all %d values that were acknowledged before the disk was full", ackedCount)
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)

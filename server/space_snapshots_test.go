@@ -57,12 +57,14 @@ func TestStartRemovesTemporaryFilesBeforeCheckingSpace(t *testing.T) {
 		}
 		return n
 	}
+
 	c := configWithFakeDisk(dir, func(string) (storage.Space, error) {
 		if countLeftovers() > 0 {
 			return storage.Space{TotalBytes: 10 << 20}, nil
 		}
 		return storage.Space{FreeBytes: 5 << 20, TotalBytes: 10 << 20}, nil
 	})
+
 	runningNode := startWithPorts(t, c)
 	for _, name := range leftovers {
 		path := filepath.Join(dir, name)
@@ -92,6 +94,7 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	reclaim := func() (sstableBytes uint64) {
 		t.Helper()
 		response, err := http.Post("http://"+n.AdminAddr()+"/reclaim", "application/json", strings.NewReader("{}"))
@@ -105,10 +108,12 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 		sstableBytes, _ = n.machine.(reclaimer).DiskUsage()
 		return sstableBytes
 	}
+
 	c := dial(t, n.ClientAddr())
 	if sstableBytes := reclaim(); sstableBytes < 2<<20 {
 		t.Fatalf("got %d bytes of SSTables before the deletes, want at least 2 MiB", sstableBytes)
 	}
+
 	c.sendLines("DEL k0 k1")
 	c.expect(":2")
 	if sstableBytes := reclaim(); sstableBytes > 1600<<10 {
@@ -124,6 +129,7 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 		}
 		return strings.TrimSpace(line)
 	}
+
 	poll.Until(t, "writes are refused", func() bool { return strings.HasPrefix(query("SET k v"), "-DISKFULL ") })
 	session := strings.TrimPrefix(query("SESSION OPEN"), ":")
 	for command, want := range map[string]string{
@@ -135,6 +141,7 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 			t.Errorf("%s on a full disk: got %q, want %q", command, got, want)
 		}
 	}
+
 	poll.Until(t, "the node reclaims the space by itself", func() bool {
 		sstableBytes, _ := n.machine.(reclaimer).DiskUsage()
 		return sstableBytes < 300<<10
@@ -170,6 +177,7 @@ func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
 		c.Raft.SnapshotKeepEntries = -1
 		c.Raft.TailBytesMax = 64 << 10
 	})
+
 	leader, follower := leaderOf(nodes)
 	freeBytes := &disks[follower.config.Node].free
 	freeBytes.Store(1000)
@@ -183,6 +191,7 @@ func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
 	if err := leader.Replica().Compact(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	freeBytes.Store(2 << 20)
 	poll.Until(t, "the follower reports the lack of space", func() bool {
 		s := follower.Status().Disk

@@ -43,6 +43,7 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 		}
 		return true
 	})
+
 	poll.Until(t, "the leader refuses a write with DISKFULL", func() bool {
 		leader, _ = leaderOf(nodes)
 		if leader == nil {
@@ -56,6 +57,7 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 		}
 		return line == "-DISKFULL disk full: 1000 bytes free, reserve 1048576; this attempt was not executed\r\n"
 	})
+
 	c.sendLines("GET k")
 	c.expect("$6", "before")
 	checkDiskStatus(t, leader)
@@ -64,6 +66,7 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 	if s := leader.Status().Disk; !s.Low {
 		t.Errorf("got the disk status %+v within the hysteresis margin, want Low", s)
 	}
+
 	f.free.Store(2 << 20)
 	poll.Until(t, "writes are accepted again", func() bool {
 		leader, _ = leaderOf(nodes)
@@ -85,15 +88,18 @@ func checkDiskStatus(t *testing.T, n *Node) {
 	if s.Disk != want || !strings.Contains(s.Disk.NoRoom, "1000 bytes free") {
 		t.Errorf("/status: got %+v, want Low with 1000 bytes free", s.Disk)
 	}
+
 	response, err := http.Get("http://" + n.AdminAddr() + "/metrics")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = response.Body.Close() }()
+
 	text, err := io.ReadAll(response.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, line := range []string{
 		"raftmark_disk_free_bytes 1000", "raftmark_disk_reserve_bytes 1.048576e+06", "raftmark_disk_low 1",
 		"raftmark_disk_no_room 1", "raftmark_replica_log_bytes_max 1.073741824e+09", "raftmark_replica_disk_stalls_total 0",
@@ -134,6 +140,7 @@ func TestStartFailsWithTooLittleDiskSpace(t *testing.T) {
 		DiskReserve:  1 << 20,
 		measureSpace: f.measure,
 	}
+
 	f.free.Store(1<<19 - 1)
 	n, err := Start(c)
 	if !errors.Is(err, ErrNoRoom) {
@@ -142,6 +149,7 @@ func TestStartFailsWithTooLittleDiskSpace(t *testing.T) {
 		}
 		t.Fatalf("got %v, want ErrNoRoom", err)
 	}
+
 	for _, want := range []string{"524287 bytes free", dir, "want 524288 to start", "disk_reserve 1MiB"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("got %q, want it to contain %q", err, want)
@@ -150,11 +158,13 @@ func TestStartFailsWithTooLittleDiskSpace(t *testing.T) {
 	if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the data directory was created: %v", err)
 	}
+
 	f.free.Store(1 << 19)
 	if n, err = Start(c); err != nil {
 		t.Fatalf("Start with half of the reserve free: %v", err)
 	}
 	defer func() { _ = n.Abort() }()
+
 	if s := n.Status().Disk; !s.Low {
 		t.Errorf("got the disk status %+v with half of the reserve free, want Low", s)
 	}
@@ -174,6 +184,7 @@ func TestHungSpaceMeasurementDoesNotBlockAbort(t *testing.T) {
 			return storage.Space{FreeBytes: 2 << 20, TotalBytes: 10 << 20}, nil
 		}
 	})
+
 	abortResult := make(chan error, 1)
 	go func() { abortResult <- nodes[1].Abort() }()
 	select {
@@ -197,6 +208,7 @@ func TestDiskConfigIsChecked(t *testing.T) {
 		t.Fatalf("default configuration: got the disk reserve %v and the error %v, want DefaultDiskReserve and no error",
 			c.DiskReserve, c.Validate())
 	}
+
 	c.DiskReserve = 1000
 	c.LogBytesMax = -2
 	err := c.Validate()
@@ -207,10 +219,12 @@ func TestDiskConfigIsChecked(t *testing.T) {
 			t.Errorf("got %v, want an error containing %q", err, want)
 		}
 	}
+
 	c = Config{LogStorage: StorageMem}.WithDefaults()
 	if c.DiskReserve != BytesOff {
 		t.Errorf("got the disk reserve %v for a log in memory, want off", c.DiskReserve)
 	}
+
 	c = Config{LogStorage: StorageMem, DiskReserve: 5 << 20}.WithDefaults()
 	if got := fmt.Sprint(c.DiskReserve); got != "5MiB" {
 		t.Errorf("got %v, want the configured 5MiB", got)

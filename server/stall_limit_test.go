@@ -25,6 +25,7 @@ func TestStallLimitRoundTripsThroughConfigFile(t *testing.T) {
 			t.Errorf("%q: got %v, %v after a round trip, want %v", text, decoded.DiskStallMax, err, want)
 		}
 	}
+
 	for _, text := range []string{"soon", "-1s", "1", ""} {
 		var l StallLimit
 		if err := l.UnmarshalText([]byte(text)); err == nil || !strings.Contains(err.Error(), "or off") {

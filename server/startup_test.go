@@ -52,6 +52,7 @@ func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
 			}
 		}
 	}
+
 	emptyDir := func(*testing.T, Config) {}
 	const voterState, waitingState, singleNodeState = "voter among 1, 2 and 3", "waiting to be added",
 		"single-node cluster"
@@ -65,6 +66,7 @@ func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
 		{oldFormat, "later: `--peer` for itself, or none", "Resumes with a warning.",
 			peersSelf, "1 2 3", false, ignoredWarning, nil},
 	}
+
 	voterRows := []startCase{
 		{voterState, "unchanged", "Resumes.", peers123, "1 2 3", false, "", nil},
 		{voterState, "`--peer` for itself, or none", "Resumes with a warning.",
@@ -74,6 +76,7 @@ func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
 		{voterState, "another `--id`", "Refused.",
 			func(c *Config) { peers145(c); c.Node = 4 }, "", false, "", storage.ErrWrongNode},
 	}
+
 	return []dirFixture{
 		{emptyDir, []startCase{{"new", "`--peer` for 1, 2 and 3", "Becomes an initial voter.",
 			peers123, "1 2 3", false, "", nil}}},
@@ -172,6 +175,7 @@ func TestFailedFirstStartDoesNotPersistBootstrapMode(t *testing.T) {
 		"no certificates": func(c *Config) { c.Transport, c.TLSDir = TransportTLS, filepath.Join(t.TempDir(), "none") },
 		"peer port taken": func(c *Config) { c.PeerListen = busyListener.Addr().String() },
 	}
+
 	for name, causeFailure := range failures {
 		for _, join := range []bool{true, false} {
 			c := Config{Cluster: "test", Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Join: !join}
@@ -183,6 +187,7 @@ func TestFailedFirstStartDoesNotPersistBootstrapMode(t *testing.T) {
 			if n, err := Start(failingConfig); err == nil {
 				t.Fatalf("%s: Start succeeded, want an error (Abort returned %v)", name, n.Abort())
 			}
+
 			c.Join = join
 			n := startTCPNode(t, c)
 			isWaiting := n.replica.Status().Configuration.IsZero()
@@ -223,6 +228,7 @@ func (row startCase) run(t *testing.T, c Config) {
 		}
 		return
 	}
+
 	n := startTCPNode(t, c)
 	poll.Until(t, fmt.Sprintf("the node reports the members %q and IsLeader = %v", row.members, row.wantLeader),
 		func() bool {

@@ -22,10 +22,12 @@ func TestTopologyRepliesOmitDeadLeader(t *testing.T) {
 			survivors = append(survivors, dial(t, n.ClientAddr()))
 		}
 	}
+
 	deadID := redisID(leader.Config().Node)
 	if err := leader.Abort(); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range survivors {
 		poll.Until(t, "CLUSTER SLOTS names a new leader and omits the dead node", func() bool {
 			ranges, ok := queryInline(t, c, "CLUSTER SLOTS").([]any)
@@ -76,6 +78,7 @@ func TestIPv6HostsHaveNoBrackets(t *testing.T) {
 	for id := range nodes {
 		peers[id] = Peer{Client: fmt.Sprintf("[::1]:%d", 7000+id)}
 	}
+
 	status := follower.Replica().Status()
 	c := dial(t, follower.ClientAddr())
 	// query replaces the node's peer addresses with IPv6 addresses, and sends a command. It retries, because the node may
@@ -95,6 +98,7 @@ func TestIPv6HostsHaveNoBrackets(t *testing.T) {
 	if want := fmt.Sprintf("-MOVED 12182 ::1:%d", 7000+status.Leader); query("GET foo", want) != want {
 		t.Errorf("got %v, want %s", query("GET foo", want), want)
 	}
+
 	for command, want := range map[string]string{
 		"CLUSTER NODES":  fmt.Sprintf(" ::1:%d@0 master ", 7000+status.Leader),
 		"CLUSTER SLOTS":  "[::1 70",

@@ -101,6 +101,7 @@ func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	c := mustClaim(t, o)
 	if upgradedLife := c.Life(); upgradedLife.Disk != firstLife.Disk || upgradedLife.Incarnation != 5 ||
 		!slices.Equal(upgradedLife.Previous, []uint64{6, 5}) ||
@@ -111,6 +112,7 @@ func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 	if _, err := OpenPeerLives(o.Dir, slog.New(slog.DiscardHandler)); err != nil {
 		t.Error(err)
 	}
+
 	c.Close()
 	remove(t, filepath.Join(o.Dir, peersName))
 	if _, err := NewClaim(o); !errors.Is(err, ErrCorrupt) {
@@ -126,10 +128,12 @@ func TestClusterRecordPersistsAcrossClaims(t *testing.T) {
 	if got, want := c.Cluster(), (Cluster{Joined: true}); got != want {
 		t.Errorf("new directory: Cluster() = %+v, want %+v", got, want)
 	}
+
 	want := Cluster{ID: 7, Joined: true, Founders: 8, Quiet: 150 * time.Millisecond}
 	if err := errors.Join(c.SetCluster(want), c.Close()); err != nil {
 		t.Fatal(err)
 	}
+
 	o.Joins = false
 	c = mustClaim(t, o)
 	if got := c.Cluster(); got != want {
@@ -176,6 +180,7 @@ func TestClaimUpgradesDirectoriesInOlderFormats(t *testing.T) {
 			); err != nil {
 				t.Fatal(err)
 			}
+
 			firstClaim := mustClaim(t, o)
 			firstLife := firstClaim.Life()
 			if firstLife.Disk == 0 || (version == identityHeader2 && firstLife.Disk != 77) || firstLife.Incarnation != 5 ||
@@ -183,6 +188,7 @@ func TestClaimUpgradesDirectoriesInOlderFormats(t *testing.T) {
 				len(firstLife.Previous) != 0 {
 				t.Fatalf("Life() = %+v, want a disk ID, incarnation 5, a nonce and no previous nonces", firstLife)
 			}
+
 			firstClaim.Close()
 			if nextLife := mustClaim(t, o).Life(); nextLife.Disk != firstLife.Disk ||
 				!slices.Equal(nextLife.Previous, []uint64{firstLife.Nonce}) {
@@ -252,6 +258,7 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 			}
 		}, keepOptions, ErrFormat, "IDENTITY: unknown storage format: found version 4, this raftmark reads up to 3"},
 	}
+
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			o := testOptions(t.TempDir())
@@ -285,6 +292,7 @@ func TestClaimDetectsEveryFlippedBit(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for bit := range len(original) * 8 {
 			corrupted := bytes.Clone(original)
 			corrupted[bit/8] ^= 1 << (bit % 8)
@@ -296,6 +304,7 @@ func TestClaimDetectsEveryFlippedBit(t *testing.T) {
 				t.Fatalf("%s with bit %d flipped was accepted", name, bit)
 			}
 		}
+
 		if err := os.WriteFile(path, original, 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -344,6 +353,7 @@ func TestClaimLocksBetweenProcesses(t *testing.T) {
 		fmt.Println("claimed")
 		select {}
 	}
+
 	o := testOptions(t.TempDir())
 	holder := exec.Command(os.Args[0], "-test.run=^TestClaimLocksBetweenProcesses$")
 	holder.Env = append(os.Environ(), "RAFTMARK_TEST_CLAIM="+o.Dir)
@@ -356,6 +366,7 @@ func TestClaimLocksBetweenProcesses(t *testing.T) {
 	}
 	defer holder.Wait()
 	defer holder.Process.Kill()
+
 	if line, err := bufio.NewReader(out).ReadString('\n'); line != "claimed\n" {
 		t.Fatalf("the lock holder printed %q (error %v), want the line \"claimed\"", line, err)
 	}
@@ -364,6 +375,7 @@ func TestClaimLocksBetweenProcesses(t *testing.T) {
 		!strings.Contains(err.Error(), wantText) {
 		t.Fatalf("claim while the lock holder is running: got %v, want ErrLocked containing %q", err, wantText)
 	}
+
 	holder.Process.Kill()
 	holder.Wait()
 	if got := mustClaim(t, o).Incarnation(); got != 2 {
@@ -386,6 +398,7 @@ func TestChildProcessKeepsLockOnlyIfInherited(t *testing.T) {
 		fmt.Println(child.Process.Pid)
 		select {}
 	}
+
 	for _, inheritFlag := range []string{"", "yes"} {
 		o := testOptions(t.TempDir())
 		holder := exec.Command(os.Args[0], "-test.run=^TestChildProcessKeepsLockOnlyIfInherited$")
@@ -397,6 +410,7 @@ func TestChildProcessKeepsLockOnlyIfInherited(t *testing.T) {
 		if err := holder.Start(); err != nil {
 			t.Fatal(err)
 		}
+
 		var pid int
 		_, err = fmt.Fscanln(out, &pid)
 		holder.Process.Kill()
@@ -404,20 +418,24 @@ func TestChildProcessKeepsLockOnlyIfInherited(t *testing.T) {
 		if err != nil {
 			t.Fatalf("the holder did not print the PID of its child: %v", err)
 		}
+
 		child, err := os.FindProcess(pid)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer child.Kill()
+
 		if inheritFlag == "" {
 			mustClaim(t, o)
 			continue
 		}
+
 		_, err = NewClaim(o)
 		wantText := fmt.Sprintf("held by process %d, which is not visible here", holder.Process.Pid)
 		if !errors.Is(err, ErrLocked) || !strings.Contains(err.Error(), wantText) {
 			t.Errorf("claim while a child holds the inherited lock: got %v, want ErrLocked containing %q", err, wantText)
 		}
+
 		child.Kill()
 		for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
 			if c, err := NewClaim(o); err == nil {

@@ -151,12 +151,14 @@ func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
 	if !strings.Contains(log.String(), "copied data directory adopted") || !strings.Contains(log.String(), "adoptions=1") {
 		t.Errorf("the adoption was not logged: %s", &log)
 	}
+
 	adoptingClaim.Close()
 	log.Reset()
 	laterClaim := mustClaim(t, o) // AdoptCopied has no effect on an adopted directory
 	if laterClaim.Adoptions() != 1 || log.Len() > 0 {
 		t.Errorf("Adoptions() = %d, want 1 and no log output; logged: %s", laterClaim.Adoptions(), &log)
 	}
+
 	laterClaim.Close()
 	mustClaim(t, testOptions(dstDir)).Close()
 	mustClaim(t, testOptions(srcDir)).Close() // the original also stays usable; only peers can detect the two copies
@@ -171,16 +173,19 @@ func TestFileIdentityComparisonAndParsing(t *testing.T) {
 			t.Errorf("%v and %v are reported as different files, want a match", matchingMark, reference)
 		}
 	}
+
 	for _, differentMark := range []mark{{inode: 6, born: 7}, {inode: 5, born: 8}, {inode: 6}, {born: 8}} {
 		if !differentMark.differs(reference) || !reference.differs(differentMark) {
 			t.Errorf("%v and %v match, want them reported as different files", differentMark, reference)
 		}
 	}
+
 	for _, m := range []mark{{}, reference, {inode: 1<<64 - 1, born: 1763912345123456789}, {born: -1}} {
 		if got, err := parseMark(m.String()); err != nil || got != m {
 			t.Errorf("%v after formatting and parsing: got %v, %v, want the same value", m, got, err)
 		}
 	}
+
 	for _, text := range []string{"", "inode 5", "inode 0 born unknown", "inode x born unknown", "inode 5 born x"} {
 		if _, err := parseMark(text); !errors.Is(err, ErrCorrupt) {
 			t.Errorf("parseMark(%q) = %v, want ErrCorrupt", text, err)

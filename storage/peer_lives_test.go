@@ -53,6 +53,7 @@ func TestPeerIsAdmittedOnlyWithItsFirstDisk(t *testing.T) {
 			t.Errorf("Admit(%d, %d) = %v, want %v", node, disk, err, want)
 		}
 	}
+
 	for range 2 {
 		admit(2, 200, nil)
 		admit(3, 1<<64-2000, nil)
@@ -61,6 +62,7 @@ func TestPeerIsAdmittedOnlyWithItsFirstDisk(t *testing.T) {
 		admit(2, 200, nil)
 		p = mustOpenPeers(t, dir)
 	}
+
 	admit(4, 0, nil) // an in-memory node
 	admit(4, 7, nil)
 	admit(4, 0, ErrOtherDisk)
@@ -138,6 +140,7 @@ func TestForkedPeerStaysRefused(t *testing.T) {
 	if err := p.Admit(2, original[2], true); err != nil {
 		t.Fatal(err)
 	}
+
 	forkedHistory := consecutiveIncarnations(original[0], 3*PreviousMax)[1:]
 	for i, incarnation := range forkedHistory {
 		if err := p.Admit(2, incarnation, true); !errors.Is(err, ErrRolledBack) {
@@ -147,6 +150,7 @@ func TestForkedPeerStaysRefused(t *testing.T) {
 			p = mustOpenPeers(t, dir)
 		}
 	}
+
 	for _, incarnation := range consecutiveIncarnations(original[2], 10) { // the original history is still admitted
 		if err := p.Admit(2, incarnation, true); err != nil {
 			t.Fatalf("Admit of an incarnation from the original history = %v, want nil", err)
@@ -196,6 +200,7 @@ func TestEachIncarnationIsWrittenOnce(t *testing.T) {
 		lastMark = currentMark
 		return currentMark != previousMark
 	}
+
 	incarnations := consecutiveIncarnations(firstIncarnation(9), 4)
 	for i, incarnation := range incarnations {
 		for attempt := range 3 {
@@ -207,6 +212,7 @@ func TestEachIncarnationIsWrittenOnce(t *testing.T) {
 			}
 		}
 	}
+
 	forkedHistory := consecutiveIncarnations(incarnations[0], 8)[3:]
 	for i, incarnation := range forkedHistory {
 		if err := p.Admit(2, incarnation, true); !errors.Is(err, ErrRolledBack) {
@@ -224,6 +230,7 @@ func TestVersion1PeersFileIsRead(t *testing.T) {
 	if err := writeRecordFile(dir, peersName, peersHeader1, []field{{"2", "9"}, {"3", "8"}}); err != nil {
 		t.Fatal(err)
 	}
+
 	p := mustOpenPeers(t, dir)
 	incarnations := consecutiveIncarnations(firstIncarnation(9), 3)
 	if err := p.Admit(2, firstIncarnation(7), true); !errors.Is(err, ErrOtherDisk) {
@@ -232,6 +239,7 @@ func TestVersion1PeersFileIsRead(t *testing.T) {
 	if err := p.Admit(2, incarnations[1], true); err != nil {
 		t.Errorf("Admit with the recorded disk = %v, want nil", err)
 	}
+
 	p = mustOpenPeers(t, dir)
 	if err := p.Admit(2, incarnations[0], true); !errors.Is(err, ErrRolledBack) {
 		t.Errorf("Admit of the previous incarnation = %v, want ErrRolledBack", err)
@@ -254,10 +262,12 @@ func TestNonMemberIsCheckedButNotRecorded(t *testing.T) {
 	if contents := readPeersFile(t, dir); contents != initialContents {
 		t.Errorf("a non-member was recorded:\n%s", contents)
 	}
+
 	incarnations := consecutiveIncarnations(firstIncarnation(20), 3)
 	if err := p.Admit(2, incarnations[1], true); err != nil {
 		t.Fatal(err)
 	}
+
 	before := readPeersFile(t, dir)
 	if err := p.Admit(2, firstIncarnation(21), false); !errors.Is(err, ErrOtherDisk) {
 		t.Errorf("Admit of a removed member with another disk = %v, want ErrOtherDisk", err)
@@ -307,15 +317,18 @@ func TestPeersWriteErrorIsSticky(t *testing.T) {
 			if err := p.Admit(2, first, true); err != nil {
 				t.Fatal(err)
 			}
+
 			before := readPeersFile(t, dir)
 			blockingDir := filepath.Join(dir, peersName+".tmp")
 			if err := os.MkdirAll(filepath.Join(blockingDir, "full"), 0o755); err != nil {
 				t.Fatal(err)
 			}
+
 			err := p.Admit(2, incarnation, true)
 			if err == nil || errors.Is(err, ErrRolledBack) {
 				t.Fatalf("Admit with a failing write = %v, want the write error", err)
 			}
+
 			select {
 			case <-p.Failure().Failed():
 			default:
@@ -324,6 +337,7 @@ func TestPeersWriteErrorIsSticky(t *testing.T) {
 			if err := os.RemoveAll(blockingDir); err != nil {
 				t.Fatal(err)
 			}
+
 			// The first incarnation is already recorded, so admitting it would need no write.
 			for _, candidate := range []Life{incarnation, first, firstIncarnation(3)} {
 				if got := p.Admit(2, candidate, true); got != err { //nolint:errorlint // must be the identical error
@@ -367,6 +381,7 @@ func TestCorruptPeersFileIsDetected(t *testing.T) {
 	if err := p.Admit(2, incarnations[0].next(), true); !errors.Is(err, ErrRolledBack) {
 		t.Fatal(err)
 	}
+
 	path := filepath.Join(dir, peersName)
 	original, err := os.ReadFile(path)
 	if err != nil {
@@ -375,6 +390,7 @@ func TestCorruptPeersFileIsDetected(t *testing.T) {
 	if !bytes.Contains(original, []byte(forkedWord)) {
 		t.Fatalf("no peer is marked as forked in\n%s", original)
 	}
+
 	for bit := range len(original) * 8 {
 		corrupted := bytes.Clone(original)
 		corrupted[bit/8] ^= 1 << (bit % 8)
@@ -385,6 +401,7 @@ func TestCorruptPeersFileIsDetected(t *testing.T) {
 			t.Fatalf("bit %d flipped: %v, want ErrCorrupt", bit, err)
 		}
 	}
+
 	for _, fields := range [][]field{
 		{{"3", "1"}, {"2", "1"}}, {{"2", "1"}, {"2", "1"}}, {{"x", "1"}}, {{"2", "-1"}}, {{"0", "1"}}, {{"2", "0"}},
 		{{"2", "1 2"}}, {{"2", "1 0 3"}}, {{"2", "1 2 0"}}, {{"2", "1 2 3 4"}},
@@ -422,6 +439,7 @@ func TestConcurrentAdmitAcceptsOneOfConflictingHandshakes(t *testing.T) {
 					group.Go(func() { admitErrs[node][i] = p.Admit(raft.NodeID(node+1), c.candidate(i), true) })
 				}
 			}
+
 			group.Wait()
 			reopened := mustOpenPeers(t, dir)
 			for node := range nodes {

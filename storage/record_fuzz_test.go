@@ -27,6 +27,7 @@ func FuzzRecords(f *testing.F) {
 		f.Add(text + checksumLine(text))
 		f.Add(text)
 	}
+
 	dir := f.TempDir()
 	f.Fuzz(func(t *testing.T, text string) {
 		allocation.AtMost(t, 2*len(text)+allocation.Slack, func() {
@@ -58,6 +59,7 @@ func checkRecordFiles(t *testing.T, dir, content string) {
 			t.Fatal(err)
 		}
 	}
+
 	_, _ = readIdentity(dir)
 	_, _ = readIncarnation(dir)
 	if c, err := readCluster(dir); err == nil {
@@ -68,6 +70,7 @@ func checkRecordFiles(t *testing.T, dir, content string) {
 			t.Errorf("wrote the CLUSTER record %+v, but read back %+v (error %v)", c, reread, err)
 		}
 	}
+
 	peers, err := readPeers(dir)
 	if err != nil {
 		return

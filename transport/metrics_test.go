@@ -32,6 +32,7 @@ func TestMetricsTable(t *testing.T) {
 			Retransmits:     1,
 		},
 	}
+
 	m.Lanes[LaneControl] = LaneMetrics{MessagesSent: 10, BytesSent: 250, FramesSent: 9}
 	m.Lanes[LaneAppend] = LaneMetrics{
 		MessagesSent:     1_000_000,
@@ -43,12 +44,14 @@ func TestMetricsTable(t *testing.T) {
 		MessagesQueued:   7,
 		BytesQueued:      1200,
 	}
+
 	const path = "testdata/metrics.golden"
 	if *update {
 		if err := os.WriteFile(path, []byte(m.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	want, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

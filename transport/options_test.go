@@ -20,14 +20,17 @@ func TestDefaultsAreValidAndSurviveJSON(t *testing.T) {
 	if o.BackoffMax > 150*time.Millisecond {
 		t.Errorf("BackoffMax = %v, want at most the minimum election timeout of 150ms", o.BackoffMax)
 	}
+
 	data, err := json.Marshal(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var got Options
 	if err := json.Unmarshal(data, &got); err != nil {
 		t.Fatal(err)
 	}
+
 	got = got.WithDefaults()
 	if !reflect.DeepEqual(got, o) {
 		t.Errorf("after a JSON round trip: got %+v, want %+v", got, o)
@@ -39,10 +42,12 @@ func TestValidateNamesEveryInvalidField(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	nodeIdentity, err := authority.Issue(9)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o := Options{
 		Cluster:                  "not a name",
 		QueueMessagesMax:         -1,
@@ -68,10 +73,12 @@ func TestValidateNamesEveryInvalidField(t *testing.T) {
 		ReceiveWindowBytes:       1,
 		RoundTripMax:             time.Hour,
 	}
+
 	err = o.WithDefaults().Validate()
 	if err == nil {
 		t.Fatal("Validate returned nil, want an error")
 	}
+
 	for _, field := range []string{
 		"Self", "Cluster", "QueueMessagesMax", "QueueBytesMax", "FrameBytesMax", "BatchBytesMax", "DialTimeout",
 		"HandshakeTimeout", "WriteTimeout", "BackoffMin", "BackoffMax", "Identity", "Advertise", "LearnedPeersMax",
@@ -120,6 +127,7 @@ func TestPlaintextRequiresLoopback(t *testing.T) {
 			t.Errorf("CheckLoopback(%q) = %v; success expected: %v", address, err, wantValid)
 		}
 	}
+
 	if err := CheckLoopback("no port"); err == nil {
 		t.Error("CheckLoopback accepted a malformed address")
 	}

@@ -30,6 +30,7 @@ func TestRunTakesAllMeasurementsAndRemovesItsFiles(t *testing.T) {
 	if s := c.Storage; s.Verdict == "" || s.OverwriteUs.N == 0 || s.WriteUs.N == 0 {
 		t.Errorf("got %+v, want a storage verdict and its samples", s)
 	}
+
 	t.Logf("%+v, class %s", c.Storage, c.DurabilityClass)
 	if ts := c.Transports; ts[0].Name != "tcp" || ts[0].PayloadBytes != 128 || ts[1].Name != "quic" {
 		t.Errorf("got transport measurements %+v, want tcp with 128 B payloads, then quic", ts)
@@ -37,6 +38,7 @@ func TestRunTakesAllMeasurementsAndRemovesItsFiles(t *testing.T) {
 	if c.RTTUs.P50 == nil || *c.RTTUs.P50 <= 0 {
 		t.Errorf("got round trip p50 %v, want above 0", c.RTTUs.P50)
 	}
+
 	entries, err := os.ReadDir(dir)
 	if err != nil || len(entries) != 0 {
 		t.Errorf("after calibration: got directory entries %v and error %v, want an empty directory", entries, err)

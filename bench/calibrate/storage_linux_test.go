@@ -56,6 +56,7 @@ func TestOverlayOnTmpfsIsNotStableStorage(t *testing.T) {
 		}
 		return
 	}
+
 	dir := t.TempDir()
 	script := `mount -t tmpfs none "$1" && cd "$1" && mkdir lower upper work merged &&
 		mount -t overlay overlay -o lowerdir=lower,upperdir="$1/upper",workdir=work merged || exit 77
@@ -67,6 +68,7 @@ func TestOverlayOnTmpfsIsNotStableStorage(t *testing.T) {
 	if out, err := exec.Command("unshare", "--user", "--map-root-user", "--mount", "true").CombinedOutput(); err != nil {
 		t.Skipf("the host lacks mount namespaces: %v: %s", err, out)
 	}
+
 	cmd := exec.Command("unshare", "--user", "--map-root-user", "--mount", "sh", "-c", script, "sh", dir, testBinary)
 	cmd.Env = append(os.Environ(), overlayEnv+"="+filepath.Join(dir, "merged"))
 	out, err := cmd.CombinedOutput()

@@ -65,10 +65,12 @@ func TestReadLimitsOperationsAndLineLength(t *testing.T) {
 	for i := range uint64(10) {
 		h.Ops = append(h.Ops, Op{Seq: i, Kind: loadgen.Set, Key: "k", Value: fmt.Sprint(i), Done: time.Microsecond})
 	}
+
 	var file bytes.Buffer
 	if err := h.Write(&file); err != nil {
 		t.Fatal(err)
 	}
+
 	fileBytes := file.Bytes()
 	for opsMax, wantDropped := range map[int]int64{9: 1, 10: 0} {
 		got, err := Read(bytes.NewReader(fileBytes), ReadLimits{OpsMax: opsMax})
@@ -84,6 +86,7 @@ func TestReadLimitsOperationsAndLineLength(t *testing.T) {
 			t.Errorf("OpsMax %d: got verdict %s, want %s", opsMax, verdict, want)
 		}
 	}
+
 	var longLineFile bytes.Buffer
 	gzipWriter := gzip.NewWriter(&longLineFile)
 	_, _ = io.Copy(gzipWriter, io.LimitReader(zeroReader{}, 1<<28)) // compresses to about 256 KiB
@@ -107,6 +110,7 @@ func TestSameLogsComparesNodeLogsAndStates(t *testing.T) {
 		}
 		return n
 	}
+
 	for name, c := range map[string]struct {
 		change func(*NodeLog)
 		want   Verdict
@@ -131,6 +135,7 @@ func TestSameLogsComparesNodeLogsAndStates(t *testing.T) {
 			t.Errorf("%s: got report %+v, want verdict %s", name, got, c.want)
 		}
 	}
+
 	if got := SameLogs([]NodeLog{nodeLog(1, nil)}); got.Verdict != VerdictUnknown || got.Entries != 7 {
 		t.Errorf("with the log of only one of two nodes: got report %+v, want verdict unknown and 7 entries", got)
 	}

@@ -178,6 +178,7 @@ func TestAllWritesToUniqueKeysAreCheckable(t *testing.T) {
 		read.Done = 2001
 		ops = append(ops, op, read)
 	}
+
 	if got := LostWrites(&History{Ops: ops}); got.Acked != 100 || got.Checkable != 100 || got.Lost != 0 {
 		t.Errorf("got %+v, want 100 acknowledged writes, all checkable and none lost", got)
 	}
@@ -200,6 +201,7 @@ func simulateRegister(random *rand.Rand, n int) []Op {
 	}
 	ops := make([]Op, n)
 	var steps []step
+
 	for i := range ops {
 		sent := time.Duration(random.IntN(10 * n))
 		latency := time.Duration(1 + random.IntN(40))
@@ -222,6 +224,7 @@ func simulateRegister(random *rand.Rand, n int) []Op {
 		}
 		steps = append(steps, step{at, op})
 	}
+
 	end := time.Duration(10*n + 300)
 	ops = append(ops, Op{Seq: uint64(n), Key: "k", Final: true, Sent: end, Done: end + 1})
 	steps = append(steps, step{end, &ops[n]})
@@ -230,11 +233,13 @@ func simulateRegister(random *rand.Rand, n int) []Op {
 			steps[i].op = &ops[steps[i].op.Seq]
 		}
 	}
+
 	for i := 1; i < len(steps); i++ {
 		for j := i; j > 0 && steps[j].at < steps[j-1].at; j-- {
 			steps[j], steps[j-1] = steps[j-1], steps[j]
 		}
 	}
+
 	value := ""
 	for _, s := range steps {
 		if s.op.Kind == loadgen.Set {
@@ -278,6 +283,7 @@ func checkByFullSearch(ops []Op) Verdict {
 			Return: int64(done),
 		})
 	}
+
 	if porcupine.CheckOperations(register(""), operations) {
 		return VerdictOK
 	}
@@ -306,6 +312,7 @@ func TestOptimizedCheckMatchesFullSearch(t *testing.T) {
 			violations++
 		}
 	}
+
 	if violations < 300 || violations > 2700 {
 		t.Errorf("%d of 3000 histories were violations, want 300 to 2700 so that both verdicts are tested", violations)
 	}
@@ -354,6 +361,7 @@ func TestFromTrace(t *testing.T) {
 		}
 		target.Record(op)
 	}
+
 	record(trace, loadgen.Set, 0, 5, valueID(0)+"filler", loadgen.OK)
 	record(trace, loadgen.Set, 1, 6, valueID(1), loadgen.Unknown)
 	record(trace, loadgen.Set, 2, 7, valueID(2), loadgen.Failed)
@@ -363,6 +371,7 @@ func TestFromTrace(t *testing.T) {
 	if got, want := h.WrittenKeys(), []string{w.Key(5), w.Key(6)}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got written keys %q, want %q", got, want)
 	}
+
 	h.AddFinal(finalReads, w)
 	report := LostWrites(h)
 	if report.Acked != 1 || report.Lost != 0 || report.Phantom != 1 || report.Keys != 2 {
@@ -414,6 +423,7 @@ func TestReadRejectsMalformedFiles(t *testing.T) {
 		_ = w.Close()
 		return &b
 	}
+
 	header := "# raftmark.history/1 dropped=0\n" + strings.Join(fileColumns(false), ",") + "\n"
 	for input, want := range map[string]string{
 		"":                                 "not a raftmark.history/1",
@@ -429,6 +439,7 @@ func TestReadRejectsMalformedFiles(t *testing.T) {
 			t.Errorf("input %q: got error %v, want an error that contains %q", input, err, want)
 		}
 	}
+
 	for _, text := range []string{"", "not zipped", header} {
 		_, err := Read(strings.NewReader(text), ReadLimits{})
 		if !errors.Is(err, ErrNotHistory) || !strings.Contains(err.Error(), "neither gzip nor brotli") {

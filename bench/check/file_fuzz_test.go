@@ -14,14 +14,17 @@ func FuzzRead(f *testing.F) {
 	if err := h.Write(&seedFile); err != nil {
 		f.Fatal(err)
 	}
+
 	gzipReader, err := gzip.NewReader(&seedFile)
 	if err != nil {
 		f.Fatal(err)
 	}
+
 	var text bytes.Buffer
 	if _, err := text.ReadFrom(gzipReader); err != nil {
 		f.Fatal(err)
 	}
+
 	f.Add(text.Bytes())
 	f.Add([]byte("# " + fileSchema + " dropped=18446744073709551615\n"))
 	f.Fuzz(func(t *testing.T, text []byte) {

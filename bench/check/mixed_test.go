@@ -26,6 +26,7 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 	}
 	ops := make([]Op, n+1)
 	var steps []step
+
 	for i := range n {
 		op := &ops[i]
 		sent := time.Duration(random.IntN(10 * n))
@@ -37,6 +38,7 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 			Sent: sent,
 			Done: sent + latency,
 		}
+
 		at := sent + time.Duration(random.IntN(int(latency)+1))
 		if op.Kind.Writes() {
 			op.Outcome = []loadgen.Outcome{0, 0, 0, loadgen.Unknown, loadgen.Unknown, loadgen.Failed}[random.IntN(6)]
@@ -57,6 +59,7 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 			steps = append(steps, step{at, op})
 		}
 	}
+
 	end := time.Duration(10*n + 300)
 	ops[n] = Op{Seq: uint64(n), Key: "k", Final: true, Sent: end, Done: end + 1}
 	steps = append(steps, step{end, &ops[n]})
@@ -123,6 +126,7 @@ func TestCorrectCASAndCountersPass(t *testing.T) {
 				}
 			}
 		}
+
 		if name == "cas" && (swaps < 1000 || mismatches < 1000) {
 			t.Errorf("got %d successful and %d failed CAS comparisons, want at least 1000 of each", swaps, mismatches)
 		}
@@ -195,6 +199,7 @@ func TestOptimizedCheckMatchesFullSearchForCASAndCounters(t *testing.T) {
 				violations++
 			}
 		}
+
 		if violations < rounds/10 || violations > rounds*9/10 {
 			t.Errorf("%s: %d of %d histories were violations, want between 10 and 90 percent", name, violations, rounds)
 		}
@@ -225,6 +230,7 @@ func TestLostAndDoubledIncrementsAreFound(t *testing.T) {
 		return Op{Kind: loadgen.Incr, Key: "k", Value: n, Sent: sent, Done: done, Outcome: outcome}
 	}
 	finalRead := func(n string) Op { return Op{Key: "k", Value: n, Sent: 100, Done: 101, Final: true} }
+
 	for _, c := range []struct {
 		name                     string
 		ops                      []Op
@@ -303,6 +309,7 @@ func TestFailedCASRequiresInterveningWrite(t *testing.T) {
 			Swapped: swapped,
 		}
 	}
+
 	finalRead := func(value string) Op { return Op{Key: "k", Value: value, Sent: 100, Done: 101, Final: true} }
 	for _, c := range []struct {
 		name         string

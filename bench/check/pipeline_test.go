@@ -89,6 +89,7 @@ func TestPipelinedHistoryIsReadInWholeRounds(t *testing.T) {
 	if err := h.WriteFile(path); err != nil {
 		t.Fatal(err)
 	}
+
 	violations := 0
 	err := EachPart(path, ReadLimits{OpsMax: 7}, func(part *History) error { // OpsMax fits one round per part
 		if part.Pipelined() && PipelineOrder(part).Verdict == VerdictViolation {

@@ -27,6 +27,7 @@ func referenceCheck(ops []Op) Verdict {
 			return op.Outcome != loadgen.OK || replayedOp == op, newValue
 		},
 	}
+
 	var operations []porcupine.Operation
 	for _, op := range ops {
 		switch op.Outcome {
@@ -36,6 +37,7 @@ func referenceCheck(ops []Op) Verdict {
 			operations = append(operations, porcupine.Operation{Input: op, Call: int64(op.Sent), Return: int64(loadgen.Forever)})
 		}
 	}
+
 	if porcupine.CheckOperations(model, operations) {
 		return VerdictOK
 	}
@@ -95,6 +97,7 @@ func simulateRepeatedValues(random *rand.Rand, n int, kinds []loadgen.OpKind) []
 		}
 		ops = append(ops, op)
 	}
+
 	end := time.Duration(2000 + 10*n)
 	return append(ops, Op{Seq: uint64(n), Key: "k", Final: true, Value: value, Sent: end, Done: end + 1})
 }
@@ -114,10 +117,12 @@ func TestRepeatedValuesAgreeWithTheReference(t *testing.T) {
 				if round%50 == 0 {
 					n = 3 * segmentOpsMin // long enough to be split into segments
 				}
+
 				ops := simulateRepeatedValues(random, n, kinds)
 				for range random.IntN(4) {
 					corruptReply(random, ops)
 				}
+
 				h := &History{Ops: slices.Clone(ops)}
 				want := referenceCheck(ops)
 				if got := Linearizable(h, time.Hour).Verdict; got != want {
@@ -130,6 +135,7 @@ func TestRepeatedValuesAgreeWithTheReference(t *testing.T) {
 						ops)
 				}
 			}
+
 			if violations < rounds/10 || violations > rounds*9/10 {
 				t.Errorf("%d of %d histories were violations, want between 10 and 90 percent", violations, rounds)
 			}

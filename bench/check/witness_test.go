@@ -52,18 +52,21 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 			for range random.IntN(4) {
 				corruptReply(random, ops)
 			}
+
 			h := &History{Ops: ops}
 			got := Linearizable(h, time.Hour)
 			want := referenceCheck(ops)
 			if got.Verdict != want || (got.Witness != nil) != (want == VerdictViolation) {
 				t.Fatalf("%s, round %d: got %+v, want verdict %s for history %+v", name, round, got, want, ops)
 			}
+
 			for _, w := range []*result.Witness{got.Witness, LostWrites(h).Witness} {
 				if w == nil {
 					continue
 				}
 				sizes = append(sizes, len(w.Ops))
 				counterexample := witnessOps(t, w, ops)
+
 				// A witness for a counter relies on the total number of INCRs. Add all other INCRs, with unknown outcomes, before
 				// checking it.
 				isCounterWitness := w.Kind == result.WitnessCounter
@@ -83,6 +86,7 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 					}
 					counterexample = append(counterexample, op)
 				}
+
 				if referenceCheck(counterexample) != VerdictViolation {
 					t.Fatalf("%s, round %d: the operations %+v are linearizable, which disproves the witness %+v", name, round,
 						counterexample,
@@ -90,6 +94,7 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 				}
 			}
 		}
+
 		slices.Sort(sizes)
 		if n := len(sizes); n < rounds/10 || (name != "incr" && (sizes[n/2] > 3 || sizes[n*9/10] > 6)) {
 			t.Errorf("%s: got %d witnesses, of size p50 %d and p90 %d; want at least 1 per 10 rounds, p50 <= 3 and p90 <= 6",
@@ -109,6 +114,7 @@ func simulateOutages(random *rand.Rand, n int, requestDelayMax, replyDelayMax ti
 	}
 	ops := make([]Op, n)
 	var events []event
+
 	for i := range ops {
 		op := &ops[i]
 		*op = Op{Seq: uint64(i), Node: uint64(1 + i%3), Key: "k", Sent: sendInterval * time.Duration(i)}
@@ -127,6 +133,7 @@ func simulateOutages(random *rand.Rand, n int, requestDelayMax, replyDelayMax ti
 			events = append(events, event{at, 1, i})
 		}
 	}
+
 	slices.SortFunc(events, func(a, b event) int { return cmp.Or(cmp.Compare(a.at, b.at), a.phase-b.phase) })
 	value := ""
 	lastObservedValue := "none"
@@ -150,6 +157,7 @@ func TestContendedKeyGetsVerdictAndSmallWitness(t *testing.T) {
 		if got := Linearizable(h, time.Minute); got.Verdict != VerdictOK || got.Witness != nil {
 			t.Fatalf("seed %d: got %+v, want ok", seed, got)
 		}
+
 		firstReadFrom := func(index int) *Op {
 			return &ops[index+slices.IndexFunc(ops[index:], func(op Op) bool { return op.Kind == loadgen.Get })]
 		}
@@ -209,11 +217,13 @@ func TestLostWriteReportNamesAcknowledgingNodeAndTime(t *testing.T) {
 		Ops: []Op{set("a", 10*time.Second, 11*time.Second, loadgen.OK), lostWrite,
 			lastRead},
 	}
+
 	got := LostWrites(h)
 	want := result.WitnessOp{Kind: "set", Node: 2, Value: "b", Outcome: "ok", SentUs: 12e6, DoneUs: 12.5e6}
 	if !strings.Contains(got.Examples[0], "node 2 acknowledged b at 2.500 s") || got.Witness.Ops[1] != want {
 		t.Errorf("got examples %q and witness %+v, want both to identify the lost write %+v", got.Examples, got.Witness, want)
 	}
+
 	h.Dropped = 1
 	if LostWrites(h).Witness != nil || Linearizable(h, time.Minute).Witness != nil {
 		t.Error("got a witness for an incomplete history, in which a dropped write could explain the reads")

@@ -35,6 +35,7 @@ func TestIncompleteHistoryIsMarked(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		w.regular = !c.isPipe
 		entries := make([]loadgen.Entry, 10) // reads that found nothing
 		for i := range entries {
@@ -52,6 +53,7 @@ func TestIncompleteHistoryIsMarked(t *testing.T) {
 		if err := w.Close(c.dropped); err != nil {
 			t.Errorf("%s: Close returned %v, want no error", name, err)
 		}
+
 		h, err := ReadFile(path, ReadLimits{})
 		if err != nil || (h.Dropped > 0) != c.wantIncomplete || (!c.diskFull && len(h.Ops) != 10) {
 			t.Fatalf("%s: read back history %+v with error %v, want dropped operations only if it is incomplete", name, h, err)

@@ -28,6 +28,7 @@ func writeSimulatedDay(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 	schedule := loadgen.NewSchedule(o, time.Hour)
 	runID := loadgen.RunID(o.Seed)
 	lastValues := make([]string, o.Workload.Keys)
+
 	for ; ; ops++ {
 		dueTime := schedule.Next()
 		if dueTime >= hourStart+time.Hour {
@@ -39,6 +40,7 @@ func writeSimulatedDay(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 		if dueTime >= 25*time.Hour {
 			return ops
 		}
+
 		key := ops * 7919 % len(lastValues)
 		op := loadgen.Op{
 			Seq:        uint64(ops),
@@ -71,16 +73,19 @@ func TestDayLongHistoryIsCheckedCompletely(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	startTime := time.Now()
 	ops := writeSimulatedDay(t, w, o)
 	if err := w.Close(0); err != nil {
 		t.Fatal(err)
 	}
+
 	info, _ := os.Stat(path)
 	t.Logf("%d operations in %v, %d bytes", ops, time.Since(startTime), info.Size())
 	if want := int(24 * 3600 * *dayRate); ops != want {
 		t.Errorf("wrote %d operations, want %d", ops, want)
 	}
+
 	var combinedResult Result
 	parts := 0
 	opsRead := 0
@@ -119,10 +124,12 @@ func TestCheckingInPartsMatchesCheckingWholeHistory(t *testing.T) {
 			h.Ops = append(h.Ops, read)
 		}
 	}
+
 	path := filepath.Join(t.TempDir(), "h.csv.gz")
 	if err := h.WriteFile(path); err != nil {
 		t.Fatal(err)
 	}
+
 	var lostReport LostReport
 	combinedResult := Result{Verdict: VerdictOK}
 	parts := 0
@@ -132,17 +139,20 @@ func TestCheckingInPartsMatchesCheckingWholeHistory(t *testing.T) {
 		combinedResult.Add(Linearizable(part, time.Minute))
 		return nil
 	})
+
 	want := LostWrites(h)
 	lostReport.Examples, want.Examples, lostReport.Witness, want.Witness = nil, nil, nil,
 		nil // these fields depend on key order
 	if err != nil || parts < 3 || !reflect.DeepEqual(lostReport, want) || lostReport.Lost != 10 {
 		t.Errorf("checking in %d parts: got lost-write report %+v and error %v, want %+v", parts, lostReport, err, want)
 	}
+
 	wholeResult := Linearizable(h, time.Minute)
 	if combinedResult.Violation == "" || combinedResult.Ops != wholeResult.Ops ||
 		combinedResult.Verdict != wholeResult.Verdict {
 		t.Errorf("checking in parts: got linearizability result %+v, want %+v", combinedResult, wholeResult)
 	}
+
 	// If a single key has more than OpsMax operations, its part is marked as incomplete. The key is not split across
 	// parts.
 	err = EachPart(path, ReadLimits{OpsMax: 15}, func(part *History) error {
@@ -164,6 +174,7 @@ func TestTruncatedHistoryIsReadable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	entries := make([]loadgen.Entry, 20_000)
 	for i := range entries {
 		at := time.Duration(i) * time.Second
@@ -176,6 +187,7 @@ func TestTruncatedHistoryIsReadable(t *testing.T) {
 			Done:  at + 1,
 		}
 	}
+
 	if err := errors.Join(w.Write(entries, false), w.Flush()); err != nil {
 		t.Fatal(err)
 	}
@@ -183,10 +195,12 @@ func TestTruncatedHistoryIsReadable(t *testing.T) {
 	if err != nil || len(unclosedHistory.Ops) != len(entries) || unclosedHistory.Dropped == 0 {
 		t.Fatalf("before Close: got error %v, want all operations readable and the history marked as incomplete", err)
 	}
+
 	info, _ := os.Stat(path)
 	if err := os.Truncate(path, info.Size()/2); err != nil {
 		t.Fatal(err)
 	}
+
 	truncatedHistory, err := ReadFile(path, ReadLimits{})
 	if err != nil || len(truncatedHistory.Ops) < len(entries)/4 || truncatedHistory.Dropped == 0 ||
 		!reflect.DeepEqual(truncatedHistory.Ops, unclosedHistory.Ops[:len(truncatedHistory.Ops)]) ||
@@ -203,6 +217,7 @@ func TestAbandonedWriterLeavesFilesUnchanged(t *testing.T) {
 	if err := os.WriteFile(existingFile, []byte("content"), 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, path := range []string{existingFile, filepath.Join(dir, "new")} {
 		w, err := Create(path, o.Seed, o.Workload)
 		if err == nil {
@@ -212,6 +227,7 @@ func TestAbandonedWriterLeavesFilesUnchanged(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if text, err := os.ReadFile(existingFile); err != nil || string(text) != "content" {
 		t.Errorf("existing file: got content %q and error %v, want it unchanged", text, err)
 	}

@@ -58,6 +58,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 		DiskStallMax: server.StallLimit(20 * time.Second),
 		Config:       server.Config{WALPrimeBytes: storage.WALPrimeBytesDefault},
 	})
+
 	leader := awaitLeader(t, c)
 	load := &catchUpLoad{
 		t:          t,
@@ -65,10 +66,12 @@ func TestCatchUpUnderLoad(t *testing.T) {
 		keys:       stateBytes / int64(catchUpKeySize+valueBytes),
 		valueBytes: valueBytes,
 	}
+
 	stop := load.start(0)
 	for load.ackedWrites.Load() < load.keys*3/2 && !t.Failed() { // write all keys, and let compactions stabilize
 		time.Sleep(pollInterval)
 	}
+
 	currentRate := load.rateSince()
 	time.Sleep(max(5*time.Second, time.Duration(float64(stateBytes)/1e9*float64(30*time.Second))))
 	sustainableRate := currentRate()
@@ -82,18 +85,21 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	if err := c.RemoveNode(ctx, leader.ID()%3+1); err != nil {
 		t.Fatal(err)
 	}
+
 	stop = load.start(sustainableRate / 2)
 	defer stop()
 	follower, err := c.StartJoining(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	stopWatching := watchPeaks(c.Nodes())
 	defer stopWatching()
 	startTime, currentRate := time.Now(), load.rateSince()
 	if err := c.Control().AddLearner(ctx, server.MemberChange{ID: follower.ID(), Peer: follower.Addresses()}); err != nil {
 		t.Fatal(err)
 	}
+
 	m := &memoryTrial{t: t, c: c, leader: leader, follower: follower}
 	for lag := raft.Index(sustainableRate / 20); m.appliedBy(follower)+lag < m.status(leader).Raft.CommitIndex; {
 		if ctx.Err() != nil {
@@ -101,6 +107,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
+
 	catchUpTime := time.Since(startTime)
 	time.Sleep(catchUpTime / 2) // keep sampling, because the follower's compactions continue after it has caught up
 	rate := currentRate()
@@ -114,6 +121,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 		t.Errorf("the catch-up (see the log above) missed a goal: want 1 snapshot, no failed write and about %.0f writes/s",
 			sustainableRate/2)
 	}
+
 	for id, p := range peaks {
 		t.Logf("node %d (leader %d, new follower %d): peak RSS %d MiB; peak disk %d MB (%.2f times the state, log %d MB); "+
 			"snapshot files %d B", id, leader.ID(), follower.ID(), p.rss/mib, p.disk/1e6, float64(p.disk)/float64(stateBytes),
@@ -124,6 +132,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 				catchUpMemoryMax/mib)
 		}
 	}
+
 	if limit := stateBytes + max(stateBytes/2, catchUpAllowanceMin); peaks[follower.ID()].disk > limit {
 		t.Errorf("the follower used %d MB of disk, want at most %d", peaks[follower.ID()].disk/1e6, limit/1e6)
 	}
@@ -229,6 +238,7 @@ func (l *catchUpLoad) write(ctx context.Context, dueTime time.Time, period time.
 		return err
 	}
 	defer func() { _ = conn.Close() }()
+
 	reader := bufio.NewReader(conn)
 	value := make([]byte, l.valueBytes)
 	random := rand.NewChaCha8([32]byte{byte(rand.Int())})
@@ -243,6 +253,7 @@ func (l *catchUpLoad) write(ctx context.Context, dueTime time.Time, period time.
 			batch = fmt.Appendf(batch, "*3\r\n$3\r\nSET\r\n$%d\r\n"+catchUpKey+"\r\n$%d\r\n%s\r\n", catchUpKeySize, key,
 				len(value), value)
 		}
+
 		if _, err := conn.Write(batch); err != nil {
 			return err
 		}

@@ -34,11 +34,13 @@ func startCluster(t *testing.T, o Options) *Cluster {
 	if o.Dir == "" {
 		o.Dir = t.TempDir()
 	}
+
 	o.StopGrace = 2 * time.Second
 	o.Config.WALPrimeBytes = cmp.Or(o.Config.WALPrimeBytes, race.WALPrimeBytesSmall)
 	o.ElectionMin = cmp.Or(o.ElectionMin, 600*time.Millisecond) // keeps the leader stable on a busy host
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
+
 	c, err := Start(ctx, o)
 	if err != nil {
 		t.Fatal(err)
@@ -91,6 +93,7 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 	if err := r.Set(t.Context(), "before", "1", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
+
 	oldLeader := awaitLeader(t, c)
 	startTime := c.Now()
 	commandTime, effectiveTime, err := oldLeader.Kill()
@@ -104,10 +107,12 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 	if oldLeader.Running() {
 		t.Error("the leader is still running after Kill")
 	}
+
 	leader := awaitLeader(t, c)
 	if leader == oldLeader {
 		t.Fatal("the killed node is still the leader")
 	}
+
 	leaderClient := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
 	defer func() { _ = leaderClient.Close() }()
 	if got, err := leaderClient.Get(t.Context(), "before").Result(); err != nil || got != "1" {
@@ -119,6 +124,7 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 	if err := c.AwaitReady(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	s, err := oldLeader.Status(t.Context())
 	if err != nil || s.Incarnation != 2 || s.PID != oldLeader.Pid() {
 		t.Errorf("after the restart: got incarnation %d, PID %d and error %v; want incarnation 2 and PID %d", s.Incarnation,
@@ -164,6 +170,7 @@ func TestPauseAndResume(t *testing.T) {
 		t.Errorf("after Pause: got paused=%v, error %v, command time %v and pause time %v; want a pause after the command",
 			paused, err, commandTime, pauseTime)
 	}
+
 	leader := awaitLeader(t, c)
 	for leader == oldLeader {
 		leader = awaitLeader(t, c)
@@ -201,6 +208,7 @@ func TestQUICClusterReusesDirectory(t *testing.T) {
 		!strings.Contains(err.Error(), `found "raftmark", want "other"`) {
 		t.Errorf("starting in the directory of a differently named cluster: got %v, want a configuration error", err)
 	}
+
 	reopenedCluster := startCluster(t, Options{Nodes: 1, Dir: dir})
 	if got, err := client(t, reopenedCluster).Get(t.Context(), "k").Result(); err != nil || got != "v" {
 		t.Errorf("Get after restarting the cluster: got value %q and error %v, want v", got, err)
@@ -216,6 +224,7 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	if err := client(t, c).Set(t.Context(), "k", "v", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
+
 	secondNode, err := c.AddNode(t.Context())
 	if err != nil || secondNode.ID() != 2 {
 		t.Fatalf("AddNode: got %v, %v, want node 2", secondNode, err)
@@ -226,6 +235,7 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	if c.Node(1) != nil || len(c.Nodes()) != 1 || awaitLeader(t, c) != secondNode {
 		t.Fatalf("after RemoveNode: got nodes %v, want only node 2, as the leader", c.Nodes())
 	}
+
 	thirdNode, err := c.AddNode(t.Context())
 	if err != nil || thirdNode.ID() != 3 {
 		t.Fatalf("AddNode: got %v, %v, want node 3", thirdNode, err)
@@ -233,10 +243,12 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	if _, err := c.Transfer(t.Context(), 3); err != nil || awaitLeader(t, c) != thirdNode {
 		t.Fatalf("Transfer: got error %v, want node 3 to become the leader", err)
 	}
+
 	membership, err := c.Members(t.Context())
 	if err != nil || membership.Configuration != "2 3" || membership.Leader != 3 {
 		t.Fatalf("Members: got %+v and error %v, want members 2 and 3 with leader 3", membership, err)
 	}
+
 	commandTime, effectiveTime, err := thirdNode.Stop(t.Context())
 	if err != nil || effectiveTime < commandTime || thirdNode.Running() {
 		t.Fatalf("Stop: got command time %v, exit time %v and error %v; want the node to exit after the command", commandTime,
@@ -245,6 +257,7 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	if err := thirdNode.Restart(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	events, err := c.Events()
 	if err != nil || events[0].Node != 1 {
 		t.Errorf("Events: got error %v or no events from the removed node 1, want its events to be kept", err)
@@ -252,12 +265,14 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	if err := c.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	restartedCluster := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportTLS})
 	if restartedCluster.Node(1) != nil || len(restartedCluster.Nodes()) != 2 ||
 		restartedCluster.Node(2).ClientAddr() != secondNode.ClientAddr() {
 		t.Errorf("after restarting the cluster: got nodes %v, want nodes 2 and 3 with unchanged addresses",
 			restartedCluster.Nodes())
 	}
+
 	leaderClient := redis.NewClient(&redis.Options{Addr: awaitLeader(t, restartedCluster).ClientAddr()})
 	defer func() { _ = leaderClient.Close() }()
 	if got, err := leaderClient.Get(t.Context(), "k").Result(); err != nil || got != "v" {
@@ -302,6 +317,7 @@ func TestStartFailureIncludesLastLogLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = occupyingListener.Close() }()
+
 	o := Options{Nodes: 1, Dir: t.TempDir()}.WithDefaults()
 	address := occupyingListener.Addr().String()
 	config, err := o.configOf(1, map[raft.NodeID]server.Peer{
@@ -310,15 +326,18 @@ func TestStartFailureIncludesLastLogLine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	file := filepath.Join(o.Dir, "node.yaml")
 	log := filepath.Join(o.Dir, "node.log")
 	if err := os.WriteFile(file, config, 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	testBinary, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p, err := child.Start(child.Spec{
 		Program: testBinary,
 		Log:     log,
@@ -327,6 +346,7 @@ func TestStartFailureIncludesLastLogLine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	<-p.Done()
 	err = p.End()
 	want := "client_listen: listen tcp " + address
@@ -367,6 +387,7 @@ func TestValidateReportsInvalidOptions(t *testing.T) {
 			t.Errorf("%+v: got %v, want %q", c.o, err, c.want)
 		}
 	}
+
 	if err := (Options{Dir: "d"}).WithDefaults().Validate(); err != nil {
 		t.Error(err)
 	}
@@ -381,6 +402,7 @@ func TestConfigMergesWithLegacyFields(t *testing.T) {
 		Raft:       server.RaftLimits{NoPreVote: true, TailBytesMax: 3},
 		Client:     server.ClientLimits{KeysMax: 4, ConnectionsMax: 5},
 	}
+
 	raftLimits := server.RaftLimits{TailBytesMax: 6}
 	clientLimits := server.ClientLimits{KeysMax: 7}
 	want := config
@@ -398,6 +420,7 @@ func TestConfigMergesWithLegacyFields(t *testing.T) {
 	if got := inprocConfigs[0]; got.Raft != want.Raft || got.Client != want.Client || got.TraceOneIn != 8 {
 		t.Errorf("in-process cluster: got configuration %+v, want the merged limits", got)
 	}
+
 	want.Client.KeysMax = 7
 	got := Options{Config: config, TraceOneIn: 8, Raft: raftLimits, Client: clientLimits}.config()
 	if !reflect.DeepEqual(got, want) {

@@ -76,6 +76,7 @@ func TestRemoteNodesGetRandomSecrets(t *testing.T) {
 		if password == previous || (config != nil) != useTLS {
 			t.Fatalf("TLS %v: got the configuration %v, or no new password", useTLS, config)
 		}
+
 		previous = password
 
 		for given, want := range map[string]string{"": "NOAUTH", password: "<nil>"} {
@@ -85,6 +86,7 @@ func TestRemoteNodesGetRandomSecrets(t *testing.T) {
 			}
 			client.Close()
 		}
+
 		if _, err := adminhttp.Get(t.Context(), http.DefaultClient, node.AdminAddr(), "/status"); err == nil {
 			t.Error("the admin port needs no token")
 		}
@@ -108,6 +110,7 @@ func TestClusterFollowsARotationOfItsCA(t *testing.T) {
 	if err := certs.Rotate(identity.AuthorityLifetime); err != nil {
 		t.Fatal(err)
 	}
+
 	renewed, err := certs.Issue(identity.PeerName(certs.Cluster(), 1), identity.NodeLifetime)
 	if err != nil {
 		t.Fatal(err)
@@ -118,6 +121,7 @@ func TestClusterFollowsARotationOfItsCA(t *testing.T) {
 		status, err := c.Node(1).Status(t.Context())
 		return err == nil && status.Identity.Serial == renewed.Serial
 	})
+
 	poll.Until(t, "the members can be listed", func() bool {
 		_, err := c.Control().Members(t.Context())
 		return err == nil

@@ -22,15 +22,18 @@ func TestNodesWithoutDataAreNotReinitialized(t *testing.T) {
 	if err := c.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, n := range c.Nodes()[:2] {
 		if err := os.RemoveAll(n.DataDir()); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	_, err := Start(t.Context(), Options{Dir: dir, ReadyTimeout: 3 * time.Second})
 	if err == nil || !strings.HasSuffix(err.Error(), "; not started because the data directory is missing: node 1, 2") {
 		t.Errorf("got %v, want an error that names the nodes without data", err)
 	}
+
 	for _, n := range c.Nodes()[:2] {
 		if _, err := os.Stat(n.DataDir()); !os.IsNotExist(err) {
 			t.Errorf("node %d: Stat of its deleted data directory returned %v, want it still missing", n.ID(), err)

@@ -18,10 +18,12 @@ func TestClockConversionPreservesEventSpacing(t *testing.T) {
 		}
 		return at + 7*ms, 2 * ms
 	}
+
 	var events []TimedEvent
 	for _, at := range []time.Duration{1249 * ms, 1250 * ms, 1252 * ms, 1900 * ms} {
 		events = append(events, TimedEvent{Event: server.EventRecord{TimeNs: int64(at)}})
 	}
+
 	convert(events, toLocal)
 	want := []struct{ at, clockErrorBound time.Duration }{
 		{1259 * ms, 2 * ms}, {1260 * ms, 5 * ms}, {1262 * ms, 5 * ms}, // converted with the first offset
@@ -54,11 +56,13 @@ func TestSampledStagesAreCorrectedForClockDrift(t *testing.T) {
 			Peers:     []replica.TracePeer{{Sent: at + 5, Acked: replica.NotSeen}},
 		}
 	}
+
 	stages := server.StagesAnswer{
 		StartedNs:    int64(10 * time.Second),
 		ClockErrorNs: 300,
 		Traces:       []replica.Trace{trace(0), trace(time.Minute)},
 	}
+
 	convertStages(&stages, toLocal)
 	for i, at := range []time.Duration{10 * time.Second, 70 * time.Second} {
 		got := stages.Traces[i]
@@ -70,6 +74,7 @@ func TestSampledStagesAreCorrectedForClockDrift(t *testing.T) {
 			t.Errorf("entry %d: the intervals between its stages changed: %+v", i, got)
 		}
 	}
+
 	if want := int64(300 + 100*time.Microsecond + 70*time.Microsecond); stages.ClockErrorNs != want {
 		t.Errorf("got a clock error bound of %d ns, want %d ns, the maximum over all entries", stages.ClockErrorNs, want)
 	}

@@ -18,6 +18,7 @@ func TestKillAllAndRestartAll(t *testing.T) {
 	if err := client(t, c).Set(t.Context(), "before", "1", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
+
 	startTime := c.Now()
 	commandTime, effectiveTime, err := c.KillAll()
 	if err != nil {
@@ -27,6 +28,7 @@ func TestKillAllAndRestartAll(t *testing.T) {
 		t.Errorf("got kill command time %v and effective time %v, want them in order between %v and now", commandTime,
 			effectiveTime, startTime)
 	}
+
 	for _, n := range c.Nodes() {
 		if n.Running() {
 			t.Errorf("node %d is still running after KillAll", n.ID())
@@ -38,6 +40,7 @@ func TestKillAllAndRestartAll(t *testing.T) {
 	if err := c.RestartAll(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	leader := awaitLeader(t, c)
 	leaderClient := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
 	defer func() { _ = leaderClient.Close() }()
@@ -70,6 +73,7 @@ func TestDiskFaultsTakeEffectAndAreCleared(t *testing.T) {
 	if _, err := c.Control().AddFaults(t.Context(), adminAddr, rule); err != nil {
 		t.Fatal(err)
 	}
+
 	start := time.Now()
 	if err := r.Set(t.Context(), "k", "v", 0).Err(); err != nil {
 		t.Fatal(err)
@@ -77,6 +81,7 @@ func TestDiskFaultsTakeEffectAndAreCleared(t *testing.T) {
 	if latency := time.Since(start); latency < delay {
 		t.Errorf("a write took %v, want at least the injected sync delay of %v", latency, delay)
 	}
+
 	activeFaults, err := c.Control().Faults(t.Context(), adminAddr)
 	if err != nil || len(activeFaults.Rules) != 1 || activeFaults.Rules[0].Hits == 0 {
 		t.Errorf("got fault rules %+v and error %v, want one rule that has matched a sync", activeFaults.Rules, err)
@@ -87,6 +92,7 @@ func TestDiskFaultsTakeEffectAndAreCleared(t *testing.T) {
 	if activeFaults, err := c.Control().Faults(t.Context(), adminAddr); err != nil || len(activeFaults.Rules) != 0 {
 		t.Errorf("after ClearFaults: got fault rules %+v and error %v, want no rules", activeFaults.Rules, err)
 	}
+
 	rule.Op = "sink"
 	if _, err := c.Control().AddFaults(t.Context(), adminAddr, rule); err == nil ||
 		!strings.Contains(err.Error(), "sink") {

@@ -40,6 +40,7 @@ func TestInprocCommitsOnEveryTransport(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			for range 100 {
 				if err := c.Propose(ctx, kv.AppendSet(nil, []byte("k"), []byte("v"), 0)); err != nil {
 					t.Fatal(err)
@@ -72,6 +73,7 @@ func startInproc(t *testing.T) (context.Context, *cluster.Inproc, *server.Node) 
 			t.Error(err)
 		}
 	})
+
 	leader, err := c.Leader(ctx)
 	if err != nil {
 		t.Fatal(err)
@@ -89,10 +91,12 @@ func TestInprocProposalsShareOneLeaderLookup(t *testing.T) {
 	if err := errors.Join(c.Kill(leaderID), c.Kill(followerID)); err != nil {
 		t.Fatal(err)
 	}
+
 	outcomes := make(chan error, proposals)
 	for range proposals {
 		go func() { outcomes <- c.Propose(ctx, kv.AppendSet(nil, []byte("k"), []byte("v"), 0)) }()
 	}
+
 	buffer := make([]byte, 4<<20)
 	stacks := ""
 	if _, err := await.Until(ctx, time.Hour, func() bool {
@@ -107,6 +111,7 @@ func TestInprocProposalsShareOneLeaderLookup(t *testing.T) {
 	if err := c.Restart(ctx, followerID); err != nil {
 		t.Fatal(err)
 	}
+
 	for range proposals {
 		// ErrUnknown is acceptable, because a further election can leave the outcome of a proposal unknown.
 		if err := <-outcomes; err != nil && (ctx.Err() != nil || !errors.Is(err, replica.ErrUnknown)) {

@@ -46,10 +46,12 @@ func runNode(configFile string) error {
 	if err != nil {
 		return err
 	}
+
 	n, err := server.Start(c)
 	if err != nil {
 		return err
 	}
+
 	stdinClosed := make(chan struct{})
 	go func() {
 		_, _ = io.Copy(io.Discard, os.Stdin)
@@ -60,6 +62,7 @@ func runNode(configFile string) error {
 		return n.Wait()
 	case <-stdinClosed:
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	return n.Stop(ctx)

@@ -73,6 +73,7 @@ func startMemoryLoad(t *testing.T, address string, valueBytes int) *memoryLoad {
 			acked:      make([]uint64, keys),
 		})
 	}
+
 	for _, c := range l.clients {
 		l.clientGroup.Go(func() {
 			if err := c.run(l); err != nil {
@@ -126,6 +127,7 @@ func (c *memoryClient) run(l *memoryLoad) error {
 			memoryDigits, c.sent[k], padding)
 		return err
 	}
+
 	var oldestWrite, nextWrite int // sequence numbers of the oldest write in flight and of the next write
 	for running := true; running || oldestWrite < nextWrite; {
 		for running && nextWrite-oldestWrite < memoryDepth {
@@ -142,6 +144,7 @@ func (c *memoryClient) run(l *memoryLoad) error {
 		if err := c.conn.SetDeadline(time.Now().Add(testTimeout)); err != nil {
 			return err
 		}
+
 		line, err := c.in.ReadString('\n')
 		if err != nil {
 			return err
@@ -155,6 +158,7 @@ func (c *memoryClient) run(l *memoryLoad) error {
 			l.errorReplies[errorType]++
 			l.mu.Unlock()
 		}
+
 		oldestWrite++
 		select {
 		case <-l.stopping:
@@ -191,6 +195,7 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 		return lost, err
 	}
 	defer func() { _ = conn.Close() }()
+
 	if err := conn.SetDeadline(time.Now().Add(2 * testTimeout)); err != nil {
 		return lost, err
 	}
@@ -200,6 +205,7 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 	for k := range c.sent {
 		unreadKeys = append(unreadKeys, k)
 	}
+
 	for len(unreadKeys) > 0 {
 		for _, k := range unreadKeys {
 			key := c.key(k)
@@ -210,6 +216,7 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 		if err := out.Flush(); err != nil {
 			return lost, err
 		}
+
 		retryKeys := unreadKeys[:0]
 		for _, k := range unreadKeys {
 			got, err := readCounter(in, c.valueBytes)

@@ -44,6 +44,7 @@ func (m *memoryTrial) sample(phase string) {
 	rate := float64(ops-m.lastOps) / now.Sub(m.lastSampleTime).Seconds()
 	m.lastOps = ops
 	m.lastSampleTime = now
+
 	for _, n := range m.c.Nodes() {
 		s := memorySample{at: now.Sub(m.start), phase: phase, node: n.ID(), role: "follower", writesPerS: rate}
 		switch n {
@@ -52,6 +53,7 @@ func (m *memoryTrial) sample(phase string) {
 		case m.follower:
 			s.role = "paused follower"
 		}
+
 		s.rss, s.rssFile = readRSS(n.Pid())
 		dir := n.DataDir()
 		s.logDisk, s.stateMachineDisk = diskBytes(storage.LogDir(dir)), diskBytes(storage.MachineDir(dir))
@@ -79,6 +81,7 @@ func metricsOf(n *Node) (map[string]int64, error) {
 		return nil, err
 	}
 	defer func() { _ = response.Body.Close() }()
+
 	values := map[string]int64{}
 	lines := bufio.NewScanner(io.LimitReader(response.Body, 64<<20))
 	for lines.Scan() {
@@ -90,6 +93,7 @@ func metricsOf(n *Node) (map[string]int64, error) {
 	if err := lines.Err(); err != nil {
 		return nil, err
 	}
+
 	for _, name := range []string{
 		"go_memstats_sys_bytes", "go_memstats_heap_released_bytes", "go_memstats_heap_inuse_bytes", "go_goroutines",
 		"raftmark_replica_log_bytes",
@@ -189,6 +193,7 @@ func (m *memoryTrial) table() string {
 			inMiB(s.rssFile), inMiB(s.nonGoRSS), inMiB(s.goRuntimeBytes), inMiB(s.heapInuse), s.goroutines, inMiB(s.logBytes),
 			inMiB(s.logDisk), inMiB(s.stateMachineDisk), inMiB(s.snapshotDisk))
 	}
+
 	b.WriteString("\n| leader's resource | measured | limit | derivation |\n|---|---|---|---|\n")
 	for _, l := range m.bounds() {
 		peakValue := inMiB(l.peakValue)
@@ -198,6 +203,7 @@ func (m *memoryTrial) table() string {
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", l.name, peakValue, limit, l.derivation)
 	}
+
 	fmt.Fprintf(&b, "\nThe follower was %d entries behind when it resumed, and caught up in %.1f s; %d writes were "+
 		"acknowledged, %s.\n", m.lagAtResume, m.catchUpTime.Seconds(), m.load.acknowledged.Load(), m.load.errorReplySummary())
 	return b.String()

@@ -80,6 +80,7 @@ func TestLeaderMemoryIsBoundedWithPausedFollower(t *testing.T) {
 		DiskStallMax: server.StallLimit(20 * time.Second),
 		Config:       server.Config{WALPrimeBytes: storage.WALPrimeBytesDefault},
 	})
+
 	leader := awaitLeader(t, c)
 	var follower *Node
 	for _, n := range c.Nodes() {
@@ -87,6 +88,7 @@ func TestLeaderMemoryIsBoundedWithPausedFollower(t *testing.T) {
 			follower = n
 		}
 	}
+
 	m := &memoryTrial{t: t, c: c, leader: leader, follower: follower}
 	m.recordStart()
 	m.load = startMemoryLoad(t, leader.ClientAddr(), valueBytes)
@@ -178,6 +180,7 @@ func (m *memoryTrial) samplePhase(phase string, duration time.Duration, done fun
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	timeout := time.After(duration)
+
 	for {
 		select {
 		case <-tick.C:
@@ -210,6 +213,7 @@ func (m *memoryTrial) awaitFollowerState() {
 		case <-time.After(pollInterval):
 		}
 	}
+
 	if m.catchUpTime == 0 {
 		m.catchUpTime = time.Since(m.resumeTime)
 	}
@@ -217,6 +221,7 @@ func (m *memoryTrial) awaitFollowerState() {
 	if err != nil {
 		m.t.Fatal(err)
 	}
+
 	got, err := m.follower.StatusWithHash(ctx)
 	if err != nil {
 		m.t.Fatal(err)
@@ -237,6 +242,7 @@ func (m *memoryTrial) verify() {
 		t.Errorf("the leader changed: node %d is %s in term %d, want leader in term %d", m.leader.ID(), s.Raft.Role,
 			s.Raft.Term, m.term)
 	}
+
 	for _, b := range m.bounds() {
 		if b.peakValue > b.limit {
 			t.Errorf("leader's peak %s: got %d, want at most %d (%s)", b.name, b.peakValue, b.limit, b.derivation)
@@ -245,10 +251,12 @@ func (m *memoryTrial) verify() {
 	if runtime.GOOS != "linux" {
 		t.Log("RSS was not checked, because the system has no /proc")
 	}
+
 	acknowledged, lost := m.load.check(m.leader.ClientAddr())
 	if acknowledged == 0 {
 		t.Error("no write was acknowledged")
 	}
+
 	for _, l := range lost {
 		t.Error(l)
 	}

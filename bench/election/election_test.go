@@ -30,6 +30,7 @@ func TestStudyIsDeterministic(t *testing.T) {
 	if race.Enabled {
 		workerCounts = workerCounts[1:] // the race detector makes each study ten times slower
 	}
+
 	for _, workers := range workerCounts {
 		o := smallStudyOptions()
 		o.Workers = workers
@@ -43,6 +44,7 @@ func TestStudyIsDeterministic(t *testing.T) {
 		}
 		previousStudy = s
 	}
+
 	if race.Enabled {
 		return
 	}
@@ -132,6 +134,7 @@ func TestCrashTimeIsUniformWithinHeartbeatInterval(t *testing.T) {
 		}
 		crashOffsets = append(crashOffsets, float64(outcome.Phase)/float64(arm.Timeouts.Heartbeat()))
 	}
+
 	slices.Sort(crashOffsets)
 	distance := 0.0
 	for i, p := range crashOffsets {
@@ -185,6 +188,7 @@ func TestWritesDuringSyncStartNextSync(t *testing.T) {
 		if err := c.prologue(); err != nil {
 			t.Fatal(err)
 		}
+
 		c.unequalLogs([]int{0, 1, 2, 3})
 		c.start()
 		c.crash(0)
@@ -230,11 +234,13 @@ func TestRunHourCountsSpuriousElections(t *testing.T) {
 		PauseShape: 1,
 		LossOneIn:  1 << 40,
 	}
+
 	arm := paperArm(ms(150, 300))
 	o.Disturbance = noDisturbance
 	if h, err := runHour(t.Context(), arm, o, 1); err != nil || h != (Hour{}) {
 		t.Errorf("without faults: got %+v and error %v, want no elections", h, err)
 	}
+
 	o.Disturbance.PauseEvery = 5 * time.Second
 	o.Disturbance.PauseMin = 600 * time.Millisecond
 	o.Disturbance.PauseMax = 600 * time.Millisecond
@@ -242,12 +248,14 @@ func TestRunHourCountsSpuriousElections(t *testing.T) {
 	if err != nil || h.Elections == 0 || h.Needless != 0 || h.Without < 150*time.Millisecond {
 		t.Errorf("pauses of 600 ms: got %+v, %v; want elections, none of them spurious", h, err)
 	}
+
 	o.Disturbance = noDisturbance
 	o.Disturbance.LossOneIn = 20
 	o.Disturbance.LossDelay = 400 * time.Millisecond
 	if h, err = runHour(t.Context(), arm, o, 1); err != nil || h.Needless == 0 {
 		t.Errorf("lost heartbeats: got %+v, %v; want spurious elections", h, err)
 	}
+
 	arm.Protocol = product()
 	withPreVote, err := runHour(t.Context(), arm, o, 1)
 	if err != nil || withPreVote.Needless >= h.Needless {

@@ -44,22 +44,26 @@ func (test electionCase) run(t *testing.T, seed uint64) (time.Duration, raft.Ter
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c.start()
 	if test.alignedTicks {
 		for i := range c.ticks {
 			c.ticks[i].at = 0
 		}
 	}
+
 	crashTime := 100*time.Millisecond + uniform(c.rng, 0, 50*time.Millisecond)
 	for c.next() <= crashTime {
 		c.advance()
 	}
+
 	term := c.nodes[0].Seen.Term
 	tieWinner := &c.nodes[test.servers-1]
 	c.crash(0)
 	if test.followerCrashes {
 		c.crash(1)
 	}
+
 	for c.err == nil && c.now < time.Minute {
 		c.advance()
 		if test.tieWinnerCrashes && tieWinner.Up() && tieWinner.Seen.Role == raft.PreCandidate {
@@ -71,6 +75,7 @@ func (test electionCase) run(t *testing.T, seed uint64) (time.Duration, raft.Ter
 			}
 		}
 	}
+
 	t.Fatalf("seed %d: no leader after %v: %v", seed, c.now, c.err)
 	return 0, 0
 }
@@ -86,6 +91,7 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 		SyncMin:   500 * time.Microsecond,
 		SyncMax:   4 * time.Millisecond,
 	}
+
 	slowDisk := lan
 	wan := lan
 	slowDisk.SyncMax = 40 * time.Millisecond
@@ -94,6 +100,7 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 	defaultTimeouts := ms(150, 300)
 	equalTimeouts := ms(150, 150)
 	trials := *crashesPerCase
+
 	for _, c := range []struct {
 		electionCase
 		secondTermPercentMax int           // maximum percentage of elections that need a second term

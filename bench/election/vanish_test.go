@@ -33,12 +33,14 @@ func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 	if race.Enabled {
 		o.Length = 30 * time.Second // the race detector is slow, so only check that the outages end
 	}
+
 	defaults := Detections()[0]
 	adaptive := Detections()[5]
 	results, err := Vanish(t.Context(), o, Places(), []Detection{defaults, adaptive})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i := 0; i < len(results); i += 2 {
 		withDefaults := &results[i]
 		withAdaptive := &results[i+1]
@@ -50,6 +52,7 @@ func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 		if race.Enabled {
 			continue
 		}
+
 		defaultMedian := withDefaults.Outages[9]
 		adaptiveMedian := withAdaptive.Outages[9]
 		switch {

@@ -37,6 +37,7 @@ func startPair(t *testing.T, transport string) *exchange.Pair {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	pair, err := exchange.Start(t.Context(), exchange.Options{
 		Executable: testBinary,
@@ -97,6 +98,7 @@ func TestEchoAndStreamLoopsReportMeasurements(t *testing.T) {
 				t.Errorf("loop %+v: got minimum round trip %v, CPU time %v and %d allocations; want >= 5µs, > 0 and > 0", l,
 					roundTripMin, c.Used.CPU, c.Used.Allocs)
 			}
+
 			// Nothing is compressed, so the socket bytes are at least the payload bytes.
 			payloadBytes := uint64(c.Messages) * uint64(l.SizeBytes)
 			if l.Mode == exchange.Echo {
@@ -179,6 +181,7 @@ func TestConnectMeasuresEachConnection(t *testing.T) {
 					c.Took, c.Used.CPU)
 			}
 		}
+
 		// The endpoints are still connected.
 		if _, err := pair.Loop(t.Context(), exchange.Loop{
 			Mode:      exchange.Echo,

@@ -40,6 +40,7 @@ func TestLocalRoundTripsIncludeLinkDelay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for lane, roundTripMinNs := range map[string]int64{
 		"append":    roundTrips.Append.Min(),
 		"heartbeat": roundTrips.Heartbeat.Min(),

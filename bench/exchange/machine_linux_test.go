@@ -29,6 +29,7 @@ func TestCPUTimeOfOtherProcessesExcludesGivenPIDs(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	const cpuTimePerProcess = 260 * time.Millisecond
 	for _, c := range []struct {
 		excludedPIDs []int

@@ -36,6 +36,7 @@ func startFakeCluster(t *testing.T, n int) *fakeCluster {
 	if _, err := exec.LookPath("sleep"); err != nil {
 		t.Fatalf("the test needs sleep(1): %v", err)
 	}
+
 	s := &fakeCluster{
 		t:            t,
 		startTime:    time.Now(),
@@ -54,6 +55,7 @@ func startFakeCluster(t *testing.T, n int) *fakeCluster {
 			}
 		}
 	})
+
 	for id := range uint64(n) {
 		s.nodes = append(s.nodes, id+1)
 		if err := s.Restart(t.Context(), id+1); err != nil {
@@ -224,6 +226,7 @@ func TestPowerLoss(t *testing.T) {
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although all nodes are running")
 	}
+
 	injection, err := f.Inject(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ func TestLinkFaults(t *testing.T) {
 		}
 		return cuts
 	}
+
 	for _, c := range []struct {
 		kind  string
 		nodes int
@@ -63,11 +64,13 @@ func TestIneffectiveLinkFaultsFail(t *testing.T) {
 	if _, err := f.Inject(t.Context(), s); err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithTimeoutCause(t.Context(), 50*time.Millisecond, errors.New("test deadline expired"))
 	defer cancel()
 	if err := f.Check(ctx, s); err == nil || !strings.Contains(err.Error(), "test deadline expired") {
 		t.Errorf("Check with idle links: got %v, want the context's cancellation cause", err)
 	}
+
 	fiveNodes := startFakeCluster(t, 5)
 	f = fiveNodes.prepareFault(Bridge, Options{})
 	if _, _, err := fiveNodes.Kill(t.Context(), 2); err != nil {

@@ -140,11 +140,13 @@ func TestLeaderShutdownAndTransfer(t *testing.T) {
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although the node is running")
 	}
+
 	f, injection = c.injectFault(LeaderTransfer, Options{})
 	if err := f.Check(t.Context(), c); err != nil || c.leader != 3 || injection.Node != 2 || len(c.processes) != 3 {
 		t.Errorf("got Check error %v, leader %d and injection %+v; want a transfer from node 2 to node 3", err, c.leader,
 			injection)
 	}
+
 	c.faultsHaveNoEffect = true
 	f, _ = c.injectFault(LeaderTransfer, Options{})
 	if err := f.Check(t.Context(), c); err == nil {
@@ -217,6 +219,7 @@ func TestRollingRestart(t *testing.T) {
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed before anything was restarted")
 	}
+
 	injection, err := f.Inject(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
@@ -227,6 +230,7 @@ func TestRollingRestart(t *testing.T) {
 	if !slices.Equal(c.stopOrder, []uint64{1, 2, 3}) || injection.Node != 2 || len(injection.Steps) != 12 {
 		t.Errorf("got restart order %v and injection %+v, want the order 1, 2, 3 and 12 steps", c.stopOrder, injection)
 	}
+
 	for node, originalProcess := range originalProcesses {
 		if c.processes[node] == nil || c.processes[node] == originalProcess {
 			t.Errorf("node %d was not restarted", node)
@@ -253,6 +257,7 @@ func TestChaos(t *testing.T) {
 			}
 		}
 	}
+
 	if len(kinds) != len(chaosKinds()) || kinds[Chaos] || kinds[NoOp] || kinds[RollingRestart] {
 		t.Errorf("got fault kinds %v over all seeds, want each of %v", kinds, chaosKinds())
 	}
@@ -261,6 +266,7 @@ func TestChaos(t *testing.T) {
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed before the injection")
 	}
+
 	injection, err := f.Inject(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)

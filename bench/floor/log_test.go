@@ -30,11 +30,13 @@ func TestAcknowledgedCommandIsStoredOnMajority(t *testing.T) {
 		if err := l.Propose(t.Context(), []byte("an acknowledged entry")); err != nil {
 			t.Fatal(err)
 		}
+
 		copies := 0
 		entries, err := os.ReadDir(dir)
 		if err != nil || len(entries) != nodes {
 			t.Fatalf("got %d log files and error %v, want %d files", len(entries), err, nodes)
 		}
+
 		for _, e := range entries {
 			text, err := os.ReadFile(dir + "/" + e.Name())
 			if err != nil {
@@ -44,6 +46,7 @@ func TestAcknowledgedCommandIsStoredOnMajority(t *testing.T) {
 				copies++
 			}
 		}
+
 		if copies <= nodes/2 {
 			t.Errorf("the acknowledged command is on %d of %d nodes, want a majority", copies, nodes)
 		}
@@ -69,6 +72,7 @@ func TestConcurrentProposalsUntilClose(t *testing.T) {
 			}
 		})
 	}
+
 	workers.Wait()
 	proposalErrs := make(chan error, 8)
 	for range cap(proposalErrs) {
@@ -81,12 +85,14 @@ func TestConcurrentProposalsUntilClose(t *testing.T) {
 			}
 		}()
 	}
+
 	if err := l.Propose(t.Context(), data); err != nil {
 		t.Error(err)
 	}
 	if err := l.Close(); err != nil {
 		t.Error(err)
 	}
+
 	for range cap(proposalErrs) {
 		select {
 		case err := <-proposalErrs:

@@ -40,10 +40,12 @@ func benchstatColumns(t *testing.T, dir, axis string) map[string]map[string]int 
 		t.Fatal(err)
 	}
 	defer func() { _ = file.Close() }()
+
 	matchAll, err := benchproc.NewFilter("*")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var parser benchproc.ProjectionParser
 	col, err1 := parser.Parse(axis, matchAll)
 	row, unit, err2 := parser.ParseWithUnit(".fullname", matchAll)
@@ -51,6 +53,7 @@ func benchstatColumns(t *testing.T, dir, axis string) map[string]map[string]int 
 	if err := errors.Join(err1, err2, err3); err != nil {
 		t.Fatal(err)
 	}
+
 	valueCounts := map[string]map[string]int{}
 	tables := map[benchproc.Key]bool{}
 	reader := benchfmt.NewReader(file, result.BenchfmtFile)
@@ -72,6 +75,7 @@ func benchstatColumns(t *testing.T, dir, axis string) map[string]map[string]int 
 			}
 		}
 	}
+
 	if err := reader.Err(); err != nil {
 		t.Fatal(err)
 	}
@@ -88,6 +92,7 @@ func writeClosedLoopResult(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	p99 := 900.0
 	run := []result.ClosedPoint{
 		{Proposers: 1, PayloadBytes: 128, PerS: 1000, N: 5000, P50Us: 400, P99Us: &p99, CPUUsPerOp: 20, AllocsPerOp: 3},
@@ -102,6 +107,7 @@ func writeClosedLoopResult(dir string) error {
 			Open:       []result.OpenPoint{{OfferedPerS: 500, AchievedPerS: 499, P50Us: 300, P99Us: 900, N: 5000}},
 		})
 	}
+
 	return errors.Join(w.WriteManifest(result.Manifest{Name: "closed: a name\nof two lines"}),
 		w.WriteSummary(result.Summary{Verdict: result.VerdictOK, Arms: arms}), w.Close())
 }

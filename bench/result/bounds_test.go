@@ -40,10 +40,12 @@ func TestOversizedRowIsRejected(t *testing.T) {
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1}); err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var compressedFile bytes.Buffer
 	gzipWriter := gzip.NewWriter(&compressedFile)
 	if _, err := gzipWriter.Write(append([]byte{'"'}, bytes.Repeat([]byte("x\n"), 8<<20)...)); err != nil {
@@ -55,6 +57,7 @@ func TestOversizedRowIsRejected(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, result.OpsFile), compressedFile.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, err := range r.Ops() {
 		if err == nil || !strings.Contains(err.Error(), "a row is longer than the maximum of 64 KiB") {
 			t.Fatalf("got %v, want the row length error", err)

@@ -20,6 +20,7 @@ func TestCIFilesListMeasurementsOnlyForValidResults(t *testing.T) {
 		Closed: []ClosedPoint{{Proposers: 8, PayloadBytes: 128, PerS: 5000, N: 1000, P50Us: 1500, P99Us: pointerTo(4000)}},
 		Faults: []FaultSummary{{Kind: KindLeaderKill, Trials: 10, OutageMs: Quantiles{N: 10, P50: pointerTo(310)}}},
 	}
+
 	arm.Validity = []string{"run 2: the generator was late", "warning: steal"}
 	writeAndReadEntries := func(verdict Verdict, name string) (entries []map[string]any) {
 		w, err := Create(filepath.Join(t.TempDir(), "r"))
@@ -38,6 +39,7 @@ func TestCIFilesListMeasurementsOnlyForValidResults(t *testing.T) {
 		}
 		return entries
 	}
+
 	for name, want := range map[string]map[string]float64{
 		SmallerIsBetterFile: {
 			"transport=tcp / response p50":                     900,
@@ -52,6 +54,7 @@ func TestCIFilesListMeasurementsOnlyForValidResults(t *testing.T) {
 		if len(got) != len(want) {
 			t.Errorf("%s: got entries %v, want %v", name, got, want)
 		}
+
 		for _, e := range got {
 			label, _ := e["name"].(string)
 			unit, _ := e["unit"].(string)
@@ -59,6 +62,7 @@ func TestCIFilesListMeasurementsOnlyForValidResults(t *testing.T) {
 				t.Errorf("%s: got entry %v, want a unit and the value %v", name, e, want[label])
 			}
 		}
+
 		// For an invalid result, each file has a single entry, which reports the validity. The entry's value signals a
 		// regression, and its field "extra" gives the reason.
 		regressionValue := map[string]float64{SmallerIsBetterFile: 1, BiggerIsBetterFile: 0}[name]

@@ -32,10 +32,12 @@ func TestManifestCommandOmitsLocalPaths(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		command := strings.Fields(commandLine)
 		if err := w.WriteManifest(result.Manifest{Command: command}); err != nil {
 			t.Fatal(err)
 		}
+
 		var storedManifest result.Manifest
 		data, err := os.ReadFile(filepath.Join(dir, result.ManifestFile))
 		if err = errors.Join(err, json.Unmarshal(data, &storedManifest)); err != nil {

@@ -15,10 +15,12 @@ func TestTransportBenchmarkResultIsReadBack(t *testing.T) {
 	if err := resulttest.WriteExchange(dir, resulttest.ExchangeOptions{}); err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	const measurementsPerRun = 3 + 3 + 2 // per run: 3 stream, 3 serial echo and 2 pipelined echo measurements
 	if want := 3 * 6 * measurementsPerRun; len(r.Exchange) != want {
 		t.Errorf("got %d rows, want %d", len(r.Exchange), want)
@@ -26,14 +28,17 @@ func TestTransportBenchmarkResultIsReadBack(t *testing.T) {
 	if row := r.Exchange[0]; row.Mode != result.ModeStream || row.P50Us <= 0 || row.LagP99Us != -1 {
 		t.Errorf("got first row %+v, want a stream measurement with a median and without send lag", row)
 	}
+
 	text, err := os.ReadFile(filepath.Join(dir, result.BenchfmtFile))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// There is one benchmark line per run, so that benchstat treats each run as one sample.
 	if got := strings.Count(string(text), "BenchmarkEcho/transport=quic/size=64/inflight=1-2 "); got != 6 {
 		t.Errorf("got %d benchmark lines for one echo measurement, want 6 (one per run):\n%s", got, text)
 	}
+
 	table, err := os.ReadFile(filepath.Join(dir, result.SummaryCSVFile))
 	if err != nil {
 		t.Fatal(err)
@@ -48,11 +53,13 @@ func TestTransportBenchmarkRowOfUnknownArmIsRejected(t *testing.T) {
 	if err := resulttest.WriteExchange(dir, resulttest.ExchangeOptions{}); err != nil {
 		t.Fatal(err)
 	}
+
 	path := filepath.Join(dir, result.ExchangeFile)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	editedText := strings.Replace(string(text), "transport=tls", "transport=udp", 1)
 	if err := os.WriteFile(path, []byte(editedText), 0o644); err != nil {
 		t.Fatal(err)

@@ -24,6 +24,7 @@ func writeElectionStudy(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	var study result.Elections
 	var trials []result.ElectionTrial
 	summary := result.Summary{Verdict: result.VerdictOK}
@@ -39,6 +40,7 @@ func writeElectionStudy(dir string) error {
 		})
 		summary.Arms = append(summary.Arms, result.Arm{Name: name})
 	}
+
 	return errors.Join(w.WriteManifest(result.Manifest{Name: "elections"}), w.WriteElections(study, trials, nil),
 		w.WriteSummary(summary), w.Close())
 }
@@ -49,14 +51,17 @@ func exportAgain(from, dir string) error {
 	if err != nil {
 		return err
 	}
+
 	w, err := result.Create(dir)
 	if err != nil {
 		return err
 	}
+
 	intervals, err := w.NewIntervalsWriter()
 	if err != nil {
 		return err
 	}
+
 	for i, err := range r.Intervals() {
 		if err == nil {
 			err = intervals.Write(i.Arm, i.Outcome, i.Kind, i.From, i.To, i.Histogram)
@@ -65,6 +70,7 @@ func exportAgain(from, dir string) error {
 			return err
 		}
 	}
+
 	return errors.Join(intervals.Close(), w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials),
 		w.WriteExchange(r.Exchange), w.WriteSaturation(r.Saturation), w.WriteSummary(r.Summary), w.Close())
 }
@@ -78,6 +84,7 @@ func TestExportsOfEveryKindWorkInTheirTools(t *testing.T) {
 		benchstat string   // a part of the name of a row
 		ci        []string // parts of the names of entries
 	}
+
 	kinds := map[string]kind{
 		"trials": {
 			func(dir string) error {
@@ -108,21 +115,25 @@ func TestExportsOfEveryKindWorkInTheirTools(t *testing.T) {
 		},
 		"elections": {writeElectionStudy, "Election/election=150ms..300ms", []string{"150ms..300ms / election time p50"}},
 	}
+
 	stored, _ := filepath.Glob("../../reports/testdata/*/*/summary.json") // absent from a downloaded module
 	for _, path := range stored {
 		from := filepath.Dir(path)
 		kinds[filepath.Base(from)] = kind{write: func(dir string) error { return exportAgain(from, dir) }}
 	}
+
 	for name, k := range kinds {
 		t.Run(name, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "result")
 			if err := k.write(dir); err != nil {
 				t.Fatal(err)
 			}
+
 			r, err := result.Open(dir)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			checkIntervalLog(t, r)
 			var rows []string
 			for _, column := range benchstatColumns(t, dir, "/gomaxprocs") {
@@ -130,11 +141,13 @@ func TestExportsOfEveryKindWorkInTheirTools(t *testing.T) {
 					rows = append(rows, row)
 				}
 			}
+
 			wantOneContaining(t, rows, k.benchstat)
 			entries := slices.Concat(ciNames(t, dir, result.SmallerIsBetterFile), ciNames(t, dir, result.BiggerIsBetterFile))
 			for _, arm := range r.Summary.Arms {
 				wantOneContaining(t, entries, arm.Name+" / ")
 			}
+
 			for _, want := range k.ci {
 				wantOneContaining(t, entries, want)
 			}
@@ -167,6 +180,7 @@ func ciNames(t *testing.T, dir, file string) (names []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var entries []struct {
 		Name, Unit, Range, Extra string
 		Value                    *float64
@@ -176,6 +190,7 @@ func ciNames(t *testing.T, dir, file string) (names []string) {
 	if err := decoder.Decode(&entries); err != nil || len(entries) == 0 {
 		t.Fatalf("%s: got %d entries and error %v, want a list with entries", file, len(entries), err)
 	}
+
 	for _, e := range entries {
 		if e.Name == "" || e.Unit == "" || e.Value == nil || *e.Value < 0 || slices.Contains(names, e.Name) {
 			t.Errorf("%s: got entry %+v, want a unique name, a unit and a value that is not negative", file, e)
@@ -200,6 +215,7 @@ func checkIntervalLog(t *testing.T, r *result.Result) {
 			want += i.Histogram.TotalCount()
 		}
 	}
+
 	if last.Histogram == nil {
 		return
 	}
@@ -207,6 +223,7 @@ func checkIntervalLog(t *testing.T, r *result.Result) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for reader := hdrhistogram.NewHistogramLogReader(bytes.NewReader(data)); ; {
 		h, err := reader.NextIntervalHistogramWithRange(fromS, toS, true)
 		if err != nil {
@@ -217,6 +234,7 @@ func checkIntervalLog(t *testing.T, r *result.Result) {
 		}
 		got += h.TotalCount()
 	}
+
 	if got != want || want == 0 {
 		t.Errorf("HdrHistogram's reader found %d operations, want %d and more than 0", got, want)
 	}

@@ -44,6 +44,7 @@ func TestLegacyMessagesAreClassified(t *testing.T) {
 		sendLag    = "the generator was late: send lag p99 5003 µs is above 1000 µs and above 10 % of response p50 500 µs"
 		notSettled = "the cluster did not settle within trial.recover after 0 of 3 trials: the others were left out"
 	)
+
 	for want, lines := range map[string][]string{
 		"rate-not-achieved/overload late-sends/warning not-settled/overload not-settled/invalid": {
 			rateMissed, lateSends, "run 1: " + notSettled, "run 2: " + notSettled},
@@ -76,6 +77,7 @@ func TestLegacyMessagesAreClassified(t *testing.T) {
 			t.Errorf("messages %q: got findings %s, want %s", lines, got, want)
 		}
 	}
+
 	f := ParseFinding("note: run 2: host-loss trial 3: no acknowledgement until its end: the outage is a lower bound " +
 		"(host vm1)")
 	if want := (finding.Values{"fault": "host-loss", "trial": 3.0, "host": "vm1"}); f.Run != 2 ||
@@ -90,16 +92,19 @@ func TestMessagesOfPublishedResultsHaveCodes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	if err := errors.Join(os.CopyFS(dir, study), study.Close()); err != nil {
 		t.Fatal(err)
 	}
+
 	files, _ := filepath.Glob(releaseDir + "/*/summary.json")
 	studyFiles, _ := filepath.Glob(filepath.Join(dir, "cells", "*", SummaryFile))
 	files = append(files, studyFiles...)
 	if len(files) < 10 {
 		t.Fatalf("found %d summary files, want at least 10", len(files))
 	}
+
 	for _, file := range files {
 		var s Summary
 		data, err := os.ReadFile(file)
@@ -141,11 +146,13 @@ func TestFindingsAreValidatedOnRead(t *testing.T) {
 			return bytes.Replace(data, []byte(`"findings": []`), []byte(`"findings": [{`+fields+`}]`), 1)
 		})
 	}
+
 	const validFields = `"code": "from-the-future", "severity": "warning", "arm": "a", "run": 2, "values": {"n": 3}`
 	r, err := openWithFinding(validFields)
 	if err != nil || !slices.Equal(r.Summary.Arms[0].Validity, []string{"warning: run 2: from-the-future n=3"}) {
 		t.Errorf("finding with an unknown code: got result %v and error %v, want it shown as a warning", r, err)
 	}
+
 	for field, invalidValue := range map[string]string{
 		"code":     `"A b"`,
 		"severity": `"bad"`,

@@ -22,6 +22,7 @@ func writeIntervals(t *testing.T, arm string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for second := range 2 {
 		h := hdrhistogram.NewPacked(1000, int64(10*time.Minute), 3)
 		err := h.RecordValues(int64(2*time.Millisecond), int64(5+second))
@@ -30,6 +31,7 @@ func writeIntervals(t *testing.T, arm string) string {
 			t.Fatal(err)
 		}
 	}
+
 	summary := result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{{Name: "disk=a/b, c"}}}
 	if err := errors.Join(intervals.Close(), w.WriteManifest(result.Manifest{Name: "x"}), w.WriteSummary(summary),
 		w.Close()); err != nil {

@@ -32,6 +32,7 @@ func TestIntervalsAreReadBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	h := hdrhistogram.NewPacked(1000, int64(10*time.Minute), 3)
 	for index := range 4 {
 		h.Reset()
@@ -45,6 +46,7 @@ func TestIntervalsAreReadBack(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if err := intervals.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -53,6 +55,7 @@ func TestIntervalsAreReadBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer file.Close()
+
 	reader := hdrhistogram.NewHistogramLogReader(file)
 	for index, want := range []int64{10, 20, 0, 40} {
 		got, err := reader.NextIntervalHistogram()
@@ -79,6 +82,7 @@ func TestTimeRangeCoversAllArms(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	h := hdrhistogram.NewPacked(1000, int64(10*time.Minute), 3)
 	for _, run := range []struct {
 		arm      string
@@ -92,17 +96,20 @@ func TestTimeRangeCoversAllArms(t *testing.T) {
 			}
 		}
 	}
+
 	if err := intervals.Close(); err != nil {
 		t.Fatal(err)
 	}
 	if entries, err := os.ReadDir(w.Dir()); err != nil || len(entries) != 1 {
 		t.Errorf("got directory entries %v and error %v, want only the log", entries, err)
 	}
+
 	file, err := os.Open(filepath.Join(w.Dir(), result.IntervalsFile))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer file.Close()
+
 	var got []string
 	for reader := hdrhistogram.NewHistogramLogReader(file); ; {
 		next, err := reader.NextIntervalHistogramWithRange(2, 3, true)
@@ -114,6 +121,7 @@ func TestTimeRangeCoversAllArms(t *testing.T) {
 		}
 		got = append(got, strconv.FormatInt(next.StartTimeMs()/1000, 10)+":"+next.Tag())
 	}
+
 	want := "2:a/ok/get 2:a/ok/set 2:b/ok/get 2:b/ok/set 3:b/ok/get 3:b/ok/set 3:a/ok/get 3:a/ok/set"
 	if strings.Join(got, " ") != want {
 		t.Errorf("got intervals %v, want %s", got, want)
@@ -148,15 +156,18 @@ func parsePercentiles(t *testing.T, path string) (rows []percentileRow, footer m
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	header, body, _ := strings.Cut(string(text), "\n\n")
 	want := []string{"Value", "Percentile", "TotalCount", "1/(1-Percentile)"}
 	if !slices.Equal(strings.Fields(header), want) {
 		t.Fatalf("got header %q, want HdrHistogram's standard column names", header)
 	}
+
 	numberPattern := `([0-9]+\.[0-9]+)`
 	rowPattern := regexp.MustCompile(`^ *` + numberPattern + ` +([01]\.[0-9]{12}) +([0-9]+)(?: +` + numberPattern + `)?$`)
 	footerPattern := regexp.MustCompile(`^#\[(\w+) += +([0-9.]+), ([\w ]+?) += +([0-9.]+)\]$`)
 	footer = map[string]string{}
+
 	for line := range strings.Lines(body) {
 		line = strings.TrimSuffix(line, "\n")
 		if m := footerPattern.FindStringSubmatch(line); m != nil {
@@ -191,10 +202,12 @@ func TestPercentileFileMatchesHistogram(t *testing.T) {
 	if err := w.WritePercentiles("response-x", h); err != nil {
 		t.Fatal(err)
 	}
+
 	rows, footer := parsePercentiles(t, filepath.Join(w.Dir(), "response-x"+result.PercentilesSuffix))
 	if len(rows) < 4*distinctValues {
 		t.Errorf("got %d rows, want at least 4 per distinct value", len(rows))
 	}
+
 	previousRow := percentileRow{percentile: -1}
 	for i, r := range rows {
 		isLastRow := i == len(rows)-1
@@ -212,6 +225,7 @@ func TestPercentileFileMatchesHistogram(t *testing.T) {
 		}
 		previousRow = r
 	}
+
 	if previousRow.percentile != 1 || previousRow.count != n || int(previousRow.value) != distinctValues {
 		t.Errorf("got last row %+v, want percentile 1, the total count and the maximum value", previousRow)
 	}

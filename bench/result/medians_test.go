@@ -11,6 +11,7 @@ func TestStoredMediansAreCorrected(t *testing.T) {
 		r.Trials = append(r.Trials, Trial{Arm: "a", Kind: KindLeaderKill, OutageMs: ms, LeaderlessMs: -1, LatencyDebtOpS: ms})
 		r.Exchange = append(r.Exchange, ExchangeRow{Arm: "a", Run: i + 1, Mode: ModeEcho, P50Us: ms})
 	}
+
 	lowerMiddle := 300.0
 	r.Summary.Arms = []Arm{{
 		Name: "a",
@@ -22,6 +23,7 @@ func TestStoredMediansAreCorrected(t *testing.T) {
 		}},
 		Exchange: &Exchange{Cells: []ExchangeCell{{Mode: ModeEcho, P50Us: Median{N: 6, Median: &lowerMiddle}}}},
 	}}
+
 	r.correctMedians()
 	f := r.Summary.Arms[0].Faults[0]
 	if *f.OutageMs.P50 != 350 || *f.LatencyDebtOpS.P50 != 310 || *f.LeaderlessMs.P50 != 300 {
@@ -46,6 +48,7 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 			SaturationRow{Arm: "a", Run: run + 1, Phase: SaturationShare, Share: .6, P99Us: 99}, // superseded by the next row
 			SaturationRow{Arm: "a", Run: run + 1, Phase: SaturationShare, Share: .6, P99Us: v, P999Us: -1})
 	}
+
 	exchange := &Exchange{
 		Heartbeats:  []LaneDelay{{Beside: BesideAppend, P99Us: storedMedian(), BesideBytesPerS: storedMedian()}},
 		Connections: []ConnectCost{{How: ConnectFresh, CPUUs: storedMedian(), SocketBytes: storedMedian()}},
@@ -61,6 +64,7 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 		}, {OfferedPerS: 600, Invalid: 4}},
 		Shares: []SaturationShares{{Share: .6, P99Us: storedMedian()}},
 	}
+
 	r.Summary.Arms = []Arm{{Name: "a", Exchange: exchange, Saturation: s}}
 	r.correctMedians()
 	heartbeat := exchange.Heartbeats[0]
@@ -81,6 +85,7 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 			t.Errorf("%s: got median %v, want 3, the mean of the middle values 2 and 4", name, got)
 		}
 	}
+
 	if heartbeat.SnapshotUs.Median != nil || s.Shares[0].P999Us.Median != nil {
 		t.Error("got a median for a metric that was not measured, want none")
 	}

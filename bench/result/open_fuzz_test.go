@@ -15,6 +15,7 @@ func FuzzOpen(f *testing.F) {
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1}); err != nil {
 		f.Fatal(err)
 	}
+
 	names := []string{
 		result.ManifestFile, result.SummaryFile, result.CalibrationFile, result.TrialsFile, result.TimelineFile,
 		result.StagesFile, result.EventsFile, result.ScenarioFile, result.IntervalsFile,
@@ -28,6 +29,7 @@ func FuzzOpen(f *testing.F) {
 		originals[i] = data
 		f.Add(uint8(i), data[:min(len(data), 4<<10)])
 	}
+
 	f.Add(uint8(0), []byte("{}"))
 	f.Add(uint8(1), []byte(`{"schema":"raftmark.summary/1","arms":[{"name":"a"},{"name":"a"}]}`))
 	f.Add(uint8(6), []byte("{\"arm\":\"x\"}\n"))
@@ -35,6 +37,7 @@ func FuzzOpen(f *testing.F) {
 	if err := os.Remove(filepath.Join(dir, result.ChecksumsFile)); err != nil && !os.IsNotExist(err) {
 		f.Fatal(err)
 	}
+
 	f.Fuzz(func(t *testing.T, fileIndex uint8, data []byte) {
 		i := int(fileIndex) % len(names)
 		path := filepath.Join(dir, names[i])

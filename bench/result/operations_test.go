@@ -20,10 +20,12 @@ func storeUnsplit(t *testing.T, kinds ...string) *result.Result {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	log, err := w.NewIntervalsWriter()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	const width = 250 * time.Millisecond
 	var bins []result.TimelineBin
 	// Two bins per interval. The first run ends with a fault, and the second one within an interval, as slices do.
@@ -37,6 +39,7 @@ func storeUnsplit(t *testing.T, kinds ...string) *result.Result {
 			Phase:   map[rune]string{'w': "warmup", 's': "steady", 'k': "leader-kill", 'd': "drain"}[c],
 		})
 	}
+
 	bins[len(bins)-1].Offered = 0
 	for i := range len(phases) / 2 {
 		for _, kind := range kinds {
@@ -49,6 +52,7 @@ func storeUnsplit(t *testing.T, kinds ...string) *result.Result {
 			err = errors.Join(err, h.RecordValues(int64(took), 10), log.Write("a", "ok", kind, from, from+width, h))
 		}
 	}
+
 	arm := result.Arm{
 		Name:       "a",
 		Config:     map[string]any{"load": map[string]any{"read_share": 0.5}},
@@ -56,6 +60,7 @@ func storeUnsplit(t *testing.T, kinds ...string) *result.Result {
 		SteadyRuns: []result.SteadyRun{{Run: 1}, {Run: 2}},
 		Saturation: &result.Saturation{Shares: []result.SaturationShares{{Share: 0.5}}},
 	}
+
 	var rows []result.SaturationRow // the steady phases also serve as attempts at half the knee
 	for run := range int64(2) {
 		rows = append(rows, result.SaturationRow{
@@ -68,11 +73,13 @@ func storeUnsplit(t *testing.T, kinds ...string) *result.Result {
 			ToUs:    run*1_250_000 + 1_125_000,
 		})
 	}
+
 	err = errors.Join(err, log.Close(), w.WriteManifest(result.Manifest{}), w.WriteTimeline(bins), w.WriteSaturation(rows),
 		w.WriteSummary(result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{arm}}), w.Close())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := result.Open(w.Dir())
 	if err != nil {
 		t.Fatal(err)
@@ -96,6 +103,7 @@ func TestOpenSeparatesReadsFromWritesOfEarlierReleases(t *testing.T) {
 			t.Errorf("%s: got %v, want n = %d and a maximum of %v", name, c.got, c.n, c.maxUs)
 		}
 	}
+
 	if s := arm.Saturation.Shares[0]; s.ReadP50Us.N != 2 || math.Abs(*s.ReadP50Us.Median-150) > 10 ||
 		math.Abs(*s.WriteP50Us.Median-450) > 30 || s.WriteP99Us.N != 0 {
 		t.Errorf("half the knee: got %+v, want medians near 150 and 450 µs, and too few writes for a p99", s)

@@ -27,6 +27,7 @@ func TestPhasesShorterThanClockErrorAreOmitted(t *testing.T) {
 		HealUs:     300_000,
 		CaughtUpUs: 300_100,
 	}
+
 	for _, c := range []struct {
 		clockErrorUs int64
 		omitted      []string
@@ -57,29 +58,35 @@ func TestTrialsWithoutClockErrorBoundKeepAllPhases(t *testing.T) {
 	if err := resulttest.Write(dir, resulttest.Options{}); err != nil {
 		t.Fatal(err)
 	}
+
 	path := filepath.Join(dir, result.TrialsFile)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	lines := strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
 	older := slices.Index(strings.Split(lines[0], ","), "clock_bound_us") // the later columns were added after it
 	if older < 0 {
 		t.Fatalf("got CSV header %q, want the column clock_bound_us", lines[0])
 	}
+
 	for i, line := range lines {
 		fields := strings.Split(line, ",")
 		lines[i] = strings.Join(fields[:older], ",")
 	}
+
 	text = []byte(strings.Join(lines, "\n") + "\n")
 	err = errors.Join(os.WriteFile(path, text, 0o600), os.Remove(filepath.Join(dir, result.ChecksumsFile)))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	i := slices.IndexFunc(r.Trials, func(t result.Trial) bool { return t.Kind == result.KindLeaderKill })
 	if got := r.Trials[i]; got.ClockBoundUs != 0 || len(got.PhasesMs()) != 6 {
 		t.Errorf("got trial %+v with phases %v, want a clock error bound of 0 and all 6 phases", got, got.PhasesMs())

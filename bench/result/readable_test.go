@@ -30,6 +30,7 @@ func TestResultTypesDoNotPrintPointerAddresses(t *testing.T) {
 			}
 		}
 	}
+
 	for _, typ := range []reflect.Type{
 		reflect.TypeFor[Summary](), reflect.TypeFor[Calibration](), reflect.TypeFor[Elections](),
 	} {

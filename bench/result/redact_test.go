@@ -54,6 +54,7 @@ func TestTextWithoutSecretsIsNotRedacted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Setenv("REDISCLI_AUTH", "1")
 	command := []string{"raftmark", "--start", "docker exec -u redis:redis r1 redis-server 2>&1", "--label", "auth=off"}
 	labels := map[string]string{"system": "redis", "auth": "off", "first-pass": "yes", "rack": "1"}
@@ -80,6 +81,7 @@ func TestStoredSecretIsRedacted(t *testing.T) {
 	if _, err := result.Redact(dir); err != nil {
 		t.Fatal(err)
 	}
+
 	checkNoSecret(t, dir)
 	if _, err := result.Open(dir); err != nil { // Open verifies the rewritten checksums
 		t.Error(err)
@@ -93,10 +95,12 @@ func TestStoredSecretIsRedacted(t *testing.T) {
 		os.Remove(filepath.Join(dir, result.ChecksumsFile))); err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	openedText := strings.Join(append(r.Manifest.Command, r.Summary.Arms[0].Validity[0], r.Manifest.Labels["note"]), " ")
 	if strings.Contains(openedText+string(r.Scenario), secret) {
 		t.Errorf("Open returned the secret: %s %s", openedText, r.Scenario)

@@ -33,6 +33,7 @@ func TestResultRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p50 := 1.5
 	trials := []result.Trial{{
 		Arm:       "a,\"b\"",
@@ -43,6 +44,7 @@ func TestResultRoundTrip(t *testing.T) {
 		LastAckUs: -1,
 		OutageMs:  0.1,
 	}}
+
 	ops := []result.OpRow{
 		{Arm: "a,\"b\"", Kind: "get", IntendedUs: 1, SentUs: 2, DoneUs: 3, Outcome: "ok", Attempts: 1, SampledOneIn: 1},
 		{Arm: "a,\"b\"", Kind: "set", IntendedUs: 2, SentUs: -1, DoneUs: -1, Outcome: "shed", SampledOneIn: 9},
@@ -52,6 +54,7 @@ func TestResultRoundTrip(t *testing.T) {
 		StartUs: 10,
 		WidthUs: 10,
 	}}
+
 	events := []result.Event{{Arm: "a,\"b\"", TimeUs: 4, Node: 2, Kind: "leader", Note: "line\nbreak"}}
 	for _, err := range []error{
 		w.WriteManifest(result.Manifest{Name: "x", Seed: 1<<64 - 1}),
@@ -78,6 +81,7 @@ func TestResultRoundTrip(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -97,6 +101,7 @@ func TestResultRoundTrip(t *testing.T) {
 	if got, want := r.Missing, []string{result.CalibrationFile}; !slices.Equal(got, want) {
 		t.Errorf("missing: got %v, want %v", got, want)
 	}
+
 	var got []result.OpRow
 	for row, err := range r.Ops() {
 		if err != nil {
@@ -107,6 +112,7 @@ func TestResultRoundTrip(t *testing.T) {
 	if !slices.Equal(got, ops) {
 		t.Errorf("ops: got %+v, want %+v", got, ops)
 	}
+
 	leftover, err := filepath.Glob(filepath.Join(dir, ".*"))
 	if err != nil || len(leftover) > 0 {
 		t.Errorf("got leftover temporary files %v and error %v, want neither", leftover, err)
@@ -137,12 +143,14 @@ func TestOpenErrorsLocateCorruption(t *testing.T) {
 			})
 		}
 	}
+
 	truncate := func(name string, newSize func(n int) int) func(t *testing.T, dir string) {
 		return func(t *testing.T, dir string) {
 			t.Helper()
 			rewriteFile(t, dir, name, func(data []byte) []byte { return data[:newSize(len(data))] })
 		}
 	}
+
 	for _, c := range []struct {
 		name          string
 		keepChecksums bool // whether the file SHA256SUMS is kept
@@ -251,6 +259,7 @@ func TestOpsIteratorReportsCorruptFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	compress := func(text string) []byte {
 		var b bytes.Buffer
 		z := gzip.NewWriter(&b)
@@ -258,6 +267,7 @@ func TestOpsIteratorReportsCorruptFile(t *testing.T) {
 		_ = z.Close()
 		return b.Bytes()
 	}
+
 	header := "arm,kind,intended_us,sent_us,done_us,outcome,attempts,redirects,sampled_one_in\n"
 	for _, c := range []struct {
 		name string

@@ -18,6 +18,7 @@ func TestWholeNumbersAreDerivedForAnEarlierRelease(t *testing.T) {
 		row.N = int64(perS) // of one second
 		return row
 	}
+
 	r := &Result{
 		Stages:     []StageRow{{Phase: "steady", AnsweredUs: 1}, {Phase: "disturbed", AnsweredUs: 100}},
 		Saturation: []SaturationRow{attempt(1000, 1e6), attempt(2000, 2e6)},
@@ -56,6 +57,7 @@ func TestMostlyDisturbedResultOfAnEarlierReleaseQuotesAllOfItsTime(t *testing.T)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	log, err := w.NewIntervalsWriter()
 	if err != nil {
 		t.Fatal(err)
@@ -67,6 +69,7 @@ func TestMostlyDisturbedResultOfAnEarlierReleaseQuotesAllOfItsTime(t *testing.T)
 		from := time.Duration(i) * time.Second
 		err = errors.Join(err, h.RecordValues(int64(took), 1000>>(4*i)), log.Write("a", "ok", "set", from, from+1e9, h))
 	}
+
 	bins := []TimelineBin{
 		{Arm: "a", WidthUs: 15e5, Phase: "steady"},
 		{Arm: "a", StartUs: 15e5, WidthUs: 15e5, Phase: KindLeaderKill, Offered: 1},
@@ -76,6 +79,7 @@ func TestMostlyDisturbedResultOfAnEarlierReleaseQuotesAllOfItsTime(t *testing.T)
 		Steady:     &Steady{DurationS: 100, DisturbedS: 90},
 		SteadyRuns: []SteadyRun{{Run: 1, SlowestOf100Us: 7}, {Run: 2}},
 	}
+
 	err = errors.Join(err, log.Close(), w.WriteManifest(Manifest{}), w.WriteTimeline(bins),
 		w.WriteSummary(Summary{Verdict: VerdictOK, Arms: []Arm{arm}}), w.Close())
 	if err != nil {
@@ -86,6 +90,7 @@ func TestMostlyDisturbedResultOfAnEarlierReleaseQuotesAllOfItsTime(t *testing.T)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s := r.Summary.Arms[0].Steady
 	if !s.Disturbed || s.ResponseUs.N != 1000 || s.SlowestOf100Us != 7 || len(r.Summary.Findings) != 1 {
 		t.Fatalf("got %#v and %v, want bounds over all of the time, and a warning", s, r.Summary.Findings)

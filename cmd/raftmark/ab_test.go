@@ -67,6 +67,7 @@ func TestABComparesRealClusters(t *testing.T) {
 	if err := os.WriteFile(scenario, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	need.Cluster(t)
 	code, stdout, stderr := runInProcess(t.Context(), "ab", scenario, "--base", os.Args[0], "--new", os.Args[0], "-o", dir,
 		"--rounds", "2", "--turn", "5ms", "--clients", "4", "--budget", "1s", "--open-loop", "100ms", "--cpu-profile", "0s")
@@ -77,6 +78,7 @@ func TestABComparesRealClusters(t *testing.T) {
 		t.Fatalf("got exit code %d and read error %v, want a complete report that matches the exit code\n%s%s", code, err,
 			stdout, stderr)
 	}
+
 	contract.Check(t, "run ab", contract.AB(t, dir))
 	for _, m := range got.Metrics {
 		mustBePositive := m.Name == ab.Messages || m.Name == ab.NetworkBytes || m.Name == ab.DiskUse ||

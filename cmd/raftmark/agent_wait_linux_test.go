@@ -22,6 +22,7 @@ func TestInitProcessReapsOrphans(t *testing.T) {
 		runInitWithOrphan(t)
 		return
 	}
+
 	t.Parallel()
 	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestInitProcessReapsOrphans$")
 	child.Env = append(os.Environ(), initEnv+"=yes", programEnv+"=")
@@ -33,11 +34,13 @@ func TestInitProcessReapsOrphans(t *testing.T) {
 	if err := child.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	line, err := bufio.NewReader(stdout).ReadString('\n')
 	orphanPID := strings.TrimSpace(line)
 	if err != nil || orphanPID == "" {
 		t.Fatalf("reading the orphan's PID: got %q, error %v", line, err)
 	}
+
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
 		if _, err := os.Stat("/proc/" + orphanPID); errors.Is(err, os.ErrNotExist) {
 			break
@@ -46,6 +49,7 @@ func TestInitProcessReapsOrphans(t *testing.T) {
 			t.Fatalf("the orphan %s was not reaped", orphanPID)
 		}
 	}
+
 	if err := child.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}

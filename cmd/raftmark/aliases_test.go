@@ -13,6 +13,7 @@ func TestHelpAndDocsUseOneSpellingPerFlag(t *testing.T) {
 	for _, a := range flagAliases() {
 		flagByAlias["--"+a.alias] = "--" + a.flag
 	}
+
 	flagPattern := regexp.MustCompile(`--[a-z][a-z-]*`)
 	check := func(source, text string) {
 		for line := range strings.Lines(text) {
@@ -26,6 +27,7 @@ func TestHelpAndDocsUseOneSpellingPerFlag(t *testing.T) {
 			}
 		}
 	}
+
 	for _, cmd := range visibleCommands(newRootCommand()) {
 		check(cmd.CommandPath(), strings.Join([]string{cmd.Short, cmd.Long, helpOf(t, cmd)}, "\n"))
 	}

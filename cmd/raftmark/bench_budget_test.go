@@ -20,6 +20,7 @@ func TestOnlyInconclusiveResultSuggestsACommand(t *testing.T) {
 	conclusiveEstimate := result.Estimate{Outcome: "worse"}
 	imprecise := result.Pair{Estimate: conclusiveEstimate, Imprecise: true}
 	args := withoutFlags(strings.Fields("raftmark bench -o a --budget=5m -ob quick"), "--budget", "-o")
+
 	for _, c := range []struct {
 		summary result.Summary
 		want    string

@@ -26,6 +26,7 @@ func TestElectionStudyIsDeterministic(t *testing.T) {
 	if race.Enabled {
 		t.Skip("too slow with the race detector; the tests of package election check the workers for races")
 	}
+
 	var dirs []string
 	var summaryText string
 	for _, workers := range []int{1, 2} {
@@ -45,17 +46,21 @@ func TestElectionStudyIsDeterministic(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		render := reports.Render
 		if workers > 1 {
 			render = reports.RenderVectors // skip the PNG charts, which the test does not compare
 		}
+
 		report, err := render(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		summaryText = report.Headline
 		dirs = append(dirs, dir)
 	}
+
 	for _, name := range []string{
 		result.ElectionsFile, result.ElectionsTrialsFile, result.ElectionsHoursFile, result.SummaryFile,
 		"report/figures/figure-16.svg", "report/figures/figure-16-product.csv", "report/figures/rules.svg",
@@ -67,6 +72,7 @@ func TestElectionStudyIsDeterministic(t *testing.T) {
 			t.Errorf("%s is empty, or differs between the two runs", name)
 		}
 	}
+
 	goldenPath := filepath.Join("testdata", "elections.golden.txt")
 	if *update {
 		if err := os.MkdirAll("testdata", 0o755); err != nil {
@@ -76,6 +82,7 @@ func TestElectionStudyIsDeterministic(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	// The output depends on the CPU architecture, because random times are drawn with floating-point arithmetic.
 	if want := readFile(t, goldenPath); runtime.GOARCH == "amd64" && summaryText != string(want) {
 		t.Errorf("got\n%s\nwant\n%s", summaryText, want)

@@ -19,6 +19,7 @@ func TestResumeKeepsTheEqualConditionsOfSystems(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	other := strings.NewReplacer("name: raftmark", "name: other", "election_timeout: 150", "election_timeout: 500")
 	dir := writeFiles(t, map[string]string{"other.yaml": other.Replace(string(builtin))})
 

@@ -31,12 +31,14 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	dir := filepath.Join(t.TempDir(), "result")
 	code, stdout, stderr := runInProcess(t.Context(), "bench", "-q", "-o", dir, scenario)
 	t.Log(stdout, stderr)
 	if code != int(exit.OK) && code != int(exit.Invalid) {
 		t.Fatalf("got exit code %d", code)
 	}
+
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -47,6 +49,7 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 	if len(r.Trials) != 1 || r.Trials[0].Terms < 1 || r.Trials[0].FirstAckUs <= r.Trials[0].InjectUs {
 		t.Errorf("got the trials %+v, want one with an election and a later acknowledgement", r.Trials)
 	}
+
 	page, err := os.ReadFile(filepath.Join(dir, "report", "index.html"))
 	if err != nil || !strings.Contains(string(page), "<svg") || !strings.Contains(string(page), "outage") {
 		t.Errorf("the report lacks a chart or the outage (error: %v)", err)

@@ -235,6 +235,7 @@ func TestFlagsThatChangeMoreThanTheySayGetANote(t *testing.T) {
 	if err := os.WriteFile(long, []byte("steady: 1m\naxes: {transport: [tcp, tls]}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	wantRun(t, 0, "--budget leaves out the report's section Over time", "bench", long, "--budget", "1h", "--dry-run")
 	for args, note := range map[string]string{
 		"quick -q --progress json":                       "--progress has no effect",

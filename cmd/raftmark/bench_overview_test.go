@@ -52,6 +52,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 			if o.Scenario.Name == overview.Loaded {
 				scenariosRun[len(scenariosRun)-1] += "@" + o.Scenario.Load.Rate.String()
 			}
+
 			summary := result.Summary{
 				Verdict: result.VerdictOK,
 				Arms: []result.Arm{
@@ -59,6 +60,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 					{Config: map[string]any{"transport": "tcp"}, Saturation: &result.Saturation{MaxPerS: 20_000}},
 				},
 			}
+
 			switch {
 			case o.Scenario.Name != c.affectedPart:
 			case c.event == "error":
@@ -77,6 +79,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 			}
 			return bench.Outcome{Dir: o.Dir, Summary: summary}, nil
 		})
+
 		var out bytes.Buffer
 		dir := t.TempDir()
 		cmd.SilenceUsage = true
@@ -116,6 +119,7 @@ func overviewParts(t *testing.T, args ...string) (map[string]*overviewPart, over
 	if err := cmd.ParseFlags(args); err != nil {
 		t.Fatal(err)
 	}
+
 	parts, index, err := o.parts(cmd, cmd.Flags().Args())
 	if err == nil {
 		err = o.sizeForNetwork(cmd, parts, &index)
@@ -123,6 +127,7 @@ func overviewParts(t *testing.T, args ...string) (map[string]*overviewPart, over
 	if err != nil {
 		t.Fatalf("%q: %v", args, err)
 	}
+
 	named := map[string]*overviewPart{}
 	for _, p := range parts {
 		named[p.Name] = p
@@ -136,6 +141,7 @@ func TestOverviewComparesOneAxisInEveryPartThatApplies(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct{ args, axis, omitted string }{
 		{"-L log=pebble,segments", "log", "failover-loaded throughput"},
 		{"-L transport=tls,quic --no-faults", "transport", "failover-loaded standard throughput"},
@@ -166,6 +172,7 @@ func TestOverviewAppliesFlagsWhereTheyHaveAnEffect(t *testing.T) {
 		}
 		thresholds = append(thresholds, threshold)
 	}
+
 	if err := assignThresholds(slices.Collect(maps.Values(parts)), thresholds); err != nil {
 		t.Fatal(err)
 	}
@@ -177,6 +184,7 @@ func TestOverviewAppliesFlagsWhereTheyHaveAnEffect(t *testing.T) {
 	if len(index.Omitted) > 0 {
 		t.Fatalf("omitted: %v", index.Omitted)
 	}
+
 	latency := parts[overview.Latency]
 	capacity := parts[overview.Capacity]
 	standard := parts[overview.Standard]

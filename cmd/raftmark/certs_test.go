@@ -23,6 +23,7 @@ func TestCertificateLifecycle(t *testing.T) {
 		}
 		return stdout.String()
 	}
+
 	readCAKey := func() string {
 		t.Helper()
 		text, err := os.ReadFile(filepath.Join(dir, identity.AuthorityKeyFile))
@@ -31,6 +32,7 @@ func TestCertificateLifecycle(t *testing.T) {
 		}
 		return string(text)
 	}
+
 	runCerts(exit.UsageError, "raftmark certs init", "issue", "1")
 	runCerts(exit.OK, "next: raftmark certs issue", "init", "--cluster", "orders")
 	originalKey := readCAKey()
@@ -44,15 +46,18 @@ func TestCertificateLifecycle(t *testing.T) {
 	if readCAKey() != originalKey {
 		t.Error("the key of the certificate authority was replaced")
 	}
+
 	runCerts(exit.OK, "raftmark://orders/peer/2", "renew", "2")
 	if output := runCerts(exit.OK, "revoked", "revoke", "2"); strings.Count(output, "revoked\n") != 2 {
 		t.Errorf("revoke printed %q, want both the old and the renewed certificate", output)
 	}
+
 	runCerts(exit.UsageError, "already revoked", "revoke", "2")
 	runCerts(exit.UsageError, "want a serial number", "revoke", "not-a-number")
 	if _, err := identity.LoadFiles(identity.FilesIn(dir, 2)); err == nil {
 		t.Error("a revoked certificate was loaded")
 	}
+
 	runCerts(exit.OK, "certificates reloaded", "rotate")
 	runCerts(exit.UsageError, "are in use", "rotate", "--finish")
 	runCerts(exit.OK, "node-2.crt: raftmark://orders/peer/2 is revoked and was skipped", "renew")
@@ -63,6 +68,7 @@ func TestCertificateLifecycle(t *testing.T) {
 	if lines := strings.Split(showOutput, "\n"); len(lines) != 7 || strings.Count(showOutput, " ok ") != 4 {
 		t.Errorf("show printed\n%s\nwant the certificates of the CA, two nodes and a client, each with status ok", showOutput)
 	}
+
 	runCerts(exit.RunError, "belong to cluster", "--cluster", "another")
 	checkRevokeArguments(t, dir, runCerts)
 	runCerts(exit.OK, "nodes 1 to 3", "--cluster", "orders", "--nodes", "3")
@@ -85,6 +91,7 @@ func checkRevokeArguments(t *testing.T, dir string, runCerts func(exit.Code, str
 		}
 		return string(text)
 	}
+
 	listBefore := readRevocationList()
 	for _, unknownID := range []string{"9", "1234567890123", "18446744073709551615", "abcdef0123456789", "not-a-number"} {
 		runCerts(exit.UsageError, unknownID, "revoke", unknownID)
@@ -92,25 +99,30 @@ func checkRevokeArguments(t *testing.T, dir string, runCerts func(exit.Code, str
 	if readRevocationList() != listBefore {
 		t.Errorf("an unknown certificate was revoked:\n%s", readRevocationList())
 	}
+
 	const longNodeID = "1234567890123456789" // more digits than a typical node ID
 	runCerts(exit.OK, "peer/"+longNodeID, "issue", longNodeID)
 	if err := os.Remove(filepath.Join(dir, "node-"+longNodeID+".crt")); err != nil {
 		t.Fatal(err)
 	}
+
 	output := runCerts(exit.OK, "peer/"+longNodeID+": serial", "revoke", longNodeID)
 	fields := strings.Fields(output)
 	if len(fields) < 3 || !strings.Contains(readRevocationList(), fields[2]+" # ") {
 		t.Errorf("revoke printed %q, want a serial number that is in the revocation list:\n%s", output, readRevocationList())
 	}
+
 	issuedList, err := os.ReadFile(filepath.Join(dir, "issued.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_, line, _ := strings.Cut(string(issuedList), "/authority ")
 	fields = strings.Fields(line)
 	if len(fields) == 0 {
 		t.Fatalf("issued.txt lists no CA certificate:\n%s", issuedList)
 	}
+
 	runCerts(exit.OK, fields[0]+": revoked", "revoke", fields[0]) // the CA certificate from before the rotation
 	runCerts(exit.OK, ": revoked", "revoke", "sha256:"+strings.Repeat("ab", 32))
 }

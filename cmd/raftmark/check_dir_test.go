@@ -33,6 +33,7 @@ func TestCheckVerifiesPublishedHistories(t *testing.T) {
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
 		t.Fatal(err)
 	}
+
 	lostWriteHistory := check.History{Ops: []check.Op{
 		{Seq: 1, Kind: loadgen.Set, Key: "k", Value: "1", Sent: 1000, Done: 2000},
 		{Seq: 2, Key: "k", Sent: 3000, Done: 4000, Final: true},
@@ -42,6 +43,7 @@ func TestCheckVerifiesPublishedHistories(t *testing.T) {
 		lostWriteHistory.WriteFile(historyPath)); err != nil {
 		t.Fatal(err)
 	}
+
 	wantRun(t, int(exit.Unsafe), "lost: 1", "check", dir)
 	wantRun(t, 0, "added one", "publish", dir, "-o", site, "--history", "--pack")
 	wantRun(t, int(exit.Unsafe), "run1-a.csv.br: 2 operations", "check", filepath.Join(site, "one"))

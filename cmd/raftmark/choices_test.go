@@ -46,6 +46,7 @@ func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
 				}
 			}
 		})
+
 		for _, sub := range cmd.Commands() {
 			visit(sub)
 		}

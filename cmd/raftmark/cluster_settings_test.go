@@ -33,6 +33,7 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 		}
 		return c
 	}
+
 	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { run(0, "", "cluster down") })
 	run(0, "over tls", "cluster up --detach -n 1 --name blue --transport tls --log-storage segments --heartbeat 20ms "+
@@ -46,6 +47,7 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, clusterDirDefault, localcluster.SettingsFile)); err != nil {
 		t.Fatal(err)
 	}
+
 	run(2, "has a durable raft log", "cluster up --detach --log-storage mem")
 	run(2, "unless reads is lease", "cluster up --detach --reads index --lease 50ms")
 	run(1, "convert-log", "cluster up --detach --log-storage pebble --heartbeat 30ms")
@@ -57,6 +59,7 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 		!c.EnableFaults || c.DiskReserve == 0 || c.Client.KeysMax != 77 || !c.Raft.NoPreVote {
 		t.Errorf("got configuration %+v, want the settings that the cluster was first started with", c)
 	}
+
 	run(0, "stopped", "cluster down")
 
 	run(0, "converted", "convert-log --to pebble "+filepath.Join(clusterDirDefault, "node-1", "data"))

@@ -26,10 +26,12 @@ func TestLocalClusterSurvivesClosedOutputPipe(t *testing.T) {
 		}
 		return ok
 	})
+
 	node := &faultyNode{t: t, config: server.Config{AdminListen: adminAddr}}
 	if err := syscall.Kill(node.status().PID, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
+
 	isReady := func() bool { return strings.HasPrefix(readiness(server.Peer{Admin: adminAddr}), "ok") }
 	p.awaitWhileRunning(t, "the node is down", func() bool { return !isReady() })
 	p.awaitWhileRunning(t, "the node is restarted", isReady)
@@ -42,11 +44,13 @@ func TestLocalClusterDoesNotRestartANodeWithoutItsData(t *testing.T) {
 	dir := t.TempDir()
 	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { runAsProcess(t, dir, 0, nil, "cluster", "down") })
+
 	runAsProcess(t, dir, 0, nil, "cluster", "up", "-n", "1", "--detach", "--set", "wal_prime_bytes=-1")
 	dataDir := filepath.Join(dir, clusterDirDefault, "node-1", "data")
 	if err := os.Rename(dataDir, dataDir+".old"); err != nil {
 		t.Fatal(err)
 	}
+
 	poll.Until(t, "the supervisor logs that it does not restart the node", func() bool {
 		text, _ := os.ReadFile(filepath.Join(dir, clusterDirDefault, localcluster.LogFile))
 		return strings.Contains(string(text), "node 1 is not restarted")
@@ -54,6 +58,7 @@ func TestLocalClusterDoesNotRestartANodeWithoutItsData(t *testing.T) {
 	if err := os.Rename(dataDir+".old", dataDir); err != nil {
 		t.Fatal(err)
 	}
+
 	poll.Until(t, "the node is restarted with its data", func() bool {
 		code, _, _ := runInProcess(t.Context(), "cluster", "status", "--dir", filepath.Join(dir, clusterDirDefault))
 		return code == 0

@@ -89,12 +89,14 @@ func runAsProcess(t *testing.T, dir string, wantCode int, wantSubstrings []strin
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	cmd := exec.Command(executable, args...)
 	cmd.Dir = dir
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {
 		t.Fatal(err)
 	}
+
 	for _, wantText := range wantSubstrings {
 		if !strings.Contains(string(out), wantText) {
 			t.Errorf("raftmark %s: want %q in\n%s", strings.Join(args, " "), wantText, out)
@@ -131,6 +133,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	}
 	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { run(0, "", "cluster down") })
+
 	walPrefillFlag := race.Pick("", fmt.Sprintf(" --set wal_prime_bytes=%d", race.WALPrimeBytes()))
 	// --election-min is long because its value is also the timeout of a leadership transfer.
 	run(0, "3 nodes over tcp", "cluster up -n 3 --detach --election-min 1s"+walPrefillFlag)
@@ -162,10 +165,12 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	if followerFields == nil {
 		t.Fatalf("no follower in\n%s", status)
 	}
+
 	pid, err := strconv.Atoi(followerFields[len(followerFields)-1])
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// Pause the supervisor process. On a busy host, the supervisor could otherwise restart the killed node before the
 	// status command has queried that node.
 	state, ok, err := localcluster.Read(filepath.Join(dir, "raftmark-cluster"))
@@ -173,12 +178,14 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 		t.Fatalf("cannot read the cluster's state file: %v", err)
 	}
 	t.Cleanup(func() { _ = syscall.Kill(state.PID, syscall.SIGCONT) })
+
 	if err := errors.Join(syscall.Kill(state.PID, syscall.SIGSTOP), syscall.Kill(pid, syscall.SIGKILL)); err != nil {
 		t.Fatal(err)
 	}
 	if output := run(1, "unreachable", "ctl status"); strings.Contains(output, "raftmark cluster up") {
 		t.Errorf("two of three nodes respond, but the output suggests starting a cluster:\n%s", output)
 	}
+
 	statusAfterKill := run(1, "unreachable", "cluster status")
 	for line := range strings.Lines(statusAfterKill) {
 		if fields := strings.Fields(line); len(fields) > 1 && fields[1] == "unreachable" &&
@@ -198,6 +205,7 @@ func TestKilledTestLeavesNoProcesses(t *testing.T) {
 		fmt.Println("up")
 		select {}
 	}
+
 	dir := t.TempDir()
 	childTest := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 	isProgramEnv := func(v string) bool { return strings.HasPrefix(v, programEnv+"=") }
@@ -210,16 +218,19 @@ func TestKilledTestLeavesNoProcesses(t *testing.T) {
 	if err := childTest.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	line, err := bufio.NewReader(out).ReadString('\n')
 	killErr := childTest.Process.Kill()
 	_ = childTest.Wait() // Wait reports the kill as an error
 	if err := errors.Join(err, killErr); err != nil || line != "up\n" {
 		t.Fatalf("the child test printed %q (error %v), want the line \"up\"", line, err)
 	}
+
 	s, _, err := localcluster.Read(filepath.Join(dir, clusterDirDefault))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
 		_, supervisorRunning, err := localcluster.Running(filepath.Join(dir, clusterDirDefault))
 		if err != nil {
@@ -273,6 +284,7 @@ func TestClusterKeepsItsMembers(t *testing.T) {
 	}
 	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { run(0, "", "cluster down") })
+
 	run(0, "3 nodes over tcp", fmt.Sprint("cluster up --detach=1 --election-min 1s --set wal_prime_bytes=",
 		race.WALPrimeBytesSmall)) // below, three of four nodes run, so a pause of any of them deposes the leader
 	run(0, "node 4  redis", "cluster add")
@@ -283,6 +295,7 @@ func TestClusterKeepsItsMembers(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(dir, clusterDirDefault, "node-2", "data")); err != nil {
 		t.Fatal(err)
 	}
+
 	run(0, "3 nodes over tls|node 2  not started, because its data is missing|node 4  redis",
 		"cluster up --detach --transport tls")
 	run(0, "members 1 2 3 4", "ctl members")
@@ -294,6 +307,7 @@ func TestClusterKeepsItsMembers(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	run(0, "stopped", "cluster down")
 	run(0, "2 nodes over tls|node 4  redis|node 5  redis", "cluster up --detach")
 	run(0, "members 4 5", "ctl members")

@@ -28,10 +28,12 @@ func TestCommandsPage(t *testing.T) {
 		}
 		commandTables.WriteString("\n")
 	}
+
 	exitCodeTable.WriteString("| code | meaning |\n| --- | --- |\n")
 	for _, c := range exitCodes() {
 		fmt.Fprintf(&exitCodeTable, "| %d | %s |\n", c.code, c.text)
 	}
+
 	checkGeneratedTables(t, "reference/commands.md",
 		map[string]string{"commands": commandTables.String(), "exit codes": exitCodeTable.String()})
 }
@@ -89,25 +91,30 @@ func commandRows(cmd *cobra.Command, commandByRow map[string]string) string {
 			timeout = " `--timeout`: " + f.DefValue + "."
 			return
 		}
+
 		usage = tableCell(usage)
 		if cmd.PersistentFlags().Lookup(f.Name) != nil {
 			usage += "; also applies to the subcommands"
 		}
+
 		row := fmt.Sprintf("| `%s` | %s |\n", name, usage)
 		if firstCommand, ok := commandByRow[row]; ok {
 			repeatedFlagsByCommand[firstCommand] = append(repeatedFlagsByCommand[firstCommand], "`--"+f.Name+"`")
 			return
 		}
+
 		commandByRow[row] = path
 		rows += row
 	})
 	if len(settings) > 0 {
 		rows += fmt.Sprintf("| %s | %s |\n", strings.Join(settings, ", "), settingFlags[path].meaning)
 	}
+
 	description := "**" + tableCell(cmd.Short) + ".**" + timeout
 	if path == "bench overview" {
 		description += " It takes the flags of `bench`, except `--resume`."
 	}
+
 	for _, firstCommand := range slices.Sorted(maps.Keys(repeatedFlagsByCommand)) {
 		description += fmt.Sprintf(" As in `%s`: %s.", firstCommand, strings.Join(repeatedFlagsByCommand[firstCommand], ", "))
 	}

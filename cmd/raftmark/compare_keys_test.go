@@ -41,10 +41,12 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50}); err != nil {
 		t.Fatal(err)
 	}
+
 	storedResult, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// resultWith returns a copy of the stored result whose scenario sets only the key at path.
 	resultWith := func(path []string, value any) *result.Result {
 		for _, name := range slices.Backward(path) {
@@ -55,6 +57,7 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 		r.Summary.Arms[0].Config, _ = value.(map[string]any)
 		return &r
 	}
+
 	// Differences in these keys are not reported. The exceptions placement, vars and routing are reported from the
 	// result's manifest instead, which the tests of package versus cover. For load.allow_misses, a comparison
 	// reports its effect: whether there was an automatic preload. saturation.start only skips rates, and
@@ -64,6 +67,7 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 		"capacity.check_one_in")
 	incomparableKeys := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
 		"slow_follower course new_key")
+
 	for _, path := range append(scenarioKeyPaths(reflect.TypeFor[bench.Scenario](), nil), []string{"new_key"}) {
 		key := strings.Join(path, ".")
 		c, err := versus.Compare(resultWith(path, "old"), []*result.Result{resultWith(path, "new")}, versus.Options{})

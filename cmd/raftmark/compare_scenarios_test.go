@@ -18,6 +18,7 @@ func TestRecommendedScenariosHaveEnoughRuns(t *testing.T) {
 	tableRowPattern := regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\|()")
 	runsFlagPattern := regexp.MustCompile(`--runs (\d+)`)
 	scenarioCount := 0
+
 	for page, patterns := range map[string][]*regexp.Regexp{
 		"compare-configurations.md": {commandPattern, tableRowPattern},
 		"gate-ci.md":                {commandPattern},
@@ -40,6 +41,7 @@ func TestRecommendedScenariosHaveEnoughRuns(t *testing.T) {
 			}
 		}
 	}
+
 	if scenarioCount < 6 {
 		t.Errorf("found only %d recommended scenarios in the guides, want at least 6", scenarioCount)
 	}

@@ -22,16 +22,19 @@ func TestCompareExitCodes(t *testing.T) {
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 8, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
 		t.Fatal(err)
 	}
+
 	noFsyncDir := filepath.Join(t.TempDir(), "other")
 	noFsyncOptions := resulttest.Options{Trials: 8, Noops: 1, RatePS: 60, SteadyS: 1, Durability: "none"}
 	if err := resulttest.Write(noFsyncDir, noFsyncOptions); err != nil {
 		t.Fatal(err)
 	}
+
 	repeatDir := filepath.Join(t.TempDir(), "again")
 	repeatOptions := resulttest.Options{Trials: 8, Noops: 1, RatePS: 50, SteadyS: 1, Seed: 99}
 	if err := resulttest.Write(repeatDir, repeatOptions); err != nil {
 		t.Fatal(err)
 	}
+
 	reportDir := filepath.Join(t.TempDir(), "page")
 	const outageLimitPrefix = "outage after leader-kill="
 	for _, c := range []struct {
@@ -83,10 +86,12 @@ func TestCompareDetectsKnownRegression(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	editFile(t, slowerDir, result.TrialsFile, func(data []byte) []byte { return scaleColumn(t, data, "outage_ms", 1.5) })
 	if err := os.Remove(filepath.Join(slowerDir, result.ChecksumsFile)); err != nil { // the checksums are now wrong
 		t.Fatal(err)
 	}
+
 	const limit = "outage after leader-kill=10%"
 	for newDir, want := range map[string]exit.Code{slowerDir: exit.Threshold, repeatDir: exit.CannotResolve} {
 		var stdout, stderr bytes.Buffer

@@ -32,6 +32,7 @@ func TestCertsKeepHostsAndExportOneKey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for host, want := range map[string]bool{"db2.example": true, "192.0.2.2": true, "::1": true, "db1.example": false} {
 		if err := id.Certificate().Leaf.VerifyHostname(host); (err == nil) != want {
 			t.Errorf("%s: got %v, want valid: %v", host, err, want)
@@ -53,6 +54,7 @@ func startSecureNode(t *testing.T) *server.Node {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	node, err := server.Start(server.Config{
 		Node:           1,
 		DataDir:        t.TempDir(),
@@ -81,6 +83,7 @@ func TestCommandsUseTLSAndSecrets(t *testing.T) {
 	for _, name := range []string{passwordVariable, caCertVariable, adminTokenVariable, adminTokenFileVariable} {
 		t.Setenv(name, "")
 	}
+
 	node := startSecureNode(t)
 	untrusted := " --timeout 1m --admin https://" + node.AdminAddr()
 	admin := untrusted + " --cacert ca.crt --admin-token-file token"

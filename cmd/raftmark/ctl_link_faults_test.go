@@ -23,6 +23,7 @@ func TestCtlManagesLinkFaults(t *testing.T) {
 	} {
 		wantRun(t, int(exit.UsageError), c.want, append([]string{"ctl", "faults", "links"}, strings.Fields(c.args)...)...)
 	}
+
 	n, err := server.Start(server.Config{
 		Node:         1,
 		DataDir:      t.TempDir(),
@@ -36,6 +37,7 @@ func TestCtlManagesLinkFaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = n.Abort() }()
+
 	checkRules := func(args string, want ...string) {
 		t.Helper()
 		command := strings.Fields("ctl faults " + args + " --admin " + n.AdminAddr())
@@ -50,6 +52,7 @@ func TestCtlManagesLinkFaults(t *testing.T) {
 			}
 		}
 	}
+
 	cutRuleRow := "1 1 c all both all cut connection 0"
 	checkRules("links")
 	checkRules("links add --cut --name c", cutRuleRow)

@@ -74,6 +74,7 @@ func TestCtlRetriesNodeThatDoesNotListenYet(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	wantRun(t, int(exit.RunError), "no node answers", "ctl", "set", "k", "v", "--timeout", "100ms", "--admin",
 		lateAddrs[0])
 
@@ -87,6 +88,7 @@ func TestCtlRetriesNodeThatDoesNotListenYet(t *testing.T) {
 		}
 		_ = json.NewEncoder(w).Encode(server.SnapshotAnswer{})
 	})
+
 	earlyNode := httptest.NewServer(node.Handler)
 	t.Cleanup(func() { earlyNode.Close(); _ = node.Close() })
 	wantRun(t, 0, "compacted", "ctl", "snapshot", "--admin", lateAddrs[0]+","+earlyNode.Listener.Addr().String())

@@ -32,6 +32,7 @@ func TestCtlUsesPerCommandDefaultTimeouts(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			got := time.Duration(0)
 			cmd.Args = nil
 			cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
@@ -41,6 +42,7 @@ func TestCtlUsesPerCommandDefaultTimeouts(t *testing.T) {
 			if flagValue != "" {
 				args = append(args, "--timeout", flagValue)
 			}
+
 			root.SetArgs(args)
 			if err := root.ExecuteContext(t.Context()); err != nil {
 				t.Fatal(err)
@@ -58,6 +60,7 @@ func TestCtlReportsNonAdminPort(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	serverDone := make(chan struct{})
 	t.Cleanup(func() { _ = l.Close(); <-serverDone })
 	go func() {
@@ -72,6 +75,7 @@ func TestCtlReportsNonAdminPort(t *testing.T) {
 			_ = conn.Close()
 		}
 	}()
+
 	for _, command := range []string{"status", "members", "members remove 1", "transfer", "snapshot"} {
 		args := strings.Fields(fmt.Sprintf("ctl %s --timeout 1m --admin %s", command, l.Addr()))
 		code, _, stderr := runInProcess(t.Context(), args...)

@@ -17,6 +17,7 @@ func podArguments(t *testing.T, file string) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var manifest struct {
 		Spec struct {
 			Template struct {
@@ -27,10 +28,12 @@ func podArguments(t *testing.T, file string) []string {
 	if err := yaml.Unmarshal(text, &manifest); err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
+
 	containers := manifest.Spec.Template.Spec.Containers
 	if len(containers) != 1 || len(containers[0].Args) == 0 {
 		t.Fatalf("%s: no container with arguments", file)
 	}
+
 	args := containers[0].Args
 	for i := range args {
 		args[i] = strings.ReplaceAll(args[i], "$(ID)", "2")

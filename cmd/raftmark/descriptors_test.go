@@ -47,6 +47,7 @@ func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 		}
 	}
 	defer closeIdleConns()
+
 	node.withClient(func(send func(string) string) {
 		for _, addr := range []string{node.config.ClientListen, node.config.AdminListen} {
 			for range 2 * limit {
@@ -65,6 +66,7 @@ func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 				t.Errorf("%s: got reply %q (error %v), want a reply that refuses the connection", addr, got, err)
 			}
 		}
+
 		for i := range 20 { // each snapshot opens new state machine and log files
 			if got := send(fmt.Sprintf("SET k%d v", i)); got != "+OK" {
 				t.Fatalf("SET with %d idle connections: got reply %q, want +OK\n%s", len(idleConns), got, &node.process.stderr)
@@ -72,6 +74,7 @@ func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 			node.requestSnapshot()
 		}
 	})
+
 	closeIdleConns()
 	poll.Until(t, "a new client is served", func() bool { return node.write(1) == 1 })
 	s := node.status().Descriptors

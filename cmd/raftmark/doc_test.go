@@ -106,6 +106,7 @@ func checkRaftmarkCommand(t *testing.T, args []string) {
 	if err := cmd.ParseFlags(rest); err != nil && !strings.Contains(err.Error(), "help requested") {
 		t.Fatal(err)
 	}
+
 	positionalArgs := cmd.Flags().Args()
 	if err := cmd.ValidateArgs(positionalArgs); err != nil {
 		t.Fatal(err)
@@ -113,6 +114,7 @@ func checkRaftmarkCommand(t *testing.T, args []string) {
 	if err := cmd.ValidateRequiredFlags(); err != nil {
 		t.Fatal(err)
 	}
+
 	wantsHelp := cmd.Flags().Changed("help")
 	if cmd.Name() == "bench" && !wantsHelp {
 		axes, err := cmd.Flags().GetStringArray("axis")
@@ -125,6 +127,7 @@ func checkRaftmarkCommand(t *testing.T, args []string) {
 		}
 		checkBuiltinScenarios(t, positionalArgs, withoutSystemVars(t, systems, axes))
 	}
+
 	// No other command is run, because it might connect to a port that an unrelated process listens on.
 	if wantsHelp || cmd.CommandPath() == "raftmark list" || cmd.Name() == "help" || !cmd.HasParent() {
 		var stdout, stderr strings.Builder
@@ -144,6 +147,7 @@ func withoutSystemVars(t *testing.T, systems, axes []string) []string {
 		if key == "routing" && len(systems) > 0 { // valid only with a system file
 			return true
 		}
+
 		for _, name := range systems {
 			if !slices.Contains(systemfile.Builtin(), name) {
 				continue
@@ -197,6 +201,7 @@ func checkMakeCommand(t *testing.T, args []string) {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("make -n %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
+
 	includedFiles, _ := filepath.Glob(filepath.Join(repoRoot, "mk", "*.mk")) // the pattern is valid
 	var makefile []byte
 	for _, path := range append(includedFiles, filepath.Join(repoRoot, "Makefile")) {
@@ -206,6 +211,7 @@ func checkMakeCommand(t *testing.T, args []string) {
 		}
 		makefile = append(makefile, text...)
 	}
+
 	for _, arg := range args {
 		// make accepts any variable without an error, so check that the Makefile uses the documented variable.
 		if name, _, ok := strings.Cut(arg, "="); ok && !strings.Contains(string(makefile), "$("+name+")") {
@@ -231,6 +237,7 @@ func checkGoCommand(t *testing.T, args []string) {
 			t.Errorf("no package directory %s", arg)
 		}
 	}
+
 	if !hasPackage {
 		t.Errorf("go %s names no package", strings.Join(args, " "))
 	}
@@ -281,6 +288,7 @@ func validateYAMLBlock(path, text string) error {
 	if err := yaml.Unmarshal([]byte(text), &keys); err != nil || keys["jobs"] != nil {
 		return err
 	}
+
 	isExcerpt := keys["read"] == nil && (keys["login"] != nil || keys["maintenance"] != nil || keys["tls"] != nil)
 	if isExcerpt { // the block is part of a system file, so add the required keys
 		text += "\nversion: 1\nname: excerpt\nports: [client]\nstart: server {{client}}\nread: {http: 'GET /{{key}}'}\n"
@@ -292,6 +300,7 @@ func validateYAMLBlock(path, text string) error {
 		_, err := systemfile.Parse(path, []byte(text))
 		return err
 	}
+
 	scenario, err := bench.ParseScenario(path, []byte(text))
 	if err == nil {
 		_, err = bench.Arms(scenario)
@@ -368,14 +377,17 @@ func eachDocument(t *testing.T, visit func(path, text string)) {
 		if filepath.Ext(name) != ".md" && name != "doc.go" {
 			return nil
 		}
+
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return err
 		}
+
 		source, err := filepath.Rel(repoRoot, path)
 		if err != nil {
 			return err
 		}
+
 		visit(filepath.ToSlash(source), string(text))
 		return nil
 	})
@@ -446,6 +458,7 @@ func splitCommandLine(text string) [][]string {
 		}
 		currentWords = nil
 	}
+
 	words := shellWords(text)
 	for i := 0; i < len(words); i++ {
 		switch word := words[i]; {
@@ -460,6 +473,7 @@ func splitCommandLine(text string) [][]string {
 			currentWords = append(currentWords, word)
 		}
 	}
+
 	finishCommand()
 	return commands
 }
@@ -470,6 +484,7 @@ func shellWords(text string) []string {
 	var word strings.Builder
 	inWord := false
 	quote := rune(0)
+
 	for _, r := range text {
 		switch {
 		case quote != 0 && r == quote:
@@ -490,6 +505,7 @@ func shellWords(text string) []string {
 			inWord = true
 		}
 	}
+
 	if inWord {
 		words = append(words, word.String())
 	}

@@ -23,14 +23,17 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 	if err := resulttest.Write(resultDir, resulttest.Options{Trials: 8, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
 		t.Fatal(err)
 	}
+
 	referencePage, err := os.ReadFile("../../docs/reference/commands.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	loadArgs := func(server *resptest.Server, extraArgs ...string) []string {
 		return append([]string{"load", "--targets", server.Addr(), "-r", "500/s", "-d", "200ms", "-w", "0s", "-q"},
 			extraArgs...)
 	}
+
 	for _, c := range []struct {
 		code             exit.Code
 		meaning, trigger string

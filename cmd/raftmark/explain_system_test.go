@@ -22,6 +22,7 @@ func TestExplainDiagnosesExternalSystemFromMetrics(t *testing.T) {
 		fmt.Fprintln(w, "etcd_server_has_leader 0")
 	}))
 	defer server.Close()
+
 	savePath := filepath.Join(t.TempDir(), "saved")
 	etcdArgs := "--system etcd --targets " + server.URL
 	for _, args := range [][]string{append(strings.Fields(etcdArgs), "-d", "100ms", "--save", savePath), {savePath}} {
@@ -31,6 +32,7 @@ func TestExplainDiagnosesExternalSystemFromMetrics(t *testing.T) {
 			t.Errorf("%v: got exit code %d, want exit code 0 and the diagnosis no-leader; output: %s", args, code, &out)
 		}
 	}
+
 	for _, args := range []string{
 		"--system etcd", "--targets " + server.URL, etcdArgs + " dir", etcdArgs + " -d 0s", etcdArgs + "," + server.URL,
 		etcdArgs + " --system redis", strings.Replace(etcdArgs, "//", "//u:hunter2@", 1) + "/metrics",

@@ -194,6 +194,7 @@ func TestDiskErrorTerminatesTheProcess(t *testing.T) {
 			node.t.Error("a write was acknowledged despite the log error")
 		}
 	}
+
 	for name, c := range map[string]struct {
 		flags, component, reason string
 		triggerError             func(*faultyNode)
@@ -236,6 +237,7 @@ func TestDiskErrorTerminatesTheProcess(t *testing.T) {
 				node.process.signalAndWait(t, syscall.SIGTERM)
 				node.start()
 			}
+
 			node.injectDiskFault(c.flags)
 			c.triggerError(node)
 			node.wantStorageFailure(c.component, c.reason)
@@ -269,6 +271,7 @@ func TestFailedProcessExitsDespiteHungSync(t *testing.T) {
 	if n := node.write(50); n != 50 {
 		t.Fatalf("%d writes were acknowledged, want 50", n)
 	}
+
 	node.injectDiskFault("--op sync --path log/ --stall")
 	writerDone := make(chan struct{})
 	go func() {
@@ -283,6 +286,7 @@ func TestFailedProcessExitsDespiteHungSync(t *testing.T) {
 			t.Error("a write was acknowledged while the log sync hangs")
 		}
 	}()
+
 	poll.Until(t, "a sync hangs", func() bool {
 		_, stdout, _ := runInProcess(t.Context(), "ctl", "faults", "--admin", node.config.AdminListen)
 		return !strings.HasSuffix(strings.TrimSpace(stdout), " 0") && strings.Contains(stdout, "stall")
@@ -309,6 +313,7 @@ func TestCtlManagesDiskFaults(t *testing.T) {
 	} {
 		wantRun(t, int(exit.UsageError), c.want, append([]string{"ctl", "faults"}, strings.Fields(c.args)...)...)
 	}
+
 	n, err := server.Start(server.Config{
 		Node:         1,
 		DataDir:      t.TempDir(),
@@ -322,6 +327,7 @@ func TestCtlManagesDiskFaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = n.Abort() }()
+
 	checkRules := func(want string, args string) {
 		t.Helper()
 		command := strings.Fields("ctl faults --admin " + n.AdminAddr() + " " + args)
@@ -332,6 +338,7 @@ func TestCtlManagesDiskFaults(t *testing.T) {
 			}
 		}
 	}
+
 	checkRules("1 - no faults", "")
 	checkRules("1 1 sync log/ delay 20ms 0 all 0 0 0", "add --op sync --path log/ --delay 20ms")
 	checkRules("1 1 sync|1 2 write all error ENOSPC 3 1 0 0 0", "add --op write --error ENOSPC --after 3 --count 1")

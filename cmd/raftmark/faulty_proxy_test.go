@@ -37,6 +37,7 @@ func startFaultyProxy() error {
 	if configIndex == 0 || configIndex == len(os.Args) {
 		return nil // not a cluster node
 	}
+
 	var mode string
 	for _, name := range []string{faultLostWrite, faultStaleRead, faultPipeline} {
 		if strings.Contains(os.Args[configIndex], "/"+name+"/") {
@@ -46,16 +47,19 @@ func startFaultyProxy() error {
 	if mode == "" {
 		return nil // no fault is selected
 	}
+
 	text, err := os.ReadFile(os.Args[configIndex])
 	if err != nil {
 		return err
 	}
+
 	var proxyAddr string
 	lines := strings.Split(string(text), "\n")
 	portReservation, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
 	}
+
 	nodeAddr := portReservation.Addr().String()
 	for i, line := range lines {
 		if rest, ok := strings.CutPrefix(line, "client_listen:"); ok {
@@ -66,14 +70,17 @@ func startFaultyProxy() error {
 	if proxyAddr == "" {
 		return fmt.Errorf("no client_listen in %s", os.Args[configIndex])
 	}
+
 	listener, err := net.Listen("tcp", proxyAddr)
 	if err != nil {
 		return err
 	}
+
 	path := filepath.Join(filepath.Dir(os.Args[configIndex]), "proxied.yaml")
 	if err := os.WriteFile(path, []byte(strings.Join(lines, "\n")), 0o644); err != nil {
 		return err
 	}
+
 	os.Args[configIndex] = path
 	go func() {
 		var affectedCount atomic.Int64
@@ -97,11 +104,13 @@ func proxyClient(client net.Conn, nodeAddr, mode string, affectedCount *atomic.I
 		return
 	}
 	defer func() { _ = node.Close() }()
+
 	go func() {
 		_, _ = io.Copy(client, node)
 		_ = client.Close()
 	}()
 	reader := redcon.NewReader(client)
+
 	for {
 		command, err := reader.ReadCommand()
 		if err != nil {
@@ -160,19 +169,23 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 			if err := os.Mkdir(filepath.Dir(resultDir), 0o755); err != nil {
 				t.Fatal(err)
 			}
+
 			text := walPrefillYAML + fmt.Sprintf(scenarioTemplate, c.keyDist, c.readShare)
 			if err := os.WriteFile(scenario, []byte(text), 0o644); err != nil {
 				t.Fatal(err)
 			}
+
 			need.Cluster(t)
 			code, stdout, stderr := runInProcess(t.Context(), "bench", "-q", "-o", resultDir, scenario)
 			if !slices.Contains(c.want, exit.Code(code)) {
 				t.Fatalf("bench: got exit code %d, want one of %d\n%s%s", code, c.want, stdout, stderr)
 			}
+
 			wantCheckCode := exit.OK
 			if c.mode != noFault {
 				wantCheckCode = exit.Unsafe
 			}
+
 			checkOutput := wantRun(t, int(wantCheckCode), c.substr, "check", resultDir)
 			if !strings.Contains(checkOutput, "logs: ok: ") || !strings.Contains(checkOutput, "run1-") {
 				t.Errorf("raftmark check printed\n%s\nwant a report of matching node logs and the history of run 1", checkOutput)
@@ -197,6 +210,7 @@ func TestBenchDetectsReorderedPipelinedRead(t *testing.T) {
 	if err := errors.Join(os.Mkdir(dir, 0o755), os.WriteFile(scenario, []byte(text), 0o644)); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, output := range []string{
 		wantRun(t, int(exit.Unsafe), "[pipeline-reordered]", "bench", "-q", "-o", resultDir, scenario),
 		wantRun(t, int(exit.Unsafe), "pipeline order: violation", "check", resultDir),
@@ -218,16 +232,19 @@ func corruptHistories(t *testing.T, historyDir string) {
 		}
 		return string(text)
 	}
+
 	write := func(name, text string) {
 		if err := os.WriteFile(filepath.Join(historyDir, name), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	logs := read("logs.csv")
 	wantRun(t, int(exit.CannotResolve), "verdict: unknown", "check", "--max-ops", "5", historyDir)
 	if err := os.Remove(filepath.Join(historyDir, "SHA256SUMS")); err != nil {
 		t.Fatal(err)
 	}
+
 	wantRun(t, int(exit.OK), "verdict: ok", "check", historyDir)
 	lines := strings.SplitAfter(logs, "\n")
 	lastRow := strings.Split(lines[3], ",") // line 0 is the header, so this is the last of the three nodes

@@ -27,6 +27,7 @@ func TestFindingsAreDocumented(t *testing.T) {
 		}
 		kindsBySeverity[severity] = append(kindsBySeverity[severity], k)
 	}
+
 	tables := map[string]string{}
 	codeByAdvice := map[string]string{} // maps each advice text to the first finding code that uses it
 	for _, severity := range slices.Sorted(maps.Keys(kindsBySeverity)) {
@@ -62,6 +63,7 @@ func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
 		OK:           90,
 		Shed:         10,
 	}
+
 	for _, c := range []struct{ reason, want, unwanted string }{
 		{"run 1: achieved 25.0/s of 1000.0/s offered: below 99 %",
 			"slow: OVERLOADED: completed 25 of 1000 ops/s, response time p50 ≥ 2.00 s, 10% of operations not ack", "quieter"},

@@ -43,6 +43,7 @@ A second paragraph.`,
 		Example: "  # A first run\n  tool run a.txt\n\n  tool run b.txt",
 		Run:     func(*cobra.Command, []string) {},
 	}
+
 	cmd.Flags().IntP("rate", "r", 5, "operations per second, which the generator offers however slowly the server replies")
 	cmd.Flags().Bool("fast", false, "skip the checks")
 	cmd.Flags().StringArray("certificate-authority", nil, "trusted certificate")

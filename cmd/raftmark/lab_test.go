@@ -33,15 +33,18 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	output, err := exec.Command(executable, "bench", scenarioPath, "-o", resultDir, "-q").CombinedOutput()
 	r, openErr := result.Open(resultDir)
 	if openErr != nil {
 		t.Fatalf("%v\n%v\n%s", openErr, err, output)
 	}
+
 	arm := r.Summary.Arms[0] // the checks below must also pass on a busy host
 	if r.Summary.Verdict == result.VerdictUnsafe || len(arm.Faults) != 1 || arm.Faults[0].Trials != 1 {
 		t.Errorf("got verdict %s and faults %+v, want no safety violation and one trial of one fault\n%s", r.Summary.Verdict,
@@ -50,12 +53,14 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 	if len(arm.Network) != 1 {
 		t.Fatalf("got %d network measurements, want 1 for the single run\n%s", len(arm.Network), output)
 	}
+
 	placed := slices.ContainsFunc(r.Events, func(e result.Event) bool {
 		return e.Kind == result.EventLeader && e.Node == 3
 	})
 	if l := arm.Leaders; !placed || len(l) != 1 || l[0].QuorumRTTUs != 8000 {
 		t.Errorf("got leaders %+v, want node 3 to have led, and a round trip of 8 ms to the quorum", l)
 	}
+
 	network := arm.Network[0]
 	if network.ConfiguredRTTUs != 8000 || network.RTTUs.Min == nil || *network.RTTUs.Min < 8000 ||
 		network.LostByChance == 0 || network.LostToCut == 0 {

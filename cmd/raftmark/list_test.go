@@ -48,6 +48,7 @@ func TestListShowsMainScenariosInGroups(t *testing.T) {
 			}
 		}
 	}
+
 	if scenarioCount > 14 || strings.Contains(text, "tracing-cost") {
 		t.Errorf("want at most 14 main scenarios, without specialized ones such as tracing-cost; got\n%s", text)
 	}
@@ -72,16 +73,19 @@ func TestListAllShowsOneLinePerScenario(t *testing.T) {
 		t.Errorf("got %d lines for %d scenarios, want one line per scenario and at most 7 other lines", len(lines),
 			len(scenarios))
 	}
+
 	for _, s := range scenarios {
 		if !strings.Contains(strings.Join(lines, "\n"), "\n  "+s.Name+" ") {
 			t.Errorf("scenario %s is not listed", s.Name)
 		}
 	}
+
 	for i, want := range []string{"  quick ", "  standard ", "  overview "} {
 		if !strings.HasPrefix(lines[i+1], want) {
 			t.Errorf("got line %q, want a line that starts with %q", lines[i+1], want)
 		}
 	}
+
 	for _, line := range lines {
 		if utf8.RuneCountInString(line) > listWidth {
 			t.Errorf("line %q is wider than %d columns", line, listWidth)

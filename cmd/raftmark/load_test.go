@@ -125,6 +125,7 @@ func TestLoadAuthenticatesWithPassword(t *testing.T) {
 		}
 		return nil
 	})
+
 	args := []string{"load", "--targets", server.Addr(), "-r", "200/s", "-d", "50ms", "-w", "0s", "-q", "--json"}
 	t.Setenv(passwordVariable, "")
 	wantRun(t, int(exit.Invalid), "NOAUTH Authentication required. Set "+passwordVariable, args...)
@@ -132,6 +133,7 @@ func TestLoadAuthenticatesWithPassword(t *testing.T) {
 	if err := os.WriteFile(file, []byte("\ufeffs3cret\r\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, passwordArgs := range [][]string{{"--password-file", file}, nil} {
 		authenticated.Store(false)
 		code, stdout, stderr := runInProcess(t.Context(), append(args, passwordArgs...)...)
@@ -166,6 +168,7 @@ func TestLoadFindsLostWrites(t *testing.T) {
 		}
 		return nil
 	})
+
 	historyPath := filepath.Join(t.TempDir(), "history.csv.gz")
 	wantRun(t, int(exit.Unsafe), "lost: 5", "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "500ms", "-w", "0s",
 		"-q", "--key-dist", "sequential", "--verify", "--history", historyPath)
@@ -252,6 +255,7 @@ func TestLoadExamplesRun(t *testing.T) {
 		}
 		return cmd.PreRunE(cmd, nil)
 	}
+
 	for line := range strings.Lines(newLoadCommand().Example) {
 		for _, words := range splitCommandLine(strings.TrimSpace(line)) {
 			if err := validateFlags(words[2:]); err != nil {
@@ -259,6 +263,7 @@ func TestLoadExamplesRun(t *testing.T) {
 			}
 		}
 	}
+
 	server := startRESPServer(t)
 	usage := newLoadCommand().Flags().Lookup("payload").Usage
 	_, examples, _ := strings.Cut(strings.Replace(usage, " or ", ", ", 1), ": ")
@@ -359,6 +364,7 @@ func TestLoadRefusesBadInput(t *testing.T) {
 				stderr)
 		}
 	}
+
 	wantRun(t, int(exit.UsageError), "no such file", "check", filepath.Join(t.TempDir(), "none"))
 	wantRun(t, int(exit.UsageError), "0 arguments", "check")
 	start := time.Now()

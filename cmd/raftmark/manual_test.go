@@ -34,6 +34,7 @@ func TestManualListsAllCommandsAndFlags(t *testing.T) {
 			visit(sub)
 		}
 	}
+
 	visit(root)
 	knownRequests := []string{"TH", "SH", "SS", "TP", "PP", "EX", "EE", "B", "I", "RI", "BR", "nr", "ad"}
 	for line := range strings.Lines(page) {

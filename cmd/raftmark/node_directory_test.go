@@ -69,16 +69,19 @@ func startProcess(t *testing.T, c server.Config, wrapper ...string) *nodeProcess
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	file := c.DataDir + ".yaml"
 	if err := os.WriteFile(file, text, 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	command := append(slices.Clone(wrapper), os.Args[0], "node", "--config", file)
 	p := &nodeProcess{cmd: exec.Command(command[0], command[1:]...), exited: make(chan struct{})}
 	p.cmd.Stderr = p
 	if err := p.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	go func() {
 		_ = p.cmd.Wait() // the tests read ProcessState
 		close(p.exited)
@@ -155,10 +158,12 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 			ElectionMin: 300 * time.Millisecond, // tolerates a busy host
 		}
 	}
+
 	nodes := map[raft.NodeID]*nodeProcess{}
 	for id := range peers {
 		nodes[id] = startNode(t, config(id))
 	}
+
 	awaitClusterReady := func() {
 		t.Helper()
 		for id, peer := range peers {
@@ -166,6 +171,7 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 		}
 		poll.Until(t, "a write is acknowledged", func() bool { return tryWrite(peers, "before") })
 	}
+
 	awaitClusterReady()
 
 	// Copy the directory of a stopped node.
@@ -176,6 +182,7 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 	if err := os.CopyFS(copyConfig.DataDir, os.DirFS(originalConfig.DataDir)); err != nil {
 		t.Fatal(err)
 	}
+
 	wantCopyRefused(t, copyConfig, "the directory is inode")
 
 	// Start and stop the node twice on its original directory, and then roll that directory back to the copy.
@@ -184,6 +191,7 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 		awaitClusterReady()
 		nodes[3].signalAndWait(t, syscall.SIGTERM)
 	}
+
 	overwriteFromBackup(t, originalConfig.DataDir, copyConfig.DataDir)
 	wantCopyRefused(t, originalConfig, "INCARNATION is inode")
 
@@ -278,6 +286,7 @@ func TestReplacementNodeReusesAddressesOfDeadNode(t *testing.T) {
 			WALPrimeBytes: storage.WALPrimeOff,
 		})
 	}
+
 	start(1, peers)
 	start(2, peers)
 	oldNode := start(3, peers)
@@ -291,6 +300,7 @@ func TestReplacementNodeReusesAddressesOfDeadNode(t *testing.T) {
 	if code, text := replace(); code == 0 || strings.Contains(text, "no longer a member") {
 		t.Fatalf("replacing a running node: got exit code %d, want a failure that keeps the node a member: %s", code, text)
 	}
+
 	oldNode.signalAndWait(t, syscall.SIGKILL)
 	start(4, map[raft.NodeID]server.Peer{4: oldAddrs})
 	poll.Until(t, "node 4 has replaced node 3", func() bool {

@@ -28,6 +28,7 @@ func startWithClosedOutput(t *testing.T, dir string, args ...string) *nodeProces
 	if err = errors.Join(err, executableErr); err != nil {
 		t.Fatal(err)
 	}
+
 	p := &nodeProcess{cmd: exec.Command(executable, args...), exited: make(chan struct{})}
 	p.cmd.Dir = dir
 	p.cmd.Stdout = w
@@ -36,6 +37,7 @@ func startWithClosedOutput(t *testing.T, dir string, args ...string) *nodeProces
 	if err := errors.Join(r.Close(), p.cmd.Start(), w.Close()); err != nil {
 		t.Fatal(err)
 	}
+
 	go func() {
 		_ = p.cmd.Wait() // the tests read ProcessState
 		close(p.exited)
@@ -105,6 +107,7 @@ func TestSystemCheckSurvivesClosedOutputPipe(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	p := startWithClosedOutput(t, dir, "system", "check", "system.yaml")
 	<-p.exited
 	if p.cmd.ProcessState.ExitCode() != int(exit.RunError) {
@@ -171,6 +174,7 @@ func startThreeNodeCluster(t *testing.T, wrapper ...string) (nodes []*faultyNode
 		node.process = startProcess(t, node.config, wrapper...)
 		nodes = append(nodes, node)
 	}
+
 	awaitAllReady(t, nodes)
 	return nodes
 }
@@ -192,15 +196,18 @@ func TestRenamingDataDirectoriesStopsNodesWithoutDataLoss(t *testing.T) {
 	for _, node := range nodes {
 		poll.Until(t, "the node has stored its cluster ID", func() bool { return node.status().ClusterID != 0 })
 	}
+
 	for _, node := range nodes {
 		if err := os.Rename(node.config.DataDir, node.config.DataDir+".new"); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	for _, node := range nodes {
 		node.wantStorageFailure(server.PartData, "was removed, renamed or unmounted")
 		node.config.DataDir += ".new"
 	}
+
 	for _, node := range nodes {
 		node.process = startProcess(t, node.config)
 	}
@@ -224,6 +231,7 @@ func TestClusterServesWhileAllNodesAreAtConnectionLimit(t *testing.T) {
 		}
 	}
 	defer closeConns()
+
 	for _, node := range nodes {
 		for range limit {
 			c, err := net.Dial("tcp", node.config.ClientListen)
@@ -237,6 +245,7 @@ func TestClusterServesWhileAllNodesAreAtConnectionLimit(t *testing.T) {
 			t.Fatalf("got reply %q (error %v), want a reply that refuses the connection", line, err)
 		}
 	}
+
 	poll.Until(t, "a write succeeds on an established connection", func() (ok bool) {
 		for i, node := range nodes {
 			c := conns[i*limit]
@@ -244,6 +253,7 @@ func TestClusterServesWhileAllNodesAreAtConnectionLimit(t *testing.T) {
 		}
 		return ok
 	})
+
 	closeConns()
 	poll.Until(t, "a write succeeds on a new connection", func() bool { return tryWrite(nodes[0].config.Peers, "after") })
 }

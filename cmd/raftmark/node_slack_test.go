@@ -17,6 +17,7 @@ func TestOnlyLocalNodesGetTimerSlack(t *testing.T) {
 		}
 		return []string{"node", "--config", path}
 	}
+
 	for want, cases := range map[bool][][]string{
 		true: {
 			{"node"}, argsWithPeerConfig("127.0.0.1:1"), strings.Fields("node -v --id 2 --peer 1=localhost:1 --peer=2=[::1]:2"),

@@ -21,6 +21,7 @@ func TestNodeAndClusterCommandsRejectInvalidArguments(t *testing.T) {
 	if err := os.WriteFile(badConfig, []byte("nodde: 1\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct{ want, args string }{
 		{`unknown field "nodde"`, "node --config " + badConfig},
 		{"no such file", "node --config " + badConfig + "x"},
@@ -71,6 +72,7 @@ func TestNodeAndClusterCommandsRejectInvalidArguments(t *testing.T) {
 				c.args, code, stderr, exit.UsageError, c.want)
 		}
 	}
+
 	if files, err := filepath.Glob(filepath.Join(dir, "*")); err != nil || len(files) != 1 {
 		t.Errorf("found the files %v, want only bad.yaml: a rejected command must create no files", files)
 	}
@@ -81,10 +83,12 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	adminAddr := l.Addr().String()
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	exitCode := make(chan int, 1)
@@ -93,6 +97,7 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 			"--log-storage", "mem", "--set", "client.keys_max=7", "--data", filepath.Join(t.TempDir(), "data"))
 		exitCode <- code
 	}()
+
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
 		code, stdout, stderr := runInProcess(t.Context(), "ctl", "status", "--admin", adminAddr)
 		if code == 0 && strings.Contains(stdout, "leader  yes") {
@@ -102,6 +107,7 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 			t.Fatalf("no leader after a minute: ctl status exited with code %d\n%s%s", code, stdout, stderr)
 		}
 	}
+
 	wantRun(t, 0, `"cluster": "raftmark"`, "ctl", "status", "--json", "--timeout", "1m", "--admin", adminAddr)
 	wantRun(t, 0, `"keys_max": 7`, "ctl", "status", "--json", "--timeout", "1m", "--admin", adminAddr)
 	wantRun(t, int(exit.RunError), "no member has a client port", "ctl", "get", "x", "--admin", adminAddr)
@@ -109,6 +115,7 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 	if code != int(exit.RunError) || !strings.Contains(stderr, "admin_listen: listen tcp "+adminAddr) {
 		t.Errorf("admin port in use: got exit code %d and %s, want a listen error", code, stderr)
 	}
+
 	cancel()
 	if code := <-exitCode; code != 0 {
 		t.Errorf("got exit code %d, want 0", code)
@@ -148,11 +155,13 @@ func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 	if s, running, err := localcluster.Running(dir); err != nil || !running || s.PID != 4711 {
 		t.Errorf("while locked: got state %+v, running = %v, error %v; want a running cluster with PID 4711", s, running, err)
 	}
+
 	wantRun(t, int(exit.RunError), "a cluster is already running in", "cluster", "up", "--dir", dir)
 	stateFile := filepath.Join(dir, localcluster.StateFile)
 	if err := os.WriteFile(stateFile, []byte(`{"version": 2, "pid": "x"}`), 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	wantRun(t, int(exit.RunError), stateFile+": version: found 2, this raftmark reads version 1",
 		"cluster", "status", "--dir", dir)
 	firstReleaseState, err := stored.ReadFile(stored.First, localcluster.StateFile)
@@ -166,6 +175,7 @@ func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 		t.Errorf("state file written by the first release: got state %+v, running = %v, error %v; want 3 running nodes", s,
 			running, err)
 	}
+
 	unlock()
 	if _, running, err := localcluster.Running(dir); err != nil || running {
 		t.Errorf("state file without a lock, as after a crash: got running = %v, error %v; want running = false", running,

@@ -36,6 +36,7 @@ func outputsOfP99(t *testing.T, whole *result.RunLatencies) map[string]string {
 			a.SteadyRuns[i].ResponseUs = result.Quantiles{N: 1000, P50: new(2000.0), P99: &p99}
 		}
 	}
+
 	must(resulttest.Write(dir, o))
 
 	read := func(path ...string) string {
@@ -43,6 +44,7 @@ func outputsOfP99(t *testing.T, whole *result.RunLatencies) map[string]string {
 		must(err)
 		return string(data)
 	}
+
 	rendered, err := renderResult(dir)
 	must(err)
 	stored, err := result.Open(dir)

@@ -20,6 +20,7 @@ func TestHealingFaultsKeepsUnrelatedFaultRules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o := cluster.Options{Nodes: 1, Dir: t.TempDir(), Binary: executable, ReadyTimeout: 2 * time.Minute}
 	o.Config.EnableFaults, o.Config.DiskFaults = true, []faultfs.Rule{ownnodes.SyncCounter()}
 	ctx := t.Context()
@@ -27,6 +28,7 @@ func TestHealingFaultsKeepsUnrelatedFaultRules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	healedSystem := &ownnodes.System{Cluster: c, Rules: "own"}
 	otherSystem := &ownnodes.System{Cluster: c, Rules: "other"}
 	defer func() { _ = healedSystem.Release() }()
@@ -39,6 +41,7 @@ func TestHealingFaultsKeepsUnrelatedFaultRules(t *testing.T) {
 			t.Fatalf("got faults %+v and error %v, want %d disk rules and %d link rules", faults, err, diskRules, linkRules)
 		}
 	}
+
 	wantRules(2, 2, otherSystem.CutLinks(ctx, 1, fault.LinkCut{Send: true}),
 		healedSystem.DelayLinks(ctx, time.Millisecond),
 		healedSystem.BreakDisk(ctx, 1, fault.DiskFault{Delay: time.Millisecond}))

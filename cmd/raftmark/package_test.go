@@ -21,14 +21,17 @@ func TestDebianPackageRunsBenchmark(t *testing.T) {
 	if packageDir == "" {
 		t.Skip("RAFTMARK_PACKAGES is not set, see make test-package")
 	}
+
 	dpkg, err := exec.LookPath("dpkg")
 	if err != nil {
 		t.Skip("dpkg is not installed")
 	}
+
 	debFiles, err := filepath.Glob(filepath.Join(packageDir, "*_"+runtime.GOARCH+".deb"))
 	if err != nil || len(debFiles) != 1 {
 		t.Fatalf("got packages %v (error %v) in %s, want one package for %s", debFiles, err, packageDir, runtime.GOARCH)
 	}
+
 	root := t.TempDir()
 	installPackage(t, dpkg, root, debFiles[0])
 	binary := filepath.Join(root, "usr/bin/raftmark")
@@ -45,14 +48,17 @@ func TestDebianPackageRunsBenchmark(t *testing.T) {
 	if err != nil && !(errors.As(err, &exitErr) && exitErr.ExitCode() == int(exit.Invalid)) {
 		t.Fatalf("raftmark bench quick: %v\n%s", err, out)
 	}
+
 	pages, err := filepath.Glob(filepath.Join(workDir, "results/*-quick/report/index.html"))
 	if err != nil || len(pages) != 1 {
 		t.Fatalf("got report pages %v (error %v), want one\n%s", pages, err, out)
 	}
+
 	data, err := os.ReadFile(filepath.Join(pages[0], "../..", result.ManifestFile))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var manifest result.Manifest
 	if err := json.Unmarshal(data, &manifest); err != nil {
 		t.Fatal(err)
@@ -73,10 +79,12 @@ func installPackage(t *testing.T, dpkg, root, file string) {
 	if err := os.WriteFile(filepath.Join(root, "var/lib/dpkg/status"), nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	cmd := exec.CommandContext(t.Context(), dpkg, "--root="+root, "--force-not-root", "--install", file)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("dpkg: %v\n%s", err, out)
 	}
+
 	for _, name := range []string{
 		"bin/raftmark", "share/man/man1/raftmark.1.gz", "share/bash-completion/completions/raftmark",
 		"share/zsh/vendor-completions/_raftmark", "share/fish/vendor_completions.d/raftmark.fish",

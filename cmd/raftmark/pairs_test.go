@@ -75,6 +75,7 @@ func coveringSet() (set [][]string) {
 		}
 		all = longer
 	}
+
 	rand.New(rand.NewPCG(1, 1)).Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	covered := map[string]bool{}
 	fresh := func(c []string) (pairs []string) {
@@ -87,6 +88,7 @@ func coveringSet() (set [][]string) {
 		}
 		return pairs
 	}
+
 	for _, candidates := range [][][]string{
 		slices.DeleteFunc(slices.Clone(all), func(c []string) bool { return !possible(c) }), all,
 	} {
@@ -138,6 +140,7 @@ func (c *combination) run(interruptAt string, args []string, want ...exit.Code) 
 	if err != nil {
 		c.Fatal(err)
 	}
+
 	cmd := exec.CommandContext(c.Context(), self, args...)
 	cmd.Dir = c.dir
 	pipe, err := cmd.StdoutPipe()
@@ -148,6 +151,7 @@ func (c *combination) run(interruptAt string, args []string, want ...exit.Code) 
 	if err != nil {
 		c.Fatal(err)
 	}
+
 	var out strings.Builder
 	for lines := bufio.NewScanner(pipe); lines.Scan(); {
 		out.WriteString(lines.Text() + "\n")
@@ -156,6 +160,7 @@ func (c *combination) run(interruptAt string, args []string, want ...exit.Code) 
 			interruptAt = ""
 		}
 	}
+
 	_ = cmd.Wait() // the exit code tells
 	code := exit.Code(cmd.ProcessState.ExitCode())
 	if !slices.Contains(want, code) {
@@ -195,6 +200,7 @@ func (c *combination) check() {
 	if err := os.WriteFile(filepath.Join(c.dir, "toy.yaml"), []byte(toyScenarios[v[featureKind]]), 0o600); err != nil {
 		c.Fatal(err)
 	}
+
 	args := c.arguments()
 	out, code := c.run("", append(args, "--dry-run"), exit.OK, exit.UsageError)
 	if refused := code != exit.OK || strings.Contains(out, "has no effect"); !possible(v) && !refused {
@@ -204,6 +210,7 @@ func (c *combination) check() {
 	} else if code != exit.OK {
 		c.Fatalf("the dry run refuses %q:\n%s", args, out)
 	}
+
 	need.Cluster(c.T)
 	measured := []exit.Code{exit.OK, exit.CannotResolve, exit.Invalid} // the host may be busy
 	if v[featureRounds] == "interrupt" {
@@ -211,6 +218,7 @@ func (c *combination) check() {
 	} else {
 		out, _ = c.run("", append(args, "-o", "one"), measured...)
 	}
+
 	c.run("", strings.Fields("publish one -o site"), exit.OK)
 	resumed := false
 	for _, advice := range advisedCommand.FindAllStringSubmatch(out, -1) {
@@ -221,6 +229,7 @@ func (c *combination) check() {
 			resumed = true
 		}
 	}
+
 	if v[featureRounds] == "resume" && !resumed {
 		defer c.Skip("the result was decided or invalid, so there was nothing to resume")
 	}
@@ -229,6 +238,7 @@ func (c *combination) check() {
 	if err := os.CopyFS(filepath.Join(c.dir, "two"), os.DirFS(filepath.Join(c.dir, "one"))); err != nil {
 		c.Fatal(err)
 	}
+
 	c.run("", strings.Fields("publish one two toy.yaml -o site --compare one,two"), exit.OK)
 	c.run("", strings.Fields("publish --check site"), exit.OK)
 	c.checkPage()
@@ -246,6 +256,7 @@ func (c *combination) checkPage() {
 	if read("site/one/benchfmt.txt") != read("one/benchfmt.txt") {
 		c.Error("the site has other rounds than the result")
 	}
+
 	v := c.values
 	page := read("site/one/report/report.md")
 	closed := v[featureKind] == "closed" || v[featureKind] == "capacity"

@@ -22,6 +22,7 @@ func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 	if fuseErr != nil {
 		need.Lab(t) // without FUSE, network delays can still be tested in network namespaces
 	}
+
 	for _, durability := range []string{"hardened", "none"} {
 		t.Run(durability, func(t *testing.T) {
 			if durability == "none" {
@@ -45,6 +46,7 @@ func runProbe(t *testing.T, durability string) (p *record.Probe, output string) 
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// Make the leader wait for its own fsync, so that a delay on any node's disk increases the write latency.
 	text := strings.Replace(string(builtinFile.Text()), " node ", " node --set raft.await_leader_sync=true ", 1)
 	text = strings.Replace(text, `durable: durability != "none"`, "durable: true", 1)
@@ -59,6 +61,7 @@ func runProbe(t *testing.T, durability string) (p *record.Probe, output string) 
 	if code != want || err != nil {
 		t.Fatalf("got exit code %d (read error %v), want exit code %d\n%s%s", code, err, want, out, stderr)
 	}
+
 	for _, c := range p.Write().Counts {
 		for _, round := range c.RoundsUs {
 			delayApplies := durability == "hardened" || c.Of == record.RoundTrips

@@ -36,6 +36,7 @@ func TestManualProceduresOnASecureCluster(t *testing.T) {
 	for _, id := range c.members {
 		c.start(id, "data", c.peerFlags(c.members...))
 	}
+
 	c.wantService("start", 1)
 
 	c.join(4)
@@ -68,6 +69,7 @@ func TestManualProceduresOnASecureCluster(t *testing.T) {
 	for _, id := range c.members {
 		c.stop[id]()
 	}
+
 	peers := c.peerFlags(c.members...)
 	for _, id := range c.members {
 		c.run(fmt.Sprintf("restore all.backup --token first --id %[1]d --data-dir restored-%[1]d%s", id, peers))
@@ -203,6 +205,7 @@ func (c *secureCluster) giveFilesToNodes() {
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	for _, id := range c.members {
 		files, err := identity.LoadFiles(identity.FilesIn(fmt.Sprint("tls-", id), id))
 		if err != nil {
@@ -337,6 +340,7 @@ func answerDNSQuery(conn net.Conn) {
 	if binary.Read(conn, binary.BigEndian, &size) != nil {
 		return
 	}
+
 	query := make([]byte, size)
 	if _, err := io.ReadFull(conn, query); err != nil {
 		return

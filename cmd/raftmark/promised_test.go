@@ -28,6 +28,7 @@ func TestReleasedCommandsAndKeysStillExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	currentNames := map[string]string{}
 	addCommands(currentNames, newRootCommand())
 	for file, typ := range map[string]any{
@@ -45,16 +46,19 @@ func TestReleasedCommandsAndKeysStillExist(t *testing.T) {
 		}
 		addKeys(currentNames, file+" ", tag, reflect.TypeOf(typ), nil)
 	}
+
 	scenarios, err := bench.Builtin()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, s := range scenarios {
 		currentNames["raftmark bench "+s.Name] = "scenario"
 	}
 	for _, key := range bench.AxisKeys() {
 		currentNames["raftmark bench -L "+key] = "axis"
 	}
+
 	for _, kind := range fault.Kinds() {
 		currentNames["scenario faults.kind "+string(kind)] = "fault"
 	}
@@ -69,11 +73,13 @@ func TestReleasedPartsAndArmsAreStillMeasured(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var parts []bench.Scenario
 	named, _ := overviewParts(t)
 	for _, p := range named {
 		parts = append(parts, p.Scenario)
 	}
+
 	var names []string
 	for prefix, list := range map[string][]bench.Scenario{"": scenarios, "overview part ": parts} {
 		for _, s := range list {
@@ -98,6 +104,7 @@ func addCommands(names map[string]string, cmd *cobra.Command) {
 	for _, alias := range cmd.Aliases {
 		names[strings.TrimSuffix(path, cmd.Name())+alias] = "command"
 	}
+
 	add := func(f *pflag.Flag) {
 		description := "flag"
 		if f.Shorthand != "" {
@@ -108,6 +115,7 @@ func addCommands(names map[string]string, cmd *cobra.Command) {
 		}
 		names[path+" --"+f.Name] = description
 	}
+
 	cmd.LocalFlags().VisitAll(add)
 	cmd.InheritedFlags().VisitAll(add)
 	for _, sub := range cmd.Commands() {
@@ -131,6 +139,7 @@ func addKeys(names map[string]string, prefix, tag string, typ reflect.Type, pare
 	if typ.Kind() != reflect.Struct || typ.Implements(textMarshalerType) {
 		return
 	}
+
 	for _, f := range reflect.VisibleFields(typ) {
 		key, options, _ := strings.Cut(f.Tag.Get(tag), ",")
 		switch {

@@ -18,10 +18,12 @@ func TestPublishedResultsNeedOnlyCommittedFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	committedFiles := map[string]bool{"SHA256SUMS": true}
 	for _, line := range regexp.MustCompile(`(?m)^\w+  (.+)$`).FindAllSubmatch(checksums, -1) {
 		committedFiles[string(line[1])] = true
 	}
+
 	renderedFilePattern := regexp.MustCompile(`\.html$|/figures/.*\.(csv|png)$`)
 	linkPattern := regexp.MustCompile(`\]\(([^)#:]+)(?:#[^)]*)?\)`)
 	linkCount := 0
@@ -43,6 +45,7 @@ func TestPublishedResultsNeedOnlyCommittedFiles(t *testing.T) {
 			}
 		}
 	}
+
 	if linkCount == 0 {
 		t.Error("found no links in the published Markdown files")
 	}

@@ -77,6 +77,7 @@ func TestUnverifiedResultKeepsItsLatencyButPassesNoGate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	wantRun(t, int(exit.Invalid), "not fully verified", "report", dir)
 	wantRun(t, int(exit.OK), "p50", "compare", dir, dir)
 	wantRun(t, int(exit.CannotResolve), "inconclusive", "compare", dir, dir, "--max-regression", "10%")

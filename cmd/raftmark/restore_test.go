@@ -30,6 +30,7 @@ func TestBackUpAndRestoreALocalCluster(t *testing.T) {
 		}
 		return out
 	}
+
 	need.Cluster(t) // before the cleanup, so that the cluster stops first
 	t.Cleanup(func() { runCommand(0, "", "cluster down") })
 	const clusterUp = "cluster up --detach --set wal_prime_bytes=-1"
@@ -54,6 +55,7 @@ func TestBackUpAndRestoreALocalCluster(t *testing.T) {
 	if entries, _ := os.ReadDir(dir); len(entries) != 1 {
 		t.Errorf("got the files %v, want only the backup file", entries)
 	}
+
 	runCommand(0, "3 nodes of the new cluster", "restore monday.backup --dir raftmark-cluster")
 	runCommand(0, "3 nodes", clusterUp+" --transport tls")
 	runCommand(0, "hello", "ctl get greeting")
@@ -71,6 +73,7 @@ func TestRestoreFromStandardInput(t *testing.T) {
 	if err := errors.Join(err, snapshotErr, backup.Write(backupData, header, snapshot.Stream)); err != nil {
 		t.Fatal(err)
 	}
+
 	for flag, filesCreated := range map[string]int{"--dry-run": 0, "--data-dir=new": 1, "--dir=new": 1} {
 		restore := func(ctx context.Context, in io.Reader, substr string, wantFiles int) {
 			t.Helper()
@@ -86,6 +89,7 @@ func TestRestoreFromStandardInput(t *testing.T) {
 					entries, substr, wantFiles)
 			}
 		}
+
 		restore(t.Context(), bytes.NewReader(backupData.Bytes()[:backupData.Len()-1]), "standard input: backup is truncated",
 			0)
 		restore(t.Context(), iotest.ErrReader(errors.New("broken input")), "broken input", 0)

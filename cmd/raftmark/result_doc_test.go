@@ -26,30 +26,35 @@ func TestResultFormatPage(t *testing.T) {
 			csvRowStructs = append(csvRowStructs, name)
 		}
 	}
+
 	versions := fmt.Sprintf("| file | version | stored in |\n| --- | --- | --- |\n"+
 		"| `summary.json` | `%s` | `schema` |\n| `manifest.json` | `%s` | `schema` |\n"+
 		"| `elections.json` | `%s` | `schema` |\n| CSV files | `%s` | `csv_version` of `manifest.json` |\n"+
 		"| client histories | `%s` | the first line |\n",
 		s.constants["SummarySchema"], s.constants["ManifestSchema"], s.constants["ElectionsSchema"],
 		s.constants["csvVersion"], readResultSource(t, "bench/check").constants["fileSchema"])
+
 	tables := map[string]string{
 		"versions": versions,
 		"summary":  s.table("Summary"),
 		"manifest": s.table("Manifest"),
 		"records":  s.table(append(csvRowStructs, "Event")...),
 	}
+
 	s.table("Elections") // adds the objects of elections.json to goDocStructs
 	for _, name := range s.goDocStructs {
 		if !ast.IsExported(name) || s.docs[name] == "" {
 			t.Errorf("neither the page nor go doc describes the keys of %s: export it and add a doc comment", name)
 		}
 	}
+
 	tables["other objects"] = strings.Join(slices.Sorted(slices.Values(s.goDocStructs)), ", ") + ".\n"
 	checkGeneratedTables(t, "reference/result-format.md", tables)
 	page, err := os.ReadFile(filepath.Join(repoRoot, "docs", "reference", "result-format.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	introduction, _, _ := strings.Cut(string(page), "<!--")
 	for name, value := range s.constants {
 		if ast.IsExported(name) && strings.HasSuffix(name, "File") && !strings.Contains(introduction, value+"`") {
@@ -78,6 +83,7 @@ func readResultSource(t *testing.T, dir string) *resultSource {
 		keys:             map[string]string{},
 		describedStructs: map[string]bool{},
 	}
+
 	paths, _ := filepath.Glob(filepath.Join(repoRoot, dir, "*.go")) // the pattern is valid
 	for _, path := range slices.DeleteFunc(paths, func(p string) bool { return strings.HasSuffix(p, "_test.go") }) {
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments)
@@ -161,11 +167,13 @@ func (s *resultSource) table(queue ...string) string {
 		if s.describedStructs[name] {
 			continue
 		}
+
 		s.describedStructs[name] = true
 		title := cmp.Or(regexp.MustCompile(`(?:row|line) of ([\w./-]+):`).FindString(s.docs[name]), "of "+name+":")
 		_, title, _ = strings.Cut(strings.TrimSuffix(title, ":"), "of ")
 		title = strings.Replace(title, "summaryRow", "summary.csv", 1)
 		var keysWithoutDescription, rows []string
+
 		for _, f := range s.structs[name].Fields.List {
 			key := "`" + keyOf(f) + "`"
 			text := f.Doc.Text() + f.Comment.Text()
@@ -175,6 +183,7 @@ func (s *resultSource) table(queue ...string) string {
 				queue = append(queue, elementType)
 				key += " (" + strings.NewReplacer("[]", "list of ", "map[string]", "map of ").Replace(goType) + ")"
 			}
+
 			switch {
 			case f.Names == nil:
 				keysWithoutDescription = append(keysWithoutDescription, "the keys of "+elementType)
@@ -187,10 +196,12 @@ func (s *resultSource) table(queue ...string) string {
 				rows = append(rows, fmt.Sprintf("| %s | %s |\n", key, s.commentToCell(name, f.Names[0].Name, text)))
 			}
 		}
+
 		if title == name && !tabulatedStructs.MatchString(name) {
 			s.goDocStructs = append(s.goDocStructs, name)
 			continue
 		}
+
 		description := "*" + s.commentToCell(name, name, s.docs[name]) + "*"
 		if len(rows) == 0 {
 			description += " Keys: " + strings.Join(keysWithoutDescription, ", ")

@@ -49,6 +49,7 @@ func checkGeneratedTables(t *testing.T, name string, tables map[string]string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	text := string(data)
 	for marker, table := range tables {
 		begin := "<!-- " + marker + " -->\n"
@@ -64,6 +65,7 @@ func checkGeneratedTables(t *testing.T, name string, tables map[string]string) {
 		}
 		text = head + begin + table + end + tail
 	}
+
 	if *update {
 		if err := os.WriteFile(page, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
@@ -78,6 +80,7 @@ func scenarioTable(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var b strings.Builder
 	b.WriteString("| scenario | duration | description |\n| --- | --- | --- |\n")
 	var others []string
@@ -89,6 +92,7 @@ func scenarioTable(t *testing.T) string {
 			others = append(others, link)
 		}
 	}
+
 	fmt.Fprintf(&b, "\n`raftmark list scenarios` also describes %s and [`%s`](../explanation/elections.md).\n",
 		strings.Join(others, ", "), bench.ElectionsName)
 	return b.String()
@@ -117,12 +121,14 @@ func combinationTable(t *testing.T) string {
 		}
 		return strings.Join(cells, ", ")
 	}
+
 	effects := []string{
 		applies.Refused: "error",
 		applies.Noted:   "note",
 		applies.Omitted: "the overview omits the part",
 		applies.Skipped: "that part of the overview ignores it",
 	}
+
 	const flagPattern = `-L( transport=\S+)?|--[a-z][a-z-]*( 10m| A,B| slices)?`
 	var b strings.Builder
 	b.WriteString("| subject | condition | effect | reason |\n| --- | --- | --- | --- |\n")
@@ -218,6 +224,7 @@ import (
 // Each item gives a field, its type, and its key in a scenario file:
 //
 `)
+
 	writeFields(&b, "", "", reflect.TypeFor[bench.Scenario]())
 	b.WriteString("//\n// Its methods are:\n//\n")
 	methods := reflect.TypeFor[*bench.Scenario]()
@@ -225,6 +232,7 @@ import (
 		signature := reflect.Zero(methods).Method(i).Type().String()
 		fmt.Fprintf(&b, "//\t%s%s\n", methods.Method(i).Name, strings.TrimPrefix(signature, "func"))
 	}
+
 	return strings.NewReplacer("*scenario.", "*", "]scenario.", "]", " scenario.S", " S").Replace(b.String()) +
 		"type Scenario = scenario.Scenario\n"
 }
@@ -238,6 +246,7 @@ func writeFields(b *strings.Builder, fieldPrefix, keyPrefix string, typ reflect.
 	if typ.Kind() != reflect.Struct {
 		return
 	}
+
 	keys := scenariodoc.Keys()
 	for _, field := range reflect.VisibleFields(typ) {
 		key, _, _ := strings.Cut(field.Tag.Get("yaml"), ",")

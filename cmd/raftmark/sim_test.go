@@ -73,16 +73,19 @@ func TestSimWritesRegressionFile(t *testing.T) {
 	if err := printSimFailure(&out, &simFlags{out: dir}, r); exit.Of(err) != exit.Unsafe {
 		t.Fatalf("got error %v, want an error with exit code %d", err, exit.Unsafe)
 	}
+
 	for _, substr := range []string{"last\n", "VIOLATION a rule: what", "--seed 9 ", "--without crash,torn"} {
 		if !strings.Contains(out.String(), substr) {
 			t.Errorf("%q is not in\n%s", substr, out.String())
 		}
 	}
+
 	file, err := os.Open(filepath.Join(dir, "seed_9.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer file.Close()
+
 	got, err := sim.ReadOptions(file)
 	if err != nil || got.Command() != want.Command() {
 		t.Errorf("the regression file gives the command %v (error %v), want %v", got.Command(), err, want.Command())

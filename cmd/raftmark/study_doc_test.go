@@ -20,15 +20,18 @@ func TestPublishedStudy(t *testing.T) {
 	if err := os.CopyFS(filepath.Join(dir, "cells"), os.DirFS(filepath.Join(publishedDir, "cells"))); err != nil {
 		t.Fatal(err)
 	}
+
 	s, err := network.Read(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	title, details, _ := s.Finding()
 	checkGeneratedTables(t, "network/README.md", map[string]string{"finding": "**" + title + ".** " + details + "\n"})
 	if _, err := s.Write(); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, pattern := range []string{"index.html", "figures/*"} {
 		renderedFiles, err := filepath.Glob(filepath.Join(dir, filepath.FromSlash(pattern)))
 		if err != nil || len(renderedFiles) == 0 {

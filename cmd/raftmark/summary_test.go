@@ -134,6 +134,7 @@ func TestOverviewAnswersEarlyAndEndsOnOneScreen(t *testing.T) {
 	if len(loaded) == 0 {
 		t.Fatal("found no published overview")
 	}
+
 	published := strings.TrimSuffix(loaded[0], "failover-loaded")
 
 	var out, progress bytes.Buffer
@@ -153,6 +154,7 @@ func TestOverviewAnswersEarlyAndEndsOnOneScreen(t *testing.T) {
 		}
 		return bench.Outcome{Dir: o.Dir, Summary: stored.Summary}, nil
 	})
+
 	cmd.SetArgs([]string{"-o", t.TempDir(), "--summary", "compact"})
 	cmd.SetOut(&out)
 	cmd.SetErr(&progress)

@@ -45,6 +45,7 @@ func TestSystemInitWritesValidFileAndNeverOverwrites(t *testing.T) {
 			t.Errorf("--from %q: a second system init succeeded, want a refusal to overwrite the file", template)
 		}
 	}
+
 	if out, err := executeSubcommand(newSystemInitCommand(), "-"); err != nil || !bytes.Equal(out, systemfile.Starter()) {
 		t.Errorf("system init -: got %s and error %v, want the starter template", out, err)
 	}
@@ -70,6 +71,7 @@ func TestLoadWithSystemFileQuotesErrorReply(t *testing.T) {
 		http.Error(w, "read-only", http.StatusForbidden)
 	}))
 	defer server.Close()
+
 	var stderr string
 	poll.Longer(t, "a second write, which follows the first reply", 200*time.Millisecond, func(d time.Duration) bool {
 		requests.Store(0)

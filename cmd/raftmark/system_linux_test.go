@@ -30,6 +30,7 @@ func runWithLeakCheck(t *testing.T, dir string, args ...string) (code exit.Code,
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var out, errOut bytes.Buffer
 	cmd := exec.Command(executable, args...)
 	envMarker := "TMPDIR=" + dir
@@ -37,6 +38,7 @@ func runWithLeakCheck(t *testing.T, dir string, args ...string) (code exit.Code,
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		t.Fatal(err)
 	}
+
 	environments, _ := filepath.Glob("/proc/[0-9]*/environ")
 	for _, path := range environments {
 		if text, _ := os.ReadFile(path); bytes.Contains(text, []byte(envMarker+"\x00")) {
@@ -87,11 +89,13 @@ func TestBrokenSystemFileReportsOneErrorAndLeaksNoProcess(t *testing.T) {
 			); err != nil {
 				t.Fatal(err)
 			}
+
 			commands := [][]string{{"system", "check", "broken.yaml", "--timeout", c.timeout}}
 			if (c.clientScript == "" && c.timeout == "1m") ||
 				strings.HasPrefix(c.clientScript, "echo") { // bench is slow in the other cases
 				commands = append(commands, []string{"bench", "short.yaml", "--system", "broken.yaml", "-q"})
 			}
+
 			for i, args := range commands {
 				need.Cluster(t)
 				code, out, stderrText := runWithLeakCheck(t, dir, args...)
@@ -114,6 +118,7 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 		"absent.yaml": "version: 1\nname: absent\ninstall: make it\nports: [client]\n" +
 			"start: no-such-server\n" + respOperationsYAML,
 	})
+
 	for args, want := range map[string]string{
 		"quick --system raftmark -L transport=tcp,quic": "transport applies only to raftmark's own nodes",
 		"quick --system raftmark --set timeot=1":        "its vars are durability, election_timeout",
@@ -131,6 +136,7 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 				want)
 		}
 	}
+
 	if _, err := os.Stat(filepath.Join(dir, "results")); err == nil {
 		t.Error("a refused benchmark created a result")
 	}
@@ -142,6 +148,7 @@ func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 		"plain.yaml": shortScenario,
 		"three.yaml": shortScenario + "nodes: 3\n",
 	})
+
 	t.Chdir(dir)
 	for _, c := range []struct{ scenario, axis, want string }{
 		{"quick", "used=a, b ", `nodes 5, values ["a" "b"], notes []`},
@@ -202,6 +209,7 @@ func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 	if err := fuseUnavailableError(t); err != nil {
 		t.Skip(err)
 	}
+
 	for durability, faults := range map[string]string{
 		"none":     "{kind: power-loss}",
 		"hardened": "{kind: power-loss}, {kind: leader-power-loss}",
@@ -222,6 +230,7 @@ func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 				t.Errorf("raftmark check: got exit code %d and output\n%s\nwant the same verdict as bench, and no log comparison",
 					code, out)
 			}
+
 			system := r.Manifest.Systems[0]
 			if _, err := os.Stat(filepath.Join(r.Dir, system.File)); err != nil || !system.FUSE ||
 				system.Vars["durability"] != durability || r.Summary.Arms[0].Config["transport"] != nil {

@@ -42,6 +42,7 @@ func serveToyStore(args []string) error {
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
+
 	role := "leader"
 	leader := *id
 	dir := "."
@@ -52,6 +53,7 @@ func serveToyStore(args []string) error {
 			role = "follower"
 		}
 	}
+
 	var mu sync.Mutex
 	http.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintf(w, `{"role": %q, "leader": %q}`, role, leader)
@@ -157,10 +159,12 @@ func startStore(t *testing.T, file string, timeout time.Duration) (dir string, c
 	if err != nil {
 		return dir, exit.UsageError, err.Error()
 	}
+
 	p, err := f.Product(nil)
 	if err = cmp.Or(err, testbed.Installed(p)); err != nil {
 		return dir, exit.UsageError, err.Error()
 	}
+
 	need.Cluster(t)
 	c, err := testbed.Start(t.Context(), testbed.Options{
 		Product:     p,

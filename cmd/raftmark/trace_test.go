@@ -22,10 +22,12 @@ func runTrace(t *testing.T, args ...string) (output, data string) {
 	if code := run(context.Background(), append([]string{"trace", "-o", out}, args...), &stdout, &stderr); code != 0 {
 		t.Fatalf("trace %v: got exit code %d, want 0: %s", args, code, &stderr)
 	}
+
 	files, err := filepath.Glob(filepath.Join(out, "*.csv"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("trace %v wrote no data: %v", args, err)
 	}
+
 	for _, name := range files {
 		for _, extension := range []string{".svg", ".png"} {
 			info, err := os.Stat(strings.TrimSuffix(name, ".csv") + extension)
@@ -34,6 +36,7 @@ func runTrace(t *testing.T, args ...string) (output, data string) {
 			}
 		}
 	}
+
 	text, err := os.ReadFile(files[0])
 	if err != nil {
 		t.Fatal(err)
@@ -137,6 +140,7 @@ func TestTracingBuiltinScriptShowsRaftLogs(t *testing.T) {
 	if _, dataFromFile := runTrace(t, "../../raft/testdata/figure_7.txt"); !strings.Contains(dataFromFile, repairedLog) {
 		t.Error("tracing the script by its file path does not show the repaired log")
 	}
+
 	wantRun(t, 0, "figure_8", "list", "scripts")
 	wantRun(t, 0, "cluster nodes=7", "list", "scripts", "figure_7")
 	wantRun(t, 2, "raftmark list scripts", "trace", "figure_9")

@@ -18,10 +18,12 @@ func TestTrackRecordFilesAreValidAndUsed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
 	if len(files) == 0 {
 		t.Fatalf("found no YAML files in docs/track-record (error %v)", err)
 	}
+
 	for _, file := range files {
 		switch name := filepath.Base(file); {
 		case strings.Contains(string(page), "--system "+name):

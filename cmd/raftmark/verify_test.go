@@ -40,6 +40,7 @@ func TestDocumentedNumbersMatchResults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	hasClaims := map[string]bool{}
 	for _, f := range findings {
 		hasClaims[filepath.Base(f.File)] = true
@@ -47,11 +48,13 @@ func TestDocumentedNumbersMatchResults(t *testing.T) {
 			t.Errorf("%s:%d: %s (%s); run make publish, then make verify WRITE=--write", f.File, f.Line, f.Why, f.Expression)
 		}
 	}
+
 	for _, name := range []string{"README.md", "throughput.md", "failover.md", "transports.md"} {
 		if !hasClaims[name] {
 			t.Errorf("%s quotes measurements, but has no <!-- claim --> markers that link them to results", name)
 		}
 	}
+
 	problems, err := site.Check("../../docs/results")
 	if err != nil || len(problems) > 0 {
 		t.Errorf("docs/results differs from its checksums: problems %q, error %v; run make publish", problems, err)
@@ -67,10 +70,12 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 	if err := resulttest.Write(intactDir, options); err != nil {
 		t.Fatal(err)
 	}
+
 	base := filepath.Join(t.TempDir(), "base")
 	if err := resulttest.Write(base, options); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range corruptions() {
 		t.Run(c.name, func(t *testing.T) {
 			root := t.TempDir()
@@ -78,12 +83,14 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 			if err := os.CopyFS(dir, os.DirFS(intactDir)); err != nil {
 				t.Fatal(err)
 			}
+
 			c.corrupt(t, dir)
 			documentPath := filepath.Join(root, "text.md")
 			claimMarkup := "<!-- claims:\nrun = run\n-->\n<!-- claim: run.arms.count -->2<!-- /claim -->\n"
 			if err := os.WriteFile(documentPath, []byte(claimMarkup), 0o644); err != nil {
 				t.Fatal(err)
 			}
+
 			for _, args := range [][]string{
 				{"report", dir}, {"compare", base, dir}, {"compare", dir, base},
 				{"publish", dir, "-o", filepath.Join(root, "site")}, {"verify", documentPath}, {"verify", "--write", documentPath},
@@ -98,6 +105,7 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 						c.substr, &stderr, &stdout)
 				}
 			}
+
 			for _, outputDir := range []string{filepath.Join(dir, result.ReportDir), filepath.Join(root, "site")} {
 				if _, err := os.Stat(outputDir); err == nil {
 					t.Errorf("%s was created", outputDir)
@@ -121,6 +129,7 @@ func corruptions() []corruption {
 			editFile(t, dir, name, func(data []byte) []byte { return data[:len(data)*2/3] })
 		}
 	}
+
 	remove := func(names ...string) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
 			for _, name := range names {
@@ -130,6 +139,7 @@ func corruptions() []corruption {
 			}
 		}
 	}
+
 	replaceText := func(name, old, replacement string) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
 			remove(result.ChecksumsFile)(t, dir) // otherwise the checksum would catch the change
@@ -141,12 +151,14 @@ func corruptions() []corruption {
 			})
 		}
 	}
+
 	withoutChecksums := func(corrupt func(*testing.T, string)) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
 			remove(result.ChecksumsFile)(t, dir)
 			corrupt(t, dir)
 		}
 	}
+
 	return []corruption{
 		{name: "no manifest", substr: "manifest.json is missing", corrupt: remove(result.ManifestFile)},
 		{name: "no summary", substr: "summary.json is missing", corrupt: remove(result.SummaryFile)},

@@ -33,6 +33,7 @@ func (o objects) add(document []byte) error {
 	if err := yaml.Unmarshal(document, &head); err != nil {
 		return err
 	}
+
 	var object any
 	switch head.APIVersion + " " + head.Kind {
 	case "v1 Service":
@@ -50,6 +51,7 @@ func (o objects) add(document []byte) error {
 	default:
 		return fmt.Errorf("%s %s: unknown kind", head.APIVersion, head.Kind)
 	}
+
 	name := head.Kind + " " + head.Name
 	if err := yaml.UnmarshalStrict(document, object); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
@@ -57,6 +59,7 @@ func (o objects) add(document []byte) error {
 	if o[name] != nil {
 		return fmt.Errorf("%s: duplicate object", name)
 	}
+
 	o[name] = object
 	return nil
 }

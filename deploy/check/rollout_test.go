@@ -35,6 +35,7 @@ func TestRolloutNeverStopsASecondPod(t *testing.T) {
 		terminating                     = "uid,old,True,2026-01-01T00:00:00Z"
 		missing                         = ""
 	)
+
 	for name, c := range map[string]struct {
 		pods                [3]string
 		replacement, budget string
@@ -67,6 +68,7 @@ func TestRolloutNeverStopsASecondPod(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			script, err := filepath.Abs("../rollout")

@@ -102,21 +102,25 @@ func TestClientSideUpgradeRemovesRollingUpdate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	serveManifests, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(),
 		"../kubernetes/serve")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	manifests := map[string]string{"helm": chart, "kustomize": ""}
 	for _, r := range serveManifests.Resources() {
 		if r.GetKind() == "StatefulSet" {
 			manifests["kustomize"] = r.MustYaml()
 		}
 	}
+
 	schema, err := strategicpatch.NewPatchMetaFromStruct(appsv1.StatefulSet{})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for name, manifest := range manifests {
 		t.Run(name, func(t *testing.T) {
 			modified, err := yaml.YAMLToJSON([]byte(manifest))

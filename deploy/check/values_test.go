@@ -26,10 +26,12 @@ replicas: 5
 transport: tcp
 storage: {class: fast, size: 1Ti}
 settings: {client.keys_max: 1000000, election_min: 300ms, raft.disconnect_hints: true}`
+
 	statefulSet, ok := helm(t, parseValues(t, text))["StatefulSet raftmark"].(*appsv1.StatefulSet)
 	if !ok {
 		t.Fatal("no StatefulSet raftmark")
 	}
+
 	pod := statefulSet.Spec.Template.Spec
 	claim := statefulSet.Spec.VolumeClaimTemplates[0].Spec
 	for _, want := range []string{
@@ -40,6 +42,7 @@ settings: {client.keys_max: 1000000, election_min: 300ms, raft.disconnect_hints:
 			t.Errorf("the nodes' arguments lack %s: %q", want, args)
 		}
 	}
+
 	if *statefulSet.Spec.Replicas != 5 || pod.Containers[0].Image != "registry.example/raftmark:1" ||
 		len(pod.Volumes) != 0 {
 		t.Errorf("got %d replicas, image %s and volumes %v; want 5, the configured image and no volumes",

@@ -24,6 +24,7 @@ func TestCallClassifiesErrors(t *testing.T) {
 		}
 	}))
 	defer node.Close()
+
 	for _, c := range []struct {
 		path, wantMessage                   string
 		wantStatusError, wantTransportError bool

@@ -23,6 +23,7 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 	}
 	const closedLoopPoint, leaderKill = "proposers=8,payload=128B", result.KindLeaderKill
 	point := result.ClosedPoint{Proposers: 8, PayloadBytes: 128, PerS: 900, P50Us: 70}
+
 	for name, c := range map[string]struct {
 		arm  result.Arm
 		r    result.Result
@@ -127,12 +128,14 @@ func TestInvalidArmsAreExcludedAndOverloadedArmsAreLowerBounds(t *testing.T) {
 		}
 		return Effects(r)
 	}
+
 	for _, severity := range []result.Severity{result.SeverityInvalid, result.SeverityUnsafe} {
 		if effects, _ := effectsWithFinding(severity); slices.ContainsFunc(effects,
 			func(e result.Effect) bool { return e.Axis == "b" }) {
 			t.Errorf("arms with a finding of severity %s were compared, want them excluded: %v", severity, effects)
 		}
 	}
+
 	// The arms with b=1 are overloaded, so their measured latency is only a lower bound. The arms with b=0 keep up with
 	// the offered load, so their measured throughput is only a lower bound on their capacity.
 	effects, best := effectsWithFinding(result.SeverityOverload)

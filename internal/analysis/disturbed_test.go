@@ -15,6 +15,7 @@ func TestUndisturbedValuesKeepTheirRounds(t *testing.T) {
 		Closed: []result.ClosedPoint{{}},
 		Faults: []result.FaultSummary{{Kind: result.KindLeaderKill, Undisturbed: &result.UndisturbedTrials{}}},
 	}
+
 	for _, ms := range []float64{0, 50, 0} {
 		run := result.SteadyRun{ResponseUs: result.Quantiles{P50: new(1.0)}, Disturbed: ms > 0}
 		arm.SteadyRuns = append(arm.SteadyRuns, run)
@@ -27,6 +28,7 @@ func TestUndisturbedValuesKeepTheirRounds(t *testing.T) {
 	if len(undisturbed) != 3 || len(whole) != 3 {
 		t.Fatalf("got %v and %v, want a throughput, a latency and an outage", undisturbed, whole)
 	}
+
 	for i, m := range undisturbed {
 		if !slices.Equal(m.Rounds, []int{1, 3}) || len(whole[i].Rounds) != 3 {
 			t.Errorf("%s: got rounds %v of %v, want 1 and 3 of three", m.Key, m.Rounds, whole[i].Rounds)

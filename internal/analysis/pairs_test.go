@@ -27,6 +27,7 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 		}
 		r.Summary.Arms = append(r.Summary.Arms, arm)
 	}
+
 	Decide(r)
 	var got []string
 	for _, p := range r.Summary.Sequential.Pairs {
@@ -38,6 +39,7 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 	}; !slices.Equal(got, want) {
 		t.Errorf("got pairs %q, want %q", got, want)
 	}
+
 	// The ranking compares the same two arms as the last pair, but in the opposite direction.
 	_, rankings := EffectsAmong(r, func(arm string) bool { return strings.HasPrefix(arm, "loss=1%") })
 	i := slices.IndexFunc(rankings, func(k Ranking) bool { return k.Name == TailMean })
@@ -45,10 +47,12 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 		t.Errorf("got ranking %+v, want a lower confidence limit that is the reciprocal of the pair's upper limit %g",
 			rankings[i], *lastPair.High)
 	}
+
 	// Packet loss is only modeled for TCP but is real for QUIC, so these two arms must not be paired.
 	for i, transport := range []string{"tcp", "quic"} {
 		r.Summary.Arms[2+i].Config = map[string]any{"transport": transport, "link": map[string]any{"loss": 0.01}}
 	}
+
 	Decide(r)
 	if len(r.Summary.Sequential.Pairs) != 2 {
 		t.Errorf("TCP and QUIC with packet loss: got pairs %+v, want only the pairs without packet loss",

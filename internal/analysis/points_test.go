@@ -33,6 +33,7 @@ func effectAcrossSizes(random *rand.Rand, factor, runNoise float64) (combinedEff
 			}
 		}
 	}
+
 	effects, _ := Effects(r)
 	for _, e := range effects {
 		if e.At == AllPoints {

@@ -16,6 +16,7 @@ func TestReadReportsTheInvalidLine(t *testing.T) {
 	if err := want.Write(&validList); err != nil {
 		t.Fatal(err)
 	}
+
 	for extraLine, wantLine := range map[string]int{
 		"":                0,
 		sumA + "  a\r\n":  0,

@@ -17,10 +17,12 @@ func TestLowerPriorityIsRelativeToParent(t *testing.T) {
 				c.want)
 		}
 	}
+
 	parentNiceness, err := niceValue(0)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	child := exec.Command("cat")
 	child.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	input, err := child.StdinPipe()
@@ -31,6 +33,7 @@ func TestLowerPriorityIsRelativeToParent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _, _ = input.Close(), child.Wait() }()
+
 	for _, delta := range []int{3, 0} { // 0 leaves the priority unchanged
 		if err := LowerPriority(child.Process.Pid, delta); err != nil {
 			t.Fatal(err)

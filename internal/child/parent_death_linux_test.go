@@ -33,6 +33,7 @@ func TestPausedChildExitsWithItsParent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	parent := exec.Command(executable, "-test.run=^"+t.Name()+"$")
 	parent.Env = append(os.Environ(), parentLogEnv+"="+filepath.Join(t.TempDir(), "log"))
 	in, out, err := Pipes(parent)
@@ -55,6 +56,7 @@ func TestPausedChildExitsWithItsParent(t *testing.T) {
 			_ = syscall.Kill(pid, syscall.SIGKILL)
 		}
 	}()
+
 	poll.Until(t, "the paused child exits", func() bool {
 		reaped, _ := unix.Wait4(pid, nil, unix.WNOHANG, nil)
 		exited = reaped == pid

@@ -19,6 +19,7 @@ func TestStartWithSlackSetsOnlyChildTimerSlack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var out strings.Builder
 	cmd := exec.Command("cat", "/proc/self/timerslack_ns")
 	cmd.Stdout = &out
@@ -54,10 +55,12 @@ func TestExecWithSlack(t *testing.T) {
 		}
 		return
 	}
+
 	link := filepath.Join(t.TempDir(), "link")
 	if err := os.Symlink("/proc/self/exe", link); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, test := range []struct {
 		arg0                 string
 		inheritedSlack, want time.Duration

@@ -23,6 +23,7 @@ func simulate(t *testing.T, size Size, inflight int, request func(i int) Request
 	for range size.Min {
 		p.Add(0)
 	}
+
 	random := rand.New(rand.NewPCG(1, 2))
 	var pending []sent
 	for i := range n {

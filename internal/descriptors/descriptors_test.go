@@ -71,6 +71,7 @@ func TestBoundRejectsConnectionsAboveLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
+
 	// The listener that Bound returns rejects a connection if its descriptor number is at least the limit. No descriptor
 	// number reaches 1<<30, so the first connection is accepted.
 	allowedClient, err := net.Dial("tcp", l.Addr().String())
@@ -78,11 +79,13 @@ func TestBoundRejectsConnectionsAboveLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = allowedClient.Close() }()
+
 	acceptedConn, err := Bound(l, 1<<30, nil).Accept()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = acceptedConn.Close() }()
+
 	rejectionSent := make(chan struct{})
 	rejectingListener := Bound(l, 1, func(c net.Conn) {
 		_, _ = c.Write([]byte("full"))
@@ -98,10 +101,12 @@ func TestBoundRejectsConnectionsAboveLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = rejectedClient.Close() }()
+
 	<-rejectionSent
 	if text, err := io.ReadAll(rejectedClient); string(text) != "full" {
 		t.Errorf("got %q, %v, want the rejection message and then EOF", text, err)
 	}
+
 	_ = l.Close()
 	if err := <-acceptErr; !errors.Is(err, net.ErrClosed) {
 		t.Errorf("got %v, want net.ErrClosed", err)

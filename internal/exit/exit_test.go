@@ -27,6 +27,7 @@ func TestExitCodesAndMessages(t *testing.T) {
 				c.wantCode, c.wantSaid)
 		}
 	}
+
 	if err := Usage(io.EOF); !errors.Is(err, io.EOF) || err.Error() != "EOF" {
 		t.Errorf("Usage(io.EOF) = %v, want it to wrap io.EOF and keep its message", err)
 	}

@@ -20,10 +20,12 @@ func TestReleaseLockUnlocksCopiesOfDescriptor(t *testing.T) {
 		t.Cleanup(func() { _ = file.Close() })
 		return file, unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB)
 	}
+
 	holder, err := lock()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	duplicate, err := unix.Dup(int(holder.Fd())) // shares the lock, like the copy in a child process
 	if err != nil {
 		t.Fatal(err)

@@ -125,6 +125,7 @@ func TestBurstLetsOtherGoroutinesRun(t *testing.T) {
 		rounds = append(rounds, now-before)
 		before = now
 	}
+
 	handshakes.Wait()
 
 	if len(rounds) < burst/4 {
@@ -145,6 +146,7 @@ func TestPacedHandshakeWaitsForASlot(t *testing.T) {
 		}})
 		client, server := net.Pipe()
 		defer client.Close()
+
 		go func() { _ = tls.Client(client, &tls.Config{ServerName: "node"}).Handshake() }()
 		go func() { _ = tls.Server(server, config).Handshake() }()
 
@@ -176,6 +178,7 @@ func TestHTTPHandlersHoldNoSlot(t *testing.T) {
 			t.Errorf("got %d held slots in the handler, want 0", held)
 		}
 	})
+
 	server.Listener = NewLimiter().ForHTTP(server.Config, server.Listener, certified.TLS)
 	server.Start()
 	defer server.Close()
@@ -185,6 +188,7 @@ func TestHTTPHandlersHoldNoSlot(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_ = reply.Body.Close()
 	if len(accepted) > 0 {
 		t.Error("the handler did not run")

@@ -39,6 +39,7 @@ func TestGracefulShutdownSurvivesClosedPipeAndSIGHUP(t *testing.T) {
 			t.Logf("skipping %v, which this process ignores", sig)
 			continue
 		}
+
 		program := exec.Command(os.Args[0])
 		program.Env = append(os.Environ(), childEnvVar+"=1")
 		stdout, err := program.StdoutPipe()
@@ -48,14 +49,17 @@ func TestGracefulShutdownSurvivesClosedPipeAndSIGHUP(t *testing.T) {
 		if err := program.Start(); err != nil {
 			t.Fatal(err)
 		}
+
 		output := make([]byte, 16)
 		if n, err := stdout.Read(output); err != nil || !strings.HasPrefix(string(output[:n]), "ready") {
 			t.Fatalf("got output %q and error %v, want \"ready\"", output[:n], err)
 		}
+
 		_ = stdout.Close()
 		if err := program.Process.Signal(sig); err != nil {
 			t.Fatal(err)
 		}
+
 		_ = program.Wait()
 		if got := program.ProcessState.ExitCode(); got != 7 {
 			t.Errorf("signal %v: got exit code %d (%v), want 7", sig, got, program.ProcessState)

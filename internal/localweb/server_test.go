@@ -14,16 +14,19 @@ func TestServerChecksHostOriginTokenPathAndBodySize(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
+
 	s.Private("POST /action", func(w http.ResponseWriter, r *http.Request) {
 		if _, err := io.ReadAll(r.Body); err != nil {
 			w.WriteHeader(http.StatusBadRequest)
 		}
 	})
+
 	_, token, _ := strings.Cut(s.PrivateURL(), "#")
 	baseURL := strings.TrimSuffix(s.URL(), "/")
 	if !strings.HasPrefix(baseURL, "http://127.0.0.1:") || len(token) < 20 {
 		t.Fatalf("got URL %s, want a loopback address and a token of at least 20 characters", s.PrivateURL())
 	}
+
 	for _, c := range []struct {
 		request, host, origin, token, body string
 		want                               int

@@ -26,22 +26,26 @@ func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
 		if Wrap(l) != l {
 			t.Error("Wrap added a second queue to a logger that already has one")
 		}
+
 		l.Info("first")
 		synctest.Wait()
 		for i := range recordsMax + 10 {
 			l.Info("line", "i", i)
 		}
+
 		start := time.Now()
 		if firstFlushOK := Flush(l); firstFlushOK || Flush(l) || time.Since(start) != flushMax || Dropped(l) != 10 {
 			t.Errorf("blocked output: two calls of Flush took %v in total, and %d lines were dropped; "+
 				"want both calls to fail, a total time of flushMax, and 10 dropped lines", time.Since(start), Dropped(l))
 		}
+
 		close(out.unblock)
 		synctest.Wait()
 		l.Error("last")
 		if !Flush(l) {
 			t.Fatal("Flush failed on a working output")
 		}
+
 		lines := strings.Split(strings.TrimSpace(out.text.String()), "\n")
 		for i, want := range map[int]string{0: "first node=1", 1: "lines=10", 2: "i=10", recordsMax + 2: "last node=1"} {
 			if !strings.HasSuffix(lines[i], want) {

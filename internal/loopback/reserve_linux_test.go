@@ -13,6 +13,7 @@ func TestAddressesStayReservedUntilClose(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	failIfProbed := func(string) bool {
 		t.Error("a second Ports value probed a reserved address; the probe binds the port, " +
 			"so the reserving process could fail to listen")
@@ -42,6 +43,7 @@ func TestAddressIsFreeWhileChildProcessesStart(t *testing.T) {
 			_ = exec.CommandContext(t.Context(), "true").Run()
 		}
 	})
+
 	var p Ports
 	defer func() { _ = p.Close() }()
 	for range 100 {

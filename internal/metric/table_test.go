@@ -42,6 +42,7 @@ func TestEveryMetricFieldExistsInItsResultRecord(t *testing.T) {
 		metric.Exchange: &result.ExchangeRow{},
 		metric.Step:     &result.Step{},
 	}
+
 	for source := range metric.Sources {
 		for _, f := range source.Fields() {
 			setField(f, records[source], 7)
@@ -73,12 +74,14 @@ func syntheticResult(worseFamily string) *result.Result {
 				setField(f, record, v)
 			}
 		}
+
 		arm := result.Arm{
 			Name:       name,
 			Steady:     &result.Steady{StallUs: 50_000},
 			Saturation: &result.Saturation{},
 			Faults:     []result.FaultSummary{{Kind: result.KindLeaderKill, Trials: 6}},
 		}
+
 		fillRecord(metric.Steady, arm.Steady, 0)
 		fillRecord(metric.Fault, &arm.Faults[0], 0)
 		for run := range 6 {
@@ -97,6 +100,7 @@ func syntheticResult(worseFamily string) *result.Result {
 			arm.SteadyRuns, arm.Saturation.Runs = append(arm.SteadyRuns, steady), append(arm.Saturation.Runs, knee)
 			arm.ClosedRuns, r.Trials = append(arm.ClosedRuns, []result.ClosedPoint{point}), append(r.Trials, trial)
 		}
+
 		arm.Closed = result.ClosedMedians(arm.ClosedRuns)
 		r.Summary.Arms = append(r.Summary.Arms, arm)
 	}
@@ -257,6 +261,7 @@ func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
 		}
 		return r
 	}
+
 	var upperLimits, effects []any
 	for _, r := range []*result.Result{withoutLatencyDebt(0), withoutLatencyDebt(2)} {
 		c, err := versus.CompareArms(r, versus.Options{})
@@ -266,6 +271,7 @@ func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
 		allEffects, _ := analysis.Effects(r)
 		upperLimits, effects = append(upperLimits, c.Rows[0].High), append(effects, allEffects[0])
 	}
+
 	if upperLimits[0] != upperLimits[1] || !reflect.DeepEqual(effects[0], effects[1]) {
 		t.Errorf("with and without the secondary metric: got upper confidence limits %v and effects %+v, "+
 			"want the same limit and the same effect in both cases", upperLimits, effects)
@@ -287,21 +293,25 @@ func TestPartsDoNotAffectOtherMetrics(t *testing.T) {
 				arm.SteadyRuns[run].ReadResponseUs, arm.SteadyRuns[run].WriteResponseUs = result.Quantiles{}, result.Quantiles{}
 			}
 		}
+
 		c, err := versus.CompareArms(r, versus.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for j := range c.Rows {
 			if row := &c.Rows[j]; !strings.Contains(row.Metric, "_response") {
 				got[i] = append(got[i], row.High)
 			}
 		}
+
 		effects, _ := analysis.Effects(r)
 		effects = slices.DeleteFunc(effects, func(e result.Effect) bool { return analysis.Key{Name: e.Metric}.Part() })
 		r.Summary.Sequential = &result.Sequential{}
 		analysis.Decide(r)
 		got[i] = append(got[i], effects, r.Summary.Sequential)
 	}
+
 	if !reflect.DeepEqual(got[0], got[1]) {
 		t.Errorf("got %+v with the split and %+v without it, want the same", got[0], got[1])
 	}

@@ -13,10 +13,12 @@ func TestLimiterSetsGOMAXPROCSToOneExceptDuringBorrow(t *testing.T) {
 	if Share(3) != nil {
 		t.Error("GOMAXPROCS was limited although the user set it")
 	}
+
 	t.Setenv("GOMAXPROCS", "")
 	if Share(2) != nil {
 		t.Error("GOMAXPROCS was limited although there are more CPUs than nodes")
 	}
+
 	l := Share(3)
 	diskCalls := Blocking{Limiter: l}
 	reportSlowCalls := func(n int) {
@@ -24,6 +26,7 @@ func TestLimiterSetsGOMAXPROCSToOneExceptDuringBorrow(t *testing.T) {
 			diskCalls.Took(slowCall)
 		}
 	}
+
 	for _, step := range []struct {
 		name   string
 		action func()

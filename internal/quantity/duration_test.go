@@ -21,6 +21,7 @@ func TestDuration(t *testing.T) {
 			t.Errorf("%q: got %v, %t; want %v", text, got, ok, want)
 		}
 	}
+
 	for _, text := range []string{"", "5", "d", "1 5s", "1h1d", "1d-1h", "-1d", "1dd", "2 minutes", "999999d"} {
 		if got, ok := Duration(text); ok {
 			t.Errorf("%q: got %v, want an error", text, got)

@@ -26,6 +26,7 @@ func TestBytesParsesSizes(t *testing.T) {
 			t.Errorf("Bytes(%q) = %d, %v, want %d, true", text, got, ok, want)
 		}
 	}
+
 	for _, text := range []string{
 		"", "B", "1.5B", "1,000", "1_", "_1", "1__0", "64kb", "64K", "64 KB/s", "NaN", "1e300", "8589934592GiB", "many", "٣",
 	} {
@@ -58,6 +59,7 @@ func TestPerSecondParsesRates(t *testing.T) {
 			t.Errorf("PerSecond(%q) = %v, %v, want %v, true", text, got, ok, want)
 		}
 	}
+
 	for _, text := range []string{
 		"", "/s", "k/s", "5000/", "5000/d", "5 rps/min", "ops/s", "5000/s/s", "5kk/s", "+Inf", "NaN", "max",
 	} {

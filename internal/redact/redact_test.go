@@ -87,6 +87,7 @@ func TestKnownSecretValuesAreRedacted(t *testing.T) {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
+
 	args := []string{"x", "--password", "y z", "abc", "redis", "--auth", "off"}
 	if got := r.Args(args); !slices.Equal(got, []string{"x", "--password", Mask, Mask, "redis", "--auth", "off"}) {
 		t.Errorf("got arguments %q, want only the two secrets masked", got)

@@ -102,6 +102,7 @@ func TestScenarioIsRedactedOnlyInFreeText(t *testing.T) {
 			t.Errorf("got configuration %v and error %v, want %v", got, err, want)
 		}
 	}
+
 	if got := r.Choice("auth", "scram", 1); got != "scram" {
 		t.Errorf("got auth=%s, want scram, which is not a secret", got)
 	}
@@ -115,6 +116,7 @@ func FuzzYAML(f *testing.F) {
 	} {
 		f.Add(seed)
 	}
+
 	f.Fuzz(func(t *testing.T, rest string) {
 		const secret = "Tz81kq"
 		text := []byte("the_password: \"\\t" + secret + "\"\n" + rest)

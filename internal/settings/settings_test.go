@@ -71,6 +71,7 @@ func TestSetParsesValueByYAMLKey(t *testing.T) {
 			t.Error(err)
 		}
 	}
+
 	if want := (config{
 		Streams: 2,
 		Pause:   50 * time.Millisecond,
@@ -108,6 +109,7 @@ func TestSetRejectsInvalidInput(t *testing.T) {
 			t.Errorf("%s=%s: got %v, want %s", c.key, c.text, err, c.want)
 		}
 	}
+
 	if err := Set(&config{}, "pause", "soon", false); err == nil || !strings.HasPrefix(err.Error(), `pause: "soon", `) {
 		t.Errorf("got %v, want an error that names the key \"pause\"", err)
 	}

@@ -24,6 +24,7 @@ func TestPacerMinimizesTimerSlackAndTimeSlice(t *testing.T) {
 		}
 		return time.Duration(attributes.Runtime)
 	}
+
 	sliceBefore := timeSlice()
 	slackBefore, slackErr := Slack()
 	_, release := NewPacer(clock.New())
@@ -33,6 +34,7 @@ func TestPacerMinimizesTimerSlackAndTimeSlice(t *testing.T) {
 	if got, want := timeSlice(), min(sliceBefore, sliceWanted); got != want {
 		t.Errorf("the pacing thread's time slice is %v, want %v", got, want)
 	}
+
 	release()
 	if got, _ := Slack(); got != slackBefore {
 		t.Errorf("after release: got a timer slack of %v, want %v", got, slackBefore)

@@ -38,6 +38,7 @@ func TestCoverageAndFalsePositives(t *testing.T) {
 	race.SkipSequential(t)
 	// electionTimeout returns the earlier of two randomized election timeouts.
 	electionTimeout := func(r *rand.Rand) float64 { return 1 + min(r.Float64(), r.Float64()) }
+
 	for _, c := range []struct {
 		name        string
 		a, b        noise
@@ -62,6 +63,7 @@ func TestCoverageAndFalsePositives(t *testing.T) {
 					falsePositives++
 				}
 			}
+
 			t.Logf("%s, %d runs: coverage %.1f%%, false positives %.1f%%", c.name, n,
 				100.*float64(coveringIntervals)/repetitions, 100.*float64(falsePositives)/repetitions)
 			if float64(coveringIntervals) < c.minCoverage*repetitions ||
@@ -95,6 +97,7 @@ func TestCompareOutcomes(t *testing.T) {
 	slowGroup := groupOf(148, 150, 152)
 	slowLowerBound := Group{Values: slowGroup.Values, LowerBound: true}
 	singleLowerBound := func(v float64) Group { return Group{Values: []float64{v}, LowerBound: true} }
+
 	// grid returns three equal results of a search over a grid whose points differ by a factor of 1.2.
 	grid := func(v float64) Group { return Group{Values: []float64{v, v, v}, Step: 1.2} }
 	for _, c := range []struct {
@@ -166,6 +169,7 @@ func TestBonferroniCorrectedIntervalsCoverJointly(t *testing.T) {
 				studiesWithMiss[1], studiesWithMiss[studySize] = studiesWithMiss[1]+hasMiss[1],
 					studiesWithMiss[studySize]+hasMiss[studySize]
 			}
+
 			if studiesWithMiss[studySize] > studies/20 || studiesWithMiss[1] < studies/4 {
 				t.Errorf("%s, %d runs: an interval misses the true ratio in %d studies with the correction and in %d without it",
 					name, runs, studiesWithMiss[studySize], studiesWithMiss[1])

@@ -40,6 +40,7 @@ func TestLargestInjectedEffectRanksFirst(t *testing.T) {
 	r := rand.New(rand.NewPCG(40, 1))
 	rankedFirstCount := 0
 	falsePositives := 0
+
 	for range matrices {
 		sizes := make([]int, 2+r.IntN(2))
 		injectedRatios := make([]float64, len(sizes))
@@ -47,6 +48,7 @@ func TestLargestInjectedEffectRanksFirst(t *testing.T) {
 		for axis := range sizes {
 			sizes[axis], injectedRatios[axis] = 2+r.IntN(2), 1+.3*r.Float64()
 		}
+
 		injectedRatios[largestAxis] = 1.6 + r.Float64()
 		sigma := .03 + .12*r.Float64()
 		spread := func(r *rand.Rand) float64 { return logNormal(sigma)(r) * withOutliers(r) }
@@ -60,11 +62,13 @@ func TestLargestInjectedEffectRanksFirst(t *testing.T) {
 		if effects[0].Axis == largestAxis && effects[0].Outcome == Better {
 			rankedFirstCount++
 		}
+
 		nullEffects := effectsOf(factorial(r, sizes, spread, func([]int) float64 { return 1000 }))
 		if slices.ContainsFunc(nullEffects, func(e Effect) bool { return e.Differs() || len(e.Given) > 0 }) {
 			falsePositives++
 		}
 	}
+
 	t.Logf("the largest effect ranks first and is significant in %d of %d matrices; %d matrices have a false positive",
 		rankedFirstCount, matrices, falsePositives)
 	if rankedFirstCount < matrices*95/100 || falsePositives > matrices*5/100 {
@@ -81,6 +85,7 @@ func TestInteractingAxesHaveConditionalEffects(t *testing.T) {
 		}
 		return 100
 	})
+
 	effects := effectsOf(cells)
 	for _, e := range effects[:2] {
 		if e.From != "0" || math.Abs(e.Ratio-5) > .2 || len(e.Given) != 2 || e.Given[0].Axis != 1-e.Axis ||
@@ -89,6 +94,7 @@ func TestInteractingAxesHaveConditionalEffects(t *testing.T) {
 				e)
 		}
 	}
+
 	if e := effects[2]; e.Axis != 2 || e.Outcome != Equivalent || len(e.Given) > 0 {
 		t.Errorf("got effect %+v, want the levels of the third axis to be equivalent", e)
 	}
@@ -98,6 +104,7 @@ func TestInteractingAxesHaveConditionalEffects(t *testing.T) {
 			best = append(best, r.Cell)
 		}
 	}
+
 	slices.Sort(best)
 	if !slices.Equal(best, []int{1, 2, 3, 5, 6, 7}) {
 		t.Errorf("got best cells %v, want all cells except 0 and 4", best)

@@ -123,6 +123,7 @@ func TestLargeRegressionShortcutStaysWithinFalseAlarmBudget(t *testing.T) {
 			}
 		}
 	}
+
 	if got, bound := metrics*float64(falseAlarms)/experiments, (1-intervalShare)*FalseAlarmRate; got > bound ||
 		falseAlarms == 0 {
 		t.Errorf("got a false alarm rate of %.4f, want above 0 and at most %.4f", got, bound)
@@ -163,6 +164,7 @@ func TestSequenceGate(t *testing.T) {
 		}
 		return blocks
 	}
+
 	for _, c := range []struct {
 		name        string
 		blocks      []Block

@@ -83,6 +83,7 @@ func (e experiment) run(random *rand.Rand) (all []judged, rounds int) {
 		})
 		return all
 	}
+
 	running := [3]bool{true, true, true}
 	for extension := 0; ; extension++ {
 		for left := e.rounds; left > 0 && running != [3]bool{}; left-- {
@@ -98,6 +99,7 @@ func (e experiment) run(random *rand.Rand) (all []judged, rounds int) {
 					}
 				}
 			}
+
 			if e.impatient && slices.ContainsFunc(compare(), e.missed) {
 				return compare(), rounds
 			}
@@ -110,6 +112,7 @@ func (e experiment) run(random *rand.Rand) (all []judged, rounds int) {
 			})
 			running = next
 		}
+
 		all = compare()
 		if extension == e.extensions || slices.ContainsFunc(all, e.missed) {
 			return all, rounds
@@ -174,10 +177,12 @@ func TestStoppingByWidthResolvesFivePercent(t *testing.T) {
 			return j.metric == 0 && (j.Outcome == Inconclusive || j.High/j.Ratio > 1.06)
 		})
 	}
+
 	found := func(all []judged) bool { // the last arm is slower than some other
 		last := all[len(all)-1].to
 		return slices.ContainsFunc(all, func(j judged) bool { return j.metric == 0 && j.to == last && j.Low > 1 })
 	}
+
 	for _, c := range []struct {
 		name               string
 		event              func([]judged) bool
@@ -241,6 +246,7 @@ func TestIntervalDependsOnStopping(t *testing.T) {
 				c.name, got, errors, want, c.imprecise)
 		}
 	}
+
 	if c := (Rule{}).Compare(alternating(2, 1.5, 0.1, Stopping{Fixed: true})); c.MoreRuns != 1 || c.Low == 0 {
 		t.Errorf("two fixed rounds: got %+v, want an interval, and one more run needed", c)
 	}

@@ -23,6 +23,7 @@ func TestLineFitsTheTerminal(t *testing.T) {
 				got)
 		}
 	}
+
 	out.Reset()
 	l.Note("stays")
 	l.Clear()

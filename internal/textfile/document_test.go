@@ -66,6 +66,7 @@ func TestFileMustContainOneYAMLDocument(t *testing.T) {
 			t.Errorf("%q: decoded %+v with error %v, want A=1", text, decoded, err)
 		}
 	}
+
 	for text, line := range map[string]int{
 		"a: 1\n---\na: 2\n":             3,
 		"a: 1\n...\na: 2\n":             3,
@@ -123,6 +124,7 @@ func TestFilesExceedingLimitsAreRejectedEarly(t *testing.T) {
 			}
 		})
 	}
+
 	text := "a: " + strings.Repeat("[", NestingMax-1) + strings.Repeat("]", NestingMax-1)
 	if _, err := Document([]byte(text), 1); err != nil {
 		t.Errorf("nesting depth of exactly NestingMax: got %v, want no error", err)
@@ -141,6 +143,7 @@ func TestReadRejectsOversizedFileEarly(t *testing.T) {
 	if err := os.Truncate(name, 120_000_000); err != nil {
 		t.Fatal(err)
 	}
+
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	_, err := Read(name)
@@ -160,6 +163,7 @@ func FuzzDocument(f *testing.F) {
 	} {
 		f.Add([]byte(text))
 	}
+
 	f.Add(encodeUTF16("a: [1, 2]\n", binary.LittleEndian, true))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		var before, after runtime.MemStats

@@ -43,6 +43,7 @@ func describeAPI(packages []*types.Package) *exportedAPI {
 		aliases:         map[string]string{},
 		isInternalEntry: map[string]bool{},
 	}
+
 	eachName := func(f func(name string, o types.Object)) {
 		for _, pkg := range packages {
 			for _, name := range pkg.Scope().Names() {
@@ -52,11 +53,13 @@ func describeAPI(packages []*types.Package) *exportedAPI {
 			}
 		}
 	}
+
 	eachName(func(name string, o types.Object) {
 		if declaration := definition(o); declaration != nil && (declaration == o || e.publicNames[declaration] == "") {
 			e.publicNames[declaration] = name
 		}
 	})
+
 	eachName(func(name string, o types.Object) {
 		declaration := definition(o)
 		if publicName := e.publicNames[declaration]; publicName != name && publicName != "" {
@@ -69,6 +72,7 @@ func describeAPI(packages []*types.Package) *exportedAPI {
 			e.addType(internalName, declaration)
 		}
 	})
+
 	for len(e.unnameableTypes) > 0 {
 		t := e.unnameableTypes[0]
 		e.unnameableTypes = e.unnameableTypes[1:]
@@ -109,6 +113,7 @@ func loadPublicPackages(dir string) ([]*types.Package, error) {
 	if err != nil {
 		return nil, fmt.Errorf("compile %s: %w: %s", dir, err, stderr.Bytes())
 	}
+
 	files := map[string]string{}
 	var paths []string
 	for line := range strings.Lines(string(out)) {
@@ -121,12 +126,14 @@ func loadPublicPackages(dir string) ([]*types.Package, error) {
 			paths = append(paths, fields[0])
 		}
 	}
+
 	load := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) {
 		if files[path] == "" {
 			return nil, errors.New("not compiled: " + path)
 		}
 		return os.Open(files[path])
 	})
+
 	slices.Sort(paths)
 	packages := make([]*types.Package, 0, len(paths))
 	for _, path := range paths {
@@ -180,6 +187,7 @@ func (e *exportedAPI) addType(name string, o *types.TypeName) {
 		e.entries[name] = "type = " + e.typeText(t)
 		return
 	}
+
 	add := func(member, description string) {
 		e.entries[name+member] = description
 		e.isInternalEntry[name+member] = isInternal(named.Obj().Pkg()) && (member != "" || isInternal(o.Pkg()))
@@ -195,6 +203,7 @@ func (e *exportedAPI) addType(name string, o *types.TypeName) {
 			add("."+field, description)
 		}
 	}
+
 	for _, set := range []struct {
 		receiver     types.Type
 		describeKind string

@@ -99,10 +99,12 @@ func TestAPIChangesAreReported(t *testing.T) {
 		{"a function that becomes a variable", "func Guard() *guard { return nil }", "var Guard func() *guard",
 			"raft.Guard: changed to var func()"},
 	}
+
 	var releasedList strings.Builder
 	for name, description := range describeAPI(typeCheck(t, releasedSource)).entries {
 		releasedList.WriteString(name + ": " + description + "\n")
 	}
+
 	promises, err := promise.Read(fstest.MapFS{
 		promise.Released:  {Data: []byte(releasedList.String())},
 		promise.Additions: {},
@@ -110,6 +112,7 @@ func TestAPIChangesAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			if !strings.Contains(releasedSource, c.old) {

@@ -33,18 +33,22 @@ func TestWorkflowRunsEveryCIStep(t *testing.T) {
 			t.Errorf("ci.yml does not derive its jobs from .ci/run: want %q", want)
 		}
 	}
+
 	out, err := exec.CommandContext(t.Context(), "bash", filepath.Join(root, ".ci", "run"), "--jobs").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var jobs, definedSteps []string
 	if err := json.Unmarshal(out, &jobs); err != nil {
 		t.Fatalf("%s: %v", out, err)
 	}
+
 	stepPattern := regexp.MustCompile(`(?m)^step_(\w+)\(\)`)
 	for _, step := range stepPattern.FindAllStringSubmatch(repositoryFile(t, ".ci/run"), -1) {
 		definedSteps = append(definedSteps, step[1])
 	}
+
 	jobSteps := slices.Compact(slices.Sorted(strings.FieldsSeq(strings.Join(jobs, " "))))
 	slices.Sort(definedSteps)
 	if len(definedSteps) == 0 || !slices.Equal(jobSteps, definedSteps) {

@@ -143,6 +143,7 @@ func writtenGlobals(pkg *Package) map[string]bool {
 			}
 		}
 	}
+
 	writtenNames := map[string]bool{}
 	for _, f := range pkg.Files {
 		if f.Test {
@@ -165,6 +166,7 @@ func collectWrites(fn *ast.FuncDecl, globals, writtenNames map[string]bool) {
 			writtenNames[name] = true
 		}
 	}
+
 	ast.Inspect(fn.Body, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
@@ -249,6 +251,7 @@ func checkPanics(t *Tree) []Violation {
 			if !ok {
 				return true
 			}
+
 			problem := ""
 			switch name := types.ExprString(call.Fun); {
 			case name == "panic":
@@ -260,6 +263,7 @@ func checkPanics(t *Tree) []Violation {
 			case name == "slog.Default" || name == "slog.SetDefault":
 				problem = name + ": take the logger from Options"
 			}
+
 			if problem != "" {
 				out = append(out, Violation{Rule: "panics", Path: f.Path, Line: t.line(call.Pos()), What: problem})
 			}

@@ -101,6 +101,7 @@ func (t *Tree) reachability() map[string][]string {
 			}
 		}
 	})
+
 	out := map[string][]string{}
 	for importer := range directImports {
 		seen := map[string]bool{}

@@ -109,6 +109,7 @@ func TestReleaseCheckRequiresRefOtherThanHEAD(t *testing.T) {
 		git commit -q --allow-empty -m new; git tag -am new v2`); !ok {
 		t.Fatal(out)
 	}
+
 	program := s.script("raftmark", `echo "compared $3"`)
 	for ref, want := range map[string]bool{
 		"":          false,
@@ -253,10 +254,12 @@ func TestSelectedTestsExist(t *testing.T) {
 			}
 		}
 	}
+
 	flagPattern := regexp.MustCompile(`[-.](?:run|bench) '([^']*)'`)
 	name := regexp.MustCompile(`[A-Z]\w+`)
 	makeVariable := regexp.MustCompile(`\$\([A-Z]+\)`)
 	patternCount := 0
+
 	for _, text := range tree.Texts {
 		if !slices.Contains([]string{"mk", ".ci", ".github/workflows"}, path.Dir(text.Path)) && text.Path != "Makefile" {
 			continue
@@ -275,6 +278,7 @@ func TestSelectedTestsExist(t *testing.T) {
 			}
 		}
 	}
+
 	if patternCount == 0 {
 		t.Error("found no -run or -bench pattern in the makefiles and workflows")
 	}

@@ -25,6 +25,7 @@ func checkMentions(t *Tree) []Violation {
 			}
 		}
 	}
+
 	var out []Violation
 	t.eachProseLine(func(p string, lineNumber int, line []byte) {
 		for _, name := range testMention.FindAll(line, -1) {
@@ -52,6 +53,7 @@ func checkAnchors(t *Tree) []Violation {
 			anchors[p][anchor(string(title))] = true
 		}
 	})
+
 	var out []Violation
 	t.eachProseLine(func(p string, lineNumber int, line []byte) {
 		for _, m := range markdownLink.FindAllSubmatch(line, -1) {

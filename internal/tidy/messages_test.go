@@ -20,11 +20,13 @@ func TestStartupPageQuotesRealMessages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// Messages are quoted in the first column of a table, or after the word "warning" or "warns".
 	quotedPassages := regexp.MustCompile("(?m)^\\| `[^|]+|(?:warning|warns) `[^`]+`").FindAll(page, -1)
 	if len(quotedPassages) < 30 {
 		t.Fatalf("found %d quotes, want at least 30", len(quotedPassages))
 	}
+
 	literals := append(nodeLiterals(repository(t)), syscall.EADDRINUSE.Error())
 	for _, passage := range quotedPassages {
 		for i, quote := range strings.Split(string(passage), "`") {

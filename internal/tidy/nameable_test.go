@@ -17,6 +17,7 @@ func checkNameable(t *Tree) []Violation {
 			return
 		}
 		internalPackages := internalImports(f.AST)
+
 		for _, decl := range f.AST.Decls {
 			for name, node := range exportedTypes(decl) {
 				eachQualifiedType(node, func(pkgName *ast.Ident, s *ast.SelectorExpr) {

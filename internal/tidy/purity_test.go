@@ -24,6 +24,7 @@ func checkPurity(t *Tree) []Violation {
 		if pkg == nil {
 			continue
 		}
+
 		info := checker.check(pkg)
 		for _, f := range pkg.Files {
 			if f.Test {

@@ -34,6 +34,7 @@ func checkRandomness(t *Tree) []Violation {
 		if f.Test || name == "" || globalSourceExemptions[pkg.Dir] != "" {
 			return
 		}
+
 		ast.Inspect(f.AST, func(n ast.Node) bool {
 			sel, ok := n.(*ast.SelectorExpr)
 			if !ok {

@@ -14,6 +14,7 @@ func TestEveryReleaseHasNumberAndChangelogSection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	contracts, err := os.ReadDir(filepath.Join(root, "internal", "testkit", "contract", "testdata"))
 	if err != nil {
 		t.Fatal(err)

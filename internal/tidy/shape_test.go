@@ -31,16 +31,19 @@ func checkSizes(t *Tree) []Violation {
 		if n := countNonBlank(lines); n > fileLinesMax {
 			report(fileLinesMax, "file has %d lines, maximum %d: split it by subject", n, fileLinesMax)
 		}
+
 		for i, line := range lines {
 			// A URL cannot be wrapped.
 			if n := columns(line); n > lineColumnsMax && !bytes.Contains(line, []byte("://")) {
 				report(i+1, "line has %d columns, maximum %d", n, lineColumnsMax)
 			}
 		}
+
 		limit := functionLinesMax
 		if f.Test {
 			limit = testFunctionLinesMax
 		}
+
 		for _, decl := range f.AST.Decls {
 			if fn, ok := decl.(*ast.FuncDecl); ok {
 				if n := countNonBlank(lines[t.line(fn.Pos())-1 : t.line(fn.End())]); n > limit {
@@ -94,6 +97,7 @@ func checkDocs(t *Tree) []Violation {
 				report(t.line(f.AST.Doc.Pos()), "package comment outside doc.go: move it to doc.go")
 			}
 		}
+
 		if hasCode && !hasDoc {
 			out = append(out, Violation{
 				Rule: "docs",

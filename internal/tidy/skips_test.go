@@ -27,6 +27,7 @@ func findTextBasedSkips(name string, source []byte) (positions []token.Position,
 	if err != nil {
 		return nil, err
 	}
+
 	sourceBetween := func(from, to token.Pos) []byte { return source[from-file.FileStart : to-file.FileStart] }
 	isSkipCall := func(s ast.Stmt) bool { return skipCall.Match(sourceBetween(s.Pos(), s.End())) }
 	for n := range ast.Preorder(file) {
@@ -51,6 +52,7 @@ func TestNoTestIsSkippedBasedOnMessageText(t *testing.T) {
 	if positions, err := findTextBasedSkips("control.go", []byte(violatingSource)); len(positions) != 1 || err != nil {
 		t.Fatalf("sample code with a violation: got positions %v and error %v, want one position", positions, err)
 	}
+
 	err := filepath.WalkDir(filepath.Join("..", ".."), func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.IsDir() && entry.Name() != ".." &&
 			(entry.Name() == "testdata" || strings.HasPrefix(entry.Name(), ".")) {

@@ -172,6 +172,7 @@ func TestForbiddenImportsAreReportedInRealTree(t *testing.T) {
 		{"server", "github.com/quic-go/quic-go", "L4: server imports github.com/quic-go/quic-go"},
 		{"bench", "github.com/cockroachdb/pebble/v2", "L4: bench imports github.com/cockroachdb/pebble/v2"},
 	}
+
 	for _, c := range cases {
 		t.Run(c.dir+" imports "+c.imports, func(t *testing.T) {
 			tree := withFile(t, repository(t), c.dir+"/zz_broken.go", "package p\n\nimport _ \""+c.imports+"\"\n")

@@ -115,10 +115,12 @@ func (t *Tree) add(root fs.FS, p string, d fs.DirEntry, textOnly bool) error {
 	if !info.Mode().IsRegular() || info.Size() > textBytesMax {
 		return nil
 	}
+
 	src, err := fs.ReadFile(root, p)
 	if err != nil {
 		return err
 	}
+
 	containsBase64 := p == "go.sum" || path.Ext(p) == ".hlog" // base64 data can contain a forbidden word by chance
 	if utf8.Valid(src) && !containsBase64 {
 		t.Texts = append(t.Texts, Text{Path: p, Src: src})
@@ -126,16 +128,19 @@ func (t *Tree) add(root fs.FS, p string, d fs.DirEntry, textOnly bool) error {
 	if path.Ext(p) != ".go" || textOnly {
 		return nil
 	}
+
 	tree, err := parser.ParseFile(t.Fset, p, src, parser.ParseComments)
 	if err != nil {
 		return err
 	}
+
 	dir := path.Dir(p)
 	pkg := t.Packages[dir]
 	if pkg == nil {
 		pkg = &Package{Dir: dir}
 		t.Packages[dir] = pkg
 	}
+
 	pkg.Files = append(pkg.Files, &File{Path: p, Src: src, AST: tree, Test: strings.HasSuffix(p, "_test.go")})
 	return nil
 }

@@ -79,11 +79,13 @@ func (e *exportedAPI) signature(t *types.Signature) string {
 		}
 		return out
 	}
+
 	params := tuple(t.Params())
 	results := tuple(t.Results())
 	if t.Variadic() {
 		params[len(params)-1] = "..." + strings.TrimPrefix(params[len(params)-1], "[]")
 	}
+
 	s := "func" + e.typeParameters(t.TypeParams()) + "(" + strings.Join(params, ", ") + ")"
 	switch len(results) {
 	case 0:

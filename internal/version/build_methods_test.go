@@ -50,6 +50,7 @@ func newBuildEnv(t *testing.T) *buildEnv {
 		}
 		e.write(filepath.Join(e.repository, name), string(data))
 	}
+
 	e.write(filepath.Join(e.repository, "cmd/say/main.go"), programSource)
 	e.run(e.repository, "git", "init", "-q", "-b", "main")
 	return e

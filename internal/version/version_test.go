@@ -22,6 +22,7 @@ func TestOfDerivesVersionFromArchiveAndBuildInfo(t *testing.T) {
 			},
 		}
 	}
+
 	const archive = "commit $Format:%H$\n" // as in a clone; the real one is expanded if the tests run in an archive
 	const sourceFile = "/src/raftmark/internal/version/version.go"
 	for _, c := range []struct {

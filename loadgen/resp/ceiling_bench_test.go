@@ -33,6 +33,7 @@ func benchGenerator(b *testing.B, rate float64, conns int) {
 		b.Fatal(err)
 	}
 	defer func() { _ = server.Close() }()
+
 	clk := clock.New()
 	for range b.N {
 		target, err := New(Options{Addrs: []string{server.Addr()}, Conns: conns, Clock: clk})
@@ -42,18 +43,21 @@ func benchGenerator(b *testing.B, rate float64, conns int) {
 		if err := target.WaitReady(b.Context()); err != nil {
 			b.Fatal(err)
 		}
+
 		h := loadgen.NewHistograms()
 		opts := loadgen.Options{Rate: rate, Closed: rate == 0, Clients: 256, Duration: 2 * time.Second, Clock: clk}
 		g, err := loadgen.New(opts, target, h)
 		if err != nil {
 			b.Fatal(err)
 		}
+
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		cpu := cpuTime()
 		if err := g.Run(b.Context()); err != nil {
 			b.Fatal(err)
 		}
+
 		cpu = cpuTime() - cpu
 		runtime.ReadMemStats(&after)
 		_ = target.Close()

@@ -108,6 +108,7 @@ func TestFlushDoesNotWaitForABlockedSocket(t *testing.T) {
 		target.Submit(newWrite(target, strconv.Itoa(i), value(i)), func(*loadgen.Op) { pending.Done() })
 		target.Flush()
 	}
+
 	server.release()
 	pending.Wait()
 

@@ -37,6 +37,7 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 			Value: []byte(value),
 		}, 5*time.Second)
 	}
+
 	for want := int64(1); want <= 3; want++ {
 		op := incr()
 		checkOutcome(t, op, loadgen.OK)
@@ -44,6 +45,7 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 			t.Errorf("INCR returned %d, want %d", op.Number, want)
 		}
 	}
+
 	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "a", 5*time.Second), loadgen.OK)
 	for _, c := range []struct {
 		old, value string
@@ -55,6 +57,7 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 			t.Errorf("CAS from %s to %s: got Swapped = %v, want %v", c.old, c.value, op.Swapped, c.want)
 		}
 	}
+
 	checkOutcome(t, submitOpAndWait(target, &loadgen.Op{Kind: loadgen.Incr, Key: []byte("k")}, 5*time.Second),
 		loadgen.Failed)
 }
@@ -71,6 +74,7 @@ func TestIncrAndCASAreNotResent(t *testing.T) {
 			requestCount.Add(1)
 			return []byte{}
 		})
+
 		target := startTarget(t, Options{Addrs: []string{server.Addr()}, Clock: clock.New()})
 		waitReady(t, target)
 		op := submitOpAndWait(target, &loadgen.Op{
@@ -79,6 +83,7 @@ func TestIncrAndCASAreNotResent(t *testing.T) {
 			Old:   []byte("a"),
 			Value: []byte("b"),
 		}, 150*time.Millisecond)
+
 		checkOutcome(t, op, loadgen.Unknown)
 		if n := requestCount.Load(); n != 1 || op.Attempts != 1 {
 			t.Errorf("%v: the server received %d requests and the client made %d attempts, want 1 each", kind, n, op.Attempts)

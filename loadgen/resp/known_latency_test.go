@@ -31,6 +31,7 @@ func runWithDelay(
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = server.Close() })
+
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}, Conns: conns, Clock: opts.Clock})
 	waitReady(t, target)
 	h := loadgen.NewHistograms()
@@ -45,10 +46,12 @@ func runWithDelay(
 	if err := g.Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	exchanges := map[string]resptest.Exchange{}
 	for _, e := range server.Exchanges() {
 		exchanges[e.Value] = e
 	}
+
 	var ops []measuredOp
 	for _, e := range trace.Entries() {
 		exchange, ok := exchanges[loadgen.FormatValueID(trace.Run(), e.Seq)]
@@ -113,6 +116,7 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 					t.Fatalf("operation %d: the latency measured by the client is below the latency in the server: %+v", m.Seq, m)
 				}
 			}
+
 			injectedDelays := sortedBy(ops, func(m measuredOp) time.Duration { return m.server.Delay })
 			serverTimes := sortedBy(ops, measuredOp.timeInServer)
 			addedDelays := sortedBy(ops, func(m measuredOp) time.Duration { return m.serviceTime() - m.server.Delay })
@@ -135,6 +139,7 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 					t.Errorf("p%v: got %v, want between %v (the time spent in the server) and %v", c.q*100, got, low, high)
 				}
 			}
+
 			if median := exactQuantile(addedDelays, 0.5); median > 20*ms {
 				t.Errorf("the host added a median delay of %v, too much for a meaningful comparison", median)
 			}
@@ -158,6 +163,7 @@ func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 		stall = resptest.Gap{From: now + 500*ms, To: now + 700*ms}
 		server.SetGap(stall)
 	}
+
 	stats, ops := runWithDelay(t, loadgen.Options{Rate: 1000, Duration: 2 * time.Second}, 4,
 		resptest.Constant(ms), scheduleStall)
 	dueDuringStall := 0
@@ -175,12 +181,14 @@ func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 			}
 		}
 	}
+
 	if dueDuringStall < 199 || dueDuringStall > 201 || len(ops) != 2000 {
 		t.Errorf("%d of %d operations were due during the stall, want 200 of 2000", dueDuringStall, len(ops))
 	}
 	if p99 := *stats.ResponseUs.P99; p99 < 179_000 {
 		t.Errorf("open loop: got a p99 response time of %v µs, want 180000 or more", p99)
 	}
+
 	t.Logf("open loop: p50 %.0f µs, p99 %.0f µs", *stats.ResponseUs.P50, *stats.ResponseUs.P99)
 
 	closedLoopOpts := loadgen.Options{Closed: true, Clients: 4, Duration: time.Second}

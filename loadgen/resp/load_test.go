@@ -29,6 +29,7 @@ func runLoad(t *testing.T, opts loadgen.Options, addrs []string, duringLoad func
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var background sync.WaitGroup
@@ -43,6 +44,7 @@ func runLoad(t *testing.T, opts loadgen.Options, addrs []string, duringLoad func
 	if err := g.Run(ctx); err != nil {
 		t.Fatal(err)
 	}
+
 	background.Wait()
 	if got := g.Counters(); got.InFlight != 0 || got.OK+got.Failed+got.Unknown+got.Shed != got.Offered {
 		t.Errorf("got counters %+v, want none in flight and outcomes that add up to the offered operations", got)
@@ -80,6 +82,7 @@ func TestRunReturnsWhenServerDies(t *testing.T) {
 			t.Errorf("closed loop = %v: got %d successful, %d failed and %d unknown outcomes, want both successes and errors",
 				closedLoop, stats.OK, stats.Failed, stats.Unknown)
 		}
+
 		for _, e := range entries {
 			if e.Done < e.Intended {
 				t.Fatalf("operation %d (%v) completed before its intended start: intended %v, done %v, deadline %v", e.Seq,
@@ -103,6 +106,7 @@ func TestErrorBurst(t *testing.T) {
 		}
 		return redcon.AppendError(nil, "ERR out of order")
 	})
+
 	opts := loadgen.Options{Rate: 1000, Duration: time.Second, Timeout: 5 * time.Second}
 	stats, _ := runLoad(t, opts, []string{server.Addr()}, nil)
 	if stats.Failed != 200 || stats.OK != 800 {
@@ -138,6 +142,7 @@ func TestLoadSurvivesLeaderChange(t *testing.T) {
 		t.Errorf("got %d successful, %d unknown and %d failed outcomes, "+
 			"want 2000 in total, at most 1000 unknown and none failed", stats.OK, stats.Unknown, stats.Failed)
 	}
+
 	w := loadgen.Workload{KeyPrefix: loadgen.Options{}.WithDefaults().Workload.KeyPrefix}
 	for _, e := range entries {
 		_, onOldLeader := oldLeader.Value(w.Key(e.Key))
@@ -163,10 +168,12 @@ func TestReadBackReadsEveryKey(t *testing.T) {
 			server.Put(w.Key(n), []byte(loadgen.FormatValueID(loadgen.RunID(1), n)))
 		}
 	}
+
 	trace := loadgen.NewTrace(1, 0)
 	if err := loadgen.ReadBack(t.Context(), target, keys, 5000, 5*time.Second, clk, trace); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, e := range trace.Entries() {
 		want := int64(loadgen.ValueNone)
 		if e.Key%2 == 0 {
@@ -176,6 +183,7 @@ func TestReadBackReadsEveryKey(t *testing.T) {
 			t.Fatalf("got %+v, want a successful read of value %d", e, want)
 		}
 	}
+
 	if trace.Len() != 1000 {
 		t.Errorf("got %d reads, want 1000", trace.Len())
 	}

@@ -40,6 +40,7 @@ func BenchmarkBesideRedisBenchmark(b *testing.B) {
 	if err != nil {
 		b.Fatalf("redis-benchmark: %v; it comes with the packages redis-tools (Debian) and redis (Homebrew)", err)
 	}
+
 	for _, clients := range []int{1, 16, 64} {
 		b.Run(fmt.Sprintf("clients=%d", clients), func(b *testing.B) {
 			target, addr := newComparisonTarget(b, clients)
@@ -102,6 +103,7 @@ func measureClosedLoop(b *testing.B, target *Target, clients int) roundResult {
 	if err := g.Run(b.Context()); err != nil {
 		b.Fatal(err)
 	}
+
 	s := h.Stats()
 	if s.OK != s.Offered || s.ServiceUs.P99 == nil {
 		b.Fatalf("got %d successful operations out of %d, want no failures and enough samples for a p99", s.OK, s.Offered)
@@ -114,16 +116,19 @@ func measureRedisBenchmark(b *testing.B, tool, addr string, clients, requests in
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	out, err := exec.CommandContext(b.Context(), tool, "-h", host, "-p", port, "-t", "set", "--csv",
 		"-c", strconv.Itoa(clients), "-n", strconv.Itoa(requests), "-d", strconv.Itoa(payloadBytes),
 		"-r", strconv.Itoa(keyCount)).Output()
 	if err != nil {
 		b.Fatalf("redis-benchmark: %v\n%s", err, out)
 	}
+
 	rows, err := csv.NewReader(bytes.NewReader(out)).ReadAll()
 	if err != nil || len(rows) != 2 || len(rows[0]) != len(rows[1]) {
 		b.Fatalf("cannot parse the output of redis-benchmark %q: %v", out, err)
 	}
+
 	for column, field := range map[string]*float64{
 		"rps":            &result.perS,
 		"p50_latency_ms": &result.p50,

@@ -49,12 +49,14 @@ func TestWritesFindThePrimary(t *testing.T) {
 	if op.Attempts != 1 || target.Leader() != serverB.Addr() {
 		t.Errorf("got %d attempts and leader %s, want 1 attempt and leader %s", op.Attempts, target.Leader(), serverB.Addr())
 	}
+
 	serverB.Answer(replyAsReplica)
 	serverA.Answer(nil)
 	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "w", 5*time.Second), loadgen.OK)
 	if _, ok := serverA.Value("k"); !ok || target.Leader() != serverA.Addr() {
 		t.Errorf("after the failover: got leader %s, want %s", target.Leader(), serverA.Addr())
 	}
+
 	// A replica can serve a read-only load.
 	target = startTarget(t, Options{Addrs: []string{serverB.Addr()}})
 	waitReady(t, target)
@@ -81,6 +83,7 @@ func TestWaitReadyQuotesServerReply(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = listener.Close() })
+
 		go func() {
 			for {
 				sock, err := listener.Accept()
@@ -100,6 +103,7 @@ func TestWaitReadyQuotesServerReply(t *testing.T) {
 				}()
 			}
 		}()
+
 		target := startTarget(t, Options{Addrs: []string{listener.Addr().String()}, Writes: true})
 		expired, cancel := context.WithCancel(t.Context())
 		cancel()
@@ -130,10 +134,12 @@ func TestPassword(t *testing.T) {
 		}
 		return nil
 	})
+
 	wrongPasswordTarget := startTarget(t, Options{Addrs: []string{server.Addr()}, Password: "guess"})
 	if err := wrongPasswordTarget.WaitReady(t.Context()); err == nil || !strings.Contains(err.Error(), "WRONGPASS") {
 		t.Errorf("wrong password: got %v, want a WRONGPASS error", err)
 	}
+
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}, Conns: 1, User: "bench", Password: "s3cret"})
 	waitReady(t, target)
 	checkOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
@@ -151,6 +157,7 @@ func TestRedirectRetriesAreBounded(t *testing.T) {
 			return nil
 		}
 	}
+
 	serverA.Answer(serveKeysWithParity(serverA, serverB, 0))
 	serverB.Answer(serveKeysWithParity(serverB, serverA, 1))
 	opts := loadgen.Options{Rate: 500, Duration: 400 * time.Millisecond}
@@ -158,6 +165,7 @@ func TestRedirectRetriesAreBounded(t *testing.T) {
 	if stats.OK != 200 || stats.Attempts > 1000 {
 		t.Errorf("%d of 200 operations succeeded in %d attempts, want all in at most 1000 attempts", stats.OK, stats.Attempts)
 	}
+
 	// A server that redirects forever must not cause a flood of retries.
 	serverA.Answer(func(r resptest.Request) []byte {
 		if string(r.Args[0]) == "k" {
@@ -165,6 +173,7 @@ func TestRedirectRetriesAreBounded(t *testing.T) {
 		}
 		return nil
 	})
+
 	target := startTarget(t, Options{Addrs: []string{serverA.Addr()}})
 	if op := submitAndWait(target, loadgen.Set, "k", "v", time.Second); op.Outcome != loadgen.Failed || op.Attempts > 20 {
 		t.Errorf("got outcome %v after %d attempts, want a failure after at most 20", op.Outcome, op.Attempts)
@@ -177,6 +186,7 @@ func TestClusterRoutesBySlot(t *testing.T) {
 	for range 3 {
 		servers = append(servers, startServer(t))
 	}
+
 	slotOwner := func(slot int) int { return min(slot/5000, 2) }
 	slotsReply := redcon.AppendArray(nil, len(servers))
 	for i, server := range servers {
@@ -190,6 +200,7 @@ func TestClusterRoutesBySlot(t *testing.T) {
 			"") // an empty host means the address that was queried
 		slotsReply = redcon.AppendBulkString(append(slotsReply, ":"+port+"\r\n"...), "id")
 	}
+
 	for i, server := range servers {
 		server.Answer(func(r resptest.Request) []byte {
 			if string(r.Name) == "CLUSTER" {
@@ -201,11 +212,13 @@ func TestClusterRoutesBySlot(t *testing.T) {
 			return nil
 		})
 	}
+
 	cluster, err := NewCluster(Options{Addrs: []string{servers[1].Addr()}, Writes: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = cluster.Close() })
+
 	if err := cluster.WaitReady(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -257,6 +270,7 @@ func TestWaitReadyToleratesSlowProbesAndLogins(t *testing.T) {
 			Password:    password,
 			DialTimeout: shortTimeout,
 		})
+
 		target.replyTimeout.Store(int64(shortTimeout))
 		target.Know(server.Addr()) // added late, so that the first request to it uses the short timeout
 		waitReady(t, target)

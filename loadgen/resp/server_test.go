@@ -17,10 +17,12 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	currentReply := atomic.Pointer[string]{}
 	server.Answer(func(resptest.Request) []byte { return []byte(*currentReply.Load()) })
 	client := NewServer(server.Addr(), Options{})
 	defer client.Close()
+
 	if client.Alive(t.Context()) {
 		t.Error("Alive() = true before the first connection")
 	}
@@ -37,6 +39,7 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 			t.Errorf("ROLE reply %q: got role %+v and error %v, want the role that the reply describes", c.reply, role, err)
 		}
 	}
+
 	for reply, want := range map[string]string{
 		"redis_version:7.2.4\r\nos:Linux":                                   "redis 7.2.4",
 		"redis_version:7.2.4\r\nserver_name:raftmark":                       "raftmark",
@@ -48,6 +51,7 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
+
 	if !client.Alive(t.Context()) {
 		t.Error("Alive() = false although the server replies")
 	}
@@ -55,11 +59,13 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 	if err := server.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	replacement, err := resptest.StartAt(addr)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer replacement.Close()
+
 	if client.Alive(t.Context()) {
 		t.Error("Alive() = true for a new server at the address of the stopped one")
 	}
@@ -76,6 +82,7 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 	if err := serverA.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	serverB.Answer(nil)
 	for submitAndWait(target, loadgen.Set, "k", "new",
 		time.Minute).Outcome != loadgen.OK { // a write may fail on the connection to the old primary
@@ -83,11 +90,13 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 			t.Fatal("no write succeeded")
 		}
 	}
+
 	restartedPrimary, err := resptest.StartAt(serverA.Addr())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer restartedPrimary.Close()
+
 	restartedPrimary.Put("k", []byte("old"))
 	probes := make(chan struct{}, 1<<10)
 	restartedPrimary.Answer(func(r resptest.Request) []byte {
@@ -97,12 +106,14 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 		}
 		return replyAsReplica(r)
 	})
+
 	serverB.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN for a moment") })
 	go func() { // the new primary recovers after the old one has been probed
 		<-probes
 		<-probes
 		serverB.Answer(nil)
 	}()
+
 	op := submitAndWait(target, loadgen.Get, "k", "", time.Minute)
 	checkOutcome(t, op, loadgen.OK)
 	if string(op.Value) != "new" || target.Leader() != serverB.Addr() {
@@ -124,6 +135,7 @@ func TestReplicaThatConnectsLateIsNotUsedForReads(t *testing.T) {
 		}
 		return replyAsReplica(r)
 	})
+
 	target.Know(replica.Addr())
 	if err := primary.Close(); err != nil {
 		t.Fatal(err)

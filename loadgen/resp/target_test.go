@@ -103,6 +103,7 @@ func TestMovedRedirectsAllLaterOperations(t *testing.T) {
 	if got := target.Leader(); got != leader.Addr() {
 		t.Errorf("got leader %q, want %q", got, leader.Addr())
 	}
+
 	// Leadership moves to the other server. One MOVED reply redirects all later operations.
 	leader.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+follower.Addr()) })
 	follower.Answer(nil)
@@ -133,6 +134,7 @@ func TestServiceTimeExcludesWaitForLeader(t *testing.T) {
 		Done:       -1,
 		Deadline:   now + 10*time.Second,
 	}
+
 	target.Submit(op, func(op *loadgen.Op) { completed <- op })
 	serverStart := target.clock.Now()
 	server, err := resptest.StartAt(addr)
@@ -140,6 +142,7 @@ func TestServiceTimeExcludesWaitForLeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = server.Close() }()
+
 	checkOutcome(t, <-completed, loadgen.OK)
 	if op.Sent < serverStart {
 		t.Errorf("got a send time %v before the server started, want a send time after the start", serverStart-op.Sent)
@@ -168,6 +171,7 @@ func TestErrorReplies(t *testing.T) {
 			}
 			return redcon.AppendError(nil, c.reply)
 		})
+
 		var op *loadgen.Op
 		poll.Longer(t, "the allowed attempts", 300*time.Millisecond, func(timeout time.Duration) bool {
 			op = submitAndWait(target, c.kind, "k", "v", timeout)
@@ -205,11 +209,13 @@ func TestBrokenConnection(t *testing.T) {
 	if err := server.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	restartedServer, err := resptest.StartAt(addr)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = restartedServer.Close() }()
+
 	ops.Wait()
 	checkOutcome(t, write, loadgen.Unknown)
 	checkOutcome(t, read, loadgen.OK)
@@ -236,12 +242,14 @@ func TestOutcomesWhenDeadlineExpires(t *testing.T) {
 	if err := closedServer.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	target = startTarget(t, Options{Addrs: []string{closedServer.Addr()}})
 	op := submitAndWait(target, loadgen.Set, "k", "v", 150*time.Millisecond) // never sent
 	checkOutcome(t, op, loadgen.Failed)
 	if op.Attempts != 0 || op.Sent != -1 || !errors.Is(op.Err, ErrDeadline) {
 		t.Errorf("got %d attempts, send time %v and error %v, want 0, -1 and ErrDeadline", op.Attempts, op.Sent, op.Err)
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if err := target.WaitReady(ctx); err == nil || !strings.Contains(err.Error(), closedServer.Addr()) {
@@ -289,6 +297,7 @@ func TestTargetFindsNewLeaderAfterCrash(t *testing.T) {
 	if op.Outcome == loadgen.Unknown { // the write was in flight when the leader died
 		op = submitAndWait(target, loadgen.Set, "k", "v", time.Minute)
 	}
+
 	checkOutcome(t, op, loadgen.OK)
 	if replyDelay := op.Done - electedAt; op.Done < killedAt+electionTime || replyDelay > 10*time.Second {
 		t.Errorf("the reply arrived %v after the election, want between 0 and 10 s", replyDelay)
@@ -331,6 +340,7 @@ func TestWaitQueueIsBounded(t *testing.T) {
 				ops.Done()
 			})
 	}
+
 	_ = target.Close()
 	ops.Wait()
 	if outcomes["failed true"] != 7 || outcomes["failed false"] != 3 {

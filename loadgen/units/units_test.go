@@ -20,6 +20,7 @@ func TestParseRate(t *testing.T) {
 			t.Errorf("%q: got %+v, %v, want %+v", in, got, err, want)
 		}
 	}
+
 	for _, in := range []string{"", "0", "-1/s", "fast", "5000/", "5000/d", "NaN", "+Inf", "1e9/s", "/s", "max/s"} {
 		if got, err := ParseRate(in); err == nil || !strings.Contains(err.Error(), "at most 1e+07") {
 			t.Errorf("ParseRate(%q) = %+v, %v; want an error that states the maximum rate", in, got, err)
@@ -43,6 +44,7 @@ func TestParseSize(t *testing.T) {
 			t.Errorf("%q: got %d, %v, want %d", in, got, err, want)
 		}
 	}
+
 	for _, in := range []string{"", "B", "-1B", "1.5B", "9999GiB", "many", "NaN", "1TiB"} {
 		if got, err := ParseSize(in); err == nil || !strings.Contains(err.Error(), "1099511627776") {
 			t.Errorf("ParseSize(%q) = %d, %v; want an error that states the maximum size", in, got, err)

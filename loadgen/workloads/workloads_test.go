@@ -15,6 +15,7 @@ func TestBuiltInWorkloadsMatchYCSBMixes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := map[string]loadgen.Workload{
 		"ycsb-a": {ReadShare: 0.5, KeyDist: loadgen.KeysScrambled},
 		"ycsb-b": {ReadShare: 0.95, KeyDist: loadgen.KeysScrambled},
@@ -22,6 +23,7 @@ func TestBuiltInWorkloadsMatchYCSBMixes(t *testing.T) {
 		"ycsb-d": {ReadShare: 0.95, KeyDist: loadgen.KeysLatest},
 		"ycsb-f": {ReadShare: 0.5, CASShare: 0.5, KeyDist: loadgen.KeysScrambled},
 	}
+
 	wantSetShares := map[string]float64{"ycsb-a": 0.5, "ycsb-b": 0.05, "ycsb-c": 0, "ycsb-d": 0.05, "ycsb-f": 0}
 	for _, p := range builtIns {
 		w, ok := want[p.Name]
@@ -37,6 +39,7 @@ func TestBuiltInWorkloadsMatchYCSBMixes(t *testing.T) {
 			t.Errorf("Load(%s) = %+v, %v; want the built-in workload", p.Name, loaded, err)
 		}
 	}
+
 	if len(builtIns) != len(want) {
 		t.Errorf("got %d built-in workloads, want %d", len(builtIns), len(want))
 	}
@@ -55,6 +58,7 @@ filler: text
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	w, err := Load(file)
 	if err != nil {
 		t.Fatal(err)
@@ -94,6 +98,7 @@ func TestBadFilesAreRefused(t *testing.T) {
 			t.Errorf("%q: got %v, want %q on one line", text, err, want)
 		}
 	}
+
 	if w, err := Parse("w", []byte("version: 1\nkeys: 5")); err != nil || w.Keys != 5 {
 		t.Errorf("file with version 1: got workload %+v and error %v, want 5 keys and no error", w, err)
 	}

@@ -36,6 +36,7 @@ func TestScriptIsRecorded(t *testing.T) {
 	if err := rafttest.RunScript(&s, strings.NewReader(script)); err != nil {
 		t.Fatal(err)
 	}
+
 	r := s.Chronicle.Record()
 	countByFate := map[chronicle.Fate]int{}
 	for _, m := range r.Messages {
@@ -45,6 +46,7 @@ func TestScriptIsRecorded(t *testing.T) {
 				m.Ended, m.Sent)
 		}
 	}
+
 	if countByFate[chronicle.Lost] != 1 || countByFate[chronicle.Received] < 10 {
 		t.Errorf("got message counts %v, want 1 lost message and at least 10 received messages", countByFate)
 	}
@@ -59,6 +61,7 @@ func TestScriptIsRecorded(t *testing.T) {
 		}
 		previousTime = step.At
 	}
+
 	if !sawElection || !sawCrash {
 		t.Errorf("election of node 1 recorded: %v, crash of node 3 recorded: %v; want both recorded", sawElection, sawCrash)
 	}
@@ -89,6 +92,7 @@ func TestRecordingDoesNotAffectRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o.Chronicle = &chronicle.Recorder{}
 	recordedRun, err := sim.Run(o)
 	if err != nil {
@@ -97,6 +101,7 @@ func TestRecordingDoesNotAffectRun(t *testing.T) {
 	if unrecordedRun.Hash != recordedRun.Hash {
 		t.Errorf("hash: got %#x with a recorder, want %#x", recordedRun.Hash, unrecordedRun.Hash)
 	}
+
 	r := o.Chronicle.Record()
 	receivedCount := int64(0)
 	for _, m := range r.Messages {

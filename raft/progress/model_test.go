@@ -52,6 +52,7 @@ func newModel(t *testing.T, seed uint64) *model {
 		bytesMax:    1 + rng.IntN(200),
 		adaptive:    rng.IntN(2) == 0,
 	}
+
 	m.followerLast = rng.Uint64N(m.last + 1)
 	m.p = New(m.last, m.messagesMax, m.bytesMax)
 	if m.adaptive {
@@ -178,6 +179,7 @@ func TestFlowControlSurvivesNetworkFaults(t *testing.T) {
 			m.requests = nil
 			m.replies = nil
 		}
+
 		for range 6 {
 			m.replies = append(m.replies, reply{heartbeat: true})
 			for len(m.requests)+len(m.replies) > 0 {
@@ -194,12 +196,14 @@ func TestFlowControlSurvivesNetworkFaults(t *testing.T) {
 				m.send()
 			}
 		}
+
 		if m.p.Match != m.last || m.followerLast != m.last || !m.p.Window.Empty() {
 			t.Fatalf("seed %d: replication is stuck at match index %d; the follower has %d of %d entries: %+v",
 				seed, m.p.Match, m.followerLast, m.last, m.p)
 		}
 		fullWindowCount += m.fullWindowCount
 	}
+
 	if fullWindowCount < 1000 {
 		t.Errorf("too little coverage: windows were full only %d times", fullWindowCount)
 	}
@@ -213,6 +217,7 @@ func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 	if got := p.Window.Limit(); got != 4 {
 		t.Errorf("initial limit: got %d messages, want 4", got)
 	}
+
 	p.Accepted(0)
 	for _, want := range []int{8, 16, 32, 32} {
 		p.Adapt(9)
@@ -220,12 +225,14 @@ func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 			t.Errorf("lagging follower: got a limit of %d messages, want %d", got, want)
 		}
 	}
+
 	for want := 31; want >= 4; want-- {
 		p.Adapt(0)
 		if got := p.Window.Limit(); got != want {
 			t.Errorf("caught-up follower: got a limit of %d messages, want %d", got, want)
 		}
 	}
+
 	p.Adapt(0)
 	p.Adapt(9)
 	p.Sent(1, 1)
@@ -234,6 +241,7 @@ func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 	if p.Window.Limit() != 4 {
 		t.Errorf("after a rejection: got a limit of %d messages, want 4", p.Window.Limit())
 	}
+
 	fixedProgress := New(0, 32, 1<<20)
 	fixedProgress.Accepted(0)
 	for _, fastestMatch := range []uint64{9, 0} {
@@ -242,6 +250,7 @@ func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 			t.Errorf("a fixed window changed its limit to %d messages, want 32", fixedProgress.Window.Limit())
 		}
 	}
+
 	for _, limit := range []int{1, 3, 4, 5, math.MaxInt - 1, math.MaxInt} {
 		w := NewWindow(limit, 1)
 		w.MakeAdaptive()

@@ -20,6 +20,7 @@ func BenchmarkPipeline(b *testing.B) {
 			b.Fatalf("acknowledgement %d was treated as stale at match index %d", acked, p.Match)
 		}
 	}
+
 	if p.State != Replicate || sent-acked >= window {
 		b.Fatalf("got state %v, %d messages sent and %d acknowledged; want state Replicate and a free window slot", p.State,
 			sent,

@@ -54,6 +54,7 @@ func TestWindowMatchesSliceModel(t *testing.T) {
 					model = model[1:]
 				}
 			}
+
 			bytes := 0
 			for _, f := range model {
 				bytes += f.bytes

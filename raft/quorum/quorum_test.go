@@ -161,6 +161,7 @@ func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 		for i := range positions {
 			positions[i] = rng.Uint64N(8)
 		}
+
 		oldSet := randomVoterSet(rng, servers)
 		newSet := randomVoterSet(rng, servers) | 1
 		committedBy := func(voters voterSet) uint64 {
@@ -172,6 +173,7 @@ func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 			}
 			return Committed(members)
 		}
+
 		want := uint64(0)
 		for p := range uint64(8) {
 			set := uint(0)
@@ -184,6 +186,7 @@ func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 				want = p
 			}
 		}
+
 		if got := JointCommitted(committedBy(oldSet), committedBy(newSet)); got != want {
 			t.Fatalf("old voters %b, new voters %b, positions %v: got commit index %d, want %d", oldSet, newSet, positions, got,
 				want)

@@ -61,6 +61,7 @@ func TestClusterIsDeterministic(t *testing.T) {
 		}
 		return b.String()
 	}
+
 	first := run()
 	if !strings.Contains(first, "commits up to 100") {
 		t.Error("the run committed too few entries to be a useful test")

@@ -114,12 +114,14 @@ func TestRepeatedSlowFileOperationsDoNotKeepMovingLeadership(t *testing.T) {
 				c.t.Errorf("got an outage of %v, want at most 20ms", outage)
 			}
 		}
+
 		for range 6 {
 			stallLeader()
 		}
 		if got := c.term() - term; got != 2 {
 			c.t.Errorf("got %d leader changes, want 2 (one to each node whose disk had not stalled yet)", got)
 		}
+
 		time.Sleep(10 * time.Minute)
 		stallLeader()
 		if c.term()-term != 3 {
@@ -164,6 +166,7 @@ func TestFailedTransferEndsLeadershipOnlyIfWritesAreBlocked(t *testing.T) {
 			c.t.Errorf("got %d transfer attempts and term %d, want 1 attempt and the unchanged term %d", transfers, c.term(),
 				term)
 		}
+
 		d.fsyncDuration.Store(int64(time.Hour))
 		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
 		time.Sleep(2 * time.Second)
@@ -195,6 +198,7 @@ func TestSlowLogOnAllNodesKeepsTheLeader(t *testing.T) {
 						}
 					}
 				}
+
 				if c.term() != term || leader.Metrics().DiskStalls == 0 {
 					c.t.Errorf("got term %d, want the unchanged term %d; got %d disk stalls, want at least 1", c.term(), term,
 						leader.Metrics().DiskStalls)
@@ -210,17 +214,20 @@ func TestHungLeaderStepsDownOnceFollowersRecover(t *testing.T) {
 		for _, d := range disks {
 			d.fsyncDuration.Store(int64(3 * time.Second))
 		}
+
 		disks[id].fsyncDuration.Store(int64(time.Hour))
 		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
 		time.Sleep(2900 * time.Millisecond)
 		if leader.Status().Role != raft.Leader {
 			c.t.Error("the leader stepped down although the followers' disks were also stalled")
 		}
+
 		for nodeID, d := range disks {
 			if nodeID != id {
 				d.fsyncDuration.Store(0)
 			}
 		}
+
 		time.Sleep(3500 * time.Millisecond)
 		if leaderID, _ := c.leader(); leaderID == id {
 			c.t.Error("the leader did not step down although its fsync hangs and the followers have recovered")
@@ -355,11 +362,13 @@ func TestHungLeaderStepsDownOnlyIfQuorumCanVote(t *testing.T) {
 			term := c.term()
 			resume := make(chan struct{})
 			defer close(resume)
+
 			if logHangs {
 				disks[hungID].fsyncDuration.Store(int64(time.Hour))
 			} else {
 				follower.stateMachine.hold(resume)
 			}
+
 			c.mustPropose(leader, "held")
 			disks[id].fsyncDuration.Store(int64(time.Hour))
 			leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})

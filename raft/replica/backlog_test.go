@@ -69,6 +69,7 @@ func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
 					l.mustStep(t, raft.Message{Kind: raft.MsgAppendReply, From: from, Match: l.core.LastIndex()})
 				}
 			}
+
 			if l.core.CommitIndex() != l.core.LastIndex() {
 				t.Fatalf("commit index is %d, want the last index %d despite the leader's stalled disk", l.core.CommitIndex(),
 					l.core.LastIndex())
@@ -90,6 +91,7 @@ func TestBacklogIsProposedWhenDiskRecovers(t *testing.T) {
 		l.work.proposals = append(l.work.proposals,
 			&Proposal{Done: func(p *Proposal) { t.Errorf("a proposal completed unexpectedly, with error %v", p.Err) }})
 	}
+
 	l.propose()
 	l.work.reset()
 	l.core.Ready(&l.ready)
@@ -102,6 +104,7 @@ func TestBacklogIsProposedWhenDiskRecovers(t *testing.T) {
 	if len(l.ready.Apply) == 0 {
 		t.Fatal("Ready has no entries to apply")
 	}
+
 	for _, a := range l.ready.Apply {
 		l.applies.put(applyTask{apply: a, waiting: l.takePending(a.Upto)})
 	}

@@ -41,6 +41,7 @@ func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 				Done:    func(p *replica.Proposal) { done <- p },
 			})
 		}
+
 		batch[rejectedIndex].Data = make([]byte, raft.EntryDataBytesMax+1)
 		leader.ProposeBatch(batch)
 		for range batch {
@@ -48,6 +49,7 @@ func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 				t.Errorf("command %s: got result %q, %v, want the result to echo the command", p.Data, p.Result, p.Err)
 			}
 		}
+
 		got := slices.Concat(firstBarrier.appliedCounts, sharedBarrier.appliedCounts,
 			rejectedAndNextBarrier.appliedCounts,
 			lastBarrier.appliedCounts)

@@ -34,6 +34,7 @@ func TestProposeBatchCompletesEachProposal(t *testing.T) {
 		for i := range commands {
 			commands[i] = fmt.Appendf(nil, "command %d", i)
 		}
+
 		commands[77] = make([]byte, raft.EntryDataBytesMax+1)
 		prevIndex := raft.Index(0)
 		for i, p := range proposeBatch(leader, commands...) {
@@ -51,6 +52,7 @@ func TestProposeBatchCompletesEachProposal(t *testing.T) {
 			}
 			prevIndex = p.ID.Index
 		}
+
 		_, follower := c.follower()
 		for i, p := range proposeBatch(follower, commands[:3]...) {
 			if !errors.As(p.Err, new(replica.ErrNotLeader)) {

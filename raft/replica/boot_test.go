@@ -19,11 +19,13 @@ func (c *cluster) storeReceivedSnapshot(id raft.NodeID, s raft.Snapshot, command
 	for _, command := range commands {
 		view.commands = append(view.commands, []byte(command))
 	}
+
 	leaderDir := openSnapshotDir(c.t, c.t.TempDir())
 	followerDir := openSnapshotDir(c.t, c.dirs[id])
 	if err := leaderDir.Create(s, view.Stream); err != nil {
 		c.t.Fatal(err)
 	}
+
 	for offset, done := uint64(0), false; !done; {
 		chunk, err := leaderDir.Read(s.Last, offset, 10)
 		if err == nil {
@@ -35,6 +37,7 @@ func (c *cluster) storeReceivedSnapshot(id raft.NodeID, s raft.Snapshot, command
 		offset = offset + uint64(len(chunk.Data))
 		done = chunk.Done
 	}
+
 	for _, dir := range []replica.Snapshots{leaderDir, followerDir} {
 		if err := dir.Close(); err != nil {
 			c.t.Fatal(err)
@@ -116,6 +119,7 @@ func TestStartWithCorruptReceivedSnapshot(t *testing.T) {
 				if m := n.Metrics(); m.SnapshotsInstalled != 0 {
 					t.Errorf("installed %d snapshots at startup, want 0", m.SnapshotsInstalled)
 				}
+
 				c.awaitApplied(500)
 				c.checkSnapshotDiscarded(id)
 			})

@@ -123,11 +123,13 @@ func TestFollowerCatchesUpWithOneSnapshotUnderLoad(t *testing.T) {
 				fileBytes = max(fileBytes, c.snapshotBytes(leaderID))
 			}
 		}
+
 		if n := leader.Metrics().SnapshotsCreated; n != 1 || streaming != (fileBytes == 0) {
 			c.t.Errorf(
 				"got %d snapshots created and %d bytes of snapshot files, want 1 snapshot and 0 bytes only if streaming", n,
 				fileBytes)
 		}
+
 		c.awaitSnapshotReleased(leader)
 		for range 300 {
 			c.mustPropose(leader, "x")
@@ -157,6 +159,7 @@ func TestSnapshotTransferSurvivesLossAndRestart(t *testing.T) {
 			c.t.Errorf("after chunks were lost: got %d snapshots created and %d aborted, want 1 and 0", m.SnapshotsCreated,
 				m.SnapshotsAborted)
 		}
+
 		c.start(id, c.crash(id))
 		c.awaitApplied(501)
 		c.awaitSnapshotReleased(leader)
@@ -216,6 +219,7 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 						c.wrapTransport = func(t replica.Transport) replica.Transport { return estimateDropper{t} }
 					}
 				})
+
 				c.await("the follower refuses the snapshot",
 					func() bool { return errors.Is(restarted.Room(), replica.ErrDiskFull) })
 				c.awaitSnapshotReleased(leader)
@@ -228,6 +232,7 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 						leader.Metrics().SnapshotsCreated, m.SnapshotsInstalled, m.SnapshotBytesReceived, c.snapshotBytes(id),
 						restarted.Room())
 				}
+
 				c.await("the leader offers another snapshot", func() bool { return leader.Metrics().SnapshotsCreated > 1 })
 				capacity.Store(math.MaxInt32)
 				start := time.Now()
@@ -289,26 +294,31 @@ func TestDeletesAreRefusedUnlessMajorityHasSpace(t *testing.T) {
 				waitForHeartbeats()
 				c.mustPropose(leader, strings.Repeat("x", 500))
 			}
+
 			for nodeID, n := range c.nodes {
 				if nodeID != id && (n != follower || !isLagging) {
 					n.SetDisk(almostFullDisk())
 				}
 			}
+
 			waitForHeartbeats()
 			lastIndexBefore := leader.Status().LastIndex
 			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 			defer cancel()
+
 			_, err := leader.ProposeWait(ctx, []byte("del"))
 			if lastIndexAfter := leader.Status().LastIndex; !errors.Is(err, replica.ErrDiskFull) ||
 				lastIndexAfter != lastIndexBefore {
 				c.t.Fatalf("lagging follower = %t: got %v and %d new entries, want ErrDiskFull and no new entries", isLagging, err,
 					lastIndexAfter-lastIndexBefore)
 			}
+
 			for nodeID, n := range c.nodes {
 				if nodeID != id && n != follower {
 					n.SetDisk(lowDisk())
 				}
 			}
+
 			waitForHeartbeats()
 			c.mustPropose(leader, "del")
 		})

@@ -90,6 +90,7 @@ func withClusterOptions(t *testing.T, n int, logOptions logmem.Options, options 
 	for id := raft.NodeID(1); id <= idMax; id++ {
 		dirs[id] = t.TempDir()
 	}
+
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{
 			t:          t,
@@ -101,12 +102,14 @@ func withClusterOptions(t *testing.T, n int, logOptions logmem.Options, options 
 			disks:      map[raft.NodeID]*durableState{},
 			peers:      map[raft.NodeID]string{},
 		}
+
 		for id := raft.NodeID(1); id <= idMax; id++ {
 			c.peers[id] = fmt.Sprintf("mem:%d", id)
 		}
 		for id := raft.NodeID(1); id <= raft.NodeID(n); id++ {
 			c.options.Core.Voters = append(c.options.Core.Voters, id)
 		}
+
 		for _, id := range c.options.Core.Voters {
 			c.start(id, c.newLog())
 		}
@@ -165,6 +168,7 @@ func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*nod
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	n := &node{log: log, stateMachine: c.diskOf(id).open(), events: &events{}}
 	o.Core.ID = id
 	o.Core.Incarnation = c.startCount
@@ -179,6 +183,7 @@ func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*nod
 	if stateMachine, ok := o.Machine.(*recordingStateMachine); ok {
 		n.stateMachine = stateMachine
 	}
+
 	o.Machine = n.stateMachine
 	if o.Snapshots == nil {
 		o.Snapshots = openSnapshotDir(c.t, c.dirs[id])
@@ -186,6 +191,7 @@ func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*nod
 	if n.Replica, err = replica.Start(o); err != nil {
 		return nil, err
 	}
+
 	c.mu.Lock()
 	c.nodes[id] = n
 	c.mu.Unlock()
@@ -336,6 +342,7 @@ func (c *cluster) writeUnderLoad(n int) (stop func() []string) {
 	var acked []string
 	quit := make(chan struct{})
 	var writers sync.WaitGroup
+
 	for i := range n {
 		writers.Go(func() {
 			for j := 0; ; j++ {
@@ -356,6 +363,7 @@ func (c *cluster) writeUnderLoad(n int) (stop func() []string) {
 			}
 		})
 	}
+
 	return func() []string {
 		close(quit)
 		writers.Wait()

@@ -17,11 +17,13 @@ func TestCompactionsAreStaggered(t *testing.T) {
 		for !trigger.due(&pace, fullPeriod) {
 			pace.since.add(1, 1<<10)
 		}
+
 		firstLogBytes := pace.since.bytes
 		if otherID, isDuplicate := nodeBySize[firstLogBytes>>16]; isDuplicate || firstLogBytes > 1<<20 {
 			t.Errorf("server %d: got the first compaction after %d KiB, want at most 1 MiB and a size different from server %d",
 				id, firstLogBytes>>10, otherID)
 		}
+
 		nodeBySize[firstLogBytes>>16] = id
 		trigger.begin(&pace, 1, fullPeriod)
 		pace.since.add(1, 1<<20-1)
@@ -43,6 +45,7 @@ func TestCompactionIgnoresLaggingFollowersOncePerFullPeriod(t *testing.T) {
 		t.Errorf("got short period %+v and full period %+v, want 1/8 of the configured limits and the full configured limits",
 			shortPeriod, trigger.period(false))
 	}
+
 	pace := compactionPace{}
 	lastFullPeriodIndex := raft.Index(0)
 	for applied := raft.Index(10); applied <= 300; applied += 10 { // ten entries of ten bytes fill one short period
@@ -59,6 +62,7 @@ func TestCompactionIgnoresLaggingFollowersOncePerFullPeriod(t *testing.T) {
 			lastFullPeriodIndex = applied
 		}
 	}
+
 	pace.since.add(80, 800)
 	if c := trigger.begin(&pace, 380, trigger.max); c.waits != waitsForSome || c.spare != lastFullPeriodIndex {
 		t.Errorf("after a full period: got compaction %+v, want waitsForSome with the minimum match index %d", c,
@@ -81,6 +85,7 @@ func TestCompactionKeepsFewerLargeEntries(t *testing.T) {
 			t.Errorf("log size %+v: got %d retained entries, want %d", c.size, got, c.want)
 		}
 	}
+
 	disabledTrigger := newCompactionTrigger(Options{SnapshotLogBytes: SnapshotOff, SnapshotKeepEntries: SnapshotKeepNone})
 	if !disabledTrigger.off || disabledTrigger.kept(logSize{entries: 1, bytes: 1}) != 0 {
 		t.Errorf("with SnapshotOff and SnapshotKeepNone: got trigger %+v, want a disabled trigger that retains no entries",

@@ -19,6 +19,7 @@ func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 		if err := core.Step(raft.Message{Kind: raft.MsgHeartbeat, From: 2, To: 1, Term: 1}); err != nil {
 			t.Fatal(err)
 		}
+
 		l := &loop{
 			core: core,
 			Replica: &Replica{
@@ -27,6 +28,7 @@ func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 				inbox:   newInbox(1, 1),
 			},
 		}
+
 		deliverHints := func(burstSize int, hints ...peerHint) {
 			for i := range burstSize {
 				l.inbox.peerHint(3, i%2 == 0)
@@ -37,6 +39,7 @@ func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 			l.inbox.take(&l.work)
 			l.observePeers()
 		}
+
 		connected := peerHint{id: 2, up: true}
 		disconnected := peerHint{id: 2}
 		deliverHints(burstSize, connected, connected, connected, peerHint{id: 3, up: true})
@@ -46,6 +49,7 @@ func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 		if core.Leader() != 2 {
 			t.Fatalf("burst of %d hints: the follower considers the leader down although one connection remains", burstSize)
 		}
+
 		deliverHints(burstSize, disconnected)
 		if core.Leader() != raft.None || core.Role() != raft.PreCandidate {
 			t.Errorf("burst of %d hints, all connections closed: got role %v and leader %d, want a pre-candidate and no leader",

@@ -61,10 +61,12 @@ func TestLeadershipIsTransferredIfCompactionHangs(t *testing.T) {
 			t.Errorf("half an election timeout after the stall: got the events %v, want one stall event and a new leader",
 				leader.events.list)
 		}
+
 		release()
 		if err := <-compactResult; err != nil {
 			t.Error(err)
 		}
+
 		_, newLeader = c.leader()
 		c.mustPropose(newLeader, "after")
 		c.awaitApplied(2)
@@ -131,6 +133,7 @@ func TestWriteAgeStartsWhenQueued(t *testing.T) {
 		if got := writeAge(); got != 0 {
 			t.Errorf("OldestWriteAge = %v without a pending write, want 0", got)
 		}
+
 		propose := func(text string) {
 			leader.Propose(&replica.Proposal{Data: []byte(text), Done: func(*replica.Proposal) {}})
 		}
@@ -141,11 +144,13 @@ func TestWriteAgeStartsWhenQueued(t *testing.T) {
 		if got := writeAge(); got != 500*time.Millisecond {
 			t.Errorf("OldestWriteAge = %v while the first write is pending, want 500ms", got)
 		}
+
 		_ = leader.log.Sync()
 		time.Sleep(100 * time.Millisecond)
 		if got := writeAge(); got != 300*time.Millisecond {
 			t.Errorf("OldestWriteAge = %v while the second write is pending, want 300ms", got)
 		}
+
 		stopSyncing = c.syncAll()
 		c.awaitApplied(3)
 		_ = leader.stop()
@@ -166,6 +171,7 @@ func TestWriteAgeIncludesWaitForCompaction(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		stopSyncing := c.syncAll()
 		c.leader()
 		c.mustPropose(leader, "before")
@@ -187,11 +193,13 @@ func TestWriteAgeIncludesWaitForCompaction(t *testing.T) {
 		if age := leader.Metrics().OldestWriteAge; age < 400*time.Millisecond || age > 450*time.Millisecond {
 			t.Errorf("OldestWriteAge = %v while the third write is pending, want about 410ms", age)
 		}
+
 		close(resume)
 		stopSyncing = c.syncAll()
 		if err := <-compactResult; err != nil {
 			t.Error(err)
 		}
+
 		c.awaitApplied(4)
 		_ = leader.stop()
 		stopSyncing()

@@ -20,6 +20,7 @@ func (r *Replica) QueueUsage() QueueUsage {
 			usage.WriteBytes += entriesSize(t.spans[i].Entries)
 		}
 	})
+
 	r.applies.each(func(t *applyTask) { usage.ApplyBytes += entriesSize(t.apply.Span.Entries) })
 	r.snapshotTasks.each(func(t *snapshotTask) {
 		if t.store != nil {
@@ -29,6 +30,7 @@ func (r *Replica) QueueUsage() QueueUsage {
 			usage.ChunkReads++
 		}
 	})
+
 	r.fetches.mu.Lock()
 	usage.Fetches = len(r.fetches.items)
 	r.fetches.mu.Unlock()

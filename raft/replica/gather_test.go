@@ -67,17 +67,20 @@ func TestLeaderYieldsOnlyIfRequestsAreQueued(t *testing.T) {
 	if g.iterate(t, nil) {
 		t.Error("the node yielded as a follower, want no yield because followers reject proposals")
 	}
+
 	g.becomeLeader(t)
 	addHeartbeat := func(w *work) { w.messages = append(w.messages, raft.Message{Kind: raft.MsgHeartbeat}) }
 	if !g.iterate(t, nil) || !g.iterate(t, addHeartbeat) {
 		t.Error("the leader did not yield with a proposal queued")
 	}
+
 	yieldsBefore := g.yields
 	g.inbox.post(addHeartbeat)
 	g.gather()
 	if g.yields > yieldsBefore {
 		t.Error("the leader yielded with only a message queued")
 	}
+
 	g.inbox.read(&Read{})
 	g.gather()
 	if g.yields == yieldsBefore {

@@ -24,6 +24,7 @@ func TestDefaultIncarnationDiffersPerStart(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	log, err := logmem.New(logmem.Options{})
 	if err != nil {
 		t.Fatal(err)

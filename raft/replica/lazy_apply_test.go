@@ -44,18 +44,21 @@ func TestFollowerDefersSmallBatchesUntilNextTick(t *testing.T) {
 			l.takeRead(raft.Read{Index: max(1, c.readIndex)})
 			l.applies.take(nil) // the read now waits in the applier
 			defer l.applies.close()
+
 			var receivedBatches atomic.Int64
 			go func() {
 				for tasks := range l.applies.batches() {
 					receivedBatches.Add(int64(len(tasks)))
 				}
 			}()
+
 			synctest.Wait()
 			for range c.batches {
 				span := raft.Span{Prev: raft.EntryID{Index: 7}, Entries: make([]raft.Entry, c.entries)}
 				l.queueApply(applyTask{apply: raft.Apply{Span: span}, waiting: make([]*Proposal, c.waiting)})
 				synctest.Wait()
 			}
+
 			batchesBeforeTick := int(receivedBatches.Load())
 			l.tickApply()
 			synctest.Wait()

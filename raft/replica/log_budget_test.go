@@ -42,6 +42,7 @@ func TestLogStaysWithinSizeLimitIfCompactionIsBlocked(t *testing.T) {
 				"got %d accepted proposals and then error %v, want at least 32 and then ErrDiskFull at the log limit of %d bytes",
 				acceptedCount, err, o.LogBytesMax)
 		}
+
 		for id, n := range c.nodes {
 			if m := n.Metrics(); m.LogBytes > int64(o.LogBytesMax+o.LogBytesMax/4) || m.LogBytesMax != int64(o.LogBytesMax) {
 				t.Errorf(
@@ -49,6 +50,7 @@ func TestLogStaysWithinSizeLimitIfCompactionIsBlocked(t *testing.T) {
 					id, m.LogBytes, m.LogBytesMax)
 			}
 		}
+
 		for _, disk := range c.disks {
 			disk.setDelay(0)
 		}
@@ -85,12 +87,14 @@ func TestLogSizeLimitIsEnforcedDuringSnapshotTransfer(t *testing.T) {
 			c.mustPropose(leader, payload)
 			time.Sleep(5 * time.Millisecond)
 		}
+
 		resume := make(chan struct{})
 		o := c.options
 		o.Snapshots = hangingSnapshots{Snapshots: openSnapshotDir(t, c.dirs[id]), resume: resume}
 		if _, err := c.boot(id, crashedLog, o); err != nil {
 			t.Fatal(err)
 		}
+
 		for i := range 500 {
 			if _, err := leader.ProposeWait(context.Background(), []byte(payload)); err != nil {
 				close(resume)
@@ -98,10 +102,12 @@ func TestLogSizeLimitIsEnforcedDuringSnapshotTransfer(t *testing.T) {
 			}
 			time.Sleep(5 * time.Millisecond)
 		}
+
 		if m := leader.Metrics(); m.LogBytes > int64(o.LogBytesMax) || m.SnapshotsCreated == 0 {
 			t.Errorf("got a log of %d bytes, want at most %d; got %d snapshots created, want at least 1", m.LogBytes,
 				o.LogBytesMax, m.SnapshotsCreated)
 		}
+
 		close(resume)
 		c.awaitApplied(600)
 	})
@@ -121,6 +127,7 @@ func TestLogSizeIsKnownAfterRestart(t *testing.T) {
 				t.Errorf("LogBytes = %d %s, want about %d", got, stage, want)
 			}
 		}
+
 		id, follower := c.follower()
 		checkLogBytes("before a restart", follower)
 		restarted := c.start(id, c.crash(id))

@@ -20,6 +20,7 @@ func TestLogChain(t *testing.T) {
 		for i := range 50 {
 			c.mustPropose(leader, fmt.Sprintf("command %d", i))
 		}
+
 		commitIndex := leader.Status().CommitIndex
 		c.await("all nodes reach the commit index", func() bool {
 			for _, n := range c.nodes {
@@ -29,21 +30,25 @@ func TestLogChain(t *testing.T) {
 			}
 			return true
 		})
+
 		want, err := leader.LogChain(context.Background(), 0, commitIndex)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for id, n := range c.nodes {
 			if got, err := n.LogChain(context.Background(), 0, commitIndex); err != nil || got != want {
 				t.Errorf("node %d: LogChain = %v, %v, want the leader's hash %v", id, got, err, want)
 			}
 		}
+
 		for _, indexRange := range [][2]raft.Index{{1, commitIndex}, {0, commitIndex - 1}, {0, 0}} {
 			if got, err := leader.LogChain(context.Background(), indexRange[0], indexRange[1]); err != nil || got == want {
 				t.Errorf("range (%d, %d]: got %v, %v, want a hash that differs from the hash of the whole log", indexRange[0],
 					indexRange[1], got, err)
 			}
 		}
+
 		for _, indexRange := range [][2]raft.Index{{0, commitIndex + 1000}, {2, 1}} {
 			if _, err := leader.LogChain(
 				context.Background(), indexRange[0], indexRange[1],
@@ -51,6 +56,7 @@ func TestLogChain(t *testing.T) {
 				t.Errorf("range (%d, %d]: got %v, want %v", indexRange[0], indexRange[1], err, raft.ErrOutOfRange)
 			}
 		}
+
 		if err := leader.Compact(context.Background()); err != nil {
 			t.Fatal(err)
 		}

@@ -15,6 +15,7 @@ func TestLogMeterMatchesExactModel(t *testing.T) {
 		var m logMeter
 		var sizes []int // size of each entry after firstIndex
 		firstIndex := raft.Index(0)
+
 		for step := range 5_000 {
 			lastIndex := firstIndex + raft.Index(len(sizes))
 			switch rng.IntN(20) {
@@ -39,6 +40,7 @@ func TestLogMeterMatchesExactModel(t *testing.T) {
 				}
 				m.append(lastIndex, lastIndex+raft.Index(n), batchBytes)
 			}
+
 			want := 0
 			for _, size := range sizes {
 				want += size

@@ -54,6 +54,7 @@ func TestMembershipChangesUnderLoad(t *testing.T) {
 			c.changeConfig(raft.Change{Kind: raft.AddLearner, ID: id, Address: fmt.Sprintf("mem:%d", id)})
 			c.start(id, c.newLog())
 		}
+
 		c.changeConfig(raft.Change{Kind: raft.Promote, ID: 4}, raft.Change{Kind: raft.Promote, ID: 5})
 		c.awaitMembers("1 2 3 4 5")
 		id, oldLeader := c.leader()
@@ -67,10 +68,12 @@ func TestMembershipChangesUnderLoad(t *testing.T) {
 				t.Error(err)
 			}
 		}
+
 		_, leader := c.leader()
 		if s := leader.Status(); len(s.Configuration.Members) != 3 || s.Configuration.Joint() {
 			t.Errorf("got configuration %v, want 3 members and no joint configuration", s.Configuration)
 		}
+
 		time.Sleep(200 * time.Millisecond)
 		c.checkNoneLost(stopWriters())
 		if n := c.nodes[5]; n.Metrics().SnapshotsInstalled == 0 {
@@ -121,6 +124,7 @@ func TestImpossibleChangesAreRefused(t *testing.T) {
 				t.Errorf("ChangeConfig(%v): got %v, want %v, marked as a definite failure", tc.changes, err, tc.want)
 			}
 		}
+
 		if err := leader.Transfer(ctx, 7); !errors.Is(err, raft.ErrNotMember) {
 			t.Errorf("transfer to the non-member 7: got %v, want ErrNotMember", err)
 		}
@@ -160,6 +164,7 @@ func TestWipedNodeIsDetectedAndReplaced(t *testing.T) {
 		for range 20 {
 			c.mustPropose(leader, "x")
 		}
+
 		c.awaitApplied(20)
 		c.crash(id)
 		delete(c.disks, id)
@@ -173,6 +178,7 @@ func TestWipedNodeIsDetectedAndReplaced(t *testing.T) {
 			}
 			return false
 		})
+
 		c.changeConfig(raft.Change{Kind: raft.Remove, ID: id}, raft.Change{Kind: raft.AddLearner, ID: 4, Address: "mem:4"})
 		wipedNode := c.nodes[id]
 		c.remove(id)
@@ -242,6 +248,7 @@ func TestIsolatedRemovedLeaderFailsItsProposals(t *testing.T) {
 				t.Fatal("a proposal did not complete")
 			}
 		}
+
 		if unknownCount == 0 {
 			t.Error("no proposal failed with ErrUnknown, want that error for the proposals that were in flight")
 		}

@@ -53,12 +53,14 @@ func TestMetricsTable(t *testing.T) {
 		LogBytes:              50_000_000,
 		LogBytesMax:           1 << 30,
 	}
+
 	golden := filepath.Join("testdata", "metrics.golden.txt")
 	if *update {
 		if err := os.WriteFile(golden, []byte(m.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	want, err := os.ReadFile(golden)
 	if err != nil {
 		t.Fatal(err)

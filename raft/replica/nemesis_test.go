@@ -31,6 +31,7 @@ func TestNoWriteIsLostUnderRandomFaults(t *testing.T) {
 			if seed%2 == 0 {
 				o.Core.LeaseNanos = int64(100 * time.Millisecond)
 			}
+
 			withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
 				nem := &nemesis{
 					cluster:     c,
@@ -142,16 +143,19 @@ func (c *cluster) readUnderLoad(n int) (stopWriters func()) {
 					return
 				default:
 				}
+
 				command := fmt.Sprintf("<r%d.%d>", i, j)
 				if err := c.write(command); err != nil {
 					c.t.Error(err)
 					return
 				}
+
 				c.mu.Lock()
 				var nodes []*node
 				for _, n := range c.nodes {
 					nodes = append(nodes, n)
 				}
+
 				c.mu.Unlock()
 				for _, n := range nodes {
 					c.checkReadSees(n, command)
@@ -160,6 +164,7 @@ func (c *cluster) readUnderLoad(n int) (stopWriters func()) {
 			}
 		})
 	}
+
 	return func() {
 		close(quit)
 		readers.Wait()

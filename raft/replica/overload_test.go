@@ -70,6 +70,7 @@ func TestBurstGetsDefiniteOutcomesInTime(t *testing.T) {
 					c.t.Errorf("%s: got %v, want ErrBusy", name, p.Err)
 				}
 			}
+
 			if ok < test.okMin || ok > test.okMax || took >= timeout {
 				c.t.Errorf("%s: got %d writes in %v, want %d to %d within %v", name, ok, took, test.okMin, test.okMax, timeout)
 			}
@@ -91,12 +92,14 @@ func TestSaturatedLeaderToleratesALongerStall(t *testing.T) {
 			c.options.Log = narrowDisk{Log: log, perByte: 300, hung: &hung[id]}
 			c.start(id, log)
 		}
+
 		id, leader := c.leader()
 
 		data := make([]byte, 64<<10)
 		for range 128 {
 			leader.Propose(&replica.Proposal{Data: data, Done: func(*replica.Proposal) {}})
 		}
+
 		time.Sleep(time.Second)
 
 		hung[id].Store(true)
@@ -139,6 +142,7 @@ func TestBurstOnANarrowLinkKeepsTheLeader(t *testing.T) {
 		for _, id := range c.options.Core.Voters {
 			c.start(id, c.crash(id))
 		}
+
 		_, leader := c.leader()
 		c.mustPropose(leader, "first")
 		time.Sleep(time.Second)
@@ -149,6 +153,7 @@ func TestBurstOnANarrowLinkKeepsTheLeader(t *testing.T) {
 		for i := range proposals {
 			proposals[i] = &replica.Proposal{Data: data, Done: func(*replica.Proposal) {}}
 		}
+
 		leader.ProposeBatch(proposals)
 		time.Sleep(3 * time.Second)
 

@@ -231,6 +231,7 @@ func TestWindowLastsWhileAFormerLeaderKeepsProposals(t *testing.T) {
 		defer transfer.Wait()
 		ctx, cancel := context.WithCancel(context.Background())
 		defer cancel()
+
 		transfer.Go(func() { _ = leader.Transfer(ctx, id%3+1) }) // its outcome stays unknown
 
 		for leader.Status().Role == raft.Leader {
@@ -273,6 +274,7 @@ func TestRefillBeforeTheApplierReportsDoesNotInflateTheWindow(t *testing.T) {
 			Admitted: true,
 			Done:     func(*replica.Proposal) { close(refilled) },
 		}
+
 		leader.Propose(&replica.Proposal{
 			Data:     make([]byte, initialWindow),
 			Admitted: true,
@@ -281,6 +283,7 @@ func TestRefillBeforeTheApplierReportsDoesNotInflateTheWindow(t *testing.T) {
 				time.Sleep(time.Millisecond) // the loop appends the refill before the applier reports
 			},
 		})
+
 		<-refilled
 		synctest.Wait()
 

@@ -137,6 +137,7 @@ func TestFalseReportsStartOnlyPreVotes(t *testing.T) {
 			c.mustPropose(n, "more")
 			time.Sleep(7 * time.Millisecond)
 		}
+
 		if c.countEvents(replica.EventPreCampaign) == preVotes {
 			c.t.Error("the reports started no pre-vote")
 		}

@@ -42,6 +42,7 @@ func BenchmarkPropose(b *testing.B) {
 				}
 				leader.Propose(p)
 			}
+
 			for range proposers {
 				if err := <-done; err != nil {
 					b.Error(err)
@@ -72,6 +73,7 @@ func BenchmarkRead(b *testing.B) {
 				}
 				leader.Read(read)
 			}
+
 			for range readers {
 				if err := <-done; err != nil {
 					b.Error(err)
@@ -87,11 +89,13 @@ func startInMemoryCluster(b *testing.B) *replica.Replica {
 	network := netmem.NewNetwork()
 	leaderIDs := make(chan raft.NodeID, 64)
 	nodes := map[raft.NodeID]*replica.Replica{}
+
 	for id := raft.NodeID(1); id <= 3; id++ {
 		log, err := logmem.New(logmem.Options{})
 		if err != nil {
 			b.Fatal(err)
 		}
+
 		link, err := network.Transport(transport.Options{
 			Self:    id,
 			Cluster: "bench",
@@ -100,6 +104,7 @@ func startInMemoryCluster(b *testing.B) *replica.Replica {
 		if err != nil {
 			b.Fatal(err)
 		}
+
 		r, err := replica.Start(replica.Options{
 			Core:      raft.Config{ID: id, Voters: []raft.NodeID{1, 2, 3}, ElectionTicksMin: 200},
 			Log:       log,

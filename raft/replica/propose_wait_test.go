@@ -23,6 +23,7 @@ func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 		var wg sync.WaitGroup
 		var mu sync.Mutex
 		canceledCount := 0
+
 		for caller := range callers {
 			wg.Go(func() {
 				for round := range rounds {
@@ -46,15 +47,18 @@ func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 				}
 			})
 		}
+
 		wg.Wait()
 		if canceledCount == 0 {
 			t.Error("no call returned early because of a canceled context, so that case is untested")
 		}
+
 		applyCounts := map[string]int{}
 		c.mustPropose(leader, "the last") // all earlier commands are applied before this one
 		for _, command := range c.awaitApplied(1) {
 			applyCounts[string(command)]++
 		}
+
 		for id := range uint32(callers * rounds) {
 			if n := applyCounts[string(binary.BigEndian.AppendUint32(nil, id))]; n != 1 {
 				t.Errorf("command %d was applied %d times, want once", id, n)

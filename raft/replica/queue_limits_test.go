@@ -27,10 +27,12 @@ func (c *cluster) flood(payload string) (stopProposing func() uint64) {
 				return
 			case <-time.After(time.Millisecond):
 			}
+
 			n := c.currentLeader()
 			if n == nil {
 				continue
 			}
+
 			for range 50 {
 				inFlight.Add(1)
 				n.Propose(&replica.Proposal{
@@ -45,6 +47,7 @@ func (c *cluster) flood(payload string) (stopProposing func() uint64) {
 			}
 		}
 	})
+
 	return func() uint64 {
 		close(quit)
 		writer.Wait()
@@ -81,6 +84,7 @@ func (c *cluster) checkQueueLimits(n *node) {
 	usage := n.QueueUsage()
 	s := n.Status()
 	m := n.Metrics()
+
 	for _, row := range []struct {
 		name        string
 		size, limit int
@@ -100,6 +104,7 @@ func (c *cluster) checkQueueLimits(n *node) {
 			c.t.Errorf("node %d: %s: got %d, want at most %d", s.ID, row.name, row.size, row.limit)
 		}
 	}
+
 	for _, p := range s.Peers {
 		if p.InflightBytes > o.Core.InflightBytesMax+maxItemBytes {
 			c.t.Errorf("node %d: got %d bytes in flight to node %d, want at most %d plus one message", s.ID, p.InflightBytes,

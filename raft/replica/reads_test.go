@@ -39,6 +39,7 @@ func TestReadsSeeAcknowledgedWrites(t *testing.T) {
 						acked.Add(1)
 					}
 				})
+
 				for _, n := range c.nodes {
 					wg.Go(func() { c.readRepeatedly(n, &acked, quit) })
 				}
@@ -63,6 +64,7 @@ func (c *cluster) readRepeatedly(n *node, acked *atomic.Int64, quit <-chan struc
 			return
 		default:
 		}
+
 		ackedBefore := int(acked.Load())
 		index, err := n.ReadIndex(context.Background())
 		if err != nil {
@@ -117,6 +119,7 @@ func TestReadsFailCleanlyWithoutALeader(t *testing.T) {
 		if !errors.Is(err, replica.ErrUnconfirmed) || !replica.Definite(err) || elapsed > 2*time.Second {
 			t.Errorf("read on an isolated leader: got %v after %v, want ErrUnconfirmed within 2s", err, elapsed)
 		}
+
 		// The other nodes have elected a leader by now, and serve reads.
 		for nodeID, n := range c.nodes {
 			if nodeID != id {
@@ -125,6 +128,7 @@ func TestReadsFailCleanlyWithoutALeader(t *testing.T) {
 				}
 			}
 		}
+
 		c.setLinksUp(id, true)
 		if _, err := leader.ReadIndex(context.Background()); err != nil {
 			t.Errorf("after the partition healed: %v", err)

@@ -75,10 +75,12 @@ func TestNothingIsAcknowledgedBeforeAMajorityHasSynced(t *testing.T) {
 			t.Fatalf("the proposal completed (error %v) while the entry was durable on only 1 of 3 nodes", err)
 		default:
 		}
+
 		_ = c.nodes[id%3+1].log.Sync()
 		if err := <-done; err != nil {
 			t.Errorf("with the entry durable on 2 of 3 nodes: got %v, want success", err)
 		}
+
 		stopSyncing = c.syncAll() // Stop would otherwise wait forever for a sync
 		for _, n := range c.nodes {
 			if err := n.stop(); err != nil {
@@ -125,6 +127,7 @@ func TestAcknowledgedWritesSurviveLeaderCrash(t *testing.T) {
 			c.leader() // the others elect a new leader
 			c.start(id, crashedLog)
 		}
+
 		c.leader()
 		appliedCommands := string(bytes.Join(c.awaitApplied(len(acked)), nil))
 		for command := range acked {
@@ -238,12 +241,14 @@ func TestStalledDiskEndsLeadership(t *testing.T) {
 		if age := leader.Metrics().OldestWriteAge; age < time.Second {
 			t.Errorf("OldestWriteAge = %v after the stall, want at least 1s", age)
 		}
+
 		stopSyncing()
 		c.nodes[id] = leader
 		stopSyncing = c.syncAll() // the disk recovers
 		if err := <-outcome; err != nil {
 			t.Errorf("proposal committed by the new leader: got %v, want success", err)
 		}
+
 		c.awaitApplied(2)
 		for _, n := range c.nodes {
 			if err := n.stop(); err != nil {
@@ -290,6 +295,7 @@ func TestStopCompletesEveryProposalOnce(t *testing.T) {
 				},
 			})
 		}
+
 		if err := leader.stop(); err != nil {
 			t.Error(err)
 		}
@@ -299,6 +305,7 @@ func TestStopCompletesEveryProposalOnce(t *testing.T) {
 				t.Errorf("the proposal for entry %v was completed %d times, want once", p.ID, count)
 			}
 		}
+
 		_, err := leader.ProposeWait(context.Background(), []byte("late"))
 		if !errors.Is(err, raft.ErrClosed) || !replica.Definite(err) {
 			t.Errorf("after Stop: got %v, want ErrClosed", err)
@@ -313,6 +320,7 @@ func TestDeposedLeaderDoesNotAcknowledgeReplacedEntry(t *testing.T) {
 			c.network.SetLink(id, peerID, false)
 			c.network.SetLink(peerID, id, false)
 		}
+
 		outcome := make(chan error, 1)
 		go func() {
 			_, err := oldLeader.ProposeWait(context.Background(), []byte("lost"))
@@ -323,6 +331,7 @@ func TestDeposedLeaderDoesNotAcknowledgeReplacedEntry(t *testing.T) {
 		if newLeader == oldLeader {
 			t.Fatal("a leader without a majority still leads after a second")
 		}
+
 		for i := range 5 {
 			c.mustPropose(newLeader, fmt.Sprint(i))
 		}
@@ -333,6 +342,7 @@ func TestDeposedLeaderDoesNotAcknowledgeReplacedEntry(t *testing.T) {
 		if err := <-outcome; err == nil {
 			t.Error("a replaced entry was acknowledged")
 		}
+
 		for _, command := range c.awaitApplied(5) {
 			if string(command) == "lost" {
 				t.Error("a replaced entry was applied")

@@ -72,6 +72,7 @@ func TestCompactionRetainsEntriesAfterSlowSnapshot(t *testing.T) {
 		for range 900 { // more entries than compaction retains for a follower
 			c.mustPropose(leader, "x")
 		}
+
 		disk := c.diskOf(leader.Status().ID)
 		disk.mu.Lock()
 		disk.streamDelay = 100 * time.Millisecond
@@ -94,6 +95,7 @@ func TestLogIsCompacted(t *testing.T) {
 		for i := range 1000 {
 			c.mustPropose(leader, fmt.Sprintf("%04d", i))
 		}
+
 		c.awaitApplied(1000)
 		for id, n := range c.nodes {
 			s := n.Status()
@@ -110,6 +112,7 @@ func TestLogIsCompacted(t *testing.T) {
 					id, m.SnapshotsSent, m.CompactionsFailed)
 			}
 		}
+
 		id, n := c.follower()
 		commandsBeforeCrash := n.stateMachine.list()
 		crashedLog := c.crash(id)
@@ -133,11 +136,13 @@ func TestCompactOnDemand(t *testing.T) {
 		if firstIndex := leader.Status().FirstIndex; firstIndex != 0 {
 			t.Fatalf("the log was compacted up to index %d despite SnapshotOff", firstIndex)
 		}
+
 		for range 2 {
 			if err := leader.Compact(context.Background()); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		s := leader.Status()
 		if retainedEntries := s.LastIndex - s.FirstIndex; retainedEntries != 20 {
 			t.Errorf("got %d retained entries, want 20", retainedEntries)
@@ -165,6 +170,7 @@ func TestRestartedFollowerCatchesUpBySnapshot(t *testing.T) {
 		if termAfter := currentTerm(); termAfter != termBefore {
 			t.Errorf("the term changed from %d to %d, want a stable leader", termBefore, termAfter)
 		}
+
 		m := restarted.Metrics()
 		if m.SnapshotBytesReceived < 1000 || len(restarted.events.ofKind(replica.EventSnapshotInstalled)) == 0 ||
 			len(leader.events.ofKind(replica.EventSnapshotSent)) == 0 {
@@ -182,6 +188,7 @@ func TestSlowSnapshotsDoNotDelayCommits(t *testing.T) {
 		for _, n := range []raft.NodeID{1, 2, 3} {
 			c.diskOf(n).ioDelay = time.Second
 		}
+
 		restarted := (*node)(nil)
 		maxLatency := time.Duration(0)
 		for i := range 6_000 {
@@ -192,6 +199,7 @@ func TestSlowSnapshotsDoNotDelayCommits(t *testing.T) {
 				restarted = c.start(id, crashedLog)
 			}
 		}
+
 		if restarted == nil {
 			t.Fatal("the log was not compacted")
 		}
@@ -200,6 +208,7 @@ func TestSlowSnapshotsDoNotDelayCommits(t *testing.T) {
 				"slowest commit: %v, want at most 10ms; compactions: %d, want at least 2; snapshots sent: %d, want at least 1",
 				maxLatency, m.Compactions, m.SnapshotsSent)
 		}
+
 		c.await("the snapshot is installed", func() bool { return restarted.Metrics().SnapshotsInstalled > 0 })
 		c.awaitApplied(6_000)
 		if currentLeaderID, _ := c.leader(); currentLeaderID != leaderID ||
@@ -331,12 +340,14 @@ func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, failure *injected
 	if failure.step == "before restore" {
 		stateMachine.injectedErr = errPower
 	}
+
 	o.Machine = stateMachine
 	o.Snapshots = failingSnapshots{Snapshots: openSnapshotDir(c.t, c.dirs[id]), failure: failure}
 	n, err := c.boot(id, log, o)
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	switch failure.step {
 	case "during transfer":
 		c.await("the transfer is aborted", func() bool { return n.Metrics().SnapshotsAborted > 0 })

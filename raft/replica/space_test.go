@@ -52,6 +52,7 @@ func TestLeaderWithFullDiskTransfersLeadershipAndRecovers(t *testing.T) {
 			t.Fatalf("after two thirds of an election timeout: got the events %v, want one disk-full event and a new leader",
 				leader.events.list)
 		}
+
 		for i := range 50 {
 			c.mustPropose(newLeader, fmt.Sprint(i))
 		}
@@ -59,6 +60,7 @@ func TestLeaderWithFullDiskTransfersLeadershipAndRecovers(t *testing.T) {
 		if n := len(leader.stateMachine.list()); n > 5 || leader.Metrics().MessagesNoRoom == 0 {
 			t.Errorf("node with the full disk: got %d more commands applied, want at most 4 because the node drops appends", n-1)
 		}
+
 		leader.SetDisk(ampleDisk())
 		c.awaitApplied(51)
 		if len(leader.events.ofKind(replica.EventDiskRoom)) != 1 || leader.Room() != nil {
@@ -75,10 +77,12 @@ func TestClusterWithFullDisksRefusesWritesAndServesReads(t *testing.T) {
 		for _, n := range c.nodes {
 			n.SetDisk(almostFullDisk())
 		}
+
 		waitForHeartbeats()
 		if leaderID, _ := c.leader(); leaderID != id {
 			t.Errorf("node %d transferred leadership to %d, whose disk is also full", id, leaderID)
 		}
+
 		c.wantDiskFull(leader)
 		log := c.crash(id)
 		c.start(id, log).SetDisk(almostFullDisk())
@@ -90,11 +94,13 @@ func TestClusterWithFullDisksRefusesWritesAndServesReads(t *testing.T) {
 			}
 			cancel()
 		}
+
 		waitForHeartbeats()
 		c.wantDiskFull(leader)
 		for _, n := range c.nodes {
 			n.SetDisk(ampleDisk())
 		}
+
 		waitForHeartbeats()
 		_, leader = c.leader()
 		c.mustPropose(leader, "after")
@@ -118,10 +124,12 @@ func TestLeaderWithFullDiskStepsDownIfTransferFails(t *testing.T) {
 		if leader.Status().Role == raft.Leader {
 			t.Error("the node with the full disk is still the leader after the transfer timed out")
 		}
+
 		stopSyncing = c.syncAll()
 		if leaderID, _ := c.leader(); leaderID == id || len(leader.events.ofKind(replica.EventLeader)) != 1 {
 			t.Errorf("node %d was elected again despite its full disk, want a leader with free disk space", id)
 		}
+
 		for _, n := range c.nodes {
 			_ = n.stop()
 		}
@@ -215,6 +223,7 @@ func TestEntriesFromEarlierTermsMayUseHalfOfDiskReserve(t *testing.T) {
 		if n := len(follower.stateMachine.list()); n > 0 {
 			t.Errorf("the follower accepted a command from an earlier term although less than half of the disk reserve was free")
 		}
+
 		leader.SetDisk(lowDisk())
 		follower.SetDisk(lowDisk())
 		c.leader()
@@ -274,16 +283,19 @@ func TestServerWithFullDiskCreatesNoSnapshot(t *testing.T) {
 		if err := leader.ChangeConfig(context.Background(), []raft.Change{{Kind: raft.AddLearner, ID: 3}}); err != nil {
 			t.Fatal(err)
 		}
+
 		c.growLog(leader, 300)
 		for _, n := range c.nodes {
 			n.SetDisk(lowDisk())
 		}
+
 		waitForHeartbeats()
 		learner := c.start(3, c.newLog())
 		time.Sleep(3 * time.Second)
 		if n := leader.Metrics().SnapshotsCreated; n > 0 {
 			t.Errorf("%d snapshots were created on a full disk", n)
 		}
+
 		for _, n := range c.nodes {
 			n.SetDisk(ampleDisk())
 		}
@@ -325,6 +337,7 @@ func TestServerWithFullDiskAcceptsNoSnapshot(t *testing.T) {
 			t.Errorf("on a full disk: stored %d snapshot bytes, want at most 1000; dropped %d messages, want at least 1",
 				m.SnapshotBytesReceived, m.MessagesNoRoom)
 		}
+
 		restarted.SetDisk(ampleDisk())
 		c.awaitApplied(300)
 	})

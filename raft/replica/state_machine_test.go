@@ -92,6 +92,7 @@ func (m *recordingStateMachine) Apply(span raft.Span, results [][]byte) error {
 	if resume != nil {
 		<-resume
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.injectedErr != nil {
@@ -100,6 +101,7 @@ func (m *recordingStateMachine) Apply(span raft.Span, results [][]byte) error {
 	if span.Prev.Index != m.applied {
 		return fmt.Errorf("the span follows index %d, but the applied index is %d", span.Prev.Index, m.applied)
 	}
+
 	for i, e := range span.Entries {
 		if e.Kind == raft.EntryCommand {
 			m.commands = append(m.commands, e.Data)
@@ -109,6 +111,7 @@ func (m *recordingStateMachine) Apply(span raft.Span, results [][]byte) error {
 			}
 		}
 	}
+
 	m.applied = span.LastIndex()
 	return nil
 }

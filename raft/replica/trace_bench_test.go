@@ -31,6 +31,7 @@ func BenchmarkTraceShared(b *testing.B) {
 	for range 8192 * 16 / 64 {
 		c.commit(64) // fill the tracer's ring buffer
 	}
+
 	t := &c.tracers[0]
 	stop := make(chan struct{})
 	listCounts := make(chan int)
@@ -47,6 +48,7 @@ func BenchmarkTraceShared(b *testing.B) {
 			}
 		}
 	}()
+
 	lastSpan := raft.Span{Prev: raft.EntryID{Term: 1, Index: c.lastIndex - 64}, Entries: c.span.Entries}
 	b.SetParallelism(4)
 	b.ResetTimer()
@@ -57,6 +59,7 @@ func BenchmarkTraceShared(b *testing.B) {
 			t.applied(&lastSpan, 4)
 		}
 	})
+
 	b.StopTimer()
 	close(stop)
 	b.ReportMetric(float64(<-listCounts)/b.Elapsed().Seconds(), "lists/s")
@@ -84,6 +87,7 @@ func (c *tracedCluster) commit(batchSize int) {
 	for len(c.span.Entries) < batchSize {
 		c.span.Entries = append(c.span.Entries, raft.Entry{Term: 1, Kind: raft.EntryCommand})
 	}
+
 	span := raft.Span{Prev: raft.EntryID{Term: 1, Index: c.lastIndex}, Entries: c.span.Entries[:batchSize]}
 	c.lastIndex = span.LastIndex()
 	now := c.r.clock()
@@ -99,6 +103,7 @@ func (c *tracedCluster) commit(batchSize int) {
 			leader.mu.Unlock()
 		}
 	}
+
 	now = c.r.clock()
 	for peer := raft.NodeID(2); peer <= 3; peer++ {
 		follower := &c.tracers[peer-1]
@@ -114,10 +119,12 @@ func (c *tracedCluster) commit(batchSize int) {
 		}
 		leader.acked(&raft.Message{From: peer, Term: 1, Match: c.lastIndex}, c.r.clock())
 	}
+
 	leader.wrote([]raft.Span{span}, now, now)
 	if leader.samplesAny(&span) {
 		leader.applied(&span, c.r.clock())
 	}
+
 	for i := range batchSize {
 		if id := (raft.EntryID{Term: 1, Index: span.Prev.Index + raft.Index(i) + 1}); leader.samples(id.Index) {
 			leader.answered(id, c.r.clock())

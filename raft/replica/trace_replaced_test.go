@@ -134,6 +134,7 @@ func TestTraceTruncationRewindsLeaderCursors(t *testing.T) {
 		tr.lead(1)
 		tr.begin(raft.EntryID{Term: 1, Index: index + 1}, 1)
 	}
+
 	firstSpan := commandSpan(0, 1, 1, 1, 1)
 	tr.appended(firstSpan, 1)
 	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 2, Term: 1, Span: *firstSpan}, 2)
@@ -142,6 +143,7 @@ func TestTraceTruncationRewindsLeaderCursors(t *testing.T) {
 	for index := raft.Index(3); index <= 5; index++ {
 		tr.begin(raft.EntryID{Term: 1, Index: index}, 1)
 	}
+
 	secondSpan := commandSpan(2, 1, 1, 1)
 	tr.appended(secondSpan, 4)
 	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 2, Term: 1, Span: *secondSpan}, 5)
@@ -164,6 +166,7 @@ func TestTracesAreListedWhileRingChanges(t *testing.T) {
 		}
 		return tr
 	}
+
 	// checkRemainingChunks finishes a partial listing, and compares the result with a new, uninterrupted listing.
 	checkRemainingChunks := func(tr *tracer, list []Trace, lastEvicted raft.Index, position uint64) {
 		t.Helper()
@@ -181,11 +184,13 @@ func TestTracesAreListedWhileRingChanges(t *testing.T) {
 			}
 		}
 	}
+
 	tr := newFullTracer()
 	list, lastEvicted, position, _ := tr.more(nil, 0, 0)
 	for index := range raft.Index(capacity) { // overwrite the whole ring buffer
 		tr.received(commandSpan(capacity+index, 1), 1, 1)
 	}
+
 	checkRemainingChunks(tr, list, lastEvicted, position)
 
 	tr = newFullTracer()

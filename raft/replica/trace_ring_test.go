@@ -81,6 +81,7 @@ func TestTraceIgnoresAcksFromOtherTerms(t *testing.T) {
 	if got := listTraces(tr)[0].Peers[0]; got.Sent != 10 || got.Acked != NotSeen || got.Inflight != 1 {
 		t.Errorf("got peer trace %+v, want Sent = 10, Acked = NotSeen and Inflight = 1", got)
 	}
+
 	tr.acked(&raft.Message{From: 3, Term: 2, Match: 1}, 30)
 	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 3, Term: 2, Span: *commandSpan(1, 2)}, 40)
 	tr.acked(&raft.Message{From: 3, Term: 2, Match: 2}, 50)
@@ -110,17 +111,20 @@ func TestTraceSamplingIsUniformAcrossBatchPositions(t *testing.T) {
 		if relativeRate := float64(total) * samplingInterval / entries; relativeRate < .97 || relativeRate > 1.03 {
 			t.Errorf("sampled %d of %d entries, want one in %d", total, entries, samplingInterval)
 		}
+
 		expected := float64(total) / float64(batchSize)
 		chiSquared := 0.0
 		for _, n := range counts {
 			chiSquared += (float64(n) - expected) * (float64(n) - expected) / expected
 		}
+
 		// Chi-squared has mean k and variance 2k for k degrees of freedom.
 		if k := float64(batchSize - 1); chiSquared > k+6*math.Sqrt(2*k)+10 {
 			t.Errorf("batch size %d: got counts per position %v (chi-squared %.0f, %.0f degrees of freedom), want uniformity",
 				batchSize, counts, chiSquared, k)
 		}
 	}
+
 	for i := range raft.Index(1000) {
 		if traceHash(i) < traceBound(TraceOff) {
 			t.Fatal("an entry was sampled although tracing is off")

@@ -24,6 +24,7 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 		for range proposals {
 			c.mustPropose(leader, "x")
 		}
+
 		synctest.Wait()
 		leaderTraceCount := 0
 		for _, tr := range leader.Traces() {
@@ -39,6 +40,7 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 			if len(tr.Peers) != 2 {
 				t.Fatalf("%v was sent to %d peers, want 2", tr.ID, len(tr.Peers))
 			}
+
 			for _, peerTrace := range tr.Peers {
 				follower := c.nodes[peerTrace.ID]
 				followerTrace, ok := traceOf(follower.Replica, tr.ID)
@@ -59,6 +61,7 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 				}
 			}
 		}
+
 		for id, n := range c.nodes {
 			if nodeTraces := n.Traces(); leaderTraceCount != proposals || len(nodeTraces) != leaderTraceCount {
 				t.Errorf("got %d traces on the leader and %d on node %d, want %d on each", leaderTraceCount, len(nodeTraces), id,

@@ -93,6 +93,7 @@ func TestProposalsTimeOutWaitingForNewLeader(t *testing.T) {
 		for status := leader.Status(); status.Role == raft.Leader; status = leader.Status() {
 			time.Sleep(100 * time.Microsecond)
 		}
+
 		c.setLinksUp(id, false) // the old leader has voted, and will not learn the result of the election
 		start := time.Now()
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
@@ -135,6 +136,7 @@ func TestHandOver(t *testing.T) {
 		if currentLeader := c.currentLeader(); currentLeader != leader {
 			t.Error("HandOver on a follower changed the leader")
 		}
+
 		transferResult := make(chan error, 1)
 		go func() { transferResult <- leader.Transfer(ctx, id%3+1) }()
 		synctest.Wait() // the transfer has started, and is waiting for an fsync
@@ -144,12 +146,14 @@ func TestHandOver(t *testing.T) {
 		if currentLeader := c.currentLeader(); currentLeader != c.nodes[id%3+1] {
 			t.Error("the transfer target is not the leader")
 		}
+
 		id, leader = c.leader()
 		c.setLinksUp(id, false)
 		if err := leader.HandOver(ctx); err == nil {
 			t.Error("HandOver on an isolated leader: got nil, want an error")
 		}
 	})
+
 	withCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, soleVoter := c.leader()
 		c.changeConfig(raft.Change{Kind: raft.AddLearner, ID: 2, Address: "mem:2"})
@@ -194,12 +198,14 @@ func TestStalledLeaderTransfersLeadership(t *testing.T) {
 			t.Errorf("half an election timeout after the stall: got the events %v, want one transfer event and a new leader",
 				leader.events.list)
 		}
+
 		stopSyncing()
 		c.nodes[id] = leader
 		stopSyncing = c.syncAll()
 		if err := <-outcome; err != nil {
 			t.Errorf("proposal committed by the new leader: got %v, want success", err)
 		}
+
 		for _, n := range c.nodes {
 			if err := n.Halt(); err != nil {
 				t.Error(err)

@@ -80,12 +80,14 @@ func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
 			}
 			return done
 		}
+
 		firstResult := proposeAndAwaitLog("first")
 		secondResult := proposeAndAwaitLog("second")
 		disk.resume <- struct{}{}
 		if err := <-firstResult; err != nil {
 			c.t.Errorf("awaitLog after the sync: got %v, want nil", err)
 		}
+
 		go func() { _ = leader.Halt() }()
 		if err := <-secondResult; !errors.Is(err, raft.ErrClosed) {
 			c.t.Errorf("awaitLog after the replica stopped without a sync: got %v, want ErrClosed", err)

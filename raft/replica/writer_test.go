@@ -25,6 +25,7 @@ func TestMergeStartsNewBatchAtSnapshotInstall(t *testing.T) {
 		got = append(got, merged.write)
 		remainingTasks = remainingTasks[n:]
 	}
+
 	if want := []raft.WriteID{2, 4, 5, 7}; !slices.Equal(got, want) {
 		t.Errorf("got the merged write IDs %v, want %v", got, want)
 	}
@@ -45,21 +46,25 @@ func TestMergeKeepsOrderAndNewestHardState(t *testing.T) {
 		},
 		{write: 4, spans: []raft.Span{span(3)}},
 	}
+
 	var merged writeTask
 	merged.merge(tasks)
 	if merged.write != 4 || merged.hardState.Term != 2 {
 		t.Errorf("got write ID %d and term %d, want 4 and 2", merged.write, merged.hardState.Term)
 	}
+
 	for i, s := range merged.spans {
 		if s.Prev.Index != raft.Index(i) {
 			t.Errorf("span %d: got previous index %d, want the spans in their original order", i, s.Prev.Index)
 		}
 	}
+
 	for i, m := range merged.sends {
 		if m.Seq != uint64(i)+1 {
 			t.Errorf("message %d: got sequence number %d, want the messages in their original order", i, m.Seq)
 		}
 	}
+
 	merged.merge(tasks[1:2])
 	if merged.write != 0 || merged.hardState != nil || len(merged.spans) != 0 || len(merged.sends) != 1 {
 		t.Errorf("got the merged task %+v, want no fields left over from the previous batch", merged)

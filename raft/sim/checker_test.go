@@ -21,6 +21,7 @@ func TestFinalChecksDetectViolations(t *testing.T) {
 		}
 		w.settle()
 	}
+
 	for _, c := range []struct {
 		rule   simworld.Rule
 		name   string
@@ -72,11 +73,13 @@ func TestCoverageFlagsRunsWithoutFaults(t *testing.T) {
 	if err != nil || len(summary.Failures) > 0 {
 		t.Fatal(err, summary.Failures)
 	}
+
 	for _, want := range []string{"partitions", "crashes", "messages duplicated", "class loss", "snapshots installed"} {
 		if missing := strings.Join(summary.Coverage.Missing(), ","); !strings.Contains(missing, want) {
 			t.Errorf("the missing coverage does not include %q: %s", want, missing)
 		}
 	}
+
 	o := Options{Seed: 1}.WithDefaults()
 	p := drawPlan(o)
 	p.classes = classesAll
@@ -118,11 +121,13 @@ func TestEveryFaultClassOccurs(t *testing.T) {
 	for _, c := range classesAll.List() {
 		p.every[c] = 2 * time.Second
 	}
+
 	w := newWorld(o, p)
 	w.guarded(w.runPhases)
 	if w.Check.Violation != nil {
 		t.Error(w.Check.Violation)
 	}
+
 	c := &w.cov
 	for name, count := range map[string]uint64{
 		"messages lost":            c.Dropped,

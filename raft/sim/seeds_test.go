@@ -46,16 +46,19 @@ func TestSeeds(t *testing.T) {
 		o.Seeds = min(o.Seeds, 30)
 		o.Run.Duration = min(o.Run.Duration, 10*time.Second)
 	}
+
 	summary, err := Campaign(t.Context(), o, time.Now)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, f := range summary.Failures {
 		reportFailure(t, f)
 	}
 	if err := summary.Coverage.Print(t.Output()); err != nil {
 		t.Error(err)
 	}
+
 	t.Logf("took %v, which is %.0f times as fast as real time", summary.Took,
 		summary.Coverage.Simulated.Seconds()/summary.Took.Seconds())
 	if missing := summary.Coverage.Missing(); len(missing) > 0 && len(summary.Failures) == 0 && o.Seeds >= 100 {
@@ -102,6 +105,7 @@ func TestRegressions(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("got regression files %v and error %v, want at least one file", files, err)
 	}
+
 	for _, name := range files {
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			file, err := os.Open(name)
@@ -137,6 +141,7 @@ func TestCrashAtEveryPoint(t *testing.T) {
 		t.Fatalf("the history has %d operations, %d compactions and %d installed snapshots; want at least 100, 1 and 1",
 			c.Outcomes[ok], c.Compactions, c.SnapshotsInstalled)
 	}
+
 	stride := 7
 	switch {
 	case *longFlag:
@@ -144,12 +149,14 @@ func TestCrashAtEveryPoint(t *testing.T) {
 	case race.Enabled || testing.Short():
 		stride = 149
 	}
+
 	var crashPoints []CrashPoint
 	for n := 1; n <= writeCount; n += stride {
 		for _, mode := range []CrashMode{CrashBefore, CrashTorn, CrashAfter} {
 			crashPoints = append(crashPoints, CrashPoint{n, mode, false}, CrashPoint{n, mode, true})
 		}
 	}
+
 	var workers sync.WaitGroup
 	var mu sync.Mutex
 	for range 2 {
@@ -170,6 +177,7 @@ func TestCrashAtEveryPoint(t *testing.T) {
 			}
 		})
 	}
+
 	workers.Wait()
 	t.Logf("the history has %d durable writes", writeCount)
 }

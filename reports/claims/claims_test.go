@@ -67,15 +67,18 @@ func TestCheckDetectsMismatchAndWriteFixesIt(t *testing.T) {
 	if err != nil || len(findings) != 1 || findings[0].State != claims.Holds || findings[0].Line != 5 {
 		t.Fatalf("correct claim: got %+v, %v; want one match on line 5", findings, err)
 	}
+
 	findings, err = fx.check(strings.Replace(correctText, " ms", "0 ms", 1)) // outside the markers, so not checked
 	if err != nil || findings[0].State != claims.Holds {
 		t.Errorf("got %+v, %v, want only the text between the markers to be checked", findings, err)
 	}
+
 	wrongText := strings.Replace(correctText, "<!-- /claim", "1<!-- /claim", 1)
 	findings, err = fx.check(wrongText)
 	if err != nil || findings[0].State != claims.Parted || !strings.Contains(findings[0].Why, "the text says") {
 		t.Fatalf("got %+v, %v, want a mismatch", findings, err)
 	}
+
 	file := fx.write(header + wrongText)
 	if changed, err := claims.Write([]string{file}); err != nil || len(changed) != 1 {
 		t.Fatalf("Write: got changed files %v, %v; want one file", changed, err)
@@ -109,11 +112,13 @@ func TestTemplate(t *testing.T) {
 	if err != nil || len(findings) != 3 {
 		t.Fatalf("got %+v, %v; want 3 findings", findings, err)
 	}
+
 	for i, line := range []int{13, 13, 14} {
 		if findings[i].State != claims.Holds || findings[i].Line != line {
 			t.Errorf("value %d: got %+v, want a match on line %d", i, findings[i], line)
 		}
 	}
+
 	wrongBody := strings.Replace(body, "| 6", "| 7", 1)
 	findings, err = fx.check("<!-- claim:\n" + template + "\n-->\n" + wrongBody + "\n<!-- /claim -->\n")
 	if err != nil || findings[1].State != claims.Parted || findings[0].State != claims.Holds || findings[1].Line != 13 {
@@ -153,6 +158,7 @@ func TestExpressions(t *testing.T) {
 			kills = kills + 1
 		}
 	}
+
 	for expression, want := range map[string]string{
 		"run.verdict":                       "ok",
 		"run.arms.count":                    "2",
@@ -234,6 +240,7 @@ func TestInvalidResultCannotBeQuotedUnlessDeclared(t *testing.T) {
 			t.Errorf("%s, declared as invalid: got %+v, %v, want a match", verdict, findings, err)
 		}
 	}
+
 	fx := newFixture(t, "")
 	headerWithInvalid := strings.Replace(header, "run = run", "run = run (invalid)", 1)
 	if _, err := claims.Check([]string{fx.write(headerWithInvalid)}); err == nil {
@@ -266,6 +273,7 @@ func TestQuotedReportSectionIsChecksummed(t *testing.T) {
 	if _, err := site.Publish(fx.dir, nil, site.Options{}); err != nil {
 		t.Fatal(err)
 	}
+
 	file := fx.write(header + "<!-- claim:\n{run.report[Verdict]}\n-->\nx\n<!-- /claim -->\n")
 	if _, err := claims.Write([]string{file}); err != nil {
 		t.Fatal(err)
@@ -273,6 +281,7 @@ func TestQuotedReportSectionIsChecksummed(t *testing.T) {
 	if data, _ := os.ReadFile(file); !strings.Contains(string(data), "Without faults") {
 		t.Errorf("got %q, want the report's Verdict section", data)
 	}
+
 	report := filepath.Join(fx.dir, "run", "report", "report.md")
 	data, err := os.ReadFile(report)
 	if err != nil {
@@ -295,6 +304,7 @@ func TestTemplatesInSeparateFile(t *testing.T) {
 	if err := os.Mkdir(filepath.Dir(templateFile), 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	const templates = "# of the pages\nrun = ../run\ntcp = run.arms[transport=tcp]\n\n" +
 		"[kills]\n{tcp.faults[leader-kill].trials}\n\n[table]\n| [{tcp.name}]({run.dir}/report) |\n"
 	write := func(text string) {
@@ -303,6 +313,7 @@ func TestTemplatesInSeparateFile(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	write(templates)
 	correctText := "after <!-- claim: pages/figures.txt#kills -->6<!-- /claim --> kills\n" +
 		"<!-- claim: pages/figures.txt#table -->\n| [transport=tcp](run/report) |\n<!-- /claim -->\n"
@@ -317,6 +328,7 @@ func TestTemplatesInSeparateFile(t *testing.T) {
 	if data, _ := os.ReadFile(file); string(data) != correctText {
 		t.Errorf("file after Write: got %q, want %q", data, correctText)
 	}
+
 	for text, wantText := range map[string]string{
 		strings.Replace(templates, "[table]", "[tables]", 1): "has no template [table]",
 		strings.Replace(templates, "[table]", "[kills]", 1):  "duplicate template [kills]",

@@ -66,6 +66,7 @@ func writeAdvice(t *testing.T, m model, amend func(stacks.Load, *result.Summary)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		cells, _ := filepath.Glob(filepath.Join(part, "cells", "*"))
 		for _, cell := range cells {
 			if err := os.CopyFS(filepath.Join(dir, "cells", filepath.Base(cell)+"-"+load.Name), os.DirFS(cell)); err != nil {
@@ -140,6 +141,7 @@ func TestTitleSaysHowMuchBandwidthTheFasterStackNeeds(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	_, html := readStudy(t, dir)
 	contains(t, html, fecFrom+"50 ms round trip and 1% loss, if each link has spare bandwidth (2 times the heavy load",
 		"TLS with BBR in 12", "QUIC with FEC in 11", "50 ms, 1% loss, 3 MB/s, heavy")
@@ -160,6 +162,7 @@ func TestAdviceTitle(t *testing.T) {
 			return 55, 8000
 		}
 	}
+
 	for want, m := range map[string]model{
 		fecFrom + "50 ms round trip and 0.1%" + ample: windowLimited,
 		fecFrom + "10 ms round trip and 1%" + ample:   where(func(_, loss float64) bool { return loss == 1 }),
@@ -260,12 +263,14 @@ func TestTitleOfOneNetworkAgreesWithItsChart(t *testing.T) {
 			*s.Arms[1].SteadyRuns[0].ResponseUs.P99 *= 20
 		}
 	}, 1)
+
 	others, _ := filepath.Glob(filepath.Join(dir, "cells", "*rtt10ms*"))
 	for _, cell := range others {
 		if err := os.RemoveAll(cell); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	s, html := readStudy(t, dir)
 	contains(t, s.Title(), "At 50 ms, 1% loss, the comparison of the stacks is inconclusive")
 	contains(t, html, "QUIC with FEC?", "CUBIC carried the load in 1 of 2 cells")

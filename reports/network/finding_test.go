@@ -67,6 +67,7 @@ func TestTitle(t *testing.T) {
 			s.Verdict = result.VerdictInvalid
 		}
 	}
+
 	for _, c := range []struct {
 		options resulttest.NetworkOptions
 		want    string
@@ -92,6 +93,7 @@ func TestTitle(t *testing.T) {
 			t.Errorf("\n got %s\nwant %s", got, c.want)
 		}
 	}
+
 	// Even if the title is a recommendation, the page states in how many networks QUIC was better, equivalent or worse.
 	for want, o := range map[string]resulttest.NetworkOptions{
 		"better in 6 and equivalent within 10% in 3 of 9 networks": studyWithQUICRatio(ratioWhere(hasLoss, .25, 1)),
@@ -114,11 +116,13 @@ func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 			}
 		}
 	}
+
 	_, html := renderStudy(t, o)
 	contains(t, html, "inconclusive in 9 of 9 networks", "Inconclusive does not mean equal", "more runs needed")
 	if strings.Contains(html, "no difference") {
 		t.Error(`the page describes an inconclusive comparison as "no difference"`)
 	}
+
 	o.RoundTripsMs = []float64{10}
 	o.LossPercent = []float64{1}
 	if got, want := studyTitle(t, o), titlePrefix+"worse in 1 of 1 network"; got != want {
@@ -148,6 +152,7 @@ func TestOverloadedTransportCannotWinOrTie(t *testing.T) {
 				}
 			}
 		}
+
 		dir, html := renderStudy(t, o)
 		contains(t, html, "✓ Valid", c.title, "50 ms and 3%: "+c.cell, "120/s of 200/s: overloaded")
 		contains(t, reporttest.Read(t, dir, "figures", "quic-over-tcp.csv"), "50,3,,,,")
@@ -155,6 +160,7 @@ func TestOverloadedTransportCannotWinOrTie(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		contains(t, s.Ratios().Markdown(), "no ratio under overload")
 		o.RoundTripsMs = []float64{50}
 		o.LossPercent = []float64{3}

@@ -62,6 +62,7 @@ func TestRenderIsIdempotent(t *testing.T) {
 	if err := os.WriteFile(note, []byte("mine"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	page, err := network.Render(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -193,10 +194,12 @@ func TestEachPayloadSizeGetsItsOwnChart(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	page, err := network.Render(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	contains(t, reporttest.Read(t, page), "12 networks",
 		"better in 9 of 9 networks</h1>",
 		"latency, writes of 16 KiB", "With writes of 16 KiB: QUIC", "worse in 3 of 3 networks", "10 ms, 1% loss, 16 KiB")

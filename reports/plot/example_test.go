@@ -16,6 +16,7 @@ func ExampleOutageCDF() {
 		fmt.Println(err)
 		return
 	}
+
 	var arms []plot.CDFArm
 	for _, arm := range stored.Summary.Arms {
 		var outages []float64
@@ -26,6 +27,7 @@ func ExampleOutageCDF() {
 		}
 		arms = append(arms, plot.CDFArm{Label: arm.Name, Outages: stat.Sorted(outages)})
 	}
+
 	figure := plot.OutageCDF("outages", "leader-kill", arms, 0)
 
 	dir, err := os.MkdirTemp("", "figures")
@@ -34,6 +36,7 @@ func ExampleOutageCDF() {
 		return
 	}
 	defer os.RemoveAll(dir)
+
 	if err := plot.WriteVectors(dir, []plot.Figure{figure}); err != nil {
 		fmt.Println(err)
 	}
@@ -41,6 +44,7 @@ func ExampleOutageCDF() {
 	if err != nil {
 		fmt.Println(err)
 	}
+
 	for _, file := range files {
 		fmt.Println(file.Name())
 	}

@@ -16,10 +16,12 @@ func TestServerOutageChartAnnotatesRows(t *testing.T) {
 		Servers:  []string{"one", "two"},
 		Settings: []string{"default", "tuned"},
 	}
+
 	leaderKillChart := func(rows ...ServerRow) Figure {
 		return ServerWaits(o, []ServerPanel{{Kind: "leader-kill", Title: "Leader killed", Rows: rows}})
 	}
 	sample := stat.Sample{900, 1230, 180_000}
+
 	for name, c := range map[string]struct {
 		row                      ServerRow
 		wantTexts, unwantedTexts []string
@@ -47,6 +49,7 @@ func TestServerOutageChartAnnotatesRows(t *testing.T) {
 			}
 		}
 	}
+
 	if got := string(leaderKillChart(ServerRow{Ms: sample, Endless: 1, Settings: 1}).CSV()); !strings.HasSuffix(got,
 		"leader-kill,one,tuned,3,180000,false,true\n") {
 		t.Errorf("got CSV data\n%s\nwant a last row that marks the 180000 ms outage as unfinished", got)

@@ -62,6 +62,7 @@ func TestPagesNameTheBuildThatTheNodesRan(t *testing.T) {
 	} {
 		reporttest.Contains(t, reporttest.Read(t, out, file), want...)
 	}
+
 	if len(p.Warnings) != 1 {
 		t.Errorf("got the warnings %q, want one about the unknown commit", p.Warnings)
 	}

@@ -34,6 +34,7 @@ func TestCardsKeepWhatDistinguishesThem(t *testing.T) {
 	if got, want := usual.String(), "Cluster: pebble log · Injected: a delay"; got != want {
 		t.Errorf("got the usual conditions %q, want %q", got, want)
 	}
+
 	for i, want := range map[int]string{0: "Cluster: 3 nodes", 3: "Cluster: 5 nodes · Unlike most, without: a delay"} {
 		if got := all[i].unlike(usual).String(); got != want {
 			t.Errorf("card %d: got %q, want %q", i, got, want)

@@ -35,6 +35,7 @@ func TestOverviewIsOneCard(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	publish(t, siteDir, site.Options{}, dirs...)
 	_, index, _ := strings.Cut(read(t, siteDir, "index.html"), "<main")
 	list, rows, _ := strings.Cut(index, `id="results"`)
@@ -42,6 +43,7 @@ func TestOverviewIsOneCard(t *testing.T) {
 	if len(cards) != 2 {
 		t.Fatalf("got %d cards, want one per overview", len(cards))
 	}
+
 	reporttest.Contains(t, cards[0], `href="mem/report/index.html"`, `href="mem-standard/report/index.html"`,
 		"INVALID", "NO RESULT", "NOT DURABLE", "Durability (standard): memory only")
 	reporttest.Contains(t, cards[1], `href="fsync/report/index.html"`, "Durability (standard): fsync",
@@ -50,6 +52,7 @@ func TestOverviewIsOneCard(t *testing.T) {
 	if n := strings.Count(list, "Placement"); n != 1 {
 		t.Errorf("got the shared placement %d times, want it once", n)
 	}
+
 	for _, m := range linkPattern.FindAllStringSubmatch(list, -1) {
 		if _, err := os.Stat(filepath.Join(siteDir, m[1])); err != nil {
 			t.Errorf("a card has a broken link: %v", err)

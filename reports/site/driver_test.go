@@ -36,6 +36,7 @@ func TestTrendsKeepClientDriversApart(t *testing.T) {
 			}
 		}
 	}
+
 	if ratios == 0 {
 		t.Error("the stored results have no ratio")
 	}

@@ -33,10 +33,12 @@ func TestPublishMultiHostResults(t *testing.T) {
 	if page := read(t, siteDir, "index.html"); !strings.Contains(page, "3 hosts, the first 4 × Example") {
 		t.Error("the index does not mention the three hosts")
 	}
+
 	trends := read(t, siteDir, "trends", "README.md")
 	if !strings.Contains(trends, "congestion control cubic,") || strings.Contains(trends, "bbr") {
 		t.Errorf("want one trend, with the two results whose hosts have the same settings:\n%.2000s", trends)
 	}
+
 	for _, page := range []string{"index.html", "a/report/index.html", "compare/a..b/index.html"} {
 		if matches, err := filepath.Glob(filepath.Join(siteDir, page)); err != nil || len(matches) != 1 {
 			t.Errorf("the site has no page %s", page)

@@ -90,6 +90,7 @@ func TestPublishKeepsUserFiles(t *testing.T) {
 		"compare/a..b/notes.txt", "compare/x..y/index.html", "app/manifest.json", "downloads/SHA256SUMS",
 		"talk/overview.json",
 	}
+
 	writeUserFiles(t, siteDir, userFiles...)
 	must(t, os.Symlink("CNAME", filepath.Join(siteDir, "link")))
 	publish(t, siteDir, site.Options{}, results[0])
@@ -101,10 +102,12 @@ func TestPublishKeepsUserFiles(t *testing.T) {
 	if p.Results != 2 || len(p.Damaged) > 0 || !strings.Contains(strings.Join(p.Warnings, "\n"), wantWarning) {
 		t.Errorf("got %+v, want 2 results and the warning %q", p, wantWarning)
 	}
+
 	index := read(t, siteDir, "index.html")
 	if !strings.Contains(index, `href="trends/index.html"`) || strings.Contains(index, "Cannot compare") {
 		t.Error("the index must link to the trends, and must not list the user's directory as a comparison")
 	}
+
 	for _, name := range []string{"README.md", "CNAME", ".git/HEAD"} {
 		must(t, os.Remove(filepath.Join(siteDir, name)))
 	}
@@ -151,6 +154,7 @@ func TestPublishUpdatesSiteWrittenByEarlierRelease(t *testing.T) {
 		text := strings.TrimSuffix(read(t, siteDir, name), "\n"+outdir.Marker+"\n")
 		must(t, os.WriteFile(filepath.Join(siteDir, name), []byte(text), 0o644))
 	}
+
 	writeUserFiles(t, siteDir, "CNAME", ".git/HEAD")
 	var sums []byte
 	must(t, fs.WalkDir(os.DirFS(siteDir), ".", func(name string, entry fs.DirEntry, err error) error {
@@ -159,12 +163,14 @@ func TestPublishUpdatesSiteWrittenByEarlierRelease(t *testing.T) {
 		}
 		return err
 	}))
+
 	must(t, os.WriteFile(filepath.Join(siteDir, "SHA256SUMS"), sums, 0o644))
 	must(t, os.RemoveAll(filepath.Join(siteDir, ".git")))
 	wantSiteCheckPasses(t, siteDir)
 	if p := publish(t, siteDir, site.Options{}, results[2]); strings.Contains(strings.Join(p.Warnings, "\n"), siteDir) {
 		t.Errorf("got warnings about the site's files: %q", p.Warnings)
 	}
+
 	wantUserFiles(t, siteDir, "CNAME")
 	wantSameAsFreshSite(t, siteDir, results...)
 }
@@ -199,6 +205,7 @@ func TestPublishCleansUpAfterInterruption(t *testing.T) {
 		must(t, err)
 		leftovers = append(leftovers, dir)
 	}
+
 	// Simulate a redaction that was interrupted before it had moved the manifest into place.
 	pendingDir := filepath.Join(siteDir, "a", ".raftmark-pending")
 	must(t, errors.Join(os.Mkdir(pendingDir, 0o755),
@@ -219,6 +226,7 @@ func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
 	}
+
 	home := t.TempDir()
 	results := writeResultSeries(t, 3)
 	git := func(dir string, args ...string) error {
@@ -230,6 +238,7 @@ func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
 		}
 		return nil
 	}
+
 	commit := func(dir, result string) {
 		publish(t, dir, site.Options{}, result)
 		must(t, errors.Join(git(dir, "add", "-A"), git(dir, "commit", "-m", "Add a result")))
@@ -244,6 +253,7 @@ func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
 	if git(secondClone, "pull", "--rebase") == nil {
 		t.Fatal("the rebase succeeded, want a conflict")
 	}
+
 	publish(t, secondClone, site.Options{})
 	must(t, errors.Join(git(secondClone, "add", "-A"), git(secondClone, "rebase", "--continue")))
 	wantSameAsFreshSite(t, secondClone, results...)

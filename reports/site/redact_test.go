@@ -82,6 +82,7 @@ func TestSecretsAreNeitherStoredNorPublished(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	dir := t.TempDir()
 	oldResultDir := makeResult(t, dir, "old", resulttest.Options{}, nil)
 	r, err := result.Open(oldResultDir)

@@ -96,14 +96,17 @@ func TestSiteIsIndependentOfPublishOrder(t *testing.T) {
 	if p := publish(t, incrementalSite, site.Options{}, b); p.Results != 1 || len(p.Added) != 1 {
 		t.Errorf("got %+v, want one result", p)
 	}
+
 	publish(t, incrementalSite, compare, a, b)
 	if p := publish(t, incrementalSite, site.Options{}, b); p.Results != 2 || len(p.Added) != 0 {
 		t.Errorf("republished: got %+v, want the two existing results and none added", p)
 	}
+
 	sums := read(t, singleCallSite, result.ChecksumsFile)
 	if sums != read(t, incrementalSite, result.ChecksumsFile) {
 		t.Error("publishing the same results in a different order produced a different site")
 	}
+
 	for _, name := range []string{
 		"index.html", "README.md", "a/report/index.html", "trends/index.html", "compare/a..b/index.html",
 	} {
@@ -111,6 +114,7 @@ func TestSiteIsIndependentOfPublishOrder(t *testing.T) {
 			t.Errorf("%s is not in the site", name)
 		}
 	}
+
 	if problems, err := site.Check(singleCallSite); err != nil || len(problems) > 0 {
 		t.Errorf("site.Check: got problems %q, %v; want none", problems, err)
 	}
@@ -156,6 +160,7 @@ func TestCheckFindsEachChange(t *testing.T) {
 	race.SkipSequential(t)
 	baseDir := t.TempDir()
 	a := makeResult(t, baseDir, "a", resulttest.Options{}, nil)
+
 	for name, c := range map[string]struct {
 		modify   func(siteDir string) error
 		wantText string
@@ -196,10 +201,12 @@ func TestIndexMarksCorruptResult(t *testing.T) {
 	if err := os.Truncate(filepath.Join(siteDir, "a", result.SummaryFile), 999); err != nil {
 		t.Fatal(err)
 	}
+
 	p := publish(t, siteDir, site.Options{})
 	if p.Results != 1 || len(p.Damaged) != 1 || !strings.Contains(p.Damaged[0], "a: summary.json") {
 		t.Errorf("got %+v, want one valid and one corrupt result", p)
 	}
+
 	index := read(t, siteDir, "index.html")
 	for _, wantText := range []string{"CORRUPT", "cannot be read: summary.json", "Cannot compare b with a"} {
 		if !strings.Contains(index, wantText) {
@@ -223,17 +230,20 @@ func TestIndexShowsCardForEveryResult(t *testing.T) {
 	if err := resulttest.WriteSaturation(saturationDir, resulttest.SaturationOptions{}); err != nil {
 		t.Fatal(err)
 	}
+
 	publish(t, siteDir, site.Options{}, saturationDir,
 		makeResult(t, baseDir, "old", resulttest.Options{}, withNthCommit(1)),
 		makeResult(t, baseDir, "mem", resulttest.Options{Durability: result.DurabilityMem}, withNthCommit(2)),
 		makeResult(t, baseDir, "invalid", resulttest.Options{Arms: []string{"transport=tcp"}, Verdict: result.VerdictInvalid},
 			withNthCommit(3)))
+
 	_, index, _ := strings.Cut(read(t, siteDir, "index.html"), `<ul class="cards">`)
 	list, rows, _ := strings.Cut(index, `id="results"`)
 	cards := strings.Split(list, `<p class="kicker">`)[1:]
 	if len(cards) != 4 {
 		t.Fatalf("got %d cards, want 4", len(cards))
 	}
+
 	for i, want := range []struct{ name, text string }{
 		{"invalid", ">INVALID</a>"}, {"mem", "NOT DURABLE"}, {"old", "outage"}, {"saturation", "ops/s"},
 	} {
@@ -251,6 +261,7 @@ func TestIndexShowsCardForEveryResult(t *testing.T) {
 			t.Errorf("%s is not in the table", want.name)
 		}
 	}
+
 	if !strings.Contains(read(t, siteDir, "old/report/report.md"), "(../../README.md)") {
 		t.Error("the Markdown report has no link to the index")
 	}
@@ -292,6 +303,7 @@ func TestTrendIncludesOnlyComparableResults(t *testing.T) {
 			withCommitAndChange(3, func(m *result.Manifest) { m.Environment.CPUModel = "another" })),
 		makeResult(t, baseDir, "b", resulttest.Options{Seed: 5}, withNthCommit(4)),
 	)
+
 	data := read(t, siteDir, "trends", "figures", "trend-1-1.csv")
 	var rows []string
 	for line := range strings.Lines(data) {
@@ -305,6 +317,7 @@ func TestTrendIncludesOnlyComparableResults(t *testing.T) {
 		t.Errorf("got rows %q, want two rows with durability fsync, one with durability mem, and none for the invalid result",
 			rows)
 	}
+
 	page := read(t, siteDir, "trends", "index.html")
 	if strings.Contains(page, "transport=tcp") || !strings.Contains(page, ">TCP, fsync<") {
 		t.Error("the page shows a full arm name, want the short label")
@@ -323,6 +336,7 @@ func TestPublishRejectsInvalidInput(t *testing.T) {
 	if err := errors.Join(err, os.WriteFile(filepath.Join(userDir, "index.html"), []byte("hello"), 0o644)); err != nil {
 		t.Fatal(err)
 	}
+
 	existingSite := filepath.Join(baseDir, "full")
 	publish(t, existingSite, site.Options{}, a)
 	sameNameResult := makeResult(t, t.TempDir(), "a", resulttest.Options{Seed: 9}, nil)
@@ -357,6 +371,7 @@ func TestPublishRejectsInvalidInput(t *testing.T) {
 			t.Errorf("%s: got %v, want %q", name, err, c.wantText)
 		}
 	}
+
 	if problems, err := site.Check(existingSite); err != nil || len(problems) > 0 {
 		t.Errorf("a rejected publish changed the site: %q, %v", problems, err)
 	}
@@ -372,6 +387,7 @@ func TestThinCopyKeepsReportPage(t *testing.T) {
 		os.WriteFile(filepath.Join(a, "history", "logs.csv"), []byte("arm,run\n"), 0o644)); err != nil {
 		t.Fatal(err)
 	}
+
 	fullSite := filepath.Join(baseDir, "whole")
 	thinSite := filepath.Join(baseDir, "thin")
 	publish(t, fullSite, site.Options{}, a)
@@ -379,6 +395,7 @@ func TestThinCopyKeepsReportPage(t *testing.T) {
 	if p := publish(t, thinSite, site.Options{}, a); len(p.Added) != 0 || p.Results != 1 {
 		t.Errorf("the full result was added next to its thin copy: %+v", p)
 	}
+
 	for name, want := range map[string]bool{
 		"timeline.csv":     false,
 		"timeline.csv.gz":  true,
@@ -393,6 +410,7 @@ func TestThinCopyKeepsReportPage(t *testing.T) {
 			t.Error("histories were published without Options.Histories")
 		}
 	}
+
 	figure := "fig-slowest"
 	if !strings.Contains(read(t, fullSite, "a/report/index.html"), figure) ||
 		!strings.Contains(read(t, thinSite, "a/report/index.html"), figure) {
@@ -433,11 +451,13 @@ func TestPublishOmitsTheCheckpoint(t *testing.T) {
 		os.WriteFile(filepath.Join(a, result.ChecksumsFile), []byte(sums), 0o644)); err != nil {
 		t.Fatal(err)
 	}
+
 	siteDir := filepath.Join(baseDir, "site")
 	publish(t, siteDir, site.Options{}, a)
 	if p := publish(t, siteDir, site.Options{}, a); len(p.Added) != 0 || p.Results != 1 {
 		t.Errorf("publishing again: got %+v, want the same readable result", p)
 	}
+
 	for name, want := range map[string]bool{result.CheckpointFile: false, result.TimelineFile: true} {
 		if _, err := os.Stat(filepath.Join(siteDir, "a", name)); (err == nil) != want {
 			t.Errorf("%s exists in the copy: got %v, want %v", name, err == nil, want)

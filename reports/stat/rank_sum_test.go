@@ -23,6 +23,7 @@ func TestRankSum(t *testing.T) {
 			}
 		}
 	}
+
 	if _, ok := RankSum(nil, Sorted([]float64{1})); ok {
 		t.Error("got a p-value for an empty sample")
 	}

@@ -33,6 +33,7 @@ func TestRatioIntervalHasNominalCoverage(t *testing.T) {
 				}
 				return Sorted(values)
 			}
+
 			a := drawSample(c.n, 1)
 			b := drawSample(c.m, 1.5)
 			low, high, ok := RatioInterval(a, b)
@@ -46,6 +47,7 @@ func TestRatioIntervalHasNominalCoverage(t *testing.T) {
 				falsePositives++
 			}
 		}
+
 		if share := float64(coveredCount) / float64(c.rounds); share < .93 {
 			t.Errorf("sample sizes %d and %d: got coverage %.3f, want .95", c.n, c.m, share)
 		}
@@ -94,10 +96,12 @@ func TestSampleForReachesTargetPower(t *testing.T) {
 		}
 		return Sorted(values)
 	}
+
 	n, ok := SampleFor(1.1, drawSample(1000, 1), 1)
 	if !ok || n < 15 || n > 22 {
 		t.Fatalf("SampleFor = %d, %v; want about 18, true", n, ok)
 	}
+
 	// The minimum sample size grows with the number of tests. For example, two samples of 6 give p ≥ 2/924.
 	for tests, minimum := range map[int]int{1: 4, 3: 5, 8: 6, 100: 8} {
 		if got, _ := SampleFor(10, drawSample(1000, 1), tests); got != minimum {
@@ -108,6 +112,7 @@ func TestSampleForReachesTargetPower(t *testing.T) {
 			t.Errorf("corrected for %d tests: got sample size %d, want more than %d", tests, got, n)
 		}
 	}
+
 	detections := 0
 	for range 500 {
 		if p, _ := RankSum(drawSample(n, 1), drawSample(n, 1.1)); p < .05 {

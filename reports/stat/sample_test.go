@@ -77,6 +77,7 @@ func TestIntervalCoversTheTrueQuantile(t *testing.T) {
 				coveredCount++
 			}
 		}
+
 		if share := float64(coveredCount) / rounds; share < .94 {
 			t.Errorf("q=%v n=%d: got coverage %.3f, want about .95 or more", c.q, c.n, share)
 		}

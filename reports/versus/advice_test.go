@@ -53,6 +53,7 @@ func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
 				p99.Verdict, gate, lines)
 		}
 	}
+
 	// The latency of an overloaded result is only a lower bound, so its verdict can be Worse, but never Better.
 	for factor, want := range map[float64]versus.Verdict{383: versus.Worse, 1.0 / 383: versus.CannotResolve} {
 		candidate := gen.result(2, 1, factor)
@@ -71,6 +72,7 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	if runs := suggestedValue(t, lines, "--runs"); gate != versus.GateUnknown || runs <= 3 {
 		t.Errorf("got gate %v, want GateUnknown and a suggestion of more than 3 runs in\n%s", gate, lines)
 	}
+
 	limit := float64(suggestedValue(t, lines, "a limit of"))
 	if gate, lines := checkGate(t, c, "response.p50", limit/100); gate != versus.GateHeld {
 		t.Errorf("the gate does not pass with the suggested limit: %s", lines)
@@ -78,6 +80,7 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	if gate, _ := checkGate(t, c, "response.p50", (limit-1)/100); gate == versus.GateHeld {
 		t.Errorf("the gate also passes with a limit below the suggested %v%%", limit)
 	}
+
 	for i, row := range c.Table().Rows { // --trials is the number of trials per run
 		if r := c.Rows[i]; r.Arm == "transport=tcp" && r.Metric == "outage after leader-kill" {
 			if trials := suggestedValue(t, row[8].Text, "--trials"); 3*trials < r.Needed || 3*(trials-1) >= r.Needed {
@@ -85,6 +88,7 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 			}
 		}
 	}
+
 	// If a difference lies between the equivalence margin and the noise floor, more runs cannot make the comparison
 	// conclusive. The advice is then a wider margin.
 	o := versus.Options{Floor: gen.result(1, 8, 1.02)}

@@ -54,6 +54,7 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			row := findRow(t, comparison, fresh, "outage after leader-kill")
 			if row.Verdict != c.verdict || (c.verdict == versus.CannotResolve && row.P < 0.05) {
 				t.Errorf("got %q with p = %g, want %q", row.Verdict, row.P, c.verdict)

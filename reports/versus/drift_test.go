@@ -100,6 +100,7 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 		}
 		return r
 	}
+
 	for reversed, want := range map[bool]versus.Verdict{false: versus.Worse, true: versus.CannotResolve} {
 		c := compareArms(t, versus.Options{}, driftingResult(1, 1, reversed))
 		if got := findRow(t, c, arm, metric); got.Verdict != want {
@@ -110,6 +111,7 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 			t.Errorf("an inconclusive paired comparison does not suggest a larger --budget:\n%s", text)
 		}
 	}
+
 	base := driftingResult(1, 1, false)
 	got := findRow(t, compare(t, versus.Options{Floor: base}, base, driftingResult(2, 1.3, false)), arm, metric)
 	if got.Verdict != versus.CannotResolve || !(got.Low < .9) {

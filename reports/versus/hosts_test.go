@@ -29,6 +29,7 @@ func TestCompareChecksEveryHost(t *testing.T) {
 	noChange := func(*result.Host) {}
 	base := addHosts(gen.result(1, 6, 1), noChange)
 	type h = *result.Host
+
 	for text, change := range map[string]func(h){
 		"node 3's processor 2 × x, not 4 × x":                    func(h h) { h.Environment.CPUs = 2 },
 		"node 3's file system xfs, not ext4":                     func(h h) { h.Environment.Filesystem = "xfs" },
@@ -45,6 +46,7 @@ func TestCompareChecksEveryHost(t *testing.T) {
 			t.Errorf("got %v, want a ConditionsError containing %q", err, text)
 		}
 	}
+
 	candidate := addHosts(gen.result(2, 6, 1), noChange)
 	candidate.Manifest.Hosts[3].Network.Congestion = "bbr"
 	_, err := versus.Compare(base, []*result.Result{candidate}, versus.Options{})
@@ -54,6 +56,7 @@ func TestCompareChecksEveryHost(t *testing.T) {
 	if _, err := versus.Compare(base, []*result.Result{gen.result(2, 6, 1)}, versus.Options{}); err == nil {
 		t.Error("got no error when comparing a three-host result with a single-host result")
 	}
+
 	for text, change := range map[string]func(h){
 		"node 3's kernel":  func(h h) { h.Environment.Kernel = "6.2.0" },
 		"node 3's program": func(h h) { h.Program = strings.Repeat("b", 64) },
@@ -63,6 +66,7 @@ func TestCompareChecksEveryHost(t *testing.T) {
 			t.Errorf("a software difference is not reported: want %q in\n%s", text, c.Text())
 		}
 	}
+
 	text := compare(t, versus.Options{}, base, addHosts(gen.result(2, 6, 1), noChange)).Text()
 	if strings.Contains(strings.ReplaceAll(text, "drift of the host", ""), "host") {
 		t.Errorf("identical hosts are reported as different:\n%s", text)

@@ -14,6 +14,7 @@ func TestInTurnsKeepsTheSharedSettings(t *testing.T) {
 		r.Summary.Arms = []result.Arm{{Config: config}}
 		return r
 	}
+
 	base := measured("a", "", map[string]any{"log": "pebble", "machine": "pebble"})
 	const command = "raftmark bench overview -L rtt=50ms -o out -L log=segments -q"
 	for _, c := range []struct{ commit, log, machine, want string }{

@@ -17,6 +17,7 @@ func TestDifferencesInNodeSettingsAreListed(t *testing.T) {
 			NodeSettings: []result.NodeSettings{{Config: config, Runtime: runtime}},
 		}
 	}
+
 	base := arm("pebble", values{"raft.hold_max": "4ms"}, values{"GOGC": "100", "udp.gso": "on"})
 	for want, fresh := range map[string]*result.Arm{
 		"log mem, not pebble; the nodes' GOGC 400, not 100": arm("mem", values{"raft.hold_max": "4ms"},

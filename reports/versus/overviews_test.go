@@ -154,11 +154,13 @@ func TestOverviewsWithDifferentMethodsAreComparedAndSayWhatChanged(t *testing.T)
 			}
 		})
 	}
+
 	rewrite(t, later, overview.Capacity, func(s *result.Summary) {
 		for _, a := range s.Arms {
 			a.Config["capacity"].(map[string]any)["check_one_in"] = 16
 		}
 	})
+
 	rewrite(t, later, overview.Standard, func(s *result.Summary) {
 		added := s.Arms[0]
 		added.Name = "disconnect_hints=false,transport=tls"

@@ -30,6 +30,7 @@ func pairedResult(precision float64) *result.Result {
 		}
 		r.Summary.Arms = append(r.Summary.Arms, arm)
 	}
+
 	analysis.Decide(r)
 	return r
 }

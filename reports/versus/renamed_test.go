@@ -24,6 +24,7 @@ func TestRenamedArmsAreMatchedByTheirSettings(t *testing.T) {
 			wantBackward = append(wantBackward, names[0])
 			wantForward = append(wantForward, names[1])
 		}
+
 		check := func(base, fresh *result.Result, want []string) {
 			c, err := versus.Compare(base, []*result.Result{fresh}, versus.Options{})
 			if err != nil {
@@ -39,6 +40,7 @@ func TestRenamedArmsAreMatchedByTheirSettings(t *testing.T) {
 			}
 			reporttest.Contains(t, c.Text(), "!transport quic", "!transport tcp", "!raft.")
 		}
+
 		check(was, now, wantForward)
 		check(now, was, wantBackward)
 		_, text := compareOverviews(t, filepath.Dir(was.Dir), filepath.Dir(now.Dir))

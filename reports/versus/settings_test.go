@@ -22,6 +22,7 @@ func TestCompareDetectsDifferentServiceAndLinkSettings(t *testing.T) {
 		}
 		return r
 	}
+
 	base := serviceResult(1, "redis 7", "a:1 b:1", nil)
 	for _, c := range []struct {
 		candidate *result.Result
@@ -53,6 +54,7 @@ func TestCompareDetectsDifferentServiceAndLinkSettings(t *testing.T) {
 			t.Errorf("want rejection = %v and output that contains %q, got output %s", c.wantErr, c.want, text)
 		}
 	}
+
 	noiseFloor := serviceResult(3, "redis 8", "a:1 b:1", nil)
 	if text := compare(t, versus.Options{Floor: noiseFloor}, base, base).Text(); !strings.Contains(text,
 		"is not a repeat of") {
@@ -72,11 +74,13 @@ func TestArmsArePairedCaseInsensitivelyIfUnambiguous(t *testing.T) {
 		}
 		return r
 	}
+
 	base := resultWithArms(1, "True", "batching=ON", "batching=OFF")
 	c := compare(t, versus.Options{}, base, resultWithArms(2, "true", "batching=on", "batching=off"))
 	if len(c.Notes) > 0 || !strings.Contains(c.Text(), "the same settings") {
 		t.Errorf("want paired arms with the same settings, got\n%s", c.Text())
 	}
+
 	c = compare(t, versus.Options{}, base, resultWithArms(2, "true", "batching=on", "batching=ON", "batching=off"))
 	if len(c.Notes) != 1 || !strings.HasSuffix(c.Notes[0], "batching=on") {
 		t.Errorf("got notes %q, want a single note, about the unpaired arm batching=on", c.Notes)

@@ -48,6 +48,7 @@ func noisyCopy(base *result.Result, random *rand.Rand, runs int, sigma, factor f
 			})
 		}
 	}
+
 	for i := range r.Trials {
 		r.Trials[i].OutageMs = 150 * (1 + random.Float64()) * heavyTailedNoise(random, sigma) * factor
 		r.Trials[i].LeaderlessMs = r.Trials[i].OutageMs * (1 - .1*random.Float64())
@@ -78,6 +79,7 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 				}
 			}
 		}
+
 		t.Logf("%d runs: %d of %d A/A pairs differ, with %d metrics each", c.runs, falsePositives, c.pairs, rows)
 		if 20*falsePositives > c.pairs {
 			t.Errorf("%d runs: %d of %d A/A pairs differ, want at most 5 in 100", c.runs, falsePositives, c.pairs)
@@ -111,6 +113,7 @@ func TestTrueShiftIsDetected(t *testing.T) {
 				t.Errorf("5 runs: got a suggested sample size of %d, want at least 6", got.Needed)
 			}
 		}
+
 		t.Logf("%d runs: an increase of two standard deviations was detected in %d of %d pairs", c.runs, detections, c.pairs)
 		if detections < c.minDetections || detections > c.maxDetections {
 			t.Errorf("%d runs: the increase was detected in %d of %d pairs, want %d to %d pairs", c.runs, detections, c.pairs,
@@ -142,6 +145,7 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 			r.Trials = nil // outages depend on timeouts, which host drift does not affect
 			return r
 		}
+
 		for range pairs {
 			a := driftedResult(1)
 			b := driftedResult(c.factor)
@@ -152,6 +156,7 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 				detections++
 			}
 		}
+
 		t.Logf("%s: %d of %d pairs differ", c.name, detections, pairs)
 		if 100*detections < c.min*pairs || 100*detections > c.max*pairs {
 			t.Errorf("%s: %d of %d pairs differ, want %d to %d%%", c.name, detections, pairs, c.min, c.max)
@@ -183,6 +188,7 @@ func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
 		r.Summary.Arms[0].FloorUs = nil
 		return r
 	}
+
 	for _, c := range []struct {
 		calibrationFactor, factor float64
 		gate                      versus.Gate

@@ -21,6 +21,7 @@ func TestSystemFilesAreCompared(t *testing.T) {
 		}
 		return r
 	}
+
 	base := resultWithSystem(1, func(*result.System) {})
 	for want, c := range map[string]struct {
 		change  func(*result.System)

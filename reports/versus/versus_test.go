@@ -40,6 +40,7 @@ func (gen resultGenerator) result(seed uint64, runs int, factor float64) *result
 	if err != nil {
 		gen.t.Fatal(err)
 	}
+
 	r.Dir = filepath.Join(filepath.Dir(gen.dir), fmt.Sprintf("seed%d", seed))
 	random := rand.New(rand.NewPCG(seed, 99))
 	for i := range r.Summary.Arms {
@@ -56,6 +57,7 @@ func (gen resultGenerator) result(seed uint64, runs int, factor float64) *result
 			})
 		}
 	}
+
 	for i := range r.Trials {
 		r.Trials[i].OutageMs = 150 + 150*random.Float64()
 		r.Trials[i].LeaderlessMs = r.Trials[i].OutageMs - 20*random.Float64()
@@ -250,10 +252,12 @@ func TestGate(t *testing.T) {
 				got, lines, err, c.want)
 		}
 	}
+
 	_, _, err := compare(t, versus.Options{}, base, base).Check([]versus.Limit{{Metric: "respnse p99", Most: .1}})
 	if !errors.Is(err, versus.ErrNoSuchMetric) {
 		t.Errorf("limit on an unknown metric: got %v, want %v", err, versus.ErrNoSuchMetric)
 	}
+
 	for _, invalidLimit := range []string{"", "10", "x%", "-1%", "response p99", "1001%", "NaN%"} {
 		if _, err := versus.ParseLimit(invalidLimit); err == nil {
 			t.Errorf("ParseLimit(%q) succeeded, want an error", invalidLimit)
@@ -283,11 +287,13 @@ func TestMissingDataLeavesGateUnknown(t *testing.T) {
 			t.Errorf("%s: got gate %v, messages %q and error %v; want GateUnknown with a message", name, gate, lines, err)
 		}
 	}
+
 	candidate := gen.result(2, 8, 1)
 	if gate, lines, err := compare(t, versus.Options{}, base, candidate).Check(limit); gate != versus.GateHeld ||
 		err != nil {
 		t.Errorf("complete data: got gate %v, messages %q and error %v; want GateHeld", gate, lines, err)
 	}
+
 	candidate.Summary.Verdict = result.VerdictUnsafe
 	if c := compare(t, versus.Options{}, base, candidate); len(c.Unsafe) != 1 {
 		t.Errorf("got Unsafe = %q, want one entry", c.Unsafe)
@@ -330,10 +336,12 @@ func TestWritePageRefusesExistingDirectory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, want := range []string{"worse", "inconclusive", "response.p50", "<svg"} {
 		if !strings.Contains(string(text), want) {
 			t.Errorf("the page does not contain %q", want)
@@ -370,6 +378,7 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 		}
 		return r
 	}
+
 	c := compare(t, versus.Options{}, closedLoopResult(1, 20000), closedLoopResult(2, 10000))
 	got := findRow(t, c, "transport=tcp", "time a command, 64 proposers of 128 B")
 	if got.Verdict != versus.Worse || got.Ratio < 1.9 || got.Ratio > 2.1 || len(got.BaseValues) != 6 {
@@ -380,12 +389,14 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 		!strings.HasSuffix(row[3].Text, "/s") || math.Abs(parseNumber(t, row[5].Text)+50) > 2 {
 		t.Errorf("got row %+v, want it to show that throughput halved", row)
 	}
+
 	for _, text := range []string{"throughput=10%", "throughput[proposers=64]=10%", got.Metric + "=10%"} {
 		limit, _ := versus.ParseLimit(text)
 		if gate, _, err := c.Check([]versus.Limit{limit}); gate != versus.GateFailed || err != nil {
 			t.Errorf("limit %s: got gate %v and error %v, want GateFailed", text, gate, err)
 		}
 	}
+
 	c = compare(t, versus.Options{Floor: closedLoopResult(1, 20000), Threshold: .2}, closedLoopResult(1, 20000),
 		closedLoopResult(2, 10000))
 	got = findRow(t, c, "transport=tcp", "service p50, 64 proposers of 128 B")
@@ -410,6 +421,7 @@ func TestKneesAreCompared(t *testing.T) {
 		}
 		return r
 	}
+
 	const metric = "time a command at the knee"
 	base := saturationResult(1, result.BoundSystem, 20_000)
 	row := findRow(t, compare(t, versus.Options{}, base, saturationResult(2, result.BoundSystem, 10_000)),
@@ -417,6 +429,7 @@ func TestKneesAreCompared(t *testing.T) {
 	if row.Ratio < 1.9 || row.Ratio > 2.1 {
 		t.Errorf("half the rate: got ratio %.2f, want 2", row.Ratio)
 	}
+
 	for perS, want := range map[float64]versus.Verdict{10_000: versus.CannotResolve, 40_000: versus.Better} {
 		c := compare(t, versus.Options{}, base, saturationResult(3, result.BoundGenerator, perS))
 		if row := findRow(t, c, "transport=tcp", metric); row.Verdict != want {

@@ -43,11 +43,13 @@ func (admin *fakeAdmin) serve(w http.ResponseWriter, r *http.Request) {
 		_ = json.NewEncoder(w).Encode(admin.members)
 		return
 	}
+
 	admin.posts = append(admin.posts, r.URL.Path)
 	reply := admin.replies[0]
 	if len(admin.replies) > 1 {
 		admin.replies = admin.replies[1:]
 	}
+
 	switch adminErr := reply.(type) {
 	case server.AdminError:
 		w.WriteHeader(http.StatusConflict)
@@ -105,6 +107,7 @@ func TestAddingLearnerAgainCannotChangeItsAddress(t *testing.T) {
 		t.Errorf("existing learner, same addresses: got error %v after the POSTs %v, want success without a POST", err,
 			admin.posts)
 	}
+
 	conflictingChange := server.MemberChange{ID: 4, Peer: server.Peer{Peer: "127.0.0.1:7105"}}
 	for _, add := range []func() error{
 		func() error { return c.AddLearner(t.Context(), conflictingChange) },
@@ -117,6 +120,7 @@ func TestAddingLearnerAgainCannotChangeItsAddress(t *testing.T) {
 				admin.posts, ErrOtherAddress)
 		}
 	}
+
 	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 5, Peer: addresses}); err != nil || len(admin.posts) != 1 {
 		t.Errorf("new learner: got error %v after the POSTs %v, want success after one POST", err, admin.posts)
 	}
@@ -141,14 +145,17 @@ func TestChangeClassifiesFailures(t *testing.T) {
 	if _, err := New(abortingAdmin.address()).Change(t.Context()); !errors.Is(err, ErrUnknown) {
 		t.Errorf("aborted connection: got %v, want %v", err, ErrUnknown)
 	}
+
 	timedOutAdmin := newFakeAdmin(t, membersReply(1, 1, 1), server.AdminError{Code: server.CodeUnknown, Err: "timed out"})
 	if _, err := New(timedOutAdmin.address()).Change(t.Context()); !errors.Is(err, ErrUnknown) {
 		t.Errorf("unknown outcome: got %v, want %v", err, ErrUnknown)
 	}
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	closedPort := l.Addr().String()
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
@@ -156,6 +163,7 @@ func TestChangeClassifiesFailures(t *testing.T) {
 	if _, err := New(closedPort).Change(t.Context()); !errors.Is(err, ErrNoAnswer) || errors.Is(err, ErrUnknown) {
 		t.Errorf("closed port: got %v, want %v", err, ErrNoAnswer)
 	}
+
 	leaderlessAdmin := newFakeAdmin(t, membersReply(1, raft.None, 7))
 	ctx, cancel := context.WithCancel(t.Context())
 	polls := 0

@@ -25,10 +25,12 @@ func (c *testCluster) start(t *testing.T, id raft.NodeID) *server.Node {
 	for peer := range c.peers {
 		addresses[peer] = "in memory"
 	}
+
 	link, err := c.network.Transport(transport.Options{Self: id, Cluster: "same", Peers: addresses})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	n, err := server.Start(server.Config{
 		Cluster:       "same",
 		Node:          id,
@@ -83,6 +85,7 @@ func TestClientIgnoresLeaderOfAnotherCluster(t *testing.T) {
 			}
 			poll.Until(t, "the cluster has no leader", func() bool { return firstNode.Status().Raft.Leader == raft.None })
 		}
+
 		otherClusterNode := newTestCluster(sharedAddress).start(t, 1)
 		poll.Until(t, "the other cluster's node is leader",
 			func() bool { return otherClusterNode.Status().IsLeader() && otherClusterNode.ClusterID() != 0 })

@@ -25,6 +25,7 @@ func TestReservedReplyMemoryIsHeldUntilReplyIsSent(t *testing.T) {
 					inflightBytes, wantCharged, wantInflight)
 			}
 		}
+
 		send(t, c, "R a\n")
 		firstBatch := <-h.startedBatches
 		send(t, secondConn, "R b\n")
@@ -33,6 +34,7 @@ func TestReservedReplyMemoryIsHeldUntilReplyIsSent(t *testing.T) {
 			t.Error(
 				"want Reserve to fail above the per-connection limit, succeed within both limits, and fail above the shared limit")
 		}
+
 		checkMemory("after Reserve", 0, 90_000)
 		firstBatch.call.Charge(20_000)
 		checkMemory("after Charge", 20_000, 110_000)

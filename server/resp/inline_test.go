@@ -35,6 +35,7 @@ func TestInlineQuotes(t *testing.T) {
 			t.Errorf("%s: got %q, %v, want %q", line, got, err, want)
 		}
 	}
+
 	for _, line := range []string{`"a`, `'a`, `it's`, `"a"b`, `'a'b`, `"a""b"`, `"a\"`, `"a\`, `'a\'`, `"`} {
 		if got, err := splitInline([]byte(line)); !errors.As(err, new(protocolError)) {
 			t.Errorf("%s: got %q, %v, want a protocol error", line, got, err)
@@ -55,6 +56,7 @@ func FuzzInline(f *testing.F) {
 		for _, b := range input {
 			fmt.Fprintf(&hex, `\x%02x`, b)
 		}
+
 		quotedForms := []string{
 			`"` + hex.String() + `"`,
 			`"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(string(input)) + `"`,
@@ -62,6 +64,7 @@ func FuzzInline(f *testing.F) {
 		if !bytes.HasSuffix(input, []byte(`\`)) { // single quotes cannot express a final backslash
 			quotedForms = append(quotedForms, `'`+strings.ReplaceAll(string(input), `'`, `\'`)+`'`)
 		}
+
 		for _, quoted := range quotedForms {
 			got, err := splitInline([]byte("ECHO " + quoted + " end"))
 			if want := []string{"ECHO", string(input), "end"}; err != nil || !slices.Equal(got, want) {

@@ -52,6 +52,7 @@ func (s *sizedReplyHandler) Serve(c *Conn, args [][]byte) {
 	for i, field := range []*int{&reply.bytes, &reply.growth}[:len(args)-1] {
 		*field, _ = strconv.Atoi(string(args[i+1]))
 	}
+
 	switch string(args[0]) {
 	case "GET":
 		if c.BeginLate(call, reply, 1, FootprintOf([]byte("big"))) {
@@ -118,6 +119,7 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 				var readers sync.WaitGroup
 				defer readers.Wait()
 				defer s.Close()
+
 				for range 40 {
 					c := dialPipe(t, s)
 					send(t, c, fmt.Sprintf("GET %d\r\n", largeReplyBytes))
@@ -127,22 +129,26 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 						}
 					})
 				}
+
 				synctest.Wait()
 				if builtBytes := h.builtBytes.Load(); builtBytes < limit/2 || builtBytes > limit {
 					t.Errorf("the server built %d bytes of replies, want at most the limit of %d and at least half of it", builtBytes,
 						limit)
 				}
+
 				start := time.Now()
 				for _, size := range []int{10, largeReplyBytes / 4} {
 					if got := roundTrip(t, healthyConn, "GET %d", size); len(got) != size || time.Since(start) > 0 {
 						t.Errorf("read of %d bytes: got %.80q after %v, want the reply immediately", size, got, time.Since(start))
 					}
 				}
+
 				send(t, healthyConn, strings.Repeat(fmt.Sprintf("GET %d\r\n", largeReplyBytes), 3)+"INCR\r\n")
 				expect(t, bufio.NewReader(healthyConn), "-"+noReplyMemory, "-"+noReplyMemory, "-"+noReplyMemory, ":1")
 				if elapsed := time.Since(start).Round(time.Millisecond); elapsed != DefaultRequestTimeout {
 					t.Errorf("a pipeline of large reads was rejected after %v, want exactly one request timeout", elapsed)
 				}
+
 				for got := ""; len(got) != largeReplyBytes; {
 					got = roundTrip(t, healthyConn, "GET %d", largeReplyBytes)
 					if time.Since(start) > 3*DefaultWriteTimeout {
@@ -174,6 +180,7 @@ func TestLargeRepliesAboveLimitsAreAllServed(t *testing.T) {
 				}
 			})
 		}
+
 		clients.Wait()
 		synctest.Wait()
 		if unreadBytes := s.unreadBytes(); unreadBytes != 0 {
@@ -192,6 +199,7 @@ func TestSlowReaderCannotHoldSharedInflightMemory(t *testing.T) {
 			InflightBytesAllMax: inflightLimit,
 			UnreadBytesMax:      writeBatchBytes * 4,
 		})
+
 		done := make(chan struct{})
 		defer func() { s.Close(); <-done }()
 		send(t, slowConn, fmt.Sprintf("LOGGET %d\r\n", inflightLimit-10))
@@ -201,14 +209,17 @@ func TestSlowReaderCannotHoldSharedInflightMemory(t *testing.T) {
 				_, err = io.CopyN(io.Discard, slowConn, writeBatchBytes)
 			}
 		}()
+
 		synctest.Wait()
 		if got := s.ReplyBytesAvailable(); got != inflightLimit+10 {
 			t.Errorf("ReplyBytesAvailable() = %d, want %d", got, inflightLimit+10)
 		}
+
 		start := time.Now()
 		if got := roundTrip(t, dialPipe(t, s), "LOGGET 4"); got != "+x\r\n" || time.Since(start) > 0 {
 			t.Errorf("small read: got %q after %v, want the reply immediately", got, time.Since(start))
 		}
+
 		for s.InflightBytes() > 0 {
 			if time.Since(start) > 3*DefaultWriteTimeout {
 				t.Fatal("the slow reader still holds in-flight memory after three write timeouts")

@@ -153,6 +153,7 @@ func TestTLSHandshakesTakeTurns(t *testing.T) {
 			time.Sleep(time.Millisecond)
 			return config, nil
 		}
+
 		s, silent := startOnPipe(t, loginHandler{}, Options{TLS: config})
 		send(t, silent, "\x16\x03")
 
@@ -166,6 +167,7 @@ func TestTLSHandshakesTakeTurns(t *testing.T) {
 				}
 			})
 		}
+
 		clients.Wait()
 
 		if took := time.Since(began); took != 10*time.Millisecond {

@@ -133,6 +133,7 @@ func FuzzReaderInPlace(f *testing.F) {
 	} {
 		f.Add(seed)
 	}
+
 	parse := func(src io.Reader) (transcript []byte) {
 		for r := newReader(src, Options{RequestBytesMax: 40, ArgsMax: 2}); ; {
 			args, err := r.next()
@@ -142,6 +143,7 @@ func FuzzReaderInPlace(f *testing.F) {
 			}
 		}
 	}
+
 	f.Fuzz(func(t *testing.T, in string) {
 		got := parse(strings.NewReader(in))
 		want := parse(iotest.OneByteReader(strings.NewReader(in)))

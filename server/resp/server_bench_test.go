@@ -16,22 +16,26 @@ func BenchmarkServer(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
+
 			s, err := NewServer(l, newManualHandler(), Options{})
 			if err != nil {
 				b.Fatal(err)
 			}
 			defer s.Close()
+
 			go func() { _ = s.Serve() }()
 			c, err := net.Dial("tcp", s.Addr().String())
 			if err != nil {
 				b.Fatal(err)
 			}
 			defer func() { _ = c.Close() }()
+
 			var requests, replies []byte
 			for range pipelineDepth {
 				requests = append(requests, "*2\r\n$4\r\nPING\r\n$4\r\nabcd\r\n"...)
 				replies = append(replies, "+abcd\r\n"...)
 			}
+
 			b.ReportAllocs()
 			for n := 0; b.Loop(); n++ {
 				if n%pipelineDepth != 0 {

@@ -67,6 +67,7 @@ func (h *manualHandler) Serve(c *Conn, args [][]byte) {
 		c.Reply(AppendSimple(nil, name))
 		return
 	}
+
 	pending := &pendingCall{call: Call{WindowBytes: windowBytes}, reply: "held " + name}
 	h.mu.Lock()
 	h.calls[name] = pending
@@ -99,10 +100,12 @@ func start(t *testing.T, h Handler, o Options) (*Server, net.Conn, *bufio.Reader
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s, err := NewServer(l, h, o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	serveResult := make(chan error, 1)
 	go func() { serveResult <- s.Serve() }()
 	t.Cleanup(func() {
@@ -111,6 +114,7 @@ func start(t *testing.T, h Handler, o Options) (*Server, net.Conn, *bufio.Reader
 			t.Errorf("Serve: got %v, want ErrClosed", err)
 		}
 	})
+
 	c := dial(t, s)
 	return s, c, bufio.NewReader(c)
 }
@@ -156,11 +160,13 @@ func TestRepliesAreSentInRequestOrder(t *testing.T) {
 		fmt.Fprintf(&in, "HOLD %d\r\nPING p%d\r\n", i, i)
 		want = append(want, fmt.Sprintf("+held %d", i), fmt.Sprintf("+p%d", i))
 	}
+
 	send(t, c, in.String())
 	names := make([]string, n)
 	for i := range names {
 		names[i] = <-h.startedNames
 	}
+
 	go func() {
 		for i := len(names) - 1; i >= 0; i-- { // completes the last request first
 			h.complete(names[i])
@@ -255,17 +261,20 @@ func TestConnectionsShareInflightLimit(t *testing.T) {
 	if inflightBytes := s.InflightBytes(); inflightBytes != 180*unitBytes {
 		t.Errorf("InflightBytes() = %d, want %d", inflightBytes, 180*unitBytes)
 	}
+
 	h.complete("a")
 	got := []string{<-h.startedNames, <-h.startedNames}
 	slices.Sort(got)
 	if !slices.Equal(got, []string{"c", "d"}) {
 		t.Fatalf("requests %v started, want c and d", got)
 	}
+
 	send(t, dial(t, s), "TAKE 1 small\r\n") // a small request on an idle connection bypasses the shared limit
 	h.wantStarted(t, "small")
 	for _, name := range []string{"b", "c", "d"} {
 		h.complete(name)
 	}
+
 	sendTake(0, 1000, "e") // exceeds the shared limit, so no other request may run concurrently
 	h.wantStarted(t, "e")
 	sendTake(1, 1, "f")
@@ -358,14 +367,17 @@ func TestLullMeasuresIdleTimeFromLastRequest(t *testing.T) {
 				expect(t, r, "+x")
 			}
 		}()
+
 		s.Lull(context.Background(), 10*time.Millisecond)
 		if elapsed := time.Since(startTime); elapsed != 50*time.Millisecond {
 			t.Errorf("Lull returned after %v, want 50 ms (10 ms after the last request)", elapsed)
 		}
+
 		s.Lull(context.Background(), 10*time.Millisecond)
 		if elapsed := time.Since(startTime); elapsed != 60*time.Millisecond {
 			t.Errorf("Lull on an idle server returned after %v, want 10 ms", elapsed-50*time.Millisecond)
 		}
+
 		ctx, cancel := context.WithTimeout(context.Background(), time.Millisecond)
 		defer cancel()
 		s.Lull(ctx, 10*time.Millisecond)

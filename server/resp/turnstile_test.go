@@ -43,6 +43,7 @@ func TestBusyReadersLetOtherGoroutinesRun(t *testing.T) {
 		rounds = append(rounds, before-now)
 		before = now
 	}
+
 	readers.Wait()
 
 	slices.Sort(rounds)

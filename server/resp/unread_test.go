@@ -37,10 +37,12 @@ func TestClientCanSendLongPipelineBeforeReading(t *testing.T) {
 	if _, err := c.Write(requests); err != nil {
 		t.Fatal(err)
 	}
+
 	got := make([]byte, len(want))
 	if _, err := io.ReadFull(r, got); err != nil || !bytes.Equal(got, want) {
 		t.Fatalf("the replies to %d bytes of requests are wrong: %v", len(requests), err)
 	}
+
 	send(t, c, "PING after\r\n")
 	expect(t, r, "+after")
 	if heldBytes := s.unreadBytes(); heldBytes != 0 {
@@ -73,10 +75,12 @@ func TestUnreadLimitCutsOffConnectionWithError(t *testing.T) {
 		if elapsed := time.Since(startTime); elapsed < DefaultWriteTimeout || elapsed > 3*DefaultWriteTimeout {
 			t.Errorf("the connection was cut off after %v, want about %v", elapsed, DefaultWriteTimeout)
 		}
+
 		got, err := io.ReadAll(c)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		receivedReplies, found := strings.CutSuffix(string(got), unreadLimitError+"\r\n")
 		if !found || !bytes.HasPrefix(replies, []byte(receivedReplies)) {
 			t.Fatalf("got %d bytes that end in %q, want the PING replies followed by the limit error", len(got),
@@ -85,6 +89,7 @@ func TestUnreadLimitCutsOffConnectionWithError(t *testing.T) {
 		if n := strings.Count(receivedReplies, "\n"); n != h.acceptedCount {
 			t.Errorf("executed %d commands but sent %d replies, want equal counts", h.acceptedCount, n)
 		}
+
 		synctest.Wait()
 		if heldBytes := s.unreadBytes(); heldBytes != 0 {
 			t.Errorf("%d bytes of unread replies are still counted, want 0", heldBytes)
@@ -144,14 +149,17 @@ func TestSharedUnreadLimitCutsOffIdleClient(t *testing.T) {
 		if _, err := idleConn.Write(requests); err != nil {
 			t.Fatal(err)
 		}
+
 		time.Sleep(time.Hour)
 		if heldBytes := s.unreadBytes(); heldBytes < 50_000 {
 			t.Fatalf("after an hour: got %d bytes of unread replies, want at least 50000 (all replies retained)", heldBytes)
 		}
+
 		otherConn := dialPipe(t, s)
 		if _, err := otherConn.Write(requests); err != nil {
 			t.Fatal(err)
 		}
+
 		expect(t, bufio.NewReader(otherConn), "+00000000", "+00000001")
 		got, err := io.ReadAll(idleConn)
 		if err != nil || !strings.HasSuffix(string(got), "-ERR unread_bytes_all_max: 66560 bytes of replies to all clients "+
@@ -207,6 +215,7 @@ func TestBeginLateRepliesCountTowardSharedUnreadLimit(t *testing.T) {
 		for len(clients) < 10 {
 			clients = append(clients, dialPipe(t, s))
 		}
+
 		sendGetOnAllClients := func(readReplies bool) {
 			for _, c := range clients {
 				send(t, c, "GET\r\n")
@@ -215,6 +224,7 @@ func TestBeginLateRepliesCountTowardSharedUnreadLimit(t *testing.T) {
 				}
 			}
 		}
+
 		sendGetOnAllClients(true) // this first round lets the server estimate the reply size
 		m.repliesBuilt.Store(0)
 		sendGetOnAllClients(false)
@@ -222,11 +232,13 @@ func TestBeginLateRepliesCountTowardSharedUnreadLimit(t *testing.T) {
 		if repliesBuilt := m.repliesBuilt.Load(); repliesBuilt < 1 || repliesBuilt > 4 {
 			t.Errorf("%d replies of 1 MiB were built, want 1 to 4", repliesBuilt)
 		}
+
 		for _, c := range clients {
 			go func() {
 				expect(t, bufio.NewReader(c), "+"+string(m.text))
 			}()
 		}
+
 		synctest.Wait()
 		if repliesBuilt, heldBytes := m.repliesBuilt.Load(), s.unreadBytes(); repliesBuilt != 10 || heldBytes != 0 {
 			t.Errorf("got %d replies built and %d unread bytes, want 10 and 0", repliesBuilt, heldBytes)
@@ -363,6 +375,7 @@ func (mixedHandler) Serve(c *Conn, args [][]byte) {
 	default:
 		c.Reply(reply)
 	}
+
 	if started {
 		time.AfterFunc(time.Millisecond, func() { call.Complete(len(reply)) })
 	}
@@ -378,6 +391,7 @@ func TestClosedConnectionsReleaseAllMemory(t *testing.T) {
 			UnreadBytesMax:      1 << 18,
 			UnreadBytesAllMax:   1 << 19,
 		}
+
 		s, _ := startOnPipe(t, mixedHandler{}, o)
 		rng := rand.New(rand.NewPCG(1, 2))
 		for range 300 {
@@ -393,6 +407,7 @@ func TestClosedConnectionsReleaseAllMemory(t *testing.T) {
 			time.AfterFunc(lifetime, func() { _ = c.Close() })
 			time.Sleep(time.Duration(rng.Int64N(int64(time.Second))))
 		}
+
 		time.Sleep(time.Minute)
 		if open, _, _ := s.Connections(); open != 1 || s.unreadBytes() != 0 || s.InflightBytes() != 0 {
 			t.Errorf("got %d open connections, %d unread bytes and %d in-flight bytes, want 1, 0 and 0",

@@ -67,12 +67,14 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 		b.name = "killed"
 		d.powerLossTrigger = afterSnapshotReceived()
 	}
+
 	s := &scriptedCluster{cluster: newCluster(3, baselineOptions(), d), want: map[string]string{}}
 	s.usesSegments = b.usesSegments
 	err = s.runSteps()
 	if err = errors.Join(err, s.haltAll(), s.failures.err()); err != nil {
 		return b, err
 	}
+
 	survivingFS := d.mem.MemFS
 	if killed {
 		if d.clone == nil {
@@ -80,10 +82,12 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 		}
 		survivingFS = d.clone
 	}
+
 	b.want = s.want
 	if b.files, err = readTree(survivingFS, "/"); err != nil {
 		return b, err
 	}
+
 	p, err := openNodeStorage(victim, b.files.load(), b.useSegments)
 	if err == nil {
 		b.state, err = p.state()
@@ -191,6 +195,7 @@ func (s *scriptedCluster) forceTruncation(id raft.NodeID) error {
 	s.setConnected(id, false)
 	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 	defer cancel()
+
 	for range 3 {
 		_, _ = n.ProposeWait(ctx, kv.AppendSet(nil, []byte("orphan"), []byte("value"), 0))
 	}
@@ -201,6 +206,7 @@ func (s *scriptedCluster) forceTruncation(id raft.NodeID) error {
 	if err := s.write(2); err != nil {
 		return err
 	}
+
 	s.setConnected(id, true)
 	if err := s.await("the old leader catches up", func() bool {
 		return n.Status().CommitIndex >= s.leader().Status().CommitIndex
@@ -270,6 +276,7 @@ func readTree(fs vfs.FS, dir string) (files, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, name := range names {
 		name = path.Join(dir, name)
 		info, err := fs.Stat(name)

@@ -38,15 +38,18 @@ func newClaimedDir(dir string) (c claimedDir, err error) {
 			return c, err
 		}
 	}
+
 	for _, subdir := range []string{storage.LogDir(dir), storage.MachineDir(dir), storage.SnapshotDir(dir)} {
 		if err := os.MkdirAll(subdir, 0o755); err != nil {
 			return c, err
 		}
 	}
+
 	peerStore, err := storage.OpenPeerLives(dir, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return c, err
 	}
+
 	otherPeer := storage.Life{Disk: 78, Incarnation: 1, Nonce: 55}
 	return c, errors.Join(peerStore.Admit(1, c.peer, true), peerStore.Admit(3, otherPeer, true))
 }
@@ -63,21 +66,25 @@ func (c *claimedDir) reopen() (outcome string, err error) {
 		}
 		return outcomeRefused, nil
 	}
+
 	claim, err := storage.NewClaim(claimOptions(c.dir))
 	if err != nil {
 		return refusal(err)
 	}
 	defer func() { err = errors.Join(err, claim.Close()) }()
+
 	newIncarnation := claim.Life()
 	if newIncarnation.Disk != c.incarnation.Disk || newIncarnation.Incarnation != c.incarnation.Incarnation+1 ||
 		len(newIncarnation.Previous) == 0 ||
 		newIncarnation.Previous[0] != c.incarnation.Nonce {
 		return "", fmt.Errorf("silent corruption: incarnation %+v follows %+v", newIncarnation, c.incarnation)
 	}
+
 	peerStore, err := storage.OpenPeerLives(c.dir, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return refusal(err)
 	}
+
 	for _, invalidPeer := range []storage.Life{
 		{Disk: 79, Incarnation: 9, Nonce: 1}, {Disk: c.peer.Disk, Incarnation: 4, Nonce: 98},
 	} {
@@ -85,6 +92,7 @@ func (c *claimedDir) reopen() (outcome string, err error) {
 			return "", errors.New("silent corruption: a wiped or rolled-back peer is admitted")
 		}
 	}
+
 	if err := peerStore.Admit(1, c.peer, true); err != nil {
 		return "", fmt.Errorf("silent corruption: a known peer is refused: %w", err)
 	}
@@ -128,6 +136,7 @@ func TestSweepClaimCorruption(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	type testCase struct {
 		kind   string
 		number int
@@ -142,6 +151,7 @@ func TestSweepClaimCorruption(t *testing.T) {
 			cases = append(cases, testCase{kind, number})
 		}
 	}
+
 	stride := s.Pick(5, 1)
 	s.Each((len(cases)+stride-1)/stride, func(i int) error {
 		kind := cases[i*stride].kind

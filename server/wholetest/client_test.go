@@ -99,6 +99,7 @@ func (cl *client) write() {
 		cl.handleError(replica.ErrBusy)
 		return
 	}
+
 	h := cl.c.history
 	powerLost := &cl.c.disk.powerLost
 	size := cl.size()
@@ -118,6 +119,7 @@ func (cl *client) write() {
 	default:
 		op.Outcome = loadgen.Unknown
 	}
+
 	h.done(op, func() bool { return !powerLost.Load() })
 	cl.handleError(err)
 }
@@ -141,6 +143,7 @@ func (c *cluster) readKeys(ctx context.Context, n *node, keys []string, final bo
 	if _, err := n.ReadIndex(ctx); err != nil {
 		return err
 	}
+
 	for _, key := range keys {
 		op := check.Op{Kind: loadgen.Get, Key: key, Final: final, Sent: sent}
 		reply, err := n.stateMachine.Read(kv.AppendGet(nil, []byte(key)))

@@ -98,6 +98,7 @@ func newCluster(voters int, options replica.Options, d *disk) *cluster {
 		events:       eventCounts{leaders: map[raft.Term]raft.NodeID{}},
 		usesSegments: func(raft.NodeID) bool { return false },
 	}
+
 	for id := raft.NodeID(1); id <= idMax; id++ {
 		c.peers[id] = fmt.Sprintf("mem:%d", id)
 	}
@@ -181,6 +182,7 @@ func openNodeStorage(id raft.NodeID, fs vfs.FS, inSegments bool) (p nodeStorage,
 			err = errors.Join(err, p.close())
 		}
 	}()
+
 	if err := pebble.MakeDir(fs, dataDir(id)); err != nil { // as storage.NewClaim does
 		return p, err
 	}
@@ -198,6 +200,7 @@ func openNodeStorage(id raft.NodeID, fs vfs.FS, inSegments bool) (p nodeStorage,
 	}); err != nil {
 		return p, err
 	}
+
 	p.snapshots, err = snapshot.Open(snapshot.Options{Dir: storage.SnapshotDir(dataDir(id)), FS: fs})
 	return p, err
 }
@@ -239,6 +242,7 @@ func (c *cluster) run(id raft.NodeID, p nodeStorage) error {
 	if err != nil {
 		return errors.Join(err, p.close())
 	}
+
 	o := c.options
 	o.Core.ID = id
 	o.Core.Incarnation = c.startCount
@@ -248,6 +252,7 @@ func (c *cluster) run(id raft.NodeID, p nodeStorage) error {
 			o.Core.Voters = append(o.Core.Voters, raft.NodeID(v))
 		}
 	}
+
 	o.Log = p.log
 	o.Machine = p.stateMachine
 	o.Snapshots = p.snapshots
@@ -258,10 +263,12 @@ func (c *cluster) run(id raft.NodeID, p nodeStorage) error {
 			c.events.observe(id, e)
 		}
 	}
+
 	r, err := replica.Start(o)
 	if err != nil {
 		return fmt.Errorf("node %d: %w", id, err)
 	}
+
 	c.nodes[id] = &node{Replica: r, id: id, log: p.log, stateMachine: p.stateMachine, initialLogState: p.initialLogState}
 	c.activeIDs[id] = true
 	return nil

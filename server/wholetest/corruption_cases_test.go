@@ -48,6 +48,7 @@ func corruptions(allFiles files) []corruption {
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(allFiles)), func(name string) bool {
 		return !strings.HasPrefix(name, dataDir(victim)+"/") || strings.HasSuffix(name, "/")
 	})
+
 	for i, name := range names {
 		list = append(list, corruptionsOf(name, allFiles[name])...)
 		for _, otherName := range names[i+1:] {
@@ -57,6 +58,7 @@ func corruptions(allFiles files) []corruption {
 				}})
 			}
 		}
+
 		for _, id := range []string{"1", "3"} {
 			otherName := strings.Replace(name, dataDir(victim), "/node"+id, 1)
 			// Do not substitute another node's write-ahead log or segment. If that node has written more entries, the victim
@@ -80,16 +82,19 @@ func corruptionsOf(name string, data []byte) []corruption {
 			f[name] = apply(bytes.Clone(f[name]))
 		}})
 	}
+
 	for offset := 0; offset < len(data); offset += flipStride {
 		bit := byte(1) << (offset / flipStride % 8)
 		add("flip", fmt.Sprintf("bit %#02x of byte %d", bit, offset), func(d []byte) []byte { d[offset] ^= bit; return d })
 	}
+
 	for offset := 0; offset < len(data); offset += zeroStride {
 		end := min(offset+zeroStride, len(data))
 		if bytes.Count(data[offset:end], []byte{0}) < end-offset {
 			add("zero", fmt.Sprintf("bytes %d to %d", offset, end), func(d []byte) []byte { clear(d[offset:end]); return d })
 		}
 	}
+
 	previousSize := -1
 	for i := range truncationCount {
 		if size := len(data) * i / truncationCount; size > previousSize && size < len(data) {
@@ -97,6 +102,7 @@ func corruptionsOf(name string, data []byte) []corruption {
 			add("truncate", fmt.Sprintf("the bytes from offset %d", size), func(d []byte) []byte { return d[:size] })
 		}
 	}
+
 	list = append(list, corruption{kindOf(name), "delete", name, func(f files) { delete(f, name) }})
 	return list
 }

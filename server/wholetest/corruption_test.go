@@ -53,6 +53,7 @@ func (p *nodeStorage) state() (s state, err error) {
 		s.entries = append(s.entries, span.Entries...)
 		index = span.LastIndex()
 	}
+
 	if s.appliedIndex, s.hash, err = p.stateMachine.Hash(); err != nil {
 		return s, err
 	}
@@ -94,6 +95,7 @@ func (s *state) compare(before *state) (difference string, err error) {
 	case s.appliedIndex == before.appliedIndex && s.hash != before.hash:
 		return "", fmt.Errorf("silent corruption: the state at %d is %v, was %v", s.appliedIndex, s.hash, before.hash)
 	}
+
 	if index, ok := compareOverlap(s.log.First.Index, s.entries, before.log.First.Index, before.entries, tailLost); !ok {
 		return "", fmt.Errorf("silent corruption: entry %d differs", index)
 	}
@@ -162,10 +164,12 @@ func TestSweepCorruption(t *testing.T) {
 			cases = append(cases, testCase{&b, d})
 		}
 	}
+
 	stride := 1
 	if !s.Long() {
 		stride = 37
 	}
+
 	s.Each((len(cases)+stride-1)/stride, func(i int) error {
 		tc := cases[i*stride]
 		outcome, err := tc.base.runCorruption(t, i, tc.corruption)
@@ -211,6 +215,7 @@ func (b *baseline) runCorruption(t *testing.T, number int, d corruption) (outcom
 	if difference == "" && number%rejoinOneIn != 0 {
 		return outcomeUnchanged, nil // the complete state was read and compared
 	}
+
 	err = inBubble(t, func() (err error) {
 		c := newCluster(3, baselineOptions(), newDisk(vfs.NewCrashableMem(), 0, 2))
 		c.startCount = 1000
@@ -253,11 +258,13 @@ func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err er
 			err = errors.Join(err, haltErr)
 		}
 	}()
+
 	for _, id := range []raft.NodeID{1, 3} {
 		if err := c.start(id); err != nil {
 			return "", err
 		}
 	}
+
 	err = c.converge()
 	if err == nil {
 		err = b.checkKeys(victimNode)

@@ -29,6 +29,7 @@ func (o *operator) run(stop <-chan struct{}) {
 			return
 		case <-pause.C:
 		}
+
 		switch o.rng.IntN(6) {
 		case 0:
 			o.isolate()
@@ -108,6 +109,7 @@ func (o *operator) changeMembers() {
 	if leader == nil {
 		return
 	}
+
 	var voters, learners []raft.NodeID
 	s := leader.Status()
 	for _, m := range s.Configuration.Members {
@@ -117,6 +119,7 @@ func (o *operator) changeMembers() {
 			voters = append(voters, m.ID)
 		}
 	}
+
 	o.lastID = max(o.lastID, s.Configuration.LastID)
 	switch {
 	case len(learners) == 0 && o.lastID < idMax:

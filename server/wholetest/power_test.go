@@ -84,6 +84,7 @@ func runScenario(t *testing.T, s *sweep.Sweep, seed uint64) error {
 	if err := inBubble(t, c.run); err != nil {
 		return fmt.Errorf("%+v: %w", c.params, err)
 	}
+
 	history := c.history.snapshot()
 	lostWritesResult := check.LostWrites(history)
 	linearizabilityResult := check.Linearizable(history, time.Minute)
@@ -91,6 +92,7 @@ func runScenario(t *testing.T, s *sweep.Sweep, seed uint64) error {
 		return fmt.Errorf("%+v: %s: %+v; %s: %+v", c.params, lostWritesResult.Verdict(), lostWritesResult,
 			linearizabilityResult.Verdict, linearizabilityResult)
 	}
+
 	c.recordStats()
 	return nil
 }
@@ -132,6 +134,7 @@ func (c *scenario) runUntilPowerLoss(mem *vfs.MemFS) *vfs.MemFS {
 	if d.powerLost.Load() {
 		c.sweep.Fault("while nodes started")
 	}
+
 	d.schedulePowerLoss(1 + c.rng.IntN(c.params.diskOpsMax))
 	for _, n := range c.running() {
 		if recoveryPoint := n.initialLogState.HardState.Recover; recoveryPoint != (raft.EntryID{}) {
@@ -141,6 +144,7 @@ func (c *scenario) runUntilPowerLoss(mem *vfs.MemFS) *vfs.MemFS {
 	if c.rng.IntN(2) == 0 && c.failures.err() == nil {
 		c.readAllKeys(false)
 	}
+
 	stop := make(chan struct{})
 	var workers sync.WaitGroup
 	for range c.params.clients {
@@ -150,17 +154,20 @@ func (c *scenario) runUntilPowerLoss(mem *vfs.MemFS) *vfs.MemFS {
 	if !c.params.faultFree {
 		workers.Go(func() { c.operator.run(stop) })
 	}
+
 	select {
 	case <-d.cloneReady:
 	case <-time.After(5 * time.Second):
 		d.powerLoss()
 	}
+
 	close(stop)
 	workers.Wait()
 	c.heal()
 	if err := c.haltAll(); err != nil {
 		c.failures.addf("halt after the power loss: %v", err)
 	}
+
 	c.sweep.Clone()
 	c.sweep.Fault(fmt.Sprintf("unsynced data kept %d %%", keptPercent))
 	return d.clone
@@ -215,6 +222,7 @@ func (c *scenario) recordStats() {
 			c.sweep.Fault(name)
 		}
 	}
+
 	for name, n := range map[string]int{
 		"writes acknowledged":     c.history.acked,
 		"operations linearizable": len(c.history.ops),
@@ -245,6 +253,7 @@ func (c *cluster) converge() error {
 	if err != nil {
 		return err
 	}
+
 	var mismatch error
 	err = c.await("the states are equal", func() bool {
 		mismatch = c.checkStatesEqual(lastIndex)
@@ -259,6 +268,7 @@ func (c *cluster) checkStatesEqual(lastIndex raft.Index) error {
 	if leader == nil {
 		return errors.New("no leader")
 	}
+
 	var wantIndex raft.Index
 	var want kv.Hash
 	for i, m := range leader.Status().Configuration.Members {

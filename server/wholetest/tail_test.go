@@ -36,6 +36,7 @@ func newLostTailCluster(c *cluster) (l *lostTailCluster, err error) {
 		upToDateID:      1,
 		laggingID:       3,
 	}
+
 	err = runInOrder(
 		c.startAll,
 		func() error { return l.makeLeader(l.upToDateID) },
@@ -58,6 +59,7 @@ func newLostTailCluster(c *cluster) (l *lostTailCluster, err error) {
 	if err != nil {
 		return l, errors.Join(err, c.haltAll())
 	}
+
 	time.Sleep(time.Second) // wait until the log's watermark, which records its durable end, is synced
 	l.lastEntry = raft.EntryID{Term: c.node(victim).Status().Term, Index: c.node(victim).Status().LastIndex}
 	c.disk.powerLoss()
@@ -113,6 +115,7 @@ func (l *lostTailCluster) checkVotesAfterCatchUp() error {
 	if got := l.node(victim).initialLogState.HardState.Recover; got != l.lastEntry {
 		return fmt.Errorf("the recovery point is %v, want %v", got, l.lastEntry)
 	}
+
 	time.Sleep(5 * time.Second)
 	initialState := l.node(victim).initialLogState.HardState
 	if s := l.node(victim).Status(); s.Recover != l.lastEntry || s.Role != raft.Follower || s.Term != initialState.Term {
@@ -127,6 +130,7 @@ func (l *lostTailCluster) checkVotesAfterCatchUp() error {
 	if err := l.await("the victim votes again", func() bool { return l.recoveryPoint() == raft.EntryID{} }); err != nil {
 		return err
 	}
+
 	b := baseline{want: l.want}
 	if err := b.checkKeys(l.node(victim)); err != nil {
 		return err
@@ -148,6 +152,7 @@ func (l *lostTailCluster) checkNoLeaderElected() error {
 			}
 		}
 	}
+
 	if l.recoveryPoint() != l.lastEntry {
 		return fmt.Errorf("the recovery point is %v, want %v", l.recoveryPoint(), l.lastEntry)
 	}
@@ -155,6 +160,7 @@ func (l *lostTailCluster) checkNoLeaderElected() error {
 	if err := errors.Join(l.startNodes(l.upToDateID), l.converge()); err != nil {
 		return err
 	}
+
 	for _, n := range l.running() {
 		if err := (&baseline{want: l.want}).checkKeys(n); err != nil {
 			return err
@@ -194,6 +200,7 @@ func TestSweepLostTail(t *testing.T) {
 		{"elects no leader without the lost entries", (*lostTailCluster).checkNoLeaderElected},
 		{"keeps recovering after a restart", (*lostTailCluster).checkRecoverySurvivesRestart},
 	}
+
 	s.Each(s.Pick(2*len(scenarios), 20*len(scenarios)), func(i int) error {
 		scenario := scenarios[i%len(scenarios)]
 		err := inBubble(t, func() error {
@@ -211,6 +218,7 @@ func TestSweepLostTail(t *testing.T) {
 		if err != nil {
 			return fmt.Errorf("%s: %w", scenario.name, err)
 		}
+
 		s.Clone()
 		s.Fault("last 4 KiB zeroed")
 		s.Outcome(scenario.name)

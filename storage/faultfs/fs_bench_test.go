@@ -24,6 +24,7 @@ func BenchmarkWrite(b *testing.B) {
 	if err := withRule.Add(Rule{Op: Write, Path: "kv/", Action: Stall}); err != nil {
 		b.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		name string
 		fs   vfs.FS

@@ -56,16 +56,19 @@ func callsByOperationKind(t *testing.T, f *FS, dir string) map[Op]map[string]fun
 			t.Fatal(err)
 		}
 	}
+
 	category := vfs.WriteCategoryUnspecified
 	dataFile := must(f.OpenReadWrite(logPath("a"), category))(t)
 	dirFile := must(f.OpenDir(logPath("")))(t)
 	t.Cleanup(func() { _ = errors.Join(dataFile.Close(), dirFile.Close()) })
+
 	closeOpened := func(file vfs.File, err error) error {
 		if err == nil {
 			err = file.Close()
 		}
 		return err
 	}
+
 	errorOnly := func(_ any, err error) error { return err }
 	return map[Op]map[string]func() error{
 		Sync: {
@@ -108,6 +111,7 @@ func TestRuleMatchesOnlyItsOperationKind(t *testing.T) {
 		if err := f.Add(Rule{Op: failingOp, Path: "log/", Action: Error}); err != nil {
 			t.Fatal(err)
 		}
+
 		wantHits := int64(0)
 		for op, callsByName := range calls {
 			for name, call := range callsByName {
@@ -121,6 +125,7 @@ func TestRuleMatchesOnlyItsOperationKind(t *testing.T) {
 				}
 			}
 		}
+
 		if got := f.Rules()[0].Hits; got != wantHits || wantHits == 0 {
 			t.Errorf("rule for %s: %d hits, want %d", failingOp, got, wantHits)
 		}
@@ -163,6 +168,7 @@ func TestErrorRuleReturnsErrnoAndSkipsOperation(t *testing.T) {
 	if data := must(os.ReadFile(name))(t); len(data) != 0 {
 		t.Errorf("after the failed write: the file contains %q, want it empty", data)
 	}
+
 	dirFile := must(f.OpenDir(filepath.Join(dir, "kv")))(t)
 	if err := dirFile.Sync(); !errors.Is(err, syscall.EIO) {
 		t.Errorf("sync of the kv directory: %v, want EIO", err)
@@ -186,6 +192,7 @@ func TestShortWriteStoresHalfTheData(t *testing.T) {
 	if _, err := file.Write([]byte("!")); err != nil {
 		t.Errorf("Write after the rule had injected Count faults = %v, want nil", err)
 	}
+
 	_ = file.Close()
 	if data := string(must(os.ReadFile(name))(t)); data != "ABole,12!" {
 		t.Errorf("the file contains %q, want only the first half of each short write", data)
@@ -243,10 +250,12 @@ func TestStallsAndDelaysAreReleased(t *testing.T) {
 					}
 				})
 			}
+
 			waitBlocked(t, f, 2)
 			if hits := f.Rules()[0].Hits; hits != 2 {
 				t.Errorf("while two syncs are blocked: got %d hits, want 2", hits)
 			}
+
 			release(f)
 			blockedSyncs.Wait() // hangs if the blocked syncs are not released
 			if remainingRules := f.Rules(); len(remainingRules) != 0 {
@@ -293,6 +302,7 @@ func TestRulesChangeConcurrentlyWithOperations(t *testing.T) {
 			}
 		})
 	}
+
 	for i := range 300 {
 		rule := []Rule{
 			{Op: Sync, Path: "a", Action: Stall}, {Op: Write, Action: Error},
@@ -304,6 +314,7 @@ func TestRulesChangeConcurrentlyWithOperations(t *testing.T) {
 		_ = f.Rules()
 		f.Clear()
 	}
+
 	_ = f.Close()
 	close(stop)
 	workers.Wait()
@@ -353,6 +364,7 @@ func TestInvalidRulesAreRejected(t *testing.T) {
 			t.Errorf("after the rejected Add: Rules() = %v, want none", remainingRules)
 		}
 	}
+
 	f := New(nil)
 	for range RulesMax {
 		if err := f.Add(Rule{Op: Sync, Action: Error}); err != nil {
@@ -370,6 +382,7 @@ func TestRulesRoundTripJSON(t *testing.T) {
 	if err := json.Unmarshal([]byte(text), &r); err != nil {
 		t.Fatal(err)
 	}
+
 	want := Rule{Op: Sync, Path: "log/", Action: Delay, Delay: Duration(20 * time.Millisecond), After: 3, Count: 1}
 	if r != want {
 		t.Errorf("got %+v, want %+v", r, want)
@@ -377,6 +390,7 @@ func TestRulesRoundTripJSON(t *testing.T) {
 	if encoded := must(json.Marshal(r))(t); string(encoded) != text {
 		t.Errorf("got %s, want %s", encoded, text)
 	}
+
 	state := must(json.Marshal(RuleState{Rule: Rule{Op: Any, Action: Stall}, Matched: 3, Hits: 2, Waiting: 1}))(t)
 	if want := `{"op":"any","action":"stall","matched":3,"hits":2,"waiting":1}`; string(state) != want {
 		t.Errorf("got %s, want %s", state, want)

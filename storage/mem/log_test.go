@@ -85,6 +85,7 @@ func TestManualSyncControlsDurability(t *testing.T) {
 		if err := <-done; err != nil {
 			t.Fatal(err)
 		}
+
 		waitSecond := mustAppend(t, l, makeSpan(raft.EntryID{Term: 1, Index: 1}, 2, 4))
 		if got, want := mustLoad(t, l.Crash(0, 1)).Last, (raft.EntryID{Term: 1, Index: 2}); got != want {
 			t.Errorf("after a crash between two syncs: the last entry is %v, want %v", got, want)
@@ -92,6 +93,7 @@ func TestManualSyncControlsDurability(t *testing.T) {
 		if got, want := mustLoad(t, l.Crash(100, 1)).Last, (raft.EntryID{Term: 2, Index: 5}); got != want {
 			t.Errorf("after a crash without data loss: the last entry is %v, want %v", got, want)
 		}
+
 		cause := errors.New("broken")
 		l.Fail(cause)
 		if err := waitSecond(); !errors.Is(err, cause) {

@@ -46,6 +46,7 @@ func TestLogCompactionDoesNotRewriteEntries(t *testing.T) {
 	defer func() { l.Close() }()
 	mustLoad(t, l)
 	var last raft.EntryID
+
 	for i := range 90 {
 		last = appendLarge(t, l, last)
 		if i%3 == 2 {
@@ -66,6 +67,7 @@ func TestLogCompactionDoesNotRewriteEntries(t *testing.T) {
 			mustLoad(t, l)
 		}
 	}
+
 	m := l.db.Metrics()
 	flushedBytes := m.Total().TableBytesFlushed
 	if flushedBytes < 8<<20 {
@@ -78,6 +80,7 @@ func TestLogCompactionDoesNotRewriteEntries(t *testing.T) {
 	if size := m.Total().TablesSize; size > 5<<20 {
 		t.Errorf("SSTables have %d bytes, want at most 5 MiB for a log of about 0.6 MiB\n%s", size, m)
 	}
+
 	first := l.state.First.Index
 	if got, err := l.Read(first, last.Index, 64<<20); err != nil || got.Last() != last {
 		t.Errorf("Read(%d) returned entries up to %v (error %v), want entries up to %v", first, got.Last(), err, last)
@@ -127,6 +130,7 @@ func TestLoadDetectsCorruptionInCompactedLog(t *testing.T) {
 			return db.Set(firstKey(), sealFirst(snapshotAt(1, 10))[:20], pebble.Sync)
 		}, storage.ErrCorrupt},
 	}
+
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			fs := vfs.NewMem()

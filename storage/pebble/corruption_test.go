@@ -77,6 +77,7 @@ func TestLoadDetectsCorruption(t *testing.T) {
 			return errors.Join(db.Set(key, corrupted, pebble.Sync), closer.Close())
 		}
 	}
+
 	copyRunToOtherKey := func(db *pebble.DB) error {
 		value, closer, err := db.Get(runKey(5))
 		if err != nil {
@@ -84,6 +85,7 @@ func TestLoadDetectsCorruption(t *testing.T) {
 		}
 		return errors.Join(db.Set(runKey(9), value, pebble.Sync), closer.Close())
 	}
+
 	cases := []struct {
 		name    string
 		corrupt func(db *pebble.DB) error
@@ -120,6 +122,7 @@ func TestLoadDetectsCorruption(t *testing.T) {
 			return db.Set(firstKey(), sealFirst(raft.Snapshot{Last: raft.EntryID{Term: 1, Index: 60}}), pebble.Sync)
 		}, storage.ErrCorrupt},
 	}
+
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			fs := vfs.NewMem()
@@ -173,17 +176,20 @@ func TestCorruptionInsideWALIsDetected(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		mustLoad(t, l)
 		last := appendRuns(t, l, 1000)
 		crashedDisk := fs.CrashClone(vfs.CrashCloneCfg{})
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		wal, usedBytes := largestWAL(t, crashedDisk)
 		lastBlockOffset := usedBytes / walBlockBytes * walBlockBytes
 		if lastBlockOffset < 3*walBlockBytes {
 			t.Fatalf("WAL %s uses %d bytes, too few for the test", wal, usedBytes)
 		}
+
 		silentLosses := 0
 		for offset := 16; offset < lastBlockOffset; offset += race.Pick(1999, 19_997) {
 			clone := crashedDisk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(0, 0))})
@@ -201,6 +207,7 @@ func TestCorruptionInsideWALIsDetected(t *testing.T) {
 				}
 			}
 		}
+
 		if silentLosses > 0 {
 			t.Errorf("WALPrimeBytes %d: %d bit flips lost entries without an error", primeBytes, silentLosses)
 		}
@@ -295,6 +302,7 @@ func TestAnyFailedWriteStopsLog(t *testing.T) {
 			if err != nil && !errors.Is(err, syscall.EIO) && !strings.Contains(err.Error(), syscall.EIO.Error()) {
 				t.Fatalf("failing after %d operations: got %v, want EIO", successfulOps, err)
 			}
+
 			crashedDisk := fs.CrashClone(vfs.CrashCloneCfg{})
 			got, err := loadLastEntryID(o, crashedDisk)
 			if err != nil {
@@ -309,6 +317,7 @@ func TestAnyFailedWriteStopsLog(t *testing.T) {
 			}
 			recycledWALFaults += faultInjector.recycledWALHits
 		}
+
 		if primeBytes != storage.WALPrimeOff && recycledWALFaults == 0 {
 			t.Error("no fault hit a recycled WAL")
 		}
@@ -322,10 +331,12 @@ func runUntilFailure(o storage.Options, fs vfs.FS, runs int) (lastAcked raft.Ent
 		return raft.EntryID{}, err
 	}
 	defer l.Close()
+
 	if _, err := l.Load(); err != nil {
 		return raft.EntryID{}, err
 	}
 	filler := make([]byte, 24<<10)
+
 	for range runs {
 		// The entries are large enough to fill memtables, so background flushes fail too. The next append reports the error
 		// of a failed flush.

@@ -34,6 +34,7 @@ func TestDirectoryWithMissingLogIsRefused(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			mustLoad(t, l)
 			if c.hasVoted {
 				mustAppend(t, l, &raft.HardState{Term: 7, Vote: 2})
@@ -41,11 +42,13 @@ func TestDirectoryWithMissingLogIsRefused(t *testing.T) {
 			if err := l.Close(); err != nil {
 				t.Fatal(err)
 			}
+
 			for _, name := range c.removedNames {
 				if err := os.RemoveAll(filepath.Join(o.Dir, name)); err != nil {
 					t.Fatal(err)
 				}
 			}
+
 			for range 2 {
 				l, err := Open(o)
 				if err == nil {

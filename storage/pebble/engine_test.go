@@ -18,6 +18,7 @@ func TestEngineFormatIsPinned(t *testing.T) {
 	if pebble.FormatNewest == reviewedFormat {
 		return
 	}
+
 	t.Errorf(`Pebble now offers format %d, the newest reviewed format is %d, and stores use format %d.
 Keeping EngineFormat is safe: just set reviewedFormat to %[1]d. Raise EngineFormat only if you need a feature of the new
 format. In that case:

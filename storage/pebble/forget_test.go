@@ -25,6 +25,7 @@ func TestEntriesCompactedInMemtableAreNotFlushed(t *testing.T) {
 		if _, err := l.Load(); err != nil {
 			t.Fatal(err)
 		}
+
 		var last raft.EntryID
 		for i := range 400 {
 			s := benchSpan(last, 100)
@@ -34,11 +35,13 @@ func TestEntriesCompactedInMemtableAreNotFlushed(t *testing.T) {
 				compactTo(t, l, last.Index-150)
 			}
 		}
+
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
 		return disk.tables.Load()
 	}
+
 	defaultBytes := tableBytesWritten(tuning{})
 	forgetOffBytes := tableBytesWritten(tuning{forgetOff: true})
 	t.Logf("bytes written to SSTables: %d by default, %d with forgetOff", defaultBytes, forgetOffBytes)
@@ -67,6 +70,7 @@ func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
 	if _, err := l.Load(); err != nil {
 		t.Fatal(err)
 	}
+
 	m := measurement{log: l, load: load{compactBytes: 1 << 40}, hs: raft.HardState{Term: 1, Vote: 1}}
 	s := makeSpan(1, 200<<10)
 	appendedBytes := int64(0)
@@ -79,6 +83,7 @@ func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -110,12 +115,14 @@ func TestCompactAtEveryRunBoundary(t *testing.T) {
 							}
 						}
 					}
+
 					compactTo(t, l, raft.Index(firstIndex))
 					compactTo(t, l, raft.Index(secondIndex))
 					clone := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: rand.New(rand.NewPCG(1, 2))})
 					if err := l.Close(); err != nil {
 						t.Fatal(err)
 					}
+
 					checkAndCloseLog(t, openAndLoadLog(t, fs), raft.Index(secondIndex), last)
 					checkAndCloseLog(t, openAndLoadLog(t, clone), raft.Index(secondIndex), last)
 				})

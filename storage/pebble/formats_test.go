@@ -28,10 +28,12 @@ func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 	if _, err := l.Load(); err != nil {
 		t.Fatal(err)
 	}
+
 	wait, err := l.Append(&raft.HardState{Term: 1}, nil)
 	if err := errors.Join(err, wait(), l.Close()); err != nil {
 		t.Fatal(err)
 	}
+
 	fullOptions := o.WithDefaults()
 	options := engineOptions(fullOptions, vfs.Default, storage.NewFailure("engine", fullOptions.Logger), tuning{},
 		new(atomic.Uint64))
@@ -39,6 +41,7 @@ func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	err = errors.Join(db.Set(guardKey(), []byte{layoutVersion + 1}, pebble.Sync),
 		db.Compact(context.Background(), guardKey(), runKey(0), false), db.Close())
 	if err != nil {

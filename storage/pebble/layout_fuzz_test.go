@@ -44,6 +44,7 @@ func checkRunRoundTrip(t *testing.T, key, value []byte) {
 	if err != nil {
 		return
 	}
+
 	reencoded := raft.AppendEntries(make([]byte, runHeaderBytes), entries)
 	sealRun(h, reencoded)
 	got, _, err := openRun(key, reencoded)

@@ -41,6 +41,7 @@ func benchAppend(b *testing.B, primeBytes, entries, depth int) {
 		b.Fatal(err)
 	}
 	defer l.Close()
+
 	if _, err := l.Load(); err != nil {
 		b.Fatal(err)
 	}
@@ -48,6 +49,7 @@ func benchAppend(b *testing.B, primeBytes, entries, depth int) {
 		wait  func() error
 		start time.Time
 	}
+
 	// Up to depth appends are in flight. This goroutine waits for them in order.
 	tokens := make(chan struct{}, depth)
 	queue := make(chan pendingAppend, depth)
@@ -63,6 +65,7 @@ func benchAppend(b *testing.B, primeBytes, entries, depth int) {
 		}
 		done <- latencies
 	}()
+
 	prev := raft.EntryID{}
 	span := benchSpan(prev, entries)
 	hs := raft.HardState{Term: 1, Vote: 1}
@@ -80,6 +83,7 @@ func benchAppend(b *testing.B, primeBytes, entries, depth int) {
 		prev = span.Last()
 		queue <- pendingAppend{wait, start}
 	}
+
 	close(queue)
 	latencies := <-done
 	b.StopTimer()
@@ -115,11 +119,13 @@ func BenchmarkCompact(b *testing.B) {
 		b.Fatal(err)
 	}
 	defer l.Close()
+
 	if _, err := l.Load(); err != nil {
 		b.Fatal(err)
 	}
 	var last raft.EntryID
 	b.ResetTimer()
+
 	for range b.N {
 		b.StopTimer()
 		for range 80 {

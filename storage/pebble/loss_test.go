@@ -40,6 +40,7 @@ func TestLostWALRecordIsDetected(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	l, last := openLogWithRuns(t, o, fs, 20)
 	defer l.Close()
+
 	for fromEnd, corruptIndex := range []raft.Index{last.Index, last.Index - 4, last.Index - 8} {
 		clone := crashClone(fs, 100, 1)
 		wal, _ := largestWAL(t, clone)
@@ -51,6 +52,7 @@ func TestLostWALRecordIsDetected(t *testing.T) {
 			t.Errorf("record %d from the end corrupted: got state %+v, want Recover = %v", fromEnd, got, last)
 		}
 	}
+
 	// A power loss drops the unsynced watermark, so corruption of the last record looks like a torn write.
 	clone := crashClone(fs, 0, 1)
 	wal, _ := largestWAL(t, clone)
@@ -98,6 +100,7 @@ func TestVoteSurvivesLossOfWAL(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	l, _ := openLogWithRuns(t, o, fs, 0)
 	defer l.Close()
+
 	last := raft.EntryID{}
 	for term := raft.Term(1); term < 12; term++ {
 		for _, vote := range []raft.NodeID{raft.None, raft.NodeID(term%3 + 1)} {
@@ -119,6 +122,7 @@ func TestVoteSurvivesLossOfWAL(t *testing.T) {
 				t.Errorf("term %d: Recover = %v, want %v", term, got.Recover, last)
 			}
 		}
+
 		s := testSpan(last, term, 3)
 		mustAppend(t, l, nil, s)
 		last = s.Last()
@@ -160,11 +164,13 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 	o := testOptions("/node")
 	entry10 := raft.EntryID{Term: 2, Index: 10}
 	want := raft.LogState{HardState: raft.HardState{Term: 4, Vote: 1, Recover: lastBeforeLoss}, Last: entry10}
+
 	// The second loss erases the WAL record that describes the first loss. Recover must still name the last entry from
 	// before the first loss, because that entry has the higher index.
 	secondLossDisk := crashClone(fs, 0, 1)
 	l := openTestLog(t, secondLossDisk)
 	defer l.Close()
+
 	mustLoad(t, l)
 	mustAppend(t, l, &raft.HardState{Term: 4, Vote: 1, Recover: lastBeforeLoss}, testSpan(entry10, 4, 2))
 	secondLossDisk = crashClone(secondLossDisk, 100, 1)
@@ -172,12 +178,14 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 	if got := mustLoadState(t, o, secondLossDisk); got.HardState != want.HardState || got.Last != want.Last {
 		t.Fatalf("after a second loss: got state %+v, want %+v", got, want)
 	}
+
 	for range 3 {
 		if got := mustLoadState(t, o, fs); got.HardState != want.HardState || got.Last != want.Last {
 			t.Fatalf("after a loss: got state %+v, want %+v", got, want)
 		}
 		fs = crashClone(fs, 0, 1)
 	}
+
 	// After recovery, Recover stays cleared, and a new loss reports the new last entry.
 	l = openTestLog(t, fs)
 	defer l.Close()
@@ -187,6 +195,7 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 	if got := mustLoadState(t, o, crashClone(fs, 0, 1)); got.HardState != (raft.HardState{Term: 5, Vote: 2}) {
 		t.Fatalf("after the recovery: got state %+v, want term 5, vote 2 and Recover cleared", got)
 	}
+
 	eraseWALs(t, fs)
 	got := mustLoadState(t, o, crashClone(fs, 100, 1))
 	if newLast := (raft.EntryID{Term: 5, Index: 14}); got.HardState.Recover != newLast || got.HardState.Term != 5 {
@@ -205,6 +214,7 @@ func TestRolledBackLogIsDetected(t *testing.T) {
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	currentDisk := crashClone(fs, 100, 1)
 	writeFile(t, backupDisk, watermarkPath, readFile(t, currentDisk, watermarkPath))
 	writeFile(t, currentDisk, watermarkPath, readFile(t, crashClone(backupDisk, 100, 1), watermarkPath))
@@ -212,10 +222,12 @@ func TestRolledBackLogIsDetected(t *testing.T) {
 	if hs := got.HardState; hs.Recover != s.Last() || hs.Term != 3 || hs.Vote != 3 || got.Last != backupLast {
 		t.Errorf("log rolled back: got state %+v, want Recover = %v", got, s.Last())
 	}
+
 	// A missing log directory also counts as a rollback.
 	if err := fs.RemoveAll(storage.LogDir("/node")); err != nil {
 		t.Fatal(err)
 	}
+
 	got = mustLoadState(t, o, fs)
 	if hs := got.HardState; hs.Recover != s.Last() || hs.Term != 3 || hs.Vote != 3 || got.Last != (raft.EntryID{}) {
 		t.Errorf("log removed: got state %+v, want Recover = %v", got, s.Last())
@@ -232,12 +244,14 @@ func TestLaggingWatermarkIsAccepted(t *testing.T) {
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	writeFile(t, fs, watermarkPath, oldWatermark)
 	l, err := OpenFS(o, fs)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
+
 	if got := mustLoad(t, l); got.HardState.Recover != (raft.EntryID{}) || got.Last.Index != 25 {
 		t.Errorf("Load() = %+v, want 25 entries and no reported loss", got)
 	}
@@ -259,6 +273,7 @@ func TestChainHashCoversBatchContents(t *testing.T) {
 			return b.setRun(runHeader{first: first, count: 1}, 1, func(p []byte) []byte { return append(p, entry) })
 		}
 	}
+
 	batchByHash := map[watermark.Chain]int{}
 	for i, write := range []func(b *builder) error{
 		func(*builder) error { return nil },
@@ -306,6 +321,7 @@ func TestWatermarkFromAnotherHistoryIsRefused(t *testing.T) {
 		}
 		disks = append(disks, fs)
 	}
+
 	writeFile(t, disks[0], watermarkPath, readFile(t, disks[1], watermarkPath))
 	if _, err := loadLastEntryID(o, disks[0]); !errors.Is(err, storage.ErrCorrupt) ||
 		!strings.Contains(err.Error(), "chain") {
@@ -325,14 +341,17 @@ func TestReopenWithOtherSyncMode(t *testing.T) {
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		l, err := OpenFS(noSyncOptions, fs)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		mustLoad(t, l)
 		for range 20 {
 			mustAppend(t, l, &raft.HardState{Term: 2, Vote: 2}, testSpan(last, 2, 4))
 		}
+
 		// A crash may lose entries appended with SyncNone. The log must not report that as a lost tail.
 		for _, o := range []storage.Options{fsyncOptions, noSyncOptions} {
 			got := mustLoadState(t, o, crashClone(fs, percent, 1))
@@ -341,10 +360,12 @@ func TestReopenWithOtherSyncMode(t *testing.T) {
 					percent, o.Sync, got)
 			}
 		}
+
 		// Close makes the whole log durable, and advances the watermark to the last entry.
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		fs = crashClone(fs, 0, 1)
 		eraseWALs(t, fs)
 		for range 2 {

@@ -23,6 +23,7 @@ func TestPrimePrefillsWALsAndLeavesNoData(t *testing.T) {
 	if err := Prime(db, fillerKey(), 1, storage.MemTableBytesMin, 4*storage.MemTableBytesMin); err != nil {
 		t.Fatal(err)
 	}
+
 	m := db.Metrics()
 	if m.MemTable.Size < storage.MemTableBytesMin {
 		t.Errorf("the memtables have %d bytes, want at least %d", m.MemTable.Size, storage.MemTableBytesMin)
@@ -40,6 +41,7 @@ func TestPrimePrefillsWALsAndLeavesNoData(t *testing.T) {
 	if db, err = pebble.Open("store", o); err != nil {
 		t.Fatal(err)
 	}
+
 	iter, err := db.NewIter(nil)
 	if err != nil {
 		t.Fatal(err)
@@ -62,16 +64,19 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 	o := testOptions("/node")
 	o.WALPrimeBytes = 4 * o.MemTableBytes
 	var last raft.EntryID
+
 	for start := range 3 {
 		l, err := OpenFS(o, fs)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		isPrefilled := func() bool { return l.db.Metrics().WAL.ObsoletePhysicalSize >= uint64(o.MemTableBytes) }
 		if state, err := l.Load(); err != nil || state.Last != last || isPrefilled() != (start == 0) {
 			t.Fatalf("start %d: got last entry %v (error %v), want %v; got prefilled WALs: %v, want true only at start 0", start,
 				state.Last, err, last, isPrefilled())
 		}
+
 		for range 200 {
 			span := raft.Span{Prev: last, Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: []byte("x")}}}
 			wait, err := l.Append(&raft.HardState{Term: 1}, []raft.Span{span})
@@ -80,6 +85,7 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 			}
 			last = span.Last()
 		}
+
 		if start == 2 { // the previous start skips this wait, so that Close interrupts the prefilling
 			l.priming.Wait()
 			if !isPrefilled() {

@@ -23,6 +23,7 @@ func TestReadErrorIsSticky(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	appendAfter := func(prev raft.EntryID) (raft.EntryID, error) {
 		span := raft.Span{Prev: prev, Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 100<<10)}}}
 		wait, err := l.Append(&raft.HardState{Term: 1}, []raft.Span{span})
@@ -31,6 +32,7 @@ func TestReadErrorIsSticky(t *testing.T) {
 		}
 		return span.Last(), err
 	}
+
 	last, err := appendAfter(raft.EntryID{})
 	if err = errors.Join(err, l.db.Flush()); err != nil {
 		t.Fatal(err)
@@ -39,6 +41,7 @@ func TestReadErrorIsSticky(t *testing.T) {
 		t.Errorf("Read beyond the last entry = %v with recorded failure %v, want ErrOutOfRange and no failure", err,
 			l.Failure().Get())
 	}
+
 	tableReadFault := faultfs.Rule{Op: faultfs.Read, Path: ".sst", Action: faultfs.Error, Count: 1}
 	if err := fs.Add(tableReadFault); err != nil {
 		t.Fatal(err)
@@ -46,6 +49,7 @@ func TestReadErrorIsSticky(t *testing.T) {
 	if _, err := l.Read(0, 1, 1<<20); !errors.Is(err, syscall.EIO) {
 		t.Fatalf("Read = %v, want EIO", err)
 	}
+
 	select {
 	case <-l.Failure().Failed():
 	default:
@@ -54,12 +58,14 @@ func TestReadErrorIsSticky(t *testing.T) {
 	if _, err := appendAfter(last); !errors.Is(err, syscall.EIO) {
 		t.Errorf("Append after the read error = %v, want EIO", err)
 	}
+
 	_ = l.Close()
 	fs.Clear()
 	if l, err = OpenFS(o, fs); err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
+
 	if err := fs.Add(tableReadFault); err != nil {
 		t.Fatal(err)
 	}

@@ -40,6 +40,7 @@ func TestSweepLastBlockCorruption(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	l, last := openLogWithRuns(t, o, fs, 900)
 	defer l.Close()
+
 	waitForDurableWatermark(t, l)
 	for _, percent := range []int{0, 100} {
 		crashedDisk := crashClone(fs, percent, 1)
@@ -47,6 +48,7 @@ func TestSweepLastBlockCorruption(t *testing.T) {
 		raw := readFile(t, crashedDisk, wal)
 		startOffset := max(usedBytes/walBlockBytes-1, 0) * walBlockBytes
 		step := s.Pick(race.Pick(2003, 8009), 61)
+
 		for name, corrupt := range corruptions() {
 			s.Each((usedBytes-startOffset)/step, func(i int) error {
 				offset := usedBytes - 1 - i*step
@@ -78,6 +80,7 @@ func loadCorrupted(o storage.Options, fs vfs.FS, want raft.LogState) (outcome st
 		return "", err
 	}
 	defer l.Close()
+
 	got, err := l.Load()
 	switch hs := got.HardState; {
 	case errors.Is(err, storage.ErrCorrupt):
@@ -154,6 +157,7 @@ func TestCrashDuringLogCreationReportsNoLoss(t *testing.T) {
 			}
 			return nil
 		})
+
 		l := openTestLog(t, disk)
 		mustLoad(t, l)
 		appendRuns(t, l, 1)

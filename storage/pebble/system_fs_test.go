@@ -92,6 +92,7 @@ func TestReuseForWriteRecoversFromFailureAfterRename(t *testing.T) {
 	if err := oldFile.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	file, err := fdWaitFS{failAfterRenameFS{fs}}.ReuseForWrite("old", "new", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		t.Fatal(err)

@@ -32,10 +32,12 @@ func TestFlushedEntryTablesDoNotOverlap(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	m := l.db.Metrics()
 	if gotFlushes, wantFlushes := m.Flush.Count, int64(flushes); gotFlushes < wantFlushes {
 		t.Fatalf("%d flushes, want %d", gotFlushes, wantFlushes)
 	}
+
 	var compactedBytes uint64
 	for _, level := range m.Levels {
 		compactedBytes += level.TableBytesCompacted
@@ -84,6 +86,7 @@ func TestOpenErrors(t *testing.T) {
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	o.Node = 2
 	if _, err := Open(o); !errors.Is(err, storage.ErrWrongNode) {
 		t.Errorf("Open as another node = %v, want ErrWrongNode", err)

@@ -67,10 +67,12 @@ func benchTunings() error {
 	if fs, err := memoryFSType(dir); err != nil || fs != "" {
 		return errors.Join(err, fmt.Errorf("%s is on %q: want a disk-backed file system; set RAFTMARK_DIR", dir, fs))
 	}
+
 	results, err := chooseArms(*tuningsArms)
 	if err != nil {
 		return err
 	}
+
 	hostAtStart := describeHost()
 	rounds := 0
 	start := time.Now()
@@ -86,6 +88,7 @@ func benchTunings() error {
 		roundTime = time.Since(roundStart)
 		fmt.Fprintf(os.Stderr, "round %d: %v\n", rounds+1, roundTime.Round(time.Second))
 	}
+
 	text := formatResultsPage(results, rounds, hostAtStart)
 	fmt.Print(text)
 	return os.WriteFile(*tuningsOut, []byte(text), 0o644)
@@ -113,6 +116,7 @@ func chooseArms(selector string) ([]armResults, error) {
 			}
 		}
 	}
+
 	var results []armResults
 	for _, a := range selectedArms {
 		results = append(results, armResults{arm: a.name})
@@ -169,6 +173,7 @@ func measureInProcess(name, dir string) error {
 	if i < 0 {
 		return fmt.Errorf("no arm %q", name)
 	}
+
 	s, err := measure(allArms[i], load{
 		phaseDuration:   500 * time.Millisecond,
 		pipelineBytes:   96 << 20,
@@ -179,10 +184,12 @@ func measureInProcess(name, dir string) error {
 	if err != nil {
 		return err
 	}
+
 	peak, err := peakResidentBytes()
 	if err != nil {
 		return err
 	}
+
 	s["memory"] = float64(peak) / (1 << 20)
 	text, err := json.Marshal(s)
 	if err != nil {
@@ -204,6 +211,7 @@ func TestTuningArmsRunWithTinyLoad(t *testing.T) {
 			o.MemTableBytes = storage.MemTableBytesMin
 			o.CacheBytes = storage.CacheBytesMin
 		}
+
 		s, err := measure(a, load{
 			phaseDuration:   time.Millisecond,
 			pipelineBytes:   3 << 20,
@@ -213,6 +221,7 @@ func TestTuningArmsRunWithTinyLoad(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", a.name, err)
 		}
+
 		for _, col := range timeColumns() {
 			if s[col.key] <= 0 {
 				t.Errorf("arm %s: metric %s = %v, want a positive value", a.name, col.key, s[col.key])
@@ -223,6 +232,7 @@ func TestTuningArmsRunWithTinyLoad(t *testing.T) {
 		}
 		results = append(results, armResults{arm: a.name, rounds: []sample{s}})
 	}
+
 	page := formatResultsPage(results, 1, "toy")
 	for _, a := range arms() {
 		if n := strings.Count(page, "| "+a.name+" |"); n != 2 {

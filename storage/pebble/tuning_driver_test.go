@@ -82,12 +82,14 @@ func (d *driver) write() {
 		for len(d.queue) == 0 && !d.finishing {
 			d.queueChanged.Wait()
 		}
+
 		groups := d.queue
 		d.queue = nil
 		d.mu.Unlock()
 		if len(groups) == 0 {
 			return
 		}
+
 		w, err := d.append(groups)
 		if err == nil && d.mode == driveMerged {
 			err = w.waits[0]()
@@ -116,6 +118,7 @@ func (d *driver) append(groups []group) (pendingAppends, error) {
 			w.waits = append(w.waits, wait)
 		}
 	}
+
 	if d.mode == drivePerEntry {
 		return w, nil
 	}
@@ -189,10 +192,12 @@ func (m *measurement) measurePipelinedAppends() error {
 	if err := d.finish(); err != nil {
 		return err
 	}
+
 	elapsed := time.Since(phaseUsage.startTime)
 	if err := m.waitForFlushes(); err != nil {
 		return err
 	}
+
 	phaseUsage = m.since(phaseUsage)
 	entries := float64(bytes) / float64(len(s.Encoded)) * batchEntries
 	m.metrics["pipeline.p50"], m.metrics["pipeline.p99"] = quantiles(d.latencies)

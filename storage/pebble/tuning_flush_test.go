@@ -148,6 +148,7 @@ func waiterSync() (tuning, func()) {
 		syncedCount = max(syncedCount, targetCount)
 		return nil
 	}
+
 	return tuning{submit: func(db *pebble.DB, batch *pebble.Batch) (func() error, error) {
 		if err := errors.Join(db.Apply(batch, pebble.NoSync), batch.Close()); err != nil {
 			return nil, err

@@ -63,6 +63,7 @@ func measure(a arm, workload load, dir string, fs vfs.FS) (_ sample, err error) 
 		hs:      raft.HardState{Term: 1, Vote: 1},
 		metrics: sample{},
 	}
+
 	o := storage.Options{Dir: filepath.Join(dir, "node"), Cluster: "bench", Node: 1}
 	if !workload.prime {
 		disableWALPrefill(&o)
@@ -73,17 +74,20 @@ func measure(a arm, workload load, dir string, fs vfs.FS) (_ sample, err error) 
 	if a.disk != nil {
 		a.disk(m.disk)
 	}
+
 	t := tuning{}
 	if a.tune != nil {
 		var cleanup func()
 		t, cleanup = a.tune()
 		defer cleanup()
 	}
+
 	openUsage := m.start()
 	if m.log, err = open(o.WithDefaults(), m.disk, t, nil); err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, m.log.Close()) }()
+
 	if _, err := m.log.Load(); err != nil {
 		return nil, err
 	}
@@ -155,6 +159,7 @@ func (m *measurement) measureSingleWriter(name string, s *raft.Span) error {
 		}
 		latencies = append(latencies, time.Since(appendStart))
 	}
+
 	phaseUsage = m.since(phaseUsage)
 	n := float64(len(latencies))
 	m.metrics[name+".p50"], m.metrics[name+".p99"] = quantiles(latencies)

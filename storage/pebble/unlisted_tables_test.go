@@ -37,10 +37,12 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	put := func(key string) {
 		withStore(func(db *pebble.DB) error { return errors.Join(db.Set([]byte(key), nil, pebble.NoSync), db.Flush()) })
 	}
 	put("kept")
+
 	for round := 1; round <= watermark.SalvagesMax+1; round++ {
 		key := fmt.Sprintf("lost-%d", round)
 		put(key)
@@ -48,6 +50,7 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		flipBit(t, fs, storeInfo.ManifestFilename, len(readFile(t, fs, storeInfo.ManifestFilename))-2)
 		withStore(func(db *pebble.DB) error {
 			_, closer, err := db.Get([]byte("kept"))
@@ -56,6 +59,7 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 			}
 			return closer.Close()
 		})
+
 		salvageDir := fmt.Sprintf("/kv/salvage/%d", round)
 		tableSaved := false
 		names, _ := fs.List(salvageDir)
@@ -63,12 +67,14 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 			tableSaved = tableSaved || (strings.HasSuffix(name, ".sst") &&
 				strings.Contains(string(readFile(t, fs, salvageDir+"/"+name)), key))
 		}
+
 		salvageDirs, _ := fs.List("/kv/salvage")
 		if !tableSaved || len(names) != 2 || len(salvageDirs) != min(round, watermark.SalvagesMax) ||
 			!strings.Contains(out.String(), salvageDir) {
 			t.Fatalf("round %d: got salvage directories %q, files %q; want the SSTable and manifest saved and logged:\n%s",
 				round, salvageDirs, names, &out)
 		}
+
 		out.Reset()
 		withStore(func(*pebble.DB) error { return nil })
 		if got := strings.Count(out.String(), "/kv/salvage/"); got != len(salvageDirs) {

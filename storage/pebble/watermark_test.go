@@ -113,6 +113,7 @@ func TestOnlyTermVoteAndRecoverChangesWaitForWatermarkSync(t *testing.T) {
 	l, disk := openLogOnWatermarkDisk(t, fs, storage.WatermarkSyncAlways)
 	defer l.Close()
 	defer disk.unblockSyncs()
+
 	waitForDurableWatermark(t, l)
 	disk.drainSignals()
 	disk.blockSyncs()
@@ -125,12 +126,14 @@ func TestOnlyTermVoteAndRecoverChangesWaitForWatermarkSync(t *testing.T) {
 	if err := l.Compact(snapshotAt(1, 20)); err != nil {
 		t.Fatal(err)
 	}
+
 	disk.waitForSyncStart(t) // a background sync has begun, but none of the calls above waited for it
 	for _, hs := range []raft.HardState{{Term: 2}, {Term: 2, Vote: 3}, {Term: 2, Vote: 3, Recover: last}} {
 		wait, err := l.Append(&hs, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		done := make(chan error, 1)
 		go func() { done <- wait() }()
 		select {
@@ -138,10 +141,12 @@ func TestOnlyTermVoteAndRecoverChangesWaitForWatermarkSync(t *testing.T) {
 			t.Fatalf("the append of %+v completed (error %v) before the watermark was synced", hs, err)
 		case <-time.After(20 * time.Millisecond):
 		}
+
 		disk.unblockSyncs()
 		if err := <-done; err != nil {
 			t.Fatal(err)
 		}
+
 		disk.blockSyncs()
 		if m, err := watermark.Newest(crashClone(fs, 0, 1), "/node"); err != nil || m.HardState() != hs {
 			t.Errorf("after the append of %+v completed: got durable watermark %+v (error %v), want the same hard state", hs, m,
@@ -162,6 +167,7 @@ func TestFailedWatermarkSyncStopsLog(t *testing.T) {
 		if changesVote {
 			hs = raft.HardState{Term: 9, Vote: 2}
 		}
+
 		wait, err := l.Append(&hs, nil)
 		if err != nil {
 			t.Fatal(err)
@@ -169,6 +175,7 @@ func TestFailedWatermarkSyncStopsLog(t *testing.T) {
 		if err = wait(); changesVote && !errors.Is(err, syscall.EIO) {
 			t.Errorf("waiting for the append of a vote returned %v, want EIO", err)
 		}
+
 		waitForFailure(t, l)
 		syncsAtFailure := disk.syncs.Load()
 		nextSpan := testSpan(raft.EntryID{Term: 1, Index: 4}, 1, 1)
@@ -178,6 +185,7 @@ func TestFailedWatermarkSyncStopsLog(t *testing.T) {
 		if err := l.Compact(snapshotAt(1, 2)); !errors.Is(err, syscall.EIO) {
 			t.Errorf("Compact after the failure = %v, want EIO", err)
 		}
+
 		_ = l.Close()
 		if extraSyncs := disk.syncs.Load() - syncsAtFailure; extraSyncs > 0 {
 			t.Errorf("the watermark was synced %d more times after the failed sync, want 0", extraSyncs)
@@ -224,6 +232,7 @@ func TestCloseCompletesPendingAppends(t *testing.T) {
 		}
 		waits = append(waits, wait)
 	}
+
 	results := make(chan error, len(waits)+1)
 	go func() { results <- waits[0]() }()
 	disk.waitForSyncStart(t)
@@ -234,6 +243,7 @@ func TestCloseCompletesPendingAppends(t *testing.T) {
 			t.Error(err)
 		}
 	}
+
 	for _, wait := range waits[1:] {
 		if err := wait(); err != nil {
 			t.Errorf("waiting for an append after Close returned %v, want nil, because Close completes pending writes", err)

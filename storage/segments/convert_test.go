@@ -61,6 +61,7 @@ func fillLog(t *testing.T, l raftLog) logmodel.State {
 		}
 		model = model.Append(hs, spans)
 	}
+
 	write(&raft.HardState{Term: 2, Vote: 3}, testSpan(raft.EntryID{}, 2, 30, 0))
 	write(&raft.HardState{Term: 3, Vote: 1, Commit: 9}, testSpan(raft.EntryID{Term: 2, Index: 20}, 3, 40, 50_000))
 	upto := model.Snapshot(8)
@@ -78,10 +79,12 @@ func TestConvert(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	model := fillLog(t, l)
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, targetKind := range []string{logkind.Segments, logkind.Segments, logkind.Pebble, logkind.Segments} {
 		currentKind, err := logkind.Of(pebble.SystemFS().List, o.Dir)
 		if err != nil {
@@ -95,6 +98,7 @@ func TestConvert(t *testing.T) {
 			t.Errorf("opening a %s log as the other kind = %v, %v, want an error that names the --log-storage flag", targetKind,
 				l, err)
 		}
+
 		l, state, err := openLogOfKind(o, targetKind)
 		if err != nil {
 			t.Fatal(err)
@@ -118,10 +122,12 @@ func TestConvertResumesInterruptedConversion(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		model := fillLog(t, l)
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		c := conversion{o, pebble.SystemFS()}
 		convertedDir := logkind.ConvertedDir(o.Dir)
 		if err := errors.Join(c.stage(logkind.Pebble, logkind.Segments), os.Rename(c.staging(), convertedDir)); err != nil {
@@ -140,6 +146,7 @@ func TestConvertResumesInterruptedConversion(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, kind := range []string{logkind.Pebble, logkind.Segments} {
 			if _, _, err := openLogOfKind(o, kind); err == nil || !strings.Contains(err.Error(), "convert-log again") {
 				t.Errorf("interrupted at step %s, opened as %s: got %v, want an error that says to run convert-log again", step,
@@ -149,6 +156,7 @@ func TestConvertResumesInterruptedConversion(t *testing.T) {
 		if changed, err := Convert(o, logkind.Segments); err != nil || !changed {
 			t.Fatalf("%s: Convert() = %v, %v", step, changed, err)
 		}
+
 		l, state, err := openLogOfKind(o, logkind.Segments)
 		if err != nil {
 			t.Fatal(err)
@@ -179,6 +187,7 @@ func TestSweepConvert(t *testing.T) {
 			}
 			return err
 		}
+
 		checkRecovery := func(disk *vfs.MemFS) error {
 			outcome := "log does not open until the conversion is resumed"
 			defer func() { s.Outcome(outcome) }()
@@ -191,6 +200,7 @@ func TestSweepConvert(t *testing.T) {
 					return err
 				}
 			}
+
 			if _, err := (conversion{o, disk}).run(targetKind); err != nil {
 				return err
 			}
@@ -200,6 +210,7 @@ func TestSweepConvert(t *testing.T) {
 			}
 			return errors.Join(logkind.Check(disk.List, o.Dir, targetKind), checkContents(disk, targetKind))
 		}
+
 		var clones []*vfs.MemFS
 		liveDisk := crashClone(originalDisk, 100, 0)
 		mutations := 0
@@ -218,6 +229,7 @@ func TestSweepConvert(t *testing.T) {
 		})}).run(targetKind); err != nil {
 			t.Fatal(err)
 		}
+
 		s.Each(len(clones), func(i int) error { s.Clone(); return checkRecovery(clones[i]) })
 		step := s.Pick(race.Pick(13, 53), 1)
 		s.Each(mutations/step, func(i int) error {
@@ -269,6 +281,7 @@ func TestConvertKeepsLocationAndOwner(t *testing.T) {
 		uid = 1234
 		gid = 5678
 	}
+
 	walk := func(visit func(name string, info fs.FileInfo, mode fs.FileMode) error) {
 		for _, root := range []string{o.Dir, logTargetDir} {
 			if err := filepath.Walk(root, func(name string, info fs.FileInfo, err error) error {
@@ -284,6 +297,7 @@ func TestConvertKeepsLocationAndOwner(t *testing.T) {
 			}
 		}
 	}
+
 	walk(func(name string, _ fs.FileInfo, mode fs.FileMode) error {
 		return errors.Join(os.Chown(name, uid, gid), os.Chmod(name, mode))
 	})
@@ -306,6 +320,7 @@ func TestConvertKeepsLocationAndOwner(t *testing.T) {
 				targetKind, target, logTargetDir, names)
 		}
 	}
+
 	l, state, err := openLogOfKind(o, logkind.Pebble)
 	if err != nil {
 		t.Fatal(err)
@@ -337,12 +352,14 @@ func TestNewDirectoriesGetTheOwnerOfTheLogFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	uid, gid := ownerOf(disk.file)
 	disk.dir = otherOwnerFileInfo{disk.dir}
 	staging := logkind.StagingDir(o.Dir)
 	if err := disk.MkdirAll(staging, 0o700); err != nil {
 		t.Fatal(err)
 	}
+
 	info, err := os.Stat(staging)
 	if err != nil {
 		t.Fatal(err)
@@ -366,6 +383,7 @@ func TestOpenRemovesFilesOfInterruptedConversion(t *testing.T) {
 		if err = errors.Join(err, c.stage(kind, otherKind(kind))); err != nil {
 			t.Fatal(err)
 		}
+
 		_, _, err = openLogOfKind(o, kind)
 		if found, _ := c.exists(c.staging()); err == nil || !found {
 			t.Fatalf("open during a conversion: err = %v, staging directory exists = %v; want an error, exists = true",
@@ -374,6 +392,7 @@ func TestOpenRemovesFilesOfInterruptedConversion(t *testing.T) {
 		if err := claim.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		l, state, err := openLogOfKind(o, kind)
 		if err != nil {
 			t.Fatal(err)

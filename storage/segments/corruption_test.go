@@ -74,6 +74,7 @@ func TestSweepCorruption(t *testing.T) {
 	need.FullSuite(t)
 	s := sweep.Start(t, "segment log: corruption at any offset")
 	fs, original := diskWithSegments(t, 3)
+
 	for number := 1; number <= 3; number++ {
 		raw := readFile(t, fs, segmentPath(number))
 		usedBytes := len(strings.TrimRight(string(raw), "\x00"))
@@ -142,12 +143,14 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 		mustAppend(t, l, nil, testSpan(state.Last, 3, 4, 20<<10))
 		mustClose(t, l)
 	}
+
 	l := openTestLog(t, fs)
 	last := l.contents.state.Last
 	mustAppend(t, l, &raft.HardState{Term: 3, Vote: 1, Commit: last.Index})
 	mustClose(t, l)
 	l = openTestLog(t, fs)
 	defer l.Close()
+
 	want := raft.HardState{Term: 3, Vote: 1, Commit: last.Index}
 	if got := l.contents.state; got.Last != last || got.HardState != want {
 		t.Errorf("after the recovery: got state %+v, want the last entry and hard state that were written", got)
@@ -167,6 +170,7 @@ func TestStaleRecordsInRecycledSegmentAreIgnored(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	last := raft.EntryID{}
 	for l.segments[0].number < 8 || l.writes[0].used > 400<<10 {
 		s := testSpan(last, 2, 4, 20<<10)
@@ -177,6 +181,7 @@ func TestStaleRecordsInRecycledSegmentAreIgnored(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	mustClose(t, l)
 	l = openTestLog(t, fs)
 	defer l.Close()
@@ -273,6 +278,7 @@ func TestNewerFormatIsRefused(t *testing.T) {
 	if _, err := l.Load(); err != nil {
 		t.Fatal(err)
 	}
+
 	mustAppend(t, l, &raft.HardState{Term: 7, Vote: 2})
 	path := l.segments[0].path
 	mustClose(t, l)
@@ -280,6 +286,7 @@ func TestNewerFormatIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	h, _ := openHeader(raw)
 	raw[0] = formatVersion + 1
 	putChecksum(raw[:headerBytes+h.bytes])

@@ -133,15 +133,18 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 		if err != nil || state.HardState.Recover.Index != 10 || state.Last.Index != 0 {
 			t.Fatalf("Load() = %+v, %v, want an empty log with Recover at index 10", state, err)
 		}
+
 		appendTenEntries(t, fs, kind, 2, true)
 		sets := salvageSets(fs)
 		if len(sets) != 1 || !strings.Contains(out.String(), path.Join(salvageDir, sets[0])) {
 			t.Fatalf("got salvage sets %q, want one, with its path in the log output:\n%s", sets, &out)
 		}
+
 		restoredDisk := vfs.NewMem()
 		if err := restoredDisk.MkdirAll("/node/log", 0o755); err != nil {
 			t.Fatal(err)
 		}
+
 		for savedPath, savedContents := range readTree(t, fs, salvageDir) {
 			restoredPath := path.Join("/node/log", path.Base(savedPath))
 			if path.Base(savedPath) == storage.WatermarkName {
@@ -151,6 +154,7 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 			}
 			writeFile(t, restoredDisk, restoredPath, []byte(savedContents))
 		}
+
 		state, err = openLoadAndClose(o, restoredDisk, kind, nil)
 		if err != nil || state.Last != (raft.EntryID{Term: 1, Index: 10}) || state.HardState.Recover.Index != 0 {
 			t.Errorf("log restored from the salvage set: got state %+v (error %v), want all 10 entries", state, err)
@@ -177,6 +181,7 @@ func TestSalvageSurvivesInterruptedOpen(t *testing.T) {
 					err, sets, name)
 			}
 		}
+
 		liveDisk := crashClone(fs, 100, 0)
 		lastSalvageOp := 0
 		if _, err := openLoadAndClose(o, sweep.NewFS(liveDisk, func(op sweep.Op) *sweep.Fault {
@@ -190,6 +195,7 @@ func TestSalvageSurvivesInterruptedOpen(t *testing.T) {
 		}), kind, nil); err != nil {
 			t.Fatal(err)
 		}
+
 		for failingOp := 1; failingOp <= lastSalvageOp; failingOp++ {
 			disk := crashClone(fs, 100, 0)
 			_, _ = openLoadAndClose(o, sweep.NewFS(disk, func(op sweep.Op) *sweep.Fault {
@@ -234,11 +240,13 @@ func TestNumberOfSalvageSetsIsBounded(t *testing.T) {
 			_, err := openLoadAndClose(testOptions("/node"), fs, kind, nil)
 			return err
 		}
+
 		for i, want := range []int{1, 2, 1, 2, 3, watermark.SalvagesMax} {
 			if err := loseTail(i == 2); err != nil || len(salvageSets(fs)) != want {
 				t.Fatalf("loss %d: got error %v and salvage sets %q, want no error and %d sets", i+1, err, salvageSets(fs), want)
 			}
 		}
+
 		before := readTree(t, fs, salvageDir)
 		if err := loseTail(false); !errors.Is(err, storage.ErrCorrupt) || !maps.Equal(before, readTree(t, fs, salvageDir)) {
 			t.Errorf("loss beyond SalvagesMax: got error %v and salvage sets %q, want ErrCorrupt and unchanged sets", err,
@@ -257,6 +265,7 @@ func TestOpenNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
 		for term := range raft.Term(3) {
 			appendTenEntries(t, fs, kind, term+1, false)
 		}
+
 		corruptDisk := crashClone(fs, 100, 0)
 		corruptEntryOfTerm(t, corruptDisk, 3)
 		for _, fs := range []*vfs.MemFS{fs, corruptDisk} {
@@ -268,6 +277,7 @@ func TestOpenNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
 					} else if err := disk.Remove(name); err != nil {
 						t.Fatal(err)
 					}
+
 					before := readTree(t, disk, "/node")
 					state, err := openLoadAndClose(testOptions("/node"), disk, kind, nil)
 					after := readTree(t, disk, "/node")
@@ -279,6 +289,7 @@ func TestOpenNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
 						}
 						continue
 					}
+
 					for file, oldContents := range before {
 						if state.Last.Index < 30 && strings.Contains(oldContents, " of term ") &&
 							!slices.Contains(slices.Collect(maps.Values(after)), oldContents) {
@@ -289,6 +300,7 @@ func TestOpenNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
 				}
 			}
 		}
+
 		if refusedStarts == 0 {
 			t.Error("the log opened in every case, want it refused at least once")
 		}

@@ -24,6 +24,7 @@ func TestTrailingRecordIsAcceptedOnlyIfItContinuesHashChain(t *testing.T) {
 		mustClose(t, l)
 		return fs, l.contents.end
 	}
+
 	_, otherLogEnd := writeLog()
 	for _, c := range []struct {
 		name           string

@@ -99,6 +99,7 @@ func TestCorruptReceivedSnapshotIsDetected(t *testing.T) {
 	s := snapshotAt(3, 40)
 	state := randomState(100_000)
 	original := encodeFile(t, s, state)
+
 	for offset := 0; offset < len(original); offset += 1 + len(original)/50 {
 		for _, truncate := range []bool{false, true} {
 			corrupted := bytes.Clone(original)
@@ -109,6 +110,7 @@ func TestCorruptReceivedSnapshotIsDetected(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(o.Dir, receivedName), corrupted, 0o644); err != nil {
 				t.Fatal(err)
 			}
+
 			_, r, ok, err := mustOpen(t, o).Received()
 			if err == nil {
 				if !ok {

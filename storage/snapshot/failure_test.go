@@ -30,6 +30,7 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 		}
 		return err
 	}
+
 	noop := func(*Folder) error { return nil }
 	for name, c := range map[string]struct {
 		setup, op func(*Folder) error
@@ -53,6 +54,7 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 			if err := c.setup(f); err != nil {
 				t.Fatal(err)
 			}
+
 			c.rule.Action = faultfs.Error
 			c.rule.Count = 1
 			countAllOps := faultfs.Rule{Op: faultfs.Any, Action: faultfs.Delay, Delay: 1}
@@ -62,6 +64,7 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 			if err := c.op(f); !errors.Is(err, syscall.EIO) {
 				t.Fatalf("got %v, want EIO", err)
 			}
+
 			select {
 			case <-f.Failure().Failed():
 			default:
@@ -70,6 +73,7 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 			if err := fs.Add(countAllOps); err != nil {
 				t.Fatal(err)
 			}
+
 			for call, op := range map[string]func(*Folder) error{"the same call": c.op, "Store": store, "Create": create} {
 				if err := op(f); !errors.Is(err, syscall.EIO) {
 					t.Errorf("%s after the error: got %v, want EIO", call, err)

@@ -142,6 +142,7 @@ func TestTransferRoundTrip(t *testing.T) {
 	if _, ok := sender.Created(); ok {
 		t.Error("Created() reports a snapshot in a new directory")
 	}
+
 	o := Options{Dir: t.TempDir()}
 	for i, size := range []int{0, 1, blockDataBytes - 1, blockDataBytes, blockDataBytes + 1, 3 * blockDataBytes, 1 << 20} {
 		s := snapshotAt(3, raft.Index(10+i))
@@ -152,6 +153,7 @@ func TestTransferRoundTrip(t *testing.T) {
 		if got, ok := sender.Created(); !ok || got.Last != s.Last {
 			t.Fatalf("Created() = %v, %t, want %v", got.Last, ok, s.Last)
 		}
+
 		receiver := mustOpen(t, o)
 		chunkBytes := []int{1 << 30, 7_777, blockDataBytes, 256 << 10}[i%4]
 		for offset, done := uint64(0), false; !done; {
@@ -166,16 +168,19 @@ func TestTransferRoundTrip(t *testing.T) {
 			offset = offset + uint64(len(c.Data))
 			done = c.Done
 		}
+
 		wantReceived(t, receiver, s, state)
 		if err := receiver.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		wantFiles(t, o.Dir, receivedName)
 		receiver = mustOpen(t, o)
 		wantReceived(t, receiver, s, state)
 		if err := receiver.Discard(); err != nil {
 			t.Fatal(err)
 		}
+
 		wantNothingReceived(t, receiver)
 		wantFiles(t, o.Dir)
 		if err := errors.Join(receiver.Discard(), receiver.Close()); err != nil {
@@ -194,14 +199,17 @@ func TestReadOfReplacedSnapshot(t *testing.T) {
 	if err := f.Create(oldSnapshot, newStateStream(state)); err != nil {
 		t.Fatal(err)
 	}
+
 	firstChunk, err := f.Read(oldSnapshot.Last, 0, 1000)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	originalData := bytes.Clone(firstChunk.Data)
 	if c, err := f.Read(oldSnapshot.Last, 0, 0); err != nil || len(c.Data) != 1 {
 		t.Errorf("Read with a limit of 0 bytes returned %d bytes (error %v), want 1 byte", len(c.Data), err)
 	}
+
 	for _, offset := range []uint64{f.created.size(), 1 << 40, 1<<64 - 1} {
 		if _, err := f.Read(oldSnapshot.Last, offset, 10); !errors.Is(err, raft.ErrOutOfRange) {
 			t.Errorf("Read at %d = %v, want ErrOutOfRange", offset, err)
@@ -225,6 +233,7 @@ func TestFailedCreateKeepsPreviousSnapshot(t *testing.T) {
 	if err := f.Create(oldSnapshot, newStateStream(randomState(100_000))); err != nil {
 		t.Fatal(err)
 	}
+
 	streamErr := errors.New("state machine failed")
 	invalidSnapshot := snapshotAt(1, 12)
 	invalidSnapshot.Configuration.Members = append(invalidSnapshot.Configuration.Members, raft.Member{ID: 1})
@@ -270,6 +279,7 @@ func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 	f := mustOpen(t, Options{Dir: dir})
 	s := snapshotAt(1, 10)
 	state := randomState(150_000)
+
 	for offset := int64(100); offset < 150_000; offset += 20_011 {
 		if err := f.Create(s, newStateStream(state)); err != nil {
 			t.Fatal(err)
@@ -278,16 +288,19 @@ func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		path := filepath.Join(dir, createdName)
 		raw, err := os.ReadFile(path)
 		if err != nil || !bytes.Equal(raw, chunk.Data) {
 			t.Fatalf("the file has %d bytes (error %v) and Read returned %d bytes, want identical contents", len(raw), err,
 				len(chunk.Data))
 		}
+
 		raw[offset] ^= 0x20
 		if err := os.WriteFile(path, raw, 0o644); err != nil {
 			t.Fatal(err)
 		}
+
 		_, err = f.Read(s.Last, uint64(offset)-50, 100)
 		if !errors.Is(err, storage.ErrCorrupt) {
 			t.Fatalf("Read over a flipped bit at %d = %v, want ErrCorrupt", offset, err)
@@ -312,6 +325,7 @@ func TestStoreAcceptsOnlyTheNextChunk(t *testing.T) {
 			t.Errorf("Store at %d of %v = %v, want ErrOutOfRange", c.Offset, c.Snapshot.Last, err)
 		}
 	}
+
 	wantRefused(chunks[1])
 	for i, c := range chunks {
 		if i > 0 {
@@ -331,6 +345,7 @@ func TestStoreAcceptsOnlyTheNextChunk(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	wantReceived(t, f, snapshotA, stateA)
 	// A second snapshot replaces the first only after all of its chunks have arrived. Its first two transfers are
 	// incomplete.
@@ -344,6 +359,7 @@ func TestStoreAcceptsOnlyTheNextChunk(t *testing.T) {
 	if err := storeAll(f, splitIntoChunks(snapshotB, fileB, 10_000)); err != nil {
 		t.Fatal(err)
 	}
+
 	wantReceived(t, f, snapshotB, stateA[:50_000])
 	wantFiles(t, o.Dir, receivedName)
 }

@@ -19,6 +19,7 @@ func TestHostileStreams(t *testing.T) {
 	if err := storeAll(f, splitIntoChunks(oldSnapshot, encodeFile(t, oldSnapshot, oldState), 100)); err != nil {
 		t.Fatal(err)
 	}
+
 	s := snapshotAt(2, 10)
 	validFile := encodeFile(t, s, randomState(100_000))
 	flippedFile := bytes.Clone(validFile)
@@ -26,6 +27,7 @@ func TestHostileStreams(t *testing.T) {
 	otherSnapshotFile := encodeFile(t, snapshotAt(2, 11), randomState(100_000))
 	twoFiles := append(bytes.Clone(validFile[:len(validFile)-trailerBytes]), validFile...)
 	missingBlock := append(bytes.Clone(validFile[:100]), validFile[100+blockBytes:]...)
+
 	for name, c := range map[string]struct {
 		chunks []raft.Chunk
 		want   error
@@ -49,6 +51,7 @@ func TestHostileStreams(t *testing.T) {
 		wantFiles(t, o.Dir, receivedName)
 		wantReceived(t, f, oldSnapshot, oldState)
 	}
+
 	// A stream that never ends.
 	endlessChunk := raft.Chunk{Snapshot: s, Data: validFile[:10_000]}
 	var err error
@@ -59,6 +62,7 @@ func TestHostileStreams(t *testing.T) {
 		err = f.Store(endlessChunk)
 		endlessChunk.Offset += 10_000
 	}
+
 	if !errors.Is(err, ErrTooLarge) {
 		t.Errorf("endless stream: got %v, want ErrTooLarge", err)
 	}

@@ -28,6 +28,7 @@ func FuzzRead(f *testing.F) {
 		f.Add(out.Bytes())
 		f.Add(out.Bytes()[:out.Len()-trailerBytes])
 	}
+
 	f.Add([]byte(magic))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		var s raft.Snapshot

@@ -80,6 +80,7 @@ func findReceived(f *Folder, snapshots []testSnapshot, possibleStates []int) (in
 	if err != nil {
 		return 0, err
 	}
+
 	snapshotIndex := noSnapshot
 	if ok {
 		snapshotIndex = slices.IndexFunc(snapshots, func(s testSnapshot) bool { return s.metadata.Last == metadata.Last })

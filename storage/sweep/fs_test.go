@@ -56,6 +56,7 @@ func TestFaultCanBeInjectedIntoEveryOperation(t *testing.T) {
 	if want := []Kind{Create, Write, Sync, Open, Sync}; !slices.Equal(kinds, want) {
 		t.Fatalf("got operations %v, want %v", kinds, want)
 	}
+
 	for failingOp := 1; failingOp <= len(kinds); failingOp++ {
 		fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault {
 			if op.Number == failingOp {
@@ -97,11 +98,13 @@ func TestFailedSyncLosesData(t *testing.T) {
 		}
 		return nil
 	})
+
 	f, err := fs.Create("/a", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Close()
+
 	if _, err := f.Write([]byte("text")); err != nil {
 		t.Fatal(err)
 	}
@@ -114,6 +117,7 @@ func TestFailedSyncLosesData(t *testing.T) {
 	if fs.Resyncs() != 1 {
 		t.Errorf("Resyncs() = %d, want 1", fs.Resyncs())
 	}
+
 	crashedDisk := disk.CrashClone(vfs.CrashCloneCfg{RNG: rand.New(rand.NewPCG(0, 0))})
 	if a, b := readFileOrError(t, crashedDisk, "/a"), readFileOrError(t, crashedDisk, "/b"); a != "" || b != "more" {
 		t.Errorf("after a crash: /a contains %q and /b contains %q, want an empty file and \"more\"", a, b)
@@ -133,6 +137,7 @@ func TestLedger(t *testing.T) {
 			t.Errorf("Possible() = %s, want %s", got, states)
 		}
 	}
+
 	wantPossible("abc")
 	l.Done(b)
 	wantPossible("bc")
@@ -144,11 +149,13 @@ func TestLedger(t *testing.T) {
 	if !l.Failed() || l.Late() != 0 {
 		t.Errorf("Failed() = %v, Late() = %d, want true and 0", l.Failed(), l.Late())
 	}
+
 	l.Done(d)
 	wantPossible("d")
 	if l.Late() != 1 {
 		t.Errorf("Late() = %d, want 1", l.Late())
 	}
+
 	l.Settle("x")
 	wantPossible("x")
 	l.Done(l.Begin("y"))

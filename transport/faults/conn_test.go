@@ -30,17 +30,20 @@ func connPair(t *testing.T, l *Links) (conn, peer net.Conn) {
 		t.Fatal(err)
 	}
 	defer func() { _ = listener.Close() }()
+
 	conn, err = l.Dial(t.Context(), 2, "append", func(ctx context.Context) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "tcp", listener.Addr().String())
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	peer, err = listener.Accept()
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _, _ = conn.Close(), peer.Close() })
+
 	for _, c := range []net.Conn{conn, peer} {
 		if err := c.SetDeadline(time.Now().Add(waitTimeout)); err != nil {
 			t.Fatal(err)
@@ -128,6 +131,7 @@ func TestCutHoldsOutboundData(t *testing.T) {
 	if n, err := WriteBuffers(conn, &buffers); n != 7 || err != nil {
 		t.Fatalf("WriteBuffers = %d, %v; want 7, nil", n, err)
 	}
+
 	wantRead(t, peer, "before ")
 	wantNoData(t, peer)
 	write(t, peer, "the other way")
@@ -138,6 +142,7 @@ func TestCutHoldsOutboundData(t *testing.T) {
 	if n := l.Clear(""); n != 1 {
 		t.Errorf("Clear removed %d rules, want 1", n)
 	}
+
 	wantRead(t, peer, "during it too ")
 	write(t, conn, "after")
 	wantRead(t, peer, "after")
@@ -157,22 +162,26 @@ func TestCutHoldsInboundData(t *testing.T) {
 			readResults <- string(b[:n])
 		}
 	}()
+
 	time.Sleep(5 * time.Millisecond) // usually lets the read block first; the test must pass in either order
 	mustAdd(t, l, Rule{Direction: In, Action: Cut, Name: "cut"})
 	write(t, peer, "late")
 	if err := peer.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	poll.Until(t, "the cut rule has a hit", func() bool { return totalRuleHits(l) > 0 })
 	select {
 	case got := <-readResults:
 		t.Fatalf("read %q although the link is cut", got)
 	case <-time.After(quietPeriod):
 	}
+
 	l.Clear("other")
 	if len(l.Rules()) != 1 {
 		t.Fatal("Clear removed a rule with a different name")
 	}
+
 	l.Clear("cut")
 	if got := <-readResults; got != "late" {
 		t.Errorf("read %q, want the held data", got)
@@ -213,12 +222,14 @@ func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 	if err := conn.SetDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
 	}
+
 	handshakeErr := make(chan error, 1)
 	go func() { handshakeErr <- Greeted(conn, 2, "append") }()
 	l.Clear("")
 	if err := <-handshakeErr; err != nil {
 		t.Errorf("handshake (Greeted) after the cut healed: got %v, want no error", err)
 	}
+
 	mustAdd(t, l, Rule{Direction: In, Action: Cut})
 	go func() { handshakeErr <- Greeted(conn, 2, "append") }()
 	poll.Until(t, "the cut rule has a hit", func() bool { return totalRuleHits(l) > 0 })
@@ -244,6 +255,7 @@ func TestBlockedWriteReturnsOnDeadlineOrClose(t *testing.T) {
 	if err := conn.SetWriteDeadline(time.Time{}); err != nil {
 		t.Fatal(err)
 	}
+
 	done := make(chan error, 1)
 	go func() { _, err := conn.Write([]byte("more")); done <- err }()
 	select {
@@ -251,6 +263,7 @@ func TestBlockedWriteReturnsOnDeadlineOrClose(t *testing.T) {
 		t.Fatalf("write beyond HeldBytesMax did not block: %v", err)
 	case <-time.After(quietPeriod):
 	}
+
 	_ = conn.Close()
 	if err := <-done; !errors.Is(err, net.ErrClosed) { // the deadline was cleared
 		t.Errorf("blocked write returned %v, want net.ErrClosed", err)
@@ -270,6 +283,7 @@ func TestWritesAfterHealedCutKeepTheirOrder(t *testing.T) {
 	if _, err := conn.Write(make([]byte, HeldBytesMax)); err != nil {
 		t.Fatal(err)
 	}
+
 	l.Clear("")
 	writeErr := make(chan error, 1)
 	go func() { _, err := conn.Write([]byte{1}); writeErr <- err }()
@@ -332,12 +346,14 @@ func TestDialObeysCutAndDelay(t *testing.T) {
 	dial := func(context.Context) (net.Conn, error) { dialAttempts <- struct{}{}; return nil, io.EOF }
 	ctx, cancel := context.WithTimeout(t.Context(), quietPeriod)
 	defer cancel()
+
 	if _, err := l.Dial(ctx, 2, "control", dial); !errors.Is(err, context.DeadlineExceeded) || len(dialAttempts) != 0 {
 		t.Errorf("dial over a cut link: got %v, want a timeout and no connection attempt", err)
 	}
 	if _, err := l.Dial(t.Context(), 3, "control", dial); !errors.Is(err, io.EOF) {
 		t.Errorf("dial of an unaffected peer: got %v, want the dialer's io.EOF", err)
 	}
+
 	<-dialAttempts
 	dialErr := make(chan error, 1)
 	go func() { _, err := l.Dial(t.Context(), 2, "control", dial); dialErr <- err }()
@@ -346,6 +362,7 @@ func TestDialObeysCutAndDelay(t *testing.T) {
 	if err := <-dialErr; !errors.Is(err, io.EOF) {
 		t.Errorf("dial after the cut healed: got %v, want the dialer's io.EOF", err)
 	}
+
 	mustAdd(t, l, Rule{Direction: Both, Action: Delay, Delay: Duration(10 * time.Millisecond)})
 	begin := time.Now()
 	_, err := l.Dial(t.Context(), 2, "control", dial)
@@ -367,6 +384,7 @@ func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
 			sender = peer
 			receiver = conn
 		}
+
 		begin := time.Now()
 		go func() {
 			for i := range writes {
@@ -374,6 +392,7 @@ func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
 				time.Sleep(time.Millisecond)
 			}
 		}()
+
 		got := make([]byte, writes)
 		if _, err := io.ReadFull(receiver, got[:1]); err != nil {
 			t.Fatal(err)
@@ -387,6 +406,7 @@ func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
 		if elapsed := time.Since(begin); elapsed > writes*delay/2 {
 			t.Errorf("%s: the transfer took %v, so the delays added up instead of overlapping", direction, elapsed)
 		}
+
 		for i, b := range got {
 			if int(b) != i {
 				t.Fatalf("%s: byte %d arrived out of order: %v", direction, b, got)
@@ -424,6 +444,7 @@ func TestBytesKeepTheirOrderWhileRulesChange(t *testing.T) {
 	for i := range sent {
 		sent[i] = byte(random.Uint32())
 	}
+
 	echoErr := make(chan error, 1)
 	go func() { _, err := io.CopyN(peer, peer, int64(len(sent))); echoErr <- err }()
 	go func() {
@@ -436,6 +457,7 @@ func TestBytesKeepTheirOrderWhileRulesChange(t *testing.T) {
 			time.Sleep(time.Millisecond)
 		}
 	}()
+
 	stop := make(chan struct{})
 	ruleChangesDone := make(chan struct{})
 	go func() {
@@ -447,6 +469,7 @@ func TestBytesKeepTheirOrderWhileRulesChange(t *testing.T) {
 				return
 			case <-time.After(time.Millisecond):
 			}
+
 			direction := Directions()[random.IntN(3)]
 			switch i % 5 {
 			case 0:
@@ -462,6 +485,7 @@ func TestBytesKeepTheirOrderWhileRulesChange(t *testing.T) {
 			}
 		}
 	}()
+
 	got := make([]byte, len(sent))
 	_, err := io.ReadFull(conn, got)
 	close(stop)

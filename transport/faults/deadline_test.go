@@ -69,16 +69,19 @@ func TestHeldReadsDoNotSpinAfterDeadline(t *testing.T) {
 	if n, err := conn.Read(make([]byte, 1)); n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Fatalf("Read = %d, %v; want 0 and a timeout", n, err)
 	}
+
 	inbound := &asConn(t, conn).in
 	poll.Until(t, "the buffer is full", func() bool {
 		inbound.mu.Lock()
 		defer inbound.mu.Unlock()
 		return inbound.bytes+chunkBytes > HeldBytesMax
 	})
+
 	wantIdle(t, "full inbound buffer")
 	if err := conn.SetReadDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
 	}
+
 	l.Clear("")
 	if n, err := io.ReadFull(conn, make([]byte, 2*HeldBytesMax)); err != nil {
 		t.Errorf("after the cut healed: read %d bytes with error %v, want all held data", n, err)

@@ -49,11 +49,13 @@ func TestAddRejectsInvalidRulesAtomically(t *testing.T) {
 			t.Errorf("%+v: the valid rule in the same call was added", c.rule)
 		}
 	}
+
 	l := newLinks(t)
 	mustAdd(t, l, slices.Repeat([]Rule{{Direction: Out, Action: Cut}}, RulesMax)...)
 	if err := l.Add(Rule{Direction: Out, Action: Cut}); err == nil {
 		t.Error("Add accepted more than RulesMax rules")
 	}
+
 	_ = l.Close()
 	if err := l.Add(Rule{Direction: Out, Action: Cut}); !errors.Is(err, ErrClosed) || l.Active() {
 		t.Errorf("Add after Close: got %v, want ErrClosed and no active rule", err)
@@ -71,6 +73,7 @@ func TestRuleJSONRoundTrip(t *testing.T) {
 		Jitter:    ms,
 		Seed:      9,
 	}
+
 	text, err := json.Marshal(want)
 	var got Rule
 	if err == nil {
@@ -80,6 +83,7 @@ func TestRuleJSONRoundTrip(t *testing.T) {
 		t.Errorf("got JSON %s, decoded rule %+v and error %v; want the original rule, with the delay encoded as 5ms", text,
 			got, err)
 	}
+
 	err = json.Unmarshal([]byte(`{"delay":"soon"}`), &got)
 	if err == nil || !strings.Contains(err.Error(), "example: 20ms") {
 		t.Errorf("invalid duration: got %v, want an error with an example", err)
@@ -104,11 +108,13 @@ func TestDatagramLossIsDeterminedBySeed(t *testing.T) {
 	for _, l := range []*Links{first, second, otherSeed} {
 		mustAdd(t, l, dropRule)
 	}
+
 	a, _ := sendDatagrams(first, 2, n)
 	for range 100 { // must not affect the result: each link has its own random stream
 		_, _ = second.Datagram(3, true, 1200)
 		_, _ = second.Datagram(2, false, 1200)
 	}
+
 	b, _ := sendDatagrams(second, 2, n)
 	c, _ := sendDatagrams(otherSeed, 2, n)
 	if !slices.Equal(a, b) {
@@ -117,6 +123,7 @@ func TestDatagramLossIsDeterminedBySeed(t *testing.T) {
 	if slices.Equal(a, c) {
 		t.Error("a different seed dropped the same datagrams")
 	}
+
 	lostCount := int64(0)
 	for _, pass := range a {
 		if !pass {
@@ -134,6 +141,7 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	if holdTime, pass := l.Datagram(2, true, 1200); holdTime != 0 || !pass {
 		t.Errorf("without rules: got a delay of %v or a drop, want neither", holdTime)
 	}
+
 	mustAdd(t, l, Rule{Name: "delay", Direction: Out, Action: Delay, Delay: 5 * ms, Jitter: 2 * ms})
 	_, delays := sendDatagrams(l, 2, 1000)
 	low := slices.Min(delays)
@@ -144,6 +152,7 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	if holdTime, _ := l.Datagram(2, false, 1200); holdTime != 0 {
 		t.Errorf("inbound datagram: got a delay of %v from an outbound rule, want 0", holdTime)
 	}
+
 	mustAdd(t, l, Rule{Name: "cut", Peer: 2, Direction: Both, Action: Cut})
 	for _, c := range []struct {
 		peer     raft.NodeID
@@ -154,6 +163,7 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 			t.Errorf("%+v: got pass = %v", c, pass)
 		}
 	}
+
 	l.Clear("")
 	mustAdd(t, l, Rule{Direction: Out, Action: Bandwidth, Bandwidth: 1 << 20})
 	passed, delays := sendDatagrams(l, 2, 1000) // a burst of 1.2 MB, of which about 100 kB fit into the queue
@@ -180,6 +190,7 @@ func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 			data: []byte{1},
 		}
 	}
+
 	h := &half{}
 	h.push(chunkDueAfter(200*time.Millisecond, true, false))
 	h.push(chunkDueAfter(210*time.Millisecond, true, false))
@@ -188,12 +199,14 @@ func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 		t.Errorf("the first chunk is due after %v, want 200ms: a later lost packet must not trigger its retransmission",
 			due.Sub(now))
 	}
+
 	h.push(chunkDueAfter(50*time.Millisecond, false, false))
 	for i, want := range []time.Duration{60, 60, 600, 50} {
 		if due := h.chunks[i].due; !due.Equal(now.Add(want * time.Millisecond)) {
 			t.Errorf("chunk %d is due after %v, want %d ms", i, due.Sub(now), want)
 		}
 	}
+
 	l := newLinks(t, Rule{Direction: Out, Action: Drop, Probability: .25})
 	delayedCount := 0
 	n := 2000
@@ -206,6 +219,7 @@ func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 			t.Fatalf("got delivery %+v, want a delay only if the packet is lost, and at least 600 ms if it is lost twice", p)
 		}
 	}
+
 	if delayedCount < n/5 || delayedCount > n*3/10 || totalRuleHits(l) != int64(delayedCount) {
 		t.Errorf("%d of %d packets were delayed with %d rule hits, want about a quarter and one hit per delayed packet",
 			delayedCount, n, totalRuleHits(l))
@@ -230,6 +244,7 @@ func TestFlappingCutAlternates(t *testing.T) {
 		_ = l.Close()
 		return transitionTimes
 	}
+
 	first := recordTransitions()
 	second := recordTransitions()
 	for i := range first {

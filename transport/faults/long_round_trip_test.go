@@ -36,6 +36,7 @@ func startSatellitePair(t *testing.T, kind string, o transport.Options) (nodes [
 			t.Fatal(err)
 		}
 	}
+
 	authority, err := identity.NewAuthority("faults")
 	must(err)
 	addresses := map[raft.NodeID]string{}
@@ -46,6 +47,7 @@ func startSatellitePair(t *testing.T, kind string, o transport.Options) (nodes [
 		if kind == "quic" {
 			level = faults.DatagramLevel
 		}
+
 		links := faults.New(level, 1)
 		t.Cleanup(func() { _ = links.Close() })
 		must(links.Add(faults.Rule{Direction: faults.Out, Action: faults.Delay, Delay: faults.Duration(satelliteRTT / 2)}))
@@ -54,6 +56,7 @@ func startSatellitePair(t *testing.T, kind string, o transport.Options) (nodes [
 			o.Identity, err = authority.Issue(o.Self)
 			must(err)
 		}
+
 		var endpoint interface {
 			node
 			Metrics() transport.Metrics
@@ -63,10 +66,12 @@ func startSatellitePair(t *testing.T, kind string, o transport.Options) (nodes [
 		} else {
 			endpoint, err = tcp.New(o)
 		}
+
 		must(err)
 		t.Cleanup(func() { _ = endpoint.Close() })
 		nodes[i], addresses[o.Self] = &satelliteNode{node: endpoint, metrics: endpoint.Metrics}, endpoint.Addr()
 	}
+
 	for _, n := range nodes {
 		must(n.SetPeers(addresses, 0))
 		deliver := func(m raft.Message) { n.lastSeq[transport.LaneOf(m.Kind)].Store(m.Seq) }
@@ -99,6 +104,7 @@ func exchangeOnAllLanes(t *testing.T, nodes [2]*satelliteNode) {
 			return
 		}
 	}
+
 	t.Fatalf("some lanes delivered no recent message within %v; node 1:\n%vnode 2:\n%v", waitTimeout, nodes[0].metrics(),
 		nodes[1].metrics())
 }
@@ -110,6 +116,7 @@ func TestLongRoundTrip(t *testing.T) {
 	t.Parallel()
 	var cases sync.WaitGroup // the cases mostly sleep, so run them all at once, whatever the CPU count
 	defer cases.Wait()
+
 	for _, kind := range []string{"tcp", "tls", "quic"} {
 		cases.Go(func() {
 			t.Run(kind+"/defaults", func(t *testing.T) {

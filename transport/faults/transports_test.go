@@ -31,11 +31,13 @@ func startPair(t *testing.T, kind string) (l *faults.Links, nodes [3]node, inbox
 	if kind == "quic" {
 		level = faults.DatagramLevel
 	}
+
 	l = faults.New(level, 1)
 	authority, err := identity.NewAuthority("faults")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	addresses := map[raft.NodeID]string{}
 	for id := raft.NodeID(1); id <= 2; id++ {
 		o := transport.Options{Self: id, Cluster: "faults", DeadPeerTimeout: 300 * time.Millisecond}
@@ -55,10 +57,12 @@ func startPair(t *testing.T, kind string) (l *faults.Links, nodes [3]node, inbox
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		addresses[id] = nodes[id].Addr()
 		t.Cleanup(func() { _ = nodes[id].Close() })
 	}
 	t.Cleanup(func() { _ = l.Close() })
+
 	for id := raft.NodeID(1); id <= 2; id++ {
 		inbox := make(chan raft.Message, 4096)
 		inboxes[id] = inbox
@@ -120,11 +124,13 @@ func TestIsolatedNode(t *testing.T) {
 		if err := l.Add(faults.Rule{Direction: faults.Both, Action: faults.Cut}); err != nil {
 			t.Fatal(err)
 		}
+
 		// Long enough for each side to detect the cut, disconnect and redial.
 		for end := time.Now().Add(700 * time.Millisecond); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 			sendHeartbeat(nodes[1], 1, 2, 2)
 			sendHeartbeat(nodes[2], 2, 1, 2)
 		}
+
 		for id := 1; id <= 2; id++ {
 			for len(inboxes[id]) > 0 {
 				if m := <-inboxes[id]; m.Term == 2 {
@@ -132,6 +138,7 @@ func TestIsolatedNode(t *testing.T) {
 				}
 			}
 		}
+
 		if l.Rules()[0].Hits == 0 {
 			t.Error("the cut rule has no hits")
 		}
@@ -179,11 +186,13 @@ func TestSlowLossyLink(t *testing.T) {
 		); err != nil {
 			t.Fatal(err)
 		}
+
 		begin := time.Now()
 		if elapsed := sendUntilReceived(t, nodes[1], 1, 2, inboxes[2], 2); elapsed > waitTimeout ||
 			time.Since(begin) < delay {
 			t.Errorf("the heartbeat arrived after %v, want at least %v", time.Since(begin), delay)
 		}
+
 		for term := raft.Term(3); term < 100; term++ {
 			sendHeartbeat(nodes[1], 1, 2, term)
 		}
@@ -198,6 +207,7 @@ func TestSlowLossyLink(t *testing.T) {
 				t.Fatalf("the heartbeat with term %d did not arrive", want)
 			}
 		}
+
 		for _, r := range l.Rules() {
 			if r.Action != faults.Drop && r.Hits == 0 {
 				t.Errorf("rule %+v has no hits", r)

@@ -15,6 +15,7 @@ func TestCertificateIsBoundToClusterID(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	issueIdentity := func(node raft.NodeID, clusterID uint64) *Identity {
 		t.Helper()
 		f.SetClusterID(clusterID)
@@ -28,6 +29,7 @@ func TestCertificateIsBoundToClusterID(t *testing.T) {
 		t.Cleanup(func() { _ = id.Close() })
 		return id
 	}
+
 	certChain := func(id *Identity) []*x509.Certificate { return []*x509.Certificate{id.current.Load().pair.Leaf} }
 	withoutID := issueIdentity(1, 0)
 	inCluster7 := issueIdentity(2, 7)
@@ -45,6 +47,7 @@ func TestCertificateIsBoundToClusterID(t *testing.T) {
 				clusterIDOf(certChain(c.peer)[0]), err, c.want)
 		}
 	}
+
 	if err := inCluster8.OfCluster(7); reasonOf(err) != ReasonCluster {
 		t.Errorf("node whose own certificate has another cluster ID: got %v, want %v", err, ReasonCluster)
 	}

@@ -28,6 +28,7 @@ func TestKeysAreIgnoredByGit(t *testing.T) {
 			t.Errorf(".gitignore: got %q, %v; want %q", text, err, want)
 		}
 	}
+
 	if ok, err := filepath.Match("*.key", AuthorityKeyFile); !ok || err != nil {
 		t.Errorf("%s does not match the ignore pattern", AuthorityKeyFile)
 	}
@@ -45,6 +46,7 @@ func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		newCA.trusted = append(newCA.trusted, f.authority.trusted...)
 		changes, err := f.rotation(newCA)
 		if err != nil {
@@ -53,16 +55,19 @@ func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
 		if len(changes) != 4 {
 			t.Fatalf("the rotation has %d steps, want 4", len(changes))
 		}
+
 		for _, c := range changes[:steps] {
 			if err := c.apply(); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		reopenedDir, err := OpenFolder(f.dir)
 		if err != nil {
 			t.Errorf("after %d steps: %v", steps, err)
 			continue
 		}
+
 		want := f.authority.cert
 		if steps >= 3 {
 			want = newCA.cert
@@ -70,10 +75,12 @@ func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
 		if !reopenedDir.authority.cert.Equal(want) {
 			t.Errorf("after %d steps: the wrong CA issues certificates", steps)
 		}
+
 		_, err = node1.Reread()
 		if _, issueErr := reopenedDir.Issue(name2, time.Hour); err != nil || issueErr != nil {
 			t.Fatalf("after %d steps: Reread returned %v and Issue returned %v, want no errors", steps, err, issueErr)
 		}
+
 		node2, err := LoadFiles(FilesIn(f.dir, 2))
 		if err != nil || !canConnect(t, node1, node2) {
 			t.Errorf("after %d steps: the nodes refuse each other: %v", steps, err)
@@ -81,6 +88,7 @@ func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
 		if err := reopenedDir.Rotate(AuthorityLifetime); err != nil {
 			t.Errorf("after %d steps: %v", steps, err)
 		}
+
 		for _, name := range []Name{name1, name2} {
 			if _, err := reopenedDir.Issue(name, time.Hour); err != nil {
 				t.Errorf("after %d steps: %v", steps, err)
@@ -107,6 +115,7 @@ func TestRevokeHolderWorksWithoutCertificateFile(t *testing.T) {
 		if err := breakFile(filepath.Join(f.dir, "node-1.crt")); err != nil {
 			t.Fatal(err)
 		}
+
 		serials, err := f.RevokeHolder(name1)
 		if err != nil || len(serials) != 2 {
 			t.Fatalf("%s: RevokeHolder = %v, %v; want two serial numbers", caseName, serials, err)
@@ -124,6 +133,7 @@ func TestRevokeHolderWorksWithoutCertificateFile(t *testing.T) {
 			t.Errorf("%s: KnowsSerial does not report the serial number: %v", caseName, err)
 		}
 	}
+
 	if _, err := newCertDir(t).RevokeHolder(name1); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("holder without certificates: got %v, want %v", err, fs.ErrNotExist)
 	}

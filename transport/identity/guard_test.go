@@ -22,6 +22,7 @@ func connectTLS(t *testing.T, server, client *tls.Config) (serverSide, clientSid
 		}
 		done <- err
 	}()
+
 	serverConn := tls.Server(a, server)
 	if _, err := serverConn.Write([]byte{1}); err != nil {
 		t.Fatal(err)
@@ -60,12 +61,14 @@ func TestGuardClosesConnectionOfRevokedPeer(t *testing.T) {
 	stateFromNode3, _ := connectTLS(t, node1.ServerTLS(basicOptions), node3.ClientTLS(basicOptions, 1))
 	revokedConn, releaseRevoked := guardConn(node1, stateFromNode2)
 	defer releaseRevoked()
+
 	validConn, release := guardConn(node1, stateFromNode3)
 	releasedConn, releaseEarly := guardConn(node1, stateFromNode2)
 	releaseEarly()
 	if err := node1.Revoke(Serial(node2.current.Load().pair.Leaf)); err != nil {
 		t.Fatal(err)
 	}
+
 	wantClosed(t, "revoked", revokedConn, ReasonRevoked)
 	lateGuardedConn, _ := guardConn(node1, stateFromNode2) // revoked between the handshake and Guard
 	wantClosed(t, "already revoked", lateGuardedConn, ReasonRevoked)
@@ -76,6 +79,7 @@ func TestGuardClosesConnectionOfRevokedPeer(t *testing.T) {
 	if len(validConn)+len(releasedConn)+len(revokedConn) > 0 {
 		t.Error("Guard closed a valid or released connection, or closed the revoked connection twice")
 	}
+
 	release()
 
 	dialedConn, releaseDialed := guardConn(node2, stateToNode1)
@@ -95,6 +99,7 @@ func TestRevokingCARevokesItsCertificates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	state, _ := connectTLS(t, id.ServerTLS(basicOptions), node2.ClientTLS(basicOptions, 1))
 	closeErrs, release := guardConn(id, state)
 	defer release()
@@ -112,12 +117,14 @@ func TestRevokingCARevokesItsCertificates(t *testing.T) {
 		}
 		reread(t, id, true)
 	}
+
 	if len(closeErrs) > 0 {
 		t.Error("dropping the old CA closed a connection")
 	}
 	if err := f.Revoke(Serial(oldCA), "lost its key"); err != nil {
 		t.Fatal(err)
 	}
+
 	reread(t, id, true)
 	wantClosed(t, "authority revoked", closeErrs, ReasonRevoked)
 }
@@ -166,6 +173,7 @@ func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 	if dialResumes(otherClient) {
 		t.Error("one node resumed another node's session")
 	}
+
 	withoutResumption, _ := connectTLS(t, server.ServerTLS(basicOptions), client.ClientTLS(basicOptions, 1))
 	if withoutResumption.DidResume {
 		t.Error("the session was resumed although Resumption is off")
@@ -176,6 +184,7 @@ func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 	if dialResumes(client) {
 		t.Error("the session was resumed with a ticket issued before a revocation")
 	}
+
 	_, serverErr, _ := handshake(t, server.ServerTLS(resumptionOptions), otherClient.ClientTLS(resumptionOptions, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
 		t.Errorf("revoked node with a ticket: got %v, want %s", serverErr, ReasonRevoked)

@@ -46,12 +46,14 @@ func tcpPair(t *testing.T) (a, b net.Conn) {
 		t.Fatal(err)
 	}
 	defer func() { _ = listener.Close() }()
+
 	if b, err = net.Dial("tcp", listener.Addr().String()); err == nil {
 		a, err = listener.Accept()
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, conn := range []net.Conn{a, b} {
 		t.Cleanup(func() { _ = conn.Close() })
 		if err := conn.SetDeadline(time.Now().Add(time.Minute)); err != nil {
@@ -75,6 +77,7 @@ func handshake(t *testing.T, server *tls.Config, client *tls.Config) (peer raft.
 		done <- err
 		_ = b.Close()
 	}()
+
 	conn := tls.Server(a, server)
 	serverErr = conn.Handshake()
 	if serverErr == nil {
@@ -83,6 +86,7 @@ func handshake(t *testing.T, server *tls.Config, client *tls.Config) (peer raft.
 			_, serverErr = conn.Write([]byte{1})
 		}
 	}
+
 	clientErr = <-done
 	_ = a.Close()
 	return peer, serverErr, clientErr
@@ -106,12 +110,14 @@ func TestInvalidPeerCertificatesAreRefused(t *testing.T) {
 	server := issue(t, a, 2)
 	sameNameCA := newTestAuthority(t, "c")
 	otherClusterCA := newTestAuthority(t, "d")
+
 	// imposter returns node 1's client configuration with a different certificate.
 	configWithCert := func(pair tls.Certificate, _ error) *tls.Config {
 		config := issue(t, a, 1).ClientTLS(basicOptions, 2)
 		config.Certificates = []tls.Certificate{pair}
 		return config
 	}
+
 	now := time.Now()
 	oneHour := ValidFor(time.Hour)
 	pastValidity := Validity{now.Add(-2 * time.Hour), now.Add(-time.Hour)}
@@ -119,6 +125,7 @@ func TestInvalidPeerCertificatesAreRefused(t *testing.T) {
 	tls12 := issue(t, a, 1).ClientTLS(basicOptions, 2)
 	tls12.MinVersion = tls.VersionTLS12
 	tls12.MaxVersion = tls.VersionTLS12
+
 	for name, c := range map[string]struct {
 		client *tls.Config
 		reason Reason
@@ -143,10 +150,12 @@ func TestInvalidPeerCertificatesAreRefused(t *testing.T) {
 				serverErr, clientErr, c.reason)
 		}
 	}
+
 	_, _, err := handshake(t, server.ServerTLS(basicOptions), issue(t, a, 1).ClientTLS(basicOptions, 3))
 	if !errors.Is(err, ErrIdentity) || reasonOf(err) != ReasonNode {
 		t.Errorf("dialed node 3 and reached node 2: got %v, want %v", err, ErrIdentity)
 	}
+
 	untrustedServer := issue(t, sameNameCA, 2)
 	_, _, err = handshake(t, untrustedServer.ServerTLS(basicOptions), issue(t, a, 1).ClientTLS(basicOptions, 2))
 	if reasonOf(err) != ReasonAuthority {
@@ -162,6 +171,7 @@ func TestRoleComesFromURI(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, name := range []Name{ClientName("c", "7"), {Cluster: "c", Role: RoleAuthority}} {
 		template := *pair.Leaf
 		template.URIs = []*url.URL{name.uri()}
@@ -173,6 +183,7 @@ func TestRoleComesFromURI(t *testing.T) {
 			t.Errorf("%v: got %v, want %s", name, err, ReasonRole)
 		}
 	}
+
 	for _, uri := range []string{
 		"raftmark://c/peer/0", "raftmark://c/peer/07", "raftmark://c/peer/7/", "raftmark://c/node/7", "raftmark:///peer/7",
 		"raftmark://c/peer/7?role=client", "raftmark://x@c/peer/7", "https://c/peer/7", "raftmark://c/client/a%2Fb",
@@ -197,19 +208,23 @@ func TestIdentityFilesRoundTrip(t *testing.T) {
 	if err := a.WriteFiles(dir); err == nil || !errors.Is(err, os.ErrExist) {
 		t.Errorf("overwriting a CA: got %v, want os.ErrExist", err)
 	}
+
 	loadedCA, err := LoadAuthority(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for node := raft.NodeID(1); node <= 2; node++ {
 		if err := issue(t, loadedCA, node).WriteFiles(dir); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	node1, err := LoadFiles(FilesIn(dir, 1))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	node2, err := LoadFiles(FilesIn(dir, 2))
 	if err != nil {
 		t.Fatal(err)
@@ -222,6 +237,7 @@ func TestIdentityFilesRoundTrip(t *testing.T) {
 		node1.ClientTLS(basicOptions, 2)); peer != 1 {
 		t.Errorf("the handshake failed: server error %v, client error %v", serverErr, clientErr)
 	}
+
 	info, err := os.Stat(FilesIn(dir, 1).Key)
 	if err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("key file: got mode %v, %v; want 0600", info.Mode(), err)
@@ -234,10 +250,12 @@ func TestMismatchedFilesAreRefused(t *testing.T) {
 	if err := issue(t, newTestAuthority(t, "c"), 1).WriteFiles(dir); err != nil {
 		t.Fatal(err)
 	}
+
 	otherCA := newTestAuthority(t, "c")
 	if err := issue(t, otherCA, 1).WriteFiles(otherDir); err != nil {
 		t.Fatal(err)
 	}
+
 	files := FilesIn(dir, 1)
 	for name, change := range map[string]func(*Files){
 		"missing key":                        func(f *Files) { f.Key += "x" },

@@ -24,6 +24,7 @@ func TestReloadRefusesCertificatesThatStartupRefuses(t *testing.T) {
 		}
 		return pair.Leaf, writePair(files.Certificate, files.Key, pair)
 	}
+
 	for name, c := range map[string]struct {
 		replace func(f *Folder, files Files) error
 		reason  string
@@ -67,6 +68,7 @@ func TestReloadRefusesCertificatesThatStartupRefuses(t *testing.T) {
 			if err := errors.Join(id.OfCluster(clusterID), peer.OfCluster(clusterID), c.replace(f, files)); err != nil {
 				t.Fatal(err)
 			}
+
 			originalSerial := id.Status().Serial
 
 			restartedNode, err := LoadFiles(files)

@@ -96,6 +96,7 @@ func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = b.Close() }()
+
 	applyAndReload := func(label string, change func() error) {
 		t.Helper()
 		if err := change(); err != nil {
@@ -113,11 +114,13 @@ func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
 			t.Errorf("%s: the nodes refuse each other", label)
 		}
 	}
+
 	statusBefore := a.Status()
 	applyAndReload("rotate", func() error { return f.Rotate(AuthorityLifetime) })
 	if n := len(a.Status().Authorities); n != 2 {
 		t.Errorf("got %d trusted CAs, want 2", n)
 	}
+
 	applyAndReload("renew node 2", func() error { _, err := f.Issue(name2, time.Hour); return err })
 	applyAndReload("renew node 1", func() error { _, err := f.Issue(name1, 2*time.Hour); return err })
 	applyAndReload("drop the old CA", f.DropOld)
@@ -139,6 +142,7 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	files := FilesIn(f.dir, 1)
 	peerFiles := FilesIn(f.dir, 2)
 	expiredPair, err := f.authority.Sign(PeerName("c", 1),
@@ -146,6 +150,7 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	copyFile := func(from, to string) error {
 		text, err := os.ReadFile(from)
 		if err != nil {
@@ -153,6 +158,7 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 		}
 		return os.WriteFile(to, text, 0o600)
 	}
+
 	failedReloads := uint64(0)
 	for _, c := range []struct {
 		name       string
@@ -178,11 +184,13 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 		if err := c.breakFiles(); err != nil {
 			t.Fatal(err)
 		}
+
 		for range 3 { // a repeated failure counts once
 			if _, err := id.Reread(); err == nil || !strings.Contains(err.Error(), c.reason) {
 				t.Errorf("%s: Reread returned %v, want an error containing %q", c.name, err, c.reason)
 			}
 		}
+
 		failedReloads++
 		if s := id.Status(); s.RereadsFailed != failedReloads || !strings.Contains(s.Broken, c.reason) || s.Rereads != 0 {
 			t.Errorf("%s: got status %+v, want %d failed reloads and the failure reason in the Broken field", c.name, s,
@@ -191,6 +199,7 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 		if !canConnect(t, id, peer) {
 			t.Errorf("%s: the node no longer connects to its peer", c.name)
 		}
+
 		for name, text := range map[string][]byte{
 			files.Authority:   savedFiles.authority,
 			files.Certificate: savedFiles.certificate,
@@ -201,11 +210,13 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		reread(t, id, false)
 		if s := id.Status(); s.Broken != "" {
 			t.Errorf("%s: the status still reports a failure after the files were restored: %s", c.name, s.Broken)
 		}
 	}
+
 	if n := log.count("keeping the old ones"); n != int(failedReloads) {
 		t.Errorf("logged %d failed reloads, want %d", n, failedReloads)
 	}
@@ -228,6 +239,7 @@ func TestPeriodicReloadToleratesSwapInProgress(t *testing.T) {
 		}
 		poll.Until(t, "the new certificate is used", func() bool { return id.Status().Serial != oldSerial })
 	}
+
 	loggedFailures := log.count("keeping the old ones")
 	if loggedFailures > slowSwaps {
 		t.Errorf("logged %d failed reloads, but only %d swaps were slow enough to cause one", loggedFailures, slowSwaps)
@@ -235,6 +247,7 @@ func TestPeriodicReloadToleratesSwapInProgress(t *testing.T) {
 	if err := os.WriteFile(FilesIn(f.dir, 1).Key, []byte("nothing"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	poll.Until(t, "the corrupt key is detected", func() bool { return id.Status().Broken != "" })
 	if err := id.Close(); err != nil {
 		t.Fatal(err)
@@ -250,10 +263,12 @@ func TestNodeLogsOwnExpiryAndRevocation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	files := FilesIn(f.dir, 1)
 	if err := writePair(files.Certificate, files.Key, pair); err != nil {
 		t.Fatal(err)
 	}
+
 	id, log := openNode1(t, f, RereadIntervalMin)
 	if n := log.count("expires soon"); n != 1 {
 		t.Errorf("logged %d expiry warnings, want 1", n)
@@ -261,6 +276,7 @@ func TestNodeLogsOwnExpiryAndRevocation(t *testing.T) {
 	if err := f.Revoke(Serial(pair.Leaf), "lost"); err != nil {
 		t.Fatal(err)
 	}
+
 	poll.Until(t, "the node logs its own revocation", func() bool { return log.count("certificate is revoked") == 1 })
 	if got := id.Status().Revoked; got != 1 {
 		t.Errorf("got %d revoked certificates, want 1: a revoked node must still load the revocation list", got)
@@ -276,24 +292,28 @@ func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	id, log := openNode1(t, f, time.Hour)
 	listFile := FilesIn(f.dir, 1).Revoked
 	fullList, err := os.ReadFile(listFile)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	write := func(text string) {
 		t.Helper()
 		if err := os.WriteFile(listFile, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	wantRevokedCount := func(label string, want int) {
 		t.Helper()
 		if got := id.Status().Revoked; got != want {
 			t.Errorf("%s: got %d revoked certificates, want %d", label, got, want)
 		}
 	}
+
 	wantShorterListIgnored := func(label string) {
 		t.Helper()
 		if changed, err := id.Reread(); changed || !errors.Is(err, errShorter) {
@@ -310,14 +330,17 @@ func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
 			t.Errorf("deleted list: got changed = %v and error %v, want false and %v", changed, err, errVanished)
 		}
 	}
+
 	wantRevokedCount("deleted list", 2)
 	if s := id.Status(); s.Broken == "" || s.RereadsFailed != 1 {
 		t.Errorf("deleted list: got status %+v, want Broken to be set and one failed reload", s)
 	}
+
 	for _, partialList := range []string{"", "abcd01\n", "abcd01\nabcd"} { // all differ, so no content is read twice
 		write(partialList)
 		wantShorterListIgnored("partial copy")
 	}
+
 	write(string(fullList))
 	reread(t, id, false)
 	write("abcd01\nabcd")
@@ -328,10 +351,12 @@ func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
 	if n := log.count("has lost entries"); n != 0 {
 		t.Errorf("logged %d warnings about lost entries, want 0", n)
 	}
+
 	write("abcd03\n")
 	if changed, err := id.Reread(); changed || !errors.Is(err, errShorter) {
 		t.Errorf("shorter list: got changed = %v and error %v, want false and %v", changed, err, errShorter)
 	}
+
 	wantRevokedCount("shorter list, first read", 3)
 	reread(t, id, true)
 	wantRevokedCount("shorter list, second read", 1)

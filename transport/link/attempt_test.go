@@ -44,6 +44,7 @@ func startNodeWithFakeDialer(
 			return nil, ctx.Err()
 		}
 	}
+
 	n, err := NewNode(transport.Options{
 		Self:        1,
 		Cluster:     "c",
@@ -164,10 +165,12 @@ func TestReplacedConnectionCountsAsDisconnectedImmediately(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	second, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, step := range []struct {
 		name   string
 		action func()
@@ -211,6 +214,7 @@ func TestIdleConnectionIsProbedInTime(t *testing.T) {
 			<-ctx.Done()
 			return nil, ctx.Err()
 		}
+
 		n, err := NewNode(transport.Options{
 			Self:            1,
 			Cluster:         "c",
@@ -225,10 +229,12 @@ func TestIdleConnectionIsProbedInTime(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer stopNode(n)
+
 		for range 100 {
 			time.Sleep(1013 * time.Millisecond)
 			n.Send(raft.Message{Kind: raft.MsgHeartbeat, From: 1, To: 2})
 		}
+
 		synctest.Wait()
 		conn.mu.Lock()
 		defer conn.mu.Unlock()

@@ -38,6 +38,7 @@ func TestHandshakesAreLimitedPerAddress(t *testing.T) {
 	if otherVisits, _ := openConnections(limiter, o, "192.0.2.2", 1); len(otherVisits) != 1 {
 		t.Error("another address was refused")
 	}
+
 	// Greeted marks the handshake as complete, which frees its slot.
 	visits[0].Greeted()
 	visits[0].Greeted() // the second call has no effect
@@ -46,12 +47,14 @@ func TestHandshakesAreLimitedPerAddress(t *testing.T) {
 		t.Errorf("after one handshake completed: got %d more admitted connections and refusal reason %v; want 1 and none",
 			len(extraVisits), reason)
 	}
+
 	extraVisits[0].Greeted()
 	if extraVisits, reason := openConnections(limiter, o, "192.0.2.1", 1); len(extraVisits) != 0 ||
 		reason != transport.RefusedAddressCrowd {
 		t.Errorf("at the per-address limit of 5: got %d more admitted connections (refusal reason %v), want 0",
 			len(extraVisits), reason)
 	}
+
 	for _, v := range append(visits, extraVisits...) {
 		v.Leave()
 		v.Leave() // the second call has no effect
@@ -80,6 +83,7 @@ func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
 		t.Errorf("%d unknown addresses were admitted, want 6, because 2 of the 8 handshake slots are reserved for peers",
 			admittedCount)
 	}
+
 	for _, address := range []string{"192.0.2.1", "192.0.2.9"} {
 		if visits, reason := openConnections(limiter, o, address, 1); len(visits) != 1 {
 			t.Errorf("peer address %s was refused: %v", address, reason)

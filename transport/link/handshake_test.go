@@ -30,6 +30,7 @@ func startAcceptOnlyNode(t *testing.T, change func(*transport.Options)) (*Node, 
 	if change != nil {
 		change(&o)
 	}
+
 	neverDial := func(ctx context.Context, _ *Peer, _ transport.Lane) (Outgoing, error) {
 		<-ctx.Done()
 		return nil, ctx.Err()
@@ -42,6 +43,7 @@ func startAcceptOnlyNode(t *testing.T, change func(*transport.Options)) (*Node, 
 		n.Shutdown()
 		n.Wait()
 	})
+
 	if err := n.Start(func(raft.Message) {}, func(raft.NodeID, bool) {}); err != nil {
 		t.Fatal(err)
 	}
@@ -86,15 +88,18 @@ func TestInvalidHandshakesAreRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	nodeIdentity, err := authority.Issue(1)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	n, _ := startAcceptOnlyNode(t, func(o *transport.Options) { o.Identity = nodeIdentity })
 	validHandshake := handshakeFromNode2(1, 1, 0)
 	if err := n.CheckHello(validHandshake, 2); err != nil {
 		t.Fatalf("valid handshake: %v", err)
 	}
+
 	for name, c := range map[string]struct {
 		change        func(*wire.Hello)
 		certificateID raft.NodeID
@@ -121,6 +126,7 @@ func TestInvalidHandshakesAreRefused(t *testing.T) {
 			t.Errorf("%s: got %v, want refusal reason %v", name, err, c.reason)
 		}
 	}
+
 	for name, change := range map[string]func(*wire.Hello){
 		"an optional feature":   func(h *wire.Hello) { h.Optional = 1<<64 - 1 },
 		"a wider version range": func(h *wire.Hello) { h.Head = wire.Head{Protocol: 1 << 40} },
@@ -139,6 +145,7 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 	if err := n.CheckWelcome(validReply, 2); err != nil {
 		t.Fatalf("valid reply: %v", err)
 	}
+
 	for name, c := range map[string]struct {
 		change        func(*wire.Welcome)
 		reason        transport.Refusal
@@ -208,15 +215,18 @@ func TestSameProcessMayReconnect(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	otherLaneConn, err := admit(n, handshakeFromNode2(5, 50, 1))
 	if err != nil {
 		t.Fatalf("another lane of the same process: %v", err)
 	}
+
 	secondConn, err := admit(n, handshakeFromNode2(5, 50, 0)) // the first connection still looks open
 	if err != nil || !firstConn.isClosed() || otherLaneConn.isClosed() {
 		t.Fatalf("reconnect: got error %v, old connection closed: %v, other lane closed: %v; want nil, true, false",
 			err, firstConn.isClosed(), otherLaneConn.isClosed())
 	}
+
 	secondConn.leave()
 	otherLaneConn.leave()
 	// A node without a disk may restart with the same incarnation.
@@ -235,16 +245,19 @@ func TestDuplicateProcessesAreBothRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	wantRefusedAsDuplicate := func(description string, h wire.Hello) {
 		t.Helper()
 		if _, err := admit(n, h); transport.OwnReasonOf(err) != transport.RefusedDuplicate {
 			t.Errorf("%s: got %v, want refusal reason %v", description, err, transport.RefusedDuplicate)
 		}
 	}
+
 	wantRefusedAsDuplicate("the second process", handshakeFromNode2(5, 51, 1))
 	if !firstConn.isClosed() {
 		t.Error("the first process is still connected")
 	}
+
 	firstConn.leave()
 	wantRefusedAsDuplicate("the first process, reconnecting", handshakeFromNode2(5, 50, 0))
 	wantRefusedAsDuplicate("the second process, reconnecting", handshakeFromNode2(5, 51, 1))
@@ -254,6 +267,7 @@ func TestDuplicateProcessesAreBothRefused(t *testing.T) {
 	if !log.contains("level=ERROR") || !log.contains("two processes are the same node") {
 		t.Error("the duplicate was not logged as an error")
 	}
+
 	newerConn, err := admit(n, handshakeFromNode2(6, 60, 0))
 	if err != nil {
 		t.Fatalf("a newer incarnation: %v", err)
@@ -275,6 +289,7 @@ func TestDuplicateRefusalExpires(t *testing.T) {
 	if _, err := admit(n, handshakeFromNode2(5, 51, 0)); err == nil {
 		t.Fatal("both duplicate processes were admitted")
 	}
+
 	firstConn.leave()
 	p := n.Peer(2)
 	p.mu.Lock()
@@ -283,6 +298,7 @@ func TestDuplicateRefusalExpires(t *testing.T) {
 			p.duplicates[i].refused = time.Now().Add(-p.node.refusalHold() - time.Second)
 		}
 	}
+
 	p.mu.Unlock()
 	if _, err := admit(n, handshakeFromNode2(5, 50, 0)); err != nil {
 		t.Errorf("the first process, after the refusal of the second process has expired: got %v, want nil", err)
@@ -296,6 +312,7 @@ func TestDuplicateIsDetectedAcrossInboundAndOutboundConnections(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	reply := wire.Welcome{
 		Head:        wire.OwnHead(),
 		Node:        2,
@@ -307,6 +324,7 @@ func TestDuplicateIsDetectedAcrossInboundAndOutboundConnections(t *testing.T) {
 	if err := n.CheckWelcome(reply, 2); err != nil {
 		t.Errorf("reply from the process that dialed: got %v, want nil", err)
 	}
+
 	reply.Instance = 51
 	var refusedErr *transport.RefusedError
 	if err := n.CheckWelcome(reply, 2); !errors.As(err, &refusedErr) || refusedErr.Reason != transport.RefusedDuplicate {

@@ -33,6 +33,7 @@ func withPacedReader(t *testing.T, test func(t *testing.T, r *wire.Reader, peer 
 				count++
 			}
 		}()
+
 		test(t, r, remote, func() int {
 			_ = local.Close()
 			return <-replyCounts
@@ -94,11 +95,13 @@ func TestFramesAtMinimumRateAreAccepted(t *testing.T) {
 				writeSlowly(peer, frame[100:], paceTestRate/2, 100*time.Millisecond)
 			}
 		}()
+
 		for i := range 9 {
 			if _, err := r.Next(); err != nil {
 				t.Fatalf("frame %d after %v: %v", i, time.Since(start), err)
 			}
 		}
+
 		// While one of the six long frames arrives, the reader sends at most one keep-alive per eighth of the dead peer
 		// timeout. Data arrives every 100 ms, so the reader replies to every second piece.
 		if got, maxReplies := replies(), 3*(16+1+4)*answersPerTimeout; got > maxReplies || got < maxReplies/2 {
@@ -117,6 +120,7 @@ func TestLocalPauseDoesNotCountAgainstPeer(t *testing.T) {
 	if _, err := r.Next(); err != nil {
 		t.Fatal(err)
 	}
+
 	now := time.Now()
 	s := &pacedSource{src: local, reader: r, rate: paceTestRate, begun: now.Add(-time.Minute)}
 	s.armed = s.deadline(r.Buffered())
@@ -143,6 +147,7 @@ func TestBufferedDataIsReadBeforeRefusingSlowPeer(t *testing.T) {
 	if _, err := r.Next(); err != nil {
 		t.Fatal(err)
 	}
+
 	begun := time.Now().Add(-frameGrace - 100*time.Millisecond)
 	s := &pacedSource{src: local, reader: r, rate: paceTestRate, grace: frameGrace, begun: begun, after: r.Buffered()}
 	if err := s.set(s.deadline(r.Buffered())); err != nil {
@@ -151,10 +156,12 @@ func TestBufferedDataIsReadBeforeRefusingSlowPeer(t *testing.T) {
 	if err := s.expired(s.armed); err != nil {
 		t.Fatalf("at the deadline: got %v, want nil, which allows one final read", err)
 	}
+
 	s.armed = time.Now().Add(time.Minute) // on a busy host, the final read may miss its short deadline
 	if err := local.SetReadDeadline(s.armed); err != nil {
 		t.Fatal(err)
 	}
+
 	go func() { _, _ = remote.Write(frame[5:]) }()
 	p := make([]byte, 100)
 	if n, err := s.Read(p); n != len(frame)-5 || err != nil {

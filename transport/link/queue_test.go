@@ -22,10 +22,12 @@ func TestQueueLimitsIncludeUnreleasedMessages(t *testing.T) {
 	if !put(60) || put(41) || !put(40) || put(1) {
 		t.Error("the queue does not enforce its limit of exactly 100 bytes")
 	}
+
 	batch := q.Take(Batch{})
 	if len(batch.Messages) != 2 || put(1) {
 		t.Errorf("Take returned %d messages, want 2, and want Put to fail until they are released", len(batch.Messages))
 	}
+
 	q.Release(1, 60)
 	if first, second, third := put(1), put(1), put(1); !first || !second || third {
 		t.Error("the queue does not enforce its limit of exactly 3 messages")
@@ -33,10 +35,12 @@ func TestQueueLimitsIncludeUnreleasedMessages(t *testing.T) {
 	if n := q.Drop(); n != 2 {
 		t.Errorf("Drop() = %d, want 2", n)
 	}
+
 	q.Release(1, 40)
 	if messages, bytes := q.Held(); messages != 0 || bytes != 0 {
 		t.Errorf("after all messages were released: Held() = %d messages, %d bytes, want 0, 0", messages, bytes)
 	}
+
 	q.Close()
 	if reason, ok := q.Put(&raft.Message{}, 1); ok || reason != transport.DropClosed {
 		t.Errorf("Put on a closed queue = %v, %v, want DropClosed, false", reason, ok)
@@ -58,6 +62,7 @@ func TestQueueLosesNothingBetweenManyProducersAndOneConsumer(t *testing.T) {
 			}
 		})
 	}
+
 	var lastSeq [producers]uint64
 	var batch Batch
 	for total := 0; total < producers*messagesPerProducer; {

@@ -25,6 +25,7 @@ func TestPeerIsListedAsRejectingUntilItAcceptsNode(t *testing.T) {
 				t.Errorf("%s: Doubters() = %v, want %v", description, got, want)
 			}
 		}
+
 		peerAccepts := func(incarnation uint64) {
 			t.Helper()
 			if _, err := admit(n, handshakeFromNode2(incarnation, 50, transport.LaneControl)); err != nil {
@@ -34,6 +35,7 @@ func TestPeerIsListedAsRejectingUntilItAcceptsNode(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		wantRejectingPeers("before any handshake", 2)
 		peerAccepts(5)
 		wantRejectingPeers("after the peer accepts")
@@ -41,6 +43,7 @@ func TestPeerIsListedAsRejectingUntilItAcceptsNode(t *testing.T) {
 		_ = n.RefusedBy(2, transport.RefusedDisk)
 		wantRejectingPeers("after the peer refuses", raft.None, 2)
 		time.Sleep(time.Hour)
+
 		// The refusal must not expire: the peer may be unreachable while it has data that this node lost.
 		wantRejectingPeers("an hour after the refusal", 2)
 		peerAccepts(6)

@@ -69,6 +69,7 @@ func TestUnreachablePeerIsLoggedWithoutFlooding(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer stopNode(n)
+
 		for _, c := range []struct {
 			err          error
 			duration     time.Duration

@@ -28,6 +28,7 @@ func TestCutLinkDropsMessagesInOneDirection(t *testing.T) {
 			synctest.Wait()
 			nodes[i] = node
 		}
+
 		// exchange sends one message in each direction, and checks the total number that each node has received.
 		exchange := func(seq uint64, wantAtNode1, wantAtNode2 int) {
 			t.Helper()
@@ -43,6 +44,7 @@ func TestCutLinkDropsMessagesInOneDirection(t *testing.T) {
 					wantAtNode1, wantAtNode2)
 			}
 		}
+
 		exchange(1, 1, 1)
 		network.SetLink(1, 2, false)
 		exchange(2, 2, 1)

@@ -31,11 +31,13 @@ func TestCongestionWindowLimitsOnlyHeavyLoad(t *testing.T) {
 			DeadPeerTimeout: transporttest.Patience(),
 		})
 	}
+
 	p.start(1, p.nodes[2].Addr())
 	p.start(2, p.nodes[1].Addr())
 	p.awaitDelivery(1, 2, 1)
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
+
 	send := func(bytes int) (limited time.Duration) {
 		p.nodes[1].Send(raft.Message{
 			Kind: raft.MsgAppend,
@@ -47,11 +49,13 @@ func TestCongestionWindowLimitsOnlyHeavyLoad(t *testing.T) {
 		<-ticker.C
 		return p.nodes[1].CongestionLimited()[2]
 	}
+
 	for range 10 {
 		if limited := send(16); limited > 0 {
 			t.Fatalf("a light load was limited for %v", limited)
 		}
 	}
+
 	for deadline := time.Now().Add(transporttest.Patience()); send(64<<10) == 0; {
 		if time.Now().After(deadline) {
 			t.Fatal("a heavy load was never limited by the congestion window")

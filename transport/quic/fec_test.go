@@ -116,6 +116,7 @@ func startNAT(t *testing.T, clientAddr, serverAddr string) (address string, rebi
 			}
 		}
 	}
+
 	inside := listenUDP(t)
 	var outside atomic.Pointer[net.PacketConn]
 	rebind = func() {
@@ -125,6 +126,7 @@ func startNAT(t *testing.T, clientAddr, serverAddr string) (address string, rebi
 			_ = (*old).Close()
 		}
 	}
+
 	rebind()
 	go relay(inside, func() net.PacketConn { return *outside.Load() }, server)
 	return inside.LocalAddr().String(), rebind

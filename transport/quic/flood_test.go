@@ -43,6 +43,7 @@ func TestInitialPacketFloodTriggersRetryPackets(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = floodConn.Close() }()
+
 	packets := 0
 	deadline := time.Now().Add(time.Minute) // a busy node drops most packets of a burst
 	for ; packets < 5000 || (a.Retries() < 500 && time.Now().Before(deadline)); packets++ {
@@ -53,6 +54,7 @@ func TestInitialPacketFloodTriggersRetryPackets(t *testing.T) {
 			time.Sleep(time.Millisecond) // gives the node time to read the packets
 		}
 	}
+
 	runtime.GC()
 	runtime.ReadMemStats(&after)
 	heapGrowth := int64(after.HeapInuse) - int64(before.HeapInuse)
@@ -68,6 +70,7 @@ func TestInitialPacketFloodTriggersRetryPackets(t *testing.T) {
 	if heapGrowth > 16<<20 {
 		t.Errorf("the heap grew by %d MiB, want at most 16 MiB", heapGrowth>>20)
 	}
+
 	p.start(2, a.Addr())
 	p.awaitDelivery(2, 1, 1)
 	p.awaitDelivery(1, 2, 2)

@@ -33,6 +33,7 @@ func TestClosedPortIsReportedAndClosesNothing(t *testing.T) {
 	if err := b.SimulateCrash(); err != nil {
 		t.Fatal(err)
 	}
+
 	before := a.Metrics().Disconnects
 	// Without probes, QUIC's few retransmissions would not cause this many reports.
 	for reports, deadline := 0, time.After(deliveryTimeout); reports < 100; {
@@ -48,10 +49,12 @@ func TestClosedPortIsReportedAndClosesNothing(t *testing.T) {
 			t.Fatalf("got %d reports of the crashed node, want 100", reports)
 		}
 	}
+
 	if from, to := a.Connections(); len(from) != 1 || len(to) != 1 || a.Metrics().Disconnects != before {
 		t.Errorf("after ICMP errors: connections from %v and to %v, want node 2 and no disconnect; metrics:\n%v",
 			from, to, a.Metrics())
 	}
+
 	p.open(2, 2, b.Addr())
 	p.start(2, a.Addr())
 	p.awaitDelivery(2, 1, 3)

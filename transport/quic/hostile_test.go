@@ -93,10 +93,12 @@ func dialQUIC(target string, sourceAddr net.IP, config *tls.Config) (transportte
 	if err != nil {
 		return nil, err
 	}
+
 	targetAddr, err := net.ResolveUDPAddr("udp", target)
 	if err != nil {
 		return nil, errors.Join(err, socket.Close())
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	c := &rawConn{transport: &quicgo.Transport{Conn: socket}}
@@ -110,6 +112,7 @@ func dialQUIC(target string, sourceAddr net.IP, config *tls.Config) (transportte
 	if err != nil {
 		return nil, errors.Join(err, c.transport.Close(), socket.Close())
 	}
+
 	go func() { // closing a quic-go Transport does not close its socket
 		<-c.conn.Context().Done()
 		_ = c.transport.Close()
@@ -189,6 +192,7 @@ func TestRandomDatagramsDoNotPreventConnections(t *testing.T) {
 		}
 		_ = conn.Close()
 	}
+
 	p.awaitDelivery(1, 2, 1)
 	p.awaitDelivery(2, 1, 2)
 }
@@ -202,6 +206,7 @@ func TestHostileInitials(t *testing.T) {
 		packets = 3000
 		duration = 10 * time.Second
 	}
+
 	p := newNodePair(t)
 	a := p.open(1, 1, "")
 	b := p.open(2, 1, "")
@@ -237,10 +242,12 @@ func TestHostileInitials(t *testing.T) {
 			}
 		})
 	}
+
 	var maxLatency time.Duration
 	for seq := uint64(3); time.Now().Before(deadline); seq++ {
 		maxLatency = max(maxLatency, p.awaitDelivery(1, 2, seq))
 	}
+
 	workers.Wait()
 	heapGrowth := int64(liveHeapBytes()) - int64(heapBefore)
 	m := b.Metrics()
@@ -254,6 +261,7 @@ func TestHostileInitials(t *testing.T) {
 		t.Errorf("the heap grew by %d bytes with a peak of %d concurrent handshakes, want at most 16 MiB and 64 handshakes",
 			heapGrowth, m.GreetingsMost)
 	}
+
 	transporttest.WriteRow(t, "forged Initials, many addresses", "quic", "Retry asked for; heap + 16 MiB at most",
 		fmt.Sprintf("%.0f/s, %d Retries, at most %d handshakes, heap + %d KiB",
 			float64(sent.Load())/duration.Seconds(), b.Retries(), m.GreetingsMost, max(0, heapGrowth)>>10),
@@ -268,6 +276,7 @@ func captureInitialPackets(t *testing.T, count int) [][]byte {
 		t.Fatal(err)
 	}
 	defer func() { _ = sink.Close() }()
+
 	var packets [][]byte
 	buffer := make([]byte, 2048)
 	for range count {

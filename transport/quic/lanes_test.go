@@ -33,6 +33,7 @@ func (p *nodePair) connectNodes(change func(*transport.Options)) {
 		p.t.Cleanup(func() { _ = node.Close() })
 		p.nodes[id] = node
 	}
+
 	p.start(1, p.nodes[2].Addr())
 	p.start(2, p.nodes[1].Addr())
 	p.awaitDelivery(1, 2, 1)
@@ -61,6 +62,7 @@ func TestAppendsAreSpreadOverStreams(t *testing.T) {
 			}
 		}
 	}()
+
 	got := map[uint64]bool{}
 	for len(got) < appends {
 		select {
@@ -76,6 +78,7 @@ func TestAppendsAreSpreadOverStreams(t *testing.T) {
 			t.Fatalf("%d of %d appends arrived; metrics:\n%v", len(got), appends, p.nodes[2].Metrics())
 		}
 	}
+
 	if m := p.nodes[2].Metrics(); m.Disconnects > 0 {
 		t.Errorf("got disconnects, want none; metrics:\n%v", m)
 	}
@@ -92,21 +95,25 @@ func TestHeartbeatDatagramsBypassStalledControlLane(t *testing.T) {
 				<-release
 			}
 		}
+
 		p.connectNodes(func(o *transport.Options) { o.HeartbeatDatagrams = useDatagrams })
 		t.Cleanup(func() { close(release) }) // must run before Close, which waits for deliveries
 		for len(p.delivered[2]) > 0 {
 			<-p.delivered[2]
 		}
+
 		p.nodes[1].Send(raft.Message{Kind: raft.MsgVote, From: 1, To: 2, Term: 5})
 		controlLaneMetrics := func() transport.LaneMetrics { return p.nodes[1].Metrics().Lanes[transport.LaneControl] }
 		for deadline := time.Now().Add(time.Minute); controlLaneMetrics().MessagesQueued > 0 && time.Now().Before(deadline); {
 			time.Sleep(time.Millisecond)
 		}
+
 		bypassed := false
 		timeout := 300 * time.Millisecond
 		if useDatagrams { // a busy host may need longer
 			timeout = time.Minute
 		}
+
 		for deadline := time.Now().Add(timeout); time.Now().Before(deadline) && !bypassed; {
 			p.nodes[1].Send(raft.Message{Kind: raft.MsgHeartbeat, From: 1, To: 2, Term: 5, Seq: 77})
 			select {
@@ -115,6 +122,7 @@ func TestHeartbeatDatagramsBypassStalledControlLane(t *testing.T) {
 			case <-time.After(5 * time.Millisecond):
 			}
 		}
+
 		if bypassed != useDatagrams {
 			t.Errorf("with HeartbeatDatagrams = %v: got heartbeat delivery = %v, want delivery only with datagrams",
 				useDatagrams, bypassed)
@@ -132,15 +140,18 @@ func TestFullAppendWindowDoesNotBlockHeartbeats(t *testing.T) {
 			<-release
 		}
 	}
+
 	p.connectNodes(func(o *transport.Options) {
 		o.ReceiveWindowBytes = 256 << 10
 		o.WriteTimeout = time.Minute
 	})
 	t.Cleanup(func() { close(release) }) // must run before Close, which waits for deliveries
+
 	data := make([]byte, 64<<10)
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: data}}}
 	for p.nodes[1].Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Span: span, Seq: 1}) {
 	}
+
 	for len(p.delivered[2]) > 0 {
 		<-p.delivered[2]
 	}
@@ -163,11 +174,13 @@ func TestWriteDeadlineGrowsWithFrameSize(t *testing.T) {
 			<-release
 		}
 	}
+
 	p.connectNodes(func(o *transport.Options) {
 		o.ReceiveWindowBytes = 64 << 10
 		o.WriteTimeout = timeout
 	})
 	t.Cleanup(unblock) // must run before Close, which waits for deliveries
+
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 512<<10)}}}
 	p.nodes[1].Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Seq: 1 << 20})
 	p.nodes[1].Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Seq: 1<<20 + 1, Span: span})
@@ -183,6 +196,7 @@ func TestWriteDeadlineGrowsWithFrameSize(t *testing.T) {
 		}
 		break
 	}
+
 	if m := p.nodes[1].Metrics(); m.Disconnects > 0 {
 		t.Errorf("got disconnects, want none; metrics:\n%v", m)
 	}

@@ -105,11 +105,13 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 				}
 				p.nodes[id] = newTransport(t, o)
 			}
+
 			relay := newMTULimitedRelay(t, c.maxPayload, p.nodes[1].Addr(), p.nodes[2].Addr())
 			p.start(1, relay.LocalAddr().String())
 			p.start(2, relay.LocalAddr().String())
 			p.awaitDelivery(1, 2, 1)
 			p.awaitDelivery(2, 1, 2)
+
 			// Test both the dialing and the accepting end of the shared connection.
 			for senderID := 1; senderID <= 2; senderID++ {
 				receiverID := 3 - senderID

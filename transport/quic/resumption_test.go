@@ -14,12 +14,14 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p := newNodePair(t)
 	for id := 1; id <= 2; id++ {
 		if p.identities[id], err = authority.Issue(raft.NodeID(id)); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	a := p.open(1, 1, "")
 	b := p.open(2, 1, "")
 	p.start(1, b.Addr())
@@ -45,6 +47,7 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 			fullHandshakes, resumedHandshakes)
 		return fullHandshakes, resumedHandshakes
 	}
+
 	for round := 0; ; round++ { // the dialer may not have received a TLS session ticket yet
 		if _, resumedHandshakes := restart(); resumedHandshakes > 0 {
 			break
@@ -53,6 +56,7 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 			t.Fatal("no TLS session was resumed after 21 restarts, want at least one")
 		}
 	}
+
 	if p.identities[2], err = authority.Issue(2); err != nil {
 		t.Fatal(err)
 	}

@@ -18,6 +18,7 @@ func TestRefusedDatagramIsPacketLoss(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var log strings.Builder
 	s.sendErrors.logger = slog.New(slog.NewTextHandler(&log, nil))
 	for want, to := range map[syscall.Errno]*net.UDPAddr{
@@ -31,6 +32,7 @@ func TestRefusedDatagramIsPacketLoss(t *testing.T) {
 			t.Errorf("a packet to %v: got %d bytes and %v, want 1 and no error", to, n, err)
 		}
 	}
+
 	if strings.Count(log.String(), "sendmsg") != 1 {
 		t.Errorf("got the log %q, want one warning with the error", &log)
 	}

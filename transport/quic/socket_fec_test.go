@@ -28,6 +28,7 @@ func TestPacketsBehindAnUnrepairedGapAreReleased(t *testing.T) {
 			}
 		})
 	}
+
 	for want := byte(1); want < packets; {
 		messages := newReadBatch()
 		n, err := receiver.ReadBatch(messages, 0)
@@ -41,6 +42,7 @@ func TestPacketsBehindAnUnrepairedGapAreReleased(t *testing.T) {
 			want++
 		}
 	}
+
 	if m := receiver.fecMetrics(); m.Unrepaired != 1 || m.Repaired != 0 {
 		t.Errorf("got %+v, want one unrepaired packet", m)
 	}
@@ -67,6 +69,7 @@ func TestPathMTUProbeHasHeaderUnlessPeerDeclined(t *testing.T) {
 			t.Errorf("%s: a datagram of %d bytes held a packet of %d, want %d and %d", when, got, messages[0].N, want, size)
 		}
 	}
+
 	check("no probe", packetBytesFirst, packetBytesFirst)
 	check("before the handshake", 1326, 1326+fec.Overhead)
 	link := &fecLink{timer: time.NewTimer(time.Hour)}

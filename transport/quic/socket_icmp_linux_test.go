@@ -32,17 +32,20 @@ func newICMPFixture(t *testing.T, listenAddr, peerIP string) *icmpFixture {
 		t.Skipf("this host lacks the address: %v", err)
 	}
 	t.Cleanup(func() { _ = peer.Close() })
+
 	// A connected socket keeps its port reserved, but the kernel answers all other senders with port unreachable.
 	reserved, err := net.DialUDP("udp", at, peer.LocalAddr().(*net.UDPAddr))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = reserved.Close() })
+
 	f := &icmpFixture{t: t, peer: peer, closed: reserved.LocalAddr().(*net.UDPAddr)}
 	if f.socket, err = listen(listenAddr); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = f.Close() })
+
 	if err := f.receiveICMP(func(at netip.AddrPort) { f.reported = append(f.reported, at) }); err != nil {
 		t.Fatal(err)
 	}
@@ -153,15 +156,18 @@ func TestInjectedFaultsDropICMPMessages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	id, err := authority.Issue(1)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	node, err := New(transport.Options{Self: 1, Cluster: "gate", Identity: id})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = node.Close() })
+
 	closed := make(chan raft.NodeID, 2)
 	node.socket.gate = droppingGate{}
 	node.reportClosed(2, func(id raft.NodeID) { closed <- id })

@@ -41,27 +41,32 @@ func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	sender := openSocket(t)
 	receiver := openSocket(t)
 	config := &quicgo.Config{MaxIncomingUniStreams: 1}
 	server := &quicgo.Transport{Conn: receiver}
 	client := &quicgo.Transport{Conn: sender}
 	t.Cleanup(func() { _, _ = server.Close(), client.Close() })
+
 	identities := [2]*identity.Identity{}
 	for i := range identities {
 		if identities[i], err = authority.Issue(raft.NodeID(i + 1)); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	listener, err := server.Listen(identities[1].ServerTLS(identity.TLSOptions{Protocol: protocol}), config)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	clientTLS := identities[0].ClientTLS(identity.TLSOptions{Protocol: protocol}, 2)
 	conn, err := client.Dial(t.Context(), receiver.LocalAddr(), clientTLS, config)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	status, err := sender.status()
 	if err != nil {
 		t.Fatal(err)
@@ -76,6 +81,7 @@ func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 	if status.ReceiveBufferBytes < 64<<10 || status.SendBufferBytes < 64<<10 {
 		t.Errorf("socket status %+v, want send and receive buffers of at least 64 KiB", status)
 	}
+
 	const totalBytes = 4 << 20
 	go func() {
 		stream, err := conn.OpenUniStreamSync(t.Context())
@@ -85,18 +91,22 @@ func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 		_, _ = stream.Write(make([]byte, totalBytes))
 		_ = stream.Close()
 	}()
+
 	serverConn, err := listener.Accept(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	stream, err := serverConn.AcceptUniStream(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var got bytes.Buffer
 	if _, err := got.ReadFrom(stream); err != nil || got.Len() != totalBytes {
 		t.Fatalf("read %d bytes (error %v), want 4 MiB", got.Len(), err)
 	}
+
 	sent := sender.metrics()
 	received := receiver.metrics()
 	t.Logf("sender %+v, receiver %+v", sent, received)
@@ -126,6 +136,7 @@ func TestTemporaryReadErrorsAreRetried(t *testing.T) {
 	if err := readOnce(); !s.again(err) {
 		t.Errorf("a read interrupted by wake (%v) is not retried, want a retry", err)
 	}
+
 	for err, want := range map[error]bool{
 		readError(syscall.EINTR): true,
 		readError(syscall.EBADF): false,
@@ -135,6 +146,7 @@ func TestTemporaryReadErrorsAreRetried(t *testing.T) {
 			t.Errorf("retry after the error %v: got %v, want %v", err, got, want)
 		}
 	}
+
 	if err := s.SetReadDeadline(time.Unix(1, 0)); err != nil {
 		t.Fatal(err)
 	}
@@ -151,6 +163,7 @@ func TestCoalescedDatagramsAreSplitOnRead(t *testing.T) {
 	if !ok {
 		t.Fatal(receiver.LocalAddr())
 	}
+
 	const size, count = 1000, 7
 	sent := make([]byte, size*(count-1)+10) // the last datagram is shorter
 	for i := range sent {
@@ -159,6 +172,7 @@ func TestCoalescedDatagramsAreSplitOnRead(t *testing.T) {
 	if err := sendSegmented(sender, sent, size, address); err != nil {
 		t.Fatal(err)
 	}
+
 	var lengths []int
 	var got []byte
 	for len(got) < len(sent) {
@@ -175,6 +189,7 @@ func TestCoalescedDatagramsAreSplitOnRead(t *testing.T) {
 			}
 		}
 	}
+
 	want := []int{size, size, size, size, size, size, 10}
 	if !bytes.Equal(got, sent) || !slices.Equal(lengths, want) {
 		t.Errorf("received datagrams of %v bytes, want %v", lengths, want)
@@ -226,16 +241,19 @@ func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 		} else {
 			receiver.gate = gate
 		}
+
 		address, ok := receiver.LocalAddr().(*net.UDPAddr)
 		if !ok {
 			t.Fatal(receiver.LocalAddr())
 		}
+
 		start := time.Now()
 		for i := range 3 {
 			if _, _, err := sender.WriteMsgUDP([]byte{byte(i), 7}, nil, address); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		for range 3 {
 			if data := receive(t, receiver); len(data) != 2 || data[1] != 7 {
 				t.Errorf("outgoing=%v: received %v, want one of the delayed datagrams", outgoing, data)
@@ -244,10 +262,12 @@ func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 		if elapsed := time.Since(start); elapsed < gate.delay {
 			t.Errorf("outgoing=%v: the datagrams arrived after %v, want a delay of at least %v", outgoing, elapsed, gate.delay)
 		}
+
 		gate.drop.Store(true)
 		if _, _, err := sender.WriteMsgUDP([]byte("lost"), nil, address); err != nil {
 			t.Fatal(err)
 		}
+
 		for !outgoing && gate.datagramCount.Load() < 4 { // inbound datagrams are dropped during a read
 			if err := receiver.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
 				t.Fatal(err)
@@ -256,6 +276,7 @@ func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 				t.Fatalf("%d datagrams arrived, want all dropped", n)
 			}
 		}
+
 		gate.drop.Store(false)
 		if err := receiver.SetReadDeadline(time.Time{}); err != nil {
 			t.Fatal(err)

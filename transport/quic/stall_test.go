@@ -33,6 +33,7 @@ func (p *nodePair) awaitEntry(kind raft.MessageKind, seq uint64, size int) {
 	defer heartbeat.Stop()
 	connects := p.nodes[1].Metrics().Connects
 	p.sendEntry(1, kind, seq, size)
+
 	for timeout := time.After(2 * deliveryTimeout); ; {
 		select {
 		case m := <-p.delivered[2]:
@@ -76,6 +77,7 @@ func TestMessagesResumeAfterPathMTUShrinks(t *testing.T) {
 				o.RoundTripMax = 10 * time.Second // so that the deadline of a partial frame does not expire first
 				p.nodes[id] = newTransport(t, o)
 			}
+
 			relay := newMTULimitedRelay(t, 1472, p.nodes[1].Addr(), p.nodes[2].Addr())
 			p.start(1, relay.LocalAddr().String())
 			p.start(2, relay.LocalAddr().String())
@@ -85,6 +87,7 @@ func TestMessagesResumeAfterPathMTUShrinks(t *testing.T) {
 				}
 				p.awaitEntry(c.kind, 1, 8<<10)
 			}
+
 			relay.limit.Store(1200)
 			p.awaitEntry(c.kind, 2, 1200)
 			if !log.found.Load() {
@@ -111,11 +114,13 @@ func TestSlowLinkDoesNotStall(t *testing.T) {
 			o.Faults = link
 		}
 	})
+
 	p.awaitEntry(raft.MsgSnapshot, 1, 1)
 	limit := faults.Rule{Direction: faults.Out, Action: faults.Bandwidth, Bandwidth: bytesPerSecond}
 	if err := link.Add(limit); err != nil {
 		t.Fatal(err)
 	}
+
 	p.awaitEntry(raft.MsgAppend, 2, 7*bytesPerSecond)
 	if log.found.Load() {
 		t.Error("a connection that made progress was closed as stalled")
@@ -137,6 +142,7 @@ func TestUnusedAndUnreadStreamsDoNotStall(t *testing.T) {
 			}
 		}
 	}
+
 	p.connectNodes(func(o *transport.Options) {
 		o.DeadPeerTimeout, o.Logger = stallTestTimeout, slog.New(slog.NewTextHandler(log, nil))
 		o.HeartbeatDatagrams = true
@@ -144,6 +150,7 @@ func TestUnusedAndUnreadStreamsDoNotStall(t *testing.T) {
 			o.DeadPeerTimeout = time.Minute
 		}
 	})
+
 	p.awaitEntry(raft.MsgSnapshot, 1, 1)
 	p.awaitEntry(raft.MsgAppend, 1, 1)
 	if log.found.Load() {

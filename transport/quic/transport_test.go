@@ -106,6 +106,7 @@ func (p *nodePair) awaitDelivery(from, to int, seq uint64) time.Duration {
 		case <-time.After(5 * time.Millisecond):
 		}
 	}
+
 	p.t.Fatalf("node %d did not reach node %d; metrics:\n%v", from, to, p.nodes[from].Metrics())
 	return 0
 }

@@ -14,11 +14,13 @@ func TestSampleShowsWindowAndUnsentData(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = listener.Close() }()
+
 	conn, err := net.DialTCP("tcp", nil, listener.Addr().(*net.TCPAddr))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
+
 	if s := sampleOf(conn); s.Waiting || s.Sent != 0 || s.Window == 0 || s.RoundTripMin == 0 || s.RoundTrip == 0 {
 		t.Errorf("idle connection: got %+v, want a window and a round trip, and no data", s)
 	}

@@ -17,6 +17,7 @@ func TestPeerPortLimitsHandshakes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	issue := func(id raft.NodeID) *identity.Identity {
 		issued, err := authority.Issue(id)
 		if err != nil {
@@ -39,6 +40,7 @@ func TestPeerPortLimitsHandshakes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer node.Close()
+
 	if err := node.Start(func(raft.Message) {}, func(raft.NodeID, bool) {}); err != nil {
 		t.Fatal(err)
 	}

@@ -34,6 +34,7 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	start(b, nil)
 	start(a, map[raft.NodeID]string{2: b.Addr()})
 	deadline := time.Now().Add(time.Minute)
@@ -43,6 +44,7 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 		}
 		time.Sleep(time.Millisecond)
 	}
+
 	senderBefore := a.Metrics().Socket
 	receiverBefore := b.Metrics().Socket
 	m := raft.Message{
@@ -54,10 +56,12 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 			Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 100<<10)}},
 		},
 	}
+
 	m.Span.Encoded = raft.AppendEntries(nil, m.Span.Entries)
 	if !a.Send(m) {
 		t.Fatal("Send refused the message")
 	}
+
 	<-delivered
 	for a.Metrics().Lanes[transport.LaneAppend].MessagesSent == 0 { // a message is counted only after its write returns
 		if time.Now().After(deadline) {
@@ -65,6 +69,7 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 		}
 		time.Sleep(time.Millisecond)
 	}
+
 	senderAfter := a.Metrics().Socket
 	receiverAfter := b.Metrics().Socket
 	wantBytes := uint64(len(m.Span.Encoded) + wire.HeaderBytes)

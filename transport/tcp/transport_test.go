@@ -88,6 +88,7 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 		}
 		return node
 	}
+
 	shortTimeoutNode := start(200 * time.Millisecond)
 	longTimeoutNode := start(time.Minute)
 	validHandshake := wire.Hello{Head: wire.OwnHead(), From: 2, To: 1, Incarnation: 1, Cluster: "c"}
@@ -98,6 +99,7 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 	truncatedReply := []byte{wire.ProtocolVersion}
 	oversizedFrame := wire.AppendFrame(nil, wire.KindMessages, nil)
 	oversizedFrame[7] = 0xff
+
 	for name, c := range map[string]struct {
 		bytes  []byte
 		reason transport.Refusal
@@ -122,23 +124,27 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 			if c.reason == transport.RefusedTimeout {
 				node = shortTimeoutNode
 			}
+
 			before := node.Metrics().Refusals[c.reason.String()]
 			conn, err := net.Dial("tcp", node.Addr())
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer func() { _ = conn.Close() }()
+
 			if err := conn.SetDeadline(time.Now().Add(time.Minute)); err != nil {
 				t.Fatal(err)
 			}
 			if _, err := conn.Write(c.bytes); err != nil {
 				t.Fatal(err)
 			}
+
 			_, err = io.Copy(io.Discard, conn) // until the node closes the connection
 			var timeout net.Error
 			if errors.As(err, &timeout) && timeout.Timeout() {
 				t.Errorf("the node did not close the connection: %v", err)
 			}
+
 			deadline := time.Now().Add(time.Minute)
 			for node.Metrics().Refusals[c.reason.String()] == before {
 				if time.Now().After(deadline) {
@@ -148,6 +154,7 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 			}
 		})
 	}
+
 	if len(delivered) > 0 {
 		t.Errorf("the node delivered %+v from an invalid connection, want no message", <-delivered)
 	}

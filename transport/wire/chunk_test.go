@@ -16,6 +16,7 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 		m.Chunk.Data = bytes.Repeat([]byte("s"), size)
 		return m
 	}
+
 	longChunk := snapshotMessage(256 << 10)
 	shortChunk := snapshotMessage(100)
 	longChunkLongEntries := snapshotMessage(5000) // encodable, although real messages never have both
@@ -24,6 +25,7 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 		Kind: raft.EntryCommand,
 		Data: make([]byte, 5000),
 	}}}
+
 	longChunkLongEntries = withEncodedSpan(longChunkLongEntries)
 	longChunkShortEntries := snapshotMessage(5000)
 	longChunkShortEntries.Span = withEncodedSpan(exampleMessage(raft.MsgAppend)).Span
@@ -33,6 +35,7 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 	for i := range want {
 		enc.Add(&want[i])
 	}
+
 	frame := enc.Frame()
 	if &frame[1][0] != &longChunk.Chunk.Data[0] || &frame[len(frame)-1][0] != &longChunk.Chunk.Data[0] {
 		t.Error("the data of a long chunk was copied")
@@ -40,14 +43,17 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 	if got := len(frame); got != 10 {
 		t.Errorf("the frame has %d slices, want 10", got)
 	}
+
 	f, err := NewReader(bytes.NewReader(bytes.Join(frame, nil)), 1<<20).Next()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got := decodeAll(t, f.Payload)
 	if !reflect.DeepEqual(got, want) {
 		t.Error("messages differ after a round trip")
 	}
+
 	data := got[1].Chunk.Data
 	if offset := bytes.Index(f.Payload, data); offset < 0 || &f.Payload[offset] != &data[0] {
 		t.Error("the data of a chunk was copied while decoding")
@@ -55,6 +61,7 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 	if !Aliases(&got[1]) {
 		t.Error("Aliases = false for a message with chunk data")
 	}
+
 	reply := exampleMessage(raft.MsgSnapshotReply)
 	if Aliases(&reply) {
 		t.Error("Aliases = true for a snapshot reply")
@@ -73,6 +80,7 @@ func TestLargestChunkFitsSizeBound(t *testing.T) {
 			Address:  strings.Repeat("a", raft.AddressBytesMax),
 		})
 	}
+
 	id := raft.EntryID{Term: maxU64, Index: maxU64}
 	m := raft.Message{
 		Kind:   raft.MsgSnapshot,
@@ -95,6 +103,7 @@ func TestLargestChunkFitsSizeBound(t *testing.T) {
 			Data:   make([]byte, 256<<10),
 		},
 	}
+
 	src := AppendMessage(nil, &m)
 	if len(src) > SizeBound(&m) {
 		t.Errorf("the message takes %d bytes, want at most SizeBound = %d", len(src), SizeBound(&m))
@@ -102,6 +111,7 @@ func TestLargestChunkFitsSizeBound(t *testing.T) {
 	if n := len(m.Chunk.Snapshot.Configuration.AppendTo(nil)); n > configurationBytesMax {
 		t.Errorf("the configuration takes %d bytes, want at most %d", n, configurationBytesMax)
 	}
+
 	var got raft.Message
 	if _, err := DecodeMessage(src, &got); err != nil || !reflect.DeepEqual(got, m) {
 		t.Errorf("the round trip failed or changed the message: %v", err)
@@ -116,6 +126,7 @@ func TestMalformedChunksAreRefused(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", name, err, ErrFormat)
 		}
 	}
+
 	unchanged := func(src []byte) []byte { return src }
 	withoutChunk := exampleMessage(raft.MsgSnapshot)
 	withoutChunk.Chunk = nil
@@ -140,6 +151,7 @@ func TestMalformedChunksAreRefused(t *testing.T) {
 	if _, err := decodeChunk(&u, raft.MsgSnapshot); !errors.Is(err, ErrFormat) {
 		t.Errorf("oversized configuration length: got %v, want %v", err, ErrFormat)
 	}
+
 	emptyChunk := exampleMessage(raft.MsgSnapshot)
 	*emptyChunk.Chunk = raft.Chunk{}
 	var got raft.Message

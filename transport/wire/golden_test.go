@@ -104,6 +104,7 @@ func TestGoldenBytes(t *testing.T) {
 		"welcome":    AppendFrame(nil, KindWelcome, exampleWelcome().Append(nil)),
 		"keep_alive": KeepAlive(),
 	}
+
 	for name, handshake := range map[string][]byte{
 		"hello_zero":   Hello{Head: OwnHead()}.Append(nil),
 		"welcome_zero": Welcome{Head: OwnHead()}.Append(nil),
@@ -112,6 +113,7 @@ func TestGoldenBytes(t *testing.T) {
 		frames[name][3] = map[byte]byte{'h': byte(KindHello), 'w': byte(KindWelcome)}[name[0]]
 		frames[name] = fixChecksums(frames[name])
 	}
+
 	var encoder Encoder
 	encoder.Reset()
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
@@ -121,6 +123,7 @@ func TestGoldenBytes(t *testing.T) {
 		frames["message_"+kind.String()+"_full"] = encodeFrame(fullMessage(kind))
 		frames["message_"+kind.String()+"_zero"] = encodeFrame(zeroMessage(kind))
 	}
+
 	frames["messages"] = bytes.Join(encoder.Frame(), nil)
 	for name, frame := range frames {
 		t.Run(name, func(t *testing.T) { compareGolden(t, name, frame) })
@@ -185,6 +188,7 @@ func TestGoldenBytesDecode(t *testing.T) {
 			}
 		}
 	}
+
 	if h, err := DecodeHello(goldenFrame(t, "hello").Payload); err != nil || !reflect.DeepEqual(h, exampleHello()) {
 		t.Errorf("hello: got %+v, %v; want the example hello. %s", h, err, versioningAdvice)
 	}

@@ -49,20 +49,24 @@ func TestHandshakeHeadIsDecodableInEveryVersion(t *testing.T) {
 			t.Errorf("%s: got %+v, %v, want protocol %d, marked unreadable", golden, head, err, want)
 		}
 	}
+
 	incompatibleHead := Head{Protocol: ProtocolVersion + 9, ProtocolMin: ProtocolVersion + 1, Required: 1, Optional: 2}
 	unknownVersionBytes := append(incompatibleHead.appendTo(nil), byte(transport.RefusedVersion), 0xff, 0xff)
 	if got, err := DecodeHello(unknownVersionBytes); err != nil || !reflect.DeepEqual(got, Hello{Head: incompatibleHead}) {
 		t.Errorf("hello with an unknown version: got %+v, %v; want only the Head", got, err)
 	}
+
 	want := Welcome{Head: incompatibleHead, Refusal: transport.RefusedVersion}
 	if got, err := DecodeWelcome(unknownVersionBytes); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("handshake reply with an unknown version: got %+v, %v; want only the Head and the refusal reason", got, err)
 	}
+
 	compatibleHead := Head{Protocol: ProtocolVersion + 1, ProtocolMin: ProtocolVersion}
 	hello := Hello{Head: compatibleHead, From: 1, To: 2, Cluster: "c"}
 	if got, err := DecodeHello(append(hello.Append(nil), "more"...)); err != nil || !reflect.DeepEqual(got, hello) {
 		t.Errorf("hello with a later, compatible version: got %+v, %v, want %+v", got, err, hello)
 	}
+
 	welcome := Welcome{Head: compatibleHead, Node: 2, Cluster: "c"}
 	if got, err := DecodeWelcome(append(welcome.Append(nil), "more"...)); err != nil || !reflect.DeepEqual(got, welcome) {
 		t.Errorf("handshake reply with a later, compatible version: got %+v, %v, want %+v", got, err, welcome)

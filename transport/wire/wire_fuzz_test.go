@@ -17,6 +17,7 @@ func FuzzFrames(f *testing.F) {
 		m := exampleMessage(kind)
 		f.Add(AppendFrame(nil, KindMessages, AppendMessage(nil, &m)), uint8(0))
 	}
+
 	f.Add(AppendFrame(nil, KindHello, exampleHello().Append(nil)), uint8(0))
 	f.Add(append(AppendFrame(nil, KindWelcome, exampleWelcome().Append(nil)), KeepAlive()...), uint8(200))
 	truncated := AppendFrame(nil, KindMessages, make([]byte, 5000))
@@ -145,6 +146,7 @@ func FuzzGreetings(f *testing.F) {
 				t.Errorf("round trip of hello %+v: got %+v, %v", h, redecoded, err)
 			}
 		}
+
 		allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { w, err = DecodeWelcome(src) })
 		if err == nil && w.Readable() {
 			encoded := w.Append(nil)
@@ -195,6 +197,7 @@ func FuzzRoundTrip(f *testing.F) {
 			Reject:   reject,
 			Transfer: !reject,
 		}
+
 		m.Chunk = fuzzedChunk(m.Kind, a, b, data, count)
 		m.Span.Prev = raft.EntryID{Term: raft.Term(e), Index: raft.Index(d)}
 		for i := range int(count) {
@@ -204,6 +207,7 @@ func FuzzRoundTrip(f *testing.F) {
 			}
 			m.Span.Entries = append(m.Span.Entries, entry)
 		}
+
 		want := withEncodedSpan(m)
 		for _, threshold := range []int{1, 1 << 30} {
 			enc := Encoder{SharedBytesMin: threshold}
@@ -240,6 +244,7 @@ func fuzzedChunk(kind raft.MessageKind, a, b uint64, data []byte, count uint8) *
 			members[i].Address = ""
 		}
 	}
+
 	c := &raft.Chunk{
 		Snapshot: raft.Snapshot{
 			Last:               raft.EntryID{Term: raft.Term(a), Index: raft.Index(b)},

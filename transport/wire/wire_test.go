@@ -61,6 +61,7 @@ func exampleMessage(kind raft.MessageKind) raft.Message {
 		m.Seq = 1<<63 + 1
 		m.Reject = true
 	}
+
 	if kind == raft.MsgVote {
 		m.Transfer = true
 	}
@@ -77,6 +78,7 @@ func exampleChunk() *raft.Chunk {
 			{ID: 301, Learner: true, Address: "[::1]:7301"},
 		},
 	}
+
 	jointConfig.LastID = 310
 	return &raft.Chunk{
 		Snapshot: raft.Snapshot{
@@ -105,6 +107,7 @@ func TestMessagesOfEachKindRoundTrip(t *testing.T) {
 			if len(src) > SizeBound(&m) {
 				t.Errorf("%v: SizeBound = %d, want at least %d", kind, SizeBound(&m), len(src))
 			}
+
 			var got raft.Message
 			rest, err := DecodeMessage(append(src, "rest"...), &got)
 			if err != nil || string(rest) != "rest" {
@@ -114,6 +117,7 @@ func TestMessagesOfEachKindRoundTrip(t *testing.T) {
 			if !reflect.DeepEqual(got, want) {
 				t.Errorf("%v: got %+v, want %+v", kind, got, want)
 			}
+
 			for n := range src {
 				if rest, err := DecodeMessage(src[:n], &got); err == nil {
 					t.Errorf("%v: decoding succeeded with only %d of %d bytes (trailing bytes %q), want an error", kind, n, len(src),
@@ -140,10 +144,12 @@ func TestMaximumFieldValuesFitMessageOverhead(t *testing.T) {
 		Transfer: true,
 		Span:     raft.Span{Prev: id},
 	}
+
 	src := AppendMessage(nil, &m)
 	if len(src) > MessageOverheadBytes {
 		t.Errorf("the message takes %d bytes, want at most MessageOverheadBytes = %d", len(src), MessageOverheadBytes)
 	}
+
 	var got raft.Message
 	if _, err := DecodeMessage(src, &got); err != nil || !reflect.DeepEqual(got, m) {
 		t.Errorf("got %+v, %v, want %+v", got, err, m)
@@ -167,6 +173,7 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 	if got, err := DecodeHello(hello.Append(nil)); err != nil || !reflect.DeepEqual(got, hello) {
 		t.Errorf("hello: got %+v, %v, want %+v", got, err, hello)
 	}
+
 	welcome := Welcome{
 		Head:        OwnHead(),
 		Node:        2,
@@ -178,10 +185,12 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 		Cluster:     strings.Repeat("x", clusterBytesMax),
 		Address:     strings.Repeat("y", raft.AddressBytesMax),
 	}
+
 	src := welcome.Append(nil)
 	if got, err := DecodeWelcome(src); err != nil || !reflect.DeepEqual(got, welcome) {
 		t.Errorf("handshake reply: got %+v, %v, want %+v", got, err, welcome)
 	}
+
 	longestHello := Hello{
 		Head:     Head{Protocol: 1<<64 - 1, ProtocolMin: 1<<64 - 1, Required: 1<<64 - 1, Optional: 1<<64 - 1},
 		From:     1<<64 - 1,
@@ -193,10 +202,12 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 	if n := len(longestHello.Append(nil)); n > HelloBytesMax {
 		t.Errorf("hello takes %d bytes, want at most %d", n, HelloBytesMax)
 	}
+
 	longestHello.Head, longestHello.Previous = OwnHead(), append(longestHello.Previous, 0)
 	if _, err := DecodeHello(longestHello.Append(nil)); !errors.Is(err, ErrFormat) {
 		t.Errorf("hello with %d previous nonces: got %v, want %v", len(longestHello.Previous), err, ErrFormat)
 	}
+
 	welcome.Address += "y"
 	if _, err := DecodeWelcome(welcome.Append(nil)); !errors.Is(err, ErrFormat) {
 		t.Errorf("handshake reply with an address of %d bytes: got %v, want %v", len(welcome.Address), err, ErrFormat)
@@ -204,6 +215,7 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 	if _, err := DecodeHello(append(hello.Append(nil), 0)); !errors.Is(err, ErrFormat) {
 		t.Errorf("hello with a trailing byte: got %v, want %v", err, ErrFormat)
 	}
+
 	for n := range src {
 		if _, err := DecodeWelcome(src[:n]); err == nil {
 			t.Errorf("decoding a handshake reply succeeded with only %d of %d bytes, want an error", n, len(src))
@@ -223,10 +235,12 @@ func readGoldenHead(t *testing.T, path string) (Head, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	raw, err := hex.DecodeString(strings.Join(strings.Fields(string(text)), ""))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	frame, err := NewReader(bytes.NewReader(raw), HelloBytesMax).Next()
 	if err != nil {
 		return Head{}, err
@@ -235,6 +249,7 @@ func readGoldenHead(t *testing.T, path string) (Head, error) {
 		h, err := DecodeHello(frame.Payload)
 		return h.Head, err
 	}
+
 	w, err := DecodeWelcome(frame.Payload)
 	return w.Head, err
 }
@@ -250,6 +265,7 @@ func TestEncoderSharesLongSpansAndCopiesShortOnes(t *testing.T) {
 	for i := range want {
 		enc.Add(&want[i])
 	}
+
 	length := enc.Bytes()
 	frame := enc.Frame()
 	if &frame[1][0] != &longAppend.Span.Encoded[0] {
@@ -258,6 +274,7 @@ func TestEncoderSharesLongSpansAndCopiesShortOnes(t *testing.T) {
 	if got, sliceCount := len(bytes.Join(frame, nil)), len(frame); got != length || sliceCount != 7 {
 		t.Errorf("got a frame of %d bytes in %d slices, want %d bytes in 7 slices", got, sliceCount, length)
 	}
+
 	for name, src := range map[string]io.Reader{
 		"single read":     bytes.NewReader(bytes.Join(frame, nil)),
 		"one-byte reads":  iotest.OneByteReader(bytes.NewReader(bytes.Join(frame, nil))),
@@ -296,6 +313,7 @@ func TestReaderKeepsRetainedFramesIntact(t *testing.T) {
 			stream = AppendFrame(stream, KindMessages, bytes.Repeat([]byte{byte(i + round)}, size))
 		}
 	}
+
 	for _, step := range []int{1 << 30, 1000} {
 		r := NewReader(&stepReader{data: stream, step: step}, 2<<20)
 		var retainedFrames []Frame
@@ -314,6 +332,7 @@ func TestReaderKeepsRetainedFramesIntact(t *testing.T) {
 				}
 			}
 		}
+
 		if _, err := r.Next(); !errors.Is(err, io.EOF) {
 			t.Errorf("at the end of the stream: got %v, want io.EOF", err)
 		}
@@ -386,6 +405,7 @@ func TestReaderRefusesBadFrames(t *testing.T) {
 		corruptFrame[offset] ^= 0x10
 		return corruptFrame
 	}
+
 	for offset := range validFrame {
 		_, err := NewReader(bytes.NewReader(flipBit(offset)), 1<<20).Next()
 		want := ErrFormat
@@ -396,6 +416,7 @@ func TestReaderRefusesBadFrames(t *testing.T) {
 			t.Errorf("bit flipped in byte %d: got %v, want %v", offset, err, want)
 		}
 	}
+
 	if _, err := NewReader(bytes.NewReader(validFrame), 6).Next(); !errors.Is(err, ErrFormat) {
 		t.Errorf("frame above the size limit: got %v, want %v", err, ErrFormat)
 	}

@@ -15,6 +15,7 @@ func FuzzParseHost(f *testing.F) {
 	} {
 		f.Add(text)
 	}
+
 	f.Fuzz(func(t *testing.T, text string) {
 		h, err := ParseHost(text)
 		if err != nil {
@@ -26,6 +27,7 @@ func FuzzParseHost(f *testing.F) {
 		if h.Name == "" || h.Name[0] == '-' || strings.ContainsAny(h.Name, " \n=") {
 			t.Errorf("ParseHost(%q) returned the invalid host name %q", text, h.Name)
 		}
+
 		formatted := h.Name
 		if h.Address != "" {
 			if _, err := netip.ParseAddr(h.Address); err != nil {
@@ -52,6 +54,7 @@ func FuzzReceive(f *testing.F) {
 	} {
 		f.Add(text)
 	}
+
 	f.Fuzz(func(t *testing.T, text string) {
 		s := &stream{in: bufio.NewReader(strings.NewReader(text))}
 		var got, want request

@@ -122,10 +122,12 @@ func TestAgentStartsPausesAndKillsProcess(t *testing.T) {
 			}
 		}
 	}
+
 	killTime := time.Now()
 	if err := p.Signal(syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
+
 	<-p.Done()
 	exitStatus := p.End()
 	errorBound := c.ClockBound() + time.Millisecond
@@ -158,6 +160,7 @@ func TestCloseCleansUpSession(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
+
 			c.Close()
 			if !processExited(node.Pid()) || !processExited(unresponsiveProcess.Pid()) {
 				t.Error("a process is still running after Close")
@@ -165,6 +168,7 @@ func TestCloseCleansUpSession(t *testing.T) {
 			if _, err := os.Stat(c.Hello().Dir); keep != (err == nil) {
 				t.Errorf("stat of the session directory after Close: got error %v, want directory exists = %v", err, keep)
 			}
+
 			<-node.Done()
 			if _, err := c.Read(path.Join(c.Hello().Dir, "x")); !errors.Is(err, product.ErrHostLost) {
 				t.Errorf("a call after Close: got %v, want %v", err, product.ErrHostLost)
@@ -189,6 +193,7 @@ func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	out, err := agentCmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -196,18 +201,22 @@ func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
 	if err := agentCmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	conn := unclosedPipes{bufio.NewReader(out), in}
 	if line, err := conn.Reader.(*bufio.Reader).ReadString('\n'); err != nil || !strings.HasPrefix(line, handshakeLine) {
 		t.Fatalf("got first line %q and error %v, want the agent's handshake", line, err)
 	}
+
 	c, err := connect(Host{Name: "vm1"}, conn)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	node := startProcess(t, c, roleNode)
 	if err := agentCmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
+
 	<-c.Lost() // wait until all of the agent's output has been read
 	if err := agentCmd.Wait(); err != nil {
 		t.Errorf("the agent exited with %v, want success", err)
@@ -238,6 +247,7 @@ func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 	if err := os.WriteFile(path.Join(outsideDir, "secret"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, name := range []string{
 		path.Join(outsideDir, "secret"), dir + "/../secret", path.Join(dir, "out", "secret"), "secret", dir,
 	} {
@@ -251,6 +261,7 @@ func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 			t.Errorf("Remove(%s) succeeded, want the path to be rejected", name)
 		}
 	}
+
 	if err := c.Remove(path.Join(dir, "a")); err != nil {
 		t.Error(err)
 	}
@@ -286,15 +297,18 @@ func TestTunnelCarriesDataInBothDirections(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
+
 	for _, remoteCloses := range []bool{true, false} {
 		localEnd, err := c.Dial(t.Context(), "tcp", l.Addr().String())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		remoteEnd, err := l.Accept()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		ends := []net.Conn{localEnd, remoteEnd}
 		for i, sender := range ends {
 			received := make([]byte, 4)
@@ -306,6 +320,7 @@ func TestTunnelCarriesDataInBothDirections(t *testing.T) {
 				t.Errorf("read through the tunnel: got %q and error %v, want the written bytes", received, err)
 			}
 		}
+
 		if remoteCloses {
 			localEnd, remoteEnd = remoteEnd, localEnd
 		}
@@ -315,6 +330,7 @@ func TestTunnelCarriesDataInBothDirections(t *testing.T) {
 		}
 		_ = remoteEnd.Close()
 	}
+
 	if _, err := c.Dial(t.Context(), "tcp", "127.0.0.1:0"); err == nil || !strings.Contains(err.Error(), "host local") {
 		t.Errorf("dialing a closed port: got %v, want an error that names the host", err)
 	}
@@ -329,6 +345,7 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = occupyingListener.Close() }()
+
 	occupiedPort := occupyingListener.Addr().(*net.TCPAddr).Port
 	ports, claim, err := c.Claim("127.0.0.1", occupiedPort)
 	if err != nil {
@@ -337,6 +354,7 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 	if ports[0] <= occupiedPort || ports[0] >= occupiedPort+portTries {
 		t.Errorf("got port %d, want a port shortly after the occupied port %d", ports[0], occupiedPort)
 	}
+
 	address := fmt.Sprintf("127.0.0.1:%d", ports[0])
 	for _, network := range []string{"tcp", "udp"} {
 		roundTripTimes, err := c.RoundTrips(network, address,
@@ -345,6 +363,7 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 			t.Errorf("%s: got %d round trips and error %v, want 300 with positive durations", network, len(roundTripTimes), err)
 		}
 	}
+
 	if err := claim.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -352,10 +371,12 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	udp, udpErr := net.ListenPacket("udp", address)
 	if err := errors.Join(udpErr, tcp.Close()); err != nil {
 		t.Fatal(err)
 	}
+
 	_ = udp.Close()
 	// 192.0.2.1 is reserved for documentation, so no local interface has this address.
 	if _, _, err := c.Claim("192.0.2.1", occupiedPort); err == nil || !strings.Contains(err.Error(), "local=10.0.0.5") {
@@ -392,6 +413,7 @@ func TestAgentRejectsInvalidRequests(t *testing.T) {
 		_ = requestStream.Close()
 		<-writeDone
 	}
+
 	if err := c.call("hello", nil, nil); err != nil {
 		t.Errorf("a valid request after the invalid ones failed: %v", err)
 	}

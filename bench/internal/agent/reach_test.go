@@ -40,6 +40,7 @@ func TestProgramIsUploadedOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	var firstUpload os.FileInfo
 	for range 2 {
@@ -50,12 +51,14 @@ func TestProgramIsUploadedOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		startProcess(t, clients[0], roleNode)
 		clients[0].Close()
 		files, err := filepath.Glob(os.Getenv("XDG_CACHE_HOME") + "/raftmark/*")
 		if err != nil || len(files) != 1 || !strings.HasSuffix(files[0], "raftmark-"+hash[:16]) {
 			t.Fatalf("got cached files %q and error %v, want only the program", files, err)
 		}
+
 		info, err := os.Stat(files[0])
 		if err != nil {
 			t.Fatal(err)

@@ -53,10 +53,12 @@ func testPodReplacement(t *testing.T, signal string) {
 	if err := c.ExpectReturn(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	name := path.Join(c.Hello().Dir, "data")
 	if err := c.Write(name, []byte("stored")); err != nil {
 		t.Fatal(err)
 	}
+
 	c.before = busy{1000 * time.Hour, hostinfo.Changes{StealPercent: 40}, []string{"a warning"}}
 	unresponsiveProcess := startProcess(t, c, roleUnresponsive)
 	startTime := c.clock.Now()
@@ -68,6 +70,7 @@ func testPodReplacement(t *testing.T, signal string) {
 		t.Errorf("got deletion request at %v and completion at %v, want them in that order and after the start at %v",
 			requestedAt, completedAt, startTime)
 	}
+
 	<-unresponsiveProcess.Done()
 	// The pod's processes exit asynchronously. An exited process has no command line, even before it is reaped.
 	if exited, err := await.Until(t.Context(), time.Minute, func() bool {
@@ -79,6 +82,7 @@ func testPodReplacement(t *testing.T, signal string) {
 	if _, err := c.Read(name); !errors.Is(err, product.ErrHostLost) || !c.Deleted() {
 		t.Errorf("reading from the deleted pod: got %v, want %v", err, product.ErrHostLost)
 	}
+
 	h := c.host
 	h.Dir = c.Hello().Dir
 	discardedClient, err := startAgent(t.Context(), h, c.options,
@@ -86,12 +90,14 @@ func testPodReplacement(t *testing.T, signal string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	discardedClient.Close()
 	newClient, err := c.Return(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer newClient.Close()
+
 	if got, err := newClient.Read(name); err != nil || string(got) != "stored" || newClient.Deleted() {
 		t.Errorf("reading from the replacement pod: got %q and error %v, want the stored data", got, err)
 	}
@@ -102,6 +108,7 @@ func testPodReplacement(t *testing.T, signal string) {
 		t.Errorf("got CPU steal %v percent, notes %q and error %v, "+
 			"want the steal time and notes recorded for the deleted pod", e.StealPercent, facts.Notes, err)
 	}
+
 	startProcess(t, newClient, roleNode)
 	newClient.Close()
 	if _, err := os.Stat(c.Hello().Dir); !os.IsNotExist(err) {
@@ -115,6 +122,7 @@ func TestPodWithoutReplacementIsRejected(t *testing.T) {
 	t.Parallel()
 	c, pod := startPod(t, "KILL")
 	const statefulSetOwner = `"metadata": {"ownerReferences": [{"kind": "StatefulSet"}]}`
+
 	for _, r := range []struct{ json, want string }{
 		{`{"metadata": {"ownerReferences": [{"kind": "ReplicaSet"}]}}`, "does not belong to a StatefulSet"},
 		{`{` + statefulSetOwner + `}`, "deleted with the pod"},
@@ -131,6 +139,7 @@ func TestPodWithoutReplacementIsRejected(t *testing.T) {
 			t.Errorf("pod manifest %s: got error %v, want an error that contains %s", r.json, err, r.want)
 		}
 	}
+
 	if err := c.ExpectReturn(t.Context()); err == nil {
 		t.Fatal("ExpectReturn accepted a pod that would not be replaced")
 	}

@@ -61,11 +61,13 @@ func TestAgentHandlesReadOnlyAndNoexecHome(t *testing.T) {
 	if err != nil || filepath.Dir(c.Hello().Dir) != home+"/data" {
 		t.Fatalf("host directory ~/data: got error %v, want a session directory under ~/data", err)
 	}
+
 	c, err = connectToFakeHost(t, Host{Name: "vm1"},
 		loginCommands+os.DevNull+";") // not even root can create files in /dev/null
 	if err != nil || !strings.HasPrefix(c.Hello().Dir, tmp) {
 		t.Fatalf("read-only home directory: got error %v, want a session directory in TMPDIR", err)
 	}
+
 	// Simulate a noexec mount with a chmod that ignores files in the home directory.
 	home, bin := t.TempDir(), t.TempDir()
 	script.Write(t, filepath.Join(bin, "chmod"), `case $2 in `+home+`/*) ;; *) exec /bin/chmod "$@";; esac`)

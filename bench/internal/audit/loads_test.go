@@ -40,6 +40,7 @@ func TestWriteLostInFirstMinuteOfLongRunHasWitness(t *testing.T) {
 	f := newFixture(s, 1, nil)
 	f.store = spill.New(t.TempDir(), 0, nil)
 	defer f.store.Close()
+
 	o := f.loadOptions()
 	trace := f.AddLoad("", "", o)
 	f.Began = f.options.Clock.Now() - writes*every
@@ -55,10 +56,12 @@ func TestWriteLostInFirstMinuteOfLongRunHasWitness(t *testing.T) {
 			Node:     2,
 		})
 	}
+
 	f.Target = forgetful{run: trace.Run(), lost: lost}
 	if err := f.checkLoads(context.Background()); err != nil {
 		t.Fatal(err)
 	}
+
 	got := f.outcome.Safety
 	w := f.outcome.Safety.Witness
 	if got.Acked != writes || got.Checkable != writes || got.Lost != 1 || got.CheckedOps != 2*writes ||
@@ -69,6 +72,7 @@ func TestWriteLostInFirstMinuteOfLongRunHasWitness(t *testing.T) {
 		w.Ops[0].SentUs/1e6 < 29 || w.Ops[0].SentUs/1e6 > 30 {
 		t.Errorf("got witness %+v, want the write that node 2 acknowledged at 30 s", w)
 	}
+
 	var file bytes.Buffer
 	if err := f.loads[0].Write(&file); err != nil {
 		t.Fatal(err)
@@ -132,6 +136,7 @@ func TestKeyTooLargeForLinearizabilityIsCheckedForLostWrites(t *testing.T) {
 			at := 2 * (time.Duration(seq) - writes)
 			trace.Record(&loadgen.Op{Seq: seq, Kind: loadgen.Set, Key: key, Intended: at, Sent: at, Done: at + 1})
 		}
+
 		f.Target = constant{}
 		if lost < writes {
 			f.Target = constant{value: []byte(loadgen.FormatValueID(trace.Run(), uint64(writes-1-lost)))}
@@ -139,6 +144,7 @@ func TestKeyTooLargeForLinearizabilityIsCheckedForLostWrites(t *testing.T) {
 		if err := f.checkLoads(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+
 		got := f.outcome.Safety
 		summary := result.Summary{Findings: f.findings}
 		if got.Acked != writes || got.Lost != lost || (got.Witness != nil) != (lost > 0) || !summary.Unverified() {
@@ -162,6 +168,7 @@ func TestKeySampleFindsALostWriteAndCountsTheRest(t *testing.T) {
 		key := []byte(o.Workload.Key(seq))
 		sample.Record(&loadgen.Op{Seq: seq, Kind: kind, Key: key, Intended: at, Sent: at, Done: at + 1})
 	}
+
 	for seq := range uint64(writes) {
 		record(seq, loadgen.Set)
 	}

@@ -17,6 +17,7 @@ func TestLostWritesAreGroupedByCurrentAndNextFault(t *testing.T) {
 		{At: 30 * ms, Kind: result.EventRestart}, {At: 40 * ms, Kind: result.EventPhase, Note: "leader-shutdown"},
 		{At: 50 * ms, Kind: result.EventOrderStop},
 	}
+
 	for _, c := range []struct {
 		sendTimes []time.Duration
 		want      string
@@ -32,6 +33,7 @@ func TestLostWritesAreGroupedByCurrentAndNextFault(t *testing.T) {
 			t.Errorf("writes sent at %v: got %q, want %q", c.sendTimes, got, c.want)
 		}
 	}
+
 	if got := lossesText([]time.Duration{ms}, nil); got != "" {
 		t.Errorf("run without faults: got %q, want an empty description", got)
 	}

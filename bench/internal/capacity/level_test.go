@@ -73,6 +73,7 @@ func TestArmKeepsItsTurnDuringBackgroundWork(t *testing.T) {
 			if err := b.calibrate(t.Context()); err != nil {
 				t.Fatal(err)
 			}
+
 			b.afterTurn()
 			<-time.After(100 * ms) // the turn of another arm
 			measured, charged, err := b.turn(t.Context(), length, left, func(d time.Duration) (time.Duration, error) {

@@ -61,6 +61,7 @@ func (s *sliceScript) run(_ context.Context, arm *Arm, number int, _ string) err
 			return err
 		}
 	}
+
 	var why []result.Finding
 	if s.disturbed(arm.Name) {
 		why = append(why, result.NewFinding(finding.ClockStep, 0, nil))
@@ -68,6 +69,7 @@ func (s *sliceScript) run(_ context.Context, arm *Arm, number int, _ string) err
 	if s.Replace(arm, number, why, "", finding.Values{}) {
 		return ErrAgain
 	}
+
 	s.log += strings.ToUpper(arm.Name)
 	return nil
 }

@@ -23,6 +23,7 @@ func TestOrderIsABBA(t *testing.T) {
 		}
 		return b.String()
 	}
+
 	for _, c := range []struct {
 		arms, runs int
 		want       string

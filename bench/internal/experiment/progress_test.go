@@ -30,15 +30,18 @@ func TestProgressShowsKeyFieldsIn80Columns(t *testing.T) {
 	if got := u.String(); !strings.Contains(got[:79], "leader 1  p99 987.6ms") {
 		t.Errorf("first 79 columns: got %q, want the leader and the p99", got[:79])
 	}
+
 	u.Arm = "quic"
 	u.Phase = "leader-kill"
 	if got := u.String(); !strings.Contains(got[:79], "trial 100/100") {
 		t.Errorf("first 79 columns: got %q, want the trial number", got[:79])
 	}
+
 	u.Leader = 0
 	if got := u.String(); !strings.Contains(got[:79], "no leader") {
 		t.Errorf("first 79 columns: got %q, want 'no leader'", got[:79])
 	}
+
 	u.Phase = "noop"
 	if got := u.String(); !strings.Contains(got, "undisturbed") || strings.Contains(got, "noop") {
 		t.Errorf("got %q, want the noop phase to be labeled 'undisturbed', as in the reports", got)
@@ -56,6 +59,7 @@ func TestRemainingTimeTracksCurrentRun(t *testing.T) {
 			_, text, _ := strings.Cut(u.String(), "calibrate")
 			remainingTexts = append(remainingTexts, strings.TrimSpace(text))
 		}, 130*time.Second, 2)
+
 		p.Phase("calibrate", 0, 0)
 		time.Sleep(10*time.Second + time.Millisecond)
 		p.BeginRun("")
@@ -70,6 +74,7 @@ func TestRemainingTimeTracksCurrentRun(t *testing.T) {
 		if got := lastUpdate.String(); got != " 120s  run 2/2  write" {
 			t.Errorf("last update: got %q, want an update without a remaining time", got)
 		}
+
 		for second, want := range map[int]string{
 			1:   "2m9s left",
 			60:  "1m10s left",
@@ -102,6 +107,7 @@ func TestPreloadExtendsRemainingTime(t *testing.T) {
 			Took:    10 * time.Second,
 			Left:    30 * time.Second,
 		})
+
 		end := p.Preload(func() loadgen.Counters { return loadgen.Counters{Preload: *preload.Load()} })
 		time.Sleep(10 * time.Second)
 		if got, want := p.current().String(), "  10s  run 1/2  preload 100 of 400 keys  2m10s left"; got != want {

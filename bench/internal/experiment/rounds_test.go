@@ -23,10 +23,12 @@ func newBudgetedExperiment(t *testing.T, budget time.Duration, inconclusiveUntil
 		Clock:    clock.New(),
 	}
 	t.Cleanup(e.Progress.Stop)
+
 	e.Scenario.Interleave = scenario.InterleaveRuns
 	for _, name := range []string{"a", "b", "c"} {
 		e.AddArm(scenario.Arm{Name: name, Scenario: e.Scenario})
 	}
+
 	round := 0
 	e.Deadline, e.Pairs = e.Clock.Now()+budget, func() (pairs []result.Pair) {
 		round++

@@ -76,12 +76,14 @@ func TestBlockedPathsAreReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer closeAll()
+
 	var ports loopback.Ports
 	defer func() { _ = ports.Close() }()
 	addresses, err := ports.Addresses(1)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	closedAddress := addresses[0]
 	endpoints[1][peerPort], endpoints[2][clientPort] = closedAddress, closedAddress
 	f := Found{Hosts: make([]result.Host, 3), Trips: [][]time.Duration{make([]time.Duration, 3), nil, nil}}
@@ -119,6 +121,7 @@ func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 		}
 		addresses = append(addresses, nodeAddresses.Peer, nodeAddresses.Client, nodeAddresses.Admin)
 	}
+
 	if err := placement.Write(103, path.Join(placement.Folder(103), "node.yaml"), nil); err != nil {
 		t.Fatal(err)
 	}
@@ -128,6 +131,7 @@ func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, address := range addresses {
 		l, err := net.Listen("tcp", address)
 		if err != nil {
@@ -166,6 +170,7 @@ func TestKeepSkipsDisconnectedHosts(t *testing.T) {
 	if err := placement.Write(1, name, nil); err != nil {
 		t.Fatal(err)
 	}
+
 	h.agents[0].Close()
 	if err := h.Keep(); err != nil {
 		t.Error(err)
@@ -173,11 +178,13 @@ func TestKeepSkipsDisconnectedHosts(t *testing.T) {
 	if _, err := placement.Read(1, name); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("reading from a disconnected host: got %v, want %v", err, fs.ErrNotExist)
 	}
+
 	h.Close()
 	want := h.agents[1].Hello().Dir
 	if got := h.Kept(); len(got) != 1 || got[0] != "vm2:"+want {
 		t.Errorf("Kept() = %q, want vm2:%s", got, want)
 	}
+
 	for i, c := range h.agents {
 		if _, err := os.Stat(c.Hello().Dir); (err == nil) != (i == 1) {
 			t.Errorf("stat of the session directory on %s: got error %v, want the directory to exist only on vm2", c.Name(), err)

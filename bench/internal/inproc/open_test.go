@@ -41,10 +41,12 @@ func TestRateThatNoArmSustainedIsInvalid(t *testing.T) {
 		}
 		return k.unsustainedRates()
 	}
+
 	rates := []scenario.Rate{100, 200, 400}
 	if got := findUnsustainedRates(arm{rates, []int{3, 1, 0}}, arm{rates, []int{0, 1, 2}}); len(got) != 1 || !got[200] {
 		t.Errorf("got unsustained rates %v, want only 200/s, which each arm sustained in just 1 of 3 runs", got)
 	}
+
 	// Arms with different rates are matched by rate, not by position.
 	if got := findUnsustainedRates(arm{rates[:2], []int{3, 3}}, arm{[]scenario.Rate{300}, []int{0}}); len(got) != 1 ||
 		!got[300] {

@@ -39,16 +39,19 @@ func TestRestoreReturnsToTheSavedState(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got := &record{rows: []int64{7, 8, 9}, values: map[string]any{"stale": 1}, skipped: "kept", callback: func() {}}
 	if err := Restore(data, []any{after}, got); err != nil || got.callback == nil {
 		t.Fatalf("got the error %v, or the function was lost", err)
 	}
+
 	want := sample(after)
 	want.skipped = "kept"
 	got.callback = nil
 	if !reflect.DeepEqual(got, want) || got.next.owner != after {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
+
 	for n := range data {
 		if err := Restore(data[:n], []any{after}, &record{}); err == nil {
 			t.Errorf("got no error for %d of %d bytes", n, len(data))

@@ -21,6 +21,7 @@ func TestNodeSettingsAreGroupedAndJudged(t *testing.T) {
 			GSO:                true,
 		},
 	}
+
 	var all Record
 	for run := range uint64(2) {
 		for i, runtime := range []*server.RuntimeStatus{capped, capped, nil} { // node 3 is an earlier release
@@ -29,6 +30,7 @@ func TestNodeSettingsAreGroupedAndJudged(t *testing.T) {
 			all.Add(&s)
 		}
 	}
+
 	if len(all.Groups) != 2 || !slices.Equal(all.Groups[0].Nodes, []uint64{1, 2}) || all.Groups[1].Runtime != nil {
 		t.Fatalf("got %v, want nodes 1 and 2 in one group, and node 3 without runtime values", all.Groups)
 	}

@@ -23,12 +23,14 @@ func TestErrorGroupsMergeRunsAndKeepTheMostFrequent(t *testing.T) {
 		allErrors, steadyErrors = append(allErrors, trace.Reasons(0, loadgen.Forever)),
 			append(steadyErrors, trace.Reasons(1, 2))
 	}
+
 	statusError := func(status int, key string) error {
 		return driver.WithStatus(fmt.Errorf("%d for %s", status, key), status)
 	}
 	for i := range errorGroupsMax { // rare errors come first, and must not displace the frequent ones
 		recordRun(errors.New(strings.Repeat("x", i+1)))
 	}
+
 	recordRun(statusError(507, "k1"), statusError(507, "k2"), statusError(503, "k3"), statusError(507, "k4"))
 	recordRun(statusError(503, "k5"), statusError(507, "k6"), statusError(503, "k7"))
 	groups := ErrorGroups(allErrors, steadyErrors)

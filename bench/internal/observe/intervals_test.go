@@ -21,10 +21,12 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	intervalsWriter, err := w.NewIntervalsWriter()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	startTime := time.Hour
 	entries := []loadgen.Entry{}
 	const opSpacing = 10 * time.Millisecond
@@ -44,12 +46,14 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 		}
 		entries = append(entries, e)
 	}
+
 	armClock := Clock{Name: "x", offset: time.Hour - 3*time.Second}
 	resolution := withoutFaults(&PhaseLog{}, startTime, startTime+2*time.Second)
 	if err := errors.Join(WriteIntervals(intervalsWriter, armClock, OpsOf(entries), resolution),
 		intervalsWriter.Close()); err != nil {
 		t.Fatal(err)
 	}
+
 	type intervalStats struct {
 		n       int64
 		maximum time.Duration
@@ -60,6 +64,7 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer file.Close()
+
 	for reader := hdrhistogram.NewHistogramLogReader(file); ; {
 		h, err := reader.NextIntervalHistogram()
 		if err != nil && !errors.Is(err, io.EOF) {
@@ -73,6 +78,7 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 		}
 		got[h.Tag()][h.StartTimeMs()] = intervalStats{h.TotalCount(), time.Duration(h.Max()).Round(time.Millisecond)}
 	}
+
 	for interval := range int64(8) {
 		startMs := 3000 + 250*interval
 		wantOK := intervalStats{22, time.Millisecond}
@@ -91,6 +97,7 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 				startMs, got["x/ok/set"][startMs], gotFailed, wantOK, wantFailed)
 		}
 	}
+
 	if n := len(got["x/ok/set"]); n != 8 {
 		t.Errorf("got %d intervals, want 8, including the empty ones", n)
 	}

@@ -72,11 +72,13 @@ func TestMedianRank(t *testing.T) {
 		}
 		return 0, false
 	}
+
 	for n, want := range map[int]int{6: 0, 9: 1, 10: 1, 12: 2, 20: 5, 100: 39} {
 		if k, ok := medianRank(n); !ok || k != want {
 			t.Errorf("n=%d: got lower rank %d (interval exists: %v), want %d", n, k, ok, want)
 		}
 	}
+
 	for _, n := range []int{0, 1, 5} {
 		if _, ok := medianRank(n); ok {
 			t.Errorf("n=%d: got a confidence interval, want none for so few values", n)

@@ -27,6 +27,7 @@ func TestQuantilesAreExactAndSortOnce(t *testing.T) {
 			}
 		}
 	}
+
 	if n := testing.AllocsPerRun(10, func() { d.quantile(.9) }); n > 0 {
 		t.Errorf("got %g allocations per lookup, want 0", n)
 	}

@@ -27,6 +27,7 @@ func (q queueModel) entries(phaseLength time.Duration) (ops []loadgen.Entry) {
 		if sinceStallStart := (dueAt + q.period/2) % q.period; sinceStallStart < q.stall {
 			now += q.stall - sinceStallStart
 		}
+
 		for len(inflight) > 0 && inflight[0] <= now {
 			inflight = inflight[1:]
 		}

@@ -26,6 +26,7 @@ func recordedRun(t *testing.T) *loadgen.Trace {
 	random := rand.New(rand.NewPCG(8, 3))
 	trace := loadgen.NewStoredTrace(1, store)
 	var ops []*loadgen.Op
+
 	for at := s; at < 41*s; at += time.Duration(random.IntN(2000)) * us {
 		op := &loadgen.Op{
 			Seq:        uint64(len(ops)),
@@ -36,6 +37,7 @@ func recordedRun(t *testing.T) *loadgen.Trace {
 			Done:       at + time.Duration(100+random.IntN(int(at/s*at/s)*60))*us,
 			Deadline:   at + 4*s,
 		}
+
 		switch n := random.IntN(1000); {
 		case at < 20*s || at > 26*s:
 			if n == 0 {
@@ -56,6 +58,7 @@ func recordedRun(t *testing.T) *loadgen.Trace {
 		}
 		ops = append(ops, op)
 	}
+
 	slices.SortStableFunc(ops, func(a, b *loadgen.Op) int { return int(a.Done - b.Done) })
 	for _, op := range ops {
 		trace.Record(op)
@@ -70,6 +73,7 @@ func TestStreamedRunGivesTheNumbersOfOneInMemory(t *testing.T) {
 	const s = time.Second
 	ops := Ops(recordedRun(t).Between)
 	var got strings.Builder
+
 	for _, w := range [][2]time.Duration{{2 * s, 19 * s}, {19 * s, 21 * s}, {23 * s, 24 * s}, {19 * s, 39 * s}} {
 		from := w[0]
 		to := w[1]
@@ -86,6 +90,7 @@ func TestStreamedRunGivesTheNumbersOfOneInMemory(t *testing.T) {
 		fmt.Fprintln(&got, o.Outage(from, to), o.Closed(o.Outage(from, to)), readOutage, o.LastAck(from),
 			o.Recovery(from, from+s/2, to), counts, debt)
 	}
+
 	turns := []hostwatch.Span{{From: s, To: 7 * s}, {From: 8 * s, To: 19 * s}}
 	fmt.Fprintf(&got, "trends %.3g\n", Trends(ops, turns))
 	for _, of := range []Ops{ops, NewStitch(turns).Ops(ops)} {

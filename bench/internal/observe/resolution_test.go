@@ -38,10 +38,12 @@ func TestLongRunKeepsFullResolutionOnlyAroundFaults(t *testing.T) {
 	for at := from; at < to-time.Second; at += 70 * ms {
 		entries = append(entries, loadgen.Entry{Intended: at, Done: at + 95*ms})
 	}
+
 	bins := Timeline(OpsOf(entries), r, Clock{})
 	if len(bins) < 45_000 || len(bins) > 45_400 {
 		t.Errorf("got %d bins, want 45,000 of 80 ms and about 300 of 10 ms", len(bins))
 	}
+
 	end := from
 	offered := int64(0)
 	ok := int64(0)
@@ -62,12 +64,14 @@ func TestLongRunKeepsFullResolutionOnlyAroundFaults(t *testing.T) {
 			t.Fatalf("at %v: got %d offered, %d ok and %d in flight, want %d and %d", end, offered, ok, b.InFlight, due, done)
 		}
 	}
+
 	if end != to {
 		t.Errorf("the bins end at %v, want %v", end, to)
 	}
 	if got := r.end(from+time.Minute, intervalWidth) - from - time.Minute; got != 2*time.Second {
 		t.Errorf("got a histogram interval of %v, want 2s", got)
 	}
+
 	oneIn := r.Sampler()
 	for _, c := range []struct {
 		at   time.Duration

@@ -42,6 +42,7 @@ func threeNodeTraces() (leader server.StagesAnswer, followers []server.StagesAns
 			{ID: 3, Sent: leaderTime(45 * microsecond), Acked: leaderTime(610 * microsecond), Inflight: 1},
 		},
 	}}
+
 	followerTraces := func(node raft.NodeID, startedNs int64, received, writing,
 		durable time.Duration) server.StagesAnswer {
 		// The time of the proposal on this follower's clock.
@@ -59,6 +60,7 @@ func threeNodeTraces() (leader server.StagesAnswer, followers []server.StagesAns
 			}},
 		}
 	}
+
 	return leader, []server.StagesAnswer{
 		followerTraces(2, 7e8, 100*microsecond, 120*microsecond, 420*microsecond),
 		followerTraces(3, 2e9, 130*microsecond, 150*microsecond, 550*microsecond),
@@ -71,6 +73,7 @@ func TestStagesOfAllNodesAreJoined(t *testing.T) {
 	if len(sample.rows) != 1 || len(sample.followers) != 2 {
 		t.Fatalf("got %+v, want one proposal row and two follower rows", sample)
 	}
+
 	want := result.StageRow{
 		Node:       1,
 		Term:       4,
@@ -90,6 +93,7 @@ func TestStagesOfAllNodesAreJoined(t *testing.T) {
 	if got := sample.rows[0]; got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
+
 	wantFollower := result.FollowerStageRow{
 		Term:       4,
 		Index:      70,
@@ -124,6 +128,7 @@ func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 			t.Errorf("clock offset %v: got %d of %d timestamp pairs out of order and findings %q, want 1 of 8 and a warning",
 				offset, record.Disordered, record.Steps, record.Findings)
 		}
+
 		skewedFollower := record.Followers[0]
 		accurateFollower := record.Followers[1]
 		times := [...]int64{skewedFollower.ReceivedUs, skewedFollower.WritingUs, skewedFollower.DurableUs,
@@ -136,6 +141,7 @@ func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 			t.Errorf("clock offset %v: got %+v for node 3, want its timestamps unchanged", offset, accurateFollower)
 		}
 	}
+
 	for _, offset := range []time.Duration{60 * microsecond,
 		-80 * microsecond} { // small enough to preserve the causal order
 		leader, followers := threeNodeTraces()
@@ -213,6 +219,7 @@ func TestQuorumTimeIsWhenMajorityOfVotersIsDurable(t *testing.T) {
 		}
 		return voters
 	}
+
 	for _, c := range []struct {
 		durable  []replicaDurable
 		voters   []raft.NodeID
@@ -252,6 +259,7 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 			BatchedUs: randomDelay(),
 			Batch:     4,
 		}
+
 		r.AppendedUs = r.BatchedUs + randomDelay()
 		r.WritingUs = r.AppendedUs + randomDelay()
 		r.DurableUs = r.WritingUs + randomDelay()
@@ -269,15 +277,18 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 			r.QuorumUs = -1
 			r.QuorumBy = 0
 		}
+
 		r.CommitUs = max(r.QuorumUs, r.AppendedUs) + randomDelay()
 		r.AppliedUs = max(r.CommitUs, r.DurableUs) + randomDelay()
 		r.AnsweredUs = r.AppliedUs + randomDelay()
 		rows, followers = append(rows, r), append(followers, f)
 	}
+
 	groups := StageGroupsOf(rows, followers, PhaseSteady)
 	if len(groups) != len(stageGroupsWanted()) || groups[0].N != len(rows) {
 		t.Fatalf("got %+v, want all latency groups, with every proposal in the first group", groups)
 	}
+
 	previousTotalUs := 0.0
 	for _, g := range groups {
 		sum := 0.0
@@ -301,6 +312,7 @@ func TestStageLatenciesAddUpToTotal(t *testing.T) {
 			t.Errorf("group %s: got a batch size of %v, want 4", g.Group, g.Batch)
 		}
 	}
+
 	if smallGroups := StageGroupsOf(rows[:100], followers, PhaseSteady); smallGroups[3].N != 3 ||
 		smallGroups[3].Parts != nil {
 		t.Errorf("got %+v for a group of three proposals, want a count but no latency breakdown", smallGroups[3])

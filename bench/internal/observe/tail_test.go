@@ -20,6 +20,7 @@ func TestSlowestOf100SeesRecurringTailAndStallsAreCounted(t *testing.T) {
 			}
 		}
 	}
+
 	for name, c := range map[string]struct {
 		change    func(*loadgen.Entry)
 		slowestUs float64
@@ -50,6 +51,7 @@ func TestEveryScalarLatencyIsMeasuredAndAveraged(t *testing.T) {
 		vary := func(e *loadgen.Entry) { e.Done += time.Duration(run) * time.Duration(e.Seq%10) * ms }
 		s.Add(run, SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, vary)), To: 4000 * ms})
 	}
+
 	summary, _ := s.Summary()
 
 	for _, f := range metric.ScalarLatencies() {

@@ -31,11 +31,13 @@ func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 			e.Done = 2000*ms + 5*ms
 		}
 	})
+
 	phaseLog := newPhaseLog(span{"warmup", 0, 0}, span{"steady", 500 * ms, 0}, span{"leader-kill", 1000 * ms, 3000 * ms})
 	bins := Timeline(OpsOf(entries), withoutFaults(phaseLog, 0, 3000*ms), Clock{Name: "a"})
 	if len(bins) != 300 {
 		t.Fatalf("got %d bins, want 300", len(bins))
 	}
+
 	var offered, ok int64
 	for i, b := range bins {
 		if b.StartUs != int64(i)*10_000 || b.WidthUs != 10_000 {
@@ -44,6 +46,7 @@ func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 		offered = offered + b.Offered
 		ok = ok + b.OK
 	}
+
 	if offered != 3000 || ok != 3000 {
 		t.Errorf("got %d offered and %d successful operations, want 3000 each", offered, ok)
 	}
@@ -58,6 +61,7 @@ func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 	if b := bins[200]; b.P99Us < 0 || b.OK != 1010 || b.MaxUs != 1_005_000 || b.InFlight != 0 {
 		t.Errorf("bin after the outage: got %+v, want 1010 successful operations and a maximum latency of 1005 ms", b)
 	}
+
 	for binIndex, want := range map[int]string{
 		0:   "warmup",
 		49:  "warmup",
@@ -239,6 +243,7 @@ func TestHistogramQuantilesMatchSample(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	got := HistogramQuantiles(h)
 	want := QuantilesOf(values)
 	for name, pair := range map[string][2]*float64{
@@ -251,6 +256,7 @@ func TestHistogramQuantilesMatchSample(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", name, *pair[0], *pair[1])
 		}
 	}
+
 	if got.N != want.N || got.P999 != nil {
 		t.Errorf("got %+v, want %d values and no p999", got, want.N)
 	}

@@ -33,6 +33,7 @@ func TestLeaderlessPeriodsAreDerivedFromEvents(t *testing.T) {
 		event(107*ms, 2, replica.EventTermCommitted),
 		event(500*ms, 3, replica.EventTermCommitted),
 	}}
+
 	killActions := []observe.Action{
 		{At: 300 * ms, Node: 1, Kind: "kill"}, {At: 400 * ms, Node: 2, Kind: "kill"}, {At: 450 * ms, Kind: "phase"},
 	}
@@ -58,6 +59,7 @@ func TestStepStatistics(t *testing.T) {
 			e.Outcome = loadgen.Unknown
 		}
 	})
+
 	o := observe.New(entries, nil, steadyBaseline)
 	s := stepRecord{kind: stepPromote, name: "promote 4", from: 950 * ms, to: 960 * ms, end: 1900 * ms}
 	got := stepOf(o, s, []observe.Gap{{From: 900 * ms, To: 970 * ms}, {From: 1890 * ms, To: 2000 * ms}}, observe.Clock{})
@@ -79,6 +81,7 @@ func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 	if len(notes.Findings) != 0 {
 		t.Errorf("valid catch-up: got findings %q, want none", notes.Findings)
 	}
+
 	for wantText, violate := range map[string]func(*result.CatchUp){
 		"did not catch up": func(u *result.CatchUp) { u.CaughtUpUs = -1 },
 		"999 entries":      func(u *result.CatchUp) { u.Behind = 999 },
@@ -105,6 +108,7 @@ func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 			e.Done = e.Intended + lag + 20*ms
 		})
 	}
+
 	s := segmentRecord{name: segmentDuring, from: 0, to: 1000 * ms}
 	for _, c := range []struct {
 		lag  time.Duration
@@ -115,6 +119,7 @@ func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 			t.Errorf("send lag %v: got findings %q, want %d findings", c.lag, findings, c.want)
 		}
 	}
+
 	s.control = true
 	s.name = segmentAfter
 	if _, findings := segmentOf(observe.New(opsWithSendLag(5*ms), nil, steadyBaseline), s, observe.Clock{},

@@ -41,6 +41,7 @@ func TestNodesThatNeverCatchUpFailTheStep(t *testing.T) {
 		if err := r.caughtUpWith(t.Context(), []uint64{1}); err != nil {
 			t.Errorf("node that has caught up: got %v, want no error", err)
 		}
+
 		cancelCause := errors.New("stopped")
 		ctx, cancel := context.WithCancelCause(t.Context())
 		cancel(cancelCause)

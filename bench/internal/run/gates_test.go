@@ -40,6 +40,7 @@ func validityConditions(t *testing.T) []validityCondition {
 			}
 		}
 	}
+
 	setOutcome := func(seq uint64, outcome loadgen.Outcome) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) { benchtest.End(e, e.Seq == seq, outcome) }
 	}
@@ -123,11 +124,13 @@ func TestOverloadIsDistinguishedFromFailedMeasurement(t *testing.T) {
 		e.Sent = e.Sent + delay
 		e.Done = e.Done + delay
 	}
+
 	failOp := func(e *loadgen.Entry, outcome loadgen.Outcome, latency time.Duration) {
 		e.Outcome = outcome
 		e.Done = e.Intended + latency
 		e.Deadline = e.Intended + 5000*ms
 	}
+
 	for _, c := range []struct {
 		name     string
 		modifyOp func(*loadgen.Entry)

@@ -61,6 +61,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 			if c.spread > 0 {
 				took += time.Duration(random.Int64N(int64(c.spread)))
 			}
+
 			punctual = append(punctual, float64(took.Microseconds()))
 			for range 2 {
 				var late time.Duration
@@ -72,6 +73,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 			}
 			e.Done = e.Intended + took
 		}))
+
 		slices.Sort(packets)
 		slices.Sort(punctual)
 		late := func(q float64) float64 { return stats.Quantile(packets, q) }
@@ -80,6 +82,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 		if len(r.Findings()) > 0 {
 			got = r.Findings()[0].Code
 		}
+
 		steady := observe.NewSteady()
 		steady.Add(1, observe.SteadyPhase{Ops: m.Ops, To: m.SteadyTo})
 		steady.Amend(0, m.inflated)
@@ -88,6 +91,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 			t.Errorf("%s: got finding %q and inflated quantile %q, want %q and %q", c.name, got, sum.Inflated, c.want,
 				c.inflated)
 		}
+
 		waited := observe.WaitedUs(m.Ops, 0, m.SteadyTo)
 		for _, q := range []float64{.5, .9, .95, .99} {
 			added := waited(q) - stats.Quantile(punctual, q)

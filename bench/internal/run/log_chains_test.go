@@ -36,15 +36,18 @@ func corruptLogEntry(t *testing.T, nodes *cluster.Cluster, node uint64, n raft.I
 			t.Error(err)
 		}
 	}()
+
 	state, err := log.Load()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	lastIndex := state.Last.Index
 	span, err := log.Read(lastIndex-n, lastIndex, 1<<20)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	span.Encoded = nil
 	data := append([]byte{}, span.Entries[0].Data...)
 	data[len(data)-1]++
@@ -104,6 +107,7 @@ func TestDivergentLogIsReportedAsSafetyViolation(t *testing.T) {
 	clk := clock.New()
 	progress := experiment.StartProgress(nil, time.Minute, 1)
 	defer progress.Stop()
+
 	r := New(s, 1, clk, progress)
 	p := &corruptingProcedure{Run: r, t: t}
 	err := r.execute(t.Context(), func(ctx context.Context) (*sut.Cluster, error) {

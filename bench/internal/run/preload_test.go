@@ -44,6 +44,7 @@ func TestPreloadReachesOnlyTheHistory(t *testing.T) {
 		if err := r.generator.Run(context.Background()); err != nil {
 			t.Fatal(err)
 		}
+
 		r.endLoad()
 
 		if !r.Recent.ServedSince(start + time.Second/2) {

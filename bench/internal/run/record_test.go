@@ -21,6 +21,7 @@ func TestLoadStepsAreSummarizedSeparately(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	armRecord := newRecord(experiment.NewArm(scenario.Arm{Name: "a", Scenario: s}))
 	m := &Measurement{Scenario: s, Number: 2, SteadyTo: 4000 * ms}
 	m.window.To = 4000 * ms
@@ -29,11 +30,13 @@ func TestLoadStepsAreSummarizedSeparately(t *testing.T) {
 			e.Done += 50 * ms
 		}
 	}))
+
 	armRecord.recordSteps(m)
 	if len(armRecord.steps) != 2 || armRecord.steps[0].Run != 2 || armRecord.steps[1].ResponseUs.N != 3000 ||
 		*armRecord.steps[0].ResponseUs.P50 >= 50_000 || *armRecord.steps[1].ResponseUs.P50 < 50_000 {
 		t.Errorf("got steps %+v, want a fast step of 1000 operations and a slow step of 3000", armRecord.steps)
 	}
+
 	armRecord.steady.Add(2, observe.SteadyPhase{Ops: m.Ops, To: 4000 * ms})
 	_, findings := armRecord.steady.Summary()
 	if text := benchtest.Text(findings); strings.Contains(text, "not steady") {
@@ -58,6 +61,7 @@ func TestPercentilesOfRenamedArmHaveBothFileNames(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, name := range []string{"response-transport-tcp.hgrm", "response-disconnect_hints-false_transport-tcp.hgrm"} {
 		if _, err := os.Stat(filepath.Join(out.Dir(), name)); err != nil {
 			t.Error(err)

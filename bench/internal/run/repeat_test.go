@@ -22,6 +22,7 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		e.Sent = e.Sent + 5*ms
 		e.Done = e.Done + 5*ms
 	}
+
 	delayReply := func(e *loadgen.Entry) { e.Done += 500 * ms }
 	failOneOp := func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Failed) }
 	leaveUnchanged := func(*loadgen.Entry) {}
@@ -73,6 +74,7 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		if c.hostBusy {
 			r.Host.Add(hostwatch.Sample{Span: hostwatch.Span{To: 4 * time.Second}, Others: 0.5})
 		}
+
 		for _, code := range c.findingCodes {
 			r.Report(code, nil)
 		}

@@ -23,6 +23,7 @@ func TestSeriesIsReadableBeforeTheResultIsWritten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s := scenario.Default()
 	s.Steady = scenario.Duration(time.Hour)
 	e := &experiment.Experiment{Writer: out}
@@ -30,6 +31,7 @@ func TestSeriesIsReadableBeforeTheResultIsWritten(t *testing.T) {
 	e.Arms[0].Follow(0, time.Minute) // an earlier run
 	progress := experiment.StartProgress(nil, 0, 1)
 	defer progress.Stop()
+
 	r := New(s, 2, clock.New(), progress)
 	r.Cluster = clusterOf(nil)
 	closeSeries, err := NewClusters(e, nil).openSeries(e.Arms[0], r)
@@ -37,6 +39,7 @@ func TestSeriesIsReadableBeforeTheResultIsWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = closeSeries() }()
+
 	now := r.Clock.Now()
 	r.series.begin(now - time.Second)
 	r.series.Record(&loadgen.Op{Intended: now - time.Second, Done: now}) // in the warm-up
@@ -54,6 +57,7 @@ func TestSeriesIsReadableBeforeTheResultIsWritten(t *testing.T) {
 	if total := series.Merge(arms[0]); total.OK != 1 || total.NotOK != 1 || total.SlowestUs != 5000 {
 		t.Fatalf("got %+v, want one operation of 5 ms and one shed", total)
 	}
+
 	i := arms[0][slices.IndexFunc(arms[0], func(i series.Interval) bool { return i.Slowest.Us() > 0 })]
 	if i.Run != 2 || i.Slowest.FromUs != 61e6 || i.SlowestLagUs != 1000 || !i.Faulty() {
 		t.Errorf("got %+v, want a fault in run 2, and an operation at 61 s with a send lag of 1 ms", i)
@@ -78,6 +82,7 @@ func TestNodeActivitiesAreClassified(t *testing.T) {
 			count[activityOf(s.Kind, m)]++
 		}
 	}
+
 	for _, kind := range []series.Kind{series.Flush, series.Compaction, series.Snapshot, series.SlowWrite} {
 		if count[kind] != 1 {
 			t.Errorf("got %d of %s, want 1", count[kind], kind)

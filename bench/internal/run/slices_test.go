@@ -27,6 +27,7 @@ func TestBacklogExtendsSlice(t *testing.T) {
 	s.Load.Schedule = "const"
 	l := &slicedLoad{Run: New(s, 1, clock.New(), experiment.StartProgress(nil, 0, 0))}
 	defer l.Progress.Stop()
+
 	var last atomic.Uint64 // the operation that ends the stall
 	stalled := make(chan struct{})
 	l.Target = readyTarget{loadgen.TargetFunc(func(ctx context.Context, op *loadgen.Op) error {
@@ -40,6 +41,7 @@ func TestBacklogExtendsSlice(t *testing.T) {
 		return ctx.Err()
 	})}
 	defer l.Target.Close()
+
 	if err := l.newGenerator(l.LoadOptions()); err != nil {
 		t.Fatal(err)
 	}
@@ -55,6 +57,7 @@ func TestBacklogExtendsSlice(t *testing.T) {
 	if runErr := <-ended; err != nil || runErr != nil {
 		t.Fatal(err, runErr)
 	}
+
 	stats := loadgen.StatsOf(l.trace.Entries(), l.slices[0].From, l.slices[0].To)
 	if stats.OK != stats.Offered || *stats.ResponseUs.Max < 200_000 || stats.OK < 250 {
 		t.Errorf("got a slice of %v with %v, want at least 250 operations, and one that waited for most of the stall",

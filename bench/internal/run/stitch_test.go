@@ -38,6 +38,7 @@ func slicedMeasurement() (Measurement, turnTimes) {
 			phase(2010*ms, observe.PhaseDrain),
 		},
 	}
+
 	m.phases = phasesOf(m.Actions, m.To)
 	m.Host.Add(hostwatch.Sample{
 		Span:   hostwatch.Span{From: 1500 * ms, To: 2000 * ms},
@@ -68,6 +69,7 @@ func TestStitchedSteadyPhaseHasTheOperationsOfTheSlices(t *testing.T) {
 	for e := range got.Ops.Due(got.SteadyFrom, got.SteadyTo) {
 		starts = append(starts, 1000*(e.Done-e.Intended))
 	}
+
 	for _, slice := range times.slices {
 		for at := slice.From; at < slice.To; at += ms {
 			want = append(want, at)

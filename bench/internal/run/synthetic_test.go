@@ -253,6 +253,7 @@ func (r *syntheticRun) offer(length time.Duration) hostwatch.Span {
 			op.Err = errors.New("refused")
 			r.system.missing[seq] = true
 		}
+
 		r.trace.Record(op)
 
 		if seq%20 == 0 {

@@ -20,6 +20,7 @@ func TestNetworkCostPerCommitNeedsTwoValidReadings(t *testing.T) {
 			SendBytes:    1000,
 		},
 	}
+
 	secondReading := wireReading{
 		ok:       true,
 		commit:   200,
@@ -31,11 +32,13 @@ func TestNetworkCostPerCommitNeedsTwoValidReadings(t *testing.T) {
 			SendBytes:    51_000,
 		},
 	}
+
 	cost := costBetween(firstReading, secondReading, 0).perCommit()
 	if cost == nil || cost.Commits != 100 || cost.Messages != 4 || cost.Bytes != 500 || *cost.Segments != 3 ||
 		cost.Calls != 4 {
 		t.Errorf("got %+v, want 100 commits, each with 4 messages, 500 bytes, 3 segments and 4 system calls", cost)
 	}
+
 	for name, readings := range map[string][2]wireReading{
 		"a node did not reply":  {firstReading, {commit: 200, socket: secondReading.socket}},
 		"nothing was committed": {firstReading, {ok: true, commit: 100, socket: secondReading.socket}},

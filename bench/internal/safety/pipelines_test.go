@@ -30,6 +30,7 @@ func (m modelServer) Pipelines(_ context.Context, a, b []*loadgen.Op) {
 	if m.reorder != nil && !m.reorderBothConnections {
 		m.reorder(queues[0])
 	}
+
 	var executionOrder []*loadgen.Op
 	for len(executionOrder) < len(a)+len(b) {
 		if q := &queues[m.random.IntN(2)]; len(*q) > 0 {
@@ -39,6 +40,7 @@ func (m modelServer) Pipelines(_ context.Context, a, b []*loadgen.Op) {
 	if m.reorderBothConnections {
 		m.reorder(executionOrder)
 	}
+
 	state := map[string][]byte{}
 	for len(executionOrder) > 0 {
 		op := executionOrder[0]
@@ -55,6 +57,7 @@ func (m modelServer) Pipelines(_ context.Context, a, b []*loadgen.Op) {
 			}
 			continue
 		}
+
 		if op.Kind.Writes() {
 			state[string(op.Key)] = op.Value
 		} else {
@@ -88,6 +91,7 @@ func TestPipelineCheckDetectsEveryKindOfReordering(t *testing.T) {
 			copy(ops[len(slices.DeleteFunc(ops, func(op *loadgen.Op) bool { return op.Kind != kind })):], otherOps)
 		}
 	}
+
 	swapPairs := func(kind loadgen.OpKind) func([]*loadgen.Op) {
 		return func(ops []*loadgen.Op) {
 			for i := 0; i+1 < len(ops); i += 2 {
@@ -97,6 +101,7 @@ func TestPipelineCheckDetectsEveryKindOfReordering(t *testing.T) {
 			}
 		}
 	}
+
 	// Each read is moved after a following write to a different key. The history of each individual key stays
 	// linearizable, so only a check across keys finds the anomaly.
 	delayReadsAcrossKeys := func(ops []*loadgen.Op) {
@@ -106,6 +111,7 @@ func TestPipelineCheckDetectsEveryKindOfReordering(t *testing.T) {
 			}
 		}
 	}
+
 	for name, m := range map[string]modelServer{
 		"a read sees a later write":                      {reorder: moveToFront(loadgen.Set), reorderBothConnections: true},
 		"a read sees a later write via the other client": {reorder: delayReadsAcrossKeys},

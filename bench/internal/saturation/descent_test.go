@@ -105,6 +105,7 @@ func (s *simulation) load(d *descent) (entries []loadgen.Entry) {
 			entries = append(entries, s.serve(d.rate()))
 			inflight = append(inflight, entries[len(entries)-1])
 		}
+
 		s.now = end
 
 		left := inflight[:0]
@@ -115,6 +116,7 @@ func (s *simulation) load(d *descent) (entries []loadgen.Entry) {
 			}
 			d.record(&loadgen.Op{Intended: e.Intended, Dispatched: e.Dispatched, Done: e.Done, Outcome: e.Outcome})
 		}
+
 		inflight = left
 
 		watched := end.Truncate(200 * ms)
@@ -200,6 +202,7 @@ func TestDescentFindsTheKnownRate(t *testing.T) {
 	for at := 3 * second; at < 300*second; at += 4 * second {
 		shortStalls = append(shortStalls, span(at, 100*ms))
 	}
+
 	neighbor := span(8*second, 3*second)
 
 	for name, c := range map[string]struct {

@@ -35,6 +35,7 @@ func TestDescentsStayWithinTheFreeDiskSpace(t *testing.T) {
 	if !r.fitDescent(l) {
 		t.Fatal("got no descent with 1.5 GB free")
 	}
+
 	fitting := l.next
 	if rate := rateOf(o, fitting); rate < 15_000 || rate > 40_000 {
 		t.Errorf("got %g/s, want 15000/s to 40000/s", rate)

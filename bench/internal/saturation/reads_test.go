@@ -25,6 +25,7 @@ func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
 		}
 		attempt.workload.KeyPrefix, target.earlier = prefix, append(target.earlier, attempt)
 	}
+
 	readsByPrefix := map[byte]int{}
 	// Sequence numbers average 4000, the operation count of each earlier attempt.
 	for seq := uint64(2400); seq < 5600; seq++ {
@@ -39,6 +40,7 @@ func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
 			})
 		}
 	}
+
 	for _, prefix := range []byte("abc") {
 		if n := readsByPrefix[prefix]; n < 900 || n > 1100 {
 			t.Errorf("key prefix %c: got %d reads, want about 1000 (a third of all reads)", prefix, n)
@@ -53,6 +55,7 @@ func TestReadsAvoidTheKeysOfUnacknowledgedWrites(t *testing.T) {
 		e.Key = e.Seq
 		e.Outcome = outcomes[e.Seq%5]
 	})
+
 	for e := range attempt.ops.All() {
 		attempt.noteReadable(e)
 	}

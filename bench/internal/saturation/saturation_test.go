@@ -61,11 +61,13 @@ func TestSearchFindsTheLimit(t *testing.T) {
 			}
 			return result.OutcomeMissed
 		})
+
 		// The maximum number of attempts covers the ramp-up, two attempts at the rate that ends the ramp-up, and two attempts
 		// per bisection step.
 		if attemptsMax := topOf(&o)/strideOf(&o) + 4 + 2*o.Refine; attempts > attemptsMax {
 			t.Fatalf("%+v: got %d attempts, want at most %d", o, attempts, attemptsMax)
 		}
+
 		knee, ok := s.knee()
 		switch {
 		case !ok && rateOf(&o, 0) <= limit:
@@ -156,6 +158,7 @@ func TestNoiseDoesNotBiasKnee(t *testing.T) {
 			knees = append(knees, rateOf(&o, knee))
 		}
 	}
+
 	m := observe.MedianOf(knees)
 	if len(knees) < 499 || *m.Median < 4000/1.12 || *m.Median > 4000*1.12 {
 		t.Errorf("got a median knee of %v/s over %d searches, want 4000/s ± 12%%", *m.Median, len(knees))
@@ -190,6 +193,7 @@ func TestAttemptOutcomes(t *testing.T) {
 			}
 		}
 	}
+
 	for name, c := range map[string]struct {
 		modifyOp           func(e *loadgen.Entry)
 		outcome            string
@@ -240,6 +244,7 @@ func TestAttemptOutcomes(t *testing.T) {
 				c.want)
 		}
 	}
+
 	p := newAttempt(delayReplies(20 * ms))
 	p.stats.Self = &loadgen.Self{ClockStepUs: 1e6}
 	p.judge(10*ms, 0, nil)
@@ -258,17 +263,20 @@ func TestFractionsOfKneeMustMeetValidityConditions(t *testing.T) {
 		p.judge(10*ms, 0, nil)
 		return p
 	}
+
 	delaySend := func(e *loadgen.Entry) {
 		e.Dispatched = e.Dispatched + 2*ms
 		e.Sent = e.Sent + 2*ms
 		e.Done = e.Done + 2*ms
 	}
+
 	findings := shareFaults(2, []*heldPoint{
 		attemptAtFraction(0.3, delaySend), attemptAtFraction(0.3, func(*loadgen.Entry) {}),
 		attemptAtFraction(0.5, func(e *loadgen.Entry) { e.Done += 20 * ms }),
 		attemptAtFraction(0.6, delaySend),
 		attemptAtFraction(0.8, func(e *loadgen.Entry) { benchtest.End(e, e.Seq%50 == 0, loadgen.Shed) }),
 	})
+
 	text := benchtest.Text(findings)
 	for _, want := range []string{
 		"run 2: at 60% of the knee: the generator was late", "run 2: at 80% of the knee: achieved",
@@ -277,6 +285,7 @@ func TestFractionsOfKneeMustMeetValidityConditions(t *testing.T) {
 			t.Errorf("got %q, want %q", text, want)
 		}
 	}
+
 	if strings.Contains(text, "30%") || strings.Contains(text, "50%") {
 		t.Errorf("got %q, want no finding at 0.3 or 0.5 times the knee, where the last attempt was on time", text)
 	}
@@ -326,6 +335,7 @@ func TestSaturationSummary(t *testing.T) {
 			Outcome:      outcome,
 		}
 	}
+
 	knee := func(v float64) *float64 { return &v }
 	s := armSums{
 		rows: []result.SaturationRow{
@@ -339,6 +349,7 @@ func TestSaturationSummary(t *testing.T) {
 			{Run: 2, KneePerS: knee(640), NextPerS: knee(800), Bound: result.BoundGenerator},
 		},
 	}
+
 	got, findings := s.summary(&o)
 	if len(findings) != 0 || got.MaxPerS != 570 || got.Knee.N != 2 || got.Knee.Low != nil || !got.LowerBound {
 		t.Errorf("got %+v and findings %q, want a knee of at least 570/s from 2 runs, without a confidence interval", got,
@@ -350,6 +361,7 @@ func TestSaturationSummary(t *testing.T) {
 	if p := got.Shares[0]; p.P50Us.N != 2 || *p.P50Us.Median != 75 || p.P999Us.Median != nil || p.MaxUs != 720 {
 		t.Errorf("got %+v, want latencies from the last attempt of each run", p)
 	}
+
 	summary := result.Summary{
 		Schema:  result.SummarySchema,
 		Verdict: result.VerdictOK,
@@ -447,6 +459,7 @@ func TestStallsDoNotEndBurstRateSearch(t *testing.T) {
 			p.judge(10*ms, 0, nil)
 			r.learn(p)
 		}
+
 		knee, ok := r.rates.knee()
 		if r.rates.high != knee+1 || ok != (c.want > 0) || (ok && rateOf(&o, knee) != c.want) {
 			t.Errorf("%s: got search state %+v, want a burst rate of %v/s", name, r.rates, c.want)

@@ -50,6 +50,7 @@ func TestAxesAcceptAnyCase(t *testing.T) {
 			}
 		}
 	}
+
 	for key, target := range setters(&Scenario{}) {
 		if _, isText := target.(*string); isText && !testedKeys[key] && key != "load.maintenance" &&
 			key != "program" && key != "load.conns" {
@@ -144,6 +145,7 @@ func TestListedChoicesAreNormalized(t *testing.T) {
 			}
 		}
 	}
+
 	s = Default()
 	s.Axes = map[string][]string{"system": {"ETCD", "Mine"}}
 	if got := s.matchSystems("etcd", "Mine").Axes["system"]; got[0] != "etcd" || got[1] != "Mine" {

@@ -44,6 +44,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		steadyAxes  = peerAxes + nodeAxes + processAxes + clientAxes + "rate slow_follower leader " + stateAxes
 		inproc      = "placement: inproc\nclosed: {}\n"
 	)
+
 	acceptedAxesByScenario := map[string]string{
 		"nodes: 3":                      steadyAxes + "congestion",
 		"nodes: 1":                      nodeAxes + processAxes + clientAxes + stateAxes + "rate",
@@ -67,12 +68,14 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		"placement: netns\nlink: {delay: 1ms, loss: 1%, bandwidth: 10MB/s}": steadyAxes +
 			" congestion retransmit_min link.burst link.jitter link.profile link.queue link.reorder",
 	}
+
 	samples := strings.Fields(axisSamples)
 	for _, key := range AxisKeys() {
 		if !slices.ContainsFunc(samples, func(sample string) bool { return strings.HasPrefix(sample, key+"=") }) {
 			t.Errorf("the axis %s is missing from axisSamples", key)
 		}
 	}
+
 	for text, acceptedAxes := range acceptedAxesByScenario {
 		baseScenario, err := Parse("kind", []byte(text))
 		if err != nil {
@@ -172,6 +175,7 @@ func TestEffectRulesReferToExistingKeys(t *testing.T) {
 	for key := range valuesOf(s) {
 		knownKeys = append(knownKeys, key)
 	}
+
 	for _, rule := range s.effectRules() {
 		for _, name := range strings.Fields(strings.ReplaceAll(rule.keys, ">", " ")) {
 			if !slices.ContainsFunc(knownKeys, func(key string) bool { return within(key, name) }) {
@@ -191,10 +195,12 @@ func TestPublishedScenariosAreValid(t *testing.T) {
 		if err != nil {
 			return err
 		}
+
 		s, err := decodeScenario(text)
 		if err != nil {
 			return err
 		}
+
 		scenarioCount++
 		// The published scenarios also name systems that only raftmark-peers provides.
 		arms, err := Arms(s, s.Axes["system"]...)

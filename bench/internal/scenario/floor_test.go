@@ -18,6 +18,7 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 			{Name: "tcp", PayloadBytes: 128, Link: "delay 5ms", RTTUs: withMedian(10_050)}, {Name: "tls", PayloadBytes: 128},
 		},
 	}
+
 	baseScenario := Scenario{System: SystemRaftmark, Nodes: 3, Transport: "tcp", Load: Load{Payload: 128}}
 	for _, test := range []struct {
 		name   string
@@ -51,6 +52,7 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 			t.Errorf("%s: got an estimated minimum latency of %v µs, want %v", test.name, valueOrNil(got), test.want)
 		}
 	}
+
 	for _, incompleteCalibration := range []result.Calibration{
 		{RTTUs: c.RTTUs, Transports: c.Transports}, {FsyncUs: c.FsyncUs, Transports: c.Transports},
 		{FsyncUs: c.FsyncUs, RTTUs: c.RTTUs},

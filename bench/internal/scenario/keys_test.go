@@ -55,6 +55,7 @@ func TestEveryKeyIsDocumentedWithItsDefault(t *testing.T) {
 			t.Errorf("%s: got the documented default %s (parse error %v), want %v", e.Name, e.Default, err, want)
 		}
 	}
+
 	for key := range defaults {
 		t.Errorf("%s is missing from internal/harness/scenariodoc/keys.txt", key)
 	}

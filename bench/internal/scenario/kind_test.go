@@ -33,6 +33,7 @@ func TestEveryScenarioKindDefinesRequiredFields(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		s := Default()
 		kind.defaults(&s)
 		if !reflect.DeepEqual(s, parsed) {
@@ -44,6 +45,7 @@ func TestEveryScenarioKindDefinesRequiredFields(t *testing.T) {
 		if kind.validate == nil || kind.planned(s) <= 0 || len(kind.ignores(s)) == 0 {
 			t.Errorf("scenario kind %s has no validation function, duration estimate or list of ignored keys", kind.Section)
 		}
+
 		_, keyExists := valuesOf(s)[kind.payloadKey]
 		if hasPayloadKey := kind.payloadKey != ""; keyExists != hasPayloadKey || (kind.copyPayload != nil) != hasPayloadKey {
 			t.Errorf("scenario kind %s, payload key %q: want either an existing key with a copyPayload function, or neither",

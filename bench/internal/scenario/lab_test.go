@@ -52,6 +52,7 @@ func TestLabPlanMatchesScenarioLinks(t *testing.T) {
 	if err := plan.Validate(); err != nil || plan.Seed != 5 {
 		t.Errorf("got seed %d and validation error %v, want seed 5 and a valid plan", plan.Seed, err)
 	}
+
 	for _, c := range []struct {
 		from, to int
 		want     time.Duration
@@ -63,6 +64,7 @@ func TestLabPlanMatchesScenarioLinks(t *testing.T) {
 			t.Errorf("delay from host %d to host %d: got %v, want %v", c.from, c.to, got, c.want)
 		}
 	}
+
 	if l := plan.Between(2, 1); l.Loss != 0.01 || l.Burst != 3 || l.Rate != 1_000_000 || l.Queue != 64<<10 {
 		t.Errorf("link from node 2 to node 1: got %+v, want the scenario's loss, burst, bandwidth and queue", l)
 	}

@@ -13,6 +13,7 @@ func TestLinkConditions(t *testing.T) {
 	if ClusterOptions(s, "", "").Config.EnableFaults || s.Link.rules() != nil {
 		t.Error("got fault injection enabled for the default link settings, want it disabled")
 	}
+
 	for key, value := range map[string]string{
 		"link.delay":     "5ms",
 		"link.jitter":    "1ms",
@@ -23,6 +24,7 @@ func TestLinkConditions(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	want := []linkfaults.Rule{
 		{Name: "arm", Direction: linkfaults.Out, Action: linkfaults.Bandwidth, Bandwidth: 100_000_000},
 		{Name: "arm", Direction: linkfaults.Out, Action: linkfaults.Drop, Probability: .01},
@@ -34,18 +36,22 @@ func TestLinkConditions(t *testing.T) {
 			Jitter:    linkfaults.Duration(time.Millisecond),
 		},
 	}
+
 	o := ClusterOptions(s, "", "").Config
 	if !o.EnableFaults || !reflect.DeepEqual(o.LinkFaults, want) {
 		t.Errorf("got %+v, want %+v", o.LinkFaults, want)
 	}
+
 	text, err := Marshal(s)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	reparsed, err := Parse("again", text)
 	if err != nil || reparsed.Link != s.Link {
 		t.Errorf("got link %+v and error %v, want the original link after parsing\n%s", reparsed.Link, err, text)
 	}
+
 	for _, invalidAxis := range []string{
 		"link.delay=100ms", "link.jitter=6ms", "link.loss=0.9", "link.bandwidth=1kB/s", "transport=mem",
 	} {

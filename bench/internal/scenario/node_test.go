@@ -15,10 +15,12 @@ func TestNodeSettingsReachTheNodes(t *testing.T) {
 	if err := s.Axis("node.reads=index,log"); err != nil {
 		t.Fatal(err)
 	}
+
 	arms, err := Arms(s)
 	if err != nil || len(arms) != 2 {
 		t.Fatalf("got %d arms and error %v, want 2 arms", len(arms), err)
 	}
+
 	for i, want := range []string{"index", "log"} {
 		c := ClusterOptions(arms[i].Scenario, "", "").Config
 		if arms[i].Name != "node.reads="+want || c.Reads != want || c.DeadPeerTimeout != 700*time.Millisecond ||
@@ -27,6 +29,7 @@ func TestNodeSettingsReachTheNodes(t *testing.T) {
 				arms[i].Name, c, want)
 		}
 	}
+
 	text, err := Marshal(s)
 	if err != nil {
 		t.Fatal(err)

@@ -20,11 +20,13 @@ func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {
 			t.Errorf("%s: %v", p.Name, err)
 			continue
 		}
+
 		armScenario := arms[0].Scenario
 		plan := LabPlan(armScenario, 1)
 		if err := plan.Validate(); err != nil {
 			t.Errorf("%s: %v", p.Name, err)
 		}
+
 		want := p.Link.wire().WithDefaults()
 		if nodeLink, clientLink := plan.Between(1, 2), plan.Between(netlab.ClientHost, 1); nodeLink != want ||
 			clientLink != want {
@@ -33,10 +35,12 @@ func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {
 		if electionMin := max(150*time.Millisecond, 20*want.Delay); armScenario.Election.Min != Duration(electionMin) {
 			t.Errorf("%s: election.min is %v, want %v", p.Name, armScenario.Election.Min, electionMin)
 		}
+
 		text, err := Marshal(armScenario)
 		if err != nil || !strings.Contains(string(text), "profile: "+p.Name) {
 			t.Errorf("%s: got error %v and this marshaled scenario, want it to contain the profile name:\n%s", p.Name, err, text)
 		}
+
 		var stored struct{ Link map[string]any }
 		if err := yaml.Unmarshal(text, &stored); err != nil || stored.Link["loss"] != p.Link.Loss {
 			t.Errorf("%s: got stored loss %#v and error %v, want %v", p.Name, stored.Link["loss"], err, p.Link.Loss)
@@ -55,12 +59,14 @@ func TestProfilesHaveSources(t *testing.T) {
 				t.Errorf("profile %s, keys %s: the note %q cites no source", p.Name, source.Values, source.Says)
 			}
 		}
+
 		var keysWithValue []string
 		for _, v := range p.Link.values() {
 			if !v.value.IsZero() {
 				keysWithValue = append(keysWithValue, v.key)
 			}
 		}
+
 		slices.Sort(keysWithSource)
 		slices.Sort(keysWithValue)
 		if !reflect.DeepEqual(keysWithSource, keysWithValue) {
@@ -88,14 +94,17 @@ func TestExplicitLinkValuesOverrideProfile(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		reparsed, err := Parse("stored", text)
 		if err != nil || !reflect.DeepEqual(reparsed, s) {
 			t.Errorf("%s\nchanged in a marshal and parse round trip: got %+v and error %v from\n%s", c.text, reparsed, err, text)
 		}
+
 		arms, err := Arms(reparsed)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		link := arms[0].Scenario.Link
 		if pairs := arms[0].Scenario.Links; len(pairs) > 0 {
 			link = pairs[0].Link

@@ -13,10 +13,12 @@ func FuzzScenario(f *testing.F) {
 	if err != nil || len(files) == 0 {
 		f.Fatalf("found %d scenario files with error %v, want at least one", len(files), err)
 	}
+
 	invalidFiles, err := filepath.Glob(filepath.Join("testdata", "bad", "*.yaml"))
 	if err != nil {
 		f.Fatal(err)
 	}
+
 	for _, name := range append(files, invalidFiles...) {
 		text, err := os.ReadFile(name)
 		if err != nil {
@@ -24,6 +26,7 @@ func FuzzScenario(f *testing.F) {
 		}
 		f.Add(text)
 	}
+
 	f.Add([]byte("name: &a [*a]\n"))
 	f.Add([]byte("matrix: {? {} : - }\n"))
 	f.Fuzz(func(t *testing.T, text []byte) {

@@ -53,22 +53,26 @@ func TestBadScenarios(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found no files in testdata/bad: %v", err)
 	}
+
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			text, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			_, err = Parse(filepath.Base(file), text)
 			if err == nil {
 				t.Fatal("Parse accepted the invalid scenario")
 			}
+
 			golden := strings.TrimSuffix(file, ".yaml") + ".golden.txt"
 			if *update {
 				if err := os.WriteFile(golden, []byte(err.Error()+"\n"), 0o644); err != nil {
 					t.Fatal(err)
 				}
 			}
+
 			want, readErr := os.ReadFile(golden)
 			if readErr != nil {
 				t.Fatal(readErr)
@@ -87,10 +91,12 @@ func TestArms(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	arms, err := Arms(s)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var names []string
 	for _, arm := range arms {
 		names = append(names, arm.Name)
@@ -99,6 +105,7 @@ func TestArms(t *testing.T) {
 				arm.Scenario.Axes)
 		}
 	}
+
 	want := []string{
 		"payload=128,transport=tcp", "payload=128,transport=quic",
 		"payload=1KiB,transport=tcp", "payload=1KiB,transport=quic",

@@ -18,11 +18,13 @@ func TestServiceScenarioOmitsNodeSettings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, removedText := range []string{"transport", "heartbeat", "election", "log:", "Three processes"} {
 		if strings.Contains(string(text), removedText) {
 			t.Errorf("the stored scenario contains %s, want it removed:\n%s", removedText, text)
 		}
 	}
+
 	reparsed, err := Parse("service.yaml", text)
 	if err != nil {
 		t.Fatal(err)
@@ -30,6 +32,7 @@ func TestServiceScenarioOmitsNodeSettings(t *testing.T) {
 	if remarshaled, err := Marshal(reparsed); err != nil || string(remarshaled) != string(text) {
 		t.Errorf("after a round trip: got %s and error %v, want\n%s", remarshaled, err, text)
 	}
+
 	arms, err := Arms(reparsed)
 	if err != nil || len(arms) != 2 || arms[0].Name != "rate=100/s" || arms[0].Scenario.Nodes != 5 {
 		t.Errorf("got arms %+v and error %v, want two arms with five nodes each", arms, err)

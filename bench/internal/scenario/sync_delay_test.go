@@ -20,6 +20,7 @@ func TestSyncDelayDelaysCommits(t *testing.T) {
 	if o := ClusterOptions(s, "", "").Config; !o.EnableFaults || len(o.DiskFaults) != 1 {
 		t.Fatalf("got node configuration %+v, want fault injection with one disk fault rule", o)
 	}
+
 	nodes, err := cluster.StartInproc(t.Context(), cluster.InprocOptions{
 		Dir:        t.TempDir(),
 		Transport:  "tcp",
@@ -36,10 +37,12 @@ func TestSyncDelayDelaysCommits(t *testing.T) {
 			t.Error(err)
 		}
 	}()
+
 	leader, err := nodes.Leader(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	start := time.Now()
 	if _, err := leader.Replica().ProposeWait(t.Context(), []byte("a command")); err != nil {
 		t.Fatal(err)

@@ -14,32 +14,39 @@ func TestTestbedScenarioDropsRaftmarkNodeSettings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	testbedScenario, droppedKeys := OnTestbed(s, "etcd")
 	if want := []string{"heartbeat", "axes.transport"}; !slices.Equal(droppedKeys, want) {
 		t.Errorf("got dropped keys %v, want %v", droppedKeys, want)
 	}
+
 	for _, axis := range []string{"heartbeat=10,100", "rtt=0,400ms", "vars.rate=7"} {
 		if err := testbedScenario.Axis(axis); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	text, err := Marshal(testbedScenario)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, nodeSetting := range []string{"transport", "election", "log:", "sync"} {
 		if strings.Contains(string(text), nodeSetting) {
 			t.Errorf("the stored scenario contains the raftmark node setting %s:\n%s", nodeSetting, text)
 		}
 	}
+
 	reparsed, err := Parse("stored.yaml", text)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arms, err := Arms(reparsed)
 	if err != nil || len(arms) != 8 || !InLab(reparsed) {
 		t.Fatalf("got %d arms, error %v and InLab = %v, want 8 arms in the network lab", len(arms), err, InLab(reparsed))
 	}
+
 	lastArm := arms[7].Scenario
 	if arms[7].Name != "heartbeat=100,nodes=5,rtt=400ms" || lastArm.System != "etcd" ||
 		lastArm.Vars["heartbeat"] != "100" ||

@@ -18,6 +18,7 @@ func TestTuningReachesTheNodes(t *testing.T) {
 	if o := ClusterOptions(s, "", "").Config; o.AppendStreams != 4 || !o.HeartbeatDatagrams || !o.FEC {
 		t.Errorf("got node configuration %+v, want 4 append streams, heartbeat datagrams and FEC", o)
 	}
+
 	text, err := Marshal(s)
 	if err != nil {
 		t.Fatal(err)
@@ -25,10 +26,12 @@ func TestTuningReachesTheNodes(t *testing.T) {
 	if reparsed, err := Parse("again", text); err != nil || reparsed.Tuning != s.Tuning {
 		t.Errorf("got tuning %+v and error %v, want the original tuning after parsing\n%s", reparsed.Tuning, err, text)
 	}
+
 	tcpScenario := Default()
 	if err := tcpScenario.Axis("congestion=reno,cubic"); err != nil {
 		t.Fatal(err)
 	}
+
 	arms, err := Arms(tcpScenario)
 	if err != nil || len(arms) != 2 || ClusterOptions(arms[0].Scenario, "", "").Config.Congestion != "reno" {
 		t.Errorf("got arms %+v and error %v, want two arms, the first with congestion control reno", arms, err)

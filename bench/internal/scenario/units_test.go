@@ -21,6 +21,7 @@ func TestUnitsInScenarios(t *testing.T) {
 				s.Steady, err)
 		}
 	}
+
 	var s Scenario
 	for key, value := range map[string]string{"rate": "5k/s", "payload": "64KB", "keys": "2_000", "timeout": "2m30s"} {
 		if err := s.Set(key, value); err != nil {

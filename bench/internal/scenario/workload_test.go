@@ -59,6 +59,7 @@ func TestStoredScenarioKeepsTheWholeWorkload(t *testing.T) {
 		Sizes:       loadgen.Sizes{Dist: loadgen.SizesLognormal, Min: 16, Median: 100, Sigma: 1, Max: 1 << 20},
 		Filler:      loadgen.FillerText,
 	}
+
 	s := Default()
 	s.SetWorkload(want)
 

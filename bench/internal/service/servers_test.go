@@ -70,6 +70,7 @@ func TestReportedRolesTrackFailover(t *testing.T) {
 		t.Fatalf("got error %+v, want success with node 2 as the leader", err)
 	}
 	defer s.Close()
+
 	for _, step := range []struct{ node1Reply, node2Reply, want string }{
 		{replicaReply, masterReply, "1, 2 leads in 1, 3"},
 		{replicaReply, syncingReply, ""}, // no leader, so the followers are not checked
@@ -108,6 +109,7 @@ func TestLeaderOfCommandDeterminesLeader(t *testing.T) {
 	if _, err := Open(t.Context(), o, nil, 0); err == nil || !strings.Contains(err.Error(), "--leader-of") {
 		t.Errorf("got %v, want an error that suggests --leader-of", err)
 	}
+
 	host, port, _ := strings.Cut(o.Targets[1], ":")
 	for leaderOf, want := range map[string]string{
 		"echo 2":                          "1, 2 leads in 1",
@@ -127,6 +129,7 @@ func TestLeaderOfCommandDeterminesLeader(t *testing.T) {
 		}
 		s.Close()
 	}
+
 	for leaderOf, want := range map[string]string{
 		"echo 3": "want one of " + o.Targets[0],
 		"true":   "no server reports that it is the leader",
@@ -163,6 +166,7 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	server.Answer(func(resptest.Request) []byte { return []byte(masterReply) })
 	o, _ := startRoleServers(t, replicaReply)
 	dir := t.TempDir()
@@ -174,6 +178,7 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
+
 	serverExit := make(chan error, 1)
 	go func() { // the server exits some time after the command, as if it had been sent a signal
 		_, err := await.Until(t.Context(), time.Minute, func() bool {
@@ -182,6 +187,7 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 		})
 		serverExit <- errors.Join(err, server.Close())
 	}()
+
 	commandedAt, exitedAt, err := s.Kill(t.Context(), 2)
 	if err = errors.Join(err, <-serverExit); err != nil || exitedAt <= commandedAt || s.Running(2) {
 		t.Fatalf("got kill command at %v, server exit at %v and error %v, want the server down after the command",
@@ -209,10 +215,12 @@ func TestSlowKillCommandReportsExitTimeAndAllStoppedServers(t *testing.T) {
 		server.Answer(func(resptest.Request) []byte { return []byte(replicaReply) })
 		o.Targets, replicas = append(o.Targets, server.Addr()), append(replicas, server)
 	}
+
 	fifo := filepath.Join(t.TempDir(), "fifo")
 	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	o.Kill = "cat " + fifo
 	o.Start = "true"
 	s, err := Open(t.Context(), o, nil, 0)
@@ -220,6 +228,7 @@ func TestSlowKillCommandReportsExitTimeAndAllStoppedServers(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
+
 	if downServers := s.Down(t.Context()); len(downServers) > 0 {
 		t.Errorf("before the fault: Down() = %q, want no servers", downServers)
 	}
@@ -231,6 +240,7 @@ func TestSlowKillCommandReportsExitTimeAndAllStoppedServers(t *testing.T) {
 		_ = await.Pause(t.Context(), time.Second) // delays the return of the kill command
 		returnTimes <- s.clock.Now()
 	}()
+
 	_, exitedAt, err := s.Kill(t.Context(), 2)
 	if returnedAt := <-returnTimes; err != nil || exitedAt >= returnedAt {
 		t.Errorf("got error %v and server exit at %v, want an exit before the command returned at %v", err, exitedAt,

@@ -67,6 +67,7 @@ func TestNoTimeIsOmittedWhileASystemRunsUnderADaemon(t *testing.T) {
 			t.Errorf("got omitted = %v during the run and %v after it (error: %v), want false and true", during, after, err)
 		}
 	}
+
 	if len(arm.Findings) != 1 || arm.Findings[0].Code != finding.ProcessesUnknown {
 		t.Errorf("got the findings %v, want one %s", arm.Findings, finding.ProcessesUnknown)
 	}

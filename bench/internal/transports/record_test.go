@@ -36,6 +36,7 @@ func TestArmOrderIsBalanced(t *testing.T) {
 			}
 		}
 	}
+
 	for arm := range arms {
 		if want := runs * points / arms; timesFirst[arm] != want || timesLast[arm] != want {
 			t.Errorf("arm %d was first %d times and last %d times, want %d each", arm, timesFirst[arm], timesLast[arm], want)
@@ -92,6 +93,7 @@ func TestExchangeValidityConditions(t *testing.T) {
 			t.Errorf("%s: got warnings %q, want none", c.name, armRecord.arm.Findings)
 		}
 	}
+
 	if _, findings := newExchangeRecord(0, 0, 0).summary(); len(findings) == 0 {
 		t.Error("got no finding although nothing was measured")
 	}
@@ -161,6 +163,7 @@ func TestSlowestHeartbeatIsCheckedAgainstLimit(t *testing.T) {
 			b := exchange.Beats{Sent: 501 + c.lostCount, Lost: c.lostCount, Times: sendLags, Lag: sendLags, FromDue: latencies}
 			armRecord.addBeats(newRow("transport=tcp", 1), &o, b)
 		}
+
 		s, findings := armRecord.summary()
 		for _, h := range s.Heartbeats {
 			switch h.Beside {
@@ -175,6 +178,7 @@ func TestSlowestHeartbeatIsCheckedAgainstLimit(t *testing.T) {
 				}
 			}
 		}
+
 		if len(findings) > 0 {
 			t.Errorf("%s: got findings %q, want a valid result even if the heartbeat limit is exceeded", c.name, findings)
 		}

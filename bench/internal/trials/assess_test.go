@@ -99,11 +99,13 @@ func TestAssessComputesPhasesOfKnownFailover(t *testing.T) {
 		OK:           2001, // counted from the kill command
 		OutageIdleMs: 0.5,
 	}
+
 	latencyDebt := row.LatencyDebtOpS
 	row.LatencyDebtOpS = 0
 	if row != want {
 		t.Errorf("got\n%+v\nwant\n%+v", row, want)
 	}
+
 	// 400 operations waited 400, 399, ... 1 ms. The latency debt is the total latency in excess of the 0.5 ms baseline.
 	if wantDebt := (400*401/2 - 400*0.5) / 1000; math.Abs(latencyDebt-wantDebt) > 1e-6 {
 		t.Errorf("got a latency debt of %v, want %v", latencyDebt, wantDebt)
@@ -111,6 +113,7 @@ func TestAssessComputesPhasesOfKnownFailover(t *testing.T) {
 	if findings.text() != "" {
 		t.Errorf("got findings %v, want none", findings)
 	}
+
 	got := row.PhasesMs()
 	for name, want := range map[string]float64{
 		"detect":       250,
@@ -208,11 +211,13 @@ func TestOperationsInFlightAtKillBelongToTrial(t *testing.T) {
 			e.Outcome, e.Done = loadgen.Unknown, 2000*ms // belongs to an earlier trial
 		}
 	})
+
 	row, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), leaderKillTrial(), observe.Clock{})
 	if row.Unknown != 10 || row.OK != 2000 {
 		t.Errorf("got %d operations with an unknown outcome and %d successful operations, want 10 and 2000",
 			row.Unknown, row.OK)
 	}
+
 	// The 10 interrupted operations count as waiting until 1400 ms, like the 400 operations due during the outage. The 0.5
 	// ms baseline is subtracted from each of the 410 latencies.
 	want := (400*401/2 + 10*400 + 10*11/2 - 410*0.5) / 1000
@@ -336,10 +341,12 @@ func TestTrialWithoutAFailover(t *testing.T) {
 			e.Done = 2100 * ms
 		}
 	})
+
 	row, findings := assess(observe.New(entries, nil, steadyBaseline), trial, observe.Clock{})
 	if row.NoFailoverMs != 1000 || !findings.invalid() || !strings.HasPrefix(findings.text(), "no failover within 1 s") {
 		t.Errorf("got NoFailoverMs = %v and findings %+v, want 1000 and an invalid trial", row.NoFailoverMs, findings)
 	}
+
 	// If clients were served before the restart, a failover did happen, even if the system still reports the old leader.
 	row, findings = assess(observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), nil, steadyBaseline), trial,
 		observe.Clock{})
@@ -362,6 +369,7 @@ func TestReadsDoNotEndAnOutage(t *testing.T) {
 		row.ReadOutageMs != 10 {
 		t.Errorf("got an outage of %v ms and a read outage of %v ms, want 400.5 and 10", row.OutageMs, row.ReadOutageMs)
 	}
+
 	for _, kind := range []loadgen.OpKind{loadgen.Get, loadgen.Set} {
 		entries = benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) { e.Kind = kind; delayDuringOutage(e) })
 		if row, _ := assess(observe.New(entries, nil, steadyBaseline), leaderKillTrial(),

@@ -19,6 +19,7 @@ func TestClockSkewOmitsShortPhases(t *testing.T) {
 	for i := range events {
 		events[i].At, events[i].ClockBound = events[i].At+clockSkew, errorBound
 	}
+
 	row, findings := assess(observe.New(entries, events, steadyBaseline), leaderKillTrial(), observe.Clock{})
 	if findings.text() != "" {
 		t.Errorf("got findings %q, want none", findings.text())
@@ -36,6 +37,7 @@ func TestClockSkewOmitsShortPhases(t *testing.T) {
 		t.Errorf("got clock error bounds of %d µs with skew and %d µs without, want 12500 and 0", row.ClockBoundUs,
 			rowWithoutSkew.ClockBoundUs)
 	}
+
 	phases := row.PhasesMs()
 	if _, ok := phases["client"]; ok || phases["elect"] != 130 || phases["first_commit"] != 10 || phases["detect"] != 262 {
 		t.Errorf("got phases %v, want the client phase omitted, because it is shorter than the clock error bound", phases)

@@ -69,6 +69,7 @@ func TestSlowDisk(t *testing.T) {
 			e.Done = e.Intended + 22*ms
 		}
 	})
+
 	o := observe.New(entries, failoverEvents()[:2], steadyBaseline)
 	row, findings := assess(o, trialWithFault(fault.LeaderDiskSlow), observe.Clock{})
 	if row.RecoverUs < 2_000_000 || row.RecoverUs > 2_030_000 || findings.text() != "" {
@@ -78,6 +79,7 @@ func TestSlowDisk(t *testing.T) {
 	if got, want := phaseNamesOf(row), []string{"catch_up", "recover"}; !slices.Equal(got, want) {
 		t.Errorf("got phases %v, want %v", got, want)
 	}
+
 	o = observe.New(entries, failoverEvents(), steadyBaseline)
 	if _, findings := assess(o, trialWithFault(fault.LeaderDiskSlow), observe.Clock{}); findings.text() == "" ||
 		findings.invalid() {
@@ -102,6 +104,7 @@ func TestPowerLossTrialHasRestartAndFirstWritePhases(t *testing.T) {
 			e.Kind = loadgen.Get
 		}
 	})
+
 	row, findings := assess(observe.New(entries, events, steadyBaseline), trialWithFault(fault.PowerLoss), observe.Clock{})
 	if row.Unknown != 1 || findings.text() != "" {
 		t.Errorf("got %d unknown outcomes and findings %+v, want 1 (the operation in flight) and no findings", row.Unknown,
@@ -111,6 +114,7 @@ func TestPowerLossTrialHasRestartAndFirstWritePhases(t *testing.T) {
 		t.Errorf("got first acknowledgement at %d µs and first write at %d µs, want both at 2345 ms, after the reads",
 			row.FirstAckUs, row.FirstWriteUs)
 	}
+
 	got := row.PhasesMs()
 	if got["restart"] != 300 || got["first_write"] != 345 || got["elect"] != 20 || got["first_commit"] != 10 {
 		t.Errorf("got phases %v, want restart 300, elect 20, first_commit 10, first_write 345", got)
@@ -138,6 +142,7 @@ func TestResultAndFaultPackagesAgreeOnFaultKinds(t *testing.T) {
 		CaughtUpUs:   8,
 		FirstWriteUs: 6,
 	}
+
 	for _, kind := range fault.Kinds() {
 		row.Kind = kind
 		phases := row.PhasesMs()
@@ -148,15 +153,18 @@ func TestResultAndFaultPackagesAgreeOnFaultKinds(t *testing.T) {
 		if want := fault.Of(kind).Election != fault.ElectionNone && !fault.Of(kind).Mixed; hasElectPhase != want {
 			t.Errorf("%s: got phases %v, want election phase present = %v", kind, phases, want)
 		}
+
 		affectsAllNodes := fault.Of(kind).All && !fault.Of(kind).Mixed
 		if _, hasRestartPhase := phases[result.PhaseRestart]; hasRestartPhase != affectsAllNodes {
 			t.Errorf("%s: got phases %v, want restart phase present = %v", kind, phases, affectsAllNodes)
 		}
+
 		traits := fault.Of(kind)
 		if result.HitsFollower(kind) != traits.Follower || result.HandsOver(kind) != traits.Orderly ||
 			result.Mixed(kind) != traits.Mixed || result.CutsLinks(kind) != traits.Links {
 			t.Errorf("%s: the result package disagrees with the fault's properties %+v", kind, traits)
 		}
+
 		for name := range phases {
 			if !slices.Contains(result.PhaseNames(), name) {
 				t.Errorf("%s: phase %s is missing from PhaseNames", kind, name)

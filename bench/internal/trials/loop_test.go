@@ -45,10 +45,12 @@ func TestRecoveryWindowStartsAtHeal(t *testing.T) {
 		Baseline: steadyBaseline,
 		Scenario: singleNode,
 	}}
+
 	healedAt := s.clock.Now()
 	for range 1000 { // these operations complete far in the future, so they are always inside the recovery window
 		r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: healedAt + time.Hour, Done: healedAt + time.Hour})
 	}
+
 	var caughtUpAt time.Duration
 	unmet, err := r.awaitRecovery(t.Context(), healedAt, &caughtUpAt)
 	if elapsed := s.clock.Now() - healedAt; unmet != "" || err != nil || elapsed < recoveredWindow {

@@ -16,12 +16,14 @@ func TestFaultProgressLineShowsNodeAndOutage(t *testing.T) {
 			recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: at, Done: at})
 		}
 	}
+
 	checkLine := func(want string) {
 		t.Helper()
 		if got := faultLine(&trial, recent); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
+
 	recordSuccesses(0, 990*ms, ms)
 	trial.recover = observe.Never
 	checkLine("node 2, outage ≥ 2.01s, not recovered")
@@ -32,6 +34,7 @@ func TestFaultProgressLineShowsNodeAndOutage(t *testing.T) {
 	for at := 991 * ms; at < 1400*ms; at += ms {
 		recent.Record(&loadgen.Op{Outcome: loadgen.Failed, Intended: at, Done: at})
 	}
+
 	checkLine("node 2, outage 410ms")
 	recordSuccesses(2990*ms, 3000*ms, 20*time.Nanosecond) // so many operations that Recent evicts those around the outage
 	checkLine("node 2")

@@ -63,6 +63,7 @@ func TestOnlyTheSystemsOwnSymptomsFail(t *testing.T) {
 			}
 		}
 	}
+
 	for _, c := range []struct {
 		name   string
 		change func(*loadgen.Entry)
@@ -119,6 +120,7 @@ func TestEvidenceAboutTheHostSelectsTheTimeOfAbsoluteNumbers(t *testing.T) {
 			e.Done += 60 * ms
 		}
 	}
+
 	for _, c := range []struct {
 		name                string
 		host                func(*hostwatch.Sample)

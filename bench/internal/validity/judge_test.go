@@ -54,6 +54,7 @@ func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {
 	search := scenario.Scenario{Safety: &scenario.Safety{}}
 	late := one(finding.GeneratorLate, values{"lag_us": 1400})
 	behind := one(finding.RateNotAchieved, nil)
+
 	for _, c := range []struct {
 		name       string
 		conditions Conditions

@@ -35,6 +35,7 @@ func syntheticRecording(
 				}
 			}
 		})
+
 		op := Operation{Intended: at, Sent: at + c.lag, Write: true, OK: true}
 		at = op.Sent
 		addStage := func(node uint64, kind telemetry.Kind, peer uint64, wait, length time.Duration) {
@@ -43,6 +44,7 @@ func syntheticRecording(
 			series[key] = append(series[key], telemetry.Mark{Term: 1, Index: uint64(i + 1), At: at, Until: at + length})
 			at += length
 		}
+
 		addStage(1, telemetry.Proposed, 0, 0, ms/20)
 		addStage(1, telemetry.Wrote, 0, 0, 0)
 		addStage(1, telemetry.Sent, 2, c.window, 0)
@@ -54,6 +56,7 @@ func syntheticRecording(
 		op.Done = at
 		o.Operations = append(o.Operations, op)
 	}
+
 	for node := uint64(1); node <= 2; node++ {
 		j := telemetry.Journal{
 			Node:     node,
@@ -76,6 +79,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 	everyWrite := func(setDurations func(*stageDurations)) func(int, *stageDurations, addMarkFunc) {
 		return func(_ int, c *stageDurations, _ addMarkFunc) { setDurations(c) }
 	}
+
 	// stallsWithMark makes 1% of the fsyncs slow. It also adds a mark of the given kind to one write in every
 	// markInterval.
 	stallsWithMark := func(kind telemetry.Kind, amount time.Duration, markInterval int) func(int, *stageDurations,
@@ -89,6 +93,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 			}
 		}
 	}
+
 	for name, test := range map[string]struct {
 		setDurations func(int, *stageDurations, addMarkFunc)
 		want         Cause
@@ -212,6 +217,7 @@ func TestFailoverOutageIsAttributedToElection(t *testing.T) {
 		FirstAckUs: 201_000,
 		OutageMs:   200,
 	}
+
 	otherSystem := leaderKill
 	followerKill := leaderKill
 	noFailover := leaderKill
@@ -240,10 +246,12 @@ func TestTraceShowsSlowestRequestOnEveryNode(t *testing.T) {
 			c.fsync = 77 * ms
 		}
 	})})
+
 	var trace struct{ TraceEvents []traceEvent }
 	if err != nil || json.Unmarshal(out.Bytes(), &trace) != nil {
 		t.Fatalf("got error %v and trace %s, want valid JSON", err, &out)
 	}
+
 	processes := 0
 	fsyncs := 0
 	for _, e := range trace.TraceEvents {
@@ -253,6 +261,7 @@ func TestTraceShowsSlowestRequestOnEveryNode(t *testing.T) {
 			fsyncs++
 		}
 	}
+
 	if processes != 3 || fsyncs != 2 {
 		t.Errorf("got %d processes and %d slow fsync events, "+
 			"want 3 processes and 2 events (the same fsync on the critical path and on the follower's track)",
@@ -295,6 +304,7 @@ func TestCriticalPathOmitsLeaderWriteIfFollowersFormQuorum(t *testing.T) {
 				{1, telemetry.Applied, 0}:   marks(310, 320),
 			},
 		}
+
 		c := tl.commit(1, marks(10, 20)[0])
 		var writerNode uint64
 		for _, s := range criticalPath(&Request{Done: 400, Commit: c}) {

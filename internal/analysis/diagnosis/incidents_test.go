@@ -206,6 +206,7 @@ func TestDigestKeepsCongestedTimePerLink(t *testing.T) {
 			},
 		}}},
 	}
+
 	for _, node := range []uint64{2, 3} {
 		o.Journals = append(o.Journals, Journal{Journal: telemetry.Journal{
 			Node:   node,
@@ -213,6 +214,7 @@ func TestDigestKeepsCongestedTimePerLink(t *testing.T) {
 			Series: []telemetry.Series{{Kind: telemetry.Received, Marks: stage}},
 		}})
 	}
+
 	if links := Digest(o).Links; len(links) != 2 || links[0].Congested != 1_500_000 || links[1].Congested != 0 {
 		t.Errorf("got links %+v, want 1.5 s of congestion to node 2 and none to node 3", links)
 	}

@@ -65,6 +65,7 @@ func TestDiagnosisOfRecordedEtcdIncidents(t *testing.T) {
 	} {
 		checkReportedCauses(t, name, recordings[name], want)
 	}
+
 	r := recordings["one killed"]
 	r.Metrics.Members = r.Metrics.Members[:2]
 	checkReportedCauses(t, "the killed member is not scraped", r, "member-down")
@@ -87,6 +88,7 @@ func TestDiagnosisOfRecordedEtcdIncidents(t *testing.T) {
 			break
 		}
 	}
+
 	checkReportedCauses(t, "all links are slow, and most clients use one follower", r, "link-delay")
 
 	r = recordings["two killed"]
@@ -106,6 +108,7 @@ func TestDiagnosisAfterAlteringOneMembersMetrics(t *testing.T) {
 			s.Values[q] = v
 		}
 	}
+
 	// timeOutAfter returns a function that turns every scrape after the given time into a timeout.
 	timeOutAfter := func(startSecond float64, repliesToPings bool) func(*scraped.Scrape) {
 		return func(s *scraped.Scrape) {
@@ -114,6 +117,7 @@ func TestDiagnosisAfterAlteringOneMembersMetrics(t *testing.T) {
 			}
 		}
 	}
+
 	healthyMetrics := etcdScrapes(t)["healthy"].Metrics
 	for _, c := range []struct {
 		name, want string

@@ -134,6 +134,7 @@ func TestHeadlineIntervalIsTheSameEverywhere(t *testing.T) {
 			t.Errorf("%s: got %s, want %s, as for %d comparisons", where, got.Brief(), want.Brief(), comparisons)
 		}
 	}
+
 	ratio := func(from int) stats.Comparison {
 		c, _ := analysis.Ratios(latency, transports[from], transports[2])(key)
 		return c

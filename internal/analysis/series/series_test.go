@@ -88,6 +88,7 @@ func TestWorstFindsAnActivityThatEndedLater(t *testing.T) {
 			i.Add(Activity{Kind: Flush, Node: 1}, Span{2_100_000, 2_200_000})
 		}),
 		lineOf(t, 3, 800_000, func(i *Interval) { i.Add(Activity{Kind: Fault, Name: "leader-kill"}, i.Span) }))
+
 	worst := Worst(intervals, 10, false)
 	if len(worst) != 2 || worst[0].Slowest.Us() != 490_000 || len(worst[1].During) != 1 {
 		t.Fatalf("got %+v, want the stall of 490 ms once, and the third interval", worst)
@@ -95,6 +96,7 @@ func TestWorstFindsAnActivityThatEndedLater(t *testing.T) {
 	if d := worst[0].During; len(d) != 1 || d[0].Kind != Compaction || d[0].Node != 2 || d[0].BusyUs != 390_000 {
 		t.Errorf("got %+v, want only node 2's compaction for 390 ms", d)
 	}
+
 	worst = Worst(intervals, 10, true)
 	if len(worst) != 1 || worst[0].During[0].Name != "leader-kill" {
 		t.Errorf("during faults, got %+v, want the kill", worst)
@@ -161,6 +163,7 @@ func TestTrendsIgnoreFaultsAndRestarts(t *testing.T) {
 			}
 		}))
 	}
+
 	got := TrendsOf(intervalsOf(t, lines...), .5, .9999)
 	if p50, ok := got.Latency[.5]; !ok || p50.Direction != 0 || len(got.Latency) != 1 {
 		t.Errorf("latency trends = %+v, want only p50, without a trend", got.Latency)

@@ -36,6 +36,7 @@ func noisyTrend(seed uint64, intervals int, correlation, spikes float64, shape f
 			run[n].Slowest.ToUs *= 20
 		}
 	}
+
 	trend, _ := trendOf(run, 0, func(part []Interval) (mean float64) {
 		for k := range part {
 			mean += float64(part[k].Slowest.Us()) / float64(len(part))
@@ -96,15 +97,18 @@ func TestStepOfThePublishedHour(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arms, err := Read(r)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	trends := TrendsOf(arms[0], .5, .99)
 	if s := trends.Latency[.5].Step; s == nil || s.AtUs < 360e6 || s.AtUs > 440e6 ||
 		math.Abs(s.Before-1490) > 50 || math.Abs(s.After-1880) > 50 {
 		t.Errorf("got the step %+v, want p50 to rise from 1.5 to 1.9 ms in the seventh minute", s)
 	}
+
 	for id, memory := range trends.Memory {
 		if memory.Step != nil {
 			t.Errorf("node %d only filled its caches, but has the step %+v", id, memory.Step)

@@ -82,6 +82,7 @@ func TestRunStopsAtFirstConclusiveVerdict(t *testing.T) {
 		if err != nil || result.Verdict.Outcome != want || len(result.Blocks) != 3 {
 			t.Fatalf("got verdict %+v and error %v, want verdict %s after 3 blocks of measurements", result.Verdict, err, want)
 		}
+
 		for name, baseValue := range map[string]float64{Fsyncs: 1, FsyncsInSeries: 1, ServiceP50: 1000, ResponseP99: 1000} {
 			if r := metricRow(result.Verdict, name); r.Base != baseValue || math.Abs(r.Ratio-float64(fsyncs)) > 1e-9 {
 				t.Errorf("got metric %+v, want a base value of %v and a ratio of %d", r, baseValue, fsyncs)
@@ -94,6 +95,7 @@ func TestRunStopsAtFirstConclusiveVerdict(t *testing.T) {
 		if rate := result.Blocks[0].Rate; rate > openRateMax {
 			t.Errorf("got an open-loop rate of %v/s, want at most %v/s", rate, openRateMax)
 		}
+
 		orders := map[[arms]Arm]bool{}
 		for _, r := range result.Blocks[0].Serial.Rounds {
 			orders[r.Order] = true

@@ -71,6 +71,7 @@ func (host *simulatedHost) serve(arm Arm, at, serviceTime time.Duration, entries
 		}
 		start, serviceTime = max(at, host.stalledUntil), serviceTime+host.delayPerEntry*time.Duration(entriesBefore)
 	}
+
 	slowdown := host.speedBias[arm] * (1 + host.neighborLoad[at/(2*time.Second)]*host.ExpFloat64()) *
 		math.Exp(0.2*host.NormFloat64())
 	end := start + time.Duration(float64(serviceTime)*slowdown)
@@ -114,6 +115,7 @@ func (host *simulatedHost) simulateBlock() (b Block) {
 	for arm := range host.speedBias {
 		host.speedBias[arm] = math.Exp(0.025 * host.NormFloat64())
 	}
+
 	b.Serial, b.Concurrent = host.simulateClosedLoop(ms, 50, 1), host.simulateClosedLoop(3*ms, 20, 48)
 	b.Rate = 200
 	b.Open.Rounds = make([]Round, 1)
@@ -128,6 +130,7 @@ func (host *simulatedHost) simulateBlock() (b Block) {
 		b.Open.Rounds[0].Turns[arm] = Turn{OK: len(b.Open.measured[arm]), Seconds: DefaultOpen.Seconds()}
 		b.Open.Totals[arm].Values = map[string]float64{Memory: 200 * math.Exp(0.02*host.NormFloat64())}
 	}
+
 	b.Open.Totals[New].Values[Memory] += host.leakPerEntry * float64(host.entries[New])
 	host.now += DefaultOpen
 	b.reduce(host.recordedPauses)
@@ -160,6 +163,7 @@ func TestSimulatedComparisons(t *testing.T) {
 			outcomes[v.Outcome]++
 			totalBlocks += len(blocks)
 		}
+
 		t.Logf("%s: %v, after %.1f blocks on average", name, outcomes, float64(totalBlocks)/float64(*seeds))
 		wrongOutcomes := outcomes[Pass]
 		wrongOutcomesMax := *seeds / 20

@@ -61,6 +61,7 @@ func TestDecide(t *testing.T) {
 	withLimit := func(name string, limit float64) Limits {
 		return Limits{All: 0.1, Named: map[string]float64{name: limit}}
 	}
+
 	for _, c := range []struct {
 		name              string
 		blocks            []Block

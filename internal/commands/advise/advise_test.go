@@ -48,12 +48,14 @@ func TestAdviceRecommendsShortestAcceptableElectionTimeout(t *testing.T) {
 		if advice.Best < 0 || advice.Prices[advice.Best].Min != c.want {
 			t.Fatalf("%+v: want a recommended minimum election timeout of %v, got\n%s", c.network, c.want, advice)
 		}
+
 		p50 := advice.Prices[advice.Best].OutageP50
 		p95 := advice.Prices[advice.Best].OutageP95
 		if ratio := p50.Value / c.want.Seconds(); ratio < 0.5 || ratio > 3 || p95.Value < p50.Value || p50.Low >= p50.High {
 			t.Errorf("%+v: got outage p50 %+v and p95 %+v, want a p50 of 0.5 to 3 election timeouts and a p95 at least as long",
 				c.network, p50, p95)
 		}
+
 		for _, want := range []string{"  election_min: " + c.want.String(), "host pauses  " +
 			advice.Options.Pauses.String()} {
 			if !strings.Contains(advice.String(), want) {
@@ -103,11 +105,13 @@ func TestSpuriousElectionEstimateMatchesContinuousSimulation(t *testing.T) {
 			environment.PauseEvery = 5 * time.Second
 			environment.Pauses = []election.Quantile{{Below: 70 * ms}, {Share: 1, Below: 70 * ms}}
 		}
+
 		simulations, err := election.Vanish(t.Context(), election.VanishOptions{Length: duration + 1, Every: duration},
 			[]election.Place{environment}, []election.Detection{{Timeouts: timeouts, Heartbeat: timeouts.Heartbeat()}})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		classes := o.classes(timeouts, timeouts.Heartbeat()+o.Network.RoundTrip)[:1] // Vanish never drops retransmissions
 		estimate, _, err := spurious(t.Context(), classes, math.Inf(1))
 		simulatedRate := float64(simulations[0].Needless) * float64(day/duration)
@@ -197,6 +201,7 @@ func TestMeasureCountsRefusedConnectionAsRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	address := listener.Addr().String()
 	for _, listenerClosed := range []bool{false, true} {
 		if listenerClosed {

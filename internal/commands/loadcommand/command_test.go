@@ -30,10 +30,12 @@ func TestCommandValidatesFlagsWithDestination(t *testing.T) {
 		},
 		Open: func(Reach) (Target, error) { return nil, io.ErrUnexpectedEOF },
 	})
+
 	err := cmd.ParseFlags(strings.Fields("--somewhere a:1,b:2 --conns 3 --own x -r 7/s --mix incr=1 --hot-share 2"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	err = cmd.PreRunE(cmd, nil)
 	if exit.Of(err) != exit.UsageError || !strings.Contains(err.Error(), "host unreachable") ||
 		!strings.Contains(err.Error(), "--hot-share = 2") || strings.Contains(err.Error(), "\n") {
@@ -45,10 +47,12 @@ func TestCommandValidatesFlagsWithDestination(t *testing.T) {
 		t.Errorf("got connection options %+v, load options %+v and custom flag %q; want the values of the flags", connOptions,
 			loadOptions, customFlag)
 	}
+
 	err = cmd.Args(cmd, []string{"c:3"})
 	if exit.Of(err) != exit.UsageError || !strings.Contains(err.Error(), "--somewhere") {
 		t.Errorf("positional argument: got %v, want a usage error that names the address flag", err)
 	}
+
 	checkErr = nil
 	if err := cmd.ParseFlags([]string{"--hot-share", "0"}); err != nil {
 		t.Fatal(err)

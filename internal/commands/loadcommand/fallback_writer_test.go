@@ -30,12 +30,14 @@ func TestOutputIsSavedAfterBrokenPipe(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	text, err := os.ReadFile(firstWriter.file.Name())
 	if err != nil || string(text) != "p50 1ms\np99 2ms\nVALID\n" ||
 		!strings.Contains(notes.String(), firstWriter.file.Name()) {
 		t.Errorf("got file content %q, error %v and notes %q; want the complete output, and the file's path in the notes",
 			text, err, notes.String())
 	}
+
 	// A second run with a broken pipe writes to a different file.
 	secondWriter := &fallbackWriter{to: &brokenPipe{}, notes: &notes, dirs: []string{"."}}
 	if _, err := secondWriter.Write([]byte("p50 5ms\n")); err != nil ||
@@ -44,6 +46,7 @@ func TestOutputIsSavedAfterBrokenPipe(t *testing.T) {
 			firstWriter.file.Name(),
 			err)
 	}
+
 	// If no directory is writable, the output is appended to the notes.
 	notes.Reset()
 	noDirWriter := &fallbackWriter{to: &brokenPipe{}, notes: &notes, dirs: []string{"/nowhere"}, all: []byte("p50 1ms\n")}

@@ -34,6 +34,7 @@ func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 	if err := (&check.History{Ops: make([]check.Op, 3)}).WriteFile(path); err != nil {
 		t.Fatal(err)
 	}
+
 	readHistory := func() *check.History {
 		h, err := check.ReadFile(path, check.ReadLimits{})
 		if err != nil {
@@ -42,17 +43,20 @@ func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 		}
 		return h
 	}
+
 	target := unresponsiveTarget{onSubmit: sync.OnceFunc(func() {
 		if h := readHistory(); len(h.Ops) != 0 || h.Dropped == 0 {
 			t.Errorf("during the run: got history %+v, want no operations and a nonzero dropped count", h)
 		}
 	})}
+
 	cmd := New(Destination{
 		AddressFlag:  "somewhere",
 		AddressUsage: "addresses",
 		Check:        func(Reach, loadgen.Options) error { return nil },
 		Open:         func(Reach) (Target, error) { return target, nil },
 	})
+
 	cmd.SetArgs(strings.Fields("--somewhere a:1 -r 100/s -d 100ms -w 0s --timeout 1ms -q --history " + path))
 	cmd.SetOut(t.Output())
 	cmd.SetErr(t.Output())

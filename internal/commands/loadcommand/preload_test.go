@@ -43,6 +43,7 @@ func TestPreloadIsNotMeasured(t *testing.T) {
 	for start := processCPU(); processCPU() == start; {
 		continue // the preload uses CPU time
 	}
+
 	preloaded := processCPU()
 
 	windowed.SetWindow(time.Second, 2*time.Second)

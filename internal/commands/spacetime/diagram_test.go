@@ -22,6 +22,7 @@ func failoverRecord() chronicle.Record {
 			roleChange(1800*time.Millisecond, 2, raft.Leader),
 		},
 	}
+
 	for range 5 {
 		for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgVote} {
 			r.Messages = append(r.Messages, chronicle.Message{

@@ -23,6 +23,7 @@ func TestStudyOfEarlierReleaseIsResumed(t *testing.T) {
 		if errors.Is(err, fs.ErrNotExist) {
 			t.Skip("the archives are absent from a downloaded Go module")
 		}
+
 		dir := t.TempDir()
 		if err == nil {
 			err = errors.Join(os.CopyFS(dir, archive), archive.Close())
@@ -30,10 +31,12 @@ func TestStudyOfEarlierReleaseIsResumed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		cells, err := os.ReadDir(filepath.Join(dir, CellsDir))
 		if err != nil || len(cells) != len(plan.Cells) || !IsEarlier(dir) {
 			t.Fatalf("%s: got %d cells and error %v, want an earlier study of %d", file, len(cells), err, len(plan.Cells))
 		}
+
 		folder := Folder{Path: dir}
 		for _, c := range plan.Cells {
 			s, errPlan := plan.scenario(c)
@@ -43,6 +46,7 @@ func TestStudyOfEarlierReleaseIsResumed(t *testing.T) {
 				t.Errorf("%s: %s: got finished = %v and error %v, want a valid cell to be kept", file, c.Name(), done, err)
 			}
 		}
+
 		writeCell(t, dir, Quick().Plan(), Quick().Plan().Cells[0], "{}")
 		if IsEarlier(dir) {
 			t.Errorf("%s: a study that 46b49023 continued with its own plan counts as an earlier one", file)

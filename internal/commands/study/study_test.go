@@ -43,6 +43,7 @@ func TestEachCellHasValidScenario(t *testing.T) {
 			plannedDuration += s.Planned()
 			names[cell.Name()] = true
 		}
+
 		if len(names) != c.cells || plannedDuration > c.maxDuration || plannedDuration < c.maxDuration/2 {
 			t.Errorf("%s: got %d cells with a planned duration of %v, "+
 				"want %d cells with a planned duration of at most %v, and at least half as long", name, len(names),
@@ -68,6 +69,7 @@ func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
 	for _, c := range plan.Cells[:3] {
 		writeCell(t, dir, plan, c, "{}")
 	}
+
 	errStop := errors.New("stopped by the test")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	var startedCells []string
@@ -189,10 +191,12 @@ func TestHeavyLoadSkipsStacksWithFarTooLittleCapacity(t *testing.T) {
 				Validity: []string{"run 1: achieved 120.0/s of 200.0/s offered: below 99 %"},
 			})
 		}
+
 		text, err := json.Marshal(summary)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		dir := t.TempDir()
 		plan := Quick().Plan()
 		writeCell(t, dir, plan, plan.Cells[0], string(text))
@@ -200,6 +204,7 @@ func TestHeavyLoadSkipsStacksWithFarTooLittleCapacity(t *testing.T) {
 		if err != nil || !slices.Equal(got.Stacks, c.want) {
 			t.Errorf("capacities %v: got stacks %v and error %v, want %v", c.capacities, got.Stacks, err, c.want)
 		}
+
 		// A finished cell keeps its stacks if the capacity is measured again.
 		writeCell(t, dir, plan, plan.Cells[1], `{"arms": [{"name": "stack=quic"}]}`)
 		if got, err := (Folder{Path: dir}).withoutSlowStacks(plan.Cells[1]); !slices.Equal(got.Stacks, []string{"quic"}) {

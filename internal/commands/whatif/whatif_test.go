@@ -92,14 +92,17 @@ func TestBaselineIsDerivedFromBenchmarkResult(t *testing.T) {
 		arm.Steady.ResponseUs.P50, arm.Config[key] = new(9000.0), value
 		return BaselineOf(r, arm, Raftmark())
 	}
+
 	want := Baseline{Hardware{2500, 6020}, 9000, 750, false, 5, 8, Raftmark()}
 	if got, err := baselineWith("name", "quick"); got != want || err != nil {
 		t.Errorf("got baseline %+v and error %v, want %+v", got, err, want)
 	}
+
 	want.Path.LeaderDisk = true
 	if got, err := baselineWith("raft", map[string]any{"await_leader_sync": true}); got != want || err != nil {
 		t.Errorf("with await_leader_sync: got baseline %+v and error %v, want %+v", got, err, want)
 	}
+
 	for key, value := range map[string]any{
 		"placement":   "remote",
 		"nodes":       0,
@@ -152,6 +155,7 @@ func TestPredictionsOutsideValidatedRangeAreRejected(t *testing.T) {
 		t.Errorf("got accuracy %+v, want a bias of -0.25, and 501 writes per second rejected as outside the validated range",
 			accuracy)
 	}
+
 	for h, wantAccepted := range map[Hardware]bool{
 		{1000, 50_000}: true,
 		{0, 2000}:      true,

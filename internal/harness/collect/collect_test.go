@@ -68,6 +68,7 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	node := startSingleNode(t, server.Config{ClientListener: listener})
 	collector := Start(t.Context(), []Source{Admin(http.DefaultClient, node.AdminAddr())})
 	conn, err := net.Dial("tcp", node.ClientAddr())
@@ -75,6 +76,7 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
+
 	replies := bufio.NewReader(conn)
 	value := strings.Repeat("x", telemetry.LargeBytes)
 	for _, request := range []string{
@@ -87,6 +89,7 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 			}
 		}
 	}
+
 	collector.Stop()
 	recording := diagnosis.Digest(diagnosis.Observation{To: 1 << 62, Journals: collector.Journals()})
 	if len(recording.ReadBody) == 0 || recording.ReadBody[0].Read == nil ||
@@ -104,6 +107,7 @@ func TestDiagnosisIdentifiesSlowStateMachine(t *testing.T) {
 	var commits atomic.Int64
 	done := make(chan struct{})
 	t.Cleanup(func() { <-done })
+
 	go func() {
 		defer close(done)
 		for t.Context().Err() == nil {
@@ -112,6 +116,7 @@ func TestDiagnosisIdentifiesSlowStateMachine(t *testing.T) {
 			}
 		}
 	}()
+
 	wait.Until(t, "a commit", func() bool { return commits.Load() > 0 })
 	var d diagnosis.Diagnosis
 	wait.Longer(t, "three commits", time.Second, func(duration time.Duration) bool {

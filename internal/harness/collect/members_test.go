@@ -34,6 +34,7 @@ func TestClusterHealthDiagnosis(t *testing.T) {
 		}
 		return statuses
 	}
+
 	for name, c := range map[string]struct {
 		leader          uint64
 		newCommits      raft.Index
@@ -58,6 +59,7 @@ func TestClusterHealthDiagnosis(t *testing.T) {
 			t.Errorf("%s: got cause %+v, want a cause with code %q", name, got, c.want)
 		}
 	}
+
 	var observation Seen
 	observation.assess(memberStatuses(1, 1, 0, []uint64{1, 2, 3}),
 		memberStatuses(1, 1, 0, []uint64{2, 3}))
@@ -89,6 +91,7 @@ func TestWrongAdminAddressGuessIsNotMemberFailure(t *testing.T) {
 		}
 		return s
 	}
+
 	for leader := range uint64(5) {
 		client := &http.Client{Transport: statusTransport{
 			"127.0.0.1:1": newStatus(1, leader, 2),

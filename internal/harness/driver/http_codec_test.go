@@ -22,12 +22,14 @@ func encodeWithNetHTTP(o Options, r Request) (string, bool) {
 	if strings.HasPrefix(r.Body, "{") || strings.HasPrefix(r.Body, "[") {
 		request.Header.Set("Content-Type", "application/json")
 	}
+
 	for name, value := range r.Header {
 		if !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(value) {
 			return "", false
 		}
 		request.Header.Set(name, value)
 	}
+
 	request.Host = cmp.Or(request.Header.Get("Host"), request.Host)
 
 	var out strings.Builder

@@ -387,6 +387,7 @@ func TestHTTPRepliesReachTheirRequests(t *testing.T) {
 		}
 		_, _ = io.WriteString(w, r.URL.Path)
 	})
+
 	o.Conns = 4
 	client := NewHTTP(o)
 	defer func() { _ = client.Close() }()
@@ -413,6 +414,7 @@ func TestHTTPRepliesReachTheirRequests(t *testing.T) {
 			}
 		})
 	}
+
 	callers.Wait()
 
 	for path := range refused.Range {

@@ -42,6 +42,7 @@ func TestTotalHTTPReplySizeIsBounded(t *testing.T) {
 	})
 	c := NewHTTP(o)
 	defer func() { _ = c.Close() }()
+
 	echo := func(n int) error {
 		_, err := send(t.Context(), c, Request{Method: "PUT", Path: "/", Body: strings.Repeat("x", n)})
 		return err
@@ -49,6 +50,7 @@ func TestTotalHTTPReplySizeIsBounded(t *testing.T) {
 	if err := echo(2 * smallReplyBytes); err != nil {
 		t.Fatal(err)
 	}
+
 	o.Usage.replies.Add(repliesBytesMax)
 	if smallErr, err := echo(1), echo(2*smallReplyBytes); smallErr != nil || !errors.Is(err, syscall.ENOMEM) ||
 		product.IsRefused(err) {
@@ -66,17 +68,20 @@ func TestRESPOverTLSWithASlowHandshake(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = listener.Close() }()
+
 	o.Address = listener.Addr().String()
 	o.User = "user"
 	o.Password = "password"
 	c := NewRESP(o)
 	ping := Request{Args: []string{"PING"}}
 	defer func() { _ = c.Close() }()
+
 	shortCtx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
 	if _, err := send(shortCtx, c, ping); !product.IsRefused(err) {
 		t.Fatalf("before the handshake: got %v, want an error that is marked as refused", err)
 	}
+
 	var logins atomic.Int64
 	go func() {
 		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
@@ -93,6 +98,7 @@ func TestRESPOverTLSWithASlowHandshake(t *testing.T) {
 	if reply, err := send(t.Context(), c, ping); err != nil || reply.Body != "OK" || logins.Load() != 1 {
 		t.Errorf("got reply %+v, error %v and %d logins; want OK, no error and 1 login", reply, err, logins.Load())
 	}
+
 	_ = c.Close()
 	o.TLS = &tls.Config{}
 	c = NewRESP(o)

@@ -56,6 +56,7 @@ func TestOnlyCountedEvictionsExcuseALoss(t *testing.T) {
 			count.Store(n)
 			w.poll(t.Context(), false)
 		}
+
 		h := damagedHistory()
 		w.Excuse(t.Context(), h)
 		findings := w.Stop(t.Context(), 1)

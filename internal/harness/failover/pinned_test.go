@@ -24,6 +24,7 @@ func TestPinnedClientsDoNotFailOver(t *testing.T) {
 			kind    loadgen.OpKind
 			outcome loadgen.Outcome
 		}
+
 		var mu sync.Mutex
 		// runLoad submits 30 operations of each kind, and counts them by node, kind and outcome.
 		runLoad := func(kinds ...loadgen.OpKind) map[outcomeKey]int {
@@ -44,6 +45,7 @@ func TestPinnedClientsDoNotFailOver(t *testing.T) {
 			defer mu.Unlock()
 			return maps.Clone(got)
 		}
+
 		runLoad(loadgen.Set, loadgen.Get) // establishes the connections
 		casStart := c.clock.Now()
 		if got := runLoad(loadgen.CAS); got[outcomeKey{3, loadgen.CAS, loadgen.OK}] != 10 ||
@@ -51,6 +53,7 @@ func TestPinnedClientsDoNotFailOver(t *testing.T) {
 			t.Errorf("got outcome counts %v, want 10 successful CAS operations on node 3, "+
 				"none counted as a write because none swapped", got)
 		}
+
 		c.setLeaderAndHandlers(3, map[int]func(context.Context) error{1: hangUntilCanceled, 2: refuseRequest})
 		phaseStart := c.clock.Now()
 		want := map[outcomeKey]int{

@@ -189,6 +189,7 @@ func TestPreferLeaderKeepsTheIncumbentAndFollowsAnElection(t *testing.T) {
 				t.Errorf("%s: got writes per node %v, want all at node %d", when, got, leader)
 			}
 		}
+
 		check("at the start", 2)
 		claims.Store(3, true)
 		check("with a second claim", 2)

@@ -109,6 +109,7 @@ func TestClientFailsOverFromUnresponsiveLeader(t *testing.T) {
 	if op := writeAndWait(target, clk, 2*SuspectAfter); op.Outcome != loadgen.Unknown || op.Attempts != 1 {
 		t.Errorf("got outcome %v after %d attempts, want Unknown after 1 attempt", op.Outcome, op.Attempts)
 	}
+
 	cluster.setReply(1, serveRequest)
 	pendingWriteDone := make(chan struct{})
 	target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Minute},
@@ -121,6 +122,7 @@ func TestClientFailsOverFromUnresponsiveLeader(t *testing.T) {
 			t.Fatal("no write succeeded on another node")
 		}
 	}
+
 	if err := target.Close(); err != nil {
 		t.Error(err)
 	}
@@ -224,12 +226,14 @@ func TestClientRetriesNodesWithBlockedOperations(t *testing.T) {
 	for range 20 {
 		target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Hour}, func(*loadgen.Op) {})
 	}
+
 	bothBlocked, err := await.Until(t.Context(), time.Minute, func() bool {
 		return target.nodes[1].silent(writes) && target.nodes[2].silent(writes)
 	})
 	if err != nil || !bothBlocked {
 		t.Fatalf("no operations are blocked on nodes 2 and 3: %v", err)
 	}
+
 	cluster.setReply(2, serveRequest)
 	leaderFound, err := await.Until(t.Context(), time.Minute, func() bool {
 		return writeAndWait(target, clk, 50*time.Millisecond).Outcome == loadgen.OK

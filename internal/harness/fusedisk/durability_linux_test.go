@@ -117,6 +117,7 @@ func TestDirectoryChangesPersistInOrder(t *testing.T) {
 	if info, err := os.Stat(disk.path("c")); err != nil || info.Mode().Perm() != 0o755 {
 		t.Errorf("directory c: got %v and error %v, want mode 0755", info, err)
 	}
+
 	for _, name := range []string{"a", "d", "c/late"} {
 		if _, err := os.Stat(disk.path(name)); !errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("%s: got %v, want fs.ErrNotExist", name, err)

@@ -90,6 +90,7 @@ func (m *model) step(r *rand.Rand, dir string) error {
 		m.changeDirectory(func(state *fsState) { delete(state.names, name) })
 		return os.Remove(path)
 	}
+
 	if _, targetExists := m.live.names[otherName]; targetExists {
 		return nil
 	}
@@ -125,6 +126,7 @@ func (state fsState) compare(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	names := []string{}
 	for _, e := range entries {
 		if !strings.HasPrefix(e.Name(), ".") {
@@ -134,6 +136,7 @@ func (state fsState) compare(dir string) error {
 	if want := slices.Sorted(maps.Keys(state.names)); !slices.Equal(names, want) {
 		return fmt.Errorf("got the files %q, want %q", names, want)
 	}
+
 	for name, file := range state.names {
 		got, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {

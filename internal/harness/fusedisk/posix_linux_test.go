@@ -83,6 +83,7 @@ func TestAccessByAnotherUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can switch users")
 	}
+
 	const userID = 65534
 	disk.must(os.Chmod(filepath.Dir(filepath.Dir(disk.options.Mount)), 0o711)) // the parent of t.TempDir
 	disk.must(os.Mkdir(disk.path("own"), 0o700))
@@ -98,10 +99,12 @@ func TestAccessByAnotherUser(t *testing.T) {
 		}
 		return nil
 	}
+
 	disk.must(runAsUser("umask 027; echo text > own/file; chmod 600 own/file; mkdir own/subdir; mv own/file own/subdir"))
 	if err := runAsUser("echo text > other/file"); err == nil {
 		t.Error("the user can write to another user's directory")
 	}
+
 	info, err := os.Stat(disk.path("own/subdir"))
 	disk.must(err)
 	if st := info.Sys().(*syscall.Stat_t); st.Uid != userID || st.Gid != userID || info.Mode().Perm() != 0o750 {

@@ -47,12 +47,14 @@ func TestDiskExitsWhenStdinCloses(t *testing.T) {
 	if disk.isMounted() {
 		t.Fatal("the disk is still mounted after Close")
 	}
+
 	cmd, in, out := disk.startProcess()
 	_, err := out.Read(make([]byte, 100))
 	disk.must(err)
 	if !disk.isMounted() {
 		t.Error("the disk is not mounted after its process replied to the start request")
 	}
+
 	disk.must(os.WriteFile(disk.path("file"), []byte("text"), 0o600))
 	openFile := disk.open("file", os.O_RDWR)
 	disk.must(in.Close())
@@ -63,6 +65,7 @@ func TestDiskExitsWhenStdinCloses(t *testing.T) {
 	if err := openFile.Sync(); err == nil {
 		t.Error("a sync succeeded after the disk's process exited")
 	}
+
 	disk.start()
 	disk.checkContent("file", "text")
 }
@@ -85,6 +88,7 @@ func TestStartRemovesStaleMountOfKilledDiskProcess(t *testing.T) {
 	if _, err := fusedisk.Start(t.Context(), disk.options); err == nil || !strings.Contains(err.Error(), "in use") {
 		t.Errorf("starting a second disk on the same paths: got %v, want an error saying that the paths are in use", err)
 	}
+
 	disk.must(syscall.Kill(diskProcessID(t, disk.options), syscall.SIGKILL))
 	for deadline := time.Now().Add(20 * time.Second); disk.Heal() == nil; {
 		if time.Now().After(deadline) {
@@ -94,6 +98,7 @@ func TestStartRemovesStaleMountOfKilledDiskProcess(t *testing.T) {
 	if !disk.isMounted() {
 		t.Fatal("the killed disk left no stale mount to clean up")
 	}
+
 	killedDisk := disk.Disk
 	disk.start()
 	disk.checkContent("file", "text")
@@ -110,6 +115,7 @@ func diskProcessID(t *testing.T, o fusedisk.Options) int {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, childListPath := range childListPaths {
 		children, err := os.ReadFile(childListPath)
 		if err != nil {
@@ -126,6 +132,7 @@ func diskProcessID(t *testing.T, o fusedisk.Options) int {
 			}
 		}
 	}
+
 	t.Fatalf("found no disk process for the options %+v", o)
 	return 0
 }

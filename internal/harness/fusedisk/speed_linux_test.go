@@ -20,6 +20,7 @@ func BenchmarkAppend(b *testing.B) {
 		log             *os.File
 		appendDurations []time.Duration
 	}{{unit: "disk-us", dir: disk.options.Mount}, {unit: "folder-us", dir: filepath.Dir(disk.options.Mount)}}
+
 	for i := range targets {
 		f, err := os.Create(filepath.Join(targets[i].dir, "log"))
 		disk.must(err)
@@ -27,6 +28,7 @@ func BenchmarkAppend(b *testing.B) {
 		disk.must(syscall.Fallocate(int(f.Fd()), 0, 0, logBytes))
 		targets[i].log = f
 	}
+
 	for offset := int64(0); b.Loop(); offset = (offset + int64(len(record))) % logBytes {
 		for i := range targets {
 			began := time.Now()
@@ -36,6 +38,7 @@ func BenchmarkAppend(b *testing.B) {
 			targets[i].appendDurations = append(targets[i].appendDurations, time.Since(began))
 		}
 	}
+
 	for _, target := range targets {
 		slices.Sort(target.appendDurations)
 		b.ReportMetric(float64(target.appendDurations[len(target.appendDurations)/2].Nanoseconds())/1e3, target.unit)

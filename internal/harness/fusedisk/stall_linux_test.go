@@ -42,6 +42,7 @@ func TestStalledSyncResumesAfterHeal(t *testing.T) {
 	if c.HeldSyncs != 1 || c.HeldWrites != 1 {
 		t.Errorf("got counters %+v, want one delayed sync and one delayed write", c)
 	}
+
 	select {
 	case err := <-syncResult:
 		t.Errorf("the sync returned during the stall: %v", err)
@@ -49,6 +50,7 @@ func TestStalledSyncResumesAfterHeal(t *testing.T) {
 		t.Errorf("the write returned during the stall: %v", err)
 	default:
 	}
+
 	disk.must(disk.Heal())
 	disk.must(<-syncResult)
 	disk.must(<-writeResult)

@@ -15,6 +15,7 @@ func TestReadCgroupLimits(t *testing.T) {
 		cgroupV2Mount = "30 23 0:26 / /sys/fs/cgroup rw,nosuid - cgroup2 cgroup2 rw,nsdelegate\n"
 		cpuStat       = "usage_usec 5\nnr_periods 200\nnr_throttled 30\nthrottled_usec 9\n"
 	)
+
 	for name, c := range map[string]struct {
 		files fakeroot.Files
 		want  Limits

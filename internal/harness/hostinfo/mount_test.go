@@ -13,6 +13,7 @@ func TestFindMountOfDirectory(t *testing.T) {
 33 22 8:2 / /mnt/disk rw - ext4 /dev/sdb1 rw
 a line that is cut short
 `
+
 	for dir, want := range map[string]Mount{
 		"/home/x":      {Device: "254:0", Point: "/", Kind: "ext4", Source: "/dev/vda"},
 		"/mnt":         {Device: "0:25", Point: "/mnt", Kind: "tmpfs", Source: "none"},
@@ -33,6 +34,7 @@ a line that is cut short
 			}
 		}
 	}
+
 	if got := mountIn("", "/x"); got.Kind != "" {
 		t.Errorf("empty mount table: got %+v, want no mount", got)
 	}

@@ -36,6 +36,7 @@ func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 			} else if c.unsampled {
 				continue
 			}
+
 			switch reading.at {
 			case 100 * ms: // this large write and discard are too early to have caused the wait
 				reading.bytes = reading.bytes + 1<<30
@@ -46,10 +47,12 @@ func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 				reading.bytes = reading.bytes + c.bytesDuring
 				reading.discards = reading.discards + c.discards
 			}
+
 			if stall, ok := detector.add(reading); ok {
 				got = append(got, stall)
 			}
 		}
+
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got the stalls %v, want %v", c.name, got, c.want)
 		}

@@ -36,6 +36,7 @@ func TestMeterReportsSIGSTOPAsHostPause(t *testing.T) {
 	if _, err := os.Stat("/proc/self/schedstat"); err != nil {
 		t.Skip("the kernel has no scheduler statistics")
 	}
+
 	cmd := exec.Command(os.Args[0], program.HostWatch)
 	m := start(cmd)
 	defer m.Stop()
@@ -63,6 +64,7 @@ func TestCPUUsageOfOtherProcessesExcludesDescendants(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _, _ = busyProcess.Process.Kill(), busyProcess.Wait() }()
+
 	parentUsage := usage{proc: proc, root: os.Getpid()}
 	unrelatedUsage := usage{proc: proc, root: -1}
 	unrelatedUsage.sample()
@@ -96,6 +98,7 @@ func TestOnlyAllowedCPUsAreJudged(t *testing.T) {
 				times("cpu3", 0, 100),
 		}.Root(t), "proc")
 	}
+
 	for _, c := range []struct {
 		cpus  []int
 		share float64

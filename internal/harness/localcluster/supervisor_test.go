@@ -27,6 +27,7 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	started := make(chan struct{})
 	release := make(chan struct{})
 	handler := supervisor.serve(func(context.Context, Node) (Node, error) {
@@ -34,6 +35,7 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 		<-release
 		return Node{}, nil
 	})
+
 	response := httptest.NewRecorder()
 	go handler(response, newAddRequest("application/json"))
 	<-started
@@ -44,6 +46,7 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 		}
 		close(release)
 	}()
+
 	stop()
 	if response.Code != http.StatusOK || response.Body.Len() == 0 {
 		t.Errorf("request in progress during stop: got status %d and body %q, want a complete response", response.Code,
@@ -52,6 +55,7 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, StateFile)); err != nil {
 		t.Fatal(err)
 	}
+
 	lateResponse := httptest.NewRecorder()
 	supervisor.serve(supervisor.add)(lateResponse, newAddRequest("application/json"))
 	if lateResponse.Code != http.StatusServiceUnavailable {

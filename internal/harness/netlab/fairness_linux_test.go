@@ -42,6 +42,7 @@ func TestFECSharesABottleneck(t *testing.T) {
 		{10 * time.Millisecond, 100 * time.Millisecond, 0, true}, {150 * time.Millisecond, 100 * time.Millisecond, 0, true},
 		{50 * time.Millisecond, 10 * time.Millisecond, 0, true}, {50 * time.Millisecond, 50 * time.Millisecond, 0.001, true},
 	}
+
 	var plan relay.Plan
 	for i := range 2 * len(cases) {
 		c := cases[i/2]
@@ -55,6 +56,7 @@ func TestFECSharesABottleneck(t *testing.T) {
 		plan.Pairs = append(plan.Pairs,
 			relay.Pair{From: from, To: from + 1, Link: link}, relay.Pair{From: from + 1, To: from, Link: link})
 	}
+
 	lab := openLab(t, Options{Hosts: 4 * len(cases), Plan: plan})
 	flows := make([]struct{ tcp, quic func() uint64 }, 2*len(cases))
 	for _, first := range []bool{true, false} {
@@ -67,15 +69,18 @@ func TestFECSharesABottleneck(t *testing.T) {
 		}
 		time.Sleep(fairnessWarmup / 2)
 	}
+
 	before := make([][2]uint64, len(flows))
 	for i, f := range flows {
 		before[i] = [2]uint64{f.tcp(), f.quic()}
 	}
+
 	time.Sleep(*fairnessTime)
 	shares := make([]float64, len(flows))
 	for i, f := range flows {
 		shares[i] = float64(f.quic()-before[i][1]) / float64(f.quic()-before[i][1]+f.tcp()-before[i][0])
 	}
+
 	for i, c := range cases {
 		plain := shares[2*i]
 		fec := shares[2*i+1]
@@ -97,11 +102,13 @@ func floodTCP(t *testing.T, lab *Lab, from int) func() uint64 {
 		return err
 	}))
 	defer listener.Close()
+
 	sender, err := lab.Dial(t.Context(), from, "tcp4", listener.Addr().String())
 	must(t, err)
 	receiver, err := listener.Accept()
 	must(t, err)
 	t.Cleanup(func() { _, _ = sender.Close(), receiver.Close() })
+
 	raw, err := sender.(*net.TCPConn).SyscallConn()
 	must(t, err)
 	must(t, raw.Control(func(fd uintptr) {
@@ -116,6 +123,7 @@ func floodTCP(t *testing.T, lab *Lab, from int) func() uint64 {
 			}
 		}
 	}()
+
 	go func() {
 		for buffer := make([]byte, 64<<10); ; {
 			n, err := receiver.Read(buffer)
@@ -134,6 +142,7 @@ func floodQUIC(t *testing.T, lab *Lab, from int, fec bool) func() uint64 {
 	authority, err := identity.NewAuthority("fairness")
 	must(t, err)
 	var nodes [2]*quic.Transport
+
 	for i := range nodes {
 		o := transport.Options{
 			Self:            raft.NodeID(i + 1),
@@ -150,6 +159,7 @@ func floodQUIC(t *testing.T, lab *Lab, from int, fec bool) func() uint64 {
 		must(t, lab.On(from+i, func() (err error) { nodes[i], err = quic.New(o); return err }))
 		t.Cleanup(func() { _ = nodes[i].Close() })
 	}
+
 	send := func(raft.Message) {
 		nodes[0].Send(raft.Message{
 			Kind: raft.MsgAppend,
@@ -159,10 +169,12 @@ func floodQUIC(t *testing.T, lab *Lab, from int, fec bool) func() uint64 {
 			Span: raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, messageBytes)}}},
 		})
 	}
+
 	for i, node := range nodes {
 		must(t, node.SetPeers(map[raft.NodeID]string{raft.NodeID(2 - i): nodes[1-i].Addr()}, 0))
 		must(t, node.Start(send, func(raft.NodeID, bool) {})) // each delivery sends another message
 	}
+
 	for range inFlight {
 		send(raft.Message{})
 	}

@@ -52,10 +52,12 @@ func openLab(t *testing.T, o Options) *Lab {
 	if reason := os.Getenv(enterErrorEnv); reason != "" {
 		t.Fatal(reason)
 	}
+
 	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o.Executable = executable
 	lab, err := Open(o)
 	if err != nil {
@@ -78,6 +80,7 @@ func TestRoundTripIncludesLinkDelays(t *testing.T) {
 			Pairs: []relay.Pair{{To: 3, Link: relay.Link{Delay: longDelay}}},
 		},
 	})
+
 	for _, c := range []struct {
 		from, to int
 		want     time.Duration
@@ -106,6 +109,7 @@ func TestHostsCanListenOnSamePort(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	for i, listener := range listeners {
 		go func() {
 			conn, err := listener.Accept()
@@ -178,18 +182,22 @@ func TestRetransmitMinSetsRTO(t *testing.T) {
 		if err := lab.On(1, func() (err error) { listener, err = net.Listen("tcp4", "0.0.0.0:0"); return err }); err != nil {
 			t.Fatal(err)
 		}
+
 		_, port, err := net.SplitHostPort(listener.Addr().String())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		conn, err := net.Dial("tcp4", lab.Addr(1).String()+":"+port)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		raw, err := conn.(*net.TCPConn).SyscallConn()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var info *unix.TCPInfo
 		var infoErr error
 		if err := raw.Control(func(fd uintptr) {
@@ -200,6 +208,7 @@ func TestRetransmitMinSetsRTO(t *testing.T) {
 		if rto := time.Duration(info.Rto) * time.Microsecond; rto < c.minimum || rto > c.maximum {
 			t.Errorf("RetransmitMin %v: got an RTO of %v, want %v to %v", c.retransmitMin, rto, c.minimum, c.maximum)
 		}
+
 		_, _ = conn.Close(), listener.Close()
 		if err := lab.Close(); err != nil {
 			t.Fatal(err)
@@ -233,10 +242,12 @@ func TestForgetDiscardsUndeliveredDataOfFailedHost(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	hostConn, err := lab.Dial(t.Context(), 1, "tcp4", listener.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	clientConn, err := listener.Accept()
 	if err != nil {
 		t.Fatal(err)

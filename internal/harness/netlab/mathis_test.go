@@ -35,6 +35,7 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		mathisConstant = 1.31
 		tolerance      = 0.25
 	)
+
 	lab := openLab(t, Options{
 		Hosts: 1,
 		Plan: relay.Plan{
@@ -43,6 +44,7 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 			Seed:  1,
 		},
 	})
+
 	address := startStreamingServer(t, lab, 1)
 	conns := make([]net.Conn, connections)
 	for i := range conns {
@@ -52,6 +54,7 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		}
 		defer func() { _ = conns[i].Close() }()
 	}
+
 	download(t, conns, time.Second) // lets the congestion windows reach steady state
 	// A busy host makes the relay deliver packets late, which lengthens the round trip. The sample therefore consists of
 	// the downloads in which the relay was on time, whatever their rate.
@@ -70,6 +73,7 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		lostPackets += float64(r.Pairs[i].Chance.Packets)
 		seconds += duration.Seconds()
 	}
+
 	got := deliveredPackets / seconds / connections
 	want := mathisConstant / ((2 * delay).Seconds() * math.Sqrt(lostPackets/(lostPackets+deliveredPackets)))
 	t.Logf("got %.0f packets per second and connection, and the formula gives %.0f", got, want)
@@ -104,6 +108,7 @@ func startStreamingServer(t *testing.T, lab *Lab, host int) (address string) {
 		})
 		return errors.Join(err, setsockoptErr)
 	}}
+
 	var listener net.Listener
 	err := lab.On(host, func() (err error) {
 		listener, err = renoConfig.Listen(t.Context(), "tcp4", lab.Addr(host).String()+":0")
@@ -113,6 +118,7 @@ func startStreamingServer(t *testing.T, lab *Lab, host int) (address string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = listener.Close() })
+
 	go func() {
 		for {
 			c, err := listener.Accept()

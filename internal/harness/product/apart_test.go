@@ -19,6 +19,7 @@ func TestApartIsolatesOperationFromCanceledRequest(t *testing.T) {
 	if err := Apart(t.Context(), op, read); err != nil || string(op.Value) != "v of k" {
 		t.Errorf("got value %q and error %v, want the value that the callback read", op.Value, err)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	apartReturned := make(chan struct{})
 	copyModified := make(chan struct{})
@@ -29,6 +30,7 @@ func TestApartIsolatesOperationFromCanceledRequest(t *testing.T) {
 		close(copyModified)
 		return nil
 	})
+
 	close(apartReturned)
 	<-copyModified
 	if !errors.Is(err, context.Canceled) || string(op.Key) != "k" || string(op.Value) != "v of k" {

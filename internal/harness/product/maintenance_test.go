@@ -26,6 +26,7 @@ func FuzzParseTasks(f *testing.F) {
 		}
 		f.Add(text)
 	}
+
 	f.Fuzz(func(t *testing.T, text string) {
 		tasks, _ := ParseTasks(text)
 		if slices.ContainsFunc(tasks, func(t Task) bool { return t.Every < TaskEveryMin }) {

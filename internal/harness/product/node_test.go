@@ -16,6 +16,7 @@ func TestAskReturnsReplyOrContextError(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = listener.Close() }()
+
 	unansweredRequests := make(chan string)
 	go func() {
 		for {
@@ -34,10 +35,12 @@ func TestAskReturnsReplyOrContextError(t *testing.T) {
 			defer func() { _ = conn.Close() }()
 		}
 	}()
+
 	n := Node{Ports: []int{0, listener.Addr().(*net.TCPAddr).Port}}
 	if got, err := n.Ask(t.Context(), 1, "srvr"); got != "Mode: leader\n" || err != nil {
 		t.Errorf("got reply %q and error %v, want the node's mode", got, err)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { <-unansweredRequests; cancel() }()
 	if got, err := n.Ask(ctx, 1, "ruok"); err == nil {

@@ -23,6 +23,7 @@ func TestUntilRetriesUntilSuccessOrDeadline(t *testing.T) {
 		if err := Until(t.Context(), attempt); err != nil || time.Since(began) != 2*tryEvery {
 			t.Errorf("got %v after %v, want success on the third attempt, after %v", err, time.Since(began), 2*tryEvery)
 		}
+
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		err := Until(ctx, func() error { return errRefused })

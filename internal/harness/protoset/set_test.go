@@ -57,6 +57,7 @@ func TestMethodsAndMessages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for body, want := range map[string]string{"": "", `{"key": "aw=="}`: "\x0a\x01k", `{"leaseId": 7}`: "\x10\x07"} {
 		if got, err := put.EncodeRequest(body); string(got) != want || err != nil {
 			t.Errorf("%s: got %q, %v, want %q", body, got, err, want)

@@ -56,6 +56,7 @@ func TestParseAcceptsWhatPrometheusAccepts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	declaration, samples, _ := strings.Cut(valid, "\n")
 	for name, text := range map[string]string{
 		"an unused metric is declared twice": strings.Repeat("# HELP a x\n# TYPE a gauge\na 1\n", 2) + valid,
@@ -68,6 +69,7 @@ func TestParseAcceptsWhatPrometheusAccepts(t *testing.T) {
 			t.Errorf("%s: got %v and error %v, want %v", name, got, err, want)
 		}
 	}
+
 	if _, err := Parse("a 1\n\nio_a x\n"+valid, selectors); !strings.Contains(fmt.Sprint(err), "line 3 ") {
 		t.Errorf("a used metric is not valid: got %v, want an error about line 3", err)
 	}
@@ -122,6 +124,7 @@ func TestObserveRecordsStallsHungMembersAndLists(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for i, m := range got.Members {
 			if m.Scrapes[0].Hung != (i == 1) || (m.Lists != nil) != (i == 0) {
 				t.Errorf("the member that %s: got hung = %t and lists %v", m.Address, m.Scrapes[0].Hung, m.Lists)

@@ -108,6 +108,7 @@ func TestServersExitIfReplyCannotBeSent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	requests := json.NewEncoder(in)
 	err = requests.Encode(request{Start: &Options{
 		Commands: []product.Command{{Program: "sh", Args: []string{"-c", spawnDaemon + "exec sleep 600"}}},
@@ -117,10 +118,12 @@ func TestServersExitIfReplyCannotBeSent(t *testing.T) {
 	if err = errors.Join(err, json.NewDecoder(out).Decode(new(answer))); err != nil {
 		t.Fatal(err)
 	}
+
 	pids := []int{awaitNumberInFile(t, filepath.Join(dir, "left")), awaitNumberInFile(t, filepath.Join(dir, "own"))}
 	if err := errors.Join(out.Close(), requests.Encode(request{}), in.Close()); err != nil {
 		t.Fatal(err)
 	}
+
 	waitErr := cmd.Wait()
 	for _, pid := range pids {
 		if syscall.Kill(pid, syscall.SIGKILL) == nil {
@@ -189,6 +192,7 @@ func TestServerRunsAsConfiguredUser(t *testing.T) {
 	if err := os.Chmod(filepath.Dir(dir), 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	n, err := Start(Options{
 		Commands: []product.Command{
 			{Program: "sh", Args: []string{"-c", "id -u >new; mv new own; exec sleep 600"}, User: "nobody"},
@@ -200,6 +204,7 @@ func TestServerRunsAsConfiguredUser(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Close() })
+
 	if uid := awaitNumberInFile(t, filepath.Join(dir, "own")); uid == 0 {
 		t.Error("the server runs as root")
 	}

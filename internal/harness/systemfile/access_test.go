@@ -48,6 +48,7 @@ func mutualTLS(t *testing.T) (server *tls.Config, withCert, withoutCert string) 
 		must(0, os.WriteFile(name, []byte("\ufeff"+strings.ReplaceAll(string(text), "\n", "\r\n")), 0o600))(t)
 		return name
 	}
+
 	cert := writePEM("CERTIFICATE", der)
 	key := writePEM("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(private))(t))
 	server = &tls.Config{
@@ -55,6 +56,7 @@ func mutualTLS(t *testing.T) (server *tls.Config, withCert, withoutCert string) 
 		ClientAuth:   tls.RequireAndVerifyClientCert,
 		ClientCAs:    x509.NewCertPool(),
 	}
+
 	server.ClientCAs.AddCert(must(x509.ParseCertificate(der))(t))
 	return server, fmt.Sprintf("tls: {server_name: db.test, ca: %q, cert: %[1]q, key: %q}\n", cert, key),
 		fmt.Sprintf("tls: {server_name: db.test, ca: %q}\n", cert)
@@ -77,12 +79,14 @@ func handleRESPConn(raw net.Conn) {
 	values := map[string]string{}
 	authenticated := false
 	defer func() { _ = conn.Close() }()
+
 	for line, err := conn.ReadLine(); err == nil; line, err = conn.ReadLine() {
 		n, _ := strconv.Atoi(line[1:])
 		args := make([]string, 4)
 		for i := range 2 * n {
 			args[i/2], _ = conn.ReadLine()
 		}
+
 		reply := "+OK"
 		switch value, ok := values[args[1]]; {
 		case args[0] == "AUTH":
@@ -146,6 +150,7 @@ func TestRESPWithTLSAndAuth(t *testing.T) {
 		checkRead(t, conn, "absent", "")
 		checkCAS(t, conn)
 	}
+
 	err := writeKey(t, dial(t, respKVSpec+withCert+"credentials: {password_env: WRONG}", address), "k")
 	if !product.IsRefused(err) || !strings.HasSuffix(err.Error(), "WRONGPASS REDACTED") {
 		t.Errorf("wrong password: got %v, want a refused write with the password redacted", err)
@@ -153,6 +158,7 @@ func TestRESPWithTLSAndAuth(t *testing.T) {
 	if err := writeKey(t, dial(t, respKVSpec+withoutCert+"credentials: {password_env: RIGHT}", address), "k"); err == nil {
 		t.Error("the server accepts a client without a certificate")
 	}
+
 	const writeWithConfirmation = "write: {resp: SET k v, then: [{resp: WAITAOF 1 1 0}]}\n" +
 		"read: {resp: GET k}\ndefinite: error\n"
 	err = writeKey(t, dial(t, writeWithConfirmation+withCert+"credentials: {password_env: RIGHT}", address), "k")
@@ -173,6 +179,7 @@ func TestHTTPWithTLSAndCredentials(t *testing.T) {
 		}
 		s.ServeHTTP(w, r)
 	}))
+
 	server.TLS, server.Config.ErrorLog = config, log.New(io.Discard, "", 0)
 	server.StartTLS()
 	defer server.Close()
@@ -188,6 +195,7 @@ func TestHTTPWithTLSAndCredentials(t *testing.T) {
 		checkWriteThenRead(t, conn)
 		checkCAS(t, conn)
 	}
+
 	err := writeKey(t, dial(t, httpKVSpec+withCert+credentialsFor("other"), server.URL), "k")
 	if e, ok := errors.AsType[*product.ExchangeError](err); !ok || e.Reply != `HTTP 403 Basic REDACTED "REDACTED"` {
 		t.Errorf("wrong user: got %v, want the server's reply with the password redacted", err)
@@ -205,6 +213,7 @@ func TestConfiguredUserOwnsFilesAndRunsInit(t *testing.T) {
 	if err != nil || os.Getuid() != 0 {
 		t.Skip("the test needs root and the user nobody")
 	}
+
 	n := product.Node{ID: 1, Dir: must(os.MkdirTemp("/tmp", "raftmark"))(t), Ports: []int{1}} // t.TempDir is private
 	defer func() { _ = os.RemoveAll(n.Dir) }()
 	f := parse(t, fileHeader+httpKVSpec+"user: nobody\nfiles: [{path: c/f, text: x}]\ninit: [mkdir data]\nstart: server")
@@ -216,6 +225,7 @@ func TestConfiguredUserOwnsFilesAndRunsInit(t *testing.T) {
 	if got := must(commands, err)(t)[0].User; got != "nobody" {
 		t.Errorf("the node runs as user %q, want nobody", got)
 	}
+
 	for _, name := range []string{".", "c", "c/f", "data"} {
 		if uid := must(os.Stat(n.Path(name)))(t).Sys().(*syscall.Stat_t).Uid; fmt.Sprint(uid) != nobody.Uid {
 			t.Errorf("%s belongs to UID %d, want the user nobody", name, uid)

@@ -23,6 +23,7 @@ read: {http: "Get /{{key}}"}
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	vars, err := f.resolve(map[string]string{"mode": "SAFE", "label": "Big"})
 	got := []string{f.spec.Title, vars["mode"], vars["label"], f.form[0].request.method, f.form[0].nodes}
 	if want := "Mine Safe Big POST others"; err != nil || strings.Join(got, " ") != want {

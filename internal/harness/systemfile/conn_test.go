@@ -87,6 +87,7 @@ func TestFailedHTTPWriteIsIndefiniteByDefaultAndNotResent(t *testing.T) {
 			t.Errorf("%s: got %v, want definite = %v", text, err, definite)
 		}
 	}
+
 	conn := dial(t, strings.ReplaceAll(httpKVSpec, "PUT", "GET"), server.URL) // http.Transport would resend a GET
 	must(0, writeKey(t, conn, "k"))(t)
 	if err := writeKey(t, conn, "drop"); err == nil || product.IsRefused(err) || s.droppedConns.Load() != 1 {
@@ -101,6 +102,7 @@ func TestReadDistinguishesErrorFromMissingKey(t *testing.T) {
 		http.Error(w, `{"error": "x"}`, status)
 	}))
 	defer server.Close()
+
 	for readSpec, wantMissing := range map[string]bool{
 		"GET /404":                true,
 		"GET /503":                false,
@@ -203,6 +205,7 @@ func TestObserveReportsSuccessfulRequestsAndReplies(t *testing.T) {
 		_, _ = io.WriteString(w, `{"kvs":[]}`)
 	}))
 	defer server.Close()
+
 	c, nodes, err := parse(t, fileHeader+`write: {http: "PUT /{{key}}", body: "{{value}}"}
 read: {http: "GET /{{key}}", value: json.kv.0.value}
 leader: {http: GET /status, leads: json.typo}
@@ -211,6 +214,7 @@ leader: {http: GET /status, leads: json.typo}
 	conn := must(c.Dial(t.Context(), nodes[0]))(t)
 	got := ""
 	defer func() { _, _ = conn.Close(), c.Close() }()
+
 	conn.(product.Observable).Observe(func(request, reply string) { got = request + ", " + reply })
 	checkRead(t, retryingConn{conn}, "k", "")
 	request, reply := c.(product.LeaderQuerier).LeaderQuery(t.Context(), nodes[0])

@@ -20,6 +20,7 @@ form: [{run: python3 form.py data}]
 client: sh -c "exec python3 client.py"
 credentials: {password_file: password}
 `
+
 	here := filepath.Join(t.TempDir(), "system")
 	nodes := []string{"../bin/server", "fast mode.conf", "form.py", "helper", "lib", "n1.pem", "n2.pem"}
 	client := []string{"client.py", "lib", "password"}

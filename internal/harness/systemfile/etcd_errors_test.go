@@ -116,6 +116,7 @@ func TestEtcdQuotaIsRaisedUnlessTheUserMaySetIt(t *testing.T) {
 			if c.build != "" {
 				f = must(f.WithServer(nil, install(t, c.build)))(t)
 			}
+
 			place := product.Place{Nodes: []product.Node{{ID: 1, Dir: t.TempDir(), Ports: []int{1, 2}}}}
 			cluster := must(must(f.Product(nil))(t).New(place))(t)
 

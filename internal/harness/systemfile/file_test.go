@@ -134,6 +134,7 @@ func TestCommonCommandSyntax(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", text, got, want)
 		}
 	}
+
 	f := parse(t, fileHeader+httpKVSpec+"vars: {v: a}\nfiles: [{path: run.sh, text: 'x {{v}}'}]\nstart: sh run.sh")
 	for value, isShellSafe := range map[string]bool{"a/b:1": true, "a b": false, "$a": false} {
 		if _, err := must(f.Product(map[string]string{"v": value}))(t).New(place); (err == nil) != isShellSafe {

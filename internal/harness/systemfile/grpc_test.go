@@ -47,6 +47,7 @@ func serveGRPC(t *testing.T, config *tls.Config, handle func(r *http.Request, me
 			w.Header().Set(http.TrailerPrefix+"Grpc-Message", text)
 		}
 	}))
+
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
 	t.Cleanup(server.Close)
 
@@ -230,6 +231,7 @@ func TestGRPCUnprocessedWriteIsResent(t *testing.T) {
 						acknowledge(f, stream)
 					}
 				}))
+
 				key := strings.Repeat("k", size)
 
 				toRefuse.Store(1)
@@ -303,11 +305,13 @@ func TestGRPCOpensAFixedPoolBeforeItIsNeeded(t *testing.T) {
 		w.Header().Set(http.TrailerPrefix+"Grpc-Status", "0")
 		_, _ = w.Write(make([]byte, 5)) // an empty message
 	}))
+
 	server.Config.ConnState = func(_ net.Conn, state http.ConnState) {
 		if state == http.StateNew {
 			opened <- struct{}{}
 		}
 	}
+
 	server.Config.Protocols = new(http.Protocols)
 	server.Config.Protocols.SetUnencryptedHTTP2(true)
 	server.Start()
@@ -361,6 +365,7 @@ func TestGRPCUsesTheRequestedConnections(t *testing.T) {
 			calls.Go(func() { _ = conn.Do(t.Context(), &ops[i]) })
 			sources[<-arrived] = true
 		}
+
 		close(answer)
 		calls.Wait()
 
@@ -409,6 +414,7 @@ func TestGRPCLogin(t *testing.T) {
 		}
 		return 3, "wrong password"
 	})
+
 	text := strings.Replace(grpcKVSpec, "body:", `headers: {Authorization: "{{token}}"}, body:`, 1) + `
 credentials: {password_env: PASSWORD}
 login:
@@ -423,6 +429,7 @@ login:
 	if err := writeKey(t, conn, "k"); !product.IsRefused(err) {
 		t.Errorf("expired token: got %v, want a refusal", err)
 	}
+
 	must(0, writeKey(t, conn, "k"))(t)
 
 	t.Setenv("PASSWORD", "hunter3")

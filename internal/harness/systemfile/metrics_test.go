@@ -22,10 +22,12 @@ func TestMetricsWithTLSAndCredentials(t *testing.T) {
 			fmt.Fprintln(w, map[string]string{"/metrics": "a 1", "/b": "a 2", "/c": "aa 1", "/d": "a " + secret}[r.URL.Path])
 		}
 	}))
+
 	server.TLS, server.Config.ErrorLog = config, log.New(io.Discard, "", 0)
 	server.StartTLS()
 	defer server.Close()
 	t.Setenv("LOGIN", password)
+
 	for _, c := range []struct {
 		tls, user, path string
 		want            float64 // the scraped value, or 0 for a fatal configuration error
@@ -57,6 +59,7 @@ func TestMetricsWithCertificatesFromTheEnvironment(t *testing.T) {
 	server.TLS = config
 	server.StartTLS()
 	defer server.Close()
+
 	etcd := must(Load("etcd"))(t)
 	tlsFiles := parse(t, fileHeader+httpKVSpec+withCert).spec.TLS
 	t.Setenv("ETCDCTL_CACERT", tlsFiles.CA)
@@ -68,6 +71,7 @@ func TestMetricsWithCertificatesFromTheEnvironment(t *testing.T) {
 			t.Errorf("ETCDCTL_KEY=%q: got %v, want an error that names the variable but not its value", key, err)
 		}
 	}
+
 	t.Setenv("ETCDCTL_KEY", tlsFiles.Key)
 	source, release, err := etcd.AttachMetrics([]string{server.URL})
 	must(0, err)(t)
@@ -106,11 +110,13 @@ func TestEtcdListsAndLabelPatterns(t *testing.T) {
 		}[r.Method+" "+r.URL.Path])
 	}))
 	defer server.Close()
+
 	source, release, err := must(Load("etcd"))(t).AttachMetrics([]string{server.URL})
 	must(0, err)(t)
 	if v := must(source.Scrape(t.Context(), 0))(t); v[scraped.Requests].Sum != 3 || v[scraped.FailedRequests].Sum != 2 {
 		t.Errorf("got %v, want 3 requests, of which 2 failed", v)
 	}
+
 	const want = "map[alarms:[{alarm:NOSPACE false false}] members:[{[a:1] false false} {[b:1] true true}]]"
 	if got := fmt.Sprint(source.Lists(t.Context(), 0)); got != want {
 		t.Errorf("got lists %s, want %s", got, want)

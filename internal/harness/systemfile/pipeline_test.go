@@ -34,6 +34,7 @@ func testPipelines(t *testing.T, file string) {
 		t.Fatal(err)
 	}
 	defer listener.Close()
+
 	go func() {
 		for {
 			client, err := listener.Accept()
@@ -48,6 +49,7 @@ func testPipelines(t *testing.T, file string) {
 			}()
 		}
 	}()
+
 	var pipelines [2][]*loadgen.Op
 	for i := range pipelines {
 		for _, kind := range []loadgen.OpKind{loadgen.Set, loadgen.Set, loadgen.Set, loadgen.Get, loadgen.Get, loadgen.Set} {
@@ -55,6 +57,7 @@ func testPipelines(t *testing.T, file string) {
 		}
 		pipelines[i] = append(pipelines[i], &loadgen.Op{Key: []byte("last")})
 	}
+
 	cluster, nodes, err := parse(t, file).Attach(nil, []string{listener.Addr().String()})
 	must(0, err)(t)
 	defer cluster.Close()

@@ -59,16 +59,19 @@ func TestLoginIsSharedAndRepeatedAfterExpiry(t *testing.T) {
 		t.Cleanup(func() { _ = workerConn.Close() })
 		readers.Go(func() { checkRead(t, workerConn, "k", "") })
 	}
+
 	readers.Wait()
 	if authStore.logins.Load() != 1 {
 		t.Errorf("got %d logins, want 1", authStore.logins.Load())
 	}
+
 	authStore.validTokenNumber.Store(0)
 	err := writeKey(t, conn, "k")
 	if !product.IsRefused(err) || product.IsFatal(err) || !strings.HasSuffix(err.Error(), "HTTP 401 invalid REDACTED") {
 		t.Errorf("expired token: got %v, "+
 			"want a non-fatal error that is marked as refused (no effect), with the token redacted", err)
 	}
+
 	checkWriteThenRead(t, conn)
 	authStore.validTokenNumber.Store(0)
 	if state, err := c.State(t.Context(), nodes[0]); !state.Leads || authStore.logins.Load() != 3 {

@@ -18,6 +18,7 @@ func TestStartDetectsReplacedServerExecutable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// prepareWithExecutable writes the server executable with the given content, and prepares a cluster that runs it.
 	prepareWithExecutable := func(content string) error {
 		if err := os.WriteFile(filepath.Join(dir, "server"), []byte(content), 0o755); err != nil {

@@ -44,12 +44,14 @@ func TestAfterStartStepsRunAfterEveryStart(t *testing.T) {
 		defer mu.Unlock()
 		got = append(got, event)
 	}
+
 	nodeHandler := func(name string) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
 			record(name + r.URL.Path)
 			_, _ = io.WriteString(w, `{"key": "k1"}`)
 		}
 	}
+
 	nodes := serveNodes(t, nodeHandler("n1"), nodeHandler("n2"))
 	c := newUnstartedCluster(t,
 		httpKVSpec+`start: x {{if first_start and first}}new{{else if first_start}}{{share}}{{else}}again{{end}}
@@ -58,10 +60,12 @@ after_start:
   - {for: others, to: first, if: first_start, http: "PUT /join/{{node}}"}
   - {http: "PUT /unseal/{{share}}"}
 `, nodes)
+
 	for _, n := range append(nodes, nodes...) {
 		record(must(c.Commands(n))(t)[0].Args[0])
 		must(0, c.(product.Scripted).AfterStart(n)(t.Context()))(t)
 	}
+
 	const want = "new n1/init n1/unseal/k1 k1 n1/join/n2 n2/unseal/k1 again n1/unseal/k1 again n2/unseal/k1"
 	if got := strings.Join(got, " "); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
@@ -77,6 +81,7 @@ func TestFollowerCatchUpUsesFixedTargetIndex(t *testing.T) {
 			_, _ = fmt.Fprintf(w, `{"leads": %v, "index": %d}`, i == 0, logIndexes[i].Load())
 		}
 	}
+
 	nodes := serveNodes(t, nodeHandler(0), nodeHandler(1))
 	c := newUnstartedCluster(t,
 		httpKVSpec+"start: x\nleader: {http: GET /, leads: json.leads, caught_up: json.index>=leader.json.index}",
@@ -91,6 +96,7 @@ func TestFollowerCatchUpUsesFixedTargetIndex(t *testing.T) {
 				leader, state, err, want)
 		}
 	}
+
 	checkCaughtUp(10, 10, false) // the leader is not known yet
 	must(c.State(t.Context(), nodes[0]))(t)
 	checkCaughtUp(10, 9, false)
@@ -169,6 +175,7 @@ func TestMaintenanceUsesCapturedValuesAndDoesNotRetry(t *testing.T) {
 			_, _ = io.WriteString(w, `{"revision": 7}`)
 		}
 	}
+
 	nodes := serveNodes(t, nodeHandler("n1"), nodeHandler("n2"))
 	c := newUnstartedCluster(t, httpKVSpec+`start: x
 maintenance:
@@ -177,10 +184,12 @@ maintenance:
     - {for: each, http: "PUT /compact/{{revision}}"}
   snapshot: [{http: PUT /full}, {http: PUT /never}]
 `, nodes).(product.Maintainer)
+
 	must(0, c.Maintain(t.Context(), "compact", nodes[1]))(t)
 	if err := c.Maintain(t.Context(), "snapshot", nodes[0]); err == nil || !strings.Contains(err.Error(), "snapshot[0]") {
 		t.Errorf("got %v, want an error that names the step", err)
 	}
+
 	for _, want := range strings.Fields("n2/status n1/compact/7 n2/compact/7 n1/full") {
 		if request := <-requests; request != want {
 			t.Errorf("got %s, want %s", request, want)

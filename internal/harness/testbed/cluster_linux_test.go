@@ -74,6 +74,7 @@ func TestSyncDelayPersistsAfterPowerLoss(t *testing.T) {
 	if err := c.RestartAll(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	for id, want := range map[uint64]uint64{1: 1, 2: 0} {
 		f, err := os.Create(c.nodes[id-1].at.Path("log"))
 		if err != nil {
@@ -95,6 +96,7 @@ func TestPowerLossInterruptsASync(t *testing.T) {
 		os.WriteFile(node.at.Path("log"), []byte("data"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
+
 	// The node's main thread blocks in fsync, so SIGSTOP cannot pause the process before the power loss.
 	err := errors.Join(node.end((*supervisor.Node).Kill), node.start(t.Context(), syncingCluster{}))
 	for counts := (fusedisk.Counts{}); err == nil && counts.Waiting == 0; {

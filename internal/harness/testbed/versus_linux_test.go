@@ -49,11 +49,13 @@ func compareInSlices(t *testing.T, loads []string, systems []*comparedSystem) {
 		s.rates = map[int][]float64{}
 		s.p99s = map[int][]float64{}
 	}
+
 	for round := range *rounds {
 		if !t.Run(fmt.Sprint("round ", round+1), func(t *testing.T) { measureRound(t, len(loads), systems) }) {
 			return
 		}
 	}
+
 	fmt.Printf("| Load | System | ops/s | Median p99 of a slice (ms) | %s ÷ system |\n", systems[0].name)
 	fmt.Println("| --- | --- | --: | --: | --: |")
 	for i, load := range loads {
@@ -69,6 +71,7 @@ func compareInSlices(t *testing.T, loads []string, systems []*comparedSystem) {
 			fmt.Printf("| %s | %s | %.0f | %s | %s |\n", load, s.name, median(s.rates[i]), p99, ratio)
 		}
 	}
+
 	fmt.Println("Ratios are geometric means over the rounds, each with its own 95% confidence interval (paired t).")
 	for _, s := range systems {
 		fmt.Printf("%s: at most %.0f MiB resident per process\n", s.name, s.peakResidentMiB)
@@ -94,6 +97,7 @@ func measureRound(t *testing.T, loads int, systems []*comparedSystem) {
 		c.signal(syscall.SIGSTOP)
 		defer c.signal(syscall.SIGCONT)
 	}
+
 	for load := range loads {
 		operations := make([]float64, len(clusters))
 		seconds := make([]float64, len(clusters))
@@ -110,6 +114,7 @@ func measureRound(t *testing.T, loads int, systems []*comparedSystem) {
 				}
 			}
 		}
+
 		for i, c := range clusters {
 			if operations[i] == 0 {
 				t.Fatalf("%s completed no operation in %d slices", c.name, slicesPerLoad)
@@ -118,6 +123,7 @@ func measureRound(t *testing.T, loads int, systems []*comparedSystem) {
 			c.p99s[load] = append(c.p99s[load], p99s[i]...)
 		}
 	}
+
 	for _, c := range clusters {
 		for _, pid := range c.pids {
 			status := must(os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)))(t)
@@ -141,6 +147,7 @@ func startAll(t *testing.T, systems []*comparedSystem) (all []runningCluster) {
 			}
 		})
 	}
+
 	started.Wait()
 	for i, s := range systems {
 		c := must(clusters[i], errs[i])(t)

@@ -32,11 +32,13 @@ func TestVersusRedis(t *testing.T) {
 		operations = float64(requests[load])
 		return operations, operations / column("rps"), column("p99_latency_ms")
 	}
+
 	var systems []*comparedSystem
 	for build := range strings.SplitSeq(*builds, ",") {
 		file := must(must(systemfile.Load("raftmark"))(t).WithServer(longTimeouts(), build))(t)
 		systems = append(systems, &comparedSystem{name: filepath.Base(build), file: file, vars: longTimeouts(), slice: slice})
 	}
+
 	compareInSlices(t, loads, append(systems, &comparedSystem{
 		name:    "Redis",
 		file:    must(systemfile.Load("redis-async"))(t),

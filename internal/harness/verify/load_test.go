@@ -23,6 +23,7 @@ func TestEachKeyIsInOneSmallPartOrSkipped(t *testing.T) {
 				Intended: time.Duration(seq),
 			})
 		}
+
 		var ops, keys int
 		skipped, err := l.EachPart(func(part *check.History) error {
 			ops, keys = ops+len(part.Ops), keys+len(part.WrittenKeys())
@@ -31,6 +32,7 @@ func TestEachKeyIsInOneSmallPartOrSkipped(t *testing.T) {
 			}
 			return nil
 		})
+
 		got := [...]int64{skipped.Keys, skipped.Ops, skipped.Acked}
 		if want := [...]int64{1, 1000, 1000}; err != nil || got != want || ops != 2000 || keys != 1000 {
 			t.Errorf("%s: got %d operations on %d keys, %+v and error %v, want 2000 on 1000 and %+v",

@@ -39,6 +39,7 @@ func TestDownloadRetriesUntilANodeServesTheBackup(t *testing.T) {
 			}),
 		},
 	}
+
 	path := filepath.Join(t.TempDir(), "backup")
 	h, size, err := d.ToFile(t.Context(), path)
 	if err != nil || h != testHeader || size != int64(len(file)) || progress != size {
@@ -106,6 +107,7 @@ func TestDownloadSwitchesNodesAfterStall(t *testing.T) {
 				serve(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(file) }),
 			},
 		}
+
 		path := filepath.Join(t.TempDir(), "backup")
 		_, _, err := d.ToFile(t.Context(), path)
 		if got, _ := os.ReadFile(path); err != nil || !bytes.Equal(got, file) {
@@ -113,6 +115,7 @@ func TestDownloadSwitchesNodesAfterStall(t *testing.T) {
 				bytesBeforeStall, len(got),
 				len(file), err)
 		}
+
 		// An io.Writer cannot be rewound. Download.To therefore buffers the first heldBackBytes, and can switch to another
 		// node only before it has written any of them.
 		var out bytes.Buffer

@@ -109,6 +109,7 @@ func TestReaderRejectsInvalidFiles(t *testing.T) {
 	frameA := file[headerEnd : headerEnd+frame]
 	frameB := file[headerEnd+frame : headerEnd+2*frame]
 	endFrame := file[headerEnd+2*frame:]
+
 	for name, c := range map[string]struct {
 		file []byte
 		want error
@@ -143,6 +144,7 @@ func FuzzReader(f *testing.F) {
 		if err := errors.Join(w.flush(), w.flush()); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, file := range [][]byte{data, checksummedFile.Bytes()} {
 			h, state, err := decode(file)
 			isKnownError := slices.ContainsFunc([]error{nil, ErrNotBackup, ErrTruncated, ErrCorrupt, storage.ErrFormat},

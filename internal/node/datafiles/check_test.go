@@ -75,12 +75,14 @@ func TestClosedFilesAreCheckedInTurns(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	for range turns {
 		f.findLost()
 	}
 	if err := os.RemoveAll(filepath.Dir(path)); err != nil {
 		t.Fatal(err)
 	}
+
 	for turn := 1; turn <= turns; turn++ {
 		if got := len(f.findLost()); got != turn*roundFiles {
 			t.Fatalf("check %d found %d lost files, want %d", turn, got, turn*roundFiles)

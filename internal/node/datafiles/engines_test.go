@@ -64,17 +64,20 @@ func (n *node) open() {
 		WALPrimeBytes: 2 * fileBytes,
 		Logger:        slog.New(slog.NewTextHandler(&n.warnings, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
+
 	var err error
 	if n.engine == "pebble" {
 		n.log, err = pebble.OpenOn(o, n.files)
 	} else {
 		n.log, err = segments.OpenAfter(o, n.files, nil)
 	}
+
 	must(n.t, err)
 	state, err := n.log.Load()
 	if err != nil || state.Last != n.last {
 		n.t.Fatalf("the log ends at %v (error %v), want %v", state.Last, err, n.last)
 	}
+
 	n.machine, err = kv.OpenPebble(kv.Options{
 		Dir:           storage.MachineDir(n.dir),
 		FS:            n.files,
@@ -287,6 +290,7 @@ func TestEnginesCauseNoFalseAlarm(t *testing.T) {
 				checking.Wait()
 			})
 			defer stop()
+
 			checking.Go(func() {
 				for !t.Failed() {
 					select {
@@ -299,11 +303,13 @@ func TestEnginesCauseNoFalseAlarm(t *testing.T) {
 					}
 				}
 			})
+
 			for range 8 {
 				n.rotate(3)
 				_, err := n.machine.Reclaim(t.Context(), func() uint64 { return 1 << 40 })
 				must(t, err)
 			}
+
 			stop()
 			if merges := n.machine.Tables().Merges; merges == 0 || n.warnings.Len() > 0 {
 				t.Errorf("got %d compactions and the warnings %q, want compactions and no warning", merges, &n.warnings)

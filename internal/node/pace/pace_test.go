@@ -47,6 +47,7 @@ func TestPausesAfterSSTableWritesAndRemovals(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			start := time.Now()
 			for range 3 {
 				_, _ = file.Write(make([]byte, StepBytes/2))
@@ -56,6 +57,7 @@ func TestPausesAfterSSTableWritesAndRemovals(t *testing.T) {
 			if got := time.Since(start) - 3*c.stepDuration; got != 2*c.wantWritePause {
 				t.Errorf("%s: paused for a total of %v during three write steps, want %v", c.name, got, 2*c.wantWritePause)
 			}
+
 			start = time.Now()
 			if err := errors.Join(file.Close(), fs.Remove(c.name)); err != nil {
 				t.Fatal(err)

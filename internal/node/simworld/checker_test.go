@@ -19,6 +19,7 @@ func steadyCluster(t *testing.T) (w *World, leader, follower *Node) {
 			t.Fatal(err)
 		}
 	}
+
 	deliverAll := func(n *Node) {
 		drainReady(w, n)
 		for len(messages) > 0 {
@@ -29,11 +30,13 @@ func steadyCluster(t *testing.T) (w *World, leader, follower *Node) {
 			drainReady(w, recipient)
 		}
 	}
+
 	leader = w.Node(1)
 	for !leader.Leads() {
 		leader.Core.Tick()
 		deliverAll(leader)
 	}
+
 	for range 20 {
 		leader.Core.Propose([]raft.Entry{{Data: []byte("x")}})
 		deliverAll(leader)

@@ -62,6 +62,7 @@ func TestProcReadsLinuxCounters(t *testing.T) {
 	if _, ok := openProc(root).hostBusy(); ok {
 		t.Error("hostBusy returned a value although /proc is missing")
 	}
+
 	const schedstat = "proc/self/task/7/schedstat"
 	files := fstest.MapFS{}
 	for name, text := range map[string]string{
@@ -71,16 +72,19 @@ func TestProcReadsLinuxCounters(t *testing.T) {
 	} {
 		files[name] = &fstest.MapFile{Data: []byte(text)}
 	}
+
 	if err := os.CopyFS(root, files); err != nil {
 		t.Fatal(err)
 	}
 	p := openProc(root)
 	defer p.close()
+
 	p.findThreads()
 	p.runQueue()
 	if err := os.WriteFile(filepath.Join(root, schedstat), []byte("130 70 4\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
+
 	var got []uint64
 	for _, read := range []func() (uint64, bool){p.runQueue, p.cpuTime, p.hostBusy, p.steal, p.ioPressure} {
 		value, _ := read()

@@ -39,6 +39,7 @@ func TestCountsAndVerdicts(t *testing.T) {
 	for _, c := range allCases() {
 		cases[c.name()] = c
 	}
+
 	for _, name := range []string{
 		"lost-writes/load/builtin", "lost-writes/bench/http", "hits/load/builtin", "hits/load/resp",
 		"only-reads/bench/builtin", "connections/bench/builtin", "gate-met/bench/builtin", "gate-missed/bench/builtin",
@@ -77,12 +78,14 @@ func TestTruthOmitsTheWaitForAnEarlierReply(t *testing.T) {
 		_, err = bufio.NewReader(conn).ReadString('v')
 		r.keepError(err)
 	}
+
 	r.execute(t.Context())
 
 	truth, err := readRecord(r.path("record"))
 	if r.err != nil || err != nil || len(truth) != 2 {
 		t.Fatalf("got the record %v and the errors %v and %v, want two operations", truth, r.err, err)
 	}
+
 	onTheWire := (truth[1].Replied - truth[1].Arrived).Seconds() * 1e6
 	if got := truth.reads().latency(50); got < 1000 || math.Round(onTheWire-got) != 199_000 {
 		t.Errorf("got a true latency of %v µs for a reply after %v µs, want 199 ms less", got, onTheWire)
@@ -166,6 +169,7 @@ func TestMinimalClientIsNeverFasterThanTheTruth(t *testing.T) {
 		latencies, err = runMinimalClient(address, requests)
 		r.keepError(err)
 	}
+
 	r.execute(t.Context())
 
 	truth, err := readRecord(r.path("record"))
@@ -177,6 +181,7 @@ func TestMinimalClientIsNeverFasterThanTheTruth(t *testing.T) {
 	for _, latency := range latencies {
 		observed = append(observed, latency.Seconds()*1e6)
 	}
+
 	for percent := 1; percent <= 100; percent++ {
 		if got, want := percentile(observed, percent), truth.latency(percent); got < want {
 			t.Errorf("p%d: got %v µs, want at least %v µs", percent, got, want)

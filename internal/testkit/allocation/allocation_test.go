@@ -24,6 +24,7 @@ func TestAtMostDetectsExcessAllocation(t *testing.T) {
 		t.Log("allocations are not counted under the race detector")
 		return
 	}
+
 	var sink []byte
 	for _, c := range []struct {
 		name                      string

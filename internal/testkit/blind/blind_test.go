@@ -49,6 +49,7 @@ func TestTracesOfRecordedRunsFollowTheFormat(t *testing.T) {
 			len(trace.TraceEvents) == 0 {
 			t.Fatalf("%s: got error %v and trace %.200s, want JSON with at least one event", file, err, &out)
 		}
+
 		sliceEndByThread := map[int64]int64{}
 		for _, e := range trace.TraceEvents {
 			isMetadata := e.Ph == "M" && e.Args.Name != "" && (e.Name == "process_name" || e.Name == "thread_name")

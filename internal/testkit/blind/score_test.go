@@ -45,6 +45,7 @@ func TestPlanHasDocumentedRunCounts(t *testing.T) {
 	if !reflect.DeepEqual(plan("raftmark", 1), plan("raftmark", 1)) {
 		t.Error("the same seed produced two different plans")
 	}
+
 	for _, r := range where(allRuns, func(r run) bool { return r.Plant.Via == viaResult }) {
 		s, err := bench.ParseScenario("blind.yaml", []byte(r.Plant.scenario()))
 		if err == nil {
@@ -61,6 +62,7 @@ func TestVerdictComparesReportedWithInjectedCauses(t *testing.T) {
 	pause := cause{Code: "pause"}
 	oneCause := plant{Causes: []string{"disk"}}
 	twoCauses := plant{Causes: []string{"disk", "pause"}}
+
 	// Means lists the faults that were injected to provoke the cause. The diagnosis may report them too.
 	election := plant{Causes: []string{"election"}, Means: []string{"pause"}}
 	for i, c := range []struct {
@@ -85,6 +87,7 @@ func TestVerdictComparesReportedWithInjectedCauses(t *testing.T) {
 			t.Errorf("case %d: got run %v, want a run with the verdict %s", i, r, c.want)
 		}
 	}
+
 	if r := (run{Answer: answer{Error: "exit status 1"}}); r.verdict() != missed {
 		t.Errorf("control run whose diagnosis failed: got run %v, want a run with the verdict \"missed\"", r)
 	}
@@ -115,6 +118,7 @@ func TestScoreFailsAboveAllowedNumberOfIncorrectRuns(t *testing.T) {
 			c.makeIncorrect(&runs[n])
 		}
 	}
+
 	if score(io.Discard, correctlyDiagnosedRuns("etcd")[1:]) == nil {
 		t.Error("score accepted an incomplete set of runs")
 	}
@@ -131,10 +135,12 @@ func TestEachEtcdVersionIsScoredSeparately(t *testing.T) {
 	if names := distinct(runs, run.name); len(names) != len(runs) {
 		t.Errorf("got %d directories for %d runs, want one per run", len(names), len(runs))
 	}
+
 	runs[0].Answer.Named, runs[28].Answer.Named = []cause{{Code: "gc"}}, []cause{{Code: "gc"}}
 	if err := score(io.Discard, runs); err != nil {
 		t.Errorf("one wrong cause per version: got error %v, want none", err)
 	}
+
 	runs[1].Answer = answer{Healthy: true}
 	var page strings.Builder
 	err := score(&page, runs)
@@ -178,6 +184,7 @@ func TestStoredRunIsDiagnosedAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	runs, err := readRuns(dir)
 	if err == nil {
 		err = diagnoseAgain(t.Context(), runs, dir, filepath.Join(dir, "raftmark"))

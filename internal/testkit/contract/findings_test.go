@@ -52,6 +52,7 @@ func findingsIn(t *testing.T, root string) findingScan {
 		}
 		return nil
 	}
+
 	for _, dir := range []string{"bench", "cmd", "internal", "loadgen"} {
 		must(t, filepath.WalkDir(filepath.Join(root, dir), visit))
 	}
@@ -119,6 +120,7 @@ func (s *findingScan) addVariables(f *ast.FuncDecl) {
 			}
 		}
 	}
+
 	for _, code := range codes {
 		for _, name := range assigned.names {
 			s.possible = append(s.possible, code+strings.TrimPrefix(name, "any"))

@@ -60,6 +60,7 @@ func TestRecord(t *testing.T) {
 	if r.program == "" || release == "" {
 		t.Skip("RAFTMARK_RECORD and RAFTMARK_RECORD_AS are not set")
 	}
+
 	root, err := filepath.Abs("../../..")
 	must(t, err)
 	r.run("git", "-C", root, "archive", "-o", filepath.Join(r.source, "source.tar"), release)

@@ -17,6 +17,7 @@ func TestCrashCloneConcurrentWithLink(t *testing.T) {
 	if err := file.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	var wg sync.WaitGroup
 	for i := range 4 {
 		wg.Go(func() {

@@ -16,6 +16,7 @@ func TestSlotsLimitClustersAcrossTestBinaries(t *testing.T) {
 		}
 		_ = file.Close()
 	}
+
 	t.Run("holder", func(t *testing.T) {
 		first.take(t)
 		first.take(t)
@@ -29,6 +30,7 @@ func TestSlotsLimitClustersAcrossTestBinaries(t *testing.T) {
 		})
 		checkFree(t, true)
 	})
+
 	second.take(t)
 	checkFree(t, true)
 }

@@ -47,6 +47,7 @@ func TestProgramForTheFirstVersion(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	node, err := server.Start(server.Config{
 		Cluster:        "demo",
@@ -62,6 +63,7 @@ func TestProgramForTheFirstVersion(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	target, err := resp.New(resp.Options{Addrs: []string{clients.Addr().String()}})
 	if err != nil {
 		t.Fatal(err)
@@ -69,6 +71,7 @@ func TestProgramForTheFirstVersion(t *testing.T) {
 	if err := target.WaitReady(ctx); err != nil {
 		t.Fatal(err)
 	}
+
 	recorded := &keys{seen: map[string]bool{}}
 	histograms := loadgen.NewHistograms()
 	g, err := loadgen.New(loadgen.Options{
@@ -94,6 +97,7 @@ func TestProgramForTheFirstVersion(t *testing.T) {
 	if err := node.Stop(ctx); err != nil {
 		t.Error(err)
 	}
+
 	log, err := pebble.Open(storage.Options{Dir: t.TempDir(), Cluster: "demo", Node: 1})
 	if err != nil {
 		t.Fatal(err)

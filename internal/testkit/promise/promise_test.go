@@ -29,6 +29,7 @@ func TestBrokenReportsRemovedChangedAndNewNames(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	cases := []struct {
 		name       string
 		currentAPI map[string]string
@@ -43,6 +44,7 @@ func TestBrokenReportsRemovedChangedAndNewNames(t *testing.T) {
 		{"unlisted name added", map[string]string{"a": "one", "b": "two", "c": "three", "d": "four"},
 			"d: four: added, but not listed: make it private, or list it in additions.txt with the reason"},
 	}
+
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			got := ""
@@ -54,6 +56,7 @@ func TestBrokenReportsRemovedChangedAndNewNames(t *testing.T) {
 			}
 		})
 	}
+
 	equalFold := func(promised, actual string) bool { return strings.EqualFold(promised, actual) }
 	if err := p.Broken(map[string]string{"a": "ONE", "b": "two", "c": "three"}, equalFold); err != nil {
 		t.Errorf("got %v, want no error if the callback reports the changed descriptions as compatible", err)

@@ -52,11 +52,13 @@ func (c *userCluster) start(id raft.NodeID) {
 	if c.disks[id] == nil {
 		c.disks[id] = &userDisk{}
 	}
+
 	disk := c.disks[id]
 	core := raft.Config{ID: id, SnapshotChunkBytes: 64}
 	if slices.Contains(c.initialVoters, id) {
 		core.Voters = c.initialVoters
 	}
+
 	persisted := userState{disk.state.Index, slices.Clone(disk.state.Commands)}
 	c.machines[id] = &userMachine{t: c.t, disk: disk, state: persisted}
 	r, err := replica.Start(replica.Options{
@@ -125,6 +127,7 @@ func (c *userCluster) write() {
 		})
 		c.written = append(c.written, command)
 	}
+
 	for id := range c.running {
 		c.onAny(fmt.Sprint("state of node ", id), func(context.Context, *replica.Replica) error {
 			// A command is applied twice if it was retried after an unknown outcome.

@@ -51,6 +51,7 @@ func (l *userLog) Append(hs *raft.HardState, spans []raft.Span) (func() error, e
 	if l.closed {
 		return nil, raft.ErrClosed
 	}
+
 	l.appended = true
 	for _, span := range spans {
 		if span.Prev.Index > d.log.Last.Index {
@@ -62,6 +63,7 @@ func (l *userLog) Append(hs *raft.HardState, spans []raft.Span) (func() error, e
 			d.log.Last = span.Last()
 		}
 	}
+
 	if hs != nil {
 		d.log.HardState = *hs
 	}
@@ -87,6 +89,7 @@ func (l *userLog) Read(after, upto raft.Index, bytesMax int) (raft.Span, error) 
 	case upto > d.log.Last.Index:
 		return raft.Span{}, fmt.Errorf("read up to %d: %w", upto, raft.ErrOutOfRange)
 	}
+
 	span := raft.Span{Prev: d.entryID(after)}
 	for _, e := range d.entries[after-d.log.First.Index : upto-d.log.First.Index] {
 		bytesMax -= e.Size()
@@ -349,15 +352,18 @@ func (s *userSnapshots) Store(c raft.Chunk) error {
 	if c.Offset != uint64(len(s.incoming)) {
 		return raft.ErrOutOfRange
 	}
+
 	s.incoming = append(s.incoming, c.Data...)
 	if !c.Done {
 		return nil
 	}
+
 	state, ok := bytes.CutPrefix(s.incoming, []byte(userMarker))
 	s.incoming = nil
 	if !ok {
 		return io.ErrUnexpectedEOF
 	}
+
 	s.disk.mu.Lock()
 	defer s.disk.mu.Unlock()
 	s.disk.received = &userSnapshot{c.Snapshot, state}

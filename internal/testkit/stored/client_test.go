@@ -20,10 +20,12 @@ func sendCommands(address string, commands ...string) (reply string, err error) 
 		return "", err
 	}
 	defer func() { _ = conn.Close() }()
+
 	if err := conn.SetDeadline(time.Now().Add(time.Minute)); err != nil {
 		return "", err
 	}
 	r := bufio.NewReader(conn)
+
 	for _, command := range commands {
 		if _, err := io.WriteString(conn, command+"\r\n"); err != nil {
 			return "", err

@@ -43,6 +43,7 @@ func startCustomMachineNode(t *testing.T, dir string) *server.Node {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = node.Abort() })
+
 	poll.Until(t, "the node is the leader", func() bool {
 		s := node.Status()
 		return s.Ready && s.IsLeader() && s.ClusterID != 0
@@ -74,6 +75,7 @@ func TestRecordOwnMachine(t *testing.T) {
 	if sampleName == "" {
 		t.Skip("RAFTMARK_RECORD_LIBRARY_AS is not set")
 	}
+
 	dir := t.TempDir()
 	sampleDir := filepath.Join("testdata", sampleName+"-own-machine")
 	node := startCustomMachineNode(t, dir)
@@ -81,10 +83,12 @@ func TestRecordOwnMachine(t *testing.T) {
 	if err := node.Replica().Compact(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	propose(t, node, "c", "abc")
 	if err := node.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	var archive bytes.Buffer
 	if err := pack(&archive, os.DirFS(dir)); err != nil {
 		t.Fatal(err)

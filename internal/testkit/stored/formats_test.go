@@ -107,6 +107,7 @@ func checkBackupIsRestored(t *testing.T, sample string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c := server.Config{
 		Node:           1,
 		DataDir:        t.TempDir(),
@@ -114,16 +115,19 @@ func checkBackupIsRestored(t *testing.T, sample string) {
 		ClientListener: listen(t),
 		AdminListener:  listen(t),
 	}
+
 	last := map[string]raft.Index{Third: 46, Fourth: 46, Fifth: 45, Sixth: 46, Seventh: 46}[sample]
 	r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join("testdata", sample, backupFile)})
 	if err != nil || r.FromCluster != "stored" || r.FromClusterID.String() != want.ClusterID || r.Last.Index != last {
 		t.Fatalf("Restore returned %+v and error %v, want the sample's cluster and last index %d", r, err, last)
 	}
+
 	node := start(t, c)
 	address := leaderAddress(t, map[uint64]*server.Node{1: node})
 	if got := statusOf(node.AdminAddr()).Hash; got != want.StateHash {
 		t.Errorf("got state hash %s, want %s", got, want.StateHash)
 	}
+
 	for key, value := range want.Keys {
 		want.Replies = append(want.Replies, Reply{"GET " + key, value})
 	}
@@ -148,17 +152,20 @@ func checkJournalIsDecoded(t *testing.T, sample string) {
 		Sixth:   {14, 32380657, 2, 4},
 		Seventh: {15, 23952752, 2, 4},
 	}[sample]
+
 	j, err := telemetry.Decode(sampleFile(t, sample, journalFile))
 	if err != nil || j.Node != 1 || !slices.Equal(j.Voters, []uint64{1, 2, 3}) || len(j.Series) != want.series ||
 		j.Slowest != want.slowest {
 		t.Fatalf("got journal %+v and error %v, want the recorded journal of node 1", j, err)
 	}
+
 	// The journal was recorded after 26 writes, at consecutive log indexes. Each write added one mark (timed event) to
 	// each of these series.
 	kinds := []telemetry.Kind{telemetry.Acked, telemetry.Committed, telemetry.Wrote}
 	if sample == Fifth {
 		kinds[0] = telemetry.Applied // its followers sent a 27th acknowledgement
 	}
+
 	for _, kind := range kinds {
 		i := slices.IndexFunc(j.Series, func(s telemetry.Series) bool { return s.Kind == kind })
 		if i < 0 || len(j.Series[i].Marks) != 26 {
@@ -239,11 +246,13 @@ func checkResultIsRead(t *testing.T, sample string, headline []string, operation
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, want := range headline {
 		if !strings.Contains(renderedReport.Headline, want) {
 			t.Errorf("the headline does not contain %q:\n%s", want, renderedReport.Headline)
 		}
 	}
+
 	history, err := check.ReadFile(filepath.Join(dir, "history", "run1-transport-tcp.csv.gz"), check.ReadLimits{})
 	if err != nil {
 		t.Fatal(err)
@@ -251,10 +260,12 @@ func checkResultIsRead(t *testing.T, sample string, headline []string, operation
 	if len(history.Ops) != operations {
 		t.Errorf("the history has %d operations, want %d", len(history.Ops), operations)
 	}
+
 	recordings, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
 	if err != nil || len(recordings) != 1 {
 		t.Fatalf("got %d recordings and error %v, want one recording", len(recordings), err)
 	}
+
 	r := recordings[0]
 	got := []int{r.Offered, r.Completed, r.Reads, r.Requests, len(r.ReadBody), len(r.Links), len(r.Nodes), len(r.Spans)}
 	if !slices.Equal(got, telemetryCounts) {
@@ -336,6 +347,7 @@ func checkComparisonIsRead(t *testing.T, sample string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// Scripts read ab.json, so the current Report type must still have every key of the stored file.
 	var got report.Report
 	decoder := json.NewDecoder(bytes.NewReader(data))
@@ -344,10 +356,12 @@ func checkComparisonIsRead(t *testing.T, sample string) {
 	if err := decoder.Decode(&got); err != nil || got.Outcome != ab.Inconclusive || len(got.Metrics) != wantMetricCount {
 		t.Fatalf("got report %+v and error %v, want an inconclusive report with all recorded metrics", got, err)
 	}
+
 	blocks, err := report.ReadRounds(dir)
 	if err != nil || len(blocks) != 1 {
 		t.Fatalf("got %d blocks and error %v, want one block", len(blocks), err)
 	}
+
 	rows := ab.Conclude(blocks, ab.Limits{All: 0.1}).Metrics
 	for _, want := range got.Metrics {
 		if !slices.ContainsFunc(rows, func(got ab.Row) bool {

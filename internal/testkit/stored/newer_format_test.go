@@ -103,6 +103,7 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 	dir, _ := unpackSample(t, First)
 	// Pebble stores its own format version in the name of this file.
 	const pebbleVersionFile = "marker.format-version.000012.099"
+
 	for _, c := range []struct {
 		file       string
 		rewrite    func(t *testing.T, original []byte) []byte
@@ -126,10 +127,12 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 			if err != nil && !errors.Is(err, fs.ErrNotExist) {
 				t.Fatal(err)
 			}
+
 			wasMissing := err != nil
 			if err := os.WriteFile(path, c.rewrite(t, original), 0o644); err != nil {
 				t.Fatal(err)
 			}
+
 			before := fileChecksums(t, filepath.Join(dir, "node-4"))
 			checkRefused(t, dir, c.maxVersion)
 			after := fileChecksums(t, filepath.Join(dir, "node-4"))
@@ -149,6 +152,7 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 			}
 		})
 	}
+
 	// With the original files restored, the node starts.
 	c := nodeConfig(t, dir, 4, mem.NewNetwork())
 	c.AdoptCopiedFolder = true

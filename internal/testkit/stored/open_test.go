@@ -54,16 +54,19 @@ func nodeConfig(t *testing.T, dir string, id uint64, network *mem.Network) serve
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c.DataDir = filepath.Join(dir, c.DataDir)
 	c.WALPrimeBytes = race.Pick(c.WALPrimeBytes, race.WALPrimeBytes())
 	o := transport.Options{Self: c.Node, Cluster: c.Cluster, Peers: map[raft.NodeID]string{}}
 	for id, peer := range c.Peers {
 		o.Peers[id] = peer.Peer
 	}
+
 	link, err := network.Transport(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c.Transport = server.TransportMem
 	c.TLSDir = ""
 	c.PeerTransport = link
@@ -143,14 +146,17 @@ func checkOpensIntact(t *testing.T, dir string, want Want) {
 			t.Errorf("%s: got %.80q, %v, want %.80q", command, got, err, wantReply)
 		}
 	}
+
 	// Retry the commands of the sample's client session. The replies must come from the session's reply cache.
 	for _, r := range want.Replies {
 		check(r.Command, r.Reply)
 	}
+
 	// The values would differ if the retried session commands above had been applied twice.
 	for key, value := range want.Keys {
 		check("GET "+key, value)
 	}
+
 	for _, key := range want.Gone {
 		check("GET "+key, "$-1")
 	}
@@ -181,10 +187,12 @@ func checkCertificatesAreAccepted(t *testing.T, dir string, want Want) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	const newNodeID = 5
 	if err := certs.IssueMissing([]raft.NodeID{newNodeID}, time.Hour); err != nil {
 		t.Fatal(err)
 	}
+
 	identities := map[raft.NodeID]*identity.Identity{}
 	for _, node := range append(want.Members, newNodeID) {
 		id, err := identity.LoadFiles(identity.FilesIn(tlsDir, raft.NodeID(node)))
@@ -193,6 +201,7 @@ func checkCertificatesAreAccepted(t *testing.T, dir string, want Want) {
 		}
 		identities[raft.NodeID(node)] = id
 	}
+
 	o := identity.TLSOptions{Protocol: "stored"}
 	for server := range identities {
 		for client := range identities {

@@ -167,6 +167,7 @@ func (r *recorder) nodeConfig(id int) string {
 	if id == 2 || id == 4 {
 		b.WriteString("log_storage: segments\n")
 	}
+
 	b.WriteString("peers:\n")
 	from := 1
 	to := 3
@@ -174,6 +175,7 @@ func (r *recorder) nodeConfig(id int) string {
 		from = 4
 		to = 4
 	}
+
 	for peer := from; peer <= to; peer++ {
 		fmt.Fprintf(&b, "  %d:\n    peer: %s\n    client: %s\n    admin: %s\n",
 			peer, r.address(peer, 0), r.address(peer, 1), r.address(peer, 2))
@@ -271,6 +273,7 @@ func (r *recorder) runWorkload() (want Want) {
 	for i := range 20 {
 		set(fmt.Sprintf("key-%02d", i), fmt.Sprintf("first-%d", i))
 	}
+
 	set("large", strings.Repeat("0123456789abcdef", 512))
 	session := strings.TrimPrefix(r.send("SESSION OPEN"), ":")
 	want.Session = session
@@ -278,6 +281,7 @@ func (r *recorder) runWorkload() (want Want) {
 		sessionCommand := fmt.Sprintf("SESSION DO %s %d 1 %s", session, seq+1, command)
 		want.Replies = append(want.Replies, Reply{Command: sessionCommand, Reply: r.send(sessionCommand)})
 	}
+
 	want.Replies = want.Replies[1:] // the client has acknowledged the first reply, so the session no longer caches it
 	want.Keys["counter"], want.Keys["once-only"] = "2", "value"
 	delete(want.Keys, "key-03")
@@ -297,6 +301,7 @@ func (r *recorder) runWorkload() (want Want) {
 	for i := range 10 {
 		set(fmt.Sprintf("key-%02d", 10+i), fmt.Sprintf("second-%d", i))
 	}
+
 	r.run("ctl", "snapshot", "--admin", r.address(1, 2))
 	r.stop(1, os.Interrupt) // after a restart, the leader cannot send compacted entries from memory
 	r.start(1, "node-1.yaml")
@@ -306,11 +311,13 @@ func (r *recorder) runWorkload() (want Want) {
 	if code := r.stop(4, nil); code != 74 {
 		r.t.Fatalf("node 4 exited with code %d, want 74 (storage error)", code)
 	}
+
 	want.Members = []uint64{1, 2, 4}
 	want.StateHash, want.ClusterID = r.status(1).Hash, r.status(1).ClusterID
 	if firstIndex := r.status(2).Raft.FirstIndex; firstIndex != 0 {
 		r.t.Fatalf("node 2 has compacted its log up to index %d, want no compaction", firstIndex)
 	}
+
 	r.stop(2, os.Kill)
 	r.stop(1, os.Interrupt)
 	for _, relativePath := range []string{"node-4/snapshot/received.snap", "node-2/log", "node-1/kv"} {

@@ -49,10 +49,12 @@ func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 				ClientListener: listen(t),
 				AdminListener:  listen(t),
 			}
+
 			r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join(dir, fmt.Sprint("node-", id))})
 			if err != nil || r.FromClusterID.String() != want.ClusterID {
 				t.Fatalf("node %d: Restore returned %+v and error %v, want the sample's cluster ID", id, r, err)
 			}
+
 			node := start(t, c)
 			address := leaderAddress(t, map[uint64]*server.Node{1: node})
 			// On node 4, this value exists only in the received snapshot, which was never installed.
@@ -80,6 +82,7 @@ func TestRestoredClusterRejectsOldNodeWithoutClusterID(t *testing.T) {
 		listeners[id] = listen(t)
 		peers[id] = server.Peer{Peer: listeners[id].Addr().String()}
 	}
+
 	survivor := start(t, server.Config{
 		Cluster:           "stored",
 		Node:              2,
@@ -88,6 +91,7 @@ func TestRestoredClusterRejectsOldNodeWithoutClusterID(t *testing.T) {
 		Peers:             peers,
 		PeerListener:      listeners[2],
 	})
+
 	nodes := map[uint64]*server.Node{}
 	for _, id := range []raft.NodeID{1, 3} {
 		c := server.Config{
@@ -104,6 +108,7 @@ func TestRestoredClusterRejectsOldNodeWithoutClusterID(t *testing.T) {
 		}
 		nodes[uint64(id)] = start(t, c)
 	}
+
 	poll.Until(t, "the restored cluster rejects the survivor", func() bool {
 		return survivor.Status().Transport.RefusedBy[transport.RefusedCluster.String()] > 0
 	})

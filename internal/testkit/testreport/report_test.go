@@ -19,10 +19,12 @@ func TestReportShowsEveryKindOfFailure(t *testing.T) {
 		source := "package p\nimport \"testing\"\nfunc TestIt(t *testing.T) { " + body + " }"
 		files[name+"/p_test.go"] = &fstest.MapFile{Data: []byte(source)}
 	}
+
 	t.Chdir(t.TempDir())
 	if err := os.CopyFS(".", files); err != nil {
 		t.Fatal(err)
 	}
+
 	for pattern, want := range map[string][]string{
 		"./passes": {"ok  \tsample/passes", " s  sample/passes TestIt", "PASS in", "failed 0, skipped 1 (1: no disk)\n"},
 		"./...": {

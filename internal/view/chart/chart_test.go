@@ -77,6 +77,7 @@ func TestChartsDrawEmptyAndNonFiniteValues(t *testing.T) {
 			if len(values) > 1 {
 				series.Add(math.NaN(), 5)
 			}
+
 			lane.Add(style, values...)
 			f := NewData("alt").Figure("name", "title", func(s *Sheet) {
 				Lines{}.Draw(s)
@@ -84,6 +85,7 @@ func TestChartsDrawEmptyAndNonFiniteValues(t *testing.T) {
 				Lines{X: axis, Y: axis, Panels: []Panel{{Series: []Series{series, series}}}}.Draw(s)
 				Rows{X: axis, Lane: 10, Panels: []RowPanel{{Rows: []Row{{Lanes: []Lane{lane}}}}, {}}}.Draw(s)
 			})
+
 			for _, markup := range []string{string(f.SVG(Wide)), f.HTML()} {
 				// 922337 is the beginning of the minimum int64, which results from converting NaN to an integer.
 				if strings.Contains(markup, "NaN") || strings.Contains(markup, "Inf") || strings.Contains(markup, "922337") {
@@ -131,6 +133,7 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 		return x
 	}
 	marginPattern := regexp.MustCompile(`--l:([\d.]+)px;--r:([\d.]+)px`)
+
 	// labelPattern captures a label's position in percent, the minimum chart width at which it is shown, and its text.
 	labelPattern := regexp.MustCompile(`<text x="([\d.]+)%"[^>]* class="m(?: o(\d+))? [^>]*>([^<]+)<`)
 	for name, x := range map[string]Axis{
@@ -156,6 +159,7 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 				t.Errorf("%s at %g px: got the labels %q, want at least 1 label, and at least 7 at full width", name, width, labels)
 			}
 		}
+
 		for rows.Columns = 1; rows.Columns <= 3; rows.Columns++ {
 			var c recorder.Canvas
 			s := NewSheet()
@@ -176,6 +180,7 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 			rows.Panels = append(rows.Panels, RowPanel{})
 		}
 	}
+
 	if _, _, rules := StyleSheet(); !strings.Contains(rules, "@container(width<450px){.o450{display:none}}") {
 		t.Errorf("the style sheet has no rule that hides labels in narrow charts:\n%s", rules)
 	}

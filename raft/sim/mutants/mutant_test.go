@@ -15,6 +15,7 @@ func TestEveryMutantApplies(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	names := map[string]bool{}
 	for _, m := range all {
 		if names[m.Name] || m.Rule == "" || len(m.Edits) == 0 {
@@ -25,6 +26,7 @@ func TestEveryMutantApplies(t *testing.T) {
 			t.Error(err)
 		}
 	}
+
 	if len(all) < 40 {
 		t.Errorf("got %d mutants, want at least 40", len(all))
 	}

@@ -58,12 +58,14 @@ func TestMutants(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var mutants []Mutant
 	for _, m := range all {
 		if *mutantsFlag == "" || slices.Contains(strings.Split(*mutantsFlag, ","), m.Name) {
 			mutants = append(mutants, m)
 		}
 	}
+
 	verdicts := make([]verdict, len(mutants))
 	slots := make(chan struct{}, *workersFlag)
 	var wg sync.WaitGroup
@@ -77,6 +79,7 @@ func TestMutants(t *testing.T) {
 			fmt.Fprintln(os.Stderr, tableRow(&verdicts[i]))
 		})
 	}
+
 	wg.Wait()
 	table := tableHeader
 	for i := range verdicts {
@@ -88,6 +91,7 @@ func TestMutants(t *testing.T) {
 			t.Errorf("mutant %s was not detected; it breaks the rule: %s", v.mutant.Name, v.mutant.Rule)
 		}
 	}
+
 	if *outFlag != "" {
 		if err := os.WriteFile(*outFlag, []byte(table), 0o644); err != nil {
 			t.Error(err)
@@ -110,6 +114,7 @@ func tableRow(v *verdict) string {
 	} else if len(v.mutant.Tests) == 0 && v.violation == "" {
 		n = fmt.Sprintf("> %d", v.runLimit)
 	}
+
 	tests := fmt.Sprintf("%d, such as %s", len(v.failedTests),
 		strings.Join(v.failedTests[:min(2, len(v.failedTests))], ", "))
 	if len(v.failedTests) == 0 {
@@ -154,10 +159,12 @@ func writeOverlay(dir string, m Mutant) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	abs, err := filepath.Abs(root)
 	if err != nil {
 		return "", err
 	}
+
 	replacements := map[string]string{}
 	for file, text := range mutatedFiles {
 		name := filepath.Join(dir, strings.ReplaceAll(file, "/", "_"))
@@ -166,10 +173,12 @@ func writeOverlay(dir string, m Mutant) (string, error) {
 		}
 		replacements[filepath.Join(abs, filepath.FromSlash(file))] = name
 	}
+
 	data, err := json.Marshal(map[string]any{"Replace": replacements})
 	if err != nil {
 		return "", err
 	}
+
 	overlay := filepath.Join(dir, "overlay.json")
 	return overlay, os.WriteFile(overlay, data, 0o600)
 }
@@ -184,6 +193,7 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 	if len(packages) == 0 {
 		packages = []string{"./raft", "./raft/progress", "./raft/quorum"}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Minute)
 	defer cancel()
 	args := []string{"test", "-overlay", overlay, "-tags", "invariants", "-vet=off", "-timeout", "60s"}
@@ -191,6 +201,7 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 	if !slices.ContainsFunc(packages, func(arg string) bool { return strings.HasPrefix(arg, "-run") }) {
 		args = append(args, "-short")
 	}
+
 	cmd := exec.CommandContext(ctx, "go", append(args, packages...)...)
 	cmd.Dir = root
 	output, err := cmd.CombinedOutput()
@@ -203,6 +214,7 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 	if bytes.Contains(output, []byte("[build failed]")) || bytes.Contains(output, []byte("[setup failed]")) {
 		return nil, fmt.Errorf("does not compile:\n%s", output)
 	}
+
 	var tests []string
 	for _, match := range failedTestPattern.FindAllStringSubmatch(string(output), -1) {
 		tests = append(tests, match[1])
@@ -224,6 +236,7 @@ func simulate(
 	if output, err := build.CombinedOutput(); err != nil {
 		return 0, "", fmt.Errorf("build: %w\n%s", err, output)
 	}
+
 	timeoutCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	cmd := exec.CommandContext(timeoutCtx, binary, "-probe",

@@ -17,10 +17,12 @@ func TestSummaryNamesMainLatencyCause(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	recordings, err := diagnosis.Read("../../../internal/testkit/blind/testdata/disk/" + result.TelemetryFile)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	recordings[0].Arm = r.Summary.Arms[0].Name
 	data, err := diagnosis.Encode(recordings)
 	if err == nil {
@@ -29,6 +31,7 @@ func TestSummaryNamesMainLatencyCause(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	rendered := reporttest.Render(t, dir)
 	if !strings.Contains(rendered.Headline, "main cause is disk") {
 		t.Errorf("the summary does not name the disk as the main cause of latency:\n%s", rendered.Headline)

@@ -14,6 +14,7 @@ func TestHeadlineNamesVariedSettings(t *testing.T) {
 		"With a 10 ms round trip, pipelining or batching raises throughput "
 	limitAxes := []string{"inflight_messages_max=1,64", "message_entries_max=1,256", transportAxis}
 	switchAxes := []string{transportAxis, "pipelining=on,off", "batching=on,off"}
+
 	for name, c := range map[string]struct {
 		matrix      reporttest.Matrix
 		title, lead string

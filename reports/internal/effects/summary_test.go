@@ -31,12 +31,14 @@ func TestOnlyProvenEquivalenceIsClaimed(t *testing.T) {
 		"log=far":   {3, 11.8, 46.4},
 		"log=worse": {50, 51, 52},
 	}
+
 	m := reporttest.Matrix{
 		Axes:    []string{"log=best,same,noisy,far,worse"},
 		Runs:    3,
 		Offered: 1000,
 		Edit:    func(a *result.Arm) { setRunP99s(a, p99MsByArm[a.Name]...) },
 	}
+
 	dir := reporttest.Write(t, m.Write)
 	stored, err := result.Open(dir)
 	if err != nil {
@@ -48,6 +50,7 @@ func TestOnlyProvenEquivalenceIsClaimed(t *testing.T) {
 		t.Errorf("got %+v, want best arm log=best, equivalent arm log=same, and inconclusive arms log=noisy and log=far",
 			best)
 	}
+
 	r := reporttest.Render(t, dir)
 	reporttest.Contains(t, r.Headline, "same ÷ best", "1.01 [", "best and same are equivalent", "4.82 [very wide]?",
 		"The report has 1 more arm.", "“far” varies widely")
@@ -61,6 +64,7 @@ func TestSummaryComparesTransportsPerLossRate(t *testing.T) {
 	const equivalent = " are equivalent within 10% in p50 latency."
 	const lossless = "Summary with no added loss" + heading + "p99 latency 1.00= 1.00= 1.00= TCP and TLS" + equivalent +
 		" TCP and QUIC" + equivalent + " TLS and QUIC" + equivalent + " Summary with loss 1%"
+
 	for placement, want := range map[string]string{
 		"netns": lossless + heading + "p99 latency 1.00= 0.50 0.50 TCP and TLS" + equivalent +
 			" QUIC is 2.00 times as fast as TCP in p99 latency. QUIC is 2.00 times as fast as TLS in p99 latency.",
@@ -80,12 +84,14 @@ func TestSummaryComparesTransportsPerLossRate(t *testing.T) {
 					}
 				}
 			}
+
 			r := reporttest.Render(t, reporttest.Write(t, m.Write))
 			intervals := regexp.MustCompile(` \[\d\.\d\d, \d\.\d\d]|--+`)
 			got := strings.Join(strings.Fields(intervals.ReplaceAllString(r.Answer, "")), " ")
 			if got != want || !strings.Contains(r.Answer, "1.00 [") || !strings.HasSuffix(r.Headline, r.Answer) {
 				t.Errorf("got\n%swant these words at the end, with a confidence interval after each ratio:\n%s", r.Answer, want)
 			}
+
 			cautions := strings.Join(r.Document.Cautions, " ")
 			if strings.Contains(cautions, "The transports are not comparable") != (placement != "netns") {
 				t.Errorf("got cautions %q, want one about incomparable transports unless the placement is netns", cautions)

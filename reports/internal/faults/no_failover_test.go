@@ -18,6 +18,7 @@ func TestTrialWithoutFailoverIsReportedAsLowerBound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i := range r.Trials {
 		if trial := &r.Trials[i]; trial.Kind == result.KindLeaderKill && trial.Trial == 2 {
 			trial.LastAckUs = trial.InjectUs
@@ -27,6 +28,7 @@ func TestTrialWithoutFailoverIsReportedAsLowerBound(t *testing.T) {
 			trial.EndUs = trial.InjectUs + 8_000_000
 		}
 	}
+
 	dir := reporttest.Write(t, func(dir string) error {
 		w, err := result.Create(dir)
 		if err != nil {
@@ -35,6 +37,7 @@ func TestTrialWithoutFailoverIsReportedAsLowerBound(t *testing.T) {
 		return errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteTimeline(r.Timeline),
 			w.WriteSummary(r.Summary), w.Close())
 	})
+
 	rendered := reporttest.Render(t, dir)
 	for name, text := range map[string]string{
 		"console": rendered.Headline,
@@ -46,6 +49,7 @@ func TestTrialWithoutFailoverIsReportedAsLowerBound(t *testing.T) {
 			t.Errorf("%s: want \"no failover within 7 s\" instead of the stored outage, got\n%s", name, text)
 		}
 	}
+
 	if r, err = result.Open(dir); err != nil {
 		t.Fatal(err)
 	}

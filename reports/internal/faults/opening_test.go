@@ -54,6 +54,7 @@ func TestTitleStatesMedianOutageOfEachArm(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
+
 	s := newTrials(outages{kill: outagesWithMedian(206), "meteor": outagesWithMedian(206)})
 	if got := s.timeoutShare(kill); !strings.Contains(got, "90%") || s.timeoutShare("meteor") != "" {
 		t.Errorf("election timeout's share of the outage: got %q, want 90%% for a kill and no text for an unknown fault", got)

@@ -18,6 +18,7 @@ func TestRecoveryFromAKnownTimeline(t *testing.T) {
 			{Arm: "a", Kind: kind, Trial: 1, CommandUs: 2_000_000, RecoverUs: 2_350_000, EndUs: 4_000_000},
 		},
 	}
+
 	for i := range int64(400) {
 		b := result.TimelineBin{Arm: "a", StartUs: i * 10_000, WidthUs: 10_000, Offered: 10, OK: 10}
 		if i >= 200 && i < 230 {
@@ -28,6 +29,7 @@ func TestRecoveryFromAKnownTimeline(t *testing.T) {
 		}
 		r.Timeline = append(r.Timeline, b)
 	}
+
 	s := model.New(r)
 	got := RecoveryOf(s, s.Arms[0], kind)
 	if got.Dip100ms != 1 || math.Abs(got.Dip1s-.3) > 1e-9 || got.BacklogText() != "300" || got.Us != 350_000 ||
@@ -36,6 +38,7 @@ func TestRecoveryFromAKnownTimeline(t *testing.T) {
 			"a backlog of 300 operations, and recovery in 350 ms",
 			got)
 	}
+
 	notRecovered := result.NewFinding(finding.NotRecovered, 1, finding.Values{finding.Fault: kind, finding.Trial: 1})
 	notRecovered.Arm, s.Arms[0].Trials[kind][0].Shed = "a", 1
 	r.Summary.Findings = []result.Finding{notRecovered}

@@ -24,6 +24,7 @@ func writeLeaderKillResult(t *testing.T, readOutageMs float64, firstWriteUs int6
 			OutageMs: result.Quantiles{N: 1, Min: &ms, Max: &ms},
 		}},
 	}
+
 	trial := result.Trial{
 		Arm:          arm.Name,
 		Kind:         result.KindLeaderKill,
@@ -44,6 +45,7 @@ func writeLeaderKillResult(t *testing.T, readOutageMs float64, firstWriteUs int6
 		LeaderlessMs: -1,
 		ReadOutageMs: readOutageMs,
 	}
+
 	return reporttest.Write(t, func(dir string) error {
 		w, err := result.Create(dir)
 		if err != nil {
@@ -88,6 +90,7 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		arm := &r.Summary.Arms[0]
 		code := result.FindingCode("")
 		for _, f := range r.Summary.Findings {
@@ -101,10 +104,12 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 		if got := analysis.Metrics(r, arm)[0].LowerBound; got != (c.code == finding.OutageCorrectedBound) {
 			t.Errorf("%s: got LowerBound = %v, want true only for the finding OutageCorrectedBound", name, got)
 		}
+
 		rendered := reporttest.Render(t, c.dir)
 		if verdict := strings.Join(rendered.Verdict, " "); strings.Contains(verdict, "were corrected") != (c.code != "") {
 			t.Errorf("%s: got verdict %q, want it to mention a correction if and only if one was made", name, verdict)
 		}
+
 		console := rendered.Headline
 		if !strings.Contains(console, c.wantText) ||
 			strings.Contains(console, "read outage") != (r.Trials[0].ReadOutageMs > 0) {

@@ -38,6 +38,7 @@ func TestPlacementFromHostNames(t *testing.T) {
 				h.Shared, h.ClientsName())
 		}
 	}
+
 	singleHost := Of(&result.Manifest{})
 	if singleHost.Several() || singleHost.Apart() || !singleHost.Table().Empty() ||
 		singleHost.Named("me@vm1") != "me@vm1" {

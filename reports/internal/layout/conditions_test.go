@@ -40,6 +40,7 @@ func TestConditionsAreDerivedFromConfiguration(t *testing.T) {
 			},
 		},
 	}
+
 	want := []page.Fact{
 		{Name: "Cluster", Value: "3 or 7 nodes, null state machine"},
 		{Name: "Placement", Value: "separate processes on one 2-core host"},

@@ -26,6 +26,7 @@ func TestOperationsWithoutReplyHaveInfiniteLatency(t *testing.T) {
 			t.Errorf("%+v: got Waited = %v and GaveUp = %v, want %v and %v", c.op, latencyUs, gaveUpUs, c.latencyUs, c.gaveUpUs)
 		}
 	}
+
 	var latencies Latencies
 	for i := range 100 {
 		op := result.OpRow{DoneUs: 1000, Outcome: "ok", SampledOneIn: 1}
@@ -34,6 +35,7 @@ func TestOperationsWithoutReplyHaveInfiniteLatency(t *testing.T) {
 		}
 		latencies.Add(&op, Waited(&op))
 	}
+
 	curve := Percentiles(&latencies.Response)
 	if lastPoint := curve[len(curve)-1]; lastPoint.Q > .8 || lastPoint.Q < .75 || lastPoint.Us != 1000 {
 		t.Errorf("20 of 100 operations without a reply: the percentile curve ends at %+v, want 1000 µs at p75 to p80",

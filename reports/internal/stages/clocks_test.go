@@ -15,11 +15,13 @@ func TestClockErrorMergesNetworkStages(t *testing.T) {
 		us := map[string]float64{result.PartToFollower: -20, result.PartFollowerSync: 430, result.PartAck: 160}[name]
 		group.Parts = append(group.Parts, result.StagePart{Name: name, MeanUs: us})
 	}
+
 	r := &result.Result{Summary: result.Summary{Arms: []result.Arm{{
 		Name:        "transport=tcp",
 		StageGroups: []result.StageGroup{group},
 		StageClock:  &result.StageClock{ErrorUs: 100},
 	}}}}
+
 	r.Manifest.Hosts = []result.Host{{Name: "vm1", Node: 1}, {Name: "vm2", Node: 2}}
 	s := model.New(r)
 	got := groupsOf(s, s.Arms[0])[0]
@@ -28,6 +30,7 @@ func TestClockErrorMergesNetworkStages(t *testing.T) {
 		t.Fatalf("got %d stages, %d stage names and %v µs unexplained; want equal counts and 0 µs", len(got.Parts),
 			len(names), residual(got))
 	}
+
 	for i, p := range got.Parts {
 		if p.Name != names[i] || p.MeanUs < 0 {
 			t.Errorf("got stage %+v, want %s with a non-negative mean", p, names[i])
@@ -36,6 +39,7 @@ func TestClockErrorMergesNetworkStages(t *testing.T) {
 			t.Errorf("got a round trip of %v µs, want 140", p.MeanUs)
 		}
 	}
+
 	if len(group.Parts) != len(result.StageParts()) || r.Summary.Arms[0].StageGroups[0].Parts[5].MeanUs != -20 {
 		t.Error("groupsOf modified the result")
 	}

@@ -16,6 +16,7 @@ func TestMaximumOverTimeAgreesWithTheTable(t *testing.T) {
 		{Arm: "a", StartUs: 1e6, WidthUs: 1e6, Phase: "steady", P50Us: 900, MaxUs: 5540},
 		{Arm: "a", StartUs: 2e6, WidthUs: 1e6, Phase: "steady", P50Us: 900, MaxUs: 12_500},
 	}}
+
 	r.Summary.Arms = []result.Arm{{
 		Name: "a",
 		Steady: &result.Steady{
@@ -23,6 +24,7 @@ func TestMaximumOverTimeAgreesWithTheTable(t *testing.T) {
 			Whole:      &result.RunLatencies{ResponseUs: result.Quantiles{Max: new(12_500.0)}},
 		},
 	}}
+
 	s := model.New(r)
 
 	chart := string(MaximumTimeline(s).(page.Figure).CSV())

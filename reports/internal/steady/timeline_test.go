@@ -32,6 +32,7 @@ func TestTimelineDoesNotInterpolateAcrossOutagesOrGaps(t *testing.T) {
 		}
 		return b
 	}
+
 	a := &model.Arm{Bins: []result.TimelineBin{
 		bin(0, 10), bin(10_000, 0), bin(20_000, 0), bin(30_000, 20), // an outage
 		bin(90_000, 10), // follows 50 ms that were not recorded
@@ -40,6 +41,7 @@ func TestTimelineDoesNotInterpolateAcrossOutagesOrGaps(t *testing.T) {
 	if len(points) != 6 {
 		t.Fatalf("got %d columns, want one for each bin and one for the gap", len(points))
 	}
+
 	previousEndS := 0.0
 	for i, p := range points {
 		if math.Abs(p.StartS-previousEndS) > 1e-9 {
@@ -47,6 +49,7 @@ func TestTimelineDoesNotInterpolateAcrossOutagesOrGaps(t *testing.T) {
 		}
 		previousEndS = p.StartS + p.WidthS
 	}
+
 	for _, i := range []int{1, 2} {
 		if p := points[i]; p.OKPS != 0 || p.OfferedPS != 1000 || !math.IsNaN(p.MidUs) || !math.IsNaN(p.HighUs) {
 			t.Errorf("during the outage: got %+v, want 1000 ops/s offered, 0 ops/s acknowledged and no response time", p)

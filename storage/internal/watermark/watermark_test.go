@@ -44,6 +44,7 @@ func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 		blockingDisk := &blockingFS{FS: fs, gate: make(chan struct{}, 1)}
 		w := openTestWatermark(t, blockingDisk)
 		seq := uint64(0)
+
 		for round := range 20 {
 			synctest.Wait()
 			durableSeq := seq
@@ -55,10 +56,12 @@ func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 				}
 				synctest.Wait() // the sync of the first mark is now in progress
 			}
+
 			if w.writing == w.synced || w.writing == w.syncing || w.synced == w.syncing {
 				t.Errorf("round %d: got synced slot %d, syncing slot %d and write slot %d; want three different slots", round,
 					w.synced, w.syncing, w.writing)
 			}
+
 			// After a power loss, the slot that is being written may contain anything.
 			crashedDisk := fs.CrashClone(vfs.CrashCloneCfg{
 				UnsyncedDataPercent: 50,
@@ -70,6 +73,7 @@ func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 			}
 			<-blockingDisk.gate
 		}
+
 		finalMark := testMark(seq + 1)
 		if err := w.Close(&finalMark); err != nil {
 			t.Fatal(err)

@@ -32,6 +32,7 @@ func TestOnlyLossLimitedConnectionsAreReported(t *testing.T) {
 			var log bytes.Buffer
 			logger := slog.New(slog.NewTextHandler(&log, nil))
 			done := make(chan struct{})
+
 			for _, peer := range []raft.NodeID{2, 3} {
 				n := uint64(0)
 				go m.Watch(Connection{
@@ -55,6 +56,7 @@ func TestOnlyLossLimitedConnectionsAreReported(t *testing.T) {
 					},
 				})
 			}
+
 			<-time.After(length)
 			synctest.Wait()
 			if got := m.Limited(); got[2] != c.limited || got[3] != c.limited {
@@ -63,6 +65,7 @@ func TestOnlyLossLimitedConnectionsAreReported(t *testing.T) {
 			if got := strings.Count(log.String(), "remedy=use-bbr"); got != c.warnings {
 				t.Errorf("%s: got %d warnings, want %d: %s", name, got, c.warnings, &log)
 			}
+
 			close(done)
 			synctest.Wait()
 			if len(m.Limited()) > 0 {

@@ -57,6 +57,7 @@ func TestEveryRepairedPacketEqualsTheOriginal(t *testing.T) {
 			}
 			return delay, ok
 		}
+
 		p.send(1000, 0, time.Duration(1+p.rng.Int64N(int64(2*time.Millisecond))))
 		p.fate = p.lossy(0, 1)
 		p.send(1, 0, 0)
@@ -67,6 +68,7 @@ func TestEveryRepairedPacketEqualsTheOriginal(t *testing.T) {
 		}
 		repaired += p.counters.Repaired.Load()
 	}
+
 	if repaired < 1000 {
 		t.Errorf("repaired %d packets, want at least 1000", repaired)
 	}
@@ -103,6 +105,7 @@ func TestCongestionIsNotHidden(t *testing.T) {
 		if _, holding := p.decoder.Due(); holding {
 			t.Errorf("%s: the decoder holds packets", name)
 		}
+
 		p.fate = p.lossy(0.01, 1)
 		p.send(2000, 100, busy)
 		if p.counters.Repaired.Load() == repaired {
@@ -301,6 +304,7 @@ func FuzzDecoder(f *testing.F) {
 		}
 		f.Add(seed)
 	}
+
 	f.Fuzz(func(t *testing.T, input []byte) {
 		_, d := New(1, 0, &Counters{})
 		deliver := func(packet, _ []byte) {
@@ -308,6 +312,7 @@ func FuzzDecoder(f *testing.F) {
 				t.Fatalf("delivered %d bytes", len(packet))
 			}
 		}
+
 		var now time.Duration
 		for len(input) >= 2 {
 			size := min(int(input[0]), len(input)-2)
@@ -319,6 +324,7 @@ func FuzzDecoder(f *testing.F) {
 				t.Fatalf("the decoder holds %d packets and %d equations", d.end-d.next, len(d.equations))
 			}
 		}
+
 		d.Tick(now+holdMax, deliver)
 		if _, holding := d.Due(); holding || len(d.equations) > 0 {
 			t.Fatalf("the decoder holds %d packets and %d equations after the hold time", d.end-d.next, len(d.equations))

@@ -131,14 +131,17 @@ func TestAmbiguousAndReplacedExecutablesAreErrors(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	write("one")
 	if _, err := b.Resolve(t.Context(), "HEAD"); err == nil || !strings.Contains(err.Error(), "./HEAD or HEAD~0") {
 		t.Errorf("got %v, want an error that suggests ./HEAD for the file and HEAD~0 for the revision", err)
 	}
+
 	build, err := buildRevision(t.Context(), t, b, "./HEAD")
 	if err != nil || build.Verify() != nil {
 		t.Fatalf("got build error %v and Verify error %v, want neither", err, build.Verify())
 	}
+
 	write("two")
 	if build.Verify() == nil {
 		t.Error("got no error for a replaced executable")
@@ -164,6 +167,7 @@ func TestInterruptKillsBuildAndItsChildren(t *testing.T) {
 	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Setenv("FIFO", fifo)
 	b := newTestRepository(t, `sleep 600 >"$FIFO" & wait`)
 	ctx, cancel := context.WithCancel(t.Context())

@@ -29,6 +29,7 @@ func TestBudgetCampaign(t *testing.T) {
 	executable := buildMutant(t, armMutant(*armDelay))
 	names := strings.NewReplacer("election=150ms..", "", "/50ms", "",
 		"300ms", "base", "301ms", "identical", "302ms", "slower", "303ms", "stalling")
+
 	for run := 1; run <= *stallRuns+*runs; run++ {
 		planted := "302ms"
 		rate := "1000/s"
@@ -36,6 +37,7 @@ func TestBudgetCampaign(t *testing.T) {
 			planted = "303ms"
 			rate = "5000/s"
 		}
+
 		dir := filepath.Join(*outputDir, fmt.Sprintf("budget-%d", run))
 		if _, err := os.Stat(dir); err != nil { // otherwise, reuse the result
 			output, err := exec.CommandContext(t.Context(), executable, "bench", "--no-faults", "--budget", "2m", "-q",
@@ -45,10 +47,12 @@ func TestBudgetCampaign(t *testing.T) {
 				t.Errorf("run %d: %v\n%s", run, err, output)
 			}
 		}
+
 		r, err := result.Open(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, p := range r.Summary.Sequential.Pairs {
 			to := names.Replace(p.To)
 			if p.Low != nil && p.High != nil {

@@ -66,6 +66,7 @@ func TestCampaign(t *testing.T) {
 			allSeries = append(allSeries, s)
 		}
 	}
+
 	began := time.Now()
 	defer startNoisyNeighbor(t.Context())()
 	text := fmt.Sprintf("%d CPUs, budget %v.\n\n## Resampled\n\n", runtime.NumCPU(), *budget) +
@@ -74,12 +75,14 @@ func TestCampaign(t *testing.T) {
 	if *recordDuration == 0 {
 		text, _, _ = strings.Cut(text, "\n## Resampled")
 	}
+
 	for _, s := range allSeries {
 		if *recordDuration > 0 {
 			text += s.resampledRows(t, base)
 			saveRateTables(t, text)
 		}
 	}
+
 	// Interleave the mutants, so that each has a similar number of runs if the time limit is reached.
 	for run := 1; run <= *runs; run++ {
 		for _, s := range allSeries {
@@ -110,12 +113,14 @@ func buildMutant(t *testing.T, mutant mutants.Mutant) string {
 		replacements[original] = filepath.Join(dir, filepath.Base(file)+".txt")
 		errs = append(errs, err, os.WriteFile(replacements[original], []byte(text), 0o644))
 	}
+
 	overlay := filepath.Join(dir, "overlay.json")
 	executable := filepath.Join(dir, "raftmark")
 	text, err := json.Marshal(map[string]any{"Replace": replacements})
 	if err := errors.Join(append(errs, err, os.WriteFile(overlay, text, 0o644))...); err != nil {
 		t.Fatal(err)
 	}
+
 	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-overlay", overlay, "-o", executable,
 		"./cmd/raftmark")
 	cmd.Dir = repositoryRoot
@@ -161,6 +166,7 @@ func (s *mutantSeries) compare(t *testing.T, base, name string, args ...string) 
 	if err := os.RemoveAll(dir); err != nil {
 		t.Fatal(err)
 	}
+
 	args = append([]string{"ab", "--quiet", "--base", base, "--new", s.executable, "-o", dir}, args...)
 	output, err := exec.CommandContext(t.Context(), base, args...).CombinedOutput()
 	r, ok := readReport()
@@ -168,6 +174,7 @@ func (s *mutantSeries) compare(t *testing.T, base, name string, args ...string) 
 		t.Errorf("%s %s: %v\n%s", s.mutant.Name, name, err, output)
 		r.Outcome = "failed"
 	}
+
 	fmt.Printf("%s %s: %s after %.0f s\n", s.mutant.Name, name, r.Outcome, r.Seconds)
 	return r
 }
@@ -179,11 +186,13 @@ func (s *mutantSeries) resampledRows(t *testing.T, base string) string {
 	if s.mutant.Name == "extra-fsync" || s.mutant.Name == "apply-sleep" { // a few blocks suffice
 		duration /= 3
 	}
+
 	recording := s.compare(t, base, "recording", "--full", "--budget", duration.String())
 	blocks, err := report.ReadRounds(filepath.Join(*outputDir, s.mutant.Name, "recording"))
 	if err != nil || len(blocks) == 0 {
 		t.Fatalf("%s: no recorded blocks: %v", s.mutant.Name, err)
 	}
+
 	percentChange := func(name string) float64 {
 		return 100 * (recording.Metrics[slices.Index(ab.MetricNames(), name)].Ratio - 1)
 	}
@@ -232,6 +241,7 @@ func resample(recordedBlocks []ab.Block, limits ab.Limits, shuffle bool) (report
 			}
 			r.Verdict = decide(blocks, limits)
 		}
+
 		r.Stages = ab.CompareStages(blocks)
 		reports = append(reports, r)
 	}
@@ -270,6 +280,7 @@ func formatRates(limit float64, reports []report.Report) string {
 			stages[r.Stages[0].Name]++
 		}
 	}
+
 	slices.Sort(seconds)
 	pass := outcomes[ab.Pass]
 	regression := outcomes[ab.Regression]

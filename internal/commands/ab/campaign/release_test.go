@@ -34,6 +34,7 @@ func TestTransportsKeepTheirSpeed(t *testing.T) {
 					t.Error(err)
 				}
 			})
+
 			var executables []string
 			for _, revision := range []string{*baseRevision, *baseRevision, *newRevision} {
 				build, err := builder.Resolve(t.Context(), revision)
@@ -45,6 +46,7 @@ func TestTransportsKeepTheirSpeed(t *testing.T) {
 				}
 				executables = append(executables, build.Path)
 			}
+
 			for _, benchmark := range []string{"Throughput", "RoundTrip"} {
 				checkBenchmarkSlowdown(t, executables, benchmark)
 			}
@@ -63,6 +65,7 @@ func checkBenchmarkSlowdown(t *testing.T, executables []string, benchmark string
 		for _, arm := range random.Perm(len(logTimes)) {
 			logTimes[arm] = logTimesPerOp(t, executables[arm], benchmark)
 		}
+
 		undecided = false
 		for name, base := range logTimes[ab.Base] {
 			if len(blocks[name]) < n-1 { // this case already has a verdict

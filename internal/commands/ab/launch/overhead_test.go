@@ -126,6 +126,7 @@ func checkNoOverhead(t *testing.T, o ab.Options, baseSetting string, wrap func(*
 	if err := errors.Join(baseErr, err); err != nil {
 		t.Fatal(err)
 	}
+
 	o.Base = base.Starter(*executable)
 	o.New = func(ctx context.Context, dir string) (ab.Cluster, error) {
 		c, err := plan.Starter(*executable)(ctx, dir)
@@ -134,6 +135,7 @@ func checkNoOverhead(t *testing.T, o ab.Options, baseSetting string, wrap func(*
 		}
 		return wrap(c.(*raftmark)), nil
 	}
+
 	o.Dir, o.Workload, o.Timeout = t.TempDir(), plan.Workload(), time.Duration(plan.Scenario.Load.Timeout)
 	o.Open = ab.DefaultOpen
 	o.Clients, o.Seed, o.Budget, o.Limits.All = ab.DefaultClients, 1, *budget, ab.DefaultLimit

@@ -20,6 +20,7 @@ func TestStageDurationsIgnoreStalledAndUnfinishedTraces(t *testing.T) {
 		Applied:   150 * us,
 		Answered:  160 * us,
 	}
+
 	stalledTrace := typicalTrace
 	unfinishedTrace := typicalTrace
 	stalledTrace.Answered, unfinishedTrace.Answered = time.Second, replica.NotSeen

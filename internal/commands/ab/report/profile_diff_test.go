@@ -17,16 +17,19 @@ func encodeProfile(t testing.TB, counts map[string]int64) []byte {
 		PeriodType: &profile.ValueType{Type: "cpu", Unit: "nanoseconds"},
 		Period:     10e6,
 	}
+
 	location := func(name string) *profile.Location {
 		f := &profile.Function{ID: uint64(len(p.Function) + 1), Name: name}
 		l := &profile.Location{ID: f.ID, Line: []profile.Line{{Function: f}}}
 		p.Function, p.Location = append(p.Function, f), append(p.Location, l)
 		return l
 	}
+
 	caller := location("main")
 	for name, n := range counts {
 		p.Sample = append(p.Sample, &profile.Sample{Location: []*profile.Location{location(name), caller}, Value: []int64{n}})
 	}
+
 	var out bytes.Buffer
 	if err := p.Write(&out); err != nil {
 		t.Fatal(err)
@@ -40,14 +43,17 @@ func TestProfileDiffShowsOnlySignificantChangesPerOperation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	candidate, err := mergeProfiles([][]byte{encodeProfile(t, map[string]int64{"same": 210, "<added>": 80})})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	d := compareProfiles(profileSide{base, 10_000}, profileSide{candidate, 20_000})
 	if got, want := d.Changes(), []FunctionChange{{"<added>", 0, 40}, {"removed", 50, 0}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
+
 	page, err := d.HTML("<base>", "new")
 	for _, want := range []string{
 		`#ff7878"/><text x="2" y="12">&lt;added&gt;`, `#7896ff"/><text x="2" y="12">removed`,

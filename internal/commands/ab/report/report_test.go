@@ -33,6 +33,7 @@ func comparisonResult(p50s ...float64) (r ab.Result) {
 		}
 		r.Blocks = append(r.Blocks, ab.Block{Serial: p, Concurrent: p, Open: p, Rate: 400})
 	}
+
 	r.Base.Diagnosis.Causes = []ab.Cause{{Code: "disk", Us: 900}, {Code: "apply", Us: 10}}
 	r.New.Diagnosis.Causes = []ab.Cause{{Code: "disk", Us: 950}, {Code: "apply", Us: 800}}
 	r.Verdict = ab.Decide(r.Blocks, ab.Limits{All: 0.1})
@@ -74,6 +75,7 @@ func TestReportDescribesEachOutcome(t *testing.T) {
 		if err := r.Write(dir); err != nil {
 			t.Fatal(err)
 		}
+
 		readOutput := func(name string) []byte {
 			data, _ := os.ReadFile(filepath.Join(dir, name))
 			return data
@@ -86,6 +88,7 @@ func TestReportDescribesEachOutcome(t *testing.T) {
 			t.Errorf("%s: want %d failures and %d errors in the JUnit file (decoding error: %v):\n%s", c.wantTexts[0],
 				c.failures, c.errors, err, readOutput(JUnitFile))
 		}
+
 		var storedReport Report
 		if err := json.Unmarshal(readOutput(ReportFile), &storedReport); err != nil || storedReport.Text() != r.Text() {
 			t.Errorf("%s: the stored report differs from the original (decoding error: %v):\n%s", c.wantTexts[0], err,

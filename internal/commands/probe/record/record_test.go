@@ -47,6 +47,7 @@ func TestEstimateRecoversTrueFsyncCount(t *testing.T) {
 	coveringIntervals := 0
 	integerEstimates := 0
 	const probes = 200
+
 	for i := range probes {
 		want := int64(i % 5)
 		p := newWriteProbe(noisyMeasurements(random, LeaderFsyncs, func(d int64) int64 { return want * d }))
@@ -65,6 +66,7 @@ func TestEstimateRecoversTrueFsyncCount(t *testing.T) {
 			}
 		}
 	}
+
 	if coveringIntervals < 0.92*probes || integerEstimates < 0.9*probes {
 		t.Errorf("of %d confidence intervals, %d contain the true count and %d narrow it to one integer; "+
 			"want at least 184 that contain the true count and 180 that narrow it to one integer", probes, coveringIntervals,

@@ -37,10 +37,12 @@ func TestPageShowsOnlyMeasuredValues(t *testing.T) {
 			{Op: record.Write, At: record.Follower, Status: record.Refused, Reply: "MOVED"},
 		},
 	}
+
 	dir := t.TempDir()
 	if err := Write(dir, p); err != nil {
 		t.Fatal(err)
 	}
+
 	html := readFile(t, filepath.Join(dir, PageFile))
 	for _, want := range []string{
 		"&lt;b&gt;db", "waits for 0.9 to 1.8 fsyncs", "Round trips were not measured", "redirected: MOVED", "only 3 of 100",
@@ -49,6 +51,7 @@ func TestPageShowsOnlyMeasuredValues(t *testing.T) {
 			t.Errorf("the page lacks %q", want)
 		}
 	}
+
 	svg := readFile(t, filepath.Join(dir, "figures", "critical-path.svg"))
 	if strings.Contains(svg, ">fsync<") || strings.Contains(svg, ">round trip<") || strings.Contains(html, "<b>db") {
 		t.Error("the diagram shows an fsync or round trip without a conclusive measurement, or the page title is not escaped")

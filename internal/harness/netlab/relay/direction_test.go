@@ -59,6 +59,7 @@ func TestLossRateAndBurstLength(t *testing.T) {
 		checkNear(t, "loss rate", lostPackets/n, c.loss, standardErr)
 		checkNear(t, "mean burst length", lostPackets/bursts, c.meanBurst, math.Sqrt(c.meanBurst*(c.meanBurst-1)/bursts))
 	}
+
 	for loss, want := range map[float64]int{0: 10, 1: 0} {
 		got := 0
 		for _, packetOutcome := range send(newDirection(Link{Loss: loss, Burst: 3}, 7), 10, 1) {
@@ -85,6 +86,7 @@ func TestRateAndQueueLimitThroughput(t *testing.T) {
 			}
 		}
 	}
+
 	for i, arrivalTime := range arrivalTimes {
 		if want := time.Second + time.Duration(i+1)*time.Millisecond; arrivalTime != want {
 			t.Fatalf("packet %d arrives at %v, want %v", i, arrivalTime, want)
@@ -103,6 +105,7 @@ func TestJitterPreservesPacketOrder(t *testing.T) {
 	if !slices.IsSortedFunc(closelySpacedOutcomes, func(a, b outcome) int { return int(a.arrivalTime - b.arrivalTime) }) {
 		t.Error("jitter reordered closely spaced packets")
 	}
+
 	const gap = 2*jitter + 1
 	minimum := time.Duration(math.MaxInt64)
 	maximum := time.Duration(0)
@@ -144,6 +147,7 @@ func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
 	if got := send(newDirection(link, 10), 1000, time.Second); slices.Equal(got, want) {
 		t.Error("different seeds gave the same results")
 	}
+
 	// Whether the nth packet is lost does not depend on the earlier packets, even if a partition dropped them.
 	healedDirection := newDirection(link, 9)
 	healedDirection.cut = true
@@ -157,6 +161,7 @@ func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
 			t.Fatalf("packet %d is lost in one run and not in the other", 500+i)
 		}
 	}
+
 	// Two directions with the same seed are independent.
 	const n = 100_000
 	forward := newDirection(lossyLink, 9)

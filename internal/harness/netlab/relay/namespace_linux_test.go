@@ -86,6 +86,7 @@ func startHosts(t testing.TB, n int) []host {
 		errno, _ := strconv.Atoi(reason)                       // TestMain set a valid number
 		need.LabGranted(t, "namespaces", syscall.Errno(errno)) // skips or fails the test
 	}
+
 	var hosts []host
 	for id := 1; id <= n; id++ {
 		h := host{calls: make(chan func())}
@@ -98,6 +99,7 @@ func startHosts(t testing.TB, n int) []host {
 			}
 		}()
 		t.Cleanup(func() { close(h.calls); <-threadExited })
+
 		var err error
 		h.runInNamespace(func() { h.Device, err = newDevice(id) })
 		if errors.Is(err, errNoDevice) {
@@ -142,6 +144,7 @@ func configureInterfaces(id int) (err error) {
 		return err
 	}
 	defer func() { _ = unix.Close(socket) }()
+
 	ioctl := func(name string, command uint, fill func(*unix.Ifreq)) {
 		request, ioctlErr := unix.NewIfreq(name)
 		if ioctlErr == nil {
@@ -150,6 +153,7 @@ func configureInterfaces(id int) (err error) {
 		}
 		err = errors.Join(err, ioctlErr)
 	}
+
 	setUpFlags := func(r *unix.Ifreq) { r.SetUint16(unix.IFF_UP | unix.IFF_RUNNING) }
 	ioctl("lo", unix.SIOCSIFFLAGS, setUpFlags)
 	setAddress := func(r *unix.Ifreq) { _ = r.SetInet4Addr([]byte{10, 77, 0, byte(id)}) } // cannot fail with 4 bytes

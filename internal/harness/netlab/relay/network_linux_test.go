@@ -106,6 +106,7 @@ func TestRelayDelaysAndPartitionsTCPTraffic(t *testing.T) {
 	if err := w.Cut(); err != nil { // without arguments, Cut heals the partition
 		t.Fatal(err)
 	}
+
 	measureRoundTrips(t, c, 1)
 	r, err := w.Report()
 	if err != nil {

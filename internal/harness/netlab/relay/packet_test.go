@@ -31,20 +31,24 @@ func TestPoolIsBoundedAndReusesPackets(t *testing.T) {
 	if got := p.take(largePayload); got != nil {
 		t.Error("the pool exceeded bytesMax")
 	}
+
 	c := p.take(smallPayload)
 	if got := p.take(smallPayload); c == nil || got != nil {
 		t.Error("the pool exceeded packetsMax")
 	}
+
 	p.give(a)
 	if got := p.take(smallPayload[:1]); got != a || len(got.data) != 1 {
 		t.Error("a free packet was not reused")
 	}
+
 	p.give(a)
 	p.give(b)
 	p.give(c)
 	if p.take(largePayload) != b || p.take(largePayload) != nil {
 		t.Error("want the pool to reuse the free large packet, and to refuse to allocate a second large packet")
 	}
+
 	p.give(b)
 	p.bytesMax = 64 << 10
 	if p.take(make([]byte, packetBytesMax)) == nil || p.packets != 1 || p.bytes != packetBytesMax {

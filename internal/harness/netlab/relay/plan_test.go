@@ -31,6 +31,7 @@ func TestValidationErrorNamesFieldValueAndBound(t *testing.T) {
 			t.Errorf("%+v:\ngot  %v\nwant %s", c.plan, err, c.want)
 		}
 	}
+
 	extremeLink := Link{
 		Delay:   DelayMax,
 		Jitter:  DelayMax,
@@ -40,6 +41,7 @@ func TestValidationErrorNamesFieldValueAndBound(t *testing.T) {
 		Rate:    RateMin,
 		Queue:   QueueMax,
 	}
+
 	for _, p := range []Plan{{}, {All: extremeLink, Pairs: []Pair{{From: 1, To: HostMax, Link: extremeLink}}}} {
 		if err := p.Validate(); err != nil {
 			t.Errorf("%+v: %v", p, err)

@@ -35,6 +35,7 @@ func startRelay(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
 			t.Fatal(err)
 		}
 	}
+
 	w, err := Start(testBinary, devices, plan)
 	if err != nil {
 		t.Fatal(err)
@@ -111,6 +112,7 @@ func TestPacketsArriveAfterTheirDelay(t *testing.T) {
 			t.Errorf("host %d: got %q, want %q", want.host, got, want.text)
 		}
 	}
+
 	if deliveryTime := time.Since(began); deliveryTime < delay {
 		t.Errorf("delivery took %v, want at least %v", deliveryTime, delay)
 	}
@@ -135,6 +137,7 @@ func TestPartitionAppliesImmediatelyUntilHealed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	sockets.send(t, 1, ipPacket(1, 2, "under way"))
 	mustSucceed(w.Cut(2))
 	sockets.send(t, 2, ipPacket(2, 3, "from a host that is cut off"))
@@ -145,12 +148,14 @@ func TestPartitionAppliesImmediatelyUntilHealed(t *testing.T) {
 	if r := awaitPacketCount(t, w, 3); r.All.Cut.Packets != 2 {
 		t.Errorf("got counters %+v, want 2 packets dropped by the partition", r.All)
 	}
+
 	mustSucceed(w.CutWays(Way{From: 1, To: 2}))
 	sockets.send(t, 1, ipPacket(1, 2, "the way that is cut"))
 	sockets.send(t, 2, ipPacket(2, 1, "the way back"))
 	if got := sockets.receive(t, 1); got != "the way back" {
 		t.Errorf("got %q, want the packet in the reverse direction", got)
 	}
+
 	awaitPacketCount(t, w, 5)
 	mustSucceed(w.Cut()) // without arguments, Cut heals the partition
 	sockets.send(t, 1, ipPacket(1, 2, "healed"))
@@ -170,6 +175,7 @@ func TestDropsAreCountedByCause(t *testing.T) {
 	if err := unix.Close(sockets[4-1]); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, to := range []int{2, 3, 3, 3, 4} {
 		sockets.send(t, 1, ipPacket(1, to, ""))
 	}
@@ -186,10 +192,12 @@ func TestDropsAreCountedByCause(t *testing.T) {
 	if err := w.Set(Plan{}); err != nil {
 		t.Fatal(err)
 	}
+
 	sockets.send(t, 1, ipPacket(1, 2, "not lost"))
 	if got := sockets.receive(t, 2); got != "not lost" {
 		t.Errorf("after removing the packet loss: got %q, want the new packet", got)
 	}
+
 	laterReport := awaitPacketCount(t, w, 6).Sub(r)
 	if len(laterReport.Pairs) == 0 {
 		t.Errorf("got no counters per host pair, want counters for each pair with traffic")
@@ -222,6 +230,7 @@ func TestInvalidRequestsAreRejected(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = null.Close() }()
+
 	oneDevice := []Device{{Host: 1, File: null}}
 	for _, c := range []struct {
 		program string
@@ -240,6 +249,7 @@ func TestInvalidRequestsAreRejected(t *testing.T) {
 			t.Errorf("got %v, want %s", err, c.want)
 		}
 	}
+
 	w, _ := startRelay(t, 2, Plan{})
 	if err := w.Set(Plan{All: Link{Rate: -1}}); err == nil || !strings.HasPrefix(err.Error(), "All.Rate: -1, want") {
 		t.Errorf("got %v, want a validation error for the plan", err)

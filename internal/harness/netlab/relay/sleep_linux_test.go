@@ -17,10 +17,12 @@ func TestSleeperEstimatesWakeupLatency(t *testing.T) {
 	if s.minLate < 30*time.Microsecond || s.minLate > 32*time.Microsecond {
 		t.Errorf("minimum lateness: got %v, want 30 to 32 µs", s.minLate)
 	}
+
 	s.learn(time.Microsecond)
 	if s.minLate != time.Microsecond {
 		t.Errorf("minimum lateness: got %v, want 1 µs", s.minLate)
 	}
+
 	for range 10_000 { // long delays, as if another process occupied the CPU
 		s.learn(time.Second)
 	}

@@ -27,6 +27,7 @@ func TestCanvasWritesCompactPaths(t *testing.T) {
 	var circle vg.Path
 	circle.Move(at(53, 50))
 	circle.Arc(at(50, 50), 3, 0, 2*math.Pi)
+
 	for _, c := range []struct {
 		name, want string
 		draw       func(v *Canvas)

@@ -163,6 +163,7 @@ func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 		hintsOffByDefault = "off by default. The other libraries have no such setting."
 		noDefaultArm      = "does not measure raftmark without hints"
 	)
+
 	for _, test := range []struct {
 		options   resulttest.ClosedOptions
 		mentioned map[string]bool

@@ -23,6 +23,7 @@ func TestTitleRangeIncludesLoadsWhereRaftmarkIsSlower(t *testing.T) {
 			},
 		})
 	}
+
 	const want = "raftmark commits 4,000 ops/s and b 2,000 ops/s, but the difference is inconclusive (8 clients, 128 B; " +
 		"medians 0.50 to 2.00 times the best other system across 2 loads)"
 	l := newLoops(&s)

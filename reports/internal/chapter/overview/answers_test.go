@@ -33,11 +33,13 @@ func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
 			t.Fatalf("got no %q after the previous phrase in:\n%s", want, r.Headline)
 		}
 	}
+
 	for line := range strings.Lines(r.Headline) {
 		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > 80 {
 			t.Errorf("got %d columns, want at most 80: %s", n, line)
 		}
 	}
+
 	figures := filepath.Join(filepath.Dir(r.Page), "figures")
 	reporttest.Contains(t, reporttest.Read(t, filepath.Join(figures, "commit-breakdown.csv")),
 		"typical commit,queueing,114\n", "typical commit,fsync,514\n", "typical commit,network,175\n",

@@ -21,6 +21,7 @@ func TestPageGrowsWithEachPart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	reporttest.Contains(t, answer, "the median commit takes 800 µs over TCP", "!\n")
 	reporttest.Contains(t, reporttest.Read(t, page), "In progress: 1 of 2 parts", "capacity is not measured yet",
 		"25% higher median commit", "!NO RESULT", "!no valid result", "!could not be compared")
@@ -30,6 +31,7 @@ func TestPageGrowsWithEachPart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	again := reporttest.Render(t, dir)
 	if finished.Headline != again.Headline || finished.Compact != again.Compact {
 		t.Errorf("got\n%s\nwant the same as from one rendering:\n%s", finished.Headline, again.Headline)

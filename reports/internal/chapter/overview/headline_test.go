@@ -73,6 +73,7 @@ func TestFirstScreenHasOneTableOfTheTransports(t *testing.T) {
 	if tables != 1 || caveats > 3 {
 		t.Errorf("got %d tables and %d caveats before the first answer, want 1 and at most 3", tables, caveats)
 	}
+
 	reporttest.Contains(t, top, "election timeout", "QUIC ÷ TLS", "Headline family: 4 ratios", "second family")
 	reporttest.Contains(t, rest, "Ratios of the second family", "!>commit p50<")
 

@@ -52,11 +52,13 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	if err != nil || published.Results != 6 {
 		t.Fatalf("got %+v, %v; want 6 published results, one per part", published, err)
 	}
+
 	page := filepath.Join(out, "fixture", "report", "index.html")
 	const indexLink = `<p class="back"><a href="../../index.html">← All results</a></p>` + "\n"
 	if before, after, ok := strings.Cut(reporttest.Read(t, page), indexLink); !ok || before+after != html {
 		t.Error("the published page differs from the original by more than a link to the index")
 	}
+
 	reporttest.Contains(t, reporttest.Read(t, filepath.Join(out, "a-standard", "report", "index.html")), indexLink)
 	wantLinkTargetsExist(t, page)
 	reporttest.Contains(t, reporttest.Read(t, published.Page), `href="fixture/report/index.html"`)
@@ -90,6 +92,7 @@ func TestOverviewReportsRepeatedAndSkippedMeasurements(t *testing.T) {
 			result.SeverityWarning
 		s.Findings = []result.Finding{remeasuredFinding, remeasuredFinding, skippedFinding}
 	}}.Write)
+
 	// The overview takes its description from its first part, so copy the result with the warning over that part.
 	firstDir := filepath.Join(dir, "..", "a-latency")
 	if err := os.RemoveAll(firstDir); err != nil {
@@ -98,6 +101,7 @@ func TestOverviewReportsRepeatedAndSkippedMeasurements(t *testing.T) {
 	if err := os.CopyFS(firstDir, os.DirFS(filepath.Join(dir, "..", "a-failover-loaded"))); err != nil {
 		t.Fatal(err)
 	}
+
 	r := reporttest.Render(t, dir)
 	reporttest.Contains(t, unwrapped(r), "replaced 4 measurements", "did not settle")
 	reporttest.Contains(t, r.Document.Lead, "!warning")

@@ -88,6 +88,7 @@ func TestInconsistentSearchIsRejected(t *testing.T) {
 			},
 		}},
 	}
+
 	err := s.Validate()
 	for _, want := range []string{
 		`bound: "bogus"`, "the knee is not below", "p99_us: 4 is below p50 5", "offered_per_s: 500 is not above 800",
@@ -96,6 +97,7 @@ func TestInconsistentSearchIsRejected(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
+
 	for want, edit := range map[string][2]string{
 		"outcome":    {",held,", ",kept,"},
 		"phase":      {",search,", ",find,"},

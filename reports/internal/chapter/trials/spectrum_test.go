@@ -41,6 +41,7 @@ func TestCurveAgreesWithTheTables(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	q := result.Quantiles(stats.OrderOfHistogram(quoted))
 
 	for name, c := range map[string]struct {
