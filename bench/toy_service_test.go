@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
@@ -88,9 +89,11 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 			outcome.Summary.Verdict, safety)
 	}
 
-	for _, message := range arm.Validity {
-		if strings.Contains(message, "leader-kill") && !strings.HasPrefix(message, "note: ") {
-			t.Errorf("got validity message %q, want the trial to be valid although external servers report no events", message)
+	// The random gaps of the load decide whether the outage of a single trial is coarse.
+	for _, f := range outcome.Summary.FindingsOf(arm.Name) {
+		if strings.Contains(f.String(), "leader-kill") && f.Severity != result.SeverityNote &&
+			f.Code != finding.OutageCoarse {
+			t.Errorf("got the finding %q, want the trial to be valid although external servers report no events", f.Line())
 		}
 	}
 
