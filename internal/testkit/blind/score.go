@@ -108,7 +108,7 @@ func typical(runs []run) latency {
 	return latency{P50: p50.latency().P50, P99: p99.latency().P50}
 }
 
-// score writes the page that docs/measurements/diagnosis.md summarizes. It returns an error if a target is missed.
+// score writes the blind test's results as a Markdown page. It returns an error if a target is missed.
 func score(out io.Writer, all []run) (err error) {
 	fmt.Fprint(out, "# Accuracy of the diagnosis\n\n"+
 		"[The blind test](../explanation/diagnosis.md#the-blind-test) defines the verdicts. The plants are strong, and the "+
