@@ -329,8 +329,8 @@ func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 	need.FullSuite(t)
 	writers := map[string]func(dir string) error{}
 	for _, name := range []string{"throughput", "closed", "disconnect-hints", "cluster-sizes", "handover"} {
-		resultDirs, _ := filepath.Glob(filepath.Join("..", "docs", "results", "*Z-"+name))
-		for _, sourceDir := range resultDirs { // docs/results is absent from a downloaded Go module
+		resultDirs, _ := filepath.Glob(filepath.Join("testdata", "releases", "*Z-"+name))
+		for _, sourceDir := range resultDirs { // testdata/releases is absent from a downloaded Go module
 			writers[filepath.Base(sourceDir)] = func(dir string) error { return os.CopyFS(dir, os.DirFS(sourceDir)) }
 		}
 	}

@@ -201,16 +201,16 @@ func TestLatencyOfComparedSystemsStatesTheShareOfTheClient(t *testing.T) {
 	}
 }
 
-// renderPublishedComparison renders a copy of the published overview of etcd and raftmark. That result had no stalls,
+// renderStoredComparison renders a copy of a stored overview of etcd and raftmark. That result had no stalls,
 // so the copy gets one per arm.
-func renderPublishedComparison(t *testing.T) reports.Rendered {
+func renderStoredComparison(t *testing.T) reports.Rendered {
 	t.Helper()
 	need.Checkout(t, "..")
 	need.FullSuite(t)
 	const name = "20270103T173251Z-"
 	root := t.TempDir()
 	for _, part := range []string{"overview", "latency", "standard", "capacity"} {
-		if err := os.CopyFS(filepath.Join(root, name+part), os.DirFS("../docs/results/"+name+part)); err != nil {
+		if err := os.CopyFS(filepath.Join(root, name+part), os.DirFS("testdata/releases/"+name+part)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -228,14 +228,14 @@ func renderPublishedComparison(t *testing.T) reports.Rendered {
 
 func TestDecidedTailStatesInconclusiveP99(t *testing.T) {
 	t.Parallel()
-	reporttest.Contains(t, reporttest.Read(t, renderPublishedComparison(t).Markdown), "58% lower tail latency",
+	reporttest.Contains(t, reporttest.Read(t, renderStoredComparison(t).Markdown), "58% lower tail latency",
 		"not the p99, whose ratio for raftmark is inconclusive: 0.52")
 }
 
 func TestOutageAnswerHasNoCautionsAboutLatency(t *testing.T) {
 	t.Parallel()
 	cautions := map[string]string{}
-	for _, a := range renderPublishedComparison(t).Document.Answers {
+	for _, a := range renderStoredComparison(t).Document.Answers {
 		cautions[a.Question] = strings.Join(a.Findings[0].Cautions, " ")
 	}
 	reporttest.Contains(t, cautions[overview.QuestionLatency], "The latency of raftmark may omit", "varies widely",

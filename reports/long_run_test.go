@@ -80,12 +80,12 @@ func TestDayIsReportedWithItsTrendsAndWorstIntervals(t *testing.T) {
 		"TCP: 7 of the operations were not acknowledged")
 }
 
-func TestFirstScreenOfThePublishedHour(t *testing.T) {
+func TestFirstScreenOfAStoredHour(t *testing.T) {
 	need.FullSuite(t)
 	need.Checkout(t, "..")
 	t.Parallel()
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("../docs/results/20261231T164102Z-hour")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("testdata/releases/20261231T164102Z-hour")); err != nil {
 		t.Fatal(err)
 	}
 	first, _, _ := strings.Cut(reporttest.Read(t, reporttest.Render(t, dir).Markdown), "Conditions:")

@@ -3,6 +3,7 @@ package reports_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -24,10 +25,11 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 		t.Fatalf("got %v, %v, want published results", publishedSummaries, err)
 	}
 
-	releaseSummaries, _ := filepath.Glob(filepath.Join("testdata", "ea6dfe55", "*", result.SummaryFile))
-	for _, summary := range append(publishedSummaries, releaseSummaries...) {
+	releaseSummaries, _ := filepath.Glob(filepath.Join("testdata", "releases", "*", result.SummaryFile))
+	oldestSummaries, _ := filepath.Glob(filepath.Join("testdata", "ea6dfe55", "*", result.SummaryFile))
+	for _, summary := range slices.Concat(publishedSummaries, releaseSummaries, oldestSummaries) {
 		sourceDir := filepath.Dir(summary)
-		t.Run(filepath.Base(sourceDir), func(t *testing.T) {
+		t.Run(filepath.Base(filepath.Dir(sourceDir))+"/"+filepath.Base(sourceDir), func(t *testing.T) {
 			t.Parallel()
 			dir := reporttest.Write(t, func(dir string) error { return os.CopyFS(dir, os.DirFS(sourceDir)) })
 			rendered := reporttest.Render(t, dir)

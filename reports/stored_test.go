@@ -53,14 +53,14 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 		}
 	}
 
-	latest := slices.Collect(maps.Values(contract.Latest(t, "../docs/results")))
+	latest := slices.Collect(maps.Values(contract.Latest(t, "testdata/releases")))
 	for _, pattern := range []string{
 		"testdata/systems/*/summary.json",
-		"../docs/results/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
+		"testdata/releases/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
 		"../bench/result/testdata/*/summary.json", "../docs/network/cells", "testdata/ea6dfe55/*/summary.json",
 		filepath.Join(studies, "*", "cells"),
 	} {
-		found, _ := filepath.Glob(pattern) // docs/ is absent from a downloaded Go module
+		found, _ := filepath.Glob(pattern) // the nested modules are absent from a downloaded Go module
 		for _, path := range found {
 			sourceDir := filepath.Dir(path)
 			t.Run(filepath.Base(sourceDir), func(t *testing.T) {
@@ -81,12 +81,12 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 	}
 }
 
-// TestStoredResultsKeepTheirData can check the contract of a scenario only if it has a published result.
-func TestScenariosOfTheContractArePublished(t *testing.T) {
+// TestStoredResultsKeepTheirData can check the contract of a scenario only if it has a stored result.
+func TestScenariosOfTheContractAreStored(t *testing.T) {
 	need.Checkout(t, "..")
 	for _, name := range contract.Published() {
-		if found, _ := filepath.Glob("../docs/results/*Z-" + name); len(found) == 0 {
-			t.Errorf("the scenario %s has no published result", name)
+		if found, _ := filepath.Glob("testdata/releases/*Z-" + name); len(found) == 0 {
+			t.Errorf("the scenario %s has no result in testdata/releases", name)
 		}
 	}
 }

@@ -125,17 +125,12 @@ func TestProgressBarIncludesLaterParts(t *testing.T) {
 	}
 }
 
-// The parts of the published overview take the place of measurements.
+// The parts of a stored overview take the place of measurements.
 func TestOverviewAnswersEarlyAndEndsOnOneScreen(t *testing.T) {
 	need.FullSuite(t)
 	need.Checkout(t, repoRoot)
 	race.SkipSequential(t)
-	loaded, _ := filepath.Glob(filepath.Join(repoRoot, "docs", "results", "*Z-failover-loaded"))
-	if len(loaded) == 0 {
-		t.Fatal("found no published overview")
-	}
-
-	published := strings.TrimSuffix(loaded[0], "failover-loaded")
+	partPrefix := filepath.Join(repoRoot, "reports", "testdata", "releases", "20270104T024743Z-")
 
 	var out, progress bytes.Buffer
 	dirs := map[string]string{}
@@ -145,7 +140,7 @@ func TestOverviewAnswersEarlyAndEndsOnOneScreen(t *testing.T) {
 		}
 
 		dirs[o.Scenario.Name] = o.Dir
-		if err := os.CopyFS(o.Dir, os.DirFS(published+o.Scenario.Name)); err != nil {
+		if err := os.CopyFS(o.Dir, os.DirFS(partPrefix+o.Scenario.Name)); err != nil {
 			return bench.Outcome{}, err
 		}
 		stored, err := result.Open(o.Dir)

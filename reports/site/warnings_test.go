@@ -39,17 +39,13 @@ func TestOlderResultOfAnotherProgramIsNotBlamedOnItsBuild(t *testing.T) {
 	}
 }
 
-// The published hour has pauses of the host, which do not change its median outage.
+// The stored hour has pauses of the host, which do not change its median outage.
 func TestCardLeadsWithNumbersAndShortensCaveats(t *testing.T) {
 	need.FullSuite(t)
 	race.SkipSequential(t)
-	hours, _ := filepath.Glob("../../docs/results/*-hour")
-	if len(hours) == 0 {
-		t.Fatal("docs/results has no result of the scenario hour")
-	}
-
+	need.Checkout(t, "../..")
 	siteDir := filepath.Join(t.TempDir(), "site")
-	publish(t, siteDir, site.Options{}, hours[0])
+	publish(t, siteDir, site.Options{}, "../testdata/releases/20261231T164102Z-hour")
 	_, card, _ := strings.Cut(read(t, siteDir, "index.html"), `<ul class="cards">`)
 	numbers, caveats, _ := strings.Cut(card, `<p class="caution">`)
 	if !strings.Contains(numbers, `<dl class="numbers">`) || !strings.Contains(caveats, "Tail latencies include host") ||

@@ -186,8 +186,15 @@ func TestEffectRulesReferToExistingKeys(t *testing.T) {
 }
 
 func TestPublishedScenariosAreValid(t *testing.T) {
+	need.Checkout(t, "../../..")
+	checkStoredScenarios(t, "../../../docs")
+	checkStoredScenarios(t, "../../../reports/testdata/releases")
+}
+
+func checkStoredScenarios(t *testing.T, dir string) {
+	t.Helper()
 	scenarioCount := 0
-	err := filepath.WalkDir("../../../docs", func(path string, _ fs.DirEntry, err error) error {
+	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Base(path) != "scenario.yaml" {
 			return err
 		}
@@ -212,6 +219,6 @@ func TestPublishedScenariosAreValid(t *testing.T) {
 		return nil
 	})
 	if err != nil || scenarioCount == 0 {
-		t.Fatalf("found %d published scenarios with error %v, want at least one", scenarioCount, err)
+		t.Fatalf("found %d scenarios in %s with error %v, want at least one", scenarioCount, dir, err)
 	}
 }

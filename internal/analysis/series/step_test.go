@@ -91,9 +91,9 @@ func TestStepsAreFoundAndNotInvented(t *testing.T) {
 	}
 }
 
-func TestStepOfThePublishedHour(t *testing.T) {
+func TestStepOfAStoredHour(t *testing.T) {
 	need.Checkout(t, "../../..")
-	r, err := result.Open("../../../docs/results/20261231T164102Z-hour")
+	r, err := result.Open("../../../reports/testdata/releases/20261231T164102Z-hour")
 	if err != nil {
 		t.Fatal(err)
 	}

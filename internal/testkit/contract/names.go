@@ -100,11 +100,11 @@ func AB(t testing.TB, dir string) []string {
 	return names
 }
 
-// Latest returns the directory of each scenario's latest result in a site. An older one can lack the data of newer
-// metrics. Latest ignores results of --system, whose arms are the systems.
-func Latest(t testing.TB, site string) map[string]string {
+// Latest returns the directory of each scenario's latest result in a directory of results. An older one can lack the
+// data of newer metrics. Latest ignores results of --system, whose arms are the systems.
+func Latest(t testing.TB, dir string) map[string]string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(site, "*", "manifest.json"))
+	files, err := filepath.Glob(filepath.Join(dir, "*", "manifest.json"))
 	must(t, err)
 
 	latest := map[string]string{}

@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -130,9 +131,11 @@ func (r *recorder) plans() {
 	}
 }
 
-// published records the study, and the latest published result of each scenario on raftmark's own nodes.
+// published records the study, and the latest published result of each scenario on raftmark's own nodes. If the
+// release's site lacks a scenario, the result comes from reports/testdata/releases, which older releases do not have.
 func (r *recorder) published() {
-	latest := Latest(r.t, filepath.Join(r.source, "docs", "results"))
+	latest := Latest(r.t, filepath.Join(r.source, "reports", "testdata", "releases"))
+	maps.Copy(latest, Latest(r.t, filepath.Join(r.source, "docs", "results")))
 	for _, name := range Published() {
 		dir := latest[name]
 		if dir == "" {

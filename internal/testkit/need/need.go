@@ -66,7 +66,8 @@ func Loopback(tb testing.TB, ip string) {
 	_ = listener.Close()
 }
 
-// Checkout skips the test in a downloaded module, which has no published results. root is the module's directory.
+// Checkout skips the test in a downloaded module, which lacks the results in docs/results and in
+// reports/testdata/releases. root is the module's directory.
 func Checkout(tb testing.TB, root string) {
 	tb.Helper()
 	for _, name := range []string{"docs/results", ".git"} { // a look at .git would invalidate the test cache

@@ -1,0 +1,36 @@
+name: capacity
+placement: testbed
+nodes: 3
+disk_delay: 20ms
+load:
+  rate: 2000/s
+  schedule: poisson
+  payload: 128B
+  keys: 10000
+  key_dist: hashed
+  read_share: 0.0
+  max_inflight: 8192
+  timeout: 10s
+  conns: "1"
+warmup: 500ms
+steady: 6s
+trial:
+  settle: 500ms
+  watch: 1s
+  recover: 2m0s
+runs: 3
+seed: 1
+system: etcd
+vars:
+  election_timeout: "1000"
+capacity:
+  clients:
+    - 256
+axes:
+  payload:
+    - 128B
+    - 16KiB
+  system:
+    - etcd
+    - etcd-1p
+    - raftmark
