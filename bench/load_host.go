@@ -12,9 +12,12 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
+	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/hosts"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/atomicfile"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/program"
 )
@@ -46,7 +49,7 @@ func (o Options) reachLoadHost(ctx context.Context) (*agent.Client, error) {
 	return clients[0], nil
 }
 
-// runOnLoadHost runs the experiment on the load host and downloads its result.
+// runOnLoadHost runs the experiment on the load host and downloads its provisional results and its final one.
 func (o Options) runOnLoadHost(ctx context.Context, systems descriptions) (outcome Outcome, err error) {
 	text, err := scenario.Marshal(o.Scenario)
 	if err != nil {
@@ -56,7 +59,9 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions) (outco
 	if _, err := result.Create(o.Dir); err != nil { // fail now, not after hours of measuring
 		return outcome, err
 	}
+	data := filepath.Join(o.Dir, experiment.DataDirName)
 	defer func() { _ = os.Remove(o.Dir) }() // succeeds only if nothing was downloaded
+	defer func() { _ = os.Remove(data) }()  // a provisional result has this directory, even if it is empty
 
 	there, err := o.reachLoadHost(ctx)
 	if err != nil {
@@ -70,6 +75,11 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions) (outco
 	}
 
 	far := path.Join(there.Hello().Dir, "result")
+	reach := o.agentOptions()
+	reach.Mirror = func() error { // an incomplete copy changes nothing
+		return atomicfile.ReplaceFiles(o.Dir, func(fresh string) error { return there.ReadDirectory(far, fresh) })
+	}
+
 	answer, err := there.Carry(ctx, []string{program.Carried}, job{
 		Scenario:      string(text),
 		Hosts:         o.Hosts,
@@ -80,44 +90,72 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions) (outco
 		CalibrateEach: o.CalibrateEach,
 		Families:      o.Families,
 		Systems:       carried,
-	}, o.agentOptions(), func(text json.RawMessage) {
+	}, reach, func(text json.RawMessage) {
 		var u Update
 		if json.Unmarshal(text, &u) == nil && o.Report != nil {
 			o.Report(u)
 		}
 	})
 
-	left := func(err error) error { // keeps the result on the load host, and adds its location to err
-		if keepErr := there.Keep(); keepErr != nil {
-			return fmt.Errorf("%w; the result could not be copied from the load host", err)
-		}
-		return fmt.Errorf("%w; what there is of the result stays in %s:%s", err, there.Name(), far)
+	var ended carriedOutcome
+	if err == nil {
+		err = json.Unmarshal(answer, &ended)
 	}
-	if err != nil {
-		return outcome, left(err)
+	if err == nil && ended.Outcome.Dir != "" {
+		err = reach.Mirror()
+	}
+	if err != nil && there.Keep() == nil {
+		err = fmt.Errorf("%w; what there is of the result stays in %s:%s", err, there.Name(), far)
 	}
 
-	var ended carriedOutcome
-	if err := json.Unmarshal(answer, &ended); err != nil {
-		return outcome, err
+	// Name the local files instead of their copies, which the load host removes.
+	var failed error
+	if ended.Error != "" {
+		local := strings.NewReplacer(far, o.Dir, (&product.Host{Dir: there.Hello().Dir}).Mirror("/"), "")
+		failed = errors.New(local.Replace(ended.Error))
 	}
+	if err != nil {
+		return o.endMirror(errors.Join(failed, err))
+	}
+
 	outcome = ended.Outcome
 	if outcome.Dir != "" {
 		outcome.Dir = o.Dir
-		if err = there.ReadDirectory(far, o.Dir); err != nil {
-			err = left(err)
-		}
 	}
 	if outcome.DataDir != "" {
-		outcome.DataDir = filepath.Join(o.Dir, path.Base(outcome.DataDir))
+		outcome.DataDir = data
+	}
+	return outcome, failed
+}
+
+// endMirror turns the last provisional result that was copied from the load host, if any, into a failed one.
+func (o Options) endMirror(failed error) (Outcome, error) {
+	r, err := result.Open(o.Dir)
+	if err != nil { // the first run had not begun
+		return Outcome{}, failed
 	}
 
-	if ended.Error != "" {
-		// Name the local files instead of their copies, which the load host removes.
-		local := strings.NewReplacer(far, o.Dir, (&product.Host{Dir: there.Hello().Dir}).Mirror("/"), "")
-		err = errors.Join(errors.New(local.Replace(ended.Error)), err)
+	r.Manifest.Interrupted = false
+	r.Manifest.Finished = time.Now().UTC()
+	for i, f := range r.Summary.Findings {
+		if f.Code == finding.Unfinished {
+			r.Summary.Findings[i].Code = finding.EndedEarly
+			r.Summary.Findings[i].Values = finding.Values{finding.Detail: o.redactor().Error(failed)}
+		}
 	}
-	return outcome, err
+	for i := range r.Summary.Arms {
+		r.Summary.Arms[i].Validity = []string{}
+	}
+	r.Summary.FillFindings()
+
+	err = atomicfile.ReplaceFiles(o.Dir, func(fresh string) error {
+		w, err := result.Create(fresh)
+		if err != nil {
+			return err
+		}
+		return errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary))
+	})
+	return Outcome{Dir: o.Dir, Summary: r.Summary}, errors.Join(failed, err)
 }
 
 // carriedOutcome is the result of a job.

@@ -14,9 +14,14 @@ const (
 )
 
 // planProvisional makes an experiment of the planned length write provisional results: before its first run, and then
-// between runs.
+// between runs. A load host can be lost at any time, so it has no minimum interval, and waits until each is mirrored.
 func (b *bench) planProvisional(planned time.Duration) {
 	interval := cmp.Or(b.opts.provisionalEvery, provisionalInterval)
+	mirror := func() error { return nil }
+	if b.opts.reach != nil {
+		interval = 0
+		mirror = b.opts.reach.Mirror
+	}
 	if planned < interval {
 		return
 	}
@@ -27,7 +32,11 @@ func (b *bench) planProvisional(planned time.Duration) {
 		if started.Before(due) {
 			return
 		}
-		if err := b.writeProvisional(); err != nil {
+		err := b.writeProvisional()
+		if err == nil {
+			err = mirror()
+		}
+		if err != nil {
 			b.Progress.NoteFailure("write a provisional result: %v", err)
 		}
 		due = time.Now().Add(cmp.Or(b.opts.provisionalEvery, max(interval, provisionalPause*time.Since(started))))

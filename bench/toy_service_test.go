@@ -14,7 +14,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
@@ -68,6 +67,8 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 	t.Parallel()
 	service := startService(t)
 	s := OnService(toyScenario(t), 3)
+	s.Load.Schedule = "const" // a random gap between two writes can make the outage of a single trial coarse
+	s.Load.ReadShare = 0
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
 		Scenario:      s,
@@ -89,10 +90,8 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 			outcome.Summary.Verdict, safety)
 	}
 
-	// The random gaps of the load decide whether the outage of a single trial is coarse.
 	for _, f := range outcome.Summary.FindingsOf(arm.Name) {
-		if strings.Contains(f.String(), "leader-kill") && f.Severity != result.SeverityNote &&
-			f.Code != finding.OutageCoarse {
+		if strings.Contains(f.String(), "leader-kill") && f.Severity != result.SeverityNote {
 			t.Errorf("got the finding %q, want the trial to be valid although external servers report no events", f.Line())
 		}
 	}

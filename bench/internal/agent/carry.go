@@ -151,6 +151,9 @@ func (b *bridge) serve(ctx context.Context, s *stream, r request) {
 			b.seen(update)
 		}
 
+	case "mirror":
+		_ = s.answer(nil, b.options.Mirror()) // the caller may have disconnected
+
 	case "reach":
 		var h Host
 		err := json.Unmarshal(r.With, &h)
@@ -227,6 +230,7 @@ func Carried(
 
 	outcome, err := run(ctx, Options{
 		Program: own,
+		Mirror:  func() error { return roundTrip(session, "mirror", nil, nil) },
 		through: func(h Host) (io.ReadWriteCloser, error) {
 			s, err := ask(session, "reach", h)
 			if err == nil {
@@ -235,22 +239,24 @@ func Carried(
 			return s, err
 		},
 		throughPod: func(do string, h Host) (p pod, err error) {
-			s, err := ask(session, do, h)
-			if err == nil {
-				err = errors.Join(s.replied(&p), s.Close())
-			}
+			err = roundTrip(session, do, h, &p)
 			return p, err
 		},
 	}, func(update any) { _ = reports.send(update) }) // a disconnect cancels ctx
 	if err != nil {
 		return err
 	}
+	return roundTrip(session, "outcome", outcome, nil)
+}
 
-	s, err := ask(session, "outcome", outcome)
+// roundTrip sends a request on a new stream, and decodes the reply.
+func roundTrip(session *yamux.Session, do string, with, into any) error {
+	s, err := ask(session, do, with)
 	if err != nil {
 		return err
 	}
-	return s.replied(nil)
+	defer func() { _ = s.Close() }()
+	return s.replied(into)
 }
 
 // ask opens a stream and sends a request on it.
@@ -260,5 +266,8 @@ func ask(session *yamux.Session, do string, with any) (*stream, error) {
 		return nil, err
 	}
 	s := newStream(conn)
-	return s, s.send(map[string]any{"do": do, "with": with})
+	if err := s.send(map[string]any{"do": do, "with": with}); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
 }

@@ -105,24 +105,17 @@ func (c *Client) Close() {
 // open sends a request and decodes the reply into out. The caller reads any further data from the stream, and closes
 // it.
 func (c *Client) open(do string, in, out any) (*stream, error) {
-	conn, err := c.session.OpenStream()
+	call, err := ask(c.session, do, in)
 	if err != nil {
 		return nil, c.wrapError(do, err)
 	}
 
-	call := newStream(conn)
-	_ = conn.SetDeadline(time.Now().Add(callMax)) // fails only on a closed stream
-	if err = call.send(struct {
-		Do   string `json:"do"`
-		With any    `json:"with,omitempty"`
-	}{do, in}); err == nil {
-		err = call.replied(out)
-	}
-	if err != nil {
+	_ = call.SetDeadline(time.Now().Add(callMax)) // fails only on a closed stream
+	if err := call.replied(out); err != nil {
 		return nil, c.wrapError(do, errors.Join(err, call.Close()))
 	}
 
-	return call, conn.SetDeadline(time.Time{})
+	return call, call.SetDeadline(time.Time{})
 }
 
 // call is like open, for a request whose reply is not followed by further data.
@@ -153,18 +146,13 @@ func (c *Client) Write(name string, data []byte) error {
 }
 
 func (c *Client) write(f file, data io.Reader) error {
-	conn, err := c.session.OpenStream()
+	call, err := ask(c.session, "write", f)
 	if err != nil {
 		return c.wrapError("write "+f.Name, err)
 	}
-
-	call := newStream(conn)
 	defer func() { _ = call.Close() }()
 
-	err = call.send(map[string]any{"do": "write", "with": f})
-	if err == nil {
-		_, err = io.CopyN(call, data, f.Size) // the agent waits for exactly this size, even if the file has changed
-	}
+	_, err = io.CopyN(call, data, f.Size) // the agent waits for exactly this size, even if the file has changed
 	if err == nil {
 		err = call.replied(nil)
 	}

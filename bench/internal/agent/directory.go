@@ -7,9 +7,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 )
 
-// sendDir sends a directory as a tar archive.
+// sendDir sends a directory as a tar archive, without its hidden entries.
 func (s *server) sendDir(call *stream, f file) error {
 	name, err := s.within(f.Name)
 	if err != nil {
@@ -21,22 +22,27 @@ func (s *server) sendDir(call *stream, f file) error {
 	out := tar.NewWriter(call)
 	root, err := fs.Sub(s.files.FS(), filepath.ToSlash(name))
 	if err == nil {
-		err = out.AddFS(root)
+		err = out.AddFS(visible{root})
 	}
 	return call.answer(nil, errors.Join(err, out.Close())) // lets the client tell completion from a disconnect
 }
 
-// ReadDirectory downloads a subdirectory of the session directory. into is the local destination directory.
+// visible is a file system that lists no hidden entries. In a result, those are the files that are still being written.
+type visible struct{ fs.FS }
+
+// ReadDir implements [fs.ReadDirFS].
+func (v visible) ReadDir(name string) ([]fs.DirEntry, error) {
+	entries, err := fs.ReadDir(v.FS, name)
+	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return e.Name()[0] == '.' }), err
+}
+
+// ReadDirectory downloads a subdirectory of the session directory into an existing local directory.
 func (c *Client) ReadDirectory(name, into string) (err error) {
 	call, err := c.open("folder", file{Name: name}, nil)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = call.Close() }()
-
-	if err := os.MkdirAll(into, 0o755); err != nil {
-		return err
-	}
 
 	root, err := os.OpenRoot(into)
 	if err != nil {

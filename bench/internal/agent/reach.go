@@ -37,6 +37,9 @@ type Options struct {
 	Kubectl string
 	// CarriedLocally is set in a process that [Client.Carry] has started on the host Local.
 	CarriedLocally bool
+	// Mirror copies the unfinished result from the load host. [Client.Carry] calls it on request. In the process that
+	// Carry has started, Mirror sends that request and waits for the copy.
+	Mirror func() error
 
 	// through, if not nil, replaces ssh and kubectl. It returns a connection to an agent after the handshake. throughPod
 	// likewise replaces askPod.

@@ -31,19 +31,14 @@ func (c *Client) NodeHost(ctx context.Context) (*product.Host, error) {
 // Call implements [product.Agent]. The argument follows the request, and the result follows the reply, because both
 // can exceed lineMax. If ctx is done first, the agent cancels the operation.
 func (c *Client) Call(ctx context.Context, operation string, in, out any) error {
-	conn, err := c.session.OpenStream()
+	call, err := ask(c.session, "operate", operation)
 	if err != nil {
 		return c.wrapError(operation, err)
 	}
-
-	call := newStream(conn)
 	defer func() { _ = call.Close() }()
-	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now()) })()
+	defer context.AfterFunc(ctx, func() { _ = call.SetDeadline(time.Now()) })()
 
-	err = call.send(map[string]any{"do": "operate", "with": operation})
-	if err == nil {
-		err = json.NewEncoder(call).Encode(in)
-	}
+	err = json.NewEncoder(call).Encode(in)
 	if err == nil {
 		err = call.replied(nil)
 	}

@@ -22,8 +22,8 @@ import (
 	"github.com/raftmark/raftmark/internal/metric"
 )
 
-// dataDir is the subdirectory of the result that holds the nodes' data directories during the runs.
-const dataDir = "data"
+// DataDirName is the subdirectory of the result that holds the nodes' data directories during the runs.
+const DataDirName = "data"
 
 // BootMax bounds the time until a new cluster or a restarted node serves requests. It is long because a busy host
 // delays them.
@@ -132,7 +132,7 @@ func (e *Experiment) Note(arm *Arm, format string, args ...any) {
 }
 
 // DataDir returns the directory for the nodes' data. It exists only while runs need it.
-func (e *Experiment) DataDir() string { return filepath.Join(e.Dir, dataDir) }
+func (e *Experiment) DataDir() string { return filepath.Join(e.Dir, DataDirName) }
 
 // InDir calls do with a data directory for one run, and removes the directory if do reports success.
 func (e *Experiment) InDir(name string, do func(dir string) (succeeded bool, err error)) error {

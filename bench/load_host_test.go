@@ -1,0 +1,121 @@
+package bench
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+// stopAgent shuts down the local agent whose directory is dir, which closes its connection.
+func stopAgent(t *testing.T, dir string) {
+	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
+	for _, file := range files {
+		if text, _ := os.ReadFile(file); bytes.HasSuffix(text, []byte("\x00agent\x00--dir\x00"+dir+"\x00")) {
+			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(file)))
+			if err := syscall.Kill(pid, syscall.SIGTERM); err != nil {
+				t.Error(err)
+			}
+			return
+		}
+	}
+	t.Errorf("got no agent in %s, want one", dir)
+}
+
+// loseLoadHost runs an experiment on a load host, and stops that host once due returns true. It checks that the result
+// is a failed one that names the host, and returns it.
+func loseLoadHost(t *testing.T, o Options, hostDirs []string, due func(Update) bool) *result.Result {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("finds processes in /proc")
+	}
+
+	loadDir := t.TempDir()
+	o.LoadHost = "local:" + loadDir
+	o.Scenario.Runs = 20
+	o.Scenario.Faults = nil
+	stop := sync.OnceFunc(func() { stopAgent(t, loadDir) })
+	o.Report = func(u Update) {
+		if due(u) {
+			stop()
+		}
+	}
+
+	outcome, err := Run(t.Context(), o)
+	if !errors.Is(err, product.ErrHostLost) || outcome.Dir != o.Dir || outcome.Interrupted {
+		t.Fatalf("got the error %v and the outcome %+v, want a lost host and a result", err, outcome)
+	}
+	for _, dir := range append(hostDirs, loadDir) {
+		checkNoLeftovers(t, dir)
+	}
+	if left, _ := filepath.Glob(filepath.Join(o.Dir, ".*")); len(left) > 0 {
+		t.Errorf("got the temporary files %q, want none", left)
+	}
+
+	r, err := result.Open(o.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if m := r.Manifest; m.Interrupted || m.Finished.IsZero() {
+		t.Errorf("got interrupted %v and finished %v, want a benchmark that has stopped", m.Interrupted, m.Finished)
+	}
+
+	want := "host local: " + product.ErrHostLost.Error()
+	lost := func(f result.Finding) bool { return f.Code == finding.EndedEarly && strings.Contains(f.String(), want) }
+	unfinished := func(f result.Finding) bool { return f.Code == finding.Unfinished }
+	for _, s := range []result.Summary{outcome.Summary, r.Summary} {
+		if s.Verdict != result.VerdictInvalid || !slices.ContainsFunc(s.Findings, lost) ||
+			slices.ContainsFunc(s.Findings, unfinished) || !strings.Contains(s.Arms[0].Validity[0], want) {
+			t.Errorf("got the verdict %s and the findings %v, want invalid because %s", s.Verdict, s.Findings, want)
+		}
+	}
+
+	out, _ := exec.CommandContext(t.Context(), o.Executable, "report", o.Dir).CombinedOutput() // it exits with 5
+	page := filepath.Join(o.Dir, result.ReportDir, "report.md")
+	if text, err := os.ReadFile(page); !bytes.Contains(text, []byte(want)) {
+		t.Errorf("got no report that says %q: %v\n%s", want, err, out)
+	}
+	return r
+}
+
+func TestLoadHostLostInTheFirstRunGivesAFailedResult(t *testing.T) {
+	t.Setenv("HOSTED_PASSWORD", "a-password-of-this-test")
+	o, dirs := hostedOptions(t)
+
+	r := loseLoadHost(t, o, dirs, func(u Update) bool { return u.Run > 0 })
+	if len(r.Manifest.Systems) != 1 {
+		t.Errorf("got the systems %+v, want the one of the system file", r.Manifest.Systems)
+	}
+}
+
+func TestLostLoadHostLeavesTheFinishedRuns(t *testing.T) {
+	t.Parallel()
+	hostDir := t.TempDir()
+	o := Options{
+		Scenario:      OnHosts(toyScenario(t)),
+		Dir:           filepath.Join(t.TempDir(), "result"),
+		Executable:    executable(t),
+		CalibrateEach: 20 * ms,
+		Hosts:         slices.Repeat([]string{"local:" + hostDir}, 3),
+	}
+
+	r := loseLoadHost(t, o, []string{hostDir}, func(Update) bool {
+		mirrored, err := result.Open(o.Dir)
+		return err == nil && mirrored.Summary.Arms[0].Steady != nil
+	})
+	if arm := r.Summary.Arms[0]; arm.Steady == nil || arm.Safety.Checkable == 0 || len(r.Timeline) == 0 {
+		t.Errorf("got %d bins and %+v, want a measured and verified run", len(r.Timeline), arm)
+	}
+}
