@@ -28,7 +28,7 @@ func (p *pacer) submitOrHold(due time.Duration) {
 		return
 	}
 
-	p.backlog = append(p.backlog, heldWrite{seq: seq, intended: due, heldAt: now})
+	p.backlog = append(p.backlog, heldWrite{seq: seq, intended: due, heldAt: max(now, due)})
 	g.throttle.backlogged.Store(true)
 }
 

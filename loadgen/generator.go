@@ -23,7 +23,8 @@ type Generator struct {
 	opts      Options
 	clock     clock.Clock
 	target    Target
-	batcher   Batcher // target, or nil if it is not a Batcher
+	batcher   Batcher  // target, or nil if it is not a Batcher
+	preparer  preparer // target, or nil if it is not a preparer
 	recorder  Recorder
 	service   serviceMedians
 	throttle  *throttle
@@ -78,6 +79,7 @@ func New(opts Options, target Target, recorder Recorder) (*Generator, error) {
 	}
 	g.done = g.finish
 	g.batcher, _ = target.(Batcher)
+	g.preparer, _ = target.(preparer)
 	return g, nil
 }
 
@@ -246,8 +248,9 @@ func (g *Generator) count() (seq uint64) {
 }
 
 // submit passes op to the target. Dispatched is set after op is built, so the time to build it counts as send lag.
+// An operation that a [preparer] gets early has no send lag.
 func (g *Generator) submit(op *Op, done func(*Op)) {
-	op.Dispatched = g.clock.Now()
+	op.Dispatched = max(g.clock.Now(), op.Intended)
 	g.target.Submit(op, done)
 }
 

@@ -14,6 +14,17 @@ const sleepMax = 20 * time.Millisecond
 // after that are shed.
 const overrun = time.Second
 
+// preparer is a [Target] that needs time to prepare a request, which would otherwise count as latency.
+type preparer interface {
+	// SubmitLead returns how long before Op.Intended the target accepts an operation. It neither sends nor completes
+	// the operation before that time.
+	SubmitLead() time.Duration
+}
+
+// leadIdleMin is the shortest wait that ends early for a [preparer]. The target busy-waits for the part of the lead that
+// it does not need, which at higher rates would take CPU time from a cluster on the same host.
+const leadIdleMin = 500 * time.Microsecond
+
 // runOpen paces the warm-up and the measured phase on a dedicated OS thread. It returns at the end of the
 // schedule, while that thread goes on to send the backlog.
 func (g *Generator) runOpen(start time.Duration) {
@@ -90,11 +101,11 @@ func (p *pacer) run(end, giveUp time.Duration) {
 
 		due := p.schedule.Next()
 		if due >= end {
-			p.waitUntil(end)
+			p.waitUntil(end, 0)
 			return
 		}
 
-		due, ok := p.waitUntil(due)
+		due, ok := p.waitUntil(due, p.lead(due))
 		if !ok {
 			return
 		}
@@ -110,14 +121,22 @@ func (p *pacer) run(end, giveUp time.Duration) {
 	}
 }
 
-// waitUntil sleeps until the given time, and returns it, delayed by any pause. It returns false if the generator was
-// stopped before that time.
+// lead returns how long before its due time an operation is submitted.
+func (p *pacer) lead(due time.Duration) time.Duration {
+	if p.g.preparer == nil || len(p.backlog) > 0 || due-p.now < leadIdleMin {
+		return 0
+	}
+	return p.g.preparer.SubmitLead()
+}
+
+// waitUntil sleeps until lead before the given time, and returns that time, delayed by any pause. It returns false if
+// the generator was stopped before that time.
 //
 // A late wake-up is measured as send lag, and is part of the response time.
 //
 // Note: a periodic runtime.Gosched would save CPU time, because the runtime's monitor thread would poll less often.
 // But that thread frees the sleeping pacer's P, so other goroutines would wait for up to 10 ms.
-func (p *pacer) waitUntil(due time.Duration) (time.Duration, bool) {
+func (p *pacer) waitUntil(due, lead time.Duration) (time.Duration, bool) {
 	for {
 		due += p.hold(due)
 		if p.g.stopped.Load() && due >= p.g.stopAt() {
@@ -126,7 +145,8 @@ func (p *pacer) waitUntil(due time.Duration) (time.Duration, bool) {
 
 		// The backlog takes turns with the schedule, and has the time until the next operation is due.
 		advanced := p.advanceBacklog()
-		if p.now >= due {
+		wake := due - lead
+		if p.now >= wake {
 			return due, true
 		}
 		if advanced {
@@ -135,9 +155,9 @@ func (p *pacer) waitUntil(due time.Duration) (time.Duration, bool) {
 
 		// Read the clock only if the last reading is too early. Send the open batch before any sleep.
 		p.now = p.g.clock.Now()
-		if p.now < due {
+		if p.now < wake {
 			p.batch.flush()
-			p.sleepUntil(min(max(due, p.now+p.batchInterval()), p.now+p.sleepLimit()))
+			p.sleepUntil(min(max(wake, p.now+p.batchInterval()), p.now+p.sleepLimit()))
 			p.now = p.g.clock.Now()
 		}
 	}
@@ -178,6 +198,6 @@ func (p *pacer) submitOrShed(due time.Duration) {
 // shed records an operation that is due and cannot be sent.
 func (g *Generator) shed(op *Op, now time.Duration) {
 	op.Outcome = Shed
-	op.Done = now
+	op.Done = max(now, op.Intended) // see preparer
 	g.finish(op)
 }

@@ -49,3 +49,61 @@ func TestSetRateChangesTheSpacingWithoutABurst(t *testing.T) {
 		t.Errorf("got %d operations 1 ms apart, want the last ones 2 ms apart", len(entries))
 	}
 }
+
+// preparingTarget counts the operations that it gets before they are due.
+type preparingTarget struct {
+	clock Clock
+	early int
+}
+
+func (*preparingTarget) SubmitLead() time.Duration { return time.Hour }
+func (*preparingTarget) Close() error              { return nil }
+
+func (t *preparingTarget) Submit(op *Op, done func(*Op)) {
+	if t.clock.Now() < op.Intended {
+		t.early++
+	}
+	op.Done = max(t.clock.Now(), op.Intended)
+	done(op)
+}
+
+func TestOnlyAPreparerGetsOperationsEarly(t *testing.T) {
+	for _, prepares := range []bool{true, false} {
+		preparing := &preparingTarget{clock: NewClock()}
+		var target Target = preparing
+		if !prepares {
+			target = struct{ Target }{preparing}
+		}
+
+		trace := NewTrace(1, 0)
+		o := Options{Rate: 10, Schedule: ScheduleConst, Duration: time.Second, Clock: preparing.clock}
+		g, err := New(o, target, trace)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := g.Run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+
+		if got := preparing.early > 0; got != prepares {
+			t.Errorf("a preparer: %v; got %d operations early", prepares, preparing.early)
+		}
+		for _, e := range trace.Entries() {
+			if e.Dispatched < e.Intended {
+				t.Errorf("operation %d: got a send lag of %v, want at least 0", e.Seq, e.Dispatched-e.Intended)
+			}
+		}
+	}
+}
+
+func TestABusyPacerSubmitsNothingEarly(t *testing.T) {
+	p := pacer{g: &Generator{preparer: new(preparingTarget)}, now: time.Second}
+	if got := p.lead(p.now + leadIdleMin - 1); got != 0 {
+		t.Errorf("before a short wait: got a lead of %v, want 0", got)
+	}
+
+	p.backlog = []heldWrite{{}}
+	if got := p.lead(p.now + time.Second); got != 0 {
+		t.Errorf("with a backlog: got a lead of %v, want 0", got)
+	}
+}

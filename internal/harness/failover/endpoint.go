@@ -159,7 +159,7 @@ func (e *endpoint) newRequest(op *loadgen.Op) request {
 	op.Attempts++
 	op.Node = uint64(e.node.ID)
 	if op.Sent < 0 {
-		op.Sent = now
+		op.Sent = max(now, op.Intended) // see product.Lead
 	}
 
 	c := classOf(op)

@@ -21,6 +21,9 @@ func (t *Target) Flush() { t.batch.Flush() }
 // Reentrant implements [loadgen.Batcher].
 func (t *Target) Reentrant(outer loadgen.Target) bool { return outer == t }
 
+// SubmitLead lets the generator submit an operation early, so that its latency excludes the work of the driver.
+func (t *Target) SubmitLead() time.Duration { return product.Lead }
+
 // start makes an operation's first attempt without a goroutine, if its node is known and has a [product.Starter]. Each
 // goroutine handoff can wake a thread, and that would count as the server's latency. It reports whether it did.
 func (t *Target) start(op *loadgen.Op, done func(*loadgen.Op)) bool {

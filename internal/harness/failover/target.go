@@ -180,6 +180,7 @@ func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	}
 
 	if !t.admit() {
+		product.AwaitDue(op, t.clock)
 		op.Outcome = loadgen.Failed
 		op.Err = ErrClosed
 		done(op)
@@ -207,6 +208,8 @@ func (t *Target) admit() bool {
 func (t *Target) execute(op *loadgen.Op, done func(*loadgen.Op), follow policy) {
 	ctx, cancel := context.WithTimeout(t.open, op.Deadline-t.clock.Now())
 	defer cancel()
+
+	product.AwaitDue(op, t.clock)
 	outcome, err := follow(ctx, op)
 	op.Done = t.clock.Now()
 	t.complete(op, outcome, err, done)

@@ -135,7 +135,7 @@ type Starter interface {
 	Conn
 	// CanStart reports whether this connection supports Start.
 	CanStart() bool
-	// Start is like Do, but never blocks.
+	// Start is like Do, but never blocks. It prepares the request, and calls [AwaitDue] before it sends it.
 	// It sets op.Sent when it writes the request, and op.Done when it reads a reply.
 	Start(op *loadgen.Op, call Call)
 }

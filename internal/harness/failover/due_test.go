@@ -1,0 +1,45 @@
+package failover
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// farLead is so much longer than product.Lead that a missing wait cannot go unnoticed.
+const farLead = 20 * time.Millisecond
+
+// submitEarly submits a write before it is due, and returns the clock reading at its completion.
+func submitEarly(target *Target, clk loadgen.Clock) (*loadgen.Op, time.Duration) {
+	due := clk.Now() + farLead
+	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("k"), Intended: due, Deadline: due + time.Minute}
+	done := make(chan time.Duration, 1)
+	target.Submit(op, func(*loadgen.Op) { done <- clk.Now() })
+	return op, <-done
+}
+
+func TestEarlyOperationIsSentWhenDue(t *testing.T) {
+	cluster, target, clk := startFakeCluster(t, serveRequest)
+	var arrived time.Duration
+	cluster.setReply(1, func(context.Context) error {
+		arrived = clk.Now()
+		return nil
+	})
+
+	op, _ := submitEarly(target, clk)
+	if op.Outcome != loadgen.OK || arrived < op.Intended || op.Sent < op.Intended {
+		t.Errorf("got %v, sent at %v and received at %v; want OK, and both from %v on",
+			op.Outcome, op.Sent, arrived, op.Intended)
+	}
+}
+
+func TestEarlyOperationOfAClosedTargetFailsWhenDue(t *testing.T) {
+	_, target, clk := startFakeCluster(t, serveRequest)
+	_ = target.Close()
+
+	if op, ended := submitEarly(target, clk); op.Outcome != loadgen.Failed || ended < op.Intended {
+		t.Errorf("got %v at %v, want Failed from %v on", op.Outcome, ended, op.Intended)
+	}
+}
