@@ -60,7 +60,7 @@ type Op struct {
 	Swapped bool  // whether CAS found Old, and wrote Value
 
 	Intended   time.Duration // scheduled start
-	Dispatched time.Duration // time of the Submit call; a Recorder gets that of entering the backlog; else -1
+	Dispatched time.Duration // time of Submit, at least Intended; a Recorder gets that of entering the backlog; else -1
 	Sent       time.Duration // time of the first socket write; -1 if it was never sent
 	Done       time.Duration // time at which the outcome became known
 	Deadline   time.Duration // on expiry, Outcome is Unknown if the op may have been applied, else Failed

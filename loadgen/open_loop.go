@@ -21,9 +21,9 @@ type preparer interface {
 	SubmitLead() time.Duration
 }
 
-// leadIdleMin is the shortest wait that ends early for a [preparer]. The target busy-waits for the part of the lead that
-// it does not need, which at higher rates would take CPU time from a cluster on the same host.
-const leadIdleMin = 500 * time.Microsecond
+// leadGapMin is the minimum gap in the schedule after which a [preparer] gets an operation early. It busy-waits for the
+// time that it does not need, which at higher rates would take CPU time from a cluster on the same host.
+const leadGapMin = 500 * time.Microsecond
 
 // runOpen paces the warm-up and the measured phase on a dedicated OS thread. It returns at the end of the
 // schedule, while that thread goes on to send the backlog.
@@ -89,9 +89,9 @@ type pacer struct {
 	gap        time.Duration // moving average of the time between operations
 }
 
-// run starts each operation that is scheduled before end, at its due time or immediately if it is overdue. It returns
-// when all have started or the generator is stopped. Operations that are still overdue at giveUp are skipped in the
-// warm-up (giveUp == end), and shed in the measured phase.
+// run starts each operation that is scheduled before end, in time for its due time or immediately if it is overdue. It
+// returns when all have started or the generator is stopped. Operations that are still overdue at giveUp are skipped in
+// the warm-up (giveUp == end), and shed in the measured phase.
 func (p *pacer) run(end, giveUp time.Duration) {
 	defer p.batch.flush()
 	for {
@@ -123,14 +123,14 @@ func (p *pacer) run(end, giveUp time.Duration) {
 
 // lead returns how long before its due time an operation is submitted.
 func (p *pacer) lead(due time.Duration) time.Duration {
-	if p.g.preparer == nil || len(p.backlog) > 0 || due-p.now < leadIdleMin {
+	if p.g.preparer == nil || len(p.backlog) > 0 || due-p.due < leadGapMin {
 		return 0
 	}
 	return p.g.preparer.SubmitLead()
 }
 
-// waitUntil sleeps until lead before the given time, and returns that time, delayed by any pause. It returns false if
-// the generator was stopped before that time.
+// waitUntil sleeps until lead before the due time. It returns the due time, delayed by any pause, and false if the
+// generator was stopped before that time.
 //
 // A late wake-up is measured as send lag, and is part of the response time.
 //

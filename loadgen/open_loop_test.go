@@ -97,13 +97,27 @@ func TestOnlyAPreparerGetsOperationsEarly(t *testing.T) {
 }
 
 func TestABusyPacerSubmitsNothingEarly(t *testing.T) {
-	p := pacer{g: &Generator{preparer: new(preparingTarget)}, now: time.Second}
-	if got := p.lead(p.now + leadIdleMin - 1); got != 0 {
-		t.Errorf("before a short wait: got a lead of %v, want 0", got)
+	p := pacer{g: &Generator{preparer: new(preparingTarget)}, due: time.Second}
+	if got := p.lead(p.due + leadGapMin - 1); got != 0 {
+		t.Errorf("after a short gap: got a lead of %v, want 0", got)
 	}
 
 	p.backlog = []heldWrite{{}}
-	if got := p.lead(p.now + time.Second); got != 0 {
+	if got := p.lead(p.due + time.Second); got != 0 {
 		t.Errorf("with a backlog: got a lead of %v, want 0", got)
+	}
+}
+
+func TestAnOperationIsNotShedBeforeItIsDue(t *testing.T) {
+	trace := NewTrace(1, 0)
+	g, err := New(Options{Rate: 10}, new(preparingTarget), trace)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	now := g.clock.Now()
+	g.shed(g.offer(now+time.Microsecond), now)
+	if e := trace.Entries()[0]; e.Done != e.Intended {
+		t.Errorf("got a response time of %v, want 0", e.Done-e.Intended)
 	}
 }

@@ -112,6 +112,10 @@ func (s grpcSender) Send(ctx context.Context, r Request) (Reply, error) {
 		ctx = metadata.NewOutgoingContext(ctx, pairs)
 	}
 
+	if s.op != nil {
+		product.AwaitDue(s.op)
+	}
+
 	// A server that rotates its connections is healthy, so the call goes to it again without a pause. A second refusal
 	// is left to the caller, which paces its retries and tries the other nodes.
 	reply, err := s.sendOnce(ctx, r.RPC, message)

@@ -42,7 +42,7 @@ func (h *httpCall) send(r Request, first bool) {
 
 	x := &httpExchange{httpRequest: request, deadline: h.Deadline, deliver: h.receive}
 	conn := h.client.acquireIdle()
-	product.AwaitDue(h.op, h.Clock)
+	product.AwaitDue(h.op)
 	if conn == nil {
 		go h.sendWhenConnected(x)
 		return

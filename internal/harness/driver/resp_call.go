@@ -28,7 +28,7 @@ type respCall struct {
 func (c *respClient) Start(op *loadgen.Op, first Request, conversation Conversation, call product.Call) {
 	r := &respCall{Call: call, op: op, conversation: conversation, client: c}
 	r.slot, r.conn = c.acquire(call.Deadline, op)
-	product.AwaitDue(op, call.Clock)
+	product.AwaitDue(op)
 	if r.conn.sock.Load() != nil {
 		r.send(first)
 		return

@@ -2,6 +2,7 @@ package failover
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -41,5 +42,35 @@ func TestEarlyOperationOfAClosedTargetFailsWhenDue(t *testing.T) {
 
 	if op, ended := submitEarly(target, clk); op.Outcome != loadgen.Failed || ended < op.Intended {
 		t.Errorf("got %v at %v, want Failed from %v on", op.Outcome, ended, op.Intended)
+	}
+}
+
+// earlyCounter counts the operations that its Target gets before they are due.
+type earlyCounter struct {
+	*Target
+	early atomic.Int32
+}
+
+// SubmitLead is longer than the Target's, so that a late wake-up on a busy host does not use it up.
+func (c *earlyCounter) SubmitLead() time.Duration { return 2000 * c.Target.SubmitLead() }
+
+func (c *earlyCounter) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+	if c.clock.Now() < op.Intended {
+		c.early.Add(1)
+	}
+	c.Target.Submit(op, done)
+}
+
+func TestGeneratorSubmitsEarlyToATarget(t *testing.T) {
+	_, target, clk := startFakeCluster(t, serveRequest)
+	counter := &earlyCounter{Target: target}
+	o := loadgen.Options{Rate: 10, Schedule: loadgen.ScheduleConst, Duration: time.Second, Clock: clk}
+	g, err := loadgen.New(o, counter, loadgen.Tee())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if err := g.Run(t.Context()); err != nil || counter.early.Load() == 0 {
+		t.Errorf("got %d early operations and error %v, want some and no error", counter.early.Load(), err)
 	}
 }

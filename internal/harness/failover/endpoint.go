@@ -86,6 +86,9 @@ func (e *endpoint) do(ctx, open context.Context, op *loadgen.Op) error {
 		return product.Refused(err)
 	}
 
+	if _, awaits := r.conn.Conn.(product.Starter); !awaits {
+		product.AwaitDue(op)
+	}
 	err = r.conn.Do(ctx, op)
 	e.end(r, err, err != nil && expired(ctx))
 	return err

@@ -180,7 +180,7 @@ func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	}
 
 	if !t.admit() {
-		product.AwaitDue(op, t.clock)
+		product.AwaitDue(op)
 		op.Outcome = loadgen.Failed
 		op.Err = ErrClosed
 		done(op)
@@ -209,8 +209,8 @@ func (t *Target) execute(op *loadgen.Op, done func(*loadgen.Op), follow policy) 
 	ctx, cancel := context.WithTimeout(t.open, op.Deadline-t.clock.Now())
 	defer cancel()
 
-	product.AwaitDue(op, t.clock)
 	outcome, err := follow(ctx, op)
+	product.AwaitDue(op) // if it failed before it was sent
 	op.Done = t.clock.Now()
 	t.complete(op, outcome, err, done)
 }

@@ -6,13 +6,16 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Lead is how long before its due time a client may get an operation. It covers choosing a node, and rendering and
-// encoding a request with cold CPU caches, or else the handoff to a goroutine.
+// Lead is how long before its due time a client may get an operation. It is enough to render a RESP or HTTP request
+// with cold CPU caches. The time that a client needs beyond it counts as latency.
 const Lead = 30 * time.Microsecond
 
+// hostClock agrees with the generator's clock to well under a microsecond.
+var hostClock = loadgen.NewClock()
+
 // AwaitDue returns when op is due, which is at most [Lead] away. It busy-waits, because no sleep is that precise.
-func AwaitDue(op *loadgen.Op, clk loadgen.Clock) {
-	for clk.Now() < op.Intended {
+func AwaitDue(op *loadgen.Op) {
+	for hostClock.Now() < op.Intended {
 		continue
 	}
 }

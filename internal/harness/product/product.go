@@ -131,11 +131,12 @@ type Conn interface {
 }
 
 // Starter is a [Conn] that needs no goroutine per operation. Its Close may be called more than once.
+// It may get an operation early, so Do and Start prepare the request, and call [AwaitDue] before they send it.
 type Starter interface {
 	Conn
 	// CanStart reports whether this connection supports Start.
 	CanStart() bool
-	// Start is like Do, but never blocks. It prepares the request, and calls [AwaitDue] before it sends it.
+	// Start is like Do, but never waits for the network.
 	// It sets op.Sent when it writes the request, and op.Done when it reads a reply.
 	Start(op *loadgen.Op, call Call)
 }

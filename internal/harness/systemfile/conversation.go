@@ -52,6 +52,9 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
 		return err
 	}
 
+	if v.sent.RPC == nil { // the gRPC driver waits after it has encoded the message
+		product.AwaitDue(op)
+	}
 	unsent := c.With(ctx, op, func(to driver.Sender) error {
 		for next := &v.sent; next != nil; {
 			next, err = v.Next(to.Send(ctx, *next))

@@ -157,3 +157,22 @@ func TestFullSocketNeitherBlocksNorCorruptsRequests(t *testing.T) {
 		d.expect(write, loadgen.Unknown, 1)
 	}
 }
+
+// A large value is sent by Do, and a small one by Start.
+func TestEarlyWriteIsSentWhenDue(t *testing.T) {
+	d := newDialogue(t)
+	for _, value := range []string{"v", strings.Repeat("v", 20<<10)} {
+		due := d.clock.Now() + 20*time.Millisecond
+		op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("k"), Value: []byte(value), Intended: due}
+		op.Deadline = due + time.Hour
+		done := make(chan *loadgen.Op, 1)
+		go d.target.Submit(op, func(op *loadgen.Op) { done <- op })
+
+		d.answer("SET k "+value, "+OK\r\n")
+		arrived := d.clock.Now()
+		d.answer("WAIT 1 0", ":1\r\n")
+		if d.expect(done, loadgen.OK, 1); min(arrived, op.Sent) < due {
+			t.Errorf("%d bytes: sent at %v and received at %v, want both from %v on", len(value), op.Sent, arrived, due)
+		}
+	}
+}

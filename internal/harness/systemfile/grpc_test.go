@@ -459,3 +459,20 @@ func TestGRPCMistakesGetOneLine(t *testing.T) {
 		}
 	}
 }
+
+func TestEarlyCallIsSentWhenDue(t *testing.T) {
+	clk := loadgen.NewClock()
+	var arrived atomic.Int64
+	conn := dialEtcd(t, nil, serveGRPC(t, nil, func(*http.Request, string) (int, string) {
+		arrived.Store(int64(clk.Now()))
+		return 0, ""
+	}), "1")
+
+	for _, connection := range []string{"new", "open"} {
+		op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("k"), Intended: clk.Now() + 20*time.Millisecond}
+		must(0, conn.Do(t.Context(), op))(t)
+		if early := op.Intended - time.Duration(arrived.Load()); early > 0 {
+			t.Errorf("on the %s connection, the call arrived %v before it was due", connection, early)
+		}
+	}
+}
