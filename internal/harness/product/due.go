@@ -15,6 +15,10 @@ var hostClock = loadgen.NewClock()
 
 // AwaitDue returns when op is due, which is at most [Lead] away. It busy-waits, because no sleep is that precise.
 func AwaitDue(op *loadgen.Op) {
+	if op.Intended == 0 { // it belongs to no schedule
+		return
+	}
+
 	for hostClock.Now() < op.Intended {
 		continue
 	}
