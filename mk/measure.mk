@@ -41,7 +41,7 @@ QUORUM_LENGTH = $(if $(filter -rounds% --rounds%,$(ARGS)),-w 200ms -d 2s,--budge
 bench-versus-quorum: build ## compare write throughput with etcd and with Redis with WAITAOF (5 minutes, on Linux); ARGS='--set confirm=wait' uses WAIT, and ARGS='-rounds 5' measures five rounds
 	$(BIN) bench capacity --system raftmark,redis,etcd --set round_trips=2 -c 1,64 $(QUORUM_LENGTH) $(QUORUM_ARGS)
 
-bench-versus-redis: build ## run redis-benchmark in interleaved slices against raftmark and a Redis primary with two replicas (4 minutes, on an idle Linux host); ALSO=path adds another build
+bench-versus-redis: build ## run redis-benchmark in interleaved slices against raftmark and a Redis primary with two replicas (2 to 4 minutes, on an idle Linux host); ALSO=path adds another build
 	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./internal/harness/testbed \
 		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
 

@@ -1,0 +1,44 @@
+name: capacity
+description: Peak throughput of TCP, TLS and QUIC on a small state, in a closed loop.
+placement: process
+nodes: 3
+transport: tcp
+log: pebble
+sync: fsync
+machine: pebble
+heartbeat: 50ms
+election:
+  min: 150ms
+  max: 300ms
+disk_stall_max: 1s
+disk_delay: 20ms
+tracing: "on"
+load:
+  rate: 2000/s
+  schedule: poisson
+  payload: 128B
+  keys: 10000
+  key_dist: hashed
+  read_share: 0.0
+  max_inflight: 8192
+  timeout: 10s
+warmup: 100ms
+steady: 500ms
+trial:
+  settle: 500ms
+  watch: 1s
+  recover: 15s
+runs: 5
+interleave: slices
+seed: 1
+system: raftmark
+capacity:
+  clients:
+    - 256
+    - 4096
+  check_one_in: 16
+axes:
+  transport:
+    - tcp
+    - tls
+    - quic
