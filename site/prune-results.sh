@@ -13,8 +13,9 @@ for name in $(echo "$names" | grep -E "$rendered"); do
 	rm -f "$name"
 done
 for name in $(echo "$names" | grep '\.md$'); do
-	# The index links to the HTML pages of the trends and the comparisons.
+	# The index links to the HTML pages of the trends, the comparisons and the caveats.
 	sed -e 's|^Files: .*\[data\](\(figures/[^)]*\))$|Data: `\1`, which `make site` renders.|' \
+		-e 's|/report/index\.html#|/report/report.md#|' \
 		-e 's|](trends/index\.html)|](trends/README.md)|' \
 		-e 's|](\(compare/[^/)]*\)/index\.html)|](\1/compare.md)|' "$name" >"$name.tmp"
 	mv "$name.tmp" "$name"
