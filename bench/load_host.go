@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // job is the serialized experiment that is sent to the load host, which runs the load generator.
@@ -50,14 +51,14 @@ func (o Options) reachLoadHost(ctx context.Context) (*agent.Client, error) {
 }
 
 // runOnLoadHost runs the experiment on the load host and downloads its provisional results and its final one.
-func (o Options) runOnLoadHost(ctx context.Context, systems descriptions) (outcome Outcome, err error) {
+func (o Options) runOnLoadHost(ctx context.Context, systems descriptions, secrets redact.Redactor) (Outcome, error) {
 	text, err := scenario.Marshal(o.Scenario)
 	if err != nil {
-		return outcome, err
+		return Outcome{}, err
 	}
 
 	if _, err := result.Create(o.Dir); err != nil { // fail now, not after hours of measuring
-		return outcome, err
+		return Outcome{}, err
 	}
 	data := filepath.Join(o.Dir, experiment.DataDirName)
 	defer func() { _ = os.Remove(o.Dir) }() // succeeds only if nothing was downloaded
@@ -65,13 +66,13 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions) (outco
 
 	there, err := o.reachLoadHost(ctx)
 	if err != nil {
-		return outcome, err
+		return Outcome{}, err
 	}
 	defer there.Close()
 
 	carried, err := systems.carry(ctx, there)
 	if err != nil {
-		return outcome, err
+		return Outcome{}, err
 	}
 
 	far := path.Join(there.Hello().Dir, "result")
@@ -102,7 +103,10 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions) (outco
 		err = json.Unmarshal(answer, &ended)
 	}
 	if err == nil && ended.Outcome.Dir != "" {
-		err = reach.Mirror()
+		ended.Outcome.Dir = o.Dir
+		if err = reach.Mirror(); err != nil {
+			err = fmt.Errorf("copy the final result: %w", err)
+		}
 	}
 	if err != nil && there.Keep() == nil {
 		err = fmt.Errorf("%w; what there is of the result stays in %s:%s", err, there.Name(), far)
@@ -114,25 +118,25 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions) (outco
 		local := strings.NewReplacer(far, o.Dir, (&product.Host{Dir: there.Hello().Dir}).Mirror("/"), "")
 		failed = errors.New(local.Replace(ended.Error))
 	}
+	if ended.Outcome.DataDir != "" {
+		ended.Outcome.DataDir = data
+	}
 	if err != nil {
-		return o.endMirror(errors.Join(failed, err))
+		return o.endMirror(ctx, ended.Outcome, secrets.Error(errors.Join(failed, err)))
 	}
-
-	outcome = ended.Outcome
-	if outcome.Dir != "" {
-		outcome.Dir = o.Dir
-	}
-	if outcome.DataDir != "" {
-		outcome.DataDir = data
-	}
-	return outcome, failed
+	return ended.Outcome, failed
 }
 
-// endMirror turns the last provisional result that was copied from the load host, if any, into a failed one.
-func (o Options) endMirror(failed error) (Outcome, error) {
+// endMirror turns the last provisional result that was copied from the load host, if any, into a failed one. If the
+// load host has reported an outcome, endMirror returns that, because it may hold a violation that the copy lacks.
+func (o Options) endMirror(ctx context.Context, outcome Outcome, failed error) (Outcome, error) {
+	outcome.DataDir = "" // it was not copied
 	r, err := result.Open(o.Dir)
-	if err != nil { // the first run had not begun
-		return Outcome{}, failed
+	if errors.Is(err, result.ErrNotResult) { // the first run had not begun
+		return outcome, failed
+	}
+	if err != nil {
+		return outcome, errors.Join(failed, err)
 	}
 
 	r.Manifest.Interrupted = false
@@ -140,7 +144,7 @@ func (o Options) endMirror(failed error) (Outcome, error) {
 	for i, f := range r.Summary.Findings {
 		if f.Code == finding.Unfinished {
 			r.Summary.Findings[i].Code = finding.EndedEarly
-			r.Summary.Findings[i].Values = finding.Values{finding.Detail: o.redactor().Error(failed)}
+			r.Summary.Findings[i].Values = finding.Values{finding.Detail: failed}
 		}
 	}
 	for i := range r.Summary.Arms {
@@ -155,7 +159,10 @@ func (o Options) endMirror(failed error) (Outcome, error) {
 		}
 		return errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary))
 	})
-	return Outcome{Dir: o.Dir, Summary: r.Summary}, errors.Join(failed, err)
+	if outcome.Dir == "" {
+		outcome = Outcome{Dir: o.Dir, Summary: r.Summary, Interrupted: ctx.Err() != nil}
+	}
+	return outcome, errors.Join(failed, err)
 }
 
 // carriedOutcome is the result of a job.

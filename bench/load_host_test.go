@@ -2,6 +2,7 @@ package bench
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"os"
 	"os/exec"
@@ -77,7 +78,7 @@ func loseLoadHost(t *testing.T, o Options, hostDirs []string, due func(Update) b
 	unfinished := func(f result.Finding) bool { return f.Code == finding.Unfinished }
 	for _, s := range []result.Summary{outcome.Summary, r.Summary} {
 		if s.Verdict != result.VerdictInvalid || !slices.ContainsFunc(s.Findings, lost) ||
-			slices.ContainsFunc(s.Findings, unfinished) || !strings.Contains(s.Arms[0].Validity[0], want) {
+			slices.ContainsFunc(s.Findings, unfinished) || !strings.Contains(strings.Join(s.Arms[0].Validity, "\n"), want) {
 			t.Errorf("got the verdict %s and the findings %v, want invalid because %s", s.Verdict, s.Findings, want)
 		}
 	}
@@ -117,5 +118,24 @@ func TestLostLoadHostLeavesTheFinishedRuns(t *testing.T) {
 	})
 	if arm := r.Summary.Arms[0]; arm.Steady == nil || arm.Safety.Checkable == 0 || len(r.Timeline) == 0 {
 		t.Errorf("got %d bins and %+v, want a measured and verified run", len(r.Timeline), arm)
+	}
+}
+
+func TestIncompleteCopyKeepsAViolationAndAnInterruption(t *testing.T) {
+	o := Options{Dir: t.TempDir()}
+	if err := os.CopyFS(o.Dir, os.DirFS("result/testdata/standard")); err != nil {
+		t.Fatal(err)
+	}
+
+	unsafe := Outcome{Dir: o.Dir, Summary: result.Summary{Verdict: result.VerdictUnsafe}}
+	got, err := o.endMirror(t.Context(), unsafe, product.ErrHostLost)
+	if got.Summary.Verdict != result.VerdictUnsafe || !errors.Is(err, product.ErrHostLost) {
+		t.Errorf("got the verdict %s and the error %v, want unsafe and a lost host", got.Summary.Verdict, err)
+	}
+
+	interrupted, cancel := context.WithCancel(t.Context())
+	cancel()
+	if got, err := o.endMirror(interrupted, Outcome{}, product.ErrHostLost); !got.Interrupted || got.Dir != o.Dir {
+		t.Errorf("got the outcome %+v and the error %v, want an interrupted result", got, err)
 	}
 }
