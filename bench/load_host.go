@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -127,8 +128,8 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions, secret
 	return ended.Outcome, failed
 }
 
-// endMirror turns the last provisional result that was copied from the load host, if any, into a failed one. If the
-// load host has reported an outcome, endMirror returns that, because it may hold a violation that the copy lacks.
+// endMirror turns the last provisional result that was copied from the load host, if any, into a failed one. If only
+// the final copy has failed, outcome is the one that the load host reported, and its violations are kept.
 func (o Options) endMirror(ctx context.Context, outcome Outcome, failed error) (Outcome, error) {
 	outcome.DataDir = "" // it was not copied
 	r, err := result.Open(o.Dir)
@@ -139,13 +140,18 @@ func (o Options) endMirror(ctx context.Context, outcome Outcome, failed error) (
 		return outcome, errors.Join(failed, err)
 	}
 
-	r.Manifest.Interrupted = false
+	r.Manifest.Interrupted = outcome.Interrupted || ctx.Err() != nil
 	r.Manifest.Finished = time.Now().UTC()
 	for i, f := range r.Summary.Findings {
 		if f.Code == finding.Unfinished {
 			r.Summary.Findings[i].Code = finding.EndedEarly
 			r.Summary.Findings[i].Values = finding.Values{finding.Detail: failed}
 		}
+	}
+	if outcome.Summary.Verdict == result.VerdictUnsafe {
+		r.Summary.Verdict = result.VerdictUnsafe
+		safe := func(f result.Finding) bool { return f.Severity != result.SeverityUnsafe }
+		r.Summary.Findings = append(slices.DeleteFunc(outcome.Summary.Findings, safe), r.Summary.Findings...)
 	}
 	for i := range r.Summary.Arms {
 		r.Summary.Arms[i].Validity = []string{}
@@ -159,9 +165,7 @@ func (o Options) endMirror(ctx context.Context, outcome Outcome, failed error) (
 		}
 		return errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary))
 	})
-	if outcome.Dir == "" {
-		outcome = Outcome{Dir: o.Dir, Summary: r.Summary, Interrupted: ctx.Err() != nil}
-	}
+	outcome = Outcome{Dir: o.Dir, Summary: r.Summary, Interrupted: r.Manifest.Interrupted, HostData: outcome.HostData}
 	return outcome, errors.Join(failed, err)
 }
 

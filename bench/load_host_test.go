@@ -127,10 +127,20 @@ func TestIncompleteCopyKeepsAViolationAndAnInterruption(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	unsafe := Outcome{Dir: o.Dir, Summary: result.Summary{Verdict: result.VerdictUnsafe}}
+	violation := result.NewFinding(finding.WritesLost, 1, nil)
+	violation.Arm = "transport=tcp"
+	unsafe := Outcome{Summary: result.Summary{Verdict: result.VerdictUnsafe, Findings: []result.Finding{violation}}}
 	got, err := o.endMirror(t.Context(), unsafe, product.ErrHostLost)
 	if got.Summary.Verdict != result.VerdictUnsafe || !errors.Is(err, product.ErrHostLost) {
 		t.Errorf("got the verdict %s and the error %v, want unsafe and a lost host", got.Summary.Verdict, err)
+	}
+
+	stored, err := result.Open(o.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if s := stored.Summary; s.Verdict != result.VerdictUnsafe || s.Findings[0].Code != finding.WritesLost {
+		t.Errorf("got the stored verdict %s and the findings %v, want the violation", s.Verdict, s.Findings)
 	}
 
 	interrupted, cancel := context.WithCancel(t.Context())

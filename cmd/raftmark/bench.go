@@ -265,8 +265,8 @@ func printLocations(cmd *cobra.Command, outcome bench.Outcome) {
 // printLeftovers prints any node data or stopped servers that the run left behind.
 func printLeftovers(cmd *cobra.Command, outcome bench.Outcome) {
 	out := cmd.OutOrStdout()
-	if outcome.DataDir != "" {
-		fmt.Fprintf(out, "node data kept: %s\n", strings.Join(append(outcome.HostData, outcome.DataDir), " "))
+	if kept := strings.Join(append(outcome.HostData, outcome.DataDir), " "); kept != "" {
+		fmt.Fprintf(out, "node data kept: %s\n", strings.TrimSuffix(kept, " "))
 	}
 	if len(outcome.Down) > 0 {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: servers left down: %s\n", strings.Join(outcome.Down, ", "))
