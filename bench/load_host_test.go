@@ -101,8 +101,9 @@ func TestLoadHostLostInTheFirstRunGivesAFailedResult(t *testing.T) {
 	}
 }
 
+// TestLostLoadHostLeavesTheFinishedRuns is not parallel: its nodes would take the ports of another test's killed nodes,
+// because all local hosts prefer the same ports.
 func TestLostLoadHostLeavesTheFinishedRuns(t *testing.T) {
-	t.Parallel()
 	hostDir := t.TempDir()
 	o := Options{
 		Scenario:      OnHosts(toyScenario(t)),
