@@ -94,15 +94,10 @@ func (all descriptions) carry(ctx context.Context, to *agent.Client) (c carriedS
 		return c, nil
 	}
 
-	h, err := to.NodeHost(ctx)
-	if err != nil {
-		return c, err
-	}
-
 	c.Env = map[string]string{}
 	files := map[string]bool{}
 	for _, d := range all {
-		there, err := d.file.DeployClient(ctx, h, d.arm.Scenario.Vars, d.product.Nodes)
+		there, err := d.file.DeployClient(ctx, to.NodeHost(), d.arm.Scenario.Vars, d.product.Nodes)
 		if err != nil {
 			return c, err
 		}

@@ -127,8 +127,13 @@ func (c *Client) call(do string, in, out any) error {
 	return call.Close()
 }
 
-// wrapError adds the host and the operation to err. If the connection was lost, it wraps [product.ErrHostLost] instead.
+// wrapError adds the host and the operation to err, unless it is nil. If the connection was lost, it wraps
+// [product.ErrHostLost] instead.
 func (c *Client) wrapError(do string, err error) error {
+	if err == nil {
+		return nil
+	}
+
 	select {
 	case <-c.Lost():
 		if w, ok := c.conn.(*tunnel); ok && w.stderr.last() != "" {
@@ -156,11 +161,7 @@ func (c *Client) write(f file, data io.Reader) error {
 	if err == nil {
 		err = call.replied(nil)
 	}
-	if err != nil {
-		return c.wrapError("write "+f.Name, err)
-	}
-
-	return nil
+	return c.wrapError("write "+f.Name, err)
 }
 
 // Read reads a file in the session directory. If the file does not exist, the error matches [fs.ErrNotExist].

@@ -53,10 +53,7 @@ func (c *Client) ReadDirectory(name, into string) (err error) {
 	for in := tar.NewReader(call); ; {
 		header, err := in.Next()
 		if errors.Is(err, io.EOF) {
-			err = call.replied(nil)
-			if err == nil {
-				return nil
-			}
+			return c.wrapError("read "+name, call.replied(nil))
 		}
 		if err != nil {
 			return c.wrapError("read "+name, err)

@@ -40,6 +40,10 @@ type Hello struct {
 	Address string `json:"address"`
 	// Program is the hash of the agent's executable.
 	Program string `json:"program"`
+	// Raftmark is the path of raftmark on the host.
+	Raftmark string `json:"raftmark"`
+	// Env has the names of the agent's environment variables.
+	Env []string `json:"env"`
 }
 
 // server is the state of a running agent.
@@ -48,8 +52,6 @@ type server struct {
 	files  *os.Root // rooted at dir
 	clock  clock.Clock
 	before hostinfo.Reading
-
-	operations nodehost.Server
 
 	mu        sync.Mutex
 	processes map[int]*child.Process
@@ -220,6 +222,12 @@ func (s *server) hello() (Hello, error) {
 		return Hello{}, err
 	}
 
+	var env []string
+	for _, variable := range os.Environ() {
+		name, _, _ := strings.Cut(variable, "=")
+		env = append(env, name)
+	}
+
 	hash, err := checksum.File(own)
 	return Hello{
 		Protocol: protocol,
@@ -229,6 +237,8 @@ func (s *server) hello() (Hello, error) {
 		Dir:      s.dir,
 		Address:  address(),
 		Program:  hash,
+		Raftmark: nodehost.Raftmark(nil),
+		Env:      env,
 	}, err
 }
 

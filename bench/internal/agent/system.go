@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -17,15 +18,15 @@ import (
 const operationMax = 64 << 20
 
 // NodeHost returns the host as a place for the nodes of a system file.
-func (c *Client) NodeHost(ctx context.Context) (*product.Host, error) {
-	h := &product.Host{
+func (c *Client) NodeHost() *product.Host {
+	return &product.Host{
 		Agent:    c,
 		Name:     c.Name(),
 		Address:  c.Address(),
 		Dir:      c.hello.Dir,
-		Raftmark: c.program,
+		Raftmark: cmp.Or(c.program, c.hello.Raftmark),
+		Env:      c.hello.Env,
 	}
-	return h, nodehost.Describe(ctx, h)
 }
 
 // Call implements [product.Agent]. The argument follows the request, and the result follows the reply, because both
@@ -46,10 +47,7 @@ func (c *Client) Call(ctx context.Context, operation string, in, out any) error 
 		err = json.NewDecoder(io.LimitReader(call, operationMax)).Decode(out)
 	}
 
-	if err == nil {
-		return nil
-	}
-	if ctx.Err() != nil {
+	if err != nil && ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
 	return c.wrapError(operation, err)
@@ -69,7 +67,7 @@ func (s *server) operate(call *stream, operation string) error {
 		cancel()
 	}()
 
-	out, err := s.operations.Do(ctx, operation, argument)
+	out, err := nodehost.Do(ctx, operation, argument)
 	if sendErr := call.answer(nil, err); sendErr != nil || err != nil {
 		return errors.Join(err, sendErr)
 	}
@@ -115,22 +113,16 @@ func (s *supervised) Tell(_ context.Context, _ time.Duration, request, answer an
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if err := s.call.send(request); err != nil {
-		return s.wrap(err)
+	err := s.call.send(request)
+	if err == nil {
+		err = s.call.replied(answer)
 	}
-	return s.wrap(s.call.replied(answer))
+	return s.client.wrapError("supervise a node", err)
 }
 
 // Close implements [product.Worker].
 func (s *supervised) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.wrap(s.call.Close())
-}
-
-func (s *supervised) wrap(err error) error {
-	if err == nil {
-		return nil
-	}
-	return s.client.wrapError("supervise a node", err)
+	return s.client.wrapError("supervise a node", s.call.Close())
 }

@@ -22,11 +22,7 @@ import (
 func startNodeHost(t *testing.T) (*Client, *product.Host) {
 	t.Helper()
 	c := startLocalAgent(t)
-	h, err := c.NodeHost(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return c, h
+	return c, c.NodeHost()
 }
 
 func eventually(t *testing.T, what string, condition func() bool) {
@@ -102,7 +98,8 @@ func TestOperationsCanExceedTheLimitOfALine(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	log, err := nodehost.ReadLog(t.Context(), h, filepath.Join(h.Dir, file.Path), 2*lineMax)
+	whole := nodehost.LogEnds{Path: filepath.Join(h.Dir, file.Path), Bytes: 2 * lineMax}
+	log, err := nodehost.ReadLog(t.Context(), h, whole)
 	if err != nil || !slices.Equal(log.Head, file.Data) {
 		t.Errorf("got %d bytes and the error %v, want the %d that were written", len(log.Head), err, len(file.Data))
 	}

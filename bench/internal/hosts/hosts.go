@@ -21,7 +21,7 @@ type Hosts struct {
 	kept   map[string]bool // directories to keep, as HOST:DIR
 
 	endpoints []endpoint      // set once, by Check
-	nodeHosts []*product.Host // set once, by Deploy
+	nodeHosts []*product.Host // set once, by Open
 }
 
 // Open starts an agent on each of the named hosts; see [agent.ParseHost].
@@ -34,7 +34,12 @@ func Open(ctx context.Context, names []string, o agent.Options) (*Hosts, error) 
 	if err != nil {
 		return nil, err
 	}
-	return &Hosts{agents: agents, kept: map[string]bool{}}, nil
+
+	h := &Hosts{agents: agents, kept: map[string]bool{}}
+	for _, c := range agents {
+		h.nodeHosts = append(h.nodeHosts, c.NodeHost())
+	}
+	return h, nil
 }
 
 // Parse parses host names, and returns all validation errors.

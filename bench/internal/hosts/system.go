@@ -23,18 +23,6 @@ func SystemPaths(n int) Paths {
 func (h *Hosts) Deploy(
 	ctx context.Context, file *systemfile.File, vars map[string]string, nodes int,
 ) ([]string, error) {
-	if h.nodeHosts == nil {
-		all := make([]*product.Host, len(h.agents))
-		err := h.each(func(i int, c *agent.Client) (err error) {
-			all[i], err = c.NodeHost(ctx)
-			return err
-		})
-		if err != nil {
-			return nil, err
-		}
-		h.nodeHosts = all
-	}
-
 	versions := make([]string, nodes)
 	return versions, h.each(func(i int, _ *agent.Client) (err error) {
 		if i < nodes {
@@ -44,7 +32,7 @@ func (h *Hosts) Deploy(
 	})
 }
 
-// NodeHosts returns the hosts as Deploy has prepared them, in the order of their nodes. It returns nil if h is nil.
+// NodeHosts returns the hosts for the nodes of a system file, in the order of their nodes. It returns nil if h is nil.
 func (h *Hosts) NodeHosts() []*product.Host { return cmp.Or(h, &Hosts{}).nodeHosts }
 
 // SystemPorts describes the named ports that the nodes of a system will open, as [Hosts.Check] has found them. It

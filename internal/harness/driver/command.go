@@ -13,21 +13,14 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/program"
-	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Command runs each request as a process. It implements [Client].
+// Command runs each request as a process. It implements [Sender].
 type Command struct {
 	Dir  string              // working directory; empty to inherit this process's
 	Env  []string            // additional variables, NAME=VALUE
 	User *syscall.Credential // nil to run as the current user
 }
-
-// With implements [Client].
-func (c Command) With(_ context.Context, _ *loadgen.Op, use func(Sender) error) error { return use(c) }
-
-// Close implements [Client].
-func (Command) Close() error { return nil }
 
 // Send runs r.Args. The reply contains the exit code and the tail of stdout. If the command fails or stdout is empty,
 // the reply also contains the tail of stderr.

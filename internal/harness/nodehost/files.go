@@ -10,8 +10,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
-
-	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
 // Directory describes a directory and the files to write into it.
@@ -33,9 +31,7 @@ type File struct {
 }
 
 // Prepare creates a directory if necessary, and writes its files. It reports whether the directory was empty before.
-func Prepare(ctx context.Context, h *product.Host, d Directory) (wasEmpty bool, err error) {
-	return on(ctx, h, opPrepare, prepare, d)
-}
+var Prepare = define("prepare", prepare)
 
 func prepare(_ context.Context, d Directory) (wasEmpty bool, err error) {
 	owner, err := credentialOf(d.User)
@@ -113,17 +109,16 @@ type Log struct {
 	Size       int64
 }
 
-type logRequest struct {
+// LogEnds selects up to Bytes bytes from each end of a file.
+type LogEnds struct {
 	Path  string
 	Bytes int64
 }
 
-// ReadLog reads up to n bytes from each end of a file.
-func ReadLog(ctx context.Context, h *product.Host, path string, n int64) (Log, error) {
-	return on(ctx, h, opReadLog, readLog, logRequest{Path: path, Bytes: n})
-}
+// ReadLog reads both ends of a file.
+var ReadLog = define("log", readLog)
 
-func readLog(_ context.Context, r logRequest) (l Log, err error) {
+func readLog(_ context.Context, r LogEnds) (l Log, err error) {
 	file, err := os.Open(r.Path)
 	if err != nil {
 		return l, err

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
@@ -15,29 +14,6 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/loadgen"
 )
-
-// description is what an agent knows of its own environment.
-type description struct {
-	Raftmark string
-	Env      []string
-}
-
-// Describe sets h.Env, and h.Raftmark if it is empty.
-func Describe(ctx context.Context, h *product.Host) error {
-	d, err := on(ctx, h, opDescribe, describe, struct{}{})
-	h.Raftmark = cmp.Or(h.Raftmark, d.Raftmark)
-	h.Env = d.Env
-	return err
-}
-
-func describe(context.Context, struct{}) (description, error) {
-	d := description{Raftmark: Raftmark(nil)}
-	for _, variable := range os.Environ() {
-		name, _, _ := strings.Cut(variable, "=")
-		d.Env = append(d.Env, name)
-	}
-	return d, nil
-}
 
 // Raftmark locates raftmark on a host. It tries the current executable, then that executable's directory, and then
 // PATH.
@@ -61,56 +37,59 @@ func Raftmark(h *product.Host) string {
 }
 
 // Missing returns the programs that are not installed on a host. Each is a path, or a name on PATH.
-func Missing(ctx context.Context, h *product.Host, programs []string) ([]string, error) {
-	return on(ctx, h, opMissing, missing, programs)
-}
+var Missing = define("missing", missing)
 
 func missing(_ context.Context, programs []string) ([]string, error) {
 	return product.Product{Programs: programs}.Missing(), nil
 }
 
 // IsScript reports whether a program can be found and read on a host, and starts with "#!".
-func IsScript(ctx context.Context, h *product.Host, name string) (bool, error) {
-	return on(ctx, h, opIsScript, isScript, name)
-}
+var IsScript = define("script", isScript)
 
 func isScript(ctx context.Context, name string) (bool, error) {
-	path, _ := exec.LookPath(name)                             // after an error, the path is empty
-	start, _ := readLog(ctx, logRequest{Path: path, Bytes: 2}) // an unreadable program is not a script
+	path, _ := exec.LookPath(name)                          // after an error, the path is empty
+	start, _ := readLog(ctx, LogEnds{Path: path, Bytes: 2}) // an unreadable program is not a script
 	return string(start.Head) == "#!", nil
 }
 
 // CheckUnchanged returns an error if one of the programs has changed since an earlier check. local remembers the
 // programs of this host. An agent remembers its own.
 func CheckUnchanged(ctx context.Context, h *product.Host, local *program.Watch, programs []string) error {
-	_, err := on(ctx, h, opUnchanged, unchanged(local), programs)
+	_, err := checkUnchanged(ctx, h, watched{Programs: programs, watch: local})
 	return err
 }
 
-func unchanged(watch *program.Watch) func(context.Context, []string) (struct{}, error) {
-	return func(_ context.Context, programs []string) (struct{}, error) {
-		for _, name := range programs {
-			if err := watch.Check(name); err != nil {
-				return struct{}{}, err
-			}
-		}
-		return struct{}{}, nil
-	}
+// watched is a list of programs. It arrives at an agent without a watch.
+type watched struct {
+	Programs []string
+	watch    *program.Watch
 }
+
+// agentWatch remembers the programs of this host for its agent, which is a process of its own.
+var agentWatch program.Watch
+
+var checkUnchanged = define("unchanged", func(_ context.Context, w watched) (none struct{}, _ error) {
+	for _, name := range w.Programs {
+		if err := cmp.Or(w.watch, &agentWatch).Check(name); err != nil {
+			return none, err
+		}
+	}
+	return none, nil
+})
 
 // Command runs each request as a process on a host, as [driver.Command] does. It implements [driver.Client].
 type Command struct {
-	On  *product.Host
-	Dir string   // working directory
-	Env []string // additional variables, NAME=VALUE
+	On  *product.Host `json:"-"`
+	Dir string        // working directory
+	Env []string      // additional variables, NAME=VALUE
 	// User is the name of the user that runs the process. It is ignored unless the host runs raftmark as root.
 	User string
 }
 
 // invocation is one run of a Command.
 type invocation struct {
-	Args, Env []string
-	Dir, User string
+	Command
+	Args []string
 }
 
 // With implements [driver.Client].
@@ -120,16 +99,13 @@ func (c Command) With(_ context.Context, _ *loadgen.Op, use func(driver.Sender) 
 
 // Send implements [driver.Sender].
 func (c Command) Send(ctx context.Context, r driver.Request) (driver.Reply, error) {
-	return on(ctx, c.On, opRun, run, invocation{
-		Args: r.Args,
-		Env:  c.Env,
-		Dir:  c.Dir,
-		User: c.User,
-	})
+	return runOn(ctx, c.On, invocation{Command: c, Args: r.Args})
 }
 
 // Close implements [driver.Client].
 func (Command) Close() error { return nil }
+
+var runOn = define("run", run)
 
 func run(ctx context.Context, i invocation) (driver.Reply, error) {
 	owner, err := credentialOf(i.User)
