@@ -7,12 +7,14 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
 )
 
 // Deploy prepares a remote host to run the nodes of a cluster of the given size. It copies the files that their
@@ -124,7 +126,12 @@ func (f *File) checkUser(ctx context.Context, h *product.Host) error {
 const hereMark = "/raftmark-here-mark"
 
 // pathEnds are the characters that can follow a path in a command or a configuration file.
-const pathEnds = " \t\r\n\"'`,;:()<>|&]}"
+const pathEnds = " \t\r\n\"'`,;:()<>|&]}=*"
+
+var (
+	hereTag   = regexp.MustCompile(`\{\{\s*here\s*}}`)
+	branchEnd = regexp.MustCompile(`\{\{\s*(else|end)\b`)
+)
 
 // references collects the local files that rendered templates name. It ignores errors of the templates, which a
 // cluster reports before it starts.
@@ -146,6 +153,7 @@ func (f *File) collect(vars map[string]string, nodes int, visit func(references,
 
 	r := references{File: f, paths: map[string]bool{}}
 	for _, s.node = range s.nodes {
+		s.versions = map[int]string{s.node.ID: "999"} // without a value, a template ends at {{version}}
 		for _, s.firstStart = range []bool{true, false} {
 			for _, t := range f.env {
 				r.template(t, s)
@@ -195,8 +203,16 @@ func (f *File) clientFiles(vars map[string]string, nodes int) []string {
 }
 
 func (r references) template(t *template, s scope) {
-	text, _ := t.render(s)
-	r.text(text)
+	if t != nil {
+		text, _ := t.render(s)
+		r.text(text)
+		r.allBranches(t.parsed)
+	}
+}
+
+// allBranches adds the literal paths in all branches of a template, because a condition can depend on the host.
+func (r references) allBranches(t *expr.Template) {
+	r.text(branchEnd.ReplaceAllString(hereTag.ReplaceAllString(t.Source, hereMark), " "))
 }
 
 // command adds a command's program and the paths in its arguments. inHere says that it runs in the file's directory,
@@ -206,6 +222,10 @@ func (r references) command(c *command, s scope, inHere bool) {
 		return
 	}
 
+	for _, part := range c.parts {
+		r.allBranches(part)
+	}
+
 	words, _ := c.words(s)
 	for i, w := range words {
 		r.text(w.Text)
@@ -213,7 +233,7 @@ func (r references) command(c *command, s scope, inHere bool) {
 			r.program(w.Text)
 		} else if inHere {
 			r.file(w.Text)
-			for _, part := range strings.FieldsFunc(w.Text, func(c rune) bool { return strings.ContainsRune(pathEnds+"=", c) }) {
+			for _, part := range strings.FieldsFunc(w.Text, func(c rune) bool { return strings.ContainsRune(pathEnds, c) }) {
 				r.file(part)
 			}
 		}

@@ -53,3 +53,33 @@ credentials: {password_file: password}
 		t.Errorf("the load host also gets %q, want %q", got, client)
 	}
 }
+
+func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
+	here := t.TempDir()
+	for _, name := range []string{"a.conf", "b.conf", "n1.conf", "agent.jar", "lib"} {
+		if err := os.WriteFile(filepath.Join(here, name), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for rest, want := range map[string][]string{
+		"\nfiles: [{path: c, text: '{{version}} {{here}}/{{node}}.conf'}]":          {"n1.conf"},
+		"{{if version == 3}}{{here}}/a.conf{{else}}{{ here }}/b.conf{{end}}":        {"a.conf", "b.conf"},
+		"{{if has_env.SET_ONLY_ON_THE_HOST}}--conf={{here}}/a.conf{{end}} --verify": {"a.conf"},
+		"-javaagent:{{here}}/agent.jar=port -cp {{here}}/lib/*":                     {"agent.jar", "lib"},
+	} {
+		text := "version: 1\nname: sample\nclient: cat\nserver_version: server -v\nstart: server " + rest
+		f, err := Parse(filepath.Join(here, "sample.yaml"), []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		got := f.nodeFiles(f.Vars(), 1)
+		for i := range got {
+			got[i], _ = filepath.Rel(here, got[i])
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: the hosts get %q, want %q", rest, got, want)
+		}
+	}
+}

@@ -9,6 +9,9 @@ import (
 
 // Template is text with placeholders.
 type Template struct {
+	// Source is the text that was parsed.
+	Source string
+
 	parts      []part
 	unfiltered []string
 	plain      []plainWord // nil unless AppendPlain can render the template
@@ -44,6 +47,7 @@ func ParseTemplate(source string, known Known) (*Template, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.Source = source
 	t.unfiltered = p.unfiltered
 	t.plain = plainWords(source, p.placeholders)
 	if !p.hasBlock {
