@@ -10,7 +10,7 @@ import (
 	"slices"
 )
 
-// sendDir sends a directory as a tar archive, without its hidden entries.
+// sendDir sends a directory as a tar archive; see [complete].
 func (s *server) sendDir(call *stream, f file) error {
 	name, err := s.within(f.Name)
 	if err != nil {
@@ -22,18 +22,21 @@ func (s *server) sendDir(call *stream, f file) error {
 	out := tar.NewWriter(call)
 	root, err := fs.Sub(s.files.FS(), filepath.ToSlash(name))
 	if err == nil {
-		err = out.AddFS(visible{root})
+		err = out.AddFS(complete{root})
 	}
 	return call.answer(nil, errors.Join(err, out.Close())) // lets the client tell completion from a disconnect
 }
 
-// visible is a file system that lists no hidden entries. In a result, those are the files that are still being written.
-type visible struct{ fs.FS }
+// complete lists only the directories and the regular files of a result, without those that are still being written.
+// These are hidden, and at the top level.
+type complete struct{ fs.FS }
 
 // ReadDir implements [fs.ReadDirFS].
-func (v visible) ReadDir(name string) ([]fs.DirEntry, error) {
-	entries, err := fs.ReadDir(v.FS, name)
-	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return e.Name()[0] == '.' }), err
+func (c complete) ReadDir(name string) ([]fs.DirEntry, error) {
+	entries, err := fs.ReadDir(c.FS, name)
+	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool {
+		return (name == "." && e.Name()[0] == '.') || (!e.IsDir() && !e.Type().IsRegular())
+	}), err
 }
 
 // ReadDirectory downloads a subdirectory of the session directory into an existing local directory.
