@@ -12,13 +12,10 @@ import (
 // settings.
 func Advice(s *result.Summary, f result.Finding) string {
 	busy := slices.ContainsFunc(s.Findings, func(o result.Finding) bool { return o.Code == finding.HostBusy })
-	ended := slices.ContainsFunc(s.Findings, func(o result.Finding) bool { return o.Code == finding.EndedEarly })
 	symptom := finding.Of(string(f.Code)).Symptom
 
 	switch {
 	case f.Code == finding.ClockStep:
-	case symptom && ended && f.Severity == result.SeverityOverload: // operations also queue up if a host is lost
-		return finding.Of(finding.EndedEarly).Advice
 	case (symptom || (busy && f.Noise())) && f.Severity.Fails() && serverGaveReason(s, f.Arm):
 		return adviceAfterReply(f, busy)
 	case !busy || f.Severity != result.SeverityInvalid:

@@ -24,18 +24,3 @@ func TestServersReasonComesBeforeABusyHost(t *testing.T) {
 		}
 	}
 }
-
-func TestResultThatEndedEarlyDoesNotBlameOverload(t *testing.T) {
-	queued := result.NewFinding(finding.RateNotAchieved, 1, nil)
-	queued.Severity = result.SeverityOverload
-	s := &result.Summary{Findings: []result.Finding{queued}}
-	if got := Advice(s, queued); got != finding.AdviceOverload {
-		t.Errorf("without an error: got %q, want %q", got, finding.AdviceOverload)
-	}
-
-	ended := result.NewFinding(finding.EndedEarly, 0, nil)
-	s.Findings = append(s.Findings, ended)
-	if got := Advice(s, queued); got != ended.Advice() {
-		t.Errorf("after an error: got %q, want %q", got, ended.Advice())
-	}
-}

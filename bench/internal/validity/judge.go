@@ -13,6 +13,8 @@ type Conditions struct {
 	Scenario scenario.Scenario
 	Rounds   int                   // the number of steady phases
 	Faults   []result.FaultSummary // the outcome of the trials
+	// HostLostIn is the round that a lost host has ended with an error, or 0.
+	HostLostIn int
 }
 
 // RoundsMin replaces a lower Conditions.Rounds while more rounds can follow, so that one unsteady round does not end an

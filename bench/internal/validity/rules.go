@@ -33,6 +33,8 @@ func Rules() []Rule {
 		{"outage", "With faults, send lag is invalid only if it is material for the median outage, or its run has another " +
 			"failure.", weighLag},
 		{"`load.lag_tolerance`", "Send lag within it is a warning.", tolerateLag},
+		{"lost host", "The symptoms in a run that a lost host has ended are warnings. `ended-early` makes it invalid.",
+			set(result.SeverityWarning, symptomOfLostHost)},
 		{"overload", "If operations queued up and the generator was on time, the symptoms are overload.", overload},
 		{"full disk", "If operations failed or queued up in a run with `disk-full`, that finding is invalid, and its " +
 			"symptoms are warnings.", fullDisk},
@@ -182,6 +184,11 @@ func tolerateLag(findings []result.Finding, c Conditions) []result.Finding {
 		}
 	}
 	return findings
+}
+
+func symptomOfLostHost(f result.Finding, c Conditions) bool {
+	return c.HostLostIn > 0 && (f.Run == c.HostLostIn || f.Run == 0) && f.Severity == result.SeverityInvalid &&
+		finding.Of(string(f.Code)).Symptom
 }
 
 func overload(findings []result.Finding, _ Conditions) []result.Finding {
