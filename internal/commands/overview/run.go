@@ -26,7 +26,8 @@ const (
 type Measure func(i int, part bench.Options) (result.Summary, error)
 
 // Run measures the parts in order until ctx is canceled, and returns their errors. measure may change the elements of
-// parts that have not run yet.
+// parts that have not run yet. A part that cannot start on its hosts is the last one, because each later part would
+// wait for the same host.
 func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []error) {
 	var capacity, search result.Summary
 	for i, part := range parts {
@@ -54,6 +55,11 @@ func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []er
 		if err == nil {
 			var summary result.Summary
 			summary, err = measure(i, part)
+			onHosts := len(part.Hosts) > 0 || part.LoadHost != ""
+			if left := len(parts) - i - 1; exit.Of(err) == exit.RunError && len(summary.Arms) == 0 && onHosts && left > 0 {
+				return append(errs, fmt.Errorf("%s: %w; %s did not run", name, err, format.Plural(left, "later part")))
+			}
+
 			if name == overview.Capacity {
 				capacity = summary
 			}
