@@ -19,7 +19,6 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/redact"
 )
@@ -109,16 +108,12 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions, secret
 			err = fmt.Errorf("copy the final result: %w", err)
 		}
 	}
-	if err != nil && there.Keep() == nil {
-		err = fmt.Errorf("%w; what there is of the result stays in %s:%s", err, there.Name(), far)
+	copies := there.NodeHost().Mirror("/") // of the local files, which may hold secrets
+	if err != nil && there.Remove(copies) == nil && there.Keep() == nil {
+		err = fmt.Errorf("%w; what there is of the result stays in %s:%s", err, there.Name(), there.Hello().Dir)
 	}
 
-	// Name the local files instead of their copies, which the load host removes.
-	var failed error
-	if ended.Error != "" {
-		local := strings.NewReplacer(far, o.Dir, (&product.Host{Dir: there.Hello().Dir}).Mirror("/"), "")
-		failed = errors.New(local.Replace(ended.Error))
-	}
+	failed := ended.failure(strings.NewReplacer(far, o.Dir, copies, "")) // name the local files, not their copies
 	if ended.Outcome.DataDir != "" {
 		ended.Outcome.DataDir = data
 	}
@@ -131,6 +126,7 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions, secret
 // endMirror turns the last provisional result that was copied from the load host, if any, into a failed one. If only
 // the final copy has failed, outcome is the one that the load host reported, and its violations are kept.
 func (o Options) endMirror(ctx context.Context, outcome Outcome, failed error) (Outcome, error) {
+	outcome.Dir = ""
 	outcome.DataDir = "" // it was not copied
 	r, err := result.Open(o.Dir)
 	if errors.Is(err, result.ErrNotResult) { // the first run had not begun
@@ -148,10 +144,13 @@ func (o Options) endMirror(ctx context.Context, outcome Outcome, failed error) (
 			r.Summary.Findings[i].Values = finding.Values{finding.Detail: failed}
 		}
 	}
-	if outcome.Summary.Verdict == result.VerdictUnsafe {
+	if final := outcome.Summary; final.Verdict == result.VerdictUnsafe {
 		r.Summary.Verdict = result.VerdictUnsafe
-		safe := func(f result.Finding) bool { return f.Severity != result.SeverityUnsafe }
-		r.Summary.Findings = append(slices.DeleteFunc(outcome.Summary.Findings, safe), r.Summary.Findings...)
+		violations := slices.DeleteFunc(final.Findings, func(f result.Finding) bool { return !experiment.Unsafe(f) })
+		r.Summary.Findings = append(violations, slices.DeleteFunc(r.Summary.Findings, experiment.Unsafe)...)
+		for i := range min(len(final.Arms), len(r.Summary.Arms)) {
+			r.Summary.Arms[i].Safety = final.Arms[i].Safety
+		}
 	}
 	for i := range r.Summary.Arms {
 		r.Summary.Arms[i].Validity = []string{}
@@ -167,12 +166,6 @@ func (o Options) endMirror(ctx context.Context, outcome Outcome, failed error) (
 	})
 	outcome = Outcome{Dir: o.Dir, Summary: r.Summary, Interrupted: r.Manifest.Interrupted, HostData: outcome.HostData}
 	return outcome, errors.Join(failed, err)
-}
-
-// carriedOutcome is the result of a job.
-type carriedOutcome struct {
-	Outcome Outcome `json:"outcome"`
-	Error   string  `json:"error"`
 }
 
 // ServeCarried runs an experiment that another host has delegated to this one; see Options.LoadHost. It communicates
@@ -211,11 +204,6 @@ func ServeCarried() error {
 			reach:         &reach,
 			clientsOn:     j.LoadHost,
 		})
-		ended := carriedOutcome{Outcome: outcome}
-		if err != nil {
-			ended.Error = err.Error()
-		}
-
-		return ended, nil
+		return newCarriedOutcome(outcome, err), nil
 	})
 }

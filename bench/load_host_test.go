@@ -3,6 +3,7 @@ package bench
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"os"
 	"os/exec"
@@ -15,9 +16,11 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
 // stopAgent shuts down the local agent whose directory is dir, which closes its connection.
@@ -130,23 +133,72 @@ func TestIncompleteCopyKeepsAViolationAndAnInterruption(t *testing.T) {
 
 	violation := result.NewFinding(finding.WritesLost, 1, nil)
 	violation.Arm = "transport=tcp"
-	unsafe := Outcome{Summary: result.Summary{Verdict: result.VerdictUnsafe, Findings: []result.Finding{violation}}}
-	got, err := o.endMirror(t.Context(), unsafe, product.ErrHostLost)
-	if got.Summary.Verdict != result.VerdictUnsafe || !errors.Is(err, product.ErrHostLost) {
-		t.Errorf("got the verdict %s and the error %v, want unsafe and a lost host", got.Summary.Verdict, err)
+	for range 2 { // the second time, the copy has the violation already
+		unsafe := result.Summary{Verdict: result.VerdictUnsafe, Findings: []result.Finding{violation}}
+		unsafe.Arms = []result.Arm{{Safety: result.Safety{Acked: 9, Checkable: 9, Lost: 7}}}
+		unsafe.Arms[0].Safety.Linearizable = result.SafetyUnknown
+
+		got, err := o.endMirror(t.Context(), Outcome{Summary: unsafe}, product.ErrHostLost)
+		if got.Summary.Verdict != result.VerdictUnsafe || !errors.Is(err, product.ErrHostLost) {
+			t.Errorf("got the verdict %s and the error %v, want unsafe and a lost host", got.Summary.Verdict, err)
+		}
 	}
 
 	stored, err := result.Open(o.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s := stored.Summary; s.Verdict != result.VerdictUnsafe || s.Findings[0].Code != finding.WritesLost {
-		t.Errorf("got the stored verdict %s and the findings %v, want the violation", s.Verdict, s.Findings)
+	s := stored.Summary
+	if s.Verdict != result.VerdictUnsafe || s.Findings[0].Code != finding.WritesLost ||
+		slices.ContainsFunc(s.Findings[1:], experiment.Unsafe) || s.Arms[0].Safety.Lost != 7 {
+		t.Errorf("got the stored verdict %s, the findings %v and %+v, want one violation with 7 lost writes", s.Verdict,
+			s.Findings, s.Arms[0].Safety)
 	}
 
 	interrupted, cancel := context.WithCancel(t.Context())
 	cancel()
 	if got, err := o.endMirror(interrupted, Outcome{}, product.ErrHostLost); !got.Interrupted || got.Dir != o.Dir {
 		t.Errorf("got the outcome %+v and the error %v, want an interrupted result", got, err)
+	}
+}
+
+func TestOutcomeNamesNoDirectoryIfNothingWasCopied(t *testing.T) {
+	o := Options{Dir: t.TempDir()}
+	if got, err := o.endMirror(t.Context(), Outcome{Dir: o.Dir}, product.ErrHostLost); got.Dir != "" || err == nil {
+		t.Errorf("got the directory %q and the error %v, want only an error", got.Dir, err)
+	}
+}
+
+func TestFailureOnTheLoadHostKeepsTheLogExcerpt(t *testing.T) {
+	t.Setenv("HOSTED_PASSWORD", "a-password-of-this-test")
+	o, _ := hostedOptions(t)
+	o.LoadHost = "local:" + t.TempDir()
+	script := filepath.Join(filepath.Dir(o.SystemFiles[0]), "start.sh")
+	if err := os.WriteFile(script, []byte("echo the last words; exit 3"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+
+	_, err := Run(t.Context(), o)
+	node, ok := errors.AsType[*testbed.NodeError](err)
+	if !ok || !slices.Equal(node.Tail, []string{"the last words"}) {
+		t.Fatalf("got %v with the evidence %+v, want the end of a node's log", err, node)
+	}
+	if _, err := os.Stat(node.Log); err != nil {
+		t.Errorf("got %v, want the log in the local result", err)
+	}
+}
+
+func TestCarriedErrorKeepsTheRequestAndTheReply(t *testing.T) {
+	sent := &product.ExchangeError{Request: "PING", Reply: "-NOAUTH", Err: errors.New("see /far/log")}
+	text, err := json.Marshal(newCarriedOutcome(Outcome{}, sent))
+	var received carriedOutcome
+	if err = errors.Join(err, json.Unmarshal(text, &received)); err != nil {
+		t.Fatal(err)
+	}
+
+	err = received.failure(strings.NewReplacer("/far", "/near"))
+	got, ok := errors.AsType[*product.ExchangeError](err)
+	if !ok || got.Request != sent.Request || got.Reply != sent.Reply || err.Error() != "see /near/log" {
+		t.Errorf("got %v with the evidence %#v, want %#v with a local path", err, got, sent)
 	}
 }

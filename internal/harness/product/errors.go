@@ -59,7 +59,7 @@ func (f fatal) Unwrap() error { return f.error }
 type ExchangeError struct {
 	Request string
 	Reply   string // "" if there was none
-	Err     error
+	Err     error  `json:"-"`
 }
 
 // Error implements error. It omits the request, so that the same failure has the same message for every key.

@@ -19,7 +19,7 @@ const (
 // NodeError is the failure of one node.
 type NodeError struct {
 	Node int
-	Err  error
+	Err  error    `json:"-"`
 	Log  string   // the path of the node's log
 	Tail []string // the log's last lines at the time of the failure
 	Head []string // the log's first lines, excluding Tail; set only if a process has exited
