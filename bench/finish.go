@@ -20,7 +20,6 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
-	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -39,9 +38,7 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 		rewindErr = b.rewind()
 	}
 	if b.Hosts != nil {
-		if errors.Is(b.Hosts.Busy(b.manifest.Hosts), product.ErrHostLost) && failed != nil {
-			b.hostLostIn = b.Round
-		}
+		_ = b.Hosts.Busy(b.manifest.Hosts) // a disconnected host has already failed the run
 		outcome.HostData = b.Hosts.Kept()
 	}
 
@@ -127,7 +124,6 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 		})
 
 		conditions := validity.Conditions{Scenario: arm.Scenario, Rounds: len(one.SteadyRuns), Faults: one.Faults}
-		conditions.HostLostIn = b.hostLostIn
 		if b.unfinished {
 			conditions.Rounds = max(conditions.Rounds, validity.RoundsMin)
 		}

@@ -14,7 +14,6 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
 )
 
 // Deploy prepares a remote host to run the nodes of a cluster of the given size. It copies the files that their
@@ -126,12 +125,7 @@ func (f *File) checkUser(ctx context.Context, h *product.Host) error {
 const hereMark = "/raftmark-here-mark"
 
 // pathEnds are the characters that can follow a path in a command or a configuration file.
-const pathEnds = " \t\r\n\"'`,;:()<>|&]}=*"
-
-var (
-	hereTag   = regexp.MustCompile(`\{\{\s*here\s*}}`)
-	branchEnd = regexp.MustCompile(`\{\{\s*(else|end)\b`)
-)
+const pathEnds = " \t\r\n\"'`,;:()<>|&]}="
 
 // references collects the local files that rendered templates name. It ignores errors of the templates, which a
 // cluster reports before it starts.
@@ -140,7 +134,31 @@ type references struct {
 	paths map[string]bool
 }
 
-// collect calls visit for the first and the later starts of each node, and returns the absolute paths that it adds.
+// guessesMax limits the number of conditions of which all combinations are tried. Further ones count as false.
+const guessesMax = 10
+
+// guesses gives values to the conditions that depend on a node's host. The load host needs the files of all hosts.
+type guesses struct {
+	conditions []string // in the order of their first use
+	values     int      // one bit per condition
+}
+
+// Guess implements [expr.Guesser].
+func (s scope) Guess(condition string, names []string) (is, guessed bool) {
+	g := s.guesses
+	if g == nil || !slices.ContainsFunc(names, hostDependent.MatchString) {
+		return false, false
+	}
+	if !slices.Contains(g.conditions, condition) {
+		g.conditions = append(g.conditions, condition)
+	}
+	return g.values>>slices.Index(g.conditions, condition)&1 == 1, true
+}
+
+var hostDependent = regexp.MustCompile(`^((first\.|last\.)?version$|has_env\.|is_script\.)`)
+
+// collect calls visit for the first and the later starts of each node on any host, and returns the absolute paths that
+// it adds.
 func (f *File) collect(vars map[string]string, nodes int, visit func(references, scope)) []string {
 	if f.isBuiltin() {
 		return nil
@@ -151,14 +169,17 @@ func (f *File) collect(vars map[string]string, nodes int, visit func(references,
 	marked.spec.Nodes = &nodes
 	s := marked.sample(vars)
 
+	s.guesses = &guesses{}
 	r := references{File: f, paths: map[string]bool{}}
-	for _, s.node = range s.nodes {
-		s.versions = map[int]string{s.node.ID: "999"} // without a value, a template ends at {{version}}
-		for _, s.firstStart = range []bool{true, false} {
-			for _, t := range f.env {
-				r.template(t, s)
+	for g := s.guesses; g.values < 1<<min(len(g.conditions), guessesMax); g.values++ {
+		for _, s.node = range s.nodes {
+			s.versions = map[int]string{s.node.ID: "1"} // without a value, a template ends at {{version}}
+			for _, s.firstStart = range []bool{true, false} {
+				for _, t := range f.env {
+					r.template(t, s)
+				}
+				visit(r, s)
 			}
-			visit(r, s)
 		}
 	}
 	return slices.Sorted(maps.Keys(r.paths))
@@ -203,16 +224,8 @@ func (f *File) clientFiles(vars map[string]string, nodes int) []string {
 }
 
 func (r references) template(t *template, s scope) {
-	if t != nil {
-		text, _ := t.render(s)
-		r.text(text)
-		r.allBranches(t.parsed)
-	}
-}
-
-// allBranches adds the literal paths in all branches of a template, because a condition can depend on the host.
-func (r references) allBranches(t *expr.Template) {
-	r.text(branchEnd.ReplaceAllString(hereTag.ReplaceAllString(t.Source, hereMark), " "))
+	text, _ := t.render(s)
+	r.text(text)
 }
 
 // command adds a command's program and the paths in its arguments. inHere says that it runs in the file's directory,
@@ -220,10 +233,6 @@ func (r references) allBranches(t *expr.Template) {
 func (r references) command(c *command, s scope, inHere bool) {
 	if c == nil {
 		return
-	}
-
-	for _, part := range c.parts {
-		r.allBranches(part)
 	}
 
 	words, _ := c.words(s)
@@ -258,12 +267,13 @@ func (r references) file(name string) {
 }
 
 // text adds each path that starts with {{here}}. A name can contain spaces, so the longest path that exists counts.
+// DIR/*, as in a Java class path, names the directory.
 func (r references) text(text string) {
 	const pathBytesMax = 4096
 
 	for _, rest := range strings.Split(text, hereMark)[1:] {
 		for end := min(len(rest), pathBytesMax); end >= 0; end = strings.LastIndexAny(rest[:end], pathEnds) {
-			name := filepath.Clean(r.here + rest[:end])
+			name := filepath.Clean(r.here + strings.TrimSuffix(rest[:end], "/*"))
 			if _, err := os.Stat(name); err == nil {
 				r.paths[name] = true
 				break

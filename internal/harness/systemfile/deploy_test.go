@@ -66,6 +66,9 @@ func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
 		"\nfiles: [{path: c, text: '{{version}} {{here}}/{{node}}.conf'}]":          {"n1.conf"},
 		"{{if version == 3}}{{here}}/a.conf{{else}}{{ here }}/b.conf{{end}}":        {"a.conf", "b.conf"},
 		"{{if has_env.SET_ONLY_ON_THE_HOST}}--conf={{here}}/a.conf{{end}} --verify": {"a.conf"},
+		"{{if version < 2}}{{else if version < 3}}{{here}}/{{node}}.conf{{end}}":    {"n1.conf"},
+		"{{if has_env.X}}/etc{{else}}{{here}}{{end}}/a.conf":                        {"a.conf"},
+		"{{if nodes == 2}}{{here}}/a.conf{{end}} {{here}}/*.jar":                    nil,
 		"-javaagent:{{here}}/agent.jar=port -cp {{here}}/lib/*":                     {"agent.jar", "lib"},
 	} {
 		text := "version: 1\nname: sample\nclient: cat\nserver_version: server -v\nstart: server " + rest

@@ -116,6 +116,7 @@ type binding struct {
 	masker   *strings.Replacer // nil without a password
 	secrets  redact.Redactor   // of the file, its variables and the environment
 	session  *session          // nil if there are no servers, as in calibration
+	guesses  *guesses          // nil unless the templates are searched for paths
 
 	viaGateway bool                        // requests with both "grpc" and "http" use HTTP
 	methods    map[string]*protoset.Method // by name

@@ -9,9 +9,6 @@ import (
 
 // Template is text with placeholders.
 type Template struct {
-	// Source is the text that was parsed.
-	Source string
-
 	parts      []part
 	unfiltered []string
 	plain      []plainWord // nil unless AppendPlain can render the template
@@ -47,7 +44,6 @@ func ParseTemplate(source string, known Known) (*Template, error) {
 	if err != nil {
 		return nil, err
 	}
-	t.Source = source
 	t.unfiltered = p.unfiltered
 	t.plain = plainWords(source, p.placeholders)
 	if !p.hasBlock {
@@ -205,7 +201,7 @@ func (p *templateParser) conditional(tokens []string, depth int) (part, error) {
 	}
 
 	return func(s Scope, out emit) error {
-		is, err := condition.True(s)
+		is, err := decide(condition, s)
 		if err != nil {
 			return err
 		}
@@ -214,6 +210,20 @@ func (p *templateParser) conditional(tokens []string, depth int) (part, error) {
 		}
 		return otherwise.render(s, out)
 	}, closed("if", end, err)
+}
+
+// Guesser is a [Scope] that chooses the branch of an {{if}} if it cannot evaluate the condition, which uses names.
+type Guesser interface {
+	Guess(condition string, names []string) (is, guessed bool)
+}
+
+func decide(condition *Expr, s Scope) (bool, error) {
+	if g, ok := s.(Guesser); ok {
+		if is, guessed := g.Guess(condition.source, condition.names); guessed {
+			return is, nil
+		}
+	}
+	return condition.True(s)
 }
 
 func (p *templateParser) loop(tokens []string, depth int) (part, error) {
