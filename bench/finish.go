@@ -124,6 +124,9 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 		})
 
 		conditions := validity.Conditions{Scenario: arm.Scenario, Rounds: len(one.SteadyRuns), Faults: one.Faults}
+		if failed != nil { // otherwise, nothing else would invalidate the result
+			conditions.HostLostIn = arm.HostLostIn
+		}
 		if b.unfinished {
 			conditions.Rounds = max(conditions.Rounds, validity.RoundsMin)
 		}

@@ -110,7 +110,7 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions, secret
 	}
 	copies := there.NodeHost().Mirror("/") // of the local files, which may hold secrets
 	if err != nil && there.Remove(copies) == nil && there.Keep() == nil {
-		err = fmt.Errorf("%w; what there is of the result stays in %s:%s", err, there.Name(), there.Hello().Dir)
+		err = fmt.Errorf("%w; the partial result stays in %s:%s", err, there.Name(), there.Hello().Dir)
 	}
 
 	failed := ended.failure(strings.NewReplacer(far, o.Dir, copies, "")) // name the local files, not their copies
@@ -126,7 +126,6 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions, secret
 // endMirror turns the last provisional result that was copied from the load host, if any, into a failed one. If only
 // the final copy has failed, outcome is the one that the load host reported, and its violations are kept.
 func (o Options) endMirror(ctx context.Context, outcome Outcome, failed error) (Outcome, error) {
-	outcome.Dir = ""
 	outcome.DataDir = "" // it was not copied
 	r, err := result.Open(o.Dir)
 	if errors.Is(err, result.ErrNotResult) { // the first run had not begun

@@ -15,6 +15,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/result"
@@ -22,6 +23,12 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
+
+func needProc(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("finds processes in /proc")
+	}
+}
 
 // stopAgent shuts down the local agent whose directory is dir, which closes its connection.
 func stopAgent(t *testing.T, dir string) {
@@ -42,9 +49,7 @@ func stopAgent(t *testing.T, dir string) {
 // is a failed one that names the host, and returns it.
 func loseLoadHost(t *testing.T, o Options, hostDirs []string, due func(Update) bool) *result.Result {
 	t.Helper()
-	if runtime.GOOS != "linux" {
-		t.Skip("finds processes in /proc")
-	}
+	needProc(t)
 
 	loadDir := t.TempDir()
 	o.LoadHost = "local:" + loadDir
@@ -125,6 +130,43 @@ func TestLostLoadHostLeavesTheFinishedRuns(t *testing.T) {
 	}
 }
 
+func TestLostNodeHostIsTheOnlyReasonOfTheVerdict(t *testing.T) {
+	needProc(t)
+	s := OnHosts(toyScenario(t))
+	s.Load.Rate = 20_000
+	s.Load.MaxInflight = 1 // the steady phase sheds operations
+	s.Trial.Settle = Duration(time.Minute)
+	s.Trial.Recover = Duration(2 * time.Minute)
+
+	lostDir := t.TempDir()
+	stop := sync.OnceFunc(func() { stopAgent(t, lostDir) })
+	outcome, err := Run(t.Context(), Options{
+		Scenario:      s,
+		Dir:           filepath.Join(t.TempDir(), "result"),
+		Executable:    executable(t),
+		CalibrateEach: 20 * ms,
+		Hosts:         []string{"local:" + t.TempDir(), "local:" + t.TempDir(), "local:" + lostDir},
+		Report: func(u Update) {
+			if u.Trial > 0 {
+				stop()
+			}
+		},
+	})
+
+	var failing []result.FindingCode
+	shed := false
+	for _, f := range outcome.Summary.Findings {
+		shed = shed || f.Code == finding.NotAcknowledged
+		if f.Severity.Fails() {
+			failing = append(failing, f.Code)
+		}
+	}
+	if err == nil || !shed || !slices.Equal(failing, []result.FindingCode{finding.EndedEarly}) {
+		t.Errorf("got the error %v and the findings %v, want shed operations, and only ended-early to fail", err,
+			outcome.Summary.Findings)
+	}
+}
+
 func TestIncompleteCopyKeepsAViolationAndAnInterruption(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
 	if err := os.CopyFS(o.Dir, os.DirFS("result/testdata/standard")); err != nil {
@@ -162,23 +204,40 @@ func TestIncompleteCopyKeepsAViolationAndAnInterruption(t *testing.T) {
 	}
 }
 
-func TestOutcomeNamesNoDirectoryIfNothingWasCopied(t *testing.T) {
-	o := Options{Dir: t.TempDir()}
-	if got, err := o.endMirror(t.Context(), Outcome{Dir: o.Dir}, product.ErrHostLost); got.Dir != "" || err == nil {
-		t.Errorf("got the directory %q and the error %v, want only an error", got.Dir, err)
-	}
-}
-
-func TestFailureOnTheLoadHostKeepsTheLogExcerpt(t *testing.T) {
+// failingOptions returns the options to run a system whose nodes exit at once, with a load host in loadDir.
+func failingOptions(t *testing.T, loadDir string) Options {
+	t.Helper()
 	t.Setenv("HOSTED_PASSWORD", "a-password-of-this-test")
 	o, _ := hostedOptions(t)
-	o.LoadHost = "local:" + t.TempDir()
+	o.LoadHost = "local:" + loadDir
 	script := filepath.Join(filepath.Dir(o.SystemFiles[0]), "start.sh")
 	if err := os.WriteFile(script, []byte("echo the last words; exit 3"), 0o700); err != nil {
 		t.Fatal(err)
 	}
+	return o
+}
+
+func TestResultThatCannotBeCopiedStaysWithoutTheUsersFiles(t *testing.T) {
+	loadDir := t.TempDir()
+	o := failingOptions(t, loadDir)
+	block := sync.OnceFunc(func() {
+		if err := errors.Join(os.RemoveAll(o.Dir), os.WriteFile(o.Dir, nil, 0o600)); err != nil {
+			t.Error(err)
+		}
+	})
+	o.Report = func(Update) { block() }
 
 	_, err := Run(t.Context(), o)
+	results, _ := filepath.Glob(filepath.Join(loadDir, "*", "result", result.SummaryFile))
+	copies, _ := filepath.Glob(filepath.Join(loadDir, "*", "files"))
+	if err == nil || !strings.Contains(err.Error(), loadDir) || len(results) != 1 || len(copies) != 0 {
+		t.Errorf("got the error %v, the results %q and the copies %q, want only a result that the error names", err,
+			results, copies)
+	}
+}
+
+func TestFailureOnTheLoadHostKeepsTheLogExcerpt(t *testing.T) {
+	_, err := Run(t.Context(), failingOptions(t, t.TempDir()))
 	node, ok := errors.AsType[*testbed.NodeError](err)
 	if !ok || !slices.Equal(node.Tail, []string{"the last words"}) {
 		t.Fatalf("got %v with the evidence %+v, want the end of a node's log", err, node)

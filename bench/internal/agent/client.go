@@ -96,6 +96,9 @@ func (c *Client) Address() string {
 // Lost returns a channel that is closed when the connection is closed.
 func (c *Client) Lost() <-chan struct{} { return c.session.CloseChan() }
 
+// IsLost reports whether the connection is closed.
+func (c *Client) IsLost() bool { return c.session.IsClosed() }
+
 // Close stops the agent and its processes. The session's files are removed unless Keep was called.
 func (c *Client) Close() {
 	_ = c.session.Close() // never fails
@@ -133,16 +136,13 @@ func (c *Client) wrapError(do string, err error) error {
 	if err == nil {
 		return nil
 	}
-
-	select {
-	case <-c.Lost():
-		if w, ok := c.conn.(*tunnel); ok && w.stderr.last() != "" {
-			return fmt.Errorf("host %s: %w: %s", c.host.Name, product.ErrHostLost, w.stderr.last())
-		}
-		return fmt.Errorf("host %s: %w", c.host.Name, product.ErrHostLost)
-	default:
+	if !c.IsLost() {
 		return fmt.Errorf("host %s: %s: %w", c.host.Name, do, err)
 	}
+	if w, ok := c.conn.(*tunnel); ok && w.stderr.last() != "" {
+		return fmt.Errorf("host %s: %w: %s", c.host.Name, product.ErrHostLost, w.stderr.last())
+	}
+	return fmt.Errorf("host %s: %w", c.host.Name, product.ErrHostLost)
 }
 
 // Write writes a file with mode 0600 in the session directory, creating parent directories as needed.

@@ -27,8 +27,8 @@ func (s *server) sendDir(call *stream, f file) error {
 	return call.answer(nil, errors.Join(err, out.Close())) // lets the client tell completion from a disconnect
 }
 
-// complete lists only the directories and the regular files of a result, without those that are still being written.
-// These are hidden, and at the top level.
+// complete lists only the directories and the regular files of a result. It omits the hidden entries at the top level,
+// which are still being written.
 type complete struct{ fs.FS }
 
 // ReadDir implements [fs.ReadDirFS].

@@ -197,6 +197,8 @@ type Arm struct {
 
 	// KeepData is set by a run to keep the nodes' logs and data in the result directory.
 	KeepData bool
+	// HostLostIn is the run that failed after a host was lost, or 0.
+	HostLostIn int `memento:"-"`
 	// Participant is set during a run that takes turns with those of other arms.
 	Participant *Participant `memento:"-"`
 	// sliced is what the earlier rounds in slices have shown.

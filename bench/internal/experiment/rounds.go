@@ -279,6 +279,9 @@ func (e *Experiment) runOnce(ctx context.Context, arm *Arm, number int, run RunF
 
 	// After an error, the logs of raftmark's own nodes stay on their hosts. The testbed has copied those of its nodes.
 	err = e.leaveHosts(name, unsafe || (err != nil && (arm.Product == nil || ctx.Err() != nil)), err)
+	if err != nil && e.Hosts != nil && e.Hosts.Lost() {
+		arm.HostLostIn = number
+	}
 	if err != nil {
 		return false, fmt.Errorf("run %d of %s: %w", number, arm.Name, err)
 	}

@@ -110,6 +110,11 @@ func (h *Hosts) Keep() error {
 	})
 }
 
+// Lost reports whether the connection to a host was lost, other than by the deletion of its pod.
+func (h *Hosts) Lost() bool {
+	return slices.ContainsFunc(h.all(), func(c *agent.Client) bool { return c.IsLost() && !c.Deleted() })
+}
+
 // Kept returns the kept directories as HOST:DIR, the format of scp.
 func (h *Hosts) Kept() []string {
 	h.mu.Lock()

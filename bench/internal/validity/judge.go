@@ -13,7 +13,7 @@ type Conditions struct {
 	Scenario scenario.Scenario
 	Rounds   int                   // the number of steady phases
 	Faults   []result.FaultSummary // the outcome of the trials
-	// HostLostIn is the round that a lost host has ended with an error, or 0.
+	// HostLostIn is the run that failed after a host was lost, or 0.
 	HostLostIn int
 }
 

@@ -33,7 +33,7 @@ func Rules() []Rule {
 		{"outage", "With faults, send lag is invalid only if it is material for the median outage, or its run has another " +
 			"failure.", weighLag},
 		{"`load.lag_tolerance`", "Send lag within it is a warning.", tolerateLag},
-		{"lost host", "The symptoms in a run that a lost host has ended are warnings. `ended-early` makes it invalid.",
+		{"lost host", "If a host is lost, the invalid findings of that run are warnings. `ended-early` invalidates the result.",
 			set(result.SeverityWarning, symptomOfLostHost)},
 		{"overload", "If operations queued up and the generator was on time, the symptoms are overload.", overload},
 		{"full disk", "If operations failed or queued up in a run with `disk-full`, that finding is invalid, and its " +
@@ -187,8 +187,8 @@ func tolerateLag(findings []result.Finding, c Conditions) []result.Finding {
 }
 
 func symptomOfLostHost(f result.Finding, c Conditions) bool {
-	return c.HostLostIn > 0 && (f.Run == c.HostLostIn || f.Run == 0) && f.Severity == result.SeverityInvalid &&
-		finding.Of(string(f.Code)).Symptom
+	ofRun := f.Run == c.HostLostIn || (f.Run == 0 && finding.Of(string(f.Code)).Symptom)
+	return c.HostLostIn > 0 && ofRun && f.Severity == result.SeverityInvalid
 }
 
 func overload(findings []result.Finding, _ Conditions) []result.Finding {
