@@ -53,6 +53,8 @@ type server struct {
 	clock  clock.Clock
 	before hostinfo.Reading
 
+	operations nodehost.Server
+
 	mu        sync.Mutex
 	processes map[int]*child.Process
 	ending    bool // shutting down: start no more processes

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
 )
@@ -67,7 +66,7 @@ func (s *server) operate(call *stream, operation string) error {
 		cancel()
 	}()
 
-	out, err := nodehost.Do(ctx, operation, argument)
+	out, err := s.operations.Do(ctx, operation, argument)
 	if sendErr := call.answer(nil, err); sendErr != nil || err != nil {
 		return errors.Join(err, sendErr)
 	}

@@ -98,8 +98,7 @@ func TestOperationsCanExceedTheLimitOfALine(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	whole := nodehost.LogEnds{Path: filepath.Join(h.Dir, file.Path), Bytes: 2 * lineMax}
-	log, err := nodehost.ReadLog(t.Context(), h, whole)
+	log, err := nodehost.ReadLog(t.Context(), h, filepath.Join(h.Dir, file.Path), 2*lineMax)
 	if err != nil || !slices.Equal(log.Head, file.Data) {
 		t.Errorf("got %d bytes and the error %v, want the %d that were written", len(log.Head), err, len(file.Data))
 	}

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
 // Directory describes a directory and the files to write into it.
@@ -31,7 +33,9 @@ type File struct {
 }
 
 // Prepare creates a directory if necessary, and writes its files. It reports whether the directory was empty before.
-var Prepare = define("prepare", prepare)
+func Prepare(ctx context.Context, h *product.Host, d Directory) (wasEmpty bool, err error) {
+	return on(ctx, h, opPrepare, prepare, d)
+}
 
 func prepare(_ context.Context, d Directory) (wasEmpty bool, err error) {
 	owner, err := credentialOf(d.User)
@@ -109,16 +113,17 @@ type Log struct {
 	Size       int64
 }
 
-// LogEnds selects up to Bytes bytes from each end of a file.
-type LogEnds struct {
+type logRequest struct {
 	Path  string
 	Bytes int64
 }
 
-// ReadLog reads both ends of a file.
-var ReadLog = define("log", readLog)
+// ReadLog reads up to n bytes from each end of a file.
+func ReadLog(ctx context.Context, h *product.Host, path string, n int64) (Log, error) {
+	return on(ctx, h, opReadLog, readLog, logRequest{Path: path, Bytes: n})
+}
 
-func readLog(_ context.Context, r LogEnds) (l Log, err error) {
+func readLog(_ context.Context, r logRequest) (l Log, err error) {
 	file, err := os.Open(r.Path)
 	if err != nil {
 		return l, err

@@ -12,26 +12,30 @@ import (
 
 	"github.com/prometheus/procfs"
 
+	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/scrape"
 	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/internal/harness/usage"
 )
 
-// Node is the processes and the directory of a node.
-type Node struct {
+type usageRequest struct {
 	PIDs []int
 	Dir  string
 }
 
-// Usage measures the memory of a node's processes, and its files.
-var Usage = define("usage", measureUsage)
+// Usage measures the memory of the processes, and the files below dir.
+func Usage(ctx context.Context, h *product.Host, pids []int, dir string) (usage.Node, error) {
+	return on(ctx, h, opUsage, measureUsage, usageRequest{PIDs: pids, Dir: dir})
+}
 
-func measureUsage(_ context.Context, n Node) (usage.Node, error) {
-	return usage.Of(n.PIDs, n.Dir), nil
+func measureUsage(_ context.Context, r usageRequest) (usage.Node, error) {
+	return usage.Of(r.PIDs, r.Dir), nil
 }
 
 // CPUTimes returns the CPU time of each of the processes that still exists, by PID.
-var CPUTimes = define("cpu", cpuTimes)
+func CPUTimes(ctx context.Context, h *product.Host, pids []int) (map[int]time.Duration, error) {
+	return on(ctx, h, opCPU, cpuTimes, pids)
+}
 
 func cpuTimes(_ context.Context, pids []int) (map[int]time.Duration, error) {
 	times := map[int]time.Duration{}
@@ -44,7 +48,9 @@ func cpuTimes(_ context.Context, pids []int) (map[int]time.Duration, error) {
 }
 
 // ProcMetrics returns the quantities that /proc has for the processes and their host.
-var ProcMetrics = define("proc", procMetrics)
+func ProcMetrics(ctx context.Context, h *product.Host, pids []int) (scrape.Values, error) {
+	return on(ctx, h, opProc, procMetrics, pids)
+}
 
 func procMetrics(_ context.Context, pids []int) (scrape.Values, error) {
 	return scrape.ReadProc(pids), nil
@@ -59,7 +65,9 @@ type Socket struct {
 
 // Sockets lists the sockets in the network namespaces of the processes. The sockets of a process that cannot be
 // inspected, such as one of another user, do not count as its own.
-var Sockets = define("sockets", sockets)
+func Sockets(ctx context.Context, h *product.Host, pids []int) ([]Socket, error) {
+	return on(ctx, h, opSockets, sockets, pids)
+}
 
 func sockets(_ context.Context, pids []int) (all []Socket, _ error) {
 	const established, listening = 0x01, 0x0A // the states in /proc/net/tcp

@@ -1,7 +1,6 @@
 package nodehost
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"os/exec"
@@ -37,45 +36,42 @@ func Raftmark(h *product.Host) string {
 }
 
 // Missing returns the programs that are not installed on a host. Each is a path, or a name on PATH.
-var Missing = define("missing", missing)
+func Missing(ctx context.Context, h *product.Host, programs []string) ([]string, error) {
+	return on(ctx, h, opMissing, missing, programs)
+}
 
 func missing(_ context.Context, programs []string) ([]string, error) {
 	return product.Product{Programs: programs}.Missing(), nil
 }
 
 // IsScript reports whether a program can be found and read on a host, and starts with "#!".
-var IsScript = define("script", isScript)
+func IsScript(ctx context.Context, h *product.Host, name string) (bool, error) {
+	return on(ctx, h, opIsScript, isScript, name)
+}
 
 func isScript(ctx context.Context, name string) (bool, error) {
-	path, _ := exec.LookPath(name)                          // after an error, the path is empty
-	start, _ := readLog(ctx, LogEnds{Path: path, Bytes: 2}) // an unreadable program is not a script
+	path, _ := exec.LookPath(name)                             // after an error, the path is empty
+	start, _ := readLog(ctx, logRequest{Path: path, Bytes: 2}) // an unreadable program is not a script
 	return string(start.Head) == "#!", nil
 }
 
 // CheckUnchanged returns an error if one of the programs has changed since an earlier check. local remembers the
 // programs of this host. An agent remembers its own.
 func CheckUnchanged(ctx context.Context, h *product.Host, local *program.Watch, programs []string) error {
-	_, err := checkUnchanged(ctx, h, watched{Programs: programs, watch: local})
+	_, err := on(ctx, h, opUnchanged, unchanged(local), programs)
 	return err
 }
 
-// watched is a list of programs. It arrives at an agent without a watch.
-type watched struct {
-	Programs []string
-	watch    *program.Watch
-}
-
-// agentWatch remembers the programs of this host for its agent, which is a process of its own.
-var agentWatch program.Watch
-
-var checkUnchanged = define("unchanged", func(_ context.Context, w watched) (none struct{}, _ error) {
-	for _, name := range w.Programs {
-		if err := cmp.Or(w.watch, &agentWatch).Check(name); err != nil {
-			return none, err
+func unchanged(watch *program.Watch) func(context.Context, []string) (struct{}, error) {
+	return func(_ context.Context, programs []string) (struct{}, error) {
+		for _, name := range programs {
+			if err := watch.Check(name); err != nil {
+				return struct{}{}, err
+			}
 		}
+		return struct{}{}, nil
 	}
-	return none, nil
-})
+}
 
 // Command runs each request as a process on a host, as [driver.Command] does. It implements [driver.Client].
 type Command struct {
@@ -99,13 +95,11 @@ func (c Command) With(_ context.Context, _ *loadgen.Op, use func(driver.Sender) 
 
 // Send implements [driver.Sender].
 func (c Command) Send(ctx context.Context, r driver.Request) (driver.Reply, error) {
-	return runOn(ctx, c.On, invocation{Command: c, Args: r.Args})
+	return on(ctx, c.On, opRun, run, invocation{Command: c, Args: r.Args})
 }
 
 // Close implements [driver.Client].
 func (Command) Close() error { return nil }
-
-var runOn = define("run", run)
 
 func run(ctx context.Context, i invocation) (driver.Reply, error) {
 	owner, err := credentialOf(i.User)

@@ -188,8 +188,7 @@ func (c *Cluster) Maintain(ctx context.Context, task string) (err error) {
 // Usage returns the resource usage of a node, or zeros if it is down.
 func (c *Cluster) Usage(id uint64) usage.Node {
 	n := c.nodes[id-1]
-	own := nodehost.Node{PIDs: n.pids(), Dir: n.at.Dir}
-	used, _ := nodehost.Usage(context.Background(), n.at.On, own) // Watch reports a lost host
+	used, _ := nodehost.Usage(context.Background(), n.at.On, n.pids(), n.at.Dir) // Watch reports a lost host
 	return used
 }
 

@@ -50,7 +50,7 @@ func (m *member) exit(err error) error {
 
 // excerpt returns the first and the last lines of the log, without overlap, or nothing if it is unreadable.
 func (m *member) excerpt() (head, tail []string) {
-	log, err := nodehost.ReadLog(context.Background(), m.at.On, nodehost.LogEnds{Path: m.ownLog(), Bytes: tailBytes})
+	log, err := nodehost.ReadLog(context.Background(), m.at.On, m.ownLog(), tailBytes)
 	if err != nil {
 		return nil, nil
 	}

@@ -56,7 +56,7 @@ func (m *member) copyLog() error {
 		return nil
 	}
 
-	log, err := nodehost.ReadLog(context.Background(), m.at.On, nodehost.LogEnds{Path: m.ownLog(), Bytes: logCopyBytes})
+	log, err := nodehost.ReadLog(context.Background(), m.at.On, m.ownLog(), logCopyBytes)
 	if errors.Is(err, os.ErrNotExist) { // the node has never started
 		return nil
 	}
