@@ -52,8 +52,8 @@ The flags are those of raftmark bench. Each applies to the parts in which it has
 share --budget. A part that cannot apply is left out, and the page says why.
 
 Each part is an ordinary result with its own report. A scenario file replaces the part that has its name. If a part is
-invalid or fails, the page says so, and the other parts still run, unless it cannot start on its --hosts or
---load-host. On a busy host, numbers come from the undisturbed time, or are given as bounds.
+invalid or fails, the page says so, and the other parts still run. If a part cannot start on its hosts, the overview
+ends. On a busy host, numbers come from the undisturbed time, or are given as bounds.
 
 The exit code is the most severe one of the parts; see raftmark bench --help. A cluster that does not keep up or
 recover in failover-loaded is a result, not an error.`,

@@ -3,6 +3,7 @@ package systemfile
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
 )
 
 // Deploy prepares a remote host to run the nodes of a cluster of the given size. It copies the files that their
@@ -131,34 +133,44 @@ const pathEnds = " \t\r\n\"'`,;:()<>|&]}="
 // cluster reports before it starts.
 type references struct {
 	*File
-	paths map[string]bool
+	paths    map[string]bool
+	searched map[string]bool // the texts after {{here}}
 }
 
-// guessesMax limits the number of conditions of which all combinations are tried. Further ones count as false.
+// guessesMax limits the number of names of which all combinations are tried. Further ones count as false.
 const guessesMax = 10
 
-// guesses gives values to the conditions that depend on a node's host. The load host needs the files of all hosts.
+// guesses gives values to has_env and is_script, as some host may have them.
 type guesses struct {
-	conditions []string // in the order of their first use
-	values     int      // one bit per condition
+	names  []string // in the order of their first use
+	values int      // one bit per name
 }
 
-// Guess implements [expr.Guesser].
-func (s scope) Guess(condition string, names []string) (is, guessed bool) {
-	g := s.guesses
-	if g == nil || !slices.ContainsFunc(names, hostDependent.MatchString) {
-		return false, false
+func (g *guesses) lookup(name string) bool {
+	if !slices.Contains(g.names, name) {
+		g.names = append(g.names, name)
 	}
-	if !slices.Contains(g.conditions, condition) {
-		g.conditions = append(g.conditions, condition)
-	}
-	return g.values>>slices.Index(g.conditions, condition)&1 == 1, true
+	return g.values>>slices.Index(g.names, name)&1 == 1
 }
 
-var hostDependent = regexp.MustCompile(`^((first\.|last\.)?version$|has_env\.|is_script\.)`)
+var (
+	versionTag = regexp.MustCompile(`\{\{[^}]*\bversion\b[^}]*}}`)
+	numbers    = regexp.MustCompile(`\d+(\.\d+)*`)
+)
 
-// collect calls visit for the first and the later starts of each node on any host, and returns the absolute paths that
-// it adds.
+// versionsToTry returns versions below, at and above each one that the file's conditions name.
+func (f *File) versionsToTry() []string {
+	versions := []string{"0.0.1"}
+	for _, tag := range versionTag.FindAllString(string(f.text), -1) {
+		for _, named := range numbers.FindAllString(tag, -1) {
+			versions = append(versions, named, named+".1")
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(versions)))
+}
+
+// collect calls visit for the first and the later starts of each node, and returns the absolute paths that it adds. It
+// covers every version and environment, because the load host gets the files before it connects to the nodes' hosts.
 func (f *File) collect(vars map[string]string, nodes int, visit func(references, scope)) []string {
 	if f.isBuiltin() {
 		return nil
@@ -168,21 +180,29 @@ func (f *File) collect(vars map[string]string, nodes int, visit func(references,
 	marked.here = hereMark
 	marked.spec.Nodes = &nodes
 	s := marked.sample(vars)
+	s.versions = map[int]string{}
 
-	s.guesses = &guesses{}
-	r := references{File: f, paths: map[string]bool{}}
-	for g := s.guesses; g.values < 1<<min(len(g.conditions), guessesMax); g.values++ {
-		for _, s.node = range s.nodes {
-			s.versions = map[int]string{s.node.ID: "1"} // without a value, a template ends at {{version}}
-			for _, s.firstStart = range []bool{true, false} {
-				for _, t := range f.env {
-					r.template(t, s)
-				}
-				visit(r, s)
-			}
+	r := references{File: f, paths: map[string]bool{}, searched: map[string]bool{}}
+	for _, version := range f.versionsToTry() {
+		for _, n := range s.nodes {
+			s.versions[n.ID] = version
+		}
+		for s.guesses = new(guesses); s.guesses.values < 1<<min(len(s.guesses.names), guessesMax); s.guesses.values++ {
+			r.eachStart(s, visit)
 		}
 	}
 	return slices.Sorted(maps.Keys(r.paths))
+}
+
+func (r references) eachStart(s scope, visit func(references, scope)) {
+	for _, s.node = range s.nodes {
+		for _, s.firstStart = range []bool{true, false} {
+			for _, t := range r.env {
+				r.template(t, s)
+			}
+			visit(r, s)
+		}
+	}
 }
 
 // nodeFiles returns the files that the nodes' hosts need.
@@ -224,9 +244,13 @@ func (f *File) clientFiles(vars map[string]string, nodes int) []string {
 }
 
 func (r references) template(t *template, s scope) {
-	text, _ := t.render(s)
-	r.text(text)
+	if text, err := t.render(s); !isFailure(err) {
+		r.text(text)
+	}
 }
+
+// isFailure reports whether {{fail}} has ended a template, possibly in the middle of a path.
+func isFailure(err error) bool { return errors.As(err, new(*expr.Failure)) }
 
 // command adds a command's program and the paths in its arguments. inHere says that it runs in the file's directory,
 // where each of its words can be a relative path.
@@ -235,7 +259,11 @@ func (r references) command(c *command, s scope, inHere bool) {
 		return
 	}
 
-	words, _ := c.words(s)
+	words, err := c.words(s)
+	if isFailure(err) {
+		return
+	}
+
 	for i, w := range words {
 		r.text(w.Text)
 		if i == 0 {
@@ -272,6 +300,12 @@ func (r references) text(text string) {
 	const pathBytesMax = 4096
 
 	for _, rest := range strings.Split(text, hereMark)[1:] {
+		rest, _, _ = strings.Cut(rest, "\n")
+		if r.searched[rest] {
+			continue
+		}
+		r.searched[rest] = true
+
 		for end := min(len(rest), pathBytesMax); end >= 0; end = strings.LastIndexAny(rest[:end], pathEnds) {
 			name := filepath.Clean(r.here + strings.TrimSuffix(rest[:end], "/*"))
 			if _, err := os.Stat(name); err == nil {

@@ -63,12 +63,17 @@ func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
 	}
 
 	for rest, want := range map[string][]string{
-		"\nfiles: [{path: c, text: '{{version}} {{here}}/{{node}}.conf'}]":          {"n1.conf"},
+		"\nfiles: [{path: c, text: '{{last.version}} {{here}}/{{node}}.conf'}]":     {"n1.conf"},
 		"{{if version == 3}}{{here}}/a.conf{{else}}{{ here }}/b.conf{{end}}":        {"a.conf", "b.conf"},
 		"{{if has_env.SET_ONLY_ON_THE_HOST}}--conf={{here}}/a.conf{{end}} --verify": {"a.conf"},
 		"{{if version < 2}}{{else if version < 3}}{{here}}/{{node}}.conf{{end}}":    {"n1.conf"},
 		"{{if has_env.X}}/etc{{else}}{{here}}{{end}}/a.conf":                        {"a.conf"},
 		"{{if nodes == 2}}{{here}}/a.conf{{end}} {{here}}/*.jar":                    nil,
+		"{{here}}/{{if version < 3}}a.conf{{else if version >= 3}}b.conf{{end}}":    {"a.conf", "b.conf"},
+		"{{if version > 3.5 and version < 3.6}}{{here}}/a.conf{{end}}":              {"a.conf"},
+		`{{here}}/{{if has_env.X}}a.conf{{else}}{{fail "set X"}}{{end}}`:            {"a.conf"},
+		"{{if nodes == 9 and has_env.X}}{{here}}/a.conf{{end}}":                     nil,
+		"{{if has_env.X and not is_script.server}}{{here}}/a.conf{{end}}":           {"a.conf"},
 		"-javaagent:{{here}}/agent.jar=port -cp {{here}}/lib/*":                     {"agent.jar", "lib"},
 	} {
 		text := "version: 1\nname: sample\nclient: cat\nserver_version: server -v\nstart: server " + rest
@@ -77,7 +82,7 @@ func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		got := f.nodeFiles(f.Vars(), 1)
+		got := f.nodeFiles(f.Vars(), 3)
 		for i := range got {
 			got[i], _ = filepath.Rel(here, got[i])
 		}

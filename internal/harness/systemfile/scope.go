@@ -221,6 +221,8 @@ func (s scope) declared(name string) (string, bool, error) {
 		return value, ok, nil
 	case name == firstStart:
 		return strconv.FormatBool(s.firstStart), true, nil
+	case s.guesses != nil && (strings.HasPrefix(name, hasEnv) || strings.HasPrefix(name, isScript)):
+		return strconv.FormatBool(s.guesses.lookup(name)), true, nil
 	case strings.HasPrefix(name, hasEnv):
 		return strconv.FormatBool(s.isSet(name[len(hasEnv):])), true, nil
 	case strings.HasPrefix(name, isScript):

@@ -201,7 +201,7 @@ func (p *templateParser) conditional(tokens []string, depth int) (part, error) {
 	}
 
 	return func(s Scope, out emit) error {
-		is, err := decide(condition, s)
+		is, err := condition.True(s)
 		if err != nil {
 			return err
 		}
@@ -210,20 +210,6 @@ func (p *templateParser) conditional(tokens []string, depth int) (part, error) {
 		}
 		return otherwise.render(s, out)
 	}, closed("if", end, err)
-}
-
-// Guesser is a [Scope] that chooses the branch of an {{if}} if it cannot evaluate the condition, which uses names.
-type Guesser interface {
-	Guess(condition string, names []string) (is, guessed bool)
-}
-
-func decide(condition *Expr, s Scope) (bool, error) {
-	if g, ok := s.(Guesser); ok {
-		if is, guessed := g.Guess(condition.source, condition.names); guessed {
-			return is, nil
-		}
-	}
-	return condition.True(s)
 }
 
 func (p *templateParser) loop(tokens []string, depth int) (part, error) {
