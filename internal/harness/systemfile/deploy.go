@@ -3,7 +3,6 @@ package systemfile
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -15,7 +14,6 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
 )
 
 // Deploy prepares a remote host to run the nodes of a cluster of the given size. It copies the files that their
@@ -28,7 +26,7 @@ func (f *File) Deploy(ctx context.Context, h *product.Host, vars map[string]stri
 
 	s := f.sample(all)
 	s.on = h
-	if err := f.install(ctx, s, f.nodeCommands(), f.spec.Requires, f.nodeFiles(all, nodes)); err != nil {
+	if err := f.install(ctx, s, f.nodeCommands(), f.spec.Requires, f.nodeFiles(all, nodes, false)); err != nil {
 		return "", err
 	}
 	if err := f.checkUser(ctx, h); err != nil {
@@ -52,7 +50,7 @@ func (f *File) DeployClient(ctx context.Context, h *product.Host, vars map[strin
 
 	s := f.sample(all)
 	s.on = h
-	files := slices.Concat(f.nodeFiles(all, nodes), f.clientFiles(all, nodes))
+	files := slices.Concat(f.nodeFiles(all, nodes, true), f.clientFiles(all, nodes))
 	if err := f.install(ctx, s, []*command{f.client}, nil, files); err != nil || f.isBuiltin() {
 		return f.source, err
 	}
@@ -158,20 +156,27 @@ var (
 	numbers    = regexp.MustCompile(`\d+(\.\d+)*`)
 )
 
-// versionsToTry returns versions below, at and above each one that the file's conditions name.
-func (f *File) versionsToTry() []string {
+// versionsToTry returns versions below, at and above each one in a condition or a variable. On the load host, the
+// version can also be absent, because the cluster may be a running one.
+func (f *File) versionsToTry(vars map[string]string, loadHost bool) []string {
+	if f.serverVersion == nil {
+		return []string{""}
+	}
+
 	versions := []string{"0.0.1"}
-	for _, tag := range versionTag.FindAllString(string(f.text), -1) {
-		for _, named := range numbers.FindAllString(tag, -1) {
-			versions = append(versions, named, named+".1")
-		}
+	if loadHost {
+		versions = append(versions, "")
+	}
+	texts := slices.AppendSeq(versionTag.FindAllString(string(f.text), -1), maps.Values(vars))
+	for _, named := range numbers.FindAllString(strings.Join(texts, " "), -1) {
+		versions = append(versions, named, named+".1")
 	}
 	return slices.Compact(slices.Sorted(slices.Values(versions)))
 }
 
 // collect calls visit for the first and the later starts of each node, and returns the absolute paths that it adds. It
 // covers every version and environment, because the load host gets the files before it connects to the nodes' hosts.
-func (f *File) collect(vars map[string]string, nodes int, visit func(references, scope)) []string {
+func (f *File) collect(vars map[string]string, nodes int, loadHost bool, visit func(references, scope)) []string {
 	if f.isBuiltin() {
 		return nil
 	}
@@ -183,7 +188,7 @@ func (f *File) collect(vars map[string]string, nodes int, visit func(references,
 	s.versions = map[int]string{}
 
 	r := references{File: f, paths: map[string]bool{}, searched: map[string]bool{}}
-	for _, version := range f.versionsToTry() {
+	for _, version := range f.versionsToTry(vars, loadHost) {
 		for _, n := range s.nodes {
 			s.versions[n.ID] = version
 		}
@@ -205,9 +210,9 @@ func (r references) eachStart(s scope, visit func(references, scope)) {
 	}
 }
 
-// nodeFiles returns the files that the nodes' hosts need.
-func (f *File) nodeFiles(vars map[string]string, nodes int) []string {
-	return f.collect(vars, nodes, func(r references, s scope) {
+// nodeFiles returns the files that the nodes' hosts need. The load host needs them too, to pass them on.
+func (f *File) nodeFiles(vars map[string]string, nodes int, loadHost bool) []string {
+	return f.collect(vars, nodes, loadHost, func(r references, s scope) {
 		for _, c := range slices.Concat(f.init, f.processes) {
 			r.command(c, s, false)
 		}
@@ -230,7 +235,7 @@ func (f *File) nodeFiles(vars map[string]string, nodes int) []string {
 
 // clientFiles returns the files that only the load host needs.
 func (f *File) clientFiles(vars map[string]string, nodes int) []string {
-	return f.collect(vars, nodes, func(r references, s scope) {
+	return f.collect(vars, nodes, true, func(r references, s scope) {
 		r.command(f.client, s, true)
 		r.file(f.spec.Descriptors)
 		r.file(cmp.Or(f.spec.Credentials, &credentialsSpec{}).PasswordFile)
@@ -244,13 +249,16 @@ func (f *File) clientFiles(vars map[string]string, nodes int) []string {
 }
 
 func (r references) template(t *template, s scope) {
-	if text, err := t.render(s); !isFailure(err) {
-		r.text(text)
-	}
+	r.text(withoutOpenPath(t.render(s)))
 }
 
-// isFailure reports whether {{fail}} has ended a template, possibly in the middle of a path.
-func isFailure(err error) bool { return errors.As(err, new(*expr.Failure)) }
+// withoutOpenPath keeps a text that an error has ended after DIR/ from naming that directory.
+func withoutOpenPath(text string, err error) string {
+	if err != nil && strings.HasSuffix(text, "/") {
+		return text + "\x00" // no file has this name
+	}
+	return text
+}
 
 // command adds a command's program and the paths in its arguments. inHere says that it runs in the file's directory,
 // where each of its words can be a relative path.
@@ -260,11 +268,10 @@ func (r references) command(c *command, s scope, inHere bool) {
 	}
 
 	words, err := c.words(s)
-	if isFailure(err) {
-		return
-	}
-
 	for i, w := range words {
+		if i == len(words)-1 {
+			w.Text = withoutOpenPath(w.Text, err)
+		}
 		r.text(w.Text)
 		if i == 0 {
 			r.program(w.Text)

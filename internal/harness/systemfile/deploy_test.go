@@ -46,7 +46,7 @@ credentials: {password_file: password}
 		}
 		return paths
 	}
-	if got := relative(f.nodeFiles(f.Vars(), 2)); !slices.Equal(got, nodes) {
+	if got := relative(f.nodeFiles(f.Vars(), 2, false)); !slices.Equal(got, nodes) {
 		t.Errorf("the nodes' hosts get %q, want %q", got, nodes)
 	}
 	if got := relative(f.clientFiles(f.Vars(), 2)); !slices.Equal(got, client) {
@@ -74,6 +74,9 @@ func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
 		`{{here}}/{{if has_env.X}}a.conf{{else}}{{fail "set X"}}{{end}}`:            {"a.conf"},
 		"{{if nodes == 9 and has_env.X}}{{here}}/a.conf{{end}}":                     nil,
 		"{{if has_env.X and not is_script.server}}{{here}}/a.conf{{end}}":           {"a.conf"},
+		`{{here}}/a.conf {{if not version matches "^[45]x"}}{{fail "old"}}{{end}}`:  {"a.conf"},
+		"{{if version >= min}}{{here}}/a.conf{{end}}\nvars: {min: 3.5}":             {"a.conf"},
+		"{{if not version}}{{here}}/a.conf{{end}}":                                  nil,
 		"-javaagent:{{here}}/agent.jar=port -cp {{here}}/lib/*":                     {"agent.jar", "lib"},
 	} {
 		text := "version: 1\nname: sample\nclient: cat\nserver_version: server -v\nstart: server " + rest
@@ -82,12 +85,27 @@ func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		got := f.nodeFiles(f.Vars(), 3)
+		got := f.nodeFiles(f.Vars(), 3, false)
 		for i := range got {
 			got[i], _ = filepath.Rel(here, got[i])
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: the hosts get %q, want %q", rest, got, want)
 		}
+	}
+}
+
+func TestLoadHostGetsTheClientOfARunningCluster(t *testing.T) {
+	here := t.TempDir()
+	client := filepath.Join(here, "attached.py")
+	if err := os.WriteFile(client, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	const text = "version: 1\nname: sample\nserver_version: server -v\n" +
+		"client: python3 {{if not version}}attached.py{{end}}"
+	f := must(Parse(filepath.Join(here, "sample.yaml"), []byte(text)))(t)
+	if got := f.clientFiles(f.Vars(), 3); !slices.Equal(got, []string{client}) {
+		t.Errorf("the load host gets %q, want %s", got, client)
 	}
 }
