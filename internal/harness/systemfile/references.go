@@ -1,0 +1,213 @@
+package systemfile
+
+import (
+	"cmp"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// hereMark replaces {{here}} while the templates are searched for paths.
+const hereMark = "/raftmark-here-mark"
+
+// pathEnds are the characters that can follow a path in a command or a configuration file.
+const pathEnds = " \t\r\n\"'`,;:()<>|&]}="
+
+// references collects the local files that rendered templates name. It ignores errors of the templates, which a
+// cluster reports before it starts.
+type references struct {
+	*File
+	paths    map[string]bool
+	searched map[string]bool // the texts after {{here}}
+}
+
+// guessesMax limits the number of names of which all combinations are tried. Further ones count as false.
+const guessesMax = 10
+
+// guesses gives values to has_env and is_script, as some host may have them.
+type guesses struct {
+	names  []string // in the order of their first use
+	values int      // one bit per name
+}
+
+func (g *guesses) lookup(name string) bool {
+	if !slices.Contains(g.names, name) {
+		g.names = append(g.names, name)
+	}
+	return g.values>>slices.Index(g.names, name)&1 == 1
+}
+
+var (
+	versionTag = regexp.MustCompile(`\{\{[^}]*\bversion\b[^}]*}}`)
+	numbers    = regexp.MustCompile(`\d+(\.\d+)*`)
+)
+
+// versionsToTry returns versions below, at and above each one in a condition or a variable. On the load host, the
+// version can also be absent, because the cluster may be a running one.
+func (f *File) versionsToTry(vars map[string]string, loadHost bool) []string {
+	if f.serverVersion == nil {
+		return []string{""}
+	}
+
+	versions := []string{"0.0.1"}
+	if loadHost {
+		versions = append(versions, "")
+	}
+	texts := slices.AppendSeq(versionTag.FindAllString(string(f.text), -1), maps.Values(vars))
+	for _, named := range numbers.FindAllString(strings.Join(texts, " "), -1) {
+		versions = append(versions, named, named+".1")
+	}
+	return slices.Compact(slices.Sorted(slices.Values(versions)))
+}
+
+// collect calls visit for the first and the later starts of each node, and returns the absolute paths that it adds. It
+// covers every version and environment, because the load host gets the files before it connects to the nodes' hosts.
+func (f *File) collect(vars map[string]string, nodes int, loadHost bool, visit func(references, scope)) []string {
+	if f.isBuiltin() {
+		return nil
+	}
+
+	marked := *f
+	marked.here = hereMark
+	marked.spec.Nodes = &nodes
+	s := marked.sample(vars)
+	s.versions = map[int]string{}
+
+	r := references{File: f, paths: map[string]bool{}, searched: map[string]bool{}}
+	for _, version := range f.versionsToTry(vars, loadHost) {
+		for _, n := range s.nodes {
+			s.versions[n.ID] = version
+		}
+		for s.guesses = new(guesses); s.guesses.values < 1<<min(len(s.guesses.names), guessesMax); s.guesses.values++ {
+			r.eachStart(s, visit)
+		}
+	}
+	return slices.Sorted(maps.Keys(r.paths))
+}
+
+func (r references) eachStart(s scope, visit func(references, scope)) {
+	for _, s.node = range s.nodes {
+		for _, s.firstStart = range []bool{true, false} {
+			for _, t := range r.env {
+				r.template(t, s)
+			}
+			visit(r, s)
+		}
+	}
+}
+
+// nodeFiles returns the files that the nodes' hosts need. The load host needs them too, to pass them on.
+func (f *File) nodeFiles(vars map[string]string, nodes int, loadHost bool) []string {
+	return f.collect(vars, nodes, loadHost, func(r references, s scope) {
+		for _, c := range slices.Concat(f.init, f.processes) {
+			r.command(c, s, false)
+		}
+		for _, file := range f.files {
+			r.template(file.text, s)
+		}
+		for _, name := range f.spec.Requires {
+			r.program(name)
+		}
+
+		r.command(f.serverVersion, s, true)
+		tasks := slices.Collect(maps.Values(f.maintenance))
+		for _, request := range slices.Concat(f.controlRequests(), requestsOf(tasks...)) {
+			if request.kind == kindRun {
+				r.command(request.args, s, true)
+			}
+		}
+	})
+}
+
+// clientFiles returns the files that only the load host needs.
+func (f *File) clientFiles(vars map[string]string, nodes int) []string {
+	return f.collect(vars, nodes, true, func(r references, s scope) {
+		r.command(f.client, s, true)
+		r.file(f.spec.Descriptors)
+		r.file(cmp.Or(f.spec.Credentials, &credentialsSpec{}).PasswordFile)
+
+		for _, t := range []*template{f.ca, f.cert, f.key} {
+			name, _ := t.render(s)
+			r.text(name)
+			r.file(name)
+		}
+	})
+}
+
+func (r references) template(t *template, s scope) {
+	r.text(withoutOpenPath(t.render(s)))
+}
+
+// withoutOpenPath keeps a text that an error has ended after DIR/ from naming that directory.
+func withoutOpenPath(text string, err error) string {
+	if err != nil && strings.HasSuffix(text, "/") {
+		return text + "\x00" // no file has this name
+	}
+	return text
+}
+
+// command adds a command's program and the paths in its arguments. inHere says that it runs in the file's directory,
+// where each of its words can be a relative path.
+func (r references) command(c *command, s scope, inHere bool) {
+	if c == nil {
+		return
+	}
+
+	words, err := c.words(s)
+	for i, w := range words {
+		if i == len(words)-1 {
+			w.Text = withoutOpenPath(w.Text, err)
+		}
+		r.text(w.Text)
+		if i == 0 {
+			r.program(w.Text)
+		} else if inHere {
+			r.file(w.Text)
+			for _, part := range strings.FieldsFunc(w.Text, func(c rune) bool { return strings.ContainsRune(pathEnds, c) }) {
+				r.file(part)
+			}
+		}
+	}
+}
+
+// program adds a program that is given as a relative path.
+func (r references) program(name string) {
+	if strings.Contains(name, "/") {
+		r.file(name)
+	}
+}
+
+// file adds a relative path if it names a file. A directory counts only as ./NAME, because most words are not paths.
+func (r references) file(name string) {
+	if filepath.IsAbs(name) {
+		return
+	}
+	if info, err := os.Stat(r.path(name)); err == nil && (info.Mode().IsRegular() || strings.HasPrefix(name, "./")) {
+		r.paths[r.path(name)] = true
+	}
+}
+
+// text adds each path that starts with {{here}}. A name can contain spaces, so the longest path that exists counts.
+// DIR/*, as in a Java class path, names the directory.
+func (r references) text(text string) {
+	const pathBytesMax = 4096
+
+	for _, rest := range strings.Split(text, hereMark)[1:] {
+		rest, _, _ = strings.Cut(rest, "\n")
+		if r.searched[rest] {
+			continue
+		}
+		r.searched[rest] = true
+
+		for end := min(len(rest), pathBytesMax); end >= 0; end = strings.LastIndexAny(rest[:end], pathEnds) {
+			name := filepath.Clean(r.here + strings.TrimSuffix(rest[:end], "/*"))
+			if _, err := os.Stat(name); err == nil {
+				r.paths[name] = true
+				break
+			}
+		}
+	}
+}
