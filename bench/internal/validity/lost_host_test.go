@@ -17,6 +17,7 @@ func TestLostHostIsNotOverload(t *testing.T) {
 		{finding.RateNotAchieved, 2, 0, result.SeverityOverload},
 		{finding.RateNotAchieved, 2, 2, result.SeverityWarning},
 		{finding.RateNotAchieved, 1, 2, result.SeverityOverload},
+		{finding.RateNotAchieved, 0, 2, result.SeverityWarning},
 		{finding.NotRecovered, 2, 2, result.SeverityWarning},
 		{finding.EndedEarly, 0, 2, result.SeverityInvalid},
 		{finding.WritesLost, 2, 2, result.SeverityUnsafe},
