@@ -22,7 +22,7 @@ func (f *File) Deploy(ctx context.Context, h *product.Host, vars map[string]stri
 
 	s := f.sample(all)
 	s.on = h
-	if err := f.install(ctx, s, f.nodeCommands(), f.spec.Requires, f.nodeFiles(all, nodes, false)); err != nil {
+	if err := f.install(ctx, s, f.nodeCommands(), f.spec.Requires, f.nodeFiles(all, nodes)); err != nil {
 		return "", err
 	}
 	if err := f.checkUser(ctx, h); err != nil {
@@ -46,7 +46,7 @@ func (f *File) DeployClient(ctx context.Context, h *product.Host, vars map[strin
 
 	s := f.sample(all)
 	s.on = h
-	files := slices.Concat(f.nodeFiles(all, nodes, true), f.clientFiles(all, nodes))
+	files := slices.Concat(f.nodeFiles(all, nodes), f.clientFiles(all, nodes))
 	if err := f.install(ctx, s, []*command{f.client}, nil, files); err != nil || f.isBuiltin() {
 		return f.source, err
 	}

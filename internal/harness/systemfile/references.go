@@ -22,6 +22,8 @@ type references struct {
 	*File
 	paths    map[string]bool
 	searched map[string]bool // the texts after {{here}}
+	// open has each /DIR/ in {{here}}/DIR/{{if ...}}. An empty branch does not name that directory.
+	open map[string]bool
 }
 
 // guessesMax limits the number of names of which all combinations are tried. Further ones count as false.
@@ -42,22 +44,21 @@ func (g *guesses) lookup(name string) bool {
 
 var (
 	versionTag = regexp.MustCompile(`\{\{[^}]*\bversion\b[^}]*}}`)
+	openPath   = regexp.MustCompile(`\{\{\s*here\s*}}([^{\n]*/)\{\{\s*if\b`)
 	numbers    = regexp.MustCompile(`\d+(\.\d+)*`)
 )
 
-// versionsToTry returns versions below, at and above each one in a condition or a variable. On the load host, the
-// version can also be absent, because the cluster may be a running one.
-func (f *File) versionsToTry(vars map[string]string, loadHost bool) []string {
+// versionsToTry returns versions below, at and above each one in a condition or a variable. The version can also be
+// absent, because the cluster may be a running one, or its server may print no number.
+func (f *File) versionsToTry(vars map[string]string) []string {
 	if f.serverVersion == nil {
 		return []string{""}
 	}
 
-	versions := []string{"0.0.1"}
-	if loadHost {
-		versions = append(versions, "")
-	}
+	versions := []string{"", "0.0.1"}
 	texts := slices.AppendSeq(versionTag.FindAllString(string(f.text), -1), maps.Values(vars))
-	for _, named := range numbers.FindAllString(strings.Join(texts, " "), -1) {
+	unescaped := strings.ReplaceAll(strings.Join(texts, " "), `\`, "") // a pattern has 3\.5
+	for _, named := range numbers.FindAllString(unescaped, -1) {
 		versions = append(versions, named, named+".1")
 	}
 	return slices.Compact(slices.Sorted(slices.Values(versions)))
@@ -65,7 +66,7 @@ func (f *File) versionsToTry(vars map[string]string, loadHost bool) []string {
 
 // collect calls visit for the first and the later starts of each node, and returns the absolute paths that it adds. It
 // covers every version and environment, because the load host gets the files before it connects to the nodes' hosts.
-func (f *File) collect(vars map[string]string, nodes int, loadHost bool, visit func(references, scope)) []string {
+func (f *File) collect(vars map[string]string, nodes int, visit func(references, scope)) []string {
 	if f.isBuiltin() {
 		return nil
 	}
@@ -76,8 +77,12 @@ func (f *File) collect(vars map[string]string, nodes int, loadHost bool, visit f
 	s := marked.sample(vars)
 	s.versions = map[int]string{}
 
-	r := references{File: f, paths: map[string]bool{}, searched: map[string]bool{}}
-	for _, version := range f.versionsToTry(vars, loadHost) {
+	r := references{File: f, paths: map[string]bool{}, searched: map[string]bool{}, open: map[string]bool{}}
+	for _, match := range openPath.FindAllStringSubmatch(string(f.text), -1) {
+		r.open[match[1]] = true
+	}
+
+	for _, version := range f.versionsToTry(vars) {
 		for _, n := range s.nodes {
 			s.versions[n.ID] = version
 		}
@@ -100,8 +105,8 @@ func (r references) eachStart(s scope, visit func(references, scope)) {
 }
 
 // nodeFiles returns the files that the nodes' hosts need. The load host needs them too, to pass them on.
-func (f *File) nodeFiles(vars map[string]string, nodes int, loadHost bool) []string {
-	return f.collect(vars, nodes, loadHost, func(r references, s scope) {
+func (f *File) nodeFiles(vars map[string]string, nodes int) []string {
+	return f.collect(vars, nodes, func(r references, s scope) {
 		for _, c := range slices.Concat(f.init, f.processes) {
 			r.command(c, s, false)
 		}
@@ -124,7 +129,7 @@ func (f *File) nodeFiles(vars map[string]string, nodes int, loadHost bool) []str
 
 // clientFiles returns the files that only the load host needs.
 func (f *File) clientFiles(vars map[string]string, nodes int) []string {
-	return f.collect(vars, nodes, true, func(r references, s scope) {
+	return f.collect(vars, nodes, func(r references, s scope) {
 		r.command(f.client, s, true)
 		r.file(f.spec.Descriptors)
 		r.file(cmp.Or(f.spec.Credentials, &credentialsSpec{}).PasswordFile)
@@ -141,9 +146,9 @@ func (r references) template(t *template, s scope) {
 	r.text(withoutOpenPath(t.render(s)))
 }
 
-// withoutOpenPath keeps a text that an error has ended after DIR/ from naming that directory.
+// withoutOpenPath prevents a text from naming a directory if an error has cut it off after DIR/ or {{here}}.
 func withoutOpenPath(text string, err error) string {
-	if err != nil && strings.HasSuffix(text, "/") {
+	if err != nil && (strings.HasSuffix(text, "/") || strings.HasSuffix(text, hereMark)) {
 		return text + "\x00" // no file has this name
 	}
 	return text
@@ -158,7 +163,7 @@ func (r references) command(c *command, s scope, inHere bool) {
 
 	words, err := c.words(s)
 	for i, w := range words {
-		if i == len(words)-1 {
+		if c.split && i == len(words)-1 { // a list omits the word that failed
 			w.Text = withoutOpenPath(w.Text, err)
 		}
 		r.text(w.Text)
@@ -204,7 +209,7 @@ func (r references) text(text string) {
 
 		for end := min(len(rest), pathBytesMax); end >= 0; end = strings.LastIndexAny(rest[:end], pathEnds) {
 			name := filepath.Clean(r.here + strings.TrimSuffix(rest[:end], "/*"))
-			if _, err := os.Stat(name); err == nil {
+			if _, err := os.Stat(name); err == nil && !r.open[rest[:end]] {
 				r.paths[name] = true
 				break
 			}

@@ -46,7 +46,7 @@ credentials: {password_file: password}
 		}
 		return paths
 	}
-	if got := relative(f.nodeFiles(f.Vars(), 2, false)); !slices.Equal(got, nodes) {
+	if got := relative(f.nodeFiles(f.Vars(), 2)); !slices.Equal(got, nodes) {
 		t.Errorf("the nodes' hosts get %q, want %q", got, nodes)
 	}
 	if got := relative(f.clientFiles(f.Vars(), 2)); !slices.Equal(got, client) {
@@ -76,7 +76,13 @@ func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
 		"{{if has_env.X and not is_script.server}}{{here}}/a.conf{{end}}":           {"a.conf"},
 		`{{here}}/a.conf {{if not version matches "^[45]x"}}{{fail "old"}}{{end}}`:  {"a.conf"},
 		"{{if version >= min}}{{here}}/a.conf{{end}}\nvars: {min: 3.5}":             {"a.conf"},
-		"{{if not version}}{{here}}/a.conf{{end}}":                                  nil,
+		"{{if not version}}{{here}}/a.conf{{end}}":                                  {"a.conf"},
+		"{{here}}/{{if version >= 3}}b.conf{{end}} --verify":                        {"b.conf"},
+		"{{ here }}/{{ if has_env.X }}a.conf{{end}}":                                {"a.conf"},
+		`{{here}}{{if has_env.X}}/a.conf{{else}}{{fail "set X"}}{{end}}`:            {"a.conf"},
+		`{{if version matches "^3\.5"}}{{here}}/a.conf{{end}}`:                      {"a.conf"},
+		"\nfiles: [{path: c, text: '{{here}}/{{version}}.conf'}]":                   nil,
+		"--dir {{here}}/ --data {{dir}}/{{if has_env.X}}x{{end}}":                   {"."},
 		"-javaagent:{{here}}/agent.jar=port -cp {{here}}/lib/*":                     {"agent.jar", "lib"},
 	} {
 		text := "version: 1\nname: sample\nclient: cat\nserver_version: server -v\nstart: server " + rest
@@ -85,13 +91,28 @@ func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		got := f.nodeFiles(f.Vars(), 3, false)
+		got := f.nodeFiles(f.Vars(), 3)
 		for i := range got {
 			got[i], _ = filepath.Rel(here, got[i])
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: the hosts get %q, want %q", rest, got, want)
 		}
+	}
+}
+
+func TestFailedArgumentDoesNotHideTheDirectoryBeforeIt(t *testing.T) {
+	here := t.TempDir()
+	const text = `version: 1
+name: sample
+client: cat
+server_version: server -v
+start: [server, "{{here}}/", '{{if not version matches "^[45]x"}}{{fail "old"}}{{end}}']
+`
+
+	f := must(Parse(filepath.Join(here, "sample.yaml"), []byte(text)))(t)
+	if got := f.nodeFiles(f.Vars(), 3); !slices.Equal(got, []string{here}) {
+		t.Errorf("the hosts get %q, want %s", got, here)
 	}
 }
 
