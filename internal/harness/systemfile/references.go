@@ -22,8 +22,6 @@ type references struct {
 	*File
 	paths    map[string]bool
 	searched map[string]bool // the texts after {{here}}
-	// open has each /DIR/ in {{here}}/DIR/{{if ...}}. An empty branch does not name that directory.
-	open map[string]bool
 }
 
 // guessesMax limits the number of names of which all combinations are tried. Further ones count as false.
@@ -44,7 +42,7 @@ func (g *guesses) lookup(name string) bool {
 
 var (
 	versionTag = regexp.MustCompile(`\{\{[^}]*\bversion\b[^}]*}}`)
-	openPath   = regexp.MustCompile(`\{\{\s*here\s*}}([^{\n]*/)\{\{\s*if\b`)
+	openPath   = regexp.MustCompile(`(\{\{\s*here\s*}}[^\s"':,;=]*/)(\{\{\s*if\b)`)
 	numbers    = regexp.MustCompile(`\d+(\.\d+)*`)
 )
 
@@ -71,17 +69,14 @@ func (f *File) collect(vars map[string]string, nodes int, visit func(references,
 		return nil
 	}
 
+	f = f.withOpenPathsMarked()
 	marked := *f
 	marked.here = hereMark
 	marked.spec.Nodes = &nodes
 	s := marked.sample(vars)
 	s.versions = map[int]string{}
 
-	r := references{File: f, paths: map[string]bool{}, searched: map[string]bool{}, open: map[string]bool{}}
-	for _, match := range openPath.FindAllStringSubmatch(string(f.text), -1) {
-		r.open[match[1]] = true
-	}
-
+	r := references{File: f, paths: map[string]bool{}, searched: map[string]bool{}}
 	for _, version := range f.versionsToTry(vars) {
 		for _, n := range s.nodes {
 			s.versions[n.ID] = version
@@ -91,6 +86,16 @@ func (f *File) collect(vars map[string]string, nodes int, visit func(references,
 		}
 	}
 	return slices.Sorted(maps.Keys(r.paths))
+}
+
+// withOpenPathsMarked returns a copy in which each {{here}}/DIR/{{if ...}} has ./ before the condition. The paths stay
+// the same, but one whose branch is empty ends with /./, and [references.text] does not take it for DIR.
+func (f *File) withOpenPathsMarked() *File {
+	other := *f
+	if parsed, err := Parse(f.source, openPath.ReplaceAll(f.text, []byte("${1}./${2}"))); err == nil {
+		other.compiled = parsed.compiled
+	}
+	return &other
 }
 
 func (r references) eachStart(s scope, visit func(references, scope)) {
@@ -107,19 +112,19 @@ func (r references) eachStart(s scope, visit func(references, scope)) {
 // nodeFiles returns the files that the nodes' hosts need. The load host needs them too, to pass them on.
 func (f *File) nodeFiles(vars map[string]string, nodes int) []string {
 	return f.collect(vars, nodes, func(r references, s scope) {
-		for _, c := range slices.Concat(f.init, f.processes) {
+		for _, c := range slices.Concat(r.init, r.processes) {
 			r.command(c, s, false)
 		}
-		for _, file := range f.files {
+		for _, file := range r.files {
 			r.template(file.text, s)
 		}
-		for _, name := range f.spec.Requires {
+		for _, name := range r.spec.Requires {
 			r.program(name)
 		}
 
-		r.command(f.serverVersion, s, true)
-		tasks := slices.Collect(maps.Values(f.maintenance))
-		for _, request := range slices.Concat(f.controlRequests(), requestsOf(tasks...)) {
+		r.command(r.serverVersion, s, true)
+		tasks := slices.Collect(maps.Values(r.maintenance))
+		for _, request := range slices.Concat(r.controlRequests(), requestsOf(tasks...)) {
 			if request.kind == kindRun {
 				r.command(request.args, s, true)
 			}
@@ -130,11 +135,11 @@ func (f *File) nodeFiles(vars map[string]string, nodes int) []string {
 // clientFiles returns the files that only the load host needs.
 func (f *File) clientFiles(vars map[string]string, nodes int) []string {
 	return f.collect(vars, nodes, func(r references, s scope) {
-		r.command(f.client, s, true)
-		r.file(f.spec.Descriptors)
-		r.file(cmp.Or(f.spec.Credentials, &credentialsSpec{}).PasswordFile)
+		r.command(r.client, s, true)
+		r.file(r.spec.Descriptors)
+		r.file(cmp.Or(r.spec.Credentials, &credentialsSpec{}).PasswordFile)
 
-		for _, t := range []*template{f.ca, f.cert, f.key} {
+		for _, t := range []*template{r.ca, r.cert, r.key} {
 			name, _ := t.render(s)
 			r.text(name)
 			r.file(name)
@@ -209,7 +214,7 @@ func (r references) text(text string) {
 
 		for end := min(len(rest), pathBytesMax); end >= 0; end = strings.LastIndexAny(rest[:end], pathEnds) {
 			name := filepath.Clean(r.here + strings.TrimSuffix(rest[:end], "/*"))
-			if _, err := os.Stat(name); err == nil && !r.open[rest[:end]] {
+			if _, err := os.Stat(name); err == nil && !strings.HasSuffix(rest[:end], "/./") {
 				r.paths[name] = true
 				break
 			}
