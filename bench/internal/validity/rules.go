@@ -33,8 +33,8 @@ func Rules() []Rule {
 		{"outage", "With faults, send lag is invalid only if it is material for the median outage, or its run has another " +
 			"failure.", weighLag},
 		{"`load.lag_tolerance`", "Send lag within it is a warning.", tolerateLag},
-		{"lost host", "If a host is lost, the invalid findings of that run and the symptoms in the whole arm are " +
-			"warnings. `ended-early` invalidates the result.", set(result.SeverityWarning, symptomOfLostHost)},
+		{"lost host", "If a host is lost, the invalid findings of that run are warnings, as are symptoms that belong " +
+			"to no single run. `ended-early` invalidates the result.", set(result.SeverityWarning, symptomOfLostHost)},
 		{"overload", "If operations queued up and the generator was on time, the symptoms are overload.", overload},
 		{"full disk", "If operations failed or queued up in a run with `disk-full`, that finding is invalid, and its " +
 			"symptoms are warnings.", fullDisk},

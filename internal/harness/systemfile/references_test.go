@@ -78,7 +78,7 @@ func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
 		"{{if version >= min}}{{here}}/a.conf{{end}}\nvars: {min: 3.5}":             {"a.conf"},
 		"{{if not version}}{{here}}/a.conf{{end}}":                                  {"a.conf"},
 		"{{here}}/{{if version >= 3}}b.conf{{end}} --verify":                        {"b.conf"},
-		"{{here}}/{{d}}/{{if has_env.X}}a.conf{{end}}\nvars: {d: .}":                {"a.conf"},
+		"{{here}}/{{d}}/{{if has_env.X}}a.conf{{end}}\nvars: {d: ''}":               {"a.conf"},
 		"-cp {{here}}/ -c {{here}}/{{if has_env.X}}a.conf{{end}}":                   {".", "a.conf"},
 		"-cp {{here}}/ # was {{here}}/{{if has_env.X}}a.conf{{end}}":                {"."},
 		"{{ here }}/{{ if has_env.X }}a.conf{{end}}":                                {"a.conf"},
