@@ -42,7 +42,7 @@ func (g *guesses) lookup(name string) bool {
 
 var (
 	versionTag = regexp.MustCompile(`\{\{[^}]*\bversion\b[^}]*}}`)
-	openPath   = regexp.MustCompile(`(\{\{\s*here\s*}}[^\s"':,;=]*/)(\{\{\s*if\b)`)
+	openPath   = regexp.MustCompile(`/(\{\{\s*if\b)`)
 	numbers    = regexp.MustCompile(`\d+(\.\d+)*`)
 )
 
@@ -88,11 +88,11 @@ func (f *File) collect(vars map[string]string, nodes int, visit func(references,
 	return slices.Sorted(maps.Keys(r.paths))
 }
 
-// withOpenPathsMarked returns a copy in which each {{here}}/DIR/{{if ...}} has ./ before the condition. The paths stay
+// withOpenPathsMarked returns a copy in which each DIR/{{if ...}} has ./ before the condition. The paths stay
 // the same, but one whose branch is empty ends with /./, and [references.text] does not take it for DIR.
 func (f *File) withOpenPathsMarked() *File {
 	other := *f
-	if parsed, err := Parse(f.source, openPath.ReplaceAll(f.text, []byte("${1}./${2}"))); err == nil {
+	if parsed, err := Parse(f.source, openPath.ReplaceAll(f.text, []byte("/./${1}"))); err == nil {
 		other.compiled = parsed.compiled
 	}
 	return &other

@@ -133,3 +133,32 @@ func TestLoadHostGetsTheClientOfARunningCluster(t *testing.T) {
 		t.Errorf("the load host gets %q, want %s", got, client)
 	}
 }
+
+func TestAnEmptyBranchDoesNotCopyItsDirectory(t *testing.T) {
+	for _, c := range []struct{ dir, argument string }{
+		{"my conf", "{{here}}/my conf/{{if has_env.X}}a.conf{{end}}"},
+		{"zone=a", "{{here}}/zone=a/{{if has_env.X}}a.conf{{end}}"},
+		{"conf", "{{here}}/{{if has_env.X}}conf/{{if has_env.Y}}a.conf{{end}}{{end}}"},
+	} {
+		here := t.TempDir()
+		want := filepath.Join(here, c.dir, "a.conf")
+		if err := os.Mkdir(filepath.Dir(want), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(want, nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+
+		// The URL is not a path, and must not disturb the search.
+		text := "version: 1\nname: sample\nclient: cat\n" +
+			"start: [server, '" + c.argument + "', 'http://{{if has_env.X}}a{{else}}b{{end}}']"
+		f, err := Parse(filepath.Join(here, "sample.yaml"), []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if got := f.nodeFiles(f.Vars(), 3); !slices.Equal(got, []string{want}) {
+			t.Errorf("%s: the hosts get %q, want only %q", c.argument, got, want)
+		}
+	}
+}
