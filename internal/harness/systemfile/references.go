@@ -13,6 +13,10 @@ import (
 // hereMark replaces {{here}} while the templates are searched for paths.
 const hereMark = "/raftmark-here-mark"
 
+// openPathMark replaces the slash before a condition that continues a path. It is equivalent to that slash, and unlike
+// /./ it does not occur in ordinary paths.
+const openPathMark = "/.///./"
+
 // pathEnds are the characters that can follow a path in a command or a configuration file.
 const pathEnds = " \t\r\n\"'`,;:()<>|&]}="
 
@@ -42,7 +46,7 @@ func (g *guesses) lookup(name string) bool {
 
 var (
 	versionTag = regexp.MustCompile(`\{\{[^}]*\bversion\b[^}]*}}`)
-	openPath   = regexp.MustCompile(`/(\{\{\s*if\b)`)
+	openPath   = regexp.MustCompile(`/(\{\{\s*if\b[^}]*}}[^` + regexp.QuoteMeta(pathEnds) + `])`)
 	numbers    = regexp.MustCompile(`\d+(\.\d+)*`)
 )
 
@@ -88,11 +92,11 @@ func (f *File) collect(vars map[string]string, nodes int, visit func(references,
 	return slices.Sorted(maps.Keys(r.paths))
 }
 
-// withOpenPathsMarked returns a copy in which each DIR/{{if ...}} has ./ before the condition. The paths stay
-// the same, but one whose branch is empty ends with /./, and [references.text] does not take it for DIR.
+// withOpenPathsMarked returns a copy in which each DIR/{{if ...}}NAME has [openPathMark] after DIR. The paths stay
+// the same, but one whose branch is empty ends with the mark, and [references.text] does not take it for DIR.
 func (f *File) withOpenPathsMarked() *File {
 	other := *f
-	if parsed, err := Parse(f.source, openPath.ReplaceAll(f.text, []byte("/./${1}"))); err == nil {
+	if parsed, err := Parse(f.source, openPath.ReplaceAll(f.text, []byte(openPathMark+"${1}"))); err == nil {
 		other.compiled = parsed.compiled
 	}
 	return &other
@@ -214,8 +218,10 @@ func (r references) text(text string) {
 
 		for end := min(len(rest), pathBytesMax); end >= 0; end = strings.LastIndexAny(rest[:end], pathEnds) {
 			name := filepath.Clean(r.here + strings.TrimSuffix(rest[:end], "/*"))
-			if _, err := os.Stat(name); err == nil && !strings.HasSuffix(rest[:end], "/./") {
-				r.paths[name] = true
+			if _, err := os.Stat(name); err == nil {
+				if !strings.HasSuffix(rest[:end], openPathMark) {
+					r.paths[name] = true
+				}
 				break
 			}
 		}

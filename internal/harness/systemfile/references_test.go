@@ -81,6 +81,10 @@ func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
 		"{{here}}/{{d}}/{{if has_env.X}}a.conf{{end}}\nvars: {d: ''}":               {"a.conf"},
 		"-cp {{here}}/ -c {{here}}/{{if has_env.X}}a.conf{{end}}":                   {".", "a.conf"},
 		"-cp {{here}}/ # was {{here}}/{{if has_env.X}}a.conf{{end}}":                {"."},
+		"{{here}}/lib/{{if has_env.X}} --debug{{end}}":                              {"lib"},
+		"{{here}}/{{d}}/{{if has_env.X}}:/x.jar{{end}}\nvars: {d: lib}":             {"lib"},
+		"{{here}}/lib/./ {{dir}}":                                                   {"lib"},
+		"{{here}}/{{d}}\nvars: {d: ./}":                                             {"."},
 		"{{ here }}/{{ if has_env.X }}a.conf{{end}}":                                {"a.conf"},
 		`{{here}}{{if has_env.X}}/a.conf{{else}}{{fail "set X"}}{{end}}`:            {"a.conf"},
 		`{{if version matches "^3\.5"}}{{here}}/a.conf{{end}}`:                      {"a.conf"},
@@ -142,8 +146,10 @@ func TestAnEmptyBranchDoesNotCopyItsDirectory(t *testing.T) {
 	} {
 		here := t.TempDir()
 		want := filepath.Join(here, c.dir, "a.conf")
-		if err := os.Mkdir(filepath.Dir(want), 0o700); err != nil {
-			t.Fatal(err)
+		for _, dir := range []string{c.dir, "my", "zone"} { // two of them are prefixes of a name
+			if err := os.Mkdir(filepath.Join(here, dir), 0o700); err != nil {
+				t.Fatal(err)
+			}
 		}
 		if err := os.WriteFile(want, nil, 0o600); err != nil {
 			t.Fatal(err)
