@@ -46,7 +46,7 @@ func (g *guesses) lookup(name string) bool {
 
 var (
 	versionTag = regexp.MustCompile(`\{\{[^}]*\bversion\b[^}]*}}`)
-	openPath   = regexp.MustCompile(`/(\{\{\s*if\b[^}]*}}[^` + regexp.QuoteMeta(pathEnds) + `])`)
+	openPath   = regexp.MustCompile(`/(\{\{\s*if\b[^}]*}}[^{\\` + regexp.QuoteMeta(pathEnds) + `])`)
 	numbers    = regexp.MustCompile(`\d+(\.\d+)*`)
 )
 
@@ -217,10 +217,11 @@ func (r references) text(text string) {
 		r.searched[rest] = true
 
 		for end := min(len(rest), pathBytesMax); end >= 0; end = strings.LastIndexAny(rest[:end], pathEnds) {
-			name := filepath.Clean(r.here + strings.TrimSuffix(rest[:end], "/*"))
+			// Cleaning the name first would let the ../ of a later word remove the words before it.
+			name := r.here + strings.TrimSuffix(rest[:end], "/*")
 			if _, err := os.Stat(name); err == nil {
 				if !strings.HasSuffix(rest[:end], openPathMark) {
-					r.paths[name] = true
+					r.paths[filepath.Clean(name)] = true
 				}
 				break
 			}

@@ -56,7 +56,10 @@ credentials: {password_file: password}
 
 func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
 	here := t.TempDir()
-	for _, name := range []string{"a.conf", "b.conf", "n1.conf", "agent.jar", "lib"} {
+	if err := os.Mkdir(filepath.Join(here, "lib"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"a.conf", "b.conf", "n1.conf", "agent.jar"} {
 		if err := os.WriteFile(filepath.Join(here, name), nil, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -85,6 +88,11 @@ func TestHostsGetTheFilesOfEveryVersionAndEnvironment(t *testing.T) {
 		"{{here}}/{{d}}/{{if has_env.X}}:/x.jar{{end}}\nvars: {d: lib}":             {"lib"},
 		"{{here}}/lib/./ {{dir}}":                                                   {"lib"},
 		"{{here}}/{{d}}\nvars: {d: ./}":                                             {"."},
+		`{{here}}/lib/{{if version < 3}}{{fail "old"}}{{end}} --verify`:             {"lib"},
+		"{{here}}/lib/{{if has_env.X}}{{else}} --debug{{end}}":                      {"lib"},
+		"\nenv: {A: \"{{here}}/lib/{{if has_env.X}}\\nb{{end}}\"}":                  {"lib"},
+		"\nenv: {A: '{{here}}/a.conf ../../{{if nodes > 5}}b{{end}}'}":              {"a.conf"},
+		"\nenv: {A: '{{here}}/a.conf --log ../../'}":                                {"a.conf"},
 		"{{ here }}/{{ if has_env.X }}a.conf{{end}}":                                {"a.conf"},
 		`{{here}}{{if has_env.X}}/a.conf{{else}}{{fail "set X"}}{{end}}`:            {"a.conf"},
 		`{{if version matches "^3\.5"}}{{here}}/a.conf{{end}}`:                      {"a.conf"},
