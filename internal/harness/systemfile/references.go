@@ -93,7 +93,7 @@ func (f *File) collect(vars map[string]string, nodes int, visit func(references,
 }
 
 // withOpenPathsMarked returns a copy in which each DIR/{{if ...}}NAME has [openPathMark] after DIR. The paths stay
-// the same, but one whose branch is empty ends with the mark, and [references.text] does not take it for DIR.
+// the same, but one whose branch is empty ends with the mark, so the search does not take it for DIR.
 func (f *File) withOpenPathsMarked() *File {
 	other := *f
 	if parsed, err := Parse(f.source, openPath.ReplaceAll(f.text, []byte(openPathMark+"${1}"))); err == nil {
@@ -196,10 +196,12 @@ func (r references) program(name string) {
 
 // file adds a relative path if it names a file. A directory counts only as ./NAME, because most words are not paths.
 func (r references) file(name string) {
-	if filepath.IsAbs(name) {
+	if filepath.IsAbs(name) || strings.HasSuffix(name, openPathMark) {
 		return
 	}
-	if info, err := os.Stat(r.path(name)); err == nil && (info.Mode().IsRegular() || strings.HasPrefix(name, "./")) {
+
+	info, err := os.Stat(r.here + "/" + name) // not cleaned, as in [references.text]
+	if err == nil && (info.Mode().IsRegular() || strings.HasPrefix(name, "./")) {
 		r.paths[r.path(name)] = true
 	}
 }

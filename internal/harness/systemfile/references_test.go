@@ -176,3 +176,29 @@ func TestAnEmptyBranchDoesNotCopyItsDirectory(t *testing.T) {
 		}
 	}
 }
+
+func TestARelativePathCopiesOnlyWhatItNames(t *testing.T) {
+	here := t.TempDir()
+	if err := os.Mkdir(filepath.Join(here, "lib"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"client.py", "lib/extra.py"} {
+		if err := os.WriteFile(filepath.Join(here, name), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for client, want := range map[string]string{
+		"python3 ./lib/{{if has_env.X}}extra.py{{end}}": "lib/extra.py",
+		"python3 ./{{if has_env.X}}client.py{{end}}":    "client.py",
+		"python3 ./lib/{{if has_env.X}} --debug{{end}}": "lib",
+		"[sh, -c, './client.py --log ../../']":          "client.py",
+	} {
+		text := "version: 1\nname: sample\nstart: server\nclient: " + client
+		f := must(Parse(filepath.Join(here, "sample.yaml"), []byte(text)))(t)
+
+		if got := f.clientFiles(f.Vars(), 3); !slices.Equal(got, []string{filepath.Join(here, want)}) {
+			t.Errorf("%s: the load host gets %q, want only %s", client, got, want)
+		}
+	}
+}
