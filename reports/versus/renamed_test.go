@@ -51,8 +51,8 @@ func TestRenamedArmsAreMatchedByTheirSettings(t *testing.T) {
 func TestOverviewsOfTheLastTwoReleasesAreCompared(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	was := reporttest.ReleasedPart(t, stored.Sixth, overview.Latency)
-	now := reporttest.ReleasedPart(t, stored.Seventh, overview.Latency)
+	was := reporttest.ReleasedPart(t, stored.Seventh, overview.Latency)
+	now := reporttest.ReleasedPart(t, stored.Eighth, overview.Latency)
 
 	c, err := versus.CompareOverviews(filepath.Dir(was.Dir), filepath.Dir(now.Dir), "", versus.Options{Anyway: true})
 	if err != nil {

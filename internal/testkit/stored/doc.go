@@ -35,8 +35,8 @@
 // Release dd7037bf has the same samples, except for the probe, whose format it did not change. Its results include one
 // of raftmark bench, with a history. Its restored cluster skips log indexes. dd7037bf-overview is the overview that it
 // published, without raw records. Release 46b49023 has all of these, and 46b49023-series, a run with a series.jsonl.
-// Releases 740d5ca0 and 6cb66f77 have the same samples. Their results were measured on a busy host, so their latencies
-// are bounds.
+// Releases 740d5ca0, 6cb66f77 and 12b2229f have the same samples. Their results were measured on a busy host, so some
+// of their numbers are bounds.
 //
 // The archive is compressed twice, because write-ahead logs are preallocated with zeros: 150 MB become 50 KB.
 //

@@ -36,7 +36,7 @@ import (
 // backup, a telemetry journal, a restored cluster and benchmark results.
 func eachRecentSample(t *testing.T, test func(t *testing.T, sample string)) {
 	t.Parallel()
-	for _, sample := range race.Pick([]string{Third, Fourth, Fifth, Sixth, Seventh}, []string{Seventh}) {
+	for _, sample := range race.Pick([]string{Third, Fourth, Fifth, Sixth, Seventh, Eighth}, []string{Eighth}) {
 		t.Run(sample, func(t *testing.T) {
 			t.Parallel()
 			test(t, sample)
@@ -116,7 +116,7 @@ func checkBackupIsRestored(t *testing.T, sample string) {
 		AdminListener:  listen(t),
 	}
 
-	last := map[string]raft.Index{Third: 46, Fourth: 46, Fifth: 45, Sixth: 46, Seventh: 46}[sample]
+	last := map[string]raft.Index{Third: 46, Fourth: 46, Fifth: 45, Sixth: 46, Seventh: 46, Eighth: 46}[sample]
 	r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join("testdata", sample, backupFile)})
 	if err != nil || r.FromCluster != "stored" || r.FromClusterID.String() != want.ClusterID || r.Last.Index != last {
 		t.Fatalf("Restore returned %+v and error %v, want the sample's cluster and last index %d", r, err, last)
@@ -151,6 +151,7 @@ func checkJournalIsDecoded(t *testing.T, sample string) {
 		Fifth:   {15, 170988814, 1, 3},
 		Sixth:   {14, 32380657, 2, 4},
 		Seventh: {15, 23952752, 2, 4},
+		Eighth:  {15, 4481223, 2, 4},
 	}[sample]
 
 	j, err := telemetry.Decode(sampleFile(t, sample, journalFile))
@@ -192,7 +193,7 @@ func checkSystemFilesAreLoaded(t *testing.T, sample string) {
 		"raftmark": "raftmark resp 150",
 		"redis":    "redis resp 30000",
 	} {
-		if file == "etcd" && sample == Seventh {
+		if file == "etcd" && (sample == Seventh || sample == Eighth) {
 			want = "etcd grpc 1000"
 		}
 
@@ -238,6 +239,8 @@ func TestStoredResultIsRead(t *testing.T) {
 		[]int{110, 111, 13, 97, 13, 2, 4, 194})
 	checkResultIsRead(t, Seventh, []string{"244 ms", "≤ 1.1 ms", "0 of 334"}, 703,
 		[]int{110, 111, 14, 96, 14, 2, 4, 163})
+	checkResultIsRead(t, Eighth, []string{"269 ms", "872 µs", "0 of 351"}, 742,
+		[]int{111, 112, 14, 97, 14, 2, 4, 168})
 }
 
 func checkResultIsRead(t *testing.T, sample string, headline []string, operations int, telemetryCounts []int) {
@@ -279,6 +282,7 @@ func TestStoredSeriesIsRead(t *testing.T) {
 		"2013144 µs, 30 not ok, slowest 3767671 µs, lag 2519 µs, 128524288 B, 4 activities")
 	checkSeriesIsRead(t, Sixth, 31, "2002381 µs, 0 not ok, slowest 30764 µs, lag 43 µs, 125493248 B, 2 activities")
 	checkSeriesIsRead(t, Seventh, 18, "2009318 µs, 0 not ok, slowest 31678 µs, lag 36 µs, 97898496 B, 7 activities")
+	checkSeriesIsRead(t, Eighth, 31, "2000492 µs, 0 not ok, slowest 1588 µs, lag 11 µs, 137732096 B, 0 activities")
 }
 
 func checkSeriesIsRead(t *testing.T, sample string, intervals int, wantFirst string) {
@@ -352,7 +356,7 @@ func checkComparisonIsRead(t *testing.T, sample string) {
 	var got report.Report
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
-	wantMetricCount := map[string]int{Third: 13, Fourth: 19, Fifth: 19, Sixth: 19, Seventh: 19}[sample]
+	wantMetricCount := map[string]int{Third: 13, Fourth: 19, Fifth: 19, Sixth: 19, Seventh: 19, Eighth: 19}[sample]
 	if err := decoder.Decode(&got); err != nil || got.Outcome != ab.Inconclusive || len(got.Metrics) != wantMetricCount {
 		t.Fatalf("got report %+v and error %v, want an inconclusive report with all recorded metrics", got, err)
 	}

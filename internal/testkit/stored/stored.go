@@ -23,10 +23,11 @@ const (
 	Fifth   = "46b49023"
 	Sixth   = "740d5ca0"
 	Seventh = "6cb66f77"
+	Eighth  = "12b2229f"
 )
 
 // All returns the names of all samples, oldest first.
-func All() []string { return []string{First, Second, Third, Fourth, Fifth, Sixth, Seventh} }
+func All() []string { return []string{First, Second, Third, Fourth, Fifth, Sixth, Seventh, Eighth} }
 
 const (
 	dataFile = "data.tar.gz.gz"
