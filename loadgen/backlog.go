@@ -59,6 +59,7 @@ func (p *pacer) advanceBacklog() bool {
 	g.throttle.backlogged.Store(len(p.backlog) > 0)
 
 	op := g.emptyOp(oldest.seq, oldest.intended)
+	op.held = true
 	op.heldAt = oldest.heldAt
 	if expired {
 		p.batch.flush() // a pacer that only sheds neither fills its batch nor sleeps

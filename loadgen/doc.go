@@ -22,8 +22,8 @@
 //
 // # Invariants
 //
-//  1. Every scheduled operation completes exactly once, as ok, failed, unknown or shed. Only warm-up operations that
-//     are still overdue when the warm-up ends are skipped.
+//  1. Every scheduled operation completes exactly once, as ok, failed, unknown or shed. Only the warm-up skips
+//     operations: those beyond its slow start, and those that are still overdue when it ends.
 //  2. The intended start (Op.Intended) depends only on the schedule and on [Generator.Pause]. A late operation is
 //     sent immediately, and the delay counts as response time.
 //  3. The content and the due time of operation n depend only on the seed and n. The exception is CAS: it expects the
@@ -45,9 +45,10 @@
 //
 // # Overload
 //
-// If an open loop has more than 16 MiB or 4,096 writes unanswered, and acknowledgements show a queue, further writes
-// wait in a backlog. They are submitted at the pace of the target's replies, and are shed after half of their timeout.
-// Reads overtake them. All operations of an open loop are submitted by one goroutine. See docs/explanation/overload.md.
+// If the acknowledgements of an open loop show a growing queue that threatens the timeout, further writes wait in a
+// backlog, and count in Stats.Held. They are submitted at the pace of the target's replies, and are shed after half of
+// their timeout. Reads overtake them. All operations of an open loop are submitted by one goroutine. See
+// docs/explanation/overload.md.
 //
 // # Non-goals
 //

@@ -260,7 +260,7 @@ func (g *Generator) finish(op *Op) {
 	if op.ticket.cost > 0 {
 		g.throttle.end(op)
 	}
-	if op.heldAt != 0 { // the server caused the wait in the backlog, so it is not send lag
+	if op.held { // the server caused the wait in the backlog, so it is not send lag
 		op.Dispatched = op.heldAt
 	}
 

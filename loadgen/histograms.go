@@ -102,6 +102,9 @@ func (h *Histograms) Record(op *Op) {
 	if op.limited {
 		h.stats.Limited++
 	}
+	if op.held {
+		h.stats.Held++
+	}
 
 	h.stats.Connections.Record(op.Conns, op.Depth)
 	h.stats.Attempts += int64(op.Attempts)

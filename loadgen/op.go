@@ -78,7 +78,8 @@ type Op struct {
 
 	limited bool
 	ticket  ticket
-	heldAt  time.Duration // when the operation entered the backlog; 0 if it did not
+	held    bool          // the operation has waited in the backlog
+	heldAt  time.Duration // when it entered the backlog
 }
 
 // NoteLimit checks the error of an attempt. If this host ran out of file descriptors, local ports or memory, the

@@ -110,11 +110,13 @@ func (p *pacer) run(end, giveUp time.Duration) {
 			return
 		}
 
-		switch {
+		switch warmup := giveUp == end; {
+		case warmup && p.now >= end:
+			return
+		case warmup && p.g.throttle.startsTooFast():
+			p.batch.flush() // a pacer that only skips does not fill its batch
 		case p.now < giveUp:
 			p.submitOrShed(due)
-		case giveUp == end:
-			return
 		default:
 			p.g.shed(p.g.offer(due), p.now)
 		}

@@ -52,6 +52,9 @@ type Stats struct {
 	Attempts     int64         `json:"attempts"`
 	Redirects    int64         `json:"redirects"`
 
+	// Held counts the writes that waited in the backlog, whether they were then sent or shed.
+	Held int64 `json:"held,omitempty"`
+
 	Connections Connections `json:"connections,omitzero"`
 	Late        int64       `json:"late"`     // operations dispatched more than 1 ms after their intended start
 	Early       int64       `json:"early"`    // operations dispatched too early, which is a pacing error

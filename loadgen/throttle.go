@@ -11,10 +11,9 @@ const (
 	// writeCostMin, so this is also a limit of 4,096 writes.
 	throttleBytes = 16 << 20
 	writeCostMin  = 4 << 10
-	// queueingSeen is the latency above the fastest write that indicates a queue.
-	queueingSeen = 20 * time.Millisecond
-	// queueingGoal is the latency that the writes beyond throttleBytes may add.
+	// The writes beyond throttleBytes may add a latency of queueingGoal, and always one of queueingMin.
 	queueingGoal = 250 * time.Millisecond
+	queueingMin  = 20 * time.Millisecond
 	// A completed write is replaced by between 1/gainMax and gainMax times its size.
 	gainMax = 2
 	// After silenceMin without a completed write, probes are sent at intervals of 1/probesPerSilence of the silence.
@@ -25,15 +24,16 @@ const (
 // throttle limits the writes that an open loop has passed to its target. A write in a socket cannot be taken back: if
 // it expires there, its outcome is unknown, and the server executes it in vain.
 //
-// Once a write has succeeded, only an acknowledgement that shows a queue engages the throttle, so an outage holds
-// nothing back. While it is engaged, a write needs credit. Each completed write earns some: more than its own size if
-// it met the latency goal, and less otherwise. A limit on the unanswered bytes would be simpler, but the writes that a
-// paused or partitioned leader never answers would use it up, and prolong the measured outage until their deadline.
+// Only an [overloadDetector] engages the throttle, so neither an outage nor a high latency holds anything back. While
+// it is engaged, a write needs credit. Each completed write earns some: more than its own size if it met the latency
+// goal, and less otherwise. A limit on the unanswered bytes would be simpler, but the writes that a paused or
+// partitioned leader never answers would use it up, and prolong the measured outage until their deadline.
 //
-// One goroutine calls allows and begin. end is safe for concurrent use.
+// One goroutine calls allows, startsTooFast and begin. end is safe for concurrent use.
 type throttle struct {
 	timeout    time.Duration
 	unanswered atomic.Int64 // the cost of the writes between begin and end
+	completed  atomic.Int64 // the cost of the writes that have ended
 	engaged    atomic.Bool  // written under mu
 	backlogged atomic.Bool  // writes are waiting for the throttle
 
@@ -43,9 +43,7 @@ type throttle struct {
 	base     time.Duration // the mean latency of recent writes that began with less than throttleBytes unanswered
 	endedAt  time.Duration // of the latest write
 	probedAt time.Duration
-
-	acknowledged bool  // a write has succeeded
-	firstBytes   int64 // the size of the writes that began before that
+	detector overloadDetector
 }
 
 // ticket describes a write between begin and end. It is zero for other operations.
@@ -55,7 +53,7 @@ type ticket struct {
 }
 
 func newThrottle(timeout time.Duration) *throttle {
-	return &throttle{timeout: timeout, fastest: timeout}
+	return &throttle{timeout: timeout, fastest: timeout, detector: overloadDetector{queueingMax: timeout / 4}}
 }
 
 // allows reports whether a write may begin. If so, the caller must begin one.
@@ -79,22 +77,21 @@ func (t *throttle) allows(now time.Duration) bool {
 	return false
 }
 
+// startsTooFast reports whether a warm-up must skip an operation. As in TCP's slow start, the unanswered writes may
+// only double per round trip. A flood of large values could otherwise keep the client and the server too busy for the
+// acknowledgements that would show the overload.
+func (t *throttle) startsTooFast() bool {
+	return !t.engaged.Load() && t.unanswered.Load() >= throttleBytes+t.completed.Load()
+}
+
 // begin counts a write until end.
 func (t *throttle) begin(op *Op) ticket {
-	size := int64(len(op.Key) + len(op.Value) + len(op.Old))
-	cost := max(size, writeCostMin)
+	cost := max(int64(len(op.Key)+len(op.Value)+len(op.Old)), writeCostMin)
 
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.credit = max(t.credit, 0) - cost
-
-	// A flood of large values can keep the client and the server too busy for the first acknowledgement.
-	if !t.acknowledged && !t.engaged.Load() {
-		t.firstBytes += size
-		t.endedAt = op.Intended
-		t.engaged.Store(t.firstBytes >= throttleBytes)
-	}
-
+	t.detector.current.begun += cost
 	return ticket{cost: cost, ahead: t.unanswered.Add(cost) - cost}
 }
 
@@ -102,21 +99,22 @@ func (t *throttle) begin(op *Op) ticket {
 func (t *throttle) end(op *Op) {
 	latency := max(op.Done-op.Dispatched, 1)
 	unanswered := t.unanswered.Add(-op.ticket.cost)
+	t.completed.Add(op.ticket.cost)
 
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.endedAt = max(t.endedAt, op.Done)
 
 	if op.Outcome == OK {
-		t.acknowledged = true
 		t.fastest = min(t.fastest, latency)
 		if op.ticket.ahead < throttleBytes {
 			t.addToBase(latency, op.ticket)
 		}
 
-		overloaded := unanswered >= throttleBytes && latency > t.fastest+queueingSeen
-		t.engaged.Store(overloaded || (t.engaged.Load() && t.backlogged.Load()))
+		t.detector.acknowledge(op.Done, latency, t.fastest)
+		t.engage(unanswered)
 	}
+	t.detector.current.ended += op.ticket.cost
 
 	// A server that refuses writes wants a shorter queue. The base may be from a stall, and too high.
 	if op.Outcome != OK || op.Attempts > 1 {
@@ -128,6 +126,16 @@ func (t *throttle) end(op *Op) {
 	earned := int64(gain * float64(op.ticket.cost))
 	creditMax := int64(gain * float64(op.ticket.ahead+op.ticket.cost))
 	t.credit = max(t.credit, min(t.credit+earned, creditMax))
+}
+
+// engage starts the throttling on evidence of overload, and ends it when the backlog is gone. The caller holds t.mu.
+func (t *throttle) engage(unanswered int64) {
+	overloaded := unanswered >= throttleBytes && t.detector.overloaded()
+	if overloaded && !t.engaged.Load() {
+		// The queue has grown while the evidence was gathered. Half of it must drain, or the next writes would expire.
+		t.credit = -unanswered / (2 * gainMax)
+	}
+	t.engaged.Store(overloaded || (t.engaged.Load() && t.backlogged.Load()))
 }
 
 // addToBase averages over about one round trip. Under lasting overload, no further write updates the base, so a single
@@ -143,5 +151,5 @@ func (t *throttle) goal() time.Duration {
 	goal := t.base + queueingGoal
 
 	// A write from the backlog has half of its timeout left. Keep a margin, unless the server is never that fast.
-	return max(min(goal, t.timeout/4), t.fastest+t.fastest/4+queueingSeen)
+	return max(min(goal, t.timeout/4), t.fastest+t.fastest/4+queueingMin)
 }

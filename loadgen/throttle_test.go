@@ -3,6 +3,7 @@ package loadgen
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -27,6 +28,14 @@ func fifoServer(perS int) replyModel {
 // withRoundTrip delays all replies.
 func (m replyModel) withRoundTrip(delay time.Duration) replyModel {
 	return func(arrives time.Duration) time.Duration { return m(arrives) + delay }
+}
+
+// withJitter delays each reply by its own random time, so that replies overtake each other.
+func (m replyModel) withJitter(low, high time.Duration) replyModel {
+	random := rand.New(rand.NewPCG(1, 1))
+	return func(arrives time.Duration) time.Duration {
+		return m(arrives) + low + time.Duration(random.Int64N(int64(high-low)))
+	}
 }
 
 // withOutage keeps the writes of a period until its end, as a client does that waits for a leader.
@@ -130,9 +139,6 @@ func TestOverloadKeepsGoodputAndDefiniteOutcomes(t *testing.T) {
 		{"256 KiB", 300, 256 << 10, fifoServer(300)},
 		{"16 KiB", 1500, 16 << 10, fifoServer(1500)},
 		{"128 B", 3000, 128, fifoServer(3000)},
-		{"long round trip", 400, 256 << 10, fifoServer(400).withRoundTrip(100 * time.Millisecond)},
-		{"late first reply", 400, 256 << 10, fifoServer(400).withOutage(0, 400*time.Millisecond)},
-		{"group commit", 400, 256 << 10, fifoServer(400).withSync(0, 50*time.Millisecond)},
 		{"stall", 400, 256 << 10, fifoServer(400).withOutage(2*time.Second, 2500*time.Millisecond)},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -145,6 +151,56 @@ func TestOverloadKeepsGoodputAndDefiniteOutcomes(t *testing.T) {
 				t.Errorf("got %d ok and %d shed of %d, want %d in all", s.OK, s.Shed, s.Offered, 40*c.perS)
 			}
 		})
+	}
+}
+
+// The evidence takes a few round trips, in which a tenfold load would fill the queue up to the timeout.
+func TestWarmUpDoesNotFloodAServerWhoseRepliesAreLate(t *testing.T) {
+	const ms = time.Millisecond
+	for name, model := range map[string]replyModel{
+		"long round trip":  fifoServer(400).withRoundTrip(100 * ms),
+		"late first reply": fifoServer(400).withOutage(0, 400*ms),
+		"group commit":     fifoServer(400).withSync(0, 50*ms),
+	} {
+		t.Run(name, func(t *testing.T) {
+			opts := tenfoldLoad(400, 256<<10)
+			opts.Warmup = 2 * time.Second
+			s, entries := runOnModel(t, opts, model)
+
+			unknown := slices.ContainsFunc(entries, func(e Entry) bool { return e.Outcome == Unknown })
+			if s.AchievedPerS < 360 || unknown {
+				t.Errorf("got %.0f/s and unknown outcomes (%t), want 400/s and none", s.AchievedPerS, unknown)
+			}
+		})
+	}
+}
+
+func TestSlightOverloadIsThrottledBeforeWritesExpire(t *testing.T) {
+	opts := Options{Rate: 420, Duration: time.Minute, Timeout: 2 * time.Second, Workload: Workload{PayloadBytes: 256 << 10}}
+	s, _ := runOnModel(t, opts, fifoServer(400))
+
+	if s.AchievedPerS < 396 || s.Unknown > 0 {
+		t.Errorf("got %.0f/s and %d unknown outcomes, want 400/s and none", s.AchievedPerS, s.Unknown)
+	}
+}
+
+// The burst queues for 3.6 s, and the server has caught up before any write is shed.
+func TestHeldWritesAreCountedAndInvalidateTheMeasurement(t *testing.T) {
+	opts := Options{
+		Schedule: ScheduleStep,
+		Steps:    []Step{{Rate: 400, For: 1200 * time.Millisecond}, {Rate: 10, For: 9 * time.Second}},
+		Timeout:  10 * time.Second,
+		Workload: Workload{PayloadBytes: 256 << 10},
+	}
+	s, entries := runOnModel(t, opts, fifoServer(100))
+
+	violations := s.Violations()
+	held := func(v Violation) bool { return v.Code == finding.WritesHeld }
+	if s.Held == 0 || s.NotOK() > 0 || !slices.ContainsFunc(violations, held) {
+		t.Errorf("got %d held writes, %d errors and the violations %v, want only held writes", s.Held, s.NotOK(), violations)
+	}
+	if traced := StatsOf(entries, -Forever/2, Forever/2).Held; traced != s.Held {
+		t.Errorf("the trace has %d held writes, want %d", traced, s.Held)
 	}
 }
 
@@ -227,21 +283,32 @@ func TestThrottleLeavesTheRecoveryFromALoadedFailoverAlone(t *testing.T) {
 	}
 }
 
-// These servers need several times throttleBytes in flight. At first, their latency cannot be told from a queue.
-func TestThrottleAdaptsToAHighLatency(t *testing.T) {
+// These servers need many times throttleBytes in flight, from the first write on.
+func TestThrottleLeavesAHighLatencyAlone(t *testing.T) {
 	const ms = time.Millisecond
-	for _, c := range []struct {
-		name     string
-		newModel func() replyModel
-		settled  time.Duration
-	}{
-		{"long round trip", func() replyModel { return fifoServer(2000).withRoundTrip(600 * ms) }, 5000 * ms},
-		{"slow disk", func() replyModel { return fifoServer(2000).withSync(0, 300*ms) }, 9000 * ms},
-		{"disk that slows down", func() replyModel { return fifoServer(2000).withSync(2000*ms, 300*ms) }, 4500 * ms},
+	for name, newModel := range map[string]func() replyModel{
+		"long round trip":         func() replyModel { return fifoServer(2000).withRoundTrip(1000 * ms) },
+		"most of the timeout":     func() replyModel { return fifoServer(2000).withRoundTrip(8000 * ms) },
+		"slow disk":               func() replyModel { return fifoServer(2000).withSync(0, 300*ms) },
+		"disk that slows down":    func() replyModel { return fifoServer(2000).withSync(2000*ms, 300*ms) },
+		"disk that almost stalls": func() replyModel { return fifoServer(2000).withSync(2000*ms, 2000*ms) },
+		"varying latency":         func() replyModel { return fifoServer(2000).withJitter(500*ms, 1500*ms) },
+		"varying, high latency":   func() replyModel { return fifoServer(2000).withJitter(1000*ms, 3000*ms) },
+		"any latency":             func() replyModel { return fifoServer(2000).withJitter(0, 2000*ms) },
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			if delayed := delayedWrites(t, largeWrites(), c.newModel); len(delayed) > 0 && slices.Max(delayed) > c.settled {
-				t.Errorf("the throttle delayed writes until %v, want none after %v", slices.Max(delayed), c.settled)
+		t.Run(name, func(t *testing.T) {
+			if delayed := delayedWrites(t, largeWrites(), newModel); len(delayed) > 0 {
+				t.Errorf("the throttle delayed %d writes, the first of which was due at %v", len(delayed), delayed[0])
+			}
+
+			// A warm-up can end before its slow start has reached the full rate.
+			for _, warmup := range []time.Duration{500 * ms, 1000 * ms, 2000 * ms} {
+				opts := largeWrites()
+				opts.Warmup = warmup
+				opts.Duration = 4 * time.Second
+				if s, _ := runOnModel(t, opts, newModel()); s.Held > 0 {
+					t.Errorf("after a warm-up of %v, the throttle held %d writes, want none", warmup, s.Held)
+				}
 			}
 		})
 	}
@@ -306,7 +373,7 @@ func startOverload(ctx context.Context, t *testing.T, opts Options) (*Generator,
 
 	ended := make(chan error, 1)
 	go func() { ended <- g.Run(ctx) }()
-	time.Sleep(time.Second)
+	time.Sleep(opts.Timeout / 4)
 	if !g.throttle.backlogged.Load() {
 		t.Error("the load has no backlog")
 	}
@@ -316,7 +383,8 @@ func startOverload(ctx context.Context, t *testing.T, opts Options) (*Generator,
 func TestInterruptionShedsTheBacklog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		opts := tenfoldLoad(300, 256<<10)
-		opts.Timeout = time.Minute
+		opts.Duration = time.Minute
+		opts.Timeout = 8 * time.Second
 		ctx, interrupt := context.WithCancel(t.Context())
 		g, ended := startOverload(ctx, t, opts)
 

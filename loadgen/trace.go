@@ -35,10 +35,15 @@ type Entry struct {
 	Kind       OpKind
 	Outcome    Outcome
 	Swapped    bool  // whether a CAS succeeded
-	flags      uint8 // entryLimited, and the result of reasons.add
+	flags      uint8 // see entryReason
 }
 
-const entryLimited = 1 << 7
+// The parts of Entry.flags.
+const (
+	entryReason  = 1<<6 - 1 // the result of reasons.add
+	entryHeld    = 1 << 6
+	entryLimited = 1 << 7
+)
 
 // KeyForeign is the key number recorded for a key that Workload.Key did not generate.
 const KeyForeign = math.MaxUint64
@@ -119,6 +124,9 @@ func (t *Trace) Record(op *Op) {
 	if op.limited {
 		e.flags |= entryLimited
 	}
+	if op.held {
+		e.flags |= entryHeld
+	}
 	t.add(&e)
 }
 
@@ -195,7 +203,7 @@ func (t *Trace) Reasons(from, to time.Duration) map[string]Reason {
 			all[i].N = 0
 		}
 		for e := range t.Between(from, to) {
-			if at := int(e.flags &^ entryLimited); at > 0 && at <= len(all) && e.Intended >= from {
+			if at := int(e.flags & entryReason); at > 0 && at <= len(all) && e.Intended >= from {
 				all[at-1].N++
 			}
 		}
@@ -241,6 +249,7 @@ func (h *Histograms) Add(e *Entry) {
 		Conns:      int(e.Conns),
 		Depth:      int(e.Depth),
 		limited:    e.flags&entryLimited != 0,
+		held:       e.flags&entryHeld != 0,
 		Value:      value,
 		Swapped:    e.Swapped,
 	})

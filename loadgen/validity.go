@@ -79,6 +79,11 @@ func (s Stats) unserved() (found []Violation) {
 			"min_percent":    achievedShareMin * 100,
 		})
 	}
+
+	// If all held writes succeeded, the server may have been able to answer them sooner.
+	if s.Held > 0 && s.NotOK() == 0 {
+		add(finding.WritesHeld, finding.Values{"operations": s.Held, "offered": s.Offered})
+	}
 	return found
 }
 

@@ -20,6 +20,8 @@ type Steady struct {
 	Failed       int64     `json:"failed"`         // known not to have taken effect
 	Unknown      int64     `json:"unknown"`        // may or may not have taken effect
 	Shed         int64     `json:"shed"`           // never sent, because of the in-flight limit
+	// Held counts the writes that waited in the generator's backlog under overload, whether they were then sent or shed.
+	Held int64 `json:"held,omitempty"`
 	// ReadResponseUs and WriteResponseUs divide ResponseUs by operation. They are empty unless there were both. For an
 	// earlier release, [Open] derives them from [Result.SteadyHistograms].
 	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`

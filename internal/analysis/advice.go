@@ -15,7 +15,7 @@ func Advice(s *result.Summary, f result.Finding) string {
 	symptom := finding.Of(string(f.Code)).Symptom
 
 	switch {
-	case f.Code == finding.ClockStep:
+	case f.Code == finding.ClockStep, f.Code == finding.Suspended:
 	case (symptom || (busy && f.Noise())) && f.Severity.Fails() && serverGaveReason(s, f.Arm):
 		return adviceAfterReply(f, busy)
 	case !busy || f.Severity != result.SeverityInvalid:

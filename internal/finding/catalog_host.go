@@ -102,6 +102,13 @@ var hostKinds = []Kind{
 		},
 	},
 	{
+		Code:     Suspended,
+		Severity: invalid,
+		Noise:    true,
+		Message:  "raftmark was suspended for about {stopped_s:1} s during the measurement",
+		Advice:   "That time would count against the system. Repeat the run without Ctrl-Z or SIGSTOP.",
+	},
+	{
 		Code:     TimingError,
 		Severity: invalid,
 		Message:  "{early:0} operations were dispatched early, {negative:0} latencies were negative",

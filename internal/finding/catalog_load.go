@@ -33,6 +33,14 @@ var loadKinds = []Kind{
 		Message:  "none of {offered:0} operations was acknowledged",
 	},
 	{
+		Code:     WritesHeld,
+		Severity: invalid,
+		Symptom:  true,
+		Message: "the generator held back {operations:0} of {offered:0} operations, because a growing queue threatened " +
+			"their timeout",
+		Advice: "Their latency includes that wait. Lower the rate, or raise --timeout to send them on time.",
+	},
+	{
 		Code:     LatencyDrift,
 		Severity: invalid,
 		Symptom:  true,

@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -45,7 +46,17 @@ func New(e *experiment.Experiment, systems []Candidate) *Kind {
 }
 
 // Measure executes all runs.
-func (k *Kind) Measure(ctx context.Context) error { return k.EachRun(ctx, k.runInproc) }
+func (k *Kind) Measure(ctx context.Context) error {
+	return k.EachRun(ctx, func(ctx context.Context, arm *experiment.Arm, number int, dir string) error {
+		suspension := hostwatch.WatchSuspension()
+		err := k.runInproc(ctx, arm, number, dir)
+		suspended := suspension.Stop(number)
+		if !errors.Is(err, experiment.ErrAgain) {
+			arm.Findings = append(arm.Findings, suspended...)
+		}
+		return err
+	})
+}
 
 // Summarise summarizes an arm.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {

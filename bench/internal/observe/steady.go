@@ -241,6 +241,7 @@ func (s *Steady) Sums() *result.Steady {
 		Failed:          all.Failed,
 		Unknown:         all.Unknown,
 		Shed:            all.Shed,
+		Held:            all.Held,
 	}
 }
 

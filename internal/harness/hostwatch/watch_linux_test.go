@@ -26,6 +26,10 @@ func TestMain(m *testing.M) {
 		_ = Main(os.Stdout, func() float64 { return 0 })
 		return
 	}
+	if os.Args[len(os.Args)-1] == reportSuspension {
+		printSuspension()
+		return
+	}
 	os.Exit(m.Run())
 }
 

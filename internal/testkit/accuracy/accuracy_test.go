@@ -43,7 +43,8 @@ func TestCountsAndVerdicts(t *testing.T) {
 	for _, name := range []string{
 		"lost-writes/load/builtin", "lost-writes/bench/http", "hits/load/builtin", "hits/load/resp",
 		"only-reads/bench/builtin", "connections/bench/builtin", "gate-met/bench/builtin", "gate-missed/bench/builtin",
-		"own-pauses/bench/resp", "quiet-part/bench/http",
+		"own-pauses/bench/resp", "quiet-part/bench/http", "suspended-loop/load/builtin",
+		"suspended-trial/bench/builtin",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -78,6 +78,9 @@ func allCases() []testCase {
 	add("gate-missed", checkThreshold("-write 20ms -tail 0.05", 99, 99), bench, busyBench)
 	add("own-pauses", repeated(checkOwnPauses), daemon, bench)
 	add("quiet-part", checkQuietPart, benchHTTP)
+	add("slow-server", repeated(checkSlowServer), load, bench)
+	add("suspended-loop", checkSuspendedLoop, load, bench)
+	add("suspended-trial", checkSuspendedTrial, bench)
 	add("compare", checkCompare, benchHTTP)
 	return cases
 }
@@ -249,12 +252,8 @@ func checkQuietPart(r *run) {
 	r.busy = true
 	job := r.process("nice", "-n", "19", r.self, "neighbor", "constant")
 	r.children.Go(func() {
-		for r.ctx.Err() == nil {
-			sofar, _ := readRecord(r.path("record")) // empty until the load starts
-			if len(sofar) > 0 && sofar[len(sofar)-1].Arrived-sofar[0].Arrived > 4*time.Second {
-				_ = job.Run() // it is always killed
-			}
-			time.Sleep(200 * time.Millisecond)
+		if r.awaitLoad(4 * time.Second) {
+			_ = job.Run() // it is always killed
 		}
 	})
 	r.measureThreshold("-slow 100ms -slow-after 5s", 7, 99, 60)

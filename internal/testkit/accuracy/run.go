@@ -3,6 +3,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -40,6 +41,7 @@ type run struct {
 	testCase
 	program, dir string
 	busy         bool
+	suspendAfter time.Duration // the time under load after which raftmark is suspended; 0 if it is not
 
 	ctx      context.Context
 	self     string
@@ -138,17 +140,37 @@ func (r *run) provideServer(flags string) []string {
 
 // raftmark runs the program, and returns its standard output. An exit code that is not a verdict is an error.
 func (r *run) raftmark(args ...string) []byte {
-	var stderr strings.Builder
+	var stdout, stderr bytes.Buffer
 	cmd := r.process(r.program, args...)
+	cmd.Stdout = &stdout
 	cmd.Stderr = &stderr
-	stdout, err := cmd.Output()
+
+	err := cmd.Start()
+	if err == nil {
+		if r.suspendAfter > 0 {
+			r.children.Go(func() { r.suspend(cmd.Process) })
+		}
+		err = cmd.Wait()
+	}
 
 	r.exitCode = cmd.ProcessState.ExitCode()
 	if verdicts[r.exitCode] == "" {
 		r.keepError(fmt.Errorf("run raftmark %s: %w: %s", args[0], err, strings.TrimSpace(stderr.String())))
 	}
-	r.writeFile(args[0]+".log", fmt.Sprintf("%s\n%s%s", cmd, &stderr, stdout))
-	return stdout
+	r.writeFile(args[0]+".log", fmt.Sprintf("%s\n%s%s", cmd, &stderr, &stdout))
+	return stdout.Bytes()
+}
+
+// awaitLoad waits until the server has been under load for the given time. It returns false if the case ends first.
+func (r *run) awaitLoad(length time.Duration) bool {
+	for r.ctx.Err() == nil {
+		sofar, _ := readRecord(r.path("record")) // empty until the load starts
+		if len(sofar) > 0 && sofar[len(sofar)-1].Arrived-sofar[0].Arrived > length {
+			return true
+		}
+		time.Sleep(200 * time.Millisecond)
+	}
+	return false
 }
 
 // measure runs raftmark load or bench against a new server, and reads the summary and the truth.
