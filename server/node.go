@@ -105,6 +105,8 @@ func Start(c Config) (*Node, error) {
 	if err := n.open(); err != nil {
 		return nil, errors.Join(err, n.closeListeners())
 	}
+
+	n.makeDataPrivate()
 	if err := n.serve(); err != nil {
 		n.shutDown(context.Background(), func() {})
 		return nil, err
@@ -112,7 +114,6 @@ func Start(c Config) (*Node, error) {
 
 	n.recorder.record(EventRecord{Kind: EventStart})
 	n.warnOfExposures()
-	n.warnOfReadableData()
 	c.Logger.Info("node started", "node", uint64(c.Node), "peer", c.PeerListen, "client", n.ClientAddr(),
 		"admin", n.AdminAddr(), "incarnation", n.incarnation, "version", n.version)
 	return n, nil

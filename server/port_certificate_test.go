@@ -13,7 +13,6 @@ import (
 	"encoding/pem"
 	"log/slog"
 	"net/url"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -239,28 +238,15 @@ func TestCertificateErrorsNameTheFix(t *testing.T) {
 	}
 }
 
-func TestNodeWarnsOfSkippedLinesAndReadableData(t *testing.T) {
-	for mode, wantWarnings := range map[os.FileMode]int{0o700: 0, 0o750: 1, 0o701: 1} {
-		dir := t.TempDir()
-		if err := os.Chmod(dir, mode); err != nil {
-			t.Fatal(err)
-		}
+func TestNodeWarnsOfSkippedLines(t *testing.T) {
+	log := &lockedBuffer{}
+	startCluster(t, 1, func(c *Config) {
+		c.PasswordFile = secretFile(t, "# Ansible managed\n"+testPassword)
+		c.Logger = slog.New(slog.NewTextHandler(log, nil))
+	})
 
-		log := &lockedBuffer{}
-		startCluster(t, 1, func(c *Config) {
-			c.DataDir = dir
-			c.LogStorage = StorageSegments
-			c.PasswordFile = secretFile(t, "# Ansible managed\n"+testPassword)
-			c.Logger = slog.New(slog.NewTextHandler(log, nil))
-		})
-
-		poll.Until(t, "the start is logged", func() bool { return log.count("node started") > 0 })
-
-		if got := log.count("chmod 700"); got != wantWarnings {
-			t.Errorf("mode %#o: got %d warnings, want %d", mode, got, wantWarnings)
-		}
-		if log.count("line 1 is a comment") != 1 || log.count("Ansible") != 0 {
-			t.Error("want one warning about the comment, without its text")
-		}
+	poll.Until(t, "the start is logged", func() bool { return log.count("node started") > 0 })
+	if log.count("line 1 is not a secret") != 1 || log.count("Ansible") != 0 {
+		t.Error("want one warning about the comment, without its text")
 	}
 }

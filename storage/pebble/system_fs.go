@@ -12,8 +12,9 @@ import (
 )
 
 // SystemFS returns the operating system's file system, as used by all parts of a node. If the process or the system is
-// out of file descriptors, an open waits for one, because Pebble would treat the error as a disk failure.
-func SystemFS() vfs.FS { return systemFS(runtime.GOOS, vfs.Default) }
+// out of file descriptors, an open waits for one, because Pebble would treat the error as a disk failure. Only
+// the owner can open the files and directories that it creates.
+func SystemFS() vfs.FS { return systemFS(runtime.GOOS, privateFS{vfs.Default}) }
 
 func systemFS(system string, base vfs.FS) vfs.FS {
 	if system == "darwin" {
