@@ -44,7 +44,7 @@ func settledLastIndex(t testing.TB, node *Node) raft.Index {
 func TestLoginRepliesAreThoseOfRedis(t *testing.T) {
 	const noAuth, wrong, noPassword = "-" + replyNoAuth, "-" + replyWrongPass, "-" + replyNoPassword
 	const arity = "-ERR wrong number of arguments for 'auth' command"
-	protected := startWithPassword(t, secretFile(t, "pw")).ClientAddr()
+	protected := startWithPassword(t, secretFile(t, testPassword)).ClientAddr()
 	open := startInMemory(t)
 
 	for _, row := range []struct{ requests, with, without string }{
@@ -64,7 +64,7 @@ func TestLoginRepliesAreThoseOfRedis(t *testing.T) {
 	} {
 		for address, want := range map[string]string{protected: row.with, open: row.without} {
 			c := dial(t, address)
-			c.sendLines(strings.Split(row.requests, "|")...)
+			c.sendLines(strings.Split(strings.ReplaceAll(row.requests, " pw", " "+testPassword), "|")...)
 			c.expect(strings.Split(want, "|")...)
 		}
 	}

@@ -121,7 +121,7 @@ type Config struct {
 	// the node's key.
 	ClientKeyFile string `yaml:"client_key_file,omitempty" json:"client_key_file,omitempty"`
 	// PasswordFile is a file with the passwords of the client port, one per line. The node accepts each of them,
-	// skips comments and short lines, and reloads the file when it changes. Default: no password.
+	// skips lines that are not secrets, and reloads the file when it changes. Default: no password.
 	PasswordFile string `yaml:"password_file,omitempty" json:"password_file,omitempty"`
 	// PasswordEnv is the name of an environment variable to use instead of [Config.PasswordFile]. Default: no variable.
 	PasswordEnv string `yaml:"password_env,omitempty" json:"password_env,omitempty"`

@@ -160,8 +160,8 @@ func TestClusterClientOverTLSAcrossRotationAndFailover(t *testing.T) {
 	}
 
 	log := &lockedBuffer{}
-	passwords := secretFile(t, "old-password\n"+testPassword)
-	tokens := secretFile(t, "old")
+	passwords := secretFile(t, "the-old-password\n"+testPassword)
+	tokens := secretFile(t, "the-old-admin-token")
 	nodes := startCluster(t, 3, func(c *Config) {
 		fastElections(c)
 		c.TLSDir = dir
@@ -194,7 +194,8 @@ func TestClusterClientOverTLSAcrossRotationAndFailover(t *testing.T) {
 	}
 
 	poll.Until(t, "the old secrets are refused", func() bool {
-		return !first.password.Accepts([]byte("old-password")) && !first.adminToken.Accepts([]byte("old"))
+		return !first.password.Accepts([]byte("the-old-password")) &&
+			!first.adminToken.Accepts([]byte("the-old-admin-token"))
 	})
 	for _, address := range []string{first.ClientAddr(), first.AdminAddr()} {
 		poll.Until(t, "the port has the new certificate", func() bool {

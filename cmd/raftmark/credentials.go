@@ -98,6 +98,11 @@ func (l *adminLogin) resolve(given []string) (ports adminPorts, err error) {
 	if err != nil {
 		return ports, exit.Usage(fmt.Errorf("read the admin token: %w", err))
 	}
+
+	ports.credentials.AllowPlaintext = access.AsksForPlaintext(given...)
+	if err := ports.credentials.CheckAddresses("http", ports.addresses...); err != nil {
+		return ports, exit.Usage(fmt.Errorf("--admin: %w", err))
+	}
 	return ports, nil
 }
 
@@ -124,11 +129,12 @@ func (l *adminLogin) resolveLocal(s localcluster.State) (adminPorts, error) {
 func (p adminPorts) clientCredentials(useTLS bool, passwordFile string) (credentials access.Credentials, err error) {
 	source := p.password
 	source.File = cmp.Or(passwordFile, source.File)
-	password, err := source.First()
+	password, err := source.Password()
 	if err != nil && !errors.Is(err, access.ErrUnset) {
 		return credentials, exit.Usage(fmt.Errorf("read the password: %w", err))
 	}
 	credentials.Secret = cmp.Or(password, os.Getenv(passwordVariable))
+	credentials.AllowPlaintext = p.credentials.AllowPlaintext
 
 	if useTLS {
 		credentials.TLS, err = access.ClientTLS(p.caCert)

@@ -45,7 +45,7 @@ func startSecureNode(t *testing.T) *server.Node {
 	t.Helper()
 	wantRun(t, 0, "", "certs", "--dir", ".")
 	for name, more := range map[string]string{"password": "", "token": "next\n"} {
-		if err := os.WriteFile(name, []byte("hunter2-"+name+"\n"+more), 0o600); err != nil {
+		if err := os.WriteFile(name, []byte("hunter2-is-the-"+name+"\n"+more), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}

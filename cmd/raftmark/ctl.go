@@ -114,7 +114,8 @@ func (f *ctlFlags) client(cmd *cobra.Command) (*control.Client, context.Context,
 		return nil, nil, nil, err
 	}
 	ctx, cancel := context.WithTimeout(f.context(cmd), f.timeout)
-	return control.New(admins...).Secure(f.ports.credentials.TLS, f.ports.credentials.Secret), ctx, cancel, nil
+	login := f.ports.credentials
+	return control.New(admins...).Secure(login.TLS, login.Secret).AllowPlaintext(login.AllowPlaintext), ctx, cancel, nil
 }
 
 // context returns the command's context, in which requests wait for nodes that are still starting.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"
@@ -78,9 +79,20 @@ func (f *ctlFlags) operate(cmd *cobra.Command, op *loadgen.Op) error {
 		if err != nil {
 			return err
 		}
+		if login.CheckAddresses("redis", addresses...) != nil { // its advice is for addresses that the user has written
+			return fmt.Errorf("client ports: %w: start the nodes with --client-tls, or write --admin with http:// to "+
+				"allow plaintext", access.ErrPlaintext)
+		}
 
 		clk := clock.New()
-		target, err := resp.New(resp.Options{Addrs: addresses, TLS: login.TLS, Password: login.Secret, Clock: clk, Conns: 1})
+		target, err := resp.New(resp.Options{
+			Addrs:          addresses,
+			TLS:            login.TLS,
+			Password:       login.Secret,
+			AllowPlaintext: login.AllowPlaintext,
+			Clock:          clk,
+			Conns:          1,
+		})
 		if err != nil {
 			return err
 		}

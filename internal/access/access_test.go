@@ -3,7 +3,6 @@ package access
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -16,23 +15,26 @@ func TestVerifierKeepsItsSecretsIfTheFileIsInvalid(t *testing.T) {
 		}
 	}
 
-	write("\xef\xbb\xbfold-secret\r\n\r\nnew-secret\r\n")
+	write("\xef\xbb\xbfthe-old-secret-0001\r\n\r\nthe-new-secret-0002\r\n")
 	v, err := NewVerifier(source)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if first, err := source.First(); first != "old-secret" || err != nil {
-		t.Errorf("First: got %q and %v, want old-secret", first, err)
+	if first, err := source.First(); first != "the-old-secret-0001" || err != nil {
+		t.Errorf("First: got %q and %v, want the-old-secret-0001", first, err)
 	}
 
 	for _, invalid := range []string{
-		"", "\n", " \n", "# hunter2\n#\n", "hunter2\x7f", strings.Repeat("hunter2", 600), strings.Repeat("hunter2!\n", 17),
+		"", "\n", " \n", "# hunter2\n#\n", "# Ansible managed\n", "hunter2!\n",
+		strings.Repeat("hunter2", 600), strings.Repeat("hunter2-hunter2!\n", 17),
 	} {
 		write(invalid)
 		if _, err := v.Reload(); err == nil || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%.20q: got %v, want an error without the secret", invalid, err)
 		}
-		for secret, want := range map[string]bool{"old-secret": true, "new-secret": true, "": false, "hunter2!": false} {
+		for secret, want := range map[string]bool{
+			"the-old-secret-0001": true, "the-new-secret-0002": true, "": false, "hunter2!": false,
+		} {
 			if got := v.Accepts([]byte(secret)); got != want {
 				t.Errorf("after %.20q: Accepts(%q) = %v", invalid, secret, got)
 			}
@@ -62,17 +64,13 @@ func TestParseAddresses(t *testing.T) {
 }
 
 func FuzzSecretsAndAddresses(f *testing.F) {
-	for _, seed := range []string{"a\r\nb\n", "#\nlong-enough\n", "\xff\xfea\x00", "\n", "rediss://a:1/", "redis://u:p@a:1"} {
+	for _, seed := range []string{"a\r\nb\n", "#\n7c1f0e5a9b3d48e2\n", "\xff\xfea\x00", "\n", "rediss://a:1/", "redis://u:p@a:1"} {
 		f.Add(seed)
 	}
 
 	f.Fuzz(func(t *testing.T, text string) {
-		lines, err := parseLines(text)
-		if (err == nil) != slices.ContainsFunc(lines, line.isSecret) {
-			t.Fatalf("got %v and %v, want either a secret or an error", lines, err)
-		}
-		for _, l := range lines {
-			if l.text == "" || strings.Contains(l.text, "\n") || (len(lines) > 1 && l.isSecret() && l.text[0] == '#') {
+		for _, l := range splitLines(text) {
+			if l.text == "" || (l.isSecret() && (l.text[0] == '#' || len(strings.Fields(l.text)) != 1)) {
 				t.Fatalf("got the line %+v", l)
 			}
 		}

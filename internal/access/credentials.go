@@ -14,6 +14,8 @@ import (
 type Credentials struct {
 	TLS    *tls.Config // nil selects plaintext
 	Secret string      // the password or the bearer token
+	// AllowPlaintext lets the secret leave loopback without TLS.
+	AllowPlaintext bool
 }
 
 // ClientTLS returns a configuration that trusts the CAs in a PEM file, or the system's CAs if caFile is empty.

@@ -1,8 +1,10 @@
 // Package access holds the secrets and the TLS settings of a node's client and admin ports, for both ends.
 //
 // A [Source] is a file or an environment variable with one secret per line. A server's [Verifier] accepts every secret,
-// and a client sends the first one, so a secret can be rotated without an outage. Both skip comments and short lines,
-// unless nothing else would remain. No error or warning contains a secret.
+// and a client sends the first one, so a secret can be rotated without an outage. Both skip the lines that are not
+// secrets, such as comments, and refuse a source without one. No error or warning contains a secret.
+//
+// Every client calls [Credentials.CheckAddresses] before it sends a secret.
 //
 // A [ServerCertificate] is an ordinary certificate for one of these ports.
 //

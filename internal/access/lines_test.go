@@ -1,8 +1,11 @@
 package access
 
 import (
-	"bytes"
+	"crypto/rand"
 	"encoding/base64"
+	"encoding/hex"
+	"errors"
+	mathrand "math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,132 +13,88 @@ import (
 	"testing"
 )
 
-func writeLines(t *testing.T, file string, lines ...string) {
+const testSecret = "7c1f0e5a9b3d48e2"
+
+// sourceWith returns a source whose file has the given text.
+func sourceWith(t *testing.T, text string) Source {
 	t.Helper()
-	if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")+"\n"), 0o600); err != nil {
+	source := Source{File: filepath.Join(t.TempDir(), "secret")}
+	if err := os.WriteFile(source.File, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	return source
 }
 
-// wrapped returns the two lines of a base64 text that encodes size bytes.
-func wrapped(size, columns int) []string {
-	text := base64.StdEncoding.EncodeToString(bytes.Repeat([]byte{0xff, 0xff, 0x61}, size)[:size])
-	return []string{text[:columns], text[columns:]}
-}
-
-func TestOnlySecretsAreAcceptedAndSent(t *testing.T) {
-	const secret = "7c1f0e5a9b3d48e2"
-	for name, c := range map[string]struct {
-		lines    []string
-		accepted []int // indexes of lines
-	}{
-		"comments":           {[]string{"#", "# Ansible managed ", "\t; by Puppet", "// generated", secret}, []int{4}},
-		"without a space":    {[]string{";generated", "//generated", "//\tby Puppet", "//Production", secret}, []int{4}},
-		"slashes":            {[]string{"//" + secret, strings.Repeat("/", 40), "//do-not-edit-this", secret}, []int{3}},
-		"base64 with //":     {[]string{"# comment", "//9hQx3kT0b+Zr1uVw8yAg==", secret}, []int{1, 2}},
-		"disabled secret":    {[]string{"#" + secret, secret}, []int{1}},
-		"disabled hex":       {[]string{"//" + secret + "a7", secret}, []int{1}}, // also valid base64 text
-		"boundaries":         {[]string{"-----BEGIN SECRET-----", secret, "==========", "   "}, []int{1}},
-		"short lines":        {[]string{"hunter2", secret, "EOF"}, []int{1}},
-		"rotation":           {[]string{"hunter22", "correct horse battery", secret}, []int{0, 1, 2}},
-		"after hex":          {[]string{strings.Repeat(secret, 4), "newpassword1"}, []int{0, 1}},
-		"openssl, 50 bytes":  {wrapped(50, 64), []int{0}},
-		"openssl, 56 bytes":  {wrapped(56, 64), []int{0}},
-		"base64, 64 bytes":   {wrapped(64, 76), []int{0}},
-		"long second line":   {wrapped(96, 64), []int{0, 1}},
-		"one short line":     {[]string{"pw"}, []int{0}},
-		"one line with #":    {[]string{"#pw"}, []int{0}},
-		"only short secrets": {[]string{"# comment", "pw", "pw2"}, []int{1}},
-		"many comments":      {append(slices.Repeat([]string{"# comment"}, 40), secret), []int{40}},
+func TestOtherLinesAreNeverSecrets(t *testing.T) {
+	for _, text := range []string{
+		"# Ansible managed", "#Ansible_managed", "// Managed by Puppet", "//ManagedByPuppetLab", "--Ansible_managed",
+		"/*Ansible_managed*/", "<!--Ansible_managed-->", ";generated_by_salt", "REM Ansible managed",
+		"-----BEGIN_SECRET-----", "================",
+		"################", "----------------", "////////////////", "xxxxxxxxxxxxxxxx", "+-+-+-+-+-+-+-+-",
+		"{{vault_password}}", "${RAFTMARK_PASSWORD}", "#" + testSecret, "//" + testSecret, testSecret[1:],
+		testSecret + "\x7f", testSecret + " # the old one",
 	} {
-		t.Run(name, func(t *testing.T) {
-			source := Source{File: filepath.Join(t.TempDir(), "secret")}
-			writeLines(t, source.File, c.lines...)
-			v, err := NewVerifier(source)
-			if err != nil {
-				t.Fatal(err)
-			}
+		alone := sourceWith(t, text+"\n")
+		if _, err := NewVerifier(alone); !errors.Is(err, errNoSecret) || strings.Contains(err.Error(), text) {
+			t.Errorf("%q alone: a node gets %v, want errNoSecret without the line", text, err)
+		}
+		if _, err := alone.First(); !errors.Is(err, errNoSecret) {
+			t.Errorf("%q alone: a client gets %v, want errNoSecret", text, err)
+		}
 
-			warnings := strings.Join(v.Warnings(), "\n")
-			for i, text := range c.lines {
-				if got := v.Accepts([]byte(text)); got != slices.Contains(c.accepted, i) {
-					t.Errorf("Accepts(%q) = %v", text, got)
-				}
-				if strings.Contains(warnings, text) {
-					t.Errorf("the warnings contain %q: %s", text, warnings)
-				}
-			}
-
-			skipped := min(len(c.lines)-len(c.accepted), warningsMax)
-			if got := strings.Count(warnings, "skipped"); got != skipped {
-				t.Errorf("got the warnings %q, want %d skipped lines", warnings, skipped)
-			}
-			if got, err := source.First(); got != c.lines[c.accepted[0]] || err != nil {
-				t.Errorf("a client sends %q (%v), want the first accepted line", got, err)
-			}
-		})
-	}
-}
-
-func TestRotationAwayFromAnOnlyLine(t *testing.T) {
-	const next = "7c1f0e5a9b3d48e2"
-	for only, remains := range map[string]bool{"short": true, "# placeholder": false} {
-		source := Source{File: filepath.Join(t.TempDir(), "secret")}
-		writeLines(t, source.File, only)
-		v, err := NewVerifier(source)
+		header := sourceWith(t, text+"\n"+testSecret+"\n")
+		v, err := NewVerifier(header)
 		if err != nil {
 			t.Fatal(err)
 		}
-
-		for _, lines := range [][]string{{only, next}, {only, next}, {next}} {
-			writeLines(t, source.File, lines...)
-			if _, err := v.Reload(); err != nil {
-				t.Fatal(err)
-			}
-			if got := v.Accepts([]byte(only)); got != (remains && len(lines) == 2) || !v.Accepts([]byte(next)) {
-				t.Errorf("%q: the first secret is accepted: %v, and the second: %v", lines, got, v.Accepts([]byte(next)))
-			}
+		if v.Accepts([]byte(text)) || !v.Accepts([]byte(testSecret)) {
+			t.Errorf("%q above a secret: want only the secret to be accepted", text)
+		}
+		if want := []string{"line 1 is not a secret: it is skipped"}; !slices.Equal(v.Warnings(), want) {
+			t.Errorf("%q above a secret: got the warnings %q, want %q", text, v.Warnings(), want)
+		}
+		if got, err := header.First(); got != testSecret {
+			t.Errorf("%q above a secret: a client sends %q (%v)", text, got, err)
 		}
 	}
 }
 
-// A script that writes a header and then fetches the secret leaves such a file for a while.
-func TestHeaderDoesNotBecomeTheSecret(t *testing.T) {
-	const header, secret = "# Ansible managed", "7c1f0e5a9b3d48e2"
-	source := Source{File: filepath.Join(t.TempDir(), "secret")}
-	writeLines(t, source.File, header, secret)
-	v, err := NewVerifier(source)
-	if err != nil {
-		t.Fatal(err)
+func TestGeneratedTextsAreSecrets(t *testing.T) {
+	texts := []string{rand.Text(), "//9hQx3kT0b+Zr1uVw8yAg==", "+K3hQxakTcb/ZrduVwEyAgRt", "Tr0ub4dor&3-$taple!"}
+	random := mathrand.NewChaCha8([32]byte{})
+	for range 20_000 {
+		raw := make([]byte, 32)
+		_, _ = random.Read(raw) // never fails
+		texts = append(texts, hex.EncodeToString(raw[:16]), base64.StdEncoding.EncodeToString(raw))
 	}
 
-	writeLines(t, source.File, header)
-	for range 2 {
-		if _, err := v.Reload(); err == nil || strings.Contains(err.Error(), header) {
-			t.Errorf("got %v, want an error without the line's text", err)
+	for _, text := range texts {
+		if !(line{text: text}).isSecret() {
+			t.Errorf("%q is not a secret", text)
 		}
-		if v.Accepts([]byte(header)) || !v.Accepts([]byte(secret)) {
-			t.Fatal("the header has replaced the secret")
-		}
-	}
-
-	writeLines(t, source.File, "#"+secret)
-	if _, err := v.Reload(); err != nil || !v.Accepts([]byte("#"+secret)) {
-		t.Errorf("a new only line is not accepted: %v", err)
 	}
 }
 
-func TestOldSecretIsNotMistakenForAWrappedEnd(t *testing.T) {
-	const old = "oldpassword1"
-	source := Source{File: filepath.Join(t.TempDir(), "secret")}
-	writeLines(t, source.File, old)
-	v, err := NewVerifier(source)
-	if err != nil {
-		t.Fatal(err)
+func TestEditorsDoNotChangeTheSecret(t *testing.T) {
+	for _, text := range []string{
+		testSecret, "\xef\xbb\xbf" + testSecret + "\r\n", testSecret + " \t\n \n", "\n  " + testSecret + "\u00a0\r",
+	} {
+		if got, err := sourceWith(t, text).First(); got != testSecret {
+			t.Errorf("%q: got %q and %v", text, got, err)
+		}
 	}
+}
 
-	writeLines(t, source.File, wrapped(48, 64)[0], old)
-	if _, err := v.Reload(); err != nil || !v.Accepts([]byte(old)) {
-		t.Errorf("the old secret is not accepted during the rotation: %v", err)
+func TestPasswordOfAnotherServerMayBeAnyLine(t *testing.T) {
+	for text, want := range map[string]string{
+		"pw\r\n":                  "pw",
+		"#two words \n":           "#two words",
+		"# Ansible managed\npw\n": "pw",
+		"# Ansible managed\n" + testSecret + "\nnext" + testSecret: testSecret,
+		" \n": "",
+	} {
+		if got, err := sourceWith(t, text).Password(); got != want || (err != nil) != (want == "") {
+			t.Errorf("%q: got %q and %v, want %q", text, got, err, want)
+		}
 	}
 }

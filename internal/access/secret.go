@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"unicode"
 
 	"github.com/raftmark/raftmark/internal/textfile"
 )
@@ -36,17 +35,43 @@ func (s Source) String() string {
 	return "$" + s.Env
 }
 
-// First returns the secret that a client sends, or "" if the source is not set.
+// First returns the secret that a client sends to a node, or "" if the source is not set.
 func (s Source) First() (string, error) {
 	if !s.IsSet() {
 		return "", nil
 	}
 
-	secrets, err := s.Read()
+	lines, err := s.read()
 	if err != nil {
 		return "", err
 	}
-	return secrets.First(), nil
+
+	i := slices.IndexFunc(lines, line.isSecret)
+	if i < 0 {
+		return "", fmt.Errorf("%v: %w", s, errNoSecret)
+	}
+	return lines[i].text, nil
+}
+
+// Password is like First, for a server that may accept any text as its password. If the source has no secret, it
+// returns the last line, which follows any header. The result must never be used to protect a port.
+func (s Source) Password() (string, error) {
+	if !s.IsSet() {
+		return "", nil
+	}
+
+	lines, err := s.read()
+	if err != nil {
+		return "", err
+	}
+	if len(lines) == 0 {
+		return "", fmt.Errorf("%v: empty, want a line with the password", s)
+	}
+
+	if i := slices.IndexFunc(lines, line.isSecret); i >= 0 {
+		return lines[i].text, nil
+	}
+	return lines[len(lines)-1].text, nil
 }
 
 // Rereadable reports whether the source is a regular file. Opening a pipe again would block.
@@ -60,47 +85,18 @@ func isRegular(file string) bool {
 // ErrUnset does not name the variable, because a likely mistake puts the secret in place of the name.
 var ErrUnset = errors.New("the environment variable is empty or not set: want the name of a variable, not its value")
 
-// Secrets is the content of a [Source]. It has at least one secret.
-type Secrets struct {
-	text  string
-	lines []line
-}
-
-// First returns the secret that a client sends.
-func (s Secrets) First() string { return s.lines[slices.IndexFunc(s.lines, line.isSecret)].text }
-
-// Whole returns all lines as one text, without the final line breaks.
-func (s Secrets) Whole() string { return strings.TrimRight(s.text, "\n") }
-
-// IsWrapped reports whether all lines together are one base64 text that a tool has wrapped.
-func (s Secrets) IsWrapped() bool {
-	for i := 1; i < len(s.lines); i++ {
-		if !continuesBase64(s.lines[i-1].text, s.lines[i].text) {
-			return false
-		}
-	}
-	return len(s.lines) > 1
-}
-
-// Read reads the source.
-func (s Source) Read() (Secrets, error) {
+func (s Source) read() ([]line, error) {
 	raw := []byte(os.Getenv(s.Env))
 	if s.File != "" {
 		var err error
 		raw, err = textfile.Read(s.File)
 		if err != nil {
-			return Secrets{}, err
+			return nil, err
 		}
 	} else if len(raw) == 0 {
-		return Secrets{}, ErrUnset
+		return nil, ErrUnset
 	}
-
-	text := string(textfile.Decode(raw))
-	lines, err := parseLines(text)
-	if err != nil {
-		return Secrets{}, fmt.Errorf("%v: %w", s, err)
-	}
-	return Secrets{text: text, lines: lines}, nil
+	return splitLines(string(textfile.Decode(raw))), nil
 }
 
 // digest stands for a secret in comparisons, whose duration then does not depend on the secret's length.
@@ -115,7 +111,6 @@ type Verifier struct {
 // loaded is one version of a source.
 type loaded struct {
 	accepted []digest
-	comments []digest // the skipped comments
 	warnings []string
 }
 
@@ -135,12 +130,12 @@ func NewVerifier(source Source) (*Verifier, error) {
 
 // Reload reads the source again. After an error, the previous secrets remain in use.
 func (v *Verifier) Reload() (changed bool, err error) {
-	secrets, err := v.source.Read()
+	lines, err := v.source.read()
 	if err != nil {
 		return false, err
 	}
 
-	next, err := v.load(secrets.lines)
+	next, err := load(lines)
 	if err != nil {
 		return false, fmt.Errorf("%v: %w", v.source, err)
 	}
@@ -149,59 +144,29 @@ func (v *Verifier) Reload() (changed bool, err error) {
 	return !slices.Equal(previous.accepted, next.accepted) || !slices.Equal(previous.warnings, next.warnings), nil
 }
 
-func (v *Verifier) load(lines []line) (*loaded, error) {
+func load(lines []line) (*loaded, error) {
 	next := new(loaded)
-	warn := func(l line, text string) {
-		if len(next.warnings) < warningsMax {
-			next.warnings = append(next.warnings, fmt.Sprintf("line %d %s", l.number, text))
-		}
-	}
-
 	for _, l := range lines {
-		sum := sha256.Sum256([]byte(l.text))
-		if l.flaw == comment {
-			next.comments = append(next.comments, sum)
-		}
-
 		switch {
-		case l.isSecret() && slices.Contains(v.current.Load().comments, sum):
-			// The secret below a header is not yet written, or was deleted.
-			return nil, fmt.Errorf("only the comment in line %d remains: want a line with a secret", l.number)
-		case !l.isSecret() && l.flaw != comment && v.Accepts([]byte(l.text)):
-			// A rotation away from a short secret must not lock out the clients at its first step.
-			warn(l, l.flaw.String()+": it is accepted only until the node restarts")
-		case !l.isSecret():
-			warn(l, l.flaw.String()+": it is skipped")
-			continue
-		case isComment(l.text):
-			warn(l, "looks like a comment: it is accepted, but only while it is the only line")
+		case l.isSecret() && len(l.text) > secretBytesMax:
+			return nil, fmt.Errorf("line %d: %d bytes: want at most %d", l.number, len(l.text), secretBytesMax)
+		case l.isSecret():
+			next.accepted = append(next.accepted, sha256.Sum256([]byte(l.text)))
+		case len(next.warnings) < warningsMax:
+			next.warnings = append(next.warnings, fmt.Sprintf("line %d is not a secret: it is skipped", l.number))
 		}
-
-		if err := checkSecret(l.text); err != nil {
-			return nil, fmt.Errorf("line %d: %w", l.number, err)
-		}
-		next.accepted = append(next.accepted, sum)
 	}
 
+	if len(next.accepted) == 0 {
+		return nil, errNoSecret
+	}
 	if len(next.accepted) > secretsMax {
 		return nil, fmt.Errorf("%d secrets: want at most %d", len(next.accepted), secretsMax)
 	}
 	return next, nil
 }
 
-func checkSecret(secret string) error {
-	if len(secret) > secretBytesMax {
-		return fmt.Errorf("%d bytes: want 1 to %d", len(secret), secretBytesMax)
-	}
-
-	// An HTTP header cannot carry these characters, and a line that only looks empty must not become a password.
-	if secret != strings.TrimSpace(secret) || strings.ContainsFunc(secret, unicode.IsControl) {
-		return errors.New("want no control character, and no space at either end")
-	}
-	return nil
-}
-
-// Warnings describes the skipped and the doubtful lines by their numbers, without their text.
+// Warnings describes the skipped lines by their numbers, without their text.
 func (v *Verifier) Warnings() []string { return v.current.Load().warnings }
 
 // Accepts reports whether secret is one of the source's secrets. It compares in constant time.

@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"syscall"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/access"
 )
 
 type startupKey struct{}
@@ -26,16 +28,18 @@ func Starting(ctx context.Context, err error) bool {
 	if status, ok := errors.AsType[*StatusError](err); ok {
 		return status.Code == http.StatusServiceUnavailable
 	}
-	return errors.As(err, new(TransportError)) && !errors.Is(err, errNotAdminPort) && !handshakeRefused(err)
+	return errors.As(err, new(TransportError)) && !errors.Is(err, errNotAdminPort) && !clientRefused(err)
 }
 
 // NotSent reports whether a request failed before it had a connection, so that it cannot have taken effect.
 func NotSent(err error) bool {
 	failed, ok := errors.AsType[*net.OpError](err)
-	return (ok && failed.Op == "dial") || errors.Is(err, syscall.ECONNREFUSED) || handshakeRefused(err)
+	return (ok && failed.Op == "dial") || errors.Is(err, syscall.ECONNREFUSED) || clientRefused(err)
 }
 
-// handshakeRefused reports whether the port has no TLS, or a certificate that the client does not trust.
-func handshakeRefused(err error) bool {
-	return errors.As(err, new(*tls.CertificateVerificationError)) || errors.Is(err, http.ErrSchemeMismatch)
+// clientRefused reports whether the client has refused the port: it has no TLS, or a certificate that the client does
+// not trust, or the token would reach it in plaintext.
+func clientRefused(err error) bool {
+	return errors.As(err, new(*tls.CertificateVerificationError)) || errors.Is(err, http.ErrSchemeMismatch) ||
+		errors.Is(err, access.ErrPlaintext)
 }

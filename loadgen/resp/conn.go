@@ -75,6 +75,9 @@ func (c *conn) keepOpen(rank int) {
 			if err != nil {
 				c.node.lastErr.Store(&err)
 			}
+			if errors.Is(err, errOtherService) && !c.node.hasAnswered() {
+				c.t.pause(otherServicePause)
+			}
 		}
 
 		c.t.pause(backoff)

@@ -8,6 +8,8 @@ import (
 	"net"
 	"os"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/access"
 )
 
 var errHandshake = errors.New("TLS handshake")
@@ -24,6 +26,10 @@ func (t *Target) dial(addr string) (net.Conn, error) {
 
 // dial connects to a server. With TLS, it completes the handshake within handshakeTimeout.
 func (o Options) dial(ctx context.Context, addr string, handshakeTimeout time.Duration) (net.Conn, error) {
+	if err := o.checkPlaintext(addr); err != nil {
+		return nil, err
+	}
+
 	dialer := net.Dialer{Timeout: o.DialTimeout}
 	sock, err := dialer.DialContext(ctx, "tcp", addr)
 	if err != nil || o.TLS == nil {
@@ -44,6 +50,12 @@ func (o Options) dial(ctx context.Context, addr string, handshakeTimeout time.Du
 
 	_ = sock.SetDeadline(time.Time{})
 	return tlsConn{session}, nil
+}
+
+// checkPlaintext returns an error unless the password may be sent to all addresses.
+func (o Options) checkPlaintext(addrs ...string) error {
+	credentials := access.Credentials{TLS: o.TLS, Secret: o.Password, AllowPlaintext: o.AllowPlaintext}
+	return credentials.CheckAddresses("redis", addrs...)
 }
 
 // tlsConn makes a TLS connection read and close like a socket.

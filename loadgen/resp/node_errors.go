@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/tidwall/redcon"
+
+	"github.com/raftmark/raftmark/internal/access"
 )
 
 // loginBytesMax bounds the reply to AUTH.
@@ -82,7 +84,7 @@ func notProtocol(b []byte) error {
 	if len(b) >= 2 && b[0] == 21 && b[1] == 3 { // a TLS 1.x alert
 		return fmt.Errorf("%w: the port wants TLS (rediss://)", ErrProtocol)
 	}
-	return fmt.Errorf("%w: %.40q; another port?", ErrProtocol, b)
+	return fmt.Errorf("%w: %.40q; %w", ErrProtocol, b, errOtherService)
 }
 
 // unasked returns the error for an unsolicited reply. Servers usually send such a reply to reject a connection.
@@ -104,8 +106,12 @@ func (t *Target) lastErrors() []error {
 	return all
 }
 
-// wantsPassword reports whether err means that the server requires authentication.
-func wantsPassword(err error) bool {
+// cannotLogIn reports whether err means that the password is missing or wrong, or must not be sent.
+func cannotLogIn(err error) bool {
+	if errors.Is(err, access.ErrPlaintext) {
+		return true
+	}
+
 	var said ReplyError
 	return errors.As(err, &said) && classify(redcon.RESP{Type: redcon.Error, Data: []byte(said)}) == denied
 }

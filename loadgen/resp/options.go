@@ -18,6 +18,10 @@ const NodesMax = 64
 // requests per operation instead of thousands.
 const redirectBackoffMax = 500 * time.Millisecond
 
+// otherServicePause is the pause before reconnecting to a port that has only ever spoken another protocol. A service
+// such as sshd bans an address that keeps connecting without a login.
+const otherServicePause = 10 * time.Minute
+
 // Options configures a Target. Only Addrs has no default.
 type Options struct {
 	// Addrs are the client addresses of the cluster's nodes, host:port.
@@ -28,6 +32,9 @@ type Options struct {
 	// authentication.
 	User     string `json:",omitempty"`
 	Password string `json:"-"`
+	// AllowPlaintext lets the password leave loopback without TLS. Default false: the target refuses such an address,
+	// also after a redirect.
+	AllowPlaintext bool `json:"-"`
 	// TLS, if not nil, encrypts all connections. Without a ServerName, each server's certificate must be valid for the
 	// host in its address, also after a redirect. Default: plaintext.
 	TLS *tls.Config `json:"-"`
@@ -98,6 +105,7 @@ func (o Options) Validate() error {
 		errs.Check(err == nil && port != "", "Addrs[%d] = %q: want host:port", i, addr)
 	}
 
+	errs = append(errs, o.checkPlaintext(o.Addrs...))
 	errs.Check(o.User == "" || o.Password != "", "User = %q without Password: want both or none", o.User)
 	errs.Check(o.Conns > 0 && o.Conns <= connpool.ConnsMax, "Conns = %d: want 1 to %d", o.Conns, connpool.ConnsMax)
 	errs.Check(o.ConnsMax == o.Conns || (o.ConnsMax >= 0 && o.ConnsMax <= connpool.ConnsMax),

@@ -75,14 +75,15 @@ func (t *Target) Leader() string {
 }
 
 // WaitReady blocks until a leader is known. If ctx is done first, it returns the context's error and each node's last
-// error, which is a [ReplyError] if the node answered. It returns immediately if the password is missing or wrong.
+// error, which is a [ReplyError] if the node answered. It returns immediately if the password is missing or wrong, or
+// if a redirect would send it over the network in plaintext.
 func (t *Target) WaitReady(ctx context.Context) error {
 	ticker := time.NewTicker(t.opts.ProbeInterval)
 	defer ticker.Stop()
 
 	for t.leader.Load() == nil {
 		errs := t.lastErrors()
-		if i := slices.IndexFunc(errs, wantsPassword); i >= 0 {
+		if i := slices.IndexFunc(errs, cannotLogIn); i >= 0 {
 			return errs[i]
 		}
 		select {

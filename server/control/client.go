@@ -76,10 +76,19 @@ func (c *Client) Through(dial func(ctx context.Context, network, address string)
 	return c
 }
 
-// Secure makes c use TLS unless config is nil, and send a bearer token unless it is empty. Call it before any request.
-// It returns c.
+// Secure makes c use TLS unless config is nil, and send a bearer token unless it is empty. Without TLS, c sends the
+// token only to loopback addresses; see [Client.AllowPlaintext]. Call it before any request. It returns c.
 func (c *Client) Secure(config *tls.Config, token string) *Client {
-	c.credentials = access.Credentials{TLS: config, Secret: token}
+	c.credentials.TLS = config
+	c.credentials.Secret = token
+	c.resetHTTP()
+	return c
+}
+
+// AllowPlaintext sets whether c may send its token to any address without TLS. Call it before any request. It returns
+// c.
+func (c *Client) AllowPlaintext(allow bool) *Client {
+	c.credentials.AllowPlaintext = allow
 	c.resetHTTP()
 	return c
 }
