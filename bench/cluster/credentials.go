@@ -110,6 +110,7 @@ func (o Options) portCredentials(useTLS bool, source access.Source) (p portCrede
 		return p, err
 	}
 
+	p.initial.AllowPlaintext = true // Options.Config has chosen plaintext for these nodes, unless useTLS is set
 	if o.machines() == nil {
 		p.source = source
 	} else if !source.IsSet() {
@@ -155,6 +156,6 @@ type adminTransport struct {
 // RoundTrip implements [http.RoundTripper].
 func (t adminTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	transport := t.Transport
-	transport.Token = t.credentials.currentSecret()
+	transport.Credentials.Secret = t.credentials.currentSecret()
 	return transport.RoundTrip(r)
 }

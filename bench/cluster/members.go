@@ -20,7 +20,7 @@ func (c *Cluster) Control() *control.Client {
 	for _, n := range c.Nodes() {
 		admins = append(admins, n.AdminAddr())
 	}
-	client := control.New(admins...).Secure(c.AdminCredentials())
+	client := control.New(admins...).Secure(c.AdminCredentials()).AllowPlaintext(true)
 	if network := c.options.Network; network != nil {
 		client.Through(network.DialAdmin)
 	}

@@ -37,7 +37,7 @@ func (f *serviceFlags) options() (*bench.Service, error) {
 	if len(f.Targets) == 0 {
 		return nil, nil
 	}
-	if err := f.login.read(f.Targets); err != nil {
+	if err := f.login.read(); err != nil {
 		return nil, err
 	}
 	f.User = f.login.user

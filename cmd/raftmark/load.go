@@ -8,7 +8,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -75,7 +74,7 @@ Exit code 5: the measurement is invalid or the server was overloaded. Exit code 
 			if system.name != "" || len(system.vars) > 0 {
 				return system.check(reach, load)
 			}
-			if err := login.read(reach.Addrs); err != nil || len(reach.Addrs) == 0 { // a missing address is already reported
+			if err := login.read(); err != nil || len(reach.Addrs) == 0 { // a missing address is already reported
 				return err
 			}
 			if err := login.parseTargets(reach.Addrs); err != nil {
@@ -97,7 +96,6 @@ Exit code 5: the measurement is invalid or the server was overloaded. Exit code 
 // users of the host.
 type loadLogin struct {
 	user, file, password, caCert string
-	probeTimeout                 time.Duration // 0 selects loginProbeTimeout
 
 	// These fields are set by parseTargets.
 	addresses []string
@@ -124,10 +122,10 @@ func (l *loadLogin) parseTargets(targets []string) (err error) {
 }
 
 // read loads the password from --password-file or the environment.
-func (l *loadLogin) read(targets []string) error {
+func (l *loadLogin) read() error {
 	l.password = os.Getenv(passwordVariable)
 	if l.file != "" {
-		password, err := l.passwordFromFile(targets)
+		password, err := access.Source{File: l.file}.Password()
 		if err != nil {
 			return fmt.Errorf("--password-file: %w", err)
 		}
@@ -151,6 +149,7 @@ func (l *loadLogin) options(reach loadcommand.Reach) resp.Options {
 		Writes:             reach.Write,
 		User:               l.user,
 		Password:           l.password,
+		AllowPlaintext:     access.AsksForPlaintext(reach.Addrs...),
 	}.WithDefaults()
 }
 

@@ -176,7 +176,7 @@ func (c *secureCluster) writeSecrets(prefix string, generations ...string) {
 	for _, kind := range []string{"password", "token"} {
 		text := "# managed by a tool\n"
 		for _, generation := range generations {
-			text += generation + "-" + kind + "\n"
+			text += generation + "-generation-" + kind + "\n"
 		}
 		c.writeFile(prefix+kind, text)
 	}

@@ -1,7 +1,6 @@
 package service
 
 import (
-	"crypto/tls"
 	"fmt"
 	"net"
 	"slices"
@@ -38,16 +37,18 @@ type Options struct {
 	CACert string `json:",omitempty"`
 }
 
-// withoutSchemes returns a copy whose addresses are host:port, and their TLS configuration, or nil for plaintext.
-func (o Options) withoutSchemes() (Options, *tls.Config, error) {
-	all, config, err := access.ParseAddresses(append(slices.Clone(o.Targets), o.Endpoint), "redis", o.CACert)
+// withoutSchemes returns a copy whose addresses are host:port, and the credentials for them.
+func (o Options) withoutSchemes() (Options, access.Credentials, error) {
+	given := append(slices.Clone(o.Targets), o.Endpoint)
+	all, config, err := access.ParseAddresses(given, "redis", o.CACert)
+	login := access.Credentials{TLS: config, Secret: o.Password, AllowPlaintext: access.AsksForPlaintext(given...)}
 	if err != nil {
-		return o, nil, fmt.Errorf("targets: %w", err)
+		return o, login, fmt.Errorf("targets: %w", err)
 	}
 
 	o.Targets = all[:len(all)-1]
 	o.Endpoint = all[len(all)-1]
-	return o, config, nil
+	return o, login, nil
 }
 
 // Validate returns all errors in the options. It does not contact the servers.

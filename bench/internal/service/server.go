@@ -68,7 +68,7 @@ func (s *Servers) InfoServers() []eviction.Server {
 	if s.described != nil {
 		return eviction.ServersOf(s.described.Cluster)
 	}
-	return eviction.At(s.opts.Targets, resp.Options{User: s.opts.User, Password: s.opts.Password, TLS: s.tls})
+	return eviction.At(s.opts.Targets, s.respOptions())
 }
 
 // afterStart runs the steps of the system file that follow every start of a server.
@@ -107,7 +107,8 @@ func (s *Servers) firstStates(ctx context.Context, within time.Duration) []state
 				s.asked = append(s.asked, describedServer{d, d.Nodes[i], timeout})
 				continue
 			}
-			o := resp.Options{User: s.opts.User, Password: s.opts.Password, TLS: s.tls, DialTimeout: timeout}
+			o := s.respOptions()
+			o.DialTimeout = timeout
 			s.asked = append(s.asked, resp.NewServer(target, o))
 		}
 

@@ -2,13 +2,13 @@ package service
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/connpool"
@@ -29,7 +29,7 @@ type Servers struct {
 	opts  Options
 	clock clock.Clock
 	asked []server
-	tls   *tls.Config // nil for plaintext, and with a system file
+	login access.Credentials // unused with a system file
 
 	described *Described // nil for Redis-protocol servers without a system file
 	turns     system.Turns
@@ -67,7 +67,10 @@ func Open(ctx context.Context, o Options, d *Described, within time.Duration) (_
 
 	err = o.Validate()
 	if err == nil {
-		s.opts, s.tls, err = o.withoutSchemes()
+		s.opts, s.login, err = o.withoutSchemes()
+	}
+	if err == nil && d == nil {
+		err = s.login.CheckAddresses("redis", append([]string{s.opts.Endpoint}, s.opts.Targets...)...)
 	}
 	if err == nil {
 		s.found, err = s.find(ctx, s.firstStates(ctx, within))
@@ -108,19 +111,22 @@ func (s *Servers) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Cl
 		ids = nil
 	}
 
-	return resp.New(resp.Options{
-		Addrs:              addrs,
-		User:               s.opts.User,
-		Password:           s.opts.Password,
-		TLS:                s.tls,
-		Writes:             true,
-		SuspectAfter:       suspectAfter,
-		Clock:              clk,
-		Nodes:              ids,
-		Conns:              size.Min,
-		ConnsMax:           size.Max,
-		InflightPerConnMax: size.DepthMax,
-	})
+	o := s.respOptions()
+	o.Addrs = addrs
+	o.Writes = true
+	o.SuspectAfter = suspectAfter
+	o.Clock = clk
+	o.Nodes = ids
+	o.Conns = size.Min
+	o.ConnsMax = size.Max
+	o.InflightPerConnMax = size.DepthMax
+	return resp.New(o)
+}
+
+// respOptions returns the options that every client of the servers needs to log in.
+func (s *Servers) respOptions() resp.Options {
+	login := s.login
+	return resp.Options{User: s.opts.User, Password: login.Secret, TLS: login.TLS, AllowPlaintext: login.AllowPlaintext}
 }
 
 // find makes the initial check of the servers, and reports every problem that prevents a run.

@@ -94,7 +94,7 @@ func (s *System) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Cli
 // ClientOptions returns the addresses and the credentials of the client ports.
 func (s *System) ClientOptions(clk loadgen.Clock) resp.Options {
 	config, password := s.Cluster.ClientCredentials()
-	return resp.Options{Addrs: s.ClientAddrs(), TLS: config, Password: password, Clock: clk}
+	return resp.Options{Addrs: s.ClientAddrs(), TLS: config, Password: password, AllowPlaintext: true, Clock: clk}
 }
 
 // Release stops all nodes and waits for them.

@@ -209,6 +209,10 @@ func (f *File) place(vars map[string]string, place product.Place) (product.Clust
 		return nil, fmt.Errorf("%s: the cluster has no nodes", f.source)
 	}
 
+	if err := f.checkOwnPassword(); err != nil {
+		return nil, err
+	}
+
 	c, err := f.newCluster(vars, nodes, false)
 	if err != nil {
 		return nil, err
@@ -278,6 +282,9 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 	}
 
 	c, err := f.newCluster(all, nodes, secure > 0)
+	if err == nil {
+		err = c.checkPlaintext(targets)
+	}
 	if err != nil {
 		return nil, nil, err
 	}
@@ -352,14 +359,7 @@ func (f *File) newCluster(vars map[string]string, nodes []product.Node, secure b
 
 func (f *File) readPassword(login credentialsSpec) (string, error) {
 	if login.PasswordFile != "" {
-		secrets, err := access.Source{File: f.path(login.PasswordFile)}.Read()
-		switch {
-		case err != nil:
-			return "", err
-		case secrets.IsWrapped(): // other systems take such a file as one password
-			return secrets.Whole(), nil
-		}
-		return secrets.First(), nil
+		return access.Source{File: f.path(login.PasswordFile)}.Password()
 	}
 
 	password := os.Getenv(login.PasswordEnv)

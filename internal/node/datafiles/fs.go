@@ -77,7 +77,7 @@ func (f *FS) inDir(dir string, open func() (vfs.File, error)) (vfs.File, error) 
 	if !errors.Is(err, fs.ErrNotExist) || !slices.Contains(f.mayBeEmpty, dir) {
 		return handle, err
 	}
-	if err := os.Mkdir(dir, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, err
 	}
 

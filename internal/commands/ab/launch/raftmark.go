@@ -184,5 +184,5 @@ func (c *raftmark) get(ctx context.Context, n *cluster.Node, path string, takes 
 
 func adminCredentials(c *cluster.Cluster) access.Credentials {
 	config, token := c.AdminCredentials()
-	return access.Credentials{TLS: config, Secret: token}
+	return access.Credentials{TLS: config, Secret: token, AllowPlaintext: true}
 }
