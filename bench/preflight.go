@@ -1,19 +1,24 @@
 package bench
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/calibrate"
 	"github.com/raftmark/raftmark/bench/internal/hosts"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/sut"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/storage"
 )
 
-// preflight returns an error for the first arm that could not start on this host. See preflightHosts for remote nodes.
+// preflight returns an error for the first arm that could not start on this host, or that would not measure what its
+// scenario asks for. See preflightHosts for remote nodes.
 func (o Options) preflight(ctx context.Context) error {
 	arms, err := scenario.Arms(o.Scenario, o.systemNames()...)
 	if err != nil {
@@ -33,10 +38,11 @@ func (o Options) preflight(ctx context.Context) error {
 		retransmitMin Duration
 	}
 	labs := map[labKind]bool{} // already tried
-	disks := false
+	var probed bool            // a FUSE disk was mounted
 	for _, arm := range arms {
 		s := arm.Scenario
-		if c, ok := scenario.SampleNode(s, o.Dir); ok && s.Placement != PlacementRemote {
+		err = cmp.Or(checkLink(s), CheckStorage(s, o.Dir))
+		if c, ok := scenario.SampleNode(s, o.Dir); err == nil && ok && s.Placement != PlacementRemote {
 			err = c.Preflight()
 		}
 
@@ -46,14 +52,9 @@ func (o Options) preflight(ctx context.Context) error {
 			err = sut.TryLab(o.Executable, s)
 		}
 
-		// A sync_delay that all arms share is left out with a warning instead; see fit.
-		delayed := s.Placement == PlacementTestbed && s.SyncDelay > 0 && s.SyncDelay != o.Scenario.SyncDelay
-		if err == nil && delayed && !disks {
-			disks = true
-			err = testbed.ProbeDisk(ctx)
-			if err != nil {
-				err = fmt.Errorf("sync_delay: %v, want 0s on this host: %w", s.SyncDelay, err)
-			}
+		if err == nil && s.Placement == PlacementTestbed && s.SyncDelay > 0 && !probed {
+			probed = true
+			err = testbed.CheckSyncDelay(ctx, time.Duration(s.SyncDelay))
 		}
 		if err != nil {
 			return fmt.Errorf("arm %s: %w", arm.Name, err)
@@ -63,19 +64,56 @@ func (o Options) preflight(ctx context.Context) error {
 	return nil
 }
 
-// preflightHosts returns an error for the first arm whose node could not start on its remote host. slowest is the
-// longest round trip between the hosts.
-func (o Options) preflightHosts(on *hosts.Hosts, slowest time.Duration) error {
-	arms, err := scenario.Arms(scenario.Paced(o.Scenario, slowest))
+// checkLink returns an error if an arm would run without the network that its scenario describes.
+func checkLink(s Scenario) error {
+	switch {
+	case !scenario.IgnoresLink(s):
+		return nil
+	case s.Exchange != nil:
+		return errors.New("a transport benchmark cannot apply rtt, loss or link: leave them out, or use the scenario quick")
+	default:
+		return fmt.Errorf("system %s cannot apply rtt, loss or link: leave them out, or measure raftmark alone with "+
+			"-L system=%s", s.System, SystemRaftmark)
+	}
+}
+
+// CheckStorage returns an error if an arm with local nodes would time its fsyncs in a directory that is known not to
+// persist them, such as on tmpfs, unless the scenario sets allow_volatile. The directory need not exist.
+func CheckStorage(s Scenario, dir string) error {
+	if scenario.Remote(s) {
+		return nil // see preflightHosts
+	}
+	return checkVolatile(s, calibrate.KnownStorage(dir), dir, "choose a directory on a disk with --output")
+}
+
+// checkVolatile returns an error if an arm must not use the storage of a place. fix says how to choose another one.
+func checkVolatile(s Scenario, disk result.Storage, place, fix string) error {
+	if !disk.Volatile() || !scenario.TimesSyncs(s) || s.AllowVolatile {
+		return nil
+	}
+	return fmt.Errorf("%s has %s, so no write would be durable: %s, or accept that with -L allow_volatile=true",
+		place, disk.Verdict, fix)
+}
+
+// preflightHosts is like preflight for nodes on remote hosts.
+func (o Options) preflightHosts(on *hosts.Hosts, found hosts.Found) error {
+	arms, err := scenario.Arms(scenario.Paced(o.Scenario, found.Slowest()))
 	if err != nil {
 		return err
 	}
+
 	for _, arm := range arms {
-		if c, ok := scenario.SampleNode(arm.Scenario, "."); ok {
-			if err := on.Preflight(c, arm.Scenario.Nodes); err != nil {
-				return fmt.Errorf("arm %s: %w", arm.Name, err)
-			}
+		s := arm.Scenario
+		for _, h := range found.Hosts {
+			err = cmp.Or(err, checkVolatile(s, h.Storage, "host "+h.Name, "name a directory on a disk with --hosts HOST:/DIR"))
+		}
+		if c, ok := scenario.SampleNode(s, "."); err == nil && ok {
+			err = on.Preflight(c, s.Nodes)
+		}
+		if err != nil {
+			return fmt.Errorf("arm %s: %w", arm.Name, err)
 		}
 	}
+
 	return nil
 }

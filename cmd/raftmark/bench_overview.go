@@ -122,7 +122,7 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	}
 	defer stopPage()
 
-	if here, err := enterLab(cmd.OutOrStdout(), scenarios); !here {
+	if here, err := enterLab(scenarios); !here {
 		return err
 	}
 

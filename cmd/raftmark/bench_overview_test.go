@@ -145,7 +145,7 @@ func TestOverviewComparesOneAxisInEveryPartThatApplies(t *testing.T) {
 	for _, c := range []struct{ args, axis, omitted string }{
 		{"-L log=pebble,segments", "log", "failover-loaded throughput"},
 		{"-L transport=tls,quic --no-faults", "transport", "failover-loaded standard throughput"},
-		{"-L stack=tls,quic/fec -L rtt=50ms -L loss=1%", "stack", "batching-pipelining failover-loaded throughput"},
+		{"-L stack=quic,quic/fec -L rtt=50ms -L loss=1%", "stack", "batching-pipelining failover-loaded throughput"},
 		{"-L program=" + self + ",/bin/sh", "program", "batching-pipelining failover-loaded throughput"},
 		{"--system etcd,raftmark", "system", "batching-pipelining failover-loaded throughput"},
 	} {

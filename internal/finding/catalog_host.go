@@ -206,9 +206,9 @@ var hostKinds = []Kind{
 	},
 	{
 		Code:     LeaderUnknown,
-		Severity: warning,
+		Severity: invalid,
 		Message:  "the leader is unknown, so faults hit the {nodes:0} nodes in turn and only some trials are failovers",
-		Advice:   "Add a leader query to the system file. Until then, read the longest outages, not the median.",
+		Advice:   "Add a leader query to the system file, and measure again.",
 	},
 	{
 		Code:     HostsAliased,

@@ -67,7 +67,7 @@ var setupKinds = []Kind{
 		Code:     StorageUnstable,
 		Severity: warning,
 		Message:  "synced data may not survive a power failure ({storage})",
-		Advice:   "Put the result directory (--output) on a disk that honors fsync.",
+		Advice:   "Put the nodes' data on a disk that honors fsync, with --output or --hosts HOST:/DIR.",
 		old:      []string{"STORAGE {storage}: what was synced may not outlive the machine's power"},
 	},
 }

@@ -75,13 +75,13 @@ var trialKinds = []Kind{
 	},
 	{
 		Code:     LinkIgnored,
-		Severity: warning,
+		Severity: invalid,
 		Message:  "the link settings do not apply to the system {system}, so it is not comparable with raftmark",
 		Advice:   "Leave out rtt and link, or measure raftmark alone with -L system=raftmark.",
 	},
 	{
 		Code:     SyncDelayIgnored,
-		Severity: warning,
+		Severity: invalid,
 		Message:  "sync_delay {delay} was left out, so the disks ran at their own speed",
 		Advice:   "With a system file, sync_delay needs FUSE.",
 	},

@@ -31,6 +31,7 @@ func setters(s *Scenario) map[string]any {
 	closed := cmp.Or(s.Closed, &Closed{})
 	search := cmp.Or(s.Saturation, &Saturation{})
 	return map[string]any{
+		"allow_volatile":  &s.AllowVolatile,
 		"backlog_entries": &course.Backlog.Entries,
 		"batch":           &closed.Batch,
 		"durability":      durabilityAxis{s},

@@ -212,6 +212,15 @@ func (s Scenario) validateSyncDelay(f *fieldErrors) {
 	}
 }
 
+// TimesSyncs reports whether an arm's numbers can include the time of an fsync on storage that the benchmark chooses.
+// That is assumed of other systems, whose durability is unknown. A safety search measures no time.
+func TimesSyncs(s Scenario) bool {
+	if !KindOf(s).replicates || s.Placement == PlacementService || s.Safety != nil {
+		return false
+	}
+	return Foreign(s) || s.System != SystemRaftmark || DurabilityOf(s) == result.DurabilityFsync
+}
+
 // DurabilityOf returns the durability class of the scenario's acknowledged writes (see R20 in
 // docs/explanation/methodology.md).
 func DurabilityOf(s Scenario) result.Durability {

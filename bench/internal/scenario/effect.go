@@ -197,8 +197,8 @@ func withRaftDefaults(limits server.RaftLimits) server.RaftLimits {
 	return limits
 }
 
-// IgnoresLink reports whether an arm has link settings that its system cannot apply. For compatibility with earlier
-// releases, such an arm may run alongside a raftmark arm, but their results are not comparable.
+// IgnoresLink reports whether an arm has link settings that it cannot apply. Such an arm cannot run, but it is not a
+// validation error, because the scenario of a stored result must still load.
 func IgnoresLink(s Scenario) bool {
-	return s.Closed != nil && s.System != SystemRaftmark && !s.Link.IsZero()
+	return !s.Link.IsZero() && (s.Exchange != nil || (s.Closed != nil && s.System != SystemRaftmark))
 }

@@ -19,7 +19,7 @@ heartbeat=20ms,50ms heartbeat_datagrams=false,true inflight_bytes_max=4194304,16
 key_dist=uniform,zipfian keys=10,20 link.bandwidth=10MB/s,20MB/s link.burst=2,3 link.delay=2ms,3ms link.jitter=0s,1ms
 link.loss=1%,2% loss=1%,2% link.profile=ocean,wifi link.queue=64KiB,128KiB link.reorder=1%,2% log=pebble,segments
 machine=pebble,mem max_inflight=10,20 message_bytes_max=2097152,4194304 message_entries_max=1,64 nodes=3,5
-quic_fec=false,true client_tls=off,on
+quic_fec=false,true client_tls=off,on allow_volatile=false,true
 payload=64B,1KiB rate=100,200 read_share=0,50% retransmit_min=10ms,20ms schedule=const,poisson slow_follower=0,50%
 snapshot_inflight_bytes=4194304,8388608 snapshot_log_bytes=1048576,2097152 snapshot_log_entries=50000,90000
 stack=tls,quic sync=fsync,none sync_delay=0s,1ms system=floor,raftmark tick=1ms,2ms timeout=1s,2s tracing=on,off
@@ -37,7 +37,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 			"batching pipelining rtt "
 		timeoutAxes = "election election.max election.min heartbeat nodes "
 		nodeAxes    = timeoutAxes + "durability log machine sync sync_delay tracing message_bytes_max snapshot_log_bytes " +
-			"snapshot_log_entries uncommitted_entries_max "
+			"snapshot_log_entries uncommitted_entries_max allow_volatile "
 		processAxes = "disk_stall_max tick node.reads program client_tls "
 		clientAxes  = "key_dist keys max_inflight payload read_share schedule timeout load.conns "
 		stateAxes   = "load.preload load.maintenance load.workload "
@@ -63,7 +63,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		"exchange: {}":           "transport stack congestion payload",
 		"placement: service":     clientAxes + stateAxes + "rate routing",
 		inproc:                   peerAxes + nodeAxes + "batch payload system",
-		inproc + "system: floor": "nodes batch payload system",
+		inproc + "system: floor": "nodes batch payload system allow_volatile",
 		inproc + "stops: {trials: 1, rate: 100, settle: 1s}": peerAxes + nodeAxes + "batch payload system max_inflight",
 		"placement: netns\nlink: {delay: 1ms, loss: 1%, bandwidth: 10MB/s}": steadyAxes +
 			" congestion retransmit_min link.burst link.jitter link.profile link.queue link.reorder",

@@ -25,7 +25,7 @@ func exchangeIgnores(Scenario) []effectRule {
 		"load.payload>exchange.sizes load.rate>exchange.in_flight load.max_inflight>exchange.in_flight " +
 			"closed.batch>exchange.in_flight warmup>exchange.warmup steady>exchange.duration " +
 			"heartbeat>exchange.heartbeat_every " + clusterKeys + electionKeys +
-			"nodes require_stable tick disk_stall_max disk_delay sync_delay slow_follower load trial node"}}
+			"nodes require_stable allow_volatile tick disk_stall_max disk_delay sync_delay slow_follower load trial node"}}
 }
 
 // Exchange configures a transport benchmark: two processes exchange messages without Raft.

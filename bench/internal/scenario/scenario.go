@@ -44,6 +44,7 @@ type Scenario struct {
 	Log           string              `yaml:"log" choice:"pebble,segments,mem"`
 	Sync          string              `yaml:"sync" choice:"fsync,none"`
 	RequireStable bool                `yaml:"require_stable,omitempty"`
+	AllowVolatile bool                `yaml:"allow_volatile,omitempty"`
 	Machine       string              `yaml:"machine" choice:"pebble,mem,null"`
 	Heartbeat     Duration            `yaml:"heartbeat"`
 	Election      Election            `yaml:"election"`

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
@@ -61,9 +60,6 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 	arms, invalid := validArms(*s)
 	if invalid != nil {
 		return nil, nil // Arms reports this error
-	}
-	if i := slices.IndexFunc(arms, func(a Arm) bool { return IgnoresLink(a.Scenario) }); i >= 0 {
-		notes = append(notes, finding.Message(finding.LinkIgnored, finding.Values{"system": arms[i].Scenario.System}))
 	}
 
 	was := valuesOf(file)

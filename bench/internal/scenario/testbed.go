@@ -49,6 +49,7 @@ func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 	on.RetransmitMin = s.RetransmitMin
 	on.DiskDelay = s.DiskDelay
 	on.SyncDelay = s.SyncDelay
+	on.AllowVolatile = s.AllowVolatile
 	dropped = s.ownKeys()
 
 	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {

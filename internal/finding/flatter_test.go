@@ -1,0 +1,11 @@
+package finding
+
+import "testing"
+
+func TestUnknownProcessesFlatterOnlyTheirResourceUse(t *testing.T) {
+	for family, want := range map[string]bool{"cpu": true, "peak_memory": true, "disk_use": false, "response": false} {
+		if got := Flatters(ProcessesUnknown, family, ""); got != want {
+			t.Errorf("%s: got %t, want %t", family, got, want)
+		}
+	}
+}
