@@ -38,9 +38,18 @@ func (t Threshold) judgements(arm result.Arm) (all []judgement) {
 		default:
 			j = t.reconcile(j, t.judge(undisturbed[i]))
 		}
-		all = append(all, j)
+		all = append(all, t.unlessFlattered(j, &arm))
 	}
 	return all
+}
+
+// unlessFlattered makes a pass inconclusive if a warning says that the arm's number may be too good.
+func (t Threshold) unlessFlattered(j judgement, arm *result.Arm) judgement {
+	if warning, ok := arm.Flattered(t.name.Metric + "." + t.name.Statistic); ok && j.held == HeldYes {
+		j.held = HeldUnknown
+		j.detail += ", which may be too good [" + string(warning.Code) + "]"
+	}
+	return j
 }
 
 // judgeSmallSample judges a subject that has too few values for the threshold's quantile. It fails if a statistic that

@@ -71,6 +71,10 @@ func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {
 		{"no fsync", Conditions{}, one(finding.DurabilityNone, nil), "durability-none/warning"},
 		{"require_stable", Conditions{Scenario: scenario.Scenario{RequireStable: true}}, one(finding.DurabilityNone, nil),
 			"durability-none/invalid"},
+		{"leader returned", Conditions{}, one(finding.OldLeaderReturned, nil), "old-leader-returned/note"},
+		{"leader returned in a container", Conditions{},
+			append(one(finding.OldLeaderReturned, nil), one(finding.ProcessesUnknown, nil)...),
+			"old-leader-returned/invalid processes-unknown/warning"},
 
 		{"no recovery", outage(plain, 200), one(finding.NotRecovered, nil), "not-recovered/invalid"},
 		{"optional recovery", outage(optional, 200), one(finding.NotRecovered, nil), "not-recovered/warning"},

@@ -22,6 +22,8 @@ func Rules() []Rule {
 		{"maintenance", "`maintenance-failed` after a fault is a warning.",
 			set(result.SeverityWarning, maintenanceDuringFault)},
 		{"`require_stable`", "Warnings about durability are invalid.", requireStable},
+		{"missed fault", "With `processes-unknown`, `old-leader-returned` is invalid: the signal may have missed the " +
+			"server.", missedFault},
 		{"`trial.recovery_optional`", "After the first trial, a missed recovery and drift are warnings.",
 			set(result.SeverityWarning, optionalRecovery)},
 		{"long run", "From five minutes on, drift is a warning.", set(result.SeverityWarning, longRunDrift)},
@@ -62,6 +64,18 @@ func requireStable(findings []result.Finding, c Conditions) []result.Finding {
 		if c.Scenario.RequireStable && is(f, finding.DurabilityNone, finding.DurabilityMem, finding.StorageUnstable) {
 			findings[i].Severity = result.SeverityInvalid
 			f.Values[finding.Detail] = "the scenario sets require_stable"
+		}
+	}
+	return findings
+}
+
+// missedFault keeps the short outage of a leader that never stopped, such as one in a container, from passing a gate.
+func missedFault(findings []result.Finding, _ Conditions) []result.Finding {
+	outside := slices.ContainsFunc(findings, func(f result.Finding) bool { return f.Code == finding.ProcessesUnknown })
+	for i, f := range findings {
+		if outside && f.Code == finding.OldLeaderReturned {
+			findings[i].Severity = result.SeverityInvalid
+			f.Values[finding.Detail] = "the fault may have missed the server, which runs outside of raftmark's processes"
 		}
 	}
 	return findings
