@@ -152,7 +152,7 @@ async function lessons(page, name) {
 const endings = {};
 const checks = {
   cluster: () => serve(["cluster", "up", "--live"], (url) => visit(url, cluster)),
-  bench: () => serve(["bench", "quick", "--live", "--quiet", "--runs", "1", "--trials", "2"],
+  bench: () => serve(["bench", "quick", "--live", "--quiet", "--runs", "1", "--trials", "2", "-L", "allow_volatile=true"],
     (url, exited) => visit(url, (page) => bench(page, exited))),
   served: () => serve(["learn"], (url) => visit(url, async (page) => {
     endings.served = await lessons(page, "served");

@@ -27,6 +27,7 @@ const programEnv = "RAFTMARK_TEST_PROGRAM"
 
 // TestMain creates the directory for the raftmark binary. The helper executable builds the binary on first use.
 func TestMain(m *testing.M) {
+	need.TempOnDisk()
 	dir, err := os.MkdirTemp("", "raftmark-test-")
 	if err == nil {
 		err = os.Setenv(programEnv, dir)

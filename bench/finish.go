@@ -292,7 +292,7 @@ func (b *bench) storage(s scenario.Scenario) []result.Finding {
 		return []result.Finding{result.NewFinding(finding.DurabilityNone, 0, nil)}
 	case durability == result.DurabilityMem:
 		return []result.Finding{result.NewFinding(finding.DurabilityMem, 0, nil)}
-	case durability == result.DurabilityFsync && !disk.Stable():
+	case (durability == result.DurabilityFsync || scenario.TimesSyncs(s)) && !disk.Stable():
 		return []result.Finding{result.NewFinding(finding.StorageUnstable, 0, finding.Values{"storage": disk.Verdict})}
 	}
 	return nil

@@ -137,7 +137,7 @@ func (o Options) openHosts(ctx context.Context, systems descriptions) (*hosts.Ho
 		err = errors.New(strings.Join(found.Missing, "\n"))
 	}
 	if err == nil {
-		err = o.preflightHosts(all, found.Slowest())
+		err = o.preflightHosts(all, found)
 	}
 
 	for _, d := range systems {

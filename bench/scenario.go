@@ -38,8 +38,10 @@ import (
 //     creates the certificates. Default: false.
 //   - Log string (log): Storage engine of the Raft log: pebble, segments or mem. Default: pebble.
 //   - Sync string (sync): Whether log writes wait for the disk: fsync or none. Default: fsync.
-//   - RequireStable bool (require_stable): Invalidate the result if calibration finds that the storage does not persist
-//     fsynced data. Otherwise this is a warning. Default: false.
+//   - RequireStable bool (require_stable): Invalidate the result if calibration finds the storage suspicious, or if the
+//     durability is not fsync. Otherwise these are warnings. Default: false.
+//   - AllowVolatile bool (allow_volatile): Measure with a warning on storage that is known not to persist fsynced data,
+//     such as tmpfs. Otherwise that is refused. Default: false.
 //   - Machine string (machine): State machine: pebble, mem, or "null", which discards every command. Default: pebble.
 //   - Heartbeat Duration (heartbeat): The leader's heartbeat interval: at least 1ms, and below election.min. Default:
 //     50ms.
@@ -58,7 +60,7 @@ import (
 //     leader-disk-slow. Default: 20ms.
 //   - SyncDelay Duration (sync_delay): Latency added to every log fsync on every node, at most a quarter of
 //     election.min. Not allowed with disk faults. With a system file, it delays every fsync by at most 1s, is not an
-//     axis, and is left out with a warning on a host without FUSE. Default: 0s.
+//     axis, and needs FUSE. Default: 0s.
 //   - Tracing string (tracing): Whether nodes record stage timings and the telemetry for raftmark explain: on (a sample
 //     of the writes), all (every write, for light loads) or off. Default: on.
 //   - Link Link (link): Emulated network conditions on each direction of every link between nodes. Clients are not

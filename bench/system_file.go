@@ -216,6 +216,9 @@ func (d *described) resolve(service *Service) (err error) {
 		}
 	}
 
+	if s.Safety == nil { // a safety search times nothing, so its faults may hit the nodes in turn
+		errs = append(errs, testbed.CheckLeaderKnown(d.product, faultKinds(*s)))
+	}
 	for _, kind := range faultKinds(*s) {
 		if why := testbed.Unsupported(d.product, kind); why != "" && s.Safety == nil { // see fitSafety
 			errs = append(errs, fmt.Errorf("fault %s: %s", kind, why))
@@ -243,17 +246,6 @@ func (o *Options) fitToHost(ctx context.Context, all descriptions) (omitted []re
 		}
 		if err != nil {
 			return nil, err
-		}
-	}
-
-	if delay := o.Scenario.SyncDelay; delay > 0 {
-		if err := testbed.ProbeDisk(ctx); err != nil { // the result must describe only what was applied
-			omitted = append(omitted, result.NewFinding(finding.SyncDelayIgnored, 0,
-				finding.Values{"delay": delay.String(), finding.Detail: err}))
-			o.Scenario.SyncDelay = 0
-			for i := range all {
-				all[i].arm.Scenario.SyncDelay = 0
-			}
 		}
 	}
 
@@ -304,12 +296,6 @@ func (b *bench) storeSystemFile(arm int) error {
 // describeSystems copies the system files into the result, calibrates their client drivers, and adds each arm's system
 // to the manifest.
 func (b *bench) describeSystems(ctx context.Context) error {
-	for _, f := range b.omitted {
-		if f.Severity == result.SeverityWarning {
-			b.Progress.Note("%s", f.Line())
-		}
-	}
-
 	type client struct{ system, driver string }
 	drivers := map[client]systemfile.Calibration{}
 	for i, d := range b.systems {
@@ -408,9 +394,6 @@ func systemFindings(systems []result.System, arm *experiment.Arm, sum *result.Ar
 	if rate > driverShareMax*system.DriverMaxPerS {
 		findings = append(findings, result.NewFinding(finding.DriverLimit, 0,
 			finding.Values{"rate": rate, "limit": system.DriverMaxPerS, "driver": system.Driver}))
-	}
-	if system.LeaderUnknown && len(arm.Trials) > 0 {
-		findings = append(findings, result.NewFinding(finding.LeaderUnknown, 0, finding.Values{"nodes": arm.Scenario.Nodes}))
 	}
 
 	return findings

@@ -1,16 +1,12 @@
 package bench
 
 import (
-	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/supervisor"
 )
 
 func TestLoadNearClientDriverLimitCausesWarning(t *testing.T) {
@@ -47,39 +43,5 @@ func TestSystemFileSettingsDoNotApplyToRunningServers(t *testing.T) {
 	if p := systems[0].product; p.Promise != "" || p.Renewal != time.Second {
 		t.Errorf("got durability guarantee %q and renewal period %v, want no guarantee and a period of 1s", p.Promise,
 			p.Renewal)
-	}
-}
-
-func TestSyncDelayWithoutFUSEIsIgnoredWithWarning(t *testing.T) {
-	if err := supervisor.Available(); err != nil {
-		t.Skip(err)
-	}
-	file := filepath.Join(t.TempDir(), "store.yaml")
-	text := "version: 1\nname: store\nstart: sh {{client.port}}\nwrite: {resp: 'SET {{key}} {{value}}'}\n" +
-		"read: {resp: 'GET {{key}}'}\n"
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-
-	t.Setenv("TMPDIR", file) // TMPDIR is not a directory, so no FUSE disk can be mounted there
-	s, _ := OnTestbed(DefaultScenario(), "store")
-	s.Faults, s.SyncDelay = nil, Duration(5*time.Millisecond)
-	o := Options{Scenario: s, SystemFiles: []string{file}}
-	systems, err := o.loadSystems()
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	findings, err := o.fitToHost(t.Context(), systems)
-	if err != nil || len(findings) != 1 || findings[0].Code != finding.SyncDelayIgnored || findings[0].Severity.Fails() {
-		t.Fatalf("got findings %v and error %v, want only a warning that sync_delay is ignored", findings, err)
-	}
-	if _, stored := config(o.Scenario)["sync_delay"]; stored || sut.OnDisks(systems[0].arm.Scenario) {
-		t.Error("the scenario still has sync_delay or uses FUSE disks, want neither")
-	}
-
-	o.Scenario.Faults = []FaultPlan{{Kind: "power-loss", Trials: 1}}
-	if _, err := o.fitToHost(t.Context(), systems); err == nil {
-		t.Error("got no error for a power loss without FUSE")
 	}
 }

@@ -34,6 +34,7 @@ type ciEntry struct {
 const (
 	ciBound        = "only a bound: the host was busy"
 	ciCoarse       = "only an upper bound: the load is too sparse"
+	ciFlattered    = "may be too good"
 	ciInconclusive = "inconclusive"
 )
 
@@ -41,7 +42,7 @@ const (
 type ciEntries struct {
 	smaller, bigger []ciEntry
 	disturbed       bool     // the values that are being added are only bounds
-	workload        string   // of the arm that is being added
+	arm             *Arm     // the arm that is being added, if any
 	unconfirmed     []string // the reason for each entry that a busy host left without a value
 }
 
@@ -52,7 +53,14 @@ func (c *ciEntries) add(name string, m metric.Metric, value *float64, n int64) {
 		return
 	}
 
-	entry := ciEntry{Name: name, Unit: string(m.Unit), Value: *value, workload: c.workload}
+	entry := ciEntry{Name: name, Unit: string(m.Unit), Value: *value}
+	if c.arm != nil {
+		entry.workload = c.arm.Workload
+		if warning, ok := c.arm.Flattered(m.Name); ok {
+			entry.Extra = ciFlattered + " [" + string(warning.Code) + "]"
+			entry.bound = true
+		}
+	}
 	if m.Unit == metric.PerSecond {
 		entry.Unit = "op/s"
 	}
@@ -159,7 +167,7 @@ func ciEntriesOfArms(arms []Arm) ciEntries {
 	var c ciEntries
 	for i := range arms {
 		arm := &arms[i]
-		c.workload = arm.Workload
+		c.arm = arm
 		if steady := arm.Steady; steady != nil {
 			c.disturbed = steady.Disturbed
 			c.record(arm.Name, metric.Steady.Fields(), steady, int64(steady.ResponseUs.N))
@@ -192,7 +200,7 @@ func ciEntriesOfArms(arms []Arm) ciEntries {
 	}
 
 	c.disturbed = false
-	c.workload = ""
+	c.arm = nil
 	return c
 }
 

@@ -63,6 +63,7 @@ func (r *Result) read() error {
 	// report depends only on the files.
 	r.redact(redact.Redactor{})
 	r.Summary.FillFindings()
+	r.invalidateNotAsAsked()
 	r.correctOutages()
 	r.findNoFailovers()
 	r.splitResponses()

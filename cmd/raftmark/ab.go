@@ -69,8 +69,8 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 	if err != nil {
 		return exit.Usage(exit.OneLine(err))
 	}
-	if warning := plan.Fit(ctx); warning != "" {
-		cmd.PrintErrf("warning: %s\n", warning)
+	if err := plan.Preflight(ctx, outputDir(f.out, "ab")); err != nil {
+		return exit.Usage(err)
 	}
 
 	builder := &build.Builder{Command: cmp.Or(f.build, build.DefaultCommand)}

@@ -150,7 +150,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 	}
 	defer stopPage()
 
-	runHere, err := enterLab(cmd.OutOrStdout(), scenarios)
+	runHere, err := enterLab(scenarios)
 	if !runHere {
 		return err
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
-	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/internal/view/format"
 )
 
@@ -40,11 +39,6 @@ func (f *benchFlags) printDryRun(cmd *cobra.Command, scenarios []bench.Scenario)
 			return exit.Error{Code: exit.RunError, Err: err}
 		}
 
-		if s.Placement == bench.PlacementTestbed && s.SyncDelay > 0 {
-			if err := testbed.ProbeDisk(cmd.Context()); err != nil {
-				cmd.Printf("warning: sync_delay %v will be left out: %v\n", s.SyncDelay, err)
-			}
-		}
 		if s.Placement == bench.PlacementTestbed && len(s.Faults) > 0 {
 			cmd.Println("The estimate assumes that a failover and a restart take 3s per trial.")
 		}

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -93,7 +92,9 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 
 		limit := s.Trial.Recover
 		if f.measured != nil {
-			*s = bench.OnService(*s, len(f.measured.Targets))
+			if err := onService(s, len(f.measured.Targets)); err != nil {
+				return err
+			}
 		}
 		if err := f.onSystems(name, s); err != nil {
 			return err
@@ -107,6 +108,9 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 		f.preferLab(s, netlab.Available)
 		features := featuresAsWritten(s)
 		if err := f.override(cmd, s); err != nil {
+			return err
+		}
+		if err := f.requireLab(s, netlab.Available); err != nil {
 			return err
 		}
 
@@ -133,10 +137,7 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 	}
 
 	arms, err := bench.Arms(s)
-	if slices.ContainsFunc(arms, func(arm bench.Arm) bool {
-		own := arm.Scenario
-		return analysis.ModeledDelay(own.Placement, own.Transport, own.Congestion, time.Duration(own.Link.Delay))
-	}) {
+	if slices.ContainsFunc(arms, modelsDelay) {
 		f.notes = append(f.notes, s.Name+": "+analysis.ModeledDelayWarning)
 	}
 	return s, err
@@ -149,22 +150,6 @@ func (f *benchFlags) given(cmd *cobra.Command) func(flag string) bool {
 
 // isLoss reports whether an -L flag sets the axis loss.
 func isLoss(flag string) bool { return strings.HasPrefix(flag, "loss=") }
-
-// preferLab moves a local cluster with the axis loss into the network lab, where TCP loses real packets.
-func (f *benchFlags) preferLab(s *bench.Scenario, available func() error) {
-	if s.Placement != bench.PlacementProcess || (s.Axes["loss"] == nil && !slices.ContainsFunc(f.axes, isLoss)) {
-		return
-	}
-	err := errors.New("the network lab does not support --live, operational scenarios or transport benchmarks")
-	if !f.live && s.Course == nil && s.Exchange == nil {
-		err = available()
-	}
-	if err != nil {
-		f.notes = append(f.notes, fmt.Sprintf("%s: TCP's packet loss is modeled as a stall: %v", s.Name, err))
-		return
-	}
-	s.Placement = bench.PlacementNetns
-}
 
 // options returns the options for a scenario, without labels and progress reporting.
 func (f *benchFlags) options(s bench.Scenario) bench.Options {

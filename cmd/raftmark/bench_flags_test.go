@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -95,36 +94,6 @@ func TestLinkProfileOverridesScenarioLinkSettings(t *testing.T) {
 	}
 }
 
-// The network lab runs the nodes in Linux network namespaces, where it can drop real packets. The -L flag defines an
-// axis, which is a setting that the benchmark varies. The loss axis uses the lab if possible, and otherwise prints a
-// note.
-func TestLossAxisUsesNetworkLabIfAvailable(t *testing.T) {
-	for _, c := range []struct {
-		f               benchFlags
-		labErr          error
-		placement, note string
-	}{
-		{benchFlags{axes: []string{"loss=0,1%"}}, nil, bench.PlacementNetns, ""},
-		{benchFlags{axes: []string{"loss=0,1%"}}, errors.New("no tun"), bench.PlacementProcess, "as a stall: no tun"},
-		{benchFlags{axes: []string{"loss=0,1%"}, live: true}, nil, bench.PlacementProcess, "--live"},
-		{benchFlags{axes: []string{"link.loss=0,1%"}}, nil, bench.PlacementProcess, ""},
-	} {
-		s := bench.DefaultScenario()
-		c.f.preferLab(&s, func() error { return c.labErr })
-		notes := strings.Join(c.f.notes, "")
-		axisErrs := c.f.overrideAxes(&s)
-		arms, err := bench.Arms(s)
-		if err = errors.Join(append(axisErrs, err)...); err != nil {
-			t.Fatal(err)
-		}
-		if s.Placement != c.placement || !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") ||
-			len(arms) != 2 || arms[0].Scenario.Link.Loss != 0 || arms[1].Scenario.Link.Loss != .01 {
-			t.Errorf("axes %v, network lab error %v: got placement %s, notes %q, arms %+v", c.f.axes, c.labErr, s.Placement,
-				notes, arms)
-		}
-	}
-}
-
 // A system file describes how to run an external system. If the file defines a variable named loss, -L loss sets that
 // variable instead of the packet loss.
 func TestSystemVariableNamedLossOverridesLossAxis(t *testing.T) {
@@ -208,7 +177,7 @@ func TestScenarioIsValidatedAfterFlagsAreApplied(t *testing.T) {
 		{"quick", "-L batching=on,off -L rtt=0,10ms", exit.OK, []string{"1 run of 4 arms", "\n  batching=off,rtt=10ms\n"}},
 		{"batching", "-L pipelining=on,off", exit.OK, []string{"of 8 arms", "replaces the axis inflight_messages_max"}},
 		{"saturation", "-L rtt=0,10ms -L slo_p99=50ms", exit.OK, []string{"of 4 arms"}},
-		{"quick", "-L stack=tls/bbr,quic -L rtt=30ms", exit.OK, []string{"congestion control does not see the delay"}},
+		{"quick", "-L stack=tls/bbr,quic -L link.delay=15ms", exit.OK, []string{"does not see the delay"}},
 		{"quick", "--no-faults -L stack=tls,quic -L rtt=30ms --budget 40s", exit.OK, []string{"too short for a confidence"}},
 		{"quick", "-L durability=fsync,none -L log=pebble,segments", exit.OK, []string{"of 4 arms"}},
 	} {

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strconv"
@@ -17,7 +16,6 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/commands/equalize"
-	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
@@ -190,6 +188,13 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 			continue
 		}
 
+		possible := func(plan bench.FaultPlan) bool {
+			return plan.Kind != fault.NoOp && testbed.Unsupported(p, plan.Kind) == ""
+		}
+		if !slices.ContainsFunc(on.Faults, possible) { // only control trials would remain, so validation rejects it
+			continue
+		}
+
 		on.Faults = slices.DeleteFunc(on.Faults, func(plan bench.FaultPlan) bool {
 			why := testbed.Unsupported(p, plan.Kind)
 			if why != "" {
@@ -255,20 +260,13 @@ func scenarioSets(name, path string) bool {
 
 // enterLab re-executes the command in the network lab (network namespaces with emulated links) if a scenario needs it.
 // The result here is true if this process should run the benchmark itself.
-func enterLab(out io.Writer, scenarios []bench.Scenario) (here bool, err error) {
+func enterLab(scenarios []bench.Scenario) (here bool, err error) {
 	i := slices.IndexFunc(scenarios, bench.NeedsLab)
 	if i < 0 {
 		return true, nil
 	}
 
 	here, err = inLab()
-	required := func(s bench.Scenario) bool { return bench.NeedsLab(s) && s.Safety == nil }
-	if _, exited := errors.AsType[exit.Error](err); err != nil && !exited && scenarios[i].Placement ==
-		bench.PlacementTestbed && !slices.ContainsFunc(scenarios, required) {
-		fmt.Fprintf(out, "note: continuing without the network lab: %v\n", errors.Unwrap(err))
-		return true, nil
-	}
-
 	if cause := errors.Unwrap(err); cause != nil && scenarios[i].Placement == bench.PlacementTestbed {
 		var kinds []string
 		for _, plan := range scenarios[i].Faults {

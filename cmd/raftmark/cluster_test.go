@@ -46,6 +46,7 @@ func TestMain(m *testing.M) {
 		}
 		main()
 	}
+	need.TempOnDisk()
 	os.Exit(runTestsWithLock(m))
 }
 

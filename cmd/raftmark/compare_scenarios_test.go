@@ -46,15 +46,3 @@ func TestRecommendedScenariosHaveEnoughRuns(t *testing.T) {
 		t.Errorf("found only %d recommended scenarios in the guides, want at least 6", scenarioCount)
 	}
 }
-
-// The baseline, named "floor" in scenarios and messages, is a replicated log without Raft.
-func TestBenchWarnsThatBaselineIgnoresLinkDelay(t *testing.T) {
-	const warning = "the link settings do not apply to the system floor"
-	for setting, want := range map[string]bool{"rtt=10ms": true, "link.delay=5ms": true, "nodes=5": false} {
-		code, stdout, stderr := runInProcess(t.Context(), "bench", "closed-floor", "-L", setting, "--dry-run")
-		if got := regexp.MustCompile(warning).MatchString(stdout + stderr); code != 0 || got != want {
-			t.Errorf("-L %s: got exit code %d and warning printed = %t, want 0 and a warning only for link settings: %s%s",
-				setting, code, got, stdout, stderr)
-		}
-	}
-}

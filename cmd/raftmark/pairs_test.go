@@ -59,7 +59,7 @@ var toyScenarios = map[string]string{
 func possible(c []string) bool {
 	closed := c[featureKind] == "closed"
 	return (c[featureFaults] == "" || hasFaults(c)) &&
-		(!closed || (c[featureMix] == "0" && !strings.HasPrefix(c[featurePlacement], "--")))
+		(!closed || (c[featureMix] == "0" && c[featurePlacement] == ""))
 }
 
 // coveringSet returns combinations in which each pair of values occurs. A pair occurs in a possible combination if it
@@ -196,6 +196,8 @@ func (c *combination) check() {
 	v := c.values
 	if v[featurePlacement] == "--system raftmark" {
 		need.Linux(c.T, "starting the nodes of a system file")
+	} else if v[featurePlacement] == "-L loss=0.1%" {
+		need.Lab(c.T)
 	}
 	if err := os.WriteFile(filepath.Join(c.dir, "toy.yaml"), []byte(toyScenarios[v[featureKind]]), 0o600); err != nil {
 		c.Fatal(err)

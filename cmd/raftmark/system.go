@@ -93,6 +93,9 @@ func (f *systemCheckFlags) run(cmd *cobra.Command, name string) error {
 	}
 	if err == nil {
 		next := "raftmark bench quick --system " + shellArgument(name)
+		if p.LeaderUnknown {
+			next += " --no-faults"
+		}
 		for _, text := range f.set {
 			next += " --set " + shellArgument(text)
 		}

@@ -57,6 +57,7 @@ const (
 	// server runs, but listens on no port.
 	idleServerYAML     = "version: 1\nname: broken\nports: [client]\nstart: sh server.sh\n"
 	respOperationsYAML = "write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
+	leaderYAML         = "leader: {resp: ROLE, leads: json.0 == \"master\", follows: json.0 == \"slave\"}\n"
 	// clientProgramYAML adds a client program to a system file, and a readiness check that always succeeds.
 	clientProgramYAML = "client: sh client.sh\nready: {run: 'true'}\n"
 	shortScenario     = "name: short\nplacement: testbed\nload: {rate: 100/s, key_dist: sequential, timeout: 2s}\n" +
@@ -116,7 +117,7 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 	dir := writeFiles(t, map[string]string{
 		"own.yaml": "transport: quic",
 		"absent.yaml": "version: 1\nname: absent\ninstall: make it\nports: [client]\n" +
-			"start: no-such-server\n" + respOperationsYAML,
+			"start: no-such-server\n" + respOperationsYAML + leaderYAML,
 	})
 
 	for args, want := range map[string]string{
@@ -144,7 +145,8 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 
 func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 	dir := writeFiles(t, map[string]string{
-		"s.yaml":     "version: 1\nname: s\nnodes: 5\nvars: {used: a, idle: a}\nstart: sh {{used}}\n" + respOperationsYAML,
+		"s.yaml": "version: 1\nname: s\nnodes: 5\nvars: {used: a, idle: a}\nstart: sh {{used}}\n" +
+			respOperationsYAML + leaderYAML,
 		"plain.yaml": shortScenario,
 		"three.yaml": shortScenario + "nodes: 3\n",
 	})

@@ -422,6 +422,7 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 			part:      p.partOf(a.Key),
 		}
 		c.setValues(&row, a, now[i])
+		_, row.flattered = p.fresh.Flattered(a.Name)
 
 		floorError := 0.0
 		if i := indexOf(repeat, a.Key); i >= 0 {

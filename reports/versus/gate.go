@@ -111,6 +111,8 @@ func (c *Comparison) judge(r *Row, limit float64) (gate Gate, change, text strin
 	switch {
 	case r.mixedLoss, !r.identical && ((passes && r.base.Disturbed) || (!passes && r.fresh.Disturbed)):
 		gate, text = GateUnknown, r.inconclusive(0, "")
+	case passes && r.flattered && !r.identical:
+		gate, text = GateUnknown, "inconclusive: the new value may be too good; see the warnings of its result"
 	case r.identical, passes:
 		gate = GateHeld
 		text = "passed"

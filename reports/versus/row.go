@@ -49,6 +49,7 @@ type Row struct {
 	runs            int     // number of runs per side; the minimum if the sides differ
 	identical       bool    // both sides are the same measurement
 	mixedLoss       bool    // the packet loss was modeled on one side and real on the other
+	flattered       bool    // see result.Arm.Flattered; it concerns the new side
 	needsLong       bool    // see stats.Comparison.NeedsLongRun
 	stallsDiffer    bool    // see stats.Comparison.StallsDiffer
 	byFactor        bool    // the verdict comes from grossFactor, not from the confidence interval

@@ -71,9 +71,6 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 		report(finding.ConcurrencyLimit,
 			finding.Values{"clients": slices.Max(arm.Scenario.Closed.Proposers), "ratio": *ratio})
 	}
-	if scenario.IgnoresLink(arm.Scenario) {
-		report(finding.LinkIgnored, finding.Values{"system": arm.Scenario.System})
-	}
 
 	nobody := k.unsustainedRates()
 	for i, p := range sum.Open {

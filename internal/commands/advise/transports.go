@@ -24,6 +24,7 @@ load: {rate: 200/s, payload: 128B, key_dist: sequential, read_share: 0, timeout:
 warmup: 2s
 steady: 8s
 runs: 4
+allow_volatile: true # it compares transports in the temporary directory, which may be on tmpfs
 axes: {transport: [tls, quic]}
 `
 

@@ -39,7 +39,7 @@ read: {http: "GET /kv/{{key | url}}"}
 # Replies that guarantee that a write was not applied. raftmark retries those writes on another node.
 # definite: status == 307
 
-# Without this key, raftmark kills each node in turn.
+# Without this key, raftmark cannot kill the leader, so a benchmark needs --no-faults.
 leader: {http: GET /status, leads: json.state == "leader", follows: json.state == "follower"}
 
 # tls: {ca: ca.pem, cert: client.pem, key: client-key.pem}

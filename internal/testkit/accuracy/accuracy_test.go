@@ -23,6 +23,7 @@ func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && (os.Args[1] == "serve" || os.Args[1] == "neighbor") {
 		main()
 	}
+	need.TempOnDisk()
 	os.Exit(m.Run())
 }
 

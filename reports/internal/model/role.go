@@ -27,7 +27,7 @@ func RoleOf(key string) Role {
 
 	switch {
 	// For interleave, see analysis.NextToIdleClusters.
-	case in("name description seed runs budget precision interleave axes require_stable"),
+	case in("name description seed runs budget precision interleave axes require_stable allow_volatile"),
 		in("open.tail_max exchange.heartbeat_max load.allow_misses saturation.start"):
 		return Bookkeeping
 	case in("placement vars routing"):

@@ -1,7 +1,6 @@
 package launch
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -9,12 +8,9 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/commands/ab"
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
-	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -108,20 +104,6 @@ func onlyArm(s bench.Scenario, systems []string) (bench.Scenario, error) {
 			"preload with new keys; use raftmark bench -L program=A,B", s.Name)
 	}
 	return s, nil
-}
-
-// Fit removes sync_delay from the plan of a system file if this host has no FUSE. It then returns a warning, which it
-// also adds to the notes.
-func (p *Plan) Fit(ctx context.Context) (warning string) {
-	if p.file == nil || p.Scenario.SyncDelay == 0 {
-		return ""
-	}
-	if err := testbed.ProbeDisk(ctx); err != nil {
-		warning = result.NewFinding(finding.SyncDelayIgnored, 0,
-			finding.Values{"delay": p.Scenario.SyncDelay.String(), finding.Detail: err}).String()
-		p.Scenario.SyncDelay, p.Notes = 0, append(p.Notes, "Warning: "+warning+".")
-	}
-	return warning
 }
 
 // Starter returns a function that starts a cluster of the given executable.

@@ -30,26 +30,6 @@ func TestPlanRejectsSystemFileWithUnusedProgramVariable(t *testing.T) {
 	}
 }
 
-func TestPlanOmitsSyncDelayWithoutFUSE(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "slow.yaml")
-	if err := os.WriteFile(path, []byte("name: slow\nsync_delay: 5ms\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("TMPDIR", path) // TMPDIR is a regular file, so no FUSE disk can be mounted below it
-	for system, wantDelay := range map[string]bool{"raftmark": false, "": true} {
-		p, err := NewPlan(path, system, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		warning := p.Fit(t.Context())
-		if p.Scenario.SyncDelay > 0 != wantDelay || (warning == "") != wantDelay ||
-			strings.Contains(strings.Join(p.Notes, " "), "sync_delay 5ms was left out") == wantDelay {
-			t.Errorf("system %q: got sync_delay %v, warning %q and notes %q; "+
-				"want the delay omitted with a warning only if a system is named", system, p.Scenario.SyncDelay, warning, p.Notes)
-		}
-	}
-}
-
 func TestPlanNotesThatTheLeaderIsNotPlaced(t *testing.T) {
 	p, err := NewPlan(DefaultScenario, "", []string{"leader=2"})
 	if err != nil || len(p.Notes) != 1 || !strings.HasPrefix(p.Notes[0], "leader 2 is ignored") {
