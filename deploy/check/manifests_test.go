@@ -23,7 +23,7 @@ func TestHelmAndKustomizeRenderSameObjects(t *testing.T) {
 		dirs   []string
 		values map[string]any
 	}{
-		{"serve", []string{"serve", "load"}, nil},
+		{"serve", []string{"serve", "load"}, map[string]any{"secure": false}},
 		{"secure", []string{"secure", "secure-load"}, map[string]any{"secure": true}},
 		{"bench", []string{"bench"}, map[string]any{"benchmark": true}},
 	} {
@@ -111,7 +111,8 @@ func TestPodsAreRestricted(t *testing.T) {
 // strategy would ignore the disruption budget and delete a pod while another one is down. The OrderedReady policy would
 // never start the second pod, because the first pod is not ready without a quorum.
 func TestPodsAreReplacedOnlyByEviction(t *testing.T) {
-	for name, rendered := range map[string]objects{"kustomize": kustomize(t, "serve"), "helm": helm(t, nil)} {
+	chart := helm(t, map[string]any{"secure": true})
+	for name, rendered := range map[string]objects{"kustomize": kustomize(t, "serve"), "helm": chart} {
 		statefulSet := rendered["StatefulSet raftmark"].(*appsv1.StatefulSet).Spec
 		if statefulSet.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType ||
 			statefulSet.PodManagementPolicy != appsv1.ParallelPodManagement {

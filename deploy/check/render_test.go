@@ -38,6 +38,8 @@ func (o objects) add(document []byte) error {
 	switch head.APIVersion + " " + head.Kind {
 	case "v1 Service":
 		object = new(corev1.Service)
+	case "v1 Secret":
+		object = new(corev1.Secret)
 	case "v1 Pod":
 		object = new(corev1.Pod)
 	case "apps/v1 StatefulSet":
@@ -87,20 +89,27 @@ func kustomize(t *testing.T, dirs ...string) objects {
 	return decoded
 }
 
-// helm renders the chart as a release with the name raftmark.
+// helm renders the chart as a release with the name raftmark. Like helm template, it cannot read a cluster.
 func helm(t *testing.T, values map[string]any) objects {
 	t.Helper()
 	rendered, err := renderChart(t.Context(), values)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return decodeChart(t, rendered)
+}
+
+func decodeChart(t *testing.T, files map[string]string) objects {
+	t.Helper()
 	decoded := objects{}
-	for file, text := range rendered {
-		if !strings.HasSuffix(file, ".yaml") || strings.TrimSpace(text) == "" {
-			continue
-		}
-		if err := decoded.add([]byte(text)); err != nil {
-			t.Errorf("%s: %v", file, err)
+	for file, text := range files {
+		for document := range strings.SplitSeq(text, "\n---\n") {
+			if !strings.HasSuffix(file, ".yaml") || strings.TrimSpace(document) == "" {
+				continue
+			}
+			if err := decoded.add([]byte(document)); err != nil {
+				t.Errorf("%s: %v", file, err)
+			}
 		}
 	}
 	return decoded

@@ -69,7 +69,7 @@ func renderUpgrade(t *testing.T, version string, apiServer fakeAPIServer) (strin
 	capabilities := common.DefaultCapabilities.Copy()
 	capabilities.HelmVersion.Version = version
 	release := common.ReleaseOptions{Name: "db", Namespace: "prod", Revision: 2, IsUpgrade: true}
-	renderValues, err := util.ToRenderValues(chart, nil, release, capabilities)
+	renderValues, err := util.ToRenderValues(chart, map[string]any{"secure": false}, release, capabilities)
 	if err != nil {
 		t.Fatal(err)
 	}

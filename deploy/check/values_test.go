@@ -24,6 +24,7 @@ func TestChartAppliesValues(t *testing.T) {
 image: registry.example/raftmark:1
 replicas: 5
 transport: tcp
+secure: false
 storage: {class: fast, size: 1Ti}
 settings: {client.keys_max: 1000000, election_min: 300ms, raft.disconnect_hints: true}`
 
@@ -61,6 +62,7 @@ func TestChartRefusesInvalidValues(t *testing.T) {
 		"transport: pigeon":  "transport",
 		"storage: {siz: 1G}": "siz",
 		"benchmark: maybe":   "benchmark",
+		"secure: maybe":      "secure",
 	} {
 		if _, err := renderChart(t.Context(), parseValues(t, text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want an error that names the invalid key", text, err)

@@ -8,9 +8,11 @@ replicas: 3
 # tcp is plaintext and unauthenticated.
 transport: tls
 
-# TLS and authentication on the client and admin ports. It needs the transport tls or quic, certificates with the pods'
-# names, and the Secrets RELEASE-password and RELEASE-admin. With false, every pod in the namespace has full access.
-secure: false
+# TLS and authentication on the client and admin ports. It needs the transport tls or quic, and certificates with the
+# pods' names. Helm creates the Secrets RELEASE-password and RELEASE-admin, unless they exist. With false, every pod in
+# the namespace has full access. With null, a new release is secure, and an upgrade keeps the cluster's setting.
+# helm template and Argo CD cannot read the cluster: set true or false there, and create the Secrets yourself.
+secure: null
 
 storage:
   size: 10Gi

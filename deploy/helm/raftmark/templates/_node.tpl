@@ -1,12 +1,13 @@
 {{- define "raftmark.node" -}}
 {{- $name := include "raftmark.name" . -}}
+{{- $secure := include "raftmark.secure" . -}}
 {{- $scheme := "" -}}
-{{- if .Values.secure }}{{ $scheme = ", scheme: HTTPS" }}{{ end -}}
+{{- if $secure }}{{ $scheme = ", scheme: HTTPS" }}{{ end -}}
 env:
   - {name: ID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
   - {name: GOMEMLIMIT, value: {{ .Values.goMemoryLimit | quote }}}
   - {name: TMPDIR, value: /data}
-  {{- if .Values.secure }}
+  {{- if $secure }}
   - {name: RAFTMARK_CACERT, value: /tls/ca.crt}
   - {name: RAFTMARK_ADMIN_TOKEN_FILE, value: /secrets/token}
   {{- end }}
@@ -18,7 +19,7 @@ args:
   {{- if ne .Values.transport "tcp" }}
   - --tls-dir=/tls
   {{- end }}
-  {{- if .Values.secure }}
+  {{- if $secure }}
   - --client-tls
   - --admin-tls
   - --password-file=/secrets/password
@@ -48,7 +49,7 @@ livenessProbe: {httpGet: {path: /healthz, port: admin{{ $scheme }} }, timeoutSec
 readinessProbe:
   {httpGet: {path: /readyz, port: admin{{ $scheme }} }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 1}
 volumeMounts:
-  {{- if .Values.secure }}
+  {{- if $secure }}
   - {name: own-tls, mountPath: /tls, readOnly: true}
   - {name: secrets, mountPath: /secrets, readOnly: true}
   {{- else if ne .Values.transport "tcp" }}

@@ -1,6 +1,7 @@
 {{- $name := include "raftmark.name" . }}
-{{- if and .Values.secure (or .Values.benchmark (eq .Values.transport "tcp")) }}
-{{- fail "secure: true, want false with transport tcp, and with benchmark, which creates its own secrets" }}
+{{- $secure := include "raftmark.secure" . }}
+{{- if and $secure (or .Values.benchmark (eq .Values.transport "tcp")) }}
+{{- fail "secure: true, want secure=false with transport tcp, and with benchmark, which creates its own secrets" }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -26,7 +27,7 @@ spec:
   template:
     metadata:
       labels: {{- include "raftmark.nodeLabels" . | nindent 8 }}
-      {{- if .Values.secure }}
+      {{- if $secure }}
       annotations: {kubectl.kubernetes.io/default-container: raftmark}
       {{- end }}
     spec:
@@ -40,7 +41,7 @@ spec:
       containers:
         - {{- include "raftmark.container" . | nindent 10 }}
           {{- include "raftmark.node" . | nindent 10 }}
-      {{- if .Values.secure }}
+      {{- if $secure }}
         - name: watch-certs
           args: [certs, export, $(ID), /tls, --dir=/all-tls, --watch]
           {{- include "raftmark.certs" . | nindent 10 }}

@@ -1,5 +1,6 @@
 {{- if not .Values.benchmark }}
 {{- $name := include "raftmark.name" . }}
+{{- $secure := include "raftmark.secure" . }}
 {{- $targets := list }}
 {{- range $id := untilStep 1 (int (add1 .Values.replicas)) 1 }}
 {{- $targets = append $targets (printf "%s-%d.%s:7001" $name $id $name) }}
@@ -19,16 +20,16 @@ spec:
   containers:
     - {{- include "raftmark.container" . | nindent 6 }}
       args: [load, "--targets={{ join "," $targets }}", --connect-timeout=2m, --closed, --clients=4, --duration=20s,
-        --verify{{ if .Values.secure }}, --cacert=/secrets/ca.crt, --password-file=/secrets/password{{ end }}]
+        --verify{{ if $secure }}, --cacert=/secrets/ca.crt, --password-file=/secrets/password{{ end }}]
       env: [{name: TMPDIR, value: /data}]
       volumeMounts:
         - {name: data, mountPath: /data}
-        {{- if .Values.secure }}
+        {{- if $secure }}
         - {name: secrets, mountPath: /secrets, readOnly: true}
         {{- end }}
   volumes:
     - {name: data, emptyDir: {}}
-    {{- if .Values.secure }}
+    {{- if $secure }}
     - name: secrets
       projected:
         defaultMode: 0440
