@@ -357,7 +357,7 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 
 	address := fmt.Sprintf("127.0.0.1:%d", ports[0])
 	for _, network := range []string{"tcp", "udp"} {
-		roundTripTimes, err := c.RoundTrips(network, address,
+		roundTripTimes, err := c.RoundTrips(network, address, c.Hello().EchoKey,
 			300) // more than 256, so that a one-byte sequence number would overflow
 		if err != nil || len(roundTripTimes) != 300 || roundTripTimes[0] <= 0 {
 			t.Errorf("%s: got %d round trips and error %v, want 300 with positive durations", network, len(roundTripTimes), err)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"os"
 	"path"
 	"slices"
@@ -91,6 +92,15 @@ func (c *Client) Address() string {
 		return c.host.Address
 	}
 	return c.hello.Address
+}
+
+// IP returns the address on which the host's nodes listen. It differs from Address for a pod that has a DNS name.
+func (c *Client) IP() netip.Addr {
+	ip, err := netip.ParseAddr(c.host.Address)
+	if err != nil {
+		ip, _ = netip.ParseAddr(c.hello.Address) // the zero address, if the agent's is not valid
+	}
+	return ip
 }
 
 // Lost returns a channel that is closed when the connection is closed.
@@ -190,7 +200,7 @@ func (c *Client) Read(name string) ([]byte, error) {
 // Remove removes a file or directory in the session directory.
 func (c *Client) Remove(name string) error { return c.call("remove", file{Name: name}, nil) }
 
-// Keep tells the agent to keep the session directory when it exits.
+// Keep tells the agent to keep the session directory when it exits, except for the files that Copy has sent.
 func (c *Client) Keep() error {
 	c.kept.Store(true)
 	return c.call("keep", true, nil)
@@ -207,9 +217,9 @@ func (c *Client) Dial(_ context.Context, network, address string) (net.Conn, err
 	return c.open("dial", endpoint{Network: network, Address: address}, nil)
 }
 
-// RoundTrips measures n round trips from the host to an echo port.
-func (c *Client) RoundTrips(network, address string, n int) (trips []time.Duration, err error) {
-	return trips, c.call("reach", endpoint{Network: network, Address: address, Count: n}, &trips)
+// RoundTrips measures n round trips from the host to an echo port; see [RoundTrips].
+func (c *Client) RoundTrips(network, address, key string, n int) (trips []time.Duration, err error) {
+	return trips, c.call("reach", endpoint{Network: network, Address: address, Key: key, Count: n}, &trips)
 }
 
 // lease is a call that holds a resource of a host, such as ports, until it is closed.

@@ -18,6 +18,7 @@
 // # Invariants
 //
 //  1. When its input closes, an agent terminates its processes and removes its files, unless told to keep them.
+//     It never keeps the copies of the user's files.
 //  2. The file requests reach only the session's directory. The commands of a system file have no such limit.
 //  3. A [Client] converts remote timestamps to this process's clock, and gives a bound for the error.
 package agent

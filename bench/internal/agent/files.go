@@ -43,7 +43,7 @@ func (s *server) write(call *stream, f file) error {
 		case f.Run:
 			mode = 0o700
 		case f.Mode != 0:
-			mode = f.Mode.Perm() | 0o200 // the file may be written again, as part of its directory
+			mode = f.Mode.Perm() | 0o200 // the system file is written again if a copied directory contains it
 			dirMode = 0o755
 		}
 		if err := s.files.MkdirAll(filepath.Dir(name), dirMode); err != nil {

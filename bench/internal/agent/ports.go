@@ -2,10 +2,12 @@ package agent
 
 import (
 	"context"
+	"crypto/subtle"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"os"
 	"strconv"
 	"strings"
@@ -29,13 +31,23 @@ func address() string {
 	if fields := strings.Fields(os.Getenv("SSH_CONNECTION")); len(fields) == 4 { // client IP and port, server IP and port
 		return fields[2]
 	}
-	addresses, _ := net.InterfaceAddrs() // on error, fall back to loopback
-	for _, a := range addresses {
-		if ip, ok := a.(*net.IPNet); ok && ip.IP.IsGlobalUnicast() {
-			return ip.IP.String()
+	for _, ip := range interfaceAddresses() {
+		if ip.IsGlobalUnicast() {
+			return ip.String()
 		}
 	}
 	return "127.0.0.1"
+}
+
+// interfaceAddresses returns the addresses of this host's interfaces, or nothing if it cannot list them.
+func interfaceAddresses() (all []netip.Addr) {
+	addresses, _ := net.InterfaceAddrs()
+	for _, a := range addresses {
+		if prefix, err := netip.ParsePrefix(a.String()); err == nil {
+			all = append(all, prefix.Addr())
+		}
+	}
+	return all
 }
 
 // endpoint is a network address in the form that Dial accepts.
@@ -43,6 +55,7 @@ type endpoint struct {
 	Network string `json:"network"`
 	Address string `json:"address"`
 	Count   int    `json:"count,omitempty"` // number of round trips to measure
+	Key     string `json:"key,omitempty"`   // the [Hello.EchoKey] of the host that echoes them
 }
 
 // dial connects to an endpoint, and proxies data in both directions until one side closes.
@@ -85,7 +98,7 @@ func (s *server) claim(call *stream, wanted claimed) error {
 
 	got := claimed{Address: wanted.Address}
 	for _, port := range wanted.Ports {
-		free, both, err := take(wanted.Address, port)
+		free, both, err := take(wanted.Address, port, s.echoKey)
 		if err != nil {
 			return call.answer(nil, err)
 		}
@@ -101,15 +114,15 @@ func (s *server) claim(call *stream, wanted claimed) error {
 }
 
 // take listens on the first port at or above wanted that is free for both TCP and UDP.
-func take(address string, wanted int) (port int, held []io.Closer, err error) {
+func take(address string, wanted int, key string) (port int, held []io.Closer, err error) {
 	for port = wanted; port < wanted+portTries; port++ {
 		at := net.JoinHostPort(address, strconv.Itoa(port))
 		tcp, tcpErr := net.Listen("tcp", at)
 		if tcpErr == nil {
 			udp, udpErr := net.ListenPacket("udp", at)
 			if udpErr == nil {
-				go echoStreams(tcp)
-				go echoPackets(udp)
+				go echoStreams(tcp, key)
+				go echoPackets(udp, key)
 				return port, []io.Closer{tcp, udp}, nil
 			}
 			tcpErr = errors.Join(udpErr, tcp.Close())
@@ -122,7 +135,13 @@ func take(address string, wanted int) (port int, held []io.Closer, err error) {
 	return 0, nil, err
 }
 
-func echoStreams(l net.Listener) {
+// hasKey reports whether a probe is the key, followed by one byte.
+func hasKey(probe []byte, key string) bool {
+	return len(probe) == len(key)+1 && subtle.ConstantTimeCompare(probe[:len(key)], []byte(key)) == 1
+}
+
+// echoStreams replies to each probe with its last byte. It closes a connection that sends anything else.
+func echoStreams(l net.Listener, key string) {
 	for {
 		conn, err := l.Accept()
 		if err != nil {
@@ -130,19 +149,30 @@ func echoStreams(l net.Listener) {
 		}
 		go func() {
 			defer func() { _ = conn.Close() }()
-			_, _ = io.Copy(conn, conn)
+
+			probe := make([]byte, len(key)+1)
+			for {
+				_ = conn.SetDeadline(time.Now().Add(callMax)) // fails only on a broken connection
+				if _, err := io.ReadFull(conn, probe); err != nil || !hasKey(probe, key) {
+					return
+				}
+				_, _ = conn.Write(probe[len(key):]) // the next read reports a broken connection
+			}
 		}()
 	}
 }
 
-func echoPackets(l net.PacketConn) {
+// echoPackets replies to each probe with its last byte, and ignores other packets.
+func echoPackets(l net.PacketConn, key string) {
 	packet := make([]byte, 1500)
 	for {
 		n, from, err := l.ReadFrom(packet)
 		if err != nil {
 			return
 		}
-		_, _ = l.WriteTo(packet[:n], from)
+		if hasKey(packet[:n], key) {
+			_, _ = l.WriteTo(packet[len(key):n], from)
+		}
 	}
 }
 
@@ -150,11 +180,11 @@ func (s *server) reach(call *stream, to endpoint) error {
 	if to.Count < 1 || to.Count > tripsMax {
 		return call.answer(nil, fmt.Errorf("%d round trips, want 1 to %d", to.Count, tripsMax))
 	}
-	return call.answer(RoundTrips(context.Background(), to.Network, to.Address, to.Count))
+	return call.answer(RoundTrips(context.Background(), to.Network, to.Address, to.Key, to.Count))
 }
 
-// RoundTrips measures n sequential round trips to an echo port.
-func RoundTrips(ctx context.Context, network, address string, n int) ([]time.Duration, error) {
+// RoundTrips measures n sequential round trips to an echo port, whose agent has the given [Hello.EchoKey].
+func RoundTrips(ctx context.Context, network, address, key string, n int) ([]time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, reachWithin)
 	defer cancel()
 
@@ -174,7 +204,7 @@ func RoundTrips(ctx context.Context, network, address string, n int) ([]time.Dur
 		_ = conn.SetDeadline(began.Add(wait)) // fails only on a broken connection, which Write reports
 
 		echo := []byte{word}
-		_, err := conn.Write(echo)
+		_, err := conn.Write(append([]byte(key), word))
 		for echo[0]++; err == nil && echo[0] != word; { // skip late replies to earlier probes
 			_, err = io.ReadFull(conn, echo)
 		}

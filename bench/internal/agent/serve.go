@@ -2,10 +2,12 @@ package agent
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -38,6 +40,10 @@ type Hello struct {
 	Dir string `json:"dir"`
 	// Address is the agent's best guess at the host's reachable address.
 	Address string `json:"address"`
+	// Addresses are those of all the host's interfaces.
+	Addresses []netip.Addr `json:"addresses"`
+	// EchoKey is the random prefix without which the agent's echo servers do not reply.
+	EchoKey string `json:"echo_key"`
 	// Program is the hash of the agent's executable.
 	Program string `json:"program"`
 	// Raftmark is the path of raftmark on the host.
@@ -53,6 +59,7 @@ type server struct {
 	clock  clock.Clock
 	before hostinfo.Reading
 
+	echoKey    string
 	operations nodehost.Server
 
 	mu        sync.Mutex
@@ -82,6 +89,7 @@ func sessionDir(dir string) (path string, goesOn bool, err error) {
 // Closing conn must unblock a pending Read.
 func Serve(ctx context.Context, conn io.ReadWriteCloser, dir string) (err error) {
 	s := &server{clock: clock.New(), processes: map[int]*child.Process{}, before: hostinfo.Read("/")}
+	s.echoKey = rand.Text()
 	if s.dir, s.keep, err = sessionDir(dir); err != nil {
 		return err
 	}
@@ -90,6 +98,14 @@ func Serve(ctx context.Context, conn io.ReadWriteCloser, dir string) (err error)
 	if s.files, err = os.OpenRoot(s.dir); err != nil {
 		return err
 	}
+
+	copies, err := guardCopies(s.dir)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, copies.remove()) }()
+	removeAbandonedCopies(filepath.Dir(s.dir))
+
 	if _, err := fmt.Fprintln(conn, handshakeLine, protocol); err != nil {
 		return err
 	}
@@ -232,15 +248,17 @@ func (s *server) hello() (Hello, error) {
 
 	hash, err := checksum.File(own)
 	return Hello{
-		Protocol: protocol,
-		Version:  version.Of().String(),
-		OS:       runtime.GOOS,
-		Arch:     runtime.GOARCH,
-		Dir:      s.dir,
-		Address:  address(),
-		Program:  hash,
-		Raftmark: nodehost.Raftmark(nil),
-		Env:      env,
+		Protocol:  protocol,
+		Version:   version.Of().String(),
+		OS:        runtime.GOOS,
+		Arch:      runtime.GOARCH,
+		Dir:       s.dir,
+		Address:   address(),
+		Addresses: interfaceAddresses(),
+		EchoKey:   s.echoKey,
+		Program:   hash,
+		Raftmark:  nodehost.Raftmark(nil),
+		Env:       env,
 	}, err
 }
 

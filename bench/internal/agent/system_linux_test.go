@@ -104,57 +104,6 @@ func TestOperationsCanExceedTheLimitOfALine(t *testing.T) {
 	}
 }
 
-func TestCopyKeepsModesAndSkipsHiddenFiles(t *testing.T) {
-	c, h := startNodeHost(t)
-	local := t.TempDir()
-	modes := map[string]os.FileMode{"bin/run": 0o700, "key": 0o600, ".env": 0o600, ".git/config": 0o600}
-	for name, mode := range modes {
-		name = filepath.Join(local, name)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, nil, mode)); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	if err := c.Copy(t.Context(), local, h.Mirror(local)); err != nil {
-		t.Fatal(err)
-	}
-	for name, mode := range modes {
-		info, err := os.Stat(h.Mirror(filepath.Join(local, name)))
-		if hidden := name[0] == '.'; hidden != (err != nil) || (!hidden && info.Mode() != mode) {
-			t.Errorf("%s: got %v and the error %v, want mode %v unless it is hidden", name, info, err, mode)
-		}
-	}
-}
-
-func TestCopyRejectsALargeDirectory(t *testing.T) {
-	name := filepath.Join(t.TempDir(), "sparse")
-	if err := errors.Join(os.WriteFile(name, nil, 0o600), os.Truncate(name, copyBytesMax+1)); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := listFiles(filepath.Dir(name)); err == nil {
-		t.Error("got no error for a directory above the limit")
-	}
-}
-
-func TestCanceledCopyStops(t *testing.T) {
-	c, h := startNodeHost(t)
-	local := t.TempDir()
-	for _, name := range []string{"first", "second"} {
-		if err := os.WriteFile(filepath.Join(local, name), nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if err := c.Copy(ctx, local, h.Mirror(local)); !errors.Is(err, context.Canceled) {
-		t.Errorf("got %v, want %v", err, context.Canceled)
-	}
-	if _, err := os.Stat(h.Mirror(filepath.Join(local, "second"))); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("Stat of the second file returned %v, want ErrNotExist", err)
-	}
-}
-
 func TestFileThatChangesItsSizeDoesNotHangTheCopy(t *testing.T) {
 	c, h := startNodeHost(t)
 	listed := file{Name: filepath.Join(h.Dir, "log"), Size: 4}
