@@ -1,4 +1,4 @@
-# A client process for a server with PUT and GET /kv/KEY. In a system file: client: python3 http_client.py
+# A client process for a server with PUT and GET /kv/KEY. In a system file: client: python3 {{here}}/http_client.py
 import http.client, json, sys, threading
 
 def handle(m):

@@ -9,6 +9,6 @@ renewal: "{{election_timeout | div 5}}ms"
 start: >
   mongod --replSet rs --dbpath {{dir}} --bind_ip {{host}} --port {{client.port}}
   --nounixsocket --wiredTigerCacheSizeGB 0.25
-client: python3 mongodb_client.py {{election_timeout}} {{each ","}}{{client}}{{end}}
+client: python3 {{here}}/mongodb_client.py {{election_timeout}} {{each ","}}{{client}}{{end}}
 form: [{message: initiate}]
 leader: {message: status, leads: json.state == "PRIMARY", follows: json.state == "SECONDARY"}

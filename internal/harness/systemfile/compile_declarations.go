@@ -3,8 +3,10 @@ package systemfile
 import (
 	"fmt"
 	"maps"
+	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // Limits on a system file, in addition to those of package textfile.
@@ -32,6 +34,10 @@ func (c *compiler) declarations() {
 		c.between("connections", *s.Connections, 1, connectionsMax)
 	}
 	c.checkDisclosure()
+	for _, name := range s.Copy {
+		c.check(name != "" && !filepath.IsAbs(name) && !strings.Contains(name, "{{"), "copy",
+			"%.60q, want a path relative to this file, without placeholders", name)
+	}
 	if s.Ports == nil {
 		s.Ports = []string{"client"}
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
-// Deploy prepares a remote host to run the nodes of a cluster of the given size. It copies the files that their
-// commands name, checks that their programs are installed, and returns the server's version on that host.
-func (f *File) Deploy(ctx context.Context, h *product.Host, vars map[string]string, nodes int) (string, error) {
+// Deploy prepares a remote host to run nodes. It sends the result of [File.Copies], checks that the nodes' programs
+// are installed, and returns the server's version on that host.
+func (f *File) Deploy(ctx context.Context, h *product.Host, vars map[string]string, copies []Copy) (string, error) {
 	all, err := f.resolve(vars)
 	if err != nil {
 		return "", err
@@ -22,7 +22,7 @@ func (f *File) Deploy(ctx context.Context, h *product.Host, vars map[string]stri
 
 	s := f.sample(all)
 	s.on = h
-	if err := f.install(ctx, s, f.nodeCommands(), f.spec.Requires, f.nodeFiles(all, nodes)); err != nil {
+	if err := f.install(ctx, s, f.nodeCommands(), f.spec.Requires, copies); err != nil {
 		return "", err
 	}
 	if err := f.checkUser(ctx, h); err != nil {
@@ -36,9 +36,11 @@ func (f *File) Deploy(ctx context.Context, h *product.Host, vars map[string]stri
 	return cmp.Or(version, product.VersionUnknown), nil
 }
 
-// DeployClient prepares the load host to run the benchmark. It copies the system file and all files that it names, and
-// checks that its client is installed. It returns the argument for [Load] on that host.
-func (f *File) DeployClient(ctx context.Context, h *product.Host, vars map[string]string, nodes int) (string, error) {
+// DeployClient prepares the load host to run the benchmark. It sends the system file and the result of
+// [File.Copies], and checks that the client is installed. It returns the argument for [Load] on that host.
+func (f *File) DeployClient(
+	ctx context.Context, h *product.Host, vars map[string]string, copies []Copy,
+) (string, error) {
 	all, err := f.resolve(vars)
 	if err != nil {
 		return "", err
@@ -46,8 +48,7 @@ func (f *File) DeployClient(ctx context.Context, h *product.Host, vars map[strin
 
 	s := f.sample(all)
 	s.on = h
-	files := slices.Concat(f.nodeFiles(all, nodes), f.clientFiles(all, nodes))
-	if err := f.install(ctx, s, []*command{f.client}, nil, files); err != nil || f.isBuiltin() {
+	if err := f.install(ctx, s, []*command{f.client}, nil, copies); err != nil || f.isBuiltin() {
 		return f.source, err
 	}
 
@@ -73,14 +74,23 @@ func (f *File) PasswordEnv() string {
 
 func (f *File) isBuiltin() bool { return slices.Contains(Builtin(), f.source) }
 
-// install copies files to the host of s, and checks the programs there.
-func (f *File) install(ctx context.Context, s scope, commands []*command, required, files []string) error {
-	if _, err := nodehost.Prepare(ctx, s.on, nodehost.Directory{Path: s.on.Mirror(f.here)}); err != nil {
-		return err
+// install sends the copies to the host of s, and checks the programs there.
+func (f *File) install(ctx context.Context, s scope, commands []*command, required []string, copies []Copy) error {
+	dirs := []string{f.here}
+	for _, c := range copies {
+		if c.isDir { // it may have no files
+			dirs = append(dirs, f.path(c.name))
+		}
+		for _, name := range c.files {
+			if err := s.on.Copy(ctx, name, s.on.Mirror(name)); err != nil {
+				return fmt.Errorf("%s: %w", f.source, err)
+			}
+		}
 	}
-	for _, name := range files {
-		if err := s.on.Copy(ctx, name, s.on.Mirror(name)); err != nil {
-			return fmt.Errorf("%s: %w", f.source, err)
+
+	for _, dir := range dirs {
+		if _, err := nodehost.Prepare(ctx, s.on, nodehost.Directory{Path: s.on.Mirror(dir)}); err != nil {
+			return err
 		}
 	}
 	return f.checkInstalled(ctx, s, commands, required)

@@ -116,7 +116,6 @@ type binding struct {
 	masker   *strings.Replacer // nil without a password
 	secrets  redact.Redactor   // of the file, its variables and the environment
 	session  *session          // nil if there are no servers, as in calibration
-	guesses  *guesses          // nil unless the templates are searched for paths
 
 	viaGateway bool                        // requests with both "grpc" and "http" use HTTP
 	methods    map[string]*protoset.Method // by name
@@ -221,8 +220,6 @@ func (s scope) declared(name string) (string, bool, error) {
 		return value, ok, nil
 	case name == firstStart:
 		return strconv.FormatBool(s.firstStart), true, nil
-	case s.guesses != nil && (strings.HasPrefix(name, hasEnv) || strings.HasPrefix(name, isScript)):
-		return strconv.FormatBool(s.guesses.lookup(name)), true, nil
 	case strings.HasPrefix(name, hasEnv):
 		return strconv.FormatBool(s.isSet(name[len(hasEnv):])), true, nil
 	case strings.HasPrefix(name, isScript):

@@ -22,6 +22,7 @@ type spec struct {
 	Ordered       string              `yaml:"ordered" doc:"True if pipelined commands take effect in the order sent."`
 	Install       string              `yaml:"install" doc:"How to install missing programs."`
 	Requires      []string            `yaml:"requires" doc:"Programs that scripts and requests run."`
+	Copy          []string            `yaml:"copy" doc:"Relative paths of files and directories for remote hosts."`
 	ServerVersion commandSpec         `yaml:"server_version" doc:"A command that prints the server's version."`
 	Vars          map[string]variable `yaml:"vars" doc:"Settings with their defaults. Each is an axis."`
 	Renewal       string              `yaml:"renewal" doc:"The period of the heartbeat or lease renewal, such as 100ms."`

@@ -21,6 +21,9 @@ start: >
 # files: [{path: server.conf, text: "listen = {{client}}"}]
 # form: [{for: others, to: first, http: POST /join, body: '{"address": "{{peer}}"}'}]
 
+# With --hosts, the hosts get each file that is written as {{here}}/FILE. List any other files and directories:
+# copy: [lib, conf/server.pem]
+
 # A read must return the last acknowledged write. If the server reports errors with HTTP 200, add a condition to both:
 #   ok: not json.error
 write: {http: "PUT /kv/{{key | url}}", body: "{{value}}"}
@@ -33,7 +36,7 @@ read: {http: "GET /kv/{{key | url}}"}
 #   write: {grpc: kv.Store/Put, body: '{"key": "{{key}}", "value": "{{value}}"}'}
 #   read: {grpc: kv.Store/Get, body: '{"key": "{{key}}"}', value: json.value, missing: status == 5}
 # For any other protocol, replace write and read with a client process:
-#   client: python3 client.py
+#   client: python3 {{here}}/client.py
 #   cas: {message: cas} # if the client implements compare-and-set
 
 # Replies that guarantee that a write was not applied. raftmark retries those writes on another node.
