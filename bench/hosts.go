@@ -118,6 +118,9 @@ func (o Options) openHosts(ctx context.Context, systems descriptions) (*hosts.Ho
 		return nil, HostsFound{}, err
 	}
 
+	if err := all.RefusePublic(o.unprotectedPorts(systems)); err != nil {
+		return all, HostsFound{}, err
+	}
 	if o.deletes() != "" {
 		if err := all.ExpectReturn(ctx); err != nil {
 			return all, HostsFound{}, err
@@ -150,9 +153,8 @@ func (o Options) openHosts(ctx context.Context, systems descriptions) (*hosts.Ho
 		found.Warnings = append(found.Warnings, warning.Line())
 	}
 
-	ports, warnings := describePorts(all, o.Scenario, systems)
-	found.Ports = ports
-	found.Warnings = append(found.Warnings, warnings...)
+	found.Copies = systems.describeCopies(found.Hosts, o.LoadHost)
+	found.Ports = describePorts(all, o.Scenario, systems)
 	found.Hosts = append(found.Hosts, hosts.Here(cmp.Or(o.clientsOn, agent.Local)))
 	return all, found, err
 }

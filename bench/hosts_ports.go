@@ -17,8 +17,19 @@ func plaintextPorts(s Scenario) (plaintext hosts.Plaintext) {
 	return plaintext
 }
 
-// describePorts returns the ports that the nodes will open on the hosts, and the warnings about them.
-func describePorts(on *hosts.Hosts, s Scenario, systems descriptions) (lines, warnings []string) {
+// unprotectedPorts describes the ports that must not listen on a public address.
+func (o Options) unprotectedPorts(systems descriptions) hosts.Unprotected {
+	switch {
+	case o.Insecure:
+		return hosts.Unprotected{}
+	case len(systems) > 0:
+		return hosts.Unprotected{Risk: "raftmark cannot protect the ports of system " + systems[0].file.Name}
+	}
+	return plaintextPorts(o.Scenario).Unprotected()
+}
+
+// describePorts returns the ports that the nodes will open on the hosts.
+func describePorts(on *hosts.Hosts, s Scenario, systems descriptions) []string {
 	if len(systems) > 0 {
 		return systems.systemPorts(on)
 	}
@@ -31,11 +42,7 @@ func (b *bench) announcePorts() {
 		return
 	}
 
-	lines, warnings := describePorts(b.Hosts, b.Scenario, b.systems)
-	for _, line := range lines {
+	for _, line := range describePorts(b.Hosts, b.Scenario, b.systems) {
 		b.Progress.Announce(line)
-	}
-	for _, warning := range warnings {
-		b.Progress.Warn(warning)
 	}
 }

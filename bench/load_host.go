@@ -28,6 +28,7 @@ type job struct {
 	Scenario      string            `json:"scenario"`
 	Hosts         []string          `json:"hosts"`
 	LoadHost      string            `json:"load_host"`
+	Insecure      bool              `json:"insecure,omitempty"`
 	Dir           string            `json:"dir"`
 	Command       []string          `json:"command"`
 	Labels        map[string]string `json:"labels"`
@@ -85,6 +86,7 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions, secret
 		Scenario:      string(text),
 		Hosts:         o.Hosts,
 		LoadHost:      there.Name(),
+		Insecure:      o.Insecure,
 		Dir:           far,
 		Command:       o.Command,
 		Labels:        o.Labels,
@@ -108,11 +110,11 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions, secret
 			err = fmt.Errorf("copy the final result: %w", err)
 		}
 	}
-	copies := there.NodeHost().Mirror("/") // of the local files, which may hold secrets
-	if err != nil && there.Remove(copies) == nil && there.Keep() == nil {
+	if err != nil && there.Keep() == nil {
 		err = fmt.Errorf("%w; the partial result stays in %s:%s", err, there.Name(), there.Hello().Dir)
 	}
 
+	copies := there.NodeHost().Mirror("/")
 	failed := ended.failure(strings.NewReplacer(far, o.Dir, copies, "")) // name the local files, not their copies
 	if ended.Outcome.DataDir != "" {
 		ended.Outcome.DataDir = data
@@ -194,6 +196,7 @@ func ServeCarried() error {
 			Scenario:      s,
 			Dir:           j.Dir,
 			Hosts:         j.Hosts,
+			Insecure:      j.Insecure,
 			Executable:    reach.Program,
 			Command:       j.Command,
 			Labels:        j.Labels,

@@ -71,6 +71,9 @@ type described struct {
 	product product.Product
 
 	hostVersions []string // the system's version on each remote host; see deploy
+
+	// The local files that remote hosts get; see planCopies.
+	nodeCopies, loadHostCopies []systemfile.Copy
 }
 
 // descriptions has one entry per arm. It is empty if the experiment uses no system files.
@@ -120,7 +123,7 @@ func (o Options) loadSystems() (all descriptions, err error) {
 		all = append(all, d)
 	}
 
-	return all, unusedAxes(s, files)
+	return all, errors.Join(unusedAxes(s, files), all.planCopies(o))
 }
 
 // ownVars omits the variables that only the other files declare, unless they are axes of s.

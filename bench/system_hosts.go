@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
 // OnHosts adapts a scenario to nodes that run on Options.Hosts. Call it after [OnTestbed], if the scenario measures a
@@ -22,11 +23,64 @@ func OnHosts(s Scenario) Scenario { return scenario.OnHosts(s) }
 // NeedsHosts reports whether a scenario's nodes run on Options.Hosts.
 func NeedsHosts(s Scenario) bool { return scenario.Remote(s) }
 
+// planCopies sets the local files that the hosts get, if the nodes run on remote hosts.
+func (all descriptions) planCopies(o Options) (err error) {
+	if !scenario.Remote(o.Scenario) {
+		return nil
+	}
+
+	var secrets []string // of all systems and arms, because they may share a directory
+	arms := map[*systemfile.File][]map[string]string{}
+	for _, d := range all {
+		secrets = append(secrets, d.file.SecretFiles(d.arm.Scenario.Vars)...)
+		arms[d.file] = append(arms[d.file], d.arm.Scenario.Vars)
+	}
+
+	for i := range all {
+		d := &all[i]
+		wanted := systemfile.CopyOptions{Arms: arms[d.file], Secrets: distinct(secrets), LoadHost: true}
+		if o.LoadHost != "" { // first, so that its error has the complete line to add
+			if d.loadHostCopies, err = d.file.Copies(wanted); err != nil {
+				return err
+			}
+		}
+
+		wanted.LoadHost = false
+		if d.nodeCopies, err = d.file.Copies(wanted); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// describeCopies returns one line for each system and each host that gets local files.
+func (all descriptions) describeCopies(nodeHosts []result.Host, loadHost string) (lines []string) {
+	for _, d := range all {
+		describe := func(host string, copies []systemfile.Copy) {
+			var names []string
+			for _, c := range copies {
+				names = append(names, c.String())
+			}
+
+			line := fmt.Sprintf("copies for %s on %s: %s", d.file.Name, host, strings.Join(names, ", "))
+			if len(copies) > 0 && !slices.Contains(lines, line) {
+				lines = append(lines, line)
+			}
+		}
+
+		for _, h := range nodeHosts[:d.product.Nodes] {
+			describe(h.Name, d.nodeCopies)
+		}
+		describe("load host "+loadHost, d.loadHostCopies)
+	}
+	return lines
+}
+
 // deploy prepares the hosts for the system of each arm, and records the versions that they have.
 func (all descriptions) deploy(ctx context.Context, on *hosts.Hosts) error {
 	for i := range all {
 		d := &all[i]
-		versions, err := on.Deploy(ctx, d.file, d.arm.Scenario.Vars, d.product.Nodes)
+		versions, err := on.Deploy(ctx, d.file, d.arm.Scenario.Vars, d.nodeCopies, d.product.Nodes)
 		if err != nil {
 			return err
 		}
@@ -48,16 +102,14 @@ func (all descriptions) ports() (most int) {
 	return most
 }
 
-// systemPorts describes the ports that the systems open on the hosts, and warns of those that are public.
-func (all descriptions) systemPorts(on *hosts.Hosts) (lines, warnings []string) {
+// systemPorts describes the ports that the systems open on the hosts.
+func (all descriptions) systemPorts(on *hosts.Hosts) (lines []string) {
 	for _, d := range all {
-		own, public := on.SystemPorts(d.file.Name, d.file.Ports())
-		if !slices.Contains(lines, own[0]) {
+		if own := on.SystemPorts(d.file.Name, d.file.Ports()); !slices.Contains(lines, own[0]) {
 			lines = append(lines, own...)
-			warnings = append(warnings, public...)
 		}
 	}
-	return lines, warnings
+	return lines
 }
 
 // versionsByHost lists the versions of a system, as in "3.5.1 on vm1, 3.5.2 on vm2".
@@ -97,7 +149,7 @@ func (all descriptions) carry(ctx context.Context, to *agent.Client) (c carriedS
 	c.Env = map[string]string{}
 	files := map[string]bool{}
 	for _, d := range all {
-		there, err := d.file.DeployClient(ctx, to.NodeHost(), d.arm.Scenario.Vars, d.product.Nodes)
+		there, err := d.file.DeployClient(ctx, to.NodeHost(), d.arm.Scenario.Vars, d.loadHostCopies)
 		if err != nil {
 			return c, err
 		}

@@ -22,6 +22,7 @@ const awkwardText = `a b'c"d;$(echo e)*`
 const hostedSystem = `version: 1
 name: hosted
 install: ask the administrator
+copy: [version.sh]
 server_version: sh version.sh
 vars: {text: none, server: sh}
 credentials: {password_env: HOSTED_PASSWORD}
@@ -168,6 +169,9 @@ func TestInterruptedSystemKeepsItsDataOnTheHosts(t *testing.T) {
 	for _, dir := range dirs {
 		if left := processesIn(t, dir); len(left) > 0 {
 			t.Errorf("got the leftover processes %q, want none", left)
+		}
+		if left, _ := filepath.Glob(filepath.Join(dir, "*", "files")); len(left) > 0 {
+			t.Errorf("got the leftover copies %q, want none", left)
 		}
 	}
 }

@@ -138,7 +138,7 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 		}
 	}
 
-	for _, line := range slices.Concat(found.Versions, found.Ports, found.Warnings) {
+	for _, line := range slices.Concat(found.Versions, found.Copies, found.Ports, found.Warnings) {
 		fmt.Fprintln(cmd.OutOrStdout(), line)
 	}
 }

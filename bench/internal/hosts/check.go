@@ -28,12 +28,14 @@ type Found struct {
 	Trips [][]time.Duration
 	// Missing lists the unmet requirements that prevent the benchmark from running.
 	Missing []string
-	// Warnings has an entry for each host that is listed under several names, and for exposed peer ports.
+	// Warnings has an entry for each host that is listed under several names.
 	Warnings []string
 	// Ports describes the ports that the nodes will open, with one line per kind of port.
 	Ports []string
 	// Versions has one line for each system file, with the system's version on each host.
 	Versions []string
+	// Copies has one line for each host that gets local files of a system file.
+	Copies []string
 }
 
 // Slowest returns the longest round trip between two hosts.
@@ -160,9 +162,10 @@ func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, 
 	}
 
 	for to, endpoint := range endpoints { // one target at a time, to avoid CPU contention on it
+		key := h.agents[to].Hello().EchoKey
 		for i := 0; clientsHere && i < len(paths.Clients); i++ {
 			address := endpoint[paths.Clients[i]]
-			trips, err := agent.RoundTrips(ctx, "tcp", address, checkTrips)
+			trips, err := agent.RoundTrips(ctx, "tcp", address, key, checkTrips)
 			if err != nil && ctx.Err() == nil {
 				lacks("the load host", h.agents[to].Name(), address, "tcp",
 					firewall+" To run the clients elsewhere, use --load-host", err)
@@ -182,7 +185,7 @@ func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, 
 			}
 			for _, network := range paths.Networks {
 				for _, port := range paths.Peers {
-					trips, err := c.RoundTrips(network, endpoint[port], checkTrips)
+					trips, err := c.RoundTrips(network, endpoint[port], key, checkTrips)
 					if err != nil {
 						lacks(c.Name(), h.agents[to].Name(), endpoint[port], network, firewall, err)
 						continue

@@ -1,6 +1,6 @@
 // Package hosts runs the nodes of a benchmark on remote hosts, through one agent per host.
 //
-//	Open ──► an agent on each host ──► Check: properties of the hosts, and unmet requirements
+//	Open ──► an agent on each host ──► RefusePublic ──► Check: properties of the hosts, and unmet requirements
 //	            │
 //	            ├──► Place ──► the network of one run's cluster ──► Remove, or Keep
 //	            └──► Deploy ──► NodeHosts, on which the testbed runs the nodes of a system file

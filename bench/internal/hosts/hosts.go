@@ -22,6 +22,8 @@ type Hosts struct {
 
 	endpoints []endpoint      // set once, by Check
 	nodeHosts []*product.Host // set once, by Open
+
+	unprotected Unprotected // set once, by RefusePublic
 }
 
 // Open starts an agent on each of the named hosts; see [agent.ParseHost].

@@ -152,5 +152,5 @@ func (p *Place) Return(ctx context.Context, id raft.NodeID) error {
 	defer h.mu.Unlock()
 	h.agents = slices.Clone(h.agents)
 	h.agents[slices.Index(h.agents, was)] = now
-	return nil
+	return h.unprotected.check(now) // the new pod has a new address
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
@@ -21,12 +20,12 @@ func SystemPaths(n int) Paths {
 
 // Deploy prepares the hosts of the first nodes to run a system, and returns the system's version on each of them.
 func (h *Hosts) Deploy(
-	ctx context.Context, file *systemfile.File, vars map[string]string, nodes int,
+	ctx context.Context, file *systemfile.File, vars map[string]string, copies []systemfile.Copy, nodes int,
 ) ([]string, error) {
 	versions := make([]string, nodes)
 	return versions, h.each(func(i int, _ *agent.Client) (err error) {
 		if i < nodes {
-			versions[i], err = file.Deploy(ctx, h.nodeHosts[i], vars, nodes)
+			versions[i], err = file.Deploy(ctx, h.nodeHosts[i], vars, copies)
 		}
 		return err
 	})
@@ -36,22 +35,14 @@ func (h *Hosts) Deploy(
 func (h *Hosts) NodeHosts() []*product.Host { return cmp.Or(h, &Hosts{}).nodeHosts }
 
 // SystemPorts describes the named ports that the nodes of a system will open, as [Hosts.Check] has found them. It
-// returns one line per port, and a warning if an address is public.
-func (h *Hosts) SystemPorts(system string, names []string) (lines, warnings []string) {
-	var public []string
+// returns one line per port.
+func (h *Hosts) SystemPorts(system string, names []string) (lines []string) {
 	for i, port := range product.PreferredPorts(len(names)) {
 		var addresses []string
 		for _, e := range h.endpoints {
 			addresses = append(addresses, e[port])
 		}
 		lines = append(lines, fmt.Sprintf("%s ports of %s: %s", names[i], system, strings.Join(addresses, ", ")))
-		public = append(public, slices.DeleteFunc(addresses, func(address string) bool { return !isPublic(address) })...)
 	}
-
-	if len(public) > 0 {
-		warnings = append(warnings, fmt.Sprintf("%s listens on public addresses (%s), and raftmark adds no password to it: "+
-			"anyone who reaches them may control the system; use a firewall, or private addresses as in vm1=10.0.0.5",
-			system, strings.Join(public, ", ")))
-	}
-	return lines, warnings
+	return lines
 }

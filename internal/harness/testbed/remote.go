@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
 	"os"
 	"path"
 	"path/filepath"
@@ -45,6 +46,46 @@ func (c *Cluster) placeRemotely() (err error) {
 		n.at.Dir = path.Join(h.Dir, filepath.Base(c.opts.Dir), filepath.Base(n.at.Dir))
 	}
 	return nil
+}
+
+// checkListeners returns an error if a remote node listens on a forbidden address. A system file can ignore {{host}},
+// and many servers then bind a wildcard.
+func (c *Cluster) checkListeners(ctx context.Context) error {
+	for _, n := range c.nodes {
+		h := n.at.On
+		if h == nil || len(h.Forbidden) == 0 {
+			continue
+		}
+
+		sockets, err := nodehost.Sockets(ctx, h, n.pids())
+		if err != nil {
+			return err
+		}
+		for _, s := range sockets {
+			if public, ok := exposedAt(s, n.at); ok {
+				return product.Locate(c.opts.Product, "start", fmt.Errorf("node %d listens on %s, which exposes it at the "+
+					"public address %s of host %s; bind only {{host}}, or add --insecure if a firewall protects the ports",
+					n.at.ID, &s.Local, public, h.Name))
+			}
+		}
+	}
+	return nil
+}
+
+// exposedAt returns a forbidden address at which a socket accepts connections for a node, if there is one.
+func exposedAt(s nodehost.Socket, n product.Node) (netip.Addr, bool) {
+	bound := s.Local.AddrPort().Addr().Unmap()
+	isProxy := bound.IsUnspecified() && slices.Contains(n.Ports, s.Local.Port) // such as docker-proxy
+	if !s.Listening || (!s.Own && !isProxy) {
+		return netip.Addr{}, false
+	}
+
+	for _, ip := range n.On.Forbidden {
+		if ip == bound || (bound.IsUnspecified() && (bound.Is6() || ip.Is4())) { // :: accepts IPv4 too
+			return ip, true
+		}
+	}
+	return netip.Addr{}, false
 }
 
 // ownLog returns the path of the node's log on its host.

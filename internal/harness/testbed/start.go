@@ -62,6 +62,9 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	if err == nil {
 		err = c.guarded(ctx, c.form)
 	}
+	if err == nil {
+		err = c.checkListeners(ctx)
+	}
 	if err == nil && o.Product.Position != nil {
 		err = c.guarded(ctx, func(ctx context.Context) error {
 			return product.Verify(ctx, o.Product, c.servers, c.places(), false)

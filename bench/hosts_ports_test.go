@@ -1,0 +1,46 @@
+package bench
+
+import (
+	"strings"
+	"testing"
+)
+
+// The system's program is missing, so a run that is not refused ends before it opens a port.
+func TestSystemOnPublicHostsNeedsInsecure(t *testing.T) {
+	t.Setenv("HOSTED_PASSWORD", "a-password-of-this-test")
+	for _, loadHost := range []string{"", "local:" + t.TempDir()} {
+		for insecure, want := range map[bool]string{false: "or add --insecure", true: "no-such-server not found"} {
+			o, dirs := hostedOptions(t)
+			o.Scenario.Vars["server"] = "no-such-server"
+			o.Hosts[1] = "local=203.0.113.5:" + dirs[1]
+			o.LoadHost = loadHost
+			o.Insecure = insecure
+
+			if _, err := Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("load host %q, insecure %v: got %v, want an error with %q", loadHost, insecure, err, want)
+			}
+		}
+	}
+}
+
+func TestOwnPortsAreProtectedOnlyIfEveryArmEncryptsBoth(t *testing.T) {
+	for _, c := range []struct {
+		transports, clientTLS, want string
+	}{
+		{"tcp", "off", "-L client_tls=on -L transport=tls"},
+		{"tls tcp", "on", "-L transport=tls"},
+		{"quic", "on off", "-L client_tls=on"},
+		{"tls quic", "on", ""},
+	} {
+		o := Options{Scenario: OnHosts(toyScenario(t))}
+		o.Scenario.Axes = map[string][]string{
+			"transport":  strings.Fields(c.transports),
+			"client_tls": strings.Fields(c.clientTLS),
+		}
+
+		got := o.unprotectedPorts(nil)
+		if !strings.HasPrefix(got.Settings, c.want) || (got.Risk == "") != (c.want == "") {
+			t.Errorf("%+v: got %+v", c, got)
+		}
+	}
+}
