@@ -51,6 +51,9 @@ type Options struct {
 	// LoadHost is the host that runs the load generator and coordinates the experiment, in the same format as Hosts.
 	// Default: this host.
 	LoadHost string
+	// Insecure lets unprotected ports listen on public addresses of Hosts. The ports of a system file count as
+	// unprotected, and so do raftmark's own without an encrypted transport and Scenario.ClientTLS. Default: false.
+	Insecure bool
 	// Service is the cluster to measure with [PlacementService].
 	Service *Service
 	// Servers replaces Service for a cluster that the calling program controls.

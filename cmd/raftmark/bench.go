@@ -37,6 +37,7 @@ type benchFlags struct {
 	quiet, dryRun, noFaults, pprof, live      bool
 	hosts, hostPrograms                       []string
 	loadHost, ssh, kubectl                    string
+	insecure                                  bool
 	summary                                   summaryForm
 	workload                                  loadcommand.WorkloadFlags
 	service                                   serviceFlags

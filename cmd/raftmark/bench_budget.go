@@ -149,6 +149,9 @@ func (f *benchFlags) place() (args []string) {
 			args = append(args, flag, value)
 		}
 	}
+	if f.insecure {
+		args = append(args, "--insecure")
+	}
 	return args
 }
 

@@ -61,6 +61,7 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 		"raftmark executable for hosts of another OS or architecture (repeatable; default the one installed there)")
 	flags.StringVar(&f.loadHost, "load-host", "",
 		"host that runs the load generator, in the format of --hosts (default this host)")
+	flags.BoolVar(&f.insecure, "insecure", false, "let unprotected ports listen on public addresses of --hosts")
 	flags.StringVar(&f.ssh, "ssh", "ssh", "ssh command, such as 'ssh -F config'")
 	flags.StringVar(&f.kubectl, "kubectl", "kubectl", "kubectl command, such as 'kubectl --context lab'")
 	f.system.bind(cmd)
@@ -175,6 +176,7 @@ func (f *benchFlags) options(s bench.Scenario) bench.Options {
 		Workload:     f.workload.Label(),
 		Hosts:        f.hosts,
 		LoadHost:     f.loadHost,
+		Insecure:     f.insecure,
 		SSH:          f.ssh,
 		Kubectl:      f.kubectl,
 		Service:      f.measured,

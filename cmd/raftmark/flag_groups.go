@@ -17,7 +17,7 @@ func flagGroups() flagGroupsByCommand {
 		workload,
 		group("Other systems", "system set"),
 		group("Running servers", "targets endpoint kill stop start leader-of user password-file cacert"),
-		group("Several hosts", "hosts load-host host-program ssh kubectl"),
+		group("Several hosts", "hosts load-host host-program ssh kubectl insecure"),
 		group("Checks and output", "dry-run threshold output label summary progress quiet live pprof"),
 	}
 

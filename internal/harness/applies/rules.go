@@ -110,8 +110,8 @@ func flagRules() []Rule {
 			AllFlagsBut: true,
 			With:        of("--resume"),
 			Why:         "the result supplies the settings",
-			Subjects: append(of("--budget", "--threshold", "--live", "--progress", "--summary", "--quiet", "--dry-run"),
-				PlaceFlags()...),
+			Subjects: append(of("--budget", "--threshold", "--live", "--progress", "--summary", "--quiet", "--dry-run",
+				"--insecure"), PlaceFlags()...),
 		},
 		{Subjects: of("--hosts"), With: of(Service), Why: "it places the nodes that raftmark starts"},
 		{

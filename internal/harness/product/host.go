@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net/netip"
 	"path"
 	"time"
 )
@@ -17,6 +18,8 @@ type Host struct {
 	Name string
 	// Address is the IP address at which the other hosts reach the host.
 	Address string
+	// Forbidden are the host's public addresses, unless the user lets the nodes listen on them.
+	Forbidden []netip.Addr
 	// Dir is the directory of the agent's session. The agent removes it when its connection closes.
 	Dir string
 	// Raftmark is the path of the raftmark executable on the host.
@@ -33,7 +36,7 @@ type Agent interface {
 	Supervise() (Worker, error)
 	// Claim reserves the wanted ports, or the next free ones, until the caller closes held.
 	Claim(address string, wanted ...int) (ports []int, held io.Closer, err error)
-	// Copy copies a local file or directory to a path below Host.Dir, unless it has done so before.
+	// Copy copies a local file to a path below Host.Dir, unless it has done so before.
 	Copy(ctx context.Context, local, remote string) error
 }
 
@@ -43,13 +46,16 @@ type Worker interface {
 	Close() error
 }
 
+// CopiesDir is the subdirectory of Host.Dir that holds the copies of local files.
+const CopiesDir = "files"
+
 // Mirror returns the path of the host's copy of a local file, whose path must be absolute. The copies keep their
 // relative positions, so that a path such as ../bin/server stays valid.
 func (h *Host) Mirror(local string) string {
 	if h == nil {
 		return local
 	}
-	return path.Join(h.Dir, "files", local)
+	return path.Join(h.Dir, CopiesDir, local)
 }
 
 // PreferredPorts returns the first n of the ports 7000, 7100, 7200 and so on. A node on a remote host listens on them
