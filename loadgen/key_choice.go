@@ -56,7 +56,7 @@ func (s *source) recentKey(seq uint64) uint64 {
 	case float64(age) < written:
 		return s.keyWrittenBy(seq - min(seq, 1+uint64(float64(age)/s.setShare)))
 	case preloaded > 0:
-		return preloaded - 1 - (age - uint64(written))
+		return s.workload.nthKey(preloaded - 1 - (age - uint64(written)))
 	default: // no key is that old
 		return s.keyWrittenBy(max(1, seq) - 1)
 	}

@@ -152,6 +152,30 @@ func (w Workload) PayloadMax() int {
 	return w.PayloadBytes
 }
 
+// PayloadMean returns the mean length of a value.
+func (w Workload) PayloadMean() int {
+	var sum, weight float64
+	switch s := w.Sizes; s.Dist {
+	case SizesUniform:
+		return (s.Min + s.Max) / 2
+	case SizesList:
+		for _, one := range s.List {
+			sum += one.Weight * float64(one.Bytes)
+			weight += one.Weight
+		}
+	case SizesLognormal:
+		for z := -6.0; z <= 6; z += 1.0 / 32 {
+			density := math.Exp(-z * z / 2)
+			sum += density * min(max(float64(s.Median)*math.Exp(s.Sigma*z), float64(s.Min)), float64(s.Max))
+			weight += density
+		}
+	default:
+		return w.PayloadBytes
+	}
+
+	return int(math.Round(sum / weight))
+}
+
 // PayloadText returns the value sizes in the format of ParseSizes.
 func (w Workload) PayloadText() string {
 	if w.Sizes.Dist != "" {

@@ -39,7 +39,7 @@ func newSource(workload Workload, seed uint64) *source {
 	}
 
 	if workload.CASShare > 0 {
-		s.seen = &seen{writers: make([]atomic.Uint64, workload.Keys)}
+		s.seen = &seen{writers: make([]atomic.Uint64, workload.Keys), workload: workload}
 	} else if workload.KeyDist == KeysLatest {
 		s.seen = &seen{}
 	}
@@ -88,7 +88,7 @@ func (s *source) fillUpTo(op *Op, bytesMax int) {
 
 	op.Value = s.appendValue(op.Value, op.Seq, bytesMax)
 	if op.Kind == CAS {
-		writer, known := s.seen.writer(key)
+		writer, known := s.seen.writer(s.workload.position(key))
 		if !known {
 			op.Kind = Set
 			return
@@ -141,13 +141,13 @@ func (s *source) key(kind OpKind, seq uint64) uint64 {
 		return s.existingKey(seq)
 	default:
 		if share := s.workload.InsertShare; kind == Set && share > 0 && s.random.Float64() < share {
-			return uint64(s.workload.Keys) + seq
+			return s.workload.nthKey(uint64(s.workload.Keys) + seq)
 		}
-		return s.chosen(seq)
+		return s.workload.nthKey(s.chosen(seq))
 	}
 }
 
-// chosen returns a key number below Workload.Keys, according to the key distribution.
+// chosen returns a position below Workload.Keys, according to the key distribution.
 func (s *source) chosen(seq uint64) uint64 {
 	w := &s.workload
 	if w.HotShare > 0 && s.random.Float64() < w.HotShare {
@@ -184,12 +184,13 @@ func (s *source) appendValueOf(b []byte, seq uint64, bytesMax int) []byte {
 
 // seen holds what the replies have shown. Each number is the Seq of a write plus one, or 0 if it is unknown.
 type seen struct {
-	writers []atomic.Uint64 // the last observed write of each key; empty without CAS
-	newest  atomic.Uint64   // the newest acknowledged SET after the preload
+	workload Workload        // zero without CAS
+	writers  []atomic.Uint64 // the last observed write of the key at each position; empty without CAS
+	newest   atomic.Uint64   // the newest acknowledged SET after the preload
 }
 
-func (s *seen) writer(key uint64) (seq uint64, known bool) {
-	n := s.writers[key].Load()
+func (s *seen) writer(position uint64) (seq uint64, known bool) {
+	n := s.writers[position].Load()
 	return n - 1, n > 0
 }
 
@@ -203,17 +204,18 @@ func (s *seen) learn(op *Op, run uint64) {
 	}
 
 	key, ok := KeyNumber(op.Key)
-	if !ok || key >= uint64(len(s.writers)) || op.Outcome != OK {
+	position := s.workload.position(key)
+	if !ok || position >= uint64(len(s.writers)) || op.Outcome != OK {
 		return
 	}
 	switch {
 	case op.Kind == Set, op.Kind == CAS && op.Swapped:
-		s.writers[key].Store(op.Seq + 1)
+		s.writers[position].Store(op.Seq + 1)
 	case op.Kind == CAS:
-		s.writers[key].Store(0) // the CAS failed, so the current value is unknown
+		s.writers[position].Store(0) // the CAS failed, so the current value is unknown
 	case op.Kind == Get:
 		if of, seq, ok := ValueID(op.Value); ok && of == run {
-			s.writers[key].Store(seq + 1)
+			s.writers[position].Store(seq + 1)
 		}
 	}
 }

@@ -11,7 +11,7 @@ const counterKeys = 900_000_000_000
 // IsCounter reports whether key number n is a counter, which only INCR writes.
 func IsCounter(n uint64) bool { return n >= counterKeys && n < counterKeys+KeysMax }
 
-// HashedKeys is the size of the range over which KeysHashed scatters its key numbers. It lies below the counters.
+// HashedKeys is the size of the range over which key numbers are scattered. It lies below the counters.
 const HashedKeys = PreloadSeq
 
 // Inserted returns the number of the key that operation seq writes with KeysSequential or KeysHashed.
@@ -25,17 +25,39 @@ func (w Workload) preloaded() uint64 {
 	return uint64(w.Keys)
 }
 
+// The factors of nthKey, and their inverses modulo 2^64.
+var (
+	scatterFactors  = [...]uint64{0xbf58476d1ce4e5b9, 0x94d049bb133111eb}
+	scatterInverses = [...]uint64{0x96de1b173f119089, 0x319642b2d24d8ec3}
+)
+
+func (w Workload) scatters() bool {
+	return w.KeyDist == KeysHashed || (w.Scatter && w.KeyDist != KeysSequential)
+}
+
 // nthKey returns the number of the key at position n in the order of insertion.
 func (w Workload) nthKey(n uint64) uint64 {
-	if w.KeyDist != KeysHashed {
+	if !w.scatters() {
 		return n
 	}
 	// Each step is a bijection on the numbers below HashedKeys, so no two writes share a key.
-	for _, odd := range [...]uint64{0xbf58476d1ce4e5b9, 0x94d049bb133111eb} {
+	for _, odd := range scatterFactors {
 		n = (n + 1) * odd % HashedKeys
 		n ^= n >> 20
 	}
 	return n
+}
+
+// position is the inverse of nthKey.
+func (w Workload) position(key uint64) uint64 {
+	if !w.scatters() || key >= HashedKeys {
+		return key
+	}
+	for i := len(scatterInverses) - 1; i >= 0; i-- {
+		key ^= key >> 20 // its own inverse, because a key has fewer than 40 bits
+		key = (key*scatterInverses[i] - 1) % HashedKeys
+	}
+	return key
 }
 
 // Key returns the key with number n.

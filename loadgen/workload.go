@@ -44,6 +44,10 @@ type Workload struct {
 	Keys int
 	// KeyDist is the key distribution. Default KeysUniform.
 	KeyDist KeyDist
+	// Scatter hashes each key's position to its number, as YCSB does. Neighboring positions, such as those of a hot spot
+	// or of consecutive inserts, are then spread over the key range. KeysSequential and KeysHashed ignore it, because
+	// they name their order. Default false.
+	Scatter bool `json:",omitempty"`
 	// ZipfS is the exponent of KeysZipfian and KeysLatest, above 1; larger is more skewed. Default 1.01.
 	ZipfS float64
 	// HotspotKeys is the share of the keys that are hot with KeysHotspot, and HotspotOps is the share of operations

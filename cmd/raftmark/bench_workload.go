@@ -72,7 +72,7 @@ func (f *benchFlags) applyWorkloadFlags(s *bench.Scenario, flags []string) error
 	f.notes = append(f.notes, notes...)
 
 	s.SetWorkload(w)
-	if given("preload") {
+	if f.workload.SetsPreload() {
 		s.Load.AllowMisses = !w.Preload
 	}
 	for _, flag := range flags {

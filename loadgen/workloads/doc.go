@@ -9,6 +9,7 @@
 //	mix: {get: 0.5, set: 0.3, incr: 0.1, cas: 0.1}   # shares that add up to 1
 //	keys: 10000
 //	key_dist: zipfian                                # or another loadgen.KeyDist, such as uniform or hotspot
+//	scatter: true                                    # spread neighboring keys over the key range, as YCSB does
 //	zipf_s: 1.01                                     # exponent for zipfian and latest
 //	hotspot_keys: 0.2                                # share of the keys that are hot with hotspot
 //	hotspot_ops: 0.8                                 # share of operations that go to them

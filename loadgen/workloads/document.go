@@ -28,6 +28,7 @@ type document struct {
 	Mix         *mix     `yaml:"mix"`
 	Keys        *int     `yaml:"keys"`
 	KeyDist     *string  `yaml:"key_dist" choice:"uniform,zipfian,scrambled,hotspot,cyclic,sequential,hashed,latest"`
+	Scatter     *bool    `yaml:"scatter"`
 	ZipfS       *float64 `yaml:"zipf_s"`
 	HotspotKeys *float64 `yaml:"hotspot_keys" unit:"share"`
 	HotspotOps  *float64 `yaml:"hotspot_ops" unit:"share"`
@@ -94,6 +95,10 @@ func (f *yamlFile) applyTo(m *Merged) error {
 	if f.KeyDist != nil {
 		w.KeyDist = loadgen.KeyDist(*f.KeyDist)
 		set("KeyDist", "key_dist", w.KeyDist != "", w.KeyDist, "a distribution, such as uniform")
+	}
+	if f.Scatter != nil {
+		w.Scatter = *f.Scatter
+		m.Origins["Scatter"] = f.origin("scatter")
 	}
 	if f.ZipfS != nil {
 		w.ZipfS = *f.ZipfS

@@ -49,6 +49,9 @@ func Merge(names ...string) (Merged, error) {
 	}
 
 	m.dropHotspot()
+	if d := m.Workload.KeyDist; d == loadgen.KeysSequential || d == loadgen.KeysHashed {
+		m.Workload.Scatter = false // it has no effect, but would make equal workloads look different
+	}
 	return m, nil
 }
 

@@ -82,6 +82,7 @@ func TestWholeYCSBWorkloadHasItsDefaultsWhereNoEarlierLayerDiffers(t *testing.T)
 	want := loadgen.Workload{
 		Keys:         50,
 		KeyDist:      loadgen.KeysUniform,
+		Scatter:      true,
 		ReadShare:    0.95,
 		PayloadBytes: 1000,
 	}

@@ -49,6 +49,10 @@ func (p *properties) applyTo(m *Merged) error {
 	if p.takesDefault(m, "ReadShare") || p.has(operationKeys...) {
 		p.convertOperations(m)
 	}
+	if p.takesDefault(m, "Scatter") || p.has("insertorder") {
+		w.Scatter = p.oneOf("insertorder", "hashed", "ordered") == "hashed"
+		m.Origins["Scatter"] = p.origin("insertorder")
+	}
 	if w.KeyDist == loadgen.KeysHotspot {
 		p.convertHotspot(m)
 	}
@@ -128,7 +132,7 @@ func (p *properties) convertOperations(m *Merged) {
 	w.InsertShare = 0
 	if s.insert > 0 && !w.KeyDist.Inserts() {
 		w.InsertShare = s.insert / (s.insert + s.update)
-		p.note("inserted records have ascending keys, and are not read or updated")
+		p.note("inserted records are not read or updated")
 	}
 }
 

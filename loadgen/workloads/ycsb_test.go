@@ -106,3 +106,15 @@ func FuzzProperties(f *testing.F) {
 		}
 	})
 }
+
+func TestKeysAreScatteredUnlessTheInsertOrderIsOrdered(t *testing.T) {
+	for text, want := range map[string]bool{
+		halfReads:                         true,
+		halfReads + "insertorder=hashed":  true,
+		halfReads + "insertorder=ordered": false,
+	} {
+		if w, _, err := loadText(t, text); err != nil || w.Scatter != want {
+			t.Errorf("%q: got Scatter = %t and error %v, want %t", text, w.Scatter, err, want)
+		}
+	}
+}

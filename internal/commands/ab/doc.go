@@ -46,5 +46,5 @@
 // [Delayer], [Profiler] and [Diagnoser] add metrics and explanations.
 //
 // The package does not inject failures or check for lost writes. Its clusters run for only seconds, so their state is
-// small unless the workload has a preload.
+// small, apart from the keys that a preload writes for the reads.
 package ab

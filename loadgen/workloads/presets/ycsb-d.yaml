@@ -2,5 +2,6 @@ description: "YCSB D, read latest: 95 % reads of recent inserts, 5 % inserts; st
 mix: {get: 0.95, set: 0.05}
 keys: 100000
 key_dist: latest
+scatter: true
 preload: true
 sizes: 1000B

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/preload"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
@@ -103,11 +104,29 @@ func onlyArm(s bench.Scenario, systems []string) (bench.Scenario, error) {
 	if !local || s.Exchange != nil || bench.NeedsLab(s) {
 		return s, fmt.Errorf("scenario %s: has no cluster of local processes on loopback; want placement process", s.Name)
 	}
-	if w := s.Workload(); w.CASShare > 0 || w.KeyDist == loadgen.KeysLatest || (w.Preload && w.KeyDist.Inserts()) {
+
+	w := workloadOf(s)
+	if w.CASShare > 0 || w.KeyDist == loadgen.KeysLatest || (w.Preload && w.KeyDist.Inserts()) {
 		return s, fmt.Errorf("scenario %s: each turn of ab is a new load, so it cannot have CAS, key_dist latest, or a "+
 			"preload with new keys; use raftmark bench -L program=A,B", s.Name)
 	}
+	if expectsHits(s) && preload.Needed(w) {
+		return s, fmt.Errorf("scenario %s: the reads would miss, because %d keys are too many for an automatic preload; "+
+			"use fewer keys, or set load.preload to true or false", s.Name, w.Keys)
+	}
 	return s, nil
+}
+
+// expectsHits reports whether the scenario's reads are meant to find a value.
+func expectsHits(s bench.Scenario) bool { return !s.Load.AllowMisses && s.Machine != "null" }
+
+// workloadOf returns the scenario's workload, with a preload if its reads need one. Unlike in a benchmark, the preload
+// has no time limit, because all clusters must have the same keys.
+func workloadOf(s bench.Scenario) loadgen.Workload {
+	if !expectsHits(s) {
+		return s.Workload()
+	}
+	return preload.Automatic(loadgen.Options{Workload: s.Workload()}).Workload
 }
 
 // Fit removes sync_delay from the plan of a system file if this host has no FUSE. It then returns a warning, which it
@@ -133,4 +152,4 @@ func (p Plan) Starter(executable string) ab.Starter {
 }
 
 // Workload returns the scenario's workload.
-func (p Plan) Workload() loadgen.Workload { return p.Scenario.Workload() }
+func (p Plan) Workload() loadgen.Workload { return workloadOf(p.Scenario) }

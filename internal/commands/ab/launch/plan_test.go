@@ -56,3 +56,15 @@ func TestPlanNotesThatTheLeaderIsNotPlaced(t *testing.T) {
 		t.Errorf("got notes %q and error %v, want one note about the leader", p.Notes, err)
 	}
 }
+
+func TestPlanPreloadsIfTheReadsNeedIt(t *testing.T) {
+	for axis, want := range map[string]bool{"read_share=0.25": true, "read_share=0": false, "load.preload=false": false} {
+		if p, err := NewPlan(DefaultScenario, "", []string{axis}); err != nil || p.Workload().Preload != want {
+			t.Errorf("%s: got preload = %t and error %v, want %t", axis, p.Workload().Preload, err, want)
+		}
+	}
+
+	if _, err := NewPlan(DefaultScenario, "", []string{"keys=10000000"}); err == nil {
+		t.Error("got no error for reads of more keys than a preload can write")
+	}
+}
