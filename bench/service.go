@@ -11,6 +11,8 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/service"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/harness/space"
 	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
@@ -127,8 +129,47 @@ func (o Options) controlled() Service {
 	return s
 }
 
-// connect connects to the service, using its system file if there is one.
+// connect connects to the service, and returns an error if the scenario's data does not fit on it.
 func (o Options) connect(ctx context.Context, systems descriptions) (*service.Servers, error) {
+	loads, err := o.plannedLoads()
+	if err != nil {
+		return nil, err
+	}
+
+	servers, err := o.dialService(ctx, systems)
+	if err != nil {
+		return nil, err
+	}
+	if err := servers.Protect(ctx, loads, o.Scenario.Planned(o.systemNames()...)); err != nil {
+		servers.Close()
+		return nil, err
+	}
+	return servers, nil
+}
+
+// plannedLoads returns the load of each arm. With a budget, only one round is certain.
+func (o Options) plannedLoads() (loads []space.Load, err error) {
+	arms, err := scenario.Arms(o.Scenario, o.systemNames()...)
+	for _, arm := range arms {
+		s := arm.Scenario
+		pool, _ := connpool.Parse(s.Load.Conns) // Arms has validated it
+		l := space.Load{
+			Options:    scenario.LoadOptions(s).WithDefaults(),
+			Operations: scenario.PlannedOperations(s),
+			Runs:       s.Runs,
+			ConnsMax:   pool.Max,
+			ReadsBack:  true,
+		}
+		if s.Budget > 0 {
+			l.Runs = 1
+		}
+		loads = append(loads, l)
+	}
+	return loads, err
+}
+
+// dialService connects to the service, using its system file if there is one.
+func (o Options) dialService(ctx context.Context, systems descriptions) (*service.Servers, error) {
 	within := time.Duration(o.Scenario.Trial.Recover)
 	if len(systems) == 0 {
 		return service.Open(ctx, *o.Service, nil, within)
@@ -152,7 +193,7 @@ func (o Options) connect(ctx context.Context, systems descriptions) (*service.Se
 	return service.Open(ctx, o.controlled(), &running, within)
 }
 
-// warnOfService reports how the load can harm the servers' data, before the calibration and the first run.
+// warnOfService names the servers whose free space is unknown, before the calibration and the first run.
 func (b *bench) warnOfService() {
 	if b.Service == nil {
 		return

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/harness/space"
 )
 
 // serviceFlags are the flags for benchmarking servers that are already running.
@@ -26,6 +27,7 @@ func (f *serviceFlags) bind(cmd *cobra.Command) {
 	flags.StringVar(&f.Stop, "stop", "", "with --targets: command that shuts down a server gracefully")
 	flags.StringVar(&f.LeaderOf, "leader-of", "",
 		"with --targets: command that prints the leader's address or number (default: send ROLE to each server)")
+	flags.Var((*space.Size)(&f.MaxData), space.Flag, "with --targets: "+space.FlagHelp)
 	f.login.bind(cmd)
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/commands/loadcommand"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
+	"github.com/raftmark/raftmark/internal/harness/space"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
@@ -41,6 +42,9 @@ as at least its timeout, so errors never improve a result.
 The load goes to the server that accepts writes, and follows it after a failover. For a Redis Cluster, one address is
 enough: each key goes to the master of its slot. The password comes from ` + passwordVariable + ` or --password-file,
 and is never printed. For TLS, write the targets as rediss://host:port, and name a private CA with --cacert.
+
+The load may take half of each server's free space, or --max-data. It does not start if it needs more, and it stops
+before it takes more. Its keys begin with raftmark: and remain on the servers. A load with reads writes its keys first.
 
 --workload takes a preset (ycsb-a, -b, -c, -d, -f), a YAML file or a YCSB property file. If it is repeated, later
 ones override earlier ones. The other flags override them all.
@@ -177,6 +181,17 @@ func (t respTarget) InfoServers() []eviction.Server {
 	addrs := slices.Concat(o.Addrs, strings.FieldsFunc(t.Leader(), func(r rune) bool { return r == ',' }))
 	slices.Sort(addrs)
 	return eviction.At(slices.Compact(addrs), o)
+}
+
+// SpaceServers implements the interface of [space.ServersOf].
+func (t respTarget) SpaceServers() []space.Server {
+	if t.Masters() > 1 {
+		master, _, _ := strings.Cut(t.Leader(), ",")
+		if servers := space.FromCluster(context.Background(), master, t.Options()); servers != nil {
+			return servers
+		}
+	}
+	return space.FromInfo(t.InfoServers())
 }
 
 // Reentrant implements loadgen.Batcher.

@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/space"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/internal/valid"
@@ -119,6 +120,9 @@ func (systemTarget) Reentrant(outer loadgen.Target) bool {
 
 // InfoServers implements the interface of [eviction.ServersOf].
 func (t systemTarget) InfoServers() []eviction.Server { return eviction.ServersOf(t.cluster) }
+
+// SpaceServers implements the interface of [space.ServersOf].
+func (t systemTarget) SpaceServers() []space.Server { return space.ServersOf(t.cluster) }
 
 func (t systemTarget) Leader() string {
 	if n, ok := t.Serving(); ok && !t.missesLeader() {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 const forwardingSystem = `version: 1
@@ -37,7 +38,7 @@ func (n *forwardingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.Method == http.MethodPut:
 		value, _ := io.ReadAll(r.Body)
 		n.values.Store(r.URL.Path, string(value))
-		if !strings.HasPrefix(r.URL.Path, "/kv/raftmark:") {
+		if _, ofLoad := loadgen.KeyNumber([]byte(r.URL.Path)); ofLoad {
 			n.loadWrites.Add(1)
 		}
 	default:

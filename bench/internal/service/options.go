@@ -36,6 +36,9 @@ type Options struct {
 	// CACert is a PEM file with the CAs that sign the servers' certificates. It selects TLS for targets without a scheme.
 	// Default: the system's CAs.
 	CACert string `json:",omitempty"`
+	// MaxData is the space in bytes that the benchmark may take on each server, even if that fills it. Default: half of
+	// the server's free space.
+	MaxData int64 `json:",omitempty"`
 }
 
 // withoutSchemes returns a copy whose addresses are host:port, and their TLS configuration, or nil for plaintext.
@@ -69,6 +72,7 @@ func (o Options) Validate() error {
 	errs.Check(o.Endpoint == "" || (host != "" && port != ""), "endpoint %q: want host:port", o.Endpoint)
 	errs.Check(o.Start != "" || (o.Kill == "" && o.Stop == ""),
 		"--kill and --stop need a command that restarts a server (--start)")
+	errs.Check(o.MaxData >= 0, "MaxData = %d: want 0 or more", o.MaxData)
 	errs.Check(o.User == "" || o.Password != "", "user %s: no password given", o.User)
 	return errs.Err()
 }

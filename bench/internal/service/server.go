@@ -68,7 +68,11 @@ func (s *Servers) InfoServers() []eviction.Server {
 	if s.described != nil {
 		return eviction.ServersOf(s.described.Cluster)
 	}
-	return eviction.At(s.opts.Targets, resp.Options{User: s.opts.User, Password: s.opts.Password, TLS: s.tls})
+	return eviction.At(s.opts.Targets, s.credentials())
+}
+
+func (s *Servers) credentials() resp.Options {
+	return resp.Options{User: s.opts.User, Password: s.opts.Password, TLS: s.tls}
 }
 
 // afterStart runs the steps of the system file that follow every start of a server.

@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/connpool"
-	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/space"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/loadgen"
@@ -33,6 +33,7 @@ type Servers struct {
 
 	described *Described // nil for Redis-protocol servers without a system file
 	turns     system.Turns
+	guard     *space.Guard // nil before Protect
 
 	redactor redact.Redactor
 
@@ -93,6 +94,14 @@ func (s *Servers) Client(clk loadgen.Clock) (system.Client, error) {
 
 // PooledClient implements [system.Pooler].
 func (s *Servers) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
+	client, err := s.newClient(clk, size)
+	if err != nil {
+		return nil, err
+	}
+	return s.guard.Protect(client), nil
+}
+
+func (s *Servers) newClient(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
 	if s.described != nil {
 		return s.described.loaded().client(clk, size), nil
 	}
@@ -156,10 +165,6 @@ func (s *Servers) find(ctx context.Context, states []state) ([]system.Found, err
 	for i, target := range s.opts.Targets {
 		node := uint64(i + 1)
 		all[i] = system.Found{Node: node, Address: target, Program: s.asked[i].Program(ctx), Leads: node == leader}
-	}
-
-	for i, warning := range eviction.Warnings(ctx, s.InfoServers()) {
-		all[i].Warning = warning
 	}
 	return all, nil
 }
@@ -391,6 +396,7 @@ func (s *Servers) run(ctx context.Context, command string, node uint64) error {
 
 // Close closes the connections.
 func (s *Servers) Close() {
+	s.guard.Close()
 	for _, server := range s.asked {
 		server.Close()
 	}

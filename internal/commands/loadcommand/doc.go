@@ -1,7 +1,7 @@
 // Package loadcommand implements the load command for any protocol. raftmark load uses the Redis protocol, and
 // raftmark-peers load uses etcd's. They share flags, schedules, workloads, validity rules and output.
 //
-//	flags ──► loadgen.Options ──► loadgen.Generator ──► Target (from the Destination)
+//	flags ──► loadgen.Options ──► loadgen.Generator ──► space.Guard ──► Target (from the Destination)
 //	                                     │
 //	                                     └──► Report: text or JSON, exit code; history, --verify
 //

@@ -8,10 +8,15 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/harness/preload"
+	"github.com/raftmark/raftmark/internal/harness/space"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/units"
 )
+
+// keyPrefix begins every key, as in a benchmark of running servers, so that one pattern finds them all.
+const keyPrefix = "raftmark:"
 
 // loadFlags holds the command's flags.
 type loadFlags struct {
@@ -19,6 +24,7 @@ type loadFlags struct {
 	addrs    []string
 	conns    string
 	connect  time.Duration
+	maxData  int64
 	rate     units.Rate
 	load     loadgen.Options
 	schedule string
@@ -43,6 +49,7 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 	flags.StringSliceVar(&f.addrs, f.to.AddressFlag, nil, f.to.AddressUsage)
 	flags.StringVar(&f.conns, "conns", connpool.Auto, connpool.Help)
 	flags.DurationVar(&f.connect, "connect-timeout", 5*time.Second, "how long to wait for a leader at the start")
+	flags.Var((*space.Size)(&f.maxData), space.Flag, space.FlagHelp)
 	flags.VarP(&f.rate, "rate", "r", "offered rate, such as 5000/s; max implies --closed")
 	flags.DurationVarP(&f.load.Duration, "duration", "d", 10*time.Second, "measured time; 0 runs until interrupted")
 	flags.DurationVarP(&f.load.Warmup, "warmup", "w", 2*time.Second, "time under load before measuring")
@@ -85,7 +92,7 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 	var errs valid.Errors
 	notes, err := f.workload.Apply(&load.Workload, changed)
 	f.notes = notes
-	f.allowMisses = changed("preload") && !load.Workload.Preload
+	f.allowMisses = f.workload.SetsPreload() && !load.Workload.Preload
 	errs = append(errs, f.applySchedule(&load, changed), err)
 	errs.Check(!load.Closed || !changed("rate") || f.rate.Max,
 		"--closed with --rate %v: use only one of them", f.rate)
@@ -111,10 +118,14 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 		load.InflightMax = 0 // derive the default from the maximum value size
 	}
 	if load.Workload.KeyPrefix == "" {
-		load.Workload.KeyPrefix = loadgen.FreshKeyPrefix()
+		load.Workload.KeyPrefix = keyPrefix + loadgen.FreshKeyPrefix()
 	}
 
 	load = load.WithDefaults()
+	if !f.allowMisses {
+		load = preload.Automatic(load)
+	}
+
 	pool, err := connpool.Parse(f.conns)
 	errs.Check(err == nil, "--conns = %v", err)
 	reach := Reach{

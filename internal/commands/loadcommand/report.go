@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/harness/preload"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -41,6 +42,14 @@ type Report struct {
 
 // fail records an error in the report.
 func (r *Report) fail(err error) { r.Failures = append(r.Failures, exit.OneLine(err).Error()) }
+
+// stoppedBy invalidates a measurement that ended early. If it had not begun, err is the only reason.
+func (r *Report) stoppedBy(err error) {
+	if r.Stats.Offered == 0 {
+		r.Invalid = nil
+	}
+	r.Invalid = append(r.Invalid, err.Error())
+}
 
 func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	report := Report{
@@ -67,9 +76,9 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 			finding.Values{"clients": report.Options.Clients, "ratio": 1000 * *p50 / ns})})
 	}
 
-	values, many := finding.Misses(report.Stats.Hits, report.Stats.Misses, !r.opts.Workload.Preload && r.evictions == nil)
-	if many && !r.flags.allowMisses {
-		report.add("", []result.Finding{result.NewFinding(finding.ReadsMissed, 0, values)})
+	if !r.flags.allowMisses {
+		suggestPreload := !r.opts.Workload.Preload || r.opts.PreloadWithin > 0
+		report.add("", preload.JudgeReads(report.Stats.Hits, report.Stats.Misses, suggestPreload))
 	}
 	if c := report.Stats.Connections; r.opts.Closed && c.DepthMax == 1 && 10*c.Max < 9*r.opts.Clients {
 		detail := fmt.Sprintf("%d clients used only %d connections; check --conns and the server's connection limit",
@@ -185,13 +194,16 @@ func (r Report) head(b *strings.Builder) {
 
 	w := o.Workload
 	keys := fmt.Sprintf("%d keys %s", w.Keys, w.KeyDist)
-	if w.KeyDist == loadgen.KeysHashed {
+	if w.KeyDist == loadgen.KeysHashed || (w.KeyDist == loadgen.KeysLatest && w.Scatter) {
 		keys = "a new key per write, scattered"
 	} else if w.KeyDist.Inserts() {
 		keys = "a new key per write, ascending"
 	}
 	if w.KeyDist == loadgen.KeysHotspot {
 		keys += fmt.Sprintf(" (%.4g %% of operations on %.4g %% of them)", 100*w.HotspotOps, 100*w.HotspotKeys)
+	}
+	if w.Scatter && !w.KeyDist.Inserts() {
+		keys += ", scattered"
 	}
 	if w.HotShare > 0 {
 		keys += fmt.Sprintf(" with %.4g %% on one", 100*w.HotShare)

@@ -7,17 +7,16 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/harness/space"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -34,6 +33,7 @@ type loadRun struct {
 	history    *history           // nil without --history or --verify
 	host       *hostwatch.Meter   // nil unless the servers share this host
 	evictions  *eviction.Watch    // nil unless the servers can evict keys
+	guard      *space.Guard       // nil if the load writes nothing
 	fastest    fastest
 	cpu        loadCPU
 	report     Report
@@ -59,12 +59,17 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
+	if err := r.startGuard(ctx, stderr); err != nil {
+		return err
+	}
+	defer r.guard.Close()
+
 	if r.history != nil {
 		if err := r.history.begin(); err != nil {
 			return err
 		}
 	}
-	if r.generator, err = loadgen.New(f.opts, r.target, r.recorder()); err != nil {
+	if r.generator, err = loadgen.New(f.opts, r.guard.Protect(r.target), r.recorder()); err != nil {
 		return exit.Usage(exit.OneLine(err))
 	}
 
@@ -90,7 +95,9 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	}
 
 	r.report = newReport(r, interrupted, cpu)
-	if err != nil && !interrupted {
+	if errors.Is(err, space.ErrLimit) {
+		r.report.stoppedBy(err)
+	} else if err != nil && !interrupted {
 		r.report.fail(fmt.Errorf("offer load: %w", err))
 	}
 
@@ -111,37 +118,53 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	return r.report.exit()
 }
 
-// evictionGrace is the time that the user has to interrupt a load that can evict keys.
-const evictionGrace = 3 * time.Second
+// startGuard returns an error if the load does not fit on the servers.
+func (r *loadRun) startGuard(ctx context.Context, stderr io.Writer) (err error) {
+	load := space.Load{Options: r.opts, Runs: 1, ConnsMax: r.flags.reach.Pool.Max, ReadsBack: r.flags.verify}
+	o := space.Options{Servers: space.ServersOf(r.target), MaxData: r.flags.maxData}
+	if r.opts.Duration > 0 {
+		o.Planned = r.opts.Warmup + r.opts.Duration
+	}
+	if r.opts.Duration > 0 && !r.opts.Closed {
+		load.Operations = r.opts.Operations()
+	}
+	o.Loads = []space.Load{load}
+
+	r.guard, err = space.Start(ctx, o)
+	if err != nil && ctx.Err() != nil {
+		return interruptedEarly()
+	}
+
+	for _, server := range o.Servers {
+		if warning := r.guard.Warning(server.Address); warning != "" {
+			fmt.Fprintf(stderr, "warning: %s\n", warning)
+		}
+	}
+	return err
+}
 
 // announce prints what the user must know before the load starts, and begins to watch for evictions.
 func (r *loadRun) announce(ctx context.Context, stderr io.Writer) {
 	for _, note := range r.flags.notes {
 		fmt.Fprintf(stderr, "note: %s\n", note)
 	}
-	if !r.flags.reach.Write {
-		return
-	}
 
-	servers := eviction.ServersOf(r.target)
-	warnings := slices.DeleteFunc(eviction.Warnings(ctx, servers), func(text string) bool { return text == "" })
-	if len(warnings) == 0 {
-		return
+	if r.flags.reach.Write {
+		r.evictions = eviction.Start(ctx, eviction.ServersOf(r.target))
 	}
-	fmt.Fprintf(stderr, "warning: %s; the load starts in %v\n", strings.Join(warnings, "\nwarning: "), evictionGrace)
-	_ = await.Pause(ctx, evictionGrace) // the caller reports an interruption
-	r.evictions = eviction.Start(ctx, servers)
 }
 
-// offer runs the generator, and stops it if the target fails.
+// offer runs the generator, and stops it if the target fails or a server runs short of space.
 func (r *loadRun) offer(ctx context.Context) error {
-	target, ok := r.target.(Fallible)
-	if !ok {
-		return r.generator.Run(ctx)
-	}
-
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	defer r.guard.OnStop(cancel)()
+
+	target, ok := r.target.(Fallible)
+	if !ok {
+		err := r.generator.Run(ctx)
+		return cmp.Or(r.guard.Err(), err)
+	}
 
 	go func() {
 		select {
@@ -152,7 +175,7 @@ func (r *loadRun) offer(ctx context.Context) error {
 	}()
 
 	err := r.generator.Run(ctx)
-	return cmp.Or(target.Err(), err)
+	return cmp.Or(target.Err(), r.guard.Err(), err)
 }
 
 // recorder returns the recorders that the flags require.
@@ -231,6 +254,9 @@ func (r *loadRun) connect(ctx context.Context) error {
 	said := exit.OneLine(fmt.Errorf("--%s %s within --connect-timeout %v: %w",
 		r.flags.to.AddressFlag, strings.Join(r.flags.addrs, ","), r.flags.connect, err))
 	if errors.Is(err, loadgen.ErrRefused) {
+		if r.opts.Workload.ReadShare == 1 && r.opts.Workload.Preload {
+			said = fmt.Errorf("%w (the preload writes; on a replica, use --preload=false)", said)
+		}
 		return exit.Error{Code: exit.Invalid, Err: fmt.Errorf("INVALID: nothing was measured: %w", said)}
 	}
 	return said

@@ -43,7 +43,8 @@ func (f *WorkloadFlags) Bind(cmd *cobra.Command, defaults loadgen.Workload) {
 		"share of operations that go to one key, such as 0.1 or 10%")
 	flags.Var((*quantity.ShareFlag)(&f.values.ReadShare), "read-share", "share of reads, such as 0.5 or 50%")
 	flags.StringVar(&f.mix, "mix", "", "operation mix, such as get=0.5,set=0.3,incr=0.1,cas=0.1")
-	flags.BoolVar(&f.values.Preload, "preload", false, "write every key once before the warm-up")
+	flags.BoolVar(&f.values.Preload, "preload", false,
+		"write every key once before the warm-up (default: if the reads need it)")
 	flags.StringVar((*string)(&f.values.Filler), "filler", string(defaults.Filler),
 		"content of values: random, text or constant")
 }
@@ -75,6 +76,9 @@ func (f *WorkloadFlags) Apply(w *loadgen.Workload, given func(flag string) bool)
 		w.HotspotKeys = 0
 		w.HotspotOps = 0
 	}
+	if given("key-dist") && (w.KeyDist == loadgen.KeysSequential || w.KeyDist == loadgen.KeysHashed) {
+		w.Scatter = false
+	}
 	if given("filler") {
 		w.Filler = f.values.Filler
 	}
@@ -98,6 +102,9 @@ func (f *WorkloadFlags) Apply(w *loadgen.Workload, given func(flag string) bool)
 	}
 	return notes, errs.Err()
 }
+
+// SetsPreload reports whether a flag or a file has turned the preload on or off. Call Apply first.
+func (f *WorkloadFlags) SetsPreload() bool { return f.Origins["Preload"] != "" }
 
 // recordFlags makes the given flags the origins of their fields.
 func (f *WorkloadFlags) recordFlags(given func(flag string) bool) {

@@ -1,7 +1,6 @@
 // Package eviction tells keys that a Redis-protocol server evicted at its memory limit from writes that it lost.
 //
-//	INFO memory ──► Warnings, before the load
-//	INFO stats ───► Watch ──► Excuse removes from a history what eviction can explain ──► the safety checks
+//	INFO stats ──► Watch ──► Excuse removes from a history what eviction can explain ──► the safety checks
 //
 // # Invariants
 //

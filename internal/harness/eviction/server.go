@@ -2,7 +2,6 @@ package eviction
 
 import (
 	"context"
-	"fmt"
 	"strconv"
 	"strings"
 	"sync"
@@ -42,67 +41,50 @@ func At(addresses []string, options resp.Options) (servers []Server) {
 	return servers
 }
 
-// reading holds the fields of INFO. It is nil if a query failed.
-type reading map[string]string
+// Fields holds the fields of INFO.
+type Fields map[string]string
 
-func (r reading) number(field string) int64 {
+// Number returns a field's value, or 0 if it is absent.
+func (r Fields) Number(field string) int64 {
 	n, _ := strconv.ParseInt(r[field], 10, 64) // an absent field counts as 0
 	return n
 }
 
-func (r reading) policy() string { return r["maxmemory_policy"] }
+func (r Fields) policy() string { return r["maxmemory_policy"] }
 
-func (r reading) canEvict() bool {
-	return r.number("maxmemory") > 0 && r.policy() != "" && r.policy() != "noeviction"
+func (r Fields) canEvict() bool {
+	return r.Number("maxmemory") > 0 && r.policy() != "" && r.policy() != "noeviction"
 }
 
 // onlyExpiring reports whether the policy spares keys without an expiry time, such as those of a load.
-func (r reading) onlyExpiring() bool { return strings.HasPrefix(r.policy(), "volatile-") }
+func (r Fields) onlyExpiring() bool { return strings.HasPrefix(r.policy(), "volatile-") }
 
-func (s Server) read(ctx context.Context, sections []string) reading {
-	fields := reading{}
+// Read returns the fields of the given sections of INFO.
+func (s Server) Read(ctx context.Context, sections ...string) (Fields, error) {
+	fields := Fields{}
 	for _, section := range sections {
 		text, err := s.Info(ctx, section)
 		if err != nil {
-			return nil
+			return nil, err
 		}
 		for line := range strings.Lines(text) {
 			field, value, _ := strings.Cut(strings.TrimSpace(line), ":")
 			fields[field] = value
 		}
 	}
-	return fields
+	return fields, nil
 }
 
-func readAll(ctx context.Context, servers []Server, sections ...string) []reading {
+// readAll returns the fields of each server, which are nil if a query failed.
+func readAll(ctx context.Context, servers []Server, sections ...string) []Fields {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 
-	readings := make([]reading, len(servers))
+	readings := make([]Fields, len(servers))
 	var all sync.WaitGroup
 	for i, s := range servers {
-		all.Go(func() { readings[i] = s.read(ctx, sections) })
+		all.Go(func() { readings[i], _ = s.Read(ctx, sections...) })
 	}
 	all.Wait()
 	return readings
-}
-
-// Warnings returns a text for each server: what it would evict and when, or "" if it is not known to evict.
-func Warnings(ctx context.Context, servers []Server) []string {
-	warnings := make([]string, len(servers))
-	for i, r := range readAll(ctx, servers, "memory") {
-		if !r.canEvict() {
-			continue
-		}
-
-		victims := "keys"
-		if r.onlyExpiring() {
-			victims = "keys with an expiry time"
-		}
-		free := max(0, r.number("maxmemory")-r.number("used_memory"))
-		warnings[i] = fmt.Sprintf("%s has %.1f MiB left below maxmemory: if the load needs more, the server evicts %s, "+
-			"including yours (maxmemory-policy %s)", servers[i].Address, float64(free)/(1<<20), victims, r.policy())
-	}
-
-	return warnings
 }

@@ -34,7 +34,7 @@ type Watch struct {
 
 // Start begins to watch the servers. It returns nil if none of them can evict keys.
 func Start(ctx context.Context, servers []Server) *Watch {
-	if !slices.ContainsFunc(readAll(ctx, servers, "memory"), reading.canEvict) {
+	if !slices.ContainsFunc(readAll(ctx, servers, "memory"), Fields.canEvict) {
 		return nil
 	}
 
@@ -54,7 +54,7 @@ func (w *Watch) poll(ctx context.Context, first bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	current := map[string]reading{}
+	current := map[string]Fields{}
 	for i, r := range readAll(ctx, w.servers, "server", "memory", "stats") {
 		if r == nil {
 			w.incomplete = true
@@ -64,7 +64,7 @@ func (w *Watch) poll(ctx context.Context, first bool) {
 	}
 
 	for process, r := range current {
-		now := r.number("evicted_keys")
+		now := r.Number("evicted_keys")
 		before, known := w.counters[process]
 		w.counters[process] = now
 		if !known || now < before {

@@ -47,9 +47,6 @@ func TestOnlyCountedEvictionsExcuseALoss(t *testing.T) {
 			return fmt.Sprintf("run_id:1\r\nmaxmemory:9\r\nmaxmemory_policy:%s\r\nevicted_keys:%d", c.policy, count.Load()), nil
 		}
 		servers := []Server{{Address: "name", Info: info}, {Address: "alias", Info: info}}
-		if got := Warnings(t.Context(), servers)[0]; (got == "") != (c.policy == "noeviction") {
-			t.Errorf("%s: got warning %q", c.policy, got)
-		}
 
 		w := Start(t.Context(), servers)
 		for _, n := range c.counts {
