@@ -178,6 +178,8 @@ import (
 //   - Load.Sizes string (load.sizes): Distribution of value sizes: 64B..4KiB, lognormal(256B,1.2,64KiB) or
 //     128B:9,4KiB:1. Sets load.payload to its mean. Default: none.
 //   - Load.Filler string (load.filler): Content of values: random, text or constant. Default: random.
+//   - Load.Scatter bool (load.scatter): Hash each key, as YCSB does, so that hot keys and consecutive inserts are not
+//     adjacent. sequential and hashed ignore it. Default: false.
 //   - Load.AllowMisses bool (load.allow_misses): Let reads look for absent keys, without an automatic preload and
 //     without a warning. Default: false.
 //   - Warmup Duration (warmup): Time under load before the measurement starts. Default: 3s.

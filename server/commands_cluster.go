@@ -245,7 +245,7 @@ func (s *commands) role(c *resp.Conn, _ [][]byte) {
 	replyValue(c, array{"master", int(status.LastApplied), followers})
 }
 
-// info serves INFO [section ...], with the sections server, raft, clients, replication and cluster.
+// info serves INFO [section ...], with the sections server, raft, clients, replication, cluster and disk.
 func (s *commands) info(c *resp.Conn, args [][]byte) {
 	status := s.node.Status()
 	wanted := map[string]bool{}
@@ -279,5 +279,7 @@ func (s *commands) info(c *resp.Conn, args [][]byte) {
 	section("Replication", "role", map[bool]string{true: "master", false: "slave"}[status.IsLeader()],
 		"master_repl_offset", status.Raft.CommitIndex)
 	section("Cluster", "cluster_enabled", 1)
+	section("Disk", "disk_total_bytes", status.Disk.TotalBytes, "disk_free_bytes", status.Disk.FreeBytes,
+		"disk_reserve_bytes", status.Disk.ReserveBytes)
 	replyValue(c, b.String())
 }

@@ -247,7 +247,7 @@ func serverCommands() []command {
 			flags: "loading stale",
 			group: "server",
 			serve: (*commands).info,
-			about: "Returns the node's status in the sections server, raft, clients, replication, cluster",
+			about: "Returns the node's status in the sections server, raft, clients, replication, cluster, disk",
 		},
 		{
 			name:  "role",

@@ -16,7 +16,7 @@ func flagGroups() flagGroupsByCommand {
 		group("Load", "rate clients schedule conns max-inflight timeout seed"),
 		workload,
 		group("Other systems", "system set"),
-		group("Running servers", "targets endpoint kill stop start leader-of user password-file cacert"),
+		group("Running servers", "targets endpoint max-data kill stop start leader-of user password-file cacert"),
 		group("Several hosts", "hosts load-host host-program ssh kubectl"),
 		group("Checks and output", "dry-run threshold output label summary progress quiet live pprof"),
 	}
@@ -25,7 +25,7 @@ func flagGroups() flagGroupsByCommand {
 		"raftmark bench":          bench,
 		"raftmark bench overview": bench,
 		"raftmark load": {
-			group("Servers", "targets system set user password-file cacert connect-timeout"),
+			group("Servers", "targets max-data system set user password-file cacert connect-timeout"),
 			group("Load", "rate duration warmup closed clients conns max-inflight timeout seed"),
 			group("Arrivals", "schedule steps ramp spacing"),
 			workload,

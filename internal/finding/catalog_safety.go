@@ -87,7 +87,8 @@ var safetyKinds = []Kind{
 		Code:     ReadsMissed,
 		Severity: warning,
 		Message:  "{misses:0} of {reads:0} reads found no value, and a miss can be much cheaper than a hit",
-		Advice:   "Use --preload, or fewer keys. If misses are intended, use --preload=false.",
+		Advice: "The result is invalid if most reads miss. Use --preload, or fewer keys. If misses are intended, use " +
+			"--preload=false.",
 	},
 	{
 		Code:     ReplicasBehind,

@@ -6,6 +6,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/preload"
 )
 
 func (a *record) recordReads(m *Measurement) {
@@ -16,12 +17,11 @@ func (a *record) recordReads(m *Measurement) {
 	a.reads.AutomaticPreload = scenario.Preloads(m.Scenario) && !m.Scenario.Load.Preload
 }
 
-// judgeReads warns if many reads found no value.
+// judgeReads reports if many reads found no value.
 func (a *record) judgeReads() []result.Finding {
-	evicted := slices.ContainsFunc(a.Findings, func(f result.Finding) bool { return f.Code == finding.ServerEvicted })
-	values, many := finding.Misses(a.reads.Hits, a.reads.Misses, !a.Scenario.Load.Preload && !evicted)
-	if !many || !scenario.ExpectsHits(a.Scenario) {
+	if !scenario.ExpectsHits(a.Scenario) {
 		return nil
 	}
-	return []result.Finding{result.NewFinding(finding.ReadsMissed, 0, values)}
+	evicted := slices.ContainsFunc(a.Findings, func(f result.Finding) bool { return f.Code == finding.ServerEvicted })
+	return preload.JudgeReads(a.reads.Hits, a.reads.Misses, !a.Scenario.Load.Preload && !evicted)
 }

@@ -15,7 +15,7 @@ import (
 func (s *Scenario) normalizeFields() {
 	choice.Normalize(s)
 	if s.Load.Sizes != "" && s.hasValidSizes() {
-		s.Load.Payload = meanPayload(s.Workload())
+		s.Load.Payload = Size(s.Workload().PayloadMean())
 	}
 	for i, plan := range s.Faults {
 		if kind := choice.Match(plan.Kind, fault.Kinds()...); kind != plan.Kind { // copies of s can share the slice

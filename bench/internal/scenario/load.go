@@ -9,6 +9,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 
 	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/harness/preload"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -39,6 +40,7 @@ type Load struct {
 	HotspotOps   float64  `yaml:"hotspot_ops,omitempty" unit:"share"`
 	Sizes        string   `yaml:"sizes,omitempty"`
 	Filler       string   `yaml:"filler,omitempty" choice:"random,text,constant"`
+	Scatter      bool     `yaml:"scatter,omitempty"`
 	AllowMisses  bool     `yaml:"allow_misses,omitempty"`
 }
 
@@ -107,10 +109,8 @@ func LoadOptions(s Scenario) loadgen.Options {
 		Workload:    s.Workload(),
 	}
 
-	if !l.Preload && Preloads(s) {
-		o.Workload.Preload = true
-		o.Workload.Keys = l.automaticKeys()
-		o.PreloadWithin = automaticPreloadWithin
+	if Preloads(s) {
+		o = preload.Automatic(o)
 	}
 	if s.Safety != nil {
 		o.Workload.CASShare = s.Safety.CASShare

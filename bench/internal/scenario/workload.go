@@ -1,12 +1,11 @@
 package scenario
 
 import (
-	"math"
 	"strings"
-	"time"
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/raftmark/raftmark/internal/harness/preload"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/workloads"
 )
@@ -15,15 +14,7 @@ import (
 const (
 	axisWorkload = "load.workload"
 	workloadKeys = "load.key_dist load.keys load.read_share load.payload load.preload load.incr_share load.cas_share " +
-		"load.insert_share load.hot_share load.zipf_s load.hotspot_keys load.hotspot_ops load.sizes load.filler"
-)
-
-// Limits of a preload that the scenario did not ask for.
-const (
-	automaticPreloadWithin = 10 * time.Second
-	automaticPreloadBytes  = 128 << 20
-	// insertShareMin is the share of inserts above which a load soon writes enough keys for its own reads.
-	insertShareMin = 0.075
+		"load.insert_share load.hot_share load.zipf_s load.hotspot_keys load.hotspot_ops load.sizes load.filler load.scatter"
 )
 
 // Workload returns the operations that the section load describes.
@@ -32,6 +23,7 @@ func (s Scenario) Workload() loadgen.Workload {
 	w := loadgen.Workload{
 		Keys:         l.Keys,
 		KeyDist:      loadgen.KeyDist(l.KeyDist),
+		Scatter:      l.Scatter,
 		ZipfS:        l.ZipfS,
 		HotspotKeys:  l.HotspotKeys,
 		HotspotOps:   l.HotspotOps,
@@ -57,6 +49,7 @@ func (s *Scenario) SetWorkload(w loadgen.Workload) {
 	l := &s.Load
 	l.Keys = full.Keys
 	l.KeyDist = string(full.KeyDist)
+	l.Scatter = w.Scatter
 	l.ZipfS = w.ZipfS
 	l.HotspotKeys = w.HotspotKeys
 	l.HotspotOps = w.HotspotOps
@@ -66,33 +59,9 @@ func (s *Scenario) SetWorkload(w loadgen.Workload) {
 	l.CASShare = w.CASShare
 	l.InsertShare = w.InsertShare
 	l.Preload = w.Preload
-	l.Payload = meanPayload(full)
+	l.Payload = Size(full.PayloadMean())
 	l.Sizes = w.Sizes.String()
 	l.Filler = string(w.Filler)
-}
-
-// meanPayload returns the mean size of a value, which stands for a distribution in calibration and estimates.
-func meanPayload(w loadgen.Workload) Size {
-	var sum, weight float64
-	switch s := w.Sizes; s.Dist {
-	case loadgen.SizesUniform:
-		return Size((s.Min + s.Max) / 2)
-	case loadgen.SizesList:
-		for _, one := range s.List {
-			sum += one.Weight * float64(one.Bytes)
-			weight += one.Weight
-		}
-	case loadgen.SizesLognormal:
-		for z := -6.0; z <= 6; z += 1.0 / 32 {
-			density := math.Exp(-z * z / 2)
-			sum += density * min(max(float64(s.Median)*math.Exp(s.Sigma*z), float64(s.Min)), float64(s.Max))
-			weight += density
-		}
-	default:
-		return Size(w.PayloadBytes)
-	}
-
-	return Size(math.Round(sum / weight))
 }
 
 func (s Scenario) canPreload() bool {
@@ -107,15 +76,8 @@ func ExpectsHits(s Scenario) bool {
 // Preloads reports whether a run writes its keys before the warm-up: because of load.preload, or because its reads
 // would otherwise miss. An operational scenario controls the size of the log, so it must ask for a preload.
 func Preloads(s Scenario) bool {
-	l := s.Load
-	readsOwnInserts := l.unboundedKeys() && s.Workload().SetShare() > insertShareMin
-	small := l.Keys == l.automaticKeys() || l.unboundedKeys() // the reads of the latter adapt to fewer keys
-	return l.Preload || (ExpectsHits(s) && !readsOwnInserts && small && s.Course == nil)
-}
-
-// automaticKeys returns the number of keys that an automatic preload may write.
-func (l Load) automaticKeys() int {
-	return min(l.Keys, preloadKeysMax, automaticPreloadBytes/max(1, int(l.Payload)))
+	automatic := preload.Automatic(loadgen.Options{Workload: s.Workload()})
+	return s.Load.Preload || (ExpectsHits(s) && s.Course == nil && automatic.Workload.Preload)
 }
 
 // unboundedKeys reports whether load.keys limits neither the writes nor the reads.

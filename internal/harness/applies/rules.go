@@ -120,7 +120,7 @@ func flagRules() []Rule {
 			Why:      "--hosts moves only a scenario with placement process, or a system file",
 		},
 		{
-			Subjects: of("--kill", "--start", "--stop", "--leader-of", "--user", "--password-file", "--cacert"),
+			Subjects: of("--kill", "--start", "--stop", "--leader-of", "--max-data", "--user", "--password-file", "--cacert"),
 			Without:  of(Service),
 			Why:      "it is for running servers",
 		},

@@ -41,7 +41,7 @@ func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 		"field flush_bytes follows gateway grpc headers http if install key labels leads learner " +
 		"limit message metric missing name ok ordered password_env password_file path permanent ping port " +
 		"ports post promise renewal requires server_name source started swapped text timeout " +
-		"title tls_env tuning user value"
+		"title tls_env tuning used user value"
 	if got := strings.Join(choice.Untagged(reflect.TypeFor[spec]()), " "); got != freeTextKeys {
 		t.Errorf("got keys without a choice tag:\n%s\nwant only the free-text keys:\n%s", got, freeTextKeys)
 	}

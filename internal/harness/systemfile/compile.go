@@ -34,6 +34,7 @@ type compiled struct {
 	leads, follows, caughtUp *expr.Expr
 	ca, cert, key            *template
 	metrics                  *endpoint
+	space                    *spaceQuery
 	compiledGRPC
 }
 

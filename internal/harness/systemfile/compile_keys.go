@@ -147,6 +147,7 @@ func (c *compiler) roles() {
 		c.follows = c.condition("leader.follows", s.Leader.Follows, forNode|forReply)
 		c.caughtUp = c.condition("leader.caught_up", s.Leader.CaughtUp, forNode|forReply|forLeader)
 	}
+	c.space = c.spaceQuery(s.Space)
 	if s.Ready != nil {
 		c.ready = c.request("ready", *s.Ready, forNode)
 	}

@@ -46,6 +46,7 @@ type spec struct {
 	Hints         []hintSpec          `yaml:"hints" doc:"Explanations to add to error replies."`
 	Leader        *leaderSpec         `yaml:"leader" doc:"The request that asks a node for its role."`
 	Ready         *requestSpec        `yaml:"ready" doc:"A request that succeeds if a follower has caught up."`
+	Space         *spaceSpec          `yaml:"space" doc:"The request that asks a running node for its space."`
 	Connections   *int                `yaml:"connections" doc:"The maximum number of connections per node."`
 	TLS           *tlsSpec            `yaml:"tls" doc:"Enables TLS for HTTP, gRPC and RESP."`
 	Credentials   *credentialsSpec    `yaml:"credentials" doc:"The login for HTTP, gRPC and RESP."`

@@ -39,5 +39,6 @@ leader: # The leader of the bucket's stream. A server that has just started name
     json.account_details.0.stream_detail.name=KV_raftmark.cluster.leader and
     json.account_details.0.stream_detail.name=KV_raftmark.cluster.replicas.0
 ready: {port: monitor, http: GET /healthz}
+space: {port: monitor, http: GET /jsz, used: json.storage, limit: json.config.max_storage}
 disclose:
   features: is a message broker whose key-value store offers revisions, watches and expiry
