@@ -136,26 +136,16 @@ func (r *runner) block(ctx context.Context) (last bool, err error) {
 		return false, err
 	}
 
-	var b Block
-	if b.Serial, err = r.phase(ctx, clusters, r.serialLoad()); err != nil {
+	// A suspension would count against the build whose turn it was, so its block is discarded, with any error.
+	suspension := hostwatch.WatchSuspension()
+	b, err := r.measureBlock(ctx, clusters, began)
+	if len(suspension.Stop(0)) > 0 {
+		return false, nil
+	}
+	if err != nil {
 		return false, err
 	}
 
-	traceStages(ctx, clusters, &b.Serial)
-	concurrent := r.concurrentLoad()
-	if b.Concurrent, err = r.phase(ctx, clusters, concurrent); err != nil {
-		return false, err
-	}
-	if err := r.openPhase(ctx, clusters, concurrent, &b); err != nil {
-		return false, err
-	}
-
-	measured := r.clock.Now()
-	if err := countSeries(ctx, clusters, r.serialLoad(), &b.Serial); err != nil {
-		return false, err
-	}
-
-	b.reduce(r.hostPauses(r.clock.At(began), measured))
 	took := time.Since(began)
 	b.Seconds = took.Seconds()
 	r.result.Blocks = append(r.result.Blocks, b)
@@ -169,7 +159,31 @@ func (r *runner) block(ctx context.Context) (last bool, err error) {
 	}
 	last = spent || (r.result.Verdict.Final() && !r.Full)
 	if last && r.Profile > 0 && (r.Full || r.result.Verdict.Outcome != Pass) {
-		r.result.Base, r.result.New, r.result.ProfileErr = r.profile(ctx, clusters, concurrent)
+		r.result.Base, r.result.New, r.result.ProfileErr = r.profile(ctx, clusters, r.concurrentLoad())
 	}
 	return last, nil
+}
+
+// measureBlock runs the phases of a block whose clusters were started at the time began.
+func (r *runner) measureBlock(ctx context.Context, clusters clusters, began time.Time) (b Block, err error) {
+	if b.Serial, err = r.phase(ctx, clusters, r.serialLoad()); err != nil {
+		return b, err
+	}
+
+	traceStages(ctx, clusters, &b.Serial)
+	concurrent := r.concurrentLoad()
+	if b.Concurrent, err = r.phase(ctx, clusters, concurrent); err != nil {
+		return b, err
+	}
+	if err := r.openPhase(ctx, clusters, concurrent, &b); err != nil {
+		return b, err
+	}
+
+	measured := r.clock.Now()
+	if err := countSeries(ctx, clusters, r.serialLoad(), &b.Serial); err != nil {
+		return b, err
+	}
+
+	b.reduce(r.hostPauses(r.clock.At(began), measured))
+	return b, nil
 }

@@ -319,6 +319,9 @@ func (r Report) counts(b *strings.Builder) {
 	fmt.Fprintf(b, "attempts %d  redirects %d  late sends %d  generator CPU %.1f µs/op\n",
 		s.Attempts, s.Redirects, s.Late, r.CPUUsPerOp)
 
+	if s.Held > 0 {
+		fmt.Fprintf(b, "writes held in the backlog %d\n", s.Held)
+	}
 	if s.Hits+s.Misses > 0 {
 		fmt.Fprintf(b, "read hits %d  misses %d\n", s.Hits, s.Misses)
 	}

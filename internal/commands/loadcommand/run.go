@@ -84,8 +84,10 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	}
 
 	stop := startLoadProgress(f, r.generator, r.target, stderr)
+	suspension := hostwatch.WatchSuspension()
 	err = r.offer(ctx)
 	cpu := r.cpu.used()
+	suspended := suspension.Stop(0)
 	stop()
 
 	interrupted := errors.Is(err, context.Canceled)
@@ -95,6 +97,7 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	}
 
 	r.report = newReport(r, interrupted, cpu)
+	r.report.add("", suspended)
 	if errors.Is(err, space.ErrLimit) {
 		r.report.stoppedBy(err)
 	} else if err != nil && !interrupted {
