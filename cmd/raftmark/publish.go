@@ -18,14 +18,15 @@ import (
 
 // publishFlags are the flags of raftmark publish.
 type publishFlags struct {
-	out     string
-	title   string
-	png     bool
-	compare []string
-	check   bool
-	pack    bool
-	thin    bool
-	history bool
+	out       string
+	title     string
+	png       bool
+	compare   []string
+	check     bool
+	pack      bool
+	thin      bool
+	history   bool
+	keepNames bool
 }
 
 func newPublishCommand() *cobra.Command {
@@ -41,6 +42,9 @@ Publishing into an existing site adds results and keeps the existing ones. A res
 earlier copy. A DIR that is not a result is skipped, unless none is. Without DIR, publish only
 regenerates the pages. The same results always produce the same files. A result that records no commit,
 or was measured with uncommitted changes, is published with a warning.
+
+Hosts, logins and home directories become host-1, user-1 and /home/user-1 in all results of the site,
+unless you pass --keep-names. The result in DIR stays as it is.
 
 Only files that raftmark wrote are replaced, so SITE can be a git checkout with its own README.md.
 If another publish is writing to SITE, this one waits.
@@ -60,9 +64,9 @@ result or a changed file.`,
 			if f.check == (f.out != "") {
 				return exit.Usage(errors.New("publish needs either -o SITE or --check SITE"))
 			}
-			if f.check && (f.png || f.pack || f.thin || f.history || f.title != "" || len(f.compare) > 0) {
-				return exit.Usage(errors.New("--png, --pack, --thin, --history, --title, --compare: must be left out with " +
-					"--check, which writes no pages"))
+			if f.check && (f.png || f.pack || f.thin || f.history || f.keepNames || f.title != "" || len(f.compare) > 0) {
+				return exit.Usage(errors.New("--png, --pack, --thin, --history, --keep-names, --title, --compare: must be " +
+					"left out with --check, which writes no pages"))
 			}
 			return nil
 		},
@@ -81,12 +85,20 @@ result or a changed file.`,
 	flags.BoolVar(&f.pack, "pack", false, "compress the tables of the added results with gzip")
 	flags.BoolVar(&f.thin, "thin", false, "like --pack, and omit per-operation data and the charts that need it")
 	flags.BoolVar(&f.history, "history", false, "include the client histories, which raftmark check needs")
+	flags.BoolVar(&f.keepNames, "keep-names", false, "publish hosts, logins and home directories instead of stand-ins")
 	flags.BoolVar(&f.check, "check", false, "verify SITE instead of publishing")
 	return cmd
 }
 
 func (f *publishFlags) run(cmd *cobra.Command, args []string) error {
-	options := site.Options{Title: f.title, PNG: f.png, Pack: f.pack, Thin: f.thin, Histories: f.history}
+	options := site.Options{
+		Title:     f.title,
+		PNG:       f.png,
+		Pack:      f.pack,
+		Thin:      f.thin,
+		Histories: f.history,
+		KeepNames: f.keepNames,
+	}
 	for _, text := range f.compare {
 		base, fresh, ok := strings.Cut(text, ",")
 		if !ok || base == "" || fresh == "" {

@@ -13,4 +13,6 @@
 //
 // It cannot recognize an unregistered secret outside these patterns, such as a positional argument, or one that a
 // program has transformed. See "Secrets" in docs/reference/result-format.md.
+//
+// [Names] replaces hosts, logins and home directories, which a result keeps and its published copy does not.
 package redact

@@ -25,4 +25,6 @@
 //     with a warning. A directory with the user's index.html is rejected.
 //  7. Concurrent calls for one directory run one after the other. An interrupted call loses nothing, and the next call
 //     cleans up after it.
+//  8. No file names a host, a login or a home directory, unless Options.KeepNames is set. Only the site's copies get
+//     the stand-ins, and the pages are rendered from those copies.
 package site

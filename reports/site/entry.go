@@ -156,13 +156,13 @@ func copyResult(dir, fresh string, names []string, o Options) error {
 	if _, err := openFully(fresh); err != nil {
 		return err
 	}
-	if _, err := result.Redact(fresh); err != nil {
-		return err
-	}
 	if o.Histories {
 		if err := copyHistories(dir, fresh, o.Pack || o.Thin); err != nil {
 			return err
 		}
+	}
+	if _, err := redactCopy(fresh, o); err != nil {
+		return err
 	}
 	if o.Pack || o.Thin || slices.Contains(names, result.CheckpointFile) {
 		return reduce(fresh, o)

@@ -42,6 +42,38 @@ func splitOverviews(dirs []string) (results []string, overviews map[string]overv
 	return results, overviews, nil
 }
 
+// writeOverviews writes the indexes of the added overviews. Unless o keeps the names, it also removes them from all
+// indexes of the site, which quote the error that left a part out.
+func writeOverviews(site string, added map[string]overview.Index, o Options) error {
+	names, err := dataDirs(site)
+	if err != nil {
+		return err
+	}
+
+	all := maps.Clone(added)
+	for _, name := range names {
+		_, isAdded := added[name]
+		if x, err := overview.Read(filepath.Join(site, name)); err == nil && !isAdded {
+			all[name] = x
+		}
+	}
+
+	for name, x := range all {
+		_, isAdded := added[name]
+		stored := x.Omitted
+		if !o.KeepNames {
+			x.Omitted = anonymizeTexts(stored)
+		}
+		if !isAdded && maps.Equal(stored, x.Omitted) {
+			continue
+		}
+		if err := x.Write(filepath.Join(site, name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // looksLikeOverview reports whether dir is an overview that raftmark wrote, even a corrupt one.
 func looksLikeOverview(dir string) bool {
 	return overview.Is(dir) && (outdir.Generated(filepath.Join(dir, "overview.json")) || hasReport(dir))

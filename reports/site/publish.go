@@ -30,6 +30,8 @@ type Options struct {
 	// Pack compresses the CSV files of the added results. Thin implies Pack, and also omits per-operation data and
 	// exports. Histories includes the client histories that `raftmark check` needs.
 	Pack, Thin, Histories bool
+	// KeepNames keeps hosts, logins and home directories. By default, all results of the site get stand-ins for them.
+	KeepNames bool
 }
 
 // Published describes a site after Publish.
@@ -72,6 +74,11 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	if err := checkConflicts(out, dirs, names, overviews); err != nil {
 		return nil, err
 	}
+	if !o.KeepNames {
+		if err := checkAnonymizable(out, dirs); err != nil {
+			return nil, err
+		}
+	}
 
 	p := &Published{Page: filepath.Join(out, pageFile)}
 	for i, dir := range dirs {
@@ -85,15 +92,13 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 		}
 	}
 
-	for name, index := range overviews {
-		if err := index.Write(filepath.Join(out, name)); err != nil {
-			return nil, err
-		}
+	if err := writeOverviews(out, overviews, o); err != nil {
+		return nil, err
 	}
 
 	entries, err := read(out)
 	if err == nil {
-		err = redactEntries(out, entries)
+		err = redactEntries(out, entries, o)
 	}
 	if err != nil {
 		return nil, err

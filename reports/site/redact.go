@@ -9,15 +9,26 @@ import (
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
-// redactEntries removes secrets from the results of a site, including those that an earlier release published.
-func redactEntries(site string, entries []*entry) error {
+// redactCopy removes the secrets and, unless o keeps them, the names from the copy of a result. It reports whether any
+// file changed.
+func redactCopy(dir string, o Options) (changed bool, err error) {
+	changed, err = result.Redact(dir)
+	if err != nil || o.KeepNames {
+		return changed, err
+	}
+	anonymized, err := anonymize(dir)
+	return changed || anonymized, err
+}
+
+// redactEntries applies redactCopy to the results of a site, including those that an earlier release published.
+func redactEntries(site string, entries []*entry, o Options) error {
 	for _, e := range entries {
 		if e.err != nil {
 			continue
 		}
 		dir := filepath.Join(site, e.name)
-		changed, err := result.Redact(dir)
-		if changed {
+		changed, err := redactCopy(dir, o)
+		if changed && err == nil {
 			e.result, err = result.Open(dir)
 		}
 		if err != nil {
@@ -59,7 +70,7 @@ func sameResult(dir, to string) (bool, error) {
 		}
 		defer os.RemoveAll(copies[i])
 		if err = copyFiles(from, copies[i], names); err == nil {
-			_, err = result.Redact(copies[i])
+			_, err = redactCopy(copies[i], Options{})
 		}
 		if err != nil {
 			return false, differs

@@ -108,7 +108,7 @@ func TestSecretsAreNeitherStoredNorPublished(t *testing.T) {
 	sums := read(t, oldResultDir, result.ChecksumsFile) + sum + "  " + name + "\n"
 	must(err, os.WriteFile(filepath.Join(oldResultDir, result.ChecksumsFile), []byte(sums), 0o644))
 	siteDir := filepath.Join(dir, "site")
-	if p := publish(t, siteDir, site.Options{}, oldResultDir, w.Dir()); p.Results != 2 {
+	if p := publish(t, siteDir, site.Options{KeepNames: true}, oldResultDir, w.Dir()); p.Results != 2 {
 		t.Errorf("got %+v, want two results with valid checksums", p)
 	}
 	if siteSecrets, originalSecrets := countSecrets(t, siteDir), countSecrets(t, oldResultDir); siteSecrets != 0 ||
@@ -120,7 +120,7 @@ func TestSecretsAreNeitherStoredNorPublished(t *testing.T) {
 		"session=", "") {
 		t.Errorf("got\n%s\nwant the file with only its secrets masked", got)
 	}
-	publish(t, siteDir, site.Options{}, oldResultDir) // must succeed: the redacted copy counts as the same result
+	publish(t, siteDir, site.Options{KeepNames: true}, oldResultDir) // must succeed: the redacted copy counts as the same result
 }
 
 func TestSecretInStoredArmNameCausesWarning(t *testing.T) {
