@@ -24,6 +24,7 @@ type Overview struct {
 // Add writes the report of a part that has ended, and a page on which the parts not yet added are pending. It returns
 // the part's main finding as one line, and the path of the page.
 func (o *Overview) Add(part string) (answer, page string, err error) {
+	defer recoverAsError(o.Dir, &err)
 	x, err := index.Read(o.Dir)
 	if err != nil {
 		return "", "", fmt.Errorf("%w: %w", ErrResult, err)
@@ -38,7 +39,8 @@ func (o *Overview) Add(part string) (answer, page string, err error) {
 }
 
 // Finish writes the reports of the remaining parts, and the final page. The files equal those of [Render].
-func (o *Overview) Finish() (Rendered, error) {
+func (o *Overview) Finish() (_ Rendered, err error) {
+	defer recoverAsError(o.Dir, &err)
 	x, err := index.Read(o.Dir)
 	if err != nil {
 		return Rendered{}, fmt.Errorf("%w: %w", ErrResult, err)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"runtime/debug"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
@@ -56,7 +57,17 @@ func Render(dir string) (Rendered, error) { return render(dir, false) }
 // RenderVectors is like [Render], but omits the PNG charts, which account for most of a report's size.
 func RenderVectors(dir string) (Rendered, error) { return render(dir, true) }
 
-func render(dir string, vectorsOnly bool) (Rendered, error) {
+// recoverAsError turns a panic into an error. A bug in a report must not stop a benchmark that has more to measure, or
+// hide where its result is.
+func recoverAsError(dir string, err *error) {
+	if cause := recover(); cause != nil {
+		*err = fmt.Errorf("render the report of %s: %v; the result is intact, and this is a bug in raftmark:\n%s",
+			dir, cause, debug.Stack())
+	}
+}
+
+func render(dir string, vectorsOnly bool) (_ Rendered, err error) {
+	defer recoverAsError(dir, &err)
 	if overview.Is(dir) {
 		o := Overview{Dir: dir, vectorsOnly: vectorsOnly}
 		return o.Finish()

@@ -52,15 +52,16 @@ func (l *loops) fullTable(points []point) *table.Table {
 		labels = 1
 	}
 
+	latencies := []string{"p50", "p99"}
 	t := l.Table("Closed loop with commands of "+points[0].size()+". Latencies are service times. Values are "+
-		"medians over runs.", labels, append([]string{"clients", "throughput", "p50", "p99"}, l.costColumns()...)...)
+		"medians over runs.", labels, slices.Concat([]string{"clients", "throughput"}, latencies, l.costColumns())...)
 	for _, a := range l.Arms {
 		for _, p := range a.Closed {
 			switch clients := format.Count(cmp.Or(p.Active, p.Proposers)); {
 			case !slices.Contains(points, pointOf(p)):
 			case p.N == 0:
-				a.Row(t, clients, table.Cell{Text: p.Why, Tone: table.Bad}, format.Missing(), format.Missing(),
-					format.Missing(), format.Missing())
+				unmeasured := slices.Repeat([]table.Cell{format.Missing()}, len(latencies)+len(l.costColumns()))
+				a.Row(t, append([]table.Cell{clients, {Text: p.Why, Tone: table.Bad}}, unmeasured...)...)
 			default:
 				tail := format.Us(p.P99Us, int(p.N), .99)
 				tail.Text += format.Spread(runs(a, pointOf(p), p99))
