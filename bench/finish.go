@@ -34,7 +34,7 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	}
 
 	var rewindErr error
-	if interrupted {
+	if (interrupted && b.Pairs != nil) || errors.Is(failed, experiment.ErrDiskFull) {
 		rewindErr = b.rewind()
 	}
 	if b.Hosts != nil {
@@ -53,7 +53,7 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 		b.Writer.Close(),
 	)
 	if err != nil {
-		err = fmt.Errorf("write the result: %w", err)
+		outcome.Dir, err = b.afterWriteError(outcome.Summary, err)
 	}
 
 	data := b.DataDir()
@@ -63,6 +63,17 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 		err = errors.Join(err, os.Remove(data))
 	}
 	return outcome, err
+}
+
+// afterWriteError returns the directory that has the result, and the error to report.
+func (b *bench) afterWriteError(s result.Summary, failed error) (dir string, err error) {
+	// A resumed result keeps its earlier rounds, and a load host has copied its own.
+	if lacksSpace(failed) && !complete(b.Dir) && b.opts.earlier == nil && b.opts.reach == nil {
+		if dir, err := b.rescue(s); err == nil {
+			return dir, fmt.Errorf("%s has no space for the result, so it is in %s", b.Dir, dir)
+		}
+	}
+	return b.opts.Dir, fmt.Errorf("write the result: %w", failed)
 }
 
 // readChanges records how the host's counters have changed since the start.
@@ -124,7 +135,7 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 		})
 
 		conditions := validity.Conditions{Scenario: arm.Scenario, Rounds: len(one.SteadyRuns), Faults: one.Faults}
-		if failed != nil { // otherwise, nothing else would invalidate the result
+		if failed != nil && !b.rewound { // otherwise, nothing else would invalidate the result
 			conditions.HostLostIn = arm.HostLostIn
 		}
 		if b.unfinished {
@@ -201,12 +212,16 @@ func (b *bench) stopped(interrupted bool, failed error) (findings []result.Findi
 	case b.provisional:
 		findings = append(findings, result.NewFinding(finding.Unfinished, 0, nil))
 	case b.rewound:
-		findings = append(findings, result.NewFinding(finding.RoundsKept, 0, finding.Values{"round": b.Last.Rounds}))
+		values := finding.Values{"round": b.Last.Rounds}
+		if failed != nil {
+			values[finding.Detail] = failed
+		}
+		findings = append(findings, result.NewFinding(finding.RoundsKept, 0, values))
 	case interrupted:
 		findings = append(findings, result.NewFinding(finding.Interrupted, 0, nil))
 	}
 
-	if failed != nil {
+	if failed != nil && !b.rewound { // the failure belongs to the discarded round
 		findings = append(findings, result.NewFinding(finding.EndedEarly, 0, finding.Values{finding.Detail: failed}))
 	}
 
@@ -302,6 +317,9 @@ func (b *bench) storage(s scenario.Scenario) []result.Finding {
 func (b *bench) asRun(s scenario.Scenario) scenario.Scenario {
 	if b.opts.earlier == nil { // a checkpoint has the count
 		s.Runs = min(s.Runs, max(1, b.Round))
+	}
+	if b.rewound {
+		s.Runs = min(s.Runs, b.Last.Rounds)
 	}
 	return s
 }

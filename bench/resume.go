@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/atomicfile"
@@ -186,7 +187,8 @@ func (e *earlier) checkOptions(o Options) error {
 }
 
 // resume continues the experiment in a hidden subdirectory of its result, and then replaces all files together.
-// If it fails without a safety violation, the result stays as it is, and the subdirectory is kept as evidence.
+// If it fails without a safety violation, the result stays as it is, and the subdirectory is kept as evidence. Rounds
+// that were completed before the disk was full are added.
 func (o Options) resume(ctx context.Context) (outcome Outcome, err error) {
 	dir := o.Dir
 	e, unlock, err := openEarlier(dir)
@@ -214,6 +216,7 @@ func (o Options) resume(ctx context.Context) (outcome Outcome, err error) {
 
 		switch {
 		case outcome.Summary.Verdict == result.VerdictUnsafe && (failed == nil || opens(fresh)):
+		case errors.Is(failed, experiment.ErrDiskFull) && e.extended && complete(fresh):
 		case failed != nil:
 			outcome.Dir = filepath.Join(dir, "failed-"+time.Now().UTC().Format("20060102T150405Z"))
 			failed = errors.Join(failed, os.Rename(fresh, outcome.Dir))
@@ -245,6 +248,13 @@ func (o Options) resume(ctx context.Context) (outcome Outcome, err error) {
 func opens(dir string) bool {
 	_, err := result.Open(dir)
 	return err == nil
+}
+
+// complete reports whether dir has a readable result with its checksums and without a failure.
+func complete(dir string) bool {
+	r, err := result.Open(dir)
+	_, sumsErr := listed(dir)
+	return err == nil && sumsErr == nil && !unrepairable(r.Summary)
 }
 
 // removeReplaced removes the checkpoint and the profiles that the result in dir no longer lists.
@@ -285,7 +295,7 @@ func (b *bench) measureMore(ctx context.Context, e *earlier) error {
 
 	b.Deadline -= e.Used
 	b.FitNextRound()
-	return b.kind.Measure(ctx)
+	return b.measureUntilDiskFull(ctx)
 }
 
 func (b *bench) copyHistory(path string) error {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// rewind discards the measurements of the round that was interrupted, unless it is the first or violates safety.
+// rewind discards the measurements of the round that was cut short, unless it is the first or violates safety.
 func (b *bench) rewind() error {
 	if b.Last == nil {
 		return nil
@@ -48,7 +48,7 @@ func (b *bench) trim() error {
 	}
 
 	histories, err := historiesOf(b.Dir)
-	errs := []error{err, b.Ops.Close(), b.Intervals.Close()}
+	errs := []error{err, b.replaceStream(result.OpsFile, b.Ops), b.replaceStream(result.IntervalsFile, b.Intervals)}
 	for _, path := range histories {
 		if b.afterCheckpoint(path) {
 			errs = append(errs, b.Writer.RemoveHistory(path))
@@ -62,6 +62,22 @@ func (b *bench) trim() error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// stream is a file that is written during the runs.
+type stream interface {
+	Close() error
+	Abort()
+}
+
+// replaceStream commits the trimmed copy of a file. If a full disk prevented the original, the copy is empty, and would
+// claim that there were no operations.
+func (b *bench) replaceStream(name string, trimmed stream) error {
+	if _, err := os.Stat(filepath.Join(b.Dir, name)); errors.Is(err, fs.ErrNotExist) {
+		trimmed.Abort()
+		return nil
+	}
+	return trimmed.Close()
 }
 
 // copyStreams writes the operations and intervals of r that belong to the runs that the arms have recorded.
