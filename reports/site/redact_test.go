@@ -120,7 +120,7 @@ func TestSecretsAreNeitherStoredNorPublished(t *testing.T) {
 		"session=", "") {
 		t.Errorf("got\n%s\nwant the file with only its secrets masked", got)
 	}
-	publish(t, siteDir, site.Options{KeepNames: true}, oldResultDir) // must succeed: the redacted copy counts as the same result
+	publish(t, siteDir, site.Options{}, oldResultDir) // must succeed: the redacted copy counts as the same result
 }
 
 func TestSecretInStoredArmNameCausesWarning(t *testing.T) {
