@@ -150,8 +150,8 @@ import (
 //     order, which causes compactions), every write has its own key, so every acknowledged write is verified. Otherwise
 //     only the last write per key is. Default: uniform.
 //   - Load.ReadShare float64 (load.read_share): Share of operations that are reads, 0 to 1. Default: 0.1.
-//   - Load.MaxInflight int (load.max_inflight): Maximum operations in flight. Operations beyond it are shed and
-//     counted. Default: 8192.
+//   - Load.MaxInflight int (load.max_inflight): Maximum operations in flight, whose values are also limited to 2 GiB.
+//     Operations beyond either limit are shed and counted. Default: 8192.
 //   - Load.Timeout Duration (load.timeout): Client timeout per operation, 10ms to 10m. Default: 10s.
 //   - Load.Conns string (load.conns): Client connections per node: a number up to 16384, per-client for one per
 //     operation in flight, or auto, which pipelines on four in a closed loop and above 4500/s. Default: auto.

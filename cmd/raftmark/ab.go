@@ -98,8 +98,12 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 		return exit.Usage(err)
 	}
 
-	dir, err := createABOutput(outputDir(f.out, "ab"))
+	dir, release, err := claimOutput(f.out, "ab")
 	if err != nil {
+		return exit.Usage(err)
+	}
+	defer release()
+	if dir, err = createABOutput(dir); err != nil {
 		return exit.Usage(err)
 	}
 

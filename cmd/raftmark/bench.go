@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/reports"
@@ -209,9 +209,18 @@ func (f *benchFlags) runScenario(
 ) error {
 	interrupt.OutlivePipes()
 
+	opts := f.options(s)
+	if !opts.Resume {
+		dir, release, err := claimOutput(f.out, s.Name)
+		if err != nil {
+			return err
+		}
+		defer release()
+		opts.Dir = dir
+	}
+
 	// Measure. An outcome with a directory has a result to report, even after an error.
 	progress := f.newProgress(cmd)
-	opts := f.options(s)
 	opts.Labels = labels
 	opts.Report = withLivePage(cmd, progress.update)
 	opts.Again = repeatsAllowed(s)
@@ -369,9 +378,9 @@ func (f *benchFlags) parse(scenarios int) (labels map[string]string, thresholds 
 	return labels, thresholds, errs.Err()
 }
 
-// outputDir returns the result directory: --output if it is set, otherwise results/<utc>-<name>.
+// outputDir returns the directory that [claimOutput] would choose if no other command started in this second.
 func outputDir(out, name string) string {
-	return cmp.Or(out, filepath.Join("results", time.Now().UTC().Format("20060102T150405Z")+"-"+name))
+	return cmp.Or(out, outdir.Stamped(resultsDir, name, time.Now()))
 }
 
 // checkOutput returns an error unless the result directory is new or empty.

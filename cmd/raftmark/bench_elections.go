@@ -81,7 +81,12 @@ func (f *electionFlags) run(cmd *cobra.Command) error {
 		return exit.Usage(err)
 	}
 
-	dir := outputDir(f.out, bench.ElectionsName)
+	dir, release, err := claimOutput(f.out, bench.ElectionsName)
+	if err != nil {
+		return err
+	}
+	defer release()
+
 	if !f.quiet {
 		o.Report = electionProgress(cmd)
 	}

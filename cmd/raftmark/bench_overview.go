@@ -1,14 +1,11 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -101,16 +98,12 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 		return startError(cmd, err)
 	}
 
-	usual := outputDir("", overview.Name)
-	dir := cmp.Or(o.out, usual)
-	o.sizes.dir = dir
-	parent := cmp.Or(o.out, filepath.Dir(usual))
+	dir := outputDir(o.out, overview.Name)
+	o.placeParts(dir, parts, index)
 	var scenarios []bench.Scenario
 	var notes []string
 	var planned time.Duration
 	for _, p := range parts {
-		index.Parts[p.Name] = strings.TrimSuffix(filepath.Base(usual), overview.Name) + p.Name
-		p.flags.out = filepath.Join(parent, index.Parts[p.Name])
 		scenarios = append(scenarios, p.Scenario)
 		notes = append(notes, p.flags.notes...)
 		planned += p.Planned()
@@ -152,6 +145,13 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	if o.dryRun {
 		return nil
 	}
+
+	dir, release, err := claimOutput(o.out, overview.Name)
+	if err != nil {
+		return err
+	}
+	defer release()
+	o.placeParts(dir, parts, index)
 	if err := index.Write(dir); err != nil {
 		return fmt.Errorf("create the overview: %w", err)
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -79,11 +78,11 @@ func (f *probeFlags) run(cmd *cobra.Command) error {
 		return nil
 	}
 
-	dir := cmp.Or(f.output, filepath.Join("results", time.Now().UTC().Format("20060102T150405Z")+"-probe-"+o.Product.Name))
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	dir, release, err := claimOutput(f.output, "probe-"+o.Product.Name)
+	if err != nil {
 		return exit.Usage(fmt.Errorf("--output: %w", err))
 	}
-	defer func() { _ = os.Remove(dir) }() // removes dir only if it is still empty
+	defer release()
 
 	if o.Dir, err = os.MkdirTemp("", "raftmark-probe-"); err == nil {
 		err = os.Chmod(o.Dir, 0o755) // a server may run as another user

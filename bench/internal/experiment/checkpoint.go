@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/memento"
 )
 
-// Checkpoint is the state of an experiment with a budget after a complete round. An experiment continues only from
+// Checkpoint is the state of a comparison after a complete round. An experiment continues only from
 // there, because the runs of a round are compared with each other and must be close in time.
 type Checkpoint struct {
 	Rounds int           // the number of complete rounds
@@ -29,9 +29,11 @@ func (e *Experiment) state() (shared, roots []any) {
 	return shared, roots
 }
 
-// checkpoint sets e.Last after a round of a budget, unless an interruption may have cut that round short.
+// checkpoint sets e.Last after a round of a comparison, unless an interruption may have cut that round short. Without a
+// budget, it only serves a later round that fills the disk.
 func (e *Experiment) checkpoint(ctx context.Context, number int, next []*Arm, took time.Duration) {
-	if e.Pairs == nil || e.Kind == nil || ctx.Err() != nil {
+	compares := len(e.Arms) > 1 && e.Scenario.Safety == nil
+	if !compares || (e.Pairs == nil && len(next) == 0) || e.Kind == nil || ctx.Err() != nil {
 		return
 	}
 	shared, roots := e.state()

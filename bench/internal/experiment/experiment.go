@@ -65,7 +65,7 @@ type Experiment struct {
 	Deadline time.Duration
 	// Final lists the arms that were still being measured when the budget ran out.
 	Final []string
-	// Last is the state after the last complete round of a budget. It is nil before the first.
+	// Last is the state after the last complete round of a comparison. It is nil before the first.
 	Last *Checkpoint
 	// Idle, if set, is called before a run, while no load runs and the arms hold only runs that will be kept.
 	Idle func()

@@ -184,7 +184,7 @@ func (e *Experiment) runTogether(
 	if err := cmp.Or(ctx.Err(), e.Afford(number, expected(arms))); err != nil {
 		return nil, err
 	}
-	if e.Last == nil { // otherwise, an interruption would discard the runs of this round
+	if e.Last == nil || e.Pairs == nil { // otherwise, an interruption would discard the runs of this round
 		e.idle()
 	}
 	if e.Pairs != nil {
@@ -272,6 +272,7 @@ func (e *Experiment) runOnce(ctx context.Context, arm *Arm, number int, run RunF
 		}
 		if !again {
 			e.reportFullDisk(arm)
+			err = errors.Join(err, e.checkNodesDisk(arm.Findings[before:]))
 		}
 		unsafe = slices.ContainsFunc(arm.Findings[before:], Unsafe)
 		return !arm.KeepData && !unsafe, err

@@ -84,7 +84,7 @@ func (k *Kind) openLoad(s scenario.Scenario, rate scenario.Rate, number int) loa
 	return loadgen.Options{
 		Rate:        float64(rate),
 		Schedule:    loadgen.ScheduleConst,
-		InflightMax: s.Load.MaxInflight,
+		InflightMax: scenario.InflightLimit(s.Load, int(s.Closed.Payload)),
 		Timeout:     openTimeout,
 		Seed:        s.Seed + uint64(number),
 		Clock:       k.Clock,

@@ -107,8 +107,8 @@ func (s Scenario) validateCourse(f *fieldErrors) {
 
 	f.need(b.Entries >= least && b.Entries <= BacklogEntriesMax, "course.backlog.entries", b.Entries, "%d to %d",
 		least, BacklogEntriesMax)
-	f.need(b.Clients >= 1 && b.Clients <= BacklogClientsMax, "course.backlog.clients", b.Clients, "1 to %d",
-		BacklogClientsMax)
+	clientsMax := withinInflightBytes(BacklogClientsMax, int(b.Payload))
+	f.need(b.Clients >= 1 && b.Clients <= clientsMax, "course.backlog.clients", b.Clients, "1 to %d", clientsMax)
 	f.need(b.Payload >= payloadBytesMin && b.Payload <= payloadBytesMax, "course.backlog.payload", b.Payload,
 		"%dB to %dB", payloadBytesMin, payloadBytesMax)
 	f.need(b.Keys >= 1 && b.Keys <= backlogKeysMax, "course.backlog.keys", b.Keys, "1 to %d", backlogKeysMax)

@@ -102,7 +102,7 @@ func LoadOptions(s Scenario) loadgen.Options {
 	l := s.Load
 	o := loadgen.Options{
 		Warmup:      time.Duration(s.Warmup),
-		InflightMax: l.MaxInflight,
+		InflightMax: InflightLimit(l, s.Workload().PayloadMax()),
 		Timeout:     time.Duration(l.Timeout),
 		Workload:    s.Workload(),
 	}

@@ -65,7 +65,8 @@ type Options struct {
 // Validate returns all validation errors. The messages refer to the command-line flags.
 func (o Options) Validate() error {
 	var errs valid.Errors
-	errs.Check(o.Clients >= 1 && o.Clients <= 4096, "--clients: %d, want 1 to 4096", o.Clients)
+	clientsMax := min(4096, loadgen.InflightBytes/int64(max(1, o.Workload.PayloadMax())))
+	errs.Check(o.Clients >= 1 && int64(o.Clients) <= clientsMax, "--clients: %d, want 1 to %d", o.Clients, clientsMax)
 	errs.Check(o.Rounds >= 1 && o.Rounds <= 1000, "--rounds: %d, want 1 to 1000", o.Rounds)
 	errs.Check(o.Turn >= time.Millisecond && o.Turn <= 10*time.Second, "--turn: %v, want 1ms to 10s", o.Turn)
 	errs.Check(time.Duration(o.Rounds)*o.Turn <= phaseMax, "--rounds times --turn: %v, want at most %v",

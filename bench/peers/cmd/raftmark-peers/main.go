@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/reports"
 )
@@ -173,9 +173,13 @@ func (f *flags) open(s *bench.Scenario) error {
 }
 
 func (f *flags) measure(ctx context.Context, s bench.Scenario, out, errOut io.Writer) error {
-	if f.dir == "" {
-		f.dir = filepath.Join("results", time.Now().UTC().Format("20060102T150405Z")+"-peers")
+	dir, release, err := outdir.Claim(f.dir, "results", "peers")
+	if err != nil {
+		return err
 	}
+	defer release()
+	f.dir = dir
+
 	fmt.Fprintf(errOut, "about %v: %d runs of %d systems, in alternating order\n",
 		s.Planned(names()...).Round(time.Second), f.runs, len(f.systems))
 	outcome, err := bench.Run(ctx, bench.Options{
