@@ -138,8 +138,9 @@ func (r *runner) block(ctx context.Context) (last bool, err error) {
 	}
 
 	// A suspension would count against the build whose turn it was, so its block is discarded, with any error.
+	concurrent := r.concurrentLoad()
 	suspension := hostwatch.WatchSuspension()
-	b, err := r.measureBlock(ctx, clusters, began)
+	b, err := r.measureBlock(ctx, clusters, concurrent, began)
 	if len(suspension.Stop(0)) > 0 {
 		return false, nil
 	}
@@ -160,19 +161,20 @@ func (r *runner) block(ctx context.Context) (last bool, err error) {
 	}
 	last = spent || (r.result.Verdict.Final() && !r.Full)
 	if last && r.Profile > 0 && (r.Full || r.result.Verdict.Outcome != Pass) {
-		r.result.Base, r.result.New, r.result.ProfileErr = r.profile(ctx, clusters, r.concurrentLoad())
+		r.result.Base, r.result.New, r.result.ProfileErr = r.profile(ctx, clusters, concurrent)
 	}
 	return last, nil
 }
 
 // measureBlock runs the phases of a block whose clusters were started at the time began.
-func (r *runner) measureBlock(ctx context.Context, clusters clusters, began time.Time) (b Block, err error) {
+func (r *runner) measureBlock(
+	ctx context.Context, clusters clusters, concurrent *load, began time.Time,
+) (b Block, err error) {
 	if b.Serial, err = r.phase(ctx, clusters, r.serialLoad()); err != nil {
 		return b, err
 	}
 
 	traceStages(ctx, clusters, &b.Serial)
-	concurrent := r.concurrentLoad()
 	if b.Concurrent, err = r.phase(ctx, clusters, concurrent); err != nil {
 		return b, err
 	}
