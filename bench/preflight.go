@@ -91,8 +91,8 @@ func checkVolatile(s Scenario, disk result.Storage, place, fix string) error {
 	if !disk.Volatile() || !scenario.TimesSyncs(s) || s.AllowVolatile {
 		return nil
 	}
-	return fmt.Errorf("%s has %s, so no write would be durable: %s, or accept that with -L allow_volatile=true",
-		place, disk.Verdict, fix)
+	return fmt.Errorf("%s has %s, so no write would be durable: %s; bench and ab accept it with "+
+		"-L allow_volatile=true", place, disk.Verdict, fix)
 }
 
 // preflightHosts is like preflight for nodes on remote hosts.

@@ -43,7 +43,7 @@ func (g *Generator) runOpen(start time.Duration) {
 
 		// Warm up at the initial rate.
 		from := start + g.opts.Warmup
-		p.run(from, from) // operations still overdue when the warm-up ends are skipped
+		p.run(from, true)
 
 		// Restart the schedule, so that the measured phase inherits no overdue operations.
 		g.watch.begin()
@@ -56,11 +56,7 @@ func (g *Generator) runOpen(start time.Duration) {
 		g.setWindow(from, to)
 
 		// Send the load of the measured phase.
-		shedFrom := Forever
-		if to != Forever {
-			shedFrom = to + overrun
-		}
-		p.run(to, shedFrom)
+		p.run(to, false)
 		close(finished)
 
 		p.emptyBacklog(nil)
@@ -90,9 +86,9 @@ type pacer struct {
 }
 
 // run starts each operation that is scheduled before end, in time for its due time or immediately if it is overdue. It
-// returns when all have started or the generator is stopped. Operations that are still overdue at giveUp are skipped in
-// the warm-up (giveUp == end), and shed in the measured phase.
-func (p *pacer) run(end, giveUp time.Duration) {
+// returns when all have started or the generator is stopped. Only a warm-up skips operations: those beyond its slow
+// start, and those that are still overdue at its end. The measured phase sheds what is overdue after the overrun.
+func (p *pacer) run(end time.Duration, warmup bool) {
 	defer p.batch.flush()
 	for {
 		if p.g.newRate.Load() != nil {
@@ -110,12 +106,12 @@ func (p *pacer) run(end, giveUp time.Duration) {
 			return
 		}
 
-		switch warmup := giveUp == end; {
+		switch {
 		case warmup && p.now >= end:
 			return
 		case warmup && p.g.throttle.startsTooFast():
 			p.batch.flush() // a pacer that only skips does not fill its batch
-		case p.now < giveUp:
+		case p.now-overrun < end:
 			p.submitOrShed(due)
 		default:
 			p.g.shed(p.g.offer(due), p.now)

@@ -175,8 +175,29 @@ func TestWarmUpDoesNotFloodAServerWhoseRepliesAreLate(t *testing.T) {
 	}
 }
 
+// A benchmark stops its load by a cancellation, so the measured phase has no planned end.
+func TestMeasuredPhaseWithoutAnEndSkipsNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		opts := largeWrites()
+		opts.Duration = 0
+		ctx, stop := context.WithCancel(t.Context())
+		g, ended := startOnModel(ctx, t, opts, fifoServer(2000).withRoundTrip(time.Second))
+
+		time.Sleep(2*time.Second - time.Millisecond)
+		stop()
+		if err := <-ended; err != nil || g.Counters().OK != 1000 {
+			t.Errorf("got %+v and error %v, want 1000 acknowledged writes", g.Counters(), err)
+		}
+	})
+}
+
 func TestSlightOverloadIsThrottledBeforeWritesExpire(t *testing.T) {
-	opts := Options{Rate: 420, Duration: time.Minute, Timeout: 2 * time.Second, Workload: Workload{PayloadBytes: 256 << 10}}
+	opts := Options{
+		Rate:     420,
+		Duration: 30 * time.Second,
+		Timeout:  time.Second,
+		Workload: Workload{PayloadBytes: 256 << 10},
+	}
 	s, _ := runOnModel(t, opts, fifoServer(400))
 
 	if s.AchievedPerS < 396 || s.Unknown > 0 {
@@ -358,11 +379,11 @@ func TestThrottleFindsTheSuccessorOfAnOverloadedLeader(t *testing.T) {
 	}
 }
 
-// startOverload runs a tenfold load in a synctest bubble, and returns once it has a backlog.
-func startOverload(ctx context.Context, t *testing.T, opts Options) (*Generator, <-chan error) {
+// startOnModel starts a load in a synctest bubble.
+func startOnModel(ctx context.Context, t *testing.T, opts Options, model replyModel) (*Generator, <-chan error) {
 	t.Helper()
 	opts.Clock = clock.New()
-	target := &modelTarget{clock: opts.Clock, start: opts.Clock.Now(), model: fifoServer(300)}
+	target := &modelTarget{clock: opts.Clock, start: opts.Clock.Now(), model: model}
 	g, err := New(opts, target, Tee())
 	if err != nil {
 		t.Fatal(err)
@@ -373,6 +394,13 @@ func startOverload(ctx context.Context, t *testing.T, opts Options) (*Generator,
 
 	ended := make(chan error, 1)
 	go func() { ended <- g.Run(ctx) }()
+	return g, ended
+}
+
+// startOverload runs a tenfold load in a synctest bubble, and returns once it has a backlog.
+func startOverload(ctx context.Context, t *testing.T, opts Options) (*Generator, <-chan error) {
+	t.Helper()
+	g, ended := startOnModel(ctx, t, opts, fifoServer(300))
 	time.Sleep(opts.Timeout / 4)
 	if !g.throttle.backlogged.Load() {
 		t.Error("the load has no backlog")

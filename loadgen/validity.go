@@ -80,6 +80,10 @@ func (s Stats) unserved() (found []Violation) {
 		})
 	}
 
+	if s.Closed && s.OK > 0 && s.DurationS > 0 && s.AchievedPerS == 0 {
+		add(finding.ClosedLoopStalled, finding.Values{finding.Detail: "every reply came after the measured phase"})
+	}
+
 	// If all held writes succeeded, the server may have been able to answer them sooner.
 	if s.Held > 0 && s.NotOK() == 0 {
 		add(finding.WritesHeld, finding.Values{"operations": s.Held, "offered": s.Offered})

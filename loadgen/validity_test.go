@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // serverModel describes a remote server that executes operations serially.
@@ -143,5 +144,14 @@ func TestErrorsInvalidateOpenAndClosedLoops(t *testing.T) {
 				t.Errorf("closed loop = %v, every %dth operation fails: got %q, want %q", closedLoop, nth, got, want)
 			}
 		}
+	}
+}
+
+func TestClosedLoopThatIsShorterThanOneReplyIsInvalid(t *testing.T) {
+	opts := Options{Closed: true, Clients: 4, Duration: 500 * time.Millisecond}
+	s, _ := runOnModel(t, opts, fifoServer(1000).withRoundTrip(time.Second))
+
+	if got := s.Violations(); len(got) != 1 || got[0].Code != finding.ClosedLoopStalled {
+		t.Errorf("got the violations %v for %.0f ops/s, want %s", got, s.AchievedPerS, finding.ClosedLoopStalled)
 	}
 }

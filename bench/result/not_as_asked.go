@@ -13,7 +13,7 @@ import (
 func (s Storage) Volatile() bool { return strings.HasPrefix(s.Verdict, StorageUnstable) }
 
 // invalidateNotAsAsked makes the arms invalid that did not measure what their scenario asked for. Such a benchmark is
-// refused now, but earlier releases ran it with a warning.
+// refused or invalid now, but earlier releases ran it with a warning.
 func (r *Result) invalidateNotAsAsked() {
 	s := &r.Summary
 	for i := range s.Arms {
@@ -50,11 +50,14 @@ func (r *Result) needsStableStorage(arm *Arm) bool {
 		arm.Config["safety"] == nil && arm.Config["allow_volatile"] != true
 }
 
-// missedRequest reports whether a finding says that a delay was not applied, or that a fault missed its target.
+// missedRequest reports whether a finding says that a delay was not applied, that most reads found no value, or that a
+// fault missed its target.
 func (f Finding) missedRequest(arm *Arm) bool {
 	switch f.Code {
 	case finding.LinkIgnored, finding.SyncDelayIgnored:
 		return true
+	case finding.ReadsMissed:
+		return arm.Reads.Misses > arm.Reads.Hits
 	case finding.LeaderUnknown:
 		aimed := func(s FaultSummary) bool { return faultkind.AimedAtLeader(s.Kind) }
 		return f.Values["nodes"] != 1.0 && slices.ContainsFunc(arm.Faults, aimed)

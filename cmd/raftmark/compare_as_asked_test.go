@@ -26,8 +26,18 @@ func storedWithWarning(t *testing.T, o resulttest.Options, code result.FindingCo
 		for key, value := range config {
 			s.Arms[0].Config[key] = value
 		}
+		if code == finding.ReadsMissed {
+			s.Arms[0].Reads = result.ReadCounts{Hits: 10, Misses: 90}
+		}
 		if code != "" {
-			f := result.NewFinding(code, 0, finding.Values{"system": "floor", "delay": "5ms", "nodes": 3, "storage": o.Storage})
+			f := result.NewFinding(code, 0, finding.Values{
+				"system":  "floor",
+				"delay":   "5ms",
+				"nodes":   3,
+				"storage": o.Storage,
+				"misses":  90,
+				"reads":   100,
+			})
 			f.Severity = result.SeverityWarning
 			s.Arms[0].Validity = append(s.Arms[0].Validity, f.Line())
 		}
@@ -55,6 +65,7 @@ func TestStoredResultThatMissedItsRequestPassesNoGate(t *testing.T) {
 		"suspicious storage": {resulttest.Options{Storage: result.StorageSuspicious}, finding.StorageUnstable, nil, exit.OK},
 		"link":               {resulttest.Options{}, finding.LinkIgnored, nil, exit.CannotResolve},
 		"sync delay":         {resulttest.Options{}, finding.SyncDelayIgnored, nil, exit.CannotResolve},
+		"misses":             {resulttest.Options{}, finding.ReadsMissed, nil, exit.CannotResolve},
 		"leader kill":        {resulttest.Options{}, finding.LeaderUnknown, nil, exit.CannotResolve},
 		"power loss":         {resulttest.Options{Kind: "power-loss"}, finding.LeaderUnknown, nil, exit.OK},
 	} {

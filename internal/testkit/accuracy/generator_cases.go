@@ -17,6 +17,7 @@ const suspensionLength = 2 * time.Second
 func checkSlowServer(r *run) {
 	r.measure("-write 1s", r.openLoop(4, 0)+" --payload 64KiB")
 	r.checkQuantiles("response", r.truth.measured(4), 0)
+	r.checkNumber("offered rate", capacityTolerance, 500, r.reported(r.pick("stats", "arms.steady")+".offered_per_s"))
 	r.checkVerdict("validity", exitPass)
 }
 

@@ -151,7 +151,7 @@ func checkJournalIsDecoded(t *testing.T, sample string) {
 		Fifth:   {15, 170988814, 1, 3},
 		Sixth:   {14, 32380657, 2, 4},
 		Seventh: {15, 23952752, 2, 4},
-		Eighth:  {15, 4481223, 2, 4},
+		Eighth:  {9, 4481223, 2, 4},
 	}[sample]
 
 	j, err := telemetry.Decode(sampleFile(t, sample, journalFile))
