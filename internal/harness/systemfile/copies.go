@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
 )
 
 // The limits of one copied file or directory.
@@ -22,10 +24,10 @@ type Copy struct {
 	name     string // relative to the system file
 	isDir    bool
 	files    []string // absolute
-	withheld []string // the secret files in the directory, relative to the system file
+	withheld []string // describes the secrets and links in the directory that the host does not get
 }
 
-// String describes the copy, as in "conf/ (files: 2, without conf/password)".
+// String describes the copy, as in "conf/ (files: 2; withheld: link conf/env, secret conf/password)".
 func (c Copy) String() string {
 	if !c.isDir {
 		return c.name
@@ -33,7 +35,7 @@ func (c Copy) String() string {
 
 	content := fmt.Sprintf("files: %d", len(c.files))
 	if len(c.withheld) > 0 {
-		content += ", without " + strings.Join(c.withheld, " and ")
+		content += "; withheld: " + strings.Join(c.withheld, ", ")
 	}
 	return fmt.Sprintf("%s/ (%s)", c.name, content)
 }
@@ -42,27 +44,28 @@ func (c Copy) String() string {
 type CopyOptions struct {
 	// Arms has the variables of each arm that uses the file. They override the file's defaults.
 	Arms []map[string]string
-	// Secrets are the files that no directory carries; see [File.SecretFiles].
+	// Secrets are the files that no directory and no relative argument sends to a node; see [File.SecretFiles].
 	Secrets []string
 	// LoadHost selects the copies of the load host. It also gets those of the nodes' hosts, to pass them on.
 	LoadHost bool
 }
 
-// Copies returns what a host gets: the entries of the key "copy", each plain {{here}}/FILE, and each program with a
-// relative path. If the file names another local path that "copy" omits, the error has the line to add.
+// Copies returns what a host gets: the entries of the key "copy", each plain {{here}}/FILE, each program with a
+// relative path, and each file that is a literal argument of a command in the file's directory. If the file uses
+// {{here}} in another way and lacks the key "copy", the error has the line to add.
 func (f *File) Copies(o CopyOptions) ([]Copy, error) {
 	if f.isBuiltin() {
 		return nil, nil
 	}
 
-	paths := localPaths{File: f, secrets: o.Secrets}
+	paths := localPaths{File: f}
 	for _, vars := range o.Arms {
 		var err error
 		if paths.vars, err = f.resolve(vars); err != nil {
 			return nil, err
 		}
 
-		paths.addNodes()
+		paths.addNodes(o.Secrets)
 		if o.LoadHost {
 			paths.addClient()
 		}
@@ -107,9 +110,9 @@ func (f *File) declaredCopies() (names []string) {
 }
 
 // addNodes adds the paths that the nodes' hosts need.
-func (p *localPaths) addNodes() {
+func (p *localPaths) addNodes(secrets []string) {
 	for _, c := range slices.Concat(p.init, p.processes) {
-		p.addCommand(c, false)
+		p.addCommand(c)
 	}
 	for _, file := range p.files {
 		p.addTemplate(file.text)
@@ -121,21 +124,21 @@ func (p *localPaths) addNodes() {
 		p.addProgram(name)
 	}
 
-	p.addCommand(p.serverVersion, true)
+	p.addCommandInHere(p.serverVersion, secrets)
 	requests := p.controlRequests()
 	for _, task := range slices.Sorted(maps.Keys(p.maintenance)) {
 		requests = append(requests, requestsOf(p.maintenance[task])...)
 	}
 	for _, r := range requests {
 		if r.kind == kindRun {
-			p.addCommand(r.args, true)
+			p.addCommandInHere(r.args, secrets)
 		}
 	}
 }
 
 // addClient adds the paths that only the load host needs.
 func (p *localPaths) addClient() {
-	p.addCommand(p.client, true)
+	p.addCommandInHere(p.client, nil) // the load host may have the secrets
 	p.addFile(p.spec.Descriptors)
 	p.addFile(p.passwordFile())
 
@@ -147,8 +150,34 @@ func (p *localPaths) addClient() {
 	}
 }
 
-// listFiles lists the regular files of a copy. It follows symbolic links to files. In a directory, it skips the hidden
-// entries and the secrets.
+func (p *localPaths) addTemplate(t *template) {
+	if t != nil {
+		p.addHerePaths(t.at, t.parsed)
+	}
+}
+
+// addCommand adds a command's program and its uses of {{here}}. It returns the arguments that the nodes give it.
+func (p *localPaths) addCommand(c *command) (arguments []expr.Word) {
+	if c == nil {
+		return nil
+	}
+	for _, part := range c.parts {
+		p.addHerePaths(c.at, part)
+	}
+
+	s := p.sample(p.vars)
+	for _, node := range s.nodes {
+		s.node = node
+		if words, _ := c.words(s); len(words) > 0 { // creating a cluster reports an error
+			p.addProgram(words[0].Text)
+			arguments = append(arguments, words[1:]...)
+		}
+	}
+	return arguments
+}
+
+// listFiles lists the regular files of a copy, which may itself be a symbolic link. In a directory, it skips the hidden
+// entries, and withholds the secrets and each link whose target is not a file of this copy.
 func (f *File) listFiles(name string, secrets []string) (Copy, error) {
 	c := Copy{name: name}
 	root, err := filepath.EvalSymlinks(f.path(name))
@@ -172,9 +201,12 @@ func (f *File) listFiles(name string, secrets []string) (Copy, error) {
 		info, _ := os.Stat(path) // nil for a broken link
 		own := filepath.Join(name, path[len(root):])
 		switch {
-		case hidden, info == nil, !info.Mode().IsRegular():
+		case hidden:
+		case entry.Type() == fs.ModeSymlink && !isVisibleFileIn(root, path):
+			c.withheld = append(c.withheld, "link "+own)
+		case info == nil, !info.Mode().IsRegular():
 		case inside && isSecret(info, secrets):
-			c.withheld = append(c.withheld, own)
+			c.withheld = append(c.withheld, "secret "+own)
 		default:
 			c.files = append(c.files, f.path(own))
 			bytes += info.Size()
@@ -187,6 +219,18 @@ func (f *File) listFiles(name string, secrets []string) (Copy, error) {
 		return nil
 	})
 	return c, err
+}
+
+// isVisibleFileIn reports whether a link resolves to a regular file below root, with no hidden name between them.
+func isVisibleFileIn(root, link string) bool {
+	target, err := filepath.EvalSymlinks(link)
+	below, isBelow := strings.CutPrefix(target, root)
+	if err != nil || !isBelow || !strings.HasPrefix(below, "/") || strings.Contains(below, "/.") {
+		return false
+	}
+
+	info, err := os.Stat(target)
+	return err == nil && info.Mode().IsRegular()
 }
 
 // isSecret reports whether a file is one of the secrets, under any name.

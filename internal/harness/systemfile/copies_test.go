@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +16,7 @@ func newProject(tb testing.TB) string {
 	here := filepath.Join(tb.TempDir(), "a [project]*")
 	for _, name := range []string{
 		"../bin/server", "serve", "a.conf", "b.conf", "my own.conf", "client.py", "customers.csv", "n1.pem", "n2.pem",
-		"key.pem", "lib/a.jar", "lib/.env", "lib/.git/config", "secrets/password", "secrets/ca.crt",
+		"password", "key.pem", "lib/a.jar", "lib/.env", "lib/.git/config", "secrets/password", "secrets/ca.crt",
 	} {
 		name = filepath.Join(here, name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, nil, 0o600)); err != nil {
@@ -52,16 +53,20 @@ func copiedFiles(t *testing.T, here, keys string, loadHost bool) (names []string
 func TestPlainPathsAreCopied(t *testing.T) {
 	here := newProject(t)
 	for keys, want := range map[string]string{
-		"start: server --conf={{ here }}/a.conf b.conf ./lib {{here}}/absent.log":            "a.conf",
-		"start: server {{if has_env.X}}{{here}}/a.conf{{else}}{{here}}/b.conf{{end}}":        "a.conf b.conf",
-		"start: ../bin/server\nrequires: [./serve, a.conf]":                                  "../bin/server serve",
-		"start: server\nenv: {PATHS: '{{here}}/lib/a.jar:/usr/lib'}":                         "lib/a.jar",
-		"start: server\nfiles: [{path: c, text: 'cert = \"{{here}}/n1.pem\";'}]":             "n1.pem",
-		"start: server --password-file {{here}}/secrets/password":                            "secrets/password",
-		"server_version: serve lib {{here}}/a.conf\nform: [{run: 'sh {{here}}/serve'}]":      "a.conf serve",
-		"form: [{run: 'tool {{dir}}/a.jar http://{{client}}/lib n{{id}} {{here}}/{{id}}x'}]": "",
-		"client: python3 client.py {{here}}/a.conf":                                          "",
-		"start: server {{here}}\ncopy: []":                                                   "",
+		"start: server --conf={{ here }}/a.conf b.conf ./lib {{here}}/absent.log":             "a.conf",
+		"start: server {{if has_env.X}}{{here}}/a.conf{{else}}{{here}}/b.conf{{end}}":         "a.conf b.conf",
+		"start: ../bin/server\nrequires: [./serve, a.conf]":                                   "../bin/server serve",
+		"start: server '{{here}}/my own.conf' {{here}}/a.conf {{id}}":                         "a.conf my own.conf",
+		"start: server\nenv: {PATHS: '{{here}}/lib/a.jar:/usr/lib'}":                          "lib/a.jar",
+		"start: server\nfiles: [{path: c, text: 'cert = \"{{here}}/n1.pem\";'}]":              "n1.pem",
+		"start: server --password-file {{here}}/secrets/password":                             "secrets/password",
+		"server_version: serve lib {{here}}/a.conf\nform: [{run: 'sh {{here}}/serve'}]":       "a.conf serve",
+		"form: [{run: 'tool {{dir}}/a.jar http://{{client}}/lib {{password}} {{node}}.pem'}]": "",
+		"form: [{run: 'sh {{if first}}serve{{else}}\"my own.conf\"{{end}}'}]":                 "my own.conf serve",
+		"start: server \"{{here}}\"/out.log {{here}}/logs/{{node}}.log":                       "",
+		"client: python3 client.py key.pem {{here}}/a.conf":                                   "",
+		"start: server {{here}} {{here}}/lib\ncopy: []":                                       "",
+		"server_version: tool key.pem secrets/password\ncopy: [serve]":                        "serve",
 	} {
 		if got, err := copiedFiles(t, here, keys, false); err != nil || strings.Join(got, " ") != want {
 			t.Errorf("%s: got %q and the error %v, want %s", keys, got, err, want)
@@ -69,36 +74,46 @@ func TestPlainPathsAreCopied(t *testing.T) {
 	}
 }
 
+func TestClientArgumentsGoToTheLoadHost(t *testing.T) {
+	const want = "client.py key.pem secrets/ca.crt secrets/password"
+	got, err := copiedFiles(t, newProject(t), "client: python3 client.py --key key.pem", true)
+	if err != nil || strings.Join(got, " ") != want {
+		t.Errorf("got %q and the error %v, want %s", got, err, want)
+	}
+}
+
 func TestOtherPathsAreRefusedWithTheLineToAdd(t *testing.T) {
 	here := newProject(t)
 	for keys, line := range map[string]string{
 		"start: sh run.sh\nfiles: [{path: run.sh, text: 'exec \"{{here}}\"/serve'}]": "copy: [serve]",
-		"start: sh run.sh\nfiles: [{path: run.sh, text: 'cd {{here}}; ./serve'}]":    "copy: [serve]",
+		"start: sh run.sh\nfiles: [{path: run.sh, text: 'cd {{here}}; ./serve'}]":    "copy: [FILE]",
+		"start: sh run.sh\nfiles: [{path: run.sh, text: 'cat {{here}}/lib/$NAME'}]":  "copy: [lib]",
 
-		"start: server {{here}}":                                             "copy: [.]",
-		"start: server {{here | json}}":                                      "copy: [.]",
-		"start: server -cp {{here}}/lib":                                     "copy: [lib]",
-		"start: server -cp {{here}}/lib/*":                                   "copy: [lib]",
-		"start: server {{here}}/{{node}}.pem":                                "copy: [n1.pem, n2.pem]",
-		"start: server {{here}}/{{conf}}.conf":                               "copy: [a.conf]",
-		"start: server '{{here}}/my own.conf'":                               `copy: ["my own.conf"]`,
-		"start: server {{here}}/{{if has_env.X}}a.conf{{else}}b.conf{{end}}": "copy: [a.conf, b.conf]",
-		"start: '{{if has_env.UNSET}}./serve{{else}}server{{end}}'":          "copy: [serve]",
-		"server_version: sh serve":                                           "copy: [serve]",
-		"maintenance: {compact: [{run: tool ./lib}]}":                        "copy: [lib]",
-		"client: sh -c 'python3 client.py'":                                  "copy: [client.py]",
+		"start: server {{here}}":                                   "copy: [FILE]",
+		"start: server {{here}}/..":                                "copy: [FILE]",
+		"start: server {{here}}/lib/../":                           "copy: [FILE]",
+		"start: server {{here | json}}":                            "copy: [FILE]",
+		"start: server {{here | trim}}/a.conf":                     "copy: [a.conf]",
+		"start: server '{{here | trim}}/my own.conf'":              `copy: ["my own.conf"]`,
+		"start: server -cp {{here}}/lib":                           "copy: [lib]",
+		"start: server -cp {{here}}/lib/*":                         "copy: [lib]",
+		"start: server {{here}}/lib/{{node}}.pem":                  "copy: [lib]",
+		"start: server {{here}}/{{node}}.pem":                      "copy: [FILE]",
+		"start: server {{here}}/a.conf{{id}}":                      "copy: [FILE]",
+		"start: server {{here}}/{{if first}}a.conf{{end}}":         "copy: [FILE]",
+		"start: server {{here}}/secrets {{here}}/lib {{here}}/lib": "copy: [lib, secrets]",
+		"server_version: tool key.pem":                             "copy: [key.pem]",
+		"maintenance: {compact: [{run: tool ./secrets/password}]}": "copy: [secrets/password]",
+		"client: python3 client.py {{here}}/lib":                   "copy: [lib]",
 	} {
 		if _, err := copiedFiles(t, here, keys, true); err == nil || !strings.HasSuffix(err.Error(), line) {
 			t.Errorf("%s: got %v, want an error that ends with %s", keys, err, line)
 		}
+
+		line = strings.Replace(line, "FILE", "serve", 1)
 		if _, err := copiedFiles(t, here, keys+"\n"+line, true); err != nil {
 			t.Errorf("%s with %s: %v", keys, line, err)
 		}
-	}
-
-	_, err := copiedFiles(t, here, "start: server {{here}}/lib\ncopy: [serve]", false)
-	if err == nil || !strings.HasSuffix(err.Error(), "copy: [serve, lib]") {
-		t.Errorf("got %v, want a line with the old and the new entry", err)
 	}
 }
 
@@ -118,6 +133,47 @@ func TestDirectoryCarriesNoSecretsAndNoHiddenFiles(t *testing.T) {
 		if err != nil || strings.Join(got, " ") != want {
 			t.Errorf("load host %v: got %q and the error %v, want %s", loadHost, got, err, want)
 		}
+	}
+}
+
+func TestDirectoryFollowsOnlyLinksToItsOwnFiles(t *testing.T) {
+	here := newProject(t)
+	if err := os.WriteFile(filepath.Join(here, "library"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for link, target := range map[string]string{
+		"lib/b.jar":    "a.jar",
+		"lib/c.jar":    filepath.Join(here, "lib/b.jar"),
+		"lib/broken":   "absent",
+		"lib/chain":    "outside",
+		"lib/config":   ".git/config",
+		"lib/dir":      "../secrets",
+		"lib/env":      ".env",
+		"lib/outside":  "../../bin/server",
+		"lib/prefix":   "../library",
+		"secrets/copy": "password",
+		"linked":       "secrets",
+	} {
+		if err := os.Symlink(target, filepath.Join(here, link)); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	f := must(Parse(filepath.Join(here, "sample.yaml"), []byte(projectHeader+"client: cat")))(t)
+	for name, want := range map[string]string{
+		"lib": "lib/ (files: 3; withheld: link lib/broken, link lib/chain, link lib/config, link lib/dir, link lib/env, " +
+			"link lib/outside, link lib/prefix)",
+		"linked": "linked/ (files: 1; withheld: secret linked/copy, secret linked/password)",
+	} {
+		if got := must(f.listFiles(name, f.SecretFiles(nil)))(t).String(); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+
+	const want = "lib/a.jar lib/b.jar lib/c.jar lib/env lib/outside"
+	got, err := copiedFiles(t, here, "copy: [lib, lib/env]\nstart: server {{here}}/lib/outside", false)
+	if err != nil || strings.Join(got, " ") != want {
+		t.Errorf("with named links: got %q and the error %v, want %s", got, err, want)
 	}
 }
 
@@ -149,6 +205,7 @@ func FuzzCopies(f *testing.F) {
 	}
 
 	here := newProject(f)
+	quoteOrTag := regexp.MustCompile(`["']|\{\{.*?\}\}`)
 	f.Fuzz(func(t *testing.T, command string) {
 		text := "version: 1\nname: sample\nclient: cat\nform:\n- run: >\n   tool " + command
 		file, err := Parse(filepath.Join(here, "sample.yaml"), []byte(text))
@@ -156,9 +213,10 @@ func FuzzCopies(f *testing.F) {
 			return
 		}
 
+		literal := quoteOrTag.ReplaceAllString(command, "")
 		copies, _ := file.Copies(CopyOptions{Arms: []map[string]string{nil}})
 		for _, c := range copies {
-			if c.isDir || !strings.Contains(command, filepath.Base(c.name)) {
+			if c.isDir || !strings.Contains(literal, filepath.Base(c.name)) {
 				t.Errorf("%q copies %s", command, c)
 			}
 		}

@@ -1,6 +1,7 @@
 package systemfile
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,62 +13,33 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
 )
 
-// An outline is the text of all branches of a template, in which these marks replace the tags.
-const (
-	hereMark     = "\x01"
-	variableMark = "\x02" // precedes a variable's value
-	valueMark    = "\x03" // any other placeholder
-	blockMark    = "\x04" // {{if}}, {{each}}, {{others}} and {{fail}}
-	endMark      = "\x05" // {{else}} and {{end}}
-)
-
-const (
-	// pathEnds are the characters that can follow a path in a command or a configuration file.
-	pathEnds = " \t\r\n\"'`,;:()<>|&]}=\\" + endMark
-	// openEnds are the characters after which the rest of a path is unknown.
-	openEnds = "$[{" + blockMark
-)
-
 var (
-	// herePath matches {{here}}. Its groups are a quote that interrupts the path, the path, and the next character.
-	herePath = regexp.MustCompile(hereMark + `(?:(["']?)(/[^` + hereMark + regexp.QuoteMeta(pathEnds) + `]*)` +
-		`([ \\` + endMark + `]?))?`)
-	wildcards = strings.NewReplacer(variableMark, "", valueMark, "*")
-	globQuote = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`)
-	bareYAML  = regexp.MustCompile(`^[A-Za-z_.][\w./-]*$`)
+	// hereTag matches {{here}}. Its group is a filter.
+	hereTag = regexp.MustCompile(`\{\{\s*here\s*(\|.*?)?\}\}`)
+	// pathText matches the text after it. Its groups are a closing quote, the literal path, and a rest that is not
+	// literal: a tag, a shell variable, a wildcard or an escaped space. The end of a branch ends the path.
+	pathText = regexp.MustCompile(`^(["']?)(/[^\s"'\x60,;:=()<>|&\]}\\{$*?[]*)?` +
+		`(?:\{\{\s*(?:else|end)[\s}]|([{$*?[]|\\ ))?`)
+	// quotedPath matches a path that has spaces or punctuation, up to the closing quote or the end of the line.
+	quotedPath = regexp.MustCompile(`^/[^"'\n]*`)
+	bareYAML   = regexp.MustCompile(`^[A-Za-z_.][\w./-]*$`)
 )
 
-// localPaths sorts the local paths that a system file names. A plain path is one file that is written out in full, and
-// is copied. Any other path is unclear, and never causes a copy: the key "copy" must declare what it needs.
+// localPaths collects the local paths that a system file names, relative to that file.
 type localPaths struct {
 	*File
-	vars    map[string]string
-	secrets []string
+	vars map[string]string
 
-	plain   []string
-	unclear []unclearPath
+	plain   []string // the files to copy
+	entries []string // the suggested entries of the key "copy", for all other paths
+	firstAt string   // the position of the first of those paths
 }
 
-// unclearPath is a path that is not plain.
-type unclearPath struct {
-	at string // the position of its key
-	// matches are the existing files and directories that it may mean. There are none if it means the file's directory,
-	// and its key names nothing in that directory.
-	matches []string
-}
-
-// addFile adds a relative path as plain, if it names a regular file. It reports whether it did.
-func (p *localPaths) addFile(name string) bool {
-	ok := !filepath.IsAbs(name) && p.isFile(name)
-	if ok {
+// addFile adds a relative path as plain, if it names a regular file.
+func (p *localPaths) addFile(name string) {
+	if info, err := os.Stat(p.path(name)); err == nil && info.Mode().IsRegular() && !filepath.IsAbs(name) {
 		p.plain = append(p.plain, filepath.Clean(name))
 	}
-	return ok
-}
-
-func (p *localPaths) isFile(name string) bool {
-	info, err := os.Stat(p.here + "/" + name) // Join would remove a slash at the end
-	return err == nil && info.Mode().IsRegular()
 }
 
 // addProgram adds a program, unless it is searched on PATH.
@@ -77,181 +49,71 @@ func (p *localPaths) addProgram(name string) {
 	}
 }
 
-func (p *localPaths) addTemplate(t *template) {
-	if t != nil {
-		p.addHerePaths(t.at, p.outline(t.parsed))
-	}
-}
-
-// addCommand adds a command's program and the paths in its arguments. inHere says that it runs in the file's directory,
-// where each argument can be a relative path.
-func (p *localPaths) addCommand(c *command, inHere bool) {
-	if c == nil {
-		return
-	}
-	if words, _ := c.words(p.sample(p.vars)); len(words) > 0 { // creating a cluster reports an error
-		p.addProgram(words[0].Text)
-	}
-
-	outline := strings.TrimSpace(p.outline(c.parts...))
-	p.addHerePaths(c.at, outline)
-
-	program, arguments, _ := strings.Cut(outline, " ")
-	words := slices.DeleteFunc(splitPaths(program), func(word string) bool { return !strings.Contains(word, "/") })
-	if inHere {
-		words = append(words, splitPaths(arguments)...)
-	}
-
-	for _, word := range words {
-		word = strings.TrimLeft(word, blockMark+variableMark)
-		switch {
-		case strings.HasPrefix(word, "/"), strings.HasPrefix(word, valueMark), strings.Contains(word, hereMark):
-		case strings.Contains(word, "/"):
-			p.addUnclear(c.at, word, outline)
-		case p.isFile(wildcards.Replace(word)): // a bare word that names a directory is rarely a path
-			p.addUnclear(c.at, word, outline)
+// addCommandInHere adds a command that runs in the file's directory, with the files that its literal arguments name.
+// A secret among them needs an entry.
+func (p *localPaths) addCommandInHere(c *command, secrets []string) {
+	for _, w := range p.addCommand(c) {
+		switch info, err := os.Stat(p.path(w.Text)); {
+		case err != nil, !w.IsLiteral(), filepath.IsAbs(w.Text):
+		case isSecret(info, secrets):
+			p.suggestEntry(c.at, w.Text)
+		default:
+			p.addFile(w.Text)
 		}
 	}
 }
 
-// addHerePaths adds each path of an outline that starts with {{here}}.
-func (p *localPaths) addHerePaths(at, outline string) {
-	for _, groups := range herePath.FindAllStringSubmatch(outline, -1) {
-		quote, name, next := groups[1], "."+groups[2], groups[3]
-		if quote == "" && p.addFile(name) {
-			continue
+// addHerePaths adds each use of {{here}} in a template, in all branches.
+func (p *localPaths) addHerePaths(at string, t *expr.Template) {
+	source := t.Source()
+	for _, tag := range hereTag.FindAllStringSubmatchIndex(source, -1) {
+		rest := source[tag[1]:]
+		groups := pathText.FindStringSubmatch(rest)
+		name := "." + groups[2]
+		isPlain := tag[2] < 0 && groups[1] == ""
+
+		whole := "." + quotedPath.FindString(rest)
+		if _, err := os.Stat(p.path(whole)); err == nil && whole != "." {
+			name = whole
+		} else if groups[3] != "" {
+			name = filepath.Dir(name)
+			isPlain = false
 		}
 
-		if next != "" && len(p.glob(pattern(name))) == 0 { // the name may continue, as in "my server.conf"
-			name += strings.NewReplacer(endMark, "", `\`, " ").Replace(next) + "*"
-		}
-		p.addUnclear(at, name, outline)
-	}
-}
-
-// addUnclear adds a relative path from an outline, unless it matches nothing and so needs no copy.
-func (p *localPaths) addUnclear(at, name, outline string) {
-	name = filepath.Clean(pattern(name))
-	if filepath.Base(name) == "*" {
-		name = filepath.Dir(name)
-	}
-
-	if name != "." {
-		if matches := p.glob(name); len(matches) > 0 {
-			p.unclear = append(p.unclear, unclearPath{at: at, matches: matches})
-		}
-		return
-	}
-
-	// The key means the file's own directory. Its other words are a better suggestion than all of that directory.
-	var matches []string
-	for _, word := range splitPaths(strings.ReplaceAll(outline, blockMark, " ")) {
-		word = filepath.Join(".", wildcards.Replace(word))
-		if info, err := os.Stat(p.path(word)); err == nil && strings.Trim(word, "./") != "" && !isSecret(info, p.secrets) {
-			matches = append(matches, word)
+		switch info, err := os.Stat(p.path(name)); {
+		case err != nil: // an output file
+		case isPlain && info.Mode().IsRegular():
+			p.addFile(name)
+		default:
+			p.suggestEntry(at, name)
 		}
 	}
-	p.unclear = append(p.unclear, unclearPath{at: at, matches: matches})
 }
 
-// pattern turns a path from an outline into a pattern for [filepath.Glob].
-func pattern(name string) string {
-	if end := strings.IndexAny(name, openEnds); end >= 0 {
-		name = name[:end] + "*"
+// suggestEntry records that a path needs the key "copy". A placeholder replaces a path that contains the whole
+// directory of the system file.
+func (p *localPaths) suggestEntry(at, name string) {
+	name = filepath.Clean(name)
+	if below, err := filepath.Rel(p.path(name), p.here); err == nil && filepath.IsLocal(below) {
+		name = "FILE"
+	} else if !bareYAML.MatchString(name) {
+		name = strconv.Quote(name)
 	}
-	return wildcards.Replace(name)
+
+	p.entries = append(p.entries, name)
+	p.firstAt = cmp.Or(p.firstAt, at)
 }
 
-// glob returns the relative paths that match a pattern. A wildcard matches no secret.
-func (p *localPaths) glob(pattern string) (names []string) {
-	paths, _ := filepath.Glob(filepath.Join(globQuote.Replace(p.here), pattern)) // an invalid pattern matches nothing
-	for _, path := range paths {
-		name, _ := filepath.Rel(p.here, path) // both are absolute
-		if info, err := os.Stat(path); err == nil && (name == filepath.Clean(pattern) || !isSecret(info, p.secrets)) {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-func splitPaths(outline string) []string {
-	return strings.FieldsFunc(outline, func(c rune) bool { return strings.ContainsRune(pathEnds, c) })
-}
-
-// outline returns the outlines of the templates, separated by spaces.
-func (p *localPaths) outline(templates ...*expr.Template) string {
-	var parts []string
-	for _, t := range templates {
-		parts = append(parts, t.Outline(p.mark))
-	}
-	return strings.Join(parts, " ")
-}
-
-// mark returns the text that replaces a tag in an outline.
-func (p *localPaths) mark(tag []string) string {
-	value, isVariable := p.vars[tag[0]]
-	switch {
-	case tag[0] == "else", tag[0] == "end":
-		return endMark
-	case slices.Contains([]string{"if", "each", "others", "fail"}, tag[0]):
-		return blockMark
-	case tag[0] == "here" && len(tag) == 1:
-		return hereMark
-	case tag[0] == "here": // with a filter
-		return hereMark + blockMark
-	case isVariable && len(tag) == 1:
-		return variableMark + value
-	}
-	return valueMark
-}
-
-// checkDeclared returns an error with the line to add, unless the hosts get something for each unclear path.
+// checkDeclared returns an error with the line to add, if the file needs the key "copy" and lacks it.
 func (p *localPaths) checkDeclared() error {
-	declared := p.declaredCopies()
-	hasKey := p.find("copy") != nil
-	isCopied := func(name string) bool {
-		overlaps := func(entry string) bool { return p.contains(entry, name) || p.contains(name, entry) }
-		return slices.Contains(p.plain, name) || slices.ContainsFunc(declared, overlaps)
-	}
-
-	var at string
-	var missing []string
-	for _, u := range p.unclear {
-		switch {
-		case len(u.matches) == 0 && hasKey, slices.ContainsFunc(u.matches, isCopied):
-			continue
-		case len(u.matches) == 0:
-			missing = append(missing, ".")
-		}
-		if at == "" {
-			at = u.at
-		}
-		missing = append(missing, u.matches...)
-	}
-	if len(missing) == 0 {
+	if len(p.entries) == 0 || p.find("copy") != nil {
 		return nil
 	}
 
 	fix := "add this line"
-	if hasKey {
-		fix = "replace the key copy with this line"
-	}
-	if slices.Contains(missing, ".") {
-		fix += ", in which . is the whole directory, or list fewer files"
-	}
-
-	line := slices.Concat(declared, slices.Compact(slices.Sorted(slices.Values(missing))))
-	for i, name := range line {
-		if !bareYAML.MatchString(name) {
-			line[i] = strconv.Quote(name)
-		}
+	if slices.Contains(p.entries, "FILE") {
+		fix += ", with the files that they need (or none) in place of FILE"
 	}
 	return fmt.Errorf("%s: the hosts need a local path that is not a plain {{here}}/FILE; %s: copy: [%s]",
-		at, fix, strings.Join(line, ", "))
-}
-
-// contains reports whether name is dir, or lies below it.
-func (p *localPaths) contains(dir, name string) bool {
-	below, err := filepath.Rel(p.path(dir), p.path(name))
-	return err == nil && filepath.IsLocal(below)
+		p.firstAt, fix, strings.Join(slices.Compact(slices.Sorted(slices.Values(p.entries))), ", "))
 }

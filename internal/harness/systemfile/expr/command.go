@@ -16,6 +16,9 @@ type Word struct {
 	quoted   bool
 }
 
+// IsLiteral reports whether the word contains no value of a placeholder.
+func (w Word) IsLiteral() bool { return !w.inserted }
+
 // Words renders the template as arguments. Only the template's own spaces and quotes delimit them.
 func (t *Template) Words(s Scope) ([]Word, error) {
 	var (

@@ -9,17 +9,11 @@ import (
 
 // Template is text with placeholders.
 type Template struct {
+	source     string
 	parts      []part
 	unfiltered []string
 	plain      []plainWord // nil unless AppendPlain can render the template
 	flat       []plainWord // nil if the template has a block or {{fail}}
-	outline    []element
-}
-
-// element is a text or a tag of a template's source.
-type element struct {
-	text string
-	tag  []string // its tokens; nil for a text
 }
 
 // emit receives the output of a template. The flag inserted is true for a placeholder's value, and false for the
@@ -51,8 +45,8 @@ func ParseTemplate(source string, known Known) (*Template, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.source = source
 	t.unfiltered = p.unfiltered
-	t.outline = p.outline
 	t.plain = plainWords(source, p.placeholders)
 	if !p.hasBlock {
 		t.flat = p.pieces
@@ -63,17 +57,8 @@ func ParseTemplate(source string, known Known) (*Template, error) {
 // Unfiltered reports whether the template has the placeholder {{name}}, without a filter.
 func (t *Template) Unfiltered(name string) bool { return slices.Contains(t.unfiltered, name) }
 
-// Outline returns the template's source, with the text of all branches. The result of mark replaces each tag.
-func (t *Template) Outline(mark func(tokens []string) string) string {
-	var out strings.Builder
-	for _, e := range t.outline {
-		out.WriteString(e.text)
-		if e.tag != nil {
-			out.WriteString(mark(e.tag))
-		}
-	}
-	return out.String()
-}
+// Source returns the text that the template was parsed from.
+func (t *Template) Source() string { return t.source }
 
 // Text renders the template.
 func (t *Template) Text(s Scope) (string, error) {
@@ -115,7 +100,6 @@ type templateParser struct {
 	placeholders []*Expr
 	unfiltered   []string
 	pieces       []plainWord // the texts and the placeholders, in order
-	outline      []element
 	hasBlock     bool
 }
 
@@ -134,7 +118,6 @@ func (p *templateParser) block(depth int) (t *Template, end []string, err error)
 		if text != "" {
 			t.parts = append(t.parts, func(_ Scope, out emit) error { return out(text, false) })
 			p.pieces = append(p.pieces, plainWord{text: text})
-			p.outline = append(p.outline, element{text: text})
 		}
 		if !found {
 			return t, nil, nil
@@ -149,7 +132,6 @@ func (p *templateParser) block(depth int) (t *Template, end []string, err error)
 		}
 
 		p.rest = rest[len("}}"):]
-		p.outline = append(p.outline, element{tag: tokens})
 		if tokens[0] == "else" || tokens[0] == "end" {
 			return t, tokens, nil
 		}
