@@ -157,7 +157,7 @@ func (o Options) plannedLoads() (loads []space.Load, err error) {
 			Options:    scenario.LoadOptions(s).WithDefaults(),
 			Operations: scenario.PlannedOperations(s),
 			Runs:       s.Runs,
-			ConnsMax:   pool.Max,
+			Pool:       pool,
 			ReadsBack:  true,
 		}
 		if s.Budget > 0 {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
@@ -33,7 +34,8 @@ type loadRun struct {
 	history    *history           // nil without --history or --verify
 	host       *hostwatch.Meter   // nil unless the servers share this host
 	evictions  *eviction.Watch    // nil unless the servers can evict keys
-	guard      *space.Guard       // nil if the load writes nothing
+	guard      *space.Guard
+	opened     []Target // the guard's target, and the load's if it is another one
 	fastest    fastest
 	cpu        loadCPU
 	report     Report
@@ -51,18 +53,10 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 		r.history.warnIfDiskFull(f, stderr)
 	}
 
-	if r.target, err = f.to.Open(f.reach); err != nil {
-		return exit.Usage(exit.OneLine(err))
-	}
-	defer func() { _ = r.target.Close() }() // a close error does not affect the results
-
-	if err := r.connect(ctx); err != nil {
+	defer r.disconnect()
+	if err := r.connectGuarded(ctx, stderr); err != nil {
 		return err
 	}
-	if err := r.startGuard(ctx, stderr); err != nil {
-		return err
-	}
-	defer r.guard.Close()
 
 	if r.history != nil {
 		if err := r.history.begin(); err != nil {
@@ -89,6 +83,10 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	cpu := r.cpu.used()
 	suspended := suspension.Stop(0)
 	stop()
+	if err == nil {
+		r.guard.Check(ctx)
+		err = r.guard.Err()
+	}
 
 	interrupted := errors.Is(err, context.Canceled)
 	if err != nil && !interrupted && r.generator.Counters().Offered == 0 {
@@ -121,9 +119,35 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	return r.report.exit()
 }
 
+// connectGuarded connects to the servers and starts the guard. A large pool can fill a server as soon as it connects,
+// so it is opened only after the guard has admitted it.
+func (r *loadRun) connectGuarded(ctx context.Context, stderr io.Writer) error {
+	reach := r.flags.reach
+	large := reach.Pool.Min > connpool.DefaultMin
+	if large {
+		reach.Pool = connpool.Fixed(1)
+		reach.Conns = 1
+	}
+
+	if err := r.connect(ctx, reach); err != nil {
+		return err
+	}
+	if err := r.startGuard(ctx, stderr); err != nil || !large {
+		return err
+	}
+	return r.connect(ctx, r.flags.reach)
+}
+
+func (r *loadRun) disconnect() {
+	r.guard.Close()
+	for _, target := range r.opened {
+		_ = target.Close() // a close error does not affect the results
+	}
+}
+
 // startGuard returns an error if the load does not fit on the servers.
 func (r *loadRun) startGuard(ctx context.Context, stderr io.Writer) (err error) {
-	load := space.Load{Options: r.opts, Runs: 1, ConnsMax: r.flags.reach.Pool.Max, ReadsBack: r.flags.verify}
+	load := space.Load{Options: r.opts, Runs: 1, Pool: r.flags.reach.Pool, ReadsBack: r.flags.verify}
 	o := space.Options{Servers: space.ServersOf(r.target), MaxData: r.flags.maxData}
 	if r.opts.Duration > 0 {
 		o.Planned = r.opts.Warmup + r.opts.Duration
@@ -152,9 +176,7 @@ func (r *loadRun) announce(ctx context.Context, stderr io.Writer) {
 		fmt.Fprintf(stderr, "note: %s\n", note)
 	}
 
-	if r.flags.reach.Write {
-		r.evictions = eviction.Start(ctx, eviction.ServersOf(r.target))
-	}
+	r.evictions = eviction.Start(ctx, eviction.ServersOf(r.target))
 }
 
 // offer runs the generator, and stops it if the target fails or a server runs short of space.
@@ -239,11 +261,17 @@ func interruptedEarly() error {
 	return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted before the load began")}
 }
 
-func (r *loadRun) connect(ctx context.Context) error {
+// connect opens r.target, and waits until it is ready.
+func (r *loadRun) connect(ctx context.Context, reach Reach) (err error) {
+	if r.target, err = r.flags.to.Open(reach); err != nil {
+		return exit.Usage(exit.OneLine(err))
+	}
+	r.opened = append(r.opened, r.target)
+
 	wait, cancel := context.WithTimeout(ctx, r.flags.connect)
 	defer cancel()
 
-	err := r.target.WaitReady(wait)
+	err = r.target.WaitReady(wait)
 	if ctx.Err() != nil {
 		return interruptedEarly()
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -33,6 +32,10 @@ const (
 	// 1/readsPerAllowance of its allowance has been written. readGap is the minimum time between two readings.
 	readEvery, readGap = 5 * time.Second, 20 * time.Millisecond
 	readsPerAllowance  = 16
+	// readMemoryEvery replaces readEvery for a server whose buffers can fill it without any write.
+	readMemoryEvery = time.Second
+	// A first reading that fails is repeated every retryEvery for retryFor.
+	retryEvery, retryFor = 200 * time.Millisecond, time.Second
 
 	// extrapolateAfter excludes the first burst of a closed loop, which says nothing about its rate.
 	extrapolateAfter = 50 * time.Millisecond
@@ -73,26 +76,31 @@ type watched struct {
 
 	first     Reading // zero until the server has reported its space
 	failure   error   // of the latest reading
+	evicted   int64   // Reading.Evicted of the latest successful reading
 	allowance float64 // the space that the loads may take
 	readAt    float64 // the value of Guard.written at which the next reading is due
 }
 
-// Start reads the servers, and returns an error if the loads do not fit. It returns a nil Guard if they write nothing.
-// The caller must Close the Guard.
-func Start(ctx context.Context, o Options) (*Guard, error) {
-	if !slices.ContainsFunc(o.Loads, Load.writes) {
-		return nil, nil
-	}
+// unlimited reports whether the server has no way to report its space. It is then not asked again.
+func (s *watched) unlimited() bool { return s.first == Reading{} && errors.Is(s.failure, ErrNoLimit) }
 
+// unread reports whether the server may have a limit that no reading has returned yet.
+func (s *watched) unread() bool { return s.first == Reading{} && !s.unlimited() }
+
+// Start reads the servers, and returns an error if the loads may not fit. The caller must Close the Guard.
+func Start(ctx context.Context, o Options) (*Guard, error) {
 	g := &Guard{opts: o, keys: newKeySet()}
 	g.stopped, g.stop = context.WithCancelCause(context.Background())
+	writes := slices.ContainsFunc(o.Loads, Load.writes)
 	for _, s := range o.Servers {
-		g.servers = append(g.servers, g.watch(s))
+		if writes || s.InMemory {
+			g.servers = append(g.servers, g.watch(s))
+		}
 	}
 
 	var first sync.WaitGroup
 	for _, s := range g.servers {
-		first.Go(func() { g.read(ctx, s) })
+		first.Go(func() { g.readFirst(ctx, s) })
 	}
 	first.Wait()
 	if err := cmp.Or(ctx.Err(), g.admit()); err != nil {
@@ -121,46 +129,6 @@ func (g *Guard) watch(server Server) *watched {
 	return s
 }
 
-// admit returns an error for the first server on which the planned loads do not fit.
-func (g *Guard) admit() error {
-	for _, s := range g.servers {
-		need := g.need(s, func(l Load) float64 { return max(1, l.Operations) })
-		if need <= s.allowance {
-			continue
-		}
-
-		if slices.ContainsFunc(g.opts.Loads, func(l Load) bool { return l.Operations == 0 }) {
-			return g.limitError(s, "the load needs at least "+format.Bytes(need), 0)
-		}
-		return g.limitError(s, "the load needs about "+format.Bytes(need), need)
-	}
-	return nil
-}
-
-// need returns the space that the loads take on a server with the given numbers of operations.
-func (g *Guard) need(s *watched, operations func(Load) float64) float64 {
-	need := s.buffers
-	for _, l := range g.opts.Loads {
-		need += s.Share * l.data(operations(l), s.KeepsVersions)
-	}
-	return need
-}
-
-// limitError explains why a server's allowance is too small. need is 0 if it is unknown.
-func (g *Guard) limitError(s *watched, problem string, need float64) error {
-	allowed := fmt.Sprintf("it may take only %s, with %s", format.Bytes(s.allowance), s.first.free())
-	if g.opts.MaxData > 0 {
-		allowed = fmt.Sprintf("--%s allows only %s", Flag, format.Bytes(s.allowance))
-	}
-
-	size := "SIZE"
-	if need > 0 { // a tenth more, because the rate varies
-		size = fmt.Sprintf("%.0fMiB", math.Ceil(1.1*need/(1<<20)))
-	}
-	return fmt.Errorf("%w on %s: %s, but %s; write less, or use --%s %s (a full server evicts keys or rejects writes)",
-		ErrLimit, s.Address, problem, allowed, Flag, size)
-}
-
 // room returns the free space beyond the reserve, which is negative if the server uses its reserve.
 func (r Reading) room() float64 { return r.Limit - min(reserveShare*r.Limit, reserveMax) - r.Used }
 
@@ -168,21 +136,57 @@ func (r Reading) free() string {
 	return fmt.Sprintf("%s of %s free (%s)", format.Bytes(max(0, r.Limit-r.Used)), format.Bytes(r.Limit), r.Of)
 }
 
-// keepReading reads a server until ctx is done. A server that does not reply may be down only for a fault.
+// readFirst repeats a server's first reading for a short time if it fails.
+func (g *Guard) readFirst(ctx context.Context, s *watched) {
+	deadline := time.Now().Add(retryFor)
+	g.read(ctx, s)
+	for s.unread() && time.Now().Before(deadline) && await.Pause(ctx, retryEvery) == nil {
+		g.read(ctx, s)
+	}
+}
+
+// keepReading reads a server until ctx is done. A reading may fail only for a time, as in a fault.
 func (g *Guard) keepReading(ctx context.Context, s *watched) {
-	for !product.IsFatal(s.failure) && await.Pause(ctx, readGap) == nil {
+	every := readEvery
+	if s.InMemory {
+		every = readMemoryEvery
+	}
+
+	for await.Pause(ctx, readGap) == nil {
 		select {
 		case <-ctx.Done():
 			return
 		case <-s.wake:
-		case <-time.After(readEvery):
+		case <-time.After(every):
 		}
 		g.read(ctx, s)
 	}
 }
 
+// Check reads the servers once more, so that Err covers the time since their last readings. Call it after a load.
+func (g *Guard) Check(ctx context.Context) {
+	if g == nil {
+		return
+	}
+
+	var all sync.WaitGroup
+	for _, s := range g.servers {
+		if s.InMemory { // only these evict keys
+			all.Go(func() { g.read(ctx, s) })
+		}
+	}
+	all.Wait()
+}
+
 // read takes a reading. A server's first one sets its allowance, and a later one may stop the loads.
 func (g *Guard) read(ctx context.Context, s *watched) {
+	g.mu.Lock()
+	unlimited := s.unlimited()
+	g.mu.Unlock()
+	if unlimited {
+		return
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	r, err := s.Read(ctx)
@@ -190,18 +194,25 @@ func (g *Guard) read(ctx context.Context, s *watched) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	s.failure = err
+	if err != nil {
+		return
+	}
+
 	switch {
-	case err != nil:
 	case s.first == Reading{}:
 		s.first = r
 		if g.opts.MaxData == 0 {
 			s.allowance = freeShare * max(0, r.room())
 		}
 		s.readAt = 0
+	case r.Evicted > s.evicted && g.opts.MaxData == 0:
+		g.stop(fmt.Errorf("%w on %s: the load was stopped, because the server evicted %d keys; write less, or use "+
+			"fewer connections (%s)", ErrLimit, s.Address, r.Evicted-s.evicted, override))
 	case r.room() < 0 && s.allowance <= s.first.room(): // otherwise, the user has allowed a full server
-		g.stop(fmt.Errorf("%w on %s: the load was stopped, because the server has only %s left; write less, or allow "+
-			"a full server with a --%s above %s", ErrLimit, s.Address, r.free(), Flag, format.Bytes(s.first.room())))
+		g.stop(fmt.Errorf("%w on %s: the load was stopped, because the server has only %s left; write less (%s)",
+			ErrLimit, s.Address, r.free(), override))
 	}
+	s.evicted = r.Evicted
 }
 
 // count adds a write to the estimate, and reports whether it may be sent.
@@ -244,12 +255,12 @@ func (g *Guard) exhausted(s *watched, taken float64) error {
 	elapsed := max(time.Millisecond, time.Since(g.began).Round(time.Millisecond))
 	problem := fmt.Sprintf("the load was stopped after %v", elapsed)
 	if g.opts.Planned <= elapsed || elapsed < extrapolateAfter {
-		return g.limitError(s, problem, 0)
+		return g.limitError(s, problem, taken, false)
 	}
 
 	need := s.buffers + (taken-s.buffers)*float64(g.opts.Planned)/float64(elapsed)
 	need = max(taken, min(need, g.need(s, func(Load) float64 { return math.MaxInt64 }))) // the keys may be bounded
-	return g.limitError(s, problem+", and needs about "+format.Bytes(need)+" at this rate", need)
+	return g.limitError(s, problem+", and needs about "+format.Bytes(need)+" at this rate", need, true)
 }
 
 // Warning returns a text if the server at address has no allowance, because its space could not be read.

@@ -5,31 +5,29 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"net"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/eviction"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/loadgen"
-	"github.com/raftmark/raftmark/loadgen/resp"
 )
-
-const mib = 1 << 20
 
 // store is a server of 100 MiB that acknowledges every operation. Only the test changes its reading.
 type store struct {
-	used, received atomic.Int64
-	down           atomic.Bool
+	used, evicted, received atomic.Int64
+	failure                 atomic.Pointer[error] // of all readings
 }
 
 func (s *store) server(keepsVersions bool) Server {
 	read := func(context.Context) (Reading, error) {
-		if s.down.Load() {
-			return Reading{}, errors.New("connection refused")
+		if err := s.failure.Load(); err != nil {
+			return Reading{}, *err
 		}
-		return Reading{float64(s.used.Load()), 100 * mib, "quota"}, nil
+		return Reading{Used: float64(s.used.Load()), Limit: 100 * mib, Of: "quota", Evicted: s.evicted.Load()}, nil
 	}
 	return Server{Address: "a:1", Read: read, KeepsVersions: keepsVersions}
 }
@@ -73,6 +71,10 @@ func TestLoadThatDoesNotFitIsRefused(t *testing.T) {
 	inserts := loadgen.Workload{KeyDist: loadgen.KeysHashed, PayloadBytes: mib}
 	crowd := loadOf(large, 0)
 	crowd.Options.Closed = true
+	misses := loadOf(loadgen.Workload{ReadShare: 1, PayloadBytes: mib}, 0)
+	misses.Options.Closed = true
+	pool := loadOf(loadgen.Workload{ReadShare: 1}, 100)
+	pool.Pool = connpool.Fixed(2000)
 	repeated := loadOf(large, 100)
 	repeated.Runs = 5
 
@@ -92,6 +94,9 @@ func TestLoadThatDoesNotFitIsRefused(t *testing.T) {
 		"a full server":            {load: loadOf(loadgen.Workload{}, 0), used: 95 * mib, refused: true},
 		"reads on a full server":   {load: loadOf(loadgen.Workload{ReadShare: 1}, 100), used: 95 * mib},
 		"a preload":                {load: loadOf(loadgen.Workload{Keys: 1e6, Preload: true}, 0), refused: true},
+		"reads that miss":          {load: misses, server: Server{InMemory: true}},
+		"reads in full memory":     {load: misses, used: 89 * mib, server: Server{InMemory: true}, refused: true},
+		"idle connections":         {load: pool, server: Server{InMemory: true}, refused: true},
 		"buffers of 64 clients":    {load: crowd, server: Server{InMemory: true}, refused: true},
 	} {
 		var s store
@@ -154,13 +159,25 @@ func TestGrowthOfOtherDataStopsTheLoadUnlessAFullServerIsAllowed(t *testing.T) {
 func TestServerIsProtectedOnceItReplies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var s store
-		s.down.Store(true)
-		g := startGuard(t, s.server(false), 0)
+		s.failure.Store(new(error(&net.OpError{Op: "dial", Err: errors.New("connection refused")})))
+		unlimited := Server{Read: func(context.Context) (Reading, error) { return Reading{}, ErrNoLimit }}
+		o := Options{Servers: []Server{s.server(false)}, Loads: []Load{loadOf(loadgen.Workload{}, 0)}}
+		if g, err := Start(t.Context(), o); err == nil {
+			g.Close()
+			t.Fatal("the load was admitted although no server replied")
+		}
+
+		o.Servers = append(o.Servers, unlimited)
+		g, err := Start(t.Context(), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer g.Close()
 		if g.Warning("a:1") == "" {
 			t.Error("got no warning about a server whose space is unknown")
 		}
 
-		s.down.Store(false)
+		s.failure.Store(nil)
 		time.Sleep(2 * readEvery)
 		write(g.Protect(&s), 200)
 		if got := s.received.Load(); got > 45*mib {
@@ -182,23 +199,113 @@ func TestKeySetCountsDistinctKeys(t *testing.T) {
 	}
 }
 
-func TestReadingsOfInfo(t *testing.T) {
-	for text, want := range map[string]Reading{
-		"used_memory:5\nmem_not_counted_for_evict:1\nmaxmemory:9\ntotal_system_memory:99": {4, 9, "maxmemory"},
-		"used_memory:5\nused_memory_rss:7\nmaxmemory:0\ntotal_system_memory:99":           {7, 99, "host memory"},
-		"disk_total_bytes:99\ndisk_free_bytes:90\ndisk_reserve_bytes:1":                   {9, 98, "disk"},
-		"maxmemory:many": {},
-		"NOPERM":         {},
+func TestFailedFirstReadingRefusesTheLoad(t *testing.T) {
+	for name, c := range map[string]struct {
+		failure error
+		lasts   time.Duration
+		maxData int64
+		refused bool
+	}{
+		"a lasting failure": {failure: errors.New("BUSY"), lasts: time.Minute, refused: true},
+		"a brief failure":   {failure: errors.New("BUSY"), lasts: retryFor / 2},
+		"a given size":      {failure: errors.New("BUSY"), lasts: time.Minute, maxData: mib},
+		"no limit":          {failure: ErrNoLimit, lasts: time.Minute},
 	} {
-		info := func(context.Context, string) (string, error) {
-			if text == "NOPERM" {
-				return "", resp.ReplyError(text)
+		synctest.Test(t, func(t *testing.T) {
+			var s, other store
+			s.failure.Store(&c.failure)
+			defer time.AfterFunc(c.lasts, func() { s.failure.Store(nil) }).Stop()
+
+			g, err := Start(t.Context(), Options{
+				Servers: []Server{other.server(false), s.server(false)},
+				Loads:   []Load{loadOf(loadgen.Workload{}, 0)},
+				MaxData: c.maxData,
+			})
+			g.Close()
+			if (err != nil) != c.refused {
+				t.Errorf("%s: got error %v, want refused = %t", name, err, c.refused)
 			}
-			return text, nil
+		})
+	}
+}
+
+func TestEvictionAfterFailedReadingsStopsTheLoadWithoutMaxData(t *testing.T) {
+	for maxData, stops := range map[int64]bool{0: true, mib: false} {
+		synctest.Test(t, func(t *testing.T) {
+			var s store
+			s.evicted.Store(7)
+			g := startGuard(t, s.server(false), maxData)
+			time.Sleep(2 * readEvery)
+			s.failure.Store(&ErrNoLimit)
+			time.Sleep(2 * readEvery)
+			if g.Err() != nil {
+				t.Errorf("got error %v before the load evicted a key", g.Err())
+			}
+
+			s.failure.Store(nil)
+			s.evicted.Store(8)
+			time.Sleep(2 * readEvery)
+			if errors.Is(g.Err(), ErrLimit) != stops {
+				t.Errorf("MaxData %d: got error %v, want stopped = %t", maxData, g.Err(), stops)
+			}
+		})
+	}
+}
+
+func TestEvictionAtTheEndIsFoundBeforeTheFinalReads(t *testing.T) {
+	var s store
+	server := s.server(false)
+	server.InMemory = true
+	client := startGuard(t, server, 0).Protect(&s).(*target)
+
+	s.evicted.Store(1)
+	client.RouteFinalReads(true)
+	if !errors.Is(client.Err(), ErrLimit) {
+		t.Errorf("got error %v, want %v", client.Err(), ErrLimit)
+	}
+}
+
+func TestLoadLeavesConnectionsForOtherClients(t *testing.T) {
+	server := Server{Read: func(context.Context) (Reading, error) {
+		return Reading{Limit: 100 * mib, Clients: 20, ClientsMax: 100}, nil
+	}}
+	for _, c := range []struct {
+		conns   string
+		clients int
+		maxData int64
+		refused bool
+	}{
+		{"auto", 128, 0, false},
+		{"per-client", 40, 0, false},
+		{"per-client", 41, 0, true},
+		{"41", 1, 0, true},
+		{"80", 1, mib, false},
+		{"81", 1, mib, true},
+	} {
+		load := loadOf(loadgen.Workload{}, 0)
+		load.Options.Closed = true
+		load.Options.Clients = c.clients
+		load.Pool, _ = connpool.Parse(c.conns)
+
+		g, err := Start(t.Context(), Options{Servers: []Server{server}, Loads: []Load{load}, MaxData: c.maxData})
+		g.Close()
+		if (err != nil) != c.refused {
+			t.Errorf("%+v: got error %v", c, err)
 		}
-		got, err := FromInfo([]eviction.Server{{Info: info}})[0].Read(t.Context())
-		if got != want || (err == nil) != (want != Reading{}) {
-			t.Errorf("%q: got %v and error %v, want %v", text, got, err, want)
+	}
+}
+
+func TestSuggestedSizeFits(t *testing.T) {
+	var s store
+	for operations, want := range map[float64]string{
+		40:  "--max-data 56MiB",
+		70:  "--max-data 90MiB",
+		100: "cannot fit",
+	} {
+		load := loadOf(loadgen.Workload{KeyDist: loadgen.KeysHashed, PayloadBytes: mib}, operations)
+		_, err := Start(t.Context(), Options{Servers: []Server{s.server(false)}, Loads: []Load{load}})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v operations: got error %v, want %q", operations, err, want)
 		}
 	}
 }

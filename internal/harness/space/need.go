@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -13,7 +14,7 @@ const (
 	entryBytes     = 128
 	keyBytes       = 32 // with the prefix
 	// connectionBytes is the size of Redis's buffers for one connection.
-	connectionBytes = 32 << 10
+	connectionBytes = 40 << 10
 	// autoConns stands in for the size of an automatic pool, which pipelines its requests at high rates.
 	autoConns = 128
 	// burstSeconds is the length of a stall after which a server still has the space to buffer an open loop's backlog.
@@ -27,7 +28,7 @@ type Load struct {
 	Options    loadgen.Options // with defaults
 	Operations float64         // without the preload; 0 if the number is not known in advance
 	Runs       int             // each run has its own keys
-	ConnsMax   int             // the maximum number of connections to a server; 0 for an automatic pool
+	Pool       connpool.Size   // the connections to each server
 	ReadsBack  bool            // final reads follow
 }
 
@@ -65,6 +66,15 @@ func (l Load) data(operations float64, keepsVersions bool) float64 {
 	return float64(l.Runs) * (values + counters*stored(keyBytes))
 }
 
+// connections returns the number of connections that the load is known to open to a server. A pool may grow beyond it.
+func (l Load) connections() int {
+	permanent := cmp.Or(l.Pool.Min, connpool.DefaultMin)
+	if l.Options.Closed && l.Pool.DepthMax == 1 {
+		return max(permanent, l.Options.Clients)
+	}
+	return permanent
+}
+
 // buffers returns the memory that a server needs for the requests and replies in flight.
 func (l Load) buffers() float64 {
 	o := l.Options
@@ -77,7 +87,11 @@ func (l Load) buffers() float64 {
 		inflight = min(math.Ceil(rate*burstSeconds), float64(o.InflightMax))
 	}
 
-	connections := min(inflight, float64(cmp.Or(l.ConnsMax, autoConns)))
+	connections := max(float64(l.connections()), min(inflight, float64(cmp.Or(l.Pool.Max, autoConns))))
+	if !l.writes() { // each run has its own keys, so all reads miss
+		return connections * connectionBytes
+	}
+
 	if l.ReadsBack {
 		inflight = max(inflight, min(finalReads, l.entries(math.MaxInt32, false)))
 	}

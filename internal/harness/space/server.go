@@ -3,13 +3,13 @@ package space
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/analysis/scraped"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
-	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/scrape"
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
@@ -20,7 +20,7 @@ const readTimeout = 3 * time.Second
 // Server is a server whose space may be readable.
 type Server struct {
 	Address string
-	// Read returns a [product.Fatal] error if the server does not report its space. It is then not asked again.
+	// Read returns an error that wraps [ErrNoLimit] if the server has no way to report its space.
 	Read func(ctx context.Context) (Reading, error)
 
 	Share         float64 // the share of the keys that the server stores; 0 selects all
@@ -32,9 +32,14 @@ type Server struct {
 type Reading struct {
 	Used, Limit float64
 	Of          string // names the limit, such as "maxmemory"
+
+	Evicted             int64 // the keys that the server has evicted since its start
+	Clients, ClientsMax int64 // the open connections and their limit, which is 0 if it is unknown
 }
 
-var errNoLimit = product.Fatal(errors.New("it reports no limit"))
+// ErrNoLimit means that a server has no way to report its space. Unlike other errors of a reading, it does not refuse
+// the loads.
+var ErrNoLimit = errors.New("it reports no limit")
 
 // ServersOf returns the servers of a cluster, if it has the method SpaceServers.
 func ServersOf(cluster any) []Server {
@@ -62,8 +67,8 @@ func FromInfo(all []eviction.Server) (servers []Server) {
 	for _, s := range all {
 		read := func(ctx context.Context) (Reading, error) {
 			r, err := readInfo(ctx, s)
-			if errors.As(err, new(resp.ReplyError)) {
-				err = product.Fatal(err)
+			if errors.Is(err, eviction.ErrNoInfo) {
+				err = fmt.Errorf("%w: %w", ErrNoLimit, err)
 			}
 			return r, err
 		}
@@ -78,22 +83,41 @@ func readInfo(ctx context.Context, s eviction.Server) (Reading, error) {
 		return Reading{}, err
 	}
 
+	var r Reading
 	used := memory.Number("used_memory")
-	if limit := memory.Number("maxmemory"); limit > 0 {
-		return Reading{float64(used - memory.Number("mem_not_counted_for_evict")), float64(limit), "maxmemory"}, nil
-	}
-	if limit := memory.Number("total_system_memory"); limit > 0 {
-		return Reading{float64(max(used, memory.Number("used_memory_rss"))), float64(limit), "host memory"}, nil
+	switch {
+	case memory.Number("maxmemory") > 0:
+		r.Used = float64(used - memory.Number("mem_not_counted_for_evict"))
+		r.Limit = float64(memory.Number("maxmemory"))
+		r.Of = "maxmemory"
+	case memory.Number("total_system_memory") > 0:
+		r.Used = float64(max(used, memory.Number("used_memory_rss")))
+		r.Limit = float64(memory.Number("total_system_memory"))
+		r.Of = "host memory"
+	default:
+		return readDisk(ctx, s)
 	}
 
-	// A raftmark node rejects writes if only its disk reserve is free.
+	counts, err := s.Read(ctx, "stats", "clients")
+	if errors.Is(err, eviction.ErrNoInfo) { // the server lacks a section, but its limit applies
+		return r, nil
+	}
+	r.Evicted = counts.Number("evicted_keys")
+	r.Clients = counts.Number("connected_clients")
+	r.ClientsMax = counts.Number("maxclients")
+	return r, err
+}
+
+// readDisk reads a raftmark node, which rejects writes if only its disk reserve is free.
+func readDisk(ctx context.Context, s eviction.Server) (Reading, error) {
 	disk, err := s.Read(ctx, "disk")
 	if err != nil {
 		return Reading{}, err
 	}
+
 	total := disk.Number("disk_total_bytes")
 	if total == 0 {
-		return Reading{}, errNoLimit
+		return Reading{}, ErrNoLimit
 	}
 	return Reading{
 		Used:  float64(total - disk.Number("disk_free_bytes")),
@@ -110,9 +134,9 @@ func FromMetrics(source *scrape.Source) (servers []Server) {
 			values, err := source.Scrape(ctx, i)
 			quota := values[scraped.DatabaseQuota].Sum
 			if err == nil && quota <= 0 {
-				err = errNoLimit
+				err = ErrNoLimit
 			}
-			return Reading{values[scraped.DatabaseSize].Sum, quota, "quota"}, err
+			return Reading{Used: values[scraped.DatabaseSize].Sum, Limit: quota, Of: "quota"}, err
 		}
 		servers = append(servers, Server{Address: address, Read: read, KeepsVersions: true})
 	}

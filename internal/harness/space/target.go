@@ -80,8 +80,9 @@ func (t *target) SubmitLead() time.Duration {
 	return 0
 }
 
-// RouteFinalReads tells the client that only the final reads follow.
+// RouteFinalReads tells the client that only the final reads follow. The load is over, so it also checks the servers.
 func (t *target) RouteFinalReads(leaderKnown bool) {
+	t.guard.Check(context.Background())
 	if c, ok := t.Client.(interface{ RouteFinalReads(bool) }); ok {
 		c.RouteFinalReads(leaderKnown)
 	}

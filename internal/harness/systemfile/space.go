@@ -2,14 +2,18 @@ package systemfile
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"math"
 	"strconv"
 
 	"github.com/raftmark/raftmark/internal/analysis/scraped"
+	"github.com/raftmark/raftmark/internal/harness/driver"
+	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/space"
 	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
+	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
 type spaceSpec struct {
@@ -46,6 +50,9 @@ func (c *cluster) SpaceServers() (servers []space.Server) {
 		return space.FromMetrics(c.Metrics())
 	}
 	if info := c.InfoServers(); c.space == nil && len(info) > 0 {
+		for i, n := range c.nodes {
+			info[i].Info = func(ctx context.Context, section string) (string, error) { return c.info(ctx, n, section) }
+		}
 		return space.FromInfo(info)
 	}
 
@@ -59,6 +66,29 @@ func (c *cluster) SpaceServers() (servers []space.Server) {
 	return servers
 }
 
+// info returns one section of a node's INFO.
+func (c *cluster) info(ctx context.Context, n product.Node, section string) (text string, err error) {
+	client, err := c.shared(kindRESP, n, c.operations[loadgen.Set].request.port)
+	if err != nil {
+		return "", err
+	}
+
+	err = client.With(ctx, nil, func(s driver.Sender) error {
+		alive := func() bool {
+			_, err := s.Send(ctx, driver.Request{Args: []string{"PING"}})
+			return err == nil
+		}
+
+		reply, err := s.Send(ctx, driver.Request{Args: []string{"INFO", section}})
+		if err == nil && reply.Failed {
+			return eviction.InfoError(resp.ReplyError(reply.Error), alive)
+		}
+		text = reply.Body
+		return err
+	})
+	return text, err
+}
+
 func (c *cluster) exports(q scraped.Quantity) bool {
 	return c.metrics != nil && c.metrics.selectors[q].Name != nil
 }
@@ -66,7 +96,7 @@ func (c *cluster) exports(q scraped.Quantity) bool {
 func (c *cluster) readSpace(ctx context.Context, n product.Node) (space.Reading, error) {
 	q := c.space
 	if q == nil {
-		return space.Reading{}, product.Fatal(errors.New("the system file has no key space"))
+		return space.Reading{}, fmt.Errorf("%w: the system file has no key space", space.ErrNoLimit)
 	}
 
 	x, err := c.ask(ctx, q.request, c.scope(n), n)
@@ -78,19 +108,22 @@ func (c *cluster) readSpace(ctx context.Context, n product.Node) (space.Reading,
 	}
 
 	r := space.Reading{Used: x.bytes(q.used), Limit: x.bytes(q.limit), Of: q.limit.String()}
-	if r.Used < 0 || r.Limit <= 0 {
+	if r.Used < 0 || math.IsNaN(r.Used) || math.IsNaN(r.Limit) {
 		err := x.unexpected(", want numbers of bytes for space.used and space.limit")
-		return space.Reading{}, product.Fatal(q.request.locate(x.failure(err)))
+		return space.Reading{}, q.request.locate(x.failure(err))
+	}
+	if r.Limit <= 0 {
+		return space.Reading{}, space.ErrNoLimit
 	}
 	return r, nil
 }
 
-// bytes returns the value of an expression as a number of bytes, or -1 if it is not one.
+// bytes returns the value of an expression as a number of bytes, or NaN if it is not one.
 func (x *exchange) bytes(e *expr.Expr) float64 {
 	text, _, _ := e.Value(&x.scope) // an error leaves no number
 	n, err := strconv.ParseFloat(text, 64)
-	if err != nil || math.IsNaN(n) || math.IsInf(n, 0) {
-		return -1
+	if err != nil || math.IsInf(n, 0) {
+		return math.NaN()
 	}
 	return n
 }
