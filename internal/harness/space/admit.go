@@ -16,7 +16,8 @@ import (
 const mib = 1 << 20
 
 // override names the flag without a size, because such a size harms the server.
-const override = "a --" + Flag + " above the free space overrides this, and the server then evicts keys or rejects writes"
+const override = "a --" + Flag + " above the free space overrides this, " +
+	"and the server then evicts keys or rejects writes"
 
 // admit returns an error for the first server on which the planned loads may not fit.
 func (g *Guard) admit() error {
