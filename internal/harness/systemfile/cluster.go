@@ -98,21 +98,8 @@ func (c *cluster) InfoServers() (servers []eviction.Server) {
 		return nil
 	}
 
-	port := c.operations[loadgen.Set].request.port
 	for _, n := range c.nodes {
-		info := func(ctx context.Context, section string) (string, error) {
-			client, err := c.shared(kindRESP, n, port)
-			if err != nil {
-				return "", err
-			}
-
-			var reply driver.Reply
-			err = client.With(ctx, nil, func(s driver.Sender) (err error) {
-				reply, err = s.Send(ctx, driver.Request{Args: []string{"INFO", section}})
-				return err
-			})
-			return reply.Body, err
-		}
+		info := func(ctx context.Context, section string) (string, error) { return c.info(ctx, n, section) }
 		servers = append(servers, eviction.Server{Address: n.Address(0), Info: info})
 	}
 	return servers

@@ -50,9 +50,6 @@ func (c *cluster) SpaceServers() (servers []space.Server) {
 		return space.FromMetrics(c.Metrics())
 	}
 	if info := c.InfoServers(); c.space == nil && len(info) > 0 {
-		for i, n := range c.nodes {
-			info[i].Info = func(ctx context.Context, section string) (string, error) { return c.info(ctx, n, section) }
-		}
 		return space.FromInfo(info)
 	}
 
