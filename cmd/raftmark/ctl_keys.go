@@ -80,8 +80,8 @@ func (f *ctlFlags) operate(cmd *cobra.Command, op *loadgen.Op) error {
 			return err
 		}
 		if login.CheckAddresses("redis", addresses...) != nil { // its advice is for addresses that the user has written
-			return fmt.Errorf("client ports: %w: start the nodes with --client-tls, or write --admin with http:// to "+
-				"allow plaintext", access.ErrPlaintext)
+			return fmt.Errorf("client ports: %w: start the nodes with --client-tls, or write every address of "+
+				"--admin with http:// to allow plaintext", access.ErrPlaintext)
 		}
 
 		clk := clock.New()

@@ -25,7 +25,12 @@ func TestCommandsSendSecretsInPlaintextOnlyWithAScheme(t *testing.T) {
 		"bench quick --no-faults --dry-run --targets ":  "redis://",
 		"bench quick --no-faults --dry-run --endpoint ": "redis://",
 	} {
-		for address, wantRefusal := range map[string]bool{remote: true, scheme + remote: false} {
+		addresses := map[string]bool{remote: true, scheme + remote: false}
+		if !strings.HasSuffix(command, "--endpoint ") {
+			addresses[scheme+"127.0.0.1:99999,"+remote] = true
+		}
+
+		for address, wantRefusal := range addresses {
 			code, _, stderr := runInProcess(t.Context(), strings.Fields(command+address)...)
 			refused := strings.Contains(stderr, access.ErrPlaintext.Error()) && strings.Contains(stderr, scheme)
 			if refused != wantRefusal || (refused && code == 0) {

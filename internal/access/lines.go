@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 const (
@@ -43,17 +44,21 @@ func (l line) isSecret() bool {
 		return false
 	}
 
-	first := characters[0]
 	slices.Sort(characters)
 	if len(slices.Compact(characters)) < distinctMin {
 		return false
 	}
-	return unicode.IsLetter(first) || unicode.IsDigit(first) || isGeneratedBase64(l.text)
+	return l.beginsAlphanumeric() || isGeneratedBase64(l.text)
 }
 
-// isGeneratedBase64 admits the random base64 texts that begin with "+" or "/". Words such as "//ManagedByPuppetLab" can
-// be valid base64 too, but have neither a digit nor padding.
+func (l line) beginsAlphanumeric() bool {
+	first, _ := utf8.DecodeRuneInString(l.text)
+	return unicode.IsLetter(first) || unicode.IsDigit(first)
+}
+
+// isGeneratedBase64 admits the random base64 texts that begin with "+" or "/". A path can be valid base64 too, but
+// rarely has a digit. "//" begins only one random text in 4,096, and any number of comments.
 func isGeneratedBase64(text string) bool {
 	_, err := base64.StdEncoding.DecodeString(text)
-	return err == nil && strings.ContainsAny(text, "0123456789=")
+	return err == nil && strings.ContainsAny(text, "0123456789=") && !strings.HasPrefix(text, "//")
 }

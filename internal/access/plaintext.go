@@ -22,7 +22,7 @@ func (c Credentials) CheckAddresses(plainScheme string, addresses ...string) err
 	for _, address := range addresses {
 		// An invalid address is never dialed, and has an error of its own.
 		if host, _, err := net.SplitHostPort(address); err == nil && !isThisHost(host) {
-			return fmt.Errorf("%w to %s: write the addresses with %[3]ss:// for TLS, or with %[3]s:// to allow plaintext",
+			return fmt.Errorf("%w to %s: write every address with %[3]ss:// for TLS, or with %[3]s:// to allow plaintext",
 				ErrPlaintext, address, plainScheme)
 		}
 	}
@@ -36,10 +36,27 @@ func isThisHost(host string) bool {
 	return host == "" || strings.EqualFold(host, "localhost") || ip.IsLoopback() || ip.IsUnspecified()
 }
 
-// AsksForPlaintext reports whether the user has written one of the addresses with http:// or redis://.
+// AsksForPlaintext reports whether the addresses that the user has written allow plaintext, also to the addresses that
+// a client learns from them. Each address outside loopback needs http:// or redis:// for that. If all are on loopback,
+// as with a tunnel, all need the scheme.
 func AsksForPlaintext(given ...string) bool {
-	return slices.ContainsFunc(given, func(address string) bool {
+	written := slices.DeleteFunc(slices.Clone(given), func(address string) bool { return address == "" })
+	deciding := slices.DeleteFunc(slices.Clone(written), isOnThisHost)
+	if len(deciding) == 0 {
+		deciding = written
+	}
+
+	return len(deciding) > 0 && !slices.ContainsFunc(deciding, func(address string) bool {
 		address = strings.ToLower(address)
-		return strings.HasPrefix(address, "http://") || strings.HasPrefix(address, "redis://")
+		return !strings.HasPrefix(address, "http://") && !strings.HasPrefix(address, "redis://")
 	})
+}
+
+// isOnThisHost is like isThisHost, for [SCHEME://]HOST:PORT.
+func isOnThisHost(address string) bool {
+	if _, rest, isURL := strings.Cut(address, "://"); isURL {
+		address = rest
+	}
+	host, _, err := net.SplitHostPort(address)
+	return err == nil && isThisHost(host)
 }

@@ -3,6 +3,7 @@ package access
 import (
 	"crypto/tls"
 	"errors"
+	"strings"
 	"testing"
 )
 
@@ -28,12 +29,19 @@ func TestSecretStaysOnLoopbackByDefault(t *testing.T) {
 	}
 }
 
-func TestOnlyAPlaintextSchemeAsksForPlaintext(t *testing.T) {
-	for address, want := range map[string]bool{
-		"http://a:1": true, "REDIS://a:1": true, "a:1": false, "redis:1": false, "https://a:1": false, "rediss://a:1": false,
+func TestEachRemoteAddressMustAskForPlaintext(t *testing.T) {
+	for addresses, want := range map[string]bool{
+		"": false, "a:1": false, "redis:1": false, "https://a:1": false, "rediss://a:1": false, "127.0.0.1:1": false,
+		"http://a:1": true, "REDIS://a:1,": true, "http://a:1/2,http://b:1/2": true, "http://a:1,localhost:1": true,
+
+		"http://a:1,b:1":                 false,
+		"a:1,redis://127.0.0.1:1":        false,
+		"http://[::1]:1,a:1":             false,
+		"http://127.0.0.1:1,127.0.0.1:2": false,
+		"http://127.0.0.1:1,":            true, // a tunnel
 	} {
-		if got := AsksForPlaintext("b:1", address); got != want {
-			t.Errorf("%s: got %v", address, got)
+		if got := AsksForPlaintext(strings.Split(addresses, ",")...); got != want {
+			t.Errorf("%s: got %v", addresses, got)
 		}
 	}
 }

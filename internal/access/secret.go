@@ -53,8 +53,12 @@ func (s Source) First() (string, error) {
 	return lines[i].text, nil
 }
 
+// errNoPassword does not quote a line, because any line may be the password.
+var errNoPassword = errors.New("no password: want a secret, or exactly one line that begins with a letter or a " +
+	"digit; pass any other password in REDISCLI_AUTH, or with password_env in a system file")
+
 // Password is like First, for a server that may accept any text as its password. If the source has no secret, it
-// returns the last line, which follows any header. The result must never be used to protect a port.
+// returns the only line that begins with a letter or a digit. The result must never be used to protect a port.
 func (s Source) Password() (string, error) {
 	if !s.IsSet() {
 		return "", nil
@@ -64,14 +68,16 @@ func (s Source) Password() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if len(lines) == 0 {
-		return "", fmt.Errorf("%v: empty, want a line with the password", s)
-	}
 
 	if i := slices.IndexFunc(lines, line.isSecret); i >= 0 {
 		return lines[i].text, nil
 	}
-	return lines[len(lines)-1].text, nil
+
+	lines = slices.DeleteFunc(lines, func(l line) bool { return !l.beginsAlphanumeric() })
+	if len(lines) != 1 {
+		return "", fmt.Errorf("%v: %w", s, errNoPassword)
+	}
+	return lines[0].text, nil
 }
 
 // Rereadable reports whether the source is a regular file. Opening a pipe again would block.

@@ -14,8 +14,6 @@ var (
 	ErrOverload = errors.New("too many operations wait for a leader")
 	ErrProtocol = errors.New("reply is not of the Redis protocol")
 	errNoAnswer = errors.New("the server ended the connection instead of answering: another port, or one that wants TLS")
-
-	errOtherService = errors.New("another port?")
 )
 
 // ReplyError is an error reply of the server, without its leading '-'.

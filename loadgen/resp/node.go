@@ -78,12 +78,6 @@ func (n *node) connected() bool {
 	return n.pool.Usable() > 0
 }
 
-func (n *node) hasAnswered() bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.answeredAt != 0
-}
-
 // push queues the call on a connection, which then owns it. It returns false if all connections are down or full.
 func (n *node) push(call *call, now time.Duration) bool {
 	request := connpool.Request{Writes: call.writes, Probe: true}
