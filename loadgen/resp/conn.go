@@ -13,6 +13,7 @@ import (
 	"github.com/tidwall/redcon"
 
 	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/firstcontact"
 )
 
 // A connection's read buffer starts small, because most connections of a large pool carry one request at a time. It
@@ -72,11 +73,9 @@ func (c *conn) keepOpen(rank int) {
 			if answered {
 				backoff = c.t.opts.BackoffMin
 			}
-			if err != nil {
+			// The error that caused a pause says more than the pause.
+			if err != nil && (c.node.lastErr.Load() == nil || !errors.Is(err, firstcontact.ErrOtherProtocol)) {
 				c.node.lastErr.Store(&err)
-			}
-			if errors.Is(err, errOtherService) && !c.node.hasAnswered() {
-				c.t.pause(otherServicePause)
 			}
 		}
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/access"
+	"github.com/raftmark/raftmark/internal/firstcontact"
 )
 
 var errHandshake = errors.New("TLS handshake")
@@ -17,7 +18,7 @@ var errHandshake = errors.New("TLS handshake")
 // dial connects to a node. Like a login, a handshake that times out gets more time in the next attempt.
 func (t *Target) dial(addr string) (net.Conn, error) {
 	timeout := t.loginTimeout()
-	sock, err := t.opts.dial(t.ctx, addr, timeout)
+	sock, err := t.opts.dial(t.ctx, &t.gate, addr, timeout)
 	if errors.Is(err, errHandshake) && errors.Is(err, os.ErrDeadlineExceeded) {
 		t.timedOut(timeout)
 	}
@@ -25,13 +26,18 @@ func (t *Target) dial(addr string) (net.Conn, error) {
 }
 
 // dial connects to a server. With TLS, it completes the handshake within handshakeTimeout.
-func (o Options) dial(ctx context.Context, addr string, handshakeTimeout time.Duration) (net.Conn, error) {
+func (o Options) dial(
+	ctx context.Context, gate *firstcontact.Gate, addr string, handshakeTimeout time.Duration,
+) (net.Conn, error) {
 	if err := o.checkPlaintext(addr); err != nil {
 		return nil, err
 	}
 
-	dialer := net.Dialer{Timeout: o.DialTimeout}
-	sock, err := dialer.DialContext(ctx, "tcp", addr)
+	protocol := firstcontact.RESP
+	if o.TLS != nil {
+		protocol = firstcontact.TLS
+	}
+	sock, err := gate.Dial(ctx, addr, protocol, o.DialTimeout)
 	if err != nil || o.TLS == nil {
 		return sock, err
 	}

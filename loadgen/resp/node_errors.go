@@ -84,7 +84,7 @@ func notProtocol(b []byte) error {
 	if len(b) >= 2 && b[0] == 21 && b[1] == 3 { // a TLS 1.x alert
 		return fmt.Errorf("%w: the port wants TLS (rediss://)", ErrProtocol)
 	}
-	return fmt.Errorf("%w: %.40q; %w", ErrProtocol, b, errOtherService)
+	return fmt.Errorf("%w: %.40q; another port?", ErrProtocol, b)
 }
 
 // unasked returns the error for an unsolicited reply. Servers usually send such a reply to reject a connection.

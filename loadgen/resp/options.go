@@ -18,10 +18,6 @@ const NodesMax = 64
 // requests per operation instead of thousands.
 const redirectBackoffMax = 500 * time.Millisecond
 
-// otherServicePause is the pause before reconnecting to a port that has only ever spoken another protocol. A service
-// such as sshd bans an address that keeps connecting without a login.
-const otherServicePause = 10 * time.Minute
-
 // Options configures a Target. Only Addrs has no default.
 type Options struct {
 	// Addrs are the client addresses of the cluster's nodes, host:port.

@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"github.com/tidwall/redcon"
+
+	"github.com/raftmark/raftmark/internal/firstcontact"
 )
 
 // answerBytesMax bounds the reply to a status query.
@@ -24,6 +26,7 @@ var errNotConnected = errors.New("not connected")
 type Server struct {
 	addr string
 	opts Options
+	gate firstcontact.Gate
 
 	mu   sync.Mutex
 	sock net.Conn // nil if not connected
@@ -112,7 +115,7 @@ func (s *Server) ask(ctx context.Context, connect bool, request []byte) (reply r
 		return reply, errors.Join(errNotConnected, err)
 	}
 
-	s.sock, err = s.opts.dial(ctx, s.addr, s.opts.DialTimeout)
+	s.sock, err = s.opts.dial(ctx, &s.gate, s.addr, s.opts.DialTimeout)
 	if err != nil {
 		return reply, err
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tidwall/redcon"
 
+	"github.com/raftmark/raftmark/internal/firstcontact"
 	"github.com/raftmark/raftmark/internal/slot"
 )
 
@@ -12,7 +13,7 @@ import (
 // slots that each one stores. It returns nil unless the node replies that the keys are sharded.
 func SlotShares(ctx context.Context, addr string, opts Options) map[string]float64 {
 	opts = opts.WithDefaults()
-	sock, err := opts.dial(ctx, addr, opts.DialTimeout)
+	sock, err := opts.dial(ctx, new(firstcontact.Gate), addr, opts.DialTimeout)
 	if err != nil {
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/firstcontact"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -24,6 +25,7 @@ type Target struct {
 	cancel context.CancelFunc
 	work   sync.WaitGroup // tracks the connection and leader tracker goroutines
 	calls  sync.Pool
+	gate   firstcontact.Gate
 	held   *connpool.Batch // shared by the shards of a Cluster
 	kick   chan struct{}   // capacity 1: wakes the leader tracker
 

@@ -39,7 +39,7 @@ type output struct {
 
 func newOutput(sock net.Conn) *output {
 	o := new(output)
-	plaintext, ok := sock.(*net.TCPConn)
+	plaintext, ok := sock.(syscall.Conn)
 	if !ok {
 		return o
 	}

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/firstcontact"
 	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -103,13 +105,7 @@ func (s *Servers) firstStates(ctx context.Context, within time.Duration) []state
 	for timeout := stateWithin; ; timeout = min(2*timeout, within) {
 		s.asked = nil
 		for i, target := range s.opts.Targets {
-			if d := s.described; d != nil {
-				s.asked = append(s.asked, describedServer{d, d.Nodes[i], timeout})
-				continue
-			}
-			o := s.respOptions()
-			o.DialTimeout = timeout
-			s.asked = append(s.asked, resp.NewServer(target, o))
+			s.asked = append(s.asked, s.newServer(s.described, i, target, timeout))
 		}
 
 		states := s.ask(ctx)
@@ -122,6 +118,41 @@ func (s *Servers) firstStates(ctx context.Context, within time.Duration) []state
 			server.Close()
 		}
 	}
+}
+
+// newServer returns the queries for node i of d, or for the Redis server at address if d is nil.
+func (s *Servers) newServer(d *Described, i int, address string, timeout time.Duration) server {
+	if d != nil {
+		return describedServer{d, d.Nodes[i], timeout}
+	}
+
+	o := s.respOptions()
+	o.DialTimeout = timeout
+	return resp.NewServer(address, o)
+}
+
+// checkEndpoint refuses an endpoint that speaks another protocol, before each client of the benchmark connects to it.
+// It ignores other errors, because an endpoint need not report a role.
+func (s *Servers) checkEndpoint(ctx context.Context) error {
+	if s.opts.Endpoint == "" {
+		return nil
+	}
+
+	d := s.described
+	if d != nil {
+		d = d.loaded()
+	}
+	endpoint := s.newServer(d, 0, s.opts.Endpoint, stateWithin)
+	defer endpoint.Close()
+
+	_, err := endpoint.Role(ctx)
+	if err != nil { // only the request after such a reply has the same error in every driver
+		_, err = endpoint.Role(ctx)
+	}
+	if errors.Is(err, firstcontact.ErrOtherProtocol) {
+		return fmt.Errorf("endpoint %s: %w", s.opts.Endpoint, err)
+	}
+	return nil
 }
 
 type describedServer struct {

@@ -74,6 +74,9 @@ func Open(ctx context.Context, o Options, d *Described, within time.Duration) (_
 		err = s.login.CheckAddresses("redis", append([]string{s.opts.Endpoint}, s.opts.Targets...)...)
 	}
 	if err == nil {
+		err = s.checkEndpoint(ctx)
+	}
+	if err == nil {
 		s.found, err = s.find(ctx, s.firstStates(ctx, within))
 	}
 	if err != nil {

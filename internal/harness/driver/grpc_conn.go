@@ -23,6 +23,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/firstcontact"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/protoset"
 )
@@ -57,11 +58,11 @@ func (s *grpcSocket) silent() bool {
 	return since != nil && time.Since(*since) >= grpcSilenceMax
 }
 
-// newGRPCConn does not connect yet. deadline is that of the first call, and rank is as for [Usage.dial].
+// newGRPCConn does not connect yet. deadline is that of the first call, and rank is as for [Options.dial].
 func newGRPCConn(o Options, deadline time.Time, rank int) (c *grpcConn, err error) {
 	c = &grpcConn{options: o}
 	dial := func(ctx context.Context, _ string) (net.Conn, error) {
-		sock, err := o.Usage.dial(ctx, o.Address, rank)
+		sock, err := o.dial(ctx, firstcontact.HTTP2, rank)
 		c.dialErr.Store(&err)
 		if err != nil {
 			return nil, err

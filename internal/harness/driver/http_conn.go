@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/firstcontact"
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
@@ -53,7 +54,7 @@ func newHTTPConn(client *httpClient, deadline time.Time, rank int) (*httpConn, e
 	defer cancel()
 
 	o := client.options
-	sock, err := o.Usage.dial(ctx, o.Address, rank)
+	sock, err := o.dial(ctx, firstcontact.HTTP, rank)
 	if err != nil {
 		return nil, err
 	}

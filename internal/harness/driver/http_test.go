@@ -347,7 +347,7 @@ func TestHTTPRequestThatWasNeverWrittenIsRefused(t *testing.T) {
 		_ = p.expectError(p.begin(getRoot, -time.Second), true)
 
 		// The connection looks idle, but accepts no byte.
-		_ = p.client.(*httpClient).idle[0].wire.Conn.(*net.TCPConn).CloseWrite()
+		_ = p.client.(*httpClient).idle[0].wire.Conn.(interface{ CloseWrite() error }).CloseWrite()
 		_ = p.expectError(p.begin(getRoot, 50*time.Millisecond), true)
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/firstcontact"
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
@@ -98,7 +99,7 @@ func (c *respConn) awaitReady(ctx context.Context) error {
 }
 
 func (c *respConn) connect(ctx context.Context, o Options, rank int) (net.Conn, *bufio.Reader, error) {
-	sock, err := o.Usage.dial(ctx, o.Address, rank)
+	sock, err := o.dial(ctx, firstcontact.RESP, rank)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/firstcontact"
 )
 
 const (
@@ -35,11 +37,12 @@ var (
 	errRepliesTooLarge = fmt.Errorf("the replies in flight exceed %d MiB: %w", repliesBytesMax>>20, syscall.ENOMEM)
 )
 
-// Usage counts the sockets and the reply memory of the clients that share it.
+// Usage counts the sockets and the reply memory of the clients that share it, and limits their first connections.
 type Usage struct {
 	sockets, replies atomic.Int64
 	ballast          atomic.Pointer[heapBallast] // nil without a gRPC client
 	spacing          spacing                     // of the HTTP requests
+	gate             firstcontact.Gate
 }
 
 // replySize accounts for the memory of one reply while it is being read.
@@ -80,20 +83,25 @@ type socket struct {
 	closed atomic.Bool
 }
 
-// dial connects to address. rank is the number of other connections that the client is using.
-func (u *Usage) dial(ctx context.Context, address string, rank int) (*socket, error) {
+// dial connects to the server of o. rank is the number of other connections that the client is using.
+func (o Options) dial(ctx context.Context, protocol firstcontact.Protocol, rank int) (*socket, error) {
+	if o.TLS != nil {
+		protocol = firstcontact.TLS
+	}
+
+	u := o.Usage
 	var limit syscall.Rlimit
 	if rank >= essentialConns && syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) == nil &&
 		uint64(u.sockets.Load()) >= limit.Cur-min(limit.Cur/4, descriptorsReserved) {
-		return nil, fmt.Errorf("connect to %s: %w (ulimit -n is %d)", address, syscall.EMFILE, limit.Cur)
+		return nil, fmt.Errorf("connect to %s: %w (ulimit -n is %d)", o.Address, syscall.EMFILE, limit.Cur)
 	}
 	u.sockets.Add(1)
-	conn, err := (&net.Dialer{Timeout: connectTimeout}).DialContext(ctx, "tcp", address)
+	conn, err := u.gate.Dial(ctx, o.Address, protocol, connectTimeout)
 	if err != nil {
 		u.sockets.Add(-1)
 		return nil, err
 	}
-	raw, _ := conn.(*net.TCPConn).SyscallConn() // fails only for a nil connection
+	raw, _ := conn.(syscall.Conn).SyscallConn() // fails only for a nil connection
 	return &socket{Conn: conn, usage: u, raw: raw}, nil
 }
 
