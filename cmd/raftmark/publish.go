@@ -43,8 +43,10 @@ earlier copy. A DIR that is not a result is skipped, unless none is. Without DIR
 regenerates the pages. The same results always produce the same files. A result that records no commit,
 or was measured with uncommitted changes, is published with a warning.
 
-Hosts, logins and home directories become host-1, user-1 and /home/user-1 in all results of the site,
-unless you pass --keep-names. The result in DIR stays as it is.
+Unless you pass --keep-names, the hosts, logins and home directories that publish recognizes become host-1,
+user-1 and /home/user-1 in all results of the site. Commands such as --kill and --ssh become REDACTED. A bare
+name in a label or in a command's output can remain, so search the site before you upload it. The result in
+DIR stays as it is.
 
 Only files that raftmark wrote are replaced, so SITE can be a git checkout with its own README.md.
 If another publish is writing to SITE, this one waits.

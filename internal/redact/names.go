@@ -20,12 +20,13 @@ const (
 // Names replaces hosts, logins and home directories with numbered stand-ins: host-1, user-1 and /home/user-1. Add all
 // names and words before the first replacement. The zero value is not usable: call [NewNames].
 //
-// A name is replaced wherever no letter or digit adjoins it. An ambiguous name, such as "a" or "etcd", is replaced only
-// if its context marks it as a name, as in me@a or etcd:2379.
+// A name is replaced wherever no letter or digit adjoins it, and a host in upper or lower case. An ambiguous name, such
+// as "a" or "etcd", is replaced only if its context marks it as a name, as in me@a or etcd:2379.
 type Names struct {
 	hosts         map[string]string // a spelling to the name whose stand-in it gets
 	logins, homes map[string]bool
 	ordinary      map[string]bool
+	commands      []*regexp.Regexp
 
 	standIns map[[2]string]string // by kind and name
 	taken    map[string]bool      // stand-ins, including those that the text already has
@@ -46,6 +47,9 @@ func NewNames() *Names {
 	return n
 }
 
+// projectHost is the host in raftmark's own links and in the paths of its Go packages.
+const projectHost = "github.com"
+
 // stockNames are the default logins and host names of common images. They are also words, and identify no person.
 const stockNames = "admin app bench build centos debian default dev docker fedora guest home host linux master node " +
 	"postgres raftmark redis root runner server test ubuntu user worker"
@@ -63,7 +67,9 @@ var (
 	// hostAndPort matches a host whose port distinguishes it from FILE:LINE, and the host in an error of ssh.
 	hostAndPort = regexp.MustCompile(`(?:://|\btcp |\budp )([A-Za-z][\w.-]*):\d|` +
 		`((?:[A-Za-z0-9-]+\.){2,}[A-Za-z]+):\d\d|\bhost ([\w.-]+) port \d`)
-	ipv6 = regexp.MustCompile(`[\w.]*:\w*:[\w:.]*\w`)
+	// urlHost matches the host of a URL without a port. Only the web's schemes are certain to have a host there.
+	urlHost = regexp.MustCompile(`(?i)(?:https?://([a-z][\w.-]*)|://([a-z][\w-]*\.[\w.-]+))(?:$|[^\w.:@{-])`)
+	ipv6    = regexp.MustCompile(`[\w.]*:\w*:[\w:.]*\w`)
 
 	// The contexts that mark an ambiguous name.
 	beforeHost  = regexp.MustCompile(`(?:@|://|\b(?:host|lookup|ssh) )$`)
@@ -103,6 +109,35 @@ func (n *Names) AddLogin(name string) {
 	}
 }
 
+// Login returns the stand-in of a login, even if the login is ambiguous.
+func (n *Names) Login(name string) string {
+	if !n.replaceable(name) {
+		return name
+	}
+	return n.standInFor(loginKind, name)
+}
+
+// quotedPlaceholder matches a placeholder of a command, such as {host}, after [regexp.QuoteMeta].
+var quotedPlaceholder = regexp.MustCompile(`\\\{(?:host|port|address|node)\\\}`)
+
+// AddCommand adds a shell command, whose names cannot be recognized. [Mask] replaces its whole text, also with expanded
+// placeholders, as in an error message. A command that is a single word stays, because the word has other uses.
+func (n *Names) AddCommand(command string) {
+	words := strings.Fields(regexp.QuoteMeta(command))
+	if len(words) < 2 && !strings.Contains(command, "/") {
+		return
+	}
+
+	pattern := strings.ReplaceAll(strings.Join(words, `\s+`), `"`, `""?`) // CSV doubles a quote
+	pattern = quotedPlaceholder.ReplaceAllLiteralString(pattern, `(?:\{\w+\}|'[^'\s]*'|[\w.:%-]*\w)`)
+	if compiled, err := regexp.Compile(pattern); err == nil { // JSON cannot have stored invalid UTF-8
+		n.commands = append(n.commands, compiled)
+	}
+
+	// One command can begin with another.
+	slices.SortStableFunc(n.commands, func(a, b *regexp.Regexp) int { return len(b.String()) - len(a.String()) })
+}
+
 // AddHome adds a home directory. One directly below /home or /Users only adds its login.
 func (n *Names) AddHome(dir string) {
 	dir = strings.TrimRight(dir, "/")
@@ -123,11 +158,11 @@ func (n *Names) replaceable(name string) bool {
 	return name != Mask
 }
 
-// Learn adds the names that text reveals by their form: IP addresses, LOGIN@HOST, HOST:PORT, home directories, and
-// names in the domain of a known host. Call AddWords first for versions that look like IP addresses.
+// Learn adds the names that text reveals by their form: IP addresses, LOGIN@HOST, HOST:PORT, URLs, home directories,
+// and names in the domain of a known host. Call AddWords first for versions that look like IP addresses.
 func (n *Names) Learn(text string) {
 	for _, w := range word.FindAllString(text, -1) {
-		if _, err := netip.ParseAddr(w); (err == nil && !n.ordinary[w]) || n.related(w) {
+		if _, err := netip.ParseAddr(w); (err == nil && !n.ordinary[w]) || (n.hosts[w] == "" && n.related(w)) {
 			n.AddHost(w)
 		}
 	}
@@ -148,6 +183,13 @@ func (n *Names) Learn(text string) {
 	}
 	for _, m := range hostAndPort.FindAllStringSubmatch(text, -1) {
 		n.AddHost(cmp.Or(m[1:]...))
+	}
+	for _, m := range urlHost.FindAllStringSubmatch(text, -1) {
+		// Unlike AddHost, this omits the first label, which is usually a word such as "www" or "grafana".
+		host := strings.TrimRight(cmp.Or(m[1:]...), ".")
+		if host != projectHost && host != "localhost" && n.replaceable(host) {
+			n.hosts[host] = cmp.Or(n.hosts[host], host)
+		}
 	}
 	for _, m := range append(inHomes.FindAllStringSubmatch(text, -1), beforePassword.FindAllStringSubmatch(text, -1)...) {
 		n.AddLogin(m[1])
@@ -188,7 +230,14 @@ func (n *Names) replace(text string, onlyNames bool) string {
 			slices.Collect(maps.Keys(n.homes)))
 		slices.SortFunc(n.sorted, func(a, b string) int { return cmp.Or(len(b)-len(a), cmp.Compare(a, b)) })
 	}
-	present := slices.DeleteFunc(slices.Clone(n.sorted), func(name string) bool { return !strings.Contains(text, name) })
+	for _, command := range n.commands {
+		text = command.ReplaceAllLiteralString(text, Mask)
+	}
+
+	lower := strings.ToLower(text)
+	present := slices.DeleteFunc(slices.Clone(n.sorted), func(name string) bool {
+		return !strings.Contains(lower, strings.ToLower(name))
+	})
 	if len(present) == 0 {
 		return text
 	}
@@ -201,10 +250,10 @@ func (n *Names) replace(text string, onlyNames bool) string {
 		}
 		for _, name := range present {
 			at := span{from, from + len(name)}
-			if !strings.HasPrefix(text[from:], name) || alphanumericAt(text, at.to) {
+			if at.to > len(text) || !n.spells(text[from:at.to], name) || alphanumericAt(text, at.to) {
 				continue
 			}
-			if replacement := n.replacement(text, at, onlyNames); replacement != "" {
+			if replacement := n.replacement(name, text, at, onlyNames); replacement != "" {
 				out.WriteString(text[done:from] + replacement)
 				done = at.to
 				break
@@ -214,12 +263,16 @@ func (n *Names) replace(text string, onlyNames bool) string {
 	return out.String() + text[done:]
 }
 
+// spells reports whether text is the name. The case of a host does not matter, unless that spelling is also a word.
+func (n *Names) spells(text, name string) bool {
+	return text == name || (strings.EqualFold(text, name) && n.hosts[name] != "" && !n.ambiguous(text))
+}
+
 // contextMax is the number of bytes on each side of a name that can mark it.
 const contextMax = 10
 
-// replacement returns the stand-in for the spelling at a span of text, or "" if it is not a name there.
-func (n *Names) replacement(text string, at span, onlyNames bool) string {
-	name := text[at.from:at.to]
+// replacement returns the stand-in for the name at a span of text, or "" if it is not a name there.
+func (n *Names) replacement(name, text string, at span, onlyNames bool) string {
 	before := text[max(0, at.from-contextMax):at.from]
 	after := text[at.to:min(len(text), at.to+contextMax)]
 	continued := strings.IndexAny(after, ".-") == 0 && alphanumericAt(after, 1)

@@ -33,6 +33,8 @@ var nameCases = map[string]string{
 	"root@a, host etcd: raftmark:7000":                           "user-1@host-1, host host-2: host-3:7000",
 	"postgres://dave:REDACTED@hera/db":                           "postgres://user-1:REDACTED@host-1/db",
 	"raftmark@raftmark":                                          "user-1@host-1",
+	"VM1 is vm1, DB1.Corp.Example is not Kill":                   "host-1 is host-1, host-2 is not Kill",
+	"grafana=https://grafana.acme.net/d/x, http://wiki":          "grafana=https://host-1/d/x, http://host-2",
 	"host-1 is not vm1":                                          "host-1 is not host-2",
 }
 
@@ -52,10 +54,28 @@ func TestNamesLeaveOtherTextAlone(t *testing.T) {
 		"raftmark bench --system etcd: a leader-kill took 7 ms at 7:30:00, the root cause",
 		"127.0.0.1:7000 [::1]:7000 0.0.0.0 localhost:80",
 		"version 24.3.2.23, etcd:3.5, etcd://x, example.org/m@v1.2.3, image@sha256:ab, main.go:123",
+		"https://github.com/raftmark/raftmark http://localhost/x http://{{client}}/v3",
 		"{{dir}}/root /root-ca.pem /mnt/root std::bad",
 	} {
 		if got := anonymized(text); got != text {
 			t.Errorf("got %q, want %q", got, text)
+		}
+	}
+}
+
+func TestCommandsAreReplacedAsAWhole(t *testing.T) {
+	names := redact.NewNames()
+	for _, command := range []string{"true", "ssh -J jump", `ssh -J jump -l bob {host} "stop {port}"`} {
+		names.AddCommand(command)
+	}
+
+	for text, want := range map[string]string{
+		`ssh -J jump -l bob db1 "stop 6379": exit status 1`: "REDACTED: exit status 1",
+		`1,"ssh -J jump -l bob '::1' ""stop 1"": failed",2`: `1,"REDACTED: failed",2`,
+		"durable: true": "durable: true",
+	} {
+		if got := names.Text(text); got != want {
+			t.Errorf("%q: got %q, want %q", text, got, want)
 		}
 	}
 }

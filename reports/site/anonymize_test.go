@@ -22,7 +22,8 @@ import (
 )
 
 // privateName matches the names of makeNamedResult.
-var privateName = regexp.MustCompile(`deployer|zeus|corp\.example|10\.9\.8\.7|2001:db8|team-blue|pg-main|Alice|carol`)
+var privateName = regexp.MustCompile(`deployer|zeus|ZEUS|corp\.example|10\.9\.8\.7|2001:db8|team-blue|pg-main|Alice|` +
+	`carol|acme|bastion|deploybob|asmith|bjones|staging`)
 
 // makeNamedResult writes a result that has names in its manifest, findings, arms, profile and history.
 func makeNamedResult(t *testing.T, dir, name string) string {
@@ -32,12 +33,14 @@ func makeNamedResult(t *testing.T, dir, name string) string {
 		Hosts: []string{"deployer@zeus.corp.example", "ssh://deployer@[2001:db8::7]:2222", "pod/team-blue/pg-main"},
 		Arms:  []string{"program=/home/Alice/old", "program=/srv/people/carol/new"},
 		Amend: func(s *result.Summary, trials *[]result.Trial) {
-			(*trials)[0].Note = "killed on zeus"
+			(*trials)[0].Note = "killed on ZEUS: ssh -J bastion -l deploybob zeus halt: exit status 1"
 			s.Arms[0].Validity = append(s.Arms[0].Validity, "warning: dial tcp 10.9.8.7:7000:\nzeus refused")
 		},
 	}
 	path := makeResult(t, dir, name, o, func(m *result.Manifest) {
-		m.Labels = map[string]string{"by": "Alice", "on": "hera.corp.example"}
+		m.Labels = map[string]string{"by": "Alice", "on": "hera.corp.example", "graphs": "https://g.acme.net/d"}
+		m.Command = append(m.Command, "--user", "asmith", "--user=bjones", "--kubectl=kubectl-staging",
+			"--kill", "ssh -J bastion -l deploybob {host} halt")
 	})
 
 	executable := "/home/Alice/old"

@@ -167,12 +167,18 @@ func (s *survey) addWords() {
 	}
 }
 
-// addDeclaredNames adds the hosts and logins that the manifest lists.
+// addDeclaredNames adds the hosts, logins and commands that the manifest lists.
 func (s *survey) addDeclaredNames() {
 	for _, list := range hostLists(&s.manifest) {
 		for host := range strings.SplitSeq(*list, ",") {
 			s.addHost(host)
 		}
+	}
+	for _, login := range flagValues(&s.manifest, loginFlags) {
+		s.names.AddLogin(login.text())
+	}
+	for _, command := range flagValues(&s.manifest, commandFlags) {
+		s.names.AddCommand(command.text())
 	}
 }
 
@@ -184,21 +190,41 @@ func hostLists(m *result.Manifest) (lists []*string) {
 	for i := range m.Service {
 		lists = append(lists, &m.Service[i].Address)
 	}
-	for i, arg := range m.Command {
-		flag, _, joined := strings.Cut(arg, "=")
-		switch {
-		case !slices.Contains(hostFlags, flag):
-		case joined:
-			lists = append(lists, &m.Command[i])
-		case i+1 < len(m.Command):
-			lists = append(lists, &m.Command[i+1])
-		}
+	for _, value := range flagValues(m, hostFlags) {
+		lists = append(lists, value.arg)
 	}
 	return append(lists, &m.Endpoint)
 }
 
+// flagValue is the value of a flag in the command line of a manifest.
+type flagValue struct {
+	arg    *string
+	prefix string // "--flag=" if the argument also has the flag
+}
+
+func (v flagValue) text() string { return strings.TrimPrefix(*v.arg, v.prefix) }
+
+// flagValues returns the values of the given flags.
+func flagValues(m *result.Manifest, flags []string) (values []flagValue) {
+	for i, arg := range m.Command {
+		flag, _, joined := strings.Cut(arg, "=")
+		switch {
+		case !slices.Contains(flags, flag):
+		case joined:
+			values = append(values, flagValue{&m.Command[i], flag + "="})
+		case i+1 < len(m.Command):
+			values = append(values, flagValue{&m.Command[i+1], ""})
+		}
+	}
+	return values
+}
+
 var (
-	hostFlags = []string{"--hosts", "--load-host", "--targets", "--endpoint"}
+	hostFlags  = []string{"--hosts", "--load-host", "--targets", "--endpoint"}
+	loginFlags = []string{"--user"}
+	// commandFlags take shell commands, in which any word may be a name.
+	commandFlags = []string{"--kill", "--start", "--stop", "--leader-of", "--ssh", "--kubectl"}
+
 	// aroundHost matches the flag and the URL scheme before a host, and the directory after it.
 	aroundHost = regexp.MustCompile(`^(?:--[a-z-]+=)?(?:\w+://)?|:~.*|:/.*`)
 )

@@ -56,17 +56,26 @@ func isHistory(name string) bool { return strings.HasPrefix(name, result.History
 // rewriter puts the stand-ins into the files of one result. It keeps the bytes that it need not change.
 type rewriter struct {
 	names    *redact.Names
-	manifest *result.Manifest  // with stand-ins in its lists of hosts; nil if they need none
+	manifest *result.Manifest  // with stand-ins in its hosts and flags; nil if they need none
 	arms     *strings.Replacer // nil if no arm is renamed
 }
 
 func newRewriter(dir string, s *survey) (*rewriter, error) {
 	r := &rewriter{names: s.names}
-	for _, list := range hostLists(&s.manifest) {
-		if replaced := r.names.Hosts(*list); replaced != *list {
-			*list = replaced
+	update := func(field *string, text string) {
+		if text != *field {
+			*field = text
 			r.manifest = &s.manifest
 		}
+	}
+	for _, list := range hostLists(&s.manifest) {
+		update(list, r.names.Hosts(*list))
+	}
+	for _, login := range flagValues(&s.manifest, loginFlags) {
+		update(login.arg, login.prefix+r.names.Login(login.text()))
+	}
+	for _, command := range flagValues(&s.manifest, commandFlags) {
+		update(command.arg, command.prefix+redact.Mask)
 	}
 
 	var summary struct{ Arms []struct{ Name string } }
