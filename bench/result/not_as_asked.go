@@ -57,7 +57,8 @@ func (f Finding) missedRequest(arm *Arm) bool {
 	case finding.LinkIgnored, finding.SyncDelayIgnored:
 		return true
 	case finding.ReadsMissed:
-		return arm.Reads.Misses > arm.Reads.Hits
+		unwritten := arm.Steady != nil && arm.Steady.Failed+arm.Steady.Unknown+arm.Steady.Shed > 0
+		return arm.Reads.Misses > arm.Reads.Hits && !unwritten // such an arm is overloaded or invalid already
 	case finding.LeaderUnknown:
 		aimed := func(s FaultSummary) bool { return faultkind.AimedAtLeader(s.Kind) }
 		return f.Values["nodes"] != 1.0 && slices.ContainsFunc(arm.Faults, aimed)

@@ -54,6 +54,7 @@ func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {
 	search := scenario.Scenario{Safety: &scenario.Safety{}}
 	late := one(finding.GeneratorLate, values{"lag_us": 1400})
 	behind := one(finding.RateNotAchieved, nil)
+	missed := observe.As(result.SeverityInvalid, one(finding.ReadsMissed, nil)...)
 
 	for _, c := range []struct {
 		name       string
@@ -71,6 +72,9 @@ func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {
 		{"no fsync", Conditions{}, one(finding.DurabilityNone, nil), "durability-none/warning"},
 		{"require_stable", Conditions{Scenario: scenario.Scenario{RequireStable: true}}, one(finding.DurabilityNone, nil),
 			"durability-none/invalid"},
+		{"misses", Conditions{}, missed, "reads-missed/invalid"},
+		{"misses of shed writes", Conditions{}, append(one(finding.NotAcknowledged, values{"shed": 9}), missed...),
+			"not-acknowledged/overload reads-missed/warning"},
 		{"leader returned", Conditions{}, one(finding.OldLeaderReturned, nil), "old-leader-returned/note"},
 		{"leader returned in a container", Conditions{},
 			append(one(finding.OldLeaderReturned, nil), one(finding.ProcessesUnknown, nil)...),

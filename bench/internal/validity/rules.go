@@ -24,6 +24,8 @@ func Rules() []Rule {
 		{"`require_stable`", "Warnings about durability are invalid.", requireStable},
 		{"missed fault", "With `processes-unknown`, `old-leader-returned` is invalid: the signal may have missed the " +
 			"server.", missedFault},
+		{"unwritten keys", "If operations were not acknowledged, `reads-missed` is a warning: the reads look for their " +
+			"keys.", missesOfUnwrittenKeys},
 		{"`trial.recovery_optional`", "After the first trial, a missed recovery and drift are warnings.",
 			set(result.SeverityWarning, optionalRecovery)},
 		{"long run", "From five minutes on, drift is a warning.", set(result.SeverityWarning, longRunDrift)},
@@ -79,6 +81,16 @@ func missedFault(findings []result.Finding, _ Conditions) []result.Finding {
 		}
 	}
 	return findings
+}
+
+// missesOfUnwrittenKeys leaves the verdict to the cause, such as an overload that has shed the writes.
+func missesOfUnwrittenKeys(findings []result.Finding, c Conditions) []result.Finding {
+	unwritten := slices.ContainsFunc(findings, func(f result.Finding) bool {
+		return is(f, finding.NotAcknowledged, finding.NoneAcknowledged)
+	})
+	return set(result.SeverityWarning, func(f result.Finding, _ Conditions) bool {
+		return unwritten && f.Code == finding.ReadsMissed
+	})(findings, c)
 }
 
 // optionalRecovery applies to a heavy load, under which a single flush or compaction can cause drift.
