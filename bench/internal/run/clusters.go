@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/series"
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/spill"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -61,10 +62,25 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		p := c.procedure(r)
 		err = r.execute(ctx, func(ctx context.Context) (*sut.Cluster, error) {
 			return sut.Start(ctx, c.Experiment, dir, arm, r.Seed)
-		}, p)
+		}, suspensionWatch{p, r})
 
 		return c.conclude(arm, r, p, err)
 	})
+}
+
+// suspensionWatch reports if raftmark is suspended during a procedure. The start of the cluster and the final checks
+// time nothing, so a suspension there is harmless.
+type suspensionWatch struct {
+	Procedure
+	run *Run
+}
+
+// Do implements [Procedure].
+func (w suspensionWatch) Do(ctx context.Context) error {
+	suspension := hostwatch.WatchSuspension()
+	err := w.Procedure.Do(ctx)
+	w.run.AddFindings(suspension.Stop(w.run.Number)...)
+	return err
 }
 
 // conclude finishes a run that has ended with err, and records it unless it must be repeated.

@@ -147,12 +147,12 @@ func (s *server) execute(c command, e entry) reply {
 		return reply{text: "*1\r\n+master\r\n"}
 	case c.name == "ROLE":
 		return reply{text: "*4\r\n+slave\r\n+127.0.0.1\r\n:0\r\n+connected\r\n"}
+	case c.name != "GET" && c.name != "SET" && c.name != "DEL":
+		return reply{text: "-ERR unknown command\r\n"}
 	case !leads:
 		return reply{text: "-CLUSTERDOWN not the leader\r\n"}
 	case c.name == "DEL": // only probes delete
 		return reply{text: ":0\r\n"}
-	case c.name != "GET" && c.name != "SET":
-		return reply{text: "-ERR unknown command\r\n"}
 	}
 
 	r := reply{entry: e, text: "+OK\r\n"}
