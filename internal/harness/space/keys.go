@@ -1,6 +1,9 @@
 package space
 
-import "hash/maphash"
+import (
+	"hash/maphash"
+	"os"
+)
 
 // keySetBits bounds the memory of a keySet to 8 MiB, and lets it count about a billion keys.
 const keySetBits = 1 << 26
@@ -13,7 +16,13 @@ type keySet struct {
 }
 
 func newKeySet() *keySet {
-	return &keySet{seed: maphash.MakeSeed(), bits: make([]uint64, keySetBits/64)}
+	bits := make([]uint64, keySetBits/64)
+
+	// The kernel maps a page at its first use. During the load, that page fault would count as a write's latency.
+	for i := 0; i < len(bits); i += os.Getpagesize() / 8 {
+		bits[i] = 0
+	}
+	return &keySet{seed: maphash.MakeSeed(), bits: bits}
 }
 
 // add returns the number of new keys that key stands for. It is 0 for a key that was added before. It is slightly above
