@@ -66,25 +66,3 @@ func (f Finding) missedRequest(arm *Arm) bool {
 		return false
 	}
 }
-
-// Flattered returns a warning by which a metric of the arm, such as "response.p99", may be better than what the
-// scenario asked for. If there is one, the metric passes no gate.
-func (a *Arm) Flattered(name string) (Finding, bool) {
-	family, statistic, _ := strings.Cut(name, ".")
-	for _, f := range a.flattering {
-		if finding.Flatters(string(f.Code), family, statistic) {
-			return f, true
-		}
-	}
-	return Finding{}, false
-}
-
-// flattering returns the findings that can make any metric look better.
-func flattering(findings []Finding) (kept []Finding) {
-	for _, f := range findings {
-		if finding.CanFlatter(string(f.Code)) {
-			kept = append(kept, f)
-		}
-	}
-	return kept
-}

@@ -1,10 +1,14 @@
-package finding
+package result
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/finding"
+)
 
 func TestUnknownProcessesFlatterOnlyTheirResourceUse(t *testing.T) {
 	for family, want := range map[string]bool{"cpu": true, "peak_memory": true, "disk_use": false, "response": false} {
-		if got := Flatters(ProcessesUnknown, family, ""); got != want {
+		if got := flatters(finding.ProcessesUnknown, family, ""); got != want {
 			t.Errorf("%s: got %t, want %t", family, got, want)
 		}
 	}
