@@ -15,7 +15,6 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/turns"
-	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -99,7 +98,7 @@ func (r *levels) Record(m *run.Measurement, arm *experiment.Arm) run.Notes {
 	r.kind.AddMeasured(host)
 	for _, p := range r.points {
 		if r.kind.Pairs == nil {
-			r.kind.Note(arm, "%s: %.0f/s  p50 %s", format.Plural(p.Proposers, "client"), p.PerS,
+			r.kind.Note(arm, "%s: %.0f/s  p50 %s", clientCount(p.Proposers), p.PerS,
 				experiment.ShortUs(int64(p.P50Us)))
 		}
 	}
@@ -166,4 +165,11 @@ func generatorLimits(points []result.ClosedPoint, cpus int) (findings []result.F
 	return findings
 }
 
-func with(clients int) string { return "with " + format.Plural(clients, "client") }
+func with(clients int) string { return "with " + clientCount(clients) }
+
+func clientCount(n int) string {
+	if n == 1 {
+		return "1 client"
+	}
+	return fmt.Sprintf("%d clients", n)
+}

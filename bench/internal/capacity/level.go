@@ -16,7 +16,6 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
-	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -72,7 +71,7 @@ func (u *usage) add(from, to usage) {
 // measure reports false if it failed, or if the round was abandoned.
 func (l *level) measure(ctx context.Context) (complete bool, err error) {
 	l.Begin(observe.PhaseSteady)
-	l.Progress.Phase(format.Plural(l.clients, "client"), 0, 0)
+	l.Progress.Phase(clientCount(l.clients), 0, 0)
 	complete, err = l.Participant().TakeTurns(experiment.Load{
 		Length:  time.Duration(l.Scenario.Steady),
 		Cluster: l.Pausable(),

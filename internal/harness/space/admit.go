@@ -9,8 +9,9 @@ import (
 	"net"
 	"slices"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 const mib = 1 << 20
@@ -72,9 +73,9 @@ func (g *Guard) checkSpace(s *watched) error {
 	}
 
 	if slices.ContainsFunc(g.opts.Loads, func(l Load) bool { return l.Operations == 0 }) {
-		return g.limitError(s, "the load needs at least "+format.Bytes(need), need, false)
+		return g.limitError(s, "the load needs at least "+formatBytes(need), need, false)
 	}
-	return g.limitError(s, "the load needs about "+format.Bytes(need), need, true)
+	return g.limitError(s, "the load needs about "+formatBytes(need), need, true)
 }
 
 // need returns the space that the loads take on a server with the given numbers of operations.
@@ -88,9 +89,9 @@ func (g *Guard) need(s *watched, operations func(Load) float64) float64 {
 
 // limitError explains why a server's allowance is too small. need is only a lower bound unless it is complete.
 func (g *Guard) limitError(s *watched, problem string, need float64, complete bool) error {
-	allowed := fmt.Sprintf("it may take only %s, with %s", format.Bytes(s.allowance), s.first.free())
+	allowed := fmt.Sprintf("it may take only %s, with %s", formatBytes(s.allowance), s.first.free())
 	if g.opts.MaxData > 0 {
-		allowed = fmt.Sprintf("--%s allows only %s", Flag, format.Bytes(s.allowance))
+		allowed = fmt.Sprintf("--%s allows only %s", Flag, formatBytes(s.allowance))
 	}
 	return fmt.Errorf("%w on %s: %s, but %s; %s", ErrLimit, s.Address, problem, allowed, s.advice(need, complete))
 }
@@ -115,3 +116,5 @@ func (s *watched) advice(need float64, complete bool) string {
 	}
 	return fmt.Sprintf("%s, or use --%s %.0fMiB, which fits into the free space", reduce, Flag, sizeMiB)
 }
+
+func formatBytes(n float64) string { return humanize.IBytes(uint64(min(n, math.MaxInt64))) }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -133,7 +132,7 @@ func (g *Guard) watch(server Server) *watched {
 func (r Reading) room() float64 { return r.Limit - min(reserveShare*r.Limit, reserveMax) - r.Used }
 
 func (r Reading) free() string {
-	return fmt.Sprintf("%s of %s free (%s)", format.Bytes(max(0, r.Limit-r.Used)), format.Bytes(r.Limit), r.Of)
+	return fmt.Sprintf("%s of %s free (%s)", formatBytes(max(0, r.Limit-r.Used)), formatBytes(r.Limit), r.Of)
 }
 
 // readFirst repeats a server's first reading for a short time if it fails.
@@ -260,7 +259,7 @@ func (g *Guard) exhausted(s *watched, taken float64) error {
 
 	need := s.buffers + (taken-s.buffers)*float64(g.opts.Planned)/float64(elapsed)
 	need = max(taken, min(need, g.need(s, func(Load) float64 { return math.MaxInt64 }))) // the keys may be bounded
-	return g.limitError(s, problem+", and needs about "+format.Bytes(need)+" at this rate", need, true)
+	return g.limitError(s, problem+", and needs about "+formatBytes(need)+" at this rate", need, true)
 }
 
 // Warning returns a text if the server at address has no allowance, because its space could not be read.
