@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
+	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/applies"
@@ -35,6 +36,8 @@ type Options struct {
 	Workload string
 	// Report, if not nil, receives a progress update once per second and for each message. Calls are never concurrent.
 	Report func(Update)
+	// Dashboard, if not nil, displays the operations, nodes and faults of each run. The arms then get whole runs.
+	Dashboard experiment.Dashboard
 	// Systems are additional systems to measure with [PlacementInproc].
 	Systems []Candidate
 	// SystemFiles are the paths of system files, or the names of built-in ones. With [PlacementTestbed], each arm uses the

@@ -223,7 +223,7 @@ func (f *benchFlags) runScenario(
 	// Measure. An outcome with a directory has a result to report, even after an error.
 	progress := f.newProgress(cmd)
 	opts.Labels = labels
-	opts.Report = withLivePage(cmd, progress.update)
+	showProgress(cmd, &opts, progress.update)
 	opts.Again = repeatsAllowed(s)
 
 	outcome, err := bench.Run(cmd.Context(), opts)

@@ -186,7 +186,7 @@ func (o *overviewCommand) runParts(
 	progress := o.newProgress(cmd)
 	return sequence.Run(cmd.Context(), all, func(i int, part bench.Options) (result.Summary, error) {
 		part.Labels = labels
-		part.Report = withLivePage(cmd, progress.update)
+		showProgress(cmd, &part, progress.update)
 		part.Again = repeatsAllowed(part.Scenario) + 1
 		progress.beginPart(i, parts)
 

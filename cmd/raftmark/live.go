@@ -42,15 +42,17 @@ func startBenchPage(cmd *cobra.Command, wanted bool, scenarios []bench.Scenario)
 	}, nil
 }
 
-// withLivePage returns a callback that passes each update to show, and to the live page if there is one.
-func withLivePage(cmd *cobra.Command, show func(bench.Update)) func(bench.Update) {
+// showProgress makes an experiment pass each update to show, and appear on the live page if there is one.
+func showProgress(cmd *cobra.Command, opts *bench.Options, show func(bench.Update)) {
 	board := live.From(cmd.Context())
 	if board == nil {
-		return show
+		opts.Report = show
+		return
 	}
 
 	board.ClearCluster() // remove the previous scenario's cluster
-	return func(u bench.Update) {
+	opts.Dashboard = board
+	opts.Report = func(u bench.Update) {
 		show(u)
 		if u.Note != "" {
 			board.Note(strings.TrimSpace(u.String())) // unlike u.Note, u.String names the fault

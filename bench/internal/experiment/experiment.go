@@ -35,9 +35,10 @@ type Experiment struct {
 	Arms       []*Arm
 	Clock      clock.Clock
 	Progress   *Progress
-	Dir        string // the result directory
-	Executable string // the program that runs a node
-	Profile    bool   // store CPU profiles of the nodes
+	Dir        string    // the result directory
+	Executable string    // the program that runs a node
+	Profile    bool      // store CPU profiles of the nodes
+	Dashboard  Dashboard // nil if there is none
 
 	Hosts   *hosts.Hosts   // remote hosts of the nodes; nil for local nodes
 	Service system.Service // external cluster; nil if the benchmark starts the nodes

@@ -14,7 +14,6 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
-	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/internal/harness/turns"
 )
 
@@ -27,7 +26,7 @@ const (
 )
 
 // wholeRuns explains why the arms cannot take turns in slices, or returns "".
-func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
+func (e *Experiment) wholeRuns(arms []*Arm) string {
 	var nodes, bytes float64
 	for _, arm := range arms {
 		s := arm.Scenario
@@ -55,7 +54,7 @@ func (e *Experiment) wholeRuns(ctx context.Context, arms []*Arm) string {
 	host := hostinfo.Environment(e.Dir, "")
 	memory := float64(min(host.MemoryBytes, cmp.Or(host.MemoryLimitBytes, host.MemoryBytes)))
 	switch {
-	case e.Profile || live.From(ctx) != nil:
+	case e.Profile || e.Dashboard != nil:
 		return "--pprof and --live follow one cluster at a time"
 	case memory > 0 && bytes > memory/2:
 		return fmt.Sprintf("%.0f nodes may need %.1f GiB, and the host has %.1f GiB", nodes, bytes/(1<<30), memory/(1<<30))
@@ -76,7 +75,7 @@ func (e *Experiment) runInSlices(ctx context.Context, arms []*Arm, number int, r
 	if !scenario.WantsSlices(e.Scenario) || len(arms) < 2 || slices.ContainsFunc(arms, waits) {
 		return arms, nil
 	}
-	if why := e.wholeRuns(ctx, arms); why != "" {
+	if why := e.wholeRuns(arms); why != "" {
 		return e.fallBack(arms, number, why, func(*Arm) int { return scenario.RunsMax }), nil
 	}
 

@@ -22,7 +22,7 @@ func (r *Run) UnderClosedLoop(ctx context.Context, measure func(*loadgen.Generat
 		recorder = loadgen.Tee(r.trace, sample)
 	}
 
-	r.generator, err = loadgen.New(o, r.Target, loadgen.Tee(loadgen.WithoutPreload(r.live), recorder, &r.window))
+	r.generator, err = loadgen.New(o, r.Target, loadgen.Tee(loadgen.WithoutPreload(r.dashboard), recorder, &r.window))
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func (r *Run) measureClosed(measure func() error) error {
 	if r.Cluster.External() {
 		r.earlierWire = before
 	}
-	defer r.live.Measure()()
+	defer r.dashboard.Measure()()
 	r.observed.Closed.From = r.Clock.Now()
 	err = measure()
 	r.observed.Closed.To = r.Clock.Now()

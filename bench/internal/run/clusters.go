@@ -48,6 +48,9 @@ func (c *Clusters) Measure(ctx context.Context) error {
 
 		r.Host = c.Host
 		r.profile = c.Profile
+		if c.Dashboard != nil {
+			r.dashboard = c.Dashboard
+		}
 		r.Repeatable = c.RepeatsLeft > 0 && time.Duration(r.Scenario.Steady) < series.LongRun
 		r.steadyOnly = arm.SteadyOnly
 		r.participant = arm.Participant

@@ -1,21 +1,17 @@
 package run
 
 import (
-	"context"
-
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/faultkind"
-	"github.com/raftmark/raftmark/internal/harness/live"
 )
 
 // showLive shows the cluster on the live dashboard, if one is enabled, until stop is called.
-func (r *Run) showLive(ctx context.Context) (stop func()) {
-	r.live = live.From(ctx)
+func (r *Run) showLive() (stop func()) {
 	if own := r.Cluster.Own(); own != nil {
-		return r.live.Watch(own, r.Scenario.Tracing != scenario.TracingOff)
+		return r.dashboard.Watch(own, r.Scenario.Tracing != scenario.TracingOff)
 	}
-	r.live.ClearCluster()
+	r.dashboard.ClearCluster()
 	return func() {}
 }
 
@@ -24,7 +20,7 @@ func (r *Run) showLive(ctx context.Context) (stop func()) {
 func (r *Run) markFault(kind, note string) {
 	_, fault := faultkind.Find(note)
 	if kind == result.EventStep || (kind == result.EventPhase && fault && note != faultkind.NoOp) {
-		r.live.Fault(note)
+		r.dashboard.Fault(note)
 		r.series.setFault(note, r.Clock.Now())
 	} else if kind == result.EventStepDone || kind == result.EventPhase {
 		r.series.setFault("", r.Clock.Now())

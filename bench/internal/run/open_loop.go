@@ -19,7 +19,7 @@ func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) e
 	if r.participant != nil { // the scenario has nothing but a steady phase
 		return r.inSlices(ctx)
 	}
-	if err := r.newGenerator(r.LoadOptions(), r.live, r.series); err != nil {
+	if err := r.newGenerator(r.LoadOptions(), r.dashboard, r.series); err != nil {
 		return err
 	}
 
@@ -30,7 +30,7 @@ func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) e
 	go func() { ended <- r.generator.Run(load) }()
 	loaded, err := r.awaitPreload(ctx, ended)
 	r.Progress.Load(r.generator.Counters)
-	stopLive := r.live.Measure()
+	stopLive := r.dashboard.Measure()
 	if loaded && err == nil {
 		var fast func() error
 		if fast, err = r.slowFollower(ctx); err == nil {

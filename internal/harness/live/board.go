@@ -72,7 +72,7 @@ func NewBoard(title string) *Board {
 
 type contextKey struct{}
 
-// With returns a context that carries b. A benchmark that runs with this context reports to b.
+// With returns a context that carries b, so that all experiments of a command share one page.
 func With(ctx context.Context, b *Board) context.Context {
 	return context.WithValue(ctx, contextKey{}, b)
 }

@@ -9,6 +9,6 @@
 // A [Board] keeps the last minute in memory, and the browser polls it. The run never writes to a browser, so a slow or
 // closed browser cannot delay it. Without [Controls], the server has no route that changes anything.
 //
-// A benchmark gets its Board from the context; see [With]. The methods that a benchmark calls are no-ops on a nil
-// Board.
+// A Board is the Dashboard in the options of package bench. A command finds its Board in the context; see [With].
+// A report for a nil Board is ignored.
 package live

@@ -221,12 +221,6 @@ func TestStalledBrowserDoesNotBlockBoardOrClose(t *testing.T) {
 
 func TestNilBoardIsNoOp(t *testing.T) {
 	b := From(context.Background())
-	b.Watch(nil, true)()
-	b.ClearCluster()
-	b.Measure()()
-	b.Record(&loadgen.Op{})
-	b.Fault("kill")
-	b.SetLeader(1, 1, 0)
 	b.AddReport("", "")
 	if b != nil {
 		t.Error("From returned a Board for a context that has none")

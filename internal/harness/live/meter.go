@@ -67,17 +67,10 @@ func newMeter() *meter {
 }
 
 // Record implements loadgen.Recorder.
-func (b *Board) Record(op *loadgen.Op) {
-	if b != nil {
-		b.meter.record(op, b.now())
-	}
-}
+func (b *Board) Record(op *loadgen.Op) { b.meter.record(op, b.now()) }
 
 // Measure periodically adds the throughput and latency of the recorded operations to the charts, until stop is called.
 func (b *Board) Measure() (stop func()) {
-	if b == nil {
-		return func() {}
-	}
 	b.meter.setRunning(true, b.now())
 	stopSampling := every(sampleEvery, func(context.Context) {
 		point := b.meter.sample(b.now())
@@ -90,11 +83,7 @@ func (b *Board) Measure() (stop func()) {
 }
 
 // Fault marks the start of a fault on the timeline, and measures its outage.
-func (b *Board) Fault(name string) {
-	if b != nil {
-		b.meter.fault(name, b.now())
-	}
-}
+func (b *Board) Fault(name string) { b.meter.fault(name, b.now()) }
 
 func (m *meter) record(op *loadgen.Op, now time.Duration) {
 	m.mu.Lock()

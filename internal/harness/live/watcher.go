@@ -25,9 +25,6 @@ const (
 // Watch displays the nodes of a benchmark's cluster until stop is called. A diagnosis enables telemetry on the nodes,
 // so the parameter diagnose must be false if the run is meant to be measured without telemetry.
 func (b *Board) Watch(c *cluster.Cluster, diagnose bool) (stop func()) {
-	if b == nil {
-		return func() {}
-	}
 	b.change(func(s *state) { s.Diagnosis = nil }) // clear the previous run's diagnosis
 	stopPolling := b.pollNodes(c, nil)
 	if !diagnose {
