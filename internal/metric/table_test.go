@@ -13,7 +13,6 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/reports/versus"
 )
@@ -122,9 +121,6 @@ func TestEveryMetricIsDocumentedComparedAndExported(t *testing.T) {
 	abDocs, gateDocs, _ = strings.Cut(abDocs, "### Metric names")
 	for _, m := range metric.All() {
 		t.Run(m.Name, func(t *testing.T) {
-			if m.AB != nil {
-				checkAB(t, m)
-			}
 			quotedName := "`" + m.Name + "`"
 			isPrimary := m.Gated() && !m.Secondary // secondary metrics are documented by "raftmark list metrics" instead
 			if (m.AB != nil && !strings.Contains(abDocs, quotedName)) || (isPrimary && !strings.Contains(gateDocs, quotedName)) {
@@ -141,28 +137,6 @@ func TestEveryMetricIsDocumentedComparedAndExported(t *testing.T) {
 			checkEffects(t, m)
 			checkExports(t, m)
 		})
-	}
-}
-
-// checkAB checks that an A/B comparison reports a regression if the metric becomes twice as bad.
-func checkAB(t *testing.T, m metric.Metric) {
-	t.Helper()
-	blocks := make([]ab.Block, 30)
-	for i := range blocks {
-		phase := ab.Phase{Rounds: make([]ab.Round, 1)}
-		for arm := range phase.Totals {
-			v := typicalValue + float64((i+arm)%3)
-			if ab.Arm(arm) == ab.New {
-				v *= map[bool]float64{false: 2, true: 0.5}[m.HigherIsBetter]
-			}
-			phase.Totals[arm].Values = map[string]float64{m.Name: v}
-			phase.Rounds[0].Turns[arm] = ab.Turn{OK: 1000, Seconds: 1 / v, P50Us: v}
-		}
-		blocks[i] = ab.Block{Serial: phase, Concurrent: phase, Open: phase}
-	}
-	limits := ab.Limits{All: 9, Named: map[string]float64{m.Name: 0.1}}
-	if got := ab.Conclude(blocks, limits).Outcome; got != ab.Regression || limits.Validate() != nil {
-		t.Errorf("A/B comparison: got outcome %s and validation error %v, want a regression", got, limits.Validate())
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/testkit/stored"
-	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -15,7 +14,7 @@ func TestTrendsKeepClientDriversApart(t *testing.T) {
 	for _, part := range []string{"latency", "capacity"} {
 		var f family
 		for _, driver := range []string{"http", "grpc"} {
-			r := reporttest.ReleasedPart(t, stored.Sixth, part)
+			r := stored.OverviewPart(t, stored.Sixth, part)
 			r.Manifest.Systems = []result.System{{Arm: r.Summary.Arms[0].Name, Driver: driver}}
 			f.entries = append(f.entries, &entry{result: r})
 		}
@@ -43,7 +42,7 @@ func TestTrendsKeepClientDriversApart(t *testing.T) {
 }
 
 func TestTrendsKeepSlicesAndWholeRunsApart(t *testing.T) {
-	sliced := reporttest.ReleasedPart(t, stored.Sixth, "latency")
+	sliced := stored.OverviewPart(t, stored.Sixth, "latency")
 	whole := *sliced
 	whole.Summary.Findings = nil
 	if arm := &sliced.Summary.Arms[0]; classOf(sliced, arm) == classOf(&whole, arm) {
@@ -52,7 +51,7 @@ func TestTrendsKeepSlicesAndWholeRunsApart(t *testing.T) {
 }
 
 func TestTrendsSayWhereTheMethodChanged(t *testing.T) {
-	sliced := reporttest.ReleasedPart(t, stored.Sixth, "latency")
+	sliced := stored.OverviewPart(t, stored.Sixth, "latency")
 	whole := *sliced
 	whole.Summary.Findings = nil
 

@@ -17,8 +17,8 @@ func TestRenamedArmsAreMatchedByTheirSettings(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	for part, renamed := range reporttest.RenamedArms() {
-		was := reporttest.ReleasedPart(t, stored.Fourth, part)
-		now := reporttest.ReleasedPart(t, stored.Fifth, part)
+		was := stored.OverviewPart(t, stored.Fourth, part)
+		now := stored.OverviewPart(t, stored.Fifth, part)
 		var wantForward, wantBackward []string
 		for _, names := range renamed {
 			wantBackward = append(wantBackward, names[0])
@@ -51,8 +51,8 @@ func TestRenamedArmsAreMatchedByTheirSettings(t *testing.T) {
 func TestOverviewsOfTheLastTwoReleasesAreCompared(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	was := reporttest.ReleasedPart(t, stored.Seventh, overview.Latency)
-	now := reporttest.ReleasedPart(t, stored.Eighth, overview.Latency)
+	was := stored.OverviewPart(t, stored.Seventh, overview.Latency)
+	now := stored.OverviewPart(t, stored.Eighth, overview.Latency)
 
 	c, err := versus.CompareOverviews(filepath.Dir(was.Dir), filepath.Dir(now.Dir), "", versus.Options{Anyway: true})
 	if err != nil {

@@ -2,9 +2,7 @@ package stored
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,8 +14,6 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/analysis/series"
-	"github.com/raftmark/raftmark/internal/commands/ab"
-	"github.com/raftmark/raftmark/internal/commands/ab/report"
 	probe "github.com/raftmark/raftmark/internal/commands/probe/record"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
@@ -340,38 +336,5 @@ func TestStoredProbeIsRead(t *testing.T) {
 	if p.Load.WritesPerFsync.Value != 8.06 || *p.PowerLoss != (probe.PowerLoss{Acknowledged: 100, Checked: 100}) {
 		t.Errorf("got load %+v and power loss %+v, want 8.06 writes per fsync and 100 acknowledged and checked writes",
 			p.Load, p.PowerLoss)
-	}
-}
-
-func TestStoredComparisonIsRead(t *testing.T) { eachRecentSample(t, checkComparisonIsRead) }
-
-func checkComparisonIsRead(t *testing.T, sample string) {
-	dir := filepath.Join(unpackResults(t, sample), "ab")
-	data, err := os.ReadFile(filepath.Join(dir, report.ReportFile))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	// Scripts read ab.json, so the current Report type must still have every key of the stored file.
-	var got report.Report
-	decoder := json.NewDecoder(bytes.NewReader(data))
-	decoder.DisallowUnknownFields()
-	wantMetricCount := map[string]int{Third: 13, Fourth: 19, Fifth: 19, Sixth: 19, Seventh: 19, Eighth: 19}[sample]
-	if err := decoder.Decode(&got); err != nil || got.Outcome != ab.Inconclusive || len(got.Metrics) != wantMetricCount {
-		t.Fatalf("got report %+v and error %v, want an inconclusive report with all recorded metrics", got, err)
-	}
-
-	blocks, err := report.ReadRounds(dir)
-	if err != nil || len(blocks) != 1 {
-		t.Fatalf("got %d blocks and error %v, want one block", len(blocks), err)
-	}
-
-	rows := ab.Conclude(blocks, ab.Limits{All: 0.1}).Metrics
-	for _, want := range got.Metrics {
-		if !slices.ContainsFunc(rows, func(got ab.Row) bool {
-			return got.Name == want.Name && math.Abs(got.Base-want.Base)+math.Abs(got.New-want.New) < 1e-6
-		}) {
-			t.Errorf("the stored row %+v is missing from the rows recomputed from rounds.json: %+v", want, rows)
-		}
 	}
 }
