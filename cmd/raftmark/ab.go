@@ -50,7 +50,8 @@ Exit codes: 0 pass; 1 a build or a cluster failed; 2 invalid arguments; 3 regres
 4 inconclusive within the budget; 5 more than 1% of the operations failed; 130 interrupted.
 With --bisect: 0 good; 1 bad; 125 Y failed or is undecided; 128 or more for any other error.`,
 		Example: `  raftmark ab --base main --new HEAD
-  raftmark ab --base ./raftmark-base --new ./raftmark-new --max-regression 5% --budget 20m
+  raftmark ab --base ./raftmark-base --new ./raftmark-new \
+      --max-regression 5% --budget 20m
   raftmark ab --system etcd --base ./etcd-3.5/etcd --new ./etcd-3.6/etcd
   git bisect run raftmark ab --bisect --base ./raftmark-base --new HEAD`,
 		Args: func(cmd *cobra.Command, args []string) error {

@@ -90,7 +90,8 @@ The exit code gives the outcome:
   raftmark bench capacity --system etcd,raftmark
 
   # Measure a cluster that is already running
-  raftmark bench quick --no-faults --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
+  raftmark bench quick --no-faults \
+      --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
 
   # Fail a CI job if the median outage is too long
   raftmark bench failover --threshold 'outage.p50<500ms'`,

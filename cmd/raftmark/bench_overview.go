@@ -38,9 +38,11 @@ func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outc
 		Long: `Run short versions of six built-in scenarios, and answer four questions on one page:
 
   How long does a commit take?          latency
-  How much does it sustain?             capacity (the peak), and throughput (the rate that lasts)
+  How much does it sustain?             capacity (the peak), and throughput
+                                        (the rate that lasts)
   What do batching and pipelining buy?  batching-pipelining
-  What does a leader failure cost?      standard, and failover-loaded at 70% of the sustained rate
+  What does a leader failure cost?      standard, and failover-loaded at 70%
+                                        of the sustained rate
 
 With several values of one axis, or several systems, the page compares them instead of the transports. They are
 measured in turns, and the page begins with what is better and what is worse.

@@ -34,13 +34,13 @@ The directory also holds the CA key, ca.key. In a cluster of several hosts, keep
 node only ca.crt, revoked.txt and its own node-ID.crt and node-ID.key. Nodes reload changed files within seconds and
 disconnect revoked peers. They log and ignore files that are not valid.
 
-  raftmark certs init --cluster orders      create a CA
-  raftmark certs issue 1 2 3                issue a key and a certificate to each node
-  raftmark certs export 1 DIR               copy only the files that node 1 needs
-  raftmark certs show                       list certificates and expiry dates
-  raftmark certs renew                      replace all keys and certificates
-  raftmark certs revoke 3                   revoke all certificates of node 3
-  raftmark certs rotate                     start replacing the CA`,
+  raftmark certs init --cluster orders  create a CA
+  raftmark certs issue 1 2 3            give each node a key and certificate
+  raftmark certs export 1 DIR           copy only the files of node 1
+  raftmark certs show                   list certificates and expiry dates
+  raftmark certs renew                  replace all keys and certificates
+  raftmark certs revoke 3               revoke all certificates of node 3
+  raftmark certs rotate                 start replacing the CA`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if nodes < 1 || nodes > cluster.NodesMax {
@@ -198,7 +198,7 @@ Without --host, a node gets the names that were last given for all nodes, or wit
 // clusterIDFlag adds --cluster-id, which restricts certificates to one of several clusters with the same name.
 func clusterIDFlag(cmd *cobra.Command, id *server.ClusterID) {
 	cmd.Flags().TextVar(id, "cluster-id", server.ClusterID(0),
-		"restrict the certificates to this cluster ID, shown by raftmark ctl status (default: any cluster of that name)")
+		"restrict the certificates to this cluster `ID`, shown by raftmark ctl status (default: any cluster of that name)")
 }
 
 // namesOf returns the certificate names of the given nodes and clients. It requires at least one.

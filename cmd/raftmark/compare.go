@@ -53,7 +53,8 @@ outage[leader-kill].
 Exit codes: 0 all limits passed, or none was given; 2 invalid arguments or results; 3 a limit failed;
 4 a limit is inconclusive; 6 a result has a safety violation.`,
 		Example: `  raftmark compare results/before results/after
-  raftmark compare results/before results/after --noise-floor results/before-again --max-regression response.p99=10%
+  raftmark compare results/before results/after \
+      --noise-floor results/before-again --max-regression response.p99=10%
   raftmark compare results/20260102T150405Z-failover`,
 		Args: wantArguments(1, math.MaxInt, "compare takes result directories: BASE NEW [NEW...], or one with several arms"),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args) },

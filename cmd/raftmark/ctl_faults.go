@@ -27,7 +27,8 @@ func newFaultsCommand(f *ctlFlags) *cobra.Command {
 	faults.Long = `List the fault injection rules of each node in --admin, and how often each rule has fired.
 The nodes must have been started with --enable-faults.
 
-  raftmark ctl faults add --op sync --path log/ --delay 20ms --admin 127.0.0.1:7201
+  raftmark ctl faults add --op sync --path log/ --delay 20ms \
+      --admin 127.0.0.1:7201
   raftmark ctl faults add --op write --path kv/ --error ENOSPC --after 10
   raftmark ctl faults add --op sync --stall
   raftmark ctl faults clear

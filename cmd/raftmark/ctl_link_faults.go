@@ -29,7 +29,8 @@ With tcp and tls, rules apply to connections: a cut holds data back, and a lost 
 With quic, rules apply to datagrams, which are dropped.
 
   raftmark ctl faults links add --cut --admin 127.0.0.1:7201
-  raftmark ctl faults links add --direction out --node 2 --delay 5ms --jitter 1ms --drop 0.01
+  raftmark ctl faults links add --direction out --node 2 \
+      --delay 5ms --jitter 1ms --drop 0.01
   raftmark ctl faults links add --cut --flap 50ms-500ms --name flapping
   raftmark ctl faults links clear --name flapping`
 

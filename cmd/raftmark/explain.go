@@ -69,7 +69,8 @@ Exit codes: 0 diagnosed, 1 the cluster could not be observed or, with --admin, w
 		Example: `  raftmark explain results/20260101T120000Z-quick
   raftmark explain results/20260101T120000Z-quick --trace slowest.json
   raftmark explain --admin 127.0.0.1:7201 --duration 10s
-  raftmark explain --system etcd --targets 127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379`,
+  raftmark explain --system etcd \
+      --targets 127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379`,
 		Args: wantArguments(0, 1, "explain takes one result directory, got %d arguments"),
 		RunE: f.run,
 	}

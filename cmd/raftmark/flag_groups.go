@@ -1,6 +1,54 @@
 package main
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// flagGroup is a heading of the help, with the names of its flags in the order in which they are shown.
+type flagGroup struct {
+	title string
+	flags []string
+}
+
+// flagGroupsByCommand maps the path of a command, such as "raftmark bench", to the groups of its flags.
+type flagGroupsByCommand map[string][]flagGroup
+
+// flagSection is a heading with the visible flags that belong to it.
+type flagSection struct {
+	title string
+	set   *pflag.FlagSet
+}
+
+// sections returns every visible flag of cmd once, except the inherited ones. Flags without a group come last. A
+// section may be empty.
+func (g flagGroupsByCommand) sections(cmd *cobra.Command) (sections []flagSection) {
+	local := cmd.LocalFlags()
+	grouped := map[string]bool{}
+	for _, group := range g[cmd.CommandPath()] {
+		section := flagSection{group.title, &pflag.FlagSet{SortFlags: false}}
+		for _, name := range group.flags {
+			if f := local.Lookup(name); f != nil && !f.Hidden {
+				section.set.AddFlag(f)
+				grouped[name] = true
+			}
+		}
+		sections = append(sections, section)
+	}
+
+	rest := flagSection{"Flags", new(pflag.FlagSet)}
+	if len(sections) > 0 {
+		rest.title = "Other flags"
+	}
+	local.VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden && !grouped[f.Name] {
+			rest.set.AddFlag(f)
+		}
+	})
+	return append(sections, rest)
+}
 
 // flagGroups returns the headings under which --help and the manual page list the flags of the larger commands. The
 // most used groups and flags come first.

@@ -9,8 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/internal/view/helptext"
 )
+
+// helpIndent is the margin of the text below a heading.
+const helpIndent = "  "
 
 // installHelp makes root and all of its subcommands print their help with helpPage.
 func installHelp(root *cobra.Command, groups flagGroupsByCommand) {
@@ -23,20 +25,21 @@ func installHelp(root *cobra.Command, groups flagGroupsByCommand) {
 
 // helpPage returns the help of a command: its first paragraph, the examples, the usage, the remaining paragraphs, the
 // subcommands and the flags.
+//
+// Examples and indented paragraphs are printed as written, so their source must fit the console.
 func helpPage(cmd *cobra.Command, groups flagGroupsByCommand) string {
-	lead, description := helptext.SplitLead(cmp.Or(cmd.Long, cmd.Short))
-	program := cmd.Root().Name()
+	lead, description := splitLead(cmp.Or(cmd.Long, cmd.Short))
 
-	parts := []string{helptext.Fill("", lead, program)}
+	parts := []string{fillParagraphs("", lead)}
 	section := func(title, body string) {
 		if body != "" {
-			parts = append(parts, title+":\n"+body)
+			parts = append(parts, title+":\n"+strings.TrimSuffix(body, "\n")+"\n")
 		}
 	}
 
-	section("Examples", helptext.Examples(cmd.Example))
+	section("Examples", cmd.Example)
 	section("Usage", usageLines(cmd))
-	section("Description", helptext.Fill(helptext.Indent, description, program))
+	section("Description", fillParagraphs(helpIndent, description))
 
 	for _, group := range cmd.Groups() {
 		section(strings.TrimSuffix(group.Title, ":"), subcommandTable(cmd, group.ID))
@@ -48,9 +51,9 @@ func helpPage(cmd *cobra.Command, groups flagGroupsByCommand) string {
 	}
 
 	for _, flags := range groups.sections(cmd) {
-		section(flags.title, flagTable(flags.flags))
+		section(flags.title, flags.set.FlagUsagesWrapped(format.ConsoleWidth))
 	}
-	section("Global flags", flagTable(visibleFlags(cmd.InheritedFlags())))
+	section("Global flags", cmd.InheritedFlags().FlagUsagesWrapped(format.ConsoleWidth))
 
 	if cmd.HasAvailableSubCommands() {
 		parts = append(parts, format.Wrap("", fmt.Sprintf(`Run "%s COMMAND --help" for the help of a command.`,
@@ -59,30 +62,51 @@ func helpPage(cmd *cobra.Command, groups flagGroupsByCommand) string {
 	return strings.Join(parts, "\n")
 }
 
+// splitLead divides a text into its first paragraph and the rest. Indented paragraphs stay with the first one.
+func splitLead(text string) (lead, rest []string) {
+	paragraphs := strings.Split(strings.TrimSpace(text), "\n\n")
+	end := 1
+	for end < len(paragraphs) && isIndented(paragraphs[end]) {
+		end++
+	}
+	return paragraphs[:end], paragraphs[end:]
+}
+
+func isIndented(paragraph string) bool {
+	return strings.HasPrefix(paragraph, " ") || strings.HasPrefix(paragraph, "\t")
+}
+
+// fillParagraphs begins each line with margin, and wraps the paragraphs that are not indented.
+func fillParagraphs(margin string, paragraphs []string) string {
+	var filled []string
+	for _, paragraph := range paragraphs {
+		if isIndented(paragraph) {
+			filled = append(filled, margin+strings.ReplaceAll(paragraph, "\n", "\n"+margin)+"\n")
+		} else {
+			filled = append(filled, format.Wrap(margin, paragraph))
+		}
+	}
+	return strings.Join(filled, "\n")
+}
+
 // usageLines returns the forms in which a command can be called.
 func usageLines(cmd *cobra.Command) (text string) {
 	if cmd.Runnable() {
-		text += format.Hang(helptext.Indent, helptext.Indent+helptext.Indent, cmd.UseLine())
+		text += format.Hang(helpIndent, helpIndent+helpIndent, cmd.UseLine())
 	}
 	if cmd.HasAvailableSubCommands() {
-		text += helptext.Indent + cmd.CommandPath() + " COMMAND\n"
+		text += helpIndent + cmd.CommandPath() + " COMMAND\n"
 	}
 	return text
 }
 
-// subcommandTable returns the table of the subcommands in one group. All groups of a command have the same columns.
-func subcommandTable(cmd *cobra.Command, groupID string) string {
-	var rows []helptext.Row
-	width := 0
+// subcommandTable returns the table of the subcommands in one group.
+func subcommandTable(cmd *cobra.Command, groupID string) (text string) {
 	for _, sub := range cmd.Commands() {
-		if !sub.IsAvailableCommand() && sub.Name() != "help" {
-			continue
-		}
-
-		width = max(width, len(sub.Name()))
-		if sub.GroupID == groupID {
-			rows = append(rows, helptext.Row{Name: sub.Name(), Text: sub.Short})
+		if sub.GroupID == groupID && (sub.IsAvailableCommand() || sub.Name() == "help") {
+			name := fmt.Sprintf("%s%-*s ", helpIndent, sub.NamePadding(), sub.Name())
+			text += format.Hang(name, strings.Repeat(" ", len(name)), sub.Short)
 		}
 	}
-	return helptext.Table(rows, width)
+	return text
 }

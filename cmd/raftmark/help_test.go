@@ -37,7 +37,8 @@ func TestHelpHasExamplesFirstAndFlagsInGroups(t *testing.T) {
 		Long: `Run a file, in one
 of two ways:
 
-  tool run --fast   skip the checks, which take most of the time for a file that is large
+  tool run --fast   skip the checks, which take most of the time for a file that
+                    is large
 
 A second paragraph.`,
 		Example: "  # A first run\n  tool run a.txt\n\n  tool run b.txt",
@@ -74,16 +75,15 @@ Description:
   A second paragraph.
 
 Load:
-  -r, --rate int  operations per second, which the generator offers however
-                  slowly the server replies (default 5)
-      --fast      skip the checks
+  -r, --rate int   operations per second, which the generator offers
+                   however slowly the server replies (default 5)
+      --fast       skip the checks
 
 Other flags:
-      --certificate-authority string
-                              trusted certificate
+      --certificate-authority stringArray   trusted certificate
 
 Global flags:
-      --dir string  working directory (default data)
+      --dir string   working directory (default "data")
 `
 	if got := helpPage(cmd, groups); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
@@ -131,7 +131,6 @@ func TestHelpFitsTheConsoleAndShowsEveryFlag(t *testing.T) {
 	race.SkipSequential(t)
 	root := newRootCommand()
 	root.InitDefaultHelpCmd()
-	root.InitDefaultCompletionCmd()
 
 	commands := []*cobra.Command{root}
 	for i := 0; i < len(commands); i++ {
@@ -154,6 +153,9 @@ func TestHelpFitsTheConsoleAndShowsEveryFlag(t *testing.T) {
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			if got := rowsByFlag["--"+f.Name]; (f.Hidden && got > 0) || (!f.Hidden && got == 0) {
 				t.Errorf("%s: --%s (hidden: %t) has %d rows in the help", cmd.CommandPath(), f.Name, f.Hidden, got)
+			}
+			if value, _ := pflag.UnquoteUsage(f); !f.Hidden && value == "" && f.NoOptDefVal == "" {
+				t.Errorf("%s: --%s looks like a switch; name its value in back quotes", cmd.CommandPath(), f.Name)
 			}
 		})
 	}

@@ -36,6 +36,7 @@ func (l *loadSystem) bind(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&l.name, "system", "",
 		"use the driver of a system file, or of "+strings.Join(systemfile.Builtin(), ", "))
 	cmd.Flags().StringToStringVar(&l.vars, "set", nil, "with --system: `NAME=VALUE` sets a variable of the file")
+	cmd.Flags().Lookup("set").DefValue = "" // otherwise the help shows "(default [])"
 }
 
 func (l *loadSystem) check(reach loadcommand.Reach, load loadgen.Options) (err error) {

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -90,14 +89,10 @@ func writeCommands(b *strings.Builder, above *cobra.Command) {
 func writeFlags(b *strings.Builder, cmd *cobra.Command) {
 	sections := flagGroups().sections(cmd)
 	for _, section := range sections {
-		flags := slices.DeleteFunc(section.flags, func(f *pflag.Flag) bool { return f.Name == "help" })
-		if len(sections) > 1 && len(flags) > 0 {
+		if len(sections) > 1 && section.set.HasFlags() {
 			fmt.Fprintf(b, ".PP\n.B %s\n", roff(section.title))
 		}
-
-		for _, f := range flags {
-			writeFlag(b, f)
-		}
+		section.set.VisitAll(func(f *pflag.Flag) { writeFlag(b, f) })
 	}
 }
 
@@ -114,11 +109,23 @@ func writeFlag(b *strings.Builder, f *pflag.Flag) {
 	fmt.Fprintf(b, ".TP\n%s\n%s\n", name, roff(meaning))
 }
 
+// describeFlag returns the placeholder for a flag's value, and the flag's meaning with its default. The placeholder is
+// "" if the flag takes no value.
+func describeFlag(f *pflag.Flag) (value, meaning string) {
+	value, meaning = pflag.UnquoteUsage(f)
+	value = strings.TrimSuffix(value, "Array")
+	switch f.DefValue {
+	case "", "0", "0s", "[]", "false":
+		return value, meaning
+	}
+	return value, meaning + " (default " + f.DefValue + ")"
+}
+
 // writeText writes the paragraphs of a help text. Indented paragraphs keep their line breaks.
 func writeText(b *strings.Builder, text string) {
 	for i, paragraph := range strings.Split(strings.TrimSpace(text), "\n\n") {
 		switch {
-		case strings.HasPrefix(paragraph, " "):
+		case isIndented(paragraph):
 			writeExample(b, paragraph)
 		case i == 0:
 			fmt.Fprintf(b, "%s\n", roff(paragraph))

@@ -65,11 +65,13 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
   raftmark node
 
   # Run the first of three nodes; each node gets the same --peer flags
-  raftmark node --id 1 --peer 1=127.0.0.1:7101/127.0.0.1:7001/127.0.0.1:7201 ` +
-			`--peer 2=127.0.0.1:7102/127.0.0.1:7002/127.0.0.1:7202 --peer 3=127.0.0.1:7103/127.0.0.1:7003/127.0.0.1:7203
+  raftmark node --id 1 --peer 1=127.0.0.1:7101/127.0.0.1:7001/127.0.0.1:7201 \
+      --peer 2=127.0.0.1:7102/127.0.0.1:7002/127.0.0.1:7202 \
+      --peer 3=127.0.0.1:7103/127.0.0.1:7003/127.0.0.1:7203
 
   # Start a node that waits to be added to a running cluster
-  raftmark node --id 4 --join --peer 4=127.0.0.1:7104/127.0.0.1:7004/127.0.0.1:7204
+  raftmark node --id 4 --join \
+      --peer 4=127.0.0.1:7104/127.0.0.1:7004/127.0.0.1:7204
 
   # Read the settings from a file
   raftmark node --config node.yaml`,
@@ -97,7 +99,7 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
 	addSpaceFlags(cmd, &c.DiskReserve, &c.LogBytesMax)
 	addReadFlags(cmd, &c.Reads, &c.Lease)
 	flags.TextVar(&c.Client.UnreadBytesMax, "unread-bytes-max", server.ByteLimit(0),
-		"maximum size of unread replies per client connection, such as 1GiB (default 64MiB)")
+		"maximum `size` of unread replies per client connection, such as 1GiB (default 64MiB)")
 	addFaultsFlag(cmd, &c.EnableFaults)
 	f.set.bind(cmd)
 	flags.BoolVar(&f.exitWithParent, "exit-with-parent", false, "exit when standard input is closed")
@@ -139,15 +141,15 @@ func addTimeFlags(cmd *cobra.Command, heartbeat, electionMin, electionMax *time.
 // addStallFlag adds --disk-stall-max.
 func addStallFlag(cmd *cobra.Command, limit *server.StallLimit) {
 	cmd.Flags().TextVar(limit, "disk-stall-max", server.DefaultDiskStallMax,
-		"maximum duration of a disk operation before leadership moves to a healthier node, or off")
+		"maximum `duration` of a disk operation before leadership moves to a healthier node, or off")
 }
 
 // addSpaceFlags adds the disk space flags.
 func addSpaceFlags(cmd *cobra.Command, reserve, logMax *server.ByteLimit) {
 	cmd.Flags().TextVar(reserve, "disk-reserve", server.ByteLimit(0),
-		"free disk space below which writes are rejected, such as 1GiB, or off (default 256MiB)")
+		"`size` of the free disk space below which writes are rejected, such as 1GiB, or off (default 256MiB)")
 	cmd.Flags().TextVar(logMax, "log-bytes-max", server.ByteLimit(0),
-		"maximum size of the Raft log, such as 4GiB, or off (default 1GiB)")
+		"maximum `size` of the Raft log, such as 4GiB, or off (default 1GiB)")
 }
 
 // addReadFlags adds the read mode flags.

@@ -56,8 +56,10 @@ If another publish is writing to SITE, this one waits.
 Exit codes: 0 success; 1 the site could not be written; 2 invalid arguments, or DIR is not a result, is
 corrupt, has an unknown schema, or has the same name as a different result; 3 the site contains a corrupt
 result or a changed file.`,
-		Example: `  raftmark publish results/20260102T150405Z-standard results/20260102T160000Z-failover -o site
-  raftmark publish -o site --compare 20260102T150405Z-standard,20260103T150405Z-standard
+		Example: `  raftmark publish results/20260102T150405Z-standard \
+      results/20260102T160000Z-failover -o site
+  raftmark publish -o site \
+      --compare 20260102T150405Z-standard,20260103T150405Z-standard
   raftmark publish --check site`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if f.check && len(args) != 1 {

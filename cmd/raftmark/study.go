@@ -46,8 +46,10 @@ Finished measurements are kept in the output directory, so the same command resu
   raftmark study --rtt 30ms --loss 0.5%   your network, in about ten minutes
   raftmark study --rtt 30ms --loss 0 --nodes 5 --payload 4KiB
                                           your cluster and your values
-  raftmark study --quick                  four networks; too few runs to decide most of them
-  raftmark study                          12 networks, three with limited bandwidth, in over an hour and a half
+  raftmark study --quick                  four networks; too few runs to decide
+                                          most of them
+  raftmark study                          12 networks, three with limited
+                                          bandwidth, in over an hour and a half
 
 A larger --budget with the same directory adds rounds to the inconclusive networks.
 A study that release 0.1.0 or earlier began continues with its own networks and loads.

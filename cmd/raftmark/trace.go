@@ -44,11 +44,16 @@ func newTraceCommand() *cobra.Command {
 		Long: `Draw a space-time diagram. Each node is a vertical line, and time runs downward. Color shows the term
 and width the role. Marks show faults, elections, first commits and replies, and arrows show messages.
 
-  raftmark trace DIR                 the median and the worst trial of each fault in a stored result
-  raftmark trace DIR --trial 7       one trial; --kind and --arm choose among several
-  raftmark trace --seed 42           the longest failover of a simulated run; --from and --to select another range
-  raftmark trace figure_7            a built-in script, with each node's log; raftmark list scripts lists them
-  raftmark trace FILE.txt            your own script; --script takes a file with any name
+  raftmark trace DIR                 the median and the worst trial of each
+                                     fault in a stored result
+  raftmark trace DIR --trial 7       one trial; --kind and --arm choose among
+                                     several
+  raftmark trace --seed 42           the longest failover of a simulated run;
+                                     --from and --to select another range
+  raftmark trace figure_7            a built-in script, with each node's log;
+                                     raftmark list scripts lists them
+  raftmark trace FILE.txt            your own script; --script takes a file
+                                     with any name
 
 Each diagram is written as SVG, PNG and CSV. Stored results do not record individual messages, so their diagrams have
 no arrows.
