@@ -5,4 +5,7 @@
 //	line.Show("12s  1000/s")     // once per second
 //	line.Note("leader killed")   // a line that is not overwritten
 //	line.Clear()                 // before any other output
+//
+// It does not use schollz/progressbar, which lets a long line wrap, moves back if the estimate rises, and has no form
+// for output that is not a terminal.
 package statusline
