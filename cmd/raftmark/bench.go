@@ -357,7 +357,7 @@ func verdictError(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Thresh
 // parse validates the flags that do not depend on a scenario.
 func (f *benchFlags) parse(scenarios int) (labels map[string]string, thresholds []bench.Threshold, err error) {
 	var errs valid.Errors
-	if labels, err = parseLabels(f.labels); err != nil {
+	if labels, err = parsePairs("--label", f.labels); err != nil {
 		errs = append(errs, err)
 	}
 

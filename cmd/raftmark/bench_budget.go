@@ -11,12 +11,12 @@ import (
 	"strings"
 	"time"
 
+	"al.essio.dev/pkg/shellescape"
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/child/shell"
 	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -101,7 +101,7 @@ func printUndecided(out io.Writer, summary result.Summary, command []string) {
 	}
 
 	say(out, "", "%s; to measure until %s:", open, goal)
-	fmt.Fprintf(out, "  %s\n", shell.Quote(command...)) // on one line, so that it can be copied
+	fmt.Fprintf(out, "  %s\n", shellescape.QuoteCommand(command)) // on one line, so that it can be copied
 }
 
 // continuation returns the command that adds rounds to a result. If that is impossible, as for a result without

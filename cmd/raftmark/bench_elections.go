@@ -60,7 +60,7 @@ Exit codes: 0 ok, 1 run error, 2 usage error, 6 safety violation in the simulati
 
 // checked returns the simulation's options and the result labels, or all validation errors.
 func (f *electionFlags) checked() (election.Options, map[string]string, error) {
-	labels, err := parseLabels(f.labels)
+	labels, err := parsePairs("--label", f.labels)
 	faults := []error{err}
 	for _, flag := range []struct {
 		name  string

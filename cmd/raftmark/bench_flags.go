@@ -394,14 +394,15 @@ func (f *benchFlags) overrideTimes(cmd *cobra.Command, s *bench.Scenario) (fault
 	return faults
 }
 
-func parseLabels(pairs []string) (map[string]string, error) {
-	labels := map[string]string{}
+// parsePairs parses the NAME=VALUE arguments of a repeatable flag.
+func parsePairs(flag string, pairs []string) (map[string]string, error) {
+	values := map[string]string{}
 	for _, pair := range pairs {
 		key, value, ok := strings.Cut(pair, "=")
 		if !ok || key == "" {
-			return nil, fmt.Errorf("--label %q: must be key=value", pair)
+			return nil, fmt.Errorf("%s %q: must be NAME=VALUE", flag, pair)
 		}
-		labels[key] = value
+		values[key] = value
 	}
-	return labels, nil
+	return values, nil
 }

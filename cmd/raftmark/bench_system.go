@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
 	"github.com/goccy/go-yaml"
 	"github.com/spf13/cobra"
 
@@ -41,7 +42,7 @@ func systemAsScenario(name string) error {
 	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() { // a pipe cannot be read again
 		if _, err := systemfile.Load(name); err == nil {
 			return fmt.Errorf("%s is a system file, not a scenario; run: raftmark bench quick --system %s", name,
-				shellArgument(name))
+				shellescape.Quote(name))
 		}
 	}
 	return nil

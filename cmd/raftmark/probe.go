@@ -138,14 +138,12 @@ func (f *probeFlags) options() (o probe.Options, changed map[string]string, err 
 		return o, nil, err
 	}
 
-	changed, defaults := map[string]string{}, file.Vars()
-	for _, text := range f.set {
-		key, value, ok := strings.Cut(text, "=")
-		if !ok || key == "" {
-			return o, nil, fmt.Errorf("--set %q: must be NAME=VALUE", text)
-		}
-		changed[key] = value
-		if standard, known := defaults[key]; known && standard == value {
+	changed, err = parsePairs("--set", f.set)
+	if err != nil {
+		return o, nil, err
+	}
+	for key, standard := range file.Vars() {
+		if changed[key] == standard {
 			delete(changed, key)
 		}
 	}

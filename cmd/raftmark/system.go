@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode"
 
+	"al.essio.dev/pkg/shellescape"
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/exit"
@@ -92,17 +93,24 @@ func (f *systemCheckFlags) run(cmd *cobra.Command, name string) error {
 		return err
 	}
 	if err == nil {
-		next := "raftmark bench quick --system " + shellArgument(name)
-		if p.LeaderUnknown {
-			next += " --no-faults"
-		}
-		for _, text := range f.set {
-			next += " --set " + shellArgument(text)
-		}
-		fmt.Fprintf(out, "next: %s\n", redact.New().Text(next))
+		next(cmd, "%s", f.benchCommandLine(name, p.LeaderUnknown))
 	}
 
 	return errors.Join(err, os.RemoveAll(dir))
+}
+
+// benchCommandLine returns the shell command that measures the checked system, without secrets.
+func (f *systemCheckFlags) benchCommandLine(name string, leaderUnknown bool) string {
+	args := []string{"raftmark", "bench", "quick", "--system", name}
+	if leaderUnknown {
+		args = append(args, "--no-faults")
+	}
+	for _, text := range f.set {
+		args = append(args, "--set", text)
+	}
+
+	// Redact first: quoting can split a secret into parts that the redactor does not recognize.
+	return shellescape.QuoteCommand(redact.New().Args(args))
 }
 
 func (f *systemCheckFlags) product(name string) (product.Product, error) {
@@ -110,13 +118,9 @@ func (f *systemCheckFlags) product(name string) (product.Product, error) {
 		return product.Product{}, fmt.Errorf("--timeout %v: must be above 0s", f.timeout)
 	}
 
-	vars := map[string]string{}
-	for _, text := range f.set {
-		key, value, ok := strings.Cut(text, "=")
-		if !ok || key == "" {
-			return product.Product{}, fmt.Errorf("--set %q: must be NAME=VALUE", text)
-		}
-		vars[key] = value
+	vars, err := parsePairs("--set", f.set)
+	if err != nil {
+		return product.Product{}, err
 	}
 
 	file, err := systemfile.Load(name)
@@ -124,16 +128,6 @@ func (f *systemCheckFlags) product(name string) (product.Product, error) {
 		return product.Product{}, err
 	}
 	return file.Product(vars)
-}
-
-// shellArgument quotes text for a POSIX shell, if it needs quotes.
-func shellArgument(text string) string {
-	if !strings.ContainsFunc(text, func(c rune) bool {
-		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune("_./:=,@%+-", c)
-	}) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
 // secrets returns a redactor for the secrets in the environment, in arguments and in system files.
