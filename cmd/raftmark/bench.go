@@ -236,7 +236,7 @@ func (f *benchFlags) runScenario(
 	// Render the report, and print its summary.
 	out := cmd.OutOrStdout()
 	rendered, renderErr := renderResult(outcome.Dir)
-	outcome.Summary.FillFindings() // a load host may run an earlier release
+	outcome.Summary.FillFindings() // a load host sends JSON, which lacks the derived fields
 	progress.clear()
 	if renderErr == nil && f.summary.compact(cmd) {
 		printCompactSummary(out, rendered, outcome.Summary, f.continuation(s, outcome))

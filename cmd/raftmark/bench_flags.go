@@ -325,8 +325,8 @@ func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
 var errNoEffect = errors.New("must be left out")
 
 // unused checks for flags that have no effect. It runs after all overrides, because one flag can enable another. Such a
-// flag is an error if it would make the benchmark compare identical configurations, or if earlier releases also
-// rejected it. Otherwise it only produces a note.
+// flag is an error if it would make the benchmark compare identical configurations, if it sets a strict key, or if the
+// benchmark measures running servers. Otherwise it only produces a note.
 func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[string][]string) (faults []error) {
 	strict := []string{"rate", "schedule", "timeout", "max_inflight", "trials"}
 	check := func(flag, key string) {

@@ -88,7 +88,7 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 	}
 
 	comparison, checked, err := f.compare(args, options)
-	if other := (*versus.ConditionsError)(nil); errors.As(err, &other) {
+	if errors.As(err, new(*versus.ConditionsError)) {
 		err = fmt.Errorf("%w (pass --anyway to compare them regardless)", err)
 	}
 	if err != nil {

@@ -391,7 +391,7 @@ func versionsOf(answers []answer) []string {
 	var each, versions []string
 	for _, a := range answers {
 		if a.err == nil {
-			version := "raftmark " + cmp.Or(a.status.Version, "(first release)")
+			version := "raftmark " + a.status.Version
 			each = append(each, fmt.Sprintf("node %d runs %s", a.status.Node, version))
 			versions = append(versions, version)
 		}

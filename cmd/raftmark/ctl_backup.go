@@ -4,11 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/node/backup"
@@ -48,7 +46,7 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 		return exit.Usage(fmt.Errorf("--timeout: %v, want more than 0", f.timeout))
 	case path == "":
 		return exit.Usage(errors.New("FILE: empty, want a path or -"))
-	case path == "-" && isTerminal(cmd.OutOrStdout()):
+	case path == "-" && statusline.IsTerminal(cmd.OutOrStdout()):
 		return exit.Usage(errors.New("FILE: -, but standard output is a terminal"))
 	}
 
@@ -75,11 +73,6 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 	fmt.Fprintf(report, "saved %s up to index %d to %s (%s)\n",
 		sourceText(h.Cluster, server.ClusterID(h.ClusterID), h.Node), h.Index, path, format.Bytes(float64(size)))
 	return nil
-}
-
-func isTerminal(stream any) bool {
-	file, ok := stream.(*os.File)
-	return ok && term.IsTerminal(int(file.Fd()))
 }
 
 // failedTransfer converts the error of a backup or a restore to a one-line error with the appropriate exit code.

@@ -23,6 +23,7 @@ import (
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/collect"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // The bounds of explain --duration.
@@ -356,20 +357,7 @@ func (e *explained) print(out io.Writer) {
 // wrapLine writes text after a label, with a hanging indent and without control characters.
 func wrapLine(out io.Writer, label, text string) {
 	const width = 110
-	line := label
-	empty := true
-	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || unicode.IsControl(r) }) {
-		if !empty && len(line)+1+len(word) > width {
-			fmt.Fprintln(out, line)
-			line = strings.Repeat(" ", len(label))
-			empty = true
-		}
-		if !empty {
-			line += " "
-		}
-		line += word
-		empty = false
-	}
-
-	fmt.Fprintln(out, line)
+	text = strings.Join(strings.FieldsFunc(text, unicode.IsControl), " ")
+	lines := format.Lines(text, width-len(label))
+	fmt.Fprintln(out, label+strings.Join(lines, "\n"+strings.Repeat(" ", len(label))))
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -104,9 +103,7 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 	}
 
 	if asJSON, _ := cmd.Flags().GetBool("json"); asJSON {
-		encoder := json.NewEncoder(cmd.OutOrStdout())
-		encoder.SetIndent("", "  ")
-		err = encoder.Encode(all)
+		err = writeJSON(cmd.OutOrStdout(), all)
 	} else {
 		for _, p := range all {
 			p.print(cmd.OutOrStdout())

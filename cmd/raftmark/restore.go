@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/statusline"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/server"
 )
@@ -91,7 +92,7 @@ func (f *restoreFlags) check(cmd *cobra.Command) error {
 		return fmt.Errorf("--dir: empty, want a directory such as %s", clusterDirDefault)
 	case changed("nodes") && f.dir == "":
 		return fmt.Errorf("--nodes: %d, but only --dir creates several nodes at once", f.nodes)
-	case f.options.From == "-" && isTerminal(cmd.InOrStdin()):
+	case f.options.From == "-" && statusline.IsTerminal(cmd.InOrStdin()):
 		return errors.New("SOURCE: -, but standard input is a terminal")
 	case f.nodes < 1:
 		return fmt.Errorf("--nodes: %d, want 1 to %d", f.nodes, cluster.NodesMax)

@@ -19,8 +19,8 @@ func TestStatusShowsNodeVersions(t *testing.T) {
 	}{
 		{[]answer{statusReply(1, "v1.2.0, go1.26.0"), statusReply(2, "v1.2.0, go1.26.0")},
 			[]string{"raftmark v1.2.0, go1.26.0"}},
-		{[]answer{statusReply(1, "v1.2.0, go1.26.0"), statusReply(2, "")},
-			[]string{"node 1 runs raftmark v1.2.0, go1.26.0", "node 2 runs raftmark (first release)"}},
+		{[]answer{statusReply(1, "v1.2.0, go1.26.0"), statusReply(2, "v1.3.0, go1.26.0")},
+			[]string{"node 1 runs raftmark v1.2.0, go1.26.0", "node 2 runs raftmark v1.3.0, go1.26.0"}},
 		{[]answer{{err: errParentGone}}, nil},
 	} {
 		if got := versionsOf(c.answers); !slices.Equal(got, c.want) {

@@ -51,9 +51,9 @@ func New(out io.Writer, plain bool) *Line {
 	return l
 }
 
-// IsTerminal reports whether out is a terminal.
-func IsTerminal(out io.Writer) bool {
-	file, ok := out.(*os.File)
+// IsTerminal reports whether a reader or a writer is a terminal.
+func IsTerminal(stream any) bool {
+	file, ok := stream.(*os.File)
 	return ok && term.IsTerminal(int(file.Fd()))
 }
 

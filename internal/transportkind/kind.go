@@ -69,9 +69,6 @@ func All() Names { return namesWhere(func(Kind) bool { return true }) }
 // Networked returns the transports that can connect separate processes.
 func Networked() Names { return namesWhere(Kind.Networked) }
 
-// Encrypted returns the transports that need certificates.
-func Encrypted() Names { return namesWhere(func(k Kind) bool { return k.Encrypted }) }
-
 // Transports returns the transports that use the network.
 func (n Network) Transports() Names { return namesWhere(func(k Kind) bool { return k.Network == n }) }
 
