@@ -90,7 +90,8 @@ The exit code gives the outcome:
   raftmark bench capacity --system etcd,raftmark
 
   # Measure a cluster that is already running
-  raftmark bench quick --no-faults --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
+  raftmark bench quick --no-faults \
+      --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
 
   # Fail a CI job if the median outage is too long
   raftmark bench failover --threshold 'outage.p50<500ms'`,
@@ -235,7 +236,7 @@ func (f *benchFlags) runScenario(
 	// Render the report, and print its summary.
 	out := cmd.OutOrStdout()
 	rendered, renderErr := renderResult(outcome.Dir)
-	outcome.Summary.FillFindings() // a load host may run an earlier release
+	outcome.Summary.FillFindings() // a load host sends JSON, which lacks the derived fields
 	progress.clear()
 	if renderErr == nil && f.summary.compact(cmd) {
 		printCompactSummary(out, rendered, outcome.Summary, f.continuation(s, outcome))
@@ -356,7 +357,7 @@ func verdictError(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Thresh
 // parse validates the flags that do not depend on a scenario.
 func (f *benchFlags) parse(scenarios int) (labels map[string]string, thresholds []bench.Threshold, err error) {
 	var errs valid.Errors
-	if labels, err = parseLabels(f.labels); err != nil {
+	if labels, err = parsePairs("--label", f.labels); err != nil {
 		errs = append(errs, err)
 	}
 

@@ -23,6 +23,7 @@ import (
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/collect"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // The bounds of explain --duration.
@@ -69,7 +70,8 @@ Exit codes: 0 diagnosed, 1 the cluster could not be observed or, with --admin, w
 		Example: `  raftmark explain results/20260101T120000Z-quick
   raftmark explain results/20260101T120000Z-quick --trace slowest.json
   raftmark explain --admin 127.0.0.1:7201 --duration 10s
-  raftmark explain --system etcd --targets 127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379`,
+  raftmark explain --system etcd \
+      --targets 127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379`,
 		Args: wantArguments(0, 1, "explain takes one result directory, got %d arguments"),
 		RunE: f.run,
 	}
@@ -355,20 +357,7 @@ func (e *explained) print(out io.Writer) {
 // wrapLine writes text after a label, with a hanging indent and without control characters.
 func wrapLine(out io.Writer, label, text string) {
 	const width = 110
-	line := label
-	empty := true
-	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || unicode.IsControl(r) }) {
-		if !empty && len(line)+1+len(word) > width {
-			fmt.Fprintln(out, line)
-			line = strings.Repeat(" ", len(label))
-			empty = true
-		}
-		if !empty {
-			line += " "
-		}
-		line += word
-		empty = false
-	}
-
-	fmt.Fprintln(out, line)
+	text = strings.Join(strings.FieldsFunc(text, unicode.IsControl), " ")
+	lines := format.Lines(text, width-len(label))
+	fmt.Fprintln(out, label+strings.Join(lines, "\n"+strings.Repeat(" ", len(label))))
 }
