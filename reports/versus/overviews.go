@@ -8,10 +8,11 @@ import (
 	"slices"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
-	"github.com/raftmark/raftmark/internal/child/shell"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -264,7 +265,7 @@ func withAxis(command []string, axis, values string) string {
 		}
 	}
 
-	return shell.Quote(append(args, "-L", axis+"="+values)...)
+	return shellescape.QuoteCommand(append(args, "-L", axis+"="+values))
 }
 
 // leaveOut reports whether a part cannot be compared, and records the reason.

@@ -12,9 +12,10 @@ import (
 	"slices"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/checksum"
-	"github.com/raftmark/raftmark/internal/child/shell"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/program"
 )
@@ -151,7 +152,7 @@ func (all images) script(dir string) string {
 		choose += fmt.Sprintf(`"%s") h=%s n=%d;; `, strings.Join(systemsOf(b.platform), `"|"`), b.hash[:16], len(b.packed))
 	}
 	return "exec sh -c '" + scriptStart + scriptFunctions + scriptData + choose + "*) h=;; esac; " + scriptInstalled +
-		scriptPlace + scriptRun + "' sh " + shell.Quote(dir)
+		scriptPlace + scriptRun + "' sh " + shellescape.Quote(dir)
 }
 
 // systemsOf returns the possible outputs of uname -sm on a platform, in lower case.

@@ -13,7 +13,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/child/shell"
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
@@ -30,7 +31,7 @@ func Command(text, address string, node uint64) (command string, env []string) {
 	for _, v := range [][2]string{
 		{"host", host}, {"port", port}, {"address", address}, {"node", strconv.FormatUint(node, 10)},
 	} {
-		pairs = append(pairs, "{"+v[0]+"}", shell.Quote(v[1]))
+		pairs = append(pairs, "{"+v[0]+"}", shellescape.Quote(v[1]))
 		env = append(env, "RAFTMARK_"+strings.ToUpper(v[0])+"="+v[1])
 	}
 	return strings.NewReplacer(pairs...).Replace(text), env

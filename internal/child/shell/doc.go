@@ -1,2 +1,0 @@
-// Package shell quotes commands for a POSIX shell.
-package shell
