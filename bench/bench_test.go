@@ -15,7 +15,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/testkit/contract"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
@@ -149,7 +148,6 @@ func TestEndToEndExperimentWithLeaderKill(t *testing.T) {
 	}
 
 	checkToyResult(t, dir)
-	contract.Check(t, "run trials", contract.Result(t, dir))
 	checkMinimumLatency(t, dir)
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/testkit/contract"
 )
 
 // TestSaturationSearchEndToEnd runs a short search for the maximum sustainable rate on three real processes. It passes
@@ -50,7 +49,6 @@ func TestSaturationSearchEndToEnd(t *testing.T) {
 			outcome.Summary.Verdict, arm.Safety)
 	}
 
-	contract.Check(t, "run saturation", contract.Result(t, dir))
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)

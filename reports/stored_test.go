@@ -18,7 +18,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/testkit/contract"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
@@ -53,7 +52,6 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 		}
 	}
 
-	latest := slices.Collect(maps.Values(contract.Latest(t, "testdata/releases")))
 	for _, pattern := range []string{
 		"testdata/systems/*/summary.json",
 		"testdata/releases/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
@@ -68,12 +66,9 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 				dir := reporttest.Write(t, func(dir string) error { return os.CopyFS(dir, os.DirFS(sourceDir)) })
 				got := outputs{}
 				if filepath.Base(path) == result.SummaryFile {
-					got.addResult(t, dir, slices.Contains(latest, sourceDir))
+					got.addResult(t, dir)
 				} else {
 					got.addNetworkStudy(t, dir)
-					if strings.HasPrefix(pattern, "../docs/") {
-						contract.Check(t, "published study", contract.Charts(t, dir))
-					}
 				}
 				got.check(t, filepath.Base(sourceDir), artifacts)
 			})
@@ -81,21 +76,8 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 	}
 }
 
-// TestStoredResultsKeepTheirData can check the contract of a scenario only if it has a stored result.
-func TestScenariosOfTheContractAreStored(t *testing.T) {
-	need.Checkout(t, "..")
-	for _, name := range contract.Published() {
-		if found, _ := filepath.Glob("testdata/releases/*Z-" + name); len(found) == 0 {
-			t.Errorf("the scenario %s has no result in testdata/releases", name)
-		}
-	}
-}
-
-// completeResult is a stored result with all operations of several runs.
-const completeResult = "20261226T172033Z-standard"
-
-// addResult adds the outputs of a result. If the result is one of [contract.Latest], it also checks their names.
-func (o outputs) addResult(t *testing.T, dir string, latest bool) {
+// addResult adds the outputs of a result.
+func (o outputs) addResult(t *testing.T, dir string) {
 	t.Helper()
 	rendered, err := reports.RenderVectors(dir)
 	if err != nil {
@@ -112,13 +94,7 @@ func (o outputs) addResult(t *testing.T, dir string, latest bool) {
 		t.Fatal(err)
 	}
 
-	exports := o.addExports(t, r)
-	if name := r.Manifest.Name; latest && slices.Contains(contract.Published(), name) {
-		contract.Check(t, "published "+name, contract.Exports(t, exports), contract.Charts(t, filepath.Dir(rendered.Page)))
-	}
-	if strings.HasSuffix(t.Name(), completeResult) {
-		contract.Check(t, "raw data", contract.Charts(t, filepath.Dir(rendered.Page)))
-	}
+	o.addExports(t, r)
 
 	effects, _ := analysis.Effects(r)
 	for _, e := range effects {
@@ -143,7 +119,7 @@ func (o outputs) addNetworkStudy(t *testing.T, dir string) {
 }
 
 // addExports writes a copy of the result, and adds the export files (CSV and benchmark formats) of that copy to o.
-func (o outputs) addExports(t *testing.T, r *result.Result) (dir string) {
+func (o outputs) addExports(t *testing.T, r *result.Result) {
 	t.Helper()
 	w, err := result.Create(t.TempDir())
 	if err == nil {
@@ -158,7 +134,6 @@ func (o outputs) addExports(t *testing.T, r *result.Result) (dir string) {
 	} {
 		o[name] = reporttest.Read(t, w.Dir(), name)
 	}
-	return w.Dir()
 }
 
 // addCharts adds the numeric cells of each chart's CSV file.

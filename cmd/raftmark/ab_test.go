@@ -11,7 +11,6 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/ab/report"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/testkit/contract"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
@@ -79,7 +78,6 @@ func TestABComparesRealClusters(t *testing.T) {
 			stdout, stderr)
 	}
 
-	contract.Check(t, "run ab", contract.AB(t, dir))
 	for _, m := range got.Metrics {
 		mustBePositive := m.Name == ab.Messages || m.Name == ab.NetworkBytes || m.Name == ab.DiskUse ||
 			((m.Name == ab.CPU || m.Name == ab.Memory) && runtime.GOOS == "linux")

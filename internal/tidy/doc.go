@@ -10,8 +10,6 @@
 // The package contains only tests, so run it with `go test ./internal/tidy`. Each rule must have a fixture in
 // testdata/<rule>.txtar: a small tree that breaks the rule, and the expected violations.
 //
-// TestExportedNamesAreKept compares the exported API outside internal/ with testdata/exported; see package promise.
-//
 // The checks read the sources on disk, whether committed or not, and fix nothing. They skip generated output and nested
 // modules, except in the search for banned words.
 package tidy

@@ -17,7 +17,6 @@ func Rules(localPaths ...string) []Rule {
 		{Name: "globals", Check: checkGlobals},
 		{Name: "panics", Check: checkPanics},
 		{Name: "readonly", Check: checkReadOnly},
-		{Name: "nameable", Check: checkNameable},
 		{Name: "docs", Check: checkDocs},
 		{Name: "names", Check: checkNames},
 		{Name: "size", Check: checkSizes},

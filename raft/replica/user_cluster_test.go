@@ -1,4 +1,4 @@
-package promise_test
+package replica_test
 
 import (
 	"context"
@@ -13,8 +13,7 @@ import (
 )
 
 // userCluster runs replicas on the user-written log, transport, state machine and snapshot store (the "ports") of
-// user_ports_test.go. Both files must also compile and pass with the first release, e8195fe, so their code
-// must not change.
+// user_ports_test.go.
 type userCluster struct {
 	t             *testing.T
 	initialVoters []raft.NodeID

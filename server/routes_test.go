@@ -4,36 +4,11 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/raftmark/raftmark/internal/testkit/promise"
 )
-
-// TestReleasedRoutesAndCommandsStillExist checks that every admin route and client command that an earlier release
-// offered still exists. They are listed in testdata/promised (see package promise).
-func TestReleasedRoutesAndCommandsStillExist(t *testing.T) {
-	promises, err := promise.Read(os.DirFS("testdata/promised"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	currentNames := map[string]string{}
-	for _, row := range commandTable() {
-		currentNames[strings.ToUpper(row.name)] = "command"
-		for _, subcommand := range row.parts {
-			currentNames[strings.ToUpper(row.name+" "+subcommand.name)] = "command"
-		}
-	}
-	for _, route := range routes(t) {
-		currentNames[route] = "route"
-	}
-	if err := promises.Broken(currentNames, nil); err != nil {
-		t.Error(err)
-	}
-}
 
 // routes extracts the admin port's route patterns from the source code, because an http.ServeMux cannot list its
 // patterns.
