@@ -7,6 +7,6 @@
 //
 // To add a metric, add its field to package result, measure it, and add a Metric and its Fields to table.go. Mark it
 // Secondary, so that existing gates and stored results keep their outcomes. The primary metrics for compare are listed
-// in package analysis, because they need corrections for overload. Then run make golden, and list the new names in the
-// additions.txt files, as the failing compatibility tests describe. CONTRIBUTING.md has the steps for a latency.
+// in package analysis, because they need corrections for overload. Then run make golden. CONTRIBUTING.md has the steps
+// for a latency.
 package metric
