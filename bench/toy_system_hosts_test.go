@@ -32,7 +32,7 @@ files:
   - {path: password, text: "{{password}}"}
 init: [[./check.sh, "{{text}}", "{{dir}}"]]
 start: >
-  {{server}} {{here}}/start.sh {{raftmark}} node --id {{id}} --data {{dir}}/data --election-min 400ms
+  {{server}} {{here}}/start.sh {{raftmark}} node --id {{id}} --data-dir {{dir}}/data --election-min 400ms
   {{each " "}}--peer {{id}}={{peer}}/{{client}}/{{admin}}{{end}} --password-file {{dir}}/password
 form: [{for: each, run: [./check.sh, "{{text}}", "{{dir}}"], timeout: 10s}]
 write: {resp: "SET {{key}} {{value}}"}

@@ -85,7 +85,7 @@ fuzz: ## run each fuzz target for TIME=60s; select with FUZZ=Decode; writes resu
 	done; exit $$status
 
 soak: build ## simulate for HOURS=8 with new seeds
-	$(BIN) sim --from $$(date +%s)000 --seeds 1000000000 --for $(HOURS)h --out results/soak $(ARGS)
+	$(BIN) sim --from $$(date +%s)000 --seeds 1000000000 --time-limit $(HOURS)h --output results/soak $(ARGS)
 
 mutants: ## run mutation tests of the Raft rules (about 30 minutes); select with MUTANTS=M06,M17
 	@mkdir -p results

@@ -15,7 +15,7 @@ func CommandWithoutOutput(command []string) []string {
 		switch {
 		case arg == "--":
 			return append(kept, command[i:]...)
-		case slices.Contains([]string{"-o", "--output", "--out", "--ssh", "--kubectl", "--host-program"}, name):
+		case slices.Contains([]string{"-o", "--output", "--ssh", "--kubectl", "--host-program"}, name):
 			if !joined {
 				i++ // skip the flag's value
 			}

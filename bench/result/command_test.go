@@ -14,18 +14,18 @@ import (
 
 func TestManifestCommandOmitsLocalPaths(t *testing.T) {
 	for commandLine, want := range map[string]string{
-		"raftmark bench standard -o /output/x":           "raftmark bench standard",
-		"raftmark bench -o /output/x standard -r 500/s":  "raftmark bench standard -r 500/s",
-		"raftmark bench standard --output /output/x":     "raftmark bench standard",
-		"raftmark bench standard --output=/output/x":     "raftmark bench standard",
-		"raftmark bench standard --out /output/x --fast": "raftmark bench standard --fast",
-		"raftmark bench standard -o/output/x":            "raftmark bench standard",
-		"raftmark bench standard -o=/output/x":           "raftmark bench standard",
-		"raftmark bench standard -o":                     "raftmark bench standard",
-		"raftmark bench standard --only x":               "raftmark bench standard --only x",
-		"raftmark bench -- -o x":                         "raftmark bench -- -o x",
-		"raftmark bench --ssh /x/ssh --hosts a,b,c":      "raftmark bench --hosts a,b,c",
-		"raftmark bench --hosts pod/a --kubectl=/x/k":    "raftmark bench --hosts pod/a",
+		"raftmark bench standard -o /output/x":          "raftmark bench standard",
+		"raftmark bench -o /output/x standard -r 500/s": "raftmark bench standard -r 500/s",
+		"raftmark bench standard --output /output/x":    "raftmark bench standard",
+		"raftmark bench standard --output=/output/x":    "raftmark bench standard",
+		"raftmark bench standard -o /output/x --fast":   "raftmark bench standard --fast",
+		"raftmark bench standard -o/output/x":           "raftmark bench standard",
+		"raftmark bench standard -o=/output/x":          "raftmark bench standard",
+		"raftmark bench standard -o":                    "raftmark bench standard",
+		"raftmark bench standard --only x":              "raftmark bench standard --only x",
+		"raftmark bench -- -o x":                        "raftmark bench -- -o x",
+		"raftmark bench --ssh /x/ssh --hosts a,b,c":     "raftmark bench --hosts a,b,c",
+		"raftmark bench --hosts pod/a --kubectl=/x/k":   "raftmark bench --hosts pod/a",
 	} {
 		dir := filepath.Join(t.TempDir(), "x")
 		w, err := result.Create(dir)

@@ -29,7 +29,7 @@ func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
 	var visit func(*cobra.Command)
 	visit = func(cmd *cobra.Command) {
 		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if _, isAlias := f.Value.(aliasValue); isAlias || !strings.HasPrefix(f.Value.Type(), "string") {
+			if !strings.HasPrefix(f.Value.Type(), "string") {
 				return
 			}
 			choices := choicesOf(f)

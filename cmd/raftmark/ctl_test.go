@@ -86,26 +86,3 @@ func TestCtlReportsNonAdminPort(t *testing.T) {
 		}
 	}
 }
-
-func TestFlagAliases(t *testing.T) {
-	for _, c := range []struct{ command, flag, alias, value string }{
-		{"node", "data-dir", "data", "d"}, {"node", "state-machine", "machine", "mem"},
-		{"node", "adopt-copied-dir", "adopt-copied-folder", "true"}, {"cluster up", "state-machine", "machine", "mem"},
-		{"restore", "data-dir", "data", "d"}, {"restore", "state-machine", "machine", "mem"},
-		{"advise", "spurious-per-day", "needless", "3"}, {"advise", "fsync-latency", "sync", "2ms"},
-		{"calibrate", "duration", "each", "2s"}, {"compare", "equivalence-margin", "matters", "0.05"},
-		{"sim", "time-limit", "for", "1s"}, {"sim", "output", "out", "d"}, {"trace", "output", "out", "d"},
-		{"bench", "output", "output", "d"}, {"load", "duration", "duration", "2s"},
-	} {
-		cmd, _, err := newRootCommand().Find(strings.Fields(c.command))
-		if err == nil {
-			err = cmd.ParseFlags([]string{"--" + c.alias + "=" + c.value})
-		}
-		if err != nil {
-			t.Fatalf("%+v: %v", c, err)
-		}
-		if f := cmd.Flag(c.flag); f.Name != c.flag || !f.Changed || f.Value.String() != c.value {
-			t.Errorf("case %+v: got flag %+v, want it set through the alias", c, f)
-		}
-	}
-}

@@ -29,17 +29,18 @@ func TestNodeAndClusterCommandsRejectInvalidArguments(t *testing.T) {
 		{`--peer: "x", want ID=PEER/CLIENT/ADMIN`, "node --peer x"},
 		{"--peer: node 1 is listed twice", "node --peer 1=a:1 --peer 1=a:2"},
 		{"node: 7 is not one of the peers [1]", "node --id 7 --peer 1=127.0.0.1:1"},
-		{"heartbeat: 1s, want less than election_min 150ms", "node --heartbeat 1s --data " + dir},
+		{"heartbeat: 1s, want less than election_min 150ms", "node --heartbeat 1s --data-dir " + dir},
 		{"node takes no argument", "node extra"},
 		{`--set: "x", want KEY=VALUE`, "node --set x"},
 		{"--set: nodde: unknown node setting", "node --set nodde=1"},
 		{`--set: client.keys_max: "many", want a whole number`, "node --set client.keys_max=many"},
+		{"--set: machine is also set by --state-machine", "node --state-machine mem --set machine=mem"},
 		{"--set: heartbeat is also set by --heartbeat", "node --heartbeat 9ms --set heartbeat=9ms"},
 		{"--set: client.unread_bytes_max is also set by --unread-bytes-max",
 			"node --unread-bytes-max 1MiB --set client.unread_bytes_max=2MiB"},
 		{"--set: node must be set with --id", "node --set node=2 --peer 1=a:1 --peer 2=b:1"},
 		{"--set: reads is given twice", "node --set reads=log --set reads=index"},
-		{"append_streams: 2, want 1 unless transport is quic", "node --set append_streams=2 --data " + dir},
+		{"append_streams: 2, want 1 unless transport is quic", "node --set append_streams=2 --data-dir " + dir},
 		{"append_streams: 2, want 1 unless transport is quic", "cluster up --set append_streams=2 --dir " + dir},
 		{"data_dir: must not be set, because the cluster chooses it", "cluster up --set data_dir=x --dir " + dir},
 		{"nodes: 0, want 1 to 15", "cluster up -n 0 --dir " + dir},
@@ -52,8 +53,8 @@ func TestNodeAndClusterCommandsRejectInvalidArguments(t *testing.T) {
 		{"--timeout: 0s, want more than 0", "ctl status --timeout 0s"},
 		{`--admin: "nowhere", want host:port`, "ctl members --admin nowhere"},
 		{"peer_listen: empty, want host:port when join is set", "node --id 7 --join --peer 1=127.0.0.1:1"},
-		{"lease: 150ms, want more than 0 and at most", "node --reads lease --lease 150ms --data " + dir},
-		{`reads: "guess", want one of index, log, lease`, "node --reads guess --data " + dir},
+		{"lease: 150ms, want more than 0 and at most", "node --reads lease --lease 150ms --data-dir " + dir},
+		{`reads: "guess", want one of index, log, lease`, "node --reads guess --data-dir " + dir},
 		{`node ID: "x", want a number of at least 1`, "ctl members remove x"},
 		{"got 0 node IDs, want at least one", "ctl members promote"},
 		{"got 2 node IDs, want one", "ctl transfer 1 2"},
@@ -94,7 +95,7 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 	exitCode := make(chan int, 1)
 	go func() {
 		code, _, _ := runInProcess(ctx, "node", "--peer", "1=127.0.0.1:0//"+adminAddr,
-			"--log-storage", "mem", "--set", "client.keys_max=7", "--data", filepath.Join(t.TempDir(), "data"))
+			"--log-storage", "mem", "--set", "client.keys_max=7", "--data-dir", filepath.Join(t.TempDir(), "data"))
 		exitCode <- code
 	}()
 
@@ -111,7 +112,7 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 	wantRun(t, 0, `"cluster": "raftmark"`, "ctl", "status", "--json", "--timeout", "1m", "--admin", adminAddr)
 	wantRun(t, 0, `"keys_max": 7`, "ctl", "status", "--json", "--timeout", "1m", "--admin", adminAddr)
 	wantRun(t, int(exit.RunError), "no member has a client port", "ctl", "get", "x", "--admin", adminAddr)
-	code, _, stderr := runInProcess(t.Context(), "node", "--peer", "1=127.0.0.1:0//"+adminAddr, "--data", t.TempDir())
+	code, _, stderr := runInProcess(t.Context(), "node", "--peer", "1=127.0.0.1:0//"+adminAddr, "--data-dir", t.TempDir())
 	if code != int(exit.RunError) || !strings.Contains(stderr, "admin_listen: listen tcp "+adminAddr) {
 		t.Errorf("admin port in use: got exit code %d and %s, want a listen error", code, stderr)
 	}

@@ -63,7 +63,6 @@ It measures its own Raft cluster or, with --system, any other replicated system,
 	root.SetFlagErrorFunc(flagError)
 	addSubcommands(root)
 	acceptSpellings(root)
-	addFlagAliases(root)
 	addCompletions(root)
 	installHelp(root, flagGroups())
 	return root

@@ -86,8 +86,8 @@ Exit codes: 0 written; 1 a file could not be written; 2 usage error, no such tri
 	cmd.Flags().DurationVar(&f.to, "to", 0, "with --seed: end of the time range")
 	cmd.Flags().IntVar(&f.messages, "messages", 160,
 		"with --seed: maximum number of messages to draw; heartbeats are omitted first, then entries")
-	cmd.Flags().StringVar(&f.out, "output", "",
-		"output directory; -o for short (default: DIR/trace, or the current directory without DIR)")
+	cmd.Flags().StringVarP(&f.out, "output", "o", "",
+		"output directory (default: DIR/trace, or the current directory without DIR)")
 	return cmd
 }
 

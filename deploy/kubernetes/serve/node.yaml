@@ -13,7 +13,7 @@ spec:
           args:
             - node
             - --id=$(ID)
-            - --data=/data/node
+            - --data-dir=/data/node
             - --transport=tls
             - --tls-dir=/tls
             - --insecure # the client and the admin port are open to the namespace

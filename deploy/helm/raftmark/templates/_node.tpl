@@ -14,7 +14,7 @@ env:
 args:
   - node
   - --id=$(ID)
-  - --data=/data/node
+  - --data-dir=/data/node
   - --transport={{ .Values.transport }}
   {{- if ne .Values.transport "tcp" }}
   - --tls-dir=/tls

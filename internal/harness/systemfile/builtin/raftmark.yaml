@@ -13,7 +13,7 @@ renewal: "{{if election_timeout == 150}}50{{else}}{{election_timeout | div 10}}{
 ports: [client, peer, admin]
 # The limit on connections allows for --conns per-client.
 start: >
-  {{raftmark}} node --id {{id}} --data {{dir}}/data
+  {{raftmark}} node --id {{id}} --data-dir {{dir}}/data
   {{each " "}}--peer {{id}}={{peer}}/{{client}}/{{admin}}{{end}}
   {{if election_timeout != 150}}--election-min {{election_timeout}}ms --heartbeat {{election_timeout | div 10}}ms{{end}}
   --set client.connections_max=20000
