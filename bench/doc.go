@@ -10,11 +10,6 @@
 //	                                 ▼
 //	            bench/result: trials, timeline, operations, events, summary
 //
-// A minimal program:
-//
-//	s, err := bench.LoadScenario("standard")
-//	outcome, err := bench.Run(ctx, bench.Options{Scenario: s, Dir: "results/today", Executable: "raftmark"})
-//
 // [Scenario] lists every setting of an experiment. An axis is a setting that the experiment varies, and an arm is one
 // combination of axis values. A course is an operational scenario, such as a membership change under load. The lab is
 // an emulated network of Linux namespaces. A system file describes how to start and access another system under test.

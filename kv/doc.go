@@ -5,12 +5,6 @@
 //	client ◄─ DecodeReply    ◄─ results  ◄─────┘
 //	client ─► AppendGet(...) ─► ReadIndex ─► Read(command) ─► reply      Snapshot() ─► View ─► Restore
 //
-// Usage:
-//
-//	machine, err := kv.OpenPebble(kv.Options{Dir: dir})
-//	command := kv.AppendSet(nil, key, value, 0)      // the data of a Raft entry
-//	reply, err := kv.DecodeReply(result)             // the result of Apply
-//
 // # Commands
 //
 // A command starts with a version byte and an operation byte. Byte strings follow as a uvarint length and the bytes:

@@ -7,13 +7,6 @@
 //	Workload ──operation──────┘ │ └──────done(Op)───────┘
 //	                            └──► Recorder (Histograms, Trace, Tee) and Counters
 //
-// # Example
-//
-//	histograms := loadgen.NewHistograms()
-//	g, err := loadgen.New(loadgen.Options{Rate: 5000, Duration: 10 * time.Second}, target, histograms)
-//	err = g.Run(ctx)
-//	fmt.Println(histograms.Stats().ResponseUs)
-//
 // # Requirements for the caller
 //
 //  1. Call Run once. It returns when every operation has completed, or with [ErrStuck].

@@ -3,6 +3,8 @@ package loadgen_test
 import (
 	"context"
 	"fmt"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftmark/raftmark/loadgen"
@@ -31,4 +33,41 @@ func ExampleTargetFunc() {
 	// Output:
 	// 500 calls ended ok, 0 did not
 	// p99 is 2 ms or more: true
+}
+
+// mapTarget is a [loadgen.Target] that stores each value in a map. Unlike a TargetFunc, a Target may complete its
+// operations asynchronously.
+type mapTarget struct{ values sync.Map }
+
+func (t *mapTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+	t.values.Store(string(op.Key), string(op.Value)) // copies both, because the generator reuses their buffers
+	op.Outcome = loadgen.OK
+	op.Attempts = 1
+	done(op)
+}
+
+func (t *mapTarget) Close() error { return nil }
+
+// okCounter is a [loadgen.Recorder] that counts the successful operations.
+type okCounter struct{ count atomic.Int64 }
+
+func (c *okCounter) Record(op *loadgen.Op) {
+	if op.Outcome == loadgen.OK {
+		c.count.Add(1)
+	}
+}
+
+// This example has its own target and its own recorder.
+func ExampleTarget() {
+	var counter okCounter
+	generator, err := loadgen.New(loadgen.Options{Rate: 1000, Duration: 50 * time.Millisecond}, &mapTarget{}, &counter)
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	if err := generator.Run(context.Background()); err != nil {
+		fmt.Println(err)
+	}
+	fmt.Println(counter.count.Load(), "operations")
+	// Output: 50 operations
 }

@@ -4,11 +4,8 @@
 //	replica ──Apply, Snapshot, Restore──► Machine ──command──► the application's State
 //	                                         └── Save, Load ──► DIR/STATE
 //
-// Use it in a node of package server, which has a complete example:
-//
-//	server.Config{OpenMachine: func(dir string) (replica.Machine, error) { return machine.Open(dir, &counter{}) }}
-//
-// At startup, the node loads the file and replays the later commands from the log.
+// Use it in a node of package server, as the example of [Open] does. At startup, the node loads the file and replays
+// the later commands from the log.
 //
 // # File
 //

@@ -14,11 +14,6 @@
 //	faults    fault trials
 //	stages    the latency breakdown
 //
-// Usage:
-//
-//	rendered, err := reports.Render(dir)
-//	fmt.Print(rendered.Headline)
-//
 // Guarantees:
 //
 //  1. The report is a pure function of the directory. Rendering it again gives the same bytes.

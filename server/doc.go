@@ -8,15 +8,6 @@
 //	curl, Prometheus ──► admin port ──► status, metrics, profiles
 //	server/control   ──► admin port ──► membership changes, leadership transfer, log compaction
 //
-// Usage:
-//
-//	node, err := server.Start(server.Config{
-//		Node: 1, DataDir: dir, ClientListen: "127.0.0.1:7001",
-//		Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:7101", Client: "127.0.0.1:7001"}},
-//	})
-//	...
-//	err = node.Stop(ctx)
-//
 // To replicate your own state machine, set [Config.OpenMachine]. The example of [Start] runs three such nodes.
 //
 // # Client port

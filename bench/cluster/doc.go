@@ -7,14 +7,6 @@
 //	Cluster ──► Leader, Events, AddNode, RemoveNode, Transfer, Control, Close
 //	Node    ──► Kill, Stop, Pause, Resume, Restart, HandOver, Status
 //
-// Example:
-//
-//	c, err := cluster.Start(ctx, cluster.Options{Nodes: 3, Dir: dir, Binary: "raftmark"})
-//	defer c.Close()
-//	leader, err := c.Leader(ctx)
-//	commanded, effective, err := leader.Kill()
-//	err = leader.Restart(ctx)
-//
 // AddNode starts a node and waits until it is a voter. For individual steps, or to change several members at once, use
 // StartJoining, then [control.Client], and Retire for the removed nodes.
 //

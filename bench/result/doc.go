@@ -13,17 +13,6 @@
 // An election study has elections.json, elections.csv and elections-steady.csv instead of the per-operation and
 // per-trial files; see [Result.Elections].
 //
-// Example:
-//
-//	w, err := result.Create(dir)
-//	err = w.WriteManifest(manifest)   // again at the end, with Finished set
-//	err = w.WriteTrials(trials)
-//	err = w.WriteSummary(summary)     // after WriteTrials: benchfmt.txt has one line per trial
-//	err = w.Close()
-//
-//	r, err := result.Open(dir)
-//	for row, err := range r.Ops() { ... }
-//
 // # Writing
 //
 //  1. Write methods may be called repeatedly; the last call wins. Each replaces its file atomically (write, fsync,

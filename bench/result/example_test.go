@@ -1,7 +1,10 @@
 package result_test
 
 import (
+	"errors"
 	"fmt"
+	"log"
+	"os"
 
 	"github.com/raftmark/raftmark/bench/result"
 )
@@ -24,4 +27,54 @@ func ExampleOpen() {
 	// Output:
 	// transport=tcp: p99 3.63 ms
 	// transport=quic: p99 4.80 ms
+}
+
+// This example lists the stored operations that took more than 100 ms.
+func ExampleResult_Ops() {
+	stored, err := result.Open("results/today")
+	if err != nil {
+		log.Fatal(err)
+	}
+	for op, err := range stored.Ops() {
+		if err != nil {
+			log.Fatal(err)
+		}
+		if us := op.DoneUs - op.IntendedUs; us > 100_000 {
+			fmt.Println(op.Arm, op.Kind, op.Outcome, us/1000, "ms")
+		}
+	}
+}
+
+// This example writes a copy of a result without its raw data.
+func ExampleCreate() {
+	stored, err := result.Open("testdata/standard")
+	if err != nil {
+		log.Fatal(err)
+	}
+	dir, err := os.MkdirTemp("", "result")
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer os.RemoveAll(dir)
+
+	w, err := result.Create(dir)
+	if err != nil {
+		log.Fatal(err)
+	}
+	err = errors.Join(
+		w.WriteManifest(stored.Manifest),
+		w.WriteTrials(stored.Trials),
+		w.WriteSummary(stored.Summary), // after the manifest and the trials, because the exports include their data
+		w.Close(),
+	)
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	copied, err := result.Open(dir)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(len(copied.Summary.Arms), "arms")
+	// Output: 2 arms
 }

@@ -5,11 +5,6 @@
 //	       ── POST /members, /transfer ───────────► the leader
 //	       ── POST /snapshot, /reclaim, /faults ──► the given node
 //
-// Usage:
-//
-//	c := control.New("127.0.0.1:7201")
-//	err := c.Add(ctx, server.MemberChange{ID: 4, Peer: server.Peer{Peer: "127.0.0.1:7104"}}, nil)
-//
 // # Errors
 //
 // A [server.AdminError] means that the node rejected the request and nothing changed, unless its Code is "unknown".
