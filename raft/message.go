@@ -23,7 +23,7 @@ const (
 	MsgAppendReply MessageKind = 6
 	// MsgHeartbeat is the paper's empty AppendEntries (§5.2). It is a separate kind so that the transport need not queue
 	// it behind entries. Commit is min(leader's commit index, follower's matchIndex). Match is the leader's commit index,
-	// or the index of its no-op while that is uncommitted; older versions send 0. Uses Seq.
+	// or the index of its no-op while that is uncommitted. Uses Seq.
 	MsgHeartbeat MessageKind = 7
 	// MsgHeartbeatReply answers MsgHeartbeat with the same Seq. The core ignores Last, Match, Commit, Reject and
 	// Transfer, so drivers may use them. Reject means that the sender has no space for more entries. Transfer means that

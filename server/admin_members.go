@@ -23,8 +23,7 @@ const (
 // MembersAnswer is the response to GET and POST /members.
 type MembersAnswer struct {
 	Node raft.NodeID `json:"node"` // the responding node
-	// Cluster and ClusterID identify the node's cluster. ClusterID is zero until it is known. Nodes of the first
-	// release send neither.
+	// Cluster and ClusterID identify the node's cluster. ClusterID is zero until it is known.
 	Cluster     string      `json:"cluster,omitempty"`
 	ClusterID   ClusterID   `json:"cluster_id,omitzero"`
 	Role        string      `json:"role"`

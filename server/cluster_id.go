@@ -103,13 +103,10 @@ func (n *Node) followClusterID(committed raft.Configuration) error {
 	return nil
 }
 
-// assignClusterID assigns an ID to a cluster that has none, if this node is the leader and every member supports
-// cluster IDs. A new cluster gets its ID immediately. A cluster from an earlier release gets it after the last node is
-// upgraded.
+// assignClusterID assigns an ID to a cluster that has none, if this node is the leader.
 func (n *Node) assignClusterID(s *raft.Status) {
-	unheard := n.bootstraps || n.config.Transport == TransportMem
 	if s.Role != raft.Leader || !s.TermCommitted || s.Configuration.ClusterID != 0 || s.Configuration.Joint() ||
-		s.ConfigurationIndex > s.CommitIndex || !n.settingsCheck.readsIDs(s.Configuration.Members, unheard) {
+		s.ConfigurationIndex > s.CommitIndex {
 		return
 	}
 	id := uint64(n.ClusterID())

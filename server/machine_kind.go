@@ -32,12 +32,11 @@ func (c Config) kindOf(m machine) (string, error) {
 	return machineOwn + "/" + named.Kind(), nil
 }
 
-// compatibleMachines reports whether nodes with the state machine kinds a and b can belong to one cluster. An empty
-// kind, which earlier releases send, matches any kind. A custom state machine without a Kind method matches any custom
-// one.
+// compatibleMachines reports whether nodes with the state machine kinds a and b can belong to one cluster. A custom
+// state machine without a Kind method matches any custom one.
 func compatibleMachines(a, b string) bool {
 	a, b = min(a, b), max(a, b)
-	return a == b || a == "" || (a == machineOwn && strings.HasPrefix(b, machineOwn+"/"))
+	return a == b || (a == machineOwn && strings.HasPrefix(b, machineOwn+"/"))
 }
 
 // checkMachineDir returns an error if the data directory was written by another kind of state machine.

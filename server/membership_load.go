@@ -39,8 +39,7 @@ func (p *parts) loadMembership(c *Config) error {
 	}
 
 	p.known = c.known
-	p.bootstraps = !begun && !c.initialMembers().IsZero()
-	if p.bootstraps {
+	if !begun && !c.initialMembers().IsZero() { // this node bootstraps the cluster
 		of.Founders = votersDigest(c.initialMembers())
 	}
 

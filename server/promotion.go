@@ -8,7 +8,6 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
-	"github.com/raftmark/raftmark/transport"
 )
 
 // The Raft core promotes a learner only after it has caught up with the leader. The learner must also be connected to
@@ -93,7 +92,7 @@ func (n *Node) updateReach() {
 
 // checkPromotions returns an error that wraps raft.ErrNotCaughtUp unless each learner to be promoted is connected to
 // all voters of the resulting configuration. Voters that the leader cannot reach are ignored, so that a failed node can
-// be replaced. Learners that run an earlier release send no report and are not checked.
+// be replaced.
 func (n *Node) checkPromotions(changes []raft.Change) error {
 	now := n.members.Load()
 	next, invalid := now.configuration.With(changes)
@@ -103,7 +102,7 @@ func (n *Node) checkPromotions(changes []raft.Change) error {
 	}
 
 	for _, c := range changes {
-		if c.Kind != raft.Promote || n.settingsCheck.protocolOf(c.ID) < transport.AnnouncingProtocol {
+		if c.Kind != raft.Promote {
 			continue
 		}
 

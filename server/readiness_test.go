@@ -172,7 +172,7 @@ func TestStateMachineKindCompatibility(t *testing.T) {
 		a, b string
 		want bool
 	}{
-		{kv.Kind, "kv/1", true}, {kv.Kind, "", true}, {"own", "own/counter/1", true},
+		{kv.Kind, "kv/1", true}, {kv.Kind, "", false}, {"own", "own/counter/1", true},
 		{kv.Kind, "kv/2", false}, {kv.Kind, "null", false}, {kv.Kind, "own", false}, {"own/a/1", "own/a/2", false},
 	} {
 		if compatibleMachines(c.a, c.b) != c.want || compatibleMachines(c.b, c.a) != c.want {

@@ -236,7 +236,7 @@ func (c Config) restore(s *source, token string) (err error) {
 		return err
 	}
 
-	if s.kind == "" || !compatibleMachines(kind, s.kind) {
+	if !compatibleMachines(kind, s.kind) {
 		return ConfigError{fmt.Errorf("the state machine is of kind %q, but the source is of kind %.80q%s",
 			kind, s.kind, adviseKind(s.kind))}
 	}

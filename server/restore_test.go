@@ -474,18 +474,17 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 	}
 }
 
-// A surviving node of the old cluster may run an earlier release that does not check cluster IDs. The restored node
-// must therefore refuse every peer that presents no cluster ID.
+// A surviving node of the old cluster may have no cluster ID, and a longer log. The restored node must therefore refuse
+// every peer that presents no cluster ID.
 func TestRestoredNodeRefusesPeersWithoutClusterID(t *testing.T) {
 	t.Parallel()
 	backupPath := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
 	n := startTCPNode(t, restoreTCPConfig(t, 1, freshPeers(t, 1, 2), backupPath, "token"))
 	for _, id := range []raft.NodeID{2, 3} { // an initial voter and a non-member
 		handshake := transport.Greeting{Node: id, Disk: 1, Incarnation: 1, Nonce: 1}
-		for _, handshake.Protocol = range []uint64{transport.StandingProtocol - 1, transport.StandingProtocol} {
-			if err := n.admit(handshake); err == nil {
-				t.Errorf("node %d with protocol %d was admitted", id, handshake.Protocol)
-			}
+		handshake.Machine = kv.Kind
+		if err := n.admit(handshake); err == nil {
+			t.Errorf("node %d was admitted without a cluster ID", id)
 		}
 		handshake.ClusterID = uint64(n.ClusterID())
 		if err := n.admit(handshake); err != nil {

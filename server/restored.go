@@ -118,7 +118,7 @@ func (p *parts) checkRestoredPeers(c Config) error {
 // a program can change the kind later.
 func (p *parts) checkRestoredKind(c Config) error {
 	kind := p.settingsCheck.now().Machine
-	if compatibleMachines(kind, p.restored.Kind) {
+	if p.restored.Kind == "" || compatibleMachines(kind, p.restored.Kind) {
 		return nil
 	}
 	state, err := p.log.Load()

@@ -4,7 +4,6 @@ import (
 	"hash/fnv"
 	"log/slog"
 	"maps"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,18 +25,14 @@ type settingsCheck struct {
 	addresses atomic.Pointer[announcements]
 	moved     chan struct{}
 
-	mu    sync.Mutex
-	own   transport.Standing
-	peers map[raft.NodeID]peerSettings // at most nonMembersMax entries in addition to the members
+	mu  sync.Mutex
+	own transport.Standing
+	// leaseMax holds the longest lease that each peer honors, from its latest handshake. It has at most nonMembersMax
+	// entries in addition to the members.
+	leaseMax map[raft.NodeID]time.Duration
 	// trust tells the replica whether all peers honor this node's lease. It is nil until the replica has started.
 	trust   func(bool) error
 	trusted bool // the last value passed to trust
-}
-
-// peerSettings holds the settings from a peer's latest handshake.
-type peerSettings struct {
-	protocol uint64
-	leaseMax time.Duration
 }
 
 // LeaseDispute describes a peer that does not withhold its vote for as long as this node's lease lasts. While there is
@@ -56,13 +51,13 @@ func newSettingsCheck(c Config, of storage.Cluster) *settingsCheck {
 	}
 
 	s := &settingsCheck{
-		node:    c.Node,
-		lease:   c.Lease,
-		logger:  c.Logger,
-		own:     own,
-		peers:   map[raft.NodeID]peerSettings{},
-		trusted: true,
-		moved:   make(chan struct{}, 1),
+		node:     c.Node,
+		lease:    c.Lease,
+		logger:   c.Logger,
+		own:      own,
+		leaseMax: map[raft.NodeID]time.Duration{},
+		trusted:  true,
+		moved:    make(chan struct{}, 1),
 	}
 
 	// If this node is an initial member, its peers use the addresses in its settings. If it joined later, they use the
@@ -109,10 +104,6 @@ func (s *settingsCheck) compare(by transport.Greeting) error {
 
 	switch own := s.own; {
 	case own.ClusterID != 0 && own.ClusterID == by.ClusterID:
-	case own.ClusterID != 0 && by.Protocol < transport.StandingProtocol:
-		return transport.Refused(transport.RefusedVersion,
-			"protocol %d, want at least %d: all members of this cluster have been upgraded, so upgrade that node",
-			by.Protocol, transport.StandingProtocol)
 	case own.ClusterID != 0 && by.ClusterID != 0 && own.ClusterID != by.ClusterID:
 		return transport.Refused(transport.RefusedCluster, "cluster ID %016x, want %016x", by.ClusterID, own.ClusterID)
 	case own.Founders != 0 && by.Founders != 0 && own.Founders != by.Founders:
@@ -167,21 +158,14 @@ func (s *settingsCheck) setAnnouncement(id raft.NodeID, announced announcement) 
 	}
 }
 
-// protocolOf returns the newest protocol version of a peer, or 0 if it has not connected since this node started.
-func (s *settingsCheck) protocolOf(id raft.NodeID) uint64 {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.peers[id].protocol
-}
-
-// note records the protocol version and the maximum lease of an admitted node.
+// note records the maximum lease of an admitted node.
 func (s *settingsCheck) note(by transport.Greeting, member bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, known := s.peers[by.Node]; !known && !member && len(s.peers) >= nonMembersMax+raft.MembersMax {
-		return transport.Refused(transport.RefusedCrowd, "too many unknown nodes: %d have connected", len(s.peers))
+	if _, known := s.leaseMax[by.Node]; !known && !member && len(s.leaseMax) >= nonMembersMax+raft.MembersMax {
+		return transport.Refused(transport.RefusedCrowd, "too many unknown nodes: %d have connected", len(s.leaseMax))
 	}
-	s.peers[by.Node] = peerSettings{protocol: by.Protocol, leaseMax: by.LeaseMax}
+	s.leaseMax[by.Node] = by.LeaseMax
 	return s.compareLeases()
 }
 
@@ -213,8 +197,8 @@ func (s *settingsCheck) compareLeases() error {
 // disputes returns the peers that do not honor the lease, sorted by ID. The caller holds mu.
 func (s *settingsCheck) disputes() []LeaseDispute {
 	var list []LeaseDispute
-	for _, id := range sortedIDs(s.peers) {
-		if maximum := s.peers[id].leaseMax; maximum < s.lease {
+	for _, id := range sortedIDs(s.leaseMax) {
+		if maximum := s.leaseMax[id]; maximum < s.lease {
 			list = append(list, LeaseDispute{Node: id, LeaseMax: maximum, Lease: s.lease})
 		}
 	}
@@ -238,9 +222,9 @@ func (s *settingsCheck) start(trust func(bool) error) {
 func (s *settingsCheck) follow(committed raft.Configuration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for id := range s.peers {
+	for id := range s.leaseMax {
 		if committed.Removed(id) {
-			delete(s.peers, id)
+			delete(s.leaseMax, id)
 		}
 	}
 	kept := maps.Clone(s.announced())
@@ -264,15 +248,4 @@ func (s *settingsCheck) forgetFormer(committed raft.Configuration) {
 		}
 	}
 	s.addresses.Store(&kept)
-}
-
-// readsIDs reports whether every member can decode a configuration with a cluster ID. The parameter unheard is the
-// answer to assume for a member that has not connected since this node started.
-func (s *settingsCheck) readsIDs(members []raft.Member, unheard bool) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return !slices.ContainsFunc(members, func(m raft.Member) bool {
-		by, heard := s.peers[m.ID]
-		return m.ID != s.node && ((heard && by.protocol < transport.StandingProtocol) || (!heard && !unheard))
-	})
 }

@@ -18,9 +18,8 @@ import (
 // The cluster ID and initial voters in a handshake decide whether the peer is accepted.
 func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
 	handshake := func(s transport.Standing) transport.Greeting {
-		return transport.Greeting{Node: 2, Protocol: transport.StandingProtocol, Standing: s}
+		return transport.Greeting{Node: 2, Standing: s}
 	}
-	oldProtocolHandshake := transport.Greeting{Node: 2, Protocol: transport.StandingProtocol - 1}
 
 	for _, c := range []struct {
 		name  string
@@ -34,9 +33,6 @@ func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
 			transport.RefusedNone},
 		{"same ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 7}), transport.RefusedNone},
 		{"other ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 8}), transport.RefusedCluster},
-		{"older protocol, no cluster ID", transport.Standing{Founders: 3}, oldProtocolHandshake, transport.RefusedNone},
-		{"older protocol, with a cluster ID", transport.Standing{ClusterID: 7}, oldProtocolHandshake,
-			transport.RefusedVersion},
 		{"different initial voters", transport.Standing{Founders: 3}, handshake(transport.Standing{Founders: 4}),
 			transport.RefusedCluster},
 		{"new peer with different initial voters", transport.Standing{ClusterID: 7, Founders: 3},

@@ -18,7 +18,7 @@ type Status struct {
 	ClusterID ClusterID   `json:"cluster_id,omitzero"`
 	Node      raft.NodeID `json:"node"`
 	PID       int         `json:"pid"`
-	// Version is the node's build version. Nodes of the first release omit it.
+	// Version is the node's build version.
 	Version     string `json:"version,omitempty"`
 	Incarnation uint64 `json:"incarnation"`
 	// Adoptions counts how often the node accepted a copied data directory; see [Config.AdoptCopiedFolder].

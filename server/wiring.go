@@ -38,7 +38,6 @@ type parts struct {
 	claim             *storage.Claim      // the directory lock; set only if the log does not own it
 	dirLock           *storage.Claim      // the log's lock on the data directory; nil if the log is in memory
 	known             *raft.Configuration // see Config.known
-	bootstraps        bool                // the log is empty, and this node is an initial member
 	bootstrappedAlone bool                // this node was the only initial member of its cluster
 	cluster           storage.Cluster     // persisted in the data directory if the start succeeds
 	claims            *claims

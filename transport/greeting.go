@@ -17,8 +17,6 @@ type Greeting struct {
 	// anything yet, because the dialer may still refuse this node, for example because of a cluster ID mismatch. Admit is
 	// called again without Proposed before the first message is delivered.
 	Proposed bool
-	// Protocol is the newest protocol version that the node supports. Before version 5, the Standing fields are zero.
-	Protocol uint64
 	Standing
 }
 
@@ -32,7 +30,7 @@ type Standing struct {
 	// honors no lease.
 	LeaseMax time.Duration
 	// Machine names the type of the node's state machine and the version of its commands, in at most MachineBytesMax
-	// bytes. Addresses is the node's current raft.Member.Address, in at most AddressesBytesMax bytes. Both are empty if
-	// the node does not announce them, as in protocol versions before AnnouncingProtocol.
+	// bytes. Addresses is the node's current raft.Member.Address, in at most AddressesBytesMax bytes. It is empty if the
+	// node's settings name no address that a peer could dial.
 	Machine, Addresses string
 }

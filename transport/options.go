@@ -152,12 +152,8 @@ const (
 	// DeadPeerTimeoutMin and DeadPeerTimeoutLimit bound DeadPeerTimeout.
 	DeadPeerTimeoutMin   = 20 * time.Millisecond
 	DeadPeerTimeoutLimit = time.Minute
-	// StandingProtocol is the first protocol version whose handshake carries cluster information (see [Standing]).
-	StandingProtocol = 5
-	// AnnouncingProtocol is the first version whose handshake has Standing.Machine and Standing.Addresses.
-	AnnouncingProtocol = 6
 	// MachineBytesMax and AddressesBytesMax limit Standing.Machine and Standing.Addresses, so that the handshake stays
-	// within the length that older versions accept.
+	// within the length that peers accept.
 	MachineBytesMax   = 64
 	AddressesBytesMax = 704
 	// LeaseLimit is the maximum of Standing.LeaseMax. A longer announced value is clamped to it.

@@ -53,7 +53,7 @@ func (l *loop) chunkRead(done *chunkRead) {
 }
 
 // announceSize stores the estimated snapshot size in the Match field of an InstallSnapshot message, which the core does
-// not read. Older versions ignore the field as followers, and send zero as leaders.
+// not read.
 func (l *loop) announceSize(m *raft.Message) {
 	if c := l.catchUps[m.To]; c != nil {
 		m.Match = raft.Index(c.estimate)

@@ -190,8 +190,8 @@ func TestAbandonedSnapshotTransferIsCleanedUpOnBothNodes(t *testing.T) {
 	})
 }
 
-// estimateDropper removes the snapshot size estimate from incoming chunks, as if the leader ran an older version that
-// does not send the estimate.
+// estimateDropper removes the snapshot size estimate from incoming chunks, as if the leader's state machine
+// had no estimate.
 type estimateDropper struct{ replica.Transport }
 
 func (t estimateDropper) Start(deliver func(raft.Message), peer func(raft.NodeID, bool)) error {

@@ -238,8 +238,7 @@ func (s *space) lacksSpace(follower raft.NodeID, term raft.Term) bool {
 }
 
 // attachDiskSpace adds this server's space status to a heartbeat reply. Reject means that the server is out of space.
-// Transfer means that it still accepts commands that free space; older versions do not use Transfer in heartbeat
-// replies.
+// Transfer means that it still accepts commands that free space.
 func (l *loop) attachDiskSpace(m *raft.Message) {
 	if m.Kind == raft.MsgHeartbeatReply {
 		m.Reject = l.space.localErr != nil || l.refusesSnapshots()

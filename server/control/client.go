@@ -183,7 +183,7 @@ func (c *Client) belongs(a *seen) error {
 		c.meant.name, c.meant.id = cmp.Or(c.meant.name, a.Cluster), cmp.Or(c.meant.id, a.ClusterID)
 	}
 	differ := c.meant.id != 0 && a.ClusterID != 0 && c.meant.id != a.ClusterID
-	if differ || (c.meant.name != "" && a.Cluster != "" && c.meant.name != a.Cluster) {
+	if differ || (c.meant.name != "" && c.meant.name != a.Cluster) {
 		return fmt.Errorf("%w: node %d belongs to %q with ID %v, want %q with ID %v",
 			errOtherCluster, a.Node, a.Cluster, a.ClusterID, c.meant.name, c.meant.id)
 	}

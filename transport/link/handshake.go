@@ -127,17 +127,20 @@ func (n *Node) checkHandshakeReply(w wire.Welcome, peer raft.NodeID) error {
 		Incarnation: w.Incarnation,
 		Nonce:       w.Nonce,
 		Previous:    w.Previous,
-		Protocol:    w.Protocol,
 		Standing:    w.Standing,
 	})
 }
 
 // checkHead returns an error if h has an incompatible protocol version or requires an unknown feature.
 func checkHead(h wire.Head) error {
-	own := wire.OwnHead()
-	if _, ok := own.Common(h); !ok {
-		return transport.Refused(transport.RefusedVersion, "protocol %d to %d, want one of %d to %d",
-			h.ProtocolMin, h.Protocol, own.ProtocolMin, own.Protocol)
+	if h.Protocol < wire.ProtocolVersion {
+		return transport.Refused(transport.RefusedVersion, "protocol %d, want %d: the peer runs a release older than "+
+			"0.0.3; upgrade the cluster to 0.5.0 first, or stop all nodes and start them with this release",
+			h.Protocol, wire.ProtocolVersion)
+	}
+	if !h.Readable() {
+		return transport.Refused(transport.RefusedVersion, "protocol %d to %d, want %d: upgrade this node",
+			h.ProtocolMin, h.Protocol, wire.ProtocolVersion)
 	}
 	if missing := h.Required &^ wire.FeaturesKnown; missing != 0 {
 		return transport.Refused(transport.RefusedFeature, "the peer requires the features %#x, of which %#x are not "+
@@ -193,7 +196,6 @@ func (n *Node) CheckHello(h wire.Hello, authenticated raft.NodeID) error {
 		Nonce:       h.Nonce,
 		Previous:    h.Previous,
 		Proposed:    true,
-		Protocol:    h.Protocol,
 		Standing:    h.Standing,
 	})
 }

@@ -106,7 +106,7 @@ func TestInvalidHandshakesAreRefused(t *testing.T) {
 		reason        transport.Refusal
 	}{
 		"older protocol version": {func(h *wire.Hello) {
-			h.Head = wire.Head{Protocol: 3, ProtocolMin: 1}
+			h.Head = wire.Head{Protocol: 5, ProtocolMin: 4}
 		}, 2, transport.RefusedVersion},
 		"newer protocol version": {func(h *wire.Hello) {
 			h.Head = wire.Head{Protocol: 9, ProtocolMin: 7}
@@ -152,7 +152,7 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 		refusedByPeer bool
 	}{
 		"unsupported protocol version": {func(w *wire.Welcome) {
-			w.Head = wire.Head{Protocol: 3, ProtocolMin: 3}
+			w.Head = wire.Head{Protocol: 5, ProtocolMin: 4}
 		}, transport.RefusedVersion, false},
 		"unknown required feature": {func(w *wire.Welcome) { w.Required = 4 }, transport.RefusedFeature, false},
 		"wrong cluster":            {func(w *wire.Welcome) { w.Cluster = "d" }, transport.RefusedCluster, false},

@@ -129,7 +129,6 @@ func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 			Incarnation: h.Incarnation,
 			Nonce:       h.Nonce,
 			Previous:    h.Previous,
-			Protocol:    h.Protocol,
 			Standing:    h.Standing,
 		},
 	}

@@ -183,7 +183,7 @@ func attackVersion(h *hostile) string {
 		reason transport.Refusal
 	}{
 		{wire.Head{Protocol: wire.ProtocolVersion + 3, ProtocolMin: wire.ProtocolVersion + 1}, transport.RefusedVersion},
-		{wire.Head{Protocol: wire.ProtocolMin - 1, ProtocolMin: 1}, transport.RefusedVersion},
+		{wire.Head{Protocol: wire.ProtocolVersion - 1, ProtocolMin: 1}, transport.RefusedVersion},
 		{featured, transport.RefusedFeature},
 	} {
 		hello := h.hello(attackerID, 1)

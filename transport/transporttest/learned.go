@@ -243,11 +243,7 @@ func testRolledBackPeer(e *env) {
 		select {
 		case g := <-heard:
 			seen[g.Node] = true
-			if g.Protocol < transport.StandingProtocol {
-				e.Errorf("node %d speaks protocol %d, want at least %d", g.Node, g.Protocol, transport.StandingProtocol)
-			}
 			g.Proposed = false
-			g.Protocol = 0
 			if want := handshakes[g.Node]; !reflect.DeepEqual(g, want) {
 				e.Fatalf("received %+v, want %+v", g, want)
 			}

@@ -26,8 +26,7 @@
 //	head     | newest protocol uv | oldest protocol uv | required features uv | optional features uv |
 //	process  | incarnation 8 B | instance 8 B | disk 8 B |
 //	nonces   | nonce 8 B | count 1 B | previous nonces, 8 B each, at most transport.PreviousMax |
-//	standing | cluster ID 8 B | founders 8 B | lease uv |     since protocol version 5
-//	         | state machine string | addresses string |      since protocol version 6
+//	standing | cluster ID 8 B | founders 8 B | lease uv | state machine string | addresses string |
 //
 // The field standing holds cluster information; founders is a digest of the initial voters. A message is:
 //
@@ -56,9 +55,9 @@
 //
 // A change to the frame header increments FrameVersion, and any other change increments ProtocolVersion. Golden files
 // in testdata detect changes to either format. The layout of the head field, and the position of the refusal byte in a
-// handshake reply, never change. Nodes use the newest version that both support, and refuse each other if there is
-// none. A compatible version only appends to the handshake, and older versions ignore the addition. An optional feature
-// is used if both nodes have it; a node that lacks a required feature is refused. Versions up to 3 had no head field.
+// handshake reply, never change. A node speaks only ProtocolVersion, and refuses a peer that does not offer it. A
+// compatible later version only appends to the handshake, and this version ignores the addition. An optional feature is
+// used if both nodes have it; a node that lacks a required feature is refused.
 //
 // # Ownership
 //

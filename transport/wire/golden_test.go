@@ -19,8 +19,8 @@ import (
 
 // versioningAdvice is printed when the encoding changes.
 const versioningAdvice = "Nodes of other builds read these bytes. If the change is intended, raise FrameVersion for " +
-	"the header or ProtocolVersion otherwise. Keep reading the old bytes, or raise ProtocolMin so that old nodes are " +
-	"refused explicitly. Then run `go test ./transport/wire -update`. See \"Versioning\" in doc.go."
+	"the header or ProtocolVersion otherwise. Keep reading the old bytes, or refuse old nodes " +
+	"explicitly. Then run `go test ./transport/wire -update`. See \"Versioning\" in doc.go."
 
 func exampleHello() Hello {
 	return Hello{

@@ -10,12 +10,11 @@ import (
 )
 
 const (
-	// ProtocolVersion is the newest supported protocol version. It covers the payloads of all frames.
+	// ProtocolVersion is the only supported protocol version. It covers the payloads of all frames.
 	ProtocolVersion = 6
-	// ProtocolMin is the oldest supported version. See Versioning in the package comment.
-	ProtocolMin = 4
-	// headProtocol is the first version whose handshakes start with a [Head].
-	headProtocol = 4
+	// announcedProtocolMin is the Head.ProtocolMin that every release with protocol 6 sends. An older node therefore
+	// accepts the handshake, and this node refuses it and logs how to upgrade.
+	announcedProtocolMin = 4
 )
 
 // Features is a bit set of capabilities that are independent of the protocol version.
@@ -36,31 +35,23 @@ const HelloBytesMax = raft.AddressBytesMax + 192 + 8*(transport.PreviousMax+1)
 
 const clusterBytesMax = 64
 
-// Head holds the version and feature fields at the start of a [Hello] or [Welcome]. Its layout is fixed from version 4
-// on, so that nodes without a common version can report the mismatch. For an older handshake, only the version is
-// decoded.
+// Head holds the version and feature fields at the start of a [Hello] or [Welcome]. Its layout never changes, so that
+// nodes without a common version can report the mismatch.
 //
 // Invariant: ProtocolMin <= Protocol.
 type Head struct {
-	// Protocol and ProtocolMin are the newest and the oldest version that the sender supports.
+	// Protocol and ProtocolMin are the newest and the oldest version that the sender offers.
 	Protocol, ProtocolMin uint64
 	// Required holds the features that the sender requires of every peer. Optional holds those that it uses if available.
 	Required, Optional Features
 }
 
 // OwnHead returns the Head that this node sends in its handshakes.
-func OwnHead() Head { return Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolMin} }
+func OwnHead() Head { return Head{Protocol: ProtocolVersion, ProtocolMin: announcedProtocolMin} }
 
-// Common returns the newest version that both h and other support, or false if there is none.
-func (h Head) Common(other Head) (uint64, bool) {
-	newest := min(h.Protocol, other.Protocol)
-	return newest, newest >= max(h.ProtocolMin, other.ProtocolMin)
-}
-
-// Readable reports whether the sender and this node share a version, so that the rest of the handshake can be decoded.
+// Readable reports whether the sender offers ProtocolVersion, so that the rest of the handshake can be decoded.
 func (h Head) Readable() bool {
-	_, ok := OwnHead().Common(h)
-	return ok
+	return h.ProtocolMin <= ProtocolVersion && ProtocolVersion <= h.Protocol
 }
 
 // appendTo appends the encoding of h to dst.
@@ -71,17 +62,9 @@ func (h Head) appendTo(dst []byte) []byte {
 	return binary.AppendUvarint(dst, uint64(h.Optional))
 }
 
-// head decodes the output of Head.appendTo, or only the version of an older handshake.
+// head decodes the output of Head.appendTo.
 func (u *uvarints) head(what string) (Head, error) {
-	h := Head{Protocol: u.next()}
-	if u.failed {
-		return Head{}, fmt.Errorf("%w: %s without a protocol version", ErrFormat, what)
-	}
-	if h.Protocol < headProtocol {
-		h.ProtocolMin = h.Protocol
-		return h, nil
-	}
-	h.ProtocolMin = u.next()
+	h := Head{Protocol: u.next(), ProtocolMin: u.next()}
 	h.Required, h.Optional = Features(u.next()), Features(u.next())
 	if u.failed || h.ProtocolMin > h.Protocol {
 		return Head{}, fmt.Errorf("%w: head of a %s, protocol %d to %d", ErrFormat, what, h.ProtocolMin, h.Protocol)
@@ -114,7 +97,7 @@ type Hello struct {
 	Cluster  string
 	// Address is the dialer's advertised address, at most raft.AddressBytesMax bytes.
 	Address string
-	// Standing is the dialer's cluster information. It is zero before transport.StandingProtocol.
+	// Standing is the dialer's cluster information.
 	transport.Standing
 }
 
@@ -127,7 +110,7 @@ func (h Hello) Append(dst []byte) []byte {
 	dst = binary.LittleEndian.AppendUint64(dst, h.Instance)
 	dst = binary.LittleEndian.AppendUint64(dst, h.Disk)
 	dst = appendNonces(dst, h.Nonce, h.Previous)
-	return h.appendStanding(appendText(appendText(dst, h.Cluster), h.Address), h.Standing)
+	return appendStanding(appendText(appendText(dst, h.Cluster), h.Address), h.Standing)
 }
 
 // DecodeHello decodes a handshake. If there is no common version (see [Head.Readable]), it returns a Hello with only
@@ -146,7 +129,7 @@ func DecodeHello(src []byte) (Hello, error) {
 	h.Incarnation, h.Instance, h.Disk = u.uint64(), u.uint64(), u.uint64()
 	h.Nonce, h.Previous = u.nonces()
 	h.Cluster, h.Address = u.text(clusterBytesMax), u.text(raft.AddressBytesMax)
-	h.Standing = u.standing(head)
+	h.Standing = u.standing()
 
 	if !u.done(head) || !ok || h.Lane >= transport.LaneCount {
 		return Hello{}, fmt.Errorf("%w: hello of %d bytes", ErrFormat, len(src))
@@ -181,16 +164,16 @@ func (w Welcome) Append(dst []byte) []byte {
 	dst = binary.LittleEndian.AppendUint64(dst, w.Instance)
 	dst = binary.LittleEndian.AppendUint64(dst, w.Disk)
 	dst = appendNonces(dst, w.Nonce, w.Previous)
-	return w.appendStanding(appendText(appendText(dst, w.Cluster), w.Address), w.Standing)
+	return appendStanding(appendText(appendText(dst, w.Cluster), w.Address), w.Standing)
 }
 
 // DecodeWelcome decodes a handshake reply. If there is no common version (see [Head.Readable]), it returns a Welcome
-// with only the Head and, from version 4 on, the Refusal set, and no error.
+// with only the Head and the Refusal set, and no error.
 func DecodeWelcome(src []byte) (Welcome, error) {
 	u := uvarints{src: src}
 	head, err := u.head("welcome")
 	w := Welcome{Head: head}
-	if err != nil || head.Protocol < headProtocol {
+	if err != nil {
 		return w, err
 	}
 
@@ -204,7 +187,7 @@ func DecodeWelcome(src []byte) (Welcome, error) {
 	w.Incarnation, w.Instance, w.Disk = u.uint64(), u.uint64(), u.uint64()
 	w.Nonce, w.Previous = u.nonces()
 	w.Cluster, w.Address = u.text(clusterBytesMax), u.text(raft.AddressBytesMax)
-	w.Standing = u.standing(head)
+	w.Standing = u.standing()
 
 	if !u.done(head) || !ok {
 		return Welcome{}, fmt.Errorf("%w: welcome of %d bytes", ErrFormat, len(src))
@@ -212,30 +195,19 @@ func DecodeWelcome(src []byte) (Welcome, error) {
 	return w, nil
 }
 
-// appendStanding appends the handshake fields that were added in transport.StandingProtocol and later.
-func (h Head) appendStanding(dst []byte, s transport.Standing) []byte {
-	if h.Protocol < transport.StandingProtocol {
-		return dst
-	}
+func appendStanding(dst []byte, s transport.Standing) []byte {
 	dst = binary.LittleEndian.AppendUint64(dst, s.ClusterID)
 	dst = binary.LittleEndian.AppendUint64(dst, s.Founders)
 	dst = binary.AppendUvarint(dst, uint64(max(0, s.LeaseMax)))
-	if h.Protocol < transport.AnnouncingProtocol {
-		return dst
-	}
 	return appendText(appendText(dst, s.Machine), s.Addresses)
 }
 
-// standing decodes the output of Head.appendStanding.
-func (u *uvarints) standing(h Head) transport.Standing {
-	if h.Protocol < transport.StandingProtocol {
-		return transport.Standing{}
-	}
+// standing decodes the output of appendStanding.
+func (u *uvarints) standing() transport.Standing {
 	s := transport.Standing{ClusterID: u.uint64(), Founders: u.uint64()}
 	s.LeaseMax = time.Duration(min(u.next(), uint64(transport.LeaseLimit)))
-	if h.Protocol >= transport.AnnouncingProtocol {
-		s.Machine, s.Addresses = u.text(transport.MachineBytesMax), u.text(transport.AddressesBytesMax)
-	}
+	s.Machine = u.text(transport.MachineBytesMax)
+	s.Addresses = u.text(transport.AddressesBytesMax)
 	return s
 }
 

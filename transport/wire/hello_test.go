@@ -11,26 +11,17 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-func TestVersionNegotiation(t *testing.T) {
-	versionRange := func(minimum, maximum uint64) Head { return Head{Protocol: maximum, ProtocolMin: minimum} }
-	for _, c := range []struct {
-		a, b Head
-		want uint64 // 0 means that there is no common version
-	}{
-		{versionRange(4, 4), versionRange(4, 4), 4},
-		{versionRange(4, 6), versionRange(5, 9), 6},
-		{versionRange(4, 6), versionRange(6, 9), 6},
-		{versionRange(4, 6), versionRange(1, 5), 5},
-		{versionRange(4, 6), versionRange(5, 5), 5},
-		{versionRange(4, 6), versionRange(7, 9), 0},
-		{versionRange(4, 6), versionRange(1, 3), 0},
-		{versionRange(4, 4), versionRange(0, 1<<64-1), 4},
+func TestHeadIsReadableOnlyIfItOffersThisVersion(t *testing.T) {
+	for head, want := range map[Head]bool{
+		{ProtocolMin: 4, Protocol: 5}:         false,
+		{ProtocolMin: 4, Protocol: 6}:         true,
+		{ProtocolMin: 6, Protocol: 6}:         true,
+		{ProtocolMin: 6, Protocol: 9}:         true,
+		{ProtocolMin: 7, Protocol: 9}:         false,
+		{ProtocolMin: 0, Protocol: 1<<64 - 1}: true,
 	} {
-		for _, pair := range [][2]Head{{c.a, c.b}, {c.b, c.a}} {
-			got, ok := pair[0].Common(pair[1])
-			if ok != (c.want > 0) || (ok && got != c.want) {
-				t.Errorf("%v and %v: got common version %d (ok = %v), want %d", pair[0], pair[1], got, ok, c.want)
-			}
+		if got := head.Readable(); got != want {
+			t.Errorf("%+v: Readable() = %v, want %v", head, got, want)
 		}
 	}
 }
@@ -39,13 +30,13 @@ func TestVersionNegotiation(t *testing.T) {
 // can report a version mismatch. A handshake consists of a Hello and its reply, a Welcome.
 func TestHandshakeHeadIsDecodableInEveryVersion(t *testing.T) {
 	for golden, want := range map[string]uint64{
-		"hello_of_protocol_2.golden":   2,
-		"welcome_of_protocol_2.golden": 2,
-		"hello_of_protocol_3.golden":   3,
-		"welcome_of_protocol_3.golden": 3,
+		"hello_of_protocol_4.golden":   4,
+		"welcome_of_protocol_4.golden": 4,
+		"hello_of_protocol_5.golden":   5,
+		"welcome_of_protocol_5.golden": 5,
 	} {
 		head, err := readGoldenHead(t, filepath.Join("testdata", golden))
-		if err != nil || head != (Head{Protocol: want, ProtocolMin: want}) || head.Readable() {
+		if err != nil || head.Protocol != want || head.Readable() {
 			t.Errorf("%s: got %+v, %v, want protocol %d, marked unreadable", golden, head, err, want)
 		}
 	}
@@ -73,37 +64,7 @@ func TestHandshakeHeadIsDecodableInEveryVersion(t *testing.T) {
 	}
 }
 
-// A handshake in protocol version 4 is still accepted. It lacks the Standing field, which describes the sender's
-// cluster.
-func TestProtocol4HandshakeIsAccepted(t *testing.T) {
-	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_4").Payload)
-	if want := exampleHello(); err != nil || hello.Protocol != 4 || hello.Cluster != want.Cluster ||
-		hello.Address != want.Address || hello.Standing != (transport.Standing{}) {
-		t.Errorf("hello: got %+v, %v; want protocol 4 with an empty Standing", hello, err)
-	}
-	welcome, err := DecodeWelcome(goldenFrame(t, "welcome_of_protocol_4").Payload)
-	if want := exampleWelcome(); err != nil || welcome.Protocol != 4 || welcome.Address != want.Address ||
-		welcome.Standing != (transport.Standing{}) {
-		t.Errorf("handshake reply: got %+v, %v; want protocol 4 with an empty Standing", welcome, err)
-	}
-}
-
-// A handshake in protocol version 5 lacks the state machine name and the address list.
-func TestProtocol5HandshakeIsAccepted(t *testing.T) {
-	want := exampleHello().Standing
-	want.Machine = ""
-	want.Addresses = ""
-	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_5").Payload)
-	if err != nil || hello.Protocol != 5 || hello.Standing != want {
-		t.Errorf("hello: got %+v, %v; want protocol 5 with empty Machine and Addresses", hello, err)
-	}
-	welcome, err := DecodeWelcome(goldenFrame(t, "welcome_of_protocol_5").Payload)
-	if err != nil || welcome.Protocol != 5 || welcome.Address != exampleWelcome().Address {
-		t.Errorf("handshake reply: got %+v, %v; want protocol 5 with the example address", welcome, err)
-	}
-}
-
-// Nodes that run an earlier release read at most HelloBytesMax bytes of a handshake, so the longest hello must fit.
+// A node reads at most HelloBytesMax bytes of a handshake, so the longest hello must fit.
 func TestLongestHelloFitsHelloBytesMax(t *testing.T) {
 	h := exampleHello()
 	h.From = math.MaxUint64

@@ -223,9 +223,9 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 	}
 }
 
-// exampleHead returns a Head that also supports an older protocol version and has an unknown optional feature.
+// exampleHead returns a Head that also offers an older protocol version and has an unknown optional feature.
 func exampleHead() Head {
-	return Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolMin - 1, Optional: 1 << 40}
+	return Head{Protocol: ProtocolVersion, ProtocolMin: 3, Optional: 1 << 40}
 }
 
 // readGoldenHead decodes the handshake in a golden file, and returns its Head (the version and feature fields).
