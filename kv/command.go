@@ -145,27 +145,6 @@ func AppendSession(dst []byte, id, seq, ack uint64, inner []byte) []byte {
 	return append(dst, inner...)
 }
 
-// AppendCommand appends the encoding of c.
-func AppendCommand(dst []byte, c Command) []byte {
-	if c.Session != 0 {
-		dst = AppendSession(dst, c.Session, c.Seq, c.Ack, nil)
-	}
-
-	switch c.Op {
-	case OpGet, OpIncr:
-		return appendBytes(appendHeader(dst, c.Op), c.Key)
-	case OpSet:
-		return AppendSet(dst, c.Key, c.Value, c.Flags)
-	case OpDel, OpExists, OpMGet:
-		return appendKeys(dst, c.Op, c.Keys)
-	case OpCAS:
-		return AppendCAS(dst, c.Key, c.Old, c.Value)
-	case OpOpenSession, OpSession:
-	}
-
-	return appendHeader(dst, c.Op)
-}
-
 // Decode decodes src, which must contain exactly one command, into c. It reuses c.Keys and overwrites the other fields.
 func (c *Command) Decode(src []byte) error {
 	op, err := decodeHeader(src)

@@ -49,7 +49,7 @@ func TestCommandEncodingIsStable(t *testing.T) {
 		if !reflect.DeepEqual(got, s.command) {
 			t.Errorf("decoded %+v, want %+v", got, s.command)
 		}
-		if roundTripped := AppendCommand(nil, got); !bytes.Equal(roundTripped, s.encoded) {
+		if roundTripped := appendCommand(nil, got); !bytes.Equal(roundTripped, s.encoded) {
 			t.Errorf("%v re-encodes to %x, want %x", s.command.Op, roundTripped, s.encoded)
 		}
 	}
@@ -133,7 +133,7 @@ func FuzzCommandDecode(f *testing.F) {
 			return
 		}
 		// The input may have non-minimal varints, so compare the decoded commands instead of the bytes.
-		if err := roundTripped.Decode(AppendCommand(nil, c)); err != nil || !reflect.DeepEqual(roundTripped, c) {
+		if err := roundTripped.Decode(appendCommand(nil, c)); err != nil || !reflect.DeepEqual(roundTripped, c) {
 			t.Fatalf("decoded %+v, but a round trip gives %+v, %v", c, roundTripped, err)
 		}
 	})
@@ -189,4 +189,25 @@ func FuzzApply(f *testing.F) {
 		}
 		requireSameHash(t, onDisk, inMemory)
 	})
+}
+
+// appendCommand appends the encoding of c.
+func appendCommand(dst []byte, c Command) []byte {
+	if c.Session != 0 {
+		dst = AppendSession(dst, c.Session, c.Seq, c.Ack, nil)
+	}
+
+	switch c.Op {
+	case OpGet, OpIncr:
+		return appendBytes(appendHeader(dst, c.Op), c.Key)
+	case OpSet:
+		return AppendSet(dst, c.Key, c.Value, c.Flags)
+	case OpDel, OpExists, OpMGet:
+		return appendKeys(dst, c.Op, c.Keys)
+	case OpCAS:
+		return AppendCAS(dst, c.Key, c.Old, c.Value)
+	case OpOpenSession, OpSession:
+	}
+
+	return appendHeader(dst, c.Op)
 }

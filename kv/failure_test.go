@@ -58,7 +58,7 @@ func TestReadErrorsAreSticky(t *testing.T) {
 			return errors.Join(view.Stream(func([]byte) error { return nil }), view.Close())
 		},
 	} {
-		fs := faultfs.New(vfs.NewMem())
+		fs := faultfs.New(vfs.NewMem(), "")
 		m := openTestPebble(t, fs)
 		for i := range 100 {
 			mustApply(t, m, AppendSet(nil, fmt.Appendf(nil, "key-%d", i), make([]byte, 1000), 0))
@@ -136,7 +136,7 @@ func TestWriteErrorsAreSticky(t *testing.T) {
 			{Op: faultfs.Write, Path: "kv/", Action: faultfs.Error, Error: faultfs.ENOSPC, Count: 1},
 			{Op: faultfs.Write, Path: "kv/", Action: faultfs.Short, Count: 1},
 		} {
-			fs := faultfs.New(vfs.NewMem())
+			fs := faultfs.New(vfs.NewMem(), "")
 			m := open(fs).(failureReporter)
 			mustApply(t, m, AppendSet(nil, []byte("key"), []byte("value"), 0))
 			countingRule := faultfs.Rule{Op: rule.Op, Path: "kv/", Action: faultfs.Delay, Delay: 1}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/internal/statefile"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
@@ -44,10 +46,10 @@ type Options struct {
 	// Logger receives lifecycle events. Default: none.
 	Logger *slog.Logger `json:"-"`
 	// Telemetry is set by package server to collect data for "raftmark explain". Other callers leave it zero.
-	Telemetry storage.Telemetry `json:"-"`
+	Telemetry *telemetry.Recorder `json:"-"`
 	// Procs lets background work raise GOMAXPROCS on a node that shares CPUs. Package server sets it; other callers leave
 	// it zero.
-	Procs storage.Procs `json:"-"`
+	Procs *procs.Limiter `json:"-"`
 }
 
 // WithDefaults returns a copy with every zero field set to its default.

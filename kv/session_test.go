@@ -230,7 +230,7 @@ func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefi
 	}
 
 	c.Session = 0
-	r := mustApply(t, m.data, AppendCommand(nil, c))[0]
+	r := mustApply(t, m.data, appendCommand(nil, c))[0]
 	if !isRead {
 		s.replies[c.Seq] = r
 	}

@@ -102,7 +102,7 @@ type StagesAnswer struct {
 
 func (n *Node) serveStages(w http.ResponseWriter, _ *http.Request) {
 	clock, status := n.recorder.clock, n.replica.Status()
-	traces, after := n.replica.TracesAfter()
+	traces, after := n.replica.Traces()
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(StagesAnswer{ // not indented, because the response can be large
 		Node:         n.config.Node,

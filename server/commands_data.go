@@ -66,7 +66,7 @@ func (s *commands) propose(c *resp.Conn, r request) {
 
 	if o.call.ReadOnly {
 		// A logged read may be re-executed later (see op.stale), so no earlier reply may be built at its position.
-		c.AwaitLate(resp.Footprint{})
+		c.AwaitLate()
 	} else {
 		o.proposal.Barrier = barrierForWrite(c)
 	}

@@ -96,7 +96,7 @@ func barrierForWrite(c *resp.Conn) replica.Barrier {
 		b.order.guarded = true
 		keys += b.order.keys
 		if keys > barrierKeysMax || !b.reserve() {
-			c.AwaitLate(resp.Footprint{})
+			c.AwaitLate()
 			c.State = nil
 			return nil
 		}

@@ -75,7 +75,7 @@ func (s *commands) read(c *resp.Conn, row *command, args [][]byte) {
 	b.data = append(b.data, data...)
 	b.reads = append(b.reads, batchedRead{begin: uint32(begin), end: uint32(len(b.data)), keys: uint32(keys)})
 	b.order.keys += max(keys, 1)
-	c.Join(&b.call, b, size, resp.Footprint{})
+	c.Join(&b.call, b, size)
 }
 
 // Start implements resp.Batch. The state machine is read later.

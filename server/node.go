@@ -201,7 +201,7 @@ func (n *Node) open() (err error) {
 	o.Logger = n.config.Logger.With("node", uint64(n.config.Node))
 	o.Observe = n.observe
 	o.OnAdmissionWindow = n.window.Resize
-	o.Telemetry, o.Procs = p.telemetry.Handle(), n.config.procs.Handle()
+	o.Telemetry, o.Procs = p.telemetry, n.config.procs
 	o.OldestDiskOperation = func() time.Duration { return p.watch.Oldest().Age() }
 	n.configureSpace(&o)
 

@@ -74,7 +74,7 @@ func openParts(c Config) (p parts, err error) {
 	p.watch = &hookfs.Watch{}
 	p.files = datafiles.New(pebble.SystemFS(), c.dirsThatMayBeEmpty()...)
 	if c.EnableFaults {
-		p.faults = faultfs.NewIn(p.files, c.DataDir)
+		p.faults = faultfs.New(p.files, c.DataDir)
 		if err := p.faults.Add(c.DiskFaults...); err != nil {
 			return p, ConfigError{err} // already checked by Validate
 		}
@@ -145,8 +145,8 @@ func (p *parts) openLog(c Config) error {
 		AdoptCopied:   c.AdoptCopiedFolder,
 		WALPrimeBytes: c.WALPrimeBytes,
 		Logger:        c.Logger,
-		Telemetry:     c.telemetry.Handle(),
-		Procs:         c.procs.Handle(),
+		Telemetry:     c.telemetry,
+		Procs:         c.procs,
 	}
 
 	fs := p.fs()
@@ -219,9 +219,9 @@ func (p *parts) openMachine(c Config) (machine, error) {
 
 	durable := c.LogStorage != StorageMem
 	dir := storage.MachineDir(c.DataDir)
-	o := kv.Options{Dir: dir, Logger: c.Logger, Telemetry: c.telemetry.Handle()}
+	o := kv.Options{Dir: dir, Logger: c.Logger, Telemetry: c.telemetry}
 	memory := kv.MemOptions{Dir: dir}
-	o.Procs = c.procs.Handle()
+	o.Procs = c.procs
 	o.MemTableBytes = int(c.StateCacheBytes / stateCacheFlushes)
 	o.CacheBytes = int(c.BlockCacheBytes)
 	o.KeepFreeBytes = uint64(max(0, int64(c.DiskReserve))) / reclaimKeepsPart

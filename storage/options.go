@@ -85,9 +85,9 @@ type Options struct {
 	// Logger receives lifecycle events. Default: none.
 	Logger *slog.Logger `json:"-"`
 	// Telemetry is set by package server to collect data for "raftmark explain". Other callers leave it zero.
-	Telemetry Telemetry `json:"-"`
+	Telemetry *telemetry.Recorder `json:"-"`
 	// Procs is set by package server, for a node that shares CPUs. Other callers leave it zero.
-	Procs Procs `json:"-"`
+	Procs *procs.Limiter `json:"-"`
 }
 
 // WithDefaults returns a copy with every zero field set to its default.
@@ -147,9 +147,3 @@ func OwnMachineDir(dir string) string { return filepath.Join(dir, "machine") }
 
 // SnapshotDir returns the snapshot directory in the data directory dir.
 func SnapshotDir(dir string) string { return filepath.Join(dir, "snapshot") }
-
-// Telemetry is an opaque handle to a node's telemetry recorder.
-type Telemetry = telemetry.Handle
-
-// Procs is an opaque handle with which background work raises GOMAXPROCS.
-type Procs = procs.Handle

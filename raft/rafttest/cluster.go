@@ -73,9 +73,6 @@ func (o Options) Validate() error {
 	return errs.Err()
 }
 
-// Checker checks a cluster for invariant violations.
-type Checker = simworld.Checker
-
 // Cluster is a set of nodes, their network and a checker. It is not safe for concurrent use.
 type Cluster struct {
 	world     *simworld.World

@@ -76,9 +76,8 @@ func (n *Node) Applies() int {
 	return count
 }
 
-// Fetches, ChunksToRead and ChunksToStore return the number of pending requests of each kind.
+// Fetches and ChunksToStore return the number of pending requests of each kind.
 func (n *Node) Fetches() int       { return len(n.fetches) }
-func (n *Node) ChunksToRead() int  { return len(n.reading) }
 func (n *Node) ChunksToStore() int { return len(n.storing) }
 
 // Installs reports whether the next step of a snapshot installation can run.

@@ -109,10 +109,10 @@ type Options struct {
 	TraceKeptMax int
 
 	// Telemetry is set by package server to collect data for "raftmark explain". Other callers leave it zero.
-	Telemetry Telemetry
+	Telemetry *telemetry.Recorder
 	// Procs lets background work raise GOMAXPROCS on a node that shares CPUs. Package server sets it; other callers leave
 	// it zero.
-	Procs Procs
+	Procs *procs.Limiter
 
 	// Logger receives lifecycle events; nil discards them. It is called through a bounded queue, so its handler may block.
 	Logger *slog.Logger
@@ -211,9 +211,3 @@ func (o Options) Validate() error {
 	errs.Check(o.TraceKeptMax <= TraceKeptLimit, "TraceKeptMax: %d; want at most %d", o.TraceKeptMax, TraceKeptLimit)
 	return errs.Err()
 }
-
-// Telemetry is an opaque handle to the recorder of a node.
-type Telemetry = telemetry.Handle
-
-// Procs is an opaque handle with which background work raises GOMAXPROCS.
-type Procs = procs.Handle

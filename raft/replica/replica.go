@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/logqueue"
-	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -148,7 +147,7 @@ func incarnation(log Log) uint64 {
 
 func newReplica(o Options) *Replica {
 	started := time.Now()
-	recorder := telemetry.Of(o.Telemetry)
+	recorder := o.Telemetry
 
 	return &Replica{
 		id:                o.Core.ID,
@@ -172,8 +171,8 @@ func newReplica(o Options) *Replica {
 		logBytesMax:       o.LogBytesMax,
 		freesSpace:        o.FreesSpace,
 		measureSpare:      o.SpareDiskBytes,
-		procs:             procs.Of(o.Procs),
-		slowDisk:          procs.Blocking{Limiter: procs.Of(o.Procs)},
+		procs:             o.Procs,
+		slowDisk:          procs.Blocking{Limiter: o.Procs},
 		meter:             newMeter(),
 		tracer:            newTracer(o.TraceOneIn, o.TraceKeptMax),
 		journal:           journal{Recorder: recorder, origin: recorder.At(started)},

@@ -74,11 +74,5 @@ func (r *Replica) Started() time.Time { return r.started }
 func (r *Replica) TraceOneIn() int { return r.tracer.oneIn }
 
 // Traces returns at most Options.TraceKeptMax traces, oldest first, including those of entries still in flight.
-func (r *Replica) Traces() []Trace {
-	list, _ := r.tracer.list()
-	return list
-}
-
-// TracesAfter is like Traces, but also returns the index of the last evicted trace, or 0 if no trace was evicted. The
-// list is complete after that index.
-func (r *Replica) TracesAfter() ([]Trace, raft.Index) { return r.tracer.list() }
+// The list is complete after the index of the last evicted trace, which is 0 if no trace was evicted.
+func (r *Replica) Traces() (traces []Trace, evicted raft.Index) { return r.tracer.list() }

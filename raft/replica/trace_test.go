@@ -27,7 +27,7 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 
 		synctest.Wait()
 		leaderTraceCount := 0
-		for _, tr := range leader.Traces() {
+		for _, tr := range tracesOf(leader.Replica) {
 			if tr.Proposed == replica.NotSeen {
 				t.Errorf("got trace %+v without a Proposed time, want only traces of proposals", tr)
 			}
@@ -63,7 +63,7 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 		}
 
 		for id, n := range c.nodes {
-			if nodeTraces := n.Traces(); leaderTraceCount != proposals || len(nodeTraces) != leaderTraceCount {
+			if nodeTraces := tracesOf(n.Replica); leaderTraceCount != proposals || len(nodeTraces) != leaderTraceCount {
 				t.Errorf("got %d traces on the leader and %d on node %d, want %d on each", leaderTraceCount, len(nodeTraces), id,
 					proposals)
 			}
@@ -82,7 +82,7 @@ func checkInOrder(t *testing.T, role string, r *replica.Replica, steps ...time.D
 }
 
 func traceOf(r *replica.Replica, id raft.EntryID) (replica.Trace, bool) {
-	for _, tr := range r.Traces() {
+	for _, tr := range tracesOf(r) {
 		if tr.ID == id {
 			return tr, true
 		}
@@ -98,7 +98,7 @@ func TestTraceShowsNoAckFromIsolatedFollower(t *testing.T) {
 		c.setLinksUp(isolatedID, false)
 		c.mustPropose(leader, "x")
 		synctest.Wait()
-		traces := leader.Traces()
+		traces := tracesOf(leader.Replica)
 		lastTrace := traces[len(traces)-1]
 		for _, peerTrace := range lastTrace.Peers {
 			if (peerTrace.Acked == replica.NotSeen) != (peerTrace.ID == isolatedID) {
@@ -117,9 +117,14 @@ func TestTraceOffRecordsNothing(t *testing.T) {
 		_, leader := c.leader()
 		c.mustPropose(leader, "x")
 		for id, n := range c.nodes {
-			if traces := n.Traces(); len(traces) > 0 {
+			if traces := tracesOf(n.Replica); len(traces) > 0 {
 				t.Errorf("node %d: got the traces %+v, want none", id, traces)
 			}
 		}
 	})
+}
+
+func tracesOf(r *replica.Replica) []replica.Trace {
+	traces, _ := r.Traces()
+	return traces
 }

@@ -35,7 +35,7 @@ var (
 	// ErrNoLeader means that none of the responding nodes is the leader.
 	ErrNoLeader = errors.New("no leader")
 	// ErrRefused means that the leader, or every node that was reached, refuses the token or the host name, or that its
-	// TLS does not match the client's. Such an error also matches ErrNoLeader or ErrNoAnswer, and is not retried.
+	// TLS does not match the client's. Such a request is not retried.
 	ErrRefused = errors.New("access refused")
 	// errOtherCluster means that a node does not belong to the target cluster.
 	errOtherCluster = errors.New("another cluster")

@@ -11,18 +11,6 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// refusedError matches [ErrRefused], and the error that callers got for the same failure before ErrRefused existed.
-type refusedError struct {
-	reason string
-	former error
-}
-
-// Error implements error.
-func (e refusedError) Error() string { return fmt.Sprintf("%v: %s", ErrRefused, e.reason) }
-
-// Unwrap returns the sentinel errors.
-func (e refusedError) Unwrap() []error { return []error{ErrRefused, e.former} }
-
 // failedRequests holds the errors of one search for the leader, by admin address.
 type failedRequests map[string]error
 
@@ -50,7 +38,7 @@ func (f failedRequests) String() string {
 func (f failedRequests) explain(best *seen) error {
 	refused := f.refusals()
 	if best.Node == raft.None && len(refused) > 0 {
-		return refusedError{f.String(), ErrNoAnswer}
+		return fmt.Errorf("%w: %v", ErrRefused, f)
 	}
 	if best.Node == raft.None {
 		return fmt.Errorf("%w: %v", ErrNoAnswer, f)
@@ -60,9 +48,9 @@ func (f failedRequests) explain(best *seen) error {
 	failure, failed := f[leader.Admin]
 	switch {
 	case refused[leader.Admin] != nil:
-		return refusedError{fmt.Sprintf("the leader, node %d at %s: %v", best.Leader, leader.Admin, failure), ErrNoLeader}
+		return fmt.Errorf("%w: the leader, node %d at %s: %v", ErrRefused, best.Leader, leader.Admin, failure)
 	case best.Leader != raft.None && leader.Admin == "" && len(refused) > 0:
-		return refusedError{fmt.Sprintf("node %d leads, and may be at %v", best.Leader, refused), ErrNoLeader}
+		return fmt.Errorf("%w: node %d leads, and may be at %v", ErrRefused, best.Leader, refused)
 	case failed && !errors.Is(failure, errOtherCluster):
 		return fmt.Errorf("%w answers: node %d follows node %d in term %d, but %v",
 			ErrNoLeader, best.Node, best.Leader, best.Term, failedRequests{leader.Admin: failure})

@@ -35,19 +35,18 @@ func (c *Conn) OpenBatch(bytes int) (b Batch, sizeHint int) {
 // Join adds the current request to b, which is either new or the result of [Conn.OpenBatch]. call belongs to b. The
 // batch begins before the next request that does not join it, or before the connection reads from its socket.
 //
-// If call.ReadOnly is set, the batch begins as in [Conn.BeginLate], and the request reads keys. Otherwise it begins as
-// in [Conn.Begin] after [Conn.AwaitLate], the request changes keys, and its reply must be small. The zero Footprint
-// stands for all keys. A write without keys waits for no read; see [Call.Reserve].
-func (c *Conn) Join(call *Call, b Batch, bytes int, keys ...Footprint) {
+// If call.ReadOnly is set, the replies are built late: after Complete, and after all earlier replies are built. The
+// reads therefore see the effects of earlier requests. No memory is reserved for their replies in advance. Otherwise
+// the batch begins as in [Conn.Begin], and its replies must be small. A batch of writes does not wait for earlier
+// reads; see [Conn.AwaitLate] and [Call.Reserve].
+func (c *Conn) Join(call *Call, b Batch, bytes int) {
 	if c.open != call {
 		c.Flush()
 		c.open = call
 		call.batch = b
-		c.keys = c.keys[:0]
 	}
 	call.requests++
 	call.bytes += bytes
-	c.keys = append(c.keys, keys...)
 }
 
 // Flush begins the open batch, if there is one. Only the handler may call it.
@@ -59,9 +58,6 @@ func (c *Conn) Flush() {
 	c.open = nil
 	c.lastBatch = call.requests
 	call.late = call.ReadOnly
-	if !call.late {
-		c.awaitLate(c.keys...)
-	}
 	if c.begin(call, nil, call.bytes) {
 		call.batch.Start()
 	}

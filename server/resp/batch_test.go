@@ -13,7 +13,7 @@ import (
 
 // batchHandler is a handler that groups reads ("R KEY") and writes ("W KEY") into batches, which the test completes.
 // The size of a request is the length of its key, and the reply echoes the key. The reply for the key "large" needs 1
-// MiB of memory. The key "*" stands for all keys. The embedded handler serves all other requests.
+// MiB of memory. A write waits for the earlier reads. The embedded handler serves all other requests.
 type batchHandler struct {
 	*manualHandler
 	startedBatches chan *keyBatch
@@ -34,14 +34,13 @@ func (h batchHandler) Serve(c *Conn, args [][]byte) {
 	openBatch, _ := c.OpenBatch(len(args[1]))
 	b, ok := openBatch.(*keyBatch)
 	if isRead := args[0][0] == 'R'; !ok || b.call.ReadOnly != isRead {
+		if !isRead {
+			c.AwaitLate()
+		}
 		b = &keyBatch{call: Call{ReadOnly: isRead}, startedBatches: h.startedBatches}
 	}
 	b.keys = append(b.keys, string(args[1]))
-	var footprints []Footprint
-	for _, key := range args[1:] {
-		footprints = append(footprints, footprintOf(key))
-	}
-	c.Join(&b.call, b, len(args[1]), footprints...)
+	c.Join(&b.call, b, len(args[1]))
 }
 
 func (b *keyBatch) Start() { b.startedBatches <- b }
@@ -95,13 +94,10 @@ func TestBatchBoundaries(t *testing.T) {
 		"maximum batch size": {
 			Options{}, strings.Repeat("W a\n", 65), []string{strings.Repeat("a", 64) + " a"},
 		},
-		"in-flight request limit":                {Options{InflightRequestsMax: 2}, "W a\nW b\nW c\n", []string{"ab", "c"}},
-		"in-flight byte limit":                   {Options{InflightBytesMax: 4}, "W aa\nW bb\nW c\n", []string{"aabb", "c"}},
-		"write waits for a read of the same key": {Options{}, "R a\nR b\nR c\nW x\nW b\nW y\n", []string{"abc", "xby"}},
-		"write waits for a read of all keys":     {Options{}, "R a\nR *\nR c\nW x\n", []string{"a*c", "x"}},
-		"write to another key does not wait":     {Options{}, "R a\nR b\nW x\nW y\n", []string{"ab xy"}},
-		"requests with several keys":             {Options{}, "R a b\nW x y\nR c\nW z b\n", []string{"a x c", "z"}},
-		"unbatched write after a read":           {Options{}, "R a\nAFTER a x\nW b\n", []string{"a", "b"}},
+		"in-flight request limit":      {Options{InflightRequestsMax: 2}, "W a\nW b\nW c\n", []string{"ab", "c"}},
+		"in-flight byte limit":         {Options{InflightBytesMax: 4}, "W aa\nW bb\nW c\n", []string{"aabb", "c"}},
+		"write waits for reads":        {Options{}, "R a\nR b\nR c\nW x\nW y\n", []string{"abc", "xy"}},
+		"unbatched write after a read": {Options{}, "R a\nAFTER x\nW b\n", []string{"a", "b"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -115,24 +111,6 @@ func TestBatchBoundaries(t *testing.T) {
 			})
 		})
 	}
-}
-
-func TestWritesWaitOnlyForReadsOfTheirKeys(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		h := newBatchHandler()
-		_, c := startOnPipe(t, h, Options{})
-		go func() { _, _ = io.Copy(io.Discard, c) }()
-		var completions []func()
-		for i := range 500 {
-			send(t, c, fmt.Sprintf("R r%d\nW w%d\n", i, i))
-			completions = append(completions, h.wantStarted(t, fmt.Sprintf("r%d w%d", i, i)))
-		}
-		send(t, c, "W r300\n")
-		for i, complete := range completions {
-			h.wantStarted(t, map[int]string{301: "r300"}[i])()
-			complete()
-		}
-	})
 }
 
 // eofWithDataConn returns io.EOF together with its data, as a tls.Conn can.

@@ -16,12 +16,12 @@
 //		}
 //	}
 //
-// A handler that reads shared state while the reply is rendered calls [Conn.BeginLate]. Its Replier runs after the
-// earlier replies, so it sees their effects. A handler that changes that state calls [Conn.AwaitLate] first, so that
-// earlier reads do not see the change. Alternatively, it builds the replies to those reads just before the change takes
-// effect, in memory that it has obtained with [Call.Reserve].
-//
 // [Conn.Join] combines consecutive reads or writes of a pipeline into one call, a [Batch].
+//
+// A batch of reads may read shared state while its replies are built. That happens after the earlier replies, so it
+// sees their effects. A handler that changes that state calls [Conn.AwaitLate] first, so that earlier reads do not see
+// the change. Alternatively, it builds the replies to those reads just before the change takes effect, in memory that
+// it has obtained with [Call.Reserve].
 //
 // # Handler requirements
 //

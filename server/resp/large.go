@@ -103,30 +103,12 @@ func (c *Conn) renderWithin(buf []byte, call *Call, limit int) (out []byte, need
 }
 
 func (c *Conn) renderReplier(buf []byte, call *Call, limit int) (out []byte, need int) {
-	if !call.late && !call.read {
-		return call.replier.AppendReply(buf, call.protocol), 0
+	if call.read {
+		if r, ok := call.replier.(BoundedReplier); ok {
+			return r.AppendReplyWithin(buf, call.protocol, limit)
+		}
 	}
-
-	switch r := call.replier.(type) {
-	case BoundedReplier:
-		return r.AppendReplyWithin(buf, call.protocol, limit)
-	case encoded:
-		return append(buf, r...), 0
-	}
-
-	if !call.late {
-		return call.replier.AppendReply(buf, call.protocol), 0
-	}
-
-	// A plain Replier cannot report its reply's size in advance, so estimate it from recent replies.
-	need = max(c.lateGuess, 1)
-	if need > limit {
-		return buf, need
-	}
-
-	out = call.replier.AppendReply(buf, call.protocol)
-	c.lateGuess = max(len(out)-len(buf), c.lateGuess-(c.lateGuess+readGuessDecay-1)/readGuessDecay)
-	return out, 0
+	return call.replier.AppendReply(buf, call.protocol), 0
 }
 
 // sendLarge reserves memory for the next reply of one call, then builds and writes it. The connection holds no

@@ -42,7 +42,7 @@ func (s *sizedReply) AppendReplyWithin(dst []byte, p Protocol, limit int) ([]byt
 }
 
 // sizedReplyHandler is a handler for three commands. "GET BYTES [GROWTH]" is a read whose reply is built just before
-// being sent (Conn.BeginLate). "LOGGET BYTES" simulates a read through the Raft log, whose reply is already built when
+// being sent (beginLate). "LOGGET BYTES" simulates a read through the Raft log, whose reply is already built when
 // the call completes (Conn.BeginRead). INCR is a write that increments writeCount.
 type sizedReplyHandler struct{ builtBytes, writeCount atomic.Int64 }
 
@@ -55,7 +55,7 @@ func (s *sizedReplyHandler) Serve(c *Conn, args [][]byte) {
 
 	switch string(args[0]) {
 	case "GET":
-		if c.BeginLate(call, reply, 1, FootprintOf([]byte("big"))) {
+		if beginLate(c, call, reply, 1) {
 			call.Complete(0)
 		}
 	case "LOGGET":

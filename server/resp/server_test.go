@@ -22,8 +22,8 @@ import (
 //   - READ NAME is like HOLD, but starts a read.
 //   - TAKE BYTES NAME is like HOLD, but takes BYTES of the memory for in-flight requests.
 //   - WORK NAME is like HOLD, but takes windowUnit bytes of the window. LIGHT NAME takes half of its reserve.
-//   - LATE KEY NAME starts a deferred read of KEY (Conn.BeginLate), whose reply is built after all earlier replies.
-//   - AFTER KEY NAME simulates a write: it waits for the deferred reads of KEY, and is then like HOLD.
+//   - LATE NAME starts a deferred read, whose reply is built after all earlier replies.
+//   - AFTER NAME simulates a write: it waits for the deferred reads, and is then like HOLD.
 //
 // Any other command echoes its last argument.
 type manualHandler struct {
@@ -60,9 +60,9 @@ func (h *manualHandler) Serve(c *Conn, args [][]byte) {
 	case "READ":
 		begin = c.BeginRead
 	case "LATE":
-		begin = func(call *Call, r Replier, bytes int) bool { return c.BeginLate(call, r, bytes, footprintOf(args[1])) }
+		begin = func(call *Call, r Replier, bytes int) bool { return beginLate(c, call, r, bytes) }
 	case "AFTER":
-		c.AwaitLate(footprintOf(args[1]))
+		c.AwaitLate()
 	default:
 		c.Reply(AppendSimple(nil, name))
 		return
@@ -77,13 +77,36 @@ func (h *manualHandler) Serve(c *Conn, args [][]byte) {
 	}
 }
 
-// footprintOf returns the Footprint (the set of keys that a call reads) for one key, or for all keys if key is "*".
-func footprintOf(key []byte) Footprint {
-	if string(key) == "*" {
-		return Footprint{}
-	}
-	return FootprintOf(key)
+// singleRead is a batch of one read.
+type singleRead struct {
+	Replier
+	started bool
 }
+
+// beginLate begins a read whose reply is built after all earlier replies. It reports whether the read has started.
+func beginLate(c *Conn, call *Call, r Replier, bytes int) bool {
+	read := &singleRead{Replier: r}
+	call.ReadOnly = true
+	c.Join(call, read, bytes)
+	c.Flush()
+	return read.started
+}
+
+func (r *singleRead) Start() { r.started = true }
+
+func (r *singleRead) AppendReplies(dst []byte, p Protocol, _, limit int) (out []byte, n, need int) {
+	if bounded, ok := r.Replier.(BoundedReplier); ok {
+		out, need = bounded.AppendReplyWithin(dst, p, limit)
+	} else if out = r.AppendReply(dst, p); len(out)-len(dst) > limit {
+		need = len(out) - len(dst)
+	}
+	if need > 0 {
+		return dst, 0, need
+	}
+	return out, 1, 0
+}
+
+func (r *singleRead) AppendExpired(dst []byte, _ Protocol) []byte { return AppendError(dst, "expired") }
 
 func (h *manualHandler) complete(name string) { h.completeWith(name, 0) }
 
@@ -454,42 +477,26 @@ func TestValidateReportsEveryInvalidOption(t *testing.T) {
 	}
 }
 
-// A write waits until the server has built the replies to all earlier deferred reads of the same key.
+// A write waits until the server has built the replies to all earlier deferred reads.
 func TestDeferredReadsDoNotSeeLaterWrites(t *testing.T) {
-	for _, c := range []struct {
-		name, readKey, writeKey string
-		writeWaits              bool
-	}{
-		{"write to the same key", "k", "k", true}, {"write to another key", "k", "other", false},
-		{"write to all keys", "k", "*", true},
-		{"read of all keys", "*", "k", true},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			h := newManualHandler()
-			_, conn, r := start(t, h, Options{})
-			send(t, conn, "HOLD first\r\nLATE "+c.readKey+" read\r\nAFTER "+c.writeKey+" write\r\n")
-			h.wantStarted(t, "first", "read")
-			h.complete("read") // the server cannot build this reply until the first request completes
-			if c.writeWaits {
-				h.wantNoneStarted(t)
-			} else {
-				h.wantStarted(t, "write")
-			}
-			h.complete("first")
-			expect(t, r, "+held first", "+held read")
-			if c.writeWaits {
-				h.wantStarted(t, "write")
-			}
-			h.complete("write")
-			expect(t, r, "+held write")
-		})
-	}
+	h := newManualHandler()
+	_, conn, r := start(t, h, Options{})
+	send(t, conn, "HOLD first\r\nLATE read\r\nAFTER write\r\n")
+	h.wantStarted(t, "first", "read")
+	h.complete("read") // the server cannot build this reply until the first request completes
+	h.wantNoneStarted(t)
+
+	h.complete("first")
+	expect(t, r, "+held first", "+held read")
+	h.wantStarted(t, "write")
+	h.complete("write")
+	expect(t, r, "+held write")
 }
 
 func TestAwaitLateReturnsWhenConnectionCloses(t *testing.T) {
 	h := newManualHandler()
 	s, conn, _ := start(t, h, Options{})
-	send(t, conn, "LATE k read\r\nAFTER k write\r\n")
+	send(t, conn, "LATE read\r\nAFTER write\r\n")
 	h.wantStarted(t, "read")
 	h.wantNoneStarted(t)
 	s.Close() // hangs if the connection's goroutine is still blocked in AwaitLate

@@ -176,7 +176,7 @@ func TestConnectionThatNeverReadsIsClosed(t *testing.T) {
 		h := newManualHandler()
 		s, c := startOnPipe(t, h, smallLimits)
 		requests, _ := makePings(7000)
-		go func() { _, _ = c.Write(append(requests, "LATE k x\r\nHOLD y\r\n"...)) }()
+		go func() { _, _ = c.Write(append(requests, "LATE x\r\nHOLD y\r\n"...)) }()
 		time.Sleep(time.Minute)
 		if open, _, _ := s.Connections(); open != 0 {
 			t.Errorf("%d connections are open, want none", open)
@@ -187,7 +187,7 @@ func TestConnectionThatNeverReadsIsClosed(t *testing.T) {
 	})
 }
 
-// largeReplier is a handler that replies to each request with 1 MiB. It uses BeginLate, so each reply is built just
+// largeReplier is a handler that replies to each request with 1 MiB. It uses beginLate, so each reply is built just
 // before it is sent.
 type largeReplier struct {
 	text         []byte
@@ -199,15 +199,22 @@ func (m *largeReplier) AppendReply(dst []byte, _ Protocol) []byte {
 	return append(append(append(dst, '+'), m.text...), "\r\n"...)
 }
 
+func (m *largeReplier) AppendReplyWithin(dst []byte, p Protocol, limit int) (out []byte, need int) {
+	if size := len(m.text) + len("+\r\n"); size > limit {
+		return dst, size
+	}
+	return m.AppendReply(dst, p), 0
+}
+
 func (m *largeReplier) Serve(c *Conn, _ [][]byte) {
 	call := &Call{}
-	if c.BeginLate(call, m, 1, Footprint{}) {
+	if beginLate(c, call, m, 1) {
 		call.Complete(0)
 	}
 }
 
-// Replies to BeginLate calls also hold memory until the client reads them, and count toward the shared limit.
-func TestBeginLateRepliesCountTowardSharedUnreadLimit(t *testing.T) {
+// Replies to beginLate calls also hold memory until the client reads them, and count toward the shared limit.
+func TestLateRepliesCountTowardSharedUnreadLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := &largeReplier{text: bytes.Repeat([]byte("x"), 1<<20)}
 		s, c := startOnPipe(t, m, Options{UnreadBytesMax: 4 << 20, UnreadBytesAllMax: 4 << 20})
@@ -216,18 +223,9 @@ func TestBeginLateRepliesCountTowardSharedUnreadLimit(t *testing.T) {
 			clients = append(clients, dialPipe(t, s))
 		}
 
-		sendGetOnAllClients := func(readReplies bool) {
-			for _, c := range clients {
-				send(t, c, "GET\r\n")
-				if readReplies {
-					expect(t, bufio.NewReader(c), "+"+string(m.text))
-				}
-			}
+		for _, c := range clients {
+			send(t, c, "GET\r\n")
 		}
-
-		sendGetOnAllClients(true) // this first round lets the server estimate the reply size
-		m.repliesBuilt.Store(0)
-		sendGetOnAllClients(false)
 		synctest.Wait()
 		if repliesBuilt := m.repliesBuilt.Load(); repliesBuilt < 1 || repliesBuilt > 4 {
 			t.Errorf("%d replies of 1 MiB were built, want 1 to 4", repliesBuilt)
@@ -354,7 +352,7 @@ func TestCutOffConnectionIsClosedIfClientStaysIdle(t *testing.T) {
 	})
 }
 
-// mixedHandler completes GET and MGET (BeginLate), GETSET (BeginRead) and SET (Begin) after 1 ms. It replies to other
+// mixedHandler completes GET and MGET (beginLate), GETSET (BeginRead) and SET (Begin) after 1 ms. It replies to other
 // requests immediately.
 type mixedHandler struct{}
 
@@ -364,13 +362,13 @@ func (mixedHandler) Serve(c *Conn, args [][]byte) {
 	started := false
 	switch string(args[0]) {
 	case "GET":
-		started = c.BeginLate(call, reply, 1, FootprintOf(args[0]))
+		started = beginLate(c, call, reply, 1)
 	case "MGET":
-		started = c.BeginLate(call, &sizedReply{bytes: 200_000}, 1, Footprint{})
+		started = beginLate(c, call, &sizedReply{bytes: 200_000}, 1)
 	case "GETSET":
 		started = c.BeginRead(call, reply, 1)
 	case "SET":
-		c.AwaitLate(FootprintOf([]byte("GET")))
+		c.AwaitLate()
 		started = c.Begin(call, reply, 50_000)
 	default:
 		c.Reply(reply)

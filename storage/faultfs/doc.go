@@ -6,7 +6,7 @@
 //
 // Example:
 //
-//	fs := faultfs.NewIn(nil, dataDir)      // wraps the real file system
+//	fs := faultfs.New(nil, dataDir)      // wraps the real file system
 //	err := fs.Add(faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Stall})
 //	fs.Clear()
 //
@@ -22,7 +22,7 @@
 //	any      all of these
 //
 // A rule matches operations of one kind whose path contains a string. Paths are relative to the directory given to
-// NewIn and use slashes. A directory's path ends in a slash, so "log/" matches that directory and all its files. An
+// New and use slashes. A directory's path ends in a slash, so "log/" matches that directory and all its files. An
 // operation with two names is matched by its new name, and an open file keeps the name with which it was opened.
 //
 // A rule skips the first After matches, and then applies to the next Count matches, or to all. Rules are evaluated in

@@ -28,11 +28,9 @@ type FS struct {
 
 type hooked = hookfs.FS
 
-// New returns an FS without rules that wraps base, or the operating system's file system if base is nil.
-func New(base vfs.FS) *FS { return NewIn(base, "") }
-
-// NewIn is like New, but rules match on paths relative to dir. Paths outside dir are matched in full.
-func NewIn(base vfs.FS, dir string) *FS {
+// New returns an FS without rules that wraps base, or the operating system's file system if base is nil. Rules match on
+// paths relative to dir. Paths outside dir, and all paths if dir is empty, are matched in full.
+func New(base vfs.FS, dir string) *FS {
 	if base == nil {
 		base = vfs.Default
 	}

@@ -20,7 +20,7 @@ func (nopFS) Create(string, vfs.DiskWriteCategory) (vfs.File, error) { return no
 // rules, and an FS with a rule that does not match the file.
 func BenchmarkWrite(b *testing.B) {
 	base := nopFS{vfs.NewMem()}
-	withRule := New(base)
+	withRule := New(base, "")
 	if err := withRule.Add(Rule{Op: Write, Path: "kv/", Action: Stall}); err != nil {
 		b.Fatal(err)
 	}
@@ -28,7 +28,7 @@ func BenchmarkWrite(b *testing.B) {
 	for _, c := range []struct {
 		name string
 		fs   vfs.FS
-	}{{"base", base}, {"no-rules", New(base)}, {"other-rule", withRule}} {
+	}{{"base", base}, {"no-rules", New(base, "")}, {"other-rule", withRule}} {
 		b.Run(c.name, func(b *testing.B) {
 			file, err := c.fs.Create(filepath.Join("log", "000001.log"), vfs.WriteCategoryUnspecified)
 			if err != nil {
@@ -46,7 +46,7 @@ func BenchmarkWrite(b *testing.B) {
 }
 
 func TestWritesDoNotAllocate(t *testing.T) {
-	f := New(nopFS{vfs.NewMem()})
+	f := New(nopFS{vfs.NewMem()}, "")
 	file, err := f.Create("log/1", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		t.Fatal(err)

@@ -38,7 +38,7 @@ func newDiskFS(t testing.TB, rules ...Rule) (f *FS, dir string) {
 			t.Fatal(err)
 		}
 	}
-	f = NewIn(nil, dir)
+	f = New(nil, dir)
 	if err := f.Add(rules...); err != nil {
 		t.Fatal(err)
 	}
@@ -138,7 +138,7 @@ func TestRuleMatchesOnlyItsOperationKind(t *testing.T) {
 // Rules match paths relative to the root directory, so they never match the name of the root itself.
 func TestRuleDoesNotMatchRootDirectoryName(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "log")
-	f := NewIn(nil, dir)
+	f := New(nil, dir)
 	if err := f.Add(Rule{Op: Create, Path: "log/", Action: Error}); err != nil {
 		t.Fatal(err)
 	}
@@ -280,7 +280,7 @@ func TestDelayRuleDelaysOperation(t *testing.T) {
 }
 
 func TestRulesChangeConcurrentlyWithOperations(t *testing.T) {
-	f := New(vfs.NewMem())
+	f := New(vfs.NewMem(), "")
 	stop := make(chan struct{})
 	var workers sync.WaitGroup
 	for _, name := range []string{"a", "b", "c"} {
@@ -325,7 +325,7 @@ func TestRulesMatchPathsRelativeToRoot(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(dir, "kv"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	f := NewIn(nil, dir+string(filepath.Separator))
+	f := New(nil, dir+string(filepath.Separator))
 	if err := f.Add(Rule{Op: Create, Path: "log/", Action: Error}); err != nil {
 		t.Fatal(err)
 	}
@@ -355,7 +355,7 @@ func TestInvalidRulesAreRejected(t *testing.T) {
 		"path: 4097 bytes, want at most 4096":               {Op: Sync, Action: Stall, Path: strings.Repeat("x", 4097)},
 		"after: -1, want 0 to 1099511627776\ncount: -1, wa": {Op: Sync, Action: Stall, After: -1, Count: -1},
 	} {
-		f := New(vfs.NewMem())
+		f := New(vfs.NewMem(), "")
 		err := f.Add(Rule{Op: Sync, Action: Stall}, r)
 		if err == nil || !strings.Contains(err.Error(), "rules[1]."+want) {
 			t.Errorf("Add(%+v) = %v, want %q", r, err, want)
@@ -365,7 +365,7 @@ func TestInvalidRulesAreRejected(t *testing.T) {
 		}
 	}
 
-	f := New(nil)
+	f := New(nil, "")
 	for range RulesMax {
 		if err := f.Add(Rule{Op: Sync, Action: Error}); err != nil {
 			t.Fatal(err)
@@ -402,7 +402,7 @@ func TestRulesRoundTripJSON(t *testing.T) {
 
 func TestWrapperForwardsToBaseFileSystem(t *testing.T) {
 	base := vfs.NewMem()
-	f := New(base)
+	f := New(base, "")
 	if vfs.Root(f) != vfs.FS(base) {
 		t.Error("vfs.Root does not return the wrapped file system")
 	}

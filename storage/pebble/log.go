@@ -58,30 +58,15 @@ func (l *Log) Failure() *storage.Failure { return l.failure }
 
 // Incarnation returns the number of times that the data directory has been opened, including this time. It is 0 with
 // OpenFS.
-func (l *Log) Incarnation() uint64 { return l.Life().Incarnation }
-
-// Disk returns the data directory's disk ID; see storage.Claim. It is 0 with OpenFS.
-func (l *Log) Disk() uint64 { return l.Life().Disk }
-
-// Life returns the incarnation to announce to peers; see storage.Claim. It is zero with OpenFS.
-func (l *Log) Life() storage.Life {
+func (l *Log) Incarnation() uint64 {
 	if l.claim == nil {
-		return storage.Life{}
+		return 0
 	}
-	return l.claim.Life()
+	return l.claim.Incarnation()
 }
 
 // Claim returns the exclusive claim on the data directory, which Close releases. It is nil with OpenFS.
 func (l *Log) Claim() *storage.Claim { return l.claim }
-
-// Adoptions returns the number of times that a copy of the data directory was accepted; see
-// storage.Options.AdoptCopied.
-func (l *Log) Adoptions() uint64 {
-	if l.claim == nil {
-		return 0
-	}
-	return l.claim.Adoptions()
-}
 
 // usable returns an error if Pebble must not be called. mu must be held.
 func (l *Log) usable() error {

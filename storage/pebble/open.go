@@ -16,20 +16,16 @@ import (
 	"github.com/raftmark/raftmark/internal/node/datafiles"
 	"github.com/raftmark/raftmark/internal/node/pace"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
-	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/internal/logkind"
 )
 
 // Open locks the data directory and checks its identity (see storage.Claim), and then opens or creates the raft log in
 // it.
-func Open(o storage.Options) (*Log, error) { return OpenOn(o, SystemFS()) }
+func Open(o storage.Options) (*Log, error) { return OpenAfter(o, nil, nil) }
 
-// OpenOn is like Open, but keeps the log's files on fs. The claim still uses the real file system.
-func OpenOn(o storage.Options, fs vfs.FS) (*Log, error) { return OpenAfter(o, fs, nil) }
-
-// OpenAfter is like OpenOn, but calls check, if not nil, before writing anything; see storage.NewClaimAfter. A nil fs
-// means SystemFS.
+// OpenAfter is like Open, but keeps the log's files on fs and calls check before writing anything; see
+// storage.NewClaimAfter. Both may be nil. The claim always uses the real file system.
 func OpenAfter(o storage.Options, fs vfs.FS, check func() error) (*Log, error) {
 	if fs == nil {
 		fs = SystemFS()
@@ -225,7 +221,7 @@ func engineOptions(
 ) *pebble.Options {
 	events, behind := engineEvents(o, f, wals)
 	opts := &pebble.Options{
-		FS:                 &pace.FS{FS: fs, Urgent: behind, Procs: procs.Of(o.Procs)},
+		FS:                 &pace.FS{FS: fs, Urgent: behind, Procs: o.Procs},
 		FormatMajorVersion: EngineFormat,
 		// Pebble charges memtables to the cache, so add the size of one memtable.
 		CacheSize:                   int64(o.CacheBytes) + int64(o.MemTableBytes),
@@ -282,13 +278,13 @@ func engineEvents(
 		WALCreated: func(pebble.WALCreateInfo) { wals.Add(1); full.Add(1) },
 		FlushBegin: func(info pebble.FlushInfo) { full.Store(int64(info.Input)) },
 		FlushEnd: func(info pebble.FlushInfo) {
-			telemetry.Of(o.Telemetry).Flushed(time.Now().Add(-info.TotalDuration))
+			o.Telemetry.Flushed(time.Now().Add(-info.TotalDuration))
 		},
 		CompactionEnd: func(info pebble.CompactionInfo) {
-			telemetry.Of(o.Telemetry).Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
+			o.Telemetry.Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
 		},
 		WriteStallBegin: func(pebble.WriteStallBeginInfo) { stalled = time.Now(); full.Add(1) },
-		WriteStallEnd:   func() { telemetry.Of(o.Telemetry).Finished(telemetry.WriteStall, stalled) },
+		WriteStallEnd:   func() { o.Telemetry.Finished(telemetry.WriteStall, stalled) },
 		// A failed flush or compaction is a write error, and is not retried. A compaction that Excise canceled is not a
 		// failure.
 		BackgroundError: func(err error) {

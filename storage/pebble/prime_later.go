@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-
-	"github.com/raftmark/raftmark/internal/procs"
 )
 
 const (
@@ -28,7 +26,7 @@ func (l *Log) primeLater() {
 	}
 	l.unprimed = false
 	l.priming.Go(func() {
-		limiter := procs.Of(l.options.Procs)
+		limiter := l.options.Procs
 		limiter.Borrow()
 		defer limiter.Return()
 		var err error

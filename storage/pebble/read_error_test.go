@@ -15,7 +15,7 @@ import (
 // After a read error, the log rejects writes and reports the error through Failure.
 func TestReadErrorIsSticky(t *testing.T) {
 	o := storage.Options{Dir: "node", Cluster: "test", Node: 1, WALPrimeBytes: storage.WALPrimeOff}
-	fs := faultfs.New(vfs.NewMem())
+	fs := faultfs.New(vfs.NewMem(), "")
 	l, err := OpenFS(o, fs)
 	if err == nil {
 		_, err = l.Load()

@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/internal/logmodel"
 	"github.com/raftmark/raftmark/storage/storagetest"
 	"github.com/raftmark/raftmark/storage/sweep"
 )
@@ -15,7 +16,7 @@ import (
 // newLogSweepSubject returns the Pebble log as the subject of a sweep: an exhaustive test that injects a crash or an
 // error at each disk operation. The workload performs the given number of random log operations. If primed is set, the
 // log writes to prefilled, recycled WALs.
-func newLogSweepSubject(syncMode storage.Sync, primed bool, steps int) *sweep.Subject[sweep.LogState] {
+func newLogSweepSubject(syncMode storage.Sync, primed bool, steps int) *sweep.Subject[logmodel.State] {
 	o := testOptions("/node")
 	o.Sync = syncMode
 	if primed {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/internal/logkind"
 	"github.com/raftmark/raftmark/storage/internal/watermark"
@@ -92,7 +91,7 @@ func (l *Log) open() (err error) {
 		dir:     dir,
 		reading: &l.reading,
 		large:   l.segmentBytes() + l.segmentBytes()/4,
-		procs:   procs.Of(l.options.Procs),
+		procs:   l.options.Procs,
 	}
 
 	if l.options.WALPrimeBytes != storage.WALPrimeOff {

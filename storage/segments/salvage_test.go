@@ -15,6 +15,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/raftmark/raftmark/internal/hookfs"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
@@ -215,7 +216,7 @@ func TestSalvageWithoutHardLinks(t *testing.T) {
 		appendTenEntries(t, fs, kind, 1, false)
 		_, contents := corruptEntryOfTerm(t, fs, 1)
 		_, err := openLoadAndClose(testOptions("/node"), sweep.NewFS(fs, func(op sweep.Op) *sweep.Fault {
-			if op.Kind == sweep.Link {
+			if op.Kind == hookfs.Link {
 				return &sweep.Fault{Err: syscall.EPERM}
 			}
 			return nil

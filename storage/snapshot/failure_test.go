@@ -46,7 +46,7 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 		"removal of the received snapshot": {store, (*Folder).Discard, faultfs.Rule{Op: faultfs.Remove}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			fs := faultfs.New(vfs.NewMem())
+			fs := faultfs.New(vfs.NewMem(), "")
 			f, err := Open(Options{Dir: "snapshot", FS: fs})
 			if err != nil {
 				t.Fatal(err)

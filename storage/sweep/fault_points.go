@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/internal/hookfs"
 )
 
 // FaultPoint selects one operation of a workload, and the fault to inject there.
@@ -21,23 +23,23 @@ type FaultPoint struct {
 // FaultPoints runs the workload for seed without faults, and samples one in every step operations of each kind. It
 // returns a FaultPoint for each fault that applies to a sampled operation, in transient and permanent variants.
 func (s *Subject[S]) FaultPoints(seed uint64, step int) ([]FaultPoint, error) {
-	var seen []Kind
+	var seen []hookfs.Kind
 	fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault { seen = append(seen, op.Kind); return nil })
 	if err := s.Live(fs, NewLedger(s.Initial), rand.New(rand.NewPCG(seed, 1))); err != nil {
 		return nil, fmt.Errorf("fault-free run: %w", err)
 	}
 
-	var kinds []Kind
+	var kinds []hookfs.Kind
 	fs.Quiet(func() { kinds = slices.Clone(seen) })
 	var points []FaultPoint
-	seenOf := map[Kind]int{}
+	seenOf := map[hookfs.Kind]int{}
 	for i, kind := range kinds {
 		seenOf[kind]++
 		if (seenOf[kind]-1)%step != 0 {
 			continue
 		}
 		for _, fault := range faults() {
-			if fault.Short && kind != Write {
+			if fault.Short && kind != hookfs.Write {
 				continue
 			}
 			points = append(points, FaultPoint{At: i + 1, Fault: fault})

@@ -11,30 +11,10 @@ import (
 	"github.com/raftmark/raftmark/internal/hookfs"
 )
 
-// Kind is a kind of operation on a file system.
-type Kind = hookfs.Kind
-
-// Operation kinds. Create and the kinds listed after it modify stored data or make it durable.
-const (
-	Open     = hookfs.Open
-	List     = hookfs.List
-	Stat     = hookfs.Stat
-	Read     = hookfs.Read
-	Create   = hookfs.Create
-	Write    = hookfs.Write
-	Allocate = hookfs.Allocate
-	Sync     = hookfs.Sync
-	Link     = hookfs.Link
-	Rename   = hookfs.Rename
-	Remove   = hookfs.Remove
-	MakeDir  = hookfs.MakeDir
-	Lock     = hookfs.Lock
-)
-
 // Op is an operation that is about to run.
 type Op struct {
 	Number int // starts at 1
-	Kind   Kind
+	Kind   hookfs.Kind
 	Path   string
 }
 
@@ -103,19 +83,19 @@ func (f *FS) Ops() (n int) {
 // hook calls watch before each operation.
 type hook struct{ of *FS }
 
-func (h hook) Before(kind Kind, path string) hookfs.Verdict {
+func (h hook) Before(kind hookfs.Kind, path string) hookfs.Verdict {
 	f := h.of
 	f.mu.Lock()
 	f.ops++
 	fault := f.watch(Op{Number: f.ops, Kind: kind, Path: path})
-	again := kind == Sync && f.lost[path]
+	again := kind == hookfs.Sync && f.lost[path]
 	if again {
 		f.resyncs++
 	}
 	if fault == nil {
 		return hookfs.Verdict{Skip: again} // a repeated sync reports success without syncing
 	}
-	if kind == Sync {
+	if kind == hookfs.Sync {
 		f.lost[path] = true
 	}
 

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/internal/hookfs"
 )
 
 // writeAndSync writes data to a new file, syncs the file and its directory, and returns the first error.
@@ -48,12 +50,13 @@ func readFileOrError(t *testing.T, fs vfs.FS, name string) string {
 // writeAndSync performs five file system operations, and the test fails each of them in turn. The injected error must
 // always reach the caller.
 func TestFaultCanBeInjectedIntoEveryOperation(t *testing.T) {
-	var kinds []Kind
+	var kinds []hookfs.Kind
 	fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault { kinds = append(kinds, op.Kind); return nil })
 	if err := writeAndSync(fs, "/a", "text"); err != nil {
 		t.Fatal(err)
 	}
-	if want := []Kind{Create, Write, Sync, Open, Sync}; !slices.Equal(kinds, want) {
+	want := []hookfs.Kind{hookfs.Create, hookfs.Write, hookfs.Sync, hookfs.Open, hookfs.Sync}
+	if !slices.Equal(kinds, want) {
 		t.Fatalf("got operations %v, want %v", kinds, want)
 	}
 
@@ -73,7 +76,7 @@ func TestFaultCanBeInjectedIntoEveryOperation(t *testing.T) {
 // TestShortWrite checks that a short write stores half of the data.
 func TestShortWrite(t *testing.T) {
 	fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault {
-		if op.Kind == Write {
+		if op.Kind == hookfs.Write {
 			return &Fault{Err: syscall.ENOSPC, Short: true}
 		}
 		return nil
@@ -92,7 +95,7 @@ func TestFailedSyncLosesData(t *testing.T) {
 	disk := vfs.NewCrashableMem()
 	faultInjected := false
 	fs := NewFS(disk, func(op Op) *Fault {
-		if op.Kind == Sync && !faultInjected {
+		if op.Kind == hookfs.Sync && !faultInjected {
 			faultInjected = true
 			return &Fault{Err: syscall.EIO}
 		}

@@ -11,11 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// LogState is the contents of a raft log. Its slices are never modified in place, so copies remain valid.
-type LogState = logmodel.State
-
 // sameEntries returns a [Violation] if the entries of log differ from those of s. It returns read errors unchanged.
-func sameEntries(s LogState, log storagetest.Log) error {
+func sameEntries(s logmodel.State, log storagetest.Log) error {
 	err := s.Holds(log, 64<<10)
 	if errors.As(err, new(logmodel.Difference)) {
 		return Violation("%w", err)
@@ -25,7 +22,7 @@ func sameEntries(s LogState, log storagetest.Log) error {
 
 // drawSpan returns 1 to 4 random entries in the given term, following the entry at index after. If large is set, the
 // entries are big enough to fill the memtable quickly.
-func drawSpan(rng *rand.Rand, s LogState, after raft.Index, term raft.Term, large bool) raft.Span {
+func drawSpan(rng *rand.Rand, s logmodel.State, after raft.Index, term raft.Term, large bool) raft.Span {
 	span := raft.Span{Prev: raft.EntryID{Term: s.Term(after), Index: after}}
 	for i := range 1 + rng.IntN(4) {
 		data := fmt.Appendf(nil, "%d.%d:", term, int(after)+1+i)

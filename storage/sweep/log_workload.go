@@ -15,9 +15,9 @@ import (
 
 // Log returns a Subject for a raft log, whose workload has the given number of steps. If the argument waits is true, an
 // append is acknowledged when its wait function returns. Otherwise only Compact acknowledges data.
-func Log(open func(fs vfs.FS) (storagetest.Log, error), steps int, waits bool) *Subject[LogState] {
-	return &Subject[LogState]{
-		Live: func(fs vfs.FS, ledger *Ledger[LogState], rng *rand.Rand) error {
+func Log(open func(fs vfs.FS) (storagetest.Log, error), steps int, waits bool) *Subject[logmodel.State] {
+	return &Subject[logmodel.State]{
+		Live: func(fs vfs.FS, ledger *Ledger[logmodel.State], rng *rand.Rand) error {
 			life := &logWorkload{
 				open:   func() (storagetest.Log, error) { return open(fs) },
 				ledger: ledger,
@@ -26,21 +26,21 @@ func Log(open func(fs vfs.FS) (storagetest.Log, error), steps int, waits bool) *
 			}
 			return life.live(steps)
 		},
-		Check: func(fs vfs.FS, possible []LogState) error { return checkLog(open, fs, possible) },
+		Check: func(fs vfs.FS, possible []logmodel.State) error { return checkLog(open, fs, possible) },
 	}
 }
 
 // loadLog opens a log and returns which of the possible states it holds.
-func loadLog(open func() (storagetest.Log, error), possible []LogState) (storagetest.Log, LogState, error) {
+func loadLog(open func() (storagetest.Log, error), possible []logmodel.State) (storagetest.Log, logmodel.State, error) {
 	log, err := open()
 	if err != nil {
-		return nil, LogState{}, fmt.Errorf("open: %w", err)
+		return nil, logmodel.State{}, fmt.Errorf("open: %w", err)
 	}
 
 	got, err := log.Load()
 	if err != nil {
 		_ = log.Close()
-		return nil, LogState{}, fmt.Errorf("load: %w", err)
+		return nil, logmodel.State{}, fmt.Errorf("load: %w", err)
 	}
 
 	// Search backward, because a step without effect has the same state as its predecessor.
@@ -55,12 +55,12 @@ func loadLog(open func() (storagetest.Log, error), possible []LogState) (storage
 	}
 
 	_ = log.Close()
-	return nil, LogState{}, Violation("loaded %+v; %v is acknowledged, and %d later states are possible, up to %v",
+	return nil, logmodel.State{}, Violation("loaded %+v; %v is acknowledged, and %d later states are possible, up to %v",
 		got, possible[0], len(possible)-1, possible[len(possible)-1])
 }
 
 // checkLog opens a log after a crash, and checks that it is in a possible state and accepts appends.
-func checkLog(open func(vfs.FS) (storagetest.Log, error), fs vfs.FS, possible []LogState) error {
+func checkLog(open func(vfs.FS) (storagetest.Log, error), fs vfs.FS, possible []logmodel.State) error {
 	log, s, err := loadLog(func() (storagetest.Log, error) { return open(fs) }, possible)
 	if err != nil {
 		return err
@@ -78,7 +78,7 @@ func checkLog(open func(vfs.FS) (storagetest.Log, error), fs vfs.FS, possible []
 func MemoryLog[L storagetest.Log](
 	sw *Sweep, seed uint64, steps int, log L, crash func(log L, percent int, seed uint64) L,
 ) error {
-	ledger := NewLedger(LogState{})
+	ledger := NewLedger(logmodel.State{})
 	life := &logWorkload{ledger: ledger, rng: rand.New(rand.NewPCG(seed, 1)), waits: true}
 	life.open = func() (storagetest.Log, error) {
 		log = crash(log, 100, 0)
@@ -104,14 +104,14 @@ func MemoryLog[L storagetest.Log](
 // logWorkload runs random operations on a log.
 type logWorkload struct {
 	open   func() (storagetest.Log, error)
-	ledger *Ledger[LogState]
+	ledger *Ledger[logmodel.State]
 	rng    *rand.Rand
 	waits  bool
 
 	stepped func() error // called after each step, if not nil
 
 	log     storagetest.Log
-	state   LogState
+	state   logmodel.State
 	pending []pendingAppend
 }
 

@@ -81,9 +81,6 @@ func NewAuthorityFor(cluster string, valid Validity) (*Authority, error) {
 	return &Authority{cluster: cluster, cert: cert, key: key, trusted: []*x509.Certificate{cert}}, nil
 }
 
-// Cluster returns the name of the cluster.
-func (a *Authority) Cluster() string { return a.cluster }
-
 // Issue creates a key and a certificate for one node.
 func (a *Authority) Issue(node raft.NodeID) (*Identity, error) {
 	return a.IssueFor(node, ValidFor(NodeLifetime))

@@ -48,14 +48,8 @@ func (n *Node) localState() transport.Standing {
 	return n.options.Standing()
 }
 
-// Greet performs the handshake on an outbound connection and returns the peer's incarnation. The caller must set a
+// Handshake performs the handshake on an outbound connection and returns the peer's reply. The caller must set a
 // deadline. If either side refuses the connection, the error wraps a *transport.RefusedError.
-func (n *Node) Greet(conn io.ReadWriter, peer raft.NodeID, lane transport.Lane) (incarnation uint64, err error) {
-	w, err := n.Handshake(conn, peer, lane)
-	return w.Incarnation, err
-}
-
-// Handshake is like Greet, but returns the whole reply.
 func (n *Node) Handshake(conn io.ReadWriter, peer raft.NodeID, lane transport.Lane) (wire.Welcome, error) {
 	hello := wire.AppendFrame(nil, wire.KindHello, n.Hello(peer, lane).Append(nil))
 	if _, err := conn.Write(hello); err != nil {

@@ -133,11 +133,11 @@ func (t *Transport) greet(ctx context.Context, raw *socket, peer raft.NodeID, la
 		conn = secure
 	}
 
-	incarnation, err = t.node.Greet(conn, peer, lane)
+	reply, err := t.node.Handshake(conn, peer, lane)
 	if err != nil {
 		return 0, conn, fmt.Errorf("handshake with node %d: %w", peer, err)
 	}
-	return incarnation, conn, t.greeted(conn, raw)
+	return reply.Incarnation, conn, t.greeted(conn, raw)
 }
 
 // watch reads until the connection closes. After the handshake reply, the peer sends only keep-alives.

@@ -8,7 +8,7 @@
 //
 //	files := datafiles.New(pebble.SystemFS())
 //	err := files.Watch(storage.LogDir(dir))
-//	log, err := pebble.OpenOn(options, files) // calls Register
+//	log, err := pebble.OpenAfter(options, files, nil) // calls Register
 //	err = files.Check()
 //
 // # Requirements for the caller

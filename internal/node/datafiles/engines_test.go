@@ -67,7 +67,7 @@ func (n *node) open() {
 
 	var err error
 	if n.engine == "pebble" {
-		n.log, err = pebble.OpenOn(o, n.files)
+		n.log, err = pebble.OpenAfter(o, n.files, nil)
 	} else {
 		n.log, err = segments.OpenAfter(o, n.files, nil)
 	}

@@ -39,15 +39,6 @@ type Recorder struct {
 	sampling sync.WaitGroup
 }
 
-// Handle passes a recorder through the options of public packages, without making its methods public.
-type Handle struct{ recorder *Recorder }
-
-// Handle returns the handle of r.
-func (r *Recorder) Handle() Handle { return Handle{r} }
-
-// Of returns the recorder of a handle, or nil for the zero handle.
-func Of(h Handle) *Recorder { return h.recorder }
-
 type ring struct {
 	kind  Kind
 	peer  uint64
