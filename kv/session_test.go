@@ -160,9 +160,7 @@ func TestLeastRecentlyActiveSessionIsEvicted(t *testing.T) {
 		}
 
 		sessionRecords := 0
-		dump := m.(interface {
-			records(func(key, value []byte) error) (raft.Index, error)
-		}).records
+		dump := m.(recordLister).records
 		if _, err := dump(func(key, _ []byte) error {
 			if key[0] != prefixData {
 				sessionRecords++
@@ -407,4 +405,9 @@ func TestFollowerSessionsMatchLeader(t *testing.T) {
 		}
 		requireSameHash(t, leader, m)
 	}
+}
+
+// recordLister is a state machine that lists its data and session records.
+type recordLister interface {
+	records(func(key, value []byte) error) (raft.Index, error)
 }

@@ -115,10 +115,18 @@ func readStream(r io.Reader, take func(key, value []byte) error) (raft.Index, *s
 	return index, sessions, nil
 }
 
+// RestoredStream is a state stream that was saved at a lower index than the one at which it is restored. server.Restore
+// passes one, because it starts the new cluster at a higher index than the source cluster had.
+type RestoredStream interface {
+	io.Reader
+	// RestoredFromIndex returns the index at which the state was saved.
+	RestoredFromIndex() raft.Index
+}
+
 // streamIndex returns the index that the stream header in r must contain for a restore at index. That is index itself,
-// unless r comes from server.Restore, which starts the new cluster at a higher index than the source cluster had.
+// unless r is a RestoredStream.
 func streamIndex(index raft.Index, r io.Reader) raft.Index {
-	if source, ok := r.(interface{ RestoredFromIndex() raft.Index }); ok {
+	if source, ok := r.(RestoredStream); ok {
 		return min(index, source.RestoredFromIndex())
 	}
 	return index

@@ -29,6 +29,15 @@ type State interface {
 	Load(saved []byte) error
 }
 
+// KindReporter is a [State] or a replica.Machine that names its kind. Nodes of package server refuse peers of a
+// different kind.
+type KindReporter interface {
+	// Kind returns the name of the program and the version of its commands, as in "counter/1".
+	Kind() string
+}
+
+var _ KindReporter = (*Machine)(nil)
+
 // Machine adapts a [State] to replica.Machine. Create it with [Open].
 type Machine struct {
 	mu      sync.Mutex
@@ -58,10 +67,9 @@ func Open(dir string, s State) (*Machine, error) {
 // Failure returns the storage.Failure that records the first persistence error.
 func (m *Machine) Failure() *storage.Failure { return m.file.Failure() }
 
-// Kind returns the result of the State's optional Kind() string method, or "" if it has none. Nodes of package server
-// reject peers of a different kind. The kind should name the program and its command version, as in "counter/1".
+// Kind returns the kind of the State, or "" if the State is not a [KindReporter].
 func (m *Machine) Kind() string {
-	if named, ok := m.state.(interface{ Kind() string }); ok {
+	if named, ok := m.state.(KindReporter); ok {
 		return named.Kind()
 	}
 	return ""

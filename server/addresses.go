@@ -187,7 +187,7 @@ func (n *Node) recordAddresses() {
 		return
 	}
 
-	connected, _ := n.connectedPeers() // a disconnected member may have moved again since its last handshake
+	connected := n.connectedPeers() // a disconnected member may have moved again since its last handshake
 	changes = slices.DeleteFunc(changes, func(c raft.Change) bool {
 		return c.ID != n.config.Node && !slices.Contains(connected, c.ID)
 	})

@@ -11,7 +11,6 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage/faultfs"
 	"github.com/raftmark/raftmark/transport/identity"
 )
@@ -272,11 +271,13 @@ func TestLostLogTailOnAllNodesNeedsARestore(t *testing.T) {
 
 // filteredTransport drops the messages for which shouldSend returns false.
 type filteredTransport struct {
-	replica.Transport
+	PeerTransport
 	shouldSend func(raft.Message) bool
 }
 
-func (f filteredTransport) Send(m raft.Message) bool { return f.shouldSend(m) && f.Transport.Send(m) }
+func (f filteredTransport) Send(m raft.Message) bool {
+	return f.shouldSend(m) && f.PeerTransport.Send(m)
+}
 
 func TestClusterRecoversFromIsolationOfAllNodes(t *testing.T) {
 	need.FullSuite(t)

@@ -44,14 +44,17 @@ func mustSetKey(t *testing.T, key, value string, nodes ...*Node) {
 	}
 }
 
+// dumper is a state machine that lists its keys and values.
+type dumper interface {
+	Dump(func(key, value []byte) error) (raft.Index, error)
+}
+
 // keysOf returns the keys and values of a node after a linearizable read.
 func keysOf(t *testing.T, n *Node) map[string]string {
 	t.Helper()
 	poll.Until(t, "a read is confirmed", func() bool { _, err := n.replica.ReadIndex(t.Context()); return err == nil })
 	keys := map[string]string{}
-	_, err := n.machine.(interface {
-		Dump(func(key, value []byte) error) (raft.Index, error)
-	}).Dump(func(key, value []byte) error { keys[string(key)] = string(value); return nil })
+	_, err := n.machine.(dumper).Dump(func(key, value []byte) error { keys[string(key)] = string(value); return nil })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,12 +17,6 @@ import (
 //   - The reply to SET ... GET cannot be omitted, so its size is reserved before the command is proposed (valueBytes).
 //   - ECHO and other immediate replies reserve an upper bound on their size (replyWithin).
 
-// limitedMachine is a state machine whose replies can be large.
-type limitedMachine interface {
-	ReadWithin(command []byte, limit int) (reply []byte, size int, err error)
-	LimitReplies(available func() int)
-}
-
 // limitReplies makes Apply respect the limits of the client port.
 func (s *commands) limitReplies(clients *resp.Server) {
 	if s.limited != nil {

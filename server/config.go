@@ -244,7 +244,7 @@ type Config struct {
 	// Default: the key-value store of package kv.
 	OpenMachine func(dir string) (replica.Machine, error) `yaml:"-" json:"-"`
 	// PeerTransport is the transport for [TransportMem], which requires it. Other transports do not use it.
-	PeerTransport replica.Transport `yaml:"-" json:"-"`
+	PeerTransport PeerTransport `yaml:"-" json:"-"`
 	// PeerListener, ClientListener and AdminListener, when not nil, are used in place of PeerListen, ClientListen and
 	// AdminListen. The node closes them. PeerListener is a *net.TCPListener, for Transport tcp and tls.
 	PeerListener   net.Listener `yaml:"-" json:"-"`

@@ -80,7 +80,7 @@ func (n *Node) diskParts() []diskPart {
 		{PartLog, n.log}, {PartMachine, n.machine}, {PartSnapshots, n.snapshots}, {PartEvents, n.recorder},
 		{PartPeers, n.gate},
 	} {
-		reporter, ok := c.of.(interface{ Failure() *storage.Failure })
+		reporter, ok := c.of.(failureReporter)
 		if !ok {
 			continue // an in-memory component
 		}

@@ -7,22 +7,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// connections returns the peers with an incoming connection (from) and with an outgoing connection (to). known is false
-// if the transport does not report connections.
-func (n *Node) connections() (from, to []raft.NodeID, known bool) {
-	t, known := n.transport.(interface {
-		Connections() (from, to []raft.NodeID)
-	})
-	if known {
-		from, to = t.Connections()
-	}
-	return from, to, known
-}
-
 // connectedPeers returns the peers that this node is connected to in both directions.
-func (n *Node) connectedPeers() (both []raft.NodeID, known bool) {
-	from, to, known := n.connections()
-	return slices.DeleteFunc(from, func(id raft.NodeID) bool { return !slices.Contains(to, id) }), known
+func (n *Node) connectedPeers() []raft.NodeID {
+	from, to := n.transport.Connections()
+	return slices.DeleteFunc(from, func(id raft.NodeID) bool { return !slices.Contains(to, id) })
 }
 
 // oneWayLinks tracks the members that are connected in one direction only. Such a member is running, so a persistent
@@ -36,7 +24,7 @@ type oneWayLink struct {
 // watchLinks updates the set of one-way links. If a member can dial this node but cannot be dialed, watchLinks
 // alternates between the member's address in the Raft log and the address that it announced in its handshake.
 func (n *Node) watchLinks(links oneWayLinks, now time.Time) {
-	from, to, _ := n.connections()
+	from, to := n.transport.Connections()
 	patience := max(time.Second, 2*n.config.ElectionMax) // allows for several round trips
 	members := n.members.Load().configuration
 	var lasting []raft.NodeID

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/statefile"
 	"github.com/raftmark/raftmark/kv"
+	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/transport"
 )
@@ -22,7 +23,7 @@ func (c Config) kindOf(m machine) (string, error) {
 		return kv.Kind, nil
 	}
 
-	named, ok := own.Machine.(interface{ Kind() string })
+	named, ok := own.Machine.(statemachine.KindReporter)
 	if !ok || named.Kind() == "" {
 		return machineOwn, nil
 	}

@@ -114,23 +114,6 @@ func (n *Node) redirectTarget(turn uint64) raft.NodeID {
 	return voters[turn%uint64(len(voters))]
 }
 
-// timesRefused returns how often peers refused this node for reason. It runs every heartbeat interval, so it avoids the
-// transport's metrics, which cost a system call per connection.
-func (n *Node) timesRefused(reason transport.Refusal) uint64 {
-	t, ok := n.transport.(interface {
-		TimesRefused(transport.Refusal) uint64
-	})
-	if !ok {
-		return 0
-	}
-	return t.TimesRefused(reason)
-}
-
-// peerSetter is a transport whose peers can be changed.
-type peerSetter interface {
-	SetPeers(peers map[raft.NodeID]string, removedUpTo raft.NodeID) error
-}
-
 // followMembers passes membership changes to the transport and the peer identity check (see gate) until the replica
 // stops. It runs outside the replica's loop, and retries failed updates.
 func (n *Node) followMembers() {
@@ -151,7 +134,7 @@ func (n *Node) followMembers() {
 			n.updateReach()
 			hasLeader = n.trackLeaderLoss(hasLeader)
 			if !hasLeader {
-				n.refusedAsRemoved.Store(n.timesRefused(transport.RefusedRemoved) > 0)
+				n.refusedAsRemoved.Store(n.transport.TimesRefused(transport.RefusedRemoved) > 0)
 			}
 			if settled {
 				continue
@@ -174,13 +157,12 @@ func (n *Node) followMembers() {
 			settled = false
 		}
 
-		setter, ok := n.transport.(peerSetter)
 		peers, removedUpTo := n.transportPeers(&s)
-		if !ok || (waits && !settled && maps.Equal(peers, told)) {
+		if waits && !settled && maps.Equal(peers, told) {
 			continue
 		}
 
-		if err := setter.SetPeers(peers, removedUpTo); errors.Is(err, raft.ErrClosed) {
+		if err := n.transport.SetPeers(peers, removedUpTo); errors.Is(err, raft.ErrClosed) {
 			return // the replica has stopped, or the node is quarantined
 		} else if err != nil {
 			n.config.Logger.Error("updating the transport's peers failed", "node", uint64(n.config.Node), "err", err)

@@ -176,7 +176,7 @@ func (n *Node) open() (err error) {
 	n.incarnation = p.incarnationID.Incarnation
 	n.config.known = p.known
 	n.setMembers(n.config.initialMembers(), 0)
-	n.quarantine = newQuarantine(p.transport, p.claims)
+	n.quarantine = &quarantine{PeerTransport: p.transport, claims: p.claims}
 	n.reach = &reachReports{Transport: n.quarantine}
 
 	if n.recorder, err = openRecorder(n.config, p.watch); err != nil {

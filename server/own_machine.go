@@ -28,7 +28,7 @@ func (ownMachine) Hash() (raft.Index, kv.Hash, error) { return 0, kv.Hash{}, err
 // Failure returns the storage.Failure that records the state machine's first disk error, or nil if the state machine
 // does not report failures.
 func (m ownMachine) Failure() *storage.Failure {
-	if reporter, ok := m.Machine.(interface{ Failure() *storage.Failure }); ok {
+	if reporter, ok := m.Machine.(failureReporter); ok {
 		return reporter.Failure()
 	}
 	return nil

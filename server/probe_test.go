@@ -5,12 +5,11 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/raft/replica"
 )
 
 // watchCounter is a transport that counts the calls of WatchPorts.
 type watchCounter struct {
-	replica.Transport
+	PeerTransport
 	calls *atomic.Int32
 }
 

@@ -80,7 +80,7 @@ func (n *Node) updateReach() {
 		n.reach.own.Store(nil)
 		return
 	}
-	connected, _ := n.connectedPeers()
+	connected := n.connectedPeers()
 	report := reach{configuration: now.index}
 	for i := range now.configuration.Members {
 		if slices.Contains(connected, now.configuration.Members[i].ID) {
@@ -96,8 +96,8 @@ func (n *Node) updateReach() {
 func (n *Node) checkPromotions(changes []raft.Change) error {
 	now := n.members.Load()
 	next, invalid := now.configuration.With(changes)
-	up, known := n.connectedPeers()
-	if invalid != nil || !known || !n.isLeader() {
+	up := n.connectedPeers()
+	if invalid != nil || !n.isLeader() {
 		return nil //nolint:nilerr // the core refuses the change, with a better reason
 	}
 

@@ -26,39 +26,21 @@ const EventSilenced replica.EventKind = "silenced"
 // each other's quarantine: each accepts the other only if it has no record of that node, and all other members must
 // also accept.
 type quarantine struct {
-	replica.Transport
-	peers  refusalSource
+	PeerTransport
 	claims *claims
 	// clearedRefusals is the value of the refusal counter at the end of the last quarantine.
 	clearedRefusals atomic.Uint64
 }
 
-// refusalSource is a transport that reports whether peers refuse this node's data directory.
-type refusalSource interface {
-	TimesRefused(reason transport.Refusal) uint64
-	Doubters() []raft.NodeID
-	Reconnect()
-}
-
-// newQuarantine wraps t. If t does not report refusals, all messages pass.
-func newQuarantine(t replica.Transport, claims *claims) *quarantine {
-	peers, _ := t.(refusalSource)
-	return &quarantine{Transport: t, peers: peers, claims: claims}
-}
-
 func (m *quarantine) refusals() uint64 {
-	if m.peers == nil {
-		return 0
-	}
-	return m.peers.TimesRefused(transport.RefusedLife) + m.peers.TimesRefused(transport.RefusedDisk) +
-		m.claims.count.Load()
+	return m.TimesRefused(transport.RefusedLife) + m.TimesRefused(transport.RefusedDisk) + m.claims.count.Load()
 }
 
 // reason returns the reason for the quarantine and advice for the operator. entries is the number of entries that this
 // node stores, which the advice may quote.
 func (m *quarantine) reason(entries raft.Index) (transport.Refusal, string) {
 	for _, refusal := range []transport.Refusal{transport.RefusedLife, transport.RefusedDisk} {
-		if m.peers.TimesRefused(refusal) > 0 {
+		if m.TimesRefused(refusal) > 0 {
 			return refusal, refusal.Advice()
 		}
 	}
@@ -69,7 +51,7 @@ func (m *quarantine) silent() bool { return m.refusals() > m.clearedRefusals.Loa
 
 // Start implements replica.Transport.
 func (m *quarantine) Start(deliver func(raft.Message), peer func(id raft.NodeID, up bool)) error {
-	return m.Transport.Start(func(message raft.Message) {
+	return m.PeerTransport.Start(func(message raft.Message) {
 		if !m.silent() {
 			deliver(message)
 		}
@@ -77,7 +59,9 @@ func (m *quarantine) Start(deliver func(raft.Message), peer func(id raft.NodeID,
 }
 
 // Send implements replica.Transport.
-func (m *quarantine) Send(message raft.Message) bool { return !m.silent() && m.Transport.Send(message) }
+func (m *quarantine) Send(message raft.Message) bool {
+	return !m.silent() && m.PeerTransport.Send(message)
+}
 
 // watchRefusals starts and ends quarantines until the replica stops.
 func (n *Node) watchRefusals() {
@@ -114,7 +98,7 @@ func (n *Node) watchRefusals() {
 // before this start.
 func (n *Node) cleared() bool {
 	members := len(n.members.Load().configuration.Members)
-	return (members > 1 || (members == 1 && n.cluster.ID != 0)) && len(n.quarantine.peers.Doubters()) == 0 &&
+	return (members > 1 || (members == 1 && n.cluster.ID != 0)) && len(n.transport.Doubters()) == 0 &&
 		!n.claims.recent()
 }
 
@@ -122,7 +106,7 @@ func (n *Node) cleared() bool {
 func (n *Node) enterQuarantine() {
 	_ = n.replica.Abstain(true) // fails only if the replica has stopped
 	reason, advice := n.quarantine.reason(n.restored.entries(n.replica.Status().LastIndex))
-	n.quarantine.peers.Reconnect()
+	n.transport.Reconnect()
 	n.quarantined.Store(true)
 	err := transport.Refused(reason, "%s", advice)
 	n.config.Logger.Error("node quarantined: it takes part no more until all peers accept it",
@@ -132,7 +116,7 @@ func (n *Node) enterQuarantine() {
 
 // awaited describes the peers that have not yet accepted this quarantined node.
 func (n *Node) awaited() string {
-	rejecting := slices.DeleteFunc(n.quarantine.peers.Doubters(), func(id raft.NodeID) bool { return id == raft.None })
+	rejecting := slices.DeleteFunc(n.transport.Doubters(), func(id raft.NodeID) bool { return id == raft.None })
 	if len(rejecting) == 0 {
 		return ""
 	}

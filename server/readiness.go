@@ -94,26 +94,13 @@ func (c Config) followerNotReady(s *raft.Status) string {
 func (n *Node) trackLeaderLoss(hadLeader bool) (hasLeader bool) {
 	hasLeader = n.leader.Load() != uint64(raft.None)
 	if hadLeader && !hasLeader {
-		n.atLeaderLoss.Store(n.transportMetrics())
+		n.atLeaderLoss.Store(new(n.transport.Metrics()))
 	}
 	return hasLeader
 }
 
-func (n *Node) transportMetrics() *transport.Metrics {
-	t, ok := n.transport.(interface{ Metrics() transport.Metrics })
-	if !ok {
-		return nil
-	}
-	metrics := t.Metrics()
-	return &metrics
-}
-
 // refusals describes the connections that were refused, in either direction, since this node last had a leader.
 func (n *Node) refusals(status *Status) string {
-	if status.Transport == nil {
-		return ""
-	}
-
 	var before transport.Metrics
 	if m := n.atLeaderLoss.Load(); m != nil {
 		before = *m
@@ -140,11 +127,11 @@ func (n *Node) refusals(status *Status) string {
 
 // disconnected names the voters that this node has no connection to.
 func (n *Node) disconnected(s *raft.Status) string {
-	connected, known := n.connectedPeers()
+	connected := n.connectedPeers()
 	var missing []raft.NodeID
 	for i := range s.Configuration.Members {
 		id := s.Configuration.Members[i].ID
-		if known && id != s.ID && s.Configuration.IsVoter(id) && !slices.Contains(connected, id) {
+		if id != s.ID && s.Configuration.IsVoter(id) && !slices.Contains(connected, id) {
 			missing = append(missing, id)
 		}
 	}

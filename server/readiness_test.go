@@ -12,7 +12,6 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
@@ -183,10 +182,10 @@ func TestStateMachineKindCompatibility(t *testing.T) {
 
 // appendDropper drops the MsgAppend messages to one node.
 type appendDropper struct {
-	replica.Transport
+	PeerTransport
 	targetID *atomic.Uint64
 }
 
 func (l *appendDropper) Send(m raft.Message) bool {
-	return (m.Kind != raft.MsgAppend || uint64(m.To) != l.targetID.Load()) && l.Transport.Send(m)
+	return (m.Kind != raft.MsgAppend || uint64(m.To) != l.targetID.Load()) && l.PeerTransport.Send(m)
 }

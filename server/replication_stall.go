@@ -6,8 +6,6 @@ import (
 
 	"github.com/raftmark/raftmark/internal/voters"
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/transport/quic"
-	"github.com/raftmark/raftmark/transport/tcp"
 )
 
 const (
@@ -49,7 +47,6 @@ func (s stallCounter) next(position uint64, pending bool) stallCounter {
 
 // followerPath is the state of the lanes to a follower, and of its disk.
 type followerPath struct {
-	known       bool // false if the transport does not report its lanes
 	connected   bool
 	breaks      uint64
 	diskBlocked bool
@@ -63,12 +60,13 @@ type followerWatch struct {
 	downChecks   int    // consecutive checks without a connection
 	steadyChecks int    // consecutive checks with the same connection
 	reported     bool
+	observed     bool // path holds the result of an earlier check
 }
 
 func (f followerWatch) next(position uint64, pending bool, path followerPath) followerWatch {
 	f.progress = f.progress.next(position, pending)
-	if f.progress.checks == 0 || !f.path.known {
-		return followerWatch{progress: f.progress, path: path, reported: f.reported && f.progress.checks > 0}
+	if f.progress.checks == 0 || !f.observed {
+		return followerWatch{progress: f.progress, path: path, observed: true}
 	}
 
 	f.steadyChecks++
@@ -172,28 +170,16 @@ func (c Config) replicationStallLimit() time.Duration {
 	return max(replicationStallMin, 2*c.ElectionMax)
 }
 
-// laneReporter is a transport that knows the state of its append lanes. With any other, a leader never steps down for
-// broken lanes.
-type laneReporter interface {
-	ReplicationState(raft.NodeID) (connected bool, breaks uint64)
-}
-
-var _, _ laneReporter = (*tcp.Transport)(nil), (*quic.Transport)(nil)
-
 // followerPaths returns a function that looks up the current state of a follower's lanes and disk.
 func (n *Node) followerPaths(s *raft.Status) func(raft.NodeID) followerPath {
-	lanes, known := n.transport.(laneReporter)
-
 	var blocked []raft.NodeID
 	if slices.ContainsFunc(s.Peers, func(p raft.PeerStatus) bool { return p.Match < s.LastIndex }) {
 		blocked = n.replica.BlockedFollowers()
 	}
 
 	return func(id raft.NodeID) followerPath {
-		path := followerPath{known: known, diskBlocked: slices.Contains(blocked, id)}
-		if known {
-			path.connected, path.breaks = lanes.ReplicationState(id)
-		}
+		path := followerPath{diskBlocked: slices.Contains(blocked, id)}
+		path.connected, path.breaks = n.transport.ReplicationState(id)
 		return path
 	}
 }

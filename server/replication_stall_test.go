@@ -10,8 +10,19 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/raft/replica"
 )
+
+// flappingLanes is a transport whose append lanes are down at three of four checks, which is too short to count as
+// broken.
+type flappingLanes struct {
+	PeerTransport
+	checks int
+}
+
+func (f *flappingLanes) ReplicationState(raft.NodeID) (connected bool, breaks uint64) {
+	f.checks++
+	return f.checks%4 == 0, 0
+}
 
 // The only follower receives heartbeats, but no entries.
 func TestLeaderWithoutProgressIsNotReady(t *testing.T) {
@@ -20,7 +31,7 @@ func TestLeaderWithoutProgressIsNotReady(t *testing.T) {
 	var blockedID atomic.Uint64
 	var log lockedBuffer
 	nodes := startCluster(t, 2, func(c *Config) {
-		c.PeerTransport = &appendDropper{c.PeerTransport, &blockedID}
+		c.PeerTransport = &flappingLanes{PeerTransport: &appendDropper{c.PeerTransport, &blockedID}}
 		c.Logger = slog.New(slog.NewTextHandler(&log, nil))
 		c.ElectionMin = 2 * time.Second
 		c.ElectionMax = 3 * time.Second
@@ -41,12 +52,12 @@ func TestLeaderWithoutProgressIsNotReady(t *testing.T) {
 
 // brokenLanes is a transport whose append lanes are down while broken is set. Heartbeats and votes still pass.
 type brokenLanes struct {
-	replica.Transport
+	PeerTransport
 	broken *atomic.Bool
 }
 
 func (b brokenLanes) Send(m raft.Message) bool {
-	return (m.Kind != raft.MsgAppend || !b.broken.Load()) && b.Transport.Send(m)
+	return (m.Kind != raft.MsgAppend || !b.broken.Load()) && b.PeerTransport.Send(m)
 }
 
 func (b brokenLanes) ReplicationState(raft.NodeID) (connected bool, breaks uint64) {
@@ -157,12 +168,11 @@ func stalledLeader() *raft.Status {
 
 func TestReplicationWatchTellsSlowLanesFromBrokenOnes(t *testing.T) {
 	type path = func(check uint64) followerPath
-	slow := func(uint64) followerPath { return followerPath{known: true, connected: true, breaks: 7} }
-	down := func(uint64) followerPath { return followerPath{known: true} }
-	breaking := func(i uint64) followerPath { return followerPath{known: true, connected: true, breaks: i / 4} }
+	slow := func(uint64) followerPath { return followerPath{connected: true, breaks: 7} }
+	down := func(uint64) followerPath { return followerPath{} }
+	breaking := func(i uint64) followerPath { return followerPath{connected: true, breaks: i / 4} }
 	repaired := func(i uint64) followerPath { return breaking(min(i, 4)) }
-	blocked := func(uint64) followerPath { return followerPath{known: true, connected: true, diskBlocked: true} }
-	unknown := func(uint64) followerPath { return followerPath{} }
+	blocked := func(uint64) followerPath { return followerPath{connected: true, diskBlocked: true} }
 
 	for name, c := range map[string]struct {
 		paths             [2]path
@@ -172,7 +182,6 @@ func TestReplicationWatchTellsSlowLanesFromBrokenOnes(t *testing.T) {
 		"one broken lane":    {[2]path{slow, down}, false, false},
 		"reconnecting helps": {[2]path{repaired, repaired}, false, false},
 		"blocked disks":      {[2]path{blocked, blocked}, true, false},
-		"no lane reports":    {[2]path{unknown, unknown}, true, false},
 		"handshakes fail":    {[2]path{down, down}, true, true},
 		"connections break":  {[2]path{breaking, breaking}, true, true},
 	} {
@@ -192,7 +201,7 @@ func TestReplicationWatchTellsSlowLanesFromBrokenOnes(t *testing.T) {
 }
 
 func TestStepDownsBackOff(t *testing.T) {
-	down := func(raft.NodeID) followerPath { return followerPath{known: true} }
+	down := func(raft.NodeID) followerPath { return followerPath{} }
 	var watch replicationWatch
 	var got []int
 	for _, checksAsFollower := range []int{1, 1, 1, 1, 1, 2 * stepDownChecksMax} {

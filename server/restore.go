@@ -344,7 +344,9 @@ func (s *source) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// RestoredFromIndex returns the index at which the state was saved. The state machines of package kv call it.
+var _ kv.RestoredStream = (*source)(nil)
+
+// RestoredFromIndex implements kv.RestoredStream.
 func (s *source) RestoredFromIndex() raft.Index { return s.result.Last.Index }
 
 // identity hashes the restore parameters and the state read so far. The final call, made after the whole state is read,

@@ -268,8 +268,8 @@ func (c Config) bootOnce() error {
 	return errors.Join(err, p.release())
 }
 
-// noTransport is a replica.Transport without peers.
-type noTransport struct{}
+// noTransport is a transport without peers. It serves only a bare replica, which calls no method of the embedded nil.
+type noTransport struct{ PeerTransport }
 
 // Start implements replica.Transport.
 func (noTransport) Start(func(raft.Message), func(raft.NodeID, bool)) error { return nil }

@@ -7,9 +7,6 @@ import (
 	"runtime/metrics"
 	"syscall"
 	"time"
-
-	"github.com/raftmark/raftmark/raft/replica"
-	"github.com/raftmark/raftmark/transport/quic"
 )
 
 // RuntimeStatus holds the values that affect a node's performance, but come from its host and its environment.
@@ -42,7 +39,7 @@ func (n *Node) runtimeStatus() *RuntimeStatus {
 }
 
 // RuntimeOf describes this process and its transport, such as one from [OpenTransport]. The transport may be nil.
-func RuntimeOf(transport replica.Transport) *RuntimeStatus {
+func RuntimeOf(transport PeerTransport) *RuntimeStatus {
 	gc := []metrics.Sample{{Name: "/gc/gogc:percent"}, {Name: "/gc/gomemlimit:bytes"}}
 	metrics.Read(gc)
 	s := &RuntimeStatus{
@@ -61,7 +58,7 @@ func RuntimeOf(transport replica.Transport) *RuntimeStatus {
 	if standalone, ok := transport.(standaloneTransport); ok {
 		transport = standalone.PeerTransport
 	}
-	if t, ok := transport.(interface{ Status() (quic.Status, error) }); ok {
+	if t, ok := transport.(udpTransport); ok {
 		if q, err := t.Status(); err == nil { // it fails once the socket is closed
 			s.UDP = &UDPStatus{WantedBytes: q.Socket.WantedBytes, GSO: q.Socket.GSO, GRO: q.Socket.GRO}
 			s.UDP.ReceiveBufferBytes, s.UDP.SendBufferBytes = q.Socket.Granted()

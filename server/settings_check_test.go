@@ -62,7 +62,7 @@ func TestNodeWithOtherInitialVotersIsRefused(t *testing.T) {
 	poll.Until(t, "nodes 1 and 2 have a cluster ID", func() bool { return firstNode.ClusterID() != 0 })
 	mismatchedNode := startTCPNode(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers})
 	poll.Until(t, "node 3, which has five initial voters, is refused", func() bool {
-		return mismatchedNode.timesRefused(transport.RefusedCluster) >= 2 || mismatchedNode.ClusterID() != 0
+		return mismatchedNode.transport.TimesRefused(transport.RefusedCluster) >= 2 || mismatchedNode.ClusterID() != 0
 	})
 	if s := mismatchedNode.replica.Status(); s.LastIndex != 0 || mismatchedNode.ClusterID() != 0 {
 		t.Errorf("node 3 accepted %d entries of cluster %v", s.LastIndex, mismatchedNode.ClusterID())

@@ -18,12 +18,6 @@ type ReclaimAnswer struct {
 	FreeBytes       int64 `json:"free_bytes"`
 }
 
-// reclaimer is a state machine whose files keep deleted data until they are compacted.
-type reclaimer interface {
-	DiskUsage() (total, deleted uint64)
-	Reclaim(ctx context.Context, available func() uint64) (lacking uint64, err error)
-}
-
 const (
 	// A node compacts its state machine if deleted data occupies at least reclaimBytesMin and 1/reclaimPart of its
 	// SSTables. If disk space is low, any deleted data triggers a compaction.

@@ -157,16 +157,12 @@ func (n *Node) Status() Status {
 		status.Identity = &now
 	}
 
-	var refusedBy map[string]uint64
-	status.Transport = n.transportMetrics()
-	if status.Transport != nil {
-		refusedBy = status.Transport.RefusedBy
-	}
+	status.Transport = new(n.transport.Metrics())
 	if s.Recover != (raft.EntryID{}) {
 		status.Raft.Recover = &s.Recover
 	}
 
-	status.Removed = removed(&s, refusedBy)
+	status.Removed = removed(&s, status.Transport.RefusedBy)
 	status.NotReady = n.notReady(&s, &status, time.Now())
 	status.Ready = status.NotReady == ""
 	if n.clients != nil {

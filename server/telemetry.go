@@ -8,7 +8,6 @@ import (
 
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
-	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
@@ -29,14 +28,8 @@ func (c networkCounters) Retransmits() uint64 { return c.n.retransmits() }
 
 // Congested implements telemetry.Network.
 func (c networkCounters) Congested() map[uint64]time.Duration {
-	t, ok := c.n.transport.(interface {
-		CongestionLimited() map[raft.NodeID]time.Duration
-	})
-	if !ok {
-		return nil
-	}
 	byPeer := map[uint64]time.Duration{}
-	for peer, limited := range t.CongestionLimited() {
+	for peer, limited := range c.n.transport.CongestionLimited() {
 		byPeer[uint64(peer)] = limited
 	}
 	return byPeer
@@ -45,12 +38,10 @@ func (c networkCounters) Congested() map[uint64]time.Duration {
 // retransmits returns the number of packets that the transport retransmitted. It includes the packets dropped by link
 // fault injection on TCP, whose retransmission is emulated and so is not counted by the kernel.
 func (n *Node) retransmits() (count uint64) {
-	if quic, ok := n.transport.(interface{ PacketsLost() uint64 }); ok {
-		return quic.PacketsLost()
+	if udp, ok := n.transport.(udpTransport); ok {
+		return udp.PacketsLost()
 	}
-	if m := n.transportMetrics(); m != nil {
-		count = m.Socket.Retransmits
-	}
+	count = n.transport.Metrics().Socket.Retransmits
 	if n.links.Active() {
 		for _, rule := range n.links.Rules() {
 			if rule.Action == linkfaults.Drop {

@@ -32,7 +32,7 @@ import (
 type parts struct {
 	log               replica.Log
 	machine           machine
-	transport         replica.Transport
+	transport         PeerTransport
 	identity          *identity.Identity // nil unless a port uses TLS
 	snapshots         replica.Snapshots
 	claim             *storage.Claim      // the directory lock; set only if the log does not own it
@@ -315,7 +315,7 @@ func (p *parts) openIdentity(c Config) error {
 	return nil
 }
 
-func (p *parts) newTransport(c Config) (replica.Transport, error) {
+func (p *parts) newTransport(c Config) (PeerTransport, error) {
 	if c.Transport == TransportMem {
 		return c.PeerTransport, nil
 	}
@@ -348,7 +348,7 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 		}
 	}
 
-	var t replica.Transport
+	var t PeerTransport
 	var err error
 	if o.Faults, err = p.openLinks(c); err != nil {
 		return nil, err

@@ -23,11 +23,10 @@ func (w Work) Add(other Work) Work {
 func (n *Node) Work() Work {
 	m := n.replica.Metrics()
 	w := Work{LogCompactions: m.Compactions, SnapshotsSent: m.SnapshotsSent}
-	type tables interface{ Tables() storage.TableWork }
-	if engine, ok := n.log.(tables); ok {
+	if engine, ok := n.log.(tableReporter); ok {
 		w.Log = engine.Tables()
 	}
-	if engine, ok := n.machine.(tables); ok {
+	if engine, ok := n.machine.(tableReporter); ok {
 		w.Machine = engine.Tables()
 	}
 	return w

@@ -16,8 +16,7 @@ import (
 type Options struct {
 	// Core configures the protocol, with times in ticks. A lease must be two ticks shorter than the minimum election
 	// timeout, because the timeout may start up to one tick late and its last tick may already be buffered.
-	// Core.Incarnation defaults to the result of the Log's optional Incarnation() uint64 method, or else to the current
-	// time.
+	// Core.Incarnation defaults to the count of an [IncarnationLog], or else to the current time.
 	Core raft.Config
 	// TickInterval is the length of a tick. Default 5 ms. A lower value gives finer election timeouts and wakes an idle
 	// node more often. With a tick of up to 5 ms, a follower applies small batches once per tick, unless a read waits.

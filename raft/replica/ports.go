@@ -40,6 +40,13 @@ type Log interface {
 	Close() error
 }
 
+// IncarnationLog is a Log that counts the starts of its server. The count is the default of Core.Incarnation.
+type IncarnationLog interface {
+	Log
+	// Incarnation returns how often the log has been opened, including this time, or 0 if that is unknown.
+	Incarnation() uint64
+}
+
 // Transport carries messages between servers. It may drop, delay and duplicate messages, and reorder them across
 // reconnects. It never corrupts a message, and never delivers one whose From is not the peer that sent it. Messages on
 // the same lane (an independent stream to a peer) and connection arrive in order.
@@ -87,12 +94,6 @@ type WriteBackMachine interface {
 
 // Snapshots stores two snapshot files: one created locally for lagging followers, and one received from a leader. One
 // goroutine at a time calls it. The chunk format is private to the implementation.
-//
-// An implementation may also have these methods:
-//
-//	DropCreated() error    removes the created snapshot; called when no follower needs it any more
-//	DropIncoming() error   removes a partly received snapshot; called when it is abandoned or does not fit
-//	Staging() bool         reports that installing a received snapshot needs no further disk space
 type Snapshots interface {
 	// Create writes the snapshot s from the bytes that the function stream produces. It replaces the previously created
 	// snapshot, even if that is being read. The result need not survive a crash. If stream fails, no part of the new
@@ -103,11 +104,18 @@ type Snapshots interface {
 	// Read returns at most bytesMax bytes of the created snapshot, starting at offset. The error wraps raft.ErrOutOfRange
 	// if the snapshot does not end at the given entry, or if offset is beyond the snapshot's end.
 	Read(of raft.EntryID, offset uint64, bytesMax int) (raft.Chunk, error)
+	// DropCreated removes the created snapshot, if there is one. It is called when no follower needs it any more.
+	DropCreated() error
 
 	// Store appends a chunk to the incoming snapshot; Offset 0 restarts it. With Done, it verifies the length and checksum
 	// and makes the snapshot and its metadata durable, after which Received returns it. A corrupt snapshot is dropped with
 	// an error.
 	Store(c raft.Chunk) error
+	// DropIncoming removes the partly received snapshot, if there is one. It is called if the transfer is abandoned or
+	// does not fit on the disk.
+	DropIncoming() error
+	// Staging reports whether a received snapshot can be installed without further disk space.
+	Staging() bool
 	// Received returns the received snapshot and its state, which the caller must close, or false if there is none. A
 	// complete snapshot survives a crash; a partial one does not.
 	Received() (s raft.Snapshot, state io.ReadCloser, ok bool, err error)

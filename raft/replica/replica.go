@@ -139,7 +139,7 @@ func Start(o Options) (*Replica, error) {
 // incarnation returns the default Core.Incarnation: the log's start count if it has one, and otherwise the current
 // time.
 func incarnation(log Log) uint64 {
-	if l, ok := log.(interface{ Incarnation() uint64 }); ok && l.Incarnation() != 0 {
+	if l, ok := log.(IncarnationLog); ok && l.Incarnation() != 0 {
 		return l.Incarnation()
 	}
 	return uint64(time.Now().UnixMilli())

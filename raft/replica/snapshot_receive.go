@@ -38,8 +38,7 @@ type snapshotReceiver struct {
 }
 
 func newSnapshotReceiver(r *Replica) *snapshotReceiver {
-	port, ok := r.snapshots.port.(interface{ Staging() bool })
-	return &snapshotReceiver{Replica: r, staging: ok && port.Staging()}
+	return &snapshotReceiver{Replica: r, staging: r.snapshots.port.Staging()}
 }
 
 // spareBytes returns how many bytes a snapshot may still write to the disk.
@@ -123,13 +122,12 @@ func (s *snapshotReceiver) checkSpace(t *snapshotTask) error {
 	return err
 }
 
-// dropPartial removes a partly received snapshot, if the snapshot store supports that.
+// dropPartial removes a partly received snapshot, if there is one.
 func (s *snapshotReceiver) dropPartial() {
-	port, ok := s.snapshots.port.(interface{ DropIncoming() error })
-	if ok && s.partial {
+	if s.partial {
 		s.snapshots.mu.Lock()
 		defer s.snapshots.mu.Unlock()
-		if err := port.DropIncoming(); err != nil {
+		if err := s.snapshots.port.DropIncoming(); err != nil {
 			s.logger.Warn("cannot remove a partly received snapshot", "err", err)
 		}
 	}

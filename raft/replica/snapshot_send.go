@@ -129,10 +129,10 @@ func (s *snapshotSender) createFile(view raft.View, name raft.Snapshot) error {
 func (s *snapshotSender) release(follower raft.NodeID) {
 	s.closeStream(follower)
 	delete(s.sources, follower)
-	if port, ok := s.snapshots.port.(interface{ DropCreated() error }); ok && len(s.sources) == 0 {
+	if len(s.sources) == 0 {
 		s.snapshots.mu.Lock()
 		defer s.snapshots.mu.Unlock()
-		if err := port.DropCreated(); err != nil {
+		if err := s.snapshots.port.DropCreated(); err != nil {
 			s.logger.Warn("cannot remove the snapshot file", "err", err)
 		}
 	}

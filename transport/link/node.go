@@ -33,10 +33,16 @@ type Outgoing interface {
 }
 
 // Prober is an Outgoing that needs keep-alives. It must be written to at least twice per Options.DeadPeerTimeout, so
-// that the peer knows that this node is alive. With a method ProbeInterval, it selects a shorter interval.
+// that the peer knows that this node is alive.
 type Prober interface {
 	// Probe writes a keep-alive. It is called by the goroutine that calls Write.
 	Probe() error
+}
+
+// IntervalProber is a Prober that selects a shorter interval between its keep-alives.
+type IntervalProber interface {
+	Prober
+	ProbeInterval() time.Duration
 }
 
 // Node holds the transport-independent state of the local node.

@@ -219,7 +219,7 @@ func (s *sender) pump(out Outgoing) error {
 	prober, ok := out.(Prober)
 	if ok {
 		interval := n.options.DeadPeerTimeout / probesPerTimeout
-		if own, ok := out.(interface{ ProbeInterval() time.Duration }); ok {
+		if own, ok := out.(IntervalProber); ok {
 			interval = own.ProbeInterval()
 		}
 		ticker := time.NewTicker(interval / 2)

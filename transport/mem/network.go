@@ -3,6 +3,7 @@ package mem
 import (
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
@@ -105,6 +106,17 @@ func (t *Transport) TimesRefused(reason transport.Refusal) uint64 { return t.nod
 // Doubters returns the configured peers that have not accepted this node since the last Reconnect, or since they last
 // refused it for having a wiped, copied or rolled-back data directory. See [link.Node.Doubters].
 func (t *Transport) Doubters() []raft.NodeID { return t.node.Doubters() }
+
+// Connections returns the peers with an inbound connection, and those with an outbound one.
+func (t *Transport) Connections() (from, to []raft.NodeID) { return t.node.Connections() }
+
+// ReplicationState returns the state of the lanes that carry entries to a peer. See [link.Node.ReplicationState].
+func (t *Transport) ReplicationState(id raft.NodeID) (connected bool, breaks uint64) {
+	return t.node.ReplicationState(id)
+}
+
+// CongestionLimited returns nil, because the transport has no congestion control.
+func (t *Transport) CongestionLimited() map[raft.NodeID]time.Duration { return nil }
 
 // Reconnect closes all connections and drops the queued messages. Each peer must accept this node again.
 func (t *Transport) Reconnect() { t.node.Reconnect() }

@@ -5,11 +5,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/transport/quic"
 )
-
-var _ replica.Prober = (*quic.Transport)(nil)
 
 // watchedPair connects two nodes. It returns the peers that node 1 reports as closed.
 func watchedPair(t *testing.T) (*nodePair, <-chan raft.NodeID) {

@@ -27,6 +27,8 @@ func (t *Transport) watch(c *connection) (stop func()) {
 	})
 }
 
+var _ link.IntervalProber = (*outgoing)(nil)
+
 // Probe implements link.Prober. It writes a keep-alive to each stream of the lane, for the peer's
 // Transport.watchStall. It does not block.
 func (o *outgoing) Probe() error {

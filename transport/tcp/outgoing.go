@@ -156,6 +156,8 @@ func (o *outgoing) watch() {
 	}
 }
 
+var _ link.Prober = (*outgoing)(nil)
+
 func (o *outgoing) Probe() error {
 	if err := o.conn.SetWriteDeadline(time.Now().Add(o.timeout)); err != nil {
 		return fmt.Errorf("set write deadline: %w", err)
