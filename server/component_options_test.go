@@ -1,45 +1,41 @@
 package server
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
 
-// The test gives each limit a distinct value, and looks for that value in the options of the components. A setting that
-// reaches no component would have no effect.
-func TestSettingsReachComponentOptions(t *testing.T) {
-	c := validConfig("d").WithDefaults()
-	enforcedByNode := []string{"KeyBytesMax", "ValueBytesMax", "KeysMax"} // the node enforces these itself
-	setDistinctValues(&c.Raft, 1000)
-	setDistinctValues(&c.Client, 2000)
-	o := c.replicaOptions()
-	checkPassedToComponents(t, c.Raft, []string{"AwaitLeaderSync"}, o.Core, o)
-	if o.Core.ApplyUnsynced || !validConfig("d").WithDefaults().replicaOptions().Core.ApplyUnsynced {
-		t.Error("ApplyUnsynced: want false if AwaitLeaderSync is set, and true by default")
+// A setting that reaches no part would have no effect.
+func TestSettingsReachTheirParts(t *testing.T) {
+	var c Config
+	replicaOptions := func() []any {
+		c := c
+		c.TickInterval = cmp.Or(c.TickInterval, DefaultTickInterval) // the election timeouts are divided by it
+		return []any{c.replicaOptions(), c.core()}
 	}
 
-	checkPassedToComponents(t, c.Client, enforcedByNode, c.respOptions())
+	// The node uses these settings itself, or passes them on under another name.
+	usedByNode := strings.Fields(`Node DataDir AdoptCopiedFolder Join PeerListen ClientListen AdminListen
+		ClientTLS ClientCertFile ClientKeyFile PasswordFile PasswordEnv
+		AdminTLS AdminCertFile AdminKeyFile AdminTokenFile AdminTokenEnv
+		Transport TLSDir LogStorage Sync Machine Reads Lease Heartbeat ElectionMin ElectionMax
+		DiskReserve WALPrimeBytes StateCacheBytes BlockCacheBytes EnableFaults OwnsProcess`)
+	checkSettingsReach(t, &c, usedByNode, func() []any { return append(replicaOptions(), c.transportOptions()) })
+	checkSettingsReach(t, &c.Raft, []string{"AwaitLeaderSync"}, replicaOptions)
+	checkSettingsReach(t, &c.Client, []string{"KeyBytesMax", "ValueBytesMax", "KeysMax"},
+		func() []any { return []any{c.respOptions()} })
+}
 
-	c.FEC = true
-	c.DeadPeerTimeout = time.Second
-	c.Congestion = "bbr"
-	c.AppendStreams = 3
-	c.HeartbeatDatagrams = true
-	c.Insecure = true
-	c.TickInterval = time.Minute
-	c.DiskStallMax = 5
-	c.LogBytesMax = 6
-	c.TraceOneIn = 7
-	if got := c.transportOptions(); got.DeadPeerTimeout != time.Second || got.Congestion != "bbr" ||
-		!got.FEC ||
-		got.AppendStreams != 3 || !got.HeartbeatDatagrams || !got.Insecure || got.Cluster != c.Cluster || got.Self != c.Node {
-		t.Errorf("got the transport options %+v, want the configured values", got)
-	}
-	if got := c.replicaOptions(); got.TickInterval != time.Minute || got.DiskStallMax != 5 || got.LogBytesMax != 6 ||
-		got.TraceOneIn != 7 {
-		t.Errorf("got the replica options %+v, want the configured values", got)
+func TestAwaitLeaderSyncDisablesApplyUnsynced(t *testing.T) {
+	for _, await := range []bool{false, true} {
+		c := Config{Raft: RaftLimits{AwaitLeaderSync: await}}.WithDefaults()
+		if got := c.core().ApplyUnsynced; got == await {
+			t.Errorf("AwaitLeaderSync = %v: got ApplyUnsynced = %v", await, got)
+		}
 	}
 }
 
@@ -55,32 +51,34 @@ func TestRoundTripMaxIsDerivedFromElectionTimeout(t *testing.T) {
 	}
 }
 
-// setDistinctValues assigns consecutive values, starting at first, to the integer fields of a struct, and sets its
-// boolean fields to true.
-func setDistinctValues(structPtr any, first int64) {
-	for i, v := 0, reflect.ValueOf(structPtr).Elem(); i < v.NumField(); i++ {
-		if f := v.Field(i); f.Kind() == reflect.Bool {
-			f.SetBool(true)
-		} else {
-			f.SetInt(first + int64(i))
-		}
-	}
-}
-
-// checkPassedToComponents checks that each field of settings has the same value in one of componentOptions. The fields
-// listed in enforcedByNode must not appear in any of componentOptions.
-func checkPassedToComponents(t *testing.T, settings any, enforcedByNode []string, componentOptions ...any) {
+// checkSettingsReach sets one field of *settings at a time, and looks for its value under the same name in the result
+// of partOptions. It skips the fields in exempt.
+func checkSettingsReach(t *testing.T, settings any, exempt []string, partOptions func() []any) {
 	t.Helper()
-	v := reflect.ValueOf(settings)
-	for i := range v.NumField() {
-		name := v.Type().Field(i).Name
-		reachesComponent := slices.ContainsFunc(componentOptions, func(options any) bool {
-			got := reflect.ValueOf(options).FieldByName(name)
-			return got.IsValid() && got.CanConvert(v.Field(i).Type()) &&
-				got.Convert(v.Field(i).Type()).Interface() == v.Field(i).Interface()
-		})
-		if reachesComponent == slices.Contains(enforcedByNode, name) {
-			t.Errorf("setting %s reaches a component: got %t, want %t", name, reachesComponent, !reachesComponent)
+	for field, setting := range reflect.ValueOf(settings).Elem().Fields() {
+		if !field.IsExported() || slices.Contains(exempt, field.Name) {
+			continue
 		}
+
+		switch {
+		case setting.CanInt():
+			setting.SetInt(12345)
+		case setting.CanUint():
+			setting.SetUint(12345)
+		case setting.Kind() == reflect.Bool:
+			setting.SetBool(true)
+		case setting.Kind() == reflect.String:
+			setting.SetString("value")
+		default:
+			continue // a group of settings, a list or a Go value
+		}
+
+		if !slices.ContainsFunc(partOptions(), func(options any) bool {
+			got := reflect.ValueOf(options).FieldByName(field.Name)
+			return got.IsValid() && got.CanConvert(field.Type) && got.Convert(field.Type).Equal(setting)
+		}) {
+			t.Errorf("setting %s reaches no part: assign it in part_options.go, or exempt it here", field.Name)
+		}
+		setting.Set(reflect.Zero(field.Type))
 	}
 }

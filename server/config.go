@@ -9,11 +9,9 @@ import (
 
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/internal/procs"
-	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
-	"github.com/raftmark/raftmark/server/resp"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/faultfs"
 	"github.com/raftmark/raftmark/transport"
@@ -418,9 +416,15 @@ func (c Config) WithDefaults() Config {
 
 // withDefaults fills in the defaults. Limits that resp.Options has under the same name take their default from there.
 func (l ClientLimits) withDefaults() ClientLimits {
-	var port resp.Options
-	settings.Pass(&port, l)
-	settings.Pass(&l, port.WithDefaults())
+	port := Config{Client: l}.respOptions().WithDefaults()
+	l.ConnectionsMax = port.ConnectionsMax
+	l.InflightRequestsMax = port.InflightRequestsMax
+	l.InflightBytesMax = port.InflightBytesMax
+	l.InflightBytesAllMax = port.InflightBytesAllMax
+	l.UnreadBytesMax = ByteLimit(port.UnreadBytesMax)
+	l.UnreadBytesAllMax = ByteLimit(port.UnreadBytesAllMax)
+	l.RequestTimeout = port.RequestTimeout
+
 	l.KeyBytesMax = cmp.Or(l.KeyBytesMax, DefaultKeyBytesMax)
 	l.ValueBytesMax = cmp.Or(l.ValueBytesMax, DefaultValueMax)
 	l.KeysMax = cmp.Or(l.KeysMax, DefaultKeysMax)
