@@ -461,7 +461,9 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 		"node with another token":      restoreTCPConfig(t, 2, peers, firstBackup, "other"),
 	} {
 		otherNode := startTCPNode(t, c)
-		poll.Until(t, name+" is refused", func() bool { return otherNode.transport.TimesRefused(transport.RefusedCluster) > 0 })
+		poll.Until(t, name+" is refused", func() bool {
+			return otherNode.transport.TimesRefused(transport.RefusedCluster) > 0
+		})
 		_ = otherNode.Abort()
 		if n.quarantine.silent() || n.Status().IsLeader() {
 			t.Fatalf("%s: node 1 is quarantined: %v, is the leader: %v; want neither", name, n.quarantine.silent(),

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/transport/quic"
 )
 
 // watchedPair connects two nodes. It returns the peers that node 1 reports as closed.
