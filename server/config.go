@@ -9,11 +9,9 @@ import (
 
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/internal/procs"
-	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
-	"github.com/raftmark/raftmark/server/resp"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/faultfs"
 	"github.com/raftmark/raftmark/transport"
@@ -244,7 +242,7 @@ type Config struct {
 	// Default: the key-value store of package kv.
 	OpenMachine func(dir string) (replica.Machine, error) `yaml:"-" json:"-"`
 	// PeerTransport is the transport for [TransportMem], which requires it. Other transports do not use it.
-	PeerTransport replica.Transport `yaml:"-" json:"-"`
+	PeerTransport PeerTransport `yaml:"-" json:"-"`
 	// PeerListener, ClientListener and AdminListener, when not nil, are used in place of PeerListen, ClientListen and
 	// AdminListen. The node closes them. PeerListener is a *net.TCPListener, for Transport tcp and tls.
 	PeerListener   net.Listener `yaml:"-" json:"-"`
@@ -418,9 +416,15 @@ func (c Config) WithDefaults() Config {
 
 // withDefaults fills in the defaults. Limits that resp.Options has under the same name take their default from there.
 func (l ClientLimits) withDefaults() ClientLimits {
-	var port resp.Options
-	settings.Pass(&port, l)
-	settings.Pass(&l, port.WithDefaults())
+	port := Config{Client: l}.respOptions().WithDefaults()
+	l.ConnectionsMax = port.ConnectionsMax
+	l.InflightRequestsMax = port.InflightRequestsMax
+	l.InflightBytesMax = port.InflightBytesMax
+	l.InflightBytesAllMax = port.InflightBytesAllMax
+	l.UnreadBytesMax = ByteLimit(port.UnreadBytesMax)
+	l.UnreadBytesAllMax = ByteLimit(port.UnreadBytesAllMax)
+	l.RequestTimeout = port.RequestTimeout
+
 	l.KeyBytesMax = cmp.Or(l.KeyBytesMax, DefaultKeyBytesMax)
 	l.ValueBytesMax = cmp.Or(l.ValueBytesMax, DefaultValueMax)
 	l.KeysMax = cmp.Or(l.KeysMax, DefaultKeysMax)

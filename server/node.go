@@ -176,7 +176,7 @@ func (n *Node) open() (err error) {
 	n.incarnation = p.incarnationID.Incarnation
 	n.config.known = p.known
 	n.setMembers(n.config.initialMembers(), 0)
-	n.quarantine = newQuarantine(p.transport, p.claims)
+	n.quarantine = &quarantine{PeerTransport: p.transport, claims: p.claims}
 	n.reach = &reachReports{Transport: n.quarantine}
 
 	if n.recorder, err = openRecorder(n.config, p.watch); err != nil {
@@ -201,7 +201,7 @@ func (n *Node) open() (err error) {
 	o.Logger = n.config.Logger.With("node", uint64(n.config.Node))
 	o.Observe = n.observe
 	o.OnAdmissionWindow = n.window.Resize
-	o.Telemetry, o.Procs = p.telemetry.Handle(), n.config.procs.Handle()
+	o.Telemetry, o.Procs = p.telemetry, n.config.procs
 	o.OldestDiskOperation = func() time.Duration { return p.watch.Oldest().Age() }
 	n.configureSpace(&o)
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
-	"github.com/raftmark/raftmark/transport"
 )
 
 // The Raft core promotes a learner only after it has caught up with the leader. The learner must also be connected to
@@ -81,7 +80,7 @@ func (n *Node) updateReach() {
 		n.reach.own.Store(nil)
 		return
 	}
-	connected, _ := n.connectedPeers()
+	connected := n.connectedPeers()
 	report := reach{configuration: now.index}
 	for i := range now.configuration.Members {
 		if slices.Contains(connected, now.configuration.Members[i].ID) {
@@ -93,17 +92,17 @@ func (n *Node) updateReach() {
 
 // checkPromotions returns an error that wraps raft.ErrNotCaughtUp unless each learner to be promoted is connected to
 // all voters of the resulting configuration. Voters that the leader cannot reach are ignored, so that a failed node can
-// be replaced. Learners that run an earlier release send no report and are not checked.
+// be replaced.
 func (n *Node) checkPromotions(changes []raft.Change) error {
 	now := n.members.Load()
 	next, invalid := now.configuration.With(changes)
-	up, known := n.connectedPeers()
-	if invalid != nil || !known || !n.isLeader() {
+	up := n.connectedPeers()
+	if invalid != nil || !n.isLeader() {
 		return nil //nolint:nilerr // the core refuses the change, with a better reason
 	}
 
 	for _, c := range changes {
-		if c.Kind != raft.Promote || n.settingsCheck.protocolOf(c.ID) < transport.AnnouncingProtocol {
+		if c.Kind != raft.Promote {
 			continue
 		}
 

@@ -12,7 +12,6 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
-	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
@@ -172,7 +171,7 @@ func TestStateMachineKindCompatibility(t *testing.T) {
 		a, b string
 		want bool
 	}{
-		{kv.Kind, "kv/1", true}, {kv.Kind, "", true}, {"own", "own/counter/1", true},
+		{kv.Kind, "kv/1", true}, {kv.Kind, "", false}, {"own", "own/counter/1", true},
 		{kv.Kind, "kv/2", false}, {kv.Kind, "null", false}, {kv.Kind, "own", false}, {"own/a/1", "own/a/2", false},
 	} {
 		if compatibleMachines(c.a, c.b) != c.want || compatibleMachines(c.b, c.a) != c.want {
@@ -183,10 +182,10 @@ func TestStateMachineKindCompatibility(t *testing.T) {
 
 // appendDropper drops the MsgAppend messages to one node.
 type appendDropper struct {
-	replica.Transport
+	PeerTransport
 	targetID *atomic.Uint64
 }
 
 func (l *appendDropper) Send(m raft.Message) bool {
-	return (m.Kind != raft.MsgAppend || uint64(m.To) != l.targetID.Load()) && l.Transport.Send(m)
+	return (m.Kind != raft.MsgAppend || uint64(m.To) != l.targetID.Load()) && l.PeerTransport.Send(m)
 }

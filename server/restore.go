@@ -236,7 +236,7 @@ func (c Config) restore(s *source, token string) (err error) {
 		return err
 	}
 
-	if s.kind == "" || !compatibleMachines(kind, s.kind) {
+	if !compatibleMachines(kind, s.kind) {
 		return ConfigError{fmt.Errorf("the state machine is of kind %q, but the source is of kind %.80q%s",
 			kind, s.kind, adviseKind(s.kind))}
 	}
@@ -344,7 +344,9 @@ func (s *source) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// RestoredFromIndex returns the index at which the state was saved. The state machines of package kv call it.
+var _ kv.RestoredStream = (*source)(nil)
+
+// RestoredFromIndex implements kv.RestoredStream.
 func (s *source) RestoredFromIndex() raft.Index { return s.result.Last.Index }
 
 // identity hashes the restore parameters and the state read so far. The final call, made after the whole state is read,

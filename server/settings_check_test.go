@@ -18,9 +18,8 @@ import (
 // The cluster ID and initial voters in a handshake decide whether the peer is accepted.
 func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
 	handshake := func(s transport.Standing) transport.Greeting {
-		return transport.Greeting{Node: 2, Protocol: transport.StandingProtocol, Standing: s}
+		return transport.Greeting{Node: 2, Standing: s}
 	}
-	oldProtocolHandshake := transport.Greeting{Node: 2, Protocol: transport.StandingProtocol - 1}
 
 	for _, c := range []struct {
 		name  string
@@ -34,9 +33,6 @@ func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
 			transport.RefusedNone},
 		{"same ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 7}), transport.RefusedNone},
 		{"other ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 8}), transport.RefusedCluster},
-		{"older protocol, no cluster ID", transport.Standing{Founders: 3}, oldProtocolHandshake, transport.RefusedNone},
-		{"older protocol, with a cluster ID", transport.Standing{ClusterID: 7}, oldProtocolHandshake,
-			transport.RefusedVersion},
 		{"different initial voters", transport.Standing{Founders: 3}, handshake(transport.Standing{Founders: 4}),
 			transport.RefusedCluster},
 		{"new peer with different initial voters", transport.Standing{ClusterID: 7, Founders: 3},
@@ -66,7 +62,7 @@ func TestNodeWithOtherInitialVotersIsRefused(t *testing.T) {
 	poll.Until(t, "nodes 1 and 2 have a cluster ID", func() bool { return firstNode.ClusterID() != 0 })
 	mismatchedNode := startTCPNode(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers})
 	poll.Until(t, "node 3, which has five initial voters, is refused", func() bool {
-		return mismatchedNode.timesRefused(transport.RefusedCluster) >= 2 || mismatchedNode.ClusterID() != 0
+		return mismatchedNode.transport.TimesRefused(transport.RefusedCluster) >= 2 || mismatchedNode.ClusterID() != 0
 	})
 	if s := mismatchedNode.replica.Status(); s.LastIndex != 0 || mismatchedNode.ClusterID() != 0 {
 		t.Errorf("node 3 accepted %d entries of cluster %v", s.LastIndex, mismatchedNode.ClusterID())

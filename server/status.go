@@ -18,7 +18,7 @@ type Status struct {
 	ClusterID ClusterID   `json:"cluster_id,omitzero"`
 	Node      raft.NodeID `json:"node"`
 	PID       int         `json:"pid"`
-	// Version is the node's build version. Nodes of the first release omit it.
+	// Version is the node's build version.
 	Version     string `json:"version,omitempty"`
 	Incarnation uint64 `json:"incarnation"`
 	// Adoptions counts how often the node accepted a copied data directory; see [Config.AdoptCopiedFolder].
@@ -157,16 +157,12 @@ func (n *Node) Status() Status {
 		status.Identity = &now
 	}
 
-	var refusedBy map[string]uint64
-	status.Transport = n.transportMetrics()
-	if status.Transport != nil {
-		refusedBy = status.Transport.RefusedBy
-	}
+	status.Transport = new(n.transport.Metrics())
 	if s.Recover != (raft.EntryID{}) {
 		status.Raft.Recover = &s.Recover
 	}
 
-	status.Removed = removed(&s, refusedBy)
+	status.Removed = removed(&s, status.Transport.RefusedBy)
 	status.NotReady = n.notReady(&s, &status, time.Now())
 	status.Ready = status.NotReady == ""
 	if n.clients != nil {

@@ -32,13 +32,12 @@ import (
 type parts struct {
 	log               replica.Log
 	machine           machine
-	transport         replica.Transport
+	transport         PeerTransport
 	identity          *identity.Identity // nil unless a port uses TLS
 	snapshots         replica.Snapshots
 	claim             *storage.Claim      // the directory lock; set only if the log does not own it
 	dirLock           *storage.Claim      // the log's lock on the data directory; nil if the log is in memory
 	known             *raft.Configuration // see Config.known
-	bootstraps        bool                // the log is empty, and this node is an initial member
 	bootstrappedAlone bool                // this node was the only initial member of its cluster
 	cluster           storage.Cluster     // persisted in the data directory if the start succeeds
 	claims            *claims
@@ -75,7 +74,7 @@ func openParts(c Config) (p parts, err error) {
 	p.watch = &hookfs.Watch{}
 	p.files = datafiles.New(pebble.SystemFS(), c.dirsThatMayBeEmpty()...)
 	if c.EnableFaults {
-		p.faults = faultfs.NewIn(p.files, c.DataDir)
+		p.faults = faultfs.New(p.files, c.DataDir)
 		if err := p.faults.Add(c.DiskFaults...); err != nil {
 			return p, ConfigError{err} // already checked by Validate
 		}
@@ -146,8 +145,8 @@ func (p *parts) openLog(c Config) error {
 		AdoptCopied:   c.AdoptCopiedFolder,
 		WALPrimeBytes: c.WALPrimeBytes,
 		Logger:        c.Logger,
-		Telemetry:     c.telemetry.Handle(),
-		Procs:         c.procs.Handle(),
+		Telemetry:     c.telemetry,
+		Procs:         c.procs,
 	}
 
 	fs := p.fs()
@@ -220,9 +219,9 @@ func (p *parts) openMachine(c Config) (machine, error) {
 
 	durable := c.LogStorage != StorageMem
 	dir := storage.MachineDir(c.DataDir)
-	o := kv.Options{Dir: dir, Logger: c.Logger, Telemetry: c.telemetry.Handle()}
+	o := kv.Options{Dir: dir, Logger: c.Logger, Telemetry: c.telemetry}
 	memory := kv.MemOptions{Dir: dir}
-	o.Procs = c.procs.Handle()
+	o.Procs = c.procs
 	o.MemTableBytes = int(c.StateCacheBytes / stateCacheFlushes)
 	o.CacheBytes = int(c.BlockCacheBytes)
 	o.KeepFreeBytes = uint64(max(0, int64(c.DiskReserve))) / reclaimKeepsPart
@@ -316,7 +315,7 @@ func (p *parts) openIdentity(c Config) error {
 	return nil
 }
 
-func (p *parts) newTransport(c Config) (replica.Transport, error) {
+func (p *parts) newTransport(c Config) (PeerTransport, error) {
 	if c.Transport == TransportMem {
 		return c.PeerTransport, nil
 	}
@@ -349,7 +348,7 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 		}
 	}
 
-	var t replica.Transport
+	var t PeerTransport
 	var err error
 	if o.Faults, err = p.openLinks(c); err != nil {
 		return nil, err

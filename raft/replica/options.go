@@ -16,8 +16,7 @@ import (
 type Options struct {
 	// Core configures the protocol, with times in ticks. A lease must be two ticks shorter than the minimum election
 	// timeout, because the timeout may start up to one tick late and its last tick may already be buffered.
-	// Core.Incarnation defaults to the result of the Log's optional Incarnation() uint64 method, or else to the current
-	// time.
+	// Core.Incarnation defaults to the count of an [IncarnationLog], or else to the current time.
 	Core raft.Config
 	// TickInterval is the length of a tick. Default 5 ms. A lower value gives finer election timeouts and wakes an idle
 	// node more often. With a tick of up to 5 ms, a follower applies small batches once per tick, unless a read waits.
@@ -109,10 +108,10 @@ type Options struct {
 	TraceKeptMax int
 
 	// Telemetry is set by package server to collect data for "raftmark explain". Other callers leave it zero.
-	Telemetry Telemetry
+	Telemetry *telemetry.Recorder
 	// Procs lets background work raise GOMAXPROCS on a node that shares CPUs. Package server sets it; other callers leave
 	// it zero.
-	Procs Procs
+	Procs *procs.Limiter
 
 	// Logger receives lifecycle events; nil discards them. It is called through a bounded queue, so its handler may block.
 	Logger *slog.Logger
@@ -211,9 +210,3 @@ func (o Options) Validate() error {
 	errs.Check(o.TraceKeptMax <= TraceKeptLimit, "TraceKeptMax: %d; want at most %d", o.TraceKeptMax, TraceKeptLimit)
 	return errs.Err()
 }
-
-// Telemetry is an opaque handle to the recorder of a node.
-type Telemetry = telemetry.Handle
-
-// Procs is an opaque handle with which background work raises GOMAXPROCS.
-type Procs = procs.Handle

@@ -35,7 +35,7 @@ var (
 	// ErrNoLeader means that none of the responding nodes is the leader.
 	ErrNoLeader = errors.New("no leader")
 	// ErrRefused means that the leader, or every node that was reached, refuses the token or the host name, or that its
-	// TLS does not match the client's. Such an error also matches ErrNoLeader or ErrNoAnswer, and is not retried.
+	// TLS does not match the client's. Such a request is not retried.
 	ErrRefused = errors.New("access refused")
 	// errOtherCluster means that a node does not belong to the target cluster.
 	errOtherCluster = errors.New("another cluster")
@@ -183,7 +183,7 @@ func (c *Client) belongs(a *seen) error {
 		c.meant.name, c.meant.id = cmp.Or(c.meant.name, a.Cluster), cmp.Or(c.meant.id, a.ClusterID)
 	}
 	differ := c.meant.id != 0 && a.ClusterID != 0 && c.meant.id != a.ClusterID
-	if differ || (c.meant.name != "" && a.Cluster != "" && c.meant.name != a.Cluster) {
+	if differ || (c.meant.name != "" && c.meant.name != a.Cluster) {
 		return fmt.Errorf("%w: node %d belongs to %q with ID %v, want %q with ID %v",
 			errOtherCluster, a.Node, a.Cluster, a.ClusterID, c.meant.name, c.meant.id)
 	}
