@@ -147,7 +147,7 @@ func (o InprocOptions) configs(ports *loopback.Ports) ([]server.Config, error) {
 
 func memTransport(
 	network *mem.Network, id raft.NodeID, peers map[raft.NodeID]server.Peer,
-) (replica.Transport, error) {
+) (server.PeerTransport, error) {
 	addresses := make(map[raft.NodeID]string, len(peers))
 	for peer, at := range peers {
 		addresses[peer] = at.Peer

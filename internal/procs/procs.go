@@ -89,13 +89,3 @@ func (b *Blocking) Took(d time.Duration) {
 		}
 	}
 }
-
-// Handle is an opaque reference to a Limiter. Public option structs use it, so that the Limiter's methods do not become
-// part of their API.
-type Handle struct{ limiter *Limiter }
-
-// Handle returns a handle for l. The receiver may be nil.
-func (l *Limiter) Handle() Handle { return Handle{l} }
-
-// Of returns the Limiter of h, or nil.
-func Of(h Handle) *Limiter { return h.limiter }

@@ -32,7 +32,7 @@ func TestLimiterSetsGOMAXPROCSToOneExceptDuringBorrow(t *testing.T) {
 		action func()
 		want   int
 	}{
-		{"Return on a nil Limiter", Of(Handle{}).Return, 3},
+		{"Return on a nil Limiter", (*Limiter)(nil).Return, 3},
 		{"Return at the end of startup", l.Return, 1},
 		{"two calls of Borrow and one of Return", func() { l.Borrow(); l.Borrow(); l.Return() }, 3},
 		{"second call of Return", l.Return, 1},
