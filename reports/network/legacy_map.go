@@ -71,8 +71,8 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 	}
 }
 
-// lightRatios returns the heat map of earlier releases, whose data file programs read, for a study with advice. Their
-// load is today's light load.
+// lightRatios returns the heat map of QUIC against TCP under the light load. A study with advice writes its files, but
+// does not show it on the page.
 func (s *Study) lightRatios() []plot.Figure {
 	light := Study{payload: int64(s.measured(stacks.Light()).PayloadBytes)}
 	light.cells = slices.DeleteFunc(slices.Clone(s.cells), func(c *cell) bool { return c.load != stacks.Light().Name })

@@ -29,7 +29,7 @@ func Render(dir string) (page string, err error) {
 // first and the page last. It leaves the user's files untouched.
 func (s *Study) Write() (path string, err error) {
 	d := s.document()
-	figures := layout.Figures(d, s.lightRatios()...)
+	figures := append(layout.Figures(d), s.lightRatios()...)
 	err = outdir.Update(s.dir, func(fresh string) error {
 		if err := plot.WriteVectors(filepath.Join(fresh, figuresDir), figures); err != nil {
 			return err

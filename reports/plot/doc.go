@@ -3,7 +3,7 @@
 //
 //	WaitDots, Slowest, OutageCDF, FaultDots, FaultOverlay, PhaseStack, Spectrum, LatencyTimeline, ThroughputTimeline,
 //	Calibration, Course, Elections, Frontier, Restarts, Panels, Concurrency, Ratios, LaneDelays, Saturation,
-//	SpaceTimeDiagram, LatencyHeatMap, ResponseScatter, ConfigMap, DuelMap, GridRows, ServerWaits
+//	SpaceTimeDiagram, LatencyHeatMap, ResponseScatter, ConfigMap, DuelMap, ServerWaits
 //	      │ data
 //	      ▼
 //	   Figure ──► SVG                a standalone file with a white background

@@ -151,3 +151,10 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 	}
 	return d.Figure(o.Name, o.Title, g.Draw)
 }
+
+// amount returns an axis value without its unit, because the CSV column name already includes the unit.
+func amount(a ConfigAxis, i int) string {
+	number, _, _ := strings.Cut(a.Values[i], " ")
+	return strings.TrimSuffix(number, "%")
+}
+

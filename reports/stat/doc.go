@@ -7,9 +7,4 @@
 // The q-quantile of n values is the value of rank ⌈q·n⌉. The median of an even number of values is the midpoint of the
 // middle two. Intervals are distribution-free, but require independent values: trials are independent, and the
 // operations of one run are not.
-//
-// # Rank tests
-//
-// [RankSum], [Shift], [Ratio], [RatioInterval], [Holm], [SampleFor] and [Disjoint] are kept for external callers.
-// raftmark itself uses the statistical test that package reports/versus describes.
 package stat

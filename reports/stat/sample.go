@@ -50,17 +50,6 @@ func (s Sample) OrderStatistic(q float64) float64 { return stats.Quantile(s, q) 
 // false if the sample is too small.
 func (s Sample) Interval(q float64) (low, high float64, ok bool) { return stats.QuantileInterval(s, q) }
 
-// Disjoint reports whether the 95% confidence intervals of the q-quantile of two samples do not overlap. ok is false if
-// either sample is too small. An overlap does not show that the quantiles are equal.
-func Disjoint(a, b Sample, q float64) (disjoint, ok bool) {
-	aLow, aHigh, aOK := a.Interval(q)
-	bLow, bHigh, bOK := b.Interval(q)
-	if !aOK || !bOK {
-		return false, false
-	}
-	return aHigh < bLow || bHigh < aLow, true
-}
-
 // Step is a step of an empirical CDF: the fraction P of the sample is at most X.
 type Step struct{ X, P float64 }
 

@@ -84,23 +84,6 @@ func TestIntervalCoversTheTrueQuantile(t *testing.T) {
 	}
 }
 
-func TestDisjoint(t *testing.T) {
-	lowSample := sequenceSample(10)
-	highSample := make(stat.Sample, 10)
-	for i := range highSample {
-		highSample[i] = 100 + float64(i)
-	}
-	if disjoint, ok := stat.Disjoint(lowSample, highSample, .5); !disjoint || !ok {
-		t.Errorf("distant samples: got disjoint = %v, ok = %v; want true, true", disjoint, ok)
-	}
-	if disjoint, ok := stat.Disjoint(lowSample, lowSample, .5); disjoint || !ok {
-		t.Errorf("identical samples: got disjoint = %v, ok = %v; want false, true", disjoint, ok)
-	}
-	if _, ok := stat.Disjoint(lowSample, sequenceSample(5), .5); ok {
-		t.Error("sample of 5 values: got ok = true, want false")
-	}
-}
-
 func TestECDF(t *testing.T) {
 	got := stat.Sorted([]float64{3, 1, 3, 2}).ECDF()
 	want := []stat.Step{{X: 1, P: .25}, {X: 2, P: .5}, {X: 3, P: 1}}

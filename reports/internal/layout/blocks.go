@@ -111,18 +111,9 @@ func Figure(d page.Document, name string) (found page.Figure, ok bool) {
 	return found, ok
 }
 
-// Figures returns the charts to write: those of a page, and the extra ones. It repeats a renamed chart under its former
-// name, because programs read its data file.
-func Figures(d page.Document, extra ...plot.Figure) (all []plot.Figure) {
+// Figures returns all charts of a page.
+func Figures(d page.Document) (all []plot.Figure) {
 	eachFigure(&d, func(f *page.Figure) { all = append(all, f.Figure) })
-	all = append(all, extra...)
-	former := map[string]string{"ratio-by-load": "ratio", "quic-over-tcp": "quic-over-plain-tcp"}
-	for _, f := range all {
-		if name, ok := former[f.Name]; ok {
-			f.Name = name
-			all = append(all, f)
-		}
-	}
 	return all
 }
 
