@@ -138,7 +138,7 @@ func TestInvalidArmDoesNotHideTheOthers(t *testing.T) {
 
 			const clause = "; QUIC is invalid (latency not steady)"
 			const reason = "INVALID: “QUIC”, run 1: latency was not steady: the median response time went from 6ms"
-			if r.Stamp != reports.StampInvalid || r.Document.Stamp != "" {
+			if r.Stamp != page.StampInvalid || r.Document.Stamp != "" {
 				t.Errorf("got the stamp %q, and %q on the page; want an invalid result with a title", r.Stamp, r.Document.Stamp)
 			}
 
@@ -168,16 +168,16 @@ func TestResultWithoutTrustworthyArmStatesNoFinding(t *testing.T) {
 		edit func(*result.Summary)
 		want string
 	}{
-		"all arms":    {withFinding(drift(), "transport=tcp", "transport=quic"), reports.StampInvalid},
-		"interrupted": {in(finding.Interrupted), reports.StampInvalid},
-		"unfinished":  {in(finding.Unfinished), reports.StampInvalid},
-		"ended early": {in(finding.EndedEarly), reports.StampInvalid},
-		"server down": {in(finding.ServerDown), reports.StampInvalid},
-		"no reason":   {func(s *result.Summary) { s.Verdict = result.VerdictInvalid }, reports.StampInvalid},
+		"all arms":    {withFinding(drift(), "transport=tcp", "transport=quic"), page.StampInvalid},
+		"interrupted": {in(finding.Interrupted), page.StampInvalid},
+		"unfinished":  {in(finding.Unfinished), page.StampInvalid},
+		"ended early": {in(finding.EndedEarly), page.StampInvalid},
+		"server down": {in(finding.ServerDown), page.StampInvalid},
+		"no reason":   {func(s *result.Summary) { s.Verdict = result.VerdictInvalid }, page.StampInvalid},
 		"lost write in the invalid arm": {func(s *result.Summary) {
 			withFinding(drift(), "transport=quic")(s)
 			s.Arms[1].Safety.Lost = 1
-		}, reports.StampUnsafe},
+		}, page.StampUnsafe},
 	} {
 		dir := reporttest.Write(t, reporttest.Matrix{Axes: []string{"transport=tcp,quic"}, Runs: 3}.Write)
 		editSummary(t, dir, c.edit)
@@ -198,7 +198,7 @@ func TestOverloadedArmKeepsItsBoundsNextToInvalidArm(t *testing.T) {
 	r := reporttest.Render(t, dir)
 	reporttest.Contains(t, r.Compact, "batching off, pipelining on is invalid", "≥ 5 s", "13 ms",
 		"OVERLOADED: “batching off, pipelining off” achieved")
-	if r.Stamp != reports.StampInvalid {
+	if r.Stamp != page.StampInvalid {
 		t.Errorf("got the stamp %q, want INVALID", r.Stamp)
 	}
 }
@@ -269,7 +269,7 @@ func TestOverviewQuotesTheValidArmsOfEachPart(t *testing.T) {
 			reporttest.Contains(t, r.Compact, overview.Latency+": INVALID: “"+invalid+"”")
 			reporttest.Contains(t, r.Document.Lead, "no valid result for", "latency ("+invalid+")")
 			reporttest.Contains(t, r.Headline, "commit, QUIC", "!commit, "+invalid)
-			if r.Stamp != reports.StampInvalid {
+			if r.Stamp != page.StampInvalid {
 				t.Errorf("got the stamp %q, want INVALID", r.Stamp)
 			}
 		}

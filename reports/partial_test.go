@@ -16,7 +16,7 @@ func TestVerdictNamesTheOnlyArmWithAValue(t *testing.T) {
 	o := reporttest.Small()
 	o.Trials = 6
 	o.Amend = func(s *result.Summary, _ *[]result.Trial) { s.Arms[1].Steady.ResponseUs.P50 = nil }
-	verdict := strings.Join(reporttest.Render(t, reporttest.WriteTrials(t, o)).Verdict, "\n")
+	verdict := strings.Join(reporttest.Render(t, reporttest.WriteTrials(t, o)).Document.Verdict, "\n")
 	if !strings.Contains(verdict, "ms (TCP) at 100 ops/s") {
 		t.Errorf("the verdict does not attribute the median to TCP:\n%s", verdict)
 	}
@@ -39,7 +39,7 @@ func TestVerdictClaimsOnlyCheckedSafety(t *testing.T) {
 	} {
 		o := reporttest.Small()
 		o.Amend = func(s *result.Summary, _ *[]result.Trial) { c.amend(s) }
-		verdict := reporttest.Render(t, reporttest.WriteTrials(t, o)).Verdict
+		verdict := reporttest.Render(t, reporttest.WriteTrials(t, o)).Document.Verdict
 		safety := verdict[len(verdict)-1]
 		if c.safetyComesFirst {
 			safety = verdict[0]
@@ -74,7 +74,7 @@ func TestOverviewReportsSmallestSample(t *testing.T) {
 	}
 
 	rendered := reporttest.Render(t, reporttest.WriteTrials(t, o))
-	verdict := strings.Join(rendered.Verdict, "\n")
+	verdict := strings.Join(rendered.Document.Verdict, "\n")
 	reporttest.Contains(t, verdict, "across 5 fault types (n = 2)")
 }
 

@@ -24,11 +24,7 @@ type Rendered struct {
 	Compact string
 	// Answer is the end of Headline: the ratios and the outcome of a comparison. It is empty for other results.
 	Answer string
-	// Question is the question that the experiment answers.
-	Question string
-	// Verdict holds the findings, as sentences.
-	Verdict []string
-	// Stamp is the validity label: UNSAFE, INVALID, OVERLOADED, or empty if the verdict is ok. Reasons explains the label.
+	// Stamp is the validity label, such as [page.StampInvalid], or empty if the verdict is ok. Reasons explains it.
 	// An INVALID result can have valid arms, which the summaries then describe; see Document.InvalidArms.
 	Stamp   string
 	Reasons []string
@@ -37,15 +33,6 @@ type Rendered struct {
 	// Document is the whole report. Package site builds its preview from it.
 	Document page.Document
 }
-
-// Values of Rendered.Stamp.
-const (
-	StampInvalid = layout.StampInvalid
-	StampUnsafe  = layout.StampUnsafe
-	// StampOverloaded marks a valid measurement in which some arm did not keep up with the load. The verdict of such a
-	// result is "invalid", because its latencies are only lower bounds.
-	StampOverloaded = layout.StampOverloaded
-)
 
 // ErrResult is wrapped by errors for a directory that is missing, corrupt, not a result, or has an unknown schema.
 var ErrResult = errors.New("unusable result")
@@ -124,8 +111,6 @@ func write(dir string, made layout.Report, vectorsOnly bool) (Rendered, error) {
 		Headline: made.Headline,
 		Compact:  made.Compact,
 		Answer:   made.Answer,
-		Question: d.Question,
-		Verdict:  d.Verdict,
 		Stamp:    made.Stamp,
 		Reasons:  made.Reasons,
 		Document: d,

@@ -19,6 +19,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
@@ -141,8 +142,8 @@ func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
 		stamp   string
 		reason  string
 	}{
-		{result.VerdictInvalid, reports.StampInvalid, "generator"},
-		{result.VerdictUnsafe, reports.StampUnsafe, "2 acknowledged writes are lost"},
+		{result.VerdictInvalid, page.StampInvalid, "generator"},
+		{result.VerdictUnsafe, page.StampUnsafe, "2 acknowledged writes are lost"},
 	} {
 		o := reporttest.Small()
 		o.Verdict = c.verdict
@@ -179,8 +180,8 @@ func TestLostWriteOverridesStoredVerdict(t *testing.T) {
 		result.ChecksumsFile))); err != nil {
 		t.Fatal(err)
 	}
-	if got := reporttest.Render(t, dir).Stamp; got != reports.StampUnsafe {
-		t.Errorf("got %q, want %q", got, reports.StampUnsafe)
+	if got := reporttest.Render(t, dir).Stamp; got != page.StampUnsafe {
+		t.Errorf("got %q, want %q", got, page.StampUnsafe)
 	}
 }
 
@@ -316,7 +317,7 @@ func TestEmptySummaryIsInvalid(t *testing.T) {
 		w.WriteSummary(result.Summary{Verdict: result.VerdictInvalid}), w.Close()); err != nil {
 		t.Fatal(err)
 	}
-	if got := reporttest.Render(t, dir).Stamp; got != reports.StampInvalid {
+	if got := reporttest.Render(t, dir).Stamp; got != page.StampInvalid {
 		t.Errorf("got warning stamp %q, want INVALID", got)
 	}
 }

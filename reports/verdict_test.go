@@ -26,7 +26,7 @@ func manyArmsAndFaults() resulttest.Options {
 // The verdict and the list of sections stay short, however many arms and faults there are.
 func TestPageStaysShort(t *testing.T) {
 	rendered := cachedReport(t, manyArmsAndFaults())
-	verdict := strings.Join(rendered.Verdict, "\n")
+	verdict := strings.Join(rendered.Document.Verdict, "\n")
 	if d := rendered.Document; len(verdict) > 1000 || len(d.Sections) > 8 || len(d.First) > 4 {
 		t.Errorf("got %d sections and %d charts, want at most 8 sections, 4 charts and 1000 bytes in the verdict:\n%s",
 			len(d.Sections), len(d.First), verdict)
@@ -40,7 +40,7 @@ func TestVerdictStartsWithLostWrites(t *testing.T) {
 	t.Parallel()
 	o := manyArmsAndFaults()
 	o.Verdict = result.VerdictUnsafe
-	if got := reporttest.Render(t, reporttest.WriteTrials(t, o)).Verdict; !strings.Contains(got[0],
+	if got := reporttest.Render(t, reporttest.WriteTrials(t, o)).Document.Verdict; !strings.Contains(got[0],
 		"writes are lost") || len(got) > 5 {
 		t.Errorf("got verdict %q, want at most 5 sentences, the first about lost writes", got)
 	}

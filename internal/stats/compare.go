@@ -136,33 +136,6 @@ func (r Rule) Regression(a, b Group, limit float64) Comparison {
 	})
 }
 
-// P returns the two-sided, Bonferroni-corrected p-value for the null hypothesis that a and b do not differ.
-func (r Rule) P(a, b Group) float64 {
-	terms := []term{{summarize(a), -1}, {summarize(b), 1}}
-	center := estimate(terms)
-	deviation, freedom, grid, ok := spread(terms, 0)
-	grid += math.Log1p(r.Drift)
-	if below, above := slack(terms); center > 0 {
-		grid += below
-	} else {
-		grid += above
-	}
-	if !ok || math.Abs(center) <= grid || (a.LowerBound && center > 0) || (b.LowerBound && center < 0) {
-		return 1
-	}
-	p := 0.0
-	if s, ok := paired(terms); ok {
-		p = s.pValue(math.Abs(center)-grid, alpha/r.correction())
-	} else if deviation > 0 {
-		p = 2 * tSurvival((math.Abs(center)-grid)/deviation, freedom)
-	}
-	return min(1, p*r.correction())
-}
-
-func tSurvival(t, freedom float64) float64 {
-	return distuv.StudentsT{Sigma: 1, Nu: freedom}.Survival(t)
-}
-
 // summary holds the statistics of a group's logarithms.
 type summary struct {
 	n              int // 0 if the group is unusable

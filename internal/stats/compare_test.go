@@ -85,10 +85,6 @@ func TestWelchInterval(t *testing.T) {
 	if math.Abs(math.Log(c.Low)-(3-halfWidth)) > 1e-3 || math.Abs(math.Log(c.High)-(3+halfWidth)) > 1e-3 {
 		t.Errorf("got comparison %+v, want a confidence interval of exp(3 ± 2.267)", c)
 	}
-	// t = 3.674 with 4 degrees of freedom has p = 0.0213.
-	if p := (Rule{Comparisons: 2}).P(expGroup(1), expGroup(4)); math.Abs(p-2*.0213) > 1e-3 {
-		t.Errorf("got p = %v, want 0.0426 after the correction for two comparisons", p)
-	}
 }
 
 func TestCompareOutcomes(t *testing.T) {

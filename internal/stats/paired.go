@@ -127,17 +127,3 @@ func (p pairing) halfWidth(alpha float64, more int) float64 {
 	}
 	return t * p.standardError * math.Sqrt(float64(p.Blocks)/n)
 }
-
-// pValue returns the smallest error rate at which the interval excludes a distance from the mean. alpha is the error
-// rate by which the rounds ended.
-func (p pairing) pValue(distance, alpha float64) float64 {
-	if !p.bounded(0) {
-		return 1
-	}
-	t := min(distance/p.standardError, tMax)
-	value := 1 / evidence(p.Blocks, p.freedom, t) / (1 - lastLookShare)
-	if share := p.share(alpha); share > 0 {
-		value = min(value, 2*tSurvival(t, p.freedom)/share)
-	}
-	return value
-}

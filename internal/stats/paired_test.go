@@ -11,7 +11,8 @@ import (
 // runUntilConclusive simulates an experiment that measures a and b once per round, compares them after every round, and
 // stops at the first conclusive outcome. The true value of b is factor times that of a. The host's speed varies by 50%
 // between rounds, and each measurement has 10% independent noise.
-func runUntilConclusive(random *rand.Rand, rule Rule, factor float64, rounds int) (c Comparison, a, b Group) {
+func runUntilConclusive(random *rand.Rand, rule Rule, factor float64, rounds int) (c Comparison) {
+	var a, b Group
 	for round := 1; round <= rounds && (round == 1 || c.Outcome == Inconclusive); round++ {
 		hostOffset := 0.5 * random.NormFloat64()
 		a.Values = append(a.Values, math.Exp(hostOffset+0.1*random.NormFloat64()))
@@ -22,7 +23,7 @@ func runUntilConclusive(random *rand.Rand, rule Rule, factor float64, rounds int
 		b.Final = a.Final
 		c = rule.Compare(a, b)
 	}
-	return c, a, b
+	return c
 }
 
 func TestPairedComparisonKeepsErrorRatesWithEarlyStopping(t *testing.T) {
@@ -43,13 +44,9 @@ func TestPairedComparisonKeepsErrorRatesWithEarlyStopping(t *testing.T) {
 		n := 0
 		for range experiments {
 			rule := Rule{Margin: c.margin}
-			got, a, b := runUntilConclusive(random, rule, c.factor, 40)
+			got := runUntilConclusive(random, rule, c.factor, 40)
 			if got.Outcome == c.outcome {
 				n++
-			}
-			if p, excludesOne := rule.P(a, b), got.Low > 1 || got.High < 1; (excludesOne && p > 0.051) ||
-				(!excludesOne && p < 0.049) {
-				t.Fatalf("%s: p = %g is inconsistent with the confidence interval %s", c.name, p, got.Bounds())
 			}
 		}
 		if n < c.wantMin || n > c.wantMax {

@@ -1,6 +1,10 @@
 package stats
 
-import "math"
+import (
+	"math"
+
+	"gonum.org/v1/gonum/stat/distuv"
+)
 
 const (
 	// DefaultPrecision is the relative half-width to which an experiment with a budget narrows its intervals.
@@ -75,4 +79,8 @@ func (p pairing) precise(alpha float64) bool {
 		return p.narrow(alpha)
 	}
 	return p.Precision == 0 || p.halfWidth(alpha, 0) <= math.Log1p(p.Precision)
+}
+
+func tSurvival(t, freedom float64) float64 {
+	return distuv.StudentsT{Sigma: 1, Nu: freedom}.Survival(t)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/page"
 )
 
 // advice is the choice of a stack for one network and load.
@@ -48,10 +48,10 @@ func (s *Study) advise() {
 	switch {
 	case s.Stamp != "" || slices.ContainsFunc(s.advice, func(a *advice) bool { return a.Stack != "" }):
 	case slices.ContainsFunc(s.advice, (*advice).overloadsAll):
-		s.Stamp = layout.StampOverloaded
+		s.Stamp = page.StampOverloaded
 		s.Reasons = []string{"No stack carried a load."}
 	default:
-		s.Stamp, s.Reasons = layout.StampInvalid, append(s.invalid(), "No load has a valid result yet.")
+		s.Stamp, s.Reasons = page.StampInvalid, append(s.invalid(), "No load has a valid result yet.")
 	}
 }
 

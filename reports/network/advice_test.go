@@ -97,14 +97,12 @@ func TestAdviceNamesStackP99AndCapacity(t *testing.T) {
 	if err := resulttest.WriteNetworks(dir, resulttest.NetworkOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	s, html := readStudy(t, dir)
+	_, html := readStudy(t, dir)
 	contains(t, html, "✓ Valid", "in 7 of 8 cells, TLS with BBR in 8", "decided in 8 of 8 cells",
 		"320/s", "6,800/s", "≥ 8,000/s", "transport: quic, quic_fec: true", "Left out: 9 networks")
 	contains(t, reporttest.Read(t, dir, "figures", "stack-to-use.csv"),
 		"heavy,50,1,quic/fec,true,", "light,10,1,tls/cubic,true,")
-	_, _, p99s := s.Finding()
-	contains(t, p99s.Markdown(), "overloaded", "105 ms", "55.0 ms")
-	contains(t, s.Ratios().Markdown(), "1.91 [")
+	contains(t, html, "overloaded", "105 ms", "55.0 ms", "1.91 [")
 }
 
 func TestAdviceNamesCustomNodesAndPayload(t *testing.T) {

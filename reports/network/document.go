@@ -14,6 +14,9 @@ func (s *Study) Title() string {
 	return cmp.Or(s.Stamp, s.recommendation(), s.compare(quicStack, s.payload).title())
 }
 
+// Lead returns the sentences that follow the title on the page.
+func (s *Study) Lead() string { return s.document().Lead }
+
 func (s *Study) document() page.Document {
 	if s.advises() {
 		return s.adviceDocument()

@@ -156,12 +156,8 @@ func TestOverloadedTransportCannotWinOrTie(t *testing.T) {
 		dir, html := renderStudy(t, o)
 		contains(t, html, "✓ Valid", c.title, "50 ms and 3%: "+c.cell, "120/s of 200/s: overloaded")
 		contains(t, reporttest.Read(t, dir, "figures", "quic-over-tcp.csv"), "50,3,,,,")
-		s, err := network.Read(dir)
-		if err != nil {
-			t.Fatal(err)
-		}
+		contains(t, html, "no ratio under overload")
 
-		contains(t, s.Ratios().Markdown(), "no ratio under overload")
 		o.RoundTripsMs = []float64{50}
 		o.LossPercent = []float64{3}
 		if got := studyTitle(t, o); got != "OVERLOADED" {
@@ -178,15 +174,9 @@ func TestInvalidNetworkHasNoNumbers(t *testing.T) {
 			s.Verdict = result.VerdictInvalid
 		}
 	}
-	dir, html := renderStudy(t, o)
+	_, html := renderStudy(t, o)
 	contains(t, html, "in 8 of 8 networks", "1 of the 9 networks measured (50 ms, 3% loss)")
-	s, err := network.Read(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, _, latencyTable := s.Finding()
-	contains(t, latencyTable.Markdown(), "invalid")
-	contains(t, s.Ratios().Markdown(), "invalid", "0.50 [0.49, 0.51] better")
+	contains(t, html, ">invalid<", "0.50 [0.49, 0.51] better")
 }
 
 // A study with a time budget runs the transports in paired rounds and compares their mean tail latency. It therefore

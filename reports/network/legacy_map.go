@@ -62,7 +62,7 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 	what := fmt.Sprintf("%s latency, writes of %s", f.quantile, format.Size(int(payload)))
 	options := a.options(name, what+": QUIC divided by "+words(s.plainTCP())+", with 95% confidence intervals")
 	return page.Figure{
-		Figure:  plot.DuelMap(plot.DuelOptions{ConfigOptions: options, First: "QUIC", Second: "TCP"}, cells, nil),
+		Figure:  plot.DuelMap(plot.DuelOptions{ConfigOptions: options, First: "QUIC", Second: "TCP"}, cells),
 		Finding: "QUIC/TCP ratio of " + what,
 		Caption: "Intervals are corrected for " + f.corrected() + ". Latency is the response time " +
 			"that clients see, from the intended send time to the reply.",

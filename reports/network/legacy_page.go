@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -40,7 +41,7 @@ func (s *Study) legacyDocument() page.Document {
 	}
 
 	d.Sections = []page.Section{
-		{ID: "ratios", Title: "Ratios to " + words(s.plainTCP()), Blocks: []page.Block{page.Table{Table: s.Ratios()}}},
+		{ID: "ratios", Title: "Ratios to " + words(s.plainTCP()), Blocks: layout.Tables(s.ratiosToTCP())},
 		{ID: "numbers", Title: "All measurements", Blocks: numbers},
 	}
 	var invalid page.List

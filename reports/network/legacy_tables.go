@@ -2,6 +2,7 @@ package network
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -120,4 +121,30 @@ func (s *stack) spuriousCell() table.Cell {
 		return format.Missing()
 	}
 	return table.Ofn("%d in %.0f s", elections, seconds)
+}
+
+// ratiosToTCP compares the tail latency of each stack with that of the reference TCP stack, by network.
+func (s *Study) ratiosToTCP() *table.Table {
+	t := s.byStack(s.plainTCP(), func(c *cell, st *stack) string {
+		f := s.compare(st.name, c.payload)
+		if k := f.in[c]; k.Ratio > 0 && (st.overloaded || c.stack(s.plainTCP()).overloaded) {
+			return string(k.Outcome) + "; no ratio under overload"
+		} else if k.Ratio > 0 {
+			text := fmt.Sprintf("%s: %.2f %s %s", f.quantile, k.Ratio, k.Bounds(), f.Describe(k, "run"))
+			if s.paired() {
+				text += k.Wider(c.Summary.Sequential.Precision)
+			}
+			return strings.TrimPrefix(strings.TrimPrefix(text, "p99: "), tailMean+": ")
+		} else if c.stamp != "" {
+			return "invalid"
+		}
+		return "no ratio"
+	})
+
+	t.Caption = "p99 latency divided by that of " + words(s.plainTCP()) + ", with 95% confidence intervals corrected " +
+		"for the networks of each stack and payload."
+	if s.paired() {
+		t.Caption = "Mean latency of the slowest 1% divided by that of " + words(s.plainTCP()) + ", with 95% intervals."
+	}
+	return t
 }

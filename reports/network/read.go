@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
 )
 
 // cellsDir is the directory that holds one result per emulated network (a combination of round-trip time and packet
@@ -124,7 +125,7 @@ func readCell(dir, name string) (*cell, error) {
 		a.Label = words(strings.TrimPrefix(a.Name, stacks.ArmPrefix))
 	}
 	c.stamp, c.reasons = layout.Judge(c.Study)
-	if c.stamp == layout.StampOverloaded {
+	if c.stamp == page.StampOverloaded {
 		c.stamp, c.reasons = "", nil // a result; see stack.overloaded
 	} else if c.stamp != "" {
 		c.reasons = c.reasons[:len(c.reasons)-1] // the last reason applies only to a standalone report
@@ -186,7 +187,7 @@ func readResult(dir string) (*result.Result, error) {
 // judgeSafety sets s.Stamp if any network's result is unsafe.
 func (s *Study) judgeSafety() {
 	for _, c := range s.cells {
-		if c.stamp == layout.StampUnsafe {
+		if c.stamp == page.StampUnsafe {
 			s.Stamp = c.stamp
 			for _, reason := range c.reasons {
 				s.Reasons = append(s.Reasons, c.words()+": "+reason)
@@ -199,7 +200,7 @@ func (s *Study) judgeSafety() {
 func (s *Study) judge() {
 	s.judgeSafety()
 	if s.Stamp == "" && len(s.validCells()) == 0 {
-		s.Stamp, s.Reasons = layout.StampInvalid, []string{
+		s.Stamp, s.Reasons = page.StampInvalid, []string{
 			fmt.Sprintf("No network is valid, of %d measured. The first reason: %s: %s", len(s.cells),
 				s.of(s.payload)[0].words(), s.of(s.payload)[0].why()),
 			"Do not quote numbers from this page.",
@@ -207,7 +208,7 @@ func (s *Study) judge() {
 	}
 	keptUp := func(c *cell) bool { return c.Summary.Verdict == result.VerdictOK }
 	if s.Stamp == "" && !slices.ContainsFunc(s.validCells(), keptUp) {
-		s.Stamp = layout.StampOverloaded
+		s.Stamp = page.StampOverloaded
 		s.Reasons = []string{"Every valid network has an overloaded stack."}
 	}
 }

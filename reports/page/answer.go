@@ -91,7 +91,7 @@ func (w *writer) blocks(blocks []Block) {
 
 func (w *writer) answersMarkdown(answers []Answer) {
 	for _, a := range answers {
-		Heading(a.Question).markdown(w)
+		w.printf("## %s\n\n", plain(a.Question))
 		for _, e := range a.Findings {
 			w.printf("**%s**\n\n", plain(titleOf(e.Document)))
 			for _, b := range e.First {
@@ -118,7 +118,7 @@ func (e Excerpt) Lines() []string {
 	}
 
 	if e.Overloaded {
-		validity = "OVERLOADED"
+		validity = StampOverloaded
 	}
 	validity = cmp.Or(e.invalidArms(), validity)
 

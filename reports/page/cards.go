@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/internal/view/markdown"
 	"github.com/raftmark/raftmark/reports/plot"
 )
@@ -15,12 +14,10 @@ import (
 type Card struct {
 	Kicker, Title, Href string
 	Figure              *plot.Figure // optional
-	Caution             string       // a caveat shown below the title
 	Conditions          string       // the setup of the experiment
 	Body                Block        // optional; a card with a body spans the width of the page
 	Lead                Block        // optional; directly below the title
-	TailCaution         string       // a caveat on tail latencies, collapsed
-	Caveats             Block        // optional; follows Caution
+	Caveats             Block        // optional; follows Body
 }
 
 // Caveats is a block that shows caveats as Document.Cautions and Document.MoreCautions do.
@@ -33,10 +30,6 @@ func (c Caveats) html(w *writer) { w.cautions(c.Texts, c.More) }
 
 func (c Caveats) markdown(w *writer) { w.cautionsMarkdown(c.Texts, c.More) }
 
-func (c Card) tail() Details {
-	return Details{Summary: "Caveats on tail latency", Blocks: []Block{Paragraph(c.TailCaution)}}
-}
-
 // conditionsShownMax is the length in bytes above which a card collapses its conditions.
 const conditionsShownMax = 400
 
@@ -46,11 +39,8 @@ type Cards []Card
 // zoomed matches the data attributes that enable zooming, which works only on the chart's own page.
 var zoomed = regexp.MustCompile(` data-[a-z]+="[^"]*"`)
 
-// quoted renders a chart for embedding, with its links redirected to the page at href. An empty href keeps the links.
+// quoted renders a chart for embedding, with its links redirected to the page at href.
 func quoted(f plot.Figure, href string) string {
-	if href == "" {
-		return f.HTML()
-	}
 	return strings.ReplaceAll(zoomed.ReplaceAllString(f.HTML(), ""), "href=\"#", "href=\""+html.EscapeString(href)+"#")
 }
 
@@ -66,12 +56,8 @@ func (c Cards) html(w *writer) {
 		if card.Body != nil {
 			card.Body.html(w)
 		}
-		w.cautions(format.Distinct(card.Caution), Link{})
 		if card.Caveats != nil {
 			card.Caveats.html(w)
-		}
-		if card.TailCaution != "" {
-			card.tail().html(w)
 		}
 
 		w.printf("</div>\n")
@@ -100,12 +86,8 @@ func (c Cards) markdown(w *writer) {
 		if card.Body != nil {
 			card.Body.markdown(w)
 		}
-		w.cautionsMarkdown(format.Distinct(card.Caution), Link{})
 		if card.Caveats != nil {
 			card.Caveats.markdown(w)
-		}
-		if card.TailCaution != "" {
-			card.tail().markdown(w)
 		}
 		if card.Figure != nil {
 			w.printf("![%s](%s/figures/%s.svg)\n\n", plain(card.Figure.Title), path.Dir(card.Href), card.Figure.Name)
@@ -130,13 +112,6 @@ func (n Numbers) markdown(w *writer) {
 		w.printf("\n")
 	}
 }
-
-// Heading is a block that renders as a second-level heading.
-type Heading string
-
-func (h Heading) html(w *writer) { w.printf("<h2>%s</h2>\n", inline(string(h))) }
-
-func (h Heading) markdown(w *writer) { w.printf("## %s\n\n", plain(string(h))) }
 
 // Script is JavaScript for the HTML page. The page's content must not depend on the script.
 type Script string

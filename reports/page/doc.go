@@ -3,7 +3,7 @@
 //	Document{head, sections of blocks} ──► HTML      charts, styles and script inline
 //	                                   ──► Markdown  charts as separate files
 //
-// A block is a Finding, Heading, Paragraph, List, Code, Links, Cards, Caveats, Details, Figure, Script or Table. Text
+// A block is a Finding, Paragraph, List, Code, Links, Numbers, Cards, Caveats, Details, Figure, Script or Table. Text
 // between backquotes is code. Nothing else is markup, so names and log lines from a result are escaped.
 //
 // Clicking a column header, or pressing Enter on it, sorts the table. The third click restores the original order.

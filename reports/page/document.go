@@ -19,7 +19,6 @@ type Document struct {
 	Trust    []string // notes on the result's scope, shown next to its validity
 	Question string   // the experiment's question; shown if Lead is empty
 	Facts    []Fact   // metadata, such as the date and the commit
-	Badges   []Badge
 	// Stamp is the validity label: INVALID, UNSAFE, or empty for a valid result. Reasons explains the label.
 	Stamp   string
 	Reasons []string
@@ -34,8 +33,6 @@ type Document struct {
 	Cautions []string
 	// MoreCautions counts the caveats that Cautions omits, and links to them. It is omitted if its Text is empty.
 	MoreCautions Link
-	// TailCautions is neither set nor rendered. Caveats about tail latencies are ranked with the others.
-	TailCautions []string
 	// Diagnosis names the main cause of the latency. It precedes Conditions and links to the section with ID "diagnosis".
 	Diagnosis string
 	// Overloaded is set if the measurement worked, but the system did not keep up with the load in some arm.
@@ -53,6 +50,16 @@ type Document struct {
 	// VectorsOnly is set if the charts have no PNG files.
 	VectorsOnly bool
 }
+
+// Stamps are the validity labels of a report, most severe first. Overload is a legitimate outcome, so an OVERLOADED
+// report keeps its title and numbers.
+const (
+	StampUnsafe  = "UNSAFE"
+	StampInvalid = "INVALID"
+	// StampOverloaded marks a valid measurement in which some arm did not keep up with the load. The verdict of such a
+	// result is "invalid", because its latencies are only lower bounds.
+	StampOverloaded = "OVERLOADED"
+)
 
 // summary returns the blocks directly below the title, which only a page with answers has.
 func (d Document) summary() []Block {
@@ -89,12 +96,6 @@ type Number struct{ Name, Value string }
 // Fact is a name and its value.
 type Fact struct{ Name, Value string }
 
-// Badge is a fact that is highlighted as good or bad.
-type Badge struct {
-	Name, Value string
-	Tone        table.Tone
-}
-
 // Section is a part of the document with a heading.
 type Section struct {
 	ID, Title string
@@ -115,10 +116,7 @@ type Paragraph string
 type Finding string
 
 // List is a list of items.
-type List struct {
-	Ordered bool
-	Items   []string
-}
+type List struct{ Items []string }
 
 // Code is preformatted text.
 type Code string
@@ -145,7 +143,6 @@ type Figure struct {
 	How     string // explains how to read the chart
 	Not     string // explains what the chart does not show
 	Apart   bool   // link to the file instead of embedding it, to keep the page small
-	Page    string // for a chart quoted from another page, the URL of that page
 }
 
 // Table is a block that shows a table.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/reports/plot"
 )
 
 // writer accumulates the markup of a page.
@@ -28,7 +28,7 @@ func (w *writer) printf(format string, args ...any) { fmt.Fprintf(w, format, arg
 // HTML renders the document as a self-contained HTML page.
 func HTML(d Document) string {
 	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, stamped: d.Stamp != "", tables: map[string]int{}}
-	light, dark, figures := plot.StyleSheet()
+	light, dark, figures := chart.StyleSheet()
 	w.printf("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n")
 	w.printf("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n")
 	w.printf("<meta name=\"color-scheme\" content=\"light dark\">\n<title>%s</title>\n", html.EscapeString(titleOf(d)))
@@ -233,19 +233,11 @@ func (w *writer) alert(label string, lines []string) {
 	w.printf("</ul>\n</section>\n")
 }
 
-// verdict writes the findings, badges and facts.
+// verdict writes the findings and facts.
 func (w *writer) verdict(d Document) {
 	w.printf("<div id=\"verdict\">\n")
 	for _, line := range d.Verdict {
 		w.printf("<p>%s</p>\n", inline(line))
-	}
-
-	if len(d.Badges) > 0 {
-		w.printf("<ul class=\"badges\">\n")
-		for _, b := range d.Badges {
-			w.printf("<li%s><span>%s</span> <b>%s</b></li>\n", class(string(b.Tone)), inline(b.Name), inline(b.Value))
-		}
-		w.printf("</ul>\n")
 	}
 
 	w.facts(d.Facts)
@@ -310,15 +302,11 @@ func (p Paragraph) html(w *writer) { w.printf("<p>%s</p>\n", inline(string(p))) 
 func (f Finding) html(w *writer) { w.printf("<p class=\"finding\">%s</p>\n", inline(string(f))) }
 
 func (l List) html(w *writer) {
-	tag := "ul"
-	if l.Ordered {
-		tag = "ol"
-	}
-	w.printf("<%s>\n", tag)
+	w.printf("<ul>\n")
 	for _, item := range l.Items {
 		w.printf("<li>%s</li>\n", inline(item))
 	}
-	w.printf("</%s>\n", tag)
+	w.printf("</ul>\n")
 }
 
 func (c Code) html(w *writer) {
@@ -366,7 +354,7 @@ func (f Figure) html(w *writer) {
 	}
 
 	w.printf("<figure id=\"fig-%s\">\n<p class=\"title\">%s</p>\n%s<details class=\"about\">\n<summary>About this "+
-		"chart</summary>\n", name, inline(w.titleOf(f)), quoted(f.Figure, f.Page))
+		"chart</summary>\n", name, inline(w.titleOf(f)), f.HTML())
 	for _, text := range []string{f.Caption, f.How, f.Not} {
 		if text != "" {
 			w.printf("<p>%s</p>\n", inline(text))

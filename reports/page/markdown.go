@@ -6,7 +6,6 @@ import (
 
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/internal/view/markdown"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Markdown writes the document as Markdown.
@@ -29,18 +28,6 @@ func Markdown(d Document) string {
 		w.printf("%s\n\n", strings.Join(facts, " · "))
 	}
 
-	var badges []string
-	for _, b := range d.Badges {
-		value := plain(b.Value)
-		if b.Tone == table.Bad {
-			value = "❌ " + value
-		}
-		badges = append(badges, plain(b.Name)+" **"+value+"**")
-	}
-
-	if len(badges) > 0 {
-		w.printf("%s\n\n", strings.Join(badges, " · "))
-	}
 	if d.Stamp != "" {
 		w.printf("> [!CAUTION]\n> **%s**\n>\n", plain(d.Stamp))
 		for _, reason := range d.Reasons {
@@ -129,12 +116,8 @@ func (p Paragraph) markdown(w *writer) { w.printf("%s\n\n", plain(string(p))) }
 func (f Finding) markdown(w *writer) { Paragraph(f).markdown(w) }
 
 func (l List) markdown(w *writer) {
-	for i, item := range l.Items {
-		if l.Ordered {
-			w.printf("%d. %s\n", i+1, plain(item))
-		} else {
-			w.printf("- %s\n", plain(item))
-		}
+	for _, item := range l.Items {
+		w.printf("- %s\n", plain(item))
 	}
 	w.printf("\n")
 }

@@ -37,7 +37,7 @@ func (t Table) html(w *writer) {
 	if n := w.tables[label]; n > 1 {
 		label = fmt.Sprintf("%s (%d)", label, n)
 	}
-	w.WriteString(shown.HTMLCalled(label))
+	w.WriteString(shown.HTML(label))
 }
 
 func (t Table) markdown(w *writer) { w.printf("%s\n", t.inWords().Markdown()) }

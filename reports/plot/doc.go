@@ -7,7 +7,7 @@
 //	      │ data
 //	      ▼
 //	   Figure ──► SVG                a standalone file with a white background
-//	          ──► HTML               responsive markup that takes its colours from StyleSheet
+//	          ──► HTML               responsive markup that takes its colors from the page
 //	          ──► PNG                a raster image for pasting into other documents
 //	          ──► CSV                the plotted data
 //

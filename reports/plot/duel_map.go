@@ -30,7 +30,7 @@ type DuelCell struct {
 	// FirstUs and SecondUs are the two latencies; NaN if the operation failed.
 	FirstUs, SecondUs float64
 	Ahead             Ahead
-	Text              string   // cell text; defaults to the ratio
+	Text              string   // cell text
 	Notes             []string // small lines below the text
 	Void              bool     // the measurement is invalid
 	// Estimate is the latency ratio of the first system to the second, with its confidence interval, for the CSV file. If
@@ -46,28 +46,6 @@ func (c DuelCell) ratio() float64 {
 	return c.FirstUs / c.SecondUs
 }
 
-func (c DuelCell) text() string {
-	if c.Text != "" || math.IsNaN(c.ratio()) {
-		return c.Text
-	}
-	return times(c.ratio())
-}
-
-// times formats a ratio: 0.31, 1.2 or 14.
-func times(ratio float64) string {
-	switch {
-	case ratio >= 9.95:
-		return fmt.Sprintf("%.0f", ratio)
-	case ratio >= 1.095:
-		return fmt.Sprintf("%.1f", ratio)
-	default:
-		return fmt.Sprintf("%.2f", ratio)
-	}
-}
-
-// Border is a line segment in grid coordinates, in which cell 0 extends from 0 to 1.
-type Border struct{ Across0, Up0, Across1, Up1 float64 }
-
 // duelSpan is the latency ratio at which a cell's color reaches full strength.
 const duelSpan = 5
 
@@ -75,9 +53,8 @@ const duelSpan = 5
 const duelPalest, duelDarkest = .16, .6
 
 // DuelMap shows which of two systems is faster in each cell of a grid. A cell has the color of the faster system, and
-// is darker for a larger ratio. Inconclusive cells have no color, and invalid cells are hatched. The parameter named
-// even holds the segments of the break-even line.
-func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
+// is darker for a larger ratio. Inconclusive cells have no color, and invalid cells are hatched.
+func DuelMap(o DuelOptions, cells []DuelCell) Figure {
 	d := chart.NewData(fmt.Sprintf("Heat map with %s as columns and %s as rows, showing the latency ratio of %s to %s. ",
 		o.Across.Words, o.Up.Words, o.First, o.Second), o.Across.Key, o.Up.Key, strings.ToLower(o.First)+"_us",
 		strings.ToLower(o.Second)+"_us", "ratio", "faster", "valid", "ratio_low", "ratio_high")
@@ -98,12 +75,12 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 
 		d.Row(amount(o.Across, c.Across), amount(o.Up, c.Up), chart.NumberOrNone(c.FirstUs),
 			chart.NumberOrNone(c.SecondUs), chart.NumberOrNone(c.ratio()), names[c.Ahead], !c.Void, low, high)
-		d.Sayf("%s and %s: %s", o.Across.Values[c.Across], o.Up.Values[c.Up], c.text())
+		d.Sayf("%s and %s: %s", o.Across.Values[c.Across], o.Up.Values[c.Up], c.Text)
 		cell := chart.Cell{
 			Across: c.Across,
 			Up:     c.Up,
 			Fill:   chart.Shade.Light(),
-			Text:   c.text(),
+			Text:   c.Text,
 			Notes:  c.Notes,
 			Void:   c.Void,
 		}
@@ -143,12 +120,6 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 		TextSize: chart.TextSize + 4,
 	}
 
-	for _, b := range even {
-		g.Borders.Style = chart.Style{Label: "break-even", Tint: chart.Ink, Width: 3.5}
-		g.Borders.Add(b.Across0, b.Up0)
-		g.Borders.Add(b.Across1, b.Up1)
-		g.Borders.Add(0, math.NaN())
-	}
 	return d.Figure(o.Name, o.Title, g.Draw)
 }
 
@@ -157,4 +128,3 @@ func amount(a ConfigAxis, i int) string {
 	number, _, _ := strings.Cut(a.Values[i], " ")
 	return strings.TrimSuffix(number, "%")
 }
-

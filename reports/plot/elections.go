@@ -24,18 +24,16 @@ type ElectionLine struct {
 type PaperMark struct {
 	What    string // p50, mean, max, min
 	ValueMs float64
-	AtLeast bool
 }
 
 // ElectionPanel is one of the two panels of [Elections].
 type ElectionPanel struct {
-	Title          string
-	Lines          []ElectionLine
-	LowMs, HighMs  float64 // range of the time axis
-	EndMs          float64 // the time limit of a trial
-	Log            bool
-	TimesLabel     string // label of the time axis
-	TimesLabelSlim string // unused
+	Title         string
+	Lines         []ElectionLine
+	LowMs, HighMs float64 // range of the time axis
+	EndMs         float64 // the time limit of a trial
+	Log           bool
+	TimesLabel    string // label of the time axis
 }
 
 // Elections draws distributions of the time without a leader in two panels, which are stacked on a narrow screen.

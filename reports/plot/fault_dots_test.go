@@ -23,7 +23,7 @@ func TestLogAxesShowAllOutagesAndElectionTimeout(t *testing.T) {
 		OutageCDF("control", "leader-kill", []CDFArm{{Label: "a", Outages: longOutages},
 			{Outages: shortOutages, Control: true}}, 150),
 	} {
-		svg := string(f.SVG(Wide))
+		svg := string(f.SVG())
 		if strings.Contains(svg, "NaN") || strings.Contains(svg, "Inf") {
 			t.Errorf("%s has NaN or infinite coordinates", f.Name)
 		}

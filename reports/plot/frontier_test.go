@@ -9,7 +9,7 @@ import (
 func TestFrontierWithoutPointsHasAxes(t *testing.T) {
 	lines := []FrontierLine{{Label: "as in the paper"}}
 	f := Frontier("frontier", "title", [2]FrontierPanel{{Title: "all", Lines: lines}, {Title: "spurious", Lines: lines}})
-	if svg := f.SVG(Wide); !strings.Contains(string(svg), "100") {
+	if svg := f.SVG(); !strings.Contains(string(svg), "100") {
 		t.Errorf("got %s, want axes with tick labels", svg)
 	}
 }

@@ -16,7 +16,7 @@ func TestOutageCDFUsesLogAxisForWideRange(t *testing.T) {
 	}{{400, false}, {1500, false}, {32_000, true}} {
 		arms := []CDFArm{{Label: "a", Outages: stat.Sorted(append([]float64{c.longestMs}, shortOutages...))},
 			{Label: "noop", Outages: stat.Sorted([]float64{9}), Control: true}}
-		svg := string(OutageCDF("cdf", "leader-kill", arms, 150).SVG(Wide))
+		svg := string(OutageCDF("cdf", "leader-kill", arms, 150).SVG())
 		if strings.Contains(svg, "log scale") != c.wantLogScale || strings.Contains(svg, "(log)") != c.wantLogScale {
 			t.Errorf("longest outage of %g ms: the axis is labeled wrongly, want log scale = %t", c.longestMs, c.wantLogScale)
 		}

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/chart/svg"
 	"github.com/raftmark/raftmark/reports/stat"
@@ -56,7 +57,7 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 			d.Alt += describeOutages(r.Label, sample)
 			p50 := sample.OrderStatistic(.5)
 			caption := fmt.Sprintf("median %.0f ms", p50)
-			if len(sample) < stat.MinSample(.5) {
+			if len(sample) < stats.MinSample(.5) {
 				caption += fmt.Sprintf(" (n = %d)", len(sample))
 			}
 			lane.Items = append(lane.Items, chart.Item{Style: chart.Median(""), From: p50, To: p50, Caption: caption})
@@ -133,7 +134,7 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 		}
 		s, band := chart.Series{Style: chart.Style{Tint: chart.Rule}}, math.NaN()
 		if !arm.Control {
-			s, band = chart.Series{Style: chart.ArmStyle(series, arm.Label), Band: .1}, stat.DKW(len(arm.Outages))
+			s, band = chart.Series{Style: chart.ArmStyle(series, arm.Label), Band: .1}, stats.DKW(len(arm.Outages))
 			series++
 		}
 		s.Label = fmt.Sprintf("%s (%d trials)", arm.Label, len(arm.Outages))

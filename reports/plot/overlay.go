@@ -36,7 +36,6 @@ type OverlayOptions struct {
 	OfferedPS  float64
 	// RateBand and ResponseBand describe the bands, such as "minimum to maximum" or "p10 to p90".
 	RateBand, ResponseBand string
-	Compact                bool // omit the phases, and shorten the labels
 }
 
 // FaultOverlay draws goodput and response time around the fault.
@@ -61,7 +60,7 @@ func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
 	phases := overlayPhases(rate.X, arms)
 	return d.Figure(o.Name, title, func(s *chart.Sheet) {
 		rate.Draw(s)
-		if !o.Compact && len(phases.Key) > 0 {
+		if len(phases.Key) > 0 {
 			s.Gap(6)
 			phases.Draw(s)
 		}
@@ -90,9 +89,7 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 			edges = append(edges, b.StartMs, b.StartMs+o.BinMs)
 			peak = max(peak, b.GoodputHigh)
 		}
-		if !o.Compact {
-			r.Label += fmt.Sprintf(", median (n = %d)", arm.N)
-		}
+		r.Label += fmt.Sprintf(", median (n = %d)", arm.N)
 		rates.Series, times.Series = append(rates.Series, r), append(times.Series, t)
 	}
 
@@ -108,17 +105,6 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 		Y:      logTime("response time by intended start: median, and band " + o.ResponseBand + " of operations (log)"),
 		Panels: []chart.Panel{times},
 		Height: 215,
-	}
-
-	if o.Compact {
-		x.Min = max(x.Min, -200)
-		x.Max = .8 * x.Max
-		x.Count = 5
-		rate.Y.Label = "throughput, ops/s (clipped at the top)"
-		rate.Key = nil
-		rate.Height = 140
-		response.Y.Label = "median response time (log)"
-		response.Height = 145
 	}
 
 	rate.X, response.X = x, x

@@ -15,8 +15,6 @@ import (
 type PhaseArm struct {
 	Label  string
 	Trials []PhaseTrial
-	// Left is the number of trials that are omitted because a phase was not observed.
-	Left int
 }
 
 // PhaseTrial breaks one trial's outage down into phases, in milliseconds.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"gonum.org/v1/plot/vg/draw"
 
@@ -39,7 +38,6 @@ type SaturationOptions struct {
 	SLOUs, FloorUs  float64
 	IntervalOfKnees string // legend text for the band around a knee; empty if there is no band
 	Short, Long     string // durations of search and confirmation attempts; empty if there are no confirmations
-	Compact         bool   // draw only p99
 }
 
 // saturationTop is the multiple of the latency limit at which the y axis is clipped, because latency under overload
@@ -76,15 +74,10 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 	l.Key = o.key()
 	l.Height = 185
 	p99.Refs = append(p99.Refs, level(o.SLOUs, "limit", chart.Danger, false)...)
-	if o.Compact {
-		d.Alt = strings.Replace(d.Alt, "above and p50 below", "only", 1)
-		l.Panels = []chart.Panel{p99}
-		l.Height = 265
-	} else {
-		floor := level(o.FloorUs, "estimated minimum", chart.Muted, false)
-		p99.Refs, p50.Refs = append(p99.Refs, floor...), append(p50.Refs, floor...)
-		l.Panels = []chart.Panel{p99, p50}
-	}
+	floor := level(o.FloorUs, "estimated minimum", chart.Muted, false)
+	p99.Refs = append(p99.Refs, floor...)
+	p50.Refs = append(p50.Refs, floor...)
+	l.Panels = []chart.Panel{p99, p50}
 
 	return d.Figure(o.Name, o.Title, l.Draw)
 }

@@ -36,7 +36,7 @@ func TestServerOutageChartAnnotatesRows(t *testing.T) {
 		"outages of 0 ms": {ServerRow{Ms: stat.Sample{0, 0}}, []string{"(2 trials each)"}, []string{"NaN", "Inf"}},
 	} {
 		f := leaderKillChart(c.row)
-		for _, markup := range []string{string(f.SVG(Wide)), f.HTML()} {
+		for _, markup := range []string{string(f.SVG()), f.HTML()} {
 			for _, want := range c.wantTexts {
 				if !strings.Contains(markup, want) {
 					t.Errorf("%s: the chart does not contain %q", name, want)

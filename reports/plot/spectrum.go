@@ -6,9 +6,9 @@ import (
 
 	"gonum.org/v1/plot"
 
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/reports/stat"
 )
 
 // SpectrumPanel holds the latencies in one time window of the run.
@@ -37,7 +37,7 @@ func SpectrumQuantiles(n int) []float64 {
 	var qs []float64
 	for i := 0; ; i++ {
 		q := 1 - math.Pow(10, -float64(i)/24)
-		if (i > 0 && stat.MinSample(max(q, .5)) > n) || q > .99999 {
+		if (i > 0 && stats.MinSample(max(q, .5)) > n) || q > .99999 {
 			return qs
 		}
 		qs = append(qs, q)

@@ -9,14 +9,6 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-func TestMinSampleSizePerQuantile(t *testing.T) {
-	for q, want := range map[float64]int{.5: 6, .9: 36, .95: 72, .99: 368, .999: 3688, .9999: 36887, .1: 36} {
-		if got := stat.MinSample(q); got != want {
-			t.Errorf("MinSample(%v): got %d, want %d", q, got, want)
-		}
-	}
-}
-
 // sequenceSample returns the sample 1, 2, ..., n.
 func sequenceSample(n int) stat.Sample {
 	s := make(stat.Sample, n)
@@ -88,20 +80,6 @@ func TestECDF(t *testing.T) {
 	got := stat.Sorted([]float64{3, 1, 3, 2}).ECDF()
 	want := []stat.Step{{X: 1, P: .25}, {X: 2, P: .5}, {X: 3, P: 1}}
 	if !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
-	}
-	if got := stat.DKW(100); math.Abs(got-.1358) > .0001 {
-		t.Errorf("DKW(100): got %v, want .1358", got)
-	}
-}
-
-func TestWeightedQuantiles(t *testing.T) {
-	var w stat.Weighted
-	w.Add(10, 1)
-	w.Add(1, 9)
-	w.Add(5, 10)
-	got := w.Quantiles([]float64{.1, .45, .5, .95, .96, 1})
-	if want := []float64{1, 1, 5, 5, 10, 10}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -31,7 +31,7 @@ func TestTableGolden(t *testing.T) {
 	for name, got := range map[string]string{
 		"table.golden.txt":  sampleTable().Text(),
 		"table.golden.md":   sampleTable().Markdown(),
-		"table.golden.html": sampleTable().HTML(),
+		"table.golden.html": sampleTable().HTML(sampleTable().Caption),
 	} {
 		path := filepath.Join("testdata", name)
 		if *update {

@@ -56,8 +56,8 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 			}
 
 			row := findRow(t, comparison, fresh, "outage after leader-kill")
-			if row.Verdict != c.verdict || (c.verdict == versus.CannotResolve && row.P < 0.05) {
-				t.Errorf("got %q with p = %g, want %q", row.Verdict, row.P, c.verdict)
+			if row.Verdict != c.verdict || (c.verdict == versus.CannotResolve && (row.Low > 1 || row.High < 1)) {
+				t.Errorf("got %q with the interval [%g, %g], want %q", row.Verdict, row.Low, row.High, c.verdict)
 			}
 			if text := wantGate(t, comparison, "outage[leader-kill]", c.gate); c.gate == versus.GateUnknown {
 				if shown := fmt.Sprint(comparison.Table()); !strings.Contains(text, "upper bound") ||

@@ -34,7 +34,6 @@ type Row struct {
 	// Ratio is the geometric mean of NewValues divided by that of BaseValues. Low and High are its confidence interval,
 	// which includes the drift between two results, or NaN where the data do not bound it.
 	Ratio, Low, High float64
-	P                float64 // p-value, corrected for the number of rows
 	Floor            float64 // the measured noise floor, such as 0.02, or NaN
 	Verdict          Verdict
 	// BaseMissing and NewMissing count the runs or trials without a value. If they differ, the row is inconclusive.
@@ -93,7 +92,7 @@ func byLoad(all []analysis.Metric, closedRuns int) []analysis.Metric {
 	return all
 }
 
-// rowName returns the value for Row.Metric. For compatibility, it keeps the spelling of the first release.
+// rowName returns the value for Row.Metric. A limit can name a row by it, so its spelling must stay.
 func rowName(k analysis.Key) string {
 	name := strings.NewReplacer(".", " ", analysis.Throughput, "time a command").Replace(k.Name)
 	var proposers, payload int
@@ -142,7 +141,9 @@ func (r *Row) groups() (a, b stats.Group) {
 
 func (r *Row) decide(rule stats.Rule) {
 	c := rule.Compare(r.groups())
-	r.Ratio, r.Low, r.High, r.P = c.Ratio, cmp.Or(c.Low, math.NaN()), c.High, rule.P(r.groups())
+	r.Ratio = c.Ratio
+	r.Low = cmp.Or(c.Low, math.NaN())
+	r.High = c.High
 	r.needsLong = c.NeedsLongRun
 	r.stallsDiffer = c.StallsDiffer
 	if math.IsInf(r.High, 1) {

@@ -281,7 +281,7 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 		c.cautions.Show(&d)
 	}
 	if len(c.invalid) > 0 {
-		d.Stamp = "INVALID"
+		d.Stamp = page.StampInvalid
 		d.Reasons = c.invalid
 	}
 	return d, figure

@@ -137,8 +137,8 @@ func TestSmallHostDriftIsNotSignificant(t *testing.T) {
 	for noiseFloor, want := range map[*result.Result]versus.Verdict{nil: versus.CannotResolve, base: versus.Same} {
 		o := versus.Options{Floor: noiseFloor, Threshold: .15} // includes the minimum drift allowance of 5%
 		got := findRow(t, compare(t, o, base, candidate), "transport=quic", "response p50")
-		if got.Verdict != want || got.P < .05 {
-			t.Errorf("got verdict %s with p = %.3f, want %s with p of at least 0.05", got.Verdict, got.P, want)
+		if got.Verdict != want || got.Low > 1 || got.High < 1 {
+			t.Errorf("got %s in [%g, %g], want %s and an interval that contains 1", got.Verdict, got.Low, got.High, want)
 		}
 	}
 }

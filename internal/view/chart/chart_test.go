@@ -86,7 +86,7 @@ func TestChartsDrawEmptyAndNonFiniteValues(t *testing.T) {
 				Rows{X: axis, Lane: 10, Panels: []RowPanel{{Rows: []Row{{Lanes: []Lane{lane}}}}, {}}}.Draw(s)
 			})
 
-			for _, markup := range []string{string(f.SVG(Wide)), f.HTML()} {
+			for _, markup := range []string{string(f.SVG()), f.HTML()} {
 				// 922337 is the beginning of the minimum int64, which results from converting NaN to an integer.
 				if strings.Contains(markup, "NaN") || strings.Contains(markup, "Inf") || strings.Contains(markup, "922337") {
 					t.Errorf("values %v, logarithmic=%t: got invalid coordinates in\n%s", values, logarithmic, markup)

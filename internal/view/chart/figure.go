@@ -6,45 +6,32 @@ import (
 	"fmt"
 	"html"
 	"image/color"
-	"os"
-	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/vgimg"
 
 	"github.com/raftmark/raftmark/internal/view/chart/svg"
 )
 
-// Size selects a layout width. It is ignored, because [Figure.HTML] adapts to any width.
-type Size int
-
-// Values of Size.
-const (
-	Wide Size = iota
-	Narrow
-)
-
-// Figure is a chart that can be rendered in several formats. Package reports/plot re-exports it, including its methods.
+// Figure is a chart that can be rendered in several formats. Users name it plot.Figure.
 type Figure struct {
 	Name  string // base name of the chart's files
 	Title string // describes the chart, including units and sample size
 	Alt   string // alt text for screen readers
+	// Interactive is an HTML page with an interactive version of the chart, or nil.
+	Interactive []byte
 
 	linked  bool       // the marks are hyperlinks
 	rows    [][]string // the plotted data as CSV rows, header first
-	page    []byte
 	compose func(*Sheet)
 }
 
 // Data collects the plotted data and the alternative text of a figure.
 type Data struct {
 	Alt    string
-	Linked bool   // the marks are hyperlinks
-	Page   []byte // if set, an interactive version that is written as NAME.html
+	Linked bool // the marks are hyperlinks
 	rows   [][]string
 }
 
@@ -69,7 +56,7 @@ func (d *Data) Sayf(format string, args ...any) { d.Alt += fmt.Sprintf(format, a
 
 // Figure returns a figure that is drawn by calling compose, once per output format.
 func (d *Data) Figure(name, title string, compose func(*Sheet)) Figure {
-	return Figure{Name: name, Title: title, Alt: d.Alt, linked: d.Linked, rows: d.rows, page: d.Page, compose: compose}
+	return Figure{Name: name, Title: title, Alt: d.Alt, linked: d.Linked, rows: d.rows, compose: compose}
 }
 
 // pngDPI is the resolution of PNG output, which gives a width of 1290 pixels.
@@ -83,19 +70,13 @@ const (
 )
 
 // SVG returns a standalone SVG file with a white background.
-func (f Figure) SVG(Size) []byte {
+func (f Figure) SVG() []byte {
 	s := f.sheet()
 	return fmt.Appendf(nil, "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%[1]s\" height=\"%[2]s\" "+
 		"viewBox=\"0 0 %[1]s %[2]s\" role=\"img\" aria-label=\"%[3]s\" fill=\"none\" font-family=\"%[4]s\" "+
 		"font-size=\"%[5]g\">\n<path fill=\"#FFFFFF\" d=\"M0 0h%[1]sv%[2]sh-%[1]sz\"/>\n%[6]s</svg>\n",
 		svg.Number(s.Width), svg.Number(s.height), html.EscapeString(f.Alt), svgFont, TextSize.Points(),
 		s.markup(nil))
-}
-
-// Inline returns an SVG element for an HTML page. It has no background, and takes its colors from [StyleSheet].
-func (f Figure) Inline(Size) string {
-	s := f.sheet()
-	return s.element(f.Alt)
 }
 
 // HTML renders the chart as responsive HTML, without the title. Text keeps its size at any width, and colors come from
@@ -186,40 +167,4 @@ func StyleSheet() (light, dark, rules string) {
 		fmt.Fprintf(&r, ".f-%[1]s{fill:var(--fig-%[1]s)}.s-%[1]s{stroke:var(--fig-%[1]s)}\n", t.Name())
 	}
 	return l.String(), d.String(), r.String() + svg.HidingRules()
-}
-
-// Write creates dir and writes each chart into it as SVG and CSV, and also as PNG if the pixels argument is true. It
-// uses all cores, because rendering a PNG takes about a hundred times as long as rendering an SVG.
-func Write(dir string, figures []Figure, pixels bool) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-	var group errgroup.Group
-	group.SetLimit(runtime.GOMAXPROCS(0))
-	for _, f := range figures {
-		group.Go(func() error { return f.write(dir, pixels) })
-	}
-	return group.Wait()
-}
-
-func (f Figure) write(dir string, pixels bool) error {
-	files := map[string][]byte{".svg": f.SVG(Wide), ".csv": f.CSV()}
-	if f.page != nil {
-		files[".html"] = f.page
-	}
-
-	if pixels {
-		png, err := f.PNG()
-		if err != nil {
-			return err
-		}
-		files[".png"] = png
-	}
-
-	for extension, data := range files {
-		if err := os.WriteFile(filepath.Join(dir, f.Name+extension), data, 0o644); err != nil {
-			return err
-		}
-	}
-	return nil
 }

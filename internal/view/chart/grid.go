@@ -17,11 +17,9 @@ type Grid struct {
 	Across, Up []string // the labels of the columns and the rows
 	Label      string   // x axis label
 	Panels     []GridPanel
-	Borders    Series // lines drawn over the cells; cell i spans the coordinates i to i+1
 	Key        []Style
 	Row        vg.Length // height of a row
 	TextSize   vg.Length
-	Beside     bool // use half the width even if there is only one panel
 }
 
 // GridPanel is one plot of a [Grid].
@@ -57,7 +55,7 @@ func (g Grid) Draw(s *Sheet) {
 		}
 	}
 
-	s.Key(append(key, g.Borders.Style)...)
+	s.Key(key...)
 	var titles []string
 	var plots []*plot.Plot
 	for _, panel := range g.Panels {
@@ -71,12 +69,11 @@ func (g Grid) Draw(s *Sheet) {
 			}
 			p.Add(c.mark(cmp.Or(g.TextSize, TextSize)))
 		}
-		p.Add(line(g.Borders.Points, g.Borders.line()))
 		titles, plots = append(titles, panel.Title), append(plots, p)
 	}
 
 	height := g.Row*vg.Length(len(g.Up)) + tickLine
-	if len(plots) == 1 && !g.Beside {
+	if len(plots) == 1 {
 		s.Label(titles[0])
 		s.Panel(plots[0], height)
 		return

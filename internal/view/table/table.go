@@ -141,11 +141,8 @@ func (t *Table) Markdown() string {
 }
 
 // HTML renders the caption and the table. The table is in a focusable container that scrolls on a narrow screen.
-func (t *Table) HTML() string { return t.HTMLCalled(t.Caption) }
-
-// HTMLCalled is like [Table.HTML], but uses label as the container's accessible name. Labels must be unique within a
-// page.
-func (t *Table) HTMLCalled(label string) string {
+// label is the accessible name of that container, and must be unique within a page.
+func (t *Table) HTML(label string) string {
 	var b strings.Builder
 	if label == "" {
 		label = "table"

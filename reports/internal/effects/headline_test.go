@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/page"
 )
 
 func TestHeadlineNamesVariedSettings(t *testing.T) {
@@ -74,7 +74,7 @@ func TestOverloadedArmShowsLatencyAsLowerBound(t *testing.T) {
 	t.Parallel()
 	m := reporttest.Matrix{Axes: []string{"batching=on,off", "pipelining=on,off"}, Runs: 3, Offered: 1000}
 	r := reporttest.Render(t, reporttest.Write(t, m.Write))
-	if r.Stamp != reports.StampOverloaded || r.Document.Stamp != "" {
+	if r.Stamp != page.StampOverloaded || r.Document.Stamp != "" {
 		t.Errorf("got result stamp %q and page stamp %q, want OVERLOADED and no page stamp", r.Stamp, r.Document.Stamp)
 	}
 	reporttest.Contains(t, r.Document.Lead, " or ") // either batching or pipelining avoids the overload

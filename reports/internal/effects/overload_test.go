@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/page"
 )
 
 const threeStacks = "stack=tls/bbr,quic,quic/fec"
@@ -166,7 +167,7 @@ func TestRatiosCompareTheArmsThatCarryTheLoad(t *testing.T) {
 		reporttest.Contains(t, text, "QUIC/FEC ÷ TLS/BBR", "Omitted as overloaded: QUIC.", "!QUIC ÷")
 	}
 	reporttest.Contains(t, r.Answer, "!throughput")
-	if r.Stamp != reports.StampOverloaded {
+	if r.Stamp != page.StampOverloaded {
 		t.Errorf("got the stamp %q, want OVERLOADED", r.Stamp)
 	}
 }

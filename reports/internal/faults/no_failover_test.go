@@ -42,7 +42,7 @@ func TestTrialWithoutFailoverIsReportedAsLowerBound(t *testing.T) {
 	for name, text := range map[string]string{
 		"console": rendered.Headline,
 		"title":   rendered.Document.Title,
-		"verdict": strings.Join(rendered.Verdict, " "),
+		"verdict": strings.Join(rendered.Document.Verdict, " "),
 		"report":  reporttest.Read(t, rendered.Markdown),
 	} {
 		if !strings.Contains(text, "no failover within 7 s") || strings.Contains(text, "7.77 s") {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -62,7 +63,7 @@ func (s *Trials) Opening() layout.Opening {
 		o.Charts = []page.Block{s.kindsFigure()}
 	}
 
-	if n := s.fewestTrials(kinds); n < stat.MinSample(.5) {
+	if n := s.fewestTrials(kinds); n < stats.MinSample(.5) {
 		o.Title += fmt.Sprintf(" (n = %d)", n)
 	}
 	if lines := s.noFailovers(); len(lines) > 0 {

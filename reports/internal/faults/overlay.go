@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -23,7 +24,7 @@ func (s *Trials) Overlay(kind string) page.Block {
 			continue
 		}
 		aligned = append(aligned, a)
-		few = few || len(e.windows) < stat.MinSample(.9)
+		few = few || len(e.windows) < stats.MinSample(.9)
 		if a.Steady != nil {
 			offered = max(offered, a.Rate())
 		}
@@ -118,7 +119,7 @@ func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm
 		}
 		if responses := stat.Sorted(e.responses[i]); len(responses) > 0 {
 			b.ResponseMidUs = max(1, responses.OrderStatistic(.5))
-			b.ResponseLowUs, b.ResponseHiUs = band(responses, len(responses) < stat.MinSample(.9))
+			b.ResponseLowUs, b.ResponseHiUs = band(responses, len(responses) < stats.MinSample(.9))
 			b.ResponseLowUs = max(1, b.ResponseLowUs)
 			b.ResponseHiUs = max(1, b.ResponseHiUs)
 		}

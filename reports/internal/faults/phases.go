@@ -93,7 +93,6 @@ func (s *Trials) phaseFigure(kind string) page.Block {
 		for _, t := range a.Trials[kind] {
 			ms := t.PhasesMs()
 			if slices.ContainsFunc(steps[:stackedPhases], func(p phase) bool { _, ok := ms[p.name]; return !ok }) {
-				arm.Left++
 				continue
 			}
 			arm.Trials = append(arm.Trials, plot.PhaseTrial{

@@ -22,7 +22,6 @@ type Recovery struct {
 	Dip100ms, Dip1s float64
 	Backlog         float64 // the peak number of operations in flight
 	PeakUs          float64 // the longest response time of an acknowledged operation
-	Unknown         int64   // total number of operations with an unknown outcome
 	Shed            bool    // the in-flight limit capped the backlog in some trial
 	// Us is the time in microseconds from the fault until latency was back to normal. It is +Inf unless most trials
 	// recovered.
@@ -45,7 +44,6 @@ func RecoveryOf(s *model.Study, a *model.Arm, kind string) Recovery {
 		peak := slices.MaxFunc(bins, func(x, y result.TimelineBin) int { return cmp.Compare(x.InFlight, y.InFlight) })
 		slowest := slices.MaxFunc(bins, func(x, y result.TimelineBin) int { return cmp.Compare(x.MaxUs, y.MaxUs) })
 		peaks = append(peaks, float64(max(0, slowest.MaxUs)))
-		r.Unknown += t.Unknown
 		us := float64(t.RecoverUs - t.CommandUs)
 		if t.RecoverUs < 0 || timedOut(s, t) {
 			us = math.Inf(1)

@@ -106,7 +106,8 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 		}
 
 		rendered := reporttest.Render(t, c.dir)
-		if verdict := strings.Join(rendered.Verdict, " "); strings.Contains(verdict, "were corrected") != (c.code != "") {
+		verdict := strings.Join(rendered.Document.Verdict, " ")
+		if strings.Contains(verdict, "were corrected") != (c.code != "") {
 			t.Errorf("%s: got verdict %q, want it to mention a correction if and only if one was made", name, verdict)
 		}
 

@@ -19,7 +19,7 @@ func compact(s *model.Study, c Chapter, d page.Document, e *effects.Effects, wit
 	warnings := CaveatLines(d)
 	if d.Stamp != "" {
 		replies := ""
-		if d.Stamp == StampInvalid {
+		if d.Stamp == page.StampInvalid {
 			replies = tableText(errorsTable(s, "Most frequent errors", consoleErrorsMax))
 		}
 		return Printable(d.Stamp + "\n" + witnessText(witnesses) + replies + warnings)

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
 )
 
 // stealCaution is the CPU steal, in percent, from which the first screen mentions it.
@@ -170,7 +171,7 @@ func delayCaveat(all []*model.Study) Caveats {
 // unquotable reports whether a result is invalid or unsafe.
 func unquotable(s *model.Study) bool {
 	stamp, _ := Judge(s)
-	return stamp == StampInvalid || stamp == StampUnsafe
+	return stamp == page.StampInvalid || stamp == page.StampUnsafe
 }
 
 // busyCaveat says what else ran on the host, and what that means for the numbers.

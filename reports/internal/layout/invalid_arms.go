@@ -44,7 +44,7 @@ func Content(s *model.Study, build func(*model.Study) (Chapter, error)) (*model.
 
 // partlyValid reports whether a result is invalid only because of some arms, and has another arm to report.
 func partlyValid(s *model.Study) bool {
-	if stamp, _ := Judge(s); stamp != StampInvalid || interrupted(s) {
+	if stamp, _ := Judge(s); stamp != page.StampInvalid || interrupted(s) {
 		return false
 	}
 	return !slices.ContainsFunc(s.Summary.Findings, invalidatesAllArms) &&

@@ -210,7 +210,7 @@ func New(s *model.Study, c Chapter) Report {
 
 	// The summaries.
 	tables := slices.Clone(c.Tables)
-	if !c.Pinned || r.Stamp == StampInvalid {
+	if !c.Pinned || r.Stamp == page.StampInvalid {
 		tables = append(tables, errorsTable(stored, "Most frequent errors", consoleErrorsMax))
 	}
 

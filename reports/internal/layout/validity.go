@@ -17,14 +17,6 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Stamps are the validity labels of a report, most severe first. Overload is a legitimate outcome, so an OVERLOADED
-// report keeps its title and numbers.
-const (
-	StampUnsafe     = "UNSAFE"
-	StampInvalid    = "INVALID"
-	StampOverloaded = "OVERLOADED"
-)
-
 // Judge returns the stamp of a result and the reasons for it, or "" if the result's verdict is ok. A failed safety
 // check overrides the stored verdict.
 func Judge(s *model.Study) (stamp string, reasons []string) {
@@ -51,16 +43,17 @@ func Judge(s *model.Study) (stamp string, reasons []string) {
 
 	switch {
 	case unsafe:
-		return StampUnsafe, append(reasons, "A run that loses or corrupts data is not a latency result.")
+		return page.StampUnsafe, append(reasons, "A run that loses or corrupts data is not a latency result.")
 	case len(reasons) == 0 && s.Summary.Verdict == result.VerdictOK:
 		return "", nil
 	case len(reasons) == 0 && overloads(s) != "":
-		return StampOverloaded, append(findings(s, result.SeverityOverload), "Latencies under overload are lower bounds.")
+		return page.StampOverloaded,
+			append(findings(s, result.SeverityOverload), "Latencies under overload are lower bounds.")
 	default:
 		if len(reasons) == 0 {
 			reasons = []string{"The benchmark gave this verdict, but recorded no reason."}
 		}
-		return StampInvalid, append(reasons, withAdvice(s, "Do not quote numbers from this report."))
+		return page.StampInvalid, append(reasons, withAdvice(s, "Do not quote numbers from this report."))
 	}
 }
 

@@ -35,16 +35,17 @@ func witnesses(s *model.Study) (blocks []page.Block, texts []string) {
 		}
 
 		data := chart.NewData(strings.Join(lines, ". ")+".", "event", "sent_us", "done_us")
-		data.Page = witness.Porcupine(w)
 		rows := witnessRows(w, data)
+		figure := data.Figure(name, title, rows.Draw)
+		figure.Interactive = witness.Porcupine(w)
 		blocks = append(blocks, page.Figure{
-			Figure:  data.Figure(name, title, rows.Draw),
+			Figure:  figure,
 			Caption: "Each bar runs from a request to its reply. Value #N was written by operation N.",
 			How: "An operation takes effect at one instant of its bar. An unconfirmed write may take effect at any " +
 				"time after it was sent, or never. The operations that are not shown cannot explain these replies.",
 		})
 
-		if data.Page != nil {
+		if figure.Interactive != nil {
 			blocks = append(blocks, page.Links{{
 				Href: figuresDir + "/" + name + ".html",
 				Text: "Explore the possible orders",

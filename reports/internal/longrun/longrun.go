@@ -19,8 +19,7 @@ import (
 type arm struct {
 	*model.Arm
 	intervals []series.Interval
-	longest   []series.Interval // the longest run
-	trends    series.Trends     // of that run
+	trends    series.Trends // of the longest run
 }
 
 // Add adds the section on long runs to a report, if the result has any.
@@ -38,7 +37,7 @@ func Add(s *model.Study, c *layout.Chapter) error {
 			continue
 		}
 		longest := slices.MaxFunc(series.Runs(intervals), func(a, b []series.Interval) int { return len(a) - len(b) })
-		arms = append(arms, arm{a, intervals, longest, series.TrendsOf(longest, .5, .99)})
+		arms = append(arms, arm{a, intervals, series.TrendsOf(longest, .5, .99)})
 		leads = leads || series.Merge(longest).Us >= (series.LongRun-time.Second).Microseconds()
 	}
 

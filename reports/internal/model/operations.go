@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/plot"
-	"github.com/raftmark/raftmark/reports/stat"
 )
 
 // taker is a callback that receives an operation, its arm and its response time (see [Waited]).
@@ -83,7 +83,7 @@ func (l *Latencies) Merge(other *Latencies) {
 
 // Percentiles returns the percentiles of a sample. It omits the percentiles that are infinite or that need a larger
 // sample.
-func Percentiles(w *stat.Weighted) []plot.Percentile {
+func Percentiles(w *stats.Weighted) []plot.Percentile {
 	qs := plot.SpectrumQuantiles(w.Len())
 	var line []plot.Percentile
 	for i, us := range w.Quantiles(qs) {

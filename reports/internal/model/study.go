@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/label"
@@ -50,7 +51,7 @@ type Arm struct {
 type Window struct{ From, To int64 }
 
 // Latencies holds sampled latencies, each weighted by the number of operations that it represents.
-type Latencies struct{ Response, Service stat.Weighted }
+type Latencies struct{ Response, Service stats.Weighted }
 
 func (s *Study) distinguishSlugs() {
 	for i, a := range s.Arms {

@@ -10,7 +10,6 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
-	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -90,7 +89,7 @@ func operationsFigure(s *model.Study) (page.Block, error) {
 			if a.OmitsTime() {
 				line.Response = model.StoredPercentiles([]result.Quantiles{a.Steady.ReadResponseUs, a.Steady.WriteResponseUs}[i])
 			}
-			if n >= stat.MinSample(.5) {
+			if n >= stats.MinSample(.5) {
 				panels[i].Arms = append(panels[i].Arms, line)
 			}
 		}

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
-	"github.com/raftmark/raftmark/reports/stat"
 )
 
 // timelineArms merges each arm's timeline bins into chart columns of equal width. The number of columns is
@@ -123,7 +123,7 @@ func columns(a *model.Arm, perColumn int) []plot.TimelinePoint {
 
 func column(a *model.Arm, i, j int) plot.TimelinePoint {
 	var offered, ok, notOK int64
-	var mids, negated stat.Weighted // by width, so that the narrow bins of a fault do not dominate
+	var mids, negated stats.Weighted // by width, so that the narrow bins of a fault do not dominate
 	high := math.NaN()
 	for _, b := range a.Bins[i:j] {
 		offered += b.Offered

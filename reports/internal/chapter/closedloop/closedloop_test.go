@@ -179,7 +179,7 @@ func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 		rendered := reporttest.Render(t, writeResult(t, test.options))
 		d := rendered.Document
 		for phrase, want := range test.mentioned {
-			for _, words := range [][]string{strings.Fields(rendered.Headline), rendered.Verdict} {
+			for _, words := range [][]string{strings.Fields(rendered.Headline), rendered.Document.Verdict} {
 				text := strings.Join(words, " ")
 				if strings.Contains(text, phrase) != want {
 					t.Errorf("%+v: want contains(%q) = %v for the text %q", test.options, phrase, want, text)

@@ -7,11 +7,11 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
-	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -137,7 +137,7 @@ func openCells(p result.OpenPoint) []table.Cell {
 	}
 
 	cells[1], cells[2], cells[3] = table.Time(p.P50Us), table.Time(p.P99Us), format.TooFew(p.N, .999)
-	if tail := p.Tail(); tail != nil && p.N >= stat.MinSample(.999) {
+	if tail := p.Tail(); tail != nil && p.N >= stats.MinSample(.999) {
 		cells[3], cells[4] = table.Time(*p.P999Us), table.Ofn("%.2f", *tail)
 		if p.Cliff() {
 			cells[4] = table.Cell{Text: fmt.Sprintf("%.2f, a cliff: above %v", *tail, p.TailMax), Tone: table.Bad}

@@ -4,9 +4,9 @@ import (
 	"math"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
-	"github.com/raftmark/raftmark/reports/stat"
 )
 
 // Axis ranges of the two panels in Figure 16 of the Raft paper.
@@ -25,7 +25,7 @@ func (e *simulated) lines(
 		l := plot.ElectionLine{Label: label(a), Times: e.times[a.Name]}
 		for _, p := range e.settings.Points {
 			if marks && p.Group == group && p.MinMs == a.MinMs && p.MaxMs == a.MaxMs {
-				l.Marks = append(l.Marks, plot.PaperMark{What: p.What, ValueMs: p.ValueMs, AtLeast: p.AtLeast})
+				l.Marks = append(l.Marks, plot.PaperMark{What: p.What, ValueMs: p.ValueMs})
 			}
 		}
 		lines = append(lines, l)
@@ -124,7 +124,7 @@ func (e *simulated) frontierFigure() page.Figure {
 }
 
 func frontierPoint(a *result.ElectionArm, outage float64, n int, hours float64) plot.FrontierPoint {
-	low, high := stat.Poisson(n)
+	low, high := stats.Poisson(n)
 	return plot.FrontierPoint{
 		Label:    timeouts(a),
 		OutageMs: outage,

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
@@ -82,7 +83,7 @@ func (e *simulated) valueCell(a *result.ElectionArm, what string) table.Cell {
 	switch {
 	case ok:
 		return format.Ms(v)
-	case a == nil || (what == "p50" && len(e.times[a.Name]) < stat.MinSample(.5)):
+	case a == nil || (what == "p50" && len(e.times[a.Name]) < stats.MinSample(.5)):
 		return format.Missing()
 	default:
 		return e.beyond()
@@ -209,7 +210,7 @@ func (e *simulated) steadyTable() *table.Table {
 
 // poissonCell returns the 95% confidence interval of a rate per hour.
 func poissonCell(n int, hours float64) table.Cell {
-	low, high := stat.Poisson(n)
+	low, high := stats.Poisson(n)
 	return table.Ofn("[%s, %s]", format.Significant(low/hours), format.Significant(high/hours))
 }
 

@@ -3,6 +3,7 @@ package operational
 import (
 	"fmt"
 
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -10,7 +11,6 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
-	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -182,7 +182,7 @@ func (s *courses) segmentSpectrum() page.Block {
 					all.Merge(l)
 				}
 			}
-			if n := all.Response.Len(); n >= stat.MinSample(.5) {
+			if n := all.Response.Len(); n >= stats.MinSample(.5) {
 				panel.Arms = append(panel.Arms, plot.SpectrumArm{
 					Label:    name,
 					N:        n,

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/plot"
-	"github.com/raftmark/raftmark/reports/stat"
 )
 
 // Kinds of operational scenarios.
@@ -73,8 +73,8 @@ type courseRun struct {
 	arm       *courseArm
 	midWidth  int64
 	tailWidth int64
-	mids      []stat.Weighted
-	tails     []stat.Weighted
+	mids      []stats.Weighted
+	tails     []stats.Weighted
 	slowest   []plot.SlowOperation
 	segments  map[string]*model.Latencies
 	zoom      *zoom // nil unless a follower is restarted to catch up
@@ -83,7 +83,7 @@ type courseRun struct {
 // zoom holds the operations around the restart of a follower, for a magnified panel.
 type zoom struct {
 	from, to int64
-	mids     []stat.Weighted
+	mids     []stats.Weighted
 	slowest  []plot.SlowOperation
 }
 
@@ -97,7 +97,7 @@ const (
 
 func newZoom(u *result.CatchUp, end int64) *zoom {
 	z := &zoom{from: u.StartUs - zoomBefore, to: min(max(u.CaughtUpUs, u.StartUs)+zoomAfter, end)}
-	z.mids = make([]stat.Weighted, (z.to-z.from)/zoomMidWidth+1)
+	z.mids = make([]stats.Weighted, (z.to-z.from)/zoomMidWidth+1)
 	z.slowest = make([]plot.SlowOperation, (z.to-z.from)/zoomSlowWidth+1)
 	return z
 }
@@ -172,7 +172,7 @@ func newCourseRun(a *courseArm, c *result.Course) *courseRun {
 	}
 
 	s.tailWidth = s.midWidth
-	for perS > 0 && perS*float64(s.tailWidth)/1e6 < 1.1*float64(stat.MinSample(.99)) && s.tailWidth < c.ToUs-c.FromUs {
+	for perS > 0 && perS*float64(s.tailWidth)/1e6 < 1.1*float64(stats.MinSample(.99)) && s.tailWidth < c.ToUs-c.FromUs {
 		s.tailWidth += courseMidWidth
 	}
 
@@ -181,8 +181,8 @@ func newCourseRun(a *courseArm, c *result.Course) *courseRun {
 	}
 
 	length := c.ToUs - c.FromUs
-	s.mids = make([]stat.Weighted, length/s.midWidth+1)
-	s.tails = make([]stat.Weighted, length/s.tailWidth+1)
+	s.mids = make([]stats.Weighted, length/s.midWidth+1)
+	s.tails = make([]stats.Weighted, length/s.tailWidth+1)
 	s.slowest = make([]plot.SlowOperation, length/courseSlowWidth+1)
 	return s
 }
@@ -340,8 +340,8 @@ func (c *courseRun) memberSpans() []plot.NamedSpan {
 }
 
 // quantileOr returns a quantile, or NaN if the sample is too small or the operation at that quantile did not succeed.
-func quantileOr(w *stat.Weighted, q float64) float64 {
-	if w.Len() < stat.MinSample(q) {
+func quantileOr(w *stats.Weighted, q float64) float64 {
+	if w.Len() < stats.MinSample(q) {
 		return math.NaN()
 	}
 	if us := w.Quantiles([]float64{q})[0]; !math.IsInf(us, 1) {

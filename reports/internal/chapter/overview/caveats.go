@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
 )
 
 // sharedCaveats returns the caveats that the overview states once for all valid parts.
@@ -74,7 +75,7 @@ func (p Part) caveats() layout.Caveats {
 // failure returns the first reason why a part is invalid or unsafe, and what its safety checks could not verify.
 func (p Part) failure() layout.Caveats {
 	rank := layout.RankFailure
-	if p.Report.Stamp == layout.StampUnsafe {
+	if p.Report.Stamp == page.StampUnsafe {
 		rank = layout.RankSafety
 	}
 

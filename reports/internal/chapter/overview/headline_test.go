@@ -224,7 +224,7 @@ func TestInvalidArmHidesNoOtherTransport(t *testing.T) {
 			t.Parallel()
 			r, _ := renderOverview(t, c.overview)
 			reporttest.Contains(t, compactOf(r), c.want...)
-			if r.Stamp != reports.StampInvalid {
+			if r.Stamp != page.StampInvalid {
 				t.Errorf("got the stamp %q, want INVALID", r.Stamp)
 			}
 		})

@@ -8,11 +8,11 @@ import (
 	"gonum.org/v1/plot"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -125,7 +125,7 @@ func (p Part) percentiles() page.Block {
 	d := chart.NewData("Commit latency against percentile, one line per arm. ", "arm", "quantile", "us")
 	var panel chart.Panel
 	for i, a := range p.Arms {
-		var sample stat.Weighted
+		var sample stats.Weighted
 		for k := range p.Stages {
 			if row := &p.Stages[k]; row.Arm == a.Name && row.Phase == "steady" && row.AnsweredUs >= 0 {
 				sample.Add(float64(row.AnsweredUs), 1)

@@ -168,7 +168,7 @@ func title(light, search Part) string {
 
 // describe adds the combined validity and setup of all parts to r.
 func describe(r *layout.Report, parts []Part) {
-	severity := []string{"", layout.StampOverloaded, layout.StampInvalid, layout.StampUnsafe}
+	severity := []string{"", page.StampOverloaded, page.StampInvalid, page.StampUnsafe}
 	var measured []Part
 	var void []string
 	var quoted []*model.Study
@@ -179,7 +179,7 @@ func describe(r *layout.Report, parts []Part) {
 			continue
 		}
 
-		stamp := layout.StampInvalid
+		stamp := page.StampInvalid
 		if p.Study != nil {
 			measured = append(measured, p)
 			stamp = p.Report.Stamp
@@ -218,7 +218,7 @@ func describe(r *layout.Report, parts []Part) {
 		r.Conditions = append(r.Conditions, layout.ProgramFacts(&first.Manifest)...)
 	}
 
-	if r.Stamp == layout.StampUnsafe {
+	if r.Stamp == page.StampUnsafe {
 		r.Lead = ""
 	} else if layout.SidesOf(quoted...) != nil {
 		where := "one host"
@@ -235,7 +235,7 @@ func describe(r *layout.Report, parts []Part) {
 	if len(void) > 0 {
 		r.Lead = strings.TrimSpace(r.Lead + " There is no valid result for " + format.Listed(void) + ".")
 	}
-	if r.Stamp == layout.StampUnsafe {
+	if r.Stamp == page.StampUnsafe {
 		r.Title = "UNSAFE: a safety check failed"
 		r.First = nil
 	}

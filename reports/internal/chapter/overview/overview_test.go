@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
 )
@@ -122,7 +122,7 @@ func TestOverviewShowsValidResultsDespiteFailedOnes(t *testing.T) {
 			"core alone commits", "no valid result for standard, throughput and failover-loaded", "!"+filepath.Dir(dir))
 	}
 	wantLinkTargetsExist(t, r.Page)
-	if r.Stamp != reports.StampInvalid {
+	if r.Stamp != page.StampInvalid {
 		t.Errorf("got warning stamp %q, want INVALID", r.Stamp)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -50,7 +51,7 @@ func Chapter(s *model.Study) layout.Chapter {
 	if slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.DeposedUntested }) {
 		title += ", but the test of a partitioned, deposed leader is missing"
 	}
-	if stamp, _ := layout.Judge(s); stamp == layout.StampUnsafe {
+	if stamp, _ := layout.Judge(s); stamp == page.StampUnsafe {
 		title = "the search found a safety violation"
 	} else if stamp != "" {
 		title = "the search for safety violations is inconclusive"

@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
@@ -66,7 +67,7 @@ func TestExceededHeartbeatLimitIsReported(t *testing.T) {
 func TestInvalidTransportResultIsStamped(t *testing.T) {
 	rendered := reporttest.Render(t, writeResult(t, resulttest.ExchangeOptions{Verdict: result.VerdictInvalid}))
 	reasons := strings.Join(rendered.Reasons, " ")
-	if rendered.Stamp != reports.StampInvalid || !strings.Contains(reasons, "other pro") {
+	if rendered.Stamp != page.StampInvalid || !strings.Contains(reasons, "other pro") {
 		t.Errorf("got warning stamp %q and reasons %q, want INVALID and a reason about other processes", rendered.Stamp,
 			rendered.Reasons)
 	}

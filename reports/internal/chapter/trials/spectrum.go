@@ -6,11 +6,11 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/internal/faults"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
-	"github.com/raftmark/raftmark/reports/stat"
 )
 
 // spectrum collects the latencies of each arm in the steady state and around faults.
@@ -50,7 +50,7 @@ func (x *spectrum) panels() []plot.SpectrumPanel {
 	panels := []plot.SpectrumPanel{{Label: "Steady state"}, {Label: "Around a fault"}}
 	for _, a := range x.Arms {
 		for i, line := range []plot.SpectrumArm{x.steadyLine(a), sampledLine(a, &x.seen[a].aroundFault)} {
-			if line.N >= stat.MinSample(.5) {
+			if line.N >= stats.MinSample(.5) {
 				panels[i].Arms = append(panels[i].Arms, line)
 			}
 		}
@@ -121,7 +121,7 @@ func (x *spectrum) fromIntervals() error {
 		byName[a.Name] = a
 	}
 
-	counted := map[*model.Arm]*stat.Weighted{}
+	counted := map[*model.Arm]*stats.Weighted{}
 	for i, err := range x.Intervals() {
 		if err != nil {
 			return err
@@ -133,7 +133,7 @@ func (x *spectrum) fromIntervals() error {
 			continue
 		}
 		if counted[a] == nil {
-			counted[a] = &stat.Weighted{}
+			counted[a] = &stats.Weighted{}
 		}
 
 		for ns, count := range i.Histogram.ForEachBucket {
