@@ -14,6 +14,8 @@
 //	faults    fault trials
 //	stages    the latency breakdown
 //
+// Package plot draws the charts, and explains how to add one. Package page writes the HTML and the Markdown.
+//
 // Usage:
 //
 //	rendered, err := reports.Render(dir)

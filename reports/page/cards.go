@@ -20,16 +20,6 @@ type Card struct {
 	Caveats             Block        // optional; follows Body
 }
 
-// Caveats is a block that shows caveats as Document.Cautions and Document.MoreCautions do.
-type Caveats struct {
-	Texts []string
-	More  Link
-}
-
-func (c Caveats) html(w *writer) { w.cautions(c.Texts, c.More) }
-
-func (c Caveats) markdown(w *writer) { w.cautionsMarkdown(c.Texts, c.More) }
-
 // conditionsShownMax is the length in bytes above which a card collapses its conditions.
 const conditionsShownMax = 400
 
@@ -98,24 +88,3 @@ func (c Cards) markdown(w *writer) {
 		}
 	}
 }
-
-// Numbers is a block of key numbers.
-type Numbers []Number
-
-func (n Numbers) html(w *writer) { w.numbers(n) }
-
-func (n Numbers) markdown(w *writer) {
-	for _, number := range n {
-		w.printf("- %s: %s\n", plain(number.Name), emphasized(number.Value))
-	}
-	if len(n) > 0 {
-		w.printf("\n")
-	}
-}
-
-// Script is JavaScript for the HTML page. The page's content must not depend on the script.
-type Script string
-
-func (s Script) html(w *writer) { w.printf("<script>\n%s</script>\n", string(s)) }
-
-func (s Script) markdown(*writer) {}

@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/reports/plot"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Document is a report.
@@ -102,48 +100,3 @@ type Section struct {
 	Blocks    []Block
 	Sections  []Section
 }
-
-// Block is a unit of content, such as a paragraph, table or chart. The package comment lists all implementations.
-type Block interface {
-	html(w *writer)
-	markdown(w *writer)
-}
-
-// Paragraph is a block of text.
-type Paragraph string
-
-// Finding is the conclusion of a section in one sentence.
-type Finding string
-
-// List is a list of items.
-type List struct{ Items []string }
-
-// Code is preformatted text.
-type Code string
-
-// Links lists files next to the page.
-type Links []Link
-
-// Link is a link to a file, relative to the page. Note is shown after the link text.
-type Link struct{ Href, Text, Note string }
-
-// Details is a block that is collapsed until the reader expands it or follows a link into it. If Figures is set, it is
-// also expanded for printing.
-type Details struct {
-	Summary string
-	Figures bool
-	Blocks  []Block
-}
-
-// Figure is a chart with its caption.
-type Figure struct {
-	plot.Figure
-	Finding string // if set, replaces the title, unless the result is invalid or unsafe
-	Caption string // describes the metric, units, sample size and time window
-	How     string // explains how to read the chart
-	Not     string // explains what the chart does not show
-	Apart   bool   // link to the file instead of embedding it, to keep the page small
-}
-
-// Table is a block that shows a table.
-type Table struct{ *table.Table }

@@ -1,21 +1,24 @@
-// Package plot draws the charts of a report from plain data. It does not read result directories. Most
-// constructors are thin wrappers around the primitives in internal/view/chart. New charts should use those directly.
+// Package plot draws the charts of a report from plain data. It does not read result directories. Each chart is a
+// function, such as [OutageCDF] or [Spectrum], in a file named after it. It combines the primitives of package chart.
 //
-//	WaitDots, Slowest, OutageCDF, FaultDots, FaultOverlay, PhaseStack, Spectrum, LatencyTimeline, ThroughputTimeline,
-//	Calibration, Course, Elections, Frontier, Restarts, Panels, Concurrency, Ratios, LaneDelays, Saturation,
-//	SpaceTimeDiagram, LatencyHeatMap, ResponseScatter, ConfigMap, DuelMap, ServerWaits
-//	      │ data
-//	      ▼
-//	   Figure ──► SVG                a standalone file with a white background
-//	          ──► HTML               responsive markup that takes its colors from the page
-//	          ──► PNG                a raster image for pasting into other documents
-//	          ──► CSV                the plotted data
+//	Figure ──► SVG                a standalone file with a white background
+//	       ──► HTML               responsive markup that takes its colors from the page
+//	       ──► PNG                a raster image for pasting into other documents
+//	       ──► CSV                the plotted data
+//
+// # Adding a chart to a report
+//
+//  1. If no chart here fits, add a file with a function that takes plain values and returns a [Figure]. bars.go is a
+//     short model. It fills a chart.Data with the CSV rows and the alt text, and draws with chart.Lines, Rows or Grid.
+//  2. In the chapter below reports/internal, usually in its charts.go, collect the values from the model.Study. Return
+//     the chart in a page.Figure with its caption.
+//  3. Add that block to the Charts of the chapter's opening, or to one of its sections. The report writes its files.
 //
 // # Invariants
 //
 //  1. The same data give the same bytes: the output does not depend on the time, map order or random identifiers.
 //  2. The title states the unit, the sample size and the kind of latency. Panels that are compared share their scales.
 //  3. In an idle interval, a rate is drawn as zero and a latency as a gap. No line crosses unmeasured values.
-//  4. Colours come from the Okabe–Ito palette, and each series also differs in its dash pattern or label.
+//  4. Colors come from the Okabe–Ito palette, and each series also differs in its dash pattern or label.
 //  5. Text never shrinks. In HTML output, lines stretch to the available width, and labels and marks keep their size.
 package plot

@@ -1,11 +1,11 @@
 package plot
 
 import (
-	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/draw"
-
 	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/chart/svg"
 )
+
+// The charts take and return these types. They are aliases because other modules cannot import their packages.
 
 // Figure is a chart that can be rendered in several formats. Its fields are Name (the base name of its files), Title
 // and Alt (the alt text). Its methods SVG, HTML, PNG and CSV render the formats that the package comment lists.
@@ -23,17 +23,9 @@ const (
 	UnitCount          = chart.Count
 )
 
-// logTime returns a log axis of microseconds.
-func logTime(label string) chart.Axis {
-	return chart.Axis{Label: label, Unit: chart.Microseconds, Log: true}
-}
+// PanelPoint is a measured point (X, Y) with an interval from Low to High around Y. Low and High are NaN if there is no
+// interval, and Y is NaN if nothing was measured.
+type PanelPoint = chart.Point
 
-// dot returns the style of filled circles.
-func dot(t chart.Tint, radius vg.Length, alpha float64) chart.Style {
-	return chart.Style{Tint: t, Glyph: draw.CircleGlyph{}, Radius: radius, Alpha: alpha}
-}
-
-// cross returns the marker style for operations that did not succeed.
-func cross(label string) chart.Style {
-	return chart.Style{Label: label, Tint: chart.Danger, Glyph: draw.CrossGlyph{}, Radius: 3}
-}
+// Link is the hyperlink of a mark.
+type Link = svg.Link

@@ -16,6 +16,6 @@
 //		Panels: []chart.Panel{{Series: []chart.Series{s}}},
 //	}.Figure("p99", "p99 by load", "One line per arm.", "arm", "ops_per_s")
 //
-// Define a new chart in the package that owns its data; it needs no constructor in reports/plot. Package reports/plot
-// holds the public constructors and documents the invariants of all charts.
+// This package knows nothing about benchmarks. A new chart belongs in reports/plot, which lists the steps and the
+// invariants of all charts. Only a chart that is inseparable from one chapter's data is drawn in that chapter.
 package chart

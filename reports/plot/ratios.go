@@ -5,7 +5,6 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"github.com/raftmark/raftmark/internal/view/chart"
-	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // RatioRow is a ratio with its interval. Low and High are NaN if it has no interval.
@@ -96,85 +95,4 @@ func ratioTicks(low, high float64) []plot.Tick {
 		}
 	}
 	return ticks
-}
-
-// LaneGroup holds the heartbeat latencies under one kind of background traffic, with one row per transport.
-type LaneGroup struct {
-	Title string
-	Rows  []LaneRow
-}
-
-// LaneRow holds heartbeat round trips in microseconds. P99 is NaN if the sample was too small.
-type LaneRow struct {
-	Label         string
-	P50, P99, Max float64
-}
-
-// LaneDelays draws heartbeat round trips while other lanes are saturated, and the limit that they must meet.
-func LaneDelays(name string, groups []LaneGroup, boundUs float64) Figure {
-	d := chart.NewData("", "beside", "transport", "p50_us", "p99_us", "max_us")
-	rows := chart.Rows{X: logTime(""), Above: true, Lane: 15, Gap: 3}
-	var panel chart.RowPanel
-	for _, g := range groups {
-		row := chart.Row{Label: g.Title}
-		for i, r := range g.Rows {
-			d.Row(g.Title, r.Label, r.P50, chart.NumberOrNone(r.P99), r.Max)
-			d.Sayf("%s, %s: p50 %s, maximum %s. ", g.Title, r.Label, format.ShortDuration(r.P50), format.ShortDuration(r.Max))
-			var lane chart.Lane
-			t := chart.ArmTint(i, r.Label)
-			lane.AddRange(chart.Style{Tint: t, Width: 2}, r.P50, r.P99)
-			lane.Add(chart.Style{Label: r.Label, Tint: t, Glyph: chart.SeriesGlyph(i)}, r.P50)
-			lane.Add(chart.Style{Tint: t, Glyph: chart.Diamond{}}, r.Max)
-			row.Lanes = append(row.Lanes, lane)
-		}
-		panel.Rows = append(panel.Rows, row)
-	}
-
-	if boundUs > 0 {
-		rows.Refs = []chart.Ref{chart.Dashed(boundUs, chart.Danger, "limit")}
-	}
-
-	rows.X.Pad = .1
-	rows.Panels = []chart.RowPanel{panel}
-	return d.Figure(name,
-		"Heartbeat round trip by background traffic (dot: p50; line: to p99; diamond: maximum; log scale)", rows.Draw)
-}
-
-// CalibrationRow is one timed operation, in microseconds. P99 is NaN if the sample was too small.
-type CalibrationRow struct {
-	Label    string
-	P50, P99 float64
-	Measured bool // true for the system under test, false for a host calibration
-}
-
-// Calibration draws the host's calibration latencies and the cluster's response time on one scale.
-func Calibration(name string, rows []CalibrationRow) Figure {
-	d := chart.NewData("Ranges from p50 to p99 on one logarithmic scale of time. ", "what", "p50_us", "p99_us", "measured")
-	host := chart.Style{Label: "idle host", Tint: chart.Rule, Box: true}
-	cluster := chart.Style{Label: "cluster", Tint: chart.Purple, Box: true}
-	var panel chart.RowPanel
-	for _, r := range rows {
-		measured := "machine"
-		bar := host
-		if r.Measured {
-			measured = "cluster"
-			bar = cluster
-		}
-		d.Row(r.Label, r.P50, r.P99, measured)
-		d.Sayf("%s %s. ", r.Label, format.ShortDuration(r.P50))
-		var lane chart.Lane
-		lane.AddRange(bar, max(r.P50, .1), r.P99)
-		lane.Add(dot(chart.Ink, 3.5, 1), max(r.P50, .1))
-		panel.Rows = append(panel.Rows, chart.Row{Label: r.Label, Lanes: []chart.Lane{lane}})
-	}
-
-	return d.Figure(name, "Host calibration and measured response time (p50 to p99, log scale)", chart.Rows{
-		X:       logTime(""),
-		Panels:  []chart.RowPanel{panel},
-		Key:     []chart.Style{dot(chart.Ink, 0, 1).With("p50")},
-		Above:   true,
-		Striped: true,
-		Lane:    11,
-		Gap:     9,
-	}.Draw)
 }

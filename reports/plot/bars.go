@@ -1,0 +1,65 @@
+package plot
+
+import (
+	"math"
+
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
+)
+
+// Bar holds one arm's metric. Value is the median and sets the length of the bar. Runs holds the value of each run.
+type Bar struct {
+	Label string
+	Value float64
+	Runs  []float64
+	Bound bool // the bar is a reference, such as the baseline, and is drawn gray
+}
+
+// BarPanel is a group of bars with its own scale.
+type BarPanel struct {
+	Title string
+	Bars  []Bar
+}
+
+// Bars draws labeled bars with a dot per run.
+func Bars(name, title, unit string, panels []BarPanel) Figure {
+	d := chart.NewData("One bar per arm. ", "panel", "arm", "run", "value")
+	// The padding leaves space for the values.
+	rows := chart.Rows{X: chart.Axis{Label: unit, Unit: chart.Count, Pad: .25}, OwnX: true, Lane: 18, Gap: 10}
+	for _, p := range panels {
+		var panel chart.RowPanel
+		series := 0
+		for _, b := range p.Bars {
+			d.Sayf("%s: %s. ", b.Label, format.ShortCount(b.Value))
+			d.Row(p.Title, b.Label, "median", b.Value)
+			for i, value := range b.Runs {
+				d.Row(p.Title, b.Label, i+1, value)
+			}
+
+			t := chart.Muted
+			if !b.Bound {
+				t = chart.ArmTint(series, b.Label)
+				series++
+			}
+
+			var lane chart.Lane
+			lane.AddRange(chart.Style{Tint: t, Box: true, Alpha: .4}, 0, b.Value)
+			lane.Add(dot(t, 2.5, 1), b.Runs...)
+			value := format.Grouped(int64(math.Round(chart.Round3(b.Value))))
+			panel.Rows = append(panel.Rows, chart.Row{Label: b.Label, Value: value, Lanes: []chart.Lane{lane}})
+
+			if len(b.Label) > 20 { // the label would not fit next to the bar on a phone screen
+				rows.Above = true
+				rows.Lane = 12
+				rows.Gap = 4
+			}
+		}
+
+		if len(panels) > 1 {
+			panel.Title = p.Title
+		}
+		rows.Panels = append(rows.Panels, panel)
+	}
+
+	return d.Figure(name, title, rows.Draw)
+}

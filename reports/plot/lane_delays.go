@@ -1,0 +1,48 @@
+package plot
+
+import (
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
+)
+
+// LaneGroup holds the heartbeat latencies under one kind of background traffic, with one row per transport.
+type LaneGroup struct {
+	Title string
+	Rows  []LaneRow
+}
+
+// LaneRow holds heartbeat round trips in microseconds. P99 is NaN if the sample was too small.
+type LaneRow struct {
+	Label         string
+	P50, P99, Max float64
+}
+
+// LaneDelays draws heartbeat round trips while other lanes are saturated, and the limit that they must meet.
+func LaneDelays(name string, groups []LaneGroup, boundUs float64) Figure {
+	d := chart.NewData("", "beside", "transport", "p50_us", "p99_us", "max_us")
+	rows := chart.Rows{X: logTime(""), Above: true, Lane: 15, Gap: 3}
+	var panel chart.RowPanel
+	for _, g := range groups {
+		row := chart.Row{Label: g.Title}
+		for i, r := range g.Rows {
+			d.Row(g.Title, r.Label, r.P50, chart.NumberOrNone(r.P99), r.Max)
+			d.Sayf("%s, %s: p50 %s, maximum %s. ", g.Title, r.Label, format.ShortDuration(r.P50), format.ShortDuration(r.Max))
+			var lane chart.Lane
+			t := chart.ArmTint(i, r.Label)
+			lane.AddRange(chart.Style{Tint: t, Width: 2}, r.P50, r.P99)
+			lane.Add(chart.Style{Label: r.Label, Tint: t, Glyph: chart.SeriesGlyph(i)}, r.P50)
+			lane.Add(chart.Style{Tint: t, Glyph: chart.Diamond{}}, r.Max)
+			row.Lanes = append(row.Lanes, lane)
+		}
+		panel.Rows = append(panel.Rows, row)
+	}
+
+	if boundUs > 0 {
+		rows.Refs = []chart.Ref{chart.Dashed(boundUs, chart.Danger, "limit")}
+	}
+
+	rows.X.Pad = .1
+	rows.Panels = []chart.RowPanel{panel}
+	return d.Figure(name,
+		"Heartbeat round trip by background traffic (dot: p50; line: to p99; diamond: maximum; log scale)", rows.Draw)
+}

@@ -1,0 +1,63 @@
+package plot
+
+import (
+	"fmt"
+	"html"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/raftmark/raftmark/internal/view/chart"
+)
+
+// Slowest plots the maximum response time over the whole run, with a mark at each fault. The HTML version is zoomable.
+func Slowest(name, title string, arms []TimelineArm) Figure {
+	d := chart.NewData("Maximum response time over time, one panel per arm. "+describeTimeline(arms),
+		"arm", "start_s", "width_s", "slowest_us")
+	l := chart.Lines{X: secondsAxis(timelineEnd(arms)), Y: logTime(""), Height: 118}
+	_, symbol, _ := timeUnit(l.X.Max)
+	l.X.Label = ""
+	l.X.Count = 10
+	l.X.Suffix = " " + symbol
+
+	for i, arm := range arms {
+		s := chart.Series{Style: chart.Style{Tint: chart.ArmTint(i, arm.Label), Width: 1.25}}
+		for _, pt := range arm.Points {
+			d.Row(arm.Label, pt.StartS, pt.WidthS, chart.NumberOrNone(pt.HighUs))
+			s.Add(pt.StartS+pt.WidthS/2, pt.HighUs)
+		}
+
+		p := chart.Panel{
+			Series:     []chart.Series{s},
+			Marks:      []chart.Mark{faultHeads(arm.Faults)},
+			Attributes: slowestData(arm, l.X.Max),
+			Refs:       maintenanceLines(arm),
+		}
+
+		if len(arms) > 1 {
+			p.Title = arm.Label
+			p.Tint = s.Tint
+		}
+		l.Panels = append(l.Panels, p)
+	}
+
+	return d.Figure(name, title, l.Draw)
+}
+
+// slowestData returns the HTML data attributes that the zoom script reads: the run's length in seconds, and each
+// column's maximum response time in microseconds.
+func slowestData(arm TimelineArm, length float64) string {
+	if len(arm.Points) == 0 {
+		return ""
+	}
+	width := arm.Points[0].WidthS
+	values := make([]string, int(length/width+.5))
+	for _, pt := range arm.Points {
+		if at := int(pt.StartS/width + .5); at < len(values) && !math.IsNaN(pt.HighUs) {
+			values[at] = strconv.Itoa(int(pt.HighUs))
+		}
+	}
+	return fmt.Sprintf(" data-arm=\"%s\" data-length=\"%s\" data-width=\"%s\" data-us=\"%s\"", html.EscapeString(
+		arm.Label),
+		chart.Number(length), chart.Number(width), strings.Join(values, ","))
+}

@@ -1,0 +1,90 @@
+package plot
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/reports/stat"
+)
+
+// WaitRow holds the outage of each trial of an arm.
+type WaitRow struct {
+	Label string
+	Waits []Wait
+}
+
+// Wait is the outage of one trial.
+type Wait struct {
+	Ms float64
+	Link
+}
+
+// Band is a labeled range of the axis, in milliseconds. It is omitted if High is 0.
+type Band struct {
+	Low, High float64
+	Label     string
+}
+
+// WaitDots plots outages with one row per arm, a dot per trial and a tick at the median. The median of a small sample
+// is labeled with the sample size.
+func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
+	d := chart.NewData("One dot per trial, in milliseconds. ", "arm", "wait_ms")
+	d.Linked = true
+	var panel chart.RowPanel
+	var all []float64
+	for i, r := range rows {
+		var lane chart.Lane
+		var sample stat.Sample
+		style := dot(chart.ArmTint(i, r.Label), 5, .75)
+		for _, w := range slices.SortedStableFunc(slices.Values(r.Waits), func(a, b Wait) int {
+			return cmp.Compare(a.Ms, b.Ms)
+		}) {
+			d.Row(r.Label, w.Ms)
+			sample = append(sample, w.Ms)
+			lane.Items = append(lane.Items, chart.Item{Style: style, From: w.Ms, To: w.Ms, Link: w.Link})
+		}
+
+		all = append(all, sample...)
+		if len(sample) > 0 {
+			d.Alt += describeOutages(r.Label, sample)
+			p50 := sample.OrderStatistic(.5)
+			caption := fmt.Sprintf("median %.0f ms", p50)
+			if len(sample) < stats.MinSample(.5) {
+				caption += fmt.Sprintf(" (n = %d)", len(sample))
+			}
+			lane.Items = append(lane.Items, chart.Item{Style: chart.Median(""), From: p50, To: p50, Caption: caption})
+		}
+
+		panel.Rows = append(panel.Rows, chart.Row{Label: r.Label, Lanes: []chart.Lane{lane}})
+	}
+
+	dots := chart.Rows{
+		X:      chart.Axis{Unit: chart.Milliseconds, Log: needsLog(all), Count: 6, Suffix: " ms"},
+		Panels: []chart.RowPanel{panel},
+		Lane:   22,
+		Gap:    32,
+	}
+
+	if band.High > 0 {
+		dots.Refs = []chart.Ref{chart.Band(band.Low, band.High, band.Label)}
+	}
+	return d.Figure(name, title, dots.Draw)
+}
+
+// describeOutages returns the alt text for a non-empty sample.
+func describeOutages(label string, ms stat.Sample) string {
+	return fmt.Sprintf("%s: %d trials from %.0f to %.0f ms. ", label, len(ms), ms[0], ms[len(ms)-1])
+}
+
+// linearSpread is the maximum ratio of the longest outage to the median for which a linear axis is used.
+const linearSpread = 8
+
+// needsLog reports whether one outage is so long that a linear axis would compress all others.
+func needsLog(outages []float64) bool {
+	sample := stat.Sorted(outages)
+	most, ok := sample.Max()
+	return ok && sample[0] > 0 && most > linearSpread*sample.OrderStatistic(.5)
+}
