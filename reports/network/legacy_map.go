@@ -62,7 +62,7 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 	what := fmt.Sprintf("%s latency, writes of %s", f.quantile, format.Size(int(payload)))
 	options := a.options(name, what+": QUIC divided by "+words(s.plainTCP())+", with 95% confidence intervals")
 	return page.Figure{
-		Figure:  plot.DuelMap(plot.DuelOptions{ConfigOptions: options, First: "QUIC", Second: "TCP"}, cells, nil),
+		Figure:  plot.DuelMap(plot.DuelOptions{ConfigOptions: options, First: "QUIC", Second: "TCP"}, cells),
 		Finding: "QUIC/TCP ratio of " + what,
 		Caption: "Intervals are corrected for " + f.corrected() + ". Latency is the response time " +
 			"that clients see, from the intended send time to the reply.",
@@ -71,8 +71,8 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 	}
 }
 
-// lightRatios returns the heat map of earlier releases, whose data file programs read, for a study with advice. Their
-// load is today's light load.
+// lightRatios returns the heat map of QUIC against TCP under the light load. A study with advice writes its files, but
+// does not show it on the page.
 func (s *Study) lightRatios() []plot.Figure {
 	light := Study{payload: int64(s.measured(stacks.Light()).PayloadBytes)}
 	light.cells = slices.DeleteFunc(slices.Clone(s.cells), func(c *cell) bool { return c.load != stacks.Light().Name })

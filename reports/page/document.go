@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/reports/plot"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Document is a report.
@@ -19,7 +17,6 @@ type Document struct {
 	Trust    []string // notes on the result's scope, shown next to its validity
 	Question string   // the experiment's question; shown if Lead is empty
 	Facts    []Fact   // metadata, such as the date and the commit
-	Badges   []Badge
 	// Stamp is the validity label: INVALID, UNSAFE, or empty for a valid result. Reasons explains the label.
 	Stamp   string
 	Reasons []string
@@ -34,8 +31,6 @@ type Document struct {
 	Cautions []string
 	// MoreCautions counts the caveats that Cautions omits, and links to them. It is omitted if its Text is empty.
 	MoreCautions Link
-	// TailCautions is neither set nor rendered. Caveats about tail latencies are ranked with the others.
-	TailCautions []string
 	// Diagnosis names the main cause of the latency. It precedes Conditions and links to the section with ID "diagnosis".
 	Diagnosis string
 	// Overloaded is set if the measurement worked, but the system did not keep up with the load in some arm.
@@ -53,6 +48,16 @@ type Document struct {
 	// VectorsOnly is set if the charts have no PNG files.
 	VectorsOnly bool
 }
+
+// Stamps are the validity labels of a report, most severe first. Overload is a legitimate outcome, so an OVERLOADED
+// report keeps its title and numbers.
+const (
+	StampUnsafe  = "UNSAFE"
+	StampInvalid = "INVALID"
+	// StampOverloaded marks a valid measurement in which some arm did not keep up with the load. The verdict of such a
+	// result is "invalid", because its latencies are only lower bounds.
+	StampOverloaded = "OVERLOADED"
+)
 
 // summary returns the blocks directly below the title, which only a page with answers has.
 func (d Document) summary() []Block {
@@ -89,64 +94,9 @@ type Number struct{ Name, Value string }
 // Fact is a name and its value.
 type Fact struct{ Name, Value string }
 
-// Badge is a fact that is highlighted as good or bad.
-type Badge struct {
-	Name, Value string
-	Tone        table.Tone
-}
-
 // Section is a part of the document with a heading.
 type Section struct {
 	ID, Title string
 	Blocks    []Block
 	Sections  []Section
 }
-
-// Block is a unit of content, such as a paragraph, table or chart. The package comment lists all implementations.
-type Block interface {
-	html(w *writer)
-	markdown(w *writer)
-}
-
-// Paragraph is a block of text.
-type Paragraph string
-
-// Finding is the conclusion of a section in one sentence.
-type Finding string
-
-// List is a list of items.
-type List struct {
-	Ordered bool
-	Items   []string
-}
-
-// Code is preformatted text.
-type Code string
-
-// Links lists files next to the page.
-type Links []Link
-
-// Link is a link to a file, relative to the page. Note is shown after the link text.
-type Link struct{ Href, Text, Note string }
-
-// Details is a block that is collapsed until the reader expands it or follows a link into it. If Figures is set, it is
-// also expanded for printing.
-type Details struct {
-	Summary string
-	Figures bool
-	Blocks  []Block
-}
-
-// Figure is a chart with its caption.
-type Figure struct {
-	plot.Figure
-	Finding string // if set, replaces the title, unless the result is invalid or unsafe
-	Caption string // describes the metric, units, sample size and time window
-	How     string // explains how to read the chart
-	Not     string // explains what the chart does not show
-	Apart   bool   // link to the file instead of embedding it, to keep the page small
-	Page    string // for a chart quoted from another page, the URL of that page
-}
-
-// Table is a block that shows a table.
-type Table struct{ *table.Table }
