@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -74,7 +76,7 @@ func clockMethod(s *model.Study) string {
 // ReproduceSection describes how to repeat the experiment and how to regenerate its report.
 func ReproduceSection(s *model.Study) page.Section {
 	m := s.Manifest
-	command := s.Hosts.Named(shellLine(m.Command))
+	command := s.Hosts.Named(shellescape.QuoteCommand(m.Command))
 	if m.Commit != "" {
 		command = "git checkout " + m.Commit + "\n" + command
 	}
@@ -224,18 +226,6 @@ func buildText(b result.Build) string {
 		text += " with local changes"
 	}
 	return "`" + text + "`"
-}
-
-// shellLine joins arguments with shell quoting.
-func shellLine(args []string) string {
-	var quoted []string
-	for _, arg := range args {
-		if arg == "" || strings.ContainsAny(arg, " \t\n\"'`$&|;<>()*?[]{}~#!\\") {
-			arg = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
-		}
-		quoted = append(quoted, arg)
-	}
-	return strings.Join(quoted, " ")
 }
 
 // optionLines lists the options of an arm, one per line, sorted.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"al.essio.dev/pkg/shellescape"
+
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -141,7 +143,7 @@ func systemRepeat(s *model.Study) []page.Block {
 	return []page.Block{
 		page.Paragraph("The result directory has the system files and the scenario with its variables. A system file " +
 			"runs commands, so read it first. Then, in that directory:"),
-		page.Code(shellLine([]string{
+		page.Code(shellescape.QuoteCommand([]string{
 			"raftmark", "bench", result.ScenarioFile, "--system", strings.Join(format.Distinct(files...), ","),
 		})),
 	}
