@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/applies"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/redact"
 )
@@ -57,7 +58,7 @@ type Options struct {
 	// Service is the cluster to measure with [PlacementService].
 	Service *Service
 	// Servers replaces Service for a cluster that the calling program controls.
-	Servers Servers
+	Servers system.Service
 	// SSH and Kubectl replace the ssh and kubectl commands, as in "ssh -F config".
 	SSH, Kubectl string
 	// CalibrateEach is the duration of each calibration step. Default 800 ms, or down to 200 ms with a short budget.

@@ -22,15 +22,6 @@ type Service = service.Options
 // ServerFound describes a server's state at the start of the benchmark.
 type ServerFound = system.Found
 
-// Servers is the interface to a cluster that the caller has started. An implementation can embed UnableServers to get
-// stubs for unsupported methods. Its Lacks method must then reject the faults that need those methods.
-type (
-	Servers       = system.Servers
-	UnableServers = system.Unable
-	ServerSeen    = system.Seen
-	ServerClient  = system.Client
-)
-
 // OnService adapts a scenario to a service with the given number of servers. It keeps the load and the faults, and
 // drops the node settings.
 func OnService(s Scenario, servers int) Scenario { return scenario.OnService(s, servers) }

@@ -1,7 +1,7 @@
 // Package league runs the failover league, a comparison of real servers such as etcd and ZooKeeper. It measures the
 // outage that clients see when the leader fails. All servers get the same load, faults, checks and statistics.
 //
-//	Products ──► Plan ──a cell──► cluster.Start ──► bench.Run ──► DIR/cells/etcd-default-leader-kill-m2/ ──► page
+//	Products ──► Plan ──a cell──► testbed.Start ──► bench.Run ──► DIR/cells/etcd-default-leader-kill-m2/ ──► page
 //
 //	plan := league.Of(league.Products(), league.Faults(), 20, 5)
 //	err := league.Run(ctx, league.Options{Dir: "results/league", Plan: plan})

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/bench/peers/league/cluster"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/commands/study"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/internal/outdir"
 )
 
@@ -96,8 +96,8 @@ func (o Options) measure(ctx context.Context, c Cell) (err error) {
 	if err != nil {
 		return err
 	}
-	options := cluster.Options{Product: c.Product, Dir: dir, Election: c.election(), Disks: c.Disks(), Hosts: c.Hosts()}
-	servers, err := cluster.Start(ctx, options)
+	options := testbed.Options{Product: c.Product, Dir: dir, Election: c.election(), Disks: c.Disks(), Hosts: c.Hosts()}
+	servers, err := testbed.Start(ctx, options)
 	if err != nil {
 		return err
 	}

@@ -5,10 +5,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/bench/peers/disk"
-	"github.com/raftmark/raftmark/bench/peers/league/node"
+	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 	"github.com/raftmark/raftmark/internal/harness/natsclient"
 	wire "github.com/raftmark/raftmark/internal/harness/netlab/relay"
+	"github.com/raftmark/raftmark/internal/harness/supervisor"
 	"github.com/raftmark/raftmark/internal/program"
 )
 
@@ -18,8 +18,8 @@ func newChildCommands() (all []*cobra.Command) {
 		name, short string
 		main        func(io.Reader, io.Writer) error
 	}{
-		{program.Disk, "Serve a node's disk (internal)", disk.Main},
-		{program.Keep, "Supervise a node's processes (internal)", node.Main},
+		{program.Disk, "Serve a node's disk (internal)", fusedisk.Main},
+		{program.Keep, "Supervise a node's processes (internal)", supervisor.Main},
 		{program.Wire, "Relay packets between nodes (internal)", wire.Main},
 	} {
 		all = append(all, &cobra.Command{

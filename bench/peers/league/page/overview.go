@@ -8,8 +8,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
-	"github.com/raftmark/raftmark/bench/peers/league/client"
 	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/stats"
 	show "github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
@@ -121,14 +121,14 @@ const clientBoundMax = 1.2
 
 // caveats returns the notes needed to interpret the overview and the chart.
 func (l *League) caveats() []string {
-	timeout := show.Outage(float64(client.SuspectAfter.Milliseconds()))
+	timeout := show.Outage(float64(failover.SuspectAfter.Milliseconds()))
 	clientText := "The league's client tries other nodes after " + timeout + " without a reply, so it cannot observe a " +
 		"shorter outage if the leader stops replying without closing its connections."
 	var bound []string
 	for _, r := range l.all() {
 		silent := r.Fault == fault.LeaderPause || r.Fault == fault.HostLoss || r.Fault == fault.LeaderIsolate ||
 			r.Fault == faultkind.LeaderPowerLoss
-		if silent && r.valid() && r.median() <= clientBoundMax*float64(client.SuspectAfter.Milliseconds()) {
+		if silent && r.valid() && r.median() <= clientBoundMax*float64(failover.SuspectAfter.Milliseconds()) {
 			bound = append(bound, l.called(r)+l.mark(r))
 		}
 	}

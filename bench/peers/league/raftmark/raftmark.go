@@ -9,7 +9,7 @@ import (
 	"golang.org/x/mod/module"
 
 	"github.com/raftmark/raftmark/bench/peers/league/internal/embedded"
-	"github.com/raftmark/raftmark/bench/peers/league/product"
+	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/program"
 )
 

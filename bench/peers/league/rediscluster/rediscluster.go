@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/peers/league/product"
 	"github.com/raftmark/raftmark/bench/peers/league/redisconn"
+	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
 const (

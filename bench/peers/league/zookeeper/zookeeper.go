@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/peers/league/product"
+	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
 // Paths in Debian's packages.
