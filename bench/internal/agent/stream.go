@@ -96,7 +96,7 @@ type reply struct {
 	Error  string          `json:"error,omitempty"`
 	// Missing marks the error as fs.ErrNotExist.
 	Missing bool `json:"missing,omitempty"`
-	// NoAddress marks the error as EADDRNOTAVAIL, whose number and text depend on the OS. Older agents omit this field.
+	// NoAddress marks the error as EADDRNOTAVAIL, whose number and text depend on the OS.
 	NoAddress bool `json:"no_address,omitempty"`
 }
 

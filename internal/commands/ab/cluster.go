@@ -79,8 +79,6 @@ type Stage struct {
 type Diagnosis struct {
 	// Causes is sorted, largest first.
 	Causes []Cause `json:"causes"`
-	// Coarse is set if the build's telemetry is not detailed enough to distinguish some causes.
-	Coarse bool `json:"coarse"`
 }
 
 // Cause is the latency attributed to one cause. Code is the identifier that raftmark explain uses for it.

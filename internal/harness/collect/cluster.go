@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/access"
@@ -14,8 +13,6 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
-	"github.com/raftmark/raftmark/raft/replica"
-	"github.com/raftmark/raftmark/server"
 )
 
 // Seen holds the data collected from a running cluster.
@@ -52,24 +49,19 @@ func Cluster(
 
 	seen := Seen{Name: members[0].Cluster}
 	var sources []Source
-	var sampled []member
 	for _, m := range members {
 		if m.Node == m.Raft.Leader || seen.Settings == nil {
 			seen.Settings = diagnosis.SettingsOf(m.Config)
 		}
 		source, err := synchronized(ctx, Admin(client, m.address), clk)
-		var rejected *adminhttp.StatusError
-		switch {
-		case err == nil:
-			sources = append(sources, source)
-		case errors.As(err, &rejected) && rejected.Code == http.StatusNotFound: // earlier releases have no /telemetry
-			sampled = append(sampled, m)
-		default:
+		if err != nil {
 			failures = append(failures, fmt.Errorf("read the telemetry of node %d: %w", m.Node, err))
+			continue
 		}
+		sources = append(sources, source)
 	}
 
-	if len(sources)+len(sampled) == 0 {
+	if len(sources) == 0 {
 		return Seen{}, errors.Join(failures...)
 	}
 
@@ -82,22 +74,11 @@ func Cluster(
 		return Seen{}, err
 	}
 
-	o.Journals, failures = c.Journals(), append(failures, c.errs...)
-	for _, m := range sampled {
-		j, err := stageSamples(ctx, client, m)
-		failures = append(failures, err)
-		if err == nil {
-			o.Journals = append(o.Journals, j)
-		}
-	}
+	o.Journals = c.Journals()
+	failures = append(failures, c.errs...)
 
 	seen.Recording = diagnosis.Digest(o)
 	seen.Recording.Arm = seen.Name
-	seen.Recording.Sampled = len(sampled) > 0
-	if seen.Recording.Sampled { // sample counts do not measure throughput
-		seen.Recording.Offered = 0
-		seen.Recording.Completed = 0
-	}
 	if err := seen.checkHealth(ctx, members, func() []member {
 		now, _ := findMembers(ctx, client, clk, admins, members)
 		return now
@@ -141,57 +122,4 @@ func synchronized(ctx context.Context, s Source, clk clock.Clock) (Source, error
 
 	s.Clock = func(at time.Duration) (time.Duration, time.Duration) { return at + offset, bound }
 	return s, nil
-}
-
-// stageSamples reads GET /stages from a node of an earlier release, and converts the response to a journal.
-func stageSamples(ctx context.Context, client *http.Client, m member) (diagnosis.Journal, error) {
-	var answer server.StagesAnswer
-	if err := adminhttp.Call(ctx, client, http.MethodGet, m.address, "/stages", nil, &answer); err != nil {
-		return diagnosis.Journal{}, fmt.Errorf("read the stages of node %d: %w", m.Node, err)
-	}
-
-	j := diagnosis.Journal{Journal: telemetry.Journal{Node: m.Node}, Offset: time.Duration(answer.StartedNs)}
-	// The replica starts shortly after its node. If StartedNs contradicts that, it comes from another host's clock.
-	if after := j.Offset - (m.asked - m.UptimeNs); after < -time.Second || after > time.Minute {
-		j.Offset = m.asked - m.UptimeNs
-		j.ClockError = time.Minute
-	}
-
-	j.Now = 1 << 62 // treat the samples as covering the whole observation window
-	for _, id := range answer.Voters {
-		j.Voters = append(j.Voters, uint64(id))
-	}
-
-	for _, t := range answer.Traces {
-		add := func(kind telemetry.Kind, peer uint64, at, until time.Duration) {
-			if at == replica.NotSeen || until == replica.NotSeen {
-				return
-			}
-			i := slices.IndexFunc(j.Series, func(s telemetry.Series) bool { return s.Kind == kind && s.Peer == peer })
-			if i < 0 {
-				i, j.Series = len(j.Series), append(j.Series, telemetry.Series{Kind: kind, Peer: peer})
-			}
-			j.Series[i].Marks = append(j.Series[i].Marks,
-				telemetry.Mark{Term: uint64(t.ID.Term), Index: uint64(t.ID.Index), At: at, Until: until})
-		}
-		add(telemetry.Proposed, 0, t.Proposed, t.Appended)
-		add(telemetry.Received, 0, t.Received, t.Received)
-		add(telemetry.Wrote, 0, t.Writing, t.Durable)
-
-		if t.Proposed != replica.NotSeen {
-			add(telemetry.Committed, 0, t.Committed, t.Committed)
-			ready := t.Committed
-			if t.Durable <= t.Applied { // otherwise the leader applied the entry before its fsync finished
-				ready = max(ready, t.Durable)
-			}
-			add(telemetry.Applied, 0, ready, t.Applied)
-		}
-
-		for _, p := range t.Peers {
-			add(telemetry.Sent, uint64(p.ID), p.Sent, p.Sent)
-			add(telemetry.Acked, uint64(p.ID), p.Acked, p.Acked)
-		}
-	}
-
-	return j, nil
 }

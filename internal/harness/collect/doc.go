@@ -8,6 +8,5 @@
 //	d := seen.Diagnose()
 //
 // A collector decodes nothing until it stops, and polls only as often as the nodes' buffers require, so that it
-// disturbs a measurement as little as possible. Nodes of earlier releases have no telemetry journal, so [Cluster] uses
-// their sampled commit stages instead.
+// disturbs a measurement as little as possible.
 package collect

@@ -7,5 +7,5 @@
 //
 // Disk and link faults need nodes with enable_faults. Healing preserves the fault rules in a node's configuration.
 // Package ab uses these methods on the nodes of earlier releases, so the methods may use only the admin endpoints that
-// exist in release 5bacaed7.
+// exist in release 0.0.3.
 package ownnodes

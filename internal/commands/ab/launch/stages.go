@@ -75,7 +75,7 @@ func (c *raftmark) Diagnose(ctx context.Context, d time.Duration) (ab.Diagnosis,
 	if err != nil {
 		return ab.Diagnosis{}, err
 	}
-	found := ab.Diagnosis{Coarse: seen.Recording.Sampled}
+	var found ab.Diagnosis
 	for _, f := range seen.Diagnose().Findings {
 		for _, c := range f.Causes {
 			if f.Metric == diagnosis.Median {

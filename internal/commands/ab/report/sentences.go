@@ -158,17 +158,10 @@ func (r *Report) movements() (sentences []string) {
 	return append(sentences, "CPU: "+strings.Join(grown, ", ")+". See "+FlameGraphFile+".")
 }
 
-// diagnosis describes the cause of latency that grew the most. If the two builds' latency breakdowns differ in their
-// level of detail, they are not comparable, so it describes the largest cause for each build instead.
+// diagnosis describes the cause of latency that grew the most.
 func (r *Report) diagnosis() string {
 	start := fmt.Sprintf("Diagnosis with %d clients, from one observation: ", r.Clients)
 	causes := r.NewDiagnosis.Causes
-	if r.BaseDiagnosis.Coarse != r.NewDiagnosis.Coarse {
-		base := r.BaseDiagnosis.Causes[0]
-		return start + fmt.Sprintf("the largest part of a median commit is %s (%s µs) in base, and %s (%s µs) in new.",
-			base.Code, format.Number(base.Us), causes[0].Code, format.Number(causes[0].Us))
-	}
-
 	before := map[string]float64{}
 	for _, c := range r.BaseDiagnosis.Causes {
 		before[c.Code] = c.Us
