@@ -25,7 +25,7 @@ func TestBenchfmtOmitsUnobservedValues(t *testing.T) {
 		{Arm: "transport=tcp", Kind: "leader-kill", OutageMs: 300, LeaderlessMs: 290},
 		{Arm: "transport=tcp", Kind: "leader-kill", OutageMs: 900, LeaderlessMs: -1},
 	}
-	if err := new(Writer).writeBenchfmt(&b, Summary{Arms: []Arm{{Name: "transport=tcp"}}}, trials); err != nil {
+	if err := (&Writer{trials: trials}).writeBenchfmt(&b, Summary{Arms: []Arm{{Name: "transport=tcp"}}}); err != nil {
 		t.Fatal(err)
 	}
 	if text := b.String(); strings.Count(text, " leaderless-sec\n") != 1 || strings.Contains(text, "-0.001") {

@@ -19,7 +19,7 @@ import (
 //
 // The format is simple (golang.org/design/14313-benchmark-format). It is written directly because x/perf/benchfmt would
 // pull in benchstat's statistics. The tests use that package to parse the output.
-func (w *Writer) writeBenchfmt(out io.Writer, s Summary, trials []Trial) error {
+func (w *Writer) writeBenchfmt(out io.Writer, s Summary) error {
 	b := newBenchWriter(out, w.manifest)
 	b.config(w.manifest, s.Verdict)
 	b.units()
@@ -31,7 +31,7 @@ func (w *Writer) writeBenchfmt(out io.Writer, s Summary, trials []Trial) error {
 		b.saturation(arm)
 		b.steps(arm)
 
-		for _, t := range trials {
+		for _, t := range w.trials {
 			// If any trial had no failover, omit the other trials of its kind: their mean or median would be too low.
 			censored := slices.ContainsFunc(arm.Faults, func(f FaultSummary) bool {
 				return f.Kind == t.Kind && f.NoFailover != nil

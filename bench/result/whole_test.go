@@ -123,7 +123,7 @@ func exportsOf(t *testing.T, w *Writer, search *Saturation) (ciEntries, string) 
 	c.judge(s)
 
 	var text strings.Builder
-	if err := w.writeBenchfmt(&text, s, nil); err != nil {
+	if err := w.writeBenchfmt(&text, s); err != nil {
 		t.Fatal(err)
 	}
 	return c, text.String()

@@ -10,9 +10,7 @@ import (
 	"iter"
 	"os"
 	"path/filepath"
-	"slices"
 
-	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
@@ -144,37 +142,13 @@ func (w *Writer) WriteSummary(s Summary) error {
 		return err
 	}
 
-	s, trials := w.withFormerNames(s)
 	if err := w.write(SummaryCSVFile, func(out io.Writer) error { return writeSummaryCSV(out, s) }); err != nil {
 		return err
 	}
 	if err := w.writeCI(s); err != nil {
 		return err
 	}
-	return w.write(BenchfmtFile, func(out io.Writer) error { return w.writeBenchfmt(out, s, trials) })
-}
-
-// withFormerNames returns the summary and trials for the exports, which repeat a renamed arm under its former name.
-func (w *Writer) withFormerNames(s Summary) (Summary, []Trial) {
-	trials := slices.Clip(w.trials)
-	for _, arm := range s.Arms {
-		link, _ := arm.Config["link"].(map[string]any)
-		delay, _ := link["delay"].(string)
-		sync, _ := arm.Config["sync"].(string)
-		for _, name := range metric.ArmNames(w.manifest.Name, arm.Name, delay, sync)[1:] {
-			former := arm
-			former.Name = name
-			s.Arms = append(slices.Clip(s.Arms), former)
-			for _, t := range w.trials {
-				if t.Arm == arm.Name {
-					t.Arm = name
-					trials = append(trials, t)
-				}
-			}
-		}
-	}
-
-	return s, trials
+	return w.write(BenchfmtFile, func(out io.Writer) error { return w.writeBenchfmt(out, s) })
 }
 
 // Close writes the checksum files. The Writer must not be used afterwards.

@@ -19,7 +19,6 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/system"
-	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // DataDirName is the subdirectory of the result that holds the nodes' data directories during the runs.
@@ -290,18 +289,8 @@ func (e *Experiment) AddArm(a scenario.Arm) {
 const fileNameMax = 200
 
 // FileName returns the arm's name, sanitized for use in a file name.
-func (a *Arm) FileName() string { return a.fileName(a.Name) }
-
-// ExportNames returns FileName, and the same for the arm's former name, if it has one.
-func (a *Arm) ExportNames() (names []string) {
-	for _, name := range metric.ArmNames(a.Scenario.Name, a.Name, a.Scenario.Link.Delay.String(), a.Scenario.Sync) {
-		names = append(names, a.fileName(name))
-	}
-	return names
-}
-
-func (a *Arm) fileName(name string) string {
-	name = strings.Map(func(c rune) rune {
+func (a *Arm) FileName() string {
+	name := strings.Map(func(c rune) rune {
 		switch {
 		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9', c == '-', c == '.', c == '_':
 			return c
@@ -310,7 +299,7 @@ func (a *Arm) fileName(name string) string {
 		default:
 			return '_'
 		}
-	}, name)
+	}, a.Name)
 	return name[:min(len(name), fileNameMax)] + a.suffix
 }
 

@@ -176,10 +176,9 @@ func (c *Clusters) Write(out *result.Writer) error {
 	errs := []error{c.WriteTelemetry(out)}
 	for _, arm := range c.Arms {
 		if steady := c.records[arm].steady; steady.Duration > 0 {
-			for _, name := range arm.ExportNames() {
-				errs = append(errs, out.WritePercentiles("response-"+name, steady.Quotable().Response()),
-					out.WritePercentiles("service-"+name, steady.Quotable().Service()))
-			}
+			name := arm.FileName()
+			errs = append(errs, out.WritePercentiles("response-"+name, steady.Quotable().Response()),
+				out.WritePercentiles("service-"+name, steady.Quotable().Service()))
 		}
 	}
 	return errors.Join(errs...)

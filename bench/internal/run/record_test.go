@@ -1,8 +1,6 @@
 package run
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -10,7 +8,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -41,30 +38,5 @@ func TestLoadStepsAreSummarizedSeparately(t *testing.T) {
 	_, findings := armRecord.steady.Summary()
 	if text := benchtest.Text(findings); strings.Contains(text, "not steady") {
 		t.Errorf("got findings %q, want no latency drift finding for a stepped load", text)
-	}
-}
-
-func TestPercentilesOfRenamedArmHaveBothFileNames(t *testing.T) {
-	s := scenario.Default()
-	s.Name = "standard"
-	arm := experiment.NewArm(scenario.Arm{Name: "disconnect_hints=false,transport=tcp", Scenario: s})
-	c := &Clusters{
-		Experiment: &experiment.Experiment{Arms: []*experiment.Arm{arm}},
-		records:    map[*experiment.Arm]*record{arm: newRecord(arm)},
-	}
-	ops := observe.OpsOf(benchtest.Ops(0, 100*ms, func(*loadgen.Entry) {}))
-	c.records[arm].steady.Add(1, observe.SteadyPhase{Ops: ops, To: 100 * ms})
-	out, err := result.Create(t.TempDir())
-	if err == nil {
-		err = c.Write(out)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	for _, name := range []string{"response-transport-tcp.hgrm", "response-disconnect_hints-false_transport-tcp.hgrm"} {
-		if _, err := os.Stat(filepath.Join(out.Dir(), name)); err != nil {
-			t.Error(err)
-		}
 	}
 }
