@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/bench/floor"
 	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/server"
 )
 
 // BenchmarkClosedLoop runs the closed-loop workload of `raftmark bench closed-floor` as a Go benchmark, for use with
@@ -66,10 +67,12 @@ func startSystem(b *testing.B, system string) proposer {
 		replicatedLog, err = floor.Start(floor.Options{Dir: b.TempDir()})
 	} else {
 		replicatedLog, err = cluster.StartInproc(b.Context(), cluster.InprocOptions{
-			Dir:        b.TempDir(),
-			Transport:  "tcp",
-			LogStorage: system,
-			Machine:    "null",
+			Dir: b.TempDir(),
+			Config: server.Config{
+				Transport:  "tcp",
+				LogStorage: system,
+				Machine:    "null",
+			},
 		})
 	}
 	if err != nil {

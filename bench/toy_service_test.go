@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/server"
 )
 
 // startService starts a cluster outside the benchmark's control and returns it as a Service. The service's kill command
@@ -28,8 +29,10 @@ func startService(t *testing.T) Service {
 		Dir:          dir,
 		Binary:       program,
 		ReadyTimeout: experiment.BootMax,
-		ElectionMin:  2 * time.Second,
-		ElectionMax:  4 * time.Second, // no spurious elections on a busy host
+		Config: server.Config{
+			ElectionMin: 2 * time.Second,
+			ElectionMax: 4 * time.Second, // no spurious elections on a busy host
+		},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -47,16 +47,18 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	stateBytes := int64(envNumber(t, catchUpStateEnv, 0, 100) * 1e6)
 	valueBytes := int(envNumber(t, memoryValueEnv, memoryValueDefault, 1))
 	c := startCluster(t, Options{
-		Nodes:      3,
-		LogStorage: server.StoragePebble,
-		Machine:    server.MachinePebble,
-		Sync:       storage.SyncFsync,
-		// Measuring the sustainable rate saturates the host, and elections are not under test.
-		Heartbeat:    250 * time.Millisecond,
-		ElectionMin:  2500 * time.Millisecond,
-		ElectionMax:  4 * time.Second,
-		DiskStallMax: server.StallLimit(20 * time.Second),
-		Config:       server.Config{WALPrimeBytes: storage.WALPrimeBytesDefault},
+		Nodes: 3,
+		Config: server.Config{
+			LogStorage: server.StoragePebble,
+			Machine:    server.MachinePebble,
+			Sync:       storage.SyncFsync,
+			// Measuring the sustainable rate saturates the host, and elections are not under test.
+			Heartbeat:     250 * time.Millisecond,
+			ElectionMin:   2500 * time.Millisecond,
+			ElectionMax:   4 * time.Second,
+			DiskStallMax:  server.StallLimit(20 * time.Second),
+			WALPrimeBytes: storage.WALPrimeBytesDefault,
+		},
 	})
 
 	leader := awaitLeader(t, c)

@@ -8,7 +8,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"syscall"
 	"testing"
@@ -17,7 +16,6 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/raftmark/raftmark/internal/child"
-	"github.com/raftmark/raftmark/internal/loopback"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/internal/testkit/stuck"
@@ -37,7 +35,7 @@ func startCluster(t *testing.T, o Options) *Cluster {
 
 	o.StopGrace = 2 * time.Second
 	o.Config.WALPrimeBytes = cmp.Or(o.Config.WALPrimeBytes, race.WALPrimeBytesSmall)
-	o.ElectionMin = cmp.Or(o.ElectionMin, 600*time.Millisecond) // keeps the leader stable on a busy host
+	o.Config.ElectionMin = cmp.Or(o.Config.ElectionMin, 600*time.Millisecond) // keeps the leader stable on a busy host
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 
@@ -193,7 +191,7 @@ func TestQUICClusterReusesDirectory(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
-	c := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportQUIC})
+	c := startCluster(t, Options{Nodes: 1, Dir: dir, Config: server.Config{Transport: server.TransportQUIC}})
 	if err := client(t, c).Set(t.Context(), "k", "v", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
@@ -220,7 +218,7 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	dir := t.TempDir()
-	c := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportTLS})
+	c := startCluster(t, Options{Nodes: 1, Dir: dir, Config: server.Config{Transport: server.TransportTLS}})
 	if err := client(t, c).Set(t.Context(), "k", "v", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
@@ -266,7 +264,7 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	restartedCluster := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportTLS})
+	restartedCluster := startCluster(t, Options{Nodes: 1, Dir: dir, Config: server.Config{Transport: server.TransportTLS}})
 	if restartedCluster.Node(1) != nil || len(restartedCluster.Nodes()) != 2 ||
 		restartedCluster.Node(2).ClientAddr() != secondNode.ClientAddr() {
 		t.Errorf("after restarting the cluster: got nodes %v, want nodes 2 and 3 with unchanged addresses",
@@ -356,7 +354,7 @@ func TestStartFailureIncludesLastLogLine(t *testing.T) {
 }
 
 func TestNodeWithMemoryLogCannotRestart(t *testing.T) {
-	c := startCluster(t, Options{Nodes: 1, LogStorage: server.StorageMem})
+	c := startCluster(t, Options{Nodes: 1, Config: server.Config{LogStorage: server.StorageMem}})
 	if _, _, err := c.Nodes()[0].Kill(); err != nil {
 		t.Fatal(err)
 	}
@@ -373,8 +371,9 @@ func TestValidateReportsInvalidOptions(t *testing.T) {
 		{Options{Nodes: -1, Dir: "d"}, "nodes: -1, want 1 to 15"},
 		{Options{Nodes: 99, Dir: "d"}, "nodes: 99, want 1 to 15"},
 		{Options{}, "dir: empty"},
-		{Options{Dir: "d", Heartbeat: time.Second}, "heartbeat: 1s, want less than election_min 150ms"},
-		{Options{Dir: "d", Transport: "mem"}, "transport: mem works only within one process"},
+		{Options{Dir: "d", Config: server.Config{Heartbeat: time.Second}},
+			"heartbeat: 1s, want less than election_min 150ms"},
+		{Options{Dir: "d", Config: server.Config{Transport: "mem"}}, "transport: mem works only within one process"},
 		{Options{Dir: "d", StopGrace: -1}, "StopGrace: -1ns"},
 		{Options{Dir: "d", Config: server.Config{Node: 2, Cluster: "c"}},
 			"cluster: must not be set, because the cluster chooses it; node: must not be set"},
@@ -390,41 +389,6 @@ func TestValidateReportsInvalidOptions(t *testing.T) {
 
 	if err := (Options{Dir: "d"}).WithDefaults().Validate(); err != nil {
 		t.Error(err)
-	}
-}
-
-// The limits in Options.Config are merged with the legacy top-level fields of Options. The legacy fields take
-// precedence.
-func TestConfigMergesWithLegacyFields(t *testing.T) {
-	config := server.Config{
-		Heartbeat:  time.Second,
-		TraceOneIn: 2,
-		Raft:       server.RaftLimits{NoPreVote: true, TailBytesMax: 3},
-		Client:     server.ClientLimits{KeysMax: 4, ConnectionsMax: 5},
-	}
-
-	raftLimits := server.RaftLimits{TailBytesMax: 6}
-	clientLimits := server.ClientLimits{KeysMax: 7}
-	want := config
-	want.TraceOneIn = 8
-	want.Raft.TailBytesMax = 6
-	inprocConfigs, err := InprocOptions{
-		Nodes:      1,
-		Config:     config,
-		TraceOneIn: 8,
-		Raft:       raftLimits,
-	}.configs(new(loopback.Ports))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := inprocConfigs[0]; got.Raft != want.Raft || got.Client != want.Client || got.TraceOneIn != 8 {
-		t.Errorf("in-process cluster: got configuration %+v, want the merged limits", got)
-	}
-
-	want.Client.KeysMax = 7
-	got := Options{Config: config, TraceOneIn: 8, Raft: raftLimits, Client: clientLimits}.config()
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
 }
 

@@ -81,7 +81,7 @@ func (c *Cluster) AdminCredentials() (config *tls.Config, token string) { return
 // loadCredentials must run after the certificates are created, and before the first node starts.
 func (c *Cluster) loadCredentials() (err error) {
 	o := c.options
-	config := o.config()
+	config := o.Config
 
 	c.client, err = o.portCredentials(config.ClientTLS, access.Source{File: config.PasswordFile, Env: config.PasswordEnv})
 	if err != nil {

@@ -152,5 +152,5 @@ func (o Options) joinConfig(id raft.NodeID, peers map[raft.NodeID]server.Peer) s
 
 // encrypted reports whether the nodes need certificates.
 func (o Options) encrypted() bool {
-	return transportkind.Named(o.config().Transport).Encrypted
+	return transportkind.Named(o.Config.Transport).Encrypted
 }

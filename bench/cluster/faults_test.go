@@ -8,6 +8,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
@@ -65,7 +66,7 @@ func TestKillAllRequiresAllNodesRunning(t *testing.T) {
 
 func TestDiskFaultsTakeEffectAndAreCleared(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Nodes: 1, EnableFaults: true})
+	c := startCluster(t, Options{Nodes: 1, Config: server.Config{EnableFaults: true}})
 	adminAddr := c.Node(1).AdminAddr()
 	r := client(t, c)
 	const delay = 150 * time.Millisecond

@@ -38,11 +38,10 @@ func (c *Cluster) run(n *Node) (child.Running, error) {
 	}
 
 	spec := child.Spec{
-		Program:  c.binary,
-		Log:      log,
-		Niceness: c.options.Niceness,
-		Env:      c.options.Env,
-		Args:     append([]string{"node", "--config", config, program.ExitWithParent}, c.options.Extra...),
+		Program: c.binary,
+		Log:     log,
+		Env:     c.options.Env,
+		Args:    []string{"node", "--config", config, program.ExitWithParent},
 	}
 
 	if m != nil {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -13,15 +12,11 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/loopback"
-	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
-	"github.com/raftmark/raftmark/storage"
-	"github.com/raftmark/raftmark/storage/faultfs"
 	"github.com/raftmark/raftmark/transport"
-	linkfaults "github.com/raftmark/raftmark/transport/faults"
 	"github.com/raftmark/raftmark/transport/mem"
 )
 
@@ -33,23 +28,6 @@ type InprocOptions struct {
 	Dir string
 	// Config holds the settings of each node, as in Options.Config. It may also select the in-memory transport, "mem".
 	Config server.Config
-	// Transport is as in [server.Config], on loopback; LogStorage is pebble or mem; Machine is
-	// pebble, mem or null.
-	Transport, LogStorage, Machine string
-	// Sync is the durability class of the log if LogStorage is pebble.
-	Sync storage.Sync
-	// Heartbeat, ElectionMin and ElectionMax are the Raft timeouts.
-	Heartbeat, ElectionMin, ElectionMax time.Duration
-	// LinkFaults is passed to server.Config. The in-memory transport does not support it.
-	LinkFaults []linkfaults.Rule
-	// DiskFaults is passed to server.Config.
-	DiskFaults []faultfs.Rule
-	// TraceOneIn is passed to server.Config.
-	TraceOneIn int
-	// Raft holds the limits of the Raft protocol.
-	Raft server.RaftLimits
-	// Logger receives lifecycle events; nil discards them.
-	Logger *slog.Logger
 }
 
 // Inproc is a cluster whose nodes all run in this process, with real transport and storage but no client ports. It
@@ -119,7 +97,6 @@ func (o InprocOptions) configs(ports *loopback.Ports) ([]server.Config, error) {
 	}
 
 	common := o.Config
-	settings.Pass(&common, o)
 	common.EnableFaults = common.EnableFaults || len(common.LinkFaults)+len(common.DiskFaults) > 0
 	if transportkind.Named(common.Transport).Encrypted {
 		common.TLSDir = filepath.Join(o.Dir, "tls")

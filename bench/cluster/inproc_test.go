@@ -32,10 +32,12 @@ func TestInprocCommitsOnEveryTransport(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			c, err := cluster.StartInproc(ctx, cluster.InprocOptions{
-				Dir:        t.TempDir(),
-				Transport:  transport,
-				LogStorage: server.StorageMem,
-				Machine:    server.MachineMem,
+				Dir: t.TempDir(),
+				Config: server.Config{
+					Transport:  transport,
+					LogStorage: server.StorageMem,
+					Machine:    server.MachineMem,
+				},
 			})
 			if err != nil {
 				t.Fatal(err)
@@ -60,10 +62,12 @@ func startInproc(t *testing.T) (context.Context, *cluster.Inproc, *server.Node) 
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	t.Cleanup(cancel)
 	c, err := cluster.StartInproc(ctx, cluster.InprocOptions{
-		Dir:        t.TempDir(),
-		LogStorage: server.StorageSegments,
-		Machine:    server.MachineMem,
-		Config:     server.Config{WALPrimeBytes: storage.WALPrimeOff},
+		Dir: t.TempDir(),
+		Config: server.Config{
+			LogStorage:    server.StorageSegments,
+			Machine:       server.MachineMem,
+			WALPrimeBytes: storage.WALPrimeOff,
+		},
 	})
 	if err != nil {
 		t.Fatal(err)

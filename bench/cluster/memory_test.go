@@ -68,17 +68,19 @@ func TestLeaderMemoryIsBoundedWithPausedFollower(t *testing.T) {
 	pauseDuration := time.Duration(envNumber(t, memoryMinutesEnv, 4.0/60, 0) * float64(time.Minute))
 	valueBytes := int(envNumber(t, memoryValueEnv, memoryValueDefault, memoryDigits))
 	c := startCluster(t, Options{
-		Nodes:      3,
-		LogStorage: server.StoragePebble,
-		Machine:    server.MachinePebble,
-		Sync:       storage.SyncFsync,
-		Env:        []string{fmt.Sprintf("GOMEMLIMIT=%dMiB", memoryLimit/mib), "GOGC=100"},
-		// The load saturates the host, and elections are not under test.
-		Heartbeat:    250 * time.Millisecond,
-		ElectionMin:  2500 * time.Millisecond,
-		ElectionMax:  4 * time.Second,
-		DiskStallMax: server.StallLimit(20 * time.Second),
-		Config:       server.Config{WALPrimeBytes: storage.WALPrimeBytesDefault},
+		Nodes: 3,
+		Env:   []string{fmt.Sprintf("GOMEMLIMIT=%dMiB", memoryLimit/mib), "GOGC=100"},
+		Config: server.Config{
+			LogStorage: server.StoragePebble,
+			Machine:    server.MachinePebble,
+			Sync:       storage.SyncFsync,
+			// The load saturates the host, and elections are not under test.
+			Heartbeat:     250 * time.Millisecond,
+			ElectionMin:   2500 * time.Millisecond,
+			ElectionMax:   4 * time.Second,
+			DiskStallMax:  server.StallLimit(20 * time.Second),
+			WALPrimeBytes: storage.WALPrimeBytesDefault,
+		},
 	})
 
 	leader := awaitLeader(t, c)

@@ -11,23 +11,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/loopback"
 	"github.com/raftmark/raftmark/internal/program"
-	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
-	"github.com/raftmark/raftmark/storage"
-	"github.com/raftmark/raftmark/storage/faultfs"
-	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
 // NodesMax is the maximum number of nodes.
 const NodesMax = 15
-
-// NicenessMax is the maximum value of Options.Niceness.
-const NicenessMax = child.NicenessMax
 
 // Options configure a cluster. A zero field selects the default; see server.Config for the defaults of node settings.
 type Options struct {
@@ -42,44 +34,8 @@ type Options struct {
 	// Default: the running executable.
 	Binary string
 
-	// Config holds the settings that all nodes share. It must not set IDs, directories or addresses. The legacy fields
-	// below override the Config fields of the same name. Raft and Client are merged field by field.
+	// Config holds the settings that all nodes share. It must not set IDs, directories or addresses.
 	Config server.Config
-
-	// Transport, LogStorage, Machine and Sync are passed to server.Config.
-	Transport, LogStorage, Machine string
-	Sync                           storage.Sync
-	// Congestion, AppendStreams and HeartbeatDatagrams are passed to server.Config.
-	Congestion         string
-	AppendStreams      int
-	HeartbeatDatagrams bool
-	// Heartbeat, ElectionMin, ElectionMax and TickInterval are passed to server.Config.
-	Heartbeat, ElectionMin, ElectionMax, TickInterval time.Duration
-	// DiskStallMax is passed to server.Config.
-	DiskStallMax server.StallLimit
-	// DiskReserve and LogBytesMax are passed to server.Config.
-	DiskReserve, LogBytesMax server.ByteLimit
-	// EnableFaults is passed to server.Config. Fault injection through Control requires it.
-	EnableFaults bool
-	// LinkFaults is passed to every node's server.Config and requires EnableFaults.
-	LinkFaults []linkfaults.Rule
-	// DiskFaults is passed to every node's server.Config and requires EnableFaults.
-	DiskFaults []faultfs.Rule
-	// TraceOneIn is passed to server.Config.
-	TraceOneIn int
-	// Reads and Lease are passed to server.Config.
-	Reads string
-	Lease time.Duration
-	// Raft and Client are passed to server.Config.
-	Raft   server.RaftLimits
-	Client server.ClientLimits
-	// Seed seeds the election timeouts, differently for each node; 0 chooses a random seed.
-	Seed uint64
-	// Niceness is the nodes' nice value relative to this process, 0 to 19. Default 0. A higher value reduces the send lag
-	// of a load generator on the same cores, but gives the nodes less CPU time.
-	Niceness int
-	// Extra holds additional flags for each node.
-	Extra []string
 	// Env holds additional environment variables, such as GOMEMLIMIT=256MiB. They override the inherited ones.
 	Env []string
 
@@ -112,8 +68,6 @@ func (o Options) WithDefaults() Options {
 func (o Options) Validate() error {
 	var errs valid.Errors
 	errs.Check(o.Nodes >= 1 && o.Nodes <= NodesMax, "nodes: %d, want 1 to %d", o.Nodes, NodesMax)
-	errs.Check(o.Niceness >= 0 && o.Niceness <= NicenessMax,
-		"niceness: %d, want 0 to %d", o.Niceness, NicenessMax)
 	for _, e := range o.Env {
 		if i := strings.IndexByte(e, '='); i < 1 || strings.IndexByte(e, 0) >= 0 {
 			errs = append(errs, fmt.Errorf("env: %q, want NAME=VALUE", e))
@@ -123,7 +77,7 @@ func (o Options) Validate() error {
 	errs.Check(o.Dir != "", "dir: empty, want a directory")
 	errs.Check(o.ReadyTimeout >= 0, "ReadyTimeout: %v, want more than 0", o.ReadyTimeout)
 	errs.Check(o.StopGrace >= 0, "StopGrace: %v, want more than 0", o.StopGrace)
-	errs.Check(o.config().Transport != server.TransportMem, "transport: mem works only within one process")
+	errs.Check(o.Config.Transport != server.TransportMem, "transport: mem works only within one process")
 	errs = append(errs, checkOwn(o.Config)...)
 	if len(errs) == 0 {
 		sample := make(map[raft.NodeID]server.Peer, o.Nodes)
@@ -144,7 +98,7 @@ func (o Options) Validate() error {
 
 // configOf returns a node's configuration. peers must include the node's own addresses.
 func (o Options) configOf(id raft.NodeID, peers map[raft.NodeID]server.Peer) server.Config {
-	c := o.config()
+	c := o.Config
 	dir := o.nodeDir(id)
 	tls := filepath.Join(o.Dir, "tls")
 	if m := o.machines(); m != nil {
@@ -160,14 +114,6 @@ func (o Options) configOf(id raft.NodeID, peers map[raft.NodeID]server.Peer) ser
 	if o.needsCertificates() {
 		c.TLSDir = tls
 	}
-	return c
-}
-
-// config returns the settings that all nodes share.
-func (o Options) config() server.Config {
-	c := o.Config
-	settings.Pass(&c, o)
-	c.Logger = nil // each node process has its own logger
 	return c
 }
 
@@ -217,6 +163,3 @@ func (o Options) binary() (string, error) {
 	}
 	return own, nil
 }
-
-// TimerSlack returns the timer slack of the nodes' processes, or 0 if the system does not support setting it.
-func TimerSlack() time.Duration { return child.TimerSlack() }

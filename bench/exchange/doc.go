@@ -14,7 +14,8 @@
 //
 // Example:
 //
-//	pair, err := exchange.Start(ctx, exchange.Options{Executable: "raftmark", Dir: dir, Transport: "quic"})
+//	config := server.Config{Transport: "quic"}
+//	pair, err := exchange.Start(ctx, exchange.Options{Executable: "raftmark", Dir: dir, Config: config})
 //	defer pair.Close()
 //	cell, err := pair.Loop(ctx, exchange.Loop{Mode: exchange.Echo, SizeBytes: 256, InFlight: 16, Duration: time.Second})
 //

@@ -42,9 +42,11 @@ func startPair(t *testing.T, transport string) *exchange.Pair {
 	pair, err := exchange.Start(t.Context(), exchange.Options{
 		Executable: testBinary,
 		Dir:        dir,
-		Transport:  transport,
-		// Do not drop in-flight messages if a busy host stalls an endpoint for a second.
-		Config: &server.Config{DeadPeerTimeout: 30 * time.Second},
+		Config: server.Config{
+			Transport: transport,
+			// Do not drop in-flight messages if a busy host stalls an endpoint for a second.
+			DeadPeerTimeout: 30 * time.Second,
+		},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -199,7 +201,11 @@ func TestKilledEndpointIsAnError(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pair, err := exchange.Start(t.Context(), exchange.Options{Executable: testBinary, Dir: t.TempDir(), Transport: "tcp"})
+	pair, err := exchange.Start(t.Context(), exchange.Options{
+		Executable: testBinary,
+		Dir:        t.TempDir(),
+		Config:     server.Config{Transport: "tcp"},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -216,7 +222,7 @@ func TestKilledEndpointIsAnError(t *testing.T) {
 }
 
 func TestStartRejectsInvalidOptions(t *testing.T) {
-	_, err := exchange.Start(t.Context(), exchange.Options{Transport: "mem"})
+	_, err := exchange.Start(t.Context(), exchange.Options{Config: server.Config{Transport: "mem"}})
 	for _, want := range []string{"Executable", "Dir", "Transport"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want an error that names %s", err, want)

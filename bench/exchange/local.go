@@ -39,7 +39,8 @@ type RoundTrips struct {
 // MeasureLocal opens two endpoints in this process with a node's transport, times round trips between them, and closes
 // them. Round trips between two processes, as with [Start], are slower because of cross-process wake-ups.
 func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err error) {
-	faulty := Options{Executable: "none", Dir: o.Dir, Transport: o.Transport}.Validate()
+	config := server.Config{Transport: o.Transport}
+	faulty := Options{Executable: "none", Dir: o.Dir, Config: config}.Validate()
 	if transportkind.Named(o.Transport).Plaintext() && o.Dir == "" {
 		faulty = nil
 	}
@@ -51,7 +52,7 @@ func MeasureLocal(ctx context.Context, o LocalOptions) (trips RoundTrips, err er
 		return trips, fmt.Errorf("exchange options: %w", faulty)
 	}
 
-	open := openCommand{Config: server.Config{Transport: o.Transport}}
+	open := openCommand{Config: config}
 	if transportkind.Named(o.Transport).Encrypted {
 		open.Config.TLSDir = filepath.Join(o.Dir, "tls")
 		if err := cluster.WriteCertificates(open.Config.TLSDir, clusterName, int(echoNode)); err != nil {

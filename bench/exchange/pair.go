@@ -12,7 +12,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
-	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/server"
@@ -25,15 +24,8 @@ type Options struct {
 	Executable string
 	// Dir is the directory for the certificates and the endpoints' logs; it must exist. Required.
 	Dir string
-	// Config holds the transport settings. server.Config rejects those that the transport does not support. The legacy
-	// fields below take precedence. Default none.
-	Config *server.Config
-	// Transport is any value of server.Config.Transport but mem. Required.
-	Transport string
-	// Congestion, AppendStreams and HeartbeatDatagrams are passed to server.Config.
-	Congestion         string
-	AppendStreams      int
-	HeartbeatDatagrams bool
+	// Config holds the transport settings. Config.Transport is required, and must not be mem.
+	Config server.Config
 }
 
 // Validate returns all validation errors.
@@ -41,19 +33,9 @@ func (o Options) Validate() error {
 	var errs valid.Errors
 	errs.Check(o.Executable != "", `Executable = "": want the program`)
 	errs.Check(o.Dir != "", `Dir = "": want a directory`)
-	name := o.config().Transport
+	name := o.Config.Transport
 	errs.Check(transportkind.Named(name).Networked(), "Transport = %q: want %s", name, transportkind.Networked().Or())
 	return errs.Err()
-}
-
-// config returns the settings of both endpoints.
-func (o Options) config() server.Config {
-	var c server.Config
-	if o.Config != nil {
-		c = *o.Config
-	}
-	settings.Pass(&c, o)
-	return c
 }
 
 // Pair is two connected endpoints. It is not safe for concurrent use.
@@ -106,7 +88,7 @@ func Start(ctx context.Context, o Options) (*Pair, error) {
 		return nil, fmt.Errorf("exchange options: %w", err)
 	}
 
-	open := openCommand{Config: o.config()}
+	open := openCommand{Config: o.Config}
 	if transportkind.Named(open.Config.Transport).Encrypted {
 		open.Config.TLSDir = filepath.Join(o.Dir, "tls")
 		if err := cluster.WriteCertificates(open.Config.TLSDir, clusterName, int(freshNode)); err != nil {

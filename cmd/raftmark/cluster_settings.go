@@ -12,7 +12,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
-	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/server"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
@@ -96,13 +95,32 @@ func loadSettings(cmd *cobra.Command, o *cluster.Options) (savedSettings, error)
 		}
 	})
 
-	settings.Pass(&o.Config, config)
+	o.Config = withFlagDefaults(config)
 	o.Name, o.Config.Cluster = cmp.Or(config.Cluster, o.Name), "" // the nodes take the cluster name from o.Name
 	saved := savedSettings{settingsOf(*o), file}
 	for f, value := range given {
 		err = errors.Join(err, f.Value.Set(value))
 	}
 	return saved, err
+}
+
+// withFlagDefaults gives the settings that c omits the defaults of their flags, so that a flag with its default value
+// does not count as a change.
+func withFlagDefaults(c server.Config) server.Config {
+	c.Transport = cmp.Or(c.Transport, server.TransportTCP)
+	c.LogStorage = cmp.Or(c.LogStorage, server.StoragePebble)
+	c.Reads = cmp.Or(c.Reads, server.ReadsIndex)
+	c.Heartbeat = cmp.Or(c.Heartbeat, server.DefaultHeartbeat)
+	c.ElectionMin = cmp.Or(c.ElectionMin, server.DefaultElectionMin)
+	c.DiskStallMax = cmp.Or(c.DiskStallMax, server.DefaultDiskStallMax)
+	return c
+}
+
+// withPageFaults enables fault injection if the live page is served. Unlike --enable-faults, that is not saved for
+// later starts.
+func withPageFaults(o cluster.Options, page bool) cluster.Options {
+	o.Config.EnableFaults = o.Config.EnableFaults || page
+	return o
 }
 
 // settingsOf returns the settings to save for a cluster that is started with o.

@@ -8,6 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
+
+	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/server"
@@ -72,6 +75,30 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 		t.Errorf("got configuration %+v, want new values for the changed settings and old values for all others", c)
 	}
 	run(0, "hello", "ctl get greeting")
+}
+
+// The saved settings are written back before a start, and must then hold no value of a flag: the start may fail.
+func TestSavedSettingsExcludeTheFlags(t *testing.T) {
+	o := cluster.Options{Dir: t.TempDir()}
+	if err := os.MkdirAll(filepath.Join(o.Dir, "node-1", "data"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := localcluster.WriteSettings(o.Dir, server.Config{Transport: server.TransportTLS}); err != nil {
+		t.Fatal(err)
+	}
+	cmd := &cobra.Command{}
+	addFaultsFlag(cmd, &o.Config.EnableFaults)
+	if err := cmd.ParseFlags([]string{"--enable-faults"}); err != nil {
+		t.Fatal(err)
+	}
+
+	saved, err := loadSettings(cmd, &o)
+	if err != nil || saved.config.EnableFaults || saved.config.Heartbeat != server.DefaultHeartbeat {
+		t.Errorf("got saved settings %+v and error %v, want the default heartbeat and no fault injection", saved, err)
+	}
+	if !o.Config.EnableFaults || o.Config.Transport != server.TransportTLS {
+		t.Errorf("got configuration %+v, want the saved transport and the flag's fault injection", o.Config)
+	}
 }
 
 func TestInMemoryClusterRejectsDurableLogStorage(t *testing.T) {

@@ -62,9 +62,9 @@ func builtinSystems(s scenario.Scenario) []Candidate {
 				options := scenario.InprocOptions(s)
 				options.Nodes = o.Nodes
 				options.Dir = o.Dir
-				options.Heartbeat = o.Heartbeat
-				options.ElectionMin = o.ElectionMin
-				options.ElectionMax = o.ElectionMax
+				options.Config.Heartbeat = o.Heartbeat
+				options.Config.ElectionMin = o.ElectionMin
+				options.Config.ElectionMax = o.ElectionMax
 				nodes, err := cluster.StartInproc(ctx, options)
 				if err != nil {
 					return nil, err

@@ -83,9 +83,13 @@ func (s Scenario) nodeConfig() server.Config {
 
 // TransportConfig returns the settings of the transport between nodes.
 func TransportConfig(s Scenario) server.Config {
-	c := server.Config{Transport: s.Transport}
-	settings.Pass(&c, s.Tuning)
-	return c
+	return server.Config{
+		Transport:          s.Transport,
+		Congestion:         s.Tuning.Congestion,
+		AppendStreams:      s.Tuning.AppendStreams,
+		HeartbeatDatagrams: s.Tuning.HeartbeatDatagrams,
+		FEC:                s.Tuning.FEC,
+	}
 }
 
 // tracesWanted is the number of traces that a long steady phase is sampled with. A node keeps its last 8,192.

@@ -1,12 +1,12 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
 )
@@ -187,14 +187,25 @@ func (s Scenario) nodeValues() map[string]any {
 	return values
 }
 
-func withRaftDefaults(limits server.RaftLimits) server.RaftLimits {
-	var o replica.Options
-	settings.Pass(&o.Core, limits)
-	settings.Pass(&o, limits)
-	o = o.WithDefaults()
-	settings.Pass(&limits, o)
-	settings.Pass(&limits, o.Core)
-	return limits
+// withRaftDefaults replaces each zero limit by the default that a node uses.
+func withRaftDefaults(l server.RaftLimits) server.RaftLimits {
+	defaults := replica.Options{}.WithDefaults()
+	l.MessageEntriesMax = cmp.Or(l.MessageEntriesMax, defaults.Core.MessageEntriesMax)
+	l.MessageBytesMax = cmp.Or(l.MessageBytesMax, defaults.Core.MessageBytesMax)
+	l.InflightMessagesMax = cmp.Or(l.InflightMessagesMax, defaults.Core.InflightMessagesMax)
+	l.InflightBytesMax = cmp.Or(l.InflightBytesMax, defaults.Core.InflightBytesMax)
+	l.UncommittedEntriesMax = cmp.Or(l.UncommittedEntriesMax, defaults.Core.UncommittedEntriesMax)
+	l.UncommittedBytesMax = cmp.Or(l.UncommittedBytesMax, defaults.Core.UncommittedBytesMax)
+	l.TailEntriesMax = cmp.Or(l.TailEntriesMax, defaults.Core.TailEntriesMax)
+	l.TailBytesMax = cmp.Or(l.TailBytesMax, defaults.Core.TailBytesMax)
+	l.ApplyBytesMax = cmp.Or(l.ApplyBytesMax, defaults.Core.ApplyBytesMax)
+	l.PromoteLagMax = cmp.Or(l.PromoteLagMax, defaults.Core.PromoteLagMax)
+	l.SnapshotChunkBytes = cmp.Or(l.SnapshotChunkBytes, defaults.Core.SnapshotChunkBytes)
+	l.SnapshotInflightBytes = cmp.Or(l.SnapshotInflightBytes, defaults.Core.SnapshotInflightBytes)
+	l.SnapshotLogBytes = cmp.Or(l.SnapshotLogBytes, defaults.SnapshotLogBytes)
+	l.SnapshotLogEntries = cmp.Or(l.SnapshotLogEntries, defaults.SnapshotLogEntries)
+	l.SnapshotKeepEntries = cmp.Or(l.SnapshotKeepEntries, defaults.SnapshotKeepEntries)
+	return l
 }
 
 // IgnoresLink reports whether an arm has link settings that it cannot apply. Such an arm cannot run, but it is not a

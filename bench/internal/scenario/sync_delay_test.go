@@ -22,12 +22,14 @@ func TestSyncDelayDelaysCommits(t *testing.T) {
 	}
 
 	nodes, err := cluster.StartInproc(t.Context(), cluster.InprocOptions{
-		Dir:        t.TempDir(),
-		Transport:  "tcp",
-		LogStorage: "pebble",
-		Machine:    "mem",
-		DiskFaults: s.diskRules(),
-		Config:     server.Config{WALPrimeBytes: race.WALPrimeBytesSmall},
+		Dir: t.TempDir(),
+		Config: server.Config{
+			Transport:     "tcp",
+			LogStorage:    "pebble",
+			Machine:       "mem",
+			DiskFaults:    s.diskRules(),
+			WALPrimeBytes: race.WALPrimeBytesSmall,
+		},
 	})
 	if err != nil {
 		t.Fatal(err)

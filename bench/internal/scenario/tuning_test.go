@@ -1,11 +1,41 @@
 package scenario
 
 import (
+	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/raftmark/raftmark/server"
 )
 
-func TestTuningReachesTheNodes(t *testing.T) {
+// TransportConfig assigns the fields one by one, so a new field of Tuning needs a line there.
+func TestEachTuningKeyReachesTheNodes(t *testing.T) {
+	s := Default()
+	s.Tuning = Tuning{Congestion: "reno", AppendStreams: 4, HeartbeatDatagrams: true, FEC: true}
+	tuning := reflect.ValueOf(s.Tuning)
+	config := reflect.ValueOf(ClusterOptions(s, "", "").Config)
+	for _, field := range reflect.VisibleFields(tuning.Type()) {
+		want := tuning.FieldByName(field.Name)
+		if want.IsZero() {
+			t.Errorf("this test does not set Tuning.%s", field.Name)
+		}
+		if got := config.FieldByName(field.Name); !got.IsValid() || !got.Equal(want) {
+			t.Errorf("got Config.%s = %v, want %v", field.Name, got, want)
+		}
+	}
+}
+
+// Without its default, an arm that sets a limit to the default would seem to differ from an arm that omits the limit.
+func TestEachRaftLimitGetsItsDefault(t *testing.T) {
+	limits := reflect.ValueOf(withRaftDefaults(server.RaftLimits{}))
+	for _, field := range reflect.VisibleFields(limits.Type()) {
+		if field.Type.Kind() == reflect.Int && limits.FieldByName(field.Name).IsZero() {
+			t.Errorf("withRaftDefaults does not set %s", field.Name)
+		}
+	}
+}
+
+func TestTuningAxesSetTheNodeConfiguration(t *testing.T) {
 	s := Default()
 	for _, axis := range []string{"transport=quic", "append_streams=4", "heartbeat_datagrams=true", "quic_fec=true"} {
 		if err := s.Axis(axis); err != nil {

@@ -114,7 +114,7 @@ func (k *Kind) startPair(ctx context.Context, arm *experiment.Arm, dir string) (
 	return exchange.Start(boot, exchange.Options{
 		Executable: k.Executable,
 		Dir:        dir,
-		Config:     &config,
+		Config:     config,
 	})
 }
 
