@@ -80,7 +80,7 @@ func (disk *testDisk) cutWhileWriting(start func() (kill func(), c client)) (ack
 	defer kill()
 	stored, err := c.count()
 	disk.must(err)
-	return acknowledged, there
+	return acknowledged, stored
 }
 
 // startRedis starts a server, and returns when it has read its log.
@@ -118,7 +118,7 @@ func (disk *testDisk) startRedis(appendfsync string) (kill func(), c client) {
 func TestRedisKeepsWhatItSynced(t *testing.T) {
 	disk := mountTestDisk(t)
 	acknowledged, stored := disk.cutWhileWriting(func() (func(), client) { return disk.startRedis("always") })
-	t.Logf("acknowledged %d, stored %d", acknowledged, there)
+	t.Logf("acknowledged %d, stored %d", acknowledged, stored)
 	if stored < acknowledged || stored > acknowledged+1 { // one write was in flight
 		t.Errorf("got %d writes, want the %d that were acknowledged", stored, acknowledged)
 	}
@@ -127,7 +127,7 @@ func TestRedisKeepsWhatItSynced(t *testing.T) {
 func TestRedisLosesWhatItDidNotSync(t *testing.T) {
 	disk := mountTestDisk(t)
 	acknowledged, stored := disk.cutWhileWriting(func() (func(), client) { return disk.startRedis("no") })
-	t.Logf("acknowledged %d, stored %d", acknowledged, there)
+	t.Logf("acknowledged %d, stored %d", acknowledged, stored)
 	if stored >= acknowledged {
 		t.Errorf("got %d writes of %d, want some of them lost", stored, acknowledged)
 	}
@@ -187,7 +187,7 @@ func TestEtcdKeepsWhatItAcknowledged(t *testing.T) {
 	need.FullSuite(t)
 	disk := mountTestDisk(t)
 	acknowledged, stored := disk.cutWhileWriting(disk.startEtcd)
-	t.Logf("acknowledged %d, stored %d", acknowledged, there)
+	t.Logf("acknowledged %d, stored %d", acknowledged, stored)
 	if stored < acknowledged || stored > acknowledged+1 {
 		t.Errorf("got %d writes, want the %d that were acknowledged", stored, acknowledged)
 	}
