@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/internal/service"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -72,7 +73,7 @@ leader: {http: GET /role, leads: status == 200}
 		t.Cleanup(closeAll)
 
 		servers := testbed.(*service.Servers)
-		client, err := servers.Client(loadgen.NewClock())
+		client, err := servers.Client(loadgen.NewClock(), connpool.Size{})
 		if err != nil || client.WaitReady(t.Context()) != nil || client.Close() != nil {
 			t.Fatalf("%s: the client cannot write: %v", address, err)
 		}

@@ -24,7 +24,7 @@ type Generator struct {
 	clock     clock.Clock
 	target    Target
 	batcher   Batcher  // target, or nil if it is not a Batcher
-	preparer  preparer // target, or nil if it is not a preparer
+	preparer  Preparer // target, or nil if it is not a Preparer
 	recorder  Recorder
 	service   serviceMedians
 	throttle  *throttle
@@ -79,7 +79,7 @@ func New(opts Options, target Target, recorder Recorder) (*Generator, error) {
 	}
 	g.done = g.finish
 	g.batcher, _ = target.(Batcher)
-	g.preparer, _ = target.(preparer)
+	g.preparer, _ = target.(Preparer)
 	return g, nil
 }
 
@@ -248,7 +248,7 @@ func (g *Generator) count() (seq uint64) {
 }
 
 // submit passes op to the target. Dispatched is set after op is built, so the time to build it counts as send lag.
-// An operation that a [preparer] gets early has no send lag.
+// An operation that a [Preparer] gets early has no send lag.
 func (g *Generator) submit(op *Op, done func(*Op)) {
 	op.Dispatched = max(g.clock.Now(), op.Intended)
 	g.target.Submit(op, done)

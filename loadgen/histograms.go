@@ -38,6 +38,8 @@ type Histograms struct {
 	stats Stats         // only the counter fields are kept up to date
 }
 
+var _ Windowed = (*Histograms)(nil)
+
 // NewHistograms returns empty histograms with an unbounded window.
 func NewHistograms() *Histograms {
 	h := &Histograms{

@@ -14,14 +14,14 @@ const sleepMax = 20 * time.Millisecond
 // after that are shed.
 const overrun = time.Second
 
-// preparer is a [Target] that needs time to prepare a request, which would otherwise count as latency.
-type preparer interface {
+// Preparer is a [Target] that needs time to prepare a request, which would otherwise count as latency.
+type Preparer interface {
 	// SubmitLead returns how long before Op.Intended the target accepts an operation. It neither sends nor completes
 	// the operation before that time.
 	SubmitLead() time.Duration
 }
 
-// leadGapMin is the minimum gap in the schedule after which a [preparer] gets an operation early. It busy-waits for the
+// leadGapMin is the minimum gap in the schedule after which a [Preparer] gets an operation early. It busy-waits for the
 // time that it does not need, which at higher rates would take CPU time from a cluster on the same host.
 const leadGapMin = 500 * time.Microsecond
 
@@ -196,6 +196,6 @@ func (p *pacer) submitOrShed(due time.Duration) {
 // shed records an operation that is due and cannot be sent.
 func (g *Generator) shed(op *Op, now time.Duration) {
 	op.Outcome = Shed
-	op.Done = max(now, op.Intended) // see preparer
+	op.Done = max(now, op.Intended) // see Preparer
 	g.finish(op)
 }

@@ -23,6 +23,8 @@ func Tee(recorders ...Recorder) Recorder { return tee(recorders) }
 
 type tee []Recorder
 
+var _ Windowed = tee(nil)
+
 // Record implements Recorder.
 func (t tee) Record(op *Op) {
 	for _, r := range t {

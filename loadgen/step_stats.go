@@ -12,6 +12,8 @@ type StepStats struct {
 	parts []*Histograms
 }
 
+var _ Windowed = (*StepStats)(nil)
+
 // NewStepStats returns an empty recorder for the first StepsReportedMax steps.
 func NewStepStats(steps []Step) *StepStats {
 	s := &StepStats{steps: steps[:min(len(steps), StepsReportedMax)]}

@@ -18,9 +18,9 @@ import (
 // logName is the file in a node's directory that receives the process's output.
 const logName = "node.log"
 
-// machines is a [Network] whose nodes run on remote hosts with their own file systems and clocks. File names are full
-// paths on those hosts.
-type machines interface {
+// RemoteNetwork is a [Network] whose nodes run on remote hosts with their own file systems and clocks. File names are
+// full paths on those hosts.
+type RemoteNetwork interface {
 	Network
 	// Folder returns a node's directory.
 	Folder(id raft.NodeID) string
@@ -35,8 +35,8 @@ type machines interface {
 }
 
 // machines returns the remote hosts, or nil if the nodes run on this host.
-func (o Options) machines() machines {
-	m, _ := o.Network.(machines)
+func (o Options) machines() RemoteNetwork {
+	m, _ := o.Network.(RemoteNetwork)
 	return m
 }
 

@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// replaceable is implemented by [machines] whose hosts are Kubernetes pods. A deleted pod is replaced by a new pod with
-// the same disk.
-type replaceable interface {
-	machines
+// PodNetwork is a [RemoteNetwork] whose hosts are Kubernetes pods. A deleted pod is replaced by a new pod with the same
+// disk.
+type PodNetwork interface {
+	RemoteNetwork
 	// Delete deletes the pod and waits for its processes to exit. It returns the times of the request and of the exit, as
 	// read from internal/clock.
 	Delete(ctx context.Context, id raft.NodeID) (commanded, gone time.Duration, err error)
@@ -23,7 +23,7 @@ type replaceable interface {
 // DeleteMachine deletes the pod of a running node, and waits for its processes to exit. It returns the times of the
 // request and of the exit. A later Restart waits for the replacement pod.
 func (n *Node) DeleteMachine(ctx context.Context) (commanded, effective time.Duration, err error) {
-	m, ok := n.cluster.options.Network.(replaceable)
+	m, ok := n.cluster.options.Network.(PodNetwork)
 	if !ok {
 		return 0, 0, errors.New("only pods can be deleted")
 	}
@@ -58,7 +58,7 @@ func (n *Node) awaitMachine(ctx context.Context) error {
 		return nil
 	}
 
-	m := n.cluster.options.Network.(replaceable) // DeleteMachine checked the type
+	m := n.cluster.options.Network.(PodNetwork) // DeleteMachine checked the type
 	clock := m.Clock(n.id)
 	if err := m.Return(ctx, n.id); err != nil {
 		return err

@@ -28,6 +28,8 @@ type Cluster struct {
 	of     *[slot.Count]*Target // target for each slot; nil if the keys are not sharded
 }
 
+var _ loadgen.Batcher = (*Cluster)(nil)
+
 // NewCluster starts connecting to the nodes and returns at once; WaitReady waits for all masters.
 func NewCluster(opts Options) (*Cluster, error) {
 	seed, err := New(opts)

@@ -46,6 +46,8 @@ type Target struct {
 	delayed      []*call // calls backing off after TRYAGAIN or a redirect
 }
 
+var _ loadgen.Batcher = (*Target)(nil)
+
 // New starts connecting to the nodes and returns at once; WaitReady waits for a leader.
 func New(opts Options) (*Target, error) { return newTarget(opts, new(connpool.Batch)) }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/verify"
 	"github.com/raftmark/raftmark/internal/spill"
 	"github.com/raftmark/raftmark/loadgen"
@@ -78,7 +79,7 @@ func (c inspection) checkLoads(ctx context.Context) error {
 // checkLoad reads back the keys of one load and checks its history. An error does not hide a violation that was found
 // before it.
 func (c inspection) checkLoad(ctx context.Context, l *load) error {
-	if target, ok := c.Target.(interface{ RouteFinalReads(leaderKnown bool) }); ok {
+	if target, ok := c.Target.(system.FinalReader); ok {
 		target.RouteFinalReads(!c.Cluster.LeaderUnknown())
 	}
 

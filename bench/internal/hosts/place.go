@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/raft"
@@ -37,6 +38,8 @@ type Place struct {
 	admins        map[string]raft.NodeID // by admin address
 	lastAdminPort int
 }
+
+var _ cluster.PodNetwork = (*Place)(nil)
 
 // Place returns the Place for a run. run is used as a directory name.
 func (h *Hosts) Place(run string) *Place {

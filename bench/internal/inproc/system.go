@@ -88,6 +88,11 @@ func builtinSystems(s scenario.Scenario) []Candidate {
 // raftmarkSystem adapts an in-process raftmark cluster to System.
 type raftmarkSystem struct{ *cluster.Inproc }
 
+var _ interface {
+	batcher
+	worker
+} = raftmarkSystem{}
+
 // Leader waits for a leader that has committed an entry in its term.
 func (s raftmarkSystem) Leader(ctx context.Context) (uint64, error) {
 	node, err := s.Inproc.Leader(ctx)
@@ -99,6 +104,8 @@ func (s raftmarkSystem) Leader(ctx context.Context) (uint64, error) {
 
 // floorSystem adapts the baseline, a replicated log without Raft, to System. Its leader is fixed.
 type floorSystem struct{ *floor.Log }
+
+var _ batcher = floorSystem{}
 
 func (floorSystem) Leader(context.Context) (uint64, error) { return 1, nil }
 

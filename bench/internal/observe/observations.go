@@ -402,6 +402,8 @@ type WindowNote struct {
 	from, to time.Duration
 }
 
+var _ loadgen.Windowed = (*WindowNote)(nil)
+
 // Record implements loadgen.Recorder.
 func (*WindowNote) Record(*loadgen.Op) {}
 

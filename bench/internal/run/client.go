@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
 // clientEvery is the interval at which a run checks its client for a failure.
@@ -14,7 +15,7 @@ const clientEvery = 100 * time.Millisecond
 // cancelOnClientFailure cancels the run if its client fails permanently, for example if a client process prints
 // malformed output. Otherwise the failure would be measured as an outage of the system.
 func (r *Run) cancelOnClientFailure(ctx context.Context, cancel context.CancelCauseFunc) (stop func() error) {
-	client, ok := r.Target.(interface{ Err() error })
+	client, ok := r.Target.(system.FailureReporter)
 	if !ok {
 		return func() error { return nil }
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/system"
@@ -71,7 +72,7 @@ type syntheticSystem struct {
 
 func (s *syntheticSystem) Members() []uint64 { return []uint64{1, 2, 3} }
 
-func (s *syntheticSystem) Client(loadgen.Clock) (system.Client, error) { return s, nil }
+func (s *syntheticSystem) Client(loadgen.Clock, connpool.Size) (system.Client, error) { return s, nil }
 
 func (s *syntheticSystem) Release() error { return nil }
 

@@ -230,6 +230,8 @@ type fall struct {
 	descent *descent
 }
 
+var _ loadgen.Windowed = (*fall)(nil)
+
 // SetWindow implements loadgen.Windowed.
 func (f *fall) SetWindow(from, to time.Duration) {
 	f.WindowNote.SetWindow(from, to)

@@ -57,7 +57,7 @@ func (s *Servers) Verify(ctx context.Context, within time.Duration) error {
 	return product.Verify(ctx, s.described.Product, d.Cluster, d.Nodes, false)
 }
 
-// Metrics implements the interface of [scrape.SourceOf].
+// Metrics implements [scrape.Exporter].
 func (s *Servers) Metrics() *scrape.Source {
 	if s.described == nil || s.opts.onlyEndpoint() { // a load balancer would mix the counters of several servers
 		return nil
@@ -65,7 +65,7 @@ func (s *Servers) Metrics() *scrape.Source {
 	return scrape.SourceOf(s.described.Cluster)
 }
 
-// InfoServers implements the interface of [eviction.ServersOf].
+// InfoServers implements [eviction.Lister].
 func (s *Servers) InfoServers() []eviction.Server {
 	if s.described != nil {
 		return eviction.ServersOf(s.described.Cluster)

@@ -12,7 +12,9 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/scrape"
 	"github.com/raftmark/raftmark/internal/harness/space"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/redact"
@@ -51,6 +53,9 @@ var _ interface {
 	system.Stopper
 	system.Restarter
 	system.Limited
+	system.LeaderFinder
+	eviction.Lister
+	scrape.Exporter
 } = (*Servers)(nil)
 
 // Open connects to the servers. All servers must be reachable, and exactly one must be the leader.
@@ -94,12 +99,7 @@ func (s *Servers) Found() []system.Found { return s.found }
 const suspectAfter = time.Second
 
 // Client implements [system.System].
-func (s *Servers) Client(clk loadgen.Clock) (system.Client, error) {
-	return s.PooledClient(clk, connpool.Size{})
-}
-
-// PooledClient implements [system.Pooler].
-func (s *Servers) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
+func (s *Servers) Client(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
 	client, err := s.newClient(clk, size)
 	if err != nil {
 		return nil, err

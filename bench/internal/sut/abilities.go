@@ -63,16 +63,6 @@ type Nodes interface {
 	Change(ctx context.Context, changes ...server.MemberChange) error
 }
 
-// Assert at compile time that processes implements all optional interfaces.
-var _ interface {
-	reporter
-	tracer
-	logHasher
-	meter
-	supervisor
-	Nodes
-} = (*processes)(nil)
-
 // Faults adapts the system to the interface that fault injection uses.
 func (c *Cluster) Faults() fault.Cluster { return system.Adapt(c.system, c.clock) }
 

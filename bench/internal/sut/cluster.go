@@ -92,7 +92,7 @@ func (c *Cluster) FaultWithin() time.Duration {
 	if c.product != nil && c.product.Renewal > 0 {
 		return c.product.Renewal
 	}
-	if s, ok := c.system.(interface{ Renewal() time.Duration }); ok && c.external && s.Renewal() > 0 {
+	if s, ok := c.system.(*testbed.Cluster); ok && s.Renewal() > 0 {
 		return s.Renewal()
 	}
 	return scenario.FaultWithin(c.scenario)

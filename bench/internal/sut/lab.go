@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
@@ -126,7 +127,7 @@ func (c *Cluster) lab() *lab {
 		return s.lab
 	case *productNodes:
 		return s.network
-	case interface{ Lab() *netlab.Lab }:
+	case *testbed.Cluster:
 		if s.Lab() != nil {
 			return &lab{Lab: s.Lab()}
 		}

@@ -41,6 +41,17 @@ type processes struct {
 	polled       turns.Polled // see reportedCPU
 }
 
+var _ interface {
+	reporter
+	tracer
+	logHasher
+	meter
+	supervisor
+	Nodes
+	system.LeaderFinder
+	system.Waiter
+} = (*processes)(nil)
+
 // startProcesses starts the scenario's cluster in dir.
 //
 // Note: the nodes' election timeouts are not seeded from the scenario. A restarted node would repeat the timeouts of

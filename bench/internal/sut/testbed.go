@@ -25,6 +25,12 @@ type productNodes struct {
 	failure error
 }
 
+var _ interface {
+	meter
+	maintainer
+	supervisor
+} = (*productNodes)(nil)
+
 // startTestbed starts a fresh cluster of the arm's system in dir. The nodes get FUSE-backed disks only if [OnDisks]
 // says so.
 func startTestbed(

@@ -18,6 +18,8 @@ type Cluster interface {
 	Target() loadgen.Target
 	// PIDs returns the process IDs of all nodes.
 	PIDs() []int
+	// DiskBytes returns the disk space in use, as the maximum over the nodes.
+	DiskBytes() float64
 	// Err returns an error if a node has exited unexpectedly, and nil otherwise.
 	Err() error
 	// Close stops all nodes. It need not preserve their data.
@@ -56,11 +58,6 @@ type (
 	// Maintainer runs maintenance tasks, such as a compaction. Options.Maintenance requires it.
 	Maintainer interface {
 		Maintain(ctx context.Context, task string) error
-	}
-	// DiskMeter measures the disk space in use.
-	DiskMeter interface {
-		// DiskBytes returns the maximum over the nodes.
-		DiskBytes() float64
 	}
 	// Diagnoser attributes latency to causes.
 	Diagnoser interface {

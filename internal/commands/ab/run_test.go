@@ -32,6 +32,7 @@ func (m *fakeBuild) start(_ context.Context, dir string) (Cluster, error) {
 
 func (c *fakeCluster) Target() loadgen.Target { return c }
 func (c *fakeCluster) PIDs() []int            { return nil }
+func (c *fakeCluster) DiskBytes() float64     { return 0 }
 func (c *fakeCluster) Err() error             { return nil }
 func (c *fakeCluster) Close() error           { c.clustersClosed.Add(1); return nil }
 

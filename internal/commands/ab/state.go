@@ -37,9 +37,7 @@ func (r *runner) maintain(ctx context.Context, c Cluster) (stop func(*Totals) er
 			}
 			t.MaintenanceSeconds = append(t.MaintenanceSeconds, (a.To - a.From).Seconds())
 		}
-		if meter, ok := c.(DiskMeter); ok {
-			t.Values[DiskUse] = meter.DiskBytes() / (1 << 20)
-		}
+		t.Values[DiskUse] = c.DiskBytes() / (1 << 20)
 		return nil
 	}
 }

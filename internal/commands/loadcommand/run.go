@@ -227,6 +227,8 @@ type loadCPU struct {
 	before time.Duration
 }
 
+var _ loadgen.Windowed = (*loadCPU)(nil)
+
 // Record implements loadgen.Recorder.
 func (*loadCPU) Record(*loadgen.Op) {}
 

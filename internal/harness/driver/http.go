@@ -27,6 +27,8 @@ type httpClient struct {
 	idle []*httpConn
 }
 
+var _ Starter = (*httpClient)(nil)
+
 // NewHTTP returns an HTTP client that connects on demand.
 func NewHTTP(o Options) Client {
 	o.Conns = cmp.Or(o.Conns, httpConnsDefault)

@@ -42,6 +42,8 @@ type respConn struct {
 	expiresAt time.Time   // zero unless expiry is running
 }
 
+var _ Pipeliner = (*respConn)(nil)
+
 // recipient awaits one reply. It is empty if its call has timed out.
 type recipient struct {
 	caller chan respResult

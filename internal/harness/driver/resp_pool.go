@@ -26,6 +26,8 @@ type respClient struct {
 	latestRead, latestWrite *connpool.Slot[*respConn]
 }
 
+var _ Starter = (*respClient)(nil)
+
 // NewRESP returns a RESP client that connects on demand.
 func NewRESP(o Options) Client {
 	size := connpool.Size{

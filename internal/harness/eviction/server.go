@@ -24,9 +24,14 @@ type Server struct {
 	Info    func(ctx context.Context, section string) (string, error)
 }
 
-// ServersOf returns the Redis-protocol servers of a cluster, if it has the method InfoServers.
+// Lister is a cluster or a load target with servers that speak the Redis protocol.
+type Lister interface {
+	InfoServers() []Server
+}
+
+// ServersOf returns the servers of a cluster, or nil unless it is a [Lister].
 func ServersOf(cluster any) []Server {
-	if c, ok := cluster.(interface{ InfoServers() []Server }); ok {
+	if c, ok := cluster.(Lister); ok {
 		return c.InfoServers()
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -83,6 +84,13 @@ type Target struct {
 	closed bool // new operations are rejected
 	calls  sync.WaitGroup
 }
+
+var _ interface {
+	loadgen.Batcher
+	loadgen.Preparer
+	system.FailureReporter
+	system.FinalReader
+} = (*Target)(nil)
 
 // New returns a target. It does not connect until the first operation.
 func New(nodes []product.Node, dial Dial, clk loadgen.Clock) *Target {

@@ -33,7 +33,6 @@ type System struct {
 // Check the optional interfaces at compile time, so that a changed method signature cannot silently disable a fault.
 var _ interface {
 	system.System
-	system.Pooler
 	system.Killer
 	system.Stopper
 	system.Restarter
@@ -42,6 +41,7 @@ var _ interface {
 	system.DiskBreaker
 	system.LinkCutter
 	system.LinkDelayer
+	system.AllKiller
 	fault.HostLoser
 	fault.PodDeleter
 } = (*System)(nil)
@@ -71,12 +71,7 @@ func (s *System) ClientAddrs() (addrs []string) {
 }
 
 // Client implements [system.System].
-func (s *System) Client(clk loadgen.Clock) (system.Client, error) {
-	return s.PooledClient(clk, connpool.Size{})
-}
-
-// PooledClient implements [system.Pooler].
-func (s *System) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
+func (s *System) Client(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
 	ids := map[string]uint64{}
 	for _, n := range s.Cluster.Nodes() {
 		ids[n.ClientAddr()] = uint64(n.ID())

@@ -40,9 +40,15 @@ type Source struct {
 	Proc func(ctx context.Context, member int) Values
 }
 
+// Exporter is a cluster whose servers may export metrics.
+type Exporter interface {
+	// Metrics returns nil if they export none.
+	Metrics() *Source
+}
+
 // SourceOf returns the source of a cluster, or nil if the cluster exports no metrics.
 func SourceOf(cluster any) *Source {
-	if c, ok := cluster.(interface{ Metrics() *Source }); ok {
+	if c, ok := cluster.(Exporter); ok {
 		return c.Metrics()
 	}
 	return nil

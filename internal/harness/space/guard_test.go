@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -59,7 +60,7 @@ func startGuard(t *testing.T, server Server, maxData int64) *Guard {
 }
 
 // write sends 200 values of 1 MiB to the given number of keys, and ignores the guard's request to stop.
-func write(c Client, keys int) {
+func write(c system.Client, keys int) {
 	value := make([]byte, mib)
 	for n := range 200 {
 		c.Submit(&loadgen.Op{Kind: loadgen.Set, Key: fmt.Append(nil, n%keys), Value: value}, func(*loadgen.Op) {})

@@ -41,9 +41,14 @@ type Reading struct {
 // the loads.
 var ErrNoLimit = errors.New("it reports no limit")
 
-// ServersOf returns the servers of a cluster, if it has the method SpaceServers.
+// Lister is a cluster or a load target whose servers can report their space.
+type Lister interface {
+	SpaceServers() []Server
+}
+
+// ServersOf returns the servers of a cluster, or nil unless it is a [Lister].
 func ServersOf(cluster any) []Server {
-	if c, ok := cluster.(interface{ SpaceServers() []Server }); ok {
+	if c, ok := cluster.(Lister); ok {
 		return c.SpaceServers()
 	}
 	return nil

@@ -4,21 +4,15 @@ import (
 	"context"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
 // refuseAfter delays the failure of a write that is not sent, so that a closed loop does not spin until it is stopped.
 const refuseAfter = 200 * time.Millisecond
 
-// Client is a target that can wait for its servers.
-type Client interface {
-	loadgen.Target
-	WaitReady(ctx context.Context) error
-}
-
-// Protect returns a client whose writes count toward the allowance. It keeps the optional methods of c that the
-// generator and a benchmark look for.
-func (g *Guard) Protect(c Client) Client {
+// Protect returns a client whose writes count toward the allowance. It keeps the optional interfaces of c.
+func (g *Guard) Protect(c system.Client) system.Client {
 	if g == nil {
 		return c
 	}
@@ -28,10 +22,17 @@ func (g *Guard) Protect(c Client) Client {
 }
 
 type target struct {
-	Client
+	system.Client
 	guard   *Guard
 	batcher loadgen.Batcher // nil if Client is not one
 }
+
+var _ interface {
+	loadgen.Batcher
+	loadgen.Preparer
+	system.FailureReporter
+	system.FinalReader
+} = (*target)(nil)
 
 // Submit implements loadgen.Target.
 func (t *target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
@@ -47,7 +48,7 @@ func (t *target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 
 // Err returns the fatal error of the guard or the client, if any.
 func (t *target) Err() error {
-	if c, ok := t.Client.(interface{ Err() error }); ok && c.Err() != nil {
+	if c, ok := t.Client.(system.FailureReporter); ok && c.Err() != nil {
 		return c.Err()
 	}
 	return t.guard.Err()
@@ -74,7 +75,7 @@ func (t *target) Reentrant(outer loadgen.Target) bool {
 
 // SubmitLead returns how early the client wants an operation.
 func (t *target) SubmitLead() time.Duration {
-	if c, ok := t.Client.(interface{ SubmitLead() time.Duration }); ok {
+	if c, ok := t.Client.(loadgen.Preparer); ok {
 		return c.SubmitLead()
 	}
 	return 0
@@ -83,7 +84,7 @@ func (t *target) SubmitLead() time.Duration {
 // RouteFinalReads tells the client that only the final reads follow. The load is over, so it also checks the servers.
 func (t *target) RouteFinalReads(leaderKnown bool) {
 	t.guard.Check(context.Background())
-	if c, ok := t.Client.(interface{ RouteFinalReads(bool) }); ok {
+	if c, ok := t.Client.(system.FinalReader); ok {
 		c.RouteFinalReads(leaderKnown)
 	}
 }

@@ -13,17 +13,24 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// Optional methods for which [Adapt] provides default implementations.
+// Optional interfaces for which [Adapt] provides default implementations.
 type (
-	leaderFinder interface {
+	// LeaderFinder finds the leader without [System.Look].
+	LeaderFinder interface {
 		Leader(ctx context.Context) (uint64, error)
 	}
-	waiter interface {
+	// Waiter waits until all nodes have caught up with the leader.
+	Waiter interface {
 		AwaitCaughtUp(ctx context.Context) error
 	}
-	allKiller interface {
+	// AllKiller kills and restarts all nodes at once.
+	AllKiller interface {
 		KillAll(ctx context.Context) (commanded, gone time.Duration, err error)
 		RestartAll(ctx context.Context) error
+	}
+	// Timer supplies the timestamps of faults.
+	Timer interface {
+		Now() time.Duration
 	}
 )
 
@@ -38,16 +45,20 @@ type adapter struct {
 	Transferrer
 	DiskBreaker
 	LinkCutter
-	PowerCutter
+	fault.PowerCutter
 	fault.HostLoser
 	fault.PodDeleter
-	leaderFinder
-	waiter
-	allKiller
-	timer
+	LeaderFinder
+	Waiter
+	AllKiller
+	Timer
 }
 
-type timer interface{ Now() time.Duration }
+var _ interface {
+	fault.HostLoser
+	fault.PodDeleter
+	fault.PowerCutter
+} = (*adapter)(nil)
 
 // Adapt returns a [fault.Cluster] for injecting faults into s. The caller must inject only faults that [Check] accepts.
 func Adapt(s System, clk clock.Clock) fault.Cluster {
@@ -62,11 +73,13 @@ func Adapt(s System, clk clock.Clock) fault.Cluster {
 		LinkCutter:  or[LinkCutter](s, nil),
 		HostLoser:   or[fault.HostLoser](s, nil),
 		PodDeleter:  or[fault.PodDeleter](s, nil),
-		PowerCutter: or[PowerCutter](s, nil),
-		timer:       or[timer](s, clk),
+		PowerCutter: or[fault.PowerCutter](s, nil),
+		Timer:       or[Timer](s, clk),
 	}
 	d := derived{a}
-	a.leaderFinder, a.waiter, a.allKiller = or[leaderFinder](s, d), or[waiter](s, d), or[allKiller](s, d)
+	a.LeaderFinder = or[LeaderFinder](s, d)
+	a.Waiter = or[Waiter](s, d)
+	a.AllKiller = or[AllKiller](s, d)
 	return a
 }
 

@@ -15,15 +15,15 @@
 //	Transferrer                   leader-transfer
 //	DiskBreaker                   leader-disk-stall, leader-disk-slow
 //	LinkCutter                    leader-isolate and the other partitions
-//	PowerCutter, Restarter        leader-power-loss
+//	fault.PowerCutter, Restarter  leader-power-loss
 //	fault.HostLoser, Restarter    host-loss
 //	fault.PodDeleter, Restarter   pod-delete
 //
 // Package faultkind declares what each fault needs. If support for a fault depends on the configuration, implement
 // [Limited] too.
 //
-// [Adapt] derives the remaining methods of fault.Cluster from these. A system can override them by implementing Leader,
-// AwaitCaughtUp, Now, or both KillAll and RestartAll.
+// [Adapt] derives the remaining methods of fault.Cluster from these. A system can override them by implementing
+// [LeaderFinder], [Waiter], [AllKiller] or [Timer].
 //
 // If the nodes report no terms, a [Tracker] finds the leader. If they report no leader, [Turns] chooses the fault
 // targets.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/loadgen"
@@ -16,8 +17,9 @@ type System interface {
 	Members() []uint64
 	// Look returns the nodes that are serving: the leader, and the followers that appear to have caught up.
 	Look(ctx context.Context) []Seen
-	// Client returns a new client for generating load and verifying data. It uses the given clock. The caller closes it.
-	Client(clk loadgen.Clock) (Client, error)
+	// Client returns a new client for generating load and verifying data. It uses the given clock and number of
+	// connections; the zero size selects the default. The caller closes it.
+	Client(clk loadgen.Clock, size connpool.Size) (Client, error)
 	// Release is called at the end of each run. If the system outlives the run, Release must heal any remaining faults.
 	Release() error
 }
@@ -52,6 +54,20 @@ type Client interface {
 	WaitReady(ctx context.Context) error
 }
 
+// Optional interfaces of a [Client].
+type (
+	// FailureReporter is a client that can fail permanently, for example if its process prints malformed output.
+	FailureReporter interface {
+		// Err returns the cause of that failure, or nil.
+		Err() error
+	}
+	// FinalReader is a client that treats the reads that verify the data differently from the load.
+	FinalReader interface {
+		// RouteFinalReads is called when the load is over and only those reads follow.
+		RouteFinalReads(leaderKnown bool)
+	}
+)
+
 // Optional interfaces for fault injection. [fault.Cluster] documents their methods.
 type (
 	// Killer terminates a node abruptly.
@@ -82,10 +98,6 @@ type (
 		BreakDisk(ctx context.Context, node uint64, f fault.DiskFault) error
 		DiskHits(ctx context.Context, node uint64) (uint64, error)
 		HealDisk(ctx context.Context, node uint64) error
-	}
-	// PowerCutter kills a node and discards its unsynced data.
-	PowerCutter interface {
-		CutPower(ctx context.Context, node uint64) (commanded, gone time.Duration, err error)
 	}
 	// LinkCutter partitions the network between nodes.
 	LinkCutter interface {
@@ -124,7 +136,7 @@ func Lacks(s System, kind string) string {
 		faultkind.CutLinks:  is[LinkCutter](s),
 		faultkind.LoseHost:  is[fault.HostLoser](s),
 		faultkind.DeletePod: is[fault.PodDeleter](s),
-		faultkind.CutPower:  is[PowerCutter](s),
+		faultkind.CutPower:  is[fault.PowerCutter](s),
 	}
 
 	k, _ := faultkind.Find(kind) // scenarios reject unknown kinds

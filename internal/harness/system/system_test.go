@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -22,9 +23,11 @@ type minimalSystem struct {
 	isDown [4]atomic.Bool
 }
 
-func (*minimalSystem) Members() []uint64                    { return []uint64{1, 2, 3} }
-func (*minimalSystem) Client(loadgen.Clock) (Client, error) { return nil, errors.ErrUnsupported }
-func (*minimalSystem) Release() error                       { return nil }
+func (*minimalSystem) Members() []uint64 { return []uint64{1, 2, 3} }
+func (*minimalSystem) Client(loadgen.Clock, connpool.Size) (Client, error) {
+	return nil, errors.ErrUnsupported
+}
+func (*minimalSystem) Release() error { return nil }
 
 // Look returns the running nodes, and marks the leader.
 func (s *minimalSystem) Look(context.Context) (runningNodes []Seen) {

@@ -69,10 +69,16 @@ var _ interface {
 	system.Restarter
 	system.Pauser
 	system.DiskBreaker
-	system.PowerCutter
 	system.LinkCutter
 	system.LinkDelayer
+	system.LeaderFinder
+	system.Waiter
+	system.AllKiller
+	system.Timer
 	fault.HostLoser
+	fault.PowerCutter
+	eviction.Lister
+	scrape.Exporter
 } = (*Cluster)(nil)
 
 // Found describes the servers' state just after Start.
@@ -87,12 +93,7 @@ func (c *Cluster) Renewal() time.Duration {
 }
 
 // Client returns a client that finds the serving node automatically.
-func (c *Cluster) Client(clk loadgen.Clock) (system.Client, error) {
-	return c.PooledClient(clk, connpool.Size{})
-}
-
-// PooledClient implements [system.Pooler].
-func (c *Cluster) PooledClient(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
+func (c *Cluster) Client(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
 	return failover.New(c.places(), product.Dialer(c.servers, size), clk), nil
 }
 
@@ -212,10 +213,10 @@ func (c *Cluster) CPUTimes(ctx context.Context) map[Process]time.Duration {
 	return all
 }
 
-// InfoServers implements the interface of [eviction.ServersOf].
+// InfoServers implements [eviction.Lister].
 func (c *Cluster) InfoServers() []eviction.Server { return eviction.ServersOf(c.servers) }
 
-// Metrics implements the interface of [scrape.SourceOf].
+// Metrics implements [scrape.Exporter].
 func (c *Cluster) Metrics() *scrape.Source {
 	s := scrape.SourceOf(c.servers)
 	if s != nil {

@@ -38,6 +38,8 @@ type monitoredCluster struct {
 	turns  int
 }
 
+var _ ab.Observer = (*monitoredCluster)(nil)
+
 // Observe implements ab.Observer. A turn lasts about a second. In that time, the page polls the nodes twice, and a
 // browser fetches the page's state once. In production, the page diagnoses the cluster for one second out of every ten.
 // This test runs the diagnosis more often: in every eighth turn.

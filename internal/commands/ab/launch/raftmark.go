@@ -45,7 +45,6 @@ var _ interface {
 	ab.Delayer
 	ab.Profiler
 	ab.Diagnoser
-	ab.DiskMeter
 } = (*raftmark)(nil)
 
 // Raftmark returns a function that starts the cluster of a scenario, using the given raftmark executable.
@@ -83,7 +82,7 @@ func (c *raftmark) PIDs() (pids []int) {
 	return pids
 }
 
-// DiskBytes implements ab.DiskMeter.
+// DiskBytes implements ab.Cluster.
 func (c *raftmark) DiskBytes() (bytes float64) {
 	for _, n := range c.Nodes() {
 		bytes = max(bytes, usage.Of(nil, n.DataDir()).DiskBytes)

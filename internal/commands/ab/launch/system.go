@@ -27,6 +27,8 @@ type described struct {
 	pids    []int
 }
 
+var _ ab.Maintainer = (*described)(nil)
+
 // System returns a function that starts the cluster that a system file describes, using the given server executable.
 func System(s bench.Scenario, file *systemfile.File, executable string) ab.Starter {
 	return func(ctx context.Context, dir string) (ab.Cluster, error) {
@@ -95,7 +97,7 @@ func (c *described) Maintain(ctx context.Context, task string) error {
 	return c.servers.Maintain(ctx, task)
 }
 
-// DiskBytes implements ab.DiskMeter.
+// DiskBytes implements ab.Cluster.
 func (c *described) DiskBytes() (bytes float64) {
 	for _, id := range c.servers.Members() {
 		bytes = max(bytes, c.servers.Usage(id).DiskBytes)
