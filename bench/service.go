@@ -19,9 +19,6 @@ import (
 // Service names the servers of a running Redis-protocol cluster, and the commands that control them.
 type Service = service.Options
 
-// ServerFound describes a server's state at the start of the benchmark.
-type ServerFound = system.Found
-
 // OnService adapts a scenario to a service with the given number of servers. It keeps the load and the faults, and
 // drops the node settings.
 func OnService(s Scenario, servers int) Scenario { return scenario.OnService(s, servers) }
@@ -43,16 +40,6 @@ func checkSize(field string, n int, s Scenario) error {
 		return fmt.Errorf("%s: %d, want one for each of the %d nodes", field, n, s.Nodes)
 	}
 	return nil
-}
-
-// FindService connects to the servers of a service and returns their roles and versions.
-func FindService(ctx context.Context, o Service) ([]ServerFound, error) {
-	servers, err := service.Open(ctx, o, nil, time.Duration(DefaultScenario().Trial.Recover))
-	if err != nil {
-		return nil, err
-	}
-	defer servers.Close()
-	return servers.Found(), nil
 }
 
 // ServiceCommand expands the placeholders in a command for one server.

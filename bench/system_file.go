@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/loadgen"
@@ -33,7 +34,7 @@ func NeedsLab(s Scenario) bool { return scenario.InLab(s) }
 // CheckSystems performs the preflight checks of [Run], without starting or changing a node. With Options.Service, it
 // returns the servers that it found. Otherwise it verifies that this host can start every arm and inject the faults.
 // [CheckHosts] does so for remote nodes.
-func CheckSystems(ctx context.Context, o Options) ([]ServerFound, error) {
+func CheckSystems(ctx context.Context, o Options) ([]system.Found, error) {
 	o = o.placed()
 	if o.Resume {
 		e, unlock, err := openEarlier(o.Dir)

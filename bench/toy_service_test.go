@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	running "github.com/raftmark/raftmark/bench/internal/service"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/server"
@@ -123,11 +123,12 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 		t.Errorf("got manifest servers %+v, want raftmark servers at the addresses %q", servers, service.Targets)
 	}
 
-	foundServers, err := FindService(t.Context(), service)
-	if err != nil || !slices.ContainsFunc(foundServers, func(f ServerFound) bool { return f.Leads }) {
-		t.Errorf("FindService after the benchmark: got servers %+v and error %v, want all running and one leader",
-			foundServers, err)
+	// Open fails unless all servers are reachable and exactly one is the leader.
+	servers, err := running.Open(t.Context(), service, nil, time.Duration(s.Trial.Recover))
+	if err != nil {
+		t.Fatalf("connect after the benchmark: %v", err)
 	}
+	servers.Close()
 }
 
 // Validation happens before any server is contacted. The error has one line for each unmet requirement.

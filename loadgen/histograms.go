@@ -167,15 +167,6 @@ func (h *Histograms) Response() *hdrhistogram.Histogram { return h.clone(h.respo
 // Service returns a copy of the service time histogram of successful operations, in microseconds.
 func (h *Histograms) Service() *hdrhistogram.Histogram { return h.clone(h.service) }
 
-// SendLag returns a copy of the send lag histogram of all dispatched operations, in microseconds.
-func (h *Histograms) SendLag() *hdrhistogram.Histogram { return h.clone(h.lag) }
-
-// ResponseOf returns a copy of the response histogram for one outcome. It is uncensored: each sample ends when the
-// outcome became known.
-func (h *Histograms) ResponseOf(outcome Outcome) *hdrhistogram.Histogram {
-	return h.clone(h.byOutcome[outcome])
-}
-
 func (h *Histograms) clone(of *hdrhistogram.Histogram) *hdrhistogram.Histogram {
 	h.mu.Lock()
 	defer h.mu.Unlock()

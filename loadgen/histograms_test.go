@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/stats"
 )
 
 // okOp returns a successful operation that was sent on time and has the given latency.
@@ -109,8 +111,8 @@ func TestQuantilesRequireMinimumSample(t *testing.T) {
 		q    float64
 		want int
 	}{{0.5, 6}, {0.9, 36}, {0.95, 72}, {0.99, 368}, {0.999, 3688}} {
-		if got := MinimumSample(c.q); got != c.want {
-			t.Errorf("MinimumSample(%v) = %d, want %d", c.q, got, c.want)
+		if got := stats.MinSample(c.q); got != c.want {
+			t.Errorf("stats.MinSample(%v) = %d, want %d", c.q, got, c.want)
 		}
 	}
 

@@ -4,12 +4,7 @@ import (
 	"errors"
 	"syscall"
 	"time"
-
-	"github.com/raftmark/raftmark/internal/connpool"
 )
-
-// Connections summarizes Op.Conns and Op.Depth. It is zero if the target does not set them.
-type Connections = connpool.Usage
 
 // OpKind is the type of an operation.
 type OpKind uint8

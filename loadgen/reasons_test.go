@@ -59,9 +59,9 @@ func TestTraceGroupsErrorsAndCountsLimits(t *testing.T) {
 	if got := joinReasons(slices.Collect(maps.Values(trace.Reasons(1, Forever)))); got != "2 failed: no quota for k:0a1" {
 		t.Errorf("got reasons %s, want one group of 2 failures", got)
 	}
-	if got := StatsOf(trace.Entries(), 0, 1); got.Limited != 1 || len(got.Disturbed()) != 1 {
+	if got := StatsOf(trace.Entries(), 0, 1); got.Limited != 1 || len(got.disturbed()) != 1 {
 		t.Errorf("got %d operations that hit a resource limit and disturbance warnings %q, want one of each", got.Limited,
-			got.Disturbed())
+			got.disturbed())
 	}
 }
 
@@ -106,7 +106,7 @@ func TestVerdictQuotesANamedReason(t *testing.T) {
 	}
 
 	s := h.Stats()
-	if got := s.Unserved()[0]; !strings.HasSuffix(got, ": x") || (*s.Reasons)[0].Reply {
+	if got := messages(s.unserved())[0]; !strings.HasSuffix(got, ": x") || (*s.Reasons)[0].Reply {
 		t.Errorf("got %q and %+v, want the first error, which is not a server's reply", got, (*s.Reasons)[0])
 	}
 }

@@ -16,9 +16,9 @@ func TestSelfMonitorDetectsGCPausesAndClockSteps(t *testing.T) {
 		runtime.GC()
 	}
 	if health := w.end(); health.GCPauses < 5 || health.GCPauseMaxUs <= 0 || health.GCPauseMaxUs < health.GCPauseP99Us ||
-		len((Stats{Self: &health}).Disturbed()) != 0 {
+		len((Stats{Self: &health}).disturbed()) != 0 {
 		t.Errorf("got health data %+v and warnings %v, want at least 5 GC pauses and no warning", health,
-			Stats{Self: &health}.Disturbed())
+			Stats{Self: &health}.disturbed())
 	}
 
 	for _, step := range []time.Duration{-time.Second, 50 * time.Millisecond} {
@@ -27,9 +27,9 @@ func TestSelfMonitorDetectsGCPausesAndClockSteps(t *testing.T) {
 		w.wall = func() time.Time { return time.Now().Add(step) }
 		health := w.end()
 		measuredStep := time.Duration(health.ClockStepUs) * time.Microsecond
-		if (measuredStep-step).Abs() > 10*time.Millisecond || len((Stats{Self: &health}).Disturbed()) != 1 {
+		if (measuredStep-step).Abs() > 10*time.Millisecond || len((Stats{Self: &health}).disturbed()) != 1 {
 			t.Errorf("clock step of %v: got a measured step of %v and warnings %v, want a matching step and one warning", step,
-				measuredStep, Stats{Self: &health}.Disturbed())
+				measuredStep, Stats{Self: &health}.disturbed())
 		}
 	}
 }

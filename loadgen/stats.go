@@ -5,6 +5,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/readable"
 	"github.com/raftmark/raftmark/internal/stats"
 )
@@ -55,12 +56,12 @@ type Stats struct {
 	// Held counts the writes that waited in the backlog, whether they were then sent or shed.
 	Held int64 `json:"held,omitempty"`
 
-	Connections Connections `json:"connections,omitzero"`
-	Late        int64       `json:"late"`     // operations dispatched more than 1 ms after their intended start
-	Early       int64       `json:"early"`    // operations dispatched too early, which is a pacing error
-	Negative    int64       `json:"negative"` // negative latencies, which were recorded as zero
-	Capped      int64       `json:"capped"`   // latencies clamped to HistogramMax
-	Censored    int64       `json:"censored"` // response time samples that are only lower bounds
+	Connections connpool.Usage `json:"connections,omitzero"`
+	Late        int64          `json:"late"`     // operations dispatched more than 1 ms after their intended start
+	Early       int64          `json:"early"`    // operations dispatched too early, which is a pacing error
+	Negative    int64          `json:"negative"` // negative latencies, which were recorded as zero
+	Capped      int64          `json:"capped"`   // latencies clamped to HistogramMax
+	Censored    int64          `json:"censored"` // response time samples that are only lower bounds
 	// ReadResponseUs and WriteResponseUs divide ResponseUs by operation. They are empty unless there were both.
 	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
 	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
@@ -115,8 +116,5 @@ func (s *Stats) setWindow(from, to time.Duration, acked int64, growth float64) {
 		}
 	}
 }
-
-// MinimumSample returns the minimum sample size that gives quantile q a finite two-sided 95% confidence interval.
-func MinimumSample(q float64) int { return stats.MinSample(q) }
 
 func quantilesOf(h *hdrhistogram.Histogram) Quantiles { return Quantiles(stats.OrderOfHistogram(h)) }

@@ -40,14 +40,9 @@ func (s Stats) Violations() []Violation { return append(s.unserved(), s.disturbe
 // Invalid returns the messages of [Stats.Violations].
 func (s Stats) Invalid() []string { return messages(s.Violations()) }
 
-// Unserved returns the violation messages that concern the system under test: every operation must succeed, and replies
-// must keep up with the schedule. An operation that succeeds after a retry counts as successful. No errors are
-// tolerated, because the operations that fail tend to be the slowest.
-func (s Stats) Unserved() []string { return messages(s.unserved()) }
-
-// Disturbed returns the violation messages that concern the generator: send lag and clock errors.
-func (s Stats) Disturbed() []string { return messages(s.disturbed()) }
-
+// unserved returns the violations that concern the system under test: every operation must succeed, and replies must
+// keep up with the schedule. An operation that succeeds after a retry counts as successful. No errors are tolerated,
+// because the operations that fail tend to be the slowest.
 func (s Stats) unserved() (found []Violation) {
 	add := func(code string, values finding.Values) {
 		if cause := s.cause(); cause != "" {
@@ -164,6 +159,7 @@ func (s Stats) late() []Violation {
 	return nil
 }
 
+// disturbed returns the violations that concern the generator: send lag and clock errors.
 func (s Stats) disturbed() (found []Violation) {
 	if !s.Closed {
 		found = s.late()

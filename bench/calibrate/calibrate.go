@@ -11,7 +11,6 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/datasync"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/loadgen"
 )
 
 // Durability classes of the measured disk. They assume that the nodes call fsync.
@@ -118,7 +117,7 @@ func microseconds(sample []time.Duration) result.Quantiles {
 		return &value
 	}
 	at := func(p float64) *float64 {
-		if q.N < loadgen.MinimumSample(p) {
+		if q.N < stats.MinSample(p) {
 			return nil
 		}
 		return us(quantile(sorted, p))

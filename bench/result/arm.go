@@ -1,5 +1,7 @@
 package result
 
+import "github.com/raftmark/raftmark/internal/connpool"
+
 // Arm holds the measurements of one configuration.
 type Arm struct {
 	// Name lists the axes and their values, for example "transport=tcp,nodes=3".
@@ -39,7 +41,7 @@ type Arm struct {
 	// Connections has the connections in use at once (max), pipeline_depth_mean and pipeline_depth_max, over the n
 	// operations of the steady phases, of all closed loops, or of the attempts that sustained the knee. It is absent
 	// without a client port, for a client process, and in results of earlier releases.
-	Connections Connections `json:"connections,omitzero"`
+	Connections connpool.Usage `json:"connections,omitzero"`
 	// SteadySteps has each step of each run, if the load schedule has steps.
 	SteadySteps []SteadyStep `json:"steady_steps,omitempty"`
 	Exchange    *Exchange    `json:"exchange,omitempty"` // transport benchmark results
@@ -97,7 +99,3 @@ func (a *Arm) Reasons() (reasons []string) {
 	}
 	return reasons
 }
-
-// MeasuredAgain is the prefix of the Validity line that reports a discarded and repeated run. The matching finding has
-// the code "measured-again".
-const MeasuredAgain = "note: measured again: "

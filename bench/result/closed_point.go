@@ -1,6 +1,7 @@
 package result
 
 import (
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/metric"
 )
 
@@ -22,7 +23,7 @@ type ClosedPoint struct {
 	// GeneratorCPUUsPerOp is the CPU time of the load generator, if the nodes are other processes.
 	GeneratorCPUUsPerOp float64 `json:"generator_cpu_us_per_op,omitempty"`
 	// Connections is as in Arm.
-	Connections Connections `json:"connections,omitzero"`
+	Connections connpool.Usage `json:"connections,omitzero"`
 	// Unsent is the share of the time for which a client had no operation on its way, because of the load generator.
 	Unsent float64 `json:"unsent,omitempty"`
 	// Background is the share of the measured time that was added for the nodes' work after their turns.

@@ -58,7 +58,7 @@ func TestLegacyMessagesAreClassified(t *testing.T) {
 		"first-rate-missed/overload first-rate-missed/invalid": {
 			"run 1: the first rate, 500/s, was not held: p99 27000 µs is above 10000 µs",
 			"run 2: the first rate, 500/s, was not held: " + sendLag},
-		"measured-again/note ended-early/invalid": {MeasuredAgain + "run 1: " + sendLag, "ended early: " + sendLag},
+		"measured-again/note ended-early/invalid": {"note: measured again: run 1: " + sendLag, "ended early: " + sendLag},
 		"storage-unstable/warning durability-none/invalid null-state-machine/note": {
 			"warning: STORAGE suspicious: too fast: what was synced may not outlive the machine's power",
 			"DURABILITY none: no acknowledged write waited for a disk (the scenario has require_stable)",

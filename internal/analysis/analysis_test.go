@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -18,7 +19,7 @@ func ptr(v float64) *float64 { return &v }
 
 // An arm is one configuration of a benchmark. Metrics extracts the arm's comparable measurements from a result.
 func TestMetricsOfEachExperimentKind(t *testing.T) {
-	metric := func(name, pointName string, values ...float64) Metric {
+	metricOf := func(name, pointName string, values ...float64) Metric {
 		return Metric{Key: Key{name, pointName}, Group: stats.Group{Values: values}}
 	}
 	const closedLoopPoint, leaderKill = "proposers=8,payload=128B", result.KindLeaderKill
@@ -31,11 +32,12 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 	}{
 		"steady load with one run and too few samples for a p99": {
 			arm:  result.Arm{Steady: &result.Steady{AchievedPerS: 100, ResponseUs: result.Quantiles{P50: ptr(5)}}},
-			want: []Metric{metric(ResponseP50, "", 5)},
+			want: []Metric{metricOf(metric.ResponseP50, "", 5)},
 		},
 		"closed loop": {
-			arm:  result.Arm{ClosedRuns: [][]result.ClosedPoint{{point}, {point}}},
-			want: []Metric{metric(Throughput, closedLoopPoint, 900, 900), metric(ServiceP50, closedLoopPoint, 70, 70)},
+			arm: result.Arm{ClosedRuns: [][]result.ClosedPoint{{point}, {point}}},
+			want: []Metric{metricOf(metric.Throughput, closedLoopPoint, 900, 900),
+				metricOf(metric.ServiceP50, closedLoopPoint, 70, 70)},
 		},
 		"saturation search": {
 			arm: result.Arm{Saturation: &result.Saturation{
@@ -45,7 +47,7 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 				},
 			}},
 			want: []Metric{{
-				Key:     Key{Throughput, Knee},
+				Key:     Key{metric.Throughput, Knee},
 				Group:   stats.Group{Values: []float64{500}, LowerBound: true, Step: 1.2},
 				Missing: 1,
 			}},
@@ -57,8 +59,8 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 				{Kind: result.KindNoOp, OutageMs: 1}, {Arm: "other", Kind: leaderKill, OutageMs: 1},
 			}},
 			want: []Metric{
-				{Key: Key{Outage, leaderKill}, Group: stats.Group{Values: []float64{3000, 7000}, LowerBound: true}},
-				{Key: Key{Leaderless, leaderKill}, Group: stats.Group{Values: []float64{2000}}, Missing: 1},
+				{Key: Key{metric.Outage, leaderKill}, Group: stats.Group{Values: []float64{3000, 7000}, LowerBound: true}},
+				{Key: Key{metric.Leaderless, leaderKill}, Group: stats.Group{Values: []float64{2000}}, Missing: 1},
 			},
 		},
 		"transport benchmark": {
@@ -67,7 +69,8 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 				{Mode: "echo", SizeBytes: 1, InFlight: 8, PerS: 1, Foreign: 0.5}, {Mode: "connect", P50Us: 1},
 			}},
 			want: []Metric{
-				metric(ServiceP50, ExchangePoint("echo", 1, 1), 20), metric(Throughput, ExchangePoint("echo", 1, 8), 99),
+				metricOf(metric.ServiceP50, ExchangePoint("echo", 1, 1), 20),
+				metricOf(metric.Throughput, ExchangePoint("echo", 1, 8), 99),
 			},
 		},
 	} {
@@ -144,7 +147,7 @@ func TestInvalidArmsAreExcludedAndOverloadedArmsAreLowerBounds(t *testing.T) {
 			t.Errorf("got effect %v, want an effect of axis b whose confidence interval has no upper limit", e)
 		}
 	}
-	if best[0].Metric != Throughput || !strings.Contains(best[0].Arm, "b=0") {
+	if best[0].Metric != metric.Throughput || !strings.Contains(best[0].Arm, "b=0") {
 		t.Errorf("got best arm %+v, want an arm with b=0 as the best arm for throughput", best[0])
 	}
 }
@@ -164,7 +167,7 @@ func TestOverloadedThroughputIsLowerBoundIfRunIsAbandonedOrKeepsUp(t *testing.T)
 		r := result.Result{Summary: result.Summary{Findings: []result.Finding{
 			{Severity: result.SeverityOverload, Values: finding.Values{finding.Abandoned: c.abandoned}},
 		}}}
-		if m := Metrics(&r, &arm)[0]; m.Name != Throughput || m.LowerBound != c.want {
+		if m := Metrics(&r, &arm)[0]; m.Name != metric.Throughput || m.LowerBound != c.want {
 			t.Errorf("case %+v: got metric %+v, want the throughput with the expected LowerBound flag", c, m)
 		}
 	}
@@ -192,7 +195,7 @@ func TestOverloadedLatencyUsesActualWaitInsteadOfTimeout(t *testing.T) {
 	r := result.Result{Summary: result.Summary{Findings: []result.Finding{
 		{Severity: result.SeverityOverload, Run: 1, Values: finding.Values{finding.WaitedP50: 1.5e6}},
 	}}}
-	if m := Metrics(&r, &arm)[0]; m.Name != ResponseP50 || !m.LowerBound || m.Values[0] != 1.5e6 {
+	if m := Metrics(&r, &arm)[0]; m.Name != metric.ResponseP50 || !m.LowerBound || m.Values[0] != 1.5e6 {
 		t.Errorf("got metric %+v, want the median response time with a lower bound of 1.5 s", m)
 	}
 }

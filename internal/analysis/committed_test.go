@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 func TestThroughputOfOverloadedArmIsItsCommitRate(t *testing.T) {
@@ -31,7 +32,8 @@ func TestThroughputOfOverloadedArmIsItsCommitRate(t *testing.T) {
 			},
 		}}
 		m := Metrics(r, &arm)[0]
-		if m.Name != Throughput || m.Values[0] != c.want || m.LowerBound != c.lowerBound || Carried(arm.Steady) != c.want {
+		if m.Name != metric.Throughput || m.Values[0] != c.want || m.LowerBound != c.lowerBound ||
+			Carried(arm.Steady) != c.want {
 			t.Errorf("%s: got %+v and %v carried, want %v with lower bound = %v", c.name, m, Carried(arm.Steady), c.want,
 				c.lowerBound)
 		}

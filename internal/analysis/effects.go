@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -32,7 +33,7 @@ type series struct {
 
 // secondary reports whether the metric is secondary, meaning that it only helps to explain other metrics. The
 // leaderless time is secondary because it is part of the outage.
-func (s *series) secondary() bool { return s.Definition().Secondary || s.Name == Leaderless }
+func (s *series) secondary() bool { return s.Definition().Secondary || s.Name == metric.Leaderless }
 
 // Effects returns the effect of every axis on every metric, largest first, and the best arms. Confidence intervals are
 // corrected for multiple comparisons: primary metrics for the number of primary comparisons, and secondary metrics for

@@ -10,18 +10,6 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// Names of the main metrics in reports.
-const (
-	Throughput  = metric.Throughput
-	ResponseP50 = metric.ResponseP50
-	ResponseP99 = metric.ResponseP99
-	TailMean    = metric.TailMean
-	ServiceP50  = metric.ServiceP50
-	ServiceP99  = metric.ServiceP99
-	Outage      = metric.Outage
-	Leaderless  = metric.Leaderless
-)
-
 // Key identifies a metric within an arm (a benchmark configuration).
 type Key struct {
 	Name string
@@ -195,7 +183,7 @@ func (ms *metrics) addKnee(arm *result.Arm) {
 	}
 	for i, run := range arm.Saturation.Runs {
 		ms.round = i + 1
-		m := ms.add(Throughput, Knee, orZero(run.KneePerS))
+		m := ms.add(metric.Throughput, Knee, orZero(run.KneePerS))
 		m.Step = arm.Saturation.Step
 		m.LowerBound = m.LowerBound || run.Bound != result.BoundSystem
 	}
@@ -222,8 +210,8 @@ func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
 				case field.Optional && !measured:
 				case t.NoFailoverMs <= 0:
 					ms.addField(field, f.Kind, t)
-				case field.Name == Outage:
-					ms.add(Outage, f.Kind, usPerMs*t.NoFailoverMs).LowerBound = true
+				case field.Name == metric.Outage:
+					ms.add(metric.Outage, f.Kind, usPerMs*t.NoFailoverMs).LowerBound = true
 				default: // no failover: the stored value includes the time that the benchmark waited
 					ms.add(field.Name, f.Kind, 0)
 				}
@@ -239,7 +227,7 @@ func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
 
 	for _, f := range r.Summary.FindingsOf(arm.Name) {
 		kind, _ := f.Values["kind"].(string)
-		if m := ms.byKey[Key{Outage, kind}]; m != nil && f.Code == finding.OutageCorrectedBound {
+		if m := ms.byKey[Key{metric.Outage, kind}]; m != nil && f.Code == finding.OutageCorrectedBound {
 			m.LowerBound = true
 		}
 	}
@@ -254,9 +242,9 @@ func (ms *metrics) addExchange(r *result.Result, arm *result.Arm) {
 		at := ExchangePoint(row.Mode, row.SizeBytes, row.InFlight)
 		ms.round = min(max(0, row.Run), len(r.Exchange)) // bounded, because it becomes an index
 		if row.InFlight > 1 {
-			ms.add(Throughput, at, row.PerS)
+			ms.add(metric.Throughput, at, row.PerS)
 		} else {
-			ms.add(ServiceP50, at, row.P50Us)
+			ms.add(metric.ServiceP50, at, row.P50Us)
 		}
 	}
 }

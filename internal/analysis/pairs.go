@@ -57,7 +57,10 @@ func ModeledLoss(arms ...result.Arm) (modeled, mixed bool) {
 // DecisiveMetrics returns the metrics that an experiment with a budget must decide. p99 is not among them, because it
 // jumps between two values if about 1% of the operations are delayed.
 func DecisiveMetrics() []string {
-	return []string{Throughput, ResponseP50, ServiceP50, metric.CommitP50, metric.ResponseP90, metric.SlowestOf100, Outage}
+	return []string{
+		metric.Throughput, metric.ResponseP50, metric.ServiceP50, metric.CommitP50, metric.ResponseP90,
+		metric.SlowestOf100, metric.Outage,
+	}
 }
 
 // Decisive reports whether the experiment s had to decide the metric. s may be nil.
@@ -66,7 +69,8 @@ func (k Key) Decisive(s *result.Sequential) bool {
 		return false
 	}
 	if s.Metrics == nil { // an older result
-		return slices.Contains([]string{Throughput, ResponseP50, ServiceP50, TailMean, Outage}, k.Name)
+		main := []string{metric.Throughput, metric.ResponseP50, metric.ServiceP50, metric.TailMean, metric.Outage}
+		return slices.Contains(main, k.Name)
 	}
 	return slices.Contains(s.Metrics, k.Name)
 }

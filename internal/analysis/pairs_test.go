@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // Decide compares the arms (configurations) of a benchmark in pairs. It must pair two arms only if they ran under the
@@ -42,7 +43,7 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 
 	// The ranking compares the same two arms as the last pair, but in the opposite direction.
 	_, rankings := EffectsAmong(r, func(arm string) bool { return strings.HasPrefix(arm, "loss=1%") })
-	i := slices.IndexFunc(rankings, func(k Ranking) bool { return k.Name == TailMean })
+	i := slices.IndexFunc(rankings, func(k Ranking) bool { return k.Name == metric.TailMean })
 	if lastPair := r.Summary.Sequential.Pairs[3]; math.Abs(rankings[i].Others[0].Low**lastPair.High-1) > 1e-9 {
 		t.Errorf("got ranking %+v, want a lower confidence limit that is the reciprocal of the pair's upper limit %g",
 			rankings[i], *lastPair.High)
@@ -109,7 +110,7 @@ func TestTailIsEquivalentOnlyIfLongRunsAgree(t *testing.T) {
 		}
 		effects, _ := Effects(r)
 		for _, e := range effects {
-			if e.Metric != ResponseP50 && (e.Outcome != c.outcome || e.NeedsLongRun != c.needsLong) {
+			if e.Metric != metric.ResponseP50 && (e.Outcome != c.outcome || e.NeedsLongRun != c.needsLong) {
 				t.Errorf("%s: got effect %+v, want %s and NeedsLongRun = %t", c.name, e, c.outcome, c.needsLong)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -69,7 +70,7 @@ func peakByRun(r *result.Result, arm *result.Arm) []Metric {
 	ms := metrics{byKey: map[Key]*Metric{}}
 	for i, best := range peaksOfRuns(arm) {
 		ms.round = i + 1
-		ms.add(Throughput, BestLevel, best.PerS)
+		ms.add(metric.Throughput, BestLevel, best.PerS)
 	}
 
 	m := *ms.all[0]
@@ -84,7 +85,7 @@ func peakByRun(r *result.Result, arm *result.Arm) []Metric {
 // PeakRatio is like [Ratios] for one metric of a closed loop, but takes each arm at its own [Peak]. If the throughput
 // is a headline comparison, it takes each run at its own peak.
 func PeakRatio(r *result.Result, from, to *result.Arm, name string) (c stats.Comparison, ok bool) {
-	if name == Throughput && ComparesPeaksByRun(r) {
+	if name == metric.Throughput && ComparesPeaksByRun(r) {
 		return Ratios(r, from.Name, to.Name)(Key{name, BestLevel})
 	}
 	if Peak(from).Proposers == Peak(to).Proposers {

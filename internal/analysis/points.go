@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -17,7 +18,7 @@ const AllPoints = "all"
 // acrossPoints returns a series of geometric means for each metric that has several load levels. Load levels in the
 // same run use the same processes and are not independent, so each run contributes one value.
 func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*series) {
-	for _, name := range []string{Throughput, ServiceP50} {
+	for _, name := range []string{metric.Throughput, metric.ServiceP50} {
 		points := slices.DeleteFunc(slices.Clone(all), func(s *series) bool {
 			return s.Name != name || !strings.Contains(s.At, "=")
 		})

@@ -12,7 +12,7 @@ import (
 // Quoted returns the one number that represents a metric of the arm. For a steady phase, that is the number of the
 // summary, which thresholds and exports use too. Otherwise, and for a lower bound, it is the median of the values.
 func (m Metric) Quoted(arm *result.Arm) float64 {
-	if m.At == "" && arm.Steady != nil && !m.LowerBound && m.Name != Throughput {
+	if m.At == "" && arm.Steady != nil && !m.LowerBound && m.Name != metric.Throughput {
 		for _, f := range metric.Steady.Fields() {
 			if v, ok := f.Value(arm.Steady); ok && f.Name == m.Name {
 				return v

@@ -1,10 +1,14 @@
 package analysis
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/metric"
+)
 
 func TestSelectorMatches(t *testing.T) {
-	outageKey := Key{Outage, "leader-kill"}
-	throughputKey := Key{Throughput, "proposers=64,payload=128B"}
+	outageKey := Key{metric.Outage, "leader-kill"}
+	throughputKey := Key{metric.Throughput, "proposers=64,payload=128B"}
 	for _, c := range []struct {
 		text string
 		key  Key
@@ -15,7 +19,7 @@ func TestSelectorMatches(t *testing.T) {
 		{"throughput", throughputKey, true}, {throughputKey.String(), throughputKey, true},
 		{"throughput[proposers=64]", throughputKey, true},
 		{"throughput[proposers=6]", throughputKey, false},
-		{"response.p99", Key{Name: ResponseP99}, true}, {"response.p50", Key{Name: ResponseP99}, false},
+		{"response.p99", Key{Name: metric.ResponseP99}, true}, {"response.p50", Key{Name: metric.ResponseP99}, false},
 	} {
 		if s, err := ParseSelector(c.text); err != nil || s.Matches(c.key) != c.want {
 			t.Errorf("selector %s, key %s: got selector %+v and error %v, want a selector whose Matches returns %v", c.text,

@@ -83,10 +83,10 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		}
 
 		if _, late := Committed(arm.Steady); limited && late && committedMore(run.CommittedPerS, run.AchievedPerS) {
-			m := ms.add(Throughput, "", run.CommittedPerS)
+			m := ms.add(metric.Throughput, "", run.CommittedPerS)
 			m.LowerBound = m.LowerBound || !OnlyWrites(arm)
 		} else if limited { // only a lower bound if the run kept up, or if timed-out operations were not counted
-			m := ms.add(Throughput, "", run.AchievedPerS)
+			m := ms.add(metric.Throughput, "", run.AchievedPerS)
 			keptUp := run.AchievedPerS >= keptUpMin*run.OfferedPerS
 			m.LowerBound = m.LowerBound || !overloaded || abandoned || (keptUp && run.OfferedPerS > 0)
 		}
@@ -108,9 +108,9 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 			run.ResponseUs.P50 = nil
 		}
 
-		ms.add(ResponseP50, "", known(run.ResponseUs.P50, finding.WaitedP50)).LowerBound = overloaded
-		ms.add(ResponseP99, "", known(run.ResponseUs.P99, finding.WaitedP99)).LowerBound = overloaded
-		ms.add(TailMean, "", run.TailMeanUs).LowerBound = overloaded
+		ms.add(metric.ResponseP50, "", known(run.ResponseUs.P50, finding.WaitedP50)).LowerBound = overloaded
+		ms.add(metric.ResponseP99, "", known(run.ResponseUs.P99, finding.WaitedP99)).LowerBound = overloaded
+		ms.add(metric.TailMean, "", run.TailMeanUs).LowerBound = overloaded
 		censored := byRun[max(1, run.Run)] != nil
 		ms.addParts(&run, overloaded, censored)
 
@@ -143,7 +143,7 @@ func (ms *metrics) addUncorrected(arm *result.Arm) {
 // addScalarLatencies adds a run's scalar latencies, except for the tail mean, which older results have too.
 func (ms *metrics) addScalarLatencies(run *result.SteadyRun, overloaded bool) {
 	for _, f := range metric.ScalarLatencies() {
-		if f.Name != TailMean {
+		if f.Name != metric.TailMean {
 			ms.addField(f, "", run).LowerBound = overloaded
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // patience is the share of a budget in which the first round may repeat runs that interference broke. After that it
@@ -93,7 +94,7 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 	arms = slices.DeleteFunc(slices.Clone(arms), func(a *Arm) bool {
 		has := func(pairs []result.Pair, outage bool) bool {
 			return slices.ContainsFunc(pairs, func(p result.Pair) bool {
-				return (p.Metric == analysis.Outage) == outage && conditions[p.From] == conditions[a.Name]
+				return (p.Metric == metric.Outage) == outage && conditions[p.From] == conditions[a.Name]
 			})
 		}
 		a.SteadyOnly = len(a.Scenario.Faults) > 0 && (has(analysis.Inconclusive(open), false) || !has(open, true))

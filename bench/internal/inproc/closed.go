@@ -20,7 +20,6 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/kv"
-	"github.com/raftmark/raftmark/loadgen"
 )
 
 // proposer is the target of a closed loop. Propose returns once data is committed and applied.
@@ -285,7 +284,7 @@ func (l *closedLoop) point() result.ClosedPoint {
 
 	us := func(q float64) float64 { return stats.InHistogram(l.responses, q) / 1000 }
 	point.PerS, point.N, point.P50Us = float64(l.completed)/l.measured.Seconds(), l.responses.TotalCount(), us(0.5)
-	if point.N >= int64(loadgen.MinimumSample(0.99)) {
+	if point.N >= int64(stats.MinSample(0.99)) {
 		p99 := us(0.99)
 		point.P99Us = &p99
 	}

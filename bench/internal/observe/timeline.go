@@ -142,7 +142,7 @@ func setLatencies(bin *result.TimelineBin, responsesUs []int64) {
 	if n := len(responsesUs); n > 0 {
 		slices.Sort(responsesUs)
 		bin.P50Us, bin.MaxUs = stats.Median(responsesUs), responsesUs[n-1]
-		if n >= loadgen.MinimumSample(0.99) {
+		if n >= stats.MinSample(0.99) {
 			bin.P99Us = stats.Quantile(responsesUs, 0.99)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -113,7 +114,7 @@ func (d *descent) limit() time.Duration { return time.Duration(d.o.SLOP99) }
 
 // patience returns the time after which a rate has had an effect, and has enough operations for a p99.
 func (d *descent) patience() time.Duration {
-	sample := 1.25 * float64(loadgen.MinimumSample(0.99)) / d.rate() // arrivals may be random
+	sample := 1.25 * float64(stats.MinSample(0.99)) / d.rate() // arrivals may be random
 	return max(patienceMin, 2*d.limit(), time.Duration(sample*float64(time.Second)))
 }
 

@@ -26,7 +26,7 @@ type armSums struct {
 	wholeShares []result.SaturationRow // the attempts at fractions of the knee, over all of their time
 	sharesOmit  bool                   // one of them omitted disturbed time
 
-	connections result.Connections // at the knee
+	connections connpool.Usage // at the knee
 }
 
 // Record adds the search of a run to the arm.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -116,7 +117,7 @@ func (s Scenario) validateSaturation(f *fieldErrors) {
 		value Duration
 		rate  float64 // the lowest rate that is offered for this duration
 	}{{"hold", o.Hold, float64(o.From)}, {"share_hold", o.ShareHold, float64(o.From) * leastShare(o.Shares)}} {
-		least := loadgen.MinimumSample(0.99)
+		least := stats.MinSample(0.99)
 		f.need(hold.value >= Duration(time.Second) && hold.value <= phaseMax, at+hold.field, hold.value, "1s to %s", phaseMax)
 		f.need(hold.rate*time.Duration(hold.value).Seconds() >= float64(least), at+hold.field, hold.value,
 			"long enough for the %d operations that a p99 needs, at %.0f/s", least, hold.rate)

@@ -16,7 +16,6 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/transport"
 )
 
@@ -329,7 +328,7 @@ func (x *record) cell(
 		*median = overRuns(rows, of)
 	}
 	for _, r := range rows {
-		if r.N < int64(loadgen.MinimumSample(0.5)) {
+		if r.N < int64(stats.MinSample(0.5)) {
 			faults = append(faults,
 				result.NewFinding(finding.TooFewRoundTrips, r.Run, finding.Values{finding.At: p, "round_trips": r.N}))
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/quantity"
-	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/internal/stats"
 )
 
 // Measure executes all runs. A run starts the endpoints of all arms, and measures each point (test case) on one arm
@@ -325,7 +325,7 @@ func (x *record) disturbed(out map[rowKey]int) (faults []result.Finding) {
 		x.arm.Findings = append(x.arm.Findings, observe.As(result.SeverityWarning, excluded)...)
 	}
 
-	if runs, least := x.arm.Scenario.Runs, loadgen.MinimumSample(0.5); runs < least {
+	if runs, least := x.arm.Scenario.Runs, stats.MinSample(0.5); runs < least {
 		x.arm.Report(finding.TooFewRuns, 0, finding.Values{"runs": runs, "min": least})
 	}
 	return faults

@@ -40,9 +40,9 @@ type (
 	}
 	// Delayer injects delays, so that the runner can count the fsyncs or round trips on a write's critical path.
 	Delayer interface {
-		// Delay adds d to every fsync or to every round trip between nodes, until undo is called. metric is
-		// FsyncsInSeries or RoundTripsInSeries.
-		Delay(ctx context.Context, metric string, d time.Duration) (undo func() error, err error)
+		// Delay adds d to every fsync or to every round trip between nodes, until undo is called. name is
+		// metric.FsyncsInSeries or metric.RoundTripsInSeries.
+		Delay(ctx context.Context, name string, d time.Duration) (undo func() error, err error)
 	}
 	// Profiler records CPU profiles.
 	Profiler interface {

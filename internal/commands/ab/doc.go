@@ -19,8 +19,8 @@
 //     the noise between blocks.
 //
 // A block drops the lowest and the highest fifth of its ratios, and with them the turns that stall, so other metrics
-// keep those: [TotalThroughput], [ResponseP99] and [Stalls]. They exclude only the host's pauses and disk stalls in
-// which the cluster completed no operation. A metric passes only if it also passes with that time.
+// keep those: [metric.TotalThroughput], [metric.ResponseP99] and [metric.Stalls]. They exclude only the host's pauses
+// and disk stalls in which the cluster completed no operation. A metric passes only if it also passes with that time.
 //
 // The open loop has Poisson arrivals at 5% of the base's throughput, between 1 and 400 per second. It observes
 // every cluster without a gap. The output warns if it has too few operations for a p99. To count fsyncs or round trips
@@ -35,10 +35,10 @@
 // the third on. Half of the error probability is reserved for a narrower t interval when the budget is spent. The first
 // block is always completed. A regression must also exclude 1 after correction for the number of metrics.
 //
-// [Stalls] has its own test, because most of its values are 0. A regression takes at least eight blocks in which the
-// candidate stalls alone. A pass takes 35 s under load, and a share that is within the limit by one standard error. If
-// the limit names this metric, its 95% confidence interval must be within the limit. That interval is not corrected for
-// repeated looks, and assumes stalls of 100 ms if none was seen.
+// [metric.Stalls] has its own test, because most of its values are 0. A regression takes at least eight blocks in which
+// the candidate stalls alone. A pass takes 35 s under load, and a share that is within the limit by one standard error.
+// If the limit names this metric, its 95% confidence interval must be within the limit. That interval is not corrected
+// for repeated looks, and assumes stalls of 100 ms if none was seen.
 //
 // # Systems
 //

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 func TestMemoryExcludesMappedFiles(t *testing.T) {
@@ -21,11 +23,11 @@ func TestMemoryExcludesMappedFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = syscall.Munmap(mapping) }()
-	before := peakMemory([]int{os.Getpid()})[Memory]
+	before := peakMemory([]int{os.Getpid()})[metric.Memory]
 	if bytes.IndexByte(mapping, 1) >= 0 { // reads every page
 		t.Fatal("the mapped file contains a nonzero byte")
 	}
-	if after := peakMemory([]int{os.Getpid()})[Memory]; after > before+64 {
+	if after := peakMemory([]int{os.Getpid()})[metric.Memory]; after > before+64 {
 		t.Errorf("reading a mapped file of 128 MiB raised the reported peak memory from %.0f to %.0f MiB", before, after)
 	}
 }

@@ -7,29 +7,6 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// The names of the metrics.
-const (
-	Throughput         = metric.Throughput
-	TotalThroughput    = metric.TotalThroughput
-	ResponseP50        = metric.ResponseP50
-	ResponseP99        = metric.ResponseP99
-	Stalls             = metric.Stalls
-	Memory             = metric.Memory
-	DiskUse            = metric.DiskUse
-	ServiceP50         = metric.ServiceP50
-	ServiceP99         = metric.ServiceP99
-	CPU                = metric.CPU
-	Allocations        = metric.Allocations
-	AllocatedBytes     = metric.AllocatedBytes
-	Fsyncs             = metric.Fsyncs
-	Messages           = metric.Messages
-	NetworkBytes       = metric.NetworkBytes
-	WrittenBytes       = metric.WrittenBytes
-	Syscalls           = metric.Syscalls
-	FsyncsInSeries     = metric.FsyncsInSeries
-	RoundTripsInSeries = metric.RoundTripsInSeries
-)
-
 // gated is a metric that ab measures.
 type gated struct {
 	metric.Metric
@@ -41,8 +18,8 @@ type gated struct {
 // metrics returns the metrics that ab measures, in report order.
 func metrics() (all []gated) {
 	ofTurn := map[string]func(Turn) float64{
-		Throughput: Turn.throughput,
-		ServiceP50: func(t Turn) float64 { return t.P50Us },
+		metric.Throughput: Turn.throughput,
+		metric.ServiceP50: func(t Turn) float64 { return t.P50Us },
 	}
 	for _, m := range metric.All() {
 		if m.AB != nil {

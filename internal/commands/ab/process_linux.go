@@ -4,6 +4,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/raftmark/raftmark/internal/harness/turns"
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // processCounts sums the kernel's counters over the processes. It omits a counter that is unreadable for any process.
@@ -19,12 +20,12 @@ func processCounts(pids []int) map[string]float64 {
 			clear(counts)
 			break
 		}
-		counts[Syscalls] += float64(io.SyscR + io.SyscW)
-		counts[WrittenBytes] += float64(io.WChar)
+		counts[metric.Syscalls] += float64(io.SyscR + io.SyscW)
+		counts[metric.WrittenBytes] += float64(io.WChar)
 	}
 
 	if used, ok := turns.CPUTime(pids); ok {
-		counts[CPU] = float64(used.Microseconds())
+		counts[metric.CPU] = float64(used.Microseconds())
 	}
 	return counts
 }
@@ -44,7 +45,7 @@ func peakMemory(pids []int) map[string]float64 {
 		if err != nil {
 			return map[string]float64{}
 		}
-		values[Memory] += (float64(status.VmHWM) - float64(status.RssFile+status.RssShmem)) / (1 << 20)
+		values[metric.Memory] += (float64(status.VmHWM) - float64(status.RssFile+status.RssShmem)) / (1 << 20)
 	}
 	return values
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -59,15 +60,15 @@ func (b *Block) stallMetrics(arm Arm, paused []hostwatch.Span) (closed, open map
 	ok, _ := b.Concurrent.operations(arm)
 	loaded := max(time.Microsecond, pending(b.Concurrent.measured[arm], 0, paused))
 	closed = map[string]float64{
-		TotalThroughput: float64(ok) / loaded.Seconds(),
-		ServiceP99:      stats.Quantile(latencies(b.Concurrent.measured[arm], paused), 0.99),
+		metric.TotalThroughput: float64(ok) / loaded.Seconds(),
+		metric.ServiceP99:      stats.Quantile(latencies(b.Concurrent.measured[arm], paused), 0.99),
 	}
 
 	responses := latencies(b.Open.measured[arm], paused)
 	open = map[string]float64{
-		ResponseP50: stats.Median(responses),
-		ResponseP99: stats.Quantile(responses, 0.99),
-		Stalls:      100 * stalled / measured,
+		metric.ResponseP50: stats.Median(responses),
+		metric.ResponseP99: stats.Quantile(responses, 0.99),
+		metric.Stalls:      100 * stalled / measured,
 	}
 	return closed, open
 }

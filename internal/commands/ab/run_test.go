@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -43,7 +44,7 @@ func (c *fakeCluster) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 }
 
 func (c *fakeCluster) Counts(context.Context) (map[string]float64, error) {
-	return map[string]float64{Fsyncs: float64(c.fsyncs.Load())}, nil
+	return map[string]float64{metric.Fsyncs: float64(c.fsyncs.Load())}, nil
 }
 
 // Stages always fails. That failure must not change the verdict.
@@ -51,8 +52,8 @@ func (c *fakeCluster) Stages(context.Context) ([]Stage, error) {
 	return nil, errors.New("no traces")
 }
 
-func (c *fakeCluster) Delay(_ context.Context, metric string, d time.Duration) (func() error, error) {
-	if metric == FsyncsInSeries {
+func (c *fakeCluster) Delay(_ context.Context, name string, d time.Duration) (func() error, error) {
+	if name == metric.FsyncsInSeries {
 		c.fsyncDelay.Store(int64(d))
 	}
 	return func() error { c.fsyncDelay.Store(0); return nil }, nil
@@ -70,7 +71,7 @@ func shortRunOptions(t *testing.T, base, candidate Starter) Options {
 		Open:    5 * time.Millisecond,
 		Timeout: time.Minute,
 		Budget:  time.Hour,
-		Limits:  Limits{All: 0.1, Ignored: []string{Throughput, Stalls}},
+		Limits:  Limits{All: 0.1, Ignored: []string{metric.Throughput, metric.Stalls}},
 	}
 }
 
@@ -84,7 +85,12 @@ func TestRunStopsAtFirstConclusiveVerdict(t *testing.T) {
 			t.Fatalf("got verdict %+v and error %v, want verdict %s after 3 blocks of measurements", result.Verdict, err, want)
 		}
 
-		for name, baseValue := range map[string]float64{Fsyncs: 1, FsyncsInSeries: 1, ServiceP50: 1000, ResponseP99: 1000} {
+		for name, baseValue := range map[string]float64{
+			metric.Fsyncs:         1,
+			metric.FsyncsInSeries: 1,
+			metric.ServiceP50:     1000,
+			metric.ResponseP99:    1000,
+		} {
 			if r := metricRow(result.Verdict, name); r.Base != baseValue || math.Abs(r.Ratio-float64(fsyncs)) > 1e-9 {
 				t.Errorf("got metric %+v, want a base value of %v and a ratio of %d", r, baseValue, fsyncs)
 			}

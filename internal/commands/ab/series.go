@@ -5,6 +5,8 @@ import (
 	"errors"
 	"math"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 const (
@@ -35,7 +37,7 @@ func countSeries(ctx context.Context, all clusters, l *load, into *Phase) error 
 		}
 
 		delay := min(seriesDelayMax, max(seriesDelayMin, time.Duration(seriesDelayFactor*plain)*time.Microsecond))
-		for _, name := range []string{FsyncsInSeries, RoundTripsInSeries} {
+		for _, name := range []string{metric.FsyncsInSeries, metric.RoundTripsInSeries} {
 			undo, err := delayer.Delay(ctx, name, delay)
 			if err != nil {
 				return err

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
@@ -128,10 +129,10 @@ func (host *simulatedHost) simulateBlock() (b Block) {
 			b.Open.measured[arm] = append(b.Open.measured[arm], op)
 		}
 		b.Open.Rounds[0].Turns[arm] = Turn{OK: len(b.Open.measured[arm]), Seconds: DefaultOpen.Seconds()}
-		b.Open.Totals[arm].Values = map[string]float64{Memory: 200 * math.Exp(0.02*host.NormFloat64())}
+		b.Open.Totals[arm].Values = map[string]float64{metric.Memory: 200 * math.Exp(0.02*host.NormFloat64())}
 	}
 
-	b.Open.Totals[New].Values[Memory] += host.leakPerEntry * float64(host.entries[New])
+	b.Open.Totals[New].Values[metric.Memory] += host.leakPerEntry * float64(host.entries[New])
 	host.now += DefaultOpen
 	b.reduce(host.recordedPauses)
 	return b
@@ -191,7 +192,7 @@ func TestStallIsExcludedOnlyDuringRecordedPause(t *testing.T) {
 		b.reduce(recordedPauses)
 		stalls := 0.0
 		for _, totals := range b.Open.Totals {
-			stalls += totals.Values[Stalls]
+			stalls += totals.Values[metric.Stalls]
 		}
 		if (stalls > 0) != (recordedPauses == nil) || b.PausedSeconds != 0.2*float64(len(recordedPauses)) {
 			t.Errorf("with recorded pauses %v: got %v%% stalled time and %v s of paused time, "+
@@ -223,7 +224,7 @@ func TestBuildThatIsSlowOnlyDuringPausesNeitherPassesNorFails(t *testing.T) {
 
 	for i := range blocks {
 		totals := &blocks[i].Concurrent.Totals[New]
-		totals.Whole = map[string]float64{TotalThroughput: totals.Values[TotalThroughput] / 3}
+		totals.Whole = map[string]float64{metric.TotalThroughput: totals.Values[metric.TotalThroughput] / 3}
 	}
 	if after := Conclude(blocks, Limits{All: 0.5}).Outcome; before != Pass || after != Inconclusive {
 		t.Errorf("got %s without pauses and %s with them, want pass and inconclusive", before, after)

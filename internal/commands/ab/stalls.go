@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -51,7 +52,7 @@ func observe(blocks []Block) (o Observation) {
 		}
 
 		for arm, totals := range b.Open.Totals {
-			if totals.Values[Stalls] > 0 {
+			if totals.Values[metric.Stalls] > 0 {
 				o.Stalled[arm]++
 			}
 		}
@@ -75,7 +76,7 @@ func gateStalls(row *Row, m gated, blocks []Block, comparisons int) Outcome {
 	seconds := observe(blocks).Seconds
 	evidence := 1.0 // a likelihood ratio; by Ville's inequality, it reaches 1/alpha with a probability of at most alpha
 	for i := range blocks {
-		share := func(arm Arm) float64 { return blocks[i].Open.Totals[arm%arms].Values[Stalls] }
+		share := func(arm Arm) float64 { return blocks[i].Open.Totals[arm%arms].Values[metric.Stalls] }
 		for arm := range arms {
 			pooled[arm] += share(arm) / float64(len(blocks))
 			switch alone := share(arm) > (1+row.Limit)*max(m.AB.Minimum, share(arm+1), share(arm+2)); {

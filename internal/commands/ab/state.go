@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -37,7 +38,7 @@ func (r *runner) maintain(ctx context.Context, c Cluster) (stop func(*Totals) er
 			}
 			t.MaintenanceSeconds = append(t.MaintenanceSeconds, (a.To - a.From).Seconds())
 		}
-		t.Values[DiskUse] = c.DiskBytes() / (1 << 20)
+		t.Values[metric.DiskUse] = c.DiskBytes() / (1 << 20)
 		return nil
 	}
 }

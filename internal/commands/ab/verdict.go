@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/valid"
 )
@@ -47,16 +48,17 @@ func (l Limits) Validate() error {
 // from its closed-loop counterpart: TotalThroughput everything, and a response time an ignore or a wider limit.
 func (l Limits) of(m gated) (limit float64, required, ignored bool) {
 	name := m.Name
-	if _, named := l.Named[name]; name == TotalThroughput && !named && !slices.Contains(l.Ignored, name) {
-		name = Throughput
+	if _, named := l.Named[name]; name == metric.TotalThroughput && !named && !slices.Contains(l.Ignored, name) {
+		name = metric.Throughput
 	}
 	limit, named := l.Named[name]
 	if !named {
-		service := map[string]string{ResponseP50: ServiceP50, ResponseP99: ServiceP99}[name]
+		service := map[string]string{metric.ResponseP50: metric.ServiceP50, metric.ResponseP99: metric.ServiceP99}[name]
 		limit = max(l.All, m.AB.LimitMin, l.Named[service])
 		ignored = slices.Contains(l.Ignored, name) || slices.Contains(l.Ignored, service)
 	}
-	return limit, !ignored && (named || name == Throughput || name == ServiceP50 || name == ResponseP99), ignored
+	byDefault := name == metric.Throughput || name == metric.ServiceP50 || name == metric.ResponseP99
+	return limit, !ignored && (named || byDefault), ignored
 }
 
 // Outcome is the result of a comparison or of one metric.
@@ -162,7 +164,7 @@ func decide(blocks []Block, limits Limits, last bool) Verdict {
 			v.Outcome = Inconclusive
 		}
 		v.final = v.final || (row.Required && row.Outcome == NotAvailable)
-		observing = observing || (m.Name == Stalls && row.Outcome == Inconclusive)
+		observing = observing || (m.Name == metric.Stalls && row.Outcome == Inconclusive)
 	}
 
 	v.final = v.final || last || v.Outcome == Regression || (v.Outcome == Pass && !observing)
@@ -209,7 +211,7 @@ func newRow(m gated, blocks []Block, samples []sample, limits Limits, comparison
 		row.Low = min(a, b)
 		row.High = max(a, b)
 	}
-	if m.Name == Stalls {
+	if m.Name == metric.Stalls {
 		row.Outcome = gateStalls(&row, m, blocks, comparisons)
 	}
 	if ignored {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // syntheticBlocks returns n blocks of measurements with 1% noise. In block i, the new build's metrics are multiplied by
@@ -21,15 +23,16 @@ func syntheticBlocks(n int, change func(i int) map[string]float64) (blocks []Blo
 				}
 				return typical * (1 + 0.01*float64((i+int(arm))%3-1))
 			}
-			p.Rounds[0].Turns[arm] = Turn{OK: 1000, Seconds: 2 / value(Throughput, 1), P50Us: value(ServiceP50, 500)}
+			p.Rounds[0].Turns[arm] = Turn{OK: 1000, Seconds: 2 / value(metric.Throughput, 1),
+				P50Us: value(metric.ServiceP50, 500)}
 			p.Totals[arm].Values = map[string]float64{
-				ServiceP99:      value(ServiceP99, 900),
-				Fsyncs:          value(Fsyncs, 3),
-				Allocations:     value(Allocations, 0.01),
-				TotalThroughput: value(TotalThroughput, 1000),
-				ResponseP99:     value(ResponseP99, 900),
-				Stalls:          value(Stalls, 0.1),
-				ResponseP50:     value(ResponseP50, 500),
+				metric.ServiceP99:      value(metric.ServiceP99, 900),
+				metric.Fsyncs:          value(metric.Fsyncs, 3),
+				metric.Allocations:     value(metric.Allocations, 0.01),
+				metric.TotalThroughput: value(metric.TotalThroughput, 1000),
+				metric.ResponseP99:     value(metric.ResponseP99, 900),
+				metric.Stalls:          value(metric.Stalls, 0.1),
+				metric.ResponseP50:     value(metric.ResponseP50, 500),
 			}
 			p.Totals[arm].Stages = []Stage{{"queue", value("queue", 100)}, {"apply", value("apply", 10)}}
 		}
@@ -48,16 +51,18 @@ func metricRow(v Verdict, name string) Row {
 }
 
 func TestDecide(t *testing.T) {
-	noisyTail := func(i int) map[string]float64 { return map[string]float64{ServiceP99: []float64{0.5, 2.5}[i%2]} }
-	recurringStalls := func(i int) map[string]float64 { return map[string]float64{Stalls: []float64{80, 0, 0}[i%3]} }
-	singleStall := func(i int) map[string]float64 { return map[string]float64{Stalls: 50 * float64(1-min(i, 1))} }
+	noisyTail := func(i int) map[string]float64 { return map[string]float64{metric.ServiceP99: []float64{0.5, 2.5}[i%2]} }
+	recurringStalls := func(i int) map[string]float64 {
+		return map[string]float64{metric.Stalls: []float64{80, 0, 0}[i%3]}
+	}
+	singleStall := func(i int) map[string]float64 { return map[string]float64{metric.Stalls: 50 * float64(1-min(i, 1))} }
 	noChange := constantFactor("", 1)
-	slowP50 := syntheticBlocks(6, constantFactor(ResponseP50, 1.2))
-	slowP99 := syntheticBlocks(6, constantFactor(ResponseP99, 3))
+	slowP50 := syntheticBlocks(6, constantFactor(metric.ResponseP50, 1.2))
+	slowP99 := syntheticBlocks(6, constantFactor(metric.ResponseP99, 3))
 	ignoreMetric := func(name string) Limits { return Limits{All: 0.1, Ignored: []string{name}} }
-	lowTotalThroughput := syntheticBlocks(6, constantFactor(TotalThroughput, 0.8))
+	lowTotalThroughput := syntheticBlocks(6, constantFactor(metric.TotalThroughput, 0.8))
 	tenPercentLimit := Limits{All: 0.1}
-	ignoreFsyncs := Limits{All: 0.1, Ignored: []string{Fsyncs}}
+	ignoreFsyncs := Limits{All: 0.1, Ignored: []string{metric.Fsyncs}}
 	withLimit := func(name string, limit float64) Limits {
 		return Limits{All: 0.1, Named: map[string]float64{name: limit}}
 	}
@@ -71,55 +76,56 @@ func TestDecide(t *testing.T) {
 		wantMetricOutcome Outcome
 		wantFinal         bool
 	}{
-		{"identical builds", syntheticBlocks(6, constantFactor("", 1)), tenPercentLimit, Pass, Messages, NotAvailable, true},
-		{"two blocks are too few for a verdict", syntheticBlocks(2, constantFactor(ServiceP50, 9)), tenPercentLimit,
-			Inconclusive, ServiceP50, Inconclusive,
-			false},
-		{"lower throughput", syntheticBlocks(6, constantFactor(Throughput, 0.8)), tenPercentLimit, Regression, Throughput,
-			Regression, true},
-		{"higher throughput", syntheticBlocks(12, constantFactor(Throughput, 1.5)), tenPercentLimit, Pass, Throughput, Pass,
+		{"identical builds", syntheticBlocks(6, constantFactor("", 1)), tenPercentLimit,
+			Pass, metric.Messages, NotAvailable, true},
+		{"two blocks are too few for a verdict", syntheticBlocks(2, constantFactor(metric.ServiceP50, 9)), tenPercentLimit,
+			Inconclusive, metric.ServiceP50, Inconclusive, false},
+		{"lower throughput", syntheticBlocks(6, constantFactor(metric.Throughput, 0.8)), tenPercentLimit,
+			Regression, metric.Throughput, Regression, true},
+		{"higher throughput", syntheticBlocks(12, constantFactor(metric.Throughput, 1.5)), tenPercentLimit,
+			Pass, metric.Throughput, Pass, true},
+		{"lower total throughput", lowTotalThroughput, tenPercentLimit, Regression, metric.TotalThroughput, Regression, true},
+		{"total throughput inherits the throughput limit", lowTotalThroughput, withLimit(metric.Throughput, 0.5),
+			Pass, metric.TotalThroughput, Pass, true},
+		{"p99 within its limit", syntheticBlocks(6, constantFactor(metric.ResponseP99, 1.5)), tenPercentLimit,
+			Pass, metric.ResponseP99, Pass, true},
+		{"p99 above its limit", syntheticBlocks(6, constantFactor(metric.ResponseP99, 3)), tenPercentLimit,
+			Regression, metric.ResponseP99, Regression, true},
+		{"response p50 inherits the service p50 limit", slowP50, withLimit(metric.ServiceP50, 0.3),
+			Pass, metric.ResponseP50, Pass, true},
+		{"response p50 is ignored with service p50", slowP50, ignoreMetric(metric.ServiceP50),
+			Pass, metric.ResponseP50, Ignored, true},
+		{"response p99 inherits a wider service p99 limit", slowP99, withLimit(metric.ServiceP99, 3),
+			Pass, metric.ResponseP99, Pass, true},
+		{"response p99 is ignored with service p99", slowP99, ignoreMetric(metric.ServiceP99),
+			Pass, metric.ResponseP99, Ignored, true},
+		{"too few blocks to rule out stalls", syntheticBlocks(5, noChange), tenPercentLimit,
+			Pass, metric.Stalls, Inconclusive, false},
+		{"one stall in 6 blocks", syntheticBlocks(6, singleStall), tenPercentLimit, Pass, metric.Stalls, Inconclusive, false},
+		{"one stall in 12 blocks", syntheticBlocks(12, singleStall), tenPercentLimit, Pass, metric.Stalls, Pass, true},
+		{"explicit stall limit, too few blocks", syntheticBlocks(6, noChange), withLimit(metric.Stalls, 0.1),
+			Inconclusive, metric.Stalls, Inconclusive, false},
+		{"explicit stall limit, enough blocks", syntheticBlocks(15, noChange), withLimit(metric.Stalls, 0.1),
+			Pass, metric.Stalls, Pass, true},
+		{"two stalls", syntheticBlocks(6, recurringStalls), tenPercentLimit, Inconclusive, metric.Stalls, Suspected, false},
+		{"seven stalls", syntheticBlocks(21, recurringStalls), tenPercentLimit, Regression, metric.Stalls, Regression, true},
+		{"extra fsync", syntheticBlocks(3, constantFactor(metric.Fsyncs, 2)), tenPercentLimit,
+			Regression, metric.Fsyncs, Regression, true},
+		{"extra fsync, metric ignored", syntheticBlocks(6, constantFactor(metric.Fsyncs, 2)), ignoreFsyncs,
+			Pass, metric.Fsyncs, Ignored, true},
+		{"extra fsync within an explicit limit", syntheticBlocks(6, constantFactor(metric.Fsyncs, 2)),
+			withLimit(metric.Fsyncs, 1.5), Pass,
+			metric.Fsyncs, Pass,
 			true},
-		{"lower total throughput", lowTotalThroughput, tenPercentLimit, Regression, TotalThroughput, Regression, true},
-		{"total throughput inherits the throughput limit", lowTotalThroughput, withLimit(Throughput, 0.5), Pass,
-			TotalThroughput, Pass, true},
-		{"p99 within its limit", syntheticBlocks(6, constantFactor(ResponseP99, 1.5)), tenPercentLimit, Pass, ResponseP99,
-			Pass,
-			true},
-		{"p99 above its limit", syntheticBlocks(6, constantFactor(ResponseP99, 3)), tenPercentLimit, Regression, ResponseP99,
-			Regression, true},
-		{"response p50 inherits the service p50 limit", slowP50, withLimit(ServiceP50, 0.3), Pass, ResponseP50, Pass, true},
-		{"response p50 is ignored with service p50", slowP50, ignoreMetric(ServiceP50), Pass, ResponseP50, Ignored, true},
-		{"response p99 inherits a wider service p99 limit", slowP99, withLimit(ServiceP99, 3), Pass, ResponseP99, Pass, true},
-		{"response p99 is ignored with service p99", slowP99, ignoreMetric(ServiceP99), Pass, ResponseP99, Ignored, true},
-		{"too few blocks to rule out stalls", syntheticBlocks(5, noChange), tenPercentLimit, Pass, Stalls, Inconclusive,
-			false},
-		{"one stall in 6 blocks", syntheticBlocks(6, singleStall), tenPercentLimit, Pass, Stalls, Inconclusive, false},
-		{"one stall in 12 blocks", syntheticBlocks(12, singleStall), tenPercentLimit, Pass, Stalls, Pass, true},
-		{"explicit stall limit, too few blocks", syntheticBlocks(6, noChange), withLimit(Stalls, 0.1), Inconclusive, Stalls,
-			Inconclusive,
-			false},
-		{"explicit stall limit, enough blocks", syntheticBlocks(15, noChange), withLimit(Stalls, 0.1), Pass, Stalls, Pass,
-			true},
-		{"two stalls", syntheticBlocks(6, recurringStalls), tenPercentLimit, Inconclusive, Stalls, Suspected, false},
-		{"seven stalls", syntheticBlocks(21, recurringStalls), tenPercentLimit, Regression, Stalls, Regression, true},
-		{"extra fsync", syntheticBlocks(3, constantFactor(Fsyncs, 2)), tenPercentLimit, Regression, Fsyncs, Regression, true},
-		{"extra fsync, metric ignored", syntheticBlocks(6, constantFactor(Fsyncs, 2)), ignoreFsyncs, Pass, Fsyncs, Ignored,
-			true},
-		{"extra fsync within an explicit limit", syntheticBlocks(6, constantFactor(Fsyncs, 2)), withLimit(Fsyncs, 1.5), Pass,
-			Fsyncs, Pass,
-			true},
-		{"increase below the minimum absolute change", syntheticBlocks(6, constantFactor(Allocations, 9)), tenPercentLimit,
-			Pass, Allocations, Pass,
-			true},
-		{"fsync count just above the limit", syntheticBlocks(6, constantFactor(Fsyncs, 1.11)), tenPercentLimit, Inconclusive,
-			Fsyncs, Suspected, false},
-		{"noisy p99", syntheticBlocks(6, noisyTail), tenPercentLimit, Pass, ServiceP99, Inconclusive, true},
-		{"noisy p99 with an explicit limit", syntheticBlocks(6, noisyTail), withLimit(ServiceP99, 0.1), Inconclusive,
-			ServiceP99,
-			Inconclusive, false},
-		{"explicit limit on an unavailable metric", syntheticBlocks(6, constantFactor("", 1)), withLimit(CPU, 0.1),
-			Inconclusive, CPU,
-			NotAvailable, true},
+		{"increase below the minimum absolute change",
+			syntheticBlocks(6, constantFactor(metric.Allocations, 9)), tenPercentLimit, Pass, metric.Allocations, Pass, true},
+		{"fsync count just above the limit", syntheticBlocks(6, constantFactor(metric.Fsyncs, 1.11)), tenPercentLimit,
+			Inconclusive, metric.Fsyncs, Suspected, false},
+		{"noisy p99", syntheticBlocks(6, noisyTail), tenPercentLimit, Pass, metric.ServiceP99, Inconclusive, true},
+		{"noisy p99 with an explicit limit", syntheticBlocks(6, noisyTail), withLimit(metric.ServiceP99, 0.1),
+			Inconclusive, metric.ServiceP99, Inconclusive, false},
+		{"explicit limit on an unavailable metric", syntheticBlocks(6, constantFactor("", 1)), withLimit(metric.CPU, 0.1),
+			Inconclusive, metric.CPU, NotAvailable, true},
 	} {
 		v := Decide(c.blocks, c.limits)
 		if got := metricRow(v, c.metric).Outcome; v.Outcome != c.wantVerdict || got != c.wantMetricOutcome ||
@@ -135,19 +141,19 @@ func TestDecide(t *testing.T) {
 
 // Decide is an interim test that allows for more measurements. Conclude is the final test, when the budget is used up.
 func TestConcludeResolvesBorderlineResult(t *testing.T) {
-	blocks := syntheticBlocks(30, constantFactor(ServiceP50, 1.092))
+	blocks := syntheticBlocks(30, constantFactor(metric.ServiceP50, 1.092))
 	limits := Limits{All: 0.1}
 	if interimVerdict, finalVerdict := Decide(blocks, limits),
 		Conclude(blocks, limits); interimVerdict.Outcome != Inconclusive || finalVerdict.Outcome != Pass {
 		t.Errorf("got metric %+v from Decide and %+v from Conclude, "+
 			"want an inconclusive result from Decide and a pass from Conclude",
-			metricRow(interimVerdict, ServiceP50),
-			metricRow(finalVerdict, ServiceP50))
+			metricRow(interimVerdict, metric.ServiceP50),
+			metricRow(finalVerdict, metric.ServiceP50))
 	}
 }
 
 func TestRatioIsNewValueDividedByBaseValue(t *testing.T) {
-	r := metricRow(Decide(syntheticBlocks(6, constantFactor(Throughput, 0.8)), Limits{}), Throughput)
+	r := metricRow(Decide(syntheticBlocks(6, constantFactor(metric.Throughput, 0.8)), Limits{}), metric.Throughput)
 	if math.Abs(r.Ratio-0.8) > 0.001 || r.Low >= 0.8 || r.High <= 0.8 || r.Worst() < 0.25 || r.Worst() > 0.3 {
 		t.Errorf("got %+v and a worst-case regression of %v, "+
 			"want a confidence interval around 0.8 and a worst case of 0.25 to 0.3", r, r.Worst())
@@ -174,8 +180,8 @@ func TestLimitsRejectInvalidSettings(t *testing.T) {
 	for want, l := range map[string]Limits{
 		`"fsync", want one of`:  {Named: map[string]float64{"fsync": 0}},
 		`--ignore: "p99"`:       {Ignored: []string{"p99"}},
-		"also has a limit":      {Named: map[string]float64{CPU: 0}, Ignored: []string{CPU}},
-		"no required metric is": {Ignored: []string{Throughput, ServiceP50, ResponseP99}},
+		"also has a limit":      {Named: map[string]float64{metric.CPU: 0}, Ignored: []string{metric.CPU}},
+		"no required metric is": {Ignored: []string{metric.Throughput, metric.ServiceP50, metric.ResponseP99}},
 	} {
 		if err := l.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: got %v, want %q", l, err, want)

@@ -86,7 +86,8 @@ func (disk *testDisk) cutWhileWriting(start func() (kill func(), c client)) (ack
 // startRedis starts a server, and returns when it has read its log.
 func (disk *testDisk) startRedis(appendfsync string) (kill func(), c client) {
 	socket := filepath.Join(filepath.Dir(disk.options.Mount), "redis")
-	kill = disk.startServer("redis-server", "--port", "0", "--unixsocket", socket, "--dir", disk.options.Mount, "--save", "",
+	kill = disk.startServer("redis-server", "--port", "0", "--unixsocket", socket, "--dir", disk.options.Mount, "--save",
+		"",
 		"--appendonly", "yes", "--appendfsync", appendfsync)
 	var conn net.Conn
 	var replies *bufio.Reader

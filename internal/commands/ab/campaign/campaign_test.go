@@ -22,6 +22,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/ab/report"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/raft/sim/mutants"
 )
@@ -196,15 +197,15 @@ func (s *mutantSeries) resampledRows(t *testing.T, base string) string {
 	percentChange := func(name string) float64 {
 		return 100 * (recording.Metrics[slices.Index(ab.MetricNames(), name)].Ratio - 1)
 	}
-	leadingCells := fmt.Sprintf("%d | %+.1f%% | %+.1f%%", len(blocks), percentChange(ab.Throughput),
-		percentChange(ab.ServiceP50))
+	leadingCells := fmt.Sprintf("%d | %+.1f%% | %+.1f%%", len(blocks), percentChange(metric.Throughput),
+		percentChange(metric.ServiceP50))
 	limits := ab.Limits{All: s.limit}
 	rows := fmt.Sprintf("| %s | %s %s\n", s.mutant.Name, leadingCells,
 		formatRates(s.limit, resample(blocks, limits, false)))
 	if strings.HasPrefix(s.mutant.Name, "slower-") {
 		// Only the throughput changes by exactly the injected percentage. The other metrics change more, so their regressions
 		// are easier to detect.
-		limits.Ignored = slices.DeleteFunc(ab.MetricNames(), func(name string) bool { return name == ab.Throughput })
+		limits.Ignored = slices.DeleteFunc(ab.MetricNames(), func(name string) bool { return name == metric.Throughput })
 		rows += fmt.Sprintf("| %s, throughput only | %s %s\n", s.mutant.Name, leadingCells,
 			formatRates(s.limit, resample(blocks, limits, false)))
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/collect"
 	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/internal/localweb"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -87,7 +88,7 @@ func TestOverheadOfTheLivePage(t *testing.T) {
 	}
 	defer server.Close()
 	o := ab.Options{Rounds: 3, Turn: 1100 * time.Millisecond}
-	o.Limits.Named = map[string]float64{ab.ServiceP99: 0.05}
+	o.Limits.Named = map[string]float64{metric.ServiceP99: 0.05}
 	checkNoOverhead(t, o, "tracing=on", func(c *raftmark) ab.Cluster {
 		return &monitoredCluster{raftmark: c, t: t, board: board, server: server}
 	})
@@ -110,7 +111,7 @@ func (r *telemetryCluster) Close() error {
 // cost of sampling, and the cpu metric overstates that cost.
 func TestOverheadOfTelemetry(t *testing.T) {
 	o := ab.Options{Rounds: ab.DefaultRounds, Turn: ab.DefaultTurn}
-	o.Limits.Named = map[string]float64{ab.Throughput: 0.02}
+	o.Limits.Named = map[string]float64{metric.Throughput: 0.02}
 	checkNoOverhead(t, o, "tracing=off", func(c *raftmark) ab.Cluster {
 		var sources []collect.Source
 		for _, n := range c.Nodes() {
@@ -142,7 +143,7 @@ func checkNoOverhead(t *testing.T, o ab.Options, baseSetting string, wrap func(*
 	o.Open = ab.DefaultOpen
 	o.Clients, o.Seed, o.Budget, o.Limits.All = ab.DefaultClients, 1, *budget, ab.DefaultLimit
 	// Ignore the metrics that would count the wrapper's requests to the admin port as part of the cost of a commit.
-	o.Limits.Ignored = []string{ab.Allocations, ab.AllocatedBytes, ab.Syscalls, ab.WrittenBytes}
+	o.Limits.Ignored = []string{metric.Allocations, metric.AllocatedBytes, metric.Syscalls, metric.WrittenBytes}
 	o.Progress = func(v ab.Verdict, elapsed time.Duration) { t.Log(report.Progress(v, elapsed)) }
 	result, err := ab.Run(t.Context(), o)
 	setup := report.Setup{Scenario: DefaultScenario, Clients: o.Clients, Seed: o.Seed, CPUs: runtime.NumCPU()}

@@ -21,6 +21,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/ownnodes"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/harness/usage"
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 const (
@@ -115,7 +116,7 @@ func (c *raftmark) Counts(ctx context.Context) (map[string]float64, error) {
 		if err != nil {
 			return nil, err
 		}
-		counts[ab.Fsyncs] += float64(syncs)
+		counts[metric.Fsyncs] += float64(syncs)
 	}
 
 	return counts, nil
@@ -130,10 +131,10 @@ func addCounters(counts map[string]float64, text []byte) error {
 	}
 
 	for name, family := range map[string]string{
-		ab.Messages:       "raftmark_transport_lane_messages_sent_total",
-		ab.NetworkBytes:   "raftmark_transport_lane_bytes_sent_total",
-		ab.Allocations:    "go_memstats_mallocs_total",
-		ab.AllocatedBytes: "go_memstats_alloc_bytes_total",
+		metric.Messages:       "raftmark_transport_lane_messages_sent_total",
+		metric.NetworkBytes:   "raftmark_transport_lane_bytes_sent_total",
+		metric.Allocations:    "go_memstats_mallocs_total",
+		metric.AllocatedBytes: "go_memstats_alloc_bytes_total",
 	} {
 		for _, m := range families[family].GetMetric() {
 			counts[name] += m.GetCounter().GetValue()
@@ -144,9 +145,9 @@ func addCounters(counts map[string]float64, text []byte) error {
 }
 
 // Delay implements ab.Delayer.
-func (c *raftmark) Delay(ctx context.Context, metric string, d time.Duration) (func() error, error) {
+func (c *raftmark) Delay(ctx context.Context, name string, d time.Duration) (func() error, error) {
 	set := func(d time.Duration) error {
-		if metric == ab.RoundTripsInSeries {
+		if name == metric.RoundTripsInSeries {
 			return c.system.DelayLinks(ctx, d)
 		}
 		return system.DelayDisks(ctx, c.system, c.system.Members(), d)

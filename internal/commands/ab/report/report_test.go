@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/ab/build"
+	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // comparisonResult returns a comparison with one block of measurements per value in p50s. Each value is the new build's
@@ -23,10 +24,10 @@ func comparisonResult(p50s ...float64) (r ab.Result) {
 			p.Rounds[0].Turns[arm] = ab.Turn{OK: 100, Seconds: 1, P50Us: us}
 			p.Totals[arm] = ab.Totals{
 				Values: map[string]float64{
-					ab.ServiceP99:      float64(1000 + 200*((i+arm)%3)),
-					ab.TotalThroughput: 100,
-					ab.ResponseP99:     900,
-					ab.Stalls:          0,
+					metric.ServiceP99:      float64(1000 + 200*((i+arm)%3)),
+					metric.TotalThroughput: 100,
+					metric.ResponseP99:     900,
+					metric.Stalls:          0,
 				},
 				Stages: []ab.Stage{{Name: "apply", Us: us - 50}, {Name: "queue", Us: 50}},
 			}

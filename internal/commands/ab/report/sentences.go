@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/ab/build"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
@@ -29,7 +30,7 @@ func (r *Report) headline() (outcome, sentence string) {
 			r.list(func(m ab.Row) bool { return m.Outcome == ab.Regression }, withChange) + "."
 	case r.Outcome == ab.Pass:
 		return outcome, "a regression beyond the limit is ruled out for " +
-			r.list(func(m ab.Row) bool { return m.Outcome == ab.Pass && m.Name != ab.Stalls }, name) + "."
+			r.list(func(m ab.Row) bool { return m.Outcome == ab.Pass && m.Name != metric.Stalls }, name) + "."
 	case r.Outcome == ab.Invalid:
 		return outcome, fmt.Sprintf("more than %.0f%% of the operations failed: base %.1f%%, control %.1f%%, new %.1f%%.",
 			100*ab.FailedShareMax, 100*r.FailedShare[ab.Base], 100*r.FailedShare[ab.Control], 100*r.FailedShare[ab.New])
@@ -243,7 +244,7 @@ func (r *Report) table() *table.Table {
 }
 
 func interval(m ab.Row) string {
-	if m.Name == ab.Stalls {
+	if m.Name == metric.Stalls {
 		return "none"
 	} else if m.Low == 0 {
 		return "none yet"
