@@ -340,6 +340,11 @@ func TestHTTPReplyBeforeTheEndOfTheRequest(t *testing.T) {
 	})
 }
 
+// halfCloser is a connection that can close only its sending side.
+type halfCloser interface {
+	CloseWrite() error
+}
+
 func TestHTTPRequestThatWasNeverWrittenIsRefused(t *testing.T) {
 	forEachPath(t, 1, func(t *testing.T, p *peer) {
 		p.connect()
@@ -347,7 +352,7 @@ func TestHTTPRequestThatWasNeverWrittenIsRefused(t *testing.T) {
 		_ = p.expectError(p.begin(getRoot, -time.Second), true)
 
 		// The connection looks idle, but accepts no byte.
-		_ = p.client.(*httpClient).idle[0].wire.Conn.(interface{ CloseWrite() error }).CloseWrite()
+		_ = p.client.(*httpClient).idle[0].wire.Conn.(halfCloser).CloseWrite()
 		_ = p.expectError(p.begin(getRoot, 50*time.Millisecond), true)
 	})
 }
