@@ -18,6 +18,8 @@ type Cluster interface {
 	Target() loadgen.Target
 	// PIDs returns the process IDs of all nodes.
 	PIDs() []int
+	// DiskBytes returns the disk space in use, as the maximum over the nodes.
+	DiskBytes() float64
 	// Err returns an error if a node has exited unexpectedly, and nil otherwise.
 	Err() error
 	// Close stops all nodes. It need not preserve their data.
@@ -38,9 +40,9 @@ type (
 	}
 	// Delayer injects delays, so that the runner can count the fsyncs or round trips on a write's critical path.
 	Delayer interface {
-		// Delay adds d to every fsync or to every round trip between nodes, until undo is called. metric is
-		// FsyncsInSeries or RoundTripsInSeries.
-		Delay(ctx context.Context, metric string, d time.Duration) (undo func() error, err error)
+		// Delay adds d to every fsync or to every round trip between nodes, until undo is called. name is
+		// metric.FsyncsInSeries or metric.RoundTripsInSeries.
+		Delay(ctx context.Context, name string, d time.Duration) (undo func() error, err error)
 	}
 	// Profiler records CPU profiles.
 	Profiler interface {
@@ -56,11 +58,6 @@ type (
 	// Maintainer runs maintenance tasks, such as a compaction. Options.Maintenance requires it.
 	Maintainer interface {
 		Maintain(ctx context.Context, task string) error
-	}
-	// DiskMeter measures the disk space in use.
-	DiskMeter interface {
-		// DiskBytes returns the maximum over the nodes.
-		DiskBytes() float64
 	}
 	// Diagnoser attributes latency to causes.
 	Diagnoser interface {
@@ -79,8 +76,6 @@ type Stage struct {
 type Diagnosis struct {
 	// Causes is sorted, largest first.
 	Causes []Cause `json:"causes"`
-	// Coarse is set if the build's telemetry is not detailed enough to distinguish some causes.
-	Coarse bool `json:"coarse"`
 }
 
 // Cause is the latency attributed to one cause. Code is the identifier that raftmark explain uses for it.
