@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
@@ -39,7 +40,7 @@ var gaps = map[string]func(*result.Arm){
 		emptyLevels(a, func(int, int) bool { return true })
 		a.StagesUs = nil
 		a.StageGroups = nil
-		a.Connections = result.Connections{}
+		a.Connections = connpool.Usage{}
 		if s := a.Steady; s != nil {
 			a.Steady = &result.Steady{DurationS: s.DurationS, OfferedPerS: s.OfferedPerS}
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/ab/report"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
@@ -79,9 +80,9 @@ func TestABComparesRealClusters(t *testing.T) {
 	}
 
 	for _, m := range got.Metrics {
-		mustBePositive := m.Name == ab.Messages || m.Name == ab.NetworkBytes || m.Name == ab.DiskUse ||
-			((m.Name == ab.CPU || m.Name == ab.Memory) && runtime.GOOS == "linux")
-		if ((m.Required || mustBePositive) && m.New <= 0) || (m.Name == ab.Fsyncs && m.Outcome == ab.NotAvailable) {
+		mustBePositive := m.Name == metric.Messages || m.Name == metric.NetworkBytes || m.Name == metric.DiskUse ||
+			((m.Name == metric.CPU || m.Name == metric.Memory) && runtime.GOOS == "linux")
+		if ((m.Required || mustBePositive) && m.New <= 0) || (m.Name == metric.Fsyncs && m.Outcome == ab.NotAvailable) {
 			t.Errorf("%s was not measured:\n%s", m.Name, stdout)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/harness/space"
+	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
 // serviceFlags are the flags for benchmarking servers that are already running.
@@ -50,7 +51,7 @@ func (f *serviceFlags) options() (*bench.Service, error) {
 }
 
 // printServers lists the servers, and the commands that would be run for each.
-func printServers(cmd *cobra.Command, service bench.Service, found []bench.ServerFound) error {
+func printServers(cmd *cobra.Command, service bench.Service, found []system.Found) error {
 	table := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
 	for _, server := range found {
 		role := "follows"

@@ -94,12 +94,11 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 				return exit.Usage(errors.New("--live: cannot be used with --detach"))
 			}
 
-			o.EnableFaults = page // unlike --enable-faults, this is not saved for later starts
 			saved, err := resolveSettings(cmd, set, &o)
 			if err != nil {
 				return exit.Usage(err)
 			}
-			if err := o.WithDefaults().Validate(); err != nil {
+			if err := withPageFaults(o, page).WithDefaults().Validate(); err != nil {
 				return exit.Usage(saved.explain(err))
 			}
 			if err := localcluster.Prepare(o.Dir); errors.Is(err, outdir.ErrForeign) {
@@ -158,7 +157,7 @@ func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page 
 		return err
 	}
 
-	c, err := cluster.Start(cmd.Context(), o)
+	c, err := cluster.Start(cmd.Context(), withPageFaults(o, page))
 	if server.IsConfig(err) {
 		return exit.Usage(saved.explain(err))
 	}

@@ -160,6 +160,12 @@ func (l *loadLogin) options(reach loadcommand.Reach) resp.Options {
 // respTarget is a resp.Cluster that reports its settings.
 type respTarget struct{ *resp.Cluster }
 
+var _ interface {
+	loadgen.Batcher
+	eviction.Lister
+	space.Lister
+} = respTarget{}
+
 // WaitReady implements loadcommand.Target.
 func (t respTarget) WaitReady(ctx context.Context) error {
 	return suggestCredentials(t.Cluster.WaitReady(ctx))
@@ -174,7 +180,7 @@ func suggestCredentials(err error) error {
 	return access.SuggestCertificateFix(err)
 }
 
-// InfoServers implements the interface of [eviction.ServersOf]. It includes the masters of a Redis Cluster.
+// InfoServers implements [eviction.Lister]. It includes the masters of a Redis Cluster.
 func (t respTarget) InfoServers() []eviction.Server {
 	o := t.Options()
 	addrs := slices.Concat(o.Addrs, strings.FieldsFunc(t.Leader(), func(r rune) bool { return r == ',' }))
@@ -182,7 +188,7 @@ func (t respTarget) InfoServers() []eviction.Server {
 	return eviction.At(slices.Compact(addrs), o)
 }
 
-// SpaceServers implements the interface of [space.ServersOf].
+// SpaceServers implements [space.Lister].
 func (t respTarget) SpaceServers() []space.Server {
 	if t.Masters() > 1 {
 		master, _, _ := strings.Cut(t.Leader(), ",")

@@ -97,6 +97,14 @@ type systemTarget struct {
 	queryErr       *error // why the first leader query failed, if it did
 }
 
+var _ interface {
+	loadgen.Batcher
+	loadgen.Preparer
+	loadcommand.Fallible
+	eviction.Lister
+	space.Lister
+} = systemTarget{}
+
 // WaitReady implements loadcommand.Target. Its error lists the system file's variables, because their defaults may not
 // match servers that are already running.
 func (t systemTarget) WaitReady(ctx context.Context) error {
@@ -119,10 +127,10 @@ func (systemTarget) Reentrant(outer loadgen.Target) bool {
 	return unwrapped
 }
 
-// InfoServers implements the interface of [eviction.ServersOf].
+// InfoServers implements [eviction.Lister].
 func (t systemTarget) InfoServers() []eviction.Server { return eviction.ServersOf(t.cluster) }
 
-// SpaceServers implements the interface of [space.ServersOf].
+// SpaceServers implements [space.Lister].
 func (t systemTarget) SpaceServers() []space.Server { return space.ServersOf(t.cluster) }
 
 func (t systemTarget) Leader() string {

@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/network"
+	"github.com/raftmark/raftmark/reports/page"
 )
 
 // newReportCommand returns the report command. Its exit code reflects the validity of the result. A result that is
@@ -103,9 +104,9 @@ var errUnverified = errors.New("the measurements are valid, but the history was 
 // for a warning banner has no message, because the reasons are already printed.
 func renderedExit(r reports.Rendered) error {
 	switch r.Stamp {
-	case reports.StampUnsafe:
+	case page.StampUnsafe:
 		return exit.Error{Code: exit.Unsafe}
-	case reports.StampInvalid, reports.StampOverloaded:
+	case page.StampInvalid, page.StampOverloaded:
 		return exit.Error{Code: exit.Invalid}
 	}
 	if r.Unverified {

@@ -26,8 +26,7 @@ func TestPublishedStudy(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	title, details, _ := s.Finding()
-	checkGeneratedTables(t, "network/README.md", map[string]string{"finding": "**" + title + ".** " + details + "\n"})
+	checkGeneratedTables(t, "network/README.md", map[string]string{"finding": "**" + s.Title() + ".** " + s.Lead() + "\n"})
 	if _, err := s.Write(); err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 )
@@ -46,7 +47,7 @@ func (s *Study) compare(name string, payload int64) family {
 	for _, c := range cells {
 		rule := f.Rule
 		if s.paired() { // keep the rule by which the measurement stopped
-			rule = analysis.PairRule(c.Summary.Sequential, analysis.Key{Name: analysis.TailMean})
+			rule = analysis.PairRule(c.Summary.Sequential, analysis.Key{Name: metric.TailMean})
 		}
 		f.in[c] = rule.Compare(f.runs(c.stack(reference)), f.runs(c.stack(name)))
 	}
@@ -60,7 +61,7 @@ func (s *Study) medians() family {
 		tcp := c.stack(s.plainTCP())
 		quic := c.stack(quicStack)
 		if tcp.comparable() && quic.comparable() && tcp.medians.Values != nil && quic.medians.Values != nil {
-			rule := analysis.PairRule(c.Summary.Sequential, analysis.Key{Name: analysis.ResponseP50})
+			rule := analysis.PairRule(c.Summary.Sequential, analysis.Key{Name: metric.ResponseP50})
 			f.in[c] = rule.Compare(tcp.medians, quic.medians)
 		}
 	}

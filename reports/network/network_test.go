@@ -127,7 +127,7 @@ func TestRepeatedRunsAreCounted(t *testing.T) {
 	t.Parallel()
 	_, html := renderStudy(t, resulttest.NetworkOptions{Amend: func(rtt, _ float64, s *result.Summary) {
 		if rtt == 10 {
-			s.Arms[0].Validity = append(s.Arms[0].Validity, result.MeasuredAgain+"run 1: the generator was late")
+			s.Arms[0].Validity = append(s.Arms[0].Validity, "note: measured again: run 1: the generator was late")
 		}
 	}})
 	contains(t, html, "repeated: 3 with TCP cubic.", "✓ Valid")

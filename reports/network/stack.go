@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/analysis/stacks"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/stat"
 )
@@ -33,9 +34,9 @@ func newStack(r *result.Result, a *result.Arm) *stack {
 	s := &stack{Arm: a, name: strings.TrimPrefix(a.Name, stacks.ArmPrefix)}
 	s.overloaded = r.Summary.Has(a.Name, result.SeverityOverload)
 	for _, m := range analysis.Metrics(r, a) {
-		if m.Name == analysis.TailMean && m.Missing == 0 {
+		if m.Name == metric.TailMean && m.Missing == 0 {
 			s.means = m.Group
-		} else if m.Name == analysis.ResponseP50 && m.Missing == 0 {
+		} else if m.Name == metric.ResponseP50 && m.Missing == 0 {
 			s.medians = m.Group
 		}
 	}

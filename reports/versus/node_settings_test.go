@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/connpool"
 )
 
 func TestDifferencesInNodeSettingsAreListed(t *testing.T) {
@@ -40,7 +41,7 @@ func TestDifferencesInNodeSettingsAreListed(t *testing.T) {
 
 func TestGeneratorOfAnEarlierReleaseIsListed(t *testing.T) {
 	earlier := &result.Arm{Steady: &result.Steady{}}
-	current := &result.Arm{Steady: &result.Steady{}, Connections: result.Connections{Max: 9, DepthMax: 1, N: 100}}
+	current := &result.Arm{Steady: &result.Steady{}, Connections: connpool.Usage{Max: 9, DepthMax: 1, N: 100}}
 
 	for base, want := range map[*result.Arm]bool{earlier: true, current: false} {
 		got := changeTexts(variables(&result.Result{}, &result.Result{}, []pair{{base: base, fresh: current}}))

@@ -94,7 +94,7 @@ func byLoad(all []analysis.Metric, closedRuns int) []analysis.Metric {
 
 // rowName returns the value for Row.Metric. A limit can name a row by it, so its spelling must stay.
 func rowName(k analysis.Key) string {
-	name := strings.NewReplacer(".", " ", analysis.Throughput, "time a command").Replace(k.Name)
+	name := strings.NewReplacer(".", " ", metric.Throughput, "time a command").Replace(k.Name)
 	var proposers, payload int
 	switch _, err := fmt.Sscanf(k.At, "proposers=%d,payload=%dB", &proposers, &payload); {
 	case err == nil:

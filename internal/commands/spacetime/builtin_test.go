@@ -28,7 +28,7 @@ func TestEveryBuiltinScriptIsDrawn(t *testing.T) {
 			t.Errorf("%s: the description %q exceeds 100 characters, so raftmark list scripts would truncate it", name,
 				Describe(name))
 		}
-		if bytes.Contains(plot.SpaceTimeDiagram(diagram).SVG(plot.Wide), []byte("NaN")) {
+		if bytes.Contains(plot.SpaceTimeDiagram(diagram).SVG(), []byte("NaN")) {
 			t.Errorf("%s: the diagram has a coordinate that is NaN", name)
 		}
 	}

@@ -15,6 +15,8 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/eviction"
 	"github.com/raftmark/raftmark/internal/harness/nodehost"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/scrape"
+	"github.com/raftmark/raftmark/internal/harness/space"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -36,6 +38,16 @@ type cluster struct {
 	leading  *product.Node    // the node that last reported that it leads
 	progress map[int]progress // by node ID
 }
+
+var _ interface {
+	product.Scripted
+	product.Pooled
+	product.LeaderQuerier
+	product.Maintainer
+	eviction.Lister
+	space.Lister
+	scrape.Exporter
+} = (*cluster)(nil)
 
 type clientKey struct {
 	kind       string
@@ -92,7 +104,7 @@ func (r *request) locate(err error) error {
 // Hide implements [product.Scripted].
 func (c *cluster) Hide(text string) string { return c.hide(text) }
 
-// InfoServers implements the interface of [eviction.ServersOf].
+// InfoServers implements [eviction.Lister].
 func (c *cluster) InfoServers() (servers []eviction.Server) {
 	if c.Driver(c.vars) != kindRESP {
 		return nil

@@ -39,6 +39,12 @@ type conn struct {
 	conversations sync.Pool // of *pooledConversation
 }
 
+var _ interface {
+	product.Observable
+	product.Starter
+	product.Pipeliner
+} = (*conn)(nil)
+
 // Close implements [product.Conn].
 func (c *conn) Close() error {
 	if c.spare == nil {
@@ -175,6 +181,8 @@ type processConn struct {
 	close   context.CancelFunc
 	see     func(request, reply string) // may be nil
 }
+
+var _ product.Observable = (*processConn)(nil)
 
 // Observe implements [product.Observable].
 func (c *processConn) Observe(see func(request, reply string)) { c.see = c.binding.sanitized(see) }

@@ -217,7 +217,7 @@ func tlsFromEnv(names []string) (*tls.Config, error) {
 	return loadTLS(paths)
 }
 
-// Metrics implements the interface of [scrape.SourceOf].
+// Metrics implements [scrape.Exporter].
 func (c *cluster) Metrics() *scrape.Source {
 	e := c.metrics
 	if e == nil {

@@ -43,7 +43,7 @@ func (c *compiler) spaceQuery(s *spaceSpec) *spaceQuery {
 	}
 }
 
-// SpaceServers implements the interface of [space.ServersOf]. Without the section "space", it uses the metrics db_size
+// SpaceServers implements [space.Lister]. Without the section "space", it uses the metrics db_size
 // and db_quota, or else INFO.
 func (c *cluster) SpaceServers() (servers []space.Server) {
 	if c.space == nil && c.exports(scraped.DatabaseSize) && c.exports(scraped.DatabaseQuota) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -224,7 +225,7 @@ func (c *cluster) generate(ctx context.Context, o loadgen.Options, s *samples) e
 		return s.generate(ctx, o, target)
 	}
 
-	target, err := c.Client(o.Clock)
+	target, err := c.Client(o.Clock, connpool.Size{})
 	if err != nil {
 		return err
 	}

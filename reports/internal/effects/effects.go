@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -164,7 +165,7 @@ func (e *Effects) qualify(c change) change {
 		return c
 	}
 
-	bound := c.key == analysis.Key{Name: analysis.Throughput} && (c.Low == nil) != (c.High == nil)
+	bound := c.key == analysis.Key{Name: metric.Throughput} && (c.Low == nil) != (c.High == nil)
 	axes, _ := analysis.Axes(e.arms[0].Name)
 	for _, axis := range axes {
 		all := e.levels(axis)

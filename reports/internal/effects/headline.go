@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -87,7 +88,7 @@ func (e *Effects) Outcome() Headline {
 	// throughput already names the systems.
 	key := e.metrics[0]
 	top := e.on(key)[0]
-	if key.OfFault() || key.At == analysis.AllPoints || (top.Axis == "system" && key.Name != analysis.ResponseP50) {
+	if key.OfFault() || key.At == analysis.AllPoints || (top.Axis == "system" && key.Name != metric.ResponseP50) {
 		return Headline{}
 	}
 

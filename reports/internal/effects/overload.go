@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -177,7 +178,7 @@ func (e *Effects) overloadVerdict(d duel, name func(string) string) string {
 // onlyOfferedRate reports whether a metric is the throughput of open loops that all kept up, which is no property of
 // the arms.
 func (e *Effects) onlyOfferedRate(key analysis.Key, arms []string) bool {
-	return key == analysis.Key{Name: analysis.Throughput} && !slices.ContainsFunc(e.arms, func(a *model.Arm) bool {
+	return key == analysis.Key{Name: metric.Throughput} && !slices.ContainsFunc(e.arms, func(a *model.Arm) bool {
 		return slices.Contains(arms, a.Name) && (a.Steady == nil || a.Overloaded)
 	})
 }

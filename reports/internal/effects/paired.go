@@ -30,7 +30,7 @@ func (e *Effects) pairedKeys() (keys []analysis.Key) {
 
 	place := func(k analysis.Key) int {
 		if k.Name == metric.CommitP50 { // next to the median response time
-			k.Name = analysis.ResponseP50
+			k.Name = metric.ResponseP50
 		}
 		if i := slices.Index(e.metrics, k); i >= 0 {
 			return i

@@ -38,7 +38,7 @@ func (e *Effects) answerKeys(arms []string) []analysis.Key {
 	})
 	if slices.Contains(keys, analysis.Key{Name: metric.SlowestOf100}) { // one stall can set the other tail metrics
 		keys = slices.DeleteFunc(keys, func(k analysis.Key) bool {
-			return k.Name == analysis.TailMean || k.Name == analysis.ResponseP99
+			return k.Name == metric.TailMean || k.Name == metric.ResponseP99
 		})
 	}
 	return keys[:min(len(keys), answerRowsMax)]

@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -70,7 +71,7 @@ func electionBounds(kind string) bool {
 // Metrics returns the key of the outage metric for each fault kind.
 func (s *Trials) Metrics() (keys []analysis.Key) {
 	for _, kind := range s.Kinds {
-		keys = append(keys, analysis.Key{Name: analysis.Outage, At: kind})
+		keys = append(keys, analysis.Key{Name: metric.Outage, At: kind})
 	}
 	return keys
 }

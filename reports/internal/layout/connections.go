@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
@@ -16,7 +17,7 @@ const ClientsFact = "Clients"
 // connections describes how the load reached the servers. It lists the arms if they differ in their client, or by a
 // factor of two in their pipeline depth. Results of earlier releases do not record it.
 func connections(s *model.Study) string {
-	var all result.Connections
+	var all connpool.Usage
 	var depths []float64
 	var each, clients []string
 	for _, a := range s.Arms {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/effects"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -94,7 +95,7 @@ func Open(s *model.Study, c Chapter, e *effects.Effects) (Opening, []page.Block)
 		}
 		o.Title, o.Charts, later = h.Title, slices.Insert(o.Charts, at, later...), nil
 		own := o.Lead[:min(1, len(o.Lead))]
-		if h.Metric == analysis.Outage { // keep the sentence about the election timeout's share of the outage
+		if h.Metric == metric.Outage { // keep the sentence about the election timeout's share of the outage
 			o.Lead = append(own, h.Lead[:min(1, len(h.Lead))]...)
 		} else if o.Lead = h.Lead; len(h.Lead) == 0 {
 			o.Lead = own

@@ -64,8 +64,8 @@ func Workload(s *model.Study) string {
 // Metrics lists the metrics of the steady state. Throughput is included only if an arm was overloaded.
 func Metrics() []analysis.Key {
 	return []analysis.Key{
-		{Name: analysis.Throughput}, {Name: analysis.ResponseP50}, {Name: metric.ResponseP90}, {Name: metric.SlowestOf100},
-		{Name: analysis.TailMean}, {Name: analysis.ResponseP99},
+		{Name: metric.Throughput}, {Name: metric.ResponseP50}, {Name: metric.ResponseP90}, {Name: metric.SlowestOf100},
+		{Name: metric.TailMean}, {Name: metric.ResponseP99},
 		{Name: metric.ReadResponseP50}, {Name: metric.WriteResponseP50},
 	}
 }

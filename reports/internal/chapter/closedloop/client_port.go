@@ -35,7 +35,7 @@ func (l *loops) clientPortMetrics(headline point) (keys []analysis.Key) {
 	}
 	for _, at := range slices.Concat(l.points...) {
 		if at != headline {
-			keys = append(keys, at.key(analysis.Throughput))
+			keys = append(keys, at.key(metric.Throughput))
 		}
 	}
 	return append(keys, headline.key(metric.CPU))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/effects"
 	"github.com/raftmark/raftmark/reports/internal/faults"
@@ -198,13 +199,13 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	}
 
 	c.Metrics = append([]analysis.Key{
-		at.key(analysis.Throughput), {Name: analysis.Throughput, At: analysis.AllPoints},
-		at.key(analysis.ServiceP50), at.key(analysis.ServiceP99),
+		at.key(metric.Throughput), {Name: metric.Throughput, At: analysis.AllPoints},
+		at.key(metric.ServiceP50), at.key(metric.ServiceP99),
 	}, f.Metrics()...)
 	c.Metrics = append(c.Metrics, l.clientPortMetrics(at)...)
 	if analysis.ComparesPeaksByRun(s.Result) { // the headline ratio, in place of the mean over the levels
 		c.Metrics = slices.DeleteFunc(c.Metrics, func(k analysis.Key) bool { return k.At == analysis.AllPoints })
-		c.Metrics = slices.Insert(c.Metrics, 0, analysis.Key{Name: analysis.Throughput, At: analysis.BestLevel})
+		c.Metrics = slices.Insert(c.Metrics, 0, analysis.Key{Name: metric.Throughput, At: analysis.BestLevel})
 	}
 	l.effects = effects.Of(s, c.Metrics)
 	c.Sections = []page.Section{l.section(), f.Section()}
@@ -260,7 +261,7 @@ func (l *loops) ranking(at point) string {
 		arm := func(v model.Value) *model.Arm {
 			return l.Arms[slices.IndexFunc(l.Arms, func(a *model.Arm) bool { return format.Arm(a.Plain()) == v.Label })]
 		}
-		if !l.effects.Separates(at.key(analysis.Throughput), arm(all[0]), arm(all[1])) {
+		if !l.effects.Separates(at.key(metric.Throughput), arm(all[0]), arm(all[1])) {
 			text += ", but the difference is inconclusive"
 		}
 		return text

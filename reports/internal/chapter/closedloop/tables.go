@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
@@ -86,7 +87,7 @@ func (l *loops) section() page.Section {
 
 	var rates []analysis.Key
 	for _, at := range slices.Concat(l.points...) {
-		rates = append(rates, at.key(analysis.Throughput))
+		rates = append(rates, at.key(metric.Throughput))
 	}
 
 	open, work := l.openTables()

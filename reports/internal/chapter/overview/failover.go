@@ -10,8 +10,8 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -72,7 +72,7 @@ func (p Part) outageDifference(arms []*model.Arm) (sentence, brief string) {
 	kills := len(arms[0].Outages(result.KindLeaderKill))
 	for i, side := range arms[1:] {
 		kills += len(side.Outages(result.KindLeaderKill))
-		c, ok := p.armRatio(analysis.Outage, arms[i], side)
+		c, ok := p.armRatio(metric.Outage, arms[i], side)
 		if !ok {
 			continue
 		}

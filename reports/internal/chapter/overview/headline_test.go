@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports"
@@ -165,7 +166,7 @@ func TestPartsAgreeWithTheHeadline(t *testing.T) {
 		}
 
 		if part == overview.Capacity { // the fixture's part latency has faults, and its report compares those
-			peak, _ := analysis.PeakRatio(stored, &stored.Summary.Arms[1], &stored.Summary.Arms[2], analysis.Throughput)
+			peak, _ := analysis.PeakRatio(stored, &stored.Summary.Arms[1], &stored.Summary.Arms[2], metric.Throughput)
 			reporttest.Contains(t, peak.Bounds(), interval(1))
 			reporttest.Contains(t, reporttest.Read(t, filepath.Join(path, "report", "report.md")),
 				format.Significant(peak.Low)+" – "+format.Significant(peak.High))

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -98,7 +99,7 @@ func (p Part) peak(d *page.Excerpt) {
 
 	var ratios []string
 	for _, x := range chain(p.transports()) {
-		if c, ok := p.ratio(analysis.Throughput, x); ok && p.onFirstScreen == "" {
+		if c, ok := p.ratio(metric.Throughput, x); ok && p.onFirstScreen == "" {
 			ratios = append(ratios, x.String()+" is "+c.Brief())
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -73,7 +74,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		Opening:  o,
 		Question: "What is the highest rate that the cluster sustains, and at what latency?",
 		Load:     steady.Load(s, "rising rates"),
-		Metrics:  []analysis.Key{{Name: analysis.Throughput, At: analysis.Knee}},
+		Metrics:  []analysis.Key{{Name: metric.Throughput, At: analysis.Knee}},
 		Tables: []*table.Table{kneeTable(s, all), confirmTable(s, first.Method == result.MethodDescent),
 			shareTable(s, all), operationsTable(s, all)},
 		Sections: []page.Section{{

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -16,7 +17,7 @@ import (
 func roundTripBars(s *model.Study, size, inFlight int) page.Block {
 	var panel plot.BarPanel
 	for _, a := range armsOf(s) {
-		key := analysis.Key{Name: analysis.ServiceP50, At: analysis.ExchangePoint(result.ModeEcho, size, inFlight)}
+		key := analysis.Key{Name: metric.ServiceP50, At: analysis.ExchangePoint(result.ModeEcho, size, inFlight)}
 		for _, m := range analysis.Metrics(s.Result, &a.Arm) {
 			if m.Key == key {
 				panel.Bars = append(panel.Bars, plot.Bar{Label: a.Label, Value: *model.Median(m.Values), Runs: m.Values})
@@ -31,7 +32,7 @@ func roundTripBars(s *model.Study, size, inFlight int) page.Block {
 }
 
 // panel plots a metric against message size, with one line per arm.
-func panel(s *model.Study, mode string, inFlight int, of metric) plot.Panel {
+func panel(s *model.Study, mode string, inFlight int, of statistic) plot.Panel {
 	p := plot.Panel{Title: pointName(mode, inFlight)}
 	for _, a := range armsOf(s) {
 		series := plot.PanelSeries{Label: a.Label}

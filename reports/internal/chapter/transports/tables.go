@@ -14,7 +14,7 @@ import (
 )
 
 // bySize returns a table with one row per message size and one column per arm.
-func bySize(s *model.Study, name, mode string, inFlight int, of metric, text func(float64) string) *table.Table {
+func bySize(s *model.Study, name, mode string, inFlight int, of statistic, text func(float64) string) *table.Table {
 	t := format.Table(name+". Values are medians over runs, with 95% confidence intervals.", 1, "size")
 	for _, a := range armsOf(s) {
 		t.Columns = append(t.Columns, table.Column{Name: a.Label})

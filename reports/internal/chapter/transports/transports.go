@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/effects"
 	"github.com/raftmark/raftmark/reports/internal/layout"
@@ -22,8 +23,8 @@ func Is(s *model.Study) bool { return len(armsOf(s)) > 0 }
 // size.
 const anyWindow = 0
 
-// metric extracts one statistic from a measurement.
-type metric func(*result.ExchangeCell) result.Median
+// statistic extracts one statistic from a measurement.
+type statistic func(*result.ExchangeCell) result.Median
 
 func roundTrip(c *result.ExchangeCell) result.Median { return c.P50Us }
 func bandwidth(c *result.ExchangeCell) result.Median { return c.BytesPerS }
@@ -39,7 +40,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	}
 	c.Caveats = layout.Sentences(layout.RankUnfair, bias(s)...)
 
-	medians := func(mode string, size, inFlight int, of metric, format func(float64) string) model.Values {
+	medians := func(mode string, size, inFlight int, of statistic, format func(float64) string) model.Values {
 		return s.Values(func(a *model.Arm) *float64 {
 			if cell := cellOf(a, mode, size, inFlight); cell != nil {
 				return of(cell).Median
@@ -48,8 +49,8 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		}, format)
 	}
 
-	trips := keysOf(s, analysis.ServiceP50, result.ModeEcho, 1)
-	rates := keysOf(s, analysis.Throughput, result.ModeStream, anyWindow)
+	trips := keysOf(s, metric.ServiceP50, result.ModeEcho, 1)
+	rates := keysOf(s, metric.Throughput, result.ModeStream, anyWindow)
 	c.Metrics = slices.Concat(across(trips), across(rates))
 	if sizes := sizesOf(s, result.ModeEcho); len(sizes) > 0 {
 		size := nearest(sizes, 256)
