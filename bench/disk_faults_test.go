@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // TestDiskFaultsEndToEnd injects a leader disk stall, a slow leader disk and a power loss into real processes.
@@ -18,7 +18,8 @@ func TestDiskFaultsEndToEnd(t *testing.T) {
 	s.Load.Rate, s.DiskStallMax = 300, scenario.StallLimit(300*time.Millisecond)
 	s.Trial.Watch = scenario.Duration(700 * time.Millisecond)
 	s.Faults = []scenario.FaultPlan{
-		{Kind: fault.LeaderDiskStall, Trials: 1}, {Kind: fault.LeaderDiskSlow, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1},
+		{Kind: faultkind.LeaderDiskStall, Trials: 1}, {Kind: faultkind.LeaderDiskSlow, Trials: 1},
+		{Kind: faultkind.PowerLoss, Trials: 1},
 	}
 	outcome, err := Run(t.Context(), Options{
 		Scenario:      s,
@@ -65,7 +66,7 @@ func TestSlowDiskDelaysRepliesIfLeaderWaitsForSync(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "result")
 	s := toyScenario(t)
 	s.Raft.AwaitLeaderSync, s.Trial.Watch = true, scenario.Duration(700*time.Millisecond)
-	s.Faults = []scenario.FaultPlan{{Kind: fault.LeaderDiskSlow, Trials: 1}}
+	s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderDiskSlow, Trials: 1}}
 	o := Options{Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 40 * ms}
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
@@ -94,7 +95,7 @@ func trialOf(t *testing.T, r *result.Result, kind string) (result.Trial, result.
 // checkDiskFaultTrials checks the trials with a stalled and with a slow leader disk.
 func checkDiskFaultTrials(t *testing.T, r *result.Result) {
 	t.Helper()
-	stallTrial, summary := trialOf(t, r, fault.LeaderDiskStall)
+	stallTrial, summary := trialOf(t, r, faultkind.LeaderDiskStall)
 	// The exact time at which the leader steps down is not checked here, because on a busy host the stalled sync may start
 	// long before the fault is recorded, or an election may be in progress. TestLeadershipIsTransferredIfCompactionHangs
 	// and related tests check that time with a virtual clock.
@@ -109,7 +110,7 @@ func checkDiskFaultTrials(t *testing.T, r *result.Result) {
 
 func checkSlowDisk(t *testing.T, r *result.Result, medianMinUs float64) {
 	t.Helper()
-	slowDiskTrial, summary := trialOf(t, r, fault.LeaderDiskSlow)
+	slowDiskTrial, summary := trialOf(t, r, faultkind.LeaderDiskSlow)
 	if slowDiskTrial.CommitUs >= 0 { // a busy host caused a leader change, so the slow disk was no longer the leader's
 		t.Logf("skipping the latency check because the leader changed in trial %+v", slowDiskTrial)
 	} else if slowDiskTrial.HealUs-slowDiskTrial.InjectUs < 700_000 || summary.Under == nil ||
@@ -122,7 +123,7 @@ func checkSlowDisk(t *testing.T, r *result.Result, medianMinUs float64) {
 
 func checkPowerLoss(t *testing.T, r *result.Result) {
 	t.Helper()
-	powerLossTrial, summary := trialOf(t, r, fault.PowerLoss)
+	powerLossTrial, summary := trialOf(t, r, faultkind.PowerLoss)
 	if powerLossTrial.Terms < 1 || powerLossTrial.FirstWriteUs <= powerLossTrial.HealUs || powerLossTrial.OutageMs < 700 {
 		t.Errorf("got trial %+v, want an outage of at least 700 ms and a successful write after power returns",
 			powerLossTrial)

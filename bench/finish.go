@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -271,7 +272,7 @@ func bounds(arm *result.Arm) (findings []result.Finding) {
 		slices.ContainsFunc(arm.Open, func(p result.OpenPoint) bool { return p.Disturbed }), "latency")
 	add(slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed }), "throughput")
 	add(slices.ContainsFunc(arm.Faults, func(f result.FaultSummary) bool {
-		return f.Disturbed && f.Kind != result.KindNoOp
+		return f.Disturbed && f.Kind != faultkind.NoOp
 	}), "outage")
 	return findings
 }

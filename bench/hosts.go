@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/calibrate"
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/internal/hosts"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/transportkind"
 )
@@ -52,7 +52,7 @@ func (o Options) validateHosts() error {
 // deletes returns the kind of the scenario's first fault that deletes pods, or "" if there is none.
 func (o Options) deletes() string {
 	for _, plan := range o.Scenario.Faults {
-		if fault.Of(plan.Kind).Pods {
+		if faultkind.TraitsOf(plan.Kind).Pods {
 			return plan.Kind
 		}
 	}

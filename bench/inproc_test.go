@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/server"
@@ -132,7 +133,7 @@ func TestInprocLeaderStopCausesFailover(t *testing.T) {
 		t.Errorf("baseline: got fault results %+v and validity messages %q, want no trials and a note", baselineArm.Faults,
 			baselineArm.Validity)
 	}
-	if len(raftmarkArm.Faults) != 1 || raftmarkArm.Faults[0].Kind != result.KindLeaderStop ||
+	if len(raftmarkArm.Faults) != 1 || raftmarkArm.Faults[0].Kind != faultkind.LeaderStop ||
 		raftmarkArm.Faults[0].Trials != 2 {
 		t.Fatalf("got fault results %+v, want 2 leader-stop trials; findings:\n%s", raftmarkArm.Faults,
 			strings.Join(raftmarkArm.Validity, "\n"))

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
@@ -18,8 +18,8 @@ func TestLinkFaultsEndToEnd(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	for transport, kinds := range map[string][]string{
-		"tcp":  {fault.LeaderIsolate, fault.PartialPartition},
-		"quic": {fault.LeaderIsolateRecv},
+		"tcp":  {faultkind.LeaderIsolate, faultkind.PartialPartition},
+		"quic": {faultkind.LeaderIsolateRecv},
 	} {
 		t.Run(transport, func(t *testing.T) {
 			t.Parallel()
@@ -84,7 +84,7 @@ func checkLinkTrial(t *testing.T, r *result.Result, kind string) {
 	if summary.Under == nil || summary.Under.OK == 0 {
 		t.Errorf("%s: got %+v, want client statistics during the fault", kind, summary.Under)
 	}
-	if fault.Of(kind).Election == fault.ElectionSure {
+	if faultkind.TraitsOf(kind).Election == faultkind.ElectionSure {
 		// The outage can be shorter than the election timeout, which starts at the last heartbeat before the fault.
 		if trial.CommitUs < trial.InjectUs || trial.Terms < 1 || trial.OutageMs < 50 {
 			t.Errorf("%s: got %+v, want a new leader and an outage", kind, trial)

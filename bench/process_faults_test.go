@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // TestProcessFaultsEndToEnd runs one trial of each process fault, except the leader kill, on real processes: a pause,
@@ -22,8 +22,9 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 	s.Trial.Watch = scenario.Duration(300 * time.Millisecond)
 	s.Faults = nil
 	for _, kind := range []string{
-		fault.LeaderPause, fault.LeaderShutdown, fault.LeaderTransfer, fault.FollowerKill, fault.FollowerSlow,
-		fault.RollingRestart, fault.Chaos,
+		faultkind.LeaderPause, faultkind.LeaderShutdown, faultkind.LeaderTransfer, faultkind.FollowerKill,
+		faultkind.FollowerSlow,
+		faultkind.RollingRestart, faultkind.Chaos,
 	} {
 		s.Faults = append(s.Faults, scenario.FaultPlan{Kind: kind, Trials: 1})
 	}
@@ -82,19 +83,19 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 // checkLeaderChangeTrials checks the trials of the faults that replace the leader.
 func checkLeaderChangeTrials(t *testing.T, r *result.Result) {
 	t.Helper()
-	pauseTrial, summary := trialOf(t, r, fault.LeaderPause)
+	pauseTrial, summary := trialOf(t, r, faultkind.LeaderPause)
 	if pauseTrial.CommitUs < pauseTrial.InjectUs || pauseTrial.Terms < 1 || pauseTrial.OutageMs < 50 ||
 		pauseTrial.HealUs < pauseTrial.CommitUs ||
 		summary.Under == nil {
 		t.Errorf("got %+v, want a new leader while the old one is paused", pauseTrial)
 	}
 
-	for _, kind := range []string{fault.LeaderShutdown, fault.LeaderTransfer} {
+	for _, kind := range []string{faultkind.LeaderShutdown, faultkind.LeaderTransfer} {
 		trial, summary := trialOf(t, r, kind)
 		if trial.CommandUs != trial.InjectUs || trial.CommitUs < trial.InjectUs || trial.Terms < 1 || summary.Under != nil {
 			t.Errorf("%s: got %+v, want a new leader to commit after the fault was injected", kind, trial)
 		}
-		if healed := trial.HealUs >= 0; healed != (kind == fault.LeaderShutdown) {
+		if healed := trial.HealUs >= 0; healed != (kind == faultkind.LeaderShutdown) {
 			t.Errorf("%s: got heal time %d us, want a heal time for a shutdown and none for a transfer", kind, trial.HealUs)
 		}
 		// The leader announces a transfer before its successor campaigns. The announcement counts as the detection time.
@@ -108,7 +109,7 @@ func checkLeaderChangeTrials(t *testing.T, r *result.Result) {
 // checkTrialsWithoutOutage checks the trials of faults that should not interrupt service to clients.
 func checkTrialsWithoutOutage(t *testing.T, r *result.Result) {
 	t.Helper()
-	for _, kind := range []string{fault.FollowerKill, fault.FollowerSlow} {
+	for _, kind := range []string{faultkind.FollowerKill, faultkind.FollowerSlow} {
 		trial, summary := trialOf(t, r, kind)
 		if trial.CommitUs >= 0 { // a busy host caused a leader change
 			t.Logf("the leader changed unexpectedly in trial %+v", trial)
@@ -118,15 +119,15 @@ func checkTrialsWithoutOutage(t *testing.T, r *result.Result) {
 		}
 	}
 
-	for _, kind := range []string{fault.RollingRestart, fault.Chaos} {
+	for _, kind := range []string{faultkind.RollingRestart, faultkind.Chaos} {
 		trial, summary := trialOf(t, r, kind)
 		if trial.HealUs <= trial.InjectUs || trial.CommitUs != -1 || trial.LeaderlessMs != -1 || summary.Under == nil {
 			t.Errorf("%s: got %+v, want a positive duration and no failover phases", kind, trial)
 		}
-		if kind == fault.RollingRestart && trial.Terms < 1 {
+		if kind == faultkind.RollingRestart && trial.Terms < 1 {
 			t.Errorf("rolling restart: the term advanced by %d, want at least 1 because the leader was restarted", trial.Terms)
 		}
-		if hasSeed := strings.HasPrefix(trial.Note, "seed "); hasSeed != (kind == fault.Chaos) {
+		if hasSeed := strings.HasPrefix(trial.Note, "seed "); hasSeed != (kind == faultkind.Chaos) {
 			t.Errorf("%s: got trial note %q, want a seed in the note only for the chaos fault", kind, trial.Note)
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
@@ -107,7 +107,7 @@ func TestSafetyScenarioOmitsUnsupportedFaults(t *testing.T) {
 	s.Nodes = 1
 	o := Options{Scenario: s}
 	findings, err := o.fitSafety(t.Context(), nil)
-	if got := o.Scenario.Faults; err != nil || len(got) != 1 || got[0].Kind != fault.PowerLoss {
+	if got := o.Scenario.Faults; err != nil || len(got) != 1 || got[0].Kind != faultkind.PowerLoss {
 		t.Errorf("with one node: got faults %v and error %v, want only a power loss", got, err)
 	}
 	if len(findings) != len(s.Faults)-1 || findings[0].Code != finding.LeftOut {

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // Each built-in scenario has a one-sentence description and a plausible planned duration.
@@ -38,7 +38,7 @@ func TestFailureScenariosCoverAllFaultKinds(t *testing.T) {
 		}
 		faultPlans = append(faultPlans, s.Faults...)
 	}
-	for _, kind := range fault.Kinds() {
+	for _, kind := range faultkind.Names() {
 		if !slices.ContainsFunc(faultPlans, func(p scenario.FaultPlan) bool { return p.Kind == kind }) {
 			t.Errorf("no failure scenario has a trial of %s", kind)
 		}

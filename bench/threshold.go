@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -101,7 +101,7 @@ func parseLimit(text string, unit metric.Unit) (float64, error) {
 }
 
 // thresholdKinds are the kinds of faults that a threshold can name.
-func thresholdKinds() []string { return append(fault.Kinds(), result.KindLeaderStop) }
+func thresholdKinds() []string { return append(faultkind.Names(), faultkind.LeaderStop) }
 
 // Held is the outcome of checking a threshold against an arm.
 type Held string
@@ -180,7 +180,7 @@ func (t Threshold) notMeasured() error {
 }
 
 func (t Threshold) namesFault(kind string) bool {
-	return t.name.OfFault() && (t.name.At == kind || (t.name.At == "" && kind != fault.NoOp))
+	return t.name.OfFault() && (t.name.At == kind || (t.name.At == "" && kind != faultkind.NoOp))
 }
 
 // plannedTrials returns the trials per run of each kind of fault that the threshold names.
@@ -188,12 +188,12 @@ func (t Threshold) plannedTrials(s Scenario) map[string]int {
 	trials := map[string]int{}
 	always := t.name.Metric != metric.Leaderless
 	for _, p := range s.Faults {
-		if t.namesFault(p.Kind) && (always || (!result.Survived(p.Kind) && !result.Mixed(p.Kind))) {
+		if t.namesFault(p.Kind) && (always || (!faultkind.Survived(p.Kind) && !faultkind.IsMixed(p.Kind))) {
 			trials[p.Kind] += p.Trials
 		}
 	}
-	if t.name.Metric == metric.Outage && s.Stops != nil && t.namesFault(result.KindLeaderStop) {
-		trials[result.KindLeaderStop] = s.Stops.Trials
+	if t.name.Metric == metric.Outage && s.Stops != nil && t.namesFault(faultkind.LeaderStop) {
+		trials[faultkind.LeaderStop] = s.Stops.Trials
 	}
 	return trials
 }
@@ -260,7 +260,7 @@ func (t Threshold) Decidable(s Scenario) error {
 		for _, kind := range thresholdKinds() {
 			if n, ok := trials[kind]; ok && n*runs < needed {
 				key := "--trials"
-				if kind == result.KindLeaderStop {
+				if kind == faultkind.LeaderStop {
 					key = "stops.trials"
 				}
 				return refuse(n*runs, "trials of "+kind, fmt.Sprintf("set %s to %d", key, (needed+runs-1)/runs))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {
@@ -12,7 +13,7 @@ func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {
 	bound := result.Arm{
 		Steady: &result.Steady{ResponseUs: latency(27118), CommitUs: latency(20_000), Disturbed: true, DiskBytes: 2 << 20},
 		Closed: []result.ClosedPoint{{Proposers: 1, PerS: 1000, N: 1000, Disturbed: true}},
-		Faults: []result.FaultSummary{{Kind: result.KindLeaderKill, OutageMs: latency(300), Disturbed: true}},
+		Faults: []result.FaultSummary{{Kind: faultkind.LeaderKill, OutageMs: latency(300), Disturbed: true}},
 	}
 
 	oneBusyRun := result.Arm{
@@ -71,10 +72,10 @@ func TestThresholdPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T)
 	search := result.SaturationRun{KneePerS: new(1000.0), WholePerS: new(100.0), Bound: result.BoundSystem}
 	knee := result.Arm{Saturation: &result.Saturation{Runs: []result.SaturationRun{search}}}
 	kills := result.Arm{Faults: []result.FaultSummary{
-		{Kind: result.KindLeaderKill, OutageMs: q(100), Undisturbed: &result.UndisturbedTrials{OutageMs: q(2)}},
+		{Kind: faultkind.LeaderKill, OutageMs: q(100), Undisturbed: &result.UndisturbedTrials{OutageMs: q(2)}},
 	}}
 	fewKills := result.Arm{Faults: []result.FaultSummary{{
-		Kind:        result.KindLeaderKill,
+		Kind:        faultkind.LeaderKill,
 		OutageMs:    result.Quantiles{N: 72, P95: new(100.0)},
 		Undisturbed: &result.UndisturbedTrials{OutageMs: result.Quantiles{N: 71, P90: new(50.0), Max: new(150.0)}},
 	}}}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // A limit between the bounds of a coarse outage is undecided. Bounds that are close do not weaken a threshold.
@@ -25,7 +26,7 @@ func TestThresholdOnCoarseOutage(t *testing.T) {
 		}
 
 		got, line := threshold.Check(result.Arm{Faults: []result.FaultSummary{{
-			Kind:        result.KindLeaderKill,
+			Kind:        faultkind.LeaderKill,
 			Trials:      10,
 			OutageMs:    result.Quantiles{N: 10, P50: new(400.0)},
 			OutageLowMs: result.Quantiles{N: 10, P50: &c.lowMs},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/outage"
@@ -52,7 +53,7 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 	for _, f := range arm.Faults {
 		q, _ := t.quantiles(metric.Fault, &f)
 		expected := t.name.Metric == metric.Outage ||
-			(result.ElectionFollows(f.Kind) && (!t.name.Definition().Optional || f.NoFailover != nil))
+			(faultkind.ElectionFollows(f.Kind) && (!t.name.Definition().Optional || f.NoFailover != nil))
 		if t.namesFault(f.Kind) && (q.N > 0 || expected) {
 			all = append(all, subject{
 				name:       f.Kind,

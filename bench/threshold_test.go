@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 func TestThresholds(t *testing.T) {
@@ -70,10 +71,10 @@ func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 		SteadyRuns: []result.SteadyRun{{Run: 1, ResponseUs: quantiles(3000, 800)},
 			{Run: 2, ResponseUs: quantiles(3000, 7000)}, {Run: 3}},
 		Faults: []result.FaultSummary{
-			{Kind: result.KindLeaderKill, OutageMs: quantiles(10, 420), LeaderlessMs: quantiles(10, 300)},
-			{Kind: result.KindFollowerKill, OutageMs: quantiles(10, 4)}, // the cluster always had a leader
-			{Kind: result.KindPowerLoss, OutageMs: quantiles(10, 2600), LeaderlessMs: quantiles(10, 2500)},
-			{Kind: result.KindLeaderPause, OutageMs: result.Quantiles{N: 3}},
+			{Kind: faultkind.LeaderKill, OutageMs: quantiles(10, 420), LeaderlessMs: quantiles(10, 300)},
+			{Kind: faultkind.FollowerKill, OutageMs: quantiles(10, 4)}, // the cluster always had a leader
+			{Kind: faultkind.PowerLoss, OutageMs: quantiles(10, 2600), LeaderlessMs: quantiles(10, 2500)},
+			{Kind: faultkind.LeaderPause, OutageMs: result.Quantiles{N: 3}},
 		},
 	}
 
@@ -108,8 +109,8 @@ func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 	faultFree.Name = "fault-free"
 	withFaults := faultFree
 	withFaults.Faults = []scenario.FaultPlan{
-		{Kind: result.KindLeaderKill, Trials: 1}, {Kind: result.KindNoOp, Trials: 1},
-		{Kind: result.KindFollowerKill, Trials: 1}, {Kind: result.KindChaos, Trials: 1},
+		{Kind: faultkind.LeaderKill, Trials: 1}, {Kind: faultkind.NoOp, Trials: 1},
+		{Kind: faultkind.FollowerKill, Trials: 1}, {Kind: faultkind.Chaos, Trials: 1},
 	}
 
 	for text, wantMeasurable := range map[string][2]bool{ // measurable without faults, and with faults
@@ -157,7 +158,7 @@ func TestThresholdOnTrialsWithoutFailover(t *testing.T) {
 		}
 		outcome, explanation := threshold.Check(result.Arm{Faults: []result.FaultSummary{
 			{
-				Kind:       result.KindLeaderKill,
+				Kind:       faultkind.LeaderKill,
 				Trials:     3,
 				NoFailover: &result.NoFailover{Trials: c.trialsWithoutFailover, WithinMs: 7000},
 			},
@@ -175,7 +176,7 @@ func TestThresholdOnTrialsWithoutFailover(t *testing.T) {
 func TestThresholdOnOutageLowerBound(t *testing.T) {
 	outageMs := 500.0
 	arm := result.Arm{Faults: []result.FaultSummary{
-		{Kind: result.KindLeaderKill, Trials: 1, OutageMs: result.Quantiles{N: 1, Max: &outageMs}, OutageLowerBound: true},
+		{Kind: faultkind.LeaderKill, Trials: 1, OutageMs: result.Quantiles{N: 1, Max: &outageMs}, OutageLowerBound: true},
 	}}
 	for text, want := range map[string]Held{
 		"outage.max<1s":   HeldUnknown,
@@ -242,7 +243,7 @@ func TestThroughputThreshold(t *testing.T) {
 func TestThresholdReportsRequiredSampleSize(t *testing.T) {
 	s := scenario.Default()
 	s.Name, s.Runs, s.Load.Rate, s.Steady = "small", 3, 100, scenario.Duration(10*time.Second)
-	s.Faults = []scenario.FaultPlan{{Kind: result.KindLeaderKill, Trials: 4}, {Kind: result.KindNoOp, Trials: 1}}
+	s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 4}, {Kind: faultkind.NoOp, Trials: 1}}
 	for text, want := range map[string]string{
 		"outage<1s":        "",
 		"outage.max<1s":    "",

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -22,7 +22,7 @@ func TestExperimentThroughHostAgents(t *testing.T) {
 	s := toyScenario(t)
 	s.Placement = PlacementRemote
 	s.Transport = server.TransportTLS
-	s.Faults = []scenario.FaultPlan{{Kind: fault.LeaderKill, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1}}
+	s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}, {Kind: faultkind.PowerLoss, Trials: 1}}
 	host := "local:" + hostDir
 	outcome, err := Run(t.Context(), Options{
 		Scenario:      s,
@@ -54,7 +54,7 @@ func TestExperimentThroughHostAgents(t *testing.T) {
 	}
 
 	checkManifestHosts(t, r)
-	for _, kind := range []string{fault.LeaderKill, fault.PowerLoss} {
+	for _, kind := range []string{faultkind.LeaderKill, faultkind.PowerLoss} {
 		trial, _ := trialOf(t, r, kind)
 		if trial.InjectUs < trial.CommandUs || trial.CommitUs < trial.InjectUs || trial.Terms < 1 || trial.HealUs < 0 {
 			t.Errorf("%s: got trial %+v, want a new leader after the fault took effect", kind, trial)

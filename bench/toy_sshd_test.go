@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // systemPath is a shell prefix that adds the sbin directories to PATH.
@@ -80,7 +80,7 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 	if arm := r.Summary.Arms[0]; arm.Safety.Lost != 0 || arm.Safety.Acked < 200 {
 		t.Errorf("got %+v, want at least 200 writes and none lost", arm.Safety)
 	}
-	if trial, _ := trialOf(t, r, fault.LeaderKill); trial.CommitUs < trial.InjectUs {
+	if trial, _ := trialOf(t, r, faultkind.LeaderKill); trial.CommitUs < trial.InjectUs {
 		t.Errorf("got %+v, want a new leader", trial)
 	}
 

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
@@ -64,7 +64,7 @@ func hostedOptions(t *testing.T) (o Options, hostDirs []string) {
 	}
 
 	s := toyScenario(t)
-	s.Faults = []scenario.FaultPlan{{Kind: fault.LeaderKill, Trials: 1}}
+	s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}}
 	s, _ = OnTestbed(s, "hosted")
 	s.Vars = map[string]string{"text": awkwardText}
 
@@ -110,7 +110,7 @@ func TestSystemFileRunsOnHostsAndLeavesNothing(t *testing.T) {
 	}
 
 	checkManifestHosts(t, r)
-	if trial, _ := trialOf(t, r, fault.LeaderKill); trial.InjectUs < trial.CommandUs || trial.HealUs < 0 {
+	if trial, _ := trialOf(t, r, faultkind.LeaderKill); trial.InjectUs < trial.CommandUs || trial.HealUs < 0 {
 		t.Errorf("got trial %+v, want a kill and a restart", trial)
 	}
 	if got := r.Manifest.Systems[0].HostVersions; !slices.Equal(got, []string{"1.0", "1.0", "1.1"}) {
@@ -196,9 +196,9 @@ func TestSystemOnHostsRejectsWhatNeedsOneHost(t *testing.T) {
 	}
 
 	for want, change := range map[string]func(*Options){
-		`"leader-isolate": must be left out with placement remote`:    withFault(fault.LeaderIsolate),
-		`"leader-disk-stall": must be left out with placement remote`: withFault(fault.LeaderDiskStall),
-		`"power-loss": must be left out with placement remote`:        withFault(fault.PowerLoss),
+		`"leader-isolate": must be left out with placement remote`:    withFault(faultkind.LeaderIsolate),
+		`"leader-disk-stall": must be left out with placement remote`: withFault(faultkind.LeaderDiskStall),
+		`"power-loss": must be left out with placement remote`:        withFault(faultkind.PowerLoss),
 
 		"links are emulated and cut only on one host":     func(o *Options) { o.Scenario.Link.Delay = Duration(ms) },
 		"disks are emulated only on one host":             func(o *Options) { o.Scenario.SyncDelay = Duration(ms) },

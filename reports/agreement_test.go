@@ -17,6 +17,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
@@ -120,7 +121,7 @@ func samplesByMetric(r *result.Result, a result.Arm) map[string][]float64 {
 	}
 
 	for _, t := range r.Trials {
-		if us, peak := 1e3*t.OutageMs, 0.0; t.Arm == a.Name && t.Kind == result.KindNoOp {
+		if us, peak := 1e3*t.OutageMs, 0.0; t.Arm == a.Name && t.Kind == faultkind.NoOp {
 			add(map[string]*float64{"control": &us})
 		} else if t.Arm == a.Name {
 			for _, b := range r.Timeline {

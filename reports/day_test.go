@@ -11,6 +11,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
@@ -101,7 +102,7 @@ func stretchToDay(dir string, r *result.Result) error {
 
 // opsOfDay returns all operations around the trials that the report draws individually, and a sample around the others.
 func opsOfDay(trials []result.Trial, random *rand.Rand) (ops []result.OpRow) {
-	kills := slices.DeleteFunc(slices.Clone(trials), func(t result.Trial) bool { return t.Kind == result.KindNoOp })
+	kills := slices.DeleteFunc(slices.Clone(trials), func(t result.Trial) bool { return t.Kind == faultkind.NoOp })
 	ranked := slices.SortedStableFunc(slices.Values(kills), func(a, b result.Trial) int {
 		return cmp.Compare(a.OutageMs, b.OutageMs)
 	})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports"
@@ -87,7 +88,7 @@ func TestInvalidArmDoesNotHideTheOthers(t *testing.T) {
 	search := func(a *result.Arm) {
 		a.Closed = nil
 		a.ClosedRuns = nil
-		a.Coverage = []result.FaultCoverage{{Fault: result.KindLeaderKill, Injected: 4}}
+		a.Coverage = []result.FaultCoverage{{Fault: faultkind.LeaderKill, Injected: 4}}
 		a.Safety = result.Safety{Acked: 10, Checkable: 10, CheckedOps: 500, Linearizable: result.SafetyOK}
 	}
 

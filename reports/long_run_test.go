@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/series"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
@@ -30,7 +31,7 @@ func writeDay(t *testing.T, dir string) {
 			i.Add(series.Activity{Kind: series.WriteStall, Node: 3}, i.Slowest)
 		}
 		if n%10 == 5 {
-			i.Add(series.Activity{Kind: series.Fault, Name: result.KindLeaderKill}, i.Slowest)
+			i.Add(series.Activity{Kind: series.Fault, Name: faultkind.LeaderKill}, i.Slowest)
 			i.Add(series.Activity{Kind: series.Election, Node: 1}, i.Span)
 		}
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
@@ -57,7 +58,7 @@ func TestOverviewReportsSmallestSample(t *testing.T) {
 	o := manyArmsAndFaults()
 	o.Amend = func(s *result.Summary, trials *[]result.Trial) {
 		*trials = slices.DeleteFunc(*trials, func(t result.Trial) bool {
-			return (t.Kind == result.KindLeaderPause && t.Trial > 2) || t.Kind == result.KindFlapping && t.Arm == s.Arms[0].Name
+			return (t.Kind == faultkind.LeaderPause && t.Trial > 2) || t.Kind == faultkind.Flapping && t.Arm == s.Arms[0].Name
 		})
 		for i := range s.Arms {
 			arm := &s.Arms[i]

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
@@ -19,7 +20,7 @@ func manyArmsAndFaults() resulttest.Options {
 		Noops:   1,
 		RatePS:  50,
 		SteadyS: 2,
-		More:    []string{result.KindLeaderPause, result.KindPowerLoss, result.KindFollowerKill, result.KindFlapping},
+		More:    []string{faultkind.LeaderPause, faultkind.PowerLoss, faultkind.FollowerKill, faultkind.Flapping},
 	}
 }
 

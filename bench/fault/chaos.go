@@ -27,8 +27,8 @@ const (
 // chaosKinds returns the fault kinds that a chaos trial chooses from. Each consists of a single step.
 func chaosKinds() []string {
 	var kinds []string
-	for _, kind := range Kinds() {
-		if t := Of(kind); !t.Mixed && !t.Lab && !t.Pods && !t.Power && kind != NoOp {
+	for _, kind := range faultkind.Names() {
+		if t := faultkind.TraitsOf(kind); !t.Mixed && !t.Lab && !t.Pods && !t.Power && kind != faultkind.NoOp {
 			kinds = append(kinds, kind)
 		}
 	}

@@ -9,8 +9,8 @@
 // effect when it is requested, because a new leader is serving before the old process exits.
 //
 // Check verifies the effect: the process has exited or stopped, another node is the leader, or an fsync or a message
-// has been affected. [NoOp] is the experimental control. It injects nothing, and so shows the overhead of the
-// measurement itself. [Of] returns the traits of a kind.
+// has been affected. [faultkind.NoOp] is the experimental control. It injects nothing, and so shows the overhead of the
+// measurement itself. [faultkind.TraitsOf] returns the traits of a kind.
 //
 // # Obligations of the caller
 //

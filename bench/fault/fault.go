@@ -136,33 +136,33 @@ func New(kind string, o Options) (Fault, error) {
 	}
 
 	switch kind {
-	case LeaderKill:
+	case faultkind.LeaderKill:
 		return &kill{}, nil
-	case LeaderPause:
+	case faultkind.LeaderPause:
 		return &pause{}, nil
-	case LeaderShutdown:
+	case faultkind.LeaderShutdown:
 		return &shutdown{}, nil
-	case LeaderTransfer:
+	case faultkind.LeaderTransfer:
 		return &leaderTransfer{}, nil
-	case FollowerKill:
+	case faultkind.FollowerKill:
 		return &kill{victim{follower: true, seed: o.Seed}}, nil
-	case FollowerSlow:
+	case faultkind.FollowerSlow:
 		return &followerSlow{victim: victim{follower: true, seed: o.Seed}}, nil
-	case RollingRestart:
+	case faultkind.RollingRestart:
 		return &rollingRestart{}, nil
-	case Chaos:
+	case faultkind.Chaos:
 		return newChaos(o), nil
-	case LeaderIsolate:
+	case faultkind.LeaderIsolate:
 		return &links{plan: isolate(LinkCut{Send: true, Receive: true})}, nil
-	case LeaderIsolateSend:
+	case faultkind.LeaderIsolateSend:
 		return &links{plan: isolate(LinkCut{Send: true})}, nil
-	case LeaderIsolateRecv:
+	case faultkind.LeaderIsolateRecv:
 		return &links{plan: isolate(LinkCut{Receive: true})}, nil
-	case PartialPartition:
+	case faultkind.PartialPartition:
 		return &links{plan: loseOne}, nil
-	case Bridge:
+	case faultkind.Bridge:
 		return &links{plan: bridge}, nil
-	case Flapping:
+	case faultkind.Flapping:
 		return &links{plan: isolate(LinkCut{
 			Send:    true,
 			Receive: true,
@@ -170,23 +170,23 @@ func New(kind string, o Options) (Fault, error) {
 			FlapMax: flapMax,
 			Seed:    o.Seed,
 		})}, nil
-	case LeaderDiskStall:
+	case faultkind.LeaderDiskStall:
 		return &leaderDisk{}, nil
-	case LeaderDiskSlow:
+	case faultkind.LeaderDiskSlow:
 		slow := &leaderDisk{}
 		slow.fault.Delay = o.Delay
 		return slow, nil
-	case HostLoss:
+	case faultkind.HostLoss:
 		return &hostLoss{}, nil
-	case PodDelete:
+	case faultkind.PodDelete:
 		return &podDelete{}, nil
-	case PowerLoss:
+	case faultkind.PowerLoss:
 		return &powerLoss{}, nil
 	case faultkind.LeaderPowerLoss:
 		return &leaderPowerLoss{}, nil
-	case NoOp:
+	case faultkind.NoOp:
 		return noOp{}, nil
 	default:
-		return nil, fmt.Errorf("fault kind %q: must be one of %v", kind, Kinds())
+		return nil, fmt.Errorf("fault kind %q: must be one of %v", kind, faultkind.Names())
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // fakeCluster is a fake cluster of sleep(1) processes with node 2 as the leader. A hit is a sync or message that a
@@ -169,7 +171,7 @@ func (s *fakeCluster) prepareFault(kind string, o Options) Fault {
 
 func TestLeaderKill(t *testing.T) {
 	c := startFakeCluster(t, 3)
-	f := c.prepareFault(LeaderKill, Options{})
+	f := c.prepareFault(faultkind.LeaderKill, Options{})
 	injection, err := f.Inject(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
@@ -194,7 +196,7 @@ func TestLeaderKill(t *testing.T) {
 func TestLeaderKillFailsWithoutLeader(t *testing.T) {
 	c := startFakeCluster(t, 1)
 	c.leader = 0
-	f, err := New(LeaderKill, Options{})
+	f, err := New(faultkind.LeaderKill, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -205,7 +207,7 @@ func TestLeaderKillFailsWithoutLeader(t *testing.T) {
 
 func TestNoOpDoesNothing(t *testing.T) {
 	c := startFakeCluster(t, 2)
-	f, err := New(NoOp, Options{})
+	f, err := New(faultkind.NoOp, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -222,7 +224,7 @@ func TestNoOpDoesNothing(t *testing.T) {
 
 func TestPowerLoss(t *testing.T) {
 	c := startFakeCluster(t, 3)
-	f := c.prepareFault(PowerLoss, Options{})
+	f := c.prepareFault(faultkind.PowerLoss, Options{})
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although all nodes are running")
 	}
@@ -257,8 +259,9 @@ func TestLeaderDiskFaults(t *testing.T) {
 		opts Options
 		want time.Duration
 	}{
-		{LeaderDiskStall, Options{Delay: time.Second}, 0}, {LeaderDiskSlow, Options{}, 20 * time.Millisecond},
-		{LeaderDiskSlow, Options{Delay: time.Second}, time.Second},
+		{faultkind.LeaderDiskStall, Options{Delay: time.Second}, 0},
+		{faultkind.LeaderDiskSlow, Options{}, 20 * time.Millisecond},
+		{faultkind.LeaderDiskSlow, Options{Delay: time.Second}, time.Second},
 	} {
 		c := startFakeCluster(t, 3)
 		f := c.prepareFault(test.name, test.opts)
@@ -283,7 +286,7 @@ func TestCheckFailsIfDiskFaultAffectsNoOperation(t *testing.T) {
 	c := startFakeCluster(t, 1)
 	c.leader = 1
 	c.faultsHaveNoEffect = true
-	f := c.prepareFault(LeaderDiskStall, Options{})
+	f := c.prepareFault(faultkind.LeaderDiskStall, Options{})
 	if _, err := f.Inject(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
@@ -295,15 +298,15 @@ func TestCheckFailsIfDiskFaultAffectsNoOperation(t *testing.T) {
 }
 
 func TestEveryFaultKindCanBeCreatedAndIsDescribed(t *testing.T) {
-	for _, kind := range Kinds() {
-		if _, err := New(kind, Options{}); err != nil || Describe(kind) == "unknown" {
-			t.Errorf("%s: got error %v and description %q, want no error and a description", kind, err, Describe(kind))
+	for _, kind := range faultkind.Names() {
+		if _, err := New(kind, Options{}); err != nil || faultkind.Describe(kind) == "unknown" {
+			t.Errorf("%s: got error %v and description %q, want no error and a description", kind, err, faultkind.Describe(kind))
 		}
 	}
-	if _, err := New(LeaderDiskSlow, Options{Delay: -1}); err == nil {
+	if _, err := New(faultkind.LeaderDiskSlow, Options{Delay: -1}); err == nil {
 		t.Error("New accepted a negative delay")
 	}
-	if _, err := New("meteor", Options{}); err == nil || slices.Contains(Kinds(), "meteor") {
+	if _, err := New("meteor", Options{}); err == nil || slices.Contains(faultkind.Names(), "meteor") {
 		t.Error("New accepted an unknown kind")
 	}
 }

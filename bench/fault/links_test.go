@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 func TestLinkFaults(t *testing.T) {
@@ -23,13 +25,13 @@ func TestLinkFaults(t *testing.T) {
 		nodes int
 		want  map[uint64][]LinkCut
 	}{
-		{LeaderIsolate, 3, map[uint64][]LinkCut{2: cutsTo(0)}},
-		{LeaderIsolateSend, 3, map[uint64][]LinkCut{2: {{Send: true}}}},
-		{LeaderIsolateRecv, 3, map[uint64][]LinkCut{2: {{Receive: true}}}},
-		{PartialPartition, 3, map[uint64][]LinkCut{2: cutsTo(1)}},
-		{Bridge, 3, map[uint64][]LinkCut{2: cutsTo(1)}},
-		{Bridge, 5, map[uint64][]LinkCut{2: cutsTo(3, 4), 1: cutsTo(3, 4)}}, // node 5 bridges the groups {1, 2} and {3, 4}
-		{Flapping, 3, map[uint64][]LinkCut{2: {{
+		{faultkind.LeaderIsolate, 3, map[uint64][]LinkCut{2: cutsTo(0)}},
+		{faultkind.LeaderIsolateSend, 3, map[uint64][]LinkCut{2: {{Send: true}}}},
+		{faultkind.LeaderIsolateRecv, 3, map[uint64][]LinkCut{2: {{Receive: true}}}},
+		{faultkind.PartialPartition, 3, map[uint64][]LinkCut{2: cutsTo(1)}},
+		{faultkind.Bridge, 3, map[uint64][]LinkCut{2: cutsTo(1)}},
+		{faultkind.Bridge, 5, map[uint64][]LinkCut{2: cutsTo(3, 4), 1: cutsTo(3, 4)}}, // node 5 bridges the groups {1, 2} and {3, 4}
+		{faultkind.Flapping, 3, map[uint64][]LinkCut{2: {{
 			Send:    true,
 			Receive: true,
 			FlapMin: 50 * time.Millisecond,
@@ -60,7 +62,7 @@ func TestLinkFaults(t *testing.T) {
 func TestIneffectiveLinkFaultsFail(t *testing.T) {
 	s := startFakeCluster(t, 3)
 	s.faultsHaveNoEffect = true
-	f := s.prepareFault(LeaderIsolate, Options{})
+	f := s.prepareFault(faultkind.LeaderIsolate, Options{})
 	if _, err := f.Inject(t.Context(), s); err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +74,7 @@ func TestIneffectiveLinkFaultsFail(t *testing.T) {
 	}
 
 	fiveNodes := startFakeCluster(t, 5)
-	f = fiveNodes.prepareFault(Bridge, Options{})
+	f = fiveNodes.prepareFault(faultkind.Bridge, Options{})
 	if _, _, err := fiveNodes.Kill(t.Context(), 2); err != nil {
 		t.Fatal(err)
 	}

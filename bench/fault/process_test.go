@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
@@ -96,7 +97,7 @@ func (s *fakeCluster) injectFault(kind string, o Options) (Fault, Injection) {
 
 func TestLeaderPause(t *testing.T) {
 	c := startFakeCluster(t, 3)
-	f, injection := c.injectFault(LeaderPause, Options{})
+	f, injection := c.injectFault(faultkind.LeaderPause, Options{})
 	if err := f.Check(t.Context(), c); err != nil {
 		t.Error(err)
 	}
@@ -114,7 +115,7 @@ func TestLeaderPause(t *testing.T) {
 // If another process resumes the paused node early, the fault is shorter than reported, so Heal must fail.
 func TestPauseResumedEarlyIsAnError(t *testing.T) {
 	c := startFakeCluster(t, 3)
-	f, _ := c.injectFault(LeaderPause, Options{})
+	f, _ := c.injectFault(faultkind.LeaderPause, Options{})
 	if err := c.Resume(t.Context(), 2); err != nil {
 		t.Fatal(err)
 	}
@@ -125,7 +126,7 @@ func TestPauseResumedEarlyIsAnError(t *testing.T) {
 
 func TestLeaderShutdownAndTransfer(t *testing.T) {
 	c := startFakeCluster(t, 3)
-	f, injection := c.injectFault(LeaderShutdown, Options{})
+	f, injection := c.injectFault(faultkind.LeaderShutdown, Options{})
 	if injection.Node != 2 || injection.Effective != injection.Commanded || len(injection.Steps) != 2 ||
 		injection.Steps[1].At <= injection.Commanded {
 		t.Errorf("got injection %+v, want it to take effect at the command time, with the process exit as a later step",
@@ -141,14 +142,14 @@ func TestLeaderShutdownAndTransfer(t *testing.T) {
 		t.Error("Check passed although the node is running")
 	}
 
-	f, injection = c.injectFault(LeaderTransfer, Options{})
+	f, injection = c.injectFault(faultkind.LeaderTransfer, Options{})
 	if err := f.Check(t.Context(), c); err != nil || c.leader != 3 || injection.Node != 2 || len(c.processes) != 3 {
 		t.Errorf("got Check error %v, leader %d and injection %+v; want a transfer from node 2 to node 3", err, c.leader,
 			injection)
 	}
 
 	c.faultsHaveNoEffect = true
-	f, _ = c.injectFault(LeaderTransfer, Options{})
+	f, _ = c.injectFault(faultkind.LeaderTransfer, Options{})
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although the leader did not change")
 	}
@@ -159,7 +160,7 @@ func TestFollowerKill(t *testing.T) {
 	c := startFakeCluster(t, 3)
 	killedNodes := map[uint64]bool{}
 	for seed := range uint64(8) {
-		f, injection := c.injectFault(FollowerKill, Options{Seed: seed})
+		f, injection := c.injectFault(faultkind.FollowerKill, Options{Seed: seed})
 		killedNodes[injection.Node] = true
 		if err := f.Check(t.Context(), c); err != nil || c.Running(injection.Node) || len(c.processes) != 2 {
 			t.Fatalf("got Check error %v and %d running nodes, want only node %d killed", err, len(c.processes), injection.Node)
@@ -178,7 +179,7 @@ func TestFollowerKill(t *testing.T) {
 
 func TestFollowerSlow(t *testing.T) {
 	c := startFakeCluster(t, 3)
-	f, injection := c.injectFault(FollowerSlow, Options{Seed: 1})
+	f, injection := c.injectFault(faultkind.FollowerSlow, Options{Seed: 1})
 	if err := f.Check(t.Context(), c); err != nil {
 		t.Error(err)
 	}
@@ -195,7 +196,7 @@ func TestFollowerSlow(t *testing.T) {
 // The slow-follower fault pauses a follower repeatedly. It must fail if the follower's process has exited.
 func TestFollowerSlowFailsIfProcessExits(t *testing.T) {
 	c := startFakeCluster(t, 3)
-	f, injection := c.injectFault(FollowerSlow, Options{})
+	f, injection := c.injectFault(faultkind.FollowerSlow, Options{})
 	c.mu.Lock()
 	_, _, err := c.Kill(t.Context(), injection.Node)
 	c.mu.Unlock()
@@ -215,7 +216,7 @@ func TestFollowerSlowFailsIfProcessExits(t *testing.T) {
 func TestRollingRestart(t *testing.T) {
 	c := startFakeCluster(t, 3)
 	originalProcesses := maps.Clone(c.processes)
-	f := c.prepareFault(RollingRestart, Options{})
+	f := c.prepareFault(faultkind.RollingRestart, Options{})
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed before anything was restarted")
 	}
@@ -258,11 +259,12 @@ func TestChaos(t *testing.T) {
 		}
 	}
 
-	if len(kinds) != len(chaosKinds()) || kinds[Chaos] || kinds[NoOp] || kinds[RollingRestart] {
+	if len(kinds) != len(chaosKinds()) || kinds[faultkind.Chaos] || kinds[faultkind.NoOp] ||
+		kinds[faultkind.RollingRestart] {
 		t.Errorf("got fault kinds %v over all seeds, want each of %v", kinds, chaosKinds())
 	}
 	c := startFakeCluster(t, 3)
-	f := c.prepareFault(Chaos, Options{Seed: 7})
+	f := c.prepareFault(faultkind.Chaos, Options{Seed: 7})
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed before the injection")
 	}
@@ -289,12 +291,12 @@ func TestChaos(t *testing.T) {
 func TestChaosFailsIfOneFaultHasNoEffect(t *testing.T) {
 	c := startFakeCluster(t, 3)
 	f := newChaos(Options{})
-	f.plan = []chaosStep{{kind: LeaderTransfer, hold: chaosHoldMin}}
+	f.plan = []chaosStep{{kind: faultkind.LeaderTransfer, hold: chaosHoldMin}}
 	c.faultsHaveNoEffect = true
 	if err := f.Prepare(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := f.Inject(t.Context(), c); err == nil || !strings.Contains(err.Error(), LeaderTransfer) {
+	if _, err := f.Inject(t.Context(), c); err == nil || !strings.Contains(err.Error(), faultkind.LeaderTransfer) {
 		t.Errorf("got %v, want an error that names the failed fault", err)
 	}
 	if err := f.Check(t.Context(), c); err == nil {

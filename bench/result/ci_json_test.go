@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
@@ -18,7 +19,7 @@ func TestCIFilesListMeasurementsOnlyForValidResults(t *testing.T) {
 		Name:   "transport=tcp",
 		Steady: &Steady{ResponseUs: Quantiles{N: 100, P50: pointerTo(900)}}, // too few samples for a p99
 		Closed: []ClosedPoint{{Proposers: 8, PayloadBytes: 128, PerS: 5000, N: 1000, P50Us: 1500, P99Us: pointerTo(4000)}},
-		Faults: []FaultSummary{{Kind: KindLeaderKill, Trials: 10, OutageMs: Quantiles{N: 10, P50: pointerTo(310)}}},
+		Faults: []FaultSummary{{Kind: faultkind.LeaderKill, Trials: 10, OutageMs: Quantiles{N: 10, P50: pointerTo(310)}}},
 	}
 
 	arm.Validity = []string{"run 2: the generator was late", "warning: steal"}
@@ -91,7 +92,7 @@ func TestCIEntryMarksCoarseOutage(t *testing.T) {
 		455: "n=10",
 	} {
 		c := ciEntriesOfArms([]Arm{{Faults: []FaultSummary{{
-			Kind:        KindLeaderKill,
+			Kind:        faultkind.LeaderKill,
 			OutageMs:    Quantiles{N: 10, P50: new(458.0)},
 			OutageLowMs: Quantiles{N: 10, P50: &lowMs},
 		}}}})

@@ -1,6 +1,10 @@
 package result
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/faultkind"
+)
 
 // For an even number of samples, earlier releases stored the lower of the two middle values as the median.
 // correctMedians replaces such a median with the mean of the two, and leaves other stored values unchanged.
@@ -8,7 +12,8 @@ func TestStoredMediansAreCorrected(t *testing.T) {
 	quantiles := func(n int, p50 float64) Quantiles { return Quantiles{N: n, P50: &p50} }
 	r := &Result{}
 	for i, ms := range []float64{400, 100, 300, 200, 600, 500} {
-		r.Trials = append(r.Trials, Trial{Arm: "a", Kind: KindLeaderKill, OutageMs: ms, LeaderlessMs: -1, LatencyDebtOpS: ms})
+		r.Trials = append(r.Trials, Trial{Arm: "a", Kind: faultkind.LeaderKill, OutageMs: ms, LeaderlessMs: -1,
+			LatencyDebtOpS: ms})
 		r.Exchange = append(r.Exchange, ExchangeRow{Arm: "a", Run: i + 1, Mode: ModeEcho, P50Us: ms})
 	}
 
@@ -16,7 +21,7 @@ func TestStoredMediansAreCorrected(t *testing.T) {
 	r.Summary.Arms = []Arm{{
 		Name: "a",
 		Faults: []FaultSummary{{
-			Kind:           KindLeaderKill,
+			Kind:           faultkind.LeaderKill,
 			OutageMs:       quantiles(6, 300),
 			LatencyDebtOpS: quantiles(6, 310),
 			LeaderlessMs:   quantiles(5, 300),

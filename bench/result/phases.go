@@ -1,5 +1,7 @@
 package result
 
+import "github.com/raftmark/raftmark/internal/faultkind"
+
 // The phases of a trial (see R12 in docs/explanation/methodology.md). Unless noted otherwise, each phase starts when
 // the previous one ends.
 const (
@@ -66,15 +68,15 @@ func (t Trial) spans() map[string]int64 {
 	}
 
 	switch {
-	case t.Kind == KindNoOp:
+	case t.Kind == faultkind.NoOp:
 		return phases
-	case Survived(t.Kind), Mixed(t.Kind): // recovery is measured from the time the fault is healed
+	case faultkind.Survived(t.Kind), faultkind.IsMixed(t.Kind): // recovery is measured from the time the fault is healed
 		span(PhaseRecover, t.HealUs, t.RecoverUs)
 		span(PhaseCatchUp, t.HealUs, t.CaughtUpUs)
 		return phases
 	case t.CommitUs >= 0:
 		t.failover(span)
-	case t.Kind == KindPowerLoss:
+	case t.Kind == faultkind.PowerLoss:
 		span(PhaseFirstWrite, t.HealUs, t.FirstWriteUs)
 	}
 
@@ -85,7 +87,7 @@ func (t Trial) spans() map[string]int64 {
 
 // failover calls span for each phase of a leader change.
 func (t Trial) failover(span func(name string, from, to int64)) {
-	if t.Kind == KindPowerLoss { // all nodes are down, so there is no detection phase
+	if t.Kind == faultkind.PowerLoss { // all nodes are down, so there is no detection phase
 		span(PhaseRestart, t.HealUs, t.DetectUs)
 		span(PhaseFirstWrite, t.HealUs, t.FirstWriteUs)
 	} else {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
@@ -17,7 +18,7 @@ import (
 // between those hosts.
 func TestPhasesShorterThanClockErrorAreOmitted(t *testing.T) {
 	trial := result.Trial{
-		Kind:       result.KindLeaderKill,
+		Kind:       faultkind.LeaderKill,
 		InjectUs:   1000,
 		DetectUs:   201_000,
 		ElectUs:    201_500,
@@ -87,7 +88,7 @@ func TestTrialsWithoutClockErrorBoundKeepAllPhases(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	i := slices.IndexFunc(r.Trials, func(t result.Trial) bool { return t.Kind == result.KindLeaderKill })
+	i := slices.IndexFunc(r.Trials, func(t result.Trial) bool { return t.Kind == faultkind.LeaderKill })
 	if got := r.Trials[i]; got.ClockBoundUs != 0 || len(got.PhasesMs()) != 6 {
 		t.Errorf("got trial %+v with phases %v, want a clock error bound of 0 and all 6 phases", got, got.PhasesMs())
 	}

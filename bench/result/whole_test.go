@@ -9,6 +9,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
@@ -72,7 +73,7 @@ func TestMostlyDisturbedResultOfAnEarlierReleaseQuotesAllOfItsTime(t *testing.T)
 
 	bins := []TimelineBin{
 		{Arm: "a", WidthUs: 15e5, Phase: "steady"},
-		{Arm: "a", StartUs: 15e5, WidthUs: 15e5, Phase: KindLeaderKill, Offered: 1},
+		{Arm: "a", StartUs: 15e5, WidthUs: 15e5, Phase: faultkind.LeaderKill, Offered: 1},
 	}
 	arm := Arm{
 		Name:       "a",

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -60,7 +61,7 @@ func (r *Result) correctOutages() {
 func writeGap(t *Trial, writes []int64) (from, to int64, exact bool) {
 	switch {
 	case len(writes) == 0:
-	case t.CommitUs < 0 && t.Kind != KindNoOp:
+	case t.CommitUs < 0 && t.Kind != faultkind.NoOp:
 		// Without the time of an election, the stored times may lie anywhere in the trial.
 		from, to = longestGap(writes, max(t.CommandUs, t.InjectUs), t.EndUs)
 		return from, to, to < t.EndUs

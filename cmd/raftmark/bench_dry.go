@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/view/format"
 )
@@ -44,7 +44,7 @@ func (f *benchFlags) printDryRun(cmd *cobra.Command, scenarios []bench.Scenario)
 		}
 
 		for _, plan := range s.Faults {
-			if fault.Of(plan.Kind).Lab {
+			if faultkind.TraitsOf(plan.Kind).Lab {
 				if err := netlab.CanForget(); err != nil {
 					return fmt.Errorf("fault %s: %w", plan.Kind, err)
 				}

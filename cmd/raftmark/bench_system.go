@@ -15,8 +15,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/commands/equalize"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
@@ -190,7 +190,7 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 		}
 
 		possible := func(plan bench.FaultPlan) bool {
-			return plan.Kind != fault.NoOp && testbed.Unsupported(p, plan.Kind) == ""
+			return plan.Kind != faultkind.NoOp && testbed.Unsupported(p, plan.Kind) == ""
 		}
 		if !slices.ContainsFunc(on.Faults, possible) { // only control trials would remain, so validation rejects it
 			continue
@@ -232,7 +232,7 @@ func (f *benchFlags) omitLocalFaults(s *bench.Scenario) {
 		_, why := applies.Match(applies.Refused, applies.OfFault(plan.Kind), []string{applies.Remote})
 		return why
 	}
-	possible := func(plan bench.FaultPlan) bool { return plan.Kind != fault.NoOp && whyNot(plan) == "" }
+	possible := func(plan bench.FaultPlan) bool { return plan.Kind != faultkind.NoOp && whyNot(plan) == "" }
 	if !slices.ContainsFunc(s.Faults, possible) {
 		return
 	}

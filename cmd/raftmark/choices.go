@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/choice"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/storage/faultfs"
@@ -26,7 +26,7 @@ func choicesOf(f *pflag.Flag) []string {
 	case f.Value.Type() != "string":
 		return nil
 	case f.Name == "kind":
-		return fault.Kinds()
+		return faultkind.Names()
 	case f.Name == "error":
 		return []string{faultfs.EIO, faultfs.ENOSPC}
 	case f.Name == "from":

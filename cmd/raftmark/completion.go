@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // addCompletions derives shell completions from the help texts of cmd and all its subcommands.
@@ -40,8 +40,8 @@ func valuesOf(f *pflag.Flag) cobra.CompletionFunc {
 		}
 	case f.Name == "kind":
 		var kinds []string
-		for _, kind := range fault.Kinds() {
-			kinds = append(kinds, cobra.CompletionWithDesc(string(kind), fault.Describe(kind)))
+		for _, kind := range faultkind.Names() {
+			kinds = append(kinds, cobra.CompletionWithDesc(string(kind), faultkind.Describe(kind)))
 		}
 		return cobra.FixedCompletions(kinds, cobra.ShellCompDirectiveNoFileComp)
 	case values != nil:

@@ -14,11 +14,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	sequence "github.com/raftmark/raftmark/internal/commands/overview"
 	"github.com/raftmark/raftmark/internal/commands/spacetime"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/metric"
@@ -167,8 +167,8 @@ func listTopics() ([]topic, error) {
 		scripts = append(scripts, []string{name, shortened(spacetime.Describe(name), listWidth)})
 	}
 
-	for _, kind := range fault.Kinds() {
-		faults = append(faults, []string{string(kind), fault.Describe(kind)})
+	for _, kind := range faultkind.Names() {
+		faults = append(faults, []string{string(kind), faultkind.Describe(kind)})
 	}
 	for _, p := range bench.LinkProfiles() {
 		networks = append(networks, []string{p.Name, p.About, p.Link.String()})

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/internal/testkit/need"
@@ -181,7 +181,7 @@ func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 // fuseUnavailableError returns an error if this host cannot mount a FUSE disk. Any other error fails the test.
 func fuseUnavailableError(t *testing.T) error {
 	t.Helper()
-	err := testbed.Unavailable(t.Context(), []string{fault.PowerLoss})
+	err := testbed.Unavailable(t.Context(), []string{faultkind.PowerLoss})
 	if err != nil && (!errors.Is(err, fusedisk.ErrUnavailable) || os.Getenv("RAFTMARK_REQUIRE_FUSE") != "") {
 		t.Fatal(err)
 	}

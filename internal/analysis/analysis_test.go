@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -22,7 +23,7 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 	metricOf := func(name, pointName string, values ...float64) Metric {
 		return Metric{Key: Key{name, pointName}, Group: stats.Group{Values: values}}
 	}
-	const closedLoopPoint, leaderKill = "proposers=8,payload=128B", result.KindLeaderKill
+	const closedLoopPoint, leaderKill = "proposers=8,payload=128B", faultkind.LeaderKill
 	point := result.ClosedPoint{Proposers: 8, PayloadBytes: 128, PerS: 900, P50Us: 70}
 
 	for name, c := range map[string]struct {
@@ -53,10 +54,10 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 			}},
 		},
 		"fault trials": {
-			arm: result.Arm{Faults: []result.FaultSummary{{Kind: leaderKill}, {Kind: result.KindNoOp}}},
+			arm: result.Arm{Faults: []result.FaultSummary{{Kind: leaderKill}, {Kind: faultkind.NoOp}}},
 			r: result.Result{Trials: []result.Trial{
 				{Kind: leaderKill, OutageMs: 3, LeaderlessMs: 2}, {Kind: leaderKill, OutageMs: 9, NoFailoverMs: 7},
-				{Kind: result.KindNoOp, OutageMs: 1}, {Arm: "other", Kind: leaderKill, OutageMs: 1},
+				{Kind: faultkind.NoOp, OutageMs: 1}, {Arm: "other", Kind: leaderKill, OutageMs: 1},
 			}},
 			want: []Metric{
 				{Key: Key{metric.Outage, leaderKill}, Group: stats.Group{Values: []float64{3000, 7000}, LowerBound: true}},

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 func TestUndisturbedValuesKeepTheirRounds(t *testing.T) {
@@ -13,14 +14,14 @@ func TestUndisturbedValuesKeepTheirRounds(t *testing.T) {
 		Config: map[string]any{"interleave": "slices"},
 		Steady: &result.Steady{},
 		Closed: []result.ClosedPoint{{}},
-		Faults: []result.FaultSummary{{Kind: result.KindLeaderKill, Undisturbed: &result.UndisturbedTrials{}}},
+		Faults: []result.FaultSummary{{Kind: faultkind.LeaderKill, Undisturbed: &result.UndisturbedTrials{}}},
 	}
 
 	for _, ms := range []float64{0, 50, 0} {
 		run := result.SteadyRun{ResponseUs: result.Quantiles{P50: new(1.0)}, Disturbed: ms > 0}
 		arm.SteadyRuns = append(arm.SteadyRuns, run)
 		arm.ClosedRuns = append(arm.ClosedRuns, []result.ClosedPoint{{PerS: 1, Disturbed: ms > 0}})
-		r.Trials = append(r.Trials, result.Trial{Kind: result.KindLeaderKill, OutageMs: 200, DisturbedMs: ms})
+		r.Trials = append(r.Trials, result.Trial{Kind: faultkind.LeaderKill, OutageMs: 200, DisturbedMs: ms})
 	}
 
 	undisturbed := UndisturbedMetrics(r, arm)

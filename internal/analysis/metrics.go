@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -191,7 +192,7 @@ func (ms *metrics) addKnee(arm *result.Arm) {
 
 func (ms *metrics) addFaults(r *result.Result, arm *result.Arm) {
 	for _, f := range arm.Faults {
-		if f.Kind == result.KindNoOp {
+		if f.Kind == faultkind.NoOp {
 			continue
 		}
 

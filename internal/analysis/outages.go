@@ -2,6 +2,7 @@ package analysis
 
 import (
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/outage"
 )
@@ -11,7 +12,7 @@ import (
 func OutageBounds(trials []result.Trial, kind, name string) (s outage.Sample) {
 	for i := range trials {
 		switch t := &trials[i]; {
-		case t.Kind != kind || kind == result.KindNoOp:
+		case t.Kind != kind || kind == faultkind.NoOp:
 		case name == metric.Outage:
 			s.Add(t.OutageMs, t.OutageIdleMs)
 		case name == metric.ReadOutage && t.ReadOutageMs > 0:

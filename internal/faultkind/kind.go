@@ -112,3 +112,20 @@ func Names() []string {
 	}
 	return names
 }
+
+// Describe returns a short description of a kind.
+func Describe(name string) string {
+	if k, ok := Find(name); ok {
+		return k.Does
+	}
+	return "unknown"
+}
+
+// TraitsOf returns the traits of a kind that is to be injected. An unknown kind has the traits of [NoOp].
+func TraitsOf(name string) Traits {
+	k, ok := Find(name)
+	if !ok {
+		k, _ = Find(NoOp)
+	}
+	return k.Traits
+}

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/reports/versus"
 )
@@ -78,7 +79,7 @@ func syntheticResult(worseFamily string) *result.Result {
 			Name:       name,
 			Steady:     &result.Steady{StallUs: 50_000},
 			Saturation: &result.Saturation{},
-			Faults:     []result.FaultSummary{{Kind: result.KindLeaderKill, Trials: 6}},
+			Faults:     []result.FaultSummary{{Kind: faultkind.LeaderKill, Trials: 6}},
 		}
 
 		fillRecord(metric.Steady, arm.Steady, 0)
@@ -87,7 +88,7 @@ func syntheticResult(worseFamily string) *result.Result {
 			steady := result.SteadyRun{Run: run + 1}
 			point := result.ClosedPoint{Proposers: 8, N: 1000}
 			knee := result.SaturationRun{Bound: result.BoundSystem}
-			trial := result.Trial{Arm: name, Kind: result.KindLeaderKill}
+			trial := result.Trial{Arm: name, Kind: faultkind.LeaderKill}
 			for source, record := range map[metric.Source]any{
 				metric.Steady: &steady,
 				metric.Closed: &point,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -54,7 +55,7 @@ func (s *Study) table() *table.Table {
 				{Text: s.called(c), Href: cellsDir + "/" + c.name + "/" + result.SummaryFile}, table.Of(words(st.name)),
 			}
 			row = append(row, st.steadyCells()...)
-			row = append(row, st.outageCell(result.KindLeaderKill), st.outageCell(result.KindHostLoss), st.spuriousCell())
+			row = append(row, st.outageCell(faultkind.LeaderKill), st.outageCell(faultkind.HostLoss), st.spuriousCell())
 			t.Add(append(row, format.BadIf(c.stamp != "", cmp.Or(strings.ToLower(c.stamp), "yes")))...)
 		}
 	}

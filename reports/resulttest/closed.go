@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // ClosedOptions configures a synthetic result that compares in-process systems with the baseline, a replicated log
@@ -190,7 +191,7 @@ func (c closedSystem) stops(arm string) ([]result.FaultSummary, []result.Trial) 
 		outages = append(outages, outage)
 		all = append(all, result.Trial{
 			Arm:          arm,
-			Kind:         result.KindLeaderStop,
+			Kind:         faultkind.LeaderStop,
 			Trial:        i + 1,
 			Node:         uint64(1 + i%3),
 			PhaseUs:      -1,
@@ -216,7 +217,7 @@ func (c closedSystem) stops(arm string) ([]result.FaultSummary, []result.Trial) 
 	middle := outages[trials/2-1]
 	high := outages[trials-1]
 	return []result.FaultSummary{{
-		Kind:     result.KindLeaderStop,
+		Kind:     faultkind.LeaderStop,
 		Trials:   trials,
 		OutageMs: result.Quantiles{N: trials, Min: &low, P50: &middle, Max: &high},
 		PhasesMs: map[string]result.Quantiles{},

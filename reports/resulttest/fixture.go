@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // Options configures the size and content of a fixture.
@@ -45,7 +46,7 @@ func (o Options) WithDefaults() Options {
 		o.Arms = []string{"transport=tcp", "transport=quic"}
 	}
 	o.Seed = cmp.Or(o.Seed, 1)
-	o.Kind = cmp.Or(o.Kind, result.KindLeaderKill)
+	o.Kind = cmp.Or(o.Kind, faultkind.LeaderKill)
 	o.Durability = cmp.Or(o.Durability, result.DurabilityFsync)
 	o.Storage = cmp.Or(o.Storage, result.StorageHonest)
 	o.Trials = cmp.Or(o.Trials, 12)
@@ -172,7 +173,7 @@ func (a *arm) run() {
 			if i >= a.Trials {
 				continue
 			}
-			if result.Survived(kind) {
+			if faultkind.Survived(kind) {
 				a.slow(at, kind, i+1, leader)
 			} else {
 				next := leader%3 + 1
@@ -238,13 +239,13 @@ func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 	a.event(command, 0, "phase", kind)
 
 	verbs := [2]string{"kill", "restart"}
-	if kind == result.KindLeaderDiskStall {
+	if kind == faultkind.LeaderDiskStall {
 		verbs = [2]string{"break-disk", "heal-disk"}
 	}
-	if kind == result.KindLeaderPause {
+	if kind == faultkind.LeaderPause {
 		verbs = [2]string{"pause", "resume"}
 	}
-	if result.CutsLinks(kind) {
+	if faultkind.CutsLinks(kind) {
 		verbs = [2]string{"cut-links", "heal-links"}
 	}
 
@@ -260,7 +261,7 @@ func (a *arm) kill(at int64, kind string, n int, leader, next, term uint64) {
 	}
 
 	heal := inject + second
-	if kind == result.KindPowerLoss { // after a power loss, the nodes restart before the election
+	if kind == faultkind.PowerLoss { // after a power loss, the nodes restart before the election
 		heal = inject + 50_000
 	}
 

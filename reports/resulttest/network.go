@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // NetworkOptions configures a synthetic study of transports over a grid of emulated networks. A stack is one transport
@@ -157,8 +158,8 @@ func (o NetworkOptions) arm(stack string, rtt, loss, p99 float64) result.Arm {
 	}
 
 	a.Faults = []result.FaultSummary{
-		{Kind: result.KindLeaderKill, Trials: o.Runs, OutageMs: quantiles(kills)},
-		{Kind: result.KindHostLoss, Trials: o.Runs, OutageMs: quantiles(losses)},
+		{Kind: faultkind.LeaderKill, Trials: o.Runs, OutageMs: quantiles(kills)},
+		{Kind: faultkind.HostLoss, Trials: o.Runs, OutageMs: quantiles(losses)},
 	}
 	return a
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // minimum holds the smallest sample size at which each quantile is reported.
@@ -288,7 +289,7 @@ func (a *arm) fault(kind string) result.FaultSummary {
 		f.PhasesMs[name] = quantiles(values)
 	}
 
-	if len(a.broken) > 0 && result.Survived(kind) {
+	if len(a.broken) > 0 && faultkind.Survived(kind) {
 		f.Under = a.phase(float64(len(a.broken)), a.isBroken)
 		f.UnderStagesUs = map[string]result.Quantiles{
 			"committed": ladder(400, 900, 2_100),

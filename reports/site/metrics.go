@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	named "github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/outage"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -70,7 +71,7 @@ func measuredOf(arm *result.Arm) (all measurements) {
 	}
 	all.closed(listed)
 	for _, f := range arm.Faults {
-		if f.Kind != result.KindNoOp {
+		if f.Kind != faultkind.NoOp {
 			coarse := outage.CoarseStatistic(f.OutageLowMs.P50, f.OutageMs.P50)
 			all.cost("outage p50 after "+f.Kind, "ms", f.OutageMs.P50, 1, f.Disturbed || coarse)
 			all.cost("leaderless p50 after "+f.Kind, "ms", f.LeaderlessMs.P50, 1, f.Disturbed)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
@@ -134,7 +135,7 @@ func classOf(r *result.Result, arm *result.Arm) string {
 		config, _ := plan.(map[string]any)
 		fault := model.Settings(config)
 		delete(fault, "trials")
-		if fault["kind"] != result.KindNoOp {
+		if fault["kind"] != faultkind.NoOp {
 			class += fmt.Sprint(fault)
 		}
 	}

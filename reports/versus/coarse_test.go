@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/versus"
@@ -68,7 +69,7 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 			}
 
 			// A report's effects follow the same rule.
-			effect, ok := analysis.Ratios(r, base, fresh)(analysis.Key{Name: metric.Outage, At: result.KindLeaderKill})
+			effect, ok := analysis.Ratios(r, base, fresh)(analysis.Key{Name: metric.Outage, At: faultkind.LeaderKill})
 			if !ok || (effect.Outcome == stats.Inconclusive) != (c.verdict == versus.CannotResolve) {
 				t.Errorf("got the effect %+v, want it to agree with %q", effect, c.verdict)
 			}

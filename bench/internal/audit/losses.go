@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // lossesNamed is the maximum number of lost writes to list for an external system. Some systems lose many by design.
@@ -131,7 +131,7 @@ func (c inspection) faultIntervals(endUs int64) (all []result.WitnessFault) {
 		at := (a.At - c.Began).Microseconds()
 		end := endOf(a, actions[i:], max(a.At, c.Began+time.Duration(endUs)*time.Microsecond))
 		f := result.WitnessFault{Kind: a.Kind, Nodes: []uint64{a.Node}, FromUs: at, ToUs: (end - c.Began).Microseconds()}
-		if slices.Contains(fault.Kinds(), a.Note) {
+		if slices.Contains(faultkind.Names(), a.Note) {
 			f.Kind = a.Note
 		}
 		if last := len(all) - 1; last >= 0 && all[last].FromUs == at && all[last].Kind == f.Kind {

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -47,7 +48,7 @@ func (k *Kind) runStops(ctx context.Context, arm *experiment.Arm, number int, sy
 	go func() { ended <- generator.Run(load) }()
 	var trials []stopTrial
 	for i := range plan.Trials {
-		k.Progress.Phase(result.KindLeaderStop, i+1, plan.Trials)
+		k.Progress.Phase(faultkind.LeaderStop, i+1, plan.Trials)
 		trial, err2 := k.stopLeader(ctx, system, recent, time.Duration(plan.Settle))
 		if errors.Is(err2, errors.ErrUnsupported) {
 			arm.Report(finding.StopUnsupported, 0, finding.Values{finding.Detail: err2})
@@ -167,7 +168,7 @@ func recordStops(a *experiment.Arm, entries []loadgen.Entry, trials []stopTrial,
 		counts, _ := o.Tally(t.command, t.command, t.end)
 		a.Trials = append(a.Trials, result.Trial{
 			Arm:          a.Name,
-			Kind:         result.KindLeaderStop,
+			Kind:         faultkind.LeaderStop,
 			Trial:        len(a.Trials) + 1,
 			Node:         t.node,
 			PhaseUs:      -1,
@@ -203,7 +204,7 @@ func stopsOf(trials []result.Trial) []result.FaultSummary {
 		return nil
 	}
 	return []result.FaultSummary{{
-		Kind:     result.KindLeaderStop,
+		Kind:     faultkind.LeaderStop,
 		Trials:   len(outages),
 		OutageMs: observe.QuantilesOf(outages),
 		PhasesMs: map[string]result.Quantiles{},

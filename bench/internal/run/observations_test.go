@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -19,7 +20,7 @@ func TestFinishedRunRefusesObservations(t *testing.T) {
 		"RecordAction": func(r *Run) { r.RecordAction(result.EventKill, 1, "") },
 		"Note":         func(r *Run) { r.Note([]fault.Step{{Kind: result.EventKill}}) },
 		"EndPhase":     func(r *Run) { r.EndPhase() },
-		"AddStages":    func(r *Run) { r.AddStages(observe.StageSample{}, result.KindLeaderKill) },
+		"AddStages":    func(r *Run) { r.AddStages(observe.StageSample{}, faultkind.LeaderKill) },
 		"CountErrors":  func(r *Run) { r.CountErrors(r.NewTrace(1)) },
 		"CountReads":   func(r *Run) { r.CountReads(loadgen.Stats{}) },
 		"SetLoads":     func(r *Run) { r.SetLoads(nil, nil) },

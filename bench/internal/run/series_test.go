@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/series"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -44,7 +45,7 @@ func TestSeriesIsReadableBeforeTheResultIsWritten(t *testing.T) {
 	r.series.begin(now - time.Second)
 	r.series.Record(&loadgen.Op{Intended: now - time.Second, Done: now}) // in the warm-up
 	r.startSeries(context.Background())
-	r.Begin(result.KindLeaderKill)
+	r.Begin(faultkind.LeaderKill)
 	r.series.Record(&loadgen.Op{Intended: now, Dispatched: now + time.Millisecond, Done: now + 5*time.Millisecond})
 	r.series.Record(&loadgen.Op{Intended: now, Done: now + time.Second, Outcome: loadgen.Shed})
 	r.Begin(observe.PhaseSettle)

@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/harness/system"
@@ -180,10 +181,10 @@ func (r *syntheticRun) runWhole(ctx context.Context) {
 	r.observed.stages.TakeSteady(r.Cluster.SampleStages(ctx), r.Number, before.commit, after.commit)
 	r.offer(200 * ms)
 
-	r.Begin(result.KindLeaderKill)
+	r.Begin(faultkind.LeaderKill)
 	r.system.missing[r.system.commit-1] = true
 	r.killedAt = r.Clock.Now()
-	r.RecordAction(result.EventKill, 1, result.KindLeaderKill)
+	r.RecordAction(result.EventKill, 1, faultkind.LeaderKill)
 	r.offer(150 * ms)
 	r.elect(2)
 	r.RecordAction(result.EventRestart, 1, "")

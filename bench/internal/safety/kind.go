@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -128,6 +128,6 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 func testedDeposed(row result.FaultCoverage) bool {
 	first, _, _ := strings.Cut(row.Fault, "+")
 	return row.ToDeposed > 0 && slices.Contains([]string{
-		fault.LeaderIsolate, fault.LeaderIsolateSend, fault.LeaderIsolateRecv, fault.PartialPartition,
+		faultkind.LeaderIsolate, faultkind.LeaderIsolateSend, faultkind.LeaderIsolateRecv, faultkind.PartialPartition,
 	}, first)
 }

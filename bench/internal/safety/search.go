@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -39,8 +40,8 @@ func round(plans []scenario.FaultPlan, random *rand.Rand) (steps []step) {
 	if random != nil {
 		random.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
 	}
-	if has[fault.LeaderIsolate] && has[fault.LeaderPause] {
-		steps = slices.Insert(steps, 0, step{fault.LeaderIsolate, fault.LeaderPause})
+	if has[faultkind.LeaderIsolate] && has[faultkind.LeaderPause] {
+		steps = slices.Insert(steps, 0, step{faultkind.LeaderIsolate, faultkind.LeaderPause})
 	}
 	return steps
 }
@@ -196,7 +197,7 @@ func (r *search) overlap(
 	e.from = injection.Effective
 	r.Note(append(injection.Steps, fault.Hits(kind, e.node, c.Members(), e.from)...))
 	effective, err = r.overlap(ctx, c, s[1:], e, random)
-	if err == nil && len(s) == 1 && fault.Of(kind).WatchLeader {
+	if err == nil && len(s) == 1 && faultkind.TraitsOf(kind).WatchLeader {
 		err = r.awaitFailover(ctx, e)
 	} else if err == nil && len(s) > 1 { // on a busy host, a resumed node is slow to answer; a correct one may never
 		resumed := r.Clock.Now()
@@ -208,7 +209,7 @@ func (r *search) overlap(
 
 	effective = effective && err == nil && f.Check(ctx, c.Cluster) == nil
 	if err != nil {
-		if fault.Of(kind).Kills {
+		if faultkind.TraitsOf(kind).Kills {
 			return false, err
 		}
 		var cancel context.CancelFunc // a paused or stalled node could not exit

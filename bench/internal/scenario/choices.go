@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/choice"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/server"
 )
@@ -18,7 +18,7 @@ func (s *Scenario) normalizeFields() {
 		s.Load.Payload = Size(s.Workload().PayloadMean())
 	}
 	for i, plan := range s.Faults {
-		if kind := choice.Match(plan.Kind, fault.Kinds()...); kind != plan.Kind { // copies of s can share the slice
+		if kind := choice.Match(plan.Kind, faultkind.Names()...); kind != plan.Kind { // copies of s can share the slice
 			s.Faults[i].Kind = kind
 		}
 	}

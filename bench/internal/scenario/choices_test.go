@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/choice"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -135,7 +135,7 @@ func TestListedChoicesAreNormalized(t *testing.T) {
 	for field, names := range map[*string][]string{
 		&s.Placement:      placementNames(),
 		&s.Link.Profile:   profileNames(),
-		&s.Faults[0].Kind: fault.Kinds(),
+		&s.Faults[0].Kind: faultkind.Names(),
 	} {
 		for _, name := range names {
 			*field = strings.ToUpper(name)

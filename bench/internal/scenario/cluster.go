@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/cluster"
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -104,7 +104,7 @@ func (s Scenario) traceOneIn() int {
 	case TracingAll:
 		return 1
 	}
-	if !HasSteady(s) || slices.ContainsFunc(s.Faults, func(f FaultPlan) bool { return fault.Of(f.Kind).Disk }) {
+	if !HasSteady(s) || slices.ContainsFunc(s.Faults, func(f FaultPlan) bool { return faultkind.TraitsOf(f.Kind).Disk }) {
 		return 0
 	}
 	writes := s.Load.operations(0, time.Duration(s.Steady)) * (1 - s.Load.ReadShare)
@@ -155,7 +155,7 @@ func NeedsFaultPorts(s Scenario) bool {
 		return false
 	}
 	return (!s.Link.IsZero() && !PlacementOf(s).lab) || s.SyncDelay > 0 ||
-		slices.ContainsFunc(s.Faults, func(p FaultPlan) bool { return fault.Of(p.Kind).FaultPorts })
+		slices.ContainsFunc(s.Faults, func(p FaultPlan) bool { return faultkind.TraitsOf(p.Kind).FaultPorts })
 }
 
 // diskRules returns the disk fault rules that each node starts with.
@@ -211,7 +211,7 @@ func (s Scenario) validateSyncDelay(f *fieldErrors) {
 	f.need(d == 0 || testbed || (s.System == SystemRaftmark && KindOf(s).replicates), "sync_delay", d,
 		"left out with an exchange or a system other than raftmark, unless it is started from a system file")
 	for _, plan := range s.Faults { // healing a disk fault briefly removes the sync delay
-		disk := fault.Of(plan.Kind).Disk || plan.Kind == fault.Chaos // chaos includes disk faults
+		disk := faultkind.TraitsOf(plan.Kind).Disk || plan.Kind == faultkind.Chaos // chaos includes disk faults
 		f.need(d == 0 || !disk, "sync_delay", d, "left out with the fault %s", plan.Kind)
 	}
 }

@@ -6,19 +6,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/server"
 )
 
 // Nodes enable fault injection only if the scenario needs it.
 func TestNodesEnableFaultInjectionOnlyWhenNeeded(t *testing.T) {
 	s := Default()
-	s.Faults = []FaultPlan{{Kind: fault.LeaderKill, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1}}
+	s.Faults = []FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}, {Kind: faultkind.PowerLoss, Trials: 1}}
 	if ClusterOptions(s, "", "").Config.EnableFaults {
 		t.Error("a scenario without disk faults starts nodes with --enable-faults")
 	}
-	s.Faults = append(s.Faults, FaultPlan{Kind: fault.LeaderDiskSlow, Trials: 1})
+	s.Faults = append(s.Faults, FaultPlan{Kind: faultkind.LeaderDiskSlow, Trials: 1})
 	s.DiskStallMax = StallLimit(server.StallOff)
 	s.Sync = "none"
 	if o := ClusterOptions(s, "", "").Config; !o.EnableFaults || o.DiskStallMax != server.StallOff || o.Sync != "none" {

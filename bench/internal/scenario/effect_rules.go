@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/server"
 )
@@ -35,7 +35,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 		rules = append(rules, kind.ignores(s)...)
 	}
 	slowDisk := slices.ContainsFunc(s.Faults, func(p FaultPlan) bool {
-		return p.Kind == fault.LeaderDiskSlow || p.Kind == fault.Chaos
+		return p.Kind == faultkind.LeaderDiskSlow || p.Kind == faultkind.Chaos
 	})
 	usual := Default()
 	link := "link"
@@ -58,7 +58,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 		// trial.recover also bounds the drain in a saturation search, and Validate requires it to be at least election.max.
 		{len(s.Faults) == 0 && s.Saturation == nil && s.Election.Max <= usual.Trial.Recover &&
 			s.Placement != PlacementTestbed, "the scenario has no faults", "trial.recover"}, // also a testbed's start timeout
-		{!slowDisk, "the scenario lacks the fault " + fault.LeaderDiskSlow, "disk_delay>sync_delay"},
+		{!slowDisk, "the scenario lacks the fault " + faultkind.LeaderDiskSlow, "disk_delay>sync_delay"},
 
 		{s.Load.Schedule == string(loadgen.ScheduleStep), fmt.Sprintf("the rates are in load.steps (%s)", s.Load.Steps),
 			"load.rate"},

@@ -3,7 +3,7 @@ package scenario
 import (
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // safetyInsertShare is the share of SETs that go to write-once keys. On a contended key, the next write hides a loss.
@@ -64,7 +64,7 @@ func (s Scenario) validateSafety(f *fieldErrors) {
 	f.need(s.Machine != "null", "machine", quoted(s.Machine), "pebble or mem in a safety search")
 	f.need(len(s.Faults) > 0, "faults", "empty", "a list of one or more faults in a safety search")
 	for _, plan := range s.Faults {
-		f.need(!fault.Of(plan.Kind).Mixed, "faults", quoted(plan.Kind),
+		f.need(!faultkind.TraitsOf(plan.Kind).Mixed, "faults", quoted(plan.Kind),
 			"left out of a safety search, which sequences single faults itself")
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // InLab reports whether any arm of the scenario needs the network lab, an emulated network of Linux namespaces. If so,
@@ -15,7 +15,7 @@ func InLab(s Scenario) bool {
 	if s.Placement != PlacementTestbed {
 		return s.Placement == PlacementNetns
 	}
-	needsLab := func(p FaultPlan) bool { return fault.Of(p.Kind).Links || fault.Of(p.Kind).Lab }
+	needsLab := func(p FaultPlan) bool { return faultkind.TraitsOf(p.Kind).Links || faultkind.TraitsOf(p.Kind).Lab }
 	return !Remote(s) && (emulatesLinks(s) || slices.ContainsFunc(s.Faults, needsLab))
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/storage"
 )
@@ -25,7 +25,7 @@ func (s Scenario) plannedTrials() time.Duration {
 	}
 	total := runOverhead + time.Duration(s.Warmup+s.Steady)
 	for _, plan := range s.Faults {
-		each := time.Duration(s.Trial.Settle+s.Trial.Watch) + election + fault.Of(plan.Kind).StepsTake(s.Nodes)
+		each := time.Duration(s.Trial.Settle+s.Trial.Watch) + election + faultkind.TraitsOf(plan.Kind).StepsTake(s.Nodes)
 		total += time.Duration(plan.Trials) * each
 	}
 	return total
@@ -71,7 +71,7 @@ func (s Scenario) validatePhases(f *fieldErrors) {
 
 	for i, plan := range s.Faults {
 		field := fmt.Sprintf("faults[%d]", i)
-		f.oneOf(field+".kind", plan.Kind, fault.Kinds()...)
+		f.oneOf(field+".kind", plan.Kind, faultkind.Names()...)
 		f.need(plan.Trials >= 1 && plan.Trials <= trialsMax, field+".trials", plan.Trials, "1 to %d", trialsMax)
 		if s.Safety == nil { // a safety search leaves such a fault out
 			s.validateFault(f, field+".kind", plan.Kind)
@@ -81,7 +81,7 @@ func (s Scenario) validatePhases(f *fieldErrors) {
 
 // validateFault checks that the scenario's cluster supports a kind of fault.
 func (s Scenario) validateFault(f *fieldErrors, field, kind string) {
-	traits := fault.Of(kind)
+	traits := faultkind.TraitsOf(kind)
 	f.need(!traits.Majority() || s.Nodes >= 3, field, quoted(kind),
 		"left out with nodes %d: no majority would remain", s.Nodes)
 	f.need(!traits.Kills || s.Log != "mem", field, quoted(kind),
@@ -96,7 +96,7 @@ func (s Scenario) validateFault(f *fieldErrors, field, kind string) {
 		"left out without a system file, whose nodes run on FUSE disks (example: --system raftmark)")
 	f.applies(s.Placement == PlacementTestbed, applies.OfFault(kind), s, field, quoted(kind))
 	syncs := s.Log != "mem" && s.Sync != string(storage.SyncNone)
-	f.need(syncs || (!traits.Disk && kind != fault.Chaos), field, quoted(kind),
+	f.need(syncs || (!traits.Disk && kind != faultkind.Chaos), field, quoted(kind),
 		"left out with log mem or sync none: there is no fsync to slow down or stall")
 }
 
@@ -141,7 +141,7 @@ func (s *Scenario) UseProfile(name string) error {
 		s.Runs = p.Runs
 		for i := range s.Faults {
 			s.Faults[i].Trials = p.Trials / p.Runs
-			if s.Faults[i].Kind == fault.NoOp {
+			if s.Faults[i].Kind == faultkind.NoOp {
 				s.Faults[i].Trials = max(1, p.Trials/p.Runs/10)
 			}
 		}

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -246,7 +246,7 @@ func TestOutageThatDidNotEndIsAnomalous(t *testing.T) {
 // its end.
 func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 	trial := leaderKillTrial()
-	trial.kind = fault.NoOp
+	trial.kind = faultkind.NoOp
 	trial.node = 0
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 2960*ms && e.Intended < 2980*ms {
@@ -262,7 +262,7 @@ func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 // A trial can end between two acknowledgements. The outage then lasts until the second acknowledgement.
 func TestOutageIsMeasuredPastEndOfTrial(t *testing.T) {
 	trial := leaderKillTrial()
-	trial.kind = fault.NoOp
+	trial.kind = faultkind.NoOp
 	trial.node = 0
 	trial.command = 1000 * ms
 	trial.inject = 1000 * ms
@@ -384,7 +384,7 @@ func TestReadsDoNotEndAnOutage(t *testing.T) {
 // On a busy host, a fault may be confirmed only after the new leader has been elected, or has even served clients.
 func TestFaultConfirmedAfterTheElectionIsAFailover(t *testing.T) {
 	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), failoverEvents(), steadyBaseline)
-	for _, kind := range []string{result.KindLeaderKill, result.KindLeaderPause} {
+	for _, kind := range []string{faultkind.LeaderKill, faultkind.LeaderPause} {
 		for _, confirmed := range []time.Duration{1385 * ms, 1395 * ms, 1600 * ms} {
 			trial := leaderKillTrial()
 			trial.kind = kind

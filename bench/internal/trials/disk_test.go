@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -33,7 +33,7 @@ func TestStallWithANewLeader(t *testing.T) {
 		Event: replica.Event{Kind: replica.EventDiskStall, Term: 3},
 	})
 	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), events, steadyBaseline)
-	row, findings := assess(o, trialWithFault(fault.LeaderDiskStall), observe.Clock{})
+	row, findings := assess(o, trialWithFault(faultkind.LeaderDiskStall), observe.Clock{})
 	if row.DetectUs != 1_200_000 || row.CommitUs != 1_390_000 || row.FirstAckUs != 1_400_000 || findings.text() != "" {
 		t.Errorf("got trial %+v and findings %+v, want detection at the disk stall event and no findings", row, findings)
 	}
@@ -51,7 +51,7 @@ func TestStallWithoutLeaderChange(t *testing.T) {
 		}
 	})
 	row, findings := assess(observe.New(entries, failoverEvents()[:2], steadyBaseline),
-		trialWithFault(fault.LeaderDiskStall),
+		trialWithFault(faultkind.LeaderDiskStall),
 		observe.Clock{})
 	if row.OutageMs != 1001 || row.LeaderlessMs != -1 || row.FirstAckUs != 2_000_500 || findings.text() != "" {
 		t.Errorf("got trial %+v and findings %+v, want an outage of 1 s, no new leader and no findings", row, findings)
@@ -71,7 +71,7 @@ func TestSlowDisk(t *testing.T) {
 	})
 
 	o := observe.New(entries, failoverEvents()[:2], steadyBaseline)
-	row, findings := assess(o, trialWithFault(fault.LeaderDiskSlow), observe.Clock{})
+	row, findings := assess(o, trialWithFault(faultkind.LeaderDiskSlow), observe.Clock{})
 	if row.RecoverUs < 2_000_000 || row.RecoverUs > 2_030_000 || findings.text() != "" {
 		t.Errorf("got recovery at %d µs and findings %+v, want recovery just after the fault ends at 2 s", row.RecoverUs,
 			findings)
@@ -81,7 +81,7 @@ func TestSlowDisk(t *testing.T) {
 	}
 
 	o = observe.New(entries, failoverEvents(), steadyBaseline)
-	if _, findings := assess(o, trialWithFault(fault.LeaderDiskSlow), observe.Clock{}); findings.text() == "" ||
+	if _, findings := assess(o, trialWithFault(faultkind.LeaderDiskSlow), observe.Clock{}); findings.text() == "" ||
 		findings.invalid() {
 		t.Errorf("after a leader change: got findings %+v, want a finding that does not invalidate the trial", findings)
 	}
@@ -105,7 +105,8 @@ func TestPowerLossTrialHasRestartAndFirstWritePhases(t *testing.T) {
 		}
 	})
 
-	row, findings := assess(observe.New(entries, events, steadyBaseline), trialWithFault(fault.PowerLoss), observe.Clock{})
+	row, findings := assess(observe.New(entries, events, steadyBaseline), trialWithFault(faultkind.PowerLoss),
+		observe.Clock{})
 	if row.Unknown != 1 || findings.text() != "" {
 		t.Errorf("got %d unknown outcomes and findings %+v, want 1 (the operation in flight) and no findings", row.Unknown,
 			findings)
@@ -122,7 +123,7 @@ func TestPowerLossTrialHasRestartAndFirstWritePhases(t *testing.T) {
 	if _, ok := got["detect"]; ok {
 		t.Error("got a detect phase although all nodes were down")
 	}
-	if _, findings := assess(observe.New(entries, nil, steadyBaseline), trialWithFault(fault.PowerLoss),
+	if _, findings := assess(observe.New(entries, nil, steadyBaseline), trialWithFault(faultkind.PowerLoss),
 		observe.Clock{}); !findings.invalid() {
 		t.Errorf("without a new leader: got findings %+v, want an invalid trial", findings)
 	}
@@ -143,25 +144,26 @@ func TestResultAndFaultPackagesAgreeOnFaultKinds(t *testing.T) {
 		FirstWriteUs: 6,
 	}
 
-	for _, kind := range fault.Kinds() {
+	for _, kind := range faultkind.Names() {
 		row.Kind = kind
 		phases := row.PhasesMs()
 		_, hasElectPhase := phases[result.PhaseElect]
-		if want := fault.Of(kind).Election == fault.ElectionSure; result.ElectionFollows(kind) != want {
+		if want := faultkind.TraitsOf(kind).Election == faultkind.ElectionSure; faultkind.ElectionFollows(kind) != want {
 			t.Errorf("result.ElectionFollows(%s) disagrees with the fault package, want %v", kind, want)
 		}
-		if want := fault.Of(kind).Election != fault.ElectionNone && !fault.Of(kind).Mixed; hasElectPhase != want {
+		if want := faultkind.TraitsOf(kind).Election != faultkind.ElectionNone &&
+			!faultkind.TraitsOf(kind).Mixed; hasElectPhase != want {
 			t.Errorf("%s: got phases %v, want election phase present = %v", kind, phases, want)
 		}
 
-		affectsAllNodes := fault.Of(kind).All && !fault.Of(kind).Mixed
+		affectsAllNodes := faultkind.TraitsOf(kind).All && !faultkind.TraitsOf(kind).Mixed
 		if _, hasRestartPhase := phases[result.PhaseRestart]; hasRestartPhase != affectsAllNodes {
 			t.Errorf("%s: got phases %v, want restart phase present = %v", kind, phases, affectsAllNodes)
 		}
 
-		traits := fault.Of(kind)
-		if result.HitsFollower(kind) != traits.Follower || result.HandsOver(kind) != traits.Orderly ||
-			result.Mixed(kind) != traits.Mixed || result.CutsLinks(kind) != traits.Links {
+		traits := faultkind.TraitsOf(kind)
+		if faultkind.HitsFollower(kind) != traits.Follower || faultkind.TransfersLeadership(kind) != traits.Orderly ||
+			faultkind.IsMixed(kind) != traits.Mixed || faultkind.CutsLinks(kind) != traits.Links {
 			t.Errorf("%s: the result package disagrees with the fault's properties %+v", kind, traits)
 		}
 

@@ -6,11 +6,11 @@ import (
 	"sort"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/metric"
@@ -39,7 +39,7 @@ type trialRecord struct {
 	gaveUp   bool   // no new leader answered within trial.recover
 }
 
-func (t *trialRecord) traits() fault.Traits { return fault.Of(t.kind) }
+func (t *trialRecord) traits() faultkind.Traits { return faultkind.TraitsOf(t.kind) }
 
 // anomalies are the findings about one trial, before they are tagged with its fault kind and number.
 type anomalies []result.Finding
@@ -212,7 +212,7 @@ func (t *trialRecord) held(recovered time.Duration) anomalies {
 // SIGKILL arrives, but its exit is confirmed only once the kernel has freed its memory, which can take tens of
 // milliseconds. On a busy host, any fault that deposes the leader may be confirmed only after the election.
 func (t *trialRecord) onset(o observe.Observations) time.Duration {
-	if t.traits().Election != fault.ElectionSure || t.inTurn {
+	if t.traits().Election != faultkind.ElectionSure || t.inTurn {
 		return t.inject
 	}
 
@@ -244,7 +244,7 @@ func (t *trialRecord) noFailoverMs(o observe.Observations) float64 {
 // overWhenHealed reports whether recovery is measured from the healing of the fault. That applies if clients were
 // served during the fault, continuously or intermittently.
 func (t *trialRecord) overWhenHealed() bool {
-	return t.traits().Lasts() && (t.traits().Election == fault.ElectionNone || t.traits().Mixed)
+	return t.traits().Lasts() && (t.traits().Election == faultkind.ElectionNone || t.traits().Mixed)
 }
 
 // anomaliesOf returns the anomalies of a trial.
@@ -253,26 +253,26 @@ func anomaliesOf(
 ) anomalies {
 	traits := t.traits()
 	if t.inTurn { // leader changes cannot be observed
-		traits.Election = fault.ElectionPossible
+		traits.Election = faultkind.ElectionPossible
 		traits.Mixed = false
 	}
 
 	switch {
 	case out.Open:
 		return anomaly(finding.OutageUnfinished, nil)
-	case traits.Election == fault.ElectionSure && !traits.All && t.silent && terms == 0:
+	case traits.Election == faultkind.ElectionSure && !traits.All && t.silent && terms == 0:
 		return anomaly(finding.OldLeaderReturned, nil)
-	case traits.Election == fault.ElectionSure && e.Commit == observe.Never && !t.silent:
+	case traits.Election == faultkind.ElectionSure && e.Commit == observe.Never && !t.silent:
 		return anomaly(finding.NoNewLeader, nil)
 	case traits.Mixed && traits.All && terms == 0:
 		return anomaly(finding.NoNewLeader, finding.Values{finding.Detail: "all nodes were restarted"})
-	case traits.Election == fault.ElectionNone && (e.Commit != observe.Never || (t.silent && terms > 0)):
+	case traits.Election == faultkind.ElectionNone && (e.Commit != observe.Never || (t.silent && terms > 0)):
 		return anomaly(finding.SpuriousElection, finding.Values{"condition": whySpurious(t)})
 	case t.recover == observe.Never:
 		return anomaly(finding.NotRecovered, nil)
 	case e.Commit != observe.Never && t.node != 0 && out.To != first && !traits.Orderly:
 		return anomaly(finding.OutageAfterFailover, finding.Values{"after_ms": out.To - first})
-	case recovered == observe.Never && t.kind != fault.NoOp: // a control trial's longest gap may be at its very end
+	case recovered == observe.Never && t.kind != faultkind.NoOp: // a control trial's longest gap may be at its very end
 		return anomaly(finding.RecoveryUnknown, finding.Values{"window_ms": observe.RecoveryWindow})
 	}
 

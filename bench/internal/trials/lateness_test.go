@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -23,7 +24,7 @@ func TestKillTakesEffectWhenLeaderStopsReplying(t *testing.T) {
 		}
 	})
 	o := observe.New(entries, nil, observe.Baseline{})
-	for kind, want := range map[string]time.Duration{result.KindLeaderKill: 402 * ms, result.KindNoOp: 430 * ms} {
+	for kind, want := range map[string]time.Duration{faultkind.LeaderKill: 402 * ms, faultkind.NoOp: 430 * ms} {
 		trial := trialRecord{kind: kind, command: 400 * ms, inject: 430 * ms, end: 900 * ms}
 		if got := trial.onset(o); got != want {
 			t.Errorf("%s: got fault onset at %v, want %v", kind, got, want)

@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
@@ -56,7 +57,7 @@ func (r *trials) runTrials(ctx context.Context) error {
 				t.end = r.Clock.Now()
 			}
 			r.records = append(r.records, t)
-			if kind != fault.NoOp && err == nil {
+			if kind != faultkind.NoOp && err == nil {
 				r.Progress.Note("%s", faultLine(&t, r.Recent))
 			}
 		}

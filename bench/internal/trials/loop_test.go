@@ -6,13 +6,13 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/loadgen"
@@ -107,7 +107,7 @@ func TestClusterThatDoesNotSettleIsReportedWithTheReason(t *testing.T) {
 		{[]sut.NodeStatus{leader, follower}, 400, "p99 was 100.0 ms, above the limit of 10.5 ms"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			s := scenario.Scenario{Nodes: 2, Faults: []scenario.FaultPlan{{Kind: fault.LeaderKill, Trials: 1}}}
+			s := scenario.Scenario{Nodes: 2, Faults: []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}}}
 			s.Trial.Recover = scenario.Duration(time.Second)
 			r := &trials{Run: run.New(s, 1, clock.New(), &experiment.Progress{})}
 			r.Cluster = sut.New(fixedSystem{statuses: c.statuses}, s, r.Clock)

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -87,9 +88,9 @@ func TestSparseWritesBoundTheOutage(t *testing.T) {
 func TestOnlyCoarseMedianOutageGetsAWarning(t *testing.T) {
 	var arm experiment.Arm
 	for kind, idleMs := range map[string][]float64{
-		result.KindLeaderKill: {100, 100, 0},
-		result.KindPowerLoss:  {100, 5, 5},
-		result.KindNoOp:       {300, 300, 300},
+		faultkind.LeaderKill: {100, 100, 0},
+		faultkind.PowerLoss:  {100, 5, 5},
+		faultkind.NoOp:       {300, 300, 300},
 	} {
 		arm.Scenario.Faults = append(arm.Scenario.Faults, scenario.FaultPlan{Kind: kind})
 		for _, idle := range idleMs {
@@ -99,13 +100,13 @@ func TestOnlyCoarseMedianOutageGetsAWarning(t *testing.T) {
 
 	faults := new(Kind).faults(&arm)
 	for _, f := range faults {
-		if f.Kind == result.KindLeaderKill && (*f.OutageLowMs.Min != 200 || *f.OutageLowMs.Max != 300) {
+		if f.Kind == faultkind.LeaderKill && (*f.OutageLowMs.Min != 200 || *f.OutageLowMs.Max != 300) {
 			t.Errorf("got the lower bounds %v, want 200 to 300 ms", f.OutageLowMs)
 		}
 	}
 
 	found := observe.CoarseOutages(arm.Trials, faults)
-	if len(found) != 1 || found[0].Values["kind"] != result.KindLeaderKill || found[0].Values["low_ms"] != 200.0 {
+	if len(found) != 1 || found[0].Values["kind"] != faultkind.LeaderKill || found[0].Values["low_ms"] != 200.0 {
 		t.Errorf("got %v, want one warning, about leader-kill, with a lower bound of 200 ms", found)
 	}
 }

@@ -6,15 +6,16 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 func TestSummaryOmitsUnobservedValues(t *testing.T) {
 	var arm experiment.Arm
-	arm.Scenario.Faults = []scenario.FaultPlan{{Kind: result.KindLeaderKill}}
+	arm.Scenario.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill}}
 	arm.Trials = []result.Trial{
-		{Kind: result.KindLeaderKill, OutageMs: 30, LeaderlessMs: 20, LatencyDebtOpS: 4},
-		{Kind: result.KindLeaderKill, LeaderlessMs: -1},
-		{Kind: result.KindNoOp, OutageMs: 99},
+		{Kind: faultkind.LeaderKill, OutageMs: 30, LeaderlessMs: 20, LatencyDebtOpS: 4},
+		{Kind: faultkind.LeaderKill, LeaderlessMs: -1},
+		{Kind: faultkind.NoOp, OutageMs: 99},
 	}
 	faultSummary := new(Kind).faults(&arm)[0]
 	if faultSummary.Trials != 2 || faultSummary.OutageMs.N != 2 || faultSummary.LeaderlessMs.N != 1 ||

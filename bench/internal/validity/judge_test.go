@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
@@ -37,8 +38,8 @@ func outage(s scenario.Scenario, ms float64) Conditions {
 	return Conditions{
 		Scenario: s,
 		Faults: []result.FaultSummary{
-			{Kind: result.KindNoOp, Trials: 1, OutageMs: result.Quantiles{P50: new(5.0)}},
-			{Kind: result.KindLeaderKill, Trials: 6, OutageMs: result.Quantiles{P50: &ms}},
+			{Kind: faultkind.NoOp, Trials: 1, OutageMs: result.Quantiles{P50: new(5.0)}},
+			{Kind: faultkind.LeaderKill, Trials: 6, OutageMs: result.Quantiles{P50: &ms}},
 		},
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/series"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
@@ -181,7 +182,8 @@ func weighLag(findings []result.Finding, c Conditions) []result.Finding {
 
 	outageUs := math.Inf(1)
 	for _, f := range c.Faults {
-		if ms := cmp.Or(f.OutageMs.P50, f.OutageMs.Min); ms != nil && f.Kind != result.KindNoOp && !result.Survived(f.Kind) {
+		if ms := cmp.Or(f.OutageMs.P50, f.OutageMs.Min); ms != nil && f.Kind != faultkind.NoOp &&
+			!faultkind.Survived(f.Kind) {
 			outageUs = min(outageUs, 1000**ms)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
@@ -74,13 +73,15 @@ func (c Cell) Disks() bool { return testbed.NeedsDisks(c.Fault) }
 
 // Hosts reports whether the cell injects network faults. If so, [Run] must be called inside a network lab (network
 // namespaces with emulated links).
-func (c Cell) Hosts() bool { return fault.Of(c.Fault).Links || fault.Of(c.Fault).Lab }
+func (c Cell) Hosts() bool {
+	return faultkind.TraitsOf(c.Fault).Links || faultkind.TraitsOf(c.Fault).Lab
+}
 
 // Faults returns the fault kinds of the comparison, in display order.
 func Faults() []string {
 	return []string{
-		fault.LeaderKill, fault.LeaderShutdown, fault.LeaderPause, fault.PowerLoss, faultkind.LeaderPowerLoss,
-		fault.LeaderDiskStall, fault.LeaderDiskSlow, fault.HostLoss, fault.LeaderIsolate,
+		faultkind.LeaderKill, faultkind.LeaderShutdown, faultkind.LeaderPause, faultkind.PowerLoss, faultkind.LeaderPowerLoss,
+		faultkind.LeaderDiskStall, faultkind.LeaderDiskSlow, faultkind.HostLoss, faultkind.LeaderIsolate,
 	}
 }
 
@@ -97,7 +98,7 @@ func Of(products []product.Product, faults []string, kills, others int) (p Plan)
 			continue
 		}
 		trials := others
-		if kind == fault.LeaderKill {
+		if kind == faultkind.LeaderKill {
 			trials = kills
 		}
 		for _, one := range products {
@@ -112,10 +113,10 @@ func cellsOf(one product.Product, kind string, trials int) Plan {
 	if one.Tuned != "" && kind != faultkind.LeaderPowerLoss { // leader-pause covers the same detection path
 		p = append(p, Cell{Product: one, Tuned: true, Fault: kind, Trials: trials})
 	}
-	if one.Tuned != "" && one.TimeoutMin <= ShortElection && (kind == fault.LeaderKill || kind == fault.LeaderPause) {
+	if one.Tuned != "" && one.TimeoutMin <= ShortElection && (kind == faultkind.LeaderKill || kind == faultkind.LeaderPause) {
 		p = append(p, Cell{Product: one, Tuned: true, Short: true, Fault: kind, Trials: trials})
 	}
-	if one.AsShipped != nil && (kind == fault.PowerLoss || kind == faultkind.LeaderPowerLoss) {
+	if one.AsShipped != nil && (kind == faultkind.PowerLoss || kind == faultkind.LeaderPowerLoss) {
 		p = append(p, Cell{Product: one.AsShipped(), Shipped: true, Fault: kind, Trials: trials})
 	}
 	return p
@@ -149,7 +150,7 @@ const DiskBroken = 10 * time.Second
 // Scenario returns the cell's benchmark scenario.
 func (c Cell) Scenario() (bench.Scenario, error) {
 	watch := 500 * time.Millisecond
-	if fault.Of(c.Fault).Disk {
+	if faultkind.TraitsOf(c.Fault).Disk {
 		watch = DiskBroken
 	}
 	text := fmt.Sprintf(`name: league-%s

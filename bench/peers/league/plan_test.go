@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // Each cell of the whole league can be measured: in a network lab where the fault is about hosts.
@@ -23,7 +23,7 @@ func TestCellsAreScenarios(t *testing.T) {
 	}
 	for _, c := range plan {
 		inLab := slices.ContainsFunc(lab, func(l Cell) bool { return l.Name() == c.Name() })
-		if want := c.Fault == fault.HostLoss || c.Fault == fault.LeaderIsolate; inLab != want {
+		if want := c.Fault == faultkind.HostLoss || c.Fault == faultkind.LeaderIsolate; inLab != want {
 			t.Errorf("%s: got it for a lab: %t, want %t", c.Name(), inLab, want)
 		}
 	}
@@ -31,7 +31,7 @@ func TestCellsAreScenarios(t *testing.T) {
 
 func TestSettingsByServer(t *testing.T) {
 	got := map[string][]string{}
-	for _, c := range Of(Products(), []string{fault.LeaderKill, fault.PowerLoss}, 1, 1) {
+	for _, c := range Of(Products(), []string{faultkind.LeaderKill, faultkind.PowerLoss}, 1, 1) {
 		got[c.Settings()] = append(got[c.Settings()], c.Product.Name)
 		if c.Shipped && (c.Product.Hardened != "" || c.Product.Documentation == "") {
 			t.Errorf("%s: hardened with %q, documented at %q", c.Name(), c.Product.Hardened, c.Product.Documentation)
@@ -65,7 +65,7 @@ func TestRenewalPeriods(t *testing.T) {
 }
 
 func TestDefaultsFirst(t *testing.T) {
-	plan := Of(Products(), []string{fault.LeaderKill}, 3, 5).DefaultsFirst()
+	plan := Of(Products(), []string{faultkind.LeaderKill}, 3, 5).DefaultsFirst()
 	for i, c := range plan {
 		if first := i < len(Products()); c.Tuned == first {
 			t.Errorf("%s is number %d", c.Name(), i+1)

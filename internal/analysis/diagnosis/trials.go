@@ -20,7 +20,7 @@ func OfArm(r *result.Result, arm *result.Arm, recordings []Recording) Diagnosis 
 	}
 
 	d.addTrials(slices.DeleteFunc(slices.Clone(r.Trials), func(t result.Trial) bool {
-		return t.Arm != arm.Name || t.Kind == result.KindNoOp || coarse[t.Kind]
+		return t.Arm != arm.Name || t.Kind == faultkind.NoOp || coarse[t.Kind]
 	}))
 	d.Advise(SettingsOf(arm.Config))
 	return d

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // Shorten reduces the built-in scenario of a part to what the overview's page shows, so that all parts together take
@@ -50,8 +50,8 @@ func Shorten(s *bench.Scenario) {
 		s.Warmup = bench.Duration(300 * time.Millisecond)
 		s.Steady = bench.Duration(time.Second) // only the baseline of the recovery; see sizeBaseline
 
-		s.Faults = []bench.FaultPlan{{Kind: result.KindLeaderKill, Trials: 6}} // the minimum for an interval of the median
-		s.Trial.Settle = bench.Duration(100 * time.Millisecond)                // each trial ends with a recovery
+		s.Faults = []bench.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 6}} // the minimum for an interval of the median
+		s.Trial.Settle = bench.Duration(100 * time.Millisecond)               // each trial ends with a recovery
 		s.Trial.Watch = bench.Duration(300 * time.Millisecond)
 		s.Axes["disconnect_hints"] = []string{"false", "true"}
 	}

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/system"
@@ -134,7 +134,7 @@ func (p *prober) start(ctx context.Context) (err error) {
 		return err
 	}
 
-	noDisks := testbed.Unavailable(ctx, []string{fault.PowerLoss})
+	noDisks := testbed.Unavailable(ctx, []string{faultkind.PowerLoss})
 	noLab := cmp.Or(p.NoLab, netlab.Ready())
 	if p.Product.Nodes == 1 {
 		noLab = errors.New("the cluster has one node")

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/stacks"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // IsEarlier reports whether a release up to dd7037bf began the study in dir, and no cell has today's plan.
@@ -63,7 +63,7 @@ func (c Cell) restoreEarlier(s *bench.Scenario) {
 	s.Steady = 8 * second
 
 	if s.Budget == 0 {
-		s.Faults = []bench.FaultPlan{{Kind: result.KindLeaderKill, Trials: 1}, {Kind: "host-loss", Trials: 1}}
+		s.Faults = []bench.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}, {Kind: "host-loss", Trials: 1}}
 		s.Trial.Watch = second / 2
 		return
 	}

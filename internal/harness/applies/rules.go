@@ -3,7 +3,7 @@ package applies
 import (
 	"slices"
 
-	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // The placements, as features.
@@ -48,10 +48,10 @@ func Placement(name string) string {
 
 // OfFault returns the feature that a kind of fault needs with a system file: Lab, FUSE or "".
 func OfFault(kind string) string {
-	switch traits := fault.Of(kind); {
+	switch traits := faultkind.TraitsOf(kind); {
 	case traits.Links || traits.Lab:
 		return Lab
-	case traits.Disk || traits.Power || kind == fault.PowerLoss:
+	case traits.Disk || traits.Power || kind == faultkind.PowerLoss:
 		return FUSE
 	}
 	return ""

@@ -70,7 +70,7 @@ func TestCheckAcceptsExactlyTheSupportedFaults(t *testing.T) {
 			killableSystem{minimalSystem{clock: clk}},
 		},
 	} {
-		kinds := slices.DeleteFunc(fault.Kinds(), func(kind string) bool { return Check(s, kind) != nil })
+		kinds := slices.DeleteFunc(faultkind.Names(), func(kind string) bool { return Check(s, kind) != nil })
 		if got := strings.Join(kinds, " "); got != want {
 			t.Errorf("%T: got supported faults %s, want %s", s, got, want)
 		}
@@ -96,13 +96,13 @@ type sharedDiskSystem struct{ killableSystem }
 
 // Lacks returns the reason why the system does not support a kind of fault, or "" if there is none.
 func (*sharedDiskSystem) Lacks(kind string) string {
-	return map[string]string{fault.PowerLoss: "the nodes share a disk"}[kind]
+	return map[string]string{faultkind.PowerLoss: "the nodes share a disk"}[kind]
 }
 
 func TestCheckNamesTheFaultAndTheReason(t *testing.T) {
 	const want = "fault leader-pause: the benchmark cannot pause a node in this system\n" +
 		"fault power-loss: the nodes share a disk"
-	if err := Check(&sharedDiskSystem{}, fault.LeaderKill, fault.LeaderPause, fault.PowerLoss); err == nil ||
+	if err := Check(&sharedDiskSystem{}, faultkind.LeaderKill, faultkind.LeaderPause, faultkind.PowerLoss); err == nil ||
 		err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}
@@ -111,8 +111,8 @@ func TestCheckNamesTheFaultAndTheReason(t *testing.T) {
 // The chaos fault injects randomly chosen faults, so it must require every capability that those faults require. The
 // chaos fault never chooses a fault that needs an emulated network, Kubernetes pods or power control.
 func TestChaosRequiresCapabilitiesOfAllFaultsItInjects(t *testing.T) {
-	chaos, _ := faultkind.Find(fault.Chaos)
-	for _, name := range fault.Kinds() {
+	chaos, _ := faultkind.Find(faultkind.Chaos)
+	for _, name := range faultkind.Names() {
 		k, _ := faultkind.Find(name)
 		for _, capability := range k.Needs() {
 			if !k.Lab && !k.Pods && !k.Power && !slices.Contains(chaos.Needs(), capability) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
 	"github.com/raftmark/raftmark/internal/harness/system"
@@ -14,7 +15,7 @@ import (
 // Lacks returns the reason why a kind of fault is unavailable, or "".
 func (c *Cluster) Lacks(kind string) string {
 	switch {
-	case NeedsDisks(kind) && kind != fault.PowerLoss && !c.opts.Disks:
+	case NeedsDisks(kind) && kind != faultkind.PowerLoss && !c.opts.Disks:
 		return errNoDisks.Error()
 	case NeedsHosts(kind) && !c.opts.Hosts:
 		return errNoHosts.Error()

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
@@ -20,11 +19,13 @@ import (
 // NeedsDisks reports whether a kind of fault requires Options.Disks. Without FUSE disks, a power loss only kills the
 // processes, and loses no data.
 func NeedsDisks(kind string) bool {
-	return fault.Of(kind).Disk || fault.Of(kind).Power || kind == fault.PowerLoss
+	return faultkind.TraitsOf(kind).Disk || faultkind.TraitsOf(kind).Power || kind == faultkind.PowerLoss
 }
 
 // NeedsHosts reports whether a kind of fault requires Options.Hosts.
-func NeedsHosts(kind string) bool { return fault.Of(kind).Links || fault.Of(kind).Lab }
+func NeedsHosts(kind string) bool {
+	return faultkind.TraitsOf(kind).Links || faultkind.TraitsOf(kind).Lab
+}
 
 // Unsupported returns the reason why a kind of fault cannot be injected into a server on any host, or "" if it can.
 func Unsupported(p product.Product, kind string) string {
@@ -36,7 +37,7 @@ func Unsupported(p product.Product, kind string) string {
 		return "it needs a leadership transfer, which a system file cannot describe"
 	case k.Pods:
 		return "the nodes do not run in pods"
-	case kind == fault.Flapping:
+	case kind == faultkind.Flapping:
 		return "only raftmark's own nodes can flap their links"
 	case k.Follower && p.LeaderUnknown:
 		return "the system file does not identify the leader, so no node is known to be a follower"
@@ -66,7 +67,7 @@ func Unavailable(ctx context.Context, kinds []string) error {
 	}{
 		{NeedsDisks, func() error { return ProbeDisk(ctx) }},
 		{NeedsHosts, netlab.Ready},
-		{func(kind string) bool { return fault.Of(kind).Lab && netlab.Inside() }, netlab.CanForget},
+		{func(kind string) bool { return faultkind.TraitsOf(kind).Lab && netlab.Inside() }, netlab.CanForget},
 	} {
 		needing := slices.DeleteFunc(slices.Clone(kinds), func(kind string) bool { return !need.of(kind) })
 		if len(needing) == 0 {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -81,8 +81,8 @@ func (s *Trials) kindsFigure() page.Block {
 	}
 
 	var rows []plot.FaultRow
-	for _, kind := range append([]string{result.KindNoOp}, s.Kinds...) {
-		row := plot.FaultRow{Kind: kind, Control: kind == result.KindNoOp}
+	for _, kind := range append([]string{faultkind.NoOp}, s.Kinds...) {
+		row := plot.FaultRow{Kind: kind, Control: kind == faultkind.NoOp}
 		for _, a := range s.Arms {
 			row.Outages = append(row.Outages, a.Outages(kind))
 		}
@@ -104,10 +104,10 @@ func (s *Trials) cdfFigure(kind string) page.Block {
 		if outages := a.Outages(kind); len(outages) > 0 {
 			arms = append(arms, plot.CDFArm{Label: a.Label, Outages: outages})
 		}
-		control = append(control, a.Outages(result.KindNoOp)...)
+		control = append(control, a.Outages(faultkind.NoOp)...)
 	}
 
-	if len(arms) == 0 || result.Survived(kind) {
+	if len(arms) == 0 || faultkind.Survived(kind) {
 		return nil
 	}
 	if len(control) > 0 {
@@ -199,7 +199,7 @@ func (s *Trials) stepsFigure(kind string) page.Block {
 }
 
 func (s *Trials) hasDiagrams(kind string) bool {
-	return len(s.Events) > 0 && !result.Survived(kind) && !s.Foreign()
+	return len(s.Events) > 0 && !faultkind.Survived(kind) && !s.Foreign()
 }
 
 // spaceTimeFigures draws space-time diagrams of the worst and the median trial of a fault kind. It omits the median

@@ -130,7 +130,7 @@ func Struck(a *model.Arm) []model.Window {
 	var windows []model.Window
 	for kind, trials := range a.AllTrials() {
 		for _, t := range trials {
-			if kind != result.KindNoOp && t.CommandUs >= 0 && t.EndUs > t.CommandUs {
+			if kind != faultkind.NoOp && t.CommandUs >= 0 && t.EndUs > t.CommandUs {
 				windows = append(windows, model.Window{From: t.CommandUs, To: t.EndUs})
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
@@ -20,7 +21,7 @@ func TestTrialWithoutFailoverIsReportedAsLowerBound(t *testing.T) {
 	}
 
 	for i := range r.Trials {
-		if trial := &r.Trials[i]; trial.Kind == result.KindLeaderKill && trial.Trial == 2 {
+		if trial := &r.Trials[i]; trial.Kind == faultkind.LeaderKill && trial.Trial == 2 {
 			trial.LastAckUs = trial.InjectUs
 			trial.HealUs = trial.InjectUs + 7_060_000
 			trial.OutageMs = 7770

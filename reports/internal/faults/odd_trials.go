@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/stat"
@@ -69,7 +70,7 @@ func (s *Trials) oddities(t result.Trial, outages stat.Sample) (why []string, we
 	if t.InjectUs < 0 {
 		add(8, "the fault did not take effect")
 	}
-	if t.Kind == result.KindNoOp {
+	if t.Kind == faultkind.NoOp {
 		if t.CommitUs >= 0 || t.Terms > 0 {
 			add(8, "the leader changed without a fault")
 		}
@@ -78,13 +79,13 @@ func (s *Trials) oddities(t result.Trial, outages stat.Sample) (why []string, we
 
 	switch {
 	case s.Foreign(): // an external system's elections are not observable
-	case t.CommitUs < 0 && result.ElectionFollows(t.Kind):
+	case t.CommitUs < 0 && faultkind.ElectionFollows(t.Kind):
 		add(6, "no first commit of a new leader was observed")
-	case t.CommitUs >= 0 && result.Survived(t.Kind) && result.CutsLinks(t.Kind):
+	case t.CommitUs >= 0 && faultkind.Survived(t.Kind) && faultkind.CutsLinks(t.Kind):
 		add(8, "the leader changed although it could reach a majority")
-	case t.CommitUs >= 0 && result.HitsFollower(t.Kind):
+	case t.CommitUs >= 0 && faultkind.HitsFollower(t.Kind):
 		add(8, "the leader changed although only a follower was hit")
-	case t.CommitUs >= 0 && result.Survived(t.Kind):
+	case t.CommitUs >= 0 && faultkind.Survived(t.Kind):
 		add(8, "the leader changed although its disk was only slow")
 	case t.CommitUs >= 0 && t.FirstAckUs < 0:
 		add(5, "no acknowledged write after the new leader's first commit")

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -168,7 +169,7 @@ func (s *Trials) caveats() layout.Caveats {
 	add := func(rank layout.Rank, paragraph string) { all = append(all, layout.CaveatsOf(rank, paragraph)...) }
 	has := func(code result.FindingCode) bool {
 		return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool {
-			return f.Code == code && f.Values["kind"] != result.KindNoOp
+			return f.Code == code && f.Values["kind"] != faultkind.NoOp
 		})
 	}
 	if has(finding.OutageCorrectedBound) {
@@ -176,7 +177,7 @@ func (s *Trials) caveats() layout.Caveats {
 	} else if has(finding.OutageCorrected) {
 		add(layout.RankScope, "Stored outages that ended with a read were corrected.")
 	}
-	if slices.Contains(s.Kinds, result.KindLeaderStop) {
+	if slices.Contains(s.Kinds, faultkind.LeaderStop) {
 		add(layout.RankScope, "The leader was stopped in-process, which is not a crash.")
 	}
 
@@ -195,7 +196,7 @@ func (s *Trials) caveats() layout.Caveats {
 }
 
 func (s *Trials) control() string {
-	if gaps := s.medians(result.KindNoOp); len(gaps) > 0 {
+	if gaps := s.medians(faultkind.NoOp); len(gaps) > 0 {
 		return "Without a fault, the same measurement gives " + gaps.Range() + "."
 	}
 	return ""

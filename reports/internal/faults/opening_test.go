@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
@@ -14,7 +15,7 @@ type outages map[string][]float64
 
 // newTrials returns trials for up to two arms (tcp and quic). Failure detection takes 90% of each outage.
 func newTrials(arms ...outages) *Trials {
-	s := &model.Study{Result: &result.Result{}, Kinds: []string{result.KindLeaderKill, result.KindFollowerSlow, "meteor"}}
+	s := &model.Study{Result: &result.Result{}, Kinds: []string{faultkind.LeaderKill, faultkind.FollowerSlow, "meteor"}}
 	for i, byKind := range arms {
 		a := &model.Arm{Label: []string{"tcp", "quic"}[i], Trials: map[string][]result.Trial{}}
 		for kind, outagesMs := range byKind {
@@ -36,7 +37,7 @@ func outagesWithMedian(ms float64) []float64 {
 // Every number in a title is the median of one arm, and the title mentions only faults that were injected. "meteor"
 // stands for a fault kind that the report does not know.
 func TestTitleStatesMedianOutageOfEachArm(t *testing.T) {
-	const kill, slow, killPrefix = result.KindLeaderKill, result.KindFollowerSlow,
+	const kill, slow, killPrefix = faultkind.LeaderKill, faultkind.FollowerSlow,
 		"kill the leader, and the median outage is "
 	for want, arms := range map[string][]outages{
 		killPrefix + "206 ms":                           {{kill: outagesWithMedian(206)}},
@@ -64,10 +65,10 @@ func TestTitleStatesMedianOutageOfEachArm(t *testing.T) {
 // If the election timeout dominates an outage, the lead paragraph says so. This also applies if the result has other
 // faults, or an arm with disconnect hints (followers start an election when the leader's connection closes).
 func TestLeadParagraphAttributesOutageToElectionTimeout(t *testing.T) {
-	const kill, want = result.KindLeaderKill, "The election timeout, a setting, accounts for 90% of the outage "
+	const kill, want = faultkind.LeaderKill, "The election timeout, a setting, accounts for 90% of the outage "
 	withHintsArm := newTrials(outages{kill: outagesWithMedian(217)}, outages{kill: outagesWithMedian(18)})
 	withHintsArm.Arms[1].Config = map[string]any{"system": "raftmark", "raft": map[string]any{"disconnect_hints": true}}
-	withTwoFaults := newTrials(outages{kill: outagesWithMedian(217), result.KindFollowerSlow: outagesWithMedian(9)})
+	withTwoFaults := newTrials(outages{kill: outagesWithMedian(217), faultkind.FollowerSlow: outagesWithMedian(9)})
 	for suffix, s := range map[string]*Trials{"without hints.": withHintsArm, "after leader-kill.": withTwoFaults} {
 		if got := s.Opening().Lead[0]; got != want+suffix {
 			t.Errorf("got %q, want %q", got, want+suffix)
@@ -78,8 +79,8 @@ func TestLeadParagraphAttributesOutageToElectionTimeout(t *testing.T) {
 // The report shows the median trial of the slower arm, because the median of the pooled trials would not be typical of
 // either arm.
 func TestMedianTrialBelongsToSlowerArm(t *testing.T) {
-	s := newTrials(outages{result.KindLeaderKill: outagesWithMedian(217)},
-		outages{result.KindLeaderKill: outagesWithMedian(18)})
+	s := newTrials(outages{faultkind.LeaderKill: outagesWithMedian(217)},
+		outages{faultkind.LeaderKill: outagesWithMedian(18)})
 	s.watchMedianAndWorst()
 	i := slices.IndexFunc(s.watching, func(w *watched) bool { return w.rank == medianRank })
 	if w := s.watching[i]; w.n != 6 || w.arm.Label != "tcp" || w.trial.OutageMs != 217 {

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -92,7 +93,7 @@ func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm
 		Heal:     math.NaN(),
 	}
 
-	if result.Survived(kind) {
+	if faultkind.Survived(kind) {
 		o.FirstAck = math.NaN() // there was no outage
 	}
 	if kindOf(kind).Lasts() || kindOf(kind).All {

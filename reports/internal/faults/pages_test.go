@@ -3,7 +3,7 @@ package faults_test
 import (
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
@@ -15,21 +15,21 @@ func TestPageMatchesFaultKind(t *testing.T) {
 	const timeoutPhase, electionPhase, timeoutShare = "to the first election timeout", "lasting leader is elected",
 		"accounts for"
 	for kind, phrases := range map[string][]string{
-		result.KindLeaderDiskSlow: {"while leader-disk-slow lasted", "at the affected leader", "!outage-cdf", "!" +
+		faultkind.LeaderDiskSlow: {"while leader-disk-slow lasted", "at the affected leader", "!outage-cdf", "!" +
 			electionPhase},
-		result.KindLeaderDiskStall: {"detects the stalled disk", "phases-leader-disk-stall", "!first write"},
-		result.KindPowerLoss:       {"from the start command to the first write", "SIGKILL", "!" + timeoutShare, "! lasted"},
-		result.KindLeaderIsolate: {timeoutPhase, timeoutShare, "phases-leader-isolate", "Links are cut inside the node",
+		faultkind.LeaderDiskStall: {"detects the stalled disk", "phases-leader-disk-stall", "!first write"},
+		faultkind.PowerLoss:       {"from the start command to the first write", "SIGKILL", "!" + timeoutShare, "! lasted"},
+		faultkind.LeaderIsolate: {timeoutPhase, timeoutShare, "phases-leader-isolate", "Links are cut inside the node",
 			"!SIGKILL"},
-		result.KindPartialPartition: {"from the end of the fault", "!outage-cdf", "!" + electionPhase},
-		result.KindFlapping:         {"Links are cut inside the node", "catch up"},
-		result.KindLeaderPause:      {"SIGSTOP", timeoutShare, "!SIGKILL"},
-		result.KindLeaderShutdown:   {"tells its successor", "catch up", "!SIGKILL", "!" + timeoutPhase, "!" + timeoutShare},
-		result.KindLeaderTransfer:   {"tells its successor", "!catch up", "!SIGKILL", "!" + timeoutShare},
-		result.KindFollowerKill:     {"from the end of the fault", "SIGKILL", "!outage-cdf"},
-		result.KindFollowerSlow:     {"from the end of the fault", "100 ms", "!outage-cdf", "!SIGKILL"},
-		result.KindRollingRestart:   {"outage is the longest of them", "!SIGKILL", "!" + electionPhase, "!" + timeoutShare},
-		result.KindChaos:            {"trials.csv", "!" + electionPhase, "!" + timeoutShare},
+		faultkind.PartialPartition: {"from the end of the fault", "!outage-cdf", "!" + electionPhase},
+		faultkind.Flapping:         {"Links are cut inside the node", "catch up"},
+		faultkind.LeaderPause:      {"SIGSTOP", timeoutShare, "!SIGKILL"},
+		faultkind.LeaderShutdown:   {"tells its successor", "catch up", "!SIGKILL", "!" + timeoutPhase, "!" + timeoutShare},
+		faultkind.LeaderTransfer:   {"tells its successor", "!catch up", "!SIGKILL", "!" + timeoutShare},
+		faultkind.FollowerKill:     {"from the end of the fault", "SIGKILL", "!outage-cdf"},
+		faultkind.FollowerSlow:     {"from the end of the fault", "100 ms", "!outage-cdf", "!SIGKILL"},
+		faultkind.RollingRestart:   {"outage is the longest of them", "!SIGKILL", "!" + electionPhase, "!" + timeoutShare},
+		faultkind.Chaos:            {"trials.csv", "!" + electionPhase, "!" + timeoutShare},
 	} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()

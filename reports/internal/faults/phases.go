@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -22,7 +23,7 @@ func phasesOf(kind string) []phase {
 	k := kindOf(kind)
 	recovery := phase{result.PhaseRecover, "recover", "until latency is normal and the backlog is gone (5 ms steps)"}
 	catchUp := phase{result.PhaseCatchUp, "catch up", "from the restart or healing until the nodes have caught up"}
-	if result.Survived(kind) || k.Mixed {
+	if faultkind.Survived(kind) || k.Mixed {
 		recovery.meaning = "from the end of the fault " + recovery.meaning
 		return []phase{recovery, catchUp}
 	}

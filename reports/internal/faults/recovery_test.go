@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // Under a load of 1,000 ops/s, an outage lasts from 2.0 to 2.3 s, and the backlog drains in the next 10 ms bin.
 func TestRecoveryFromAKnownTimeline(t *testing.T) {
-	const kind = result.KindLeaderKill
+	const kind = faultkind.LeaderKill
 	r := &result.Result{
 		Summary: result.Summary{Arms: []result.Arm{{Name: "a"}}},
 		Trials: []result.Trial{

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -74,7 +75,7 @@ func (s *Trials) watchAsked(o Asked) {
 	}
 
 	for _, a := range s.Arms {
-		for _, kind := range append(slices.Clone(s.Kinds), result.KindNoOp) {
+		for _, kind := range append(slices.Clone(s.Kinds), faultkind.NoOp) {
 			for _, t := range a.AllTrials()[kind] {
 				if t.Trial == o.Trial && (o.Arm == "" || a.Name == o.Arm || a.Label == o.Arm) && (o.Kind == "" || kind == o.Kind) &&
 					len(s.watching) == 0 {
@@ -162,7 +163,7 @@ func (s *Trials) clientMarks(w *watched, d *plot.SpaceTime, t result.Trial, ms f
 		at   int64
 		text string
 	}{{t.LastAckUs, "last response"}, {t.FirstAckUs, "first response"}, {t.RecoverUs, "recovered"}} {
-		if d.HasClients && m.at >= 0 && ms(m.at) >= d.From && ms(m.at) <= d.To && t.Kind != result.KindNoOp {
+		if d.HasClients && m.at >= 0 && ms(m.at) >= d.From && ms(m.at) <= d.To && t.Kind != faultkind.NoOp {
 			d.Marks = append(d.Marks, plot.SpaceMark{Clients: true, At: ms(m.at), Kind: plot.MarkAnswer, Text: m.text})
 		}
 	}

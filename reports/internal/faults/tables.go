@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/stages"
@@ -37,7 +38,7 @@ func (s *Trials) Headline() *table.Table {
 	}
 
 	t := s.Table(caption, 1, columns...)
-	for _, kind := range append(slices.Clone(s.Kinds), result.KindNoOp) {
+	for _, kind := range append(slices.Clone(s.Kinds), faultkind.NoOp) {
 		name := table.Of(kind)
 		for _, a := range s.Arms {
 			trials, median := a.AllTrials()[kind], format.Observed(a.Outages(kind))
@@ -54,7 +55,7 @@ func (s *Trials) Headline() *table.Table {
 			if n := noFailover(a, kind); n != nil {
 				median = table.Cell{Text: fmt.Sprintf("%s in %s", n, format.Plural(n.Trials, "trial")), Tone: table.Bad}
 				span.Text = "other trials: " + span.Text
-			} else if kind != result.KindNoOp {
+			} else if kind != faultkind.NoOp {
 				name.Href = "#" + kind
 			}
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
@@ -19,7 +20,7 @@ func writeLeaderKillResult(t *testing.T, readOutageMs float64, firstWriteUs int6
 	arm := result.Arm{
 		Name: "system=mock",
 		Faults: []result.FaultSummary{{
-			Kind:     result.KindLeaderKill,
+			Kind:     faultkind.LeaderKill,
 			Trials:   1,
 			OutageMs: result.Quantiles{N: 1, Min: &ms, Max: &ms},
 		}},
@@ -27,7 +28,7 @@ func writeLeaderKillResult(t *testing.T, readOutageMs float64, firstWriteUs int6
 
 	trial := result.Trial{
 		Arm:          arm.Name,
-		Kind:         result.KindLeaderKill,
+		Kind:         faultkind.LeaderKill,
 		Trial:        1,
 		CommandUs:    1e6,
 		InjectUs:     1e6,

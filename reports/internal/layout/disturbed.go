@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -80,7 +81,7 @@ func divergencesOf(arm *result.Arm, of string) (found []divergence) {
 		add("closed-loop throughput", &whole.Closed[i].PerS, &undisturbed.Closed[i].PerS, format.Ops)
 	}
 	for i, f := range whole.Faults {
-		if f.Kind != result.KindNoOp {
+		if f.Kind != faultkind.NoOp {
 			add("median "+f.Kind+" outage", f.OutageMs.P50, undisturbed.Faults[i].OutageMs.P50, format.TimeMs)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
@@ -80,7 +81,7 @@ func New(r *result.Result) *Study {
 		s.Arms = append(s.Arms, a)
 		byName[arm.Name] = a
 		for _, f := range arm.Faults {
-			if f.Kind != result.KindNoOp && !slices.Contains(s.Kinds, f.Kind) {
+			if f.Kind != faultkind.NoOp && !slices.Contains(s.Kinds, f.Kind) {
 				s.Kinds = append(s.Kinds, f.Kind)
 			}
 		}
@@ -99,7 +100,7 @@ func New(r *result.Result) *Study {
 	for _, t := range r.Trials {
 		a := byName[t.Arm]
 		a.Trials[t.Kind] = append(a.Trials[t.Kind], t)
-		if t.Kind != result.KindNoOp && !slices.Contains(s.Kinds, t.Kind) {
+		if t.Kind != faultkind.NoOp && !slices.Contains(s.Kinds, t.Kind) {
 			s.Kinds = append(s.Kinds, t.Kind)
 		}
 	}

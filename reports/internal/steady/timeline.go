@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -163,7 +164,7 @@ func faultMarks(a *model.Arm) []plot.TimelineFault {
 	for _, kind := range slices.Sorted(maps.Keys(trials)) {
 		for _, t := range trials[kind] {
 			if t.InjectUs >= 0 {
-				marks = append(marks, plot.TimelineFault{AtS: float64(t.InjectUs) / 1e6, Control: kind == result.KindNoOp})
+				marks = append(marks, plot.TimelineFault{AtS: float64(t.InjectUs) / 1e6, Control: kind == faultkind.NoOp})
 			}
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/stats"
 	show "github.com/raftmark/raftmark/internal/view/format"
 )
@@ -153,7 +153,7 @@ func (l *League) lead() string {
 		return ""
 	}
 	var parts []string
-	if frozen := l.equalRows(fault.LeaderPause); len(frozen) > 0 && l.rows[0].Fault != fault.LeaderPause {
+	if frozen := l.equalRows(faultkind.LeaderPause); len(frozen) > 0 && l.rows[0].Fault != faultkind.LeaderPause {
 		parts = append(parts, "When the leader is frozen, so that only a timeout can detect the failure, it is "+
 			spread(frozen)+l.mark(frozen[0])+".")
 	}

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league/page"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
@@ -47,7 +47,7 @@ func ptr(x float64) *float64 { return &x }
 // write writes a cell as a league does.
 func (c cell) write(dir string) error {
 	if c.fault == "" {
-		c.fault = fault.LeaderKill
+		c.fault = faultkind.LeaderKill
 	}
 	if c.planned == 0 {
 		c.planned = len(c.waits)

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/page"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // testdata/league-1.json is part of the data that an earlier release published.
@@ -66,10 +66,10 @@ func TestMethodsAreNotMixed(t *testing.T) {
 func TestLossesAsShipped(t *testing.T) {
 	t.Parallel()
 	stock := cell{
-		server: "slow-copy", settings: "shipped", fault: fault.PowerLoss, waits: around(900, 6), lost: 41, suffix: "-m2",
+		server: "slow-copy", settings: "shipped", fault: faultkind.PowerLoss, waits: around(900, 6), lost: 41, suffix: "-m2",
 	}
 	dir, l := made(t, stock,
-		cell{server: "slow-copy", settings: "default", fault: fault.PowerLoss, waits: around(3000, 6), suffix: "-m2"})
+		cell{server: "slow-copy", settings: "default", fault: faultkind.PowerLoss, waits: around(3000, 6), suffix: "-m2"})
 	if len(l.Losses()) != 0 || len(l.ShippedLosses()) != 1 || !strings.HasSuffix(l.Finding(), "3.0 s (Slow Copy)") {
 		t.Errorf("got %q, the losses %q, and as shipped %q", l.Finding(), l.Losses(), l.ShippedLosses())
 	}

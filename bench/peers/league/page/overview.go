@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/failover"
@@ -30,7 +29,7 @@ func (l *League) overview(link func(server string) string) *table.Table {
 	if c := (column{first, short}); measured(c) {
 		columns = append(columns, c)
 	}
-	for _, c := range []column{{fault.LeaderPause, tuned}, {fault.LeaderPause, short}} {
+	for _, c := range []column{{faultkind.LeaderPause, tuned}, {faultkind.LeaderPause, short}} {
 		if first != c.kind && slices.ContainsFunc(l.all(), func(r *Row) bool { return r.Fault == c.kind && c.has(r) }) {
 			columns = append(columns, c)
 		}
@@ -126,7 +125,7 @@ func (l *League) caveats() []string {
 		"shorter outage if the leader stops replying without closing its connections."
 	var bound []string
 	for _, r := range l.all() {
-		silent := r.Fault == fault.LeaderPause || r.Fault == fault.HostLoss || r.Fault == fault.LeaderIsolate ||
+		silent := r.Fault == faultkind.LeaderPause || r.Fault == faultkind.HostLoss || r.Fault == faultkind.LeaderIsolate ||
 			r.Fault == faultkind.LeaderPowerLoss
 		if silent && r.valid() && r.median() <= clientBoundMax*float64(failover.SuspectAfter.Milliseconds()) {
 			bound = append(bound, l.called(r)+l.mark(r))

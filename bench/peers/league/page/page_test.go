@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/page"
+	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // The beginnings of a headline.
@@ -26,7 +26,7 @@ func whole() []cell {
 		{server: "slow-copy", settings: "tuned", waits: around(2000, 20), lost: 3},
 		{server: "raft", settings: "default", waits: around(1400, 20)},
 		{server: "raft", settings: "tuned", waits: around(1100, 20)},
-		{server: "raft", settings: "default", fault: fault.PowerLoss, waits: around(2500, 5)},
+		{server: "raft", settings: "default", fault: faultkind.PowerLoss, waits: around(2500, 5)},
 	}
 }
 
@@ -60,9 +60,9 @@ func TestHeadlineComparesEqualTimeouts(t *testing.T) {
 	dir, l := made(t, append(whole(),
 		cell{server: "old", settings: "default", waits: around(100, 20)},
 		cell{server: "lease", settings: "tuned", waits: around(23000, 20)},
-		cell{server: "raft", settings: "default", fault: fault.LeaderPause, waits: around(260, 5)},
-		cell{server: "raft", settings: "tuned", fault: fault.LeaderPause, waits: around(1700, 5)},
-		cell{server: "slow-copy", settings: "tuned", fault: fault.LeaderPause, waits: around(4000, 5)})...)
+		cell{server: "raft", settings: "default", fault: faultkind.LeaderPause, waits: around(260, 5)},
+		cell{server: "raft", settings: "tuned", fault: faultkind.LeaderPause, waits: around(1700, 5)},
+		cell{server: "slow-copy", settings: "tuned", fault: faultkind.LeaderPause, waits: around(4000, 5)})...)
 	if got, want := l.Finding(), equal+"1.1 s (Raft) to 2.0 s (Slow Copy)"; got != want {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}
@@ -117,7 +117,7 @@ func TestMeasuredElsewhere(t *testing.T) {
 	write(t, readme, dir, "README.md")
 	for _, c := range []cell{
 		{server: "raft", settings: "default", waits: around(700, 20)},
-		{server: "slow-copy", settings: "default", fault: fault.PowerLoss, waits: around(3000, 5)},
+		{server: "slow-copy", settings: "default", fault: faultkind.PowerLoss, waits: around(3000, 5)},
 		{server: "slow-copy", settings: "default", waits: around(9000, 20), lateMs: 999}, // which does not hold
 		{server: "raft", settings: "tuned", waits: around(1000, 20), lateMs: 999, lost: 7},
 	} {
@@ -186,8 +186,8 @@ func TestWaitsThatLastAsLongAsTheFault(t *testing.T) {
 	t.Parallel()
 	waits := []float64{10_020, 10_060, 10_010, 9_990, 2_000}
 	dir, l := made(t,
-		cell{server: "raft", settings: "default", fault: fault.LeaderDiskStall, waits: waits, healedMs: 10_000},
-		cell{server: "old", settings: "default", fault: fault.PowerLoss, waits: waits, healedMs: 500})
+		cell{server: "raft", settings: "default", fault: faultkind.LeaderDiskStall, waits: waits, healedMs: 10_000},
+		cell{server: "old", settings: "default", fault: faultkind.PowerLoss, waits: waits, healedMs: 500})
 	if got, want := l.Finding(), "when all nodes lose power is 10 s (Old)"; !strings.HasSuffix(got, want) {
 		t.Errorf("got the finding %q, want %q", got, want)
 	}

@@ -5,13 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	show "github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-func powerFaults() []string { return []string{fault.PowerLoss, faultkind.LeaderPowerLoss} }
+func powerFaults() []string { return []string{faultkind.PowerLoss, faultkind.LeaderPowerLoss} }
 
 // powerTable returns the table of writes lost in power losses, with default and with hardened durability settings. It
 // returns nil if no result used the default durability settings.

@@ -14,11 +14,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/commands/probe/record"
 	"github.com/raftmark/raftmark/internal/commands/study"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
@@ -219,7 +219,7 @@ const waitedShare = .9
 // untilHealed reports whether the outage lasted until the benchmark healed the fault, which means that there was no
 // failover. It returns false if all nodes lost power, because no failover is possible then.
 func untilHealed(t result.Trial) bool {
-	return t.Kind != fault.PowerLoss && t.HealUs >= 0 && t.FirstAckUs >= t.HealUs &&
+	return t.Kind != faultkind.PowerLoss && t.HealUs >= 0 && t.FirstAckUs >= t.HealUs &&
 		float64(t.HealUs-t.LastAckUs) >= waitedShare*float64(t.HealUs-t.InjectUs)
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/internal/faultkind"
 )
@@ -19,13 +18,13 @@ type faultWords struct {
 
 func wordsOf(kind string) faultWords {
 	switch kind {
-	case fault.LeaderKill:
+	case faultkind.LeaderKill:
 		return faultWords{"Leader killed", "when the leader is killed", "SIGKILL to all processes of the leader's node"}
-	case fault.LeaderShutdown:
+	case faultkind.LeaderShutdown:
 		return faultWords{"Leader shut down", "when the leader shuts down gracefully", "SIGTERM to the leader's node"}
-	case fault.LeaderPause:
+	case faultkind.LeaderPause:
 		return faultWords{"Leader frozen", "when the leader is frozen", "SIGSTOP to all processes of the leader's node"}
-	case fault.PowerLoss:
+	case faultkind.PowerLoss:
 		return faultWords{
 			"All nodes lose power", "when all nodes lose power",
 			"SIGKILL to all nodes at once, and their disks lose what was not synced; they are started again after half a second",
@@ -35,22 +34,22 @@ func wordsOf(kind string) faultWords {
 			"Leader loses power", "when the leader loses power",
 			"SIGSTOP to the leader's node, and its disk loses what was not synced; it is restarted after the failover",
 		}
-	case fault.LeaderDiskStall:
+	case faultkind.LeaderDiskStall:
 		return faultWords{
 			"Leader's disk hangs", "when the leader's disk hangs",
 			fmt.Sprintf("fsync on the leader's disk blocks for %g s", league.DiskBroken.Seconds()),
 		}
-	case fault.LeaderDiskSlow:
+	case faultkind.LeaderDiskSlow:
 		return faultWords{
 			"Leader's disk is slow", "when the leader's disk is slow",
 			fmt.Sprintf("each fsync on the leader's disk is delayed, for %g s", league.DiskBroken.Seconds()),
 		}
-	case fault.HostLoss:
+	case faultkind.HostLoss:
 		return faultWords{
 			"Leader's host lost", "when the leader's host is lost",
 			"all packets from and to the leader's host are dropped, and its processes are killed",
 		}
-	case fault.LeaderIsolate:
+	case faultkind.LeaderIsolate:
 		return faultWords{
 			"Leader cut off", "when the leader is cut off from the other nodes",
 			"all packets between the leader and the other nodes are dropped; clients reach all nodes",
@@ -64,8 +63,8 @@ func wordsOf(kind string) faultWords {
 // shortHead returns the title of a small panel. Up to eight panels share the width of the chart.
 func shortHead(kind string) string {
 	return cmp.Or(map[string]string{
-		fault.LeaderShutdown: "SIGTERM", fault.LeaderPause: "Frozen", fault.PowerLoss: "Power loss",
-		fault.LeaderDiskStall: "Disk hangs", fault.LeaderDiskSlow: "Slow disk", fault.HostLoss: "Host lost",
-		fault.LeaderIsolate: "Cut off", faultkind.LeaderPowerLoss: "Leader power",
+		faultkind.LeaderShutdown: "SIGTERM", faultkind.LeaderPause: "Frozen", faultkind.PowerLoss: "Power loss",
+		faultkind.LeaderDiskStall: "Disk hangs", faultkind.LeaderDiskSlow: "Slow disk", faultkind.HostLoss: "Host lost",
+		faultkind.LeaderIsolate: "Cut off", faultkind.LeaderPowerLoss: "Leader power",
 	}[kind], wordsOf(kind).head)
 }

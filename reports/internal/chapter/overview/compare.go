@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -62,7 +63,7 @@ func keyOf(a *model.Arm, name string) analysis.Key {
 	if len(a.Closed) > 0 {
 		key = analysis.AtPeak(&a.Arm, name)
 	} else if name == metric.Outage {
-		key.At = result.KindLeaderKill
+		key.At = faultkind.LeaderKill
 	}
 	return key
 }
@@ -109,7 +110,7 @@ func (p Part) unranked(name string, c stats.Comparison, a, b *model.Arm) string 
 	switch {
 	case name == metric.Outage && !p.sameTimeouts(a, b):
 		return "the election timeouts differ or are unknown"
-	case name == metric.Outage && loser.OutageCoarse(result.KindLeaderKill, .5):
+	case name == metric.Outage && loser.OutageCoarse(faultkind.LeaderKill, .5):
 		return "the load is too sparse to resolve the longer outage"
 	case (name == metric.CommitP50 || name == metric.CommitP99) && (a.Overloaded || b.Overloaded):
 		return "it omits the backlog of an overloaded side"

@@ -9,8 +9,8 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/chart"
@@ -22,8 +22,8 @@ import (
 
 // medianOutage returns the median outage of an arm after a leader kill, or "" if it has none.
 func medianOutage(a *model.Arm) string {
-	if ms := model.Median(a.Outages(result.KindLeaderKill)); ms != nil {
-		return atMost(a.OutageBounded(result.KindLeaderKill, .5), format.TimeMs(*ms))
+	if ms := model.Median(a.Outages(faultkind.LeaderKill)); ms != nil {
+		return atMost(a.OutageBounded(faultkind.LeaderKill, .5), format.TimeMs(*ms))
 	}
 	return ""
 }
@@ -69,9 +69,9 @@ func (p Part) outageDifference(arms []*model.Arm) (sentence, brief string) {
 
 	var ratios, significant []string
 	equivalent := true
-	kills := len(arms[0].Outages(result.KindLeaderKill))
+	kills := len(arms[0].Outages(faultkind.LeaderKill))
 	for i, side := range arms[1:] {
-		kills += len(side.Outages(result.KindLeaderKill))
+		kills += len(side.Outages(faultkind.LeaderKill))
 		c, ok := p.armRatio(metric.Outage, arms[i], side)
 		if !ok {
 			continue
@@ -118,7 +118,7 @@ func (p Part) outages(arms []*model.Arm) page.Block {
 	d := chart.NewData("The median outage of each arm, and a dot per trial. ", "arm", "outage_ms")
 	var panel chart.RowPanel
 	for i, a := range arms {
-		sample := a.Outages(result.KindLeaderKill)
+		sample := a.Outages(faultkind.LeaderKill)
 		tint := chart.ArmTint(i, name(a))
 		if len(sample) == 0 {
 			continue
@@ -154,7 +154,7 @@ func (p Part) recovery(d *page.Excerpt, search Part) {
 	var transports []string
 	var arm *model.Arm
 	outages := each(p.Arms, func(a *model.Arm) string {
-		r := faults.RecoveryOf(p.Study, a, result.KindLeaderKill)
+		r := faults.RecoveryOf(p.Study, a, faultkind.LeaderKill)
 		if r.Trials == 0 || a.Steady == nil {
 			return ""
 		}

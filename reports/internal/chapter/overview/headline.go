@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -113,13 +114,13 @@ func peakCell(a *model.Arm) table.Cell {
 }
 
 func outageCell(a *model.Arm) table.Cell {
-	ms := model.Median(a.Outages(result.KindLeaderKill))
+	ms := model.Median(a.Outages(faultkind.LeaderKill))
 	switch {
-	case len(a.Censored[result.KindLeaderKill]) > 0:
+	case len(a.Censored[faultkind.LeaderKill]) > 0:
 		return table.Cell{Text: "no failover", Tone: table.Bad}
 	case ms == nil:
 		return format.Missing()
-	case a.OutageBounded(result.KindLeaderKill, .5):
+	case a.OutageBounded(faultkind.LeaderKill, .5):
 		return table.Of("≤ " + format.TimeMs(*ms))
 	}
 	return table.Of(format.TimeMs(*ms))

@@ -7,6 +7,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/view/chart"
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -16,7 +17,7 @@ import (
 // medianKill returns the leader kill of an arm that has the median outage, or nil.
 func (p Part) medianKill(a *model.Arm) *result.Trial {
 	kills := slices.DeleteFunc(slices.Clone(p.Trials), func(t result.Trial) bool {
-		return t.Arm != a.Name || t.Kind != result.KindLeaderKill
+		return t.Arm != a.Name || t.Kind != faultkind.LeaderKill
 	})
 	if len(kills) == 0 {
 		return nil

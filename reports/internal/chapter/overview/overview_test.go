@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
@@ -132,7 +133,7 @@ func TestBriefRecoveryIsDistinguishedFromNoRecovery(t *testing.T) {
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{
 		Loaded: func(s *result.Summary, trials *[]result.Trial) {
 			firstFaultTrial := (*trials)[slices.IndexFunc(*trials,
-				func(t result.Trial) bool { return t.Kind != result.KindNoOp })]
+				func(t result.Trial) bool { return t.Kind != faultkind.NoOp })]
 			f := result.NewFinding(finding.NotRecovered, 1,
 				finding.Values{finding.Fault: firstFaultTrial.Kind, finding.Trial: firstFaultTrial.Trial})
 			f.Arm = firstFaultTrial.Arm

@@ -9,6 +9,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/internal/faults"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -91,8 +92,8 @@ func TestCurveAgreesWithTheTables(t *testing.T) {
 // when the kill command is issued.
 func TestFaultWindowIncludesInFlightOperations(t *testing.T) {
 	a := &model.Arm{Trials: map[string][]result.Trial{
-		"leader-kill":   {{CommandUs: 1_000_000, InjectUs: 1_005_000, EndUs: 3_000_000}},
-		result.KindNoOp: {{CommandUs: 5_000_000, InjectUs: 5_000_000, EndUs: 6_000_000}},
+		"leader-kill":  {{CommandUs: 1_000_000, InjectUs: 1_005_000, EndUs: 3_000_000}},
+		faultkind.NoOp: {{CommandUs: 5_000_000, InjectUs: 5_000_000, EndUs: 6_000_000}},
 	}}
 	windows := faults.Struck(a)
 	if want := []model.Window{{From: 1_000_000, To: 3_000_000}}; !slices.Equal(windows, want) {
