@@ -8,8 +8,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // pageBytesMax is the maximum size of the report page for the standard scenario, so that the page loads over slow
@@ -52,7 +52,7 @@ func formattedKeyNumbers(a *result.Arm) (texts []string) {
 	addDurations := func(unitUs float64, values ...*float64) {
 		for _, v := range values {
 			if v != nil {
-				texts = append(texts, table.Duration(unitUs**v))
+				texts = append(texts, format.Duration(unitUs**v))
 			}
 		}
 	}
@@ -66,10 +66,10 @@ func formattedKeyNumbers(a *result.Arm) (texts []string) {
 	}
 	for _, p := range a.Closed {
 		addDurations(1, &p.P50Us, p.P99Us)
-		texts = append(texts, table.PerSecond(p.PerS).Text)
+		texts = append(texts, format.RateCell(p.PerS).Text)
 	}
 	if a.Saturation != nil {
-		texts = append(texts, table.PerSecond(*a.Saturation.Knee.Median).Text)
+		texts = append(texts, format.RateCell(*a.Saturation.Knee.Median).Text)
 	}
 	if a.Exchange != nil {
 		for i := range a.Exchange.Cells {

@@ -8,7 +8,6 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // say prints an indented paragraph that fits the console. Its further lines are indented more.
@@ -103,10 +102,10 @@ func overloadBounds(s *result.Steady) string {
 	// Omit a quantile that falls on unacknowledged operations: it would show the client's timeout, not a measurement.
 	lost := s.Failed + s.Unknown + s.Shed
 	if p50 := s.ResponseUs.P50; p50 != nil && lost < s.OK {
-		text += ", response time p50 ≥ " + table.Duration(*p50)
+		text += ", response time p50 ≥ " + format.Duration(*p50)
 	}
 	if p99 := s.ResponseUs.P99; p99 != nil && 99*lost < s.OK {
-		text += ", p99 ≥ " + table.Duration(*p99)
+		text += ", p99 ≥ " + format.Duration(*p99)
 	}
 	if lost > 0 {
 		text += fmt.Sprintf(", %.3g%% of operations not acknowledged", 100*float64(lost)/float64(lost+s.OK))

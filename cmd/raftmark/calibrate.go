@@ -64,7 +64,7 @@ detect a disk or hypervisor that ignores flushes but is as slow as a real disk.`
 const calibratedPayload = 256
 
 func calibrationTable(c result.Calibration) *table.Table {
-	t := &table.Table{Columns: table.Columns("operation", "n", "p50", "p99", "p99.9", "max")}
+	t := format.Table("", 1, "operation", "n", "p50", "p99", "p99.9", "max")
 	type row struct {
 		name string
 		q    result.Quantiles
@@ -80,8 +80,9 @@ func calibrationTable(c result.Calibration) *table.Table {
 
 	for _, row := range append(rows, row{"timer delay after a 1 ms sleep", c.TimerLateUs}) {
 		q := row.q
-		t.Add(table.Of(row.name), format.Count(q.N), format.Maybe(q.P50, table.Duration), format.Maybe(q.P99, table.Duration),
-			format.Maybe(q.P999, table.Duration), format.Maybe(q.Max, table.Duration))
+		t.Add(table.Of(row.name), format.Count(q.N), format.Maybe(q.P50, format.Duration),
+			format.Maybe(q.P99, format.Duration),
+			format.Maybe(q.P999, format.Duration), format.Maybe(q.Max, format.Duration))
 	}
 	return t
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/whatif"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
-	"github.com/raftmark/raftmark/reports/table"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 type whatIfFlags struct{ change, probe string }
@@ -194,7 +194,7 @@ func (p *predicted) print(out io.Writer) {
 	line := func(label, format string, args ...any) {
 		wrapLine(out, fmt.Sprintf("  %-13s", label), fmt.Sprintf(format, args...))
 	}
-	d := table.Duration
+	d := format.Duration
 	if to := p.Prediction; to == nil {
 		wrapLine(out, "", p.Arm+": no prediction: "+p.Refused+".")
 	} else {

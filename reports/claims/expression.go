@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/reports/table"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // evaluation is the result of evaluating an expression.
@@ -30,9 +30,9 @@ func evaluate(text string, sources map[string]*source) (evaluation, error) {
 		return e, errors.New("empty expression")
 	}
 
-	format := ""
+	spec := ""
 	if len(words)%2 == 0 {
-		format = words[len(words)-1]
+		spec = words[len(words)-1]
 		words = words[:len(words)-1]
 	}
 
@@ -52,7 +52,7 @@ func evaluate(text string, sources map[string]*source) (evaluation, error) {
 	}
 
 	e.value = fmt.Sprint(value)
-	e.text, err = formatValue(value, format)
+	e.text, err = formatValue(value, spec)
 	return e, err
 }
 
@@ -185,9 +185,9 @@ func combine(left any, operator string, right any) (any, error) {
 }
 
 // formatValue formats a value with the named format.
-func formatValue(value any, format string) (string, error) {
+func formatValue(value any, spec string) (string, error) {
 	text := fmt.Sprint(value)
-	switch format {
+	switch spec {
 	case "":
 		return formatNone(value)
 	case "commit":
@@ -202,21 +202,21 @@ func formatValue(value any, format string) (string, error) {
 		return "", err
 	}
 
-	if strings.HasPrefix(format, "%") {
-		return formatVerb(x, format)
+	if strings.HasPrefix(spec, "%") {
+		return formatVerb(x, spec)
 	}
 
-	switch format {
+	switch spec {
 	case "us":
-		return table.Duration(x), nil
+		return format.Duration(x), nil
 	case "ms":
-		return table.Duration(x * 1e3), nil
+		return format.Duration(x * 1e3), nil
 	case "count":
-		return table.Count(int64(math.Round(x))), nil
+		return spaced(int64(math.Round(x))), nil
 	case "comma":
-		return comma(int64(math.Round(x))), nil
+		return format.Grouped(int64(math.Round(x))), nil
 	default:
-		return "", fmt.Errorf("unknown format %q: use us, ms, count, comma, commit, date, or a verb such as %%.1f", format)
+		return "", fmt.Errorf("unknown format %q: use us, ms, count, comma, commit, date, or a verb such as %%.1f", spec)
 	}
 }
 
@@ -229,35 +229,32 @@ func formatNone(value any) (string, error) {
 	return text, nil
 }
 
-func formatVerb(x float64, format string) (string, error) {
-	verb := format[len(format)-1]
-	if strings.Count(format, "%") != 1 {
-		return "", fmt.Errorf("%q must contain exactly one verb", format)
+func formatVerb(x float64, spec string) (string, error) {
+	verb := spec[len(spec)-1]
+	if strings.Count(spec, "%") != 1 {
+		return "", fmt.Errorf("%q must contain exactly one verb", spec)
 	}
 
 	var text string
 	switch verb {
 	case 'd':
-		text = fmt.Sprintf(format, int64(math.Round(x)))
+		text = fmt.Sprintf(spec, int64(math.Round(x)))
 	case 'f', 'g', 'e':
-		text = fmt.Sprintf(format, x)
+		text = fmt.Sprintf(spec, x)
 	default:
-		return "", fmt.Errorf("%q: the verb must be one of d, f, g, e", format)
+		return "", fmt.Errorf("%q: the verb must be one of d, f, g, e", spec)
 	}
 
 	if strings.Contains(text, "%!") {
-		return "", fmt.Errorf("%q is not a valid number format", format)
+		return "", fmt.Errorf("%q is not a valid number format", spec)
 	}
 	return text, nil
 }
 
-// comma formats an integer with thousands separators: 98,346.
-func comma(n int64) string {
-	if n < 0 {
-		return "-" + comma(-n)
-	}
-	if n < 1000 {
+// spaced formats an integer in groups of three digits with no-break spaces: "1 234 567". Four digits are not grouped.
+func spaced(n int64) string {
+	if -10_000 < n && n < 10_000 {
 		return strconv.FormatInt(n, 10)
 	}
-	return comma(n/1000) + fmt.Sprintf(",%03d", n%1000)
+	return strings.ReplaceAll(format.Grouped(n), ",", "\u00a0")
 }

@@ -76,10 +76,10 @@ func (s *stack) steadyCells() []table.Cell {
 
 	runs := format.Missing()
 	if n := len(s.p99s); n > 0 && !s.short() {
-		runs = table.Of(format.Span(table.Duration(s.p99s[0]), " to ", table.Duration(s.p99s[n-1])))
+		runs = table.Of(format.Span(format.Duration(s.p99s[0]), " to ", format.Duration(s.p99s[n-1])))
 	}
 
-	rate := table.PerSecond(analysis.Carried(s.Steady))
+	rate := format.RateCell(analysis.Carried(s.Steady))
 	if _, ok := analysis.Committed(s.Steady); ok {
 		rate.Text += " committed"
 	}

@@ -114,11 +114,11 @@ func (s *Study) wires() *table.Table {
 
 		roundTrip := format.Missing()
 		if us := model.Median(trips); us != nil {
-			roundTrip = table.Time(*us)
+			roundTrip = format.TimeCell(*us)
 		}
 
 		t.Add(table.Of(s.called(c)), roundTrip, format.Count(packets),
-			table.Ofn("%.2f%%", 100*float64(lost)/float64(packets)), format.Over(late, table.Duration))
+			table.Ofn("%.2f%%", 100*float64(lost)/float64(packets)), format.Over(late, format.Duration))
 	}
 
 	return t

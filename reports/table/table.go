@@ -2,29 +2,208 @@ package table
 
 import (
 	"fmt"
+	"html"
 	"strings"
+	"unicode/utf8"
 
-	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/internal/view/table"
+	"github.com/raftmark/raftmark/internal/view/markdown"
 )
 
-type (
-	// Table is a captioned table of formatted cells. Its methods Text, Markdown and HTML render it.
-	Table = table.Table
-	// Column is a column header. Text columns are left-aligned, and numeric columns are right-aligned.
-	Column = table.Column
-	// Cell is one formatted value, including its unit.
-	Cell = table.Cell
-	// Tone is the emphasis of a cell.
-	Tone = table.Tone
+// Tone is the emphasis of a cell.
+type Tone string
+
+// Values of Tone. A cell's text must convey the same meaning as its tone, because color alone is not accessible.
+const (
+	Plain   Tone = ""
+	Missing Tone = "missing" // not observed, or the sample is too small
+	Good    Tone = "good"
+	Bad     Tone = "bad"
 )
 
-// Values of Tone.
-const Plain, Missing, Good, Bad = table.Plain, table.Missing, table.Good, table.Bad
+// Cell is one formatted value, including its unit.
+type Cell struct {
+	Text string
+	Tone Tone
+	// Href is the link target, relative to the page. Text output omits it.
+	Href string
+	// Exact is the unrounded decimal value of Text, and Unit is its base unit. HTML output shows both in a tooltip and
+	// sorts by Exact. Both are empty if Text is not rounded.
+	Exact, Unit string
+	// Blank marks a placeholder for a missing value. Reports omit a column that contains only placeholders.
+	Blank bool
+}
 
-// Columns returns a text column followed by numeric columns, with the given names.
-func Columns(first string, others ...string) []Column {
-	return format.Table("", 1, append([]string{first}, others...)...).Columns
+// Column is a column header. Text columns are left-aligned, and numeric columns are right-aligned.
+type Column struct {
+	Name string
+	Text bool
+}
+
+// Table is a captioned table of formatted cells.
+type Table struct {
+	Caption string
+	Columns []Column
+	Rows    [][]Cell
+	// IDs holds the HTML id of each row, or is nil.
+	IDs []string
+}
+
+// Add adds a row.
+func (t *Table) Add(cells ...Cell) { t.Rows = append(t.Rows, cells) }
+
+// Empty reports whether the table has no rows.
+func (t *Table) Empty() bool { return len(t.Rows) == 0 }
+
+func (t *Table) widths() []int {
+	widths := make([]int, len(t.Columns))
+	for i, c := range t.Columns {
+		widths[i] = utf8.RuneCountInString(c.Name)
+	}
+	for _, row := range t.Rows {
+		for i, cell := range row {
+			widths[i] = max(widths[i], utf8.RuneCountInString(cell.Text))
+		}
+	}
+	return widths
+}
+
+func pad(text string, width int, left bool) string {
+	fill := strings.Repeat(" ", max(0, width-utf8.RuneCountInString(text)))
+	if left {
+		return text + fill
+	}
+	return fill + text
+}
+
+// gap separates the columns of a table in plain text.
+const gap = "  "
+
+// Text writes the table for a terminal, without the caption.
+func (t *Table) Text() string {
+	widths := t.widths()
+	var b strings.Builder
+	line := func(text func(i int) string) {
+		var cells []string
+		for i, c := range t.Columns {
+			cells = append(cells, pad(text(i), widths[i], c.Text))
+		}
+		b.WriteString(strings.TrimRight(strings.Join(cells, gap), " ") + "\n")
+	}
+	line(func(i int) string { return t.Columns[i].Name })
+	line(func(i int) string { return strings.Repeat("-", widths[i]) })
+	for _, row := range t.Rows {
+		line(func(i int) string { return row[i].Text })
+	}
+
+	return b.String()
+}
+
+// Markdown writes the table, with its caption as a line above.
+func (t *Table) Markdown() string {
+	widths := t.widths()
+	var b strings.Builder
+	if t.Caption != "" {
+		b.WriteString("*" + markdown.Cell(t.Caption) + "*\n\n")
+	}
+
+	b.WriteString("|")
+	for i, c := range t.Columns {
+		b.WriteString(" " + pad(markdown.Cell(c.Name), widths[i], c.Text) + " |")
+	}
+
+	b.WriteString("\n|")
+	for i, c := range t.Columns {
+		rule := strings.Repeat("-", max(3, widths[i]+1))
+		if c.Text {
+			b.WriteString(" " + rule + "|")
+		} else {
+			b.WriteString(rule + ":|")
+		}
+	}
+
+	b.WriteString("\n")
+	for _, row := range t.Rows {
+		b.WriteString("|")
+		for i, cell := range row {
+			text := markdown.Cell(cell.Text)
+			if cell.Tone == Bad {
+				text = "**" + text + "**"
+			}
+			if cell.Href != "" {
+				text = "[" + text + "](" + markdown.Target(cell.Href) + ")"
+			}
+			b.WriteString(" " + pad(text, widths[i], t.Columns[i].Text) + " |")
+		}
+		b.WriteString("\n")
+	}
+
+	return b.String()
+}
+
+// HTML renders the caption and the table. The table is in a focusable container that scrolls on a narrow screen.
+// label is the accessible name of that container, and must be unique within a page.
+func (t *Table) HTML(label string) string {
+	var b strings.Builder
+	if label == "" {
+		label = "table"
+	}
+	if t.Caption != "" {
+		fmt.Fprintf(&b, "<p class=\"caption\">%s</p>\n", html.EscapeString(t.Caption))
+	}
+
+	fmt.Fprintf(&b, "<section class=\"scroll\" tabindex=\"0\" "+
+		"aria-label=\"%s\">\n<table>\n", html.EscapeString(label))
+	b.WriteString("<thead><tr>")
+	for _, c := range t.Columns {
+		fmt.Fprintf(&b, "<th scope=\"col\"%s>%s</th>", classOf(c, Plain), html.EscapeString(c.Name))
+	}
+
+	b.WriteString("</tr></thead>\n<tbody>\n")
+	for i, row := range t.Rows {
+		if i < len(t.IDs) {
+			fmt.Fprintf(&b, "<tr id=\"%s\">", html.EscapeString(t.IDs[i]))
+		} else {
+			b.WriteString("<tr>")
+		}
+
+		for i, cell := range row {
+			tag := "td"
+			attributes := classOf(t.Columns[i], cell.Tone)
+			if i == 0 {
+				tag = "th"
+				attributes = " scope=\"row\"" + attributes
+			}
+			if cell.Exact != "" {
+				attributes += fmt.Sprintf(" title=\"%s\" data-value=\"%s\"",
+					html.EscapeString(strings.TrimSpace(cell.Exact+" "+cell.Unit)), html.EscapeString(cell.Exact))
+			}
+
+			text := html.EscapeString(cell.Text)
+			if cell.Href != "" {
+				text = fmt.Sprintf("<a href=\"%s\">%s</a>", html.EscapeString(cell.Href), text)
+			}
+			fmt.Fprintf(&b, "<%s%s>%s</%s>", tag, attributes, text, tag)
+		}
+
+		b.WriteString("</tr>\n")
+	}
+
+	b.WriteString("</tbody>\n</table>\n</section>\n")
+	return b.String()
+}
+
+func classOf(c Column, tone Tone) string {
+	var classes []string
+	if !c.Text {
+		classes = append(classes, "num")
+	}
+	if tone != Plain {
+		classes = append(classes, string(tone))
+	}
+	if len(classes) == 0 {
+		return ""
+	}
+	return " class=\"" + strings.Join(classes, " ") + "\""
 }
 
 // Of returns a plain cell.
@@ -32,26 +211,3 @@ func Of(text string) Cell { return Cell{Text: text} }
 
 // Ofn returns a plain cell with formatted text.
 func Ofn(format string, args ...any) Cell { return Cell{Text: fmt.Sprintf(format, args...)} }
-
-// Time returns the cell for a duration in microseconds. In HTML output, a tooltip shows it with nanosecond precision.
-func Time(us float64) Cell { return format.Exact(us, "µs", Duration) }
-
-// PerSecond returns the cell for a rate.
-func PerSecond(rate float64) Cell { return format.Exact(rate, "/s", format.Rate) }
-
-// Duration formats microseconds with a suitable unit and three significant digits: "812 µs", "2.31 ms", "1.20 s".
-func Duration(us float64) string { return format.Duration(us) }
-
-// Significant formats x with three significant digits. It keeps all integer digits, grouped as by [Count].
-func Significant(x float64) string { return spaced(format.Significant(x)) }
-
-// Count formats an integer in groups of three digits with no-break spaces: "1 234 567". Four digits are not grouped.
-func Count(n int64) string { return spaced(format.Grouped(n)) }
-
-// spaced replaces the thousands separators of a number with no-break spaces, and drops that of four digits.
-func spaced(number string) string {
-	if len(strings.TrimPrefix(number, "-")) == len("1,234") {
-		return strings.ReplaceAll(number, ",", "")
-	}
-	return strings.ReplaceAll(number, ",", "\u00a0")
-}

@@ -26,12 +26,10 @@ const sharedRounds = "Base and new cover only the rounds that both arms share, w
 
 // Table returns a row for each metric of each arm.
 func (c *Comparison) Table() *table.Table {
-	t := &table.Table{
-		Columns: table.Columns("arm", "metric", "n", "base", "new", "change", "95% CI", "drift", "outcome"),
-		Caption: "Geometric means of runs or trials, and their change. A report pools the operations instead, so its " +
-			"latencies can differ. The confidence intervals (CI) are corrected for " +
-			"multiple comparisons, and include the drift.",
-	}
+	t := format.Table("Geometric means of runs or trials, and their change. A report pools the operations instead, so its "+
+		"latencies can differ. The confidence intervals (CI) are corrected for "+
+		"multiple comparisons, and include the drift.",
+		1, "arm", "metric", "n", "base", "new", "change", "95% CI", "drift", "outcome")
 
 	if c.method != "" {
 		t.Caption += " " + sharedRounds
@@ -97,9 +95,9 @@ func mean(m analysis.Metric) table.Cell {
 	cell := table.Cell{Text: format.Significant(m.Mean()), Exact: strconv.FormatFloat(m.Mean(), 'f', -1, 64)}
 	switch unit := m.Definition().Unit; {
 	case unit.IsTime():
-		cell = table.Time(m.Mean())
+		cell = format.TimeCell(m.Mean())
 	case unit == metric.PerSecond:
-		cell = table.PerSecond(m.Mean())
+		cell = format.RateCell(m.Mean())
 	case unit == metric.Bytes:
 		cell = format.Exact(m.Mean(), "B", format.Bytes)
 	case unit != metric.Count:

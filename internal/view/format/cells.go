@@ -9,7 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/table"
+	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Table returns an empty table. texts is the number of leading text columns; the other columns are numeric.
@@ -41,6 +41,12 @@ func TooFew(n int, q float64) table.Cell {
 func Exact(x float64, unit string, format func(float64) string) table.Cell {
 	return table.Cell{Text: format(x), Exact: strconv.FormatFloat(math.Round(x*1e3)/1e3, 'f', -1, 64), Unit: unit}
 }
+
+// TimeCell returns the cell for a duration in microseconds.
+func TimeCell(us float64) table.Cell { return Exact(us, "µs", Duration) }
+
+// RateCell returns the cell for a rate per second.
+func RateCell(perS float64) table.Cell { return Exact(perS, "/s", Rate) }
 
 // Us returns the cell for a duration in microseconds that is the q-quantile of a sample of size n.
 func Us(v *float64, n int, q float64) table.Cell {

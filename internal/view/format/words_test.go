@@ -40,3 +40,15 @@ func TestWordsLabelsStacksButNotPaths(t *testing.T) {
 		}
 	}
 }
+
+func TestNumbersHaveThreeSignificantDigits(t *testing.T) {
+	for _, c := range []struct{ got, want string }{
+		{Duration(0), "0 µs"}, {Duration(7.25), "7.25 µs"}, {Duration(12.3), "12.3 µs"},
+		{Duration(999.6), "1.00 ms"}, {Duration(231_400), "231 ms"}, {Duration(-1500), "-1.50 ms"},
+		{Duration(65e6), "65.0 s"}, {Significant(.01234), "0.0123"}, {Significant(99.96), "100"},
+	} {
+		if c.got != c.want {
+			t.Errorf("got %q, want %q", c.got, c.want)
+		}
+	}
+}

@@ -11,7 +11,6 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/stat"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // electionTimeout returns the election timeout range in milliseconds, or zeros if the range differs between arms.
@@ -219,7 +218,7 @@ func diagram(w *watched, d plot.SpaceTime) page.Figure {
 	caption := fmt.Sprintf("Trial %d of %s, from the nodes' events. Time runs downwards. A line's color is the node's "+
 		"term and its width the role. Green marks are responses to clients.", w.trial.Trial, w.arm.Label)
 	if us := w.trial.ClockBoundUs; us > 0 {
-		caption += " Each node's timestamps may be off by up to " + table.Duration(float64(us)) + "."
+		caption += " Each node's timestamps may be off by up to " + format.Duration(float64(us)) + "."
 	}
 	return page.Figure{Figure: plot.SpaceTimeDiagram(d), Caption: caption}
 }

@@ -146,10 +146,10 @@ func (s *Trials) recoveryTable(kind string) *table.Table {
 		if r := RecoveryOf(s.Study, a, kind); r.Trials > 0 {
 			took := table.Cell{Text: "not recovered", Tone: table.Bad}
 			if !math.IsInf(r.Us, 1) {
-				took = table.Time(r.Us)
+				took = format.TimeCell(r.Us)
 			}
 			a.Row(t, table.Ofn("%.0f%%", 100*r.Dip100ms), table.Ofn("%.0f%%", 100*r.Dip1s), table.Of(r.BacklogText()),
-				table.Time(r.PeakUs), took, format.Bad(int64(r.Unrecovered)))
+				format.TimeCell(r.PeakUs), took, format.Bad(int64(r.Unrecovered)))
 		}
 	}
 

@@ -122,7 +122,7 @@ func (s *Trials) duringTable(kind string) *table.Table {
 	for _, a := range s.Arms {
 		if u := summaryOf(a, kind).Under; u != nil {
 			a.Row(t, append([]table.Cell{
-				table.PerSecond(u.OfferedPerS), table.PerSecond(u.AchievedPerS), format.Count(u.Failed + u.Unknown + u.Shed),
+				format.RateCell(u.OfferedPerS), format.RateCell(u.AchievedPerS), format.Count(u.Failed + u.Unknown + u.Shed),
 			}, steady.Quantiles(a, u.ResponseUs)...)...)
 		}
 	}

@@ -41,7 +41,7 @@ func (h *Hosts) Table() *table.Table {
 		for _, trait := range own {
 			cells = append(cells, table.Of(trait.of(host)))
 		}
-		t.Add(append(cells, format.P50(host.FsyncUs), format.P50(host.RoundTripUs), table.Time(host.ClockBoundUs))...)
+		t.Add(append(cells, format.P50(host.FsyncUs), format.P50(host.RoundTripUs), format.TimeCell(host.ClockBoundUs))...)
 	}
 	return t
 }

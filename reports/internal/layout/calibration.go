@@ -59,7 +59,7 @@ func calibration(s *model.Study) []page.Block {
 			ratio = table.Of("×" + format.Significant(*q.P50 / *a.FloorUs))
 		}
 
-		a.Row(minimum, format.P50(q), table.Time(*a.FloorUs), ratio)
+		a.Row(minimum, format.P50(q), format.TimeCell(*a.FloorUs), ratio)
 		rows = append(rows, plot.CalibrationRow{Label: "estimated minimum, " + a.Label, P50: *a.FloorUs, P99: math.NaN()},
 			plot.CalibrationRow{
 				Label:    "response time, " + a.Label,

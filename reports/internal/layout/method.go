@@ -70,7 +70,7 @@ func clockMethod(s *model.Study) string {
 	}
 
 	return fmt.Sprintf("Client-side times, including outages, use only the load generator's monotonic clock. The offsets "+
-		"of the nodes' clocks were known to within %s %s.", table.Duration(within), when)
+		"of the nodes' clocks were known to within %s %s.", format.Duration(within), when)
 }
 
 // ReproduceSection describes how to repeat the experiment and how to regenerate its report.

@@ -13,7 +13,6 @@ import (
 	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // ofSystems calls the text callback for each system in a result and joins the distinct strings that it returns. If the
@@ -57,7 +56,7 @@ func systemFacts(s *model.Study) []page.Fact {
 			Name: "Client",
 			Value: ofSystems(s, func(o result.System) string {
 				return fmt.Sprintf("%s driver, which alone takes p50 %s, p99 %s and reaches %s ops/s", o.Driver,
-					table.Duration(o.DriverP50Us), table.Duration(o.DriverP99Us), format.Grouped(int64(o.DriverMaxPerS)))
+					format.Duration(o.DriverP50Us), format.Duration(o.DriverP99Us), format.Grouped(int64(o.DriverMaxPerS)))
 			}),
 		},
 		{

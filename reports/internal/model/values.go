@@ -197,6 +197,6 @@ func (a *Arm) Latency(us *float64) table.Cell {
 	case a.Overloaded:
 		return table.Of(format.AtLeast(*us))
 	default:
-		return table.Time(*us)
+		return format.TimeCell(*us)
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // partNetwork is the stage for the round trip to a follower. It does not depend on the clock offset, so it is exact
@@ -82,7 +82,7 @@ func clockLimits(s *model.Study) string {
 
 	text := fmt.Sprintf("All nodes read one clock, with an error of at most %.2f µs.", worst)
 	if len(s.Hosts.All) > 0 {
-		text = "The hosts' clocks may be apart by up to " + table.Duration(worst) + ", which affects one-way times only."
+		text = "The hosts' clocks may be apart by up to " + format.Duration(worst) + ", which affects one-way times only."
 	}
 	if disordered > 0 {
 		text += fmt.Sprintf(" %d of %d follower steps precede their cause by more than that.", disordered, steps)

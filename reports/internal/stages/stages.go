@@ -89,7 +89,7 @@ func groupTable(s *model.Study) *table.Table {
 			cells := slices.Repeat([]table.Cell{format.Missing()}, len(groups))
 			for _, g := range own {
 				if len(g.Parts) >= partsMin {
-					cells[slices.Index(groups, g.Group)] = table.Time(us(g))
+					cells[slices.Index(groups, g.Group)] = format.TimeCell(us(g))
 				}
 			}
 			if len(own) > 0 {

@@ -44,7 +44,7 @@ func leaders(s *model.Study) *table.Table {
 		for _, name := range slices.Sorted(maps.Keys(places)) {
 			p, trip := places[name], format.Missing()
 			if p.tripUs > 0 {
-				trip = table.Time(p.tripUs)
+				trip = format.TimeCell(p.tripUs)
 			}
 			a.Row(t, table.Of(name), format.Count(p.runs), trip, boundedCell(a, model.Median(p.p50s), model.P50),
 				boundedCell(a, model.Median(p.p99s), model.P99))

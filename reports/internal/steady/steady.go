@@ -234,7 +234,7 @@ func Headline(s *model.Study) *table.Table {
 		"offered", "achieved", "p50", "p99", "max", "errors")
 	for _, a := range s.Arms {
 		if st := a.Steady; st != nil {
-			rate := table.PerSecond(analysis.Carried(st))
+			rate := format.RateCell(analysis.Carried(st))
 			if _, ok := analysis.Committed(st); ok {
 				rate.Text += " committed"
 				if !analysis.OnlyWrites(&a.Arm) {
@@ -255,7 +255,7 @@ func Headline(s *model.Study) *table.Table {
 			maximum := a.Latency(st.ResponseUs.Max) // the charts over time also show the disturbed time
 			maximum.Text += model.WithDisturbed(st.ResponseUs.Max, a.Whole().Steady.ResponseUs.Max)
 
-			a.Row(t, table.PerSecond(a.Rate()), rate, quantile(model.P50), quantile(model.P99), maximum,
+			a.Row(t, format.RateCell(a.Rate()), rate, quantile(model.P50), quantile(model.P99), maximum,
 				format.Bad(st.Failed+st.Unknown+st.Shed))
 		}
 	}
@@ -316,13 +316,13 @@ func Section(s *model.Study) (page.Section, error) {
 				disturbed, stalls = table.Ofn("%.0f%%", 100*st.DisturbedS/st.DurationS), format.Count(st.Stalls)
 			}
 
-			a.Row(counts, table.Time(st.DurationS*1e6), disturbed, format.Count(st.OK), format.Bad(st.Failed),
+			a.Row(counts, format.TimeCell(st.DurationS*1e6), disturbed, format.Count(st.OK), format.Bad(st.Failed),
 				format.Bad(st.Unknown), format.Bad(st.Shed), stalls)
 		}
 
 		for _, p := range a.SteadySteps {
-			a.Row(steps, format.Count(p.Run), format.Count(p.Step), table.PerSecond(p.OfferedPerS),
-				table.PerSecond(p.AchievedPerS),
+			a.Row(steps, format.Count(p.Run), format.Count(p.Step), format.RateCell(p.OfferedPerS),
+				format.RateCell(p.AchievedPerS),
 				a.Latency(p.ResponseUs.P50), a.Latency(p.ResponseUs.P99), a.Latency(p.ResponseUs.Max), format.Bad(p.NotOK))
 			OperationRows(stepOperations, a, p.ReadResponseUs, p.WriteResponseUs, format.Count(p.Run), format.Count(p.Step))
 		}

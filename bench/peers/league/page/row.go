@@ -8,9 +8,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/view/format"
 	show "github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/stat"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Row is the published result for one combination of server, configuration and fault kind.
@@ -144,7 +144,7 @@ func (r *Row) wait() string { return r.bounded(len(r.WaitsMs)/2, r.median()) }
 // bounded formats an outage, and shows it as a lower bound if it is censored. place is the outage's index in the sorted
 // sample, rounded up.
 func (r *Row) bounded(place int, ms float64) string {
-	text := table.Duration(1e3 * ms)
+	text := format.Duration(1e3 * ms)
 	if place >= len(r.WaitsMs)-len(r.Endless) {
 		return "> " + text
 	}

@@ -138,9 +138,9 @@ func (l *loops) costColumns() []string {
 }
 
 func (l *loops) costCells(p result.ClosedPoint) []table.Cell {
-	cells := []table.Cell{table.Time(p.CPUUsPerOp), table.Of(format.Significant(p.AllocsPerOp))}
+	cells := []table.Cell{format.TimeCell(p.CPUUsPerOp), table.Of(format.Significant(p.AllocsPerOp))}
 	if l.clientPort() {
-		cells[1] = table.Time(p.GeneratorCPUUsPerOp)
+		cells[1] = format.TimeCell(p.GeneratorCPUUsPerOp)
 	}
 	if p.CPUUsPerOp == 0 {
 		cells[0] = format.Missing()

@@ -35,7 +35,7 @@ func (l *loops) headline() (tables []*table.Table) {
 			cells := slices.Repeat([]table.Cell{format.Missing()}, len(points))
 			for _, p := range a.Closed {
 				if i := slices.Index(points, pointOf(p)); i >= 0 {
-					cells[i] = marked(table.PerSecond(p.PerS), a, pointOf(p), throughput)
+					cells[i] = marked(format.RateCell(p.PerS), a, pointOf(p), throughput)
 				}
 			}
 			a.Row(t, cells...)
@@ -67,8 +67,8 @@ func (l *loops) fullTable(points []point) *table.Table {
 				tail := format.Us(p.P99Us, int(p.N), .99)
 				tail.Text += format.Spread(runs(a, pointOf(p), p99))
 				a.Row(t, append([]table.Cell{
-					clients, marked(table.PerSecond(p.PerS), a, pointOf(p), throughput),
-					marked(table.Time(p.P50Us), a, pointOf(p), p50), marked(tail, a, pointOf(p), p99),
+					clients, marked(format.RateCell(p.PerS), a, pointOf(p), throughput),
+					marked(format.TimeCell(p.P50Us), a, pointOf(p), p50), marked(tail, a, pointOf(p), p99),
 				}, l.costCells(p)...)...)
 			}
 		}
@@ -113,10 +113,10 @@ func (l *loops) openTables() (open, work *table.Table) {
 		"offered", "log flushes", "log merges", "state flushes", "state merges", "log compactions", "snapshots sent")
 	for _, a := range l.Arms {
 		for _, p := range a.Open {
-			a.Row(open, slices.Concat([]table.Cell{table.PerSecond(p.OfferedPerS), table.PerSecond(p.AchievedPerS)},
+			a.Row(open, slices.Concat([]table.Cell{format.RateCell(p.OfferedPerS), format.RateCell(p.AchievedPerS)},
 				openCells(p), []table.Cell{format.Bad(p.NotOK)})...)
 			if w := p.Work; w != nil {
-				a.Row(work, table.PerSecond(p.OfferedPerS), format.Count(w.LogFlushes), format.Count(w.LogMerges),
+				a.Row(work, format.RateCell(p.OfferedPerS), format.Count(w.LogFlushes), format.Count(w.LogMerges),
 					format.Count(w.StateFlushes), format.Count(w.StateMerges), format.Count(w.LogCompactions),
 					format.Count(w.SnapshotsSent))
 			}
@@ -137,9 +137,9 @@ func openCells(p result.OpenPoint) []table.Cell {
 		cells[0] = table.Ofn("%d of %d runs", p.Held, p.Runs)
 	}
 
-	cells[1], cells[2], cells[3] = table.Time(p.P50Us), table.Time(p.P99Us), format.TooFew(p.N, .999)
+	cells[1], cells[2], cells[3] = format.TimeCell(p.P50Us), format.TimeCell(p.P99Us), format.TooFew(p.N, .999)
 	if tail := p.Tail(); tail != nil && p.N >= stats.MinSample(.999) {
-		cells[3], cells[4] = table.Time(*p.P999Us), table.Ofn("%.2f", *tail)
+		cells[3], cells[4] = format.TimeCell(*p.P999Us), table.Ofn("%.2f", *tail)
 		if p.Cliff() {
 			cells[4] = table.Cell{Text: fmt.Sprintf("%.2f, a cliff: above %v", *tail, p.TailMax), Tone: table.Bad}
 		} else if p.TailMax > 0 {

@@ -101,7 +101,7 @@ func (e *simulated) method() []string {
 			"half the minimum election timeout. Two of the four remaining servers have logs that can win. A candidate sends " +
 			"its vote requests once its own vote is durable. The same seed gives the same numbers.",
 		fmt.Sprintf("Timeouts are drawn uniformly from ticks of %s, or %s in the fault-free hours. A trial without a leader "+
-			"after %s counts as longer than all others.", table.Duration(s.TickUs), table.Duration(s.SteadyTickUs),
+			"after %s counts as longer than all others.", format.Duration(s.TickUs), format.Duration(s.SteadyTickUs),
 			format.Milliseconds(s.TrialMaxMs)),
 		fmt.Sprintf("Under load, proposals arrive at %s, and each entry resets a follower's timer. A server waits one more "+
 			"timeout for each higher priority in use. A graceful shutdown transfers leadership first.", format.Rate(s.RatePerS)),

@@ -29,7 +29,7 @@ func quantilesOver(all []result.Quantiles, q float64, of func(result.Quantiles) 
 		}
 		values = append(values, *of(one))
 	}
-	return format.Over(values, table.Duration)
+	return format.Over(values, format.Duration)
 }
 
 func p999(q result.Quantiles) *float64    { return q.P999 }
@@ -122,7 +122,7 @@ func (s *courses) stepsTable() *table.Table {
 
 			outages := format.Over(gaps, format.Milliseconds)
 			outages.Text = mark + outages.Text
-			a.Row(t, table.Of(name), format.Over(took, table.Duration), outages,
+			a.Row(t, table.Of(name), format.Over(took, format.Duration), outages,
 				format.Over(leaderless, format.Milliseconds), quantilesOver(all, .99, model.P99), quantilesOver(all, .5, maximum),
 				format.Over(debts, format.Significant), format.Bad(failed))
 		}
@@ -144,15 +144,15 @@ func (s *courses) catchUpTable() *table.Table {
 			if u.StartUs < 0 || us < u.StartUs {
 				return format.Missing()
 			}
-			return table.Time(float64(us - u.StartUs))
+			return format.TimeCell(float64(us - u.StartUs))
 		}
 
 		rate := format.Missing()
 		if u.CaughtUpUs > u.StartUs {
-			rate = table.PerSecond(1e6 * float64(u.Behind) / float64(u.CaughtUpUs-u.StartUs))
+			rate = format.RateCell(1e6 * float64(u.Behind) / float64(u.CaughtUpUs-u.StartUs))
 		}
 
-		c.arm.Row(t, format.Count(c.Run), format.Count(u.Behind), table.PerSecond(u.BacklogPerS),
+		c.arm.Row(t, format.Count(c.Run), format.Count(u.Behind), format.RateCell(u.BacklogPerS),
 			table.Of(format.Significant(float64(u.SnapshotBytes)/(1<<20))+" MiB"), since(u.AnswersUs), since(u.InstalledUs),
 			since(u.CaughtUpUs), rate)
 	}
@@ -172,8 +172,8 @@ func (s *courses) restartsTable() *table.Table {
 			}
 		}
 		if len(entries) > 0 {
-			a.Row(t, format.Count(len(entries)), format.Over(entries, format.Significant), table.Time(*model.Median(open)),
-				format.Over(open, table.Duration), table.Time(*model.Median(caught)), format.Over(caught, table.Duration))
+			a.Row(t, format.Count(len(entries)), format.Over(entries, format.Significant), format.TimeCell(*model.Median(open)),
+				format.Over(open, format.Duration), format.TimeCell(*model.Median(caught)), format.Over(caught, format.Duration))
 		}
 	}
 
@@ -187,7 +187,7 @@ func (s *courses) runsTable() *table.Table {
 		for i := range c.Segments {
 			g := &c.Segments[i]
 			c.arm.Row(t, append([]table.Cell{
-				table.Of(g.Name), format.Count(c.Run), table.PerSecond(g.AchievedPerS), format.Ms(g.GapMs),
+				table.Of(g.Name), format.Count(c.Run), format.RateCell(g.AchievedPerS), format.Ms(g.GapMs),
 			}, format.Quantiles(g.ResponseUs)...)...)
 		}
 	}

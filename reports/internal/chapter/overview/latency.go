@@ -113,7 +113,7 @@ func latencyCell(a *model.Arm, ofCommit bool, statistic string, us *float64) tab
 	case us == nil:
 		return format.Absent("too few")
 	case ofCommit && !a.Steady.Disturbed && !a.Overloaded: // timed at the leader, without send lag
-		return table.Time(*us)
+		return format.TimeCell(*us)
 	case !a.Overloaded && a.Steady.Bounded(statistic):
 		return table.Of("≤ " + format.Duration(*us))
 	}

@@ -32,7 +32,7 @@ func kneeTable(s *model.Study, all []search) *table.Table {
 			}
 		}
 
-		x.Row(t, table.Time(x.Saturation.SLOP99Us), format.Count(len(x.Saturation.Runs)), knee,
+		x.Row(t, format.TimeCell(x.Saturation.SLOP99Us), format.Count(len(x.Saturation.Runs)), knee,
 			format.Over(x.knees, format.Rate),
 			table.Of(format.Listed(format.Distinct(bounds...))), format.Count(failed))
 	}
@@ -46,9 +46,9 @@ func shareTable(s *model.Study, all []search) *table.Table {
 	for _, x := range all {
 		for _, p := range x.Saturation.Shares {
 			if p.OfferedPerS.Median != nil {
-				x.Row(t, table.Ofn("%.0f%%", 100*p.Share), table.PerSecond(*p.OfferedPerS.Median),
-					format.Maybe(p.AchievedPerS.Median, format.Rate), format.Median(p.P50Us, table.Duration),
-					format.Median(p.P99Us, table.Duration), format.Median(p.P999Us, table.Duration), table.Time(p.MaxUs))
+				x.Row(t, table.Ofn("%.0f%%", 100*p.Share), format.RateCell(*p.OfferedPerS.Median),
+					format.Maybe(p.AchievedPerS.Median, format.Rate), format.Median(p.P50Us, format.Duration),
+					format.Median(p.P99Us, format.Duration), format.Median(p.P999Us, format.Duration), format.TimeCell(p.MaxUs))
 			}
 		}
 	}
@@ -63,7 +63,7 @@ func operationsTable(s *model.Study, all []search) *table.Table {
 			for i, m := range [][2]result.Median{{p.ReadP50Us, p.ReadP99Us}, {p.WriteP50Us, p.WriteP99Us}} {
 				if m[0].Median != nil {
 					x.Row(t, table.Ofn("%.0f%%", 100*p.Share), table.Of(steady.Operations()[i]),
-						format.Maybe(m[0].Median, table.Duration), format.Maybe(m[1].Median, table.Duration))
+						format.Maybe(m[0].Median, format.Duration), format.Maybe(m[1].Median, format.Duration))
 				}
 			}
 		}
@@ -87,7 +87,7 @@ func latency(us float64) table.Cell {
 	if math.IsInf(us, 1) {
 		return table.Cell{Text: "no reply", Tone: table.Bad}
 	}
-	return table.Time(us)
+	return format.TimeCell(us)
 }
 
 // fellFurther reports whether the first row is a miss that another one of the same search follows.
@@ -117,9 +117,9 @@ func confirmTable(s *model.Study, descent bool) *table.Table {
 				compactions++
 			}
 		}
-		t.Add(table.Of(s.Calls.Of(r.Arm)), format.Count(r.Run), table.PerSecond(r.RatePerS), table.Of(r.Outcome),
-			table.Time(float64(r.ToUs-r.FromUs)), format.Count(r.N), latency(answered(r, .5, r.P50Us)),
-			latency(answered(r, .99, r.P99Us)), table.Time(r.MaxUs), format.Count(compactions))
+		t.Add(table.Of(s.Calls.Of(r.Arm)), format.Count(r.Run), format.RateCell(r.RatePerS), table.Of(r.Outcome),
+			format.TimeCell(float64(r.ToUs-r.FromUs)), format.Count(r.N), latency(answered(r, .5, r.P50Us)),
+			latency(answered(r, .99, r.P99Us)), format.TimeCell(r.MaxUs), format.Count(compactions))
 	}
 
 	return t
@@ -131,13 +131,13 @@ func ratesTable(s *model.Study, all []search) *table.Table {
 	for _, x := range all {
 		for _, p := range x.Saturation.Points {
 			median, tail := x.medians(s, p)
-			rate := table.PerSecond(p.AchievedPerS)
+			rate := format.RateCell(p.AchievedPerS)
 			p50 := latency(median)
 			p99 := latency(tail)
 			if p.Held+p.Missed == 0 {
 				rate, p50, p99 = format.Missing(), format.Missing(), format.Missing()
 			}
-			x.Row(t, table.PerSecond(p.OfferedPerS), rate, p50, p99, format.Count(p.Runs), format.Count(p.Held),
+			x.Row(t, format.RateCell(p.OfferedPerS), rate, p50, p99, format.Count(p.Runs), format.Count(p.Held),
 				format.Count(p.Missed), format.Count(p.Invalid))
 		}
 	}

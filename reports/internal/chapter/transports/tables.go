@@ -53,23 +53,23 @@ func heartbeatTable(s *model.Study) *table.Table {
 
 			limit := format.Missing()
 			if h.Held != nil && *h.Held {
-				limit = table.Cell{Text: table.Duration(h.BoundUs) + " met", Tone: table.Good}
+				limit = table.Cell{Text: format.Duration(h.BoundUs) + " met", Tone: table.Good}
 			} else if h.Held != nil {
-				limit = table.Cell{Text: table.Duration(h.BoundUs) + " EXCEEDED", Tone: table.Bad}
+				limit = table.Cell{Text: format.Duration(h.BoundUs) + " EXCEEDED", Tone: table.Bad}
 			}
 
 			q := h.RoundTripUs
 			a.Row(t, table.Of(background[1]), format.Count(q.N), format.P50(q), format.P99(q),
-				format.Maybe(q.Max, table.Duration),
-				format.Maybe(h.FromDueUs.Max, table.Duration), limit, format.Maybe(h.BesideBytesPerS.Median, format.Bandwidth),
-				format.Maybe(h.SnapshotUs.Median, table.Duration), format.Count(h.Disturbed))
+				format.Maybe(q.Max, format.Duration),
+				format.Maybe(h.FromDueUs.Max, format.Duration), limit, format.Maybe(h.BesideBytesPerS.Median, format.Bandwidth),
+				format.Maybe(h.SnapshotUs.Median, format.Duration), format.Count(h.Disturbed))
 		}
 	}
 
 	return t
 }
 
-func duration(m result.Median) table.Cell { return format.Maybe(m.Median, table.Duration) }
+func duration(m result.Median) table.Cell { return format.Maybe(m.Median, format.Duration) }
 func number(m result.Median) table.Cell   { return format.Maybe(m.Median, format.Significant) }
 
 // costs returns collapsed tables of per-message resource usage: one for each number of in-flight messages, and one for

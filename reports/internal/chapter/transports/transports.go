@@ -13,7 +13,6 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Is reports whether the result is a transport benchmark.
@@ -67,7 +66,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		c.Charts = []page.Block{roundTripBars(s, size, n)}
 		for _, n := range slices.Compact([]int{n, busyFlight(s)}) {
 			c.Tables = append(c.Tables, bySize(s, fmt.Sprintf("p50 round trip with %d in flight", n), result.ModeEcho, n,
-				roundTrip, table.Duration))
+				roundTrip, format.Duration))
 		}
 	}
 
