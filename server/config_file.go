@@ -1,11 +1,8 @@
 package server
 
 import (
-	"errors"
 	"fmt"
 	"strings"
-
-	"github.com/goccy/go-yaml"
 
 	"github.com/raftmark/raftmark/internal/textfile"
 )
@@ -36,29 +33,20 @@ func ReadConfig(name string) (Config, error) {
 // ParseConfig parses the text of a configuration file.
 func ParseConfig(data []byte) (Config, error) {
 	var c configFile
-	data, err := textfile.Document(data, configFileVersion)
-	if err == nil {
-		err = textfile.Unmarshal(data, &c)
-	}
-
-	var fault *textfile.Error
-	if errors.As(err, &fault) && fault.Line > 0 {
-		return Config{}, fmt.Errorf("line %d: %w", fault.Line, err)
-	}
-	if errors.Is(err, textfile.ErrEmpty) {
-		return Config{}, errors.New("empty")
+	_, err := textfile.Load(data, configFileVersion, &c)
+	if line := textfile.ErrorLine(err); line > 0 {
+		return Config{}, fmt.Errorf("line %d: %w", line, err)
 	}
 	if err != nil {
-		return Config{}, errors.New(oneLine(yaml.FormatError(err, false, false)))
+		return Config{}, err
 	}
-
 	return c.Config, nil
 }
 
 // Encode returns the configuration as the text of a configuration file.
-func (c Config) Encode() ([]byte, error) { return yaml.Marshal(c) }
+func (c Config) Encode() ([]byte, error) { return textfile.Format(c) }
 
-// oneLine returns the first line of an error message. In a YAML error, that line has the position and the reason.
+// oneLine returns the first line of an error message.
 func oneLine(s string) string {
 	line, _, _ := strings.Cut(strings.TrimSpace(s), "\n")
 	return line

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/goccy/go-yaml"
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
@@ -207,7 +205,7 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 	if builtin && on.Safety == nil && bench.NeedsHosts(on) {
 		f.omitLocalFaults(&on)
 	}
-	if s.Nodes == bench.DefaultScenario().Nodes && !scenarioSets(name, "$.nodes") {
+	if s.Nodes == bench.DefaultScenario().Nodes && !scenarioSets(name, "nodes") {
 		on.Nodes = nodes
 	}
 
@@ -253,9 +251,12 @@ func scenarioSets(name, path string) bool {
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() { // a pipe cannot be read again
 		return true
 	}
-	text, errRead := textfile.Read(name)
-	query, errPath := yaml.PathString(path)
-	return errRead != nil || errPath != nil || query.Read(bytes.NewReader(textfile.Decode(text)), new(any)) == nil
+	text, err := textfile.Read(name)
+	if err != nil {
+		return true
+	}
+	doc, err := textfile.Parse(text)
+	return err != nil || textfile.Find(doc.Root, path) != nil
 }
 
 // enterLab re-executes the command in the network lab (network namespaces with emulated links) if a scenario needs it.

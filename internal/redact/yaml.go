@@ -1,24 +1,21 @@
 package redact
 
 import (
-	"math"
+	"bytes"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/lexer"
-	"github.com/goccy/go-yaml/parser"
-	"github.com/goccy/go-yaml/token"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
 // WithYAML adds the secrets that it detects in a YAML file, because a server may print them.
 func (r Redactor) WithYAML(file []byte) Redactor {
-	_, _, groups, _ := scan(file)
-	for _, g := range groups {
+	s, _ := scan(file)
+	for _, g := range s.groups {
 		for i, spans := range listForms(g.values) {
 			r = r.withSpans(g.values[i], append(spans, valueForms(g.name, g.values[i])...))
 		}
@@ -39,7 +36,7 @@ func (r Redactor) YAML(file []byte) []byte {
 // in another value would corrupt the scenario.
 func (r Redactor) Scenario(file []byte) []byte {
 	var tree map[string]any
-	if textfile.Unmarshal(textfile.Decode(file), &tree) != nil {
+	if textfile.Unmarshal(validText(file), &tree) != nil {
 		return r.YAML(file)
 	}
 	return r.rewrite(file, func(path []string) bool { return freeText(tree, path) }, r.Config)
@@ -63,129 +60,148 @@ func (r Redactor) rewrite(file []byte, selected func([]string) bool, clean func(
 	}
 
 	var tree map[string]any
-	if textfile.Unmarshal(textfile.Decode(file), &tree) == nil {
-		if encoded, err := yaml.Marshal(clean(tree)); err == nil {
+	if textfile.Unmarshal(validText(file), &tree) == nil {
+		if encoded, err := textfile.Format(clean(tree)); err == nil {
 			return encoded
 		}
 	}
 	return []byte(Mask + "\n")
 }
 
-// edit replaces the scalars and comments that contain a secret, as far as it can locate them.
+// edit replaces the scalars and comments that contain a secret. ok is false if the file is not valid YAML.
 func (r Redactor) edit(file []byte, selected func(path []string) bool) (edited []byte, changed, ok bool) {
-	rest, tokens, groups, ok := scan(file)
-	clean, names := map[*token.Token]string{}, map[*token.Token]string{}
+	s, ok := scan(file)
+	if !ok {
+		return nil, false, false
+	}
+
+	secrets := r.findSecrets(s.groups, selected)
+	text := s.doc.Text
+	done := 0
+	for _, scalar := range s.scalars {
+		start, end := s.doc.Span(scalar)
+		if start < done || start == end {
+			continue
+		}
+
+		source := string(text[start:end])
+		if secret, found := secrets[scalar]; found {
+			source = r.respell(scalar, source, secret)
+		}
+		edited = append(append(edited, r.comments(text[done:start])...), source...)
+		done = end
+	}
+
+	edited = append(edited, r.comments(text[done:])...)
+	return edited, len(secrets) > 0 || !bytes.Equal(edited, text), true
+}
+
+// secretScalar is a scalar that contains a secret.
+type secretScalar struct {
+	name  string // of its group
+	clean string // its value without the secret
+}
+
+// findSecrets returns the scalars at the selected paths that contain a secret.
+func (r Redactor) findSecrets(groups []group, selected func(path []string) bool) map[*yaml.Node]secretScalar {
+	secrets := map[*yaml.Node]secretScalar{}
 	for _, g := range groups {
 		if !selected(g.path) {
 			continue
 		}
 		values := r.list(g.name, g.values)
-		for i, t := range g.tokens {
+		for i, scalar := range g.scalars {
 			if !g.list {
-				values[i] = r.Value(g.name, t.Value)
+				values[i] = r.Value(g.name, scalar.Value)
 			}
-			if values[i] != t.Value {
-				clean[t], names[t] = values[i], g.name
+			if values[i] != scalar.Value {
+				secrets[scalar] = secretScalar{name: g.name, clean: values[i]}
 			}
 		}
 	}
+	return secrets
+}
 
-	for _, t := range tokens {
-		source := strings.TrimSpace(t.Origin)
-		value, dirty := clean[t]
-		switch {
-		case t.Type == token.CommentType:
-			value = r.Text(source)
-			dirty = value != source
-		case !dirty:
-			value = source
-		case t.Type == token.SingleQuoteType && !strings.Contains(value, "\n"):
-			value = "'" + strings.ReplaceAll(value, "'", "''") + "'"
-		case t.Type == token.SingleQuoteType, t.Type == token.DoubleQuoteType:
-			value = strconv.Quote(value)
-		case source != t.Value: // a block, or a folded plain scalar
-			value = r.Value(names[t], source)
-		}
-
-		changed = changed || dirty
-		if before, after, found := strings.Cut(rest, source); found {
-			edited = append(append(edited, before...), value...)
-			rest = after
-		}
+// respell returns the source of a scalar without its secret, in the same style.
+func (r Redactor) respell(scalar *yaml.Node, source string, secret secretScalar) string {
+	switch {
+	case scalar.Style&yaml.SingleQuotedStyle != 0 && !strings.Contains(secret.clean, "\n"):
+		return "'" + strings.ReplaceAll(secret.clean, "'", "''") + "'"
+	case scalar.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0:
+		return strconv.Quote(secret.clean)
+	case source != scalar.Value: // a block, or a folded plain scalar
+		return r.Value(secret.name, source)
 	}
+	return secret.clean
+}
 
-	return append(edited, rest...), changed, ok
+var yamlComment = regexp.MustCompile(`#.*`)
+
+// comments removes secrets from the comments in the text between two scalars.
+func (r Redactor) comments(between []byte) string {
+	return yamlComment.ReplaceAllStringFunc(string(between), r.Text)
 }
 
 // group is one scalar, or the scalars of one list, with the key that names them.
 type group struct {
-	name   string
-	path   []string // the keys from the root
-	list   bool
-	tokens []*token.Token
-	values []string
+	name    string
+	path    []string // the first two keys from the root
+	list    bool
+	scalars []*yaml.Node
+	values  []string
 }
 
-// scan returns the normalized text of a file, its tokens and its scalars. ok is false if the file is not valid YAML.
-func scan(file []byte) (text string, tokens token.Tokens, groups []group, ok bool) {
-	file, err := textfile.Document(file, math.MaxInt)
-	if err != nil {
-		return "", nil, nil, false
-	}
-	tokens = lexer.Tokenize(string(file))
-	root, err := parser.Parse(tokens, 0)
-	if err != nil {
-		return "", nil, nil, false
-	}
-	s := scanner{anchors: map[string]*token.Token{}}
-	for _, document := range root.Docs {
-		s.collect(group{}, document.Body)
-	}
-	return string(file), tokens, s.groups, true
-}
-
+// scanner collects the scalars of a file.
 type scanner struct {
-	path    []string
+	doc     *textfile.Document
+	scalars []*yaml.Node // keys and values, in the order of the text
 	groups  []group
-	anchors map[string]*token.Token // of scalars
 }
 
-// walk collects the scalars of a node with the given name. It returns the node's token if it is a scalar.
-func (s *scanner) walk(name string, node ast.Node) (scalar *token.Token) {
-	switch node := node.(type) {
-	case *ast.MappingNode:
-		for _, entry := range node.Values {
-			s.walk(name, entry)
-		}
-	case *ast.MappingValueNode:
-		key := node.Key.GetToken().Value
-		s.path = append(s.path, key)
-		s.collect(group{name: nameOf(name, key)}, node.Value)
-		s.path = s.path[:len(s.path)-1]
-	case *ast.SequenceNode:
-		s.collect(group{name: name, list: true}, node.Values...)
-	case *ast.AnchorNode:
-		scalar = s.walk(name, node.Value)
-		s.anchors[node.Name.GetToken().Value] = scalar
-	case *ast.AliasNode:
-		return s.anchors[node.Value.GetToken().Value]
-	case *ast.TagNode:
-		return s.walk(name, node.Value)
-	case *ast.LiteralNode:
-		return node.Value.GetToken()
-	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode:
-		return node.GetToken()
+// validText returns a file as valid UTF-8. A stored system file may have a comment in a legacy encoding.
+func validText(file []byte) []byte { return bytes.ToValidUTF8(textfile.Decode(file), []byte("?")) }
+
+// scan returns the scalars of a file. ok is false if the file is not valid YAML.
+func scan(file []byte) (s scanner, ok bool) {
+	doc, err := textfile.Parse(validText(file))
+	if err != nil {
+		return s, false
 	}
-
-	return scalar
+	s.doc = doc
+	s.collect(group{}, doc.Root)
+	return s, true
 }
 
-func (s *scanner) collect(g group, nodes ...ast.Node) {
+// collect adds the scalars among nodes as the group g, and those of nested lists and mappings as further groups.
+func (s *scanner) collect(g group, nodes ...*yaml.Node) {
 	for _, node := range nodes {
-		if t := s.walk(g.name, node); t != nil {
-			g.tokens, g.values = append(g.tokens, t), append(g.values, t.Value)
+		switch node.Kind {
+		case yaml.ScalarNode:
+			s.scalars = append(s.scalars, node)
+		case yaml.SequenceNode:
+			s.collect(group{name: g.name, path: g.path, list: true}, node.Content...)
+		case yaml.MappingNode:
+			s.collectEntries(g, node)
+		default:
+		}
+
+		value := textfile.Resolve(node)
+		if value.Kind == yaml.ScalarNode && value.Tag != "!!null" && value.Tag != "!!bool" {
+			g.scalars = append(g.scalars, value)
+			g.values = append(g.values, value.Value)
 		}
 	}
-	g.path = slices.Clone(s.path)
 	s.groups = append(s.groups, g)
+}
+
+func (s *scanner) collectEntries(parent group, mapping *yaml.Node) {
+	for entry := range slices.Chunk(mapping.Content, 2) {
+		if entry[0].Kind == yaml.ScalarNode {
+			s.scalars = append(s.scalars, entry[0])
+		}
+
+		key := textfile.Resolve(entry[0]).Value
+		path := append(slices.Clone(parent.path), key)
+		s.collect(group{name: nameOf(parent.name, key), path: path[:min(len(path), 2)]}, entry[1])
+	}
 }

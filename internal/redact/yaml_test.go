@@ -6,7 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/raftmark/raftmark/internal/textfile"
 )
 
 // markedSystemFile is a system file (the YAML description of a system to benchmark) in which «» encloses the secrets.
@@ -122,7 +124,7 @@ func FuzzYAML(f *testing.F) {
 		text := []byte("the_password: \"\\t" + secret + "\"\n" + rest)
 		got := Redactor{}.YAML(text)
 		var original, redacted map[string]any
-		if yaml.Unmarshal(text, &original) != nil || strings.Contains(rest, secret) {
+		if textfile.Unmarshal(text, &original) != nil || strings.Contains(rest, secret) {
 			return
 		}
 		if err := yaml.Unmarshal(got, &redacted); err != nil || len(redacted) != len(original) ||

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/goccy/go-yaml"
-
 	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/textfile"
@@ -69,8 +67,7 @@ func Set(to any, key, text string, once bool) error {
 	if err := textfile.Unmarshal([]byte(text), field.Addr().Interface()); errors.Is(err, textfile.ErrEmpty) {
 		field.SetZero()
 	} else if err != nil {
-		reason, _, _ := strings.Cut(yaml.FormatError(err, false, false), "\n")
-		return fmt.Errorf("%s: %q, %s", key, text, reason)
+		return fmt.Errorf("%s: %w", key, err)
 	}
 
 	choice.Normalize(to)

@@ -1,26 +1,16 @@
-// Package textfile reads all user-written YAML and JSON files: scenarios, workloads, node configurations, and the state
-// of a local cluster.
-//
-// [Read] loads a file. [Document] converts it to UTF-8 with \n line endings, and checks its version and size limits.
-// [Unmarshal] then decodes it.
-//
-// Typical use:
+// Package textfile reads and writes YAML and JSON files: scenarios, workloads, system files and node configurations.
 //
 //	raw, err := textfile.Read(name)
-//	text, err := textfile.Document(raw, 1) // accepts versions up to 1
-//	err = textfile.Unmarshal(text, &into)
+//	doc, err := textfile.Load(raw, 1, &into) // accepts versions up to 1
+//	line := doc.Line("load.rate")            // for a validation error
+//
+// go.yaml.in/yaml/v3 parses and decodes, and limits aliases and nesting. In between, this package compares the document
+// with its destination type. That step converts units, and refuses input that the library would silently misread. It
+// also finds unknown keys, because the library's KnownFields applies only to text, and its errors name Go types.
 //
 // # Versions
 //
 // A file without the top-level key "version" is version 1. raftmark omits the key while the version is 1, so that older
 // programs can read its files. A new key needs no new version, because older programs reject unknown keys with an error
 // that names them. Changing the meaning of a key requires a new version.
-//
-// # Invariants
-//
-//  1. The text that Document returns is cheap to decode. It has at most NestingMax levels and ValuesMax values,
-//     counted after expanding aliases.
-//  2. An error states what was found, the limit and, if known, the line.
-//
-// Document returns invalid YAML unchanged, so that the decoder reports the syntax error.
 package textfile

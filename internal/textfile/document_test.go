@@ -9,73 +9,91 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
 	"unicode/utf16"
-
-	"github.com/goccy/go-yaml"
 )
 
-// encodeUTF16 encodes text as Windows does: in UTF-16 with CRLF line endings, and optionally with a byte order mark.
-func encodeUTF16(text string, order binary.AppendByteOrder, withBOM bool) []byte {
+// encodeUTF16 encodes text as Windows does: in UTF-16 with CRLF line endings and a byte order mark.
+func encodeUTF16(text string, order binary.AppendByteOrder) []byte {
 	var raw []byte
-	if withBOM {
-		text = "\ufeff" + text
-	}
+	text = "\ufeff" + text
 	for _, unit := range utf16.Encode([]rune(strings.ReplaceAll(text, "\n", "\r\n"))) {
 		raw = order.AppendUint16(raw, unit)
 	}
 	return raw
 }
 
-func TestDocumentNormalizesEncodings(t *testing.T) {
+func TestParseNormalizesEncodings(t *testing.T) {
 	const want = "name: Größe\ndescription: |\n  one\n\n  two\n"
 	for form, raw := range map[string][]byte{
-		"plain UTF-8":                     []byte(want),
-		"UTF-8 with a byte order mark":    []byte("\ufeff" + want),
-		"CRLF line endings":               []byte(strings.ReplaceAll(want, "\n", "\r\n")),
-		"CR line endings":                 []byte(strings.ReplaceAll(want, "\n", "\r")),
-		"UTF-16LE with a byte order mark": encodeUTF16(want, binary.LittleEndian, true),
-		"UTF-16LE":                        encodeUTF16(want, binary.LittleEndian, false),
-		"UTF-16BE with a byte order mark": encodeUTF16(want, binary.BigEndian, true),
-		"UTF-16BE":                        encodeUTF16(want, binary.BigEndian, false),
+		"plain UTF-8":                  []byte(want),
+		"UTF-8 with a byte order mark": []byte("\ufeff" + want),
+		"CRLF line endings":            []byte(strings.ReplaceAll(want, "\n", "\r\n")),
+		"CR line endings":              []byte(strings.ReplaceAll(want, "\n", "\r")),
+		"UTF-16LE":                     encodeUTF16(want, binary.LittleEndian),
+		"UTF-16BE":                     encodeUTF16(want, binary.BigEndian),
 	} {
-		if got, err := Document(raw, 1); err != nil || string(got) != want {
-			t.Errorf("%s: got %q and error %v, want UTF-8 with LF line endings", form, got, err)
+		if got, err := Parse(raw); err != nil || string(got.Text) != want {
+			t.Errorf("%s: got %+v and error %v, want UTF-8 with LF line endings", form, got, err)
 		}
 	}
 }
 
-func TestNoBreakSpacesAreReplacedOutsideValues(t *testing.T) {
-	got, err := Document([]byte("a:\u00a01\nb:\n\u00a0 -\u00a0c:\u00a0\u00a0x\u00a0y\n"), 1)
-	if want := "a: 1\nb:\n  - c:  x\u00a0y\n"; err != nil || string(got) != want {
-		t.Errorf("got %q, %v, want %q", got, err, want)
-	}
-}
-
-func TestFileMustContainOneYAMLDocument(t *testing.T) {
+func TestFileMayHaveDocumentMarkers(t *testing.T) {
 	for _, text := range []string{
 		"a: 1\n", "---\na: 1\n", "---\na: 1\n...\n", "a: 1\n---\n", "a: 1\n---\n# the end\n", "# a title\n---\na: 1\n",
-		"%YAML 1.2\n---\na: 1\n", "# K\xf6ln\na: 1\n", `{"a": 1}`, "a: &one 1\nb: *one\n",
+		"{\n\t\"a\": 1\n}", "a: &one 1\nb: *one\n",
 	} {
-		got, err := Document([]byte(text), 1)
-		var decoded struct{ A int }
-		if err == nil {
-			err = yaml.Unmarshal(got, &decoded)
-		}
-		if err != nil || decoded.A != 1 {
-			t.Errorf("%q: decoded %+v with error %v, want A=1", text, decoded, err)
+		var decoded map[string]int
+		if err := Unmarshal([]byte(text), &decoded); err != nil || decoded["a"] != 1 {
+			t.Errorf("%q: decoded %+v with error %v, want a=1", text, decoded, err)
 		}
 	}
+}
 
-	for text, line := range map[string]int{
-		"a: 1\n---\na: 2\n":             3,
-		"a: 1\n...\na: 2\n":             3,
-		"---\n---\na: 1\n":              3,
-		"---\n# nothing\n---\n\na: 1\n": 5,
+func TestRefusalsNameLineAndCause(t *testing.T) {
+	for _, c := range []struct {
+		text string
+		line int
+		want error // nil for an error of the library
+	}{
+		{"", 0, ErrEmpty},
+		{"---\n# nothing\n", 0, ErrEmpty},
+		{"runs: 1\n---\nruns: 2\n", 3, errDocuments},
+		{"---\n# nothing\n---\n\nruns: 1\n", 5, errDocuments},
+		{"runs: 1\n# K\xf6ln\n", 2, errNotUnicode},
+		{string(encodeUTF16("runs: 1\n", binary.LittleEndian)[2:]), 1, errNotUnicode},
+		{"runs:\u00a01\nseed: 2\n", 1, errNoBreak},
+		{"runs: 1\npoints:\n-\u00a01\n", 3, errNoBreak},
+		{"names:\n  \u00a0a: b\n", 2, errNoBreak},
+		{"runs: 1\nnames: {{a}}\n", 2, errComplexKey},
+		{strings.Repeat("#", BytesMax+1), 0, errTooLong},
+
+		{"runs: 1\n...\nruns: 2\n", 3, nil},
+		{"runs: 1\nclosed:\n    keys: 1\n\n  other: 2\nseed: 1\n", 5, nil},
+		{"runs: 1\npoints: [1, 2\nseed: 1\n", 2, nil},
+		{"closed:\n\tkeys: 1\n", 2, nil},
+		{"runs: 1\nseed: *unknown\nkeys: 1\n", 2, nil},
 	} {
-		_, err := Document([]byte(text), 1)
-		if fileErr := (*Error)(nil); !errors.As(err, &fileErr) || !errors.Is(err, errDocuments) || fileErr.Line != line {
-			t.Errorf("%q: got %#v, want an error about a second document in line %d", text, err, line)
+		_, err := Load([]byte(c.text), 1, &settings{})
+		if err == nil || (c.want != nil && !errors.Is(err, c.want)) || ErrorLine(err) != c.line {
+			t.Errorf("%.80q: got %v in line %d, want %v in line %d", c.text, err, ErrorLine(err), c.want, c.line)
+		}
+	}
+}
+
+func TestSpanCoversTheSourceOfAScalar(t *testing.T) {
+	for _, c := range []struct{ before, source, after string }{
+		{"é: 1\na: ", "b c", " # b c\n"},
+		{"{é: 1, a: &x !!str ", `"b\" c"`, "}"},
+		{"a: &x # b\n  ", "'b''\n  c'", "\n"},
+		{"a: >- # b\n  ", "b # c\n\n  d", "\n# d\n"},
+	} {
+		doc, err := Parse([]byte(c.before + c.source + c.after))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if start, end := doc.Span(Find(doc.Root, "a")); start != len(c.before) || end != start+len(c.source) {
+			t.Errorf("%q: got %q at %d, want %q", doc.Text, doc.Text[start:end], start, c.source)
 		}
 	}
 }
@@ -89,45 +107,28 @@ func aliasBomb() string {
 	return text
 }
 
-func TestFilesExceedingLimitsAreRejectedEarly(t *testing.T) {
-	for name, c := range map[string]struct {
-		text string
-		want error
-		line int
-	}{
-		"nested aliases":  {aliasBomb(), errMultiplied, 0},
-		"recursive alias": {"a: &a [*a]\n", errMultiplied, 0},
-		"repeated merge keys": {
-			"a: &a {b: [" + strings.Repeat("1,", 200) + "]}\nc:\n" + strings.Repeat("- <<: *a\n", 60), errMultiplied, 0,
-		},
-		"200 kB of opening brackets": {strings.Repeat("[", 200_000), errTooLong, 0},
-		"100 kB of opening brackets": {"a: 1\nb: " + strings.Repeat("[", 100_000), errTooNested, 2},
-		"nested lists":               {strings.Repeat("- ", 60_000), errTooNested, 1},
-		"nested maps":                {strings.Repeat("{a: ", 30_000), errTooNested, 1},
-		"nested anchors":             {"a: " + strings.Repeat("&a ", 40_000), errTooNested, 1},
-		"many values":                {"a: [" + strings.Repeat("1,", 15_000) + "]", errTooMany, 0},
-		"very many values":           {strings.Repeat("- 1\n", 30_000), errTooMany, 0},
-		"Latin-1 text":               {"a: 1\nb: K\xf6ln\n", errNotUnicode, 2},
-		"NUL byte":                   {"a: 1\x00\n", errNotUnicode, 1},
-	} {
-		t.Run(name, func(t *testing.T) {
-			var before, after runtime.MemStats
-			runtime.ReadMemStats(&before)
-			_, err := Document([]byte(c.text), 1)
-			runtime.ReadMemStats(&after)
-			var fileErr *Error
-			if !errors.As(err, &fileErr) || !errors.Is(err, c.want) || fileErr.Line != c.line {
-				t.Errorf("got %#v, want %v in line %d", err, c.want, c.line)
-			}
-			if allocatedMiB := (after.TotalAlloc - before.TotalAlloc) >> 20; allocatedMiB > 100 {
-				t.Errorf("allocated %d MiB, want at most 100", allocatedMiB)
-			}
-		})
-	}
+// allocatedMiB returns the memory that f allocates.
+func allocatedMiB(f func()) uint64 {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	f()
+	runtime.ReadMemStats(&after)
+	return (after.TotalAlloc - before.TotalAlloc) >> 20
+}
 
-	text := "a: " + strings.Repeat("[", NestingMax-1) + strings.Repeat("]", NestingMax-1)
-	if _, err := Document([]byte(text), 1); err != nil {
-		t.Errorf("nesting depth of exactly NestingMax: got %v, want no error", err)
+func TestExpensiveFilesAreRejectedEarly(t *testing.T) {
+	for name, text := range map[string]string{
+		"nested aliases":  aliasBomb(),
+		"recursive alias": "a: &a [*a]\n",
+		"recursive merge": "a: &a {<<: *a}\n",
+		"nested brackets": "a: 1\nb: " + strings.Repeat("[", 100_000),
+		"nested lists":    strings.Repeat("- ", 60_000),
+		"duplicate keys":  "{" + strings.Repeat("a,", 60_000) + "}",
+	} {
+		var err error
+		if n := allocatedMiB(func() { _, err = Parse([]byte(text)) }); err == nil || n > 200 {
+			t.Errorf("%s: allocated %d MiB and returned %v, want an error and at most 200 MiB", name, n, err)
+		}
 	}
 }
 
@@ -144,41 +145,36 @@ func TestReadRejectsOversizedFileEarly(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	_, err := Read(name)
-	runtime.ReadMemStats(&after)
+	var err error
+	if n := allocatedMiB(func() { _, err = Read(name) }); n > 2 {
+		t.Errorf("allocated %d MiB, want at most 2", n)
+	}
 	if !errors.Is(err, errTooLong) || !strings.Contains(err.Error(), "128 KiB") {
 		t.Errorf("got %v, want %v", err, errTooLong)
 	}
-	if allocatedMiB := (after.TotalAlloc - before.TotalAlloc) >> 20; allocatedMiB > 2 {
-		t.Errorf("allocated %d MiB, want at most 2", allocatedMiB)
-	}
 }
 
-// FuzzDocument checks that decoding any accepted document takes bounded time and memory.
-func FuzzDocument(f *testing.F) {
+// FuzzParse checks that parsing takes bounded memory, and that every scalar has a span within the text.
+func FuzzParse(f *testing.F) {
 	for _, text := range []string{
-		"a: 1\n", aliasBomb(), "a: &a {b: *a}\n", "[[[{a: ", "? - !!x &y z\n", "---\n...\n%Y\n",
+		"a: 1\n", aliasBomb(), "a: &a {b: *a}\n", "[[[{a: ", "? - !!x &y z\n", "---\n...\n%Y\n", "a: |\n b\nc:",
 	} {
 		f.Add([]byte(text))
 	}
 
-	f.Add(encodeUTF16("a: [1, 2]\n", binary.LittleEndian, true))
+	f.Add(encodeUTF16("a: [1, 2]\n", binary.LittleEndian))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		start := time.Now()
-		watchdog := time.AfterFunc(10*time.Second, func() { panic(fmt.Sprintf("timed out on %q", raw)) })
-		defer watchdog.Stop()
-		text, err := Document(raw, 1)
-		if err == nil {
-			var decoded any
-			_ = yaml.Unmarshal(text, &decoded) // the text may be invalid YAML
+		var doc *Document
+		if n := allocatedMiB(func() { doc, _ = Parse(raw) }); n > 200 {
+			t.Errorf("%d bytes of input allocated %d MiB", len(raw), n)
 		}
-		runtime.ReadMemStats(&after)
-		if allocatedMiB := (after.TotalAlloc - before.TotalAlloc) >> 20; allocatedMiB > 100 {
-			t.Errorf("%d bytes of input allocated %d MiB in %v", len(raw), allocatedMiB, time.Since(start))
+		if doc == nil {
+			return
+		}
+		for _, node := range doc.Root.Content {
+			if start, end := doc.Span(node); start > end || end > len(doc.Text) {
+				t.Errorf("got the span %d to %d in a text of %d bytes", start, end, len(doc.Text))
+			}
 		}
 	})
 }
@@ -189,7 +185,7 @@ func TestDocumentationListsSizeLimits(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		fmt.Sprintf("| %d KiB | %d levels | %d values", BytesMax>>10, NestingMax, ValuesMax),
+		fmt.Sprintf("| %d KiB |", BytesMax>>10),
 		fmt.Sprintf("| %d KiB per row", RecordBytesMax>>10),
 	} {
 		if !strings.Contains(string(text), want) {

@@ -3,24 +3,20 @@ package textfile
 import (
 	"fmt"
 	"strconv"
-
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
+	"strings"
 )
 
-// checkVersion returns an *Error unless a file's top-level version is between 1 and the highest supported version.
-func checkVersion(root *ast.File, known int) error {
-	node, err := (&yaml.PathBuilder{}).Root().Child("version").Build().FilterFile(root)
-	if err != nil || node == nil { // no version key
+// checkVersion returns an *Error if the document has a top-level version that is not between 1 and known.
+func (d *Document) checkVersion(known int) error {
+	found := Find(d.Root, "version")
+	if found == nil {
 		return nil
 	}
-
-	found := node.GetToken()
-	reads := "version 1"
 	if n, err := strconv.Atoi(found.Value); err == nil && 1 <= n && n <= known {
 		return nil
 	}
 
+	reads := "version 1"
 	if known > 1 {
 		reads = fmt.Sprintf("versions 1 to %d", known)
 	}
@@ -28,6 +24,6 @@ func checkVersion(root *ast.File, known int) error {
 		reads += ": upgrade raftmark to read this file"
 	}
 
-	err = fmt.Errorf("version: found %.40s, this raftmark reads %s", found.Value, reads)
-	return &Error{Line: found.Position.Line, Err: err}
+	version, _, _ := strings.Cut(found.Value, "\n")
+	return &Error{Line: found.Line, Err: fmt.Errorf("version: found %.40s, this raftmark reads %s", version, reads)}
 }

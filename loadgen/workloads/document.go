@@ -1,14 +1,8 @@
 package workloads
 
 import (
-	"errors"
 	"fmt"
 	"math"
-	"strings"
-
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
 
 	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/internal/valid"
@@ -49,31 +43,24 @@ type mix struct {
 type yamlFile struct {
 	document
 	name string
-	root *ast.File // nil for a preset, whose lines the user does not see
+	doc  *textfile.Document // nil for a preset, whose lines the user does not see
 }
 
 func decode(file string, text []byte) (f *yamlFile, err error) {
 	f = &yamlFile{name: file}
-	if text, err = textfile.Document(text, fileVersion); err != nil {
-		return nil, atLine(file, err)
-	}
-	if err := textfile.Unmarshal(text, &f.document); err != nil {
-		return nil, atLine(file, err)
-	}
-	if f.root, err = parser.ParseBytes(text, 0); err != nil {
-		return nil, atLine(file, err)
+	if f.doc, err = textfile.Load(text, fileVersion, &f.document); err != nil {
+		return nil, fmt.Errorf("%s: %w", textfile.Position(file, textfile.ErrorLine(err)), err)
 	}
 	return f, nil
 }
 
 // origin returns a key with its position, such as "w.yaml:3: keys".
 func (f *yamlFile) origin(key string) string {
-	if path, err := yaml.PathString("$." + key); err == nil && f.root != nil {
-		if node, err := path.FilterFile(f.root); err == nil && node != nil && node.GetToken() != nil {
-			return fmt.Sprintf("%s:%d: %s", f.name, node.GetToken().Position.Line, key)
-		}
+	line := 0
+	if f.doc != nil {
+		line = f.doc.Line(key)
 	}
-	return f.name + ": " + key
+	return textfile.Position(f.name, line) + ": " + key
 }
 
 // applyTo sets the fields for which the file has a key. It rejects a zero that would select a default.
@@ -163,21 +150,4 @@ func (f *yamlFile) applySizes(m *Merged) (err error) {
 		return fmt.Errorf("%s = %s: want above 0", origin, *f.Sizes)
 	}
 	return nil
-}
-
-// atLine reduces a decoder error, which includes a source excerpt, to one line with its position.
-func atLine(file string, err error) error {
-	var fault *textfile.Error
-	if errors.As(err, &fault) && fault.Line > 0 {
-		return fmt.Errorf("%s:%d: %w", file, fault.Line, err)
-	}
-	var positioned yaml.Error
-	if !errors.As(err, &positioned) {
-		return fmt.Errorf("%s: %w", file, err)
-	}
-	message, _, _ := strings.Cut(strings.TrimSpace(positioned.GetMessage()), "\n")
-	if token := positioned.GetToken(); token != nil && token.Position != nil {
-		return fmt.Errorf("%s:%d: %s", file, token.Position.Line, message)
-	}
-	return fmt.Errorf("%s: %s", file, message)
 }

@@ -127,7 +127,7 @@ func readPreset(name string) (layer, error) {
 		return nil, err
 	}
 
-	f.root = nil
+	f.doc = nil
 	return f, nil
 }
 

@@ -5,8 +5,6 @@ import (
 	"regexp"
 	"strconv"
 
-	"github.com/goccy/go-yaml/ast"
-
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/transport"
@@ -79,9 +77,6 @@ func (b *Bandwidth) UnmarshalText(text []byte) error {
 	*b = Bandwidth(parsed)
 	return nil
 }
-
-// UnmarshalYAML decodes a scalar. Errors include the line number.
-func (b *Bandwidth) UnmarshalYAML(node ast.Node) error { return decodeUnit(b, node) }
 
 // String describes the link's conditions, or returns "" if it has none.
 func (l Link) String() string {

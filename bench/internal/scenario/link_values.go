@@ -1,15 +1,11 @@
 package scenario
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
-	"strconv"
-	"strings"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v3"
 )
 
 // profiled returns the scenario with its link profiles applied.
@@ -91,19 +87,9 @@ func (l *Link) markExplicit(given map[string]any) {
 }
 
 // markExplicitLinks records which link values the file explicitly sets to 0.
-func (s *Scenario) markExplicitLinks(text []byte) error {
+func (s *Scenario) markExplicitLinks(given givenValues) {
 	if !PlacementOf(*s).lab {
-		return nil // without profiles, 0 is the same as unset
-	}
-
-	var given struct {
-		Link       map[string]any   `yaml:"link"`
-		ClientLink map[string]any   `yaml:"client_link"`
-		Links      []map[string]any `yaml:"links"`
-	}
-
-	if err := yaml.Unmarshal(text, &given); err != nil {
-		return err
+		return // without profiles, 0 is the same as unset
 	}
 
 	s.Link.markExplicit(given.Link)
@@ -111,39 +97,16 @@ func (s *Scenario) markExplicitLinks(text []byte) error {
 	for i := range min(len(s.Links), len(given.Links)) {
 		s.Links[i].markExplicit(given.Links[i])
 	}
-	return nil
 }
 
-// marshalLinks is an encoder option that preserves link fields that were explicitly set to 0.
-func marshalLinks(e *yaml.Encoder) error {
-	return errors.Join(
-		yaml.CustomMarshaler(func(l Link) ([]byte, error) { return l.marshal(l) })(e),
-		yaml.CustomMarshaler(func(p PairLink) ([]byte, error) { return p.marshal(p) })(e),
-	)
-}
-
-// marshal encodes its argument, which is l or a struct that embeds l. It appends the fields of l that were explicitly
-// set to 0.
-func (l Link) marshal(whole any) ([]byte, error) {
-	text, err := yaml.MarshalWithOptions(whole, yaml.CustomMarshaler(decimal))
-	if err != nil || l.zeros == 0 {
-		return text, err
-	}
-	text = bytes.TrimPrefix(text, []byte("{}\n"))
+// appendZeros adds the values that were explicitly set to 0 to the link's encoded mapping, which omits them.
+func (l Link) appendZeros(mapping *yaml.Node) {
 	for i, v := range l.values() {
 		if l.zeros.has(i) {
-			text = fmt.Appendf(text, "%s: %v\n", v.key, v.value)
+			mapping.Style = 0 // an empty mapping has braces
+			mapping.Content = append(mapping.Content,
+				&yaml.Node{Kind: yaml.ScalarNode, Value: v.key},
+				&yaml.Node{Kind: yaml.ScalarNode, Value: fmt.Sprint(v.value)})
 		}
 	}
-	return text, nil
-}
-
-// decimal formats a number without an exponent. The YAML decoder reads 3e-05 as a string if the target is untyped,
-// which is the case for the arm configuration stored in a result.
-func decimal(number float64) ([]byte, error) {
-	text := strconv.FormatFloat(number, 'f', -1, 64)
-	if !strings.Contains(text, ".") {
-		text += ".0"
-	}
-	return []byte(text), nil
 }

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/goccy/go-yaml/ast"
-
 	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/preload"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -68,9 +66,6 @@ func (s *Steps) UnmarshalText(text []byte) error {
 	*s = steps
 	return nil
 }
-
-// UnmarshalYAML decodes a scalar. Errors include the line number.
-func (s *Steps) UnmarshalYAML(node ast.Node) error { return decodeUnit(s, node) }
 
 func (s Steps) total() (sum time.Duration) {
 	for _, step := range s {

@@ -3,13 +3,8 @@ package scenario
 import (
 	"errors"
 	"fmt"
-	"reflect"
-	"strings"
 
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
-	"github.com/goccy/go-yaml/token"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/raftmark/raftmark/internal/textfile"
 )
@@ -23,10 +18,7 @@ type Error struct {
 
 // Error implements error.
 func (e *Error) Error() string {
-	if e.Line == 0 {
-		return fmt.Sprintf("%s: %v", e.File, e.Err)
-	}
-	return fmt.Sprintf("%s:%d: %v", e.File, e.Line, e.Err)
+	return fmt.Sprintf("%s: %v", textfile.Position(e.File, e.Line), e.Err)
 }
 
 // Unwrap returns the underlying error.
@@ -48,93 +40,66 @@ type scenarioFile struct {
 	Scenario `yaml:",inline"`
 }
 
-func decodeScenario(text []byte) (Scenario, error) {
+// givenValues holds sections as the file has them: without defaults, and with YAML's types.
+type givenValues struct {
+	Load       map[string]any   `yaml:"load"`
+	Link       map[string]any   `yaml:"link"`
+	ClientLink map[string]any   `yaml:"client_link"`
+	Links      []map[string]any `yaml:"links"`
+	Node       map[string]any   `yaml:"node"`
+	Vars       map[string]any   `yaml:"vars"`
+	Axes       map[string][]any `yaml:"axes"`
+}
+
+func decodeScenario(text []byte) (Scenario, *textfile.Document, error) {
 	s := scenarioFile{Scenario: Default()}
-	if err := textfile.Unmarshal(text, &s); err != nil {
-		return s.Scenario, err
+	doc, err := textfile.Load(text, scenarioVersion, &s)
+	if err != nil {
+		return Scenario{}, nil, err
 	}
-	s.Load.AllowMisses = s.Load.AllowMisses || declinesPreload(text, s.Load)
+
+	var given givenValues
+	if err := doc.Root.Decode(&given); err != nil {
+		return Scenario{}, nil, err
+	}
+
+	declinesPreload := !s.Load.Preload && given.Load["preload"] != nil
+	s.Load.AllowMisses = s.Load.AllowMisses || declinesPreload
+	s.respellLiterals(given)
 	s.normalize()
-	return s.Scenario, s.markExplicitLinks(text)
+	s.markExplicitLinks(given)
+	return s.Scenario, doc, nil
 }
 
 // Marshal encodes s as YAML that Parse accepts.
 func Marshal(s Scenario) ([]byte, error) {
-	text, err := yaml.MarshalWithOptions(s, yaml.IndentSequence(true), marshalLinks)
+	root, err := s.encode()
 	if err != nil {
 		return nil, fmt.Errorf("encode scenario: %w", err)
 	}
 	if Foreign(s) {
-		return withoutNodes(text, PlacementOf(s))
+		dropNodeSettings(root, PlacementOf(s))
 	}
-	return text, nil
+	return textfile.Format(root)
 }
 
-// atLine reduces a decoder error, which includes a source excerpt, to one line with a location.
-func atLine(file string, err error) error {
-	var unit *unitError
-	if errors.As(err, &unit) {
-		return &Error{File: file, Line: unit.line, Err: unit}
+// encode returns the YAML tree of a scenario.
+func (s Scenario) encode() (*yaml.Node, error) {
+	root, err := textfile.Encode(s)
+	if err != nil {
+		return nil, err
 	}
 
-	var fault *textfile.Error
-	if errors.As(err, &fault) {
-		return &Error{File: file, Line: fault.Line, Err: fault.Err}
+	s.Link.appendZeros(textfile.Find(root, "link"))
+	s.ClientLink.appendZeros(textfile.Find(root, "client_link"))
+	for i, pair := range s.Links {
+		pair.appendZeros(textfile.Find(root, fmt.Sprintf("links[%d]", i)))
 	}
-
-	var kind *yaml.TypeError
-	if errors.As(err, &kind) && kind.Token != nil && kind.Token.Position != nil {
-		return &Error{File: file, Line: kind.Token.Position.Line, Err: wrongKind(kind)}
-	}
-
-	var positioned yaml.Error
-	if errors.As(err, &positioned) {
-		line := 0
-		if at := positioned.GetToken(); at != nil && at.Position != nil {
-			line = at.Position.Line
-		}
-		return &Error{File: file, Line: line, Err: errors.New(firstLine(positioned.GetMessage()))}
-	}
-	return &Error{File: file, Err: errors.New(firstLine(err.Error()))}
-}
-
-// wrongKind describes a type error in terms of YAML rather than Go types.
-func wrongKind(e *yaml.TypeError) error {
-	key := ""
-	if colon := e.Token.Prev; colon != nil && colon.Type == token.MappingValueType && colon.Prev != nil {
-		key = colon.Prev.Value + ": "
-	}
-
-	want := "text"
-	switch e.DstType.Kind() {
-	case reflect.Int, reflect.Int64, reflect.Uint8, reflect.Uint64:
-		want = "a whole number"
-	case reflect.Float64:
-		want = "a number"
-	case reflect.Bool:
-		want = "true or false"
-	case reflect.Slice:
-		want = "a list"
-	case reflect.Struct, reflect.Map, reflect.Pointer:
-		want = "a mapping"
-	default:
-	}
-
-	return fmt.Errorf("%s%.80q, want %s", key, e.Token.Value, want)
-}
-
-func firstLine(message string) string {
-	line, _, _ := strings.Cut(strings.TrimSpace(message), "\n")
-	return line
+	return root, nil
 }
 
 // locate annotates each of the joined validation errors with the line number of its field.
-func locate(file string, text []byte, err error) error {
-	root, parseErr := parser.ParseBytes(text, 0)
-	if parseErr != nil {
-		return &Error{File: file, Err: err}
-	}
-
+func locate(file string, doc *textfile.Document, err error) error {
 	all := []error{err}
 	if joined, ok := err.(interface{ Unwrap() []error }); ok { //nolint:errorlint // errors.Join's own form
 		all = joined.Unwrap()
@@ -145,26 +110,9 @@ func locate(file string, text []byte, err error) error {
 		line := 0
 		var f *FieldError
 		if errors.As(one, &f) {
-			line = lineOf(root, f.Field)
+			line = doc.Line(f.Field)
 		}
 		located = append(located, &Error{File: file, Line: line, Err: one})
 	}
 	return errors.Join(located...)
-}
-
-// lineOf returns the line of the field, or of its nearest enclosing section in the file, or 0.
-func lineOf(root *ast.File, field string) int {
-	for field != "" {
-		if path, err := yaml.PathString("$." + field); err == nil {
-			if node, err := path.FilterFile(root); err == nil && node != nil && node.GetToken() != nil {
-				return node.GetToken().Position.Line
-			}
-		}
-		cut := strings.LastIndexAny(field, ".[")
-		if cut < 0 {
-			return 0
-		}
-		field = field[:cut]
-	}
-	return 0
 }

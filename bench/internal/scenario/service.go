@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v3"
 )
 
 // serviceRecover is the minimum failover timeout for a scenario that OnService adapts. It is long because, by default,
@@ -73,23 +73,21 @@ func (s Scenario) validateService(f *fieldErrors) {
 // plain returns a scenario as untyped YAML values.
 func plain(s Scenario) map[string]any {
 	var values map[string]any
-	if text, err := yaml.MarshalWithOptions(s, marshalLinks); err == nil {
-		_ = yaml.Unmarshal(text, &values) // cannot fail on Marshal's output
+	if root, err := s.encode(); err == nil {
+		_ = root.Decode(&values) // cannot fail on the encoder's output
 	}
 	return values
 }
 
-// withoutNodes removes the node settings from an encoded scenario, because other systems have their own configuration.
-func withoutNodes(text []byte, placement Placement) ([]byte, error) {
-	var all yaml.MapSlice
-	if err := yaml.UnmarshalWithOptions(text, &all, yaml.UseOrderedMap()); err != nil {
-		return nil, err
+// dropNodeSettings removes the node settings from an encoded scenario, because other systems have their own.
+func dropNodeSettings(root *yaml.Node, placement Placement) {
+	var kept []*yaml.Node
+	for entry := range slices.Chunk(root.Content, 2) {
+		if placement.applies(entry[0].Value) {
+			kept = append(kept, entry...)
+		}
 	}
-	all = slices.DeleteFunc(all, func(item yaml.MapItem) bool {
-		key, _ := item.Key.(string)
-		return !placement.applies(key)
-	})
-	return yaml.MarshalWithOptions(all, yaml.IndentSequence(true))
+	root.Content = kept
 }
 
 // FaultWithin returns the range of the random delay before a trial's fault. It is one heartbeat interval, so that the

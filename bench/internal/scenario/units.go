@@ -1,69 +1,20 @@
 package scenario
 
 import (
-	"encoding"
 	"fmt"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/goccy/go-yaml/ast"
-
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/server"
 )
-
-// UnmarshalYAML decodes a scalar. Errors include the line number.
-func (d *Duration) UnmarshalYAML(node ast.Node) error { return decodeUnit(d, node) }
-
-// UnmarshalYAML decodes a scalar. Errors include the line number.
-func (s *Size) UnmarshalYAML(node ast.Node) error { return decodeUnit(s, node) }
-
-// UnmarshalYAML decodes a scalar. Errors include the line number.
-func (r *Rate) UnmarshalYAML(node ast.Node) error { return decodeUnit(r, node) }
-
-// UnmarshalYAML decodes a scalar. Errors include the line number.
-func (l *StallLimit) UnmarshalYAML(node ast.Node) error { return decodeUnit(l, node) }
 
 // syntaxError holds text that does not parse, and a description of the expected format.
 type syntaxError struct{ text, want string }
 
 // Error implements error.
 func (e syntaxError) Error() string { return fmt.Sprintf("%q is not %s", e.text, e.want) }
-
-// unitError reports a scalar that is invalid for its field.
-type unitError struct {
-	line  int
-	field string
-	err   error
-}
-
-// Error implements error.
-func (e *unitError) Error() string { return fmt.Sprintf("%s: %v", e.field, e.err) }
-
-func decodeUnit(into encoding.TextUnmarshaler, node ast.Node) error {
-	if err := into.UnmarshalText([]byte(scalar(node))); err != nil {
-		return &unitError{
-			line:  node.GetToken().Position.Line,
-			field: strings.TrimPrefix(node.GetPath(), "$."),
-			err:   err,
-		}
-	}
-	return nil
-}
-
-// scalar returns the text of a YAML node, unwrapping anchors, tags and block literals.
-func scalar(node ast.Node) string {
-	switch node := node.(type) {
-	case *ast.AnchorNode:
-		return scalar(node.Value)
-	case *ast.TagNode:
-		return scalar(node.Value)
-	case *ast.LiteralNode:
-		return node.Value.Value
-	}
-	return node.String()
-}
 
 // Duration is a time.Duration that scenarios write as text: "50ms".
 type Duration time.Duration
@@ -139,5 +90,5 @@ func (l *StallLimit) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// clean strips white space and quotes around a YAML scalar.
+// clean strips white space and quotes around a value.
 func clean(text []byte) string { return strings.Trim(strings.TrimSpace(string(text)), `"'`) }

@@ -3,8 +3,6 @@ package scenario
 import (
 	"strings"
 
-	"github.com/goccy/go-yaml"
-
 	"github.com/raftmark/raftmark/internal/harness/preload"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/workloads"
@@ -82,14 +80,6 @@ func Preloads(s Scenario) bool {
 
 // unboundedKeys reports whether load.keys limits neither the writes nor the reads.
 func (l Load) unboundedKeys() bool { return l.inserts() && l.KeyDist != string(loadgen.KeysLatest) }
-
-// declinesPreload reports whether a file, which is known to be valid, sets load.preload to false.
-func declinesPreload(text []byte, decoded Load) bool {
-	var file struct {
-		Load map[string]any `yaml:"load"`
-	}
-	return !decoded.Preload && yaml.Unmarshal(text, &file) == nil && file.Load["preload"] != nil
-}
 
 // workloadAxis sets a preset. It reads no file, so that a stored scenario is complete.
 type workloadAxis struct{ scenario *Scenario }

@@ -4,9 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
-
 	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -24,7 +21,6 @@ type compiled struct {
 	expired                  *expr.Expr
 	captures                 []string        // the names that the steps and the login capture
 	used                     map[string]bool // the names in the keys that affect the servers or the client
-	root                     *ast.File
 	operations               map[loadgen.OpKind]*operation
 	definite, permanent      *expr.Expr
 	durable                  *expr.Expr
@@ -53,7 +49,6 @@ type compiler struct {
 func (f *File) compile() error {
 	c := &compiler{File: f}
 	c.used = map[string]bool{}
-	c.root, _ = parser.ParseBytes(f.text, 0) // if this fails, errors omit line numbers
 	c.declarations()
 	if len(c.errs) == 0 {
 		c.node()

@@ -2,20 +2,16 @@ package systemfile
 
 import (
 	"errors"
-	"slices"
 
-	"github.com/goccy/go-yaml/ast"
-
+	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
 )
-
-var numberTypes = []ast.NodeType{ast.IntegerType, ast.FloatType}
 
 func (c *compiler) condition(field, source string, names use) *expr.Expr {
 	if source == "" {
 		return nil
 	}
-	e, err := expr.Parse(source, c.known(names))
+	e, err := expr.Parse(choice.Match(source, "true", "false"), c.known(names)) // YAML also allows True
 	c.check(err == nil, field, "%v", err)
 	return e
 }
@@ -23,9 +19,6 @@ func (c *compiler) condition(field, source string, names use) *expr.Expr {
 func (c *compiler) template(field, source string, names use) *template {
 	if source == "" {
 		return nil
-	}
-	if number, ok := c.find(field).(ast.ScalarNode); ok && slices.Contains(numberTypes, number.Type()) {
-		source = number.GetToken().Value // keep the literal: the decoder turns 0755 into 493, and 1.10 into 1.1
 	}
 	t, err := expr.ParseTemplate(source, c.known(names))
 	c.check(err == nil, field, "%v", err)
@@ -38,7 +31,7 @@ func (c *compiler) words(field string, s commandSpec, names use) *command {
 	before := len(c.errs)
 	sources := s.list
 	if cmd.split {
-		sources = []string{s.line}
+		sources = []string{s.withoutComments(c.doc)}
 	}
 
 	for _, source := range sources {

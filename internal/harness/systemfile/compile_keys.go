@@ -73,7 +73,7 @@ func (c *compiler) load() {
 			"a client process replaces write, read, definite and connections: remove them")
 		c.check(s.Permanent == "" && len(s.Hints) == 0, "client",
 			"a client process classifies and words its own errors: remove permanent and hints")
-		c.check(s.CAS == nil || reflect.DeepEqual(*s.CAS, casSpec{Request: Request{Message: "cas"}}), "cas",
+		c.check(s.CAS == nil || reflect.DeepEqual(*s.CAS, casSpec{requestSpec: requestSpec{Message: "cas"}}), "cas",
 			"want {message: cas}, which declares that the client process implements that message")
 		return
 	}
@@ -86,8 +86,8 @@ func (c *compiler) load() {
 	c.definite = c.condition("definite", s.Definite, forNode|forReply)
 	c.permanent = c.condition("permanent", s.Permanent, forNode|forReply)
 	c.compileHints()
-	c.operation(loadgen.Set, "write", s.Write.Request, s.Write.Then, forKey|forValue)
-	read := c.operation(loadgen.Get, "read", s.Read.Request, s.Read.Then, forKey)
+	c.operation(loadgen.Set, "write", s.Write.requestSpec, s.Write.Then, forKey|forValue)
+	read := c.operation(loadgen.Get, "read", s.Read.requestSpec, s.Read.Then, forKey)
 	c.check(s.Read.GRPC == "" || s.Read.Value != "", "read.value", "missing, want a field such as json.value")
 	missing := s.Read.Missing
 	if s.Read.Value == "" && s.Read.HTTP != "" {
@@ -96,7 +96,7 @@ func (c *compiler) load() {
 	read.missing = c.condition("read.missing", missing, forNode|forKey|forReply)
 	read.result = c.condition("read.value", cmp.Or(s.Read.Value, "body"), forNode|forKey|forReply)
 	if s.CAS != nil {
-		cas := c.operation(loadgen.CAS, "cas", s.CAS.Request, s.CAS.Then, forKey|forValue|forOld)
+		cas := c.operation(loadgen.CAS, "cas", s.CAS.requestSpec, s.CAS.Then, forKey|forValue|forOld)
 		c.check(s.CAS.Swapped != "", "cas.swapped", "missing, want a condition such as json.succeeded")
 		cas.result = c.condition("cas.swapped", s.CAS.Swapped, forNode|forKey|forValue|forOld|forReply)
 	}
@@ -119,7 +119,7 @@ func (c *compiler) operation(kind loadgen.OpKind, field string, s requestSpec, t
 
 	for i, t := range then {
 		field := fmt.Sprintf("%s.then[%d]", field, i)
-		r := c.request(field, t.Request, forNode|names)
+		r := c.request(field, t.requestSpec, forNode|names)
 		r.when = c.condition(field+".if", t.If, forNode)
 		same(field, r)
 		op.request.needsLogin = op.request.needsLogin || r.needsLogin
@@ -142,7 +142,7 @@ func (c *compiler) roles() {
 	}
 
 	if s.Leader != nil {
-		c.leader = c.request("leader", s.Leader.Request, forNode)
+		c.leader = c.request("leader", s.Leader.requestSpec, forNode)
 		c.leads = c.condition("leader.leads", s.Leader.Leads, forNode|forReply)
 		c.follows = c.condition("leader.follows", s.Leader.Follows, forNode|forReply)
 		c.caughtUp = c.condition("leader.caught_up", s.Leader.CaughtUp, forNode|forReply|forLeader)
@@ -156,7 +156,7 @@ func (c *compiler) roles() {
 func (c *compiler) steps(list string, specs []stepSpec, nodes string) (steps []step) {
 	for i, st := range specs {
 		field := fmt.Sprintf("%s[%d]", list, i)
-		r := c.request(field, st.Request, forNode)
+		r := c.request(field, st.requestSpec, forNode)
 		r.capture = c.capture(field, st.Capture)
 		r.when = c.condition(field+".if", st.If, forRequest)
 		c.check(slices.Contains([]string{"", nodes, "first", "others", "each"}, st.For), field+".for",
@@ -187,12 +187,10 @@ func (c *compiler) access() {
 		c.check((t.Cert == "") == (t.Key == ""), "tls", "want both cert and key, or neither")
 		c.ca, c.cert = c.template("tls.ca", t.CA, forFile), c.template("tls.cert", t.Cert, forFile)
 		c.key = c.template("tls.key", t.Key, forFile)
-	} else {
-		c.check(c.find("tls") == nil, "tls", "no value, want a mapping; {} trusts the system's certificates")
 	}
 
 	if s := c.spec.Login; s != nil {
-		c.login = c.request("login", s.Request, forNode)
+		c.login = c.request("login", s.requestSpec, forNode)
 		c.login.capture, c.expired = c.capture("login", s.Capture), c.condition("login.expired", s.Expired, forNode|forReply)
 		c.check(len(s.Capture) > 0, "login.capture", "missing, want a name and a value, such as {token: json.token}")
 		c.check(!c.login.needsLogin, "login", "uses a value that it captures itself")

@@ -53,7 +53,7 @@ func (f *File) DeployClient(
 	}
 
 	// The text is sent instead of the file, which may be a pipe.
-	own := nodehost.File{Path: filepath.Base(f.source), Data: f.text, Mode: 0o600}
+	own := nodehost.File{Path: filepath.Base(f.source), Data: f.doc.Text, Mode: 0o600}
 	_, err = nodehost.Prepare(ctx, h, nodehost.Directory{Path: h.Mirror(f.here), Files: []nodehost.File{own}})
 	return h.Mirror(filepath.Join(f.here, own.Path)), err
 }
@@ -105,7 +105,11 @@ func (f *File) checkInstalled(ctx context.Context, s scope, commands []*command,
 	}
 
 	p := product.Product{Name: f.Name, Install: f.spec.Install}
-	return fmt.Errorf("%s: %w", positions[missing[0]], p.NotInstalled(s.on, missing))
+	hint := ""
+	if _, ok := f.spec.Env["PATH"]; ok {
+		hint = " (the PATH in env is not searched: write the program's full path)"
+	}
+	return fmt.Errorf("%s: %w%s", positions[missing[0]], p.NotInstalled(s.on, missing), hint)
 }
 
 // checkUser returns an error if the file's user cannot run a process in the agent's directory.

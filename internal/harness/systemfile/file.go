@@ -8,13 +8,9 @@ import (
 	"io/fs"
 	"maps"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/token"
 
 	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/program"
@@ -38,7 +34,7 @@ type File struct {
 
 	source string // the file's name in errors
 	here   string // the directory that contains the file
-	text   []byte
+	doc    *textfile.Document
 	spec   spec
 	// server and build are set by WithServer: server is the name of the server program in the file's commands, and build
 	// is the path of the executable that replaces it.
@@ -89,11 +85,8 @@ func Parse(path string, raw []byte) (*File, error) {
 	}
 
 	f := &File{source: path, here: here, watch: new(program.Watch)}
-	if f.text, err = textfile.Document(raw, formatVersion); err == nil {
-		err = textfile.Unmarshal(f.text, &f.spec)
-	}
-	if err != nil {
-		return nil, f.decodeError(err)
+	if f.doc, err = textfile.Load(raw, formatVersion, &f.spec); err != nil {
+		return nil, decodeError(path, raw, err)
 	}
 
 	f.Name = f.spec.Name
@@ -103,62 +96,20 @@ func Parse(path string, raw []byte) (*File, error) {
 	return f, nil
 }
 
-// decodeError turns an error of the YAML decoder into one line.
-func (f *File) decodeError(err error) error {
-	line := 0
-	message := err.Error()
-	if own, ok := errors.AsType[*textfile.Error](err); ok {
-		line, message = own.Line, own.Error()
-	} else if located, ok := errors.AsType[yaml.Error](err); ok {
-		message = located.GetMessage()
-		if at := located.GetToken(); at != nil && at.Position != nil {
-			line = at.Position.Line
-		}
-		if wrong, ok := errors.AsType[*yaml.TypeError](err); ok && wrong.Token != nil {
-			message = wrongType(wrong)
-		}
-	}
-
-	message, _, _ = strings.Cut(strings.TrimSpace(message), "\n")
-	lines := strings.Split(string(f.text), "\n")
+// decodeError adds the position to an error of package textfile, and a hint if quotes may be missing.
+func decodeError(path string, raw []byte, err error) error {
+	line := textfile.ErrorLine(err)
+	lines := strings.Split(string(textfile.Decode(raw)), "\n")
+	hint := ""
 	if line >= 1 && line <= len(lines) && strings.Contains(lines[line-1], "{{") &&
-		!errors.As(err, new(*yaml.UnknownFieldError)) {
-		message += " (a value needs quotes if it starts with {{, or contains {{ within [ ] or { })"
+		!errors.Is(err, textfile.ErrUnknownKey) {
+		hint = " (a value needs quotes if it starts with {{, or contains {{ within [ ] or { })"
 	}
-	return fmt.Errorf("%s: %s", position(f.source, line), message)
-}
-
-func wrongType(e *yaml.TypeError) string {
-	key := ""
-	want := "text"
-	if colon := e.Token.Prev; colon != nil && colon.Type == token.MappingValueType && colon.Prev != nil {
-		key = colon.Prev.Value + ": "
-	}
-
-	switch e.DstType.Kind() {
-	case reflect.Int:
-		want = "a whole number"
-	case reflect.Bool:
-		want = "true or false"
-	case reflect.Slice:
-		want = "a list"
-	case reflect.Struct, reflect.Map:
-		want = "a mapping"
-	default:
-	}
-
-	return fmt.Sprintf("%s%.60q, want %s", key, e.Token.Value, want)
-}
-
-func position(file string, line int) string {
-	if line == 0 {
-		return file
-	}
-	return fmt.Sprintf("%s:%d", file, line)
+	return fmt.Errorf("%s: %w%s", textfile.Position(path, line), err, hint)
 }
 
 // Text returns the file's content, including any secrets.
-func (f *File) Text() []byte { return slices.Clone(f.text) }
+func (f *File) Text() []byte { return slices.Clone(f.doc.Text) }
 
 // Title returns the system's name in reports.
 func (f *File) Title() string { return cmp.Or(f.spec.Title, f.Name) }
@@ -177,7 +128,7 @@ func (f *File) Secrets(r redact.Redactor, vars map[string]string) redact.Redacto
 	if password := f.Password(); len(password) >= redact.DistinctMin {
 		r = r.With(password)
 	}
-	return r.WithYAML(f.text).WithPairs(vars)
+	return r.WithYAML(f.doc.Text).WithPairs(vars)
 }
 
 // Vars returns the file's variables with their defaults.

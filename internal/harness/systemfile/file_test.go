@@ -49,7 +49,7 @@ func TestBuiltinFilesAreValidAndUnchangedByRedaction(t *testing.T) {
 					p.Renewal)
 			}
 		}
-		if storedText := redact.New().WithYAML(f.text).YAML(f.Text()); string(storedText) != string(f.text) {
+		if storedText := redact.New().WithYAML(f.doc.Text).YAML(f.Text()); string(storedText) != string(f.doc.Text) {
 			t.Errorf("%s: redaction changed the file, although the file has no secrets:\n%s", name, storedText)
 		}
 		if _, err := f.Product(map[string]string{"typo": "1"}); err == nil {
@@ -66,6 +66,7 @@ func TestErrorsNameLineFieldAndValue(t *testing.T) {
 		"start: x {{prot}}":                           `s.yaml:3: start: unknown name "prot", want one of`,
 		"start: x {{if id == one}}y{{end}}":           "or text in quotes",
 		"start: {{dir}}/x":                            "needs quotes",
+		"init: [[x, null]]":                           "s.yaml:3: init: no value, want text or a number",
 		"start: x > log":                              "commands do not run in a shell",
 		"start: env sh -ec 'x {{dir}}'":               "not allowed in the script of sh -c",
 		"start: x {{if first}}":                       "no matching {{end}}",
@@ -170,7 +171,7 @@ func TestConditionsParseWithoutSpacesAroundOperators(t *testing.T) {
 func TestWindowsEncodingsAreAccepted(t *testing.T) {
 	for _, name := range Builtin() {
 		want := must(Load(name))(t)
-		utf8WithBOM := "\ufeff" + strings.ReplaceAll(string(want.text), "\n", "\r\n")
+		utf8WithBOM := "\ufeff" + strings.ReplaceAll(string(want.Text()), "\n", "\r\n")
 		utf16Text := must(binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune(utf8WithBOM))))(t)
 		for _, text := range []string{utf8WithBOM, string(utf16Text)} {
 			if !reflect.DeepEqual(parse(t, text).spec, want.spec) {
@@ -228,7 +229,7 @@ func TestSchemaAndReferencePageListEveryKey(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	f.Add(Starter())
 	for _, name := range Builtin() {
-		f.Add(must(Load(name))(f).text)
+		f.Add(must(Load(name))(f).Text())
 	}
 	f.Fuzz(func(_ *testing.T, text []byte) {
 		if file, err := Parse("s.yaml", text); err == nil {

@@ -4,8 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/raftmark/raftmark/internal/textfile"
 )
 
 // at returns "file:line: field" for error messages.
@@ -16,19 +17,12 @@ func (f *File) at(field string) string { return f.Position(field) + ": " + field
 func (f *File) Position(field string) string {
 	for path := field; path != ""; path = path[:max(0, strings.LastIndexAny(path, ".["))] {
 		node := cmp.Or(f.find(path+".grpc"), f.find(path+".http"), f.find(path+".resp"), f.find(path))
-		if node != nil && node.GetToken() != nil {
-			return position(f.source, node.GetToken().Position.Line)
+		if node != nil {
+			return textfile.Position(f.source, node.Line)
 		}
 	}
 	return f.source
 }
 
 // find returns the value of a field, or nil if the file omits it.
-func (f *File) find(field string) ast.Node {
-	query, err := yaml.PathString("$." + field)
-	if err != nil || f.root == nil {
-		return nil
-	}
-	node, _ := query.FilterFile(f.root)
-	return node
-}
+func (f *File) find(field string) *yaml.Node { return textfile.Find(f.doc.Root, field) }

@@ -17,7 +17,8 @@ import (
 )
 
 type spaceSpec struct {
-	Request       `yaml:",inline"`
+	requestSpec `yaml:",inline"`
+
 	Used          string `yaml:"used" doc:"The bytes that the node uses, such as json.used."`
 	Limit         string `yaml:"limit" doc:"The bytes at which the node evicts keys or rejects writes."`
 	KeepsVersions bool   `yaml:"keeps_versions" doc:"Whether an overwrite takes as much space as a new key."`
@@ -37,7 +38,7 @@ func (c *compiler) spaceQuery(s *spaceSpec) *spaceQuery {
 	c.check(s.Used != "", "space.used", "missing, want a part of the reply, such as json.used")
 	c.check(s.Limit != "", "space.limit", "missing, want a part of the reply, or a number of bytes")
 	return &spaceQuery{
-		request: c.request("space", s.Request, forNode),
+		request: c.request("space", s.requestSpec, forNode),
 		used:    c.condition("space.used", s.Used, forNode|forReply),
 		limit:   c.condition("space.limit", s.Limit, forNode|forReply),
 	}

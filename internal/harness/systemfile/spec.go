@@ -1,13 +1,12 @@
 package systemfile
 
 import (
-	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/token"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/raftmark/raftmark/internal/textfile"
 )
@@ -82,16 +81,15 @@ type requestSpec struct {
 	OK      string            `yaml:"ok" doc:"A condition that a successful reply meets."`
 }
 
-// Request is exported only because the YAML decoder skips embedded fields of unexported types.
-type Request = requestSpec
-
 type thenSpec struct {
-	Request `yaml:",inline"`
-	If      string `yaml:"if" doc:"The request is sent only if this condition is true."`
+	requestSpec `yaml:",inline"`
+
+	If string `yaml:"if" doc:"The request is sent only if this condition is true."`
 }
 
 type stepSpec struct {
-	Request `yaml:",inline"`
+	requestSpec `yaml:",inline"`
+
 	If      string            `yaml:"if" doc:"The request is sent only if this condition is true."`
 	For     string            `yaml:"for" choice:"lower" doc:"The nodes: first, others, each or (maintenance) leader."`
 	To      string            `yaml:"to" choice:"first" doc:"With first, the request goes to the first node instead."`
@@ -100,31 +98,36 @@ type stepSpec struct {
 }
 
 type loginSpec struct {
-	Request `yaml:",inline"`
+	requestSpec `yaml:",inline"`
+
 	Capture map[string]string `yaml:"capture" doc:"Parts of the reply that become placeholders, by name."`
 	Expired string            `yaml:"expired" doc:"True for another request's reply that means: log in again."`
 }
 
 type writeSpec struct {
-	Request `yaml:",inline"`
-	Then    []thenSpec `yaml:"then" doc:"Requests that must also succeed."`
+	requestSpec `yaml:",inline"`
+
+	Then []thenSpec `yaml:"then" doc:"Requests that must also succeed."`
 }
 
 type readSpec struct {
-	Request `yaml:",inline"`
+	requestSpec `yaml:",inline"`
+
 	Then    []thenSpec `yaml:"then" doc:"Requests that must also succeed."`
 	Value   string     `yaml:"value" doc:"The value in the reply. The default is the body."`
 	Missing string     `yaml:"missing" doc:"True for a reply that means: no such key."`
 }
 
 type casSpec struct {
-	Request `yaml:",inline"`
+	requestSpec `yaml:",inline"`
+
 	Then    []thenSpec `yaml:"then" doc:"Requests that must also succeed."`
 	Swapped string     `yaml:"swapped" doc:"True for a reply that means: the value was replaced."`
 }
 
 type leaderSpec struct {
-	Request  `yaml:",inline"`
+	requestSpec `yaml:",inline"`
+
 	Leads    string `yaml:"leads" doc:"True if the node leads. The default is that the request succeeds."`
 	Follows  string `yaml:"follows" doc:"True if a node that does not lead is a working follower."`
 	CaughtUp string `yaml:"caught_up" doc:"True if a follower has caught up. leader.NAME is from the leader's reply."`
@@ -147,42 +150,42 @@ type credentialsSpec struct {
 type commandSpec struct {
 	line string
 	list []string
+	node *yaml.Node // of line
 }
 
 func (c commandSpec) given() bool { return c.line != "" || c.list != nil }
 
-// UnmarshalYAML implements yaml.NodeUnmarshaler.
-func (c *commandSpec) UnmarshalYAML(node ast.Node) (err error) {
-	if list, ok := node.(*ast.SequenceNode); ok {
-		c.list, err = scalars(list)
+// UnmarshalYAML implements yaml.Unmarshaler.
+func (c *commandSpec) UnmarshalYAML(node *yaml.Node) (err error) {
+	if node.Kind == yaml.SequenceNode {
+		c.list, err = scalars(node)
 		return err
 	}
-	if anchor, ok := node.(*ast.AnchorNode); ok {
-		node = anchor.Value
-	}
-	if c.line, err = scalar(node); err != nil {
-		return err
-	}
-	if block, ok := node.(*ast.LiteralNode); ok {
-		node = block.Value
-	}
-	if source := strings.TrimSpace(node.GetToken().Origin); strings.Contains(source, "\n") {
-		if kind := node.GetToken().Type; kind == token.SingleQuoteType || kind == token.DoubleQuoteType {
-			source = source[1 : len(source)-1]
-		}
-		c.line = withoutComments(c.line, source)
-	}
-
-	return nil
+	c.node = node
+	c.line, err = scalar(node)
+	return err
 }
 
 // comment matches a quoted string, or else a comment, which is then the first or the second group.
 var comment = regexp.MustCompile(`(?m)"[^"]*"|'[^']*'|^[ \t]*(#.*)|[ \t](#[ \t-].*)`)
 
-// withoutComments removes the comments from a command of several lines, which YAML treats as text. It needs the source,
-// because YAML has already joined the lines of the command.
-func withoutComments(command, source string) string {
-	parts := strings.SplitAfter(command, "#")
+// withoutComments returns the line without the comments of a command of several lines, which YAML treats as text. It
+// needs the source, because YAML has already joined the lines of the command.
+func (c commandSpec) withoutComments(doc *textfile.Document) string {
+	if !strings.Contains(c.line, "#") {
+		return c.line
+	}
+
+	start, end := doc.Span(c.node)
+	source := string(doc.Text[start:end])
+	if !strings.Contains(source, "\n") {
+		return c.line
+	}
+	if c.node.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0 {
+		source = source[1 : len(source)-1]
+	}
+
+	parts := strings.SplitAfter(c.line, "#")
 	for _, at := range comment.FindAllStringSubmatchIndex(source, -1) {
 		from := max(at[2], at[4])
 		if from < 0 {
@@ -207,25 +210,24 @@ type variable struct {
 	oneOf []string
 }
 
-// UnmarshalYAML implements yaml.NodeUnmarshaler.
-func (v *variable) UnmarshalYAML(node ast.Node) (err error) {
-	mapping, ok := node.(*ast.MappingNode)
-	if !ok {
+// UnmarshalYAML implements yaml.Unmarshaler.
+func (v *variable) UnmarshalYAML(node *yaml.Node) (err error) {
+	if node.Kind != yaml.MappingNode {
 		v.value, err = scalar(node)
 		return err
 	}
 
-	for _, entry := range mapping.Values {
-		list, isList := entry.Value.(*ast.SequenceNode)
-		switch key := entry.Key.GetToken(); {
+	for entry := range slices.Chunk(node.Content, 2) {
+		value := textfile.Resolve(entry[1])
+		switch key := entry[0]; {
 		case key.Value == "default":
-			v.value, err = scalar(entry.Value)
-		case key.Value == "one_of" && isList:
-			v.oneOf, err = scalars(list)
+			v.value, err = scalar(value)
+		case key.Value == "one_of" && value.Kind == yaml.SequenceNode:
+			v.oneOf, err = scalars(value)
 		default:
 			err = &textfile.Error{
-				Line: key.Position.Line,
-				Err:  fmt.Errorf("vars: key %.40q, want default, or one_of with a list", key.Value),
+				Line: key.Line,
+				Err:  fmt.Errorf("key %.40q, want default, or one_of with a list", key.Value),
 			}
 		}
 		if err != nil {
@@ -237,27 +239,18 @@ func (v *variable) UnmarshalYAML(node ast.Node) (err error) {
 }
 
 // scalar returns a value as it was written, so that 2.10 does not become 2.1.
-func scalar(node ast.Node) (string, error) {
-	switch node := node.(type) {
-	case *ast.AnchorNode:
-		return scalar(node.Value)
-	case *ast.LiteralNode:
-		return node.Value.Value, nil
-	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode:
-		return node.GetToken().Value, nil
-	case nil:
-		return "", errors.New("a value is missing")
+func scalar(node *yaml.Node) (string, error) {
+	if node.Kind != yaml.ScalarNode || node.ShortTag() == "!!null" {
+		err := fmt.Errorf("%s, want text or a number", textfile.Describe(node))
+		return "", &textfile.Error{Line: node.Line, Err: err}
 	}
-	return "", &textfile.Error{
-		Line: node.GetToken().Position.Line,
-		Err:  fmt.Errorf("found a YAML %s, want text or a number", node.Type().YAMLName()),
-	}
+	return node.Value, nil
 }
 
-func scalars(list *ast.SequenceNode) (values []string, err error) {
-	values = make([]string, len(list.Values))
-	for i, item := range list.Values {
-		if values[i], err = scalar(item); err != nil {
+func scalars(list *yaml.Node) (values []string, err error) {
+	values = make([]string, len(list.Content))
+	for i, item := range list.Content {
+		if values[i], err = scalar(textfile.Resolve(item)); err != nil {
 			return nil, err
 		}
 	}

@@ -131,12 +131,23 @@ func TestCommentsAreStrippedFromMultilineCommands(t *testing.T) {
 	for text, want := range map[string]string{
 		">\n  x -a # why\n  # -b # no\n  -c":   "-a|-c",
 		"|\n  x a#b '# c'\n  #-d\n  -e # it's": "a#b|# c|-e",
+		"&a > # why\n  x -a # é\n  -b\n# end":  "-a|-b",
+		"'x -a # why\n  -b # no'":              "-a|-b",
 		"'x -a # b'":                           "-a|#|b",
 	} {
 		got := must(newUnstartedCluster(t, httpKVSpec+"start: "+text, nodes).Commands(nodes[0]))(t)[0].Args
 		if got := strings.Join(got, "|"); got != want {
 			t.Errorf("%q: got %s, want %s", text, got, want)
 		}
+	}
+}
+
+// YAML and Python also write False.
+func TestVariableIsFalseInAnyLetterCase(t *testing.T) {
+	nodes := []product.Node{{ID: 1, Dir: t.TempDir(), Ports: []int{1}}}
+	text := httpKVSpec + "vars: {fast: False}\nstart: x {{if fast}}--fast{{end}}"
+	if got := must(newUnstartedCluster(t, text, nodes).Commands(nodes[0]))(t)[0].Args; len(got) != 0 {
+		t.Errorf("got the arguments %q, want none", got)
 	}
 }
 
@@ -148,7 +159,7 @@ func TestExamplesAreValidAndUnchangedByRedaction(t *testing.T) {
 	for _, name := range names {
 		f := must(Load(name))(t)
 		must(f.Product(nil))(t)
-		if string(f.Text()) != string(f.text) {
+		if string(f.Text()) != string(f.doc.Text) {
 			t.Errorf("%s: Text redacted part of a file that has no secrets:\n%s", name, f.Text())
 		}
 	}
