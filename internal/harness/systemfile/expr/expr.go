@@ -51,11 +51,11 @@ func (e *Expr) Uses(name string) bool { return slices.Contains(e.names, name) }
 // Value evaluates the expression. If ok is false, the value is absent.
 func (e *Expr) Value(s Scope) (value string, ok bool, err error) { return e.eval(s) }
 
-// True reports whether the value is present and is none of "", "0" and "false".
+// True reports whether the value is present and is none of "", "0" and "false" in any letter case.
 func (e *Expr) True(s Scope) (bool, error) { return truth(e.eval(s)) }
 
 func truth(value string, ok bool, err error) (bool, error) {
-	return err == nil && ok && value != "" && value != "0" && value != "false", err
+	return err == nil && ok && value != "" && value != "0" && !strings.EqualFold(value, "false"), err
 }
 
 // tokensMax limits the length of an expression, and therefore the recursion depth of its evaluation.
