@@ -10,11 +10,11 @@ import (
 )
 
 func TestChoicesAcceptAnyCase(t *testing.T) {
-	w, err := Parse("w.yaml", []byte("key_dist: Zipfian\nfiller: TEXT\nsizes: LogNormal(256B,1.2,64KiB)\n"))
+	w, _, err := parse("w.yaml", []byte("key_dist: Zipfian\nfiller: TEXT\nsizes: LogNormal(256B,1.2,64KiB)\n"))
 	if err != nil || w.KeyDist != "zipfian" || w.Filler != loadgen.FillerText || w.Sizes.Dist != loadgen.SizesLognormal {
 		t.Errorf("got %+v and error %v, want zipfian keys, text filler and lognormal sizes", w, err)
 	}
-	if _, err := Load("YCSB-A"); err != nil {
+	if _, err := load("YCSB-A"); err != nil {
 		t.Error(err)
 	}
 	freeTextKeys := []string{"description", "sizes"}

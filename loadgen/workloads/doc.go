@@ -1,6 +1,6 @@
 // Package workloads reads workload files and provides the built-in presets.
 //
-//	w, err := workloads.Load("ycsb-a") // or a file; returns a loadgen.Workload
+//	m, err := workloads.Merge("ycsb-a") // or files; m.Workload is a loadgen.Workload
 //
 // A file needs only the keys that differ from loadgen's defaults. Unknown keys are errors, and so is an explicit zero
 // that would otherwise select a default.
@@ -20,4 +20,7 @@
 //
 // A file can also hold the properties of YCSB's CoreWorkload. docs/reference/workloads.md lists the supported ones, and
 // how they and the presets differ from YCSB. [Merge] combines several presets and files.
+//
+// The package does not use magiconair/properties, which keeps no line numbers for errors, and refuses a whole file
+// because of a Windows path such as C:\users.
 package workloads

@@ -64,7 +64,7 @@ func TestLaterLayersOverrideOnlyWhatTheySet(t *testing.T) {
 			w.Sizes = loadgen.Sizes{}
 		},
 	} {
-		want, err := Load(strings.Fields(names)[0])
+		want, err := load(strings.Fields(names)[0])
 		if err != nil {
 			t.Fatal(err)
 		}

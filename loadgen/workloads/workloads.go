@@ -49,26 +49,7 @@ func Presets() ([]Preset, error) {
 	return presets, nil
 }
 
-// Load is like [LoadWithNotes], without the notes.
-func Load(name string) (loadgen.Workload, error) {
-	w, _, err := LoadWithNotes(name)
-	return w, err
-}
-
-// LoadWithNotes loads a preset, or else a file in YAML or with YCSB's properties. The notes name the properties that
-// are ignored or approximated. [Merge] loads several.
-func LoadWithNotes(name string) (w loadgen.Workload, notes []string, err error) {
-	m, err := Merge(name)
-	return m.Workload, m.Notes, err
-}
-
-// Parse parses the text of a workload file. The file name is used only in error messages. Omitted keys stay zero, which
-// selects loadgen's defaults. The values are validated by package loadgen.
-func Parse(file string, text []byte) (loadgen.Workload, error) {
-	w, _, err := parse(file, text)
-	return w, err
-}
-
+// parse parses a YAML workload. Omitted keys stay zero, which selects loadgen's defaults.
 func parse(file string, text []byte) (w loadgen.Workload, description string, err error) {
 	d, err := decode(file, text)
 	if err != nil {

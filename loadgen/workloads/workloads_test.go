@@ -35,8 +35,8 @@ func TestBuiltInWorkloadsMatchYCSBMixes(t *testing.T) {
 		if !strings.HasPrefix(p.Description, "YCSB "+strings.ToUpper(p.Name[5:])) {
 			t.Errorf("%s: got the description %q, want it to start with the YCSB workload's name", p.Name, p.Description)
 		}
-		if loaded, err := Load(p.Name); err != nil || loaded.KeyDist != got.KeyDist {
-			t.Errorf("Load(%s) = %+v, %v; want the built-in workload", p.Name, loaded, err)
+		if loaded, err := load(p.Name); err != nil || loaded.KeyDist != got.KeyDist {
+			t.Errorf("load(%s) = %+v, %v; want the built-in workload", p.Name, loaded, err)
 		}
 	}
 
@@ -59,7 +59,7 @@ filler: text
 		t.Fatal(err)
 	}
 
-	w, err := Load(file)
+	w, err := load(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,12 +69,17 @@ filler: text
 	}
 }
 
+func load(name string) (loadgen.Workload, error) {
+	m, err := Merge(name)
+	return m.Workload, err
+}
+
 func TestBadFilesAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                 "empty",
 		"preload: true\nkeys: 2.5":         `w:2: keys: 2.5, want a whole number`,
 		"mixture: {get: 1}":                `w:1: unknown field "mixture"`,
-		"keys: 5\nmix: {scan: 1}":          `w:2: unknown field "scan"`,
+		"keys: 5\nmix: {scan: 1}":          `w:2: mix: unknown field "scan"`,
 		"keys: 5\nversion: 2\nmixes: 1":    "w:2: version: found 2, this raftmark reads version 1",
 		"mix: {get: 0.5}":                  "the shares add up to 0.5",
 		"mix: {get: 1.5, set: -0.5}":       "mix.set = -0.5",
@@ -93,19 +98,19 @@ func TestBadFilesAreRefused(t *testing.T) {
 		"sizes: lognormal(128B,9,1KiB)":    "w:1: sizes: Sigma = 9",
 		"hot_share: 0.5\nkey_dist: latest": "w:1: hot_share = 0.5",
 	} {
-		if _, err := Parse("w", []byte(text)); err == nil || !strings.Contains(err.Error(), want) ||
+		if _, _, err := parse("w", []byte(text)); err == nil || !strings.Contains(err.Error(), want) ||
 			strings.Contains(err.Error(), "\n") {
 			t.Errorf("%q: got %v, want %q on one line", text, err, want)
 		}
 	}
 
-	if w, err := Parse("w", []byte("version: 1\nkeys: 5")); err != nil || w.Keys != 5 {
+	if w, _, err := parse("w", []byte("version: 1\nkeys: 5")); err != nil || w.Keys != 5 {
 		t.Errorf("file with version 1: got workload %+v and error %v, want 5 keys and no error", w, err)
 	}
-	if _, err := Load("ycsb-e"); err == nil || !strings.Contains(err.Error(), "ycsb-a, ycsb-b") {
-		t.Errorf("Load(ycsb-e) returned %v, want an error that lists the built-in workloads", err)
+	if _, err := load("ycsb-e"); err == nil || !strings.Contains(err.Error(), "ycsb-a, ycsb-b") {
+		t.Errorf("load(ycsb-e) returned %v, want an error that lists the built-in workloads", err)
 	}
-	if _, err := Load("/nowhere/w.yaml"); err == nil {
+	if _, err := load("/nowhere/w.yaml"); err == nil {
 		t.Error("Load of a missing file succeeded")
 	}
 }

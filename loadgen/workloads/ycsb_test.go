@@ -18,12 +18,12 @@ func loadText(t *testing.T, text string) (w loadgen.Workload, notes string, err 
 	if err := os.WriteFile("mine", []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	w, all, err := LoadWithNotes("mine")
-	return w, strings.Join(all, "\n"), err
+	m, err := Merge("mine")
+	return m.Workload, strings.Join(m.Notes, "\n"), err
 }
 
 func TestPropertyFileEqualsThePresetHoweverItIsSaved(t *testing.T) {
-	want, _ := Load("ycsb-a")
+	want, _ := load("ycsb-a")
 	for _, text := range []string{
 		halfReads,
 		"\ufeff" + strings.ReplaceAll(halfReads, "\n", " \r\n"),
