@@ -9,6 +9,9 @@
 // docs/reference/system-files.md describes the format. Package expr evaluates its placeholders and conditions, and
 // package driver sends its requests. The built-in system files are in the directory "builtin".
 //
+// [Schema] does not use invopop/jsonschema, which links a second YAML library, and would still need our rules for
+// descriptions, bounds, commands and variables.
+//
 // # Invariants
 //
 //  1. Load runs no command, and reads no file other than the system file.
