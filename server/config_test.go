@@ -214,7 +214,7 @@ func TestConfigFileAcceptsVersionOne(t *testing.T) {
 func TestConfigFileErrorsAreOneLine(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"unknown key", "node: 1\nhartbeat: 5ms\n", "hartbeat"},
-		{"wrong type", "node: one\n", "Config.Node"},
+		{"wrong type", "node: one\n", `line 1: node: "one", want a whole number`},
 		{"duration without unit", "heartbeat: fast\n", "fast"},
 		{"fraction", "node: 1\nappend_streams: 2.5\n", "line 2: append_streams: 2.5, want a whole number"},
 		{"empty", "", "empty"},

@@ -101,7 +101,7 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 			return err
 		}
 
-		if s.Trial.Recover != limit && scenarioSets(name, "$.trial.recover") {
+		if s.Trial.Recover != limit && scenarioSets(name, "trial.recover") {
 			f.notes = append(f.notes, fmt.Sprintf("%s: trial.recover is raised from %v to %v; to keep it, set placement: %s",
 				s.Name, limit, s.Trial.Recover, s.Placement))
 		}

@@ -1,8 +1,10 @@
 package scenario
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/choice"
@@ -50,6 +52,42 @@ func (s *Scenario) normalize() {
 	for key, values := range s.Axes {
 		s.Axes[key] = s.axisSpelling(key, values)
 	}
+}
+
+// respellLiterals gives unquoted numbers and booleans one spelling where a scenario keeps them as text. Arm names
+// consist of that text, so [0.10] and [0.1] must be the same axis.
+func (s *Scenario) respellLiterals(given givenValues) {
+	for key, value := range given.Node {
+		s.Node[key] = literalSpelling(s.Node[key], value, false)
+	}
+	for key, value := range given.Vars {
+		s.Vars[key] = literalSpelling(s.Vars[key], value, true)
+	}
+	for key, values := range given.Axes {
+		isVariable := setters(&Scenario{})[key] == nil && !strings.HasPrefix(key, "node.")
+		for i, value := range values[:min(len(values), len(s.Axes[key]))] {
+			s.Axes[key][i] = literalSpelling(s.Axes[key][i], value, isVariable)
+		}
+	}
+}
+
+// literalSpelling returns the canonical spelling of text, which YAML reads as value. A system's variable may be a
+// version such as 3.10, or a file mode such as 0644, so it keeps its digits.
+func literalSpelling(text string, value any, isVariable bool) string {
+	switch value := value.(type) {
+	case bool:
+		return strconv.FormatBool(value)
+	case int:
+		isOctal := len(text) > 1 && text[0] == '0' && text[1] != 'x'
+		if !isOctal {
+			return strconv.Itoa(value)
+		}
+	case float64:
+		if !isVariable && strings.Contains(text, ".") {
+			return fmt.Sprint(value)
+		}
+	}
+	return text
 }
 
 // nodeSpelling returns the canonical spelling of the value of a node setting. YAML keywords, such as True,

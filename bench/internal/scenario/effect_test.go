@@ -203,7 +203,7 @@ func checkStoredScenarios(t *testing.T, dir string) {
 			return err
 		}
 
-		s, err := decodeScenario(text)
+		s, _, err := decodeScenario(text)
 		if err != nil {
 			return err
 		}

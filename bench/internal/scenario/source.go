@@ -24,22 +24,17 @@ type Source struct {
 // has no effect. An axis that yields identical arms is an error, unless src.Stored is set or override caused the
 // duplicates. In those cases the duplicate values are removed. Call [Arms] to validate the modified scenario.
 func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []string, err error) {
-	text, err := textfile.Document(src.Text, scenarioVersion)
+	file, doc, err := decodeScenario(src.Text)
 	if err != nil {
-		return Scenario{}, nil, atLine(src.Name, err)
-	}
-
-	file, err := decodeScenario(text)
-	if err != nil {
-		return Scenario{}, nil, atLine(src.Name, err)
+		return Scenario{}, nil, &Error{File: src.Name, Line: textfile.ErrorLine(err), Err: err}
 	}
 	if err := file.Validate(); err != nil {
-		return Scenario{}, nil, locate(src.Name, text, err)
+		return Scenario{}, nil, locate(src.Name, doc, err)
 	}
 
 	arms, err := validArms(file)
 	if err != nil {
-		return Scenario{}, nil, locate(src.Name, text, err)
+		return Scenario{}, nil, locate(src.Name, doc, err)
 	}
 
 	s = file.Clone()
@@ -49,7 +44,7 @@ func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []stri
 		}
 	}
 	if notes, err = s.reconcile(file, arms, src.Stored); err != nil {
-		return Scenario{}, nil, locate(src.Name, text, err)
+		return Scenario{}, nil, locate(src.Name, doc, err)
 	}
 	return s, notes, nil
 }

@@ -1,7 +1,6 @@
 package study
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench"
@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/outdir"
+	"github.com/raftmark/raftmark/internal/textfile"
 )
 
 const (
@@ -64,7 +65,7 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 		return false, err
 	}
 
-	if !bytes.Equal(has, scenario) {
+	if !sameValues(has, scenario) {
 		return false, errors.New("it was measured with another plan, such as other runs or a smaller budget: " +
 			"choose another directory with --output")
 	}
@@ -72,6 +73,13 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 	// Keep a result with a safety violation even if the host was noisy, because a rerun might not reproduce it.
 	unsafe := slices.ContainsFunc(summary.Arms, func(arm result.Arm) bool { return arm.Safety.Violated() })
 	return unsafe || !slices.ContainsFunc(summary.Findings, result.Finding.Noise), nil
+}
+
+// sameValues reports whether two YAML files have the same values. Releases differ in which texts they quote.
+func sameValues(a, b []byte) bool {
+	var first, second any
+	return textfile.Unmarshal(a, &first) == nil && textfile.Unmarshal(b, &second) == nil &&
+		reflect.DeepEqual(first, second)
 }
 
 // summary reads the summary of a finished cell.

@@ -140,8 +140,9 @@ func Read(dir string) (s State, ok bool, err error) {
 	if err != nil {
 		return s, false, fmt.Errorf("read cluster state: %w", err)
 	}
-	if text, err = textfile.Document(text, stateVersion); err == nil {
-		err = json.Unmarshal(text, &s)
+	doc, err := textfile.Load(text, stateVersion, new(any))
+	if err == nil {
+		err = json.Unmarshal(doc.Text, &s)
 	}
 	if err != nil {
 		return s, false, fmt.Errorf("cluster state %s: %w", filepath.Join(dir, StateFile), err)
