@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/quantity"
@@ -63,7 +63,7 @@ func (d *Document) decode(into any) error {
 		return err
 	}
 	if err := root.Decode(into); err != nil {
-		return withoutPrefix(err)
+		return located(err)
 	}
 
 	choice.Normalize(into)
@@ -84,7 +84,7 @@ func convert(node *yaml.Node, f field) (*yaml.Node, error) {
 	case isNull(&converted):
 		err = convertNull(&converted, f)
 	case f.implements(reflect.TypeFor[yaml.Unmarshaler]()):
-		err = converted.Decode(reflect.New(f.typ).Interface())
+		err = located(converted.Decode(reflect.New(f.typ).Interface()))
 	case converted.Kind != f.nodeKind():
 		err = f.mismatch(&converted)
 	case converted.Kind == yaml.MappingNode:
@@ -176,8 +176,9 @@ func convertScalar(node *yaml.Node, f field) error {
 			return fmt.Errorf("%q is ambiguous: write a whole number without a dot, such as 10 or 10_000", node.Value)
 		}
 
-		*node = yaml.Node{Kind: yaml.ScalarNode, Value: plainNumber(node.Value, f), Line: node.Line}
-		if node.ShortTag() != "!!int" && (node.ShortTag() != "!!float" || !value.CanFloat()) {
+		number := plainNumber(node.Value, f)
+		*node = yaml.Node{Kind: yaml.ScalarNode, Tag: tagOf(number), Value: number, Line: node.Line}
+		if node.Tag != "!!int" && (node.Tag != "!!float" || !value.CanFloat()) {
 			return mismatch // the library would truncate 2.5 to 2
 		}
 	}
@@ -186,6 +187,15 @@ func convertScalar(node *yaml.Node, f field) error {
 		return mismatch
 	}
 	return nil
+}
+
+// tagOf returns the type that text has without quotes, such as !!int, or "" if it is not one scalar.
+func tagOf(text string) string {
+	values, err := parseDocuments([]byte(text))
+	if err != nil || len(values) != 1 || values[0].Value != text {
+		return ""
+	}
+	return values[0].ShortTag()
 }
 
 // plainNumber returns a number without a unit. It returns other text unchanged.

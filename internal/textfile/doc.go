@@ -4,7 +4,7 @@
 //	doc, err := textfile.Load(raw, 1, &into) // accepts versions up to 1
 //	line := doc.Line("load.rate")            // for a validation error
 //
-// go.yaml.in/yaml/v3 parses and decodes, and limits aliases and nesting. In between, this package compares the document
+// go.yaml.in/yaml/v4 parses and decodes, and limits aliases and nesting. In between, this package compares the document
 // with its destination type. That step converts units, and refuses input that the library would silently misread. It
 // also finds unknown keys, because the library's KnownFields applies only to text, and its errors name Go types.
 //

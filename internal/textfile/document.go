@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 var (
@@ -45,7 +45,7 @@ func Parse(raw []byte) (*Document, error) {
 
 	values, err := parseDocuments(text)
 	if err != nil {
-		return nil, syntaxError(lines, err)
+		return nil, withHint(lines, err)
 	}
 	for i := 1; i < len(values); i++ {
 		if !isBlank(values[i]) {
@@ -61,7 +61,7 @@ func Parse(raw []byte) (*Document, error) {
 		return nil, err
 	}
 	if err := root.Decode(new(any)); err != nil { // the library checks aliases only while it decodes
-		return nil, withoutPrefix(err)
+		return nil, located(err)
 	}
 	return &Document{Text: text, Root: root}, nil
 }

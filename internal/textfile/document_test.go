@@ -70,7 +70,7 @@ func TestRefusalsNameLineAndCause(t *testing.T) {
 
 		{"runs: 1\n...\nruns: 2\n", 3, nil},
 		{"runs: 1\nclosed:\n    keys: 1\n\n  other: 2\nseed: 1\n", 5, nil},
-		{"runs: 1\npoints: [1, 2\nseed: 1\n", 2, nil},
+		{"runs: 1\npoints: [1, 2\nseed: 1\n", 3, nil},
 		{"closed:\n\tkeys: 1\n", 2, nil},
 		{"runs: 1\nseed: *unknown\nkeys: 1\n", 2, nil},
 	} {

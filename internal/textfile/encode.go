@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // Encode returns the YAML tree of a value, for [Format]. It spells values as all releases do, because an earlier

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // serviceRecover is the minimum failover timeout for a scenario that OnService adapts. It is long because, by default,

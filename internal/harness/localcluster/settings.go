@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/server"
