@@ -19,8 +19,6 @@ type Spec struct {
 	Env []string `json:"env,omitempty"`
 	// Log is the file to which the process's output is appended.
 	Log string `json:"log"`
-	// Niceness is added to this process's nice value to get the child's, up to [NicenessMax].
-	Niceness int `json:"niceness,omitempty"`
 }
 
 // Process is a child of this process.
@@ -64,10 +62,6 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 	}
 	if err := startWithSlack(cmd, start); err != nil {
 		_ = parent.Close() // the start callback may already have closed it
-		return nil, err
-	}
-	if err := LowerPriority(cmd.Process.Pid, s.Niceness); err != nil {
-		_, _ = cmd.Process.Kill(), cmd.Wait()
 		return nil, err
 	}
 
