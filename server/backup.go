@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/node/backup"
@@ -151,4 +152,10 @@ func writeWithin(w http.ResponseWriter, p []byte) (int, error) {
 		err = c.Flush()
 	}
 	return n, err
+}
+
+// oneLine returns the first line of an error message.
+func oneLine(s string) string {
+	line, _, _ := strings.Cut(strings.TrimSpace(s), "\n")
+	return line
 }

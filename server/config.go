@@ -142,7 +142,7 @@ type Config struct {
 
 	// Transport is the transport between nodes: tcp (plaintext), tls (mTLS), quic, or mem (within one process).
 	// Default: tcp.
-	Transport string `yaml:"transport" json:"transport" choice:"transport"`
+	Transport string `yaml:"transport" json:"transport" choice:"lower"`
 	// TLSDir is the directory with this node's certificate and key, from raftmark certs or from your own CA. The node
 	// reloads the files when they change. Required with tls and quic, and for a port with TLS that has no certificate
 	// of its own.

@@ -2,7 +2,6 @@ package server
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/raftmark/raftmark/internal/textfile"
 )
@@ -45,9 +44,3 @@ func ParseConfig(data []byte) (Config, error) {
 
 // Encode returns the configuration as the text of a configuration file.
 func (c Config) Encode() ([]byte, error) { return textfile.Format(c) }
-
-// oneLine returns the first line of an error message.
-func oneLine(s string) string {
-	line, _, _ := strings.Cut(strings.TrimSpace(s), "\n")
-	return line
-}

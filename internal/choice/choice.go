@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-
-	"github.com/raftmark/raftmark/internal/transportkind"
 )
 
 // Match returns the name that equals text in any letter case, or else text. An exact match takes precedence.
@@ -23,7 +21,6 @@ func Match[T ~string](text T, names ...T) T {
 //
 //	choice:"EIO,ENOSPC"  these values are choices; any other value is left unchanged, so an error shows it as typed
 //	choice:"lower"       the valid values are not listed, but all are lower-case names
-//	choice:"transport"   the values are the names in package transportkind
 func Normalize(v any) { normalize(reflect.ValueOf(v), "") }
 
 func normalize(v reflect.Value, tag string) {
@@ -68,8 +65,6 @@ func canonical(text, tag string) string {
 			return text
 		}
 		return strings.ToLower(text)
-	case "transport":
-		return Match(text, transportkind.All()...)
 	default:
 		return Match(text, strings.Split(tag, ",")...)
 	}

@@ -38,7 +38,7 @@ type Scenario struct {
 	Nodes         int    `yaml:"nodes"`
 	Program       string `yaml:"program,omitempty"`
 	Leader        int    `yaml:"leader,omitempty"`
-	Transport     string `yaml:"transport" choice:"transport"`
+	Transport     string `yaml:"transport" choice:"lower"`
 	Tuning        `yaml:",inline"`
 	ClientTLS     bool                `yaml:"client_tls,omitempty"`
 	Log           string              `yaml:"log" choice:"pebble,segments,mem"`
