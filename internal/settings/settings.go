@@ -14,30 +14,6 @@ import (
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
-// Pass copies each nonzero field of the source struct (from) to the field with the same name in the destination struct
-// (*to). The two fields must have the same type, or both be integers, such as a byte count and an int. Fields with
-// incompatible types are skipped. If a destination field is a nonzero struct, Pass merges it recursively.
-func Pass(to, from any) {
-	target := reflect.ValueOf(to).Elem()
-	source := reflect.ValueOf(from)
-	for _, f := range reflect.VisibleFields(target.Type()) {
-		v := source.FieldByName(f.Name)
-		if !f.IsExported() || f.Anonymous || !v.IsValid() || v.IsZero() {
-			continue
-		}
-		if whole(v.Type()) && whole(f.Type) {
-			v = v.Convert(f.Type)
-		}
-		switch field := target.FieldByIndex(f.Index); {
-		case v.Type() != f.Type:
-		case f.Type.Kind() == reflect.Struct && !field.IsZero():
-			Pass(field.Addr().Interface(), v.Interface())
-		default:
-			field.Set(v)
-		}
-	}
-}
-
 func whole(t reflect.Type) bool { return t.Kind() == reflect.Int || t.Kind() == reflect.Int64 }
 
 // Set parses text as a YAML value, and stores it in a field of the struct *to. key is the field's YAML path, such as

@@ -29,34 +29,6 @@ type config struct {
 }
 
 // The function Pass copies fields by name from a source struct to a destination struct of another type.
-func TestPassCopiesNonzeroFieldsWithMatchingNames(t *testing.T) {
-	dst := struct {
-		inner      // its field has no counterpart at the top level of the source
-		Streams    int
-		Pause      time.Duration
-		Size       int
-		Name       string
-		Link       []string // incompatible with the source's string
-		Other      int
-		unexported int
-	}{Streams: 1, Name: "kept", Other: 3}
-	Pass(&dst, config{Streams: 2, Pause: time.Second, Size: 5, Link: "x", unexported: 4})
-	if dst.Streams != 2 || dst.Pause != time.Second || dst.Size != 5 || dst.Name != "kept" || dst.Link != nil ||
-		dst.Other != 3 || dst.unexported != 0 || dst.Max != 0 {
-		t.Errorf("got destination %+v, want only the compatible, exported, nonzero fields copied", dst)
-	}
-}
-
-// Setting one field of a nested struct leaves its other fields unchanged.
-func TestPassMergesNestedStructs(t *testing.T) {
-	type limits struct{ Min, Max int }
-	dst := struct{ Existing, Empty limits }{Existing: limits{Min: 1, Max: 2}}
-	Pass(&dst, struct{ Existing, Empty limits }{Existing: limits{Max: 3}, Empty: limits{Min: 4}})
-	if dst.Existing != (limits{Min: 1, Max: 3}) || dst.Empty != (limits{Min: 4}) {
-		t.Errorf("got destination %+v, want the nested structs merged field by field", dst)
-	}
-}
-
 func TestSetParsesValueByYAMLKey(t *testing.T) {
 	var c config
 	for key, text := range map[string]string{
