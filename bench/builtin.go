@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
@@ -58,7 +58,8 @@ func LoadScenario(name string) (Scenario, error) {
 
 // LoadScenarioWith is like LoadScenario, but calls override to modify the scenario, for example to apply command-line
 // flags. Instead of logging warnings, it returns a note for each key and axis that has no effect after the override. If
-// override makes an axis ineffective, only its first value is kept. Call [Arms] to validate the modified scenario.
+// override makes an axis ineffective, only its first value is kept. Call [scenario.Arms] to validate the modified
+// scenario.
 func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, notes []string, err error) {
 	src := scenario.Source{Name: name}
 	if strings.Contains(name, "/") || strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml") {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // Earlier releases accepted scenario keys and comparison axes that have no effect. Such a scenario still loads, with a
@@ -36,7 +37,7 @@ func TestScenariosWithIneffectiveKeysStillLoad(t *testing.T) {
 		if _, loadErr := bench.LoadScenario(filepath.Join(dir, result.ScenarioFile)); (loadErr != nil) != c.wantErr {
 			t.Errorf("case %+v: LoadScenario returned error %v", c, loadErr)
 		}
-		if arms, _ := bench.Arms(s); err == nil && (len(notes) == 0 || len(arms) != 1) {
+		if arms, _ := scenario.Arms(s); err == nil && (len(notes) == 0 || len(arms) != 1) {
 			t.Errorf("case %+v: got %d arms and notes %q, want one arm and at least one note", c, len(arms), notes)
 		}
 	}

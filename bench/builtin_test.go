@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 func TestBuiltinScenariosAreValid(t *testing.T) {

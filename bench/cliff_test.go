@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 

@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 func TestLongRunNeedsOnlyDiskSpace(t *testing.T) {
 	s := scenario.Default()
-	s.Name, s.Load.Rate, s.Warmup, s.Steady, s.Runs = "long", 50_000, 0, Duration(10*time.Hour), 1
+	s.Name, s.Load.Rate, s.Warmup, s.Steady, s.Runs = "long", 50_000, 0, scenario.Duration(10*time.Hour), 1
 	arms, err := scenario.Arms(s)
 	if err != nil {
 		t.Fatal(err)
@@ -29,7 +29,7 @@ func TestLongRunNeedsOnlyDiskSpace(t *testing.T) {
 func TestArmsInSlicesNeedTheirTemporaryFilesAtOnce(t *testing.T) {
 	for interleave, fits := range map[string]bool{scenario.InterleaveRuns: true, scenario.InterleaveSlices: false} {
 		s := scenario.Default()
-		s.Load.Rate, s.Warmup, s.Steady, s.Runs = 100_000, 0, Duration(1000*time.Second), 1
+		s.Load.Rate, s.Warmup, s.Steady, s.Runs = 100_000, 0, scenario.Duration(1000*time.Second), 1
 		s.Faults = nil
 		s.Interleave = interleave
 		arms := []scenario.Arm{{Name: "tcp", Scenario: s}, {Name: "quic", Scenario: s}}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
@@ -78,11 +79,11 @@ func TestFullDiskKeepsTheCompleteRounds(t *testing.T) {
 			s := toyScenario(t)
 			s.Faults = nil
 			s.Runs = 100
-			s.Budget = Duration(c.budget)
+			s.Budget = scenario.Duration(c.budget)
 			s.Interleave = "rounds"
 			s.Sync = "none"
-			s.Warmup = Duration(100 * ms)
-			s.Load.LagTolerance = Duration(time.Second)
+			s.Warmup = scenario.Duration(100 * ms)
+			s.Load.LagTolerance = scenario.Duration(time.Second)
 			s.Axes = map[string][]string{"batching": {"on", "off"}}
 			if err := s.Set("node.disk_reserve", "16MiB"); err != nil {
 				t.Fatal(err)

@@ -2,7 +2,7 @@ package bench
 
 import (
 	"github.com/raftmark/raftmark/bench/internal/hosts"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/transportkind"
 )
 

@@ -3,6 +3,8 @@ package bench
 import (
 	"strings"
 	"testing"
+
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // The system's program is missing, so a run that is not refused ends before it opens a port.
@@ -32,7 +34,7 @@ func TestOwnPortsAreProtectedOnlyIfEveryArmEncryptsBoth(t *testing.T) {
 		{"quic", "on off", "-L client_tls=on"},
 		{"tls quic", "on", ""},
 	} {
-		o := Options{Scenario: OnHosts(toyScenario(t))}
+		o := Options{Scenario: scenario.OnHosts(toyScenario(t))}
 		o.Scenario.Axes = map[string][]string{
 			"transport":  strings.Fields(c.transports),
 			"client_tls": strings.Fields(c.clientTLS),

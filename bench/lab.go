@@ -5,8 +5,8 @@ import (
 )
 
 // EnterLab re-executes this program in the network lab: Linux namespaces in which [Run] can create the emulated
-// networks of [PlacementNetns]. The child gets the same arguments and standard streams. In the parent, EnterLab returns
-// the child's exit code. In the child, entered is false, and err reports any missing prerequisite:
+// networks of [scenario.PlacementNetns]. The child gets the same arguments and standard streams. In the parent,
+// EnterLab returns the child's exit code. In the child, entered is false, and err reports any missing prerequisite:
 //
 //	if entered, code, err := bench.EnterLab(); entered || err != nil {
 //		...

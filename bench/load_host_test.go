@@ -19,6 +19,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
@@ -114,7 +115,7 @@ func TestLoadHostLostInTheFirstRunGivesAFailedResult(t *testing.T) {
 func TestLostLoadHostLeavesTheFinishedRuns(t *testing.T) {
 	hostDir := t.TempDir()
 	o := Options{
-		Scenario:      OnHosts(toyScenario(t)),
+		Scenario:      scenario.OnHosts(toyScenario(t)),
 		Dir:           filepath.Join(t.TempDir(), "result"),
 		Executable:    executable(t),
 		CalibrateEach: 20 * ms,
@@ -132,11 +133,11 @@ func TestLostLoadHostLeavesTheFinishedRuns(t *testing.T) {
 
 func TestLostNodeHostIsTheOnlyReasonOfTheVerdict(t *testing.T) {
 	needProc(t)
-	s := OnHosts(toyScenario(t))
+	s := scenario.OnHosts(toyScenario(t))
 	s.Load.Rate = 20_000
 	s.Load.MaxInflight = 1 // the steady phase sheds operations
-	s.Trial.Settle = Duration(time.Minute)
-	s.Trial.Recover = Duration(2 * time.Minute)
+	s.Trial.Settle = scenario.Duration(time.Minute)
+	s.Trial.Recover = scenario.Duration(2 * time.Minute)
 
 	lostDir := t.TempDir()
 	stop := sync.OnceFunc(func() { stopAgent(t, lostDir) })

@@ -11,8 +11,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/internal/inproc"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/program"
@@ -39,15 +40,15 @@ type Options struct {
 	Report func(Update)
 	// Dashboard, if not nil, displays the operations, nodes and faults of each run. The arms then get whole runs.
 	Dashboard experiment.Dashboard
-	// Systems are additional systems to measure with [PlacementInproc].
+	// Systems are additional systems to measure with [scenario.PlacementInproc].
 	Systems []Candidate
-	// SystemFiles are the paths of system files, or the names of built-in ones. With [PlacementTestbed], each arm uses the
-	// file whose name matches its Scenario.System. With Service, a single file describes the running servers. This program
-	// must implement raftmark's hidden subcommands "keep", "disk" and "wire".
+	// SystemFiles are the paths of system files, or the names of built-in ones. With [scenario.PlacementTestbed], each arm
+	// uses the file whose name matches its Scenario.System. With Service, a single file describes the running servers.
+	// This program must implement raftmark's hidden subcommands "keep", "disk" and "wire".
 	SystemFiles []string
-	// Hosts run the nodes with [PlacementRemote] or [PlacementTestbed]. Each is an SSH destination, ssh://USER@HOST:PORT,
-	// pod/NAME or "local". The optional suffix =ADDRESS sets the address at which other hosts reach the host. The optional
-	// suffix :/DIR or :~/DIR sets its data directory.
+	// Hosts run the nodes with [scenario.PlacementRemote] or [scenario.PlacementTestbed]. Each is an SSH destination,
+	// ssh://USER@HOST:PORT, pod/NAME or "local". The optional suffix =ADDRESS sets the address at which other hosts reach
+	// the host. The optional suffix :/DIR or :~/DIR sets its data directory.
 	Hosts []string
 	// HostPrograms are builds of Executable for hosts with a different OS or architecture, one per platform. By default,
 	// such a host runs its installed raftmark, which must have the same version.
@@ -58,7 +59,7 @@ type Options struct {
 	// Insecure lets unprotected ports listen on public addresses of Hosts. The ports of a system file count as
 	// unprotected, and so do raftmark's own without an encrypted transport and Scenario.ClientTLS. Default: false.
 	Insecure bool
-	// Service is the cluster to measure with [PlacementService].
+	// Service is the cluster to measure with [scenario.PlacementService].
 	Service *Service
 	// Servers replaces Service for a cluster that the calling program controls.
 	Servers system.Service
@@ -95,6 +96,16 @@ type Options struct {
 	clientsOn string
 }
 
+// Update reports the progress of an experiment, once per second.
+type Update = experiment.Update
+
+// Types that a program uses to add its own system under test; see Options.Systems.
+type (
+	System        = inproc.System
+	SystemOptions = inproc.SystemOptions
+	Candidate     = inproc.Candidate
+)
+
 // WithDefaults returns a copy with every zero field at its default.
 func (o Options) WithDefaults() (Options, error) {
 	if o.Executable == "" {
@@ -120,7 +131,7 @@ func (o Options) WithDefaults() (Options, error) {
 
 // placed returns a copy whose scenario knows whether the nodes of its system files run on remote hosts.
 func (o Options) placed() Options {
-	if len(o.Hosts) > 0 && o.Scenario.Placement == PlacementTestbed {
+	if len(o.Hosts) > 0 && o.Scenario.Placement == scenario.PlacementTestbed {
 		o.Scenario = scenario.OnHosts(o.Scenario)
 	}
 	return o

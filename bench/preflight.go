@@ -9,9 +9,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench/calibrate"
 	"github.com/raftmark/raftmark/bench/internal/hosts"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/storage"
@@ -35,14 +35,14 @@ func (o Options) preflight(ctx context.Context) error {
 
 	type labKind struct {
 		hosts         int
-		retransmitMin Duration
+		retransmitMin scenario.Duration
 	}
 	labs := map[labKind]bool{} // already tried
 	var probed bool            // a FUSE disk was mounted
 	for _, arm := range arms {
 		s := arm.Scenario
 		err = cmp.Or(checkLink(s), CheckStorage(s, o.Dir))
-		if c, ok := scenario.SampleNode(s, o.Dir); err == nil && ok && s.Placement != PlacementRemote {
+		if c, ok := scenario.SampleNode(s, o.Dir); err == nil && ok && s.Placement != scenario.PlacementRemote {
 			err = c.Preflight()
 		}
 
@@ -52,7 +52,7 @@ func (o Options) preflight(ctx context.Context) error {
 			err = sut.TryLab(o.Executable, s)
 		}
 
-		if err == nil && s.Placement == PlacementTestbed && s.SyncDelay > 0 && !probed {
+		if err == nil && s.Placement == scenario.PlacementTestbed && s.SyncDelay > 0 && !probed {
 			probed = true
 			err = testbed.CheckSyncDelay(ctx, time.Duration(s.SyncDelay))
 		}
@@ -73,7 +73,7 @@ func checkLink(s Scenario) error {
 		return errors.New("a transport benchmark cannot apply rtt, loss or link: leave them out, or use the scenario quick")
 	default:
 		return fmt.Errorf("system %s cannot apply rtt, loss or link: leave them out, or measure raftmark alone with "+
-			"-L system=%s", s.System, SystemRaftmark)
+			"-L system=%s", s.System, scenario.SystemRaftmark)
 	}
 }
 

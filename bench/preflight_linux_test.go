@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
@@ -25,12 +26,12 @@ func TestImpossibleArmIsRefusedBeforeResultIsCreated(t *testing.T) {
 		{"node.log_bytes_max=1GiB,1MiB", "LogBytesMax: 1048576; want at least", false},
 		{"node.disk_reserve=1MiB,900000GiB", "arm node.disk_reserve=900000GiB: not enough free disk space", false},
 	} {
-		o := Options{Scenario: DefaultScenario(), Dir: filepath.Join(t.TempDir(), "result")}
+		o := Options{Scenario: scenario.Default(), Dir: filepath.Join(t.TempDir(), "result")}
 		if err := o.Scenario.Axis(c.axis); err != nil {
 			t.Fatal(err)
 		}
 		if c.remote {
-			o.Scenario.Placement = PlacementRemote
+			o.Scenario.Placement = scenario.PlacementRemote
 			o.Scenario.Nodes = 2
 			o.Scenario.Faults = nil
 			o.Hosts, o.Executable = []string{"local:" + t.TempDir(), "local:" + t.TempDir()}, executable(t)
@@ -50,7 +51,7 @@ func TestImpossibleArmIsRefusedBeforeResultIsCreated(t *testing.T) {
 }
 
 func TestPreflightWantsNoDiskSpaceForAnArmInMemory(t *testing.T) {
-	s, err := ParseScenario("s.yaml", []byte(`{name: s, placement: inproc, log: mem, machine: mem,
+	s, err := scenario.Parse("s.yaml", []byte(`{name: s, placement: inproc, log: mem, machine: mem,
   closed: {proposers: [1], warmup: 10ms, duration: 300ms}}`))
 	if err != nil {
 		t.Fatal(err)

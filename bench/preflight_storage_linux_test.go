@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/hosts"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
@@ -22,10 +23,10 @@ func leaderlessSystem(t *testing.T, kinds ...string) Options {
 		t.Fatal(err)
 	}
 
-	s, _ := OnTestbed(DefaultScenario(), "store")
+	s, _ := scenario.OnTestbed(scenario.Default(), "store")
 	s.Faults = nil
 	for _, kind := range kinds {
-		s.Faults = append(s.Faults, FaultPlan{Kind: kind, Trials: 1})
+		s.Faults = append(s.Faults, scenario.FaultPlan{Kind: kind, Trials: 1})
 	}
 	return Options{Scenario: s, SystemFiles: []string{file}, Dir: t.TempDir()}
 }
@@ -71,7 +72,7 @@ func TestVolatileStorageIsRefusedUnlessAskedFor(t *testing.T) {
 
 func TestVolatileStorageOfAHostIsRefused(t *testing.T) {
 	o := leaderlessSystem(t)
-	o.Scenario = OnHosts(o.Scenario)
+	o.Scenario = scenario.OnHosts(o.Scenario)
 	for verdict, fix := range map[string]string{
 		result.StorageUnstable + ": tmpfs":      "host b has no stable storage",
 		result.StorageSuspicious + ": too fast": "",
@@ -90,13 +91,13 @@ func TestDelayThatCannotApplyIsRefused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.Link.Delay = Duration(time.Millisecond)
+		s.Link.Delay = scenario.Duration(time.Millisecond)
 		_, err = CheckSystems(t.Context(), Options{Scenario: s, Dir: t.TempDir()})
 		wantRefusal(t, name, err, fix)
 	}
 
 	o := leaderlessSystem(t)
-	o.Scenario.SyncDelay = Duration(5 * time.Millisecond)
+	o.Scenario.SyncDelay = scenario.Duration(5 * time.Millisecond)
 	t.Setenv("TMPDIR", o.SystemFiles[0]) // it is not a directory, so no FUSE disk can be mounted there
 	_, err := CheckSystems(t.Context(), o)
 	wantRefusal(t, "sync_delay", err, "needs FUSE")
@@ -116,7 +117,7 @@ func TestLeaderFaultsNeedAKnownLeader(t *testing.T) {
 
 	for command, fix := range map[string]string{"": "--leader-of", "echo 1": ""} {
 		o := leaderlessSystem(t, "leader-kill")
-		o.Scenario = OnService(o.Scenario, 3)
+		o.Scenario = scenario.OnService(o.Scenario, 3)
 		o.Service = &Service{LeaderOf: command}
 		_, err := o.loadSystems()
 		wantRefusal(t, "running servers", err, fix)

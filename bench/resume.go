@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
@@ -41,8 +41,8 @@ func Resumable(dir string) (Scenario, error) {
 	if err := e.checkIdentity(""); err != nil {
 		return Scenario{}, fmt.Errorf("resume %s: %w", dir, err)
 	}
-	s, err := ParseScenario(filepath.Join(dir, result.ScenarioFile), e.Scenario)
-	s.Budget = Duration(e.Used)
+	s, err := scenario.Parse(filepath.Join(dir, result.ScenarioFile), e.Scenario)
+	s.Budget = scenario.Duration(e.Used)
 	return s, err
 }
 
@@ -164,7 +164,7 @@ func short(sum string) string { return fmt.Sprintf("%.16s", sum) }
 
 // checkOptions returns an error unless o continues the same experiment.
 func (e *earlier) checkOptions(o Options) error {
-	if used := Duration(e.Used); o.Scenario.Budget <= used {
+	if used := scenario.Duration(e.Used); o.Scenario.Budget <= used {
 		return fmt.Errorf("budget %v: must exceed the %v that the result has used", o.Scenario.Budget, used)
 	}
 

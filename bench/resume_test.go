@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/script"
@@ -24,7 +24,7 @@ import (
 func endless(t *testing.T, s Scenario) Options {
 	nodesOnly := filepath.Join(t.TempDir(), "nodes-only")
 	script.Write(t, nodesOnly, fmt.Sprintf(`test "$1" = node && exec %q "$@"`, executable(t)))
-	s.Budget = Duration(time.Hour)
+	s.Budget = scenario.Duration(time.Hour)
 	s.Runs = 100
 	return Options{
 		Scenario:      s,
@@ -52,7 +52,7 @@ func interruptAfter(t *testing.T, o Options, rounds int) *result.Result {
 			t.Fatal(err)
 		}
 		o.Scenario = s
-		o.Scenario.Budget += Duration(time.Hour)
+		o.Scenario.Budget += scenario.Duration(time.Hour)
 	}
 	if outcome, err := Run(ctx, o); err != nil || !outcome.Interrupted || outcome.DataDir != "" {
 		t.Fatalf("got the error %v, the node data %q and the findings %v, want an interrupted result without node data",
@@ -81,7 +81,7 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 	s := toyScenario(t)
 	s.Faults = nil
 	s.Axes = map[string][]string{"batching": {"on", "off"}}
-	s.Warmup, s.Load.LagTolerance = Duration(100*ms), Duration(time.Second)
+	s.Warmup, s.Load.LagTolerance = scenario.Duration(100*ms), scenario.Duration(time.Second)
 	o := endless(t, s)
 	first := interruptAfter(t, o, 1)
 	o.Resume = true
@@ -133,7 +133,7 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 func TestResumeRefusesAndLeavesTheResultUntouched(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	s, err := ParseScenario("s.yaml", []byte(`{name: s, placement: inproc, log: mem, machine: mem,
+	s, err := scenario.Parse("s.yaml", []byte(`{name: s, placement: inproc, log: mem, machine: mem,
   axes: {batching: [on, off]}, closed: {proposers: [1], warmup: 10ms, duration: 300ms}}`))
 	if err != nil {
 		t.Fatal(err)

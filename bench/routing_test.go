@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // Routing selects the nodes that receive client requests. It depends on the system file (a YAML description of the
@@ -38,9 +40,9 @@ func TestClientRoutingFollowsSystemFileAndOptions(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		o.Scenario, _ = OnTestbed(DefaultScenario(), "mock")
+		o.Scenario, _ = scenario.OnTestbed(scenario.Default(), "mock")
 		if c.endpoint != "" {
-			o.Scenario = OnService(DefaultScenario(), 3)
+			o.Scenario = scenario.OnService(scenario.Default(), 3)
 			o.Service = &Service{Endpoint: c.endpoint}
 		}
 

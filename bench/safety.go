@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/loadgen"
@@ -33,7 +33,7 @@ func (o *Options) fitSafety(ctx context.Context, systems descriptions) (omitted 
 		return why != ""
 	}
 
-	s.Faults = slices.DeleteFunc(s.Faults, func(plan FaultPlan) bool {
+	s.Faults = slices.DeleteFunc(s.Faults, func(plan scenario.FaultPlan) bool {
 		return omit(plan.Kind, whyUnsupported(ctx, arms, systems, plan.Kind))
 	})
 	if len(s.Faults) == 0 {
@@ -55,7 +55,7 @@ func (o *Options) fitSafety(ctx context.Context, systems descriptions) (omitted 
 }
 
 // whyUnsupported returns the reason why a fault cannot be injected in every arm, or "".
-func whyUnsupported(ctx context.Context, arms []Arm, systems descriptions, kind string) (why string) {
+func whyUnsupported(ctx context.Context, arms []scenario.Arm, systems descriptions, kind string) (why string) {
 	for _, arm := range arms {
 		why = cmp.Or(why, scenario.Unsupported(arm.Scenario, kind))
 	}

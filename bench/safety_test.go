@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/testkit/need"
@@ -61,7 +62,7 @@ func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 	s.Node = smallPrefill()
 	s.Safety.Duration = 1
 	s.Election = slowElection // the partitioned leader must not step down before the fault pauses it
-	s.Trial.Settle, s.Trial.Watch = 0, Duration(400*ms)
+	s.Trial.Settle, s.Trial.Watch = 0, scenario.Duration(400*ms)
 	outcome, err := Run(t.Context(), Options{
 		Scenario:   s,
 		Dir:        filepath.Join(t.TempDir(), "result"),

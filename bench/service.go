@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/service"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/space"
 	"github.com/raftmark/raftmark/internal/harness/system"
@@ -18,10 +18,6 @@ import (
 
 // Service names the servers of a running Redis-protocol cluster, and the commands that control them.
 type Service = service.Options
-
-// OnService adapts a scenario to a service with the given number of servers. It keeps the load and the faults, and
-// drops the node settings.
-func OnService(s Scenario, servers int) Scenario { return scenario.OnService(s, servers) }
 
 // checkService returns every reason why the scenario cannot run on the service. It does not contact the servers.
 func checkService(s Scenario, o Service) error {
@@ -49,11 +45,11 @@ func ServiceCommand(command, address string, node uint64) string {
 }
 
 func (o Options) validateService() error {
-	on := o.Scenario.Placement == PlacementService
+	on := o.Scenario.Placement == scenario.PlacementService
 	given := o.Service != nil || o.Servers != nil
 	switch {
 	case on && !given:
-		return fmt.Errorf("service: missing, want its servers (--targets) with placement %s", PlacementService)
+		return fmt.Errorf("service: missing, want its servers (--targets) with placement %s", scenario.PlacementService)
 	case !on && given:
 		return fmt.Errorf("service: set, want it left out with placement %s", o.Scenario.Placement)
 	case !on:

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/internal/service"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -56,7 +57,7 @@ leader: {http: GET /role, leads: status == 200}
 
 	for _, address := range []string{endpoint.URL, target.URL} {
 		o := Options{
-			Scenario:    OnService(DefaultScenario(), 1),
+			Scenario:    scenario.OnService(scenario.Default(), 1),
 			SystemFiles: []string{file},
 			Service:     &Service{Targets: []string{address}, Endpoint: endpoint.URL, Kill: "true", Start: "true"},
 		}

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/system"
@@ -20,16 +20,6 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/loadgen"
 )
-
-// OnTestbed adapts a scenario to the named system file; see Options.SystemFiles. It keeps the load, the network and the
-// faults, and removes the settings and axes that apply only to raftmark nodes. dropped lists the removed keys that had
-// non-default values.
-func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
-	return scenario.OnTestbed(s, system)
-}
-
-// NeedsLab reports whether a program must call [EnterLab] before it runs the scenario.
-func NeedsLab(s Scenario) bool { return scenario.InLab(s) }
 
 // CheckSystems performs the preflight checks of [Run], without starting or changing a node. With Options.Service, it
 // returns the servers that it found. Otherwise it verifies that this host can start every arm and inject the faults.
@@ -67,7 +57,7 @@ func CheckSystems(ctx context.Context, o Options) ([]system.Found, error) {
 
 // described holds an arm and the system under test that its system file defines.
 type described struct {
-	arm     Arm
+	arm     scenario.Arm
 	file    *systemfile.File
 	product product.Product
 
@@ -86,16 +76,16 @@ func (o Options) loadSystems() (all descriptions, err error) {
 	n := len(o.SystemFiles)
 	tasks, _ := product.ParseTasks(s.Load.Maintenance)
 	switch {
-	case s.Placement != PlacementTestbed && (len(tasks) > 0 || s.Axes["load.maintenance"] != nil):
+	case s.Placement != scenario.PlacementTestbed && (len(tasks) > 0 || s.Axes["load.maintenance"] != nil):
 		return nil, errors.New("load.maintenance: needs a system file (--system), and does not work with --targets")
-	case n == 0 && (s.Placement == PlacementTestbed || len(s.Vars) > 0):
+	case n == 0 && (s.Placement == scenario.PlacementTestbed || len(s.Vars) > 0):
 		return nil, errors.New("system file: missing; name it with --system")
 	case n == 0 && (s.Routing != "" || s.Axes[scenario.AxisRouting] != nil):
 		return nil, errors.New("routing: needs a system file; name it with --system")
 	case n == 0:
 		return nil, nil
-	case s.Placement != PlacementTestbed && (o.Service == nil || n > 1):
-		return nil, fmt.Errorf("system file: needs placement %s, or one file with --targets", PlacementTestbed)
+	case s.Placement != scenario.PlacementTestbed && (o.Service == nil || n > 1):
+		return nil, fmt.Errorf("system file: needs placement %s, or one file with --targets", scenario.PlacementTestbed)
 	}
 
 	files, err := loadSystemFiles(o.SystemFiles)
@@ -110,7 +100,7 @@ func (o Options) loadSystems() (all descriptions, err error) {
 
 	for _, arm := range arms {
 		d := described{arm: arm, file: files[0]}
-		if s.Placement == PlacementTestbed {
+		if s.Placement == scenario.PlacementTestbed {
 			i := slices.IndexFunc(files, func(f *systemfile.File) bool { return f.Name == arm.Scenario.System })
 			if i < 0 {
 				return nil, fmt.Errorf("system %s: no system file has this name; add it to --system", arm.Scenario.System)
@@ -177,7 +167,7 @@ func (d *described) resolve(service *Service) (err error) {
 			continue
 		}
 		why := "is neither an axis nor a variable of system " + d.file.Name
-		if slices.Contains(AxisKeys(), name) || strings.HasPrefix(name, "node.") {
+		if slices.Contains(scenario.AxisKeys(), name) || strings.HasPrefix(name, "node.") {
 			why = "applies only to raftmark's own nodes, and is not a variable of system " + d.file.Name
 		}
 		if len(declared) == 0 {
@@ -200,14 +190,14 @@ func (d *described) resolve(service *Service) (err error) {
 
 	errs := []error{d.product.Route(s.Routing), d.product.CheckTasks(s.Load.Maintenance)}
 	if s.Load.IncrShare > 0 {
-		errs = append(errs, &FieldError{
+		errs = append(errs, &scenario.FieldError{
 			Field: "load.incr_share",
 			Value: s.Load.IncrShare,
 			Bound: "0 with a system file",
 		})
 	}
 	if s.Load.CASShare > 0 && !d.file.Supports(loadgen.CAS) {
-		errs = append(errs, &FieldError{
+		errs = append(errs, &scenario.FieldError{
 			Field: "load.cas_share",
 			Value: s.Load.CASShare,
 			Bound: fmt.Sprintf("0, because system %s has no cas request", d.file.Name),
@@ -237,7 +227,7 @@ func (o *Options) fitToHost(ctx context.Context, all descriptions) (omitted []re
 	if omitted, err = o.fitSafety(ctx, all); err == nil {
 		err = o.preflight(ctx)
 	}
-	if err != nil || o.Scenario.Placement != PlacementTestbed {
+	if err != nil || o.Scenario.Placement != scenario.PlacementTestbed {
 		return omitted, err
 	}
 
@@ -352,7 +342,7 @@ func (b *bench) describeSystems(ctx context.Context) error {
 
 		maps.Copy(one.Vars, d.file.Vars())
 		maps.Copy(one.Vars, s.Vars)
-		if s.Placement == PlacementTestbed {
+		if s.Placement == scenario.PlacementTestbed {
 			var err error
 			one.Version, err = p.Version(ctx)
 			if err != nil {

@@ -6,12 +6,13 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
 func TestLoadNearClientDriverLimitCausesWarning(t *testing.T) {
 	systems := []result.System{{Arm: "other", DriverMaxPerS: 1}, {Arm: "a", Driver: "http", DriverMaxPerS: 1000}}
-	arm := experiment.NewArm(Arm{Name: "a"})
+	arm := experiment.NewArm(scenario.Arm{Name: "a"})
 	for name, c := range map[string]struct {
 		summary result.Arm
 		warns   bool
@@ -33,7 +34,7 @@ func TestLoadNearClientDriverLimitCausesWarning(t *testing.T) {
 // servers that are already running.
 func TestSystemFileSettingsDoNotApplyToRunningServers(t *testing.T) {
 	systems, err := Options{
-		Scenario:    OnService(DefaultScenario(), 3),
+		Scenario:    scenario.OnService(scenario.Default(), 3),
 		Service:     &Service{},
 		SystemFiles: []string{"etcd"},
 	}.loadSystems()

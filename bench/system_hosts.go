@@ -10,18 +10,11 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/internal/hosts"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
-
-// OnHosts adapts a scenario to nodes that run on Options.Hosts. Call it after [OnTestbed], if the scenario measures a
-// system file.
-func OnHosts(s Scenario) Scenario { return scenario.OnHosts(s) }
-
-// NeedsHosts reports whether a scenario's nodes run on Options.Hosts.
-func NeedsHosts(s Scenario) bool { return scenario.Remote(s) }
 
 // planCopies sets the local files that the hosts get, if the nodes run on remote hosts.
 func (all descriptions) planCopies(o Options) (err error) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 func TestThresholdsSeparateReadsFromWrites(t *testing.T) {
@@ -45,8 +46,8 @@ func TestThresholdOnReadsIsCheckedAgainstTheReadShare(t *testing.T) {
 		share float64
 		want  string
 	}{{0, "a load with reads"}, {1, ""}, {0.1, "368 reads"}, {0.5, ""}} {
-		s := DefaultScenario()
-		s.Runs, s.Steady, s.Load.Rate, s.Load.ReadShare = 1, Duration(time.Second), 1000, c.share
+		s := scenario.Default()
+		s.Runs, s.Steady, s.Load.Rate, s.Load.ReadShare = 1, scenario.Duration(time.Second), 1000, c.share
 		err := errors.Join(threshold.Possible(s), threshold.Decidable(s))
 		if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("read_share %v: got %v, want %q", c.share, err, c.want)

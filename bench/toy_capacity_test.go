@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/finding"
 )
@@ -27,9 +28,9 @@ func TestClosedLoopThroughTheClientPort(t *testing.T) {
 
 			s := toyScenario(t)
 			s.Faults = nil
-			s.Capacity = &Capacity{Clients: []int{32, 8}}
+			s.Capacity = &scenario.Capacity{Clients: []int{32, 8}}
 			s.Load.KeyDist = "hashed"
-			s.Warmup = Duration(100 * time.Millisecond)
+			s.Warmup = scenario.Duration(100 * time.Millisecond)
 			s.Interleave = "slices"
 			s.Axes = axes
 			outcome, err := Run(t.Context(), Options{
@@ -84,11 +85,11 @@ func TestClosedLoopChecksASampleOfItsKeys(t *testing.T) {
 	s := toyScenario(t)
 	s.Faults = nil
 	s.Nodes = 1
-	s.Capacity = &Capacity{Clients: []int{32}, CheckOneIn: 4}
+	s.Capacity = &scenario.Capacity{Clients: []int{32}, CheckOneIn: 4}
 	s.Load.KeyDist = "sequential"
 	s.Load.ReadShare = 0
-	s.Warmup = Duration(50 * ms)
-	s.Steady = Duration(500 * ms)
+	s.Warmup = scenario.Duration(50 * ms)
+	s.Steady = scenario.Duration(500 * ms)
 
 	outcome, err := Run(t.Context(), Options{
 		Scenario:      s,
@@ -115,10 +116,10 @@ func TestClientsMaxAddsTheSameLevelsToAllArms(t *testing.T) {
 	s := toyScenario(t)
 	s.Faults = nil
 	s.Nodes = 1
-	s.Capacity = &Capacity{Clients: []int{2}, ClientsMax: 32}
-	s.Warmup = Duration(50 * ms)
-	s.Steady = Duration(500 * ms)
-	s.Budget = Duration(time.Second) // one round, with a checkpoint
+	s.Capacity = &scenario.Capacity{Clients: []int{2}, ClientsMax: 32}
+	s.Warmup = scenario.Duration(50 * ms)
+	s.Steady = scenario.Duration(500 * ms)
+	s.Budget = scenario.Duration(time.Second) // one round, with a checkpoint
 	s.Axes = map[string][]string{"log": {"pebble", "segments"}}
 
 	outcome, err := Run(t.Context(), Options{

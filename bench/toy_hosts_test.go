@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/server"
 )
@@ -20,7 +20,7 @@ func TestExperimentThroughHostAgents(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "result")
 	hostDir := t.TempDir()
 	s := toyScenario(t)
-	s.Placement = PlacementRemote
+	s.Placement = scenario.PlacementRemote
 	s.Transport = server.TransportTLS
 	s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}, {Kind: faultkind.PowerLoss, Trials: 1}}
 	host := "local:" + hostDir
@@ -93,7 +93,7 @@ func checkNoLeftovers(t *testing.T, dir string) {
 func TestInvalidHostsAreRejectedBeforeResultIsCreated(t *testing.T) {
 	t.Parallel()
 	s := toyScenario(t)
-	s.Placement = PlacementRemote
+	s.Placement = scenario.PlacementRemote
 	for _, c := range []struct{ hosts, want string }{
 		{"vm1,vm2", "hosts: 2, want one for each of the 3 nodes"},
 		{"vm1,vm2,vm1=10.0.0.5", "host vm1: named twice"},

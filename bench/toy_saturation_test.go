@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/observe"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // TestSaturationSearchEndToEnd runs a short search for the maximum sustainable rate on three real processes. It passes

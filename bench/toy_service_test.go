@@ -11,9 +11,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	running "github.com/raftmark/raftmark/bench/internal/service"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/server"
 )
@@ -69,7 +69,7 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	service := startService(t)
-	s := OnService(toyScenario(t), 3)
+	s := scenario.OnService(toyScenario(t), 3)
 	s.Load.Schedule = "const" // a random gap between two writes can make the outage of a single trial coarse
 	s.Load.ReadShare = 0
 	dir := filepath.Join(t.TempDir(), "result")
@@ -133,7 +133,7 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 
 // Validation happens before any server is contacted. The error has one line for each unmet requirement.
 func TestServiceValidationListsMissingOptions(t *testing.T) {
-	s := OnService(scenario.Default(), 2)
+	s := scenario.OnService(scenario.Default(), 2)
 	for _, kind := range []string{"noop", "leader-kill", "leader-pause", "leader-shutdown"} {
 		s.Faults = append(s.Faults, scenario.FaultPlan{Kind: kind, Trials: 1})
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/finding"
 )
@@ -27,7 +28,7 @@ func TestClustersArePausedBetweenSlicesUnlessOneUsesALease(t *testing.T) {
 			s := toyScenario(t)
 			s.Faults = nil
 			s.Interleave = "slices"
-			s.Steady = Duration(time.Second)
+			s.Steady = scenario.Duration(time.Second)
 			s.Tracing = "all"
 			s.Axes = c.axes
 

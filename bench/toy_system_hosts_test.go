@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
 )
@@ -65,7 +65,7 @@ func hostedOptions(t *testing.T) (o Options, hostDirs []string) {
 
 	s := toyScenario(t)
 	s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}}
-	s, _ = OnTestbed(s, "hosted")
+	s, _ = scenario.OnTestbed(s, "hosted")
 	s.Vars = map[string]string{"text": awkwardText}
 
 	o = Options{
@@ -200,12 +200,12 @@ func TestSystemOnHostsRejectsWhatNeedsOneHost(t *testing.T) {
 		`"leader-disk-stall": must be left out with placement remote`: withFault(faultkind.LeaderDiskStall),
 		`"power-loss": must be left out with placement remote`:        withFault(faultkind.PowerLoss),
 
-		"links are emulated and cut only on one host":     func(o *Options) { o.Scenario.Link.Delay = Duration(ms) },
-		"disks are emulated only on one host":             func(o *Options) { o.Scenario.SyncDelay = Duration(ms) },
+		"links are emulated and cut only on one host":     func(o *Options) { o.Scenario.Link.Delay = scenario.Duration(ms) },
+		"disks are emulated only on one host":             func(o *Options) { o.Scenario.SyncDelay = scenario.Duration(ms) },
 		"host pod/c: must be left out with a system file": func(o *Options) { o.Hosts[2] = "pod/c" },
 		"hosts: 2, want one for each of the 3 nodes":      func(o *Options) { o.Hosts = o.Hosts[:2] },
 	} {
-		s, _ := OnTestbed(toyScenario(t), "etcd")
+		s, _ := scenario.OnTestbed(toyScenario(t), "etcd")
 		o := Options{
 			Scenario:    s,
 			Dir:         filepath.Join(t.TempDir(), "result"),

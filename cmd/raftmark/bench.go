@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/commands/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/live"
@@ -42,9 +43,9 @@ type benchFlags struct {
 	workload                                  loadcommand.WorkloadFlags
 	service                                   serviceFlags
 	system                                    systemFlags
-	measured                                  *bench.Service        // nil unless --targets names running servers
-	amend                                     func(*bench.Scenario) // if set, applied before the flags
-	notes                                     []string              // notes about settings that have no effect
+	measured                                  *bench.Service           // nil unless --targets names running servers
+	amend                                     func(*scenario.Scenario) // if set, applied before the flags
+	notes                                     []string                 // notes about settings that have no effect
 
 	// For a part of the overview, which shares its flags with the other parts:
 	ignored []string // the flags that are meant for other parts
@@ -130,7 +131,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		return exit.Usage(err)
 	}
 
-	scenarios := make([]bench.Scenario, len(args))
+	scenarios := make([]scenario.Scenario, len(args))
 	for i, name := range args {
 		if scenarios[i], err = load(cmd, name); err != nil {
 			return exit.Usage(err)
@@ -207,7 +208,7 @@ var renderResult = reports.Render
 
 // runScenario runs a scenario, renders its report and prints the outcome.
 func (f *benchFlags) runScenario(
-	cmd *cobra.Command, s bench.Scenario, labels map[string]string, thresholds []bench.Threshold,
+	cmd *cobra.Command, s scenario.Scenario, labels map[string]string, thresholds []bench.Threshold,
 ) error {
 	interrupt.OutlivePipes()
 
@@ -257,7 +258,7 @@ func (f *benchFlags) runScenario(
 
 // repeatsAllowed returns how many runs of a scenario may be repeated after interference from other processes: about a
 // third. The runs of a round in slices are repeated together, and count once.
-func repeatsAllowed(s bench.Scenario) int {
+func repeatsAllowed(s scenario.Scenario) int {
 	runs := s.Runs
 	for _, values := range s.Axes {
 		if s.Interleave != "slices" {

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/series"
 	"github.com/raftmark/raftmark/internal/harness/applies"
 )
@@ -24,26 +24,26 @@ func (f *benchFlags) flagsInEffect(cmd *cobra.Command) (flags []string) {
 	return flags
 }
 
-func closedLoop(s *bench.Scenario) bool {
+func closedLoop(s *scenario.Scenario) bool {
 	return s.Exchange != nil || s.Closed != nil || s.Capacity != nil
 }
 
 // movingRate reports whether a scenario is an open loop without one steady rate.
-func movingRate(s *bench.Scenario) bool {
+func movingRate(s *scenario.Scenario) bool {
 	return !closedLoop(s) &&
 		(s.Saturation != nil || s.Course != nil || s.Safety != nil || len(s.Load.Steps) > 0 || s.Load.RampTo > 0)
 }
 
 // fixedSlices reports whether the arms of an open loop take turns in slices without a budget, at the request of the
 // scenario or of a flag.
-func fixedSlices(s *bench.Scenario) bool {
+func fixedSlices(s *scenario.Scenario) bool {
 	needsWholeRuns := len(s.Faults) > 0 || movingRate(s) ||
-		bench.NeedsHosts(*s) || s.Placement == bench.PlacementService
+		scenario.Remote(*s) || s.Placement == scenario.PlacementService
 	return s.Interleave == "slices" && s.Budget == 0 && len(s.Axes) > 0 && !needsWholeRuns
 }
 
 // featuresAsWritten returns the features of a scenario that the flags may remove.
-func featuresAsWritten(s *bench.Scenario) []string {
+func featuresAsWritten(s *scenario.Scenario) []string {
 	return applies.Present(map[string]bool{
 		applies.Faults:       len(s.Faults) > 0 || s.Stops != nil,
 		applies.SpacedFaults: len(s.Faults) > 0 && time.Duration(s.Trial.Settle) >= time.Minute,
@@ -53,7 +53,7 @@ func featuresAsWritten(s *bench.Scenario) []string {
 }
 
 // combine checks the flags against the final scenario and further features, and adds the notes about them.
-func (f *benchFlags) combine(cmd *cobra.Command, s *bench.Scenario, features ...string) error {
+func (f *benchFlags) combine(cmd *cobra.Command, s *scenario.Scenario, features ...string) error {
 	// A scenario can set a budget or slices, and -L can name systems.
 	flags := slices.DeleteFunc(f.flagsInEffect(cmd), func(flag string) bool { return flag == "--budget" })
 	flags = append(flags, applies.Present(map[string]bool{
@@ -64,8 +64,8 @@ func (f *benchFlags) combine(cmd *cobra.Command, s *bench.Scenario, features ...
 
 	features = append(features, applies.Placement(s.Placement))
 	features = append(features, applies.Present(map[string]bool{
-		applies.Remote: bench.NeedsHosts(*s),
-		applies.Lab:    bench.NeedsLab(*s),
+		applies.Remote: scenario.Remote(*s),
+		applies.Lab:    scenario.InLab(*s),
 		applies.Arms:   len(s.Axes) > 0,
 		applies.LongRun: !closedLoop(s) && s.Saturation == nil && s.Safety == nil &&
 			time.Duration(s.Warmup+s.Steady) >= series.RecordedFrom,

@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/harness/applies"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -23,9 +24,9 @@ import (
 )
 
 // overrideBudget applies --budget. It shortens the runs of a built-in scenario, except for the phases that a flag sets.
-func (f *benchFlags) overrideBudget(cmd *cobra.Command, name string, s *bench.Scenario) (shortened bool, err error) {
+func (f *benchFlags) overrideBudget(cmd *cobra.Command, name string, s *scenario.Scenario) (shortened bool, err error) {
 	if f.given(cmd)("budget") {
-		s.Budget = bench.Duration(f.budget)
+		s.Budget = scenario.Duration(f.budget)
 	}
 	if f.given(cmd)("precision") {
 		s.Precision = float64(f.precision)
@@ -50,8 +51,8 @@ func (f *benchFlags) overrideBudget(cmd *cobra.Command, name string, s *bench.Sc
 
 // timeForInterval estimates the time until a comparison has a confidence interval. Only the first round has fault
 // trials. It returns 0 if s has fewer than two arms.
-func timeForInterval(s bench.Scenario) time.Duration {
-	if arms, err := bench.Arms(s); err != nil || len(arms) < 2 {
+func timeForInterval(s scenario.Scenario) time.Duration {
+	if arms, err := scenario.Arms(s); err != nil || len(arms) < 2 {
 		return 0
 	}
 
@@ -106,7 +107,7 @@ func printUndecided(out io.Writer, summary result.Summary, command []string) {
 
 // continuation returns the command that adds rounds to a result. If that is impossible, as for a result without
 // a budget, it returns the command that starts again with a larger budget.
-func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
+func (f *benchFlags) continuation(s scenario.Scenario, o bench.Outcome) []string {
 	budget := time.Duration(s.Budget)
 	args := secrets(os.Args, f.system.names...).Args(os.Args)
 	if _, err := os.Stat(filepath.Join(o.Dir, result.CheckpointFile)); err == nil {
@@ -130,7 +131,7 @@ func (f *benchFlags) continuation(s bench.Scenario, o bench.Outcome) []string {
 
 // budgetToDecide returns the time for the five rounds that a decision needs, in whole minutes and at most an hour. With
 // less than two rounds, one disturbance would spend the budget without a result.
-func budgetToDecide(s bench.Scenario) time.Duration {
+func budgetToDecide(s scenario.Scenario) time.Duration {
 	s.Budget = 0
 	s.Runs = 1
 	return min(time.Hour, (5*s.Planned()).Truncate(time.Minute)+time.Minute)
@@ -174,14 +175,14 @@ func (f *benchFlags) checkResume(cmd *cobra.Command, args []string) error {
 }
 
 // resumed returns the scenario of the result in dir, with the time of --budget added.
-func (f *benchFlags) resumed(cmd *cobra.Command, dir string) (bench.Scenario, error) {
+func (f *benchFlags) resumed(cmd *cobra.Command, dir string) (scenario.Scenario, error) {
 	s, err := bench.Resumable(dir)
 	if err != nil {
 		return s, err
 	}
-	s.Budget += bench.Duration(f.budget)
-	if len(f.hosts) > 0 && s.Placement == bench.PlacementTestbed { // its scenario does not record the hosts
-		s = bench.OnHosts(s)
+	s.Budget += scenario.Duration(f.budget)
+	if len(f.hosts) > 0 && s.Placement == scenario.PlacementTestbed { // its scenario does not record the hosts
+		s = scenario.OnHosts(s)
 	}
 	if err := cmp.Or(f.combine(cmd, &s), f.options(s).Validate()); err != nil {
 		return s, fmt.Errorf("resume %s: %w", dir, err)

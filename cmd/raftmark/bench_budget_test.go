@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
@@ -55,12 +56,12 @@ func TestOnlyInconclusiveResultSuggestsACommand(t *testing.T) {
 // An arm is one configuration under test. The scenario has two arms, which need one minute each.
 func TestBudgetTooShortForOneRunPerArmPrintsNote(t *testing.T) {
 	for budget, wantNotes := range map[time.Duration]int{20 * time.Second: 1, time.Hour: 0} {
-		s, err := bench.ParseScenario("s.yaml", []byte("name: s\nsteady: 1m\naxes: {transport: [tcp, quic]}"))
+		s, err := scenario.Parse("s.yaml", []byte("name: s\nsteady: 1m\naxes: {transport: [tcp, quic]}"))
 		if err != nil {
 			t.Fatal(err)
 		}
 		var f benchFlags
-		s.Budget = bench.Duration(budget)
+		s.Budget = scenario.Duration(budget)
 		_, err = f.overrideBudget(&cobra.Command{}, "s.yaml", &s)
 		if err != nil || len(f.notes) != wantNotes || s.Planned() < 2*time.Minute {
 			t.Errorf("budget %v: got notes %q, planned duration %v, error %v; want %d notes and a duration of at least 2m",
@@ -70,7 +71,7 @@ func TestBudgetTooShortForOneRunPerArmPrintsNote(t *testing.T) {
 }
 
 func TestAdviceToResumeAllowsFiveRounds(t *testing.T) {
-	s, err := bench.ParseScenario("s.yaml", []byte("name: s\nsteady: 1m\nbudget: 1s\naxes: {transport: [tcp, quic]}"))
+	s, err := scenario.Parse("s.yaml", []byte("name: s\nsteady: 1m\nbudget: 1s\naxes: {transport: [tcp, quic]}"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,7 +90,7 @@ func TestAdviceToResumeAllowsFiveRounds(t *testing.T) {
 }
 
 func TestAdviceResumesOnlyAResultWithACheckpoint(t *testing.T) {
-	s := bench.Scenario{Budget: bench.Duration(5 * time.Minute)}
+	s := scenario.Scenario{Budget: scenario.Duration(5 * time.Minute)}
 	o := bench.Outcome{Dir: t.TempDir()}
 	advice := func() string { return strings.Join(new(benchFlags).continuation(s, o), " ") }
 	if got := advice(); strings.Contains(got, "--resume") || !strings.HasSuffix(got, " --budget 15m0s") {

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
@@ -18,9 +19,9 @@ import (
 
 // printDryRun implements --dry-run. It prints the configurations (arms) and the expected duration of each scenario, and
 // checks the scenario's hosts or targets.
-func (f *benchFlags) printDryRun(cmd *cobra.Command, scenarios []bench.Scenario) error {
+func (f *benchFlags) printDryRun(cmd *cobra.Command, scenarios []scenario.Scenario) error {
 	for _, s := range scenarios {
-		arms, err := bench.Arms(s)
+		arms, err := scenario.Arms(s)
 		if err != nil {
 			return exit.Usage(err)
 		}
@@ -39,7 +40,7 @@ func (f *benchFlags) printDryRun(cmd *cobra.Command, scenarios []bench.Scenario)
 			return exit.Error{Code: exit.RunError, Err: err}
 		}
 
-		if s.Placement == bench.PlacementTestbed && len(s.Faults) > 0 {
+		if s.Placement == scenario.PlacementTestbed && len(s.Faults) > 0 {
 			cmd.Println("The estimate assumes that a failover and a restart take 3s per trial.")
 		}
 
@@ -51,7 +52,7 @@ func (f *benchFlags) printDryRun(cmd *cobra.Command, scenarios []bench.Scenario)
 			}
 		}
 
-		if !bench.NeedsHosts(s) {
+		if !scenario.Remote(s) {
 			continue
 		}
 
@@ -68,18 +69,18 @@ func (f *benchFlags) printDryRun(cmd *cobra.Command, scenarios []bench.Scenario)
 }
 
 // plusPreload returns the words that follow the planned duration of the scenarios if it omits a preload.
-func plusPreload(scenarios ...bench.Scenario) string {
-	if slices.ContainsFunc(scenarios, func(s bench.Scenario) bool { return s.HasPreload() }) {
+func plusPreload(scenarios ...scenario.Scenario) string {
+	if slices.ContainsFunc(scenarios, func(s scenario.Scenario) bool { return s.HasPreload() }) {
 		return " plus the preload"
 	}
 	return ""
 }
 
 // preflight returns an error for the first scenario that could not start.
-func (f *benchFlags) preflight(cmd *cobra.Command, scenarios []bench.Scenario) error {
+func (f *benchFlags) preflight(cmd *cobra.Command, scenarios []scenario.Scenario) error {
 	for _, s := range scenarios {
 		_, err := bench.CheckSystems(cmd.Context(), f.options(s))
-		if err == nil && bench.NeedsHosts(s) {
+		if err == nil && scenario.Remote(s) {
 			_, err = bench.CheckHosts(cmd.Context(), f.options(s))
 		}
 		if err != nil {

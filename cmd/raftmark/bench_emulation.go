@@ -7,21 +7,21 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/transportkind"
 )
 
 // hasAxis reports whether the scenario varies an axis, or a flag sets it.
-func (f *benchFlags) hasAxis(s *bench.Scenario, axis string) bool {
+func (f *benchFlags) hasAxis(s *scenario.Scenario, axis string) bool {
 	sets := func(flag string) bool { return strings.HasPrefix(flag, axis+"=") }
 	return s.Axes[axis] != nil || slices.ContainsFunc(f.axes, sets)
 }
 
 // moveToLab moves a local cluster into the network lab, or returns why that is impossible.
-func (f *benchFlags) moveToLab(s *bench.Scenario, available func() error) error {
+func (f *benchFlags) moveToLab(s *scenario.Scenario, available func() error) error {
 	switch {
-	case s.Placement != bench.PlacementProcess:
+	case s.Placement != scenario.PlacementProcess:
 		return fmt.Errorf("the lab does not support placement %s", s.Placement)
 	case f.live || s.Course != nil || s.Exchange != nil:
 		return errors.New("the lab does not support --live, operational scenarios or transport benchmarks")
@@ -30,13 +30,13 @@ func (f *benchFlags) moveToLab(s *bench.Scenario, available func() error) error 
 	if err := available(); err != nil {
 		return err
 	}
-	s.Placement = bench.PlacementNetns
+	s.Placement = scenario.PlacementNetns
 	return nil
 }
 
 // preferLab moves a local cluster with the axis loss into the network lab, where TCP loses real packets. It precedes
 // the flags, because the lab has more settings.
-func (f *benchFlags) preferLab(s *bench.Scenario, available func() error) {
+func (f *benchFlags) preferLab(s *scenario.Scenario, available func() error) {
 	if f.hasAxis(s, "loss") {
 		_ = f.moveToLab(s, available) // requireLab reports the error, if an arm needs the lab
 	}
@@ -44,12 +44,12 @@ func (f *benchFlags) preferLab(s *bench.Scenario, available func() error) {
 
 // requireLab moves the final scenario into the network lab if an arm would otherwise get only a model of the network
 // that the axes loss and rtt ask for. It returns an error if that is impossible. The keys of link ask for the model.
-func (f *benchFlags) requireLab(s *bench.Scenario, available func() error) error {
-	if bench.NeedsLab(*s) || s.Placement == bench.PlacementTestbed || s.Exchange != nil {
+func (f *benchFlags) requireLab(s *scenario.Scenario, available func() error) error {
+	if scenario.InLab(*s) || s.Placement == scenario.PlacementTestbed || s.Exchange != nil {
 		return nil // nothing is modeled
 	}
 
-	arms, _ := bench.Arms(*s) // the caller validates the scenario
+	arms, _ := scenario.Arms(*s) // the caller validates the scenario
 	var need, model string
 	switch {
 	case f.hasAxis(s, "loss") && slices.ContainsFunc(arms, modelsLoss):
@@ -69,20 +69,20 @@ func (f *benchFlags) requireLab(s *bench.Scenario, available func() error) error
 }
 
 // modelsLoss reports whether an arm outside of the network lab would stall its connections instead of losing packets.
-func modelsLoss(arm bench.Arm) bool {
+func modelsLoss(arm scenario.Arm) bool {
 	return arm.Scenario.Link.Loss > 0 && transportkind.Named(arm.Scenario.Transport).Network == transportkind.OverTCP
 }
 
 // modelsDelay reports whether an arm selects a congestion control that would not see its delay.
-func modelsDelay(arm bench.Arm) bool {
+func modelsDelay(arm scenario.Arm) bool {
 	s := arm.Scenario
 	return analysis.ModeledDelay(s.Placement, s.Transport, s.Congestion, time.Duration(s.Link.Delay))
 }
 
 // onService adapts a scenario to running servers. It refuses one with an emulated network or disk, because the result
 // would have the scenario's name, but not its conditions.
-func onService(s *bench.Scenario, servers int) error {
-	arms, _ := bench.Arms(*s) // a scenario that is valid only for a service emulates nothing
+func onService(s *scenario.Scenario, servers int) error {
+	arms, _ := scenario.Arms(*s) // a scenario that is valid only for a service emulates nothing
 	for _, arm := range arms {
 		if a := arm.Scenario; !a.Link.IsZero() || len(a.Links) > 0 || !a.ClientLink.IsZero() || a.SyncDelay > 0 {
 			return fmt.Errorf("scenario %s: running servers (--targets) cannot apply its link settings or sync_delay: "+
@@ -90,6 +90,6 @@ func onService(s *bench.Scenario, servers int) error {
 		}
 	}
 
-	*s = bench.OnService(*s, servers)
+	*s = scenario.OnService(*s, servers)
 	return nil
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
@@ -15,18 +15,18 @@ func TestNetworkAxesGetTheLabOrAreRefused(t *testing.T) {
 		axes                string
 		withLab, withoutLab string // the placement
 	}{
-		{"loss=0,1%", bench.PlacementNetns, refused},
-		{"stack=tls/bbr,quic rtt=30ms", bench.PlacementNetns, refused},
-		{"loss=0", bench.PlacementNetns, bench.PlacementProcess},
-		{"transport=quic loss=1%", bench.PlacementNetns, bench.PlacementProcess},
-		{"stack=tls,quic rtt=30ms", bench.PlacementProcess, bench.PlacementProcess},
-		{"link.loss=0,1%", bench.PlacementProcess, bench.PlacementProcess},
-		{"stack=tls/bbr link.delay=15ms", bench.PlacementProcess, bench.PlacementProcess},
+		{"loss=0,1%", scenario.PlacementNetns, refused},
+		{"stack=tls/bbr,quic rtt=30ms", scenario.PlacementNetns, refused},
+		{"loss=0", scenario.PlacementNetns, scenario.PlacementProcess},
+		{"transport=quic loss=1%", scenario.PlacementNetns, scenario.PlacementProcess},
+		{"stack=tls,quic rtt=30ms", scenario.PlacementProcess, scenario.PlacementProcess},
+		{"link.loss=0,1%", scenario.PlacementProcess, scenario.PlacementProcess},
+		{"stack=tls/bbr link.delay=15ms", scenario.PlacementProcess, scenario.PlacementProcess},
 	} {
 		for labErr, want := range map[error]string{nil: c.withLab, errors.New("no tun"): c.withoutLab} {
 			available := func() error { return labErr }
 			f := benchFlags{axes: strings.Fields(c.axes)}
-			s := bench.DefaultScenario()
+			s := scenario.Default()
 			f.preferLab(&s, available)
 			if err := errors.Join(f.overrideAxes(&s)...); err != nil {
 				t.Fatal(err)

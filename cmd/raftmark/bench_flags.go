@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/applies"
@@ -74,21 +75,21 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 }
 
 // scenario loads a scenario and overrides it with the flags that were given.
-func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, error) {
+func (f *benchFlags) scenario(cmd *cobra.Command, name string) (scenario.Scenario, error) {
 	if err := f.conflictingAxes(); err != nil {
-		return bench.Scenario{}, err
+		return scenario.Scenario{}, err
 	}
 
-	s, notes, err := bench.LoadScenarioWith(name, func(s *bench.Scenario) error {
+	s, notes, err := bench.LoadScenarioWith(name, func(s *scenario.Scenario) error {
 		named := slices.ContainsFunc(f.axes, func(axis string) bool { return strings.HasPrefix(axis, "program=") })
-		if !named && s.Placement != bench.PlacementTestbed && (s.Program != "" || s.Axes["program"] != nil) {
+		if !named && s.Placement != scenario.PlacementTestbed && (s.Program != "" || s.Axes["program"] != nil) {
 			return fmt.Errorf("%s: program: must be given with -L, so that a scenario file cannot run a command", name)
 		}
 		if f.amend != nil {
 			f.amend(s)
 		}
 		if len(f.hosts) > 0 {
-			*s = bench.OnHosts(*s)
+			*s = scenario.OnHosts(*s)
 		}
 
 		limit := s.Trial.Recover
@@ -137,7 +138,7 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (bench.Scenario, 
 		return s, f.withOrigins(cmd, err)
 	}
 
-	arms, err := bench.Arms(s)
+	arms, err := scenario.Arms(s)
 	if slices.ContainsFunc(arms, modelsDelay) {
 		f.notes = append(f.notes, s.Name+": "+analysis.ModeledDelayWarning)
 	}
@@ -153,7 +154,7 @@ func (f *benchFlags) given(cmd *cobra.Command) func(flag string) bool {
 func isLoss(flag string) bool { return strings.HasPrefix(flag, "loss=") }
 
 // options returns the options for a scenario, without labels and progress reporting.
-func (f *benchFlags) options(s bench.Scenario) bench.Options {
+func (f *benchFlags) options(s scenario.Scenario) bench.Options {
 	return bench.Options{
 		Scenario:     s,
 		Dir:          cmp.Or(f.resume, outputDir(f.out, s.Name)),
@@ -171,7 +172,7 @@ func (f *benchFlags) options(s bench.Scenario) bench.Options {
 	}
 }
 
-func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
+func (f *benchFlags) override(cmd *cobra.Command, s *scenario.Scenario) error {
 	given := f.given(cmd)
 	var faults []error
 	own := maps.Clone(s.Axes)
@@ -231,7 +232,7 @@ func (f *benchFlags) override(cmd *cobra.Command, s *bench.Scenario) error {
 }
 
 // overrideClients applies --clients. It turns an open loop at a constant rate into a closed one.
-func (f *benchFlags) overrideClients(s *bench.Scenario) {
+func (f *benchFlags) overrideClients(s *scenario.Scenario) {
 	switch {
 	case s.Exchange != nil:
 		s.Exchange.InFlight = f.clients
@@ -242,7 +243,7 @@ func (f *benchFlags) overrideClients(s *bench.Scenario) {
 		s.Capacity.ClientsMax = 0
 	case !movingRate(s):
 		removeFaults(s)
-		usual := bench.DefaultScenario()
+		usual := scenario.Default()
 		s.Load.Rate = usual.Load.Rate
 		s.Load.Schedule = usual.Load.Schedule
 		s.Load.MaxInflight = usual.Load.MaxInflight
@@ -251,16 +252,16 @@ func (f *benchFlags) overrideClients(s *bench.Scenario) {
 		for _, axis := range []string{"rate", "schedule", "max_inflight"} {
 			delete(s.Axes, axis)
 		}
-		s.Capacity = &bench.Capacity{Clients: f.clients}
+		s.Capacity = &scenario.Capacity{Clients: f.clients}
 	}
 }
 
 // removeFaults applies --no-faults.
-func removeFaults(s *bench.Scenario) {
+func removeFaults(s *scenario.Scenario) {
 	if len(s.Faults) == 0 && s.Stops == nil {
 		return
 	}
-	usual := bench.DefaultScenario()
+	usual := scenario.Default()
 	s.Faults = nil
 	s.Stops = nil
 	s.DiskDelay = usual.DiskDelay
@@ -289,7 +290,7 @@ func (f *benchFlags) conflictingAxes() error {
 
 // overrideAxes applies the -L flags, each of which sets an axis: a setting and the values to compare. If a flag removes
 // another axis (for example, -L stack removes the transport axis), overrideAxes adds a note for the user.
-func (f *benchFlags) overrideAxes(s *bench.Scenario) (faults []error) {
+func (f *benchFlags) overrideAxes(s *scenario.Scenario) (faults []error) {
 	varied, removedBy := map[string]string{}, map[string]string{} // axis key to flag text
 	for _, profile := range []bool{true, false} {                 // link.profile first: it resets the other link settings
 		for _, axis := range f.axes {
@@ -327,14 +328,14 @@ var errNoEffect = errors.New("must be left out")
 // unused checks for flags that have no effect. It runs after all overrides, because one flag can enable another. Such a
 // flag is an error if it would make the benchmark compare identical configurations, if it sets a strict key, or if the
 // benchmark measures running servers. Otherwise it only produces a note.
-func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[string][]string) (faults []error) {
+func (f *benchFlags) unused(cmd *cobra.Command, s *scenario.Scenario, own map[string][]string) (faults []error) {
 	strict := []string{"rate", "schedule", "timeout", "max_inflight", "trials"}
 	check := func(flag, key string) {
 		switch why := s.Unused(key); {
 		case why == "", own[key] != nil && s.Axes[key] == nil: // a single value removes the scenario's axis
 		case key == "trials" && f.noFaults: // package applies has the note
 		case len(s.Axes[key]) > 1, !f.lenient && slices.Contains(strict, key),
-			s.Placement == bench.PlacementService && !f.lenient:
+			s.Placement == scenario.PlacementService && !f.lenient:
 			faults = append(faults, fmt.Errorf("%s: %w: %s", flag, errNoEffect, why))
 		default:
 			f.notes = append(f.notes, fmt.Sprintf("%s: %s has no effect: %s", s.Name, flag, why))
@@ -359,9 +360,9 @@ func (f *benchFlags) unused(cmd *cobra.Command, s *bench.Scenario, own map[strin
 }
 
 // overrideTimes applies --duration and --warmup to the phases of the scenario.
-func (f *benchFlags) overrideTimes(cmd *cobra.Command, s *bench.Scenario) (faults []error) {
+func (f *benchFlags) overrideTimes(cmd *cobra.Command, s *scenario.Scenario) (faults []error) {
 	given := f.given(cmd)
-	duration := func(flag, value string, into ...*bench.Duration) {
+	duration := func(flag, value string, into ...*scenario.Duration) {
 		if !given(flag) {
 			return
 		}
@@ -370,7 +371,7 @@ func (f *benchFlags) overrideTimes(cmd *cobra.Command, s *bench.Scenario) (fault
 			faults = append(faults, fmt.Errorf("--%s %q: must be a duration such as 10s", flag, value))
 		}
 		for _, d := range into {
-			*d = bench.Duration(parsed)
+			*d = scenario.Duration(parsed)
 		}
 	}
 

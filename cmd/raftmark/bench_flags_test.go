@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
@@ -73,7 +74,7 @@ func TestClientsFlagSelectsClosedLoopInEveryPlacement(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if on := bench.OnService(s, 3); on.Validate() != nil || on.Capacity == nil {
+	if on := scenario.OnService(s, 3); on.Validate() != nil || on.Capacity == nil {
 		t.Errorf("on a service: got the section %v and the error %v", on.Capacity, on.Validate())
 	}
 }
@@ -85,7 +86,7 @@ func TestLinkProfileOverridesScenarioLinkSettings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	arms, err := bench.Arms(s)
+	arms, err := scenario.Arms(s)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,11 +117,11 @@ func TestSystemVariableNamedLossOverridesLossAxis(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		arms, _ := bench.Arms(s) // f.scenario has already validated the arms (one per axis value)
+		arms, _ := scenario.Arms(s) // f.scenario has already validated the arms (one per axis value)
 		lastArm := arms[len(arms)-1]
 		got := fmt.Sprintf("%s: %s, %v", lastArm.Name, lastArm.Scenario.Vars["loss"], lastArm.Scenario.Link.Loss)
-		if got != c.want || bench.NeedsLab(s) != c.wantNeedsLab {
-			t.Errorf("case %+v: got last arm %q and NeedsLab = %v", c, got, bench.NeedsLab(s))
+		if got != c.want || scenario.InLab(s) != c.wantNeedsLab {
+			t.Errorf("case %+v: got last arm %q and NeedsLab = %v", c, got, scenario.InLab(s))
 		}
 	}
 }

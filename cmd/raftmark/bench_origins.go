@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // withOrigins begins each error about a scenario key with the flag or the workload's key that set it, because the
@@ -22,7 +22,7 @@ func (f *benchFlags) withOrigins(cmd *cobra.Command, err error) error {
 		return errors.Join(all...)
 	}
 
-	if field, ok := errors.AsType[*bench.FieldError](err); ok {
+	if field, ok := errors.AsType[*scenario.FieldError](err); ok {
 		if origin := f.originOf(cmd, field.Field); origin != "" {
 			return fmt.Errorf("%s: %w", origin, err)
 		}

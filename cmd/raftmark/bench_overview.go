@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	sequence "github.com/raftmark/raftmark/internal/commands/overview"
 	"github.com/raftmark/raftmark/internal/exit"
@@ -102,7 +103,7 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 
 	dir := outputDir(o.out, overview.Name)
 	o.placeParts(dir, parts, index)
-	var scenarios []bench.Scenario
+	var scenarios []scenario.Scenario
 	var notes []string
 	var planned time.Duration
 	for _, p := range parts {
@@ -135,9 +136,9 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 
 	for _, p := range parts {
 		if o.dryRun {
-			err = p.flags.printDryRun(cmd, []bench.Scenario{p.Scenario})
+			err = p.flags.printDryRun(cmd, []scenario.Scenario{p.Scenario})
 		} else {
-			err = startError(cmd, p.flags.preflight(cmd, []bench.Scenario{p.Scenario}))
+			err = startError(cmd, p.flags.preflight(cmd, []scenario.Scenario{p.Scenario}))
 		}
 		if err != nil {
 			return err

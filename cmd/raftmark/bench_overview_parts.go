@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	sequence "github.com/raftmark/raftmark/internal/commands/overview"
 	"github.com/raftmark/raftmark/internal/exit"
@@ -19,7 +20,7 @@ import (
 
 // overviewPart is a scenario of the overview, with its own copy of the flags.
 type overviewPart struct {
-	bench.Scenario
+	scenario.Scenario
 	flags      benchFlags
 	thresholds []bench.Threshold
 	custom     bool // it comes from the user's file
@@ -44,7 +45,7 @@ func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
 	for _, setting := range o.axes {
 		axis, values, _ := strings.Cut(setting, "=")
 		switch {
-		case axis == "system" && values != bench.SystemRaftmark:
+		case axis == "system" && values != scenario.SystemRaftmark:
 			has[applies.Testbed] = true
 		case axis == "program":
 			has[applies.Program] = true
@@ -174,7 +175,7 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 		}
 	}
 
-	f.amend = func(s *bench.Scenario) {
+	f.amend = func(s *scenario.Scenario) {
 		if !p.custom {
 			sequence.Shorten(s)
 			plan.Adapt(s)

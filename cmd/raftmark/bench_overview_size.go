@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	sequence "github.com/raftmark/raftmark/internal/commands/overview"
 )
@@ -18,9 +19,9 @@ import (
 type overviewSizes struct {
 	host    sequence.Host
 	given   func(key string) bool
-	unsized map[string]bench.Scenario // the built-in parts
-	index   *overview.Index           // receives the choices
-	dir     string                    // of the index
+	unsized map[string]scenario.Scenario // the built-in parts
+	index   *overview.Index              // receives the choices
+	dir     string                       // of the index
 
 	calibrated bool
 }
@@ -28,13 +29,13 @@ type overviewSizes struct {
 // sizeForNetwork sizes the parts for the emulated round trip, and for that of the hosts.
 func (o *overviewCommand) sizeForNetwork(cmd *cobra.Command, parts []*overviewPart, index *overview.Index) error {
 	z := &o.sizes
-	*z = overviewSizes{unsized: map[string]bench.Scenario{}, index: index}
+	*z = overviewSizes{unsized: map[string]scenario.Scenario{}, index: index}
 	z.given = func(key string) bool {
 		return cmd.Flags().Changed(key) ||
 			slices.ContainsFunc(o.axes, func(setting string) bool { return strings.HasPrefix(setting, key+"=") })
 	}
 
-	if first := parts[0]; bench.NeedsHosts(first.Scenario) {
+	if first := parts[0]; scenario.Remote(first.Scenario) {
 		found, err := bench.CheckHosts(cmd.Context(), first.flags.options(first.Scenario))
 		if err != nil {
 			return err

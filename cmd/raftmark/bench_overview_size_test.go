@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
@@ -28,7 +29,7 @@ func TestOverviewIsSizedByItsFirstCalibration(t *testing.T) {
 		{30_000, "-L sync=none", `50ms {[256 4096] 0 16} ""`, ""},
 		{30_000, "-L slo_p99=70ms -c 32 --conns 2", `70ms {[32] 0 16} "2"`, ""},
 	} {
-		ran := map[string]bench.Scenario{}
+		ran := map[string]scenario.Scenario{}
 		cmd := newOverviewCommand(func(_ context.Context, o bench.Options) (bench.Outcome, error) {
 			if err := o.Scenario.Validate(); err != nil || (o.Calibration == nil) != (len(ran) == 0) {
 				t.Errorf("%s: got the error %v and the calibration %v", o.Scenario.Name, err, o.Calibration)

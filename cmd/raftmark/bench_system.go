@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/commands/equalize"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/applies"
@@ -48,10 +49,10 @@ func systemAsScenario(name string) error {
 
 // systemAxis turns -L system=A,B into --system A,B. A closed-loop scenario keeps the -L flag, which in that case
 // selects the Raft libraries to compare.
-func (f *benchFlags) systemAxis(s *bench.Scenario) error {
+func (f *benchFlags) systemAxis(s *scenario.Scenario) error {
 	for i, axis := range f.axes {
 		list, ok := strings.CutPrefix(axis, "system=")
-		if !ok || s.Closed != nil || strings.EqualFold(list, bench.SystemRaftmark) {
+		if !ok || s.Closed != nil || strings.EqualFold(list, scenario.SystemRaftmark) {
 			continue
 		}
 		if len(f.system.names) > 0 {
@@ -64,11 +65,11 @@ func (f *benchFlags) systemAxis(s *bench.Scenario) error {
 }
 
 // onSystems adapts the named scenario to the selected system files, if there are any.
-func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
+func (f *benchFlags) onSystems(name string, s *scenario.Scenario) error {
 	if err := f.systemAxis(s); err != nil {
 		return err
 	}
-	if len(f.system.names) == 0 && s.Placement == bench.PlacementTestbed && bench.BuiltinYAML(name) != nil {
+	if len(f.system.names) == 0 && s.Placement == scenario.PlacementTestbed && bench.BuiltinYAML(name) != nil {
 		f.system.names = slices.Clone(s.Axes["system"]) // only for built-in scenarios, because system files run commands
 	}
 	if len(f.system.names) == 0 {
@@ -122,7 +123,7 @@ func (f *benchFlags) onSystems(name string, s *bench.Scenario) error {
 }
 
 // equalizeSystems gives compared systems equal conditions, where neither the flags nor the named scenario set them.
-func (f *benchFlags) equalizeSystems(cmd *cobra.Command, name string, s *bench.Scenario) {
+func (f *benchFlags) equalizeSystems(cmd *cobra.Command, name string, s *scenario.Scenario) {
 	mayLengthen := bench.BuiltinYAML(name) != nil && !f.given(cmd)("duration")
 	if note := equalize.Systems(s, f.system.files, mayLengthen); note != "" {
 		f.notes = append(f.notes, s.Name+": "+note)
@@ -130,7 +131,7 @@ func (f *benchFlags) equalizeSystems(cmd *cobra.Command, name string, s *bench.S
 }
 
 // spellVariables gives the values of variables with one_of the spelling of their system file, in s and in the flags.
-func (f *benchFlags) spellVariables(s *bench.Scenario, files []*systemfile.File) {
+func (f *benchFlags) spellVariables(s *scenario.Scenario, files []*systemfile.File) {
 	spell := func(key string, values []string) []string {
 		for i := range values {
 			for _, file := range files {
@@ -158,15 +159,15 @@ func (f *benchFlags) spellVariables(s *bench.Scenario, files []*systemfile.File)
 
 // onTestbed changes the scenario to run on the systems that files describe. Settings that do not apply to those systems
 // are dropped from a built-in scenario, with a note. In a user's scenario, they are an error.
-func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfile.File) error {
+func (f *benchFlags) onTestbed(s *scenario.Scenario, name string, files []*systemfile.File) error {
 	builtin := bench.BuiltinYAML(name) != nil
-	on, dropped := bench.OnTestbed(*s, files[0].Name)
+	on, dropped := scenario.OnTestbed(*s, files[0].Name)
 	if len(f.hosts) > 0 {
-		on = bench.OnHosts(on)
+		on = scenario.OnHosts(on)
 	}
 	if len(dropped) > 0 && !builtin {
 		return fmt.Errorf("%s: must be left out with --system: only raftmark's own nodes have these settings; "+
-			"to vary the file's vars in a scenario, set placement: %s", strings.Join(dropped, ", "), bench.PlacementTestbed)
+			"to vary the file's vars in a scenario, set placement: %s", strings.Join(dropped, ", "), scenario.PlacementTestbed)
 	}
 	if len(dropped) > 0 {
 		f.notes = append(f.notes, fmt.Sprintf("%s: left out, because only raftmark's own nodes have them: %s", s.Name,
@@ -187,14 +188,14 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 			continue
 		}
 
-		possible := func(plan bench.FaultPlan) bool {
+		possible := func(plan scenario.FaultPlan) bool {
 			return plan.Kind != faultkind.NoOp && testbed.Unsupported(p, plan.Kind) == ""
 		}
 		if !slices.ContainsFunc(on.Faults, possible) { // only control trials would remain, so validation rejects it
 			continue
 		}
 
-		on.Faults = slices.DeleteFunc(on.Faults, func(plan bench.FaultPlan) bool {
+		on.Faults = slices.DeleteFunc(on.Faults, func(plan scenario.FaultPlan) bool {
 			why := testbed.Unsupported(p, plan.Kind)
 			if why != "" {
 				f.notes = append(f.notes, fmt.Sprintf("%s: the fault %s is left out: %s", s.Name, plan.Kind, why))
@@ -203,10 +204,10 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 		})
 	}
 
-	if builtin && on.Safety == nil && bench.NeedsHosts(on) {
+	if builtin && on.Safety == nil && scenario.Remote(on) {
 		f.omitLocalFaults(&on)
 	}
-	if s.Nodes == bench.DefaultScenario().Nodes && !scenarioSets(name, "nodes") {
+	if s.Nodes == scenario.Default().Nodes && !scenarioSets(name, "nodes") {
 		on.Nodes = nodes
 	}
 
@@ -225,17 +226,17 @@ func (f *benchFlags) onTestbed(s *bench.Scenario, name string, files []*systemfi
 
 // omitLocalFaults removes the faults that cannot be injected on remote hosts, with a note. If only control trials would
 // remain, it removes none, so that validation rejects the scenario.
-func (f *benchFlags) omitLocalFaults(s *bench.Scenario) {
-	whyNot := func(plan bench.FaultPlan) string {
+func (f *benchFlags) omitLocalFaults(s *scenario.Scenario) {
+	whyNot := func(plan scenario.FaultPlan) string {
 		_, why := applies.Match(applies.Refused, applies.OfFault(plan.Kind), []string{applies.Remote})
 		return why
 	}
-	possible := func(plan bench.FaultPlan) bool { return plan.Kind != faultkind.NoOp && whyNot(plan) == "" }
+	possible := func(plan scenario.FaultPlan) bool { return plan.Kind != faultkind.NoOp && whyNot(plan) == "" }
 	if !slices.ContainsFunc(s.Faults, possible) {
 		return
 	}
 
-	s.Faults = slices.DeleteFunc(s.Faults, func(plan bench.FaultPlan) bool {
+	s.Faults = slices.DeleteFunc(s.Faults, func(plan scenario.FaultPlan) bool {
 		why := whyNot(plan)
 		if why != "" {
 			f.notes = append(f.notes, fmt.Sprintf("%s: skipping the fault %s, because %s", s.Name, plan.Kind, why))
@@ -262,14 +263,14 @@ func scenarioSets(name, path string) bool {
 
 // enterLab re-executes the command in the network lab (network namespaces with emulated links) if a scenario needs it.
 // The result here is true if this process should run the benchmark itself.
-func enterLab(scenarios []bench.Scenario) (here bool, err error) {
-	i := slices.IndexFunc(scenarios, bench.NeedsLab)
+func enterLab(scenarios []scenario.Scenario) (here bool, err error) {
+	i := slices.IndexFunc(scenarios, scenario.InLab)
 	if i < 0 {
 		return true, nil
 	}
 
 	here, err = inLab()
-	if cause := errors.Unwrap(err); cause != nil && scenarios[i].Placement == bench.PlacementTestbed {
+	if cause := errors.Unwrap(err); cause != nil && scenarios[i].Placement == scenario.PlacementTestbed {
 		var kinds []string
 		for _, plan := range scenarios[i].Faults {
 			if testbed.NeedsHosts(plan.Kind) {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -30,7 +30,7 @@ func axesOfWorkloadFlags() map[string][]string {
 
 // overrideWorkload applies the flags that bench shares with load. A single --payload size also applies to the
 // scenarios that have no key-value operations.
-func (f *benchFlags) overrideWorkload(s *bench.Scenario, given func(string) bool) error {
+func (f *benchFlags) overrideWorkload(s *scenario.Scenario, given func(string) bool) error {
 	_, sizes, _ := loadgen.ParseSizes(f.workload.Payload) // Set reports the error
 	oneSize := given("payload") && sizes.Dist == ""
 
@@ -55,7 +55,7 @@ func (f *benchFlags) overrideWorkload(s *bench.Scenario, given func(string) bool
 	return nil
 }
 
-func (f *benchFlags) applyWorkloadFlags(s *bench.Scenario, flags []string) error {
+func (f *benchFlags) applyWorkloadFlags(s *scenario.Scenario, flags []string) error {
 	if len(flags) == 0 {
 		return nil
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/versus"
@@ -68,7 +68,7 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 	incomparableKeys := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
 		"slow_follower course new_key")
 
-	for _, path := range append(scenarioKeyPaths(reflect.TypeFor[bench.Scenario](), nil), []string{"new_key"}) {
+	for _, path := range append(scenarioKeyPaths(reflect.TypeFor[scenario.Scenario](), nil), []string{"new_key"}) {
 		key := strings.Join(path, ".")
 		c, err := versus.Compare(resultWith(path, "old"), []*result.Result{resultWith(path, "new")}, versus.Options{})
 		var conditionsErr *versus.ConditionsError

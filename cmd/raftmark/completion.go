@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
@@ -32,7 +33,7 @@ func valuesOf(f *pflag.Flag) cobra.CompletionFunc {
 	switch values := choicesOf(f); {
 	case f.Name == "axis":
 		return func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-			keys := bench.AxisKeys()
+			keys := scenario.AxisKeys()
 			for i := range keys {
 				keys[i] += "="
 			}

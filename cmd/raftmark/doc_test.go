@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/server"
@@ -178,17 +179,17 @@ func checkBuiltinScenarios(t *testing.T, names, axes []string) {
 		if strings.HasSuffix(name, ".yaml") {
 			continue
 		}
-		scenario, err := bench.LoadScenario(name)
+		parsed, err := bench.LoadScenario(name)
 		if err != nil {
 			t.Error(err)
 			continue
 		}
 		for _, axis := range axes {
-			if err := scenario.Axis(axis); err != nil {
+			if err := parsed.Axis(axis); err != nil {
 				t.Error(err)
 			}
 		}
-		if _, err := bench.Arms(scenario); err != nil {
+		if _, err := scenario.Arms(parsed); err != nil {
 			t.Error(err)
 		}
 	}
@@ -301,9 +302,9 @@ func validateYAMLBlock(path, text string) error {
 		return err
 	}
 
-	scenario, err := bench.ParseScenario(path, []byte(text))
+	parsed, err := scenario.Parse(path, []byte(text))
 	if err == nil {
-		_, err = bench.Arms(scenario)
+		_, err = scenario.Arms(parsed)
 	}
 	return err
 }

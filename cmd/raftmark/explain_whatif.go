@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/commands/probe/record"
@@ -119,7 +119,7 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 func (p *predicted) predict(
 	r *result.Result, arm *result.Arm, probed *record.Probe, change whatif.Change, accuracy whatif.Accuracy,
 ) error {
-	system := result.System{Name: bench.SystemRaftmark}
+	system := result.System{Name: scenario.SystemRaftmark}
 	if described := analysis.SystemOf(&r.Manifest, arm); described.Name != "" {
 		system = described
 		p.Notes = append(p.Notes, "The error was measured only on raftmark's own nodes. This system's in-flight window "+

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	sequence "github.com/raftmark/raftmark/internal/commands/overview"
 	"github.com/raftmark/raftmark/internal/commands/spacetime"
@@ -170,7 +171,7 @@ func listTopics() ([]topic, error) {
 	for _, kind := range faultkind.Names() {
 		faults = append(faults, []string{string(kind), faultkind.Describe(kind)})
 	}
-	for _, p := range bench.LinkProfiles() {
+	for _, p := range scenario.LinkProfiles() {
 		networks = append(networks, []string{p.Name, p.About, p.Link.String()})
 	}
 
@@ -196,12 +197,12 @@ func listTopics() ([]topic, error) {
 // systemRows returns the systems that are part of this program, and then those that have a built-in system file.
 func systemRows() ([][]string, error) {
 	rows := [][]string{
-		{bench.SystemRaftmark, "the built-in Raft implementation"},
+		{scenario.SystemRaftmark, "the built-in Raft implementation"},
 		{"floor", "the baseline: a replicated log without Raft (closed loop only)"},
 	}
 
 	for _, name := range systemfile.Builtin() {
-		if name == bench.SystemRaftmark {
+		if name == scenario.SystemRaftmark {
 			continue
 		}
 

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 	"github.com/raftmark/raftmark/internal/testkit/race"
@@ -129,7 +130,7 @@ func TestListedScenarioRoundTrips(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range scenarios {
-		got, err := bench.ParseScenario("mine.yaml", []byte(wantRun(t, 0, "name:", "list", "scenarios", want.Name)))
+		got, err := scenario.Parse("mine.yaml", []byte(wantRun(t, 0, "name:", "list", "scenarios", want.Name)))
 		if err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("parsing the listed scenario: got %+v (error %v), want %+v", got, err, want)
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/reports/page"
@@ -18,7 +19,7 @@ import (
 
 // startBenchPage serves a benchmark's live dashboard if --live is set. It stores the dashboard's state, a live.Board,
 // in the command's context.
-func startBenchPage(cmd *cobra.Command, wanted bool, scenarios []bench.Scenario) (stop func(), err error) {
+func startBenchPage(cmd *cobra.Command, wanted bool, scenarios []scenario.Scenario) (stop func(), err error) {
 	if !wanted {
 		return func() {}, nil
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/commands/probe"
 	"github.com/raftmark/raftmark/internal/commands/probe/record"
@@ -54,7 +55,7 @@ Exit codes: 0 probed, 1 run error, 2 usage error or invalid file,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.system, "system", bench.SystemRaftmark,
+	flags.StringVar(&f.system, "system", scenario.SystemRaftmark,
 		"a system file, or one of "+strings.Join(systemfile.Builtin(), ", "))
 	flags.StringArrayVar(&f.set, "set", nil, "NAME=VALUE sets a variable of the file (repeatable)")
 	flags.DurationVarP(&f.duration, "duration", "d", probe.DefaultDuration,

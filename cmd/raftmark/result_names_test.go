@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/commands/ab/report"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -194,7 +195,7 @@ func armNames(t *testing.T) []string {
 		t.Fatal(err)
 	}
 
-	scenarios := map[string]bench.Scenario{}
+	scenarios := map[string]scenario.Scenario{}
 	for _, s := range builtin {
 		scenarios[s.Name] = s
 	}
@@ -205,7 +206,7 @@ func armNames(t *testing.T) []string {
 
 	var names []string
 	for name, s := range scenarios {
-		arms, err := bench.Arms(s)
+		arms, err := scenario.Arms(s)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
@@ -71,7 +71,7 @@ It measures its own Raft cluster or, with --system, any other replicated system,
 // flagError makes err a usage error. If an unknown flag is the name of a benchmark setting, the error suggests -L.
 func flagError(cmd *cobra.Command, err error) error {
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok && cmd.Flags().Lookup("axis") != nil {
-		if axis := strings.ReplaceAll(unknown.GetSpecifiedName(), "-", "_"); slices.Contains(bench.AxisKeys(), axis) {
+		if axis := strings.ReplaceAll(unknown.GetSpecifiedName(), "-", "_"); slices.Contains(scenario.AxisKeys(), axis) {
 			err = fmt.Errorf("%w; use -L %s=VALUE[,VALUE...]", err, axis)
 		}
 	}

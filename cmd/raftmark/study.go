@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/commands/study"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
@@ -171,7 +172,7 @@ func (f *studyFlags) plan(given func(flag string) bool) (study.Plan, error) {
 	}
 
 	plan.Nodes = f.nodes
-	plan.Payload = bench.Size(payload)
+	plan.Payload = scenario.Size(payload)
 	plan.Runs = cmp.Or(f.runs, plan.Runs)
 	return plan, nil
 }
@@ -202,7 +203,7 @@ func inLab() (here bool, err error) {
 	entered, code, err := bench.EnterLab()
 	switch {
 	case err != nil:
-		return false, fmt.Errorf("placement %s: %w", bench.PlacementNetns, err)
+		return false, fmt.Errorf("placement %s: %w", scenario.PlacementNetns, err)
 	case entered && code != 0:
 		return false, exit.Error{Code: exit.Code(code)} // the child has printed the error
 	}

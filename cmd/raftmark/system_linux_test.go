@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
@@ -165,7 +166,7 @@ func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 			_, err = bench.CheckSystems(t.Context(), f.options(s))
 		}
 		got := fmt.Sprint(err)
-		if arms, armsErr := bench.Arms(s); err == nil && armsErr == nil {
+		if arms, armsErr := scenario.Arms(s); err == nil && armsErr == nil {
 			var values []string
 			for _, arm := range arms {
 				values = append(values, arm.Scenario.Vars["used"])

@@ -28,7 +28,6 @@ type config struct {
 	unexported int
 }
 
-// The function Pass copies fields by name from a source struct to a destination struct of another type.
 func TestSetParsesValueByYAMLKey(t *testing.T) {
 	var c config
 	for key, text := range map[string]string{

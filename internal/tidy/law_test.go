@@ -156,7 +156,7 @@ var importRules = []importRule{
 	},
 	{
 		Name: "kinds",
-		In:   []string{"bench/internal/scenario"},
+		In:   []string{"bench/scenario"},
 		Deny: []string{"./bench/internal/..."},
 		Why:  "a scenario is data: it must not depend on the code that runs it",
 	},

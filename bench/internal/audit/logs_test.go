@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/harness/system"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/storage"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 func TestPlanCountsTheDataOfLocalNodes(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // TestOrderIsABBA checks that the order of the arms changes from round to round, so that drift affects all arms

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // If one arm sustains a rate, another arm's failure to sustain it is a valid result. If no arm sustains a rate, the

@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/bench/floor"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // System is a replicated log whose nodes all run in this process, for placement inproc. Nodes are numbered from 1. All

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/run"
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 

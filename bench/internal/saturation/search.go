@@ -3,8 +3,8 @@ package saturation
 import (
 	"math"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // rateSearch finds the knee, the highest sustained rate, on a grid of rates. It increases the rate in strides until a

@@ -3,8 +3,8 @@ package saturation
 import (
 	"time"
 
-	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // whole returns the attempt with the statistics of all of its time.

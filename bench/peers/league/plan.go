@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
@@ -163,5 +164,5 @@ steady: 4s
 faults: [{kind: %s, trials: %d}]
 trial: {settle: 500ms, watch: %s, recover: 3m}
 `, c.Name(), c.Product.Title, c.Settings(), c.Trials, c.Fault, c.Product.Nodes, c.Fault, c.Trials, watch)
-	return bench.ParseScenario(c.Name(), []byte(text))
+	return scenario.Parse(c.Name(), []byte(text))
 }

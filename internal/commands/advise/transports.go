@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/program"
 )
 
@@ -40,7 +40,7 @@ func Lab(executable string) func(context.Context, Network) ([]Transport, error) 
 
 		file := filepath.Join(dir, "advise.yaml")
 		out := filepath.Join(dir, "out")
-		text := fmt.Sprintf(transportsScenario, n.RoundTrip/2, n.Jitter/2, n.Loss, bench.Bandwidth(n.Bandwidth))
+		text := fmt.Sprintf(transportsScenario, n.RoundTrip/2, n.Jitter/2, n.Loss, scenario.Bandwidth(n.Bandwidth))
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			return nil, err
 		}

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -16,7 +16,7 @@ import (
 
 // Systems changes a scenario that compares the systems of files. It lengthens the runs only if mayLengthen is set.
 // It returns a note with the flags that are equivalent to its changes, or "" if it made none.
-func Systems(s *bench.Scenario, files []*systemfile.File, mayLengthen bool) string {
+func Systems(s *scenario.Scenario, files []*systemfile.File, mayLengthen bool) string {
 	if !compares(s, files) {
 		return ""
 	}
@@ -37,22 +37,22 @@ func Systems(s *bench.Scenario, files []*systemfile.File, mayLengthen bool) stri
 // In slices, the system whose idle cluster uses more CPU time would slow its rival down more than the rival slows it.
 // Call it before the flags apply, because a budget sizes the runs differently for slices. budget is the one that
 // the flags will set. A scenario that would not use slices stays as it is, so its runs remain independent samples.
-func UseWholeRuns(s *bench.Scenario, files []*systemfile.File, builtin bool, budget time.Duration) {
+func UseWholeRuns(s *scenario.Scenario, files []*systemfile.File, builtin bool, budget time.Duration) {
 	sliced := s.Interleave == "slices" || s.Budget > 0 || budget > 0
 	if sliced && compares(s, files) && (builtin || s.Interleave == "") {
 		s.Interleave = "rounds"
 	}
 }
 
-func compares(s *bench.Scenario, files []*systemfile.File) bool {
-	return len(files) > 1 && s.Placement == bench.PlacementTestbed && s.Safety == nil
+func compares(s *scenario.Scenario, files []*systemfile.File) bool {
+	return len(files) > 1 && s.Placement == scenario.PlacementTestbed && s.Safety == nil
 }
 
 // imposedTimeoutMaxMs is the longest election timeout that is imposed on other systems, whose every start it delays.
 const imposedTimeoutMaxMs = 5000
 
 // setElectionTimeout selects the longest default, so that no system runs with a shorter timeout than its own.
-func setElectionTimeout(s *bench.Scenario, files []*systemfile.File) (flag string) {
+func setElectionTimeout(s *scenario.Scenario, files []*systemfile.File) (flag string) {
 	const name = systemfile.ElectionVar
 	if s.Vars[name] != "" || s.Axes[name] != nil || s.Axes["vars."+name] != nil {
 		return ""
@@ -93,7 +93,7 @@ func setElectionTimeout(s *bench.Scenario, files []*systemfile.File) (flag strin
 //
 // Note: a fixed rate keeps each driver's default, under which a request rarely waits for another. Connections that
 // open on demand would put their handshakes into the tail latency, and those of HTTP/2 cost the most.
-func setConnections(s *bench.Scenario, files []*systemfile.File) (flag string) {
+func setConnections(s *scenario.Scenario, files []*systemfile.File) (flag string) {
 	if s.Load.Conns != "" || s.Axes["load.conns"] != nil || (s.Capacity == nil && s.Saturation == nil) {
 		return ""
 	}
@@ -123,8 +123,8 @@ func setConnections(s *bench.Scenario, files []*systemfile.File) (flag string) {
 }
 
 // driversOf returns the drivers that the files select with the variables of any arm.
-func driversOf(s *bench.Scenario, files []*systemfile.File) (drivers []string) {
-	arms, _ := bench.Arms(*s) // the caller reports the error
+func driversOf(s *scenario.Scenario, files []*systemfile.File) (drivers []string) {
+	arms, _ := scenario.Arms(*s) // the caller reports the error
 	for _, arm := range arms {
 		for _, f := range files {
 			vars := f.Vars()
@@ -150,8 +150,8 @@ const (
 )
 
 // lengthenRuns lets a closed loop write as much new data as any of the systems buffers.
-func lengthenRuns(s *bench.Scenario, files []*systemfile.File) (flag string) {
-	arms, err := bench.Arms(*s)
+func lengthenRuns(s *scenario.Scenario, files []*systemfile.File) (flag string) {
+	arms, err := scenario.Arms(*s)
 	if err != nil || s.Capacity == nil { // the caller reports the error
 		return ""
 	}
@@ -181,6 +181,6 @@ func lengthenRuns(s *bench.Scenario, files []*systemfile.File) (flag string) {
 	if length <= time.Duration(s.Steady) {
 		return ""
 	}
-	s.Steady = bench.Duration(length)
+	s.Steady = scenario.Duration(length)
 	return "--duration " + length.String()
 }

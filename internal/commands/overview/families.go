@@ -2,6 +2,7 @@ package overview
 
 import (
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 )
 
@@ -15,7 +16,7 @@ func ChooseFamilies(parts []bench.Options) {
 			return
 		}
 
-		arms, _ := bench.Arms(s) // the caller has validated them
+		arms, _ := scenario.Arms(s) // the caller has validated them
 		for _, arm := range arms {
 			names[s.Name] = append(names[s.Name], arm.Name)
 		}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/harness/applies"
 )
@@ -38,7 +38,7 @@ const (
 )
 
 // Adapt changes a shortened part, before the flags apply. The compared axis takes the place of the part's own.
-func (p Plan) Adapt(s *bench.Scenario) {
+func (p Plan) Adapt(s *scenario.Scenario) {
 	if (p.Compared != "" || p.Foreign()) && s.Name != overview.Batching {
 		s.Transport = "tcp"
 		s.Axes = nil
@@ -51,15 +51,15 @@ func (p Plan) Adapt(s *bench.Scenario) {
 	if p.budgeted(s.Name) {
 		s.Runs = 1
 		s.Interleave = "slices"
-		s.Steady = bench.Duration(2 * time.Second) // a round's start and checks take as long
+		s.Steady = scenario.Duration(2 * time.Second) // a round's start and checks take as long
 	}
 	if p.Compared != "" && s.Name == overview.Standard {
 		s.Runs = 2
 	}
 
 	if p.Foreign() {
-		s.Trial.Settle = max(s.Trial.Settle, bench.Duration(300*time.Millisecond)) // their catch-up is not observable
-		s.Tracing = bench.DefaultScenario().Tracing
+		s.Trial.Settle = max(s.Trial.Settle, scenario.Duration(300*time.Millisecond)) // their catch-up is not observable
+		s.Tracing = scenario.Default().Tracing
 		if slices.Contains([]string{overview.Latency, overview.Standard}, s.Name) {
 			s.Load.Rate = foreignRate
 		} else if s.Saturation != nil {
@@ -69,17 +69,17 @@ func (p Plan) Adapt(s *bench.Scenario) {
 }
 
 // ShareBudget gives a part its share of the budget, if it is measured until it is decided.
-func (p Plan) ShareBudget(s *bench.Scenario) {
+func (p Plan) ShareBudget(s *scenario.Scenario) {
 	if !p.budgeted(s.Name) || (p.Compared == "" && len(s.Axes) == 0) {
 		return
 	}
 
 	switch {
 	case p.Compared != "system":
-		s.Budget = bench.Duration(cmp.Or(p.Budget, comparedBudget) / 2)
+		s.Budget = scenario.Duration(cmp.Or(p.Budget, comparedBudget) / 2)
 	case s.Name == overview.Capacity:
-		s.Budget = bench.Duration(cmp.Or(p.Budget, systemsBudget) / 4 * 3)
+		s.Budget = scenario.Duration(cmp.Or(p.Budget, systemsBudget) / 4 * 3)
 	default:
-		s.Budget = bench.Duration(cmp.Or(p.Budget, systemsBudget) / 4)
+		s.Budget = scenario.Duration(cmp.Or(p.Budget, systemsBudget) / 4)
 	}
 }

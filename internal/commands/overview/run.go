@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/view/format"
@@ -88,7 +89,7 @@ func onlyOverloaded(s result.Summary) bool {
 
 // setLoadedRate sets the scenario's rate to loadedShare of the maximum rate that the saturation search found for the
 // scenario's transports.
-func setLoadedRate(s *bench.Scenario, search result.Summary) error {
+func setLoadedRate(s *scenario.Scenario, search result.Summary) error {
 	transports := s.Axes["transport"]
 	if len(transports) == 0 {
 		transports = []string{s.Transport}
@@ -104,6 +105,6 @@ func setLoadedRate(s *bench.Scenario, search result.Summary) error {
 	}
 
 	unit := math.Pow(10, max(0, math.Floor(math.Log10(loadedShare*perS))-2)) // round to three significant digits
-	s.Load.Rate = bench.Rate(math.Round(loadedShare*perS/unit) * unit)
+	s.Load.Rate = scenario.Rate(math.Round(loadedShare*perS/unit) * unit)
 	return nil
 }

@@ -3,19 +3,19 @@ package overview
 import (
 	"time"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // Shorten reduces the built-in scenario of a part to what the overview's page shows, so that all parts together take
 // about four minutes. [Size] changes the paired whole runs to slices where it can.
-func Shorten(s *bench.Scenario) {
+func Shorten(s *scenario.Scenario) {
 	switch s.Name {
 	case overview.Latency:
 		s.Runs = 5
 		s.Interleave = "rounds"
-		s.Steady = bench.Duration(2400 * time.Millisecond)
+		s.Steady = scenario.Duration(2400 * time.Millisecond)
 
 	case overview.Throughput, overview.Loaded: // one search per transport takes minutes, and cannot rank them
 		s.Transport = "tcp"
@@ -25,7 +25,7 @@ func Shorten(s *bench.Scenario) {
 			overview.Loaded:     "Throughput dip, backlog and recovery time after a leader kill under heavy load.",
 		}[s.Name]
 		if s.Saturation != nil {
-			s.Saturation.TimeMax = bench.Duration(75 * time.Second)
+			s.Saturation.TimeMax = scenario.Duration(75 * time.Second)
 		}
 
 	case overview.Capacity:
@@ -35,30 +35,30 @@ func Shorten(s *bench.Scenario) {
 		s.Capacity.CheckOneIn = 16
 		s.Runs = 5
 		s.Interleave = "rounds"
-		s.Warmup, s.Steady = bench.Duration(100*time.Millisecond), bench.Duration(time.Second)
+		s.Warmup, s.Steady = scenario.Duration(100*time.Millisecond), scenario.Duration(time.Second)
 
 	case overview.Batching:
 		s.Description = "Throughput, and latency at a fixed rate, with and without batching and pipelining. Three nodes " +
 			"run in one process."
-		s.Link.Delay = bench.Duration(5 * time.Millisecond)
+		s.Link.Delay = scenario.Duration(5 * time.Millisecond)
 		delete(s.Axes, "rtt")
-		s.Open = &bench.Open{Rates: []bench.Rate{1000}, Duration: bench.Duration(400 * time.Millisecond)}
+		s.Open = &scenario.Open{Rates: []scenario.Rate{1000}, Duration: scenario.Duration(400 * time.Millisecond)}
 
 	case overview.Standard:
 		s.Description = "Outage of TCP and QUIC after a leader kill under a light load, with and without disconnect hints."
 		s.Runs = 1
-		s.Warmup = bench.Duration(300 * time.Millisecond)
-		s.Steady = bench.Duration(time.Second) // only the baseline of the recovery; see sizeBaseline
+		s.Warmup = scenario.Duration(300 * time.Millisecond)
+		s.Steady = scenario.Duration(time.Second) // only the baseline of the recovery; see sizeBaseline
 
-		s.Faults = []bench.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 6}} // the minimum for an interval of the median
-		s.Trial.Settle = bench.Duration(100 * time.Millisecond)               // each trial ends with a recovery
-		s.Trial.Watch = bench.Duration(300 * time.Millisecond)
+		s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 6}} // the minimum for an interval of the median
+		s.Trial.Settle = scenario.Duration(100 * time.Millisecond)               // each trial ends with a recovery
+		s.Trial.Watch = scenario.Duration(300 * time.Millisecond)
 		s.Axes["disconnect_hints"] = []string{"false", "true"}
 	}
 }
 
 // CopyTransports makes a shortened scenario measure the transports of another one.
-func CopyTransports(to, from *bench.Scenario) {
+func CopyTransports(to, from *scenario.Scenario) {
 	to.Transport = from.Transport
 	if from.Axes["transport"] != nil {
 		to.Axes = map[string][]string{"transport": from.Axes["transport"]}

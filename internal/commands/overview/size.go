@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/view/format"
 )
@@ -48,7 +49,7 @@ const (
 
 // sizer changes one part.
 type sizer struct {
-	*bench.Scenario
+	*scenario.Scenario
 	given   func(string) bool
 	trip    time.Duration
 	disk    diskStep
@@ -59,10 +60,10 @@ type sizer struct {
 // Size raises the limits, the clients and the lengths of a shortened part that are too low for its round trip and its
 // fsync time. Each is the measured one plus the emulated one. given reports whether the user has set a flag or an axis,
 // which then stays. Size returns a sentence that says what it chose, or "" if the part keeps its defaults.
-func Size(s *bench.Scenario, host Host, given func(string) bool) string {
+func Size(s *scenario.Scenario, host Host, given func(string) bool) string {
 	z := sizer{Scenario: s, given: given}
 	var fsync time.Duration
-	arms, _ := bench.Arms(*s) // the caller has validated them
+	arms, _ := scenario.Arms(*s) // the caller has validated them
 	for _, arm := range arms {
 		a := arm.Scenario
 		z.trip = max(z.trip, host.RoundTrip+2*time.Duration(a.Link.Delay))
@@ -107,16 +108,16 @@ func (z *sizer) span(trips, writes time.Duration) time.Duration {
 }
 
 // raise raises the value of a scenario key to a minimum, unless the user has set it with the flag.
-func (z *sizer) raise(flag, key string, value *bench.Duration, minimum time.Duration) {
+func (z *sizer) raise(flag, key string, value *scenario.Duration, minimum time.Duration) {
 	if !z.given(flag) && time.Duration(*value) < minimum {
-		*value = bench.Duration(minimum)
+		*value = scenario.Duration(minimum)
 		z.changes = append(z.changes, key+" "+value.String())
 	}
 }
 
 // addConnections lets raftmark's client keep enough requests in flight. Other systems may have their own clients.
 func (z *sizer) addConnections() {
-	foreign := slices.Contains([]string{bench.PlacementTestbed, bench.PlacementService}, z.Placement)
+	foreign := slices.Contains([]string{scenario.PlacementTestbed, scenario.PlacementService}, z.Placement)
 	if z.disk.conns > 0 && !foreign && !z.given("conns") && !z.given("load.conns") {
 		z.Load.Conns = strconv.Itoa(z.disk.conns)
 		z.changes = append(z.changes, format.Plural(z.disk.conns, "connection"))
@@ -124,7 +125,7 @@ func (z *sizer) addConnections() {
 }
 
 // sizeBaseline makes the steady phase before the trials long enough for the p99 by which they judge a recovery.
-func (z *sizer) sizeBaseline(arms []bench.Arm) {
+func (z *sizer) sizeBaseline(arms []scenario.Arm) {
 	const operations, lengthMax = 1000, 6 * time.Second
 
 	length := z.span(32, 32)
@@ -132,7 +133,7 @@ func (z *sizer) sizeBaseline(arms []bench.Arm) {
 		length = max(length, time.Duration(operations/float64(arm.Scenario.Load.Rate)*float64(time.Second)))
 	}
 	if !z.given("duration") { // not a change to report, because the page quotes no number from this phase
-		z.Steady = max(z.Steady, bench.Duration(min(length, lengthMax)))
+		z.Steady = max(z.Steady, scenario.Duration(min(length, lengthMax)))
 	}
 }
 
@@ -155,7 +156,7 @@ func (z *sizer) sizeCapacity() {
 		limit := min(max(defaultRequests, min(conns, 64)*connRequests), inflightBytesMax/z.payloadMax())
 		first := min(defaultRequests, int(tripPerS*z.trip.Seconds()))
 		switch {
-		case z.given("threshold") || z.Placement == bench.PlacementService:
+		case z.given("threshold") || z.Placement == scenario.PlacementService:
 			limit = first
 		case z.Budget > 0 && z.disk.clients > 0:
 			first = defaultRequests
@@ -179,7 +180,7 @@ func (z *sizer) sizeCapacity() {
 	}
 
 	if !z.given("duration") {
-		z.Steady /= bench.Duration(levels) // the first two levels share the time
+		z.Steady /= scenario.Duration(levels) // the first two levels share the time
 	}
 	z.raise("warmup", "warmup", &z.Warmup, z.span(20, 8))
 	z.raise("duration", "steady", &z.Steady, z.span(60, 64)/levels)
@@ -191,7 +192,7 @@ func (z *sizer) sizeCapacity() {
 // payloadMax returns the size of the largest value of any arm.
 func (z *sizer) payloadMax() int {
 	bytes := 1
-	arms, _ := bench.Arms(*z.Scenario) // the caller has validated them
+	arms, _ := scenario.Arms(*z.Scenario) // the caller has validated them
 	for _, arm := range arms {
 		bytes = max(bytes, arm.Scenario.Workload().PayloadMax())
 	}

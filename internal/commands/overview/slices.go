@@ -4,14 +4,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 )
 
 // useSlices lets the transports take turns in slices, which cancels most of the host's noise. It does so only if the
 // waiting clusters can be paused, because the page also leads with absolute numbers, which idle clusters would raise.
-func (z *sizer) useSlices(arms []bench.Arm) {
-	keepsRunning := func(a bench.Arm) bool { return !bench.Pausable(a.Scenario) }
+func (z *sizer) useSlices(arms []scenario.Arm) {
+	keepsRunning := func(a scenario.Arm) bool { return !scenario.Pausable(a.Scenario) }
 	chosen := slices.ContainsFunc([]string{"interleave", "live", "pprof"}, z.given) // the last two need whole runs
 	if z.Interleave != "rounds" || chosen || len(arms) < 2 || slices.ContainsFunc(arms, keepsRunning) {
 		return
@@ -23,6 +23,6 @@ func (z *sizer) useSlices(arms []bench.Arm) {
 	// a lower rate or a threshold may need.
 	if z.Name == overview.Latency && !slices.ContainsFunc([]string{"runs", "duration", "rate", "threshold"}, z.given) {
 		z.Runs = 7
-		z.Steady = bench.Duration(time.Second)
+		z.Steady = scenario.Duration(time.Second)
 	}
 }

@@ -3,8 +3,8 @@ package overview
 import (
 	"math"
 
-	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // startShare is the first rate of the search, as a fraction of the closed loop's peak. It is well below the knee, so
@@ -13,7 +13,7 @@ const startShare = 0.25
 
 // setSearchStart lets a search with a time limit skip the rates far below the lowest peak of the closed loops. The
 // start only saves time: the search keeps its grid, and returns to its lowest rate if the first attempt fails.
-func setSearchStart(s *bench.Scenario, capacity result.Summary) {
+func setSearchStart(s *scenario.Scenario, capacity result.Summary) {
 	if s.Saturation == nil || s.Saturation.TimeMax == 0 || s.Saturation.Start > 0 || len(capacity.Arms) == 0 {
 		return
 	}
@@ -28,6 +28,6 @@ func setSearchStart(s *bench.Scenario, capacity result.Summary) {
 	}
 
 	search := *s.Saturation // the caller's scenario shares the section
-	search.Start = min(bench.Rate(math.Floor(startShare*lowest)), search.To)
+	search.Start = min(scenario.Rate(math.Floor(startShare*lowest)), search.To)
 	s.Saturation = &search
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 )
 
@@ -18,7 +19,7 @@ func TestSearchStartsBelowTheLowestPeak(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		arms        []result.Arm
-		given, want bench.Rate
+		given, want scenario.Rate
 	}{
 		"two transports":  {arms: []result.Arm{arm(90_000, 250_000), arm(200_000, 80_000)}, want: 50_000},
 		"no closed loop":  {},
@@ -26,13 +27,13 @@ func TestSearchStartsBelowTheLowestPeak(t *testing.T) {
 		"above the range": {arms: []result.Arm{arm(1e7)}, want: 512_000},
 		"set by the user": {arms: []result.Arm{arm(250_000)}, given: 2000, want: 2000},
 	} {
-		search := &bench.Saturation{To: 512_000, Start: c.given, TimeMax: 1}
+		search := &scenario.Saturation{To: 512_000, Start: c.given, TimeMax: 1}
 		parts := []bench.Options{
-			{Scenario: bench.Scenario{Name: overview.Capacity}},
-			{Scenario: bench.Scenario{Name: overview.Throughput, Saturation: search}},
+			{Scenario: scenario.Scenario{Name: overview.Capacity}},
+			{Scenario: scenario.Scenario{Name: overview.Throughput, Saturation: search}},
 		}
 
-		got := bench.Rate(-1)
+		got := scenario.Rate(-1)
 		Run(t.Context(), parts, func(_ int, part bench.Options) (result.Summary, error) {
 			if s := part.Scenario.Saturation; s != nil {
 				got = s.Start

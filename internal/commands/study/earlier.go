@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/stacks"
 	"github.com/raftmark/raftmark/internal/faultkind"
 )
@@ -50,9 +50,9 @@ func Earlier(quick, budgeted bool) Plan {
 func (c Cell) earlier() bool { return c.Load.Name == "" }
 
 // restoreEarlier changes the scenario of a cell to the one that those releases measured.
-func (c Cell) restoreEarlier(s *bench.Scenario) {
-	const second = bench.Duration(time.Second)
-	defaults := bench.DefaultScenario()
+func (c Cell) restoreEarlier(s *scenario.Scenario) {
+	const second = scenario.Duration(time.Second)
+	defaults := scenario.Default()
 	s.Description = fmt.Sprintf("Commits over a round trip of %s that loses %s %% of packets.",
 		c.RoundTrip, c.lossPercent())
 	s.Heartbeat = defaults.Heartbeat
@@ -63,13 +63,13 @@ func (c Cell) restoreEarlier(s *bench.Scenario) {
 	s.Steady = 8 * second
 
 	if s.Budget == 0 {
-		s.Faults = []bench.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}, {Kind: "host-loss", Trials: 1}}
+		s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}, {Kind: "host-loss", Trials: 1}}
 		s.Trial.Watch = second / 2
 		return
 	}
 
 	s.UseShortRuns()
 	if c.Loss > 0 {
-		s.Steady += bench.Duration(100 * c.RoundTrip)
+		s.Steady += scenario.Duration(100 * c.RoundTrip)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/outdir"
@@ -34,7 +35,7 @@ type Folder struct {
 }
 
 // Finished reports whether a cell already has a result for the scenario s that was not invalidated by host noise.
-func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
+func (f Folder) Finished(cell string, s scenario.Scenario) (bool, error) {
 	dir := filepath.Join(f.Path, CellsDir, cell)
 	has, err := os.ReadFile(filepath.Join(dir, result.ScenarioFile))
 	if errors.Is(err, os.ErrNotExist) {
@@ -49,7 +50,7 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 		return false, err
 	}
 
-	stored, err := bench.ParseScenario(cell, has)
+	stored, err := scenario.Parse(cell, has)
 	if err == nil && stored.Interleave == "" && s.Interleave == "runs" {
 		s.Interleave = "" // releases without that key always measured whole runs
 	}
@@ -60,7 +61,7 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 		}
 	}
 
-	scenario, err := bench.MarshalScenario(s)
+	scenario, err := scenario.Marshal(s)
 	if err != nil {
 		return false, err
 	}
@@ -145,7 +146,7 @@ func resumable(dir string) bool {
 // Used returns how much of its budget a finished cell has used, if rounds must be added to reach the given budget.
 // Otherwise, ok is false. A cell that was only interrupted is not an error if it cannot continue, such as after a
 // rebuild: it keeps its rounds, so that the remaining cells can be measured.
-func (f Folder) Used(cell string, budget bench.Duration) (used bench.Duration, ok bool, err error) {
+func (f Folder) Used(cell string, budget scenario.Duration) (used scenario.Duration, ok bool, err error) {
 	dir := filepath.Join(f.Path, CellsDir, cell)
 	if !resumable(dir) {
 		return 0, false, nil
@@ -156,7 +157,7 @@ func (f Folder) Used(cell string, budget bench.Duration) (used bench.Duration, o
 		return 0, false, err
 	}
 
-	stored, err := bench.ParseScenario(cell, r.Scenario)
+	stored, err := scenario.Parse(cell, r.Scenario)
 	if err != nil {
 		return 0, false, err
 	}

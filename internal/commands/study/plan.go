@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/stacks"
 )
 
@@ -19,7 +19,7 @@ type Plan struct {
 	// Nodes is the cluster size. 0 selects three.
 	Nodes int
 	// Payload is the size of the values under all loads. 0 selects that of each load.
-	Payload bench.Size
+	Payload scenario.Size
 	// share, if positive, is the minimum budget of each cell.
 	share time.Duration
 }
@@ -30,7 +30,7 @@ type Cell struct {
 	Loss      float64 // fraction of packets
 	Load      stacks.Load
 	Stacks    []string
-	Bandwidth bench.Bandwidth // of each link; 0 for no limit
+	Bandwidth scenario.Bandwidth // of each link; 0 for no limit
 }
 
 // Grid is a set of networks: all combinations of its round-trip times and loss rates.
@@ -126,7 +126,7 @@ func (p Plan) warmup(c Cell) time.Duration {
 // scenario returns the scenario of one of the plan's cells. Few keys keep compactions out of the measurement, and long
 // election timeouts keep the leader through a retransmission timeout. The stacks are measured in whole runs, because
 // CUBIC's window would decay between its slices, and BBR's would not.
-func (p Plan) scenario(c Cell) (bench.Scenario, error) {
+func (p Plan) scenario(c Cell) (scenario.Scenario, error) {
 	election := max(500*time.Millisecond, 10*c.RoundTrip)
 	text := fmt.Sprintf(`name: network-%s
 description: Commits over a round trip of %s that loses %s%% of packets.
@@ -141,7 +141,7 @@ runs: %d
 interleave: runs
 `, c.Name(), c.RoundTrip, c.lossPercent(), c.RoundTrip/2, c.Loss, c.Load.PerS, c.Load.PayloadBytes, election/10,
 		election, 2*election, p.warmup(c), 4*time.Second+steadyRoundTrips*c.RoundTrip, p.Runs)
-	s, err := bench.ParseScenario(c.Name(), []byte(text))
+	s, err := scenario.Parse(c.Name(), []byte(text))
 	if err != nil {
 		return s, err
 	}
@@ -155,7 +155,7 @@ interleave: runs
 		s.Load.MaxInflight = int(c.Load.PerS * (2*c.RoundTrip + 100*time.Millisecond).Seconds())
 		s.Runs = min(s.Runs, capacityRuns)
 	case p.share > 0:
-		s.Budget = bench.Duration(p.share)
+		s.Budget = scenario.Duration(p.share)
 	}
 
 	if c.earlier() {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/stacks"
 )
 
@@ -57,7 +58,7 @@ func Run(ctx context.Context, o Options) error {
 		}
 
 		done, err := cellDir.Finished(c.Name(), s)
-		measure, used, extend := cellDir.Measure, bench.Duration(0), false
+		measure, used, extend := cellDir.Measure, scenario.Duration(0), false
 		if done {
 			measure = cellDir.Extend
 			used, extend, err = cellDir.Used(c.Name(), s.Budget)
@@ -73,7 +74,7 @@ func Run(ctx context.Context, o Options) error {
 			o.Begin(c, i, len(o.Plan.Cells))
 		}
 		if s.Budget > 0 {
-			s.Budget += bench.Duration((max(0, spare) / time.Duration(len(o.Plan.Cells)-i)).Truncate(time.Second))
+			s.Budget += scenario.Duration((max(0, spare) / time.Duration(len(o.Plan.Cells)-i)).Truncate(time.Second))
 		}
 
 		began := time.Now()

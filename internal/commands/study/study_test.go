@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/analysis/stacks"
 )
 
@@ -96,7 +96,7 @@ func writeCell(t *testing.T, dir string, plan Plan, c Cell, summary string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := bench.MarshalScenario(s)
+	text, err := scenario.Marshal(s)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,7 +163,7 @@ func TestCellsFromDifferentPlanAreRejected(t *testing.T) {
 func TestBudgetAppliesToLoadsButNotToCapacity(t *testing.T) {
 	plan := Quick().Plan().WithBudget(time.Hour)
 	for _, c := range plan.Cells {
-		want := bench.Duration(5 * time.Minute)
+		want := scenario.Duration(5 * time.Minute)
 		if c.Load == stacks.Capacity() {
 			want = 0
 		}

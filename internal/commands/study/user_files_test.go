@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/outdir"
 )
 
@@ -37,7 +38,7 @@ func TestStudyRefusesToOverwriteUserIndexPage(t *testing.T) {
 func TestMeasureKeepsUserDirectoryNamedUnfinished(t *testing.T) {
 	studyDir := Folder{Path: t.TempDir()}
 	notesPath := writeText(t, filepath.Join(studyDir.Path, unfinishedDir, "notes.txt"), "mine")
-	if err := studyDir.Measure(t.Context(), "cell", bench.Options{Scenario: bench.Scenario{Runs: -1}}); err == nil {
+	if err := studyDir.Measure(t.Context(), "cell", bench.Options{Scenario: scenario.Scenario{Runs: -1}}); err == nil {
 		t.Fatal("an invalid scenario was measured")
 	}
 	checkFileContent(t, notesPath, "mine")

@@ -2,7 +2,7 @@
 //
 //	keys.txt, axes.txt ──► raftmark list keys, raftmark list axes
 //	                   ├─► docs/reference/scenarios.md
-//	                   └─► the doc comment of bench.Scenario
+//	                   └─► the doc comment of scenario.Scenario
 //
 // Tests in package scenario check that every key and axis has an entry with the real default. After an edit, run
 //

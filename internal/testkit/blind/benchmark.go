@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/program"
@@ -53,8 +54,8 @@ func (p plant) scenario() string {
 }
 
 // benchCommand is raftmark bench with a short calibration and without a report.
-func benchCommand(ctx context.Context, scenario, out, raftmark string) error {
-	s, err := bench.ParseScenario("blind.yaml", []byte(scenario))
+func benchCommand(ctx context.Context, text, out, raftmark string) error {
+	s, err := scenario.Parse("blind.yaml", []byte(text))
 	if err := errors.Join(err, os.Setenv("GOMEMLIMIT", os.Getenv(nodeMemoryLimit))); err != nil {
 		return err
 	}

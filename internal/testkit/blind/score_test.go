@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // correctlyDiagnosedRuns returns all planned runs for a system, each with a correct diagnosis. The field Plant
@@ -47,7 +47,7 @@ func TestPlanHasDocumentedRunCounts(t *testing.T) {
 	}
 
 	for _, r := range where(allRuns, func(r run) bool { return r.Plant.Via == viaResult }) {
-		s, err := bench.ParseScenario("blind.yaml", []byte(r.Plant.scenario()))
+		s, err := scenario.Parse("blind.yaml", []byte(r.Plant.scenario()))
 		if err == nil {
 			err = s.Validate()
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/peers"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
@@ -103,7 +104,7 @@ func (f *flags) register(command *cobra.Command) {
 
 // names returns the names of all systems, starting with the baseline.
 func names() []string {
-	all := []string{bench.SystemFloor, bench.SystemRaftmark}
+	all := []string{scenario.SystemFloor, scenario.SystemRaftmark}
 	for _, c := range peers.Systems() {
 		all = append(all, c.Name)
 	}
@@ -112,16 +113,16 @@ func names() []string {
 
 // scenario builds the scenario from the flags.
 func (f *flags) scenario() (bench.Scenario, error) {
-	s := bench.DefaultScenario()
-	s.Name, s.Placement, s.Machine = "peers", bench.PlacementInproc, "null"
+	s := scenario.Default()
+	s.Name, s.Placement, s.Machine = "peers", scenario.PlacementInproc, "null"
 	s.Description = "Raft libraries and the baseline: 3 nodes in one process, real files and fsync, loopback TCP, " +
 		"a closed loop, an open loop, and the outage after an abrupt stop of the leader."
 	s.Runs, s.Raft.DisconnectHints = f.runs, f.hints
-	closed := bench.DefaultClosed()
-	closed.Proposers, closed.Warmup, closed.Duration = f.proposers, bench.Duration(f.warmup), bench.Duration(f.duration)
+	closed := scenario.DefaultClosed()
+	closed.Proposers, closed.Warmup, closed.Duration = f.proposers, scenario.Duration(f.warmup), scenario.Duration(f.duration)
 	closed.Payloads = nil
 	for i, text := range f.payloads {
-		var size bench.Size
+		var size scenario.Size
 		if err := size.UnmarshalText([]byte(text)); err != nil {
 			return s, fmt.Errorf("--payload %q: %w", text, err)
 		}
@@ -136,8 +137,8 @@ func (f *flags) scenario() (bench.Scenario, error) {
 		return s, err
 	}
 	if f.trials > 0 {
-		s.Stops = &bench.Stops{
-			Trials: (f.trials + f.runs - 1) / max(1, f.runs), Rate: 1000, Settle: bench.Duration(300 * time.Millisecond),
+		s.Stops = &scenario.Stops{
+			Trials: (f.trials + f.runs - 1) / max(1, f.runs), Rate: 1000, Settle: scenario.Duration(300 * time.Millisecond),
 		}
 	}
 	for i, name := range f.systems {
@@ -150,14 +151,14 @@ func (f *flags) scenario() (bench.Scenario, error) {
 	if err := s.Validate(names()...); err != nil {
 		return s, err
 	}
-	_, err := bench.Arms(s, names()...)
+	_, err := scenario.Arms(s, names()...)
 	return s, err
 }
 
 func (f *flags) open(s *bench.Scenario) error {
-	var rates []bench.Rate
+	var rates []scenario.Rate
 	for _, text := range f.rates {
-		var rate bench.Rate
+		var rate scenario.Rate
 		if text == "" {
 			continue
 		}
@@ -167,7 +168,7 @@ func (f *flags) open(s *bench.Scenario) error {
 		rates = append(rates, rate)
 	}
 	if len(rates) > 0 {
-		s.Open = &bench.Open{Rates: rates, Warmup: s.Closed.Warmup, Duration: s.Closed.Duration}
+		s.Open = &scenario.Open{Rates: rates, Warmup: s.Closed.Warmup, Duration: s.Closed.Duration}
 	}
 	return nil
 }

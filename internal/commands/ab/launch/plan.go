@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/harness/preload"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -20,7 +21,7 @@ const DefaultScenario = "ab"
 
 // Plan is the system and the scenario on which two builds are compared.
 type Plan struct {
-	Scenario bench.Scenario
+	Scenario scenario.Scenario
 	// Notes lists the parts of the scenario that are ignored.
 	Notes []string
 	// Maintenance lists the scenario's maintenance tasks.
@@ -31,7 +32,7 @@ type Plan struct {
 
 // NewPlan loads a scenario and, if one is named, a system file (the YAML description of a server). Each element of axes
 // overrides one scenario setting.
-func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
+func NewPlan(nameOrFile, system string, axes []string) (p Plan, err error) {
 	var systems, dropped []string
 	if system != "" {
 		if p.file, err = systemfile.Load(system); err != nil {
@@ -40,12 +41,12 @@ func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
 		systems = []string{p.file.Name}
 	}
 
-	s, notes, err := bench.LoadScenarioWith(scenario, func(s *bench.Scenario) error {
+	s, notes, err := bench.LoadScenarioWith(nameOrFile, func(s *scenario.Scenario) error {
 		s.Faults = nil
 		s.Safety = nil
 		if p.file != nil {
-			*s, dropped = bench.OnTestbed(*s, p.file.Name)
-			if own, err := p.file.Product(nil); err == nil && s.Nodes == bench.DefaultScenario().Nodes {
+			*s, dropped = scenario.OnTestbed(*s, p.file.Name)
+			if own, err := p.file.Product(nil); err == nil && s.Nodes == scenario.Default().Nodes {
 				s.Nodes = own.Nodes
 			}
 		}
@@ -63,7 +64,7 @@ func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
 	if p.Scenario, err = onlyArm(s, systems); err != nil {
 		return p, err
 	}
-	if scenario != DefaultScenario {
+	if nameOrFile != DefaultScenario {
 		p.Notes = append(notes, "Only the scenario's cluster and operations are used, not its rate, durations or faults.")
 		if len(dropped) > 0 {
 			p.Notes = append(p.Notes, "Left out, because only raftmark's nodes have them: "+strings.Join(dropped, ", ")+".")
@@ -82,7 +83,7 @@ func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
 	return p, err
 }
 
-func onlyArm(s bench.Scenario, systems []string) (bench.Scenario, error) {
+func onlyArm(s scenario.Scenario, systems []string) (scenario.Scenario, error) {
 	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
 		if values := s.Axes[key]; len(values) > 1 {
 			return s, fmt.Errorf("scenario %s: axis %s has the values %s; choose one, such as -L %[2]s=%[4]s",
@@ -90,14 +91,14 @@ func onlyArm(s bench.Scenario, systems []string) (bench.Scenario, error) {
 		}
 	}
 
-	arms, err := bench.Arms(s, systems...)
+	arms, err := scenario.Arms(s, systems...)
 	if err != nil {
 		return s, err
 	}
 	s = arms[0].Scenario
 
-	local := s.Placement == bench.PlacementProcess || (s.Placement == bench.PlacementTestbed && len(systems) > 0)
-	if !local || s.Exchange != nil || bench.NeedsLab(s) {
+	local := s.Placement == scenario.PlacementProcess || (s.Placement == scenario.PlacementTestbed && len(systems) > 0)
+	if !local || s.Exchange != nil || scenario.InLab(s) {
 		return s, fmt.Errorf("scenario %s: has no cluster of local processes on loopback; want placement process", s.Name)
 	}
 
@@ -114,11 +115,11 @@ func onlyArm(s bench.Scenario, systems []string) (bench.Scenario, error) {
 }
 
 // expectsHits reports whether the scenario's reads are meant to find a value.
-func expectsHits(s bench.Scenario) bool { return !s.Load.AllowMisses && s.Machine != "null" }
+func expectsHits(s scenario.Scenario) bool { return !s.Load.AllowMisses && s.Machine != "null" }
 
 // workloadOf returns the scenario's workload, with a preload if its reads need one. Unlike in a benchmark, the preload
 // has no time limit, because all clusters must have the same keys.
-func workloadOf(s bench.Scenario) loadgen.Workload {
+func workloadOf(s scenario.Scenario) loadgen.Workload {
 	if !expectsHits(s) {
 		return s.Workload()
 	}

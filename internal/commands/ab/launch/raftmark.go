@@ -13,8 +13,8 @@ import (
 	"github.com/prometheus/common/model"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/commands/ab"
@@ -49,9 +49,9 @@ var _ interface {
 } = (*raftmark)(nil)
 
 // Raftmark returns a function that starts the cluster of a scenario, using the given raftmark executable.
-func Raftmark(s bench.Scenario, executable string) ab.Starter {
+func Raftmark(s scenario.Scenario, executable string) ab.Starter {
 	return func(ctx context.Context, dir string) (ab.Cluster, error) {
-		o := bench.ClusterOptions(s, dir, executable)
+		o := scenario.ClusterOptions(s, dir, executable)
 		o.Config.EnableFaults, o.Config.DiskFaults = true, slices.Insert(o.Config.DiskFaults, 0, ownnodes.SyncCounter())
 		o.ReadyTimeout = readyTimeout
 		nodes, err := cluster.Start(ctx, o)

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/product"
@@ -30,7 +30,7 @@ type described struct {
 var _ ab.Maintainer = (*described)(nil)
 
 // System returns a function that starts the cluster that a system file describes, using the given server executable.
-func System(s bench.Scenario, file *systemfile.File, executable string) ab.Starter {
+func System(s scenario.Scenario, file *systemfile.File, executable string) ab.Starter {
 	return func(ctx context.Context, dir string) (ab.Cluster, error) {
 		p, err := productOf(s, file, executable)
 		if err == nil {
@@ -70,7 +70,7 @@ func System(s bench.Scenario, file *systemfile.File, executable string) ab.Start
 	}
 }
 
-func productOf(s bench.Scenario, file *systemfile.File, executable string) (p product.Product, err error) {
+func productOf(s scenario.Scenario, file *systemfile.File, executable string) (p product.Product, err error) {
 	vars, routing := file.Settings(s.Vars, s.Routing)
 	if _, declared := file.Vars()[programVar]; declared && !file.Uses(programVar) {
 		return p, fmt.Errorf("%s: the variable %s is unused, so neither build would run: use {{%[2]s}} in start",

@@ -9,7 +9,7 @@ import (
 
 // FuzzScenario checks that Parse does not panic on arbitrary text, and that an accepted scenario survives a round trip.
 func FuzzScenario(f *testing.F) {
-	files, err := filepath.Glob("../../scenarios/*.yaml")
+	files, err := filepath.Glob("../scenarios/*.yaml")
 	if err != nil || len(files) == 0 {
 		f.Fatalf("found %d scenario files with error %v, want at least one", len(files), err)
 	}

@@ -186,9 +186,9 @@ func TestEffectRulesReferToExistingKeys(t *testing.T) {
 }
 
 func TestPublishedScenariosAreValid(t *testing.T) {
-	need.Checkout(t, "../../..")
-	checkStoredScenarios(t, "../../../docs")
-	checkStoredScenarios(t, "../../../reports/testdata/releases")
+	need.Checkout(t, "../..")
+	checkStoredScenarios(t, "../../docs")
+	checkStoredScenarios(t, "../../reports/testdata/releases")
 }
 
 func checkStoredScenarios(t *testing.T, dir string) {

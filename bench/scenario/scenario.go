@@ -30,7 +30,8 @@ const (
 	TracingAll = "all"
 )
 
-// Scenario describes one experiment. Start from [Default]. The doc comment of bench.Scenario lists the fields.
+// Scenario describes one experiment. Start from [Default]. A zero field is not replaced by its default,
+// unless the field is optional. docs/reference/scenarios.md describes each field under its YAML key.
 type Scenario struct {
 	Name          string `yaml:"name"`
 	Description   string `yaml:"description,omitempty"`

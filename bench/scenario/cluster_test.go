@@ -47,7 +47,7 @@ func TestDurabilityOfAnArm(t *testing.T) {
 // builtinScenarios returns the built-in scenarios by name.
 func builtinScenarios(t *testing.T) map[string]Scenario {
 	t.Helper()
-	files, err := filepath.Glob("../../scenarios/*.yaml")
+	files, err := filepath.Glob("../scenarios/*.yaml")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found %d scenario files with error %v, want at least one", len(files), err)
 	}
