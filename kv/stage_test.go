@@ -138,7 +138,7 @@ func TestSweepStaging(t *testing.T) {
 	s := sweep.Start(t, "staged snapshot: crashes and faults")
 	subject := newStagingSubject(newHistory(t))
 	s.Each(s.Pick(1, 4), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 3)) })
-	s.Each(s.Pick(race.Pick(3, 1), 100), func(i int) error { return subject.Lives(s, uint64(i), 4) })
+	s.Each(s.Pick(race.Pick(3, 1), 100), func(i int) error { return subject.Incarnations(s, uint64(i), 4) })
 	s.EachFault(1, s.Pick(race.Pick(12, 48), 1), subject)
 }
 

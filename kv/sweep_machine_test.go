@@ -363,7 +363,7 @@ func TestSweepMachineCrash(t *testing.T) {
 func TestSweepMachineRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "Pebble state machine: repeated crashes")
 	subject := newSweepSubject(newHistory(t), 40, true, openPebbleForSweep)
-	s.Each(s.Pick(race.Pick(6, 2), 200), func(i int) error { return subject.Lives(s, uint64(i), 5) })
+	s.Each(s.Pick(race.Pick(6, 2), 200), func(i int) error { return subject.Incarnations(s, uint64(i), 5) })
 }
 
 // TestSweepMachineFaults fails each disk operation of the Pebble state machine, one at a time.
@@ -379,7 +379,7 @@ func TestSweepMemMachine(t *testing.T) {
 	s := sweep.Start(t, "in-memory state machine with a file: crashes and faults")
 	subject := newSweepSubject(newHistory(t), 40, false, openMemForSweep)
 	s.Each(s.Pick(1, 10), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
-	s.Each(s.Pick(race.Pick(6, 2), 100), func(i int) error { return subject.Lives(s, uint64(i), 5) })
+	s.Each(s.Pick(race.Pick(6, 2), 100), func(i int) error { return subject.Incarnations(s, uint64(i), 5) })
 	s.EachFault(s.Pick(1, 3), s.Pick(race.Pick(8, 32), 1), subject)
 }
 

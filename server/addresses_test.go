@@ -152,7 +152,8 @@ func TestAnnouncedAddressDoesNotReplaceWorkingAddress(t *testing.T) {
 	for _, self := range []raft.NodeID{1, 2} {
 		c := Config{Node: self, Peers: map[raft.NodeID]Peer{self: privateAddresses}}
 		s := newSettingsCheck(c, storage.Cluster{Joined: true})
-		s.noteAddresses(transport.Greeting{Node: 2, Standing: transport.Standing{Addresses: privateAddresses.Encode()}}, true)
+		announced := transport.ClusterInfo{Addresses: privateAddresses.Encode()}
+		s.noteAddresses(transport.Handshake{Node: 2, ClusterInfo: announced}, true)
 		if changes := c.addressChanges(configuration, s.announced()); len(changes) > 0 {
 			t.Errorf("node %d as the leader: got the address changes %v, want none", self, changes)
 		}

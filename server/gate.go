@@ -38,12 +38,12 @@ type gate struct {
 	members map[raft.NodeID]bool
 	// nonMembers holds the latest incarnation of each admitted node that is not yet a member. The incarnation is persisted
 	// when the node becomes a member.
-	nonMembers map[raft.NodeID]storage.Life
+	nonMembers map[raft.NodeID]storage.IncarnationID
 }
 
 // record stores the peers' disk IDs and incarnations. *storage.PeerLives implements it.
 type record interface {
-	Admit(node raft.NodeID, incarnation storage.Life, member bool) error
+	Admit(node raft.NodeID, incarnation storage.IncarnationID, member bool) error
 	Failure() *storage.Failure
 }
 
@@ -62,7 +62,7 @@ func openGate(c Config) (*gate, error) {
 		logger:     c.Logger,
 		refused:    map[raft.NodeID]RefusedPeer{},
 		members:    membersOf(c.initialMembers()),
-		nonMembers: map[raft.NodeID]storage.Life{},
+		nonMembers: map[raft.NodeID]storage.IncarnationID{},
 	}
 
 	if c.LogStorage == StorageMem {
@@ -86,8 +86,13 @@ func (g *gate) Failure() *storage.Failure {
 }
 
 // admitHandshake checks the disk ID and the incarnation in a peer's handshake.
-func (g *gate) admitHandshake(by transport.Greeting) error {
-	incarnation := storage.Life{Disk: by.Disk, Incarnation: by.Incarnation, Nonce: by.Nonce, Previous: by.Previous}
+func (g *gate) admitHandshake(by transport.Handshake) error {
+	incarnation := storage.IncarnationID{
+		Disk:        by.Disk,
+		Incarnation: by.Incarnation,
+		Nonce:       by.Nonce,
+		Previous:    by.Previous,
+	}
 	admit := g.admit
 	if by.Proposed {
 		admit = g.consider
@@ -99,7 +104,7 @@ func (g *gate) admitHandshake(by transport.Greeting) error {
 	case errors.Is(err, storage.ErrOtherDisk):
 		return transport.Refused(transport.RefusedDisk, "%v", err)
 	case errors.Is(err, storage.ErrRolledBack):
-		return transport.Refused(transport.RefusedLife, "%v", err)
+		return transport.Refused(transport.RefusedIncarnation, "%v", err)
 	default:
 		return transport.Refused(transport.RefusedUndecided, "%v", err)
 	}
@@ -112,7 +117,7 @@ func (g *gate) member(node raft.NodeID) bool {
 }
 
 // admit returns an error if this incarnation of node is refused.
-func (g *gate) admit(node raft.NodeID, incarnation storage.Life) error {
+func (g *gate) admit(node raft.NodeID, incarnation storage.IncarnationID) error {
 	if g.incarnations == nil {
 		return nil
 	}
@@ -137,7 +142,7 @@ func (g *gate) admit(node raft.NodeID, incarnation storage.Life) error {
 }
 
 // consider is like admit, but records nothing unless the node is refused.
-func (g *gate) consider(node raft.NodeID, incarnation storage.Life) error {
+func (g *gate) consider(node raft.NodeID, incarnation storage.IncarnationID) error {
 	if g.incarnations == nil || g.incarnations.Admit(node, incarnation, false) == nil {
 		return nil
 	}
@@ -145,7 +150,7 @@ func (g *gate) consider(node raft.NodeID, incarnation storage.Life) error {
 }
 
 // ask calls incarnations.Admit, which may fsync. The caller holds mu, which ask releases during the call.
-func (g *gate) ask(node raft.NodeID, incarnation storage.Life, member bool) error {
+func (g *gate) ask(node raft.NodeID, incarnation storage.IncarnationID, member bool) error {
 	g.mu.Unlock()
 	defer g.mu.Lock()
 	defer g.watch.End(g.watch.Begin("sync", "PEERS"))
@@ -153,7 +158,7 @@ func (g *gate) ask(node raft.NodeID, incarnation storage.Life, member bool) erro
 }
 
 // note records whether node was refused, and logs any change. The caller holds mu.
-func (g *gate) note(node raft.NodeID, incarnation storage.Life, err error) {
+func (g *gate) note(node raft.NodeID, incarnation storage.IncarnationID, err error) {
 	before, known := g.refused[node]
 	switch {
 	case err == nil && known:
@@ -177,7 +182,7 @@ func (g *gate) note(node raft.NodeID, incarnation storage.Life, err error) {
 }
 
 // remember records the incarnation of a non-member, evicting an arbitrary one at the limit. The caller holds mu.
-func (g *gate) remember(node raft.NodeID, incarnation storage.Life) {
+func (g *gate) remember(node raft.NodeID, incarnation storage.IncarnationID) {
 	if _, known := g.nonMembers[node]; !known && len(g.nonMembers) >= nonMembersMax {
 		for other := range g.nonMembers {
 			delete(g.nonMembers, other)

@@ -45,7 +45,7 @@ func TestPeersFileWriteErrorStopsTheNode(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	handshake := transport.Greeting{Node: 1, Disk: 9, Incarnation: 1, Nonce: 5}
+	handshake := transport.Handshake{Node: 1, Disk: 9, Incarnation: 1, Nonce: 5}
 	if err := n.gate.admitHandshake(handshake); err == nil {
 		t.Error("the peer was admitted although it could not be recorded")
 	}
@@ -92,7 +92,7 @@ type stalledPeerStore struct {
 	entered, resume chan struct{}
 }
 
-func (r stalledPeerStore) Admit(node raft.NodeID, incarnation storage.Life, member bool) error {
+func (r stalledPeerStore) Admit(node raft.NodeID, incarnation storage.IncarnationID, member bool) error {
 	if member {
 		r.entered <- struct{}{}
 		<-r.resume
@@ -110,7 +110,7 @@ func TestGateRespondsWhilePeersFileWriteHangs(t *testing.T) {
 		return c
 	}
 
-	incarnation := storage.Life{Disk: 3, Incarnation: 1, Nonce: 4}
+	incarnation := storage.IncarnationID{Disk: 3, Incarnation: 1, Nonce: 4}
 	for name, operation := range map[string]func(*gate) error{
 		"handshake of a member":       func(g *gate) error { return g.admit(2, incarnation) },
 		"non-member becomes a member": func(g *gate) error { return g.follow(members(1, 2, 3)) },
@@ -180,7 +180,7 @@ func TestGateRecordsNodeThatJoinsDuringAdmission(t *testing.T) {
 	}
 
 	g.incarnations = joiningStore
-	if err := g.admit(3, storage.Life{Disk: 3, Incarnation: 1, Nonce: 4}); err != nil {
+	if err := g.admit(3, storage.IncarnationID{Disk: 3, Incarnation: 1, Nonce: 4}); err != nil {
 		t.Fatal(err)
 	}
 	if text := readFile(t, filepath.Join(c.DataDir, "PEERS")); !strings.Contains(text, "\n3: 3 1 4\n") {
@@ -198,7 +198,7 @@ type joiningPeerStore struct {
 	join func()
 }
 
-func (r joiningPeerStore) Admit(node raft.NodeID, incarnation storage.Life, member bool) error {
+func (r joiningPeerStore) Admit(node raft.NodeID, incarnation storage.IncarnationID, member bool) error {
 	err := r.record.Admit(node, incarnation, member)
 	if !member {
 		r.join()
@@ -224,13 +224,13 @@ func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 
 	for _, step := range []struct {
 		name      string
-		handshake transport.Greeting
+		handshake transport.Handshake
 		refusal   transport.Refusal
 	}{
-		{"leftover process", transport.Greeting{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true}, 0},
-		{"member, proposed", transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4, Proposed: true}, 0},
-		{"member, completed", transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4}, 0},
-		{"leftover process again", transport.Greeting{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true},
+		{"leftover process", transport.Handshake{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true}, 0},
+		{"member, proposed", transport.Handshake{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4, Proposed: true}, 0},
+		{"member, completed", transport.Handshake{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4}, 0},
+		{"leftover process again", transport.Handshake{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true},
 			transport.RefusedDisk},
 	} {
 		if err := g.admitHandshake(step.handshake); transport.OwnReasonOf(err) != step.refusal {
@@ -247,7 +247,7 @@ func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 
 	// A node that runs on a copy of the member's data directory has the same incarnation number but another nonce. The
 	// gate refuses that node and marks the member as forked, even if the handshake was only proposed.
-	copyHandshake := transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 5, Proposed: true}
+	copyHandshake := transport.Handshake{Node: 3, Disk: 9, Incarnation: 1, Nonce: 5, Proposed: true}
 	if err := g.admitHandshake(copyHandshake); err == nil {
 		t.Error("a copy of the member was admitted")
 	}

@@ -91,7 +91,7 @@ func TestDiskIDIsRecordedWhenNodeBecomesMember(t *testing.T) {
 	g := open()
 	admit := func(node raft.NodeID, disk uint64, want error) {
 		t.Helper()
-		incarnation := storage.Life{Disk: disk, Incarnation: 1, Nonce: disk}
+		incarnation := storage.IncarnationID{Disk: disk, Incarnation: 1, Nonce: disk}
 		if err := g.admit(node, incarnation); !errors.Is(err, want) {
 			t.Errorf("node %d with disk %d: got %v, want %v", node, disk, err, want)
 		}

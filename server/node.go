@@ -307,7 +307,7 @@ func (n *Node) Stop(ctx context.Context) error {
 func (n *Node) transferLeadership(ctx context.Context) {
 	limited, cancel := context.WithTimeout(ctx, 2*n.config.ElectionMin)
 	defer cancel()
-	if err := n.replica.HandOver(limited); err != nil {
+	if err := n.replica.TransferLeadership(limited); err != nil {
 		n.config.Logger.Info("leadership transfer failed; stopping anyway", "node", uint64(n.config.Node), "err", err)
 	}
 }

@@ -20,9 +20,9 @@ type PeerTransport interface {
 	SetPeers(peers map[raft.NodeID]string, removedUpTo raft.NodeID) error
 	// TimesRefused returns how often peers refused this node for reason. It is cheap.
 	TimesRefused(reason transport.Refusal) uint64
-	// Doubters returns the peers that have not accepted this node since the last Reconnect, or since they last refused
-	// its data directory. It includes raft.None for a few seconds after any such refusal.
-	Doubters() []raft.NodeID
+	// RejectingPeers returns the peers that have not accepted this node since the last Reconnect, or since they last
+	// refused its data directory. It includes raft.None for a few seconds after any such refusal.
+	RejectingPeers() []raft.NodeID
 	// Reconnect closes all connections, so that each peer must accept this node again.
 	Reconnect()
 	// Connections returns the peers with an inbound connection, and those with an outbound one.

@@ -33,13 +33,13 @@ type quarantine struct {
 }
 
 func (m *quarantine) refusals() uint64 {
-	return m.TimesRefused(transport.RefusedLife) + m.TimesRefused(transport.RefusedDisk) + m.claims.count.Load()
+	return m.TimesRefused(transport.RefusedIncarnation) + m.TimesRefused(transport.RefusedDisk) + m.claims.count.Load()
 }
 
 // reason returns the reason for the quarantine and advice for the operator. entries is the number of entries that this
 // node stores, which the advice may quote.
 func (m *quarantine) reason(entries raft.Index) (transport.Refusal, string) {
-	for _, refusal := range []transport.Refusal{transport.RefusedLife, transport.RefusedDisk} {
+	for _, refusal := range []transport.Refusal{transport.RefusedIncarnation, transport.RefusedDisk} {
 		if m.TimesRefused(refusal) > 0 {
 			return refusal, refusal.Advice()
 		}
@@ -76,7 +76,7 @@ func (n *Node) watchRefusals() {
 		case <-n.claims.arrived:
 		}
 
-		refusals := n.quarantine.refusals() // must be read before Doubters
+		refusals := n.quarantine.refusals() // must be read before RejectingPeers
 		if refusals == n.quarantine.clearedRefusals.Load() {
 			continue
 		}
@@ -98,7 +98,7 @@ func (n *Node) watchRefusals() {
 // before this start.
 func (n *Node) cleared() bool {
 	members := len(n.members.Load().configuration.Members)
-	return (members > 1 || (members == 1 && n.cluster.ID != 0)) && len(n.transport.Doubters()) == 0 &&
+	return (members > 1 || (members == 1 && n.cluster.ID != 0)) && len(n.transport.RejectingPeers()) == 0 &&
 		!n.claims.recent()
 }
 
@@ -116,7 +116,7 @@ func (n *Node) enterQuarantine() {
 
 // awaited describes the peers that have not yet accepted this quarantined node.
 func (n *Node) awaited() string {
-	rejecting := slices.DeleteFunc(n.transport.Doubters(), func(id raft.NodeID) bool { return id == raft.None })
+	rejecting := slices.DeleteFunc(n.transport.RejectingPeers(), func(id raft.NodeID) bool { return id == raft.None })
 	if len(rejecting) == 0 {
 		return ""
 	}
@@ -152,7 +152,7 @@ type claim struct {
 func newClaims() *claims { return &claims{arrived: make(chan struct{}, 1)} }
 
 // check counts a handshake if it is a claim. own is this node's cluster ID, or 0.
-func (c *claims) check(by transport.Greeting, own uint64) {
+func (c *claims) check(by transport.Handshake, own uint64) {
 	if !c.alone.Load() || !by.Proposed || by.ClusterID == 0 || by.ClusterID == own {
 		return
 	}

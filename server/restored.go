@@ -133,7 +133,7 @@ func (p *parts) checkRestoredKind(c Config) error {
 // checks refuse a different ID.) A node without an ID may be left over from a cluster that never had one, and could win
 // an election with its longer log. All initial members of a restored cluster know its ID from the start, so only a
 // joining node may lack it.
-func (p *parts) admitAcrossRestore(by transport.Greeting) error {
+func (p *parts) admitAcrossRestore(by transport.Handshake) error {
 	if p.restored.Version == 0 {
 		// Refuse the peer here. The later identity check would mistake it for a wiped member, which would quarantine it.
 		restored := by.ClusterID != 0 && by.Founders == by.ClusterID

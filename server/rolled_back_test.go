@@ -168,7 +168,7 @@ func TestGateLogsRefusalOncePerIncarnation(t *testing.T) {
 
 	checkHandshake := func(incarnation, nonce uint64, want transport.Refusal) {
 		t.Helper()
-		err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 20, Incarnation: incarnation, Nonce: nonce})
+		err := g.admitHandshake(transport.Handshake{Node: 2, Disk: 20, Incarnation: incarnation, Nonce: nonce})
 		if got := transport.ReasonOf(err); got != want {
 			t.Errorf("handshake of incarnation %d with nonce %d: got %v, want %v", incarnation, nonce, err, want)
 		}
@@ -176,10 +176,10 @@ func TestGateLogsRefusalOncePerIncarnation(t *testing.T) {
 
 	checkHandshake(7, 70, transport.RefusedNone)
 	for range 3 {
-		checkHandshake(7, 71, transport.RefusedLife)
+		checkHandshake(7, 71, transport.RefusedIncarnation)
 	}
 
-	checkHandshake(6, 60, transport.RefusedLife)
+	checkHandshake(6, 60, transport.RefusedIncarnation)
 	if refusedPeers := g.list(); len(refusedPeers) != 1 || refusedPeers[0].Count != 4 ||
 		refusedPeers[0].Incarnation != 6 || refusedPeers[0].Disk != 20 {
 		t.Errorf("got the refused peers %+v, want one peer in incarnation 6 with four refusals", refusedPeers)
@@ -194,7 +194,8 @@ func TestGateLogsRefusalOncePerIncarnation(t *testing.T) {
 	}
 
 	checkHandshake(7, 0, transport.RefusedUndecided)
-	if err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 21, Incarnation: 8, Nonce: 1}); transport.ReasonOf(err) !=
+	if err := g.admitHandshake(transport.Handshake{Node: 2, Disk: 21, Incarnation: 8,
+		Nonce: 1}); transport.ReasonOf(err) !=
 		transport.RefusedDisk {
 		t.Errorf("handshake with another disk ID: got %v, want %v", err, transport.RefusedDisk)
 	}
@@ -214,9 +215,9 @@ func TestGateRecordsLatestIncarnationOfNewMember(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	first := storage.Life{Disk: 30, Incarnation: 1, Nonce: 11}
-	second := storage.Life{Disk: 30, Incarnation: 2, Nonce: 12, Previous: []uint64{11}}
-	for _, incarnation := range []storage.Life{first, second} {
+	first := storage.IncarnationID{Disk: 30, Incarnation: 1, Nonce: 11}
+	second := storage.IncarnationID{Disk: 30, Incarnation: 2, Nonce: 12, Previous: []uint64{11}}
+	for _, incarnation := range []storage.IncarnationID{first, second} {
 		if err := g.admit(3, incarnation); err != nil {
 			t.Fatal(err)
 		}

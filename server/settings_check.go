@@ -26,7 +26,7 @@ type settingsCheck struct {
 	moved     chan struct{}
 
 	mu  sync.Mutex
-	own transport.Standing
+	own transport.ClusterInfo
 	// leaseMax holds the longest lease that each peer honors, from its latest handshake. It has at most nonMembersMax
 	// entries in addition to the members.
 	leaseMax map[raft.NodeID]time.Duration
@@ -45,7 +45,7 @@ type LeaseDispute struct {
 }
 
 func newSettingsCheck(c Config, of storage.Cluster) *settingsCheck {
-	own := transport.Standing{ClusterID: of.ID, Founders: of.Founders, Addresses: c.ownAddresses()}
+	own := transport.ClusterInfo{ClusterID: of.ID, Founders: of.Founders, Addresses: c.ownAddresses()}
 	if c.Lease > 0 {
 		own.LeaseMax = c.leaseMax()
 	}
@@ -77,8 +77,8 @@ func votersDigest(c raft.Configuration) uint64 {
 	return max(1, sum.Sum64())
 }
 
-// now implements transport.Options.Standing.
-func (s *settingsCheck) now() transport.Standing {
+// now implements transport.Options.ClusterInfo.
+func (s *settingsCheck) now() transport.ClusterInfo {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.own
@@ -98,7 +98,7 @@ func (s *settingsCheck) name(id uint64, keeps bool) {
 
 // compare returns an error if the peer belongs to another cluster. A value is not compared if either side does not know
 // it yet.
-func (s *settingsCheck) compare(by transport.Greeting) error {
+func (s *settingsCheck) compare(by transport.Handshake) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -121,7 +121,7 @@ func (s *settingsCheck) compare(by transport.Greeting) error {
 func (s *settingsCheck) announced() announcements { return *s.addresses.Load() }
 
 // noteAddresses records the addresses that an admitted node announces.
-func (s *settingsCheck) noteAddresses(by transport.Greeting, member bool) {
+func (s *settingsCheck) noteAddresses(by transport.Handshake, member bool) {
 	p, _ := DecodePeer(by.Addresses) // addresses that cannot be decoded are not used
 	p = p.dialable()
 	s.mu.Lock()
@@ -159,11 +159,11 @@ func (s *settingsCheck) setAnnouncement(id raft.NodeID, announced announcement) 
 }
 
 // note records the maximum lease of an admitted node.
-func (s *settingsCheck) note(by transport.Greeting, member bool) error {
+func (s *settingsCheck) note(by transport.Handshake, member bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if _, known := s.leaseMax[by.Node]; !known && !member && len(s.leaseMax) >= nonMembersMax+raft.MembersMax {
-		return transport.Refused(transport.RefusedCrowd, "too many unknown nodes: %d have connected", len(s.leaseMax))
+		return transport.Refused(transport.RefusedConnLimit, "too many unknown nodes: %d have connected", len(s.leaseMax))
 	}
 	s.leaseMax[by.Node] = by.LeaseMax
 	return s.compareLeases()

@@ -17,29 +17,33 @@ import (
 
 // The cluster ID and initial voters in a handshake decide whether the peer is accepted.
 func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
-	handshake := func(s transport.Standing) transport.Greeting {
-		return transport.Greeting{Node: 2, Standing: s}
+	handshake := func(s transport.ClusterInfo) transport.Handshake {
+		return transport.Handshake{Node: 2, ClusterInfo: s}
 	}
 
 	for _, c := range []struct {
 		name  string
-		local transport.Standing
-		peer  transport.Greeting
+		local transport.ClusterInfo
+		peer  transport.Handshake
 		want  transport.Refusal
 	}{
-		{"neither has a cluster ID", transport.Standing{}, handshake(transport.Standing{}), transport.RefusedNone},
-		{"peer has no cluster ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{}), transport.RefusedNone},
-		{"node has no cluster ID", transport.Standing{}, handshake(transport.Standing{ClusterID: 7}),
+		{"neither has a cluster ID", transport.ClusterInfo{}, handshake(transport.ClusterInfo{}), transport.RefusedNone},
+		{"peer has no cluster ID", transport.ClusterInfo{ClusterID: 7}, handshake(transport.ClusterInfo{}),
 			transport.RefusedNone},
-		{"same ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 7}), transport.RefusedNone},
-		{"other ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 8}), transport.RefusedCluster},
-		{"different initial voters", transport.Standing{Founders: 3}, handshake(transport.Standing{Founders: 4}),
+		{"node has no cluster ID", transport.ClusterInfo{}, handshake(transport.ClusterInfo{ClusterID: 7}),
+			transport.RefusedNone},
+		{"same ID", transport.ClusterInfo{ClusterID: 7}, handshake(transport.ClusterInfo{ClusterID: 7}),
+			transport.RefusedNone},
+		{"other ID", transport.ClusterInfo{ClusterID: 7}, handshake(transport.ClusterInfo{ClusterID: 8}),
 			transport.RefusedCluster},
-		{"new peer with different initial voters", transport.Standing{ClusterID: 7, Founders: 3},
-			handshake(transport.Standing{Founders: 4}), transport.RefusedCluster},
-		{"same cluster ID, different initial voters", transport.Standing{ClusterID: 7, Founders: 3},
-			handshake(transport.Standing{ClusterID: 7, Founders: 4}), transport.RefusedNone},
-		{"new peer, node has no initial voters", transport.Standing{ClusterID: 7}, handshake(transport.Standing{Founders: 4}),
+		{"different initial voters", transport.ClusterInfo{Founders: 3}, handshake(transport.ClusterInfo{Founders: 4}),
+			transport.RefusedCluster},
+		{"new peer with different initial voters", transport.ClusterInfo{ClusterID: 7, Founders: 3},
+			handshake(transport.ClusterInfo{Founders: 4}), transport.RefusedCluster},
+		{"same cluster ID, different initial voters", transport.ClusterInfo{ClusterID: 7, Founders: 3},
+			handshake(transport.ClusterInfo{ClusterID: 7, Founders: 4}), transport.RefusedNone},
+		{"new peer, node has no initial voters", transport.ClusterInfo{ClusterID: 7},
+			handshake(transport.ClusterInfo{Founders: 4}),
 			transport.RefusedNone},
 	} {
 		s := newSettingsCheck(Config{Node: 1}.WithDefaults(), storage.Cluster{})

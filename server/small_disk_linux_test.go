@@ -169,7 +169,7 @@ func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := startOnSmallDisk(t, dir, reserve); !errors.Is(err, ErrNoRoom) {
+	if _, err := startOnSmallDisk(t, dir, reserve); !errors.Is(err, ErrNoSpace) {
 		t.Fatalf("Start with only 1/32 of the disk reserve free: got %v, want ErrNoRoom", err)
 	}
 

@@ -26,8 +26,8 @@ type DiskStatus struct {
 	Err string `json:"err,omitempty"`
 }
 
-// ErrNoRoom means that the node did not start because its disk is nearly full.
-var ErrNoRoom = errors.New("not enough free disk space")
+// ErrNoSpace means that the node did not start because its disk is nearly full.
+var ErrNoSpace = errors.New("not enough free disk space")
 
 const (
 	// spacePoll is the interval between free space measurements. The shorter spacePollNear applies if the free space is
@@ -93,12 +93,12 @@ func (r *diskSpace) admit(part int64) error {
 	s := r.status()
 	if r.err == nil && s.FreeBytes < s.ReserveBytes/part {
 		return fmt.Errorf("%w: %d bytes free on the file system of %s, want %d to start, 1/%d of disk_reserve %s",
-			ErrNoRoom, s.FreeBytes, r.dir, s.ReserveBytes/part, part, ByteLimit(s.ReserveBytes))
+			ErrNoSpace, s.FreeBytes, r.dir, s.ReserveBytes/part, part, ByteLimit(s.ReserveBytes))
 	}
 
 	free, reserve := r.inodes(r.space)
 	if r.err == nil && free < reserve/part {
-		return fmt.Errorf("%w: %d inodes free on the file system of %s, want %d to start", ErrNoRoom, free, r.dir,
+		return fmt.Errorf("%w: %d inodes free on the file system of %s, want %d to start", ErrNoSpace, free, r.dir,
 			reserve/part)
 	}
 	return nil
@@ -222,7 +222,7 @@ func (n *Node) logMeasurable(err error) {
 // diskStatus returns the last measurement and the replica's reason for rejecting writes, if any.
 func (n *Node) diskStatus() DiskStatus {
 	s := n.space.status()
-	if why := n.replica.Room(); why != nil {
+	if why := n.replica.CheckSpace(); why != nil {
 		s.NoRoom = why.Error()
 	}
 	return s

@@ -143,7 +143,7 @@ func TestStartFailsWithTooLittleDiskSpace(t *testing.T) {
 
 	f.free.Store(1<<19 - 1)
 	n, err := Start(c)
-	if !errors.Is(err, ErrNoRoom) {
+	if !errors.Is(err, ErrNoSpace) {
 		if err == nil {
 			_ = n.Abort()
 		}
@@ -264,7 +264,7 @@ func TestInodesHaveAReserve(t *testing.T) {
 	}
 
 	r.measure = func(string) (storage.Space, error) { return storage.Space{FreeBytes: 1 << 30, TotalInodes: 1e6}, nil }
-	if err := r.admit(restartReserves); !errors.Is(err, ErrNoRoom) || r.disk().FreeBytes != 0 {
+	if err := r.admit(restartReserves); !errors.Is(err, ErrNoSpace) || r.disk().FreeBytes != 0 {
 		t.Errorf("start without inodes: got %v and %+v, want ErrNoRoom and no usable bytes", err, r.disk())
 	}
 }

@@ -160,7 +160,7 @@ func writeOldFormatLog(t *testing.T, c Config, vote raft.NodeID) {
 	}
 	peerStore, err := storage.OpenPeerLives(c.DataDir, slog.Default())
 	if err == nil {
-		err = peerStore.Admit(2, storage.Life{Disk: 5, Incarnation: 1, Nonce: 7}, true)
+		err = peerStore.Admit(2, storage.IncarnationID{Disk: 5, Incarnation: 1, Nonce: 7}, true)
 	}
 	if err := errors.Join(err, wait(), log.Close(), os.Remove(filepath.Join(c.DataDir, "CLUSTER"))); err != nil {
 		t.Fatal(err)

@@ -42,7 +42,7 @@ type parts struct {
 	cluster           storage.Cluster     // persisted in the data directory if the start succeeds
 	claims            *claims
 	settingsCheck     *settingsCheck
-	incarnationID     storage.Life // has no disk ID if the log is in memory
+	incarnationID     storage.IncarnationID // has no disk ID if the log is in memory
 	adoptions         uint64
 	gate              *gate
 	faults            *faultfs.FS // used by the log, the state machine and the snapshots; nil unless faults are enabled
@@ -180,7 +180,7 @@ func (p *parts) openLog(c Config) error {
 			return err
 		}
 		p.claim, p.adoptions = claim, claim.Adoptions()
-		p.incarnationID = storage.Life{Incarnation: claim.Incarnation()}
+		p.incarnationID = storage.IncarnationID{Incarnation: claim.Incarnation()}
 		log, err := logmem.New(logmem.Options{})
 		if err != nil {
 			return err
@@ -192,7 +192,7 @@ func (p *parts) openLog(c Config) error {
 		return fmt.Errorf("log_storage: %q is not known", c.LogStorage)
 	}
 
-	p.incarnationID, p.adoptions = p.dirLock.Life(), p.dirLock.Adoptions()
+	p.incarnationID, p.adoptions = p.dirLock.IncarnationID(), p.dirLock.Adoptions()
 	return nil
 }
 
@@ -274,7 +274,7 @@ func (p *parts) openSnapshots(c Config) (replica.Snapshots, error) {
 
 // admit implements transport.Options.Admit. It records nothing about a node of another cluster, and records a peer's
 // settings only after the gate has verified its identity.
-func (p *parts) admit(by transport.Greeting) error {
+func (p *parts) admit(by transport.Handshake) error {
 	own := p.settingsCheck.now().ClusterID
 	p.claims.check(by, own)
 	if err := p.admitAcrossRestore(by); err != nil {
@@ -326,7 +326,7 @@ func (p *parts) newTransport(c Config) (PeerTransport, error) {
 	o.Previous = p.incarnationID.Previous
 	o.Disk = p.incarnationID.Disk
 	o.Admit = p.admit
-	o.Standing = p.settingsCheck.now
+	o.ClusterInfo = p.settingsCheck.now
 
 	peers := c.Peers // a joining node does not know the members yet
 	if initial := c.initialMembers(); !initial.IsZero() {

@@ -20,12 +20,12 @@ const lockName = "LOCK"
 
 // Claim is exclusive ownership of a data directory. It holds the directory's lock until Close.
 type Claim struct {
-	dir       string
-	life      Life
-	adoptions uint64
-	closeOnce sync.Once
-	closeErr  error
-	lock      *os.File
+	dir           string
+	incarnationID IncarnationID
+	adoptions     uint64
+	closeOnce     sync.Once
+	closeErr      error
+	lock          *os.File
 
 	mu         sync.Mutex
 	logCreated bool
@@ -67,15 +67,15 @@ func NewClaimAfter(o Options, check func() error) (*Claim, error) {
 }
 
 // Incarnation returns the number of times that the directory has been claimed, including this claim.
-func (c *Claim) Incarnation() uint64 { return c.life.Incarnation }
+func (c *Claim) Incarnation() uint64 { return c.incarnationID.Incarnation }
 
 // Disk returns the directory's random, non-zero disk ID. Peers use it to detect a node that restarts with an empty
 // directory.
-func (c *Claim) Disk() uint64 { return c.life.Disk }
+func (c *Claim) Disk() uint64 { return c.incarnationID.Disk }
 
-// Life returns the incarnation that the node announces to its peers.
-func (c *Claim) Life() Life {
-	l := c.life
+// IncarnationID returns the incarnation that the node announces to its peers.
+func (c *Claim) IncarnationID() IncarnationID {
+	l := c.incarnationID
 	l.Previous = slices.Clone(l.Previous)
 	return l
 }
@@ -99,7 +99,7 @@ func (c *Claim) NoteLog() error {
 	if c.logCreated {
 		return nil
 	}
-	if err := writeIncarnation(c.dir, c.life, true); err != nil {
+	if err := writeIncarnation(c.dir, c.incarnationID, true); err != nil {
 		return fmt.Errorf("record that the log was created: %w", err)
 	}
 	c.logCreated = true
@@ -133,7 +133,7 @@ func identify(o Options) (*Claim, error) {
 		return nil, fmt.Errorf("read incarnation: %w", err)
 	}
 
-	if was := last.life.Disk; was != 0 && was != found.disk {
+	if was := last.incarnationID.Disk; was != 0 && was != found.disk {
 		return nil, fmt.Errorf("data directory %s: %s belongs to disk %d, but %s to disk %d: %w",
 			o.Dir, incarnationName, was, identityName, found.disk, ErrCorrupt)
 	}
@@ -165,8 +165,8 @@ func identify(o Options) (*Claim, error) {
 		found.disk = NewNonce()
 	}
 
-	last.life.Disk = found.disk
-	next := last.life.next()
+	last.incarnationID.Disk = found.disk
+	next := last.incarnationID.next()
 	if err := writeIncarnation(o.Dir, next, last.logCreated); err != nil {
 		return nil, err
 	}
@@ -179,11 +179,11 @@ func identify(o Options) (*Claim, error) {
 
 	warnUndetectableCopies(o)
 	return &Claim{
-		dir:        o.Dir,
-		life:       next,
-		adoptions:  found.adoptions,
-		logCreated: last.logCreated,
-		cluster:    cluster,
+		dir:           o.Dir,
+		incarnationID: next,
+		adoptions:     found.adoptions,
+		logCreated:    last.logCreated,
+		cluster:       cluster,
 	}, nil
 }
 
@@ -209,7 +209,7 @@ func createIdentity(o Options) (*Claim, error) {
 		}
 	}
 
-	first := Life{Disk: NewNonce()}.next()
+	first := IncarnationID{Disk: NewNonce()}.next()
 	if err := createPeers(o.Dir); err != nil {
 		return nil, err
 	}
@@ -226,7 +226,7 @@ func createIdentity(o Options) (*Claim, error) {
 	}
 
 	warnUndetectableCopies(o)
-	return &Claim{dir: o.Dir, life: first, cluster: cluster}, nil
+	return &Claim{dir: o.Dir, incarnationID: first, cluster: cluster}, nil
 }
 
 // isEmptyDir reports whether dir contains nothing but lost+found.

@@ -93,7 +93,7 @@ func TestLogCreationRecordPersistsAcrossClaims(t *testing.T) {
 // NewClaim adds the file to a directory written by such a release, and requires the file from then on.
 func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 	o := testOptions(t.TempDir())
-	firstLife := mustClaim(t, o).Life()
+	firstIncarnation := mustClaim(t, o).IncarnationID()
 	remove(t, filepath.Join(o.Dir, lockName))
 	remove(t, filepath.Join(o.Dir, peersName))
 	if err := writeRecordFile(o.Dir, incarnationName, incarnationHeader2, []field{
@@ -103,11 +103,12 @@ func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 	}
 
 	c := mustClaim(t, o)
-	if upgradedLife := c.Life(); upgradedLife.Disk != firstLife.Disk || upgradedLife.Incarnation != 5 ||
-		!slices.Equal(upgradedLife.Previous, []uint64{6, 5}) ||
+	if upgradedIncarnation := c.IncarnationID(); upgradedIncarnation.Disk != firstIncarnation.Disk ||
+		upgradedIncarnation.Incarnation != 5 ||
+		!slices.Equal(upgradedIncarnation.Previous, []uint64{6, 5}) ||
 		c.LogCreated() {
-		t.Errorf("after the upgrade: Life() = %+v, want the same disk ID, incarnation 5, previous nonces [6 5] and no log",
-			upgradedLife)
+		t.Errorf("after the upgrade: got %+v, want the same disk ID, incarnation 5, previous nonces [6 5] and no log",
+			upgradedIncarnation)
 	}
 	if _, err := OpenPeerLives(o.Dir, slog.New(slog.DiscardHandler)); err != nil {
 		t.Error(err)
@@ -182,18 +183,19 @@ func TestClaimUpgradesDirectoriesInOlderFormats(t *testing.T) {
 			}
 
 			firstClaim := mustClaim(t, o)
-			firstLife := firstClaim.Life()
-			if firstLife.Disk == 0 || (version == identityHeader2 && firstLife.Disk != 77) || firstLife.Incarnation != 5 ||
-				firstLife.Nonce == 0 ||
-				len(firstLife.Previous) != 0 {
-				t.Fatalf("Life() = %+v, want a disk ID, incarnation 5, a nonce and no previous nonces", firstLife)
+			firstIncarnation := firstClaim.IncarnationID()
+			if firstIncarnation.Disk == 0 || (version == identityHeader2 && firstIncarnation.Disk != 77) ||
+				firstIncarnation.Incarnation != 5 ||
+				firstIncarnation.Nonce == 0 ||
+				len(firstIncarnation.Previous) != 0 {
+				t.Fatalf("got %+v, want a disk ID, incarnation 5, a nonce and no previous nonces", firstIncarnation)
 			}
 
 			firstClaim.Close()
-			if nextLife := mustClaim(t, o).Life(); nextLife.Disk != firstLife.Disk ||
-				!slices.Equal(nextLife.Previous, []uint64{firstLife.Nonce}) {
-				t.Errorf("Life() = %+v before a restart and %+v after it; want the same disk ID, and the old nonce in Previous",
-					firstLife, nextLife)
+			if nextIncarnation := mustClaim(t, o).IncarnationID(); nextIncarnation.Disk != firstIncarnation.Disk ||
+				!slices.Equal(nextIncarnation.Previous, []uint64{firstIncarnation.Nonce}) {
+				t.Errorf("got %+v before a restart and %+v after it; want the same disk ID, and the old nonce in Previous",
+					firstIncarnation, nextIncarnation)
 			}
 			if _, err := OpenPeerLives(o.Dir, slog.New(slog.DiscardHandler)); err != nil {
 				t.Errorf("OpenPeerLives() after the upgrade = %v", err)

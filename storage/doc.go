@@ -4,7 +4,7 @@
 //
 //	DIR/                 Options.Dir: one node of one cluster, one process at a time
 //	├── IDENTITY         cluster, node, disk ID and inode numbers
-//	├── INCARNATION      the current incarnation, synced at each claim (see Life)
+//	├── INCARNATION      the current incarnation, synced at each claim (see IncarnationID)
 //	├── PEERS            each member's disk ID and newest incarnation (see PeerLives)
 //	├── CLUSTER          the cluster ID, and how the node entered the cluster (see Cluster)
 //	├── LOCK             flock held during the claim; names the owning process
@@ -82,7 +82,8 @@
 // # Requirements for the caller
 //
 //  1. Claim the directory, or open the log, before touching anything else in it.
-//  2. Send the Life in each handshake, and refuse peers that PeerLives does not admit. They must rejoin under a new ID.
+//  2. Send the IncarnationID in each handshake, and refuse peers that PeerLives does not admit. They must rejoin
+//     under a new ID.
 //  3. If any peer refuses this node for that reason, disconnect from all peers: the others may not have detected it.
 //  4. Close the claim last.
 //

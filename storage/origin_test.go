@@ -143,10 +143,10 @@ func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
 	o := testOptions(dstDir)
 	o.AdoptCopied, o.Logger = true, slog.New(slog.NewTextHandler(&log, nil))
 	adoptingClaim := mustClaim(t, o)
-	if l := adoptingClaim.Life(); adoptingClaim.Adoptions() != 1 || l.Disk != originalClaim.Disk() ||
-		!slices.Equal(l.Previous, []uint64{originalClaim.Life().Nonce}) {
-		t.Errorf("Adoptions() = %d, Life() = %+v; want 1 adoption, and the successor of the original incarnation %+v",
-			adoptingClaim.Adoptions(), l, originalClaim.Life())
+	if l := adoptingClaim.IncarnationID(); adoptingClaim.Adoptions() != 1 || l.Disk != originalClaim.Disk() ||
+		!slices.Equal(l.Previous, []uint64{originalClaim.IncarnationID().Nonce}) {
+		t.Errorf("Adoptions() = %d, got %+v; want 1 adoption, and the successor of the original incarnation %+v",
+			adoptingClaim.Adoptions(), l, originalClaim.IncarnationID())
 	}
 	if !strings.Contains(log.String(), "copied data directory adopted") || !strings.Contains(log.String(), "adoptions=1") {
 		t.Errorf("the adoption was not logged: %s", &log)

@@ -112,22 +112,22 @@ func lostPeers(dir string) error {
 // a non-member, so a connecting node cannot reserve an ID.
 //
 // The error wraps ErrOtherDisk for a different disk ID, and ErrRolledBack for an older or diverged incarnation. If
-// Life.Previous does not reach back to the recorded incarnation, a higher number is admitted, unless a diverged
-// incarnation was refused before. Disk ID 0 denotes a node without persistent storage. Such a node is never recorded,
-// and is refused if a disk ID is already recorded for it.
+// IncarnationID.Previous does not reach back to the recorded incarnation, a higher number is admitted, unless a
+// diverged incarnation was refused before. Disk ID 0 denotes a node without persistent storage. Such a node is never
+// recorded, and is refused if a disk ID is already recorded for it.
 //
 // After a failed write, every call returns that error.
-func (p *PeerLives) Admit(node raft.NodeID, life Life, member bool) error {
+func (p *PeerLives) Admit(node raft.NodeID, id IncarnationID, member bool) error {
 	if err := p.failure.Get(); err != nil {
 		return err
 	}
 	if node == raft.None {
 		return errors.New("admit node 0: need at least 1")
 	}
-	if life.Disk != 0 && (life.Incarnation == 0 || life.Nonce == 0) {
-		return fmt.Errorf("admit node %d: incarnation %d with nonce %d, need both", node, life.Incarnation, life.Nonce)
+	if id.Disk != 0 && (id.Incarnation == 0 || id.Nonce == 0) {
+		return fmt.Errorf("admit node %d: incarnation %d with nonce %d, need both", node, id.Incarnation, id.Nonce)
 	}
-	if next, err := p.check(node, life, member); next == nil {
+	if next, err := p.check(node, id, member); next == nil {
 		return err
 	}
 
@@ -138,7 +138,7 @@ func (p *PeerLives) Admit(node raft.NodeID, life Life, member bool) error {
 		return err
 	}
 
-	next, refused := p.check(node, life, member)
+	next, refused := p.check(node, id, member)
 	if next == nil {
 		return refused
 	}
@@ -159,25 +159,25 @@ func (p *PeerLives) Admit(node raft.NodeID, life Life, member bool) error {
 }
 
 // check returns the record to store for node, if any, and an error if node is refused.
-func (p *PeerLives) check(node raft.NodeID, life Life, member bool) (next *peerRecord, err error) {
+func (p *PeerLives) check(node raft.NodeID, id IncarnationID, member bool) (next *peerRecord, err error) {
 	p.mu.RLock()
 	seen, ok := p.seen[node]
 	p.mu.RUnlock()
 
-	fresh := peerRecord{disk: life.Disk, incarnation: life.Incarnation, nonce: life.Nonce, forked: seen.forked}
+	fresh := peerRecord{disk: id.Disk, incarnation: id.Incarnation, nonce: id.Nonce, forked: seen.forked}
 	switch {
-	case !ok && life.Disk == 0:
+	case !ok && id.Disk == 0:
 		return nil, nil
-	case ok && seen.disk != life.Disk:
+	case ok && seen.disk != id.Disk:
 		return nil, fmt.Errorf("%w: node %d has disk %d, but was first seen with %d: "+
-			"its data is lost, so it must join under a new id", ErrOtherDisk, node, life.Disk, seen.disk)
+			"its data is lost, so it must join under a new id", ErrOtherDisk, node, id.Disk, seen.disk)
 	case !ok || seen.incarnation == 0:
 		return fresh.ifMember(member), nil
 	}
 
-	after, known := life.after(seen.incarnation, seen.nonce)
+	after, known := id.after(seen.incarnation, seen.nonce)
 	if after && (known || !seen.forked) {
-		if life.Incarnation == seen.incarnation {
+		if id.Incarnation == seen.incarnation {
 			return nil, nil
 		}
 		return fresh.ifMember(member), nil
@@ -185,14 +185,14 @@ func (p *PeerLives) check(node raft.NodeID, life Life, member bool) (next *peerR
 
 	// An older incarnation alone does not prove a fork, so it is not recorded. It may be a delayed handshake from a
 	// process that has since exited.
-	if !seen.forked && life.Incarnation >= seen.incarnation {
+	if !seen.forked && id.Incarnation >= seen.incarnation {
 		seen.forked = true
 		next = seen.ifMember(member)
 	}
 
 	return next, fmt.Errorf("%w: node %d has incarnation %d, which does not descend from %d, the newest one seen: its "+
 		"data directory was rolled back or copied, so it must join under a new id",
-		ErrRolledBack, node, life.Incarnation, seen.incarnation)
+		ErrRolledBack, node, id.Incarnation, seen.incarnation)
 }
 
 // ifMember returns &l if member is true, and nil otherwise.
@@ -215,15 +215,15 @@ func readPeers(dir string) (map[raft.NodeID]peerRecord, error) {
 	last := raft.None
 	for _, f := range fields {
 		node, nodeErr := parsePositive("node", f.name)
-		life, lifeErr := parsePeerRecord(f.value)
-		if err := errors.Join(nodeErr, lifeErr); err != nil {
+		record, recordErr := parsePeerRecord(f.value)
+		if err := errors.Join(nodeErr, recordErr); err != nil {
 			return nil, err
 		}
 		if raft.NodeID(node) <= last {
 			return nil, fmt.Errorf("node %d after %d: %w", node, last, ErrCorrupt)
 		}
 		last = raft.NodeID(node)
-		seen[last] = life
+		seen[last] = record
 	}
 
 	return seen, nil
@@ -264,10 +264,10 @@ func (l peerRecord) String() string {
 	return text
 }
 
-func writePeers(dir string, lives map[raft.NodeID]peerRecord) error {
+func writePeers(dir string, incarnations map[raft.NodeID]peerRecord) error {
 	var fields []field
-	for _, node := range slices.SortedFunc(maps.Keys(lives), cmp.Compare) {
-		fields = append(fields, field{formatNode(node), lives[node].String()})
+	for _, node := range slices.SortedFunc(maps.Keys(incarnations), cmp.Compare) {
+		fields = append(fields, field{formatNode(node), incarnations[node].String()})
 	}
 	return writeRecordFile(dir, peersName, peersHeader, fields)
 }

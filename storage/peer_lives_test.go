@@ -13,8 +13,8 @@ import (
 )
 
 // mustOpenPeers opens the PEERS file of dir, which records the disk ID and the newest incarnation of each peer. A node
-// starts a new incarnation (type Life), with a new random nonce, at each restart. The last argument of PeerLives.Admit
-// says whether the peer is a cluster member.
+// starts a new incarnation (type IncarnationID), with a new random nonce, at each restart. The last argument of
+// PeerLives.Admit says whether the peer is a cluster member.
 func mustOpenPeers(t *testing.T, dir string) *PeerLives {
 	t.Helper()
 	if err := needPeers(dir, true); err != nil { // normally done by NewClaim
@@ -28,11 +28,11 @@ func mustOpenPeers(t *testing.T, dir string) *PeerLives {
 }
 
 // firstIncarnation returns the first incarnation on a disk. Disk 0 stands for an in-memory node.
-func firstIncarnation(disk uint64) Life {
+func firstIncarnation(disk uint64) IncarnationID {
 	if disk == 0 {
-		return Life{}
+		return IncarnationID{}
 	}
-	return Life{Disk: disk, Incarnation: 1, Nonce: disk + 1000}
+	return IncarnationID{Disk: disk, Incarnation: 1, Nonce: disk + 1000}
 }
 
 func readPeersFile(t *testing.T, dir string) string {
@@ -66,7 +66,7 @@ func TestPeerIsAdmittedOnlyWithItsFirstDisk(t *testing.T) {
 	admit(4, 0, nil) // an in-memory node
 	admit(4, 7, nil)
 	admit(4, 0, ErrOtherDisk)
-	for _, badIncarnation := range []Life{{Disk: 5, Incarnation: 1}, {Disk: 5, Nonce: 1}} {
+	for _, badIncarnation := range []IncarnationID{{Disk: 5, Incarnation: 1}, {Disk: 5, Nonce: 1}} {
 		if err := p.Admit(5, badIncarnation, true); err == nil || errors.Is(err, ErrOtherDisk) ||
 			errors.Is(err, ErrRolledBack) {
 			t.Errorf("Admit(5, %+v) = %v, want an error other than ErrOtherDisk and ErrRolledBack", badIncarnation, err)
@@ -78,8 +78,8 @@ func TestPeerIsAdmittedOnlyWithItsFirstDisk(t *testing.T) {
 }
 
 // consecutiveIncarnations returns n consecutive incarnations, starting with first.
-func consecutiveIncarnations(first Life, n int) []Life {
-	incarnations := []Life{first}
+func consecutiveIncarnations(first IncarnationID, n int) []IncarnationID {
+	incarnations := []IncarnationID{first}
 	for range n - 1 {
 		incarnations = append(incarnations, incarnations[len(incarnations)-1].next())
 	}
@@ -309,8 +309,9 @@ func TestAdmitOfKnownPeerDoesNoIO(t *testing.T) {
 func TestPeersWriteErrorIsSticky(t *testing.T) {
 	first := firstIncarnation(20)
 	next := firstIncarnation(20).next()
-	forkedIncarnation := Life{Disk: 20, Incarnation: 1, Nonce: 5}
-	for name, incarnation := range map[string]Life{"new incarnation": next, "forked incarnation": forkedIncarnation} {
+	forkedIncarnation := IncarnationID{Disk: 20, Incarnation: 1, Nonce: 5}
+	for name, incarnation := range map[string]IncarnationID{"new incarnation": next,
+		"forked incarnation": forkedIncarnation} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			p := mustOpenPeers(t, dir)
@@ -339,7 +340,7 @@ func TestPeersWriteErrorIsSticky(t *testing.T) {
 			}
 
 			// The first incarnation is already recorded, so admitting it would need no write.
-			for _, candidate := range []Life{incarnation, first, firstIncarnation(3)} {
+			for _, candidate := range []IncarnationID{incarnation, first, firstIncarnation(3)} {
 				if got := p.Admit(2, candidate, true); got != err { //nolint:errorlint // must be the identical error
 					t.Errorf("Admit(%+v) after the failure = %v, want %v", candidate, got, err)
 				}
@@ -365,7 +366,7 @@ func TestNumberOfRecordedPeersIsBounded(t *testing.T) {
 	if err := p.Admit(1, firstIncarnation(1), true); err == nil || errors.Is(err, ErrOtherDisk) {
 		t.Errorf("Admit of a new peer with PeersMax peers recorded = %v, want an error other than ErrOtherDisk", err)
 	}
-	knownPeer := Life{Disk: ^uint64(5), Incarnation: ^uint64(0), Nonce: ^uint64(0)}
+	knownPeer := IncarnationID{Disk: ^uint64(5), Incarnation: ^uint64(0), Nonce: ^uint64(0)}
 	if err := p.Admit(^raft.NodeID(5), knownPeer, true); err != nil {
 		t.Errorf("Admit of a known peer with PeersMax peers recorded = %v, want nil", err)
 	}
@@ -422,11 +423,14 @@ func TestConcurrentAdmitAcceptsOneOfConflictingHandshakes(t *testing.T) {
 	const nodes, incarnations = 4, 3
 	for _, c := range []struct {
 		name      string
-		candidate func(i int) Life
+		candidate func(i int) IncarnationID
 		want      error
 	}{
-		{"conflicting disks", func(i int) Life { return firstIncarnation(uint64(i + 1)) }, ErrOtherDisk},
-		{"conflicting incarnations", func(i int) Life { return Life{Disk: 1, Incarnation: 7, Nonce: uint64(i + 1)} },
+		{"conflicting disks", func(i int) IncarnationID { return firstIncarnation(uint64(i + 1)) }, ErrOtherDisk},
+		{"conflicting incarnations", func(i int) IncarnationID {
+			return IncarnationID{Disk: 1, Incarnation: 7,
+				Nonce: uint64(i + 1)}
+		},
 			ErrRolledBack},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -42,10 +42,11 @@
 // It is refused with RefusedRemoved.
 //
 // A node with a wiped, copied or rolled-back disk must not return with its old ID, because it could vote twice in a
-// term or lack entries that it acknowledged. Each handshake therefore carries a [Greeting] with the disk ID, the
+// term or lack entries that it acknowledged. Each handshake therefore carries a [Handshake] with the disk ID, the
 // incarnation (a number that increases with each start) and recent nonces, which Options.Admit checks (RefusedDisk,
-// RefusedLife). For an inbound connection, Admit is called twice: first to check the handshake (Greeting.Proposed), and
-// then to record the peer once it has accepted this node. Both ends count and log each refusal.
+// RefusedIncarnation). For an inbound connection, Admit is called twice: first to check the handshake
+// (Handshake.Proposed), and then to record the peer once it has accepted this node. Both ends count and log each
+// refusal.
 //
 // # Requirements for the caller
 //

@@ -43,8 +43,8 @@ const (
 	RefusedFrom Refusal = 9
 	// RefusedTimeout: the handshake exceeded Options.HandshakeTimeout.
 	RefusedTimeout Refusal = 10
-	// RefusedCrowd: Options.GreetingsMax or Options.LearnedPeersMax, a limit on inbound connections, was reached.
-	RefusedCrowd Refusal = 11
+	// RefusedConnLimit: Options.HandshakesMax or Options.LearnedPeersMax, a limit on inbound connections, was reached.
+	RefusedConnLimit Refusal = 11
 	// RefusedRemoved: the peer was removed from the cluster; see SetPeers.
 	RefusedRemoved Refusal = 12
 	// RefusedDisk: Options.Admit has recorded another disk ID for the node. A node that lost its disk must join under a
@@ -52,14 +52,14 @@ const (
 	RefusedDisk Refusal = 13
 	// RefusedAddress: the peer is not in Options.Peers, and its advertised address cannot be dialed.
 	RefusedAddress Refusal = 14
-	// RefusedLife: Options.Admit has recorded a later or diverged incarnation of the node, which means that the node's
-	// data directory was rolled back or copied.
-	RefusedLife Refusal = 15
+	// RefusedIncarnation: Options.Admit has recorded a later or diverged incarnation of the node, which means that the
+	// node's data directory was rolled back or copied.
+	RefusedIncarnation Refusal = 15
 	// RefusedUndecided: Options.Admit could not decide because of an internal error.
 	RefusedUndecided Refusal = 16
-	// RefusedAddressCrowd: the peer's IP address reached Options.ConnectionsPerAddressMax or
-	// Options.GreetingsPerAddressMax.
-	RefusedAddressCrowd Refusal = 17
+	// RefusedAddressConnLimit: the peer's IP address reached Options.ConnectionsPerAddressMax or
+	// Options.HandshakesPerAddressMax.
+	RefusedAddressConnLimit Refusal = 17
 	// RefusedSlow: a frame arrived more slowly than Options.BodyRateMin.
 	RefusedSlow Refusal = 18
 	// RefusedNoCertificate: the peer presented no certificate.
@@ -99,7 +99,7 @@ func (r Refusal) Advice() string {
 		return "this node was removed from the cluster, and its id cannot be reused"
 	case RefusedDisk:
 		return "peers know this node with another disk; a wiped node must join under a new id"
-	case RefusedLife:
+	case RefusedIncarnation:
 		return "this node's data directory was rolled back or copied: its peers know a later incarnation; it must join " +
 			"under a new id"
 	case RefusedIdentity, RefusedNoCertificate, RefusedAuthority, RefusedSelfSigned, RefusedExpired, RefusedRevoked,

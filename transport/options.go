@@ -55,10 +55,10 @@ type Options struct {
 	// Admit, if not nil, is called for each inbound and outbound handshake, after authentication and before any message.
 	// An error refuses the connection with the reason of the RefusedError that it wraps, or else with RefusedDisk. Admit
 	// is called concurrently and may block briefly. It must not call the transport.
-	Admit func(Greeting) error `json:"-"`
-	// Standing, if not nil, returns this node's cluster information for each handshake. It is called concurrently and must
-	// not call the transport. Use Admit to check the peer's cluster information.
-	Standing func() Standing `json:"-"`
+	Admit func(Handshake) error `json:"-"`
+	// ClusterInfo, if not nil, returns this node's cluster information for each handshake. It is called concurrently and
+	// must not call the transport. Use Admit to check the peer's cluster information.
+	ClusterInfo func() ClusterInfo `json:"-"`
 
 	// QueueMessagesMax limits the queued messages per peer and lane. A higher value drops fewer messages in a stall and
 	// uses more memory. Default 4096.
@@ -98,14 +98,14 @@ type Options struct {
 	// peer cannot tie up memory by trickling data. The timeout of a write is WriteTimeout plus its transfer time at this
 	// rate. Lower it for slow links. Default 16 KiB/s.
 	BodyRateMin int
-	// GreetingsMax limits the pending inbound handshakes; further connections are refused (RefusedCrowd). Before
+	// HandshakesMax limits the pending inbound handshakes; further connections are refused (RefusedConnLimit). Before
 	// authentication, each handshake can hold up to 64 KiB of memory for up to HandshakeTimeout. Default 64.
-	GreetingsMax int
-	// GreetingsPerAddressMax limits the pending handshakes per IP address, so that one host cannot occupy all of them
-	// (RefusedAddressCrowd). Default half of GreetingsMax.
-	GreetingsPerAddressMax int
-	// ConnectionsPerAddressMax limits all inbound connections per IP address (RefusedAddressCrowd). TCP uses one per lane,
-	// so keep it above three times the number of nodes that share an address. Default 256.
+	HandshakesMax int
+	// HandshakesPerAddressMax limits the pending handshakes per IP address, so that one host cannot occupy all of them
+	// (RefusedAddressConnLimit). Default half of HandshakesMax.
+	HandshakesPerAddressMax int
+	// ConnectionsPerAddressMax limits all inbound connections per IP address (RefusedAddressConnLimit). TCP uses one per
+	// lane, so keep it above three times the number of nodes that share an address. Default 256.
 	ConnectionsPerAddressMax int
 
 	// Congestion names the kernel's TCP congestion control algorithm, such as cubic or bbr. Linux only; the QUIC transport
@@ -152,11 +152,11 @@ const (
 	// DeadPeerTimeoutMin and DeadPeerTimeoutLimit bound DeadPeerTimeout.
 	DeadPeerTimeoutMin   = 20 * time.Millisecond
 	DeadPeerTimeoutLimit = time.Minute
-	// MachineBytesMax and AddressesBytesMax limit Standing.Machine and Standing.Addresses, so that the handshake stays
-	// within the length that peers accept.
+	// MachineBytesMax and AddressesBytesMax limit ClusterInfo.Machine and ClusterInfo.Addresses, so that the handshake
+	// stays within the length that peers accept.
 	MachineBytesMax   = 64
 	AddressesBytesMax = 704
-	// LeaseLimit is the maximum of Standing.LeaseMax. A longer announced value is clamped to it.
+	// LeaseLimit is the maximum of ClusterInfo.LeaseMax. A longer announced value is clamped to it.
 	LeaseLimit = time.Minute
 	// AppendStreamsMax bounds AppendStreams.
 	AppendStreamsMax = 8
@@ -192,8 +192,8 @@ func (o Options) WithDefaults() Options {
 	o.BackoffMax = cmp.Or(o.BackoffMax, max(100*time.Millisecond, o.BackoffMin))
 	o.DeadPeerTimeout = cmp.Or(o.DeadPeerTimeout, time.Second)
 	o.BodyRateMin = cmp.Or(o.BodyRateMin, 16<<10)
-	o.GreetingsMax = cmp.Or(o.GreetingsMax, 64)
-	o.GreetingsPerAddressMax = cmp.Or(o.GreetingsPerAddressMax, max(1, o.GreetingsMax/2))
+	o.HandshakesMax = cmp.Or(o.HandshakesMax, 64)
+	o.HandshakesPerAddressMax = cmp.Or(o.HandshakesPerAddressMax, max(1, o.HandshakesMax/2))
 	o.ConnectionsPerAddressMax = cmp.Or(o.ConnectionsPerAddressMax, 256)
 	o.AppendStreams = cmp.Or(o.AppendStreams, 1)
 	o.ReceiveWindowBytes = cmp.Or(o.ReceiveWindowBytes, 8<<20)
@@ -258,13 +258,13 @@ func (o Options) validateLimits(check func(ok bool, format string, args ...any))
 		"DeadPeerTimeout = %v: want %v to %v", o.DeadPeerTimeout, DeadPeerTimeoutMin, DeadPeerTimeoutLimit)
 	check(o.BodyRateMin >= 1 && o.BodyRateMin <= bodyRateLimit,
 		"BodyRateMin = %d: want 1 to %d", o.BodyRateMin, bodyRateLimit)
-	check(o.GreetingsMax >= 1 && o.GreetingsMax <= connectionsLimit,
-		"GreetingsMax = %d: want 1 to %d", o.GreetingsMax, connectionsLimit)
-	check(o.GreetingsPerAddressMax >= 1 && o.GreetingsPerAddressMax <= o.GreetingsMax,
-		"GreetingsPerAddressMax = %d: want 1 to GreetingsMax = %d", o.GreetingsPerAddressMax, o.GreetingsMax)
-	check(o.ConnectionsPerAddressMax >= o.GreetingsPerAddressMax && o.ConnectionsPerAddressMax <= connectionsLimit,
-		"ConnectionsPerAddressMax = %d: want GreetingsPerAddressMax = %d to %d",
-		o.ConnectionsPerAddressMax, o.GreetingsPerAddressMax, connectionsLimit)
+	check(o.HandshakesMax >= 1 && o.HandshakesMax <= connectionsLimit,
+		"HandshakesMax = %d: want 1 to %d", o.HandshakesMax, connectionsLimit)
+	check(o.HandshakesPerAddressMax >= 1 && o.HandshakesPerAddressMax <= o.HandshakesMax,
+		"HandshakesPerAddressMax = %d: want 1 to HandshakesMax = %d", o.HandshakesPerAddressMax, o.HandshakesMax)
+	check(o.ConnectionsPerAddressMax >= o.HandshakesPerAddressMax && o.ConnectionsPerAddressMax <= connectionsLimit,
+		"ConnectionsPerAddressMax = %d: want HandshakesPerAddressMax = %d to %d",
+		o.ConnectionsPerAddressMax, o.HandshakesPerAddressMax, connectionsLimit)
 	check(o.Congestion == "" || congestionName.MatchString(o.Congestion),
 		"Congestion = %q: want the name of a kernel algorithm, such as cubic", o.Congestion)
 	check(o.AppendStreams >= 1 && o.AppendStreams <= AppendStreamsMax,

@@ -65,8 +65,8 @@ func TestValidateNamesEveryInvalidField(t *testing.T) {
 		LearnedIdleTimeout:       -1,
 		DeadPeerTimeout:          time.Millisecond,
 		BodyRateMin:              -1,
-		GreetingsMax:             -1,
-		GreetingsPerAddressMax:   2,
+		HandshakesMax:            -1,
+		HandshakesPerAddressMax:  2,
 		ConnectionsPerAddressMax: 1,
 		Congestion:               "Not a name",
 		AppendStreams:            99,
@@ -82,7 +82,7 @@ func TestValidateNamesEveryInvalidField(t *testing.T) {
 	for _, field := range []string{
 		"Self", "Cluster", "QueueMessagesMax", "QueueBytesMax", "FrameBytesMax", "BatchBytesMax", "DialTimeout",
 		"HandshakeTimeout", "WriteTimeout", "BackoffMin", "BackoffMax", "Identity", "Advertise", "LearnedPeersMax",
-		"LearnedIdleTimeout", "DeadPeerTimeout", "BodyRateMin", "GreetingsMax", "GreetingsPerAddressMax",
+		"LearnedIdleTimeout", "DeadPeerTimeout", "BodyRateMin", "HandshakesMax", "HandshakesPerAddressMax",
 		"ConnectionsPerAddressMax", "Congestion", "AppendStreams", "ReceiveWindowBytes", "RoundTripMax",
 	} {
 		if !strings.Contains(err.Error(), field) {

@@ -5,7 +5,7 @@
 //	                      DIR/node-2/ ...                                raftmark node --config node.yaml
 //	                      DIR/tls/    certificates, for tls and quic
 //	Cluster ──► Leader, Events, AddNode, RemoveNode, Transfer, Control, Close
-//	Node    ──► Kill, Stop, Pause, Resume, Restart, HandOver, Status
+//	Node    ──► Kill, Stop, Pause, Resume, Restart, TransferLeadership, Status
 //
 // AddNode starts a node and waits until it is a voter. For individual steps, or to change several members at once, use
 // StartJoining, then [control.Client], and Retire for the removed nodes.

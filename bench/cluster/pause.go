@@ -64,10 +64,10 @@ func (n *Node) signal(verb string, s syscall.Signal) error {
 	return nil
 }
 
-// HandOver asks this node, which must be the leader, to transfer leadership to a follower of its choice. It returns the
-// new leader. Unlike Cluster.Transfer, it does not look up the leader first, so timing the call measures only the
-// transfer.
-func (n *Node) HandOver(ctx context.Context) (raft.NodeID, error) {
+// TransferLeadership asks this node, which must be the leader, to transfer leadership to a follower of its choice. It
+// returns the new leader. Unlike Cluster.Transfer, it does not look up the leader first, so timing the call measures
+// only the transfer.
+func (n *Node) TransferLeadership(ctx context.Context) (raft.NodeID, error) {
 	var answer server.MembersAnswer
 	err := n.ask(ctx, http.MethodPost, "/transfer", server.TransferRequest{}, &answer)
 	return answer.Leader, err

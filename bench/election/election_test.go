@@ -245,24 +245,24 @@ func TestRunHourCountsSpuriousElections(t *testing.T) {
 	o.Disturbance.PauseMin = 600 * time.Millisecond
 	o.Disturbance.PauseMax = 600 * time.Millisecond
 	h, err := runHour(t.Context(), arm, o, 1)
-	if err != nil || h.Elections == 0 || h.Needless != 0 || h.Without < 150*time.Millisecond {
+	if err != nil || h.Elections == 0 || h.Spurious != 0 || h.Without < 150*time.Millisecond {
 		t.Errorf("pauses of 600 ms: got %+v, %v; want elections, none of them spurious", h, err)
 	}
 
 	o.Disturbance = noDisturbance
 	o.Disturbance.LossOneIn = 20
 	o.Disturbance.LossDelay = 400 * time.Millisecond
-	if h, err = runHour(t.Context(), arm, o, 1); err != nil || h.Needless == 0 {
+	if h, err = runHour(t.Context(), arm, o, 1); err != nil || h.Spurious == 0 {
 		t.Errorf("lost heartbeats: got %+v, %v; want spurious elections", h, err)
 	}
 
 	arm.Protocol = product()
 	withPreVote, err := runHour(t.Context(), arm, o, 1)
-	if err != nil || withPreVote.Needless >= h.Needless {
+	if err != nil || withPreVote.Spurious >= h.Spurious {
 		t.Errorf("with pre-vote and check-quorum: got %d spurious elections and error %v, want fewer than %d",
-			withPreVote.Needless,
+			withPreVote.Spurious,
 			err,
-			h.Needless)
+			h.Spurious)
 	}
 }
 

@@ -12,9 +12,9 @@ import (
 // Hour is the result of one crash-free simulation period of Options.HourLength, by default one hour.
 type Hour struct {
 	Elections int // elections that produced a leader
-	// Needless counts spurious elections: those that began while the leader was running. All other elections replaced a
+	// Spurious counts spurious elections: those that began while the leader was running. All other elections replaced a
 	// leader that was paused or had stepped down.
-	Needless int
+	Spurious int
 	Stands   int           // campaigns
 	PreVotes int           // pre-vote rounds
 	Without  time.Duration // time without a running leader
@@ -26,7 +26,7 @@ type watcher struct {
 	out      Hour
 	leader   int // winner of the last election
 	open     bool
-	needless bool
+	spurious bool
 	top      raft.Term
 	since    time.Duration // start of the current leaderless period; the sentinel "never" if there is none
 	roles    [servers]raft.Role
@@ -91,7 +91,7 @@ func (w *watcher) onCampaign(term raft.Term) {
 	w.top = term
 	if !w.open {
 		old := &w.nodes[w.leader]
-		w.open, w.needless = true, old.Leads() && !old.paused
+		w.open, w.spurious = true, old.Leads() && !old.paused
 	}
 }
 
@@ -100,8 +100,8 @@ func (w *watcher) onElected(i int, term raft.Term) {
 	w.leader = i
 	w.open = false
 	w.out.Elections++
-	if w.needless {
-		w.out.Needless++
+	if w.spurious {
+		w.out.Spurious++
 	}
 }
 

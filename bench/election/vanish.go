@@ -103,7 +103,7 @@ type Watch struct {
 	Length    time.Duration
 	// Outages holds the time from each host loss to the new leader's first commit, measured under load and sorted.
 	Outages  []time.Duration
-	Needless int // elections while all hosts were up
+	Spurious int // elections while all hosts were up
 	Asked    int // pre-vote rounds while all hosts were up
 	Messages int // messages sent while all hosts were up and there was no load
 }
@@ -272,6 +272,6 @@ func (v *vanishing) onChange(i int) {
 		v.out.Outages = append(v.out.Outages, v.now-v.since)
 		v.since = never
 	case v.gone < 0:
-		v.out.Needless++
+		v.out.Spurious++
 	}
 }

@@ -60,9 +60,9 @@ func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 			withAdaptive.Asked > 0):
 			t.Errorf("idle host: got p50 outage %v (adaptive), %v (default) and %d pre-votes; want <= 50ms, >= 150ms and 0",
 				adaptiveMedian, defaultMedian, withAdaptive.Asked)
-		case i == 2 && withAdaptive.Needless > withDefaults.Needless:
+		case i == 2 && withAdaptive.Spurious > withDefaults.Spurious:
 			t.Errorf("busy host: got %d spurious elections with adaptive timeouts, want at most %d as with default timeouts",
-				withAdaptive.Needless, withDefaults.Needless)
+				withAdaptive.Spurious, withDefaults.Spurious)
 		case i == 4 && adaptiveMedian > defaultMedian:
 			t.Errorf("high-latency links: got a median outage of %v with adaptive timeouts, want at most %v (default)",
 				adaptiveMedian,
@@ -91,7 +91,7 @@ func vanishTable(results []Watch) string {
 		days := w.Length.Hours() / 24
 		fmt.Fprintf(&b, "| %s | %s | %d ms | %s | %s | %s | %.1f | %.1f | %.0f |\n", w.Place.Name, timeout,
 			w.Detection.Heartbeat.Milliseconds(), outageQuantile(0.5), outageQuantile(0.9), outageQuantile(1),
-			float64(w.Needless)/days,
+			float64(w.Spurious)/days,
 			float64(w.Asked)/days, float64(w.Messages)/w.Length.Seconds())
 	}
 	return b.String()

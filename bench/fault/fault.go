@@ -61,8 +61,8 @@ type Cluster interface {
 	Paused(node uint64) (bool, error)
 	// Resume continues a paused process (SIGCONT).
 	Resume(ctx context.Context, node uint64) error
-	// HandOver asks the node, which must be the leader, to transfer leadership. It returns the new leader.
-	HandOver(ctx context.Context, node uint64) (to uint64, err error)
+	// TransferLeadership asks the node, which must be the leader, to transfer leadership. It returns the new leader.
+	TransferLeadership(ctx context.Context, node uint64) (to uint64, err error)
 	// AwaitCaughtUp waits for a leader, reads its commit index, and waits until all nodes have applied that index.
 	AwaitCaughtUp(ctx context.Context) error
 	// BreakDisk delays or blocks each fsync of the node's log, until HealDisk or until the process exits.

@@ -24,7 +24,7 @@ func (f *leaderTransfer) Inject(ctx context.Context, c Cluster) (Injection, erro
 	ctx, cancel := context.WithTimeout(ctx, handOverWithin)
 	defer cancel()
 	commanded := c.Now()
-	to, err := c.HandOver(ctx, f.node)
+	to, err := c.TransferLeadership(ctx, f.node)
 	if err != nil {
 		return Injection{}, err
 	}

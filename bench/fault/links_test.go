@@ -30,7 +30,8 @@ func TestLinkFaults(t *testing.T) {
 		{faultkind.LeaderIsolateRecv, 3, map[uint64][]LinkCut{2: {{Receive: true}}}},
 		{faultkind.PartialPartition, 3, map[uint64][]LinkCut{2: cutsTo(1)}},
 		{faultkind.Bridge, 3, map[uint64][]LinkCut{2: cutsTo(1)}},
-		{faultkind.Bridge, 5, map[uint64][]LinkCut{2: cutsTo(3, 4), 1: cutsTo(3, 4)}}, // node 5 bridges the groups {1, 2} and {3, 4}
+		// Node 5 bridges the groups {1, 2} and {3, 4}.
+		{faultkind.Bridge, 5, map[uint64][]LinkCut{2: cutsTo(3, 4), 1: cutsTo(3, 4)}},
 		{faultkind.Flapping, 3, map[uint64][]LinkCut{2: {{
 			Send:    true,
 			Receive: true,

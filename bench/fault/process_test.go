@@ -67,7 +67,7 @@ func (s *fakeCluster) Stop(_ context.Context, node uint64) (commandTime, exitTim
 	return commandTime, s.Now(), nil
 }
 
-func (s *fakeCluster) HandOver(_ context.Context, node uint64) (uint64, error) {
+func (s *fakeCluster) TransferLeadership(_ context.Context, node uint64) (uint64, error) {
 	if node != s.leader {
 		return 0, errors.New("the node is not the leader")
 	}

@@ -9,7 +9,7 @@ const (
 	EventFollower          = "follower"
 	EventDiskStall         = "disk_stall"
 	EventDiskFull          = "disk_full"
-	EventDiskRoom          = "disk_room"
+	EventDiskSpace         = "disk_room"
 	EventConfig            = "config"
 	EventTransfer          = "transfer"
 	EventCompacted         = "compacted"
@@ -53,7 +53,7 @@ const (
 func EventKinds() []string {
 	return []string{
 		EventPreCampaign, EventCampaign, EventLeader, EventTermCommitted, EventFollower, EventDiskStall,
-		EventDiskFull, EventDiskRoom, EventConfig, EventTransfer, EventCompacted, EventSnapshotSent,
+		EventDiskFull, EventDiskSpace, EventConfig, EventTransfer, EventCompacted, EventSnapshotSent,
 		EventSnapshotInstalled, EventPeerUp, EventPeerDown, EventSilenced, EventStart, EventStop, EventFail,
 		EventStorageFailed, EventKill, EventOrderStop, EventRestart, EventCaughtUp, EventPause,
 		EventResume, EventOrderTransfer, EventBreakDisk, EventHealDisk, EventCutLinks, EventHealLinks, EventSlow,

@@ -200,7 +200,7 @@ func abOutcomeError(outcome ab.Outcome) error {
 	case ab.Invalid:
 		return exit.Error{Code: exit.Invalid}
 	default:
-		return exit.Error{Code: exit.CannotResolve}
+		return exit.Error{Code: exit.Inconclusive}
 	}
 }
 
@@ -214,7 +214,7 @@ func (f *abFlags) exitError(err error) error {
 	switch {
 	case code == exit.Threshold:
 		return exit.Error{Code: bisectBad}
-	case code == exit.CannotResolve || code == exit.Invalid:
+	case code == exit.Inconclusive || code == exit.Invalid:
 		return exit.Error{Code: bisectSkip}
 	case isArm && failed.Arm == ab.New:
 		return exit.Error{Code: bisectSkip, Err: err}

@@ -52,7 +52,7 @@ Give the network with --rtt, or measure it with --to. Host pauses are an assumpt
 	flags.StringSliceVar(&f.to, "to", nil, "measure the round-trip time to these hosts (HOST:PORT) with TCP handshakes")
 	flags.DurationVar(&f.options.Sync, "fsync-latency", time.Millisecond,
 		"latency of a write and its fsync on the nodes' disks")
-	flags.Float64Var(&f.options.Needless, "spurious-per-day", 1, "acceptable number of spurious elections per day")
+	flags.Float64Var(&f.options.SpuriousPerDay, "spurious-per-day", 1, "acceptable number of spurious elections per day")
 	flags.StringVar(&f.pauses, "pauses", "quiet",
 		"host pauses: quiet, busy, or a `list` of LENGTH/INTERVAL such as 50ms/1m,200ms/1h")
 	flags.DurationVar(&f.measurePauses, "measure-pauses", 0,

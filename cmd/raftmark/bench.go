@@ -192,7 +192,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 // severity ranks exit codes. A command that runs several scenarios returns the code with the highest rank.
 func severity(code exit.Code) int {
 	order := []exit.Code{
-		exit.OK, exit.CannotResolve, exit.Threshold, exit.Invalid, exit.UsageError, exit.RunError, exit.Interrupted,
+		exit.OK, exit.Inconclusive, exit.Threshold, exit.Invalid, exit.UsageError, exit.RunError, exit.Interrupted,
 		exit.Unsafe,
 	}
 	for i, c := range order {
@@ -349,7 +349,7 @@ func verdictError(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Thresh
 	case failed:
 		return exit.Error{Code: exit.Threshold, Err: errors.New("a threshold failed")}
 	case inconclusive:
-		return exit.Error{Code: exit.CannotResolve, Err: errors.New("a threshold is inconclusive")}
+		return exit.Error{Code: exit.Inconclusive, Err: errors.New("a threshold is inconclusive")}
 	}
 
 	return nil

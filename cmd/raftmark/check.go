@@ -210,7 +210,7 @@ func exitOf(v check.Verdict) error {
 	case check.VerdictViolation:
 		return exit.Error{Code: exit.Unsafe}
 	case check.VerdictUnknown:
-		return exit.Error{Code: exit.CannotResolve}
+		return exit.Error{Code: exit.Inconclusive}
 	case check.VerdictOK:
 	}
 	return nil

@@ -40,7 +40,7 @@ func (f *checkFlags) runDir(w io.Writer, dir string) error {
 
 	if _, err := os.Stat(filepath.Join(dir, result.ManifestFile)); err == nil && historyDir == dir {
 		return exit.Error{
-			Code: exit.CannotResolve,
+			Code: exit.Inconclusive,
 			Err: fmt.Errorf("%s: the histories of this result were not published, "+
 				"or no run was completed, so its safety checks cannot be repeated", dir),
 		}

@@ -21,7 +21,7 @@ func TestCheckReportsUnpublishedHistories(t *testing.T) {
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
 		t.Fatal(err)
 	}
-	wantRun(t, int(exit.CannotResolve), "were not published", "check", dir)
+	wantRun(t, int(exit.Inconclusive), "were not published", "check", dir)
 }
 
 // Client histories that were published and compressed (--pack) give the same verdict as the originals.

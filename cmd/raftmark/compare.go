@@ -229,7 +229,7 @@ func gateError(gate versus.Gate, lines []string, cmd *cobra.Command) error {
 	case versus.GateFailed:
 		return exit.Error{Code: exit.Threshold, Err: errors.New("a limit failed")}
 	case versus.GateUnknown:
-		return exit.Error{Code: exit.CannotResolve, Err: errors.New("a limit is inconclusive: it neither passed nor failed")}
+		return exit.Error{Code: exit.Inconclusive, Err: errors.New("a limit is inconclusive: it neither passed nor failed")}
 	default:
 		return nil
 	}

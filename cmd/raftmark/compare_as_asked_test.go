@@ -59,14 +59,14 @@ func TestStoredResultThatMissedItsRequestPassesNoGate(t *testing.T) {
 		config  map[string]any
 		want    exit.Code
 	}{
-		"tmpfs":              {tmpfs, finding.StorageUnstable, nil, exit.CannotResolve},
-		"tmpfs, no warning":  {tmpfs, "", nil, exit.CannotResolve},
+		"tmpfs":              {tmpfs, finding.StorageUnstable, nil, exit.Inconclusive},
+		"tmpfs, no warning":  {tmpfs, "", nil, exit.Inconclusive},
 		"tmpfs, asked for":   {tmpfs, finding.StorageUnstable, map[string]any{"allow_volatile": true}, exit.OK},
 		"suspicious storage": {resulttest.Options{Storage: result.StorageSuspicious}, finding.StorageUnstable, nil, exit.OK},
-		"link":               {resulttest.Options{}, finding.LinkIgnored, nil, exit.CannotResolve},
-		"sync delay":         {resulttest.Options{}, finding.SyncDelayIgnored, nil, exit.CannotResolve},
-		"misses":             {resulttest.Options{}, finding.ReadsMissed, nil, exit.CannotResolve},
-		"leader kill":        {resulttest.Options{}, finding.LeaderUnknown, nil, exit.CannotResolve},
+		"link":               {resulttest.Options{}, finding.LinkIgnored, nil, exit.Inconclusive},
+		"sync delay":         {resulttest.Options{}, finding.SyncDelayIgnored, nil, exit.Inconclusive},
+		"misses":             {resulttest.Options{}, finding.ReadsMissed, nil, exit.Inconclusive},
+		"leader kill":        {resulttest.Options{}, finding.LeaderUnknown, nil, exit.Inconclusive},
 		"power loss":         {resulttest.Options{Kind: "power-loss"}, finding.LeaderUnknown, nil, exit.OK},
 	} {
 		dir := storedWithWarning(t, c.options, c.code, c.config)
@@ -88,12 +88,12 @@ func TestNumberThatMayBeTooGoodPassesNoGate(t *testing.T) {
 		want      exit.Code
 	}{
 		{stalled, "--threshold=response.p50<9s", exit.OK},
-		{stalled, "--threshold=response.p99<9s", exit.CannotResolve},
+		{stalled, "--threshold=response.p99<9s", exit.Inconclusive},
 		{stalled, "--threshold=response.p99<1us", exit.Threshold},
 		{stalled, "--max-regression=response.p50=900%", exit.OK},
 		{moved, "--threshold=outage<9s", exit.OK},
-		{moved, "--threshold=response.p50<9s", exit.CannotResolve},
-		{moved, "--max-regression=response.p50=900%", exit.CannotResolve},
+		{moved, "--threshold=response.p50<9s", exit.Inconclusive},
+		{moved, "--max-regression=response.p50=900%", exit.Inconclusive},
 	} {
 		if code, stdout, stderr := runInProcess(t.Context(), "compare", base, c.dir, c.gate); code != int(c.want) {
 			t.Errorf("%s: got exit code %d, want %d: %s%s", c.gate, code, c.want, stdout, stderr)

@@ -47,10 +47,10 @@ func TestCompareExitCodes(t *testing.T) {
 		{[]string{dir, dir, "--max-regression", "0%"}, exit.OK, "is the same measurement as the base"},
 		{[]string{dir, dir, "-o", reportDir}, exit.OK, "index.html"},
 		{[]string{dir, repeatDir, "--max-regression", outageLimitPrefix + "900%"}, exit.OK, "quic"},
-		{[]string{dir, repeatDir, "--max-regression", outageLimitPrefix + "0%"}, exit.CannotResolve,
+		{[]string{dir, repeatDir, "--max-regression", outageLimitPrefix + "0%"}, exit.Inconclusive,
 			"a limit is inconclusive"},
 		{[]string{dir, dir, "--threshold", "outage.p50<1ms"}, exit.Threshold, "failed with"},
-		{[]string{dir, dir, "--threshold", "outage.p99<9s"}, exit.CannotResolve, "too small"},
+		{[]string{dir, dir, "--threshold", "outage.p99<9s"}, exit.Inconclusive, "too small"},
 		{[]string{dir, dir, "--max-regression", "outtage=5%"}, exit.UsageError, "no such metric"},
 		{[]string{dir, dir, "--max-regression", "much"}, exit.UsageError, "10%"},
 		{[]string{dir, dir, "--equivalence-margin", "2"}, exit.UsageError, "threshold = 2"},
@@ -93,7 +93,7 @@ func TestCompareDetectsKnownRegression(t *testing.T) {
 	}
 
 	const limit = "outage after leader-kill=10%"
-	for newDir, want := range map[string]exit.Code{slowerDir: exit.Threshold, repeatDir: exit.CannotResolve} {
+	for newDir, want := range map[string]exit.Code{slowerDir: exit.Threshold, repeatDir: exit.Inconclusive} {
 		var stdout, stderr bytes.Buffer
 		got := run(t.Context(), []string{"compare", baseDir, newDir, "--max-regression", limit}, &stdout, &stderr)
 		if got != int(want) {

@@ -52,7 +52,7 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 			func(t *testing.T) int {
 				return exitCodeOf(t.Context(), "compare", resultDir, resultDir, "--threshold", "outage.p50<1ms")
 			}},
-		{exit.CannotResolve, "a threshold or regression limit is inconclusive",
+		{exit.Inconclusive, "a threshold or regression limit is inconclusive",
 			"`compare --threshold 'outage.p99<9s'` with 8 trials",
 			func(t *testing.T) int {
 				return exitCodeOf(t.Context(), "compare", resultDir, resultDir, "--threshold", "outage.p99<9s")

@@ -110,7 +110,7 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 		}
 	}
 	if err == nil && refused {
-		err = exit.Error{Code: exit.CannotResolve}
+		err = exit.Error{Code: exit.Inconclusive}
 	}
 
 	return err

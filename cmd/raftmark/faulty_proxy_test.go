@@ -240,7 +240,7 @@ func corruptHistories(t *testing.T, historyDir string) {
 	}
 
 	logs := read("logs.csv")
-	wantRun(t, int(exit.CannotResolve), "verdict: unknown", "check", "--max-ops", "5", historyDir)
+	wantRun(t, int(exit.Inconclusive), "verdict: unknown", "check", "--max-ops", "5", historyDir)
 	if err := os.Remove(filepath.Join(historyDir, "SHA256SUMS")); err != nil {
 		t.Fatal(err)
 	}
@@ -252,9 +252,9 @@ func corruptHistories(t *testing.T, historyDir string) {
 	write("logs.csv", strings.Join(append(lines[:3:3], strings.Join(lastRow, ",")), ""))
 	wantRun(t, int(exit.Unsafe), "hold different entries", "check", historyDir)
 	write("logs.csv", strings.Join(lines[:3], ""))
-	wantRun(t, int(exit.CannotResolve), "2 of 3 nodes answered", "check", historyDir)
+	wantRun(t, int(exit.Inconclusive), "2 of 3 nodes answered", "check", historyDir)
 	if err := os.Remove(filepath.Join(historyDir, "logs.csv")); err != nil {
 		t.Fatal(err)
 	}
-	wantRun(t, int(exit.CannotResolve), "has the logs of 0 of 1 runs", "check", "--json", historyDir)
+	wantRun(t, int(exit.Inconclusive), "has the logs of 0 of 1 runs", "check", "--json", historyDir)
 }

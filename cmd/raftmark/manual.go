@@ -37,7 +37,7 @@ func exitCodes() []exitCode {
 		{exit.RunError, "the command failed while it ran"},
 		{exit.UsageError, "usage or configuration error"},
 		{exit.Threshold, "a threshold, a regression limit or a verification failed"},
-		{exit.CannotResolve, "a threshold, a regression limit or a safety check is inconclusive"},
+		{exit.Inconclusive, "a threshold, a regression limit or a safety check is inconclusive"},
 		{exit.Invalid, "the measurement is invalid or not fully verified, or the system was overloaded"},
 		{exit.Unsafe, "safety violation, such as a lost write or a history that is not linearizable"},
 		{exit.Storage, "a node exited because its disk failed (EX_IOERR); its log has the cause"},

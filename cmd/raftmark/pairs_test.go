@@ -214,7 +214,7 @@ func (c *combination) check() {
 	}
 
 	need.Cluster(c.T)
-	measured := []exit.Code{exit.OK, exit.CannotResolve, exit.Invalid} // the host may be busy
+	measured := []exit.Code{exit.OK, exit.Inconclusive, exit.Invalid} // the host may be busy
 	if v[featureRounds] == "interrupt" {
 		out, _ = c.run("round 1:", append(args, "-o", "one"), exit.Interrupted, exit.Invalid)
 	} else {

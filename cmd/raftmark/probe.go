@@ -118,7 +118,7 @@ func (f *probeFlags) run(cmd *cobra.Command) error {
 func probeError(err error) error {
 	switch {
 	case errors.Is(err, probe.ErrCannotDelay):
-		return exit.Error{Code: exit.CannotResolve, Err: exit.OneLine(err)}
+		return exit.Error{Code: exit.Inconclusive, Err: exit.OneLine(err)}
 	case errors.Is(err, probe.ErrUnstable):
 		return exit.Error{Code: exit.Invalid, Err: exit.OneLine(err)}
 	}

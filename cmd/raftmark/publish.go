@@ -126,12 +126,12 @@ func (f *publishFlags) run(cmd *cobra.Command, args []string) error {
 		cmd.PrintErrf("warning: %s\n", warning)
 	}
 
-	for _, problem := range p.Damaged {
+	for _, problem := range p.Corrupt {
 		cmd.Printf("CORRUPT %s\n", problem)
 	}
 	cmd.Printf("site: %s (results: %d)\n", p.Page, p.Results)
-	if len(p.Damaged) > 0 {
-		return exit.Error{Code: exit.Threshold, Err: fmt.Errorf("corrupt results in the site: %d", len(p.Damaged))}
+	if len(p.Corrupt) > 0 {
+		return exit.Error{Code: exit.Threshold, Err: fmt.Errorf("corrupt results in the site: %d", len(p.Corrupt))}
 	}
 	return nil
 }

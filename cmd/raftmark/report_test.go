@@ -80,6 +80,6 @@ func TestUnverifiedResultKeepsItsLatencyButPassesNoGate(t *testing.T) {
 
 	wantRun(t, int(exit.Invalid), "not fully verified", "report", dir)
 	wantRun(t, int(exit.OK), "p50", "compare", dir, dir)
-	wantRun(t, int(exit.CannotResolve), "inconclusive", "compare", dir, dir, "--max-regression", "10%")
-	wantRun(t, int(exit.CannotResolve), "inconclusive", "compare", dir, dir, "--threshold", "response.p50<9s")
+	wantRun(t, int(exit.Inconclusive), "inconclusive", "compare", dir, dir, "--max-regression", "10%")
+	wantRun(t, int(exit.Inconclusive), "inconclusive", "compare", dir, dir, "--threshold", "response.p50<9s")
 }

@@ -11,15 +11,15 @@ type Code int
 
 // The exit codes.
 const (
-	OK            Code = 0
-	RunError      Code = 1
-	UsageError    Code = 2
-	Threshold     Code = 3
-	CannotResolve Code = 4
-	Invalid       Code = 5
-	Unsafe        Code = 6
-	Storage       Code = 74 // EX_IOERR of sysexits.h
-	Interrupted   Code = 130
+	OK           Code = 0
+	RunError     Code = 1
+	UsageError   Code = 2
+	Threshold    Code = 3
+	Inconclusive Code = 4
+	Invalid      Code = 5
+	Unsafe       Code = 6
+	Storage      Code = 74 // EX_IOERR of sysexits.h
+	Interrupted  Code = 130
 )
 
 // Error is an error with an exit code. A nil Err means that the message has already been printed.

@@ -16,9 +16,9 @@ const (
 // Fate is the delivery status of a message.
 type Fate uint8
 
-// The delivery statuses. A message that is still in flight when the run ends remains UnderWay.
+// The delivery statuses. A message that is still in flight when the run ends remains InFlight.
 const (
-	UnderWay Fate = iota
+	InFlight Fate = iota
 	Received
 	Lost
 )
@@ -139,7 +139,7 @@ func (r *Recorder) Copy(id int) int {
 	}
 	again := r.record.Messages[id-1]
 	again.Copy = true
-	again.Fate = UnderWay
+	again.Fate = InFlight
 	again.Ended = 0
 	return r.add(again)
 }

@@ -204,7 +204,7 @@ func (t estimateDropper) Start(deliver func(raft.Message), peer func(raft.NodeID
 }
 
 // The snapshot has about 5500 bytes. The follower needs disk space for both the snapshot file and the restored state,
-// but has only 8000 bytes. Replica.Room returns an error while a node lacks disk space.
+// but has only 8000 bytes. Replica.CheckSpace returns an error while a node lacks disk space.
 func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 	need.FullSuite(t)
 	for _, hasEstimate := range []bool{true, false} {
@@ -221,25 +221,25 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 				})
 
 				c.await("the follower refuses the snapshot",
-					func() bool { return errors.Is(restarted.Room(), replica.ErrDiskFull) })
+					func() bool { return errors.Is(restarted.CheckSpace(), replica.ErrDiskFull) })
 				c.awaitSnapshotReleased(leader)
 				time.Sleep(20 * time.Second)
 				m := restarted.Metrics()
-				if m.SnapshotsInstalled > 0 || restarted.Room() == nil || c.snapshotBytes(id) > 0 ||
+				if m.SnapshotsInstalled > 0 || restarted.CheckSpace() == nil || c.snapshotBytes(id) > 0 ||
 					hasEstimate != (m.SnapshotBytesReceived == 0) || leader.Metrics().SnapshotsCreated != 1 {
 					c.t.Errorf(
 						"got %d snapshots created, want 1; %d installed, want 0; %d bytes received; %d on disk, want 0; Room() = %v",
 						leader.Metrics().SnapshotsCreated, m.SnapshotsInstalled, m.SnapshotBytesReceived, c.snapshotBytes(id),
-						restarted.Room())
+						restarted.CheckSpace())
 				}
 
 				c.await("the leader offers another snapshot", func() bool { return leader.Metrics().SnapshotsCreated > 1 })
 				capacity.Store(math.MaxInt32)
 				start := time.Now()
 				c.awaitApplied(500)
-				if restarted.Room() != nil || time.Since(start) > 10*time.Second {
+				if restarted.CheckSpace() != nil || time.Since(start) > 10*time.Second {
 					c.t.Errorf("got a catch-up time of %v after space was freed, want at most 10s; got Room() = %v, want nil",
-						time.Since(start), restarted.Room())
+						time.Since(start), restarted.CheckSpace())
 				}
 			})
 		})

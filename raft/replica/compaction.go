@@ -48,7 +48,7 @@ func (r *Replica) Compact(ctx context.Context) error {
 }
 
 func (r *Replica) compactNow(ctx context.Context, c *compaction) error {
-	if why := r.Room(); errors.Is(why, errNoInodes) {
+	if why := r.CheckSpace(); errors.Is(why, errNoInodes) {
 		return fmt.Errorf("compact the log: %w", why)
 	}
 

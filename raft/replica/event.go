@@ -22,8 +22,8 @@ const (
 	EventDiskStall EventKind = "disk_stall"
 	// EventDiskFull: the disk is full or the log has reached Options.LogBytesMax, so the node rejects commands.
 	EventDiskFull EventKind = "disk_full"
-	// EventDiskRoom: space is available again.
-	EventDiskRoom EventKind = "disk_room"
+	// EventDiskSpace: space is available again.
+	EventDiskSpace EventKind = "disk_room"
 	// EventConfig: a new Configuration took effect, after an append, a truncation, a snapshot or startup.
 	// ConfigurationIndex is the index of its entry.
 	EventConfig EventKind = "config"

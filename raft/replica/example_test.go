@@ -205,7 +205,7 @@ func Example_refuseWipedPeers() {
 		log.Fatal(err)
 	}
 
-	own := claim.Life()
+	own := claim.IncarnationID()
 	network, err := tcp.New(transport.Options{
 		Self:        1,
 		Cluster:     "example",
@@ -214,8 +214,9 @@ func Example_refuseWipedPeers() {
 		Incarnation: own.Incarnation,
 		Nonce:       own.Nonce,
 		Previous:    own.Previous,
-		Admit: func(peer transport.Greeting) error {
-			announced := storage.Life{Disk: peer.Disk, Incarnation: peer.Incarnation, Nonce: peer.Nonce, Previous: peer.Previous}
+		Admit: func(peer transport.Handshake) error {
+			announced := storage.IncarnationID{Disk: peer.Disk, Incarnation: peer.Incarnation, Nonce: peer.Nonce,
+				Previous: peer.Previous}
 			return knownPeers.Admit(peer.Node, announced, !peer.Proposed) // a proposed connection must not be recorded
 		},
 	})

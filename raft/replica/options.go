@@ -38,7 +38,7 @@ type Options struct {
 	EncodeSnapshot func(out io.Writer, s raft.Snapshot, stream func(write func([]byte) error) error) error
 	// SpareDiskBytes, if not nil, returns how many bytes a snapshot may still write before disk space is low
 	// ([Replica.SetDisk]). It is called for each chunk. A follower rejects a snapshot that does not fit, and
-	// [Replica.Room] reports that. Default: no limit.
+	// [Replica.CheckSpace] reports that. Default: no limit.
 	SpareDiskBytes func() uint64
 	// FreesSpace, if not nil, reports whether a command deletes data. Such commands are accepted on a full disk, as long
 	// as an eighth of the disk reserve is free. Default: a full disk rejects all commands.

@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Stop shuts the replica down gracefully. It first tries to transfer leadership, as [Replica.HandOver] does, until ctx
-// is done.
+// Stop shuts the replica down gracefully. It first tries to transfer leadership, as [Replica.TransferLeadership] does,
+// until ctx is done.
 func (r *Replica) Stop(ctx context.Context) error {
-	if err := r.HandOver(ctx); err != nil {
+	if err := r.TransferLeadership(ctx); err != nil {
 		r.logger.Info("leadership transfer failed; stopping anyway", "err", err)
 	}
 	return r.Halt()

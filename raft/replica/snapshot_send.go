@@ -72,7 +72,7 @@ func (s *snapshotSender) begin(want *raft.ReadChunk) (raft.Snapshot, error) {
 	if !s.stillWanted(want) {
 		return raft.Snapshot{}, errNotWanted
 	}
-	if why := s.Room(); why != nil && s.encode == nil {
+	if why := s.CheckSpace(); why != nil && s.encode == nil {
 		return raft.Snapshot{}, why
 	}
 
@@ -103,7 +103,7 @@ func (s *snapshotSender) createFile(view raft.View, name raft.Snapshot) error {
 			if s.stopping() || s.snapshots.stores.Load() > 0 {
 				return errNotWanted
 			}
-			if why := s.Room(); why != nil {
+			if why := s.CheckSpace(); why != nil {
 				return why
 			}
 

@@ -74,9 +74,9 @@ func (r *Replica) SetDisk(d Disk) {
 	r.inbox.post(func(w *work) { w.disk = &d })
 }
 
-// Room returns nil if this server has space for commands. Otherwise the error wraps ErrDiskFull and gives the cause: a
-// full disk, an exhausted log budget, or no space for a snapshot that the server needs.
-func (r *Replica) Room() error {
+// CheckSpace returns nil if this server has space for commands. Otherwise the error wraps ErrDiskFull and gives the
+// cause: a full disk, an exhausted log budget, or no space for a snapshot that the server needs.
+func (r *Replica) CheckSpace() error {
 	if why := r.noSpace.Load(); why != nil {
 		return *why
 	}
@@ -135,7 +135,7 @@ func (l *loop) reportDiskSpace(has bool) {
 	s.refusal = s.localErr
 	s.refused = 0
 	if has {
-		l.report(Event{Kind: EventDiskRoom, Term: l.core.Term()})
+		l.report(Event{Kind: EventDiskSpace, Term: l.core.Term()})
 		return
 	}
 

@@ -15,7 +15,7 @@ import (
 
 // These functions return disk states. The reserve is the free space that a node tries to keep. Free space is slightly
 // below the reserve (lowDisk), near zero (almostFullDisk), or far above the reserve (ampleDisk). A node treats the
-// first two states as a full disk, and Replica.Room then returns an error.
+// first two states as a full disk, and Replica.CheckSpace then returns an error.
 func lowDisk() replica.Disk        { return replica.Disk{Low: true, FreeBytes: 900, ReserveBytes: 1000} }
 func almostFullDisk() replica.Disk { return replica.Disk{Low: true, FreeBytes: 10, ReserveBytes: 1000} }
 func ampleDisk() replica.Disk      { return replica.Disk{FreeBytes: 5000, ReserveBytes: 1000} }
@@ -48,7 +48,7 @@ func TestLeaderWithFullDiskTransfersLeadershipAndRecovers(t *testing.T) {
 		c.remove(id)
 		newLeader := c.currentLeader()
 		c.nodes[id] = leader
-		if newLeader == nil || len(leader.events.ofKind(replica.EventDiskFull)) != 1 || leader.Room() == nil {
+		if newLeader == nil || len(leader.events.ofKind(replica.EventDiskFull)) != 1 || leader.CheckSpace() == nil {
 			t.Fatalf("after two thirds of an election timeout: got the events %v, want one disk-full event and a new leader",
 				leader.events.list)
 		}
@@ -63,7 +63,7 @@ func TestLeaderWithFullDiskTransfersLeadershipAndRecovers(t *testing.T) {
 
 		leader.SetDisk(ampleDisk())
 		c.awaitApplied(51)
-		if len(leader.events.ofKind(replica.EventDiskRoom)) != 1 || leader.Room() != nil {
+		if len(leader.events.ofKind(replica.EventDiskSpace)) != 1 || leader.CheckSpace() != nil {
 			t.Errorf("after space was freed: got the events %v, want one EventDiskRoom and Room() = nil", leader.events.list)
 		}
 	})
@@ -170,8 +170,8 @@ func TestLeaderRefusesWritesIfFollowerDisksAreFull(t *testing.T) {
 		}
 		waitForHeartbeats()
 		c.wantDiskFull(leader)
-		if leader.Room() != nil {
-			t.Errorf("the leader has space, but Room() = %v", leader.Room())
+		if leader.CheckSpace() != nil {
+			t.Errorf("the leader has space, but Room() = %v", leader.CheckSpace())
 		}
 		_, follower := c.follower()
 		follower.SetDisk(ampleDisk())

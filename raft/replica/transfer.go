@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// transferWait is a pending Transfer or HandOver call.
+// transferWait is a pending Transfer or TransferLeadership call.
 type transferWait struct {
 	to   raft.NodeID // target, or None for any voter
 	term raft.Term   // term in which the transfer started
@@ -36,11 +36,12 @@ func (r *Replica) Transfer(ctx context.Context, to raft.NodeID) error {
 	return r.await(ctx, w.done)
 }
 
-// HandOver transfers leadership to a voter that the core picks, and waits until that voter is the leader. This node can
-// then stop without the cluster waiting for an election timeout. HandOver returns nil immediately if this node is not
-// the leader or is the only voter. If a transfer is already in progress, HandOver waits for it. The errors are those of
-// Transfer. Give ctx a deadline, because a partitioned leader may wait indefinitely.
-func (r *Replica) HandOver(ctx context.Context) error {
+// TransferLeadership transfers leadership to a voter that the core picks, and waits until that voter is the leader.
+// This node can then stop without the cluster waiting for an election timeout. TransferLeadership returns nil
+// immediately if this node is not the leader or is the only voter. If a transfer is already in progress,
+// TransferLeadership waits for it. The errors are those of Transfer. Give ctx a deadline, because a partitioned leader
+// may wait indefinitely.
+func (r *Replica) TransferLeadership(ctx context.Context) error {
 	w := &transferWait{to: raft.None, done: make(chan error, 1)}
 	if stopped := r.command(func(l *loop) { l.beginTransfer(w) }); stopped != nil {
 		return stopped

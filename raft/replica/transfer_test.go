@@ -124,24 +124,25 @@ func TestStopTransfersLeadership(t *testing.T) {
 	})
 }
 
-// HandOver transfers leadership away if the node is the leader and another voter exists. Otherwise it does nothing.
-func TestHandOver(t *testing.T) {
+// TransferLeadership transfers leadership away if the node is the leader and another voter exists. Otherwise it does
+// nothing.
+func TestTransferLeadership(t *testing.T) {
 	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		ctx := context.Background()
 		id, leader := c.leader()
 		_, follower := c.follower()
-		if err := follower.HandOver(ctx); err != nil {
-			t.Errorf("HandOver on a follower: got %v, want nil", err)
+		if err := follower.TransferLeadership(ctx); err != nil {
+			t.Errorf("TransferLeadership on a follower: got %v, want nil", err)
 		}
 		if currentLeader := c.currentLeader(); currentLeader != leader {
-			t.Error("HandOver on a follower changed the leader")
+			t.Error("TransferLeadership on a follower changed the leader")
 		}
 
 		transferResult := make(chan error, 1)
 		go func() { transferResult <- leader.Transfer(ctx, id%3+1) }()
 		synctest.Wait() // the transfer has started, and is waiting for an fsync
-		if err := errors.Join(leader.HandOver(ctx), <-transferResult); err != nil {
-			t.Errorf("HandOver on the leader during a transfer: got %v, want nil", err)
+		if err := errors.Join(leader.TransferLeadership(ctx), <-transferResult); err != nil {
+			t.Errorf("TransferLeadership on the leader during a transfer: got %v, want nil", err)
 		}
 		if currentLeader := c.currentLeader(); currentLeader != c.nodes[id%3+1] {
 			t.Error("the transfer target is not the leader")
@@ -149,16 +150,16 @@ func TestHandOver(t *testing.T) {
 
 		id, leader = c.leader()
 		c.setLinksUp(id, false)
-		if err := leader.HandOver(ctx); err == nil {
-			t.Error("HandOver on an isolated leader: got nil, want an error")
+		if err := leader.TransferLeadership(ctx); err == nil {
+			t.Error("TransferLeadership on an isolated leader: got nil, want an error")
 		}
 	})
 
 	withCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, soleVoter := c.leader()
 		c.changeConfig(raft.Change{Kind: raft.AddLearner, ID: 2, Address: "mem:2"})
-		if err := soleVoter.HandOver(context.Background()); err != nil {
-			t.Errorf("HandOver without another voter: got %v, want nil", err)
+		if err := soleVoter.TransferLeadership(context.Background()); err != nil {
+			t.Errorf("TransferLeadership without another voter: got %v, want nil", err)
 		}
 		c.mustPropose(soleVoter, "x")
 	})

@@ -33,7 +33,7 @@ const (
 	Transfer                     // leadership is transferred
 	Compaction                   // logs are compacted, and lagging followers get snapshots
 	Lease                        // reads are served by lease
-	Damage                       // a disk loses the end of its log, which is detected at the next start
+	Corruption                   // a disk loses the end of its log, which is detected at the next start
 	Hint                         // servers are told that their connection to a peer broke, sometimes falsely
 	Settings                     // servers restart with different, sometimes wrong, settings
 	Name                         // a leader assigns the cluster ID

@@ -28,7 +28,7 @@ type Coverage struct {
 	Starts, Crashes, CrashesAll, CrashPoints      uint64
 	Syncs, LostWrites, TornWrites                 uint64
 	Stalls, DiskErrors, Wipes, Freezes, Drifts    uint64
-	Damages, Recoveries                           uint64
+	Corruptions, Recoveries                       uint64
 	Hints, HintsFollowed, Silences                uint64
 	Fetches, Persists, Compactions, SnapshotsMade uint64
 	SnapshotsInstalled, ChunksRead, ChunksStored  uint64
@@ -77,7 +77,7 @@ func (c *Coverage) counters() []counter {
 		{"systematic crash points", &c.CrashPoints, false},
 		{"syncs", &c.Syncs, true}, {"writes lost", &c.LostWrites, true}, {"writes torn", &c.TornWrites, true},
 		{"disk stalls", &c.Stalls, true}, {"syncs failed", &c.DiskErrors, true}, {"disks lost", &c.Wipes, true},
-		{"logs corrupted", &c.Damages, true}, {"corrupt logs recovered", &c.Recoveries, true},
+		{"logs corrupted", &c.Corruptions, true}, {"corrupt logs recovered", &c.Recoveries, true},
 		{"disconnect hints", &c.Hints, true}, {"pre-votes after a hint", &c.HintsFollowed, true},
 		{"adaptive timeouts", &c.Silences, true},
 		{"freezes", &c.Freezes, true}, {"clock drifts", &c.Drifts, true},

@@ -33,7 +33,7 @@ func faults() []fault {
 		{Wipe, (*world).wipe},
 		{Freeze, (*world).freeze},
 		{Drift, (*world).drift},
-		{Damage, (*world).damage},
+		{Corruption, (*world).corruptLog},
 		{Hint, func(w *world, rng *rand.Rand) { w.disconnect(w.anyNode(rng), w.anyNode(rng)) }},
 		{Settings, (*world).restartSome},
 		{Members, (*world).change},
@@ -164,9 +164,9 @@ func (w *world) wipe(rng *rand.Rand) {
 	n.Disk.Lost = true
 }
 
-// damage crashes a server and truncates its log, but only if the other servers keep a quorum. It never truncates below
-// the applied index, or the server could not start. Term and vote survive, because they are stored twice.
-func (w *world) damage(rng *rand.Rand) {
+// corruptLog crashes a server and truncates its log, but only if the other servers keep a quorum. It never truncates
+// below the applied index, or the server could not start. Term and vote survive, because they are stored twice.
+func (w *world) corruptLog(rng *rand.Rand) {
 	n := w.victim(rng)
 	if !n.Up() || !w.canLose(n) {
 		return
@@ -182,7 +182,7 @@ func (w *world) damage(rng *rand.Rand) {
 	}
 
 	end := least + raft.Index(rng.Int64N(int64(last.Index-least)))
-	w.cov.Damages++
+	w.cov.Corruptions++
 	w.Tracef("%d  finds its log cut from %v to %d", n.ID, last, end)
 	n.Disk.LoseEnd(end)
 }

@@ -99,7 +99,7 @@ func TestPublishKeepsUserFiles(t *testing.T) {
 	p := publish(t, siteDir, site.Options{Compare: [][2]string{{"a", "b"}}}, results[1])
 	wantUserFiles(t, siteDir, userFiles...)
 	wantWarning := "kept " + filepath.Join(siteDir, "README.md")
-	if p.Results != 2 || len(p.Damaged) > 0 || !strings.Contains(strings.Join(p.Warnings, "\n"), wantWarning) {
+	if p.Results != 2 || len(p.Corrupt) > 0 || !strings.Contains(strings.Join(p.Warnings, "\n"), wantWarning) {
 		t.Errorf("got %+v, want 2 results and the warning %q", p, wantWarning)
 	}
 

@@ -39,8 +39,8 @@ type Published struct {
 	Page    string   // path of the index
 	Results int      // number of readable results
 	Added   []string // names of the new results, and of those that have more rounds now
-	// Damaged has the name and the error of each result that is no longer readable.
-	Damaged []string
+	// Corrupt has the name and the error of each result that is no longer readable.
+	Corrupt []string
 	// Warnings lists the results that cannot be traced to an exact source commit, or whose arm names may have a
 	// secret. They are still published. It also lists the user's files that were kept in place of generated ones.
 	Warnings []string
@@ -114,7 +114,7 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 
 	for _, e := range entries {
 		if e.err != nil {
-			p.Damaged = append(p.Damaged, e.name+": "+e.err.Error())
+			p.Corrupt = append(p.Corrupt, e.name+": "+e.err.Error())
 			continue
 		}
 		for _, warning := range []string{untraceable(&e.result.Manifest), secretInArm(e.result)} {
@@ -124,7 +124,7 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 		}
 	}
 
-	p.Results = len(entries) - len(p.Damaged)
+	p.Results = len(entries) - len(p.Corrupt)
 	p.Warnings = append(p.Warnings, s.kept...)
 	return p, nil
 }

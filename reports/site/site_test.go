@@ -203,7 +203,7 @@ func TestIndexMarksCorruptResult(t *testing.T) {
 	}
 
 	p := publish(t, siteDir, site.Options{})
-	if p.Results != 1 || len(p.Damaged) != 1 || !strings.Contains(p.Damaged[0], "a: summary.json") {
+	if p.Results != 1 || len(p.Corrupt) != 1 || !strings.Contains(p.Corrupt[0], "a: summary.json") {
 		t.Errorf("got %+v, want one valid and one corrupt result", p)
 	}
 

@@ -70,9 +70,9 @@ func (c *Comparison) outcome(r *Row) string {
 		return "identical"
 	case r.byFactor:
 		return fmt.Sprintf("%s, over %d times", r.Verdict, grossFactor)
-	case r.Verdict != CannotResolve && r.base.Decisive(c.sequential):
+	case r.Verdict != Inconclusive && r.base.Decisive(c.sequential):
 		return c.rule(r).Describe(r.shown(), r.unit()) + r.shown().Wider(c.sequential.Precision)
-	case r.Verdict != CannotResolve:
+	case r.Verdict != Inconclusive:
 		return c.rule(r).Describe(r.shown(), r.unit())
 	case r.needsLong && !r.mixedLoss && !r.base.Disturbed && !r.fresh.Disturbed:
 		return fmt.Sprintf("inconclusive: %s; it takes %d operations", stats.NeedsLongRun, analysis.LongRunOperations)

@@ -42,20 +42,20 @@ func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
 		gate   versus.Gate
 	}{
 		{383, versus.Worse, versus.GateFailed}, {1.0 / 383, versus.Better, versus.GateHeld},
-		{8, versus.CannotResolve, versus.GateUnknown},
+		{8, versus.Inconclusive, versus.GateUnknown},
 	} {
 		got := compare(t, versus.Options{}, gen.result(1, 1, 1), gen.result(2, 1, c.factor))
 		p50 := findRow(t, got, "transport=tcp", "response p50")
 		p99 := findRow(t, got, "transport=tcp", "response p99")
 		gate, lines := checkGate(t, got, "response.p50", .1)
-		if p50.Verdict != c.want || p99.Verdict != versus.CannotResolve || gate != c.gate {
+		if p50.Verdict != c.want || p99.Verdict != versus.Inconclusive || gate != c.gate {
 			t.Errorf("latency factor %v: got verdicts %s for p50 and %s for p99, and gate %v: %s", c.factor, p50.Verdict,
 				p99.Verdict, gate, lines)
 		}
 	}
 
 	// The latency of an overloaded result is only a lower bound, so its verdict can be Worse, but never Better.
-	for factor, want := range map[float64]versus.Verdict{383: versus.Worse, 1.0 / 383: versus.CannotResolve} {
+	for factor, want := range map[float64]versus.Verdict{383: versus.Worse, 1.0 / 383: versus.Inconclusive} {
 		candidate := gen.result(2, 1, factor)
 		candidate.Summary.Findings = []result.Finding{{Arm: "transport=tcp", Severity: result.SeverityOverload}}
 		c := compare(t, versus.Options{}, gen.result(1, 1, 1), candidate)

@@ -36,10 +36,10 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 	}{
 		"exact and equal":         {outageBounds{400, 400}, outageBounds{400, 400}, versus.Same, versus.GateHeld},
 		"exact and longer":        {outageBounds{200, 200}, outageBounds{400, 400}, versus.Worse, versus.GateFailed},
-		"equal bounds":            {outageBounds{4, 400}, outageBounds{4, 400}, versus.CannotResolve, versus.GateUnknown},
-		"longer only as a bound":  {outageBounds{200, 200}, outageBounds{4, 400}, versus.CannotResolve, versus.GateUnknown},
-		"shorter than a bound":    {outageBounds{4, 400}, outageBounds{200, 200}, versus.CannotResolve, versus.GateUnknown},
-		"no lower bound":          {outageBounds{0, 400}, outageBounds{200, 200}, versus.CannotResolve, versus.GateUnknown},
+		"equal bounds":            {outageBounds{4, 400}, outageBounds{4, 400}, versus.Inconclusive, versus.GateUnknown},
+		"longer only as a bound":  {outageBounds{200, 200}, outageBounds{4, 400}, versus.Inconclusive, versus.GateUnknown},
+		"shorter than a bound":    {outageBounds{4, 400}, outageBounds{200, 200}, versus.Inconclusive, versus.GateUnknown},
+		"no lower bound":          {outageBounds{0, 400}, outageBounds{200, 200}, versus.Inconclusive, versus.GateUnknown},
 		"above the upper bound":   {outageBounds{4, 400}, outageBounds{1000, 1200}, versus.Worse, versus.GateFailed},
 		"below the lower bound":   {outageBounds{1000, 1200}, outageBounds{4, 400}, versus.Better, versus.GateHeld},
 		"bounds within the limit": {outageBounds{375, 400}, outageBounds{375, 400}, versus.Same, versus.GateHeld},
@@ -58,7 +58,7 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 			}
 
 			row := findRow(t, comparison, fresh, "outage after leader-kill")
-			if row.Verdict != c.verdict || (c.verdict == versus.CannotResolve && (row.Low > 1 || row.High < 1)) {
+			if row.Verdict != c.verdict || (c.verdict == versus.Inconclusive && (row.Low > 1 || row.High < 1)) {
 				t.Errorf("got %q with the interval [%g, %g], want %q", row.Verdict, row.Low, row.High, c.verdict)
 			}
 			if text := wantGate(t, comparison, "outage[leader-kill]", c.gate); c.gate == versus.GateUnknown {
@@ -70,7 +70,7 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 
 			// A report's effects follow the same rule.
 			effect, ok := analysis.Ratios(r, base, fresh)(analysis.Key{Name: metric.Outage, At: faultkind.LeaderKill})
-			if !ok || (effect.Outcome == stats.Inconclusive) != (c.verdict == versus.CannotResolve) {
+			if !ok || (effect.Outcome == stats.Inconclusive) != (c.verdict == versus.Inconclusive) {
 				t.Errorf("got the effect %+v, want it to agree with %q", effect, c.verdict)
 			}
 		})

@@ -10,7 +10,7 @@
 //
 //   - [Same]: the interval lies within the equivalence margin, 10% by default.
 //   - [Better], [Worse]: the interval excludes 1, and the uncorrected interval lies beyond Options.Threshold.
-//   - [CannotResolve]: anything else. It does not mean that there is no difference.
+//   - [Inconclusive]: anything else. It does not mean that there is no difference.
 //
 // The host drifts between two results, and the runs of one result cannot reveal that. The interval is therefore widened
 // by 50% (in a latency, of the part that is not injected delay), or by 5% for counts and the metrics of faults.

@@ -78,7 +78,7 @@ func TestModeledLossIsInconclusive(t *testing.T) {
 			c := compareArms(t, versus.Options{Floor: gen.result(3, 12, 5)}, r) // CompareArms ignores the noise floor
 			gate, lines := checkGate(t, c, "response.p50", .1)
 			verdict := findRow(t, c, "transport=quic", "response p50").Verdict
-			if (verdict != versus.CannotResolve) != conclusive || (gate != versus.GateUnknown) != conclusive ||
+			if (verdict != versus.Inconclusive) != conclusive || (gate != versus.GateUnknown) != conclusive ||
 				strings.Contains(lines, "not comparable") == conclusive {
 				t.Errorf("placement %s, latency factor %v: got verdict %s and gate %v: %s", placement, factor, verdict, gate, lines)
 			}
@@ -101,7 +101,7 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 		return r
 	}
 
-	for reversed, want := range map[bool]versus.Verdict{false: versus.Worse, true: versus.CannotResolve} {
+	for reversed, want := range map[bool]versus.Verdict{false: versus.Worse, true: versus.Inconclusive} {
 		c := compareArms(t, versus.Options{}, driftingResult(1, 1, reversed))
 		if got := findRow(t, c, arm, metric); got.Verdict != want {
 			t.Errorf("reversed rounds = %v: got verdict %s with interval [%v, %v], want %s", reversed, got.Verdict, got.Low,
@@ -114,7 +114,7 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 
 	base := driftingResult(1, 1, false)
 	got := findRow(t, compare(t, versus.Options{Floor: base}, base, driftingResult(2, 1.3, false)), arm, metric)
-	if got.Verdict != versus.CannotResolve || !(got.Low < .9) {
+	if got.Verdict != versus.Inconclusive || !(got.Low < .9) {
 		t.Errorf("two results: got verdict %s with interval [%v, %v], want the wide interval of an unpaired comparison",
 			got.Verdict, got.Low, got.High)
 	}

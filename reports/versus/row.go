@@ -17,12 +17,12 @@ import (
 // Verdict is the outcome for one metric.
 type Verdict string
 
-// The verdicts. Reports print Same as "equivalent" and CannotResolve as "inconclusive".
+// The verdicts. Reports print Same as "equivalent" and Inconclusive as "inconclusive".
 const (
-	Better        Verdict = "better"
-	Worse         Verdict = "worse"
-	Same          Verdict = "the same"
-	CannotResolve Verdict = "cannot resolve"
+	Better       Verdict = "better"
+	Worse        Verdict = "worse"
+	Same         Verdict = "the same"
+	Inconclusive Verdict = "cannot resolve"
 )
 
 // Row compares one metric of one arm. Lower values are always better. Times are in milliseconds for faults, and
@@ -64,10 +64,10 @@ type Row struct {
 const grossFactor = 10
 
 // gross returns Worse or Better if all values of one side exceed all values of the other side by more than a factor of
-// grossFactor*(1+allowed), where allowed is at least the drift. Otherwise it returns CannotResolve.
+// grossFactor*(1+allowed), where allowed is at least the drift. Otherwise it returns Inconclusive.
 func (r *Row) gross(allowed float64) Verdict {
 	if !r.base.Definition().Robust || r.size() == 0 || r.BaseMissing != r.NewMissing {
-		return CannotResolve
+		return Inconclusive
 	}
 	allowed = max(allowed, r.drift)
 	switch a, b := r.groups(); {
@@ -77,7 +77,7 @@ func (r *Row) gross(allowed float64) Verdict {
 	case !b.LowerBound && slices.Min(a.Values) > grossFactor*(1+allowed)*slices.Max(b.Values):
 		return Better
 	}
-	return CannotResolve
+	return Inconclusive
 }
 
 // byLoad strips the batch size from the load levels, because the batch size is a setting of the arm.
@@ -150,7 +150,7 @@ func (r *Row) decide(rule stats.Rule) {
 		r.High = math.NaN()
 	}
 
-	switch r.Verdict = CannotResolve; {
+	switch r.Verdict = Inconclusive; {
 	case r.identical:
 		r.Verdict = Same
 		r.Low = 1
@@ -162,7 +162,7 @@ func (r *Row) decide(rule stats.Rule) {
 		r.Verdict = Verdict(c.Outcome)
 	case c.Outcome == stats.Equivalent:
 		r.Verdict = Same
-	case r.gross(rule.Noise) != CannotResolve:
+	case r.gross(rule.Noise) != Inconclusive:
 		r.Verdict = r.gross(rule.Noise)
 		r.byFactor = true
 	case c.MoreRuns > 0:
@@ -173,7 +173,7 @@ func (r *Row) decide(rule stats.Rule) {
 // shown returns the row's comparison for display, with throughput converted back to a rate.
 func (r *Row) shown() stats.Comparison {
 	c := stats.Comparison{Ratio: r.Ratio, Low: r.Low, High: r.High, MoreRuns: max(0, r.Needed-r.size())}
-	c.Outcome = cmp.Or(map[Verdict]stats.Outcome{Same: stats.Equivalent, CannotResolve: stats.Inconclusive}[r.Verdict],
+	c.Outcome = cmp.Or(map[Verdict]stats.Outcome{Same: stats.Equivalent, Inconclusive: stats.Inconclusive}[r.Verdict],
 		stats.Outcome(r.Verdict))
 	if r.base.HigherIsBetter() {
 		c.Ratio, c.Low, c.High = 1/r.Ratio, 1/r.High, 1/r.Low

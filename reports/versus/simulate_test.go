@@ -109,7 +109,7 @@ func TestTrueShiftIsDetected(t *testing.T) {
 			case versus.Better:
 				t.Errorf("%d runs: an increase in latency got the verdict %s", c.runs, got.Verdict)
 			}
-			if c.runs == 5 && got.Verdict == versus.CannotResolve && got.Needed > 0 && got.Needed < 6 {
+			if c.runs == 5 && got.Verdict == versus.Inconclusive && got.Needed > 0 && got.Needed < 6 {
 				t.Errorf("5 runs: got a suggested sample size of %d, want at least 6", got.Needed)
 			}
 		}

@@ -26,10 +26,10 @@ const sharedRounds = "Base and new cover only the rounds that both arms share, w
 
 // Table returns a row for each metric of each arm.
 func (c *Comparison) Table() *table.Table {
-	t := format.Table("Geometric means of runs or trials, and their change. A report pools the operations instead, so its "+
-		"latencies can differ. The confidence intervals (CI) are corrected for "+
-		"multiple comparisons, and include the drift.",
-		1, "arm", "metric", "n", "base", "new", "change", "95% CI", "drift", "outcome")
+	const caption = "Geometric means of runs or trials, and their change. A report pools the operations instead, so " +
+		"its latencies can differ. The confidence intervals (CI) are corrected for multiple comparisons, and include " +
+		"the drift."
+	t := format.Table(caption, 1, "arm", "metric", "n", "base", "new", "change", "95% CI", "drift", "outcome")
 
 	if c.method != "" {
 		t.Caption += " " + sharedRounds
@@ -191,7 +191,7 @@ func (c *Comparison) caveats() (lines []string) {
 			"throughput is decided without its interval. A host that was disturbed for a whole run can cause that too.",
 			grossFactor))
 	}
-	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Verdict == CannotResolve }) {
+	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Verdict == Inconclusive }) {
 		lines = append(lines, "Inconclusive does not mean equal: the true change may be anywhere in the interval.")
 		if c.inTurns != "" {
 			lines = append(lines, "To measure both sides in turns, which cancels the drift, run `"+c.inTurns+"`.")

@@ -134,7 +134,7 @@ func TestSmallHostDriftIsNotSignificant(t *testing.T) {
 	gen := newResultGenerator(t)
 	base := gen.result(1, 40, 1)
 	candidate := gen.result(2, 40, 1.03)
-	for noiseFloor, want := range map[*result.Result]versus.Verdict{nil: versus.CannotResolve, base: versus.Same} {
+	for noiseFloor, want := range map[*result.Result]versus.Verdict{nil: versus.Inconclusive, base: versus.Same} {
 		o := versus.Options{Floor: noiseFloor, Threshold: .15} // includes the minimum drift allowance of 5%
 		got := findRow(t, compare(t, o, base, candidate), "transport=quic", "response p50")
 		if got.Verdict != want || got.Low > 1 || got.High < 1 {
@@ -170,9 +170,9 @@ func TestNoiseFloorAndThresholdHideSmallDifferences(t *testing.T) {
 		o    versus.Options
 		want versus.Verdict
 	}{
-		{"unknown drift", versus.Options{}, versus.CannotResolve},
+		{"unknown drift", versus.Options{}, versus.Inconclusive},
 		{"negligible drift", versus.Options{Floor: gen.result(1, 8, 1.005)}, versus.Worse},
-		{"noise floor larger than the difference", versus.Options{Floor: gen.result(3, 8, 1.3)}, versus.CannotResolve},
+		{"noise floor larger than the difference", versus.Options{Floor: gen.result(3, 8, 1.3)}, versus.Inconclusive},
 		{"threshold below the difference", versus.Options{Floor: base, Threshold: .05}, versus.Worse},
 		{"threshold above the difference", versus.Options{Floor: base, Threshold: .4}, versus.Same},
 	} {
@@ -184,7 +184,7 @@ func TestNoiseFloorAndThresholdHideSmallDifferences(t *testing.T) {
 
 func TestComparisonIsConclusiveWithThreeRunsButNotOne(t *testing.T) {
 	gen := newResultGenerator(t)
-	for runs, want := range map[int]versus.Verdict{1: versus.CannotResolve, 3: versus.Worse} {
+	for runs, want := range map[int]versus.Verdict{1: versus.Inconclusive, 3: versus.Worse} {
 		c := compare(t, versus.Options{}, gen.result(1, runs, 1), gen.result(2, runs, 3))
 		got := findRow(t, c, "transport=tcp", "response p50")
 		if got.Verdict != want || strings.Contains(c.Text(), "--runs 3") != (runs == 1) {
@@ -430,7 +430,7 @@ func TestKneesAreCompared(t *testing.T) {
 		t.Errorf("half the rate: got ratio %.2f, want 2", row.Ratio)
 	}
 
-	for perS, want := range map[float64]versus.Verdict{10_000: versus.CannotResolve, 40_000: versus.Better} {
+	for perS, want := range map[float64]versus.Verdict{10_000: versus.Inconclusive, 40_000: versus.Better} {
 		c := compare(t, versus.Options{}, base, saturationResult(3, result.BoundGenerator, perS))
 		if row := findRow(t, c, "transport=tcp", metric); row.Verdict != want {
 			t.Errorf("knee of at least %v ops/s: got verdict %s, want %s", perS, row.Verdict, want)

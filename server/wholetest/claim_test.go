@@ -17,8 +17,8 @@ import (
 // identity files. These files are always on the real file system.
 type claimedDir struct {
 	dir         string
-	incarnation storage.Life // the node's latest incarnation (run on this directory)
-	peer        storage.Life // the incarnation recorded for peer 1
+	incarnation storage.IncarnationID // the node's latest incarnation (run on this directory)
+	peer        storage.IncarnationID // the incarnation recorded for peer 1
 }
 
 func claimOptions(dir string) storage.Options {
@@ -27,13 +27,13 @@ func claimOptions(dir string) storage.Options {
 
 // newClaimedDir returns a data directory that three successive incarnations of a node have claimed.
 func newClaimedDir(dir string) (c claimedDir, err error) {
-	c = claimedDir{dir: dir, peer: storage.Life{Disk: 77, Incarnation: 5, Nonce: 99, Previous: []uint64{98, 97}}}
+	c = claimedDir{dir: dir, peer: storage.IncarnationID{Disk: 77, Incarnation: 5, Nonce: 99, Previous: []uint64{98, 97}}}
 	for range 3 {
 		claim, err := storage.NewClaim(claimOptions(dir))
 		if err != nil {
 			return c, err
 		}
-		c.incarnation = claim.Life()
+		c.incarnation = claim.IncarnationID()
 		if err := claim.Close(); err != nil {
 			return c, err
 		}
@@ -50,7 +50,7 @@ func newClaimedDir(dir string) (c claimedDir, err error) {
 		return c, err
 	}
 
-	otherPeer := storage.Life{Disk: 78, Incarnation: 1, Nonce: 55}
+	otherPeer := storage.IncarnationID{Disk: 78, Incarnation: 1, Nonce: 55}
 	return c, errors.Join(peerStore.Admit(1, c.peer, true), peerStore.Admit(3, otherPeer, true))
 }
 
@@ -73,7 +73,7 @@ func (c *claimedDir) reopen() (outcome string, err error) {
 	}
 	defer func() { err = errors.Join(err, claim.Close()) }()
 
-	newIncarnation := claim.Life()
+	newIncarnation := claim.IncarnationID()
 	if newIncarnation.Disk != c.incarnation.Disk || newIncarnation.Incarnation != c.incarnation.Incarnation+1 ||
 		len(newIncarnation.Previous) == 0 ||
 		newIncarnation.Previous[0] != c.incarnation.Nonce {
@@ -85,7 +85,7 @@ func (c *claimedDir) reopen() (outcome string, err error) {
 		return refusal(err)
 	}
 
-	for _, invalidPeer := range []storage.Life{
+	for _, invalidPeer := range []storage.IncarnationID{
 		{Disk: 79, Incarnation: 9, Nonce: 1}, {Disk: c.peer.Disk, Incarnation: 4, Nonce: 98},
 	} {
 		if peerStore.Admit(1, invalidPeer, true) == nil {

@@ -40,7 +40,7 @@ func TestSweepLogRepeatedCrashes(t *testing.T) {
 	need.FullSuite(t)
 	s := sweep.Start(t, "log: repeated crashes")
 	s.Each(s.Pick(race.Pick(8, 2), 300), func(i int) error {
-		return newLogSweepSubject(storage.SyncFsync, i%2 == 1, 60).Lives(s, uint64(i), 5)
+		return newLogSweepSubject(storage.SyncFsync, i%2 == 1, 60).Incarnations(s, uint64(i), 5)
 	})
 }
 
@@ -49,7 +49,7 @@ func TestSweepLogRepeatedCrashes(t *testing.T) {
 func TestSweepLogUnsynced(t *testing.T) {
 	s := sweep.Start(t, "log without syncs: repeated crashes")
 	s.Each(s.Pick(race.Pick(4, 2), 100), func(i int) error {
-		return newLogSweepSubject(storage.SyncNone, i%2 == 1, 60).Lives(s, uint64(i), 5)
+		return newLogSweepSubject(storage.SyncNone, i%2 == 1, 60).Incarnations(s, uint64(i), 5)
 	})
 }
 

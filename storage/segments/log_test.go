@@ -112,7 +112,7 @@ func TestSweepLogCrash(t *testing.T) {
 func TestSweepLogRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "segment log: repeated crashes")
 	s.Each(s.Pick(race.Pick(16, 4), 300), func(i int) error {
-		return sweep.Log(newOpenFunc(i%2*(64<<10)), 60, true).Lives(s, uint64(i), 5)
+		return sweep.Log(newOpenFunc(i%2*(64<<10)), 60, true).Incarnations(s, uint64(i), 5)
 	})
 }
 
@@ -123,7 +123,10 @@ func TestSweepLogUnsynced(t *testing.T) {
 	o := testOptions("/node")
 	o.Sync = storage.SyncNone
 	open := func(fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) }
-	s.Each(s.Pick(race.Pick(8, 2), 100), func(i int) error { return sweep.Log(open, 60, false).Lives(s, uint64(i), 5) })
+	s.Each(s.Pick(race.Pick(8, 2), 100), func(i int) error {
+		return sweep.Log(open, 60, false).Incarnations(s,
+			uint64(i), 5)
+	})
 }
 
 // TestSweepLogFaults fails each disk operation of a log, one at a time.

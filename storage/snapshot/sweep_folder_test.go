@@ -227,7 +227,7 @@ func TestSweepSnapshotDirectoryCrash(t *testing.T) {
 	s := sweep.Start(t, "snapshots: crash at every disk mutation")
 	subject := newSweepSubject(t, 30)
 	s.Each(s.Pick(1, 12), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
-	s.Each(s.Pick(6, 200), func(i int) error { return subject.Lives(s, uint64(i), 5) })
+	s.Each(s.Pick(6, 200), func(i int) error { return subject.Incarnations(s, uint64(i), 5) })
 }
 
 // TestSweepSnapshotDirectoryFaults fails each disk operation of a snapshot directory, one at a time.

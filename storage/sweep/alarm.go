@@ -97,24 +97,24 @@ func (h *history) options() storage.Options {
 	return o
 }
 
-func (h *history) run(lives int) error {
-	for life := range lives {
+func (h *history) run(incarnations int) error {
+	for incarnationID := range incarnations {
 		h.class = storage.SyncFsync
 		if h.rng.IntN(8) == 0 {
 			h.class = storage.SyncNone
 		}
 		if err := h.begin(); err != nil {
-			return fmt.Errorf("run %d: %w", life, err)
+			return fmt.Errorf("run %d: %w", incarnationID, err)
 		}
 
 		for step := range 5 + h.rng.IntN(40) {
 			if err := errors.Join(h.step(), h.checkClones()); err != nil {
-				return errors.Join(fmt.Errorf("run %d, step %d: %w", life, step, err), h.log.Close())
+				return errors.Join(fmt.Errorf("run %d, step %d: %w", incarnationID, step, err), h.log.Close())
 			}
 		}
 
 		if err := h.end(); err != nil {
-			return fmt.Errorf("run %d: %w", life, err)
+			return fmt.Errorf("run %d: %w", incarnationID, err)
 		}
 	}
 

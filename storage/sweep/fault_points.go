@@ -112,14 +112,14 @@ type faulty interface {
 
 // EachFault runs the subject's workload with the given number of seeds. For each seed, it injects every applicable
 // fault at each operation that [Subject.FaultPoints] samples.
-func (s *Sweep) EachFault(lives, step int, subject faulty) {
+func (s *Sweep) EachFault(incarnations, step int, subject faulty) {
 	s.t.Helper()
 	type lifePoint struct {
 		seed  uint64
 		point FaultPoint
 	}
 	var all []lifePoint
-	for seed := range uint64(lives) {
+	for seed := range uint64(incarnations) {
 		points, err := subject.FaultPoints(seed, step)
 		if err != nil {
 			s.t.Fatal(err)

@@ -18,13 +18,13 @@ import (
 func Log(open func(fs vfs.FS) (storagetest.Log, error), steps int, waits bool) *Subject[logmodel.State] {
 	return &Subject[logmodel.State]{
 		Live: func(fs vfs.FS, ledger *Ledger[logmodel.State], rng *rand.Rand) error {
-			life := &logWorkload{
+			incarnationID := &logWorkload{
 				open:   func() (storagetest.Log, error) { return open(fs) },
 				ledger: ledger,
 				rng:    rng,
 				waits:  waits,
 			}
-			return life.live(steps)
+			return incarnationID.live(steps)
 		},
 		Check: func(fs vfs.FS, possible []logmodel.State) error { return checkLog(open, fs, possible) },
 	}
@@ -79,12 +79,12 @@ func MemoryLog[L storagetest.Log](
 	sw *Sweep, seed uint64, steps int, log L, crash func(log L, percent int, seed uint64) L,
 ) error {
 	ledger := NewLedger(logmodel.State{})
-	life := &logWorkload{ledger: ledger, rng: rand.New(rand.NewPCG(seed, 1)), waits: true}
-	life.open = func() (storagetest.Log, error) {
+	incarnationID := &logWorkload{ledger: ledger, rng: rand.New(rand.NewPCG(seed, 1)), waits: true}
+	incarnationID.open = func() (storagetest.Log, error) {
 		log = crash(log, 100, 0)
 		return log, nil
 	}
-	life.stepped = func() error {
+	incarnationID.stepped = func() error {
 		for _, way := range cuts(2) {
 			sw.Clone()
 			left := crash(log, way.percent, way.seed)
@@ -98,7 +98,7 @@ func MemoryLog[L storagetest.Log](
 		return nil
 	}
 
-	return life.live(steps)
+	return incarnationID.live(steps)
 }
 
 // logWorkload runs random operations on a log.

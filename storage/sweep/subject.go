@@ -109,21 +109,21 @@ func powerOff(off bool, op Op) *Fault {
 	return &Fault{Name: "power", Err: syscall.EIO}
 }
 
-// Lives runs the component the given number of times, and cuts the power at a random point in each run. Each run starts
-// from the disk that the previous one left.
-func (s *Subject[S]) Lives(sw *Sweep, seed uint64, lives int) error {
+// Incarnations runs the component the given number of times, and cuts the power at a random point in each run. Each run
+// starts from the disk that the previous one left.
+func (s *Subject[S]) Incarnations(sw *Sweep, seed uint64, incarnations int) error {
 	rng := rand.New(rand.NewPCG(seed, 2))
 	disk := vfs.NewCrashableMem()
 	ledger := NewLedger(s.Initial)
 	ops := 400 // approximate number of operations per run
-	for life := range lives {
+	for incarnationID := range incarnations {
 		l := incarnation[S]{disk: disk, ledger: ledger, last: 1 + rng.IntN(ops), way: drawCut(rng)}
 		if rng.IntN(3) == 0 {
 			l.last = 1 + rng.IntN(60) // crash during open
 		}
 
 		fs := NewFS(disk, l.watch)
-		err := s.Live(fs, ledger, rand.New(rand.NewPCG(seed, uint64(100+life))))
+		err := s.Live(fs, ledger, rand.New(rand.NewPCG(seed, uint64(100+incarnationID))))
 		fs.Quiet(func() { // a failed engine may still have background work running
 			if l.next == nil && err == nil { // the workload finished before the power was cut
 				ops = fs.ops
@@ -131,14 +131,14 @@ func (s *Subject[S]) Lives(sw *Sweep, seed uint64, lives int) error {
 			}
 		})
 		if Violated(err) || l.next == nil {
-			return fmt.Errorf("run %d, power off at operation %d: %w", life, l.last, err)
+			return fmt.Errorf("run %d, power off at operation %d: %w", incarnationID, l.last, err)
 		}
 
 		sw.Clone()
 		if err := s.Check(l.next.CrashClone(vfs.CrashCloneCfg{}), l.possible); err != nil {
 			sw.Outcome("wrong after a crash")
 			return fmt.Errorf("run %d, power off at operation %d with %d %% of the unsynced data kept: %w",
-				life, l.last, l.way.percent, err)
+				incarnationID, l.last, l.way.percent, err)
 		}
 
 		sw.Outcome("as acknowledged")

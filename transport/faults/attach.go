@@ -62,7 +62,7 @@ func (l *Links) awaitLink(ctx context.Context, remote link) error {
 	}
 }
 
-// Accepted wraps an inbound connection with fault injection. Call Greeted once its peer is known.
+// Accepted wraps an inbound connection with fault injection. Call HandshakeDone once its peer is known.
 func (l *Links) Accepted(conn net.Conn) net.Conn {
 	if l == nil {
 		return conn
@@ -70,9 +70,9 @@ func (l *Links) Accepted(conn net.Conn) net.Conn {
 	return l.wrap(conn, link{})
 }
 
-// Greeted sets the peer and lane of a connection returned by Accepted. It then blocks for as long as that link's rules
-// would have delayed the handshake. It fails if the read deadline expires or the connection is closed first.
-func Greeted(conn net.Conn, peer raft.NodeID, lane string) error {
+// HandshakeDone sets the peer and lane of a connection returned by Accepted. It then blocks for as long as that link's
+// rules would have delayed the handshake. It fails if the read deadline expires or the connection is closed first.
+func HandshakeDone(conn net.Conn, peer raft.NodeID, lane string) error {
 	if c, ok := conn.(*Conn); ok {
 		return c.awaitHandshake(peer, lane)
 	}

@@ -89,7 +89,7 @@ func (c *Conn) schedule(d Direction, n int) delivery {
 // awaitHandshake sets the peer and lane, and waits until the handshake that was already read would have arrived.
 func (c *Conn) awaitHandshake(peer raft.NodeID, lane string) error {
 	c.remote.Store(&link{peer: peer, lane: lane})
-	greeting := c.schedule(In, 1)
+	handshake := c.schedule(In, 1)
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
 
@@ -97,7 +97,7 @@ func (c *Conn) awaitHandshake(peer raft.NodeID, lane string) error {
 		if c.isClosed() {
 			return net.ErrClosed
 		}
-		until, changed := c.hold(In, greeting)
+		until, changed := c.hold(In, handshake)
 		if changed == nil {
 			return nil
 		}

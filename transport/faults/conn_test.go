@@ -111,7 +111,7 @@ func TestNilLinksInjectNoFaults(t *testing.T) {
 	if _, ok := conn.(*net.TCPConn); !ok || l.Accepted(peer) != peer {
 		t.Errorf("got %T, want the unwrapped connection", conn)
 	}
-	if err := Greeted(peer, 1, "append"); err != nil || l.Active() || len(l.Rules()) != 0 || l.Close() != nil {
+	if err := HandshakeDone(peer, 1, "append"); err != nil || l.Active() || len(l.Rules()) != 0 || l.Close() != nil {
 		t.Errorf("nil Links injects faults: %v", err)
 	}
 	buffers := net.Buffers{[]byte("a"), []byte("bc")}
@@ -216,7 +216,7 @@ func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 	if err := conn.SetDeadline(time.Now().Add(quietPeriod)); err != nil {
 		t.Fatal(err)
 	}
-	if err := Greeted(conn, 2, "append"); !errors.Is(err, os.ErrDeadlineExceeded) {
+	if err := HandshakeDone(conn, 2, "append"); !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Fatalf("handshake (Greeted) during a cut: got %v, want a timeout", err)
 	}
 	if err := conn.SetDeadline(time.Now().Add(waitTimeout)); err != nil {
@@ -224,14 +224,14 @@ func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 	}
 
 	handshakeErr := make(chan error, 1)
-	go func() { handshakeErr <- Greeted(conn, 2, "append") }()
+	go func() { handshakeErr <- HandshakeDone(conn, 2, "append") }()
 	l.Clear("")
 	if err := <-handshakeErr; err != nil {
 		t.Errorf("handshake (Greeted) after the cut healed: got %v, want no error", err)
 	}
 
 	mustAdd(t, l, Rule{Direction: In, Action: Cut})
-	go func() { handshakeErr <- Greeted(conn, 2, "append") }()
+	go func() { handshakeErr <- HandshakeDone(conn, 2, "append") }()
 	poll.Until(t, "the cut rule has a hit", func() bool { return totalRuleHits(l) > 0 })
 	_ = conn.Close()
 	if err := <-handshakeErr; !errors.Is(err, net.ErrClosed) {

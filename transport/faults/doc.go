@@ -50,7 +50,7 @@
 // # Requirements for the caller
 //
 //  1. Call Close at shutdown, before waiting for any I/O that a rule may be blocking.
-//  2. Call Greeted on a Conn as soon as its peer is known.
+//  2. Call HandshakeDone on a Conn as soon as its peer is known.
 //  3. Delay each datagram by the duration that [Links.Datagram] returns, using a bounded queue.
 //
 // # Invariants

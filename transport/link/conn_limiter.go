@@ -34,8 +34,8 @@ type Visit struct {
 	left          bool
 }
 
-// Enter counts an inbound connection, or refuses it (RefusedCrowd, RefusedAddressCrowd). The caller must call Leave
-// when the connection closes.
+// Enter counts an inbound connection, or refuses it (RefusedConnLimit, RefusedAddressConnLimit). The caller must call
+// Leave when the connection closes.
 func (n *Node) Enter(remote net.Addr) (*Visit, error) {
 	return n.limiter.enter(addressOf(remote), &n.options)
 }
@@ -47,12 +47,12 @@ func (d *connLimiter) enter(address netip.Addr, o *transport.Options) (*Visit, e
 	v := d.addressCounts[address]
 	switch {
 	case v.connections >= o.ConnectionsPerAddressMax:
-		return nil, transport.Refused(transport.RefusedAddressCrowd, "%d connections", v.connections)
-	case v.handshakes >= o.GreetingsPerAddressMax:
-		return nil, transport.Refused(transport.RefusedAddressCrowd, "%d handshakes in progress", v.handshakes)
-	case d.handshakes >= o.GreetingsMax,
+		return nil, transport.Refused(transport.RefusedAddressConnLimit, "%d connections", v.connections)
+	case v.handshakes >= o.HandshakesPerAddressMax:
+		return nil, transport.Refused(transport.RefusedAddressConnLimit, "%d handshakes in progress", v.handshakes)
+	case d.handshakes >= o.HandshakesMax,
 		d.handshakes >= unknownHandshakesMax(o) && v.connections == v.handshakes && !d.expects(address):
-		return nil, transport.Refused(transport.RefusedCrowd, "%d handshakes in progress", d.handshakes)
+		return nil, transport.Refused(transport.RefusedConnLimit, "%d handshakes in progress", d.handshakes)
 	}
 
 	if d.addressCounts == nil {
@@ -66,7 +66,7 @@ func (d *connLimiter) enter(address netip.Addr, o *transport.Options) (*Visit, e
 }
 
 // unknownHandshakesMax returns the limit on pending handshakes that applies to addresses without a known peer.
-func unknownHandshakesMax(o *transport.Options) int { return o.GreetingsMax - o.GreetingsMax/4 }
+func unknownHandshakesMax(o *transport.Options) int { return o.HandshakesMax - o.HandshakesMax/4 }
 
 // expects reports whether a configured peer has this address.
 func (d *connLimiter) expects(address netip.Addr) bool {
@@ -85,8 +85,8 @@ func (d *connLimiter) expect(addresses map[raft.NodeID]string) {
 	d.hosts.Store(&hosts)
 }
 
-// Greeted records that the handshake succeeded.
-func (v *Visit) Greeted() {
+// HandshakeDone records that the handshake succeeded.
+func (v *Visit) HandshakeDone() {
 	if v.handshakeDone || v.left {
 		return
 	}
@@ -99,7 +99,7 @@ func (v *Visit) Leave() {
 	if v.left {
 		return
 	}
-	v.Greeted()
+	v.HandshakeDone()
 	v.left = true
 	v.limiter.change(v.address, -1, 0)
 }

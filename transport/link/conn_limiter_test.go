@@ -28,29 +28,29 @@ func openConnections(
 
 // The Greetings options limit the number of handshakes in progress, in total and per address.
 func TestHandshakesAreLimitedPerAddress(t *testing.T) {
-	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 5}
+	o := &transport.Options{HandshakesMax: 8, HandshakesPerAddressMax: 4, ConnectionsPerAddressMax: 5}
 	limiter := &connLimiter{}
 	visits, reason := openConnections(limiter, o, "192.0.2.1", 10)
-	if len(visits) != 4 || reason != transport.RefusedAddressCrowd {
+	if len(visits) != 4 || reason != transport.RefusedAddressConnLimit {
 		t.Fatalf("got %d admitted connections and refusal reason %v; want 4 and %v", len(visits), reason,
-			transport.RefusedAddressCrowd)
+			transport.RefusedAddressConnLimit)
 	}
 	if otherVisits, _ := openConnections(limiter, o, "192.0.2.2", 1); len(otherVisits) != 1 {
 		t.Error("another address was refused")
 	}
 
-	// Greeted marks the handshake as complete, which frees its slot.
-	visits[0].Greeted()
-	visits[0].Greeted() // the second call has no effect
+	// HandshakeDone marks the handshake as complete, which frees its slot.
+	visits[0].HandshakeDone()
+	visits[0].HandshakeDone() // the second call has no effect
 	extraVisits, reason := openConnections(limiter, o, "192.0.2.1", 1)
 	if len(extraVisits) != 1 || reason != transport.RefusedNone {
 		t.Errorf("after one handshake completed: got %d more admitted connections and refusal reason %v; want 1 and none",
 			len(extraVisits), reason)
 	}
 
-	extraVisits[0].Greeted()
+	extraVisits[0].HandshakeDone()
 	if extraVisits, reason := openConnections(limiter, o, "192.0.2.1", 1); len(extraVisits) != 0 ||
-		reason != transport.RefusedAddressCrowd {
+		reason != transport.RefusedAddressConnLimit {
 		t.Errorf("at the per-address limit of 5: got %d more admitted connections (refusal reason %v), want 0",
 			len(extraVisits), reason)
 	}
@@ -68,12 +68,12 @@ func TestHandshakesAreLimitedPerAddress(t *testing.T) {
 }
 
 func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
-	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 100}
+	o := &transport.Options{HandshakesMax: 8, HandshakesPerAddressMax: 4, ConnectionsPerAddressMax: 100}
 	limiter := &connLimiter{}
 	limiter.expect(map[raft.NodeID]string{1: "192.0.2.1:7000", 2: "example.org:7000", 3: "[2001:db8::1]:7000"})
 	// An address that has completed a handshake also counts as a peer.
 	knownPeerVisits, _ := openConnections(limiter, o, "192.0.2.9", 1)
-	knownPeerVisits[0].Greeted()
+	knownPeerVisits[0].HandshakeDone()
 	admittedCount := 0
 	for i := range 100 {
 		visits, _ := openConnections(limiter, o, fmt.Sprintf("198.51.100.%d", i), 1)
@@ -90,7 +90,7 @@ func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
 		}
 	}
 	if visits, reason := openConnections(limiter, o, "2001:db8::2", 1); len(visits) != 0 ||
-		reason != transport.RefusedCrowd {
+		reason != transport.RefusedConnLimit {
 		t.Errorf("with all 8 slots in use: got %d admitted connections (refusal reason %v), want 0", len(visits),
 			reason)
 	}

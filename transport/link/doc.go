@@ -41,7 +41,7 @@
 // # Limits
 //
 // A [Visit] counts an inbound connection. Each address (IPv6: each /64) may have ConnectionsPerAddressMax connections,
-// of which GreetingsPerAddressMax may be in the handshake. GreetingsMax limits all pending handshakes. A quarter of
+// of which HandshakesPerAddressMax may be in the handshake. HandshakesMax limits all pending handshakes. A quarter of
 // these slots is reserved for the IP addresses of configured or connected peers.
 //
 // After a grace period, [Peer.Receive] refuses a frame whose header or body arrives more slowly than BodyRateMin. On a

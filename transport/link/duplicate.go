@@ -122,7 +122,7 @@ func (p *Peer) disconnect(meant func(incarnation uint64) bool) {
 
 // foreign reports whether a handshake's cluster ID differs from this node's. Its sender is then not a duplicate of a
 // peer, even if it has the same node ID. Options.Admit is responsible for refusing it.
-func (n *Node) foreign(by transport.Standing) bool {
+func (n *Node) foreign(by transport.ClusterInfo) bool {
 	own := n.localState().ClusterID
 	return own != 0 && by.ClusterID != 0 && own != by.ClusterID
 }
@@ -130,7 +130,7 @@ func (n *Node) foreign(by transport.Standing) bool {
 // checkProcess calls checkDuplicate for the sender of h, if it is already a peer.
 func (n *Node) checkProcess(h wire.Hello) error {
 	p := n.Peer(h.From)
-	if p == nil || n.foreign(h.Standing) {
+	if p == nil || n.foreign(h.ClusterInfo) {
 		return nil
 	}
 	p.mu.Lock()
@@ -139,9 +139,9 @@ func (n *Node) checkProcess(h wire.Hello) error {
 }
 
 // checkDialedProcess calls checkDuplicate for a peer that this node dialed, and records the process that replied.
-func (n *Node) checkDialedProcess(w wire.Welcome) error {
+func (n *Node) checkDialedProcess(w wire.HandshakeReply) error {
 	p := n.Peer(w.Node)
-	if p == nil || n.foreign(w.Standing) {
+	if p == nil || n.foreign(w.ClusterInfo) {
 		return nil
 	}
 	by := process{incarnation: w.Incarnation, instance: w.Instance, address: w.Address}

@@ -27,7 +27,7 @@ func (n *Node) Hello(peer raft.NodeID, lane transport.Lane) wire.Hello {
 		Previous:    n.options.Previous,
 		Cluster:     n.options.Cluster,
 		Address:     n.options.Advertise,
-		Standing:    n.localState(),
+		ClusterInfo: n.localState(),
 	}
 }
 
@@ -41,39 +41,39 @@ func (n *Node) head() wire.Head {
 	return h
 }
 
-func (n *Node) localState() transport.Standing {
-	if n.options.Standing == nil {
-		return transport.Standing{}
+func (n *Node) localState() transport.ClusterInfo {
+	if n.options.ClusterInfo == nil {
+		return transport.ClusterInfo{}
 	}
-	return n.options.Standing()
+	return n.options.ClusterInfo()
 }
 
 // Handshake performs the handshake on an outbound connection and returns the peer's reply. The caller must set a
 // deadline. If either side refuses the connection, the error wraps a *transport.RefusedError.
-func (n *Node) Handshake(conn io.ReadWriter, peer raft.NodeID, lane transport.Lane) (wire.Welcome, error) {
+func (n *Node) Handshake(conn io.ReadWriter, peer raft.NodeID, lane transport.Lane) (wire.HandshakeReply, error) {
 	hello := wire.AppendFrame(nil, wire.KindHello, n.Hello(peer, lane).Append(nil))
 	if _, err := conn.Write(hello); err != nil {
-		return wire.Welcome{}, fmt.Errorf("write handshake: %w", err)
+		return wire.HandshakeReply{}, fmt.Errorf("write handshake: %w", err)
 	}
 
 	frame, err := wire.NewReader(conn, wire.HelloBytesMax).Next()
 	if err != nil {
-		return wire.Welcome{}, fmt.Errorf("read handshake reply: %w", n.refusedByTLS(refusalOf(err), peer))
+		return wire.HandshakeReply{}, fmt.Errorf("read handshake reply: %w", n.refusedByTLS(refusalOf(err), peer))
 	}
 
-	if frame.Kind != wire.KindWelcome {
-		return wire.Welcome{}, transport.Refused(transport.RefusedMalformed, "%v frame instead of a handshake reply",
+	if frame.Kind != wire.KindHandshakeReply {
+		return wire.HandshakeReply{}, transport.Refused(transport.RefusedMalformed, "%v frame instead of a handshake reply",
 			frame.Kind)
 	}
 
-	w, err := wire.DecodeWelcome(frame.Payload)
+	w, err := wire.DecodeHandshakeReply(frame.Payload)
 	if err != nil {
-		return wire.Welcome{}, fmt.Errorf("decode handshake reply: %w", refusalOf(err))
+		return wire.HandshakeReply{}, fmt.Errorf("decode handshake reply: %w", refusalOf(err))
 	}
 
-	err = n.CheckWelcome(w, peer)
+	err = n.CheckHandshakeReply(w, peer)
 	if transport.OwnReasonOf(err) != transport.RefusedNone {
-		_ = n.WriteWelcome(conn, err) // best effort: tell the peer the reason
+		_ = n.WriteHandshakeReply(conn, err) // best effort: tell the peer the reason
 	}
 	return w, err
 }
@@ -88,8 +88,8 @@ func (n *Node) refusedByTLS(err error, peer raft.NodeID) error {
 	return err
 }
 
-// CheckWelcome checks a handshake reply. It counts and returns a refusal by either side.
-func (n *Node) CheckWelcome(w wire.Welcome, peer raft.NodeID) error {
+// CheckHandshakeReply checks a handshake reply. It counts and returns a refusal by either side.
+func (n *Node) CheckHandshakeReply(w wire.HandshakeReply, peer raft.NodeID) error {
 	if w.Refusal != transport.RefusedNone {
 		return n.RefusedBy(peer, w.Refusal)
 	}
@@ -99,7 +99,7 @@ func (n *Node) CheckWelcome(w wire.Welcome, peer raft.NodeID) error {
 }
 
 // checkHandshakeReply returns an error if this node refuses the sender of w.
-func (n *Node) checkHandshakeReply(w wire.Welcome, peer raft.NodeID) error {
+func (n *Node) checkHandshakeReply(w wire.HandshakeReply, peer raft.NodeID) error {
 	if err := checkHead(w.Head); err != nil {
 		return err
 	}
@@ -115,13 +115,13 @@ func (n *Node) checkHandshakeReply(w wire.Welcome, peer raft.NodeID) error {
 		return err
 	}
 
-	return n.callAdmit(transport.Greeting{
+	return n.callAdmit(transport.Handshake{
 		Node:        w.Node,
 		Disk:        w.Disk,
 		Incarnation: w.Incarnation,
 		Nonce:       w.Nonce,
 		Previous:    w.Previous,
-		Standing:    w.Standing,
+		ClusterInfo: w.ClusterInfo,
 	})
 }
 
@@ -145,7 +145,7 @@ func checkHead(h wire.Head) error {
 }
 
 // callAdmit calls Options.Admit, if set, and converts its error into a refusal.
-func (n *Node) callAdmit(g transport.Greeting) error {
+func (n *Node) callAdmit(g transport.Handshake) error {
 	if n.options.Admit == nil {
 		return nil
 	}
@@ -183,14 +183,14 @@ func (n *Node) CheckHello(h wire.Hello, authenticated raft.NodeID) error {
 		return err
 	}
 
-	return n.callAdmit(transport.Greeting{
+	return n.callAdmit(transport.Handshake{
 		Node:        h.From,
 		Disk:        h.Disk,
 		Incarnation: h.Incarnation,
 		Nonce:       h.Nonce,
 		Previous:    h.Previous,
 		Proposed:    true,
-		Standing:    h.Standing,
+		ClusterInfo: h.ClusterInfo,
 	})
 }
 
@@ -210,9 +210,9 @@ func (n *Node) ReadHello(r *wire.Reader, authenticated raft.NodeID) (wire.Hello,
 	return h, n.CheckHello(h, authenticated)
 }
 
-// Welcome returns this node's handshake reply. If err is a refusal by this node, the reply carries its reason.
-func (n *Node) Welcome(err error) wire.Welcome {
-	return wire.Welcome{
+// HandshakeReply returns this node's handshake reply. If err is a refusal by this node, the reply carries its reason.
+func (n *Node) HandshakeReply(err error) wire.HandshakeReply {
+	return wire.HandshakeReply{
 		Head:        n.head(),
 		Refusal:     transport.OwnReasonOf(err),
 		Node:        n.options.Self,
@@ -223,13 +223,13 @@ func (n *Node) Welcome(err error) wire.Welcome {
 		Previous:    n.options.Previous,
 		Cluster:     n.options.Cluster,
 		Address:     n.options.Advertise,
-		Standing:    n.localState(),
+		ClusterInfo: n.localState(),
 	}
 }
 
-// WriteWelcome writes the handshake reply. A dialer also calls it to refuse the accepting node.
-func (n *Node) WriteWelcome(w io.Writer, err error) error {
-	if _, err := w.Write(wire.AppendFrame(nil, wire.KindWelcome, n.Welcome(err).Append(nil))); err != nil {
+// WriteHandshakeReply writes the handshake reply. A dialer also calls it to refuse the accepting node.
+func (n *Node) WriteHandshakeReply(w io.Writer, err error) error {
+	if _, err := w.Write(wire.AppendFrame(nil, wire.KindHandshakeReply, n.HandshakeReply(err).Append(nil))); err != nil {
 		return fmt.Errorf("write handshake reply: %w", err)
 	}
 	return nil

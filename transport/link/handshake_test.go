@@ -141,23 +141,23 @@ func TestInvalidHandshakesAreRefused(t *testing.T) {
 
 func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 	n, _ := startAcceptOnlyNode(t, nil)
-	validReply := wire.Welcome{Head: wire.OwnHead(), Node: 2, Cluster: "c"}
-	if err := n.CheckWelcome(validReply, 2); err != nil {
+	validReply := wire.HandshakeReply{Head: wire.OwnHead(), Node: 2, Cluster: "c"}
+	if err := n.CheckHandshakeReply(validReply, 2); err != nil {
 		t.Fatalf("valid reply: %v", err)
 	}
 
 	for name, c := range map[string]struct {
-		change        func(*wire.Welcome)
+		change        func(*wire.HandshakeReply)
 		reason        transport.Refusal
 		refusedByPeer bool
 	}{
-		"unsupported protocol version": {func(w *wire.Welcome) {
+		"unsupported protocol version": {func(w *wire.HandshakeReply) {
 			w.Head = wire.Head{Protocol: 5, ProtocolMin: 4}
 		}, transport.RefusedVersion, false},
-		"unknown required feature": {func(w *wire.Welcome) { w.Required = 4 }, transport.RefusedFeature, false},
-		"wrong cluster":            {func(w *wire.Welcome) { w.Cluster = "d" }, transport.RefusedCluster, false},
-		"wrong node ID":            {func(w *wire.Welcome) { w.Node = 3 }, transport.RefusedNode, false},
-		"refusal from a peer with a newer protocol version": {func(w *wire.Welcome) {
+		"unknown required feature": {func(w *wire.HandshakeReply) { w.Required = 4 }, transport.RefusedFeature, false},
+		"wrong cluster":            {func(w *wire.HandshakeReply) { w.Cluster = "d" }, transport.RefusedCluster, false},
+		"wrong node ID":            {func(w *wire.HandshakeReply) { w.Node = 3 }, transport.RefusedNode, false},
+		"refusal from a peer with a newer protocol version": {func(w *wire.HandshakeReply) {
 			w.Head = wire.Head{Protocol: 9, ProtocolMin: 8}
 			w.Refusal = transport.RefusedVersion
 		}, transport.RefusedVersion, true},
@@ -165,7 +165,7 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 		w := validReply
 		c.change(&w)
 		before := n.Metrics()
-		err := n.CheckWelcome(w, 2)
+		err := n.CheckHandshakeReply(w, 2)
 		if transport.ReasonOf(err) != c.reason || c.refusedByPeer != (transport.OwnReasonOf(err) == transport.RefusedNone) {
 			t.Errorf("%s: got %v, want refusal reason %v", name, err, c.reason)
 		}
@@ -313,7 +313,7 @@ func TestDuplicateIsDetectedAcrossInboundAndOutboundConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	reply := wire.Welcome{
+	reply := wire.HandshakeReply{
 		Head:        wire.OwnHead(),
 		Node:        2,
 		Cluster:     "c",
@@ -321,13 +321,14 @@ func TestDuplicateIsDetectedAcrossInboundAndOutboundConnections(t *testing.T) {
 		Instance:    50,
 		Address:     "127.0.0.1:2",
 	}
-	if err := n.CheckWelcome(reply, 2); err != nil {
+	if err := n.CheckHandshakeReply(reply, 2); err != nil {
 		t.Errorf("reply from the process that dialed: got %v, want nil", err)
 	}
 
 	reply.Instance = 51
 	var refusedErr *transport.RefusedError
-	if err := n.CheckWelcome(reply, 2); !errors.As(err, &refusedErr) || refusedErr.Reason != transport.RefusedDuplicate {
+	if err := n.CheckHandshakeReply(reply, 2); !errors.As(err, &refusedErr) ||
+		refusedErr.Reason != transport.RefusedDuplicate {
 		t.Errorf("reply from another process: got %v, want %v", err, transport.RefusedDuplicate)
 	}
 	if !firstConn.isClosed() {

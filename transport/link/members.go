@@ -153,8 +153,9 @@ func (n *Node) peerOf(h wire.Hello) (p, instead *Peer, err error) {
 	case learned < n.options.LearnedPeersMax:
 		return nil, nil, nil
 	case instead == nil:
-		return nil, nil, transport.Refused(transport.RefusedCrowd, "%d nodes that are not configured as peers are already "+
-			"connected", learned)
+		return nil, nil, transport.Refused(transport.RefusedConnLimit,
+			"%d nodes that are not configured as peers are already "+
+				"connected", learned)
 	default:
 		return nil, instead, nil
 	}

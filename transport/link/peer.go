@@ -32,7 +32,7 @@ type Peer struct {
 	answered   process
 	duplicates []duplicateProcess
 	// rejected is the last time that the peer refused this node because of its disk ID or incarnation. acceptsUs is set if
-	// the peer has accepted this node since then; see Node.Doubters.
+	// the peer has accepted this node since then; see Node.RejectingPeers.
 	rejected  time.Time
 	acceptsUs bool
 	// idleSince is the time at which a learned peer lost its last connection. The forget timer removes the peer after
@@ -46,7 +46,7 @@ type incoming struct {
 	process
 	close func()
 	// handshake holds the peer's handshake until the peer has accepted this node; see Peer.Agreed.
-	handshake *transport.Greeting
+	handshake *transport.Handshake
 	since     time.Time
 }
 
@@ -123,13 +123,13 @@ func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 		process: processOf(h),
 		close:   close,
 		since:   time.Now(),
-		handshake: &transport.Greeting{
+		handshake: &transport.Handshake{
 			Node:        h.From,
 			Disk:        h.Disk,
 			Incarnation: h.Incarnation,
 			Nonce:       h.Nonce,
 			Previous:    h.Previous,
-			Standing:    h.Standing,
+			ClusterInfo: h.ClusterInfo,
 		},
 	}
 

@@ -26,7 +26,7 @@ func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 		if p.ctx.Err() != nil {
 			return p.ctx.Err()
 		}
-		if first && frame.Kind != wire.KindWelcome {
+		if first && frame.Kind != wire.KindHandshakeReply {
 			if err := p.Agreed(lane); err != nil {
 				return err
 			}
@@ -36,7 +36,7 @@ func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 		case wire.KindMessages:
 		case wire.KindKeepAlive:
 			continue
-		case wire.KindWelcome:
+		case wire.KindHandshakeReply:
 			return p.readRefusal(frame.Payload)
 		default:
 			return transport.Refused(transport.RefusedMalformed, "%v frame after the handshake", frame.Kind)
@@ -85,7 +85,7 @@ func (p *Peer) Agreed(lane transport.Lane) error {
 
 // readRefusal decodes and returns the dialer's refusal of this node.
 func (p *Peer) readRefusal(payload []byte) error {
-	w, err := wire.DecodeWelcome(payload)
+	w, err := wire.DecodeHandshakeReply(payload)
 	if err != nil {
 		return refusalOf(fmt.Errorf("decode refusal: %w", err))
 	}

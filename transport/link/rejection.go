@@ -11,7 +11,7 @@ import (
 // rejected records that a peer refused this node because its disk ID or incarnation suggests a wiped, copied or
 // rolled-back data directory. It ignores other reasons.
 func (n *Node) rejected(by raft.NodeID, reason transport.Refusal) {
-	if reason != transport.RefusedDisk && reason != transport.RefusedLife {
+	if reason != transport.RefusedDisk && reason != transport.RefusedIncarnation {
 		return
 	}
 	now := time.Now()
@@ -29,10 +29,10 @@ func (p *Peer) noteAccepted(handshakeDone time.Time) {
 	p.acceptsUs = p.acceptsUs || handshakeDone.After(p.rejected)
 }
 
-// Doubters returns the configured peers that have not accepted this node since the last Reconnect, or since they last
-// refused it because of its disk ID or incarnation. The result includes raft.None if any peer refused this node for one
-// of these reasons in the last few seconds.
-func (n *Node) Doubters() []raft.NodeID {
+// RejectingPeers returns the configured peers that have not accepted this node since the last Reconnect, or since they
+// last refused it because of its disk ID or incarnation. The result includes raft.None if any peer refused this node
+// for one of these reasons in the last few seconds.
+func (n *Node) RejectingPeers() []raft.NodeID {
 	var rejecting []raft.NodeID
 	if last := n.lastRejected.Load(); last != nil && time.Since(*last) < n.refusalHold() {
 		rejecting = append(rejecting, raft.None)

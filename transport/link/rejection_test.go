@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// Node.Doubters lists the rejecting peers: those that have not accepted this node. For a short time after any peer
-// refuses this node's disk ID or incarnation, the list also contains raft.None.
+// Node.RejectingPeers lists the rejecting peers: those that have not accepted this node. For a short time after any
+// peer refuses this node's disk ID or incarnation, the list also contains raft.None.
 //
 // In this test, a peer refuses this node's disk ID and then disconnects. The peer must remain listed until it restarts
 // and accepts this node.
@@ -21,8 +21,8 @@ func TestPeerIsListedAsRejectingUntilItAcceptsNode(t *testing.T) {
 		defer stopNode(n)
 		wantRejectingPeers := func(description string, want ...raft.NodeID) {
 			t.Helper()
-			if got := n.Doubters(); !slices.Equal(got, want) {
-				t.Errorf("%s: Doubters() = %v, want %v", description, got, want)
+			if got := n.RejectingPeers(); !slices.Equal(got, want) {
+				t.Errorf("%s: RejectingPeers() = %v, want %v", description, got, want)
 			}
 		}
 
@@ -49,7 +49,7 @@ func TestPeerIsListedAsRejectingUntilItAcceptsNode(t *testing.T) {
 		peerAccepts(6)
 		wantRejectingPeers("after the restarted peer accepts")
 
-		_ = n.RefusedBy(9, transport.RefusedLife)
+		_ = n.RefusedBy(9, transport.RefusedIncarnation)
 		wantRejectingPeers("after a non-member refuses", raft.None)
 		time.Sleep(n.refusalHold())
 		wantRejectingPeers("after the non-member's refusal expires")
@@ -70,13 +70,13 @@ func TestStaleAcceptanceDoesNotCancelRefusal(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Millisecond)
-		_ = n.RefusedBy(2, transport.RefusedLife)
+		_ = n.RefusedBy(2, transport.RefusedIncarnation)
 		if err := n.Peer(2).Agreed(transport.LaneControl); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Hour)
-		if got := n.Doubters(); !slices.Equal(got, []raft.NodeID{2}) {
-			t.Errorf("Doubters() = %v, want node 2", got)
+		if got := n.RejectingPeers(); !slices.Equal(got, []raft.NodeID{2}) {
+			t.Errorf("RejectingPeers() = %v, want node 2", got)
 		}
 	})
 }

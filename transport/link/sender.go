@@ -151,7 +151,7 @@ func (s *sender) failed(err error) {
 func (s *sender) waitBackoff(pause *backoff, err error) bool {
 	length := pause.pause()
 	switch transport.ReasonOf(err) {
-	case transport.RefusedRemoved, transport.RefusedDisk, transport.RefusedLife, transport.RefusedDuplicate:
+	case transport.RefusedRemoved, transport.RefusedDisk, transport.RefusedIncarnation, transport.RefusedDuplicate:
 		length = max(length, refusedPause)
 	default:
 	}

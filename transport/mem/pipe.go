@@ -45,7 +45,7 @@ func (t *Transport) dial(_ context.Context, peer *link.Peer, lane transport.Lane
 	}
 
 	to.node.Refuse(refused, t.Addr())
-	if err := t.node.CheckWelcome(to.node.Welcome(refused), peer.ID()); err != nil {
+	if err := t.node.CheckHandshakeReply(to.node.HandshakeReply(refused), peer.ID()); err != nil {
 		if reason := transport.OwnReasonOf(err); reason != transport.RefusedNone {
 			_ = to.node.RefusedBy(t.self, reason)
 		}

@@ -33,8 +33,8 @@ func TestPeerPortLimitsHandshakes(t *testing.T) {
 		Cluster:                  "c",
 		Identity:                 issue(1),
 		HandshakeTimeout:         time.Hour,
-		GreetingsMax:             connectionsMax,
-		GreetingsPerAddressMax:   connectionsMax,
+		HandshakesMax:            connectionsMax,
+		HandshakesPerAddressMax:  connectionsMax,
 		ConnectionsPerAddressMax: connectionsMax,
 	})
 	if err != nil {

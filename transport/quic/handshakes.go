@@ -72,10 +72,10 @@ type connSlot struct {
 	unvalidated bool // set while a handshake from an unvalidated address is pending
 }
 
-func (g *connSlot) greeted() {
+func (g *connSlot) handshakeDone() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.visit.Greeted()
+	g.visit.HandshakeDone()
 	g.validated()
 }
 

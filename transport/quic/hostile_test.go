@@ -128,22 +128,22 @@ func (c *rawConn) Utter(b []byte) error {
 }
 
 // Greet sends the handshake and returns the reply.
-func (c *rawConn) Greet(hello []byte) (wire.Welcome, error) {
+func (c *rawConn) Greet(hello []byte) (wire.HandshakeReply, error) {
 	c.hello = hello
 	if err := c.Utter(hello); err != nil {
-		return wire.Welcome{}, err
+		return wire.HandshakeReply{}, err
 	}
 	if err := c.handshake.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
-		return wire.Welcome{}, err
+		return wire.HandshakeReply{}, err
 	}
 	frame, err := wire.NewReader(c.handshake, wire.HelloBytesMax).Next()
 	if err != nil {
-		return wire.Welcome{}, err
+		return wire.HandshakeReply{}, err
 	}
-	if frame.Kind != wire.KindWelcome {
-		return wire.Welcome{}, fmt.Errorf("%v frame instead of a handshake reply", frame.Kind)
+	if frame.Kind != wire.KindHandshakeReply {
+		return wire.HandshakeReply{}, fmt.Errorf("%v frame instead of a handshake reply", frame.Kind)
 	}
-	return wire.DecodeWelcome(frame.Payload)
+	return wire.DecodeHandshakeReply(frame.Payload)
 }
 
 // Write writes to the lane's stream. The first call opens the stream and repeats the handshake on it, as the protocol

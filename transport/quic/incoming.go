@@ -34,13 +34,13 @@ func (t *Transport) serve(conn *quicgo.Conn) {
 	stop := context.AfterFunc(t.node.Context(), func() { _ = conn.CloseWithError(codeClosed, "") })
 	defer stop()
 	remote := conn.RemoteAddr().String()
-	hello, err := t.welcome(conn)
+	hello, err := t.answerHandshake(conn)
 	if err != nil {
 		t.node.Refuse(err, remote)
 		return // the peer closes the connection after reading the refusal, or it times out
 	}
 	if g := connSlotOf(conn); g != nil {
-		g.greeted()
+		g.handshakeDone()
 	}
 	t.read(accepted(conn, hello))
 }
@@ -68,8 +68,8 @@ func (t *Transport) read(c *connection) {
 	}
 }
 
-// welcome reads the peer's handshake and replies. It returns a refusal as an error.
-func (t *Transport) welcome(conn *quicgo.Conn) (hello wire.Hello, err error) {
+// answerHandshake reads the peer's handshake and replies. It returns a refusal as an error.
+func (t *Transport) answerHandshake(conn *quicgo.Conn) (hello wire.Hello, err error) {
 	ctx, cancel := context.WithTimeout(t.node.Context(), t.options.HandshakeTimeout)
 	defer cancel()
 
@@ -106,7 +106,7 @@ func (t *Transport) welcome(conn *quicgo.Conn) (hello wire.Hello, err error) {
 		t.fec.negotiate(conn, hello.Head)
 	}
 
-	if answered := t.node.WriteWelcome(stream, err); err == nil {
+	if answered := t.node.WriteHandshakeReply(stream, err); err == nil {
 		err = answered
 	}
 

@@ -140,11 +140,11 @@ func (t *Transport) greet(ctx context.Context, conn *quicgo.Conn, peer raft.Node
 	}
 
 	t.fec.attach(conn) // the handshake reply is already protected
-	welcome, err := t.node.Handshake(stream, peer, transport.LaneControl)
+	reply, err := t.node.Handshake(stream, peer, transport.LaneControl)
 	if err == nil {
-		t.fec.negotiate(conn, welcome.Head)
+		t.fec.negotiate(conn, reply.Head)
 	}
-	return welcome.Incarnation, err
+	return reply.Incarnation, err
 }
 
 // open opens a stream for the lane. It fails instead of waiting if the peer's stream limit is reached, so that a

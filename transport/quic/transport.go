@@ -158,9 +158,9 @@ func (t *Transport) Send(m raft.Message) bool { return t.node.Send(m) }
 // TimesRefused returns how often peers refused this node for reason. It is cheaper than Metrics.
 func (t *Transport) TimesRefused(reason transport.Refusal) uint64 { return t.node.TimesRefused(reason) }
 
-// Doubters returns the configured peers that have not accepted this node since the last Reconnect, or since they last
-// refused it for having a wiped, copied or rolled-back data directory. See [link.Node.Doubters].
-func (t *Transport) Doubters() []raft.NodeID { return t.node.Doubters() }
+// RejectingPeers returns the configured peers that have not accepted this node since the last Reconnect, or since they
+// last refused it for having a wiped, copied or rolled-back data directory. See [link.Node.RejectingPeers].
+func (t *Transport) RejectingPeers() []raft.NodeID { return t.node.RejectingPeers() }
 
 // Connections returns the peers with an inbound control lane connection, and those with an outbound one.
 func (t *Transport) Connections() (from, to []raft.NodeID) { return t.node.Connections() }

@@ -61,21 +61,21 @@ func (c rawConn) Utter(b []byte) error {
 }
 
 // Greet sends the handshake and returns the reply.
-func (c rawConn) Greet(hello []byte) (wire.Welcome, error) {
+func (c rawConn) Greet(hello []byte) (wire.HandshakeReply, error) {
 	if err := c.Utter(hello); err != nil {
-		return wire.Welcome{}, err
+		return wire.HandshakeReply{}, err
 	}
 	if err := c.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
-		return wire.Welcome{}, err
+		return wire.HandshakeReply{}, err
 	}
 	frame, err := wire.NewReader(c, wire.HelloBytesMax).Next()
 	if err != nil {
-		return wire.Welcome{}, err
+		return wire.HandshakeReply{}, err
 	}
-	if frame.Kind != wire.KindWelcome {
-		return wire.Welcome{}, fmt.Errorf("%v frame instead of a handshake reply", frame.Kind)
+	if frame.Kind != wire.KindHandshakeReply {
+		return wire.HandshakeReply{}, fmt.Errorf("%v frame instead of a handshake reply", frame.Kind)
 	}
-	return wire.DecodeWelcome(frame.Payload)
+	return wire.DecodeHandshakeReply(frame.Payload)
 }
 
 func (c rawConn) Closed(timeout time.Duration) bool {

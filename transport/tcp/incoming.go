@@ -66,15 +66,15 @@ func (t *Transport) serve(accepted *net.TCPConn, visit *link.Visit) {
 	defer func() { _ = raw.Close() }()
 	remote := raw.RemoteAddr().String()
 
-	hello, reader, conn, err := t.welcome(raw)
+	hello, reader, conn, err := t.answerHandshake(raw)
 	if err != nil {
 		if conn != nil {
-			_ = t.node.WriteWelcome(conn, err) // best effort: the peer may be gone or use another protocol
+			_ = t.node.WriteHandshakeReply(conn, err) // best effort: the peer may be gone or use another protocol
 		}
 		t.node.Refuse(err, remote)
 		return
 	}
-	if err := faults.Greeted(raw.Conn, hello.From, hello.Lane.String()); err != nil {
+	if err := faults.HandshakeDone(raw.Conn, hello.From, hello.Lane.String()); err != nil {
 		return // a fault rule delayed the handshake for too long
 	}
 	if raw.hungUp() { // the peer gave up on this connection, so it must not replace a newer one
@@ -84,13 +84,13 @@ func (t *Transport) serve(accepted *net.TCPConn, visit *link.Visit) {
 	if err == nil {
 		defer leave()
 		defer t.guard(conn, func() { _ = raw.Close() })()
-		err = t.node.WriteWelcome(conn, nil)
+		err = t.node.WriteHandshakeReply(conn, nil)
 	} else {
-		_ = t.node.WriteWelcome(conn, err)
+		_ = t.node.WriteHandshakeReply(conn, err)
 	}
 	if err == nil {
-		visit.Greeted()
-		err = t.greeted(conn, raw)
+		visit.HandshakeDone()
+		err = t.handshakeDone(conn, raw)
 	}
 	if err == nil {
 		defer t.listen(raw)()
@@ -99,10 +99,10 @@ func (t *Transport) serve(accepted *net.TCPConn, visit *link.Visit) {
 	t.node.Refuse(err, remote)
 }
 
-// welcome reads the peer's handshake. On error, the returned connection is the one on which to send the refusal, or nil
-// if no refusal can be sent.
-func (t *Transport) welcome(raw *socket) (
-	hello wire.Hello, reader *wire.Reader, greeted net.Conn, err error,
+// answerHandshake reads the peer's handshake. On error, the returned connection is the one on which to send the
+// refusal, or nil if no refusal can be sent.
+func (t *Transport) answerHandshake(raw *socket) (
+	hello wire.Hello, reader *wire.Reader, handshakeDone net.Conn, err error,
 ) {
 	limited := t.handshakes.Limit(raw)
 	if err := limited.SetDeadline(time.Now().Add(t.options.HandshakeTimeout)); err != nil {

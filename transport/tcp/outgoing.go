@@ -137,7 +137,7 @@ func (t *Transport) greet(ctx context.Context, raw *socket, peer raft.NodeID, la
 	if err != nil {
 		return 0, conn, fmt.Errorf("handshake with node %d: %w", peer, err)
 	}
-	return reply.Incarnation, conn, t.greeted(conn, raw)
+	return reply.Incarnation, conn, t.handshakeDone(conn, raw)
 }
 
 // watch reads until the connection closes. After the handshake reply, the peer sends only keep-alives.

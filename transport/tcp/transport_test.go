@@ -95,7 +95,7 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 	handshakeFrame := slices.Clip(wire.AppendFrame(nil, wire.KindHello, validHandshake.Append(nil)))
 	newerVersion := validHandshake
 	newerVersion.Head = wire.Head{Protocol: wire.ProtocolVersion + 2, ProtocolMin: wire.ProtocolVersion + 1}
-	handshakeReply := wire.Welcome{Head: wire.OwnHead(), Node: 2, Cluster: "c"}
+	handshakeReply := wire.HandshakeReply{Head: wire.OwnHead(), Node: 2, Cluster: "c"}
 	truncatedReply := []byte{wire.ProtocolVersion}
 	oversizedFrame := wire.AppendFrame(nil, wire.KindMessages, nil)
 	oversizedFrame[7] = 0xff
@@ -111,9 +111,9 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 		"newer protocol version": {wire.AppendFrame(nil, wire.KindHello, newerVersion.Append(nil)),
 			transport.RefusedVersion},
 		"two handshakes": {append(append([]byte{}, handshakeFrame...), handshakeFrame...), transport.RefusedMalformed},
-		"unexpected handshake reply": {wire.AppendFrame(handshakeFrame, wire.KindWelcome, handshakeReply.Append(nil)),
+		"unexpected handshake reply": {wire.AppendFrame(handshakeFrame, wire.KindHandshakeReply, handshakeReply.Append(nil)),
 			transport.RefusedMalformed},
-		"truncated handshake reply": {wire.AppendFrame(handshakeFrame, wire.KindWelcome, truncatedReply),
+		"truncated handshake reply": {wire.AppendFrame(handshakeFrame, wire.KindHandshakeReply, truncatedReply),
 			transport.RefusedMalformed},
 		"malformed message": {wire.AppendFrame(handshakeFrame, wire.KindMessages, []byte{1, 2, 3}),
 			transport.RefusedMalformed},

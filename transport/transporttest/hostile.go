@@ -36,7 +36,7 @@ type Hostile struct {
 // Line is an attacker's connection for one lane.
 type Line interface {
 	// Greet sends the given handshake and returns the node's reply.
-	Greet(hello []byte) (wire.Welcome, error)
+	Greet(hello []byte) (wire.HandshakeReply, error)
 	// Utter writes b as part of the handshake, without waiting for a reply.
 	Utter(b []byte) error
 	// Write writes b to the lane after the handshake. An empty b only opens the lane.
@@ -59,7 +59,7 @@ func RunHostile(t *testing.T, network func() New, config Config) {
 	}{
 		{"frame lengths", "closed, `malformed`; heap + 1 MiB at most", attackLengths, false},
 		{"frame that never ends", "closed in 3 s, `slow`; heap + 1 MiB each at most", attackEndless, false},
-		{"slow handshake, 4 B/s", "closed in 2.5 s, `timeout`", attackSlowGreeting, true},
+		{"slow handshake, 4 B/s", "closed in 2.5 s, `timeout`", attackSlowHandshake, true},
 		{"slow frame, 4 B/s", "closed in 3 s, `slow`", attackSlowFrame, true},
 		{"certificates", "refused before any message, each by its reason", attackCertificates, false},
 		{"forged sender", "dropped, `from` or `identity`", attackFrom, false},
@@ -240,7 +240,7 @@ func (h *hostile) connectAdmitted(id raft.NodeID, incarnation uint64) Line {
 }
 
 // accepted reports whether a handshake was accepted.
-func accepted(w wire.Welcome, err error) bool {
+func accepted(w wire.HandshakeReply, err error) bool {
 	return err == nil && w.Refusal == transport.RefusedNone
 }
 

@@ -104,7 +104,7 @@ func crowd(h *hostile, from func(i int) net.IP) string {
 
 	growth := h.bounded(16 << 20)
 	m := h.victim.Metrics()
-	shed := h.refusals(transport.RefusedCrowd) + h.refusals(transport.RefusedAddressCrowd)
+	shed := h.refusals(transport.RefusedConnLimit) + h.refusals(transport.RefusedAddressConnLimit)
 	return fmt.Sprintf("%d opened, %d shed, at most %d handshakes, heap + %d KiB including the clients",
 		total-int(failed.Load()), shed, m.GreetingsMost, growth)
 }

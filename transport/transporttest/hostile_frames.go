@@ -111,7 +111,7 @@ func dribble(write func([]byte) error, data []byte) {
 	}
 }
 
-func attackSlowGreeting(h *hostile) string {
+func attackSlowHandshake(h *hostile) string {
 	hello := frameOf(h.hello(attackerID, 1))
 	begin := time.Now()
 	line := h.connect(attackerID)

@@ -76,7 +76,7 @@ func testLearnedLimit(e *env) {
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	third := e.open(e.options(3))
 	third.start(map[raft.NodeID]string{2: b.addr})
-	e.refused(third, b, transport.RefusedCrowd)
+	e.refused(third, b, transport.RefusedConnLimit)
 	if err := a.Close(); err != nil {
 		e.Fatal(err)
 	}
@@ -157,20 +157,20 @@ func (e *env) refusedBy(n *node, reason transport.Refusal) {
 type gate struct {
 	mu    sync.Mutex
 	known map[raft.NodeID]uint64
-	asked map[raft.NodeID]int // number of calls per node in which Greeting.Proposed was false
+	asked map[raft.NodeID]int // number of calls per node in which Handshake.Proposed was false
 }
 
 func newGate(known map[raft.NodeID]uint64) *gate {
 	return &gate{known: known, asked: map[raft.NodeID]int{}}
 }
 
-func (g *gate) admit(greeting transport.Greeting) error {
+func (g *gate) admit(handshake transport.Handshake) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if !greeting.Proposed {
-		g.asked[greeting.Node]++
+	if !handshake.Proposed {
+		g.asked[handshake.Node]++
 	}
-	if g.known[greeting.Node] != greeting.Disk {
+	if g.known[handshake.Node] != handshake.Disk {
 		return errors.New("known with another disk")
 	}
 	return nil
@@ -195,28 +195,28 @@ func testDisk(e *env) {
 // testRolledBackPeer checks that both ends receive the complete handshake, and that Admit can choose the refusal
 // reason.
 func testRolledBackPeer(e *env) {
-	handshakes := map[raft.NodeID]transport.Greeting{
+	handshakes := map[raft.NodeID]transport.Handshake{
 		1: {
 			Node:        1,
 			Disk:        100,
 			Incarnation: 11,
 			Nonce:       12,
 			Previous:    []uint64{13, 14},
-			Standing:    transport.Standing{ClusterID: 15, LeaseMax: time.Second},
+			ClusterInfo: transport.ClusterInfo{ClusterID: 15, LeaseMax: time.Second},
 		},
-		2: {Node: 2, Disk: 200, Incarnation: 1<<64 - 1, Nonce: 1<<64 - 2, Standing: transport.Standing{Founders: 16}},
+		2: {Node: 2, Disk: 200, Incarnation: 1<<64 - 1, Nonce: 1<<64 - 2, ClusterInfo: transport.ClusterInfo{Founders: 16}},
 	}
 
-	heard := make(chan transport.Greeting, 64)
-	open := func(id raft.NodeID, admit func(transport.Greeting) error) *node {
+	heard := make(chan transport.Handshake, 64)
+	open := func(id raft.NodeID, admit func(transport.Handshake) error) *node {
 		options := e.options(id)
 		handshake := handshakes[id]
 		options.Disk = handshake.Disk
 		options.Incarnation = handshake.Incarnation
 		options.Nonce = handshake.Nonce
 		options.Previous = handshake.Previous
-		options.Standing = func() transport.Standing { return handshake.Standing }
-		options.Admit = func(g transport.Greeting) error {
+		options.ClusterInfo = func() transport.ClusterInfo { return handshake.ClusterInfo }
+		options.Admit = func(g transport.Handshake) error {
 			select {
 			case heard <- g:
 			default:
@@ -226,14 +226,14 @@ func testRolledBackPeer(e *env) {
 
 		return e.open(options)
 	}
-	a := open(1, func(transport.Greeting) error { return nil })
-	b := open(2, func(transport.Greeting) error {
-		return transport.Refused(transport.RefusedLife, "a later one was seen")
+	a := open(1, func(transport.Handshake) error { return nil })
+	b := open(2, func(transport.Handshake) error {
+		return transport.Refused(transport.RefusedIncarnation, "a later one was seen")
 	})
 	b.start(map[raft.NodeID]string{1: a.addr})
 	a.start(map[raft.NodeID]string{2: b.addr})
-	e.refused(a, b, transport.RefusedLife)
-	e.refusedBy(a, transport.RefusedLife)
+	e.refused(a, b, transport.RefusedIncarnation)
+	e.refusedBy(a, transport.RefusedIncarnation)
 	e.eventually("both nodes log the reason", func() bool {
 		return a.log.contains("was rolled back or copied") && b.log.contains("a later one was seen")
 	})

@@ -30,8 +30,8 @@ type Kind uint8
 const (
 	// KindHello carries a [Hello].
 	KindHello Kind = 1
-	// KindWelcome carries a [Welcome].
-	KindWelcome Kind = 2
+	// KindHandshakeReply carries a [HandshakeReply].
+	KindHandshakeReply Kind = 2
 	// KindMessages carries messages.
 	KindMessages Kind = 3
 	// KindKeepAlive is an empty frame that shows that its sender is alive.
@@ -43,7 +43,7 @@ func (k Kind) String() string {
 	switch k {
 	case KindHello:
 		return "hello"
-	case KindWelcome:
+	case KindHandshakeReply:
 		return "welcome"
 	case KindMessages:
 		return "messages"

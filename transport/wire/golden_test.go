@@ -35,7 +35,7 @@ func exampleHello() Hello {
 		Previous:    []uint64{0x3132333435363738, 0x4142434445464748},
 		Cluster:     "golden",
 		Address:     "127.0.0.1:7001",
-		Standing: transport.Standing{
+		ClusterInfo: transport.ClusterInfo{
 			ClusterID: 0x6162636465666768,
 			Founders:  0x7172737475767778,
 			LeaseMax:  time.Second,
@@ -45,8 +45,8 @@ func exampleHello() Hello {
 	}
 }
 
-func exampleWelcome() Welcome {
-	return Welcome{
+func exampleHandshakeReply() HandshakeReply {
+	return HandshakeReply{
 		Head:        exampleHead(),
 		Refusal:     transport.RefusedStale,
 		Node:        300,
@@ -101,16 +101,16 @@ func zeroMessage(kind raft.MessageKind) raft.Message {
 func TestGoldenBytes(t *testing.T) {
 	frames := map[string][]byte{
 		"hello":      AppendFrame(nil, KindHello, exampleHello().Append(nil)),
-		"welcome":    AppendFrame(nil, KindWelcome, exampleWelcome().Append(nil)),
+		"welcome":    AppendFrame(nil, KindHandshakeReply, exampleHandshakeReply().Append(nil)),
 		"keep_alive": KeepAlive(),
 	}
 
 	for name, handshake := range map[string][]byte{
 		"hello_zero":   Hello{Head: OwnHead()}.Append(nil),
-		"welcome_zero": Welcome{Head: OwnHead()}.Append(nil),
+		"welcome_zero": HandshakeReply{Head: OwnHead()}.Append(nil),
 	} {
 		frames[name] = AppendFrame(nil, KindHello, handshake)
-		frames[name][3] = map[byte]byte{'h': byte(KindHello), 'w': byte(KindWelcome)}[name[0]]
+		frames[name][3] = map[byte]byte{'h': byte(KindHello), 'w': byte(KindHandshakeReply)}[name[0]]
 		frames[name] = fixChecksums(frames[name])
 	}
 
@@ -192,7 +192,8 @@ func TestGoldenBytesDecode(t *testing.T) {
 	if h, err := DecodeHello(goldenFrame(t, "hello").Payload); err != nil || !reflect.DeepEqual(h, exampleHello()) {
 		t.Errorf("hello: got %+v, %v; want the example hello. %s", h, err, versioningAdvice)
 	}
-	if w, err := DecodeWelcome(goldenFrame(t, "welcome").Payload); err != nil || !reflect.DeepEqual(w, exampleWelcome()) {
+	if w, err := DecodeHandshakeReply(goldenFrame(t, "welcome").Payload); err != nil ||
+		!reflect.DeepEqual(w, exampleHandshakeReply()) {
 		t.Errorf("handshake reply: got %+v, %v; want the example reply. %s", w, err, versioningAdvice)
 	}
 	if f := goldenFrame(t, "keep_alive"); f.Kind != KindKeepAlive || len(f.Payload) > 0 {

@@ -35,8 +35,8 @@ const HelloBytesMax = raft.AddressBytesMax + 192 + 8*(transport.PreviousMax+1)
 
 const clusterBytesMax = 64
 
-// Head holds the version and feature fields at the start of a [Hello] or [Welcome]. Its layout never changes, so that
-// nodes without a common version can report the mismatch.
+// Head holds the version and feature fields at the start of a [Hello] or [HandshakeReply]. Its layout never changes, so
+// that nodes without a common version can report the mismatch.
 //
 // Invariant: ProtocolMin <= Protocol.
 type Head struct {
@@ -97,8 +97,8 @@ type Hello struct {
 	Cluster  string
 	// Address is the dialer's advertised address, at most raft.AddressBytesMax bytes.
 	Address string
-	// Standing is the dialer's cluster information.
-	transport.Standing
+	// ClusterInfo is the dialer's cluster information.
+	transport.ClusterInfo
 }
 
 // Append appends the encoding of h to dst.
@@ -110,7 +110,7 @@ func (h Hello) Append(dst []byte) []byte {
 	dst = binary.LittleEndian.AppendUint64(dst, h.Instance)
 	dst = binary.LittleEndian.AppendUint64(dst, h.Disk)
 	dst = appendNonces(dst, h.Nonce, h.Previous)
-	return appendStanding(appendText(appendText(dst, h.Cluster), h.Address), h.Standing)
+	return appendClusterInfo(appendText(appendText(dst, h.Cluster), h.Address), h.ClusterInfo)
 }
 
 // DecodeHello decodes a handshake. If there is no common version (see [Head.Readable]), it returns a Hello with only
@@ -129,7 +129,7 @@ func DecodeHello(src []byte) (Hello, error) {
 	h.Incarnation, h.Instance, h.Disk = u.uint64(), u.uint64(), u.uint64()
 	h.Nonce, h.Previous = u.nonces()
 	h.Cluster, h.Address = u.text(clusterBytesMax), u.text(raft.AddressBytesMax)
-	h.Standing = u.standing()
+	h.ClusterInfo = u.clusterInfo()
 
 	if !u.done(head) || !ok || h.Lane >= transport.LaneCount {
 		return Hello{}, fmt.Errorf("%w: hello of %d bytes", ErrFormat, len(src))
@@ -137,8 +137,8 @@ func DecodeHello(src []byte) (Hello, error) {
 	return h, nil
 }
 
-// Welcome is the accepting node's reply to a [Hello].
-type Welcome struct {
+// HandshakeReply is the accepting node's reply to a [Hello].
+type HandshakeReply struct {
 	Head
 	// Refusal is the reason for refusing the connection, or transport.RefusedNone. In all versions, it is encoded directly
 	// after the Head.
@@ -153,26 +153,26 @@ type Welcome struct {
 	Previous    []uint64
 	Cluster     string
 	Address     string
-	transport.Standing
+	transport.ClusterInfo
 }
 
 // Append appends the encoding of w to dst.
-func (w Welcome) Append(dst []byte) []byte {
+func (w HandshakeReply) Append(dst []byte) []byte {
 	dst = append(w.appendTo(dst), byte(w.Refusal))
 	dst = binary.AppendUvarint(dst, uint64(w.Node))
 	dst = binary.LittleEndian.AppendUint64(dst, w.Incarnation)
 	dst = binary.LittleEndian.AppendUint64(dst, w.Instance)
 	dst = binary.LittleEndian.AppendUint64(dst, w.Disk)
 	dst = appendNonces(dst, w.Nonce, w.Previous)
-	return appendStanding(appendText(appendText(dst, w.Cluster), w.Address), w.Standing)
+	return appendClusterInfo(appendText(appendText(dst, w.Cluster), w.Address), w.ClusterInfo)
 }
 
-// DecodeWelcome decodes a handshake reply. If there is no common version (see [Head.Readable]), it returns a Welcome
-// with only the Head and the Refusal set, and no error.
-func DecodeWelcome(src []byte) (Welcome, error) {
+// DecodeHandshakeReply decodes a handshake reply. If there is no common version (see [Head.Readable]), it returns a
+// HandshakeReply with only the Head and the Refusal set, and no error.
+func DecodeHandshakeReply(src []byte) (HandshakeReply, error) {
 	u := uvarints{src: src}
 	head, err := u.head("welcome")
-	w := Welcome{Head: head}
+	w := HandshakeReply{Head: head}
 	if err != nil {
 		return w, err
 	}
@@ -187,24 +187,24 @@ func DecodeWelcome(src []byte) (Welcome, error) {
 	w.Incarnation, w.Instance, w.Disk = u.uint64(), u.uint64(), u.uint64()
 	w.Nonce, w.Previous = u.nonces()
 	w.Cluster, w.Address = u.text(clusterBytesMax), u.text(raft.AddressBytesMax)
-	w.Standing = u.standing()
+	w.ClusterInfo = u.clusterInfo()
 
 	if !u.done(head) || !ok {
-		return Welcome{}, fmt.Errorf("%w: welcome of %d bytes", ErrFormat, len(src))
+		return HandshakeReply{}, fmt.Errorf("%w: welcome of %d bytes", ErrFormat, len(src))
 	}
 	return w, nil
 }
 
-func appendStanding(dst []byte, s transport.Standing) []byte {
+func appendClusterInfo(dst []byte, s transport.ClusterInfo) []byte {
 	dst = binary.LittleEndian.AppendUint64(dst, s.ClusterID)
 	dst = binary.LittleEndian.AppendUint64(dst, s.Founders)
 	dst = binary.AppendUvarint(dst, uint64(max(0, s.LeaseMax)))
 	return appendText(appendText(dst, s.Machine), s.Addresses)
 }
 
-// standing decodes the output of appendStanding.
-func (u *uvarints) standing() transport.Standing {
-	s := transport.Standing{ClusterID: u.uint64(), Founders: u.uint64()}
+// clusterInfo decodes the output of appendClusterInfo.
+func (u *uvarints) clusterInfo() transport.ClusterInfo {
+	s := transport.ClusterInfo{ClusterID: u.uint64(), Founders: u.uint64()}
 	s.LeaseMax = time.Duration(min(u.next(), uint64(transport.LeaseLimit)))
 	s.Machine = u.text(transport.MachineBytesMax)
 	s.Addresses = u.text(transport.AddressesBytesMax)

@@ -27,7 +27,7 @@ func TestHeadIsReadableOnlyIfItOffersThisVersion(t *testing.T) {
 }
 
 // The Head of a handshake (its version and feature fields) must be decodable in every protocol version, so that a node
-// can report a version mismatch. A handshake consists of a Hello and its reply, a Welcome.
+// can report a version mismatch. A handshake consists of a Hello and its reply, a HandshakeReply.
 func TestHandshakeHeadIsDecodableInEveryVersion(t *testing.T) {
 	for golden, want := range map[string]uint64{
 		"hello_of_protocol_4.golden":   4,
@@ -47,8 +47,8 @@ func TestHandshakeHeadIsDecodableInEveryVersion(t *testing.T) {
 		t.Errorf("hello with an unknown version: got %+v, %v; want only the Head", got, err)
 	}
 
-	want := Welcome{Head: incompatibleHead, Refusal: transport.RefusedVersion}
-	if got, err := DecodeWelcome(unknownVersionBytes); err != nil || !reflect.DeepEqual(got, want) {
+	want := HandshakeReply{Head: incompatibleHead, Refusal: transport.RefusedVersion}
+	if got, err := DecodeHandshakeReply(unknownVersionBytes); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("handshake reply with an unknown version: got %+v, %v; want only the Head and the refusal reason", got, err)
 	}
 
@@ -58,9 +58,10 @@ func TestHandshakeHeadIsDecodableInEveryVersion(t *testing.T) {
 		t.Errorf("hello with a later, compatible version: got %+v, %v, want %+v", got, err, hello)
 	}
 
-	welcome := Welcome{Head: compatibleHead, Node: 2, Cluster: "c"}
-	if got, err := DecodeWelcome(append(welcome.Append(nil), "more"...)); err != nil || !reflect.DeepEqual(got, welcome) {
-		t.Errorf("handshake reply with a later, compatible version: got %+v, %v, want %+v", got, err, welcome)
+	reply := HandshakeReply{Head: compatibleHead, Node: 2, Cluster: "c"}
+	if got, err := DecodeHandshakeReply(append(reply.Append(nil), "more"...)); err != nil ||
+		!reflect.DeepEqual(got, reply) {
+		t.Errorf("handshake reply with a later, compatible version: got %+v, %v, want %+v", got, err, reply)
 	}
 }
 
@@ -87,7 +88,7 @@ func TestMalformedHeadsAreRefused(t *testing.T) {
 		"only a version":                {ProtocolVersion},
 		"missing refusal field":         Head{Protocol: 99, ProtocolMin: 98}.appendTo(nil),
 	} {
-		if got, err := DecodeWelcome(src); !errors.Is(err, ErrFormat) {
+		if got, err := DecodeHandshakeReply(src); !errors.Is(err, ErrFormat) {
 			t.Errorf("handshake reply, %s: got %+v, %v, want %v", name, got, err, ErrFormat)
 		}
 	}

@@ -19,7 +19,7 @@ func FuzzFrames(f *testing.F) {
 	}
 
 	f.Add(AppendFrame(nil, KindHello, exampleHello().Append(nil)), uint8(0))
-	f.Add(append(AppendFrame(nil, KindWelcome, exampleWelcome().Append(nil)), KeepAlive()...), uint8(200))
+	f.Add(append(AppendFrame(nil, KindHandshakeReply, exampleHandshakeReply().Append(nil)), KeepAlive()...), uint8(200))
 	truncated := AppendFrame(nil, KindMessages, make([]byte, 5000))
 	truncated[6] = 3 // declares a length of at least 196,608 bytes
 	f.Add(truncated, uint8(1))
@@ -131,12 +131,12 @@ func messageAllocationLimit(payload []byte) int {
 // FuzzGreetings decodes arbitrary bytes as a handshake and as a handshake reply.
 func FuzzGreetings(f *testing.F) {
 	f.Add(exampleHello().Append(nil))
-	f.Add(exampleWelcome().Append(nil))
+	f.Add(exampleHandshakeReply().Append(nil))
 	f.Add(Hello{Head: OwnHead()}.Append(nil))
 	f.Add(Head{Protocol: 99, ProtocolMin: 98}.appendTo(nil))
 	f.Fuzz(func(t *testing.T, src []byte) {
 		var h Hello
-		var w Welcome
+		var w HandshakeReply
 		var err error
 		allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { h, err = DecodeHello(src) })
 		if err == nil && h.Readable() {
@@ -147,10 +147,10 @@ func FuzzGreetings(f *testing.F) {
 			}
 		}
 
-		allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { w, err = DecodeWelcome(src) })
+		allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { w, err = DecodeHandshakeReply(src) })
 		if err == nil && w.Readable() {
 			encoded := w.Append(nil)
-			if redecoded, err := DecodeWelcome(encoded); err != nil || !reflect.DeepEqual(redecoded, w) ||
+			if redecoded, err := DecodeHandshakeReply(encoded); err != nil || !reflect.DeepEqual(redecoded, w) ||
 				len(encoded) > len(src) {
 				t.Errorf("round trip of handshake reply %+v: got %+v, %v", w, redecoded, err)
 			}

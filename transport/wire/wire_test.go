@@ -174,7 +174,7 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 		t.Errorf("hello: got %+v, %v, want %+v", got, err, hello)
 	}
 
-	welcome := Welcome{
+	reply := HandshakeReply{
 		Head:        OwnHead(),
 		Node:        2,
 		Incarnation: 3,
@@ -186,18 +186,18 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 		Address:     strings.Repeat("y", raft.AddressBytesMax),
 	}
 
-	src := welcome.Append(nil)
-	if got, err := DecodeWelcome(src); err != nil || !reflect.DeepEqual(got, welcome) {
-		t.Errorf("handshake reply: got %+v, %v, want %+v", got, err, welcome)
+	src := reply.Append(nil)
+	if got, err := DecodeHandshakeReply(src); err != nil || !reflect.DeepEqual(got, reply) {
+		t.Errorf("handshake reply: got %+v, %v, want %+v", got, err, reply)
 	}
 
 	longestHello := Hello{
 		Head:     Head{Protocol: 1<<64 - 1, ProtocolMin: 1<<64 - 1, Required: 1<<64 - 1, Optional: 1<<64 - 1},
 		From:     1<<64 - 1,
 		To:       1<<64 - 1,
-		Previous: welcome.Previous,
-		Cluster:  welcome.Cluster,
-		Address:  welcome.Address,
+		Previous: reply.Previous,
+		Cluster:  reply.Cluster,
+		Address:  reply.Address,
 	}
 	if n := len(longestHello.Append(nil)); n > HelloBytesMax {
 		t.Errorf("hello takes %d bytes, want at most %d", n, HelloBytesMax)
@@ -208,16 +208,16 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 		t.Errorf("hello with %d previous nonces: got %v, want %v", len(longestHello.Previous), err, ErrFormat)
 	}
 
-	welcome.Address += "y"
-	if _, err := DecodeWelcome(welcome.Append(nil)); !errors.Is(err, ErrFormat) {
-		t.Errorf("handshake reply with an address of %d bytes: got %v, want %v", len(welcome.Address), err, ErrFormat)
+	reply.Address += "y"
+	if _, err := DecodeHandshakeReply(reply.Append(nil)); !errors.Is(err, ErrFormat) {
+		t.Errorf("handshake reply with an address of %d bytes: got %v, want %v", len(reply.Address), err, ErrFormat)
 	}
 	if _, err := DecodeHello(append(hello.Append(nil), 0)); !errors.Is(err, ErrFormat) {
 		t.Errorf("hello with a trailing byte: got %v, want %v", err, ErrFormat)
 	}
 
 	for n := range src {
-		if _, err := DecodeWelcome(src[:n]); err == nil {
+		if _, err := DecodeHandshakeReply(src[:n]); err == nil {
 			t.Errorf("decoding a handshake reply succeeded with only %d of %d bytes, want an error", n, len(src))
 		}
 	}
@@ -250,7 +250,7 @@ func readGoldenHead(t *testing.T, path string) (Head, error) {
 		return h.Head, err
 	}
 
-	w, err := DecodeWelcome(frame.Payload)
+	w, err := DecodeHandshakeReply(frame.Payload)
 	return w.Head, err
 }
 

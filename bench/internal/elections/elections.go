@@ -211,7 +211,7 @@ func rowsOf(s *electionsim.Study) (trials []result.ElectionTrial, hours []result
 				Hour:      n + 1,
 				LengthS:   s.Options.HourLength.Seconds(),
 				Elections: h.Elections,
-				Needless:  h.Needless,
+				Needless:  h.Spurious,
 				Stands:    h.Stands,
 				PreVotes:  h.PreVotes,
 				WithoutUs: h.Without.Microseconds(),

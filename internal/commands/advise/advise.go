@@ -33,8 +33,8 @@ type Options struct {
 	Network Network
 	// Sync is the latency of a write followed by an fsync.
 	Sync time.Duration
-	// Needless is the acceptable number of spurious elections per day.
-	Needless float64
+	// SpuriousPerDay is the acceptable number of spurious elections per day.
+	SpuriousPerDay float64
 	// Pauses describes how often, and for how long, the hosts pause. Default: the "quiet" preset.
 	Pauses Pauses
 	// Measured holds the round trips that Network was derived from, if any.
@@ -93,7 +93,7 @@ func (o Options) Validate() error {
 		n.RoundTrip)
 	errs.Check(n.Loss >= 0 && n.Loss <= LossMax, "--loss: %v, want 0 to %v (%g%%)", n.Loss, LossMax, 100*LossMax)
 	errs.Check(o.Sync >= 0 && o.Sync <= time.Second, "--fsync-latency: %v, want 0s to 1s", o.Sync)
-	errs.Check(o.Needless >= 0, "--spurious-per-day: %v, want 0 or more", o.Needless)
+	errs.Check(o.SpuriousPerDay >= 0, "--spurious-per-day: %v, want 0 or more", o.SpuriousPerDay)
 	return errs.Err()
 }
 
@@ -113,7 +113,7 @@ func For(ctx context.Context, o Options) (Answer, error) {
 		return a, context.Cause(ctx)
 	}
 
-	acceptable := func(p Price) bool { return p.Spurious.High <= o.Needless }
+	acceptable := func(p Price) bool { return p.Spurious.High <= o.SpuriousPerDay }
 	for _, t := range candidates(o) {
 		o.Progress(fmt.Sprintf("simulating election timeouts of %s", t))
 		price, err := priceOf(ctx, o, a.lossDelay(), t)
@@ -176,7 +176,7 @@ func (a Answer) lossDelay() time.Duration {
 // priceOf simulates crashes, pauses and packet losses with the election timeouts t.
 func priceOf(ctx context.Context, o Options, retransmit time.Duration, t election.Timeouts) (p Price, err error) {
 	p.Timeouts = t
-	if p.Spurious, p.Events, err = spurious(ctx, o.classes(t, retransmit), max(rateMax, o.Needless)); err != nil {
+	if p.Spurious, p.Events, err = spurious(ctx, o.classes(t, retransmit), max(rateMax, o.SpuriousPerDay)); err != nil {
 		return p, err
 	}
 	p.OutageP50, p.OutageP95, err = o.outages(ctx, t, retransmit)

@@ -37,10 +37,10 @@ func TestAdviceRecommendsShortestAcceptableElectionTimeout(t *testing.T) {
 		{Network{RoundTrip: 100 * ms, Loss: 0.01}, "1ms/1h", 1000 * ms},
 	}[:race.Pick(4, 1)] {
 		advice, err := For(t.Context(), Options{
-			Network:  c.network,
-			Pauses:   mustParsePauses(t, c.pauses),
-			Needless: 1,
-			Trials:   40,
+			Network:        c.network,
+			Pauses:         mustParsePauses(t, c.pauses),
+			SpuriousPerDay: 1,
+			Trials:         40,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -114,7 +114,7 @@ func TestSpuriousElectionEstimateMatchesContinuousSimulation(t *testing.T) {
 
 		classes := o.classes(timeouts, timeouts.Heartbeat()+o.Network.RoundTrip)[:1] // Vanish never drops retransmissions
 		estimate, _, err := spurious(t.Context(), classes, math.Inf(1))
-		simulatedRate := float64(simulations[0].Needless) * float64(day/duration)
+		simulatedRate := float64(simulations[0].Spurious) * float64(day/duration)
 		t.Logf("%s: spurious elections per day: estimated %+v, simulated %v", name, estimate, simulatedRate)
 		if err != nil || estimate.Value < 0.8*simulatedRate || estimate.Value > 2*simulatedRate {
 			t.Errorf("%s: the estimate is not 0.8 to 2 times the simulated rate (error: %v)", name, err)
@@ -181,7 +181,7 @@ func TestTransportsWithinTenPercentAreEquivalent(t *testing.T) {
 }
 
 func TestFailedTransportMeasurementIsReported(t *testing.T) {
-	o := Options{Network: Network{RoundTrip: time.Second}, Trials: 2, Needless: 1e9}
+	o := Options{Network: Network{RoundTrip: time.Second}, Trials: 2, SpuriousPerDay: 1e9}
 	o.Transports = func(context.Context, Network) ([]Transport, error) { return nil, errors.New("no namespaces here") }
 	advice, err := For(t.Context(), o)
 	if err != nil || !strings.Contains(advice.String(), "Transport: not measured (no namespaces here).") {

@@ -7,7 +7,7 @@
 // Example:
 //
 //	network := advise.Network{RoundTrip: 10 * time.Millisecond}
-//	answer, err := advise.For(ctx, advise.Options{Network: network, Needless: 1})
+//	answer, err := advise.For(ctx, advise.Options{Network: network, SpuriousPerDay: 1})
 //	fmt.Print(answer)
 //
 // A short timeout causes spurious elections: elections that occur without a crash. They are too rare to count in a

@@ -117,12 +117,12 @@ func seconds(s float64) string {
 func (a Answer) elections() string {
 	if a.Best < 0 {
 		return fmt.Sprintf("Elections: no timeout below is shown to stay within %g spurious elections per day. The host "+
-			"pauses are too long, or the network loses too many packets.", a.Options.Needless)
+			"pauses are too long, or the network loses too many packets.", a.Options.SpuriousPerDay)
 	}
 	p := a.Prices[a.Best]
 	return fmt.Sprintf("Elections: timeouts of %s with a heartbeat every %v are the shortest that stay within the limit "+
 		"of spurious elections (%g per day). A crash then causes a median outage of %.2f s (p95: %.2f s).", p.Timeouts,
-		p.Heartbeat(), a.Options.Needless, p.OutageP50.Value, p.OutageP95.Value)
+		p.Heartbeat(), a.Options.SpuriousPerDay, p.OutageP50.Value, p.OutageP95.Value)
 }
 
 // transport returns the transport with the lowest p99, and the outcome of comparing it with the others by [stats.Rule].

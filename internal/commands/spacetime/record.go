@@ -126,7 +126,7 @@ func roleName(r raft.Role) string {
 func addMessage(d *plot.SpaceTime, m *chronicle.Message, unit func(time.Duration) float64) {
 	sent := unit(m.Sent)
 	ended := unit(m.Ended)
-	if m.Fate == chronicle.UnderWay || ended > d.To {
+	if m.Fate == chronicle.InFlight || ended > d.To {
 		ended = math.NaN()
 	}
 	if sent > d.To || ended < d.From || (math.IsNaN(ended) && sent < d.From) {

@@ -169,11 +169,11 @@ func (s *System) Paused(id uint64) (paused bool, err error) {
 // Resume implements [system.Pauser].
 func (s *System) Resume(_ context.Context, id uint64) error { return s.on(id, (*cluster.Node).Resume) }
 
-// HandOver implements [system.Transferrer].
-func (s *System) HandOver(ctx context.Context, id uint64) (uint64, error) {
+// TransferLeadership implements [system.Transferrer].
+func (s *System) TransferLeadership(ctx context.Context, id uint64) (uint64, error) {
 	var to raft.NodeID
 	err := s.on(id, func(n *cluster.Node) (err error) {
-		to, err = n.HandOver(ctx)
+		to, err = n.TransferLeadership(ctx)
 		return err
 	})
 	return uint64(to), err

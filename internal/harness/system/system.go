@@ -91,7 +91,7 @@ type (
 	}
 	// Transferrer transfers leadership.
 	Transferrer interface {
-		HandOver(ctx context.Context, node uint64) (to uint64, err error)
+		TransferLeadership(ctx context.Context, node uint64) (to uint64, err error)
 	}
 	// DiskBreaker delays or blocks a node's fsync calls.
 	DiskBreaker interface {

@@ -160,7 +160,7 @@ var plainEvents = map[string]struct {
 	result.EventRestart:   {plot.MarkHeal, "restarted", false},
 	result.EventHealDisk:  {plot.MarkHeal, "disk healed", false},
 	result.EventHealLinks: {plot.MarkHeal, "links healed", false},
-	result.EventDiskRoom:  {plot.MarkHeal, "has disk space again", false},
+	result.EventDiskSpace: {plot.MarkHeal, "has disk space again", false},
 	result.EventResume:    {plot.MarkHeal, "resumed", false},
 	result.EventEndSlow:   {plot.MarkHeal, "slowdown ended", false},
 

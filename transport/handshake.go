@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Greeting is the information that a node sends in a handshake. The sender fills it in from its Options.
-type Greeting struct {
+// Handshake is the information that a node sends in a handshake. The sender fills it in from its Options.
+type Handshake struct {
 	Node        raft.NodeID
 	Disk        uint64
 	Incarnation uint64
@@ -17,11 +17,11 @@ type Greeting struct {
 	// anything yet, because the dialer may still refuse this node, for example because of a cluster ID mismatch. Admit is
 	// called again without Proposed before the first message is delivered.
 	Proposed bool
-	Standing
+	ClusterInfo
 }
 
-// Standing is the cluster information in a handshake.
-type Standing struct {
+// ClusterInfo is the cluster information in a handshake.
+type ClusterInfo struct {
 	// ClusterID distinguishes the cluster from others with the same name. It is 0 if not yet known.
 	ClusterID uint64
 	// Founders is a digest of the cluster's initial voters. It is 0 if the node is not an initial voter.

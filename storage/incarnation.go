@@ -13,14 +13,14 @@ const (
 	incarnationHeader2 = "raftmark-incarnation 2" // readable old version without the disk ID and log flag
 	incarnationHeader1 = "raftmark-incarnation 1" // like version 2, but also without nonces and inode
 
-	// PreviousMax is the maximum number of earlier incarnations that a Life lists. A peer that has missed up to this many
-	// restarts of the node can still detect a rollback. Each listed incarnation adds 8 bytes to the handshake.
+	// PreviousMax is the maximum number of earlier incarnations that an IncarnationID lists. A peer that has missed up to
+	// this many restarts of the node can still detect a rollback. Each listed incarnation adds 8 bytes to the handshake.
 	PreviousMax = 16
 )
 
-// Life identifies one incarnation of a node. A new incarnation starts each time that the data directory is claimed
-// (opened). Peers store the Life to check that the node's next incarnation descends from it.
-type Life struct {
+// IncarnationID identifies one incarnation of a node. A new incarnation starts each time that the data directory is
+// claimed (opened). Peers store the IncarnationID to check that the node's next incarnation descends from it.
+type IncarnationID struct {
 	// Disk is the directory's random ID. It is 0 for a node without persistent storage.
 	Disk uint64
 	// Incarnation is the number of times that the directory has been claimed, including this claim.
@@ -32,8 +32,8 @@ type Life struct {
 }
 
 // next returns the incarnation after l.
-func (l Life) next() Life {
-	n := Life{Disk: l.Disk, Incarnation: l.Incarnation + 1, Nonce: NewNonce()}
+func (l IncarnationID) next() IncarnationID {
+	n := IncarnationID{Disk: l.Disk, Incarnation: l.Incarnation + 1, Nonce: NewNonce()}
 	if l.Nonce != 0 {
 		n.Previous = append([]uint64{l.Nonce}, l.Previous[:min(len(l.Previous), PreviousMax-1)]...)
 	}
@@ -42,7 +42,7 @@ func (l Life) next() Life {
 
 // after reports whether l is, or descends from, the given incarnation of the same disk. The result known is false if
 // l.Previous does not reach back far enough, in which case only the incarnation numbers were compared.
-func (l Life) after(incarnation, nonce uint64) (ok, known bool) {
+func (l IncarnationID) after(incarnation, nonce uint64) (ok, known bool) {
 	switch back := l.Incarnation - incarnation; {
 	case l.Incarnation < incarnation:
 		return false, true
@@ -57,10 +57,10 @@ func (l Life) after(incarnation, nonce uint64) (ok, known bool) {
 
 // incarnationRecord holds the contents of the INCARNATION file.
 type incarnationRecord struct {
-	life       Life // no disk ID before version 3
-	logCreated bool // see Claim.NoteLog
-	file       mark // the file's inode when written; zero in version 1
-	old        bool // older than version 3, so PEERS may be missing
+	incarnationID IncarnationID // no disk ID before version 3
+	logCreated    bool          // see Claim.NoteLog
+	file          mark          // the file's inode when written; zero in version 1
+	old           bool          // older than version 3, so PEERS may be missing
 }
 
 // readIncarnation reads the record of the directory's latest incarnation.
@@ -73,7 +73,7 @@ func readIncarnation(dir string) (incarnationRecord, error) {
 	}
 
 	said := incarnationRecord{
-		life: Life{
+		incarnationID: IncarnationID{
 			Disk:        r.positive("disk"),
 			Incarnation: r.positive("incarnation"),
 			Nonce:       r.positive("nonce"),
@@ -92,7 +92,7 @@ const (
 	noLogWord      = "none"
 )
 
-func writeIncarnation(dir string, l Life, logCreated bool) error {
+func writeIncarnation(dir string, l IncarnationID, logCreated bool) error {
 	logWord := noLogWord
 	if logCreated {
 		logWord = logCreatedWord
