@@ -28,7 +28,7 @@ SCHEDULING    = -p $(JOBS) -parallel $(JOBS) -toolexec 'nice env GOMAXPROCS=1'
 FIRST         = $(if $(filter ./...,$(PKG)),./bench ./cmd/raftmark ./server ./storage/pebble ./storage/segments ./transport/quic)
 # The wrapper prints each package when it finishes, then the SLOWEST tests and the totals. It hides the output of tests
 # that pass; TESTER='go test -v' shows it.
-TESTER       ?= $(GO) run github.com/raftmark/raftmark/internal/testkit/testreport $(GO) test -json
+TESTER       ?= $(GO) run github.com/raftmark/raftmark/tools/testreport $(GO) test -json
 
 # Every build matches the packages and the published results, which have no cgo. Only the race detector needs it.
 export CGO_ENABLED ?= 0
@@ -107,7 +107,7 @@ race-tests:
 
 # A simulation has one goroutine and no real timers. At the lowest priority, it runs while the other tests wait.
 race-sim:
-	nice -n 19 env $(GOTEST) -vet=off -run '^(TestSeeds|TestCrashAtEveryPoint)$$' -timeout 1h ./raft/sim -long
+	nice -n 19 env $(GOTEST) -vet=off -run '^(TestSeeds|TestCrashAtEveryPoint)$$' -timeout 1h ./sim -long
 
 # govulncheck has no exit code for an unreachable database. On a host without Internet access, only its message tells.
 # .ci/run names a file in SKIPPED to learn of that case.
@@ -128,12 +128,12 @@ lint: ## run golangci-lint with .golangci.yml, also on new code in bench/peers
 	$(SHARED) $(GOLANGCI) run ./...
 	cd bench/peers && $(SHARED) $(GOLANGCI) run ./...
 
-CROSSCHECK    = $(GO) run $(BUILDFLAGS) ./internal/testkit/crosscheck
+CROSSCHECK    = $(GO) run $(BUILDFLAGS) ./tools/crosscheck
 
 cross: ## type-check for linux/arm64, macOS and WebAssembly
 	$(CROSSCHECK) linux/arm64 ./...
 	$(CROSSCHECK) darwin/arm64 ./...
-	$(CROSSCHECK) js/wasm ./internal/commands/learn/wasm
+	$(CROSSCHECK) js/wasm ./cmd/raftmark/internal/learn/wasm
 
 # The code is never run, so it needs neither optimization nor debug information, which take a third of the time.
 CROSSFLAGS    = $(TRIMPATH) -gcflags='all=-N -l -dwarf=false' -ldflags=-s
@@ -141,7 +141,7 @@ CROSSFLAGS    = $(TRIMPATH) -gcflags='all=-N -l -dwarf=false' -ldflags=-s
 cross-build: ## build for linux/arm64, and vet for macOS and WebAssembly (6 minutes the first time)
 	GOOS=linux GOARCH=arm64 $(GO) build $(CROSSFLAGS) ./...
 	GOOS=darwin GOARCH=arm64 $(GO) vet $(CROSSFLAGS) ./...
-	GOOS=js GOARCH=wasm $(GO) vet $(TRIMPATH) ./internal/commands/learn/wasm
+	GOOS=js GOARCH=wasm $(GO) vet $(TRIMPATH) ./cmd/raftmark/internal/learn/wasm
 
 tidy: ## check that go.mod and go.sum are tidy
 	$(GO) mod tidy -diff

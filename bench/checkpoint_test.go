@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/internal/capacity"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/inproc"
@@ -11,7 +12,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/saturation"
 	"github.com/raftmark/raftmark/bench/internal/transports"
 	"github.com/raftmark/raftmark/bench/internal/trials"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
 
 // A checkpoint cannot hold an error, a connection or the like. A field that is not a measurement needs the tag

@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 // The "cliff" scenario looks for tail latency spikes caused by background work, such as compactions. The result must

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // TestDiskFaultsEndToEnd injects a leader disk stall, a slow leader disk and a power loss into real processes.

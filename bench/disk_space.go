@@ -3,9 +3,9 @@ package bench
 import (
 	"fmt"
 
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/check/spill"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/spill"
 )
 
 // Disk space per client operation. The result keeps the history, which includes the final reads. During a run, a

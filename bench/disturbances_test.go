@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/harness/hostinfo"
-	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
+	"github.com/raftmark/raftmark/internal/fakeroot"
 )
 
 // noopKind is a stub for a kind of benchmark. It measures nothing.

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 // smallDiskEnv names the mount point of the small disk, and nodesEnv the nodes' executable, in a test that was

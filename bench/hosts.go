@@ -9,13 +9,13 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/calibrate"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/internal/hosts"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/faultkind"
-	"github.com/raftmark/raftmark/internal/harness/applies"
-	"github.com/raftmark/raftmark/internal/transportkind"
+	"github.com/raftmark/raftmark/bench/scenario/applies"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // ServeAgent serves the requests of a remote benchmark over standard input and output, until the connection closes or

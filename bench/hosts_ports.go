@@ -3,7 +3,7 @@ package bench
 import (
 	"github.com/raftmark/raftmark/bench/internal/hosts"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/transportkind"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // plaintextPorts returns which ports are unencrypted in any arm of a scenario.

@@ -1,7 +1,7 @@
 package bench
 
 import (
-	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/bench/host/netlab"
 )
 
 // EnterLab re-executes this program in the network lab: Linux namespaces in which [Run] can create the emulated

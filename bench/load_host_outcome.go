@@ -4,8 +4,8 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/bench/system/testbed"
 )
 
 // carriedOutcome is the result of a job. Node and Exchange are the evidence that the error has, if any.

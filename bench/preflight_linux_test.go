@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 // The first arm of each axis is possible, and the second is not.

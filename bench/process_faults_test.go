@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // TestProcessFaultsEndToEnd runs one trial of each process fault, except the leader kill, on real processes: a pause,

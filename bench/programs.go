@@ -7,9 +7,9 @@ import (
 	"os/exec"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/checksum"
-	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/version"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/cluster"
-	"github.com/raftmark/raftmark/bench/floor"
+	"github.com/raftmark/raftmark/bench/internal/baseline"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/server"
 )
@@ -64,7 +64,7 @@ func startSystem(b *testing.B, system string) proposer {
 	var replicatedLog proposer
 	var err error
 	if system == "floor" {
-		replicatedLog, err = floor.Start(floor.Options{Dir: b.TempDir()})
+		replicatedLog, err = baseline.Start(baseline.Options{Dir: b.TempDir()})
 	} else {
 		replicatedLog, err = cluster.StartInproc(b.Context(), cluster.InprocOptions{
 			Dir: b.TempDir(),

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/race"
-	"github.com/raftmark/raftmark/raft/sim/mutants"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/race"
+	"github.com/raftmark/raftmark/sim/mutants"
 )
 
 // buildMutantNode builds a node binary with the named mutant, a deliberately injected bug, and returns its path. See

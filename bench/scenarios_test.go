@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // Each built-in scenario has a one-sentence description and a plausible planned duration.

@@ -11,9 +11,9 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/service"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/connpool"
-	"github.com/raftmark/raftmark/internal/harness/space"
-	"github.com/raftmark/raftmark/internal/harness/system"
+	"github.com/raftmark/raftmark/bench/system"
+	"github.com/raftmark/raftmark/bench/system/space"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 )
 
 // Service names the servers of a running Redis-protocol cluster, and the commands that control them.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/service"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 )
 
 // The endpoint, such as a load balancer, receives the reads and writes. The targets, which are the individual servers,

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {

@@ -3,8 +3,8 @@ package bench
 import (
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // A limit between the bounds of a coarse outage is undecided. Bounds that are close do not weaken a threshold.

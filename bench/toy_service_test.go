@@ -14,7 +14,7 @@ import (
 	running "github.com/raftmark/raftmark/bench/internal/service"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/server"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/allocation"
+	"github.com/raftmark/raftmark/internal/allocation"
 )
 
 // sampleCommands has one command of each form. The golden encodings are part of the log format and must not change.

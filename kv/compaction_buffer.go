@@ -6,7 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/node/pace"
+	"github.com/raftmark/raftmark/storage/pace"
 )
 
 const compactionBufferBytes = pace.StepBytes

@@ -9,9 +9,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/statefile"
 	"github.com/raftmark/raftmark/storage"
 	logpebble "github.com/raftmark/raftmark/storage/pebble"
+	"github.com/raftmark/raftmark/storage/statefile"
 )
 
 const (

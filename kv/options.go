@@ -9,13 +9,13 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/internal/procs"
-	"github.com/raftmark/raftmark/internal/statefile"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	logpebble "github.com/raftmark/raftmark/storage/pebble"
+	"github.com/raftmark/raftmark/storage/statefile"
 )
 
 // Bounds and defaults of Options.

@@ -3,7 +3,7 @@ package kv
 import (
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/raft"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/sstable"
 
-	"github.com/raftmark/raftmark/internal/statefile"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	logpebble "github.com/raftmark/raftmark/storage/pebble"
+	"github.com/raftmark/raftmark/storage/statefile"
 )
 
 // A receipt is a small record that identifies a staged state, which is a received snapshot already converted to tables.

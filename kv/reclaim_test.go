@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 // newLargeState returns a state machine with 640 flushed values of 64 KiB, their keys, and a function that applies

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/allocation"
+	"github.com/raftmark/raftmark/internal/allocation"
 )
 
 // replyLimiter is a state machine that can limit the memory that it uses for replies.

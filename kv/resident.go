@@ -5,9 +5,9 @@ import (
 	"sync"
 
 	"github.com/raftmark/raftmark/internal/invariant"
-	"github.com/raftmark/raftmark/internal/statefile"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/statefile"
 )
 
 // resident holds the fields and methods that the in-memory state machines, Mem and Null, share.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/raft"
 )
 

@@ -15,10 +15,10 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"github.com/raftmark/raftmark/internal/statefile"
-	"github.com/raftmark/raftmark/internal/testkit/crashfs"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/crashfs"
+	"github.com/raftmark/raftmark/storage/statefile"
 )
 
 // A view is a point-in-time snapshot of a state machine. TestViewDoesNotChange keeps views open while commands are

@@ -15,8 +15,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/node/pace"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage/pace"
 )
 
 // tablePath returns the path of the table with the given number, counted from 1.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/poll"
 )
 
 // heldTarget hands each operation to the test, which completes it.

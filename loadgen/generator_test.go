@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 // delayTarget acknowledges every operation after a fixed delay, or never if the delay is negative.

@@ -5,9 +5,9 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/readable"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 )
 
 // Quantiles are order statistics of one sample. A quantile is nil if the sample is too small to give it a two-sided 95%

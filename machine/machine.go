@@ -12,11 +12,11 @@ import (
 	"sync"
 
 	"github.com/raftmark/raftmark/internal/invariant"
-	"github.com/raftmark/raftmark/internal/node/datafiles"
-	"github.com/raftmark/raftmark/internal/statefile"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/datafiles"
 	"github.com/raftmark/raftmark/storage/pebble"
+	"github.com/raftmark/raftmark/storage/statefile"
 )
 
 // State is the application state to replicate. A [Machine] never calls its methods concurrently.

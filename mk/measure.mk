@@ -10,7 +10,7 @@ PROPOSERS    ?= 256
 LOG          ?= pebble
 SIZE         ?= 128
 # The packages on the path of every command, each with a benchmark; see docs/measurements/write-path.md.
-HOT          ?= raft raft/progress raft/replica transport/wire storage/pebble kv server/resp loadgen
+HOT          ?= raft raft/progress raft/replica transport/internal/wire storage/pebble kv server/resp loadgen
 BENCH        ?= ^Benchmark(CoreReplicate|Pipeline|Propose|EncodeFrame|DecodeFrame|Append|Apply|Reader|Record)$$
 BENCHSTAT    := $(GO) run golang.org/x/perf/cmd/benchstat@v0.0.0-20230113213139-801c7ef9e5c5
 
@@ -42,7 +42,7 @@ bench-versus-quorum: build ## compare write throughput with etcd and with Redis 
 	$(BIN) bench capacity --system raftmark,redis,etcd --set round_trips=2 -c 1,64 $(QUORUM_LENGTH) $(QUORUM_ARGS)
 
 bench-versus-redis: build ## run redis-benchmark in interleaved slices against raftmark and a Redis primary with two replicas (2 to 4 minutes, on an idle Linux host); ALSO=path adds another build
-	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./internal/harness/testbed \
+	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./bench/system/testbed \
 		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
 
 bench-generator: ## measure the maximum rate of the load generator on one core, alone and against a no-op server (1 minute)
@@ -64,11 +64,11 @@ bench-compare: ## compare the write-path benchmarks with REF=main using benchsta
 	cat results/bench-compare.txt
 
 test-overhead: build ## measure the cost of telemetry and of the live page with the test of raftmark ab (up to 10 minutes each); select with OF=Telemetry or OF=TheLivePage
-	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestOverheadOf$(OF)' -timeout 0 ./internal/commands/ab/launch \
+	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestOverheadOf$(OF)' -timeout 0 ./cmd/raftmark/internal/ab/launch \
 		-raftmark $(CURDIR)/$(BIN) $(ARGS)
 
 ab-campaign: ## measure the error rates of raftmark ab with injected slowdowns (at most 3 hours); ARGS="-plants tail-only -runs 2 -record 0"; writes results/ab-campaign
-	$(GO) test -v -count=1 -tags campaign -run '^TestCampaign$$' -timeout 0 ./internal/commands/ab/campaign \
+	$(GO) test -v -count=1 -tags campaign -run '^TestCampaign$$' -timeout 0 ./cmd/raftmark/internal/ab/campaign \
 		-out $(CURDIR)/results/ab-campaign $(ARGS)
 
 profile: ## profile the closed loop (CPU, allocations, locks, blocking) with LOG=pebble SIZE=128 PROPOSERS=256; writes results/profile

@@ -33,8 +33,8 @@ site: build ## build the manual, the lessons and the published results into bin/
 # The WebAssembly code is gzipped into a script, so that the page needs neither a server nor compression by its host.
 site-lessons: ## build only the lessons, as a static page in bin/site/learn
 	mkdir -p bin/site/learn
-	cp reports/page/style.css internal/harness/clusterview/web/* internal/commands/learn/web/* bin/site/learn
-	GOOS=js GOARCH=wasm $(GO) build -trimpath -ldflags=-s -o bin/lessons.wasm ./internal/commands/learn/wasm
+	cp reports/page/style.css cmd/raftmark/internal/clusterview/web/* cmd/raftmark/internal/learn/web/* bin/site/learn
+	GOOS=js GOARCH=wasm $(GO) build -trimpath -ldflags=-s -o bin/lessons.wasm ./cmd/raftmark/internal/learn/wasm
 	{ cat "$$($(GO) env GOROOT)/lib/wasm/wasm_exec.js" && printf 'window.lessonsWasm = "' && \
 		gzip -9n < bin/lessons.wasm | base64 | tr -d '\n' && echo '";'; } > bin/site/learn/engine.js
 	cp "$$($(GO) env GOROOT)/LICENSE" bin/site/learn/GO-LICENSE.txt
@@ -43,7 +43,7 @@ check-site: ## type-check the scripts of the site, the results index, the live p
 	npx --yes --package typescript@5.9.3 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
 		--moduleDetection force site/assets/search.js reports/site/side_by_side.js
 	npx --yes --package typescript@5.9.3 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
-		internal/harness/clusterview/web/*.js internal/commands/learn/web/*.js internal/harness/live/web/*.js
+		cmd/raftmark/internal/clusterview/web/*.js cmd/raftmark/internal/learn/web/*.js cmd/raftmark/internal/live/web/*.js
 
 # RELEASE_BASE is REF as a Git revision. A release number without a tag is looked up in the table of the changelog.
 if_commit     = $(shell git rev-parse -q --verify '$(1)^{commit}' >/dev/null && echo '$(1)')
@@ -60,7 +60,7 @@ release-ref:
 		{ echo 'make release-check: REF=$(REF) is the same commit as HEAD; name the previous release' >&2; exit 2; }
 
 release-check: release-ref build cross-build ## fail if HEAD is slower than the previous release, such as REF=v0.3.0, in the transports alone or as a cluster
-	$(GO) test -v -count=1 -tags campaign -run '^TestTransportsKeepTheirSpeed$$' -timeout 0 ./internal/commands/ab/campaign -base '$(RELEASE_BASE)'
+	$(GO) test -v -count=1 -tags campaign -run '^TestTransportsKeepTheirSpeed$$' -timeout 0 ./cmd/raftmark/internal/ab/campaign -base '$(RELEASE_BASE)'
 	$(BIN) ab --base '$(RELEASE_BASE)' --new HEAD $(ARGS)
 
 package: ## build archives, deb, rpm, checksums and a Homebrew cask in bin/packages; PUBLISH=yes releases a tag

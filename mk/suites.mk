@@ -29,7 +29,7 @@ test-pairs: ## run a pairwise covering set of benchmark features, each through r
 
 .PHONY: accuracy
 accuracy: build ## compare raftmark's numbers with a reference server's record (14 minutes, on an idle Linux host); select with ARGS='-cases outage'
-	$(GO) run $(BUILDFLAGS) ./internal/testkit/accuracy -program $(BIN) $(ARGS)
+	$(GO) run $(BUILDFLAGS) ./tools/accuracy -program $(BIN) $(ARGS)
 
 test-storage: ## run the full crash, fault and corruption sweeps of storage (10 to 20 minutes on 2 cores; stops after 30)
 	@rm -rf results/storage && mkdir -p results/storage
@@ -62,13 +62,13 @@ test-explain: build ## run the blind test of the diagnosis from SEED=1, or the r
 test-explain-etcd: build ## run the blind test on the etcd on PATH (7 minutes); adds that version to the same page
 test-explain test-explain-etcd:
 	$(if $(filter-out 100,$(RUNS)),$(warning RUNS=$(RUNS) is ignored: the number of runs is fixed; select fewer with PLANTS, such as PLANTS=-1))
-	$(GO) build $(BUILDFLAGS) -o bin/blind ./internal/testkit/blind
+	$(GO) build $(BUILDFLAGS) -o bin/blind ./tools/blind
 	@status=0; bin/blind record results/explain-$(SEED) $(BIN) $(if $(filter %-etcd,$@),etcd,raftmark) $(SEED) '$(PLANTS)' || status=$$?; \
 	bin/blind score results/explain-$(SEED) > results/explain-$(SEED)/diagnosis.md || status=$$?; \
 	cat results/explain-$(SEED)/diagnosis.md; exit $$status
 
 test-what-if: build ## compare what-if predictions with real runs of 20 settings from SEED=1 (5 minutes, on an idle host); writes WHAT_IF_DIR=results/what-if-SEED
-	$(GO) run $(BUILDFLAGS) ./internal/testkit/whatifcheck $(or $(WHAT_IF_DIR),results/what-if-$(SEED)) $(BIN) $(SEED)
+	$(GO) run $(BUILDFLAGS) ./tools/whatifcheck $(or $(WHAT_IF_DIR),results/what-if-$(SEED)) $(BIN) $(SEED)
 
 fuzz: ## run each fuzz target for TIME=60s; select with FUZZ=Decode; writes results/fuzz.md
 	@test -n "$$($(TARGETS))" || { echo 'make fuzz: FUZZ=$(FUZZ) matches no fuzz target' >&2; exit 2; }
@@ -89,7 +89,7 @@ soak: build ## simulate for HOURS=8 with new seeds
 
 mutants: ## run mutation tests of the Raft rules (about 30 minutes); select with MUTANTS=M06,M17
 	@mkdir -p results
-	$(SHARED) $(GO) test -vet=off -v -count=1 -tags mutants -run '^TestMutants$$' -timeout 2h ./raft/sim/mutants \
+	$(SHARED) $(GO) test -vet=off -v -count=1 -tags mutants -run '^TestMutants$$' -timeout 2h ./sim/mutants \
 		-mutants '$(MUTANTS)' -out $(CURDIR)/results/mutants.md
 
 lint-workflows: ## check the GitHub workflows, and their use of action.yml, with actionlint

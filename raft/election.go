@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/invariant"
-	"github.com/raftmark/raftmark/raft/quorum"
+	"github.com/raftmark/raftmark/raft/internal/quorum"
 )
 
 // becomeFollower makes this server a follower in the given term. leader may be None. The vote is kept within a term: a

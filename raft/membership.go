@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/invariant"
+	"github.com/raftmark/raftmark/raft/internal/quorum"
 	"github.com/raftmark/raftmark/raft/progress"
-	"github.com/raftmark/raftmark/raft/quorum"
 )
 
 // ChangeConfig applies changes to the current configuration and appends the result to the log (§6, thesis §4). Each

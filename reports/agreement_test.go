@@ -15,13 +15,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
-	"github.com/raftmark/raftmark/internal/faultkind"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/label"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
-	"github.com/raftmark/raftmark/reports/label"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )

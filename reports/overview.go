@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	index "github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
-	index "github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/reports/internal/chapter/overview"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 )

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"runtime/debug"
 
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/reports/internal/causes"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/longrun"

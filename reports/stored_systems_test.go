@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 

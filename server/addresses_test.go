@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/pebble"

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/handshake/handshaketest"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/transport/handshake/handshaketest"
 	"github.com/raftmark/raftmark/transport/identity"
 )
 

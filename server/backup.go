@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/server/backup"
 )
 
 const (

@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/backup"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
+	"github.com/raftmark/raftmark/server/backup"
 	"github.com/raftmark/raftmark/storage"
 )
 

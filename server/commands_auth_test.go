@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/atomicfile"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/raft"
 )
 

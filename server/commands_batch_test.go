@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server/resp"

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 func validConfig(dir string) Config {

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/descriptors"
-	"github.com/raftmark/raftmark/internal/node/datafiles"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/datafiles"
 )
 
 // dataDirPoll is the interval between checks of the data directory. Two consecutive checks must fail, so that an

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/raftmark/raftmark/internal/node/backup"
+	"github.com/raftmark/raftmark/server/backup"
 	"github.com/raftmark/raftmark/storage"
 )
 

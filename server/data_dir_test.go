@@ -14,9 +14,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/datafiles"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/poll"
+	"github.com/raftmark/raftmark/storage/datafiles"
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 

@@ -10,10 +10,10 @@ import (
 	"sync/atomic"
 
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/hookfs"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/hookfs"
 )
 
 // EventsFile is the file in the data directory to which a node appends its events, one JSON object per line.

@@ -3,8 +3,8 @@ package server
 import (
 	"fmt"
 
-	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // exposures describes the plaintext or unauthenticated ports and connections on non-loopback addresses. There are none

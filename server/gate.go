@@ -6,9 +6,9 @@ import (
 	"maps"
 	"sync"
 
-	"github.com/raftmark/raftmark/internal/hookfs"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/hookfs"
 	"github.com/raftmark/raftmark/transport"
 )
 

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/internal/valid"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // LinkFaultsRequest is the body of POST /faults/links. Its rules are added atomically.

@@ -5,10 +5,10 @@ import (
 	"os"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/statefile"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/statefile"
 	"github.com/raftmark/raftmark/transport"
 )
 

@@ -12,13 +12,13 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/access"
-	"github.com/raftmark/raftmark/internal/handshake"
 	"github.com/raftmark/raftmark/internal/logqueue"
 	"github.com/raftmark/raftmark/internal/version"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server/resp"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/handshake"
 )
 
 // Node is one running server of the cluster. Create it with [Start]; its methods are safe for concurrent use.

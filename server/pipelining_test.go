@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/poll"
 )
 
 func TestPipelineIsReadOnlyAsFarAsTheAdmissionWindow(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/loopback"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport/identity"
 )

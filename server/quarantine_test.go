@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 	transportmem "github.com/raftmark/raftmark/transport/mem"

@@ -16,11 +16,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/server/backup"
 	"github.com/raftmark/raftmark/storage"
 )
 

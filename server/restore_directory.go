@@ -10,10 +10,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
+	"github.com/raftmark/raftmark/server/backup"
 	"github.com/raftmark/raftmark/storage"
 )
 

@@ -13,13 +13,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/node/backup"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
+	"github.com/raftmark/raftmark/server/backup"
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/transport"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/raft/replica"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )

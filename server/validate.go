@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
@@ -16,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 	"github.com/raftmark/raftmark/storage/faultfs"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // Bounds that Validate checks.

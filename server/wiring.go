@@ -7,16 +7,15 @@ import (
 	"os"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/hookfs"
-	"github.com/raftmark/raftmark/internal/node/datafiles"
-	"github.com/raftmark/raftmark/internal/node/telemetry"
-	"github.com/raftmark/raftmark/internal/transportkind"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/kv"
 	statemachine "github.com/raftmark/raftmark/machine"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/datafiles"
 	"github.com/raftmark/raftmark/storage/faultfs"
+	"github.com/raftmark/raftmark/storage/hookfs"
 	logmem "github.com/raftmark/raftmark/storage/mem"
 	"github.com/raftmark/raftmark/storage/pebble"
 	"github.com/raftmark/raftmark/storage/segments"
@@ -26,6 +25,7 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 	"github.com/raftmark/raftmark/transport/quic"
 	"github.com/raftmark/raftmark/transport/tcp"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // parts are the components of a node. Only this file maps their names in the configuration to implementations.

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 func testOptions(dir string) Options { return Options{Dir: dir, Cluster: "demo", Node: 3} }

@@ -14,8 +14,8 @@
 //	deliver ◄─ checks of from and to ◄─ wire.DecodeMessage ◄─ wire.Reader
 //
 //	transport/identity         certificates and mutual TLS (mTLS)
-//	transport/wire             the wire format
-//	transport/link             queues, senders, receivers, handshakes, reconnects
+//	transport/internal/wire             the wire format
+//	transport/internal/link             queues, senders, receivers, handshakes, reconnects
 //	transport/transporttest    the conformance suite
 //
 // # Lanes

@@ -65,7 +65,7 @@ jobs:
           go-version: "1.26"
           check-latest: true
       - run: go test -v -exec "$AS_ROOT" -run '^(TestPowerLoss|TestBenchInTheNetworkLab|TestProbeDelays)' ./cmd/raftmark
-      - run: go test -v -exec "$AS_ROOT" ./internal/harness/netlab/...
+      - run: go test -v -exec "$AS_ROOT" ./bench/host/netlab/...
 
   # The gate only type-checks the code for other platforms.
   cross-build:

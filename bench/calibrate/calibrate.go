@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/datasync"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/datasync"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 

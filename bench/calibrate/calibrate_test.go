@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/poll"
 )
 
 func TestRunTakesAllMeasurementsAndRemovesItsFiles(t *testing.T) {

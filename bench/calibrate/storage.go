@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/datasync"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/datasync"
 )
 
 // overwriteBytes is the write size of the durability probe: a whole block on common file systems and devices.

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 )
 
 // layersMax is the maximum depth of stacked file systems to inspect.

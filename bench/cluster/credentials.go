@@ -13,9 +13,9 @@ import (
 	"path/filepath"
 
 	"github.com/raftmark/raftmark/internal/access"
-	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/server/adminhttp"
 	"github.com/raftmark/raftmark/transport/identity"
 )
 

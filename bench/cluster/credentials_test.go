@@ -12,14 +12,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/adminhttp"
-	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/bench/host/child"
 	"github.com/raftmark/raftmark/internal/loopback"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/loadgen/resp"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/server/adminhttp"
 	"github.com/raftmark/raftmark/transport/identity"
 )
 

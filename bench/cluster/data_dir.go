@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // File names in a node's directory.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 // If two of three nodes lost their data and restarted empty, they could form a quorum and lose every acknowledged

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"github.com/raftmark/raftmark/internal/child"
-	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/bench/host/child"
+	"github.com/raftmark/raftmark/bench/host/program"
 )
 
 // incarnation is one process of a node, and records whether its exit was requested.

@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/loopback"
-	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/mem"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // InprocOptions configure [StartInproc]. Zero fields select the defaults of server.Config.

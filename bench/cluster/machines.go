@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/bench/host/child"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/transport/identity"

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/server"
 )
 

@@ -10,9 +10,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/server/adminhttp"
 )
 
 // Node is a member of the cluster, running or not. Its methods are safe for concurrent use.

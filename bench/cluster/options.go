@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/internal/loopback"
-	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"

@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 
 	"github.com/raftmark/raftmark/internal/loopback"
-	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/server/backup"
 )
 
 // Restore creates a new local cluster in o.Dir, which must be missing or empty, and restores every node from the given

@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/poll"
-	"github.com/raftmark/raftmark/internal/testkit/stuck"
+	"github.com/raftmark/raftmark/internal/poll"
+	"github.com/raftmark/raftmark/internal/stuck"
 	"github.com/raftmark/raftmark/internal/threads"
 	"github.com/raftmark/raftmark/server"
 )

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/simworld"
 )
 
 // servers is the cluster size used in the Raft paper.

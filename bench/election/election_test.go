@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/simworld"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/simworld"
 )
 
 // smallStudyOptions returns the options of a small election study, which simulates leader crashes (trials) and longer

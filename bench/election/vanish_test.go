@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/race"
 )
 
 var virtualTimePerRow = flag.Duration("watched", time.Hour, "virtual time per row of the BenchmarkVanish table")

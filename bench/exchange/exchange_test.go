@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/exchange"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/server"
 )
 

@@ -4,8 +4,8 @@ import (
 	"net"
 
 	"github.com/raftmark/raftmark/bench/internal/nodesettings"
-	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // Facts describes the socket and kernel settings that matter when comparing transports. Unknown values are empty or 0.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/exchange"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
-	"github.com/raftmark/raftmark/internal/transportkind"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/transport/faults"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 func TestLocalRoundTripsOfEachTransport(t *testing.T) {

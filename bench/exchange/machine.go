@@ -3,7 +3,7 @@ package exchange
 import (
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 )
 
 // counters is a snapshot of host-wide counters. Unavailable counters are -1.

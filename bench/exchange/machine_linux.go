@@ -7,8 +7,8 @@ import (
 
 	"github.com/prometheus/procfs"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/internal/cpuset"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
 
 // readMachine reads the host's counters. own lists the PIDs that belong to the measurement.

@@ -11,11 +11,11 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/raftmark/raftmark/bench/cluster"
-	"github.com/raftmark/raftmark/internal/harness/hostinfo"
-	"github.com/raftmark/raftmark/internal/transportkind"
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // Options configure the two endpoints.

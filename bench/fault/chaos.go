@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/internal/await"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 )
 
 // DelayMax is the maximum value of Options.Delay.

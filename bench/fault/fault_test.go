@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 )
 
 // fakeCluster is a fake cluster of sleep(1) processes with node 2 as the leader. A hit is a sync or message that a

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 )
 
 func TestLinkFaults(t *testing.T) {

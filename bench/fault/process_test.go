@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/faultkind"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 func (s *fakeCluster) signal(node uint64, sig syscall.Signal) error {

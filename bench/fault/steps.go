@@ -3,8 +3,8 @@ package fault
 import (
 	"time"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // verbs returns the event kinds that record the injection and the healing of a fault. Either result is "" if there is

@@ -1,6 +1,6 @@
 package result
 
-import "github.com/raftmark/raftmark/internal/connpool"
+import "github.com/raftmark/raftmark/loadgen/connpool"
 
 // Arm holds the measurements of one configuration.
 type Arm struct {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/bench/result/metric"
 )
 
 // writeBenchfmt writes the results in the Go benchmark format. It writes one line per run or trial, which benchstat

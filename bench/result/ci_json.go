@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/bench/result/outage"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/metric"
-	"github.com/raftmark/raftmark/internal/outage"
 )
 
 // The files for CI actions that track benchmarks over commits. github-action-benchmark reads them as

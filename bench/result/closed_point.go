@@ -1,8 +1,8 @@
 package result
 
 import (
-	"github.com/raftmark/raftmark/internal/connpool"
-	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 )
 
 // ClosedPoint is the result of a closed loop at one concurrency and payload size. Through the client port, a proposer

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/bench/result/metric"
 )
 
 // ExchangeFile holds the rows of a transport benchmark, which runs without Raft. Other results do not have this file.

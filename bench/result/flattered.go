@@ -3,8 +3,8 @@ package result
 import (
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // Flattered returns a warning by which a metric of the arm, such as "response.p99", may be better than what the

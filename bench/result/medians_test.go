@@ -3,7 +3,7 @@ package result
 import (
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 )
 
 // For an even number of samples, earlier releases stored the lower of the two middle values as the median.

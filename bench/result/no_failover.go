@@ -3,9 +3,9 @@ package result
 import (
 	"fmt"
 
-	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/metric"
 )
 
 // NoFailover describes the trials of one fault kind in which no server took over before the benchmark timed out and

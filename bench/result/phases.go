@@ -1,6 +1,6 @@
 package result
 
-import "github.com/raftmark/raftmark/internal/faultkind"
+import "github.com/raftmark/raftmark/bench/fault/faultkind"
 
 // The phases of a trial (see R12 in docs/explanation/methodology.md). Unless noted otherwise, each phase starts when
 // the previous one ends.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/valid"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/bench/result/metric"
 )
 
 // summaryRow is a row of summary.csv. The file is in long format, with one value per row, for use in spreadsheets and

@@ -1,7 +1,7 @@
 package result
 
 import (
-	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/bench/result/metric"
 )
 
 // FaultSummary summarizes the trials of one fault kind.

@@ -3,7 +3,7 @@ package result
 import (
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
+	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/internal/textfile"

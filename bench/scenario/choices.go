@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/internal/choice"
-	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/server"
 )

@@ -3,7 +3,7 @@
 //
 //	text ──Parse──► Scenario ──Validate──► Arms ──► one Scenario per arm, without axes
 //
-// The fields are documented in one place, internal/harness/scenariodoc/keys.txt, from which the table of keys in
+// The fields are documented in one place, bench/scenario/scenariodoc/keys.txt, from which the table of keys in
 // docs/reference/scenarios.md is generated.
 //
 // Each kind of experiment has a file with its [Kind]: its section's defaults, bounds, ignored keys and duration

@@ -1,6 +1,6 @@
 package scenario
 
-import "github.com/raftmark/raftmark/internal/harness/applies"
+import "github.com/raftmark/raftmark/bench/scenario/applies"
 
 // OnHosts adapts a scenario to nodes that run on remote hosts. Placement process becomes remote. Placement testbed
 // keeps its name, and no scenario file records the change, because only the caller can name the hosts.

@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/server"
 )
 

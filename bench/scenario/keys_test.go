@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
+	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
 	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/server"
 )
@@ -57,7 +57,7 @@ func TestEveryKeyIsDocumentedWithItsDefault(t *testing.T) {
 	}
 
 	for key := range defaults {
-		t.Errorf("%s is missing from internal/harness/scenariodoc/keys.txt", key)
+		t.Errorf("%s is missing from bench/scenario/scenariodoc/keys.txt", key)
 	}
 }
 
@@ -75,6 +75,6 @@ func TestEveryAxisIsDocumented(t *testing.T) {
 	want := append(AxisKeys(), "node.KEY")
 	slices.Sort(names)
 	if !slices.Equal(names, slices.Sorted(slices.Values(want))) {
-		t.Errorf("internal/harness/scenariodoc/axes.txt has %v, want %v", names, want)
+		t.Errorf("bench/scenario/scenariodoc/axes.txt has %v, want %v", names, want)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/applies"
+	"github.com/raftmark/raftmark/bench/scenario/applies"
 )
 
 // The sections of a scenario file that select a kind of experiment. Without one, the scenario runs fault trials.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/calibrate"
-	"github.com/raftmark/raftmark/internal/harness/netlab"
-	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
+	"github.com/raftmark/raftmark/bench/host/netlab"
+	"github.com/raftmark/raftmark/bench/host/netlab/relay"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 

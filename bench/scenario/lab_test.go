@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/bench/host/netlab"
 )
 
 const ms = time.Millisecond

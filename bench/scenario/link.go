@@ -6,9 +6,9 @@ import (
 	"strconv"
 
 	"github.com/raftmark/raftmark/internal/quantity"
-	"github.com/raftmark/raftmark/internal/transportkind"
 	"github.com/raftmark/raftmark/transport"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // Link holds the network conditions of one direction of a link, so a round trip takes twice the delay. Package

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/connpool"
-	"github.com/raftmark/raftmark/internal/harness/preload"
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/scenario/preload"
+	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 )
 
 // Load configures the client load.

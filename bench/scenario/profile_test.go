@@ -9,7 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/bench/host/netlab"
 )
 
 func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {

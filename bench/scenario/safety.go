@@ -3,7 +3,7 @@ package scenario
 import (
 	"time"
 
-	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 )
 
 // safetyInsertShare is the share of SETs that go to write-once keys. On a contended key, the next write hides a loss.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
-	"github.com/raftmark/raftmark/internal/harness/applies"
+	"github.com/raftmark/raftmark/bench/scenario/applies"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"

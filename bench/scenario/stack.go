@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/choice"
-	"github.com/raftmark/raftmark/internal/transportkind"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // stackAxis sets a transport together with the settings that matter on a lossy link. "tls/cubic/rto=10ms" selects TLS

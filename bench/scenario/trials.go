@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/faultkind"
-	"github.com/raftmark/raftmark/internal/harness/applies"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/bench/scenario/applies"
 	"github.com/raftmark/raftmark/storage"
 )
 

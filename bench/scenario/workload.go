@@ -3,7 +3,7 @@ package scenario
 import (
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/harness/preload"
+	"github.com/raftmark/raftmark/bench/scenario/preload"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/workloads"
 )

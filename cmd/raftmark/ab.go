@@ -12,15 +12,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/commands/ab"
-	"github.com/raftmark/raftmark/internal/commands/ab/build"
-	"github.com/raftmark/raftmark/internal/commands/ab/report"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
+	"github.com/raftmark/raftmark/cmd/internal/statusline"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/ab"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/ab/build"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/ab/report"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/interrupt"
-	"github.com/raftmark/raftmark/internal/statusline"
 	"github.com/raftmark/raftmark/internal/version"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 // The exit codes of git bisect run.

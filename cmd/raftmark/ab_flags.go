@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/ab"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/ab/build"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/ab/launch"
 	"github.com/raftmark/raftmark/internal/choice"
-	"github.com/raftmark/raftmark/internal/commands/ab"
-	"github.com/raftmark/raftmark/internal/commands/ab/build"
-	"github.com/raftmark/raftmark/internal/commands/ab/launch"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 

@@ -8,11 +8,11 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/commands/ab"
-	"github.com/raftmark/raftmark/internal/commands/ab/report"
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/ab"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/ab/report"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/metric"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 func TestABRejectsBadArguments(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftmark/raftmark/bench/analysis/series"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/analysis/series"
-	"github.com/raftmark/raftmark/internal/harness/applies"
+	"github.com/raftmark/raftmark/bench/scenario/applies"
 )
 
 // flagsInEffect returns the given flags, such as "--hosts", except those that are empty, off or meant for other parts.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/election"
+	"github.com/raftmark/raftmark/cmd/internal/statusline"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
-	"github.com/raftmark/raftmark/internal/statusline"
 	"github.com/raftmark/raftmark/reports"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 // A larger budget would allow longer runs, but --resume accepts only the stored scenario.
@@ -15,7 +15,7 @@ func TestResumeKeepsTheEqualConditionsOfSystems(t *testing.T) {
 	t.Parallel()
 	need.Cluster(t)
 
-	builtin, err := os.ReadFile("../../internal/harness/systemfile/builtin/raftmark.yaml")
+	builtin, err := os.ReadFile("../../bench/system/systemfile/builtin/raftmark.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

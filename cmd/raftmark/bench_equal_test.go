@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/internal/race"
 )
 
 func TestComparedSystemsGetEqualConditions(t *testing.T) {

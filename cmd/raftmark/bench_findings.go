@@ -5,9 +5,9 @@ import (
 	"io"
 	"slices"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 // say prints an indented paragraph that fits the console. Its further lines are indented more.

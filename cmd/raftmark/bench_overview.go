@@ -11,15 +11,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
-	sequence "github.com/raftmark/raftmark/internal/commands/overview"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/live"
+	sequence "github.com/raftmark/raftmark/cmd/raftmark/internal/overview"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/live"
 	"github.com/raftmark/raftmark/internal/interrupt"
-	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 const overviewDescription = "Commit latency, throughput, batching and pipelining, and failover, on one page."

@@ -11,11 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
-	sequence "github.com/raftmark/raftmark/internal/commands/overview"
+	"github.com/raftmark/raftmark/bench/scenario/applies"
+	sequence "github.com/raftmark/raftmark/cmd/raftmark/internal/overview"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/applies"
 )
 
 // overviewPart is a scenario of the overview, with its own copy of the flags.

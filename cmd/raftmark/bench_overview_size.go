@@ -8,10 +8,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
-	sequence "github.com/raftmark/raftmark/internal/commands/overview"
+	sequence "github.com/raftmark/raftmark/cmd/raftmark/internal/overview"
 )
 
 // overviewSizes fits the built-in parts to the network before the first one runs, and to the disk once a part has

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/harness/space"
-	"github.com/raftmark/raftmark/internal/harness/system"
+	"github.com/raftmark/raftmark/bench/system"
+	"github.com/raftmark/raftmark/bench/system/space"
 )
 
 // serviceFlags are the flags for benchmarking servers that are already running.

@@ -10,9 +10,9 @@ import (
 	"github.com/raftmark/raftmark/bench/calibrate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/transportkind"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/table"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 func newCalibrateCommand() *cobra.Command {

@@ -15,9 +15,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/system/eviction"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/eviction"
-	"github.com/raftmark/raftmark/internal/view/witness"
+	"github.com/raftmark/raftmark/reports/witness"
 )
 
 // checkFlags are the flags of raftmark check.

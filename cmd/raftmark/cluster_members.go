@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/harness/localcluster"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/localcluster"
 )
 
 func newClusterAddCommand(dir *string) *cobra.Command {

@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/bench/cluster"
-	"github.com/raftmark/raftmark/internal/harness/localcluster"
-	"github.com/raftmark/raftmark/internal/transportkind"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/localcluster"
 	"github.com/raftmark/raftmark/server"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // savedSettings are the settings that raftmark cluster up found in the cluster's directory.

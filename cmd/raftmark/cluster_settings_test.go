@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench/cluster"
-	"github.com/raftmark/raftmark/internal/harness/localcluster"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/localcluster"
+	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage/faultfs"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"

@@ -7,9 +7,9 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/harness/localcluster"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/localcluster"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/server"
 )
 

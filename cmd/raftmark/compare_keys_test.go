@@ -11,7 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/versus"
 )

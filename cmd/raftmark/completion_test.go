@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/race"
-	"github.com/raftmark/raftmark/internal/transportkind"
+	"github.com/raftmark/raftmark/internal/race"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // TestCompletions requests completions in the same way as the shell completion scripts.

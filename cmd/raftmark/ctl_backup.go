@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/cmd/internal/statusline"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/node/backup"
-	"github.com/raftmark/raftmark/internal/statusline"
-	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/server/backup"
 )
 
 func newBackupCommand(f *ctlFlags) *cobra.Command {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
+	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/server"
 )
 

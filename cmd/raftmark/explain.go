@@ -17,13 +17,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/bench/analysis/diagnosis"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/bench/system/collect"
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/collect"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 // The bounds of explain --duration.

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
+	"github.com/raftmark/raftmark/bench/analysis/diagnosis"
+	"github.com/raftmark/raftmark/bench/system/scrape"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/scrape"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
 // scrapeDefault is the default of --duration with --system. Metrics need more time than traces of requests.

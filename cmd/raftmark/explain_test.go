@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
+	"github.com/raftmark/raftmark/bench/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/node/telemetry"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/telemetry"
 )
 
 // Results written by earlier releases contain only sampled latencies of the request stages. They lack the other
@@ -36,7 +36,7 @@ func TestExplainReadsResultWrittenByEarlierRelease(t *testing.T) {
 
 func TestExplainReadsSavedTelemetry(t *testing.T) {
 	var out, stderr bytes.Buffer
-	file := "../../internal/analysis/diagnosis/testdata/stopped-and-slow-disk.json.gz"
+	file := "../../bench/analysis/diagnosis/testdata/stopped-and-slow-disk.json.gz"
 	if code := run(t.Context(), []string{"explain", file, "--json"}, &out, &stderr); code != 0 ||
 		strings.Count(out.String(), `"named": true`) != 2 {
 		t.Errorf("got exit code %d, want exit code 0 and two causes that the headline mentions (\"named\": true):\n%s%s",

@@ -11,15 +11,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/analysis/whatif"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/proberecord"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
-	"github.com/raftmark/raftmark/internal/commands/probe/record"
-	"github.com/raftmark/raftmark/internal/commands/whatif"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 type whatIfFlags struct{ change, probe string }
@@ -71,9 +71,9 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 		return exit.Usage(fmt.Errorf("--what-if: %w", err))
 	}
 
-	var probed *record.Probe
+	var probed *proberecord.Probe
 	if f.probe != "" {
-		if probed, err = record.Open(f.probe); err != nil {
+		if probed, err = proberecord.Open(f.probe); err != nil {
 			return exit.Usage(fmt.Errorf("--probe: %w", err))
 		}
 	}
@@ -117,7 +117,7 @@ func (f *whatIfFlags) run(cmd *cobra.Command, dir string) error {
 }
 
 func (p *predicted) predict(
-	r *result.Result, arm *result.Arm, probed *record.Probe, change whatif.Change, accuracy whatif.Accuracy,
+	r *result.Result, arm *result.Arm, probed *proberecord.Probe, change whatif.Change, accuracy whatif.Accuracy,
 ) error {
 	system := result.System{Name: scenario.SystemRaftmark}
 	if described := analysis.SystemOf(&r.Manifest, arm); described.Name != "" {
@@ -160,7 +160,7 @@ func (p *predicted) predict(
 
 // writePath returns the critical path of a write. The path is hard-coded for raftmark's own nodes. For other systems,
 // it comes from a result of raftmark probe.
-func writePath(r *result.Result, system result.System, probed *record.Probe) (whatif.Path, error) {
+func writePath(r *result.Result, system result.System, probed *proberecord.Probe) (whatif.Path, error) {
 	if system.File == "" && probed != nil {
 		return whatif.Path{}, errors.New("--probe must be left out: the path of raftmark's own nodes is built in")
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/raftmark/raftmark/internal/testkit/race"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/internal/race"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 // ungroupedFlagsMax is the number of flags above which a command needs groups.

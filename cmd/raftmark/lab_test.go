@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 // The network lab runs the nodes in Linux network namespaces. The scenario simulates the failure of the leader's host,

@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/commands/learn"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/clusterview"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/learn"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/clusterview"
 	"github.com/raftmark/raftmark/internal/localweb"
 	"github.com/raftmark/raftmark/reports/page"
 )

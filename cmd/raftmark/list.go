@@ -14,17 +14,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
-	sequence "github.com/raftmark/raftmark/internal/commands/overview"
-	"github.com/raftmark/raftmark/internal/commands/spacetime"
+	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
+	sequence "github.com/raftmark/raftmark/cmd/raftmark/internal/overview"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/spacetime"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/faultkind"
-	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
-	"github.com/raftmark/raftmark/internal/metric"
-	"github.com/raftmark/raftmark/internal/transportkind"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 const (

@@ -11,9 +11,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/faultkind"
-	"github.com/raftmark/raftmark/internal/harness/live"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/live"
 	"github.com/raftmark/raftmark/reports/page"
 )
 

@@ -11,10 +11,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/bench/system/eviction"
+	"github.com/raftmark/raftmark/bench/system/space"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/access"
-	"github.com/raftmark/raftmark/internal/commands/loadcommand"
-	"github.com/raftmark/raftmark/internal/harness/eviction"
-	"github.com/raftmark/raftmark/internal/harness/space"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"
 )

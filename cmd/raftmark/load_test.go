@@ -14,10 +14,10 @@ import (
 
 	"github.com/tidwall/redcon"
 
-	"github.com/raftmark/raftmark/internal/commands/loadcommand"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 

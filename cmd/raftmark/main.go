@@ -4,8 +4,8 @@ import (
 	"context"
 	"os"
 
-	"github.com/raftmark/raftmark/internal/child"
-	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/bench/host/child"
+	"github.com/raftmark/raftmark/bench/host/program"
 )
 
 func main() {

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/localcluster"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/localcluster"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/stored"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/tools/stored"
 )
 
 func TestNodeAndClusterCommandsRejectInvalidArguments(t *testing.T) {

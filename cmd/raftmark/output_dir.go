@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/internal/outdir"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/bench/fault"
-	"github.com/raftmark/raftmark/internal/harness/ownnodes"
+	"github.com/raftmark/raftmark/bench/system/ownnodes"
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 

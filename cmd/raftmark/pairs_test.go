@@ -15,8 +15,8 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/race"
 )
 
 var allPairs = flag.Bool("all-pairs", false, "run every combination of TestFeaturesCombine, instead of a sample")

@@ -13,14 +13,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/result/proberecord"
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/probe"
 	"github.com/raftmark/raftmark/internal/atomicfile"
-	"github.com/raftmark/raftmark/internal/commands/probe"
-	"github.com/raftmark/raftmark/internal/commands/probe/record"
-	"github.com/raftmark/raftmark/internal/commands/probe/view"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/reports/probeview"
 )
 
 // probeMax is the maximum --duration of raftmark probe.
@@ -155,7 +155,7 @@ func (f *probeFlags) options() (o probe.Options, changed map[string]string, err 
 }
 
 // store writes the result and its HTML report to dir, and prints the result.
-func (f *probeFlags) store(cmd *cobra.Command, dir string, p *record.Probe) error {
+func (f *probeFlags) store(cmd *cobra.Command, dir string, p *proberecord.Probe) error {
 	redactor := secrets(f.set, f.system)
 	p.Vars = redactor.Pairs(p.Vars)
 	for i := range p.Paths {
@@ -176,20 +176,21 @@ func (f *probeFlags) store(cmd *cobra.Command, dir string, p *record.Probe) erro
 		printProbe(cmd.OutOrStdout(), p)
 	}
 
-	err = errors.Join(atomicfile.Write(filepath.Join(dir, record.File), data, atomicfile.Options{}), view.Write(dir, p))
+	err = errors.Join(atomicfile.Write(filepath.Join(dir, proberecord.File), data, atomicfile.Options{}),
+		probeview.Write(dir, p))
 	if err == nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "report: %s\n", filepath.Join(dir, view.PageFile))
+		fmt.Fprintf(cmd.ErrOrStderr(), "report: %s\n", filepath.Join(dir, probeview.PageFile))
 	}
 	return err
 }
 
-func printProbe(out io.Writer, p *record.Probe) {
-	wrapLine(out, "", view.Headline(p)+".")
-	fmt.Fprintf(out, "\n%s\n", view.Paths(p).Text())
-	for _, fact := range view.Facts(p) {
+func printProbe(out io.Writer, p *proberecord.Probe) {
+	wrapLine(out, "", probeview.Headline(p)+".")
+	fmt.Fprintf(out, "\n%s\n", probeview.Paths(p).Text())
+	for _, fact := range probeview.Facts(p) {
 		wrapLine(out, fmt.Sprintf("%-29s", fact.Name), fact.Value)
 	}
-	for _, note := range view.Notes(p) {
+	for _, note := range probeview.Notes(p) {
 		wrapLine(out, "note: ", note)
 	}
 }

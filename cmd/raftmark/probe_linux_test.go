@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/commands/probe/record"
+	"github.com/raftmark/raftmark/bench/result/proberecord"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/race"
 )
 
 // raftmark probe injects network and fsync delays to count the round trips and fsyncs per request, and then simulates a
@@ -40,7 +40,7 @@ func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 }
 
 // runProbe runs raftmark probe against raftmark's nodes, and checks the latencies under each delay.
-func runProbe(t *testing.T, durability string) (p *record.Probe, output string) {
+func runProbe(t *testing.T, durability string) (p *proberecord.Probe, output string) {
 	t.Helper()
 	builtinFile, err := systemfile.Load("raftmark")
 	if err != nil {
@@ -55,7 +55,7 @@ func runProbe(t *testing.T, durability string) (p *record.Probe, output string) 
 	code, out, stderr := runWithLeakCheck(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
 		"--set", "election_timeout=2500", "-d", "1ms", "-o", "out")
 	want := exit.OK
-	if p, err = record.Open(filepath.Join(dir, "out")); err == nil && p.PowerLoss != nil && p.PowerLoss.Lost > 0 {
+	if p, err = proberecord.Open(filepath.Join(dir, "out")); err == nil && p.PowerLoss != nil && p.PowerLoss.Lost > 0 {
 		want = exit.Unsafe
 	}
 	if code != want || err != nil {
@@ -64,7 +64,7 @@ func runProbe(t *testing.T, durability string) (p *record.Probe, output string) 
 
 	for _, c := range p.Write().Counts {
 		for _, round := range c.RoundsUs {
-			delayApplies := durability == "hardened" || c.Of == record.RoundTrips
+			delayApplies := durability == "hardened" || c.Of == proberecord.RoundTrips
 			if delayApplies && (round[1] < p.DelaysUs[0] || round[2] < p.DelaysUs[1]) {
 				t.Errorf("%s: got latencies of %v µs, want at least the injected delays of %v µs", c.Of, round[1:], p.DelaysUs)
 			}

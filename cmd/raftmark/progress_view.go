@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/statusline"
+	"github.com/raftmark/raftmark/cmd/internal/statusline"
 )
 
 // The values of --progress.

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 // The files that "make site" renders are not committed, but may exist in a working tree. The test therefore takes the

@@ -12,10 +12,10 @@ import (
 	"testing/iotest"
 
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/node/backup"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/server/backup"
 )
 
 // The test follows the steps of docs/how-to/backup.md on a local cluster.

@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
-	"github.com/raftmark/raftmark/internal/harness/applies"
-	"github.com/raftmark/raftmark/internal/harness/scenariodoc"
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/scenario/applies"
+	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
+	"github.com/raftmark/raftmark/internal/race"
 )
 
 // TestScenariosPage checks the generated tables of docs/reference/scenarios.md. -update rewrites them.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/outdir"
-	"github.com/raftmark/raftmark/raft/sim"
+	"github.com/raftmark/raftmark/sim"
 )
 
 // simSeedsFull is the number of runs that is expected to exercise every fault and feature, at the default run length.

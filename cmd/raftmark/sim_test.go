@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/testkit/race"
-	"github.com/raftmark/raftmark/raft/sim"
+	"github.com/raftmark/raftmark/internal/race"
+	"github.com/raftmark/raftmark/sim"
 )
 
 // runSim runs raftmark sim and returns its exit code and output.

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/statusline"
+	"github.com/raftmark/raftmark/cmd/internal/statusline"
 	"github.com/raftmark/raftmark/reports"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/harness/fusedisk"
-	"github.com/raftmark/raftmark/internal/harness/supervisor"
-	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/bench/host/fusedisk"
+	"github.com/raftmark/raftmark/bench/host/program"
+	"github.com/raftmark/raftmark/bench/system/supervisor"
 )
 
 // newDiskCommand returns the command that serves the FUSE file system for a node's data directory.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/bench/system/natsclient"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/natsclient"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
 func newSystemInitCommand() *cobra.Command {

@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
+	"github.com/raftmark/raftmark/bench/system/testbed"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
-	"github.com/raftmark/raftmark/internal/harness/testbed"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 // toyStoreArg is the first argument that turns the test binary into a node of a minimal key-value store.

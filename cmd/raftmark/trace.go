@@ -12,15 +12,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/commands/spacetime"
+	"github.com/raftmark/raftmark/cmd/raftmark/internal/spacetime"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft/chronicle"
 	"github.com/raftmark/raftmark/raft/rafttest"
-	"github.com/raftmark/raftmark/raft/sim"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/plot"
+	"github.com/raftmark/raftmark/sim"
 )
 
 // traceFlags are the flags of raftmark trace.

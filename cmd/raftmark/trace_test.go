@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 

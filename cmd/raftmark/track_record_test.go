@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
 )
 
 // docs/track-record reproduces publicly reported behaviors of other systems. Each system file and scenario file in that

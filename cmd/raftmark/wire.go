@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
+	"github.com/raftmark/raftmark/bench/host/netlab/relay"
 )
 
 // newWireCommand returns the internal command that relays packets over the emulated links between network namespaces.

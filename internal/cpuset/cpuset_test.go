@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
+	"github.com/raftmark/raftmark/internal/fakeroot"
 )
 
 func TestAllowed(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 var attempts = flag.Int("attempts", 400, "simulated experiments per case of the tests of the stopping rule")

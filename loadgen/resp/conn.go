@@ -12,8 +12,8 @@ import (
 
 	"github.com/tidwall/redcon"
 
-	"github.com/raftmark/raftmark/internal/connpool"
-	"github.com/raftmark/raftmark/internal/firstcontact"
+	"github.com/raftmark/raftmark/loadgen/connpool"
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 )
 
 // A connection's read buffer starts small, because most connections of a large pool carry one request at a time. It

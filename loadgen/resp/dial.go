@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/access"
-	"github.com/raftmark/raftmark/internal/firstcontact"
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 )
 
 var errHandshake = errors.New("TLS handshake")

@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/descriptors"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 )
 
 // node holds the connections and probe state for one server.

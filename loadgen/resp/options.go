@@ -6,9 +6,9 @@ import (
 	"net"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 )
 
 // NodesMax bounds the known nodes, including those learned from MOVED replies.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/tidwall/redcon"
 
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/internal/slot"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/tidwall/redcon"
 
-	"github.com/raftmark/raftmark/internal/firstcontact"
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 )
 
 // answerBytesMax bounds the reply to a status query.

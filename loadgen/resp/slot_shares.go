@@ -5,8 +5,8 @@ import (
 
 	"github.com/tidwall/redcon"
 
-	"github.com/raftmark/raftmark/internal/firstcontact"
 	"github.com/raftmark/raftmark/internal/slot"
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 )
 
 // SlotShares asks the node at addr for the masters and replicas of its Redis Cluster, and returns the share of the

@@ -12,9 +12,9 @@ import (
 	"github.com/tidwall/redcon"
 
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/connpool"
-	"github.com/raftmark/raftmark/internal/firstcontact"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/connpool"
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 )
 
 // Target executes operations on a raftmark cluster or any other Redis-protocol server. It implements loadgen.Target.

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/chronicle"
 	"github.com/raftmark/raftmark/raft/rafttest"
-	"github.com/raftmark/raftmark/raft/sim"
+	"github.com/raftmark/raftmark/sim"
 )
 
 const script = `# Server 1 of 3 becomes leader. One message is dropped, and server 3 crashes.

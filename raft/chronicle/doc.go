@@ -1,6 +1,6 @@
 // Package chronicle records the role changes and messages of a simulated cluster, for space-time diagrams.
 //
-//	raft/sim, raft/rafttest ──► Recorder ──► Record{Messages, Steps, Rows, Logs}
+//	sim, raft/rafttest ──► Recorder ──► Record{Messages, Steps, Rows, Logs}
 //
 // Example:
 //

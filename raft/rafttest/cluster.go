@@ -6,10 +6,10 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/chronicle"
+	"github.com/raftmark/raftmark/raft/simworld"
 )
 
 // nodesMax is the maximum number of nodes, including joining ones.

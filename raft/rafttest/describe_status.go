@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/simworld"
 )
 
 // describeNode formats a node's state and log as one line. The log is shown as the terms of its entries, with "c"

@@ -1,8 +1,8 @@
 package rafttest
 
 import (
-	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/simworld"
 )
 
 // Tick advances a node's time by one tick, unless the node is down.

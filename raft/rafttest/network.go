@@ -3,9 +3,9 @@ package rafttest
 import (
 	"fmt"
 
-	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/chronicle"
+	"github.com/raftmark/raftmark/raft/simworld"
 )
 
 // packetsMax limits the messages in flight. Beyond it, the oldest is dropped.

@@ -3,8 +3,8 @@ package rafttest
 import (
 	"fmt"
 
-	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/simworld"
 )
 
 // Node is one server and its pending work.

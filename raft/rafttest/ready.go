@@ -1,8 +1,8 @@
 package rafttest
 
 import (
-	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/simworld"
 )
 
 // settleRoundsMax is the number of rounds after which Settle reports a livelock.

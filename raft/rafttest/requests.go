@@ -3,8 +3,8 @@ package rafttest
 import (
 	"fmt"
 
-	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/simworld"
 )
 
 // Propose proposes commands on a node and returns how many it accepted.

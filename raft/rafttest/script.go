@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/chronicle"
+	"github.com/raftmark/raftmark/raft/simworld"
 )
 
 // Script runs a cluster from text. A file is a list of directives:

@@ -1,8 +1,8 @@
 package rafttest
 
 import (
-	"github.com/raftmark/raftmark/internal/node/simworld"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/simworld"
 )
 
 // ReadChunk completes a node's oldest pending read of a snapshot chunk, or fails it if err is not nil. A request for

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/raft"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/raft"
 )
 

@@ -6,8 +6,8 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/internal/procs"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	logmem "github.com/raftmark/raftmark/storage/mem"

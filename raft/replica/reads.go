@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/raft"
 )
 

@@ -3,8 +3,8 @@ package replica
 import (
 	"time"
 
-	"github.com/raftmark/raftmark/internal/voters"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/voters"
 )
 
 // Resign makes the leader of the given term step down, for a fault that only the caller can see. Unlike a transfer, it

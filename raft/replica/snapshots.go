@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/raft"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/voters"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/voters"
 )
 
 // Disk describes the file system that holds the log and the state machine. See [Replica.SetDisk].

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/voters"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/voters"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"math"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/voters"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/voters"
 )
 
 // Stalled reports whether a disk operation or Machine.Apply currently exceeds Options.DiskStallMax.

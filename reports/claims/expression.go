@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 // evaluation is the result of evaluating an expression.

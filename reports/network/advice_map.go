@@ -5,9 +5,9 @@ import (
 	"math"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/analysis/stacks"
-	"github.com/raftmark/raftmark/internal/view/chart"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/bench/analysis/stacks"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 	"github.com/raftmark/raftmark/reports/page"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/analysis/stacks"
+	"github.com/raftmark/raftmark/bench/analysis/stacks"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 // adviceTitle returns the rule. It is provisional unless most cells are decided, the default stack has a valid result

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 // recommendation gives the loss threshold at which QUIC becomes better, or "" if the study has none. A round

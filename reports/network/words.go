@@ -3,7 +3,7 @@ package network
 import (
 	"fmt"
 
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 func percent(share float64) string { return fmt.Sprintf("%.3g%%", 100*share) }

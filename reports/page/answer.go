@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/internal/view/markdown"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/markdown"
 )
 
 // Answer is a question together with the excerpts from other reports that answer it.

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/view/markdown"
+	"github.com/raftmark/raftmark/reports/markdown"
 	"github.com/raftmark/raftmark/reports/plot"
 )
 

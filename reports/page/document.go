@@ -3,7 +3,7 @@ package page
 import (
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 // Document is a report.

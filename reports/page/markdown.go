@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/internal/view/markdown"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/markdown"
 )
 
 // Markdown writes the document as Markdown.

@@ -3,8 +3,8 @@ package plot
 import (
 	"math"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // Bar holds one arm's metric. Value is the median and sets the length of the bar. Runs holds the value of each run.

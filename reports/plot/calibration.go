@@ -1,8 +1,8 @@
 package plot
 
 import (
-	"github.com/raftmark/raftmark/internal/view/chart"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // CalibrationRow is one timed operation, in microseconds. P99 is NaN if the sample was too small.

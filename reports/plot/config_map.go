@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // ConfigOptions names the two settings on the axes of a [ConfigMap].

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // For randomly placed event marks, no label overlaps another label or the vertical line of a later mark.

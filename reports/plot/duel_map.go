@@ -5,7 +5,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // DuelOptions names the two systems and the axes of a [DuelMap].

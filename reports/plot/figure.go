@@ -1,8 +1,8 @@
 package plot
 
 import (
-	"github.com/raftmark/raftmark/internal/view/chart"
-	"github.com/raftmark/raftmark/internal/view/chart/svg"
+	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/chart/svg"
 )
 
 // The charts take and return these types. They are aliases because other modules cannot import their packages.

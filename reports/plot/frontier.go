@@ -3,7 +3,7 @@ package plot
 import (
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // FrontierPoint holds the outage and the fault-free election rate of one election timeout setting.

@@ -1,8 +1,8 @@
 package plot
 
 import (
-	"github.com/raftmark/raftmark/internal/view/chart"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // LaneGroup holds the heartbeat latencies under one kind of background traffic, with one row per transport.

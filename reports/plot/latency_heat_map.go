@@ -5,8 +5,8 @@ import (
 	"math"
 	"sort"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // HeatArm holds one arm's latencies over time. Cells lists only the non-empty cells.

@@ -3,7 +3,7 @@ package plot
 import (
 	"gonum.org/v1/plot/vg"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // PanelSeries is one line in a panel. Colours and dash patterns are assigned in the order in which labels first appear.

@@ -8,7 +8,7 @@ import (
 
 	"gonum.org/v1/plot"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // PhaseArm holds the phases of each trial of one arm.

@@ -7,8 +7,8 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // SaturationPoint is one attempt at an offered rate, with its latency in microseconds. P99 is NaN if the sample was too

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // SpaceLog is the state of a server's log starting at time At. The log is compacted up to index First. The remaining

@@ -4,7 +4,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // logTime returns a log axis of microseconds.

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/view/chart"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
 // WaterfallArm breaks an arm's latency down into parts, for several groups of operations.

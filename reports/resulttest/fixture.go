@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // Options configures the size and content of a fixture.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // minimum holds the smallest sample size at which each quantile is reported.

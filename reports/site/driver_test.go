@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/testkit/stored"
 	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/tools/stored"
 )
 
 func TestTrendsKeepClientDriversApart(t *testing.T) {

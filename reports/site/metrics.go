@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/faultkind"
-	named "github.com/raftmark/raftmark/internal/metric"
-	"github.com/raftmark/raftmark/internal/outage"
-	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/reports/label"
+	named "github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/bench/result/outage"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/label"
 )
 
 // metric is a quantity that is tracked over results.

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/internal/outdir"
 )
 

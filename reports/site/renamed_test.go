@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/stored"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/tools/stored"
 )
 
 func TestTrendsContinueThroughRenamedAndShortenedArms(t *testing.T) {

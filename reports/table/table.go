@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/raftmark/raftmark/internal/view/markdown"
+	"github.com/raftmark/raftmark/reports/markdown"
 )
 
 // Tone is the emphasis of a cell.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/connpool"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 )
 
 func TestDifferencesInNodeSettingsAreListed(t *testing.T) {

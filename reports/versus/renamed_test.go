@@ -5,12 +5,12 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/stored"
+	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/versus"
+	"github.com/raftmark/raftmark/tools/stored"
 )
 
 func TestRenamedArmsAreMatchedByTheirSettings(t *testing.T) {

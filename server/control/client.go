@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/internal/access"
-	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/server/adminhttp"
 )
 
 const (

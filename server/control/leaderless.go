@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/server/adminhttp"
 )
 
 // failedRequests holds the errors of one search for the leader, by admin address.

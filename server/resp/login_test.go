@@ -16,7 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/handshake"
+	"github.com/raftmark/raftmark/transport/handshake"
 	"github.com/raftmark/raftmark/transport/identity"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/handshake"
+	"github.com/raftmark/raftmark/transport/handshake"
 )
 
 // Handler serves requests. The package comment lists its requirements.

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/handshake"
+	"github.com/raftmark/raftmark/transport/handshake"
 )
 
 // recordBytesMax bounds the buffered TLS records. Only a client that floods the server with key updates reaches it.

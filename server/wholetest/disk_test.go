@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"github.com/raftmark/raftmark/internal/testkit/crashfs"
+	"github.com/raftmark/raftmark/storage/crashfs"
 )
 
 // disk is the crashable file system that all nodes share until the next power loss. A single clone of the file system

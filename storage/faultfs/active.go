@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/hookfs"
 	"github.com/raftmark/raftmark/internal/sleep"
+	"github.com/raftmark/raftmark/storage/hookfs"
 )
 
 // active is an installed rule and its state.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/hookfs"
+	"github.com/raftmark/raftmark/storage/hookfs"
 )
 
 // FS is a file system with fault injection. It is safe for concurrent use.

@@ -26,6 +26,6 @@ format. In that case:
   2. a truncated WAL must still be readable, and corruption inside a WAL must be detected: run make test-storage;
   3. syncs must not become slower: run make bench-storage;
   4. update the format in docs/reference/compatibility.md, and add a data directory written in the old format
-     by the latest release to internal/testkit/stored.
+     by the latest release to tools/stored.
 `, pebble.FormatNewest, reviewedFormat, EngineFormat)
 }

@@ -17,7 +17,7 @@ import (
 )
 
 // The Pebble key returned by guardKey stores the version of the log's key layout. If that version is too new, Open must
-// fail without modifying any file, including the lock file. Package internal/testkit/stored tests the versions of the
+// fail without modifying any file, including the lock file. Package tools/stored tests the versions of the
 // other stored formats.
 func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 	o := storage.Options{Dir: t.TempDir(), Cluster: "c", Node: 1, WALPrimeBytes: storage.WALPrimeOff}

@@ -1,6 +1,6 @@
 package pebble
 
-import "github.com/raftmark/raftmark/internal/node/datafiles"
+import "github.com/raftmark/raftmark/storage/datafiles"
 
 // neededTables implements datafiles.Engine.Needed.
 func (l *Log) neededTables() map[string]bool {

@@ -13,11 +13,11 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/node/datafiles"
-	"github.com/raftmark/raftmark/internal/node/pace"
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/datafiles"
 	"github.com/raftmark/raftmark/storage/internal/logkind"
+	"github.com/raftmark/raftmark/storage/pace"
 )
 
 // Open locks the data directory and checks its identity (see storage.Claim), and then opens or creates the raft log in

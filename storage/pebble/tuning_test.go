@@ -5,7 +5,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/storage/storagetest"
 	"github.com/raftmark/raftmark/storage/sweep"
 )

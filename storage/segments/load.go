@@ -6,9 +6,9 @@ import (
 	"io"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/node/datafiles"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/datafiles"
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 

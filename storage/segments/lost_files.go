@@ -1,6 +1,6 @@
 package segments
 
-import "github.com/raftmark/raftmark/internal/node/datafiles"
+import "github.com/raftmark/raftmark/storage/datafiles"
 
 // neededSegments implements datafiles.Engine.Needed.
 func (l *Log) neededSegments() map[string]bool {

@@ -15,10 +15,10 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/hookfs"
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/hookfs"
 	"github.com/raftmark/raftmark/storage/internal/logkind"
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 	"github.com/raftmark/raftmark/storage/sweep"

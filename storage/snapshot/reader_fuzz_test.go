@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/allocation"
+	"github.com/raftmark/raftmark/internal/allocation"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/storage"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/hookfs"
+	"github.com/raftmark/raftmark/storage/hookfs"
 )
 
 // FaultPoint selects one operation of a workload, and the fault to inject there.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/hookfs"
+	"github.com/raftmark/raftmark/storage/hookfs"
 )
 
 // Op is an operation that is about to run.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/raftmark/raftmark/internal/hookfs"
+	"github.com/raftmark/raftmark/storage/hookfs"
 )
 
 // writeAndSync writes data to a new file, syncs the file and its directory, and returns the first error.

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/poll"
 )
 
 // waitTimeout bounds the wait for an expected event. Data that does not arrive within quietPeriod counts as held back

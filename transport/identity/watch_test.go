@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/poll"
 )
 
 // lockedBuffer is a log buffer that is safe for concurrent use.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
-	"github.com/raftmark/raftmark/transport/link"
+	"github.com/raftmark/raftmark/transport/internal/link"
 )
 
 // Network connects transports within one process. Clusters may share it, but running nodes must have distinct IDs.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
-	"github.com/raftmark/raftmark/transport/link"
-	"github.com/raftmark/raftmark/transport/wire"
+	"github.com/raftmark/raftmark/transport/internal/link"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 )
 
 var errUnreachable = errors.New("no such node, or the link is cut")

@@ -3,7 +3,7 @@ package quic_test
 import (
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport/quic"
 )

@@ -3,7 +3,7 @@ package quic_test
 import (
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/quic"
 	"github.com/raftmark/raftmark/transport/transporttest"

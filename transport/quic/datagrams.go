@@ -8,8 +8,8 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
-	"github.com/raftmark/raftmark/transport/link"
-	"github.com/raftmark/raftmark/transport/wire"
+	"github.com/raftmark/raftmark/transport/internal/link"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 )
 
 // heartbeat reports whether m is a heartbeat or a heartbeat reply. These may be sent as unreliable datagrams, because

@@ -7,9 +7,9 @@ import (
 
 	quicgo "github.com/quic-go/quic-go"
 
-	"github.com/raftmark/raftmark/internal/handshake/handshaketest"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/handshake/handshaketest"
 	"github.com/raftmark/raftmark/transport/identity"
 )
 

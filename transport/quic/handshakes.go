@@ -8,7 +8,7 @@ import (
 
 	quicgo "github.com/quic-go/quic-go"
 
-	"github.com/raftmark/raftmark/transport/link"
+	"github.com/raftmark/raftmark/transport/internal/link"
 )
 
 const (

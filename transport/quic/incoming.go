@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/identity"
-	"github.com/raftmark/raftmark/transport/link"
-	"github.com/raftmark/raftmark/transport/wire"
+	"github.com/raftmark/raftmark/transport/internal/link"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 )
 
 // accept accepts connections until the listener is closed.

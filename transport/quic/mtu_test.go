@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/faults"

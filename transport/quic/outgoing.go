@@ -11,9 +11,9 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/internal/link"
 	"github.com/raftmark/raftmark/transport/internal/silence"
-	"github.com/raftmark/raftmark/transport/link"
-	"github.com/raftmark/raftmark/transport/wire"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 )
 
 // sharedBytesMin is the minimum size at which entry data is written separately instead of being copied into the frame

@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
-	"github.com/raftmark/raftmark/transport/link"
+	"github.com/raftmark/raftmark/transport/internal/link"
 )
 
 // Timeouts for resolving simultaneous dials. Each waits for a packet that the peer sends within one round trip, and is

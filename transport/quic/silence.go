@@ -8,9 +8,9 @@ import (
 	quicgo "github.com/quic-go/quic-go"
 
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/internal/link"
 	"github.com/raftmark/raftmark/transport/internal/silence"
-	"github.com/raftmark/raftmark/transport/link"
-	"github.com/raftmark/raftmark/transport/wire"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 )
 
 // watch closes c if no packet arrives for 75 to 100% of Options.DeadPeerTimeout, depending on when the checks run. It

@@ -8,7 +8,7 @@ import (
 	quicgo "github.com/quic-go/quic-go"
 
 	"github.com/raftmark/raftmark/transport/internal/fec"
-	"github.com/raftmark/raftmark/transport/wire"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 )
 
 func (f *fecSocket) link(at *net.UDPAddr) *fecLink {

@@ -7,11 +7,11 @@ import (
 
 	quicgo "github.com/quic-go/quic-go"
 
-	"github.com/raftmark/raftmark/internal/handshake"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/handshake"
 	"github.com/raftmark/raftmark/transport/internal/congestion"
-	"github.com/raftmark/raftmark/transport/link"
+	"github.com/raftmark/raftmark/transport/internal/link"
 )
 
 // Application error codes for closing a connection. They appear in traces.

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/handshake/handshaketest"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/handshake/handshaketest"
 	"github.com/raftmark/raftmark/transport/identity"
 )
 

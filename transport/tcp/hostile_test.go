@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/testkit/need"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 	"github.com/raftmark/raftmark/transport/transporttest"
-	"github.com/raftmark/raftmark/transport/wire"
 )
 
 // TestHostile runs the shared suite of tests with misbehaving clients against the TLS transport.

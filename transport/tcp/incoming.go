@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/faults"
 	"github.com/raftmark/raftmark/transport/identity"
-	"github.com/raftmark/raftmark/transport/link"
-	"github.com/raftmark/raftmark/transport/wire"
+	"github.com/raftmark/raftmark/transport/internal/link"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 )
 
 // acceptPause is the delay after a failed accept, for example when the process is out of file descriptors.

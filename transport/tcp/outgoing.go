@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/identity"
-	"github.com/raftmark/raftmark/transport/link"
-	"github.com/raftmark/raftmark/transport/wire"
+	"github.com/raftmark/raftmark/transport/internal/link"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 )
 
 // sharedBytesMinTLS is the minimum size at which entry data is written separately instead of being copied into the

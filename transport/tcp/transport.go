@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/raftmark/raftmark/internal/handshake"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/handshake"
 	"github.com/raftmark/raftmark/transport/internal/congestion"
-	"github.com/raftmark/raftmark/transport/link"
+	"github.com/raftmark/raftmark/transport/internal/link"
 )
 
 // Transport is one node's TCP transport.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 	"github.com/raftmark/raftmark/transport/tcp"
-	"github.com/raftmark/raftmark/transport/wire"
 )
 
 func TestPlaintextIsRefusedOutsideOfLoopback(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
-	"github.com/raftmark/raftmark/transport/wire"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 )
 
 // frameBytesMax is the default of Options.FrameBytesMax.

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/identity"
-	"github.com/raftmark/raftmark/transport/wire"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 )
 
 // attackCertificates presents invalid certificates, and handshakes that do not match a valid certificate.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 )
 
 // busy records the interference on a host, such as CPU steal and throttling, during a period.

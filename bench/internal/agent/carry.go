@@ -13,8 +13,8 @@ import (
 
 	"github.com/hashicorp/yamux"
 
-	"github.com/raftmark/raftmark/internal/child"
-	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/bench/host/child"
+	"github.com/raftmark/raftmark/bench/host/program"
 )
 
 // If the load generator runs on a remote host (the load host), the whole benchmark runs there. It connects to the other

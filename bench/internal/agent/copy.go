@@ -11,7 +11,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // Copy implements [product.Agent].

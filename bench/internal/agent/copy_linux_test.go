@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // sendScript copies an executable file to the agent's host, and returns the path of the copy.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/calibrate"
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 )
 
 // calibrateEach is the duration of each calibration step on a host.

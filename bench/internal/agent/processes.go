@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/raftmark/raftmark/internal/child"
-	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/bench/host/child"
+	"github.com/raftmark/raftmark/bench/host/program"
 )
 
 // started identifies a process on the host.

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/checksum"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/script"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/script"
 )
 
 // fakeSSH returns a fake ssh that runs the remote command in a local shell, after the given login commands.

@@ -18,12 +18,12 @@ import (
 
 	"github.com/hashicorp/yamux"
 
+	"github.com/raftmark/raftmark/bench/host/child"
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
+	"github.com/raftmark/raftmark/bench/host/program"
+	"github.com/raftmark/raftmark/bench/system/nodehost"
 	"github.com/raftmark/raftmark/internal/checksum"
-	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/harness/hostinfo"
-	"github.com/raftmark/raftmark/internal/harness/nodehost"
-	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/version"
 )
 

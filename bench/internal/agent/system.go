@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/supervisor"
+	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/bench/system/supervisor"
 )
 
 // operationMax is the maximum size of the argument or the result of an operation, in bytes.

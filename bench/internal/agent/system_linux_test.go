@@ -12,11 +12,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/system/driver"
+	"github.com/raftmark/raftmark/bench/system/nodehost"
+	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/bench/system/supervisor"
 	"github.com/raftmark/raftmark/internal/await"
-	"github.com/raftmark/raftmark/internal/harness/driver"
-	"github.com/raftmark/raftmark/internal/harness/nodehost"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/supervisor"
 )
 
 func startNodeHost(t *testing.T) (*Client, *product.Host) {

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/bench/host/child"
 )
 
 const (

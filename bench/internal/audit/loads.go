@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/bench/check/spill"
+	"github.com/raftmark/raftmark/bench/check/verify"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/system"
+	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/system"
-	"github.com/raftmark/raftmark/internal/harness/verify"
-	"github.com/raftmark/raftmark/internal/spill"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/harness/system"
+	"github.com/raftmark/raftmark/bench/system"
 )
 
 // storedLog describes an idle node. The node's log starts after compactedIndex, and each byte of entries represents one

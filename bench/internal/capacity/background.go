@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/system/turns"
 	"github.com/raftmark/raftmark/internal/await"
-	"github.com/raftmark/raftmark/internal/harness/turns"
 )
 
 const (

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	electionsim "github.com/raftmark/raftmark/bench/election"
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/version"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

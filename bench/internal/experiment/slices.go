@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/system/turns"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // Hosts are the hosts of an experiment, with an agent on each. Its methods are safe for concurrent use.

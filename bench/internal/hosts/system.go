@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
 )
 
 // SystemPaths returns the paths that the nodes of a system file need, if each has n ports. A file does not say which

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 )
 
 // errAbandoned ends a run whose round was abandoned because of another run, or because slices would mislead.

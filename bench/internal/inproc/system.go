@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/cluster"
-	"github.com/raftmark/raftmark/bench/floor"
+	"github.com/raftmark/raftmark/bench/internal/baseline"
 	"github.com/raftmark/raftmark/bench/scenario"
 )
 
@@ -75,7 +75,7 @@ func builtinSystems(s scenario.Scenario) []Candidate {
 		{
 			Name: scenario.SystemFloor,
 			Start: func(_ context.Context, o SystemOptions) (System, error) {
-				log, err := floor.Start(floor.Options{Dir: o.Dir, Nodes: o.Nodes})
+				log, err := baseline.Start(baseline.Options{Dir: o.Dir, Nodes: o.Nodes})
 				if err != nil {
 					return nil, err
 				}
@@ -103,7 +103,7 @@ func (s raftmarkSystem) Leader(ctx context.Context) (uint64, error) {
 }
 
 // floorSystem adapts the baseline, a replicated log without Raft, to System. Its leader is fixed.
-type floorSystem struct{ *floor.Log }
+type floorSystem struct{ *baseline.Log }
 
 var _ batcher = floorSystem{}
 

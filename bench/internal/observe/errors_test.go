@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/harness/driver"
+	"github.com/raftmark/raftmark/bench/system/driver"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

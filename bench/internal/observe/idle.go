@@ -3,11 +3,11 @@ package observe
 import (
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/bench/result/outage"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/metric"
-	"github.com/raftmark/raftmark/internal/outage"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/raft/replica"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/outage"
+	"github.com/raftmark/raftmark/bench/result/outage"
 )
 
 // Outage is like [Observations.Outage] and [Observations.Idle], but can be called while the run is in progress. ok is

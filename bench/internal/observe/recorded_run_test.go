@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
-	"github.com/raftmark/raftmark/internal/spill"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/bench/check/spill"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

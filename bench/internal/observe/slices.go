@@ -5,7 +5,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

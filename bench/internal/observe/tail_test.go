@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
-	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

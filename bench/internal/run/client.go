@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/system"
 	"github.com/raftmark/raftmark/internal/await"
-	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
 // clientEvery is the interval at which a run checks its client for a failure.

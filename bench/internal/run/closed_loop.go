@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
-	"github.com/raftmark/raftmark/internal/harness/turns"
+	"github.com/raftmark/raftmark/bench/system/turns"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis/series"
+	"github.com/raftmark/raftmark/bench/check/spill"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis/series"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
-	"github.com/raftmark/raftmark/internal/spill"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

@@ -13,9 +13,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/testkit/need"
-	"github.com/raftmark/raftmark/internal/testkit/race"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

@@ -1,9 +1,9 @@
 package run
 
 import (
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // showLive shows the cluster on the live dashboard, if one is enabled, until stop is called.

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"weak"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
 
 // The runs of a round wait for each other before they are recorded. Each must hold only the digest of its journals.

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
+	"github.com/raftmark/raftmark/bench/host/netlab/relay"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/hostinfo"
-	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

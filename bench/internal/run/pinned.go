@@ -5,11 +5,11 @@ import (
 	"errors"
 
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/bench/system/failover"
+	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
 	"github.com/raftmark/raftmark/internal/access"
-	"github.com/raftmark/raftmark/internal/connpool"
-	"github.com/raftmark/raftmark/internal/harness/failover"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 )
 
 // Pinned calls do while clients that are pinned to every node replace the run's client. The final reads use the run's

@@ -7,14 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis/series"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/analysis/series"
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/faultkind"
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
 
 // turnTimes are the parts of a run in slices that its records keep, on the host's clock.

@@ -9,20 +9,20 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis/diagnosis"
+	"github.com/raftmark/raftmark/bench/analysis/scraped"
 	"github.com/raftmark/raftmark/bench/cluster"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/adminhttp"
-	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
-	"github.com/raftmark/raftmark/internal/analysis/scraped"
+	"github.com/raftmark/raftmark/bench/system/collect"
+	"github.com/raftmark/raftmark/bench/system/scrape"
 	"github.com/raftmark/raftmark/internal/await"
-	"github.com/raftmark/raftmark/internal/harness/collect"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
-	"github.com/raftmark/raftmark/internal/harness/scrape"
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/telemetry"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/server/adminhttp"
 )
 
 const (

@@ -6,14 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis/diagnosis"
+	"github.com/raftmark/raftmark/bench/analysis/scraped"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
-	"github.com/raftmark/raftmark/internal/analysis/scraped"
+	"github.com/raftmark/raftmark/bench/system"
+	"github.com/raftmark/raftmark/bench/system/scrape"
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
-	"github.com/raftmark/raftmark/internal/harness/scrape"
-	"github.com/raftmark/raftmark/internal/harness/system"
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"github.com/raftmark/raftmark/internal/telemetry"
 )
 
 // metricsSystem is a system with one node that exports a constant metric.

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/bench/system/failover"
+	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/internal/await"
-	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/failover"
-	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
 const (

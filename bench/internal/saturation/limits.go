@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/connpool"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 )
 
 // armSums accumulates the searches of an arm.

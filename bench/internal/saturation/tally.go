@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 )
 
 const (

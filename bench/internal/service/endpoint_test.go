@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/firstcontact"
-	"github.com/raftmark/raftmark/internal/testkit/poll"
+	"github.com/raftmark/raftmark/internal/poll"
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 )
 
 func TestEndpointOfAnotherServiceIsRefused(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"net"
 	"slices"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/bench/system"
 	"github.com/raftmark/raftmark/internal/access"
-	"github.com/raftmark/raftmark/internal/faultkind"
-	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/valid"
 )
 

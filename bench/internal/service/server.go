@@ -9,14 +9,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/connpool"
-	"github.com/raftmark/raftmark/internal/firstcontact"
-	"github.com/raftmark/raftmark/internal/harness/eviction"
-	"github.com/raftmark/raftmark/internal/harness/failover"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/scrape"
-	"github.com/raftmark/raftmark/internal/harness/system"
+	"github.com/raftmark/raftmark/bench/system"
+	"github.com/raftmark/raftmark/bench/system/eviction"
+	"github.com/raftmark/raftmark/bench/system/failover"
+	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/bench/system/scrape"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/connpool"
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 

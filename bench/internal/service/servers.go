@@ -8,17 +8,17 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/system"
+	"github.com/raftmark/raftmark/bench/system/eviction"
+	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/bench/system/scrape"
+	"github.com/raftmark/raftmark/bench/system/space"
 	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/connpool"
-	"github.com/raftmark/raftmark/internal/harness/eviction"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/scrape"
-	"github.com/raftmark/raftmark/internal/harness/space"
-	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 

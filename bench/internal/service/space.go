@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/space"
+	"github.com/raftmark/raftmark/bench/system/space"
 )
 
 // Protect returns an error if the loads do not fit on the servers. Otherwise, all later clients fail before they take

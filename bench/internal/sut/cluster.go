@@ -7,11 +7,11 @@ import (
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/bench/system"
+	"github.com/raftmark/raftmark/bench/system/failover"
+	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/bench/system/testbed"
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/harness/failover"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/system"
-	"github.com/raftmark/raftmark/internal/harness/testbed"
 	"github.com/raftmark/raftmark/server"
 )
 

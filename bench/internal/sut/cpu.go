@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/adminhttp"
-	"github.com/raftmark/raftmark/internal/harness/testbed"
-	"github.com/raftmark/raftmark/internal/harness/turns"
+	"github.com/raftmark/raftmark/bench/system/testbed"
+	"github.com/raftmark/raftmark/bench/system/turns"
+	"github.com/raftmark/raftmark/server/adminhttp"
 )
 
 // cpuReportTimeout bounds the time in which all nodes must report their CPU time.

@@ -9,12 +9,12 @@ import (
 	"os/exec"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/netlab"
+	"github.com/raftmark/raftmark/bench/host/netlab/relay"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/harness/netlab"
-	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
-	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/bench/system/testbed"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )

@@ -5,10 +5,10 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/bench/system/turns"
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
-	"github.com/raftmark/raftmark/internal/harness/turns"
 	"github.com/raftmark/raftmark/server"
 )
 

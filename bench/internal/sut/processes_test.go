@@ -3,7 +3,7 @@ package sut
 import (
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/harness/usage"
+	"github.com/raftmark/raftmark/bench/host/usage"
 )
 
 func TestMemoryOmitsMappedFilesOnlyIfProgramsAreCompared(t *testing.T) {

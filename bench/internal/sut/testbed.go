@@ -7,9 +7,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/bench/system"
+	"github.com/raftmark/raftmark/bench/system/testbed"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/system"
-	"github.com/raftmark/raftmark/internal/harness/testbed"
 )
 
 // productNodes is a cluster that is started from a system file for a single run.

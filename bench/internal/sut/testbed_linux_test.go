@@ -6,13 +6,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
+	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/bench/system/product"
+	nodesupervisor "github.com/raftmark/raftmark/bench/system/supervisor"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	nodesupervisor "github.com/raftmark/raftmark/internal/harness/supervisor"
-	"github.com/raftmark/raftmark/internal/program"
 )
 
 func TestMain(m *testing.M) {

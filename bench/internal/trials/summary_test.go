@@ -3,10 +3,10 @@ package trials
 import (
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 func TestSummaryOmitsUnobservedValues(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league/redis"
 	"github.com/raftmark/raftmark/bench/peers/league/rediscluster"
 	"github.com/raftmark/raftmark/bench/peers/league/zookeeper"
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // Products returns all servers in the failover comparison, in display order.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/commands/study"
-	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/bench/study"
+	"github.com/raftmark/raftmark/bench/system/testbed"
 	"github.com/raftmark/raftmark/internal/outdir"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/analysis/diagnosis"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
@@ -18,7 +18,7 @@ func TestSummaryNamesMainLatencyCause(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	recordings, err := diagnosis.Read("../../../internal/testkit/blind/testdata/disk/" + result.TelemetryFile)
+	recordings, err := diagnosis.Read("../../../tools/blind/testdata/disk/" + result.TelemetryFile)
 	if err != nil {
 		t.Fatal(err)
 	}

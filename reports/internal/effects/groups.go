@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/label"
 	"github.com/raftmark/raftmark/reports/internal/model"
-	"github.com/raftmark/raftmark/reports/label"
 )
 
 // environments groups the names of the arms by their impairments, because an arm without delay or loss would always

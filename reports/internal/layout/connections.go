@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/connpool"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/loadgen/connpool"
+	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 

@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/analysis/series"
-	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/bench/analysis/series"
+	"github.com/raftmark/raftmark/reports/internal/chart"
 	"github.com/raftmark/raftmark/reports/page"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/analysis/series"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/bench/analysis/series"
+	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/reports/label"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/label"
 )
 
 // Settings returns the arm's configuration as a map from dotted keys to string values.

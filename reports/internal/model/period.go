@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/analysis/series"
+	"github.com/raftmark/raftmark/bench/analysis/series"
 )
 
 // SteadyPeriod names the time that the steady-state numbers of an experiment with faults cover. A long run has much

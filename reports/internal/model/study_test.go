@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 func TestArmsHaveDistinctChartNames(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/quantity"
 )
 

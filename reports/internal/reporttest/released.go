@@ -1,7 +1,7 @@
 package reporttest
 
 import (
-	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 )
 
 // RenamedArms returns the names of the same arms in the overviews of dd7037bf and 46b49023, by part.

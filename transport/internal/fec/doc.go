@@ -31,7 +31,7 @@
 // The thresholds are in guard.go, and the schedule of repair datagrams is in encoder.go. This test compares QUIC's
 // share of a bottleneck that also carries a TCP flow, with and without FEC:
 //
-//	go test -tags campaign ./internal/harness/netlab -run FECSharesABottleneck -v
+//	go test -tags campaign ./bench/host/netlab -run FECSharesABottleneck -v
 //
 // # Obligations of the caller
 //

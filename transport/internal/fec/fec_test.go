@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/testkit/race"
+	"github.com/raftmark/raftmark/internal/race"
 )
 
 const busy = 500 * time.Microsecond // interval of 2,000 packets per second

@@ -5,11 +5,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/harness/fusedisk"
-	"github.com/raftmark/raftmark/internal/harness/natsclient"
-	wire "github.com/raftmark/raftmark/internal/harness/netlab/relay"
-	"github.com/raftmark/raftmark/internal/harness/supervisor"
-	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/bench/host/fusedisk"
+	wire "github.com/raftmark/raftmark/bench/host/netlab/relay"
+	"github.com/raftmark/raftmark/bench/host/program"
+	"github.com/raftmark/raftmark/bench/system/natsclient"
+	"github.com/raftmark/raftmark/bench/system/supervisor"
 )
 
 // newChildCommands returns the hidden commands that this program runs in its child processes.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/peers/league/page"
-	"github.com/raftmark/raftmark/internal/commands/study"
+	"github.com/raftmark/raftmark/bench/study"
 	"github.com/raftmark/raftmark/internal/exit"
 )
 

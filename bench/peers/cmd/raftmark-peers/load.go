@@ -2,11 +2,12 @@ package main
 
 import (
 	"errors"
-	"github.com/spf13/cobra"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/raftmark/raftmark/bench/peers/etcdclient"
-	"github.com/raftmark/raftmark/internal/commands/loadcommand"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

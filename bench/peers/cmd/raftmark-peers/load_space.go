@@ -1,8 +1,8 @@
 package main
 
 import (
-	"github.com/raftmark/raftmark/internal/harness/space"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/bench/system/space"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 

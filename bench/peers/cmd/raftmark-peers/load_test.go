@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/peers/etcd"
-	"github.com/raftmark/raftmark/internal/commands/loadcommand"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 )
 

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/bench/peers"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
@@ -19,7 +20,6 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/outdir"
-	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/reports"
 )
 

@@ -2,7 +2,7 @@ package etcd
 
 import (
 	"github.com/raftmark/raftmark/bench/peers/league/internal/embedded"
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // Product returns the definition of etcd, loaded from its embedded YAML description.

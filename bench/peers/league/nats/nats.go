@@ -6,10 +6,10 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/bench/peers/league/internal/embedded"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
-	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
 )
 
 // Product returns the definition of NATS JetStream, loaded from its embedded YAML description.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/internal/stats"
-	show "github.com/raftmark/raftmark/internal/view/format"
+	show "github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/peers/league"
-	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/stats"
-	show "github.com/raftmark/raftmark/internal/view/format"
+	show "github.com/raftmark/raftmark/reports/format"
 )
 
 // under returns the rows for one fault kind.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/page"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // testdata/league-1.json is part of the data that an earlier release published.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/peers/league"
-	"github.com/raftmark/raftmark/internal/faultkind"
-	"github.com/raftmark/raftmark/internal/harness/failover"
+	"github.com/raftmark/raftmark/bench/system/failover"
 	"github.com/raftmark/raftmark/internal/stats"
-	show "github.com/raftmark/raftmark/internal/view/format"
+	show "github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
 

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/page"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // The beginnings of a headline.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/faultkind"
-	show "github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	show "github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
 

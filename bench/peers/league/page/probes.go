@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/commands/probe/record"
-	"github.com/raftmark/raftmark/internal/commands/probe/view"
+	"github.com/raftmark/raftmark/bench/result/proberecord"
 	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/probeview"
 )
 
 // probesDir is an optional directory with results of the command "raftmark probe", one JSON file per run.
@@ -27,7 +27,7 @@ func (l *League) readProbes() error {
 		if filepath.Ext(e.Name()) != ".json" {
 			continue
 		}
-		p, err := record.Open(filepath.Join(l.dir, probesDir, e.Name()))
+		p, err := proberecord.Open(filepath.Join(l.dir, probesDir, e.Name()))
 		if err != nil {
 			return err
 		}
@@ -37,15 +37,15 @@ func (l *League) readProbes() error {
 }
 
 // firstProbes returns the first probe run of each system.
-func (l *League) firstProbes() []*record.Probe {
-	return slices.CompactFunc(slices.Clone(l.probes), func(a, b *record.Probe) bool { return a.Label() == b.Label() })
+func (l *League) firstProbes() []*proberecord.Probe {
+	return slices.CompactFunc(slices.Clone(l.probes), func(a, b *proberecord.Probe) bool { return a.Label() == b.Label() })
 }
 
-func (l *League) probesFigure() page.Figure { return view.Figure(l.firstProbes()...) }
+func (l *League) probesFigure() page.Figure { return probeview.Figure(l.firstProbes()...) }
 
 func (l *League) probesSection() page.Section {
 	return page.Section{ID: "probes", Title: probesTitle, Blocks: []page.Block{
-		l.probesFigure(), page.Table{Table: view.Summary(l.probes...)},
+		l.probesFigure(), page.Table{Table: probeview.Summary(l.probes...)},
 	}}
 }
 
@@ -56,5 +56,5 @@ func (l *League) markdownProbes() string {
 	}
 	f := l.probesFigure()
 	return fmt.Sprintf("%s\n\n![%s](%s/%s.svg)\n\n%s", f.Caption, probesTitle, figuresDir, f.Figure.Name,
-		view.Summary(l.firstProbes()...).Markdown())
+		probeview.Summary(l.firstProbes()...).Markdown())
 }

@@ -14,13 +14,13 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/commands/probe/record"
-	"github.com/raftmark/raftmark/internal/commands/study"
-	"github.com/raftmark/raftmark/internal/faultkind"
+	"github.com/raftmark/raftmark/bench/result/proberecord"
+	"github.com/raftmark/raftmark/bench/study"
+	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
 // DataFile is the file that holds all results of a failover comparison.
@@ -40,10 +40,10 @@ var ErrEmpty = errors.New("nothing was measured yet")
 type League struct {
 	dir      string
 	products []product.Product
-	rows     []*Row            // sorted by fault, server (shortest outage first) and settings
-	missing  map[string]string // reasons why measurements are missing, by cell or server name
-	probes   []*record.Probe   // in the order of their file names
-	earlier  *League           // rows from older methodology versions, or nil
+	rows     []*Row               // sorted by fault, server (shortest outage first) and settings
+	missing  map[string]string    // reasons why measurements are missing, by cell or server name
+	probes   []*proberecord.Probe // in the order of their file names
+	earlier  *League              // rows from older methodology versions, or nil
 }
 
 // data is the content of league.json.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	show "github.com/raftmark/raftmark/internal/view/format"
-	"github.com/raftmark/raftmark/internal/view/markdown"
+	show "github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/markdown"
 )
 
 // Fill regenerates the text between these pairs of markers in a Markdown document:

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/peers/league"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/view/format"
-	show "github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/reports/format"
+	show "github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 

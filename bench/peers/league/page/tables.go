@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/peers/league"
-	show "github.com/raftmark/raftmark/internal/view/format"
+	show "github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
 

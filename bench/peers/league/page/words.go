@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/peers/league"
-	"github.com/raftmark/raftmark/internal/faultkind"
 )
 
 // faultWords holds the page's descriptions of a fault kind.

@@ -17,7 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/raftmark/raftmark/bench/peers/league/etcd"
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // The records are Patroni 3.0.2's.

@@ -5,7 +5,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // tells returns a node that answers in the form of state.erl, which said "follower 1489 2" in RabbitMQ 3.10.8.

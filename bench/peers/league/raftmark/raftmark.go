@@ -8,9 +8,9 @@ import (
 
 	"golang.org/x/mod/module"
 
+	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/bench/peers/league/internal/embedded"
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // Product returns the definition of raftmark, loaded from its embedded YAML description.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/peers/league/redisconn"
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 const (

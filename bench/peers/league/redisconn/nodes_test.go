@@ -6,7 +6,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // The fields of INFO replication of Redis 7.0.15 that are read, as it says them.

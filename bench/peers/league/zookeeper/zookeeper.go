@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // Paths in Debian's packages.

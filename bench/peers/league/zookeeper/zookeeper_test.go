@@ -3,7 +3,7 @@ package zookeeper
 import (
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // The answers are those of ZooKeeper 3.8.0 to srvr.

@@ -3,14 +3,14 @@ package overview
 import (
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/analysis/overview"
-	"github.com/raftmark/raftmark/internal/metric"
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/transportkind"
-	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/table"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // pair is two transports. Its ratios divide side by base.

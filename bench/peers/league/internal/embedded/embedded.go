@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/product"
-	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/bench/system/systemfile"
 )
 
 // The values of the "durability" variable in a system file.

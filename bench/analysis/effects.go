@@ -1,0 +1,236 @@
+package analysis
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// Axes splits the name of an arm (a benchmark configuration), such as "transport=tcp,nodes=3", into its axes (the
+// varied settings) and their values. It returns nil if the name has another form.
+func Axes(arm string) (axes, values []string) {
+	for part := range strings.SplitSeq(arm, ",") {
+		axis, value, ok := strings.Cut(part, "=")
+		if !ok || axis == "" || value == "" {
+			return nil, nil
+		}
+		axes, values = append(axes, axis), append(values, value)
+	}
+	return axes, values
+}
+
+// series holds the values of one metric for each arm.
+type series struct {
+	Key
+	arms  []string
+	cells []stats.Cell
+}
+
+// secondary reports whether the metric is secondary, meaning that it only helps to explain other metrics. The
+// leaderless time is secondary because it is part of the outage.
+func (s *series) secondary() bool { return s.Definition().Secondary || s.Name == metric.Leaderless }
+
+// Effects returns the effect of every axis on every metric, largest first, and the best arms. Confidence intervals are
+// corrected for multiple comparisons: primary metrics for the number of primary comparisons, and secondary metrics for
+// the total number. A headline comparison is corrected only for its family (see [Correct]). Invalid and unsafe arms
+// are excluded, as are metrics that are missing from some runs of an arm.
+func Effects(r *result.Result) ([]result.Effect, []result.Best) {
+	effects, rankings := EffectsAmong(r, func(string) bool { return true })
+	var best []result.Best
+	for _, k := range rankings {
+		if k.Affected {
+			best = append(best, result.Best{
+				Metric:            k.Name,
+				At:                k.At,
+				Arm:               k.Best,
+				Indistinguishable: k.With(stats.Equivalent),
+				Inconclusive:      k.With(stats.Inconclusive),
+			})
+		}
+	}
+	return effects, best
+}
+
+// Ranking orders the arms by one metric.
+type Ranking struct {
+	Key
+	Best     string  // the arm with the best estimate
+	Others   []Rival // best first
+	Affected bool    // an axis has a significant effect on the metric
+}
+
+// Rival is an arm compared with the best arm.
+type Rival struct {
+	Arm string
+	stats.Comparison
+}
+
+// With returns the arms whose comparison with the best arm has the given outcome.
+func (k Ranking) With(outcome stats.Outcome) []string {
+	arms := []string{}
+	for _, other := range k.Others {
+		if other.Outcome == outcome {
+			arms = append(arms, other.Arm)
+		}
+	}
+	return arms
+}
+
+// EffectsAmong is like [Effects], but includes only the arms for which keep returns true, and ranks them by every
+// metric. The correction for multiple comparisons still counts all arms.
+func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []result.Effect, rankings []Ranking) {
+	axes, all := seriesOf(r)
+	ruleOf := rules(r, all)
+	for _, s := range all {
+		s = s.among(keep)
+		matrix := s.matrix(r)
+		rule := ruleOf(s)
+		detected := false
+		for _, e := range matrix.Effects(rule) {
+			effect := result.Effect{
+				Metric:   s.Name,
+				At:       s.At,
+				Axis:     axes[e.Axis],
+				From:     e.From,
+				To:       e.To,
+				Estimate: Estimate(e.Comparison),
+			}
+			for _, g := range e.Given {
+				effect.Given = append(effect.Given,
+					result.ConditionalEffect{Axis: axes[g.Axis], Value: g.Level, Estimate: Estimate(g.Comparison)})
+			}
+			effects, detected = append(effects, effect), detected || e.Differs() || len(e.Given) > 0
+		}
+
+		if ranked := matrix.Ranking(rule); len(ranked) > 1 {
+			k := Ranking{Key: s.Key, Best: s.arms[ranked[0].Cell], Affected: detected}
+			for _, other := range ranked[1:] {
+				k.Others = append(k.Others, Rival{s.arms[other.Cell], other.Comparison})
+			}
+			rankings = append(rankings, k)
+		}
+	}
+
+	slices.SortStableFunc(effects, func(a, b result.Effect) int { return cmp.Compare(b.Ratio, a.Ratio) })
+	return effects, rankings
+}
+
+// rules returns a function that gives the rule for each series of a result.
+func rules(r *result.Result, all []*series) func(*series) stats.Rule {
+	primary := 0
+	total := 0
+	parts := 0
+	for _, s := range all {
+		n := stats.NewMatrix(s.cells).Comparisons()
+		if s.Part() {
+			parts += n
+		} else if total += n; !s.secondary() {
+			primary += n
+		}
+	}
+
+	return func(s *series) stats.Rule {
+		rule := stats.Rule{Comparisons: primary, HigherIsBetter: s.HigherIsBetter()}
+		switch sequential := r.Summary.Sequential; {
+		case sequential != nil && s.Decisive(sequential): // one correction for all subsets of the arms, so that they agree
+			return PairRule(sequential, s.Key)
+		case sequential != nil:
+			rule.Comparisons = max(total, sequential.Comparisons)
+		case s.secondary():
+			rule.Comparisons = total
+		}
+		if s.Part() {
+			rule.Comparisons += parts
+		}
+		rule.Comparisons = max(rule.Comparisons, otherFamily(r))
+		return rule
+	}
+}
+
+// sizeMax limits the number of arms and the number of axes; scenarios have the same limit on arms. The time to analyze
+// a matrix is cubic in the number of axis values.
+const sizeMax = 64
+
+// seriesOf groups the metrics of the valid arms. It returns nothing unless all arms have the same axes.
+func seriesOf(r *result.Result) (axes []string, all []*series) {
+	if len(r.Summary.Arms) > sizeMax {
+		return nil, nil
+	}
+
+	byKey := map[Key]*series{}
+	for i := range r.Summary.Arms {
+		arm := &r.Summary.Arms[i]
+		names, values := Axes(arm.Name)
+		if i == 0 {
+			axes = names
+		}
+		if names == nil || len(names) > sizeMax || !slices.Equal(names, axes) {
+			return nil, nil
+		}
+		if r.Summary.Has(arm.Name, result.SeverityInvalid) || r.Summary.Has(arm.Name, result.SeverityUnsafe) {
+			continue
+		}
+
+		for _, m := range append(Metrics(r, arm), peakByRun(r, arm)...) {
+			if m.Missing > 0 {
+				continue
+			}
+			key := withoutAxes(m.Key, axes)
+			s := byKey[key]
+			if s == nil {
+				s = &series{Key: key}
+				byKey[key], all = s, append(all, s)
+			}
+			s.arms, s.cells = append(s.arms, arm.Name), append(s.cells, stats.Cell{Levels: values, Group: m.Group})
+		}
+	}
+
+	return axes, append(all, acrossPoints(r, axes, all)...)
+}
+
+// withoutAxes removes the settings that are axes from k.At. This allows arms with different payload sizes, for example,
+// to be compared.
+func withoutAxes(k Key, axes []string) Key {
+	parts := slices.DeleteFunc(strings.Split(k.At, ","), func(part string) bool {
+		name, _, _ := strings.Cut(part, "=")
+		return slices.ContainsFunc(axes, func(axis string) bool { return axis[strings.LastIndex(axis, ".")+1:] == name })
+	})
+	k.At = strings.Join(parts, ",")
+	return k
+}
+
+// Comparison is the inverse of [Estimate].
+func Comparison(e result.Estimate) stats.Comparison {
+	return stats.Comparison{
+		Ratio:        e.Ratio,
+		Low:          orZero(e.Low),
+		High:         cmp.Or(orZero(e.High), math.Inf(1)),
+		Outcome:      stats.Outcome(e.Outcome),
+		MoreRuns:     e.MoreRuns,
+		NeedsLongRun: e.NeedsLongRun,
+		StallsDiffer: e.StallsDiffer,
+	}
+}
+
+// Estimate converts a comparison to the form that results store. The ratio must not be NaN.
+func Estimate(c stats.Comparison) result.Estimate {
+	e := result.Estimate{
+		Ratio:        c.Ratio,
+		Outcome:      string(c.Outcome),
+		MoreRuns:     c.MoreRuns,
+		NeedsLongRun: c.NeedsLongRun,
+		StallsDiffer: c.StallsDiffer,
+	}
+	if c.Low > 0 {
+		e.Low = &c.Low
+	}
+	if !math.IsInf(c.High, 1) {
+		e.High = &c.High
+	}
+	return e
+}

@@ -1,0 +1,110 @@
+package analysis
+
+import (
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// Peak returns the level of an arm's closed loop that has the highest median throughput. It is zero without one.
+func Peak(arm *result.Arm) (best result.ClosedPoint) {
+	for i, level := range arm.Closed {
+		if i == 0 || level.PerS > best.PerS {
+			best = level
+		}
+	}
+	return best
+}
+
+// ListedLevels returns the levels of an arm's closed loop without those that capacity.clients_max added, which can
+// differ between repeats.
+func ListedLevels(arm *result.Arm) []result.ClosedPoint {
+	section, _ := arm.Config["capacity"].(map[string]any)
+	listed, _ := section["clients"].([]any)
+	if section["clients_max"] == nil {
+		return arm.Closed
+	}
+	return arm.Closed[:min(len(listed), len(arm.Closed))]
+}
+
+// AtPeak returns the key of a metric at an arm's [Peak].
+func AtPeak(arm *result.Arm, name string) Key { return Key{Name: name, At: ClosedPoint(Peak(arm))} }
+
+// BestLevel is the [Key.At] value for the highest throughput of a closed loop.
+const BestLevel = "peak"
+
+// HasLevels reports whether a closed loop ran with several numbers of clients.
+func HasLevels(r *result.Result) bool {
+	return slices.ContainsFunc(r.Summary.Arms, func(arm result.Arm) bool { return len(arm.Closed) > 1 })
+}
+
+// PeakInHeadline reports whether the peak is a headline comparison of the result.
+func PeakInHeadline(r *result.Result) bool {
+	f := r.Summary.Families
+	return f != nil && slices.ContainsFunc(f.Pairs, func(p result.HeadlinePair) bool { return p.At == BestLevel })
+}
+
+// ComparesPeaksByRun reports whether the peak is a headline comparison that must choose among several levels.
+func ComparesPeaksByRun(r *result.Result) bool { return PeakInHeadline(r) && HasLevels(r) }
+
+// peaksOfRuns returns the best level of each run. If per-run data is missing, it returns that of the medians.
+func peaksOfRuns(arm *result.Arm) (peaks []result.ClosedPoint) {
+	if len(arm.ClosedRuns) == 0 {
+		return []result.ClosedPoint{Peak(arm)}
+	}
+	for _, levels := range arm.ClosedRuns {
+		peaks = append(peaks, Peak(&result.Arm{Closed: levels}))
+	}
+	return peaks
+}
+
+// peakByRun returns the highest throughput of each run, if [ComparesPeaksByRun]. A level that is chosen from all runs
+// gives all of them the same luck, which their spread does not show. A choice within each run keeps them independent.
+func peakByRun(r *result.Result, arm *result.Arm) []Metric {
+	if !ComparesPeaksByRun(r) || len(arm.Closed) == 0 {
+		return nil
+	}
+
+	ms := metrics{byKey: map[Key]*Metric{}}
+	for i, best := range peaksOfRuns(arm) {
+		ms.round = i + 1
+		ms.add(metric.Throughput, BestLevel, best.PerS)
+	}
+
+	m := *ms.all[0]
+	var paired bool
+	m.Stopping, paired = Stopping(r, arm)
+	if !paired {
+		m.Rounds = nil
+	}
+	return []Metric{m}
+}
+
+// PeakRatio is like [Ratios] for one metric of a closed loop, but takes each arm at its own [Peak]. If the throughput
+// is a headline comparison, it takes each run at its own peak.
+func PeakRatio(r *result.Result, from, to *result.Arm, name string) (c stats.Comparison, ok bool) {
+	if name == metric.Throughput && ComparesPeaksByRun(r) {
+		return Ratios(r, from.Name, to.Name)(Key{name, BestLevel})
+	}
+	if Peak(from).Proposers == Peak(to).Proposers {
+		return Ratios(r, from.Name, to.Name)(AtPeak(to, name))
+	}
+
+	axes, all := seriesOf(r)
+	var groups []stats.Group
+	var rule stats.Rule
+	for _, arm := range []*result.Arm{from, to} {
+		key := withoutAxes(AtPeak(arm, name), axes)
+		i := slices.IndexFunc(all, func(s *series) bool { return s.Key == key && slices.Contains(s.arms, arm.Name) })
+		if i < 0 {
+			return stats.Comparison{}, false
+		}
+
+		s := all[i]
+		groups = append(groups, s.cells[slices.Index(s.arms, arm.Name)].Group)
+		rule = rules(r, all)(s)
+	}
+	return rule.Compare(groups[0], groups[1]), true
+}

@@ -1,0 +1,12 @@
+package study
+
+import (
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/need"
+)
+
+func TestMain(m *testing.M) {
+	need.TempOnDisk()
+	m.Run()
+}

@@ -1,0 +1,296 @@
+package loadcommand
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
+	"github.com/raftmark/raftmark/bench/system/eviction"
+	"github.com/raftmark/raftmark/bench/system/space"
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/connpool"
+)
+
+// loadRun is one run of the command.
+type loadRun struct {
+	flags      *loadFlags
+	clock      clock.Clock
+	opts       loadgen.Options
+	target     Target
+	generator  *loadgen.Generator
+	histograms *loadgen.Histograms
+	steps      *loadgen.StepStats // nil without steps
+	history    *history           // nil without --history or --verify
+	host       *hostwatch.Meter   // nil unless the servers share this host
+	evictions  *eviction.Watch    // nil unless the servers can evict keys
+	guard      *space.Guard
+	opened     []Target // the guard's target, and the load's if it is another one
+	fastest    fastest
+	cpu        loadCPU
+	report     Report
+}
+
+// run generates the load. It prints the measurements as soon as they are known, followed by any later errors.
+func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err error) {
+	interrupt.OutlivePipes()
+	r := &loadRun{flags: f, clock: f.opts.Clock, opts: f.opts, histograms: loadgen.NewHistograms()}
+	if f.history != "" || f.verify {
+		if r.history, err = openHistory(f.history, f.verify, f.opts); err != nil {
+			return exit.Usage(exit.OneLine(err))
+		}
+		defer r.history.end()
+		r.history.warnIfDiskFull(f, stderr)
+	}
+
+	defer r.disconnect()
+	if err := r.connectGuarded(ctx, stderr); err != nil {
+		return err
+	}
+
+	if r.history != nil {
+		if err := r.history.begin(); err != nil {
+			return err
+		}
+	}
+	if r.generator, err = loadgen.New(f.opts, r.guard.Protect(r.target), r.recorder()); err != nil {
+		return exit.Usage(exit.OneLine(err))
+	}
+
+	r.announce(ctx, stderr)
+	if ctx.Err() != nil {
+		r.evictions.Stop(ctx, 0)
+		return interruptedEarly()
+	}
+	if sameHost(f.addrs) {
+		r.host = hostwatch.StartOwn()
+		defer r.host.Stop()
+	}
+
+	stop := startLoadProgress(f, r.generator, r.target, stderr)
+	suspension := hostwatch.WatchSuspension()
+	err = r.offer(ctx)
+	cpu := r.cpu.used()
+	suspended := suspension.Stop(0)
+	stop()
+	if err == nil {
+		r.guard.Check(ctx)
+		err = r.guard.Err()
+	}
+
+	interrupted := errors.Is(err, context.Canceled)
+	if err != nil && !interrupted && r.generator.Counters().Offered == 0 {
+		r.evictions.Stop(ctx, 0)
+		return fmt.Errorf("offer load: %w", err)
+	}
+
+	r.report = newReport(r, interrupted, cpu)
+	r.report.add("", suspended)
+	if errors.Is(err, space.ErrLimit) {
+		r.report.stoppedBy(err)
+	} else if err != nil && !interrupted {
+		r.report.fail(fmt.Errorf("offer load: %w", err))
+	}
+
+	out := &fallbackWriter{to: stdout, notes: stderr, dirs: []string{".", os.TempDir()}}
+	if !f.json {
+		r.report.figures(out)
+	}
+	if r.history != nil {
+		r.history.complete(ctx, r)
+	}
+
+	r.report.add("", r.evictions.Stop(ctx, 0))
+	if f.json {
+		r.report.json(out)
+	} else {
+		r.report.verdicts(out)
+	}
+	return r.report.exit()
+}
+
+// connectGuarded connects to the servers and starts the guard. A large pool can fill a server as soon as it connects,
+// so it is opened only after the guard has admitted it.
+func (r *loadRun) connectGuarded(ctx context.Context, stderr io.Writer) error {
+	reach := r.flags.reach
+	large := reach.Pool.Min > connpool.DefaultMin
+	if large {
+		reach.Pool = connpool.Fixed(1)
+		reach.Conns = 1
+	}
+
+	if err := r.connect(ctx, reach); err != nil {
+		return err
+	}
+	if err := r.startGuard(ctx, stderr); err != nil || !large {
+		return err
+	}
+	return r.connect(ctx, r.flags.reach)
+}
+
+func (r *loadRun) disconnect() {
+	r.guard.Close()
+	for _, target := range r.opened {
+		_ = target.Close() // a close error does not affect the results
+	}
+}
+
+// startGuard returns an error if the load does not fit on the servers.
+func (r *loadRun) startGuard(ctx context.Context, stderr io.Writer) (err error) {
+	load := space.Load{Options: r.opts, Runs: 1, Pool: r.flags.reach.Pool, ReadsBack: r.flags.verify}
+	o := space.Options{Servers: space.ServersOf(r.target), MaxData: r.flags.maxData}
+	if r.opts.Duration > 0 {
+		o.Planned = r.opts.Warmup + r.opts.Duration
+	}
+	if r.opts.Duration > 0 && !r.opts.Closed {
+		load.Operations = r.opts.Operations()
+	}
+	o.Loads = []space.Load{load}
+
+	r.guard, err = space.Start(ctx, o)
+	if err != nil && ctx.Err() != nil {
+		return interruptedEarly()
+	}
+
+	for _, server := range o.Servers {
+		if warning := r.guard.Warning(server.Address); warning != "" {
+			fmt.Fprintf(stderr, "warning: %s\n", warning)
+		}
+	}
+	return err
+}
+
+// announce prints what the user must know before the load starts, and begins to watch for evictions.
+func (r *loadRun) announce(ctx context.Context, stderr io.Writer) {
+	for _, note := range r.flags.notes {
+		fmt.Fprintf(stderr, "note: %s\n", note)
+	}
+
+	r.evictions = eviction.Start(ctx, eviction.ServersOf(r.target))
+}
+
+// offer runs the generator, and stops it if the target fails or a server runs short of space.
+func (r *loadRun) offer(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer r.guard.OnStop(cancel)()
+
+	target, ok := r.target.(Fallible)
+	if !ok {
+		err := r.generator.Run(ctx)
+		return cmp.Or(r.guard.Err(), err)
+	}
+
+	go func() {
+		select {
+		case <-target.Failed():
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+
+	err := r.generator.Run(ctx)
+	return cmp.Or(target.Err(), r.guard.Err(), err)
+}
+
+// recorder returns the recorders that the flags require.
+func (r *loadRun) recorder() loadgen.Recorder {
+	recorders := []loadgen.Recorder{r.histograms, &r.cpu}
+	if r.opts.Closed {
+		recorders = append(recorders, &r.fastest)
+	}
+	if len(r.opts.Steps) > 0 {
+		r.steps = loadgen.NewStepStats(r.opts.Steps)
+		recorders = append(recorders, r.steps)
+	}
+
+	measured := loadgen.WithoutPreload(loadgen.Tee(recorders...))
+	if r.history == nil {
+		return measured
+	}
+	return loadgen.Tee(measured, r.history.start())
+}
+
+// loadCPU measures this process's CPU time from the start of the warm-up, which omits a preload.
+type loadCPU struct {
+	once   sync.Once
+	before time.Duration
+}
+
+var _ loadgen.Windowed = (*loadCPU)(nil)
+
+// Record implements loadgen.Recorder.
+func (*loadCPU) Record(*loadgen.Op) {}
+
+// SetWindow implements loadgen.Windowed. The generator plans its window when the warm-up starts.
+func (c *loadCPU) SetWindow(from, _ time.Duration) {
+	if from < loadgen.Forever {
+		c.start()
+	}
+}
+
+func (c *loadCPU) start() { c.once.Do(func() { c.before = processCPU() }) }
+
+// used returns the CPU time so far.
+func (c *loadCPU) used() time.Duration {
+	c.start() // a preload may have been interrupted
+	return processCPU() - c.before
+}
+
+// fastest records the minimum service time. It includes the warm-up, whose first operations see no queueing delay.
+type fastest struct{ ns atomic.Int64 }
+
+// Record implements loadgen.Recorder.
+func (f *fastest) Record(op *loadgen.Op) {
+	for took := int64(op.Done - op.Sent); op.Outcome == loadgen.OK; {
+		if old := f.ns.Load(); (old != 0 && old <= took) || f.ns.CompareAndSwap(old, took) {
+			return
+		}
+	}
+}
+
+func interruptedEarly() error {
+	return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted before the load began")}
+}
+
+// connect opens r.target, and waits until it is ready.
+func (r *loadRun) connect(ctx context.Context, reach Reach) (err error) {
+	if r.target, err = r.flags.to.Open(reach); err != nil {
+		return exit.Usage(exit.OneLine(err))
+	}
+	r.opened = append(r.opened, r.target)
+
+	wait, cancel := context.WithTimeout(ctx, r.flags.connect)
+	defer cancel()
+
+	err = r.target.WaitReady(wait)
+	if ctx.Err() != nil {
+		return interruptedEarly()
+	}
+	if err == nil {
+		return nil
+	}
+	if target, ok := r.target.(Fallible); ok && target.Err() != nil {
+		return exit.OneLine(err)
+	}
+
+	said := exit.OneLine(fmt.Errorf("--%s %s within --connect-timeout %v: %w",
+		r.flags.to.AddressFlag, strings.Join(r.flags.addrs, ","), r.flags.connect, err))
+	if errors.Is(err, loadgen.ErrRefused) {
+		if r.opts.Workload.ReadShare == 1 && r.opts.Workload.Preload {
+			said = fmt.Errorf("%w (the preload writes; on a replica, use --preload=false)", said)
+		}
+		return exit.Error{Code: exit.Invalid, Err: fmt.Errorf("INVALID: nothing was measured: %w", said)}
+	}
+	return said
+}

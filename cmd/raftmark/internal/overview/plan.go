@@ -1,0 +1,85 @@
+package overview
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/bench/scenario/applies"
+)
+
+// Plan holds the choices of a command line that decide which parts run, and how.
+type Plan struct {
+	Compared string        // the axis with several values, or ""
+	Features []string      // for package applies
+	Budget   time.Duration // of all parts together; 0 for the default
+	NoHints  bool          // a setting excludes the arms with disconnect hints
+}
+
+// Foreign reports whether the system is not raftmark's own cluster.
+func (p Plan) Foreign() bool {
+	return slices.Contains(p.Features, applies.Testbed) || slices.Contains(p.Features, applies.Service)
+}
+
+// budgeted reports whether a part is measured until it is decided.
+func (p Plan) budgeted(part string) bool {
+	return (p.Compared != "" || (p.Budget > 0 && !p.Foreign())) && (part == overview.Latency || part == overview.Capacity)
+}
+
+const (
+	// comparedBudget is the default budget of a comparing overview.
+	comparedBudget = 4 * time.Minute
+	// systemsBudget replaces it for systems. Their closed loop gets three quarters, because each run must flush.
+	systemsBudget = 8 * time.Minute
+	// foreignRate is a light load for systems that are ten times slower than raftmark.
+	foreignRate = 200
+)
+
+// Adapt changes a shortened part, before the flags apply. The compared axis takes the place of the part's own.
+func (p Plan) Adapt(s *scenario.Scenario) {
+	if (p.Compared != "" || p.Foreign()) && s.Name != overview.Batching {
+		s.Transport = "tcp"
+		s.Axes = nil
+		s.Description = ""
+	}
+	if p.NoHints {
+		delete(s.Axes, "disconnect_hints")
+		s.Description = ""
+	}
+	if p.budgeted(s.Name) {
+		s.Runs = 1
+		s.Interleave = "slices"
+		s.Steady = scenario.Duration(2 * time.Second) // a round's start and checks take as long
+	}
+	if p.Compared != "" && s.Name == overview.Standard {
+		s.Runs = 2
+	}
+
+	if p.Foreign() {
+		s.Trial.Settle = max(s.Trial.Settle, scenario.Duration(300*time.Millisecond)) // their catch-up is not observable
+		s.Tracing = scenario.Default().Tracing
+		if slices.Contains([]string{overview.Latency, overview.Standard}, s.Name) {
+			s.Load.Rate = foreignRate
+		} else if s.Saturation != nil {
+			s.Saturation.From = foreignRate * 2
+		}
+	}
+}
+
+// ShareBudget gives a part its share of the budget, if it is measured until it is decided.
+func (p Plan) ShareBudget(s *scenario.Scenario) {
+	if !p.budgeted(s.Name) || (p.Compared == "" && len(s.Axes) == 0) {
+		return
+	}
+
+	switch {
+	case p.Compared != "system":
+		s.Budget = scenario.Duration(cmp.Or(p.Budget, comparedBudget) / 2)
+	case s.Name == overview.Capacity:
+		s.Budget = scenario.Duration(cmp.Or(p.Budget, systemsBudget) / 4 * 3)
+	default:
+		s.Budget = scenario.Duration(cmp.Or(p.Budget, systemsBudget) / 4)
+	}
+}

@@ -1,0 +1,110 @@
+package overview
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/reports/format"
+)
+
+const (
+	// loadedShare is the load during the failover-loaded scenario, as a fraction of the maximum sustained rate.
+	loadedShare = 0.7
+	// shortCalibration is the duration of each calibration step.
+	shortCalibration = 300 * time.Millisecond
+)
+
+// Measure runs part number i, counted from 0. Its error has the exit code of that part.
+type Measure func(i int, part bench.Options) (result.Summary, error)
+
+// Run measures the parts in order until ctx is canceled, and returns their errors. measure may change the elements of
+// parts that have not run yet. A part that cannot start on its hosts is the last one, because each later part would
+// wait for the same host.
+func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []error) {
+	var capacity, search result.Summary
+	for i, part := range parts {
+		if ctx.Err() != nil {
+			return append(errs, exit.Error{
+				Code: exit.Interrupted,
+				Err: fmt.Errorf("interrupted: %s did not run",
+					format.Plural(len(parts)-i, "part")),
+			})
+		}
+
+		name := part.Scenario.Name
+		if part.Scenario.Budget == 0 {
+			part.CalibrateEach = shortCalibration
+		}
+
+		if name == overview.Throughput {
+			setSearchStart(&part.Scenario, capacity)
+		}
+
+		var err error
+		if name == overview.Loaded {
+			err = setLoadedRate(&part.Scenario, search)
+		}
+		if err == nil {
+			var summary result.Summary
+			summary, err = measure(i, part)
+			onHosts := len(part.Hosts) > 0 || part.LoadHost != ""
+			if left := len(parts) - i - 1; exit.Of(err) == exit.RunError && len(summary.Arms) == 0 && onHosts && left > 0 {
+				return append(errs, fmt.Errorf("%s: %w; %s did not run", name, err, format.Plural(left, "later part")))
+			}
+
+			if name == overview.Capacity {
+				capacity = summary
+			}
+			if name == overview.Throughput {
+				search = summary
+			}
+			if name == overview.Loaded && exit.Of(err) == exit.Invalid && onlyOverloaded(summary) {
+				err = nil // not a user error: the overview chose the rate, and its page reports the overload
+			}
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", name, err))
+		}
+	}
+
+	return errs
+}
+
+// onlyOverloaded reports whether overload is the only reason for an invalid verdict.
+func onlyOverloaded(s result.Summary) bool {
+	has := func(severity result.Severity) bool {
+		return slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Severity == severity })
+	}
+	return has(result.SeverityOverload) && !has(result.SeverityInvalid)
+}
+
+// setLoadedRate sets the scenario's rate to loadedShare of the maximum rate that the saturation search found for the
+// scenario's transports.
+func setLoadedRate(s *scenario.Scenario, search result.Summary) error {
+	transports := s.Axes["transport"]
+	if len(transports) == 0 {
+		transports = []string{s.Transport}
+	}
+
+	perS, _ := overview.Maximum(search, transports...)
+	if perS == 0 {
+		return exit.Error{
+			Code: exit.Invalid,
+			Err: fmt.Errorf("skipped, because %s found no maximum rate for %s",
+				overview.Throughput, strings.Join(transports, " and ")),
+		}
+	}
+
+	unit := math.Pow(10, max(0, math.Floor(math.Log10(loadedShare*perS))-2)) // round to three significant digits
+	s.Load.Rate = scenario.Rate(math.Round(loadedShare*perS/unit) * unit)
+	return nil
+}
