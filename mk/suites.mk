@@ -98,7 +98,7 @@ lint-workflows: ## check the GitHub workflows, and their use of action.yml, with
 test-peers: ## vet and test the bench/peers module (3 minutes)
 	cd bench/peers && $(GO) vet ./... && $(GO) mod tidy -diff && $(GO) test -count=1 -timeout 10m ./...
 
-# All packages of that module, except the tests that restart every library and those that mount a FUSE file system.
+# All packages of that module, except the tests that restart every library.
 PEERS_QUICK   = $$(echo "$$all" | grep -vE '/bench/peers(/disk)?$$')
 # These depend on deadlines that a busy machine misses. make test-peers runs them.
 PEERS_TIMED   = ^(TestLeaderKilledUnderLoad|TestLoadOfAllKindsVerifies|TestDeadlines)$$

@@ -32,14 +32,10 @@ var raftCoreAllowedImports = []string{
 // Groups of packages that several import rules refer to.
 var (
 	systemUnderTest = []string{
-		"./raft/...", "./transport/...", "./storage/...", "./kv/...", "./machine/...", "./server/...",
+		"./raft/...", "./transport/...", "./storage/...", "./kv/...", "./machine/...", "./server/...", "./sim/...",
 	}
-	measurementCode = []string{
-		"./loadgen/...", "./bench/...", "./reports/...", "./internal/harness/...", "./cmd/raftmark/internal/...",
-		"./internal/view/...",
-	}
-	transports = []string{"transport/..."}
-	storages   = []string{"storage/..."}
+	// sharedTables are tables without dependencies, which name things that results record.
+	sharedTables = []string{"./transport/transportkind", "./loadgen/connpool"}
 	// experiments lists the packages that each implement one kind of experiment, as import paths for importRule.Deny.
 	experiments = []string{
 		"./bench/internal/trials", "./bench/internal/operational", "./bench/internal/saturation", "./bench/internal/capacity",
@@ -48,7 +44,7 @@ var (
 )
 
 // importRules encodes the architecture rules L1 to L4 of docs/architecture.md and the project's other import
-// conventions.
+// conventions, as far as they do not follow from the layers.
 var importRules = []importRule{
 	{
 		Name: "L1",
@@ -65,36 +61,15 @@ var importRules = []importRule{
 	},
 	{
 		Name:  "L2",
-		In:    append(transports, storages...),
-		Deny:  []string{"./raft/replica", "./server/...", "./kv/..."},
+		In:    []string{"transport/...", "storage/..."},
+		Deny:  []string{"./raft/replica"},
 		Reach: true,
 		Why:   "transport and storage use only raft's types; the replica defines the interfaces that they implement",
 	},
 	{
 		Name:  "L2",
-		In:    transports,
-		Deny:  []string{"./storage/..."},
-		Reach: true,
-		Why:   "transport and storage must not depend on each other",
-	},
-	{
-		Name:  "L2",
-		In:    storages,
-		Deny:  []string{"./transport/..."},
-		Reach: true,
-		Why:   "transport and storage must not depend on each other",
-	},
-	{
-		Name:  "L2",
-		In:    []string{"raft/replica"},
-		Deny:  []string{"./transport/...", "./storage/...", "./kv/...", "./server/...", "./bench/...", "./loadgen/..."},
-		Reach: true,
-		Why:   "the replica uses transport, storage and the state machine only through its own interfaces",
-	},
-	{
-		Name:  "L2",
 		In:    []string{"kv/...", "machine/..."},
-		Deny:  []string{"./raft/replica", "./transport/...", "./server/..."},
+		Deny:  []string{"./raft/replica", "./transport/..."},
 		Reach: true,
 		Why:   "the state machine must not depend on the replica or the network",
 	},
@@ -107,20 +82,23 @@ var importRules = []importRule{
 		Why:   "the load generator measures any Redis server, so it must not depend on our server, bench or reports",
 	},
 	{
-		Name:  "L3",
-		In:    []string{"reports/..."},
-		Deny:  append([]string{"./loadgen/...", "./internal/clock"}, systemUnderTest...),
-		Tests: true,
-		Reach: true,
-		Why:   "a report is a pure function of a result directory and must not depend on the system under test",
-	},
-	{
 		Name:   "L3",
 		In:     []string{"reports/..."},
-		Deny:   []string{"./bench/..."},
-		Except: []string{"./bench/result/..."},
+		Deny:   append([]string{"./loadgen/...", "./internal/clock"}, systemUnderTest...),
+		Except: sharedTables,
 		Tests:  true,
-		Why:    "reports may import bench/result, but no other package of bench",
+		Reach:  true,
+		Why:    "a report is a pure function of a result directory and must not depend on the system under test",
+	},
+	{
+		Name: "L3",
+		In:   []string{"reports/..."},
+		Deny: []string{"./bench/..."},
+		Except: []string{
+			"./bench/result/...", "./bench/analysis/...", "./bench/fault/faultkind", "./bench/scenario/scenariodoc",
+		},
+		Tests: true,
+		Why:   "reports may import the results of bench, their analysis and its tables, but nothing that measures",
 	},
 	{
 		Name: "L3",
@@ -129,18 +107,12 @@ var importRules = []importRule{
 		Why:  "a chapter renders the report section for one kind of experiment: only package reports may import a chapter",
 	},
 	{
-		Name:  "L3",
-		In:    []string{"bench/result/..."},
-		Deny:  append([]string{"./loadgen/...", "./reports/..."}, systemUnderTest...),
-		Reach: true,
-		Why:   "the result format is the interface between measuring and reporting, and must depend on neither",
-	},
-	{
-		Name:  "L3",
-		In:    append([]string{"kv/...", "server/..."}, append(transports, storages...)...),
-		Deny:  []string{"./bench/...", "./loadgen/...", "./reports/..."},
-		Reach: true,
-		Why:   "the system under test must not depend on the code that measures it",
+		Name:   "L3",
+		In:     []string{"bench/result/..."},
+		Deny:   append([]string{"./loadgen/..."}, systemUnderTest...),
+		Except: sharedTables,
+		Reach:  true,
+		Why:    "the result format is the interface between measuring and reporting, and must depend on neither",
 	},
 	{
 		Name: "truth",
@@ -262,63 +234,24 @@ var importRules = []importRule{
 	{
 		Name:  "L4",
 		In:    []string{"..."},
-		NotIn: []string{"reports/...", "reports/internal/chart/...", "internal/stats"},
+		NotIn: []string{"reports/...", "internal/stats"},
 		Deny:  []string{"gonum.org/v1/plot/...", "gonum.org/v1/gonum/..."},
 		Tests: true,
-		Why:   "only reports and reports/internal/chart draw charts, and statistics belong in internal/stats",
+		Why:   "only reports draws charts, and statistics belong in internal/stats",
 	},
 	{
-		Name: "helpers",
-		In:   []string{"internal/..."},
-		NotIn: []string{
-			"internal/node/...", "bench/analysis/...", "internal/harness/...", "cmd/raftmark/internal/...",
-			"internal/view/...", "internal/...",
-		},
-		Deny: append([]string{"./internal/node/...", "./bench/analysis/...", "./server/..."}, measurementCode...),
-		Why:  "packages directly under internal are shared by all layers, so they must not depend on any layer",
-	},
-	{
-		Name: "layers",
-		In:   []string{"internal/node/..."},
-		Deny: append([]string{"./bench/analysis/...", "./server/..."}, measurementCode...),
-		Why: "internal/node contains parts of the system under test, " +
-			"which must not depend on the server or the measurement code",
-	},
-	{
-		Name:   "layers",
+		Name:   "bench",
 		In:     []string{"bench/analysis/..."},
-		Deny:   append([]string{"os/exec", "./server/..."}, measurementCode...),
-		Except: []string{"./bench/result/..."},
-		Why:    "analysis reads stored results; it neither measures nor renders",
+		Deny:   []string{"os/exec", "./server/...", "./loadgen/...", "./bench/..."},
+		Except: []string{"./bench/result/...", "./bench/analysis/...", "./bench/fault/faultkind"},
+		Why:    "analysis reads stored results; it does not measure",
 	},
 	{
-		Name:   "layers",
-		In:     []string{"internal/view/..."},
-		Deny:   append([]string{"./internal/node/...", "./bench/analysis/...", "./server/..."}, measurementCode...),
-		Except: []string{"./bench/result", "./internal/view/..."},
-		Tests:  true,
-		Why:    "internal/view is a lower layer than reports and commands, so it must not import them",
-	},
-	{
-		Name:  "layers",
-		In:    []string{"internal/view/..."},
-		NotIn: []string{"reports/internal/chart/..."},
-		Deny:  []string{"./reports/internal/chart/..."},
-		Why:   "the chart packages import the formatting packages of internal/view, so the reverse is not allowed",
-	},
-	{
-		Name:  "layers",
-		In:    []string{"internal/harness/..."},
-		Deny:  []string{"./bench", "./reports/..."},
+		Name:  "bench",
+		In:    []string{"bench/system/...", "bench/host/...", "bench/cluster", "bench/fault/..."},
+		Deny:  []string{"./bench", "./bench/internal/..."},
 		Reach: true,
-		Why:   "the harness only runs the benchmarked systems: it must not depend on package bench or on reports",
-	},
-	{
-		Name:  "layers",
-		In:    []string{"..."},
-		NotIn: []string{"cmd/...", "cmd/raftmark/internal/...", "internal/..."},
-		Deny:  []string{"./cmd/raftmark/internal/..."},
-		Why:   "cmd/raftmark/internal is the top layer: only main packages and test tools may import it",
+		Why:   "these packages operate systems and hosts for any experiment, so they must not depend on one",
 	},
 	{
 		Name:  "L4",

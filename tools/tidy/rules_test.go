@@ -11,6 +11,7 @@ type Rule struct {
 // Rules returns all rules. The arguments are paths on this host that no file may mention, such as the checkout's path.
 func Rules(localPaths ...string) []Rule {
 	return []Rule{
+		{Name: "layers", Check: checkLayers},
 		{Name: "imports", Check: checkImports},
 		{Name: "purity", Check: checkPurity},
 		{Name: "random", Check: checkRandomness},

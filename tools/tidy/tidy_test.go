@@ -164,8 +164,8 @@ func TestForbiddenImportsAreReportedInRealTree(t *testing.T) {
 		{"raft/internal/quorum", "sync", "L1: raft/internal/quorum imports sync"},
 		{"raft/progress", "os", "L1: raft/progress imports os"},
 		{"transport/tcp", Module + "/raft/replica", "L2: transport/tcp imports ./raft/replica"},
-		{"storage/pebble", Module + "/transport", "L2: storage/pebble imports ./transport"},
-		{"raft/replica", Module + "/storage/pebble", "L2: raft/replica imports ./storage/pebble"},
+		{"storage/pebble", Module + "/transport", "storage/pebble imports transport, but"},
+		{"raft/replica", Module + "/storage/pebble", "raft/replica imports storage/pebble, but"},
 		{"loadgen", Module + "/raft", "L3: loadgen imports ./raft"},
 		{"reports", Module + "/raft", "L3: reports imports ./raft"},
 		{"reports", Module + "/bench", "L3: reports imports ./bench"},
@@ -176,7 +176,7 @@ func TestForbiddenImportsAreReportedInRealTree(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.dir+" imports "+c.imports, func(t *testing.T) {
 			tree := withFile(t, repository(t), c.dir+"/zz_broken.go", "package p\n\nimport _ \""+c.imports+"\"\n")
-			for _, v := range checkImports(tree) {
+			for _, v := range append(checkLayers(tree), checkImports(tree)...) {
 				if strings.HasSuffix(v.Path, "zz_broken.go") && strings.Contains(v.What, c.want) {
 					return
 				}
