@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -30,10 +29,6 @@ type series struct {
 	arms  []string
 	cells []stats.Cell
 }
-
-// secondary reports whether the metric is secondary, meaning that it only helps to explain other metrics. The
-// leaderless time is secondary because it is part of the outage.
-func (s *series) secondary() bool { return s.Definition().Secondary || s.Name == metric.Leaderless }
 
 // Effects returns the effect of every axis on every metric, largest first, and the best arms. Confidence intervals are
 // corrected for multiple comparisons: primary metrics for the number of primary comparisons, and secondary metrics for
@@ -129,7 +124,7 @@ func rules(r *result.Result, all []*series) func(*series) stats.Rule {
 		n := stats.NewMatrix(s.cells).Comparisons()
 		if s.Part() {
 			parts += n
-		} else if total += n; !s.secondary() {
+		} else if total += n; !s.Secondary() {
 			primary += n
 		}
 	}
@@ -141,7 +136,7 @@ func rules(r *result.Result, all []*series) func(*series) stats.Rule {
 			return PairRule(sequential, s.Key)
 		case sequential != nil:
 			rule.Comparisons = max(total, sequential.Comparisons)
-		case s.secondary():
+		case s.Secondary():
 			rule.Comparisons = total
 		}
 		if s.Part() {
@@ -176,7 +171,11 @@ func seriesOf(r *result.Result) (axes []string, all []*series) {
 			continue
 		}
 
-		for _, m := range append(Metrics(r, arm), peakByRun(r, arm)...) {
+		metrics := Metrics(r, arm)
+		if ComparesPeaksByRun(r) {
+			metrics = append(metrics, peakByRun(r, arm)...)
+		}
+		for _, m := range metrics {
 			if m.Missing > 0 {
 				continue
 			}

@@ -60,10 +60,12 @@ func peaksOfRuns(arm *result.Arm) (peaks []result.ClosedPoint) {
 	return peaks
 }
 
-// peakByRun returns the highest throughput of each run, if [ComparesPeaksByRun]. A level that is chosen from all runs
-// gives all of them the same luck, which their spread does not show. A choice within each run keeps them independent.
+// peakByRun returns the highest throughput of each run, if the levels differ only in their clients. A level that is
+// chosen from all runs gives all of them the same luck, which their spread does not show. A choice within each run
+// keeps them independent.
 func peakByRun(r *result.Result, arm *result.Arm) []Metric {
-	if !ComparesPeaksByRun(r) || len(arm.Closed) == 0 {
+	otherPayload := func(p result.ClosedPoint) bool { return p.PayloadBytes != arm.Closed[0].PayloadBytes }
+	if !HasLevels(r) || len(arm.Closed) == 0 || slices.ContainsFunc(arm.Closed, otherPayload) {
 		return nil
 	}
 

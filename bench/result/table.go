@@ -1,0 +1,132 @@
+package result
+
+import (
+	"math"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// TableSchema is the schema version of a [Table] as JSON.
+const TableSchema = "raftmark.table/1"
+
+// Table holds the numbers of a result that pages, the terminal, comparisons, sites and CI files show. They only format
+// it. Package analysis computes it.
+type Table struct {
+	Schema string     `json:"schema"`
+	Status Status     `json:"status"`
+	Arms   []TableArm `json:"arms"`
+	// Ratios compares quotable arms that differ in one axis, or that are alternatives under the same load and network.
+	Ratios []Ratio `json:"ratios"`
+}
+
+// TableArm holds the values of one arm. They may be quoted only if its status is.
+type TableArm struct {
+	Name   string  `json:"name"`
+	Status Status  `json:"status"`
+	Values []Value `json:"values"`
+}
+
+// Limit says on which side of a value the truth lies.
+type Limit string
+
+// The kinds of values.
+const (
+	Exact   Limit = ""
+	AtLeast Limit = "lower" // a lower bound, such as a latency under overload
+	AtMost  Limit = "upper" // an upper bound, such as an outage under a sparse load
+)
+
+// Value is the one number that represents a metric of an arm: the geometric mean of its runs or trials, over all of the
+// measured time. If the arm left a comparison early, the mean is adjusted for the host's speed in the rounds that it
+// missed.
+type Value struct {
+	Metric string `json:"metric"`       // see Effect
+	At     string `json:"at,omitempty"` // the fault kind or load level, without the settings that are axes
+	// Value is in Unit. Every time is in microseconds.
+	Value float64     `json:"value"`
+	Unit  metric.Unit `json:"unit"`
+	Bound Limit       `json:"bound,omitempty"`
+	// Runs has the numbers of the runs or trials on which the value rests, and PerRun has their values.
+	Runs   []int     `json:"runs"`
+	PerRun []float64 `json:"per_run,omitempty"`
+	// Pooled is set if not every run has a value of its own. Value then comes from the operations of all runs together,
+	// and has no ratio.
+	Pooled bool `json:"pooled,omitempty"`
+	// Undisturbed is the value without the time in which the host was busy. It is absent if that is the same.
+	Undisturbed float64 `json:"undisturbed,omitempty"`
+
+	// Sample is PerRun with what a comparison must know about it.
+	Sample stats.Group `json:"-"`
+}
+
+// Definition returns the metric's row in the table of metrics.
+func (v Value) Definition() metric.Metric { return metric.Named(v.Metric) }
+
+// UndisturbedDiffers reports whether the undisturbed time gives a value outside of the margin of equivalence.
+func (v Value) UndisturbedDiffers() bool {
+	return v.Undisturbed > 0 && math.Abs(math.Log(v.Undisturbed/v.Value)) > math.Log1p(stats.DefaultMargin)
+}
+
+// Ratio is the value of arm To divided by that of arm From. The outcome rates To relative to From.
+type Ratio struct {
+	Metric string `json:"metric"`
+	At     string `json:"at,omitempty"`
+	From   string `json:"from"`
+	To     string `json:"to"`
+	Estimate
+	// Imprecise is set if more rounds are needed to reach the precision of a budget, whatever the outcome.
+	Imprecise bool `json:"imprecise,omitempty"`
+}
+
+// Arm returns the named arm, which has no values if the table lacks it.
+func (t *Table) Arm(name string) TableArm {
+	if i := slices.IndexFunc(t.Arms, func(a TableArm) bool { return a.Name == name }); i >= 0 {
+		return t.Arms[i]
+	}
+	return TableArm{Name: name, Status: StatusInvalid}
+}
+
+// Value returns the arm's value of a metric.
+func (a TableArm) Value(name, at string) (Value, bool) {
+	if i := slices.IndexFunc(a.Values, func(v Value) bool { return v.Metric == name && v.At == at }); i >= 0 {
+		return a.Values[i], true
+	}
+	return Value{}, false
+}
+
+// Ratio returns a metric of arm to, divided by that of arm from, whichever of the two comes first in the table.
+func (t *Table) Ratio(name, at, from, to string) (Ratio, bool) {
+	for _, r := range t.Ratios {
+		switch {
+		case r.Metric != name || r.At != at:
+		case r.From == from && r.To == to:
+			return r, true
+		case r.From == to && r.To == from:
+			return r.inverse(), true
+		}
+	}
+	return Ratio{}, false
+}
+
+func (r Ratio) inverse() Ratio {
+	reciprocal := func(v *float64) *float64 {
+		if v == nil {
+			return nil
+		}
+		return new(1 / *v)
+	}
+
+	r.From, r.To = r.To, r.From
+	r.Ratio = 1 / r.Ratio
+	r.Low, r.High = reciprocal(r.High), reciprocal(r.Low)
+	switch stats.Outcome(r.Outcome) {
+	case stats.Better:
+		r.Outcome = string(stats.Worse)
+	case stats.Worse:
+		r.Outcome = string(stats.Better)
+	default:
+	}
+	return r
+}
