@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -20,10 +21,11 @@ import (
 // Study is a result, arranged by arm and by kind of fault.
 type Study struct {
 	*result.Result
-	Calls label.Arms // display labels of the arms
-	Arms  []*Arm
-	Kinds []string // fault kinds in the order of the summary, excluding fault-free trials
-	Hosts hosts.Hosts
+	Results *result.Table // every value and ratio that the report shows
+	Calls   label.Arms    // display labels of the arms
+	Arms    []*Arm
+	Kinds   []string // fault kinds in the order of the summary, excluding fault-free trials
+	Hosts   hosts.Hosts
 
 	opsRead, IntervalsRead bool
 	stored                 *Study // see [Study.Stored]
@@ -66,7 +68,7 @@ func (s *Study) distinguishSlugs() {
 
 // New builds a Study from a result. It does not read the operations; use [Study.EachOp] for that.
 func New(r *result.Result) *Study {
-	s := &Study{Result: r, Hosts: hosts.Of(&r.Manifest)}
+	s := &Study{Result: r, Results: analysis.Tabulate(r), Hosts: hosts.Of(&r.Manifest)}
 	byName := map[string]*Arm{}
 	var names []string
 	for i := range r.Summary.Arms {

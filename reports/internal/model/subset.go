@@ -11,7 +11,7 @@ import (
 // their labels.
 func (s *Study) Only(keep func(*Arm) bool) *Study {
 	r := *s.Result
-	subset := &Study{Result: &r, Calls: s.Calls, Hosts: s.Hosts, stored: s.Stored()}
+	subset := &Study{Result: &r, Results: s.Results, Calls: s.Calls, Hosts: s.Hosts, stored: s.Stored()}
 	subset.Arms = slices.DeleteFunc(slices.Clone(s.Arms), func(a *Arm) bool { return !keep(a) })
 
 	r.Summary.Arms = rowsOf(subset, r.Summary.Arms, func(a *result.Arm) string { return a.Name })

@@ -1,0 +1,11 @@
+// Package answer states what a comparison found. It only formats the result's table, so the title, the lead and the
+// table of arms cannot disagree.
+//
+// Every sentence has one of these forms, and names the settings of the other axes for which it is true:
+//
+//	A beats B, whose p50 latency is 1.28 times as high
+//	A and B are equal within 10% in p50 latency
+//	More runs are needed to compare the p50 latency of A and B
+//	The p50 latency of A and B cannot be compared
+//	A did not carry the load
+package answer

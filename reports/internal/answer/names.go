@@ -1,0 +1,101 @@
+package answer
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/label"
+	"github.com/raftmark/raftmark/reports/internal/model"
+)
+
+// listedMax is the maximum length of a list of arms in a sentence. A longer one would not fit a title.
+const listedMax = 56
+
+// MetricLabel names a metric with its fault or load level, such as "leader-kill outage" or "throughput (64 clients)".
+func MetricLabel(s *model.Study, key analysis.Key) string {
+	name := key.Definition().Label
+	switch {
+	case key.At == "":
+		return name
+	case key.OfFault():
+		return key.At + " " + name
+	case key.At == analysis.BestLevel:
+		return "peak " + name
+	case key.At == analysis.Knee:
+		return "maximum " + name
+	default:
+		return name + " (" + loadLabel(s, key.At) + ")"
+	}
+}
+
+// loadLabel names a load level, such as "64 clients, 1 KiB".
+func loadLabel(s *model.Study, at string) string {
+	names, parts := analysis.Axes(at)
+	for i, name := range names {
+		switch n, _ := strconv.Atoi(strings.TrimSuffix(parts[i], "B")); name {
+		case "proposers":
+			parts[i] = format.Plural(n, "client")
+			if s.Any("closed.saturate", "true") {
+				parts[i] = "up to " + parts[i]
+			}
+		case "payload":
+			parts[i] = format.Size(n)
+		case "batch":
+			parts[i] = "batches of " + parts[i]
+		case "in_flight":
+			parts[i] += " in flight"
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+func sampleNoun(key analysis.Key) string {
+	if key.OfFault() {
+		return "trial"
+	}
+	return "run"
+}
+
+// naming returns how a sentence refers to some arms. given opens the sentence with the varied settings that they share,
+// as in "with pipelining on, ". The labels have only the settings in which they differ.
+func naming(s *model.Study, arms []string) (given string, labels []string) {
+	var shared []string
+	for setting := range strings.SplitSeq(arms[0], ",") {
+		lacks := func(arm string) bool { return !slices.Contains(strings.Split(arm, ","), setting) }
+		varied := slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return lacks(a.Name) })
+		if varied && !slices.ContainsFunc(arms, lacks) {
+			shared = append(shared, setting)
+		}
+	}
+
+	calls := s.Calls
+	if len(shared) > 0 {
+		settings := strings.Join(shared, ",")
+		given = "with " + format.Arm(label.Of([]string{settings}).Of(settings)) + ", "
+		calls = label.Of(arms)
+	}
+	for _, arm := range arms {
+		labels = append(labels, quoted(calls.Of(arm)))
+	}
+	return given, labels
+}
+
+// quoted returns a label for use in a sentence. One with several settings gets quotes, which keep them together.
+func quoted(text string) string {
+	if strings.Contains(text, ", ") {
+		return "“" + format.Arm(text) + "”"
+	}
+	return format.Arm(text)
+}
+
+// listed joins labels, or counts them if they are too many for a title.
+func listed(labels []string) string {
+	if text := format.Listed(labels); len(labels) == 1 || utf8.RuneCountInString(text) <= listedMax {
+		return text
+	}
+	return format.Plural(len(labels), "setting")
+}
