@@ -6,11 +6,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
 
 	"github.com/raftmark/raftmark/internal/textfile"
 )
+
+// maskedFile replaces a file whose secrets cannot be removed one by one.
+const maskedFile = "# " + Mask + ": raftmark could not parse this file, and so could not remove its secrets\n"
 
 // WithYAML adds the secrets that it detects in a YAML file, because a server may print them.
 func (r Redactor) WithYAML(file []byte) Redactor {
@@ -24,7 +28,8 @@ func (r Redactor) WithYAML(file []byte) Redactor {
 }
 
 // YAML returns a YAML file without secrets. It changes only values and comments, so a valid file stays valid. If the
-// layout cannot be kept, the file is encoded anew. An invalid file is treated as text. Call [Redactor.WithYAML] first,
+// layout cannot be kept, the file is encoded anew. A file that cannot be parsed is
+// replaced by a mask, because its secrets cannot be found. Call [Redactor.WithYAML] first,
 // to also remove the file's secrets where it repeats them.
 func (r Redactor) YAML(file []byte) []byte {
 	return r.rewrite(file, func([]string) bool { return true }, func(tree map[string]any) map[string]any {
@@ -50,7 +55,7 @@ func (r Redactor) rewrite(file []byte, selected func([]string) bool, clean func(
 
 	edited, changed, ok := r.edit(file, selected)
 	if !ok {
-		return []byte(r.Text(string(file)))
+		return []byte(maskedFile)
 	}
 	if !changed {
 		return file
@@ -65,7 +70,7 @@ func (r Redactor) rewrite(file []byte, selected func([]string) bool, clean func(
 			return encoded
 		}
 	}
-	return []byte(Mask + "\n")
+	return []byte(maskedFile)
 }
 
 // edit replaces the scalars and comments that contain a secret. ok is false if the file is not valid YAML.
@@ -158,8 +163,16 @@ type scanner struct {
 	groups  []group
 }
 
-// validText returns a file as valid UTF-8. A stored system file may have a comment in a legacy encoding.
-func validText(file []byte) []byte { return bytes.ToValidUTF8(textfile.Decode(file), []byte("?")) }
+// validText replaces the characters that YAML forbids. A stored file may have a comment in a legacy encoding, or a
+// control character in its description.
+func validText(file []byte) []byte {
+	return bytes.Map(func(r rune) rune {
+		if r == utf8.RuneError || textfile.Forbidden(r) {
+			return '?'
+		}
+		return r
+	}, textfile.Decode(file))
+}
 
 // scan returns the scalars of a file. ok is false if the file is not valid YAML.
 func scan(file []byte) (s scanner, ok bool) {

@@ -134,3 +134,16 @@ func FuzzYAML(f *testing.F) {
 		}
 	})
 }
+
+func TestFileThatCannotBeParsedKeepsNoSecret(t *testing.T) {
+	// Earlier releases accepted and stored the unquoted hyphen.
+	file := "run: [cat, -]\nstart:\n  - server\n  - --password\n  - hunter2hunter2\n"
+	masked := New().YAML([]byte(file))
+	if strings.Contains(string(masked), "hunter2") || string(New().YAML(masked)) != string(masked) {
+		t.Errorf("got %q, want a mask that stays as it is", masked)
+	}
+
+	if file := "description: a\x1b[0m\n"; string(New().Scenario([]byte(file))) != file {
+		t.Errorf("got %q for a scenario without secrets, want %q", New().Scenario([]byte(file)), file)
+	}
+}
