@@ -312,3 +312,14 @@ func TestSnakeCaseConversion(t *testing.T) {
 		}
 	}
 }
+
+func TestDataDirThatOnlyAShellWouldExpandIsRefused(t *testing.T) {
+	for dir, refused := range map[string]bool{
+		"~/data": true, "$HOME/data": true, "“data”": true, "data\u00a0": true, "./~/data": false, "my data": false,
+	} {
+		err := Config{Node: 1, DataDir: dir}.WithDefaults().Validate()
+		if got := err != nil && strings.Contains(err.Error(), "data_dir"); got != refused {
+			t.Errorf("%q: got %v, want refused = %t", dir, err, refused)
+		}
+	}
+}

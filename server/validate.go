@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -56,6 +57,8 @@ func (c Config) Validate() error {
 
 	errs.Check(c.Node != raft.None, "node: 0, want at least 1")
 	errs.Check(c.DataDir != "", "data_dir: empty, want a directory")
+	errs.Check(!mistypedPath.MatchString(c.DataDir),
+		"data_dir: %q, want a plain path: raftmark expands neither ~ nor variables, and keeps typographic quotes", c.DataDir)
 	c.checkPeers(&errs)
 	c.checkListen(&errs)
 	c.checkPortSecurity(&errs)
@@ -253,3 +256,6 @@ func (l ClientLimits) check(errs *valid.Errors) {
 }
 
 func sortedIDs[V any](m map[raft.NodeID]V) []raft.NodeID { return slices.Sorted(maps.Keys(m)) }
+
+// mistypedPath matches a path that a shell would expand, or that was pasted from a web page. A node would create it.
+var mistypedPath = regexp.MustCompile(`^[~$“„‘]|\x{a0}$`)

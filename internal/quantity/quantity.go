@@ -110,8 +110,13 @@ func PerSecond(text string) (perS float64, ok bool) {
 	}
 
 	perS, ok = Number(number)
-	return perS * factor / seconds, ok
+	return perS * factor / seconds, ok && !DottedThousands(number)
 }
+
+var dottedThousands = regexp.MustCompile(`^[1-9]\d{0,2}\.000$`)
+
+// DottedThousands reports whether text is a number such as 10.000, which means ten thousand in many languages.
+func DottedThousands(text string) bool { return dottedThousands.MatchString(strings.TrimSpace(text)) }
 
 // whole parses a number and multiplies it by unit. ok is false unless the product is an integer.
 func whole(text string, unit int64) (n int64, ok bool) {

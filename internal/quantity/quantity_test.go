@@ -88,3 +88,11 @@ func TestWholeParsesOnlyIntegers(t *testing.T) {
 		t.Errorf("1.5: got %d, want it rejected", got)
 	}
 }
+
+func TestRateWithADotBetweenThousandsIsRefused(t *testing.T) {
+	for text, want := range map[string]bool{"10.000/s": false, "10.000": false, "10.5/s": true, "0.000": true} {
+		if _, ok := PerSecond(text); ok != want {
+			t.Errorf("%s: got ok = %t, want %t", text, ok, want)
+		}
+	}
+}

@@ -154,9 +154,6 @@ func convertNull(node *yaml.Node, f field) error {
 	return nil
 }
 
-// dottedThousands matches a number such as 10.000, which means ten thousand in many languages.
-var dottedThousands = regexp.MustCompile(`^[1-9]\d{0,2}\.000$`)
-
 // convertScalar rewrites a scalar in the notation of the library, and checks that it fits its destination.
 func convertScalar(node *yaml.Node, f field) error {
 	target := reflect.New(f.typ)
@@ -172,7 +169,7 @@ func convertScalar(node *yaml.Node, f field) error {
 		if leadingZero.MatchString(node.Value) {
 			return fmt.Errorf("%.40q could be octal or decimal: remove the leading zero", node.Value)
 		}
-		if dottedThousands.MatchString(node.Value) && !value.CanFloat() {
+		if quantity.DottedThousands(node.Value) && !value.CanFloat() {
 			return fmt.Errorf("%q is ambiguous: write a whole number without a dot, such as 10 or 10_000", node.Value)
 		}
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
@@ -41,6 +42,10 @@ func Parse(raw []byte) (*Document, error) {
 		if !utf8.Valid(line) || bytes.Contains(line, []byte{0}) {
 			return nil, &Error{Line: i + 1, Err: errNotUnicode}
 		}
+		if at := bytes.IndexFunc(line, Forbidden); at >= 0 {
+			r, _ := utf8.DecodeRune(line[at:])
+			return nil, &Error{Line: i + 1, Err: fmt.Errorf("found the invisible character %U: delete it", r)}
+		}
 	}
 
 	values, err := parseDocuments(text)
@@ -64,6 +69,12 @@ func Parse(raw []byte) (*Document, error) {
 		return nil, located(err)
 	}
 	return &Document{Text: text, Root: root}, nil
+}
+
+// Forbidden reports whether a file must not contain a character: a control character other than a tab or a line feed,
+// or a Unicode line break, which only some YAML parsers treat as one.
+func Forbidden(r rune) bool {
+	return (unicode.IsControl(r) && r != '\t' && r != '\n') || r == '\u2028' || r == '\u2029'
 }
 
 func isNull(node *yaml.Node) bool { return node.ShortTag() == "!!null" }

@@ -193,3 +193,23 @@ func TestDocumentationListsSizeLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestSyntaxErrorsNameTheirFix(t *testing.T) {
+	for text, want := range map[string]string{
+		"runs: 1\nmachine: \"C:\\Users\\me\"\n":   "single quotes",
+		"runs: 1\n– a\nseed: 1\n":                 "hyphen",
+		"runs: 1\n// the seed\nseed: 1\n":         "begins with #",
+		"runs: 1\nseed:3\nkeys: 2\n":              "space after the colon",
+		"# a scenario\n%YAML 1.2\n---\nruns: 1\n": "remove this line",
+		"runs: 1\nmachine: \"\\ud83d\\ude00\"\n":  "the character itself",
+		"runs: 1\nwords: [cat, -]\n":              `quote "-"`,
+		"runs: 1\nnames: {a: host:}\n":            `ends in ":"`,
+		"runs: 1\nmachine: a\x1b[0m\n":            "U+001B",
+		"runs: 1\nmachine: a\u2028b\nseed: 1\n":   "U+2028",
+	} {
+		_, err := Load([]byte(text), 1, &settings{})
+		if err == nil || ErrorLine(err) != 2 || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v in line %d, want %q in line 2", text, err, ErrorLine(err), want)
+		}
+	}
+}

@@ -86,7 +86,7 @@ func (d *Document) offsetOf(node *yaml.Node) int {
 		var line []int
 		for offset, r := range string(d.Text) + "\n" {
 			line = append(line, offset)
-			if strings.ContainsRune("\n\u0085\u2028\u2029", r) { // the line breaks of YAML 1.1
+			if r == '\n' {
 				d.offsets = append(d.offsets, line)
 				line = nil
 			}

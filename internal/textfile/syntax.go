@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 
 	"go.yaml.in/yaml/v4"
 )
@@ -38,18 +39,32 @@ func located(err error) error {
 	return &Error{Line: first.Mark.Line, Err: errors.New(message)}
 }
 
-// withHint adds the usual fix to a syntax error, because the library's message names only the rule of its grammar.
+// hints pairs the common mistakes in a line with their fixes.
+var hints = []struct {
+	mistake *regexp.Regexp
+	fix     string
+}{
+	{regexp.MustCompile(`^ *\t`), "indent with spaces, not tabs"},
+	{regexp.MustCompile("^ *```"), "remove the ``` of the Markdown block"},
+	{regexp.MustCompile(`^%YAML`), "remove this line"},
+	{regexp.MustCompile(`^ *[–—] `), "begin an item with the hyphen -, not with a dash"},
+	{regexp.MustCompile(`(^|\s)// `), "a comment begins with #"},
+	{regexp.MustCompile(`\\u[dD][89abAB]`), "write the character itself instead of a surrogate pair"},
+	{regexp.MustCompile(`"[A-Za-z]:\\`), "put a path with backslashes in single quotes"},
+	{regexp.MustCompile(`^ *[\w.]+:[^\s/]`), "put a space after the colon"},
+	{regexp.MustCompile(`[\[{].*(\s-|\w:)\s*[,\]}]`), `within brackets or braces, quote "-" and text that ends in ":"`},
+}
+
+// withHint adds the usual fix to a syntax error, because the library's message names only the rule of its grammar. The
+// library may notice a mistake only in the next line.
 func withHint(lines [][]byte, err error) error {
 	line := ErrorLine(err)
-	if line < 1 || line > len(lines) {
-		return err
-	}
-
-	switch source := bytes.TrimLeft(lines[line-1], " "); {
-	case bytes.HasPrefix(source, []byte("\t")):
-		return fmt.Errorf("%w (indent with spaces, not tabs)", err)
-	case bytes.HasPrefix(source, []byte("```")):
-		return fmt.Errorf("%w (remove the ``` of the Markdown block)", err)
+	for n := min(line, len(lines)); n >= max(1, line-1); n-- {
+		for _, hint := range hints {
+			if hint.mistake.Match(lines[n-1]) {
+				return &Error{Line: n, Err: fmt.Errorf("%w (%s)", err, hint.fix)}
+			}
+		}
 	}
 	return err
 }
