@@ -79,6 +79,7 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd) },
 	}
 	flags := cmd.Flags()
+	flags.SetNormalizeFunc(acceptStoredDataFlag)
 	c := &f.config
 	flags.StringVar(&f.configFile, "config", "", "YAML configuration file; override its settings with --set")
 	flags.Uint64Var(&f.node, "id", 1, "ID of this node")
@@ -86,7 +87,7 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
 	flags.BoolVar(&c.Join, "join", false, "wait to be added to a running cluster; needs an ID that was never used")
 	flags.StringVar(&c.Cluster, "cluster", server.DefaultCluster, "name of the cluster")
 	flags.StringVar(&c.DataDir, "data-dir", "", "data directory (default raftmark-data/node-ID)")
-	flags.BoolVar(&c.AdoptCopiedFolder, "adopt-copied-dir", false,
+	flags.BoolVar(&c.AdoptCopiedDir, "adopt-copied-dir", false,
 		"accept a copied or moved data directory; safe only if the original is never used again")
 	flags.StringVar(&c.Transport, "transport", server.TransportTCP, transportHelp())
 	addInsecureFlag(cmd, &c.Insecure)
@@ -293,4 +294,13 @@ func parsePeer(text string) (raft.NodeID, server.Peer, error) {
 	}
 	parts = append(parts, "", "")
 	return raft.NodeID(id), server.Peer{Peer: parts[0], Client: parts[1], Admin: parts[2]}, nil
+}
+
+// acceptStoredDataFlag reads --data as --data-dir. Results have stored system files that start nodes with --data, and
+// their checksums forbid a change.
+func acceptStoredDataFlag(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+	if name == "data" {
+		return "data-dir"
+	}
+	return pflag.NormalizedName(name)
 }
