@@ -19,7 +19,7 @@ func TestSettingsReachTheirParts(t *testing.T) {
 	}
 
 	// The node uses these settings itself, or passes them on under another name.
-	usedByNode := strings.Fields(`Node DataDir AdoptCopiedFolder Join PeerListen ClientListen AdminListen
+	usedByNode := strings.Fields(`Node DataDir AdoptCopiedDir Join PeerListen ClientListen AdminListen
 		ClientTLS ClientCertFile ClientKeyFile PasswordFile PasswordEnv
 		AdminTLS AdminCertFile AdminKeyFile AdminTokenFile AdminTokenEnv
 		Transport TLSDir LogStorage Sync Machine Reads Lease Heartbeat ElectionMin ElectionMax

@@ -83,9 +83,9 @@ type Config struct {
 	Node raft.NodeID `yaml:"node" json:"node"`
 	// DataDir is the data directory. If it is missing, it is created with mode 0700. Required.
 	DataDir string `yaml:"data_dir" json:"data_dir"`
-	// AdoptCopiedFolder accepts a data directory that was copied or moved. This is safe only if the original is never
+	// AdoptCopiedDir accepts a data directory that was copied or moved. This is safe only if the original is never
 	// used again. Set it for one start only, because it disables the check. Default: false.
-	AdoptCopiedFolder bool `yaml:"adopt_copied_folder,omitempty" json:"adopt_copied_folder,omitempty"`
+	AdoptCopiedDir bool `yaml:"adopt_copied_folder,omitempty" json:"adopt_copied_folder,omitempty"`
 	// Peers are the initial members by node ID, including this node. All initial members need the same list. After the
 	// first start, the log decides the membership, but an address given here still overrides the one in the log.
 	// Required unless [Config.Join] is set.

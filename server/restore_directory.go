@@ -86,13 +86,13 @@ func (c Config) describeStopped(dir string) (Config, error) {
 	}
 
 	stopped := Config{
-		Cluster:           name,
-		Node:              node,
-		AdoptCopiedFolder: true,
-		WALPrimeBytes:     storage.WALPrimeOff,
-		Machine:           MachineMem,
-		Transport:         TransportMem,
-		PeerTransport:     noTransport{},
+		Cluster:        name,
+		Node:           node,
+		AdoptCopiedDir: true,
+		WALPrimeBytes:  storage.WALPrimeOff,
+		Machine:        MachineMem,
+		Transport:      TransportMem,
+		PeerTransport:  noTransport{},
 	}
 
 	switch {

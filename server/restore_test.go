@@ -393,7 +393,7 @@ func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 	}
 
 	c.DataDir = crashedDir
-	c.AdoptCopiedFolder = true
+	c.AdoptCopiedDir = true
 	checkStartFails(t, c, "interrupted")
 }
 

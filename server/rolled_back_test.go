@@ -101,11 +101,11 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 
 	var log lockedBuffer
 	rolledBackNode := startTCPNode(t, Config{
-		Node:              id,
-		DataDir:           config.DataDir,
-		Peers:             peers,
-		AdoptCopiedFolder: true,
-		Logger:            slog.New(slog.NewTextHandler(&log, nil)),
+		Node:           id,
+		DataDir:        config.DataDir,
+		Peers:          peers,
+		AdoptCopiedDir: true,
+		Logger:         slog.New(slog.NewTextHandler(&log, nil)),
 	})
 
 	poll.Until(t, "/readyz reports the rollback", func() bool {

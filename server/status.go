@@ -21,7 +21,7 @@ type Status struct {
 	// Version is the node's build version.
 	Version     string `json:"version,omitempty"`
 	Incarnation uint64 `json:"incarnation"`
-	// Adoptions counts how often the node accepted a copied data directory; see [Config.AdoptCopiedFolder].
+	// Adoptions counts how often the node accepted a copied data directory; see [Config.AdoptCopiedDir].
 	Adoptions uint64 `json:"adoptions,omitempty"`
 	UptimeNs  int64  `json:"uptime_ns"`
 	// CPUNs is the CPU time of the node's process. Nodes of earlier releases omit it.

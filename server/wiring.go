@@ -142,7 +142,7 @@ func (p *parts) openLog(c Config) error {
 		Cluster:       c.Cluster,
 		Node:          c.Node,
 		Sync:          c.Sync,
-		AdoptCopied:   c.AdoptCopiedFolder,
+		AdoptCopied:   c.AdoptCopiedDir,
 		WALPrimeBytes: c.WALPrimeBytes,
 		Logger:        c.Logger,
 		Telemetry:     c.telemetry,

@@ -133,7 +133,7 @@ func checkOwn(c server.Config) []error {
 		"client_key_file":     c.ClientKeyFile != "",
 		"admin_cert_file":     c.AdminCertFile != "",
 		"admin_key_file":      c.AdminKeyFile != "",
-		"adopt_copied_folder": c.AdoptCopiedFolder,
+		"adopt_copied_folder": c.AdoptCopiedDir,
 		"PeerTransport":       c.PeerTransport != nil,
 		"ClientListener":      c.ClientListener != nil,
 		"AdminListener":       c.AdminListener != nil,

@@ -196,7 +196,7 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 	wantCopyRefused(t, originalConfig, "INCARNATION is inode")
 
 	// Force the start.
-	originalConfig.AdoptCopiedFolder = true
+	originalConfig.AdoptCopiedDir = true
 	rolledBackNode := startNode(t, originalConfig)
 	poll.Until(t, "/readyz reports the rollback", func() bool {
 		return strings.Contains(readiness(peers[3]), "was rolled back or copied")

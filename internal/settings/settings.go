@@ -37,7 +37,7 @@ func Set(to any, key, text string, once bool) error {
 		}
 		text = strconv.FormatInt(n, 10)
 	}
-	if plainNumber(field.Type()) && !isWhole(text) { // the decoder would truncate 2.5 to 2
+	if plainNumber(field.Type()) && !isWhole(text) {
 		return fmt.Errorf("%s: %q, want a whole number", key, text)
 	}
 	if err := textfile.Unmarshal([]byte(text), field.Addr().Interface()); errors.Is(err, textfile.ErrEmpty) {

@@ -17,15 +17,14 @@ type inner struct {
 }
 
 type config struct {
-	Streams    int           `yaml:"streams,omitempty"`
-	Pause      time.Duration `yaml:"pause"`
-	Size       textLength    `yaml:"size"`
-	Name       string        `yaml:"name"`
-	Link       string        `yaml:"link"`
-	On         bool          `yaml:"on"`
-	Inner      inner         `yaml:"inner"`
-	Internal   int           `yaml:"-"`
-	unexported int
+	Streams  int           `yaml:"streams,omitempty"`
+	Pause    time.Duration `yaml:"pause"`
+	Size     textLength    `yaml:"size"`
+	Name     string        `yaml:"name"`
+	Link     string        `yaml:"link"`
+	On       bool          `yaml:"on"`
+	Inner    inner         `yaml:"inner"`
+	Internal int           `yaml:"-"`
 }
 
 func TestSetParsesValueByYAMLKey(t *testing.T) {

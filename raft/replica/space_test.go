@@ -64,7 +64,7 @@ func TestLeaderWithFullDiskTransfersLeadershipAndRecovers(t *testing.T) {
 		leader.SetDisk(ampleDisk())
 		c.awaitApplied(51)
 		if len(leader.events.ofKind(replica.EventDiskSpace)) != 1 || leader.CheckSpace() != nil {
-			t.Errorf("after space was freed: got the events %v, want one EventDiskRoom and Room() = nil", leader.events.list)
+			t.Errorf("after space was freed: got the events %v, want one EventDiskSpace and no error", leader.events.list)
 		}
 	})
 }

@@ -15,7 +15,7 @@ import (
 var word = regexp.MustCompile(`(?:transport: )?[\pL\d][\pL\d_./=-]*`)
 
 // commonStack matches the stacks that cannot be mistaken for a path.
-var commonStack = regexp.MustCompile(`^[a-z]+(/(bbr|cubic|reno|fec|datagrams|rto=[\d.]+\pL+))*$`)
+var commonStack = regexp.MustCompile(`^[a-z][a-z\d]*(/(bbr|cubic|reno|fec|datagrams|rto=[\d.]+\pL+))*$`)
 
 // Stack returns the label of a transport with its tuning, such as "QUIC" or "TLS/BBR/rto=10ms". It returns any other
 // text unchanged.

@@ -48,7 +48,7 @@ func (f failedRequests) explain(best *seen) error {
 	failure, failed := f[leader.Admin]
 	switch {
 	case refused[leader.Admin] != nil:
-		return fmt.Errorf("%w: the leader, node %d at %s: %v", ErrRefused, best.Leader, leader.Admin, failure)
+		return fmt.Errorf("%w: the leader, node %d at %s: %w", ErrRefused, best.Leader, leader.Admin, failure)
 	case best.Leader != raft.None && leader.Admin == "" && len(refused) > 0:
 		return fmt.Errorf("%w: node %d leads, and may be at %v", ErrRefused, best.Leader, refused)
 	case failed && !errors.Is(failure, errOtherCluster):

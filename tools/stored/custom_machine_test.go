@@ -31,13 +31,13 @@ func (s *concatMachine) Load(state []byte) error { s.commands = bytes.Clone(stat
 func startCustomMachineNode(t *testing.T, dir string) *server.Node {
 	t.Helper()
 	node, err := server.Start(server.Config{
-		Node:              1,
-		DataDir:           dir,
-		Peers:             map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:0"}},
-		AdoptCopiedFolder: true,
-		WALPrimeBytes:     storage.WALPrimeOff,
-		Raft:              server.RaftLimits{SnapshotKeepEntries: replica.SnapshotKeepNone},
-		OpenMachine:       func(dir string) (replica.Machine, error) { return machine.Open(dir, &concatMachine{}) },
+		Node:           1,
+		DataDir:        dir,
+		Peers:          map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:0"}},
+		AdoptCopiedDir: true,
+		WALPrimeBytes:  storage.WALPrimeOff,
+		Raft:           server.RaftLimits{SnapshotKeepEntries: replica.SnapshotKeepNone},
+		OpenMachine:    func(dir string) (replica.Machine, error) { return machine.Open(dir, &concatMachine{}) },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -65,6 +65,6 @@
 // # Limits
 //
 // A node refuses to start on a copied data directory, and the samples are copies. A test must set
-// Config.AdoptCopiedFolder, as a user would after moving a disk. Samples are never regenerated, because they must stay
+// Config.AdoptCopiedDir, as a user would after moving a disk. Samples are never regenerated, because they must stay
 // as the release wrote them.
 package stored

@@ -79,12 +79,12 @@ func TestStoredRestoredClusterOpensIntact(t *testing.T) {
 func checkRestoredClusterOpens(t *testing.T, sample string) {
 	dir, want := unpackSample(t, sample+restoredSuffix)
 	node, err := server.Start(server.Config{
-		Cluster:           "stored",
-		Node:              3,
-		DataDir:           filepath.Join(dir, "node-3"),
-		AdoptCopiedFolder: true,
-		Peers:             map[raft.NodeID]server.Peer{3: {Peer: "127.0.0.1:0"}},
-		Machine:           server.MachineMem,
+		Cluster:        "stored",
+		Node:           3,
+		DataDir:        filepath.Join(dir, "node-3"),
+		AdoptCopiedDir: true,
+		Peers:          map[raft.NodeID]server.Peer{3: {Peer: "127.0.0.1:0"}},
+		Machine:        server.MachineMem,
 	})
 	if err == nil {
 		_ = node.Abort()

@@ -155,7 +155,7 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 
 	// With the original files restored, the node starts.
 	c := nodeConfig(t, dir, 4, mem.NewNetwork())
-	c.AdoptCopiedFolder = true
+	c.AdoptCopiedDir = true
 	node, err := server.Start(c)
 	if err != nil {
 		t.Fatal(err)
@@ -169,7 +169,7 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 func checkRefused(t *testing.T, dir string, maxVersion int) {
 	t.Helper()
 	c := nodeConfig(t, dir, 4, mem.NewNetwork())
-	c.AdoptCopiedFolder = true
+	c.AdoptCopiedDir = true
 	node, err := server.Start(c)
 	if err == nil {
 		_ = node.Abort()

@@ -86,7 +86,7 @@ func startAll(t *testing.T, dir string, want Want, adoptCopies bool) map[uint64]
 	nodes := map[uint64]*server.Node{}
 	for _, id := range want.Members {
 		c := nodeConfig(t, dir, id, network)
-		c.AdoptCopiedFolder = adoptCopies
+		c.AdoptCopiedDir = adoptCopies
 		node, err := server.Start(c)
 		if err != nil {
 			t.Fatalf("node %d: %v", id, err)
@@ -167,7 +167,7 @@ func checkOpensIntact(t *testing.T, dir string, want Want) {
 		}
 	}
 
-	// The first start accepted the copied data directories, so a restart does not need AdoptCopiedFolder.
+	// The first start accepted the copied data directories, so a restart does not need AdoptCopiedDir.
 	nodes = startAll(t, dir, want, false)
 	address = leaderAddress(t, nodes)
 	check("GET key-00", "today")

@@ -84,12 +84,12 @@ func TestRestoredClusterRejectsOldNodeWithoutClusterID(t *testing.T) {
 	}
 
 	survivor := start(t, server.Config{
-		Cluster:           "stored",
-		Node:              2,
-		DataDir:           filepath.Join(dir, "node-2"),
-		AdoptCopiedFolder: true,
-		Peers:             peers,
-		PeerListener:      listeners[2],
+		Cluster:        "stored",
+		Node:           2,
+		DataDir:        filepath.Join(dir, "node-2"),
+		AdoptCopiedDir: true,
+		Peers:          peers,
+		PeerListener:   listeners[2],
 	})
 
 	nodes := map[uint64]*server.Node{}

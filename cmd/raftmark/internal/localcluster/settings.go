@@ -61,7 +61,7 @@ func shared(c server.Config) server.Config {
 	c.DataDir = ""
 	c.Peers = nil
 	c.Join = false
-	c.AdoptCopiedFolder = false
+	c.AdoptCopiedDir = false
 	c.PeerListen = ""
 	c.ClientListen = ""
 	c.AdminListen = ""
