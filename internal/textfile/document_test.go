@@ -202,6 +202,7 @@ func TestSyntaxErrorsNameTheirFix(t *testing.T) {
 		"runs: 1\nseed:3\nkeys: 2\n":              "space after the colon",
 		"# a scenario\n%YAML 1.2\n---\nruns: 1\n": "remove this line",
 		"runs: 1\nmachine: \"\\ud83d\\ude00\"\n":  "the character itself",
+		"closed:\nkeys: 1\n  other: 2\n":          "equally",
 		"runs: 1\nwords: [cat, -]\n":              `quote "-"`,
 		"runs: 1\nnames: {a: host:}\n":            `ends in ":"`,
 		"runs: 1\nmachine: a\x1b[0m\n":            "U+001B",

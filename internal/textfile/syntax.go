@@ -66,5 +66,16 @@ func withHint(lines [][]byte, err error) error {
 			}
 		}
 	}
+
+	if line > 1 && line <= len(lines) {
+		above := keyWithValue.FindSubmatch(lines[line-2])
+		below := keyWithValue.FindSubmatch(lines[line-1])
+		if above != nil && below != nil && len(above[1]) < len(below[1]) {
+			return &Error{Line: line - 1, Err: fmt.Errorf("%w (indent this key and the next one equally)", err)}
+		}
+	}
 	return err
 }
+
+// keyWithValue matches a key with a plain value, below which no other key can be nested. It captures the indentation.
+var keyWithValue = regexp.MustCompile(`^( *)[\w.]+: +[^\s#|>&\[{]`)
