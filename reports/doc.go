@@ -1,14 +1,14 @@
 // Package reports turns a result directory into a report: an HTML page, a Markdown version, and chart files.
 //
 //	result.Open ──► model ──► chapter/KIND ──► layout ──► report/index.html, report.md
-//	                  └─────► effects ───────────┘   └──► report/figures/*.svg *.png *.csv
+//	                  └─────► answer ────────────┘   └──► report/figures/*.svg *.png *.csv
 //
 // A chapter is the report content for one kind of experiment: its main finding, tables and charts. Each chapter is a
 // package below internal/chapter. To support a new kind, add such a package and a case in chapters.go. All chapters
 // share these packages below internal:
 //
 //	layout    the common layout: summary, setup, charts, sections and validity
-//	effects   the effects of the settings that an experiment varies
+//	answer    the title and the table of a comparison
 //	model     access to a result's settings and operations, by arm
 //	steady    steady-state latency and throughput
 //	faults    fault trials
@@ -24,8 +24,8 @@
 //  3. Overload is a legitimate outcome. The latencies of an overloaded arm (one configuration of the experiment) are
 //     shown as lower bounds, and the other arms stay valid.
 //  4. All comparisons between arms use the same statistical test, with one observation per run or trial.
-//  5. Steady-state latencies pool all runs, as in the exports. A median of fewer than 6 trials is shown with its sample
-//     size. Any other quantile is shown only if its sample is large enough for a 95% confidence interval.
+//  5. Titles, first screens and summaries only format the result's table (see [result.Table]), so a ratio is the
+//     quotient of the values next to it. Details may show pooled percentiles or single runs, if their captions say so.
 //  6. An unusable directory (see package result) gives an error and no report. A new report replaces all files of the
 //     previous report.
 //

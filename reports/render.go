@@ -19,11 +19,13 @@ import (
 type Rendered struct {
 	Page     string // path of the HTML page
 	Markdown string // path of the Markdown version
-	Headline string // plain-text summary: the main finding, the setup and the main tables
-	// Compact is the short form of Headline: the main finding, its numbers, and the warnings that qualify them.
+	Headline string // plain-text summary: the first screen, the setup and the main tables
+	// Compact is one screen: the title, the table of arms or the key numbers, and at most three caveats.
 	Compact string
-	// Answer is the end of Headline: the ratios and the outcome of a comparison. It is empty for other results.
+	// Answer is always empty.
 	Answer string
+	// Results has the values and ratios that the report shows. It is nil for an overview.
+	Results *result.Table
 	// Stamp is the validity label, such as [page.StampInvalid], or empty if the verdict is ok. Reasons explains it.
 	// An INVALID result can have valid arms, which the summaries then describe; see Document.InvalidArms.
 	Stamp   string
@@ -64,6 +66,7 @@ func render(dir string, vectorsOnly bool) (_ Rendered, err error) {
 		return Rendered{}, err
 	}
 	r, err := write(dir, layout.New(s, chapter), vectorsOnly)
+	r.Results = s.Results
 	r.Unverified = s.Stored().Summary.Unverified()
 	return r, err
 }
@@ -110,7 +113,6 @@ func write(dir string, made layout.Report, vectorsOnly bool) (Rendered, error) {
 		Markdown: filepath.Join(out, layout.MarkdownFile),
 		Headline: made.Headline,
 		Compact:  made.Compact,
-		Answer:   made.Answer,
 		Stamp:    made.Stamp,
 		Reasons:  made.Reasons,
 		Document: d,

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"cmp"
 	"html"
 	"slices"
 	"strings"
@@ -112,19 +111,14 @@ func (e Excerpt) Lines() []string {
 	}
 
 	lines := []string{e.Lead}
-	validity := "Valid"
 	for _, n := range e.Numbers {
 		lines = append(lines, n.Name+": "+strings.ReplaceAll(n.Value, "*", ""))
 	}
 
-	if e.Overloaded {
-		validity = StampOverloaded
-	}
-	validity = cmp.Or(e.invalidArms(), validity)
-
 	lines = slices.Concat(lines, e.Cautions)
 	if len(e.Trust) > 0 {
-		lines = append(lines, validity+" · "+strings.Join(e.Trust, " · "))
+		status, _ := e.status()
+		lines = append(lines, status+" · "+strings.Join(e.Trust, " · "))
 	}
 	return format.Distinct(lines...)
 }

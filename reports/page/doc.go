@@ -7,6 +7,7 @@
 // between backquotes is code. Nothing else is markup, so names and log lines from a result are escaped.
 //
 // Clicking a column header, or pressing Enter on it, sorts the table. The third click restores the original order.
+// The table of a first screen keeps its order, because its rows refer to each other.
 // Hovering over a rounded number shows its exact value. Following a link into a collapsed section expands it, and
 // printing expands collapsed charts. The content is the same without JavaScript.
 //

@@ -2,20 +2,26 @@ package page
 
 import (
 	"slices"
+	"unicode/utf8"
 
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Document is a report.
 type Document struct {
-	Title    string // the main finding; replaced by Stamp if that is set
-	Kicker   string // the line above the title: the experiment and its date
-	Lead     string // the sentences below the title
+	Title  string // the main finding; replaced by Stamp if that is set
+	Kicker string // the line above the title: the experiment and its date
+	// Description is the author's text about the experiment. It follows the title, whatever the stamp.
+	Description string
+	Lead        string // the sentences below the title
+	// Arms is the table of a comparison. It precedes Numbers, and collapses Conditions.
+	Arms     *table.Table
 	Numbers  []Number
 	First    []Block  // the blocks before the sections
 	Next     []Block  // further blocks after First
 	Trust    []string // notes on the result's scope, shown next to its validity
-	Question string   // the experiment's question; shown if Lead is empty
+	Question string   // the experiment's question; shown if Description and Lead are empty
 	Facts    []Fact   // metadata, such as the date and the commit
 	// Stamp is the validity label: INVALID, UNSAFE, or empty for a valid result. Reasons explains the label.
 	Stamp   string
@@ -54,8 +60,7 @@ type Document struct {
 const (
 	StampUnsafe  = "UNSAFE"
 	StampInvalid = "INVALID"
-	// StampOverloaded marks a valid measurement in which some arm did not keep up with the load. The verdict of such a
-	// result is "invalid", because its latencies are only lower bounds.
+	// StampOverloaded marks a result in which some arm did not keep up with the load. Its latencies are lower bounds.
 	StampOverloaded = "OVERLOADED"
 )
 
@@ -80,12 +85,39 @@ func (d Document) aroundConditions() (before, after []Block) {
 	return blocks[:1], blocks[1:]
 }
 
-// invalidArms returns the validity label of a result that has valid and invalid arms, or "".
-func (d Document) invalidArms() string {
-	if len(d.InvalidArms) == 0 {
+// Lengths of a title, in characters, up to which it takes two lines at 1280 px in a wide font.
+const (
+	largeTitleMax = 68
+	titleMax      = 116
+)
+
+// FitsTitle reports whether a text is short enough for a title of two lines.
+func FitsTitle(text string) bool { return utf8.RuneCountInString(text) <= titleMax }
+
+// lead returns the paragraph below the title and the description.
+func (d Document) lead() string {
+	switch {
+	case d.Stamp != "":
 		return ""
+	case d.Lead == "" && d.Description == "" && d.Arms == nil:
+		return d.Question
+	default:
+		return d.Lead
 	}
-	return "INVALID: " + format.Named(d.InvalidArms, "arm")
+}
+
+// status returns the result's status as a label, and the class that colors it.
+func (d Document) status() (label, tone string) {
+	switch {
+	case d.Stamp != "":
+		return d.Stamp, "bad"
+	case len(d.InvalidArms) > 0:
+		return StampInvalid + ": " + format.Named(d.InvalidArms, "arm"), "bad"
+	case d.Overloaded:
+		return StampOverloaded, "warn"
+	default:
+		return "OK", ""
+	}
 }
 
 // Number is a key number at the top of the page. Asterisks in Value enclose the parts to emphasize.

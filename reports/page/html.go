@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/chart"
@@ -46,6 +47,7 @@ func HTML(d Document) string {
 	}
 	w.summary(d)
 	if !w.stamped {
+		w.arms(d)
 		w.numbers(d.Numbers)
 	}
 	if len(d.Answers) > 0 {
@@ -91,22 +93,32 @@ func (w *writer) header(d Document) {
 	if d.Kicker != "" {
 		w.printf("<p class=\"kicker\">%s</p>\n", inline(d.Kicker))
 	}
+
+	look := ""
 	if w.stamped {
-		w.printf("<h1 class=\"bad\">%s</h1>\n</header>\n", inline(d.Stamp))
-		return
+		look = "bad"
+	} else if utf8.RuneCountInString(d.Title) > largeTitleMax {
+		look = "long"
 	}
+	w.printf("<h1%s>%s</h1>\n", class(look), inline(titleOf(d)))
 
-	const longTitle = 75 // in bytes; longer titles get a smaller font, so that they do not fill a phone screen
-	size := ""
-	if len(d.Title) > longTitle {
-		size = "long"
+	if d.Description != "" {
+		w.printf("<p class=\"description\">%s</p>\n", inline(d.Description))
 	}
-
-	w.printf("<h1%s>%s</h1>\n", class(size), inline(d.Title))
-	if lead := cmp.Or(d.Lead, d.Question); lead != "" {
+	if lead := d.lead(); lead != "" {
 		w.printf("<p class=\"lead\">%s</p>\n", inline(lead))
 	}
 	w.printf("</header>\n")
+}
+
+// arms writes the table of a comparison.
+func (w *writer) arms(d Document) {
+	if d.Arms == nil {
+		return
+	}
+	w.printf("<div class=\"arms\">\n")
+	Table{d.Arms}.html(w)
+	w.printf("</div>\n")
 }
 
 func (w *writer) numbers(numbers []Number) {
@@ -140,22 +152,16 @@ func strong(text string) string {
 	return "<span>" + strings.Join(numbers, " <span>·</span></span> <span>") + "</span>"
 }
 
-// trust writes the line that states the result's validity, with links to the Method and Data sections.
+// trust writes the line that states the result's status, with links to the Method and Data sections.
 func (w *writer) trust(d Document) {
 	if len(d.Trust) == 0 {
 		return
 	}
 
-	w.printf("<p class=\"trust\">")
-	switch {
-	case w.stamped:
-		w.printf("<b class=\"bad\">%s</b>", inline(d.Stamp))
-	case d.invalidArms() != "":
-		w.printf("<b class=\"bad\">%s</b>, which the numbers and ratios above omit", inline(d.invalidArms()))
-	case d.Overloaded:
-		w.printf("<b class=\"warn\">OVERLOADED</b>: the measurement itself is valid")
-	default:
-		w.printf("<b>✓ Valid</b>")
+	status, tone := d.status()
+	w.printf("<p class=\"trust\">Verdict: <b%s>%s</b>", class(tone), inline(status))
+	if len(d.InvalidArms) > 0 && !w.stamped {
+		w.printf(", which the numbers and ratios above omit")
 	}
 
 	for _, part := range d.Trust {
@@ -192,6 +198,10 @@ func (w *writer) conditions(d Document) {
 		return
 	}
 
+	if d.Arms != nil {
+		w.printf("<details>\n<summary>Settings</summary>\n")
+		defer w.printf("</details>\n")
+	}
 	w.printf("<dl class=\"conditions\">\n")
 	for _, c := range d.Conditions {
 		w.printf("<div><dt>%s</dt><dd>%s</dd></div>\n", inline(c.Name), inline(c.Value))

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/raftmark/raftmark/reports/format"
@@ -15,8 +14,8 @@ func Markdown(d Document) string {
 	if d.Index != "" {
 		w.printf("[← All results](%s)\n\n", markdown.Target(d.Index+"/README.md"))
 	}
-	if lead := cmp.Or(d.Lead, d.Question); lead != "" && !w.stamped {
-		w.printf("%s\n\n", plain(lead))
+	for _, text := range format.Distinct(d.Description, d.lead()) {
+		w.printf("%s\n\n", plain(text))
 	}
 
 	var facts []string
@@ -48,7 +47,13 @@ func Markdown(d Document) string {
 		b.markdown(w)
 	}
 	if !w.stamped {
+		if d.Arms != nil {
+			Table{d.Arms}.markdown(w)
+		}
 		Numbers(d.Numbers).markdown(w)
+		if status, _ := d.status(); len(d.Conditions) > 0 {
+			w.printf("Verdict: **%s**\n\n", plain(status))
+		}
 	}
 
 	w.cautionsMarkdown(d.Cautions, d.MoreCautions)

@@ -32,7 +32,8 @@
   }
   all("table").forEach(function (table) {
     var written = Array.from(table.tBodies[0].rows);
-    if (written.length < 2) return;
+    // The rows of a first screen's table refer to each other, as a ratio does to the values above it.
+    if (written.length < 2 || table.closest(".arms, .summary, .answers")) return;
     var heads = Array.from(table.tHead.rows[0].cells);
     heads.forEach(function (head, column) {
       var button = document.createElement("button");

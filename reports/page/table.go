@@ -8,6 +8,9 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
+// Console returns the table for a terminal, without its caption.
+func (t Table) Console() string { return t.inWords().Fit("", format.ConsoleWidth) }
+
 // inWords returns the table prepared for display: transport names are capitalized and empty columns are removed.
 func (t Table) inWords() *table.Table {
 	shown := &table.Table{Caption: format.Words(t.Caption), IDs: t.IDs, Rows: make([][]table.Cell, len(t.Rows))}

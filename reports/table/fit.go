@@ -3,16 +3,16 @@ package table
 import (
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
-// Fit is like [Table.Text] for indented lines of a limited width. In a wider table, intervals and remarks go below
-// their numbers. If that is not enough, the table continues in further blocks, each of which repeats the text columns
-// that identify a row. A cell that is too wide even then continues on the next lines.
+// Fit is like [Table.Text] for indented lines of a limited width. A wider table first wraps the names of its columns,
+// then puts intervals and remarks below their numbers, and then wraps the names of its rows. If that is not enough, the
+// table continues in further blocks, each of which repeats the text columns that identify a row. A cell that is too
+// wide even then continues on the next lines.
 func (t *Table) Fit(indent string, width int) string {
 	width -= len(indent)
-	if stacked := t.stacked(); t.width() > width && stacked.width() <= width {
-		t = stacked
-	}
+	t = t.oneBlock(width)
 
 	widths := t.widths()
 	keys := 1
@@ -77,11 +77,47 @@ func (t *Table) width() (n int) {
 	return n - len(gap)
 }
 
-// stacked returns the table with the brackets that follow a number on a line of their own.
-func (t *Table) stacked() *Table {
+// oneBlock returns the first form of the table that fits the width, or else the table itself.
+func (t *Table) oneBlock(width int) *Table {
+	const rowNameWidthMin = 14
+	if t.width() <= width {
+		return t
+	}
+
+	wrapped := t.withWrappedHeader()
+	nameWidth := wrapped.widths()[0]
+	stacked := wrapped.stacked(nameWidth)
+	narrow := wrapped.stacked(max(rowNameWidthMin, nameWidth-(stacked.width()-width)))
+	for _, form := range []*Table{wrapped, stacked, narrow} {
+		if form.width() <= width {
+			return form
+		}
+	}
+	return t
+}
+
+// withWrappedHeader returns the table with each column's name wrapped to the width of its cells or its longest word.
+func (t *Table) withWrappedHeader() *Table {
+	wrapped := &Table{Columns: slices.Clone(t.Columns), Rows: t.Rows}
+	widths := (&Table{Columns: make([]Column, len(t.Columns)), Rows: t.Rows}).widths()
+	for i, c := range t.Columns {
+		for word := range strings.FieldsSeq(c.Name) {
+			widths[i] = max(widths[i], utf8.RuneCountInString(word))
+		}
+		wrapped.Columns[i].Name = strings.Join(broken(c.Name, max(1, widths[i])), "\n")
+	}
+	return wrapped
+}
+
+// stacked returns the table with the brackets that follow a number on a line of their own, and with the first column
+// wrapped to a width.
+func (t *Table) stacked(nameWidth int) *Table {
 	return t.withLines(func(column int, text string) []string {
 		if i := strings.IndexAny(text, "(["); i > 0 && !t.Columns[column].Text {
 			return []string{strings.TrimSpace(text[:i]), text[i:]}
+		}
+		if column == 0 {
+			return broken(text, max(1, nameWidth))
 		}
 		return []string{text}
 	})

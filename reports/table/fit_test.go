@@ -31,3 +31,18 @@ func TestFitPutsIntervalsBelowTheirNumbers(t *testing.T) {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }
+
+func TestFitWrapsNamesBeforeItSplitsTheTable(t *testing.T) {
+	table := &Table{Columns: []Column{{Name: "setting", Text: true}, {Name: "p50 latency"}, {Name: "ratio"}}}
+	table.Add(Of("batching off, pipelining on"), Of("14.3 ms"), Of("1.28 [1.16, 1.40]"))
+
+	const want = `                   p50
+setting        latency         ratio
+-------------  -------  ------------
+batching off,  14.3 ms          1.28
+pipelining on           [1.16, 1.40]
+`
+	if got := table.Fit("", 37); got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}

@@ -3,6 +3,7 @@ package table
 import (
 	"fmt"
 	"html"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -57,7 +58,9 @@ func (t *Table) Empty() bool { return len(t.Rows) == 0 }
 func (t *Table) widths() []int {
 	widths := make([]int, len(t.Columns))
 	for i, c := range t.Columns {
-		widths[i] = utf8.RuneCountInString(c.Name)
+		for line := range strings.SplitSeq(c.Name, "\n") {
+			widths[i] = max(widths[i], utf8.RuneCountInString(line))
+		}
 	}
 	for _, row := range t.Rows {
 		for i, cell := range row {
@@ -89,13 +92,30 @@ func (t *Table) Text() string {
 		}
 		b.WriteString(strings.TrimRight(strings.Join(cells, gap), " ") + "\n")
 	}
-	line(func(i int) string { return t.Columns[i].Name })
+
+	for _, header := range t.headerLines() {
+		line(func(i int) string { return header[i] })
+	}
 	line(func(i int) string { return strings.Repeat("-", widths[i]) })
 	for _, row := range t.Rows {
 		line(func(i int) string { return row[i].Text })
 	}
 
 	return b.String()
+}
+
+// headerLines returns the lines of the header, aligned at the bottom. Only [Table.Fit] puts line breaks into names.
+func (t *Table) headerLines() (lines [][]string) {
+	for i, c := range t.Columns {
+		parts := strings.Split(c.Name, "\n")
+		for len(lines) < len(parts) {
+			lines = slices.Insert(lines, 0, make([]string, len(t.Columns)))
+		}
+		for n, part := range parts {
+			lines[len(lines)-len(parts)+n][i] = part
+		}
+	}
+	return lines
 }
 
 // Markdown writes the table, with its caption as a line above.

@@ -3,12 +3,14 @@ package answer
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -25,62 +27,99 @@ type Answer struct {
 	Arms  *table.Table // the values of each arm, and its ratio in Metric
 	// Metric is the first of the given metrics in which arms differ, or else the first.
 	Metric analysis.Key
+	// Columns holds the metrics that Arms shows.
+	Columns []analysis.Key
 }
 
 // Of compares the arms of a study by the given metrics, most important first. It shows the first three that the result
 // has.
 func Of(s *model.Study, metrics []analysis.Key) Answer {
 	s = s.Stored()
-	metrics = measured(s, metrics)
-	if len(s.Arms) < 2 || len(metrics) == 0 {
+	if len(s.Arms) < 2 {
 		return Answer{}
 	}
-	metrics = metrics[:min(len(metrics), columnsMax)]
+	a := Answer{Columns: columns(s, metrics)}
+	if len(a.Columns) == 0 {
+		return Answer{}
+	}
 
 	var rankings []ranking
-	for _, key := range metrics {
+	labels, _ := columnLabels(s, a.Columns)
+	for i, key := range a.Columns {
 		for _, arms := range alternatives(s) {
 			if r := rank(s, key, arms); len(r.arms) > 1 {
+				r.label = labels[i]
 				rankings = append(rankings, r)
 			}
 		}
 	}
 
-	a := Answer{Metric: metrics[0]}
-	sentences := format.Distinct(overloadSentence(s))
+	a.Metric = a.Columns[0]
+	sentences := format.Distinct(lossSentence(s), overloadSentence(s))
 	if len(rankings) > 0 {
 		main := mainRanking(rankings)
 		a.Metric = main.key
-		sentences = append(sentences, findings(main, rankings)...)
+		if main.form() != "" || len(sentences) == 0 {
+			sentences = append(sentences, findings(main, rankings)...)
+		}
 	}
 	if len(sentences) == 0 {
 		return Answer{}
 	}
 
-	a.Title = format.Titled(sentences[0])
+	if !page.FitsTitle(sentences[0]) {
+		sentences = slices.Insert(sentences, 0, format.Plural(len(s.Arms), "setting")+" compared by "+
+			MetricLabel(s, a.Metric))
+	}
+	a.Title = s.Sentence(sentences[0])
+	if axes, _ := analysis.Axes(s.Arms[0].Name); len(axes) < 2 { // with more axes, the title names their settings
+		if impaired := model.Under(s.Arms, sentences[0]); page.FitsTitle(impaired) {
+			a.Title = s.Sentence(impaired)
+		}
+	}
 	for _, sentence := range sentences[1:min(len(sentences), 1+leadMax)] {
-		a.Lead = append(a.Lead, format.Titled(sentence)+".")
+		a.Lead = append(a.Lead, s.Sentence(sentence)+".")
 	}
 
-	if achieved := (analysis.Key{Name: metric.Throughput}); len(overloaded(s)) > 0 && !slices.Contains(metrics, achieved) {
-		metrics = append(measured(s, []analysis.Key{achieved}), metrics...)
-	}
-	a.Arms = armsTable(s, metrics, a.Metric)
+	a.Arms = armsTable(s, a.Columns, a.Metric)
 	return a
 }
 
-// measured returns the metrics of which a quotable arm has a value.
-func measured(s *model.Study, metrics []analysis.Key) (kept []analysis.Key) {
+// achieved is the throughput of an open loop. It only repeats the offered rate unless an arm is overloaded.
+var achieved = analysis.Key{Name: metric.Throughput}
+
+// columns returns the first metrics of which a quotable arm has a value.
+func columns(s *model.Study, metrics []analysis.Key) (kept []analysis.Key) {
+	metrics = slices.DeleteFunc(slices.Clone(metrics), func(key analysis.Key) bool { return key == achieved })
+	if len(overloaded(s)) > 0 {
+		metrics = slices.Insert(metrics, 0, achieved)
+	}
+
 	for _, key := range metrics {
 		has := func(arm result.TableArm) bool {
 			_, ok := arm.Value(key.Name, key.At)
 			return ok && arm.Status.Quotable()
 		}
-		if slices.ContainsFunc(s.Results.Arms, has) && !slices.Contains(kept, key) {
+		if !slices.ContainsFunc(s.Results.Arms, has) {
+			key = withoutAxes(s, key)
+		}
+		peak := analysis.Key{Name: key.Name, At: analysis.BestLevel} // it stands for all load levels
+		if slices.ContainsFunc(s.Results.Arms, has) && !slices.Contains(kept, key) && !slices.Contains(kept, peak) {
 			kept = append(kept, key)
 		}
 	}
-	return kept
+	return kept[:min(len(kept), columnsMax)]
+}
+
+// withoutAxes removes from a load level the settings that are axes, as the result's table does.
+func withoutAxes(s *model.Study, key analysis.Key) analysis.Key {
+	axes, _ := analysis.Axes(s.Results.Arms[0].Name)
+	isAxis := func(setting string) bool {
+		name, _, _ := strings.Cut(setting, "=")
+		return slices.ContainsFunc(axes, func(axis string) bool { return strings.HasSuffix("."+axis, "."+name) })
+	}
+	key.At = strings.Join(slices.DeleteFunc(strings.Split(key.At, ","), isAxis), ",")
+	return key
 }
 
 // alternatives groups the arms by their load and network. If those are what is compared, all arms form one group.
@@ -102,11 +141,12 @@ func alternatives(s *model.Study) (groups [][]string) {
 	return groups
 }
 
-// mainRanking returns the largest difference in the most important metric that has one, or else the first ranking.
+// mainRanking returns the largest difference in the most important metric that has one, or else the first ranking
+// that has a ratio.
 func mainRanking(all []ranking) ranking {
 	i := slices.IndexFunc(all, ranking.differs)
 	if i < 0 {
-		return all[0]
+		return all[max(0, slices.IndexFunc(all, func(r ranking) bool { return r.form() != "" }))]
 	}
 
 	sameMetric := slices.DeleteFunc(slices.Clone(all), func(r ranking) bool { return r.key != all[i].key || !r.differs() })
@@ -123,7 +163,7 @@ func findings(main ranking, all []ranking) []string {
 		switch {
 		case r.differs() && r.winner() != main.winner():
 			reversals = append(reversals, r.sentences()[0])
-		case important && r.form() != main.form():
+		case important && r.form() != main.form() && r.form() != "":
 			others = append(others, r.sentences()[0])
 		}
 	}

@@ -4,8 +4,12 @@
 // Every sentence has one of these forms, and names the settings of the other axes for which it is true:
 //
 //	A beats B, whose p50 latency is 1.28 times as high
+//	A beats B, with 44.6 times the throughput
 //	A and B are equal within 10% in p50 latency
 //	More runs are needed to compare the p50 latency of A and B
 //	The p50 latency of A and B cannot be compared
 //	A did not carry the load
+//	TCP's modeled packet loss and QUIC's real loss cannot be compared
+//
+// If the first sentence is too long for a title, it opens the lead, and the title only names the metric.
 package answer

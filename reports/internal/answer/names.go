@@ -25,11 +25,27 @@ func MetricLabel(s *model.Study, key analysis.Key) string {
 		return key.At + " " + name
 	case key.At == analysis.BestLevel:
 		return "peak " + name
+	case key.At == analysis.AllPoints:
+		return name + " over all loads"
 	case key.At == analysis.Knee:
 		return "maximum " + name
 	default:
 		return name + " (" + loadLabel(s, key.At) + ")"
 	}
+}
+
+// columnLabels names the metrics of a table. If they share a load level, the labels omit it, and load names it.
+func columnLabels(s *model.Study, metrics []analysis.Key) (labels []string, load string) {
+	at := metrics[0].At
+	shared := strings.Contains(at, "=") && !slices.ContainsFunc(metrics, func(k analysis.Key) bool { return k.At != at })
+	for _, key := range metrics {
+		if shared {
+			key.At = ""
+			load = loadLabel(s, at)
+		}
+		labels = append(labels, MetricLabel(s, key))
+	}
+	return labels, load
 }
 
 // loadLabel names a load level, such as "64 clients, 1 KiB".
@@ -75,7 +91,7 @@ func naming(s *model.Study, arms []string) (given string, labels []string) {
 	calls := s.Calls
 	if len(shared) > 0 {
 		settings := strings.Join(shared, ",")
-		given = "with " + format.Arm(label.Of([]string{settings}).Of(settings)) + ", "
+		given = "with " + inWords(label.Of([]string{settings}).Of(settings)) + ", "
 		calls = label.Of(arms)
 	}
 	for _, arm := range arms {
@@ -87,9 +103,18 @@ func naming(s *model.Study, arms []string) (given string, labels []string) {
 // quoted returns a label for use in a sentence. One with several settings gets quotes, which keep them together.
 func quoted(text string) string {
 	if strings.Contains(text, ", ") {
-		return "“" + format.Arm(text) + "”"
+		return "“" + inWords(text) + "”"
 	}
-	return format.Arm(text)
+	return inWords(text)
+}
+
+// inWords formats each setting of a label, so that a table and a sentence call it the same: "no disconnect hints, TCP".
+func inWords(text string) string {
+	settings := strings.Split(text, ", ")
+	for i, setting := range settings {
+		settings[i] = format.Arm(setting)
+	}
+	return strings.Join(settings, ", ")
 }
 
 // listed joins labels, or counts them if they are too many for a title.

@@ -12,21 +12,34 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
-// ranking orders the arms of a group that carried their load by one metric.
+// ranking orders the arms of a group by one metric.
 type ranking struct {
-	s    *model.Study
-	key  analysis.Key
-	arms []string // best value first
+	s     *model.Study
+	key   analysis.Key
+	label string   // of the metric, as in the table of arms
+	arms  []string // best value first
 }
 
-// rank returns the ranking of those arms that are valid and have a value.
+// rank returns the ranking of those arms that carried their load and have a value. The throughput of an open loop ranks
+// the arms only if all are overloaded.
 func rank(s *model.Study, key analysis.Key, arms []string) ranking {
+	status := result.StatusOK
+	if key == achieved {
+		if slices.ContainsFunc(arms, func(name string) bool { return s.Results.Arm(name).Status == result.StatusOK }) {
+			return ranking{s: s, key: key}
+		}
+		status = result.StatusOverloaded
+	}
+
 	r := ranking{s: s, key: key}
 	for _, name := range arms {
 		arm := s.Results.Arm(name)
-		if _, ok := arm.Value(key.Name, key.At); ok && arm.Status == result.StatusOK {
+		if _, ok := arm.Value(key.Name, key.At); ok && arm.Status == status {
 			r.arms = append(r.arms, name)
 		}
+	}
+	if rivals := slices.DeleteFunc(slices.Clone(r.arms), r.outOfCompetition); len(rivals) > 1 {
+		r.arms = rivals
 	}
 
 	slices.SortStableFunc(r.arms, func(a, b string) int {
@@ -38,14 +51,44 @@ func rank(s *model.Study, key analysis.Key, arms []string) ranking {
 	return r
 }
 
+func (r ranking) arm(name string) *model.Arm {
+	return r.s.Arms[slices.IndexFunc(r.s.Arms, func(a *model.Arm) bool { return a.Name == name })]
+}
+
+// outOfCompetition reports whether an arm must not win: the baseline, which is not a Raft, or the outage of raftmark
+// with disconnect hints next to another system, which lacks them.
+func (r ranking) outOfCompetition(name string) bool {
+	a := r.arm(name)
+	otherSystem := func(other string) bool { return r.arm(other).System() != a.System() }
+	return a.Baseline() || (r.key.OfFault() && model.Hints(a) && slices.ContainsFunc(r.arms, otherSystem))
+}
+
 func (r ranking) value(arm string) result.Value {
 	v, _ := r.s.Results.Arm(arm).Value(r.key.Name, r.key.At)
 	return v
 }
 
-// ratio divides the value of an arm by the best.
+// ratio compares an arm with the best one. It divides the worse value by the better one, or the better by the worse if
+// higher is better, so that it is not below 1. The outcome always rates the given arm.
 func (r ranking) ratio(arm string) (result.Ratio, bool) {
-	return r.s.Results.Ratio(r.key.Name, r.key.At, r.arms[0], arm)
+	ratio, ok := r.s.Results.Ratio(r.key.Name, r.key.At, r.arms[0], arm)
+	if ok && r.key.HigherIsBetter() {
+		inverse, _ := r.s.Results.Ratio(r.key.Name, r.key.At, arm, r.arms[0])
+		inverse.Outcome = ratio.Outcome
+		ratio = inverse
+	}
+	return ratio, ok && !r.timeoutsDiffer(arm)
+}
+
+// timeoutsDiffer reports whether an outage would compare the election timeouts of two systems, and not the systems.
+func (r ranking) timeoutsDiffer(arm string) bool {
+	best := r.arm(r.arms[0])
+	other := r.arm(arm)
+	if !r.key.OfFault() || len(r.s.Manifest.Systems) == 0 || r.s.SystemOf(best).Name == r.s.SystemOf(other).Name {
+		return false
+	}
+	timeout := r.s.ElectionTimeoutOf(best)
+	return timeout == "" || timeout != r.s.ElectionTimeoutOf(other)
 }
 
 // rivals returns the arms that have an outcome relative to the best one, best first.
@@ -63,7 +106,7 @@ func (r ranking) differs() bool { return len(r.rivals(stats.Worse)) > 0 }
 // gap returns the factor, above 1, between the best arm and the nearest that is worse.
 func (r ranking) gap() float64 {
 	ratio, _ := r.ratio(r.rivals(stats.Worse)[0])
-	return max(ratio.Ratio, 1/ratio.Ratio)
+	return ratio.Ratio
 }
 
 // winner names the best arm without the conditions of its group.
@@ -84,11 +127,14 @@ func (r ranking) form() stats.Outcome {
 
 // sentences compares the best arm with the others, with one sentence for each outcome. A difference comes first.
 func (r ranking) sentences() (all []string) {
-	name := MetricLabel(r.s, r.key)
+	name := r.label
 	if worse := r.rivals(stats.Worse); len(worse) > 0 {
 		given, labels := naming(r.s, []string{r.arms[0], worse[0]})
-		all = append(all, fmt.Sprintf("%s%s beats %s, whose %s is %s times as high", given, labels[0], labels[1], name,
-			r.factor(worse[0])))
+		by := fmt.Sprintf("whose %s is %s times as high", name, r.factor(worse[0]))
+		if r.key.HigherIsBetter() {
+			by = fmt.Sprintf("with %s times the %s", r.factor(worse[0]), name)
+		}
+		all = append(all, fmt.Sprintf("%s%s beats %s, %s", given, labels[0], labels[1], by))
 	}
 
 	if open := r.rivals(stats.Inconclusive); len(open) > 0 && r.onlyBounds(open) {
@@ -113,7 +159,7 @@ func (r ranking) sentences() (all []string) {
 
 func (r ranking) notComparable(arms []string) string {
 	given, labels := naming(r.s, arms)
-	return fmt.Sprintf("%sthe %s of %s cannot be compared", given, MetricLabel(r.s, r.key), listed(labels))
+	return fmt.Sprintf("%sthe %s of %s cannot be compared", given, r.label, listed(labels))
 }
 
 // onlyBounds reports whether each comparison with the best arm involves a lower bound, so that more runs do not help.
@@ -122,13 +168,13 @@ func (r ranking) onlyBounds(arms []string) bool {
 		!slices.ContainsFunc(arms, func(arm string) bool { return !r.value(arm).Sample.LowerBound })
 }
 
-// factor formats the ratio of an arm to the best one, and says if it is only a bound.
+// factor formats the ratio of an arm, and says if it is only a bound.
 func (r ranking) factor(arm string) string {
 	ratio, _ := r.ratio(arm)
 	switch {
-	case r.value(arm).Sample.LowerBound:
+	case r.value(ratio.To).Sample.LowerBound:
 		return "at least " + format.Factor(ratio.Ratio)
-	case r.value(r.arms[0]).Sample.LowerBound:
+	case r.value(ratio.From).Sample.LowerBound:
 		return "at most " + format.Factor(ratio.Ratio)
 	default:
 		return format.Factor(ratio.Ratio)
@@ -152,6 +198,14 @@ func overloaded(s *model.Study) (arms []string) {
 		}
 	}
 	return arms
+}
+
+// lossSentence says that the arms lost packets in different ways, or returns "".
+func lossSentence(s *model.Study) string {
+	if _, mixed := analysis.ModeledLoss(s.Summary.Arms...); mixed {
+		return "TCP's modeled packet loss and QUIC's real loss cannot be compared"
+	}
+	return ""
 }
 
 // overloadSentence names the arms that did not carry their load, or returns "".

@@ -1,7 +1,6 @@
 package answer
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 
@@ -15,25 +14,47 @@ import (
 
 // armsTable has a row for each arm, with its values and its ratio to the best of its alternatives in the metric main.
 func armsTable(s *model.Study, metrics []analysis.Key, main analysis.Key) *table.Table {
-	t := format.Table(caption(s, main), 1, armColumn(s))
-	for _, key := range metrics {
-		t.Columns = append(t.Columns, table.Column{Name: MetricLabel(s, key)})
+	labels, load := columnLabels(s, metrics)
+	t := format.Table(sample(s, main), 1, slices.Concat([]string{armColumn(s)}, labels, []string{"ratio"})...)
+	t.Columns = append(t.Columns, table.Column{Name: "outcome", Text: true})
+	if load != "" {
+		t.Caption += " with " + load
 	}
-	t.Columns = append(t.Columns, table.Column{Name: "ratio"}, table.Column{Name: "outcome", Text: true})
+	t.Caption += "."
 
 	for _, group := range alternatives(s) {
 		r := rank(s, main, group)
 		for _, name := range group {
 			arm := s.Results.Arm(name)
 			values, undisturbed := valueCells(arm, metrics)
-			t.Add(slices.Concat([]table.Cell{table.Of(s.Calls.Of(name))}, values, ratioCells(r, arm))...)
+			t.Add(slices.Concat([]table.Cell{table.Of(inWords(s.Calls.Of(name)))}, values, ratioCells(r, arm))...)
 			if undisturbed != nil {
-				header := table.Of(s.Calls.Of(name) + ", undisturbed time only")
+				header := table.Of("… undisturbed")
 				t.Add(slices.Concat([]table.Cell{header}, undisturbed, []table.Cell{empty(), empty()})...)
 			}
 		}
 	}
+
+	if slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[len(row)-2].Blank }) {
+		t.Caption += ratioLegend(s, main, labels[slices.Index(metrics, main)])
+	}
+	if len(t.Rows) > len(s.Arms) {
+		t.Caption += " Undisturbed: without the time in which the host was busy."
+	}
 	return t
+}
+
+// ratioLegend says what the ratios of the table of arms divide.
+func ratioLegend(s *model.Study, main analysis.Key, label string) string {
+	reference := "reference"
+	if len(alternatives(s)) > 1 {
+		reference += " under the same conditions"
+	}
+	quotient := "row ÷ " + reference
+	if main.HigherIsBetter() {
+		quotient = reference + " ÷ row"
+	}
+	return " Ratio of the " + label + ": " + quotient + " [95% confidence interval]."
 }
 
 func empty() table.Cell { return table.Cell{Tone: table.Missing, Blank: true} }
@@ -45,8 +66,8 @@ func armColumn(s *model.Study) string {
 	return s.Calls.Axis
 }
 
-// caption says what the values and the ratios are.
-func caption(s *model.Study, main analysis.Key) string {
+// sample says on how many runs or trials the values of a metric rest.
+func sample(s *model.Study, main analysis.Key) string {
 	var counts []int
 	for _, arm := range s.Results.Arms {
 		if v, ok := arm.Value(main.Name, main.At); ok && arm.Status.Quotable() {
@@ -54,14 +75,14 @@ func caption(s *model.Study, main analysis.Key) string {
 		}
 	}
 
-	sample := format.Plural(slices.Max(counts), sampleNoun(main))
+	text := format.Plural(slices.Max(counts), sampleNoun(main))
 	if fewest := slices.Min(counts); fewest < slices.Max(counts) {
-		sample = strconv.Itoa(fewest) + " to " + sample
+		text = strconv.Itoa(fewest) + " to " + text
 	}
 	if slices.Max(counts) > 1 {
-		sample = "Geometric means of " + sample
+		text = "Geometric means of " + text
 	}
-	return fmt.Sprintf("%s. The ratio is that of the %s, with its 95%% confidence interval.", sample, MetricLabel(s, main))
+	return text
 }
 
 // valueCells returns an arm's values. undisturbed has those without the time in which the host was busy, and is nil
@@ -94,10 +115,11 @@ func ratioCells(r ranking, arm result.TableArm) []table.Cell {
 	ratio := empty()
 	outcome := empty()
 	if len(r.arms) > 0 {
+		compared := func(other result.TableArm) bool { _, ok := r.ratio(other.Name); return ok }
 		if found, ok := r.ratio(arm.Name); ok {
 			ratio = format.RatioCell(found.Estimate)
 			outcome = table.Of(found.Outcome)
-		} else if arm.Name == r.arms[0] {
+		} else if arm.Name == r.arms[0] && slices.ContainsFunc(r.s.Results.Arms, compared) {
 			ratio = table.Of("1")
 			outcome = table.Of("reference")
 		}
@@ -109,20 +131,41 @@ func ratioCells(r ranking, arm result.TableArm) []table.Cell {
 	return []table.Cell{ratio, outcome}
 }
 
-// Ratios lists the ratios of the result's table for which keep returns true, with the values that they divide.
+// Ratios lists the ratios of the result's table for which keep returns true, by metric, with the values that they
+// divide.
 func Ratios(s *model.Study, caption string, keep func(result.Ratio) bool) *table.Table {
-	t := format.Table(caption, 3, "metric", "A", "B", "value of A", "value of B", "B ÷ A", "outcome for B")
+	var keys []analysis.Key
+	byMetric := map[analysis.Key][]result.Ratio{}
 	for _, r := range s.Results.Ratios {
-		if !keep(r) {
-			continue
+		if key := (analysis.Key{Name: r.Metric, At: r.At}); keep(r) {
+			if byMetric[key] == nil {
+				keys = append(keys, key)
+			}
+			byMetric[key] = append(byMetric[key], r)
 		}
+	}
 
-		key := analysis.Key{Name: r.Metric, At: r.At}
-		from, _ := s.Results.Arm(r.From).Value(r.Metric, r.At)
-		to, _ := s.Results.Arm(r.To).Value(r.Metric, r.At)
-		outcome := stats.Rule{}.Describe(analysis.Comparison(r.Estimate), sampleNoun(key))
-		t.Add(table.Of(MetricLabel(s, key)), table.Of(s.Calls.Of(r.From)), table.Of(s.Calls.Of(r.To)),
-			format.ValueCell(from), format.ValueCell(to), format.RatioCell(r.Estimate), table.Of(outcome))
+	t := format.Table(caption, 3, "metric", "A", "B", "value of A", "value of B", "B ÷ A", "outcome for B")
+	t.Columns[len(t.Columns)-1].Text = true
+	for _, key := range keys {
+		for _, r := range byMetric[key] {
+			t.Add(pairCells(s, key, r)...)
+		}
 	}
 	return t
+}
+
+// pairCells returns a row of [Ratios].
+func pairCells(s *model.Study, key analysis.Key, r result.Ratio) []table.Cell {
+	from, _ := s.Results.Arm(r.From).Value(r.Metric, r.At)
+	to, _ := s.Results.Arm(r.To).Value(r.Metric, r.At)
+	outcome := stats.Rule{}.Describe(analysis.Comparison(r.Estimate), sampleNoun(key))
+	if r.Imprecise && stats.Outcome(r.Outcome) != stats.Inconclusive {
+		outcome += ", but less precise than requested"
+	}
+
+	return []table.Cell{
+		table.Of(MetricLabel(s, key)), table.Of(inWords(s.Calls.Of(r.From))), table.Of(inWords(s.Calls.Of(r.To))),
+		format.ValueCell(from), format.ValueCell(to), format.RatioCell(r.Estimate), table.Of(outcome),
+	}
 }

@@ -3,6 +3,7 @@ package layout
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -97,6 +98,24 @@ func tidy(s *model.Study, section page.Section) page.Section {
 		}
 	}
 	return section
+}
+
+// foldLongTables collapses the tables that are longer than a screen, such as those with a row per run.
+func foldLongTables(sections []page.Section) []page.Section {
+	const openRowsMax = 24
+
+	sections = slices.Clone(sections)
+	for i, section := range sections {
+		sections[i].Blocks = slices.Clone(section.Blocks)
+		for at, b := range section.Blocks {
+			if t, ok := b.(page.Table); ok && len(t.Rows) > openRowsMax {
+				name, _ := cutSentence(t.Caption)
+				sections[i].Blocks[at] = Fold(strings.TrimSuffix(name, ".")+" ("+format.Plural(len(t.Rows), "row")+")", t)
+			}
+		}
+		sections[i].Sections = foldLongTables(section.Sections)
+	}
+	return sections
 }
 
 // KeyNumbers returns a number for each excerpt of the answers. An excerpt that is not valid has its stamp instead.

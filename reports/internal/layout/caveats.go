@@ -44,7 +44,7 @@ type Caveat struct {
 	// Detail has further sentences, such as advice. Only the complete list and the full summary show it.
 	Detail string
 
-	verbatim bool // the full summary of a benchmark prints the caveat elsewhere: among the findings, or below the ratios
+	verbatim bool // the full summary of a benchmark prints the caveat among the findings
 }
 
 // String returns the sentence and its details.
@@ -102,7 +102,7 @@ func (all Caveats) Without(others ...Caveat) Caveats {
 
 // Stated returns the caveats that the report words itself, unlike those that repeat the message of a finding.
 func (all Caveats) Stated() Caveats {
-	return all.Where(func(c Caveat) bool { return !c.verbatim || c.Code == "" })
+	return all.Where(func(c Caveat) bool { return !c.verbatim })
 }
 
 // In prefixes each caveat with the name of its result, for a page that quotes several.

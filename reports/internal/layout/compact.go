@@ -7,15 +7,13 @@ import (
 	"unicode/utf8"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/effects"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
-// compact renders the title, the key numbers, one table and the caveats as plain text. It computes no number of its
-// own. An invalid or unsafe result gets its evidence instead of its findings.
-func compact(s *model.Study, c Chapter, d page.Document, e *effects.Effects, witnesses []string) string {
+// compact renders one screen of plain text: the title, the table of arms or the key numbers, and the caveats. An
+// invalid or unsafe result gets its evidence instead of its findings.
+func compact(s *model.Study, d page.Document, witnesses []string) string {
 	warnings := CaveatLines(d)
 	if d.Stamp != "" {
 		replies := ""
@@ -25,10 +23,6 @@ func compact(s *model.Study, c Chapter, d page.Document, e *effects.Effects, wit
 		return Printable(d.Stamp + "\n" + witnessText(witnesses) + replies + warnings)
 	}
 
-	details := e.Ratios()
-	if details == "" {
-		details = mainTable(c.Tables)
-	}
 	if len(d.InvalidArms) > 0 {
 		warnings += tableText(errorsTable(s.Stored(), "Most frequent errors", consoleErrorsMax))
 	}
@@ -37,24 +31,15 @@ func compact(s *model.Study, c Chapter, d page.Document, e *effects.Effects, wit
 	if names := workloads(s); names != "" {
 		numbers = slices.Concat([]page.Number{{Name: workloadFact, Value: names}}, numbers)
 	}
-	return Printable(format.Wrap("", d.Title) + NumberLines(numbers) + details + warnings)
+	return Printable(format.Wrap("", d.Title) + armsText(d) + NumberLines(numbers) + warnings)
 }
 
-// mainTable returns the text of a chapter's first table. It returns "" if the table is so short that the title and the
-// key numbers cover it, or too long for one screen.
-func mainTable(tables []*table.Table) string {
-	const rowsMin, linesMax = 3, 16
-
-	i := slices.IndexFunc(tables, func(t *table.Table) bool { return !t.Empty() })
-	if i < 0 || len(tables[i].Rows) < rowsMin {
+// armsText returns the table of a comparison with its caption, or "".
+func armsText(d page.Document) string {
+	if d.Arms == nil {
 		return ""
 	}
-
-	text, _, _ := strings.Cut(tableText(tables[i])+"\n", "\n\n") // the columns that fit next to each other
-	if strings.Count(text, "\n") >= linesMax {
-		return ""
-	}
-	return "\n" + text + "\n\n"
+	return "\n" + format.Unruled(page.Table{Table: d.Arms}.Console()) + format.Wrap("", d.Arms.Caption)
 }
 
 // NumberLines renders key numbers in two columns. If the values of a number do not fit one line, each gets its own.

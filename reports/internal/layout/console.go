@@ -23,7 +23,7 @@ func console(d page.Document, caveats, witnesses []string, tables []*table.Table
 	}
 	var parts []string
 	if d.Stamp == "" {
-		parts = []string{format.Wrap("", d.Title, d.Lead), numbers}
+		parts = []string{format.Wrap("", d.Title, d.Description, d.Lead) + armsText(d), numbers}
 	}
 	parts = append(parts, format.Wrap("", caveats...), witnessText(witnesses), format.Wrap("", d.Diagnosis),
 		conditions)

@@ -10,7 +10,6 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
-	"github.com/raftmark/raftmark/reports/page"
 )
 
 // stealCaution is the CPU steal, in percent, from which the first screen mentions it.
@@ -169,16 +168,12 @@ func delayCaveat(all []*model.Study) Caveats {
 }
 
 // unquotable reports whether a result is invalid or unsafe.
-func unquotable(s *model.Study) bool {
-	stamp, _ := Judge(s)
-	return stamp == page.StampInvalid || stamp == page.StampUnsafe
-}
+func unquotable(s *model.Study) bool { return !s.Status().Quotable() }
 
 // busyCaveat says what else ran on the host, and what that means for the numbers.
 func busyCaveat(all []*model.Study) Caveats {
 	var busy, observed float64
 	var processes, bounds []string
-	omitted := false
 	for _, s := range all {
 		if f, seconds := worstWarning([]*model.Study{s}, finding.HostBusy, "busy_s"); seconds > 0 {
 			length, _ := f.Values["observed_s"].(float64)
@@ -190,14 +185,10 @@ func busyCaveat(all []*model.Study) Caveats {
 				bounds = append(bounds, what)
 			}
 		}
-		omitted = omitted || slices.ContainsFunc(s.Arms, func(a *model.Arm) bool {
-			return a.Steady != nil && a.Steady.DisturbedS > 0 && !a.Steady.Disturbed
-		})
 	}
 
 	bounds = format.Distinct(bounds...)
-	both := divergences(all)
-	if busy == 0 && len(bounds) == 0 && both == "" {
+	if busy == 0 && len(bounds) == 0 {
 		return nil
 	}
 
@@ -211,29 +202,22 @@ func busyCaveat(all []*model.Study) Caveats {
 	}
 
 	var details []string
-	if omitted {
-		details = append(details, "Steady-state latencies omit that time, but ratios and stalls include it.")
-	}
 	if len(bounds) > 0 {
 		c.Rank = RankBound
 		c.Text += ", so some or all " + format.Listed(bounds) + " values are only bounds"
 		details = append(details, "Too little undisturbed time remained: an idle host may do better.")
 		quotable := !slices.ContainsFunc(all, unquotable) && !slices.ContainsFunc(all, lacksInterval)
 		if quotable && SidesOf(all...) == nil { // contention slows systems unequally
-			details = append(details, "Ratios remain valid.")
+			details = append(details, "The arms can still be compared.")
 		}
 	}
 
-	c.Text += both + "."
+	c.Text += "."
 	c.Detail = strings.Join(details, " ")
 	return Caveats{c}
 }
 
 // lacksInterval reports whether a ratio of the result has too few runs for a confidence interval.
 func lacksInterval(s *model.Study) bool {
-	lacks := func(e result.Estimate) bool { return e.Low == nil && e.High == nil }
-	if q := s.Summary.Sequential; q != nil {
-		return slices.ContainsFunc(q.Pairs, func(p result.Pair) bool { return lacks(p.Estimate) })
-	}
-	return slices.ContainsFunc(s.Summary.Effects, func(e result.Effect) bool { return lacks(e.Estimate) })
+	return slices.ContainsFunc(s.Results.Ratios, func(r result.Ratio) bool { return r.Low == nil && r.High == nil })
 }

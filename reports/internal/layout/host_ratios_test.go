@@ -17,7 +17,7 @@ func TestOnlyValidResultHasValidRatios(t *testing.T) {
 		r.Summary.Findings = []result.Finding{result.NewFinding(finding.OnlyBounds, 0, finding.Values{"what": "latency"})}
 
 		got := strings.Join(HostCaveats(model.New(r)).Texts(), " ")
-		if want := verdict == result.VerdictOK; strings.Contains(got, "Ratios remain valid") != want {
+		if want := verdict == result.VerdictOK; strings.Contains(got, "can still be compared") != want {
 			t.Errorf("%s: got %q, want valid ratios = %v", verdict, got, want)
 		}
 	}
@@ -25,19 +25,15 @@ func TestOnlyValidResultHasValidRatios(t *testing.T) {
 
 func TestRatioWithoutIntervalIsNotCalledValid(t *testing.T) {
 	for want, e := range map[bool]result.Estimate{true: {Ratio: 1, Low: new(.9), High: new(1.1)}, false: {Ratio: 1}} {
-		for name, summary := range map[string]result.Summary{
-			"pairs":   {Sequential: &result.Sequential{Pairs: []result.Pair{{Estimate: e}}}},
-			"effects": {Effects: []result.Effect{{Estimate: e}}},
-		} {
-			summary.Verdict = result.VerdictOK
-			summary.Arms = []result.Arm{{Name: "a"}, {Name: "b"}}
-			summary.Findings = []result.Finding{result.NewFinding(finding.OnlyBounds, 0, finding.Values{"what": "latency"})}
+		r := &result.Result{}
+		r.Summary.Verdict = result.VerdictOK
+		r.Summary.Arms = []result.Arm{{Name: "a"}, {Name: "b"}}
+		r.Summary.Findings = []result.Finding{result.NewFinding(finding.OnlyBounds, 0, finding.Values{"what": "latency"})}
+		s := model.New(r)
+		s.Results.Ratios = []result.Ratio{{Estimate: e}}
 
-			r := &result.Result{Summary: summary}
-			got := strings.Join(HostCaveats(model.New(r)).Texts(), " ")
-			if strings.Contains(got, "Ratios remain valid") != want {
-				t.Errorf("%s: got %q, want valid ratios = %v", name, got, want)
-			}
+		if got := strings.Join(HostCaveats(s).Texts(), " "); strings.Contains(got, "can still be compared") != want {
+			t.Errorf("got %q, want valid ratios = %v", got, want)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func Content(s *model.Study, build func(*model.Study) (Chapter, error)) (*model.
 
 // partlyValid reports whether a result is invalid only because of some arms, and has another arm to report.
 func partlyValid(s *model.Study) bool {
-	if stamp, _ := Judge(s); stamp != page.StampInvalid || interrupted(s) {
+	if stamp, _ := Judge(s); stamp != page.StampInvalid || s.Unfinished() {
 		return false
 	}
 	return !slices.ContainsFunc(s.Summary.Findings, invalidatesAllArms) &&
@@ -97,17 +97,23 @@ func (all invalidArms) qualify(s *model.Study, o Opening) Opening {
 	if compared := slices.DeleteFunc(slices.Clone(s.Arms), (*model.Arm).Baseline); len(compared) == 1 {
 		o.Title = s.Sentence(format.Arm(compared[0].Label)) + ": " + o.Title
 	}
-	o.Title += "; " + all.clause()
+	o.Title = all.after(o.Title)
 
 	if len(s.Arms) == 1 { // with several arms, each value has its label
 		o.Numbers = slices.Clone(o.Numbers)
 		for i, n := range o.Numbers {
-			if n != LostWrites(s) {
-				o.Numbers[i].Name += " (" + format.Arm(s.Arms[0].Label) + ")"
-			}
+			o.Numbers[i].Name = n.Name + " (" + format.Arm(s.Arms[0].Label) + ")"
 		}
 	}
 	return o
+}
+
+// after appends to a title which arms are invalid.
+func (all invalidArms) after(title string) string {
+	if len(all.arms) == 0 {
+		return title
+	}
+	return title + "; " + all.clause()
 }
 
 // diagnosis names the only valid arm before its diagnosis, which would otherwise seem to explain the invalid arms.

@@ -28,8 +28,7 @@ func methodSection(s *model.Study, c Chapter) page.Section {
 	} else if c.Conditions == nil {
 		items = append(items, "Comparisons use one value per run, or per trial of a fault. The ratio of the geometric "+
 			"means has a Welch t interval with Bonferroni's correction for multiple comparisons. Inconclusive does "+
-			"not mean that there is no difference. An effect across all loads uses the geometric mean of each run's load "+
-			"points.", clockMethod(s))
+			"not mean that there is no difference.", clockMethod(s))
 	}
 
 	items = append(items, "A quantile is an observed value. It needs enough samples for a finite 95% confidence "+
@@ -43,10 +42,12 @@ func methodSection(s *model.Study, c Chapter) page.Section {
 	return page.Section{
 		ID:    "method",
 		Title: "Method",
-		Blocks: slices.Concat(
-			[]page.Block{List(items...), page.Paragraph(format.Titled(strings.Join(facts, " · ")))}, ReproduceSection(s).Blocks,
-			[]page.Block{Fold("Environment", EnvironmentSection(s).Blocks...)},
-		),
+		Blocks: []page.Block{
+			page.Paragraph(format.Titled(strings.Join(facts, " · "))),
+			Fold("How it was measured", List(items...)),
+			Fold("How to reproduce", ReproduceSection(s).Blocks...),
+			Fold("Environment", EnvironmentSection(s).Blocks...),
+		},
 	}
 }
 
@@ -229,11 +230,11 @@ func buildText(b result.Build) string {
 }
 
 // optionLines lists the options of an arm, one per line, sorted.
-func optionLines(options map[string]any) []string {
-	flat := model.Flatten(options)
+func optionLines(a *model.Arm) []string {
+	flat := a.Settings()
 	var lines []string
 	for _, key := range slices.Sorted(maps.Keys(flat)) {
-		lines = append(lines, fmt.Sprintf("%s = %v", key, flat[key]))
+		lines = append(lines, key+" = "+flat[key])
 	}
 	return lines
 }
@@ -243,7 +244,7 @@ func optionsText(s *model.Study) string {
 	var shared []string
 	all := make([][]string, len(s.Arms))
 	for i, a := range s.Arms {
-		all[i] = optionLines(a.Config)
+		all[i] = optionLines(a)
 		if i == 0 {
 			shared = slices.Clone(all[i])
 		}
@@ -287,5 +288,5 @@ func filesSection(s *model.Study) page.Section {
 	}
 
 	links = append(links, page.Link{Href: MarkdownFile, Text: MarkdownFile, Note: "this report as Markdown"})
-	return page.Section{ID: "data", Title: "Data", Blocks: []page.Block{links}}
+	return page.Section{ID: "data", Title: "Data", Blocks: []page.Block{Fold("Files of the result", links)}}
 }

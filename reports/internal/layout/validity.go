@@ -3,6 +3,7 @@ package layout
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -17,21 +18,42 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Judge returns the stamp of a result and the reasons for it, or "" if the result's verdict is ok. A failed safety
-// check overrides the stored verdict.
+// Judge returns the stamp of a result and the reasons for it, or "" if its status is ok. The stamp is the status of the
+// result's table in capitals. A study from [model.Study.Only] has the status of its own arms.
 func Judge(s *model.Study) (stamp string, reasons []string) {
+	status := s.Status()
+	switch status {
+	case result.StatusOK:
+		return "", nil
+	case result.StatusOverloaded:
+		reasons = append(findings(s, result.SeverityOverload), "Latencies under overload are lower bounds.")
+	case result.StatusUnsafe:
+		reasons = slices.Concat(unsafeReasons(s), invalidReasons(s),
+			[]string{"A run that loses or corrupts data is not a latency result."})
+	case result.StatusInvalid:
+		reasons = invalidReasons(s)
+		if len(reasons) == 0 {
+			reasons = []string{"The benchmark gave this verdict, but recorded no reason."}
+		}
+		reasons = append(reasons, withAdvice(s, "Do not quote numbers from this report."))
+	}
+	return strings.ToUpper(string(status)), reasons
+}
+
+func unsafeReasons(s *model.Study) (reasons []string) {
 	for _, a := range s.Arms {
 		if a.Safety.Violated() {
 			reasons = append(reasons, a.Label+": "+strings.Join(violations(a.Safety), "; ")+".")
 		}
 	}
-
-	unsafe := len(reasons) > 0 || s.Summary.Verdict == result.VerdictUnsafe
-	if len(reasons) == 0 && unsafe {
-		reasons = findings(s, result.SeverityUnsafe)
+	if len(reasons) == 0 {
+		return findings(s, result.SeverityUnsafe)
 	}
+	return reasons
+}
 
-	if interrupted(s) {
+func invalidReasons(s *model.Study) (reasons []string) {
+	if s.Unfinished() {
 		reasons = append(reasons, "The run was interrupted, so the data are partial.")
 	}
 	if len(s.Arms) == 0 {
@@ -40,26 +62,7 @@ func Judge(s *model.Study) (stamp string, reasons []string) {
 	if s.Summary.Verdict != result.VerdictOK {
 		reasons = append(reasons, findings(s, result.SeverityInvalid)...)
 	}
-
-	switch {
-	case unsafe:
-		return page.StampUnsafe, append(reasons, "A run that loses or corrupts data is not a latency result.")
-	case len(reasons) == 0 && s.Summary.Verdict == result.VerdictOK:
-		return "", nil
-	case len(reasons) == 0 && overloads(s) != "":
-		return page.StampOverloaded,
-			append(findings(s, result.SeverityOverload), "Latencies under overload are lower bounds.")
-	default:
-		if len(reasons) == 0 {
-			reasons = []string{"The benchmark gave this verdict, but recorded no reason."}
-		}
-		return page.StampInvalid, append(reasons, withAdvice(s, "Do not quote numbers from this report."))
-	}
-}
-
-// interrupted reports whether the result ends within a round.
-func interrupted(s *model.Study) bool {
-	return s.Manifest.Interrupted && !anyHas([]*model.Study{s}, finding.RoundsKept)
+	return reasons
 }
 
 // withAdvice appends the advice for the invalid findings to a sentence.
@@ -80,14 +83,25 @@ func withAdvice(s *model.Study, first string) string {
 }
 
 // findings returns the messages of the findings with one of the given severities. Arms with the same message share a
-// line.
+// line. A warning or note that recurs in an arm, with whatever numbers, appears once with its count.
 func findings(s *model.Study, severities ...result.Severity) (lines []string) {
 	arms := map[string][]string{}
+	counts := map[string]int{}
 	for _, f := range s.Summary.Findings {
-		if !slices.Contains(severities, f.Severity) {
+		counts[subjectOf(f)]++
+	}
+
+	for _, f := range s.Summary.Findings {
+		count := counts[subjectOf(f)]
+		if !slices.Contains(severities, f.Severity) || count == 0 {
 			continue
 		}
 		text := s.Hosts.Named(f.String())
+		if count > 1 && !f.Severity.Fails() {
+			text += fmt.Sprintf(" (and %d more like it)", count-1)
+			counts[subjectOf(f)] = 0
+		}
+
 		if _, seen := arms[text]; !seen {
 			lines = append(lines, text)
 		}
@@ -107,31 +121,44 @@ func findings(s *model.Study, severities ...result.Severity) (lines []string) {
 	return lines
 }
 
-// overloads returns one sentence about the overloaded arms, or "" if there are none.
-func overloads(s *model.Study) string {
-	var clauses []string
-	for _, a := range s.Arms {
-		if a.Overloaded && a.Steady != nil && a.Steady.AchievedPerS < .99*a.Steady.OfferedPerS {
-			did := "achieved"
-			if perS, ok := analysis.Committed(a.Steady); ok {
-				did = "committed " + format.Significant(perS) + " writes per second, but acknowledged in time only"
-			}
-			clauses = append(clauses, fmt.Sprintf("“%s” %s %s of the %s ops/s offered", format.Arm(a.Label), did,
-				format.Significant(a.Steady.AchievedPerS), format.Significant(a.Rate())))
-		} else if a.Overloaded {
-			clauses = append(clauses, fmt.Sprintf("“%s” did not keep up with the offered load", format.Arm(a.Label)))
+// subjectOf identifies the findings that differ only in their run and their numbers.
+func subjectOf(f result.Finding) string {
+	subject := []string{f.Arm, string(f.Code), string(f.Severity)}
+	for _, key := range slices.Sorted(maps.Keys(f.Values)) {
+		if text, ok := f.Values[key].(string); ok {
+			subject = append(subject, text)
 		}
 	}
+	return strings.Join(subject, "\n")
+}
 
-	switch {
-	case len(clauses) == 0:
-		return ""
-	case len(clauses) == 1:
-		return "OVERLOADED: " + clauses[0] + ", so its latencies are lower bounds."
-	case len(clauses) > format.ListMax:
-		clauses = []string{fmt.Sprintf("%d of %d arms did not keep up with the offered load", len(clauses), len(s.Arms))}
+// overloads returns one sentence about the overloaded arms, or "" if there are none. The throughput that they achieved
+// is left to the result's table.
+func overloads(s *model.Study) string {
+	var labels, rates []string
+	for _, a := range s.Arms {
+		if !a.Overloaded {
+			continue
+		}
+		labels = append(labels, "“"+format.Arm(a.Label)+"”")
+		if a.Steady != nil && a.Steady.AchievedPerS < .99*a.Steady.OfferedPerS {
+			rates = append(rates, format.Significant(a.Rate()))
+		}
 	}
-	return "OVERLOADED: " + format.Listed(clauses) + ", so their latencies are lower bounds."
+	if len(labels) == 0 {
+		return ""
+	}
+
+	load := "the offered load"
+	if len(rates) == len(labels) && len(format.Distinct(rates...)) == 1 {
+		load = "the " + rates[0] + " ops/s offered"
+	}
+	whose := "their"
+	if len(labels) == 1 {
+		whose = "its"
+	}
+	return fmt.Sprintf("OVERLOADED: %s did not keep up with %s, so %s latencies are lower bounds.",
+		format.Named(labels, "arm"), load, whose)
 }
 
 func violations(safety result.Safety) (parts []string) {

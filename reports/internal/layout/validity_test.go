@@ -77,3 +77,16 @@ func TestSafetySaysIfKeysWereSampled(t *testing.T) {
 		}
 	}
 }
+
+func TestRepeatedWarningAppearsOnce(t *testing.T) {
+	r := &result.Result{}
+	for run := 1; run <= 11; run++ {
+		r.Summary.Findings = append(r.Summary.Findings,
+			result.NewFinding(finding.CPUSteal, run, finding.Values{"percent": float64(10 + run)}))
+	}
+
+	got := findings(model.New(r), result.SeverityWarning)
+	if len(got) != 1 || !strings.Contains(got[0], "10 more") {
+		t.Errorf("got %q, want one line that counts 10 more", got)
+	}
+}

@@ -18,13 +18,9 @@ import (
 func (a *Arm) Settings() map[string]string {
 	all := map[string]string{}
 	for key, value := range Flatten(a.Config) {
-		switch v := value.(type) {
-		case nil:
+		all[key] = valueText(value)
+		if value == nil {
 			all[key] = "null"
-		case float64:
-			all[key] = strconv.FormatFloat(v, 'f', -1, 64)
-		default:
-			all[key] = fmt.Sprint(v)
 		}
 	}
 	return all
@@ -181,10 +177,11 @@ func SharedImpairments(arms []*Arm) string {
 	return format.Listed(append(network, others...))
 }
 
-// Sentence capitalizes a finding, unless it starts with the name of an arm or with a percentile.
+// Sentence capitalizes a finding, unless it starts with the name of an arm or a system, or with a percentile.
 func (s *Study) Sentence(text string) string {
 	first, _, _ := strings.Cut(text, " ")
-	if first == "p50" || first == "p99" || slices.ContainsFunc(s.Arms, func(a *Arm) bool { return a.Plain() == first }) {
+	names := func(a *Arm) bool { return a.Plain() == first || a.System() == first }
+	if first == "p50" || first == "p99" || slices.ContainsFunc(s.Arms, names) {
 		return text
 	}
 	return format.Titled(text)
