@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -169,5 +170,17 @@ func findings(main ranking, all []ranking) []string {
 	}
 
 	own := main.sentences()
+	own[0] += tradeOff(main, all)
 	return format.Distinct(slices.Concat(own[:1], reversals, own[1:], others)...)
+}
+
+// tradeOff returns a clause for the first metric in which the winner of the main ranking loses, or "". It belongs to
+// the title, because a terminal and a card omit the lead.
+func tradeOff(main ranking, all []ranking) string {
+	for _, r := range all {
+		if main.differs() && slices.Contains(r.rivals(stats.Worse), main.arms[0]) {
+			return "; " + r.winner() + " wins in " + r.label
+		}
+	}
+	return ""
 }

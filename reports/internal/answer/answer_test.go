@@ -23,6 +23,15 @@ func slowed(name string, factor float64) func(*result.Arm) {
 	}
 }
 
+// fastButLate triples the median latency of the closed loop with the higher throughput.
+func fastButLate(a *result.Arm) {
+	for _, run := range a.ClosedRuns {
+		if a.Name == "pipelining=on" {
+			run[0].P50Us *= 3
+		}
+	}
+}
+
 // lossy gives an arm packet loss outside of the network lab.
 func lossy(a *result.Arm) {
 	a.Config["link"] = map[string]any{"loss": .01}
@@ -58,6 +67,10 @@ func TestTitles(t *testing.T) {
 			reporttest.Matrix{Axes: []string{"pipelining=on,off"}, Runs: 5},
 			"pipelining on beats pipelining off, with 1.4",
 		},
+		"trade-off": {
+			reporttest.Matrix{Axes: []string{"pipelining=on,off"}, Runs: 5, Edit: fastButLate},
+			"times the throughput; pipelining off wins in p50 latency",
+		},
 		"overload": {
 			openLoop(nil, "batching=on,off", "pipelining=on,off"),
 			"“batching off, pipelining off” did not carry the load",
@@ -88,6 +101,12 @@ func TestEffectIsStatedForNamedSettings(t *testing.T) {
 	d := reporttest.Render(t, reporttest.Write(t, m.Write)).Document
 	reporttest.Contains(t, d.Title, "With rtt 0, batching on beats batching off")
 	reporttest.Contains(t, d.Lead, "With rtt 10ms, batching on and batching off are equal")
+}
+
+func TestRatioToOneOverloadedRunIsMarkedAsBound(t *testing.T) {
+	m := reporttest.Matrix{Axes: []string{"pipelining=on,off"}, Runs: 1, Offered: 2000}
+	r := reporttest.Render(t, reporttest.Write(t, m.Write))
+	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "≥ 5.00 s", "≥ 395")
 }
 
 func TestOverloadedComparisonFitsOneScreen(t *testing.T) {

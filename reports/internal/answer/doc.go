@@ -4,7 +4,7 @@
 // Every sentence has one of these forms, and names the settings of the other axes for which it is true:
 //
 //	A beats B, whose p50 latency is 1.28 times as high
-//	A beats B, with 44.6 times the throughput
+//	A beats B, with 44.6 times the throughput; B wins in p50 latency
 //	A and B are equal within 10% in p50 latency
 //	More runs are needed to compare the p50 latency of A and B
 //	The p50 latency of A and B cannot be compared

@@ -117,7 +117,7 @@ func ratioCells(r ranking, arm result.TableArm) []table.Cell {
 	if len(r.arms) > 0 {
 		compared := func(other result.TableArm) bool { _, ok := r.ratio(other.Name); return ok }
 		if found, ok := r.ratio(arm.Name); ok {
-			ratio = format.RatioCell(found.Estimate)
+			ratio = ratioCell(r.s, found)
 			outcome = table.Of(found.Outcome)
 		} else if arm.Name == r.arms[0] && slices.ContainsFunc(r.s.Results.Arms, compared) {
 			ratio = table.Of("1")
@@ -129,6 +129,21 @@ func ratioCells(r ranking, arm result.TableArm) []table.Cell {
 		outcome = table.Cell{Text: string(arm.Status), Tone: table.Bad}
 	}
 	return []table.Cell{ratio, outcome}
+}
+
+// ratioCell marks a ratio that is only a bound, and has no interval that would say so.
+func ratioCell(s *model.Study, r result.Ratio) table.Cell {
+	cell := format.RatioCell(r.Estimate)
+	from, _ := s.Results.Arm(r.From).Value(r.Metric, r.At)
+	to, _ := s.Results.Arm(r.To).Value(r.Metric, r.At)
+	switch {
+	case r.Low != nil || r.High != nil:
+	case to.Sample.LowerBound:
+		cell.Text = "≥ " + cell.Text
+	case from.Sample.LowerBound:
+		cell.Text = "≤ " + cell.Text
+	}
+	return cell
 }
 
 // Ratios lists the ratios of the result's table for which keep returns true, by metric, with the values that they
@@ -166,6 +181,6 @@ func pairCells(s *model.Study, key analysis.Key, r result.Ratio) []table.Cell {
 
 	return []table.Cell{
 		table.Of(MetricLabel(s, key)), table.Of(inWords(s.Calls.Of(r.From))), table.Of(inWords(s.Calls.Of(r.To))),
-		format.ValueCell(from), format.ValueCell(to), format.RatioCell(r.Estimate), table.Of(outcome),
+		format.ValueCell(from), format.ValueCell(to), ratioCell(s, r), table.Of(outcome),
 	}
 }
