@@ -36,3 +36,11 @@ func TestLabelNamesSystemOnlyIfAmbiguous(t *testing.T) {
 		}
 	}
 }
+
+func TestListsOfSettingsAreWrittenAsYAML(t *testing.T) {
+	var a Arm
+	a.Config = map[string]any{"links": []any{map[string]any{"delay": "500µs", "from": 1.0}}}
+	if got, want := a.Settings()["links"], "[{delay: 500µs, from: 1}]"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
