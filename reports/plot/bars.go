@@ -1,18 +1,25 @@
 package plot
 
 import (
-	"math"
-
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/chart"
 )
 
-// Bar holds one arm's metric. Value is the median and sets the length of the bar. Runs holds the value of each run.
+// Bar holds one arm's metric. Value sets the length of the bar. Runs holds the value of each run.
 type Bar struct {
-	Label string
-	Value float64
-	Runs  []float64
-	Bound bool // the bar is a reference, such as the baseline, and is drawn gray
+	Label   string
+	Value   float64
+	Runs    []float64
+	Numbers []int // the number of each run; nil counts from 1
+	Bound   bool  // the bar is a reference, such as the baseline, and is drawn gray
+}
+
+// number returns the number of the run Runs[i].
+func (b Bar) number(i int) int {
+	if i < len(b.Numbers) {
+		return b.Numbers[i]
+	}
+	return i + 1
 }
 
 // BarPanel is a group of bars with its own scale.
@@ -30,10 +37,10 @@ func Bars(name, title, unit string, panels []BarPanel) Figure {
 		var panel chart.RowPanel
 		series := 0
 		for _, b := range p.Bars {
-			d.Sayf("%s: %s. ", b.Label, format.ShortCount(b.Value))
-			d.Row(p.Title, b.Label, "median", b.Value)
+			d.Sayf("%s: %s. ", b.Label, format.Significant(b.Value))
+			d.Row(p.Title, b.Label, "all", b.Value)
 			for i, value := range b.Runs {
-				d.Row(p.Title, b.Label, i+1, value)
+				d.Row(p.Title, b.Label, b.number(i), value)
 			}
 
 			t := chart.Muted
@@ -45,7 +52,7 @@ func Bars(name, title, unit string, panels []BarPanel) Figure {
 			var lane chart.Lane
 			lane.AddRange(chart.Style{Tint: t, Box: true, Alpha: .4}, 0, b.Value)
 			lane.Add(dot(t, 2.5, 1), b.Runs...)
-			value := format.Grouped(int64(math.Round(chart.Round3(b.Value))))
+			value := format.Significant(b.Value)
 			panel.Rows = append(panel.Rows, chart.Row{Label: b.Label, Value: value, Lanes: []chart.Lane{lane}})
 
 			if len(b.Label) > 20 { // the label would not fit next to the bar on a phone screen

@@ -48,8 +48,8 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 			}
 		}
 
-		d.Sayf("%s: %d of %d attempts missed; sustained up to %s ops/s. ", p.Label, len(missed.Points), len(p.Dots),
-			format.ShortCount(p.HeldPS))
+		d.Sayf("%s: %d of %d attempts missed; every run sustained up to %s ops/s. ", p.Label, len(missed.Points),
+			len(p.Dots), format.ShortCount(p.HeldPS))
 		if p.HeldPS > 0 {
 			panel.Refs = append(panel.Refs, chart.Band(0, p.HeldPS, heldWords(p)))
 		}

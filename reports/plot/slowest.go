@@ -45,7 +45,8 @@ func Slowest(name, title string, arms []TimelineArm) Figure {
 }
 
 // slowestData returns the HTML data attributes that the zoom script reads: the run's length in seconds, and each
-// column's maximum response time in microseconds.
+// column's maximum response time in microseconds. A column without one is "w" in the warm-up, "0" if no operation got
+// a response, and empty if the load did not run.
 func slowestData(arm TimelineArm, length float64) string {
 	if len(arm.Points) == 0 {
 		return ""
@@ -53,8 +54,14 @@ func slowestData(arm TimelineArm, length float64) string {
 	width := arm.Points[0].WidthS
 	values := make([]string, int(length/width+.5))
 	for _, pt := range arm.Points {
-		if at := int(pt.StartS/width + .5); at < len(values) && !math.IsNaN(pt.HighUs) {
+		switch at := int(pt.StartS/width + .5); {
+		case at >= len(values):
+		case !math.IsNaN(pt.HighUs):
 			values[at] = strconv.Itoa(int(pt.HighUs))
+		case pt.Warmup:
+			values[at] = "w"
+		case !math.IsNaN(pt.OfferedPS):
+			values[at] = "0"
 		}
 	}
 	return fmt.Sprintf(" data-arm=\"%s\" data-length=\"%s\" data-width=\"%s\" data-us=\"%s\"", html.EscapeString(

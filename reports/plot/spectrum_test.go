@@ -36,3 +36,13 @@ func TestTransportKeepsItsColor(t *testing.T) {
 		}
 	}
 }
+
+func TestVariantOfATransportHasItsOwnColor(t *testing.T) {
+	for _, labels := range [][2]string{
+		{"QUIC", "QUIC/FEC"}, {"quic fec false", "quic fec true"}, {"TLS/CUBIC", "TLS/BBR"}, {"TLS/BBR", "QUIC/FEC"},
+	} {
+		if tint := chart.ArmTint(0, labels[0]); tint == chart.ArmTint(1, labels[1]) {
+			t.Errorf("arms %q: both have the color %s", labels, tint.Name())
+		}
+	}
+}

@@ -31,6 +31,7 @@ type TimelinePoint struct {
 	MidUs, HighUs float64
 	// Rates in the interval, in operations per second.
 	OfferedPS, OKPS, NotOKPS float64
+	Warmup                   bool // the interval overlaps a warm-up
 }
 
 // TimelineFault is the time at which a fault took effect.

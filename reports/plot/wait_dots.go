@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/internal/chart"
 	"github.com/raftmark/raftmark/reports/stat"
 )
@@ -14,6 +13,9 @@ import (
 type WaitRow struct {
 	Label string
 	Waits []Wait
+	// Ms is the outage that represents the arm, and Text labels it. An arm without a Text gets no tick.
+	Ms   float64
+	Text string
 }
 
 // Wait is the outage of one trial.
@@ -28,8 +30,7 @@ type Band struct {
 	Label     string
 }
 
-// WaitDots plots outages with one row per arm, a dot per trial and a tick at the median. The median of a small sample
-// is labeled with the sample size.
+// WaitDots plots outages with one row per arm, a dot per trial and a tick at the arm's outage.
 func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 	d := chart.NewData("One dot per trial, in milliseconds. ", "arm", "wait_ms")
 	d.Linked = true
@@ -50,12 +51,9 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 		all = append(all, sample...)
 		if len(sample) > 0 {
 			d.Alt += describeOutages(r.Label, sample)
-			p50 := sample.OrderStatistic(.5)
-			caption := fmt.Sprintf("median %.0f ms", p50)
-			if len(sample) < stats.MinSample(.5) {
-				caption += fmt.Sprintf(" (n = %d)", len(sample))
-			}
-			lane.Items = append(lane.Items, chart.Item{Style: chart.Median(""), From: p50, To: p50, Caption: caption})
+		}
+		if r.Text != "" {
+			lane.Items = append(lane.Items, chart.Item{Style: chart.Median(""), From: r.Ms, To: r.Ms, Caption: r.Text})
 		}
 
 		panel.Rows = append(panel.Rows, chart.Row{Label: r.Label, Lanes: []chart.Lane{lane}})

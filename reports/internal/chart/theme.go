@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"image/color"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -93,19 +94,28 @@ func SeriesTint(i int) Tint {
 }
 
 // ArmTint returns the color of the i-th experiment arm. If the label names a transport, it returns that transport's
-// fixed color.
+// fixed color. A variant of a transport, such as QUIC/FEC, has another fixed color.
 func ArmTint(i int, label string) Tint {
 	transports := transportkind.Networked()
-	tints := [...]Tint{Blue, Green, Vermilion, Purple, Orange, Sky} // in the order of transports
+	plain := [...]Tint{Blue, Green, Vermilion} // in the order of transports
+	variants := [...]Tint{Sky, Orange, Purple}
 	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 
-	for word := range strings.FieldsFuncSeq(strings.ToLower(label), isSeparator) {
-		if at := slices.Index(transports, word); at >= 0 {
-			return tints[at%len(tints)]
+	label = strings.ReplaceAll(strings.ToLower(label), "/cubic", "") // the usual congestion control is no variant
+	for word := range strings.FieldsFuncSeq(label, isSeparator) {
+		switch at := slices.Index(transports, word); {
+		case at < 0:
+		case strings.Contains(label, word+"/") || withFEC.MatchString(label):
+			return variants[at%len(variants)]
+		default:
+			return plain[at%len(plain)]
 		}
 	}
 	return SeriesTint(i)
 }
+
+// withFEC matches the label of an arm whose axis quic_fec is on.
+var withFEC = regexp.MustCompile(`^quic fec$|quic[ _]fec[ =](true|on)`)
 
 // SeriesDash returns the dash pattern of series i.
 func SeriesDash(i int) []vg.Length {

@@ -5,8 +5,10 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -32,7 +34,8 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 	var rows []plot.WaitRow
 	var all []float64
 	for _, a := range s.Arms {
-		row := plot.WaitRow{Label: a.Label}
+		outage := s.value(a, metric.Outage, kind)
+		row := plot.WaitRow{Label: a.Label, Ms: outage.Value / 1e3, Text: lookup.Text(outage)}
 		for _, t := range a.Trials[kind] {
 			row.Waits = append(row.Waits, plot.Wait{
 				Ms: t.OutageMs,
@@ -51,7 +54,7 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 		}
 	}
 
-	caption := "A dot is the outage of one trial, and the tick is the median. Select a dot to see that trial."
+	caption := "A dot is the outage of one trial, and the tick is the geometric mean. Select a dot to see that trial."
 	if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.OutageCoarse(kind, .5) }) {
 		caption += " The load is sparse, so these outages are upper bounds."
 	}

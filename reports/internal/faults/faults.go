@@ -101,6 +101,10 @@ func (s *Trials) Method() []string {
 // Section returns the details of each fault kind. If there are several kinds, their charts are collapsed.
 func (s *Trials) Section() page.Section {
 	section := page.Section{ID: "failures", Title: "Failures"}
+	if len(s.Arms) > 1 && len(s.Kinds) > 0 { // the lead of a single arm has these sentences
+		section.Blocks = []page.Block{layout.List(s.timeoutShare(s.Kinds...), s.control())}
+	}
+
 	for _, kind := range s.Kinds {
 		details := append([]page.Block{s.cdfFigure(kind), s.phaseFigure(kind), s.scatterFigure(kind)},
 			s.spaceTimeFigures(kind)...)

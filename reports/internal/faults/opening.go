@@ -6,67 +6,50 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/stat"
 )
 
 // hintsCaution is the caution of a result that has an arm with disconnect hints.
 const hintsCaution = "With disconnect hints, a follower campaigns as soon as the leader's connection or, over QUIC, " +
 	"its port closes; the setting is off by default."
 
-// medians returns each arm's median outage after a kind of fault.
-func (s *Trials) medians(kind string) (all model.Values) {
-	for _, a := range s.Arms {
-		if ms := model.Median(a.Outages(kind)); ms != nil {
-			text := boundMark(a, kind, .5) + format.TimeMs(*ms)
-			all = append(all, model.Value{Label: format.Arm(a.Label), X: *ms, Text: text})
-		}
-	}
-	return all
+// value returns an arm's value of a metric of a fault kind.
+func (s *Trials) value(a *model.Arm, name, kind string) result.Value {
+	return lookup.Value(s.Study, a, analysis.Key{Name: name, At: kind})
 }
 
-// boundMark returns the mark of the quantile q of an arm's outages if it is an upper bound, and otherwise "".
-func boundMark(a *model.Arm, kind string, q float64) string {
-	return model.MarkIf(a.OutageBounded(kind, q))
-}
-
-// Opening returns the report summary for an experiment with faults. Its title is empty if there are no trials.
+// Opening returns the report summary for an experiment with faults. It has no charts if there are no trials. The title
+// and the numbers are those of a single arm.
 func (s *Trials) Opening() layout.Opening {
-	kinds := slices.DeleteFunc(slices.Clone(s.Kinds), func(kind string) bool { return len(s.medians(kind)) == 0 })
-	o := layout.Opening{Numbers: append(s.numbers(kinds), s.finerNumbers(kinds)...), Caveats: s.caveats()}
-	switch len(kinds) {
-	case 0:
+	kinds := slices.DeleteFunc(slices.Clone(s.Kinds), func(kind string) bool {
+		return !slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return len(a.Trials[kind]) > 0 })
+	})
 
-	case 1:
-		kind := kinds[0]
-		order := kindOf(kind).Order
-		o.Title = strings.ToLower(order[:1]) + order[1:] + ", and the median outage is " + s.Range(s.medians(kind))
-		o.Lead = []string{s.timeoutShare(kind), s.control()}
-		o.Charts = []page.Block{s.outagesFigure(kind), s.stepsFigure(kind)}
-
-	default:
-		var all model.Values
-		for _, kind := range kinds {
-			for _, v := range s.medians(kind) {
-				all = append(all, model.Value{Label: kind, X: v.X, Text: v.Text})
-			}
-		}
-		_, longest := all.Ends()
-		o.Title = fmt.Sprintf("the median outage is %s across %d fault types", all.Range(), len(kinds))
-		o.Lead = []string{s.timeoutShare(kinds...), s.control(), "The longest median is that of " + longest.Label + "."}
+	o := layout.Opening{Caveats: s.caveats()}
+	if len(kinds) == 1 {
+		o.Charts = []page.Block{s.outagesFigure(kinds[0]), s.stepsFigure(kinds[0])}
+	} else if len(kinds) > 1 {
 		o.Charts = []page.Block{s.kindsFigure()}
 	}
 
-	if n := s.fewestTrials(kinds); n < stats.MinSample(.5) {
-		o.Title += fmt.Sprintf(" (n = %d)", n)
+	if len(kinds) > 0 {
+		o.Lead = []string{s.timeoutShare(kinds...), s.control()}
 	}
+	if len(kinds) > 0 && len(s.Arms) == 1 {
+		o.Title = s.title(s.Arms[0], kinds)
+		o.Numbers = s.numbers(s.Arms[0], kinds)
+	}
+
 	if lines := s.noFailovers(); len(lines) > 0 {
 		o.Title = lines[0]
 		o.Lead = nil
@@ -82,61 +65,56 @@ func (s *Trials) Opening() layout.Opening {
 	return o
 }
 
-// fewestTrials returns the minimum number of trials per arm and fault kind, or math.MaxInt if there are no trials.
-func (s *Trials) fewestTrials(kinds []string) int {
+// title states the outage of an arm, or its range over several fault kinds.
+func (s *Trials) title(a *model.Arm, kinds []string) string {
+	var outages model.Values
 	fewest := math.MaxInt
 	for _, kind := range kinds {
-		for _, a := range s.Arms {
-			if n := len(a.Trials[kind]); n > 0 {
-				fewest = min(fewest, n)
-			}
+		if v := s.value(a, metric.Outage, kind); v.Value > 0 {
+			outages = append(outages, model.Value{Label: kind, X: v.Value, Text: format.Value(v)})
+			fewest = min(fewest, len(v.Runs))
 		}
 	}
-	return fewest
+	if len(outages) == 0 {
+		return ""
+	}
+
+	shortest, longest := outages.Ends()
+	order := kindOf(longest.Label).Order
+	title := strings.ToLower(order[:1]) + order[1:] + ", and the outage is " + longest.Text
+	if len(outages) > 1 {
+		title = fmt.Sprintf("across %d fault types, the outage is %s (%s) to %s (%s)", len(outages), shortest.Text,
+			shortest.Label, longest.Text, longest.Label)
+	}
+
+	if fewest < stats.MinSample(.5) {
+		title += fmt.Sprintf(" (n = %d)", fewest)
+	}
+	return title
 }
 
-func (s *Trials) numbers(kinds []string) []page.Number {
-	if len(kinds) == 1 && len(s.Arms) > 1 {
-		return []page.Number{s.Number("Median outage", s.medians(kinds[0]))}
-	}
-	var longest model.Values
+// numbers returns the longest outage of an arm. If the writes were too sparse to resolve a failover, it adds a
+// measurement that does.
+func (s *Trials) numbers(a *model.Arm, kinds []string) []page.Number {
+	longest := 0.0
+	text := ""
 	trials := 0
 	for _, kind := range kinds {
-		for _, a := range s.Arms {
-			if ms, ok := a.Outages(kind).Max(); ok && (longest == nil || ms > longest[0].X) {
-				longest = model.Values{{Label: format.Arm(a.Label), X: ms, Text: boundMark(a, kind, 1) + format.TimeMs(ms)}}
-			}
-			trials += len(a.Trials[kind])
+		if ms, ok := a.Outages(kind).Max(); ok && ms >= longest {
+			longest = ms
+			text = model.MarkIf(a.OutageBounded(kind, 1)) + format.Milliseconds(ms)
 		}
-	}
-	return []page.Number{s.Number("Longest outage in "+format.Plural(trials, "trial"), longest)}
-}
-
-// finerNumbers returns the measurements that still resolve a failover if the writes were too sparse for that.
-func (s *Trials) finerNumbers(kinds []string) []page.Number {
-	if len(kinds) != 1 || !slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.OutageCoarse(kinds[0], .5) }) {
-		return nil
+		trials += len(a.Trials[kind])
 	}
 
-	kind := kinds[0]
-	var leaderless, reads model.Values
-	for _, a := range s.Arms {
-		add := func(to *model.Values, sample stat.Sample, bounded bool) {
-			if ms := model.Median(sample); ms != nil {
-				text := model.MarkIf(bounded || a.OutageDisturbed(kind)) + format.TimeMs(*ms)
-				*to = append(*to, model.Value{Label: format.Arm(a.Label), X: *ms, Text: text})
-			}
-		}
-
-		add(&leaderless, leaderlessOf(a, kind), false)
-		sample, sparse := a.ReadOutages(kind)
-		add(&reads, sample, sparse)
+	numbers := []page.Number{{Name: "Longest outage in " + format.Plural(trials, "trial"), Value: "*" + text + "*"}}
+	if len(kinds) > 1 || !a.OutageCoarse(kinds[0], .5) {
+		return numbers
 	}
-
-	if len(leaderless) == len(s.Arms) {
-		return []page.Number{s.Number("Median time without a leader", leaderless)}
+	if leaderless := s.value(a, metric.Leaderless, kinds[0]); leaderless.Value > 0 {
+		return append(numbers, lookup.Number("Time without a leader", leaderless))
 	}
-	return []page.Number{s.Number("Median read outage", reads)}
+	return append(numbers, lookup.Number("Read outage", s.value(a, metric.ReadOutage, kinds[0])))
 }
 
 // noFailover summarizes the trials of a fault kind in which no failover happened. It returns nil if there are none.
@@ -195,11 +173,13 @@ func (s *Trials) caveats() layout.Caveats {
 	return all
 }
 
+// control states the longest gaps of the trials without a fault, which the result's table lacks.
 func (s *Trials) control() string {
-	if gaps := s.medians(faultkind.NoOp); len(gaps) > 0 {
-		return "Without a fault, the same measurement gives " + gaps.Range() + "."
+	gaps := s.Values(func(a *model.Arm) *float64 { return model.Median(a.Outages(faultkind.NoOp)) }, format.Milliseconds)
+	if len(gaps) == 0 {
+		return ""
 	}
-	return ""
+	return "Without a fault, the same measurement gives a median of " + gaps.Range() + "."
 }
 
 // timeoutShare describes the share of the outage time that is spent waiting for the election timeout. It covers only

@@ -44,9 +44,8 @@ func RecoveryOf(s *model.Study, a *model.Arm, kind string) Recovery {
 		peak := slices.MaxFunc(bins, func(x, y result.TimelineBin) int { return cmp.Compare(x.InFlight, y.InFlight) })
 		slowest := slices.MaxFunc(bins, func(x, y result.TimelineBin) int { return cmp.Compare(x.MaxUs, y.MaxUs) })
 		peaks = append(peaks, float64(max(0, slowest.MaxUs)))
-		us := float64(t.RecoverUs - t.CommandUs)
-		if t.RecoverUs < 0 || timedOut(s, t) {
-			us = math.Inf(1)
+		us := recoveryUs(s, t)
+		if math.IsInf(us, 1) {
 			r.Unrecovered++
 			r.WaitedUs = min(r.WaitedUs, float64(t.EndUs-t.CommandUs))
 			if t.RecoverUs >= 0 {
@@ -69,6 +68,21 @@ func RecoveryOf(s *model.Study, a *model.Arm, kind string) Recovery {
 		}
 	}
 	return r
+}
+
+// recoveryUs returns the time from a trial's fault until latency was back to normal, or +Inf if it never was.
+func recoveryUs(s *model.Study, t result.Trial) float64 {
+	if t.RecoverUs < 0 || timedOut(s, t) {
+		return math.Inf(1)
+	}
+	return float64(t.RecoverUs - t.CommandUs)
+}
+
+func recoveryCell(us float64) table.Cell {
+	if math.IsInf(us, 1) {
+		return table.Cell{Text: "not recovered", Tone: table.Bad}
+	}
+	return format.TimeCell(us)
 }
 
 // timedOut reports whether the benchmark gave up waiting for normal latency and for all nodes to catch up.
@@ -144,12 +158,8 @@ func (s *Trials) recoveryTable(kind string) *table.Table {
 		"dip, worst 100 ms", "dip, worst second", "peak backlog", "peak latency", "recovery time", "trials not recovered")
 	for _, a := range s.Arms {
 		if r := RecoveryOf(s.Study, a, kind); r.Trials > 0 {
-			took := table.Cell{Text: "not recovered", Tone: table.Bad}
-			if !math.IsInf(r.Us, 1) {
-				took = format.TimeCell(r.Us)
-			}
 			a.Row(t, table.Ofn("%.0f%%", 100*r.Dip100ms), table.Ofn("%.0f%%", 100*r.Dip1s), table.Of(r.BacklogText()),
-				format.TimeCell(r.PeakUs), took, format.Bad(int64(r.Unrecovered)))
+				format.TimeCell(r.PeakUs), recoveryCell(r.Us), format.Bad(int64(r.Unrecovered)))
 		}
 	}
 

@@ -7,11 +7,12 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/stages"
 	"github.com/raftmark/raftmark/reports/internal/steady"
-	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -29,19 +30,19 @@ func (s *Trials) hasReadOutages() bool {
 
 // Headline returns a table of the outages by fault kind and arm, including the fault-free control.
 func (s *Trials) Headline() *table.Table {
-	caption := "Outages. An outage is the longest time without an acknowledged write; " +
-		"noop is the control without a fault."
-	columns := []string{"fault", "trials", "median [95% CI]", "range", "errors"}
+	caption := "Outages, as geometric means of the trials. An outage is the longest time without an acknowledged " +
+		"write. The control without a fault, noop, has its median."
+	columns := []string{"fault", "trials", "outage", "range", "errors"}
 	if s.hasReadOutages() {
 		caption += " A read outage is the longest time without a successful read."
-		columns = append(columns, "median read outage")
+		columns = append(columns, "read outage")
 	}
 
 	t := s.Table(caption, 1, columns...)
 	for _, kind := range append(slices.Clone(s.Kinds), faultkind.NoOp) {
 		name := table.Of(kind)
 		for _, a := range s.Arms {
-			trials, median := a.AllTrials()[kind], format.Observed(a.Outages(kind))
+			trials := a.AllTrials()[kind]
 			var outages []float64
 			for _, trial := range trials {
 				if trial.NoFailoverMs <= 0 {
@@ -49,21 +50,24 @@ func (s *Trials) Headline() *table.Table {
 				}
 			}
 
-			median = model.Marked(median, a.OutageBounded(kind, .5))
+			outage := lookup.Cell(s.value(a, metric.Outage, kind))
+			if kind == faultkind.NoOp {
+				outage = model.Marked(format.Maybe(model.Median(outages), format.Milliseconds), a.OutageBounded(kind, .5))
+			}
+
 			boundedEnd := a.OutageBounded(kind, 0) || a.OutageBounded(kind, 1)
 			span := model.Marked(format.Over(outages, format.Milliseconds), boundedEnd)
 			if n := noFailover(a, kind); n != nil {
-				median = table.Cell{Text: fmt.Sprintf("%s in %s", n, format.Plural(n.Trials, "trial")), Tone: table.Bad}
+				outage = table.Cell{Text: fmt.Sprintf("%s in %s", n, format.Plural(n.Trials, "trial")), Tone: table.Bad}
 				span.Text = "other trials: " + span.Text
 			} else if kind != faultkind.NoOp {
 				name.Href = "#" + kind
 			}
 
 			if len(trials) > 0 {
-				sample, sparse := a.ReadOutages(kind)
-				reads := model.Marked(format.Observed(sample), sparse || a.OutageDisturbed(kind))
+				reads := lookup.Cell(s.value(a, metric.ReadOutage, kind))
 				a.Row(t, []table.Cell{
-					name, format.Count(len(trials)), median, span, format.Count(errorsOf(trials)), reads,
+					name, format.Count(len(trials)), outage, span, format.Count(errorsOf(trials)), reads,
 				}[:len(columns)]...)
 			}
 		}
@@ -73,8 +77,9 @@ func (s *Trials) Headline() *table.Table {
 }
 
 func (s *Trials) outageTable(kind string) *table.Table {
-	t := s.Table("Cost of "+kind+": medians over trials, and errors of all trials.", 0,
-		"outage", "outage p95", "leaderless", "latency debt (op·s)", "failed", "unknown", "shed")
+	t := s.Table("Cost of "+kind+": the distribution of the outage, geometric means of the leaderless time and the "+
+		"latency debt, and the errors of all trials.", 0,
+		"median outage [95% CI]", "outage p95", "leaderless", "latency debt", "failed", "unknown", "shed")
 	for _, a := range s.Arms {
 		var sum result.Trial
 		for _, trial := range a.Trials[kind] {
@@ -90,22 +95,14 @@ func (s *Trials) outageTable(kind string) *table.Table {
 		}
 
 		median := model.Marked(format.Observed(outages), a.OutageBounded(kind, .5))
-		leaderless := model.Marked(format.Observed(leaderlessOf(a, kind)), a.OutageDisturbed(kind))
-		debts := a.Sample(kind, func(t *result.Trial) (float64, bool) { return t.LatencyDebtOpS, true })
+		leaderless := lookup.Cell(s.value(a, metric.Leaderless, kind))
 		if len(outages) > 0 {
-			a.Row(t, median, p95, leaderless, format.Maybe(model.Median(debts), format.Significant),
+			a.Row(t, median, p95, leaderless, lookup.Cell(s.value(a, metric.LatencyDebt, kind)),
 				format.Count(sum.Failed), format.Count(sum.Unknown), format.Count(sum.Shed))
 		}
 	}
 
 	return t
-}
-
-// leaderlessOf returns the leaderless times that the nodes recorded, in milliseconds.
-func leaderlessOf(a *model.Arm, kind string) stat.Sample {
-	return a.Sample(kind, func(t *result.Trial) (float64, bool) {
-		return t.LeaderlessMs, t.LeaderlessMs >= 0 && t.CommitUs >= 0
-	})
 }
 
 func summaryOf(a *model.Arm, kind string) result.FaultSummary {
@@ -171,8 +168,8 @@ func trialText(t result.Trial) string {
 }
 
 func (s *Trials) trialsTable(kind string) *table.Table {
-	t := s.Table("Trials of "+kind+".", 0, "trial", "node", "at", "outage")
-	t.Columns[4].Text = true
+	t := s.Table("Trials of "+kind+".", 0, "trial", "node", "at", "recovery time", "outage")
+	t.Columns[5].Text = true
 	for _, a := range s.Arms {
 		for _, trial := range a.AllTrials()[kind] {
 			t.IDs = append(t.IDs, trialID(a, trial))
@@ -181,8 +178,8 @@ func (s *Trials) trialsTable(kind string) *table.Table {
 				text += "; read outage " + model.IdleMark(trial.ReadOutageMs, trial.ReadOutageIdleMs) +
 					format.Milliseconds(trial.ReadOutageMs)
 			}
-			a.Row(t, format.Count(trial.Trial), table.Ofn("%d", trial.Node), table.Ofn("%.2f s", float64(trial.CommandUs)/1e6),
-				table.Of(text))
+			a.Row(t, format.Count(trial.Trial), table.Ofn("%d", trial.Node),
+				table.Ofn("%.2f s", float64(trial.CommandUs)/1e6), recoveryCell(recoveryUs(s.Study, trial)), table.Of(text))
 		}
 	}
 	return t

@@ -27,7 +27,7 @@ func leaders(s *model.Study) *table.Table {
 	}
 
 	for _, a := range s.Arms {
-		places, runs := map[string]place{}, analysis.SteadyRuns(&a.Arm)
+		places, runs := map[string]place{}, analysis.SteadyRuns(new(a.Whole()))
 		for _, led := range a.Leaders {
 			name := "node " + strings.ReplaceAll(strings.Trim(fmt.Sprint(led.Nodes), "[]"), " ", ", then ")
 			p := places[name]

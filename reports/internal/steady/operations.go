@@ -5,8 +5,10 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -35,25 +37,23 @@ func mixed(a *model.Arm) bool { return a.Steady != nil && a.Steady.ReadResponseU
 
 // OperationHeadline is [Headline] for reads and writes separately. It is narrow enough for the console.
 func OperationHeadline(s *model.Study) *table.Table {
-	t := s.Table("Steady state by operation. "+pooledRuns+derived(s), 1,
+	names := [2][]string{
+		{metric.ReadResponseP50, metric.ReadResponseP99}, {metric.WriteResponseP50, metric.WriteResponseP99},
+	}
+	t := s.Table("Steady state by operation. "+estimator(s, slices.Concat(names[:]...)...)+derived(s), 1,
 		"operation", "p50", "p99", "max")
 	for _, a := range s.Arms {
 		if !mixed(a) {
 			continue
 		}
 
-		for i, pooled := range []result.Quantiles{a.Steady.ReadResponseUs, a.Steady.WriteResponseUs} {
-			quantile := func(name string, us *float64) table.Cell {
-				if us == nil {
-					return format.Absent("too few")
-				}
-				cell := a.Latency(us)
-				if a.Steady.Bounded(name) && !a.Overloaded {
-					cell.Text = "≤ " + cell.Text
-				}
-				return cell
+		st := a.Whole().Steady
+		for i, pooled := range []result.Quantiles{st.ReadResponseUs, st.WriteResponseUs} {
+			p99 := lookup.Cell(value(s, a, names[i][1]))
+			if pooled.P99 == nil {
+				p99 = format.Absent("too few")
 			}
-			a.Row(t, table.Of(Operations()[i]), quantile("p50", pooled.P50), quantile("p99", pooled.P99), a.Latency(pooled.Max))
+			a.Row(t, table.Of(Operations()[i]), lookup.Cell(value(s, a, names[i][0])), p99, a.Latency(pooled.Max))
 		}
 	}
 
@@ -86,9 +86,6 @@ func operationsFigure(s *model.Study) (page.Block, error) {
 		for i, buckets := range []iter.Seq2[int64, int64]{h.Read.ForEachBucket, h.Write.ForEachBucket} {
 			n := int([]int64{h.Read.TotalCount(), h.Write.TotalCount()}[i])
 			line := plot.SpectrumArm{Label: a.Label, N: n, Response: percentiles(buckets, n)}
-			if a.OmitsTime() {
-				line.Response = model.StoredPercentiles([]result.Quantiles{a.Steady.ReadResponseUs, a.Steady.WriteResponseUs}[i])
-			}
 			if n >= stats.MinSample(.5) {
 				panels[i].Arms = append(panels[i].Arms, line)
 			}

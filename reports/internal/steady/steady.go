@@ -9,11 +9,10 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/effects"
 	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -61,49 +60,14 @@ func Workload(s *model.Study) string {
 		strings.Join(format.Distinct(reads...), " or "), strings.Join(format.Distinct(keys...), " or ")), ", ")
 }
 
-// Metrics lists the metrics of the steady state. Throughput is included only if an arm was overloaded.
+// Metrics lists the metrics by which steady states are compared.
 func Metrics() []analysis.Key {
-	return []analysis.Key{
-		{Name: metric.Throughput}, {Name: metric.ResponseP50}, {Name: metric.ResponseP90}, {Name: metric.SlowestOf100},
-		{Name: metric.TailMean}, {Name: metric.ResponseP99},
-		{Name: metric.ReadResponseP50}, {Name: metric.WriteResponseP50},
-	}
+	return []analysis.Key{{Name: metric.ResponseP50}, {Name: metric.ResponseP99}}
 }
 
-func rates(s *model.Study, of func(*result.Steady) float64) model.Values {
-	return s.Values(func(a *model.Arm) *float64 {
-		if a.Steady == nil {
-			return nil
-		}
-		return new(of(a.Steady))
-	}, format.Ops)
-}
-
-const achieved = "Achieved throughput"
-
-// counted returns the name and the verb for the arms' rates from [analysis.Carried]. The suffix bound is set if one of
-// them is a commit rate that omits reads.
-func counted(s *model.Study) (name, verb, bound string) {
-	var acknowledged, committed bool
-	for _, a := range s.Arms {
-		if a.Steady == nil {
-			continue
-		}
-		_, late := analysis.Committed(a.Steady)
-		acknowledged = acknowledged || !late
-		committed = committed || late
-		if late && !analysis.OnlyWrites(&a.Arm) {
-			bound = " (a lower bound: commits omit reads)"
-		}
-	}
-
-	switch {
-	case !committed:
-		return achieved, "achieves", ""
-	case acknowledged:
-		return "Achieved or committed throughput", "achieves or commits", bound
-	}
-	return "Committed throughput", "commits", bound
+// value returns an arm's value of a metric of the steady state.
+func value(s *model.Study, a *model.Arm, name string) result.Value {
+	return lookup.Value(s, a, analysis.Key{Name: name})
 }
 
 // offered returns the offered rate of each arm, formatted as in the setup section.
@@ -116,78 +80,59 @@ func offered(s *model.Study) model.Values {
 	}, format.Offered)
 }
 
-// Overloaded reports whether any arm did not keep up in the steady state.
-func Overloaded(s *model.Study) bool {
-	return slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.Overloaded && a.Steady != nil })
-}
-
-// Finding summarizes the steady state in one clause. It returns "" if no steady state was measured.
-func Finding(s *model.Study) string {
-	if Overloaded(s) {
-		return overloadFinding(s)
+// Finding summarizes the steady state of an arm in one clause. It returns "" if no steady state was measured.
+func Finding(s *model.Study, a *model.Arm) string {
+	if a.Steady == nil {
+		return ""
 	}
-	p50 := s.Range(s.Latencies(model.P50))
-	p99 := s.Range(s.Latencies(model.P99))
+	if a.Overloaded {
+		return overloadFinding(s, a)
+	}
+
+	p50 := lookup.Text(value(s, a, metric.ResponseP50))
+	p99 := lookup.Text(value(s, a, metric.ResponseP99))
 	if p50 == "" {
 		return ""
 	}
 	if p99 != "" {
 		p99 = " and p99 is " + p99
 	}
-	return "p50 latency is " + p50 + p99 + " at " + offered(s).Range()
+	return "p50 latency is " + p50 + p99 + " at " + format.Offered(a.Rate())
 }
 
-// overloadFinding states the rate of the overloaded arms, after the latency of those that kept up.
-func overloadFinding(s *model.Study) string {
-	behind := armsWhere(s, true)
-	_, verb, bound := counted(behind)
-	text := "the cluster " + verb + " " + s.Range(rates(behind, analysis.Carried)) + " of the " +
-		offered(behind).Range() + " offered" + bound
+// overloadFinding states the rate of an overloaded arm.
+func overloadFinding(s *model.Study, a *model.Arm) string {
+	rate := lookup.Text(value(s, a, metric.Throughput))
+	of := " of the " + format.Rate(a.Rate()) + " offered"
 
-	if p50 := s.Range(armsWhere(s, false).Latencies(model.P50)); p50 != "" {
-		return "p50 latency is " + p50 + ", but " + text
+	switch _, late := analysis.Committed(a.Steady); {
+	case rate == "":
+		return "the cluster does not carry the load of " + format.Offered(a.Rate())
+	case !late:
+		return "the cluster achieves " + rate + of
+	case analysis.OnlyWrites(&a.Arm):
+		return "the cluster commits " + rate + of
+	default:
+		return "the cluster commits " + rate + of + " (a lower bound: commits omit reads)"
 	}
-	return text
 }
 
-// armsWhere returns the arms that are overloaded, or those that are not, for their [model.Values].
-func armsWhere(s *model.Study, overloaded bool) *model.Study {
-	other := func(a *model.Arm) bool { return a.Overloaded != overloaded }
-	return &model.Study{Arms: slices.DeleteFunc(slices.Clone(s.Arms), other)}
-}
-
-// Opening returns the report summary for an experiment without faults.
-func Opening(s *model.Study) layout.Opening {
-	o := layout.Opening{
-		Title: Finding(s),
-		Numbers: []page.Number{
-			s.Number("p50 latency", s.Latencies(model.P50)),
-			s.Number("p99 latency", s.Latencies(model.P99)),
-		},
+// Numbers returns the key numbers of an arm's steady state.
+func Numbers(s *model.Study, a *model.Arm) []page.Number {
+	p99 := lookup.Number("p99 latency", value(s, a, metric.ResponseP99))
+	if a.Overloaded { // the p50 would only be another bound
+		return []page.Number{lookup.Number("Throughput", value(s, a, metric.Throughput)), p99}
 	}
-
-	if Overloaded(s) {
-		name, _, bound := counted(s)
-		if len(armsWhere(s, false).Arms) == 0 { // the p50 would only be another bound
-			o.Numbers = o.Numbers[1:]
-		}
-		o.Numbers = slices.Insert(o.Numbers, 0, s.Number(name+bound, rates(s, analysis.Carried)))
-	}
-
-	o.Caveats = layout.CaveatsOf(layout.RankTail, Unsteady(s)...)
-	if len(s.Arms) > 1 {
-		o.Charts = []page.Block{bars(s)}
-	}
-	return o
+	return []page.Number{lookup.Number("p50 latency", value(s, a, metric.ResponseP50)), p99}
 }
 
 // Unsteady returns a caution if the p99 of an arm differs materially between its runs. It names the widest range.
 func Unsteady(s *model.Study) (caution []string) {
 	widest := 0.0
 	for _, a := range s.Arms {
-		runs := a.Runs(model.P99)
-		spread := a.Spread(model.P99)
-		if spread != "" && slices.Max(runs)/slices.Min(runs) > widest {
+		runs := value(s, a, metric.ResponseP99).PerRun
+		spread := format.Spread(runs)
+		if spread != "" && !a.Overloaded && slices.Max(runs)/slices.Min(runs) > widest {
 			widest = slices.Max(runs) / slices.Min(runs)
 			caution = []string{"The p99 response time of “" + format.Arm(a.Label) + "” varies widely" + spread + "."}
 		}
@@ -195,72 +140,53 @@ func Unsteady(s *model.Study) (caution []string) {
 	return caution
 }
 
-// bars compares the arms by p50 latency, or by throughput if some are overloaded.
-func bars(s *model.Study) page.Block {
-	title := "p50 latency of each arm"
-	unit := "p50 response time, µs"
-	overloaded := Overloaded(s)
-	if overloaded {
-		name, _, bound := counted(s)
-		title = name + " of each arm, with " + offered(s).Range() + " offered" + bound
-		unit = "ops/s"
-	}
-
-	var panel plot.BarPanel
+// estimator says how the result's table combines the runs for the named metrics.
+func estimator(s *model.Study, names ...string) string {
+	const means = "Values are geometric means of the runs"
 	for _, a := range s.Arms {
-		value := a.Response(model.P50)
-		runs := a.Runs(model.P50)
-		if overloaded && a.Steady != nil {
-			value = new(analysis.Carried(a.Steady))
-			runs = []float64{*value}
-		}
-		if value != nil {
-			panel.Bars = append(panel.Bars, plot.Bar{Label: a.Label, Value: *value, Runs: runs})
+		if slices.ContainsFunc(names, func(name string) bool { return value(s, a, name).Pooled }) {
+			return means + ", but a percentile that some run lacks pools their operations."
 		}
 	}
-
-	return page.Figure{
-		Figure:  plot.Bars("by-arm", title, unit, []plot.BarPanel{panel}),
-		Caption: "A bar covers all runs together. For latency, a dot is one run.",
-	}
+	return means + "."
 }
-
-// pooledRuns explains the quantiles of a headline table.
-const pooledRuns = "The response times of all runs are pooled."
 
 // Headline returns the main table of the steady state.
 func Headline(s *model.Study) *table.Table {
-	t := s.Table("Steady state. "+pooledRuns+" Errors are failed, timed-out and shed operations.", 0,
-		"offered", "achieved", "p50", "p99", "max", "errors")
+	t := s.Table("Steady state. "+estimator(s, metric.ResponseP50, metric.ResponseP99)+" The maximum and the errors "+
+		"(failed, timed-out and shed operations) cover all runs.", 0, "offered", "achieved", "p50", "p99", "max", "errors")
 	for _, a := range s.Arms {
-		if st := a.Steady; st != nil {
-			rate := format.RateCell(analysis.Carried(st))
-			if _, ok := analysis.Committed(st); ok {
-				rate.Text += " committed"
-				if !analysis.OnlyWrites(&a.Arm) {
-					rate.Text = "≥ " + rate.Text
-				}
-			}
-			if a.Overloaded {
-				rate.Text += " OVERLOADED"
-				rate.Tone = table.Bad
-			}
+		st := a.Whole().Steady
+		if st == nil {
+			continue
+		}
 
-			quantile := func(of func(result.Quantiles) *float64) table.Cell {
-				cell := boundedCell(a, a.Response(of), of)
-				cell.Text += a.Spread(of)
-				return cell
-			}
+		rate := lookup.Cell(value(s, a, metric.Throughput))
+		if _, late := analysis.Committed(st); late && !rate.Blank {
+			rate.Text += " committed"
+		}
+		if a.Overloaded {
+			rate = table.Cell{Text: rate.Text + " OVERLOADED", Exact: rate.Exact, Unit: rate.Unit, Tone: table.Bad}
+		}
 
-			maximum := a.Latency(st.ResponseUs.Max) // the charts over time also show the disturbed time
-			maximum.Text += model.WithDisturbed(st.ResponseUs.Max, a.Whole().Steady.ResponseUs.Max)
+		p50 := value(s, a, metric.ResponseP50)
+		p99 := value(s, a, metric.ResponseP99)
+		a.Row(t, format.RateCell(a.Rate()), rate, lookup.TailCell(p50), lookup.TailCell(p99), a.Latency(st.ResponseUs.Max),
+			format.Bad(st.Failed+st.Unknown+st.Shed))
 
-			a.Row(t, format.RateCell(a.Rate()), rate, quantile(model.P50), quantile(model.P99), maximum,
-				format.Bad(st.Failed+st.Unknown+st.Shed))
+		// A comparison has this row in its table of arms.
+		if len(s.Arms) == 1 && (p50.UndisturbedDiffers() || p99.UndisturbedDiffers()) {
+			none := table.Cell{Tone: table.Missing, Blank: true}
+			t.Add(table.Of(a.Label+", undisturbed time only"), none, none, undisturbedCell(p50), undisturbedCell(p99),
+				none, none)
 		}
 	}
 
 	return t
+}
+
+func undisturbedCell(v result.Value) table.Cell {
+	return lookup.Cell(result.Value{Value: v.Undisturbed, Unit: v.Unit})
 }
 
 // boundedCell returns a value of a quantile, marked if it is only a bound.
@@ -295,14 +221,8 @@ func Section(s *model.Study) (page.Section, error) {
 		"commits", "messages", "bytes", "segments", "system calls")
 
 	for _, a := range s.Arms {
-		if st := a.Steady; st != nil {
-			response := Quantiles(a, st.ResponseUs)
-			response[3].Text += a.Spread(model.P99)
-			a.Row(pooled, append([]table.Cell{table.Of("response")}, response...)...)
-			if st.Whole != nil && st.Whole.ResponseUs.N > 0 {
-				a.Row(pooled, append([]table.Cell{table.Of("response, with disturbed time")},
-					Quantiles(a, st.Whole.ResponseUs)...)...)
-			}
+		if st := a.Whole().Steady; st != nil {
+			a.Row(pooled, append([]table.Cell{table.Of("response")}, Quantiles(a, st.ResponseUs)...)...)
 			if mixed(a) {
 				a.Row(pooled, append([]table.Cell{table.Of("read response")}, Quantiles(a, st.ReadResponseUs)...)...)
 				a.Row(pooled, append([]table.Cell{table.Of("write response")}, Quantiles(a, st.WriteResponseUs)...)...)
@@ -335,64 +255,17 @@ func Section(s *model.Study) (page.Section, error) {
 
 	heat, err := heatFigure(s)
 	operations, operationsErr := operationsFigure(s)
-	tables := layout.Tables(leaders(s), steps, stepOperations)
 	return page.Section{
 		ID:    "steady",
 		Title: "Steady state",
-		Blocks: append(tables,
-			operations, runsFigure(s), latencyThroughput(s),
-			layout.Fold("More percentiles, service time and send lag", page.Table{Table: pooled}),
+		Blocks: []page.Block{
+			page.Table{Table: leaders(s)}, operations, latencyThroughput(s),
+			layout.Fold("Each run", runsFigure(s)),
+			layout.Fold("Each step of the load schedule", layout.Tables(steps, stepOperations)...),
+			layout.Fold("Pooled percentiles, service time and send lag", page.Table{Table: pooled}),
 			layout.Fold("Outcomes and network traffic", layout.Tables(counts, wire, fecTable(s))...),
 			layout.Fold("Memory and disk use of each node", page.Table{Table: usageTable(s)}),
 			layout.Fold("Throughput and latency over time", ThroughputTimeline(s), heat),
-		),
+		},
 	}, cmp.Or(err, operationsErr)
-}
-
-// latencyThroughput plots p99 latency against throughput. It returns nil if all arms have a similar throughput.
-func latencyThroughput(s *model.Study) page.Block {
-	all := rates(s, analysis.Carried)
-	if len(all) < 2 {
-		return nil
-	}
-	if least, most := all.Ends(); most.X < 1.2*least.X {
-		return nil
-	}
-
-	caption := "Each point is one arm: its p99 response time, and the range of its runs. " +
-		"The latency of an overloaded arm is a lower bound."
-	if name, _, bound := counted(s); name != achieved {
-		caption += " The chart shows " + strings.ToLower(name) + bound + "."
-	}
-
-	return effects.LatencyThroughput(s, "p99", caption, func(a *model.Arm) []plot.PanelPoint {
-		if a.Steady == nil || analysis.Carried(a.Steady) <= 0 {
-			return nil
-		}
-		point := effects.Point(analysis.Carried(a.Steady), a.Runs(model.P99))
-		if us := a.Response(model.P99); us != nil && point.Y > 0 {
-			point.Y = *us
-		}
-		return []plot.PanelPoint{point}
-	})
-}
-
-func runsFigure(s *model.Study) page.Block {
-	var panels []plot.RunPanel
-	for i, of := range []func(result.Quantiles) *float64{model.P50, model.P99} {
-		panel := plot.RunPanel{Metric: []string{"p50", "p99"}[i]}
-		for _, a := range s.Arms {
-			if values := a.Runs(of); len(values) > 1 && !a.Overloaded {
-				panel.Rows = append(panel.Rows, plot.RunRow{Label: a.Label, Values: values})
-			}
-		}
-		if len(panel.Rows) > 0 {
-			panels = append(panels, panel)
-		}
-	}
-
-	return page.Figure{
-		Figure:  plot.RunDots("run-to-run", panels),
-		Caption: "Each dot is one run on a new cluster, the first run at the top. Overloaded arms are omitted.",
-	}
 }

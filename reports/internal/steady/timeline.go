@@ -124,11 +124,13 @@ func columns(a *model.Arm, perColumn int) []plot.TimelinePoint {
 
 func column(a *model.Arm, i, j int) plot.TimelinePoint {
 	var offered, ok, notOK int64
+	var warmup bool
 	var mids, negated stats.Weighted // by width, so that the narrow bins of a fault do not dominate
 	high := math.NaN()
 	for _, b := range a.Bins[i:j] {
 		offered += b.Offered
 		ok += b.OK
+		warmup = warmup || b.Phase == "warmup"
 		notOK = notOK + b.Failed + b.Unknown + b.Shed
 		if b.P50Us >= 0 {
 			mids.Add(float64(max(1, b.P50Us)), float64(b.WidthUs))
@@ -150,6 +152,7 @@ func column(a *model.Arm, i, j int) plot.TimelinePoint {
 		OfferedPS: float64(offered) / width,
 		OKPS:      float64(ok) / width,
 		NotOKPS:   float64(notOK) / width,
+		Warmup:    warmup,
 	}
 
 	if half := []float64{.5}; mids.Len() > 0 { // the mean of the lower and the upper median

@@ -1,11 +1,10 @@
 package closedloop
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/table"
@@ -25,41 +24,35 @@ func (l *loops) baselineOf(a *model.Arm) (found *model.Arm) {
 	return found
 }
 
-// ratios divides each run's value for an arm by the baseline's value in the same run. It returns nil if the two have
-// different numbers of runs, or if one is invalid.
-func (l *loops) ratios(a *model.Arm, at point, of quantity) (ratios []float64) {
-	if b := l.baselineOf(a); b != nil && !a.Invalid && !b.Invalid {
-		own := runs(a, at, of)
-		base := runs(b, at, of)
-		for i := 0; len(own) == len(base) && i < len(own); i++ {
-			ratios = append(ratios, own[i]/base[i])
-		}
+// ratio divides an arm's value by that of its baseline. It returns nil if one of them is unknown or invalid.
+func (l *loops) ratio(a *model.Arm, at point, name string) *float64 {
+	b := l.baselineOf(a)
+	if b == nil || a.Invalid || b.Invalid {
+		return nil
 	}
-	return ratios
+
+	own := l.value(a, at, name).Value
+	base := l.value(b, at, name).Value
+	if own == 0 || base == 0 {
+		return nil
+	}
+	return new(own / base)
 }
 
 func (l *loops) baselineTable() *table.Table {
-	t := l.Table("Ratio to the baseline of the same run: median (range). The baseline is a simple replicated log without "+
+	t := l.Table("Each value divided by that of the baseline. The baseline is a simple replicated log without "+
 		"Raft. It is a reference, not a limit.", 1, "load", "throughput", "p50", "p99", "CPU per op", "allocations per op")
+	names := []string{metric.Throughput, metric.ServiceP50, metric.ServiceP99, metric.CPU, metric.Allocations}
 	for _, at := range slices.Concat(l.points...) {
 		for _, a := range l.Arms {
-			if len(l.ratios(a, at, throughput)) == 0 {
+			if l.ratio(a, at, metric.Throughput) == nil {
 				continue
 			}
 
 			cells := []table.Cell{table.Of(l.name(at))}
-			for _, of := range []quantity{
-				throughput, p50, p99, func(p result.ClosedPoint) float64 { return p.CPUUsPerOp },
-				func(p result.ClosedPoint) float64 { return p.AllocsPerOp },
-			} {
-				ratios := l.ratios(a, at, of)
-				cell := format.Maybe(model.Median(ratios), func(x float64) string { return fmt.Sprintf("%.2f", x) })
-				if len(ratios) > 1 {
-					cell.Text += fmt.Sprintf(" (%.2f–%.2f)", slices.Min(ratios), slices.Max(ratios))
-				}
-				cells = append(cells, cell)
+			for _, name := range names {
+				cells = append(cells, format.Maybe(l.ratio(a, at, name), format.Factor))
 			}
-
 			a.Row(t, cells...)
 		}
 	}

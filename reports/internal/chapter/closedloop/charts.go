@@ -4,37 +4,47 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/reports/internal/effects"
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// bars compares the arms at the load level with the highest throughput, for each payload size. Arms with different
-// injected impairments get separate panels.
+// bars compares the arms' peaks, or else their throughput at the busiest load level of each payload size. Arms with
+// different injected impairments get separate panels.
 func (l *loops) bars() page.Block {
 	var panels []plot.BarPanel
 	for _, points := range l.points {
 		at := l.busiest(points)
 		for _, a := range l.Arms {
-			rate := median(a, at, throughput)
-			if rate == nil || l.isHintedTwin(a) {
+			rate := l.value(a, at, metric.Throughput)
+			load := l.name(at)
+			if l.hasPeak() {
+				rate = lookup.Value(l.Study, a, peakKey())
+				load = "peak, " + at.size()
+			}
+			if rate.Value == 0 || l.isHintedTwin(a) {
 				continue
 			}
-			title := strings.Join(append([]string{l.name(at)}, a.Injected()...), ", ")
+
+			title := strings.Join(append([]string{load}, a.Injected()...), ", ")
 			i := slices.IndexFunc(panels, func(p plot.BarPanel) bool { return p.Title == title })
 			if i < 0 {
 				i, panels = len(panels), append(panels, plot.BarPanel{Title: title})
 			}
-			panels[i].Bars = append(panels[i].Bars,
-				plot.Bar{Label: a.Plain(), Value: *rate, Runs: runs(a, at, throughput), Bound: a.Baseline()})
+
+			bar := lookup.Bar(a.Plain(), rate)
+			bar.Bound = a.Baseline()
+			panels[i].Bars = append(panels[i].Bars, bar)
 		}
 	}
 
 	return page.Figure{
 		Figure: plot.Bars("rates", "Throughput of each arm", "ops/s", panels),
-		Caption: "A bar is the median over runs, and a dot is one run. The load is the one with the highest throughput. " +
-			"Each panel has its own scale." + l.baselineNote(),
+		Caption: "A bar is the geometric mean of the runs, and a dot is one run. The load is the one with the highest " +
+			"throughput. Each panel has its own scale." + l.baselineNote(),
 	}
 }
 
@@ -47,13 +57,13 @@ func (l *loops) baselineNote() string {
 
 func (l *loops) latencyThroughput() page.Block {
 	name, latency := l.latency(l.busiest(l.points[0]))
-	return effects.LatencyThroughput(l.Study, name,
+	return steady.LatencyThroughput(l.Study, name,
 		"Each point is one number of clients with commands of "+l.points[0][0].size()+
-			": the median over runs, and the range of the "+name+" service time.",
+			": the geometric mean of the runs, and the range of the "+name+" service time.",
 		func(a *model.Arm) (points []plot.PanelPoint) {
 			for _, at := range l.points[0] {
-				if rate := median(a, at, throughput); rate != nil {
-					points = append(points, chartPoint(*rate, a, at, latency))
+				if rate := l.value(a, at, metric.Throughput).Value; rate > 0 {
+					points = append(points, lookup.Point(rate, l.value(a, at, latency)))
 				}
 			}
 			return points
@@ -61,7 +71,7 @@ func (l *loops) latencyThroughput() page.Block {
 }
 
 // byClients plots metrics against the number of clients. It returns nil if the number of clients does not vary.
-func (l *loops) byClients(name, title string, unit plot.Unit, names []string, all ...quantity) page.Block {
+func (l *loops) byClients(name, title string, unit plot.Unit, names []string, all ...string) page.Block {
 	if len(slices.Concat(l.points...)) == len(l.points) {
 		return nil
 	}
@@ -73,7 +83,7 @@ func (l *loops) byClients(name, title string, unit plot.Unit, names []string, al
 			for _, a := range l.Arms {
 				line := plot.SystemLine{Label: a.Label, Bound: a.Baseline()}
 				for _, at := range points {
-					line.Points = append(line.Points, chartPoint(float64(at.clients), a, at, of))
+					line.Points = append(line.Points, lookup.Point(float64(at.clients), l.value(a, at, of)))
 				}
 				panel.Lines = append(panel.Lines, line)
 			}
@@ -87,7 +97,7 @@ func (l *loops) byClients(name, title string, unit plot.Unit, names []string, al
 			Title:   title + " by number of clients (log scales)",
 			Alt:     title + " against the number of clients.",
 			XLabel:  "clients",
-			YLabel:  "median and range of the runs",
+			YLabel:  "geometric mean and range of the runs",
 			Y:       unit,
 			Columns: 2,
 		}, panels),

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/table"
@@ -26,19 +26,6 @@ func (l *loops) verb() string {
 		return "serves"
 	}
 	return "commits"
-}
-
-// clientPortMetrics returns the CPU time at the load of the headline, and the throughput at the other loads.
-func (l *loops) clientPortMetrics(headline point) (keys []analysis.Key) {
-	if !l.clientPort() {
-		return nil
-	}
-	for _, at := range slices.Concat(l.points...) {
-		if at != headline {
-			keys = append(keys, at.key(metric.Throughput))
-		}
-	}
-	return append(keys, headline.key(metric.CPU))
 }
 
 // describeClientPort adapts the chapter to a closed loop through the client port.
@@ -137,13 +124,12 @@ func (l *loops) costColumns() []string {
 	return []string{"CPU per op", "allocations per op"}
 }
 
-func (l *loops) costCells(p result.ClosedPoint) []table.Cell {
-	cells := []table.Cell{format.TimeCell(p.CPUUsPerOp), table.Of(format.Significant(p.AllocsPerOp))}
+func (l *loops) costCells(a *model.Arm, p result.ClosedPoint) []table.Cell {
+	cells := []table.Cell{
+		lookup.Cell(l.value(a, pointOf(p), metric.CPU)), lookup.Cell(l.value(a, pointOf(p), metric.Allocations)),
+	}
 	if l.clientPort() {
 		cells[1] = format.TimeCell(p.GeneratorCPUUsPerOp)
-	}
-	if p.CPUUsPerOp == 0 {
-		cells[0] = format.Missing()
 	}
 
 	if c := p.Connections; c.N > 0 {

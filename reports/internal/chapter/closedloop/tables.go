@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
@@ -30,13 +30,12 @@ func (l *loops) headline() (tables []*table.Table) {
 			columns = append(columns, format.Plural(at.clients, "client"))
 		}
 
-		t := l.Table("Throughput with commands of "+points[0].size()+". Values are medians over runs.", 0, columns...)
+		t := l.Table("Throughput with commands of "+points[0].size()+". Values are geometric means of the runs.", 0,
+			columns...)
 		for _, a := range l.Arms {
-			cells := slices.Repeat([]table.Cell{format.Missing()}, len(points))
-			for _, p := range a.Closed {
-				if i := slices.Index(points, pointOf(p)); i >= 0 {
-					cells[i] = marked(format.RateCell(p.PerS), a, pointOf(p), throughput)
-				}
+			var cells []table.Cell
+			for _, at := range points {
+				cells = append(cells, lookup.Cell(l.value(a, at, metric.Throughput)))
 			}
 			a.Row(t, cells...)
 		}
@@ -54,8 +53,13 @@ func (l *loops) fullTable(points []point) *table.Table {
 	}
 
 	latencies := []string{"p50", "p99"}
-	t := l.Table("Closed loop with commands of "+points[0].size()+". Latencies are service times. Values are "+
-		"medians over runs.", labels, slices.Concat([]string{"clients", "throughput"}, latencies, l.costColumns())...)
+	caption := "Closed loop with commands of " + points[0].size() + ". Latencies are service times. Values are " +
+		"geometric means of the runs."
+	if l.clientPort() {
+		caption += " Those of the load generator are medians."
+	}
+
+	t := l.Table(caption, labels, slices.Concat([]string{"clients", "throughput"}, latencies, l.costColumns())...)
 	for _, a := range l.Arms {
 		for _, p := range a.Closed {
 			switch clients := format.Count(cmp.Or(p.Active, p.Proposers)); {
@@ -64,12 +68,14 @@ func (l *loops) fullTable(points []point) *table.Table {
 				unmeasured := slices.Repeat([]table.Cell{format.Missing()}, len(latencies)+len(l.costColumns()))
 				a.Row(t, append([]table.Cell{clients, {Text: p.Why, Tone: table.Bad}}, unmeasured...)...)
 			default:
-				tail := format.Us(p.P99Us, int(p.N), .99)
-				tail.Text += format.Spread(runs(a, pointOf(p), p99))
+				tail := lookup.TailCell(l.value(a, pointOf(p), metric.ServiceP99))
+				if tail.Blank {
+					tail = format.TooFew(int(p.N), .99)
+				}
 				a.Row(t, append([]table.Cell{
-					clients, marked(format.RateCell(p.PerS), a, pointOf(p), throughput),
-					marked(format.TimeCell(p.P50Us), a, pointOf(p), p50), marked(tail, a, pointOf(p), p99),
-				}, l.costCells(p)...)...)
+					clients, lookup.Cell(l.value(a, pointOf(p), metric.Throughput)),
+					lookup.Cell(l.value(a, pointOf(p), metric.ServiceP50)), tail,
+				}, l.costCells(a, p)...)...)
 			}
 		}
 	}
@@ -85,19 +91,14 @@ func (l *loops) section() page.Section {
 		}
 	}
 
-	var rates []analysis.Key
-	for _, at := range slices.Concat(l.points...) {
-		rates = append(rates, at.key(metric.Throughput))
-	}
-
 	open, work := l.openTables()
 	return page.Section{
 		ID:    "closed",
 		Title: "Throughput and latency",
 		Blocks: []page.Block{
-			l.effects.ByLoad(rates),
-			l.byClients("closed-throughput", "Throughput", plot.UnitCount, []string{"ops/s"}, throughput),
-			l.byClients("closed-latency", "Service time", plot.UnitMicroseconds, []string{"p50", "p99"}, p50, p99),
+			l.byClients("closed-throughput", "Throughput", plot.UnitCount, []string{"ops/s"}, metric.Throughput),
+			l.byClients("closed-latency", "Service time", plot.UnitMicroseconds, []string{"p50", "p99"},
+				metric.ServiceP50, metric.ServiceP99),
 			page.Table{Table: open}, layout.Fold("Background work during the open loop", page.Table{Table: work}),
 			layout.Fold("All load points", layout.Tables(full...)...),
 			layout.Fold("Ratios to the baseline", page.Table{Table: l.baselineTable()}),

@@ -2,6 +2,7 @@ package operational
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
@@ -37,7 +38,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 			ID:    "course",
 			Title: "Each run",
 			Blocks: []page.Block{
-				page.Table{Table: c.runsTable()},
+				layout.Fold("Response time in each segment", page.Table{Table: c.runsTable()}),
 				layout.Fold("Reads and writes in each step", layout.Tables(c.stepOperations())...),
 				layout.Fold("Charts of the other runs", others...),
 				layout.Fold("Latency over the whole experiment", steady.LatencyTimeline(s)),
@@ -136,6 +137,9 @@ func (s *courses) opening() (o layout.Opening) {
 		s.Number("Median time to catch up", s.medians(catchUps)),
 	}
 	o.Charts = []page.Block{s.figure(first), s.restartsFigure(), s.segmentSpectrum()}
+	if len(s.Arms) > 1 { // only the percentiles show all arms
+		slices.Reverse(o.Charts)
+	}
 	return o
 }
 

@@ -19,7 +19,7 @@ func curves(s *model.Study, all []search) page.Block {
 	}
 
 	if len(all[0].Saturation.Runs) > 1 {
-		o.IntervalOfKnees = "median and range of the runs"
+		o.IntervalOfKnees = "geometric mean and range of the runs"
 	}
 	if all[0].Saturation.ConfirmS > 0 {
 		o.Short, o.Long = seconds(s, "hold"), seconds(s, "confirm")
@@ -35,8 +35,10 @@ func curves(s *model.Study, all []search) page.Block {
 		if x.Saturation.LowerBound {
 			arm.Label += " (knee: a lower bound)"
 		}
-		if len(x.knees) > 0 {
-			arm.Knee, arm.KneeLow, arm.Top = *model.Median(x.knees), slices.Min(x.knees), slices.Max(x.knees)
+		if x.knee.Value > 0 {
+			arm.Knee = x.knee.Value
+			arm.KneeLow = slices.Min(x.knee.PerRun)
+			arm.Top = slices.Max(x.knee.PerRun)
 		}
 
 		for i := range s.Saturation {
@@ -105,7 +107,7 @@ func (x search) medians(s *model.Study, p result.SaturationPoint) (p50, p99 floa
 func attempts(s *model.Study, all []search) page.Block {
 	var panels []plot.LoadPanel
 	for _, x := range all {
-		panel := plot.LoadPanel{Label: x.Label, HeldPS: x.sustained}
+		panel := plot.LoadPanel{Label: x.Label, HeldPS: x.held}
 		for i := range s.Saturation {
 			if r := &s.Saturation[i]; r.Arm == x.Name && r.Outcome != result.OutcomeInvalid && r.P99Us > 0 {
 				panel.Dots = append(panel.Dots, plot.LoadDot{

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
@@ -26,12 +27,12 @@ func Is(s *model.Study) bool {
 // search is the outcome of one arm's saturation searches, over all runs.
 type search struct {
 	*model.Arm
-	knees []float64 // one per run that found a knee
-	// sustained is the median knee. If a run failed to sustain a lower rate, sustained is the highest rate below that
-	// failure.
-	sustained float64
-	failed    float64 // the lowest rate below the median knee that failed, or 0
+	knee   result.Value // its number is 0 unless every run found a knee
+	failed float64      // the lowest rate below the knee that a run failed to sustain, or 0
+	held   float64      // the highest rate that every run sustained
 }
+
+func kneeKey() analysis.Key { return analysis.Key{Name: metric.Throughput, At: analysis.Knee} }
 
 func searches(s *model.Study) (all []search) {
 	for _, a := range s.Arms {
@@ -39,24 +40,19 @@ func searches(s *model.Study) (all []search) {
 			continue
 		}
 
-		x, knee := search{Arm: a}, *cmp.Or(a.Saturation.Knee.Median, new(0.0))
-		for _, run := range a.Saturation.Runs {
-			if run.KneePerS != nil {
-				x.knees = append(x.knees, *run.KneePerS)
-			}
+		x := search{Arm: a, knee: lookup.Value(s, a, kneeKey())}
+		if x.knee.Value > 0 {
+			x.held = slices.Min(x.knee.PerRun)
 		}
 
-		for _, r := range repeats(s, a) {
-			if r.held <= r.missed {
-				x.failed = r.perS
-				break
+		attempts := repeats(s, a)
+		i := slices.IndexFunc(attempts, func(r repeat) bool { return r.held <= r.missed })
+		if i >= 0 && attempts[i].perS+1 < x.knee.Value && a.Saturation.ConfirmS == 0 { // a confirmation takes precedence
+			x.failed = attempts[i].perS
+			x.held = 0
+			if i > 0 {
+				x.held = attempts[i-1].perS
 			}
-			x.sustained = r.perS
-		}
-
-		if x.failed == 0 || x.failed >= knee || a.Saturation.ConfirmS > 0 { // a confirmation run takes precedence
-			x.sustained = knee
-			x.failed = 0
 		}
 		all = append(all, x)
 	}
@@ -68,20 +64,30 @@ func searches(s *model.Study) (all []search) {
 func Chapter(s *model.Study) (layout.Chapter, error) {
 	all := searches(s)
 	first := all[0].Saturation
-	o := opening(s, all)
-	o.Lead = append(o.Lead, steady.Carried(s)...)
+	descent := first.Method == result.MethodDescent
+
+	var o layout.Opening
+	carried := layout.List(steady.Carried(s)...)
+	if len(s.Arms) == 1 {
+		o = opening(s, all[0])
+		carried = nil // the lead says it
+	}
+	o.Caveats = caveats(s, all)
+	o.Charts = []page.Block{curves(s, all), attempts(s, all)}
+
 	return layout.Chapter{
 		Opening:  o,
 		Question: "What is the highest rate that the cluster sustains, and at what latency?",
 		Load:     steady.Load(s, "rising rates"),
-		Metrics:  []analysis.Key{{Name: metric.Throughput, At: analysis.Knee}},
-		Tables: []*table.Table{kneeTable(s, all), confirmTable(s, first.Method == result.MethodDescent),
-			shareTable(s, all), operationsTable(s, all)},
+		Metrics:  []analysis.Key{kneeKey()},
+		Tables:   []*table.Table{kneeTable(s, all), shareTable(s, all), operationsTable(s, all)},
 		Sections: []page.Section{{
 			ID:    "saturation",
 			Title: "The search",
 			Blocks: []page.Block{
-				page.Table{Table: runsTable(s, all)}, layout.Fold("Every rate", page.Table{Table: ratesTable(s, all)}),
+				carried,
+				layout.Fold("Each run", layout.Tables(runsTable(s, all), confirmTable(s, descent))...),
+				layout.Fold("Every rate", page.Table{Table: ratesTable(s, all)}),
 				layout.Fold("Throughput over time", steady.ThroughputTimeline(s)),
 			},
 		}},
@@ -118,95 +124,6 @@ func seconds(s *model.Study, key string) string {
 		return s.Setting("saturation." + key)
 	}
 	return fmt.Sprintf("%g s", d.Seconds())
-}
-
-// bracket returns two headline numbers: the next rate above the knee, which was not sustained, and the rate that was
-// sustained in a short burst.
-func bracket(s *model.Study) []page.Number {
-	median := func(of func(result.SaturationRun) *float64) model.Values {
-		return s.Values(func(a *model.Arm) *float64 {
-			var rates []float64
-			for _, run := range cmp.Or(a.Saturation, &result.Saturation{}).Runs {
-				if perS := of(run); perS != nil && run.Bound == result.BoundSystem {
-					rates = append(rates, *perS)
-				}
-			}
-			slices.Sort(rates)
-			if len(rates) == 0 {
-				return nil
-			}
-			return &rates[len(rates)/2] // pick an actual rate instead of interpolating
-		}, format.Offered)
-	}
-
-	return []page.Number{
-		s.Number("Next rate, missed", median(func(r result.SaturationRun) *float64 { return r.NextPerS })),
-		s.Number("Burst of "+seconds(s, "hold"), median(func(r result.SaturationRun) *float64 { return r.BurstPerS })),
-	}
-}
-
-func opening(s *model.Study, all []search) (o layout.Opening) {
-	var sustained, rates, limits, light model.Values
-	atLeast := ""
-	var unstable, none []string
-	for _, x := range all {
-		name := format.Arm(x.Label)
-		text := format.Grouped(int64(math.Round(x.sustained)))
-
-		plain := model.Value{Label: name, X: x.sustained, Text: text + " ops/s"}
-		if x.Saturation.LowerBound && x.failed == 0 { // if a rate failed, the value is not a lower bound
-			atLeast = "at least "
-			text = "≥\u00a0" + text
-		}
-		if x.failed > 0 {
-			unstable = append(unstable, fmt.Sprintf("%s (a miss at %s; median knee %s)", name,
-				format.Ops(x.failed), format.Ops(*x.Saturation.Knee.Median)))
-		}
-		if x.sustained > 0 {
-			sustained = append(sustained, model.Value{Label: name, X: x.sustained, Text: text + " ops/s"})
-			rates = append(rates, plain)
-		} else {
-			none = append(none, name)
-		}
-
-		limits = append(limits, model.Value{X: x.Saturation.SLOP99Us, Text: format.Time(x.Saturation.SLOP99Us)})
-		if shares := x.Saturation.Shares; len(shares) > 0 && shares[0].Share <= .5 && shares[0].P50Us.Median != nil {
-			us := *shares[0].P50Us.Median
-			light = append(light, model.Value{Label: name, X: us, Text: format.Time(us)})
-		}
-	}
-
-	caveat := func(rank layout.Rank, texts ...string) {
-		o.Caveats = append(o.Caveats, layout.CaveatsOf(rank, texts...)...)
-	}
-
-	limit := "p99 within " + limits.Range()
-	o.Title = "the cluster sustains " + atLeast + s.Range(rates) + " with " + limit
-	name := "Sustained with " + limit
-	if hold := seconds(s, "hold"); all[0].Saturation.ConfirmS > 0 {
-		o.Title = "the cluster sustains " + atLeast + s.Range(rates) + " for " + seconds(s, "confirm") + " with " + limit
-		name = "Sustained for " + seconds(s, "confirm")
-	} else if hold != "" {
-		caveat(layout.RankBound, "This is a burst: each rate was held for only "+hold+". To measure the sustained "+
-			"rate, set `saturation.confirm`.")
-	}
-
-	if len(sustained) == 0 {
-		o.Title = "no rate is sustained with " + limit + " in every run"
-	}
-	if len(none) > 0 {
-		caveat(layout.RankFailure, "No rate was sustained in every run with "+format.Named(none, "arm")+".")
-	}
-	if len(unstable) > 0 {
-		caveat(layout.RankBound, "The limit is not stable with "+format.Named(unstable, "arm")+". The key numbers "+
-			"are the rates below the first miss.")
-	}
-	caveat(layout.RankBound, boundCautions(s, all)...)
-
-	o.Numbers = slices.Concat([]page.Number{s.Number(name, sustained)}, bracket(s),
-		[]page.Number{s.Number("p50 latency under light load", light)})
-	o.Charts = []page.Block{curves(s, all), attempts(s, all)}
-	return o
 }
 
 // anomalies lists the attempts that were invalid, or whose outcome was not repeatable.

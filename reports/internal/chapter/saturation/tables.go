@@ -5,21 +5,17 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 func kneeTable(s *model.Study, all []search) *table.Table {
-	t := s.Table("Maximum throughput. The knee is the highest sustained rate of a run. Errors include the "+
-		"attempts beyond it.",
-		0, "p99 limit", "runs", "median knee [95% CI]", "range", "limited by", "errors")
+	t := s.Table("Maximum throughput. The knee is the highest sustained rate of a run, and its value is the geometric "+
+		"mean of the runs. Errors include the attempts beyond it.",
+		0, "p99 limit", "runs", "knee", "range", "limited by", "errors")
 	for _, x := range all {
-		knee := format.Median(x.Saturation.Knee, format.Rate)
-		if x.Saturation.LowerBound && len(x.knees) > 0 {
-			knee.Text = "≥ " + knee.Text
-		}
-
 		var bounds []string
 		for _, run := range x.Saturation.Runs {
 			bounds = append(bounds, limitOf(s, x.Arm, run).name)
@@ -32,8 +28,8 @@ func kneeTable(s *model.Study, all []search) *table.Table {
 			}
 		}
 
-		x.Row(t, format.TimeCell(x.Saturation.SLOP99Us), format.Count(len(x.Saturation.Runs)), knee,
-			format.Over(x.knees, format.Rate),
+		x.Row(t, format.TimeCell(x.Saturation.SLOP99Us), format.Count(len(x.Saturation.Runs)), lookup.Cell(x.knee),
+			format.Over(x.knee.PerRun, format.Rate),
 			table.Of(format.Listed(format.Distinct(bounds...))), format.Count(failed))
 	}
 

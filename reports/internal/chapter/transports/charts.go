@@ -5,29 +5,26 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-func roundTripBars(s *model.Study, size, inFlight int) page.Block {
+func roundTripBars(s *model.Study, at point) page.Block {
 	var panel plot.BarPanel
 	for _, a := range armsOf(s) {
-		key := analysis.Key{Name: metric.ServiceP50, At: analysis.ExchangePoint(result.ModeEcho, size, inFlight)}
-		for _, m := range analysis.Metrics(s.Result, &a.Arm) {
-			if m.Key == key {
-				panel.Bars = append(panel.Bars, plot.Bar{Label: a.Label, Value: *model.Median(m.Values), Runs: m.Values})
-			}
+		if v := at.value(s, a); v.Metric == metric.ServiceP50 {
+			panel.Bars = append(panel.Bars, lookup.Bar(a.Label, v))
 		}
 	}
 	return page.Figure{
-		Figure: plot.Bars("there-and-back", "p50 round trip of one "+format.Size(size)+" message", "µs",
+		Figure: plot.Bars("there-and-back", "p50 round trip of one "+format.Size(at.size)+" message", "µs",
 			[]plot.BarPanel{panel}),
-		Caption: "A bar is the median over runs, and a dot is one run.",
+		Caption: "A bar is the geometric mean of the runs, and a dot is one run.",
 	}
 }
 

@@ -8,14 +8,34 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// bySize returns a table with one row per message size and one column per arm.
-func bySize(s *model.Study, name, mode string, inFlight int, of statistic, text func(float64) string) *table.Table {
-	t := format.Table(name+". Values are medians over runs, with 95% confidence intervals.", 1, "size")
+// roundTripTable returns the p50 round trips. The result's table has them only for one message in flight.
+func roundTripTable(s *model.Study, inFlight int) *table.Table {
+	if inFlight == 1 {
+		return bySize(s, "p50 round trip with 1 in flight. Values are geometric means of the runs.", result.ModeEcho, 1,
+			func(a *model.Arm, at point) table.Cell { return lookup.Cell(at.value(s, a)) })
+	}
+
+	caption := fmt.Sprintf("p50 round trip with %d in flight. Values are medians over runs, with 95%% confidence "+
+		"intervals.", inFlight)
+	return bySize(s, caption, result.ModeEcho, inFlight, func(a *model.Arm, at point) table.Cell {
+		return format.Median(cellOf(a, at.mode, at.size, at.inFlight).P50Us, format.Duration)
+	})
+}
+
+func streamTable(s *model.Study) *table.Table {
+	return bySize(s, "One-way throughput. Values are geometric means of the runs.", result.ModeStream, anyWindow,
+		func(a *model.Arm, at point) table.Cell { return at.bandwidth(s, a) })
+}
+
+// bySize returns a table with one row per message size and one column per arm. It calls of for each measured point.
+func bySize(s *model.Study, caption, mode string, inFlight int, of func(*model.Arm, point) table.Cell) *table.Table {
+	t := format.Table(caption, 1, "size")
 	for _, a := range armsOf(s) {
 		t.Columns = append(t.Columns, table.Column{Name: a.Label})
 	}
@@ -25,8 +45,8 @@ func bySize(s *model.Study, name, mode string, inFlight int, of statistic, text 
 		measured := false
 		for _, a := range armsOf(s) {
 			cell := format.Missing()
-			if c := cellOf(a, mode, size, inFlight); c != nil {
-				cell = format.Median(of(c), text)
+			if cellOf(a, mode, size, inFlight) != nil {
+				cell = of(a, point{mode, size, inFlight})
 				measured = true
 			}
 			row = append(row, cell)

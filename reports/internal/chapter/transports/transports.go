@@ -9,10 +9,11 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/effects"
 	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Is reports whether the result is a transport benchmark.
@@ -28,6 +29,35 @@ type statistic func(*result.ExchangeCell) result.Median
 func roundTrip(c *result.ExchangeCell) result.Median { return c.P50Us }
 func bandwidth(c *result.ExchangeCell) result.Median { return c.BytesPerS }
 
+// point is one load level.
+type point struct {
+	mode           string
+	size, inFlight int
+}
+
+// value returns an arm's value in the result's table: the p50 round trip if one message is in flight, and otherwise the
+// messages per second.
+func (at point) value(s *model.Study, a *model.Arm) result.Value {
+	c := cellOf(a, at.mode, at.size, at.inFlight)
+	if c == nil {
+		return result.Value{}
+	}
+
+	key := analysis.Key{Name: metric.ServiceP50, At: analysis.ExchangePoint(at.mode, at.size, c.InFlight)}
+	if c.InFlight > 1 {
+		key.Name = metric.Throughput
+	}
+	return lookup.Value(s, a, key)
+}
+
+// bandwidth converts an arm's messages per second to bytes.
+func (at point) bandwidth(s *model.Study, a *model.Arm) table.Cell {
+	if v := at.value(s, a); v.Metric == metric.Throughput {
+		return table.Of(format.Bandwidth(v.Value * float64(at.size)))
+	}
+	return format.Missing()
+}
+
 // Chapter builds the report content for a transport benchmark: round trips, throughput and lane isolation.
 func Chapter(s *model.Study) (layout.Chapter, error) {
 	c := layout.Chapter{
@@ -39,49 +69,35 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	}
 	c.Caveats = layout.Sentences(layout.RankUnfair, bias(s)...)
 
-	medians := func(mode string, size, inFlight int, of statistic, format func(float64) string) model.Values {
-		return s.Values(func(a *model.Arm) *float64 {
-			if cell := cellOf(a, mode, size, inFlight); cell != nil {
-				return of(cell).Median
-			}
-			return nil
-		}, format)
-	}
-
-	trips := keysOf(s, metric.ServiceP50, result.ModeEcho, 1)
-	rates := keysOf(s, metric.Throughput, result.ModeStream, anyWindow)
-	c.Metrics = slices.Concat(across(trips), across(rates))
+	var trip, stream point
 	if sizes := sizesOf(s, result.ModeEcho); len(sizes) > 0 {
-		size := nearest(sizes, 256)
-		n := flightsOf(s, result.ModeEcho)[0]
-		values := medians(result.ModeEcho, size, n, roundTrip, format.Time)
-		if len(values) > 0 {
-			c.Title = "a round trip of " + format.Size(size) + " takes " + s.Range(values)
-		}
-		if len(values) > 0 && n > 1 {
-			c.Title += fmt.Sprintf(" with %d in flight", n)
-		}
-
-		c.Numbers = []page.Number{s.Number("p50 round trip, "+format.Size(size), values)}
-		c.Charts = []page.Block{roundTripBars(s, size, n)}
-		for _, n := range slices.Compact([]int{n, busyFlight(s)}) {
-			c.Tables = append(c.Tables, bySize(s, fmt.Sprintf("p50 round trip with %d in flight", n), result.ModeEcho, n,
-				roundTrip, format.Duration))
+		trip = point{result.ModeEcho, nearest(sizes, 256), flightsOf(s, result.ModeEcho)[0]}
+		c.Charts = []page.Block{roundTripBars(s, trip)}
+		for _, n := range slices.Compact([]int{trip.inFlight, busyFlight(s)}) {
+			c.Tables = append(c.Tables, roundTripTable(s, n))
 		}
 	}
-
 	if sizes := sizesOf(s, result.ModeStream); len(sizes) > 0 {
-		size := nearest(sizes, 128<<10)
-		c.Numbers = append(c.Numbers, s.Number("One-way throughput, "+format.Size(size)+" messages",
-			medians(result.ModeStream, size, anyWindow, bandwidth, format.Bandwidth)))
-		c.Tables = append(c.Tables, bySize(s, "One-way throughput", result.ModeStream, anyWindow, bandwidth,
-			format.Bandwidth))
+		stream = point{result.ModeStream, nearest(sizes, 128<<10), anyWindow}
+		c.Tables = append(c.Tables, streamTable(s))
+	}
+
+	for _, at := range []point{trip, stream, {result.ModeEcho, trip.size, busyFlight(s)}} {
+		for _, a := range armsOf(s) {
+			if v := at.value(s, a); v.Value > 0 && !slices.Contains(c.Metrics, analysis.KeyOf(v)) {
+				c.Metrics = append(c.Metrics, analysis.KeyOf(v))
+			}
+		}
+	}
+	if len(s.Arms) == 1 {
+		describeArm(s, &c, trip, stream)
 	}
 
 	addHeartbeats(s, &c)
-	c.Charts = append(c.Charts, effects.Of(s, c.Metrics).ByLoad(trips, rates), heartbeatFigure(s), throughputFigure(s))
+	c.Charts = append(c.Charts, heartbeatFigure(s))
+	bySizes := []page.Block{roundTripFigure(s), throughputFigure(s), cpuFigure(s)}
 	c.Sections = []page.Section{
-		{ID: "costs", Title: "Cost per message", Blocks: append([]page.Block{roundTripFigure(s), cpuFigure(s)}, costs(s)...)},
+		{ID: "costs", Title: "Cost per message", Blocks: append(bySizes, costs(s)...)},
 		{ID: "connections", Title: "Connections", Blocks: layout.Tables(connectTable(s), settingsTable(s))},
 	}
 	return c, nil
@@ -97,23 +113,21 @@ func busyFlight(s *model.Study) (busy int) {
 	return busy
 }
 
-// keysOf returns the key of the named metric for each message size in a mode.
-func keysOf(s *model.Study, name, mode string, inFlight int) (keys []analysis.Key) {
-	for _, size := range sizesOf(s, mode) {
-		if c := cellOf(armsOf(s)[0], mode, size, inFlight); c != nil {
-			keys = append(keys, analysis.Key{Name: name, At: analysis.ExchangePoint(mode, size, c.InFlight)})
-		}
+// describeArm sets the title and the key numbers of a single arm.
+func describeArm(s *model.Study, c *layout.Chapter, trip, stream point) {
+	size := format.Size(trip.size)
+	switch v := trip.value(s, s.Arms[0]); v.Metric {
+	case metric.ServiceP50:
+		c.Title = "a round trip of " + size + " takes " + format.Value(v)
+		c.Numbers = []page.Number{lookup.Number("p50 round trip, "+size, v)}
+	case metric.Throughput:
+		c.Title = fmt.Sprintf("with %d in flight, round trips of %s reach %s", trip.inFlight, size, format.Value(v))
 	}
-	return keys
-}
 
-// across returns the key that aggregates a metric over all load levels. It returns keys unchanged if there are fewer
-// than two.
-func across(keys []analysis.Key) []analysis.Key {
-	if len(keys) < 2 {
-		return keys
+	if cell := stream.bandwidth(s, s.Arms[0]); !cell.Blank {
+		name := "One-way throughput, " + format.Size(stream.size) + " messages"
+		c.Numbers = append(c.Numbers, page.Number{Name: name, Value: "*" + cell.Text + "*"})
 	}
-	return []analysis.Key{{Name: keys[0].Name, At: analysis.AllPoints}}
 }
 
 // addHeartbeats adds each arm's maximum heartbeat latency under a saturated lane, and states whether it met the limit.
@@ -130,7 +144,7 @@ func addHeartbeats(s *model.Study, c *layout.Chapter) {
 			}
 		}
 		return worst
-	}, format.Time)
+	}, format.Duration)
 
 	c.Tables = append(c.Tables, heartbeatTable(s))
 	c.Numbers = append(c.Numbers, s.Number("Slowest heartbeat under a saturated lane", slowest))

@@ -67,18 +67,19 @@ func sampledLine(a *model.Arm, l *model.Latencies) plot.SpectrumArm {
 	}
 }
 
-// steadyLine returns the distribution that the tables summarize. The recorded operations stand in for it only if the
-// result lacks it, and they cover the same time.
+// steadyLine returns the distribution over all of the measured time, on which the result's table rests too. The
+// recorded operations stand in for it if the result lacks it.
 func (x *spectrum) steadyLine(a *model.Arm) plot.SpectrumArm {
 	line := sampledLine(a, &x.seen[a].faultFree)
-	st := a.Steady
+	whole := a.Whole()
+	st := whole.Steady
 	if st == nil {
 		return line
 	}
 
-	line.Runs = runBand(a.QuotableRuns())
+	line.Runs = runBand(whole.SteadyRuns)
 	response, complete := x.Curve(a, "response", st.ResponseUs)
-	if !complete && (!a.OmitsTime() || line.N == 0) {
+	if !complete && line.N > 0 {
 		return line
 	}
 
@@ -154,7 +155,8 @@ func (x *spectrum) fromIntervals() error {
 func (x *spectrum) figure() page.Block {
 	return page.Figure{
 		Figure: plot.Spectrum("percentiles", x.panels()),
-		Caption: "Response time by percentile, all runs pooled; each panel has its own scale. With several runs, the band " +
-			"is their range. A line ends where its sample is too small, or where it reaches the operations without a response.",
+		Caption: "Response time by percentile. A line pools the operations of all runs, so it can differ from their " +
+			"geometric mean, and the band is their range. A line ends where its sample is too small, or where it reaches " +
+			"the operations without a response. Each panel has its own scale.",
 	}
 }

@@ -25,22 +25,15 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	}
 
 	o := f.Opening()
-	if o.Title == "" {
-		o = steady.Opening(s)
-		o.Charts = append(o.Charts, operations.figure(), steady.MaximumTimeline(s))
-	} else {
-		if finding := steady.Finding(s); finding != "" {
-			o.Lead = append(o.Lead, format.Titled(s.SteadyPeriod())+", "+finding+".")
-		}
-		name := "p99"
-		of := model.P99
-		if len(s.Latencies(of)) == 0 { // the runs are too short for a p99
-			name = "p50"
-			of = model.P50
-		}
-		o.Numbers = append(o.Numbers, s.Number(name+" "+s.SteadyPeriod(), s.Latencies(of)))
-		o.Caveats = append(o.Caveats, layout.CaveatsOf(layout.RankTail, steady.Unsteady(s)...)...)
-		o.Charts = append(slices.Insert(o.Charts, min(1, len(o.Charts)), steady.MaximumTimeline(s)), operations.figure())
+	if len(s.Arms) == 1 {
+		addSteadyState(s, &o)
+	}
+	o.Caveats = append(o.Caveats, layout.CaveatsOf(layout.RankTail, steady.Unsteady(s)...)...)
+
+	if len(o.Charts) == 0 {
+		o.Charts = []page.Block{operations.figure(), steady.MaximumTimeline(s)}
+	} else { // selecting a trial in the first chart zooms the timeline
+		o.Charts = append(slices.Insert(o.Charts, 1, steady.MaximumTimeline(s)), operations.figure())
 	}
 
 	details, err := steady.Section(s)
@@ -53,4 +46,26 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		Sections: []page.Section{f.Section(), details, stages.Section(s)},
 		Method:   append(steady.Method(), f.Method()...),
 	}, err
+}
+
+// addSteadyState adds the steady state of a single arm to the opening of its faults, which may be empty.
+func addSteadyState(s *model.Study, o *layout.Opening) {
+	finding := steady.Finding(s, s.Arms[0])
+	numbers := steady.Numbers(s, s.Arms[0])
+	if o.Title == "" {
+		o.Title = finding
+		o.Numbers = numbers
+		return
+	}
+
+	if finding != "" {
+		o.Lead = append(o.Lead, format.Titled(s.SteadyPeriod())+", "+finding+".")
+	}
+	for _, n := range slices.Backward(numbers) { // the p99, unless the runs are too short for it
+		if n.Value != "" {
+			n.Name += " " + s.SteadyPeriod()
+			o.Numbers = append(o.Numbers, n)
+			return
+		}
+	}
 }
