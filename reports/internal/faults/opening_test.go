@@ -15,18 +15,19 @@ type outages map[string][]float64
 
 // newTrials returns trials for up to two arms (tcp and quic). Failure detection takes 90% of each outage.
 func newTrials(arms ...outages) *Trials {
-	s := &model.Study{Result: &result.Result{}, Kinds: []string{faultkind.LeaderKill, faultkind.FollowerSlow, "meteor"}}
+	r := &result.Result{}
 	for i, byKind := range arms {
-		a := &model.Arm{Label: []string{"tcp", "quic"}[i], Trials: map[string][]result.Trial{}}
+		arm := result.Arm{Name: []string{"transport=tcp", "transport=quic"}[i]}
 		for kind, outagesMs := range byKind {
+			arm.Faults = append(arm.Faults, result.FaultSummary{Kind: kind})
 			for trialIndex, ms := range outagesMs {
-				a.Trials[kind] = append(a.Trials[kind],
-					result.Trial{Kind: kind, Trial: trialIndex + 1, OutageMs: ms, DetectUs: int64(900 * ms)})
+				r.Trials = append(r.Trials,
+					result.Trial{Arm: arm.Name, Kind: kind, Trial: trialIndex + 1, OutageMs: ms, DetectUs: int64(900 * ms)})
 			}
 		}
-		s.Arms = append(s.Arms, a)
+		r.Summary.Arms = append(r.Summary.Arms, arm)
 	}
-	return &Trials{Study: s}
+	return &Trials{Study: model.New(r)}
 }
 
 // outagesWithMedian returns six outages whose median is ms.
@@ -34,21 +35,18 @@ func outagesWithMedian(ms float64) []float64 {
 	return []float64{ms - 3, ms - 2, ms, ms, ms + 2, ms + 3}
 }
 
-// Every number in a title is the median of one arm, and the title mentions only faults that were injected. "meteor"
+// Only a single arm has a title. It quotes the result's table, and mentions only faults that were injected. "meteor"
 // stands for a fault kind that the report does not know.
-func TestTitleStatesMedianOutageOfEachArm(t *testing.T) {
-	const kill, slow, killPrefix = faultkind.LeaderKill, faultkind.FollowerSlow,
-		"kill the leader, and the median outage is "
+func TestTitleStatesOutageOfASingleArm(t *testing.T) {
+	const kill, slow = faultkind.LeaderKill, faultkind.FollowerSlow
 	for want, arms := range map[string][]outages{
-		killPrefix + "206 ms":                           {{kill: outagesWithMedian(206)}},
-		killPrefix + "60 to 217 ms":                     {{kill: outagesWithMedian(217)}, {kill: outagesWithMedian(60)}},
-		killPrefix + "217 ms (TCP)":                     {{kill: outagesWithMedian(217)}, {}},
-		killPrefix + "190 ms to 2.1 s (n = 1)":          {{kill: {180, 200}}, {kill: {2100}}},
-		"inject meteor, and the median outage is 20 ms": {{"meteor": outagesWithMedian(20)}},
-		"": {{}},
-		"the median outage is 9.0 to 206 ms across 2 fault types": {{
+		"kill the leader, and the outage is 206 ms":         {{kill: outagesWithMedian(206)}},
+		"kill the leader, and the outage is 200 ms (n = 3)": {{kill: {100, 100, 800}}},
+		"inject meteor, and the outage is 200 ms":           {{"meteor": outagesWithMedian(200)}},
+		"": {{kill: outagesWithMedian(217)}, {kill: outagesWithMedian(60)}},
+		"across 2 fault types, the outage is 150 ms (follower-slow) to 206 ms (leader-kill)": {{
 			kill: outagesWithMedian(206),
-			slow: outagesWithMedian(9),
+			slow: outagesWithMedian(150),
 		}},
 	} {
 		if got := newTrials(arms...).Opening().Title; got != want {
@@ -86,5 +84,17 @@ func TestMedianTrialBelongsToSlowerArm(t *testing.T) {
 	if w := s.watching[i]; w.n != 6 || w.arm.Label != "tcp" || w.trial.OutageMs != 217 {
 		t.Errorf("got trial %d of arm %s with %d trials, want the median trial of arm tcp with 6 trials", w.trial.Trial,
 			w.arm.Label, w.n)
+	}
+}
+
+func TestEachTrialHasItsRecoveryTime(t *testing.T) {
+	s := newTrials(outages{faultkind.LeaderKill: {100, 200}})
+	trials := s.Arms[0].Trials[faultkind.LeaderKill]
+	trials[0].RecoverUs = 345_000
+	trials[1].RecoverUs = -1
+
+	got := s.trialsTable(faultkind.LeaderKill).Markdown()
+	if !strings.Contains(got, "345 ms") || !strings.Contains(got, "not recovered") {
+		t.Errorf("got %q, want one trial that recovered after 345 ms, and one that did not", got)
 	}
 }

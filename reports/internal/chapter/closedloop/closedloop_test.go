@@ -61,8 +61,8 @@ func TestSlowOutliersQualifyTheThroughputOfAClosedLoop(t *testing.T) {
 		}
 		d := reporttest.Render(t, reporttest.Write(t, m.Write)).Document
 		cautioned := strings.Contains(strings.Join(d.Cautions, " "), "A minority of slow operations")
-		if cautioned != want || strings.Contains(d.Title, "outliers limit") != want {
-			t.Errorf("mean %g times the median: got the title %q and the cautions %q", meanPerMedian, d.Title, d.Cautions)
+		if cautioned != want {
+			t.Errorf("mean %g times the median: got the cautions %q", meanPerMedian, d.Cautions)
 		}
 	}
 }
@@ -86,63 +86,26 @@ func TestSlowOutliersAreJudgedForEachArm(t *testing.T) {
 	reporttest.Contains(t, cautions, "A minority of slow operations", " 0 with 32 clients", " 1 with 32 clients", "!0.5")
 }
 
-// The arms differ only at a load that is not the headline's. That ratio belongs in the tables.
-func TestTitleQuotesOnlyTheLoadOfItsNumbers(t *testing.T) {
-	for _, slowdown := range []float64{1.3, 3} {
-		m := reporttest.Matrix{
-			Axes: []string{"transport=tls,quic"},
-			Runs: 5,
-			Edit: func(a *result.Arm) {
-				a.Config["capacity"] = map[string]any{"clients": []any{4, 32}}
-				for i, run := range a.ClosedRuns {
-					low := run[0]
-					low.Proposers = 4
-					low.PerS /= 4
-					if a.Name == "transport=quic" {
-						low.PerS /= slowdown
-					}
-					run[0].PerS *= 1 + float64(i)/2
-					a.ClosedRuns[i] = []result.ClosedPoint{low, run[0]}
-				}
-			},
-		}
-
-		r := reporttest.Render(t, reporttest.Write(t, m.Write))
-		reporttest.Contains(t, r.Document.Title, "32 clients")
-		reporttest.Contains(t, r.Document.Title+r.Document.Lead, "significant difference in throughput between TLS",
-			"!lowers throughput by", "!lowers throughput 3")
-		reporttest.Contains(t, r.Answer, "!in throughput (4 clients")
-		reporttest.Contains(t, reporttest.Read(t, r.Markdown), "throughput (4 clients, 128 B)", "worse")
-	}
-}
-
 // With disconnect hints, followers start an election as soon as the leader's connection closes. Hints shorten outages
 // but are off by default, so the report labels every outage measured with hints. The row without hints comes first.
 func TestLibraryComparisonLabelsHints(t *testing.T) {
 	need.FullSuite(t)
-	for _, test := range []struct {
-		options        resulttest.ClosedOptions
-		want, unwanted string
-	}{
-		{resulttest.ClosedOptions{}, "ms** (raftmark) to", " with hints"},
-		{resulttest.ClosedOptions{Hints: true}, "**6.9 ms** (raftmark with hints) to", "ms** (raftmark) to **4"},
-		{resulttest.ClosedOptions{Hints: true, Default: true}, "**6.9 ms** (raftmark with hints)", "ops/s and raftmark"},
-	} {
-		rendered := reporttest.Render(t, writeResult(t, test.options))
+	for _, options := range []resulttest.ClosedOptions{{}, {Hints: true}, {Hints: true, Default: true}} {
+		rendered := reporttest.Render(t, writeResult(t, options))
 		text := reporttest.Read(t, rendered.Markdown)
-		if !strings.Contains(text, test.want) || strings.Contains(text, test.unwanted) {
-			t.Errorf("%+v: want %q and not %q in the report", test.options, test.want, test.unwanted)
+		if labeled := strings.Contains(text, "raftmark with hints"); labeled != options.Hints {
+			t.Errorf("%+v: the report has an arm with hints = %v", options, labeled)
 		}
-		if mentioned := strings.Contains(text, "off by default"); mentioned != test.options.Hints {
+		if mentioned := strings.Contains(text, "off by default"); mentioned != options.Hints {
 			t.Errorf("%+v: the report says that hints are off by default = %v, want true only if hints were measured",
-				test.options, mentioned)
+				options, mentioned)
 		}
 		defaultRow := strings.Index(rendered.Headline, "\nraftmark  ")
 		hintsRow := strings.Index(rendered.Headline, "\nraftmark "+
 			"with hints ")
-		if (hintsRow >= 0) != test.options.Hints || (test.options.Default && (defaultRow < 0 || defaultRow > hintsRow)) {
+		if (hintsRow >= 0) != options.Hints || (options.Default && (defaultRow < 0 || defaultRow > hintsRow)) {
 			t.Errorf("%+v: want a row with hints only if hints were measured, and after the row without hints; got:\n%s",
-				test.options, rendered.Headline)
+				options, rendered.Headline)
 		}
 	}
 }
@@ -151,13 +114,12 @@ func TestLibraryComparisonLabelsHints(t *testing.T) {
 // saying that disconnect hints were enabled.
 func TestReportComparesRaftmarkWithEverySystem(t *testing.T) {
 	text := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{Hints: true})).Markdown)
-	reporttest.Contains(t, text, "system raftmark → etcd-raft", "system raftmark → hashicorp-raft",
-		"raftmark → etcd-raft (raftmark with hints)", "throughput across all loads", "Safety: not checked")
+	reporttest.Contains(t, text, "| etcd-raft", "| hashicorp-raft", "| raftmark with hints", "Safety: not checked")
 }
 
-// The index page of a results site quotes a report's title and verdict without the rest of the report, so both must
-// state the conditions of the measurement.
-func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
+// The index page of a results site quotes a report's verdict without the rest of the report, so it must state
+// the conditions of the measurement.
+func TestVerdictStatesMeasurementConditions(t *testing.T) {
 	const (
 		inProcessCaveat   = "stopped in-process, which is not a crash"
 		hintsOffByDefault = "off by default. The other libraries have no such setting."
@@ -177,7 +139,6 @@ func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 		{resulttest.ClosedOptions{Hints: true, Default: true}, map[string]bool{hintsOffByDefault: true, noDefaultArm: false}},
 	} {
 		rendered := reporttest.Render(t, writeResult(t, test.options))
-		d := rendered.Document
 		for phrase, want := range test.mentioned {
 			for _, words := range [][]string{strings.Fields(rendered.Headline), rendered.Document.Verdict} {
 				text := strings.Join(words, " ")
@@ -185,9 +146,6 @@ func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 					t.Errorf("%+v: want contains(%q) = %v for the text %q", test.options, phrase, want, text)
 				}
 			}
-		}
-		if !strings.Contains(d.Title, "times the best other system across 10 loads") {
-			t.Errorf("%+v: the title %q lacks the range of ratios across 10 loads", test.options, d.Title)
 		}
 	}
 }

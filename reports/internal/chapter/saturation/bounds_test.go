@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
@@ -53,6 +54,20 @@ func TestTableOfADescentKeepsTheLastMissAndTheWindow(t *testing.T) {
 	for i, want := range []bool{true, false, false, false, true, false} {
 		if got := fellFurther(rows[i:]); got != want {
 			t.Errorf("row %d: got omitted = %t, want %t", i, got, want)
+		}
+	}
+}
+
+func TestTitleDoesNotCallAnUnstableKneeSustained(t *testing.T) {
+	arm := &model.Arm{Arm: result.Arm{Saturation: &result.Saturation{SLOP99Us: 50_000}}}
+	s := &model.Study{Result: &result.Result{}}
+	for failed, want := range map[float64]string{
+		0:    "the cluster sustains 5,000/s with p99 within 50 ms",
+		4000: "the cluster reaches 5,000/s with p99 within 50 ms, but also missed that limit at 4,000/s",
+	} {
+		x := search{Arm: arm, knee: result.Value{Value: 5000, Unit: metric.PerSecond}, failed: failed}
+		if got := opening(s, x).Title; got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

@@ -33,14 +33,10 @@ func TestTransportReportGolden(t *testing.T) {
 	t.Run("accessible", func(t *testing.T) { reporttest.Accessible(t, html) })
 }
 
-// QUIC is compared with TLS, the other encrypted transport, both across all loads and at each message size.
-func TestQUICIsComparedWithTLS(t *testing.T) {
+func TestCautionsNameWhatFavorsTCP(t *testing.T) {
 	dir := writeResult(t, resulttest.ExchangeOptions{})
 	d := reporttest.Render(t, dir).Document
-	reporttest.Contains(t, d.Lead, "Switching from TLS to QUIC raises p50 latency across all loads", "!inconclusive")
 	reporttest.Contains(t, strings.Join(d.Cautions, " "), "TCP is not encrypted", "Loopback favors TCP")
-	reporttest.Contains(t, reporttest.Read(t, dir, "report", "figures", "ratio-by-load.csv"),
-		"echo, 1 KiB", "stream, 1 KiB")
 }
 
 // If heartbeat latency exceeds its limit, the findings and the table row say so. The result stays valid.

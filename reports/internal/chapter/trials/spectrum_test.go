@@ -34,7 +34,7 @@ func TestRunToRunRangeSpansFastestToSlowestRun(t *testing.T) {
 	}
 }
 
-// The recorded operations include disturbed time, and are a sample. The curve must be that of the tables instead.
+// The recorded operations are a sample. The curve must be that of all operations, if the result has it.
 func TestCurveAgreesWithTheTables(t *testing.T) {
 	quoted := hdrhistogram.New(1, 1e9, 3)
 	for i := range int64(20_000) {
@@ -45,45 +45,38 @@ func TestCurveAgreesWithTheTables(t *testing.T) {
 
 	q := result.Quantiles(stats.OrderOfHistogram(quoted))
 
-	for name, c := range map[string]struct {
-		disturbedS float64
-		exported   bool
-		pointsMin  int
-	}{
-		"disturbed":                      {1, true, 40},
-		"undisturbed, with a sample":     {0, true, 40},
-		"disturbed, without the exports": {1, false, 6},
-	} {
-		t.Run(name, func(t *testing.T) {
-			r := &result.Result{Dir: t.TempDir()}
-			r.Summary.Arms = []result.Arm{{
-				Name:   "transport=quic,nodes=5",
-				Steady: &result.Steady{DurationS: 10, DisturbedS: c.disturbedS, ResponseUs: q},
-			}}
-			if c.exported {
-				w, err := result.Create(r.Dir)
-				if err == nil {
-					err = errors.Join(w.WritePercentiles("response-transport-quic_nodes-5", quoted), w.Close())
-				}
-				if err != nil {
-					t.Fatal(err)
-				}
-			}
+	r := &result.Result{Dir: t.TempDir()}
+	r.Summary.Arms = []result.Arm{{Name: "transport=quic,nodes=5", Steady: &result.Steady{DurationS: 10, ResponseUs: q}}}
+	w, err := result.Create(r.Dir)
+	if err == nil {
+		err = errors.Join(w.WritePercentiles("response-transport-quic_nodes-5", quoted), w.Close())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 
-			x := newSpectrum(model.New(r))
-			for range 1000 {
-				x.seen[x.Arms[0]].faultFree.Add(&result.OpRow{SampledOneIn: 1, Outcome: "ok"}, 12_500)
-			}
+	const sampledUs = 12_500
+	curve := func() []plot.Percentile {
+		x := newSpectrum(model.New(r))
+		for range 1000 {
+			x.seen[x.Arms[0]].faultFree.Add(&result.OpRow{SampledOneIn: 1, Outcome: "ok"}, sampledUs)
+		}
+		return x.panels()[0].Arms[0].Response
+	}
 
-			line := x.panels()[0].Arms[0].Response
-			ascending := slices.IsSortedFunc(line, func(a, b plot.Percentile) int { return cmp.Compare(a.Us, b.Us) })
-			if len(line) < c.pointsMin || !ascending || line[len(line)-1].Us > *q.Max {
-				t.Errorf("got %v, want at least %d ascending points up to %v", line, c.pointsMin, *q.Max)
-			}
-			if p99 := (plot.Percentile{Q: .99, Us: *q.P99}); !slices.Contains(line, p99) {
-				t.Errorf("got %v, want a line through %v", line, p99)
-			}
-		})
+	line := curve()
+	ascending := slices.IsSortedFunc(line, func(a, b plot.Percentile) int { return cmp.Compare(a.Us, b.Us) })
+	if len(line) < 40 || !ascending || line[len(line)-1].Us > *q.Max {
+		t.Errorf("got %v, want at least 40 ascending points up to %v", line, *q.Max)
+	}
+	if p99 := (plot.Percentile{Q: .99, Us: *q.P99}); !slices.Contains(line, p99) {
+		t.Errorf("got %v, want a line through %v", line, p99)
+	}
+
+	// The export omits disturbed time, which the result's table includes. Only the recorded operations cover it.
+	r.Summary.Arms[0].Steady.Whole = &result.RunLatencies{ResponseUs: result.Quantiles{N: 21_000, Max: new(13_000.0)}}
+	if line := curve(); line[0].Us != sampledUs {
+		t.Errorf("with disturbed time: got %v, want the recorded operations", line)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 var update = flag.Bool("update", false, "rewrite the golden files")
 
 // The title states the injected fsync delay, and the report notes that the calibrated fsync time excludes that delay.
-// The key numbers pool the runs, and a caution gives their range.
+// The key numbers are geometric means of the runs, and a caution gives their range.
 func TestSlowDiskReportWithoutFaultTrials(t *testing.T) {
 	t.Parallel()
 	o := reporttest.Small()
@@ -27,8 +27,8 @@ func TestSlowDiskReportWithoutFaultTrials(t *testing.T) {
 		}
 	}
 	r := reporttest.Render(t, reporttest.WriteTrials(t, o))
-	reporttest.Contains(t, r.Headline, "With a 40 ms disk sync delay, p50 latency is 50 ms and p99 is 410 ms at 100 ops/s",
-		"p99 latency: 410 ms", "80 to 900 ms")
+	reporttest.Contains(t, r.Document.Title, "With a 40 ms disk sync delay, p50 latency is 50.0 ms and p99 is 186 ms")
+	reporttest.Contains(t, r.Headline, "p99 latency: 186 ms", "80 to 900 ms", "!410 ms")
 	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "410 ms", "raw fsync of 512 B, without the injected delay",
 		"!| fsync of 512 B", "!outage is")
 }
