@@ -41,10 +41,10 @@ func TestTrialWithoutFailoverIsReportedAsLowerBound(t *testing.T) {
 
 	rendered := reporttest.Render(t, dir)
 	for name, text := range map[string]string{
-		"console": rendered.Headline,
-		"title":   rendered.Document.Title,
-		"verdict": strings.Join(rendered.Document.Verdict, " "),
-		"report":  reporttest.Read(t, rendered.Markdown),
+		"console":  rendered.Headline,
+		"cautions": strings.Join(rendered.Document.Cautions, " "),
+		"verdict":  strings.Join(rendered.Document.Verdict, " "),
+		"report":   reporttest.Read(t, rendered.Markdown),
 	} {
 		if !strings.Contains(text, "no failover within 7 s") || strings.Contains(text, "7.77 s") {
 			t.Errorf("%s: want \"no failover within 7 s\" instead of the stored outage, got\n%s", name, text)

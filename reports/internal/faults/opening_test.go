@@ -98,3 +98,12 @@ func TestEachTrialHasItsRecoveryTime(t *testing.T) {
 		t.Errorf("got %q, want one trial that recovered after 345 ms, and one that did not", got)
 	}
 }
+
+func TestTitleOfASingleArmSaysThatThereWasNoFailover(t *testing.T) {
+	s := newTrials(outages{faultkind.LeaderKill: {200, 7770}})
+	s.Result.Trials[1].NoFailoverMs = 7000
+	s.Study = model.New(s.Result)
+	if got := s.Opening().Title; !strings.Contains(got, "no failover within 7 s") {
+		t.Errorf("got %q, want the time for which the benchmark waited", got)
+	}
+}

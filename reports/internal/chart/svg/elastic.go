@@ -265,6 +265,29 @@ func (e *Elastic) thin() {
 	}
 }
 
+// phoneWidth is the width of the narrowest container that must show every label in full.
+const phoneWidth = vg.Length(280)
+
+// keepInside returns the style attribute for a word that would stick out of a narrow container, or "". The style moves
+// the word back in, and shrinks it if it is wider than the container.
+func (e *Elastic) keepInside(w elasticWord) string {
+	// In a container of width c, the word starts at share*c + offset.
+	within := min(max(w.at.at, e.Left), e.Right)
+	share := (within - e.Left) / (e.Right - e.Left)
+	margins := e.Left + e.width - e.Right
+	offset := e.Left - share*margins + w.at.at - within + vg.Length(w.at.how)*w.width
+	if start := share*phoneWidth + offset; start > -1 && start+w.width < phoneWidth+1 {
+		return ""
+	}
+
+	style := fmt.Sprintf("translate:clamp(%.1fcqw + %.0fpx,0px,%.1fcqw + %.0fpx)", -100*share, -offset, 100*(1-share),
+		-offset-w.width)
+	if w.width > phoneWidth && w.at.how == draw.XLeft {
+		style += fmt.Sprintf(";font-size:min(%.1fpx,%.2fcqw)", w.font.Size, 100*w.font.Size/w.width)
+	}
+	return " style=\"" + style + "\""
+}
+
 // Element returns the panel as an svg element.
 func (e *Elastic) Element() string {
 	e.thin()
@@ -290,7 +313,7 @@ func (e *Elastic) Element() string {
 		if w.font.Weight > 0 {
 			attributes += " font-weight=\"bold\""
 		}
-		fmt.Fprintf(&b, "<text %s>%s</text>\n", attributes, html.EscapeString(w.text))
+		fmt.Fprintf(&b, "<text %s%s>%s</text>\n", attributes, e.keepInside(w), html.EscapeString(w.text))
 	}
 
 	b.WriteString("</svg>\n")
