@@ -63,6 +63,17 @@ func (o *Overview) Finish() (_ Rendered, err error) {
 	return r, err
 }
 
+// Tables returns the table of each part that has a result and a report, by the name of the part.
+func (o *Overview) Tables() map[string]*result.Table {
+	tables := map[string]*result.Table{}
+	for name, p := range o.parts {
+		if p.Study != nil {
+			tables[name] = p.Results
+		}
+	}
+	return tables
+}
+
 // listed returns all parts of the index. Those without a report are pending.
 func (o *Overview) listed(x index.Index) (parts []overview.Part) {
 	for _, name := range x.Listed() {
@@ -96,7 +107,7 @@ func openPart(dir string, x index.Index, name string) (p overview.Part, path str
 	p.Name = name
 	relative := x.Find(dir, name)
 	if relative == "" {
-		p.Missing = "The part did not run, or its directory `" + x.Parts[name] + "` is missing."
+		p.Missing = "The scenario did not run, or its directory `" + x.Parts[name] + "` is missing."
 		return p, ""
 	}
 

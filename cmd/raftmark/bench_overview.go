@@ -46,14 +46,14 @@ func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outc
                                         of the sustained rate
 
 With several values of one axis, or several systems, the page compares them instead of the transports. They are
-measured in turns, and the page begins with what is better and what is worse.
+measured in turns, and the page begins with a table of their values and ratios.
 
 The flags are those of raftmark bench. Each applies to the parts in which it has an effect, and latency and capacity
 share --budget. A part that cannot apply is left out, and the page says why.
 
 Each part is an ordinary result with its own report. A scenario file replaces the part that has its name. If a part is
 invalid or fails, the page says so, and the other parts still run. If a part cannot start on its hosts, the overview
-ends. On a busy host, numbers come from the undisturbed time, or are given as bounds.
+ends. On a busy host, a further row gives the undisturbed time if it differs, or a value is marked as a bound.
 
 The exit code is the most severe one of the parts; see raftmark bench --help. A cluster that does not keep up or
 recover in failover-loaded is a result, not an error.`,
@@ -132,21 +132,13 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	if o.dryRun {
 		cmd.Printf("%s: %s, expected duration %s%s, page in %s\n", overview.Name, format.Plural(len(parts), "part"),
 			planned.Round(time.Second), plusPreload(scenarios...), dir)
+		return o.printParts(cmd, parts)
 	}
 
 	for _, p := range parts {
-		if o.dryRun {
-			err = p.flags.printDryRun(cmd, []scenario.Scenario{p.Scenario})
-		} else {
-			err = startError(cmd, p.flags.preflight(cmd, []scenario.Scenario{p.Scenario}))
+		if err := p.flags.preflight(cmd, []scenario.Scenario{p.Scenario}); err != nil {
+			return startError(cmd, err)
 		}
-		if err != nil {
-			return err
-		}
-	}
-
-	if o.dryRun {
-		return nil
 	}
 
 	dir, release, err := claimOutput(o.out, overview.Name)

@@ -2,13 +2,57 @@ package main
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/reports"
+	"github.com/raftmark/raftmark/reports/format"
 )
+
+// printParts prints the dry run of each part. The parts share their hosts, whose table follows them.
+func (o *overviewCommand) printParts(cmd *cobra.Command, parts []*overviewPart) error {
+	for _, p := range parts {
+		var err error
+		if o.sizes.remote != nil && scenario.Remote(p.Scenario) {
+			err = p.printWithoutHosts(cmd)
+		} else {
+			err = p.flags.printDryRun(cmd, []scenario.Scenario{p.Scenario})
+		}
+		if err != nil {
+			return err
+		}
+	}
+
+	if o.sizes.remote != nil {
+		printHosts(cmd, o.sizes.remote)
+	}
+	return nil
+}
+
+// printWithoutHosts prints the dry run of a part whose hosts are already checked.
+func (p *overviewPart) printWithoutHosts(cmd *cobra.Command) error {
+	arms, err := scenario.Arms(p.Scenario)
+	if err != nil {
+		return exit.Usage(err)
+	}
+
+	options := p.flags.options(p.Scenario)
+	cmd.Printf("%s: %s of %s, expected duration %s%s, results in %s\n", p.Name, format.Plural(p.Runs, "run"),
+		format.Plural(len(arms), "arm"), p.Planned().Round(time.Second), plusPreload(p.Scenario), options.Dir)
+	for _, arm := range arms {
+		cmd.Printf("  %s\n", arm.Name)
+	}
+
+	if _, err := bench.CheckSystems(cmd.Context(), options); err != nil {
+		return exit.Error{Code: exit.RunError, Err: err}
+	}
+	return nil
+}
 
 // addToPage updates the page after part i, and prints the part's answer. No measurement runs at that time. A failure is
 // only a warning, because the final page is rendered anyway.

@@ -18,6 +18,7 @@ import (
 // calibrated it.
 type overviewSizes struct {
 	host    sequence.Host
+	remote  *bench.HostsFound // nil if the nodes are local
 	given   func(key string) bool
 	unsized map[string]scenario.Scenario // the built-in parts
 	index   *overview.Index              // receives the choices
@@ -40,6 +41,7 @@ func (o *overviewCommand) sizeForNetwork(cmd *cobra.Command, parts []*overviewPa
 		if err != nil {
 			return err
 		}
+		z.remote = &found
 		z.host.RoundTrip = sequence.RoundTrip(found)
 	}
 

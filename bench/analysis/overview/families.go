@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result/metric"
 )
 
-// OtherLatenciesMax is the maximum number of metrics of the part latency, besides the commit p50, whose ratios the
-// overview's page shows.
+// OtherLatenciesMax is the number of metrics of the part latency, besides the commit p50, for which the other family
+// allows. The overview's page shows no more.
 const OtherLatenciesMax = 4
 
 // Families chooses the families of an overview's ratios from the names of the arms of each part, and returns each

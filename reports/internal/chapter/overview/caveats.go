@@ -36,7 +36,7 @@ func sharedCaveats(parts []Part) layout.Caveats {
 			Rank:   layout.RankScope,
 			Code:   finding.MeasuredAgain,
 			Text:   "The benchmark replaced " + format.Plural(replaced, "measurement") + " that the host disturbed.",
-			Detail: "Each part lists its own under Validity.",
+			Detail: "Each scenario's report lists its own under Validity.",
 		})
 	}
 	return all
@@ -64,7 +64,7 @@ func (p Part) caveats() layout.Caveats {
 	switch {
 	case p.Name == overview.Batching:
 		return all.Where(func(c layout.Caveat) bool { return !missedRate(c.Code) })
-	case p.Name == overview.Loaded: // the answer distinguishes a brief recovery from none
+	case p.Name == overview.Loaded: // the chapter's caveat distinguishes a brief recovery from none
 		return all.Where(func(c layout.Caveat) bool { return c.Code != finding.NotRecovered })
 	case p.Name == overview.Standard && !p.hasLatency:
 		return p.aboutOutages(all)
@@ -104,7 +104,7 @@ func (p Part) aboutOutages(all layout.Caveats) (kept layout.Caveats) {
 	for _, c := range all {
 		switch {
 		case c.Rank == layout.RankTail || c.Topic == layout.TopicLatency:
-		case len(p.hinted()) > 0 && c.Topic == layout.TopicHints: // the answer explains the hints
+		case p.comparesHints() && c.Topic == layout.TopicHints: // the answer explains the hints
 			kept = append(kept, layout.CaveatsOf(c.Rank, c.Detail)...)
 		default:
 			kept = append(kept, c)

@@ -8,31 +8,42 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/table"
 )
 
-// opening renders the title, the lead and the table of the transports as plain text.
-// A brief note, if any, replaces the text below the table, and the empty line above it.
-func opening(d page.Document, brief string) string {
-	text := format.Wrap("", d.Title+".", d.Lead)
-	if brief == "" || len(d.First) == 0 {
-		text += "\n"
-	}
+// opening renders the title, the lead and the table of the first screen as plain text.
+func opening(d page.Document, s summary) string {
+	return format.Wrap("", d.Title+".", d.Lead) + s.text()
+}
 
-	var notes []string
-	for _, block := range d.First {
-		switch block := block.(type) {
-		case page.Table:
-			text += strings.ReplaceAll(format.Unruled(block.Fit("  ", format.ConsoleWidth)), noBreak, " ")
-			notes = append(notes, block.Caption)
-		case page.Paragraph:
-			notes = append(notes, string(block))
+// compact renders the first screen as plain text.
+func compact(d page.Document, s summary) string {
+	return layout.Printable(format.Words(opening(d, s) + layout.CaveatLines(d)))
+}
+
+// fits reports whether all columns of an indented table fit next to each other in a terminal.
+func fits(t *table.Table, indent int) bool {
+	for line := range strings.SplitSeq(t.Text(), "\n") {
+		if indent+utf8.RuneCountInString(line) > format.ConsoleWidth {
+			return false
 		}
 	}
+	return true
+}
 
-	if len(notes) > 0 {
-		text += format.Wrap("", cmp.Or(brief, strings.Join(notes, " "))) + "\n"
+// answerLine returns the main finding of a part's excerpt, with the labels that must accompany it.
+func (p Part) answerLine(e page.Excerpt) string {
+	line := cmp.Or(e.Stamp, e.Title)
+	if len(e.InvalidArms) > 0 {
+		line += " (INVALID: " + format.Named(e.InvalidArms, "arm") + ")"
 	}
-	return text
+	if e.Overloaded {
+		line += " (OVERLOADED)"
+	}
+	if len(p.Report.Warnings) > 0 {
+		line += " (NOT DURABLE)"
+	}
+	return layout.Printable(format.Words(line))
 }
 
 // factLines renders the facts as plain text, as many on a line as fit.
@@ -50,9 +61,9 @@ func factLines(d page.Document) string {
 }
 
 // console renders the overview as plain text for a terminal. shared has the caveats that no answer states.
-func console(d page.Document, shared layout.Caveats) string {
+func console(d page.Document, s summary, shared layout.Caveats) string {
 	var b strings.Builder
-	b.WriteString(opening(d, ""))
+	b.WriteString(opening(d, s) + "\n")
 	for _, a := range d.Answers {
 		b.WriteString(a.Question + "\n")
 		for _, e := range a.Findings {
@@ -76,5 +87,5 @@ func console(d page.Document, shared layout.Caveats) string {
 	if len(d.Warnings) > 0 {
 		b.WriteString("NOT DURABLE\n" + format.Wrap("  ", d.Warnings...) + "\n")
 	}
-	return format.Words(b.String() + factLines(d) + format.Wrap("", shared.Texts()...))
+	return layout.Printable(format.Words(b.String() + factLines(d) + format.Wrap("", shared.Texts()...)))
 }

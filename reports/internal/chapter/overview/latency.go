@@ -3,121 +3,81 @@ package overview
 import (
 	"cmp"
 	"fmt"
-	"strings"
+	"slices"
 
 	"gonum.org/v1/plot"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/table"
 )
+
+// responseCurves is the name of the chart of response times by percentile in a part's report.
+const responseCurves = "percentiles"
 
 // commit returns the commit latency of an arm: from a proposal to its reply, at the leader.
 func commit(a *model.Arm) result.Quantiles { return a.StagesUs["answered"] }
 
-// atMost marks a time as an upper bound if the host was too busy to measure it.
-func atMost(disturbed bool, time string) string {
-	if disturbed {
-		return "at most " + time
-	}
-	return time
+// traced reports whether all arms have a commit latency. Other systems and services have none.
+func (p Part) traced() bool {
+	return !slices.ContainsFunc(p.Arms, func(a *model.Arm) bool {
+		return p.text(a, analysis.Key{Name: metric.CommitP50}) == ""
+	})
 }
 
-// latency describes how long a commit takes, what it consists of, and how the transports differ.
-func (p Part) latency(d *page.Excerpt) {
-	a := p.Arms[0]
-	if a.Steady == nil {
-		return
-	}
-
-	at := "at " + format.Offered(a.Rate()) + ", "
-	if commit(a).P50 != nil {
-		text := at + "the median commit takes " + medianCommit(a) + " " + over(a)
-		if typical := divide(a, groupTypical); typical.total() > 0 {
-			text += ", and its largest part is " + typical.largest()
-		}
-		d.Title = p.sentence(text)
-		d.Key = p.key("median commit latency at "+format.Offered(a.Rate()), p.Arms, medianCommit)
-	} else if times := each(p.Arms, medianResponse); times != "" { // no write was traced
-		d.Title = p.sentence(at + "the p50 response time is " + times)
-		d.Key = p.key("median response time at "+format.Offered(a.Rate()), p.Arms, medianResponse)
-	}
-
-	if p.onFirstScreen == "" {
-		d.Lead = strings.Join(format.DistinctOf(chain(p.transports()), pair.encryption), " ")
-	}
-	if commit(a).N > 0 {
-		d.First = []page.Block{p.percentiles(), p.breakdown()}
-	}
-	d.First = append(d.First, page.Table{Table: p.latencies()}, page.Table{Table: p.ratios()})
-}
-
-func medianCommit(a *model.Arm) string {
-	if a.Steady == nil || commit(a).P50 == nil {
-		return ""
-	}
-	return atMost(a.Steady.Disturbed, format.Time(*commit(a).P50)) +
-		model.WithDisturbed(a.Steady.CommitUs.P50, a.Whole().Steady.CommitUs.P50)
-}
-
-func medianResponse(a *model.Arm) string {
-	if a.Steady == nil || a.Steady.ResponseUs.P50 == nil {
-		return ""
-	}
-	return atMost(a.Steady.Disturbed, a.Latency(a.Steady.ResponseUs.P50).Text) +
-		model.WithDisturbed(a.Steady.ResponseUs.P50, a.Whole().Steady.ResponseUs.P50)
-}
-
-func (p Part) latencies() *table.Table {
-	t := format.Table("A commit is timed at the leader, a write and a read at the client. The runs are pooled, so one "+
-		"stall can dominate a tail. ≤ marks an upper bound.", 1, "latency", "p50", "p99", "p99.9")
-	for _, row := range []struct {
-		name string
-		of   func(*model.Arm) result.Quantiles
-	}{
-		{"commit", commit},
-		{"write", func(a *model.Arm) result.Quantiles { return a.Steady.WriteResponseUs }},
-		{"read", func(a *model.Arm) result.Quantiles { return a.Steady.ReadResponseUs }},
-		{"response", func(a *model.Arm) (undivided result.Quantiles) {
-			if a.Steady.WriteResponseUs.N == 0 {
-				return a.Steady.ResponseUs
-			}
-			return undivided
-		}},
-	} {
-		for _, a := range p.Arms {
-			if a.Steady == nil || row.of(a).N == 0 {
-				continue
-			}
-
-			q := row.of(a)
-			cells := []table.Cell{table.Of(row.name + ", " + name(a))}
-			for i, us := range []*float64{q.P50, q.P99, q.P999} {
-				cells = append(cells, latencyCell(a, row.name == "commit", []string{"p50", "p99", "p999"}[i], us))
-			}
-
-			t.Add(cells...)
+// latency describes how long a commit takes, and what it consists of. Without traces, it has the response times.
+func (p Part) latency() content {
+	c := content{load: p.offered()}
+	note := "Latency " + c.load + "."
+	names := []string{metric.ResponseP50, metric.ResponseP99}
+	if p.traced() {
+		names = slices.Insert(names, 0, metric.CommitP50, metric.CommitP99)
+		c.lead = "The commit latency is timed at the leader, and any other latency at the client."
+		c.charts = []page.Block{p.breakdown()}
+		if typical := divide(p.Arms[0], groupTypical); typical.total() > 0 {
+			c.lead += " The largest share of a typical commit " + over(p.Arms[0]) + " is " + typical.largest() + "."
 		}
 	}
 
-	return t
+	for i, name := range names {
+		key := analysis.Key{Name: name}
+		c.metrics = append(c.metrics, key)
+		if i < 2 || p.compared {
+			c.rows = append(c.rows, row{p, key, answer.MetricLabel(p.Study, key), note})
+			note = ""
+		}
+	}
+	c.metrics = append(c.metrics, analysis.Key{Name: metric.SlowestOf100})
+
+	if p.compared {
+		memory := row{p, analysis.Key{Name: metric.PeakMemory}, "initial memory per node", ""}
+		if slices.ContainsFunc(p.Arms, fillsCaches) {
+			memory.label = "peak memory per node"
+		}
+		c.rows = append(c.rows, memory)
+	}
+	return c
 }
 
-// latencyCell formats a quantile of an arm's steady phase, and marks a bound.
-func latencyCell(a *model.Arm, ofCommit bool, statistic string, us *float64) table.Cell {
-	switch {
-	case us == nil:
-		return format.Absent("too few")
-	case ofCommit && !a.Steady.Disturbed && !a.Overloaded: // timed at the leader, without send lag
-		return format.TimeCell(*us)
-	case !a.Overloaded && a.Steady.Bounded(statistic):
-		return table.Of("≤ " + format.Duration(*us))
+// curves returns the chart of the first screen, if the part has one.
+func (p Part) curves() []page.Block {
+	if !p.valid() {
+		return nil
 	}
-	return a.Latency(us)
+	if p.traced() {
+		return layout.Present(p.percentiles())
+	}
+	if figure, ok := layout.Figure(p.Report.Document, responseCurves); ok {
+		return []page.Block{figure}
+	}
+	return nil
 }
 
 // percentiles draws the commit latency of each arm against the percentile.
@@ -140,9 +100,7 @@ func (p Part) percentiles() page.Block {
 			}
 		}
 
-		if us := commit(a).P50; us != nil {
-			d.Sayf("%s: p50 %s. ", name(a), format.Time(*us))
-		}
+		d.Sayf("%s: p50 %s. ", name(a), p.text(a, analysis.Key{Name: metric.CommitP50}))
 		panel.Series = append(panel.Series, line)
 	}
 
@@ -163,7 +121,7 @@ func (p Part) percentiles() page.Block {
 
 	return page.Figure{
 		Figure: d.Figure("commit-percentiles", "Commit latency by percentile", l.Draw),
-		Caption: "The traced writes of all runs, " + cmp.Or(each(p.Arms, func(a *model.Arm) string {
+		Caption: "The traced writes of all runs together, " + cmp.Or(each(p.Arms, func(a *model.Arm) string {
 			return format.Grouped(int64(commit(a).N))
 		}), "none") + ". A line ends at the highest percentile for which its sample is large enough.",
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -28,15 +29,16 @@ type Part struct {
 	Chapter      layout.Chapter
 	Report       layout.Report
 
-	sized         string // see overview.Index.Sized
-	hasLatency    bool   // the part also stands in for the part latency, as in earlier releases
-	onFirstScreen string // the metric whose ratios the first screen shows, if any
+	sized      string // see overview.Index.Sized
+	compared   bool   // the overview compares the values of an axis, and not the transports
+	hasLatency bool   // the part also stands in for the part latency, as in earlier releases
+	drawsKill  bool   // the part shows the course of a leader kill, because the one under a heavy load is missing
 }
 
 // WithoutDetails drops the charts and sections that the overview does not quote. They refer to many operations, which
 // the garbage collector would otherwise scan while the next part is measured.
 func (p Part) WithoutDetails() Part {
-	rates, quoted := layout.Figure(p.Report.Document, "rates")
+	curves, quoted := layout.Figure(p.Report.Document, responseCurves)
 
 	p.Chapter.Charts = nil
 	p.Chapter.Sections = nil
@@ -44,7 +46,7 @@ func (p Part) WithoutDetails() Part {
 	p.Report.First = nil
 	p.Report.Sections = nil
 	if quoted {
-		p.Report.First = []page.Block{rates}
+		p.Report.First = []page.Block{curves}
 	}
 	return p
 }
@@ -53,16 +55,21 @@ func (p Part) WithoutDetails() Part {
 // with some invalid arms, which its Study omits.
 func (p Part) valid() bool { return p.Study != nil && p.Report.Document.Stamp == "" }
 
-// complete reports whether the part is valid, and so are all of its arms.
-func (p Part) complete() bool { return p.valid() && len(p.Report.InvalidArms) == 0 }
+// status returns the status of the part's table. A part without a result is invalid.
+func (p Part) status() result.Status {
+	if p.Study == nil {
+		return result.StatusInvalid
+	}
+	return p.Results.Status
+}
 
 func (p Part) link() page.Link { return page.Link{Href: p.Href, Text: "Full report (" + p.Name + ")"} }
 
-// excerpt returns the summary of the part's report. If the part is valid, amend is called to adjust the summary.
-func (p Part) excerpt(amend func(*page.Excerpt)) page.Excerpt {
+// excerpt returns the part's answer to its question, or why it has none.
+func (p Part) excerpt(c content) page.Excerpt {
 	e := page.Excerpt{Link: p.link()}
 	if p.Pending {
-		e.Title = "The part " + p.Name + " is not measured yet"
+		e.Title = "The scenario " + p.Name + " is not measured yet"
 		return e
 	}
 	if p.Study == nil {
@@ -83,17 +90,51 @@ func (p Part) excerpt(amend func(*page.Excerpt)) page.Excerpt {
 		return e
 	}
 
-	e.Title = p.sentence(cmp.Or(p.Chapter.Title, "nothing was measured"))
+	e.Title = p.Report.Title
+	e.Lead = c.lead
 	e.Cautions = p.caveats().Where(accompanies).Texts()
 	e.InvalidArms = d.InvalidArms
 	e.Overloaded, e.Trust = d.Overloaded, []string{p.setup()}
 	if p.sized != "" {
 		e.Trust = append(e.Trust, p.sized)
 	}
-	amend(&e)
-	e.First = layout.Present(e.First...)
+
+	e.First = layout.Present(c.charts...)
+	if i := slices.IndexFunc(c.metrics, p.has); i >= 0 {
+		p.addFinding(&e, c.metrics[i:], c.load)
+	}
 	return e
 }
+
+// addFinding gives an excerpt the comparison of the part's arms. If there is none, the title lists the values of the
+// first metric.
+func (p Part) addFinding(e *page.Excerpt, metrics []analysis.Key, load string) {
+	main := metrics[0]
+	subject := strings.TrimSpace(answer.MetricLabel(p.Study, main) + " " + load)
+	ranked, reasons := p.ranking(metrics)
+
+	e.Title = p.sentence("the " + subject + " is " + each(p.Arms, func(a *model.Arm) string { return p.text(a, main) }))
+	if len(reasons) > 0 {
+		subject += " (not ranked)"
+		e.Lead = sentences("These values are not ranked, because "+format.Listed(reasons)+".", e.Lead)
+	}
+	e.Key = p.number(subject, main)
+
+	if a := answer.Of(p.Study, ranked); a.Title != "" {
+		e.Title = a.Title
+		e.Lead = sentences(append(a.Lead, e.Lead)...)
+		e.First = slices.Insert(e.First, 0, page.Block(page.Table{Table: a.Arms}))
+	}
+}
+
+// offered names the rate of the part's open loop.
+func (p Part) offered() string {
+	rates := format.DistinctOf(p.Arms, func(a *model.Arm) string { return format.Offered(a.Rate()) })
+	return "at " + format.Listed(rates)
+}
+
+// sentences joins the distinct sentences that are not empty.
+func sentences(texts ...string) string { return strings.Join(format.Distinct(texts...), " ") }
 
 // sentence capitalizes a finding, and prefixes it with the impairments that all arms share.
 func (p Part) sentence(text string) string { return p.Sentence(model.Under(p.Arms, text)) }
@@ -124,12 +165,6 @@ func (p Part) setup() string {
 	if p.Setting("runs") == "1" {
 		runs = "%s run"
 	}
-	if p.count(finding.InSlices) > 0 { // the scenario's key interleave is only a request
-		if p.count(finding.WholeRuns) > 0 {
-			runs += ", partly"
-		}
-		runs += " in interleaved slices"
-	}
 
 	return where + ": " + strings.Join(format.Distinct(layout.Settings(p.Study, "transport", "%s"), load,
 		layout.Settings(p.Study, "runs", runs), condition(p, layout.ClientsFact)), ", ")
@@ -146,11 +181,20 @@ func transport(a *model.Arm) string {
 }
 
 // name returns the name that follows each number of an arm, such as "QUIC with hints".
-func name(a *model.Arm) string { return cmp.Or(overview.ArmName(&a.Arm), a.Label) }
+func name(a *model.Arm) string {
+	i, combined := overview.Combination(a.Name)
+	switch {
+	case !combined:
+		return cmp.Or(overview.ArmName(&a.Arm), a.Label)
+	case strings.Count(a.Label, ",") == 1: // the arms differ only in batching and pipelining
+		return overview.Combinations()[i]
+	}
+	return a.Label
+}
 
 // over returns the name of an arm with its preposition, such as "over TCP" or "with etcd".
 func over(a *model.Arm) string {
-	if overview.OverTransport(&a.Arm) {
+	if _, combined := overview.Combination(a.Name); !combined && overview.OverTransport(&a.Arm) {
 		return "over " + name(a)
 	}
 	return "with " + name(a)
@@ -165,15 +209,4 @@ func each(arms []*model.Arm, text func(*model.Arm) string) string {
 		}
 	}
 	return format.Listed(phrases)
-}
-
-// key returns a key number with a value for each arm that has one.
-func (p Part) key(title string, arms []*model.Arm, text func(*model.Arm) string) page.Number {
-	var values []string
-	for _, a := range arms {
-		if value := text(a); value != "" {
-			values = append(values, "*"+value+"* "+strings.ReplaceAll(name(a), "*", "∗"))
-		}
-	}
-	return page.Number{Name: p.sentence(title), Value: strings.Join(values, " · ")}
 }

@@ -2,66 +2,80 @@ package overview
 
 import (
 	"cmp"
-	"fmt"
-	"math"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
-	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// highest is an arm's closed loop at the level with the highest throughput.
-type highest struct {
-	clients   int
-	runs      []float64 // the throughput of each
-	disturbed bool
-}
-
-func peakOf(a *model.Arm) highest {
-	peak := analysis.Peak(&a.Arm)
-	best := highest{clients: peak.Proposers, disturbed: peak.Disturbed}
-	for _, point := range slices.Concat(a.QuotableClosedRuns()...) {
-		if point.Proposers == best.clients {
-			best.runs = append(best.runs, point.PerS)
-		}
+// peak describes the throughput in a closed loop, at the load where it is highest. A comparison also gets the costs at
+// one load: the lowest at which an arm has its peak, which all arms have run.
+func (p Part) peak() content {
+	levels := p.peakLevels()
+	key := p.peakKey()
+	clients := clientCount(levels[len(levels)-1])
+	if len(levels) > 1 {
+		clients = format.Grouped(int64(levels[0])) + " to " + clients
 	}
-	return best
+
+	c := content{metrics: []analysis.Key{key}, load: "with " + clients + " in a closed loop"}
+	ofSystems := layout.SidesOf(p.Study) != nil
+	if ofSystems && p.Setting("load.conns") == connpool.PerClient {
+		c.load += " (a connection per client)"
+	}
+
+	c.charts = []page.Block{bars{id: "peak", title: "Peak throughput on a small state", axis: "ops/s", key: key}.of(p)}
+	c.rows = []row{{p, key, "peak throughput", "Peak " + c.load + "."}}
+
+	at := p.level(levels[0])
+	clients = clientCount(levels[0])
+	if p.compared {
+		c.rows = append(c.rows, row{
+			p, analysis.Key{Name: metric.CPU, At: at}, "CPU time per operation", "CPU time of all nodes with " + clients + ".",
+		})
+	}
+	if ofSystems {
+		c.rows = append(c.rows,
+			row{p, analysis.Key{Name: metric.ServiceP50, At: at}, "p50 with " + clients, ""},
+			row{p, analysis.Key{Name: metric.ServiceP99, At: at}, "p99 with " + clients, ""})
+	}
+	return c
 }
-
-// rate returns the median throughput, rounded like the label of its bar.
-func (h highest) rate() string { return barLabel(*model.Median(h.runs)) }
-
-// barLabel formats a throughput with three significant digits.
-func barLabel(perS float64) string { return format.Grouped(int64(math.Round(chart.Round3(perS)))) }
 
 // peakLevels returns the distinct numbers of clients at which the arms have their peaks, in ascending order.
 func (p Part) peakLevels() (levels []int) {
-	if p.valid() {
-		for _, a := range p.Arms {
-			if len(a.Closed) > 0 {
-				levels = append(levels, peakOf(a).clients)
-			}
-		}
+	for _, a := range p.Arms {
+		levels = append(levels, analysis.Peak(&a.Arm).Proposers)
 	}
 	slices.Sort(levels)
 	return slices.Compact(levels)
 }
 
-// peakClients names the clients with which the arms have their peaks.
-func (p Part) peakClients() string {
-	switch levels := p.peakLevels(); len(levels) {
-	case 0:
-		return "the clients"
-	case 1:
-		return clientCount(levels[0])
-	default:
-		return format.Grouped(int64(levels[0])) + " to " + clientCount(levels[len(levels)-1])
+// peakKey returns the key of the highest throughput. The table has a peak only if there are several levels.
+func (p Part) peakKey() analysis.Key {
+	key := analysis.Key{Name: metric.Throughput, At: analysis.BestLevel}
+	if !p.has(key) {
+		key.At = p.level(p.peakLevels()[0])
 	}
+	return key
+}
+
+// level returns the table's name for the load level with a number of clients. If the clients are an axis, the name
+// lacks them, and level returns the first.
+func (p Part) level(clients int) (at string) {
+	for _, v := range p.Results.Arm(p.Arms[0].Name).Values {
+		if slices.Contains(strings.Split(v.At, ","), "proposers="+strconv.Itoa(clients)) {
+			return v.At
+		}
+		at = cmp.Or(at, v.At)
+	}
+	return at
 }
 
 func clientCount(n int) string {
@@ -69,45 +83,4 @@ func clientCount(n int) string {
 		return "1 client"
 	}
 	return format.Grouped(int64(n)) + " clients"
-}
-
-// peak describes the throughput of each transport in a closed loop, at the load where it is highest.
-func (p Part) peak(d *page.Excerpt) {
-	var bars []plot.Bar
-	texts := map[*model.Arm]string{}
-	for _, a := range p.Arms {
-		best := peakOf(a)
-		if len(best.runs) == 0 {
-			continue
-		}
-
-		bars = append(bars, plot.Bar{Label: name(a), Value: *model.Median(best.runs), Runs: best.runs})
-		texts[a] = best.rate() + " ops/s"
-		if best.disturbed {
-			texts[a] = "at least " + texts[a]
-		}
-		if len(p.peakLevels()) > 1 {
-			texts[a] += " (" + clientCount(best.clients) + ")"
-		}
-	}
-
-	clients := p.peakClients()
-	rate := func(a *model.Arm) string { return texts[a] }
-	d.Key = p.key("peak throughput of "+clients+" in a closed loop"+p.peakTerms(), p.Arms, rate)
-	d.Title = p.sentence(fmt.Sprintf("without a latency limit, %s in a closed loop reach a peak of %s",
-		clients, cmp.Or(each(p.Arms, rate), "nothing")))
-
-	var ratios []string
-	for _, x := range chain(p.transports()) {
-		if c, ok := p.ratio(metric.Throughput, x); ok && p.onFirstScreen == "" {
-			ratios = append(ratios, x.String()+" is "+c.Brief())
-		}
-	}
-	if len(ratios) > 0 {
-		d.Lead = format.Listed(ratios) + ". A 95% confidence interval that includes 1 is inconclusive."
-	}
-	d.First = []page.Block{page.Figure{
-		Figure:  plot.Bars("peak", "Peak throughput on a small state", "ops/s", []plot.BarPanel{{Bars: bars}}),
-		Caption: "A bar is the median over runs, and a dot is one run.",
-	}}
 }

@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/chart"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -16,48 +17,31 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// sustained returns the rate that an arm sustained in a long attempt, or "" if no long attempt succeeded.
-func sustained(a *model.Arm) string {
-	switch s := a.Saturation; {
-	case s == nil || s.MaxPerS == 0 || s.ConfirmS == 0:
-		return ""
-	case s.LowerBound:
-		return "at least " + format.Offered(s.MaxPerS)
-	default:
-		return format.Offered(s.MaxPerS)
-	}
-}
+func kneeKey() analysis.Key { return analysis.Key{Name: metric.Throughput, At: analysis.Knee} }
 
-// speed describes the sustained rate, and how far it can be trusted.
-func (p Part) speed(d *page.Excerpt) {
+// sustained describes the maximum rate within a latency limit, and how far it can be trusted.
+func (p Part) sustained() content {
 	s := p.Arms[0].Saturation
 	if s == nil {
-		return
+		return content{}
 	}
 
-	rough := len(s.Runs) == 1 && !s.LowerBound
-	number := "throughput"
-	if rough {
-		number = "approximate throughput"
+	c := content{
+		metrics: []analysis.Key{kneeKey()},
+		load:    "with p99 within " + format.Time(s.SLOP99Us),
+		lead:    sentences(steady.Carried(p.Study)...),
+		charts:  []page.Block{p.search(s)},
 	}
-
-	if rates := each(p.Arms, sustained); rates != "" {
-		d.Title = p.sentence(fmt.Sprintf("the cluster sustains %s, for %g s with p99 within %s", rates, s.ConfirmS,
-			format.Time(s.SLOP99Us)))
-		d.Key = p.key(fmt.Sprintf("%s for %g s with p99 within %s", number, s.ConfirmS,
-			format.Time(s.SLOP99Us)), p.Arms, sustained)
+	if s.ConfirmS > 0 {
+		c.load += fmt.Sprintf(" for %g s", s.ConfirmS)
 	}
+	c.rows = []row{{p, kneeKey(), "maximum throughput", "Maximum " + c.load + "."}}
 
-	if rough {
-		d.Lead = fmt.Sprintf("This is a rough estimate from one search, in steps of %.0f%%. On a shared host, a repeat "+
-			"can end several steps higher or lower.", 100*(s.Step-1))
-		if len(p.Arms) > 1 {
-			d.Lead += " These numbers therefore do not rank the transports."
-		}
+	if len(s.Runs) == 1 && !s.LowerBound {
+		c.lead = sentences(c.lead, fmt.Sprintf("This is a rough estimate from one search, in steps of %.0f%%. On a shared "+
+			"host, a repeat can end several steps higher or lower.", 100*(s.Step-1)))
 	}
-
-	d.Lead = strings.TrimSpace(strings.Join(append(steady.Carried(p.Study), d.Lead), " "))
-	d.First = []page.Block{p.search(s)}
+	return c
 }
 
 // search draws the p99 of the short and the long attempts against the offered rate.
@@ -88,9 +72,9 @@ func (p Part) search(s *result.Saturation) page.Block {
 			panel.Series = append(panel.Series, line)
 		}
 
-		if rate := sustained(a); rate != "" {
-			d.Sayf("%s sustains %s. ", name(a), rate)
-			knee := chart.Dashed(a.Saturation.MaxPerS, chart.ArmTint(i, name(a)), "")
+		if v, ok := p.value(a, kneeKey()); ok {
+			d.Sayf("%s sustains %s. ", name(a), format.Value(v))
+			knee := chart.Dashed(v.Value, chart.ArmTint(i, name(a)), "")
 			if len(p.Arms) == 1 {
 				knee.Text = "sustained"
 			}

@@ -1,0 +1,74 @@
+package overview
+
+import (
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/page"
+)
+
+// question is a heading of the page, and the parts that answer it.
+type question struct {
+	text   string
+	topics []topic
+}
+
+// topic says what the overview takes from a part. describe is called only if the part is valid.
+type topic struct {
+	part     string
+	describe func(Part) content
+}
+
+// content is what a part contributes to the page.
+type content struct {
+	metrics []analysis.Key // of the part's excerpt, most important first
+	load    string         // the load of the first metric, such as "at 1,000 ops/s"
+	lead    string
+	charts  []page.Block
+	rows    []row // of the first screen's table
+}
+
+func questions() []question {
+	return []question{
+		{overview.QuestionLatency, []topic{{overview.Latency, Part.latency}}},
+		{overview.QuestionThroughput, []topic{{overview.Capacity, Part.peak}, {overview.Throughput, Part.sustained}}},
+		{overview.QuestionBatching, []topic{{overview.Batching, Part.batching}}},
+		{overview.QuestionFailover, []topic{{overview.Standard, Part.outage}, {overview.Loaded, Part.loadedOutage}}},
+	}
+}
+
+// addAnswers answers each question, and returns the rows that the parts contribute to the first screen.
+func (r *Report) addAnswers(named map[string]Part, x overview.Index) (rows []row) {
+	for _, q := range questions() {
+		a := page.Answer{Question: q.text}
+		var omitted []string
+		for _, t := range q.topics {
+			p, listed := named[t.part]
+			if why := x.Omitted[t.part]; why != "" || !listed {
+				omitted = format.Distinct(append(omitted, why)...)
+				continue
+			}
+
+			var c content
+			if p.valid() {
+				c = t.describe(p)
+			}
+
+			e := p.excerpt(c)
+			a.Findings = append(a.Findings, e)
+			r.PartAnswers[t.part] = p.answerLine(e)
+			rows = append(rows, slices.DeleteFunc(c.rows, func(r row) bool { return !p.has(r.key) })...)
+		}
+
+		if len(a.Findings) == 0 {
+			a.Findings = []page.Excerpt{{Document: page.Document{Title: sentences(omitted...)}}}
+		} else {
+			last := &a.Findings[len(a.Findings)-1]
+			last.Trust = append(last.Trust, omitted...)
+		}
+		r.Answers = append(r.Answers, a)
+	}
+	return rows
+}
