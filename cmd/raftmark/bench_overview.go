@@ -156,7 +156,7 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	errs := o.runParts(cmd, parts, labels, page)
 	rendered, err := page.Finish()
 	if err == nil {
-		o.printSummary(cmd, rendered, dir)
+		o.printSummary(cmd, rendered)
 		live.From(cmd.Context()).AddReport(overview.Name, rendered.Page)
 	}
 

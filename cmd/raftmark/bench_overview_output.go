@@ -91,11 +91,7 @@ func (o *overviewCommand) printPart(cmd *cobra.Command, outcome bench.Outcome, c
 	}
 }
 
-// printSummary prints the summary of the overview in dir.
-func (o *overviewCommand) printSummary(cmd *cobra.Command, r reports.Rendered, dir string) {
-	if o.summary.compact(cmd) {
-		fmt.Fprintf(cmd.OutOrStdout(), "\n%sresults: %s\n", o.summary.text(cmd, r), dir)
-		return
-	}
-	fmt.Fprintf(cmd.OutOrStdout(), "\n%s\nreport: %s\n", r.Headline, r.Page)
+// printSummary prints the summary of the overview, its verdict and the path of its page.
+func (o *overviewCommand) printSummary(cmd *cobra.Command, r reports.Rendered) {
+	fmt.Fprint(cmd.OutOrStdout(), "\n", o.summary.text(cmd, r))
 }

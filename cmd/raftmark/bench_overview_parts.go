@@ -118,7 +118,7 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 			if err != nil && name != overview.Batching && (name == overview.Latency || !errors.Is(err, errNoEffect)) {
 				return nil, index, err
 			} else if err != nil { // most settings of node processes do not exist in one process
-				why = "The part " + name + " is left out: " + secrets(os.Args).Text(exit.OneLine(err).Error()) + "."
+				why = "The scenario " + name + " is left out: " + secrets(os.Args).Text(exit.OneLine(err).Error()) + "."
 			}
 		}
 

@@ -110,6 +110,31 @@ func TestOverviewDryRunAndUsageErrors(t *testing.T) {
 	wantRun(t, 2, "program ./missing", "bench", "overview", "--dry-run", "-L", "program=./missing")
 }
 
+func TestOverviewDryRunPrintsTheHostsOnce(t *testing.T) {
+	var out bytes.Buffer
+	o := &overviewCommand{sizes: overviewSizes{remote: &bench.HostsFound{}}}
+	cmd := &cobra.Command{}
+	cmd.SetContext(t.Context())
+	cmd.SetOut(&out)
+	o.bind(cmd)
+	if err := cmd.ParseFlags([]string{"--hosts", "local,local,local"}); err != nil {
+		t.Fatal(err)
+	}
+
+	parts, _, err := o.parts(cmd, nil)
+	if err == nil {
+		err = o.printParts(cmd, parts)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	tables := strings.Count(out.String(), "clock error")
+	if plans := strings.Count(out.String(), "expected duration"); tables != 1 || plans != len(parts) {
+		t.Errorf("got %d tables of hosts and %d plans, want 1 and %d:\n%s", tables, plans, len(parts), &out)
+	}
+}
+
 // overviewParts returns the parts that a command line selects, by name, and the overview's index.
 func overviewParts(t *testing.T, args ...string) (map[string]*overviewPart, overview.Index) {
 	t.Helper()

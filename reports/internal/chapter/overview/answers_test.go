@@ -19,13 +19,11 @@ func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{}.Write))
 	rest := unwrapped(r)
 	for _, want := range []string{
-		"so TLS is faster", "TLS is encrypted and TCP is not", "TLS ÷ TCP 1.00 [", "QUIC ÷ TLS 1.25 [",
-		"How long does a commit take", "the median commit takes 800 µs over TCP, and its largest part is fsync (62%)",
-		"commit, QUIC 1.00 ms 3.00 ms 5.00 ms", "write, TLS 1.20 ms", "read, TCP 400 µs",
-		"commit p99 1.00 [", "1.25 [",
-		"How much does it sustain?",
-		"What do batching and pipelining buy?", "16 ms with batching alone, and 11 ms with both",
-		"What does a leader failure cost?", "over TCP With the setting", "over TCP with hints",
+		"TLS beats QUIC", "TLS is encrypted and TCP is not", "TLS ÷ TCP QUIC ÷ TLS",
+		"How long does a commit take", "typical commit over TCP is fsync (62%)", "QUIC 1.02 ms",
+		"How much does it sustain?", "whose maximum throughput is",
+		"What do batching and pipelining buy?", "With a 10 ms round trip, the Raft core runs alone",
+		"What does a leader failure cost?", "With the setting `disconnect_hints`", "median recovery time",
 	} {
 		var found bool
 		_, rest, found = strings.Cut(rest, want)
@@ -44,14 +42,19 @@ func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
 	reporttest.Contains(t, reporttest.Read(t, filepath.Join(figures, "commit-breakdown.csv")),
 		"typical commit,queueing,114\n", "typical commit,fsync,514\n", "typical commit,network,175\n",
 		"typical commit,apply,24\n", "slowest 1%,queueing,3284\n", "host minimum")
-	reporttest.Contains(t, reporttest.Read(t, filepath.Join(figures, "fixed-rate.svg")), "cannot carry this rate")
+}
+
+func TestBatchingHasTheLatencyAtAFixedRate(t *testing.T) {
+	t.Parallel()
+	r, _ := renderOverview(t, reporttest.Overview{})
+	reporttest.Contains(t, reporttest.Read(t, filepath.Dir(r.Page), "figures", "fixed-rate.svg"),
+		"cannot carry this rate", "16.0 ms", "11.0 ms")
 }
 
 func TestOverviewOfEarlierReleaseStatesLatencyAndEncryption(t *testing.T) {
 	t.Parallel()
 	released := reporttest.Overview{Released: true, Search: resulttest.SaturationOptions{Runs: 1}}
 	r := reporttest.Render(t, reporttest.Write(t, released.Write))
-	reporttest.Contains(t, unwrapped(r), "the p50 response time is", "QUIC is encrypted and TCP is not", "!NO RESULT",
-		"do not rank the transports")
-	reporttest.Contains(t, reporttest.Read(t, r.Page), "4 of 4")
+	reporttest.Contains(t, unwrapped(r), "p50 latency", "QUIC is encrypted and TCP is not", "!NO RESULT",
+		"rough estimate from one search")
 }

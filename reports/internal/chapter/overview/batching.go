@@ -18,8 +18,8 @@ func (p Part) batching() content {
 	c := content{
 		metrics: []analysis.Key{throughput, latency},
 		load:    "of the Raft core alone",
-		lead: "Without batching, a message carries one entry. Without pipelining, one message is in flight per follower, " +
-			"and a write waits for the previous round trip.",
+		lead: p.sentence("the Raft core runs alone.") + " Without batching, a message carries one entry. Without " +
+			"pipelining, one message is in flight per follower, and a write waits for the previous round trip.",
 	}
 
 	c.charts = append(c.charts, bars{

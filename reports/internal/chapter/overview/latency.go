@@ -71,8 +71,8 @@ func (p Part) curves() []page.Block {
 	if !p.valid() {
 		return nil
 	}
-	if p.traced() {
-		return layout.Present(p.percentiles())
+	if commits := layout.Present(p.percentiles()); p.traced() && len(commits) > 0 {
+		return commits
 	}
 	if figure, ok := layout.Figure(p.Report.Document, responseCurves); ok {
 		return []page.Block{figure}

@@ -40,7 +40,7 @@ func New(parts []Part, x overview.Index) Report {
 	}
 	r.Lead = sentences(progress(parts), r.Lead, failures(parts))
 
-	r.Facts = append([]page.Fact{{Name: "verdict", Value: string(status)}}, facts(parts)...)
+	r.Facts = facts(parts)
 	describe(&r.Report, parts)
 	r.Sections = []page.Section{partsSection(parts)}
 	if sides := sidesOf(parts); len(sides) > 0 {
@@ -56,6 +56,9 @@ func New(parts []Part, x overview.Index) Report {
 
 	r.Compact = compact(r.Document, s)
 	r.Headline = console(r.Document, s, shared)
+
+	// The command prints the verdict after either summary.
+	r.Facts = slices.Insert(r.Facts, 0, page.Fact{Name: "verdict", Value: string(status)})
 	return r
 }
 

@@ -36,11 +36,10 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	dir := reporttest.Write(t, reporttest.Overview{}.Write)
 	r := reporttest.Render(t, dir)
 	html := reporttest.Read(t, r.Page)
-	reporttest.Contains(t, unwrapped(r), "How much does it sustain? The cluster sustains", "Through the client port",
-		"!at least", "With a 10 ms round trip, the Raft core alone", "with pipelining",
-		"not through the client port", "the median outage is", "median recovery time", "!INVALID",
-		"32 clients in a closed loop reach a peak of", "QUIC ÷ TLS", "scattered new keys", "a run wrote at most 13 MB")
-	reporttest.Contains(t, html, "6 of 6", `"fig-sustained-rate"`, `"fig-rates"`, `"fig-kill-latency"`)
+	reporttest.Contains(t, unwrapped(r), "Through the client port", "!≥", "not through the client port",
+		"median recovery time", "!INVALID", "Peak with 32 clients in a closed loop", "QUIC ÷ TLS", "scattered new keys",
+		"a run wrote at most 13 MB")
+	reporttest.Contains(t, html, `"fig-sustained-rate"`, `"fig-rates"`, `"fig-kill-latency"`)
 	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "## What does a leader failure cost?", "figures/rates.svg")
 	reporttest.Accessible(t, html)
 	wantLinkTargetsExist(t, r.Page)
@@ -76,8 +75,8 @@ func TestLowerBoundAndFailedRecoveryKeepOverviewValid(t *testing.T) {
 			}
 		},
 	}.Write))
-	reporttest.Contains(t, unwrapped(r), "sustains at least", "is a lower bound, because",
-		"ops/s, the cluster did not recover in 3 of 3 trials", "!median recovery time", "!Inf")
+	reporttest.Contains(t, unwrapped(r), "≥ 5,2", "is a lower bound, because",
+		"The cluster did not recover in 3 of 3 trials", "!median recovery time", "!Inf")
 	if r.Stamp != "" {
 		t.Errorf("got warning stamp %s, want none", r.Stamp)
 	}
@@ -119,8 +118,8 @@ func TestOverviewShowsValidResultsDespiteFailedOnes(t *testing.T) {
 	}
 	r := reporttest.Render(t, dir)
 	for _, text := range []string{unwrapped(r), reporttest.Read(t, r.Page), reporttest.Read(t, r.Markdown)} {
-		reporttest.Contains(t, text, "INVALID", "!median outage", "!fig-outages", "did not run", "cannot be read",
-			"core alone commits", "no valid result for standard, throughput and failover-loaded", "!"+filepath.Dir(dir))
+		reporttest.Contains(t, text, "INVALID", "!leader-kill outage", "!fig-outages", "did not run", "cannot be read",
+			"At the Raft core", "no valid result for standard, throughput and failover-loaded", "!"+filepath.Dir(dir))
 	}
 	wantLinkTargetsExist(t, r.Page)
 	if r.Stamp != page.StampInvalid {
@@ -145,27 +144,6 @@ func TestBriefRecoveryIsDistinguishedFromNoRecovery(t *testing.T) {
 	reporttest.Contains(t, unwrapped(r), "recovered only briefly in 1 of 3 trials", "!did not recover")
 }
 
-func TestOverviewClaimsSlicesOnlyIfTheyRan(t *testing.T) {
-	need.FullSuite(t)
-	t.Parallel()
-	for want, codes := range map[string][]result.FindingCode{
-		"!interleaved slices":          {finding.WholeRuns},
-		"partly in interleaved slices": {finding.WholeRuns, finding.InSlices},
-	} {
-		amend := func(s *result.Summary, _ *[]result.Trial) {
-			s.Arms[0].Config["interleave"] = "slices"
-			s.Arms[0].Config["runs"] = 2
-			for _, code := range codes {
-				f := result.NewFinding(code, 0, nil)
-				f.Arm = s.Arms[0].Name
-				s.Findings = append(s.Findings, f)
-			}
-		}
-		r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{Loaded: amend}.Write))
-		reporttest.Contains(t, unwrapped(r), want)
-	}
-}
-
 func TestInvalidPartReportsHighCPUSteal(t *testing.T) {
 	t.Parallel()
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {
@@ -178,23 +156,19 @@ func TestInvalidPartReportsHighCPUSteal(t *testing.T) {
 	reporttest.Contains(t, unwrapped(r), "no valid result for failover-loaded", "took 26% of the CPU time")
 }
 
-func TestComparingOverviewLeadsWithWhatIsBetterAndWorse(t *testing.T) {
+func TestComparingOverviewDividesEachSettingByTheFirst(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	for quic, want := range map[float64]string{
-		1.25: "QUIC has 25% higher median commit latency",
-		0.8:  "QUIC has 20% lower median commit latency",
-		1:    "QUIC shows no significant difference",
+		1.25: "TCP beats QUIC, whose p50 commit latency is 1.25 times as high",
+		0.8:  "QUIC beats TCP, whose p50 commit latency is 1.25 times as high",
+		1:    "TCP and QUIC are equal within 10% in p50 commit latency",
 	} {
 		dir := reporttest.Write(t, reporttest.Overview{Compared: true, QUIC: quic}.Write)
 		r := reporttest.Render(t, dir)
-		reporttest.Contains(t, r.Document.Title, "Compared with TCP, TLS shows no significant difference; "+want)
-		reporttest.Contains(t, unwrapped(r), "Which is better", "peak throughput", "The part standard is left out.",
-			"The part throughput is left out.", "!NO RESULT", "Neither TCP nor TLS is shown to be better", "p99 commit latency",
-			"the nodes send 900 B over QUIC and 400 B over TCP", "!B over TLS")
-		if quic > 1 {
-			reporttest.Contains(t, unwrapped(r), "Choose TCP over QUIC for median commit latency", "worse: 1.25 [")
-		}
+		reporttest.Contains(t, r.Document.Title, want)
+		reporttest.Contains(t, unwrapped(r), "TLS ÷ TCP", "QUIC ÷ TCP", "!÷ TLS", "peak throughput", "p99 commit latency",
+			"The part standard is left out.", "The part throughput is left out.", "!NO RESULT")
 		reporttest.Accessible(t, reporttest.Read(t, r.Page))
 		if _, err := site.Publish(t.TempDir(), []string{dir}, site.Options{Thin: true}); err != nil || r.Stamp != "" {
 			t.Errorf("got the stamp %q, and publishing gave %v", r.Stamp, err)

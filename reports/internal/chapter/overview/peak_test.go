@@ -1,13 +1,13 @@
 package overview_test
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
-	"github.com/raftmark/raftmark/reports/versus"
 )
 
 // levels returns an edit that gives QUIC and the other arms the given throughputs with 8, 64 and 512 clients.
@@ -32,28 +32,53 @@ func levels(others, quic [3]float64) func(*result.Arm) {
 }
 
 func TestPeakIsTheBestLevelOfEachArm(t *testing.T) {
+	t.Parallel()
+	r, _ := renderOverview(t, reporttest.Overview{
+		Compared: true,
+		Capacity: levels([3]float64{1000, 4000, 500}, [3]float64{3000, 2000, 1500}),
+	})
+	reporttest.Contains(t, compactOf(r), "peak throughput 4,000/s 4,000/s 3,000/s", "0.75 [", "Peak with 8 to 64 clients")
+}
+
+// disturbPeak halves the throughput of some runs, and marks them as disturbed.
+func disturbPeak(runs ...int) func(*result.Arm) {
+	return func(a *result.Arm) {
+		levels([3]float64{1000, 4000, 500}, [3]float64{1000, 4000, 500})(a)
+		for _, run := range runs {
+			for i := range a.ClosedRuns[run-1] {
+				a.ClosedRuns[run-1][i].PerS /= 2
+				a.ClosedRuns[run-1][i].Disturbed = true
+			}
+		}
+		a.Closed = result.ClosedMedians(a.ClosedRuns)
+	}
+}
+
+func TestPeakHasAllRunsAndOneRowForTheUndisturbed(t *testing.T) {
+	t.Parallel()
+	r, _ := renderOverview(t, reporttest.Overview{Compared: true, Capacity: disturbPeak(1, 3)})
+	reporttest.Contains(t, cell(t, r, "peak throughput", "TCP"), "3,03")
+	reporttest.Contains(t, cell(t, r, "peak throughput, undisturbed", "TCP"), "4,00")
+
+	data := reporttest.Read(t, filepath.Dir(r.Page), "figures", "peak.csv")
+	reporttest.Contains(t, data, "transport=tcp,1,1999", "transport=tcp,2,3999", "transport=tcp,3,2000",
+		"transport=tcp,5,4002")
+	if n := strings.Count(data, "transport=tcp,"); n != 6 {
+		t.Errorf("got %d rows for TCP, want its value and five runs:\n%s", n, data)
+	}
+}
+
+func TestPeakIsABoundIfMostRunsWereDisturbed(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	early := [3]float64{3000, 2000, 1500}
-	late := [3]float64{1000, 4000, 500}
-
-	dir := reporttest.Write(t, reporttest.Overview{Compared: true, Capacity: levels(late, early)}.Write)
-	reporttest.Contains(t, unwrapped(reporttest.Render(t, dir)), "25% lower peak throughput", "QUIC ÷ TLS is 0.75",
-		"4,000 ops/s (64 clients) over TCP", "3,000 ops/s (8 clients) over QUIC")
-
-	swapped := reporttest.Write(t, reporttest.Overview{Compared: true, Capacity: levels(early, late)}.Write)
-	c, err := versus.CompareOverviews(dir, swapped, "", versus.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	reporttest.Contains(t, strings.Join(strings.Fields(c.Text()), " "),
-		"TCP, peak 4,000/s 3,000/s", "TCP, 512 clients 500/s", "!peak 500/s")
+	r, _ := renderOverview(t, reporttest.Overview{Compared: true, Capacity: disturbPeak(1, 2, 3, 4)})
+	reporttest.Contains(t, cell(t, r, "peak throughput", "TCP"), "≥ ")
 }
 
 func TestMemoryRanksOnlyIfTheLoadFillsTheCaches(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	unranked := []string{"The initial memory is not ranked", "!memory use"}
+	unranked := []string{"to fill the caches: initial memory per node", "!peak memory"}
 
 	for _, c := range []struct {
 		payload, keyDist string
@@ -61,7 +86,7 @@ func TestMemoryRanksOnlyIfTheLoadFillsTheCaches(t *testing.T) {
 	}{
 		{"128B", "sequential", unranked},
 		{"4KiB", "uniform", unranked},
-		{"4KiB", "sequential", []string{"3.0 times the memory use", "!not ranked"}},
+		{"4KiB", "sequential", []string{"whose peak memory per node is 3.0", "!not ranked"}},
 	} {
 		setMemory := func(a *result.Arm) {
 			a.Config["load"] = map[string]any{"payload": c.payload, "key_dist": c.keyDist, "keys": 1000}

@@ -35,7 +35,7 @@ func (p Part) sustained() content {
 	if s.ConfirmS > 0 {
 		c.load += fmt.Sprintf(" for %g s", s.ConfirmS)
 	}
-	c.rows = []row{{p, kneeKey(), "maximum throughput", "Maximum " + c.load + "."}}
+	c.rows = []row{{p, kneeKey(), "throughput, p99 ≤ " + format.Time(s.SLOP99Us), "Maximum " + c.load + "."}}
 
 	if len(s.Runs) == 1 && !s.LowerBound {
 		c.lead = sentences(c.lead, fmt.Sprintf("This is a rough estimate from one search, in steps of %.0f%%. On a shared "+
