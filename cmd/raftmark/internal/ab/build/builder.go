@@ -23,8 +23,9 @@ import (
 const (
 	// OutputVariable is the environment variable that tells a build command where to write the executable.
 	OutputVariable = "RAFTMARK_OUTPUT"
-	// DefaultCommand builds raftmark.
-	DefaultCommand = `go build -trimpath -buildvcs=false -o "$` + OutputVariable + `" ./cmd/raftmark`
+	// DefaultCommand builds raftmark. It has the settings of make build, so that both share the build cache.
+	DefaultCommand = `CGO_ENABLED="${CGO_ENABLED:-0}" go build -trimpath -gcflags=all=-dwarf=false -ldflags=-w ` +
+		`-buildvcs=false -o "$` + OutputVariable + `" ./cmd/raftmark`
 )
 
 // hookVariables tie a git command to the user's repository.

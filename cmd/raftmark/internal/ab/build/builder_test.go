@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/raftmark/raftmark/internal/need"
 )
 
 // newTestRepository creates a Git repository and returns a Builder that builds it with command. The file "server"
@@ -192,5 +194,21 @@ func TestGitRunsInNewSession(t *testing.T) {
 	out, err := git(t.Context(), t.TempDir(), nil, "-c", "alias.ids=!cut -d' ' -f5,6 /proc/self/stat", "ids")
 	if group, session, _ := strings.Cut(out, " "); err != nil || group != session {
 		t.Errorf("got process group and session IDs %q and error %v, want equal IDs", out, err)
+	}
+}
+
+// With other settings, the first comparison would compile every package again.
+func TestDefaultCommandHasTheSettingsOfTheMakefile(t *testing.T) {
+	root := filepath.Join("..", "..", "..", "..", "..")
+	need.Checkout(t, root)
+	makefile, err := os.ReadFile(filepath.Join(root, "Makefile"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	_, flags, _ := strings.Cut(string(makefile), "\nBUILDFLAGS    = $(TRIMPATH) $(if $(filter 1,$(DEBUG)),,")
+	flags, _, _ = strings.Cut(flags, ")\n")
+	if want := "go build -trimpath " + flags + " -buildvcs"; !strings.Contains(DefaultCommand, want) {
+		t.Errorf("got the command %s, want %q in it", DefaultCommand, want)
 	}
 }
