@@ -9,8 +9,7 @@ BIN          := bin/raftmark
 PKG          ?= ./...
 SEEDS        ?= 1000
 ARGS         ?=
-# make bench runs the overview. ARGS that change a scenario or its output apply to the standard scenario alone.
-SCENARIO     ?= $(if $(filter-out --dry-run --quiet -q --summary --summary=% compact full,$(ARGS)),standard,overview)
+SCENARIO     ?= overview
 RACEFLAGS    ?=
 DIR          ?= $(shell ls -1d results/*-$(SCENARIO) $(if $(filter file,$(origin SCENARIO)),results/*-standard) 2>/dev/null \
 	| sort -t- -k1,1 -k2r | tail -n 1)
@@ -38,7 +37,7 @@ BUILDVCS     := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo 
 # In an unpacked module, only the directory name has the version.
 TRIMPATH     := $(if $(findstring /raftmark@v,$(CURDIR)),,-trimpath)
 # Debug information takes an eighth of the compile time. Stack traces and profiles do not need it, but a debugger does:
-# use make build DEBUG=1.
+# use make build DEBUG=1. The default build command of raftmark ab repeats these flags.
 BUILDFLAGS    = $(TRIMPATH) $(if $(filter 1,$(DEBUG)),,-gcflags=all=-dwarf=false -ldflags=-w)
 # With the same flags in the environment, make build, vet, lint, tests and the programs that they build share the build
 # cache, also between clones.
@@ -152,7 +151,7 @@ sim: build ## simulate SEEDS=1000 clusters for one virtual minute each; a failur
 	$(BIN) sim --seeds $(SEEDS) $(ARGS)
 
 bench: build ## measure latency, throughput, batching and failover (4 to 5 minutes on 2 cores); select with SCENARIO=failover ARGS="-r 500/s"
-	$(BIN) bench $(SCENARIO) --summary compact $(ARGS)
+	$(BIN) bench $(SCENARIO) $(ARGS)
 
 bench-smoke: build ## run a short first benchmark (under a minute)
 	@bash $(ROOT).ci/smoke $(BIN) $(ARGS)
