@@ -54,7 +54,7 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 	flags.DurationVarP(&f.load.Duration, "duration", "d", 10*time.Second, "measured time; 0 runs until interrupted")
 	flags.DurationVarP(&f.load.Warmup, "warmup", "w", 2*time.Second, "time under load before measuring")
 	flags.BoolVar(&f.load.Closed, "closed", false, "run a closed loop, which measures service time")
-	flags.IntVarP(&f.load.Clients, "clients", "c", 64, "concurrent clients in a closed loop")
+	flags.IntVarP(&f.load.Clients, "clients", "c", 64, "concurrent clients in a closed loop; implies --closed")
 	flags.StringVar(&f.schedule, "schedule", string(loadgen.ScheduleConst), "arrivals: const, poisson, step or ramp")
 	flags.StringVar(&f.steps, "steps", "", "rates and durations of a load in steps, such as 1000/s:10s,2000/s:10s")
 	flags.StringVar(&f.ramp, "ramp", "", "first and last rate of a ramp, such as 100/s..5000/s")
@@ -96,8 +96,13 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 	errs = append(errs, f.applySchedule(&load, changed), err)
 	errs.Check(!load.Closed || !changed("rate") || f.rate.Max,
 		"--closed with --rate %v: use only one of them", f.rate)
-	errs.Check(!changed("clients") || load.Closed || f.rate.Max,
-		"--clients = %d in an open loop: add --closed", load.Clients)
+	if changed("clients") && !load.Closed && !f.rate.Max {
+		for _, open := range []string{"rate", "schedule", "steps", "ramp"} {
+			errs.Check(!changed(open), "--clients with --%s: use only one of them; --clients runs a closed loop", open)
+		}
+		errs.Check(!changed("closed"), "--clients with --closed=false: use only one of them")
+		load.Closed = true
+	}
 
 	for name, zero := range map[string]bool{ // reject 0, which would silently select the default
 		"clients":      load.Clients == 0,

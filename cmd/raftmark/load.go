@@ -32,7 +32,7 @@ func newLoadCommand() *cobra.Command {
 describes the protocol instead: HTTP, gRPC, RESP or a client process.
 
 The load is an open loop: operations start on a schedule, and response time is measured from the intended start, so it
-includes any queueing. --closed, or --rate max, runs a closed loop and measures service time instead.
+includes any queueing. --clients, --closed or --rate max runs a closed loop and measures service time instead.
 
 Each operation is ok, failed (definitely not applied), unknown, or shed (never sent: over --max-inflight, or held
 back from an overloaded server for half of its timeout). An operation that is not ok counts in the response percentiles
@@ -54,7 +54,7 @@ Exit code 5: the measurement is invalid or the server was overloaded. Exit code 
   raftmark load --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003 -r 5000/s
 
   # Measure the throughput of 64 clients (a closed loop)
-  raftmark load --targets 127.0.0.1:7001 -r max -c 64 --payload 1KiB
+  raftmark load --targets 127.0.0.1:7001 -c 64 --payload 1KiB
 
   # Raise the rate in steps, or continuously
   raftmark load --targets 127.0.0.1:7001 --steps 1000/s:10s,2000/s:10s

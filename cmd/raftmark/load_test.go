@@ -311,10 +311,12 @@ func TestInterruptedVerificationGivesUnknownVerdict(t *testing.T) {
 	}
 }
 
-func TestLoadAtMaxRateRunsClosedLoop(t *testing.T) {
+func TestLoadWithClientsRunsClosedLoop(t *testing.T) {
 	server := startRESPServer(t)
-	wantRun(t, int(exit.OK), "closed loop, 4 clients", "load", "--targets", server.Addr(), "-r", "max", "-c", "4",
-		"-d", "200ms", "-w", "0s", "-q")
+	for _, flags := range []string{"-c 4", "-c 4 -r max"} {
+		wantRun(t, int(exit.OK), "closed loop, 4 clients",
+			strings.Fields("load -d 200ms -w 0s -q --targets "+server.Addr()+" "+flags)...)
+	}
 }
 
 func TestLoadRefusesBadInput(t *testing.T) {
@@ -333,7 +335,7 @@ func TestLoadRefusesBadInput(t *testing.T) {
 		{[]string{"--targets", "h:1", "--payload", "1MiB", "--max-inflight", "65536"},
 			"(--clients when --closed) × --payload = 65536 × 1048576: want"},
 		{[]string{"--targets", "h:1", "--closed", "-r", "5/s"}, "use only one of them"},
-		{[]string{"--targets", "h:1", "-c", "5"}, "add --closed"},
+		{[]string{"--targets", "h:1", "-c", "5", "-r", "5/s"}, "--clients with --rate: use only one of them"},
 		{[]string{"--targets", "h:1", "--schedule", "step"}, `--schedule step with --steps ""`},
 		{[]string{"--targets", "h:1", "--steps", "5/s"}, `step "5/s": want rate:time`},
 		{[]string{"--targets", "h:1", "--steps", "5/s:1s", "-r", "9/s"}, "--rate 9/s with --schedule step"},
