@@ -16,6 +16,16 @@ import (
 // progress.
 const outageWindow = 5 * time.Second
 
+// Without a fault, a gap between acknowledgements is an outage if a write waited in it for outageMin, and for
+// outageFactor times the previous response time. Neither a sparse load nor a distant cluster has such gaps.
+const (
+	outageMin    = 100 * time.Millisecond
+	outageFactor = 5
+)
+
+// noFault names the mark of an outage that no injected fault explains.
+const noFault = "none injected"
+
 // attemptsMax is the number of writes that the meter keeps after a fault. A load with more resolves any outage.
 const attemptsMax = 4096
 
@@ -55,6 +65,10 @@ type meter struct {
 	response *hdrhistogram.Histogram
 	faults   []faultMark
 
+	lastResponse time.Duration // of the last acknowledgement; 0 before the first
+	waiting      bool          // a write has completed since the last acknowledgement
+	waitingFrom  time.Duration // the earliest start of such a write
+
 	attempts     []outage.Attempt // since the open fault
 	attemptsFrom time.Duration    // the last acknowledgement before that fault
 }
@@ -90,6 +104,9 @@ func (m *meter) record(op *loadgen.Op, now time.Duration) {
 	defer m.mu.Unlock()
 
 	m.writes = m.writes || op.Kind.Writes()
+	if !m.writes || op.Kind.Writes() {
+		m.detectOutage(op, now)
+	}
 	m.noteAttempt(op, now)
 	if op.Outcome != loadgen.OK {
 		m.unacked++
@@ -102,12 +119,28 @@ func (m *meter) record(op *loadgen.Op, now time.Duration) {
 	}
 	if f := m.open(); f != nil {
 		f.extend(m.lastAck, now)
-		f.Open = now.Seconds() < f.At+outageWindow.Seconds()
+		f.Open = f.Name != noFault && now.Seconds() < f.At+outageWindow.Seconds()
 		if !f.Open {
 			m.markCoarse(f, now)
 		}
 	}
 	m.lastAck = max(m.lastAck, now)
+	m.lastResponse = max(time.Microsecond, op.Done-op.Intended)
+	m.waiting = false
+}
+
+// detectOutage opens a mark if op shows an outage while no fault is open. The next acknowledgement closes it.
+func (m *meter) detectOutage(op *loadgen.Op, now time.Duration) {
+	if start := max(m.lastAck, now-(op.Done-op.Intended)); !m.waiting || start < m.waitingFrom {
+		m.waitingFrom = start
+	}
+	m.waiting = true
+
+	long := now-m.waitingFrom >= max(outageMin, outageFactor*m.lastResponse)
+	if long && m.running && m.lastResponse > 0 && m.open() == nil {
+		m.begin(noFault, m.lastAck)
+		m.attempts = append(m.attempts, outage.Attempt{Start: m.waitingFrom, Ack: outage.Unacknowledged})
+	}
 }
 
 // noteAttempt keeps an operation whose success would end the outage of the open fault.
@@ -158,6 +191,11 @@ func (m *meter) fault(name string, now time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.close(now)
+	m.begin(name, now)
+}
+
+// begin adds a mark, and starts to measure its outage.
+func (m *meter) begin(name string, now time.Duration) {
 	m.attempts = m.attempts[:0]
 	m.attemptsFrom = m.lastAck
 
@@ -172,6 +210,8 @@ func (m *meter) setRunning(running bool, now time.Duration) {
 	m.running = running
 	m.from = now
 	m.lastAck = now
+	m.lastResponse = 0
+	m.waiting = false
 	m.unacked = 0
 	m.writes = false
 	m.response.Reset()

@@ -4,7 +4,6 @@ import (
 	"embed"
 	"encoding/json"
 	"net/http"
-	"os"
 	"strconv"
 	"time"
 
@@ -51,7 +50,7 @@ func (b *Board) serveReport(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	text, err := os.ReadFile(reports[i].Page)
+	text, err := standalone(reports[i].Page)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
