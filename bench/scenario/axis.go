@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/internal/textfile"
@@ -130,11 +129,7 @@ func (s *Scenario) Set(key, text string) error {
 
 	target, ok := setters(s)[key]
 	if !ok {
-		bound := "an axis from 'raftmark list axes'"
-		if nearest := scenariodoc.NearestAxis(key); nearest != "" {
-			bound += suggestion + nearest + "?"
-		}
-		return &FieldError{Field: "axes." + key, Value: "unknown", Bound: bound}
+		return unknownAxis(key)
 	}
 
 	if n, isInt := target.(*int); isInt && textfile.CountsBytes(key) {

@@ -131,7 +131,7 @@ func (s Scenario) validateNode(f *fieldErrors) {
 	if err == nil {
 		err = ClusterOptions(s, "data", "raftmark").WithDefaults().Validate()
 	}
-	f.need(err == nil, "node", "set", "a valid node configuration: %v", err)
+	f.need(err == nil, "node", "set", "a valid node configuration: %v%s", err, s.ownAxisHint())
 }
 
 func (s Scenario) validateRaft(f *fieldErrors) {

@@ -79,9 +79,6 @@ func NearestAxis(name string) string {
 	limit := 2 + len(name)/4
 	for _, axis := range slices.Backward(Axes()) { // the more common axis wins a tie
 		d := editDistance(name, axis.Name)
-		if axis.Key == name && name != "" && limit > 0 {
-			d = 0 // a key suggests its axis, such as "rate" for "load.rate"
-		}
 		if d <= limit && d < len(name)-1 {
 			nearest = axis.Name
 			limit = d
