@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/cmd/loadcommand"
@@ -38,7 +40,7 @@ type benchFlags struct {
 	quiet, dryRun, noFaults, pprof, live      bool
 	hosts, hostPrograms                       []string
 	loadHost, ssh, kubectl                    string
-	insecure                                  bool
+	insecure, json                            bool
 	summary                                   summaryForm
 	workload                                  loadcommand.WorkloadFlags
 	service                                   serviceFlags
@@ -109,6 +111,8 @@ The exit code gives the outcome:
 
 // run validates all scenarios, and then runs them in order.
 func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
+	stdout := f.reserveStdout(cmd)
+
 	// Choose the source of the scenarios: an earlier result, the arguments or the default.
 	load := f.scenario
 	if cmd.Flags().Changed("resume") {
@@ -146,6 +150,10 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		}
 	}
 
+	if err := checkTableNames(scenarios); f.json && err != nil {
+		return exit.Usage(err)
+	}
+
 	// Start the live page and enter the network lab, if they are needed.
 	stopPage, err := startBenchPage(cmd, f.live && !f.dryRun, scenarios)
 	if err != nil {
@@ -169,14 +177,29 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		return startError(cmd, err)
 	}
 
-	// Run the scenarios. A bad verdict does not stop the later ones, but an error or an interruption does.
-	var worst error
+	tables, err := f.runScenarios(cmd, scenarios, labels, thresholds)
+	if f.json {
+		err = errors.Join(err, printTables(stdout, scenarios, tables))
+	}
+	return err
+}
+
+// runScenarios runs the scenarios in order, and returns the tables of their results and the most severe error. A bad
+// verdict does not stop the later scenarios, but an error or an interruption does.
+func (f *benchFlags) runScenarios(
+	cmd *cobra.Command, scenarios []scenario.Scenario, labels map[string]string, thresholds []bench.Threshold,
+) (tables namedTables, worst error) {
+	tables = namedTables{}
 	for i, scenario := range scenarios {
 		if i > 0 && f.summary.compact(cmd) {
 			fmt.Fprintln(cmd.OutOrStdout())
 		}
 
-		err := f.runScenario(cmd, scenario, labels, thresholds)
+		table, err := f.runScenario(cmd, scenario, labels, thresholds)
+		if table != nil {
+			tables[scenario.Name] = table
+		}
+
 		code := exit.Of(err)
 		if worst == nil || severity(code) > severity(exit.Of(worst)) {
 			worst = err
@@ -186,7 +209,7 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		}
 	}
 
-	return worst
+	return tables, worst
 }
 
 // severity ranks exit codes. A command that runs several scenarios returns the code with the highest rank.
@@ -206,17 +229,17 @@ func severity(code exit.Code) int {
 // renderResult is a variable, so that tests can omit the PNG charts.
 var renderResult = reports.Render
 
-// runScenario runs a scenario, renders its report and prints the outcome.
+// runScenario runs a scenario, renders its report and prints the outcome. With --json, it returns the table.
 func (f *benchFlags) runScenario(
 	cmd *cobra.Command, s scenario.Scenario, labels map[string]string, thresholds []bench.Threshold,
-) error {
+) (*result.Table, error) {
 	interrupt.OutlivePipes()
 
 	opts := f.options(s)
 	if !opts.Resume {
 		dir, release, err := claimOutput(f.out, s.Name)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		defer release()
 		opts.Dir = dir
@@ -231,29 +254,49 @@ func (f *benchFlags) runScenario(
 	outcome, err := bench.Run(cmd.Context(), opts)
 	if outcome.Dir == "" {
 		progress.clear()
-		return startError(cmd, err)
+		return nil, startError(cmd, err)
 	}
 
-	// Render the report, and print its summary.
-	out := cmd.OutOrStdout()
+	// Render the report, and read the result as all other commands do.
 	rendered, renderErr := renderResult(outcome.Dir)
 	outcome.Summary.FillFindings() // a load host sends JSON, which lacks the derived fields
-	progress.clear()
-	if renderErr == nil && f.summary.compact(cmd) {
-		printCompactSummary(out, rendered, outcome.Summary, f.continuation(s, outcome))
-	} else {
-		printFullSummary(out, rendered, outcome.Summary, f.continuation(s, outcome))
+	summary := benchSummary{
+		rendered:     rendered,
+		summary:      outcome.Summary,
+		status:       statusOf(outcome.Summary),
+		continuation: f.continuation(s, outcome),
 	}
 
-	// Print where the details are.
+	var table *result.Table
+	stored, openErr := result.Open(outcome.Dir)
+	if openErr == nil {
+		summary.status = stored.Status()
+		if f.json {
+			table = analysis.Tabulate(stored)
+		}
+	}
+
+	var gates strings.Builder
+	verdict := judge(&gates, outcome, thresholds, errors.Join(err, cmp.Or(renderErr, openErr)))
+	summary.gates = gates.String()
+
+	// Print the summary, and where the details are.
+	out := cmd.OutOrStdout()
+	progress.clear()
+	if renderErr == nil && f.summary.compact(cmd) {
+		summary.printCompact(out)
+	} else {
+		summary.printFull(out)
+	}
+
 	if renderErr == nil {
 		fmt.Fprintf(out, "report: %s\n", rendered.Page)
-		live.From(cmd.Context()).AddReport(fmt.Sprint(outcome.Summary.Verdict), rendered.Page)
+		live.From(cmd.Context()).AddReport(string(summary.status), rendered.Page)
 	}
 	printLocations(cmd, outcome)
 	printEvidence(out, err, secrets(os.Args, f.system.names...))
 
-	return verdictError(cmd, outcome, thresholds, errors.Join(err, renderErr))
+	return table, verdict
 }
 
 // repeatsAllowed returns how many runs of a scenario may be repeated after interference from other processes: about a
@@ -315,8 +358,13 @@ func invalidError(s result.Summary) error {
 	return errors.New(strings.Join(texts, "; "))
 }
 
-// verdictError checks the thresholds, and returns an error with the most severe exit code that applies.
+// verdictError is like judge, and prints to the command's output.
 func verdictError(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, err error) error {
+	return judge(cmd.OutOrStdout(), o, thresholds, err)
+}
+
+// judge prints the outcome of each threshold, and returns an error with the most severe exit code that applies.
+func judge(out io.Writer, o bench.Outcome, thresholds []bench.Threshold, err error) error {
 	// Thresholds apply only to a safe, complete and valid result.
 	switch {
 	case o.Summary.Verdict == result.VerdictUnsafe:
@@ -339,7 +387,7 @@ func verdictError(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Thresh
 			return exit.Usage(err)
 		}
 		for i, held := range answers {
-			say(cmd.OutOrStdout(), "", "threshold: %s", sentences[i])
+			say(out, "", "threshold: %s", sentences[i])
 			failed = failed || held == bench.HeldNo
 			inconclusive = inconclusive || held == bench.HeldUnknown
 		}

@@ -15,25 +15,29 @@ func say(out io.Writer, indent, text string, args ...any) {
 	fmt.Fprint(out, format.Hang(indent, indent+"  ", fmt.Sprintf(text, args...)))
 }
 
-// printFindings prints the verdict, the validity findings, and the throughput and latency bounds of each overloaded arm
-// (benchmarked configuration). It prints each piece of advice only once.
+// printFindings prints the verdict and all validity findings.
 func printFindings(out io.Writer, summary result.Summary) {
-	printSelectedFindings(out, summary, func(result.Severity) bool { return true })
+	fmt.Fprint(out, verdictLine(statusOf(summary)))
+	printSelectedFindings(out, summary, anySeverity)
 }
 
 // printFailures is like printFindings, but omits the warnings and the notes.
 func printFailures(out io.Writer, summary result.Summary) {
+	fmt.Fprint(out, verdictLine(statusOf(summary)))
 	printSelectedFindings(out, summary, result.Severity.Fails)
 }
 
+// statusOf returns the status of a result that is not read from its directory.
+func statusOf(summary result.Summary) result.Status {
+	return (&result.Result{Summary: summary}).Status()
+}
+
+func anySeverity(result.Severity) bool { return true }
+
+// printSelectedFindings prints the selected findings of each arm, and each piece of their advice once.
 func printSelectedFindings(out io.Writer, summary result.Summary, selected func(result.Severity) bool) {
-	fmt.Fprintf(out, "verdict: %s\n", summary.Verdict)
 	var advice []string
 	for _, arm := range summary.Arms {
-		if summary.Has(arm.Name, result.SeverityOverload) {
-			say(out, "  ", "%s: OVERLOADED%s", arm.Name, overloadBounds(arm.Steady))
-		}
-
 		omitted := func(f result.Finding) bool { return !selected(f.Severity) }
 		findings, counts := firstOfEach(slices.DeleteFunc(slices.Clone(summary.FindingsOf(arm.Name)), omitted))
 		for _, f := range findings {
@@ -85,31 +89,4 @@ func shared(s result.Summary, f result.Finding) bool {
 	return len(s.Arms) > 1 && !slices.ContainsFunc(s.Arms, func(a result.Arm) bool {
 		return !slices.Contains(a.Validity, f.Line())
 	})
-}
-
-// overloadBounds formats the throughput and latency lower bounds of an overloaded arm. It returns "" if s is nil.
-func overloadBounds(s *result.Steady) string {
-	if s == nil {
-		return ""
-	}
-
-	text := fmt.Sprintf(": completed %.0f of %.0f ops/s", s.AchievedPerS, s.OfferedPerS)
-	if perS, ok := analysis.Committed(s); ok {
-		text = fmt.Sprintf(": committed %.0f writes/s, completed %.0f of %.0f ops/s in time", perS, s.AchievedPerS,
-			s.OfferedPerS)
-	}
-
-	// Omit a quantile that falls on unacknowledged operations: it would show the client's timeout, not a measurement.
-	lost := s.Failed + s.Unknown + s.Shed
-	if p50 := s.ResponseUs.P50; p50 != nil && lost < s.OK {
-		text += ", response time p50 ≥ " + format.Duration(*p50)
-	}
-	if p99 := s.ResponseUs.P99; p99 != nil && 99*lost < s.OK {
-		text += ", p99 ≥ " + format.Duration(*p99)
-	}
-	if lost > 0 {
-		text += fmt.Sprintf(", %.3g%% of operations not acknowledged", 100*float64(lost)/float64(lost+s.OK))
-	}
-
-	return text
 }

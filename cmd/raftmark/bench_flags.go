@@ -71,6 +71,7 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 	flags.BoolVar(&f.pprof, "pprof", false, "store a CPU profile of each node with the result")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
 	f.summary.bind(cmd)
+	flags.BoolVar(&f.json, "json", false, jsonTableUsage)
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only the result, without progress")
 }
 
@@ -105,6 +106,10 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (scenario.Scenari
 		if s.Trial.Recover != limit && scenarioSets(name, "trial.recover") {
 			f.notes = append(f.notes, fmt.Sprintf("%s: trial.recover is raised from %v to %v; to keep it, set placement: %s",
 				s.Name, limit, s.Trial.Recover, s.Placement))
+		}
+
+		if err := f.flagAsAxis(cmd, *s); err != nil {
+			return err
 		}
 
 		f.preferLab(s, netlab.Available)
@@ -284,6 +289,18 @@ func (f *benchFlags) conflictingAxes() error {
 			return fmt.Errorf("-L %s conflicts with -L %s: both set %s", earlier, flag, key)
 		}
 		setBy[key] = flag
+	}
+	return nil
+}
+
+// flagAsAxis returns an error if -L names a flag whose setting has no axis, such as clients.
+func (f *benchFlags) flagAsAxis(cmd *cobra.Command, s scenario.Scenario) error {
+	for _, axis := range f.axes {
+		name, _, _ := strings.Cut(axis, "=")
+		flag := cmd.Flags().Lookup(strings.ReplaceAll(name, "_", "-"))
+		if _, variable := scenario.Variable(s, name); flag != nil && !variable && scenario.AxisFor(name) == "" {
+			return fmt.Errorf("-L %s: %s is not an axis; set it with --%s", axis, name, flag.Name)
+		}
 	}
 	return nil
 }

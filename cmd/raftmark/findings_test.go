@@ -66,8 +66,8 @@ func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
 
 	for _, c := range []struct{ reason, want, unwanted string }{
 		{"run 1: achieved 25.0/s of 1000.0/s offered: below 99 %",
-			"slow: OVERLOADED: completed 25 of 1000 ops/s, response time p50 ≥ 2.00 s, 10% of operations not ack", "quieter"},
-		{"run 1: the generator was late", "quieter", "OVERLOADED"},
+			"verdict: overloaded slow: run 1: achieved 25.0", "quieter"},
+		{"run 1: the generator was late", "quieter", "overloaded"},
 	} {
 		s := result.Summary{
 			Verdict: result.VerdictInvalid,
@@ -78,7 +78,7 @@ func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
 		s.FillFindings()
 		var out strings.Builder
 		printFindings(&out, s)
-		err := verdictError(nil, bench.Outcome{Summary: s}, nil, nil)
+		err := judge(&out, bench.Outcome{Summary: s}, nil, nil)
 		text := fmt.Sprint(&out, err)
 		if exit.Of(err) != exit.Invalid || !containsWrapped(text, c.want) || containsWrapped(text, c.unwanted) ||
 			strings.Contains(text, "fast") || !strings.Contains(err.Error(), " in slow ") {

@@ -66,7 +66,7 @@ func flagGroups() flagGroupsByCommand {
 		group("Other systems", "system set"),
 		group("Running servers", "targets endpoint max-data kill stop start leader-of user password-file cacert"),
 		group("Several hosts", "hosts load-host host-program ssh kubectl insecure"),
-		group("Checks and output", "dry-run threshold output label summary progress quiet live pprof"),
+		group("Checks and output", "dry-run threshold output label summary json progress quiet live pprof"),
 	}
 
 	return flagGroupsByCommand{

@@ -9,6 +9,9 @@ import (
 func TestUnknownFlagOrAxisSuggestsCorrectAxis(t *testing.T) {
 	for args, want := range map[string]string{
 		"--transport tcp,quic":            "use -L transport=",
+		"--log-storage segments":          "use -L log=",
+		"-L conns=1,4":                    "did you mean load.conns?",
+		"-L clients=1,64":                 "set it with --clients",
 		"-L election_timeout=150ms,300ms": "election?",
 	} {
 		root := newRootCommand()

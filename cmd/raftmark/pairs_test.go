@@ -141,6 +141,10 @@ func (c *combination) run(interruptAt string, args []string, want ...exit.Code) 
 		c.Fatal(err)
 	}
 
+	if interruptAt != "" { // the default progress omits the rounds
+		args = slices.Concat(args, []string{"--progress", "plain"})
+	}
+
 	cmd := exec.CommandContext(c.Context(), self, args...)
 	cmd.Dir = c.dir
 	pipe, err := cmd.StdoutPipe()

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -24,6 +23,7 @@ import (
 // from using its numbers.
 func newReportCommand() *cobra.Command {
 	var summary summaryForm
+	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "report DIR",
 		Short: "Render the report of a stored result again",
@@ -32,12 +32,19 @@ func newReportCommand() *cobra.Command {
 The report depends only on the stored files, so rendering it again gives the same bytes. If DIR is from raftmark bench
 overview, the reports of its parts are rendered too. If DIR is from raftmark study, the page is DIR/index.html.
 
-Exit codes: 0 valid, 1 the report could not be written, 2 DIR is not a result or is corrupt,
+Exit codes: 0 ok, 1 the report could not be written, 2 DIR is not a result or is corrupt,
 5 invalid, unverified or overloaded, 6 safety violation. The report is also written with exit codes 5 and 6.`,
 		Args: wantArguments(1, 1, "report takes one result directory, got %d arguments"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := summary.check(); err != nil {
 				return exit.Usage(err)
+			}
+			stdout := cmd.OutOrStdout()
+			if asJSON {
+				if _, err := network.Read(args[0]); err == nil {
+					return exit.Usage(errStudyHasNoTable)
+				}
+				cmd.SetOut(cmd.ErrOrStderr())
 			}
 			if err := drawStudy(cmd, args[0]); !errors.Is(err, network.ErrNotStudy) {
 				return err
@@ -56,11 +63,15 @@ Exit codes: 0 valid, 1 the report could not be written, 2 DIR is not a result or
 			}
 
 			cmd.Print(summary.text(cmd, rendered))
+			if asJSON {
+				return errors.Join(renderedExit(rendered), printStoredTables(stdout, args[0]))
+			}
 			return renderedExit(rendered)
 		},
 	}
 
 	summary.bind(cmd)
+	cmd.Flags().BoolVar(&asJSON, "json", false, jsonTableUsage)
 	return cmd
 }
 
@@ -77,17 +88,6 @@ func studyOf(dir string) (whole string, ok bool) {
 	whole = filepath.Join(dir, "..", "..")
 	_, err = network.Read(whole)
 	return whole, err == nil
-}
-
-// renderedText returns a report's warning banner, if any, its headline and the path of its HTML page.
-func renderedText(r reports.Rendered) string {
-	var b strings.Builder
-	if r.Stamp != "" {
-		fmt.Fprintf(&b, "%s\n%s\n", r.Stamp, reasonsText(r))
-	}
-	b.WriteString(r.Headline)
-	fmt.Fprintf(&b, "\nreport: %s\n", r.Page)
-	return b.String()
 }
 
 // reasonsText lists the reasons for a report's warning banner.

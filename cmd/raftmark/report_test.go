@@ -29,7 +29,7 @@ func TestReportExitCodes(t *testing.T) {
 			t.Fatal(err)
 		}
 		var stdout, stderr bytes.Buffer
-		got := run(context.Background(), []string{"report", dir}, &stdout, &stderr)
+		got := run(context.Background(), []string{"report", dir, "--summary", "full"}, &stdout, &stderr)
 		if got != int(want) {
 			t.Errorf("%s: got exit code %d, want %d; %s", verdict, got, want, stderr.String())
 		}
@@ -37,9 +37,8 @@ func TestReportExitCodes(t *testing.T) {
 		if text := stdout.String(); !strings.Contains(text, page) || !strings.Contains(text, "quic") {
 			t.Errorf("%s: got output %q, want output with the result's summary and the report's path %s", verdict, text, page)
 		}
-		verdictPrefix := strings.ToUpper(string(verdict))
-		if verdict != result.VerdictOK && !strings.HasPrefix(stdout.String(), verdictPrefix) {
-			t.Errorf("%s: got output %q, want output that starts with the verdict", verdict, stdout.String())
+		if want := "\nverdict: " + string(verdict) + "\n"; !strings.Contains(stdout.String(), want) {
+			t.Errorf("%s: got output %q, want %q in it", verdict, &stdout, want)
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -44,9 +43,9 @@ It measures its own Raft cluster or, with --system, any other replicated system,
 		Example: `  raftmark bench quick                        # run a short first benchmark
   raftmark bench quick -L transport=tcp,quic  # compare two configurations
   raftmark bench quick --system etcd          # measure another system
-  raftmark list                               # list the main scenarios
-  raftmark cluster up                         # start a local three-node cluster
-  raftmark learn                              # explore Raft in lessons
+  raftmark compare results/old results/new    # compare two results
+  raftmark publish results/new -o public      # make a static site
+  raftmark explain results/new                # find out why it is slow
   raftmark completion --help                  # set up shell completion`,
 		Version:           version.Of().String(),
 		SilenceUsage:      true,
@@ -71,7 +70,7 @@ It measures its own Raft cluster or, with --system, any other replicated system,
 // flagError makes err a usage error. If an unknown flag is the name of a benchmark setting, the error suggests -L.
 func flagError(cmd *cobra.Command, err error) error {
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok && cmd.Flags().Lookup("axis") != nil {
-		if axis := strings.ReplaceAll(unknown.GetSpecifiedName(), "-", "_"); slices.Contains(scenario.AxisKeys(), axis) {
+		if axis := scenario.AxisFor(unknown.GetSpecifiedName()); axis != "" {
 			err = fmt.Errorf("%w; use -L %s=VALUE[,VALUE...]", err, axis)
 		}
 	}
@@ -88,14 +87,14 @@ func addSubcommands(root *cobra.Command) {
 		root.AddCommand(commands...)
 	}
 
-	group("Measure", newBenchCommand(), newABCommand(), newLoadCommand(), newStudyCommand(), newCalibrateCommand(),
-		newListCommand(), newSystemCommand(), newProbeCommand())
-	group("Analyze", newReportCommand(), newCompareCommand(), newCheckCommand(), newTraceCommand(), newPublishCommand(),
-		newAdviseCommand(), withWhatIf(newExplainCommand()))
+	group("Main commands", newBenchCommand(), newCompareCommand(), newPublishCommand(), withWhatIf(newExplainCommand()))
+	group("Measure", newABCommand(), newLoadCommand(), newStudyCommand(), newCalibrateCommand(), newListCommand(),
+		newSystemCommand(), newProbeCommand())
+	group("Analyze", newReportCommand(), newCheckCommand(), newTraceCommand(), newAdviseCommand())
 	group("Run a cluster", newClusterCommand(), newNodeCommand(), newCtlCommand(), newCertsCommand(),
 		newRestoreCommand(), newConvertLogCommand())
-	group("Develop", newLearnCommand(), newSimCommand(), newVerifyCommand())
-	root.AddCommand(newVersionCommand())
+	group("For contributors", newSimCommand(), newVerifyCommand())
+	root.AddCommand(newLearnCommand(), newVersionCommand())
 
 	// Benchmarks and package builds run these commands; users do not.
 	for _, cmd := range []*cobra.Command{

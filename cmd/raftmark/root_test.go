@@ -7,11 +7,17 @@ import (
 
 func TestHelpGroupsCommands(t *testing.T) {
 	_, help, _ := runInProcess(t.Context(), "--help")
-	for _, want := range []string{"Measure:\n  ab ", "Analyze:\n", "Run a cluster:\n", "Develop:\n  learn "} {
-		if !strings.Contains(help, want) {
-			t.Errorf("the help lacks %q:\n%s", want, help)
+	rest := help
+	for _, want := range []string{
+		"COMMAND\n\nMain commands:\n  bench ", "\n  compare ", "\n  explain ", "\n  publish ", "Measure:\n  ab ",
+		"Analyze:\n", "Run a cluster:\n", "For contributors:\n  sim ", "\n  verify ", "Other commands:\n",
+	} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, want); !found {
+			t.Fatalf("the help lacks %q, or has it too early:\n%s", want, help)
 		}
 	}
+
 	for _, name := range []string{"agent", "carried", "wire", "exchange-end", "man"} {
 		code, commandHelp, _ := runInProcess(t.Context(), name, "--help")
 		if code != 0 || !strings.Contains(commandHelp, "raftmark "+name) || strings.Contains(help, "\n  "+name+" ") {

@@ -9,11 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/cmd/internal/statusline"
 	"github.com/raftmark/raftmark/reports"
 )
 
-// summaryForm is the value of --summary. It is empty if the flag is not given.
+// summaryForm is the value of --summary.
 type summaryForm string
 
 const (
@@ -22,54 +21,63 @@ const (
 )
 
 func (s *summaryForm) bind(cmd *cobra.Command) {
-	cmd.Flags().StringVar((*string)(s), "summary", "",
-		"form of the summary: compact or full (default compact on a terminal, otherwise full)")
+	cmd.Flags().StringVar((*string)(s), "summary", string(summaryCompact), "form of the summary: compact or full")
 }
 
 func (s summaryForm) check() error {
-	if s != "" && s != summaryCompact && s != summaryFull {
+	if s != summaryCompact && s != summaryFull {
 		return fmt.Errorf("--summary %q: must be compact or full", string(s))
 	}
 	return nil
 }
 
-// compact reports whether the summary is compact. By default, a pipe gets the full one, because scripts read it.
-func (s summaryForm) compact(cmd *cobra.Command) bool {
-	return s == summaryCompact || (s == "" && statusline.IsTerminal(cmd.OutOrStdout()))
-}
+// compact reports whether the summary is compact.
+func (s summaryForm) compact(*cobra.Command) bool { return s != summaryFull }
 
-// text returns the summary of a report in the selected form, and the path of its page.
+// text returns the summary of a report in the selected form, its verdict and the path of its page.
 func (s summaryForm) text(cmd *cobra.Command, r reports.Rendered) string {
-	if !s.compact(cmd) {
-		return renderedText(r)
+	status := cmp.Or(result.Status(strings.ToLower(r.Stamp)), result.StatusOK)
+	body := r.Headline + "\n"
+	reasons := reasonsText(r)
+	if s.compact(cmd) {
+		body = r.Compact
+		if status.Quotable() { // the table and the caveats describe an overload
+			reasons = ""
+		}
 	}
-
-	verdict := cmp.Or(strings.ToLower(r.Stamp), string(result.VerdictOK))
-	return fmt.Sprintf("%sverdict: %s\n%sreport: %s\n", r.Compact, verdict, reasonsText(r), r.Page)
+	return fmt.Sprintf("%s%s%sreport: %s\n", body, verdictLine(status), reasons, r.Page)
 }
 
-// printFullSummary prints the headline of a report, all findings, and the answer of a comparison. The report is empty
-// if rendering failed. continuation is the command that decides the open comparisons.
-func printFullSummary(out io.Writer, r reports.Rendered, summary result.Summary, continuation []string) {
-	if r.Page != "" {
-		fmt.Fprintf(out, "\n%s\n\n", strings.TrimSpace(strings.TrimSuffix(r.Headline, r.Answer)))
-	}
+func verdictLine(status result.Status) string { return fmt.Sprintf("verdict: %s\n", status) }
 
-	printFindings(out, summary)
-	if summary.Verdict == result.VerdictOK {
-		printUndecided(out, summary, continuation)
-	}
-	if r.Answer != "" {
-		fmt.Fprintf(out, "\n%s\n", r.Answer)
-	}
+// benchSummary is what a benchmark prints about its result.
+type benchSummary struct {
+	rendered     reports.Rendered // empty if rendering failed
+	summary      result.Summary
+	status       result.Status
+	gates        string   // the outcome of each threshold
+	continuation []string // the command that decides the open comparisons
 }
 
-// printCompactSummary is like printFullSummary. The report's compact text has the warnings, so only the findings that
-// fail the result follow the verdict.
-func printCompactSummary(out io.Writer, r reports.Rendered, summary result.Summary, continuation []string) {
-	fmt.Fprint(out, r.Compact)
-	printFailures(out, summary)
-	if summary.Verdict == result.VerdictOK {
-		printUndecided(out, summary, continuation)
+// printFull prints the long text of the report, the gates, the verdict and all findings.
+func (b benchSummary) printFull(out io.Writer) {
+	if b.rendered.Page != "" {
+		fmt.Fprintf(out, "\n%s\n\n", strings.TrimSpace(b.rendered.Headline))
+	}
+	b.printVerdict(out, anySeverity)
+}
+
+// printCompact is like printFull. The report's compact text describes warnings and overloads, so only the findings that
+// forbid quoting an arm follow the verdict.
+func (b benchSummary) printCompact(out io.Writer) {
+	fmt.Fprint(out, b.rendered.Compact)
+	b.printVerdict(out, func(s result.Severity) bool { return s.Fails() && s != result.SeverityOverload })
+}
+
+func (b benchSummary) printVerdict(out io.Writer, selected func(result.Severity) bool) {
+	fmt.Fprint(out, b.gates, verdictLine(b.status))
+	printSelectedFindings(out, b.summary, selected)
+	if b.summary.Verdict == result.VerdictOK {
+		printUndecided(out, b.summary, b.continuation)
 	}
 }

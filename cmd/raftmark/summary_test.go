@@ -34,7 +34,12 @@ func compactSummaryOf(t *testing.T, dir string) string {
 	}
 
 	var out strings.Builder
-	printCompactSummary(&out, rendered, stored.Summary, []string{"raftmark"})
+	benchSummary{
+		rendered:     rendered,
+		summary:      stored.Summary,
+		status:       stored.Status(),
+		continuation: []string{"raftmark"},
+	}.printCompact(&out)
 	return out.String()
 }
 
@@ -85,6 +90,25 @@ func TestCompactSummaryKeepsWhatChangesTheReading(t *testing.T) {
 	}
 }
 
+func TestCompactSummaryHasGatesAndThenTheStatus(t *testing.T) {
+	summary := result.Summary{
+		Verdict: result.VerdictInvalid,
+		Arms:    []result.Arm{{Name: "slow", Validity: []string{"run 1: achieved 25.0/s of 1000.0/s offered: below 99 %"}}},
+	}
+	summary.FillFindings()
+
+	var out strings.Builder
+	benchSummary{
+		rendered: reports.Rendered{Compact: "table\n"},
+		summary:  summary,
+		status:   statusOf(summary),
+		gates:    "gates\n",
+	}.printCompact(&out)
+	if want := "table\ngates\nverdict: overloaded\n"; out.String() != want {
+		t.Errorf("got\n%swant\n%s", &out, want)
+	}
+}
+
 func TestSummaryFlagIsChecked(t *testing.T) {
 	for _, command := range []string{"bench quick", "bench overview", "bench elections", "report missing"} {
 		wantRun(t, 2, `--summary "short": must be compact or full`, strings.Fields(command+" --summary short")...)
@@ -93,10 +117,10 @@ func TestSummaryFlagIsChecked(t *testing.T) {
 
 func TestOnlyCompactSummaryOmitsRoutineNotes(t *testing.T) {
 	for args, want := range map[string]bool{
-		"":                                   true,
-		"--summary compact":                  false,
-		"--summary compact --progress plain": true,
-		"--summary compact --progress json":  true,
+		"":                 false,
+		"--summary full":   true,
+		"--progress plain": true,
+		"--progress json":  true,
 	} {
 		var f benchFlags
 		var out bytes.Buffer
@@ -150,7 +174,7 @@ func TestOverviewAnswersEarlyAndEndsOnOneScreen(t *testing.T) {
 		return bench.Outcome{Dir: o.Dir, Summary: stored.Summary}, nil
 	})
 
-	cmd.SetArgs([]string{"-o", t.TempDir(), "--summary", "compact"})
+	cmd.SetArgs([]string{"-o", t.TempDir()})
 	cmd.SetOut(&out)
 	cmd.SetErr(&progress)
 	if err := cmd.ExecuteContext(t.Context()); err != nil {

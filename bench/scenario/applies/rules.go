@@ -111,7 +111,7 @@ func flagRules() []Rule {
 			With:        of("--resume"),
 			Why:         "the result supplies the settings",
 			Subjects: append(of("--budget", "--threshold", "--live", "--progress", "--summary", "--quiet", "--dry-run",
-				"--insecure"), PlaceFlags()...),
+				"--json", "--insecure"), PlaceFlags()...),
 		},
 		{Subjects: of("--hosts"), With: of(Service), Why: "it places the nodes that raftmark starts"},
 		{
