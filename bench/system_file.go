@@ -170,6 +170,11 @@ func (d *described) resolve(service *Service) (err error) {
 		if slices.Contains(scenario.AxisKeys(), name) || strings.HasPrefix(name, "node.") {
 			why = "applies only to raftmark's own nodes, and is not a variable of system " + d.file.Name
 		}
+		if axis := scenario.AxisFor(name); axis != "" {
+			if _, variable := scenario.Variable(*s, axis); !variable {
+				return fmt.Errorf("%s %s; did you mean the axis %s?", name, why, axis)
+			}
+		}
 		if len(declared) == 0 {
 			return fmt.Errorf("%s %s, which has no vars", name, why)
 		}

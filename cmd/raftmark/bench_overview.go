@@ -82,6 +82,7 @@ recover in failover-loaded is a result, not an error.`,
 }
 
 func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
+	stdout := o.reserveStdout(cmd)
 	labels, thresholds, err := o.parse(1)
 	if err == nil {
 		o.measured, err = o.service.options()
@@ -161,6 +162,9 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	}
 
 	errs = append(errs, err)
+	if o.json {
+		errs = append(errs, printStoredTables(stdout, dir))
+	}
 	worst := slices.MaxFunc(errs, func(a, b error) int { return severity(exit.Of(a)) - severity(exit.Of(b)) })
 	if worst == nil {
 		return nil

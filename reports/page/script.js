@@ -64,6 +64,9 @@
     note.style.top = y - at.top + "px";
   }
   function hush() { note.remove(); }
+  // A finger leaves at the end of each tap, so its value stays until the next tap.
+  function leave(event) { if (event.pointerType !== "touch") hush(); }
+  document.addEventListener("pointerdown", hush, true);
   function time(us) {
     return us < 1e3 ? us + " µs" : us < 1e6 ? Number((us / 1e3).toPrecision(3)) + " ms" : Number((us / 1e6).toPrecision(3)) + " s";
   }
@@ -77,6 +80,7 @@
       marks: all(":scope > svg", panel).slice(1).map(function (m) { return { element: m, at: parseFloat(m.getAttribute("x")) }; }),
     };
   });
+  var withoutValue = { w: "warm-up", 0: "no response", "": "not measured" };
   function place(element, share) {
     element.setAttribute("x", share + "%");
     element.style.display = share < 0 || share > 100 ? "none" : "";
@@ -110,13 +114,18 @@
       var edge = p.element.getBoundingClientRect(), from = p.view ? p.view[0] : 0, to = p.view ? p.view[1] : p.length;
       return from + (to - from) * Math.min(Math.max((event.clientX - edge.left) / edge.width, 0), 1);
     }
-    p.element.addEventListener("pointerdown", function (e) { began = seconds(e); p.element.setPointerCapture(e.pointerId); });
-    p.element.addEventListener("pointermove", function (e) {
-      var at = seconds(e), us = Number(p.us[Math.min(Math.floor(at / p.step), p.us.length - 1)]);
-      var text = at.toFixed(2) + " s: " + (us ? "maximum " + time(us) : "no response");
+    function read(e) {
+      var at = seconds(e), us = p.us[Math.min(Math.floor(at / p.step), p.us.length - 1)];
+      var text = at.toFixed(2) + " s: " + (withoutValue[us] || "maximum " + time(Number(us)));
       if (began !== null && Math.abs(at - began) > p.step) text = began.toFixed(2) + " to " + at.toFixed(2) + " s";
       say(p.element, e.clientX, p.element.getBoundingClientRect().top + 8, text);
+    }
+    p.element.addEventListener("pointerdown", function (e) {
+      began = seconds(e);
+      p.element.setPointerCapture(e.pointerId);
+      read(e);
     });
+    p.element.addEventListener("pointermove", read);
     p.element.addEventListener("pointerup", function (e) {
       var from = Math.min(began, seconds(e)), to = Math.max(began, seconds(e));
       began = null;
@@ -128,7 +137,7 @@
         address("");
       }
     });
-    p.element.addEventListener("pointerleave", function () { began = null; hush(); });
+    p.element.addEventListener("pointerleave", function (e) { began = null; leave(e); });
   });
 
   // Dots.
@@ -140,11 +149,17 @@
   function pick(dot) {
     dots.forEach(function (d) { d.classList.toggle("on", d === dot); });
     zoom(Math.max(0, dot.dataset.at - .5), Number(dot.dataset.at) + 2, dot.dataset.arm);
-    show(dot);
+    var zoomed = panels.find(function (p) { return p.view; });
+    if (!zoomed) return show(dot);
+    zoomed.element.scrollIntoView({ block: "center" });
+    var box = zoomed.element.getBoundingClientRect();
+    say(zoomed.element, box.left + box.width / 2, box.top + 8, dot.getAttribute("aria-label"));
   }
   dots.forEach(function (dot) {
     ["pointerenter", "focus"].forEach(function (type) { dot.addEventListener(type, function () { show(dot); }); });
-    ["pointerleave", "blur"].forEach(function (type) { dot.addEventListener(type, hush); });
+    ["pointerleave", "blur"].forEach(function (type) {
+      dot.addEventListener(type, function (e) { if (dot.closest("figure").contains(note)) leave(e); });
+    });
     dot.addEventListener("click", function (e) {
       e.preventDefault();
       address(dot.getAttribute("href"));
