@@ -63,17 +63,6 @@ func (o *Overview) Finish() (_ Rendered, err error) {
 	return r, err
 }
 
-// Tables returns the table of each part that has a result and a report, by the name of the part.
-func (o *Overview) Tables() map[string]*result.Table {
-	tables := map[string]*result.Table{}
-	for name, p := range o.parts {
-		if p.Study != nil {
-			tables[name] = p.Results
-		}
-	}
-	return tables
-}
-
 // listed returns all parts of the index. Those without a report are pending.
 func (o *Overview) listed(x index.Index) (parts []overview.Part) {
 	for _, name := range x.Listed() {

@@ -22,8 +22,6 @@ type Rendered struct {
 	Headline string // plain-text summary: the first screen, the setup and the main tables
 	// Compact is one screen: the title, the table of arms or the key numbers, and at most three caveats.
 	Compact string
-	// Answer is always empty.
-	Answer string
 	// Results has the values and ratios that the report shows. It is nil for an overview.
 	Results *result.Table
 	// Stamp is the validity label, such as [page.StampInvalid], or empty if the verdict is ok. Reasons explains it.

@@ -128,3 +128,16 @@ func amount(a ConfigAxis, i int) string {
 	number, _, _ := strings.Cut(a.Values[i], " ")
 	return strings.TrimSuffix(number, "%")
 }
+
+// ConfigOptions names the two settings on the axes of a [DuelMap].
+type ConfigOptions struct {
+	Name, Title string
+	Across, Up  ConfigAxis
+}
+
+// ConfigAxis is a setting and its values, in the order in which they are drawn.
+type ConfigAxis struct {
+	Key    string // column name in the CSV
+	Words  string // label in the chart
+	Values []string
+}
