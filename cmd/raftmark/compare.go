@@ -37,9 +37,9 @@ func newCompareCommand() *cobra.Command {
 		Long: `Compare each metric of each arm of NEW with BASE. With one result, compare its arms with the first arm.
 Two directories of raftmark bench overview give one table for its four questions.
 
-Each row has the change in percent, its 95% confidence interval, and an outcome: better, worse,
-equivalent within 10%, or inconclusive, with what would decide it, such as --runs 8. Each run or fault
-trial contributes one value, so measure with --runs 3 or more.
+Each row has the values that the reports show, their ratio with its 95% confidence interval, and an outcome:
+better, worse, equivalent within 10%, or inconclusive, with what would decide it, such as --runs 8. Each run
+or fault trial contributes one value, so measure with --runs 3 or more.
 
 The host drifts between two results, so their intervals allow for a drift of 50% in latency and throughput,
 unless --noise-floor estimates it. For smaller changes, use a paired comparison: raftmark ab, or bench -L.
@@ -188,12 +188,12 @@ func (f *compareFlags) gates() ([]versus.Limit, []bench.Threshold, error) {
 	return limits, thresholds, nil
 }
 
-// checkThresholds checks the thresholds against every configuration (arm) in a result. If the result is not valid, no
+// checkThresholds checks the thresholds against every configuration (arm) in a result. Unless its status is ok, no
 // threshold passes.
 func checkThresholds(thresholds []bench.Threshold, r *result.Result) (gate versus.Gate, lines []string, err error) {
-	if len(thresholds) > 0 && r.Summary.Verdict != result.VerdictOK {
+	if len(thresholds) > 0 && r.Status() != result.StatusOK {
 		gate = versus.GateUnknown
-		lines = []string{fmt.Sprintf("%s is %s, so no threshold passes", filepath.Base(r.Dir), r.Summary.Verdict)}
+		lines = []string{fmt.Sprintf("%s is %s, so no threshold passes", filepath.Base(r.Dir), r.Status())}
 	} else if len(thresholds) > 0 && r.Summary.Unverified() {
 		gate = versus.GateUnknown
 		lines = []string{filepath.Base(r.Dir) + " was not fully verified, so no threshold passes"}

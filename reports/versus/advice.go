@@ -11,6 +11,8 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
+const dependsOnBusyTime = "inconclusive: the outcome depends on time in which the host was busy"
+
 // runsOf returns the number of runs of an arm.
 func runsOf(arm *result.Arm) int {
 	runs, _ := strconv.Atoi(fmt.Sprint(arm.Config["runs"]))
@@ -18,28 +20,27 @@ func runsOf(arm *result.Arm) int {
 }
 
 // inconclusive describes an inconclusive row of a comparison. It suggests a command-line flag that would make the row
-// conclusive, or explains why no flag can. moreRuns is the estimated number of additional runs needed. wider is an
+// conclusive, or explains why no flag can. needed is the estimated number of runs or trials, or 0. wider is an
 // optional suggestion, such as a wider margin, that would be conclusive with the existing data.
-func (r *Row) inconclusive(moreRuns int, wider string) string {
+func (r *Row) inconclusive(needed int, wider string) string {
 	bench := ""
-	needed := r.size() + moreRuns
 	bounded := r.base.LowerBound || r.fresh.LowerBound
 	switch {
 	case r.mixedLoss:
 		return "inconclusive: not comparable, because TCP's loss is modeled"
 	case r.base.Disturbed || r.fresh.Disturbed:
 		return "inconclusive: a value is only a bound, because the host was busy"
-	case r.stallsDiffer:
+	case r.shown.StallsDiffer:
 		return "inconclusive: " + stats.StallsDiffer
 	case r.BaseMissing != r.NewMissing:
 		return "inconclusive: the sides lack different numbers of values"
-	case (r.base.Coarse() || r.fresh.Coarse()) && moreRuns == 0:
+	case (r.base.Coarse() || r.fresh.Coarse()) && needed == 0:
 		return "inconclusive: an outage is only an upper bound; try a higher rate of writes"
 	case r.paired() && !r.base.Stopping.Fixed && !bounded:
 		bench = "a larger bench --budget"
-	case (moreRuns == 0 || needed > stats.MoreRunsMax) && r.drift > driftMin && !bounded:
+	case (needed == 0 || needed > stats.MoreRunsMax) && r.drift > driftMin && !bounded:
 		return strings.TrimSuffix("inconclusive: may be drift; try a paired comparison, or "+wider, ", or ")
-	case moreRuns == 0 || needed > stats.MoreRunsMax:
+	case needed == 0 || needed > stats.MoreRunsMax:
 	case r.base.OfFault(): // --trials counts the trials per run
 		bench = fmt.Sprintf("bench --trials %d", (needed+r.runs-1)/r.runs)
 	default:
@@ -66,19 +67,25 @@ func percentAbove(factor float64) float64 { return math.Floor(100*(factor-1)) + 
 // outcome returns the text of a row's outcome column.
 func (c *Comparison) outcome(r *Row) string {
 	switch margin := percentAbove(max(r.High, 1/r.Low)); {
+	case !r.status.Quotable():
+		return string(r.status)
 	case r.identical:
 		return "identical"
 	case r.byFactor:
 		return fmt.Sprintf("%s, over %d times", r.Verdict, grossFactor)
 	case r.Verdict != Inconclusive && r.base.Decisive(c.sequential):
-		return c.rule(r).Describe(r.shown(), r.unit()) + r.shown().Wider(c.sequential.Precision)
+		return c.rule(r).Describe(r.shown, r.unit()) + r.shown.Wider(c.sequential.Precision)
 	case r.Verdict != Inconclusive:
-		return c.rule(r).Describe(r.shown(), r.unit())
-	case r.needsLong && !r.mixedLoss && !r.base.Disturbed && !r.fresh.Disturbed:
+		return c.rule(r).Describe(r.shown, r.unit())
+	case r.busy:
+		return dependsOnBusyTime
+	case !r.hasRatio() && !r.mixedLoss && !r.from.Sample.LowerBound:
+		return "inconclusive: not every " + r.unit() + " has a value"
+	case r.shown.NeedsLongRun && !r.base.Disturbed && !r.fresh.Disturbed:
 		return fmt.Sprintf("inconclusive: %s; it takes %d operations", stats.NeedsLongRun, analysis.LongRunOperations)
 	case margin < 100 && r.drift < assumedDrift/2 && (r.Needed == 0 || r.Needed > stats.MoreRunsMax):
 		return r.inconclusive(0, fmt.Sprintf("compare --equivalence-margin %.0f%%", margin))
 	}
 
-	return r.inconclusive(r.shown().MoreRuns, "")
+	return r.inconclusive(r.Needed, "")
 }

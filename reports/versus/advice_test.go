@@ -83,8 +83,8 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 
 	for i, row := range c.Table().Rows { // --trials is the number of trials per run
 		if r := c.Rows[i]; r.Arm == "transport=tcp" && r.Metric == "outage after leader-kill" {
-			if trials := suggestedValue(t, row[8].Text, "--trials"); 3*trials < r.Needed || 3*(trials-1) >= r.Needed {
-				t.Errorf("got advice %q, want the minimum --trials that gives %d trials in 3 runs", row[8].Text, r.Needed)
+			if trials := suggestedValue(t, row[5].Text, "--trials"); 3*trials < r.Needed || 3*(trials-1) >= r.Needed {
+				t.Errorf("got advice %q, want the minimum --trials that gives %d trials in 3 runs", row[5].Text, r.Needed)
 			}
 		}
 	}

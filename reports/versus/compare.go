@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -42,13 +42,15 @@ type Comparison struct {
 	Base     string // the name of the base result's directory, or of the first arm
 	News     []string
 	Rows     []Row
-	Warnings []string // warnings about differing conditions and invalid results
+	Warnings []string // warnings about differing conditions, and the status of each result that is not ok
 	Notes    []string // arms and metrics that only one side has
-	// Unsafe lists the results that failed a safety check. Doubtful lists the invalid results, followed by Notes. If
-	// Doubtful is not empty, no [Limit] passes.
+	// Unsafe lists the results that failed a safety check. Doubtful lists the invalid and overloaded results, followed by
+	// Notes. If Doubtful is not empty, no [Limit] passes.
 	Unsafe, Doubtful []string
 
 	options     Options
+	dirs        []string // of the compared results or overviews
+	gatedRows   int
 	primaryRows int
 	partRows    int                // see metric.Metric.PartOf
 	interleaved bool               // the sides are arms of one result
@@ -56,14 +58,43 @@ type Comparison struct {
 	sequential  *result.Sequential // of that result, if it was measured to a precision
 	method      string             // describes the comparison of that result's arms, if they are paired
 	changes     []string           // the differences in settings and versions, one line per result
-	invalid     []string           // the warnings about validity
 	methods     []string           // for each part of two overviews, how its measurement changed
 	leftOut     []string           // the parts of two overviews that are not compared, and why
 	inTurns     string             // the command that compares the sides of two overviews in turns, if there is one
 	unmatched   []unmatchedMetric
 
+	tables      map[*result.Result]*result.Table
+	overviews   map[string]string   // the name of each part's overview, by the part's directory
+	conditions  map[string][]string // how the conditions of a side differ from the base's
+	hostChanges map[string]float64  // the largest change in the calibration of a side; see hostChange
+
 	sides    layout.Sides   // empty unless different systems are compared
 	cautions layout.Caveats // of the sides
+}
+
+func newComparison(base string, o Options) *Comparison {
+	return &Comparison{
+		Base:        base,
+		options:     o,
+		tables:      map[*result.Result]*result.Table{},
+		overviews:   map[string]string{},
+		conditions:  map[string][]string{},
+		hostChanges: map[string]float64{},
+	}
+}
+
+// sideOf names a result, or the overview that it belongs to, so that the parts of an overview share their warnings. It
+// omits the local path, because warnings are published.
+func (c *Comparison) sideOf(r *result.Result) string {
+	return cmp.Or(c.overviews[r.Dir], filepath.Base(r.Dir))
+}
+
+// nameOf names a result.
+func (c *Comparison) nameOf(r *result.Result) string {
+	if overview, ok := c.overviews[r.Dir]; ok {
+		return "the part " + filepath.Base(r.Dir) + " of " + overview
+	}
+	return filepath.Base(r.Dir)
 }
 
 // unmatchedMetric is a secondary metric that only one side has. It affects only the limits that name it.
@@ -75,12 +106,14 @@ type unmatchedMetric struct {
 // Compare compares each new result with the base result, arm by arm. It returns a *ConditionsError if the conditions
 // differ, and an error if the results have no metric in common.
 func Compare(base *result.Result, news []*result.Result, o Options) (*Comparison, error) {
-	c := &Comparison{Base: filepath.Base(base.Dir), options: o}
+	c := newComparison(filepath.Base(base.Dir), o)
+	c.dirs = []string{base.Dir}
 	if err := c.addBase(base); err != nil {
 		return nil, err
 	}
 	for _, fresh := range news {
 		c.News = append(c.News, filepath.Base(fresh.Dir))
+		c.dirs = append(c.dirs, fresh.Dir)
 		changed, err := c.addNew(base, fresh, metricsOf)
 		if err != nil {
 			return nil, err
@@ -101,7 +134,7 @@ func (c *Comparison) addBase(base *result.Result) error {
 	pairs, _ := pairArms(base, floor)
 	if differ := variables(base, floor, pairs); len(differ) > 0 {
 		c.Warnings = append(c.Warnings, fmt.Sprintf("the noise floor %s is not a repeat of %s: it has %s",
-			filepath.Base(floor.Dir), c.Base, strings.Join(changeTexts(differ), "; ")))
+			c.sideOf(floor), c.Base, strings.Join(changeTexts(differ), "; ")))
 	}
 	return c.accept(floor, differences(base, floor, pairs))
 }
@@ -129,7 +162,7 @@ func (c *Comparison) addNew(base, fresh *result.Result, metrics selection) (chan
 	}
 
 	if len(changed) == 0 && base.Manifest.Started.Equal(fresh.Manifest.Started) {
-		c.markIdentical(filepath.Base(fresh.Dir), c.Rows[first:])
+		c.markIdentical(c.sideOf(fresh), c.Rows[first:])
 	}
 	return changed, nil
 }
@@ -143,7 +176,7 @@ func (c *Comparison) checkSlices(base, fresh *result.Result) {
 	if analysis.NextToIdleClusters(fresh) {
 		sliced = fresh
 	}
-	c.Warnings = append(c.Warnings, "only "+filepath.Base(sliced.Dir)+" was measured in slices next to idle clusters, "+
+	c.Warnings = append(c.Warnings, "only "+c.sideOf(sliced)+" was measured in slices next to idle clusters, "+
 		"which may cause or hide a difference; repeat it with --interleave runs")
 }
 
@@ -172,7 +205,11 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 		return nil, fmt.Errorf("%s has only one arm: name a second result to compare it with", r.Dir)
 	}
 
-	c := &Comparison{Base: arms[0].Name, options: o, interleaved: true, within: r, method: analysis.Method(r)}
+	c := newComparison(arms[0].Name, o)
+	c.dirs = []string{r.Dir}
+	c.interleaved = true
+	c.within = r
+	c.method = analysis.Method(r)
 	if s := r.Summary.Sequential; s != nil && s.Precision > 0 {
 		c.sequential = s
 	}
@@ -180,9 +217,6 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 	c.checkValidity(r)
 	c.checkLoss(arms)
 	c.addSides(r)
-	if slices.ContainsFunc(arms, func(a result.Arm) bool { return a.Steady != nil && a.Steady.DisturbedS > 0 }) {
-		c.Warnings = append(c.Warnings, "the values include time in which the host was busy, so quote only the changes")
-	}
 	if o.Floor != nil {
 		c.Warnings = append(c.Warnings, "the noise floor is not applied, because the arms of one result are interleaved")
 	}
@@ -199,13 +233,24 @@ func (c *Comparison) accept(r *result.Result, differ []change) error {
 	if len(differ) == 0 {
 		return nil
 	}
-	err := &ConditionsError{Dir: r.Dir, Differences: changeTexts(differ)}
 	if !c.options.Anyway {
-		return err
+		return &ConditionsError{Dir: r.Dir, Differences: changeTexts(differ)}
 	}
-	err.Dir = filepath.Base(r.Dir) // omit the local path, because warnings are published
-	c.Warnings = append(c.Warnings, err.Error())
+	name := c.sideOf(r)
+	c.conditions[name] = format.Distinct(append(c.conditions[name], changeTexts(differ)...)...)
 	return nil
+}
+
+// collectWarnings adds the warnings that cover all parts of a side, and removes duplicates.
+func (c *Comparison) collectWarnings() {
+	for _, name := range slices.Sorted(maps.Keys(c.conditions)) {
+		c.Warnings = append(c.Warnings, (&ConditionsError{Dir: name, Differences: c.conditions[name]}).Error())
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.hostChanges)) {
+		c.Warnings = append(c.Warnings, fmt.Sprintf("the host's calibrated latency changed by %s in %s, which may cause "+
+			"or hide a difference", percentChange(c.hostChanges[name]), name))
+	}
+	c.Warnings = format.Distinct(c.Warnings...)
 }
 
 func (c *Comparison) finish() (*Comparison, error) {
@@ -216,19 +261,24 @@ func (c *Comparison) finish() (*Comparison, error) {
 		return nil, errors.New("nothing to compare: the two sides have no metric in common")
 	}
 
+	c.collectWarnings()
 	c.Doubtful = append(c.Doubtful, c.Notes...)
 	for i := range c.Rows {
-		if !c.Rows[i].secondary() {
+		r := &c.Rows[i]
+		if !r.gated() {
+			continue
+		}
+
+		c.gatedRows++
+		if !r.secondary() {
 			c.primaryRows++
-		} else if c.Rows[i].base.Part() {
+		} else if r.base.Part() {
 			c.partRows++
 		}
 	}
 
 	for i := range c.Rows {
-		rule := c.rule(&c.Rows[i])
-		rule.Noise = c.options.Threshold
-		c.Rows[i].decide(rule)
+		c.decide(&c.Rows[i])
 	}
 	return c, nil
 }
@@ -241,9 +291,9 @@ func (c *Comparison) rule(r *Row) stats.Rule {
 		rule.Comparisons = stored.Comparisons
 		rule.Weight = stored.Weight
 	} else if r.base.Part() {
-		rule.Comparisons = len(c.Rows)
+		rule.Comparisons = c.gatedRows
 	} else if c.sequential != nil || r.secondary() {
-		rule.Comparisons = len(c.Rows) - c.partRows
+		rule.Comparisons = c.gatedRows - c.partRows
 	}
 	if c.within != nil {
 		rule.Comparisons = analysis.Correct(c.within, r.base.Key, c.Base, r.Arm, rule.Comparisons)
@@ -254,11 +304,12 @@ func (c *Comparison) rule(r *Row) stats.Rule {
 	return rule
 }
 
-// checkValidity warns if a result is invalid or unsafe, or has outages that are only bounds.
+// checkValidity warns if the status of a result is not ok, or if it has outages that are only bounds.
 func (c *Comparison) checkValidity(r *result.Result) {
 	warn := func(list *[]string, format string, args ...any) {
-		line := filepath.Base(r.Dir) + fmt.Sprintf(format, args...)
-		*list, c.Warnings, c.invalid = append(*list, line), append(c.Warnings, line), append(c.invalid, line)
+		line := c.nameOf(r) + fmt.Sprintf(format, args...)
+		*list = append(*list, line)
+		c.Warnings = append(c.Warnings, line)
 	}
 	for i := range r.Summary.Arms {
 		for _, f := range r.Summary.Arms[i].Faults {
@@ -271,14 +322,14 @@ func (c *Comparison) checkValidity(r *result.Result) {
 
 	for _, f := range r.Summary.Findings {
 		if f.Code == finding.OutageCoarse {
-			c.Warnings = format.Distinct(append(c.Warnings, fmt.Sprintf("%s, %s: %s", filepath.Base(r.Dir), f.Arm, f))...)
+			c.Warnings = append(c.Warnings, fmt.Sprintf("%s, %s: %s", c.nameOf(r), f.Arm, f))
 		}
 	}
 
-	if verdict := r.Summary.Verdict; verdict == result.VerdictUnsafe {
-		warn(&c.Unsafe, " is %s", verdict)
-	} else if verdict != result.VerdictOK {
-		warn(&c.Doubtful, " is %s", verdict)
+	if status := r.Status(); status == result.StatusUnsafe {
+		warn(&c.Unsafe, " is %s", status)
+	} else if status != result.StatusOK {
+		warn(&c.Doubtful, " is %s", status)
 	} else if r.Summary.Unverified() {
 		warn(&c.Doubtful, " was not fully verified")
 	}
@@ -287,7 +338,7 @@ func (c *Comparison) checkValidity(r *result.Result) {
 // checkLoss warns if the packet loss of an arm was modeled.
 func (c *Comparison) checkLoss(arms []result.Arm) {
 	caution, _ := model.ModeledLoss(arms)
-	c.Warnings = format.Distinct(append(c.Warnings, strings.TrimSuffix(caution, "."))...)
+	c.Warnings = append(c.Warnings, strings.TrimSuffix(caution, "."))
 }
 
 type pair struct{ base, fresh *result.Arm }
@@ -377,20 +428,20 @@ func armsLike(r *result.Result, name string) (arms []*result.Arm) {
 }
 
 func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selection) {
-	shown := absolute
+	time := absolute
 	if c.interleaved {
-		shown = relative
+		time = relative
 	}
 
 	first := len(c.Rows)
-	was, now := p.metrics(base, fresh, metrics, shown)
+	was, now := p.metrics(base, fresh, metrics, time)
 	var repeat []analysis.Metric
 	if floor := c.options.Floor; floor != nil && counterpart(base, floor, p.base.Name) != nil {
-		repeat = metrics(floor, counterpart(base, floor, p.base.Name), shown)
+		repeat = metrics(floor, counterpart(base, floor, p.base.Name), time)
 	}
 
 	unmatched := func(m analysis.Metric, r *result.Result, arm *result.Arm) {
-		note := fmt.Sprintf("only %s, %s has the metric %s", filepath.Base(r.Dir), arm.Name, m.Key)
+		note := fmt.Sprintf("only %s, %s has the metric %s", c.nameOf(r), arm.Name, m.Key)
 		if m.Definition().Secondary {
 			c.unmatched = append(c.unmatched, unmatchedMetric{m.Key, note})
 		} else {
@@ -404,7 +455,6 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 		}
 	}
 
-	_, mixed := model.ModeledLoss([]result.Arm{*p.base, *p.fresh})
 	for _, a := range was {
 		i := indexOf(now, a.Key)
 		if i < 0 {
@@ -412,15 +462,7 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 			continue
 		}
 
-		row := Row{
-			New:       filepath.Base(fresh.Dir),
-			Arm:       p.fresh.Name,
-			Metric:    rowName(a.Key),
-			Floor:     math.NaN(),
-			runs:      min(runsOf(p.base), runsOf(p.fresh)),
-			mixedLoss: mixed,
-			part:      p.partOf(a.Key),
-		}
+		row := c.newRow(base, fresh, p, a, now[i])
 		c.setValues(&row, a, now[i])
 		_, row.flattered = p.fresh.Flattered(a.Name)
 
@@ -439,4 +481,7 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selecti
 	}
 
 	c.addVariants(c.Rows[first:], base, fresh, p, metrics)
+	if len(c.overviews) == 0 { // a topic selects its own peak
+		c.addPeak(base, fresh, p)
+	}
 }

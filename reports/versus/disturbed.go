@@ -6,8 +6,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/reports/format"
 )
 
 // coverage says which part of the measured time the values of a metric cover.
@@ -100,28 +98,7 @@ func (c *Comparison) checkVariants(v variants, limit float64) (Gate, string) {
 	case bounded:
 		advice = v.undisturbed.inconclusive(0, "")
 	case whole != undisturbed:
-		advice = "inconclusive: the outcome depends on time in which the host was busy"
+		advice = dependsOnBusyTime
 	}
 	return gate, explain(change, limit, advice)
-}
-
-// divergences returns a sentence for each primary row whose change differs by more than 25% without the
-// disturbed time.
-func (c *Comparison) divergences() (lines []string) {
-	armLabel := c.armLabels()
-	for i := range c.Rows {
-		r := &c.Rows[i]
-		if r.secondary() || r.variants == nil || r.variants.whole == nil || r.variants.undisturbed == nil {
-			continue
-		}
-
-		whole := r.variants.whole.fresh.Mean() / r.variants.whole.base.Mean()
-		undisturbed := r.variants.undisturbed.fresh.Mean() / r.variants.undisturbed.base.Mean()
-		if finding.Diverge(whole, undisturbed) {
-			lines = append(lines, fmt.Sprintf("%s: %s changed by %s over all of the time, and by %s in the undisturbed time.",
-				format.Arm(armLabel(r)), r.caption(), percentChange(whole), percentChange(undisturbed)))
-		}
-	}
-
-	return lines
 }

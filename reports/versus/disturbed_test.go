@@ -46,13 +46,18 @@ func TestLimitPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
 			}
 
 			comparison := compare(t, versus.Options{}, base, fresh)
-			for _, text := range []string{
-				wantGate(t, comparison, "response.p99", c.want),
-				strings.Join(comparison.Sentences(), " "),
-			} {
-				if strings.Contains(text, "over all of the time") == (c.want == versus.GateHeld) {
-					t.Errorf("got %q, want both changes only if they differ by more than 25%%", text)
-				}
+			held := c.want == versus.GateHeld
+			if text := wantGate(t, comparison, "response.p99", c.want); strings.Contains(text, "all of the time") == held {
+				t.Errorf("got %q, want both changes unless the limit passes", text)
+			}
+			if text := comparison.Text(); strings.Contains(text, "undisturbed time only") == held {
+				t.Errorf("want a row for the undisturbed time only if it differs materially, got\n%s", text)
+			}
+
+			// A busy host alone makes no metric better or worse.
+			got := findRow(t, comparison, "transport=tcp", "response p99").Verdict
+			if (got == versus.Worse) != (c.want == versus.GateFailed) || got == versus.Better {
+				t.Errorf("got the verdict %q", got)
 			}
 
 			base.Summary.Arms[1] = fresh.Summary.Arms[1]

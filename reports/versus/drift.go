@@ -1,9 +1,9 @@
 package versus
 
 import (
+	"cmp"
 	"fmt"
 	"math"
-	"path/filepath"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -55,16 +55,12 @@ func hostChange(base, fresh *result.Result, arm *result.Arm) (factor, fixedUs fl
 // checkCalibrations warns if the calibrations of two results differ. A calibration is brief, and differs between
 // consecutive results on one host, so a difference never changes an outcome.
 func (c *Comparison) checkCalibrations(base, other *result.Result, pairs []pair) {
-	name := filepath.Base(other.Dir)
-	host := 1.0
+	name := c.sideOf(other)
 	for _, p := range pairs {
-		if factor, _ := hostChange(base, other, p.base); factor > 0 && max(factor, 1/factor) > max(host, 1/host) {
-			host = factor
+		factor, _ := hostChange(base, other, p.base)
+		if largest := cmp.Or(c.hostChanges[name], 1); factor > 0 && max(factor, 1/factor) > max(largest, 1/largest) {
+			c.hostChanges[name] = factor
 		}
-	}
-	if host != 1 {
-		c.Warnings = append(c.Warnings, fmt.Sprintf("the host's calibrated latency changed by %s in %s, which may cause "+
-			"or hide a difference", percentChange(host), name))
 	}
 	if was, now := storageClass(base), storageClass(other); was != now && hasStorage(base) == hasStorage(other) {
 		c.Warnings = append(c.Warnings, fmt.Sprintf("the calibration rates the storage of %s as %s, not %s", name, now, was))

@@ -3,6 +3,7 @@ package versus
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -53,27 +54,33 @@ func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error
 		covers := func(k analysis.Key) bool {
 			return (l.Metric == "" && !k.Definition().Secondary) || (err == nil && selector.Matches(k))
 		}
-		oneSided := false
+		matched := false
 		for _, u := range c.unmatched {
 			if covers(u.key) {
-				gate, lines, oneSided = max(gate, GateUnknown), append(lines, u.note), true
+				gate, lines, matched = max(gate, GateUnknown), append(lines, u.note), true
 			}
 		}
 
 		var others []string
 		for i := range c.Rows {
 			r := &c.Rows[i]
+			if !r.gated() {
+				continue
+			}
+
 			named := covers(r.base.Key) || covers(r.part) || l.Metric == r.Metric || l.Metric == rowName(r.part)
 			if (l.Metric == "" && r.secondary()) || (l.Metric != "" && !named) {
 				others = append(others, r.name())
 				continue
 			}
+
+			matched = true
 			if outcome, line := c.checkRow(r, l.Most); outcome != GateHeld {
 				gate, lines = max(gate, outcome), append(lines, fmt.Sprintf("%s, %s, %s: %s", r.New, r.Arm, r.name(), line))
 			}
 		}
 
-		if len(others) == len(c.Rows) && !oneSided {
+		if !matched {
 			slices.Sort(others)
 			return gate, nil, fmt.Errorf("maximum regression of %q: %w; choose from %s", l.Metric, ErrNoSuchMetric,
 				strings.Join(slices.Compact(others), " "))
@@ -104,8 +111,7 @@ func (c *Comparison) judge(r *Row, limit float64) (gate Gate, change, text strin
 
 	a, b := r.groups()
 	found := c.rule(r).Regression(a, b, limit)
-	single := *r
-	single.decide(stats.Rule{}) // the limit is checked against the uncorrected interval
+	single := stats.Rule{}.Compare(a, b) // the limit is checked against the uncorrected interval
 	gate, text, complete := GateFailed, "failed", r.BaseMissing == r.NewMissing
 	passes := (complete && found.Outcome == stats.Equivalent) || r.gross(0) == Better
 	switch {
@@ -124,11 +130,42 @@ func (c *Comparison) judge(r *Row, limit float64) (gate Gate, change, text strin
 		if passing := percentAbove(single.High * (1 + c.rule(r).Speedup)); passing <= 1000 {
 			wider = fmt.Sprintf("a limit of %.0f%%", passing)
 		}
-		gate, text = GateUnknown, r.inconclusive(found.MoreRuns, wider)
+		needed := 0
+		if found.MoreRuns > 0 {
+			needed = r.size() + found.MoreRuns
+		}
+		gate, text = GateUnknown, r.inconclusive(needed, wider)
 	}
-	change = percentChange(single.shown().Ratio) + " " + interval(single.shown())
+
+	change = changeText(ends(single, r.base.HigherIsBetter()))
 	if r.drift > 0 {
 		change += fmt.Sprintf(", drift ±%.1f%%", 100*r.drift)
 	}
 	return gate, change, text
+}
+
+// changeText formats a ratio and its interval in percent, like a limit.
+func changeText(ratio, low, high float64) string {
+	change := percentChange(ratio)
+	switch {
+	case low > 0 && high > 0:
+		return change + " [" + percentChange(low) + ", " + percentChange(high) + "]"
+	case low > 0:
+		return change + " [at least " + percentChange(low) + "]"
+	case high > 0:
+		return change + " [at most " + percentChange(high) + "]"
+	}
+	return change + " [no interval]"
+}
+
+// percentChange formats a ratio as a percentage change, such as "+21%" or "-3.5%".
+func percentChange(ratio float64) string {
+	switch percent := 100 * (ratio - 1); {
+	case math.IsNaN(percent):
+		return "n/a"
+	case math.Abs(percent) < 9.95 || percent < -99:
+		return fmt.Sprintf("%+.1f%%", percent)
+	default:
+		return fmt.Sprintf("%+.0f%%", percent)
+	}
 }

@@ -15,10 +15,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
-	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // topic is a part of an overview, with the metrics by which it answers a question.
@@ -137,7 +135,7 @@ func (t topic) label(arm *result.Arm, k analysis.Key) string {
 
 // openPart returns the result of a part, or nil if the overview in dir does not have it. In an overview of an earlier
 // release, the part standard also has the latency.
-func openPart(dir, part string) (*result.Result, error) {
+func (c *Comparison) openPart(dir, part string) (*result.Result, error) {
 	x, err := overview.Read(dir)
 	if err != nil {
 		return nil, err
@@ -149,21 +147,29 @@ func openPart(dir, part string) (*result.Result, error) {
 	if path == "" {
 		return nil, nil
 	}
-	return result.Open(filepath.Join(dir, path))
+
+	r, err := result.Open(filepath.Join(dir, path))
+	if err == nil {
+		c.overviews[r.Dir] = filepath.Base(dir)
+	}
+	return r, err
 }
 
 // CompareOverviews is like [Compare] for two directories of "raftmark bench overview". It compares the metrics that
 // answer the overview's questions. floor is the directory of a repeat of base, or empty; it replaces Options.Floor.
 func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error) {
-	c := &Comparison{Base: filepath.Base(base), News: []string{filepath.Base(fresh)}, options: o}
+	c := newComparison(filepath.Base(base), o)
+	c.News = []string{filepath.Base(fresh)}
+	c.dirs = []string{base, fresh}
+
 	var changed []string
 	for _, t := range topics() {
-		was, errWas := openPart(base, t.part)
-		now, errNow := openPart(fresh, t.part)
+		was, errWas := c.openPart(base, t.part)
+		now, errNow := c.openPart(fresh, t.part)
 		var errFloor error
 		c.options.Floor = nil
 		if floor != "" {
-			c.options.Floor, errFloor = openPart(floor, t.part)
+			c.options.Floor, errFloor = c.openPart(floor, t.part)
 		}
 		if err := cmp.Or(errWas, errNow, errFloor); err != nil {
 			return nil, err
@@ -171,7 +177,7 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 
 		if c.leaveOut(t, was, now) {
 			for _, r := range []*result.Result{was, now, c.options.Floor} {
-				if r != nil && r.Summary.Verdict == result.VerdictUnsafe {
+				if r != nil && r.Status() == result.StatusUnsafe {
 					c.checkValidity(r)
 				}
 			}
@@ -215,7 +221,6 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 	}
 
 	c.describeChanges(c.News[0], format.Distinct(changed...))
-	c.Warnings = format.Distinct(c.Warnings...)
 	return c.finish()
 }
 
@@ -302,6 +307,7 @@ func (c *Comparison) withoutAddedArms(t topic, was, now *result.Result) *result.
 
 	kept := *now
 	kept.Summary.Arms = nil
+	c.tables[&kept] = c.tableOf(now)
 	var added []string
 	for i, arm := range now.Summary.Arms {
 		if counterpart(now, was, arm.Name) == nil {
@@ -346,25 +352,3 @@ func rateOf(r *result.Result) string {
 
 // ofOverviews reports whether the comparison comes from CompareOverviews.
 func (c *Comparison) ofOverviews() bool { return len(c.Rows) > 0 && c.Rows[0].question != "" }
-
-// questionsText returns the table for a terminal, with the rows grouped below their questions.
-func (c *Comparison) questionsText() string {
-	t := format.Table("", 1, "", "base", "new", "change", "95% CI", "outcome")
-	t.Columns[5].Text = true
-	for i := range c.Rows {
-		r, shown := &c.Rows[i], c.Rows[i].shown()
-		t.Add(table.Of("  "+r.label), mean(r.base), mean(r.fresh), table.Of(percentChange(shown.Ratio)),
-			table.Of(interval(shown)), table.Of(string(cmp.Or(shown.Outcome, stats.Inconclusive))))
-	}
-
-	const header = 2
-	lines := slices.Collect(strings.Lines(t.Text()))
-	text := strings.Join(lines[:header], "")
-	for i := range c.Rows {
-		if i == 0 || c.Rows[i].question != c.Rows[i-1].question {
-			text += c.Rows[i].question + "\n"
-		}
-		text += lines[header+i]
-	}
-	return text
-}

@@ -35,7 +35,7 @@ func TestOverviewsAreComparedByQuestion(t *testing.T) {
 	base := reporttest.Write(t, reporttest.Overview{Loaded: loadedAt("7000/s")}.Write)
 	slower := reporttest.Write(t, reporttest.Overview{QUIC: 5, Loaded: loadedAt("9000/s")}.Write)
 	c, text := compareOverviews(t, base, slower)
-	reporttest.Contains(t, text, "How long does a commit take", "QUIC commit p50 1.02 ms 4.10 ms +300%", "TLS read p50",
+	reporttest.Contains(t, text, "How long does a commit take", "QUIC commit p50 1.02 ms 4.10 ms 4.00 [", "TLS read p50",
 		"How much does it sustain?", "batching p50 16.0 ms 16.0 ms", "both ops/s", "TCP with hints", "!TCP, heavy load",
 		"failover-loaded is left out: its rate follows the sustained rate, and was 7000/s")
 	for line := range strings.Lines(c.Text()) {
@@ -54,6 +54,14 @@ func TestOverviewsAreComparedByQuestion(t *testing.T) {
 	reporttest.Contains(t, text, "TCP, heavy load", "!left out")
 	if gate, lines, _ := c.Check([]versus.Limit{{Most: .1}}); gate != versus.GateHeld {
 		t.Errorf("same overview: got gate %d, want a pass: %q", gate, lines)
+	}
+}
+
+func TestPartsOfAnOverviewShareTheirWarnings(t *testing.T) {
+	t.Parallel()
+	dir := reporttest.Write(t, reporttest.Overview{}.Write)
+	if _, text := compareOverviews(t, dir, dir); strings.Count(text, "is the same measurement") != 1 {
+		t.Errorf("want one warning in %s", text)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 // pairedResult returns a result whose second arm left after 10 rounds, before the host became five times slower. Its
@@ -35,19 +36,43 @@ func pairedResult(precision float64) *result.Result {
 	return r
 }
 
-func TestChangeFollowsFromBaseAndNew(t *testing.T) {
+func TestArmsAreComparedAsInTheTable(t *testing.T) {
 	for _, precision := range []float64{0, 0.05} {
-		c, err := CompareArms(pairedResult(precision), Options{})
+		r := pairedResult(precision)
+		want := analysis.Tabulate(r)
+		for _, margin := range []float64{0, 0.2} {
+			c, err := CompareArms(r, Options{Threshold: margin})
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			for _, cells := range c.Table().Rows {
+				name := cells[metricColumn].Text
+				from, _ := want.Arm("v=a").Value(name, "")
+				to, _ := want.Arm("v=b").Value(name, "")
+				ratio, _ := want.Ratio(name, "", "v=a", "v=b")
+				if cells[2].Text != format.Value(from) || cells[3].Text != format.Value(to) ||
+					cells[4].Text != format.Ratio(ratio.Estimate) || !strings.HasPrefix(cells[5].Text, ratio.Outcome) {
+					t.Errorf("precision %g, margin %g: got %v, want %+v", precision, margin, cells, ratio)
+				}
+			}
+		}
+	}
+}
+
+func TestMarginDecidesAgainWithTheSameInterval(t *testing.T) {
+	r := pairedResult(0.05)
+	for i, run := range r.Summary.Arms[1].SteadyRuns {
+		*run.ResponseUs.P50 = float64(1300 + 10*(i%2))
+	}
+
+	for margin, want := range map[float64]Verdict{0: Worse, 0.05: Worse, 0.305: Inconclusive, 0.5: Same} {
+		c, err := CompareArms(r, Options{Threshold: margin})
 		if err != nil {
 			t.Fatal(err)
 		}
-		for i, cells := range c.Table().Rows {
-			r := &c.Rows[i]
-			if math.Abs(r.fresh.Mean()/r.base.Mean()-r.Ratio) > 1e-9 || len(r.BaseValues) != 10 ||
-				cells[3].Text != mean(r.base).Text {
-				t.Errorf("precision %g, %s: got %s to %s from %d base values, printed as %s", precision, r.name(),
-					cells[3].Text, cells[4].Text, len(r.BaseValues), cells[5].Text)
-			}
+		if got := c.Rows[0].Verdict; got != want {
+			t.Errorf("margin %g: got %s, want %s", margin, got, want)
 		}
 	}
 }

@@ -25,36 +25,42 @@ const (
 	Inconclusive Verdict = "cannot resolve"
 )
 
-// Row compares one metric of one arm. Lower values are always better. Times are in milliseconds for faults, and
-// otherwise in microseconds. Throughput is held as the time per operation; reports print it in operations per second.
+func verdictOf(o stats.Outcome) Verdict {
+	return cmp.Or(map[stats.Outcome]Verdict{stats.Equivalent: Same, stats.Inconclusive: Inconclusive}[o], Verdict(o))
+}
+
+// Row compares one metric of one arm. In its exported fields, lower values are always better. Times are in milliseconds
+// for faults, and otherwise in microseconds. Throughput is held as the time per operation.
 type Row struct {
 	New, Arm, Metric string
-	// BaseValues and NewValues have one value per run or trial. For paired arms, they cover only the shared rounds.
-	BaseValues, NewValues stat.Sample
-	// Ratio is the geometric mean of NewValues divided by that of BaseValues. Low and High are its confidence interval,
-	// which includes the drift between two results, or NaN where the data do not bound it.
+	// Ratio is the new value divided by the base value, as the tables of the results have them. Low and High are its
+	// confidence interval, which includes the drift between two results. Each is NaN if the data do not give it.
 	Ratio, Low, High float64
 	Floor            float64 // the measured noise floor, such as 0.02, or NaN
 	Verdict          Verdict
-	// BaseMissing and NewMissing count the runs or trials without a value. If they differ, the row is inconclusive.
-	BaseMissing, NewMissing int
 	// Needed estimates the number of runs or trials per side that would make an inconclusive row conclusive. It is 0 for
 	// other rows.
 	Needed int
+	// BaseValues and NewValues are the runs or trials to which a [Limit] applies. For paired arms, they cover only the
+	// shared rounds. BaseMissing and NewMissing count those without a value.
+	BaseValues, NewValues   stat.Sample
+	BaseMissing, NewMissing int
 
-	base, fresh     analysis.Metric
-	question, label string  // set if two overviews are compared
-	drift           float64 // see stats.Rule
-	runs            int     // number of runs per side; the minimum if the sides differ
-	identical       bool    // both sides are the same measurement
-	mixedLoss       bool    // the packet loss was modeled on one side and real on the other
-	flattered       bool    // see result.Arm.Flattered; it concerns the new side
-	needsLong       bool    // see stats.Comparison.NeedsLongRun
-	stallsDiffer    bool    // see stats.Comparison.StallsDiffer
-	byFactor        bool    // the verdict comes from grossFactor, not from the confidence interval
+	from, to        result.Value     // zero if the table of a side has no value to quote
+	shown           stats.Comparison // of from and to
+	status          result.Status    // not quotable if that of either arm is not
+	question, label string           // set if two overviews are compared
+	drift           float64          // see stats.Rule
+	runs            int              // number of runs per side; the minimum if the sides differ
+	identical       bool             // both sides are the same measurement
+	mixedLoss       bool             // the packet loss was modeled on one side and real on the other
+	busy            bool             // the undisturbed time has another outcome
+	byFactor        bool             // the verdict comes from grossFactor, not from the confidence interval
 
-	part     analysis.Key // see pair.partOf
-	variants *variants    // nil unless the host disturbed a side
+	base, fresh analysis.Metric // the source of BaseValues and NewValues
+	flattered   bool            // see result.Arm.Flattered; it concerns the new side
+	part        analysis.Key    // see pair.partOf
+	variants    *variants       // nil unless the host disturbed a side
 }
 
 // grossFactor is the ratio above which a row gets a verdict even if it has too few runs for a useful confidence
@@ -139,49 +145,22 @@ func (r *Row) groups() (a, b stats.Group) {
 	return a, b
 }
 
-func (r *Row) decide(rule stats.Rule) {
-	c := rule.Compare(r.groups())
-	r.Ratio = c.Ratio
-	r.Low = cmp.Or(c.Low, math.NaN())
-	r.High = c.High
-	r.needsLong = c.NeedsLongRun
-	r.stallsDiffer = c.StallsDiffer
-	if math.IsInf(r.High, 1) {
-		r.High = math.NaN()
+// ends returns a ratio and the ends of its interval, which are NaN if unbounded. inverse converts between a rate and a
+// time per operation.
+func ends(c stats.Comparison, inverse bool) (ratio, low, high float64) {
+	if inverse {
+		c.Ratio, c.Low, c.High = 1/c.Ratio, 1/c.High, 1/c.Low
 	}
-
-	switch r.Verdict = Inconclusive; {
-	case r.identical:
-		r.Verdict = Same
-		r.Low = 1
-		r.High = 1
-	case r.mixedLoss:
-	case (r.fresh.Disturbed && c.Outcome != stats.Better) || (r.base.Disturbed && c.Outcome != stats.Worse):
-	case r.BaseMissing != r.NewMissing && !r.paired(): // missing values may bias the remaining sample
-	case c.Differs():
-		r.Verdict = Verdict(c.Outcome)
-	case c.Outcome == stats.Equivalent:
-		r.Verdict = Same
-	case r.gross(rule.Noise) != Inconclusive:
-		r.Verdict = r.gross(rule.Noise)
-		r.byFactor = true
-	case c.MoreRuns > 0:
-		r.Needed = r.size() + c.MoreRuns
+	if math.IsInf(c.High, 1) {
+		c.High = math.NaN()
 	}
+	return c.Ratio, cmp.Or(c.Low, math.NaN()), c.High
 }
 
-// shown returns the row's comparison for display, with throughput converted back to a rate.
-func (r *Row) shown() stats.Comparison {
-	c := stats.Comparison{Ratio: r.Ratio, Low: r.Low, High: r.High, MoreRuns: max(0, r.Needed-r.size())}
-	c.Outcome = cmp.Or(map[Verdict]stats.Outcome{Same: stats.Equivalent, Inconclusive: stats.Inconclusive}[r.Verdict],
-		stats.Outcome(r.Verdict))
-	if r.base.HigherIsBetter() {
-		c.Ratio, c.Low, c.High = 1/r.Ratio, 1/r.High, 1/r.Low
-	}
-	return c
-}
+// gated reports whether limits apply to the row; see Comparison.addPeak.
+func (r *Row) gated() bool { return r.base.At != analysis.BestLevel || r.question != "" }
 
-func (r *Row) name() string { return cmp.Or(r.base.Key.String(), r.Metric) }
+func (r *Row) name() string { return r.base.Key.String() }
 
 func (r *Row) caption() string { return cmp.Or(r.label, r.name()) }
 

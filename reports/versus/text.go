@@ -1,116 +1,76 @@
 package versus
 
 import (
-	"cmp"
 	"fmt"
 	"math"
-	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
-	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/label"
-	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// sharedRounds explains the values of paired arms.
-const sharedRounds = "Base and new cover only the rounds that both arms share, with their disturbed time, so the " +
-	"base can differ between arms."
+// Positions in [Comparison.Table].
+const (
+	metricColumn  = 1
+	outcomeColumn = 5
+	driftColumn   = 7
+)
 
-// Table returns a row for each metric of each arm.
-func (c *Comparison) Table() *table.Table {
-	const caption = "Geometric means of runs or trials, and their change. A report pools the operations instead, so " +
-		"its latencies can differ. The confidence intervals (CI) are corrected for multiple comparisons, and include " +
-		"the drift."
-	t := format.Table(caption, 1, "arm", "metric", "n", "base", "new", "change", "95% CI", "drift", "outcome")
+// Table returns a row for each metric of each arm. A second row follows if the undisturbed time has other values.
+func (c *Comparison) Table() *table.Table { return c.table(c.outcome) }
 
-	if c.method != "" {
-		t.Caption += " " + sharedRounds
-	}
-	if c.ofOverviews() {
-		t.Columns[0].Name = "question"
-	}
+// table is like Table, with the given text for each outcome.
+func (c *Comparison) table(outcome func(*Row) string) *table.Table {
+	t := format.Table("", 2, "arm", "metric", "base", "new", "ratio [95% CI]", "outcome", "n", "drift")
+	t.Columns[outcomeColumn].Text = true
 
-	t.Columns[1].Text, t.Columns[8].Text = true, true
+	blank := table.Cell{Blank: true}
 	armLabel := c.armLabels()
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		count := table.Ofn("%d, %d", len(r.BaseValues), len(r.NewValues))
-		drift := format.Missing()
-		shown := r.shown()
-		if r.BaseMissing+r.NewMissing > 0 {
-			count.Text = fmt.Sprintf("%s (%d, %d missing)", count.Text, r.BaseMissing, r.NewMissing)
-			count.Tone = table.Bad
+		ratio := format.Missing()
+		if !math.IsNaN(r.Ratio) {
+			ratio = format.RatioCell(analysis.Estimate(r.shown))
 		}
+
+		drift := format.Missing()
 		if r.drift > 0 || !math.IsNaN(r.Floor) {
 			drift = table.Ofn("±%.1f%%", 100*r.drift)
 		}
 
+		arm := table.Of(armLabel(r))
 		tone := map[Verdict]table.Tone{Better: table.Good, Worse: table.Bad}[r.Verdict]
-		t.Add(table.Of(armLabel(r)), table.Of(r.caption()), count, mean(r.base), mean(r.fresh),
-			table.Of(percentChange(shown.Ratio)), table.Of(interval(shown)), drift,
-			table.Cell{Text: c.outcome(r), Tone: tone})
+		t.Add(arm, table.Of(r.caption()), valueCell(r.from), valueCell(r.to), ratio,
+			table.Cell{Text: outcome(r), Tone: tone}, table.Ofn("%d, %d", count(r.from), count(r.to)), drift)
+		if r.from.UndisturbedDiffers() || r.to.UndisturbedDiffers() {
+			t.Add(arm, table.Of("  undisturbed time only"), undisturbedCell(r.from), undisturbedCell(r.to),
+				blank, blank, blank, blank)
+		}
 	}
 
 	return t
 }
 
-// percentChange formats a ratio as a percentage change, such as "+21%" or "-3.5%".
-func percentChange(ratio float64) string {
-	switch percent := 100 * (ratio - 1); {
-	case math.IsNaN(percent):
-		return "n/a"
-	case math.Abs(percent) < 9.95 || percent < -99:
-		return fmt.Sprintf("%+.1f%%", percent)
-	default:
-		return fmt.Sprintf("%+.0f%%", percent)
-	}
-}
+// count returns the number of runs or trials on which a value rests.
+func count(v result.Value) int { return max(len(v.Runs), len(v.Sample.Values)) }
 
-// interval is like [stats.Comparison.Bounds], for percentage changes.
-func interval(c stats.Comparison) string {
-	switch hasLow, hasHigh := c.Low > 0, c.High < math.Inf(1); {
-	case hasLow && hasHigh:
-		return "[" + percentChange(c.Low) + ", " + percentChange(c.High) + "]"
-	case hasLow:
-		return "[at least " + percentChange(c.Low) + "]"
-	case hasHigh:
-		return "[at most " + percentChange(c.High) + "]"
-	}
-	return c.Bounds()
-}
-
-func mean(m analysis.Metric) table.Cell {
-	if len(m.Values) == 0 {
+func valueCell(v result.Value) table.Cell {
+	if v.Value == 0 {
 		return format.Missing()
 	}
+	return format.ValueCell(v)
+}
 
-	cell := table.Cell{Text: format.Significant(m.Mean()), Exact: strconv.FormatFloat(m.Mean(), 'f', -1, 64)}
-	switch unit := m.Definition().Unit; {
-	case unit.IsTime():
-		cell = format.TimeCell(m.Mean())
-	case unit == metric.PerSecond:
-		cell = format.RateCell(m.Mean())
-	case unit == metric.Bytes:
-		cell = format.Exact(m.Mean(), "B", format.Bytes)
-	case unit != metric.Count:
-		cell.Unit = strings.ReplaceAll(string(unit), "*", "·")
-		cell.Text += " " + cell.Unit
+func undisturbedCell(v result.Value) table.Cell {
+	if !v.UndisturbedDiffers() {
+		return table.Cell{Blank: true}
 	}
-
-	if m.LowerBound {
-		cell.Text = "≥ " + cell.Text
-	} else if m.Coarse() {
-		cell.Text = "≤ " + cell.Text
-	}
-	return cell
+	return format.ValueCell(result.Value{Value: v.Undisturbed, Unit: v.Unit})
 }
 
 // armLabels returns a function that names the arm of a row, and its result if several are compared.
@@ -153,7 +113,7 @@ func (c *Comparison) title() string {
 
 	counts := map[stats.Outcome]int{}
 	for i := range c.Rows {
-		counts[c.Rows[i].shown().Outcome]++
+		counts[c.Rows[i].shown.Outcome]++
 	}
 
 	var parts []string
@@ -167,22 +127,9 @@ func (c *Comparison) title() string {
 	return fmt.Sprintf("%s compared with %s: %s of %s", format.Listed(sides[1:]), sides[0], format.Listed(parts), total)
 }
 
-// Sentences returns one sentence for each significant difference, followed by the caveats.
-func (c *Comparison) Sentences() (lines []string) {
-	armLabel := c.armLabels()
-	for i := range c.Rows {
-		if r := &c.Rows[i]; r.shown().Differs() {
-			lines = append(lines, fmt.Sprintf("%s: %s is %s, %s instead of %s (n = %d and %d), a change of %s %s.",
-				format.Arm(armLabel(r)), r.caption(), r.Verdict, mean(r.fresh).Text, mean(r.base).Text, len(r.NewValues),
-				len(r.BaseValues), percentChange(r.shown().Ratio), interval(r.shown())))
-		}
-	}
-	return append(lines, c.caveats()...)
-}
-
 // caveats returns the sentences that qualify the table.
 func (c *Comparison) caveats() (lines []string) {
-	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.size() < 2 && !r.paired() }) {
+	if slices.ContainsFunc(c.Rows, func(r Row) bool { return min(count(r.from), count(r.to)) == 1 && !r.paired() }) {
 		lines = append(lines, "A single run or trial has no confidence interval. Measure "+
 			map[bool]string{true: "that part alone "}[c.ofOverviews()]+"with `--runs 3` or more.")
 	}
@@ -192,13 +139,13 @@ func (c *Comparison) caveats() (lines []string) {
 			grossFactor))
 	}
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Verdict == Inconclusive }) {
-		lines = append(lines, "Inconclusive does not mean equal: the true change may be anywhere in the interval.")
+		lines = append(lines, "Inconclusive does not mean equal: the true ratio may be anywhere in the interval.")
 		if c.inTurns != "" {
 			lines = append(lines, "To measure both sides in turns, which cancels the drift, run `"+c.inTurns+"`.")
 		}
 	}
 
-	return slices.Concat(lines, c.divergences(), c.driftSentences(), c.Notes, c.leftOut)
+	return slices.Concat(lines, c.driftSentences(), c.Notes, c.leftOut)
 }
 
 // Text returns the comparison for a terminal. Each metric of an arm appears once.
@@ -214,91 +161,45 @@ func (c *Comparison) Text() string {
 	}
 
 	t := c.Table()
-	if drift := 7; !slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[drift].Blank }) {
-		t.Columns = slices.Delete(t.Columns, drift, drift+1)
-		for i := range t.Rows {
-			t.Rows[i] = slices.Delete(t.Rows[i], drift, drift+1)
-		}
+	if !slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[driftColumn].Blank }) {
+		t = columns(t, 0, driftColumn)
 	}
 	return strings.TrimSpace(strings.Join(slices.Concat(lines, []string{"", t.Text()}, c.caveats()), "\n")) + "\n"
 }
 
-// Document returns the comparison as a page, and its chart.
-func (c *Comparison) Document() (page.Document, plot.Figure) {
-	var panels []plot.RatioPanel
-	armLabel := c.armLabels()
-	for i := range c.Rows {
-		r := &c.Rows[i]
-		if name := format.Arm(armLabel(r)); len(panels) == 0 || panels[len(panels)-1].Title != name {
-			panels = append(panels, plot.RatioPanel{Title: name})
+// questionsText returns the table of two overviews, with the rows grouped below their questions. It omits the reasons
+// for the outcomes, to fit a terminal.
+func (c *Comparison) questionsText() string {
+	all := c.table(func(r *Row) string {
+		if !r.status.Quotable() {
+			return string(r.status)
 		}
-		last, shown := &panels[len(panels)-1], r.shown()
-		last.Rows = append(last.Rows, plot.RatioRow{
-			Label:          r.caption(),
-			Ratio:          shown.Ratio,
-			Low:            shown.Low,
-			High:           shown.High,
-			HigherIsBetter: r.base.HigherIsBetter(),
-		})
+		return string(r.shown.Outcome)
+	})
+
+	t := columns(all, metricColumn, outcomeColumn+1)
+	t.Columns[0].Name = ""
+	for _, row := range t.Rows {
+		row[0].Text = "  " + row[0].Text
 	}
 
-	figure := plot.Ratios("ratios", "New divided by base, with 95% confidence intervals", panels, 1)
-	d := page.Document{
-		Title:   c.title(),
-		Kicker:  "raftmark · comparison",
-		Lead:    strings.Join(c.changes, " "),
-		Verdict: c.Sentences(),
-		First: []page.Block{page.Figure{
-			Figure:  figure,
-			Finding: "Ratio of each metric, new to base",
-			Caption: "Ratios of geometric means, on a logarithmic scale.",
-			How:     "Lower is better, except for throughput. A point is colored if its interval excludes 1.",
-			Not:     "The equivalence margin, which the outcomes in the table take into account.",
-		}, page.Table{Table: c.Table()}},
-		Sections: []page.Section{{
-			ID:    "method",
-			Title: "Method",
-			Blocks: []page.Block{page.Paragraph(cmp.Or(c.method,
-				stats.Method+" Between separate results, the interval is widened by the drift of the host."))},
-		}},
-	}
-
-	if len(c.methods) > 0 {
-		d.Lead += " The method changed too, which can cause a difference. The section Method lists the changes."
-		d.Sections[0].Blocks = append(d.Sections[0].Blocks, page.List{Items: c.methods})
-	}
-
-	for _, w := range c.Warnings {
-		if !slices.Contains(c.invalid, w) {
-			d.Lead = "Warning: " + w + ". " + d.Lead
+	const header = 2
+	lines := slices.Collect(strings.Lines(t.Text()))
+	text := strings.Join(lines[:header], "")
+	for i, row := range all.Rows {
+		if i == 0 || row[0] != all.Rows[i-1][0] {
+			text += row[0].Text + "\n"
 		}
+		text += lines[header+i]
 	}
-
-	if len(c.sides) > 0 {
-		d.Sections = slices.Insert(d.Sections, 0, c.sides.Section(), c.cautions.Section())
-		c.cautions.Show(&d)
-	}
-	if len(c.invalid) > 0 {
-		d.Stamp = page.StampInvalid
-		d.Reasons = c.invalid
-	}
-	return d, figure
+	return text
 }
 
-// WritePage writes the comparison into a new directory as HTML and Markdown. It returns the path of the HTML page.
-func (c *Comparison) WritePage(dir string) (string, error) {
-	d, figure := c.Document()
-	err := os.Mkdir(dir, 0o755)
-	if err == nil {
-		err = plot.Write(filepath.Join(dir, "figures"), []plot.Figure{figure})
+// columns returns a range of a table's columns. It shares their cells.
+func columns(t *table.Table, from, to int) *table.Table {
+	part := &table.Table{Columns: t.Columns[from:to]}
+	for _, row := range t.Rows {
+		part.Add(row[from:to]...)
 	}
-	for name, text := range map[string]string{"index.html": page.HTML(d), "compare.md": page.Markdown(d)} {
-		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644)
-		}
-	}
-	if err != nil {
-		return "", fmt.Errorf("write comparison: %w", err)
-	}
-	return filepath.Join(dir, "index.html"), nil
+	return part
 }

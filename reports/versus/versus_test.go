@@ -106,19 +106,16 @@ func TestFalsePositiveRate(t *testing.T) {
 	}
 }
 
-// The change shown in a row equals the ratio of the two values in that row.
+// The ratio shown in a row equals the ratio of the two values in that row.
 func TestRatioMatchesRowValues(t *testing.T) {
 	gen := newResultGenerator(t)
 	c := compare(t, versus.Options{}, gen.result(1, 6, 1), gen.result(2, 6, 1.2))
 	table := c.Table()
 	_, figure := c.Document()
 	for _, row := range table.Rows {
-		base := parseNumber(t, row[3].Exact)
-		candidate := parseNumber(t, row[4].Exact)
-		ratio := row[5].Text
-		if want := 100 * (candidate/base - 1); math.Abs(parseNumber(t, ratio)-want) > .5 {
-			t.Errorf("%s: base value %v and new value %v are shown as a change of %s, want %.1f%%", row[1].Text, base, candidate,
-				ratio, want)
+		want := parseNumber(t, row[3].Exact) / parseNumber(t, row[2].Exact)
+		if got := parseNumber(t, row[4].Exact); math.Abs(got/want-1) > 1e-3 {
+			t.Errorf("%s: got the ratio %g, want %g", row[1].Text, got, want)
 		}
 	}
 	for i := range c.Rows {
@@ -386,7 +383,7 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 			got.Verdict, got.Ratio, len(got.BaseValues))
 	}
 	if row := c.Table().Rows[0]; row[1].Text != "throughput[proposers=64,payload=128B]" ||
-		!strings.HasSuffix(row[3].Text, "/s") || math.Abs(parseNumber(t, row[5].Text)+50) > 2 {
+		!strings.HasSuffix(row[3].Text, "/s") || math.Abs(parseNumber(t, row[4].Exact)-.5) > .02 {
 		t.Errorf("got row %+v, want it to show that throughput halved", row)
 	}
 
@@ -440,7 +437,7 @@ func TestKneesAreCompared(t *testing.T) {
 
 func parseNumber(t *testing.T, text string) float64 {
 	t.Helper()
-	v, err := strconv.ParseFloat(strings.TrimSuffix(text, "%"), 64)
+	v, err := strconv.ParseFloat(text, 64)
 	if err != nil {
 		t.Fatal(err)
 	}
