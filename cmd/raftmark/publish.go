@@ -83,7 +83,8 @@ result or a changed file.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.out, "output", "o", "", "`directory` of the site; created if it does not exist")
-	flags.StringVar(&f.title, "title", "", "headline of the index (default \"raftmark: results\")")
+	flags.StringVar(&f.title, "title", "",
+		"headline of the index (default: the current one, or \"raftmark: results\")")
 	flags.BoolVar(&f.png, "png", false, "also write the charts as PNG (about doubles the size)")
 	flags.StringArrayVar(&f.compare, "compare", nil, "`BASE,NEW`: compare two published results or overviews (repeatable)")
 	flags.BoolVar(&f.pack, "pack", false, "compress the tables of the added results with gzip")

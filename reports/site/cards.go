@@ -116,7 +116,7 @@ func (e *entry) preview(scenario string, origin *entry) card {
 		kicker = append(kicker, c.started.UTC().Format("2 January 2006, 15:04"), labelsOf(origin.result.Manifest.Labels))
 	}
 
-	c.Kicker = strings.Join(format.Distinct(append(kicker, e.stamp())...), " · ")
+	c.Kicker = strings.Join(format.Distinct(append(kicker, e.rendered.Stamp)...), " · ")
 	c.Caveats = page.Caveats{
 		Texts: layout.ShownCaveats(d),
 		More:  page.Link{Href: c.Href + d.MoreCautions.Href, Text: d.MoreCautions.Text},

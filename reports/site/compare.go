@@ -81,8 +81,10 @@ func (s *pages) comparePair(pair [2]string) (title string, err error) {
 	if err != nil {
 		return "", err
 	}
-	d, figure := c.Document()
-	return d.Title, outdir.Update(filepath.Join(s.dir, pairDir(pair)), func(fresh string) error {
+
+	dir := filepath.Join(s.dir, pairDir(pair))
+	d, figure := c.DocumentIn(dir)
+	return d.Title, outdir.Update(dir, func(fresh string) error {
 		if err := plot.Write(filepath.Join(fresh, figuresDir), []plot.Figure{figure}); err != nil {
 			return err
 		}

@@ -28,7 +28,8 @@ func TestTwoOverviewsAreCompared(t *testing.T) {
 
 	out := t.TempDir()
 	publish(t, out, site.Options{Thin: true, Compare: [][2]string{{"before", "after"}}}, before, after)
-	reporttest.Contains(t, reporttest.Read(t, out, "compare", "before..after", "compare.md"), overview.QuestionLatency)
+	reporttest.Contains(t, reporttest.Read(t, out, "compare", "before..after", "compare.md"), overview.QuestionLatency,
+		"(../../before/report/report.md)", "(../../after/report/report.md)")
 	if problems, err := site.Check(out); len(problems) > 0 || err != nil {
 		t.Errorf("got the problems %q and error %v, want none", problems, err)
 	}

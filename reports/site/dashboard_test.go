@@ -73,12 +73,12 @@ func TestTrendsHaveThroughputAndNamedPoints(t *testing.T) {
 				m.Version = "v1.0.0"
 				m.Labels = map[string]string{"pr": n, "ci": "yes"}
 			},
-			[]string{"sustained throughput", "Higher is better", "2030-01-01 01:00 · raftmark v1.0.0 · pr=1: "},
+			[]string{" throughput", "Higher is better", "2030-01-01 01:00 · raftmark v1.0.0 · pr=1: "},
 		},
 		"closed loop of a service": {
 			func(dir string) error { return resulttest.WriteClosed(dir, resulttest.ClosedOptions{Runs: 1}) },
 			func(m *result.Manifest, n string) { m.Service = []result.Server{{Node: 1, Program: "redis 7." + n}} },
-			[]string{"throughput, 1024 clients, 128 B", "service p50, 1 client", "02:00 · redis 7.2: "},
+			[]string{"1024 clients, 128", "1 client, 128", "02:00 · redis 7.2: "},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -99,4 +99,19 @@ func TestTrendsHaveThroughputAndNamedPoints(t *testing.T) {
 			reporttest.Contains(t, read(t, baseDir, "site", "trends", "index.html"), c.want...)
 		})
 	}
+}
+
+func TestSiteKeepsItsTitle(t *testing.T) {
+	race.SkipSequential(t)
+	out := t.TempDir()
+	publish(t, out, site.Options{Title: "R&D <lab>"}, makeResult(t, t.TempDir(), "a", resulttest.Options{}, nil))
+	first := read(t, out, "index.html")
+
+	publish(t, out, site.Options{})
+	if read(t, out, "index.html") != first {
+		t.Error("publishing again without a title changed the index")
+	}
+
+	publish(t, out, site.Options{Title: "Another"})
+	reporttest.Contains(t, read(t, out, "index.html"), "Another", "!R&amp;D")
 }

@@ -13,14 +13,14 @@
 // Guarantees:
 //
 //  1. The same results and options produce the same bytes, regardless of the order and number of Publish calls.
-//     Publishing again adds results and keeps the existing measurements. A different result with the same name is
-//     rejected.
+//     Publishing again adds results, and keeps the existing measurements and the title. A different result with the
+//     same name is rejected.
 //  2. An unreadable result is rejected before anything is written. A result that becomes corrupt later is marked in the
 //     index, without numbers, and Check reports it.
 //  3. Only the files listed in a result's SHA256SUMS are copied.
 //  4. All links are relative and no external resources are loaded, so the site works under any URL path and offline.
-//  5. A trend connects only results with the same scenario, host, storage, durability and configuration. An invalid
-//     result, or a value with too few samples, leaves a gap.
+//  5. A trend connects only results with the same scenario, host, storage, durability and configuration. Its
+//     values are those of the results' tables. An arm whose status is not ok, or that has too few samples, leaves a gap.
 //  6. Only files that raftmark wrote are replaced or deleted. The user's README.md, SHA256SUMS or trends page is kept,
 //     with a warning. A directory with the user's index.html is rejected.
 //  7. Concurrent calls for one directory run one after the other. An interrupted call loses nothing, and the next call

@@ -20,18 +20,18 @@ func TestTrendsKeepClientDriversApart(t *testing.T) {
 		}
 
 		metrics, lines := f.lines()
-		isRatio := map[string]bool{}
+		isRatio := map[quantity]bool{}
 		for _, m := range metrics {
 			if m.unit == "multiples" {
-				isRatio[m.name] = true
+				isRatio[m] = true
 				ratios++
 			}
 		}
 
 		for _, l := range lines {
-			dependsOnDriver := l.arm == f.entries[0].result.Summary.Arms[0].Name || isRatio[l.metric]
+			dependsOnDriver := l.arm == f.entries[0].result.Summary.Arms[0].Name || isRatio[l.quantity]
 			if joined := l.count() == 2; l.count() > 0 && joined == dependsOnDriver {
-				t.Errorf("%s: %s of %s: got joined = %v, want the opposite", part, l.metric, l.arm, joined)
+				t.Errorf("%s: %s of %s: got joined = %v, want the opposite", part, l.quantity.name, l.arm, joined)
 			}
 		}
 	}

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	_ "embed" // for the script
 	"fmt"
+	"html"
 	"maps"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -23,17 +26,28 @@ var sideBySideScript string
 
 const defaultTitle = "raftmark: results"
 
+var titleElement = regexp.MustCompile(`<title>([^<]*)</title>`)
+
+// titleOf returns the title of the index that a site has, or else the default.
+func titleOf(site string) string {
+	index, _ := os.ReadFile(filepath.Join(site, pageFile)) // a new site has none
+	if found := titleElement.FindSubmatch(index); found != nil {
+		return html.UnescapeString(string(found[1]))
+	}
+	return defaultTitle
+}
+
 // index returns the front page: the cards, then a table of all results.
 func (s *pages) index(overviews []summary, comparisons []page.Block, trends int) page.Document {
 	d := page.Document{
-		Title:  cmp.Or(s.options.Title, defaultTitle),
+		Title:  s.title,
 		Kicker: s.count(),
 		Lead: "Each headline links to its report, which lists all conditions. Numbers from different hosts, scenarios " +
 			"or durability classes are not comparable.",
 	}
 
-	t := format.Table("Validity and origin of each result.", 7,
-		"result", "started (UTC)", "validity", "safety", "durability", "host", "commit")
+	t := format.Table("Verdict and origin of each result.", 7,
+		"result", "started (UTC)", "verdict", "safety", "durability", "host", "commit")
 	for _, e := range s.entries {
 		t.Add(e.row(s.entries)...)
 		if e.err != nil {
@@ -69,15 +83,15 @@ func (s *pages) index(overviews []summary, comparisons []page.Block, trends int)
 	return d
 }
 
-// count returns a line with the number of results in each validity state.
+// count returns a line with the number of results that have each verdict.
 func (s *pages) count() string {
 	counts := map[string]int{}
 	for _, e := range s.entries {
-		counts[strings.ToLower(e.validity().Text)]++
+		counts[strings.ToLower(e.verdict().Text)]++
 	}
 	text := format.Plural(len(s.entries), "result")
-	for _, validity := range slices.Sorted(maps.Keys(counts)) {
-		text += fmt.Sprintf(" · %d %s", counts[validity], validity)
+	for _, verdict := range slices.Sorted(maps.Keys(counts)) {
+		text += fmt.Sprintf(" · %d %s", counts[verdict], verdict)
 	}
 	return text
 }
@@ -100,7 +114,7 @@ func (e *entry) page() string { return e.name + "/" + result.ReportDir + "/" + p
 func (e *entry) row(all []*entry) []table.Cell {
 	if e.err != nil {
 		none := format.Absent("–")
-		return []table.Cell{table.Of(e.name), none, e.validity(), none, none, none, none}
+		return []table.Cell{table.Of(e.name), none, e.verdict(), none, none, none, none}
 	}
 	name := e.scenario()
 	if slices.ContainsFunc(all, func(o *entry) bool { return o != e && o.err == nil && o.scenario() == name }) {
@@ -108,27 +122,23 @@ func (e *entry) row(all []*entry) []table.Cell {
 	}
 	host := strings.NewReplacer("(R)", "", "(TM)", "", " Processor", "", " CPU", "").Replace(hostOf(e.result))
 	return []table.Cell{
-		{Text: name, Href: e.page()}, table.Of(e.result.Manifest.Started.UTC().Format("2006-01-02 15:04")), e.validity(),
+		{Text: name, Href: e.page()}, table.Of(e.result.Manifest.Started.UTC().Format("2006-01-02 15:04")), e.verdict(),
 		safetyCell(e.result), durabilityCell(e.result), table.Of(host), e.commit(),
 	}
 }
 
-func (e *entry) validity() table.Cell {
-	switch {
-	case e.err != nil:
+func (e *entry) verdict() table.Cell {
+	if e.err != nil {
 		return table.Cell{Text: "CORRUPT", Tone: table.Bad}
-	case e.rendered.Stamp != "":
-		return table.Cell{Text: e.stamp(), Tone: table.Bad}
 	}
-	return table.Cell{Text: "VALID", Tone: table.Good}
+	return statusCell(e.result.Status())
 }
 
-// stamp returns the validity label of the report, or "" if the result is valid.
-func (e *entry) stamp() string {
-	if len(e.rendered.Document.InvalidArms) > 0 {
-		return "PARTLY " + e.rendered.Stamp
+func statusCell(status result.Status) table.Cell {
+	if status == result.StatusOK {
+		return table.Cell{Text: string(status), Tone: table.Good}
 	}
-	return e.rendered.Stamp
+	return table.Cell{Text: string(status), Tone: table.Bad}
 }
 
 func (e *entry) commit() table.Cell {

@@ -28,6 +28,7 @@ const (
 // pages writes the pages of a site.
 type pages struct {
 	dir     string
+	title   string
 	options Options
 	entries []*entry // sorted by the write method: newest first, unreadable results last
 	kept    []string // a warning for each file of the user that was kept in place of a generated one

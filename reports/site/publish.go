@@ -1,6 +1,7 @@
 package site
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -20,7 +21,8 @@ import (
 
 // Options configure Publish.
 type Options struct {
-	// Title is the headline of the index. The default is "raftmark: results".
+	// Title is the headline of the index. If it is empty, a site keeps its title, and a new one gets
+	// "raftmark: results".
 	Title string
 	// PNG also writes each chart as PNG, which about doubles the size of the site.
 	PNG bool
@@ -107,7 +109,7 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 		return nil, fmt.Errorf("%w: %s contains no results", ErrSource, out)
 	}
 
-	s := &pages{dir: out, options: o, entries: entries}
+	s := &pages{dir: out, title: cmp.Or(o.Title, titleOf(out)), options: o, entries: entries}
 	if err := s.write(); err != nil {
 		return nil, err
 	}

@@ -322,7 +322,7 @@ func TestTrendIncludesOnlyComparableResults(t *testing.T) {
 	if strings.Contains(page, "transport=tcp") || !strings.Contains(page, ">TCP, fsync<") {
 		t.Error("the page shows a full arm name, want the short label")
 	}
-	if strings.Contains(page, "another") || !strings.Contains(page, ">PARTLY INVALID<") {
+	if strings.Contains(page, "another") || !strings.Contains(page, ">invalid<") {
 		t.Error("the trend includes a result from another host, or the page does not list the excluded result")
 	}
 }

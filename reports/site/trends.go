@@ -4,14 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
-	"math"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/analysis"
-	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports/format"
@@ -28,24 +24,12 @@ type family struct {
 	entries        []*entry
 }
 
-// line is the trend of one metric for one arm, over results that were measured under the same conditions.
-type line struct {
-	label      string // display label
-	name       string // name in CSV files
-	arm        string
-	durability result.Durability
-	metric     string
-	class      string // identifies the measurement conditions; see classOf
-	values     []float64
-	bounds     []int // the indexes of the values that are only bounds
-}
-
 // trends writes the trends page, if there is any trend, and returns the number of configurations on it.
 func (s *pages) trends() (int, error) {
 	dir := filepath.Join(s.dir, trendsDir)
 	d := page.Document{
 		Title:       "Trends",
-		Kicker:      cmp.Or(s.options.Title, defaultTitle),
+		Kicker:      s.title,
 		Question:    "How did a metric change from result to result, on the same host and under the same conditions?",
 		VectorsOnly: true,
 		Verdict: []string{
@@ -120,43 +104,6 @@ func conditionsOf(r *result.Result) string {
 	return fmt.Sprintf("%s, GOMAXPROCS %d, placement %s, %s", hostOf(r), e.GOMAXPROCS, e.Placement, rest)
 }
 
-// classOf identifies the conditions of an arm: its durability, client driver, effective settings and use of slices. It
-// leaves out the seed, the amount of measurement, and the measurements without a trend: no-op trials and the in-process
-// open loop.
-func classOf(r *result.Result, arm *result.Arm) string {
-	settings := model.Settings(arm.Config)
-	maps.DeleteFunc(settings, func(key, _ string) bool {
-		return model.RoleOf(key) == model.Amount || model.RoleOf(key) == model.Bookkeeping
-	})
-	driver := analysis.SystemOf(&r.Manifest, arm).Driver
-	class := fmt.Sprint(arm.Durability, driver, analysis.NextToIdleClusters(r), settings) // sorts the keys
-	plans, _ := arm.Config["faults"].([]any)
-	for _, plan := range plans {
-		config, _ := plan.(map[string]any)
-		fault := model.Settings(config)
-		delete(fault, "trials")
-		if fault["kind"] != faultkind.NoOp {
-			class += fmt.Sprint(fault)
-		}
-	}
-
-	return class
-}
-
-// ambiguous returns the classes that several arms of one result share. Only their names distinguish such arms.
-func (f *family) ambiguous() map[string]bool {
-	shared := map[string]bool{}
-	for _, e := range f.entries {
-		seen := map[string]bool{}
-		for i := range e.result.Summary.Arms {
-			class := classOf(e.result, &e.result.Summary.Arms[i])
-			shared[class] = shared[class] || seen[class]
-			seen[class] = true
-		}
-	}
-	return shared
-}
-
 // section plots the trends of the family. It returns no charts if no two results are comparable.
 func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 	section := page.Section{
@@ -165,7 +112,7 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 		Blocks: []page.Block{page.Paragraph("Host: " + f.host + ".")},
 	}
 
-	metrics, lines := f.lines()
+	quantities, lines := f.lines()
 	points := f.points()
 	for i := 1; i < len(f.entries); i++ {
 		changes := format.DistinctOf(model.MethodChanges(f.entries[i-1].result, f.entries[i].result),
@@ -177,88 +124,74 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 	}
 
 	var figures []plot.Figure
-	joined := map[string]bool{}
-	names := map[string]string{}
-	for i, metric := range metrics {
-		var series []plot.TrendSeries
-		var bounds []string
-		worth := false
-		for _, c := range lines {
-			if c.metric != metric.name {
-				continue
-			}
-			series, names[c.label] = append(series, plot.TrendSeries{Label: c.label, Values: c.values}), c.name
-			for _, at := range c.bounds {
-				bounds = append(bounds, c.label+" on "+points[at].date)
-			}
-			if c.count() > 1 {
-				worth, joined[c.class+c.label] = true, true
-			}
-		}
-
-		if !worth {
+	joined := map[*configuration]bool{}
+	for i, q := range quantities {
+		own := slices.DeleteFunc(slices.Clone(lines), func(l *line) bool { return l.quantity != q })
+		if !slices.ContainsFunc(own, func(l *line) bool { return l.count() > 1 }) {
 			continue
 		}
 
+		var series []plot.TrendSeries
+		names := map[string]string{}
+		for _, l := range own {
+			series = append(series, plot.TrendSeries{Label: l.label, Values: l.values})
+			names[l.label] = l.name
+			if l.count() > 1 {
+				joined[l.configuration] = true
+			}
+		}
+
 		figure := plot.Trend(fmt.Sprintf("trend-%d-%d", number, i+1), fmt.Sprintf("%s: %s, %d results", f.scenario,
-			metric.name, len(f.entries)), metric.unit, namesOf(points), series).Named(names)
+			q.name, len(f.entries)), q.unit, namesOf(points), series).Named(names)
 		figures = append(figures, figure)
-		section.Blocks = append(section.Blocks, metric.captioned(figure, bounds))
+		section.Blocks = append(section.Blocks, q.captioned(figure), q.values(own, points))
 	}
 
 	section.Blocks = append(section.Blocks, page.Table{Table: f.table(points)})
 	return section, figures, len(joined)
 }
 
-// captioned explains the chart of a metric. bounds names the points that are only bounds.
-func (m metric) captioned(figure plot.Figure, bounds []string) page.Figure {
-	caption := fmt.Sprintf("%s, in %s. %s is better.", format.Titled(m.name), m.unit,
-		map[bool]string{false: "Lower", true: "Higher"}[m.higherIsBetter])
-	if len(bounds) > 0 {
-		side := map[bool]string{false: "upper", true: "lower"}[m.higherIsBetter]
-		figure.Title += ", with " + side + " bounds"
-		caption += " These points are only " + side + " bounds: " + strings.Join(bounds, "; ") + "."
-	}
+// captioned explains the chart of a quantity.
+func (q quantity) captioned(figure plot.Figure) page.Figure {
 	return page.Figure{
-		Figure:  figure,
-		Caption: caption,
-		How: "Each point is a result, and each line is one arm under fixed conditions. An invalid result, or one with " +
-			"too few samples, leaves a gap.",
+		Figure: figure,
+		Caption: fmt.Sprintf("%s, in %s. %s is better.", format.Titled(q.name), q.unit,
+			map[bool]string{false: "Lower", true: "Higher"}[q.higherIsBetter]),
+		How: "Each point is a result, and each line is one arm under fixed conditions. An arm that is overloaded or " +
+			"invalid, or has too few samples, leaves a gap. The table marks a point that is only a bound with ≤ or ≥.",
 		Not: "The chart does not show the time between results, their spread, or whether a change is significant.",
 	}
 }
 
-// nameOf returns the label of a trend line: the arm and its durability class. The second and later configurations of an
-// arm also get a number.
-func nameOf(called string, arm *result.Arm, configuration int) string {
-	text := called
-	if arm.Durability != "" {
-		text += ", " + string(arm.Durability)
+// values prints the points of a chart, newest first.
+func (q quantity) values(lines []*line, points []point) page.Block {
+	t := format.Table(format.Titled(q.name)+", as in each result's report.", 1, "started (UTC)")
+	for _, l := range lines {
+		t.Columns = append(t.Columns, table.Column{Name: l.label})
 	}
-	if configuration > 1 {
-		text += fmt.Sprintf(", configuration %d", configuration)
-	}
-	return text
-}
-
-func (c *line) count() int {
-	n := 0
-	for _, value := range c.values {
-		if !math.IsNaN(value) {
-			n++
+	for at, p := range slices.Backward(points) {
+		row := []table.Cell{table.Of(p.date)}
+		for _, l := range lines {
+			row = append(row, l.cells[at])
 		}
+		t.Add(row...)
 	}
-	return n
+
+	const unfoldedMax = 12
+	if len(points) > unfoldedMax {
+		return page.Details{Summary: "Values", Blocks: []page.Block{page.Table{Table: t}}}
+	}
+	return page.Table{Table: t}
 }
 
 // table lists the source result of each data point.
 func (f *family) table(points []point) *table.Table {
-	t := format.Table("The results, oldest first. Only valid results are plotted.", 6,
-		"started (UTC)", "labels", "measured system", "validity", "result", "raftmark commit")
+	t := format.Table("The results, oldest first.", 6,
+		"started (UTC)", "labels", "measured system", "verdict", "result", "raftmark commit")
 	for i, e := range f.entries {
 		m := &e.result.Manifest
 		t.Add(table.Cell{Text: points[i].date, Href: "../" + e.page()}, table.Of(cmp.Or(labelsOf(m.Labels), "–")),
-			table.Of(points[i].system), e.validity(), table.Of(e.name), e.commit())
+			table.Of(points[i].system), e.verdict(), table.Of(e.name), e.commit())
 	}
 	return t
 }
