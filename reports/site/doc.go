@@ -20,7 +20,7 @@
 //  3. Only the files listed in a result's SHA256SUMS are copied.
 //  4. All links are relative and no external resources are loaded, so the site works under any URL path and offline.
 //  5. A trend connects only results with the same scenario, host, storage, durability and configuration. Its
-//     values are those of the results' tables. An arm whose status is not ok, or that has too few samples, leaves a gap.
+//     values are those of the results' tables. An arm that is not ok, or has too few samples, leaves a gap.
 //  6. Only files that raftmark wrote are replaced or deleted. The user's README.md, SHA256SUMS or trends page is kept,
 //     with a warning. A directory with the user's index.html is rejected.
 //  7. Concurrent calls for one directory run one after the other. An interrupted call loses nothing, and the next call

@@ -58,10 +58,11 @@ func tracked(s *model.Study, arm *result.Arm) []measured {
 // the latency with the fewest. The throughput of an open loop has no trend, because the scenario sets it.
 func hasTrend(v result.Value, all []result.Value, arm *result.Arm) bool {
 	clients, conditions := level(v.At)
-	if clients == 0 {
-		return (v.Metric == metric.Throughput && v.At != "") || slices.Contains([]string{
-			metric.CommitP50, metric.CommitP99, metric.ResponseP50, metric.ResponseP99, metric.Outage, metric.Leaderless,
-		}, v.Metric)
+	switch {
+	case v.At == "":
+		return slices.Contains([]string{metric.CommitP50, metric.CommitP99, metric.ResponseP50, metric.ResponseP99}, v.Metric)
+	case clients == 0:
+		return slices.Contains([]string{metric.Throughput, metric.Outage, metric.Leaderless}, v.Metric)
 	}
 
 	listed := func(n int) bool { // the other levels can differ between repeats

@@ -155,7 +155,7 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 func (q quantity) captioned(figure plot.Figure) page.Figure {
 	return page.Figure{
 		Figure: figure,
-		Caption: fmt.Sprintf("%s, in %s. %s is better.", format.Titled(q.name), q.unit,
+		Caption: fmt.Sprintf("The %s, in %s. %s is better.", q.name, q.unit,
 			map[bool]string{false: "Lower", true: "Higher"}[q.higherIsBetter]),
 		How: "Each point is a result, and each line is one arm under fixed conditions. An arm that is overloaded or " +
 			"invalid, or has too few samples, leaves a gap. The table marks a point that is only a bound with ≤ or ≥.",
@@ -165,7 +165,7 @@ func (q quantity) captioned(figure plot.Figure) page.Figure {
 
 // values prints the points of a chart, newest first.
 func (q quantity) values(lines []*line, points []point) page.Block {
-	t := format.Table(format.Titled(q.name)+", as in each result's report.", 1, "started (UTC)")
+	t := format.Table("The "+q.name+", as in each result's report.", 1, "started (UTC)")
 	for _, l := range lines {
 		t.Columns = append(t.Columns, table.Column{Name: l.label})
 	}

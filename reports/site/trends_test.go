@@ -49,5 +49,6 @@ func TestLinesOfOneArmAreNamedByTheirSettings(t *testing.T) {
 
 	_, lines := f.lines()
 	labels := format.DistinctOf(lines, func(l *line) string { return l.label })
-	reporttest.Contains(t, strings.Join(labels, "\n")+"\n", "fsync, link.delay 1ms\n", "fsync, link.delay 5ms\n", "fsync\n")
+	reporttest.Contains(t, strings.Join(labels, "\n")+"\n",
+		"fsync, link.delay 1ms\n", "fsync, link.delay 5ms\n", "fsync\n")
 }

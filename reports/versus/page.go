@@ -69,16 +69,21 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 	return d, figure
 }
 
-// tableBlocks returns one table for each arm or question. A column with their names would fill a narrow screen.
+// tableBlocks returns one table for each arm or question. A column with their names would fill a narrow screen. For
+// the same reason, the drift shares the column of the counts.
 func (c *Comparison) tableBlocks() (blocks []page.Block) {
 	all := c.Table()
 	var t *table.Table
 	for i, row := range all.Rows {
 		if i == 0 || row[0] != all.Rows[i-1][0] {
-			t = &table.Table{Caption: format.Arm(row[0].Text), Columns: all.Columns[metricColumn:]}
+			t = &table.Table{Caption: format.Arm(row[0].Text), Columns: all.Columns[metricColumn:driftColumn]}
 			blocks = append(blocks, page.Table{Table: t})
 		}
-		t.Add(row[metricColumn:]...)
+		if drift := row[driftColumn]; !drift.Blank {
+			all.Columns[countColumn].Name = "n; drift"
+			row[countColumn].Text += "; " + drift.Text
+		}
+		t.Add(row[metricColumn:driftColumn]...)
 	}
 
 	return append(blocks, page.Paragraph("The values are those of the reports: geometric means of n runs or trials. "+

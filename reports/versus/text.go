@@ -18,6 +18,7 @@ import (
 const (
 	metricColumn  = 1
 	outcomeColumn = 5
+	countColumn   = 6
 	driftColumn   = 7
 )
 

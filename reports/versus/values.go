@@ -52,7 +52,8 @@ func (c *Comparison) valueOf(r *result.Result, arm *result.Arm, m analysis.Metri
 // row omits the batch size.
 func holds(v result.Value, k analysis.Key) bool {
 	level, _, _ := strings.Cut(v.At, ",batch=")
-	return v.Metric == k.Name && (v.At == k.At || (strings.Contains(k.At, "=") && analysis.Selector{At: level}.Includes(k.At)))
+	sameLevel := strings.Contains(k.At, "=") && analysis.Selector{At: level}.Includes(k.At)
+	return v.Metric == k.Name && (v.At == k.At || sameLevel)
 }
 
 // addPeak adds the highest throughput of two closed loops. A limit covers their levels instead.
