@@ -106,7 +106,9 @@ func (b *bench) write(s result.Summary, streams ...io.Closer) error {
 		m.Interrupted = true
 		m.Finished = time.Time{}
 	}
-	err := errors.Join(b.Writer.WriteManifest(m), b.Writer.WriteSummary(s)) // first, as the records may fill the disk
+	table := analysis.Tabulate(b.resultOf(s))
+	err := errors.Join( // first, as the records may fill the disk
+		b.Writer.WriteManifest(m), b.Writer.WriteSummary(s), b.Writer.WriteCI(s, table))
 	for _, stream := range streams {
 		err = errors.Join(err, stream.Close())
 	}
@@ -183,8 +185,8 @@ func (b *bench) pairs() []result.Pair {
 	return now.analyze(now.summary(false, nil)).Summary.Sequential.Pairs
 }
 
-// analyze returns the part of the result that comparisons need. With a budget, it also compares the pairs.
-func (b *bench) analyze(s result.Summary) *result.Result {
+// resultOf returns the part of the result that its table needs.
+func (b *bench) resultOf(s result.Summary) *result.Result {
 	r := &result.Result{Summary: s}
 	for _, arm := range b.Arms {
 		r.Trials = append(r.Trials, arm.Trials...)
@@ -193,6 +195,12 @@ func (b *bench) analyze(s result.Summary) *result.Result {
 	if kind, ok := b.kind.(*transports.Kind); ok {
 		r.Exchange = kind.Rows()
 	}
+	return r
+}
+
+// analyze is like resultOf, and adds what the comparisons are corrected for. With a budget, it compares the pairs.
+func (b *bench) analyze(s result.Summary) *result.Result {
+	r := b.resultOf(s)
 	if b.Pairs != nil {
 		r.Summary.Sequential = &result.Sequential{Final: b.Final, Metrics: analysis.DecisiveMetrics()}
 		r.Summary.Sequential.Precision = cmp.Or(b.Scenario.Precision, stats.DefaultPrecision)

@@ -168,7 +168,7 @@ func (b *bench) rescue(s result.Summary) (dir string, err error) {
 	b.Writer.AddSecrets(b.secrets...)
 	b.Idle = nil // no provisional result is in the way
 
-	text, err := scenario.Marshal(b.Scenario)
+	text, err := storedScenario(b.Scenario)
 	if err != nil {
 		return "", err
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
@@ -163,7 +164,8 @@ func (o Options) endMirror(ctx context.Context, outcome Outcome, failed error) (
 		if err != nil {
 			return err
 		}
-		return errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary))
+		return errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary),
+			w.WriteCI(r.Summary, analysis.Tabulate(r)))
 	})
 	outcome = Outcome{Dir: o.Dir, Summary: r.Summary, Interrupted: r.Manifest.Interrupted, HostData: outcome.HostData}
 	return outcome, errors.Join(failed, err)

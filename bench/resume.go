@@ -169,7 +169,7 @@ func (e *earlier) checkOptions(o Options) error {
 	}
 
 	o.Scenario.Budget = e.Budget
-	text, err := scenario.Marshal(o.Scenario)
+	text, err := storedScenario(o.Scenario)
 	if err != nil {
 		return err
 	}

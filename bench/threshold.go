@@ -117,17 +117,44 @@ func (h Held) word() string {
 	return map[Held]string{HeldYes: "passed", HeldNo: "failed", HeldUnknown: "inconclusive"}[h]
 }
 
-// Check applies the threshold to all matching measurements of an arm. It returns the worst outcome, and a message that
-// lists the values with that outcome. A measurement passes only on all of its time, and fails only on the time that
-// the host did not disturb.
+// CheckResult applies the threshold to all matching measurements of each arm. It returns each arm's worst outcome, and
+// a message that lists the values with that outcome. A measurement passes only on all of its time, and fails only on
+// the time that the host did not disturb. The error wraps ErrNotMeasured if no arm measured the metric.
+func (t Threshold) CheckResult(r *result.Result) (answers []Held, sentences []string, err error) {
+	table := analysis.Tabulate(r)
+	measured := false
+	for i, arm := range r.Summary.Arms {
+		judgements := t.withValues(t.judgements(arm), &arm, table.Arms[i])
+		held, sentence := worstOf(judgements)
+		answers = append(answers, held)
+		sentences = append(sentences, fmt.Sprintf("%s: %s: %s", arm.Name, t.Text, sentence))
+		measured = measured || len(judgements) > 0
+	}
+	if !measured {
+		return answers, sentences, t.notMeasured()
+	}
+	return answers, sentences, nil
+}
+
+// Check is like CheckResult for one arm without its trials.
 func (t Threshold) Check(arm result.Arm) (Held, string) {
-	judgements := t.judgements(arm)
+	answers, sentences, _ := t.CheckAll([]result.Arm{arm})
+	return answers[0], sentences[0]
+}
+
+// CheckAll is like CheckResult for arms without their trials.
+func (t Threshold) CheckAll(arms []result.Arm) (answers []Held, sentences []string, err error) {
+	return t.CheckResult(&result.Result{Summary: result.Summary{Arms: arms}})
+}
+
+// worstOf returns the worst outcome, and the judgements that have it.
+func worstOf(judgements []judgement) (Held, string) {
 	if len(judgements) == 0 {
-		return HeldUnknown, fmt.Sprintf("%s: %s: inconclusive, %v in this arm", arm.Name, t.Text, ErrNotMeasured)
+		return HeldUnknown, fmt.Sprintf("inconclusive, %v in this arm", ErrNotMeasured)
 	}
 
 	worst := HeldYes
-	sentences := []string{}
+	var sentences []string
 	for _, j := range judgements {
 		if j.held != worst && (worst == HeldYes || j.held == HeldNo) {
 			worst = j.held
@@ -137,23 +164,7 @@ func (t Threshold) Check(arm result.Arm) (Held, string) {
 			sentences = append(sentences, j.String())
 		}
 	}
-
-	return worst, fmt.Sprintf("%s: %s: %s", arm.Name, t.Text, strings.Join(sentences, "; "))
-}
-
-// CheckAll calls Check for each arm. The error wraps ErrNotMeasured if no arm measured the metric.
-func (t Threshold) CheckAll(arms []result.Arm) (answers []Held, sentences []string, err error) {
-	measured := false
-	for _, arm := range arms {
-		held, sentence := t.Check(arm)
-		answers = append(answers, held)
-		sentences = append(sentences, sentence)
-		measured = measured || len(t.judgements(arm)) > 0
-	}
-	if !measured {
-		return nil, nil, t.notMeasured()
-	}
-	return answers, sentences, nil
+	return worst, strings.Join(sentences, "; ")
 }
 
 func (t Threshold) notMeasured() error {

@@ -11,6 +11,7 @@ type judgement struct {
 	subject string
 	held    Held
 	detail  string // follows the word for the outcome, such as " with 3ms"
+	point   string // see subject
 }
 
 func (j judgement) String() string { return j.subject + ": " + j.held.word() + j.detail }
@@ -38,6 +39,7 @@ func (t Threshold) judgements(arm result.Arm) (all []judgement) {
 		default:
 			j = t.reconcile(j, t.judge(undisturbed[i]))
 		}
+		j.point = s.point
 		all = append(all, t.unlessFlattered(j, &arm))
 	}
 	return all

@@ -17,11 +17,15 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
+// steadyPhase names the subject of an arm's fault-free time.
+const steadyPhase = "steady phase"
+
 // subject is one measurement that a threshold applies to.
 type subject struct {
-	name string
-	q    result.Quantiles
-	part bool // a subset of another subject; ignored if its sample is too small
+	name  string
+	point string // the fault kind or load level, or "" for the steady phase and its runs
+	q     result.Quantiles
+	part  bool // a subset of another subject; ignored if its sample is too small
 	// disturbed is set if a busy host made the values worse than the true ones.
 	disturbed bool
 	unstored  bool // see Threshold.withUnstored
@@ -57,6 +61,7 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 		if t.namesFault(f.Kind) && (q.N > 0 || expected) {
 			all = append(all, subject{
 				name:       f.Kind,
+				point:      f.Kind,
 				q:          q,
 				noFailover: f.NoFailover,
 				trials:     f.Trials,
@@ -69,7 +74,7 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 
 	for _, p := range arm.Closed {
 		if at := analysis.ClosedPoint(p); t.name.Definition().In(metric.Closed) && t.name.Includes(at) {
-			all = append(all, subject{name: at, q: t.closedQuantiles(&p), disturbed: p.Disturbed})
+			all = append(all, subject{name: at, point: at, q: t.closedQuantiles(&p), disturbed: p.Disturbed})
 		}
 	}
 
@@ -89,7 +94,7 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 			all = append(all, s)
 		}
 	}
-	add("steady phase", arm.Steady, arm.Steady.Inflated, false)
+	add(steadyPhase, arm.Steady, arm.Steady.Inflated, false)
 	for _, run := range arm.SteadyRuns {
 		add(fmt.Sprintf("run %d", run.Run), &run, run.Inflated, true)
 	}
@@ -145,6 +150,9 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 		if i < 0 {
 			i = len(all)
 			all = append(all, subject{name: name})
+			if source != metric.Steady {
+				all[i].point = name
+			}
 		}
 
 		v, _ := fields[0].Value(record)
@@ -157,11 +165,11 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 
 	bound := arm.Steady != nil && (arm.Steady.Disturbed || t.hostExplainsRate(arm.Steady))
 	for _, run := range arm.SteadyRuns {
-		add("steady phase", metric.Steady, &run, false, bound || run.Disturbed)
+		add(steadyPhase, metric.Steady, &run, false, bound || run.Disturbed)
 	}
 
 	if arm.Steady != nil && len(arm.SteadyRuns) == 0 {
-		add("steady phase", metric.Steady, arm.Steady, false, bound)
+		add(steadyPhase, metric.Steady, arm.Steady, false, bound)
 	}
 
 	for _, p := range analysis.ClosedPoints(arm) {
@@ -221,8 +229,8 @@ func (t Threshold) format(v float64) string {
 		return strconv.FormatFloat(math.Round(v*1e6)/1e6, 'f', -1, 64)
 	case m.PerRun():
 		return time.Duration(v * float64(time.Second) / m.Unit.InSecond()).Round(100 * time.Nanosecond).String()
-	default:
-		return strconv.FormatFloat(math.Round(v*1e9/m.Unit.InSecond())/1e6, 'f', -1, 64) + "ms"
+	default: // to a microsecond
+		return strconv.FormatFloat(math.Round(v*1e6/m.Unit.InSecond())/1e3, 'f', -1, 64) + "ms"
 	}
 }
 

@@ -143,10 +143,8 @@ func TestInvalidArmsAreExcludedAndOverloadedArmsAreLowerBounds(t *testing.T) {
 	// The arms with b=1 are overloaded, so their measured latency is only a lower bound. The arms with b=0 keep up with
 	// the offered load, so their measured throughput is only a lower bound on their capacity.
 	effects, best := effectsWithFinding(result.SeverityOverload)
-	for _, e := range effects[:3] {
-		if e.Axis != "b" || e.Low == nil || *e.Low < 5 || e.High != nil {
-			t.Errorf("got effect %v, want an effect of axis b whose confidence interval has no upper limit", e)
-		}
+	if slices.ContainsFunc(effects, func(e result.Effect) bool { return e.Axis == "b" }) {
+		t.Errorf("got effects %v, want none that averages over the overloaded arms", effects)
 	}
 	if best[0].Metric != metric.Throughput || !strings.Contains(best[0].Arm, "b=0") {
 		t.Errorf("got best arm %+v, want an arm with b=0 as the best arm for throughput", best[0])

@@ -17,12 +17,17 @@ func AbsoluteMetrics(r *result.Result, arm *result.Arm) []Metric {
 // WholeMetrics returns the metrics on which a gate may pass. Unlike [Metrics], it also keeps the disturbed time of a
 // saturation search and of a transport benchmark.
 func WholeMetrics(r *result.Result, arm *result.Arm) []Metric {
+	return Metrics(withAllRows(r), new(arm.Whole()))
+}
+
+// withAllRows returns a copy of the result in which no row of a transport benchmark counts as disturbed.
+func withAllRows(r *result.Result) *result.Result {
 	all := *r
 	all.Exchange = slices.Clone(r.Exchange)
 	for i := range all.Exchange {
 		all.Exchange[i].Foreign = 0
 	}
-	return Metrics(&all, new(arm.Whole()))
+	return &all
 }
 
 // UndisturbedMetrics returns the metrics on which a gate may fail. Unlike [AbsoluteMetrics], it also omits disturbed

@@ -1,8 +1,8 @@
-// Package analysis derives comparable metrics from a benchmark result, and estimates the effect of each axis (a setting
-// that the benchmark varies). It only computes numbers; package reports turns them into text.
+// Package analysis computes the table of a benchmark result: one value for each arm and metric, and the ratios between
+// the arms. It only computes numbers; package reports turns them into text.
 //
-//	result.Result ──► Metrics (one value per run or trial) ──► stats.Matrix ──► Effects
+//	result.Result ──► Metrics (one value per run or trial) ──► Tabulate ──► result.Table ──► pages, gates, CI files
+//	                                                                             └──► Effects, Decide ──► summary.json
 //
-// The benchmark stores the effects in summary.json. Reports recompute them, so that they are also available for older
-// results.
+// The table is not stored. Its readers compute it, so that it is also available for older results.
 package analysis

@@ -32,8 +32,9 @@ type series struct {
 
 // Effects returns the effect of every axis on every metric, largest first, and the best arms. Confidence intervals are
 // corrected for multiple comparisons: primary metrics for the number of primary comparisons, and secondary metrics for
-// the total number. A headline comparison is corrected only for its family (see [Correct]). Invalid and unsafe arms
-// are excluded, as are metrics that are missing from some runs of an arm.
+// the total number. A headline comparison is corrected only for its family (see [Correct]). Only quotable arms
+// count, and only metrics that each of their runs has. An effect that compares only two arms is their ratio in the
+// table. With several axes, effects are averages, and omit the overloaded arms.
 func Effects(r *result.Result) ([]result.Effect, []result.Best) {
 	effects, rankings := EffectsAmong(r, func(string) bool { return true })
 	var best []result.Best
@@ -56,7 +57,7 @@ type Ranking struct {
 	Key
 	Best     string  // the arm with the best estimate
 	Others   []Rival // best first
-	Affected bool    // an axis has a significant effect on the metric
+	Affected bool    // an axis has a significant effect on the metric, or an overloaded arm is worse
 }
 
 // Rival is an arm compared with the best arm.
@@ -79,14 +80,21 @@ func (k Ranking) With(outcome stats.Outcome) []string {
 // EffectsAmong is like [Effects], but includes only the arms for which keep returns true, and ranks them by every
 // metric. The correction for multiple comparisons still counts all arms.
 func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []result.Effect, rankings []Ranking) {
-	axes, all := seriesOf(r)
+	t := Tabulate(r)
+	axes, all := seriesOf(r, t)
 	ruleOf := rules(r, all)
+	ratios := map[Key][]result.Ratio{}
+	for _, ratio := range t.Ratios {
+		key := Key{ratio.Metric, ratio.At}
+		ratios[key] = append(ratios[key], ratio)
+	}
+
 	for _, s := range all {
 		s = s.among(keep)
-		matrix := s.matrix(r)
+		averaged := s.among(func(arm string) bool { return len(axes) == 1 || t.Arm(arm).Status == result.StatusOK })
 		rule := ruleOf(s)
 		detected := false
-		for _, e := range matrix.Effects(rule) {
+		for _, e := range averaged.matrix(ratios[s.Key]).Effects(rule) {
 			effect := result.Effect{
 				Metric:   s.Name,
 				At:       s.At,
@@ -102,10 +110,11 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []resul
 			effects, detected = append(effects, effect), detected || e.Differs() || len(e.Given) > 0
 		}
 
-		if ranked := matrix.Ranking(rule); len(ranked) > 1 {
+		if ranked := s.matrix(ratios[s.Key]).Ranking(rule); len(ranked) > 1 {
 			k := Ranking{Key: s.Key, Best: s.arms[ranked[0].Cell], Affected: detected}
 			for _, other := range ranked[1:] {
 				k.Others = append(k.Others, Rival{s.arms[other.Cell], other.Comparison})
+				k.Affected = k.Affected || (other.Differs() && !slices.Contains(averaged.arms, s.arms[other.Cell]))
 			}
 			rankings = append(rankings, k)
 		}
@@ -113,6 +122,20 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []resul
 
 	slices.SortStableFunc(effects, func(a, b result.Effect) int { return cmp.Compare(b.Ratio, a.Ratio) })
 	return effects, rankings
+}
+
+// matrix returns the matrix of a series, which quotes the table's ratios of its metric.
+func (s *series) matrix(ratios []result.Ratio) *stats.Matrix {
+	m := stats.NewMatrix(s.cells)
+	for _, ratio := range ratios {
+		from := slices.Index(s.arms, ratio.From)
+		to := slices.Index(s.arms, ratio.To)
+		if from >= 0 && to >= 0 {
+			m.Know(from, to, Comparison(ratio.Estimate))
+			m.Know(to, from, Comparison(ratio.Inverse().Estimate))
+		}
+	}
+	return m
 }
 
 // rules returns a function that gives the rule for each series of a result.
@@ -151,45 +174,40 @@ func rules(r *result.Result, all []*series) func(*series) stats.Rule {
 // a matrix is cubic in the number of axis values.
 const sizeMax = 64
 
-// seriesOf groups the metrics of the valid arms. It returns nothing unless all arms have the same axes.
-func seriesOf(r *result.Result) (axes []string, all []*series) {
-	if len(r.Summary.Arms) > sizeMax {
+// seriesOf groups the values of the quotable arms by metric. It returns nothing unless all arms have the same axes.
+func seriesOf(r *result.Result, t *result.Table) (axes []string, all []*series) {
+	axes = comparedAxes(r)
+	if axes == nil {
 		return nil, nil
 	}
 
 	byKey := map[Key]*series{}
-	for i := range r.Summary.Arms {
-		arm := &r.Summary.Arms[i]
-		names, values := Axes(arm.Name)
-		if i == 0 {
-			axes = names
-		}
-		if names == nil || len(names) > sizeMax || !slices.Equal(names, axes) {
-			return nil, nil
-		}
-		if r.Summary.Has(arm.Name, result.SeverityInvalid) || r.Summary.Has(arm.Name, result.SeverityUnsafe) {
-			continue
-		}
-
-		metrics := Metrics(r, arm)
-		if ComparesPeaksByRun(r) {
-			metrics = append(metrics, peakByRun(r, arm)...)
-		}
-		for _, m := range metrics {
-			if m.Missing > 0 {
+	for _, arm := range t.Arms {
+		_, levels := Axes(arm.Name)
+		for _, v := range comparedValues(t, arm) {
+			if v.At == BestLevel && !ComparesPeaksByRun(r) {
 				continue
 			}
-			key := withoutAxes(m.Key, axes)
-			s := byKey[key]
+			s := byKey[KeyOf(v)]
 			if s == nil {
-				s = &series{Key: key}
-				byKey[key], all = s, append(all, s)
+				s = &series{Key: KeyOf(v)}
+				byKey[s.Key] = s
+				all = append(all, s)
 			}
-			s.arms, s.cells = append(s.arms, arm.Name), append(s.cells, stats.Cell{Levels: values, Group: m.Group})
+			s.arms = append(s.arms, arm.Name)
+			s.cells = append(s.cells, stats.Cell{Levels: levels, Group: v.Sample})
 		}
 	}
 
 	return axes, append(all, acrossPoints(r, axes, all)...)
+}
+
+// comparedAxes returns the axes of a result whose arms can be compared, or nil.
+func comparedAxes(r *result.Result) []string {
+	if axes := sharedAxes(r); len(axes) <= sizeMax && len(r.Summary.Arms) <= sizeMax {
+		return axes
+	}
+	return nil
 }
 
 // withoutAxes removes the settings that are axes from k.At. This allows arms with different payload sizes, for example,

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/stats"
 )
 
 // InHeadline reports whether the comparison of a metric between two arms, in either order, belongs to the result's
@@ -40,17 +39,4 @@ func otherFamily(r *result.Result) int {
 		return f.Other
 	}
 	return 0
-}
-
-// matrix returns the matrix of a series, in which the headline comparisons have the rule of their family.
-func (s *series) matrix(r *result.Result) *stats.Matrix {
-	m := stats.NewMatrix(s.cells)
-	for i, a := range s.arms {
-		for j, b := range s.arms[:i] {
-			if InHeadline(r, s.Key, a, b) {
-				m.Choose(i, j, stats.Rule{Comparisons: r.Summary.Families.Headline, HigherIsBetter: s.HigherIsBetter()})
-			}
-		}
-	}
-	return m
 }

@@ -39,6 +39,8 @@ type Metric struct {
 	Missing int
 	// Disturbed is set by [AbsoluteMetrics] and [UndisturbedMetrics] if a busy host makes the values only bounds.
 	Disturbed bool
+
+	runs []int // the numbers of the runs, if some are omitted
 }
 
 // Coarse reports whether the load was too sparse to resolve an outage, whose values are then upper bounds.

@@ -65,7 +65,7 @@ func DecisiveMetrics() []string {
 
 // Decisive reports whether the experiment s had to decide the metric. s may be nil.
 func (k Key) Decisive(s *result.Sequential) bool {
-	if s == nil || k.At == AllPoints {
+	if s == nil || k.At == AllPoints || k.At == BestLevel || k.At == FixedRate {
 		return false
 	}
 	if s.Metrics == nil { // an older result
@@ -102,8 +102,20 @@ func PairRule(s *result.Sequential, k Key) stats.Rule {
 	return rule
 }
 
+// pairRules returns [PairRule] as a function that computes the rule of each metric once.
+func pairRules(s *result.Sequential) func(name string) stats.Rule {
+	known := map[string]stats.Rule{}
+	return func(name string) stats.Rule {
+		if _, ok := known[name]; !ok {
+			known[name] = PairRule(s, Key{Name: name})
+		}
+		return known[name]
+	}
+}
+
 // Decide completes r.Summary.Sequential. It compares each decisive metric between all valid arms with the same
-// [Conditions], unless both values are only lower bounds, or the arms mix real and [ModeledLoss].
+// [Conditions], unless both values are only lower bounds, or the arms mix real and [ModeledLoss]. Each pair
+// has the ratio that the table of the result then has.
 func Decide(r *result.Result) {
 	var arms []string
 	named := map[string]result.Arm{}
@@ -114,8 +126,8 @@ func Decide(r *result.Result) {
 	conditions := Conditions(arms)
 	pairs := []result.Pair{}
 	effects := 0
-	var groups [][2]stats.Group
-	_, all := seriesOf(r)
+	t := tabulateValues(r)
+	_, all := seriesOf(r, t)
 	for _, s := range slices.DeleteFunc(all, func(s *series) bool { return !s.Decisive(r.Summary.Sequential) }) {
 		effects += stats.NewMatrix(s.cells).Comparisons()
 		for a, from := range s.arms {
@@ -125,7 +137,6 @@ func Decide(r *result.Result) {
 				_, mixed := ModeledLoss(named[from], named[s.arms[b]])
 				if !mixed && conditions[from] == conditions[s.arms[b]] && (!x.LowerBound || !y.LowerBound) {
 					pairs = append(pairs, result.Pair{Metric: s.Name, At: s.At, From: from, To: s.arms[b]})
-					groups = append(groups, [2]stats.Group{x, y})
 				}
 			}
 		}
@@ -134,9 +145,13 @@ func Decide(r *result.Result) {
 	s := r.Summary.Sequential
 	s.Pairs = pairs
 	s.Comparisons = max(len(pairs), effects)
-	for i, g := range groups {
-		c := PairRule(s, Key{Name: pairs[i].Metric}).Compare(g[0], g[1])
-		pairs[i].Estimate, pairs[i].Imprecise = Estimate(c), c.Imprecise
+	ruleOf := pairRules(s)
+	for i, p := range pairs {
+		from, _ := t.Arm(p.From).Value(p.Metric, p.At)
+		to, _ := t.Arm(p.To).Value(p.Metric, p.At)
+		c := Quotient(ruleOf(p.Metric), from, to)
+		pairs[i].Estimate = Estimate(c)
+		pairs[i].Imprecise = c.Imprecise
 	}
 }
 

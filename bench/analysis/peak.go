@@ -94,7 +94,7 @@ func PeakRatio(r *result.Result, from, to *result.Arm, name string) (c stats.Com
 		return Ratios(r, from.Name, to.Name)(AtPeak(to, name))
 	}
 
-	axes, all := seriesOf(r)
+	axes, all := seriesOf(r, tabulateValues(r))
 	var groups []stats.Group
 	var rule stats.Rule
 	for _, arm := range []*result.Arm{from, to} {

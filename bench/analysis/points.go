@@ -86,14 +86,12 @@ func metricsByRun(r *result.Result, name string) (runs [][]Metric) {
 		runs = append(runs, Metrics(&result.Result{}, &result.Arm{Closed: points}))
 	}
 	rows := map[int][]result.ExchangeRow{}
-	for i := range r.Exchange {
-		if row := &r.Exchange[i]; row.Arm == name {
-			rows[row.Run] = append(rows[row.Run], *row)
-		}
+	for _, row := range rowsOf(r, name) {
+		rows[row.Run] = append(rows[row.Run], row)
 	}
 
 	for _, run := range slices.Sorted(maps.Keys(rows)) {
-		runs = append(runs, Metrics(&result.Result{Exchange: rows[run]}, &result.Arm{Name: name}))
+		runs = append(runs, WholeMetrics(&result.Result{Exchange: rows[run]}, &result.Arm{Name: name}))
 	}
 	return runs
 }

@@ -12,15 +12,28 @@ import (
 
 // Tabulate computes the table of a result. No other code estimates a value or a ratio that the table has.
 func Tabulate(r *result.Result) *result.Table {
+	t := tabulateValues(r)
+	t.Ratios = ratios(r, t)
+	return t
+}
+
+// tabulateValues returns the table without its ratios.
+func tabulateValues(r *result.Result) *result.Table {
 	t := &result.Table{Schema: result.TableSchema, Status: r.Status(), Arms: []result.TableArm{}}
 	axes := sharedAxes(r)
 	for i := range r.Summary.Arms {
 		arm := &r.Summary.Arms[i]
-		t.Arms = append(t.Arms, result.TableArm{Name: arm.Name, Status: r.StatusOf(arm.Name), Values: values(r, arm, axes)})
+		row := result.TableArm{Name: arm.Name, Status: r.StatusOf(arm.Name), Values: values(r, arm)}
+		track(r, arm, &row)
+		for _, list := range [][]result.Value{row.Values, row.Details} {
+			for j, v := range list {
+				list[j].At = withoutAxes(Key{v.Metric, v.Point}, axes).At
+			}
+		}
+		t.Arms = append(t.Arms, row)
 	}
 
 	adjustForMissedRounds(t)
-	t.Ratios = ratios(r, t)
 	return t
 }
 
@@ -39,52 +52,93 @@ func sharedAxes(r *result.Result) (axes []string) {
 	return axes
 }
 
-// values returns the values of an arm.
-func values(r *result.Result, arm *result.Arm, axes []string) []result.Value {
+// values returns the values of an arm, without their At.
+func values(r *result.Result, arm *result.Arm) []result.Value {
 	quiet := arm.Undisturbed()
 	undisturbed := map[Key]Metric{}
-	for _, m := range slices.Concat(UndisturbedMetrics(r, arm), markBounds(peakByRun(r, &quiet), &quiet)) {
+	for _, m := range slices.Concat(UndisturbedMetrics(r, arm), undisturbedPeak(r, &quiet), fixedRate(r, arm, true)) {
 		undisturbed[m.Key] = m
 	}
 
 	all := []result.Value{}
 	measured := map[Key]bool{}
-	for _, m := range slices.Concat(Metrics(r, arm), peakByRun(r, arm), achieved(arm)) {
-		if m.Missing == 0 && len(m.Values) > 0 && !measured[m.Key] {
-			measured[m.Key] = true
-			all = append(all, valueOf(m, undisturbed[m.Key]))
+	overloaded := r.Summary.Has(arm.Name, result.SeverityOverload)
+	whole := slices.Concat(Metrics(withAllRows(r), arm), peakByRun(r, arm), fixedRate(r, arm, false), achieved(arm))
+	for _, m := range whole {
+		if m.Missing > 0 || len(m.Values) == 0 || measured[m.Key] {
+			continue
 		}
-	}
-	all = append(all, pooledValues(r, arm, measured)...)
+		measured[m.Key] = true
 
-	for i, v := range all {
-		all[i].At = withoutAxes(KeyOf(v), axes).At
+		// The commit latency too is only a lower bound under overload: it omits the writes that never committed.
+		m.LowerBound = m.LowerBound || (overloaded && m.At == "" && m.Definition().Unit.IsTime())
+		calm, ok := undisturbed[m.Key]
+		calm.Disturbed = calm.Disturbed || (!ok && arm.Exchange != nil) // each of its rows was disturbed
+		all = append(all, valueOf(m, calm))
 	}
-	return all
+	return append(all, pooledValues(arm, overloaded, measured)...)
+}
+
+// undisturbedPeak returns the peak of an arm whose disturbed runs are omitted.
+func undisturbedPeak(r *result.Result, arm *result.Arm) []Metric {
+	peak := peakByRun(r, arm)
+	for i := range peak {
+		peak[i].Disturbed = slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed })
+	}
+	return peak
 }
 
 // valueOf returns the value of a metric. undisturbed is the same metric without the time in which the host was busy.
 func valueOf(m, undisturbed Metric) result.Value {
 	v := result.Value{
 		Metric: m.Name,
-		At:     m.At,
-		Value:  m.Mean(),
+		Point:  m.At,
+		Value:  mean(m.Group),
 		Unit:   unitOf(m.Key),
 		Runs:   m.Rounds,
 		PerRun: m.Values,
 		Sample: m.Group,
 	}
 	if v.Runs == nil {
+		v.Runs = m.runs
+	}
+	if v.Runs == nil {
 		v.Runs = firstRuns(len(m.Values))
 	}
 
-	switch {
-	case m.LowerBound, undisturbed.Disturbed && m.HigherIsBetter():
+	if m.LowerBound {
 		v.Bound = result.AtLeast
-	case m.Coarse(), undisturbed.Disturbed:
+		return v
+	}
+	if m.Coarse() {
 		v.Bound = result.AtMost
-	case len(undisturbed.Values) > 0 && !slices.Equal(undisturbed.Values, m.Values):
-		v.Undisturbed = undisturbed.Mean()
+	}
+
+	quiet := 0.0
+	if len(undisturbed.Values) > 0 && undisturbed.Missing == 0 {
+		quiet = mean(undisturbed.Group)
+	}
+	return withHost(v, quiet, undisturbed.Disturbed)
+}
+
+// mean returns the geometric mean. Equal values give exactly that value, which may be the limit of a threshold.
+func mean(g stats.Group) float64 {
+	return min(max(g.Mean(), slices.Min(g.Values)), slices.Max(g.Values))
+}
+
+// withHost adds what a busy host means for a value. undisturbed is 0 if it is unknown, and disturbed is set if too
+// little undisturbed time remained.
+func withHost(v result.Value, undisturbed float64, disturbed bool) result.Value {
+	switch m := v.Definition(); {
+	case !m.Timed():
+	case disturbed && m.HigherIsBetter:
+		v.Disturbed = true
+		v.Bound = result.AtLeast
+	case disturbed:
+		v.Disturbed = true
+		v.Bound = result.AtMost
+	case undisturbed != v.Value:
+		v.Undisturbed = undisturbed
 	}
 	return v
 }
@@ -103,35 +157,47 @@ func achieved(arm *result.Arm) []Metric {
 	return []Metric{*ms.all[0]}
 }
 
-// pooledValues returns the latencies of a steady phase that only the operations of all runs together give.
-func pooledValues(r *result.Result, arm *result.Arm, measured map[Key]bool) (pooled []result.Value) {
+// pooledValues returns the rate and the latencies of a steady phase that only all runs together give.
+func pooledValues(arm *result.Arm, overloaded bool, measured map[Key]bool) (all []result.Value) {
 	if arm.Steady == nil {
 		return nil
 	}
 
 	whole := arm.Whole().Steady
-	overloaded := r.Summary.Has(arm.Name, result.SeverityOverload)
+	quiet := arm.Undisturbed().Steady
 	for _, f := range metric.Steady.Fields() {
 		value, ok := f.Value(whole)
-		// Under overload, these latencies count failed operations at their timeout, which no operation may have waited.
-		if !ok || value <= 0 || f.Unit != metric.Micros || overloaded || measured[Key{Name: f.Name}] {
+		if !ok || value <= 0 || measured[Key{Name: f.Name}] {
 			continue
 		}
 
-		v := result.Value{Metric: f.Name, Value: value, Unit: f.Unit, Runs: firstRuns(len(SteadyRuns(arm))), Pooled: true}
-		_, statistic, _ := strings.Cut(f.Name, ".")
-		if f.ScalarLatency() {
-			statistic = "p99"
+		v := pooled(Key{Name: f.Name}, value, len(SteadyRuns(arm)))
+		switch {
+		case f.Name == metric.Throughput:
+			all = append(all, v)
+		case f.Unit == metric.Micros && !overloaded: // overload counts failed operations at their timeout
+			if sendLagInflates(f, whole) {
+				v.Bound = result.AtMost
+			}
+			undisturbed, _ := f.Value(quiet)
+			all = append(all, withHost(v, undisturbed, quiet.Disturbed))
 		}
-		inflated := f.Family() != "service" && f.Family() != "commit" && finding.Inflates(whole.Inflated, statistic)
-		if quiet, _ := f.Value(arm.Steady); whole.Disturbed || inflated {
-			v.Bound = result.AtMost
-		} else if quiet != value {
-			v.Undisturbed = quiet
-		}
-		pooled = append(pooled, v)
 	}
-	return pooled
+	return all
+}
+
+// sendLagInflates reports whether send lag makes a latency of a steady phase an upper bound.
+func sendLagInflates(f metric.Field, s *result.Steady) bool {
+	family, statistic, _ := strings.Cut(f.Name, ".")
+	if f.ScalarLatency() {
+		statistic = "p99"
+	}
+	return family != "service" && family != "commit" && finding.Inflates(s.Inflated, statistic)
+}
+
+// pooled returns a value that does not consist of one value for each of its runs or trials.
+func pooled(k Key, value float64, runs int) result.Value {
+	return result.Value{Metric: k.Name, Point: k.At, Value: value, Unit: unitOf(k), Runs: firstRuns(runs), Pooled: true}
 }
 
 func unitOf(k Key) metric.Unit {
@@ -171,8 +237,10 @@ func adjustForMissedRounds(t *result.Table) {
 		for _, v := range values {
 			groups = append(groups, v.Sample)
 		}
-		for i, mean := range stats.AdjustedMeans(groups) {
-			values[i].Value = mean
+		for i, adjusted := range stats.AdjustedMeans(groups) {
+			factor := adjusted / groups[i].Mean()
+			values[i].Value *= factor
+			values[i].Undisturbed *= factor
 		}
 	}
 }

@@ -17,27 +17,39 @@ func Quotient(rule stats.Rule, from, to result.Value) stats.Comparison {
 // comparison is a ratio before it is estimated, which needs the number of all others.
 type comparison struct {
 	result.Ratio
-	from, to result.Value
+	from, to *result.Value
 }
 
 // ratios compares each metric between the comparable arms of a table.
 func ratios(r *result.Result, t *result.Table) []result.Ratio {
+	all := []result.Ratio{}
+	if comparedAxes(r) == nil {
+		return all
+	}
+
+	var values [][]result.Value
+	for _, arm := range t.Arms {
+		values = append(values, comparedValues(t, arm))
+	}
+
 	var planned []comparison
-	if len(t.Arms) <= sizeMax && sharedAxes(r) != nil {
-		conditions := Conditions(armNames(t))
-		for a := range t.Arms {
-			for b := a + 1; b < len(t.Arms); b++ {
-				if getsRatios(r, t, a, b, conditions) {
-					planned = append(planned, comparisons(t, t.Arms[a], t.Arms[b])...)
-				}
+	conditions := Conditions(armNames(t))
+	decided := decidedPairs(r)
+	for a, from := range t.Arms {
+		for b := a + 1; b < len(t.Arms); b++ {
+			// A ratio always belongs to named settings of the other axes.
+			pair := result.Ratio{From: from.Name, To: t.Arms[b].Name}
+			alternatives := conditions != nil && conditions[pair.From] == conditions[pair.To]
+			related := alternatives || decided[pair] || len(DifferingAxes(pair.From, pair.To)) == 1
+			if _, mixed := ModeledLoss(r.Summary.Arms[a], r.Summary.Arms[b]); related && !mixed {
+				planned = append(planned, comparisons(pair, values[a], values[b])...)
 			}
 		}
 	}
 
-	ruleOf := corrections(r, planned)
-	all := []result.Ratio{}
+	ruleOf := corrections(r, planned, decided)
 	for _, p := range planned {
-		c := Quotient(ruleOf(p.Ratio), p.from, p.to)
+		c := Quotient(ruleOf(p.Ratio), *p.from, *p.to)
 		p.Estimate = Estimate(c)
 		p.Imprecise = c.Imprecise
 		all = append(all, p.Ratio)
@@ -45,18 +57,17 @@ func ratios(r *result.Result, t *result.Table) []result.Ratio {
 	return all
 }
 
-// getsRatios reports whether two arms get ratios. They must differ in one axis, or be alternatives under the same
-// conditions, so that a ratio always belongs to named settings of the other axes.
-func getsRatios(r *result.Result, t *result.Table, a, b int, conditions map[string]string) bool {
-	from := t.Arms[a]
-	to := t.Arms[b]
-	if _, mixed := ModeledLoss(r.Summary.Arms[a], r.Summary.Arms[b]); mixed {
-		return false
+// comparedValues returns the values of an arm that can have ratios. The rate of a steady phase only repeats the offered
+// rate, unless some arm is overloaded.
+func comparedValues(t *result.Table, arm result.TableArm) []result.Value {
+	if !arm.Status.Quotable() {
+		return nil
 	}
-	alternatives := conditions != nil && conditions[from.Name] == conditions[to.Name]
-	decided := decidedPair(r, result.Ratio{From: from.Name, To: to.Name})
-	return from.Status.Quotable() && to.Status.Quotable() &&
-		(alternatives || decided || len(DifferingAxes(from.Name, to.Name)) == 1)
+
+	overloaded := slices.ContainsFunc(t.Arms, func(a result.TableArm) bool { return a.Status == result.StatusOverloaded })
+	return slices.DeleteFunc(slices.Clone(arm.Values), func(v result.Value) bool {
+		return v.Pooled || (v.Metric == metric.Throughput && v.Point == "" && !overloaded)
+	})
 }
 
 // DifferingAxes returns the axes in which two arms of one result differ.
@@ -71,37 +82,41 @@ func DifferingAxes(a, b string) (differing []string) {
 	return differing
 }
 
-// comparisons returns the metrics that two arms can be compared by.
-func comparisons(t *result.Table, from, to result.TableArm) (all []comparison) {
-	someOverloaded := slices.ContainsFunc(t.Arms, func(a result.TableArm) bool {
-		return a.Status == result.StatusOverloaded
-	})
-
-	for _, x := range from.Values {
-		y, ok := to.Value(x.Metric, x.At)
-		offered := KeyOf(x) == Key{Name: metric.Throughput} && !someOverloaded
-		if ok && !x.Pooled && !y.Pooled && !offered && (!x.Sample.LowerBound || !y.Sample.LowerBound) {
-			all = append(all, comparison{result.Ratio{Metric: x.Metric, At: x.At, From: from.Name, To: to.Name}, x, y})
+// comparisons returns the metrics that a pair of arms can be compared by. Two lower bounds have no ratio.
+func comparisons(pair result.Ratio, from, to []result.Value) (all []comparison) {
+	for i := range from {
+		for j := range to {
+			x := &from[i]
+			y := &to[j]
+			if x.Metric == y.Metric && x.At == y.At && (!x.Sample.LowerBound || !y.Sample.LowerBound) {
+				pair.Metric = x.Metric
+				pair.At = x.At
+				all = append(all, comparison{pair, x, y})
+			}
 		}
 	}
 	return all
 }
 
-// decidedPair reports whether a budget had to decide a comparison. Without a metric, any metric of the two arms counts.
-func decidedPair(r *result.Result, ratio result.Ratio) bool {
-	s := r.Summary.Sequential
-	return s != nil && slices.ContainsFunc(s.Pairs, func(p result.Pair) bool {
-		return p.From == ratio.From && p.To == ratio.To &&
-			(ratio.Metric == "" || (p.Metric == ratio.Metric && p.At == ratio.At))
-	})
+// decidedPairs returns the comparisons that a budget had to decide, without their estimates. It also has each pair of
+// arms without a metric.
+func decidedPairs(r *result.Result) map[result.Ratio]bool {
+	decided := map[result.Ratio]bool{}
+	if s := r.Summary.Sequential; s != nil {
+		for _, p := range s.Pairs {
+			decided[result.Ratio{From: p.From, To: p.To}] = true
+			decided[result.Ratio{Metric: p.Metric, At: p.At, From: p.From, To: p.To}] = true
+		}
+	}
+	return decided
 }
 
 // corrections returns the rule for each of a table's comparisons. One that was chosen before the measurement keeps the
 // correction of its family. A primary metric is corrected for all primary comparisons, and any other for those too.
-func corrections(r *result.Result, all []comparison) func(result.Ratio) stats.Rule {
+func corrections(r *result.Result, all []comparison, decided map[result.Ratio]bool) func(result.Ratio) stats.Rule {
 	var primary, secondary, parts int
 	for _, c := range all {
-		switch k := KeyOf(c.from); {
+		switch k := KeyOf(*c.from); {
 		case k.Part():
 			parts++
 		case k.Secondary():
@@ -111,15 +126,16 @@ func corrections(r *result.Result, all []comparison) func(result.Ratio) stats.Ru
 		}
 	}
 
+	sequential := r.Summary.Sequential
+	pairRule := pairRules(sequential)
 	return func(ratio result.Ratio) stats.Rule {
 		k := Key{ratio.Metric, ratio.At}
-		sequential := r.Summary.Sequential
 		n := primary
 		switch {
 		case InHeadline(r, k, ratio.From, ratio.To):
 			return stats.Rule{Comparisons: r.Summary.Families.Headline}
-		case decidedPair(r, ratio):
-			return PairRule(sequential, k)
+		case decided[ratio]:
+			return pairRule(k.Name)
 		case sequential != nil:
 			n = max(primary+secondary, sequential.Comparisons)
 		case k.Secondary():

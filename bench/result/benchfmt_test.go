@@ -11,6 +11,7 @@ import (
 	"golang.org/x/perf/benchfmt"
 	"golang.org/x/perf/benchproc"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -108,8 +109,9 @@ func writeClosedLoopResult(dir string) error {
 		})
 	}
 
+	summary := result.Summary{Verdict: result.VerdictOK, Arms: arms}
 	return errors.Join(w.WriteManifest(result.Manifest{Name: "closed: a name\nof two lines"}),
-		w.WriteSummary(result.Summary{Verdict: result.VerdictOK, Arms: arms}), w.Close())
+		w.WriteSummary(summary), w.WriteCI(summary, analysis.Tabulate(&result.Result{Summary: summary})), w.Close())
 }
 
 // benchstat parses every kind of result and knows all units. Each run is one sample, and each axis value is one column.

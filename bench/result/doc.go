@@ -18,6 +18,7 @@
 //  1. Write methods may be called repeatedly; the last call wins. Each replaces its file atomically (write, fsync,
 //     rename).
 //  2. Call WriteSummary after WriteManifest and WriteTrials, because summary.csv and benchfmt.txt include their data.
+//     WriteCI writes the two files for CI actions, from the [Table] that package analysis computes.
 //  3. Finish an OpsWriter or IntervalsWriter with Close or Abort. Its file appears at Close.
 //  4. Close the Writer last. It writes SHA256SUMS; a directory without that file is still readable.
 //  5. A Writer is not safe for concurrent use.

@@ -18,6 +18,7 @@ type Estimate struct {
 
 // Effect is the change in a metric between two values of an axis, averaged over the other axes. From and To are the two
 // values whose results differ most, ordered so that the ratio is at least 1. The outcome rates To relative to From.
+// An average omits the overloaded arms. An effect that compares only two arms is their ratio in the [Table].
 type Effect struct {
 	Metric string `json:"metric"`       // throughput, response.p50, response.p99, outage, ...
 	At     string `json:"at,omitempty"` // the fault kind or load point, if the metric has one

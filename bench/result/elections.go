@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
@@ -210,16 +209,6 @@ func (e *Elections) checkRows(trials []ElectionTrial, hours []ElectionHour) erro
 type electionStudy struct {
 	arms   []ElectionArm
 	trials []ElectionTrial
-}
-
-// elections adds the time to elect a leader to the CI files.
-func (c *ciEntries) elections(study electionStudy) {
-	took := metric.Metric{Unit: metric.Millis}
-	for i := range study.arms {
-		a := &study.arms[i]
-		c.add(a.Name+" / election time p50", took, a.TimeMs.P50, int64(a.TimeMs.N))
-		c.add(a.Name+" / election time p95", took, a.TimeMs.P95, int64(a.TimeMs.N))
-	}
 }
 
 // elections writes one line per trial. It omits an arm in which any trial elected no leader, because the median of the

@@ -6,6 +6,7 @@ import (
 	"log"
 	"os"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 )
 
@@ -65,6 +66,7 @@ func ExampleCreate() {
 		w.WriteManifest(stored.Manifest),
 		w.WriteTrials(stored.Trials),
 		w.WriteSummary(stored.Summary), // after the manifest and the trials, because the exports include their data
+		w.WriteCI(stored.Summary, analysis.Tabulate(stored)),
 		w.Close(),
 	)
 	if err != nil {

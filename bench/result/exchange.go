@@ -70,7 +70,7 @@ type ExchangeRow struct {
 // ExchangeForeignMax is the maximum fraction of CPU time that other processes may use while a row is measured.
 const ExchangeForeignMax = 0.20
 
-// Disturbed reports whether the row is excluded from all statistics because other processes used too much CPU time.
+// Disturbed reports whether the medians of the summary omit the row, because other processes used too much CPU time.
 func (r *ExchangeRow) Disturbed() bool { return r.Foreign > ExchangeForeignMax }
 
 // Exchange holds the measurements of a transport without Raft.
@@ -311,29 +311,6 @@ func (t *summaryTable) exchange(arm Arm) {
 		t.quantiles(arm.Name, "exchange", "connect/"+c.How, "took", "us", c.TookUs)
 		t.median(arm.Name, "exchange", "connect/"+c.How, "cpu", "us", c.CPUUs)
 		t.median(arm.Name, "exchange", "connect/"+c.How, "socket_bytes", "B", c.SocketBytes)
-	}
-}
-
-// exchange adds an arm's transport measurements to the CI files.
-func (c *ciEntries) exchange(arm *Arm) {
-	if arm.Exchange == nil {
-		return
-	}
-
-	for _, cell := range arm.Exchange.Cells {
-		c.medians(fmt.Sprintf("%s / %s, %d B, %d in flight", arm.Name, cell.Mode, cell.SizeBytes, cell.InFlight),
-			metric.Exchange,
-			map[string]Median{"P50Us": cell.P50Us, "P99Us": cell.P99Us, "PerS": cell.PerS, "CPUUs": cell.CPUUsPerMessage})
-	}
-
-	for _, h := range arm.Exchange.Heartbeats {
-		c.add(arm.Name+" / heartbeat, "+h.Beside+" / round trip p99", metric.Named(metric.ServiceP99), h.RoundTripUs.P99,
-			int64(h.RoundTripUs.N))
-	}
-
-	for _, cost := range arm.Exchange.Connections {
-		c.add(arm.Name+" / connect, "+cost.How+" / p50", metric.Named(metric.ServiceP50), cost.TookUs.P50,
-			int64(cost.TookUs.N))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/internal/race"
@@ -42,7 +43,7 @@ func writeElectionStudy(dir string) error {
 	}
 
 	return errors.Join(w.WriteManifest(result.Manifest{Name: "elections"}), w.WriteElections(study, trials, nil),
-		w.WriteSummary(summary), w.Close())
+		w.WriteSummary(summary), w.WriteCI(summary, analysis.Tabulate(&result.Result{Summary: summary})), w.Close())
 }
 
 // exportAgain writes the exports of a stored result with the current code.
@@ -72,7 +73,8 @@ func exportAgain(from, dir string) error {
 	}
 
 	return errors.Join(intervals.Close(), w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials),
-		w.WriteExchange(r.Exchange), w.WriteSaturation(r.Saturation), w.WriteSummary(r.Summary), w.Close())
+		w.WriteExchange(r.Exchange), w.WriteSaturation(r.Saturation), w.WriteSummary(r.Summary),
+		w.WriteCI(r.Summary, analysis.Tabulate(r)), w.Close())
 }
 
 // Every kind of result has measurements for benchstat and CI actions, and HdrHistogram's reader reads its intervals.

@@ -41,20 +41,6 @@ func TestClosedLoopHasP99OnlyIfMostRunsDo(t *testing.T) {
 	}
 }
 
-func TestCIEntryOfClosedLoopCoversDisturbedRuns(t *testing.T) {
-	runs := closedRunsWithOutlier()
-	runs[2][0].Disturbed = true
-	s := Summary{Arms: []Arm{{Name: "a", Closed: ClosedMedians(runs), ClosedRuns: runs}}}
-
-	got := map[string]float64{}
-	for _, e := range new(Writer).ciEntriesOf(s).smaller {
-		got[e.Name] = e.Value
-	}
-	if p99 := got["a / 4 proposers, 0 B / service p99"]; p99 != 200 {
-		t.Errorf("got %v, want a p99 of 200, the median of all runs", got)
-	}
-}
-
 func TestOpenLoopHasMedianOfEachLatency(t *testing.T) {
 	run := func(p50, p99, p999 float64) []OpenPoint {
 		return []OpenPoint{{P50Us: p50, P99Us: p99, P999Us: &p999, Runs: 1, Held: 1}}

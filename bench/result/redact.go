@@ -148,7 +148,8 @@ func (r *Result) redactFiles() (changed bool, err error) {
 	}
 	if !reflect.DeepEqual(clean.Manifest, r.Manifest) || !reflect.DeepEqual(clean.Summary, r.Summary) {
 		writes = append(writes, func() error {
-			return errors.Join(w.writeJSON(ManifestFile, clean.Manifest), w.WriteSummary(clean.Summary))
+			return errors.Join(w.writeJSON(ManifestFile, clean.Manifest), w.WriteSummary(clean.Summary),
+				w.redactCI(r, clean.Summary))
 		})
 	}
 	if len(writes) == 0 {

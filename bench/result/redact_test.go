@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 )
 
@@ -39,7 +40,8 @@ func writeResultWithUserText(t *testing.T, option, text string) string {
 	r.Summary.Arms[0].Safety.Witness = &result.Witness{Key: text, Ops: []result.WitnessOp{{Value: text, Old: text}}}
 	w := newWriter(t)
 	if err := errors.Join(w.WriteManifest(r.Manifest), w.WriteScenario([]byte("description: "+text+"\nnodes: 3\n")),
-		w.WriteTrials(r.Trials), w.WriteSummary(r.Summary), w.Close()); err != nil {
+		w.WriteTrials(r.Trials), w.WriteSummary(r.Summary), w.WriteCI(r.Summary, analysis.Tabulate(r)),
+		w.Close()); err != nil {
 		t.Fatal(err)
 	}
 	return w.Dir()

@@ -268,40 +268,6 @@ func (t *summaryTable) saturation(arm Arm) {
 	}
 }
 
-func ciKnee(arm *Arm) string { return arm.Name + " / highest rate" }
-
-// boundKnee marks the entry of a knee that the disturbed time lowers. If no rate remains, it removes the entry.
-func (c *ciEntries) boundKnee(arm *Arm) {
-	i := slices.IndexFunc(c.bigger, func(e ciEntry) bool { return e.Name == ciKnee(arm) })
-	switch {
-	case i < 0 || arm.Saturation == nil || c.bigger[i].Value >= arm.Saturation.MaxPerS:
-	case c.bigger[i].Value > 0:
-		c.bigger[i].Extra = ciBound
-		c.bigger[i].bound = true
-	default:
-		c.bigger = slices.Delete(c.bigger, i, i+1)
-		c.unconfirmed = append(c.unconfirmed, arm.Name+": the highest rate was sustained only in the undisturbed time")
-	}
-}
-
-// saturation adds an arm's knee, and the latency at each fraction of it, to the CI files.
-func (c *ciEntries) saturation(arm *Arm) {
-	if arm.Saturation == nil {
-		return
-	}
-	c.add(ciKnee(arm), metric.Named(metric.Throughput), &arm.Saturation.MaxPerS, 0)
-	for _, s := range arm.Saturation.Shares {
-		c.medians(arm.Name+" / "+formatFloat(s.Share)+" of the highest rate", metric.Share, map[string]Median{
-			"P50Us":      s.P50Us,
-			"P99Us":      s.P99Us,
-			"ReadP50Us":  s.ReadP50Us,
-			"ReadP99Us":  s.ReadP99Us,
-			"WriteP50Us": s.WriteP50Us,
-			"WriteP99Us": s.WriteP99Us,
-		})
-	}
-}
-
 // saturation writes one line for each run's knee, so that benchstat treats each run as one sample.
 func (b *benchWriter) saturation(arm Arm) {
 	if arm.Saturation == nil {

@@ -49,7 +49,7 @@ func (r *Result) StatusOf(arm string) Status {
 	switch {
 	case r.unsafe():
 		return StatusUnsafe
-	case r.Unfinished(), r.Summary.Has(arm, SeverityInvalid), r.Summary.Verdict != VerdictOK && !explained:
+	case r.Unfinished(), r.Summary.Has(arm, SeverityInvalid), r.Summary.Verdict == VerdictInvalid && !explained:
 		return StatusInvalid
 	case r.Summary.Has(arm, SeverityOverload):
 		return StatusOverloaded
@@ -66,5 +66,6 @@ func (r *Result) Unfinished() bool {
 
 func (r *Result) unsafe() bool {
 	return r.Summary.Verdict == VerdictUnsafe ||
+		slices.ContainsFunc(r.Summary.Findings, func(f Finding) bool { return f.Severity == SeverityUnsafe }) ||
 		slices.ContainsFunc(r.Summary.Arms, func(a Arm) bool { return a.Safety.Violated() })
 }

@@ -26,6 +26,8 @@ type TableArm struct {
 	Name   string  `json:"name"`
 	Status Status  `json:"status"`
 	Values []Value `json:"values"`
+	// Details has the other numbers that the CI files track. They have no ratios, and no gate applies to them.
+	Details []Value `json:"details,omitempty"`
 }
 
 // Limit says on which side of a value the truth lies.
@@ -48,17 +50,30 @@ type Value struct {
 	Value float64     `json:"value"`
 	Unit  metric.Unit `json:"unit"`
 	Bound Limit       `json:"bound,omitempty"`
+	// Disturbed is set if a busy host is the reason for Bound.
+	Disturbed bool `json:"disturbed,omitempty"`
 	// Runs has the numbers of the runs or trials on which the value rests, and PerRun has their values.
 	Runs   []int     `json:"runs"`
 	PerRun []float64 `json:"per_run,omitempty"`
-	// Pooled is set if not every run has a value of its own. Value then comes from the operations of all runs together,
-	// and has no ratio.
+	// Pooled is set if not every run has a value of its own. Value is then the statistic of the arm's summary, such as a
+	// percentile of the operations of all runs together, and has no ratio.
 	Pooled bool `json:"pooled,omitempty"`
 	// Undisturbed is the value without the time in which the host was busy. It is absent if that is the same.
 	Undisturbed float64 `json:"undisturbed,omitempty"`
 
 	// Sample is PerRun with what a comparison must know about it.
 	Sample stats.Group `json:"-"`
+	// Point is At with the settings that are axes.
+	Point string `json:"-"`
+	// Entry is zero unless the CI files track the value.
+	Entry Entry `json:"-"`
+}
+
+// Entry says how the CI files track a value.
+type Entry struct {
+	Name string      // follows the name of the arm
+	Unit metric.Unit // the unit in the file
+	N    int64       // the number of operations, trials or runs
 }
 
 // Definition returns the metric's row in the table of metrics.
@@ -90,27 +105,30 @@ func (t *Table) Arm(name string) TableArm {
 
 // Value returns the arm's value of a metric.
 func (a TableArm) Value(name, at string) (Value, bool) {
-	if i := slices.IndexFunc(a.Values, func(v Value) bool { return v.Metric == name && v.At == at }); i >= 0 {
-		return a.Values[i], true
+	for i := range a.Values {
+		if v := &a.Values[i]; v.Metric == name && v.At == at {
+			return *v, true
+		}
 	}
 	return Value{}, false
 }
 
 // Ratio returns a metric of arm to, divided by that of arm from, whichever of the two comes first in the table.
 func (t *Table) Ratio(name, at, from, to string) (Ratio, bool) {
-	for _, r := range t.Ratios {
-		switch {
+	for i := range t.Ratios {
+		switch r := &t.Ratios[i]; {
 		case r.Metric != name || r.At != at:
 		case r.From == from && r.To == to:
-			return r, true
+			return *r, true
 		case r.From == to && r.To == from:
-			return r.inverse(), true
+			return r.Inverse(), true
 		}
 	}
 	return Ratio{}, false
 }
 
-func (r Ratio) inverse() Ratio {
+// Inverse returns the same comparison with the arms swapped.
+func (r Ratio) Inverse() Ratio {
 	reciprocal := func(v *float64) *float64 {
 		if v == nil {
 			return nil

@@ -124,23 +124,12 @@ func (s *FaultSummary) undisturbed() FaultSummary {
 	return undisturbed
 }
 
-// whole returns a copy in which the numbers of the CI files include the arm's disturbed rows. A pooled quantile
-// becomes an upper bound, because the samples of those rows are not kept.
-func (x *Exchange) whole(arm string, rows []ExchangeRow) *Exchange {
-	if x == nil {
-		return nil
-	}
-	rows = slices.DeleteFunc(slices.Clone(rows), func(r ExchangeRow) bool { return r.Arm != arm })
-
+// Whole returns a copy in which the p99 of the heartbeats and the p50 of the connections include the disturbed ones
+// among the arm's rows. Such a quantile becomes an upper bound, because the samples of those rows are not kept.
+func (x *Exchange) Whole(rows []ExchangeRow) *Exchange {
 	whole := *x
-	whole.Cells = slices.Clone(x.Cells)
 	whole.Heartbeats = slices.Clone(x.Heartbeats)
 	whole.Connections = slices.Clone(x.Connections)
-	for i := range whole.Cells {
-		if whole.Cells[i].Disturbed > 0 {
-			whole.Cells[i].setMedians(rows)
-		}
-	}
 
 	raise := func(quantile **float64, us float64) {
 		if *quantile != nil {
@@ -168,18 +157,4 @@ func (r *ExchangeRow) quantileOrMax(us float64) float64 {
 		return r.MaxUs
 	}
 	return us
-}
-
-// setMedians computes the medians from those of the rows that belong to the cell.
-func (c *ExchangeCell) setMedians(rows []ExchangeRow) {
-	for median, of := range c.OverRuns() {
-		var values []float64
-		for i := range rows {
-			row := &rows[i]
-			if row.Mode == c.Mode && row.SizeBytes == c.SizeBytes && row.InFlight == c.InFlight && of(row) >= 0 {
-				values = append(values, of(row))
-			}
-		}
-		*median = Median(stats.MiddleOf(values))
-	}
 }

@@ -134,34 +134,6 @@ func (r *Result) noteBounds() {
 	}
 }
 
-// boundedBy replaces pooled latencies that could not be derived with upper bounds: those of the worst run.
-func (s *Steady) boundedBy(runs []SteadyRun) *Steady {
-	if s == nil || s.DisturbedS == 0 {
-		return s
-	}
-
-	bounded := *s
-	for pooled, of := range map[*Quantiles]func(SteadyRun) Quantiles{
-		&bounded.ResponseUs:      func(run SteadyRun) Quantiles { return run.ResponseUs },
-		&bounded.ReadResponseUs:  func(run SteadyRun) Quantiles { return run.ReadResponseUs },
-		&bounded.WriteResponseUs: func(run SteadyRun) Quantiles { return run.WriteResponseUs },
-		&bounded.CommitUs:        func(run SteadyRun) Quantiles { return run.CommitUs },
-	} {
-		if pooled.N > 0 {
-			continue
-		}
-		for _, run := range runs {
-			if q := of(run); q.Max != nil {
-				pooled.N += q.N
-				pooled.P50 = new(max(*cmp.Or(pooled.P50, new(0.0)), *cmp.Or(q.P50, q.Max)))
-				pooled.P99 = new(max(*cmp.Or(pooled.P99, new(0.0)), *cmp.Or(q.P99, q.Max)))
-				bounded.Disturbed = true
-			}
-		}
-	}
-	return &bounded
-}
-
 // wholeCommits returns the commit latency of all traced writes of an arm's steady phases.
 func (r *Result) wholeCommits(arm string) Quantiles {
 	var us []float64

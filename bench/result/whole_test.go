@@ -40,19 +40,6 @@ func TestWholeNumbersAreDerivedForAnEarlierRelease(t *testing.T) {
 	}
 }
 
-func TestCIFilesIncludeDisturbedRuns(t *testing.T) {
-	w := &Writer{}
-	arm := Arm{Exchange: &Exchange{Cells: []ExchangeCell{{Disturbed: 1, PerS: Median{N: 1, Median: new(900.0)}}}}}
-	arm.ClosedRuns = [][]ClosedPoint{{{PerS: 900}}, {{PerS: 100, Disturbed: true}}}
-	arm.Closed = ClosedMedians(arm.ClosedRuns)
-	w.exchange = []ExchangeRow{{PerS: 900}, {PerS: 100, Foreign: 1}}
-
-	rates := w.ciEntriesOf(Summary{Arms: []Arm{arm}}).bigger
-	if len(rates) != 2 || rates[0].Value != 500 || rates[1].Value != 500 {
-		t.Errorf("got %+v, want 500/s for the closed loop and the transport", rates)
-	}
-}
-
 func TestMostlyDisturbedResultOfAnEarlierReleaseQuotesAllOfItsTime(t *testing.T) {
 	w, err := Create(filepath.Join(t.TempDir(), "r"))
 	if err != nil {
@@ -116,35 +103,29 @@ func TestClosedLoopNeedsAQuarterOfItsRunsUndisturbed(t *testing.T) {
 	}
 }
 
-// exportsOf returns the CI entries and benchfmt.txt of a valid search.
-func exportsOf(t *testing.T, w *Writer, search *Saturation) (ciEntries, string) {
+// benchfmtOf returns benchfmt.txt of a valid search.
+func benchfmtOf(t *testing.T, w *Writer, search *Saturation) string {
 	t.Helper()
-	s := Summary{Verdict: VerdictOK, Arms: []Arm{{Saturation: search}}}
-	c := w.ciEntriesOf(s)
-	c.judge(s)
-
 	var text strings.Builder
-	if err := w.writeBenchfmt(&text, s); err != nil {
+	if err := w.writeBenchfmt(&text, Summary{Verdict: VerdictOK, Arms: []Arm{{Saturation: search}}}); err != nil {
 		t.Fatal(err)
 	}
-	return c, text.String()
+	return text.String()
 }
 
-func TestExportsMarkALoweredKneeAndOmitAnUnknownOne(t *testing.T) {
+func TestBenchfmtMarksALoweredKneeAndOmitsAnUnknownOne(t *testing.T) {
 	search := &Saturation{MaxPerS: 1000, Runs: []SaturationRun{{KneePerS: new(1000.0), WholePerS: new(900.0)}}}
-	c, text := exportsOf(t, &Writer{}, search)
-	if e := c.bigger[0]; e.Value != 900 || !strings.Contains(e.Extra, ciBound) || !strings.Contains(text, "lower bound") {
-		t.Errorf("got %+v and %q, want a lower bound of 900/s", e, text)
+	if text := benchfmtOf(t, &Writer{}, search); !strings.Contains(text, "lower bound") {
+		t.Errorf("got %q, want a lower bound", text)
 	}
 
 	search.Runs[0].WholePerS = new(0.0)
-	c, text = exportsOf(t, &Writer{}, search)
-	if e := c.bigger[0]; e.Name != ciHolds || e.Value != 0 || strings.Contains(text, "BenchmarkKnee") {
-		t.Errorf("got %+v and %q, want no knee, and no pass", e, text)
+	if text := benchfmtOf(t, &Writer{}, search); strings.Contains(text, "BenchmarkKnee") {
+		t.Errorf("got %q, want no knee", text)
 	}
 }
 
-func TestExportsAgreeOnTheLatencyAtAFractionOfTheKnee(t *testing.T) {
+func TestBenchfmtHasAllOfTheTimeAtAFractionOfTheKnee(t *testing.T) {
 	rows := func(us float64) []SaturationRow { return []SaturationRow{{Phase: SaturationShare, P50Us: us}} }
 	shares := func(us float64) []SaturationShares { return []SaturationShares{{P50Us: Median{N: 1, Median: &us}}} }
 	search := &Saturation{Shares: shares(1000), WholeShares: shares(5000)}
@@ -152,11 +133,8 @@ func TestExportsAgreeOnTheLatencyAtAFractionOfTheKnee(t *testing.T) {
 	for _, whole := range [][]SaturationRow{rows(5000), nil} {
 		w := &Writer{saturation: rows(1000)}
 		w.SetWholeShares(whole)
-
-		c, text := exportsOf(t, w, search)
-		e := c.smaller[0]
-		if e.Value != 5000 || !strings.HasPrefix(e.Extra, "inconclusive") || !strings.Contains(text, " 0.005 ") {
-			t.Errorf("got %+v and %q, want 5 ms in both, and an inconclusive entry", e, text)
+		if text := benchfmtOf(t, w, search); !strings.Contains(text, " 0.005 ") {
+			t.Errorf("got %q, want 5 ms", text)
 		}
 	}
 }

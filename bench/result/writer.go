@@ -64,7 +64,7 @@ func (w *Writer) WriteManifest(m Manifest) error {
 	return w.writeJSON(ManifestFile, m)
 }
 
-// WriteScenario writes scenario.yaml: the effective scenario.
+// WriteScenario writes scenario.yaml: the scenario with its flags applied.
 func (w *Writer) WriteScenario(yaml []byte) error { return w.writeYAML(ScenarioFile, yaml) }
 
 // writeYAML stores a file without its secrets, and removes them from all files that are written afterwards.
@@ -125,8 +125,8 @@ func (w *Writer) WriteOps(rows iter.Seq[OpRow]) error {
 	return ops.Close()
 }
 
-// WriteSummary validates s and writes summary.json, summary.csv, benchfmt.txt and the files for CI actions. It fills in
-// Schema if it is empty, and calls [Summary.FillFindings]. Call it after WriteManifest and WriteTrials.
+// WriteSummary validates s and writes summary.json, summary.csv and benchfmt.txt. It fills in Schema if it is empty,
+// and calls [Summary.FillFindings]. Call it after WriteManifest and WriteTrials.
 func (w *Writer) WriteSummary(s Summary) error {
 	s = s.redacted(w.redactor)
 	s.FillFindings()
@@ -143,9 +143,6 @@ func (w *Writer) WriteSummary(s Summary) error {
 	}
 
 	if err := w.write(SummaryCSVFile, func(out io.Writer) error { return writeSummaryCSV(out, s) }); err != nil {
-		return err
-	}
-	if err := w.writeCI(s); err != nil {
 		return err
 	}
 	return w.write(BenchfmtFile, func(out io.Writer) error { return w.writeBenchfmt(out, s) })

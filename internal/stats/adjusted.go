@@ -18,10 +18,8 @@ func AdjustedMeans(groups []Group) []float64 {
 			fitted = append(fitted, i)
 		}
 	}
-	if !slices.ContainsFunc(fitted, func(i int) bool {
-		return !slices.Equal(groups[i].Rounds,
-			groups[fitted[0]].Rounds)
-	}) {
+	otherRounds := func(i int) bool { return !slices.Equal(groups[i].Rounds, groups[fitted[0]].Rounds) }
+	if !slices.ContainsFunc(fitted, otherRounds) {
 		return means
 	}
 

@@ -43,6 +43,9 @@
 // throughput gets three times the share of any other metric, because only they can reveal a few percent in minutes.
 // The numbers of stalls are compared by a sign test over the rounds.
 //
+// If groups have different rounds, [AdjustedMeans] gives each one value, and [Rule.Around] makes the quotient of two
+// such values the estimate of their comparison. That can widen an interval, and never narrows one.
+//
 // # Sequential comparison
 //
 // Without rounds, [Rule] needs a sample size that is fixed in advance. [Sequence] is for an experiment that stops as
@@ -55,6 +58,6 @@
 // # Matrices
 //
 // [Matrix] applies the same rule to a factorial experiment. It estimates the effect of each factor (axis) and the
-// interactions between two factors, and finds the best configurations. [Matrix.Choose] gives a comparison that was
-// chosen in advance the correction of its own, smaller family.
+// interactions between two factors, and finds the best configurations. [Matrix.Know] makes it quote a comparison of
+// two cells that was estimated elsewhere.
 package stats

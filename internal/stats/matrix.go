@@ -19,7 +19,7 @@ type Matrix struct {
 	cells     []Cell
 	summaries []summary
 	levels    [][]string // by axis, in order of appearance
-	chosen    map[pair]Rule
+	known     map[pair]Comparison
 }
 
 // NewMatrix returns the matrix of the cells, which must have the same number of axes.
@@ -39,24 +39,36 @@ func NewMatrix(cells []Cell) *Matrix {
 	return m
 }
 
-// Choose gives the comparison of two cells its own rule, which replaces that of [Matrix.Effects] and [Matrix.Ranking].
-// The cells must be chosen before they are measured.
-func (m *Matrix) Choose(a, b int, r Rule) {
-	if m.chosen == nil {
-		m.chosen = map[pair]Rule{}
+// Know sets the comparison of cell to with cell from. [Matrix.Effects] and [Matrix.Ranking] use it wherever they
+// compare only these two cells, in this direction.
+func (m *Matrix) Know(from, to int, c Comparison) {
+	if m.known == nil {
+		m.known = map[pair]Comparison{}
 	}
-	m.chosen[pair{a, b}] = r
-	m.chosen[pair{b, a}] = r
+	m.known[pair{from, to}] = c
 }
 
-// compare returns the mean change over the pairs. A single pair keeps the rule that [Matrix.Choose] gave it.
+// compare returns the mean change over the pairs.
 func (m *Matrix) compare(r Rule, matched ...pair) Comparison {
-	if len(matched) == 1 {
-		if own, ok := m.chosen[matched[0]]; ok {
-			r = own
-		}
+	if c, ok := m.knownOf(matched); ok {
+		return c
 	}
 	return r.contrast(m.terms(matched, 1))
+}
+
+// change returns the logarithm of the ratio that compare would return.
+func (m *Matrix) change(matched ...pair) float64 {
+	if c, ok := m.knownOf(matched); ok {
+		return math.Log(c.Ratio)
+	}
+	return estimate(m.terms(matched, 1))
+}
+
+func (m *Matrix) knownOf(matched []pair) (c Comparison, ok bool) {
+	if len(matched) == 1 {
+		c, ok = m.known[matched[0]]
+	}
+	return c, ok
 }
 
 // Comparisons returns the number of comparisons that [Matrix.Effects] considers: every pair of levels on every axis,
@@ -141,7 +153,7 @@ func (m *Matrix) largestChange(axis int) (e Effect, matched []pair) {
 	for i, b := range m.levels[axis] {
 		for _, a := range m.levels[axis][:i] {
 			found := m.match(axis, a, b)
-			change := estimate(m.terms(found, 1))
+			change := m.change(found...)
 			if len(found) == 0 || math.Abs(change) <= largest {
 				continue
 			}
@@ -248,7 +260,7 @@ func (m *Matrix) Ranking(r Rule) (ranking []Ranked) {
 			}
 			return -1
 		}
-		return cmp.Compare(estimate([]term{{m.summaries[a], 1}, {m.summaries[b], -1}}), 0)
+		return cmp.Compare(m.change(pair{b, a}), 0)
 	})
 
 	r.Comparisons = max(r.Comparisons, pairs(len(usable)))

@@ -49,7 +49,7 @@ func WriteExchange(dir string, o ExchangeOptions) error {
 		manifest: manifest,
 		scenario: "name: transport\ndescription: A fixture.\n",
 		summary:  summary,
-		more:     func(w *result.Writer) error { return w.WriteExchange(rows) },
+		exchange: rows,
 	}.write(dir)
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 )
@@ -131,6 +132,7 @@ type stored struct {
 	timeline []result.TimelineBin
 	events   []result.Event
 	ops      []result.OpRow
+	exchange []result.ExchangeRow
 	more     func(*result.Writer) error
 }
 
@@ -144,10 +146,16 @@ func (s stored) write(dir string) error {
 		w.WriteEvents(s.events), w.WriteOps(slices.Values(s.ops))); err != nil {
 		return fmt.Errorf("write fixture: %w", err)
 	}
-	if s.more != nil {
-		err = s.more(w)
+	if s.exchange != nil {
+		err = w.WriteExchange(s.exchange)
 	}
-	return errors.Join(err, w.WriteSummary(s.summary), w.Close())
+	if s.more != nil {
+		err = errors.Join(err, s.more(w))
+	}
+
+	r := &result.Result{Summary: s.summary, Trials: s.trials, Exchange: s.exchange}
+	r.Summary.FillFindings()
+	return errors.Join(err, w.WriteSummary(s.summary), w.WriteCI(s.summary, analysis.Tabulate(r)), w.Close())
 }
 
 func newArm(o Options, name string, stream uint64) *arm {

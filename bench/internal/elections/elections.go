@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	electionsim "github.com/raftmark/raftmark/bench/election"
 	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/internal/observe"
@@ -65,6 +66,7 @@ func Run(ctx context.Context, opts Options) (*result.Summary, error) {
 		writer.WriteManifest(manifest),
 		writer.WriteElections(settingsOf(study), trials, hours),
 		writer.WriteSummary(summary),
+		writer.WriteCI(summary, analysis.Tabulate(&result.Result{Summary: summary})),
 		writer.Close(),
 	)
 	if err != nil {

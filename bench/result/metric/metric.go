@@ -29,6 +29,7 @@ type Metric struct {
 	Name           string // name in flags: FAMILY, or FAMILY.STATISTIC for a quantile
 	Label          string // name in prose
 	ShortLabel     string // name in a narrow table, if Label is too long
+	Description    string // one sentence that defines the metric, if Label is not a standard term
 	Unit           Unit
 	HigherIsBetter bool
 	// Robust is set for medians and rates, which are insensitive to a single stall.
@@ -108,7 +109,7 @@ func (m Metric) PerRun() bool { return m.Name == m.Family() && !m.In(Fault) }
 // Source is a kind of record in package result.
 type Source int
 
-// The sources, each with its types in package result. Open, Share, Exchange and Step are only exported.
+// The sources, each with its types in package result. No gate applies to Open, Share, Exchange or Step.
 const (
 	Steady   Source = iota // Steady and SteadyRun
 	Closed                 // ClosedPoint

@@ -64,12 +64,14 @@ var metrics = []Metric{
 	{Name: ResponseP95, Label: "p95 latency", Unit: Micros, Secondary: true, Optional: true},
 	{
 		Name:       SlowestOf100,
-		Label:      "latency of the slowest of 100",
-		ShortLabel: "slowest of 100",
-		Unit:       Micros,
-		Tail:       true,
-		Secondary:  true,
-		Optional:   true,
+		Label:      "typical worst latency per 100 operations",
+		ShortLabel: "worst per 100",
+		Description: "The typical worst latency per 100 operations is the geometric mean of the highest latency among " +
+			"each 100 consecutive operations, so one stall barely changes it.",
+		Unit:      Micros,
+		Tail:      true,
+		Secondary: true,
+		Optional:  true,
 	},
 	{
 		Name:       TailMean,

@@ -211,7 +211,7 @@ func checkExports(t *testing.T, m metric.Metric) {
 	for _, r := range []*result.Result{syntheticResult(""), syntheticResult(m.Family())} {
 		w, err := result.Create(t.TempDir())
 		if err == nil {
-			err = errors.Join(w.WriteTrials(r.Trials), w.WriteSummary(r.Summary))
+			err = errors.Join(w.WriteTrials(r.Trials), w.WriteSummary(r.Summary), w.WriteCI(r.Summary, analysis.Tabulate(r)))
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -1,0 +1,64 @@
+package analysis
+
+import (
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// FixedRate is the [Key.At] value for the first rate of an in-process open loop.
+const FixedRate = "open"
+
+// fixedRate returns the latencies at the first rate of an in-process open loop.
+func fixedRate(r *result.Result, arm *result.Arm, undisturbed bool) (all []Metric) {
+	for _, f := range metric.Open.Family("response") {
+		m := openMetric(arm, 0, f, FixedRate, undisturbed)
+		var paired bool
+		m.Stopping, paired = Stopping(r, arm)
+		m.Final = r.Summary.Sequential != nil && slices.Contains(r.Summary.Sequential.Final, arm.Name)
+		if paired {
+			m.Rounds = m.runs
+		}
+		all = append(all, m)
+	}
+	return all
+}
+
+// openMetric returns a latency at one rate of an in-process open loop. A run in which the system fell behind makes it a
+// lower bound. A run that kept up but is invalid had a late generator: it is omitted, unless most runs are.
+func openMetric(arm *result.Arm, rate int, f metric.Field, at string, undisturbed bool) Metric {
+	runs := arm.OpenRuns
+	if len(runs) == 0 {
+		runs = [][]result.OpenPoint{arm.Open}
+	}
+
+	m := Metric{Key: Key{f.Name, at}}
+	usable := 0
+	for i, points := range runs {
+		if rate >= len(points) {
+			continue
+		}
+		p := &points[rate]
+		us, _ := f.Value(p)
+		behind := !p.Valid() && (p.NotOK > 0 || p.AchievedPerS < keptUpMin*p.OfferedPerS)
+		if us <= 0 || (!p.Valid() && !behind) {
+			continue
+		}
+
+		usable++
+		if !undisturbed || !p.Disturbed {
+			m.Values = append(m.Values, us)
+			m.runs = append(m.runs, i+1)
+			m.LowerBound = m.LowerBound || behind
+		}
+	}
+
+	if 2*usable <= len(runs) {
+		m.Group = stats.Group{}
+	}
+	m.Disturbed = float64(len(m.Values)) < finding.UndisturbedMin*float64(usable)
+	return m
+}
