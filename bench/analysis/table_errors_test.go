@@ -114,7 +114,7 @@ func TestIdenticalArmsRarelyDiffer(t *testing.T) {
 
 		n := float64(*attempts)
 		t.Logf("%s: %.2f%% of %d results have a false difference", design, 100*wrong/n, *attempts)
-		if wrong/n > limit+2*math.Sqrt(limit/n) { // beyond the error of the simulation
+		if wrong/n > limit {
 			t.Errorf("%s: got too many false differences, want at most %g%%", design, 100*limit)
 		}
 	}
