@@ -167,7 +167,7 @@ func TestComparisonOfSystemsGivesBothSidesAndNoAdvice(t *testing.T) {
 		"CPU time of raftmark omit the work that it defers")
 
 	r := reporttest.Render(t, part)
-	reporttest.Contains(t, oneLine(r.Answer), "raftmark is 1.23 times as fast as other", "but has 38% higher p50")
+	reporttest.Contains(t, oneLine(r.Compact), "raftmark is 1.23 times as fast as other", "but has 38% higher p50")
 	reporttest.Contains(t, reporttest.Read(t, r.Page), "share connections.", "!gRPC")
 	reporttest.Contains(t, r.Document.Lead, "raises throughput by 23%", "other is better in p50")
 }

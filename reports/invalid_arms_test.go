@@ -62,7 +62,7 @@ func drift() result.Finding {
 // findingsOf returns the text of everything that a report states as a finding, apart from its title and caveats.
 func findingsOf(r reports.Rendered) string {
 	d := r.Document
-	text := fmt.Sprintln(d.Lead, d.Numbers, d.Diagnosis, r.Answer)
+	text := fmt.Sprintln(d.Lead, d.Numbers, d.Diagnosis)
 
 	blocks := slices.Clone(d.First)
 	for _, section := range d.Sections {

@@ -124,7 +124,7 @@ func (o outputs) addExports(t *testing.T, r *result.Result) {
 	w, err := result.Create(t.TempDir())
 	if err == nil {
 		err = errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteExchange(r.Exchange),
-			w.WriteSaturation(r.Saturation), w.WriteSummary(r.Summary))
+			w.WriteSaturation(r.Saturation), w.WriteSummary(r.Summary), w.WriteCI(r.Summary, analysis.Tabulate(r)))
 	}
 	if err != nil {
 		t.Fatal(err)

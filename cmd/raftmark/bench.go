@@ -191,7 +191,7 @@ func (f *benchFlags) runScenarios(
 ) (tables namedTables, worst error) {
 	tables = namedTables{}
 	for i, scenario := range scenarios {
-		if i > 0 && f.summary.compact(cmd) {
+		if i > 0 && f.summary.compact() {
 			fmt.Fprintln(cmd.OutOrStdout())
 		}
 
@@ -283,7 +283,7 @@ func (f *benchFlags) runScenario(
 	// Print the summary, and where the details are.
 	out := cmd.OutOrStdout()
 	progress.clear()
-	if renderErr == nil && f.summary.compact(cmd) {
+	if renderErr == nil && f.summary.compact() {
 		summary.printCompact(out)
 	} else {
 		summary.printFull(out)
@@ -380,9 +380,17 @@ func judge(out io.Writer, o bench.Outcome, thresholds []bench.Threshold, err err
 		return exit.Error{Code: exit.Invalid, Err: errUnverified}
 	}
 
+	if len(thresholds) == 0 {
+		return nil
+	}
+	stored, err := result.Open(o.Dir)
+	if err != nil {
+		return err
+	}
+
 	var failed, inconclusive bool
 	for _, t := range thresholds {
-		answers, sentences, err := t.CheckAll(o.Summary.Arms)
+		answers, sentences, err := t.CheckResult(stored)
 		if err != nil {
 			return exit.Usage(err)
 		}

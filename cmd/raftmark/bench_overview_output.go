@@ -72,7 +72,7 @@ func addToPage(page *reports.Overview, progress *progressView, i int, parts []*o
 // printPart prints why a part failed, or else the command that decides its open comparisons.
 func (o *overviewCommand) printPart(cmd *cobra.Command, outcome bench.Outcome, continuation []string) {
 	out := cmd.OutOrStdout()
-	compact := o.summary.compact(cmd)
+	compact := o.summary.compact()
 	failed := outcome.Summary.Verdict != result.VerdictOK
 
 	switch {

@@ -200,7 +200,7 @@ func checkThresholds(thresholds []bench.Threshold, r *result.Result) (gate versu
 	}
 
 	for _, t := range thresholds {
-		answers, sentences, err := t.CheckAll(r.Summary.Arms)
+		answers, sentences, err := t.CheckResult(r)
 		if err != nil {
 			return gate, nil, err
 		}

@@ -58,7 +58,7 @@ func (f *benchFlags) newProgress(cmd *cobra.Command) *progressView {
 		return v
 	}
 
-	v.brief = f.summary.compact(cmd)
+	v.brief = f.summary.compact()
 	if v.line.Rewrites() {
 		v.bar = &progressBar{started: time.Now()}
 	}

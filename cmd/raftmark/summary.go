@@ -32,14 +32,14 @@ func (s summaryForm) check() error {
 }
 
 // compact reports whether the summary is compact.
-func (s summaryForm) compact(*cobra.Command) bool { return s != summaryFull }
+func (s summaryForm) compact() bool { return s != summaryFull }
 
 // text returns the summary of a report in the selected form, its verdict and the path of its page.
 func (s summaryForm) text(cmd *cobra.Command, r reports.Rendered) string {
 	status := cmp.Or(result.Status(strings.ToLower(r.Stamp)), result.StatusOK)
 	body := r.Headline + "\n"
 	reasons := reasonsText(r)
-	if s.compact(cmd) {
+	if s.compact() {
 		body = r.Compact
 		if status.Quotable() { // the table and the caveats describe an overload
 			reasons = ""

@@ -3,8 +3,8 @@
 //	Document{head, sections of blocks} ──► HTML      charts, styles and script inline
 //	                                   ──► Markdown  charts as separate files
 //
-// A block is a Finding, Paragraph, List, Code, Links, Numbers, Cards, Caveats, Details, Figure, Script or Table. Text
-// between backquotes is code. Nothing else is markup, so names and log lines from a result are escaped.
+// A block is a Finding, Paragraph, List, Code, Links, Numbers, Cards, Caveats, Details, Figure, Script, Table or
+// Stacked. Text between backquotes is code. Nothing else is markup, so names and log lines from a result are escaped.
 //
 // Clicking a column header, or pressing Enter on it, sorts the table. The third click restores the original order.
 // The table of a first screen keeps its order, because its rows refer to each other.

@@ -113,12 +113,9 @@ func (w *writer) header(d Document) {
 
 // arms writes the table of a comparison.
 func (w *writer) arms(d Document) {
-	if d.Arms == nil {
-		return
+	if d.Arms != nil {
+		Stacked{d.Arms}.html(w)
 	}
-	w.printf("<div class=\"arms\">\n")
-	Table{d.Arms}.html(w)
-	w.printf("</div>\n")
 }
 
 func (w *writer) numbers(numbers []Number) {

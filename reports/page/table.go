@@ -44,3 +44,14 @@ func (t Table) html(w *writer) {
 }
 
 func (t Table) markdown(w *writer) { w.printf("%s\n", t.inWords().Markdown()) }
+
+// Stacked is a table like Document.Arms. On a narrow screen, each row takes several lines, so that nothing scrolls.
+type Stacked struct{ *table.Table }
+
+func (s Stacked) html(w *writer) {
+	w.printf("<div class=\"arms\">\n")
+	Table(s).html(w)
+	w.printf("</div>\n")
+}
+
+func (s Stacked) markdown(w *writer) { Table(s).markdown(w) }

@@ -71,6 +71,9 @@ func (e *entry) card() card {
 	c := e.preview(e.scenario(), e)
 	c.Figure, c.conditions = firstFigure(d.First), e.conditions()
 	c.Lead = page.Numbers(d.Numbers[:min(len(d.Numbers), numbersMax)])
+	if d.Arms != nil {
+		c.Lead = page.Stacked{Table: d.Arms}
+	}
 	if d.Stamp != "" {
 		c.Lead = nil
 		c.Title, c.Figure, c.Kicker = d.Stamp, nil, strings.TrimSuffix(c.Kicker, " · "+d.Stamp)
@@ -94,6 +97,7 @@ func (o summary) card(all []summary) card {
 
 	c := o.preview(overview.Name, first)
 	c.conditions, c.parts = o.conditions(all)
+	c.Figure = firstFigure(o.rendered.Document.First)
 	for _, answer := range o.rendered.Document.Answers {
 		for _, e := range answer.Findings {
 			c.Figure = cmp.Or(c.Figure, firstFigure(e.First))

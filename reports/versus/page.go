@@ -77,7 +77,7 @@ func (c *Comparison) tableBlocks() (blocks []page.Block) {
 	for i, row := range all.Rows {
 		if i == 0 || row[0] != all.Rows[i-1][0] {
 			t = &table.Table{Caption: format.Arm(row[0].Text), Columns: all.Columns[metricColumn:driftColumn]}
-			blocks = append(blocks, page.Table{Table: t})
+			blocks = append(blocks, page.Stacked{Table: t})
 		}
 		if drift := row[driftColumn]; !drift.Blank {
 			all.Columns[countColumn].Name = "n; drift"

@@ -3,7 +3,6 @@ package versus
 import (
 	"math"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
@@ -32,28 +31,19 @@ func (c *Comparison) valueOf(r *result.Result, arm *result.Arm, m analysis.Metri
 	if m.At == analysis.BestLevel { // a single level is its own peak
 		keys = append(keys, analysis.AtPeak(arm, m.Name))
 	}
+	if len(arm.OpenRuns) > 0 && m.At == "" { // see fixedRate
+		keys = append(keys, analysis.Key{Name: m.Name, At: analysis.FixedRate})
+	}
+
 	for _, k := range keys {
-		if i := slices.IndexFunc(own.Values, func(v result.Value) bool { return holds(v, k) }); i >= 0 {
-			return own.Values[i]
+		for _, v := range own.Values {
+			level, _, _ := strings.Cut(v.Point, ",batch=") // see byLoad
+			if v.Metric == k.Name && (v.Point == k.At || level == k.At) {
+				return v
+			}
 		}
 	}
-
-	if len(arm.OpenRuns) == 0 || m.Missing > 0 || m.Name != metric.ResponseP50 {
-		return result.Value{}
-	}
-	v := result.Value{Metric: m.Name, Value: m.Mean(), Unit: metric.Micros, Sample: m.Group} // see fixedRate
-	if m.LowerBound {
-		v.Bound = result.AtLeast
-	}
-	return v
-}
-
-// holds reports whether a value belongs to a key. The table omits from a load level the settings that are axes, and a
-// row omits the batch size.
-func holds(v result.Value, k analysis.Key) bool {
-	level, _, _ := strings.Cut(v.At, ",batch=")
-	sameLevel := strings.Contains(k.At, "=") && analysis.Selector{At: level}.Includes(k.At)
-	return v.Metric == k.Name && (v.At == k.At || sameLevel)
+	return result.Value{}
 }
 
 // addPeak adds the highest throughput of two closed loops. A limit covers their levels instead.

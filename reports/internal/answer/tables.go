@@ -38,10 +38,20 @@ func armsTable(s *model.Study, metrics []analysis.Key, main analysis.Key) *table
 	if slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[len(row)-2].Blank }) {
 		t.Caption += ratioLegend(s, main, labels[slices.Index(metrics, main)])
 	}
+	t.Caption += definitions(metrics)
 	if len(t.Rows) > len(s.Arms) {
 		t.Caption += " Undisturbed: without the time in which the host was busy."
 	}
 	return t
+}
+
+// definitions defines the metrics whose labels are not standard terms. Each sentence has a leading space.
+func definitions(metrics []analysis.Key) (text string) {
+	describe := func(k analysis.Key) string { return k.Definition().Description }
+	for _, sentence := range format.DistinctOf(metrics, describe) {
+		text += " " + sentence
+	}
+	return text
 }
 
 // ratioLegend says what the ratios of the table of arms divide.
@@ -160,7 +170,8 @@ func Ratios(s *model.Study, caption string, keep func(result.Ratio) bool) *table
 		}
 	}
 
-	t := format.Table(caption, 3, "metric", "A", "B", "value of A", "value of B", "B ÷ A", "outcome for B")
+	t := format.Table(caption+definitions(keys), 3,
+		"metric", "A", "B", "value of A", "value of B", "B ÷ A", "outcome for B")
 	t.Columns[len(t.Columns)-1].Text = true
 	for _, key := range keys {
 		for _, r := range byMetric[key] {

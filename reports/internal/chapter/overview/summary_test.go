@@ -128,7 +128,12 @@ func TestFirstScreenFormatsTheTablesOfTheParts(t *testing.T) {
 			overview.Standard, "disconnect_hints=false,transport=", analysis.Key{Name: metric.Outage, At: faultkind.LeaderKill},
 		},
 	} {
-		results := whole.Tables()[c.part]
+		stored, err := result.Open(filepath.Join(dir, "..", "a-"+c.part))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		results := analysis.Tabulate(stored)
 		tls, _ := results.Arm(c.arms+"tls").Value(c.key.Name, c.key.At)
 		quic, _ := results.Arm(c.arms+"quic").Value(c.key.Name, c.key.At)
 		ratio, _ := results.Ratio(c.key.Name, c.key.At, c.arms+"tls", c.arms+"quic")
