@@ -5,7 +5,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
-	"github.com/raftmark/raftmark/internal/stats"
 )
 
 // Peak returns the level of an arm's closed loop that has the highest median throughput. It is zero without one.
@@ -82,31 +81,4 @@ func peakByRun(r *result.Result, arm *result.Arm) []Metric {
 		m.Rounds = nil
 	}
 	return []Metric{m}
-}
-
-// PeakRatio is like [Ratios] for one metric of a closed loop, but takes each arm at its own [Peak]. If the throughput
-// is a headline comparison, it takes each run at its own peak.
-func PeakRatio(r *result.Result, from, to *result.Arm, name string) (c stats.Comparison, ok bool) {
-	if name == metric.Throughput && ComparesPeaksByRun(r) {
-		return Ratios(r, from.Name, to.Name)(Key{name, BestLevel})
-	}
-	if Peak(from).Proposers == Peak(to).Proposers {
-		return Ratios(r, from.Name, to.Name)(AtPeak(to, name))
-	}
-
-	axes, all := seriesOf(r, tabulateValues(r))
-	var groups []stats.Group
-	var rule stats.Rule
-	for _, arm := range []*result.Arm{from, to} {
-		key := withoutAxes(AtPeak(arm, name), axes)
-		i := slices.IndexFunc(all, func(s *series) bool { return s.Key == key && slices.Contains(s.arms, arm.Name) })
-		if i < 0 {
-			return stats.Comparison{}, false
-		}
-
-		s := all[i]
-		groups = append(groups, s.cells[slices.Index(s.arms, arm.Name)].Group)
-		rule = rules(r, all)(s)
-	}
-	return rule.Compare(groups[0], groups[1]), true
 }

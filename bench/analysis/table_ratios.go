@@ -23,7 +23,7 @@ type comparison struct {
 // ratios compares each metric between the comparable arms of a table.
 func ratios(r *result.Result, t *result.Table) []result.Ratio {
 	all := []result.Ratio{}
-	if comparedAxes(r) == nil {
+	if len(t.Arms) > sizeMax {
 		return all
 	}
 
@@ -35,12 +35,13 @@ func ratios(r *result.Result, t *result.Table) []result.Ratio {
 	var planned []comparison
 	conditions := Conditions(armNames(t))
 	decided := decidedPairs(r)
+	noMatrix := comparedAxes(r) == nil // as if one axis listed the arms
 	for a, from := range t.Arms {
 		for b := a + 1; b < len(t.Arms); b++ {
 			// A ratio always belongs to named settings of the other axes.
 			pair := result.Ratio{From: from.Name, To: t.Arms[b].Name}
 			alternatives := conditions != nil && conditions[pair.From] == conditions[pair.To]
-			related := alternatives || decided[pair] || len(DifferingAxes(pair.From, pair.To)) == 1
+			related := alternatives || noMatrix || decided[pair] || len(DifferingAxes(pair.From, pair.To)) == 1
 			if _, mixed := ModeledLoss(r.Summary.Arms[a], r.Summary.Arms[b]); related && !mixed {
 				planned = append(planned, comparisons(pair, values[a], values[b])...)
 			}

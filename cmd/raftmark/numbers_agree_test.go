@@ -51,7 +51,9 @@ func outputsOfP99(t *testing.T, whole *result.RunLatencies) map[string]string {
 	must(err)
 	threshold, err := bench.ParseThreshold("response.p99<60ms")
 	must(err)
-	_, sentence := threshold.Check(stored.Summary.Arms[0])
+	_, sentences, err := threshold.CheckResult(stored)
+	must(err)
+	sentence := sentences[0]
 
 	type entry struct {
 		Name, Extra string

@@ -56,15 +56,6 @@ func (c Comparison) Bounds() string {
 	return "[no interval]"
 }
 
-// Brief formats the ratio with its confidence interval. An inconclusive interval whose ends are over ten times apart
-// says nothing, and is left out.
-func (c Comparison) Brief() string {
-	if c.Outcome == Inconclusive && c.Low > 0 && c.High > 10*c.Low && !math.IsInf(c.High, 1) {
-		return fmt.Sprintf("%.2f [very wide]", c.Ratio)
-	}
-	return fmt.Sprintf("%.2f %s", c.Ratio, c.Bounds())
-}
-
 // Method is the description of [Rule] for the methodology section of a report.
 const Method = "Each run, or each trial of a fault, contributes one value. The ratio is that of the geometric means. " +
 	"Its 95% confidence interval is Welch's t interval on the logarithms, with Bonferroni's correction for the number " +

@@ -98,7 +98,7 @@ func TestAdviceNamesStackP99AndCapacity(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, html := readStudy(t, dir)
-	contains(t, html, "✓ Valid", "in 7 of 8 cells, TLS with BBR in 8", "decided in 8 of 8 cells",
+	contains(t, html, ">OK</b>", "in 7 of 8 cells, TLS with BBR in 8", "decided in 8 of 8 cells",
 		"320/s", "6,800/s", "≥ 8,000/s", "transport: quic, quic_fec: true", "Left out: 9 networks")
 	contains(t, reporttest.Read(t, dir, "figures", "stack-to-use.csv"),
 		"heavy,50,1,quic/fec,true,", "light,10,1,tls/cubic,true,")
@@ -281,7 +281,7 @@ func TestInvalidCapacityIsALowerBound(t *testing.T) {
 			s.Verdict, s.Arms[1].Validity = result.VerdictInvalid, []string{"run 1: the machine was too busy"}
 		}
 	}, 1))
-	contains(t, html, "≥ 6,800/s", "✓ Valid")
+	contains(t, html, "≥ 6,800/s", ">OK</b>")
 }
 
 func TestCapacityWithClockStepIsNotALowerBound(t *testing.T) {
@@ -291,7 +291,7 @@ func TestCapacityWithClockStepIsNotALowerBound(t *testing.T) {
 			s.Verdict, s.Arms[1].Validity = result.VerdictInvalid, []string{"run 1: the wall clock moved"}
 		}
 	}, 1))
-	for _, text := range []string{"6,800/s", "✓ Valid"} {
+	for _, text := range []string{"6,800/s", ">OK</b>"} {
 		if strings.Contains(html, text) {
 			t.Errorf("the page has %q, although that capacity is invalid", text)
 		}

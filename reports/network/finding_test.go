@@ -154,7 +154,7 @@ func TestOverloadedTransportCannotWinOrTie(t *testing.T) {
 		}
 
 		dir, html := renderStudy(t, o)
-		contains(t, html, "✓ Valid", c.title, "50 ms and 3%: "+c.cell, "120/s of 200/s: overloaded")
+		contains(t, html, ">OK</b>", c.title, "50 ms and 3%: "+c.cell, "120/s of 200/s: overloaded")
 		contains(t, reporttest.Read(t, dir, "figures", "quic-over-tcp.csv"), "50,3,,,,")
 		contains(t, html, "no ratio under overload")
 

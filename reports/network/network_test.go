@@ -47,7 +47,7 @@ func contains(t *testing.T, html string, phrases ...string) {
 func TestNetworkMapGolden(t *testing.T) {
 	t.Parallel()
 	dir, html := renderStudy(t, resulttest.NetworkOptions{})
-	contains(t, html, "✓ Valid", "9 networks", "6 runs of each stack", "corrected for 9 comparisons",
+	contains(t, html, ">OK</b>", "9 networks", "6 runs of each stack", "corrected for 9 comparisons",
 		"<code>raftmark report DIR</code>")
 	for _, name := range []string{"quic-over-tcp.svg", "quic-over-tcp.csv"} {
 		reporttest.Golden(t, *update, strings.Replace(name, ".", ".golden.", 1), reporttest.Read(t, dir, "figures", name))
@@ -116,7 +116,7 @@ func TestInvalidNetworksAreCounted(t *testing.T) {
 	_, html := renderStudy(t, invalidWhere(func(loss float64) bool { return loss == 1 }))
 	contains(t, html, "3 of the 9 networks measured", "not valid",
 		"1 ms, 1% loss: TCP cubic: run 1: the machine was too busy")
-	if strings.Contains(html, "✓ Valid") {
+	if strings.Contains(html, ">OK</b>") {
 		t.Error("the whole study is marked as valid")
 	}
 	_, html = renderStudy(t, invalidWhere(func(float64) bool { return true }))
@@ -130,7 +130,7 @@ func TestRepeatedRunsAreCounted(t *testing.T) {
 			s.Arms[0].Validity = append(s.Arms[0].Validity, "note: measured again: run 1: the generator was late")
 		}
 	}})
-	contains(t, html, "repeated: 3 with TCP cubic.", "✓ Valid")
+	contains(t, html, "repeated: 3 with TCP cubic.", ">OK</b>")
 }
 
 func TestLostWriteMakesTitleUnsafe(t *testing.T) {

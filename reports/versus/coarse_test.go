@@ -68,9 +68,9 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 				}
 			}
 
-			// A report's effects follow the same rule.
-			effect, ok := analysis.Ratios(r, base, fresh)(analysis.Key{Name: metric.Outage, At: faultkind.LeaderKill})
-			if !ok || (effect.Outcome == stats.Inconclusive) != (c.verdict == versus.Inconclusive) {
+			// A report's ratios follow the same rule.
+			effect, ok := analysis.Tabulate(r).Ratio(metric.Outage, faultkind.LeaderKill, base, fresh)
+			if !ok || (stats.Outcome(effect.Outcome) == stats.Inconclusive) != (c.verdict == versus.Inconclusive) {
 				t.Errorf("got the effect %+v, want it to agree with %q", effect, c.verdict)
 			}
 		})

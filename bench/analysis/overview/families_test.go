@@ -62,13 +62,25 @@ func (s simulation) run(random *rand.Rand) (latency, capacity *result.Result) {
 	return latency, capacity
 }
 
+// ratioOf returns the ratio of two transports in a result's table.
+func ratioOf(r *result.Result, key analysis.Key, from, to int) (stats.Comparison, bool) {
+	ratio, ok := analysis.Tabulate(r).Ratio(key.Name, key.At, transports[from], transports[to])
+	return analysis.Comparison(ratio.Estimate), ok
+}
+
+func peakKey(r *result.Result) analysis.Key {
+	if analysis.HasLevels(r) {
+		return analysis.Key{Name: metric.Throughput, At: analysis.BestLevel}
+	}
+	return analysis.AtPeak(&r.Summary.Arms[0], metric.Throughput)
+}
+
 // headline returns the commit p50 and the peak as TLS ÷ TCP, and then as QUIC ÷ TLS.
 func headline(t *testing.T, latency, capacity *result.Result) (all []stats.Comparison) {
 	t.Helper()
 	for i := range transports[1:] {
-		arms := capacity.Summary.Arms
-		commit, hasCommit := analysis.Ratios(latency, transports[i], transports[i+1])(analysis.Key{Name: metric.CommitP50})
-		peak, hasPeak := analysis.PeakRatio(capacity, &arms[i], &arms[i+1], metric.Throughput)
+		commit, hasCommit := ratioOf(latency, analysis.Key{Name: metric.CommitP50}, i, i+1)
+		peak, hasPeak := ratioOf(capacity, peakKey(capacity), i, i+1)
 		if !hasCommit || !hasPeak {
 			t.Fatalf("%s: got a commit ratio: %t, and a peak ratio: %t; want both", transports[i+1], hasCommit, hasPeak)
 		}
@@ -131,12 +143,12 @@ func TestHeadlineIntervalIsTheSameEverywhere(t *testing.T) {
 		t.Helper()
 		want := stats.Rule{Comparisons: comparisons}.Compare(group(from), group(2))
 		if math.Abs(got.Low-want.Low)+math.Abs(got.High-want.High) > 1e-9 {
-			t.Errorf("%s: got %s, want %s, as for %d comparisons", where, got.Brief(), want.Brief(), comparisons)
+			t.Errorf("%s: got %s, want %s, as for %d comparisons", where, got.Bounds(), want.Bounds(), comparisons)
 		}
 	}
 
 	ratio := func(from int) stats.Comparison {
-		c, _ := analysis.Ratios(latency, transports[from], transports[2])(key)
+		c, _ := ratioOf(latency, key, from, 2)
 		return c
 	}
 
@@ -164,14 +176,14 @@ func TestHeadlineIntervalIsTheSameEverywhere(t *testing.T) {
 func TestLevelWithEveryPeakHasTheHeadlineInterval(t *testing.T) {
 	_, capacity := simulation{levels: []float64{100_000, 200_000}, quic: 1.23}.run(rand.New(rand.NewPCG(5, 6)))
 	arms := capacity.Summary.Arms
-	peak, _ := analysis.PeakRatio(capacity, &arms[1], &arms[2], metric.Throughput)
+	peak, _ := ratioOf(capacity, peakKey(capacity), 1, 2)
 
 	for i, level := range arms[1].Closed {
 		key := analysis.Key{Name: metric.Throughput, At: analysis.ClosedPoint(level)}
-		c, _ := analysis.Ratios(capacity, transports[1], transports[2])(key)
+		c, _ := ratioOf(capacity, key, 1, 2)
 		isPeak := i == 1
 		if (c == peak) != isPeak || analysis.InHeadline(capacity, key, transports[1], transports[2]) != isPeak {
-			t.Errorf("%s: got %s next to the peak's %s; want them equal: %t", key.At, c.Brief(), peak.Brief(), isPeak)
+			t.Errorf("%s: got %s next to the peak's %s; want them equal: %t", key.At, c.Bounds(), peak.Bounds(), isPeak)
 		}
 	}
 }

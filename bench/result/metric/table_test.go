@@ -155,10 +155,11 @@ func checkThreshold(t *testing.T, m metric.Metric) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, line := threshold.Check(syntheticResult("").Summary.Arms[0]); got != want {
+		if got, line, _ := threshold.CheckResult(syntheticResult("")); got[0] != want {
 			t.Errorf("got threshold result %s, want result %s", line, want)
 		}
-		if _, _, err := threshold.CheckAll([]result.Arm{{}}); !errors.Is(err, bench.ErrNotMeasured) {
+		empty := &result.Result{Summary: result.Summary{Arms: []result.Arm{{}}}}
+		if _, _, err := threshold.CheckResult(empty); !errors.Is(err, bench.ErrNotMeasured) {
 			t.Errorf("threshold %s on an arm without measurements: got %v, want ErrNotMeasured", text, err)
 		}
 	}

@@ -36,12 +36,17 @@ func MetricLabel(s *model.Study, key analysis.Key) string {
 
 // columnLabels names the metrics of a table. If they share a load level, the labels omit it, and load names it.
 func columnLabels(s *model.Study, metrics []analysis.Key) (labels []string, load string) {
-	at := metrics[0].At
-	shared := strings.Contains(at, "=") && !slices.ContainsFunc(metrics, func(k analysis.Key) bool { return k.At != at })
+	var levels []string
 	for _, key := range metrics {
-		if shared {
+		if strings.Contains(key.At, "=") {
+			levels = format.Distinct(append(levels, key.At)...)
+		}
+	}
+
+	for _, key := range metrics {
+		if len(levels) == 1 && key.At == levels[0] && metrics[0].At == levels[0] {
 			key.At = ""
-			load = loadLabel(s, at)
+			load = loadLabel(s, levels[0])
 		}
 		labels = append(labels, MetricLabel(s, key))
 	}

@@ -54,7 +54,7 @@ func NumberLines(numbers []page.Number) string {
 
 	var b strings.Builder
 	for _, n := range numbers {
-		names := NameLines(n.Name, nameWidth)
+		names := nameLines(n.Name, nameWidth)
 		values := valueLines(strings.ReplaceAll(n.Value, "*", ""), valueWidth)
 		rows := max(len(names), len(values))
 		names = append(names, make([]string, rows-len(names))...)
@@ -68,8 +68,8 @@ func NumberLines(numbers []page.Number) string {
 	return b.String()
 }
 
-// NameLines wraps the name of a row, and indents its further lines.
-func NameLines(name string, width int) []string {
+// nameLines wraps the name of a row, and indents its further lines.
+func nameLines(name string, width int) []string {
 	if utf8.RuneCountInString(name) <= width {
 		return []string{name}
 	}

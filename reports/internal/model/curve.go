@@ -15,12 +15,6 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// OmitsTime reports whether the arm's steady-state latencies omit disturbed time. The recorded operations and intervals
-// include that time, so a percentile chart must not use them.
-func (a *Arm) OmitsTime() bool {
-	return a.Steady != nil && a.Steady.DisturbedS > 0 && !a.Steady.Disturbed
-}
-
 // StoredPercentiles returns the percentiles of a summary, in ascending order.
 func StoredPercentiles(q result.Quantiles) (line []plot.Percentile) {
 	qs := []float64{0, .5, .9, .95, .99, .999}

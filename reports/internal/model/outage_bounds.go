@@ -7,7 +7,6 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/bench/result/outage"
-	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -41,12 +40,6 @@ func (a *Arm) OutageCoarse(kind string, q float64) bool {
 // OutageBounded reports whether that quantile is only an upper bound, for either reason.
 func (a *Arm) OutageBounded(kind string, q float64) bool {
 	return a.OutageDisturbed(kind) || a.OutageCoarse(kind, q)
-}
-
-// ReadOutages is like [Arm.Outages] for the reads of a mixed load. sparse is like [Arm.OutageCoarse] for the median.
-func (a *Arm) ReadOutages(kind string) (ms stat.Sample, sparse bool) {
-	ms = a.Sample(kind, func(t *result.Trial) (float64, bool) { return t.ReadOutageMs, t.ReadOutageMs > 0 })
-	return ms, analysis.OutageBounds(a.Trials[kind], kind, metric.ReadOutage).Coarse(.5)
 }
 
 // IdleMark returns the mark of a single outage of which idleMs can be idle time.

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/page"
@@ -58,18 +57,6 @@ func (v Values) Range() string {
 	return format.Span(least.Text, " to ", most.Text)
 }
 
-// Range is like [Values.Range], but if some arms have no value, it also names the arms that the range covers.
-func (s *Study) Range(v Values) string {
-	if len(v) == 0 || len(v) == len(s.Arms) {
-		return v.Range()
-	}
-	var labels []string
-	for _, value := range v {
-		labels = append(labels, value.Label)
-	}
-	return v.Range() + " (" + format.Named(labels, "arm") + ")"
-}
-
 // Number returns a headline number that lists each arm's value, or only the range if there are many arms. If v is
 // empty, the number's Value is empty.
 func (s *Study) Number(name string, v Values) page.Number {
@@ -106,66 +93,6 @@ func (s *Study) Table(caption string, texts int, columns ...string) *table.Table
 // Row adds a row for the arm to a table from [Study.Table].
 func (a *Arm) Row(t *table.Table, cells ...table.Cell) {
 	t.Add(append([]table.Cell{table.Of(a.Label)}, cells...)...)
-}
-
-// Runs returns a steady-state response time quantile for each run. It returns nil if any run lacks that quantile.
-func (a *Arm) Runs(of func(result.Quantiles) *float64) (values []float64) {
-	runs := a.QuotableRuns()
-	if len(runs) == 0 && a.Steady != nil { // a single run
-		runs = []result.SteadyRun{{ResponseUs: a.Steady.ResponseUs}}
-	}
-	for _, run := range runs {
-		v := of(run.ResponseUs)
-		if v == nil {
-			return nil
-		}
-		values = append(values, *v)
-	}
-	return values
-}
-
-// Response returns a steady-state quantile of all runs pooled, as thresholds and exports do, or nil if there is none.
-func (a *Arm) Response(of func(result.Quantiles) *float64) *float64 {
-	if a.Steady == nil {
-		return nil
-	}
-	return of(a.Steady.ResponseUs)
-}
-
-// Spread is [format.Spread] for a steady-state quantile. It is "" for an overloaded arm, whose latencies are bounds.
-func (a *Arm) Spread(of func(result.Quantiles) *float64) string {
-	if a.Overloaded {
-		return ""
-	}
-	return format.Spread(a.Runs(of))
-}
-
-// Latencies returns each arm's [Arm.Response]. It marks bounds. For a single arm, it adds [WithDisturbed]; a range of
-// arms leaves that to the caution about the host.
-func (s *Study) Latencies(of func(result.Quantiles) *float64) (all Values) {
-	for _, a := range s.Arms {
-		if us := a.Response(of); us != nil {
-			all = append(all, Value{format.Arm(a.Label), *us, format.Time(*us)})
-			if a.Overloaded {
-				all[len(all)-1].Text = format.AtLeast(*us)
-			} else if a.Inflated(of) {
-				all[len(all)-1].Text = "≤\u00a0" + format.Time(*us)
-			}
-			if len(s.Arms) == 1 {
-				all[0].Text += WithDisturbed(us, of(a.Whole().Steady.ResponseUs))
-			}
-		}
-	}
-	return all
-}
-
-// WithDisturbed returns the suffix that adds a latency over all of the time to that of the undisturbed time. It is ""
-// unless they differ by more than 25%.
-func WithDisturbed(undisturbedUs, wholeUs *float64) string {
-	if undisturbedUs == nil || wholeUs == nil || !finding.Diverge(*wholeUs, *undisturbedUs) {
-		return ""
-	}
-	return " (" + format.Time(*wholeUs) + " with disturbed time)"
 }
 
 // Inflated reports whether a busy host, send lag or a late network lab inflated the arm's steady-state p50 or p99,

@@ -100,8 +100,8 @@ func TestLibraryComparisonLabelsHints(t *testing.T) {
 			t.Errorf("%+v: the report says that hints are off by default = %v, want true only if hints were measured",
 				options, mentioned)
 		}
-		defaultRow := strings.Index(rendered.Headline, "\nraftmark  ")
-		hintsRow := strings.Index(rendered.Headline, "\nraftmark "+
+		defaultRow := strings.LastIndex(rendered.Headline, "\nraftmark  ")
+		hintsRow := strings.LastIndex(rendered.Headline, "\nraftmark "+
 			"with hints ")
 		if (hintsRow >= 0) != options.Hints || (options.Default && (defaultRow < 0 || defaultRow > hintsRow)) {
 			t.Errorf("%+v: want a row with hints only if hints were measured, and after the row without hints; got:\n%s",
