@@ -16,6 +16,12 @@ func Impairs(key string) bool {
 	return slices.Contains([]string{"rtt", "loss", "link", "links", "client_link", "sync_delay", "slow_follower"}, group)
 }
 
+// IsCondition reports whether an axis varies the load or an impairment, and not the system.
+func IsCondition(axis string) bool {
+	return Impairs(axis) ||
+		slices.Contains([]string{"rate", "payload", "read_share", "keys", "key_dist", "load.workload"}, axis)
+}
+
 // Conditions maps each arm to the part of its name that describes its load and impairments. Arms with the same
 // conditions are alternatives to each other. If no two arms have the same, the conditions are what is compared, and the
 // map is nil.
@@ -25,8 +31,7 @@ func Conditions(arms []string) map[string]string {
 	for _, arm := range arms {
 		conditions[arm] = strings.Join(slices.DeleteFunc(strings.Split(arm, ","), func(part string) bool {
 			axis, _, _ := strings.Cut(part, "=")
-			return !Impairs(axis) &&
-				!slices.Contains([]string{"rate", "payload", "read_share", "keys", "key_dist", "load.workload"}, axis)
+			return !IsCondition(axis)
 		}), ",")
 		distinct[conditions[arm]] = true
 	}

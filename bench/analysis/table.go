@@ -241,6 +241,7 @@ func adjustForMissedRounds(t *result.Table) {
 			factor := adjusted / groups[i].Mean()
 			values[i].Value *= factor
 			values[i].Undisturbed *= factor
+			values[i].Adjusted = factor != 1
 		}
 	}
 }

@@ -53,6 +53,11 @@ func ratios(r *result.Result, t *result.Table) []result.Ratio {
 		c := Quotient(ruleOf(p.Ratio), *p.from, *p.to)
 		p.Estimate = Estimate(c)
 		p.Imprecise = c.Imprecise
+		p.Unranked = whyUnranked(r, p)
+		if p.Unranked != "" {
+			p.Estimate = result.Estimate{Ratio: p.Estimate.Ratio, Low: p.Low, High: p.High, Outcome: result.NotRanked}
+			p.Imprecise = false
+		}
 		all = append(all, p.Ratio)
 	}
 	return all

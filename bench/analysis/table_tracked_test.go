@@ -140,3 +140,12 @@ func TestValidityEntriesOfTheCIFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestCIFilesShowAStallInOneRun(t *testing.T) {
+	entries := ciEntries(t, resultOf(steadyArm("a", 100, 100, 100, 1_000_000)))
+	typical := entries["a / response p99"].Value
+	pooled := entries["a / response p99 of all operations"].Value
+	if !near(typical, 2000) || !near(pooled, 2_000_000) {
+		t.Errorf("got a p99 of %v, and of %v for all operations; want 2000 and 2000000", typical, pooled)
+	}
+}

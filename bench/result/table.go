@@ -58,6 +58,8 @@ type Value struct {
 	// Pooled is set if not every run has a value of its own. Value is then the statistic of the arm's summary, such as a
 	// percentile of the operations of all runs together, and has no ratio.
 	Pooled bool `json:"pooled,omitempty"`
+	// Adjusted is set if Value differs from the geometric mean of PerRun, because the arm missed rounds.
+	Adjusted bool `json:"adjusted,omitempty"`
 	// Undisturbed is the value without the time in which the host was busy. It is absent if that is the same.
 	Undisturbed float64 `json:"undisturbed,omitempty"`
 
@@ -93,7 +95,13 @@ type Ratio struct {
 	Estimate
 	// Imprecise is set if more rounds are needed to reach the precision of a budget, whatever the outcome.
 	Imprecise bool `json:"imprecise,omitempty"`
+	// Unranked says why the ratio compares the conditions of the arms, such as their election timeouts. The outcome is
+	// then [NotRanked].
+	Unranked string `json:"unranked,omitempty"`
 }
+
+// NotRanked is the outcome of a ratio that must not rank its arms.
+const NotRanked = "not ranked"
 
 // Arm returns the named arm, which has no values if the table lacks it.
 func (t *Table) Arm(name string) TableArm {

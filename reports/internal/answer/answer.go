@@ -170,7 +170,7 @@ func findings(main ranking, all []ranking) []string {
 	}
 
 	own := main.sentences()
-	own[0] += tradeOff(main, all)
+	own[0] += main.undecidedSystems() + tradeOff(main, all)
 	return format.Distinct(slices.Concat(own[:1], reversals, own[1:], others)...)
 }
 

@@ -78,7 +78,12 @@ func TestTitles(t *testing.T) {
 		"all overloaded": {reporttest.Matrix{Axes: []string{transports}, Runs: 3, Offered: 9000}, "no setting carried"},
 		"modeled loss":   {openLoop(lossy, transports), "modeled packet loss and QUIC's real loss cannot be compared"},
 		"baseline":       {openLoop(ofSystem, "system=floor,raftmark,etcd"), "raftmark beats etcd, whose"},
-		"long labels":    {openLoop(slowed("v=a", 2), "v=a,"+long), "2 settings compared by p50 latency"},
+		"system that is not beaten": {
+			openLoop(ofSystem, "system=raftmark,other,etcd"),
+			"; it does not beat ",
+		},
+		"loads":       {openLoop(slowed("payload=1KiB", 2), "payload=128B,1KiB"), "does better than payload 1KiB"},
+		"long labels": {openLoop(slowed("v=a", 2), "v=a,"+long), "2 settings compared by p50 latency"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -124,4 +129,20 @@ func TestOverloadedComparisonFitsOneScreen(t *testing.T) {
 		t.Errorf("got the status %q and the stamp %q, want overloaded", r.Results.Status, r.Stamp)
 	}
 	reporttest.Contains(t, reporttest.Read(t, r.Page), ">"+r.Stamp+"</b>", "! valid", "!>Valid<")
+}
+
+func TestTitleKeepsTheMarkOfAnUpperBound(t *testing.T) {
+	o := reporttest.Small()
+	o.Trials = 6
+	o.Amend = func(_ *result.Summary, trials *[]result.Trial) {
+		for i := range *trials {
+			if trial := &(*trials)[i]; trial.Arm == "transport=quic" {
+				trial.OutageMs *= 20
+				trial.OutageIdleMs = trial.OutageMs / 2
+			}
+		}
+	}
+
+	d := reporttest.Render(t, reporttest.WriteTrials(t, o)).Document
+	reporttest.Contains(t, d.Title, "outage is at most ")
 }

@@ -77,18 +77,7 @@ func (r ranking) ratio(arm string) (result.Ratio, bool) {
 		inverse.Outcome = ratio.Outcome
 		ratio = inverse
 	}
-	return ratio, ok && !r.timeoutsDiffer(arm)
-}
-
-// timeoutsDiffer reports whether an outage would compare the election timeouts of two systems, and not the systems.
-func (r ranking) timeoutsDiffer(arm string) bool {
-	best := r.arm(r.arms[0])
-	other := r.arm(arm)
-	if !r.key.OfFault() || len(r.s.Manifest.Systems) == 0 || r.s.SystemOf(best).Name == r.s.SystemOf(other).Name {
-		return false
-	}
-	timeout := r.s.ElectionTimeoutOf(best)
-	return timeout == "" || timeout != r.s.ElectionTimeoutOf(other)
+	return ratio, ok
 }
 
 // rivals returns the arms that have an outcome relative to the best one, best first.
@@ -134,7 +123,7 @@ func (r ranking) sentences() (all []string) {
 		if r.key.HigherIsBetter() {
 			by = fmt.Sprintf("with %s times the %s", r.factor(worse[0]), name)
 		}
-		all = append(all, fmt.Sprintf("%s%s beats %s, %s", given, labels[0], labels[1], by))
+		all = append(all, fmt.Sprintf("%s%s %s %s, %s", given, labels[0], r.verb(worse[0]), labels[1], by))
 	}
 
 	if open := r.rivals(stats.Inconclusive); len(open) > 0 && r.onlyBounds(open) {
@@ -157,6 +146,30 @@ func (r ranking) sentences() (all []string) {
 	return all
 }
 
+// verb says that the best arm is better than another. Loads and networks are not rivals.
+func (r ranking) verb(arm string) string {
+	if slices.ContainsFunc(analysis.DifferingAxes(r.arms[0], arm), analysis.IsCondition) {
+		return "does better than"
+	}
+	return "beats"
+}
+
+// undecidedSystems returns a clause that names the other systems which the best arm does not beat, or "". A title must
+// not leave out a rival that may be as good.
+func (r ranking) undecidedSystems() string {
+	var labels []string
+	for _, arm := range r.arms[1:] {
+		if r.arm(arm).System() != r.arm(r.arms[0]).System() && !slices.Contains(r.rivals(stats.Worse), arm) {
+			labels = append(labels, quoted(r.s.Calls.Of(arm)))
+		}
+	}
+
+	if !r.differs() || len(labels) == 0 {
+		return ""
+	}
+	return "; it does not beat " + listed(labels)
+}
+
 func (r ranking) notComparable(arms []string) string {
 	given, labels := naming(r.s, arms)
 	return fmt.Sprintf("%sthe %s of %s cannot be compared", given, r.label, listed(labels))
@@ -171,14 +184,27 @@ func (r ranking) onlyBounds(arms []string) bool {
 // factor formats the ratio of an arm, and says if it is only a bound.
 func (r ranking) factor(arm string) string {
 	ratio, _ := r.ratio(arm)
-	switch {
-	case r.value(ratio.To).Sample.LowerBound:
-		return "at least " + format.Factor(ratio.Ratio)
-	case r.value(ratio.From).Sample.LowerBound:
-		return "at most " + format.Factor(ratio.Ratio)
-	default:
-		return format.Factor(ratio.Ratio)
+	prefix := map[result.Limit]string{result.AtLeast: "at least ", result.AtMost: "at most "}
+	return prefix[boundOf(r.value(ratio.From), r.value(ratio.To))] + format.Factor(ratio.Ratio)
+}
+
+// boundOf says on which side of the quotient to ÷ from the true ratio lies. It is exact if the bounds of the values
+// cancel. A busy host makes no bound of a ratio, because it reaches both arms.
+func boundOf(from, to result.Value) result.Limit {
+	side := func(v result.Value) int {
+		if v.Disturbed {
+			return 0
+		}
+		return map[result.Limit]int{result.AtLeast: 1, result.AtMost: -1}[v.Bound]
 	}
+
+	switch sum := side(to) - side(from); {
+	case sum > 0:
+		return result.AtLeast
+	case sum < 0:
+		return result.AtMost
+	}
+	return result.Exact
 }
 
 // withBest returns the given arms and the best one, in the order of the table.

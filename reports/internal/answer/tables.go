@@ -20,6 +20,9 @@ func armsTable(s *model.Study, metrics []analysis.Key, main analysis.Key) *table
 	if load != "" {
 		t.Caption += " with " + load
 	}
+	if impairments := model.SharedImpairments(s.Arms); impairments != "" {
+		t.Caption += ", with " + impairments
+	}
 	t.Caption += "."
 
 	for _, group := range alternatives(s) {
@@ -38,11 +41,39 @@ func armsTable(s *model.Study, metrics []analysis.Key, main analysis.Key) *table
 	if slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[len(row)-2].Blank }) {
 		t.Caption += ratioLegend(s, main, labels[slices.Index(metrics, main)])
 	}
-	t.Caption += definitions(metrics)
+	t.Caption += unrankedNotes(s, metrics, labels) + definitions(metrics)
 	if len(t.Rows) > len(s.Arms) {
 		t.Caption += " Undisturbed: without the time in which the host was busy."
 	}
 	return t
+}
+
+// Unranked returns the reasons why a metric does not rank some pairs of arms.
+func Unranked(s *model.Study, key analysis.Key) []string {
+	return format.DistinctOf(s.Results.Ratios, func(r result.Ratio) string {
+		if r.Metric != key.Name || r.At != key.At {
+			return ""
+		}
+		return r.Unranked
+	})
+}
+
+// unrankedNotes gives each reason once, with the labels of the metrics that it concerns. Each sentence has a leading
+// space.
+func unrankedNotes(s *model.Study, metrics []analysis.Key, labels []string) (text string) {
+	var reasons []string
+	concerned := map[string][]string{}
+	for i, key := range metrics {
+		for _, reason := range Unranked(s, key) {
+			reasons = append(reasons, reason)
+			concerned[reason] = append(concerned[reason], labels[i])
+		}
+	}
+
+	for _, reason := range format.Distinct(reasons...) {
+		text += " Not ranked, because " + reason + ": " + format.Listed(concerned[reason]) + "."
+	}
+	return text
 }
 
 // definitions defines the metrics whose labels are not standard terms. Each sentence has a leading space.
@@ -79,9 +110,11 @@ func armColumn(s *model.Study) string {
 // sample says on how many runs or trials the values of a metric rest.
 func sample(s *model.Study, main analysis.Key) string {
 	var counts []int
+	adjusted := false
 	for _, arm := range s.Results.Arms {
 		if v, ok := arm.Value(main.Name, main.At); ok && arm.Status.Quotable() {
 			counts = append(counts, len(v.Runs))
+			adjusted = adjusted || v.Adjusted
 		}
 	}
 
@@ -91,6 +124,9 @@ func sample(s *model.Study, main analysis.Key) string {
 	}
 	if slices.Max(counts) > 1 {
 		text = "Geometric means of " + text
+	}
+	if adjusted {
+		text += " (adjusted for missed rounds)"
 	}
 	return text
 }
@@ -146,12 +182,8 @@ func ratioCell(s *model.Study, r result.Ratio) table.Cell {
 	cell := format.RatioCell(r.Estimate)
 	from, _ := s.Results.Arm(r.From).Value(r.Metric, r.At)
 	to, _ := s.Results.Arm(r.To).Value(r.Metric, r.At)
-	switch {
-	case r.Low != nil || r.High != nil:
-	case to.Sample.LowerBound:
-		cell.Text = "≥ " + cell.Text
-	case from.Sample.LowerBound:
-		cell.Text = "≤ " + cell.Text
+	if r.Low == nil && r.High == nil {
+		cell.Text = map[result.Limit]string{result.AtLeast: "≥ ", result.AtMost: "≤ "}[boundOf(from, to)] + cell.Text
 	}
 	return cell
 }
@@ -186,7 +218,9 @@ func pairCells(s *model.Study, key analysis.Key, r result.Ratio) []table.Cell {
 	from, _ := s.Results.Arm(r.From).Value(r.Metric, r.At)
 	to, _ := s.Results.Arm(r.To).Value(r.Metric, r.At)
 	outcome := stats.Rule{}.Describe(analysis.Comparison(r.Estimate), sampleNoun(key))
-	if r.Imprecise && stats.Outcome(r.Outcome) != stats.Inconclusive {
+	if r.Unranked != "" {
+		outcome += ": " + r.Unranked
+	} else if r.Imprecise && stats.Outcome(r.Outcome) != stats.Inconclusive {
 		outcome += ", but less precise than requested"
 	}
 

@@ -64,7 +64,9 @@ func (all Sides) ifGRPC(text string) string {
 
 func (o side) promise() string { return cmp.Or(o.Promise, notStated) }
 func (o side) driver() string  { return cmp.Or(o.Driver, "the built-in client") }
-func (o side) timeout() string { return cmp.Or(o.study.ElectionTimeoutOf(o.arm), notStated) }
+func (o side) timeout() string {
+	return cmp.Or(analysis.ElectionTimeoutOf(&o.study.Manifest, &o.arm.Arm), notStated)
+}
 
 // label names the arm, or its system if the result has no other arm.
 func (o side) label() string {
@@ -243,7 +245,7 @@ func (all Sides) flushCaveats() (caveats Caveats) {
 
 func (o side) flushCaution() string {
 	buffer := float64(o.FlushBytes)
-	stored := o.arm.StoredBytes()
+	stored := analysis.StoredBytes(&o.arm.Arm)
 
 	number := "latency"
 	if o.atPeak() {
@@ -251,7 +253,7 @@ func (o side) flushCaution() string {
 	}
 
 	switch {
-	case o.study.Unflushed(o.arm):
+	case analysis.Unflushed(&o.study.Manifest, &o.arm.Arm):
 		return fmt.Sprintf("The %s of %s may omit the cost of flushing its state: it buffers up to %s, and a run stored "+
 			"less.", number, o.label(), format.Bytes(buffer))
 	case o.atPeak() && stored > 0 && stored < flushesMin*buffer:
@@ -289,7 +291,7 @@ func (all Sides) Section() page.Section {
 	var items []string
 	for _, o := range all {
 		t.Add(table.Of(o.study.Manifest.Name), table.Of(o.label()), table.Of(o.timeout()), table.Of(o.driver()),
-			table.Of(o.connections()), table.Of(format.Bytes(o.arm.StoredBytes())))
+			table.Of(o.connections()), table.Of(format.Bytes(analysis.StoredBytes(&o.arm.Arm))))
 
 		for _, tuning := range o.Tuning {
 			items = append(items, o.Name+" "+tuning+".")

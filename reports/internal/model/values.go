@@ -110,7 +110,8 @@ func (a *Arm) Inflated(of func(result.Quantiles) *float64) bool {
 func (a *Arm) Rate() float64 {
 	text, _ := Flatten(a.Config)["load.rate"].(string)
 	perS, ok := quantity.PerSecond(text)
-	if ok && math.Abs(perS-a.Steady.OfferedPerS) < perS/10 && len(a.SteadySteps) == 0 {
+	scatter := 5 * math.Sqrt(perS/a.Steady.DurationS) // of Poisson arrivals, which is large in a short run
+	if ok && math.Abs(perS-a.Steady.OfferedPerS) < max(perS/10, scatter) && len(a.SteadySteps) == 0 {
 		return perS
 	}
 	return a.Steady.OfferedPerS

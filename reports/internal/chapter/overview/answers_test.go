@@ -19,9 +19,9 @@ func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{}.Write))
 	rest := unwrapped(r)
 	for _, want := range []string{
-		"TLS beats QUIC", "TLS is encrypted and TCP is not", "TLS ÷ TCP QUIC ÷ TLS",
+		"TLS beats QUIC", "TLS is encrypted and TCP is not", "TLS ÷ TCP QUIC ÷ TLS", "Acknowledged writes lost",
 		"How long does a commit take", "typical commit over TCP is fsync (62%)", "QUIC 1.02 ms",
-		"How much does it sustain?", "whose maximum throughput is",
+		"How much does it sustain?", "times the maximum throughput",
 		"What do batching and pipelining buy?", "With a 10 ms round trip, the Raft core runs alone",
 		"What does a leader failure cost?", "With the setting `disconnect_hints`", "median recovery time",
 	} {

@@ -13,7 +13,7 @@ import (
 
 // opening renders the title, the lead and the table of the first screen as plain text.
 func opening(d page.Document, s summary) string {
-	return format.Wrap("", d.Title+".", d.Lead) + s.text()
+	return format.Wrap("", d.Title+".", d.Lead) + s.text() + layout.NumberLines(d.Numbers)
 }
 
 // compact renders the first screen as plain text.

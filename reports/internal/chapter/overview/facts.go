@@ -4,8 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 )
@@ -74,7 +76,7 @@ func (p Part) electionTimeouts() string {
 	of := func(a *model.Arm) string {
 		settings := a.Settings()
 		if p.Foreign() || settings["election.min"] == "" {
-			return p.ElectionTimeoutOf(a)
+			return analysis.ElectionTimeoutOf(&p.Manifest, &a.Arm)
 		}
 		return strings.ReplaceAll(settings["election.min"]+" to "+settings["election.max"], "ms", " ms")
 	}
@@ -83,4 +85,19 @@ func (p Part) electionTimeouts() string {
 		return of(p.Arms[0])
 	}
 	return each(p.Arms, of)
+}
+
+// lostWrites sums the counts of all measurements that check their writes.
+func lostWrites(parts []Part) []page.Number {
+	var measured []*model.Study
+	for _, p := range parts {
+		if p.Study != nil {
+			measured = append(measured, p.Stored())
+		}
+	}
+
+	if lost := layout.LostWrites(measured...); lost.Value != "" {
+		return []page.Number{lost}
+	}
+	return nil
 }

@@ -5,75 +5,23 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/analysis"
-	"github.com/raftmark/raftmark/bench/fault/faultkind"
-	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/bench/result/metric"
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
-// unranked says why a metric must not rank two arms, or returns "".
-func (p Part) unranked(key analysis.Key, a, b *model.Arm) string {
-	ratio, ok := p.Results.Ratio(key.Name, key.At, a.Name, b.Name)
-	if !ok {
-		return ""
-	}
-
-	winner := a
-	loser := b
-	if (ratio.Ratio > 1) == key.HigherIsBetter() {
-		winner, loser = loser, winner
-	}
-
-	closedLoop := len(a.Closed) > 0
-	limited := slices.ContainsFunc(p.Summary.FindingsOf(loser.Name), func(f result.Finding) bool {
-		return f.Code == finding.DriverLimit || f.Code == finding.GeneratorLimit
-	})
-
-	switch {
-	case key.Name == metric.Outage && !p.sameTimeouts(a, b):
-		return "the election timeouts differ or are unknown"
-	case key.Name == metric.Outage && loser.OutageCoarse(faultkind.LeaderKill, .5):
-		return "the load is too sparse to resolve the longer outage"
-	case key.Name == metric.PeakMemory && (!fillsCaches(a) || !fillsCaches(b)):
-		return "the load stored too little data to fill the caches"
-	case closedLoop && limited && key.Name != metric.CPU:
-		return "the client may be the limit"
-	case closedLoop && p.SystemOf(a).Name != p.SystemOf(b).Name && p.Unflushed(winner):
-		return "the runs were too short to include a flush"
-	}
-	return ""
-}
-
 // ranking returns the metrics that may rank all arms of the part, and the reasons why the others may not.
 func (p Part) ranking(metrics []analysis.Key) (ranked []analysis.Key, reasons []string) {
 	for _, key := range metrics {
-		var own []string
-		for i, a := range p.Arms {
-			own = append(own, format.DistinctOf(p.Arms[:i], func(b *model.Arm) string { return p.unranked(key, a, b) })...)
-		}
+		own := answer.Unranked(p.Study, key)
 		if len(own) == 0 {
 			ranked = append(ranked, key)
 		}
 		reasons = append(reasons, own...)
 	}
 	return ranked, format.Distinct(reasons...)
-}
-
-// sameTimeouts reports false if two arms are different systems whose election timeouts are not known to be equal.
-func (p Part) sameTimeouts(a, b *model.Arm) bool {
-	timeout := p.ElectionTimeoutOf(a)
-	return p.SystemOf(a).Name == p.SystemOf(b).Name || (timeout != "" && timeout == p.ElectionTimeoutOf(b))
-}
-
-// fillsCaches reports whether a run of the arm stored more data than a node used memory. Otherwise the caches may still
-// have been growing, and the memory use shows only what a node allocates at its start. This test needs no knowledge of
-// the system's caches.
-func fillsCaches(a *model.Arm) bool {
-	return a.Steady != nil && a.StoredBytes() > 0 && a.StoredBytes() >= a.Steady.PeakMemoryBytes
 }
 
 // encryption says if the ratios of two arms include the cost of encryption.

@@ -58,7 +58,7 @@ func (p Part) latency() content {
 
 	if p.compared {
 		memory := row{p, analysis.Key{Name: metric.PeakMemory}, "initial memory per node", ""}
-		if slices.ContainsFunc(p.Arms, fillsCaches) {
+		if slices.ContainsFunc(p.Arms, func(a *model.Arm) bool { return analysis.FillsCaches(&a.Arm) }) {
 			memory.label = "peak memory per node"
 		}
 		c.rows = append(c.rows, memory)

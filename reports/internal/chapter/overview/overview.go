@@ -41,6 +41,7 @@ func New(parts []Part, x overview.Index) Report {
 	r.Lead = sentences(progress(parts), r.Lead, failures(parts))
 
 	r.Facts = facts(parts)
+	r.Numbers = lostWrites(parts)
 	describe(&r.Report, parts)
 	r.Sections = []page.Section{partsSection(parts)}
 	if sides := sidesOf(parts); len(sides) > 0 {

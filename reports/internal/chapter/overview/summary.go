@@ -95,7 +95,7 @@ func (r row) ratio(x pair) (ratio result.Ratio, unranked string, ok bool) {
 	}
 
 	ratio, ok = r.Results.Ratio(r.key.Name, r.key.At, base.Name, side.Name)
-	return ratio, r.unranked(r.key, base, side), ok
+	return ratio, ratio.Unranked, ok
 }
 
 // table returns the table, which is empty if no part is valid.

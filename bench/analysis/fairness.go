@@ -1,0 +1,105 @@
+package analysis
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/quantity"
+)
+
+// whyUnranked says why a ratio compares the conditions of two arms instead of the arms, or returns "".
+func whyUnranked(r *result.Result, c comparison) string {
+	winner := armNamed(r, c.From)
+	loser := armNamed(r, c.To)
+	worse := c.to
+	if (c.to.Value > c.from.Value) == KeyOf(*c.from).HigherIsBetter() {
+		winner, loser = loser, winner
+		worse = c.from
+	}
+
+	m := &r.Manifest
+	otherSystem := SystemOf(m, winner).Name != SystemOf(m, loser).Name
+	timeout := ElectionTimeoutOf(m, winner)
+	ofFault := KeyOf(*c.from).OfFault()
+	closedLoop := len(winner.Closed) > 0 && !ofFault
+	clientLimits := slices.ContainsFunc(r.Summary.FindingsOf(loser.Name), func(f result.Finding) bool {
+		return f.Code == finding.DriverLimit || f.Code == finding.GeneratorLimit
+	})
+
+	switch {
+	case ofFault && otherSystem && (timeout == "" || timeout != ElectionTimeoutOf(m, loser)):
+		return "the election timeouts differ or are unknown"
+	case ofFault && otherSystem && worse.Sample.Slack > 0:
+		return "the load is too sparse to resolve the longer outage"
+	case c.Metric == metric.PeakMemory && (!FillsCaches(winner) || !FillsCaches(loser)):
+		return "the load stored too little data to fill the caches"
+	case closedLoop && clientLimits && c.Metric != metric.CPU:
+		return "the client may be the limit"
+	case closedLoop && otherSystem && Unflushed(m, winner):
+		return "the runs were too short to include a flush"
+	}
+	return ""
+}
+
+func armNamed(r *result.Result, name string) *result.Arm {
+	return &r.Summary.Arms[slices.IndexFunc(r.Summary.Arms, func(a result.Arm) bool { return a.Name == name })]
+}
+
+// ElectionTimeoutOf returns the election timeout that an arm's system file states, or "".
+func ElectionTimeoutOf(m *result.Manifest, arm *result.Arm) string {
+	if ms := SystemOf(m, arm).Vars["election_timeout"]; ms != "" {
+		return ms + " ms"
+	}
+	return ""
+}
+
+// FillsCaches reports whether a run of the arm stored more data than a node used memory. Otherwise the caches may still
+// have been growing, and the memory use shows only what a node allocates at its start. This test needs no knowledge of
+// the system's caches.
+func FillsCaches(arm *result.Arm) bool {
+	stored := StoredBytes(arm)
+	return arm.Steady != nil && stored > 0 && stored >= arm.Steady.PeakMemoryBytes
+}
+
+// Unflushed reports whether the runs of an arm stored less than its system buffers before it flushes its state.
+func Unflushed(m *result.Manifest, arm *result.Arm) bool {
+	system := SystemOf(m, arm)
+	buffered := StoredBytes(arm) + storedValues(arm)*float64(system.EntryBytes)
+	return arm.Safety.Acked > 0 && buffered < float64(system.FlushBytes)
+}
+
+// StoredBytes returns the size of the values that an average run left in the store, or 0 if it is unknown.
+func StoredBytes(arm *result.Arm) float64 {
+	payload, _ := quantity.Bytes(loadSetting(arm, "payload")) // 0 if unknown
+	return storedValues(arm) * float64(payload)
+}
+
+// storedValues returns the number of those values.
+func storedValues(arm *result.Arm) float64 {
+	runs := max(1, len(arm.SteadyRuns), len(arm.ClosedRuns))
+	if arm.Saturation != nil {
+		runs = max(runs, len(arm.Saturation.Runs))
+	}
+
+	number := func(key string) float64 {
+		n, _ := quantity.Number(loadSetting(arm, key)) // 0 if unknown
+		return n
+	}
+	values := float64(arm.Safety.Acked) / float64(runs)
+	newKeys := slices.Contains([]string{"sequential", "hashed"}, loadSetting(arm, "key_dist"))
+	if !newKeys || number("incr_share")+number("cas_share")+number("hot_share") > 0 {
+		values = min(values, number("keys"))
+	}
+	return values
+}
+
+// loadSetting returns a key of the arm's load as text, or "".
+func loadSetting(arm *result.Arm, key string) string {
+	if load, _ := arm.Config["load"].(map[string]any); load[key] != nil {
+		return fmt.Sprint(load[key])
+	}
+	return ""
+}
