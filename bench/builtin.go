@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -71,6 +72,7 @@ func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, 
 			return Scenario{}, nil, fmt.Errorf("scenario %q: must be a file ending in .yaml, or one of %s", name,
 				strings.Join(builtinNames(), ", "))
 		}
+		override = droppingStaleDescription(override)
 	}
 	if err != nil {
 		return Scenario{}, nil, fmt.Errorf("read scenario: %w", err)
@@ -95,4 +97,21 @@ func builtinNames() []string {
 		names = append(names, strings.TrimSuffix(entry.Name(), ".yaml"))
 	}
 	return names
+}
+
+// droppingStaleDescription makes an override remove the description of a built-in scenario that it changes. A report
+// opens with the description, which names loads and axes that may no longer be true.
+func droppingStaleDescription(override func(*Scenario) error) func(*Scenario) error {
+	if override == nil {
+		return nil
+	}
+
+	return func(s *Scenario) error {
+		before := s.Clone()
+		err := override(s)
+		if s.Description == before.Description && !reflect.DeepEqual(s.Clone(), before) {
+			s.Description = ""
+		}
+		return err
+	}
 }

@@ -104,3 +104,18 @@ func TestProfilesDivideTrialsAmongRuns(t *testing.T) {
 		t.Errorf("got %v, want an error that lists the profiles", err)
 	}
 }
+
+func TestChangedBuiltinScenarioLosesItsDescription(t *testing.T) {
+	for _, clients := range [][]int{nil, {4, 16}} {
+		s, _, err := LoadScenarioWith("capacity", func(s *Scenario) error {
+			if clients != nil {
+				s.Capacity.Clients = clients
+			}
+			return nil
+		})
+		if err != nil || (s.Description == "") != (clients != nil) {
+			t.Errorf("clients %v: got the description %q and the error %v, want one only without a change", clients,
+				s.Description, err)
+		}
+	}
+}

@@ -80,5 +80,6 @@ func peakByRun(r *result.Result, arm *result.Arm) []Metric {
 	if !paired {
 		m.Rounds = nil
 	}
+	m.Final = r.Summary.Sequential != nil && slices.Contains(r.Summary.Sequential.Final, arm.Name)
 	return []Metric{m}
 }

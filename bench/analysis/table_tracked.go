@@ -272,7 +272,8 @@ func (t tracker) faults() {
 				v.Metric = name
 				t.add(whole.Kind+" / "+f.CI+" "+statistic, f.Unit, q.N, v, value != nil && (*value > 0 || !f.Secondary))
 			}
-			add(f.Name, "p50", q.P50, undisturbed.P50, low.P50)
+			t.add(whole.Kind+" / "+f.CI, f.Unit, q.N, pooled(Key{f.Name, whole.Kind}, 0, q.N), false)
+			add(f.Name+".p50", "p50", q.P50, undisturbed.P50, low.P50)
 			add(f.Name+".p95", "p95", q.P95, undisturbed.P95, low.P95)
 		}
 	}

@@ -44,14 +44,13 @@ func Of(s *model.Study, metrics []analysis.Key) Answer {
 		return Answer{}
 	}
 
-	var rankings []ranking
-	labels, _ := columnLabels(s, a.Columns)
-	for i, key := range a.Columns {
-		for _, arms := range alternatives(s) {
-			if r := rank(s, key, arms); len(r.arms) > 1 {
-				r.label = labels[i]
-				rankings = append(rankings, r)
-			}
+	// If no alternatives differ, the load or the network may still matter.
+	groups := alternatives(s)
+	rankings := rankAll(s, a.Columns, groups)
+	if across := acrossConditions(s); !slices.ContainsFunc(rankings, ranking.differs) {
+		if others := rankAll(s, a.Columns, across); slices.ContainsFunc(others, ranking.differs) {
+			groups = across
+			rankings = append(others, rankings...)
 		}
 	}
 
@@ -82,7 +81,7 @@ func Of(s *model.Study, metrics []analysis.Key) Answer {
 		a.Lead = append(a.Lead, s.Sentence(sentence)+".")
 	}
 
-	a.Arms = armsTable(s, a.Columns, a.Metric)
+	a.Arms = armsTable(s, groups, a.Columns, a.Metric)
 	return a
 }
 
@@ -124,22 +123,47 @@ func withoutAxes(s *model.Study, key analysis.Key) analysis.Key {
 }
 
 // alternatives groups the arms by their load and network. If those are what is compared, all arms form one group.
-func alternatives(s *model.Study) (groups [][]string) {
+func alternatives(s *model.Study) [][]string {
 	var names []string
 	for _, arm := range s.Results.Arms {
 		names = append(names, arm.Name)
 	}
 
 	conditions := analysis.Conditions(names)
-	for _, name := range names {
-		i := slices.IndexFunc(groups, func(g []string) bool { return conditions[g[0]] == conditions[name] })
+	return groupArms(s, func(a, b string) bool { return conditions[a] == conditions[b] })
+}
+
+// acrossConditions groups the arms that differ only in their load and network.
+func acrossConditions(s *model.Study) [][]string {
+	return groupArms(s, func(a, b string) bool {
+		return len(slices.DeleteFunc(analysis.DifferingAxes(a, b), analysis.IsCondition)) == 0
+	})
+}
+
+func groupArms(s *model.Study, together func(a, b string) bool) (groups [][]string) {
+	for _, arm := range s.Results.Arms {
+		i := slices.IndexFunc(groups, func(g []string) bool { return together(g[0], arm.Name) })
 		if i < 0 {
-			groups = append(groups, []string{name})
+			groups = append(groups, []string{arm.Name})
 		} else {
-			groups[i] = append(groups[i], name)
+			groups[i] = append(groups[i], arm.Name)
 		}
 	}
 	return groups
+}
+
+// rankAll ranks each group that has several arms by each metric.
+func rankAll(s *model.Study, metrics []analysis.Key, groups [][]string) (rankings []ranking) {
+	labels, _ := columnLabels(s, metrics)
+	for i, key := range metrics {
+		for _, arms := range groups {
+			if r := rank(s, key, arms); len(r.arms) > 1 {
+				r.label = labels[i]
+				rankings = append(rankings, r)
+			}
+		}
+	}
+	return rankings
 }
 
 // mainRanking returns the largest difference in the most important metric that has one, or else the first ranking

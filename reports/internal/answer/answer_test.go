@@ -82,7 +82,10 @@ func TestTitles(t *testing.T) {
 			openLoop(ofSystem, "system=raftmark,other,etcd"),
 			"; it does not beat ",
 		},
-		"loads":       {openLoop(slowed("payload=1KiB", 2), "payload=128B,1KiB"), "does better than payload 1KiB"},
+		"loads": {openLoop(slowed("payload=1KiB", 2), "payload=128B,1KiB"), "does better than payload 1KiB"},
+		"only the network matters": {
+			reporttest.Matrix{Axes: []string{"rtt=0,10ms", transports}, Runs: 5}, "rtt 0 does better than rtt 10ms",
+		},
 		"long labels": {openLoop(slowed("v=a", 2), "v=a,"+long), "2 settings compared by p50 latency"},
 	} {
 		t.Run(name, func(t *testing.T) {

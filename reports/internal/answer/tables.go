@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -12,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// armsTable has a row for each arm, with its values and its ratio to the best of its alternatives in the metric main.
-func armsTable(s *model.Study, metrics []analysis.Key, main analysis.Key) *table.Table {
+// armsTable has a row for each arm, with its values and its ratio to the best of its group in the metric main.
+func armsTable(s *model.Study, groups [][]string, metrics []analysis.Key, main analysis.Key) *table.Table {
 	labels, load := columnLabels(s, metrics)
 	t := format.Table(sample(s, main), 1, slices.Concat([]string{armColumn(s)}, labels, []string{"ratio"})...)
 	t.Columns = append(t.Columns, table.Column{Name: "outcome", Text: true})
@@ -25,7 +26,7 @@ func armsTable(s *model.Study, metrics []analysis.Key, main analysis.Key) *table
 	}
 	t.Caption += "."
 
-	for _, group := range alternatives(s) {
+	for _, group := range groups {
 		r := rank(s, main, group)
 		for _, name := range group {
 			arm := s.Results.Arm(name)
@@ -39,7 +40,7 @@ func armsTable(s *model.Study, metrics []analysis.Key, main analysis.Key) *table
 	}
 
 	if slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[len(row)-2].Blank }) {
-		t.Caption += ratioLegend(s, main, labels[slices.Index(metrics, main)])
+		t.Caption += ratioLegend(len(groups), main, labels[slices.Index(metrics, main)])
 	}
 	t.Caption += unrankedNotes(s, metrics, labels) + definitions(metrics)
 	if len(t.Rows) > len(s.Arms) {
@@ -86,10 +87,10 @@ func definitions(metrics []analysis.Key) (text string) {
 }
 
 // ratioLegend says what the ratios of the table of arms divide.
-func ratioLegend(s *model.Study, main analysis.Key, label string) string {
+func ratioLegend(groups int, main analysis.Key, label string) string {
 	reference := "reference"
-	if len(alternatives(s)) > 1 {
-		reference += " under the same conditions"
+	if groups > 1 {
+		reference += " of its group"
 	}
 	quotient := "row ÷ " + reference
 	if main.HigherIsBetter() {
@@ -140,10 +141,9 @@ func valueCells(arm result.TableArm, metrics []analysis.Key) (values, undisturbe
 		quiet := empty()
 		if v, ok := arm.Value(key.Name, key.At); ok && arm.Status.Quotable() {
 			cell = format.ValueCell(v)
-			if v.UndisturbedDiffers() {
-				quiet = format.ValueCell(result.Value{Value: v.Undisturbed, Unit: v.Unit})
-				differs = true
-			}
+			differs = differs || v.UndisturbedDiffers()
+			v.Value = cmp.Or(v.Undisturbed, v.Value)
+			quiet = format.ValueCell(v)
 		}
 		values = append(values, cell)
 		undisturbed = append(undisturbed, quiet)
