@@ -230,7 +230,7 @@ func TestInvalidSystemGetsNoRatioToTheBaseline(t *testing.T) {
 	editSummary(t, dir, withFinding(drift(), "system=raftmark"))
 
 	_, after, _ := strings.Cut(reporttest.Read(t, reporttest.Render(t, dir).Markdown), "*Ratio to the baseline")
-	ratios := strings.Split(after, "\n\n")[1]
+	ratios := strings.Split(after+"\n\n", "\n\n")[1]
 	reporttest.Contains(t, ratios, "| etcd", "!raftmark")
 }
 
