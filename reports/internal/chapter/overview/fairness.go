@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
@@ -100,10 +101,11 @@ func sidesOf(parts []Part) layout.Sides {
 	return layout.SidesOf(valid...)
 }
 
-// systemTerms qualifies the title of a comparison of systems. It returns "" for any other overview.
-func systemTerms(parts []Part) string {
+// addSystemTerms qualifies the title of a comparison of systems. The title itself says how they differ if it has room,
+// because a card omits the lead.
+func (r *Report) addSystemTerms(parts []Part) {
 	if len(sidesOf(parts)) == 0 {
-		return ""
+		return
 	}
 
 	p := parts[slices.IndexFunc(parts, Part.valid)]
@@ -130,8 +132,13 @@ func systemTerms(parts []Part) string {
 		where = "these hosts"
 	}
 	scope := "These numbers describe one load on " + where + ", and do not say which system to use."
-	if len(differing) == 0 {
-		return scope
+	if len(differing) > 0 {
+		terms := format.Listed(differing) + " differ"
+		if title := r.Title + "; the " + terms; page.FitsTitle(title) {
+			r.Title = title
+		} else {
+			scope = "The " + terms + ". " + scope
+		}
 	}
-	return "The " + format.Listed(differing) + " differ. " + scope
+	r.Lead = sentences(r.Lead, scope)
 }

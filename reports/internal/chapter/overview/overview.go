@@ -36,7 +36,7 @@ func New(parts []Part, x overview.Index) Report {
 		r.Title = "UNSAFE: a safety check failed"
 	} else {
 		r.addFirstScreen(s, named[overview.Latency])
-		r.Lead = sentences(r.Lead, systemTerms(parts))
+		r.addSystemTerms(parts)
 	}
 	r.Lead = sentences(progress(parts), r.Lead, failures(parts))
 

@@ -15,6 +15,8 @@ import (
 type statement struct {
 	text   string
 	winner string // the column that is better, or that alone carried the load; empty if neither is
+	pair   pair
+	metric string // the label of the row
 }
 
 // statement returns the sentence about a pair, which is empty if the row does not rank it.
@@ -26,7 +28,7 @@ func (r row) statement(x pair) statement {
 		return statement{}
 	}
 
-	s := statement{text: answer.Of(r.only(base, side), []analysis.Key{r.key}).Title}
+	s := statement{text: answer.Of(r.only(base, side), []analysis.Key{r.key}).Title, pair: x, metric: r.label}
 	switch outcome := stats.Outcome(ratio.Outcome); {
 	case base.Overloaded && !side.Overloaded, ok && outcome == stats.Better && !side.Overloaded:
 		s.winner = x.side
@@ -74,5 +76,11 @@ func (s summary) findings() (title, lead string) {
 	if i := slices.IndexFunc(all, func(s statement) bool { return cmp.Or(s.winner, main.winner) != main.winner }); i >= 0 {
 		further = append(further, all[i].text+".")
 	}
-	return main.text, sentences(append(further, terms...)...)
+
+	title = main.text
+	reverses := func(s statement) bool { return s.pair == main.pair && cmp.Or(s.winner, main.winner) != main.winner }
+	if i := slices.IndexFunc(all, reverses); i >= 0 { // a card omits the lead
+		title += "; " + all[i].winner + " wins in " + all[i].metric
+	}
+	return title, sentences(append(further, terms...)...)
 }
