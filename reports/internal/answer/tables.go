@@ -15,7 +15,7 @@ import (
 // armsTable has a row for each arm, with its values and its ratio to the best of its alternatives in the metric main.
 func armsTable(s *model.Study, metrics []analysis.Key, main analysis.Key) *table.Table {
 	labels, load := columnLabels(s, metrics)
-	t := format.Table(sample(s, main), 1, slices.Concat([]string{armColumn(s)}, labels, []string{"ratio"})...)
+	t := format.Table(sample(s, metrics, main), 1, slices.Concat([]string{armColumn(s)}, labels, []string{"ratio"})...)
 	t.Columns = append(t.Columns, table.Column{Name: "outcome", Text: true})
 	if load != "" {
 		t.Caption += " with " + load
@@ -76,12 +76,14 @@ func armColumn(s *model.Study) string {
 	return s.Calls.Axis
 }
 
-// sample says on how many runs or trials the values of a metric rest.
-func sample(s *model.Study, main analysis.Key) string {
+// sample says on how many runs the values of the metrics rest, or on how many trials if the main metric has those.
+func sample(s *model.Study, metrics []analysis.Key, main analysis.Key) string {
 	var counts []int
 	for _, arm := range s.Results.Arms {
-		if v, ok := arm.Value(main.Name, main.At); ok && arm.Status.Quotable() {
-			counts = append(counts, len(v.Runs))
+		for _, key := range metrics {
+			if v, ok := arm.Value(key.Name, key.At); ok && arm.Status.Quotable() && key.OfFault() == main.OfFault() {
+				counts = append(counts, len(v.Runs))
+			}
 		}
 	}
 
