@@ -84,8 +84,14 @@ func invalidArmsOf(s *model.Study) invalidArms {
 	return all
 }
 
+// labels returns the labels for a list. If it has several, quotes keep the settings of each together.
 func (all invalidArms) labels() []string {
-	return format.DistinctOf(all.arms, func(a invalidArm) string { return a.label })
+	return format.DistinctOf(all.arms, func(a invalidArm) string {
+		if len(all.arms) > 1 && strings.Contains(a.label, ", ") {
+			return "“" + a.label + "”"
+		}
+		return a.label
+	})
 }
 
 // qualify adds to the opening of the valid arms s which arms it describes, and what happened to the others.
