@@ -31,14 +31,19 @@ func mainRatios(s *model.Study, a answer.Answer) *table.Table {
 		"for multiple comparisons.", func(r result.Ratio) bool { return isMain(a, r) })
 }
 
-// ratiosSection lists each ratio of the result's table once. Only the main ones are expanded.
+// informative reports whether a ratio says more than the values that it divides.
+func informative(r result.Ratio) bool { return decided(r) || r.Low != nil || r.High != nil }
+
+// ratiosSection lists each main ratio of the result's table once, and folds the others that are informative.
 func ratiosSection(s *model.Study, a answer.Answer) page.Section {
 	if a.Arms == nil {
 		return page.Section{}
 	}
 
 	folded := func(name string, wantDecided bool) page.Block {
-		t := answer.Ratios(s, name+".", func(r result.Ratio) bool { return !isMain(a, r) && decided(r) == wantDecided })
+		t := answer.Ratios(s, name+".", func(r result.Ratio) bool {
+			return !isMain(a, r) && informative(r) && decided(r) == wantDecided
+		})
 		return Fold(fmt.Sprintf("%s (%d)", name, len(t.Rows)), page.Table{Table: t})
 	}
 	stallText, _ := stalls(s)
