@@ -23,6 +23,8 @@ func MetricLabel(s *model.Study, key analysis.Key) string {
 		return name
 	case key.OfFault():
 		return key.At + " " + name
+	case key.At == analysis.FixedRate:
+		return name + " (open loop)"
 	case key.At == analysis.BestLevel:
 		return "peak " + name
 	case key.At == analysis.AllPoints:
