@@ -175,7 +175,8 @@ func (a *agreement) checkTable() {
 		from, _ := a.table.Arm(r.From).Value(r.Metric, r.At)
 		to, _ := a.table.Arm(r.To).Value(r.Metric, r.At)
 		a.want(near(r.Ratio, to.Value/from.Value), "%+v is not %v ÷ %v", r, to.Value, from.Value)
-		a.want((r.Low == nil || *r.Low <= r.Ratio) && (r.High == nil || *r.High >= r.Ratio), "%+v is outside its interval", r)
+		inside := (r.Low == nil || *r.Low <= r.Ratio) && (r.High == nil || *r.High >= r.Ratio)
+		a.want(inside, "%+v is outside its interval", r)
 	}
 }
 

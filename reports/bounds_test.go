@@ -40,23 +40,28 @@ func TestBoundKeepsItsMark(t *testing.T) {
 	}{
 		"closed loop on a busy host": {
 			busyLoop.Write,
-			[]string{"commits ≥ 2,500 ops/s", "Throughput ≥ 2,500 ops/s", "service time ≤ 25 ms"},
+			[]string{"commits ≥ 2,520/s", "Throughput ≥ 2,520/s", "≤ 25.4 ms"},
 			[]string{"≥ 2,520/s ≤ 12.7 ms ≤ 25.4 ms"},
 		},
 		"outage on a busy host": {
 			func(dir string) error { return resulttest.Write(dir, busyTrials) },
-			[]string{"median outage is ≤ 270 ms", "3 trials ≤ "},
-			[]string{"leader-kill 3 ≤ 270 ms (n = 3) ≤ ", "≤ 777 ms"},
+			[]string{"outage is ≤ 257 ms", "3 trials ≤ "},
+			[]string{"leader-kill 3 ≤ 257 ms ≤ ", "≤ 777 ms"},
 		},
 		"outage under a sparse load": {
 			func(dir string) error { return resulttest.Write(dir, sparseTrials) },
-			[]string{"median outage is ≤ 270 ms", "3 trials ≤ ", "Median time without a leader"},
-			[]string{"leader-kill 3 ≤ 270 ms (n = 3) ≤ "},
+			[]string{"outage is ≤ 257 ms", "3 trials ≤ ", "Time without a leader"},
+			[]string{"leader-kill 3 ≤ 257 ms ≤ "},
 		},
 		"ratio to one overloaded run": {
 			reporttest.Matrix{Axes: []string{"pipelining=on,off"}, Runs: 1, Offered: 2000}.Write,
-			[]string{"in its only run", "p50 latency ≥ 395.25 [no interval]", "throughput ≤ 0.88"},
-			[]string{"one side is only a bound", "p50 latency ≥ 395.25 [no interval]"},
+			[]string{"on ≥ 2,000/s 12.7 ms", "1,761/s ≥ 5.00 s ≥ 5.00 s overloaded", "its latencies are lower bounds"},
+			[]string{"≤ 0.88 [no interval]"},
+		},
+		"ratio of one overloaded run among others": {
+			reporttest.Matrix{Axes: []string{"batching=on,off", "pipelining=on,off"}, Runs: 1, Offered: 2000}.Write,
+			[]string{"≥ 5.00 s ≥ 5.00 s ≥ 395 overloaded"},
+			[]string{"≥ 395 [no interval]"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

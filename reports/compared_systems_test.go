@@ -137,7 +137,8 @@ func TestCaveatsAccompanyComparedSystemsEverywhere(t *testing.T) {
 	}
 
 	// A preview has the three most serious caveats, and leads to the others.
-	if n := len(compared.Cautions); n != 3 || compared.MoreCautions.Href != "#caveats" {
+	// The comparison also warns that both sides are the same measurement.
+	if n := len(compared.Cautions) - len(overviews.Warnings); n != 3 || compared.MoreCautions.Href != "#caveats" {
 		t.Errorf("got %d caveats and the link %q on the comparison page, want 3 and a link", n, compared.MoreCautions.Href)
 	}
 
@@ -154,36 +155,37 @@ func TestCaveatsAccompanyComparedSystemsEverywhere(t *testing.T) {
 		}
 	}
 
-	reporttest.Contains(t, reporttest.Read(t, whole.Page), "raftmark holds writes", "not ranked: 1.23",
-		"not ranked: 1.38", "in a closed loop (a connection per client; not ranked)")
-	reporttest.Contains(t, whole.Document.Title, "!higher peak throughput")
+	reporttest.Contains(t, reporttest.Read(t, whole.Page), "raftmark holds writes", "1.23] not ranked",
+		"1.38] not ranked", "in a closed loop (a connection per client)")
+	reporttest.Contains(t, whole.Document.Title, "!beats")
 }
 
 func TestComparisonOfSystemsGivesBothSidesAndNoAdvice(t *testing.T) {
 	t.Parallel()
 	dir, part := writeSystems(t, 1_500_000)
 	reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline), "!Choose", "!Which is better", "!flushing",
-		"raftmark has 23% higher peak throughput, but 38% higher median latency at the peak",
+		"raftmark beats other, with 1.23 times the throughput; other wins in p50",
+		"other beats raftmark, whose p50 latency is 1.38 times as high", "client protocols differ",
 		"CPU time of raftmark omit the work that it defers")
 
 	r := reporttest.Render(t, part)
-	reporttest.Contains(t, oneLine(r.Compact), "raftmark is 1.23 times as fast as other", "but has 38% higher p50")
+	reporttest.Contains(t, oneLine(r.Compact), "with 1.23 times the throughput; other wins in p50 latency")
 	reporttest.Contains(t, reporttest.Read(t, r.Page), "share connections.", "!gRPC")
-	reporttest.Contains(t, r.Document.Lead, "raises throughput by 23%", "other is better in p50")
+	reporttest.Contains(t, r.Document.Lead, "other beats raftmark, whose p50 latency is 1.38 times as high")
 }
 
 func TestThroughputIsUnrankedOnlyIfTheClientMayLimitTheSlowerSystem(t *testing.T) {
 	t.Parallel()
-	for system, want := range map[string]string{
-		"other":    "Not ranked: raftmark has 23% higher peak throughput",
-		"raftmark": "compared with other, raftmark has 23% higher peak throughput",
+	for system, want := range map[string][]string{
+		"other":    {"1.23] not ranked", "1.38] worse", "!raftmark beats"},
+		"raftmark": {"1.23] better", "1.38] not ranked", "raftmark beats other"},
 	} {
 		limit := result.NewFinding(finding.GeneratorLimit, 0, nil)
 		limit.Arm = "system=" + system
 
 		dir, _ := writeSystems(t, 1_500_000, limit)
-		reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline), want, "38% higher median latency at the peak",
-			"the client may be the limit", "load generator may have limited")
+		reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline),
+			append(want, "the client may be the limit", "load generator may have limited")...)
 	}
 }
 
@@ -226,10 +228,10 @@ func renderStoredComparison(t *testing.T) reports.Rendered {
 	return reporttest.Render(t, filepath.Join(root, name+"overview"))
 }
 
-func TestDecidedTailStatesInconclusiveP99(t *testing.T) {
+func TestInconclusiveP99OfComparedSystemsIsNotAWin(t *testing.T) {
 	t.Parallel()
-	reporttest.Contains(t, reporttest.Read(t, renderStoredComparison(t).Markdown), "58% lower tail latency",
-		"not the p99, whose ratio for raftmark is inconclusive: 0.52")
+	reporttest.Contains(t, oneLine(reporttest.Read(t, renderStoredComparison(t).Markdown)),
+		"| p99 latency | 6.79 ms | 3.52 ms | 0.52 [0.237, 1.14] |", "inconclusive unless marked", "!whose p99")
 }
 
 func TestOutageAnswerHasNoCautionsAboutLatency(t *testing.T) {
@@ -243,7 +245,7 @@ func TestOutageAnswerHasNoCautionsAboutLatency(t *testing.T) {
 	reporttest.Contains(t, cautions[overview.QuestionFailover], "!latenc", "!Stalls of")
 }
 
-func TestLatenciesAtPeaksWithDifferentClientsAreNotRanked(t *testing.T) {
+func TestLatenciesAreComparedAtEqualClientsIfThePeaksDiffer(t *testing.T) {
 	t.Parallel()
 	dir, _ := writeEditedSystems(t, 1_500_000, func(a *result.Arm) {
 		for run, points := range a.ClosedRuns {
@@ -253,8 +255,8 @@ func TestLatenciesAtPeaksWithDifferentClientsAreNotRanked(t *testing.T) {
 			a.ClosedRuns[run] = []result.ClosedPoint{points[0], more}
 		}
 	})
-	reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline), "raftmark has 2.5 times the peak throughput",
-		"because the peaks have different numbers of clients", "!but 38% higher median latency")
+	reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline), "with 2.46 times the peak throughput",
+		"Peak with 32 to 128 clients", "p50 with 32 clients 7.00 ms 9.66 ms", "!p50 with 128 clients")
 }
 
 func TestOnlySystemsOnOneHostAreSaidToShareItsCPUs(t *testing.T) {

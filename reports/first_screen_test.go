@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -21,8 +23,14 @@ type armRow struct {
 func (a *agreement) checkScreen(output string, s screen) {
 	a.output = output
 	a.wantStatus(s.status)
-	if !slices.ContainsFunc(a.table.Arms, func(arm result.TableArm) bool { return arm.Status.Quotable() }) {
+	invalid := func(arm result.TableArm) bool { return !arm.Status.Quotable() }
+	valid := slices.DeleteFunc(slices.Clone(a.table.Arms), invalid)
+	if len(valid) == 0 {
 		a.want(s.cells == nil && strings.HasPrefix(s.prose, "INVALID"), "got %+v, want only the stamp", s)
+		return
+	}
+	if len(valid) == 1 && s.cells == nil {
+		a.checkOnlyValidArm(valid[0], s)
 		return
 	}
 	if !a.want(len(s.cells) > len(a.Arms), "got the table %q, want a row for each arm", s.cells) {
@@ -48,6 +56,29 @@ func (a *agreement) checkScreen(output string, s screen) {
 		for clause := range strings.SplitSeq(sentence, "; ") {
 			a.checkClause(clause, s.caption, rows)
 		}
+	}
+}
+
+// checkOnlyValidArm checks that each time and rate of a first screen without a table is a value of the arm.
+func (a *agreement) checkOnlyValidArm(arm result.TableArm, s screen) {
+	label, title, _ := strings.Cut(s.prose, ": ")
+	a.want(a.armOf(label).Name == arm.Name, "%q does not begin with %s", s.prose, arm.Name)
+	a.checkHaveStatus(capture(`; ([^;]*) (?:is|are) invalid`, title), result.StatusInvalid)
+
+	const quantity = `((?:[≥≤] )?\d[\d,.]*(?: µs| ms| s|/s))(?:\W|$)`
+	longest := capture(`Longest outage in .*?`+quantity, s.numbers)
+	quantities := captures(quantity, title+" "+strings.Replace(s.numbers, longest, "", 1))
+	a.want(len(quantities) > 0, "%q has no value", s.prose)
+	for _, text := range quantities {
+		p := parsePrinted(text)
+		shown := func(v result.Value) bool {
+			return (p.rounds(v.Value) && p.bound == v.Bound) || (v.UndisturbedDiffers() && p.rounds(v.Undisturbed))
+		}
+		a.want(slices.ContainsFunc(arm.Values, shown), "%q is not a value of %s", text, arm.Name)
+	}
+
+	if v, ok := arm.Value(metric.Outage, faultkind.LeaderKill); ok {
+		a.want(parsePrinted(longest).rounds(slices.Max(v.PerRun)), "%q is not the longest of %v", longest, v.PerRun)
 	}
 }
 
@@ -163,7 +194,7 @@ func (a *agreement) checkTradeOff(label string, key analysis.Key) {
 		return r.Metric == key.Name && r.At == key.At && r.Outcome == string(stats.Better) &&
 			!slices.ContainsFunc(settings, lacks)
 	}
-	a.want(slices.ContainsFunc(a.table.Ratios, wins), "got that %s wins in %s, but the table has no such ratio", label, key)
+	a.want(slices.ContainsFunc(a.table.Ratios, wins), "got that %s wins in %s, but no ratio says so", label, key)
 }
 
 // listedArms returns the arms of a list, or only their number if the list is a count such as "4 settings".
@@ -205,5 +236,6 @@ func (a *agreement) checkHaveStatus(list string, status result.Status) {
 	arms, n := a.listedArms(list)
 	other := func(arm result.TableArm) bool { return arm.Status != status }
 	want := slices.DeleteFunc(slices.Clone(a.table.Arms), other)
-	a.want(n == len(want) && !slices.ContainsFunc(arms, other), "got that %s are %s, want %d arms", list, status, len(want))
+	a.want(n == len(want) && !slices.ContainsFunc(arms, other), "got that %s are %s, want %d arms",
+		list, status, len(want))
 }

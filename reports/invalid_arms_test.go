@@ -66,7 +66,7 @@ func findingsOf(r reports.Rendered) string {
 
 	blocks := slices.Clone(d.First)
 	for _, section := range d.Sections {
-		if section.ID == "headline" || section.ID == "effects" {
+		if section.ID == "headline" || section.ID == "ratios" {
 			blocks = append(blocks, section.Blocks...)
 		}
 	}
@@ -108,15 +108,15 @@ func TestInvalidArmDoesNotHideTheOthers(t *testing.T) {
 	}{
 		"trials": {
 			func(dir string) error { return resulttest.Write(dir, reporttest.Small()) },
-			[]string{"TCP: Kill the leader, and the median outage is 270 ms", "Longest outage in 3 trials (TCP)"},
+			[]string{"TCP: Kill the leader, and the outage is 257 ms", "Longest outage in 3 trials (TCP)"},
 		},
 		"steady": {
 			reporttest.Matrix{Axes: transports, Runs: 3, Offered: 1000}.Write,
-			[]string{"13 ms TCP · 13 ms TLS", "TLS ÷ TCP"},
+			[]string{"TCP 12.9 ms 25.8 ms 1.03 [", "TLS 12.5 ms", "QUIC (invalid) n/a n/a invalid"},
 		},
 		"closed loop": {
 			reporttest.Matrix{Axes: transports, Runs: 3}.Write,
-			[]string{"2,500 ops/s TCP · 2,600 ops/s TLS", "TLS ÷ TCP"},
+			[]string{"TCP 2,482/s", "TLS 2,550/s", "1.03 [", "QUIC (invalid) n/a n/a n/a invalid"},
 		},
 		"saturation": {
 			func(dir string) error { return resulttest.WriteSaturation(dir, resulttest.SaturationOptions{}) },
@@ -124,7 +124,7 @@ func TestInvalidArmDoesNotHideTheOthers(t *testing.T) {
 		},
 		"transports": {
 			func(dir string) error { return resulttest.WriteExchange(dir, resulttest.ExchangeOptions{}) },
-			[]string{"p50 round trip", "TLS ÷ TCP"},
+			[]string{"TCP beats TLS", "1.41 [", "QUIC (invalid) n/a n/a n/a invalid"},
 		},
 		"operational": {course, []string{"TCP: The longest outage during membership changes is"}},
 		"safety": {
@@ -137,20 +137,24 @@ func TestInvalidArmDoesNotHideTheOthers(t *testing.T) {
 			editSummary(t, dir, withFinding(drift(), "transport=quic"))
 			r := reporttest.Render(t, dir)
 
-			const clause = "; QUIC is invalid (latency not steady)"
+			clause := "; QUIC is invalid (latency not steady)"
+			if !page.FitsTitle(strings.TrimSuffix(r.Document.Title, clause)+clause) && r.Document.Arms != nil {
+				clause = "" // the table of arms says so
+			}
 			const reason = "INVALID: “QUIC”, run 1: latency was not steady: the median response time went from 6ms"
 			if r.Stamp != page.StampInvalid || r.Document.Stamp != "" {
 				t.Errorf("got the stamp %q, and %q on the page; want an invalid result with a title", r.Stamp, r.Document.Stamp)
 			}
 
-			reporttest.Contains(t, r.Compact, append(c.want, clause, reason)...)
+			reporttest.Contains(t, oneLine(r.Compact), append(c.want, clause, reason)...)
 			reporttest.Contains(t, r.Headline, clause, reason)
 			reporttest.Contains(t, strings.Join(r.Reasons, " "), "Do not quote the numbers of QUIC.", "!from this report")
 			reporttest.Contains(t, strings.ToLower(findingsOf(r)), "!quic")
 
 			// The details have the invalid arm, with its mark.
 			html := reporttest.Read(t, r.Page)
-			reporttest.Contains(t, html, clause+"</h1>", "INVALID: QUIC</b>", "QUIC (invalid)", "!✓ Valid", "!QUIC ÷", "!÷ QUIC")
+			reporttest.Contains(t, html, clause+"</h1>", "INVALID: QUIC</b>", "QUIC (invalid)", "!<b>OK</b>",
+				"!QUIC ÷", "!÷ QUIC")
 			if kind == "trials" {
 				reporttest.Accessible(t, html)
 				reporttest.SelfContained(t, dir, html)
@@ -184,7 +188,7 @@ func TestResultWithoutTrustworthyArmStatesNoFinding(t *testing.T) {
 		editSummary(t, dir, c.edit)
 
 		r := reporttest.Render(t, dir)
-		if r.Stamp != c.want || r.Document.Stamp != c.want || strings.Contains(r.Compact, "ops/s") {
+		if r.Stamp != c.want || r.Document.Stamp != c.want || strings.Contains(r.Compact, "/s") {
 			t.Errorf("%s: got the stamp %q and the summary\n%swant %s and no number", name, r.Document.Stamp, r.Compact, c.want)
 		}
 	}
@@ -197,8 +201,8 @@ func TestOverloadedArmKeepsItsBoundsNextToInvalidArm(t *testing.T) {
 	editSummary(t, dir, withFinding(drift(), "batching=off,pipelining=on"))
 
 	r := reporttest.Render(t, dir)
-	reporttest.Contains(t, r.Compact, "batching off, pipelining on is invalid", "≥ 5 s", "13 ms",
-		"OVERLOADED: “batching off, pipelining off” achieved")
+	reporttest.Contains(t, r.Compact, "batching off, pipelining on is invalid", "≥ 5.00 s", "12.7 ms",
+		"OVERLOADED: “batching off, pipelining off” did not keep up")
 	if r.Stamp != page.StampInvalid {
 		t.Errorf("got the stamp %q, want INVALID", r.Stamp)
 	}
@@ -210,9 +214,8 @@ func TestOverloadedArmDoesNotHideTheLatencyOfTheOther(t *testing.T) {
 	m.Edit = func(a *result.Arm) { a.Name = strings.TrimPrefix(a.Name, "pipelining=") } // no axis, so no effect
 
 	r := reporttest.Render(t, reporttest.Write(t, m.Write))
-	reporttest.Contains(t, r.Document.Lead, "p50 latency is 13 ms (on), but the cluster achieves 1,800 ops/s (off) of "+
-		"the 2,000 ops/s offered")
-	reporttest.Contains(t, r.Compact, "off is overloaded at 2,000 ops/s", "13 ms on · ≥ 5 s off")
+	reporttest.Contains(t, oneLine(r.Compact), "off did not carry the load", "on ≥ 2,000/s 12.7 ms",
+		"off 1,761/s ≥ 5.00 s", "the 2,000 ops/s offered")
 }
 
 func TestIncompleteSafetyCheckOfInvalidArmIsShown(t *testing.T) {
@@ -229,8 +232,8 @@ func TestInvalidSystemGetsNoRatioToTheBaseline(t *testing.T) {
 	dir := reporttest.Write(t, func(dir string) error { return resulttest.WriteClosed(dir, resulttest.ClosedOptions{}) })
 	editSummary(t, dir, withFinding(drift(), "system=raftmark"))
 
-	_, after, _ := strings.Cut(reporttest.Read(t, reporttest.Render(t, dir).Markdown), "*Ratio to the baseline")
-	ratios := strings.Split(after+"\n\n", "\n\n")[1]
+	markdown := reporttest.Read(t, reporttest.Render(t, dir).Markdown)
+	ratios := capture(`divided by that of the baseline.*?\n\n(.*?)\n\n`, markdown)
 	reporttest.Contains(t, ratios, "| etcd", "!raftmark")
 }
 
@@ -245,7 +248,7 @@ func TestCardOfPartlyInvalidResultHasTheValidNumbers(t *testing.T) {
 	}
 
 	_, card, _ := strings.Cut(reporttest.Read(t, published, "index.html"), `<ul class="cards">`)
-	reporttest.Contains(t, card, "PARTLY INVALID", "TLS: With a 10\u00a0ms round trip, p50 latency is 13\u00a0ms",
+	reporttest.Contains(t, card, "· INVALID", "TLS: With a 10\u00a0ms round trip, p50 latency is 12.7\u00a0ms",
 		"QUIC is invalid", "p99 latency (TLS)", "latency was not steady")
 }
 
@@ -269,7 +272,8 @@ func TestOverviewQuotesTheValidArmsOfEachPart(t *testing.T) {
 			invalid := []string{"TCP", "TLS"}[position]
 			reporttest.Contains(t, r.Compact, overview.Latency+": INVALID: “"+invalid+"”")
 			reporttest.Contains(t, r.Document.Lead, "no valid result for", "latency ("+invalid+")")
-			reporttest.Contains(t, r.Headline, "commit, QUIC", "!commit, "+invalid)
+			reporttest.Contains(t, oneLine(r.Compact),
+				"p50 commit latency "+[]string{"invalid 820 µs", "820 µs invalid"}[position]+" 1.02 ms")
 			if r.Stamp != page.StampInvalid {
 				t.Errorf("got the stamp %q, want INVALID", r.Stamp)
 			}

@@ -90,7 +90,7 @@ func TestFirstScreenOfAStoredHour(t *testing.T) {
 		t.Fatal(err)
 	}
 	first, _, _ := strings.Cut(reporttest.Read(t, reporttest.Render(t, dir).Markdown), "Conditions:")
-	reporttest.Contains(t, first, "p50 rose in a step from 1.", "at about 0:06:", "p99 in the first 5 min",
+	reporttest.Contains(t, first, "p50 rose in a step from 1.", "at about 0:06:", "p99 latency in the first 5 min",
 		"2,875 of the operations had an unknown outcome")
 	if strings.Contains(strings.ToLower(first), "without faults") {
 		t.Errorf("the first five minutes stand for all the time without faults:\n%s", first)

@@ -11,15 +11,16 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// If only one of two arms (benchmarked configurations) has a median latency, the verdict names that arm.
-func TestVerdictNamesTheOnlyArmWithAValue(t *testing.T) {
+// If only one of two arms (benchmarked configurations) has a median latency, the table has it in the row of that arm.
+func TestOnlyArmWithAValueKeepsIt(t *testing.T) {
 	t.Parallel()
 	o := reporttest.Small()
 	o.Trials = 6
 	o.Amend = func(s *result.Summary, _ *[]result.Trial) { s.Arms[1].Steady.ResponseUs.P50 = nil }
-	verdict := strings.Join(reporttest.Render(t, reporttest.WriteTrials(t, o)).Document.Verdict, "\n")
-	if !strings.Contains(verdict, "ms (TCP) at 100 ops/s") {
-		t.Errorf("the verdict does not attribute the median to TCP:\n%s", verdict)
+	cells := parseTerminal(reporttest.Render(t, reporttest.WriteTrials(t, o)).Compact, "").cells
+	i := slices.Index(cells[0], "p50 latency")
+	if i < 0 || !strings.HasSuffix(cells[1][i], " ms") || cells[2][i] != "n/a" {
+		t.Errorf("got the table %q, want a p50 latency only for TCP", cells)
 	}
 }
 
@@ -51,7 +52,7 @@ func TestVerdictClaimsOnlyCheckedSafety(t *testing.T) {
 	}
 }
 
-// If the title summarizes the outages of several fault kinds, it states the smallest number of trials among them.
+// If the table has the outages of several fault kinds, its caption states the smallest number of trials among them.
 func TestOverviewReportsSmallestSample(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
@@ -75,8 +76,7 @@ func TestOverviewReportsSmallestSample(t *testing.T) {
 	}
 
 	rendered := reporttest.Render(t, reporttest.WriteTrials(t, o))
-	verdict := strings.Join(rendered.Document.Verdict, "\n")
-	reporttest.Contains(t, verdict, "across 5 fault types (n = 2)")
+	reporttest.Contains(t, rendered.Compact, "leader-pause", "2 to 6 trials")
 }
 
 func TestOverviewOfSingleArmHasNoComparison(t *testing.T) {
@@ -84,5 +84,5 @@ func TestOverviewOfSingleArmHasNoComparison(t *testing.T) {
 	o := manyArmsAndFaults()
 	o.Arms = o.Arms[:1]
 	text := reporttest.Read(t, reporttest.Render(t, reporttest.WriteTrials(t, o)).Markdown)
-	reporttest.Contains(t, text, "\n| fault ", "!## Effects", "!inconclusive (")
+	reporttest.Contains(t, text, "\n| fault ", "!## Ratios", "!inconclusive")
 }

@@ -44,7 +44,9 @@ func (p printed) rounds(x float64) bool { return math.Abs(p.value-x) <= p.slack 
 
 // isQuotient reports whether p is a ÷ b, within the rounding of all three.
 func (p printed) isQuotient(a, b printed) bool {
-	return p.value+p.slack >= (a.value-a.slack)/(b.value+b.slack) && p.value-p.slack <= (a.value+a.slack)/(b.value-b.slack)
+	low := (a.value - a.slack) / (b.value + b.slack)
+	high := (a.value + a.slack) / (b.value - b.slack)
+	return p.value+p.slack >= low && p.value-p.slack <= high
 }
 
 // screen is the first screen of a report, or a preview of it.
@@ -52,6 +54,7 @@ type screen struct {
 	prose   string // the title and the lead
 	caption string
 	cells   [][]string // the table of arms, with its header
+	numbers string     // the key numbers, which replace the table if only one arm is valid
 	status  string
 }
 
@@ -73,9 +76,12 @@ func capture(pattern, text string) string {
 	return ""
 }
 
-func withoutTags(text string) string { return oneLine(html.UnescapeString(tagPattern.ReplaceAllString(text, ""))) }
+func withoutTags(text string) string {
+	return oneLine(html.UnescapeString(tagPattern.ReplaceAllString(text, "")))
+}
 
 func parseHTMLTable(text string) (s screen) {
+	s.numbers = withoutTags(strings.ReplaceAll(capture(`<dl class="numbers">(.*?)</dl>`, text), "<", " <"))
 	arms := capture(`<div class="arms">(.*?)</table>`, text)
 	s.caption = withoutTags(capture(`<p class="caption">(.*?)</p>`, arms))
 	for _, row := range captures(`<tr[^>]*>(.*?)</tr>`, arms) {
@@ -123,6 +129,7 @@ func parseMarkdown(text string) screen {
 	s := screen{
 		prose:   oneLine(strings.Replace(prose, "\n", ". ", 1)),
 		caption: capture(`\n\*([^\n]*)\*\n`, first),
+		numbers: oneLine(strings.ReplaceAll(capture(`\n- (.*)`, first), "*", "")),
 		status:  capture(`\nVerdict: \*\*(\w+)`, text),
 	}
 	for _, row := range captures(`\n\| ([^\n]*) \|`, first) {
@@ -144,7 +151,10 @@ func parseTerminal(text, stamp string) screen {
 	s := screen{status: stampIn(stamp)}
 	m := terminalPattern.FindStringSubmatch(text)
 	if m == nil {
-		s.prose, _, _ = strings.Cut(text, "\n")
+		text, _, _ = strings.Cut(text, "\n!")
+		title, numbers, _ := strings.Cut(text, "\n  ")
+		s.prose = oneLine(title)
+		s.numbers = oneLine(numbers)
 		return s
 	}
 

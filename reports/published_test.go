@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -16,7 +17,8 @@ import (
 // connections.
 const pageBytesMax = 300_000
 
-// For a result written by an earlier release, the report shows the same numbers as the result's stored summary.
+// For a result written by an earlier release, the report shows the same numbers as the result's stored summary. The
+// levels of a closed loop are an exception: the summary has medians, and the report has the values of the table.
 func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 	need.FullSuite(t)
 	need.Checkout(t, "..")
@@ -37,8 +39,9 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 			if err != nil || rendered.Stamp != "" {
 				t.Fatalf("got error %v and warning stamp %q, want no error and no warning stamp", err, rendered.Stamp)
 			}
-			for i := range r.Summary.Arms {
-				reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), formattedKeyNumbers(&r.Summary.Arms[i])...)
+			for i, values := range rendered.Results.Arms {
+				arm := &r.Summary.Arms[i]
+				reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), formattedKeyNumbers(arm, values)...)
 			}
 			if n := len(reporttest.Read(t, rendered.Page)); n > pageBytesMax && r.Manifest.Name == "standard" {
 				t.Errorf("the page has %d bytes, want at most %d", n, pageBytesMax)
@@ -48,7 +51,7 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 }
 
 // formattedKeyNumbers returns the key numbers of an arm, formatted as in the report's tables.
-func formattedKeyNumbers(a *result.Arm) (texts []string) {
+func formattedKeyNumbers(a *result.Arm, values result.TableArm) (texts []string) {
 	addDurations := func(unitUs float64, values ...*float64) {
 		for _, v := range values {
 			if v != nil {
@@ -64,9 +67,10 @@ func formattedKeyNumbers(a *result.Arm) (texts []string) {
 	for _, f := range a.Faults {
 		addDurations(1e3, f.OutageMs.P50, f.OutageMs.Min, f.OutageMs.Max)
 	}
-	for _, p := range a.Closed {
-		addDurations(1, &p.P50Us, p.P99Us)
-		texts = append(texts, format.RateCell(p.PerS).Text)
+	for _, v := range values.Values {
+		if strings.HasPrefix(v.Point, "proposers=") && !v.Definition().Secondary {
+			texts = append(texts, format.Value(v))
+		}
 	}
 	if a.Saturation != nil {
 		texts = append(texts, format.RateCell(*a.Saturation.Knee.Median).Text)

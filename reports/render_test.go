@@ -125,7 +125,7 @@ func TestRenderIsDeterministic(t *testing.T) {
 func TestPageContent(t *testing.T) {
 	smallReport := cachedReport(t, reporttest.Small())
 	html := reporttest.Read(t, smallReport.Page)
-	for _, phrase := range []string{"✓ Valid", "seed 1", "commit <code>", "Acknowledged writes lost",
+	for _, phrase := range []string{"Verdict: <b>OK</b>", "seed 1", "commit <code>", "Acknowledged writes lost",
 		`<nav aria-label="Contents">`} {
 		if !strings.Contains(html, phrase) {
 			t.Errorf("the page does not contain %q", phrase)
@@ -161,7 +161,7 @@ func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
 			if stamp < 0 || (conditionsOffset >= 0 && stamp > conditionsOffset) || !strings.Contains(text, c.reason) {
 				t.Errorf("%s: want the stamp %s before the measurement conditions, and the reason %q", path, c.stamp, c.reason)
 			}
-			for _, unwanted := range []string{"✓ Valid", "the median outage is", "Outages in "} {
+			for _, unwanted := range []string{"<b>OK</b>", "**OK**", "and the outage is", "Outages in "} {
 				if strings.Contains(text, unwanted) {
 					t.Errorf("%s: the report of an invalid or unsafe result contains %q", path, unwanted)
 				}
@@ -224,11 +224,11 @@ func TestIncompleteSafetyCheckIsNotReportedAsPassed(t *testing.T) {
 	}
 }
 
-// With few trials, the report shows the observed median and the sample size, but no confidence interval and no p95.
-func TestFewTrialsShowMedianWithoutInterval(t *testing.T) {
+// With few trials, the report shows the values and the sample size, but no winner and no p95.
+func TestFewTrialsDecideNothing(t *testing.T) {
 	rendered := cachedReport(t, reporttest.Small())
-	reporttest.Contains(t, rendered.Document.Title, "the median outage is", "(n = 3)")
-	reporttest.Contains(t, rendered.Headline, "ms (n = 3)", "inconclusive (about", "!too few", "!ms [")
+	reporttest.Contains(t, rendered.Document.Title, "More trials are needed")
+	reporttest.Contains(t, rendered.Headline, "257 ms", "of 3 trials", "inconclusive, about", "!too few", "!ms [")
 	reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), "!outage p95")
 }
 

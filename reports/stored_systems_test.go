@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-func TestTitleSaysHowSystemsDifferBeforeItRanksThem(t *testing.T) {
+func TestTitleThatRanksSystemsSaysHowTheyDiffer(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	const prefix = "20270102T043433Z-"
@@ -19,7 +19,7 @@ func TestTitleSaysHowSystemsDifferBeforeItRanksThem(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := reporttest.Render(t, filepath.Join(dir, prefix+"overview"))
-	reporttest.Contains(t, r.Document.Title, "Compared with etcd (the client protocols differ), raftmark has 53% lower")
+	reporttest.Contains(t, r.Document.Title, "raftmark beats etcd, whose p50 latency is 2.15 times", "protocols differ")
 	reporttest.Contains(t, oneLine(r.Headline), "!Choose", "raftmark: with 256 clients: the load generator may have",
 		"possibly pipelined", "1000 ms for etcd and 150 ms for raftmark")
 	if n := strings.Count(oneLine(r.Headline), "its median write takes"); n != 1 {
@@ -27,5 +27,5 @@ func TestTitleSaysHowSystemsDifferBeforeItRanksThem(t *testing.T) {
 	}
 	reporttest.Contains(t, listedCaveats(t, r), "latency: The latencies include the benchmark's client",
 		"!standard: The lat")
-	reporttest.Contains(t, reporttest.Read(t, r.Page), "geometric means of the kills")
+	reporttest.Contains(t, reporttest.Read(t, r.Page), "Geometric means of runs")
 }

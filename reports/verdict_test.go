@@ -32,7 +32,7 @@ func TestPageStaysShort(t *testing.T) {
 		t.Errorf("got %d sections and %d charts, want at most 8 sections, 4 charts and 1000 bytes in the verdict:\n%s",
 			len(d.Sections), len(d.First), verdict)
 	}
-	reporttest.Contains(t, verdict, "across 5 fault types", "Without faults", "none was lost")
+	reporttest.Contains(t, verdict, "leader-kill outage", "none was lost")
 }
 
 // The verdict reports safety violations before any measurement.
