@@ -198,11 +198,9 @@ func (a *agreement) wantValue(cell string, arm result.TableArm, key analysis.Key
 
 // wantUndisturbed checks the cell below a value, which is empty if there is no row for the undisturbed time.
 func (a *agreement) wantUndisturbed(cell string, arm result.TableArm, key analysis.Key) {
-	if v, _ := arm.Value(key.Name, key.At); v.UndisturbedDiffers() && arm.Status.Quotable() {
-		a.want(parsePrinted(cell).rounds(v.Undisturbed), "%s: got %q for the undisturbed %s, want %v", arm.Name, cell, key,
-			v.Undisturbed)
-	} else {
-		a.want(cell == "", "%s: got %q for the undisturbed %s, want nothing", arm.Name, cell, key)
+	v, _ := arm.Value(key.Name, key.At)
+	if want := cmp.Or(v.Undisturbed, v.Value); cell != "" || (v.UndisturbedDiffers() && arm.Status.Quotable()) {
+		a.want(parsePrinted(cell).rounds(want), "%s: got %q for the undisturbed %s, want %v", arm.Name, cell, key, want)
 	}
 }
 

@@ -96,7 +96,7 @@ The exit code gives the outcome:
   raftmark bench quick --no-faults \
       --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
 
-  # Fail a CI job if the median outage is too long
+  # Fail a CI job if the outage is too long
   raftmark bench failover --threshold 'outage.p50<500ms'`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			err := f.run(cmd, args)

@@ -33,9 +33,10 @@ var benchmarkKinds = []Kind{
 		Severity: invalid,
 		Noise:    true,
 		Advice:   adviceNoise,
-		Message: "{disturbed:0} of {rows:0} rows were excluded because other processes used more than {percent:0}% " +
+		Message: "{disturbed:0} of {rows:0} rows are disturbed, because other processes used more than {percent:0}% " +
 			"of the CPUs",
 		old: []string{
+			"{disturbed:0} of {rows:0} rows were excluded because other processes used more than {percent:0}% of the CPUs",
 			"{disturbed:0} of {rows:0} rows are left out: other programs used more than {percent:0} % of the CPUs",
 		},
 	},

@@ -80,7 +80,7 @@ func TestExchangeValidityConditions(t *testing.T) {
 	}{
 		{"idle host", 0.01, 1000, ""},
 		{"other processes just below the CPU limit", 0.19, 1000, ""},
-		{"busy host", 0.4, 1000, "12 of 12 rows were excluded because other processes used more than 20%"},
+		{"busy host", 0.4, 1000, "12 of 12 rows are disturbed, because other processes used more than 20%"},
 		{"too few round trips", 0.01, 5, "only 5 round trips"},
 	} {
 		armRecord := newExchangeRecord(6, c.otherCPU, c.roundTrips)

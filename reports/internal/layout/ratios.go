@@ -31,8 +31,10 @@ func mainRatios(s *model.Study, a answer.Answer) *table.Table {
 		"for multiple comparisons.", func(r result.Ratio) bool { return isMain(a, r) })
 }
 
-// informative reports whether a ratio says more than the values that it divides.
-func informative(r result.Ratio) bool { return decided(r) || r.Low != nil || r.High != nil }
+// informative reports whether a ratio says more than the values that it divides, and than that of all operations.
+func informative(r result.Ratio) bool {
+	return decided(r) || ((r.Low != nil || r.High != nil) && !keyOf(r).Part())
+}
 
 // ratiosSection lists each main ratio of the result's table once, and folds the others that are informative.
 func ratiosSection(s *model.Study, a answer.Answer) page.Section {

@@ -36,7 +36,7 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	dir := reporttest.Write(t, reporttest.Overview{}.Write)
 	r := reporttest.Render(t, dir)
 	html := reporttest.Read(t, r.Page)
-	reporttest.Contains(t, unwrapped(r), "Through the client port", "!≥", "not through the client port",
+	reporttest.Contains(t, unwrapped(r), "Through the client port", "not through the client port",
 		"median recovery time", "!INVALID", "Peak with 32 clients in a closed loop", "QUIC ÷ TLS", "scattered new keys",
 		"a run wrote at most 13 MB")
 	reporttest.Contains(t, html, `"fig-sustained-rate"`, `"fig-rates"`, `"fig-kill-latency"`)

@@ -176,15 +176,17 @@ func (r row) ratioCell(x pair) table.Cell {
 
 // caption states the loads, what the numbers are, and why some ratios do not rank their arms.
 func (s summary) caption() string {
+	const means = "Geometric means of runs or trials."
+
 	var notes, reasons []string
 	unrankedRows := map[string][]string{}
-	legend := "Geometric means of runs."
+	legend := means
 	for _, r := range s.rows {
 		notes = append(notes, r.note)
 		for _, x := range s.pairs {
 			_, reason, ok := r.ratio(x)
 			if ok {
-				legend = "Geometric means of runs. A ratio has a 95% confidence interval, and is inconclusive unless marked."
+				legend = means + " A ratio has a 95% confidence interval, and is inconclusive unless marked."
 			}
 			reasons = append(reasons, reason)
 			unrankedRows[reason] = format.Distinct(append(unrankedRows[reason], r.label)...)
