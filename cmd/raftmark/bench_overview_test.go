@@ -92,7 +92,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 			t.Errorf("event %s: ran the scenarios %q with exit code %d (error %v), want the scenarios %q and exit code %d",
 				c.event, got, exit.Of(err), err, c.wantScenarios, c.code)
 		}
-		if want := "index.html\nresults: " + dir + "\n"; !strings.HasSuffix(out.String(), want) {
+		if want := "report: " + filepath.Join(dir, "report", "index.html") + "\n"; !strings.HasSuffix(out.String(), want) {
 			t.Errorf("event %s: got output %q, want output that ends with %q", c.event, out.String(), want)
 		}
 	}

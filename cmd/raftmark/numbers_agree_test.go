@@ -34,6 +34,7 @@ func outputsOfP99(t *testing.T, whole *result.RunLatencies) map[string]string {
 		a.Steady.ResponseUs = result.Quantiles{N: 3000, P50: new(2000.0), P99: new(24_000.0)}
 		for i, p99 := range []float64{16_000, 17_000, 30_000} {
 			a.SteadyRuns[i].ResponseUs = result.Quantiles{N: 1000, P50: new(2000.0), P99: &p99}
+			a.SteadyRuns[i].Whole = whole
 		}
 	}
 
@@ -81,25 +82,25 @@ func TestAllOutputsQuoteTheSameP99(t *testing.T) {
 	}{
 		"idle host": {
 			want: map[string][]string{
-				"title":     {"p99 is 24 ms at"},
-				"terminal":  {"p99 latency: 24 ms", "2.00 ms 24.0 ms"},
-				"compact":   {"p99 latency 24 ms"},
-				"report":    {"p99 latency: **24 ms**", "| 2.00 ms | 24.0 ms |"},
-				"threshold": {"steady phase: passed with 24ms"},
-				"csv":       {"response,p99,us,3000,24000"},
-				"ci":        {"24000 n=3000"},
+				"title":     {"p99 is 20.1 ms at"},
+				"terminal":  {"p99 latency: 20.1 ms"},
+				"compact":   {"p99 latency 20.1 ms"},
+				"report":    {"p99 latency: **20.1 ms**"},
+				"threshold": {"steady phase: passed with 20.132ms"},
+				"csv":       {"response,p99,us,3000,24000"}, // the pooled operations
+				"ci":        {"20132.45"},
 			},
 		},
 		"busy host": {
 			whole: &result.RunLatencies{ResponseUs: result.Quantiles{N: 6000, P50: new(2100.0), P99: new(100_000.0)}},
 			want: map[string][]string{
-				"title":     {"is 2.0 ms and p99 is 24 ms (100 ms with disturbed time)"},
-				"terminal":  {"2.00 ms 24.0 ms", "p99 latency is 100 ms instead of 24 ms"},
-				"compact":   {"p99 latency 24 ms", "p99 latency is 100 ms instead of 24 ms"},
-				"report":    {"| 2.00 ms | 24.0 ms |", "response, with disturbed time"},
-				"threshold": {"inconclusive with 100ms over all of the time (undisturbed time: passed with 24ms)"},
+				"title":     {"p99 is 100 ms"},
+				"terminal":  {"p99 latency: 100 ms", "20.1 ms"},
+				"compact":   {"p99 latency 100 ms (undisturbed: 20.1 ms)"},
+				"report":    {"p99 latency: **100 ms**", "20.1 ms"},
+				"threshold": {"inconclusive with 100ms"},
 				"csv":       {"response,p99,us,3000,24000"},
-				"ci":        {"100000 inconclusive; n=6000; 24000 us in the undisturbed time"},
+				"ci":        {"inconclusive; n=6000; 20132.45 us in the undisturbed time"},
 			},
 		},
 	} {

@@ -83,7 +83,7 @@ func TestCompactSummaryKeepsWhatChangesTheReading(t *testing.T) {
 		}
 
 		got := compactSummaryOf(t, dir)
-		if !strings.Contains(got, want) || strings.Contains(got, "median outage") == f.Severity.Fails() {
+		if !strings.Contains(got, want) || strings.Contains(got, "the outage is") == f.Severity.Fails() {
 			t.Errorf("got\n%swant %q, and the answer only if the result is valid", got, want)
 		}
 		wantOneScreen(t, got, 12)
@@ -181,7 +181,7 @@ func TestOverviewAnswersEarlyAndEndsOnOneScreen(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if want := "the median commit takes"; !strings.Contains(progress.String(), want) {
+	if want := "p50 commit latency"; !strings.Contains(progress.String(), want) {
 		t.Errorf("got the progress\n%swant %q in it", &progress, want)
 	}
 	summary, _, _ := strings.Cut(out.String(), "report: ")

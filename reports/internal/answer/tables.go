@@ -228,6 +228,6 @@ func pairCells(s *model.Study, key analysis.Key, r result.Ratio) []table.Cell {
 
 	return []table.Cell{
 		table.Of(MetricLabel(s, key)), table.Of(inWords(s.Calls.Of(r.From))), table.Of(inWords(s.Calls.Of(r.To))),
-		format.ValueCell(from), format.ValueCell(to), ratioCell(s, r), table.Of(outcome),
+		table.Of(format.Value(from)), table.Of(format.Value(to)), ratioCell(s, r), table.Of(outcome),
 	}
 }

@@ -33,7 +33,10 @@ func mainRatios(s *model.Study, a answer.Answer) *table.Table {
 
 // informative reports whether a ratio says more than the values that it divides, and than that of all operations.
 func informative(r result.Ratio) bool {
-	return decided(r) || ((r.Low != nil || r.High != nil) && !keyOf(r).Part())
+	const spanMax = 4 // of an inconclusive interval
+
+	narrow := r.Low != nil && r.High != nil && *r.High <= spanMax**r.Low
+	return decided(r) || (narrow && !keyOf(r).Part())
 }
 
 // ratiosSection lists each main ratio of the result's table once, and folds the others that are informative.

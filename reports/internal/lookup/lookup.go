@@ -66,7 +66,12 @@ func Number(name string, v result.Value) page.Number {
 	if v.Value == 0 {
 		return page.Number{Name: name}
 	}
-	return page.Number{Name: name, Value: "*" + format.Value(v) + "*"}
+
+	text := "*" + format.Value(v) + "*"
+	if v.UndisturbedDiffers() {
+		text += " (undisturbed: " + format.Quantity(v.Undisturbed, v.Unit) + ")"
+	}
+	return page.Number{Name: name, Value: text}
 }
 
 // Bar returns a value with all of its runs.
