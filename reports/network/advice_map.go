@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis/stacks"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -30,7 +30,7 @@ func loadWords(load stacks.Load) string {
 func (s *Study) adviceMap() page.Figure {
 	grid := axesOf(s.cells)
 	labels := grid.options("", "")
-	g := chart.Grid{Across: labels.Across.Values, Up: labels.Up.Values, Label: labels.Across.Words, Row: 66}
+	g := drawing.Grid{Across: labels.Across.Values, Up: labels.Up.Values, Label: labels.Across.Words, Row: 66}
 	for i := range g.Up {
 		g.Up[i] += " loss"
 	}
@@ -38,10 +38,10 @@ func (s *Study) adviceMap() page.Figure {
 	for i := range g.Across {
 		g.Across[i] += " RTT"
 	}
-	d := chart.NewData("The stack to use, with round-trip times as columns and packet loss as rows. ",
+	d := drawing.NewData("The stack to use, with round-trip times as columns and packet loss as rows. ",
 		"load", "round_trip_ms", "loss_percent", "stack", "decided", "p99_us", "capacity_per_s")
 	for _, load := range []stacks.Load{stacks.Light(), stacks.Heavy()} {
-		panel := chart.GridPanel{Title: loadWords(s.measured(load))}
+		panel := drawing.GridPanel{Title: loadWords(s.measured(load))}
 		for _, a := range s.advice {
 			if a.load != load.Name || a.bandwidth > 0 {
 				continue
@@ -54,7 +54,8 @@ func (s *Study) adviceMap() page.Figure {
 				p99 = a.chosen().P99.Mean()
 			}
 			capacity, _ := a.capacity.carried(a.Stack)
-			d.Row(a.load, a.rttUs/1000, 100*a.loss, a.Stack, a.Decided, chart.NumberOrNone(p99), chart.NumberOrNone(capacity))
+			d.Row(a.load, a.rttUs/1000, 100*a.loss, a.Stack, a.Decided, drawing.NumberOrNone(p99),
+				drawing.NumberOrNone(capacity))
 			d.Sayf("%s: %s. ", s.called(a.cell), cell.Text)
 		}
 
@@ -69,25 +70,25 @@ func (s *Study) adviceMap() page.Figure {
 	}
 }
 
-func (a *advice) mapCell() chart.Cell {
+func (a *advice) mapCell() drawing.Cell {
 	if a.overloadsAll() {
-		return chart.Cell{Fill: chart.Shade.Light(), Text: "none", Notes: []string{"all overloaded"}}
+		return drawing.Cell{Fill: drawing.Shade.Light(), Text: "none", Notes: []string{"all overloaded"}}
 	} else if a.Stack == "" {
-		return chart.Cell{Void: true}
+		return drawing.Cell{Void: true}
 	}
 
 	look := map[string]struct {
 		text string
-		tint chart.Tint
+		tint drawing.Tint
 	}{
-		stacks.Cubic: {"TLS, CUBIC", chart.Green},
-		stacks.BBR:   {"TLS, BBR", chart.Blue},
-		stacks.QUIC:  {"QUIC", chart.Orange},
-		stacks.FEC:   {"QUIC, FEC", chart.Vermilion},
+		stacks.Cubic: {"TLS, CUBIC", drawing.Green},
+		stacks.BBR:   {"TLS, BBR", drawing.Blue},
+		stacks.QUIC:  {"QUIC", drawing.Orange},
+		stacks.FEC:   {"QUIC, FEC", drawing.Vermilion},
 	}[a.Stack]
 
 	_, capacity := a.capacity.carried(a.Stack)
-	cell := chart.Cell{
+	cell := drawing.Cell{
 		Fill:  look.tint.Alpha(.35),
 		Text:  look.text,
 		Bold:  a.Decided,

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // writer accumulates the markup of a page.
@@ -29,7 +29,7 @@ func (w *writer) printf(format string, args ...any) { fmt.Fprintf(w, format, arg
 // HTML renders the document as a self-contained HTML page.
 func HTML(d Document) string {
 	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, stamped: d.Stamp != "", tables: map[string]int{}}
-	light, dark, figures := chart.StyleSheet()
+	light, dark, figures := drawing.StyleSheet()
 	w.printf("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n")
 	w.printf("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n")
 	w.printf("<meta name=\"color-scheme\" content=\"light dark\">\n<title>%s</title>\n", html.EscapeString(titleOf(d)))

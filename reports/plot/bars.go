@@ -2,7 +2,7 @@ package plot
 
 import (
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // Bar holds one arm's metric. Value sets the length of the bar. Runs holds the value of each run.
@@ -30,11 +30,11 @@ type BarPanel struct {
 
 // Bars draws labeled bars with a dot per run.
 func Bars(name, title, unit string, panels []BarPanel) Figure {
-	d := chart.NewData("One bar per arm. ", "panel", "arm", "run", "value")
+	d := drawing.NewData("One bar per arm. ", "panel", "arm", "run", "value")
 	// The padding leaves space for the values.
-	rows := chart.Rows{X: chart.Axis{Label: unit, Unit: chart.Count, Pad: .25}, OwnX: true, Lane: 18, Gap: 10}
+	rows := drawing.Rows{X: drawing.Axis{Label: unit, Unit: drawing.Count, Pad: .25}, OwnX: true, Lane: 18, Gap: 10}
 	for _, p := range panels {
-		var panel chart.RowPanel
+		var panel drawing.RowPanel
 		series := 0
 		for _, b := range p.Bars {
 			d.Sayf("%s: %s. ", b.Label, format.Significant(b.Value))
@@ -43,17 +43,17 @@ func Bars(name, title, unit string, panels []BarPanel) Figure {
 				d.Row(p.Title, b.Label, b.number(i), value)
 			}
 
-			t := chart.Muted
+			t := drawing.Muted
 			if !b.Bound {
-				t = chart.ArmTint(series, b.Label)
+				t = drawing.ArmTint(series, b.Label)
 				series++
 			}
 
-			var lane chart.Lane
-			lane.AddRange(chart.Style{Tint: t, Box: true, Alpha: .4}, 0, b.Value)
+			var lane drawing.Lane
+			lane.AddRange(drawing.Style{Tint: t, Box: true, Alpha: .4}, 0, b.Value)
 			lane.Add(dot(t, 2.5, 1), b.Runs...)
 			value := format.Significant(b.Value)
-			panel.Rows = append(panel.Rows, chart.Row{Label: b.Label, Value: value, Lanes: []chart.Lane{lane}})
+			panel.Rows = append(panel.Rows, drawing.Row{Label: b.Label, Value: value, Lanes: []drawing.Lane{lane}})
 
 			if len(b.Label) > 20 { // the label would not fit next to the bar on a phone screen
 				rows.Above = true

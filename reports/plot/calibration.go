@@ -2,7 +2,7 @@ package plot
 
 import (
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // CalibrationRow is one timed operation, in microseconds. P99 is NaN if the sample was too small.
@@ -14,10 +14,11 @@ type CalibrationRow struct {
 
 // Calibration draws the host's calibration latencies and the cluster's response time on one scale.
 func Calibration(name string, rows []CalibrationRow) Figure {
-	d := chart.NewData("Ranges from p50 to p99 on one logarithmic scale of time. ", "what", "p50_us", "p99_us", "measured")
-	host := chart.Style{Label: "idle host", Tint: chart.Rule, Box: true}
-	cluster := chart.Style{Label: "cluster", Tint: chart.Purple, Box: true}
-	var panel chart.RowPanel
+	d := drawing.NewData("Ranges from p50 to p99 on one logarithmic scale of time. ", "what", "p50_us", "p99_us",
+		"measured")
+	host := drawing.Style{Label: "idle host", Tint: drawing.Rule, Box: true}
+	cluster := drawing.Style{Label: "cluster", Tint: drawing.Purple, Box: true}
+	var panel drawing.RowPanel
 	for _, r := range rows {
 		measured := "machine"
 		bar := host
@@ -27,16 +28,16 @@ func Calibration(name string, rows []CalibrationRow) Figure {
 		}
 		d.Row(r.Label, r.P50, r.P99, measured)
 		d.Sayf("%s %s. ", r.Label, format.ShortDuration(r.P50))
-		var lane chart.Lane
+		var lane drawing.Lane
 		lane.AddRange(bar, max(r.P50, .1), r.P99)
-		lane.Add(dot(chart.Ink, 3.5, 1), max(r.P50, .1))
-		panel.Rows = append(panel.Rows, chart.Row{Label: r.Label, Lanes: []chart.Lane{lane}})
+		lane.Add(dot(drawing.Ink, 3.5, 1), max(r.P50, .1))
+		panel.Rows = append(panel.Rows, drawing.Row{Label: r.Label, Lanes: []drawing.Lane{lane}})
 	}
 
-	return d.Figure(name, "Host calibration and measured response time (p50 to p99, log scale)", chart.Rows{
+	return d.Figure(name, "Host calibration and measured response time (p50 to p99, log scale)", drawing.Rows{
 		X:       logTime(""),
-		Panels:  []chart.RowPanel{panel},
-		Key:     []chart.Style{dot(chart.Ink, 0, 1).With("p50")},
+		Panels:  []drawing.RowPanel{panel},
+		Key:     []drawing.Style{dot(drawing.Ink, 0, 1).With("p50")},
 		Above:   true,
 		Striped: true,
 		Lane:    11,

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // SystemLine is one line in a [Concurrency] chart. If Bound is set, the line is a reference and is drawn dashed and
@@ -31,19 +31,19 @@ type SystemPanel struct {
 // appear.
 func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 	l := o.lines(255)
-	styles := map[string]chart.Style{}
+	styles := map[string]drawing.Style{}
 	next := 0
 	var measured plot.ConstantTicks
 	for _, p := range panels {
-		panel := chart.Panel{Title: p.Title}
+		panel := drawing.Panel{Title: p.Title}
 		for _, line := range p.Lines {
 			style, known := styles[line.Label]
 			if !known && line.Bound {
-				style = chart.Style{Tint: chart.Ink, Dash: []vg.Length{5, 4}, Glyph: draw.CrossGlyph{}}
+				style = drawing.Style{Tint: drawing.Ink, Dash: []vg.Length{5, 4}, Glyph: draw.CrossGlyph{}}
 			} else if !known {
-				style = chart.Style{Tint: chart.ArmTint(next, line.Label), Glyph: chart.SeriesGlyph(next)}
+				style = drawing.Style{Tint: drawing.ArmTint(next, line.Label), Glyph: drawing.SeriesGlyph(next)}
 				if next >= 6 { // the six colors repeat, so vary the dash pattern
-					style.Dash = chart.SeriesDash(1 + next/6)
+					style.Dash = drawing.SeriesDash(1 + next/6)
 				}
 				next++
 			}
@@ -52,7 +52,7 @@ func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 			style.Width = 1.75
 			style.Radius = 2.8
 			styles[line.Label] = style
-			panel.Series = append(panel.Series, chart.Series{Style: style, Points: line.Points})
+			panel.Series = append(panel.Series, drawing.Series{Style: style, Points: line.Points})
 			for _, pt := range line.Points {
 				measured = append(measured, plot.Tick{Value: pt.X, Label: fmt.Sprintf("%.0f", pt.X)})
 			}

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // CourseRun is one run of an operational scenario, such as a membership change under load. Times are seconds since the
@@ -58,7 +58,7 @@ type CourseMark struct {
 
 // Course plots response times during an operational scenario, and marks its steps.
 func Course(name, title string, r CourseRun) Figure {
-	d := chart.NewData("Response time over time, with marks: ", "what", "start_s", "width_s", "us", "text")
+	d := drawing.NewData("Response time over time, with marks: ", "what", "start_s", "width_s", "us", "text")
 	columns := func(what string, values []float64, width, origin float64) {
 		for i, us := range values {
 			d.Row(what, float64(i)*width-origin, width, us, "")
@@ -122,7 +122,7 @@ func (a axis) inCut(t float64) bool { return a.cut != nil && t > a.cut.FromS && 
 
 // ticks returns about count ticks, labeled with the uncompressed time.
 func (a axis) ticks(count int) plot.Ticker {
-	step := chart.NiceStep(a.length / float64(count))
+	step := drawing.NiceStep(a.length / float64(count))
 	end := a.length
 	if a.cut != nil {
 		end += a.cut.ToS - a.cut.FromS - a.shrunk
@@ -133,24 +133,24 @@ func (a axis) ticks(count int) plot.Ticker {
 		if a.inCut(t) {
 			continue
 		}
-		ticks = append(ticks, plot.Tick{Value: a.at(t), Label: chart.Decimal(i*step+0, step)})
+		ticks = append(ticks, plot.Tick{Value: a.at(t), Label: drawing.Decimal(i*step+0, step)})
 	}
 	return ticks
 }
 
 func (a axis) span(s Span) Span { return Span{FromS: a.at(s.FromS), ToS: a.at(s.ToS)} }
 
-func (r CourseRun) draw(s *chart.Sheet) {
-	key := []chart.Style{
-		{Label: fmt.Sprintf("p50 per %.1f s", r.MidWidthS), Tint: chart.Ink},
-		{Label: fmt.Sprintf("p99 per %.1f s", r.TailWidthS), Tint: chart.Purple},
-		dot(chart.Muted, 0, 1).With(fmt.Sprintf("maximum per %.0f ms", r.SlowWidthS*1000)),
+func (r CourseRun) draw(s *drawing.Sheet) {
+	key := []drawing.Style{
+		{Label: fmt.Sprintf("p50 per %.1f s", r.MidWidthS), Tint: drawing.Ink},
+		{Label: fmt.Sprintf("p99 per %.1f s", r.TailWidthS), Tint: drawing.Purple},
+		dot(drawing.Muted, 0, 1).With(fmt.Sprintf("maximum per %.0f ms", r.SlowWidthS*1000)),
 	}
 
 	if r.BaseP99Us > 0 {
-		key = append(key, chart.Dashed(0, chart.Purple, "").With("p99 before the first step"))
+		key = append(key, drawing.Dashed(0, drawing.Purple, "").With("p99 before the first step"))
 	}
-	key = append(key, chart.Style{Label: "control period", Tint: chart.Shade, Box: true})
+	key = append(key, drawing.Style{Label: "control period", Tint: drawing.Shade, Box: true})
 	if slices.ContainsFunc(r.Slowest, func(o SlowOperation) bool { return o.NotOK }) {
 		key = append(key, cross("no response (time of giving up)"))
 	}
@@ -164,7 +164,7 @@ func (r CourseRun) draw(s *chart.Sheet) {
 
 	a := newAxis(r)
 	note := "seconds since the start of the first control period"
-	strips := []chart.Strip{a.strip("leader (node)", leaders)}
+	strips := []drawing.Strip{a.strip("leader (node)", leaders)}
 	if len(r.Members) > 1 {
 		strips = append(strips, a.strip("members (+ learner, → joint)", r.Members))
 	}
@@ -177,29 +177,29 @@ func (r CourseRun) draw(s *chart.Sheet) {
 	s.Label(note)
 	if z := r.Zoom; z != nil {
 		s.Gap(10)
-		s.Heading(z.Label, chart.Ink)
+		s.Heading(z.Label, drawing.Ink)
 		s.Label(fmt.Sprintf("p50 per %.0f ms, maximum per %.0f ms", z.MidWidthS*1000, z.SlowWidthS*1000))
 		z.drawPanel(s, 210, nil)
 	}
 }
 
 // drawPanel adds the strip of mark labels and, below it, the response time panel.
-func (r CourseRun) drawPanel(s *chart.Sheet, height vg.Length, strips []chart.Strip) {
+func (r CourseRun) drawPanel(s *drawing.Sheet, height vg.Length, strips []drawing.Strip) {
 	a := newAxis(r)
 	groups := groupMarks(s, a, r.Marks)
 	s.Panel(markStrip(a, groups), markStripHeight(groups))
-	p := chart.Panel{Marks: []chart.Mark{a.hatchCut, markLines(groups)}, Strips: strips}
+	p := drawing.Panel{Marks: []drawing.Mark{a.hatchCut, markLines(groups)}, Strips: strips}
 	for _, g := range r.Segments {
 		if span := a.span(g.Span); g.Plain { // label only control segments; in the others, mark lines would cross the label
-			p.Refs, p.Marks = append(p.Refs, chart.Band(span.FromS, span.ToS, "")), append(p.Marks, segmentName(span, g.Name))
+			p.Refs, p.Marks = append(p.Refs, drawing.Band(span.FromS, span.ToS, "")), append(p.Marks, segmentName(span, g.Name))
 		}
 	}
 
 	if r.BaseP99Us > 0 {
-		p.Refs = append(p.Refs, chart.Ref{Style: chart.Dashed(0, chart.Purple, "").Style, At: r.BaseP99Us, Level: true})
+		p.Refs = append(p.Refs, drawing.Ref{Style: drawing.Dashed(0, drawing.Purple, "").Style, At: r.BaseP99Us, Level: true})
 	}
 
-	dots, crosses := chart.Series{Style: dot(chart.Muted, 1.4, .45)}, chart.Series{Style: cross("")}
+	dots, crosses := drawing.Series{Style: dot(drawing.Muted, 1.4, .45)}, drawing.Series{Style: cross("")}
 	for _, slow := range r.Slowest {
 		switch {
 		case a.inCut(slow.AtS):
@@ -210,20 +210,20 @@ func (r CourseRun) drawPanel(s *chart.Sheet, height vg.Length, strips []chart.St
 		}
 	}
 
-	p.Series = []chart.Series{
-		dots, a.columns(r.P99Us, r.TailWidthS, chart.Purple), a.columns(r.P50Us, r.MidWidthS, chart.Ink), crosses,
+	p.Series = []drawing.Series{
+		dots, a.columns(r.P99Us, r.TailWidthS, drawing.Purple), a.columns(r.P50Us, r.MidWidthS, drawing.Ink), crosses,
 	}
-	chart.Lines{
-		X:      chart.Axis{Max: a.length, Ticks: a.ticks(12), NoGrid: true},
+	drawing.Lines{
+		X:      drawing.Axis{Max: a.length, Ticks: a.ticks(12), NoGrid: true},
 		Y:      logTime(""),
-		Panels: []chart.Panel{p},
+		Panels: []drawing.Panel{p},
 		Height: height,
 	}.Draw(s)
 }
 
 // segmentName writes the name of a segment in its upper left corner, if it fits.
-func segmentName(span Span, name string) chart.Mark {
-	text := chart.Text(chart.Muted, chart.TextSize-1, false)
+func segmentName(span Span, name string) drawing.Mark {
+	text := drawing.Text(drawing.Muted, drawing.TextSize-1, false)
 	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
 		left := x(span.FromS)
 		right := x(span.ToS)
@@ -234,8 +234,8 @@ func segmentName(span Span, name string) chart.Mark {
 }
 
 // columns returns a line through the centre of each time bin. Bins without a value or inside the cut become gaps.
-func (a axis) columns(us []float64, width float64, tint chart.Tint) chart.Series {
-	s := chart.Series{Style: chart.Style{Tint: tint}}
+func (a axis) columns(us []float64, width float64, tint drawing.Tint) drawing.Series {
+	s := drawing.Series{Style: drawing.Style{Tint: tint}}
 	for i, v := range us {
 		t := (float64(i) + .5) * width
 		if a.inCut(t) {
@@ -246,7 +246,7 @@ func (a axis) columns(us []float64, width float64, tint chart.Tint) chart.Series
 	return s
 }
 
-// hatchCut is a chart.Mark that hatches the omitted period.
+// hatchCut is a drawing.Mark that hatches the omitted period.
 func (a axis) hatchCut(c *draw.Canvas, x, _ func(float64) vg.Length) {
 	if a.cut == nil {
 		return
@@ -254,18 +254,18 @@ func (a axis) hatchCut(c *draw.Canvas, x, _ func(float64) vg.Length) {
 	left := x(a.at(a.cut.FromS))
 	right := x(a.at(a.cut.ToS))
 	for y := c.Min.Y - (right - left); y < c.Max.Y; y += 7 {
-		c.StrokeLines(chart.Rule.Line(.75), c.ClipLinesXY([]vg.Point{{X: left, Y: y}, {X: right, Y: y + right - left}})...)
+		c.StrokeLines(drawing.Rule.Line(.75), c.ClipLinesXY([]vg.Point{{X: left, Y: y}, {X: right, Y: y + right - left}})...)
 	}
 }
 
 // strip returns a strip of the spans. Spans with Plain set alternate between two colors, and the others are dark.
-func (a axis) strip(label string, spans []NamedSpan) chart.Strip {
-	strip := chart.Strip{Label: label}
+func (a axis) strip(label string, spans []NamedSpan) drawing.Strip {
+	strip := drawing.Strip{Label: label}
 	plains := 0
 	for _, named := range spans {
-		fill := chart.Ink.Alpha(.7)
+		fill := drawing.Ink.Alpha(.7)
 		if named.Plain {
-			fill = []chart.Tint{chart.Sky, chart.Green}[plains%2].Alpha(.4)
+			fill = []drawing.Tint{drawing.Sky, drawing.Green}[plains%2].Alpha(.4)
 			plains++
 		}
 		strip.Segments = append(strip.Segments, a.span(named.Span).segment(named.Name, fill))

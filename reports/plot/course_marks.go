@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // markGroup holds event marks that are too close together to be labeled separately.
@@ -36,14 +36,14 @@ const (
 
 func (g *markGroup) style() draw.LineStyle {
 	if g.order {
-		return chart.Muted.Line(1)
+		return drawing.Muted.Line(1)
 	}
-	return chart.Rule.Line(.75, 3, 2)
+	return drawing.Rule.Line(.75, 3, 2)
 }
 
 // groupMarks merges nearby marks and assigns rows to the labels, so that no label covers the line of a later mark.
-func groupMarks(s *chart.Sheet, a axis, marks []CourseMark) []*markGroup {
-	unit := float64(s.Width-2*chart.Margin-markLeft) / a.length // approximate sheet units per second
+func groupMarks(s *drawing.Sheet, a axis, marks []CourseMark) []*markGroup {
+	unit := float64(s.Width-2*drawing.Margin-markLeft) / a.length // approximate sheet units per second
 	var groups []*markGroup
 	first := 0.0
 	for _, m := range marks {
@@ -64,7 +64,7 @@ func groupMarks(s *chart.Sheet, a axis, marks []CourseMark) []*markGroup {
 
 	for i := len(groups) - 1; i >= 0; i-- {
 		g := groups[i]
-		data := s.Width - 2*chart.Margin - markLeft
+		data := s.Width - 2*drawing.Margin - markLeft
 		at := vg.Length(g.at * unit)
 		breakLabel(g, data-at-markPad)
 		g.left = min(at, data-g.width) // shift the label left if it would overflow the right edge
@@ -79,7 +79,8 @@ func groupMarks(s *chart.Sheet, a axis, marks []CourseMark) []*markGroup {
 }
 
 func markStyles() (text, after draw.TextStyle) {
-	text, after = chart.Text(chart.Ink, chart.TextSize-1, true), chart.Text(chart.Muted, chart.TextSize-1, false)
+	text = drawing.Text(drawing.Ink, drawing.TextSize-1, true)
+	after = drawing.Text(drawing.Muted, drawing.TextSize-1, false)
 	text.YAlign, after.YAlign = draw.YCenter, draw.YCenter
 	return text, after
 }
@@ -89,10 +90,10 @@ func breakLabel(g *markGroup, room vg.Length) {
 	const least = vg.Length(70)
 	text, after := markStyles()
 	room = max(room, least)
-	g.lines = chart.Wrap(g.text, text, room)
+	g.lines = drawing.Wrap(g.text, text, room)
 	g.inline = len(g.lines) == 1 && text.Width(g.text)+markPad/2+after.Width(g.after) <= room
 	if g.after != "" && !g.inline {
-		g.lines = append(g.lines, chart.Wrap(g.after, after, room)...)
+		g.lines = append(g.lines, drawing.Wrap(g.after, after, room)...)
 	}
 	for i, line := range g.lines {
 		g.width = max(g.width, lineStyle(i).Width(line))
@@ -111,7 +112,7 @@ func lineStyle(i int) draw.TextStyle {
 	return after
 }
 
-const laneHeight = chart.TextSize * 1.35
+const laneHeight = drawing.TextSize * 1.35
 
 func markStripHeight(groups []*markGroup) vg.Length {
 	lanes := 0
@@ -123,9 +124,9 @@ func markStripHeight(groups []*markGroup) vg.Length {
 
 // markStrip returns a plot that shows each label at the top of its mark's vertical line.
 func markStrip(a axis, groups []*markGroup) *plot.Plot {
-	p := chart.Bare(0, a.length)
+	p := drawing.Bare(0, a.length)
 	for _, g := range groups {
-		p.Add(chart.Mark(func(c *draw.Canvas, x, _ func(float64) vg.Length) {
+		p.Add(drawing.Mark(func(c *draw.Canvas, x, _ func(float64) vg.Length) {
 			at := x(g.at)
 			top := c.Min.Y + laneHeight*vg.Length(g.lane+len(g.lines))
 			c.StrokeLine2(g.style(), at, c.Min.Y-markReach, at, top-2)
@@ -143,7 +144,7 @@ func markStrip(a axis, groups []*markGroup) *plot.Plot {
 }
 
 // markLines draws each mark's vertical line through the panel below the label strip.
-func markLines(groups []*markGroup) chart.Mark {
+func markLines(groups []*markGroup) drawing.Mark {
 	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
 		for _, g := range groups {
 			c.StrokeLine2(g.style(), x(g.at), c.Min.Y, x(g.at), c.Max.Y)

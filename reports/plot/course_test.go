@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // For randomly placed event marks, no label overlaps another label or the vertical line of a later mark.
@@ -23,16 +23,16 @@ func TestMarkLabelsDoNotOverlap(t *testing.T) {
 			text := fmt.Sprintf("step %d of some length", i)
 			marks = append(marks, CourseMark{AtS: markTimeS, Text: text, Order: random.IntN(2) == 0})
 		}
-		s := chart.NewSheet()
+		s := drawing.NewSheet()
 		checkLabels(t, s, groupMarks(s, timeAxis, marks))
 	}
 }
 
 // checkLabels checks that the labels stay inside the chart and do not overlap.
-func checkLabels(t *testing.T, s *chart.Sheet, groups []*markGroup) {
+func checkLabels(t *testing.T, s *drawing.Sheet, groups []*markGroup) {
 	t.Helper()
 	for i, g := range groups {
-		if right := g.left + g.width; right > s.Width-2*chart.Margin-markLeft+1 {
+		if right := g.left + g.width; right > s.Width-2*drawing.Margin-markLeft+1 {
 			t.Errorf("label %q extends beyond the chart, to x = %v", g.text, right)
 		}
 		for _, laterGroup := range groups[i+1:] {

@@ -7,7 +7,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // PathGroup holds the critical paths of one system.
@@ -46,7 +46,7 @@ const (
 
 // CriticalPaths draws each operation as a line from request to reply, with a box for each fsync or round trip.
 func CriticalPaths(groups []PathGroup) Figure {
-	d := chart.NewData("One line per operation, with a box for each wait in series.",
+	d := drawing.NewData("One line per operation, with a box for each wait in series.",
 		"system", "operation", "wait", "count", "low", "high")
 	for _, g := range groups {
 		for _, r := range g.Rows {
@@ -58,11 +58,11 @@ func CriticalPaths(groups []PathGroup) Figure {
 	}
 
 	const title = "Critical path: fsyncs and round trips between nodes that a request waits for (order not measured)"
-	return d.Figure("critical-path", title, func(s *chart.Sheet) {
+	return d.Figure("critical-path", title, func(s *drawing.Sheet) {
 		for _, g := range groups {
 			s.Gap(8)
-			s.Text("series", g.Label, chart.Text(chart.Ink, chart.TextSize, true), 0)
-			s.Text("unit", g.Warning, chart.Text(chart.Danger, chart.TextSize, false), 0)
+			s.Text("series", g.Label, drawing.Text(drawing.Ink, drawing.TextSize, true), 0)
+			s.Text("unit", g.Warning, drawing.Text(drawing.Danger, drawing.TextSize, false), 0)
 			for _, r := range g.Rows {
 				s.Custom(pathHeight, r.draw)
 			}
@@ -101,34 +101,34 @@ func (w PathWait) boxes() (texts []string) {
 
 func (r PathRow) draw(c draw.Canvas) {
 	y := c.Min.Y + pathHeight/2
-	write := func(x vg.Length, t chart.Tint, align draw.XAlignment, words string) vg.Length {
-		style := chart.Text(t, chart.TextSize-1, false)
+	write := func(x vg.Length, t drawing.Tint, align draw.XAlignment, words string) vg.Length {
+		style := drawing.Text(t, drawing.TextSize-1, false)
 		style.XAlign = align
 		style.YAlign = draw.YCenter
 		c.FillText(style, vg.Point{X: x, Y: y}, words)
 		return style.Width(words)
 	}
-	write(c.Min.X, chart.Ink, draw.XLeft, r.Label)
+	write(c.Min.X, drawing.Ink, draw.XLeft, r.Label)
 
 	x := c.Min.X + pathLeft
 	if r.Instead != "" {
-		write(x, chart.Muted, draw.XLeft, r.Instead)
+		write(x, drawing.Muted, draw.XLeft, r.Instead)
 		return
 	}
 
 	arrow := func() {
-		c.StrokeLine2(chart.Rule.Line(1), x, y, x+pathGap, y)
+		c.StrokeLine2(drawing.Rule.Line(1), x, y, x+pathGap, y)
 		x += pathGap + 5
-		c.FillPolygon(chart.Rule.Light(), []vg.Point{{X: x - 5, Y: y - 3}, {X: x, Y: y}, {X: x - 5, Y: y + 3}})
+		c.FillPolygon(drawing.Rule.Light(), []vg.Point{{X: x - 5, Y: y - 3}, {X: x, Y: y}, {X: x - 5, Y: y + 3}})
 	}
 
-	x += write(x, chart.Muted, draw.XLeft, "request") + 4
+	x += write(x, drawing.Muted, draw.XLeft, "request") + 4
 	for _, w := range r.Waits {
-		t := chart.Sky
+		t := drawing.Sky
 		fill := 0.45
 		width := pathBoxWidth
 		if w.Disk {
-			t = chart.Orange
+			t = drawing.Orange
 		}
 		if !w.Whole {
 			fill = 0.12
@@ -143,12 +143,12 @@ func (r PathRow) draw(c draw.Canvas) {
 			high := y + pathHeight/2 - 3
 			c.FillPolygon(t.Alpha(fill),
 				[]vg.Point{{X: x, Y: low}, {X: x + width, Y: low}, {X: x + width, Y: high}, {X: x, Y: high}})
-			write(x+width/2, chart.Ink, draw.XCenter, text)
+			write(x+width/2, drawing.Ink, draw.XCenter, text)
 			x += width
 		}
 	}
 
 	arrow()
-	write(x+4, chart.Muted, draw.XLeft, "reply")
-	write(c.Max.X-pathNumbers, chart.Muted, draw.XLeft, r.numbers())
+	write(x+4, drawing.Muted, draw.XLeft, "reply")
+	write(c.Max.X-pathNumbers, drawing.Muted, draw.XLeft, r.numbers())
 }

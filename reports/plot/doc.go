@@ -1,5 +1,5 @@
 // Package plot draws the charts of a report from plain data. It does not read result directories. Each chart is a
-// function, such as [OutageCDF] or [Spectrum], in a file named after it. It combines the primitives of package chart.
+// function, such as [OutageCDF] or [Spectrum], in a file named after it. It combines the primitives of package drawing.
 //
 //	Figure ──► SVG                a standalone file with a white background
 //	       ──► HTML               responsive markup that takes its colors from the page
@@ -9,7 +9,8 @@
 // # Adding a chart to a report
 //
 //  1. If no chart here fits, add a file with a function that takes plain values and returns a [Figure]. bars.go is a
-//     short model. It fills a chart.Data with the CSV rows and the alt text, and draws with chart.Lines, Rows or Grid.
+//     short model. It fills a drawing.Data with the CSV rows and the alt text, and draws with drawing.Lines, Rows
+//     or Grid.
 //  2. In the chapter below reports/internal, usually in its charts.go, collect the values from the model.Study. Return
 //     the chart in a page.Figure with its caption.
 //  3. Add that block to the Charts of the chapter's opening, or to one of its sections. The report writes its files.

@@ -5,7 +5,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // DuelOptions names the two systems and the axes of a [DuelMap].
@@ -55,31 +55,31 @@ const duelPalest, duelDarkest = .16, .6
 // DuelMap shows which of two systems is faster in each cell of a grid. A cell has the color of the faster system, and
 // is darker for a larger ratio. Inconclusive cells have no color, and invalid cells are hatched.
 func DuelMap(o DuelOptions, cells []DuelCell) Figure {
-	d := chart.NewData(fmt.Sprintf("Heat map with %s as columns and %s as rows, showing the latency ratio of %s to %s. ",
+	d := drawing.NewData(fmt.Sprintf("Heat map with %s as columns and %s as rows, showing the latency ratio of %s to %s. ",
 		o.Across.Words, o.Up.Words, o.First, o.Second), o.Across.Key, o.Up.Key, strings.ToLower(o.First)+"_us",
 		strings.ToLower(o.Second)+"_us", "ratio", "faster", "valid", "ratio_low", "ratio_high")
 	names := map[Ahead]string{FirstAhead: o.First, SecondAhead: o.Second}
-	styles := map[Ahead]chart.Style{
-		FirstAhead:  {Label: o.First + " faster", Tint: chart.ArmTint(0, o.First), Box: true, Alpha: duelDarkest},
-		SecondAhead: {Label: o.Second + " faster", Tint: chart.ArmTint(1, o.Second), Box: true, Alpha: duelDarkest},
-		NobodyAhead: {Label: "equivalent or inconclusive", Tint: chart.Shade, Box: true},
+	styles := map[Ahead]drawing.Style{
+		FirstAhead:  {Label: o.First + " faster", Tint: drawing.ArmTint(0, o.First), Box: true, Alpha: duelDarkest},
+		SecondAhead: {Label: o.Second + " faster", Tint: drawing.ArmTint(1, o.Second), Box: true, Alpha: duelDarkest},
+		NobodyAhead: {Label: "equivalent or inconclusive", Tint: drawing.Shade, Box: true},
 	}
 
-	panel := chart.GridPanel{Title: o.Up.Words}
-	used := map[Ahead]chart.Style{}
+	panel := drawing.GridPanel{Title: o.Up.Words}
+	used := map[Ahead]drawing.Style{}
 	for _, c := range cells {
 		var low, high string
 		if c.Estimate.Low > 0 {
-			low, high = chart.Number(c.Estimate.Low), chart.Number(c.Estimate.High)
+			low, high = drawing.Number(c.Estimate.Low), drawing.Number(c.Estimate.High)
 		}
 
-		d.Row(amount(o.Across, c.Across), amount(o.Up, c.Up), chart.NumberOrNone(c.FirstUs),
-			chart.NumberOrNone(c.SecondUs), chart.NumberOrNone(c.ratio()), names[c.Ahead], !c.Void, low, high)
+		d.Row(amount(o.Across, c.Across), amount(o.Up, c.Up), drawing.NumberOrNone(c.FirstUs),
+			drawing.NumberOrNone(c.SecondUs), drawing.NumberOrNone(c.ratio()), names[c.Ahead], !c.Void, low, high)
 		d.Sayf("%s and %s: %s", o.Across.Values[c.Across], o.Up.Values[c.Up], c.Text)
-		cell := chart.Cell{
+		cell := drawing.Cell{
 			Across: c.Across,
 			Up:     c.Up,
-			Fill:   chart.Shade.Light(),
+			Fill:   drawing.Shade.Light(),
 			Text:   c.Text,
 			Notes:  c.Notes,
 			Void:   c.Void,
@@ -110,14 +110,14 @@ func DuelMap(o DuelOptions, cells []DuelCell) Figure {
 		}
 	}
 
-	g := chart.Grid{
+	g := drawing.Grid{
 		Across:   o.Across.Values,
 		Up:       o.Up.Values,
 		Label:    o.Across.Words,
-		Panels:   []chart.GridPanel{panel},
-		Key:      []chart.Style{used[FirstAhead], used[SecondAhead], used[NobodyAhead]},
+		Panels:   []drawing.GridPanel{panel},
+		Key:      []drawing.Style{used[FirstAhead], used[SecondAhead], used[NobodyAhead]},
 		Row:      62,
-		TextSize: chart.TextSize + 4,
+		TextSize: drawing.TextSize + 4,
 	}
 
 	return d.Figure(o.Name, o.Title, g.Draw)

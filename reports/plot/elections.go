@@ -7,7 +7,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -38,17 +38,17 @@ type ElectionPanel struct {
 
 // Elections draws distributions of the time without a leader in two panels, which are stacked on a narrow screen.
 func Elections(name, title string, panels [2]ElectionPanel) Figure {
-	d := chart.NewData("Cumulative distributions of the time without a leader. "+describeElections(panels),
+	d := drawing.NewData("Cumulative distributions of the time without a leader. "+describeElections(panels),
 		"panel", "line", "time_ms", "share_of_trials")
-	l := chart.Lines{Y: shareAxis(""), Columns: 2, Height: 285}
-	var keys [2][]chart.Style
-	var paper []chart.Style
+	l := drawing.Lines{Y: shareAxis(""), Columns: 2, Height: 285}
+	var keys [2][]drawing.Style
+	var paper []drawing.Style
 	for at, p := range panels {
-		panel := chart.Panel{
+		panel := drawing.Panel{
 			Title: p.Title,
-			X: &chart.Axis{
+			X: &drawing.Axis{
 				Label: p.TimesLabel,
-				Unit:  chart.Plain,
+				Unit:  drawing.Plain,
 				Log:   p.Log,
 				Min:   p.LowMs,
 				Max:   p.HighMs,
@@ -56,7 +56,7 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 			},
 		}
 
-		var marks []chart.Series // appended last, so that they are drawn on top of the lines
+		var marks []drawing.Series // appended last, so that they are drawn on top of the lines
 		for i, line := range p.Lines {
 			for _, step := range line.Times.ECDF() {
 				if !math.IsInf(step.X, 0) {
@@ -64,7 +64,7 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 				}
 			}
 
-			s := chart.Series{Style: chart.Style{Tint: chart.SeriesTint(i), Dash: chart.SeriesDash(i)}}
+			s := drawing.Series{Style: drawing.Style{Tint: drawing.SeriesTint(i), Dash: drawing.SeriesDash(i)}}
 			panel.Series = append(panel.Series, staircase(s, line.Times, p.LowMs, min(p.HighMs, p.EndMs), math.NaN()))
 			label := fmt.Sprintf("%s (%d trials)", line.Label, len(line.Times))
 			if low, ok := line.Times.Min(); ok && math.IsInf(low, 0) {
@@ -74,9 +74,9 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 
 			for _, m := range line.Marks {
 				what, height, glyph := m.look()
-				mark := chart.Series{Style: chart.Style{Tint: s.Tint, Radius: 5.5, Glyph: glyph}}
+				mark := drawing.Series{Style: drawing.Style{Tint: s.Tint, Radius: 5.5, Glyph: glyph}}
 				mark.Add(m.ValueMs, height)
-				marks, paper = append(marks, mark), append(paper, chart.Style{Label: what, Tint: chart.Muted, Glyph: glyph})
+				marks, paper = append(marks, mark), append(paper, drawing.Style{Label: what, Tint: drawing.Muted, Glyph: glyph})
 			}
 		}
 
@@ -84,10 +84,10 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 		l.Panels = append(l.Panels, panel)
 	}
 
-	return d.Figure(name, title, func(s *chart.Sheet) {
+	return d.Figure(name, title, func(s *drawing.Sheet) {
 		s.Label("cumulative share of trials")
 		for i, key := range keys {
-			s.Heading(panels[i].Title, chart.Ink)
+			s.Heading(panels[i].Title, drawing.Ink)
 			s.Key(key...)
 		}
 		s.Gap(4)

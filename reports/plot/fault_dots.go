@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -38,39 +38,42 @@ func FaultDots(name string, arms []string, rows []FaultRow, least float64) Figur
 	slices.SortStableFunc(rows, func(a, b FaultRow) int {
 		return cmp.Compare(a.all().OrderStatistic(.5), b.all().OrderStatistic(.5))
 	})
-	d := chart.NewData("One row of dots per fault type, shortest outage first. ", "fault", "arm", "outage_ms")
-	dots := chart.Rows{X: chart.Axis{Unit: chart.Milliseconds, Log: true}, Striped: true, Lane: 10, Gap: 10}
+	d := drawing.NewData("One row of dots per fault type, shortest outage first. ", "fault", "arm", "outage_ms")
+	dots := drawing.Rows{X: drawing.Axis{Unit: drawing.Milliseconds, Log: true}, Striped: true, Lane: 10, Gap: 10}
 	for i, arm := range arms {
 		dots.Key = append(dots.Key,
-			chart.Style{Label: arm, Tint: chart.ArmTint(i, arm), Glyph: chart.SeriesGlyph(i), Radius: 2.8, Alpha: .8})
+			drawing.Style{Label: arm, Tint: drawing.ArmTint(i, arm), Glyph: drawing.SeriesGlyph(i), Radius: 2.8, Alpha: .8})
 	}
 
-	var panel chart.RowPanel
+	var panel drawing.RowPanel
 	for _, r := range rows {
 		d.Sayf("%s: median %s. ", r.Kind, format.ShortDuration(1e3*r.all().OrderStatistic(.5)))
-		row := chart.Row{Label: fmt.Sprintf("%s (%d)", r.words(), len(r.all())), Lanes: make([]chart.Lane, len(r.Outages))}
+		row := drawing.Row{
+			Label: fmt.Sprintf("%s (%d)", r.words(), len(r.all())),
+			Lanes: make([]drawing.Lane, len(r.Outages)),
+		}
 		for i, outages := range r.Outages {
 			for _, ms := range outages {
 				d.Row(r.Kind, arms[i], ms)
 			}
 			style := dots.Key[i].With("")
 			if r.Control {
-				style.Tint = chart.Rule
+				style.Tint = drawing.Rule
 			}
 			row.Lanes[i].Add(style, outages...)
 			if p50, ok := outages.Quantile(.5); ok { // omit the median if the sample is too small
-				row.Lanes[i].Add(chart.Median(""), p50)
+				row.Lanes[i].Add(drawing.Median(""), p50)
 			}
 		}
 
 		panel.Rows = append(panel.Rows, row)
 	}
 
-	dots.Panels, dots.Key = []chart.RowPanel{panel}, append(dots.Key, chart.Median("median"))
+	dots.Panels, dots.Key = []drawing.RowPanel{panel}, append(dots.Key, drawing.Median("median"))
 	if least > 0 {
-		timeout := chart.Dashed(least, chart.Muted, "")
+		timeout := drawing.Dashed(least, drawing.Muted, "")
 		timeout.Label = "minimum election timeout, " + format.ShortDuration(1e3*least)
-		dots.Refs = []chart.Ref{timeout}
+		dots.Refs = []drawing.Ref{timeout}
 	}
 	return d.Figure(name, "Outage by fault type (dot: trial; tick: median; log scale)", dots.Draw)
 }

@@ -7,7 +7,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // OverlayArm holds the trials of one arm, aligned so that each fault is at time 0.
@@ -40,7 +40,7 @@ type OverlayOptions struct {
 
 // FaultOverlay draws goodput and response time around the fault.
 func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
-	d := chart.NewData(o.Alt+" ", "arm", "start_ms", "width_ms", "goodput_low", "goodput_median", "goodput_high",
+	d := drawing.NewData(o.Alt+" ", "arm", "start_ms", "width_ms", "goodput_low", "goodput_median", "goodput_high",
 		"response_low_us", "response_median_us", "response_high_us")
 	n := 0
 	for _, arm := range arms {
@@ -58,7 +58,7 @@ func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
 		"trials per arm)", o.Kind, o.BinMs, n)
 	rate, response := o.lines(arms)
 	phases := overlayPhases(rate.X, arms)
-	return d.Figure(o.Name, title, func(s *chart.Sheet) {
+	return d.Figure(o.Name, title, func(s *drawing.Sheet) {
 		rate.Draw(s)
 		if len(phases.Key) > 0 {
 			s.Gap(6)
@@ -70,18 +70,18 @@ func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
 }
 
 // faultLine returns a reference line at time 0, when the fault occurs.
-func faultLine(text string) []chart.Ref {
-	return []chart.Ref{{Style: chart.Style{Tint: chart.Ink, Width: 1.25}, Text: text}}
+func faultLine(text string) []drawing.Ref {
+	return []drawing.Ref{{Style: drawing.Style{Tint: drawing.Ink, Width: 1.25}, Text: text}}
 }
 
 // lines returns the charts of goodput and of response time, which have the same x axis.
-func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
-	rates, times := chart.Panel{Refs: faultLine("fault")}, chart.Panel{Refs: faultLine("")}
+func (o OverlayOptions) lines(arms []OverlayArm) (rate, response drawing.Lines) {
+	rates, times := drawing.Panel{Refs: faultLine("fault")}, drawing.Panel{Refs: faultLine("")}
 	var edges []float64
 	peak := 0.0
 	for i, arm := range arms {
-		r := chart.Series{Style: chart.ArmStyle(i, arm.Label), Band: .16}
-		t := chart.Series{Style: r.With(""), Band: .16}
+		r := drawing.Series{Style: drawing.ArmStyle(i, arm.Label), Band: .16}
+		t := drawing.Series{Style: r.With(""), Band: .16}
 		for _, b := range arm.Bins {
 			r.AddInterval(b.StartMs, b.GoodputMid, b.GoodputLow, b.GoodputHigh)
 			r.AddInterval(b.StartMs+o.BinMs, b.GoodputMid, b.GoodputLow, b.GoodputHigh)
@@ -93,17 +93,17 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 		rates.Series, times.Series = append(rates.Series, r), append(times.Series, t)
 	}
 
-	x := chart.Axis{Unit: chart.Plain, Ends: chart.Tight, Count: 10}.Fit(edges...)
-	rate = chart.Lines{
+	x := drawing.Axis{Unit: drawing.Plain, Ends: drawing.Tight, Count: 10}.Fit(edges...)
+	rate = drawing.Lines{
 		Y:      rateAxis(fmt.Sprintf("throughput, ops/s (offered: %s)", format.Significant(o.OfferedPS)), peak, o.OfferedPS),
-		Key:    []chart.Style{{Label: "band: " + o.RateBand + " of trials", Tint: chart.Muted, Box: true, Alpha: .2}},
-		Panels: []chart.Panel{rates},
+		Key:    []drawing.Style{{Label: "band: " + o.RateBand + " of trials", Tint: drawing.Muted, Box: true, Alpha: .2}},
+		Panels: []drawing.Panel{rates},
 		Height: 210,
 	}
 
-	response = chart.Lines{
+	response = drawing.Lines{
 		Y:      logTime("response time by intended start: median, and band " + o.ResponseBand + " of operations (log)"),
-		Panels: []chart.Panel{times},
+		Panels: []drawing.Panel{times},
 		Height: 215,
 	}
 
@@ -117,37 +117,37 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 const rateMax = 2.5
 
 // rateAxis returns the y axis for a throughput panel. If the peak is clipped, the axis label states the peak.
-func rateAxis(label string, peak, offered float64) chart.Axis {
-	a := chart.Axis{Label: label, Unit: chart.Count, Count: 4, Limit: rateMax * offered}.Fit(peak, offered)
+func rateAxis(label string, peak, offered float64) drawing.Axis {
+	a := drawing.Axis{Label: label, Unit: drawing.Count, Count: 4, Limit: rateMax * offered}.Fit(peak, offered)
 	if peak > a.Max {
-		a.Label += "; clipped, the peak is " + chart.Grouped(math.Round(peak), 100)
+		a.Label += "; clipped, the peak is " + drawing.Grouped(math.Round(peak), 100)
 	}
 	return a
 }
 
 // overlayPhases returns a chart of the median time of each failover phase, with one lane per arm. Its legend lists only
 // the observed phases.
-func overlayPhases(x chart.Axis, arms []OverlayArm) chart.Rows {
+func overlayPhases(x drawing.Axis, arms []OverlayArm) drawing.Rows {
 	x.Hidden = true
-	rows := chart.Rows{X: x, Refs: faultLine(""), Lane: 16}
-	lanes := make([]chart.Lane, len(arms))
-	for k, phase := range []chart.Style{
+	rows := drawing.Rows{X: x, Refs: faultLine(""), Lane: 16}
+	lanes := make([]drawing.Lane, len(arms))
+	for k, phase := range []drawing.Style{
 		{Label: "detected", Glyph: draw.RingGlyph{}}, {Label: "elected", Glyph: draw.PyramidGlyph{}},
 		{Label: "first commit", Glyph: draw.BoxGlyph{}}, {Label: "first ack (medians)", Glyph: draw.CircleGlyph{}},
 		{Label: "healed or restarted", Glyph: draw.CrossGlyph{}},
 	} {
-		phase.Tint = chart.Ink
+		phase.Tint = drawing.Ink
 		for i, arm := range arms {
 			ms := [...]float64{arm.Detect, arm.Elect, arm.Commit, arm.FirstAck, arm.Heal}[k]
 			if !math.IsNaN(ms) {
 				rows.Key = append(rows.Key, phase)
 			}
 			if ms >= x.Min && ms <= x.Max {
-				lanes[i].Add(chart.Style{Tint: chart.ArmTint(i, arm.Label), Radius: 4.5, Glyph: phase.Glyph}, ms)
+				lanes[i].Add(drawing.Style{Tint: drawing.ArmTint(i, arm.Label), Radius: 4.5, Glyph: phase.Glyph}, ms)
 			}
 		}
 	}
 
-	rows.Panels = []chart.RowPanel{{Rows: []chart.Row{{Lanes: lanes}}}}
+	rows.Panels = []drawing.RowPanel{{Rows: []drawing.Row{{Lanes: lanes}}}}
 	return rows
 }

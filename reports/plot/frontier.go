@@ -3,7 +3,7 @@ package plot
 import (
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // FrontierPoint holds the outage and the fault-free election rate of one election timeout setting.
@@ -28,21 +28,21 @@ type FrontierPanel struct {
 
 // Frontier draws failover time against the rate of elections without a fault. The lower left corner is best.
 func Frontier(name, title string, panels [2]FrontierPanel) Figure {
-	d := chart.NewData("Median outage against elections per hour without a fault, both on log scales. ",
+	d := drawing.NewData("Median outage against elections per hour without a fault, both on log scales. ",
 		"panel", "protocol", "setting", "outage_p50_ms", "elections_per_hour", "low", "high")
-	l := chart.Lines{
-		X: chart.Axis{
+	l := drawing.Lines{
+		X: drawing.Axis{
 			Label: "median time without a leader after a crash, ms (log)",
-			Unit:  chart.Plain,
+			Unit:  drawing.Plain,
 			Log:   true,
-			Ends:  chart.Tight,
+			Ends:  drawing.Tight,
 			Pad:   .7,
 		},
-		Y: chart.Axis{
+		Y: drawing.Axis{
 			Label: "elections per hour without a fault (log); bars: 95% confidence intervals",
-			Unit:  chart.Plain,
+			Unit:  drawing.Plain,
 			Log:   true,
-			Ends:  chart.Tight,
+			Ends:  drawing.Tight,
 			Pad:   .5,
 		},
 		Columns: 2,
@@ -50,12 +50,12 @@ func Frontier(name, title string, panels [2]FrontierPanel) Figure {
 	}
 
 	for at, p := range panels {
-		panel := chart.Panel{Title: p.Title}
+		panel := drawing.Panel{Title: p.Title}
 		for i, line := range p.Lines {
-			t := chart.SeriesTint(i)
-			path := chart.Series{Style: chart.Style{Label: line.Label, Tint: t, Width: 1.5, Dash: chart.SeriesDash(i)}}
-			some := chart.Series{Style: dot(t, 4, 1)}
-			none := chart.Series{Style: chart.Style{Tint: t, Radius: 4, Glyph: draw.RingGlyph{}}} // zero rates
+			t := drawing.SeriesTint(i)
+			path := drawing.Series{Style: drawing.Style{Label: line.Label, Tint: t, Width: 1.5, Dash: drawing.SeriesDash(i)}}
+			some := drawing.Series{Style: dot(t, 4, 1)}
+			none := drawing.Series{Style: drawing.Style{Tint: t, Radius: 4, Glyph: draw.RingGlyph{}}} // zero rates
 			for _, pt := range line.Points {
 				d.Row(p.Title, line.Label, pt.Label, pt.OutageMs, pt.PerHour, pt.Low, pt.High)
 				if at == 0 {

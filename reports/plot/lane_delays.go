@@ -2,7 +2,7 @@ package plot
 
 import (
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // LaneGroup holds the heartbeat latencies under one kind of background traffic, with one row per transport.
@@ -19,30 +19,30 @@ type LaneRow struct {
 
 // LaneDelays draws heartbeat round trips while other lanes are saturated, and the limit that they must meet.
 func LaneDelays(name string, groups []LaneGroup, boundUs float64) Figure {
-	d := chart.NewData("", "beside", "transport", "p50_us", "p99_us", "max_us")
-	rows := chart.Rows{X: logTime(""), Above: true, Lane: 15, Gap: 3}
-	var panel chart.RowPanel
+	d := drawing.NewData("", "beside", "transport", "p50_us", "p99_us", "max_us")
+	rows := drawing.Rows{X: logTime(""), Above: true, Lane: 15, Gap: 3}
+	var panel drawing.RowPanel
 	for _, g := range groups {
-		row := chart.Row{Label: g.Title}
+		row := drawing.Row{Label: g.Title}
 		for i, r := range g.Rows {
-			d.Row(g.Title, r.Label, r.P50, chart.NumberOrNone(r.P99), r.Max)
+			d.Row(g.Title, r.Label, r.P50, drawing.NumberOrNone(r.P99), r.Max)
 			d.Sayf("%s, %s: p50 %s, maximum %s. ", g.Title, r.Label, format.ShortDuration(r.P50), format.ShortDuration(r.Max))
-			var lane chart.Lane
-			t := chart.ArmTint(i, r.Label)
-			lane.AddRange(chart.Style{Tint: t, Width: 2}, r.P50, r.P99)
-			lane.Add(chart.Style{Label: r.Label, Tint: t, Glyph: chart.SeriesGlyph(i)}, r.P50)
-			lane.Add(chart.Style{Tint: t, Glyph: chart.Diamond{}}, r.Max)
+			var lane drawing.Lane
+			t := drawing.ArmTint(i, r.Label)
+			lane.AddRange(drawing.Style{Tint: t, Width: 2}, r.P50, r.P99)
+			lane.Add(drawing.Style{Label: r.Label, Tint: t, Glyph: drawing.SeriesGlyph(i)}, r.P50)
+			lane.Add(drawing.Style{Tint: t, Glyph: drawing.Diamond{}}, r.Max)
 			row.Lanes = append(row.Lanes, lane)
 		}
 		panel.Rows = append(panel.Rows, row)
 	}
 
 	if boundUs > 0 {
-		rows.Refs = []chart.Ref{chart.Dashed(boundUs, chart.Danger, "limit")}
+		rows.Refs = []drawing.Ref{drawing.Dashed(boundUs, drawing.Danger, "limit")}
 	}
 
 	rows.X.Pad = .1
-	rows.Panels = []chart.RowPanel{panel}
+	rows.Panels = []drawing.RowPanel{panel}
 	return d.Figure(name,
 		"Heartbeat round trip by background traffic (dot: p50; line: to p99; diamond: maximum; log scale)", rows.Draw)
 }

@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // HeatArm holds one arm's latencies over time. Cells lists only the non-empty cells.
@@ -35,7 +35,7 @@ const heatLevels = 6
 
 // LatencyHeatMap draws the latency distribution over time.
 func LatencyHeatMap(name string, arms []HeatArm) Figure {
-	d := chart.NewData("Heat map of response time against intended start. ",
+	d := drawing.NewData("Heat map of response time against intended start. ",
 		"arm", "from_s", "to_s", "low_us", "high_us", "operations")
 	h := heat{most: 1}
 	end := 0.0
@@ -60,18 +60,18 @@ func LatencyHeatMap(name string, arms []HeatArm) Figure {
 		d.Alt += ". "
 	}
 
-	l := chart.Lines{
+	l := drawing.Lines{
 		X:      secondsAxis(end),
 		Y:      logTime("response time by intended start (log)").Fit(edges...),
 		Height: 205,
-		Key:    []chart.Style{faultStyle()},
+		Key:    []drawing.Style{faultStyle()},
 	}
 
 	for _, arm := range arms {
 		l.Panels = append(l.Panels, h.panel(arm, l.Y.Max))
 	}
 	return d.Figure(name, "Response time of all operations over time (latency and shade on log scales)",
-		func(s *chart.Sheet) {
+		func(s *drawing.Sheet) {
 			s.Label("operations per cell")
 			l.Draw(s)
 		})
@@ -89,11 +89,11 @@ func (h heat) level(count int64) int {
 }
 
 // shades returns an empty series for each shade, labeled with the range of counts that the shade represents.
-func (h heat) shades() []chart.Series {
-	all := make([]chart.Series, heatLevels)
+func (h heat) shades() []drawing.Series {
+	all := make([]drawing.Series, heatLevels)
 	from := int64(1)
 	for level := range all {
-		all[level].Style = chart.Style{Tint: chart.Purple, Box: true, Alpha: .14 + .86*float64(level)/(heatLevels-1)}
+		all[level].Style = drawing.Style{Tint: drawing.Purple, Box: true, Alpha: .14 + .86*float64(level)/(heatLevels-1)}
 		count := int64(sort.Search(int(h.most-from+1), func(i int) bool { return h.level(from+int64(i)) > level }))
 		if count == 1 {
 			all[level].Label = fmt.Sprint(from)
@@ -106,22 +106,22 @@ func (h heat) shades() []chart.Series {
 }
 
 // panel returns the heat map of an arm. Operations that did not succeed are marked just below highUs, the axis maximum.
-func (h heat) panel(arm HeatArm, highUs float64) chart.Panel {
-	p := chart.Panel{
+func (h heat) panel(arm HeatArm, highUs float64) drawing.Panel {
+	p := drawing.Panel{
 		Title:  fmt.Sprintf("%s (%d operations)", arm.Label, arm.N),
 		Series: h.shades(),
-		Marks:  []chart.Mark{faultHeads(arm.Faults)},
+		Marks:  []drawing.Mark{faultHeads(arm.Faults)},
 	}
 
 	for _, span := range arm.Measured {
-		p.Refs = append(p.Refs, chart.Band(span.FromS, span.ToS, ""))
+		p.Refs = append(p.Refs, drawing.Band(span.FromS, span.ToS, ""))
 	}
 	for _, c := range arm.Cells {
 		s := &p.Series[max(0, h.level(c.Count))]
-		s.Boxes = append(s.Boxes, chart.Box{Left: c.FromS, Right: c.ToS, Bottom: c.LowUs, Top: c.HighUs})
+		s.Boxes = append(s.Boxes, drawing.Box{Left: c.FromS, Right: c.ToS, Bottom: c.LowUs, Top: c.HighUs})
 	}
 
-	without := chart.Series{Style: cross("no response")}
+	without := drawing.Series{Style: cross("no response")}
 	for _, c := range arm.Unanswered {
 		without.Add((c.FromS+c.ToS)/2, highUs*.6)
 	}

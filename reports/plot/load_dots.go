@@ -6,7 +6,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // LoadDot is one attempt at a rate, with a percentile of its response times.
@@ -25,7 +25,7 @@ type LoadPanel struct {
 
 // LoadDots plots response time against load, with the latency limit and one panel per arm.
 func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
-	d := chart.NewData("Response time against offered load, with a limit of "+format.ShortDuration(limitUs)+". ",
+	d := drawing.NewData("Response time against offered load, with a limit of "+format.ShortDuration(limitUs)+". ",
 		"arm", "offered_per_s", "response_us", "held")
 	l := loadLines(limitUs)
 	l.X.NoGrid = true
@@ -35,9 +35,9 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 
 	reach := []float64{limitUs}
 	for i, p := range panels {
-		panel := chart.Panel{Tint: chart.ArmTint(i, p.Label), Refs: level(limitUs, "limit", chart.Danger, true)}
-		held := chart.Series{Style: dot(panel.Tint, 3.5, .75)}
-		missed := chart.Series{Style: chart.Style{Tint: chart.Danger, Radius: 4, Glyph: draw.RingGlyph{}}}
+		panel := drawing.Panel{Tint: drawing.ArmTint(i, p.Label), Refs: level(limitUs, "limit", drawing.Danger, true)}
+		held := drawing.Series{Style: dot(panel.Tint, 3.5, .75)}
+		missed := drawing.Series{Style: drawing.Style{Tint: drawing.Danger, Radius: 4, Glyph: draw.RingGlyph{}}}
 		for _, pt := range p.Dots {
 			reach = append(reach, min(pt.Us, l.Y.Limit)) // an infinite latency extends the axis to its limit
 			d.Row(p.Label, pt.PerS, pt.Us, pt.Held)
@@ -51,13 +51,13 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 		d.Sayf("%s: %d of %d attempts missed; every run sustained up to %s ops/s. ", p.Label, len(missed.Points),
 			len(p.Dots), format.ShortCount(p.HeldPS))
 		if p.HeldPS > 0 {
-			panel.Refs = append(panel.Refs, chart.Band(0, p.HeldPS, heldWords(p)))
+			panel.Refs = append(panel.Refs, drawing.Band(0, p.HeldPS, heldWords(p)))
 		}
 		if len(panels) > 1 {
 			panel.Title = p.Label
 		}
 
-		panel.Series = []chart.Series{held, missed}
+		panel.Series = []drawing.Series{held, missed}
 		l.Panels = append(l.Panels, panel)
 	}
 

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -20,8 +20,8 @@ type CDFArm struct {
 // OutageCDF draws the cumulative distribution of outages. The parameter named least is the minimum election timeout in
 // milliseconds, which is drawn as a reference line, or 0 if it is unknown.
 func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
-	d := chart.NewData("Cumulative distribution of the outage. ", "arm", "control", "outage_ms", "share_of_trials")
-	var panel chart.Panel
+	d := drawing.NewData("Cumulative distribution of the outage. ", "arm", "control", "outage_ms", "share_of_trials")
+	var panel drawing.Panel
 	var faults []float64
 	reach := []float64{least} // keep the reference line visible, even if all outages are much longer
 	for _, arm := range arms {
@@ -32,10 +32,10 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 	}
 
 	const axis = "outage: longest time without an acknowledged write"
-	x := chart.Axis{Label: axis + ", ms", Unit: chart.Milliseconds, Pad: .02}
+	x := drawing.Axis{Label: axis + ", ms", Unit: drawing.Milliseconds, Pad: .02}
 	scale := "ms"
 	if needsLog(faults) {
-		x = chart.Axis{Label: axis + " (log)", Unit: chart.Milliseconds, Log: true}
+		x = drawing.Axis{Label: axis + " (log)", Unit: drawing.Milliseconds, Log: true}
 		scale = "log scale"
 	}
 
@@ -47,9 +47,9 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 		for _, step := range arm.Outages.ECDF() {
 			d.Row(arm.Label, arm.Control, step.X, step.P)
 		}
-		s, band := chart.Series{Style: chart.Style{Tint: chart.Rule}}, math.NaN()
+		s, band := drawing.Series{Style: drawing.Style{Tint: drawing.Rule}}, math.NaN()
 		if !arm.Control {
-			s, band = chart.Series{Style: chart.ArmStyle(series, arm.Label), Band: .1}, stats.DKW(len(arm.Outages))
+			s, band = drawing.Series{Style: drawing.ArmStyle(series, arm.Label), Band: .1}, stats.DKW(len(arm.Outages))
 			series++
 		}
 		s.Label = fmt.Sprintf("%s (%d trials)", arm.Label, len(arm.Outages))
@@ -57,21 +57,21 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 	}
 
 	if least > 0 {
-		panel.Refs = []chart.Ref{chart.Dashed(least, chart.Muted, "minimum election timeout")}
+		panel.Refs = []drawing.Ref{drawing.Dashed(least, drawing.Muted, "minimum election timeout")}
 	}
 
 	title := fmt.Sprintf("Outage after %s: distribution over trials (%s; %s)", kind, scale, countsOf(arms))
 	return d.Figure(name, title,
-		chart.Lines{X: x, Y: shareAxis("cumulative share of trials"), Panels: []chart.Panel{panel}, Height: 285}.Draw)
+		drawing.Lines{X: x, Y: shareAxis("cumulative share of trials"), Panels: []drawing.Panel{panel}, Height: 285}.Draw)
 }
 
-func shareAxis(label string) chart.Axis {
-	return chart.Axis{Label: label, Unit: chart.Share, Max: 1, Count: 5}
+func shareAxis(label string) drawing.Axis {
+	return drawing.Axis{Label: label, Unit: drawing.Share, Max: 1, Count: 5}
 }
 
 // staircase adds the empirical CDF of a sample to s, as a step line from x = low to x = high. band is the half-width of
 // the confidence band, or NaN for no band.
-func staircase(s chart.Series, sample stat.Sample, low, high, band float64) chart.Series {
+func staircase(s drawing.Series, sample stat.Sample, low, high, band float64) drawing.Series {
 	s.Width = 2.25
 	s.Add(low, 0)
 	before := 0.0

@@ -3,7 +3,7 @@ package plot
 import (
 	"gonum.org/v1/plot/vg"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // PanelSeries is one line in a panel. Colours and dash patterns are assigned in the order in which labels first appear.
@@ -26,10 +26,10 @@ type PanelOptions struct {
 	Columns          int // number of columns on a wide page
 }
 
-func (o PanelOptions) lines(height vg.Length) chart.Lines {
-	return chart.Lines{
-		X:       chart.Axis{Label: o.XLabel, Unit: o.X, Log: true, Ends: chart.Tight, Pad: .4},
-		Y:       chart.Axis{Label: o.YLabel, Unit: o.Y, Log: true},
+func (o PanelOptions) lines(height vg.Length) drawing.Lines {
+	return drawing.Lines{
+		X:       drawing.Axis{Label: o.XLabel, Unit: o.X, Log: true, Ends: drawing.Tight, Pad: .4},
+		Y:       drawing.Axis{Label: o.YLabel, Unit: o.Y, Log: true},
 		Columns: o.Columns,
 		Height:  height,
 		Markers: true,
@@ -43,9 +43,9 @@ func Panels(o PanelOptions, panels []Panel) Figure {
 		l.Height = 265
 	}
 	for _, p := range panels {
-		panel := chart.Panel{Title: p.Title}
+		panel := drawing.Panel{Title: p.Title}
 		for _, s := range p.Series {
-			panel.Series = append(panel.Series, chart.Series{Style: chart.Style{Label: s.Label}, Points: s.Points})
+			panel.Series = append(panel.Series, drawing.Series{Style: drawing.Style{Label: s.Label}, Points: s.Points})
 		}
 		l.Panels = append(l.Panels, panel)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"gonum.org/v1/plot"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // PhaseArm holds the phases of each trial of one arm.
@@ -35,20 +35,20 @@ type PhaseOptions struct {
 
 // PhaseStack draws one stacked bar of failover phases per trial, ending at the first acknowledged write.
 func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
-	d := chart.NewData("Stacked bars, one for each trial. ",
+	d := drawing.NewData("Stacked bars, one for each trial. ",
 		"arm", "rank", "trial", o.First+"_ms", "elect_ms", "first_commit_ms", "client_ms")
-	l := chart.Lines{Y: chart.Axis{Unit: chart.Plain}, Height: 165}
+	l := drawing.Lines{Y: drawing.Axis{Unit: drawing.Plain}, Height: 165}
 	most := 1
 	for i := range arms {
 		arm := &arms[i]
 		arm.Trials = slices.SortedFunc(slices.Values(arm.Trials), func(a, b PhaseTrial) int {
 			return cmp.Or(cmp.Compare(a.total(), b.total()), cmp.Compare(a.Trial, b.Trial))
 		})
-		phases := []chart.Series{
-			{Style: chart.Style{Label: o.First, Tint: chart.Sky, Box: true}},
-			{Style: chart.Style{Label: "elect", Tint: chart.Orange, Box: true}},
-			{Style: chart.Style{Label: "first commit", Tint: chart.Green, Box: true}},
-			{Style: chart.Style{Label: "client redirect", Tint: chart.Purple, Box: true}},
+		phases := []drawing.Series{
+			{Style: drawing.Style{Label: o.First, Tint: drawing.Sky, Box: true}},
+			{Style: drawing.Style{Label: "elect", Tint: drawing.Orange, Box: true}},
+			{Style: drawing.Style{Label: "first commit", Tint: drawing.Green, Box: true}},
+			{Style: drawing.Style{Label: "client redirect", Tint: drawing.Purple, Box: true}},
 		}
 
 		sum := 0.0
@@ -57,7 +57,7 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 			d.Row(arm.Label, rank+1, t.Trial, t.First, t.Elect, t.FirstCommit, t.Client)
 			sum += t.total()
 			first += t.First
-			bar := chart.Box{Left: float64(rank+1) - .42, Right: float64(rank+1) + .42}
+			bar := drawing.Box{Left: float64(rank+1) - .42, Right: float64(rank+1) + .42}
 			for k, ms := range []float64{t.First, t.Elect, t.FirstCommit, t.Client} {
 				if ms > 0 {
 					bar.Bottom = bar.Top
@@ -73,10 +73,10 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 		}
 
 		title := fmt.Sprintf("%s (%d trials)", arm.Label, len(arm.Trials))
-		l.Panels = append(l.Panels, chart.Panel{Title: title, Series: phases})
+		l.Panels = append(l.Panels, drawing.Panel{Title: title, Series: phases})
 	}
 
-	l.X = chart.Axis{
+	l.X = drawing.Axis{
 		Label:  "trials, from the shortest to the longest",
 		Min:    .5,
 		Max:    float64(most) + .5,
@@ -89,7 +89,7 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 }
 
 func trialTicks(most int) plot.ConstantTicks {
-	ticks, step := plot.ConstantTicks{{Value: 1, Label: "1"}}, max(1, int(chart.NiceStep(float64(most)/12)))
+	ticks, step := plot.ConstantTicks{{Value: 1, Label: "1"}}, max(1, int(drawing.NiceStep(float64(most)/12)))
 	for i := max(2, step); i <= most; i += step {
 		ticks = append(ticks, plot.Tick{Value: float64(i), Label: strconv.Itoa(i)})
 	}

@@ -4,7 +4,7 @@ import (
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // RatioRow is a ratio with its interval. Low and High are NaN if it has no interval.
@@ -23,9 +23,9 @@ type RatioPanel struct {
 
 // Ratios draws ratios between arms with their intervals, and a reference line at 1.
 func Ratios(name, title string, panels []RatioPanel, columns int) Figure {
-	d := chart.NewData("", "panel", "row", "ratio", "low", "high")
-	rows := chart.Rows{
-		Refs:    []chart.Ref{{Style: chart.Style{Tint: chart.Rule, Width: 1}, At: 1}},
+	d := drawing.NewData("", "panel", "row", "ratio", "low", "high")
+	rows := drawing.Rows{
+		Refs:    []drawing.Ref{{Style: drawing.Style{Tint: drawing.Rule, Width: 1}, At: 1}},
 		Columns: columns,
 		Above:   true,
 		Lane:    9,
@@ -34,23 +34,23 @@ func Ratios(name, title string, panels []RatioPanel, columns int) Figure {
 
 	reach := []float64{1}
 	for _, p := range panels {
-		panel := chart.RowPanel{Title: p.Title}
+		panel := drawing.RowPanel{Title: p.Title}
 		for _, r := range p.Rows {
-			d.Row(p.Title, r.Label, r.Ratio, chart.NumberOrNone(r.Low), chart.NumberOrNone(r.High))
+			d.Row(p.Title, r.Label, r.Ratio, drawing.NumberOrNone(r.Low), drawing.NumberOrNone(r.High))
 			d.Sayf("%s, %s: %.3g. ", p.Title, r.Label, r.Ratio)
 			// A very wide interval runs off the axis instead of compressing the other rows.
 			reach = append(reach, r.Ratio, max(r.Low, r.Ratio/ratioReach), min(r.High, r.Ratio*ratioReach))
-			var lane chart.Lane
-			lane.AddRange(chart.Style{Tint: r.tint(), Width: .75, Dash: []vg.Length{2, 2}}, 1, r.Ratio)
-			lane.AddRange(chart.Style{Tint: r.tint(), Width: 3}, r.Low, r.High)
+			var lane drawing.Lane
+			lane.AddRange(drawing.Style{Tint: r.tint(), Width: .75, Dash: []vg.Length{2, 2}}, 1, r.Ratio)
+			lane.AddRange(drawing.Style{Tint: r.tint(), Width: 3}, r.Low, r.High)
 			lane.Add(dot(r.tint(), 4, 1), r.Ratio)
-			value := "×" + chart.Format(chart.Plain, r.Ratio)
-			panel.Rows = append(panel.Rows, chart.Row{Label: r.Label, Value: value, Lanes: []chart.Lane{lane}})
+			value := "×" + drawing.Format(drawing.Plain, r.Ratio)
+			panel.Rows = append(panel.Rows, drawing.Row{Label: r.Label, Value: value, Lanes: []drawing.Lane{lane}})
 		}
 		rows.Panels = append(rows.Panels, panel)
 	}
 
-	rows.X = chart.Axis{Log: true, Ends: chart.Tight, Pad: .15, Ticks: plot.TickerFunc(ratioTicks)}.Fit(reach...)
+	rows.X = drawing.Axis{Log: true, Ends: drawing.Tight, Pad: .15, Ticks: plot.TickerFunc(ratioTicks)}.Fit(reach...)
 	return d.Figure(name, title, rows.Draw)
 }
 
@@ -58,16 +58,16 @@ func Ratios(name, title string, panels []RatioPanel, columns int) Figure {
 const ratioReach = 4
 
 // tint returns green for a significant improvement, vermilion for a regression, and gray otherwise.
-func (r RatioRow) tint() chart.Tint {
+func (r RatioRow) tint() drawing.Tint {
 	switch {
 	case !(r.Low > 1 || r.High < 1):
-		return chart.Rule
+		return drawing.Rule
 	case r.Neutral:
-		return chart.Ink
+		return drawing.Ink
 	case (r.Low > 1) == r.HigherIsBetter:
-		return chart.Green
+		return drawing.Green
 	default:
-		return chart.Vermilion
+		return drawing.Vermilion
 	}
 }
 
@@ -81,7 +81,7 @@ func ratioTicks(low, high float64) []plot.Tick {
 
 	for _, x := range labelled {
 		if x >= low && x <= high {
-			ticks = append(ticks, plot.Tick{Value: x, Label: "×" + chart.Number(x)})
+			ticks = append(ticks, plot.Tick{Value: x, Label: "×" + drawing.Number(x)})
 		}
 	}
 
@@ -89,7 +89,7 @@ func ratioTicks(low, high float64) []plot.Tick {
 		if x >= low && x <= high {
 			tick := plot.Tick{Value: x}
 			if high/low < 3 {
-				tick.Label = "×" + chart.Number(x)
+				tick.Label = "×" + drawing.Number(x)
 			}
 			ticks = append(ticks, tick)
 		}

@@ -6,7 +6,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // ScatterPanel holds the operations around one fault. Times are milliseconds after the fault.
@@ -28,9 +28,9 @@ type ScatterPoint struct {
 
 // ResponseScatter plots the response time of each operation against its intended start.
 func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
-	d := chart.NewData("One dot per operation. During an outage the dots form a falling line: earlier operations waited "+
-		"longer. ", "panel", "due_ms", "response_us", "no_answer_after_us", "outcome")
-	var l chart.Lines
+	d := drawing.NewData("One dot per operation. During an outage the dots form a falling line: earlier operations "+
+		"waited longer. ", "panel", "due_ms", "response_us", "no_answer_after_us", "outcome")
+	var l drawing.Lines
 	var all, edges []float64
 	for _, p := range panels {
 		worst := 0.0
@@ -51,10 +51,10 @@ func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
 		edges, l.Panels = append(edges, p.FromMs, p.ToMs), append(l.Panels, p.panel())
 	}
 
-	l.X = chart.Axis{
+	l.X = drawing.Axis{
 		Label: "intended start, ms after the fault took effect",
-		Unit:  chart.Plain,
-		Ends:  chart.Tight,
+		Unit:  drawing.Plain,
+		Ends:  drawing.Tight,
 		Count: 10,
 	}.Fit(edges...)
 
@@ -64,24 +64,24 @@ func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
 		"Around "+kind+", one trial per arm: response time of each operation by intended start (log)", l.Draw)
 }
 
-func (p ScatterPanel) panel() chart.Panel {
-	panel := chart.Panel{
+func (p ScatterPanel) panel() drawing.Panel {
+	panel := drawing.Panel{
 		Title: fmt.Sprintf("%s (%d operations)", p.Label, len(p.Points)),
 		Refs:  faultLine("fault takes effect"),
 	}
 	if p.BrokenMs > 0 {
-		broken := chart.Style{Tint: chart.Danger, Alpha: .08, Box: true}
-		panel.Refs = append(panel.Refs, chart.Ref{Style: broken, To: p.BrokenMs})
+		broken := drawing.Style{Tint: drawing.Danger, Alpha: .08, Box: true}
+		panel.Refs = append(panel.Refs, drawing.Ref{Style: broken, To: p.BrokenMs})
 	}
 
 	for _, outcome := range []string{"ok", "failed", "unknown", "shed"} {
-		s := chart.Series{Style: cross(outcome + ": no response (time of giving up)")}
+		s := drawing.Series{Style: cross(outcome + ": no response (time of giving up)")}
 		switch outcome { // the colors also differ in brightness
 		case "ok":
-			s.Style = chart.Style{Label: outcome, Tint: chart.Muted, Alpha: .75, Glyph: draw.BoxGlyph{}}
+			s.Style = drawing.Style{Label: outcome, Tint: drawing.Muted, Alpha: .75, Glyph: draw.BoxGlyph{}}
 			s.Dense = true
 		case "failed":
-			s.Tint = chart.Orange
+			s.Tint = drawing.Orange
 		case "shed":
 			s.Label = "shed: never sent"
 		}
@@ -97,12 +97,12 @@ func (p ScatterPanel) panel() chart.Panel {
 		}
 	}
 
-	leaders := chart.Strip{Label: "leader, and its term"}
+	leaders := drawing.Strip{Label: "leader, and its term"}
 	for _, lane := range p.Lanes {
 		name := fmt.Sprintf("n%d, term %d", lane.Node, lane.Term)
 		leaders.Segments = append(leaders.Segments, lane.segment(name, termTint(lane.Term).Alpha(.45)))
 	}
 
-	panel.Strips = []chart.Strip{leaders}
+	panel.Strips = []drawing.Strip{leaders}
 	return panel
 }

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // RestartPoint describes one server restart. Entries is the length of the log. AnswersUs and CaughtUs are the
@@ -22,19 +22,19 @@ type RestartPoint struct {
 
 // Restarts plots restart time against log length.
 func Restarts(name string, points []RestartPoint) Figure {
-	d := chart.NewData(describeRestarts(points), "arm", "log_entries", "answers_us", "caught_up_us")
-	open := chart.Series{Style: chart.Style{Label: "ports open", Tint: chart.Sky, Glyph: draw.RingGlyph{}}}
-	caught := chart.Series{Style: chart.Style{Label: "caught up", Tint: chart.Orange, Glyph: draw.PyramidGlyph{}}}
+	d := drawing.NewData(describeRestarts(points), "arm", "log_entries", "answers_us", "caught_up_us")
+	open := drawing.Series{Style: drawing.Style{Label: "ports open", Tint: drawing.Sky, Glyph: draw.RingGlyph{}}}
+	caught := drawing.Series{Style: drawing.Style{Label: "caught up", Tint: drawing.Orange, Glyph: draw.PyramidGlyph{}}}
 	for _, p := range points {
 		d.Row(p.Arm, strconv.FormatFloat(p.Entries, 'f', 0, 64), p.AnswersUs, p.CaughtUs)
 		open.Add(p.Entries, p.AnswersUs)
 		caught.Add(p.Entries, p.CaughtUs)
 	}
 	title := fmt.Sprintf("Restart time after SIGKILL by log length (log scales; %d restarts)", len(points))
-	return d.Figure(name, title, chart.Lines{
-		X:      chart.Axis{Label: "entries in the log (log)", Unit: chart.Count, Log: true, Ends: chart.Tight, Pad: .6},
-		Y:      chart.Axis{Label: "time since the start command (log)", Unit: chart.Microseconds, Log: true, Pad: .2},
-		Panels: []chart.Panel{{Series: []chart.Series{open, caught}}},
+	return d.Figure(name, title, drawing.Lines{
+		X:      drawing.Axis{Label: "entries in the log (log)", Unit: drawing.Count, Log: true, Ends: drawing.Tight, Pad: .6},
+		Y:      drawing.Axis{Label: "time since the start command (log)", Unit: drawing.Microseconds, Log: true, Pad: .2},
+		Panels: []drawing.Panel{{Series: []drawing.Series{open, caught}}},
 	}.Draw)
 }
 

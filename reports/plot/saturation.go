@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // SaturationPoint is one attempt at an offered rate, with its latency in microseconds. P99 is NaN if the sample was too
@@ -50,17 +50,17 @@ const kneeBand = .16
 // Saturation plots latency against offered load and marks each arm's knee. It draws a p99 panel above a p50 panel, both
 // on the same scale.
 func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
-	d := chart.NewData("Response time against offered load, p99 above and p50 below. ",
+	d := drawing.NewData("Response time against offered load, p99 above and p50 below. ",
 		"arm", "kind", "offered_per_s", "p50_us", "p99_us", "held")
-	p99 := chart.Panel{Label: "p99 response time (log)"}
-	p50 := chart.Panel{Label: "p50 response time (same scale)"}
+	p99 := drawing.Panel{Label: "p99 response time (log)"}
+	p50 := drawing.Panel{Label: "p50 response time (same scale)"}
 	for i, a := range arms {
 		for _, p := range a.Points {
 			kind := map[bool]string{false: "attempt", true: "confirmation"}[p.Long]
-			d.Row(a.Label, kind, p.OfferedPS, p.P50, chart.NumberOrNone(p.P99), p.Held)
+			d.Row(a.Label, kind, p.OfferedPS, p.P50, drawing.NumberOrNone(p.P99), p.Held)
 		}
 		for _, p := range a.Medians {
-			d.Row(a.Label, "median", p.OfferedPS, p.P50, chart.NumberOrNone(p.P99), "")
+			d.Row(a.Label, "median", p.OfferedPS, p.P50, drawing.NumberOrNone(p.P99), "")
 		}
 		if !math.IsNaN(a.Knee) {
 			d.Row(a.Label, "knee", a.Knee, "", "", "")
@@ -73,37 +73,37 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 	l := loadLines(o.SLOUs)
 	l.Key = o.key()
 	l.Height = 185
-	p99.Refs = append(p99.Refs, level(o.SLOUs, "limit", chart.Danger, false)...)
-	floor := level(o.FloorUs, "estimated minimum", chart.Muted, false)
+	p99.Refs = append(p99.Refs, level(o.SLOUs, "limit", drawing.Danger, false)...)
+	floor := level(o.FloorUs, "estimated minimum", drawing.Muted, false)
 	p99.Refs = append(p99.Refs, floor...)
 	p50.Refs = append(p50.Refs, floor...)
-	l.Panels = []chart.Panel{p99, p50}
+	l.Panels = []drawing.Panel{p99, p50}
 
 	return d.Figure(o.Name, o.Title, l.Draw)
 }
 
 // loadLines returns the axes for latency against offered load.
-func loadLines(limitUs float64) chart.Lines {
-	return chart.Lines{
-		X: chart.Axis{Label: "offered load, ops/s", Unit: chart.Count, Pad: .02},
-		Y: chart.Axis{Unit: chart.Microseconds, Log: true, Pad: .15, Limit: saturationTop * limitUs},
+func loadLines(limitUs float64) drawing.Lines {
+	return drawing.Lines{
+		X: drawing.Axis{Label: "offered load, ops/s", Unit: drawing.Count, Pad: .02},
+		Y: drawing.Axis{Unit: drawing.Microseconds, Log: true, Pad: .15, Limit: saturationTop * limitUs},
 	}
 }
 
 // level returns a labeled horizontal reference line at us microseconds, or nil if us is not positive.
-func level(us float64, name string, t chart.Tint, right bool) []chart.Ref {
+func level(us float64, name string, t drawing.Tint, right bool) []drawing.Ref {
 	if us <= 0 {
 		return nil
 	}
-	r := chart.Dashed(us, t, name+" "+format.ShortDuration(us))
+	r := drawing.Dashed(us, t, name+" "+format.ShortDuration(us))
 	r.Level = true
 	r.Right = right
-	return []chart.Ref{r}
+	return []drawing.Ref{r}
 }
 
 // attemptStyle returns the glyph of an attempt.
-func attemptStyle(t chart.Tint, long, held bool) chart.Style {
-	return map[[2]bool]chart.Style{
+func attemptStyle(t drawing.Tint, long, held bool) drawing.Style {
+	return map[[2]bool]drawing.Style{
 		{false, true}:  dot(t, 2.6, 1),
 		{false, false}: {Tint: t, Radius: 3.2, Glyph: draw.RingGlyph{}},
 		{true, true}:   {Tint: t, Radius: 6, Glyph: draw.PyramidGlyph{}},
@@ -111,24 +111,24 @@ func attemptStyle(t chart.Tint, long, held bool) chart.Style {
 	}[[2]bool{long, held}]
 }
 
-func (o SaturationOptions) key() []chart.Style {
-	key := []chart.Style{
-		attemptStyle(chart.Muted, false, true).With("sustained"), attemptStyle(chart.Muted, false, false).With("missed"),
+func (o SaturationOptions) key() []drawing.Style {
+	key := []drawing.Style{
+		attemptStyle(drawing.Muted, false, true).With("sustained"), attemptStyle(drawing.Muted, false, false).With("missed"),
 	}
 	if o.Long != "" {
 		key[0].Label = "held " + o.Short
-		key = append(key, attemptStyle(chart.Muted, true, true).With("sustained "+o.Long),
-			attemptStyle(chart.Muted, true, false).With("missed within "+o.Long))
+		key = append(key, attemptStyle(drawing.Muted, true, true).With("sustained "+o.Long),
+			attemptStyle(drawing.Muted, true, false).With("missed within "+o.Long))
 	}
 	if o.IntervalOfKnees != "" {
-		key = append(key, chart.Style{Label: "knee: " + o.IntervalOfKnees, Tint: chart.Muted, Box: true, Alpha: kneeBand})
+		key = append(key, drawing.Style{Label: "knee: " + o.IntervalOfKnees, Tint: drawing.Muted, Box: true, Alpha: kneeBand})
 	}
 	return key
 }
 
 // addTo adds the curve and the knee of arm i to a panel. The callback selects which percentile to plot.
-func (a SaturationArm) addTo(p *chart.Panel, i int, limitUs float64, of func(p50, p99 float64) float64) {
-	curve := chart.Series{Style: chart.ArmStyle(i, a.Label)}
+func (a SaturationArm) addTo(p *drawing.Panel, i int, limitUs float64, of func(p50, p99 float64) float64) {
+	curve := drawing.Series{Style: drawing.ArmStyle(i, a.Label)}
 	for _, m := range a.Medians {
 		if us := of(m.P50, m.P99); us > 0 && !math.IsInf(us, 0) {
 			if limitUs > 0 {
@@ -138,19 +138,19 @@ func (a SaturationArm) addTo(p *chart.Panel, i int, limitUs float64, of func(p50
 		}
 	}
 
-	slices.SortStableFunc(curve.Points, func(a, b chart.Point) int { return cmp.Compare(a.X, b.X) })
+	slices.SortStableFunc(curve.Points, func(a, b drawing.Point) int { return cmp.Compare(a.X, b.X) })
 	p.Series = append(p.Series, curve)
 	for _, pt := range a.Points {
-		attempt := chart.Series{Style: attemptStyle(curve.Tint, pt.Long, pt.Held)}
+		attempt := drawing.Series{Style: attemptStyle(curve.Tint, pt.Long, pt.Held)}
 		attempt.Add(pt.OfferedPS, of(pt.P50, pt.P99))
 		p.Series = append(p.Series, attempt)
 	}
 
 	if !math.IsNaN(a.Knee) {
-		p.Refs = append(p.Refs, chart.Ref{Style: chart.Style{Tint: curve.Tint, Width: 1.5, Dash: curve.Dash}, At: a.Knee})
+		p.Refs = append(p.Refs, drawing.Ref{Style: drawing.Style{Tint: curve.Tint, Width: 1.5, Dash: curve.Dash}, At: a.Knee})
 		if a.Top > a.KneeLow {
-			band := chart.Style{Tint: curve.Tint, Box: true, Alpha: kneeBand}
-			p.Refs = append(p.Refs, chart.Ref{Style: band, At: a.KneeLow, To: a.Top})
+			band := drawing.Style{Tint: curve.Tint, Box: true, Alpha: kneeBand}
+			p.Refs = append(p.Refs, drawing.Ref{Style: band, At: a.KneeLow, To: a.Top})
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -42,15 +42,15 @@ type ServerRow struct {
 // ServerWaits plots outages on a shared time scale, with a dot per trial and a row per server and configuration. The
 // first fault kind gets a full-width panel with labeled medians. The other kinds appear below it in small panels.
 func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
-	d := chart.NewData("Outages: one dot per trial, one row per system. ",
+	d := drawing.NewData("Outages: one dot per trial, one row per system. ",
 		"fault", "server", "settings", "trial_by_length", "wait_ms", "ended", "valid")
 	var all []float64
-	var key []chart.Style
+	var key []drawing.Style
 	for i, settings := range o.Settings {
 		key = append(key, settingsStyle(i).With(settings))
 	}
 
-	key = append(key, chart.Median("median"))
+	key = append(key, drawing.Median("median"))
 	for _, p := range panels {
 		var parts []string
 		for _, r := range p.Rows {
@@ -62,33 +62,33 @@ func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
 				parts = append(parts, o.Servers[r.Server]+", "+o.Settings[r.Settings]+" "+r.middle())
 			}
 			if r.Void {
-				key = append(key, chart.Style{Label: "not valid", Tint: chart.Muted, Glyph: draw.RingGlyph{}})
+				key = append(key, drawing.Style{Label: "not valid", Tint: drawing.Muted, Glyph: draw.RingGlyph{}})
 			}
 			if r.Endless > 0 {
 				key = append(key,
-					chart.Style{Label: "until the fault ended, or longer", Tint: chart.Muted, Glyph: chart.Rightward{}})
+					drawing.Style{Label: "until the fault ended, or longer", Tint: drawing.Muted, Glyph: drawing.Rightward{}})
 			}
 		}
 
 		d.Sayf("%s: %s. ", p.Title, strings.Join(parts, "; "))
 	}
 
-	x := chart.Axis{Unit: chart.Milliseconds, Log: true, Ends: chart.Steps}.Fit(all...)
-	large := chart.Rows{X: x, Key: key, Striped: true, Lane: 16, Gap: 11}
-	small := chart.Rows{X: x, Small: true, Striped: true, Lane: 12, Gap: 8}
+	x := drawing.Axis{Unit: drawing.Milliseconds, Log: true, Ends: drawing.Steps}.Fit(all...)
+	large := drawing.Rows{X: x, Key: key, Striped: true, Lane: 16, Gap: 11}
+	small := drawing.Rows{X: x, Small: true, Striped: true, Lane: 12, Gap: 8}
 	for i, p := range panels {
 		if i == 0 {
-			large.Panels = []chart.RowPanel{{Title: p.Title + countOf(p), Rows: o.rows(p, true)}}
+			large.Panels = []drawing.RowPanel{{Title: p.Title + countOf(p), Rows: o.rows(p, true)}}
 		} else {
-			small.Panels = append(small.Panels, chart.RowPanel{Title: p.Title, Rows: o.rows(p, false)})
+			small.Panels = append(small.Panels, drawing.RowPanel{Title: p.Title, Rows: o.rows(p, false)})
 		}
 	}
 
-	return d.Figure(o.Name, o.Title, func(s *chart.Sheet) {
+	return d.Figure(o.Name, o.Title, func(s *drawing.Sheet) {
 		large.Draw(s)
 		if len(panels) > 1 {
 			s.Gap(8)
-			s.Heading("Other faults"+countOf(panels[1:]...), chart.Ink)
+			s.Heading("Other faults"+countOf(panels[1:]...), drawing.Ink)
 			small.Draw(s)
 		}
 	})
@@ -130,17 +130,17 @@ func countOf(panels ...ServerPanel) string {
 
 // settingsStyle returns the marker style for configuration i. It avoids squares, because HTML output merges overlapping
 // squares, which hides how many there are.
-func settingsStyle(i int) chart.Style {
-	style := dot(chart.SeriesTint(i), 4, .75)
+func settingsStyle(i int) drawing.Style {
+	style := dot(drawing.SeriesTint(i), 4, .75)
 	if i > 0 {
-		style.Glyph = chart.Lozenge{}
+		style.Glyph = drawing.Lozenge{}
 	}
 	return style
 }
 
 // rows returns one row per server, with one lane per configuration.
-func (o ServerOptions) rows(p ServerPanel, large bool) []chart.Row {
-	rows := make([]chart.Row, len(o.Servers))
+func (o ServerOptions) rows(p ServerPanel, large bool) []drawing.Row {
+	rows := make([]drawing.Row, len(o.Servers))
 	bySettings := func(a, b ServerRow) int { return cmp.Compare(a.Settings, b.Settings) }
 	for _, r := range slices.SortedStableFunc(slices.Values(p.Rows), bySettings) {
 		if len(r.Ms) > 0 {
@@ -154,7 +154,7 @@ func (o ServerOptions) rows(p ServerPanel, large bool) []chart.Row {
 			rows[i].Note = o.Versions[i]
 		}
 		if len(rows[i].Lanes) == 0 {
-			rows[i].Lanes = []chart.Lane{{Text: "not measured", Tint: chart.Muted}}
+			rows[i].Lanes = []drawing.Lane{{Text: "not measured", Tint: drawing.Muted}}
 		}
 	}
 	return rows
@@ -162,7 +162,7 @@ func (o ServerOptions) rows(p ServerPanel, large bool) []chart.Row {
 
 // lane returns a lane with the row's trials and their median. Its label shows the number of lost writes and, in the
 // large panel, the median.
-func (r ServerRow) lane(large bool) (lane chart.Lane) {
+func (r ServerRow) lane(large bool) (lane drawing.Lane) {
 	ended := settingsStyle(r.Settings)
 	if !large {
 		ended.Radius = 2.8
@@ -170,7 +170,7 @@ func (r ServerRow) lane(large bool) (lane chart.Lane) {
 
 	endless := ended
 	n := max(0, len(r.Ms)-r.Endless)
-	endless.Glyph = (chart.Rightward{})
+	endless.Glyph = (drawing.Rightward{})
 	if r.Void {
 		ended.Glyph = draw.RingGlyph{}
 		ended.Alpha = 1
@@ -180,14 +180,14 @@ func (r ServerRow) lane(large bool) (lane chart.Lane) {
 	lane.Add(endless, r.Ms[n:]...)
 	var words []string
 	if !r.Void {
-		lane.Add(chart.Median(""), r.Ms.OrderStatistic(.5))
+		lane.Add(drawing.Median(""), r.Ms.OrderStatistic(.5))
 		if large {
 			words = append(words, r.middle())
 		}
 	}
 	if r.Lost > 0 {
 		words = append(words, fmt.Sprintf("%d lost", r.Lost))
-		lane.Tint = chart.Danger
+		lane.Tint = drawing.Danger
 	}
 
 	lane.Text = strings.Join(words, ", ")

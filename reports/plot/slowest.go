@@ -7,29 +7,29 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // Slowest plots the maximum response time over the whole run, with a mark at each fault. The HTML version is zoomable.
 func Slowest(name, title string, arms []TimelineArm) Figure {
-	d := chart.NewData("Maximum response time over time, one panel per arm. "+describeTimeline(arms),
+	d := drawing.NewData("Maximum response time over time, one panel per arm. "+describeTimeline(arms),
 		"arm", "start_s", "width_s", "slowest_us")
-	l := chart.Lines{X: secondsAxis(timelineEnd(arms)), Y: logTime(""), Height: 118}
+	l := drawing.Lines{X: secondsAxis(timelineEnd(arms)), Y: logTime(""), Height: 118}
 	_, symbol, _ := timeUnit(l.X.Max)
 	l.X.Label = ""
 	l.X.Count = 10
 	l.X.Suffix = " " + symbol
 
 	for i, arm := range arms {
-		s := chart.Series{Style: chart.Style{Tint: chart.ArmTint(i, arm.Label), Width: 1.25}}
+		s := drawing.Series{Style: drawing.Style{Tint: drawing.ArmTint(i, arm.Label), Width: 1.25}}
 		for _, pt := range arm.Points {
-			d.Row(arm.Label, pt.StartS, pt.WidthS, chart.NumberOrNone(pt.HighUs))
+			d.Row(arm.Label, pt.StartS, pt.WidthS, drawing.NumberOrNone(pt.HighUs))
 			s.Add(pt.StartS+pt.WidthS/2, pt.HighUs)
 		}
 
-		p := chart.Panel{
-			Series:     []chart.Series{s},
-			Marks:      []chart.Mark{faultHeads(arm.Faults)},
+		p := drawing.Panel{
+			Series:     []drawing.Series{s},
+			Marks:      []drawing.Mark{faultHeads(arm.Faults)},
 			Attributes: slowestData(arm, l.X.Max),
 			Refs:       maintenanceLines(arm),
 		}
@@ -66,5 +66,5 @@ func slowestData(arm TimelineArm, length float64) string {
 	}
 	return fmt.Sprintf(" data-arm=\"%s\" data-length=\"%s\" data-width=\"%s\" data-us=\"%s\"", html.EscapeString(
 		arm.Label),
-		chart.Number(length), chart.Number(width), strings.Join(values, ","))
+		drawing.Number(length), drawing.Number(width), strings.Join(values, ","))
 }

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // TimeScale selects how a space-time diagram maps time to height.
@@ -118,7 +118,7 @@ type SpaceRow struct {
 
 // SpaceTimeDiagram draws one vertical line per server, with time running downward.
 func SpaceTimeDiagram(d SpaceTime) Figure {
-	return d.data().Figure(d.Name, d.Title, func(s *chart.Sheet) { composeSpaceTime(s, &d) })
+	return d.data().Figure(d.Name, d.Title, func(s *drawing.Sheet) { composeSpaceTime(s, &d) })
 }
 
 func (d *SpaceTime) describe() string {
@@ -177,11 +177,11 @@ func (d *SpaceTime) terms() []uint64 {
 }
 
 // termTint returns the color of a term. Consecutive terms have different colors.
-func termTint(term uint64) chart.Tint {
+func termTint(term uint64) drawing.Tint {
 	if term == 0 {
-		return chart.Rule
+		return drawing.Rule
 	}
-	return chart.SeriesTint(int(term - 1))
+	return drawing.SeriesTint(int(term - 1))
 }
 
 // Heights in a diagram, in sheet units.
@@ -252,8 +252,8 @@ func (d *SpaceTime) eventPlaces() *places {
 }
 
 // data returns the CSV rows and the alternative text.
-func (d *SpaceTime) data() *chart.Data {
-	data := chart.NewData(d.describe(), "what", "node", "peer", "from", "to", "kind", "term", "text")
+func (d *SpaceTime) data() *drawing.Data {
+	data := drawing.NewData(d.describe(), "what", "node", "peer", "from", "to", "kind", "term", "text")
 	for _, r := range d.Roles {
 		data.Row("role", r.Node, "", r.From, r.To, r.Role, r.Term, "")
 	}
@@ -268,7 +268,7 @@ func (d *SpaceTime) data() *chart.Data {
 				notes = append(notes, n.name)
 			}
 		}
-		data.Row("message", m.From, m.To, m.Sent, chart.NumberOrNone(m.Ended), m.Kind, m.Term, strings.Join(notes, ", "))
+		data.Row("message", m.From, m.To, m.Sent, drawing.NumberOrNone(m.Ended), m.Kind, m.Term, strings.Join(notes, ", "))
 	}
 
 	for _, m := range d.Marks {

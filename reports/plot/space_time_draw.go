@@ -8,13 +8,13 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // spaceTime holds the layout of a diagram while it is drawn.
 type spaceTime struct {
 	*SpaceTime
-	s      *chart.Sheet
+	s      *drawing.Sheet
 	places *places
 	left   vg.Length // left edge of the first lane
 	lane   vg.Length // width of a lane
@@ -24,8 +24,8 @@ type spaceTime struct {
 
 const lanesTop = vg.Length(22)
 
-func composeSpaceTime(s *chart.Sheet, d *SpaceTime) {
-	g := &spaceTime{SpaceTime: d, s: s, places: d.places(), small: chart.Text(chart.Ink, chart.TextSize-2, false)}
+func composeSpaceTime(s *drawing.Sheet, d *SpaceTime) {
+	g := &spaceTime{SpaceTime: d, s: s, places: d.places(), small: drawing.Text(drawing.Ink, drawing.TextSize-2, false)}
 	g.small.YAlign = draw.YCenter
 	lanes := len(d.Nodes)
 	if d.HasClients {
@@ -36,7 +36,7 @@ func composeSpaceTime(s *chart.Sheet, d *SpaceTime) {
 	if d.Scale == TimeByRow {
 		g.left = 330
 	}
-	g.lane = (s.Width - 2*chart.Margin - g.left) / vg.Length(max(1, lanes))
+	g.lane = (s.Width - 2*drawing.Margin - g.left) / vg.Length(max(1, lanes))
 	for _, m := range d.Marks {
 		if m.Node != 0 || m.Clients {
 			g.listed = g.listed || g.small.Width(m.Text)+24 > g.lane
@@ -69,15 +69,15 @@ func composeSpaceTime(s *chart.Sheet, d *SpaceTime) {
 	}
 }
 
-func (g *spaceTime) roleKey() []chart.Style {
-	var key []chart.Style
+func (g *spaceTime) roleKey() []drawing.Style {
+	var key []drawing.Style
 	terms := g.terms()
 	for i, t := range terms {
 		if i == 6 {
-			key = append(key, chart.Style{Label: "later terms reuse the colors", Tint: chart.Muted, Box: true, Alpha: .3})
+			key = append(key, drawing.Style{Label: "later terms reuse the colors", Tint: drawing.Muted, Box: true, Alpha: .3})
 			break
 		}
-		key = append(key, chart.Style{Label: "term " + strconv.FormatUint(t, 10), Tint: termTint(t), Box: true})
+		key = append(key, drawing.Style{Label: "term " + strconv.FormatUint(t, 10), Tint: termTint(t), Box: true})
 	}
 
 	has := map[string]bool{}
@@ -90,14 +90,14 @@ func (g *spaceTime) roleKey() []chart.Style {
 		{RoleFollower, "follower"}, {RoleDown, "down"},
 	} {
 		if has[r.role] {
-			key = append(key, chart.Style{Label: r.label, Tint: chart.Ink, Glyph: roleGlyph(r.role)})
+			key = append(key, drawing.Style{Label: r.label, Tint: drawing.Ink, Glyph: roleGlyph(r.role)})
 		}
 	}
 	return key
 }
 
-func (g *spaceTime) messageKey() []chart.Style {
-	var key []chart.Style
+func (g *spaceTime) messageKey() []drawing.Style {
+	var key []drawing.Style
 	has := map[MessageFamily]bool{}
 	reply := false
 	reject := false
@@ -118,18 +118,18 @@ func (g *spaceTime) messageKey() []chart.Style {
 	} {
 		if has[f.family] {
 			width, dash := familyLook(f.family)
-			key = append(key, chart.Style{Label: f.label, Tint: chart.Ink, Dash: dash, Width: width})
+			key = append(key, drawing.Style{Label: f.label, Tint: drawing.Ink, Dash: dash, Width: width})
 		}
 	}
 
 	if reply {
-		key = append(key, chart.Style{Label: "reply (paler)", Tint: chart.Ink, Alpha: .5})
+		key = append(key, drawing.Style{Label: "reply (paler)", Tint: drawing.Ink, Alpha: .5})
 	}
 	if reject {
-		key = append(key, chart.Style{Label: "rejection", Tint: chart.Danger, Glyph: draw.RingGlyph{}})
+		key = append(key, drawing.Style{Label: "rejection", Tint: drawing.Danger, Glyph: draw.RingGlyph{}})
 	}
 	if lost {
-		key = append(key, chart.Style{Label: "lost", Tint: chart.Danger, Glyph: draw.CrossGlyph{}})
+		key = append(key, drawing.Style{Label: "lost", Tint: drawing.Danger, Glyph: draw.CrossGlyph{}})
 	}
 	return key
 }
@@ -169,16 +169,16 @@ type roleGlyph string
 // DrawGlyph implements draw.GlyphDrawer.
 func (r roleGlyph) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, at vg.Point) {
 	if string(r) == RoleDown {
-		c.StrokeLine2(chart.Rule.Line(1, 2, 3), at.X-10, at.Y, at.X+10, at.Y)
+		c.StrokeLine2(drawing.Rule.Line(1, 2, 3), at.X-10, at.Y, at.X+10, at.Y)
 		return
 	}
 	width, alpha, outlined := roleBar(string(r))
-	box := chart.Around(at.X, at.Y, 10, width/2)
+	box := drawing.Around(at.X, at.Y, 10, width/2)
 	if outlined {
-		c.StrokeLines(chart.Muted.Line(1.25), chart.Corners(box))
+		c.StrokeLines(drawing.Muted.Line(1.25), drawing.Corners(box))
 		return
 	}
-	c.FillPolygon(chart.Muted.Alpha(alpha), chart.Corners(box))
+	c.FillPolygon(drawing.Muted.Alpha(alpha), drawing.Corners(box))
 }
 
 // x returns the horizontal position of a node's bar, or false if the node has no lane.
@@ -201,7 +201,7 @@ func (g *spaceTime) y(c *draw.Canvas, t float64) vg.Length {
 
 func (g *spaceTime) draw(c draw.Canvas) {
 	g.drawTimes(&c)
-	head := chart.Text(chart.Ink, chart.TextSize, true)
+	head := drawing.Text(drawing.Ink, drawing.TextSize, true)
 	head.XAlign = draw.XCenter
 	if g.lane > 60 {
 		head.XAlign = draw.XLeft
@@ -229,7 +229,7 @@ func (g *spaceTime) draw(c draw.Canvas) {
 
 // drawTimes draws the timestamps, or the rows of a script, in the left margin, each with a grid line.
 func (g *spaceTime) drawTimes(c *draw.Canvas) {
-	style := chart.Text(chart.Muted, chart.TextSize-2, false)
+	style := drawing.Text(drawing.Muted, drawing.TextSize-2, false)
 	style.YAlign = draw.YCenter
 	across := func(t float64, style draw.LineStyle) {
 		c.StrokeLine2(style, c.Min.X+g.left-6, g.y(c, t), c.Max.X, g.y(c, t))
@@ -240,28 +240,28 @@ func (g *spaceTime) drawTimes(c *draw.Canvas) {
 			look, at := style, vg.Point{X: c.Min.X, Y: g.y(c, r.At)}
 			indent := vg.Length(14)
 			if r.Command {
-				look = chart.Text(chart.Ink, chart.TextSize-2, true)
+				look = drawing.Text(drawing.Ink, drawing.TextSize-2, true)
 				look.YAlign = draw.YCenter
 				indent = 0
 			}
-			across(r.At, chart.Faint.Line(.5))
+			across(r.At, drawing.Faint.Line(.5))
 			at.X += indent
 			c.FillText(look, at, shorten(r.Text, look, g.left-14-indent))
 		}
 
 	case TimeByEvent:
 		for _, t := range g.places.times {
-			across(t, chart.Faint.Line(.5))
+			across(t, drawing.Faint.Line(.5))
 			style.XAlign = draw.XRight
 			c.FillText(style, vg.Point{X: c.Min.X + g.left - 12, Y: g.y(c, t)}, milliseconds(t))
 		}
 
 	default:
-		for _, tick := range chart.LinearTicks(max(4, int(g.places.height()/70)), chart.Decimal)(g.From, g.To) {
+		for _, tick := range drawing.LinearTicks(max(4, int(g.places.height()/70)), drawing.Decimal)(g.From, g.To) {
 			if tick.Label == "" || tick.Value < g.From || tick.Value > g.To {
 				continue
 			}
-			across(tick.Value, chart.Faint.Line(.75))
+			across(tick.Value, drawing.Faint.Line(.75))
 			style.XAlign = draw.XRight
 			c.FillText(style, vg.Point{X: c.Min.X + g.left - 12, Y: g.y(c, tick.Value)}, tick.Label)
 		}
@@ -291,7 +291,7 @@ func (g *spaceTime) drawRole(c *draw.Canvas, r RoleSpan) {
 	top := g.y(c, from)
 	bottom := g.y(c, to)
 	if r.Role == RoleDown {
-		c.StrokeLine2(chart.Rule.Line(1, 2, 3), x, bottom, x, top)
+		c.StrokeLine2(drawing.Rule.Line(1, 2, 3), x, bottom, x, top)
 		return
 	}
 
@@ -299,22 +299,22 @@ func (g *spaceTime) drawRole(c *draw.Canvas, r RoleSpan) {
 	box := vg.Rectangle{Min: vg.Point{X: x - width/2, Y: bottom}, Max: vg.Point{X: x + width/2, Y: top}}
 	if outlined {
 		style := termTint(r.Term).Line(1.25)
-		c.StrokeLines(style, chart.Corners(box))
+		c.StrokeLines(style, drawing.Corners(box))
 		return
 	}
-	c.FillPolygon(termTint(r.Term).Alpha(alpha), chart.Corners(box))
+	c.FillPolygon(termTint(r.Term).Alpha(alpha), drawing.Corners(box))
 }
 
 // drawAnswers draws the responses to clients as ticks one unit high, so that an outage appears as a gap.
 func (g *spaceTime) drawAnswers(c *draw.Canvas) {
 	x := g.clientsX(c)
-	c.StrokeLine2(chart.Faint.Line(1), x, g.y(c, g.To), x, g.y(c, g.From))
+	c.StrokeLine2(drawing.Faint.Line(1), x, g.y(c, g.To), x, g.y(c, g.From))
 	for _, ok := range []bool{true, false} {
 		seen := map[int]bool{}
-		look := chart.Green
+		look := drawing.Green
 		at := x
 		if !ok {
-			look = chart.Danger
+			look = drawing.Danger
 			at = x + 5
 		}
 
@@ -366,12 +366,12 @@ func (g *spaceTime) drawMessage(c *draw.Canvas, m SpaceMessage) {
 	c.StrokeLine2(style, a.X, a.Y, b.X, b.Y)
 	switch {
 	case m.Lost:
-		c.DrawGlyphNoClip(draw.GlyphStyle{Color: chart.Danger.Light(), Radius: 3.5, Shape: draw.CrossGlyph{}}, b)
+		c.DrawGlyphNoClip(draw.GlyphStyle{Color: drawing.Danger.Light(), Radius: 3.5, Shape: draw.CrossGlyph{}}, b)
 	case !math.IsNaN(m.Ended):
 		g.arrow(c, a, b, style)
 		if m.Reject {
 			at := vg.Point{X: b.X - side*1.4, Y: b.Y + (a.Y-b.Y)*side*1.4/(b.X-a.X)}
-			c.DrawGlyphNoClip(draw.GlyphStyle{Color: chart.Danger.Light(), Radius: 3, Shape: draw.RingGlyph{}}, at)
+			c.DrawGlyphNoClip(draw.GlyphStyle{Color: drawing.Danger.Light(), Radius: 3, Shape: draw.RingGlyph{}}, at)
 		}
 	}
 }
@@ -401,7 +401,7 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 			x = g.clientsX(c)
 		case !ok: // not specific to a node: draw a line across all lanes
 			x = c.Min.X + g.left
-			c.StrokeLine2(chart.Danger.Line(1, 5, 3), x-6, y, c.Max.X, y)
+			c.StrokeLine2(drawing.Danger.Line(1, 5, 3), x-6, y, c.Max.X, y)
 		}
 
 		look, shape := markLook(m.Kind)
@@ -413,7 +413,7 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 		words := m.Text
 		style.Color = look.Light()
 		if m.Kind == MarkEvent {
-			style.Color = chart.Ink.Light()
+			style.Color = drawing.Ink.Light()
 		}
 		if g.listed {
 			words = strconv.Itoa(i + 1)
@@ -425,12 +425,12 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 		}
 		if low, is := taken[x]; is && at.Y > low-step {
 			at.Y = low - step
-			c.StrokeLine2(chart.Rule.Line(.5), x+5, y, at.X-1, at.Y)
+			c.StrokeLine2(drawing.Rule.Line(.5), x+5, y, at.X-1, at.Y)
 		}
 
 		taken[x] = at.Y
 		if len(g.Messages) > 0 {
-			c.FillPolygon(chart.Ground.Alpha(.8), chart.Corners(vg.Rectangle{
+			c.FillPolygon(drawing.Ground.Alpha(.8), drawing.Corners(vg.Rectangle{
 				Min: vg.Point{X: at.X - 1, Y: at.Y - step/2},
 				Max: vg.Point{X: at.X + style.Width(words) + 1, Y: at.Y + step/2},
 			}))
@@ -439,26 +439,26 @@ func (g *spaceTime) drawMarks(c *draw.Canvas) {
 	}
 }
 
-func markLook(k MarkKind) (chart.Tint, draw.GlyphDrawer) {
+func markLook(k MarkKind) (drawing.Tint, draw.GlyphDrawer) {
 	switch k {
 	case MarkFault:
-		return chart.Danger, draw.CrossGlyph{}
+		return drawing.Danger, draw.CrossGlyph{}
 	case MarkHeal:
-		return chart.Green, draw.PlusGlyph{}
+		return drawing.Green, draw.PlusGlyph{}
 	case MarkElected:
-		return chart.Ink, draw.PyramidGlyph{}
+		return drawing.Ink, draw.PyramidGlyph{}
 	case MarkCommit:
-		return chart.Ink, draw.BoxGlyph{}
+		return drawing.Ink, draw.BoxGlyph{}
 	case MarkAnswer:
-		return chart.Green, draw.CircleGlyph{}
+		return drawing.Green, draw.CircleGlyph{}
 	default:
-		return chart.Muted, draw.RingGlyph{}
+		return drawing.Muted, draw.RingGlyph{}
 	}
 }
 
 // list writes the labels that do not fit into the lanes.
 func (g *spaceTime) list() {
-	style := chart.Text(chart.Ink, chart.TextSize-1, false)
+	style := drawing.Text(drawing.Ink, drawing.TextSize-1, false)
 	for i, m := range g.Marks {
 		who := "n" + strconv.FormatUint(m.Node, 10) + ": "
 		if m.Node == 0 {

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // SpaceLog is the state of a server's log starting at time At. The log is compacted up to index First. The remaining
@@ -97,22 +97,22 @@ func (col *logColumn) width() vg.Length {
 	return logLabelWidth + col.cell*vg.Length(max(col.last, 3)) + 4
 }
 
-func (col *logColumn) key(s *chart.Sheet) {
+func (col *logColumn) key(s *drawing.Sheet) {
 	if col.last == 0 {
 		return
 	}
-	key := []chart.Style{
-		{Label: "log entry, labeled with its term", Tint: chart.Muted, Box: true, Alpha: uncommittedAlpha},
-		{Label: "known to be committed, up to the black bar", Tint: chart.Muted, Box: true, Alpha: committedAlpha},
+	key := []drawing.Style{
+		{Label: "log entry, labeled with its term", Tint: drawing.Muted, Box: true, Alpha: uncommittedAlpha},
+		{Label: "known to be committed, up to the black bar", Tint: drawing.Muted, Box: true, Alpha: committedAlpha},
 	}
 	if slices.ContainsFunc(col.logs, func(l SpaceLog) bool { return l.First > 0 }) {
-		key = append(key, chart.Style{Label: "compacted", Tint: chart.Muted, Width: 3})
+		key = append(key, drawing.Style{Label: "compacted", Tint: drawing.Muted, Width: 3})
 	}
 	s.Key(key...)
 }
 
 // panel adds the state of every server's log at the given time. It adds nothing if all logs are empty.
-func (col *logColumn) panel(s *chart.Sheet, title string, at float64) {
+func (col *logColumn) panel(s *drawing.Sheet, title string, at float64) {
 	latest := map[uint64]*SpaceLog{}
 	for i := range col.logs {
 		if l := &col.logs[i]; l.At <= at {
@@ -125,7 +125,7 @@ func (col *logColumn) panel(s *chart.Sheet, title string, at float64) {
 	}
 
 	s.Gap(6)
-	s.Text("series", title, chart.Text(chart.Ink, chart.TextSize, true), 2)
+	s.Text("series", title, drawing.Text(drawing.Ink, drawing.TextSize, true), 2)
 	s.Custom(rowHeight*vg.Length(len(latest)+1)+10, func(c draw.Canvas) {
 		at := vg.Point{X: c.Min.X, Y: c.Max.Y - rowHeight/2.0}
 		col.drawIndexes(&c, at)
@@ -156,15 +156,15 @@ func (col *logColumn) drawChanges(c *draw.Canvas, g *spaceTime) {
 	}
 }
 
-func centred(t chart.Tint, size vg.Length) draw.TextStyle {
-	style := chart.Text(t, size, false)
+func centred(t drawing.Tint, size vg.Length) draw.TextStyle {
+	style := drawing.Text(t, size, false)
 	style.XAlign = draw.XCenter
 	style.YAlign = draw.YCenter
 	return style
 }
 
 func (col *logColumn) drawIndexes(c *draw.Canvas, at vg.Point) {
-	style := centred(chart.Muted, chart.TextSize-3)
+	style := centred(drawing.Muted, drawing.TextSize-3)
 	step := uint64(1)
 	c.FillText(style, vg.Point{X: at.X + logLabelWidth/2 - 1, Y: at.Y}, "index")
 	for col.cell*vg.Length(step) < style.Width(strconv.FormatUint(col.last, 10))+3 {
@@ -179,13 +179,13 @@ func (col *logColumn) drawIndexes(c *draw.Canvas, at vg.Point) {
 // drawLog draws one log. The given position is the centre of the row's left edge.
 func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 	after := func(index uint64) vg.Length { return at.X + logLabelWidth + col.cell*vg.Length(index) }
-	style := centred(chart.Ink, chart.TextSize-2)
+	style := centred(drawing.Ink, drawing.TextSize-2)
 	top := at.Y + logCellHeight/2
 	bottom := at.Y - logCellHeight/2
 	c.FillText(style, vg.Point{X: at.X + logLabelWidth/2, Y: at.Y}, "n"+strconv.FormatUint(l.Node, 10))
 
 	if l.First > 0 {
-		c.StrokeLine2(chart.Muted.Line(3), after(0), at.Y, after(l.First), at.Y)
+		c.StrokeLine2(drawing.Muted.Line(3), after(0), at.Y, after(l.First), at.Y)
 	}
 
 	from := l.First
@@ -201,7 +201,7 @@ func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 				to = from + 1
 			}
 
-			box := chart.Corners(vg.Rectangle{Min: vg.Point{X: after(from), Y: bottom}, Max: vg.Point{X: after(to), Y: top}})
+			box := drawing.Corners(vg.Rectangle{Min: vg.Point{X: after(from), Y: bottom}, Max: vg.Point{X: after(to), Y: top}})
 			c.FillPolygon(termTint(term).Alpha(alpha), box)
 			c.StrokeLines(termTint(term).Line(.75), box)
 			if label := strconv.FormatUint(term, 10); style.Width(label) <= after(to)-after(from) {
@@ -212,6 +212,6 @@ func (col *logColumn) drawLog(c *draw.Canvas, l *SpaceLog, at vg.Point) {
 	}
 
 	if commit := min(l.Commit, l.last()); commit > 0 {
-		c.StrokeLine2(chart.Ink.Line(2.5), after(commit), bottom-1, after(commit), top+1)
+		c.StrokeLine2(drawing.Ink.Line(2.5), after(commit), bottom-1, after(commit), top+1)
 	}
 }

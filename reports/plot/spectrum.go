@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // SpectrumPanel holds the latencies in one time window of the run.
@@ -46,14 +46,14 @@ func SpectrumQuantiles(n int) []float64 {
 
 // Spectrum draws response time against percentile, each panel on its own scale. The CSV also has the service times.
 func Spectrum(name string, panels []SpectrumPanel) Figure {
-	d := chart.NewData("Response time against percentile, one line per arm. ",
+	d := drawing.NewData("Response time against percentile, one line per arm. ",
 		"window", "arm", "latency", "quantile", "us")
 
 	// Use a separate y scale per panel, because a shared scale would flatten the steady-state curves.
-	l := chart.Lines{Y: logTime(""), OwnY: true, Height: 165}
+	l := drawing.Lines{Y: logTime(""), OwnY: true, Height: 165}
 	farthest := 10.0
 	for _, p := range panels {
-		panel := chart.Panel{Title: p.Label}
+		panel := drawing.Panel{Title: p.Label}
 		for _, arm := range p.Arms {
 			row := func(latency string, q, us float64) (x float64) {
 				d.Row(p.Label, arm.Label, latency, strconv.FormatFloat(q, 'f', 6, 64), us)
@@ -61,8 +61,8 @@ func Spectrum(name string, panels []SpectrumPanel) Figure {
 				return 1 / (1 - q)
 			}
 
-			line := chart.Series{Style: chart.Style{Label: arm.Label}}
-			runs := chart.Series{Style: line.Style, Band: .13}
+			line := drawing.Series{Style: drawing.Style{Label: arm.Label}}
+			runs := drawing.Series{Style: line.Style, Band: .13}
 			for _, pt := range arm.Response {
 				line.Add(row("response", pt.Q, pt.Us), max(pt.Us, 1))
 			}
@@ -85,7 +85,7 @@ func Spectrum(name string, panels []SpectrumPanel) Figure {
 		l.Panels = append(l.Panels, panel)
 	}
 
-	l.X = chart.Axis{
+	l.X = drawing.Axis{
 		Label: "percentile",
 		Log:   true,
 		Min:   1,

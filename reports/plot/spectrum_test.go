@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 func TestArmsOfOneTransportDifferInLineStyle(t *testing.T) {
@@ -23,7 +23,7 @@ func TestTransportKeepsItsColor(t *testing.T) {
 	for _, labels := range [][]string{{"tcp", "quic"}, {"tcp", "tls", "quic"}, {"TLS", "QUIC"}, {"quic"}} {
 		for i, label := range labels {
 			want := map[string]string{"tcp": "blue", "quic": "vermilion", "tls": "green"}[strings.ToLower(label)]
-			if got := chart.ArmTint(i, label); got.Name() != want {
+			if got := drawing.ArmTint(i, label); got.Name() != want {
 				t.Errorf("arms %v: %s has color %s, want %s", labels, label, got.Name(), want)
 			}
 			panels := []SpectrumPanel{{Label: "a"}}
@@ -41,7 +41,7 @@ func TestVariantOfATransportHasItsOwnColor(t *testing.T) {
 	for _, labels := range [][2]string{
 		{"QUIC", "QUIC/FEC"}, {"quic fec false", "quic fec true"}, {"TLS/CUBIC", "TLS/BBR"}, {"TLS/BBR", "QUIC/FEC"},
 	} {
-		if tint := chart.ArmTint(0, labels[0]); tint == chart.ArmTint(1, labels[1]) {
+		if tint := drawing.ArmTint(0, labels[0]); tint == drawing.ArmTint(1, labels[1]) {
 			t.Errorf("arms %q: both have the color %s", labels, tint.Name())
 		}
 	}

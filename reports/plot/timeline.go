@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -53,49 +53,49 @@ type Lane struct {
 // LatencyTimeline plots each arm's response time during the run, and marks the faults and leaders.
 func LatencyTimeline(name string, arms []TimelineArm) Figure {
 	l := timeline(arms, logTime("response time by completion (log)"), 165,
-		chart.Style{Label: "p50", Tint: chart.Ink}, chart.Style{Label: "slowest", Tint: chart.Ink, Alpha: .4})
+		drawing.Style{Label: "p50", Tint: drawing.Ink}, drawing.Style{Label: "slowest", Tint: drawing.Ink, Alpha: .4})
 	for i, arm := range arms {
 		p := &l.Panels[i]
-		top := chart.Series{Style: chart.Style{Tint: p.Tint, Width: 1, Alpha: .55}}
-		mid := chart.Series{Style: chart.Style{Tint: p.Tint}}
+		top := drawing.Series{Style: drawing.Style{Tint: p.Tint, Width: 1, Alpha: .55}}
+		mid := drawing.Series{Style: drawing.Style{Tint: p.Tint}}
 		for _, pt := range arm.Points {
 			top.Add(pt.StartS+pt.WidthS/2, pt.HighUs)
 			mid.Add(pt.StartS+pt.WidthS/2, pt.MidUs)
 		}
-		leaders := chart.Strip{Label: "leader (node; each change is a new term)"}
+		leaders := drawing.Strip{Label: "leader (node; each change is a new term)"}
 		for _, lane := range arm.Lanes {
 			leaders.Segments = append(leaders.Segments,
-				lane.segment(fmt.Sprintf("n%d", lane.Node), chart.SeriesTint(int(lane.Node)+1).Alpha(.45)))
+				lane.segment(fmt.Sprintf("n%d", lane.Node), drawing.SeriesTint(int(lane.Node)+1).Alpha(.45)))
 		}
-		p.Series = []chart.Series{top, mid}
-		p.Strips = []chart.Strip{leaders}
+		p.Series = []drawing.Series{top, mid}
+		p.Strips = []drawing.Strip{leaders}
 	}
 
 	return timelineData("Response time over time. ", arms).Figure(name,
 		"Response time over time: p50 and maximum (log), with faults and leaders", l.Draw)
 }
 
-func (s Span) segment(name string, fill color.Color) chart.Segment {
-	return chart.Segment{From: s.FromS, To: s.ToS, Name: name, Fill: fill}
+func (s Span) segment(name string, fill color.Color) drawing.Segment {
+	return drawing.Segment{From: s.FromS, To: s.ToS, Name: name, Fill: fill}
 }
 
 // ThroughputTimeline plots the offered and acknowledged rates over time.
 func ThroughputTimeline(name string, arms []TimelineArm) Figure {
 	high, offered := ratePeaks(arms)
 	l := timeline(arms, rateAxis("ops/s", high, offered), 155,
-		chart.Style{Label: "acknowledged (colored)", Tint: chart.Ink})
+		drawing.Style{Label: "acknowledged (colored)", Tint: drawing.Ink})
 	for i, arm := range arms {
-		notOK := chart.Series{Style: chart.Style{Label: "failed, unknown or shed", Tint: chart.Danger, Box: true}}
-		due := chart.Series{Style: chart.Style{Label: "offered", Tint: chart.Rule, Width: 1.25}}
-		ok := chart.Series{Style: chart.Style{Tint: l.Panels[i].Tint, Width: 1.5}}
+		notOK := drawing.Series{Style: drawing.Style{Label: "failed, unknown or shed", Tint: drawing.Danger, Box: true}}
+		due := drawing.Series{Style: drawing.Style{Label: "offered", Tint: drawing.Rule, Width: 1.25}}
+		ok := drawing.Series{Style: drawing.Style{Tint: l.Panels[i].Tint, Width: 1.5}}
 		for _, pt := range arm.Points {
 			for _, x := range []float64{pt.StartS, pt.StartS + pt.WidthS} {
 				due.Add(x, pt.OfferedPS)
 				ok.Add(x, pt.OKPS)
 			}
-			notOK.Boxes = append(notOK.Boxes, chart.Box{Left: pt.StartS, Right: pt.StartS + pt.WidthS, Top: pt.NotOKPS})
+			notOK.Boxes = append(notOK.Boxes, drawing.Box{Left: pt.StartS, Right: pt.StartS + pt.WidthS, Top: pt.NotOKPS})
 		}
-		l.Panels[i].Series = []chart.Series{notOK, due, ok}
+		l.Panels[i].Series = []drawing.Series{notOK, due, ok}
 	}
 
 	return timelineData("Offered and acknowledged rates over time. ", arms).Figure(name,
@@ -119,8 +119,8 @@ func ratePeaks(arms []TimelineArm) (high, offered float64) {
 	return high, offered
 }
 
-func timelineData(alt string, arms []TimelineArm) *chart.Data {
-	d := chart.NewData(alt+describeTimeline(arms),
+func timelineData(alt string, arms []TimelineArm) *drawing.Data {
+	d := drawing.NewData(alt+describeTimeline(arms),
 		"arm", "start_s", "width_s", "p50_median_us", "max_us", "offered_per_s", "ok_per_s", "not_ok_per_s")
 	for _, arm := range arms {
 		for _, pt := range arm.Points {
@@ -146,10 +146,10 @@ func describeTimeline(arms []TimelineArm) string {
 
 // secondsAxis returns the time axis of a run that ends at end. Its values are seconds. The ticks of a long run are
 // labeled in minutes or hours.
-func secondsAxis(end float64) chart.Axis {
-	a := chart.Axis{Label: "seconds since the start", Unit: chart.Plain, Max: max(end, 1), Count: 12, NoGrid: true}
+func secondsAxis(end float64) drawing.Axis {
+	a := drawing.Axis{Label: "seconds since the start", Unit: drawing.Plain, Max: max(end, 1), Count: 12, NoGrid: true}
 	if name, _, seconds := timeUnit(end); seconds > 1 {
-		ticks := chart.LinearTicks(a.Count, chart.Decimal)(0, end/seconds)
+		ticks := drawing.LinearTicks(a.Count, drawing.Decimal)(0, end/seconds)
 		for i := range ticks {
 			ticks[i].Value *= seconds
 		}
@@ -180,23 +180,27 @@ func timelineEnd(arms []TimelineArm) (end float64) {
 }
 
 // timeline returns a chart with one panel per arm that marks its steady phases and faults. The caller adds the series.
-func timeline(arms []TimelineArm, y chart.Axis, height vg.Length, key ...chart.Style) chart.Lines {
-	l := chart.Lines{X: secondsAxis(timelineEnd(arms)), Y: y, Height: height}
-	l.Key = append(key, chart.Style{Label: "steady phase", Tint: chart.Shade, Box: true})
+func timeline(arms []TimelineArm, y drawing.Axis, height vg.Length, key ...drawing.Style) drawing.Lines {
+	l := drawing.Lines{X: secondsAxis(timelineEnd(arms)), Y: y, Height: height}
+	l.Key = append(key, drawing.Style{Label: "steady phase", Tint: drawing.Shade, Box: true})
 	for i, arm := range arms {
-		p := chart.Panel{Title: arm.Label, Tint: chart.ArmTint(i, arm.Label), Marks: []chart.Mark{faultHeads(arm.Faults)}}
+		p := drawing.Panel{
+			Title: arm.Label,
+			Tint:  drawing.ArmTint(i, arm.Label),
+			Marks: []drawing.Mark{faultHeads(arm.Faults)},
+		}
 		for _, span := range arm.Steady {
-			p.Refs = append(p.Refs, chart.Band(span.FromS, span.ToS, ""))
+			p.Refs = append(p.Refs, drawing.Band(span.FromS, span.ToS, ""))
 		}
 
 		p.Refs = append(p.Refs, maintenanceLines(arm)...)
 		for _, fault := range arm.Faults {
-			line := chart.Style{Label: "no fault", Tint: chart.Rule, Width: .75, Dash: []vg.Length{2, 2}}
+			line := drawing.Style{Label: "no fault", Tint: drawing.Rule, Width: .75, Dash: []vg.Length{2, 2}}
 			if !fault.Control {
-				line, l.Key = chart.Style{Tint: chart.Danger, Width: 1, Alpha: .45}, append(l.Key, faultStyle())
+				line, l.Key = drawing.Style{Tint: drawing.Danger, Width: 1, Alpha: .45}, append(l.Key, faultStyle())
 			}
 			if len(arm.Faults) <= faultLinesMax {
-				p.Refs = append(p.Refs, chart.Ref{Style: line, At: fault.AtS})
+				p.Refs = append(p.Refs, drawing.Ref{Style: line, At: fault.AtS})
 			}
 		}
 
@@ -207,10 +211,10 @@ func timeline(arms []TimelineArm, y chart.Axis, height vg.Length, key ...chart.S
 }
 
 // maintenanceLines returns a dashed line for each maintenance task.
-func maintenanceLines(arm TimelineArm) (lines []chart.Ref) {
-	style := chart.Style{Label: "maintenance", Tint: chart.Ink, Width: .75, Alpha: .6, Dash: []vg.Length{4, 2}}
+func maintenanceLines(arm TimelineArm) (lines []drawing.Ref) {
+	style := drawing.Style{Label: "maintenance", Tint: drawing.Ink, Width: .75, Alpha: .6, Dash: []vg.Length{4, 2}}
 	for _, at := range arm.MaintenanceS {
-		lines = append(lines, chart.Ref{Style: style, At: at})
+		lines = append(lines, drawing.Ref{Style: style, At: at})
 	}
 	return lines
 }
@@ -219,20 +223,20 @@ func maintenanceLines(arm TimelineArm) (lines []chart.Ref) {
 const faultLinesMax = 40
 
 // faultStyle returns the legend entry for faultHeads.
-func faultStyle() chart.Style {
-	return chart.Style{Label: "fault", Tint: chart.Danger, Glyph: chart.ArrowDown{}}
+func faultStyle() drawing.Style {
+	return drawing.Style{Label: "fault", Tint: drawing.Danger, Glyph: drawing.ArrowDown{}}
 }
 
 // faultHeads marks faults at the top edge of a panel with arrowheads, or with ticks if there are too many.
-func faultHeads(faults []TimelineFault) chart.Mark {
+func faultHeads(faults []TimelineFault) drawing.Mark {
 	return func(c *draw.Canvas, x, _ func(float64) vg.Length) {
 		for _, fault := range faults {
 			switch at := x(fault.AtS); {
 			case fault.Control || !c.ContainsX(at):
 			case len(faults) <= faultLinesMax:
-				chart.ArrowDown{}.DrawGlyph(c, draw.GlyphStyle{Color: chart.Danger.Light()}, vg.Point{X: at, Y: c.Max.Y - 3})
+				drawing.ArrowDown{}.DrawGlyph(c, draw.GlyphStyle{Color: drawing.Danger.Light()}, vg.Point{X: at, Y: c.Max.Y - 3})
 			default:
-				c.StrokeLine2(chart.Danger.Line(1), at, c.Max.Y+1, at, c.Max.Y-5)
+				c.StrokeLine2(drawing.Danger.Line(1), at, c.Max.Y+1, at, c.Max.Y-5)
 			}
 		}
 	}

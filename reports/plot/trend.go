@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // TrendSeries holds one value per result, in chronological order. A missing value is NaN.
@@ -20,19 +20,19 @@ type TrendSeries struct {
 // Trend plots a metric over results in chronological order, at equal spacing. It connects consecutive results that both
 // have a value. The vertical axis begins at zero. The name of a result may have several lines.
 func Trend(name, title, yLabel string, results []string, series []TrendSeries) Figure {
-	d := chart.NewData(title+". ", "result", "series", "value")
+	d := drawing.NewData(title+". ", "result", "series", "value")
 	// Filled glyphs keep isolated points visible.
 	filled := [...]draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}}
-	var panel chart.Panel
-	unit := chart.Plain
+	var panel drawing.Panel
+	unit := drawing.Plain
 	for i, one := range series {
-		s := chart.Series{Style: chart.ArmStyle(i, one.Label)}
+		s := drawing.Series{Style: drawing.ArmStyle(i, one.Label)}
 		s.Width, s.Glyph = 1.75, filled[i%len(filled)]
 		for at, value := range one.Values {
 			s.Add(float64(at), value)
 			if !math.IsNaN(value) {
 				if value >= 10_000 {
-					unit = chart.Count
+					unit = drawing.Count
 				}
 				result := strings.ReplaceAll(results[at], "\n", " · ")
 				d.Row(result, one.Label, value)
@@ -44,16 +44,16 @@ func Trend(name, title, yLabel string, results []string, series []TrendSeries) F
 
 	last := float64(len(results) - 1)
 	margin := max(.5, last/4) // space for the last label on a phone screen
-	return d.Figure(name, title, chart.Lines{
-		X: chart.Axis{
+	return d.Figure(name, title, drawing.Lines{
+		X: drawing.Axis{
 			Label:  "results, oldest first",
 			Min:    -margin / 2,
 			Max:    last + margin,
 			Ticks:  trendTicks(results),
 			NoGrid: true,
 		},
-		Y:      chart.Axis{Label: yLabel, Unit: unit, Pad: .05, Count: 5},
-		Panels: []chart.Panel{panel},
+		Y:      drawing.Axis{Label: yLabel, Unit: unit, Pad: .05, Count: 5},
+		Panels: []drawing.Panel{panel},
 	}.Draw)
 }
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -32,20 +32,20 @@ type Band struct {
 
 // WaitDots plots outages with one row per arm, a dot per trial and a tick at the arm's outage.
 func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
-	d := chart.NewData("One dot per trial, in milliseconds. ", "arm", "wait_ms")
+	d := drawing.NewData("One dot per trial, in milliseconds. ", "arm", "wait_ms")
 	d.Linked = true
-	var panel chart.RowPanel
+	var panel drawing.RowPanel
 	var all []float64
 	for i, r := range rows {
-		var lane chart.Lane
+		var lane drawing.Lane
 		var sample stat.Sample
-		style := dot(chart.ArmTint(i, r.Label), 5, .75)
+		style := dot(drawing.ArmTint(i, r.Label), 5, .75)
 		for _, w := range slices.SortedStableFunc(slices.Values(r.Waits), func(a, b Wait) int {
 			return cmp.Compare(a.Ms, b.Ms)
 		}) {
 			d.Row(r.Label, w.Ms)
 			sample = append(sample, w.Ms)
-			lane.Items = append(lane.Items, chart.Item{Style: style, From: w.Ms, To: w.Ms, Link: w.Link})
+			lane.Items = append(lane.Items, drawing.Item{Style: style, From: w.Ms, To: w.Ms, Link: w.Link})
 		}
 
 		all = append(all, sample...)
@@ -53,21 +53,21 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 			d.Alt += describeOutages(r.Label, sample)
 		}
 		if r.Text != "" {
-			lane.Items = append(lane.Items, chart.Item{Style: chart.Median(""), From: r.Ms, To: r.Ms, Caption: r.Text})
+			lane.Items = append(lane.Items, drawing.Item{Style: drawing.Median(""), From: r.Ms, To: r.Ms, Caption: r.Text})
 		}
 
-		panel.Rows = append(panel.Rows, chart.Row{Label: r.Label, Lanes: []chart.Lane{lane}})
+		panel.Rows = append(panel.Rows, drawing.Row{Label: r.Label, Lanes: []drawing.Lane{lane}})
 	}
 
-	dots := chart.Rows{
-		X:      chart.Axis{Unit: chart.Milliseconds, Log: needsLog(all), Count: 6, Suffix: " ms"},
-		Panels: []chart.RowPanel{panel},
+	dots := drawing.Rows{
+		X:      drawing.Axis{Unit: drawing.Milliseconds, Log: needsLog(all), Count: 6, Suffix: " ms"},
+		Panels: []drawing.RowPanel{panel},
 		Lane:   22,
 		Gap:    32,
 	}
 
 	if band.High > 0 {
-		dots.Refs = []chart.Ref{chart.Band(band.Low, band.High, band.Label)}
+		dots.Refs = []drawing.Ref{drawing.Band(band.Low, band.High, band.Label)}
 	}
 	return d.Figure(name, title, dots.Draw)
 }

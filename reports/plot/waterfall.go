@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // WaterfallArm breaks an arm's latency down into parts, for several groups of operations.
@@ -33,7 +33,7 @@ const waterfallLabelShare = .03
 
 // Waterfall draws the stages of an operation as steps, with a bar for each group. All panels share one scale.
 func Waterfall(name string, arms []WaterfallArm) Figure {
-	d := chart.NewData("Waterfall chart of the stages. ", "arm", "group", "n", "part", "begin_us", "end_us")
+	d := drawing.NewData("Waterfall chart of the stages. ", "arm", "group", "n", "part", "begin_us", "end_us")
 	var totals []float64
 	for _, a := range arms {
 		for _, g := range a.Groups {
@@ -52,8 +52,8 @@ func Waterfall(name string, arms []WaterfallArm) Figure {
 		}
 	}
 
-	rows := chart.Rows{
-		X:    chart.Axis{Label: "ms since the proposal", Unit: chart.Plain, Count: 6}.Fit(totals...),
+	rows := drawing.Rows{
+		X:    drawing.Axis{Label: "ms since the proposal", Unit: drawing.Plain, Count: 6}.Fit(totals...),
 		Lane: 8,
 		Gap:  6,
 	}
@@ -67,18 +67,22 @@ func Waterfall(name string, arms []WaterfallArm) Figure {
 }
 
 // panel returns one row per latency stage, with one lane per group. highMs is the axis maximum.
-func (a WaterfallArm) panel(highMs float64) chart.RowPanel {
+func (a WaterfallArm) panel(highMs float64) drawing.RowPanel {
 	var counts []string
-	rows := make([]chart.Row, len(a.Groups[0].Parts))
+	rows := make([]drawing.Row, len(a.Groups[0].Parts))
 	for i, g := range a.Groups {
 		counts = append(counts, strconv.Itoa(g.N))
-		style := chart.Style{Label: g.Label, Tint: [...]chart.Tint{chart.Sky, chart.Orange, chart.Purple}[i%3], Box: true}
+		style := drawing.Style{
+			Label: g.Label,
+			Tint:  [...]drawing.Tint{drawing.Sky, drawing.Orange, drawing.Purple}[i%3],
+			Box:   true,
+		}
 		at := 0.0
 		for k, part := range g.Parts[:min(len(g.Parts), len(rows))] {
 			ms := part.Us / 1e3
-			lane := chart.Lane{
-				Items: []chart.Item{{Style: style, From: at, To: at + ms, Joined: k < len(rows)-1}},
-				Tint:  chart.Muted,
+			lane := drawing.Lane{
+				Items: []drawing.Item{{Style: style, From: at, To: at + ms, Joined: k < len(rows)-1}},
+				Tint:  drawing.Muted,
 			}
 			at += ms
 			if math.Abs(ms) >= highMs*waterfallLabelShare {
@@ -88,5 +92,5 @@ func (a WaterfallArm) panel(highMs float64) chart.RowPanel {
 		}
 	}
 
-	return chart.RowPanel{Title: a.Label + " (n = " + strings.Join(counts, ", ") + ")", Rows: rows}
+	return drawing.RowPanel{Title: a.Label + " (n = " + strings.Join(counts, ", ") + ")", Rows: rows}
 }

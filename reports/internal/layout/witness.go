@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/witness"
@@ -34,7 +34,7 @@ func witnesses(s *model.Study) (blocks []page.Block, texts []string) {
 			continue
 		}
 
-		data := chart.NewData(strings.Join(lines, ". ")+".", "event", "sent_us", "done_us")
+		data := drawing.NewData(strings.Join(lines, ". ")+".", "event", "sent_us", "done_us")
 		rows := witnessRows(w, data)
 		figure := data.Figure(name, title, rows.Draw)
 		figure.Interactive = witness.Porcupine(w)
@@ -59,28 +59,28 @@ func witnesses(s *model.Study) (blocks []page.Block, texts []string) {
 
 // witnessRows draws one row per operation and fault. The axis shows only the order of the events, because operations
 // that take a millisecond can be a minute apart.
-func witnessRows(w *result.Witness, data *chart.Data) chart.Rows {
+func witnessRows(w *result.Witness, data *drawing.Data) drawing.Rows {
 	type event struct {
 		label    string
 		from, to int64
-		style    chart.Style
+		style    drawing.Style
 	}
 
 	var events []event
 	for _, op := range w.Ops {
-		style := chart.Style{Label: "write", Tint: chart.Blue, Box: true}
+		style := drawing.Style{Label: "write", Tint: drawing.Blue, Box: true}
 		switch {
 		case op.Outcome == "unknown":
-			style = chart.Style{Label: "unconfirmed write", Tint: chart.Sky, Box: true}
+			style = drawing.Style{Label: "unconfirmed write", Tint: drawing.Sky, Box: true}
 		case op.Kind == "get" || op.Kind == "final" || op.Kind == "cas-refused":
-			style = chart.Style{Label: "read", Tint: chart.Vermilion, Box: true}
+			style = drawing.Style{Label: "read", Tint: drawing.Vermilion, Box: true}
 		}
 		events = append(events, event{witness.Op(w, op), op.SentUs, op.DoneUs, style})
 	}
 
 	for _, f := range w.Faults {
 		events = append(events,
-			event{witness.Fault(f), f.FromUs, f.ToUs, chart.Style{Label: "fault", Tint: chart.Rule, Box: true}})
+			event{witness.Fault(f), f.FromUs, f.ToUs, drawing.Style{Label: "fault", Tint: drawing.Rule, Box: true}})
 	}
 
 	slices.SortStableFunc(events, func(a, b event) int { return int(a.from - b.from) })
@@ -91,9 +91,9 @@ func witnessRows(w *result.Witness, data *chart.Data) chart.Rows {
 
 	times = slices.Compact(slices.Sorted(slices.Values(times)))
 	at := func(us int64) float64 { i, _ := slices.BinarySearch(times, us); return float64(i) }
-	rows := chart.Rows{
-		X:       chart.Axis{Max: float64(max(1, len(times)-1)), Hidden: true, NoGrid: true},
-		Panels:  []chart.RowPanel{{Title: "Order of events, not to scale"}},
+	rows := drawing.Rows{
+		X:       drawing.Axis{Max: float64(max(1, len(times)-1)), Hidden: true, NoGrid: true},
+		Panels:  []drawing.RowPanel{{Title: "Order of events, not to scale"}},
 		Lane:    14,
 		Gap:     10,
 		Above:   true,
@@ -101,11 +101,11 @@ func witnessRows(w *result.Witness, data *chart.Data) chart.Rows {
 	}
 
 	for _, e := range events {
-		lane := chart.Lane{}
+		lane := drawing.Lane{}
 		lane.AddRange(e.style, at(e.from), at(e.to))
-		rows.Panels[0].Rows = append(rows.Panels[0].Rows, chart.Row{
+		rows.Panels[0].Rows = append(rows.Panels[0].Rows, drawing.Row{
 			Label: e.label,
-			Lanes: []chart.Lane{lane, {Text: witness.Interval(e.from, e.to), Tint: chart.Muted}},
+			Lanes: []drawing.Lane{lane, {Text: witness.Interval(e.from, e.to), Tint: drawing.Muted}},
 		})
 		data.Row(e.label, e.from, e.to)
 	}

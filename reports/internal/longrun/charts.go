@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/analysis/series"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -18,7 +18,7 @@ type column []series.Interval
 
 // timeScale is the unit of the time axis.
 type timeScale struct {
-	axis chart.Axis
+	axis drawing.Axis
 	us   float64
 }
 
@@ -34,7 +34,13 @@ func scaleOf(arms []arm) timeScale {
 		us = 3600e6
 	}
 	return timeScale{
-		chart.Axis{Label: unit + " since the start", Unit: chart.Plain, Max: float64(end) / us, Count: 12, NoGrid: true}, us,
+		drawing.Axis{
+			Label:  unit + " since the start",
+			Unit:   drawing.Plain,
+			Max:    float64(end) / us,
+			Count:  12,
+			NoGrid: true,
+		}, us,
 	}
 }
 
@@ -43,8 +49,8 @@ func (s timeScale) span(c column) (from, to float64) {
 }
 
 // line returns the series of a value of each column.
-func (s timeScale) line(style chart.Style, columns []column, value func(column) float64) chart.Series {
-	line := chart.Series{Style: style}
+func (s timeScale) line(style drawing.Style, columns []column, value func(column) float64) drawing.Series {
+	line := drawing.Series{Style: style}
 	for _, c := range columns {
 		x := math.NaN()
 		y := math.NaN()
@@ -80,24 +86,24 @@ func (a arm) title(arms []arm) string {
 
 func latencyFigure(arms []arm) page.Block {
 	scale := scaleOf(arms)
-	l := chart.Lines{
+	l := drawing.Lines{
 		X:      scale.axis,
-		Y:      chart.Axis{Label: "response time (log)", Unit: chart.Microseconds, Log: true},
+		Y:      drawing.Axis{Label: "response time (log)", Unit: drawing.Microseconds, Log: true},
 		Height: 200,
 	}
 
 	for _, a := range arms {
 		columns := a.columns(len(arms))
-		p := chart.Panel{Title: a.title(arms), Strips: strips(a, columns, scale)}
-		p.Series = append(p.Series, scale.line(chart.Style{Label: "slowest", Tint: chart.Muted, Width: .75}, columns,
+		p := drawing.Panel{Title: a.title(arms), Strips: strips(a, columns, scale)}
+		p.Series = append(p.Series, scale.line(drawing.Style{Label: "slowest", Tint: drawing.Muted, Width: .75}, columns,
 			func(c column) float64 { return nonZero(series.Merge(c).SlowestUs) }))
 		for _, band := range []struct {
 			q     float64
-			style chart.Style
+			style drawing.Style
 		}{
-			{.999, chart.Style{Label: "p99.9", Tint: chart.Orange, Width: 1}},
-			{.99, chart.Style{Label: "p99", Tint: chart.Purple, Width: 1.5}},
-			{.5, chart.Style{Label: "p50", Tint: chart.Blue, Width: 2}},
+			{.999, drawing.Style{Label: "p99.9", Tint: drawing.Orange, Width: 1}},
+			{.99, drawing.Style{Label: "p99", Tint: drawing.Purple, Width: 1.5}},
+			{.5, drawing.Style{Label: "p50", Tint: drawing.Blue, Width: 2}},
 		} {
 			p.Series = append(p.Series,
 				scale.line(band.style, columns, func(c column) float64 { return series.Merge(c).Quantile(band.q) }))
@@ -122,17 +128,17 @@ func nonZero(n int64) float64 {
 }
 
 // strips returns one strip for each kind of activity that occurred.
-func strips(a arm, columns []column, scale timeScale) (all []chart.Strip) {
+func strips(a arm, columns []column, scale timeScale) (all []drawing.Strip) {
 	for _, row := range []struct {
 		kind  series.Kind
 		label string
-		tint  chart.Tint
+		tint  drawing.Tint
 	}{
-		{series.Fault, "faults", chart.Danger}, {series.Election, "elections", chart.Ink},
-		{series.Snapshot, "snapshots", chart.Green}, {series.Flush, "flushes", chart.Sky},
-		{series.Compaction, "compactions", chart.Vermilion},
+		{series.Fault, "faults", drawing.Danger}, {series.Election, "elections", drawing.Ink},
+		{series.Snapshot, "snapshots", drawing.Green}, {series.Flush, "flushes", drawing.Sky},
+		{series.Compaction, "compactions", drawing.Vermilion},
 	} {
-		strip := chart.Strip{Label: row.label}
+		strip := drawing.Strip{Label: row.label}
 		event := row.kind == series.Fault || row.kind == series.Election
 		if total := busyShare(a.intervals, row.kind); !event {
 			strip.Label += fmt.Sprintf(" (%.2f%% of a node's time)", 100*total)
@@ -155,7 +161,7 @@ func strips(a arm, columns []column, scale timeScale) (all []chart.Strip) {
 				strip.Segments[n-1].To = to
 				continue
 			}
-			strip.Segments = append(strip.Segments, chart.Segment{From: from, To: to, Fill: row.tint.Alpha(alpha)})
+			strip.Segments = append(strip.Segments, drawing.Segment{From: from, To: to, Fill: row.tint.Alpha(alpha)})
 		}
 
 		all = append(all, strip)
@@ -188,17 +194,17 @@ func busyShare(intervals []series.Interval, kind series.Kind) float64 {
 
 func resourceFigure(arms []arm) page.Block {
 	scale := scaleOf(arms)
-	var charts []chart.Lines
+	var charts []drawing.Lines
 	for _, label := range []string{"throughput (ops/s)", "resident memory (MiB)", "disk space (MiB)"} {
-		charts = append(charts, chart.Lines{X: scale.axis, Y: chart.Axis{Label: label, Unit: chart.Count}, Height: 120})
+		charts = append(charts, drawing.Lines{X: scale.axis, Y: drawing.Axis{Label: label, Unit: drawing.Count}, Height: 120})
 	}
 
-	d := chart.NewData("Throughput, and each node's memory and disk space over time.", "arm", "quantity", "series",
+	d := drawing.NewData("Throughput, and each node's memory and disk space over time.", "arm", "quantity", "series",
 		"time", "value")
 	for _, a := range arms {
 		for i, lines := range resources(a, a.columns(len(arms)), scale) {
 			if len(lines) > 0 {
-				charts[i].Panels = append(charts[i].Panels, chart.Panel{Title: a.title(arms), Series: lines})
+				charts[i].Panels = append(charts[i].Panels, drawing.Panel{Title: a.title(arms), Series: lines})
 			}
 			for _, line := range lines {
 				for _, pt := range line.Points {
@@ -210,33 +216,34 @@ func resourceFigure(arms []arm) page.Block {
 		}
 	}
 
-	charts = slices.DeleteFunc(charts, func(l chart.Lines) bool { return len(l.Panels) == 0 })
+	charts = slices.DeleteFunc(charts, func(l drawing.Lines) bool { return len(l.Panels) == 0 })
 	for i := range charts[1:] {
 		charts[i].X.Label = ""
 	}
 
 	return page.Figure{
-		Figure: d.Figure("long-run-resources", "Throughput, memory and disk space over the whole load", func(s *chart.Sheet) {
-			for _, l := range charts {
-				l.Draw(s)
-				s.Gap(8)
-			}
-		}),
+		Figure: d.Figure("long-run-resources", "Throughput, memory and disk space over the whole load",
+			func(s *drawing.Sheet) {
+				for _, l := range charts {
+					l.Draw(s)
+					s.Gap(8)
+				}
+			}),
 		Caption: "The mean rate and the highest usage in each column. Usage is measured only for nodes on this host.",
 	}
 }
 
 // resources returns the lines of an arm's throughput, memory and disk space.
-func resources(a arm, columns []column, scale timeScale) (lines [3][]chart.Series) {
-	lines[0] = []chart.Series{
-		scale.line(chart.Style{Label: "acknowledged", Tint: chart.Ink}, columns,
+func resources(a arm, columns []column, scale timeScale) (lines [3][]drawing.Series) {
+	lines[0] = []drawing.Series{
+		scale.line(drawing.Style{Label: "acknowledged", Tint: drawing.Ink}, columns,
 			func(c column) float64 { t := series.Merge(c); return t.PerS(t.OK) }),
-		scale.line(chart.Style{Label: "failed, unknown or shed", Tint: chart.Danger, Width: 1}, columns,
+		scale.line(drawing.Style{Label: "failed, unknown or shed", Tint: drawing.Danger, Width: 1}, columns,
 			func(c column) float64 { t := series.Merge(c); return t.PerS(t.NotOK) }),
 	}
 
 	for k, id := range series.NodeIDs(a.intervals) {
-		style := chart.Style{Label: fmt.Sprintf("node %d", id), Tint: chart.SeriesTint(k), Dash: chart.SeriesDash(k)}
+		style := drawing.Style{Label: fmt.Sprintf("node %d", id), Tint: drawing.SeriesTint(k), Dash: drawing.SeriesDash(k)}
 		for i, bytes := range []func(series.Node) int64{
 			func(n series.Node) int64 { return n.MemoryBytes }, func(n series.Node) int64 { return n.DiskBytes },
 		} {

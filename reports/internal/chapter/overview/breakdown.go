@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 )
@@ -32,13 +32,13 @@ const (
 // networkLabel names the time between the nodes. It includes the wait of the receiver for a CPU.
 const networkLabel = "network and CPU wait"
 
-func causes() [causeCount]chart.Style {
-	return [causeCount]chart.Style{
-		queueing: {Label: "queueing", Tint: chart.Purple, Box: true},
-		fsync:    {Label: "fsync", Tint: chart.Orange, Box: true},
-		network:  {Label: networkLabel, Tint: chart.Sky, Box: true},
-		apply:    {Label: "apply", Tint: chart.Ink, Box: true},
-		untraced: {Label: "not traced", Tint: chart.Muted, Box: true},
+func causes() [causeCount]drawing.Style {
+	return [causeCount]drawing.Style{
+		queueing: {Label: "queueing", Tint: drawing.Purple, Box: true},
+		fsync:    {Label: "fsync", Tint: drawing.Orange, Box: true},
+		network:  {Label: networkLabel, Tint: drawing.Sky, Box: true},
+		apply:    {Label: "apply", Tint: drawing.Ink, Box: true},
+		untraced: {Label: "not traced", Tint: drawing.Muted, Box: true},
 	}
 }
 
@@ -100,8 +100,8 @@ func (p Part) minimum(a *model.Arm) (v division) {
 func (p Part) breakdown() page.Block {
 	a, styles := p.Arms[0], causes()
 	minimum := p.minimum(a)
-	d := chart.NewData("Stacked bars of the time in a commit. ", "arm", "commit", "cause", "us")
-	var panel chart.RowPanel
+	d := drawing.NewData("Stacked bars of the time in a commit. ", "arm", "commit", "cause", "us")
+	var panel drawing.RowPanel
 	for _, bar := range []struct {
 		label string
 		division
@@ -112,7 +112,7 @@ func (p Part) breakdown() page.Block {
 		if bar.total() <= 0 {
 			continue
 		}
-		var lane chart.Lane
+		var lane drawing.Lane
 		end := 0.0
 		for cause, us := range bar.division {
 			if us > 0 {
@@ -122,12 +122,12 @@ func (p Part) breakdown() page.Block {
 			}
 		}
 		d.Sayf("%s: %s. ", bar.label, format.Time(end))
-		panel.Rows = append(panel.Rows, chart.Row{Label: bar.label, Value: bar.largest(), Lanes: []chart.Lane{lane}})
+		panel.Rows = append(panel.Rows, drawing.Row{Label: bar.label, Value: bar.largest(), Lanes: []drawing.Lane{lane}})
 	}
 
-	rows := chart.Rows{
-		X:      chart.Axis{Label: "mean time at the leader, " + over(a), Unit: chart.Microseconds, Count: 4},
-		Panels: []chart.RowPanel{panel},
+	rows := drawing.Rows{
+		X:      drawing.Axis{Label: "mean time at the leader, " + over(a), Unit: drawing.Microseconds, Count: 4},
+		Panels: []drawing.RowPanel{panel},
 		Lane:   26,
 		Gap:    28,
 		Above:  true,

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 )
@@ -39,7 +39,7 @@ func (p Part) aroundKill() []page.Block {
 		}
 	}
 
-	var rates, latencies chart.Panel
+	var rates, latencies drawing.Panel
 	var offered float64
 	for i, a := range p.Arms {
 		t := kills[a]
@@ -50,9 +50,9 @@ func (p Part) aroundKill() []page.Block {
 		bins := slices.DeleteFunc(slices.Clone(p.Timeline), func(b result.TimelineBin) bool {
 			return b.Arm != a.Name || b.StartUs < t.CommandUs-beforeUs || b.StartUs >= min(t.EndUs, t.CommandUs+afterUs)
 		})
-		style := chart.Style{Label: name(a), Tint: chart.ArmTint(i, name(a)), Dash: chart.SeriesDash(len(rates.Series))}
-		rate := chart.Series{Style: style}
-		latency := chart.Series{Style: style}
+		style := drawing.Style{Label: name(a), Tint: drawing.ArmTint(i, name(a)), Dash: drawing.SeriesDash(len(rates.Series))}
+		rate := drawing.Series{Style: style}
+		latency := drawing.Series{Style: style}
 		latency.Glyph, latency.Radius = draw.CircleGlyph{}, 2 // a line would omit an interval between two empty ones
 
 		if len(bins) == 0 {
@@ -81,12 +81,12 @@ func (p Part) aroundKill() []page.Block {
 		return nil
 	}
 
-	figure := func(id, title, caption string, panel chart.Panel, y chart.Axis) page.Block {
-		panel.Refs = []chart.Ref{chart.Dashed(0, chart.Danger, "kill")}
-		l := chart.Lines{
-			X:      chart.Axis{Label: "ms since the kill", Unit: chart.Count, Ends: chart.Tight},
+	figure := func(id, title, caption string, panel drawing.Panel, y drawing.Axis) page.Block {
+		panel.Refs = []drawing.Ref{drawing.Dashed(0, drawing.Danger, "kill")}
+		l := drawing.Lines{
+			X:      drawing.Axis{Label: "ms since the kill", Unit: drawing.Count, Ends: drawing.Tight},
 			Y:      y,
-			Panels: []chart.Panel{panel},
+			Panels: []drawing.Panel{panel},
 			Height: 130,
 		}
 		return page.Figure{Figure: l.Figure(id, title, title+".", "arm", "ms"), Caption: caption}
@@ -97,13 +97,18 @@ func (p Part) aroundKill() []page.Block {
 			format.Offered(p.Arms[0].Rate())+". A peak after the election consists of operations that waited.", rates,
 			rateAxis(rates, offered)),
 		figure("kill-latency", "Latency around a leader kill", "The slowest operation that completed in each interval.",
-			latencies, chart.Axis{Label: "maximum response time (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps}),
+			latencies, drawing.Axis{
+				Label: "maximum response time (log)",
+				Unit:  drawing.Microseconds,
+				Log:   true,
+				Ends:  drawing.Steps,
+			}),
 	}
 }
 
 // rateAxis returns an axis that ends at about twice the offered rate. The backlog is served in a burst, which would
 // otherwise flatten the drop to zero. If the axis cuts off that burst, its label gives the peak.
-func rateAxis(rates chart.Panel, offered float64) chart.Axis {
+func rateAxis(rates drawing.Panel, offered float64) drawing.Axis {
 	var peak float64
 	for _, s := range rates.Series {
 		for _, point := range s.Points {
@@ -111,7 +116,7 @@ func rateAxis(rates chart.Panel, offered float64) chart.Axis {
 		}
 	}
 
-	axis := chart.Axis{Label: "acknowledged ops/s", Unit: chart.Count, Limit: 2 * offered, Count: 4}.Fit(peak)
+	axis := drawing.Axis{Label: "acknowledged ops/s", Unit: drawing.Count, Limit: 2 * offered, Count: 4}.Fit(peak)
 	if peak > axis.Max {
 		axis.Label += " (peak of " + format.Ops(peak) + " cut off)"
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/answer"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -82,8 +82,8 @@ func (p Part) curves() []page.Block {
 
 // percentiles draws the commit latency of each arm against the percentile.
 func (p Part) percentiles() page.Block {
-	d := chart.NewData("Commit latency against percentile, one line per arm. ", "arm", "quantile", "us")
-	var panel chart.Panel
+	d := drawing.NewData("Commit latency against percentile, one line per arm. ", "arm", "quantile", "us")
+	var panel drawing.Panel
 	for i, a := range p.Arms {
 		var sample stats.Weighted
 		for k := range p.Stages {
@@ -92,7 +92,7 @@ func (p Part) percentiles() page.Block {
 			}
 		}
 
-		line := chart.Series{Style: chart.Style{Label: name(a), Tint: chart.ArmTint(i, name(a))}}
+		line := drawing.Series{Style: drawing.Style{Label: name(a), Tint: drawing.ArmTint(i, name(a))}}
 		for _, pt := range model.Percentiles(&sample) {
 			if pt.Q >= .1 && pt.Q < .9991 {
 				d.Row(a.Name, fmt.Sprintf("%.6f", pt.Q), pt.Us)
@@ -104,17 +104,17 @@ func (p Part) percentiles() page.Block {
 		panel.Series = append(panel.Series, line)
 	}
 
-	l := chart.Lines{
-		X: chart.Axis{
+	l := drawing.Lines{
+		X: drawing.Axis{
 			Label: "percentile",
 			Log:   true,
-			Ends:  chart.Tight,
+			Ends:  drawing.Tight,
 			Ticks: plot.ConstantTicks{
 				{Value: 2, Label: "p50"}, {Value: 10, Label: "p90"}, {Value: 100, Label: "p99"}, {Value: 1e3, Label: "p99.9"},
 			},
 		},
-		Y:         chart.Axis{Label: "commit latency (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps},
-		Panels:    []chart.Panel{panel},
+		Y:         drawing.Axis{Label: "commit latency (log)", Unit: drawing.Microseconds, Log: true, Ends: drawing.Steps},
+		Panels:    []drawing.Panel{panel},
 		Height:    250,
 		EndLabels: true,
 	}

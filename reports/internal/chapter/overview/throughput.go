@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
@@ -46,18 +46,18 @@ func (p Part) sustained() content {
 
 // search draws the p99 of the short and the long attempts against the offered rate.
 func (p Part) search(s *result.Saturation) page.Block {
-	d := chart.NewData("The p99 response time against the offered rate. ", "arm", "attempts", "rate_per_s", "p99_us")
-	limit := chart.Dashed(s.SLOP99Us, chart.Danger, "limit "+format.Time(s.SLOP99Us))
+	d := drawing.NewData("The p99 response time against the offered rate. ", "arm", "attempts", "rate_per_s", "p99_us")
+	limit := drawing.Dashed(s.SLOP99Us, drawing.Danger, "limit "+format.Time(s.SLOP99Us))
 	limit.Level = true
-	panel := chart.Panel{Refs: []chart.Ref{limit}}
+	panel := drawing.Panel{Refs: []drawing.Ref{limit}}
 	for i, a := range p.Arms {
 		for _, long := range []bool{false, true} {
-			tint := chart.ArmTint(i, name(a))
+			tint := drawing.ArmTint(i, name(a))
 			label := "short bursts"
-			line := chart.Series{Style: chart.Style{Tint: tint, Width: 1.25, Dash: chart.SeriesDash(1)}}
+			line := drawing.Series{Style: drawing.Style{Tint: tint, Width: 1.25, Dash: drawing.SeriesDash(1)}}
 			if long {
 				label = fmt.Sprintf("up to %g s", s.ConfirmS)
-				line.Style = chart.Style{Tint: tint, Width: 2, Glyph: draw.CircleGlyph{}, Radius: 3.5}
+				line.Style = drawing.Style{Tint: tint, Width: 2, Glyph: draw.CircleGlyph{}, Radius: 3.5}
 			}
 
 			for _, r := range p.attempts(a, long) {
@@ -74,7 +74,7 @@ func (p Part) search(s *result.Saturation) page.Block {
 
 		if v, ok := p.value(a, kneeKey()); ok {
 			d.Sayf("%s sustains %s. ", name(a), format.Value(v))
-			knee := chart.Dashed(v.Value, chart.ArmTint(i, name(a)), "")
+			knee := drawing.Dashed(v.Value, drawing.ArmTint(i, name(a)), "")
 			if len(p.Arms) == 1 {
 				knee.Text = "sustained"
 			}
@@ -82,10 +82,16 @@ func (p Part) search(s *result.Saturation) page.Block {
 		}
 	}
 
-	l := chart.Lines{
-		X:      chart.Axis{Label: "offered rate, ops/s (log)", Unit: chart.Count, Log: true, Ends: chart.Tight, Pad: .1},
-		Y:      chart.Axis{Label: "p99 response time (log)", Unit: chart.Microseconds, Log: true, Ends: chart.Steps},
-		Panels: []chart.Panel{panel},
+	l := drawing.Lines{
+		X: drawing.Axis{
+			Label: "offered rate, ops/s (log)",
+			Unit:  drawing.Count,
+			Log:   true,
+			Ends:  drawing.Tight,
+			Pad:   .1,
+		},
+		Y:      drawing.Axis{Label: "p99 response time (log)", Unit: drawing.Microseconds, Log: true, Ends: drawing.Steps},
+		Panels: []drawing.Panel{panel},
 		Height: 230,
 	}
 

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart"
+	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 )
@@ -59,25 +59,25 @@ type bars struct {
 func (b bars) of(p Part) page.Block {
 	const labelMax = 20 // a longer label does not fit next to its bar on a phone
 
-	rows := chart.Rows{X: chart.Axis{Label: b.axis, Unit: chart.Count, Pad: .25, Count: 4}, Lane: 18, Gap: 10}
-	d := chart.NewData("One bar per arm, and a dot per run. ", "panel", "arm", "run", "value")
-	var panel chart.RowPanel
+	rows := drawing.Rows{X: drawing.Axis{Label: b.axis, Unit: drawing.Count, Pad: .25, Count: 4}, Lane: 18, Gap: 10}
+	d := drawing.NewData("One bar per arm, and a dot per run. ", "panel", "arm", "run", "value")
+	var panel drawing.RowPanel
 	for i, a := range p.Arms {
-		row := chart.Row{Label: name(a)}
-		lane := chart.Lane{Tint: chart.Muted}
+		row := drawing.Row{Label: name(a)}
+		lane := drawing.Lane{Tint: drawing.Muted}
 		if b.absent != nil {
 			lane.Text = b.absent(a)
 		}
 
 		if v, ok := p.value(a, b.key); ok && lane.Text == "" {
 			if v.Unit == metric.Micros {
-				rows.X.Unit = chart.Microseconds
+				rows.X.Unit = drawing.Microseconds
 			}
 
-			tint := chart.ArmTint(i, row.Label)
+			tint := drawing.ArmTint(i, row.Label)
 			row.Value = format.Value(v)
-			lane.AddRange(chart.Style{Tint: tint, Box: true, Alpha: .4}, 0, v.Value)
-			lane.Add(chart.Style{Tint: tint, Glyph: draw.CircleGlyph{}, Radius: 2.5}, v.PerRun...)
+			lane.AddRange(drawing.Style{Tint: tint, Box: true, Alpha: .4}, 0, v.Value)
+			lane.Add(drawing.Style{Tint: tint, Glyph: draw.CircleGlyph{}, Radius: 2.5}, v.PerRun...)
 			d.Row("", a.Name, "geometric mean", v.Value)
 			for k, value := range v.PerRun {
 				d.Row("", a.Name, v.Runs[k], value)
@@ -87,12 +87,12 @@ func (b bars) of(p Part) page.Block {
 		}
 
 		d.Sayf("%s: %s. ", row.Label, row.Value+lane.Text)
-		row.Lanes = []chart.Lane{lane}
+		row.Lanes = []drawing.Lane{lane}
 		rows.Above = rows.Above || len(row.Label) > labelMax
 		panel.Rows = append(panel.Rows, row)
 	}
 
-	rows.Panels = []chart.RowPanel{panel}
+	rows.Panels = []drawing.RowPanel{panel}
 	return page.Figure{
 		Figure:  d.Figure(b.id, b.title, rows.Draw),
 		Caption: sentences("A dot is one run or trial, and a bar is their geometric mean.", b.caption),

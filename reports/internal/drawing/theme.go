@@ -1,4 +1,4 @@
-package chart
+package drawing
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/reports/internal/chart/svg"
+	"github.com/raftmark/raftmark/reports/internal/drawing/svg"
 	"github.com/raftmark/raftmark/transport/transportkind"
 )
 

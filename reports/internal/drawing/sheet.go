@@ -1,4 +1,4 @@
-package chart
+package drawing
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart/svg"
+	"github.com/raftmark/raftmark/reports/internal/drawing/svg"
 )
 
 // The default width of a sheet, and the margin on each of its sides.

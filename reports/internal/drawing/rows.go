@@ -1,4 +1,4 @@
-package chart
+package drawing
 
 import (
 	"math"
@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart/svg"
+	"github.com/raftmark/raftmark/reports/internal/drawing/svg"
 )
 
 // Rows draws dots, intervals and bars in labeled rows, along one numeric axis. The legend lists the labeled items.

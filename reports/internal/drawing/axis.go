@@ -1,4 +1,4 @@
-package chart
+package drawing
 
 import (
 	"cmp"
@@ -11,7 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chart/svg"
+	"github.com/raftmark/raftmark/reports/internal/drawing/svg"
 )
 
 // Axis describes the scale of a chart. If Max <= Min, the range is computed from the data and the reference lines.

@@ -1,4 +1,4 @@
-package chart
+package drawing
 
 import (
 	"bytes"
@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/vgimg"
 
-	"github.com/raftmark/raftmark/reports/internal/chart/svg"
+	"github.com/raftmark/raftmark/reports/internal/drawing/svg"
 )
 
 // Figure is a chart that can be rendered in several formats. Users name it plot.Figure.

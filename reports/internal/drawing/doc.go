@@ -1,4 +1,4 @@
-// Package chart draws charts from three primitives, which compute the ranges, ticks, legends and layout:
+// Package drawing draws charts from three primitives, which compute the ranges, ticks, legends and layout:
 //
 //	Lines  lines, dots, bands and boxes against two numeric axes
 //	Rows   dots, intervals and bars in labelled rows, along one numeric axis
@@ -7,15 +7,15 @@
 // Each primitive draws on a [Sheet], and a [Figure] may combine several primitives. [Data] holds the figure's CSV rows
 // and its alt text. [Lines.Figure] derives both from the series:
 //
-//	s := chart.Series{Style: chart.Style{Label: "tcp"}}
+//	s := drawing.Series{Style: drawing.Style{Label: "tcp"}}
 //	s.Add(1000, 420)
 //	s.Add(2000, 610)
-//	figure := chart.Lines{
-//		X:      chart.Axis{Label: "ops/s", Unit: chart.Count},
-//		Y:      chart.Axis{Label: "p99 (log)", Unit: chart.Microseconds, Log: true},
-//		Panels: []chart.Panel{{Series: []chart.Series{s}}},
+//	figure := drawing.Lines{
+//		X:      drawing.Axis{Label: "ops/s", Unit: drawing.Count},
+//		Y:      drawing.Axis{Label: "p99 (log)", Unit: drawing.Microseconds, Log: true},
+//		Panels: []drawing.Panel{{Series: []drawing.Series{s}}},
 //	}.Figure("p99", "p99 by load", "One line per arm.", "arm", "ops_per_s")
 //
 // This package knows nothing about benchmarks. A new chart belongs in reports/plot, which lists the steps and the
 // invariants of all charts. Only a chart that is inseparable from one chapter's data is drawn in that chapter.
-package chart
+package drawing
