@@ -105,6 +105,19 @@ func AtLeast(us float64) string {
 // TimeMs is like [Time], but takes milliseconds.
 func TimeMs(ms float64) string { return Time(1e3 * ms) }
 
+// Outage formats milliseconds with two significant digits, in seconds from 0.1 s upward: "31 ms", "0.15 s".
+func Outage(ms float64) string {
+	x := ms
+	unit := "ms"
+	if ms >= 99.5 {
+		x = ms / 1000
+		unit = "s"
+	} else if ms <= 0 {
+		return "0 ms"
+	}
+	return fmt.Sprintf("%.*f %s", max(0, 1-int(math.Floor(math.Log10(x*1.005)))), x, unit)
+}
+
 // Timeout formats a configured timeout: "150 ms", "1.5 s".
 func Timeout(d time.Duration) string {
 	if d < time.Second {

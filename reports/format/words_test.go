@@ -12,6 +12,7 @@ func TestFormats(t *testing.T) {
 		{Arm("tcp, disconnect hints false"), "TCP, disconnect hints false"},
 		{Time(9.96), "10 µs"}, {Time(999.6), "1.0 ms"}, {Time(206_400), "206 ms"}, {Time(999_700), "1.0 s"},
 		{AtLeast(5e6), "≥ 5 s"}, {AtLeast(5.09e6), "≥ 5 s"}, {AtLeast(1_299_000), "≥ 1.2 s"}, {AtLeast(999_900), "≥ 990 ms"},
+		{Outage(0), "0 ms"}, {Outage(9.97), "10 ms"}, {Outage(99.6), "0.10 s"}, {Outage(12_400), "12 s"},
 		{Number(50), "50"}, {Number(12_345), "12345"}, {Percent(.125), "12.5%"},
 		{ShortDuration(5000), "5 ms"}, {ShortDuration(999.7), "1 ms"}, {ShortDuration(-12), "-12 µs"},
 		{ShortCount(12_540), "12.5k"}, {ShortCount(2e9), "2000M"}, {ShortBandwidth(2e6), "2 MB/s"},
