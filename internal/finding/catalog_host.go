@@ -255,8 +255,9 @@ var hostKinds = []Kind{
 	{
 		Code:     StallDiscarded,
 		Severity: warning,
-		Message:  "a round in slices was discarded because of this arm, so its tail may be worse than reported",
+		Message:  "a round was discarded because of this setting, so its tail may be worse than reported",
 		Advice:   "Unless the arm is overloaded, look for the stall in a longer steady phase.",
+		old:      []string{"a round in slices was discarded because of this arm, so its tail may be worse than reported"},
 	},
 	{
 		Code:     WholeRuns,
