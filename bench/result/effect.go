@@ -5,7 +5,7 @@ type Estimate struct {
 	Ratio float64  `json:"ratio"`
 	Low   *float64 `json:"low"` // null if the interval is unbounded, as with one run per arm
 	High  *float64 `json:"high"`
-	// Outcome is better, worse, equivalent (within 10%) or inconclusive.
+	// Outcome is better, worse, equivalent (within 10%), inconclusive, or [NotRanked].
 	Outcome string `json:"outcome"`
 	// MoreRuns estimates how many more runs per arm (trials, for outages) would make the outcome conclusive.
 	MoreRuns int `json:"more_runs,omitempty"`

@@ -278,7 +278,7 @@ func TestQuotedReportSectionIsChecksummed(t *testing.T) {
 	if _, err := claims.Write([]string{file}); err != nil {
 		t.Fatal(err)
 	}
-	if data, _ := os.ReadFile(file); !strings.Contains(string(data), "Without faults") {
+	if data, _ := os.ReadFile(file); !strings.Contains(string(data), "the history is linearizable") {
 		t.Errorf("got %q, want the report's Verdict section", data)
 	}
 

@@ -47,7 +47,7 @@ func TestOverviewIsOneCard(t *testing.T) {
 	reporttest.Contains(t, cards[0], `href="mem/report/index.html"`, `href="mem-standard/report/index.html"`,
 		"INVALID", "NO RESULT", "NOT DURABLE", "Durability (standard): memory only")
 	reporttest.Contains(t, cards[1], `href="fsync/report/index.html"`, "Durability (standard): fsync",
-		"<dt>Median outage after a leader kill", "ms</b> TCP")
+		"<dt>Leader-kill outage", "ms</b> TCP")
 	reporttest.Contains(t, rows, `href="mem-standard/report/index.html"`)
 	if n := strings.Count(list, "Placement"); n != 1 {
 		t.Errorf("got the shared placement %d times, want it once", n)

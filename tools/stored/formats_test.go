@@ -216,7 +216,7 @@ func TestStoredOverviewIsRendered(t *testing.T) {
 	// An overview combines four benchmarks. The first three expected values are the maximum throughput, the throughput
 	// with pipelining and the outage, each from a different benchmark. The fourth benchmark is missing from the sample, so
 	// the headline must name the missing directory.
-	for _, want := range []string{"1,000 ops/s", "2,360", "345 ms", "20261227T050901Z-failover-loaded"} {
+	for _, want := range []string{"1,000/s", "2,360", "345 ms", "20261227T050901Z-failover-loaded"} {
 		if !strings.Contains(r.Headline, want) {
 			t.Errorf("the headline does not contain %q:\n%s", want, r.Headline)
 		}
@@ -233,7 +233,7 @@ func TestStoredResultIsRead(t *testing.T) {
 		[]int{106, 92, 11, 95, 11, 2, 4, 260})
 	checkResultIsRead(t, Sixth, []string{"231 ms", "391 ms", "≤ 6.58 ms", "0 of 475"}, 1009,
 		[]int{110, 111, 13, 97, 13, 2, 4, 194})
-	checkResultIsRead(t, Seventh, []string{"244 ms", "≤ 1.1 ms", "0 of 334"}, 703,
+	checkResultIsRead(t, Seventh, []string{"244 ms", "≤ 1.12 ms", "0 of 334"}, 703,
 		[]int{110, 111, 14, 96, 14, 2, 4, 163})
 	checkResultIsRead(t, Eighth, []string{"269 ms", "872 µs", "0 of 351"}, 742,
 		[]int{111, 112, 14, 97, 14, 2, 4, 168})

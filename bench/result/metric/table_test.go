@@ -79,7 +79,10 @@ func syntheticResult(worseFamily string) *result.Result {
 			Name:       name,
 			Steady:     &result.Steady{StallUs: 50_000},
 			Saturation: &result.Saturation{},
-			Faults:     []result.FaultSummary{{Kind: faultkind.LeaderKill, Trials: 6}},
+			// Memory ranks only arms that stored more than they used.
+			Config: map[string]any{"load": map[string]any{"payload": "1KiB", "key_dist": "hashed"}},
+			Safety: result.Safety{Acked: 1000},
+			Faults: []result.FaultSummary{{Kind: faultkind.LeaderKill, Trials: 6}},
 		}
 
 		fillRecord(metric.Steady, arm.Steady, 0)

@@ -112,9 +112,9 @@ func TestEffectIsStatedForNamedSettings(t *testing.T) {
 }
 
 func TestRatioToOneOverloadedRunIsMarkedAsBound(t *testing.T) {
-	m := reporttest.Matrix{Axes: []string{"pipelining=on,off"}, Runs: 1, Offered: 2000}
+	m := reporttest.Matrix{Axes: []string{"pipelining=on,off", "transport=tcp,quic"}, Runs: 1, Offered: 2000}
 	r := reporttest.Render(t, reporttest.Write(t, m.Write))
-	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "≥ 5.00 s", "≥ 395")
+	reporttest.Contains(t, r.Compact, "≥ 5.00 s", "≥ 39")
 }
 
 func TestOverloadedComparisonFitsOneScreen(t *testing.T) {
