@@ -56,9 +56,13 @@ func Of(s *model.Study, metrics []analysis.Key) Answer {
 
 	a.Metric = a.Columns[0]
 	sentences := format.Distinct(lossSentence(s), overloadSentence(s))
+	brief := ""
 	if len(rankings) > 0 {
 		main := mainRanking(rankings)
 		a.Metric = main.key
+		if main.differs() && len(sentences) == 0 {
+			brief = main.brief() + main.undecidedSystems() + tradeOff(main, rankings)
+		}
 		if main.form() != "" || len(sentences) == 0 {
 			sentences = append(sentences, findings(main, rankings)...)
 		}
@@ -67,9 +71,11 @@ func Of(s *model.Study, metrics []analysis.Key) Answer {
 		return Answer{}
 	}
 
-	if !page.FitsTitle(sentences[0]) {
-		sentences = slices.Insert(sentences, 0, format.Plural(len(s.Arms), "setting")+" compared by "+
-			MetricLabel(s, a.Metric))
+	if !page.FitsTitle(sentences[0]) { // it then opens the lead
+		if brief == "" || !page.FitsTitle(brief) {
+			brief = format.Plural(len(s.Arms), "setting") + " compared by " + MetricLabel(s, a.Metric)
+		}
+		sentences = slices.Insert(sentences, 0, brief)
 	}
 	a.Title = s.Sentence(sentences[0])
 	if axes, _ := analysis.Axes(s.Arms[0].Name); len(axes) < 2 { // with more axes, the title names their settings

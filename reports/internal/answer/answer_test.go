@@ -86,6 +86,9 @@ func TestTitles(t *testing.T) {
 		"only the network matters": {
 			reporttest.Matrix{Axes: []string{"rtt=0,10ms", transports}, Runs: 5}, "rtt 0 does better than rtt 10ms",
 		},
+		"no room for the factor": {
+			openLoop(slowed("v=a", 2), "v=a,"+long[:80]), "x beats a in p50 latency",
+		},
 		"long labels": {openLoop(slowed("v=a", 2), "v=a,"+long), "2 settings compared by p50 latency"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -5,6 +5,7 @@
 //
 //	A beats B, whose p50 latency is 1.28 times as high
 //	A beats B, with 44.6 times the throughput; B wins in p50 latency
+//	A beats B in p50 latency
 //	A and B are equal within 10% in p50 latency
 //	More runs are needed to compare the p50 latency of A and B
 //	The p50 latency of A and B cannot be compared

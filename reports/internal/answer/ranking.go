@@ -146,6 +146,13 @@ func (r ranking) sentences() (all []string) {
 	return all
 }
 
+// brief states a difference without its size, for arms whose names leave no room for that in a title.
+func (r ranking) brief() string {
+	rival := r.rivals(stats.Worse)[0]
+	given, labels := naming(r.s, []string{r.arms[0], rival})
+	return fmt.Sprintf("%s%s %s %s in %s", given, labels[0], r.verb(rival), labels[1], r.label)
+}
+
 // verb says that the best arm is better than another. Loads and networks are not rivals.
 func (r ranking) verb(arm string) string {
 	if slices.ContainsFunc(analysis.DifferingAxes(r.arms[0], arm), analysis.IsCondition) {
