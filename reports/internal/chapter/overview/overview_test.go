@@ -39,6 +39,9 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	reporttest.Contains(t, unwrapped(r), "Through the client port", "not through the client port",
 		"median recovery time", "!INVALID", "Peak with 32 clients in a closed loop", "QUIC ÷ TLS", "scattered new keys",
 		"a run wrote at most 13 MB")
+	if n := strings.Count(r.Headline, "≥"); n != 1 || !strings.Contains(r.Headline, "≥ 16.0 ms") {
+		t.Errorf("got %d lower bounds, want only the latency without batching and pipelining:\n%s", n, r.Headline)
+	}
 	reporttest.Contains(t, html, `"fig-sustained-rate"`, `"fig-rates"`, `"fig-kill-latency"`)
 	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "## What does a leader failure cost?", "figures/rates.svg")
 	reporttest.Accessible(t, html)
