@@ -183,9 +183,12 @@ func TestThroughputIsUnrankedOnlyIfTheClientMayLimitTheSlowerSystem(t *testing.T
 		limit := result.NewFinding(finding.GeneratorLimit, 0, nil)
 		limit.Arm = "system=" + system
 
-		dir, _ := writeSystems(t, 1_500_000, limit)
+		dir, part := writeSystems(t, 1_500_000, limit)
 		reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline),
 			append(want, "the client may be the limit", "load generator may have limited")...)
+		if system == "raftmark" {
+			reporttest.Contains(t, reporttest.Render(t, part).Document.Title, "its p50 latency is worse, but not ranked")
+		}
 	}
 }
 
@@ -279,4 +282,18 @@ func TestOnlySystemsOnOneHostAreSaidToShareItsCPUs(t *testing.T) {
 			t.Errorf("remote = %v: got the caveat about shared CPUs = %v", remote, got)
 		}
 	}
+}
+
+func TestAnotherMarginDoesNotRankUnequalConditions(t *testing.T) {
+	t.Parallel()
+	r, err := result.Open("testdata/systems/20270102T043433Z-standard")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	c, err := versus.CompareArms(r, versus.Options{Threshold: .05})
+	if err != nil {
+		t.Fatal(err)
+	}
+	reporttest.Contains(t, oneLine(c.Text()), "not ranked in 4 of", "Not ranked, because the election timeouts differ")
 }

@@ -3,6 +3,7 @@ package analysis
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
@@ -26,12 +27,14 @@ func whyUnranked(r *result.Result, c comparison) string {
 	ofFault := KeyOf(*c.from).OfFault()
 	closedLoop := len(winner.Closed) > 0 && !ofFault
 	clientLimits := slices.ContainsFunc(r.Summary.FindingsOf(loser.Name), func(f result.Finding) bool {
-		return f.Code == finding.DriverLimit || f.Code == finding.GeneratorLimit
+		return f.Code == finding.DriverLimit || (f.Code == finding.GeneratorLimit && concernsLevel(f, worse.Point))
 	})
 
 	switch {
 	case ofFault && otherSystem && (timeout == "" || timeout != ElectionTimeoutOf(m, loser)):
 		return "the election timeouts differ or are unknown"
+	case ofFault && otherSystem && hasDisconnectHints(winner):
+		return "only raftmark has disconnect hints"
 	case ofFault && otherSystem && worse.Sample.Slack > 0:
 		return "the load is too sparse to resolve the longer outage"
 	case c.Metric == metric.PeakMemory && (!FillsCaches(winner) || !FillsCaches(loser)):
@@ -42,6 +45,19 @@ func whyUnranked(r *result.Result, c comparison) string {
 		return "the runs were too short to include a flush"
 	}
 	return ""
+}
+
+// concernsLevel reports whether a finding applies to the value of a load level. A finding without a number of clients
+// applies to every level, and the peak and the mean over all loads depend on every level.
+func concernsLevel(f result.Finding, level string) bool {
+	clients, located := f.Values["clients"]
+	return !located || !strings.HasPrefix(level, "proposers=") ||
+		strings.HasPrefix(level, fmt.Sprintf("proposers=%v,", clients))
+}
+
+func hasDisconnectHints(arm *result.Arm) bool {
+	raft, _ := arm.Config["raft"].(map[string]any)
+	return raft["disconnect_hints"] == true && arm.Config["system"] == "raftmark"
 }
 
 func armNamed(r *result.Result, name string) *result.Arm {

@@ -33,6 +33,14 @@ func twoSystems() *result.Result {
 	return r
 }
 
+func limitGenerator(clients float64) func(*result.Result) {
+	return func(r *result.Result) {
+		r.Summary.Findings = []result.Finding{
+			{Arm: "system=slow", Code: finding.GeneratorLimit, Values: finding.Values{"clients": clients}},
+		}
+	}
+}
+
 func TestUnequalConditionsRankNoSystem(t *testing.T) {
 	for name, c := range map[string]struct {
 		edit     func(*result.Result)
@@ -47,6 +55,12 @@ func TestUnequalConditionsRankNoSystem(t *testing.T) {
 		"loser's client is the limit": {func(r *result.Result) {
 			r.Summary.Findings = []result.Finding{{Arm: "system=slow", Code: finding.DriverLimit}}
 		}, metric.Throughput},
+		"generator limits this level":    {limitGenerator(8), metric.Throughput},
+		"generator limits another level": {limitGenerator(80), ""},
+		"winner has disconnect hints": {func(r *result.Result) {
+			r.Summary.Arms[1].Config["system"] = "raftmark"
+			r.Summary.Arms[1].Config["raft"] = map[string]any{"disconnect_hints": true}
+		}, metric.Outage},
 	} {
 		r := twoSystems()
 		c.edit(r)

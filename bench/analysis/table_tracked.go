@@ -62,8 +62,10 @@ func (t tracker) steady() {
 		t.add(f.CI, f.Unit, n, pooled(Key{Name: f.Name}, size, len(SteadyRuns(t.whole))), known && !f.Timed())
 	}
 
-	// A stall in one of many runs barely moves their geometric mean, so a CI action needs the pooled p99 too.
-	if runs := len(SteadyRuns(t.whole)); runs > 1 && s != nil && s.ResponseUs.P99 != nil {
+	// A stall in one of many runs barely moves their geometric mean, so a CI action needs the pooled p99 too. Under
+	// overload, that is only the clients' timeout.
+	runs := len(SteadyRuns(t.whole))
+	if runs > 1 && s != nil && s.ResponseUs.P99 != nil && t.row.Status != result.StatusOverloaded {
 		v := pooled(Key{metric.ResponseP99, "all operations"}, *s.ResponseUs.P99, runs)
 		v = withHost(v, orZero(t.quiet.Steady.ResponseUs.P99), t.quiet.Steady.Disturbed)
 		t.add("response p99 of all operations", metric.Micros, s.ResponseUs.N, v, true)

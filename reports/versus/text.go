@@ -118,7 +118,8 @@ func (c *Comparison) title() string {
 	}
 
 	var parts []string
-	for _, outcome := range []stats.Outcome{stats.Worse, stats.Better, stats.Equivalent, stats.Inconclusive} {
+	outcomes := []stats.Outcome{stats.Worse, stats.Better, stats.Equivalent, stats.Inconclusive, result.NotRanked}
+	for _, outcome := range outcomes {
 		if counts[outcome] > 0 {
 			parts = append(parts, fmt.Sprintf("%s in %d", outcome, counts[outcome]))
 		}
@@ -146,7 +147,21 @@ func (c *Comparison) caveats() (lines []string) {
 		}
 	}
 
-	return slices.Concat(lines, c.driftSentences(), c.Notes, c.leftOut)
+	return slices.Concat(c.unrankedSentences(), lines, c.driftSentences(), c.Notes, c.leftOut)
+}
+
+// unrankedSentences says why some rows do not rank their arms.
+func (c *Comparison) unrankedSentences() (lines []string) {
+	for _, reason := range format.DistinctOf(c.Rows, func(r Row) string { return r.unranked }) {
+		metrics := format.DistinctOf(c.Rows, func(r Row) string {
+			if r.unranked != reason {
+				return ""
+			}
+			return r.base.Name
+		})
+		lines = append(lines, "Not ranked, because "+reason+": "+format.Listed(metrics)+".")
+	}
+	return lines
 }
 
 // Text returns the comparison for a terminal. Each metric of an arm appears once.

@@ -119,7 +119,8 @@ func (c *Comparison) withinResult(r *Row) stats.Comparison {
 	if !ok || r.from.Metric != r.to.Metric {
 		found = analysis.Quotient(c.rule(r), r.from, r.to)
 	}
-	if c.options.Threshold == 0 {
+	r.unranked = ratio.Unranked
+	if c.options.Threshold == 0 || r.unranked != "" {
 		return found
 	}
 

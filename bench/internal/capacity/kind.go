@@ -159,7 +159,7 @@ func generatorLimits(points []result.ClosedPoint, cpus int) (findings []result.F
 			continue
 		}
 		findings = append(findings, result.NewFinding(finding.GeneratorLimit, 0,
-			finding.Values{finding.At: with(p.Proposers), finding.Detail: why}))
+			finding.Values{finding.At: with(p.Proposers), "clients": p.Proposers, finding.Detail: why}))
 	}
 
 	return findings

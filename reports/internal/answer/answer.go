@@ -60,7 +60,7 @@ func Of(s *model.Study, metrics []analysis.Key) Answer {
 	if len(rankings) > 0 {
 		main := mainRanking(rankings)
 		a.Metric = main.key
-		if main.differs() && len(sentences) == 0 {
+		if len(sentences) == 0 {
 			brief = main.brief() + main.undecidedSystems() + tradeOff(main, rankings)
 		}
 		if main.form() != "" || len(sentences) == 0 {
@@ -71,11 +71,13 @@ func Of(s *model.Study, metrics []analysis.Key) Answer {
 		return Answer{}
 	}
 
-	if !page.FitsTitle(sentences[0]) { // it then opens the lead
-		if brief == "" || !page.FitsTitle(brief) {
-			brief = format.Plural(len(s.Arms), "setting") + " compared by " + MetricLabel(s, a.Metric)
-		}
-		sentences = slices.Insert(sentences, 0, brief)
+	switch {
+	case page.FitsTitle(sentences[0]):
+	case brief != "" && page.FitsTitle(brief): // the table has the rest
+		sentences[0] = brief
+	default: // the sentence opens the lead
+		topic := format.Plural(len(s.Arms), "setting") + " compared by " + MetricLabel(s, a.Metric)
+		sentences = slices.Insert(sentences, 0, topic)
 	}
 	a.Title = s.Sentence(sentences[0])
 	if axes, _ := analysis.Axes(s.Arms[0].Name); len(axes) < 2 { // with more axes, the title names their settings
@@ -205,11 +207,22 @@ func findings(main ranking, all []ranking) []string {
 }
 
 // tradeOff returns a clause for the first metric in which the winner of the main ranking loses, or "". It belongs to
-// the title, because a terminal and a card omit the lead.
+// the title, because a terminal and a card omit the lead. A drawback counts even if its ratio is not ranked, so that a
+// title never shows only the side that favors its winner.
 func tradeOff(main ranking, all []ranking) string {
+	if !main.differs() {
+		return ""
+	}
+
 	for _, r := range all {
-		if main.differs() && slices.Contains(r.rivals(stats.Worse), main.arms[0]) {
+		if slices.Contains(r.rivals(stats.Worse), main.arms[0]) {
 			return "; " + r.winner() + " wins in " + r.label
+		}
+	}
+	for _, r := range all {
+		ratio, ok := r.ratio(main.arms[0])
+		if ok && ratio.Unranked != "" && ratio.Low != nil && *ratio.Low > 1 {
+			return "; its " + r.label + " is worse, but not ranked"
 		}
 	}
 	return ""

@@ -152,3 +152,15 @@ func TestTitleKeepsTheMarkOfAnUpperBound(t *testing.T) {
 	d := reporttest.Render(t, reporttest.WriteTrials(t, o)).Document
 	reporttest.Contains(t, d.Title, "outage is at most ")
 }
+
+func TestCaptionNamesTheSettingsThatAllArmsShare(t *testing.T) {
+	m := reporttest.Matrix{Axes: []string{"batching=off", "transport=tcp,quic"}, Runs: 5}
+	d := reporttest.Render(t, reporttest.Write(t, m.Write)).Document
+	reporttest.Contains(t, d.Arms.Caption, "with batching off")
+}
+
+func TestLeadDoesNotRepeatAShortenedTitle(t *testing.T) {
+	m := openLoop(slowed("v=a", 2), "v=a,"+strings.Repeat("x", 80))
+	d := reporttest.Render(t, reporttest.Write(t, m.Write)).Document
+	reporttest.Contains(t, d.Lead, "!beats")
+}

@@ -5,6 +5,7 @@
 //
 //	A beats B, whose p50 latency is 1.28 times as high
 //	A beats B, with 44.6 times the throughput; B wins in p50 latency
+//	A beats B, with 44.6 times the throughput; its p50 latency is worse, but not ranked
 //	A beats B in p50 latency
 //	A and B are equal within 10% in p50 latency
 //	More runs are needed to compare the p50 latency of A and B
@@ -12,5 +13,6 @@
 //	A did not carry the load
 //	TCP's modeled packet loss and QUIC's real loss cannot be compared
 //
-// If the first sentence is too long for a title, it opens the lead, and the title only names the metric.
+// If the first sentence is too long for a title, the title omits the factor or the names. If that is too long as well,
+// the sentence opens the lead, and the title only names the metric.
 package answer

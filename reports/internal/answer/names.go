@@ -107,6 +107,18 @@ func naming(s *model.Study, arms []string) (given string, labels []string) {
 	return given, labels
 }
 
+// fixedSettings names the settings of the axes that have only one value, except for impairments.
+func fixedSettings(s *model.Study) (names []string) {
+	for setting := range strings.SplitSeq(s.Arms[0].Name, ",") {
+		axis, _, isSetting := strings.Cut(setting, "=")
+		lacks := func(a *model.Arm) bool { return !slices.Contains(strings.Split(a.Name, ","), setting) }
+		if isSetting && !analysis.Impairs(axis) && !slices.ContainsFunc(s.Arms, lacks) {
+			names = append(names, inWords(label.Of([]string{setting}).Of(setting)))
+		}
+	}
+	return names
+}
+
 // quoted returns a label for use in a sentence. One with several settings gets quotes, which keep them together.
 func quoted(text string) string {
 	if strings.Contains(text, ", ") {
@@ -124,9 +136,9 @@ func inWords(text string) string {
 	return strings.Join(settings, ", ")
 }
 
-// listed joins labels, or counts them if they are too many for a title.
+// listed joins labels, or counts them if they are too many for a title. It always names a pair.
 func listed(labels []string) string {
-	if text := format.Listed(labels); len(labels) == 1 || utf8.RuneCountInString(text) <= listedMax {
+	if text := format.Listed(labels); len(labels) <= 2 || utf8.RuneCountInString(text) <= listedMax {
 		return text
 	}
 	return format.Plural(len(labels), "setting")

@@ -146,11 +146,17 @@ func (r ranking) sentences() (all []string) {
 	return all
 }
 
-// brief states a difference without its size, for arms whose names leave no room for that in a title.
+// brief returns a short form of the first sentence, for arms whose names are too long for a title, or "" if it has none.
 func (r ranking) brief() string {
-	rival := r.rivals(stats.Worse)[0]
-	given, labels := naming(r.s, []string{r.arms[0], rival})
-	return fmt.Sprintf("%s%s %s %s in %s", given, labels[0], r.verb(rival), labels[1], r.label)
+	if worse := r.rivals(stats.Worse); len(worse) > 0 {
+		given, labels := naming(r.s, []string{r.arms[0], worse[0]})
+		return fmt.Sprintf("%s%s %s %s in %s", given, labels[0], r.verb(worse[0]), labels[1], r.label)
+	}
+	if open := r.rivals(stats.Inconclusive); len(open) > 0 && !r.onlyBounds(open) {
+		given, _ := naming(r.s, r.withBest(open))
+		return fmt.Sprintf("%smore %ss are needed to compare the %s", given, sampleNoun(r.key), r.label)
+	}
+	return ""
 }
 
 // verb says that the best arm is better than another. Loads and networks are not rivals.

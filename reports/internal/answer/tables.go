@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
@@ -21,8 +22,8 @@ func armsTable(s *model.Study, groups [][]string, metrics []analysis.Key, main a
 	if load != "" {
 		t.Caption += " with " + load
 	}
-	if impairments := model.SharedImpairments(s.Arms); impairments != "" {
-		t.Caption += ", with " + impairments
+	if shared := format.Distinct(append(fixedSettings(s), model.SharedImpairments(s.Arms))...); len(shared) > 0 {
+		t.Caption += ", with " + strings.Join(shared, ", ")
 	}
 	t.Caption += "."
 
