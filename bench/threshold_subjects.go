@@ -177,7 +177,8 @@ func (t Threshold) perRun(arm *result.Arm) (all []subject) {
 	}
 	if arm.Saturation != nil {
 		for _, run := range arm.Saturation.Runs { // a run that sustained no rate has a lower bound of 0
-			add(analysis.Knee, metric.Knee, &run, run.Bound != result.BoundSystem || run.KneePerS == nil, false)
+			open := run.Bound != result.BoundSystem || run.KneePerS == nil || run.FlatToPerS >= t.limit
+			add(analysis.Knee, metric.Knee, &run, open, false)
 		}
 	}
 	return all

@@ -208,6 +208,9 @@ func TestThroughputThreshold(t *testing.T) {
 	generatorLimitedArm := result.Arm{Saturation: &result.Saturation{
 		Runs: []result.SaturationRun{{KneePerS: &maxRate, Bound: result.BoundGenerator}},
 	}}
+	flatArm := result.Arm{Saturation: &result.Saturation{
+		Runs: []result.SaturationRun{{KneePerS: &maxRate, Bound: result.BoundSystem, FlatToPerS: 1600}},
+	}}
 
 	for _, c := range []struct {
 		text string
@@ -229,6 +232,9 @@ func TestThroughputThreshold(t *testing.T) {
 		{"throughput>700/s", generatorLimitedArm, HeldYes},
 		{"throughput[knee]>1000/s", generatorLimitedArm, HeldUnknown},
 		{"throughput<1000/s", generatorLimitedArm, HeldUnknown},
+		{"throughput>700/s", flatArm, HeldYes},
+		{"throughput>1000/s", flatArm, HeldUnknown},
+		{"throughput>2000/s", flatArm, HeldNo},
 	} {
 		threshold, err := ParseThreshold(c.text)
 		if err != nil {

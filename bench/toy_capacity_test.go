@@ -142,3 +142,48 @@ func TestClientsMaxAddsTheSameLevelsToAllArms(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenLoopFollowsTheClosedOneAndMarksWhatItCannotCarry(t *testing.T) {
+	t.Parallel()
+	s := toyScenario(t)
+	s.Faults = nil
+	s.Nodes = 1
+	s.SyncDelay = scenario.Duration(20 * ms) // with 1,024 requests in flight, that allows at most 51,200 per second
+	s.Load.Conns = "1"
+	s.Load.KeyDist = "hashed"
+	s.Load.ReadShare = 0
+	s.Capacity = &scenario.Capacity{Clients: []int{8}}
+	s.Open = &scenario.Open{
+		Rates: []scenario.Rate{200, 80_000, 1_000_000}, Duration: scenario.Duration(500 * ms), Runs: 1,
+	}
+	s.Warmup = scenario.Duration(50 * ms)
+	s.Steady = scenario.Duration(500 * ms)
+	s.Runs = 2
+	s.Interleave = "slices"
+	s.Axes = map[string][]string{"log": {"pebble", "segments"}}
+
+	outcome, err := Run(t.Context(), Options{
+		Scenario:      s,
+		Dir:           filepath.Join(t.TempDir(), "result"),
+		Executable:    executable(t),
+		CalibrateEach: 10 * ms,
+	})
+	if err != nil || outcome.Summary.Verdict == result.VerdictUnsafe {
+		t.Fatalf("got the verdict %s and the error %v", outcome.Summary.Verdict, err)
+	}
+
+	for _, arm := range outcome.Summary.Arms {
+		if len(arm.ClosedRuns) != 2 || len(arm.OpenRuns) != 1 || len(arm.Open) != 3 {
+			t.Fatalf("%s: got %v and %v, want two closed loops and one run of three rates", arm.Name, arm.Closed, arm.Open)
+		}
+
+		light, heavy, hopeless := arm.Open[0], arm.Open[1], arm.Open[2]
+		if light.P50Us < 20_000 || heavy.Valid() || heavy.N == 0 || hopeless.Valid() || hopeless.N != 0 {
+			t.Errorf("%s: got %+v, want the delay in the first rate, the second not carried, and the third not offered",
+				arm.Name, arm.Open)
+		}
+		if safety := arm.Safety; safety.Checkable < int64(heavy.N)-heavy.NotOK || safety.Lost != 0 {
+			t.Errorf("%s: got %+v, want the %d writes of the open loop checked too", arm.Name, safety, heavy.N)
+		}
+	}
+}

@@ -105,6 +105,14 @@ func storedValues(arm *result.Arm) float64 {
 		return n
 	}
 	values := float64(arm.Safety.Acked) / float64(runs)
+	if len(arm.Open) > 0 { // its writes came after the closed loop
+		var closed int64
+		for _, p := range ClosedPoints(arm) {
+			closed += p.N
+		}
+		values = min(values, float64(closed)*(1-number("read_share"))/float64(runs))
+	}
+
 	newKeys := slices.Contains([]string{"sequential", "hashed"}, loadSetting(arm, "key_dist"))
 	if !newKeys || number("incr_share")+number("cas_share")+number("hot_share") > 0 {
 		values = min(values, number("keys"))

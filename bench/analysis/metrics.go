@@ -40,7 +40,8 @@ type Metric struct {
 	// Disturbed is set by [AbsoluteMetrics] and [UndisturbedMetrics] if a busy host makes the values only bounds.
 	Disturbed bool
 
-	runs []int // the numbers of the runs, if some are omitted
+	runs []int   // the numbers of the runs, if some are omitted
+	upTo float64 // see result.Value.UpTo
 }
 
 // Coarse reports whether the load was too sparse to resolve an outage, whose values are then upper bounds.
@@ -192,7 +193,8 @@ func (ms *metrics) addKnee(arm *result.Arm) {
 		ms.round = i + 1
 		m := ms.add(metric.Throughput, Knee, orZero(run.KneePerS))
 		m.Step = arm.Saturation.Step
-		m.LowerBound = m.LowerBound || run.Bound != result.BoundSystem
+		m.LowerBound = m.LowerBound || run.Bound != result.BoundSystem || run.FlatToPerS > 0
+		m.upTo = max(m.upTo, run.FlatToPerS)
 	}
 }
 

@@ -1,6 +1,7 @@
 package analysis
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -9,11 +10,23 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// FixedRate is the [Key.At] value for the first rate of an in-process open loop.
+// FixedRate is the [Key.At] value for the first rate of an open loop that follows a closed one.
 const FixedRate = "open"
 
-// fixedRate returns the latencies at the first rate of an in-process open loop.
+// OpenRate returns the [Key.At] value for rate i of an arm's open loop.
+func OpenRate(arm *result.Arm, i int) string {
+	if i == 0 {
+		return FixedRate
+	}
+	return fmt.Sprintf("%s,offered=%.0f", FixedRate, arm.Open[i].OfferedPerS)
+}
+
+// fixedRate returns the latencies at the first rate of an open loop in one process. Through the client port, the rates
+// form a curve, whose points are details without ratios.
 func fixedRate(r *result.Result, arm *result.Arm, undisturbed bool) (all []Metric) {
+	if arm.Config["capacity"] != nil {
+		return nil
+	}
 	for _, f := range metric.Open.Family("response") {
 		m := openMetric(arm, 0, f, FixedRate, undisturbed)
 		var paired bool
@@ -27,8 +40,8 @@ func fixedRate(r *result.Result, arm *result.Arm, undisturbed bool) (all []Metri
 	return all
 }
 
-// openMetric returns a latency at one rate of an in-process open loop. A run in which the system fell behind makes it a
-// lower bound. A run that kept up but is invalid had a late generator: it is omitted, unless most runs are.
+// openMetric returns a latency at one rate of an open loop. A run in which the system fell behind makes it a lower
+// bound. A run that kept up but is invalid had a late generator: it is omitted, unless most runs are.
 func openMetric(arm *result.Arm, rate int, f metric.Field, at string, undisturbed bool) Metric {
 	runs := arm.OpenRuns
 	if len(runs) == 0 {

@@ -108,6 +108,9 @@ func valueOf(m, undisturbed Metric) result.Value {
 
 	if m.LowerBound {
 		v.Bound = result.AtLeast
+		if m.upTo > 0 {
+			v.UpTo = max(m.upTo, slices.Max(m.Values))
+		}
 		return v
 	}
 	if m.Coarse() {

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-var attempts = flag.Int("attempts", 200, "simulated results per design of the test of the table's error rate")
+var attempts = flag.Int("attempts", 200, "results per design in the tests of the table's error rate")
 
 // identicalArms returns the names of two to six arms on one or two axes. The second axis may be a condition.
 func identicalArms(random *rand.Rand) (names []string) {
@@ -100,22 +100,8 @@ func simulateIdenticalArms(random *rand.Rand, design string) *result.Result {
 
 // For a precise rate: go test ./bench/analysis -run IdenticalArms -v -attempts 5000
 func TestIdenticalArmsRarelyDiffer(t *testing.T) {
-	const limit = 0.05
 	for i, design := range []string{"unpaired", "paired", "budget", "wide precision"} {
 		random := rand.New(rand.NewPCG(1, uint64(i)))
-		wrong := 0.0
-		for range *attempts {
-			if slices.ContainsFunc(Tabulate(simulateIdenticalArms(random, design)).Ratios, func(r result.Ratio) bool {
-				return !(Key{Name: r.Metric}).Secondary() && Comparison(r.Estimate).Differs()
-			}) {
-				wrong++
-			}
-		}
-
-		n := float64(*attempts)
-		t.Logf("%s: %.2f%% of %d results have a false difference", design, 100*wrong/n, *attempts)
-		if wrong/n > limit {
-			t.Errorf("%s: got too many false differences, want at most %g%%", design, 100*limit)
-		}
+		checkErrorRate(t, design, func() *result.Result { return simulateIdenticalArms(random, design) })
 	}
 }

@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/bench/result/outage"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -99,11 +101,7 @@ func (t tracker) closed() {
 
 func (t tracker) open() {
 	for i, p := range t.stored.Open {
-		at := FixedRate
-		if i > 0 {
-			at += fmt.Sprintf(",offered=%.0f", p.OfferedPerS)
-		}
-
+		at := OpenRate(t.stored, i)
 		for _, f := range metric.Open.Family("response") {
 			median, known := f.Value(&p)
 			v := withHost(pooled(Key{f.Name, at}, median, max(1, p.Runs)), 0, p.Disturbed)
@@ -112,7 +110,12 @@ func (t tracker) open() {
 			} else if !p.Valid() { // the generator was late
 				v.Bound = result.AtMost
 			}
-			t.add(fmt.Sprintf("open loop, %.0f op/s / %s", p.OfferedPerS, f.CI), f.Unit, p.N, v, known)
+
+			_, statistic, _ := strings.Cut(f.Name, ".")
+			if v.Bound == result.Exact && finding.Inflates(p.Inflated, statistic) {
+				v.Bound = result.AtMost
+			}
+			t.add(fmt.Sprintf("open loop, %.0f op/s / %s", p.OfferedPerS, f.CI), f.Unit, p.N, v, known && median > 0)
 		}
 	}
 }

@@ -1,7 +1,7 @@
 package result
 
-// OpenPoint is the result of an in-process, open-loop benchmark at one rate. Each latency is a response time, and the
-// median over the runs. Runs that did not sustain the rate rank as the slowest.
+// OpenPoint is the result of an open loop at one rate, after a closed loop. Each latency is a response time, and the
+// median over the runs. Runs that did not sustain the rate rank as the slowest. A latency is 0 if it is unknown.
 type OpenPoint struct {
 	OfferedPerS  float64  `json:"offered_per_s"`
 	AchievedPerS float64  `json:"achieved_per_s"`
@@ -12,10 +12,12 @@ type OpenPoint struct {
 	NotOK        int64    `json:"not_ok"`  // failed, unknown or shed
 	// Runs counts the runs that offered the rate. It is 0 in older results.
 	Runs int `json:"runs,omitempty"`
-	// Held counts the runs in which the system kept up and the generator was on time.
+	// Held counts the runs in which the system kept up. In one process, the generator must also have been on time.
 	Held int `json:"held,omitempty"`
 	// Disturbed is set if other processes kept the host busy, so that the latencies are upper bounds.
 	Disturbed bool `json:"disturbed,omitempty"`
+	// Inflated is the lowest percentile that send lag inflated, such as "p99", if the nodes are other processes.
+	Inflated string `json:"inflated,omitempty"`
 	// Why is a human-readable explanation for the first run that Held does not count.
 	Why string `json:"why,omitempty"`
 	// TailMax is the maximum ratio of P999Us to P99Us, or 0 for no limit.

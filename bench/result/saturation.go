@@ -80,6 +80,9 @@ type SaturationRun struct {
 	// Cause is why the knee is a lower bound: generator, host, rate, disk or time. It is absent if Bound is system, and
 	// in results of earlier releases.
 	Cause string `json:"cause,omitempty"`
+	// FlatToPerS is set if the limit lies on a flat part of the curve. The cluster served this rate, far above the knee,
+	// with at most twice the limit. A repeat can have its knee anywhere between the two.
+	FlatToPerS float64 `json:"flat_to_per_s,omitempty"`
 	// BurstPerS is the highest rate sustained in a short attempt. It is set only if the run went on to confirm the knee.
 	BurstPerS *float64 `json:"burst_per_s,omitempty"`
 	// WholePerS is the highest rate up to the knee that was sustained without omitting disturbed time, or 0. A gate passes

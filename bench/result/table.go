@@ -50,6 +50,8 @@ type Value struct {
 	Value float64     `json:"value"`
 	Unit  metric.Unit `json:"unit"`
 	Bound Limit       `json:"bound,omitempty"`
+	// UpTo is set for a knee on a flat part of the curve. The result is then the range from Value to UpTo.
+	UpTo float64 `json:"up_to,omitempty"`
 	// Disturbed is set if a busy host is the reason for Bound.
 	Disturbed bool `json:"disturbed,omitempty"`
 	// Runs has the numbers of the runs or trials on which the value rests, and PerRun has their values.
@@ -119,6 +121,11 @@ func (a TableArm) Value(name, at string) (Value, bool) {
 		}
 	}
 	return Value{}, false
+}
+
+// ValueOrDetail is like [TableArm.Value], but also looks among the details.
+func (a TableArm) ValueOrDetail(name, at string) (Value, bool) {
+	return TableArm{Values: slices.Concat(a.Values, a.Details)}.Value(name, at)
 }
 
 // Ratio returns a metric of arm to, divided by that of arm from, whichever of the two comes first in the table.

@@ -21,10 +21,11 @@ func capacityKind() Kind {
 	}
 }
 
-func capacityIgnores(Scenario) []effectRule {
+func capacityIgnores(s Scenario) []effectRule {
+	const why = "the scenario is a closed loop, whose clients send as fast as they get replies"
 	return []effectRule{
-		{true, "the scenario is a closed loop, whose clients send as fast as they get replies",
-			"load.rate>capacity.clients load.max_inflight>capacity.clients load.schedule load.lag_tolerance"},
+		{true, why, "load.rate>capacity.clients load.lag_tolerance"},
+		{s.Open == nil, why, "load.max_inflight>capacity.clients load.schedule"},
 	}
 }
 
@@ -92,11 +93,18 @@ func (s Scenario) validateCapacity(f *fieldErrors) {
 		s.Capacity.ClientsMax, "0 to %d", limit)
 	f.need(s.Capacity.CheckOneIn >= 0 && s.Capacity.CheckOneIn <= checkOneInMax, "capacity.check_one_in",
 		s.Capacity.CheckOneIn, "0 to %d", checkOneInMax)
+
+	s.validateOpen(f)
+	if o := s.Open; o != nil {
+		f.need(o.TailMax == 0, "open.tail_max", o.TailMax, "left out"+bound)
+		f.need(slices.IsSorted(o.Rates) && !slices.ContainsFunc(o.Rates, func(r Rate) bool { return r > 1e6 }),
+			"open.rates", o.Rates, "in ascending order, and at most 1000000/s"+bound)
+	}
 }
 
-// plannedCapacity allows half of the time under load for reading the writes back and comparing the nodes. It assumes
+// plannedCapacity adds three quarters of the time under load for lead-ins, background work and the checks. It assumes
 // that capacity.clients_max adds one level.
 func (s Scenario) plannedCapacity() time.Duration {
 	levels := min(len(Levels(s.Capacity)), len(s.Capacity.Clients)+1)
-	return runOverhead + time.Duration(levels)*time.Duration(s.Warmup+s.Steady)*3/2
+	return s.runOverhead() + time.Duration(levels)*time.Duration(s.Warmup+s.Steady)*7/4
 }

@@ -55,7 +55,19 @@ type Open struct {
 	Rates    []Rate   `yaml:"rates"`
 	Warmup   Duration `yaml:"warmup"`
 	Duration Duration `yaml:"duration"`
+	Runs     int      `yaml:"runs,omitempty"`
 	TailMax  float64  `yaml:"tail_max,omitempty"`
+}
+
+// InRun reports whether the run with a number, counted from 1, has the open loop. o may be nil.
+func (o *Open) InRun(number int) bool { return o != nil && (o.Runs == 0 || number <= o.Runs) }
+
+// planned returns the time that one run spends in the open loop. o may be nil.
+func (o *Open) planned() time.Duration {
+	if o == nil {
+		return 0
+	}
+	return time.Duration(len(o.Rates)) * time.Duration(o.Warmup+o.Duration)
 }
 
 // Stops configures failover trials, which kill and restart the leader within the benchmark's process.
@@ -112,7 +124,7 @@ func SizesOf(c *Closed) []Size {
 // validateWithoutClosed rejects settings that require the "closed" section if that section is absent.
 func (s Scenario) validateWithoutClosed(f *fieldErrors) {
 	if s.Closed == nil {
-		f.need(s.Open == nil, "open", "set", "left out without a closed section")
+		f.need(s.Open == nil || s.Capacity != nil, "open", "set", "left out without a closed or capacity section")
 		f.need(s.Stops == nil, "stops", "set", "left out without a closed section")
 		f.need(s.Placement != PlacementInproc, "placement", quoted(s.Placement),
 			"%s, or the scenario must have a closed section", PlacementProcess)
@@ -139,9 +151,9 @@ func (s Scenario) validateClosed(f *fieldErrors) {
 	}
 
 	s.validateOpen(f)
+	s.validateStops(f)
 }
 
-// validateOpen validates the "open" and "stops" sections.
 func (s Scenario) validateOpen(f *fieldErrors) {
 	if o := s.Open; o != nil {
 		f.need(len(o.Rates) > 0, "open.rates", o.Rates, "at least one rate")
@@ -153,8 +165,11 @@ func (s Scenario) validateOpen(f *fieldErrors) {
 		f.need(o.Warmup >= 0 && o.Warmup <= phaseMax, "open.warmup", o.Warmup, "0s to %s", phaseMax)
 		f.need(o.Duration >= Duration(100*time.Millisecond) && o.Duration <= phaseMax, "open.duration", o.Duration,
 			"100ms to %s", phaseMax)
+		f.need(o.Runs >= 0 && o.Runs <= RunsMax, "open.runs", o.Runs, "1 to %d, or left out", RunsMax)
 	}
+}
 
+func (s Scenario) validateStops(f *fieldErrors) {
 	if k := s.Stops; k != nil {
 		f.need(k.Trials >= 1 && k.Trials <= trialsMax, "stops.trials", k.Trials, "1 to %d", trialsMax)
 		f.need(k.Rate >= 100 && k.Rate <= 100_000, "stops.rate", k.Rate, "100/s to 100000/s")
@@ -167,14 +182,11 @@ func (s Scenario) validateOpen(f *fieldErrors) {
 func (s Scenario) plannedClosed() time.Duration {
 	const trial = time.Second // estimated duration of a failover trial, excluding its settle time
 	points := len(s.Closed.Proposers) * len(SizesOf(s.Closed))
-	total := runOverhead
+	total := s.runOverhead()
 	if s.System == SystemRaftmark {
 		total = 1500 * time.Millisecond // no process startup or read-back is needed
 	}
 	total += time.Duration(points) * time.Duration(s.Closed.Warmup+s.Closed.Duration)
-	if o := s.Open; o != nil {
-		total += time.Duration(len(o.Rates)) * time.Duration(o.Warmup+o.Duration)
-	}
 	if k := s.Stops; k != nil {
 		total += time.Duration(k.Trials) * (time.Duration(k.Settle) + trial)
 	}

@@ -70,8 +70,9 @@ func PlannedData(s Scenario) float64 {
 		operations = float64(o.From) * time.Duration(o.Warmup+o.Hold+o.Confirm).Seconds()
 	case s.Capacity != nil:
 		operations = closedPerS * float64(len(Levels(s.Capacity))) * time.Duration(s.Warmup+s.Steady).Seconds()
+		operations += closedPerS * s.Open.planned().Seconds()
 	case s.Closed != nil:
-		operations = closedPerS * s.plannedClosed().Seconds()
+		operations = closedPerS * PlannedRun(s).Seconds()
 	}
 
 	initial := float64(storage.WALPrimeBytesDefault)

@@ -34,7 +34,7 @@ func NeedsWholeRuns(s Scenario) string {
 		return "the scenario has faults; --no-faults removes them"
 	case s.SlowFollower > 0:
 		return "a slow follower would catch up between its slices"
-	case s.Open != nil:
+	case s.Open != nil && s.Closed != nil:
 		return "the scenario has an open section"
 	case s.Closed == nil && Moves(s.Load):
 		return "the rate changes over time"

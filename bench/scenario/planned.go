@@ -16,7 +16,13 @@ const (
 )
 
 // runOverhead estimates the time that a run takes in addition to its load: startup, drain and checks.
-const runOverhead = 6 * time.Second
+// Other placements also build a network or reach hosts, and other systems elect their first leader more slowly.
+func (s Scenario) runOverhead() time.Duration {
+	if s.Placement == PlacementProcess {
+		return 2500 * time.Millisecond
+	}
+	return 6 * time.Second
+}
 
 // Planned estimates the duration of all arms and runs, including calibration, on a host that keeps up with the load. It
 // returns 0 if the scenario is invalid. systems lists the additional systems that the caller provides. A
@@ -27,18 +33,25 @@ func (s Scenario) Planned(systems ...string) time.Duration {
 		return 0
 	}
 
-	var round time.Duration
+	var round, open time.Duration
 	for _, arm := range arms {
 		round += KindOf(arm.Scenario).planned(arm.Scenario)
+		open += arm.Scenario.Open.planned()
 	}
 
 	if s.inShortSlices() && s.Closed == nil { // the clusters start and are checked at the same time
-		round -= time.Duration(len(arms)-1) * runOverhead
+		round -= time.Duration(len(arms)-1) * s.runOverhead()
 	}
 	if s.Budget > 0 && len(arms) > 1 { // the first round always runs
-		return max(time.Duration(s.Budget), calibrationPlanned(arms)+round)
+		return max(time.Duration(s.Budget), calibrationPlanned(arms)+round+open)
 	}
-	return calibrationPlanned(arms) + time.Duration(s.Runs)*round
+
+	if s.Open.InRun(s.Runs) {
+		open *= time.Duration(s.Runs)
+	} else if s.Open != nil {
+		open *= time.Duration(s.Open.Runs)
+	}
+	return calibrationPlanned(arms) + time.Duration(s.Runs)*round + open
 }
 
 // HasPreload reports whether any arm writes its keys before the warm-up. [Scenario.Planned] omits that time, because it
@@ -54,7 +67,7 @@ func (s Scenario) HasPreload(systems ...string) bool {
 }
 
 // PlannedRun estimates the length of one run of a scenario without axes.
-func PlannedRun(s Scenario) time.Duration { return KindOf(s).planned(s) }
+func PlannedRun(s Scenario) time.Duration { return KindOf(s).planned(s) + s.Open.planned() }
 
 // PlannedOperations estimates the client operations of one run. It returns 0 if the scenario has no steady phase.
 func PlannedOperations(s Scenario) float64 {
@@ -63,7 +76,7 @@ func PlannedOperations(s Scenario) float64 {
 	}
 	warmup := time.Duration(s.Warmup)
 	steady := time.Duration(s.Steady)
-	trials := KindOf(s).planned(s) - runOverhead - warmup - steady
+	trials := KindOf(s).planned(s) - s.runOverhead() - warmup - steady
 	return s.Load.operations(warmup, steady) + float64(s.Load.Rate)*trials.Seconds()
 }
 

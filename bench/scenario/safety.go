@@ -38,7 +38,7 @@ func safetyKind() Kind {
 		defaults:   func(s *Scenario) { s.Safety = new(defaultSafety()) },
 		validate:   Scenario.validateSafety,
 		planned: func(s Scenario) time.Duration {
-			return runOverhead + time.Duration(s.Warmup+s.Steady+s.Safety.Duration)
+			return s.runOverhead() + time.Duration(s.Warmup+s.Steady+s.Safety.Duration)
 		},
 		ignores: func(Scenario) []effectRule {
 			return []effectRule{

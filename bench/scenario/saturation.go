@@ -165,7 +165,7 @@ func (s Scenario) plannedSaturation() time.Duration {
 		total += time.Duration(o.Warmup+o.ShareHold) + SaturationPause
 	}
 	if o.Confirm > 0 { // assume that the descent takes half a window to reach its final rate
-		return runOverhead + total + time.Duration(o.Confirm)*3/2
+		return s.runOverhead() + total + time.Duration(o.Confirm)*3/2
 	}
-	return runOverhead + 2*total // doubled because every key is read back
+	return s.runOverhead() + 2*total // doubled because every key is read back
 }

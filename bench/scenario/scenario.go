@@ -173,7 +173,7 @@ const (
 	operationsPerPointMax = 4_000_000
 	// RunsMax bounds the runs of an arm, also with a budget.
 	RunsMax = 1000
-	// openCommandsMax bounds the commands per rate of an in-process open loop, which keeps only histograms.
+	// openCommandsMax bounds the commands per rate of an open section, which keeps only histograms.
 	openCommandsMax = 50_000_000
 	phaseMax        = Duration(24 * time.Hour)
 )

@@ -40,6 +40,7 @@ func OnService(s Scenario, servers int) Scenario {
 	on.Closed, on.Course, on.Exchange, on.Saturation = s.Closed, s.Course, s.Exchange, s.Saturation // see Validate
 	on.Safety = s.Safety
 	on.Capacity = s.Capacity
+	on.Open = s.Open
 	maps.DeleteFunc(on.Axes, func(key string, _ []string) bool { return !ofClients(key) })
 	return on
 }

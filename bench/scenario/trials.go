@@ -19,11 +19,11 @@ func trialsKind() Kind {
 }
 
 func (s Scenario) plannedTrials() time.Duration {
-	election := time.Second // estimated outage and restart time per kill
+	election := 750 * time.Millisecond // estimated outage and restart time per kill
 	if s.Placement == PlacementTestbed {
 		election = 3 * time.Second // most servers default to an election timeout of at least 1 s
 	}
-	total := runOverhead + time.Duration(s.Warmup+s.Steady)
+	total := s.runOverhead() + time.Duration(s.Warmup+s.Steady)
 	for _, plan := range s.Faults {
 		each := time.Duration(s.Trial.Settle+s.Trial.Watch) + election + faultkind.TraitsOf(plan.Kind).StepsTake(s.Nodes)
 		total += time.Duration(plan.Trials) * each

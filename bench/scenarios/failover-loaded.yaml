@@ -5,9 +5,9 @@ nodes: 3
 log: pebble
 machine: pebble
 load:
-  rate: 10000/s # raftmark bench overview replaces this with 70% of the lower sustained rate
+  rate: 10000/s # raftmark bench overview replaces this with half of the sustained throughput
   payload: 128B
-  key_dist: sequential # every acknowledged write is read back
+  key_dist: hashed # every acknowledged write is read back
   read_share: 0.1
   max_inflight: 262144 # the backlog of an outage must queue, not be shed
 warmup: 1s

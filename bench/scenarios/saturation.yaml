@@ -8,7 +8,7 @@ machine: pebble
 load:
   schedule: poisson
   payload: 128B
-  key_dist: sequential # every acknowledged write is read back
+  key_dist: hashed # every acknowledged write is read back
   read_share: 0.1
   timeout: 10s
 saturation:

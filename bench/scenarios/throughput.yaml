@@ -6,7 +6,7 @@ log: pebble
 machine: pebble
 load:
   payload: 128B
-  key_dist: sequential # every write has a new key, so the state grows throughout the search
+  key_dist: hashed # every write has a new key, in scattered order, so the state grows throughout the search
   read_share: 0.1
   max_inflight: 65536 # an overload must queue, not be shed
 saturation:

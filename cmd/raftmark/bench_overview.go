@@ -24,7 +24,7 @@ import (
 
 const overviewDescription = "Commit latency, throughput, batching and pipelining, and failover, on one page."
 
-// overviewCommand implements raftmark bench overview, which runs up to six scenarios. Each scenario is called a part.
+// overviewCommand implements raftmark bench overview, which runs several scenarios. Each is called a part.
 type overviewCommand struct {
 	benchFlags
 	measure func(context.Context, bench.Options) (bench.Outcome, error)
@@ -39,11 +39,12 @@ func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outc
 		Long: `Run short versions of six built-in scenarios, and answer four questions on one page:
 
   How long does a commit take?          latency
-  How much does it sustain?             capacity (the peak), and throughput
-                                        (the rate that lasts)
+  How much does it sustain?             sustained (a closed loop of 30 s), and
+                                        capacity (each transport's throughput,
+                                        and its latency at each load)
   What do batching and pipelining buy?  batching-pipelining
-  What does a leader failure cost?      standard, and failover-loaded at 70%
-                                        of the sustained rate
+  What does a leader failure cost?      standard, and failover-loaded at half
+                                        of the sustained throughput
 
 With several values of one axis, or several systems, the page compares them instead of the transports. They are
 measured in turns, and the page begins with a table of their values and ratios.
@@ -51,9 +52,10 @@ measured in turns, and the page begins with a table of their values and ratios.
 The flags are those of raftmark bench. Each applies to the parts in which it has an effect, and latency and capacity
 share --budget. A part that cannot apply is left out, and the page says why.
 
-Each part is an ordinary result with its own report. A scenario file replaces the part that has its name. If a part is
-invalid or fails, the page says so, and the other parts still run. If a part cannot start on its hosts, the overview
-ends. On a busy host, a further row gives the undisturbed time if it differs, or a value is marked as a bound.
+Each part is an ordinary result with its own report. A scenario file replaces the part that has its name, and one with
+the name throughput adds a search for the highest rate within a latency objective. If a part is invalid or fails, the
+page says so, and the other parts still run. If a part cannot start on its hosts, the overview ends. On a busy host, a
+further row gives the undisturbed time if it differs, or a value is marked as a bound.
 
 The exit code is the most severe one of the parts; see raftmark bench --help. A cluster that does not keep up or
 recover in failover-loaded is a result, not an error.`,
@@ -62,7 +64,7 @@ recover in failover-loaded is a result, not an error.`,
   raftmark bench overview -L stack=tls/bbr,quic/fec -L rtt=50ms -L loss=1%
   raftmark bench overview -L program=./before,./after
   raftmark bench overview --system etcd,raftmark
-  raftmark list scenarios throughput > mine.yaml
+  raftmark list scenarios sustained > mine.yaml
   raftmark bench overview mine.yaml`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, files []string) error {

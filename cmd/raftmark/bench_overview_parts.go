@@ -108,8 +108,11 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 	var parts []*overviewPart
 	for _, name := range overview.Parts() {
 		_, why := applies.Match(applies.Omitted, applies.Part(name), plan.Features)
-		if name == overview.Loaded && named[overview.Throughput] == nil {
-			why = cmp.Or(why, "The leader kill under a heavy load is left out, because it needs the rate that lasts.")
+		if named[name] == nil && !slices.Contains(overview.BuiltInParts(), name) {
+			continue
+		}
+		if name == overview.Loaded && named[overview.Sustained] == nil {
+			why = cmp.Or(why, "The leader kill under a heavy load is left out, because it needs the sustained throughput.")
 			delete(named, name)
 		}
 
@@ -129,15 +132,15 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 		parts = append(parts, named[name])
 	}
 
-	// The rate of the loaded part comes from the search, so a built-in part follows the transports of a customized one.
-	search := named[overview.Throughput]
+	// The sustained throughput sets the rate of the loaded part, so a built-in part follows the transports of a file.
+	sustained := named[overview.Sustained]
 	loaded := named[overview.Loaded]
-	if loaded != nil && search.custom != loaded.custom {
-		from := search
+	if loaded != nil && sustained.custom != loaded.custom && plan.Compared == "" {
+		from := sustained
 		to := loaded
 		if loaded.custom {
 			from = loaded
-			to = search
+			to = sustained
 		}
 		sequence.CopyTransports(&to.Scenario, &from.Scenario)
 	}
@@ -204,7 +207,7 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 
 // assignThresholds gives each threshold to the part that answers for its metric. The others have different loads.
 func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold) error {
-	order := []string{overview.Throughput, overview.Capacity, overview.Latency, overview.Standard}
+	order := []string{overview.Throughput, overview.Sustained, overview.Capacity, overview.Latency, overview.Standard}
 	parts = slices.DeleteFunc(slices.Clone(parts), func(p *overviewPart) bool { return !slices.Contains(order, p.Name) })
 	slices.SortFunc(parts, func(a, b *overviewPart) int {
 		return slices.Index(order, a.Name) - slices.Index(order, b.Name)

@@ -20,14 +20,13 @@ func TestOverviewIsSizedByItsFirstCalibration(t *testing.T) {
 		fsyncUs           float64
 		args, want, sized string
 	}{
-		{100, "", `50ms {[256 4096] 0 16} ""`, ""},
-		{100, "--interleave rounds", `50ms {[256] 4096 16} ""`, ""},
-		{5000, "", `200ms {[1024] 16384 16} "16"`, "slo_p99 200ms"},
-		{10_000, "", `200ms {[1024] 16384 16} "16"`, "slo_p99 200ms"},
-		{30_000, "", `500ms {[4096] 16384 16} "16"`, "16 connections"},
-		{100, "-L sync_delay=30ms", `500ms {[4096] 16384 16} "16"`, "16 connections"},
-		{30_000, "-L sync=none", `50ms {[256 4096] 0 16} ""`, ""},
-		{30_000, "-L slo_p99=70ms -c 32 --conns 2", `70ms {[32] 0 16} "2"`, ""},
+		{100, "", `[1024] [1024] 400ms ""`, ""},
+		{5000, "", `[4096] [4096] 400ms "16"`, "4096 clients"},
+		{10_000, "", `[4096] [4096] 400ms "16"`, "4096 clients"},
+		{30_000, "", `[8192] [8192] 1s "16"`, "16 connections"},
+		{100, "-L sync_delay=30ms", `[8192] [8192] 1s "16"`, "16 connections"},
+		{30_000, "-L sync=none", `[1024] [1024] 400ms ""`, ""},
+		{30_000, "-c 32 --conns 2 -w 1s", `[32] [32] 1s "2"`, ""},
 	} {
 		ran := map[string]scenario.Scenario{}
 		cmd := newOverviewCommand(func(_ context.Context, o bench.Options) (bench.Outcome, error) {
@@ -37,6 +36,7 @@ func TestOverviewIsSizedByItsFirstCalibration(t *testing.T) {
 			ran[o.Scenario.Name] = o.Scenario
 
 			summary := result.Summary{Verdict: result.VerdictOK}
+			summary.Arms = []result.Arm{{Closed: []result.ClosedPoint{{PerS: 100_000}}}}
 			summary.Calibration.FsyncUs = result.Quantiles{N: 20, P50: &c.fsyncUs}
 			return bench.Outcome{Dir: o.Dir, Summary: summary}, nil
 		})
@@ -50,9 +50,10 @@ func TestOverviewIsSizedByItsFirstCalibration(t *testing.T) {
 		}
 
 		capacity := ran[overview.Capacity]
-		got := fmt.Sprintf("%v %v %q", ran[overview.Throughput].Saturation.SLOP99, *capacity.Capacity, capacity.Load.Conns)
+		got := fmt.Sprintf("%v %v %v %q", ran[overview.Sustained].Capacity.Clients, capacity.Capacity.Clients,
+			capacity.Open.Duration, capacity.Load.Conns)
 		index, err := overview.Read(dir)
-		sized := index.Sized[overview.Throughput]
+		sized := index.Sized[overview.Sustained]
 		if err != nil || got != c.want || !strings.Contains(sized, c.sized) || (sized == "") != (c.sized == "") {
 			t.Errorf("fsync %g µs, %q: got %s, %q and %v, want %s and %q",
 				c.fsyncUs, c.args, got, sized, err, c.want, c.sized)
@@ -62,8 +63,8 @@ func TestOverviewIsSizedByItsFirstCalibration(t *testing.T) {
 
 func TestOverviewDryRunSaysWhatTheRoundTripChanges(t *testing.T) {
 	parts, _ := overviewParts(t, "-L", "rtt=60ms")
-	if notes := fmt.Sprint(parts[overview.Throughput].flags.notes); !strings.Contains(notes, "slo_p99 300ms") {
-		t.Errorf("got the notes %s, want the raised objective", notes)
+	if notes := fmt.Sprint(parts[overview.Sustained].flags.notes); !strings.Contains(notes, "2400 clients") {
+		t.Errorf("got the notes %s, want more clients", notes)
 	}
 }
 

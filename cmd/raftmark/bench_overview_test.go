@@ -25,10 +25,10 @@ import (
 )
 
 // bench overview runs a fixed sequence of scenarios, called parts. Each case injects an event into one part, and checks
-// which scenarios run and the exit code. In the event "no knee", the search for the maximum sustainable throughput (the
-// knee) finds none.
+// which scenarios run and the exit code.
 func TestOverviewRunsItsParts(t *testing.T) {
-	const allScenarios = "latency batching-pipelining standard capacity throughput failover-loaded@14000/s"
+	const allScenarios = "latency batching-pipelining standard sustained " +
+		"capacity@[2000/s 5000/s 10000/s 15000/s 20000/s] failover-loaded@10000/s"
 	for _, c := range []struct {
 		affectedPart, event, wantScenarios string
 		code                               exit.Code
@@ -42,7 +42,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 		{overview.Loaded, "overload", allScenarios, exit.OK},
 		{overview.Loaded, "invalid", allScenarios, exit.Invalid},
 		{overview.Batching, "error", allScenarios, exit.RunError},
-		{overview.Throughput, "no knee", "latency batching-pipelining standard capacity throughput", exit.Invalid},
+		{overview.Sustained, "no throughput", "latency batching-pipelining standard sustained capacity", exit.Invalid},
 		{overview.Batching, "interrupt", "latency batching-pipelining", exit.Interrupted},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -52,21 +52,21 @@ func TestOverviewRunsItsParts(t *testing.T) {
 			if o.Scenario.Name == overview.Loaded {
 				scenariosRun[len(scenariosRun)-1] += "@" + o.Scenario.Load.Rate.String()
 			}
+			if o.Scenario.Capacity != nil && o.Scenario.Open != nil {
+				scenariosRun[len(scenariosRun)-1] += fmt.Sprint("@", o.Scenario.Open.Rates)
+			}
 
 			summary := result.Summary{
 				Verdict: result.VerdictOK,
-				Arms: []result.Arm{
-					{Config: map[string]any{"transport": "quic"}, Saturation: &result.Saturation{MaxPerS: 9000}},
-					{Config: map[string]any{"transport": "tcp"}, Saturation: &result.Saturation{MaxPerS: 20_000}},
-				},
+				Arms:    []result.Arm{{Closed: []result.ClosedPoint{{PerS: 20_049}}}},
 			}
 
 			switch {
 			case o.Scenario.Name != c.affectedPart:
 			case c.event == "error":
 				return bench.Outcome{}, errors.New("no disk")
-			case c.event == "no knee":
-				summary.Arms[1].Saturation.MaxPerS = 0
+			case c.event == "no throughput":
+				summary.Arms[0].Closed = nil
 			case c.event == "overload":
 				summary.Verdict = result.VerdictInvalid
 				summary.Findings = []result.Finding{{Severity: result.SeverityOverload}}
@@ -168,11 +168,11 @@ func TestOverviewComparesOneAxisInEveryPartThatApplies(t *testing.T) {
 	}
 
 	for _, c := range []struct{ args, axis, omitted string }{
-		{"-L log=pebble,segments", "log", "failover-loaded throughput"},
-		{"-L transport=tls,quic --no-faults", "transport", "failover-loaded standard throughput"},
-		{"-L stack=quic,quic/fec -L rtt=50ms -L loss=1%", "stack", "batching-pipelining failover-loaded throughput"},
-		{"-L program=" + self + ",/bin/sh", "program", "batching-pipelining failover-loaded throughput"},
-		{"--system etcd,raftmark", "system", "batching-pipelining failover-loaded throughput"},
+		{"-L log=pebble,segments", "log", ""},
+		{"-L transport=tls,quic --no-faults", "transport", "failover-loaded standard"},
+		{"-L stack=quic,quic/fec -L rtt=50ms -L loss=1%", "stack", "batching-pipelining"},
+		{"-L program=" + self + ",/bin/sh", "program", "batching-pipelining"},
+		{"--system etcd,raftmark", "system", "batching-pipelining"},
 	} {
 		parts, index := overviewParts(t, strings.Fields(c.args)...)
 		if got := strings.Join(slices.Sorted(maps.Keys(index.Omitted)), " "); got != c.omitted || index.Compared != c.axis {
@@ -202,7 +202,8 @@ func TestOverviewAppliesFlagsWhereTheyHaveAnEffect(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, p := range parts {
-		if want := name != overview.Batching && name != overview.Loaded; (len(p.thresholds) == 1) != want {
+		want := map[string]int{overview.Sustained: 2, overview.Latency: 1, overview.Standard: 1}[name]
+		if len(p.thresholds) != want {
 			t.Errorf("%s has the thresholds %v", name, p.thresholds)
 		}
 	}
@@ -215,8 +216,8 @@ func TestOverviewAppliesFlagsWhereTheyHaveAnEffect(t *testing.T) {
 	standard := parts[overview.Standard]
 	got := fmt.Sprint(latency.Load.Rate, latency.Capacity, latency.Budget, capacity.Capacity.Clients, capacity.Budget,
 		capacity.Load.Payload, standard.Load.Rate, standard.Faults[0].Trials, standard.Budget,
-		parts[overview.Throughput].Saturation.SLOP99)
-	if want := "300/s <nil> 1m0s [32] 1m0s 1024B 300/s 9 0s 200ms"; got != want {
+		parts[overview.Sustained].Capacity.Clients)
+	if want := "300/s <nil> 1m0s [32] 1m0s 1024B 300/s 9 0s [32]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -237,7 +238,7 @@ func TestOverviewOmitsHintsThatASettingExcludes(t *testing.T) {
 		p := parts[overview.Standard]
 		noted := strings.Contains(fmt.Sprint(p.flags.notes), "disconnect_hints")
 		if omitted := p.Axes["disconnect_hints"] == nil; omitted != excludes || noted != excludes ||
-			len(p.Axes["transport"]) != 2 {
+			len(p.Axes["transport"]) != 3 {
 			t.Errorf("-L %s: got the axes %v and the notes %q", setting, p.Axes, p.flags.notes)
 		}
 	}
@@ -258,14 +259,26 @@ func TestCustomPartObeysFlagsAndCannotNameAProgram(t *testing.T) {
 	wantRun(t, 2, "program: must be given with -L", "bench", file, "--dry-run")
 }
 
-func TestLoadedPartFollowsTransportsOfCustomSearch(t *testing.T) {
+func TestLoadedPartFollowsTransportsOfCustomSustainedPart(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "mine.yaml")
-	if err := os.WriteFile(file, []byte("name: throughput\ntransport: quic\nsaturation: {}\n"), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte("name: sustained\ntransport: quic\ncapacity: {}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	all, _ := overviewParts(t, file)
 	if loaded := all[overview.Loaded]; loaded.Transport != "quic" {
 		t.Errorf("got the last part %s over %s, want %s over quic", loaded.Name, loaded.Transport, overview.Loaded)
+	}
+}
+
+func TestSearchIsAPartOnlyWithItsFile(t *testing.T) {
+	if parts, index := overviewParts(t); parts[overview.Throughput] != nil || len(index.Omitted) > 0 {
+		t.Errorf("got the parts %v and the omissions %v, want no search and no omission", parts, index.Omitted)
+	}
+
+	dir := writeFiles(t, map[string]string{"mine.yaml": "name: throughput\nsaturation: {}\n"})
+	parts, _ := overviewParts(t, filepath.Join(dir, "mine.yaml"), "-L", "slo_p99=70ms")
+	if search := parts[overview.Throughput]; search.Saturation.SLOP99.String() != "70ms" || len(parts) != 7 {
+		t.Errorf("got %d parts and the search %+v, want 7 and an objective of 70ms", len(parts), search.Saturation)
 	}
 }
 

@@ -125,7 +125,7 @@ func printScenario(out io.Writer, topic, name string) error {
 		return exit.Usage(fmt.Errorf("%s is a simulation without a scenario file: see 'raftmark bench %[1]s --help'", name))
 	case name == overview.Name:
 		return exit.Usage(fmt.Errorf("%s has no file of its own: its parts are %s", name,
-			strings.Join(overview.Parts(), ", ")))
+			strings.Join(overview.BuiltInParts(), ", ")))
 	case text == nil:
 		return exit.Usage(fmt.Errorf("unknown scenario %q: 'raftmark list --all' shows the built-in scenarios", name))
 	}
@@ -268,7 +268,7 @@ func scenarioRows() ([][]string, error) {
 	var parts time.Duration
 	for _, s := range scenarios {
 		rows = append(rows, []string{s.Name, about(s.Planned()), s.Description})
-		if slices.Contains(overview.Parts(), s.Name) {
+		if slices.Contains(overview.BuiltInParts(), s.Name) {
 			sequence.Shorten(&s)
 			parts += s.Planned()
 		}

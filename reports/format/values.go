@@ -12,7 +12,11 @@ import (
 )
 
 // Value formats a value of a result's table with three significant digits, and marks a bound: "812 µs", "≥ 1.50 s".
+// A range has both of its ends: "49,400 to 90,500/s".
 func Value(v result.Value) string {
+	if v.UpTo > 0 {
+		return Significant(v.Value) + " to " + Quantity(v.UpTo, v.Unit)
+	}
 	return map[result.Limit]string{result.AtLeast: "≥ ", result.AtMost: "≤ "}[v.Bound] + Quantity(v.Value, v.Unit)
 }
 

@@ -17,6 +17,8 @@ type SaturationOptions struct {
 	NoKnee bool
 	// Unstable makes the last arm exceed the latency limit at a rate below its knee, after the search has finished.
 	Unstable bool
+	// Flat puts the last arm's limit on a flat part of its curve, which reaches 12,000 ops/s.
+	Flat bool
 }
 
 // Parameters of the search.
@@ -87,6 +89,9 @@ func (a *saturationArm) make() result.Arm {
 	for run := 1; run <= a.o.Runs; run++ {
 		r := a.search(run)
 		if r.KneePerS != nil {
+			if a.last && a.o.Flat {
+				r.FlatToPerS = 12_000
+			}
 			knees = append(knees, *r.KneePerS)
 			x.LowerBound = x.LowerBound || r.Bound != result.BoundSystem
 			a.row(run, result.SaturationShare, .8, .8**r.KneePerS, 1)

@@ -48,20 +48,21 @@ type Comparison struct {
 	// Notes. If Doubtful is not empty, no [Limit] passes.
 	Unsafe, Doubtful []string
 
-	options     Options
-	dirs        []string // of the compared results or overviews
-	gatedRows   int
-	primaryRows int
-	partRows    int                // see metric.Metric.PartOf
-	interleaved bool               // the sides are arms of one result
-	within      *result.Result     // the result whose arms are compared, if any
-	sequential  *result.Sequential // of that result, if it was measured to a precision
-	method      string             // describes the comparison of that result's arms, if they are paired
-	changes     []string           // the differences in settings and versions, one line per result
-	methods     []string           // for each part of two overviews, how its measurement changed
-	leftOut     []string           // the parts of two overviews that are not compared, and why
-	inTurns     string             // the command that compares the sides of two overviews in turns, if there is one
-	unmatched   []unmatchedMetric
+	options       Options
+	dirs          []string // of the compared results or overviews
+	gatedRows     int
+	primaryRows   int
+	partRows      int                // see metric.Metric.PartOf
+	interleaved   bool               // the sides are arms of one result
+	within        *result.Result     // the result whose arms are compared, if any
+	sequential    *result.Sequential // of that result, if it was measured to a precision
+	method        string             // describes the comparison of that result's arms, if they are paired
+	changes       []string           // the differences in settings and versions, one line per result
+	methods       []string           // for each part of two overviews, how its measurement changed
+	leftOut       []string           // the parts of two overviews that are not compared, and why
+	methodChanged bool               // see noteMethod
+	inTurns       string             // the command that compares the sides of two overviews in turns, if there is one
+	unmatched     []unmatchedMetric
 
 	tables      map[*result.Result]*result.Table
 	overviews   map[string]string   // the name of each part's overview, by the part's directory

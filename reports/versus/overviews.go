@@ -31,6 +31,7 @@ func topics() []topic {
 			metric.CommitP50, metric.WriteResponseP50, metric.WriteResponseP99, metric.ReadResponseP50,
 			metric.ResponseP50, metric.ResponseP99,
 		}},
+		{overview.QuestionThroughput, overview.Sustained, []string{metric.Throughput, metric.ServiceP99}},
 		{overview.QuestionThroughput, overview.Throughput, []string{metric.Throughput}},
 		{overview.QuestionThroughput, overview.Capacity, []string{metric.Throughput}},
 		{overview.QuestionBatching, overview.Batching, []string{metric.Throughput, metric.ResponseP50}},
@@ -119,6 +120,10 @@ func (t topic) label(arm *result.Arm, k analysis.Key) string {
 		return overview.Combinations()[i] + map[bool]string{true: " ops/s", false: " p50"}[k.Name == metric.Throughput]
 	case t.part == overview.Loaded:
 		return name + ", heavy load"
+	case t.part == overview.Sustained && k.Name == metric.Throughput:
+		return name + ", sustained"
+	case t.part == overview.Sustained:
+		return name + ", its p99 service time"
 	case t.part == overview.Capacity:
 		for _, level := range arm.Closed {
 			if len(arm.Closed) > 1 && analysis.ClosedPoint(level) == k.At {
@@ -161,6 +166,10 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 	c := newComparison(filepath.Base(base), o)
 	c.News = []string{filepath.Base(fresh)}
 	c.dirs = []string{base, fresh}
+
+	if err := c.noteMethod(base, fresh); err != nil {
+		return nil, err
+	}
 
 	var changed []string
 	for _, t := range topics() {
@@ -216,6 +225,9 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 		c.Notes = append(c.Notes, u.note)
 	}
 	c.unmatched = nil
+	if c.methodChanged { // the throughput of the Raft core alone must not pass a limit on the throughput
+		c.unmatched = []unmatchedMetric{{analysis.Key{Name: metric.Throughput}, "the throughput has another method"}}
+	}
 	if len(c.Rows) == 0 && len(c.Notes) > 0 {
 		return nil, errors.New("nothing to compare: " + c.Notes[0])
 	}
@@ -273,17 +285,34 @@ func withAxis(command []string, axis, values string) string {
 	return shellescape.QuoteCommand(append(args, "-L", axis+"="+values))
 }
 
+// noteMethod says so if only one of two overviews took its throughput from a saturation search.
+func (c *Comparison) noteMethod(base, fresh string) error {
+	was, errWas := overview.Read(base)
+	now, errNow := overview.Read(fresh)
+	c.methodChanged = was.RateSource() != now.RateSource()
+	if c.methodChanged {
+		c.Notes = append(c.Notes, "The throughput through the client port and the leader kill under a heavy load are not "+
+			"compared, because their method differs. Overviews of 0.5.0 and earlier searched for the highest rate within a "+
+			"p99 limit, with ascending keys, and took their peak from bursts. Later ones give the means of closed loops "+
+			"over 30 s and 2 s, with scattered keys.")
+	}
+	return cmp.Or(errWas, errNow)
+}
+
 // leaveOut reports whether a part cannot be compared, and records the reason.
 func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 	out := "The part " + t.part + " is left out: "
 	switch {
 	case t.part == overview.Capacity && (was == nil || now == nil): // earlier releases did not measure it
+	case t.question == overview.QuestionThroughput && was == nil && now == nil: // few overviews have all three
+	case c.methodChanged && (t.part == overview.Capacity || t.part == overview.Loaded):
+	case c.methodChanged && t.question == overview.QuestionThroughput && (was == nil || now == nil):
 	case was == nil && now == nil:
 		c.leftOut = append(c.leftOut, out+"neither overview has it.")
 	case was == nil || now == nil:
 		c.Notes = append(c.Notes, out+"only one overview has it.")
 	case t.rateDiffers(was, now):
-		c.leftOut = append(c.leftOut, fmt.Sprintf("%sits rate follows the sustained rate, and was %s in %s but %s in %s.",
+		c.leftOut = append(c.leftOut, fmt.Sprintf("%sits rate follows the sustained throughput, and was %s in %s but %s in %s.",
 			out, rateOf(was), c.Base, rateOf(now), c.News[0]))
 	case was.Manifest.Name != now.Manifest.Name || !slices.ContainsFunc(now.Summary.Arms, func(a result.Arm) bool {
 		return (len(was.Summary.Arms) == 1 && len(now.Summary.Arms) == 1) || counterpart(now, was, a.Name) != nil
@@ -301,7 +330,7 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 // withoutAddedArms omits the arms of a part that the base lacks because it comes from an earlier release. They must not
 // keep a limit from passing.
 func (c *Comparison) withoutAddedArms(t topic, was, now *result.Result) *result.Result {
-	if was.Summary.Families != nil || now.Summary.Families == nil {
+	if !c.methodChanged && (was.Summary.Families != nil || now.Summary.Families == nil) {
 		return now
 	}
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -166,10 +167,10 @@ func (r *Row) name() string { return r.base.Key.String() }
 func (r *Row) caption() string { return cmp.Or(r.label, r.name()) }
 
 // secondary reports whether only a limit that names the metric applies to it. In an overview, that is so only for the
-// rate of a single search, which has no confidence interval.
+// parts that have a single run, and so no confidence interval: the sustained throughput and a search.
 func (r *Row) secondary() bool {
 	if r.question != "" {
-		return r.base.At == analysis.Knee && r.size() < 2
+		return r.question == overview.QuestionThroughput && r.size() < 2
 	}
 	return r.base.Definition().Secondary
 }

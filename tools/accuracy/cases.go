@@ -67,6 +67,7 @@ func allCases() []testCase {
 	add("fast-reads", checkLatency("-read 1ms -write 20ms"), load, bench, benchRESP)
 	add("stalls", repeated(checkStalls), load, benchHTTP)
 	add("capacity", repeated(checkCapacity), load, bench, benchRESP, benchHTTP, busyBench)
+	add("curve", checkCurve, benchRESP)
 	add("search", checkSearch, benchRESP)
 	add("descent", checkDescent, benchRESP)
 	add("outage", checkOutage, bench, running)

@@ -190,11 +190,17 @@ func (r *run) measure(serverFlags, commandLine string) {
 	r.keepError(errors.Join(summaryErr, recordErr, json.Unmarshal(summary, &r.summary)))
 }
 
-// reported returns the summary's number at a path such as arms.steady.ok, or NaN. A list stands for its first element.
+// reported returns the summary's number at a path such as arms.steady.ok, or NaN. A list stands for its first element,
+// unless the next key is an index.
 func (r *run) reported(path string) float64 {
 	value := r.summary
 	for key := range strings.SplitSeq(path, ".") {
-		if list, ok := value.([]any); ok && len(list) > 0 {
+		list, _ := value.([]any)
+		if i, err := strconv.Atoi(key); err == nil && i < len(list) {
+			value = list[i]
+			continue
+		}
+		if len(list) > 0 {
 			value = list[0]
 		}
 		object, _ := value.(map[string]any)

@@ -17,10 +17,11 @@ const Name = "overview"
 
 // The parts of an overview, which are the benchmarks that it summarizes. Each is named after its built-in scenario.
 const (
-	Latency    = "latency"  // absent from the overviews of earlier releases
-	Capacity   = "capacity" // likewise
+	Latency    = "latency"   // absent from the overviews of earlier releases
+	Sustained  = "sustained" // likewise
+	Capacity   = "capacity"  // likewise
 	Standard   = "standard"
-	Throughput = "throughput"
+	Throughput = "throughput" // only from a scenario file, and in the overviews of earlier releases
 	Batching   = "batching-pipelining"
 	Loaded     = "failover-loaded"
 )
@@ -36,7 +37,14 @@ const (
 )
 
 // Parts returns the parts in the order in which they run.
-func Parts() []string { return []string{Latency, Batching, Standard, Capacity, Throughput, Loaded} }
+func Parts() []string {
+	return []string{Latency, Batching, Standard, Sustained, Capacity, Throughput, Loaded}
+}
+
+// BuiltInParts returns the parts that run without a scenario file.
+func BuiltInParts() []string {
+	return slices.DeleteFunc(Parts(), func(part string) bool { return part == Throughput })
+}
 
 const (
 	indexFile = "overview.json"
@@ -59,8 +67,17 @@ type Index struct {
 // Listed returns the parts that the overview consists of.
 func (x Index) Listed() []string {
 	return slices.DeleteFunc(Parts(), func(part string) bool {
-		return x.Parts[part] == "" && (part == Latency || part == Capacity || x.Omitted[part] != "")
+		optional := slices.Contains([]string{Latency, Sustained, Capacity, Throughput}, part)
+		return x.Parts[part] == "" && (optional || x.Omitted[part] != "")
 	})
+}
+
+// RateSource returns the part whose throughput sets the rate of the part [Loaded].
+func (x Index) RateSource() string {
+	if x.Parts[Sustained] == "" {
+		return Throughput
+	}
+	return Sustained
 }
 
 // Is reports whether dir is an overview directory. A result directory never is, even if the user has put a file named
@@ -119,26 +136,4 @@ func (x Index) Find(dir, part string) string {
 		}
 	}
 	return ""
-}
-
-// Maximum returns the lowest saturation throughput among the configurations that use the given transports, and whether
-// it is only a lower bound. It returns 0 if the search found no sustainable rate for one of them, or if there is no
-// such configuration.
-func Maximum(search result.Summary, transports ...string) (perS float64, lowerBound bool) {
-	found := false
-	for _, arm := range search.Arms {
-		for _, transport := range transports {
-			if s := arm.Saturation; s != nil && over(arm, transport) && (!found || s.MaxPerS < perS) {
-				perS = s.MaxPerS
-				lowerBound = s.LowerBound
-				found = true
-			}
-		}
-	}
-	return perS, lowerBound
-}
-
-// over reports whether an arm uses a transport. Other systems have their own.
-func over(arm result.Arm, transport string) bool {
-	return arm.Config["transport"] == transport || arm.Config["placement"] == "testbed"
 }

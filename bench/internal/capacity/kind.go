@@ -25,9 +25,10 @@ type Kind struct {
 	growth growth
 }
 
-// armRuns holds the levels of each run of an arm.
+// armRuns holds the levels and the rates of each run of an arm.
 type armRuns struct {
 	points  [][]result.ClosedPoint
+	rates   [][]result.OpenPoint
 	fastest time.Duration // the minimum service time
 }
 
@@ -43,10 +44,11 @@ type levels struct {
 	*run.Run
 	kind     *Kind
 	points   []result.ClosedPoint
-	finished bool
+	finished bool // all levels are measured
+	rates    []openRate
 }
 
-// Do measures each number of clients.
+// Do measures each number of clients, and then each rate of an open loop.
 func (r *levels) Do(ctx context.Context) error {
 	var work *background
 	if r.Cluster.CPUClock(ctx) != nil {
@@ -59,7 +61,7 @@ func (r *levels) Do(ctx context.Context) error {
 		}
 	}
 
-	return r.UnderClosedLoop(ctx, func(load *loadgen.Generator, trace *loadgen.Trace) error {
+	err := r.UnderClosedLoop(ctx, func(load *loadgen.Generator, trace *loadgen.Trace) error {
 		for i, clients := range scenario.Levels(r.Scenario.Capacity) {
 			if i >= len(r.Scenario.Capacity.Clients) && !r.kind.growth.includes(i) {
 				break
@@ -76,6 +78,10 @@ func (r *levels) Do(ctx context.Context) error {
 		r.finished = true
 		return nil
 	})
+	if err != nil || !r.finished || !r.Scenario.Open.InRun(r.Number) {
+		return err
+	}
+	return r.measureRates(ctx, work)
 }
 
 // KeepsAllOps returns false: there are millions of operations, so only a sample is stored.
@@ -103,6 +109,9 @@ func (r *levels) Record(m *run.Measurement, arm *experiment.Arm) run.Notes {
 		}
 	}
 
+	if len(r.rates) > 0 {
+		runs.rates = append(runs.rates, r.recordRates(m.Host, arm))
+	}
 	return run.Notes{}
 }
 
@@ -124,6 +133,8 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 	findings := k.SummariseClusters(arm, sum)
 	sum.ClosedRuns = k.arms[arm].points
 	sum.Closed = result.ClosedMedians(sum.ClosedRuns)
+	sum.OpenRuns = k.arms[arm].rates
+	sum.Open = result.OpenMedians(sum.OpenRuns)
 	for _, p := range sum.Closed {
 		sum.Connections.Add(p.Connections)
 	}

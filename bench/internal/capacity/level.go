@@ -35,6 +35,7 @@ const (
 //
 // The operations that start in a slice are counted, however late their replies. A whole run is one slice. If the
 // clusters are paused between their turns, background work continues in the next turn, and is awaited after the last.
+// The slower arms then get a further turn; see catchUp.
 type level struct {
 	*run.Run
 	load    *loadgen.Generator
@@ -44,6 +45,7 @@ type level struct {
 	done func(perS float64)
 
 	latency    time.Duration // the mean of the warm-up
+	lead       time.Duration // of the latest turn
 	slices     []hostwatch.Span
 	used       usage         // in the slices, including their lead-in
 	loaded     time.Duration // the length of the slices, including their lead-in
@@ -79,7 +81,14 @@ func (l *level) measure(ctx context.Context) (complete bool, err error) {
 		Slice:   func(lead, length time.Duration) (time.Duration, error) { return l.turn(ctx, lead, length) },
 	})
 
-	if complete && l.work != nil && l.Participant().Paused() { // all clusters of the round finish their work at once
+	if !complete || l.work == nil || !l.Participant().Paused() {
+		return complete, err
+	}
+
+	complete, err = l.Participant().CatchUp(l.Pausable(), l.load.Counters().OK, func(missing int64) error {
+		return catchUp(missing, l.used.ok, func(operations int64) (int64, error) { return l.turnOf(ctx, operations) })
+	})
+	if complete { // all clusters of the round finish their work at once
 		l.background += l.work.finishPaused(ctx)
 	}
 	return complete, err
@@ -112,6 +121,7 @@ func (l *level) warmUp(ctx context.Context) (time.Duration, error) {
 
 // turn measures at least one slice, and returns the measured time.
 func (l *level) turn(ctx context.Context, lead, length time.Duration) (time.Duration, error) {
+	l.lead = lead
 	slice := func(length time.Duration) (time.Duration, error) { return l.slice(ctx, lead, length) }
 	if l.work == nil {
 		return slice(length)
@@ -126,6 +136,14 @@ func (l *level) turn(ctx context.Context, lead, length time.Duration) (time.Dura
 	measured, used, err := l.work.turn(ctx, length, left, slice)
 	l.background += used
 	return measured, err
+}
+
+// turnOf measures a turn that is sized for a number of operations, and returns how many it has done.
+func (l *level) turnOf(ctx context.Context, operations int64) (done int64, err error) {
+	before := l.used.ok
+	expected := time.Duration(float64(l.loaded) * float64(operations) / float64(before))
+	_, err = l.turn(ctx, l.lead, max(expected-l.lead-l.latency, l.latency))
+	return l.used.ok - before, err
 }
 
 // slice measures one slice, and returns its length.

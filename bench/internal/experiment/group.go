@@ -167,6 +167,7 @@ type Participant struct {
 	arm      *Arm
 	previous <-chan struct{} // closed when the previous arm has recorded its run
 	load     *Load           // set until the turns are over
+	done     int64           // see CatchUp
 	err      error
 	left     bool
 }
@@ -241,6 +242,27 @@ func (s *Participant) TakeTurns(l Load) (complete bool, err error) {
 	return !g.abandoned(), s.err
 }
 
+// TakeOneTurn is like [Participant.TakeTurns] for a load that is measured in one piece. cluster is as in [Load].
+func (s *Participant) TakeOneTurn(cluster turns.Pausable, measure func() error) (complete bool, err error) {
+	if s == nil {
+		err := measure()
+		return err == nil, err
+	}
+	return s.TakeTurns(Load{Cluster: cluster, WarmUp: func() (time.Duration, error) { return 0, measure() }})
+}
+
+// CatchUp gives each run one more turn, in which it learns by how many operations it is behind the run that has done
+// the most. s must not be nil.
+func (s *Participant) CatchUp(
+	cluster turns.Pausable, done int64, turn func(missing int64) error,
+) (complete bool, err error) {
+	s.done = done
+	return s.TakeOneTurn(cluster, func() error {
+		first := slices.MaxFunc(s.group.waiting, func(a, b *Participant) int { return cmp.Compare(a.done, b.done) })
+		return turn(first.done - done)
+	})
+}
+
 // Paused reports whether the clusters are paused between their turns. It is valid from the first turn on, and false if
 // s is nil.
 func (s *Participant) Paused() bool { return s != nil && s.group.paused }
@@ -265,7 +287,9 @@ func (g *group) takeTurns() {
 			participants[i].err = err
 			g.failed = true
 		}
-		g.slicing = slicing
+		if slicing.slice > 0 {
+			g.slicing = slicing
+		}
 	}
 
 	for _, s := range participants {

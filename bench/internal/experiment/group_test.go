@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -283,5 +284,21 @@ func TestUnknownProcessesOfOneArmConcernAllArmsInSlices(t *testing.T) {
 	err := s.EachRun(t.Context(), s.run)
 	if err != nil || !s.allHave(finding.ProcessesUnknown) {
 		t.Errorf("got error %v and findings %v, want the warning for each arm", err, s.Arms[0].Findings)
+	}
+}
+
+func TestEachArmLearnsHowFarItIsBehindTheFastest(t *testing.T) {
+	s := newSliceScript(t)
+	done := map[string]int64{"a": 80, "b": 100, "c": 95}
+	got := map[string]int64{}
+	err := s.EachRun(t.Context(), func(_ context.Context, arm *Arm, _ int, _ string) error {
+		_, err := arm.Participant.CatchUp(nil, done[arm.Name], func(missing int64) error {
+			got[arm.Name] = missing
+			return nil
+		})
+		return err
+	})
+	if want := map[string]int64{"a": 20, "b": 0, "c": 5}; err != nil || !maps.Equal(got, want) {
+		t.Errorf("got %v and the error %v, want %v", got, err, want)
 	}
 }

@@ -95,7 +95,7 @@ func (k *Kind) openLoad(s scenario.Scenario, rate scenario.Rate, number int) loa
 // runOpen measures the open loop at each configured rate.
 func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, system System) error {
 	s := arm.Scenario
-	if s.Open == nil {
+	if !s.Open.InRun(number) {
 		return nil
 	}
 
@@ -145,19 +145,11 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		located := observe.In(number, finding.Values{finding.At: openLoopAt(rate)}, reasons...)
 		arm.Findings = append(arm.Findings, observe.As(result.SeverityWarning, located...)...)
 
-		point := result.OpenPoint{
-			OfferedPerS:  stats.OfferedPerS,
-			AchievedPerS: stats.AchievedPerS,
-			P999Us:       stats.ResponseUs.P999,
-			N:            stats.ResponseUs.N,
-			NotOK:        stats.NotOK(),
-			Runs:         1,
-			Disturbed:    disturbed,
-			Why:          observe.Messages(reasons),
-			TailMax:      s.Open.TailMax,
-			Work:         openWork(before, system),
-		}
-
+		point := observe.OpenPoint(stats)
+		point.Disturbed = disturbed
+		point.Why = observe.Messages(reasons)
+		point.TailMax = s.Open.TailMax
+		point.Work = openWork(before, system)
 		if len(reasons) == 0 {
 			point.Held = 1
 		}
@@ -165,7 +157,6 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 			return fmt.Errorf("open loop of %s: %d commands are too few for a p99", rate, stats.Offered)
 		}
 
-		point.P50Us, point.P99Us = *stats.ResponseUs.P50, *stats.ResponseUs.P99
 		judgeTail(arm, number, rate, point)
 		k.Progress.Note("open loop, %s: p50 %s  p99 %s  %s", rate, experiment.ShortUs(int64(point.P50Us)),
 			experiment.ShortUs(int64(point.P99Us)), tailText(point))

@@ -1,11 +1,14 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/system/turns"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -15,11 +18,15 @@ import (
 func (r *Run) UnderClosedLoop(ctx context.Context, measure func(*loadgen.Generator, *loadgen.Trace) error) (err error) {
 	o := r.LoadOptions()
 	r.trace = r.AddLoad("", "", o)
-	var recorder loadgen.Recorder = r.trace
-	if oneIn := r.Scenario.Capacity.CheckOneIn; oneIn > 1 { // checking a write takes longer than making it
-		sample := r.SampleKeys(oneIn, r.trace)
+	r.history = r.trace
+	recorder := r.history
+	oneIn := r.Scenario.Capacity.CheckOneIn
+	if oneIn > 1 { // checking a write takes longer than making it
+		r.history = r.SampleKeys(oneIn, r.trace)
+	}
+	if oneIn > 1 || r.Scenario.Open != nil { // the checked history then differs from the operations of the closed loop
 		r.trace = r.NewTrace(o.Seed)
-		recorder = loadgen.Tee(r.trace, sample)
+		recorder = loadgen.Tee(r.trace, r.history)
 	}
 
 	r.generator, err = loadgen.New(o, r.Target, loadgen.Tee(loadgen.WithoutPreload(r.dashboard), recorder, &r.window))
@@ -43,6 +50,28 @@ func (r *Run) UnderClosedLoop(ctx context.Context, measure func(*loadgen.Generat
 	err = errors.Join(err, <-ended)
 	r.endLoad()
 	return err
+}
+
+// ContinueInOpenLoop offers one rate of the scenario's open section, after [Run.UnderClosedLoop] has returned. Its
+// operations continue those of the earlier loops, and are checked with them.
+func (r *Run) ContinueInOpenLoop(ctx context.Context, rate scenario.Rate) (loadgen.Stats, error) {
+	o := r.LoadOptions()
+	o.Closed = false
+	o.Rate = float64(rate)
+	o.Schedule = loadgen.ScheduleKind(r.Scenario.Load.Schedule)
+	o.Warmup = time.Duration(r.Scenario.Open.Warmup)
+	o.Duration = time.Duration(r.Scenario.Open.Duration)
+
+	histograms := loadgen.NewHistograms()
+	generator, err := loadgen.New(o, r.Target, loadgen.Tee(r.history, histograms))
+	if err != nil {
+		return loadgen.Stats{}, err
+	}
+
+	generator.Continue(cmp.Or(r.continued, r.generator))
+	r.continued = generator
+	err = generator.Run(ctx)
+	return histograms.Stats(), cmp.Or(context.Cause(ctx), err)
 }
 
 // measureClosed records the time that measure takes, and what the network lab did in it.

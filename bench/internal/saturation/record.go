@@ -38,6 +38,7 @@ func (r *search) Record(_ *run.Measurement, a *experiment.Arm) (notes run.Notes)
 	o := r.Scenario.Saturation
 	sums := r.kind.sums[a]
 	attempts := r.attempts()
+	firstRow := len(sums.rows)
 	for _, p := range attempts {
 		row := rowOf(a, r.Number, p)
 		if p.confirm {
@@ -56,6 +57,7 @@ func (r *search) Record(_ *run.Measurement, a *experiment.Arm) (notes run.Notes)
 		rate := rateOf(o, knee)
 		run.KneePerS = &rate
 		run.Cause = r.boundCause(knee)
+		run.FlatToPerS = flatTo(sums.rows[firstRow:], rate, float64(o.SLOP99)/1e3, o.Confirm > 0)
 		notes.Findings = append(notes.Findings, r.limits(knee)...)
 		run.WholePerS = new(wholeKnee(attempts, o, rate))
 		for _, p := range attempts {

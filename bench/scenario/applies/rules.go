@@ -199,7 +199,7 @@ func PlaceFlags() []string { return of("--system", "--hosts", "--host-program", 
 func overviewRules() []Rule {
 	latency := Part("latency")
 	capacity := Part("capacity")
-	throughput := Part("throughput")
+	sustained := Part("sustained")
 	batching := Part("batching-pipelining")
 	standard := Part("standard")
 	loaded := Part("failover-loaded")
@@ -224,28 +224,15 @@ func overviewRules() []Rule {
 		},
 		{
 			Effect:   Omitted,
-			Subjects: of(throughput),
-			With:     of(Comparison),
-			Why: "The rate that lasts is left out, because one search per side cannot rank them. " +
-				"`raftmark bench saturation` compares it.",
-		},
-		{
-			Effect:   Omitted,
-			Subjects: of(throughput),
+			Subjects: of(sustained),
 			With:     of(Service),
-			Why:      "The rate that lasts is left out, because a search would overload a running cluster.",
-		},
-		{
-			Effect:   Omitted,
-			Subjects: of(loaded),
-			With:     of(Comparison),
-			Why:      "The leader kill under a heavy load is left out, because its rate follows from that search.",
+			Why:      "The sustained throughput is left out, because 30 s at full load would overload a running cluster.",
 		},
 
-		{Effect: Skipped, Subjects: of("--clients"), Without: of(capacity)},
+		{Effect: Skipped, Subjects: of("--clients"), Without: of(sustained, capacity)},
 		{Effect: Skipped, Subjects: of("--rate"), Without: of(latency, standard)},
 		{Effect: Skipped, Subjects: of("--trials", "--profile"), Without: of(standard, loaded)},
 		{Effect: Skipped, Subjects: of("--precision"), Without: of(latency, capacity)},
-		{Effect: Skipped, Subjects: of("--pprof"), With: of(capacity, batching)},
+		{Effect: Skipped, Subjects: of("--pprof"), With: of(sustained, capacity, batching)},
 	}
 }

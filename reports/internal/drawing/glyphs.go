@@ -60,3 +60,14 @@ type upright struct{}
 func (upright) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, pt vg.Point) {
 	c.StrokeLine2(draw.LineStyle{Color: style.Color, Width: 2}, pt.X, pt.Y-style.Radius, pt.X, pt.Y+style.Radius)
 }
+
+// Cross is a glyph: a bold diagonal cross.
+type Cross struct{}
+
+// DrawGlyph implements draw.GlyphDrawer.
+func (Cross) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, at vg.Point) {
+	r := style.Radius
+	line := draw.LineStyle{Color: style.Color, Width: 2}
+	c.StrokeLine2(line, at.X-r, at.Y-r, at.X+r, at.Y+r)
+	c.StrokeLine2(line, at.X-r, at.Y+r, at.X+r, at.Y-r)
+}

@@ -31,6 +31,7 @@ type Topic int
 const (
 	TopicLatency Topic = iota + 1 // qualifies only a latency at a fixed rate
 	TopicHints                    // the sentence explains disconnect hints
+	TopicState                    // the sentence says how small the state of a closed loop was
 )
 
 // Caveat qualifies the numbers of a report.
@@ -190,8 +191,8 @@ func Sentences(rank Rank, texts ...string) (all Caveats) {
 	return all
 }
 
-// about sets the topic of each caveat.
-func (all Caveats) about(topic Topic) Caveats {
+// About sets the topic of each caveat.
+func (all Caveats) About(topic Topic) Caveats {
 	for i := range all {
 		all[i].Topic = topic
 	}

@@ -94,7 +94,7 @@ func (all Sides) Caveats() Caveats {
 		all.flushCaveats(),
 		all.warnings(),
 		CaveatsOf(RankSkew, all.connectionsCaution()),
-		Sentences(RankSkew, all.driverLatencyCaution()).about(TopicLatency),
+		Sentences(RankSkew, all.driverLatencyCaution()).About(TopicLatency),
 		Sentences(RankSkew, all.driverRateCaution()),
 		CaveatsOf(RankScope, all.sharedCPUCaution()),
 	)
@@ -236,7 +236,7 @@ func (all Sides) flushCaveats() (caveats Caveats) {
 	for _, o := range all {
 		own := Sentences(RankUnfair, o.flushCaution())
 		if !o.atPeak() {
-			own = own.about(TopicLatency)
+			own = own.About(TopicLatency)
 		}
 		caveats = append(caveats, own...)
 	}

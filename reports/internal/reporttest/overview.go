@@ -21,6 +21,9 @@ type Overview struct {
 	QUIC float64
 	// Released omits what the overviews of earlier releases lack: "latency", "capacity", hints and the fixed rate.
 	Released bool
+	// Sustained replaces the search with the part "sustained", and gives "capacity" an open loop at three rates. QUIC
+	// does not carry the last one.
+	Sustained bool
 	// Compared makes the overview compare the transports, without the parts that need a search.
 	Compared bool
 	// Latency and Capacity, if set, change each arm of those parts.
@@ -81,8 +84,14 @@ func (o Overview) Write(dir string) error {
 		return errors.Join(append(errs, index.Write(dir))...)
 	}
 
-	return errors.Join(append(errs,
-		resulttest.Write(part(overview.Standard), standard), resulttest.WriteSaturation(part(overview.Throughput), o.Search),
+	if o.Sustained {
+		sustained := Matrix{Axes: []string{"transport=tcp"}, Runs: 1, Edit: lasting}
+		errs = append(errs, sustained.Write(part(overview.Sustained)))
+	} else {
+		errs = append(errs, resulttest.WriteSaturation(part(overview.Throughput), o.Search))
+	}
+
+	return errors.Join(append(errs, resulttest.Write(part(overview.Standard), standard),
 		matrix.Write(part(overview.Batching)), resulttest.Write(part(overview.Loaded), loaded), index.Write(dir),
 	)...)
 }
@@ -111,10 +120,42 @@ func (o Overview) throughClientPort(a *result.Arm) {
 
 	a.Config["capacity"] = map[string]any{"clients": []any{32.0}}
 	a.Config["load"] = map[string]any{"key_dist": "hashed"}
+	a.Config["steady"] = "2s"
 	a.Safety.Acked = 500_000
+	if o.Sustained {
+		addCurve(a)
+	}
 	if o.Capacity != nil {
 		o.Capacity(a)
 	}
+}
+
+// lasting makes an arm a closed loop of 30 s, with 90,000 ops/s and a p99 of 30 ms.
+func lasting(a *result.Arm) {
+	a.Config["capacity"] = map[string]any{"clients": []any{32.0}}
+	a.Config["steady"] = "30s"
+	a.Closed[0].PerS = 90_000
+	a.Closed[0].P99Us = new(30_000.0)
+	a.ClosedRuns = [][]result.ClosedPoint{a.Closed}
+}
+
+// addCurve adds two runs of an open loop. At 10,000 ops/s, their medians are 1 and 4 ms.
+func addCurve(a *result.Arm) {
+	a.Config["open"] = map[string]any{"duration": "400ms"}
+	for _, slowness := range []float64{1, 4} {
+		var points []result.OpenPoint
+		for _, perS := range []float64{10_000, 50_000, 90_000} {
+			p := result.OpenPoint{OfferedPerS: perS, AchievedPerS: perS, P50Us: slowness * perS / 10, Runs: 1, Held: 1}
+			p.P99Us = 5 * p.P50Us
+			if a.Name == "transport=quic" && perS == 90_000 {
+				p.AchievedPerS = 70_000
+				p.Held = 0
+			}
+			points = append(points, p)
+		}
+		a.OpenRuns = append(a.OpenRuns, points)
+	}
+	a.Open = result.OpenMedians(a.OpenRuns)
 }
 
 // inAllArms extends amend, which may be nil, to give every arm the findings of the first.

@@ -1,7 +1,7 @@
-// Package overview runs the scenarios of raftmark bench overview, which are called parts, in sequence. It derives the
-// rate of the last part from the result of the saturation search:
+// Package overview runs the scenarios of raftmark bench overview, which are called parts, in sequence. The throughput
+// of the part sustained sets the rates of the open loops that follow it:
 //
-//	latency ─► batching-pipelining ─► standard ─► throughput ─► failover-loaded
+//	latency ─► batching-pipelining ─► standard ─► sustained ─► capacity ─► failover-loaded
 //
 // The heavy loads come last, because deleting their data can stall the disk.
 //

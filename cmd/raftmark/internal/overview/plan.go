@@ -35,6 +35,8 @@ const (
 	systemsBudget = 8 * time.Minute
 	// foreignRate is a light load for systems that are ten times slower than raftmark.
 	foreignRate = 200
+	// serviceClients is the closed loop on a running cluster, which may have other users.
+	serviceClients = 256
 )
 
 // Adapt changes a shortened part, before the flags apply. The compared axis takes the place of the part's own.
@@ -62,9 +64,13 @@ func (p Plan) Adapt(s *scenario.Scenario) {
 		s.Tracing = scenario.Default().Tracing
 		if slices.Contains([]string{overview.Latency, overview.Standard}, s.Name) {
 			s.Load.Rate = foreignRate
-		} else if s.Saturation != nil {
-			s.Saturation.From = foreignRate * 2
 		}
+	}
+	if s.Capacity != nil && slices.Contains(p.Features, applies.Service) {
+		s.Capacity.Clients = []int{serviceClients}
+		s.Steady = scenario.Duration(time.Second)
+		s.Runs = min(s.Runs, 5)
+		s.Open = nil
 	}
 }
 

@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -14,14 +15,14 @@ func TestDefaultsFollowTheRoundTripOfHosts(t *testing.T) {
 		Hosts: []result.Host{{RoundTripUs: result.Quantiles{P50: new(10_000.0)}}, {}},
 		Trips: [][]time.Duration{{0, between}, {between, 0}},
 	})
-	for given, want := range map[bool]string{false: "320ms", true: "50ms"} {
-		s, _, err := bench.LoadScenarioWith("throughput", nil)
+	for given, want := range map[bool]string{false: "[2560]", true: "[1024]"} {
+		s, _, err := bench.LoadScenarioWith("sustained", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		Size(&s, Host{RoundTrip: trip}, func(string) bool { return given })
-		if got := s.Saturation.SLOP99.String(); got != want {
-			t.Errorf("round trip %v, limit given %t: got the limit %s, want %s", trip, given, got, want)
+		if got := fmt.Sprint(s.Capacity.Clients); got != want {
+			t.Errorf("round trip %v, clients given %t: got the clients %s, want %s", trip, given, got, want)
 		}
 	}
 }

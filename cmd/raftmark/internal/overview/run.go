@@ -3,25 +3,18 @@ package overview
 import (
 	"context"
 	"fmt"
-	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/reports/format"
 )
 
-const (
-	// loadedShare is the load during the failover-loaded scenario, as a fraction of the maximum sustained rate.
-	loadedShare = 0.7
-	// shortCalibration is the duration of each calibration step.
-	shortCalibration = 300 * time.Millisecond
-)
+// shortCalibration is the duration of each calibration step.
+const shortCalibration = 300 * time.Millisecond
 
 // Measure runs part number i, counted from 0. Its error has the exit code of that part.
 type Measure func(i int, part bench.Options) (result.Summary, error)
@@ -30,7 +23,7 @@ type Measure func(i int, part bench.Options) (result.Summary, error)
 // parts that have not run yet. A part that cannot start on its hosts is the last one, because each later part would
 // wait for the same host.
 func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []error) {
-	var capacity, search result.Summary
+	var sustained []float64
 	for i, part := range parts {
 		if ctx.Err() != nil {
 			return append(errs, exit.Error{
@@ -45,13 +38,13 @@ func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []er
 			part.CalibrateEach = shortCalibration
 		}
 
-		if name == overview.Throughput {
-			setSearchStart(&part.Scenario, capacity)
+		if o := part.Scenario.Open; name == overview.Capacity && o != nil && slices.Equal(o.Rates, plannedRates()) {
+			setCurveRates(&part.Scenario, sustained)
 		}
 
 		var err error
 		if name == overview.Loaded {
-			err = setLoadedRate(&part.Scenario, search)
+			err = setLoadedRate(&part.Scenario, sustained)
 		}
 		if err == nil {
 			var summary result.Summary
@@ -61,11 +54,8 @@ func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []er
 				return append(errs, fmt.Errorf("%s: %w; %s did not run", name, err, format.Plural(left, "later part")))
 			}
 
-			if name == overview.Capacity {
-				capacity = summary
-			}
-			if name == overview.Throughput {
-				search = summary
+			if name == overview.Sustained {
+				sustained = throughputs(summary)
 			}
 			if name == overview.Loaded && exit.Of(err) == exit.Invalid && onlyOverloaded(summary) {
 				err = nil // not a user error: the overview chose the rate, and its page reports the overload
@@ -85,26 +75,4 @@ func onlyOverloaded(s result.Summary) bool {
 		return slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Severity == severity })
 	}
 	return has(result.SeverityOverload) && !has(result.SeverityInvalid)
-}
-
-// setLoadedRate sets the scenario's rate to loadedShare of the maximum rate that the saturation search found for the
-// scenario's transports.
-func setLoadedRate(s *scenario.Scenario, search result.Summary) error {
-	transports := s.Axes["transport"]
-	if len(transports) == 0 {
-		transports = []string{s.Transport}
-	}
-
-	perS, _ := overview.Maximum(search, transports...)
-	if perS == 0 {
-		return exit.Error{
-			Code: exit.Invalid,
-			Err: fmt.Errorf("skipped, because %s found no maximum rate for %s",
-				overview.Throughput, strings.Join(transports, " and ")),
-		}
-	}
-
-	unit := math.Pow(10, max(0, math.Floor(math.Log10(loadedShare*perS))-2)) // round to three significant digits
-	s.Load.Rate = scenario.Rate(math.Round(loadedShare*perS/unit) * unit)
-	return nil
 }

@@ -17,25 +17,25 @@ func Shorten(s *scenario.Scenario) {
 		s.Interleave = "rounds"
 		s.Steady = scenario.Duration(2400 * time.Millisecond)
 
-	case overview.Throughput, overview.Loaded: // one search per transport takes minutes, and cannot rank them
+	case overview.Loaded: // like the part sustained, whose throughput sets its rate
+		s.Description = "Throughput dip, backlog and recovery time after a leader kill under heavy load."
 		s.Transport = "tcp"
 		s.Axes = nil
-		s.Description = map[string]string{
-			overview.Throughput: "The throughput that the cluster sustains for 30 s, from one search.",
-			overview.Loaded:     "Throughput dip, backlog and recovery time after a leader kill under heavy load.",
-		}[s.Name]
-		if s.Saturation != nil {
-			s.Saturation.TimeMax = scenario.Duration(75 * time.Second)
-		}
 
 	case overview.Capacity:
-		s.Description = "Peak throughput of TCP, TLS and QUIC on a small state, in a closed loop."
+		s.Description = "Throughput of TCP, TLS and QUIC on a small state, and their latency at each load."
 		s.Axes = map[string][]string{"transport": {"tcp", "tls", "quic"}}
-		s.Capacity.Clients = []int{256}
-		s.Capacity.CheckOneIn = 16
-		s.Runs = 5
+		s.Capacity.Clients = []int{1024}
+		s.Capacity.CheckOneIn = 64
+		s.Runs = 7
 		s.Interleave = "rounds"
-		s.Warmup, s.Steady = scenario.Duration(100*time.Millisecond), scenario.Duration(time.Second)
+		s.Warmup, s.Steady = scenario.Duration(100*time.Millisecond), scenario.Duration(2*time.Second)
+		s.Open = &scenario.Open{
+			Rates:    plannedRates(),
+			Warmup:   scenario.Duration(100 * time.Millisecond),
+			Duration: scenario.Duration(400 * time.Millisecond),
+			Runs:     3,
+		}
 
 	case overview.Batching:
 		s.Description = "Throughput, and latency at a fixed rate, with and without batching and pipelining. Three nodes " +
@@ -45,7 +45,7 @@ func Shorten(s *scenario.Scenario) {
 		s.Open = &scenario.Open{Rates: []scenario.Rate{1000}, Duration: scenario.Duration(400 * time.Millisecond)}
 
 	case overview.Standard:
-		s.Description = "Outage of TCP and QUIC after a leader kill under a light load, with and without disconnect hints."
+		s.Description = "Outage of each transport after a leader kill under a light load, with and without disconnect hints."
 		s.Runs = 1
 		s.Warmup = scenario.Duration(300 * time.Millisecond)
 		s.Steady = scenario.Duration(time.Second) // only the baseline of the recovery; see sizeBaseline
@@ -53,6 +53,7 @@ func Shorten(s *scenario.Scenario) {
 		s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 6}} // the minimum for an interval of the median
 		s.Trial.Settle = scenario.Duration(100 * time.Millisecond)               // each trial ends with a recovery
 		s.Trial.Watch = scenario.Duration(300 * time.Millisecond)
+		s.Axes["transport"] = []string{"tcp", "tls", "quic"}
 		s.Axes["disconnect_hints"] = []string{"false", "true"}
 	}
 }

@@ -24,7 +24,7 @@ type Host struct {
 type diskStep struct {
 	from    time.Duration // the minimum fsync time
 	write   time.Duration // the assumed latency of a write under load
-	clients int           // the first level of the closed loop
+	clients int           // of a closed loop; 0 for the default
 	conns   int           // 0 for the default
 }
 
@@ -32,9 +32,9 @@ type diskStep struct {
 func diskSteps() []diskStep {
 	return []diskStep{
 		{},
-		{from: 2500 * time.Microsecond, write: 25 * time.Millisecond, clients: 1024, conns: 16},
-		{from: 15 * time.Millisecond, write: 62500 * time.Microsecond, clients: 4096, conns: 16},
-		{from: 50 * time.Millisecond, write: 250 * time.Millisecond, clients: 4096, conns: 16},
+		{from: 2500 * time.Microsecond, write: 25 * time.Millisecond, clients: 4096, conns: 16},
+		{from: 15 * time.Millisecond, write: 62500 * time.Microsecond, clients: 8192, conns: 16},
+		{from: 50 * time.Millisecond, write: 250 * time.Millisecond, clients: 16384, conns: 16},
 	}
 }
 
@@ -53,7 +53,6 @@ type sizer struct {
 	given   func(string) bool
 	trip    time.Duration
 	disk    diskStep
-	paused  bool // see useSlices
 	changes []string
 }
 
@@ -79,13 +78,6 @@ func Size(s *scenario.Scenario, host Host, given func(string) bool) string {
 
 	z.useSlices(arms)
 	switch {
-	case s.Saturation != nil:
-		limit := min(z.span(5, 8), time.Duration(s.Load.Timeout)/2)
-		z.raise("slo_p99", "slo_p99", &s.Saturation.SLOP99, limit)
-		z.addConnections()
-		if !z.given("duration") && !z.given("warmup") { // longer attempts would have too many operations
-			s.Saturation.To *= 2 // the falling load needs an overload to start from
-		}
 	case s.Closed != nil:
 		z.sizeInProcess()
 	case s.Capacity != nil:
@@ -93,7 +85,7 @@ func Size(s *scenario.Scenario, host Host, given func(string) bool) string {
 	case s.Name == overview.Standard:
 		z.sizeBaseline(arms)
 	case s.Name == overview.Loaded:
-		z.addConnections()                                                          // its rate comes from the search
+		z.addConnections()                                                          // its rate follows the throughput
 		z.raise("trial.recover", "trial.recover", &s.Trial.Recover, z.span(0, 240)) // a restart takes many fsyncs
 	}
 	if len(s.Faults) > 0 { // a trial must include the start of the operations that its fault interrupts
@@ -146,44 +138,30 @@ func (z *sizer) sizeInProcess() {
 	}
 }
 
-// sizeCapacity lets the clients grow until the throughput levels off. A budget is instead spent on a single level.
-// A threshold was written for the default level, and a service may have other users, so neither gets more clients.
+// sizeCapacity gives a closed loop enough clients that neither the round trip nor the disk limits it by its latency
+// alone. A service may have other users, so the disk adds no clients there.
 func (z *sizer) sizeCapacity() {
 	z.addConnections()
-	levels := time.Duration(1)
 	if c := z.Capacity; !z.given("clients") {
+		clients := min(defaultRequests, int(tripPerS*z.trip.Seconds()))
+		if z.Placement != scenario.PlacementService {
+			clients = max(clients, z.disk.clients)
+		}
+
 		conns, _ := strconv.Atoi(z.Load.Conns) // 0 unless it is a number
-		limit := min(max(defaultRequests, min(conns, 64)*connRequests), inflightBytesMax/z.payloadMax())
-		first := min(defaultRequests, int(tripPerS*z.trip.Seconds()))
-		switch {
-		case z.given("threshold") || z.Placement == scenario.PlacementService:
-			limit = first
-		case z.Budget > 0 && z.disk.clients > 0:
-			first = defaultRequests
-		default:
-			first = max(first, z.disk.clients)
-		}
-		first = min(first, limit)
-		if first > c.Clients[0] {
-			c.Clients[0] = first
-			z.changes = append(z.changes, format.Plural(first, "client"))
-		}
-
-		if z.Budget == 0 && limit > c.Clients[0] {
-			levels = 2
-			if z.paused && z.disk.clients == 0 { // local raftmark nodes, whose peak needs many clients
-				c.Clients = append(c.Clients, limit)
-			} else {
-				c.ClientsMax = limit
-			}
+		clients = min(clients, max(defaultRequests, min(conns, 64)*connRequests), inflightBytesMax/z.payloadMax())
+		if clients > c.Clients[0] {
+			c.Clients[0] = clients
+			z.changes = append(z.changes, format.Plural(clients, "client"))
 		}
 	}
 
-	if !z.given("duration") {
-		z.Steady /= scenario.Duration(levels) // the first two levels share the time
-	}
 	z.raise("warmup", "warmup", &z.Warmup, z.span(20, 8))
-	z.raise("duration", "steady", &z.Steady, z.span(60, 64)/levels)
+	z.raise("duration", "steady", &z.Steady, z.span(60, 32))
+	if z.Open != nil {
+		z.raise("open.warmup", "open.warmup", &z.Open.Warmup, z.span(8, 4))
+		z.raise("open.duration", "open.duration", &z.Open.Duration, z.span(24, 16))
+	}
 	if z.Budget > 0 {
 		z.raise("budget", "budget", &z.Budget, z.span(4000, 4000)) // about seven rounds of two sides
 	}

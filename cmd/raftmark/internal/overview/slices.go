@@ -17,7 +17,6 @@ func (z *sizer) useSlices(arms []scenario.Arm) {
 		return
 	}
 	z.Interleave = "slices"
-	z.paused = true
 
 	// A round gives one value per arm, so more and shorter rounds decide more. They have fewer operations in total, which
 	// a lower rate or a threshold may need.

@@ -40,6 +40,7 @@ func (l *loops) describeClientPort(c *layout.Chapter) {
 	if len(l.points[0]) > 1 {
 		slices.Reverse(c.Charts)
 	}
+	c.Charts = append(c.Charts, Curve(l.Study))
 
 	c.Method = []string{
 		"Each client sends its next operation when it has the reply to the previous one. Latencies are therefore service " +
@@ -48,7 +49,7 @@ func (l *loops) describeClientPort(c *layout.Chapter) {
 			"by the number of CPUs, is added to the measured time.",
 	}
 	c.Caveats = slices.Concat(c.Caveats, layout.CaveatsOf(layout.RankSkew, l.skewCaution()...),
-		layout.CaveatsOf(layout.RankScope, l.peakCaution()...))
+		layout.CaveatsOf(layout.RankScope, l.peakCaution()...).About(layout.TopicState))
 }
 
 // skewed names the arms and loads whose mean latency, by Little's law, is far above their median. That is normal in a

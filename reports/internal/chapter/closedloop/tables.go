@@ -107,6 +107,10 @@ func (l *loops) section() page.Section {
 }
 
 func (l *loops) openTables() (open, work *table.Table) {
+	if l.clientPort() {
+		return CurveTable(l.Study), &table.Table{}
+	}
+
 	open = l.Table("Open loop: response times, as medians over runs. A rate is sustained if 99% of it is "+
 		"achieved and the load generator is on time. Other rates have no latency, because their queue grows.", 0,
 		"offered", "achieved", "sustained", "p50", "p99", "p99.9", "p99.9 / p99", "errors")

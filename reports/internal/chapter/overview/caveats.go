@@ -66,6 +66,8 @@ func (p Part) caveats() layout.Caveats {
 		return all.Where(func(c layout.Caveat) bool { return !missedRate(c.Code) })
 	case p.Name == overview.Loaded: // the chapter's caveat distinguishes a brief recovery from none
 		return all.Where(func(c layout.Caveat) bool { return c.Code != finding.NotRecovered })
+	case p.Name == overview.Capacity && !p.searchIsHeadline: // its answer says so, and the caveat stays with the headline
+		return all.Where(func(c layout.Caveat) bool { return c.Topic != layout.TopicState })
 	case p.Name == overview.Standard && !p.hasLatency:
 		return p.aboutOutages(all)
 	}

@@ -75,9 +75,10 @@ func prepare(parts []Part, x overview.Index) ([]Part, map[string]Part) {
 		p.sized = x.Sized[p.Name]
 		p.compared = x.Compared != ""
 		p.hasLatency = p.Name == overview.Standard && !slices.Contains(x.Listed(), overview.Latency)
+		p.searchIsHeadline = x.RateSource() == overview.Throughput && x.Omitted[overview.Sustained] == ""
 		p.drawsKill = p.Name == overview.Standard && unusable(overview.Loaded)
-		if p.Name == overview.Loaded && p.Study == nil && unusable(overview.Throughput) {
-			p.Missing += " It needs a maximum rate from the scenario " + overview.Throughput + "."
+		if p.Name == overview.Loaded && p.Study == nil && unusable(x.RateSource()) {
+			p.Missing += " It needs a maximum rate from the scenario " + x.RateSource() + "."
 		}
 
 		prepared = append(prepared, p)

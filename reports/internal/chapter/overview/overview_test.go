@@ -37,7 +37,7 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	r := reporttest.Render(t, dir)
 	html := reporttest.Read(t, r.Page)
 	reporttest.Contains(t, unwrapped(r), "Through the client port", "not through the client port",
-		"median recovery time", "!INVALID", "Peak with 32 clients in a closed loop", "QUIC ÷ TLS", "scattered new keys",
+		"median recovery time", "!INVALID", "Throughput with 32 clients in a closed loop", "QUIC ÷ TLS", "scattered new keys",
 		"a run wrote at most 13 MB")
 	if n := strings.Count(r.Headline, "≥"); n != 1 || !strings.Contains(r.Headline, "≥ 16.0 ms") {
 		t.Errorf("got %d lower bounds, want only the latency without batching and pipelining:\n%s", n, r.Headline)

@@ -33,6 +33,8 @@ type Part struct {
 	compared   bool   // the overview compares the values of an axis, and not the transports
 	hasLatency bool   // the part also stands in for the part latency, as in earlier releases
 	drawsKill  bool   // the part shows the course of a leader kill, because the one under a heavy load is missing
+	// searchIsHeadline is set in an overview of an earlier release, whose throughput came from a saturation search.
+	searchIsHeadline bool
 }
 
 // WithoutDetails drops the charts and sections that the overview does not quote. They refer to many operations, which
@@ -101,17 +103,17 @@ func (p Part) excerpt(c content) page.Excerpt {
 
 	e.First = layout.Present(c.charts...)
 	if i := slices.IndexFunc(c.metrics, p.has); i >= 0 {
-		p.addFinding(&e, c.metrics[i:], c.load)
+		p.addFinding(&e, c.metrics[i:], c)
 	}
 	return e
 }
 
 // addFinding gives an excerpt the comparison of the part's arms. If there is none, the title lists the values of the
 // first metric.
-func (p Part) addFinding(e *page.Excerpt, metrics []analysis.Key, load string) {
+func (p Part) addFinding(e *page.Excerpt, metrics []analysis.Key, c content) {
 	main := metrics[0]
-	subject := strings.TrimSpace(answer.MetricLabel(p.Study, main) + " " + load)
-	ranked, reasons := p.ranking(metrics)
+	subject := strings.TrimSpace(cmp.Or(c.subject, answer.MetricLabel(p.Study, main)) + " " + c.load)
+	ranking, reasons := p.ranking(metrics)
 
 	e.Title = p.sentence("the " + subject + " is " + each(p.Arms, func(a *model.Arm) string { return p.text(a, main) }))
 	if len(reasons) > 0 {
@@ -120,7 +122,13 @@ func (p Part) addFinding(e *page.Excerpt, metrics []analysis.Key, load string) {
 	}
 	e.Key = p.number(subject, main)
 
-	if a := answer.Of(p.Study, ranked); a.Title != "" {
+	switch a := answer.Of(p.Study, ranking); {
+	case a.Title == "" || c.form == listed:
+	case c.form == pairwise:
+		title, lead := newSummary(c.rows).findings()
+		e.Title = cmp.Or(title, e.Title)
+		e.Lead = sentences(lead, e.Lead)
+	default:
 		e.Title = a.Title
 		e.Lead = sentences(append(a.Lead, e.Lead)...)
 		e.First = slices.Insert(e.First, 0, page.Block(page.Table{Table: a.Arms}))

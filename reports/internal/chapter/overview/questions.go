@@ -24,16 +24,29 @@ type topic struct {
 // content is what a part contributes to the page.
 type content struct {
 	metrics []analysis.Key // of the part's excerpt, most important first
+	subject string         // replaces the label of the first metric
 	load    string         // the load of the first metric, such as "at 1,000 ops/s"
 	lead    string
+	form    form
 	charts  []page.Block
 	rows    []row // of the first screen's table
 }
 
+// form says how an excerpt states its finding.
+type form int
+
+const (
+	ranked   form = iota // each arm is compared with the best, in a table of its own
+	listed               // the values are only listed, because one run of each arm cannot rank them
+	pairwise             // as on the first screen, whose ratios were chosen before the run and so decide more
+)
+
 func questions() []question {
 	return []question{
 		{overview.QuestionLatency, []topic{{overview.Latency, Part.latency}}},
-		{overview.QuestionThroughput, []topic{{overview.Capacity, Part.peak}, {overview.Throughput, Part.sustained}}},
+		{overview.QuestionThroughput, []topic{
+			{overview.Sustained, Part.sustained}, {overview.Capacity, Part.capacity}, {overview.Throughput, Part.knee},
+		}},
 		{overview.QuestionBatching, []topic{{overview.Batching, Part.batching}}},
 		{overview.QuestionFailover, []topic{{overview.Standard, Part.outage}, {overview.Loaded, Part.loadedOutage}}},
 	}

@@ -4,113 +4,137 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-
-	"gonum.org/v1/plot/vg/draw"
+	"strconv"
+	"strings"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/analysis"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/drawing"
+	"github.com/raftmark/raftmark/reports/internal/chapter/closedloop"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
-	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-func kneeKey() analysis.Key { return analysis.Key{Name: metric.Throughput, At: analysis.Knee} }
-
-// sustained describes the maximum rate within a latency limit, and how far it can be trusted.
+// sustained describes the mean throughput of one long closed loop, and its service time.
 func (p Part) sustained() content {
-	s := p.Arms[0].Saturation
-	if s == nil {
-		return content{}
-	}
-
+	key := p.peakKey()
+	length := "over " + p.steadyLength()
 	c := content{
-		metrics: []analysis.Key{kneeKey()},
-		load:    "with p99 within " + format.Time(s.SLOP99Us),
-		lead:    sentences(steady.Carried(p.Study)...),
-		charts:  []page.Block{p.search(s)},
+		metrics: []analysis.Key{key},
+		subject: "throughput " + length,
+		load:    p.closedLoad(),
 	}
-	if s.ConfirmS > 0 {
-		c.load += fmt.Sprintf(" for %g s", s.ConfirmS)
+	if len(p.Arms[0].ClosedRuns) == 1 {
+		c.form = listed
 	}
-	c.rows = []row{{p, kneeKey(), "throughput, p99 ≤ " + format.Time(s.SLOP99Us), "Maximum " + c.load + "."}}
 
-	if len(s.Runs) == 1 && !s.LowerBound {
-		c.lead = sentences(c.lead, fmt.Sprintf("This is a rough estimate from one search, in steps of %.0f%%. On a shared "+
-			"host, a repeat can end several steps higher or lower.", 100*(s.Step-1)))
+	tail := analysis.Key{Name: metric.ServiceP99, At: p.level(p.peakLevels()[0])}
+	c.lead = "This mean includes the flushes and compactions that the load leaves."
+	if times := each(p.Arms, func(a *model.Arm) string { return p.text(a, tail) }); times != "" {
+		c.lead += " The p99 service time is " + times + ". A closed loop waits for replies, so that time omits the " +
+			"queue that a fixed rate would build."
+	}
+
+	c.rows = []row{
+		{p, key, c.subject, "Throughput " + c.load + "."},
+		{p, tail, "its p99 service time", ""},
 	}
 	return c
 }
 
-// search draws the p99 of the short and the long attempts against the offered rate.
-func (p Part) search(s *result.Saturation) page.Block {
-	d := drawing.NewData("The p99 response time against the offered rate. ", "arm", "attempts", "rate_per_s", "p99_us")
-	limit := drawing.Dashed(s.SLOP99Us, drawing.Danger, "limit "+format.Time(s.SLOP99Us))
-	limit.Level = true
-	panel := drawing.Panel{Refs: []drawing.Ref{limit}}
-	for i, a := range p.Arms {
-		for _, long := range []bool{false, true} {
-			tint := drawing.ArmTint(i, name(a))
-			label := "short bursts"
-			line := drawing.Series{Style: drawing.Style{Tint: tint, Width: 1.25, Dash: drawing.SeriesDash(1)}}
-			if long {
-				label = fmt.Sprintf("up to %g s", s.ConfirmS)
-				line.Style = drawing.Style{Tint: tint, Width: 2, Glyph: draw.CircleGlyph{}, Radius: 3.5}
-			}
-
-			for _, r := range p.attempts(a, long) {
-				d.Row(a.Name, label, r.RatePerS, r.P99Us)
-				line.Add(r.RatePerS, r.P99Us)
-			}
-
-			if n := len(line.Points); n > 0 {
-				line.Names = make([]string, n)
-				line.Names[map[bool]int{false: n / 4, true: n - 1}[long]] = name(a) + ", " + label
-			}
-			panel.Series = append(panel.Series, line)
-		}
-
-		if v, ok := p.value(a, kneeKey()); ok {
-			d.Sayf("%s sustains %s. ", name(a), format.Value(v))
-			knee := drawing.Dashed(v.Value, drawing.ArmTint(i, name(a)), "")
-			if len(p.Arms) == 1 {
-				knee.Text = "sustained"
-			}
-			panel.Refs = append(panel.Refs, knee)
-		}
+// capacity describes the throughput in short rounds, at the load where it is highest, and the latency at each rate. It
+// gives the costs at one load: the lowest at which an arm has its peak, which all arms have run.
+func (p Part) capacity() content {
+	key := p.peakKey()
+	c := content{metrics: []analysis.Key{key}, subject: "peak throughput", load: p.closedLoad()}
+	if !analysis.HasLevels(p.Result) {
+		c.subject = "throughput over " + p.steadyLength()
+	}
+	if !p.compared {
+		c.form = pairwise
 	}
 
-	l := drawing.Lines{
-		X: drawing.Axis{
-			Label: "offered rate, ops/s (log)",
-			Unit:  drawing.Count,
-			Log:   true,
-			Ends:  drawing.Tight,
-			Pad:   .1,
-		},
-		Y:      drawing.Axis{Label: "p99 response time (log)", Unit: drawing.Microseconds, Log: true, Ends: drawing.Steps},
-		Panels: []drawing.Panel{panel},
-		Height: 230,
+	level := p.peakLevels()[0]
+	at := p.level(level)
+	clients := clientCount(level)
+	cpu := analysis.Key{Name: metric.CPU, At: at}
+	c.metrics = append(c.metrics, cpu)
+	c.lead = "Each run starts with an empty cluster, so these rates do not last."
+	c.rows = []row{
+		{p, key, c.subject, "Throughput " + c.load + "."},
+		{p, cpu, "CPU time per operation", "CPU time of all nodes with " + clients + "."},
+	}
+	if layout.SidesOf(p.Study) != nil {
+		c.rows = append(c.rows,
+			row{p, analysis.Key{Name: metric.ServiceP50, At: at}, "p50 with " + clients, ""},
+			row{p, analysis.Key{Name: metric.ServiceP99, At: at}, "p99 with " + clients, ""})
 	}
 
-	return page.Figure{
-		Figure: d.Figure("sustained-rate", "Latency against offered load", l.Draw),
-		Caption: "Short attempts find the rate at which the long load starts. That load also meets flushes, " +
-			"compactions and snapshots, and its rate is lowered after each miss. A point is the worst attempt " +
-			"at its rate. Attempts that are invalid, or in which operations failed, are omitted.",
+	c.charts = []page.Block{bars{id: "peak", title: "Throughput on a small state", axis: "ops/s", key: key}.of(p)}
+	if curve := closedloop.Curve(p.Study); curve != nil {
+		numbers := page.Table{Table: closedloop.CurveTable(p.Study)}
+		c.charts = []page.Block{curve, c.charts[0], layout.Fold("Latency at each rate", numbers)}
 	}
+	return c
 }
 
-// attempts returns the worst of an arm's short or long attempts at each rate, sorted by rate.
-func (p Part) attempts(a *model.Arm, long bool) []result.SaturationRow {
-	rows := slices.DeleteFunc(slices.Clone(p.Saturation), func(r result.SaturationRow) bool {
-		return r.Arm != a.Name || r.Phase != result.SaturationSearch || r.Outcome == result.OutcomeInvalid ||
-			r.ConfirmS > 0 != long || r.P99Us <= 0 || r.OK < r.N
-	})
-	slices.SortFunc(rows, func(x, y result.SaturationRow) int {
-		return cmp.Or(cmp.Compare(x.RatePerS, y.RatePerS), cmp.Compare(y.P99Us, x.P99Us))
-	})
-	return slices.CompactFunc(rows, func(x, y result.SaturationRow) bool { return x.RatePerS == y.RatePerS })
+// steadyLength returns the measured time of one run, such as "30 s".
+func (p Part) steadyLength() string {
+	length, _ := time.ParseDuration(p.Arms[0].Settings()["steady"]) // a stored scenario has a valid one
+	return fmt.Sprintf("%g s", length.Seconds())
+}
+
+// closedLoad names the clients at which the arms have their peaks.
+func (p Part) closedLoad() string {
+	levels := p.peakLevels()
+	clients := clientCount(levels[len(levels)-1])
+	if len(levels) > 1 {
+		clients = format.Grouped(int64(levels[0])) + " to " + clients
+	}
+
+	load := "with " + clients + " in a closed loop"
+	if layout.SidesOf(p.Study) != nil && p.Setting("load.conns") == connpool.PerClient {
+		load += " (a connection per client)"
+	}
+	return load
+}
+
+// peakLevels returns the distinct numbers of clients at which the arms have their peaks, in ascending order.
+func (p Part) peakLevels() (levels []int) {
+	for _, a := range p.Arms {
+		levels = append(levels, analysis.Peak(&a.Arm).Proposers)
+	}
+	slices.Sort(levels)
+	return slices.Compact(levels)
+}
+
+// peakKey returns the key of the highest throughput. The table has a peak only if there are several levels.
+func (p Part) peakKey() analysis.Key {
+	key := analysis.Key{Name: metric.Throughput, At: analysis.BestLevel}
+	if !p.has(key) {
+		key.At = p.level(p.peakLevels()[0])
+	}
+	return key
+}
+
+// level returns the table's name for the load level with a number of clients. If the clients are an axis, the name
+// lacks them, and level returns the first.
+func (p Part) level(clients int) (at string) {
+	for _, v := range p.Results.Arm(p.Arms[0].Name).Values {
+		if slices.Contains(strings.Split(v.At, ","), "proposers="+strconv.Itoa(clients)) {
+			return v.At
+		}
+		at = cmp.Or(at, v.At)
+	}
+	return at
+}
+
+func clientCount(n int) string {
+	if n == 1 {
+		return "1 client"
+	}
+	return format.Grouped(int64(n)) + " clients"
 }

@@ -46,11 +46,11 @@ func opening(s *model.Study, x search) (o layout.Opening) {
 	return o
 }
 
-// medianRate returns the median of a rate over the runs that the system limited, as a key number.
+// medianRate returns the median of a rate over the runs that the system limited, as a key number. A range has none.
 func (x search) medianRate(name string, of func(result.SaturationRun) *float64) page.Number {
 	var rates []float64
 	for _, run := range x.Saturation.Runs {
-		if perS := of(run); perS != nil && run.Bound == result.BoundSystem {
+		if perS := of(run); perS != nil && run.Bound == result.BoundSystem && x.knee.UpTo == 0 {
 			rates = append(rates, *perS)
 		}
 	}
@@ -64,13 +64,16 @@ func (x search) medianRate(name string, of func(result.SaturationRun) *float64) 
 
 // caveats says which knees are missing, not stable, or only bounds.
 func caveats(s *model.Study, all []search) (found layout.Caveats) {
-	var unstable, none []string
+	var unstable, none, flat []string
 	for _, x := range all {
 		if x.failed > 0 {
 			unstable = append(unstable, format.Arm(x.Label)+" (a miss at "+format.Rate(x.failed)+")")
 		}
 		if x.knee.Value == 0 {
 			none = append(none, format.Arm(x.Label))
+		}
+		if x.knee.UpTo > 0 {
+			flat = append(flat, format.Arm(x.Label))
 		}
 	}
 
@@ -84,6 +87,12 @@ func caveats(s *model.Study, all []search) (found layout.Caveats) {
 	}
 	if len(unstable) > 0 {
 		add(layout.RankFailure, "The limit is not stable with "+format.Named(unstable, "arm")+".")
+	}
+	if len(flat) > 0 {
+		add(layout.RankBound, "The p99 limit lies on a flat part of the curve with "+format.Named(flat, "arm")+", so the "+
+			"result is a range. Its lower end met the limit. Its upper end was served for at least a second with at most "+
+			"twice the limit, and a repeat can end anywhere between them. For one number, choose another `slo_p99`, or run "+
+			"`raftmark bench sustained`.")
 	}
 	add(layout.RankBound, boundCautions(s, all)...)
 	return found

@@ -51,6 +51,12 @@ func TestLimitIsStableOnlyIfLowerRatesAreSustained(t *testing.T) {
 		"The limit is not stable with QUIC (a miss at")
 }
 
+func TestLimitOnAFlatCurveGivesARange(t *testing.T) {
+	rendered := reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{Flat: true}))
+	reporttest.Contains(t, strings.Join(strings.Fields(rendered.Compact), " "), "5,243 to 12,000/s", "TCP 8,389/s",
+		"flat part of the curve with QUIC", "!beats")
+}
+
 func TestSingleRunHasNoInterval(t *testing.T) {
 	reporttest.Contains(t, reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{Runs: 1})).Headline,
 		"[no interval]", "!/s [")

@@ -31,13 +31,31 @@ func levels(others, quic [3]float64) func(*result.Arm) {
 	}
 }
 
+func TestHeadlineIsTheClosedLoopAndTheCurveMarksWhatWasNotCarried(t *testing.T) {
+	t.Parallel()
+	r, _ := renderOverview(t, reporttest.Overview{Sustained: true, Families: true, Peak: .8})
+	reporttest.Contains(t, compactOf(r), "throughput over 30 s 90,000/s", "its p99 service time 30.0 ms",
+		"throughput over 2 s", "CPU time per operation", "!p99 ≤", "!earlier release")
+	reporttest.Contains(t, unwrapped(r), "TLS beats QUIC, with 1.2", "!More runs are needed to compare the throughput")
+
+	data := reporttest.Read(t, filepath.Dir(r.Page), "figures", "load-curve.csv")
+	reporttest.Contains(t, data, "TLS,10000,true,2000,10000", "TLS,90000,true", "QUIC,90000,false,,")
+	reporttest.Contains(t, reporttest.Read(t, r.Page), "QUIC did not carry 90,000/s", "0 of 2 runs", `"fig-kill-latency"`)
+}
+
+func TestOverviewWithASearchSaysThatItsMethodIsAnEarlierOne(t *testing.T) {
+	t.Parallel()
+	r, _ := renderOverview(t, reporttest.Overview{})
+	reporttest.Contains(t, unwrapped(r), "the method of an earlier release", "throughput, p99 ≤")
+}
+
 func TestPeakIsTheBestLevelOfEachArm(t *testing.T) {
 	t.Parallel()
 	r, _ := renderOverview(t, reporttest.Overview{
 		Compared: true,
 		Capacity: levels([3]float64{1000, 4000, 500}, [3]float64{3000, 2000, 1500}),
 	})
-	reporttest.Contains(t, compactOf(r), "peak throughput 4,000/s 4,000/s 3,000/s", "0.75 [", "Peak with 8 to 64 clients")
+	reporttest.Contains(t, compactOf(r), "peak throughput 4,000/s 4,000/s 3,000/s", "0.75 [", "Throughput with 8 to 64 clients")
 }
 
 // disturbPeak halves the throughput of some runs, and marks them as disturbed.

@@ -1,0 +1,124 @@
+package analysis
+
+import (
+	"compress/gzip"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// readRecording returns the arms of a real result whose arms have the same settings. Each file is the summary.json of
+// one command on a host with 2 cores, on which other programs ran at times:
+//
+//	raftmark bench latency -L transport=tcp -L disk_stall_max=1s,1001ms,1002ms --runs 60 -d 1s
+//	raftmark bench capacity -c 256 -L disk_stall_max=1s,1001ms --runs 48 -d 1s -w 200ms --interleave rounds
+func readRecording(t *testing.T, name string) []result.Arm {
+	t.Helper()
+	file, err := os.Open("testdata/identical-" + name + ".json.gz")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+
+	text, err := gzip.NewReader(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var summary result.Summary
+	if err := json.NewDecoder(text).Decode(&summary); err != nil {
+		t.Fatal(err)
+	}
+	return summary.Arms
+}
+
+// appendRun adds a recorded run to an arm.
+func appendRun(arm, recorded *result.Arm, round int) {
+	if len(recorded.ClosedRuns) > 0 {
+		arm.ClosedRuns = append(arm.ClosedRuns, recorded.ClosedRuns[round])
+		arm.Closed = result.ClosedMedians(arm.ClosedRuns)
+		return
+	}
+
+	run := recorded.SteadyRuns[round]
+	run.Run = len(arm.SteadyRuns) + 1
+	arm.SteadyRuns = append(arm.SteadyRuns, run)
+	arm.Steady = &result.Steady{}
+}
+
+// resample returns a result of consecutive recorded rounds, which keeps the drift of the host. The runs of each round
+// go to the arms in a random order. With a budget, the result ends as soon as no comparison is open.
+func resample(random *rand.Rand, recorded []result.Arm, design string) *result.Result {
+	r := resultOf()
+	interleave := map[bool]string{true: "runs", false: "rounds"}[design == "unpaired"]
+	for i := range 2 + random.IntN(len(recorded)-1) {
+		r.Summary.Arms = append(r.Summary.Arms,
+			result.Arm{Name: fmt.Sprint("v=", i), Config: map[string]any{"interleave": interleave}})
+	}
+
+	rounds := 3 + random.IntN(10)
+	if design == "budget" {
+		rounds += 12
+		r.Summary.Sequential = &result.Sequential{Precision: stats.DefaultPrecision, Metrics: DecisiveMetrics()}
+	}
+
+	available := max(len(recorded[0].SteadyRuns), len(recorded[0].ClosedRuns))
+	first := random.IntN(available - rounds + 1)
+	for round := range rounds {
+		order := random.Perm(len(recorded))
+		for i := range r.Summary.Arms {
+			appendRun(&r.Summary.Arms[i], &recorded[order[i]], first+round)
+		}
+
+		if s := r.Summary.Sequential; s != nil && round+1 >= stats.BlocksMin {
+			if round == rounds-1 {
+				s.Final = []string{"v=0", "v=1", "v=2"}
+			}
+			if Decide(r); len(Open(s.Pairs)) == 0 {
+				break
+			}
+		}
+	}
+	return r
+}
+
+// The resampled results share their runs, so they show less than as many independent results would.
+func TestResampledIdenticalArmsRarelyDiffer(t *testing.T) {
+	for _, name := range []string{"latency", "capacity"} {
+		recorded := readRecording(t, name)
+		for i, design := range []string{"unpaired", "paired", "budget"} {
+			random := rand.New(rand.NewPCG(2, uint64(i)))
+			checkErrorRate(t, name+", "+design, func() *result.Result { return resample(random, recorded, design) })
+		}
+	}
+}
+
+// checkErrorRate fails if more than 5% of the results have a difference in a primary metric.
+func checkErrorRate(t *testing.T, design string, next func() *result.Result) {
+	t.Helper()
+	const limit = 0.05
+
+	wrong := 0.0
+	for range *attempts {
+		ratios := Tabulate(next()).Ratios
+		if len(ratios) == 0 {
+			t.Fatalf("%s: got a result without ratios", design)
+		}
+		if slices.ContainsFunc(ratios, func(r result.Ratio) bool {
+			return !(Key{Name: r.Metric}).Secondary() && Comparison(r.Estimate).Differs()
+		}) {
+			wrong++
+		}
+	}
+
+	n := float64(*attempts)
+	t.Logf("%s: %.2f%% of %d results have a false difference", design, 100*wrong/n, *attempts)
+	if wrong/n > limit {
+		t.Errorf("%s: got too many false differences, want at most %g%%", design, 100*limit)
+	}
+}

@@ -1,0 +1,78 @@
+package closedloop
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/plot"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// openValue returns an arm's value of a metric at rate i of its open loop. Its number is 0 if it is unknown.
+func openValue(s *model.Study, a *model.Arm, i int, name string) result.Value {
+	v, _ := s.Results.Arm(a.Name).ValueOrDetail(name, analysis.OpenRate(&a.Arm, i))
+	return v
+}
+
+// Curve draws the latency of the open loop against its rate. It returns nil if the result has no open loop.
+func Curve(s *model.Study) page.Block {
+	var curves []plot.Curve
+	runs := 0
+	for _, a := range s.Arms {
+		curve := plot.Curve{Label: format.Arm(a.Label)}
+		for i, p := range a.Open {
+			runs = max(runs, p.Runs)
+			curve.Points = append(curve.Points, plot.CurvePoint{
+				P50:     lookup.Point(p.OfferedPerS, openValue(s, a, i, metric.ResponseP50)),
+				P99:     lookup.Point(p.OfferedPerS, openValue(s, a, i, metric.ResponseP99)),
+				Carried: p.Valid(),
+			})
+		}
+		curves = append(curves, curve)
+	}
+	if runs == 0 {
+		return nil
+	}
+
+	caption := fmt.Sprintf("An open loop at the same rates for every line, timed from the intended start of each "+
+		"operation. A point is the geometric mean of %s of %s, and a bar is their range. Such short runs miss rare "+
+		"stalls, so a longer load has a higher p99.", format.Plural(runs, "run"), s.Setting("open.duration"))
+	if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool {
+		return slices.ContainsFunc(a.Open, func(p result.OpenPoint) bool { return p.Inflated != "" || p.Disturbed })
+	}) {
+		caption += " Send lag or a busy host raised some latencies, which the table marks as upper bounds."
+	}
+	return page.Figure{Figure: plot.LoadCurves("load-curve", curves), Caption: caption}
+}
+
+// CurveTable has the numbers of [Curve].
+func CurveTable(s *model.Study) *table.Table {
+	t := s.Table("Response times in an open loop, as geometric means of the runs. A run carries a rate if no "+
+		"operation fails, and 95% of the rate is answered within the measured time. A rate that most runs did not carry "+
+		"has no latency, because its queue grows.", 0, "offered", "carried", "p50", "p99")
+	for _, a := range s.Arms {
+		for i, p := range a.Open {
+			cells := []table.Cell{format.RateCell(p.OfferedPerS), table.Ofn("%d of %d runs", p.Held, p.Runs)}
+			for _, name := range []string{metric.ResponseP50, metric.ResponseP99} {
+				cell := format.Missing()
+				if p.Valid() {
+					cell = lookup.Cell(openValue(s, a, i, name))
+				}
+				cells = append(cells, cell)
+			}
+
+			if !p.Valid() {
+				cells[1].Tone = table.Bad
+			}
+			a.Row(t, cells...)
+		}
+	}
+	return t
+}
