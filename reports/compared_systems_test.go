@@ -259,7 +259,7 @@ func TestLatenciesAreComparedAtEqualClientsIfThePeaksDiffer(t *testing.T) {
 		}
 	})
 	reporttest.Contains(t, oneLine(reporttest.Render(t, dir).Headline), "with 2.46 times the peak throughput",
-		"Peak with 32 to 128 clients", "p50 with 32 clients 7.00 ms 9.66 ms", "!p50 with 128 clients")
+		"Throughput with 32 to 128 clients", "p50 with 32 clients 7.00 ms 9.66 ms", "!p50 with 128 clients")
 }
 
 func TestOnlySystemsOnOneHostAreSaidToShareItsCPUs(t *testing.T) {

@@ -102,6 +102,6 @@ func simulateIdenticalArms(random *rand.Rand, design string) *result.Result {
 func TestIdenticalArmsRarelyDiffer(t *testing.T) {
 	for i, design := range []string{"unpaired", "paired", "budget", "wide precision"} {
 		random := rand.New(rand.NewPCG(1, uint64(i)))
-		checkErrorRate(t, design, func() *result.Result { return simulateIdenticalArms(random, design) })
+		checkErrorRate(t, design, errorRate, func() *result.Result { return simulateIdenticalArms(random, design) })
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -87,21 +88,24 @@ func resample(random *rand.Rand, recorded []result.Arm, design string) *result.R
 	return r
 }
 
-// The resampled results share their runs, so they show less than as many independent results would.
+// The closed loop's rate is close to the nominal one, so the limit allows two standard errors of the resampling.
 func TestResampledIdenticalArmsRarelyDiffer(t *testing.T) {
+	limit := errorRate + 2*math.Sqrt(errorRate*(1-errorRate)/float64(*attempts))
 	for _, name := range []string{"latency", "capacity"} {
 		recorded := readRecording(t, name)
 		for i, design := range []string{"unpaired", "paired", "budget"} {
 			random := rand.New(rand.NewPCG(2, uint64(i)))
-			checkErrorRate(t, name+", "+design, func() *result.Result { return resample(random, recorded, design) })
+			checkErrorRate(t, name+", "+design, limit, func() *result.Result { return resample(random, recorded, design) })
 		}
 	}
 }
 
-// checkErrorRate fails if more than 5% of the results have a difference in a primary metric.
-func checkErrorRate(t *testing.T, design string, next func() *result.Result) {
+// errorRate is the share of comparisons of identical arms that may find a difference.
+const errorRate = 0.05
+
+// checkErrorRate fails if the share of the results that have a difference in a primary metric exceeds a limit.
+func checkErrorRate(t *testing.T, design string, limit float64, next func() *result.Result) {
 	t.Helper()
-	const limit = 0.05
 
 	wrong := 0.0
 	for range *attempts {
@@ -119,6 +123,6 @@ func checkErrorRate(t *testing.T, design string, next func() *result.Result) {
 	n := float64(*attempts)
 	t.Logf("%s: %.2f%% of %d results have a false difference", design, 100*wrong/n, *attempts)
 	if wrong/n > limit {
-		t.Errorf("%s: got too many false differences, want at most %g%%", design, 100*limit)
+		t.Errorf("%s: got too many false differences, want at most %.1f%%", design, 100*limit)
 	}
 }

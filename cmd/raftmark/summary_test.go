@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/need"
@@ -164,7 +165,8 @@ func TestOverviewAnswersEarlyAndEndsOnOneScreen(t *testing.T) {
 		}
 
 		dirs[o.Scenario.Name] = o.Dir
-		if err := os.CopyFS(o.Dir, os.DirFS(partPrefix+o.Scenario.Name)); err != nil {
+		part := strings.Replace(o.Scenario.Name, overview.Sustained, overview.Capacity, 1) // also a closed loop
+		if err := os.CopyFS(o.Dir, os.DirFS(partPrefix+part)); err != nil {
 			return bench.Outcome{}, err
 		}
 		stored, err := result.Open(o.Dir)
@@ -185,6 +187,6 @@ func TestOverviewAnswersEarlyAndEndsOnOneScreen(t *testing.T) {
 		t.Errorf("got the progress\n%swant %q in it", &progress, want)
 	}
 	summary, _, _ := strings.Cut(out.String(), "report: ")
-	wantOneScreen(t, strings.TrimPrefix(summary, "\n"), 30) // an empty line separates it from the progress
+	wantOneScreen(t, strings.TrimPrefix(summary, "\n"), 33) // an empty line separates it from the progress
 	wantOneScreen(t, compactSummaryOf(t, dirs["latency"]), 20)
 }

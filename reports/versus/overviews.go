@@ -312,7 +312,7 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 	case was == nil || now == nil:
 		c.Notes = append(c.Notes, out+"only one overview has it.")
 	case t.rateDiffers(was, now):
-		c.leftOut = append(c.leftOut, fmt.Sprintf("%sits rate follows the sustained throughput, and was %s in %s but %s in %s.",
+		c.leftOut = append(c.leftOut, fmt.Sprintf("%sits rate follows the throughput, and was %s in %s but %s in %s.",
 			out, rateOf(was), c.Base, rateOf(now), c.News[0]))
 	case was.Manifest.Name != now.Manifest.Name || !slices.ContainsFunc(now.Summary.Arms, func(a result.Arm) bool {
 		return (len(was.Summary.Arms) == 1 && len(now.Summary.Arms) == 1) || counterpart(now, was, a.Name) != nil

@@ -37,7 +37,7 @@ func TestOverviewsAreComparedByQuestion(t *testing.T) {
 	c, text := compareOverviews(t, base, slower)
 	reporttest.Contains(t, text, "How long does a commit take", "QUIC commit p50 1.02 ms 4.10 ms 4.00 [", "TLS read p50",
 		"How much does it sustain?", "batching p50 16.0 ms 16.0 ms", "both ops/s", "TCP with hints", "!TCP, heavy load",
-		"failover-loaded is left out: its rate follows the sustained throughput, and was 7000/s")
+		"failover-loaded is left out: its rate follows the throughput, and was 7000/s")
 	for line := range strings.Lines(c.Text()) {
 		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > 80 {
 			t.Errorf("got %d columns, want at most 80: %s", n, line)
@@ -202,7 +202,8 @@ func TestThroughputOfASearchIsNotComparedWithThatOfAClosedLoop(t *testing.T) {
 
 	c, text := compareOverviews(t, earlier, later)
 	reporttest.Contains(t, text, "their method differs", "QUIC commit p50", "!, peak", "!sustained ", "!only one overview")
-	if gate, _, err := c.Check([]versus.Limit{{Metric: "throughput", Most: 10}}); gate != versus.GateUnknown || err != nil {
+	limits := []versus.Limit{{Metric: "throughput", Most: 10}}
+	if gate, _, err := c.Check(limits); gate != versus.GateUnknown || err != nil {
 		t.Errorf("got gate %d and error %v, want an inconclusive limit on the throughput", gate, err)
 	}
 

@@ -17,9 +17,9 @@ const (
 	servedShareMin = 0.99
 )
 
-// flatTo returns the highest rate above the knee that the cluster served with a p99 close to the limit, or 0 unless that
-// is far above the knee. On such a flat curve, noise decides where the p99 crosses the limit. If the search confirms
-// its knee, only the long attempts count, because a burst meets no compaction.
+// flatTo returns the highest rate above the knee that the cluster served with a p99 close to the limit, or 0 unless
+// that is far above the knee. On such a flat curve, noise decides where the p99 crosses the limit. If the search
+// confirms its knee, only the long attempts count, because a burst meets no compaction.
 func flatTo(rows []result.SaturationRow, kneePerS, limitUs float64, confirms bool) (perS float64) {
 	for i := range rows {
 		row := &rows[i]

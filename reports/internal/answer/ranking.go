@@ -146,7 +146,7 @@ func (r ranking) sentences() (all []string) {
 	return all
 }
 
-// brief returns a short form of the first sentence, for arms whose names are too long for a title, or "" if it has none.
+// brief returns a short form of the first sentence, for arms whose names are too long for a title. It may be empty.
 func (r ranking) brief() string {
 	if worse := r.rivals(stats.Worse); len(worse) > 0 {
 		given, labels := naming(r.s, []string{r.arms[0], worse[0]})

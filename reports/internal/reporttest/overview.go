@@ -139,8 +139,12 @@ func lasting(a *result.Arm) {
 	a.ClosedRuns = [][]result.ClosedPoint{a.Closed}
 }
 
-// addCurve adds two runs of an open loop. At 10,000 ops/s, their medians are 1 and 4 ms.
+// addCurve adds the CPU time, and two runs of an open loop. At 10,000 ops/s, their medians are 1 and 4 ms.
 func addCurve(a *result.Arm) {
+	for _, run := range a.ClosedRuns {
+		run[0].CPUUsPerOp = 2e6 / run[0].PerS
+	}
+
 	a.Config["open"] = map[string]any{"duration": "400ms"}
 	for _, slowness := range []float64{1, 4} {
 		var points []result.OpenPoint

@@ -40,7 +40,7 @@ func (l *loops) describeClientPort(c *layout.Chapter) {
 	if len(l.points[0]) > 1 {
 		slices.Reverse(c.Charts)
 	}
-	c.Charts = append(c.Charts, Curve(l.Study))
+	c.Charts = append(c.Charts, steady.LoadCurve(l.Study))
 
 	c.Method = []string{
 		"Each client sends its next operation when it has the reply to the previous one. Latencies are therefore service " +

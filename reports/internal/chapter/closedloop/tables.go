@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/lookup"
+	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
@@ -108,7 +109,7 @@ func (l *loops) section() page.Section {
 
 func (l *loops) openTables() (open, work *table.Table) {
 	if l.clientPort() {
-		return CurveTable(l.Study), &table.Table{}
+		return steady.LoadCurveTable(l.Study), &table.Table{}
 	}
 
 	open = l.Table("Open loop: response times, as medians over runs. A rate is sustained if 99% of it is "+

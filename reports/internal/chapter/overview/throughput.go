@@ -12,9 +12,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/loadgen/connpool"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/chapter/closedloop"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -74,8 +74,8 @@ func (p Part) capacity() content {
 	}
 
 	c.charts = []page.Block{bars{id: "peak", title: "Throughput on a small state", axis: "ops/s", key: key}.of(p)}
-	if curve := closedloop.Curve(p.Study); curve != nil {
-		numbers := page.Table{Table: closedloop.CurveTable(p.Study)}
+	if curve := steady.LoadCurve(p.Study); curve != nil {
+		numbers := page.Table{Table: steady.LoadCurveTable(p.Study)}
 		c.charts = []page.Block{curve, c.charts[0], layout.Fold("Latency at each rate", numbers)}
 	}
 	return c

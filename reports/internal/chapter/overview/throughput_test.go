@@ -55,7 +55,8 @@ func TestPeakIsTheBestLevelOfEachArm(t *testing.T) {
 		Compared: true,
 		Capacity: levels([3]float64{1000, 4000, 500}, [3]float64{3000, 2000, 1500}),
 	})
-	reporttest.Contains(t, compactOf(r), "peak throughput 4,000/s 4,000/s 3,000/s", "0.75 [", "Throughput with 8 to 64 clients")
+	reporttest.Contains(t, compactOf(r), "peak throughput 4,000/s 4,000/s 3,000/s", "0.75 [",
+		"Throughput with 8 to 64 clients")
 }
 
 // disturbPeak halves the throughput of some runs, and marks them as disturbed.

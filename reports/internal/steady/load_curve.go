@@ -1,4 +1,4 @@
-package closedloop
+package steady
 
 import (
 	"fmt"
@@ -21,8 +21,8 @@ func openValue(s *model.Study, a *model.Arm, i int, name string) result.Value {
 	return v
 }
 
-// Curve draws the latency of the open loop against its rate. It returns nil if the result has no open loop.
-func Curve(s *model.Study) page.Block {
+// LoadCurve draws the latency at each rate of the open loop that follows a closed one, or returns nil without one.
+func LoadCurve(s *model.Study) page.Block {
 	var curves []plot.Curve
 	runs := 0
 	for _, a := range s.Arms {
@@ -52,8 +52,8 @@ func Curve(s *model.Study) page.Block {
 	return page.Figure{Figure: plot.LoadCurves("load-curve", curves), Caption: caption}
 }
 
-// CurveTable has the numbers of [Curve].
-func CurveTable(s *model.Study) *table.Table {
+// LoadCurveTable has the numbers of [LoadCurve].
+func LoadCurveTable(s *model.Study) *table.Table {
 	t := s.Table("Response times in an open loop, as geometric means of the runs. A run carries a rate if no "+
 		"operation fails, and 95% of the rate is answered within the measured time. A rate that most runs did not carry "+
 		"has no latency, because its queue grows.", 0, "offered", "carried", "p50", "p99")
