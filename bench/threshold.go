@@ -222,6 +222,9 @@ func (t Threshold) share(arm Scenario) float64 {
 	}
 }
 
+// Metric returns the name of the metric that the threshold limits, without a statistic or a load level.
+func (t Threshold) Metric() string { return t.name.Metric }
+
 // Possible returns an error that wraps ErrNotMeasured if no arm of the scenario will measure the metric.
 func (t Threshold) Possible(s Scenario) error {
 	m := t.name.Definition()

@@ -194,7 +194,9 @@ func (ms *metrics) addKnee(arm *result.Arm) {
 		m := ms.add(metric.Throughput, Knee, orZero(run.KneePerS))
 		m.Step = arm.Saturation.Step
 		m.LowerBound = m.LowerBound || run.Bound != result.BoundSystem || run.FlatToPerS > 0
-		m.upTo = max(m.upTo, run.FlatToPerS)
+		if !arm.Saturation.LowerBound { // a search that something else ended has no upper end
+			m.upTo = max(m.upTo, run.FlatToPerS)
+		}
 	}
 }
 

@@ -50,13 +50,14 @@ func openMetric(arm *result.Arm, rate int, f metric.Field, at string, undisturbe
 
 	m := Metric{Key: Key{f.Name, at}}
 	usable := 0
+	clientPort := arm.Config["capacity"] != nil // there, a late generator leaves a run valid
 	for i, points := range runs {
 		if rate >= len(points) {
 			continue
 		}
 		p := &points[rate]
 		us, _ := f.Value(p)
-		behind := !p.Valid() && (p.NotOK > 0 || p.AchievedPerS < keptUpMin*p.OfferedPerS)
+		behind := !p.Valid() && (clientPort || p.NotOK > 0 || p.AchievedPerS < keptUpMin*p.OfferedPerS)
 		if us <= 0 || (!p.Valid() && !behind) {
 			continue
 		}

@@ -95,7 +95,7 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 
 	parts, index, err := o.parts(cmd, files)
 	if err == nil {
-		err = assignThresholds(parts, thresholds)
+		err = assignThresholds(parts, thresholds, index.Compared != "")
 	}
 	if err != nil {
 		return exit.Usage(err)

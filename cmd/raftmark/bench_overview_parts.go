@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/scenario/applies"
 	sequence "github.com/raftmark/raftmark/cmd/raftmark/internal/overview"
@@ -206,7 +207,9 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 }
 
 // assignThresholds gives each threshold to the part that answers for its metric. The others have different loads.
-func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold) error {
+// The part sustained answers only for the headline throughput. It has one run and, by default, one transport, so a
+// limit on anything else, or on compared sides, needs the rounds of capacity.
+func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold, compared bool) error {
 	order := []string{overview.Throughput, overview.Sustained, overview.Capacity, overview.Latency, overview.Standard}
 	parts = slices.DeleteFunc(slices.Clone(parts), func(p *overviewPart) bool { return !slices.Contains(order, p.Name) })
 	slices.SortFunc(parts, func(a, b *overviewPart) int {
@@ -214,7 +217,10 @@ func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold) error
 	})
 
 	for _, t := range thresholds {
-		i := slices.IndexFunc(parts, func(p *overviewPart) bool { return t.Possible(p.Scenario) == nil })
+		i := slices.IndexFunc(parts, func(p *overviewPart) bool {
+			skips := p.Name == overview.Sustained && (compared || t.Metric() != metric.Throughput)
+			return !skips && t.Possible(p.Scenario) == nil
+		})
 		if i < 0 {
 			return t.Possible(parts[0].Scenario)
 		}

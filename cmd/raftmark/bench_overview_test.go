@@ -198,12 +198,11 @@ func TestOverviewAppliesFlagsWhereTheyHaveAnEffect(t *testing.T) {
 		thresholds = append(thresholds, threshold)
 	}
 
-	if err := assignThresholds(slices.Collect(maps.Values(parts)), thresholds); err != nil {
+	if err := assignThresholds(slices.Collect(maps.Values(parts)), thresholds, false); err != nil {
 		t.Fatal(err)
 	}
 	for name, p := range parts {
-		want := map[string]int{overview.Sustained: 2, overview.Latency: 1, overview.Standard: 1}[name]
-		if len(p.thresholds) != want {
+		if want := name != overview.Batching && name != overview.Loaded; (len(p.thresholds) == 1) != want {
 			t.Errorf("%s has the thresholds %v", name, p.thresholds)
 		}
 	}
@@ -267,6 +266,13 @@ func TestLoadedPartFollowsTransportsOfCustomSustainedPart(t *testing.T) {
 	all, _ := overviewParts(t, file)
 	if loaded := all[overview.Loaded]; loaded.Transport != "quic" {
 		t.Errorf("got the last part %s over %s, want %s over quic", loaded.Name, loaded.Transport, overview.Loaded)
+	}
+}
+
+func TestDurationDoesNotShortenTheHeadline(t *testing.T) {
+	parts, _ := overviewParts(t, "-d", "5s")
+	if got := fmt.Sprint(parts[overview.Sustained].Steady, parts[overview.Capacity].Steady); got != "30s 5s" {
+		t.Errorf("got %s for sustained and capacity, want 30s 5s", got)
 	}
 }
 

@@ -289,10 +289,10 @@ func withAxis(command []string, axis, values string) string {
 func (c *Comparison) noteMethod(base, fresh string) error {
 	was, errWas := overview.Read(base)
 	now, errNow := overview.Read(fresh)
-	c.methodChanged = was.RateSource() != now.RateSource()
+	c.methodChanged = was.SearchIsHeadline() != now.SearchIsHeadline()
 	if c.methodChanged {
-		c.Notes = append(c.Notes, "The throughput through the client port and the leader kill under a heavy load are not "+
-			"compared, because their method differs. Overviews of 0.5.0 and earlier searched for the highest rate within a "+
+		c.leftOut = append(c.leftOut, "The throughput through the client port and the leader kill under a heavy load are "+
+			"not compared, because their method differs. Overviews of 0.5.0 and earlier searched for the highest rate within a "+
 			"p99 limit, with ascending keys, and took their peak from bursts. Later ones give the means of closed loops "+
 			"over 30 s and 2 s, with scattered keys.")
 	}
@@ -311,6 +311,8 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 		c.leftOut = append(c.leftOut, out+"neither overview has it.")
 	case was == nil || now == nil:
 		c.Notes = append(c.Notes, out+"only one overview has it.")
+	case t.part == overview.Sustained && clientsOf(was) != clientsOf(now):
+		c.leftOut = append(c.leftOut, out+"the overviews measured it with different clients; set --clients.")
 	case t.rateDiffers(was, now):
 		c.leftOut = append(c.leftOut, fmt.Sprintf("%sits rate follows the throughput, and was %s in %s but %s in %s.",
 			out, rateOf(was), c.Base, rateOf(now), c.News[0]))
@@ -368,6 +370,14 @@ func connsOf(r *result.Result) string {
 		return ""
 	}
 	return cmp.Or(model.Settings(r.Summary.Arms[0].Config)["load.conns"], "auto")
+}
+
+// clientsOf returns the configured clients of a result's first arm.
+func clientsOf(r *result.Result) string {
+	if len(r.Summary.Arms) == 0 {
+		return ""
+	}
+	return model.Settings(r.Summary.Arms[0].Config)["capacity.clients"]
 }
 
 // rateOf returns the configured rate of a result's first arm.

@@ -206,6 +206,9 @@ func TestThroughputOfASearchIsNotComparedWithThatOfAClosedLoop(t *testing.T) {
 	if gate, _, err := c.Check(limits); gate != versus.GateUnknown || err != nil {
 		t.Errorf("got gate %d and error %v, want an inconclusive limit on the throughput", gate, err)
 	}
+	if gate, lines, _ := c.Check([]versus.Limit{{Metric: "commit.p50", Most: 10}}); gate != versus.GateHeld {
+		t.Errorf("got gate %d and %q, want a limit on the latency to pass", gate, lines)
+	}
 
 	_, text = compareOverviews(t, later, later)
 	reporttest.Contains(t, text, "TCP, sustained", "QUIC, peak", "!method")

@@ -72,13 +72,9 @@ func (x Index) Listed() []string {
 	})
 }
 
-// RateSource returns the part whose throughput sets the rate of the part [Loaded].
-func (x Index) RateSource() string {
-	if x.Parts[Sustained] == "" {
-		return Throughput
-	}
-	return Sustained
-}
+// SearchIsHeadline reports whether the overview has the method of 0.5.0 and earlier, in which the part [Throughput] has
+// the place of [Sustained].
+func (x Index) SearchIsHeadline() bool { return x.Parts[Sustained] == "" && x.Omitted[Sustained] == "" }
 
 // Is reports whether dir is an overview directory. A result directory never is, even if the user has put a file named
 // overview.json in it.

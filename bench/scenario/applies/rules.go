@@ -230,6 +230,7 @@ func overviewRules() []Rule {
 		},
 
 		{Effect: Skipped, Subjects: of("--clients"), Without: of(sustained, capacity)},
+		{Effect: Skipped, Subjects: of("--duration"), With: of(sustained)},
 		{Effect: Skipped, Subjects: of("--rate"), Without: of(latency, standard)},
 		{Effect: Skipped, Subjects: of("--trials", "--profile"), Without: of(standard, loaded)},
 		{Effect: Skipped, Subjects: of("--precision"), Without: of(latency, capacity)},

@@ -33,6 +33,7 @@ func LoadCurve(s *model.Study) page.Block {
 				P50:     lookup.Point(p.OfferedPerS, openValue(s, a, i, metric.ResponseP50)),
 				P99:     lookup.Point(p.OfferedPerS, openValue(s, a, i, metric.ResponseP99)),
 				Carried: p.Valid(),
+				AtLeast: p.Held < p.Runs,
 			})
 		}
 		curves = append(curves, curve)
@@ -43,7 +44,8 @@ func LoadCurve(s *model.Study) page.Block {
 
 	caption := fmt.Sprintf("An open loop at the same rates for every line, timed from the intended start of each "+
 		"operation. A point is the geometric mean of %s of %s, and a bar is their range. Such short runs miss rare "+
-		"stalls, so a longer load has a higher p99.", format.Plural(runs, "run"), s.Setting("open.duration"))
+		"stalls, so a longer load has a higher p99. A point is a lower bound if one of its runs fell behind.",
+		format.Plural(runs, "run"), s.Setting("open.duration"))
 	if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool {
 		return slices.ContainsFunc(a.Open, func(p result.OpenPoint) bool { return p.Inflated != "" || p.Disturbed })
 	}) {
@@ -56,7 +58,8 @@ func LoadCurve(s *model.Study) page.Block {
 func LoadCurveTable(s *model.Study) *table.Table {
 	t := s.Table("Response times in an open loop, as geometric means of the runs. A run carries a rate if no "+
 		"operation fails, and 95% of the rate is answered within the measured time. A rate that most runs did not carry "+
-		"has no latency, because its queue grows.", 0, "offered", "carried", "p50", "p99")
+		"has no latency, because its queue grows. If fewer runs fell behind, it is a lower bound (≥). Send lag or a busy "+
+		"host makes it an upper bound (≤).", 0, "offered", "carried", "p50", "p99")
 	for _, a := range s.Arms {
 		for i, p := range a.Open {
 			cells := []table.Cell{format.RateCell(p.OfferedPerS), table.Ofn("%d of %d runs", p.Held, p.Runs)}

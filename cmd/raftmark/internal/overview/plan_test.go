@@ -48,3 +48,16 @@ func TestDefaultBudgetFollowsTheRoundTrip(t *testing.T) {
 		}
 	}
 }
+
+func TestThresholdKeepsItsClientsOnASlowDisk(t *testing.T) {
+	for gated, want := range map[bool]int{false: 4096, true: 1024} {
+		s, _, err := bench.LoadScenarioWith("sustained", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		Size(&s, Host{Fsync: 5 * time.Millisecond}, func(flag string) bool { return gated && flag == "threshold" })
+		if got := s.Capacity.Clients[0]; got != want {
+			t.Errorf("threshold %t: got %d clients, want %d", gated, got, want)
+		}
+	}
+}

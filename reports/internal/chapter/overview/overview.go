@@ -69,16 +69,21 @@ func prepare(parts []Part, x overview.Index) ([]Part, map[string]Part) {
 		return !slices.ContainsFunc(parts, func(p Part) bool { return p.Name == name && p.valid() })
 	}
 
+	rateSource := overview.Sustained
+	if x.SearchIsHeadline() {
+		rateSource = overview.Throughput
+	}
+
 	var prepared []Part
 	named := map[string]Part{}
 	for _, p := range parts {
 		p.sized = x.Sized[p.Name]
 		p.compared = x.Compared != ""
 		p.hasLatency = p.Name == overview.Standard && !slices.Contains(x.Listed(), overview.Latency)
-		p.searchIsHeadline = x.RateSource() == overview.Throughput && x.Omitted[overview.Sustained] == ""
+		p.searchIsHeadline = x.SearchIsHeadline()
 		p.drawsKill = p.Name == overview.Standard && unusable(overview.Loaded)
-		if p.Name == overview.Loaded && p.Study == nil && unusable(x.RateSource()) {
-			p.Missing += " It needs a maximum rate from the scenario " + x.RateSource() + "."
+		if p.Name == overview.Loaded && p.Study == nil && unusable(rateSource) {
+			p.Missing += " It needs a maximum rate from the scenario " + rateSource + "."
 		}
 
 		prepared = append(prepared, p)

@@ -183,7 +183,7 @@ func TestLimitedClientLeavesThePeakUnranked(t *testing.T) {
 		Findings: found(overview.Capacity, "tcp", finding.GeneratorLimit, result.SeverityWarning),
 	})
 	reporttest.Contains(t, cell(t, r, "throughput over 2 s", "QUIC ÷ TCP"), "1.25 [", "not ranked")
-	reporttest.Contains(t, compactOf(r), "Not ranked, because the client may be the limit: peak throughput")
+	reporttest.Contains(t, compactOf(r), "Not ranked, because the client may be the limit: throughput over 2 s")
 	reporttest.Contains(t, unwrapped(r), "!beats")
 }
 
