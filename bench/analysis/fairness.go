@@ -29,6 +29,9 @@ func whyUnranked(r *result.Result, c comparison) string {
 	clientLimits := slices.ContainsFunc(r.Summary.FindingsOf(loser.Name), func(f result.Finding) bool {
 		return f.Code == finding.DriverLimit || (f.Code == finding.GeneratorLimit && concernsLevel(f, worse.Point))
 	})
+	workOmitted := slices.ContainsFunc(r.Summary.FindingsOf(winner.Name), func(f result.Finding) bool {
+		return f.Code == finding.WorkUnfinished
+	})
 
 	switch {
 	case ofFault && otherSystem && (timeout == "" || timeout != ElectionTimeoutOf(m, loser)):
@@ -43,6 +46,8 @@ func whyUnranked(r *result.Result, c comparison) string {
 		return "the client may be the limit"
 	case closedLoop && otherSystem && Unflushed(m, winner):
 		return "the runs were too short to include a flush"
+	case closedLoop && workOmitted:
+		return "the better value omits some background work"
 	}
 	return ""
 }

@@ -55,6 +55,9 @@ func TestUnequalConditionsRankNoSystem(t *testing.T) {
 		"loser's client is the limit": {func(r *result.Result) {
 			r.Summary.Findings = []result.Finding{{Arm: "system=slow", Code: finding.DriverLimit}}
 		}, metric.Throughput},
+		"winner was still working": {func(r *result.Result) {
+			r.Summary.Findings = []result.Finding{{Arm: "system=fast", Code: finding.WorkUnfinished}}
+		}, metric.Throughput},
 		"generator limits this level":    {limitGenerator(8), metric.Throughput},
 		"generator limits another level": {limitGenerator(80), ""},
 		"winner has disconnect hints": {func(r *result.Result) {

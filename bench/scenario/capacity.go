@@ -102,9 +102,9 @@ func (s Scenario) validateCapacity(f *fieldErrors) {
 	}
 }
 
-// plannedCapacity adds three quarters of the time under load for lead-ins, background work and the checks. It assumes
-// that capacity.clients_max adds one level.
+// plannedCapacity doubles the time under load for lead-ins, background work and the checks. It assumes that
+// capacity.clients_max adds one level.
 func (s Scenario) plannedCapacity() time.Duration {
 	levels := min(len(Levels(s.Capacity)), len(s.Capacity.Clients)+1)
-	return s.runOverhead() + time.Duration(levels)*time.Duration(s.Warmup+s.Steady)*7/4
+	return s.runOverhead() + time.Duration(levels)*time.Duration(s.Warmup+s.Steady)*2
 }

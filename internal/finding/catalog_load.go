@@ -111,6 +111,12 @@ var loadKinds = []Kind{
 		Advice:   "The system may be faster. Give the load generator more CPUs or connections, or a host of its own.",
 	},
 	{
+		Code:     WorkUnfinished,
+		Severity: warning,
+		Message:  "the nodes were still working {limit_ms:d} after the load, so the throughput omits some of its cost",
+		Advice:   "The system may be slower. Measure for longer, which also extends the wait for that work.",
+	},
+	{
 		Code:     SearchRangeLimit,
 		Severity: warning,
 		Message:  "the cluster sustained {rate}, the highest rate of the search",

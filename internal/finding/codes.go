@@ -48,6 +48,7 @@ const (
 	HostBusy                 = "host-busy"
 	ConcurrencyLimit         = "concurrency-limit"
 	GeneratorLimit           = "generator-limit"
+	WorkUnfinished           = "work-unfinished"
 	SearchRangeLimit         = "search-range-limit"
 	SearchDiskLimit          = "search-disk-limit"
 	DiskFull                 = "disk-full"

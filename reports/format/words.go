@@ -1,7 +1,6 @@
 package format
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -90,7 +89,7 @@ func Plural(n int, noun string) string {
 	if n != 1 {
 		noun += "s"
 	}
-	return fmt.Sprintf("%d %s", n, noun)
+	return Grouped(int64(n)) + " " + noun
 }
 
 // Span joins two quantities and writes a shared unit once: "146 to 534 ms". Equal quantities are written once.

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// backgroundWaitMax bounds each wait for the nodes' work.
+	// backgroundWaitMax bounds a wait for the nodes' work. After a long load, restLimit applies instead.
 	backgroundWaitMax = 10 * time.Second
 	// idleWindow is the time over which idle nodes are observed. It covers their heartbeats, and a slow fsync.
 	idleWindow = 100 * time.Millisecond
@@ -19,6 +19,10 @@ const (
 	idleFactor, idleMargin = 2, 0.05
 )
 
+// restLimit bounds the wait for the work that a load of the given length leaves. A paced compaction can take as long as
+// the load did.
+func restLimit(load time.Duration) time.Duration { return max(backgroundWaitMax, 3*load) }
+
 // reading is the CPU time that the nodes have used until a point in time.
 type reading struct{ at, cpu time.Duration }
 
@@ -26,9 +30,11 @@ type reading struct{ at, cpu time.Duration }
 type background struct {
 	read  func() reading
 	clock func() turns.CPUClock
+	limit time.Duration // of rest
 
-	idle  float64 // the CPUs that the nodes use without load
-	since reading // the last reading
+	idle       float64 // the CPUs that the nodes use without load
+	since      reading // the last reading
+	unfinished bool    // the nodes were still working at the end of the last rest
 }
 
 // calibrate observes nodes that have had no load yet.
@@ -80,11 +86,12 @@ func (b *background) takeWork() time.Duration {
 	return cpu - time.Duration(b.idle*elapsed)
 }
 
-// rest waits until the nodes are idle, and returns the CPU time of their work until then.
+// rest waits until the nodes are idle, or for the limit, and returns the CPU time of their work until then.
 func (b *background) rest(ctx context.Context) (used time.Duration) {
-	for range backgroundWaitMax / idleWindow {
+	for range b.limit / idleWindow {
 		more := b.observe(ctx, idleWindow)
-		if more == 0 {
+		b.unfinished = more > 0
+		if !b.unfinished {
 			break
 		}
 		used += more

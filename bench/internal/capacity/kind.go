@@ -55,6 +55,7 @@ func (r *levels) Do(ctx context.Context) error {
 		work = &background{
 			clock: func() turns.CPUClock { return r.Cluster.CPUClock(ctx) },
 			read:  func() reading { return reading{r.Clock.Now(), r.Cluster.NodesCPU(ctx)} },
+			limit: restLimit(time.Duration(r.Scenario.Steady)),
 		}
 		if err := work.calibrate(ctx); err != nil { // before a preload, whose compactions would count as idle time
 			return err

@@ -214,6 +214,10 @@ func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
 		return p
 	}
 
+	if l.work != nil && l.work.unfinished {
+		l.Report(finding.WorkUnfinished, finding.Values{finding.At: with(l.clients), "limit_ms": l.work.limit})
+	}
+
 	charged := l.background / time.Duration(runtime.GOMAXPROCS(0))
 	measured := hostwatch.Total(l.slices) + charged
 	perOp := func(d time.Duration) float64 { return float64(max(0, d).Nanoseconds()) / 1e3 / float64(l.used.ok) }

@@ -55,16 +55,19 @@ func TestArmPaysForItsBackgroundWork(t *testing.T) {
 // The nodes work with a fifth of a CPU, like a paced compaction, from 100 ms before their turn.
 func TestArmKeepsItsTurnDuringBackgroundWork(t *testing.T) {
 	const ms, idle, length, left = time.Millisecond, 0.03, 180 * time.Millisecond, time.Second
+	limit := restLimit(30 * time.Second)
 	for _, c := range []struct{ work, measured, charged time.Duration }{
 		{0, length, 0},
 		{600 * ms, 3 * length, (100*ms + 2*probeWindow) / 5},
 		{3200 * ms, left, (3200*ms - left) / 5},
-		{time.Hour, left, (100*ms + 5*probeWindow + backgroundWaitMax) / 5},
+		{40 * time.Second, left, (40*time.Second - left) / 5},
+		{time.Hour, left, (100*ms + 5*probeWindow + limit) / 5},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
 			b := &background{
 				clock: func() turns.CPUClock { return nil },
+				limit: limit,
 				read: func() reading {
 					at := time.Since(began)
 					return reading{at, time.Duration(idle*float64(at)) + min(max(0, at-idleWindow), c.work)/5}
@@ -83,6 +86,14 @@ func TestArmKeepsItsTurnDuringBackgroundWork(t *testing.T) {
 			if err != nil || measured != c.measured || charged.Round(ms) != c.charged {
 				t.Errorf("work for %v: measured %v and charged %v (%v), want %v and %v", c.work, measured, charged, err,
 					c.measured, c.charged)
+			}
+
+			l, trace := oneClient(func(uint64) loadgen.Outcome { return loadgen.OK })
+			l.work = b
+			l.point(trace)
+			warned := len(l.Findings()) == 1 && l.Findings()[0].Code == finding.WorkUnfinished
+			if warned != (c.work > limit) {
+				t.Errorf("work for %v: got the findings %v", c.work, l.Findings())
 			}
 		})
 	}
@@ -121,6 +132,7 @@ func TestPausedArmPaysForAllWorkOutsideOfItsSlices(t *testing.T) {
 		var paused, charged time.Duration
 		b := &background{
 			clock: func() turns.CPUClock { return nil },
+			limit: restLimit(3 * length),
 			read:  func() reading { return reading{time.Since(began), min(work, time.Since(began)-paused)} },
 		}
 

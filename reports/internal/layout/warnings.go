@@ -33,7 +33,7 @@ func RankOf(code result.FindingCode) Rank {
 		finding.UDPOffloadMissing, finding.LeaderUnknown:
 		return RankUnfair
 	case finding.GeneratorLimit, finding.DriverLimit, finding.SearchRangeLimit, finding.SearchDiskLimit,
-		finding.OutageCoarse:
+		finding.OutageCoarse, finding.WorkUnfinished:
 		return RankBound
 	case finding.TailCliff, finding.StallDiscarded, finding.LateSends:
 		return RankTail

@@ -59,7 +59,7 @@ func (p Part) capacity() content {
 
 	level := p.peakLevels()[0]
 	at := p.level(level)
-	clients := clientCount(level)
+	clients := format.Plural(level, "client")
 	cpu := analysis.Key{Name: metric.CPU, At: at}
 	c.metrics = append(c.metrics, cpu)
 	c.lead = "Each run starts with an empty cluster, so these rates do not last."
@@ -90,7 +90,7 @@ func (p Part) steadyLength() string {
 // closedLoad names the clients at which the arms have their peaks.
 func (p Part) closedLoad() string {
 	levels := p.peakLevels()
-	clients := clientCount(levels[len(levels)-1])
+	clients := format.Plural(levels[len(levels)-1], "client")
 	if len(levels) > 1 {
 		clients = format.Grouped(int64(levels[0])) + " to " + clients
 	}
@@ -130,11 +130,4 @@ func (p Part) level(clients int) (at string) {
 		at = cmp.Or(at, v.At)
 	}
 	return at
-}
-
-func clientCount(n int) string {
-	if n == 1 {
-		return "1 client"
-	}
-	return format.Grouped(int64(n)) + " clients"
 }
