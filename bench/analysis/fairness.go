@@ -30,7 +30,7 @@ func whyUnranked(r *result.Result, c comparison) string {
 		return f.Code == finding.DriverLimit || (f.Code == finding.GeneratorLimit && concernsLevel(f, worse.Point))
 	})
 	workOmitted := slices.ContainsFunc(r.Summary.FindingsOf(winner.Name), func(f result.Finding) bool {
-		return f.Code == finding.WorkUnfinished
+		return f.Code == finding.WorkUnfinished && concernsLevel(f, worse.Point)
 	})
 
 	switch {
@@ -46,7 +46,7 @@ func whyUnranked(r *result.Result, c comparison) string {
 		return "the client may be the limit"
 	case closedLoop && otherSystem && Unflushed(m, winner):
 		return "the runs were too short to include a flush"
-	case closedLoop && workOmitted:
+	case closedLoop && workOmitted && (c.Metric == metric.Throughput || c.Metric == metric.CPU):
 		return "the better value omits some background work"
 	}
 	return ""

@@ -58,6 +58,11 @@ func TestUnequalConditionsRankNoSystem(t *testing.T) {
 		"winner was still working": {func(r *result.Result) {
 			r.Summary.Findings = []result.Finding{{Arm: "system=fast", Code: finding.WorkUnfinished}}
 		}, metric.Throughput},
+		"winner was still working at another level": {func(r *result.Result) {
+			r.Summary.Findings = []result.Finding{
+				{Arm: "system=fast", Code: finding.WorkUnfinished, Values: finding.Values{"clients": 80.0}},
+			}
+		}, ""},
 		"generator limits this level":    {limitGenerator(8), metric.Throughput},
 		"generator limits another level": {limitGenerator(80), ""},
 		"winner has disconnect hints": {func(r *result.Result) {

@@ -58,15 +58,16 @@ func openMetric(arm *result.Arm, rate int, f metric.Field, at string, undisturbe
 		p := &points[rate]
 		us, _ := f.Value(p)
 		behind := !p.Valid() && (clientPort || p.NotOK > 0 || p.AchievedPerS < keptUpMin*p.OfferedPerS)
+		counts := !undisturbed || !p.Disturbed
+		m.LowerBound = m.LowerBound || (behind && counts) // even if it was too far behind to have a latency
 		if us <= 0 || (!p.Valid() && !behind) {
 			continue
 		}
 
 		usable++
-		if !undisturbed || !p.Disturbed {
+		if counts {
 			m.Values = append(m.Values, us)
 			m.runs = append(m.runs, i+1)
-			m.LowerBound = m.LowerBound || behind
 		}
 	}
 

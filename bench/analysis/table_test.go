@@ -122,6 +122,10 @@ func TestValues(t *testing.T) {
 			open(func(p *result.OpenPoint) { *p = result.OpenPoint{OfferedPerS: 500, P50Us: 25_000, Runs: 1} }), atRate,
 			result.Value{Value: 1000, Bound: result.AtLeast},
 		},
+		"open loop that was too far behind for a latency": {
+			open(func(p *result.OpenPoint) { *p = result.OpenPoint{OfferedPerS: 500, Runs: 1} }), atRate,
+			result.Value{Value: 200, Bound: result.AtLeast},
+		},
 		"disturbed row":  {exchange(0, 1), echo, result.Value{Value: 200, Undisturbed: 100}},
 		"disturbed rows": {exchange(1, 1), echo, result.Value{Value: 200, Bound: result.AtMost, Disturbed: true}},
 	} {

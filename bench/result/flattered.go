@@ -1,6 +1,7 @@
 package result
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result/metric"
@@ -31,7 +32,8 @@ func flattering(findings []Finding) (kept []Finding) {
 
 // canFlatter reports whether flatters is true for any metric.
 func canFlatter(code string) bool {
-	return code == finding.StallDiscarded || code == finding.LeaderVaried || code == finding.ProcessesUnknown
+	return slices.Contains(
+		[]string{finding.StallDiscarded, finding.LeaderVaried, finding.ProcessesUnknown, finding.WorkUnfinished}, code)
 }
 
 // flatters reports whether a warning can make a metric look better than what the scenario asked for. The number is
@@ -47,6 +49,8 @@ func flatters(code, family, statistic string) bool {
 		return latency
 	case finding.ProcessesUnknown:
 		return family == metric.CPU || family == metric.PeakMemory
+	case finding.WorkUnfinished:
+		return family == metric.Throughput || family == metric.CPU
 	default:
 		return false
 	}

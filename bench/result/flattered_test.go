@@ -13,3 +13,12 @@ func TestUnknownProcessesFlatterOnlyTheirResourceUse(t *testing.T) {
 		}
 	}
 }
+
+func TestUnfinishedWorkFlattersThroughputAndCPUTime(t *testing.T) {
+	arm := Arm{flattering: flattering([]Finding{{Code: finding.WorkUnfinished}})}
+	for name, want := range map[string]bool{"throughput": true, "cpu": true, "service.p99": false} {
+		if _, got := arm.Flattered(name); got != want {
+			t.Errorf("%s: got %t, want %t", name, got, want)
+		}
+	}
+}

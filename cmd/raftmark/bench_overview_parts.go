@@ -217,14 +217,15 @@ func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold, compa
 	})
 
 	for _, t := range thresholds {
-		i := slices.IndexFunc(parts, func(p *overviewPart) bool {
-			skips := p.Name == overview.Sustained && (compared || t.Metric() != metric.Throughput)
-			return !skips && t.Possible(p.Scenario) == nil
-		})
-		if i < 0 {
+		able := slices.DeleteFunc(slices.Clone(parts), func(p *overviewPart) bool { return t.Possible(p.Scenario) != nil })
+		if len(able) == 0 {
 			return t.Possible(parts[0].Scenario)
 		}
-		p := parts[i]
+
+		preferred := slices.IndexFunc(able, func(p *overviewPart) bool {
+			return p.Name != overview.Sustained || (!compared && t.Metric() == metric.Throughput)
+		})
+		p := able[max(0, preferred)]
 		p.thresholds = append(p.thresholds, t)
 		if err := t.Decidable(p.Scenario); err != nil {
 			p.flags.notes = append(p.flags.notes, err.Error())

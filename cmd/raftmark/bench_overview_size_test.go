@@ -21,8 +21,8 @@ func TestOverviewIsSizedByItsFirstCalibration(t *testing.T) {
 		args, want, sized string
 	}{
 		{100, "", `[1024] [1024] 400ms ""`, ""},
-		{5000, "", `[4096] [4096] 400ms "16"`, "4096 clients"},
-		{10_000, "", `[4096] [4096] 400ms "16"`, "4096 clients"},
+		{5000, "", `[4096] [4096] 400ms "16"`, "4,096 clients"},
+		{10_000, "", `[4096] [4096] 400ms "16"`, "4,096 clients"},
 		{30_000, "", `[8192] [8192] 1s "16"`, "16 connections"},
 		{100, "-L sync_delay=30ms", `[8192] [8192] 1s "16"`, "16 connections"},
 		{30_000, "-L sync=none", `[1024] [1024] 400ms ""`, ""},
@@ -63,7 +63,7 @@ func TestOverviewIsSizedByItsFirstCalibration(t *testing.T) {
 
 func TestOverviewDryRunSaysWhatTheRoundTripChanges(t *testing.T) {
 	parts, _ := overviewParts(t, "-L", "rtt=60ms")
-	if notes := fmt.Sprint(parts[overview.Sustained].flags.notes); !strings.Contains(notes, "2400 clients") {
+	if notes := fmt.Sprint(parts[overview.Sustained].flags.notes); !strings.Contains(notes, "2,400 clients") {
 		t.Errorf("got the notes %s, want more clients", notes)
 	}
 }

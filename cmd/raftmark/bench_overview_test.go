@@ -99,7 +99,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 }
 
 func TestOverviewDryRunAndUsageErrors(t *testing.T) {
-	wantRun(t, 0, "overview: 6 parts, expected duration 5m", "bench", "overview", "--dry-run")
+	wantRun(t, 0, "overview: 6 parts, expected duration 6m", "bench", "overview", "--dry-run")
 	wantRun(t, 2, `name "quick": must be the part that it replaces`, "bench", "overview", "--dry-run", "quick")
 	wantRun(t, 2, "its parts are latency, batching-pipelining", "list", "scenarios", "overview")
 	wantRun(t, 2, "-L nodes=3,5: must have one value, because the overview already compares log", "bench", "overview",
@@ -186,26 +186,37 @@ func TestOverviewComparesOneAxisInEveryPartThatApplies(t *testing.T) {
 	}
 }
 
-func TestOverviewAppliesFlagsWhereTheyHaveAnEffect(t *testing.T) {
+func TestOverviewGivesEachThresholdToOnePart(t *testing.T) {
 	race.SkipSequential(t)
-	parts, index := overviewParts(t, strings.Fields("-r 300 -c 32 --payload 1KiB --trials 9 --budget 2m -L rtt=40ms")...)
-	var thresholds []bench.Threshold
-	for _, text := range []string{"throughput>1000", "response.p50<1s", "outage.p50<1s", "cpu<1ms"} {
-		threshold, err := bench.ParseThreshold(text)
+	for _, c := range []struct {
+		threshold, want string
+		compared        bool
+	}{
+		{threshold: "throughput>1000", want: overview.Sustained},
+		{threshold: "throughput>1000", want: overview.Capacity, compared: true},
+		{threshold: "cpu<1ms", want: overview.Capacity},
+		{threshold: "service.p99<1s", want: overview.Capacity},
+		{threshold: "response.p50<1s", want: overview.Latency},
+		{threshold: "outage.p50<1s", want: overview.Standard},
+	} {
+		threshold, err := bench.ParseThreshold(c.threshold)
 		if err != nil {
 			t.Fatal(err)
 		}
-		thresholds = append(thresholds, threshold)
-	}
 
-	if err := assignThresholds(slices.Collect(maps.Values(parts)), thresholds, false); err != nil {
-		t.Fatal(err)
-	}
-	for name, p := range parts {
-		if want := name != overview.Batching && name != overview.Loaded; (len(p.thresholds) == 1) != want {
-			t.Errorf("%s has the thresholds %v", name, p.thresholds)
+		parts, _ := overviewParts(t)
+		err = assignThresholds(slices.Collect(maps.Values(parts)), []bench.Threshold{threshold}, c.compared)
+		for name, p := range parts {
+			if err != nil || (len(p.thresholds) == 1) != (name == c.want) {
+				t.Errorf("%+v: %s has the thresholds %v (%v)", c, name, p.thresholds, err)
+			}
 		}
 	}
+}
+
+func TestOverviewAppliesFlagsWhereTheyHaveAnEffect(t *testing.T) {
+	race.SkipSequential(t)
+	parts, index := overviewParts(t, strings.Fields("-r 300 -c 32 --payload 1KiB --trials 9 --budget 2m -L rtt=40ms")...)
 	if len(index.Omitted) > 0 {
 		t.Fatalf("omitted: %v", index.Omitted)
 	}

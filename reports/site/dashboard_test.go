@@ -78,7 +78,7 @@ func TestTrendsHaveThroughputAndNamedPoints(t *testing.T) {
 		"closed loop of a service": {
 			func(dir string) error { return resulttest.WriteClosed(dir, resulttest.ClosedOptions{Runs: 1}) },
 			func(m *result.Manifest, n string) { m.Service = []result.Server{{Node: 1, Program: "redis 7." + n}} },
-			[]string{"1024 clients, 128", "1 client, 128", "02:00 · redis 7.2: "},
+			[]string{"1,024 clients, 128", "1 client, 128", "02:00 · redis 7.2: "},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -64,6 +64,8 @@ type Comparison struct {
 	inTurns       string             // the command that compares the sides of two overviews in turns, if there is one
 	unmatched     []unmatchedMetric
 
+	headlineDiffers string // why the headline throughputs of two overviews are not compared, or ""
+
 	tables      map[*result.Result]*result.Table
 	overviews   map[string]string   // the name of each part's overview, by the part's directory
 	conditions  map[string][]string // how the conditions of a side differ from the base's

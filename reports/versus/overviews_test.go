@@ -206,10 +206,24 @@ func TestThroughputOfASearchIsNotComparedWithThatOfAClosedLoop(t *testing.T) {
 	if gate, _, err := c.Check(limits); gate != versus.GateUnknown || err != nil {
 		t.Errorf("got gate %d and error %v, want an inconclusive limit on the throughput", gate, err)
 	}
-	if gate, lines, _ := c.Check([]versus.Limit{{Metric: "commit.p50", Most: 10}}); gate != versus.GateHeld {
-		t.Errorf("got gate %d and %q, want a limit on the latency to pass", gate, lines)
+	gate, lines, err := c.Check([]versus.Limit{{Metric: "commit.p50", Most: 10}})
+	if gate != versus.GateHeld || err != nil {
+		t.Errorf("got gate %d, %q and error %v, want a limit on the latency to pass", gate, lines, err)
 	}
 
 	_, text = compareOverviews(t, later, later)
 	reporttest.Contains(t, text, "TCP, sustained", "QUIC, peak", "!method")
+}
+
+func TestHeadlineWithOtherClientsPassesNoLimit(t *testing.T) {
+	t.Parallel()
+	base := reporttest.Write(t, reporttest.Overview{Sustained: true}.Write)
+	fresh := reporttest.Write(t, reporttest.Overview{Sustained: true, SustainedClients: 64}.Write)
+
+	c, text := compareOverviews(t, base, fresh)
+	reporttest.Contains(t, text, "different clients", "!TCP, sustained")
+	limits := []versus.Limit{{Metric: "throughput", Most: 10}}
+	if gate, _, err := c.Check(limits); gate != versus.GateUnknown || err != nil {
+		t.Errorf("got gate %d and error %v, want an inconclusive limit on the throughput", gate, err)
+	}
 }

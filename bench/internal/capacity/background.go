@@ -86,15 +86,22 @@ func (b *background) takeWork() time.Duration {
 	return cpu - time.Duration(b.idle*elapsed)
 }
 
-// rest waits until the nodes are idle, or for the limit, and returns the CPU time of their work until then.
+// rest waits until the nodes are idle, or for the limit, and returns the CPU time of their work until then. Long work
+// can pause while it waits for the disk, so the nodes must stay idle for a hundredth of the limit.
 func (b *background) rest(ctx context.Context) (used time.Duration) {
+	var idle time.Duration
 	for range b.limit / idleWindow {
 		more := b.observe(ctx, idleWindow)
-		b.unfinished = more > 0
+		used += more
+		idle += idleWindow
+		if more > 0 {
+			idle = 0
+		}
+
+		b.unfinished = idle < b.limit/100
 		if !b.unfinished {
 			break
 		}
-		used += more
 	}
 	return used
 }

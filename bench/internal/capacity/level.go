@@ -215,7 +215,8 @@ func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
 	}
 
 	if l.work != nil && l.work.unfinished {
-		l.Report(finding.WorkUnfinished, finding.Values{finding.At: with(l.clients), "limit_ms": l.work.limit})
+		l.Report(finding.WorkUnfinished,
+			finding.Values{finding.At: with(l.clients), "clients": l.clients, "limit_ms": l.work.limit})
 	}
 
 	charged := l.background / time.Duration(runtime.GOMAXPROCS(0))

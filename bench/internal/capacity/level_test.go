@@ -99,6 +99,22 @@ func TestArmKeepsItsTurnDuringBackgroundWork(t *testing.T) {
 	}
 }
 
+// The nodes use one CPU for 2 s, wait for the disk for half a second, and work for another 2 s.
+func TestPauseOfLongWorkDoesNotEndTheWait(t *testing.T) {
+	const work, pause = 2 * time.Second, time.Second / 2
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		b := &background{limit: restLimit(30 * time.Second), read: func() reading {
+			at := time.Since(began)
+			return reading{at, min(at, work) + min(max(0, at-work-pause), work)}
+		}}
+
+		if used := b.rest(t.Context()); used != 2*work || b.unfinished {
+			t.Errorf("got %v of work (unfinished: %t), want %v", used, b.unfinished, 2*work)
+		}
+	})
+}
+
 func TestFailedOperationsInvalidateALevel(t *testing.T) {
 	l, trace := oneClient(func(seq uint64) loadgen.Outcome {
 		return map[bool]loadgen.Outcome{true: loadgen.Failed, false: loadgen.OK}[seq%2 == 0]

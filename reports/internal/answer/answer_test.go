@@ -114,6 +114,30 @@ func TestEffectIsStatedForNamedSettings(t *testing.T) {
 	reporttest.Contains(t, d.Lead, "With rtt 10ms, batching on and batching off are equal")
 }
 
+// The nearest worse arm differs from the best one in both axes.
+func TestTitleStatesTheEffectOfOneAxis(t *testing.T) {
+	m := openLoop(func(a *result.Arm) {
+		slowed("v=a,w=y", 3)(a)
+		slowed("v=b,w=x", 4)(a)
+		slowed("v=b,w=y", 2)(a)
+	}, "v=a,b", "w=x,y")
+
+	d := reporttest.Render(t, reporttest.Write(t, m.Write)).Document
+	reporttest.Contains(t, d.Title, "With a, x beats y")
+}
+
+func TestAnotherSystemCompetesWithItsBestArm(t *testing.T) {
+	m := openLoop(func(a *result.Arm) {
+		a.Config["system"], _, _ = strings.Cut(strings.TrimPrefix(a.Name, "system="), ",")
+		slowed("system=etcd,w=y", 2)(a)
+		slowed("system=etcd,w=x", 4)(a)
+		slowed("system=raftmark,w=y", 3)(a)
+	}, "system=raftmark,etcd", "w=x,y")
+
+	d := reporttest.Render(t, reporttest.Write(t, m.Write)).Document
+	reporttest.Contains(t, d.Title, "beats “etcd, y”")
+}
+
 func TestRatioToOneOverloadedRunIsMarkedAsBound(t *testing.T) {
 	m := reporttest.Matrix{Axes: []string{"pipelining=on,off", "transport=tcp,quic"}, Runs: 1, Offered: 2000}
 	r := reporttest.Render(t, reporttest.Write(t, m.Write))

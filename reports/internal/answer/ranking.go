@@ -92,9 +92,22 @@ func (r ranking) rivals(outcome stats.Outcome) (arms []string) {
 
 func (r ranking) differs() bool { return len(r.rivals(stats.Worse)) > 0 }
 
-// gap returns the factor, above 1, between the best arm and the nearest that is worse.
+// loser returns the worse arm that a sentence compares with the best one. That is the nearest of those that differ in
+// the fewest axes, so that the ratio is the effect of one setting. Another system always competes with its best arm.
+func (r ranking) loser() string {
+	otherSystem := func(arm string) bool { return r.arm(arm).System() != r.arm(r.arms[0]).System() }
+	worse := r.rivals(stats.Worse)
+	if otherSystem(worse[0]) {
+		return worse[0]
+	}
+
+	axes := func(arm string) int { return len(analysis.DifferingAxes(r.arms[0], arm)) }
+	return slices.MinFunc(slices.DeleteFunc(worse, otherSystem), func(a, b string) int { return axes(a) - axes(b) })
+}
+
+// gap returns the factor, above 1, between the best arm and the loser.
 func (r ranking) gap() float64 {
-	ratio, _ := r.ratio(r.rivals(stats.Worse)[0])
+	ratio, _ := r.ratio(r.loser())
 	return ratio.Ratio
 }
 
@@ -117,13 +130,14 @@ func (r ranking) form() stats.Outcome {
 // sentences compares the best arm with the others, with one sentence for each outcome. A difference comes first.
 func (r ranking) sentences() (all []string) {
 	name := r.label
-	if worse := r.rivals(stats.Worse); len(worse) > 0 {
-		given, labels := naming(r.s, []string{r.arms[0], worse[0]})
-		by := fmt.Sprintf("whose %s is %s times as high", name, r.factor(worse[0]))
+	if r.differs() {
+		loser := r.loser()
+		given, labels := naming(r.s, []string{r.arms[0], loser})
+		by := fmt.Sprintf("whose %s is %s times as high", name, r.factor(loser))
 		if r.key.HigherIsBetter() {
-			by = fmt.Sprintf("with %s times the %s", r.factor(worse[0]), name)
+			by = fmt.Sprintf("with %s times the %s", r.factor(loser), name)
 		}
-		all = append(all, fmt.Sprintf("%s%s %s %s, %s", given, labels[0], r.verb(worse[0]), labels[1], by))
+		all = append(all, fmt.Sprintf("%s%s %s %s, %s", given, labels[0], r.verb(loser), labels[1], by))
 	}
 
 	if open := r.rivals(stats.Inconclusive); len(open) > 0 && r.onlyBounds(open) {
@@ -148,9 +162,10 @@ func (r ranking) sentences() (all []string) {
 
 // brief returns a short form of the first sentence, for arms whose names are too long for a title. It may be empty.
 func (r ranking) brief() string {
-	if worse := r.rivals(stats.Worse); len(worse) > 0 {
-		given, labels := naming(r.s, []string{r.arms[0], worse[0]})
-		return fmt.Sprintf("%s%s %s %s in %s", given, labels[0], r.verb(worse[0]), labels[1], r.label)
+	if r.differs() {
+		loser := r.loser()
+		given, labels := naming(r.s, []string{r.arms[0], loser})
+		return fmt.Sprintf("%s%s %s %s in %s", given, labels[0], r.verb(loser), labels[1], r.label)
 	}
 	if open := r.rivals(stats.Inconclusive); len(open) > 0 && !r.onlyBounds(open) {
 		given, _ := naming(r.s, r.withBest(open))

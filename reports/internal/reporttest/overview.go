@@ -24,6 +24,8 @@ type Overview struct {
 	// Sustained replaces the search with the part "sustained", and gives "capacity" an open loop at three rates. QUIC
 	// does not carry the last one.
 	Sustained bool
+	// SustainedClients is the configured number of clients of that part. 0 means 32.
+	SustainedClients float64
 	// Compared makes the overview compare the transports, without the parts that need a search.
 	Compared bool
 	// Latency and Capacity, if set, change each arm of those parts.
@@ -85,7 +87,7 @@ func (o Overview) Write(dir string) error {
 	}
 
 	if o.Sustained {
-		sustained := Matrix{Axes: []string{"transport=tcp"}, Runs: 1, Edit: lasting}
+		sustained := Matrix{Axes: []string{"transport=tcp"}, Runs: 1, Edit: o.lasting}
 		errs = append(errs, sustained.Write(part(overview.Sustained)))
 	} else {
 		errs = append(errs, resulttest.WriteSaturation(part(overview.Throughput), o.Search))
@@ -131,8 +133,8 @@ func (o Overview) throughClientPort(a *result.Arm) {
 }
 
 // lasting makes an arm a closed loop of 30 s, with 90,000 ops/s and a p99 of 30 ms.
-func lasting(a *result.Arm) {
-	a.Config["capacity"] = map[string]any{"clients": []any{32.0}}
+func (o Overview) lasting(a *result.Arm) {
+	a.Config["capacity"] = map[string]any{"clients": []any{cmp.Or(o.SustainedClients, 32)}}
 	a.Config["steady"] = "30s"
 	a.Closed[0].PerS = 90_000
 	a.Closed[0].P99Us = new(30_000.0)

@@ -29,11 +29,12 @@ func LoadCurve(s *model.Study) page.Block {
 		curve := plot.Curve{Label: format.Arm(a.Label)}
 		for i, p := range a.Open {
 			runs = max(runs, p.Runs)
+			p50 := openValue(s, a, i, metric.ResponseP50)
 			curve.Points = append(curve.Points, plot.CurvePoint{
-				P50:     lookup.Point(p.OfferedPerS, openValue(s, a, i, metric.ResponseP50)),
+				P50:     lookup.Point(p.OfferedPerS, p50),
 				P99:     lookup.Point(p.OfferedPerS, openValue(s, a, i, metric.ResponseP99)),
 				Carried: p.Valid(),
-				AtLeast: p.Held < p.Runs,
+				AtLeast: p50.Bound == result.AtLeast,
 			})
 		}
 		curves = append(curves, curve)
@@ -58,8 +59,8 @@ func LoadCurve(s *model.Study) page.Block {
 func LoadCurveTable(s *model.Study) *table.Table {
 	t := s.Table("Response times in an open loop, as geometric means of the runs. A run carries a rate if no "+
 		"operation fails, and 95% of the rate is answered within the measured time. A rate that most runs did not carry "+
-		"has no latency, because its queue grows. If fewer runs fell behind, it is a lower bound (≥). Send lag or a busy "+
-		"host makes it an upper bound (≤).", 0, "offered", "carried", "p50", "p99")
+		"has no latency, because its queue grows. If fewer runs fell behind, the latency is a lower bound (≥). Send lag "+
+		"or a busy host makes it an upper bound (≤).", 0, "offered", "carried", "p50", "p99")
 	for _, a := range s.Arms {
 		for i, p := range a.Open {
 			cells := []table.Cell{format.RateCell(p.OfferedPerS), table.Ofn("%d of %d runs", p.Held, p.Runs)}

@@ -35,8 +35,9 @@ const (
 	systemsBudget = 8 * time.Minute
 	// foreignRate is a light load for systems that are ten times slower than raftmark.
 	foreignRate = 200
-	// serviceClients is the closed loop on a running cluster, which may have other users.
-	serviceClients = 256
+	// fewClients is the closed loop on a running cluster, which may have other users. Compared systems get it too,
+	// because each of their clients has a connection, and 1,024 of those would make the load generator the limit.
+	fewClients = 256
 )
 
 // Adapt changes a shortened part, before the flags apply. The compared axis takes the place of the part's own.
@@ -66,8 +67,11 @@ func (p Plan) Adapt(s *scenario.Scenario) {
 			s.Load.Rate = foreignRate
 		}
 	}
+	if s.Capacity != nil && p.Compared == "system" {
+		s.Capacity.Clients = []int{fewClients}
+	}
 	if s.Capacity != nil && slices.Contains(p.Features, applies.Service) {
-		s.Capacity.Clients = []int{serviceClients}
+		s.Capacity.Clients = []int{fewClients}
 		s.Steady = scenario.Duration(time.Second)
 		s.Runs = min(s.Runs, 5)
 		s.Open = nil

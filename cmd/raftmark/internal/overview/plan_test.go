@@ -49,15 +49,28 @@ func TestDefaultBudgetFollowsTheRoundTrip(t *testing.T) {
 	}
 }
 
-func TestThresholdKeepsItsClientsOnASlowDisk(t *testing.T) {
-	for gated, want := range map[bool]int{false: 4096, true: 1024} {
+func TestThresholdDoesNotChangeTheClients(t *testing.T) {
+	s, _, err := bench.LoadScenarioWith("sustained", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	Size(&s, Host{Fsync: 5 * time.Millisecond}, func(flag string) bool { return flag == "threshold" })
+	if got := s.Capacity.Clients[0]; got != 4096 {
+		t.Errorf("got %d clients, want the 4096 of this disk", got)
+	}
+}
+
+func TestComparedSystemsGetFewerClients(t *testing.T) {
+	for axis, want := range map[string]int{"log": 1024, "system": 256} {
 		s, _, err := bench.LoadScenarioWith("sustained", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		Size(&s, Host{Fsync: 5 * time.Millisecond}, func(flag string) bool { return gated && flag == "threshold" })
+
+		Plan{Compared: axis}.Adapt(&s)
 		if got := s.Capacity.Clients[0]; got != want {
-			t.Errorf("threshold %t: got %d clients, want %d", gated, got, want)
+			t.Errorf("%s: got %d clients, want %d", axis, got, want)
 		}
 	}
 }

@@ -139,13 +139,12 @@ func (z *sizer) sizeInProcess() {
 }
 
 // sizeCapacity gives a closed loop enough clients that neither the round trip nor the disk limits it by its latency
-// alone. A threshold was written for the default clients, and a service may have other users, so the disk adds none
-// there.
+// alone. A service may have other users, so the disk adds none there.
 func (z *sizer) sizeCapacity() {
 	z.addConnections()
 	if c := z.Capacity; !z.given("clients") {
 		clients := min(defaultRequests, int(tripPerS*z.trip.Seconds()))
-		if z.Placement != scenario.PlacementService && !z.given("threshold") {
+		if z.Placement != scenario.PlacementService {
 			clients = max(clients, z.disk.clients)
 		}
 

@@ -33,6 +33,9 @@ func (p Part) sustained() content {
 
 	tail := analysis.Key{Name: metric.ServiceP99, At: p.level(p.peakLevels()[0])}
 	c.lead = "This mean includes the flushes and compactions that the load leaves."
+	if len(p.Hosts.All) > 0 {
+		c.lead = "This mean omits the flushes and compactions that the load leaves, which only local nodes reveal."
+	}
 	if times := each(p.Arms, func(a *model.Arm) string { return p.text(a, tail) }); times != "" {
 		c.lead += " The p99 service time is " + times + ". A closed loop waits for replies, so that time omits the " +
 			"queue that a fixed rate would build."
