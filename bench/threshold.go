@@ -157,7 +157,7 @@ func worstOf(judgements []judgement) (Held, string) {
 }
 
 func (t Threshold) notMeasured() error {
-	what := "a steady phase"
+	what := "a steady phase in an open loop"
 	switch {
 	case t.name.OfFault() && t.name.At != "":
 		what = "the fault " + t.name.At

@@ -12,3 +12,19 @@ func TestGeneratorAcceptsTheLargestPayload(t *testing.T) {
 		}
 	}
 }
+
+func TestCurveIsNotShedByTheUsualLimit(t *testing.T) {
+	for text, want := range map[string]int{
+		"load: {rate: 1000/s}":      262144,
+		"load: {max_inflight: 100}": 100,
+		"load: {payload: 1MiB}":     2048,
+	} {
+		s, err := Parse("s.yaml", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := CurveInflightLimit(s); got != want {
+			t.Errorf("%s: got %d operations in flight, want %d", text, got, want)
+		}
+	}
+}

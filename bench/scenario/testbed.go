@@ -66,7 +66,7 @@ func (s Scenario) ownKeys() (keys []string) {
 	mine := plain(s)
 	usual := plain(Default())
 	for _, key := range slices.Sorted(maps.Keys(mine)) {
-		experiment := selectsKind(key) || within(key, "open", "stops") // validateTestbed checks these sections
+		experiment := selectsKind(key) || within(key, "stops") // validateTestbed checks these sections
 		if !experiment && !testbedKey(key) && !reflect.DeepEqual(mine[key], usual[key]) {
 			keys = append(keys, key)
 		}

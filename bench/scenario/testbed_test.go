@@ -74,3 +74,21 @@ func TestInvalidTestbedSettingsAreRejected(t *testing.T) {
 		}
 	}
 }
+
+func TestStoredScenarioOfAnotherSystemKeepsItsCurve(t *testing.T) {
+	s, err := Parse("s.yaml", []byte("capacity: {clients: [8]}\nopen: {rates: [100/s], duration: 1s}\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	onTestbed, _ := OnTestbed(s, "etcd")
+	for _, foreign := range []Scenario{onTestbed, OnService(s, 3)} {
+		text, err := Marshal(foreign)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if stored, err := Parse("stored.yaml", text); err != nil || stored.Open == nil {
+			t.Errorf("got the error %v, or no open section, from:\n%s", err, text)
+		}
+	}
+}

@@ -291,7 +291,7 @@ func (c *Comparison) noteMethod(base, fresh string) error {
 	now, errNow := overview.Read(fresh)
 	c.methodChanged = was.SearchIsHeadline() != now.SearchIsHeadline()
 	if c.methodChanged {
-		c.headlineDiffers = "the throughput has another method"
+		c.headlineDiffers = "the headline throughput is not compared, because its method differs"
 		c.leftOut = append(c.leftOut, "The throughput through the client port and the leader kill under a heavy load are "+
 			"not compared, because their method differs. Overviews of 0.5.0 and earlier searched for the highest rate within a "+
 			"p99 limit, with ascending keys, and took their peak from bursts. Later ones give the means of closed loops "+
@@ -313,7 +313,7 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 	case was == nil || now == nil:
 		c.Notes = append(c.Notes, out+"only one overview has it.")
 	case t.part == overview.Sustained && clientsOf(was) != clientsOf(now):
-		c.headlineDiffers = "the headline throughput has other clients"
+		c.headlineDiffers = "the headline throughput is not compared, because its clients differ"
 		c.leftOut = append(c.leftOut, out+"the overviews measured it with different clients; set --clients.")
 	case t.rateDiffers(was, now):
 		c.leftOut = append(c.leftOut, fmt.Sprintf("%sits rate follows the throughput, and was %s in %s but %s in %s.",

@@ -58,6 +58,7 @@ func (r *Run) ContinueInOpenLoop(ctx context.Context, rate scenario.Rate) (loadg
 	o := r.LoadOptions()
 	o.Closed = false
 	o.Rate = float64(rate)
+	o.InflightMax = scenario.CurveInflightLimit(r.Scenario)
 	o.Schedule = loadgen.ScheduleKind(r.Scenario.Load.Schedule)
 	o.Warmup = time.Duration(r.Scenario.Open.Warmup)
 	o.Duration = time.Duration(r.Scenario.Open.Duration)

@@ -61,6 +61,8 @@ func LoadCurveTable(s *model.Study) *table.Table {
 		"operation fails, and 95% of the rate is answered within the measured time. A rate that most runs did not carry "+
 		"has no latency, because its queue grows. If fewer runs fell behind, the latency is a lower bound (≥). Send lag "+
 		"or a busy host makes it an upper bound (≤).", 0, "offered", "carried", "p50", "p99")
+	t.Columns = append(t.Columns, table.Column{Name: "why not carried", Text: true})
+
 	for _, a := range s.Arms {
 		for i, p := range a.Open {
 			cells := []table.Cell{format.RateCell(p.OfferedPerS), table.Ofn("%d of %d runs", p.Held, p.Runs)}
@@ -72,10 +74,12 @@ func LoadCurveTable(s *model.Study) *table.Table {
 				cells = append(cells, cell)
 			}
 
+			why := table.Cell{Blank: true}
 			if !p.Valid() {
 				cells[1].Tone = table.Bad
+				why = table.Of(p.Why)
 			}
-			a.Row(t, cells...)
+			a.Row(t, append(cells, why)...)
 		}
 	}
 	return t

@@ -40,7 +40,10 @@ func (l *loops) describeClientPort(c *layout.Chapter) {
 	if len(l.points[0]) > 1 {
 		slices.Reverse(c.Charts)
 	}
-	c.Charts = append(c.Charts, steady.LoadCurve(l.Study))
+	if curve := steady.LoadCurve(l.Study); curve != nil {
+		c.Charts = append(c.Charts, curve)
+		c.Tables = append(c.Tables, steady.LoadCurveTable(l.Study))
+	}
 
 	c.Method = []string{
 		"Each client sends its next operation when it has the reply to the previous one. Latencies are therefore service " +

@@ -11,7 +11,6 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/lookup"
-	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
@@ -108,8 +107,8 @@ func (l *loops) section() page.Section {
 }
 
 func (l *loops) openTables() (open, work *table.Table) {
-	if l.clientPort() {
-		return steady.LoadCurveTable(l.Study), &table.Table{}
+	if l.clientPort() { // its open loop is among the chapter's tables
+		return &table.Table{}, &table.Table{}
 	}
 
 	open = l.Table("Open loop: response times, as medians over runs. A rate is sustained if 99% of it is "+

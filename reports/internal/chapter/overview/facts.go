@@ -25,7 +25,9 @@ func facts(parts []Part) []page.Fact {
 		build = page.Fact{Name: "raftmark", Value: first.Manifest.Version}
 	}
 
-	all := []page.Fact{build}
+	all := []page.Fact{
+		{Name: "nodes", Value: first.Setting("nodes")}, {Name: "values", Value: first.Setting("load.payload")}, build,
+	}
 	if !first.OfService() { // its hosts are unknown
 		all = append(all, page.Fact{Name: "CPU", Value: first.processors()}, page.Fact{Name: "fsync", Value: first.fsync()})
 	}

@@ -35,11 +35,16 @@ func (p Part) traced() bool {
 // latency describes how long a commit takes, and what it consists of. Without traces, it has the response times.
 func (p Part) latency() content {
 	c := content{load: p.offered()}
+	if !p.compared {
+		c.form = pairwise
+	}
+
 	note := "Latency " + c.load + "."
 	names := []string{metric.ResponseP50, metric.ResponseP99}
 	if p.traced() {
 		names = slices.Insert(names, 0, metric.CommitP50, metric.CommitP99)
-		c.lead = "The commit latency is timed at the leader, and any other latency at the client."
+		atClient := each(p.Arms, func(a *model.Arm) string { return p.text(a, analysis.Key{Name: metric.ResponseP50}) })
+		c.lead = "The commit latency is timed at the leader. At the client, the p50 latency is " + atClient + "."
 		c.charts = []page.Block{p.breakdown()}
 		if typical := divide(p.Arms[0], groupTypical); typical.total() > 0 {
 			c.lead += " The largest share of a typical commit " + over(p.Arms[0]) + " is " + typical.largest() + "."

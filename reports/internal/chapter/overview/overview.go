@@ -205,7 +205,7 @@ func partsSection(parts []Part) page.Section {
 		Blocks: []page.Block{
 			page.Table{Table: t},
 			page.Paragraph("These scenarios are short, so their numbers are a first estimate. For more precision, run " +
-				"`saturation`, `batching` and `failover`. To compare two settings, builds or systems on one page:"),
+				"`sustained --runs 5`, `batching` and `failover`. To compare two settings, builds or systems on one page:"),
 			page.Code("raftmark bench overview -L log=pebble,segments"),
 		},
 	}

@@ -118,7 +118,11 @@ func (p Part) addFinding(e *page.Excerpt, metrics []analysis.Key, c content) {
 	e.Title = p.sentence("the " + subject + " is " + each(p.Arms, func(a *model.Arm) string { return p.text(a, main) }))
 	if len(reasons) > 0 {
 		subject += " (not ranked)"
-		e.Lead = sentences("These values are not ranked, because "+format.Listed(reasons)+".", e.Lead)
+		values := "These values"
+		if len(ranking) > 0 {
+			values = "The other values"
+		}
+		e.Lead = sentences(values+" are not ranked, because "+format.Listed(reasons)+".", e.Lead)
 	}
 	e.Key = p.number(subject, main)
 

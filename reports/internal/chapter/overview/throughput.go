@@ -32,7 +32,7 @@ func (p Part) sustained() content {
 	}
 
 	tail := analysis.Key{Name: metric.ServiceP99, At: p.level(p.peakLevels()[0])}
-	c.lead = "This mean includes the flushes and compactions that the load leaves."
+	c.lead = "This mean includes the flushes and compactions that the load has started."
 	if len(p.Hosts.All) > 0 {
 		c.lead = "This mean omits the flushes and compactions that the load leaves, which only local nodes reveal."
 	}
@@ -65,7 +65,7 @@ func (p Part) capacity() content {
 	clients := format.Plural(level, "client")
 	cpu := analysis.Key{Name: metric.CPU, At: at}
 	c.metrics = append(c.metrics, cpu)
-	c.lead = "Each run starts with an empty cluster, so these rates do not last."
+	c.lead = "Each run starts with an empty cluster, so these rates may not last."
 	c.rows = []row{
 		{p, key, c.subject, "Throughput " + c.load + "."},
 		{p, cpu, "CPU time per operation", "CPU time of all nodes with " + clients + "."},
