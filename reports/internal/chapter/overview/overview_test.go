@@ -170,8 +170,8 @@ func TestComparingOverviewDividesEachSettingByTheFirst(t *testing.T) {
 		dir := reporttest.Write(t, reporttest.Overview{Compared: true, QUIC: quic}.Write)
 		r := reporttest.Render(t, dir)
 		reporttest.Contains(t, r.Document.Title, want)
-		reporttest.Contains(t, unwrapped(r), "TLS ÷ TCP", "QUIC ÷ TCP", "!÷ TLS", "peak throughput", "p99 commit latency",
-			"The part standard is left out.", "The part throughput is left out.", "!NO RESULT")
+		reporttest.Contains(t, unwrapped(r), "TLS ÷ TCP", "QUIC ÷ TCP", "!÷ TLS", "throughput over 2 s",
+			"p99 commit latency", "The part standard is left out.", "The part throughput is left out.", "!NO RESULT")
 		reporttest.Accessible(t, reporttest.Read(t, r.Page))
 		if _, err := site.Publish(t.TempDir(), []string{dir}, site.Options{Thin: true}); err != nil || r.Stamp != "" {
 			t.Errorf("got the stamp %q, and publishing gave %v", r.Stamp, err)

@@ -34,5 +34,5 @@ func TestPageGrowsWithEachPart(t *testing.T) {
 	if finished.Headline != again.Headline || finished.Compact != again.Compact {
 		t.Errorf("got\n%s\nwant the same as from one rendering:\n%s", finished.Headline, again.Headline)
 	}
-	reporttest.Contains(t, finished.Compact, "1.25 [", "peak throughput", "!In progress")
+	reporttest.Contains(t, finished.Compact, "1.25 [", "throughput over 2 s", "!In progress")
 }
