@@ -62,23 +62,36 @@ func LoadScenario(name string) (Scenario, error) {
 // override makes an axis ineffective, only its first value is kept. Call [scenario.Arms] to validate the modified
 // scenario.
 func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, notes []string, err error) {
-	src := scenario.Source{Name: name}
-	if strings.Contains(name, "/") || strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml") {
-		src.Text, err = textfile.Read(name)
-		src.Stored = inResult(name)
-	} else {
-		src.Text = BuiltinYAML(name)
-		if src.Text == nil {
-			return Scenario{}, nil, fmt.Errorf("scenario %q: must be a file ending in .yaml, or one of %s", name,
-				strings.Join(builtinNames(), ", "))
-		}
+	src, err := ReadScenario(name)
+	if err != nil {
+		return Scenario{}, nil, err
+	}
+	if !isFile(name) {
 		override = droppingStaleDescription(override)
 	}
-	if err != nil {
-		return Scenario{}, nil, fmt.Errorf("read scenario: %w", err)
+	return src.Load(override)
+}
+
+// ReadScenario returns the text of a scenario file or of a built-in scenario.
+func ReadScenario(name string) (src scenario.Source, err error) {
+	src.Name = name
+	if !isFile(name) {
+		if src.Text = BuiltinYAML(name); src.Text == nil {
+			return src, fmt.Errorf("scenario %q: must be a file ending in .yaml, or one of %s", name,
+				strings.Join(builtinNames(), ", "))
+		}
+		return src, nil
 	}
 
-	return src.Load(override)
+	if src.Text, err = textfile.Read(name); err != nil {
+		return src, fmt.Errorf("read scenario: %w", err)
+	}
+	src.Stored = inResult(name)
+	return src, nil
+}
+
+func isFile(name string) bool {
+	return strings.Contains(name, "/") || strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml")
 }
 
 // inResult reports whether name is the scenario file stored in a result directory.

@@ -126,6 +126,7 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 			Durability: scenario.DurabilityOf(arm.Scenario),
 			Config:     config(b.asRun(arm.Scenario)),
 			FloorUs:    scenario.FloorUs(arm.Scenario, &b.calibration),
+			Topology:   scenario.TopologyOf(arm.Scenario),
 			StagesUs:   map[string]result.Quantiles{},
 			Safety:     result.Safety{Linearizable: result.SafetyUnknown},
 			Validity:   []string{},

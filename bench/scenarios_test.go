@@ -31,7 +31,7 @@ func TestBuiltinScenariosHaveDescriptionAndDuration(t *testing.T) {
 // Together, the failure scenarios cover the whole fault catalog.
 func TestFailureScenariosCoverAllFaultKinds(t *testing.T) {
 	var faultPlans []scenario.FaultPlan
-	for _, name := range []string{"failures", "network", "pods", "leader-power-loss"} {
+	for _, name := range []string{"failures", "network", "pods", "leader-power-loss", "region-loss"} {
 		s, err := LoadScenario(name)
 		if err != nil {
 			t.Fatal(err)

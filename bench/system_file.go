@@ -186,6 +186,9 @@ func (d *described) resolve(service *Service) (err error) {
 		return err
 	}
 	d.product.Nodes = s.Nodes
+	if s.Leader != "" && d.product.LeaderUnknown {
+		return fmt.Errorf("leader is %s: must be left out, because system %s has no leader query", s.Leader, d.file.Name)
+	}
 
 	if service != nil { // the system file does not describe the configuration of external servers
 		d.product.Promise = ""

@@ -275,6 +275,7 @@ func (t Threshold) Decidable(s Scenario) error {
 			RampTo:   float64(a.Load.RampTo),
 			Schedule: loadgen.ScheduleKind(a.Load.Schedule),
 			Steps:    a.Load.Steps,
+			Repeat:   true,
 			Duration: time.Duration(a.Steady),
 		}.Operations()
 		if !t.name.OfFault() && scenario.HasSteady(a) && a.Course == nil && t.share(a) > 0 && n < float64(needed) {

@@ -29,6 +29,8 @@ type Options struct {
 	Schedule ScheduleKind
 	// Steps are the rates of ScheduleStep, at most StepsMax. The warm-up uses the first rate.
 	Steps []Step `json:",omitempty"`
+	// Repeat starts the Steps again after the last one. Duration then has no default, and can be any length.
+	Repeat bool `json:",omitempty"`
 	// RampTo is the rate that ScheduleRamp reaches at the end of Duration. The warm-up uses Rate.
 	RampTo float64 `json:",omitempty"`
 	// Spacing is the arrival process within steps and ramps: ScheduleConst or SchedulePoisson. Default ScheduleConst.
@@ -40,7 +42,7 @@ type Options struct {
 	// that, they only increase latency. Default 64.
 	Clients int
 	// Duration is the length of the measured phase. If it is 0, the run continues until the context is done. With
-	// ScheduleStep it equals the total duration of the steps, and with ScheduleRamp it is required.
+	// ScheduleStep it equals the total duration of the steps unless they repeat, and with ScheduleRamp it is required.
 	Duration time.Duration
 	// Warmup is the length of the warm-up before the measured phase. Warm-up operations are recorded, but fall outside the
 	// measurement window. Default 0.
@@ -73,10 +75,10 @@ type Options struct {
 // WithDefaults returns a copy with every zero field at its default.
 func (o Options) WithDefaults() Options {
 	o.Schedule = cmp.Or(o.Schedule, ScheduleConst)
-	if o.Schedule == ScheduleStep {
-		o.Duration = cmp.Or(o.Duration, total(o.Steps))
-	} else {
+	if o.Schedule != ScheduleStep {
 		o.Rate = cmp.Or(o.Rate, 1000)
+	} else if !o.Repeat {
+		o.Duration = cmp.Or(o.Duration, total(o.Steps))
 	}
 	if o.Schedule == ScheduleStep || o.Schedule == ScheduleRamp {
 		o.Spacing = cmp.Or(o.Spacing, ScheduleConst)

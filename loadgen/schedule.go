@@ -33,6 +33,7 @@ type Step struct {
 // Invariant: the times never decrease.
 type Schedule struct {
 	segments []segment
+	repeat   bool // start again instead of entering the last segment
 	poisson  bool
 	random   *rand.Rand
 
@@ -56,6 +57,7 @@ type segment struct {
 func NewSchedule(o Options, anchor time.Duration) *Schedule {
 	s := &Schedule{
 		segments: segmentsOf(o),
+		repeat:   o.Repeat,
 		poisson:  o.Schedule == SchedulePoisson || o.Spacing == SchedulePoisson,
 		random:   rand.New(rand.NewPCG(o.Seed, 0x7363686564756c65)),
 	}
@@ -118,6 +120,11 @@ func (s *Schedule) Next() time.Duration {
 	}
 	for s.area >= s.segments[s.at].area+s.segments[s.at].operations {
 		s.at++
+		if end := s.segments[s.at]; s.repeat && s.at == len(s.segments)-1 {
+			s.anchor += time.Duration(end.from)
+			s.area -= end.area
+			s.at = 0
+		}
 	}
 	return s.anchor + time.Duration(math.Round(s.segments[s.at].due(s.area)))
 }

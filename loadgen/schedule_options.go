@@ -36,6 +36,9 @@ func (o Options) Operations() float64 {
 		for _, step := range o.Steps {
 			sum += step.Rate * step.For.Seconds()
 		}
+		if o.Repeat && len(o.Steps) > 0 {
+			sum *= float64(o.Duration) / float64(total(o.Steps))
+		}
 	default:
 		sum = o.Rate * o.Duration.Seconds()
 	}
@@ -66,11 +69,12 @@ func (o Options) validateSchedule() error {
 			errs.Check(s.For > 0, "Steps[%d].For = %v: want above 0", i, s.For)
 		}
 		sum := total(o.Steps)
-		errs.Check(o.Duration == sum,
+		errs.Check(o.Duration == sum || o.Repeat,
 			"Duration = %v with Schedule %q: want the sum of the steps, %v", o.Duration, o.Schedule, sum)
 	} else {
 		rate("Rate", o.Rate)
 		errs.Check(len(o.Steps) == 0, "Steps: %d given with Schedule %q, want none", len(o.Steps), o.Schedule)
+		errs.Check(!o.Repeat, "Repeat = true with Schedule %q: want false", o.Schedule)
 	}
 
 	if ramp {

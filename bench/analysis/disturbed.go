@@ -36,6 +36,9 @@ func UndisturbedMetrics(r *result.Result, arm *result.Arm) []Metric {
 	kept := map[string][]int{ // the remaining rounds, by Key.At
 		"": roundsWithout(arm.SteadyRuns, func(run result.SteadyRun) bool { return run.Disturbed }),
 	}
+	for _, rate := range StepRates(arm) {
+		kept[AtRate(rate)] = kept[""]
+	}
 	omitsClosed := len(arm.QuotableClosedRuns()) < len(arm.ClosedRuns)
 	for _, p := range arm.Closed {
 		kept[ClosedPoint(p)] = roundsWithout(arm.ClosedRuns, func(run []result.ClosedPoint) bool {
@@ -85,6 +88,9 @@ func renumber(positions, kept []int) {
 // stalls, which cover all of it.
 func markBounds(all []Metric, arm *result.Arm) []Metric {
 	disturbed := map[string]bool{"": arm.Steady != nil && arm.Steady.Disturbed}
+	for _, rate := range StepRates(arm) {
+		disturbed[AtRate(rate)] = disturbed[""]
+	}
 	for _, p := range arm.Closed {
 		disturbed[ClosedPoint(p)] = p.Disturbed
 	}

@@ -13,13 +13,15 @@ import (
 // Impairs reports whether a setting or an axis injects delay, loss or pauses for the whole run.
 func Impairs(key string) bool {
 	group, _, _ := strings.Cut(key, ".")
-	return slices.Contains([]string{"rtt", "loss", "link", "links", "client_link", "sync_delay", "slow_follower"}, group)
+	return slices.Contains([]string{
+		"rtt", "loss", "link", "links", "client_link", "regions", "round_trips", "clients", "sync_delay", "slow_follower",
+	}, group)
 }
 
 // IsCondition reports whether an axis varies the load or an impairment, and not the system.
 func IsCondition(axis string) bool {
 	return Impairs(axis) ||
-		slices.Contains([]string{"rate", "payload", "read_share", "keys", "key_dist", "load.workload"}, axis)
+		slices.Contains([]string{"rate", "payload", "read_share", "keys", "key_dist", "load.workload", "lost_region"}, axis)
 }
 
 // Conditions maps each arm to the part of its name that describes its load and impairments. Arms with the same
@@ -119,8 +121,8 @@ func pairRules(s *result.Sequential) func(name string) stats.Rule {
 }
 
 // Decide completes r.Summary.Sequential. It compares each decisive metric between all valid arms with the same
-// [Conditions], unless both values are only lower bounds, or the arms mix real and [ModeledLoss]. Each pair
-// has the ratio that the table of the result then has.
+// [Conditions], unless both values are only lower bounds, the arms mix real and [ModeledLoss], or one is ruled out by
+// its overload. Each pair has the ratio that the table of the result then has.
 func Decide(r *result.Result) {
 	var arms []string
 	named := map[string]result.Arm{}
@@ -134,6 +136,7 @@ func Decide(r *result.Result) {
 	t := tabulateValues(r)
 	_, all := seriesOf(r, t)
 	for _, s := range slices.DeleteFunc(all, func(s *series) bool { return !s.Decisive(r.Summary.Sequential) }) {
+		s = s.among(func(arm string) bool { return !ruledOut(t, named[arm], conditions) })
 		effects += stats.NewMatrix(s.cells).Comparisons()
 		for a, from := range s.arms {
 			for b := a + 1; b < len(s.arms); b++ {
@@ -158,6 +161,16 @@ func Decide(r *result.Result) {
 		pairs[i].Estimate = Estimate(c)
 		pairs[i].Imprecise = c.Imprecise
 	}
+}
+
+// ruledOut reports whether an arm is still overloaded after a second round, although an alternative carries the load.
+// More rounds could not change its status, and would take their time from the others.
+func ruledOut(t *result.Table, arm result.Arm, conditions map[string]string) bool {
+	carries := func(other result.TableArm) bool {
+		return other.Status == result.StatusOK && conditions[other.Name] == conditions[arm.Name]
+	}
+	return t.Arm(arm.Name).Status == result.StatusOverloaded && len(arm.SteadyRuns) >= 2 &&
+		slices.ContainsFunc(t.Arms, carries)
 }
 
 // Open returns the pairs that need more rounds, because they are inconclusive or have not reached the precision.

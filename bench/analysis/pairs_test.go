@@ -138,3 +138,31 @@ func TestSlicesAndRoundsWithoutBudgetArePaired(t *testing.T) {
 		}
 	}
 }
+
+func TestOverloadedArmIsRuledOutAfterTwoRounds(t *testing.T) {
+	for _, c := range []struct {
+		rounds     int
+		overloaded []string
+		wantPaired bool
+	}{{1, []string{"v=b"}, true}, {2, []string{"v=b"}, false}, {2, []string{"v=a", "v=b", "v=c"}, true}} {
+		r := &result.Result{Summary: result.Summary{Sequential: &result.Sequential{}, Verdict: result.VerdictInvalid}}
+		for _, name := range []string{"v=a", "v=b", "v=c"} {
+			arm := result.Arm{Name: name, Steady: &result.Steady{}}
+			for run := 1; run <= c.rounds; run++ {
+				arm.SteadyRuns = append(arm.SteadyRuns,
+					result.SteadyRun{Run: run, OfferedPerS: 100, AchievedPerS: 50, ResponseUs: result.Quantiles{P50: ptr(1e3)}})
+			}
+			r.Summary.Arms = append(r.Summary.Arms, arm)
+		}
+		for _, name := range c.overloaded {
+			r.Summary.Findings = append(r.Summary.Findings, result.Finding{Arm: name, Severity: result.SeverityOverload})
+		}
+
+		Decide(r)
+		pairs := r.Summary.Sequential.Pairs
+		paired := slices.ContainsFunc(pairs, func(p result.Pair) bool { return p.From == "v=b" || p.To == "v=b" })
+		if paired != c.wantPaired || len(pairs) == 0 {
+			t.Errorf("%+v: got the pairs %+v", c, pairs)
+		}
+	}
+}

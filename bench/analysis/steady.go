@@ -113,11 +113,12 @@ func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 		ms.add(metric.TailMean, "", run.TailMeanUs).LowerBound = overloaded
 		censored := byRun[max(1, run.Run)] != nil
 		ms.addParts(&run, overloaded, censored)
+		ms.addRates(arm, &run, overloaded)
 
 		if arm.Steady.StallUs > 0 { // older results are compared without these
 			ms.addScalarLatencies(&run, overloaded)
-			ms.addQuantile(metric.ResponseP90, run.ResponseUs.P90, &run, overloaded, censored)
-			ms.addQuantile(metric.ResponseP95, run.ResponseUs.P95, &run, overloaded, censored)
+			ms.addQuantile(Key{Name: metric.ResponseP90}, run.ResponseUs.P90, &run, overloaded, censored)
+			ms.addQuantile(Key{Name: metric.ResponseP95}, run.ResponseUs.P95, &run, overloaded, censored)
 		}
 	}
 
@@ -154,17 +155,17 @@ func (ms *metrics) addParts(run *result.SteadyRun, overloaded, censored bool) {
 	for _, f := range metric.Steady.Fields() {
 		if f.PartOf != "" {
 			v, _ := f.Value(run)
-			ms.addQuantile(f.Name, &v, run, overloaded, censored)
+			ms.addQuantile(Key{Name: f.Name}, &v, run, overloaded, censored)
 		}
 	}
 }
 
 // addQuantile adds a quantile of a run's response times. A censored run has none: it records failed operations at their
 // timeout, and the time actually waited is stored only for p50 and p99 of all operations.
-func (ms *metrics) addQuantile(name string, us *float64, run *result.SteadyRun, overloaded, censored bool) {
-	_, statistic, _ := strings.Cut(name, ".")
+func (ms *metrics) addQuantile(k Key, us *float64, run *result.SteadyRun, overloaded, censored bool) {
+	_, statistic, _ := strings.Cut(k.Name, ".")
 	if censored || (!overloaded && finding.Inflates(run.Inflated, statistic)) {
 		us = nil
 	}
-	ms.add(name, "", orZero(us)).LowerBound = overloaded
+	ms.add(k.Name, k.At, orZero(us)).LowerBound = overloaded
 }

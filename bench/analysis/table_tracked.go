@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/bench/result/outage"
@@ -27,12 +28,14 @@ type tracker struct {
 func track(r *result.Result, arm *result.Arm, row *result.TableArm) {
 	t := tracker{row: row, stored: arm, whole: new(arm.Whole()), quiet: new(arm.Undisturbed())}
 	t.steady()
+	t.rates()
 	t.closed()
 	t.open()
 	t.saturation()
 	t.exchange(rowsOf(r, arm.Name))
 	t.steps()
 	t.faults()
+	t.withoutRegion()
 }
 
 // add tracks the arm's value of the metric and point of v. If the arm has none, it tracks v, provided that v is known.
@@ -80,6 +83,21 @@ func operations(f metric.Field, record any, responses result.Quantiles) int {
 		return q.N
 	}
 	return responses.N
+}
+
+// rates tracks the response times at each rate of a load with steps.
+func (t tracker) rates() {
+	for _, rate := range StepRates(t.stored) {
+		n := 0
+		for i := range t.stored.SteadyRates {
+			if p := &t.stored.SteadyRates[i]; p.RatePerS == rate {
+				n += p.ResponseUs.N
+			}
+		}
+		for _, f := range metric.Steady.Family("response") {
+			t.add(fmt.Sprintf("steps of %g op/s / %s", rate, f.CI), f.Unit, n, pooled(Key{f.Name, AtRate(rate)}, 0, 0), false)
+		}
+	}
 }
 
 func (t tracker) closed() {
@@ -280,6 +298,22 @@ func (t tracker) faults() {
 			t.add(whole.Kind+" / "+f.CI, f.Unit, q.N, pooled(Key{f.Name, whole.Kind}, 0, q.N), false)
 			add(f.Name+".p50", "p50", q.P50, undisturbed.P50, low.P50)
 			add(f.Name+".p95", "p95", q.P95, undisturbed.P95, low.P95)
+		}
+	}
+}
+
+// withoutRegion tracks the response times while a region was lost. They pool the operations of all trials.
+func (t tracker) withoutRegion() {
+	for i := range t.stored.Faults {
+		fault := &t.stored.Faults[i]
+		if !faultkind.TraitsOf(fault.Kind).Region || fault.Under == nil || fault.NoFailover != nil {
+			continue
+		}
+
+		for _, f := range slices.Concat(metric.Steady.Family("response"), metric.Steady.Family("write_response")) {
+			us, known := f.Value(fault.Under)
+			v := withHost(pooled(Key{f.Name, fault.Kind}, us, fault.Trials), 0, fault.Disturbed)
+			t.add(fault.Kind+" / "+f.CI, f.Unit, operations(f, fault.Under, fault.Under.ResponseUs), v, known)
 		}
 	}
 }

@@ -112,6 +112,7 @@ func (f clusterDir) configs(o Options, samePorts bool) ([]server.Config, error) 
 	}
 
 	for i, id := range moving {
+		fresh[i].Priority = o.Priorities[id]
 		began[id] = fresh[i]
 	}
 	all := maps.Clone(began)

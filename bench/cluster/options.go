@@ -36,6 +36,8 @@ type Options struct {
 
 	// Config holds the settings that all nodes share. It must not set IDs, directories or addresses.
 	Config server.Config
+	// Priorities holds the initial election priorities of a new cluster's nodes. Default 0.
+	Priorities map[raft.NodeID]uint8
 	// Env holds additional environment variables, such as GOMEMLIMIT=256MiB. They override the inherited ones.
 	Env []string
 

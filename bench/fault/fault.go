@@ -20,6 +20,8 @@ type Options struct {
 	// Seed determines the target follower, the intervals of the flapping fault and the sequence of the chaos fault. Zero
 	// is a valid seed, but makes the flapping fault use the nodes' own seeds.
 	Seed uint64
+	// Region holds the nodes that region-loss disconnects.
+	Region []uint64
 }
 
 // WithDefaults returns a copy with every zero field at its default.
@@ -103,6 +105,8 @@ type Injection struct {
 	Node      uint64 // the target node; the leader if all nodes were affected; 0 if there is no target
 	Commanded time.Duration
 	Effective time.Duration
+	// SparedLeader is set if a region was lost, and the leader was not in it.
+	SparedLeader bool
 	// Steps lists the actions of a multi-step fault. Note describes the fault's random choices.
 	Steps []Step
 	Note  string
@@ -178,6 +182,8 @@ func New(kind string, o Options) (Fault, error) {
 		return slow, nil
 	case faultkind.HostLoss:
 		return &hostLoss{}, nil
+	case faultkind.RegionLoss:
+		return &regionLoss{nodes: o.Region}, nil
 	case faultkind.PodDelete:
 		return &podDelete{}, nil
 	case faultkind.PowerLoss:

@@ -30,7 +30,8 @@ func verbs(t faultkind.Traits) (hit, heal string) {
 	}
 }
 
-// Hits returns the steps that record a fault taking effect, in addition to those of its [Injection].
+// Hits returns the steps that record a fault taking effect, in addition to those of its [Injection]. members holds the
+// nodes of the cluster, or those of the region if the fault affects one.
 func Hits(kind string, node uint64, members []uint64, at time.Duration) []Step {
 	verb, _ := verbs(faultkind.TraitsOf(kind))
 	return steps(kind, node, members, at, verb)
@@ -47,7 +48,7 @@ func steps(kind string, node uint64, members []uint64, at time.Duration, verb st
 		return nil
 	}
 	nodes := []uint64{node}
-	if faultkind.TraitsOf(kind).All {
+	if traits := faultkind.TraitsOf(kind); traits.All || traits.Region {
 		nodes = members
 	}
 	var done []Step

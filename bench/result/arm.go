@@ -44,10 +44,14 @@ type Arm struct {
 	Connections connpool.Usage `json:"connections,omitzero"`
 	// SteadySteps has each step of each run, if the load schedule has steps.
 	SteadySteps []SteadyStep `json:"steady_steps,omitempty"`
+	// SteadyRates pools the steps of each rate, for each run. Their step is the first with that rate.
+	SteadyRates []SteadyStep `json:"steady_rates,omitempty"`
 	Exchange    *Exchange    `json:"exchange,omitempty"` // transport benchmark results
 	Usage       []NodeUsage  `json:"usage,omitempty"`    // one per run and node
 	// NodeSettings has the settings that the raftmark nodes reported. It is empty in older results.
 	NodeSettings []NodeSettings `json:"node_settings,omitempty"`
+	// Topology is set if the scenario has regions, or links between individual nodes.
+	Topology *Topology `json:"topology,omitempty"`
 	// Leaders has one entry per run in which the leader is known.
 	Leaders []RunLeader `json:"leaders,omitempty"`
 	// Wire is the network cost per commit in the steady phases.

@@ -127,4 +127,6 @@ type Trial struct {
 	OutageIdleMs float64 `csv:"outage_idle_ms,absent=0"`
 	// ReadOutageIdleMs is the same for ReadOutageMs.
 	ReadOutageIdleMs float64 `csv:"read_outage_idle_ms,absent=0"`
+	// NewLeader is the node that took over while the fault lasted. It is 0 if none did, and in older results.
+	NewLeader uint64 `csv:"new_leader,absent=0"`
 }

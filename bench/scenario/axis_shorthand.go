@@ -105,7 +105,7 @@ func controlRTT(arms []Arm) error {
 // checkObjective rejects a saturation search whose p99 objective does not exceed the round-trip time. It is not part of
 // Validate, because earlier releases accepted such searches with link.delay.
 func (s Scenario) checkObjective() error {
-	trip := Duration(s.profiled().majorityTrip())
+	trip := Duration(QuorumTrip(s, s.bestLeader()))
 	if !PlacementOf(s).lab && s.Nodes > 1 {
 		trip = 2 * s.Link.Delay
 	}

@@ -43,7 +43,7 @@ func TestShorthandAxesReachTheNodes(t *testing.T) {
 			for _, rule := range c.LinkFaults {
 				rtt += 2 * time.Duration(rule.Delay)
 			}
-			rtt += s.majorityTrip()
+			rtt += QuorumTrip(s, s.bestLeader())
 			if c.Raft.MessageEntriesMax != want.entries || c.Raft.InflightMessagesMax != want.messages || rtt != want.rtt {
 				t.Errorf("%q, arm %s: got Raft settings %+v and RTT %v, want %+v", placementText, name, c.Raft, rtt, want)
 			}

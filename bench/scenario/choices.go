@@ -16,6 +16,9 @@ import (
 // normalizeFields gives the fixed choices in the fields of s their canonical spelling.
 func (s *Scenario) normalizeFields() {
 	choice.Normalize(s)
+	if s.Leader == "0" {
+		s.Leader = ""
+	}
 	if s.Load.Sizes != "" && s.hasValidSizes() {
 		s.Load.Payload = Size(s.Workload().PayloadMean())
 	}
@@ -46,6 +49,10 @@ func (s Scenario) matchSystems(names ...string) Scenario {
 // normalize is normalizeFields for a decoded file. It includes the node settings and the axes.
 func (s *Scenario) normalize() {
 	s.normalizeFields()
+	s.RoundTrips = s.RoundTrips.clone()
+	if len(s.Priorities) == 0 {
+		s.Priorities = nil
+	}
 	for key, text := range s.Node {
 		s.Node[key] = nodeSpelling(key, text)
 	}

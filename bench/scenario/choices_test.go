@@ -13,7 +13,8 @@ import (
 // Every string key either lists its allowed values in a "choice" struct tag, or is listed here as free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 	for structType, freeTextKeys := range map[reflect.Type]string{
-		reflect.TypeFor[Scenario](): "axes conns description kind maintenance name node program sizes system vars",
+		reflect.TypeFor[Scenario](): "axes clients conns description kind leader lost_region maintenance name node " +
+			"program sizes system vars",
 		reflect.TypeFor[server.Config](): "admin admin_cert_file admin_hosts admin_key_file admin_listen " +
 			"admin_token_env admin_token_file client client_cert_file client_key_file client_listen cluster data_dir " +
 			"name password_env password_file path peer peer_listen tls_dir",
@@ -53,7 +54,7 @@ func TestAxesAcceptAnyCase(t *testing.T) {
 
 	for key, target := range setters(&Scenario{}) {
 		if _, isText := target.(*string); isText && !testedKeys[key] && key != "load.maintenance" &&
-			key != "program" && key != "load.conns" {
+			key != "program" && key != "load.conns" && key != AxisLeader && key != AxisLostRegion {
 			t.Errorf("the axis %s is missing from this test", key)
 		}
 	}

@@ -23,7 +23,14 @@ import (
 // ClusterOptions returns the options for starting the scenario's cluster.
 func ClusterOptions(s Scenario, dir, executable string) cluster.Options {
 	c, _ := s.processConfig() // Validate reports the error
-	return cluster.Options{Nodes: s.Nodes, Dir: dir, Binary: executable, Name: "bench", Config: c}
+	return cluster.Options{
+		Nodes:      s.Nodes,
+		Dir:        dir,
+		Binary:     executable,
+		Name:       "bench",
+		Config:     c,
+		Priorities: s.nodePriorities(),
+	}
 }
 
 // SampleNode returns the configuration of an arm's first node, with placeholders for its addresses and certificates. If

@@ -91,7 +91,7 @@ func ineffectiveKeys(s Scenario, arms []Arm) map[string]string {
 		}
 	}
 
-	if s.Election.RoundTrips != 0 && s.hasOwnTimeouts() {
+	if s.Election.RoundTrips != 0 && HasOwnTimeouts(s) {
 		found["election.round_trips"] = "the scenario sets its own heartbeat or timeouts"
 	}
 	return found

@@ -37,6 +37,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 	slowDisk := slices.ContainsFunc(s.Faults, func(p FaultPlan) bool {
 		return p.Kind == faultkind.LeaderDiskSlow || p.Kind == faultkind.Chaos
 	})
+	losesRegion := slices.ContainsFunc(s.Faults, func(p FaultPlan) bool { return p.Kind == faultkind.RegionLoss })
 	usual := Default()
 	link := "link"
 	if PlacementOf(s).lab { // other placements reject client_link
@@ -46,8 +47,10 @@ func (s Scenario) effectRules() (rules []effectRule) {
 	return append(rules, []effectRule{
 		{s.Closed == nil, "only a closed loop in one process proposes in batches",
 			"closed.batch>batching"},
-		{!NodeProcesses(s), "it needs a cluster with one process per node", "leader client_tls"},
-		{s.Nodes == 1, "the only node is always the leader", "leader"},
+		{!NodeProcesses(s), "it needs a cluster with one process per node", "priorities client_tls"},
+		{!NodeProcesses(s) && s.Placement != PlacementTestbed, "it needs a cluster with one process per node", AxisLeader},
+		{s.Nodes == 1, "the only node is always the leader", "leader priorities"},
+		{!losesRegion, "the scenario lacks the fault " + faultkind.RegionLoss, AxisLostRegion},
 		{s.Budget == 0, "it needs a budget (--budget)", "precision"},
 		{!Foreign(s), "it needs a system file (--system)", AxisRouting},
 		{s.Saturation == nil, "only a saturation search has a latency objective", "saturation"},
@@ -83,7 +86,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 			"raft.snapshot_log_bytes is -1, which turns snapshots off unless node.log_bytes_max forces one",
 			"raft.snapshot_keep_entries raft.snapshot_chunk_bytes raft.snapshot_inflight_bytes"},
 		{s.Nodes > 1 && s.linksCoverAllPairs(), "links overrides it for every pair of nodes", "link"},
-		{s.Link.Delay == 0, "link.delay is 0, so packets cannot be reordered", "link.reorder"},
+		{s.Link.Delay == 0 && len(s.Regions) == 0, "link.delay is 0, so packets cannot be reordered", "link.reorder"},
 		{s.Nodes == 1, "a cluster of one node sends no messages between nodes",
 			link + " links transport congestion append_streams heartbeat_datagrams raft.message_entries_max " +
 				"raft.inflight_messages_max raft.inflight_bytes_max raft.adaptive_window raft.adaptive_timeout " +

@@ -171,6 +171,7 @@ func TestEffectRulesReferToExistingKeys(t *testing.T) {
 	s.Exchange = &Exchange{}
 	s.Saturation = &Saturation{}
 	s.Node = map[string]string{"reads": "log"}
+	s.Priorities = map[string]int{"1": 1}
 	knownKeys := append(AxisKeys(), "trials")
 	for key := range valuesOf(s) {
 		knownKeys = append(knownKeys, key)
@@ -203,7 +204,7 @@ func checkStoredScenarios(t *testing.T, dir string) {
 			return err
 		}
 
-		s, _, err := decodeScenario(text)
+		s, _, err := decodeScenario(Default(), text)
 		if err != nil {
 			return err
 		}

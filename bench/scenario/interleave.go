@@ -16,7 +16,7 @@ const (
 // WantsSlices reports whether the arms are to take turns in slices where that is possible.
 func WantsSlices(s Scenario) bool {
 	whole := s.Interleave == InterleaveRounds || s.Interleave == InterleaveRuns
-	return s.Interleave == InterleaveSlices || (!whole && s.Budget > 0)
+	return s.Interleave == InterleaveSlices || (!whole && s.Budget > 0 && !InLab(s))
 }
 
 // Paired reports whether arms are compared round by round. It must agree with analysis.Stopping.
@@ -32,6 +32,8 @@ func NeedsWholeRuns(s Scenario) string {
 		return "the scenario has a " + section + " section"
 	case len(s.Faults) > 0 || s.Stops != nil:
 		return "the scenario has faults; --no-faults removes them"
+	case InLab(s):
+		return "waiting clusters in the network lab cannot be paused, and would delay the packets of the measured one"
 	case s.SlowFollower > 0:
 		return "a slow follower would catch up between its slices"
 	case s.Open != nil && s.Closed != nil:

@@ -23,6 +23,7 @@ func defaultsOfAllKeys() map[string]any {
 	s.Tick = Duration(server.DefaultTickInterval)
 	values := s.resolved()
 	values["node"], values["axes"], values["vars"] = nil, nil, nil
+	values["round_trips"], values["priorities"] = nil, nil
 	addValues(values, "faults", reflect.ValueOf(FaultPlan{Trials: 1}))
 	addValues(values, "links", reflect.ValueOf(PairLink{}))
 	for _, key := range slices.Collect(maps.Keys(values)) {

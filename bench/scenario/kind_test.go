@@ -29,7 +29,7 @@ func TestKindAndPlacementAreDerivedFromCurrentFields(t *testing.T) {
 
 func TestEveryScenarioKindDefinesRequiredFields(t *testing.T) {
 	for _, kind := range sectionKinds() {
-		parsed, _, err := decodeScenario([]byte(kind.Section + ": {}"))
+		parsed, _, err := decodeScenario(Default(), []byte(kind.Section+": {}"))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -43,7 +43,7 @@ func (s Scenario) paced() Scenario {
 // with non-default timings is returned unchanged.
 func Paced(s Scenario, slowest time.Duration) Scenario {
 	own := Default()
-	if s.hasOwnTimeouts() || Foreign(s) {
+	if HasOwnTimeouts(s) || Foreign(s) {
 		return s
 	}
 
@@ -66,31 +66,36 @@ func Paced(s Scenario, slowest time.Duration) Scenario {
 	return s
 }
 
-// hasOwnTimeouts reports whether the heartbeat or an election timeout differs from its default.
-func (s Scenario) hasOwnTimeouts() bool {
+// HasOwnTimeouts reports whether the heartbeat or an election timeout differs from its default.
+func HasOwnTimeouts(s Scenario) bool {
 	usual := Default()
 	return s.Heartbeat != usual.Heartbeat || s.Election.Min != usual.Election.Min || s.Election.Max != usual.Election.Max
 }
 
 // SlowestLink returns the pair of nodes with the longest emulated round trip, and that round trip. It returns zeros for
 // a single node.
-func SlowestLink(s Scenario) (from, to int, roundTrip time.Duration) {
-	roundTrip = -1
+func SlowestLink(s Scenario) (from, to int, slowest time.Duration) {
+	slowest = -1
 	plan := LabPlan(s, 0)
-	for a := 1; a <= s.Nodes; a++ {
-		for b := a + 1; b <= s.Nodes; b++ {
-			if d := plan.Between(a, b).Delay + plan.Between(b, a).Delay; d > roundTrip {
+	nodes := min(s.Nodes, nodesMax) // Validate calls this function before it has checked the number
+	for a := 1; a <= nodes; a++ {
+		for b := a + 1; b <= nodes; b++ {
+			if d := roundTrip(plan, a, b); d > slowest {
 				from = a
 				to = b
-				roundTrip = d
+				slowest = d
 			}
 		}
 	}
-	return from, to, max(0, roundTrip)
+	return from, to, max(0, slowest)
 }
 
 // LabPlan returns the network emulator's configuration for the links of nodes and clients.
 func LabPlan(s Scenario, seed uint64) relay.Plan {
+	if len(s.Regions) > 0 {
+		return relay.Plan{Pairs: s.regionPairs(), Seed: seed}
+	}
+
 	plan := relay.Plan{All: s.Link.wire(), Seed: seed}
 	add := func(from, to int, link relay.Link) {
 		plan.Pairs = append(plan.Pairs, relay.Pair{From: from, To: to, Link: link})
@@ -130,7 +135,7 @@ func (s Scenario) validateLab(f *fieldErrors) {
 		field string
 		set   bool
 	}{
-		{"link.profile", s.Link.Profile != ""},
+		{"link.profile", s.Link.Profile != ""}, {"regions", len(s.Regions) > 0},
 		{"links", len(s.Links) > 0}, {"client_link", !s.ClientLink.IsZero()}, {"retransmit_min", s.RetransmitMin != 0},
 		{"link.burst, reorder or queue", s.Link.LabLink != LabLink{}}, {"election.round_trips", s.Election.RoundTrips != 0},
 	} {
@@ -146,6 +151,10 @@ func (s Scenario) validateLab(f *fieldErrors) {
 	f.need(s.RetransmitMin == 0 || (s.RetransmitMin >= Duration(time.Millisecond) &&
 		s.RetransmitMin%Duration(time.Millisecond) == 0 && s.RetransmitMin <= Duration(time.Minute)),
 		"retransmit_min", s.RetransmitMin, "1ms to 1m, in whole milliseconds")
+	if len(s.Regions) > 0 { // they set the delays, to which each link's jitter is limited
+		s.Link.Delay = max(0, s.Link.Jitter)
+		s.ClientLink.Delay = max(0, s.ClientLink.Jitter)
+	}
 	s.ClientLink.validateLab(f, "client_link")
 	s.Link.validateLab(f, "link")
 	f.need(len(s.Links) <= nodesMax*nodesMax, "links", len(s.Links), "at most %d", nodesMax*nodesMax)

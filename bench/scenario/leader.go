@@ -1,43 +1,117 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"math"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
+
+	"github.com/raftmark/raftmark/bench/host/netlab"
+	"github.com/raftmark/raftmark/raft"
 )
+
+// Place is the name of a region, or the number of a node.
+type Place string
+
+// MarshalYAML implements yaml.Marshaler. It keeps a node's number a number, as in results of earlier releases.
+func (p Place) MarshalYAML() (any, error) {
+	if node, err := strconv.Atoi(string(p)); err == nil {
+		return node, nil
+	}
+	return string(p), nil
+}
+
+// NodesAt returns the nodes of a region, or the node with the given number. It returns nil for any other name.
+func NodesAt[Name ~string](s Scenario, place Name) (nodes []uint64) {
+	if node, err := strconv.Atoi(string(place)); err == nil && node >= 1 && node <= s.Nodes {
+		return []uint64{uint64(node)}
+	}
+	for i, region := range s.Regions.byNode() {
+		if region == string(place) {
+			nodes = append(nodes, uint64(i+1))
+		}
+	}
+	return nodes
+}
+
+// PlaceOf returns a node's region, or else its number.
+func PlaceOf(s Scenario, node int) Place {
+	if regions := s.Regions.byNode(); node >= 1 && node <= len(regions) {
+		return Place(regions[node-1])
+	}
+	return Place(strconv.Itoa(node))
+}
+
+// LeaderPlaces returns the distinct places of a leader: the regions with nodes, or else one node per set of links.
+func LeaderPlaces(s Scenario) (places []string) {
+	if len(s.Regions) > 0 {
+		return s.Regions.withNodes()
+	}
+
+	var distinct []int
+	for node := 1; node <= s.Nodes; node++ {
+		if !slices.ContainsFunc(distinct, func(other int) bool { return SamePlace(s, node, other) }) {
+			distinct = append(distinct, node)
+			places = append(places, strconv.Itoa(node))
+		}
+	}
+	return places
+}
 
 // QuorumTrip returns the round trip in the network lab from a leader to its nearest quorum, or 0 without a lab.
 func QuorumTrip(s Scenario, leader int) time.Duration {
 	if !PlacementOf(s).lab || s.Nodes < 2 {
 		return 0
 	}
-	plan := LabPlan(s, 0)
+	plan := LabPlan(s.profiled(), 0)
 	var trips []time.Duration
 	for node := 1; node <= s.Nodes; node++ {
 		if node != leader {
-			trips = append(trips, plan.Between(leader, node).Delay+plan.Between(node, leader).Delay)
+			trips = append(trips, roundTrip(plan, leader, node))
 		}
 	}
 	slices.Sort(trips)
 	return trips[s.Nodes/2-1]
 }
 
-// majorityTrip returns the QuorumTrip of the scenario's leader, or else of the best-placed node.
-func (s Scenario) majorityTrip() time.Duration {
-	if s.Leader != 0 {
-		return QuorumTrip(s, s.Leader)
-	}
-	nearest := QuorumTrip(s, 1)
-	for leader := 2; leader <= s.Nodes; leader++ {
-		nearest = min(nearest, QuorumTrip(s, leader))
-	}
-	return nearest
+// clientTrip returns the round trip in the network lab from the clients to a node.
+func clientTrip(s Scenario, node int) time.Duration {
+	return roundTrip(LabPlan(s.profiled(), 0), netlab.ClientHost, node)
 }
 
-// SamePlace reports whether two nodes have the same emulated links to their peers, so that it does not matter which of
-// them leads.
+// WriteTrip returns the time that a write spends on the links of the network lab, if the given node leads.
+func WriteTrip(s Scenario, leader int) time.Duration {
+	return clientTrip(s, leader) + QuorumTrip(s, leader)
+}
+
+// NodesByWriteTrip returns the nodes in the order of their [WriteTrip], after those at the scenario's leader.
+func NodesByWriteTrip(s Scenario) (nodes []int) {
+	for node := 1; node <= s.Nodes; node++ {
+		nodes = append(nodes, node)
+	}
+
+	placed := NodesAt(s, s.Leader)
+	cost := func(node int) time.Duration {
+		if slices.Contains(placed, uint64(node)) {
+			return -1
+		}
+		return WriteTrip(s, node)
+	}
+	slices.SortStableFunc(nodes, func(a, b int) int { return cmp.Compare(cost(a), cost(b)) })
+	return nodes
+}
+
+// bestLeader returns a node at the scenario's leader, or else the node under which writes are fastest.
+func (s Scenario) bestLeader() int { return NodesByWriteTrip(s)[0] }
+
+// SamePlace reports whether two nodes have the same emulated links to their peers and to the clients, so that it does
+// not matter which of them leads.
 func SamePlace(s Scenario, a, b int) bool {
-	plan := LabPlan(s, 0)
+	plan := LabPlan(s.profiled(), 0)
 	links := func(from int) (all []string) {
 		for to := 1; to <= s.Nodes; to++ {
 			if to != from {
@@ -47,5 +121,41 @@ func SamePlace(s Scenario, a, b int) bool {
 		slices.Sort(all)
 		return all
 	}
-	return len(s.Links) == 0 || slices.Equal(links(a), links(b))
+	return !HasPlaces(s) || (slices.Equal(links(a), links(b)) && clientTrip(s, a) == clientTrip(s, b))
+}
+
+// LeaderIsPlaced reports whether it makes no difference that a node leads instead of the scenario's leader. The loss of
+// a region makes a difference even between regions with the same links.
+func LeaderIsPlaced(s Scenario, node uint64) bool {
+	placed := NodesAt(s, s.Leader)
+	return len(placed) == 0 || slices.Contains(placed, node) ||
+		(len(s.Regions) == 0 && SamePlace(s, int(node), int(placed[0])))
+}
+
+// nodePriorities returns the election priority of each node that has one. A node's own takes precedence over that of
+// its region.
+func (s Scenario) nodePriorities() map[raft.NodeID]uint8 {
+	priorities := map[raft.NodeID]uint8{}
+	for _, place := range slices.Backward(slices.Sorted(maps.Keys(s.Priorities))) { // digits sort before letters
+		for _, node := range NodesAt(s, place) {
+			priorities[raft.NodeID(node)] = uint8(s.Priorities[place])
+		}
+	}
+	return priorities
+}
+
+func (s Scenario) validatePlaces(f *fieldErrors) {
+	places := fmt.Sprintf("a node, 1 to %d", s.Nodes)
+	if len(s.Regions) > 0 {
+		places = fmt.Sprintf("one of %s, or %s", strings.Join(s.Regions.withNodes(), ", "), places)
+	}
+
+	f.need(s.Leader == "" || NodesAt(s, s.Leader) != nil, AxisLeader, s.Leader, "%s, or 0 for the winner of the election",
+		places)
+	for _, place := range slices.Sorted(maps.Keys(s.Priorities)) {
+		field := "priorities." + place
+		f.need(NodesAt(s, place) != nil, field, "an unknown place", "%s", places)
+		f.need(s.Priorities[place] >= 0 && s.Priorities[place] <= math.MaxUint8, field, s.Priorities[place], "0 to %d",
+			math.MaxUint8)
+	}
 }

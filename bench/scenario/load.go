@@ -42,6 +42,9 @@ type Load struct {
 	AllowMisses  bool     `yaml:"allow_misses,omitempty"`
 }
 
+// steadyStepsMax bounds the steps of a steady phase, including their repeats. Each has a row in the result.
+const steadyStepsMax = 1000
+
 // Steps lists the rates and durations of the "step" schedule, written as in "1000/s:10s,2000/s:10s".
 type Steps []loadgen.Step
 
@@ -74,6 +77,60 @@ func (s Steps) total() (sum time.Duration) {
 	return sum
 }
 
+// Rates returns the distinct rates of the steps, in ascending order.
+func (s Steps) Rates() (rates []float64) {
+	for _, step := range s {
+		rates = append(rates, step.Rate)
+	}
+	slices.Sort(rates)
+	return slices.Compact(rates)
+}
+
+// Span is a step's place in the steady phase, counted from its start.
+type Span struct {
+	Rate     float64
+	From, To time.Duration
+}
+
+// Within returns the steps of a steady phase of the given length, in which they repeat.
+func (s Steps) Within(length time.Duration) (spans []Span) {
+	for from := time.Duration(0); from < length && s.total() > 0; {
+		step := s[len(spans)%len(s)]
+		spans = append(spans, Span{Rate: step.Rate, From: from, To: min(from+step.For, length)})
+		from += step.For
+	}
+	return spans
+}
+
+// Drained returns the end of the last step that has no more than the first rate and follows a higher one. A system that
+// carries the load has served the backlog of every earlier burst by then. It returns 0 if there is no such step.
+func (s Steps) Drained(length time.Duration) (end time.Duration) {
+	burst := false
+	for _, span := range s.Within(length) {
+		if span.Rate > s[0].Rate {
+			burst = true
+		} else if burst {
+			end = span.To
+		}
+	}
+	return end
+}
+
+// wholeCycles returns the shortest steady phase of at least the given length in which the steps repeat completely. If
+// they end with their only burst, they occur twice, so that the phase shows whether its backlog drains.
+func (s Steps) wholeCycles(length Duration) Duration {
+	cycle := s.total()
+	if cycle <= 0 || cycle > time.Duration(phaseMax) { // Validate reports it
+		return length
+	}
+
+	cycles := max(1, (time.Duration(length)+cycle-1)/cycle)
+	if cycles == 1 && s.Drained(cycle) == 0 && s.Drained(2*cycle) > 0 {
+		cycles = 2
+	}
+	return Duration(cycles * cycle)
+}
+
 // Moves reports whether the rate varies during the steady phase, in which case there is no steady state to check.
 func Moves(l Load) bool {
 	return l.Schedule == string(loadgen.ScheduleStep) || l.Schedule == string(loadgen.ScheduleRamp)
@@ -89,6 +146,7 @@ func (l Load) operations(warmup, steady time.Duration) float64 {
 		RampTo:   float64(l.RampTo),
 		Schedule: loadgen.ScheduleKind(l.Schedule),
 		Steps:    l.Steps,
+		Repeat:   true,
 		Warmup:   warmup,
 		Duration: steady,
 	}.Operations()
@@ -129,8 +187,12 @@ func LoadOptions(s Scenario) loadgen.Options {
 	if o.Schedule == loadgen.ScheduleStep {
 		o.Rate = 0
 		o.Steps = l.Steps
+		o.Repeat = true
 	} else {
 		o.RampTo = float64(l.RampTo)
+	}
+	if len(s.Faults) > 0 { // the load ends with the last trial
+		o.Duration = 0
 	}
 
 	return o
@@ -192,9 +254,9 @@ func (s Scenario) validateSchedule(f *fieldErrors) {
 		return
 	}
 
-	f.need(len(s.Faults) == 0 && s.Course == nil, "load.schedule", quoted(l.Schedule),
-		"poisson or const with faults or a course, which need a constant rate")
+	f.need(s.Course == nil, "load.schedule", quoted(l.Schedule), "poisson or const with a course")
 	if ramp {
+		f.need(len(s.Faults) == 0, "load.schedule", quoted(l.Schedule), "poisson, const or step with faults")
 		f.need(l.RampTo > 0 && l.RampTo <= 1e6, "load.ramp_to", l.RampTo, "above 0 and at most 1000000/s")
 		return
 	}
@@ -205,5 +267,9 @@ func (s Scenario) validateSchedule(f *fieldErrors) {
 		f.need(one.Rate > 0 && one.Rate <= 1e6 && one.For > 0, "load.steps", l.Steps,
 			"a list of rates above 0 and at most 1000000/s, each for more than 0s; step %d is invalid", i+1)
 	}
-	f.need(l.Steps.total() == time.Duration(s.Steady), "steady", s.Steady, "the sum of load.steps (%s)", l.Steps.total())
+	total := l.Steps.total()
+	steady := time.Duration(s.Steady)
+	repeatsMax := max(1, steadyStepsMax/max(1, len(l.Steps)))
+	f.need(steady >= total && steady/time.Duration(repeatsMax) <= total, "steady", s.Steady,
+		"1 to %d times the sum of load.steps (%s)", repeatsMax, total)
 }

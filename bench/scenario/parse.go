@@ -7,6 +7,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/raftmark/raftmark/internal/textfile"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 // Error is an error in a scenario file, with its location.
@@ -51,8 +52,9 @@ type givenValues struct {
 	Axes       map[string][]any `yaml:"axes"`
 }
 
-func decodeScenario(text []byte) (Scenario, *textfile.Document, error) {
-	s := scenarioFile{Scenario: Default()}
+// decodeScenario returns base with the keys of a file.
+func decodeScenario(base Scenario, text []byte) (Scenario, *textfile.Document, error) {
+	s := scenarioFile{Scenario: base.Clone()}
 	doc, err := textfile.Load(text, scenarioVersion, &s)
 	if err != nil {
 		return Scenario{}, nil, err
@@ -65,10 +67,28 @@ func decodeScenario(text []byte) (Scenario, *textfile.Document, error) {
 
 	declinesPreload := !s.Load.Preload && given.Load["preload"] != nil
 	s.Load.AllowMisses = s.Load.AllowMisses || declinesPreload
+	s.setImplied(doc)
 	s.respellLiterals(given)
 	s.normalize()
 	s.markExplicitLinks(given)
 	return s.Scenario, doc, nil
+}
+
+// setImplied sets the keys that a file omits, and whose values follow from its other keys.
+func (s *Scenario) setImplied(doc *textfile.Document) {
+	omits := func(key string) bool { return textfile.Find(doc.Root, key) == nil }
+	if len(s.Regions) > 0 && omits("nodes") {
+		s.Nodes = len(s.Regions.byNode())
+	}
+	if len(s.Regions) > 0 && omits("placement") {
+		s.Placement = PlacementNetns
+	}
+	if len(s.Load.Steps) > 0 && omits("load.schedule") {
+		s.Load.Schedule = string(loadgen.ScheduleStep)
+	}
+	if len(s.Load.Steps) > 0 && omits("steady") {
+		s.Steady = s.Load.Steps.wholeCycles(s.Steady)
+	}
 }
 
 // Marshal encodes s as YAML that Parse accepts.

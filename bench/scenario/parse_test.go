@@ -10,7 +10,7 @@ import (
 
 // Arm names consist of the values of the axes, and compare matches the arms of different releases by name.
 func TestUnquotedValuesOfAxesHaveOneSpelling(t *testing.T) {
-	s, _, err := decodeScenario([]byte(`axes:
+	s, _, err := decodeScenario(Default(), []byte(`axes:
   link.loss: [0.0, 0.010, 1e-3, "0.10"]
   rate: [1_000]
   client_tls: [True]
@@ -35,7 +35,7 @@ func TestStoredScenarioIsEncodedUnchanged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, _, err := decodeScenario(stored)
+	s, _, err := decodeScenario(Default(), stored)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,7 +35,7 @@ func placements() []Placement {
 	}
 	testbedKeys := slices.Concat(clientKeys,
 		[]string{"system", "link", "links", "client_link", "retransmit_min", "disk_delay", SectionSaturation,
-			SectionSafety, "sync_delay", "allow_volatile"})
+			SectionSafety, "sync_delay", "allow_volatile", "regions", "round_trips", "clients", AxisLostRegion, AxisLeader})
 	return []Placement{
 		{name: PlacementProcess, processes: true, Local: true},
 		{name: PlacementInproc},

@@ -134,7 +134,7 @@ func FloorUs(s Scenario, c *result.Calibration) *float64 {
 		if c.RTTUs.P50 == nil {
 			return nil
 		}
-		client = *c.RTTUs.P50 + float64(2*time.Duration(s.ClientLink.Delay).Nanoseconds())/1000
+		client = *c.RTTUs.P50 + float64(clientTrip(s, s.bestLeader()).Nanoseconds())/1000
 	}
 	if DurabilityOf(s) == result.DurabilityFsync {
 		if c.FsyncUs.P50 == nil {
@@ -151,7 +151,7 @@ func FloorUs(s Scenario, c *result.Calibration) *float64 {
 		if i < 0 || c.Transports[i].RTTUs.P50 == nil {
 			return nil
 		}
-		peer = *c.Transports[i].RTTUs.P50 + float64(s.majorityTrip().Nanoseconds())/1000
+		peer = *c.Transports[i].RTTUs.P50 + float64(QuorumTrip(s, s.bestLeader()).Nanoseconds())/1000
 	}
 
 	floor := client + peer + disk

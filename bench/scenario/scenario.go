@@ -38,7 +38,7 @@ type Scenario struct {
 	Placement     string `yaml:"placement" choice:"process,inproc,netns,remote,service,testbed"`
 	Nodes         int    `yaml:"nodes"`
 	Program       string `yaml:"program,omitempty"`
-	Leader        int    `yaml:"leader,omitempty"`
+	Leader        Place  `yaml:"leader,omitempty"`
 	Transport     string `yaml:"transport" choice:"lower"`
 	Tuning        `yaml:",inline"`
 	ClientTLS     bool                `yaml:"client_tls,omitempty"`
@@ -49,11 +49,16 @@ type Scenario struct {
 	Machine       string              `yaml:"machine" choice:"pebble,mem,null"`
 	Heartbeat     Duration            `yaml:"heartbeat"`
 	Election      Election            `yaml:"election"`
+	Priorities    map[string]int      `yaml:"priorities,omitempty"`
 	Tick          Duration            `yaml:"tick,omitempty"`
 	DiskStallMax  StallLimit          `yaml:"disk_stall_max"`
 	DiskDelay     Duration            `yaml:"disk_delay,omitempty"`
 	SyncDelay     Duration            `yaml:"sync_delay,omitempty"`
 	Tracing       string              `yaml:"tracing,omitempty" choice:"on,off,all"`
+	Regions       Regions             `yaml:"regions,omitempty"`
+	RoundTrips    RoundTrips          `yaml:"round_trips,omitempty"`
+	Clients       string              `yaml:"clients,omitempty"`
+	LostRegion    string              `yaml:"lost_region,omitempty"`
 	Link          Link                `yaml:"link,omitempty"`
 	Links         []PairLink          `yaml:"links,omitempty"`
 	ClientLink    Link                `yaml:"client_link,omitempty"`
@@ -133,6 +138,9 @@ func Default() Scenario {
 func (s Scenario) Clone() Scenario {
 	s.Faults = slices.Clone(s.Faults)
 	s.Links = slices.Clone(s.Links)
+	s.Regions = slices.Clone(s.Regions)
+	s.RoundTrips = s.RoundTrips.clone()
+	s.Priorities = maps.Clone(s.Priorities)
 	s.Load.Steps = slices.Clone(s.Load.Steps)
 	s.Closed, s.Open, s.Stops, s.Course = s.Closed.clone(), s.Open.clone(), copyOf(s.Stops), copyOf(s.Course)
 	s.Exchange = s.Exchange.clone()
@@ -227,9 +235,9 @@ func (s Scenario) Validate(others ...string) error {
 		return errors.Join(f...)
 	}
 
-	f.need(s.Nodes >= 1 && s.Nodes <= nodesMax, "nodes", s.Nodes, "1 to %d", nodesMax)
-	f.need(s.Leader == 0 || (s.Leader >= 1 && s.Leader <= s.Nodes), "leader", s.Leader,
-		"a node, 1 to %d, or 0 for the winner of the election", s.Nodes)
+	f.need((s.Nodes >= 1 && s.Nodes <= nodesMax) || len(s.Regions) > 0, "nodes", s.Nodes, "1 to %d", nodesMax)
+	s.validateRegions(&f)
+	s.validatePlaces(&f)
 	f.applies(s.Program != "", applies.Program, s, "program", quoted(s.Program))
 	s.validateTransport(&f)
 	f.oneOf("log", s.Log, server.StoragePebble, server.StorageSegments, server.StorageMem)

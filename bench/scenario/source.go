@@ -24,10 +24,17 @@ type Source struct {
 // has no effect. An axis that yields identical arms is an error, unless src.Stored is set or override caused the
 // duplicates. In those cases the duplicate values are removed. Call [Arms] to validate the modified scenario.
 func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []string, err error) {
-	file, doc, err := decodeScenario(src.Text)
+	file, doc, err := decodeScenario(Default(), src.Text)
 	if err != nil {
 		return Scenario{}, nil, &Error{File: src.Name, Line: textfile.ErrorLine(err), Err: err}
 	}
+	return src.load(file, doc, override)
+}
+
+// load is [Source.Load] for the decoded file.
+func (src Source) load(
+	file Scenario, doc *textfile.Document, override func(*Scenario) error,
+) (s Scenario, notes []string, err error) {
 	if err := file.Validate(); err != nil {
 		return Scenario{}, nil, locate(src.Name, doc, err)
 	}

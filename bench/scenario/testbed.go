@@ -26,7 +26,7 @@ func emulatesLinks(s Scenario) bool {
 			return true
 		}
 	}
-	return !s.Link.IsZero() || len(s.Links) > 0 || !s.ClientLink.IsZero() || s.RetransmitMin != 0
+	return !s.Link.IsZero() || HasPlaces(s) || !s.ClientLink.IsZero() || s.RetransmitMin != 0
 }
 
 // OnTestbed adapts a scenario to the named system file, which describes another system under test. It keeps the load,
@@ -43,6 +43,11 @@ func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 	on.Placement = PlacementTestbed
 	on.System = system
 	on.Axes = s.Axes
+	on.Leader = s.Leader
+	on.Regions = s.Regions
+	on.RoundTrips = s.RoundTrips
+	on.Clients = s.Clients
+	on.LostRegion = s.LostRegion
 	on.Link = s.Link
 	on.Links = s.Links
 	on.ClientLink = s.ClientLink

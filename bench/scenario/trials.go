@@ -19,7 +19,7 @@ func trialsKind() Kind {
 }
 
 func (s Scenario) plannedTrials() time.Duration {
-	election := 750 * time.Millisecond // estimated outage and restart time per kill
+	election := max(750*time.Millisecond, 2*time.Duration(s.Election.Max)) // estimated outage and restart time per kill
 	if s.Placement == PlacementTestbed {
 		election = 3 * time.Second // most servers default to an election timeout of at least 1 s
 	}
@@ -88,8 +88,11 @@ func (s Scenario) validateFault(f *fieldErrors, field, kind string) {
 		"left out with log mem: a node that loses its log and its vote cannot rejoin")
 
 	hosts := PlacementOf(s).lab || Foreign(s) // other systems report their own limitations
-	f.need(!traits.Lab || hosts, field, quoted(kind),
+	f.need(!traits.Lab || hosts || traits.Region, field, quoted(kind),
 		"left out unless placement is %s, where each node has its own network stack", PlacementNetns)
+	if traits.Region {
+		s.validateLostRegion(f, field, kind)
+	}
 	f.need(!traits.Pods || s.Placement == PlacementRemote, field, quoted(kind),
 		"left out unless placement is %s, with hosts that are pods", PlacementRemote)
 	f.need(!traits.Power || Foreign(s), field, quoted(kind),

@@ -38,7 +38,8 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 	flags.StringVar(&f.resume, "resume", "", "result directory to which --budget adds rounds")
 	flags.StringVar(&f.interleave, "interleave", "auto",
 		"how the arms take turns: slices (short turns of clusters that start together), runs (whole runs), "+
-			"rounds (paired whole runs) or auto (slices with --budget); compared systems default to whole runs")
+			"rounds (paired whole runs) or auto (slices with --budget); compared systems default to whole runs, "+
+			"and the network lab always uses them")
 	flags.IntVar(&f.trials, "trials", 0, "trials per fault and run")
 	flags.BoolVar(&f.noFaults, "no-faults", false, "skip the scenario's fault trials")
 	flags.BoolVar(&f.live, "live", false, "serve a read-only page that shows the benchmark as it runs")

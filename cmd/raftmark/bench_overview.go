@@ -28,6 +28,7 @@ const overviewDescription = "Commit latency, throughput, batching and pipelining
 type overviewCommand struct {
 	benchFlags
 	measure func(context.Context, bench.Options) (bench.Outcome, error)
+	plan    sequence.Plan
 	sizes   overviewSizes
 }
 
@@ -46,6 +47,15 @@ func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outc
   What does a leader failure cost?      standard, and failover-loaded at half
                                         of the sustained throughput
 
+A file with your own cluster and load applies to all parts. If it has regions or other emulated links, the page answers
+the questions of that deployment instead, and ends with the node settings:
+
+  Which transport?                      latency (TLS with BBR, QUIC, and QUIC
+                                        with FEC)
+  Where should the leader be?           regions
+  What does a leader failure cost?      standard
+  What does the loss of a region cost?  region-loss
+
 With several values of one axis, or several systems, the page compares them instead of the transports. They are
 measured in turns, and the page begins with a table of their values and ratios.
 
@@ -60,6 +70,7 @@ further row gives the undisturbed time if it differs, or a value is marked as a 
 The exit code is the most severe one of the parts; see raftmark bench --help. A cluster that does not keep up or
 recover in failover-loaded is a result, not an error.`,
 		Example: `  raftmark bench overview --dry-run
+  raftmark bench overview us.yaml
   raftmark bench overview -L log=pebble,segments
   raftmark bench overview -L stack=tls/bbr,quic/fec -L rtt=50ms -L loss=1%
   raftmark bench overview -L program=./before,./after
@@ -99,6 +110,9 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	}
 	if err != nil {
 		return exit.Usage(err)
+	}
+	if err := o.adviseDeployment(cmd, parts, &index); err != nil {
+		return startError(cmd, err)
 	}
 	if err := o.sizeForNetwork(cmd, parts, &index); err != nil {
 		return startError(cmd, err)
@@ -193,6 +207,9 @@ func (o *overviewCommand) runParts(
 
 		outcome, err := o.measure(cmd.Context(), part)
 		err = errors.Join(err, o.sizes.useCalibration(outcome.Summary.Calibration, parts[i+1:], all[i+1:]))
+		if o.plan.IsDeployment() && part.Scenario.Name == overview.Latency && outcome.Dir != "" {
+			err = errors.Join(err, o.chooseForDeployment(outcome.Dir, parts, all))
+		}
 		addToPage(page, progress, i, parts)
 		if outcome.Dir == "" {
 			return outcome.Summary, startError(cmd, err)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -27,9 +28,9 @@ type overviewPart struct {
 	custom     bool // it comes from the user's file
 }
 
-// plan derives from the flags what the overview measures.
-func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
-	p := sequence.Plan{Budget: o.budget}
+// derivePlan derives from the flags and the user's file, which may be nil, what the overview measures.
+func (o *overviewCommand) derivePlan(cmd *cobra.Command, file *scenario.Overlay) (sequence.Plan, error) {
+	p := sequence.Plan{Budget: o.budget, File: file, Axes: append(axesOf(file, o.axes), o.axes...)}
 	has := map[string]bool{
 		applies.Overview: true,
 		applies.Faults:   true,
@@ -43,7 +44,7 @@ func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
 		p.Compared = "system"
 	}
 
-	for _, setting := range o.axes {
+	for _, setting := range p.Axes {
 		axis, values, _ := strings.Cut(setting, "=")
 		switch {
 		case axis == "system" && values != scenario.SystemRaftmark:
@@ -53,15 +54,15 @@ func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
 		case axis == "loss" && strings.Trim(values, "0.%") != "":
 			has[applies.Loss] = true
 		}
+	}
 
-		if !strings.Contains(values, ",") {
-			continue
+	if second := p.Compare(); second != "" {
+		origin := "axis"
+		if slices.Contains(o.axes, second) {
+			origin = "-L"
 		}
-		if p.Compared != "" {
-			return p, fmt.Errorf("-L %s: must have one value, because the overview already compares %s; for several axes, "+
-				"run raftmark bench %s", setting, p.Compared, overview.Latency)
-		}
-		p.Compared = axis
+		return p, fmt.Errorf("%s %s: must have one value, because the overview already compares %s; for several axes, "+
+			"run raftmark bench %s", origin, second, p.Compared, overview.Latency)
 	}
 
 	if o.budget < 0 {
@@ -83,25 +84,25 @@ func (o *overviewCommand) plan(cmd *cobra.Command) (sequence.Plan, error) {
 	}), p.Features...)
 }
 
-// parts returns the parts that apply, in order, and an index that lists the others. files replace built-in parts.
+// parts returns the parts that apply, in order, and an index that lists the others. A file replaces the built-in part
+// that has its name, or else applies to all of them.
 func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overviewPart, overview.Index, error) {
-	plan, err := o.plan(cmd)
-	index := overview.Index{Parts: map[string]string{}, Omitted: map[string]string{}, Compared: plan.Compared}
+	given, err := readOverviewFiles(files)
+	if err == nil {
+		o.plan, err = o.derivePlan(cmd, given.overlay)
+	}
+	plan := o.plan
+	index := overview.Index{Parts: map[string]string{}, Omitted: map[string]string{}, Compared: plan.ComparedAxis()}
 	if err != nil {
 		return nil, index, err
 	}
+	if plan.File != nil {
+		index.Description = strings.Join(strings.Fields(plan.File.Scenario.Description), " ")
+	}
 
 	named := map[string]*overviewPart{}
-	for _, file := range files {
-		s, _, err := bench.LoadScenarioWith(file, nil)
-		if err == nil && !slices.Contains(overview.Parts(), s.Name) {
-			err = fmt.Errorf("%s: name %q: must be the part that it replaces: %s", file, s.Name,
-				strings.Join(overview.Parts(), ", "))
-		}
-		if err == nil {
-			named[s.Name], err = o.part(cmd, plan, s.Name, file)
-		}
-		if err != nil {
+	for _, name := range slices.Sorted(maps.Keys(given.replacements)) {
+		if named[name], err = o.part(cmd, plan, name, given.replacements[name]); err != nil {
 			return nil, index, err
 		}
 	}
@@ -109,7 +110,8 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 	var parts []*overviewPart
 	for _, name := range overview.Parts() {
 		_, why := applies.Match(applies.Omitted, applies.Part(name), plan.Features)
-		if named[name] == nil && !slices.Contains(overview.BuiltInParts(), name) {
+		why = cmp.Or(why, plan.WhyNot(name))
+		if named[name] == nil && !slices.Contains(plan.BuiltInParts(), name) {
 			continue
 		}
 		if name == overview.Loaded && named[overview.Sustained] == nil {
@@ -124,6 +126,11 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 			} else if err != nil { // most settings of node processes do not exist in one process
 				why = "The scenario " + name + " is left out: " + secrets(os.Args).Text(exit.OneLine(err).Error()) + "."
 			}
+		}
+
+		if p := named[name]; name == overview.Regions && p != nil && !p.custom && p.Axes[scenario.AxisLeader] == nil {
+			why = "The leader cannot be placed, because the system file has no leader query."
+			delete(named, name)
 		}
 
 		if named[name] == nil {
@@ -146,13 +153,14 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 		sequence.CopyTransports(&to.Scenario, &from.Scenario)
 	}
 
+	parts[0].flags.notes = slices.Concat(given.notes, parts[0].flags.notes)
 	return parts, index, nil
 }
 
 // builtInPart loads a built-in part. It omits the arms with disconnect hints if the user's settings exclude them.
 func (o *overviewCommand) builtInPart(cmd *cobra.Command, plan sequence.Plan, name string) (*overviewPart, error) {
 	p, refusal := o.part(cmd, plan, name, "")
-	if refusal == nil || name != overview.Standard {
+	if refusal == nil || name != overview.Standard || plan.IsDeployment() {
 		return p, refusal
 	}
 	plan.NoHints = true
@@ -165,8 +173,7 @@ func (o *overviewCommand) builtInPart(cmd *cobra.Command, plan sequence.Plan, na
 	return p, nil
 }
 
-// part loads one part from a file, or else from its built-in scenario. A single value of -L does not apply if the part
-// varies that axis.
+// part loads one part from a file, or else from its built-in scenario.
 func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, file string) (*overviewPart, error) {
 	p := &overviewPart{flags: o.benchFlags, custom: file != ""}
 	f := &p.flags
@@ -181,26 +188,21 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 
 	f.amend = func(s *scenario.Scenario) {
 		if !p.custom {
-			sequence.Shorten(s)
-			plan.Adapt(s)
+			plan.Shape(s)
 		} else if len(s.Faults) > 0 {
 			f.ignored = slices.DeleteFunc(f.ignored, func(flag string) bool { return flag == "no-faults" })
 		}
 		if plan.Budget > 0 || !p.custom {
 			plan.ShareBudget(s)
 		}
-		f.axes = slices.DeleteFunc(slices.Clone(o.axes), func(setting string) bool {
-			axis, _, _ := strings.Cut(setting, "=")
-			varied := s.Axes[axis] != nil || (axis == "stack" && s.Axes["transport"] != nil)
-			return (varied && axis != plan.Compared) || (axis == "rate" && name == overview.Loaded)
-		})
+		f.axes = plan.AxesOf(s)
 	}
 
 	var err error
 	if p.Scenario, err = f.scenario(cmd, cmp.Or(file, name)); err != nil {
 		return nil, err
 	}
-	if plan.Compared != "" && name != overview.Batching && len(p.Axes) > 1 {
+	if plan.Compared != "" && name != overview.Batching && len(p.Axes) > 1 && !plan.IsDeployment() {
 		return nil, fmt.Errorf("%s: axes: must be left out, because the overview compares %s", file, plan.Compared)
 	}
 	return p, nil

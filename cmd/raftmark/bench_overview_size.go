@@ -33,7 +33,8 @@ func (o *overviewCommand) sizeForNetwork(cmd *cobra.Command, parts []*overviewPa
 	*z = overviewSizes{unsized: map[string]scenario.Scenario{}, index: index}
 	z.given = func(key string) bool {
 		return cmd.Flags().Changed(key) ||
-			slices.ContainsFunc(o.axes, func(setting string) bool { return strings.HasPrefix(setting, key+"=") })
+			(o.plan.File != nil && o.plan.File.Sets("load."+strings.TrimPrefix(key, "load."))) ||
+			slices.ContainsFunc(o.plan.Axes, func(setting string) bool { return strings.HasPrefix(setting, key+"=") })
 	}
 
 	if first := parts[0]; scenario.Remote(first.Scenario) {
@@ -94,6 +95,11 @@ func (z *overviewSizes) useCalibration(c result.Calibration, parts []*overviewPa
 		}
 	}
 
+	return z.writeIndex()
+}
+
+// writeIndex stores the choices that were made after the start.
+func (z *overviewSizes) writeIndex() error {
 	if err := z.index.Write(z.dir); err != nil {
 		return fmt.Errorf("update the overview: %w", err)
 	}

@@ -146,6 +146,10 @@ func overviewParts(t *testing.T, args ...string) (map[string]*overviewPart, over
 	}
 
 	parts, index, err := o.parts(cmd, cmd.Flags().Args())
+	cmd.SetContext(t.Context())
+	if err == nil {
+		err = o.adviseDeployment(cmd, parts, &index)
+	}
 	if err == nil {
 		err = o.sizeForNetwork(cmd, parts, &index)
 	}

@@ -184,6 +184,11 @@ func (f *benchFlags) onTestbed(s *scenario.Scenario, name string, files []*syste
 		}
 		nodes = max(nodes, p.Nodes)
 
+		if builtin && p.LeaderUnknown && (on.Leader != "" || on.Axes[scenario.AxisLeader] != nil) {
+			on.Leader = ""
+			delete(on.Axes, scenario.AxisLeader)
+			f.notes = append(f.notes, "the leader is not placed, because "+file.Name+" has no leader query")
+		}
 		if !builtin || on.Safety != nil { // a safety search records what it leaves out
 			continue
 		}
@@ -207,14 +212,14 @@ func (f *benchFlags) onTestbed(s *scenario.Scenario, name string, files []*syste
 	if builtin && on.Safety == nil && scenario.Remote(on) {
 		f.omitLocalFaults(&on)
 	}
-	if s.Nodes == scenario.Default().Nodes && !scenarioSets(name, "nodes") {
+	if s.Nodes == scenario.Default().Nodes && !scenario.HasPlaces(*s) && !scenarioSets(name, "nodes") {
 		on.Nodes = nodes
 	}
 
 	byFlag := slices.ContainsFunc(f.axes, func(axis string) bool { return strings.HasPrefix(axis, "nodes=") })
 	for _, file := range files {
 		sizes := cmp.Or(strings.Join(on.Axes["nodes"], ","), strconv.Itoa(on.Nodes))
-		if !byFlag && file.Nodes() != 0 && sizes != strconv.Itoa(file.Nodes()) {
+		if !byFlag && len(on.Regions) == 0 && file.Nodes() != 0 && sizes != strconv.Itoa(file.Nodes()) {
 			f.notes = append(f.notes, fmt.Sprintf("%s: runs with nodes=%s, but %s has nodes: %d; use -L nodes=%[4]d",
 				s.Name, sizes, file.Position("nodes"), file.Nodes()))
 		}

@@ -35,6 +35,9 @@ func respell(node *yaml.Node, f field) {
 	}
 
 	for i, child := range node.Content {
+		if f.implements(reflect.TypeFor[yaml.Marshaler]()) { // its children are not those of its type
+			break
+		}
 		if node.Kind == yaml.SequenceNode {
 			respell(child, field{typ: f.typ.Elem()})
 		} else if i%2 == 1 {

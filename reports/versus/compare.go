@@ -61,6 +61,7 @@ type Comparison struct {
 	methods       []string           // for each part of two overviews, how its measurement changed
 	leftOut       []string           // the parts of two overviews that are not compared, and why
 	methodChanged bool               // see noteMethod
+	usualParts    []string           // of this kind of overview
 	inTurns       string             // the command that compares the sides of two overviews in turns, if there is one
 	unmatched     []unmatchedMetric
 

@@ -35,8 +35,10 @@ func topics() []topic {
 		{overview.QuestionThroughput, overview.Throughput, []string{metric.Throughput}},
 		{overview.QuestionThroughput, overview.Capacity, []string{metric.Throughput}},
 		{overview.QuestionBatching, overview.Batching, []string{metric.Throughput, metric.ResponseP50}},
+		{overview.QuestionLeader, overview.Regions, []string{metric.WriteResponseP50, metric.ResponseP50}},
 		{overview.QuestionFailover, overview.Standard, []string{metric.Outage}},
 		{overview.QuestionFailover, overview.Loaded, []string{metric.Outage}},
+		{overview.QuestionRegionLoss, overview.RegionLoss, []string{metric.Outage}},
 	}
 }
 
@@ -46,7 +48,7 @@ func (t topic) of(r *result.Result, arm *result.Arm, time coverage) (kept []anal
 	divided := slices.ContainsFunc(all, func(m analysis.Metric) bool { return m.Name == metric.WriteResponseP50 })
 	for _, name := range t.metrics {
 		for _, m := range all {
-			if m.Name == name && (!divided || (name != metric.ResponseP50 && name != metric.ResponseP99)) {
+			if m.Name == name && (!divided || m.At != "" || (name != metric.ResponseP50 && name != metric.ResponseP99)) {
 				kept = append(kept, m)
 			}
 		}
@@ -135,7 +137,11 @@ func (t topic) label(arm *result.Arm, k analysis.Key) string {
 		return cmp.Or(name, k.Name)
 	}
 
-	return name + " " + strings.NewReplacer("_response", "", ".", " ").Replace(k.Name)
+	name += " " + strings.NewReplacer("_response", "", ".", " ").Replace(k.Name)
+	if rate, ok := strings.CutPrefix(k.At, "rate="); ok {
+		name += " at " + rate
+	}
+	return name
 }
 
 // openPart returns the result of a part, or nil if the overview in dir does not have it. In an overview of an earlier
@@ -285,11 +291,16 @@ func withAxis(command []string, axis, values string) string {
 	return shellescape.QuoteCommand(append(args, "-L", axis+"="+values))
 }
 
-// noteMethod says so if only one of two overviews took its throughput from a saturation search.
+// noteMethod records the kind of two overviews, and says so if only one took its throughput from a saturation search.
 func (c *Comparison) noteMethod(base, fresh string) error {
 	was, errWas := overview.Read(base)
 	now, errNow := overview.Read(fresh)
-	c.methodChanged = was.SearchIsHeadline() != now.SearchIsHeadline()
+	c.usualParts = overview.BuiltInParts()
+	if was.Deployment != nil || now.Deployment != nil {
+		c.usualParts = overview.DeploymentParts()
+	} else {
+		c.methodChanged = was.SearchIsHeadline() != now.SearchIsHeadline()
+	}
 	if c.methodChanged {
 		c.headlineDiffers = "the headline throughput is not compared, because its method differs"
 		c.leftOut = append(c.leftOut, "The throughput through the client port and the leader kill under a heavy load are "+
@@ -306,6 +317,7 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 	switch {
 	case t.part == overview.Capacity && (was == nil || now == nil): // earlier releases did not measure it
 	case t.question == overview.QuestionThroughput && was == nil && now == nil: // few overviews have all three
+	case was == nil && now == nil && !slices.Contains(c.usualParts, t.part):
 	case c.methodChanged && (t.part == overview.Capacity || t.part == overview.Loaded):
 	case c.methodChanged && t.question == overview.QuestionThroughput && (was == nil || now == nil):
 	case was == nil && now == nil:

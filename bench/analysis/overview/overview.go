@@ -24,6 +24,8 @@ const (
 	Throughput = "throughput" // only from a scenario file, and in the overviews of earlier releases
 	Batching   = "batching-pipelining"
 	Loaded     = "failover-loaded"
+	Regions    = "regions"     // only for a deployment
+	RegionLoss = "region-loss" // likewise
 )
 
 // The questions that an overview answers.
@@ -34,17 +36,24 @@ const (
 	QuestionThroughput = "How much does it sustain?"
 	QuestionBatching   = "What do batching and pipelining buy?"
 	QuestionFailover   = "What does a leader failure cost?"
+	QuestionTransport  = "Which transport?"
+	QuestionLeader     = "Where should the leader be?"
+	QuestionRegionLoss = "What does the loss of each region cost?"
+	QuestionSettings   = "Which settings do the nodes need?"
 )
 
 // Parts returns the parts in the order in which they run.
 func Parts() []string {
-	return []string{Latency, Batching, Standard, Sustained, Capacity, Throughput, Loaded}
+	return []string{Latency, Batching, Regions, Standard, RegionLoss, Sustained, Capacity, Throughput, Loaded}
 }
 
 // BuiltInParts returns the parts that run without a scenario file.
 func BuiltInParts() []string {
-	return slices.DeleteFunc(Parts(), func(part string) bool { return part == Throughput })
+	return []string{Latency, Batching, Standard, Sustained, Capacity, Loaded}
 }
+
+// DeploymentParts returns the parts that run instead if the user's file describes a network.
+func DeploymentParts() []string { return []string{Latency, Regions, Standard, RegionLoss} }
 
 const (
 	indexFile = "overview.json"
@@ -62,19 +71,35 @@ type Index struct {
 	Sized map[string]string `json:"sized,omitempty"`
 	// Compared is the axis whose values the overview compares, if any.
 	Compared string `json:"compared,omitempty"`
+	// Description is that of the user's file, if one applies to all parts.
+	Description string `json:"description,omitempty"`
+	// Deployment is set if that file describes a network.
+	Deployment *Deployment `json:"deployment,omitempty"`
+}
+
+// Deployment holds what an overview has chosen for the user's network.
+type Deployment struct {
+	// Advice has a sentence for each choice that was made before the measurement, or that could not be made.
+	Advice []string `json:"advice,omitempty"`
+	// Chosen is the arm of the part [Latency] whose settings the later parts have. It is absent if none carried the load.
+	Chosen string `json:"chosen,omitempty"`
+	// NodeFile has the measured settings, as a part of a node's configuration file. It is absent for other systems.
+	NodeFile string `json:"node_file,omitempty"`
 }
 
 // Listed returns the parts that the overview consists of.
 func (x Index) Listed() []string {
 	return slices.DeleteFunc(Parts(), func(part string) bool {
-		optional := slices.Contains([]string{Latency, Sustained, Capacity, Throughput}, part)
-		return x.Parts[part] == "" && (optional || x.Omitted[part] != "")
+		required := x.Deployment == nil && slices.Contains([]string{Batching, Standard, Loaded}, part)
+		return x.Parts[part] == "" && (!required || x.Omitted[part] != "")
 	})
 }
 
 // SearchIsHeadline reports whether the overview has the method of 0.5.0 and earlier, in which the part [Throughput] has
 // the place of [Sustained].
-func (x Index) SearchIsHeadline() bool { return x.Parts[Sustained] == "" && x.Omitted[Sustained] == "" }
+func (x Index) SearchIsHeadline() bool {
+	return x.Deployment == nil && x.Parts[Sustained] == "" && x.Omitted[Sustained] == ""
+}
 
 // Is reports whether dir is an overview directory. A result directory never is, even if the user has put a file named
 // overview.json in it.

@@ -36,6 +36,7 @@ type settings struct {
 	SyncDelay string `json:"sync_delay"`
 	Link      map[string]any
 	Links     []any
+	Regions   map[string]any
 	Client    map[string]any `json:"client_link"`
 	Slow      float64        `json:"slow_follower"`
 	Raft      struct {
@@ -112,7 +113,7 @@ func (s *settings) check() error {
 	case !slices.Contains([]string{"process", "netns", "testbed"}, s.Placement):
 		return fmt.Errorf("placement %.20q, want process, netns or testbed, whose disk and network are calibrated",
 			s.Placement)
-	case len(s.Links) > 0 || len(s.Client) > 0:
+	case len(s.Links) > 0 || len(s.Regions) > 0 || len(s.Client) > 0:
 		return errors.New("the links differ from each other, and the model has one round-trip time")
 	case s.Slow > 0:
 		return errors.New("one follower is slowed down, and the model has equal nodes")

@@ -29,6 +29,8 @@ type Traits struct {
 	Kills bool
 	// All is set if the fault affects every node.
 	All bool
+	// Region is set if the fault affects all nodes of one region, whether or not the leader is among them.
+	Region bool
 	// Disk is set if the target's disk is slow or stalled until the fault is healed.
 	Disk bool
 	// Links is set if some links between nodes are cut until the fault is healed.
@@ -61,7 +63,23 @@ type Traits struct {
 
 // Lasts reports whether the cluster serves clients while the fault is active. Results then include the throughput and
 // latency during the fault, or during the whole sequence of a mixed fault.
-func (t Traits) Lasts() bool { return t.Disk || t.Links || t.Pauses || t.Follower || t.Mixed }
+func (t Traits) Lasts() bool {
+	return t.Disk || t.Links || t.Pauses || t.Follower || t.Mixed || t.Region
+}
+
+// OfTrial returns the traits of one trial. The loss of a region is a failure of the leader or of followers, depending
+// on where the leader was.
+func (t Traits) OfTrial(sparedLeader bool) Traits {
+	switch {
+	case t.Region && sparedLeader:
+		t.Follower = true
+		t.Election = ElectionNone
+	case t.Region:
+		t.WatchLeader = true
+		t.Election = ElectionSure
+	}
+	return t
+}
 
 // Majority reports whether the fault requires a cluster that is large enough to keep a quorum with one node down.
 func (t Traits) Majority() bool {

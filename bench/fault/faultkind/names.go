@@ -20,6 +20,7 @@ const (
 	PowerLoss         = "power-loss"
 	LeaderPowerLoss   = "leader-power-loss"
 	HostLoss          = "host-loss"
+	RegionLoss        = "region-loss"
 	PodDelete         = "pod-delete"
 	Chaos             = "chaos"
 	NoOp              = "noop"

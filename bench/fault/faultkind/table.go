@@ -96,6 +96,13 @@ var table = []Kind{
 		Traits{Kills: true, Lab: true, Election: ElectionSure, WatchLeader: true}, lostHost,
 	},
 	{
+		RegionLoss, "disconnects all hosts of lost_region without resetting connections; needs regions",
+		"Switch off a region", needs(LoseHost, Restart),
+		Traits{Kills: true, Lab: true, Region: true, Election: ElectionPossible},
+		"A region loss is a host loss of all nodes in that region. The clients keep their links to the other regions. " +
+			"The latency during the fault is measured once the backlog of the outage has been served.",
+	},
+	{
 		PodDelete, "force-deletes the leader's pod; needs placement remote, with pods as hosts",
 		"Delete the leader's pod", needs(DeletePod, Restart),
 		Traits{Kills: true, Pods: true, Election: ElectionSure, WatchLeader: true}, deletedPod,

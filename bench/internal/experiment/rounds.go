@@ -75,8 +75,8 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 	var open []result.Pair
 	if e.Pairs != nil {
 		pairs := e.Pairs()
-		if len(pairs) == 0 && e.givesUp(number) {
-			e.Progress.Round("stopping: no two arms are valid and comparable")
+		if len(pairs) == 0 && (e.givesUp(number) || number >= max(2, e.Scenario.Runs)) {
+			e.Progress.Round("stopping: no two arms are valid and comparable, or only one carries the load")
 			return nil
 		}
 		open = analysis.Open(pairs)

@@ -28,6 +28,12 @@ func NewRecords(ops Ops, events []Event, baseline Baseline) Records {
 	return r
 }
 
+// Against returns the same records with another baseline.
+func (r Records) Against(baseline Baseline) Records {
+	r.baseline = baseline
+	return r
+}
+
 // New indexes all records of a short run. entries must be sorted by intended start, and events by time.
 func New(entries []loadgen.Entry, events []Event, baseline Baseline) Observations {
 	r := NewRecords(OpsOf(entries), events, baseline)

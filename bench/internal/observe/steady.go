@@ -43,14 +43,19 @@ func NewSteady() *Steady {
 // Add records the steady phase of one run, and checks its validity conditions (see R16 in
 // docs/explanation/methodology.md). Each run is checked separately, because pooling would hide a bad run.
 func (s *Steady) Add(number int, p SteadyPhase) {
-	whole := s.addWindow(p.Ops, p.From, p.To)
+	whole := s.AddWindow(p.Ops, p.From, p.To)
 	waited := waitedOf(p.Ops, p.From, p.To)
-	findings := p.Check(s.Host, whole)
+	findings := p.Check(s.Host, p.withoutFinalBacklog(whole))
 	if whole.NotOK() > 0 {
 		findings = In(number, censoring(p.Ops, p.To, waited), findings...)
 	}
 	if !s.Moves {
 		findings = append(findings, p.drift()...)
+	}
+	for _, f := range findings {
+		if s.Moves && f.Code == finding.RateNotAchieved {
+			f.Values[finding.Detail] = "both are means over the changing rate"
+		}
 	}
 	s.findings = append(s.findings, In(number, nil, findings...)...)
 
@@ -142,13 +147,13 @@ func censoring(ops Ops, to time.Duration, waited distribution) finding.Values {
 
 // AddDuring records a period with a fault, [from, to), and returns its findings.
 func (s *Steady) AddDuring(ops Ops, from, to time.Duration) []result.Finding {
-	findings := During(s.addWindow(ops, from, to), s.Host)
+	findings := During(s.AddWindow(ops, from, to), s.Host)
 	s.findings = append(s.findings, findings...)
 	return findings
 }
 
-// addWindow adds the operations scheduled in [from, to), and returns the statistics of that window alone.
-func (s *Steady) addWindow(ops Ops, from, to time.Duration) loadgen.Stats {
+// AddWindow adds the operations scheduled in [from, to), and returns the statistics of that window alone.
+func (s *Steady) AddWindow(ops Ops, from, to time.Duration) loadgen.Stats {
 	one := ops.Stats(from, to)
 	s.acked += one.AchievedPerS * one.DurationS
 	s.Duration += to - from

@@ -20,6 +20,20 @@ type SteadyPhase struct {
 	// OneOfRounds is set for one of several paired rounds. Its drift is tested even if it is shorter than two seconds,
 	// because one unsteady round does not invalidate the arm.
 	OneOfRounds bool
+	// Drained is the time after From by which the backlog of a burst must have been served, or 0 if the load has none.
+	Drained time.Duration
+}
+
+// withoutFinalBacklog returns the statistics by which the achieved rate is judged. A phase that ends during a burst
+// leaves a backlog, which is no overload if that of the earlier bursts has drained.
+func (p SteadyPhase) withoutFinalBacklog(whole loadgen.Stats) loadgen.Stats {
+	if p.Drained == 0 {
+		return whole
+	}
+	if earlier := p.Ops.Stats(p.From, p.From+p.Drained); earlier.OfferedPerS > 0 {
+		whole.AchievedPerS = max(whole.AchievedPerS, whole.OfferedPerS*earlier.AchievedPerS/earlier.OfferedPerS)
+	}
+	return whole
 }
 
 // Disturbed reports whether too little undisturbed time remains for absolute numbers.

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -74,6 +76,29 @@ func TestDriftOfAShortPhaseIsTestedOnlyInRounds(t *testing.T) {
 		phase := SteadyPhase{Ops: OpsOf(entries), To: time.Second, OneOfRounds: c.oneOfRounds}
 		if got := phase.drift(); (len(got) > 0) != c.want {
 			t.Errorf("%s: got %v, want drift: %t", name, got, c.want)
+		}
+	}
+}
+
+func TestFinalBurstIsNoOverloadIfEarlierOnesDrained(t *testing.T) {
+	const length = 8 * time.Second
+	for _, c := range []struct {
+		name    string
+		backlog func(due time.Duration) time.Duration
+		want    bool
+	}{
+		{"in each fourth second", func(due time.Duration) time.Duration { return max(0, due%(4000*ms)-3000*ms) }, false},
+		{"throughout", func(due time.Duration) time.Duration { return due / 4 }, true},
+	} {
+		ops := OpsOf(benchtest.Ops(0, length, func(e *loadgen.Entry) { e.Done += c.backlog(e.Intended) }))
+		s := NewSteady()
+		s.Moves = true
+		s.Add(1, SteadyPhase{Ops: ops, To: length, Drained: 7 * time.Second})
+
+		_, findings := s.Summary()
+		missed := slices.ContainsFunc(findings, func(f result.Finding) bool { return f.Code == finding.RateNotAchieved })
+		if missed != c.want {
+			t.Errorf("a backlog that grows %s: got the findings %q", c.name, benchtest.Text(findings))
 		}
 	}
 }

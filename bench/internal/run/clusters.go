@@ -119,6 +119,7 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 	sum.Wire = a.wire.perCommit()
 	sum.Connections = a.steady.Histograms.Stats().Connections
 	sum.SteadySteps = a.steps
+	sum.SteadyRates = a.rates
 	sum.Usage = a.usage
 
 	if steady != nil {

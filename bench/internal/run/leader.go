@@ -35,7 +35,7 @@ func (r *Run) leaders() []uint64 {
 func (r *Run) quorumRTTUs(slowestUs float64) float64 {
 	us := slowestUs
 	for _, node := range r.observed.led {
-		if trip := scenario.QuorumTrip(r.Scenario, int(node)); trip > 0 || len(r.Scenario.Links) > 0 {
+		if trip := scenario.QuorumTrip(r.Scenario, int(node)); trip > 0 || scenario.HasPlaces(r.Scenario) {
 			us = min(us, float64(trip.Nanoseconds())/1000)
 		}
 	}
@@ -54,18 +54,15 @@ func (a *record) recordLeaders(m *Measurement) {
 	}
 }
 
-// judgeLeaders warns if an arm's leader was not always the node that the scenario asks for. Without such a node, it
+// judgeLeaders warns if an arm's leader was not always where the scenario asks for it. Without such a place, it
 // warns if the links are unequal and the place differs from that of the leaders in the arms with which it is compared.
 func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 	s := arm.Scenario
 	own := c.records[arm].leaders
+	placed := scenario.NodesAt(s, s.Leader)
 	var expected []uint64
-	if s.Leader != 0 {
-		expected = []uint64{uint64(s.Leader)}
-	}
-
 	for _, other := range c.Arms {
-		if o := other.Scenario; s.Leader == 0 && o.Leader == 0 && o.Nodes == s.Nodes && o.System == s.System {
+		if o := other.Scenario; s.Leader == "" && o.Leader == "" && o.Nodes == s.Nodes && o.System == s.System {
 			for _, run := range c.records[other].leaders {
 				expected = append(expected, run.Nodes...)
 			}
@@ -84,10 +81,13 @@ func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 
 	var parts []string
 	for _, node := range slices.Sorted(maps.Keys(runs)) {
-		parts = append(parts, fmt.Sprintf("node %d led in %d of %d runs", node, runs[node], len(own)))
-		varied = varied || slices.ContainsFunc(expected, func(e uint64) bool {
-			return (s.Leader != 0 && e != node) || !scenario.SamePlace(s, int(e), int(node))
-		})
+		name := fmt.Sprint("node ", node)
+		if len(s.Regions) > 0 {
+			name += fmt.Sprintf(" (%s)", scenario.PlaceOf(s, int(node)))
+		}
+		parts = append(parts, fmt.Sprintf("%s led in %d of %d runs", name, runs[node], len(own)))
+		varied = varied || (placed != nil && !slices.Contains(placed, node)) ||
+			slices.ContainsFunc(expected, func(e uint64) bool { return !scenario.SamePlace(s, int(e), int(node)) })
 	}
 
 	if !varied {

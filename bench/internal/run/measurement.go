@@ -123,6 +123,7 @@ func (m *Measurement) steadyPhase() observe.SteadyPhase {
 		Self:         m.self,
 		Interference: m.interferenceOnHost(),
 		OneOfRounds:  m.paired && m.Scenario.Runs > 1,
+		Drained:      m.Scenario.Load.Steps.Drained(min(m.SteadyTo-m.SteadyFrom, time.Duration(m.Scenario.Steady))),
 	}
 	if m.sliced != nil {
 		p.Interference = p.Interference.Convert(m.sliced.kept.At)

@@ -20,6 +20,7 @@ type record struct {
 	*experiment.Arm
 	steady     *observe.Steady
 	steps      []result.SteadyStep
+	rates      []result.SteadyStep
 	wire       wireCost         // network traffic of the steady phases
 	network    []result.Network // one per run
 	leaders    []result.RunLeader
@@ -222,35 +223,4 @@ func (a *record) writeOps(m *Measurement, p Procedure, ops *result.OpsWriter) er
 	}
 
 	return nil
-}
-
-// recordSteps summarizes each load step of a run separately, assigning operations by intended start.
-func (a *record) recordSteps(m *Measurement) {
-	from := m.window.From
-	to := m.window.To
-	if m.SteadyTo == 0 || to <= from {
-		return
-	}
-
-	for i, step := range m.Scenario.Load.Steps {
-		end := min(from+step.For, to)
-		if end <= from {
-			return
-		}
-
-		stats := m.Ops.Stats(from, end)
-		a.steps = append(a.steps, result.SteadyStep{
-			Run:             m.Number,
-			Step:            i + 1,
-			RatePerS:        step.Rate,
-			OfferedPerS:     stats.OfferedPerS,
-			AchievedPerS:    stats.AchievedPerS,
-			ResponseUs:      result.Quantiles(stats.ResponseUs),
-			NotOK:           stats.NotOK(),
-			ReadResponseUs:  result.Quantiles(stats.ReadResponseUs),
-			WriteResponseUs: result.Quantiles(stats.WriteResponseUs),
-		})
-
-		from = end
-	}
 }

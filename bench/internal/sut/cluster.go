@@ -2,6 +2,7 @@ package sut
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/cluster"
@@ -56,6 +57,9 @@ func Start(
 	c := New(sys, arm.ScenarioOfRun(), e.Clock)
 	c.product = arm.Product
 	c.external = e.Service != nil
+	if err := c.PlaceLeader(ctx, experiment.BootMax); err != nil {
+		return nil, errors.Join(err, c.Release())
+	}
 	return c, nil
 }
 

@@ -83,12 +83,6 @@ func startProcesses(
 		}
 		return nil, err
 	}
-
-	if s.Leader != 0 {
-		if err := p.placeLeader(ctx, uint64(s.Leader)); err != nil {
-			return nil, errors.Join(err, p.Release())
-		}
-	}
 	return p, nil
 }
 
@@ -277,22 +271,4 @@ func (p *processes) Stages(ctx context.Context) observe.StageSample {
 		}
 	}
 	return observe.JoinStages(own, others)
-}
-
-// placeLeader transfers leadership to a node, and waits until that node has committed in its term.
-func (p *processes) placeLeader(ctx context.Context, node uint64) error {
-	boot, cancel := context.WithTimeout(ctx, experiment.BootMax)
-	defer cancel()
-	var last error
-	placed, err := await.Until(boot, experiment.BootMax, func() bool {
-		leader, ok := LeaderOf(p.Status(boot, false))
-		if ok && leader.Node != node { // a transfer fails if the node does not catch up within an election timeout
-			_, last = p.Cluster.Transfer(boot, raft.NodeID(node))
-		}
-		return ok && leader.Node == node
-	})
-	if placed {
-		return nil
-	}
-	return fmt.Errorf("make node %d the leader: %w", node, cmp.Or(context.Cause(ctx), last, err, context.DeadlineExceeded))
 }

@@ -1,6 +1,7 @@
 package trials
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sort"
@@ -37,9 +38,16 @@ type trialRecord struct {
 	inTurn   bool   // targets are chosen round-robin because the leader is unknown
 	seen     int    // leader changes observed by polling; set only if silent is true
 	gaveUp   bool   // no new leader answered within trial.recover
+
+	sparedLeader bool             // see fault.Injection
+	newLeader    uint64           // the node that took over during the fault, or 0
+	watchFrom    time.Duration    // the start of the observation window
+	baseline     observe.Baseline // against which the recovery was judged; zero for that of the steady phase
 }
 
-func (t *trialRecord) traits() faultkind.Traits { return faultkind.TraitsOf(t.kind) }
+func (t *trialRecord) traits() faultkind.Traits {
+	return faultkind.TraitsOf(t.kind).OfTrial(t.sparedLeader)
+}
 
 // anomalies are the findings about one trial, before they are tagged with its fault kind and number.
 type anomalies []result.Finding
@@ -115,6 +123,7 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 		Shed:           counts[loadgen.Shed],
 		FirstWriteUs:   arm.Us(firstWrite),
 		Note:           t.note,
+		NewLeader:      t.newLeader,
 		ReadOutageMs:   observe.Milliseconds(readOutage),
 		ClockBoundUs:   int64((bound + time.Microsecond - 1) / time.Microsecond),
 
@@ -316,6 +325,8 @@ type trials struct {
 	*run.Run
 	kind    *Kind
 	records []trialRecord
+	// steadyTrip is the time that a write spent on emulated links under the leader of the steady phase.
+	steadyTrip time.Duration
 }
 
 // Do runs the trials after the steady phase, under the same load.
@@ -337,7 +348,7 @@ func (r *trials) Record(m *run.Measurement, a *experiment.Arm) run.Notes {
 	actions := slices.Clone(m.Actions)
 	records := observe.NewRecords(m.Ops, m.Events, r.Baseline)
 	for _, t := range r.records {
-		o := records.Around(t.from, t.end)
+		o := records.Against(cmp.Or(t.baseline, r.Baseline)).Around(t.from, t.end)
 		t.number = 1
 		for _, earlier := range a.Trials {
 			if earlier.Kind == t.kind {
@@ -386,7 +397,25 @@ func (r *trials) recordUnder(m *run.Measurement, a *experiment.Arm, t *trialReco
 		under = observe.NewSteady()
 		under.Host, r.kind.under[a][t.kind] = m.Host, under
 	}
-	a.Findings = append(a.Findings, t.locate(r.Number, under.AddDuring(m.Ops, t.inject, t.heal))...)
+
+	from := t.inject
+	if t.traits().Region {
+		from = t.backlogServed(m.Ops)
+	}
+	if from < t.heal {
+		a.Findings = append(a.Findings, t.locate(r.Number, under.AddDuring(m.Ops, from, t.heal))...)
+	}
+}
+
+// backlogServed returns when the first operation of the observation window was acknowledged, or else the time of the
+// healing. The operations that waited during the outage precede it.
+func (t *trialRecord) backlogServed(ops observe.Ops) time.Duration {
+	for e := range ops.Due(t.watchFrom, t.heal) {
+		if e.Outcome == loadgen.OK {
+			return e.Done
+		}
+	}
+	return t.heal
 }
 
 // Summarise adds the fault summaries to the common cluster summary.
@@ -423,7 +452,7 @@ func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 			f.Censor(t)
 		}
 		setUndisturbed(&f, own)
-		if under := k.under[a][plan.Kind]; under != nil {
+		if under := k.under[a][plan.Kind]; under != nil && under.Duration > 0 {
 			f.Under, f.UnderStagesUs = under.Sums(), observe.StageQuantiles(a.Stages, a.Followers, plan.Kind)
 		}
 		summaries = append(summaries, f)

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/sut"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -35,6 +36,10 @@ func (r *trials) runTrials(ctx context.Context) error {
 		for range plan.Trials {
 			kinds = append(kinds, plan.Kind)
 		}
+	}
+
+	if leader, ok := sut.LeaderOf(r.Look(ctx)); ok {
+		r.steadyTrip = scenario.WriteTrip(r.Scenario, int(leader.Node))
 	}
 
 	r.Random.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
@@ -75,7 +80,10 @@ func (r *trials) runTrials(ctx context.Context) error {
 
 // trial runs trial number n out of total.
 func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error {
-	o := fault.Options{Delay: time.Duration(r.Scenario.DiskDelay)}
+	o := fault.Options{
+		Delay:  time.Duration(r.Scenario.DiskDelay),
+		Region: scenario.NodesAt(r.Scenario, r.Scenario.LostRegion),
+	}
 	if t.traits().Seeded {
 		o.Seed = r.Random.Uint64()
 	}
@@ -85,9 +93,13 @@ func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error 
 		return err
 	}
 
-	t.from = r.Clock.Now()
 	r.Begin(observe.PhaseSettle)
 	r.Progress.Phase(observe.PhaseSettle, n, total)
+	if err := r.returnLeader(ctx); err != nil {
+		return err
+	}
+
+	t.from = r.Clock.Now()
 	if t.term, err = r.settle(ctx, t.wait); err != nil {
 		return err
 	}
@@ -107,17 +119,44 @@ func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error 
 	t.command = injection.Commanded
 	t.inject = injection.Effective
 	t.note = injection.Note
+	t.sparedLeader = injection.SparedLeader
 
 	if t.traits().Lasts() && !t.traits().Kills {
 		defer r.release(f, t)
 	}
 
 	r.Note(injection.Steps)
-	r.Note(fault.Hits(t.kind, t.node, r.Cluster.Members(), t.inject))
+	r.Note(fault.Hits(t.kind, t.node, r.exposed(t), t.inject))
 	if err := f.Check(ctx, r.Cluster.Faults()); err != nil {
 		return err
 	}
 	return r.afterFault(ctx, f, t)
+}
+
+// returnLeader moves the leader back to its place after an earlier trial, so that all trials measure the same failure.
+func (r *trials) returnLeader(ctx context.Context) error {
+	if r.Scenario.Leader == "" {
+		return nil
+	}
+	leader, ok := sut.LeaderOf(r.Look(ctx))
+	if ok && scenario.LeaderIsPlaced(r.Scenario, leader.Node) {
+		return nil
+	}
+
+	r.Note([]fault.Step{{At: r.Clock.Now(), Node: leader.Node, Kind: result.EventOrderTransfer}})
+	err := r.Cluster.PlaceLeader(ctx, time.Duration(r.Scenario.Trial.Recover))
+	if err != nil && ctx.Err() == nil {
+		return notSettledError{err.Error()}
+	}
+	return err
+}
+
+// exposed returns the nodes among which a trial's fault has its targets.
+func (r *trials) exposed(t *trialRecord) []uint64 {
+	if t.traits().Region {
+		return scenario.NodesAt(r.Scenario, r.Scenario.LostRegion)
+	}
+	return r.Cluster.Members()
 }
 
 // release heals a fault that its trial left active. Otherwise a node with a stalled disk would be unable to exit.
@@ -149,17 +188,17 @@ func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) 
 	}
 	if t.traits().Heals() {
 		t.heal = r.Clock.Now()
-		r.Note(fault.Heals(t.kind, t.node, r.Cluster.Members(), t.heal))
+		r.Note(fault.Heals(t.kind, t.node, r.exposed(t), t.heal))
 	}
 	if err := f.Heal(ctx, r.Cluster.Faults()); err != nil {
 		return err
 	}
 
 	healed := r.Clock.Now()
-	unmet, err := r.awaitRecovery(ctx, healed, &t.caughtUp)
+	unmet, err := r.awaitRecovery(ctx, healed, t)
 	if unmet == "" {
 		t.recover = r.Clock.Now()
-		err = r.drain(ctx, time.Duration(r.Scenario.Trial.Recover)-(t.recover-healed))
+		err = r.drain(ctx, time.Duration(r.Scenario.Trial.Recover)-(t.recover-healed), t.baseline)
 	}
 	if err != nil {
 		return err
@@ -179,8 +218,7 @@ func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, 
 		return 0, err
 	}
 
-	var caughtUp time.Duration
-	unmet, err := r.awaitRecovery(ctx, 0, &caughtUp)
+	unmet, err := r.awaitRecovery(ctx, 0, &trialRecord{})
 	if err != nil {
 		return 0, err
 	}
@@ -213,6 +251,7 @@ func (r *trials) stagesUnder(ctx context.Context, t *trialRecord, committed uint
 // leader of a later term has acknowledged a write, or a read if the load has no writes. If that does not happen within
 // trial.recover, the trial proceeds to healing, and assess reports the missing failover.
 func (r *trials) watch(ctx context.Context, t *trialRecord) error {
+	t.watchFrom = t.inject
 	if !t.traits().WatchLeader {
 		return await.Pause(ctx, time.Duration(r.Scenario.Trial.Watch)-(r.Clock.Now()-t.inject))
 	}
@@ -228,6 +267,9 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 			}
 			// The old leader is already down or partitioned, so any write acknowledged from now on went through the new leader.
 			answered, _ := await.Until(ctx, await.Every, func() bool { return r.Recent.ServedSince(asked) })
+			if answered && !t.inTurn {
+				t.newLeader = leader.Node
+			}
 			return answered
 		})
 		if err != nil {
@@ -235,6 +277,7 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 		}
 
 		t.gaveUp = !tookOver
+		t.watchFrom = r.Clock.Now()
 	}
 
 	return await.Pause(ctx, time.Duration(r.Scenario.Trial.Watch))

@@ -51,8 +51,9 @@ func TestRecoveryWindowStartsAtHeal(t *testing.T) {
 		r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: healedAt + time.Hour, Done: healedAt + time.Hour})
 	}
 
-	var caughtUpAt time.Duration
-	unmet, err := r.awaitRecovery(t.Context(), healedAt, &caughtUpAt)
+	var trial trialRecord
+	unmet, err := r.awaitRecovery(t.Context(), healedAt, &trial)
+	caughtUpAt := trial.caughtUp
 	if elapsed := s.clock.Now() - healedAt; unmet != "" || err != nil || elapsed < recoveredWindow {
 		t.Errorf("got condition %q and error %v after %v, want recovery after at least %v", unmet, err, elapsed,
 			recoveredWindow)
@@ -78,8 +79,26 @@ func TestLatencyWithinAcceptedLimitCountsAsRecovered(t *testing.T) {
 		for range c.ackCount {
 			r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: doneAt - c.responseTime, Done: doneAt})
 		}
-		if got := r.degradation(); (got == "") != c.want {
+		if got := r.degradation(r.Baseline); (got == "") != c.want {
 			t.Errorf("case %+v: got degradation %q, want none exactly if the case's want field is true", c, got)
+		}
+	}
+}
+
+func TestBaselineAllowsForAFartherLeaderAndTheLowestRate(t *testing.T) {
+	s, err := scenario.Parse("f.yaml", []byte(`
+regions: {near: 2, far: 1}
+round_trips: {near: {far: 60ms}}
+clients: near
+load: {steps: "100/s:1s,900/s:1s"}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	r := &trials{Run: &run.Run{Scenario: s, Baseline: observe.Baseline{P99: 3 * ms, PerS: 500}}, steadyTrip: 2 * ms}
+	for leader, want := range map[uint64]observe.Baseline{2: {P99: 3 * ms, PerS: 100}, 3: {P99: 121 * ms, PerS: 100}} {
+		if got := r.baselineUnder(leader); got != want {
+			t.Errorf("leader %d: got %+v, want %+v", leader, got, want)
 		}
 	}
 }
@@ -139,7 +158,7 @@ func TestTrialWaitsForOperationsThatTheClientHolds(t *testing.T) {
 		for _, c := range []struct{ limit, want time.Duration }{
 			{time.Second, time.Second}, {time.Minute, 5*time.Second + recoveredWindow},
 		} {
-			err := r.drain(t.Context(), c.limit)
+			err := r.drain(t.Context(), c.limit, r.Baseline)
 			if got := r.Clock.Now() - start; err != nil || got < c.want || got > c.want+100*ms {
 				t.Errorf("limit %v: the wait ended at %v with error %v, want %v", c.limit, got, err, c.want)
 			}

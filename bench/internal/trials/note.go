@@ -11,7 +11,7 @@ import (
 // computed from the full trace after the run.
 func faultLine(t *trialRecord, recent *observe.Recent) string {
 	line := "injected"
-	if t.node != 0 {
+	if t.node != 0 && !t.traits().Region { // the arm names the region
 		line = fmt.Sprintf("node %d", t.node)
 	}
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/sut"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/await"
 )
 
@@ -22,9 +23,9 @@ const noLeader = "no node answered as the leader"
 
 // awaitRecovery waits until all nodes have applied the entries that were committed at the time of the call, and
 // throughput and latency match the steady phase. It ignores acknowledgements that are older than since. If the wait
-// ends before that, unmet describes the condition that failed last. It sets *at to the time when the nodes caught up.
-func (r *trials) awaitRecovery(ctx context.Context, since time.Duration, at *time.Duration) (unmet string, err error) {
-	*at = observe.Never
+// ends before that, unmet describes the condition that failed last. It sets t.caughtUp and t.baseline.
+func (r *trials) awaitRecovery(ctx context.Context, since time.Duration, t *trialRecord) (unmet string, err error) {
+	t.caughtUp = observe.Never
 	commit := uint64(0)
 	check := func() (unmet string) {
 		statuses := r.Look(ctx)
@@ -39,13 +40,14 @@ func (r *trials) awaitRecovery(ctx context.Context, since time.Duration, at *tim
 		if !sut.CaughtUp(statuses, r.Scenario.Nodes, commit) {
 			return "a node had not applied the committed entries"
 		}
-		if *at == observe.Never {
-			*at = r.Clock.Now()
+		if t.caughtUp == observe.Never {
+			t.caughtUp = r.Clock.Now()
 		}
 		if r.Clock.Now()-since < recoveredWindow {
 			return fmt.Sprintf("the load was observed for less than %v", recoveredWindow)
 		}
-		return r.degradation()
+		t.baseline = r.baselineUnder(leader.Node)
+		return r.degradation(t.baseline)
 	}
 
 	_, err = await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
@@ -55,14 +57,25 @@ func (r *trials) awaitRecovery(ctx context.Context, since time.Duration, at *tim
 	return unmet, err
 }
 
-// degradation describes how the throughput or p99 of the last recoveredWindow is worse than in the steady phase. It
-// returns "" if both match.
-func (r *trials) degradation() string {
+// baselineUnder returns what a recovered cluster must serve under a leader. One that is farther away than the leader of
+// the steady phase adds its longer round trips, and a load with steps may be at its lowest rate.
+func (r *trials) baselineUnder(leader uint64) observe.Baseline {
+	b := r.Baseline
+	b.P99 += max(0, scenario.WriteTrip(r.Scenario, int(leader))-r.steadyTrip)
+	if rates := r.Scenario.Load.Steps.Rates(); len(rates) > 0 {
+		b.PerS = min(b.PerS, rates[0])
+	}
+	return b
+}
+
+// degradation describes how the throughput or p99 of the last recoveredWindow is worse than the baseline. It returns ""
+// if both match.
+func (r *trials) degradation(baseline observe.Baseline) string {
 	n, p99 := r.Recent.Window(r.Clock.Now() - recoveredWindow)
 	perS := float64(n) / recoveredWindow.Seconds()
-	switch limit := r.Baseline.Limit(); {
-	case perS < recoveredShare*r.Baseline.PerS:
-		return fmt.Sprintf("it served %.0f ops/s, against %.0f in the steady phase", perS, r.Baseline.PerS)
+	switch limit := baseline.Limit(); {
+	case perS < recoveredShare*baseline.PerS:
+		return fmt.Sprintf("it served %.0f ops/s, against %.0f in the steady phase", perS, baseline.PerS)
 	case p99 > limit:
 		return fmt.Sprintf("p99 was %.1f ms, above the limit of %.1f ms", p99.Seconds()*1000, limit.Seconds()*1000)
 	}
@@ -71,10 +84,10 @@ func (r *trials) degradation() string {
 
 // drain waits for the operations that a client still holds although the cluster serves new ones, such as those that it
 // sent to a dead node. It then observes one more recoveredWindow, because the recovery time ends with the last one.
-func (r *trials) drain(ctx context.Context, limit time.Duration) error {
+func (r *trials) drain(ctx context.Context, limit time.Duration, baseline observe.Baseline) error {
 	r.Recent.Mark(0)
 	_, err := await.Until(ctx, limit, func() bool {
-		return r.Recent.Drained(r.Clock.Now()-recoveredWindow, max(recoveredWindow, r.Baseline.Limit()))
+		return r.Recent.Drained(r.Clock.Now()-recoveredWindow, max(recoveredWindow, baseline.Limit()))
 	})
 	return err
 }

@@ -183,7 +183,7 @@ func weighLag(findings []result.Finding, c Conditions) []result.Finding {
 	outageUs := math.Inf(1)
 	for _, f := range c.Faults {
 		if ms := cmp.Or(f.OutageMs.P50, f.OutageMs.Min); ms != nil && f.Kind != faultkind.NoOp &&
-			!faultkind.Survived(f.Kind) {
+			!leaderSurvives(f.Kind, c.Scenario) {
 			outageUs = min(outageUs, 1000**ms)
 		}
 	}
@@ -202,6 +202,15 @@ func weighLag(findings []result.Finding, c Conditions) []result.Finding {
 	}
 
 	return findings
+}
+
+// leaderSurvives reports whether a kind of fault leaves the leader in place, so that its outage is no failover.
+func leaderSurvives(kind string, s scenario.Scenario) bool {
+	if !faultkind.TraitsOf(kind).Region {
+		return faultkind.Survived(kind)
+	}
+	leaders := scenario.NodesAt(s, s.Leader)
+	return len(leaders) > 0 && !slices.Contains(scenario.NodesAt(s, s.LostRegion), leaders[0])
 }
 
 // tolerateLag leaves out the findings about a load level or a step, which their experiment has judged.

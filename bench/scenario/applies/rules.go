@@ -203,12 +203,20 @@ func overviewRules() []Rule {
 	batching := Part("batching-pipelining")
 	standard := Part("standard")
 	loaded := Part("failover-loaded")
+	regions := Part("regions")
+	regionLoss := Part("region-loss")
 	return []Rule{
 		{
 			Effect:   Omitted,
 			Subjects: of(standard, loaded),
 			With:     of("--no-faults"),
 			Why:      "Leader failures are left out, because of `--no-faults`.",
+		},
+		{
+			Effect:   Omitted,
+			Subjects: of(regionLoss),
+			With:     of("--no-faults"),
+			Why:      "The loss of a region is left out, because of `--no-faults`.",
 		},
 		{
 			Effect:   Omitted,
@@ -231,8 +239,8 @@ func overviewRules() []Rule {
 
 		{Effect: Skipped, Subjects: of("--clients"), Without: of(sustained, capacity)},
 		{Effect: Skipped, Subjects: of("--duration"), With: of(sustained)},
-		{Effect: Skipped, Subjects: of("--rate"), Without: of(latency, standard)},
-		{Effect: Skipped, Subjects: of("--trials", "--profile"), Without: of(standard, loaded)},
+		{Effect: Skipped, Subjects: of("--rate"), Without: of(latency, regions, standard, regionLoss)},
+		{Effect: Skipped, Subjects: of("--trials", "--profile"), Without: of(standard, regionLoss, loaded)},
 		{Effect: Skipped, Subjects: of("--precision"), Without: of(latency, capacity)},
 		{Effect: Skipped, Subjects: of("--pprof"), With: of(sustained, capacity, batching)},
 	}

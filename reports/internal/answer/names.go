@@ -67,6 +67,9 @@ func loadLabel(s *model.Study, at string) string {
 			}
 		case "payload":
 			parts[i] = format.Size(n)
+		case "rate":
+			perS, _ := strconv.ParseFloat(strings.TrimSuffix(parts[i], "/s"), 64)
+			parts[i] = format.Offered(perS)
 		case "batch":
 			parts[i] = "batches of " + parts[i]
 		case "in_flight":

@@ -26,7 +26,7 @@ func (s *Trials) Overlay(kind string) page.Block {
 		}
 		aligned = append(aligned, a)
 		few = few || len(e.windows) < stats.MinSample(.9)
-		if a.Steady != nil {
+		if a.Steady != nil && !a.RateChanges() {
 			offered = max(offered, a.Rate())
 		}
 	}

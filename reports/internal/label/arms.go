@@ -137,6 +137,13 @@ func counted() map[string][2]string {
 	}
 }
 
+// places returns the words that precede the name of a region, for the axes whose values are regions.
+func places() map[string]string {
+	return map[string]string{"leader": "leader in", "lost_region": "loss of"}
+}
+
+func isNumber(value string) bool { return value[0] >= '0' && value[0] <= '9' }
+
 // Axis returns the display name of an axis.
 func Axis(key string) string {
 	if words, ok := axisWords()[key]; ok {
@@ -153,6 +160,9 @@ func (s setting) words(ambiguous bool) string {
 			return "1 " + nouns[0]
 		}
 		return s.value + " " + nouns[1]
+	}
+	if preposition, ok := places()[s.key]; ok && !isNumber(s.value) {
+		return preposition + " " + s.value
 	}
 	if s.key == "stack" { // format.Words would capitalize "quic", but not "tls/vegas"
 		s.value = format.Stack(s.value)

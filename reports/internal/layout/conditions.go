@@ -36,7 +36,7 @@ var described = []string{
 	"warmup", "steady", "faults", "trial", "require_stable", "allow_volatile", "version",
 	"placement", "nodes", "transport", "log", "sync", "machine", "system", "settings", "vars", "routing",
 	"load.rate", "load.payload", "load.read_share", "closed", "open", "stops", "course", "exchange", "saturation",
-	"safety", "capacity", "load.key_dist", "load.keys",
+	"safety", "capacity", "load.key_dist", "load.keys", "load.steps",
 }
 
 // Conditions returns the setup of an experiment.

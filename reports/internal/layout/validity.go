@@ -142,7 +142,7 @@ func overloads(s *model.Study) string {
 		}
 		labels = append(labels, "“"+format.Arm(a.Label)+"”")
 		if a.Steady != nil && a.Steady.AchievedPerS < .99*a.Steady.OfferedPerS {
-			rates = append(rates, format.Significant(a.Rate()))
+			rates = append(rates, a.Offered())
 		}
 	}
 	if len(labels) == 0 {
@@ -151,7 +151,7 @@ func overloads(s *model.Study) string {
 
 	load := "the offered load"
 	if len(rates) == len(labels) && len(format.Distinct(rates...)) == 1 {
-		load = "the " + rates[0] + " ops/s offered"
+		load = "the " + rates[0] + " offered"
 	}
 	whose := "their"
 	if len(labels) == 1 {

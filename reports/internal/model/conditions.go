@@ -60,7 +60,10 @@ func (a *Arm) Injected() (phrases []string) {
 
 func (a *Arm) impairments() (all []impairment) {
 	settings := a.Settings()
-	if ms := 2 * duration(a.Config, "link.delay"); ms > 0 {
+	unequal := a.unequalRoundTrips()
+	if unequal != "" {
+		all = append(all, impairment{"link.delay", unequal})
+	} else if ms := 2 * duration(a.Config, "link.delay"); ms > 0 {
 		all = append(all, impairment{"link.delay", delay(ms, "round trip")})
 	}
 
@@ -68,8 +71,11 @@ func (a *Arm) impairments() (all []impairment) {
 		value := settings[key]
 		share, _ := strconv.ParseFloat(value, 64)
 		phrase := label.Axis(key) + " " + value
+		section, _, _ := strings.Cut(key, ".")
 		switch {
-		case !analysis.Impairs(key) || value == "0" || value == "0s" || key == "link.delay":
+		case !analysis.Impairs(key) || value == "0" || value == "0s" || key == "link.delay",
+			slices.Contains([]string{"regions", "round_trips", "clients"}, section),
+			key == "links" && unequal != "" && !a.linksSetMoreThanDelay():
 			continue
 		case key == "sync_delay":
 			phrase = delay(duration(a.Config, key), "disk sync delay")
@@ -84,6 +90,43 @@ func (a *Arm) impairments() (all []impairment) {
 	}
 
 	return all
+}
+
+// unequalRoundTrips describes the round trips between the nodes if link.delay does not, or returns "".
+func (a *Arm) unequalRoundTrips() string {
+	if a.Topology == nil {
+		if a.Config["links"] != nil && duration(a.Config, "link.delay") > 0 { // an earlier release stored no topology
+			return "unequal links"
+		}
+		return ""
+	}
+
+	trips := a.Topology.RoundTripsUs()
+	if len(trips) == 0 { // all nodes are in one region
+		return "all nodes in " + a.Topology.PlaceOf(1)
+	}
+	switch low, high := trips[0]/1000, trips[len(trips)-1]/1000; {
+	case high == 0:
+		return ""
+	case low == high:
+		return delay(high, "round trip")
+	default:
+		return fmt.Sprintf("round trips of %g to %g ms", low, high)
+	}
+}
+
+// linksSetMoreThanDelay reports whether the links between individual nodes have loss or other impairments.
+func (a *Arm) linksSetMoreThanDelay() bool {
+	links, _ := a.Config["links"].([]any)
+	for _, item := range links {
+		link, _ := item.(map[string]any)
+		for key := range link {
+			if !slices.Contains([]string{"from", "to", "one_way", "delay"}, key) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // ModeledLoss returns a caution if TCP's packet loss was modeled in any arm, as it is outside the network lab. mixed

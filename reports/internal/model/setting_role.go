@@ -38,7 +38,7 @@ func RoleOf(key string) Role {
 	case in("node.reads"):
 		return Condition
 	case in("transport congestion append_streams heartbeat_datagrams retransmit_min log sync machine heartbeat " +
-		"quic_fec election leader tick disk_stall_max tracing raft node program client_tls"),
+		"quic_fec election leader priorities tick disk_stall_max tracing raft node program client_tls"),
 		in("trial saturation exchange stops closed.proposers closed.payload closed.payloads"):
 		return UnderTest
 	}

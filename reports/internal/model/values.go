@@ -105,8 +105,8 @@ func (a *Arm) Inflated(of func(result.Quantiles) *float64) bool {
 	return a.Steady != nil && a.Steady.Bounded(statistic)
 }
 
-// Rate returns the arm's offered rate: the configured rate if it is constant, and otherwise the measured mean. Random
-// arrivals make the two differ slightly, and a report should quote only one of them.
+// Rate returns the arm's offered rate: the configured rate if it is constant, and otherwise the measured mean, which
+// only scales charts. Random arrivals make the two differ slightly, and a report should quote only one of them.
 func (a *Arm) Rate() float64 {
 	text, _ := Flatten(a.Config)["load.rate"].(string)
 	perS, ok := quantity.PerSecond(text)
@@ -115,6 +115,37 @@ func (a *Arm) Rate() float64 {
 		return perS
 	}
 	return a.Steady.OfferedPerS
+}
+
+// Offered names the arm's offered rate. A load that changes has its configured rates instead of their mean, such as
+// "300 and 1,500 ops/s".
+func (a *Arm) Offered() string {
+	var rates []float64
+	for i := range a.SteadySteps {
+		rates = append(rates, a.SteadySteps[i].RatePerS)
+	}
+	slices.Sort(rates)
+	rates = slices.Compact(rates)
+
+	join := " to "
+	if len(rates) == 2 {
+		join = " and "
+	}
+	if settings := a.Settings(); settings["load.schedule"] == "ramp" {
+		from, _ := quantity.PerSecond(settings["load.rate"])
+		to, _ := quantity.PerSecond(settings["load.ramp_to"])
+		rates = []float64{from, to}
+	}
+
+	if len(rates) == 0 {
+		return format.Offered(a.Rate())
+	}
+	return format.Span(format.Offered(rates[0]), join, format.Offered(rates[len(rates)-1]))
+}
+
+// RateChanges reports whether the arm's load has steps or a ramp.
+func (a *Arm) RateChanges() bool {
+	return len(a.SteadySteps) > 0 || a.Settings()["load.schedule"] == "ramp"
 }
 
 // Latency returns the table cell for a response time, formatted as a lower bound if the arm is overloaded.

@@ -65,7 +65,7 @@ func LatencyThroughput(s *model.Study, quantile, caption string, points func(*mo
 // runsFigure draws the runs on which the latencies of the result's table rest.
 func runsFigure(s *model.Study) page.Block {
 	var panels []plot.RunPanel
-	for i, key := range Metrics() {
+	for i, key := range overallMetrics() {
 		panel := plot.RunPanel{Metric: []string{"p50", "p99"}[i]}
 		for _, a := range s.Arms {
 			if v := lookup.Value(s, a, key); len(v.PerRun) > 1 && !a.Overloaded {

@@ -1,6 +1,7 @@
 package steady
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,7 +17,7 @@ import (
 func leaders(s *model.Study) *table.Table {
 	t := s.Table("Latency by the leader's place, as medians over runs. A write waits for the round trip from the leader "+
 		"to its nearest quorum.", 1, "led by", "runs", "round trip to quorum", "p50", "p99")
-	if s.Setting("links") == "" && s.Setting("leader") == "" {
+	if s.Setting("links") == "" && s.Setting("clients") == "" && s.Setting("leader") == "" {
 		return t
 	}
 
@@ -29,7 +30,7 @@ func leaders(s *model.Study) *table.Table {
 	for _, a := range s.Arms {
 		places, runs := map[string]place{}, analysis.SteadyRuns(new(a.Whole()))
 		for _, led := range a.Leaders {
-			name := "node " + strings.ReplaceAll(strings.Trim(fmt.Sprint(led.Nodes), "[]"), " ", ", then ")
+			name := placesOf(a, led.Nodes)
 			p := places[name]
 			p.runs++
 			p.tripUs = led.QuorumRTTUs
@@ -52,6 +53,15 @@ func leaders(s *model.Study) *table.Table {
 	}
 
 	return t
+}
+
+// placesOf names the places of a run's successive leaders.
+func placesOf(a *model.Arm, leaders []uint64) string {
+	var places []string
+	for _, node := range leaders {
+		places = append(places, cmp.Or(a.Topology.PlaceOf(node), fmt.Sprint("node ", node)))
+	}
+	return strings.Join(slices.Compact(places), ", then ")
 }
 
 func appendKnown(values []float64, value *float64) []float64 {

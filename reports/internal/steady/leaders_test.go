@@ -24,5 +24,5 @@ func TestReportShowsLatencyByLeader(t *testing.T) {
 	}
 	text := reporttest.Read(t, reporttest.Render(t, reporttest.Write(t, m.Write)).Markdown)
 	reporttest.Contains(t, strings.Join(strings.Fields(text), " "),
-		"| node 3 | 1 | 80.0 ms | 81.0 ms | 90.0 ms |", "| node 1, then 3 | 1 |")
+		"| node 3 | 1 | 80.0 ms | 81.0 ms | 90.0 ms |", "| node 1, then node 3 | 1 |")
 }

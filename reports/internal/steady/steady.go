@@ -30,6 +30,10 @@ func Method() []string {
 // Load describes the open-loop load for the setup section of a report. If rate is "", it uses the configured rate.
 func Load(s *model.Study, rate string) string {
 	all := offered(s)
+	if slices.ContainsFunc(s.Arms, (*model.Arm).RateChanges) {
+		rate = cmp.Or(rate, layout.Settings(s, "load.steps", "steps of %s"), "a ramp from "+s.Setting("load.rate")+" to "+
+			s.Setting("load.ramp_to"))
+	}
 	if rate == "" && len(all) == len(s.Arms) && len(all) > 0 && len(s.SettingValues("load.rate")) <= 1 {
 		rate = all.Range()
 	}
@@ -60,8 +64,10 @@ func Workload(s *model.Study) string {
 		strings.Join(format.Distinct(reads...), " or "), strings.Join(format.Distinct(keys...), " or ")), ", ")
 }
 
-// Metrics lists the metrics by which steady states are compared.
-func Metrics() []analysis.Key {
+// Metrics lists the metrics by which steady states are compared. With steps, those of each rate come first.
+func Metrics(s *model.Study) []analysis.Key { return append(RateMetrics(s), overallMetrics()...) }
+
+func overallMetrics() []analysis.Key {
 	return []analysis.Key{{Name: metric.ResponseP50}, {Name: metric.ResponseP99}}
 }
 
@@ -97,7 +103,7 @@ func Finding(s *model.Study, a *model.Arm) string {
 	if p99 != "" {
 		p99 = " and p99 is " + p99
 	}
-	return "p50 latency is " + p50 + p99 + " at " + format.Offered(a.Rate())
+	return "p50 latency is " + p50 + p99 + " at " + a.Offered()
 }
 
 // overloadFinding states the rate of an overloaded arm.
@@ -106,8 +112,8 @@ func overloadFinding(s *model.Study, a *model.Arm) string {
 	of := " of the " + format.Rate(a.Rate()) + " offered"
 
 	switch _, late := analysis.Committed(a.Steady); {
-	case rate == "":
-		return "the cluster does not carry the load of " + format.Offered(a.Rate())
+	case rate == "" || a.RateChanges():
+		return "the cluster does not carry the load of " + a.Offered()
 	case !late:
 		return "the cluster achieves " + rate + of
 	case analysis.OnlyWrites(&a.Arm):
@@ -171,7 +177,13 @@ func Headline(s *model.Study) *table.Table {
 
 		p50 := value(s, a, metric.ResponseP50)
 		p99 := value(s, a, metric.ResponseP99)
-		a.Row(t, format.RateCell(a.Rate()), rate, lookup.TailCell(p50), lookup.TailCell(p99), a.Latency(st.ResponseUs.Max),
+		load := format.RateCell(a.Rate())
+		if a.RateChanges() {
+			load = table.Of(strings.Replace(a.Offered(), " ops/s", "/s", 1))
+			rate.Text += " (mean)"
+		}
+
+		a.Row(t, load, rate, lookup.TailCell(p50), lookup.TailCell(p99), a.Latency(st.ResponseUs.Max),
 			format.Bad(st.Failed+st.Unknown+st.Shed))
 
 		// A comparison has this row in its table of arms.

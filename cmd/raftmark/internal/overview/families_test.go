@@ -20,7 +20,7 @@ func familiesWith(t *testing.T, plan Plan) map[string]*result.Families {
 			t.Fatal(err)
 		}
 		Shorten(&s)
-		plan.Adapt(&s)
+		plan.adapt(&s)
 		plan.ShareBudget(&s)
 		parts = append(parts, bench.Options{Scenario: s})
 	}

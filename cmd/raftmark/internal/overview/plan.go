@@ -3,6 +3,7 @@ package overview
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/analysis/overview"
@@ -16,6 +17,57 @@ type Plan struct {
 	Features []string      // for package applies
 	Budget   time.Duration // of all parts together; 0 for the default
 	NoHints  bool          // a setting excludes the arms with disconnect hints
+
+	File *scenario.Overlay // applies to all built-in parts; nil if there is none
+	Axes []string          // as in the flag -L: those of the file, and then those of the command line
+}
+
+// Shape changes a built-in scenario into a part of the overview, before the flags apply.
+func (p Plan) Shape(s *scenario.Scenario) {
+	if p.IsDeployment() {
+		p.shapeForDeployment(s)
+		return
+	}
+
+	Shorten(s)
+	p.adapt(s)
+	if p.File == nil {
+		return
+	}
+
+	own := *s
+	p.File.ApplyTo(s)
+	if s.Name != overview.Latency && s.Name != overview.Standard { // the other parts choose their own rates
+		s.Load.Rate = own.Load.Rate
+		s.Load.Schedule = own.Load.Schedule
+		s.Load.Steps = nil
+		s.Load.RampTo = 0
+		s.Load.Spacing = ""
+		s.Steady = own.Steady
+	}
+}
+
+// AxesOf returns those of p.Axes that apply to a part. A single value does not apply if the part varies that axis.
+func (p Plan) AxesOf(s *scenario.Scenario) (kept []string) {
+	for _, setting := range p.Axes {
+		axis, values, _ := strings.Cut(setting, "=")
+		first, _, several := strings.Cut(values, ",")
+		varied := s.Axes[axis] != nil ||
+			(axis == "stack" && s.Axes["transport"] != nil) || (axis == "transport" && s.Axes["stack"] != nil)
+
+		switch {
+		case p.IsDeployment() && namesPlaces(axis) && several: // it narrows the part that varies it
+			if varied {
+				kept = append(kept, setting)
+			}
+		case p.adopts(s.Name) && axis == p.Compared && several: // until the part latency has chosen a value
+			kept = append(kept, axis+"="+first)
+		case varied && (axis != p.Compared || !several), axis == "rate" && s.Name == overview.Loaded:
+		default:
+			kept = append(kept, setting)
+		}
+	}
+	return kept
 }
 
 // Foreign reports whether the system is not raftmark's own cluster.
@@ -40,8 +92,8 @@ const (
 	fewClients = 256
 )
 
-// Adapt changes a shortened part, before the flags apply. The compared axis takes the place of the part's own.
-func (p Plan) Adapt(s *scenario.Scenario) {
+// adapt changes a shortened part. The compared axis takes the place of the part's own.
+func (p Plan) adapt(s *scenario.Scenario) {
 	if (p.Compared != "" || p.Foreign()) && s.Name != overview.Batching {
 		s.Transport = "tcp"
 		s.Axes = nil
@@ -80,7 +132,7 @@ func (p Plan) Adapt(s *scenario.Scenario) {
 
 // ShareBudget gives a part its share of the budget, if it is measured until it is decided.
 func (p Plan) ShareBudget(s *scenario.Scenario) {
-	if !p.budgeted(s.Name) || (p.Compared == "" && len(s.Axes) == 0) {
+	if p.IsDeployment() || !p.budgeted(s.Name) || (p.Compared == "" && len(s.Axes) == 0) {
 		return
 	}
 

@@ -68,7 +68,7 @@ func TestComparedSystemsGetFewerClients(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		Plan{Compared: axis}.Adapt(&s)
+		Plan{Compared: axis}.adapt(&s)
 		if got := s.Capacity.Clients[0]; got != want {
 			t.Errorf("%s: got %d clients, want %d", axis, got, want)
 		}

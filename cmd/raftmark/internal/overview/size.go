@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 )
 
@@ -65,7 +66,8 @@ func Size(s *scenario.Scenario, host Host, given func(string) bool) string {
 	arms, _ := scenario.Arms(*s) // the caller has validated them
 	for _, arm := range arms {
 		a := arm.Scenario
-		z.trip = max(z.trip, host.RoundTrip+2*time.Duration(a.Link.Delay))
+		_, _, slowest := scenario.SlowestLink(a)
+		z.trip = max(z.trip, host.RoundTrip+max(slowest, 2*time.Duration(a.Link.Delay)))
 		if a.Log != "mem" && a.Sync != "none" {
 			fsync = max(fsync, host.Fsync+time.Duration(a.SyncDelay))
 		}
@@ -77,12 +79,17 @@ func Size(s *scenario.Scenario, host Host, given func(string) bool) string {
 	}
 
 	z.useSlices(arms)
+	if scenario.InLab(*s) && s.Capacity == nil { // until the congestion windows have opened
+		z.raise("warmup", "warmup", &z.Warmup, z.span(15, 0))
+	}
 	switch {
 	case s.Closed != nil:
 		z.sizeInProcess()
 	case s.Capacity != nil:
 		z.sizeCapacity()
-	case s.Name == overview.Standard:
+	case s.Name == overview.Latency:
+		z.sizeBudget(arms)
+	case s.Name == overview.Standard, s.Name == overview.Regions, s.Name == overview.RegionLoss:
 		z.sizeBaseline(arms)
 	case s.Name == overview.Loaded:
 		z.addConnections()                                                          // its rate follows the throughput
@@ -120,6 +127,10 @@ func (z *sizer) addConnections() {
 func (z *sizer) sizeBaseline(arms []scenario.Arm) {
 	const operations, lengthMax = 1000, 6 * time.Second
 
+	if scenario.Moves(z.Load) { // it consists of whole repeats of the steps
+		return
+	}
+
 	length := z.span(32, 32)
 	for _, arm := range arms {
 		length = max(length, time.Duration(operations/float64(arm.Scenario.Load.Rate)*float64(time.Second)))
@@ -127,6 +138,19 @@ func (z *sizer) sizeBaseline(arms []scenario.Arm) {
 	if !z.given("duration") { // not a change to report, because the page quotes no number from this phase
 		z.Steady = max(z.Steady, scenario.Duration(min(length, lengthMax)))
 	}
+}
+
+// sizeBudget gives a comparison in the network lab the time for the rounds of a confidence interval.
+func (z *sizer) sizeBudget(arms []scenario.Arm) {
+	if z.Budget == 0 || !scenario.InLab(*z.Scenario) {
+		return
+	}
+
+	var round time.Duration
+	for _, arm := range arms {
+		round += scenario.PlannedRun(arm.Scenario)
+	}
+	z.raise("budget", "budget", &z.Budget, (stats.BlocksMin * round).Round(10*time.Second))
 }
 
 func (z *sizer) sizeInProcess() {
@@ -189,6 +213,9 @@ func (z *sizer) describe(fsync time.Duration) string {
 	}
 	if z.disk.from > 0 {
 		causes = append(causes, "an fsync of "+format.Time(float64(fsync.Microseconds())))
+	}
+	if len(causes) == 0 {
+		causes = []string{"its load"}
 	}
 	return fmt.Sprintf("Sized for %s: %s.", format.Listed(causes), format.Listed(z.changes))
 }

@@ -32,7 +32,7 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		Opening:  c.opening(),
 		Question: "What do clients see during " + c.runs()[0].Kind + "?",
 		Load:     steady.Load(s, ""),
-		Metrics:  steady.Metrics(),
+		Metrics:  steady.Metrics(s),
 		Tables:   []*table.Table{c.segmentsTable(), c.operationsTable(), c.stepsTable(), c.catchUpTable(), c.restartsTable()},
 		Sections: []page.Section{{
 			ID:    "course",

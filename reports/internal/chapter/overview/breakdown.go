@@ -85,7 +85,8 @@ func divide(a *model.Arm, group string) (v division) {
 // minimum returns the calibrated time of one fsync and one round trip of the arm's transport.
 func (p Part) minimum(a *model.Arm) (v division) {
 	c := p.Summary.Calibration
-	if a.FloorUs == nil || a.Config["client_link"] != nil || c.RTTUs.P50 == nil || c.FsyncUs.P50 == nil {
+	distantClients := a.Config["client_link"] != nil || a.Config["clients"] != nil
+	if a.FloorUs == nil || distantClients || c.RTTUs.P50 == nil || c.FsyncUs.P50 == nil {
 		return v
 	}
 	if a.Durability == result.DurabilityFsync {

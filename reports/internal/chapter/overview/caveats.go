@@ -24,6 +24,9 @@ func sharedCaveats(parts []Part) layout.Caveats {
 
 		quoted = append(quoted, p.Study)
 		replaced += p.count(finding.MeasuredAgain)
+		if p.deployment { // its times are mostly round trips, and so are meant to be read as they are
+			scope = "The network is emulated, and all nodes share this host's CPUs and disk"
+		}
 		if trust := p.Report.Trust; scope == "" && len(trust) > 0 { // the last entry states how far the results generalize
 			scope = format.Titled(trust[len(trust)-1])
 		}
@@ -68,6 +71,8 @@ func (p Part) caveats() layout.Caveats {
 		return all.Where(func(c layout.Caveat) bool { return c.Code != finding.NotRecovered })
 	case p.Name == overview.Capacity && !p.searchIsHeadline: // its answer says so, and the caveat stays with the headline
 		return all.Where(func(c layout.Caveat) bool { return c.Topic != layout.TopicState })
+	case p.Name == overview.RegionLoss: // an outage without an election is often too short to resolve, and has its mark
+		return p.aboutOutages(all.Where(func(c layout.Caveat) bool { return c.Code != finding.OutageCoarse }))
 	case p.Name == overview.Standard && !p.hasLatency:
 		return p.aboutOutages(all)
 	}

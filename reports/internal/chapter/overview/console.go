@@ -11,14 +11,14 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// opening renders the title, the lead and the table of the first screen as plain text.
-func opening(d page.Document, s summary) string {
-	return format.Wrap("", d.Title+".", d.Lead) + s.text() + layout.NumberLines(d.Numbers)
+// opening renders the title, the lead and the numbers of the first screen around its tables.
+func opening(d page.Document, tables string) string {
+	return format.Wrap("", d.Title+".", d.Lead) + tables + layout.NumberLines(d.Numbers)
 }
 
 // compact renders the first screen as plain text.
-func compact(d page.Document, s summary) string {
-	return layout.Printable(format.Words(opening(d, s) + layout.CaveatLines(d)))
+func compact(d page.Document, tables string) string {
+	return layout.Printable(format.Words(opening(d, tables) + layout.CaveatLines(d)))
 }
 
 // fits reports whether all columns of an indented table fit next to each other in a terminal.
@@ -61,9 +61,9 @@ func factLines(d page.Document) string {
 }
 
 // console renders the overview as plain text for a terminal. shared has the caveats that no answer states.
-func console(d page.Document, s summary, shared layout.Caveats) string {
+func console(d page.Document, tables string, shared layout.Caveats) string {
 	var b strings.Builder
-	b.WriteString(opening(d, s) + "\n")
+	b.WriteString(opening(d, tables) + "\n")
 	for _, a := range d.Answers {
 		b.WriteString(a.Question + "\n")
 		for _, e := range a.Findings {
@@ -76,6 +76,9 @@ func console(d page.Document, s summary, shared layout.Caveats) string {
 			for _, block := range e.First {
 				if t, ok := block.(page.Table); ok {
 					b.WriteString("\n" + t.Fit("    ", format.ConsoleWidth))
+				}
+				if code, ok := block.(page.Code); ok {
+					b.WriteString("\n" + string(code) + "\n")
 				}
 			}
 			b.WriteString(format.Wrap("    ", lines...))

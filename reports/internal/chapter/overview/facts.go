@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -26,7 +27,9 @@ func facts(parts []Part) []page.Fact {
 	}
 
 	all := []page.Fact{
-		{Name: "nodes", Value: first.Setting("nodes")}, {Name: "values", Value: first.Setting("load.payload")}, build,
+		{Name: "nodes", Value: first.Setting("nodes")},
+		{Name: "values", Value: cmp.Or(first.Setting("load.sizes"), first.Setting("load.payload"))},
+		build,
 	}
 	if !first.OfService() { // its hosts are unknown
 		all = append(all, page.Fact{Name: "CPU", Value: first.processors()}, page.Fact{Name: "fsync", Value: first.fsync()})

@@ -31,6 +31,9 @@ func (p Part) outage() content {
 		c.lead = "With the setting `disconnect_hints`, a follower that sees its leader crash does not wait for the " +
 			"election timeout. A host that fails silently gives no hint."
 	}
+	if places := format.DistinctOf(p.Arms, p.newLeaders); len(places) == 1 {
+		c.lead = sentences(c.lead, "The new leader is in "+places[0]+".")
+	}
 	if p.drawsKill {
 		c.charts = append(c.charts, p.aroundKill()...)
 	}

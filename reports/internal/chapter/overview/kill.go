@@ -6,6 +6,7 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
@@ -30,6 +31,8 @@ func (p Part) medianKill(a *model.Arm) *result.Trial {
 // every published copy has.
 func (p Part) aroundKill() []page.Block {
 	const points, beforeUs, afterMinUs = 60, 250_000, 600_000
+	const operationsMin = 10 // per point; fewer would show the random arrivals instead of the throughput
+
 	kills := map[*model.Arm]*result.Trial{}
 	afterUs := int64(afterMinUs)
 	for _, a := range p.Arms {
@@ -59,7 +62,8 @@ func (p Part) aroundKill() []page.Block {
 			continue
 		}
 
-		for group := range slices.Chunk(bins, int(max(1, (beforeUs+afterUs)/points/max(1, bins[0].WidthUs)))) {
+		pointUs := max((beforeUs+afterUs)/points, int64(operationsMin*1e6/max(1, a.Rate())))
+		for group := range slices.Chunk(bins, int(max(1, pointUs/max(1, bins[0].WidthUs)))) {
 			var ok, widthUs, maxUs int64
 			for _, b := range group {
 				ok += b.OK
@@ -73,7 +77,7 @@ func (p Part) aroundKill() []page.Block {
 			}
 		}
 
-		offered = max(offered, a.Rate())
+		offered = slices.Max(append(analysis.StepRates(&a.Arm), offered, a.Rate()))
 		rates.Series, latencies.Series = append(rates.Series, rate), append(latencies.Series, latency)
 	}
 
@@ -94,7 +98,7 @@ func (p Part) aroundKill() []page.Block {
 
 	return []page.Block{
 		figure("kill-throughput", "Throughput around a leader kill", "The kill with the median outage, at "+
-			format.Offered(p.Arms[0].Rate())+". A peak after the election consists of operations that waited.", rates,
+			p.Arms[0].Offered()+". A peak after the election consists of operations that waited.", rates,
 			rateAxis(rates, offered)),
 		figure("kill-latency", "Latency around a leader kill", "The slowest operation that completed in each interval.",
 			latencies, drawing.Axis{

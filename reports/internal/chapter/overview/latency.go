@@ -40,6 +40,10 @@ func (p Part) latency() content {
 	}
 
 	note := "Latency " + c.load + "."
+	if p.deployment {
+		return p.latencyAtClients(c, note)
+	}
+
 	names := []string{metric.ResponseP50, metric.ResponseP99}
 	if p.traced() {
 		names = slices.Insert(names, 0, metric.CommitP50, metric.CommitP99)
@@ -76,7 +80,7 @@ func (p Part) curves() []page.Block {
 	if !p.valid() {
 		return nil
 	}
-	if commits := layout.Present(p.percentiles()); p.traced() && len(commits) > 0 {
+	if commits := layout.Present(p.percentiles()); !p.deployment && p.traced() && len(commits) > 0 {
 		return commits
 	}
 	if figure, ok := layout.Figure(p.Report.Document, responseCurves); ok {

@@ -30,20 +30,27 @@ func New(parts []Part, x overview.Index) Report {
 		r.Stamp = strings.ToUpper(string(status))
 	}
 
-	s := newSummary(r.addAnswers(named, x))
-	if status == result.StatusUnsafe {
-		s = summary{}
+	rows := r.addAnswers(named, x)
+	var tables string // of the first screen, for a terminal
+	switch {
+	case status == result.StatusUnsafe:
 		r.Title = "UNSAFE: a safety check failed"
-	} else {
+	case x.Deployment != nil:
+		tables = r.addDeployment(rows, named, *x.Deployment)
+		r.addSystemTerms(parts)
+	default:
+		s := newSummary(rows)
 		r.addFirstScreen(s, named[overview.Latency])
 		r.addSystemTerms(parts)
+		tables = s.text()
 	}
+	r.Description = x.Description
 	r.Lead = sentences(progress(parts), r.Lead, failures(parts))
 
 	r.Facts = facts(parts)
-	r.Numbers = lostWrites(parts)
+	r.Numbers = append(r.Numbers, lostWrites(parts)...)
 	describe(&r.Report, parts)
-	r.Sections = []page.Section{partsSection(parts)}
+	r.Sections = []page.Section{partsSection(parts, x)}
 	if sides := sidesOf(parts); len(sides) > 0 {
 		r.Sections = slices.Insert(r.Sections, 0, sides.Section())
 	}
@@ -55,8 +62,8 @@ func New(parts []Part, x overview.Index) Report {
 		r.Sections = append(r.Sections, r.Caveats.Section())
 	}
 
-	r.Compact = compact(r.Document, s)
-	r.Headline = console(r.Document, s, shared)
+	r.Compact = compact(r.Document, tables)
+	r.Headline = console(r.Document, tables, shared)
 
 	// The command prints the verdict after either summary.
 	r.Facts = slices.Insert(r.Facts, 0, page.Fact{Name: "verdict", Value: string(status)})
@@ -80,6 +87,7 @@ func prepare(parts []Part, x overview.Index) ([]Part, map[string]Part) {
 		p.sized = x.Sized[p.Name]
 		p.compared = x.Compared != ""
 		p.hasLatency = p.Name == overview.Standard && !slices.Contains(x.Listed(), overview.Latency)
+		p.deployment = x.Deployment != nil
 		p.searchIsHeadline = x.SearchIsHeadline()
 		p.drawsKill = p.Name == overview.Standard && unusable(overview.Loaded)
 		if p.Name == overview.Loaded && p.Study == nil && unusable(rateSource) {
@@ -177,7 +185,7 @@ func condition(p Part, name string) string {
 	return ""
 }
 
-func partsSection(parts []Part) page.Section {
+func partsSection(parts []Part, x overview.Index) page.Section {
 	t := format.Table("Each scenario has a result with its own report, method and data.", 5,
 		"scenario", "verdict", "cluster", "placement", "acknowledged writes lost")
 	for _, p := range parts {
@@ -199,14 +207,14 @@ func partsSection(parts []Part) page.Section {
 			table.Of(condition(p, "Placement")), table.Of(lost))
 	}
 
-	return page.Section{
-		ID:    "parts",
-		Title: "Scenarios",
-		Blocks: []page.Block{
-			page.Table{Table: t},
-			page.Paragraph("These scenarios are short, so their numbers are a first estimate. For more precision, run " +
-				"`sustained --runs 5`, `batching` and `failover`. To compare two settings, builds or systems on one page:"),
-			page.Code("raftmark bench overview -L log=pebble,segments"),
-		},
+	more := []page.Block{
+		page.Paragraph("These scenarios are short, so their numbers are a first estimate. For more precision, run " +
+			"`sustained --runs 5`, `batching` and `failover`. To compare two settings, builds or systems on one page:"),
+		page.Code("raftmark bench overview -L log=pebble,segments"),
 	}
+	if x.Deployment != nil {
+		more = []page.Block{page.Paragraph("For more precision, repeat the command with a larger `--budget` and more " +
+			"`--trials`.")}
+	}
+	return page.Section{ID: "parts", Title: "Scenarios", Blocks: append(layout.Tables(t), more...)}
 }

@@ -32,6 +32,7 @@ type Part struct {
 	sized      string // see overview.Index.Sized
 	compared   bool   // the overview compares the values of an axis, and not the transports
 	hasLatency bool   // the part also stands in for the part latency, as in earlier releases
+	deployment bool   // the overview is that of the user's network
 	drawsKill  bool   // the part shows the course of a leader kill, because the one under a heavy load is missing
 	// searchIsHeadline is set in an overview of an earlier release, whose throughput came from a saturation search.
 	searchIsHeadline bool
@@ -141,15 +142,21 @@ func (p Part) addFinding(e *page.Excerpt, metrics []analysis.Key, c content) {
 
 // offered names the rate of the part's open loop.
 func (p Part) offered() string {
-	rates := format.DistinctOf(p.Arms, func(a *model.Arm) string { return format.Offered(a.Rate()) })
+	rates := format.DistinctOf(p.Arms, (*model.Arm).Offered)
 	return "at " + format.Listed(rates)
 }
 
 // sentences joins the distinct sentences that are not empty.
 func sentences(texts ...string) string { return strings.Join(format.Distinct(texts...), " ") }
 
-// sentence capitalizes a finding, and prefixes it with the impairments that all arms share.
-func (p Part) sentence(text string) string { return p.Sentence(model.Under(p.Arms, text)) }
+// sentence capitalizes a finding, and prefixes it with the impairments that all arms share. The page of a deployment
+// is about those, and states them once.
+func (p Part) sentence(text string) string {
+	if !p.deployment {
+		text = model.Under(p.Arms, text)
+	}
+	return p.Sentence(text)
+}
 
 // count returns the number of the part's findings that have the given code.
 func (p Part) count(code result.FindingCode) (n int) {
@@ -196,6 +203,8 @@ func transport(a *model.Arm) string {
 func name(a *model.Arm) string {
 	i, combined := overview.Combination(a.Name)
 	switch {
+	case placeOf(a) != "":
+		return a.Label
 	case !combined:
 		return cmp.Or(overview.ArmName(&a.Arm), a.Label)
 	case strings.Count(a.Label, ",") == 1: // the arms differ only in batching and pipelining
@@ -206,7 +215,10 @@ func name(a *model.Arm) string {
 
 // over returns the name of an arm with its preposition, such as "over TCP" or "with etcd".
 func over(a *model.Arm) string {
-	if _, combined := overview.Combination(a.Name); !combined && overview.OverTransport(&a.Arm) {
+	if a.Config["lost_region"] != nil && placeOf(a) != "" {
+		return "after the " + a.Label
+	}
+	if _, combined := overview.Combination(a.Name); !combined && placeOf(a) == "" && overview.OverTransport(&a.Arm) {
 		return "over " + name(a)
 	}
 	return "with " + name(a)

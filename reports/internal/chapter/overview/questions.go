@@ -41,20 +41,31 @@ const (
 	pairwise             // as on the first screen, whose ratios were chosen before the run and so decide more
 )
 
-func questions() []question {
+func questions(x overview.Index) []question {
+	first := overview.QuestionLatency
+	switch {
+	case x.Deployment == nil:
+	case x.Compared == "stack" || x.Compared == "transport":
+		first = overview.QuestionTransport
+	case x.Compared != "":
+		first = overview.QuestionCompared
+	}
+
 	return []question{
-		{overview.QuestionLatency, []topic{{overview.Latency, Part.latency}}},
+		{first, []topic{{overview.Latency, Part.latency}}},
 		{overview.QuestionThroughput, []topic{
 			{overview.Sustained, Part.sustained}, {overview.Capacity, Part.capacity}, {overview.Throughput, Part.knee},
 		}},
 		{overview.QuestionBatching, []topic{{overview.Batching, Part.batching}}},
+		{overview.QuestionLeader, []topic{{overview.Regions, Part.leaderPlaces}}},
 		{overview.QuestionFailover, []topic{{overview.Standard, Part.outage}, {overview.Loaded, Part.loadedOutage}}},
+		{overview.QuestionRegionLoss, []topic{{overview.RegionLoss, Part.regionLoss}}},
 	}
 }
 
 // addAnswers answers each question, and returns the rows that the parts contribute to the first screen.
 func (r *Report) addAnswers(named map[string]Part, x overview.Index) (rows []row) {
-	for _, q := range questions() {
+	for _, q := range questions(x) {
 		a := page.Answer{Question: q.text}
 		var omitted []string
 		for _, t := range q.topics {
@@ -75,6 +86,9 @@ func (r *Report) addAnswers(named map[string]Part, x overview.Index) (rows []row
 			rows = append(rows, slices.DeleteFunc(c.rows, func(r row) bool { return !p.has(r.key) })...)
 		}
 
+		if len(a.Findings)+len(omitted) == 0 { // it belongs to the other kind of overview
+			continue
+		}
 		if len(a.Findings) == 0 {
 			a.Findings = []page.Excerpt{{Document: page.Document{Title: sentences(omitted...)}}}
 		} else {

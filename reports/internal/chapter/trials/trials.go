@@ -41,8 +41,8 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		Opening:  o,
 		Question: "What is the latency of a commit, and what does a fault cost?",
 		Load:     steady.Load(s, ""),
-		Metrics:  append(f.Metrics(), steady.Metrics()...),
-		Tables:   []*table.Table{f.Headline(), steady.Headline(s), steady.OperationHeadline(s)},
+		Metrics:  append(f.Metrics(), steady.Metrics(s)...),
+		Tables:   []*table.Table{f.Headline(), steady.Headline(s), steady.RateHeadline(s), steady.OperationHeadline(s)},
 		Sections: []page.Section{f.Section(), details, stages.Section(s)},
 		Method:   append(steady.Method(), f.Method()...),
 	}, err

@@ -70,8 +70,8 @@ func NewPlan(nameOrFile, system string, axes []string) (p Plan, err error) {
 			p.Notes = append(p.Notes, "Left out, because only raftmark's nodes have them: "+strings.Join(dropped, ", ")+".")
 		}
 	}
-	if p.Scenario.Leader != 0 {
-		p.Notes = append(p.Notes, fmt.Sprintf("leader %d is ignored: ab does not place the leader.", p.Scenario.Leader))
+	if p.Scenario.Leader != "" {
+		p.Notes = append(p.Notes, fmt.Sprintf("leader %s is ignored: ab does not place the leader.", p.Scenario.Leader))
 	}
 
 	p.Maintenance, _ = product.ParseTasks(p.Scenario.Load.Maintenance)

@@ -1,0 +1,52 @@
+package run
+
+import (
+	"slices"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
+)
+
+// recordSteps summarizes each load step of a run, and all steps of each rate. It assigns operations by intended start.
+func (a *record) recordSteps(m *Measurement) {
+	if m.SteadyTo == 0 {
+		return
+	}
+
+	steps := m.Scenario.Load.Steps
+	spans := steps.Within(min(m.window.To-m.window.From, time.Duration(m.Scenario.Steady)))
+	for i := range spans {
+		a.steps = append(a.steps, m.pooledSteps(i+1, spans[i:i+1]))
+	}
+
+	for _, rate := range steps.Rates() {
+		hasRate := func(s scenario.Span) bool { return s.Rate == rate }
+		if first := slices.IndexFunc(spans, hasRate); first >= 0 {
+			own := slices.DeleteFunc(slices.Clone(spans), func(s scenario.Span) bool { return !hasRate(s) })
+			a.rates = append(a.rates, m.pooledSteps(first+1, own))
+		}
+	}
+}
+
+// pooledSteps summarizes steps that have the same rate.
+func (m *Measurement) pooledSteps(number int, spans []scenario.Span) result.SteadyStep {
+	pool := observe.NewSteady()
+	for _, span := range spans {
+		pool.AddWindow(m.Ops, m.window.From+span.From, m.window.From+span.To)
+	}
+
+	sums := pool.Sums()
+	return result.SteadyStep{
+		Run:             m.Number,
+		Step:            number,
+		RatePerS:        spans[0].Rate,
+		OfferedPerS:     sums.OfferedPerS,
+		AchievedPerS:    sums.AchievedPerS,
+		ResponseUs:      sums.ResponseUs,
+		NotOK:           sums.Failed + sums.Unknown + sums.Shed,
+		ReadResponseUs:  sums.ReadResponseUs,
+		WriteResponseUs: sums.WriteResponseUs,
+	}
+}

@@ -1,0 +1,237 @@
+package scenario
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/raftmark/raftmark/bench/host/netlab"
+	"github.com/raftmark/raftmark/bench/host/netlab/relay"
+	"github.com/raftmark/raftmark/internal/quantity"
+	"github.com/raftmark/raftmark/internal/textfile"
+)
+
+// The keys and axes whose values name a region.
+const (
+	AxisLeader     = "leader"
+	AxisLostRegion = "lost_region"
+)
+
+// withinRegion is the default round trip inside a region, that of the link profile "zones".
+const withinRegion = Duration(time.Millisecond)
+
+// Region is a named location with a number of nodes.
+type Region struct {
+	Name  string `yaml:"-"` // the key in [Regions]
+	Nodes int    `yaml:"-"`
+}
+
+// Regions is a mapping from names to numbers of nodes. It keeps the order of the file, in which the nodes are numbered.
+type Regions []Region
+
+// UnmarshalYAML implements yaml.Unmarshaler.
+func (r *Regions) UnmarshalYAML(node *yaml.Node) error {
+	if node.Kind != yaml.MappingNode {
+		return fmt.Errorf("%s, want a mapping from names to numbers of nodes, such as {east: 2, west: 1}",
+			textfile.Describe(node))
+	}
+
+	*r = nil
+	for entry := range slices.Chunk(node.Content, 2) {
+		name := textfile.Resolve(entry[0]).Value
+		count := textfile.Resolve(entry[1])
+		nodes, ok := quantity.Whole(count.Value)
+		if !ok || nodes < 0 || nodes > nodesMax {
+			return fmt.Errorf("region %.40q: %s, want 0 to %d nodes", name, textfile.Describe(count), nodesMax)
+		}
+		*r = append(*r, Region{Name: name, Nodes: int(nodes)})
+	}
+	return nil
+}
+
+// MarshalYAML implements yaml.Marshaler.
+func (r Regions) MarshalYAML() (any, error) {
+	mapping := &yaml.Node{Kind: yaml.MappingNode}
+	for _, region := range r {
+		mapping.Content = append(mapping.Content,
+			&yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: region.Name},
+			&yaml.Node{Kind: yaml.ScalarNode, Value: strconv.Itoa(region.Nodes)})
+	}
+	return mapping, nil
+}
+
+func (r Regions) names() (names []string) {
+	for _, region := range r {
+		names = append(names, region.Name)
+	}
+	return names
+}
+
+// withNodes returns the names of the regions that have nodes.
+func (r Regions) withNodes() []string {
+	return slices.DeleteFunc(slices.Clone(r), func(region Region) bool { return region.Nodes == 0 }).names()
+}
+
+// byNode returns the name of each node's region, beginning with node 1.
+func (r Regions) byNode() (names []string) {
+	for _, region := range r {
+		names = append(names, slices.Repeat([]string{region.Name}, max(0, region.Nodes))...)
+	}
+	return names
+}
+
+// RoundTrips holds the round trips between regions. A pair needs to appear in only one order.
+type RoundTrips map[string]map[string]Duration
+
+// clone returns a deep copy without empty mappings.
+func (t RoundTrips) clone() RoundTrips {
+	copied := RoundTrips{}
+	for from, to := range t {
+		if len(to) > 0 {
+			copied[from] = maps.Clone(to)
+		}
+	}
+	if len(copied) == 0 {
+		return nil
+	}
+	return copied
+}
+
+// between returns the round trip between two regions, and whether it is known.
+func (t RoundTrips) between(a, b string) (Duration, bool) {
+	if trip, ok := t[a][b]; ok {
+		return trip, true
+	}
+	if trip, ok := t[b][a]; ok {
+		return trip, true
+	}
+	return withinRegion, a == b
+}
+
+// regionPairs returns the links between the nodes, and between the clients and each node. They have the conditions of
+// the keys link and client_link, with half of the regions' round trip as their delay.
+func (s Scenario) regionPairs() (pairs []relay.Pair) {
+	connect := func(a, b int, conditions Link, regionOfA, regionOfB string) {
+		trip, _ := s.RoundTrips.between(regionOfA, regionOfB) // Validate reports a missing one
+		link := conditions.wire()
+		link.Delay = time.Duration(trip) / 2
+		link.Jitter = min(link.Jitter, link.Delay)
+		pairs = append(pairs, relay.Pair{From: a, To: b, Link: link}, relay.Pair{From: b, To: a, Link: link})
+	}
+
+	regions := s.Regions.byNode()
+	regions = regions[:min(len(regions), nodesMax)]
+	for i, region := range regions {
+		connect(netlab.ClientHost, i+1, s.ClientLink, s.Clients, region)
+		for j, other := range regions[:i] {
+			connect(j+1, i+1, s.Link, other, region)
+		}
+	}
+	return pairs
+}
+
+// regionName excludes numbers, which name nodes, and the characters that separate the parts of an arm's name.
+var regionName = regexp.MustCompile(`^\pL[\pL\d_-]{0,31}$`)
+
+func (s Scenario) validateRegions(f *fieldErrors) {
+	if len(s.Regions) == 0 {
+		f.need(len(s.RoundTrips) == 0, "round_trips", "set", "left out without regions")
+		f.need(s.Clients == "", "clients", quoted(s.Clients),
+			"left out without regions; capacity.clients is the number of clients of a closed loop")
+		return
+	}
+
+	names := s.Regions.names()
+	if nodes := len(s.Regions.byNode()); nodes < 1 || nodes > nodesMax || len(names) > nodesMax+1 {
+		f.need(false, "regions", fmt.Sprintf("%d nodes in %d regions", nodes, len(names)),
+			"1 to %d nodes, and at most one region without any", nodesMax)
+		return
+	}
+
+	f.need(s.Nodes == len(s.Regions.byNode()), "nodes", s.Nodes, "left out, or the sum of regions (%d)",
+		len(s.Regions.byNode()))
+	f.oneOf("clients", s.Clients, names...)
+	for _, region := range s.Regions {
+		f.need(regionName.MatchString(region.Name), "regions", quoted(region.Name),
+			"a name of up to 32 letters, digits, '-' or '_' that begins with a letter")
+		f.need(region.Nodes > 0 || region.Name == s.Clients, "regions."+region.Name, region.Nodes,
+			"1 or more, unless the clients are there")
+	}
+
+	const replaced = "left out with regions, whose round_trips set the delays"
+	withoutDelay := func(key string, link Link) {
+		f.need(link.Profile == "", key+".profile", quoted(link.Profile), replaced)
+		f.need(link.Profile != "" || link.Delay == 0, key+".delay", link.Delay, replaced)
+	}
+	withoutDelay("link", s.Link)
+	withoutDelay("client_link", s.ClientLink)
+	f.need(len(s.Links) == 0, "links", "set", replaced)
+	s.validateRoundTrips(f)
+}
+
+func (s Scenario) validateRoundTrips(f *fieldErrors) {
+	names := s.Regions.names()
+	before := len(*f)
+	known := func(field, name string) {
+		f.need(slices.Contains(names, name), field, "an unknown region", "one of %s", strings.Join(names, ", "))
+	}
+
+	for _, from := range slices.Sorted(maps.Keys(s.RoundTrips)) {
+		known("round_trips."+from, from)
+		for _, to := range slices.Sorted(maps.Keys(s.RoundTrips[from])) {
+			field := "round_trips." + from + "." + to
+			trip := s.RoundTrips[from][to]
+			back, repeated := s.RoundTrips[to][from]
+			known(field, to)
+			f.need(trip >= 0 && trip <= Duration(relay.DelayMax), field, trip, "0s to %s", relay.DelayMax)
+			f.need(!repeated || from < to || back == trip, field, trip, "left out, or equal to round_trips.%s.%s (%s)",
+				to, from, back)
+		}
+	}
+	if len(*f) > before { // a misspelled name would also be reported as missing
+		return
+	}
+
+	for i, from := range names {
+		for _, to := range names[i+1:] {
+			_, given := s.RoundTrips.between(from, to)
+			f.need(given, "round_trips."+from+"."+to, "missing", "the round trip between %s and %s, such as 30ms", from, to)
+		}
+	}
+}
+
+// validateLostRegion checks that the fault region-loss has a target that the cluster survives.
+func (s Scenario) validateLostRegion(f *fieldErrors, field, kind string) {
+	switch {
+	case len(s.Regions) == 0 || s.Safety != nil:
+		f.need(false, field, quoted(kind), "left out without regions, and in a safety search")
+	case s.LostRegion == "" && s.Axes[AxisLostRegion] != nil: // each arm has its own
+	case !slices.Contains(s.Regions.withNodes(), s.LostRegion):
+		f.need(false, AxisLostRegion, quoted(s.LostRegion), "one of %s with the fault %s",
+			strings.Join(s.Regions.withNodes(), ", "), kind)
+	default:
+		f.need(slices.Contains(DispensableRegions(s), s.LostRegion), AxisLostRegion, quoted(s.LostRegion),
+			"a region without which a quorum remains, but it has %d of %d nodes", len(NodesAt(s, s.LostRegion)), s.Nodes)
+	}
+}
+
+// DispensableRegions returns the regions without whose nodes a quorum remains.
+func DispensableRegions(s Scenario) (names []string) {
+	if len(s.Regions) == 0 {
+		return nil
+	}
+
+	t := TopologyOf(s)
+	for _, place := range t.Places {
+		if len(place.Nodes) > 0 && t.QuorumWithout(place) {
+			names = append(names, place.Name)
+		}
+	}
+	return names
+}

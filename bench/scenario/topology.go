@@ -1,0 +1,72 @@
+package scenario
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/host/netlab"
+	"github.com/raftmark/raftmark/bench/host/netlab/relay"
+	"github.com/raftmark/raftmark/bench/result"
+)
+
+// clientsPlace is the place of the clients of a scenario without regions.
+const clientsPlace = "clients"
+
+// HasPlaces reports whether the links between the nodes can differ, so that the place of the leader matters.
+func HasPlaces(s Scenario) bool { return len(s.Regions) > 0 || len(s.Links) > 0 }
+
+// TopologyOf returns the places of a scenario's nodes and clients, or nil unless it [HasPlaces].
+func TopologyOf(s Scenario) *result.Topology {
+	if !HasPlaces(s) {
+		return nil
+	}
+
+	s = s.profiled()
+	t := &result.Topology{Places: []result.Place{}, Clients: s.Clients}
+	for _, region := range s.Regions {
+		t.Places = append(t.Places, result.Place{Name: region.Name, Nodes: append([]uint64{}, NodesAt(s, region.Name)...)})
+	}
+	if len(s.Regions) == 0 {
+		for node := range uint64(s.Nodes) {
+			t.Places = append(t.Places, result.Place{Name: fmt.Sprint("node ", node+1), Nodes: []uint64{node + 1}})
+		}
+	}
+	if len(s.Regions) == 0 && s.ClientLink.Delay > 0 {
+		t.Places = append(t.Places, result.Place{Name: clientsPlace, Nodes: []uint64{}})
+		t.Clients = clientsPlace
+	}
+
+	plan := LabPlan(s, 0)
+	hosts := func(p result.Place) (all []int) {
+		for _, node := range p.Nodes {
+			all = append(all, int(node))
+		}
+		if p.Name == t.Clients {
+			all = append(all, netlab.ClientHost)
+		}
+		return all
+	}
+	for i, from := range t.Places {
+		for _, to := range t.Places {
+			t.Places[i].RoundTripsUs = append(t.Places[i].RoundTripsUs, roundTripUs(plan, hosts(from), hosts(to)))
+		}
+	}
+	return t
+}
+
+// roundTripUs returns the round trip between two different hosts of the given places, or 0 if there are none.
+func roundTripUs(plan relay.Plan, from, to []int) float64 {
+	for _, a := range from {
+		for _, b := range to {
+			if a != b {
+				return float64(roundTrip(plan, a, b)) / float64(time.Microsecond)
+			}
+		}
+	}
+	return 0
+}
+
+// roundTrip returns the sum of the delays in both directions between two hosts.
+func roundTrip(plan relay.Plan, a, b int) time.Duration {
+	return plan.Between(a, b).Delay + plan.Between(b, a).Delay
+}

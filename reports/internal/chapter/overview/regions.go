@@ -1,0 +1,285 @@
+package overview
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/answer"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+func regionOutageKey() analysis.Key {
+	return analysis.Key{Name: metric.Outage, At: faultkind.RegionLoss}
+}
+
+// placeOf returns the place that distinguishes an arm: that of its leader or of its lost region. It returns "" if
+// neither is an axis.
+func placeOf(a *model.Arm) string {
+	axes, _ := analysis.Axes(a.Name)
+	switch {
+	case slices.Contains(axes, "lost_region"):
+		return a.Settings()["lost_region"]
+	case slices.Contains(axes, "leader"):
+		return leaderPlace(a)
+	}
+	return ""
+}
+
+// leaderPlace returns the place to which an arm's leader was moved, as its topology names it, or "".
+func leaderPlace(a *model.Arm) string {
+	leader := a.Settings()["leader"]
+	if node, err := strconv.ParseUint(leader, 10, 64); err == nil {
+		return cmp.Or(a.Topology.PlaceOf(node), "node "+leader)
+	}
+	return leader
+}
+
+// leaderPhrase returns "leader in east" or "leader at node 3", or "" if the arm's leader was not placed.
+func leaderPhrase(a *model.Arm) string {
+	switch place := leaderPlace(a); {
+	case place == "":
+		return ""
+	case a.Config["regions"] == nil:
+		return "leader at " + place
+	default:
+		return "leader in " + place
+	}
+}
+
+// writeKeys returns the p50 and the p99 of the writes. Only a load that also has reads measures them apart.
+func (p Part) writeKeys() (p50, p99 analysis.Key) {
+	if p50 = (analysis.Key{Name: metric.WriteResponseP50}); p.valid() && p.has(p50) {
+		return p50, analysis.Key{Name: metric.WriteResponseP99}
+	}
+	return analysis.Key{Name: metric.ResponseP50}, analysis.Key{Name: metric.ResponseP99}
+}
+
+// leaderPlaces describes the clients' latency with the leader in each place.
+func (p Part) leaderPlaces() content {
+	p50, p99 := p.writeKeys()
+	c := content{metrics: []analysis.Key{p50, p99, {Name: metric.ReadResponseP50}}, load: p.offered()}
+	c.lead = "A write takes the clients' round trip to the leader, and the leader's round trip to its nearest quorum."
+	return c
+}
+
+// regionLoss describes the outage after the loss of each region. The arms are no alternatives, so they are not ranked.
+func (p Part) regionLoss() content {
+	c := content{metrics: []analysis.Key{regionOutageKey()}, subject: "outage", load: p.offered(), form: listed}
+	c.lead = sentences("The region's hosts fall silent, without resetting their connections. If the leader is elsewhere, "+
+		"writes continue with the nearest quorum that remains.", noQuorumSentence(layout.Topology(p.Study)))
+	c.charts = []page.Block{bars{
+		id:      "region-outages",
+		title:   "Outage after the loss of a region",
+		axis:    "outage",
+		caption: "The outage is the longest time between two acknowledged writes, which is never 0 at a finite rate.",
+		key:     regionOutageKey(),
+	}.of(p)}
+	return c
+}
+
+// indispensable returns the places without which no quorum remains.
+func indispensable(t *result.Topology) (names []string) {
+	for _, place := range cmp.Or(t, &result.Topology{}).Places {
+		if len(place.Nodes) > 0 && !t.QuorumWithout(place) {
+			names = append(names, place.Name)
+		}
+	}
+	return names
+}
+
+func noQuorumSentence(t *result.Topology) string {
+	if names := indispensable(t); len(names) > 0 {
+		return "No quorum remains without " + strings.Join(names, " or ") + "."
+	}
+	return ""
+}
+
+// newLeaders names the regions of the nodes that took over in an arm's trials, or returns "".
+func (p Part) newLeaders(a *model.Arm) string {
+	if a.Config["regions"] == nil {
+		return ""
+	}
+
+	places := format.DistinctOf(p.Trials, func(t result.Trial) string {
+		if t.Arm != a.Name {
+			return ""
+		}
+		return a.Topology.PlaceOf(t.NewLeader)
+	})
+	return strings.Join(places, " or ")
+}
+
+// regions joins the parts that have an arm for each place.
+type regions struct {
+	topology       *result.Topology // nil if the places do not differ
+	named          bool             // the places are regions, and not single nodes
+	systems        []string         // in the order of the arms
+	leaders, fails Part
+	home           string // the leader's place in the other parts, as a phrase
+}
+
+func regionsOf(named map[string]Part) regions {
+	g := regions{leaders: named[overview.Regions], fails: named[overview.RegionLoss]}
+	if latency := named[overview.Latency]; latency.Study != nil && len(latency.Stored().Arms) > 0 {
+		arms := latency.Stored().Arms
+		g.topology = layout.Topology(latency.Study)
+		g.named = arms[0].Config["regions"] != nil
+		g.systems = format.DistinctOf(arms, (*model.Arm).System)
+		g.home = leaderPhrase(arms[0])
+	}
+	return g
+}
+
+// armAt returns the part's arm for a system and a place, even an invalid one, or nil.
+func (p Part) armAt(system, place string) *model.Arm {
+	if p.Study == nil {
+		return nil
+	}
+
+	for _, a := range p.Stored().Arms {
+		if a.System() == system && placeOf(a) == place {
+			return a
+		}
+	}
+	return nil
+}
+
+// cell returns the value of an arm, which may be nil, or else its status.
+func (p Part) cell(a *model.Arm, key analysis.Key) table.Cell {
+	if a == nil {
+		return format.Missing()
+	}
+
+	arm := p.Results.Arm(a.Name)
+	v, ok := arm.ValueOrDetail(key.Name, key.At)
+	switch {
+	case !p.valid():
+		return table.Cell{Text: string(p.status()), Tone: table.Bad}
+	case !arm.Status.Quotable() || (!ok && arm.Status != result.StatusOK):
+		return table.Cell{Text: string(arm.Status), Tone: table.Bad}
+	case !ok:
+		return format.Missing()
+	}
+	return format.ValueCell(v)
+}
+
+// table has a row for each place, with the latency if the leader is there, and the cost of its loss.
+func (g regions) table() *table.Table {
+	t := format.Table(g.caption(), 1, "region", "p50 if it leads", "p99 if it leads", "outage if it is lost",
+		"p50 while it is lost")
+	t.Columns = append(t.Columns, table.Column{Name: "new leader", Text: true})
+	if !g.named {
+		t.Columns[0].Name = "place"
+	}
+
+	p50, p99 := g.leaders.writeKeys()
+	for _, system := range g.systems {
+		for _, place := range cmp.Or(g.topology, &result.Topology{}).Places {
+			name := place.Name
+			if len(g.systems) > 1 {
+				name = system + ", " + name
+			}
+
+			leads := g.leaders.armAt(system, place.Name)
+			cells := slices.Concat([]table.Cell{g.leaders.cell(leads, p50), g.leaders.cell(leads, p99)},
+				g.lossCells(system, place))
+			if len(place.Nodes) > 0 && filled(cells) {
+				t.Add(append([]table.Cell{table.Of(name)}, cells...)...)
+			}
+		}
+	}
+	return t
+}
+
+// lossCells returns the outage after the loss of a place, the latency until it returns, and the new leader.
+func (g regions) lossCells(system string, place result.Place) []table.Cell {
+	none := table.Cell{Tone: table.Missing, Blank: true}
+	if g.named && !g.topology.QuorumWithout(place) {
+		return []table.Cell{{Text: "no quorum", Tone: table.Bad}, none, none}
+	}
+
+	a := g.fails.armAt(system, place.Name)
+	if a == nil {
+		return []table.Cell{format.Missing(), none, none}
+	}
+
+	p50, _ := g.fails.writeKeys()
+	p50.At = faultkind.RegionLoss
+	leader := table.Cell{Text: g.fails.newLeaders(a)}
+	leader.Blank = leader.Text == ""
+	return []table.Cell{g.fails.cell(a, regionOutageKey()), g.fails.cell(a, p50), leader}
+}
+
+func (g regions) caption() string {
+	var latency, loss string
+	for _, p := range []Part{g.fails, g.leaders} {
+		if p50, _ := p.writeKeys(); p.valid() {
+			latency = "Latency at the clients, " + p.offered() + "."
+			if p50.Name == metric.WriteResponseP50 {
+				latency = "Latency of writes at the clients, " + p.offered() + " in total."
+			}
+		}
+	}
+	if g.fails.valid() && g.home != "" {
+		loss = "Each loss begins with the " + g.home + "."
+	}
+	return sentences(latency, loss)
+}
+
+// title states the latency under the fastest leader, and whether the cluster survives the loss of each region. It
+// returns "" if the places were not measured, or if systems are compared.
+func (g regions) title() string {
+	if !g.leaders.valid() || len(g.systems) != 1 {
+		return ""
+	}
+
+	key, _ := g.leaders.writeKeys()
+	var best *model.Arm
+	var fastest result.Value
+	for _, a := range g.leaders.Arms {
+		if v, ok := g.leaders.value(a, key); ok && !a.Overloaded && (best == nil || v.Value < fastest.Value) {
+			best = a
+			fastest = v
+		}
+	}
+	if best == nil {
+		return ""
+	}
+
+	title := "With the " + leaderPhrase(best) + ", the " + answer.MetricLabel(g.leaders.Study, key) + " is " +
+		format.Value(fastest)
+	if clause := g.survival(); clause != "" && page.FitsTitle(title+"; "+clause) {
+		title += "; " + clause
+	}
+	return title
+}
+
+// survival says which regions the cluster needs. That it survives the loss of any is said only if all were measured.
+func (g regions) survival() string {
+	if names := indispensable(g.topology); g.named && len(names) > 0 {
+		return "no quorum remains without " + strings.Join(names, " or ")
+	}
+	if !g.fails.valid() || g.topology == nil {
+		return ""
+	}
+
+	for _, place := range g.topology.Places {
+		a := g.fails.armAt(g.systems[0], place.Name)
+		survived := a != nil && g.fails.Results.Arm(a.Name).Status == result.StatusOK && len(a.Censored) == 0
+		if len(place.Nodes) > 0 && !survived {
+			return ""
+		}
+	}
+	return "the cluster survives the loss of any region"
+}

@@ -1,0 +1,52 @@
+package layout
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// Topology returns the places that all arms share, or nil.
+func Topology(s *model.Study) *result.Topology {
+	arms := s.Stored().Arms
+	differs := func(a *model.Arm) bool { return !reflect.DeepEqual(a.Topology, arms[0].Topology) }
+	if len(arms) == 0 || slices.ContainsFunc(arms, differs) {
+		return nil
+	}
+	return arms[0].Topology
+}
+
+// RoundTrips returns the table of the round trips between the places. It is empty if t is nil.
+func RoundTrips(t *result.Topology) *table.Table {
+	trips := format.Table("Emulated round trips.", 1, "round trip", "nodes")
+	if t == nil {
+		return trips
+	}
+	if t.Clients == "" {
+		trips.Caption += " The clients are next to every node."
+	}
+
+	for _, from := range t.Places {
+		trips.Columns = append(trips.Columns, table.Column{Name: from.Name})
+		name := from.Name
+		if name == t.Clients && name != "clients" {
+			name += " (clients)"
+		}
+
+		cells := []table.Cell{table.Of(name), format.Count(len(from.Nodes))}
+		for i, to := range t.Places {
+			cell := format.Absent("–")
+			if i < len(from.RoundTripsUs) && (from.RoundTripsUs[i] > 0 || to.Name != from.Name) {
+				cell = table.Of(fmt.Sprintf("%g ms", from.RoundTripsUs[i]/1000))
+			}
+			cells = append(cells, cell)
+		}
+		trips.Add(cells...)
+	}
+	return trips
+}
