@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // NodeFile returns the part of a node's configuration file that gives a real cluster the settings of an arm. It omits
@@ -32,6 +33,9 @@ func NodeFile(s Scenario) (string, error) {
 	}
 
 	text, err := textfile.Format(changed)
+	if !transportkind.Named(s.Transport).Encrypted {
+		text = append(text, "# Outside of loopback, this plaintext transport also needs insecure: true.\n"...)
+	}
 	if s.RetransmitMin != 0 {
 		text = fmt.Appendf(text, "# Set rto_min %s on the routes between the hosts.\n", s.RetransmitMin)
 	}

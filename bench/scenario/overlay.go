@@ -94,6 +94,9 @@ func (o Overlay) ApplyTo(s *Scenario) {
 	s.LostRegion = own.LostRegion
 
 	s.Steady = s.Load.Steps.wholeCycles(s.Steady)
+	if len(s.Load.Steps) > 0 { // they replace the rate
+		s.Load.Rate = o.Scenario.Load.Rate
+	}
 	if o.Sets("load.keys") { // a distribution that inserts would ignore their number
 		s.Load.KeyDist = o.Scenario.Load.KeyDist
 	}

@@ -47,3 +47,21 @@ func (a stackAxis) UnmarshalText(text []byte) error {
 	a.scenario.RetransmitMin = retransmit
 	return nil
 }
+
+// StackOf returns the value of the axis stack that selects a scenario's transport and its tuning.
+func StackOf(s Scenario) string {
+	parts := []string{s.Transport}
+	if s.Congestion != "" {
+		parts = append(parts, s.Congestion)
+	}
+	if s.FEC {
+		parts = append(parts, "fec")
+	}
+	if s.HeartbeatDatagrams {
+		parts = append(parts, "datagrams")
+	}
+	if s.RetransmitMin != 0 {
+		parts = append(parts, "rto="+s.RetransmitMin.String())
+	}
+	return strings.Join(parts, "/")
+}

@@ -30,6 +30,8 @@ type overviewCommand struct {
 	measure func(context.Context, bench.Options) (bench.Outcome, error)
 	plan    sequence.Plan
 	sizes   overviewSizes
+
+	compared []*result.Table // of the parts by which a deployment chooses its settings
 }
 
 func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outcome, error)) *cobra.Command {
@@ -52,8 +54,8 @@ the questions of that deployment instead, and ends with the node settings:
 
   Which transport?                      latency (TLS with BBR, QUIC, and QUIC
                                         with FEC)
-  Where should the leader be?           regions
   What does a leader failure cost?      standard
+  Where should the leader be?           regions
   What does the loss of a region cost?  region-loss
 
 With several values of one axis, or several systems, the page compares them instead of the transports. They are
@@ -207,9 +209,7 @@ func (o *overviewCommand) runParts(
 
 		outcome, err := o.measure(cmd.Context(), part)
 		err = errors.Join(err, o.sizes.useCalibration(outcome.Summary.Calibration, parts[i+1:], all[i+1:]))
-		if o.plan.IsDeployment() && part.Scenario.Name == overview.Latency && outcome.Dir != "" {
-			err = errors.Join(err, o.chooseForDeployment(outcome.Dir, parts, all))
-		}
+		err = errors.Join(err, o.chooseForDeployment(i, outcome.Dir, parts, all))
 		addToPage(page, progress, i, parts)
 		if outcome.Dir == "" {
 			return outcome.Summary, startError(cmd, err)

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"maps"
-	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,10 +10,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
+	sequence "github.com/raftmark/raftmark/cmd/raftmark/internal/overview"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/internal/textfile"
@@ -32,7 +34,15 @@ func writeScenarioFile(t *testing.T, text string) string {
 	return path
 }
 
+func needBBR(t *testing.T) {
+	t.Helper()
+	if lacksBBR() {
+		t.Skip("the kernel lacks BBR")
+	}
+}
+
 func TestDeploymentHasItsOwnParts(t *testing.T) {
+	needBBR(t)
 	race.SkipSequential(t)
 	parts, index := overviewParts(t, exampleDeployment)
 	for name, axes := range map[string]string{
@@ -66,6 +76,7 @@ func TestDeploymentHasItsOwnParts(t *testing.T) {
 }
 
 func TestDeploymentFollowsTheUsersChoices(t *testing.T) {
+	needBBR(t)
 	race.SkipSequential(t)
 	const ocean = "regions: {a: 1, b: 1, c: 1}\nround_trips: {a: {b: 10ms, c: 80ms}, b: {c: 90ms}}\nclients: a\n" +
 		"election: {min: 1s, max: 2s}\n"
@@ -77,7 +88,12 @@ func TestDeploymentFollowsTheUsersChoices(t *testing.T) {
 		{ocean, "-L transport=quic", overview.Standard, "quic/ a map[a:1 b:1 c:0] 1s map[]"},
 		{ocean + "axes: {log: [pebble, segments]}", "", overview.Latency,
 			"tls/bbr a map[a:1 b:1 c:0] 1s map[log:[pebble segments]]"},
-		{ocean + "axes: {log: [pebble, segments]}", "", overview.Standard, "tls/bbr a map[a:1 b:1 c:0] 1s map[]"},
+		{ocean + "axes: {log: [pebble, segments]}", "", overview.RegionLoss,
+			"tls/bbr a map[a:1 b:1 c:0] 1s map[lost_region:[a b c]]"},
+		{ocean, "-L disconnect_hints=off,on", overview.Standard,
+			"tls/bbr a map[a:1 b:1 c:0] 1s map[disconnect_hints:[off on]]"},
+		{ocean + "retransmit_min: 20ms", "", overview.Latency,
+			"tls/bbr a map[a:1 b:1 c:0] 1s map[stack:[tls/bbr/rto=20ms quic quic/fec]]"},
 		{ocean, "-L leader=a,c", overview.Regions, "tls/bbr a map[a:1 b:1 c:0] 1s map[leader:[a c]]"},
 		{ocean, "--system etcd", overview.Regions, "tcp/ a map[] 150ms map[leader:[a b c]]"},
 		{strings.Replace(ocean, "a: 1,", "a: 3,", 1), "", overview.RegionLoss,
@@ -96,12 +112,42 @@ func TestDeploymentSaysWhatItLeavesOut(t *testing.T) {
 	race.SkipSequential(t)
 	const timeouts = "election: {min: 1s, max: 2s}\n"
 	for file, want := range map[string][]string{
+		"link: {delay: 15ms}\nload: {schedule: ramp, ramp_to: 5/s}": {
+			overview.RegionLoss, overview.Regions, overview.Standard,
+		},
 		"link: {delay: 15ms, loss: 1%}":                                  {overview.RegionLoss, overview.Regions},
 		"regions: {a: 2, b: 2}\nround_trips: {a: {b: 10ms}}\nclients: a": {overview.RegionLoss},
 	} {
 		_, index := overviewParts(t, writeScenarioFile(t, timeouts+file))
 		if got := slices.Sorted(maps.Keys(index.Omitted)); !slices.Equal(got, want) {
 			t.Errorf("%q: got the omitted parts %v, want %v", file, index.Omitted, want)
+		}
+	}
+}
+
+// The page advises what its later parts measure: the transport that carried the load, or else the user's own.
+func TestDeploymentContinuesWithTheChosenTransport(t *testing.T) {
+	needBBR(t)
+	race.SkipSequential(t)
+	file := writeScenarioFile(t, "election: {min: 1s, max: 2s}\n"+
+		"regions: {a: 2, b: 1}\nround_trips: {a: {b: 9ms}}\nclients: a")
+	for flags, want := range map[string]string{"": "quic/fec", "-L stack=tls/cubic": "tls/cubic"} {
+		o := &overviewCommand{}
+		cmd := &cobra.Command{}
+		o.bind(cmd)
+		if err := cmd.ParseFlags(strings.Fields(flags)); err != nil {
+			t.Fatal(err)
+		}
+		parts, _, err := o.parts(cmd, []string{file})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		last := parts[len(parts)-1].Scenario
+		o.plan.Adopt(&last, "stack=quic/fec")
+		settings, arm := o.plan.Advised(last, "stack=quic/fec")
+		if got := scenario.StackOf(settings); got != want || arm != "stack="+want {
+			t.Errorf("%q: got the settings of %s and the arm %s, want %s", flags, got, arm, want)
 		}
 	}
 }
@@ -123,7 +169,7 @@ func TestFileWithoutANetworkAppliesToTheUsualParts(t *testing.T) {
 }
 
 // The expected latencies are the sums of the round trips. A busy host only adds to a latency, so the test takes the
-// fastest write. On an idle host, the median is about a millisecond slower.
+// fastest write, and allows for this host's fsync.
 func TestRegionsGiveTheLatenciesOfTheArithmetic(t *testing.T) {
 	need.FullSuite(t)
 	need.Lab(t)
@@ -136,7 +182,6 @@ func TestRegionsGiveTheLatenciesOfTheArithmetic(t *testing.T) {
 	}
 	network, _, _ := strings.Cut(string(example), "link:")
 	path := writeScenarioFile(t, walPrefillYAML+network+`
-sync: none
 priorities: {virginia: 2, ohio: 1}
 election: {min: 600ms, max: 900ms}
 load: {steps: "100/s:700ms,300/s:300ms", key_dist: sequential, read_share: 0}
@@ -159,8 +204,9 @@ axes: {leader: [virginia, ohio, oregon]}
 		t.Fatalf("got %v and %v, want a safe result with three trials\n%s", err, openErr, output)
 	}
 
+	fsyncMs := sequence.Fsync(r.Summary.Calibration).Seconds() * 1000
 	near := func(what string, q result.Quantiles, wantMs float64) {
-		if q.Min == nil || math.Abs(*q.Min/1000-wantMs) > max(2, 0.05*wantMs) {
+		if q.Min == nil || *q.Min/1000 < 0.99*wantMs || *q.Min/1000 > wantMs+fsyncMs+max(2, 0.05*wantMs) {
 			t.Errorf("%s: got the latencies %v, want %v ms\n%s", what, q, wantMs, output)
 		}
 	}
@@ -170,6 +216,9 @@ axes: {leader: [virginia, ohio, oregon]}
 		arm := &r.Summary.Arms[i]
 		near(arm.Name, arm.Whole().Steady.ResponseUs, want.steadyMs)
 		near(arm.Name+" without virginia", arm.Faults[0].Under.ResponseUs, want.meanwhileMs)
+		if r.Trials[i].CaughtUpUs < 0 {
+			t.Errorf("%s: the region did not catch up after its return", arm.Name)
+		}
 		if rates := analysis.StepRates(arm); !slices.Equal(rates, []float64{100, 300}) {
 			t.Errorf("%s: got latencies at the rates %v, want 100 and 300", arm.Name, rates)
 		}

@@ -31,6 +31,7 @@ type overviewPart struct {
 // derivePlan derives from the flags and the user's file, which may be nil, what the overview measures.
 func (o *overviewCommand) derivePlan(cmd *cobra.Command, file *scenario.Overlay) (sequence.Plan, error) {
 	p := sequence.Plan{Budget: o.budget, File: file, Axes: append(axesOf(file, o.axes), o.axes...)}
+	p.NoBBR = p.IsDeployment() && lacksBBR()
 	has := map[string]bool{
 		applies.Overview: true,
 		applies.Faults:   true,
@@ -121,9 +122,11 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 
 		if named[name] == nil && why == "" {
 			named[name], err = o.builtInPart(cmd, plan, name)
-			if err != nil && name != overview.Batching && (name == overview.Latency || !errors.Is(err, errNoEffect)) {
+			optional := name == overview.Batching || // most settings of node processes do not exist in one process
+				(name != overview.Latency && (errors.Is(err, errNoEffect) || (plan.File != nil && cannotFail(err))))
+			if err != nil && !optional {
 				return nil, index, err
-			} else if err != nil { // most settings of node processes do not exist in one process
+			} else if err != nil {
 				why = "The scenario " + name + " is left out: " + secrets(os.Args).Text(exit.OneLine(err).Error()) + "."
 			}
 		}
@@ -196,6 +199,9 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 			plan.ShareBudget(s)
 		}
 		f.axes = plan.AxesOf(s)
+		if p.custom {
+			f.axes = plan.WithoutFile(o.axes).AxesOf(s)
+		}
 	}
 
 	var err error
@@ -212,7 +218,9 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 // The part sustained answers only for the headline throughput. It has one run and, by default, one transport, so a
 // limit on anything else, or on compared sides, needs the rounds of capacity.
 func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold, compared bool) error {
-	order := []string{overview.Throughput, overview.Sustained, overview.Capacity, overview.Latency, overview.Standard}
+	order := []string{
+		overview.Throughput, overview.Sustained, overview.Capacity, overview.Latency, overview.Standard, overview.RegionLoss,
+	}
 	parts = slices.DeleteFunc(slices.Clone(parts), func(p *overviewPart) bool { return !slices.Contains(order, p.Name) })
 	slices.SortFunc(parts, func(a, b *overviewPart) int {
 		return slices.Index(order, a.Name) - slices.Index(order, b.Name)

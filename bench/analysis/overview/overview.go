@@ -44,7 +44,7 @@ const (
 
 // Parts returns the parts in the order in which they run.
 func Parts() []string {
-	return []string{Latency, Batching, Regions, Standard, RegionLoss, Sustained, Capacity, Throughput, Loaded}
+	return []string{Latency, Batching, Standard, Regions, RegionLoss, Sustained, Capacity, Throughput, Loaded}
 }
 
 // BuiltInParts returns the parts that run without a scenario file.
@@ -53,7 +53,7 @@ func BuiltInParts() []string {
 }
 
 // DeploymentParts returns the parts that run instead if the user's file describes a network.
-func DeploymentParts() []string { return []string{Latency, Regions, Standard, RegionLoss} }
+func DeploymentParts() []string { return []string{Latency, Standard, Regions, RegionLoss} }
 
 const (
 	indexFile = "overview.json"
@@ -77,13 +77,16 @@ type Index struct {
 	Deployment *Deployment `json:"deployment,omitempty"`
 }
 
-// Deployment holds what an overview has chosen for the user's network.
+// Deployment holds an overview's choices for the user's network.
 type Deployment struct {
 	// Advice has a sentence for each choice that was made before the measurement, or that could not be made.
 	Advice []string `json:"advice,omitempty"`
-	// Chosen is the arm of the part [Latency] whose settings the later parts have. It is absent if none carried the load.
+	// Replaced lists the parts that come from their own files, and so do not measure the deployment.
+	Replaced []string `json:"replaced,omitempty"`
+	// Chosen is the value of the compared axis that the later parts have, such as "stack=tls/bbr".
 	Chosen string `json:"chosen,omitempty"`
-	// NodeFile has the measured settings, as a part of a node's configuration file. It is absent for other systems.
+	// NodeFile has the measured settings, as a part of a node's configuration file. It is absent for other systems, and if
+	// those settings did not carry the load.
 	NodeFile string `json:"node_file,omitempty"`
 }
 

@@ -24,8 +24,10 @@ const (
 // Answer is the first screen of a comparison. It is empty if the result has only one arm, or no quotable one.
 type Answer struct {
 	Title string
-	Lead  []string     // further findings that the title does not imply
-	Arms  *table.Table // the values of each arm, and its ratio in Metric
+	// Finding is Title without the impairments that all arms share.
+	Finding string
+	Lead    []string     // further findings that the title does not imply
+	Arms    *table.Table // the values of each arm, and its ratio in Metric
 	// Metric is the first of the given metrics in which arms differ, or else the first.
 	Metric analysis.Key
 	// Columns holds the metrics that Arms shows.
@@ -79,7 +81,8 @@ func Of(s *model.Study, metrics []analysis.Key) Answer {
 		topic := format.Plural(len(s.Arms), "setting") + " compared by " + MetricLabel(s, a.Metric)
 		sentences = slices.Insert(sentences, 0, topic)
 	}
-	a.Title = s.Sentence(sentences[0])
+	a.Finding = s.Sentence(sentences[0])
+	a.Title = a.Finding
 	if axes, _ := analysis.Axes(s.Arms[0].Name); len(axes) < 2 { // with more axes, the title names their settings
 		if impaired := model.Under(s.Arms, sentences[0]); page.FitsTitle(impaired) {
 			a.Title = s.Sentence(impaired)

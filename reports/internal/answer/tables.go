@@ -17,6 +17,12 @@ import (
 // armsTable has a row for each arm, with its values and its ratio to the best of its group in the metric main.
 func armsTable(s *model.Study, groups [][]string, metrics []analysis.Key, main analysis.Key) *table.Table {
 	labels, load := columnLabels(s, metrics)
+	for i, key := range metrics {
+		if m := key.Definition(); m.Description != "" { // the caption has its full name
+			labels[i] = cmp.Or(m.ShortLabel, labels[i])
+		}
+	}
+
 	t := format.Table(sample(s, metrics, main), 1, slices.Concat([]string{armColumn(s)}, labels, []string{"ratio"})...)
 	t.Columns = append(t.Columns, table.Column{Name: "outcome", Text: true})
 	if load != "" {

@@ -47,7 +47,10 @@ func (s *Trials) Opening() layout.Opening {
 	}
 	if len(kinds) > 0 && len(s.Arms) == 1 {
 		o.Title = s.title(s.Arms[0], kinds)
-		o.Numbers = s.numbers(s.Arms[0], kinds)
+		o.Numbers = append(s.numbers(s.Arms[0], kinds), s.regionNumbers()...)
+	} else if s.ListsRegions() {
+		o.Title = s.regionsTitle()
+		o.Numbers = s.regionNumbers()
 	}
 
 	if lines := s.noFailovers(); len(lines) > 0 {

@@ -65,7 +65,18 @@ func Workload(s *model.Study) string {
 }
 
 // Metrics lists the metrics by which steady states are compared. With steps, those of each rate come first.
-func Metrics(s *model.Study) []analysis.Key { return append(RateMetrics(s), overallMetrics()...) }
+// If a budget has found a difference in the tail, that metric follows the first median, because the p99 is rarely
+// decided.
+func Metrics(s *model.Study) []analysis.Key {
+	keys := append(RateMetrics(s), overallMetrics()...)
+	tailDiffers := func(p result.Pair) bool {
+		return p.Metric == metric.SlowestOf100 && analysis.Comparison(p.Estimate).Differs()
+	}
+	if budget := s.Summary.Sequential; budget != nil && slices.ContainsFunc(budget.Pairs, tailDiffers) {
+		keys = slices.Insert(keys, 1, analysis.Key{Name: metric.SlowestOf100})
+	}
+	return keys
+}
 
 func overallMetrics() []analysis.Key {
 	return []analysis.Key{{Name: metric.ResponseP50}, {Name: metric.ResponseP99}}

@@ -26,8 +26,8 @@ type Advice struct {
 // Advise returns the advice for the network of a part. If its arms differ, the timeouts suit the worst of them.
 func Advise(ctx context.Context, part scenario.Scenario) (a Advice, err error) {
 	if scenario.Foreign(part) {
-		a.Reasons = []string{"A system file's nodes keep their own transport and election timeouts, and have no " +
-			"election priorities, so there are no node settings to advise."}
+		a.Reasons = []string{"No transports are compared, and no node settings are advised. The nodes of a system " +
+			"file keep their own transport and election timeouts, and have no election priorities."}
 		return a, nil
 	}
 	if part.Nodes < 2 {
@@ -88,7 +88,7 @@ func (a *Advice) chooseTimeouts(ctx context.Context, part scenario.Scenario) err
 
 	a.timeouts = answer.Prices[answer.Best].Timeouts
 	a.Reasons = append(a.Reasons, "The election timeouts are those of `raftmark advise` for "+network+
-		": the shortest with at most one spurious election per day, on quiet hosts.")
+		". On quiet hosts, they cause at most one spurious election per day.")
 	return nil
 }
 
@@ -113,9 +113,9 @@ func (a *Advice) choosePriorities(s scenario.Scenario) {
 	for i, node := range nodes {
 		a.priorities[string(scenario.PlaceOf(s, node))] = lowest - levels[i]
 	}
-	a.Reasons = append(a.Reasons, "The priorities make elections prefer the nodes under which writes are fastest. "+
-		"If all nodes of a priority are down, the others wait one more election timeout. Leadership does not return by "+
-		"itself: use `raftmark ctl transfer`.")
+	a.Reasons = append(a.Reasons, "The priorities make elections prefer the leader's place, and then the places with "+
+		"the fastest writes. If all nodes of a priority are down, the others wait one more election timeout. Leadership "+
+		"does not return by itself: use `raftmark ctl transfer`.")
 }
 
 // Apply gives a part the advised settings.

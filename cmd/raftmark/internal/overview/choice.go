@@ -5,37 +5,41 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// Choose returns the first arm of a table that carried its load, unless a later one is confirmed to be better than it.
-// It returns "" if no arm carried its load.
-func Choose(t *result.Table) (chosen string) {
-	for _, arm := range t.Arms {
-		if arm.Status == result.StatusOK && (chosen == "" || improves(t, chosen, arm.Name)) {
+// Choose returns the first arm that carried its load, unless a later one is confirmed to be better than it. The arms
+// are those of the first table, and the other tables may have more of their metrics. Choose returns "" if no arm
+// carried its load.
+func Choose(tables ...*result.Table) (chosen string) {
+	for _, arm := range tables[0].Arms {
+		if arm.Status == result.StatusOK && (chosen == "" || improves(tables, chosen, arm.Name)) {
 			chosen = arm.Name
 		}
 	}
 	return chosen
 }
 
-// improves reports whether the challenger is better than the incumbent in a metric that a budget decides, and worse in
-// none. A lighter load or a better network is no improvement.
-func improves(t *result.Table, incumbent, challenger string) (better bool) {
+// improves reports whether the challenger is better than the incumbent in the median, the tail or the outage, and worse
+// in none of them. A lighter load or a better network is no improvement.
+func improves(tables []*result.Table, incumbent, challenger string) (better bool) {
 	if slices.ContainsFunc(analysis.DifferingAxes(incumbent, challenger), analysis.IsCondition) {
 		return false
 	}
 
-	for _, v := range t.Arm(challenger).Values {
-		ratio, ok := t.Ratio(v.Metric, v.At, incumbent, challenger)
-		if !ok || !slices.Contains(analysis.DecisiveMetrics(), v.Metric) {
-			continue
+	for _, t := range tables {
+		for _, v := range t.Arm(challenger).Values {
+			ratio, ok := t.Ratio(v.Metric, v.At, incumbent, challenger)
+			if !ok || !slices.Contains([]string{metric.ResponseP50, metric.SlowestOf100, metric.Outage}, v.Metric) {
+				continue
+			}
+			if stats.Outcome(ratio.Outcome) == stats.Worse {
+				return false
+			}
+			better = better || stats.Outcome(ratio.Outcome) == stats.Better
 		}
-		if stats.Outcome(ratio.Outcome) == stats.Worse {
-			return false
-		}
-		better = better || stats.Outcome(ratio.Outcome) == stats.Better
 	}
 	return better
 }
@@ -51,4 +55,20 @@ func (p Plan) Adopt(s *scenario.Scenario, chosen string) {
 		}
 		s.Axes[axes[i]] = []string{values[i]}
 	}
+}
+
+// Advised returns the settings that a deployment's page advises, and the arm of the part latency that has them. chosen
+// is the result of [Choose], and part is the last built-in part. A transport that the user has set takes precedence.
+func (p Plan) Advised(part scenario.Scenario, chosen string) (s scenario.Scenario, arm string) {
+	arms, _ := scenario.Arms(part) // the caller has validated them
+	if len(arms) == 0 {
+		return part, chosen
+	}
+
+	i := slices.IndexFunc(arms, func(a scenario.Arm) bool { return a.Name == chosen })
+	s = arms[max(0, i)].Scenario
+	if p.comparesStacks() && p.setsTransport() {
+		return s, "stack=" + scenario.StackOf(s)
+	}
+	return s, chosen
 }

@@ -15,7 +15,26 @@ import (
 const deploymentBudget = 3 * time.Minute
 
 // stacks returns the transports that a deployment compares by default. The first is kept unless another is better.
-func stacks() []string { return []string{"tls/bbr", "quic", "quic/fec"} }
+func (p Plan) stacks() []string {
+	tls := "tls/bbr"
+	if p.NoBBR {
+		tls = "tls"
+	}
+
+	rto := p.value("retransmit_min") // a stack replaces that key
+	if own := p.File.Scenario.RetransmitMin; rto == "" && own != 0 {
+		rto = own.String()
+	}
+	if rto != "" && p.Compared != "retransmit_min" {
+		tls += "/rto=" + rto
+	}
+	return []string{tls, "quic", "quic/fec"}
+}
+
+// LacksBBR reports whether a deployment measures TLS with the kernel's congestion control, although it would use BBR.
+func (p Plan) LacksBBR() bool {
+	return p.NoBBR && !p.Foreign() && (p.comparesStacks() || !p.setsTransport())
+}
 
 // IsDeployment reports whether the user's file describes a network.
 func (p Plan) IsDeployment() bool { return p.File != nil && scenario.InLab(p.File.Scenario) }
@@ -61,17 +80,21 @@ func namesPlaces(axis string) bool {
 // setsTransport reports whether the user has chosen the transport or its tuning.
 func (p Plan) setsTransport() bool {
 	keys := []string{"stack", "transport", "congestion", "append_streams", "heartbeat_datagrams", "quic_fec"}
-	return p.File.Sets(keys...) || slices.ContainsFunc(p.Axes, func(setting string) bool {
-		axis, _, _ := strings.Cut(setting, "=")
-		return slices.Contains(keys, axis)
-	})
+	return p.File.Sets(keys...) || slices.ContainsFunc(keys, func(axis string) bool { return p.value(axis) != "" })
 }
 
-// adopts reports whether a built-in part gets the settings of the arm that the part latency chooses. Compared systems
-// all remain, and so does a transport that the user has set.
+// adopts reports whether a built-in part measures only the chosen value of the compared axis. Compared systems all
+// remain, and so does a transport that the user has set. The leader is killed under each value of an axis other than the
+// transport, because such a setting may matter only in a failure.
 func (p Plan) adopts(part string) bool {
-	return p.IsDeployment() && part != overview.Latency && p.ComparedAxis() != "" && p.Compared != "system" &&
-		(p.Compared != "" || !p.setsTransport())
+	switch axis := p.ComparedAxis(); {
+	case !p.IsDeployment() || part == overview.Latency || axis == "" || axis == "system":
+		return false
+	case p.comparesStacks():
+		return !p.setsTransport()
+	default:
+		return part != overview.Standard || axis == "stack" || axis == "transport"
+	}
 }
 
 // WhyNot explains why a deployment has no use for a part, or returns "".
@@ -83,12 +106,12 @@ func (p Plan) WhyNot(part string) string {
 	switch s := p.File.Scenario; {
 	case part == overview.Regions && len(scenario.LeaderPlaces(s)) < 2:
 		return "All nodes have the same links, so the place of the leader does not matter."
-	case part == overview.Standard && s.Nodes < 3:
+	case part == overview.Standard && s.Nodes < 3 && p.value("nodes") == "":
 		return "With fewer than three nodes, no quorum remains without the leader."
 	case part == overview.RegionLoss && len(s.Regions) == 0:
 		return "The file has no regions."
 	case part == overview.RegionLoss && len(scenario.DispensableRegions(s)) == 0:
-		return "No quorum remains without " + strings.Join(scenario.LeaderPlaces(s), ", or without ") + "."
+		return "No quorum remains without " + strings.Join(scenario.LeaderPlaces(s), " or ") + "."
 	}
 	return ""
 }
@@ -99,12 +122,14 @@ func (p Plan) shapeForDeployment(s *scenario.Scenario) {
 	*s = scenario.Default()
 	s.Name = name
 	s.Load.Rate = 1000
-	s.Load.KeyDist = "sequential" // every acknowledged write is read back, and no run has to preload its keys
+	if p.value("keys") == "" {
+		s.Load.KeyDist = "sequential" // every acknowledged write is read back, and no run has to preload its keys
+	}
 	s.Warmup = scenario.Duration(time.Second)
 	s.Steady = scenario.Duration(2 * time.Second) // see sizeBaseline
 	s.Axes = map[string][]string{}
 	if !p.Foreign() && !p.setsTransport() {
-		_ = s.Set("stack", stacks()[0]) // a valid stack
+		_ = s.Set("stack", p.stacks()[0]) // only its timeout can be invalid, which the flag then reports
 	}
 
 	file := p.File.Scenario
@@ -140,7 +165,7 @@ func (p Plan) shapeForDeployment(s *scenario.Scenario) {
 // planComparison gives the part latency its arms and its budget. A single arm gets a few runs instead.
 func (p Plan) planComparison(s *scenario.Scenario) {
 	if p.comparesStacks() {
-		s.Axes["stack"] = stacks()
+		s.Axes["stack"] = p.stacks()
 	}
 	if p.ComparedAxis() == "" {
 		s.Runs = 3

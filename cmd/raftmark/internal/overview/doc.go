@@ -8,7 +8,7 @@
 // If the user's file describes a network, the overview is that of a deployment. The first part chooses the transport
 // of the others, and [Advice] gives all of them their election timeouts and priorities:
 //
-//	latency ─► regions ─► standard ─► region-loss
+//	latency ─► standard ─► regions ─► region-loss
 //
 // Package bench/analysis/overview reads the results, and package reports renders their page.
 package overview

@@ -17,6 +17,7 @@ type Plan struct {
 	Features []string      // for package applies
 	Budget   time.Duration // of all parts together; 0 for the default
 	NoHints  bool          // a setting excludes the arms with disconnect hints
+	NoBBR    bool          // the kernel lacks that congestion control
 
 	File *scenario.Overlay // applies to all built-in parts; nil if there is none
 	Axes []string          // as in the flag -L: those of the file, and then those of the command line
@@ -47,6 +48,23 @@ func (p Plan) Shape(s *scenario.Scenario) {
 	}
 }
 
+// WithoutFile returns the plan for a part that has its own file, to which only the given flags -L apply.
+func (p Plan) WithoutFile(flags []string) Plan {
+	p.File = nil
+	p.Axes = flags
+	return p
+}
+
+// value returns the value or values that p.Axes gives an axis, or "".
+func (p Plan) value(axis string) (values string) {
+	for _, setting := range p.Axes {
+		if own, ok := strings.CutPrefix(setting, axis+"="); ok {
+			values = own
+		}
+	}
+	return values
+}
+
 // AxesOf returns those of p.Axes that apply to a part. A single value does not apply if the part varies that axis.
 func (p Plan) AxesOf(s *scenario.Scenario) (kept []string) {
 	for _, setting := range p.Axes {
@@ -60,7 +78,7 @@ func (p Plan) AxesOf(s *scenario.Scenario) (kept []string) {
 			if varied {
 				kept = append(kept, setting)
 			}
-		case p.adopts(s.Name) && axis == p.Compared && several: // until the part latency has chosen a value
+		case p.adopts(s.Name) && axis == p.Compared && several: // until a value is chosen
 			kept = append(kept, axis+"="+first)
 		case varied && (axis != p.Compared || !several), axis == "rate" && s.Name == overview.Loaded:
 		default:

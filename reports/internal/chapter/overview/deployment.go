@@ -2,70 +2,86 @@ package overview
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/answer"
+	"github.com/raftmark/raftmark/reports/internal/label"
 	"github.com/raftmark/raftmark/reports/internal/layout"
-	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// latencyAtClients describes the part latency of a deployment, whose clients may be far from the leader. The tail is
-// the metric that a budget decides, and the p99 follows it.
+// clientMetrics returns the metrics by which a deployment compares its arms: the median, the tail that a budget decides,
+// and the p99. With steps, the highest rate comes first.
+func (p Part) clientMetrics() []analysis.Key {
+	keys := steady.RateMetrics(p.Study)
+	if len(keys) == 0 {
+		keys = []analysis.Key{{Name: metric.ResponseP50}, {Name: metric.ResponseP99}}
+	}
+	return slices.Insert(keys, 1, analysis.Key{Name: metric.SlowestOf100})
+}
+
+// latencyAtClients describes the part latency of a deployment, whose clients may be far from the leader.
 func (p Part) latencyAtClients(c content, note string) content {
-	c.form = pairwise
 	c.charts = p.curves()
 	if places := format.DistinctOf(p.Arms, leaderPhrase); len(places) == 1 {
 		note = strings.TrimSuffix(note, ".") + ", with the " + places[0] + "."
 	}
 
-	c.metrics = []analysis.Key{{Name: metric.ResponseP50}, {Name: metric.SlowestOf100}, {Name: metric.ResponseP99}}
-	if rates := steady.RateMetrics(p.Study); len(rates) > 0 {
-		c.metrics = append(rates, analysis.Key{Name: metric.SlowestOf100})
-	}
-
+	c.metrics = p.clientMetrics()
 	for _, key := range c.metrics {
-		label := answer.MetricLabel(p.Study, key)
+		name := answer.MetricLabel(p.Study, key)
 		if key.Name == metric.SlowestOf100 {
-			label = key.Definition().ShortLabel
-			note = sentences(note, "Worst per 100: the typical highest latency among 100 consecutive operations.")
+			name = key.Definition().ShortLabel
+			note = "Worst per 100: the typical highest latency among 100 consecutive operations."
 		}
-		c.rows = append(c.rows, row{p, key, label, note})
+		c.rows = append(c.rows, row{p, key, name, note})
 		note = ""
 	}
 	return c
 }
 
 // addDeployment sets the first screen of a deployment, and appends the node settings to the answers. It returns the
-// tables of the first screen as plain text.
+// tables of the first screen as plain text. A part that has its own file appears only in its answer.
 func (r *Report) addDeployment(rows []row, named map[string]Part, d overview.Deployment) string {
-	latency := named[overview.Latency]
-	transports := newSummary(slices.DeleteFunc(rows, func(r row) bool { return r.Name != overview.Latency }))
-	regions := regionsOf(named)
+	own := maps.Clone(named)
+	maps.DeleteFunc(own, func(_ string, p Part) bool { return !p.deployment })
+	latency := own[overview.Latency]
+	transports := newSummary(slices.DeleteFunc(rows, func(r row) bool { return r.Name != latency.Name }))
+	regions := regionsOf(own)
 
-	finding, further := transports.findings()
-	r.Title = cmp.Or(regions.title(), finding, r.Answers[0].Findings[0].Title)
-	if finding != "" && r.Title != finding {
-		r.Lead = finding + "."
+	var compared answer.Answer
+	var single string // the latency of the only arm
+	if latency.valid() {
+		compared = answer.Of(latency.Study, latency.clientMetrics())
+		single = r.Answers[0].Findings[0].Title
 	}
-	r.Lead = sentences(r.Lead, further, chosenSentence(named))
+	r.Title = cmp.Or(regions.title(), compared.Finding, single, "Latency and failover of a deployment")
+	r.Lead = sentences(compared.Lead...)
+	if compared.Finding != "" && compared.Finding != r.Title {
+		r.Lead = sentences(compared.Finding+".", r.Lead)
+	}
+	if d.Chosen != "" && len(own) > 1 {
+		r.Lead = sentences(r.Lead, "The other answers are for "+format.Arm(label.Of([]string{d.Chosen}).Of(d.Chosen))+".")
+	}
 
 	places := regions.table()
 	trips := layout.RoundTrips(regions.topology)
 	r.First = layout.Present(page.Table{Table: places}, page.Table{Table: trips}, page.Table{Table: transports.table()})
-	if kills := named[overview.Standard]; kills.valid() && kills.has(outageKey()) {
+	if kills := own[overview.Standard]; kills.valid() && kills.has(outageKey()) {
 		r.Numbers = []page.Number{kills.number("outage after a leader kill", outageKey())}
 	}
 
-	r.addNodeSettings(d, latency)
+	if !named[overview.Latency].Pending {
+		r.Answers = append(r.Answers, nodeSettings(d, latency))
+	}
 	return tableText(places) + tableText(trips) + transports.text()
 }
 
@@ -77,39 +93,18 @@ func tableText(t *table.Table) string {
 	return "\n" + format.Unruled(t.Fit("  ", format.ConsoleWidth)) + format.Wrap("", t.Caption)
 }
 
-// chosenSentence says which of the compared settings the later parts have, or returns "".
-func chosenSentence(named map[string]Part) string {
-	latency := named[overview.Latency]
-	for _, part := range overview.DeploymentParts()[1:] {
-		later := named[part]
-		if latency.Study == nil || later.Study == nil || len(later.Stored().Arms) == 0 {
-			continue
-		}
-
-		settings := strings.Split(later.Stored().Arms[0].Name, ",")
-		names, arms := latency.columns()
-		i := slices.IndexFunc(arms, func(a *model.Arm) bool { return slices.Contains(settings, a.Name) })
-		if i >= 0 && len(arms) > 1 && len(sidesOf([]Part{latency})) == 0 {
-			return "The other answers are for " + names[i] + "."
-		}
-	}
-	return ""
-}
-
-// addNodeSettings appends the answer that has the settings to paste.
-func (r *Report) addNodeSettings(d overview.Deployment, latency Part) {
-	var e page.Excerpt
+// nodeSettings returns the answer that has the settings to paste.
+func nodeSettings(d overview.Deployment, latency Part) page.Answer {
+	e := page.Excerpt{}
+	e.Lead = sentences(d.Advice...)
 	switch {
-	case latency.Pending:
-		return
 	case d.NodeFile != "":
 		e.Title = "Add this to the configuration of each node, with its certificates and addresses"
-		e.Lead = sentences(d.Advice...)
 		e.First = []page.Block{page.Code(strings.TrimSpace(d.NodeFile))}
-	case d.Chosen == "" && latency.status() != result.StatusOK:
-		e.Title = "No settings are advised, because no measured setting is known to carry the load"
+	case latency.Study != nil && latency.Foreign():
+		e.Title = "The nodes have the settings of their system file"
 	default:
-		e.Title = sentences(d.Advice...)
+		e.Title = "No settings are advised, because they are not known to carry the load"
 	}
-	r.Answers = append(r.Answers, page.Answer{Question: overview.QuestionSettings, Findings: []page.Excerpt{e}})
+	return page.Answer{Question: overview.QuestionSettings, Findings: []page.Excerpt{e}}
 }

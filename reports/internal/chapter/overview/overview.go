@@ -87,7 +87,7 @@ func prepare(parts []Part, x overview.Index) ([]Part, map[string]Part) {
 		p.sized = x.Sized[p.Name]
 		p.compared = x.Compared != ""
 		p.hasLatency = p.Name == overview.Standard && !slices.Contains(x.Listed(), overview.Latency)
-		p.deployment = x.Deployment != nil
+		p.deployment = x.Deployment != nil && !slices.Contains(x.Deployment.Replaced, p.Name)
 		p.searchIsHeadline = x.SearchIsHeadline()
 		p.drawsKill = p.Name == overview.Standard && unusable(overview.Loaded)
 		if p.Name == overview.Loaded && p.Study == nil && unusable(rateSource) {
@@ -213,8 +213,8 @@ func partsSection(parts []Part, x overview.Index) page.Section {
 		page.Code("raftmark bench overview -L log=pebble,segments"),
 	}
 	if x.Deployment != nil {
-		more = []page.Block{page.Paragraph("For more precision, repeat the command with a larger `--budget` and more " +
-			"`--trials`.")}
+		more = []page.Block{page.Paragraph("For more precision, repeat the command with more `--runs` for the " +
+			"latencies, more `--trials` for any failures, or a larger `--budget` for any comparison of settings.")}
 	}
 	return page.Section{ID: "parts", Title: "Scenarios", Blocks: append(layout.Tables(t), more...)}
 }

@@ -32,7 +32,7 @@ type Part struct {
 	sized      string // see overview.Index.Sized
 	compared   bool   // the overview compares the values of an axis, and not the transports
 	hasLatency bool   // the part also stands in for the part latency, as in earlier releases
-	deployment bool   // the overview is that of the user's network
+	deployment bool   // the part measures the user's network, and has no file of its own
 	drawsKill  bool   // the part shows the course of a leader kill, because the one under a heavy load is missing
 	// searchIsHeadline is set in an overview of an earlier release, whose throughput came from a saturation search.
 	searchIsHeadline bool
@@ -135,6 +135,9 @@ func (p Part) addFinding(e *page.Excerpt, metrics []analysis.Key, c content) {
 		e.Lead = sentences(lead, e.Lead)
 	default:
 		e.Title = a.Title
+		if p.deployment {
+			e.Title = a.Finding
+		}
 		e.Lead = sentences(append(a.Lead, e.Lead)...)
 		e.First = slices.Insert(e.First, 0, page.Block(page.Table{Table: a.Arms}))
 	}

@@ -126,17 +126,19 @@ type regions struct {
 	named          bool             // the places are regions, and not single nodes
 	systems        []string         // in the order of the arms
 	leaders, fails Part
-	home           string // the leader's place in the other parts, as a phrase
+	home           *model.Arm // an arm with the leader in its usual place, or nil
 }
 
 func regionsOf(named map[string]Part) regions {
 	g := regions{leaders: named[overview.Regions], fails: named[overview.RegionLoss]}
-	if latency := named[overview.Latency]; latency.Study != nil && len(latency.Stored().Arms) > 0 {
-		arms := latency.Stored().Arms
-		g.topology = layout.Topology(latency.Study)
-		g.named = arms[0].Config["regions"] != nil
-		g.systems = format.DistinctOf(arms, (*model.Arm).System)
-		g.home = leaderPhrase(arms[0])
+	for _, name := range []string{overview.Latency, overview.Standard, overview.RegionLoss, overview.Regions} {
+		if p := named[name]; p.Study != nil && len(p.Stored().Arms) > 0 {
+			g.home = p.Stored().Arms[0]
+			g.topology = g.home.Topology
+			g.named = g.home.Config["regions"] != nil
+			g.systems = format.DistinctOf(p.Stored().Arms, (*model.Arm).System)
+			break
+		}
 	}
 	return g
 }
@@ -176,8 +178,8 @@ func (p Part) cell(a *model.Arm, key analysis.Key) table.Cell {
 
 // table has a row for each place, with the latency if the leader is there, and the cost of its loss.
 func (g regions) table() *table.Table {
-	t := format.Table(g.caption(), 1, "region", "p50 if it leads", "p99 if it leads", "outage if it is lost",
-		"p50 while it is lost")
+	t := format.Table(g.caption(), 1, "region", "leader here: p50", "leader here: p99", "lost: outage",
+		"lost: p50")
 	t.Columns = append(t.Columns, table.Column{Name: "new leader", Text: true})
 	if !g.named {
 		t.Columns[0].Name = "place"
@@ -225,19 +227,22 @@ func (g regions) caption() string {
 	var latency, loss string
 	for _, p := range []Part{g.fails, g.leaders} {
 		if p50, _ := p.writeKeys(); p.valid() {
-			latency = "Latency at the clients, " + p.offered() + "."
+			latency = "The clients' latency " + p.offered() + "."
 			if p50.Name == metric.WriteResponseP50 {
-				latency = "Latency of writes at the clients, " + p.offered() + " in total."
+				latency = "The clients' write latency " + p.offered() + "."
 			}
 		}
 	}
-	if g.fails.valid() && g.home != "" {
-		loss = "Each loss begins with the " + g.home + "."
+	if g.fails.valid() {
+		loss = "Lost: the outage after a region fails, and the latency until it returns."
+		if phrase := leaderPhrase(g.home); phrase != "" {
+			loss = "Lost: the outage if a region fails with the " + phrase + ", and the latency until it returns."
+		}
 	}
 	return sentences(latency, loss)
 }
 
-// title states the latency under the fastest leader, and whether the cluster survives the loss of each region. It
+// title states the latency with the leader in its usual place, and whether the cluster survives the loss of each region. It
 // returns "" if the places were not measured, or if systems are compared.
 func (g regions) title() string {
 	if !g.leaders.valid() || len(g.systems) != 1 {
@@ -245,20 +250,13 @@ func (g regions) title() string {
 	}
 
 	key, _ := g.leaders.writeKeys()
-	var best *model.Arm
-	var fastest result.Value
-	for _, a := range g.leaders.Arms {
-		if v, ok := g.leaders.value(a, key); ok && !a.Overloaded && (best == nil || v.Value < fastest.Value) {
-			best = a
-			fastest = v
-		}
-	}
-	if best == nil {
+	a := g.leaders.armAt(g.systems[0], leaderPlace(g.home))
+	if a == nil || a.Overloaded || g.leaders.text(a, key) == "" {
 		return ""
 	}
 
-	title := "With the " + leaderPhrase(best) + ", the " + answer.MetricLabel(g.leaders.Study, key) + " is " +
-		format.Value(fastest)
+	title := "With the " + leaderPhrase(a) + ", the " + answer.MetricLabel(g.leaders.Study, key) + " is " +
+		g.leaders.text(a, key)
 	if clause := g.survival(); clause != "" && page.FitsTitle(title+"; "+clause) {
 		title += "; " + clause
 	}

@@ -36,12 +36,17 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		o.Charts = append(slices.Insert(o.Charts, 1, steady.MaximumTimeline(s)), operations.figure())
 	}
 
+	metrics := append(f.Metrics(), steady.Metrics(s)...)
+	if f.ListsRegions() {
+		metrics = nil
+	}
+
 	details, err := steady.Section(s)
 	return layout.Chapter{
 		Opening:  o,
 		Question: "What is the latency of a commit, and what does a fault cost?",
 		Load:     steady.Load(s, ""),
-		Metrics:  append(f.Metrics(), steady.Metrics(s)...),
+		Metrics:  metrics,
 		Tables:   []*table.Table{f.Headline(), steady.Headline(s), steady.RateHeadline(s), steady.OperationHeadline(s)},
 		Sections: []page.Section{f.Section(), details, stages.Section(s)},
 		Method:   append(steady.Method(), f.Method()...),
