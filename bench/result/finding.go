@@ -267,7 +267,7 @@ func (f Finding) showsQueueing() bool {
 		return false
 	}
 	shed, _ := f.Values["shed"].(float64)
-	return shed > 0 || f.Code == finding.RateNotAchieved ||
+	return shed > 0 || f.Code == finding.RateNotAchieved || f.Code == finding.FollowerBehind ||
 		(f.Code == finding.NoneAcknowledged && f.Values[finding.At] == nil) // an operational step may cause an outage
 }
 

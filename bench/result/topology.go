@@ -1,6 +1,9 @@
 package result
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Topology says where the nodes and the clients of an arm are, if the round trips between them differ.
 type Topology struct {
@@ -50,4 +53,14 @@ func (t *Topology) RoundTripsUs() (all []float64) {
 	}
 	slices.Sort(all)
 	return all
+}
+
+// Indispensable returns the names of the places without which no quorum remains. t may be nil.
+func (t *Topology) Indispensable() (names []string) {
+	for _, place := range cmp.Or(t, &Topology{}).Places {
+		if len(place.Nodes) > 0 && !t.QuorumWithout(place) {
+			names = append(names, place.Name)
+		}
+	}
+	return names
 }

@@ -36,6 +36,12 @@ func NodeFile(s Scenario) (string, error) {
 	if !transportkind.Named(s.Transport).Encrypted {
 		text = append(text, "# Outside of loopback, this plaintext transport also needs insecure: true.\n"...)
 	}
+	if transportkind.Named(s.Transport).Network == transportkind.OverUDP {
+		text = append(text, "# Open the peer port for UDP.\n"...)
+	}
+	if s.FEC {
+		text = append(text, "# Plan the links for twice the bytes that you write, and more for small writes.\n"...)
+	}
 	if s.RetransmitMin != 0 {
 		text = fmt.Appendf(text, "# Set rto_min %s on the routes between the hosts.\n", s.RetransmitMin)
 	}

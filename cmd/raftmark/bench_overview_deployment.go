@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -58,6 +59,10 @@ func (o *overviewCommand) adviseDeployment(cmd *cobra.Command, parts []*overview
 	d.Advice = advice.Reasons
 	if scenario.Foreign(first.Scenario) {
 		first.flags.notes = append(first.flags.notes, advice.Reasons...)
+	}
+	if names := scenario.TopologyOf(first.Scenario).Indispensable(); len(first.Regions) > 0 && len(names) > 0 {
+		first.flags.notes = append(first.flags.notes,
+			"No quorum remains without "+strings.Join(names, " or ")+", so that loss is not measured.")
 	}
 	if o.plan.LacksBBR() {
 		const note = "This kernel lacks BBR, so TLS has its default congestion control, which packet loss can limit. " +

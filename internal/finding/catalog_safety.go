@@ -99,6 +99,14 @@ var safetyKinds = []Kind{
 		old:      []string{"logs undecided: the nodes did not reach the same index within {limit_ms:d}"},
 	},
 	{
+		Code:     FollowerBehind,
+		Severity: invalid,
+		Symptom:  true,
+		Message:  "node {node:0} did not keep up: it was still catching up {limit_ms:d} after the load had ended",
+		Advice: "The other nodes formed a quorum without it, which hides its backlog until one of them fails. Lower " +
+			"the rate, or use a stack that carries more over its link.",
+	},
+	{
 		Code:     LogsUndecided,
 		Severity: invalid,
 		Advice:   adviceLogs,

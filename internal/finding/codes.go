@@ -17,6 +17,7 @@ const (
 	KeysSkipped              = "keys-skipped"
 	LinearizabilityUndecided = "linearizability-undecided"
 	ReplicasBehind           = "replicas-behind"
+	FollowerBehind           = "follower-behind"
 	LogsUndecided            = "logs-undecided"
 	LogsCompacted            = "logs-compacted"
 	LogsPartlyCompared       = "logs-partly-compared"

@@ -51,7 +51,7 @@ func Markdown(d Document) string {
 			Table{d.Arms}.markdown(w)
 		}
 		Numbers(d.Numbers).markdown(w)
-		if status, _ := d.status(); len(d.Conditions) > 0 {
+		if status, _ := d.status(); len(d.Conditions) > 0 && len(d.Answers) == 0 {
 			w.printf("Verdict: **%s**\n\n", plain(status))
 		}
 	}

@@ -32,9 +32,14 @@ func (c inspection) checkLogs(ctx context.Context) error {
 	}
 
 	var statuses []sut.NodeStatus
+	var last laggard
 	allAligned := func(hash bool) bool {
-		statuses = c.Cluster.Status(ctx, hash)
-		return len(statuses) == c.options.Scenario.Nodes && sameApplied(statuses)
+		if statuses = c.Cluster.Status(ctx, hash); len(statuses) != c.options.Scenario.Nodes {
+			last = laggard{}
+			return false
+		}
+		last.follow(statuses)
+		return sameApplied(statuses)
 	}
 
 	// Hash only once the nodes are aligned, because one hash of a large state takes longer than the limit.
@@ -43,12 +48,41 @@ func (c inspection) checkLogs(ctx context.Context) error {
 		return err
 	}
 	if !aligned && !allAligned(true) {
-		c.undecidedLogs(finding.ReplicasBehind, finding.Values{"limit_ms": stateHashLimit})
+		c.undecidedLogs(c.explainLag(last))
 	}
 
 	c.compareStates(statuses)
 	return c.compareChains(ctx, statuses)
 }
+
+// laggard is the node that has applied the fewest entries.
+type laggard struct {
+	status   sut.NodeStatus
+	advanced time.Time // when the lowest applied index last grew; zero if it never did
+}
+
+func (l *laggard) follow(statuses []sut.NodeStatus) {
+	slowest := slices.MinFunc(statuses, byApplied)
+	if l.status.Node != 0 && slowest.Applied > l.status.Applied {
+		l.advanced = time.Now()
+	}
+	l.status = slowest
+}
+
+// explainLag tells overload from a stuck node. A quorum hides a follower that is slower than the load, so its backlog
+// shows only here. That needs an offered rate, and no fault that could have left the follower behind.
+func (c inspection) explainLag(l laggard) (result.FindingCode, finding.Values) {
+	s := c.options.Scenario
+	values := finding.Values{"limit_ms": stateHashLimit}
+	if time.Since(l.advanced) > stateHashLimit/2 || scenario.KindOf(s).Section != "" || len(s.Faults) > 0 {
+		return finding.ReplicasBehind, values
+	}
+
+	values["node"] = l.status.Node
+	return finding.FollowerBehind, values
+}
+
+func byApplied(a, b sut.NodeStatus) int { return cmp.Compare(a.Applied, b.Applied) }
 
 // compareStates compares the states of those nodes that have applied the same index.
 func (c *Checker) compareStates(statuses []sut.NodeStatus) {
@@ -147,7 +181,7 @@ func sameState(rows []result.LogChain) bool {
 // chains requests from each node the chain hash of the log range that all of them have.
 func (c inspection) chains(ctx context.Context, statuses []sut.NodeStatus) ([]result.LogChain, error) {
 	after := slices.MaxFunc(statuses, func(a, b sut.NodeStatus) int { return cmp.Compare(a.First, b.First) }).First
-	upto := slices.MinFunc(statuses, func(a, b sut.NodeStatus) int { return cmp.Compare(a.Applied, b.Applied) }).Applied
+	upto := slices.MinFunc(statuses, byApplied).Applied
 	if after > upto {
 		return nil, fmt.Errorf("a node has compacted its log up to %d, and another has applied no more than %d", after, upto)
 	}

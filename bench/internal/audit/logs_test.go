@@ -57,6 +57,47 @@ func TestSingleNodePassesLogComparison(t *testing.T) {
 	}
 }
 
+// catchingUpCluster has a third node that applies one more entry whenever it is asked, up to stop.
+type catchingUpCluster struct {
+	storedLogCluster
+	stop uint64
+}
+
+func (c *catchingUpCluster) Status(ctx context.Context, hash bool) []sut.NodeStatus {
+	c.nodes[2].appliedIndex = min(c.nodes[2].appliedIndex+1, c.stop)
+	return c.storedLogCluster.Status(ctx, hash)
+}
+
+func TestFollowerThatIsSlowerThanTheLoadIsOverload(t *testing.T) {
+	const entries = 1 << 20
+	log := strings.Repeat("a", entries)
+	for _, c := range []struct {
+		name     string
+		scenario scenario.Scenario
+		stop     uint64
+		want     result.Severity
+	}{
+		{"still catching up", scenario.Scenario{Nodes: 3}, entries, result.SeverityOverload},
+		{"stuck", scenario.Scenario{Nodes: 3}, 3, result.SeverityInvalid},
+		{"after a fault", scenario.Scenario{Nodes: 3, Faults: []scenario.FaultPlan{{}}}, entries, result.SeverityInvalid},
+		{"closed loop", scenario.Scenario{Nodes: 3, Closed: &scenario.Closed{}}, entries, result.SeverityInvalid},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			nodes := []storedLog{{1, 0, entries, log, "s"}, {2, 0, entries, log, "s"}, {3, 0, 0, log, "q"}}
+			f := newFixture(c.scenario, 1, &catchingUpCluster{storedLogCluster{nodes: nodes}, c.stop})
+			if err := f.checkLogs(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+
+			result.AttributeOverload(f.findings)
+			if len(f.findings) != 1 || f.findings[0].Severity != c.want || f.outcome.Safety.Logs != "unknown" {
+				t.Errorf("%s: got %q and the verdict %q, want one finding of severity %s and unknown",
+					c.name, f.findings, f.outcome.Safety.Logs, c.want)
+			}
+		})
+	}
+}
+
 // Any difference between logs is a safety violation, even if the nodes never reach the same index. If the logs could
 // not be compared, the verdict is "unknown" rather than "ok".
 func TestLogComparisonVerdicts(t *testing.T) {

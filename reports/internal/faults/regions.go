@@ -21,13 +21,13 @@ func (s *Trials) ListsRegions() bool {
 	return len(arms) > 1 && !slices.ContainsFunc(arms[1:], differsOtherwise)
 }
 
-// regionsTitle states the longest outage after the loss of a region, or returns "".
+// regionsTitle names the region whose loss has the longest mean outage, or returns "".
 func (s *Trials) regionsTitle() (title string) {
 	longest := 0.0
 	for _, a := range s.Arms {
 		if v := s.value(a, metric.Outage, faultkind.RegionLoss); v.Value > longest {
 			longest = v.Value
-			title = "the longest outage is " + format.Value(v) + ", after the " + a.Label
+			title = "the " + a.Label + " costs the most, an outage of " + format.Value(v)
 		}
 	}
 	return title

@@ -114,8 +114,8 @@ func (a *Advice) choosePriorities(s scenario.Scenario) {
 		a.priorities[string(scenario.PlaceOf(s, node))] = lowest - levels[i]
 	}
 	a.Reasons = append(a.Reasons, "The priorities make elections prefer the leader's place, and then the places with "+
-		"the fastest writes. If all nodes of a priority are down, the others wait one more election timeout. Leadership "+
-		"does not return by itself: use `raftmark ctl transfer`.")
+		"the fastest writes. A node with a lower priority wins if it has a longer log, or if all others are down, after "+
+		"one more election timeout. Leadership does not return by itself: use `raftmark ctl transfer`.")
 }
 
 // Apply gives a part the advised settings.

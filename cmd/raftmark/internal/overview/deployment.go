@@ -84,8 +84,8 @@ func (p Plan) setsTransport() bool {
 }
 
 // adopts reports whether a built-in part measures only the chosen value of the compared axis. Compared systems all
-// remain, and so does a transport that the user has set. The leader is killed under each value of an axis other than the
-// transport, because such a setting may matter only in a failure.
+// remain, and so does a transport that the user has set. The leader is killed under each value of an axis other than
+// the transport, because such a setting may matter only in a failure.
 func (p Plan) adopts(part string) bool {
 	switch axis := p.ComparedAxis(); {
 	case !p.IsDeployment() || part == overview.Latency || axis == "" || axis == "system":

@@ -18,8 +18,8 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// clientMetrics returns the metrics by which a deployment compares its arms: the median, the tail that a budget decides,
-// and the p99. With steps, the highest rate comes first.
+// clientMetrics returns the metrics by which a deployment compares its arms: the median, the tail that a budget
+// decides, and the p99. With steps, the highest rate comes first.
 func (p Part) clientMetrics() []analysis.Key {
 	keys := steady.RateMetrics(p.Study)
 	if len(keys) == 0 {
@@ -33,6 +33,9 @@ func (p Part) latencyAtClients(c content, note string) content {
 	c.charts = p.curves()
 	if places := format.DistinctOf(p.Arms, leaderPhrase); len(places) == 1 {
 		note = strings.TrimSuffix(note, ".") + ", with the " + places[0] + "."
+	}
+	if p50, _ := p.writeKeys(); p50.Name == metric.WriteResponseP50 {
+		note += " It includes the reads."
 	}
 
 	c.metrics = p.clientMetrics()

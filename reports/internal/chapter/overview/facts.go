@@ -29,6 +29,7 @@ func facts(parts []Part) []page.Fact {
 	all := []page.Fact{
 		{Name: "nodes", Value: first.Setting("nodes")},
 		{Name: "values", Value: cmp.Or(first.Setting("load.sizes"), first.Setting("load.payload"))},
+		{Name: "steps", Value: strings.ReplaceAll(first.Setting("load.steps"), ",", ", ")},
 		build,
 	}
 	if !first.OfService() { // its hosts are unknown

@@ -34,6 +34,7 @@ func (p Part) outage() content {
 	if places := format.DistinctOf(p.Arms, p.newLeaders); len(places) == 1 {
 		c.lead = sentences(c.lead, "The new leader is in "+places[0]+".")
 	}
+	c.lead = sentences(c.lead, p.clientErrors())
 	if p.drawsKill {
 		c.charts = append(c.charts, p.aroundKill()...)
 	}

@@ -2,6 +2,8 @@ package overview
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -77,7 +79,8 @@ func (p Part) leaderPlaces() content {
 func (p Part) regionLoss() content {
 	c := content{metrics: []analysis.Key{regionOutageKey()}, subject: "outage", load: p.offered(), form: listed}
 	c.lead = sentences("The region's hosts fall silent, without resetting their connections. If the leader is elsewhere, "+
-		"writes continue with the nearest quorum that remains.", noQuorumSentence(layout.Topology(p.Study)))
+		"writes continue with the nearest quorum that remains.", noQuorumSentence(layout.Topology(p.Study)),
+		p.clientErrors())
 	c.charts = []page.Block{bars{
 		id:      "region-outages",
 		title:   "Outage after the loss of a region",
@@ -88,36 +91,52 @@ func (p Part) regionLoss() content {
 	return c
 }
 
-// indispensable returns the places without which no quorum remains.
-func indispensable(t *result.Topology) (names []string) {
-	for _, place := range cmp.Or(t, &result.Topology{}).Places {
-		if len(place.Nodes) > 0 && !t.QuorumWithout(place) {
-			names = append(names, place.Name)
-		}
-	}
-	return names
-}
-
 func noQuorumSentence(t *result.Topology) string {
-	if names := indispensable(t); len(names) > 0 {
+	if names := t.Indispensable(); len(names) > 0 {
 		return "No quorum remains without " + strings.Join(names, " or ") + "."
 	}
 	return ""
 }
 
-// newLeaders names the regions of the nodes that took over in an arm's trials, or returns "".
+// newLeaders names the regions of the nodes that took over in an arm's trials, or returns "". If they differ, it says
+// how often each did.
 func (p Part) newLeaders(a *model.Arm) string {
 	if a.Config["regions"] == nil {
 		return ""
 	}
 
-	places := format.DistinctOf(p.Trials, func(t result.Trial) string {
-		if t.Arm != a.Name {
-			return ""
+	wins := map[string]int{}
+	for _, t := range p.Trials {
+		if place := a.Topology.PlaceOf(t.NewLeader); t.Arm == a.Name && place != "" {
+			wins[place]++
 		}
-		return a.Topology.PlaceOf(t.NewLeader)
-	})
+	}
+
+	places := slices.Sorted(maps.Keys(wins))
+	slices.SortStableFunc(places, func(x, y string) int { return wins[y] - wins[x] })
+	if len(places) > 1 {
+		for i, place := range places {
+			places[i] = fmt.Sprintf("%s (%d×)", place, wins[place])
+		}
+	}
 	return strings.Join(places, " or ")
+}
+
+// clientErrors says how many operations of a deployment's trials got no acknowledgement, or returns "".
+func (p Part) clientErrors() string {
+	if !p.deployment || len(p.Trials) == 0 {
+		return ""
+	}
+
+	var lost, all int64
+	for _, t := range p.Trials {
+		lost += t.Failed + t.Unknown + t.Shed
+		all += t.Failed + t.Unknown + t.Shed + t.OK
+	}
+	if lost == 0 {
+		return "The clients retried, and all their operations were acknowledged."
+	}
+	return "Despite retries, " + format.Grouped(lost) + " of " + format.Grouped(all) + " operations were not acknowledged."
 }
 
 // regions joins the parts that have an arm for each place.
@@ -179,8 +198,7 @@ func (p Part) cell(a *model.Arm, key analysis.Key) table.Cell {
 // table has a row for each place, with the latency if the leader is there, and the cost of its loss.
 func (g regions) table() *table.Table {
 	t := format.Table(g.caption(), 1, "region", "leader here: p50", "leader here: p99", "lost: outage",
-		"lost: p50")
-	t.Columns = append(t.Columns, table.Column{Name: "new leader", Text: true})
+		"lost: p50", "new leader")
 	if !g.named {
 		t.Columns[0].Name = "place"
 	}
@@ -224,7 +242,7 @@ func (g regions) lossCells(system string, place result.Place) []table.Cell {
 }
 
 func (g regions) caption() string {
-	var latency, loss string
+	var latency, loss, bound string
 	for _, p := range []Part{g.fails, g.leaders} {
 		if p50, _ := p.writeKeys(); p.valid() {
 			latency = "The clients' latency " + p.offered() + "."
@@ -239,11 +257,19 @@ func (g regions) caption() string {
 			loss = "Lost: the outage if a region fails with the " + phrase + ", and the latency until it returns."
 		}
 	}
-	return sentences(latency, loss)
+	if g.fails.valid() && slices.ContainsFunc(g.fails.Arms, g.fails.outageIsBound) {
+		bound = "≤: too short to resolve at this rate."
+	}
+	return sentences(latency, loss, bound)
 }
 
-// title states the latency with the leader in its usual place, and whether the cluster survives the loss of each region. It
-// returns "" if the places were not measured, or if systems are compared.
+func (p Part) outageIsBound(a *model.Arm) bool {
+	v, _ := p.Results.Arm(a.Name).Value(metric.Outage, faultkind.RegionLoss)
+	return v.Bound == result.AtMost
+}
+
+// title states the latency with the leader in its usual place, and whether the cluster survives the loss of each
+// region. It returns "" if the places were not measured, or if systems are compared.
 func (g regions) title() string {
 	if !g.leaders.valid() || len(g.systems) != 1 {
 		return ""
@@ -265,7 +291,7 @@ func (g regions) title() string {
 
 // survival says which regions the cluster needs. That it survives the loss of any is said only if all were measured.
 func (g regions) survival() string {
-	if names := indispensable(g.topology); g.named && len(names) > 0 {
+	if names := g.topology.Indispensable(); g.named && len(names) > 0 {
 		return "no quorum remains without " + strings.Join(names, " or ")
 	}
 	if !g.fails.valid() || g.topology == nil {

@@ -1,0 +1,106 @@
+package overview_test
+
+import (
+	"errors"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/resulttest"
+)
+
+// deployment is a synthetic overview of three regions. With the leader in a region, writes take 10 ms times the
+// region's position.
+type deployment struct {
+	nodes    [3][]uint64 // of east, central and west
+	replaced []string
+}
+
+func (d deployment) place(a *result.Arm) {
+	a.Topology = &result.Topology{Clients: "east", Places: []result.Place{
+		{Name: "east", Nodes: d.nodes[0], RoundTripsUs: []float64{1e3, 9e3, 70e3}},
+		{Name: "central", Nodes: d.nodes[1], RoundTripsUs: []float64{9e3, 0, 60e3}},
+		{Name: "west", Nodes: d.nodes[2], RoundTripsUs: []float64{70e3, 60e3, 0}},
+	}}
+	a.Config["regions"] = map[string]any{"east": len(d.nodes[0]), "central": 1, "west": 1}
+	a.Config["system"] = "raftmark"
+	a.Config["leader"] = "east"
+	if axis, value, _ := strings.Cut(a.Name, "="); axis == "leader" || axis == "lost_region" {
+		a.Config[axis] = value
+	}
+}
+
+func (d deployment) write(dir string) error {
+	index := overview.Index{
+		Parts:       map[string]string{},
+		Compared:    "stack",
+		Description: "Our <store>",
+		Deployment:  &overview.Deployment{Chosen: "stack=tls/bbr", NodeFile: "transport: tls\n", Replaced: d.replaced},
+	}
+	part := func(name string) string {
+		index.Parts[name] = "a-" + name
+		return filepath.Join(dir, "..", index.Parts[name])
+	}
+
+	stacks := reporttest.Matrix{Axes: []string{"stack=tls/bbr,quic"}, Runs: 6, Offered: 100, Edit: d.place}
+	leaders := reporttest.Matrix{Axes: []string{"leader=east,central,west"}, Runs: 3, Offered: 100}
+	leaders.Edit = func(a *result.Arm) {
+		d.place(a)
+		us := map[any]float64{"east": 10e3, "central": 20e3, "west": 30e3}[a.Config["leader"]]
+		for i := range a.SteadyRuns {
+			a.SteadyRuns[i].ResponseUs.P50 = &us
+		}
+	}
+
+	losses := reporttest.Small()
+	losses.Kind = faultkind.RegionLoss
+	losses.Arms = []string{"lost_region=central", "lost_region=west"}
+	if len(d.nodes[0]) == 1 {
+		losses.Arms = append(losses.Arms, "lost_region=east")
+	}
+	losses.Amend = func(s *result.Summary, trials *[]result.Trial) {
+		for i := range s.Arms {
+			d.place(&s.Arms[i])
+			s.Arms[i].Faults[0].Under = &result.Steady{ResponseUs: result.Quantiles{N: 99, P50: new(71e3)}}
+		}
+		for i, t := range *trials {
+			if t.Arm == "lost_region=east" {
+				(*trials)[i].NewLeader = d.nodes[1][0]
+			}
+		}
+	}
+
+	return errors.Join(stacks.Write(part(overview.Latency)), leaders.Write(part(overview.Regions)),
+		resulttest.Write(part(overview.RegionLoss), losses), index.Write(dir))
+}
+
+func TestDeploymentAnswersByRegion(t *testing.T) {
+	t.Parallel()
+	const title = "With the leader in east, the p50 latency is 10.0 ms"
+	single := [3][]uint64{{1}, {2}, {3}}
+	for _, c := range []struct {
+		deployment
+		title   string
+		phrases []string
+	}{
+		{deployment{nodes: single}, title + "; the cluster survives the loss of any region", []string{
+			"| west | 30.0 ms |", "| 71.0 ms | central |", "| east (clients) | 1 | 1 ms | 9 ms | 70 ms |",
+			"The other answers are for TLS/BBR.", "transport: tls", "## Where should the leader be?",
+		}},
+		{deployment{nodes: [3][]uint64{{1, 2}, {3}, {4}}}, title + "; no quorum remains without east", []string{"no quorum"}},
+		{deployment{nodes: single, replaced: []string{overview.RegionLoss}}, title, []string{"!| 71.0 ms | central |"}},
+	} {
+		r := reporttest.Render(t, reporttest.Write(t, c.write))
+		if r.Document.Title != c.title {
+			t.Errorf("got the title %q, want %q", r.Document.Title, c.title)
+		}
+
+		text := strings.Join(strings.Fields(strings.ReplaceAll(reporttest.Read(t, r.Markdown), "**", "")), " ")
+		reporttest.Contains(t, text, c.phrases...)
+		reporttest.Contains(t, reporttest.Read(t, r.Page), "Our &lt;store&gt;", "!How much does it sustain?")
+	}
+}
