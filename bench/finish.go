@@ -14,8 +14,10 @@ import (
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/host/hostinfo"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/hosts"
+	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/transports"
 	"github.com/raftmark/raftmark/bench/internal/validity"
 	"github.com/raftmark/raftmark/bench/result"
@@ -81,7 +83,10 @@ func (b *bench) afterWriteError(s result.Summary, failed error) (dir string, err
 func (b *bench) readChanges() {
 	b.changes = hostinfo.Read("/").Since(b.before)
 	if len(b.Measured) > 0 { // calibration and the safety checks can exhaust a quota without changing any number
-		b.changes.ThrottledPercent = b.Measured.Throttled()
+		b.changes.ThrottledPercent = b.Measured.On(0).Throttled()
+	}
+	for i, h := range b.manifest.Hosts {
+		b.manifest.Hosts[i].Usage = cmp.Or(b.Measured.On(int(h.Node)).Usage(), h.Usage)
 	}
 	if e := b.opts.earlier; e != nil {
 		b.changes = e.Changes.Worst(b.changes)
@@ -133,7 +138,8 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 		}
 		own := b.kind.Summarise(arm, &one)
 		findings := slices.Concat(own, b.stopped(interrupted, failed), b.storage(arm.Scenario), b.disturbances(),
-			systemFindings(b.manifest.Systems, arm, &one), b.omitted, b.runtimeDifferences(s.Arms, one), bounds(&one))
+			systemFindings(b.manifest.Systems, arm, &one), b.omitted, b.runtimeDifferences(s.Arms, one),
+			bounds(&one, own))
 		findings = slices.DeleteFunc(findings, func(f result.Finding) bool {
 			return b.provisional && f.Code == finding.NothingMeasured // its first run may be in progress
 		})
@@ -146,6 +152,7 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 			conditions.Rounds = max(conditions.Rounds, validity.RoundsMin)
 		}
 		findings = validity.Judge(findings, conditions)
+		b.nameHosts(findings)
 		slices.SortStableFunc(findings, func(a, b result.Finding) int { return rank(a) - rank(b) })
 
 		for _, f := range findings {
@@ -248,6 +255,10 @@ func (b *bench) disturbances() (findings []result.Finding) {
 	}
 
 	findings = b.changes.Findings()
+	if b.Hosts != nil {
+		findings = hostwatch.Host{Name: b.Hosts.NameOf(0)}.Named(observe.Copies(findings)...)
+	}
+
 	shared := scenario.PlacementOf(b.Scenario).Local
 	for _, h := range b.manifest.Hosts {
 		clients := b.manifest.Hosts[len(b.manifest.Hosts)-1]
@@ -263,15 +274,17 @@ func (b *bench) disturbances() (findings []result.Finding) {
 	}
 
 	findings = slices.Concat(findings, hosts.Aliases(b.manifest.Hosts), b.Measured.Findings(), b.Host.Unobserved())
-	findings = append(findings, b.systems.versionWarnings(b.manifest.Hosts)...)
+	findings = slices.Concat(findings, b.systems.versionWarnings(b.manifest.Hosts), b.opts.unusedHosts())
 	if shared {
 		findings = append(findings, result.NewFinding(finding.SharedHost, 0, nil))
 	}
 	return findings
 }
 
-// bounds returns a warning for each kind of number that the host left only a bound of.
-func bounds(arm *result.Arm) (findings []result.Finding) {
+// bounds returns a warning for each kind of number that a busy host left only a bound of. own are the arm's findings, of
+// which one may give another reason.
+func bounds(arm *result.Arm, own []result.Finding) (findings []result.Finding) {
+	limited := slices.ContainsFunc(own, func(f result.Finding) bool { return f.Code == finding.LoadLimited })
 	add := func(disturbed bool, what string) {
 		if disturbed {
 			findings = append(findings, result.NewFinding(finding.OnlyBounds, 0, finding.Values{"what": what}))
@@ -279,7 +292,7 @@ func bounds(arm *result.Arm) (findings []result.Finding) {
 	}
 	add((arm.Steady != nil && arm.Steady.Disturbed) ||
 		slices.ContainsFunc(arm.Open, func(p result.OpenPoint) bool { return p.Disturbed }), "latency")
-	add(slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed }), "throughput")
+	add(slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed && !limited }), "throughput")
 	add(slices.ContainsFunc(arm.Faults, func(f result.FaultSummary) bool {
 		return f.Disturbed && f.Kind != faultkind.NoOp
 	}), "outage")

@@ -32,8 +32,9 @@ func (b *bench) measureUntilDiskFull(ctx context.Context) error {
 	needed := b.freeBytesNeeded()
 	checkSpace := func() error {
 		if free := b.FreeBytes(); free < needed {
+			dir, flag := b.opts.resultPlace()
 			return fmt.Errorf("%w: %s has %.0f MB free, and the benchmark needs %.0f MB: free disk space, or choose "+
-				"another --output", experiment.ErrDiskFull, b.Dir, free/1e6, needed/1e6)
+				"another %s", experiment.ErrDiskFull, dir, free/1e6, needed/1e6, flag)
 		}
 		return nil
 	}
@@ -77,6 +78,14 @@ func (b *bench) measureUntilDiskFull(ctx context.Context) error {
 		}
 	}
 	return full
+}
+
+// resultPlace names the directory to which this process writes the result, and the flag that chooses it.
+func (o Options) resultPlace() (dir, flag string) {
+	if o.clientsOn != "" {
+		return "the directory of load host " + o.clientsOn, "--load-host HOST:/DIR"
+	}
+	return o.Dir, "--output"
 }
 
 // freeBytesNeeded returns the free space below which no arm can continue.

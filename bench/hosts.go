@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/scenario/applies"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
@@ -108,12 +109,7 @@ type HostsFound = hosts.Found
 // openHosts connects to the hosts, checks them, and deploys the systems, if any. If that fails, it returns the open
 // hosts with the error.
 func (o Options) openHosts(ctx context.Context, systems descriptions) (*hosts.Hosts, HostsFound, error) {
-	wanted := o.Hosts
-	if o.Scenario.Course == nil { // an operational scenario may add nodes
-		wanted = wanted[:o.maxNodes()]
-	}
-
-	all, err := hosts.Open(ctx, wanted, o.agentOptions())
+	all, err := hosts.Open(ctx, o.usedHosts(), o.agentOptions())
 	if err != nil {
 		return nil, HostsFound{}, err
 	}
@@ -127,15 +123,11 @@ func (o Options) openHosts(ctx context.Context, systems descriptions) (*hosts.Ho
 		}
 	}
 
-	paths := hosts.OwnPaths(networks(o.Scenario))
-	if len(systems) > 0 {
-		paths = hosts.SystemPaths(systems.ports())
-	}
 	if err := systems.deploy(ctx, all); err != nil {
 		return all, HostsFound{}, err
 	}
 
-	found, err := all.Check(ctx, paths, o.LoadHost == "")
+	found, err := all.Check(ctx, o.paths(systems), hosts.Here(cmp.Or(o.clientsOn, agent.Local)), o.LoadHost == "")
 	if err == nil && len(found.Missing) > 0 {
 		err = errors.New(strings.Join(found.Missing, "\n"))
 	}
@@ -149,14 +141,54 @@ func (o Options) openHosts(ctx context.Context, systems descriptions) (*hosts.Ho
 			found.Versions = append(found.Versions, line)
 		}
 	}
-	for _, warning := range systems.versionWarnings(found.Hosts) {
+	for _, warning := range append(systems.versionWarnings(found.Hosts), o.unusedHosts()...) {
 		found.Warnings = append(found.Warnings, warning.Line())
 	}
 
 	found.Copies = systems.describeCopies(found.Hosts, o.LoadHost)
 	found.Ports = describePorts(all, o.Scenario, systems)
-	found.Hosts = append(found.Hosts, hosts.Here(cmp.Or(o.clientsOn, agent.Local)))
 	return all, found, err
+}
+
+// usedHosts returns the hosts that get a node.
+func (o Options) usedHosts() []string {
+	if o.Scenario.Course != nil || !scenario.Remote(o.Scenario) { // an operational scenario may add nodes
+		return o.Hosts
+	}
+	return o.Hosts[:o.maxNodes()]
+}
+
+// unusedHosts returns a warning if the user has listed more hosts than there are nodes.
+func (o Options) unusedHosts() []result.Finding {
+	unused, _ := hosts.Parse(o.Hosts[len(o.usedHosts()):]) // already validated
+	var names []string
+	for _, h := range unused {
+		names = append(names, h.Name)
+	}
+	if len(names) == 0 {
+		return nil
+	}
+
+	values := finding.Values{"nodes": o.maxNodes(), "hosts": strings.Join(names, ", ")}
+	return []result.Finding{result.NewFinding(finding.HostsUnused, 0, values)}
+}
+
+// nameHosts adds the host to each finding about a node or about the load generator, if the nodes are remote.
+func (b *bench) nameHosts(findings []result.Finding) {
+	for _, f := range findings {
+		node, ofNode := f.Values["node"].(float64)
+		if b.Hosts != nil && f.Values[finding.Host] == nil && (ofNode || finding.Of(string(f.Code)).OfLoadHost) {
+			f.Values[finding.Host] = b.Hosts.NameOf(uint64(node))
+		}
+	}
+}
+
+// paths returns the connections that the nodes need.
+func (o Options) paths(systems descriptions) hosts.Paths {
+	if len(systems) > 0 {
+		return hosts.SystemPaths(systems.ports())
+	}
+	return hosts.OwnPaths(networks(o.Scenario))
 }
 
 // networks returns the networks (tcp, udp) that the nodes of a scenario use.

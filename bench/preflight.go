@@ -28,7 +28,8 @@ func (o Options) preflight(ctx context.Context) error {
 		return err
 	}
 	if space, err := storage.MeasureSpace(o.Dir); err == nil && o.LoadHost == "" {
-		if err := checkDiskSpace(arms, o.Dir, space.FreeBytes); err != nil {
+		dir, _ := o.resultPlace()
+		if err := checkDiskSpace(arms, dir, space.FreeBytes); err != nil {
 			return err
 		}
 	}
@@ -104,7 +105,7 @@ func (o Options) preflightHosts(on *hosts.Hosts, found hosts.Found) error {
 
 	for _, arm := range arms {
 		s := arm.Scenario
-		for _, h := range found.Hosts {
+		for _, h := range found.Nodes() {
 			err = cmp.Or(err, checkVolatile(s, h.Storage, "host "+h.Name, "name a directory on a disk with --hosts HOST:/DIR"))
 		}
 		if c, ok := scenario.SampleNode(s, "."); err == nil && ok {

@@ -156,6 +156,13 @@ func (e *earlier) checkHosts(now []result.Host) error {
 	if was, is := describe(e.Manifest.Hosts), describe(now); !slices.Equal(was, is) {
 		return fmt.Errorf("the hosts differ: they are %q, and were %q", is, was)
 	}
+
+	for i, was := range e.Manifest.Hosts {
+		if !slices.EqualFunc(was.RoundTripsUs, now[i].RoundTripsUs, result.SameRoundTrip) {
+			return fmt.Errorf("the round trips of host %s differ: they are %.0f µs, and were %.0f µs", was.Name,
+				now[i].RoundTripsUs, was.RoundTripsUs)
+		}
+	}
 	return nil
 }
 

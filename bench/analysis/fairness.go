@@ -27,13 +27,19 @@ func whyUnranked(r *result.Result, c comparison) string {
 	ofFault := KeyOf(*c.from).OfFault()
 	closedLoop := len(winner.Closed) > 0 && !ofFault
 	clientLimits := slices.ContainsFunc(r.Summary.FindingsOf(loser.Name), func(f result.Finding) bool {
-		return f.Code == finding.DriverLimit || (f.Code == finding.GeneratorLimit && concernsLevel(f, worse.Point))
+		ofLevel := f.Code == finding.GeneratorLimit || f.Code == finding.LoadLimited
+		return f.Code == finding.DriverLimit || (ofLevel && concernsLevel(f, worse.Point))
+	})
+	leadersDiffer := slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool {
+		return f.Code == finding.LeaderUnplaced && (f.Arm == winner.Name || f.Arm == loser.Name)
 	})
 	workOmitted := slices.ContainsFunc(r.Summary.FindingsOf(winner.Name), func(f result.Finding) bool {
 		return f.Code == finding.WorkUnfinished && concernsLevel(f, worse.Point)
 	})
 
 	switch {
+	case leadersDiffer && KeyOf(*c.from).Definition().Timed():
+		return "the leaders were in different or unknown places"
 	case ofFault && otherSystem && (timeout == "" || timeout != ElectionTimeoutOf(m, loser)):
 		return "the election timeouts differ or are unknown"
 	case ofFault && otherSystem && hasDisconnectHints(winner):

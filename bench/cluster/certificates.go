@@ -50,7 +50,7 @@ func (o Options) issueCertificates(configs ...server.Config) error {
 	for _, c := range configs {
 		var hosts []string
 		if c.ClientTLS || c.AdminTLS {
-			hosts = []string{localweb.HostName(c.ClientListen), localweb.HostName(c.AdminListen)}
+			hosts = []string{localweb.HostName(c.Peers[c.Node].Client), localweb.HostName(c.AdminListen)}
 		}
 		if err := writeCertificates(filepath.Join(o.Dir, "tls"), o.Name, []raft.NodeID{c.Node}, hosts...); err != nil {
 			return fmt.Errorf("create certificates: %w", err)

@@ -22,6 +22,8 @@ const logName = "node.log"
 // full paths on those hosts.
 type RemoteNetwork interface {
 	Network
+	// ListenAddress returns the address on which a node listens for one at which it is reached. They differ behind a NAT.
+	ListenAddress(id raft.NodeID, advertised string) string
 	// Folder returns a node's directory.
 	Folder(id raft.NodeID) string
 	// Write writes a file that only its owner can read, creating parent directories as needed.

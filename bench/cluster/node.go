@@ -35,7 +35,7 @@ type Node struct {
 func (n *Node) ID() raft.NodeID { return n.id }
 
 // ClientAddr returns the address for Redis clients.
-func (n *Node) ClientAddr() string { return n.config.ClientListen }
+func (n *Node) ClientAddr() string { return n.config.Peers[n.id].Client }
 
 // AdminAddr returns the address of the HTTP admin port.
 func (n *Node) AdminAddr() string { return n.config.AdminListen }

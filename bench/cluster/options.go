@@ -103,15 +103,17 @@ func (o Options) configOf(id raft.NodeID, peers map[raft.NodeID]server.Peer) ser
 	c := o.Config
 	dir := o.nodeDir(id)
 	tls := filepath.Join(o.Dir, "tls")
+	c.PeerListen = peers[id].Peer
+	c.ClientListen = peers[id].Client
 	if m := o.machines(); m != nil {
+		c.PeerListen = m.ListenAddress(id, c.PeerListen)
+		c.ClientListen = m.ListenAddress(id, c.ClientListen)
 		dir = m.Folder(id)
 		tls = path.Join(dir, "tls")
 		useUploadedSecrets(&c, dir)
 	}
 
 	c.Cluster, c.Node, c.DataDir, c.Peers = o.Name, id, filepath.Join(dir, "data"), peers
-	c.PeerListen = peers[id].Peer
-	c.ClientListen = peers[id].Client
 	c.AdminListen = peers[id].Admin
 	if o.needsCertificates() {
 		c.TLSDir = tls

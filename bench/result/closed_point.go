@@ -28,7 +28,8 @@ type ClosedPoint struct {
 	Unsent float64 `json:"unsent,omitempty"`
 	// Background is the share of the measured time that was added for the nodes' work after their turns.
 	Background float64 `json:"background,omitempty"`
-	// Disturbed is set if other processes kept the host busy. PerS is then a lower bound, and times are upper bounds.
+	// Disturbed is set if other processes kept a host busy, or if the load's own host or link was saturated. PerS is then
+	// a lower bound, and times are upper bounds.
 	Disturbed bool `json:"disturbed,omitempty"`
 	// Why is a human-readable reason if the measurement is invalid. If N is 0, nothing was committed.
 	Why string `json:"why,omitempty"`

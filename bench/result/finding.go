@@ -103,6 +103,8 @@ func (f Finding) Advice() string {
 		return finding.AdviceOverload
 	case f.Values[finding.Noisy] == true:
 		return finding.Of(finding.GeneratorLate).Advice
+	case f.Values[finding.Host] != nil && kind.AdviceOnHosts != "":
+		return kind.AdviceOnHosts
 	}
 	return kind.Advice
 }

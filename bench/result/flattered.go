@@ -32,8 +32,10 @@ func flattering(findings []Finding) (kept []Finding) {
 
 // canFlatter reports whether flatters is true for any metric.
 func canFlatter(code string) bool {
-	return slices.Contains(
-		[]string{finding.StallDiscarded, finding.LeaderVaried, finding.ProcessesUnknown, finding.WorkUnfinished}, code)
+	return slices.Contains([]string{
+		finding.StallDiscarded, finding.LeaderVaried, finding.LeaderUnplaced, finding.ProcessesUnknown,
+		finding.WorkUnfinished,
+	}, code)
 }
 
 // flatters reports whether a warning can make a metric look better than what the scenario asked for. The number is
@@ -45,7 +47,7 @@ func flatters(code, family, statistic string) bool {
 	switch code {
 	case finding.StallDiscarded: // a stall does not move the median
 		return latency && statistic != "min" && statistic != "p50"
-	case finding.LeaderVaried:
+	case finding.LeaderVaried, finding.LeaderUnplaced:
 		return latency
 	case finding.ProcessesUnknown:
 		return family == metric.CPU || family == metric.PeakMemory

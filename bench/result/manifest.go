@@ -72,8 +72,26 @@ type Host struct {
 	RoundTripUs Quantiles `json:"round_trip_us"`
 	FsyncUs     Quantiles `json:"fsync_us"` // as in Calibration
 	Storage     Storage   `json:"storage"`  // as in Calibration
+	// RoundTripsUs has the median round trip to each host of the manifest. It is absent in results of 0.5.0.
+	RoundTripsUs []float64 `json:"round_trips_us,omitempty"`
+	// FromLoadBitsPerS and ToLoadBitsPerS are the bandwidths of one TCP connection with the load generator's host.
+	FromLoadBitsPerS float64 `json:"from_load_bits_per_s,omitempty"`
+	ToLoadBitsPerS   float64 `json:"to_load_bits_per_s,omitempty"`
+	// Usage is absent if the host was not observed during a measurement.
+	Usage *HostUsage `json:"usage,omitempty"`
 	// Notes holds warnings about the host, for display. They are also among the findings.
 	Notes []string `json:"notes,omitempty"`
+}
+
+// HostUsage is the mean use of a host's resources during the measurements.
+type HostUsage struct {
+	// CPUPercent is the share of the host's CPUs that its node or the load generator used. OthersPercent is that of the
+	// processes outside the benchmark.
+	CPUPercent    float64 `json:"cpu_percent"`
+	OthersPercent float64 `json:"others_percent"`
+	// ReceivedBitsPerS and SentBitsPerS count all traffic of the network interface that the benchmark uses.
+	ReceivedBitsPerS float64 `json:"received_bits_per_s"`
+	SentBitsPerS     float64 `json:"sent_bits_per_s"`
 }
 
 // HostNetwork holds the network settings of a host. A setting that the system does not report is empty or 0.

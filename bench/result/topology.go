@@ -2,6 +2,7 @@ package result
 
 import (
 	"cmp"
+	"math"
 	"slices"
 )
 
@@ -11,15 +12,42 @@ type Topology struct {
 	Places []Place `json:"places"`
 	// Clients names the place of the clients. It is absent if they are next to every node.
 	Clients string `json:"clients,omitempty"`
+	// Measured is set if the places are real hosts; see [TopologyOfHosts].
+	Measured bool `json:"-"`
 }
 
 // Place is a region, or the location of one node.
 type Place struct {
 	Name  string   `json:"name"`
 	Nodes []uint64 `json:"nodes"` // empty if only the clients are there
-	// RoundTripsUs has the configured round trip to each of the places. The one to the place itself is 0 if it has only
-	// one node, or only the clients.
+	// RoundTripsUs has the round trip to each of the places. The one to the place itself is 0 if it has only one node, or
+	// only the clients.
 	RoundTripsUs []float64 `json:"round_trips_us"`
+}
+
+// TopologyOfHosts returns a place for each of the hosts, or nil unless the round trips between them were measured.
+func TopologyOfHosts(hosts []Host, name func(Host) string) *Topology {
+	if len(hosts) == 0 || slices.ContainsFunc(hosts, func(h Host) bool { return len(h.RoundTripsUs) != len(hosts) }) {
+		return nil
+	}
+
+	t := &Topology{Measured: true}
+	for _, h := range hosts {
+		p := Place{Name: name(h), RoundTripsUs: h.RoundTripsUs}
+		if h.Node == 0 {
+			t.Clients = p.Name
+		} else {
+			p.Nodes = []uint64{h.Node}
+		}
+		t.Places = append(t.Places, p)
+	}
+	return t
+}
+
+// SameRoundTrip reports whether two measured round trips differ by no more than repeated measurements of one path do.
+func SameRoundTrip(aUs, bUs float64) bool {
+	const noiseUs, noiseShare = 300, 0.1
+	return math.Abs(aUs-bUs) <= max(noiseUs, noiseShare*min(aUs, bUs))
 }
 
 // PlaceOf returns the name of a node's place, or "" if t is nil or lacks the node.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/netlab"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -62,28 +63,56 @@ func LeaderPlaces(s Scenario) (places []string) {
 	return places
 }
 
-// QuorumTrip returns the round trip in the network lab from a leader to its nearest quorum, or 0 without a lab.
+// LeaderPlace returns the place of the leader, or "" if the election may decide. On hosts that are unequally far apart,
+// the default is the first host, because it is the same for every arm, system and repeat.
+func LeaderPlace(s Scenario) Place {
+	for node := 2; s.Leader == "" && s.measured != nil && node <= s.Nodes; node++ {
+		if !SamePlace(s, 1, node) {
+			return "1"
+		}
+	}
+	return s.Leader
+}
+
+// roundTrips returns the round trips from a node to the clients, and then to each node. They are those between the
+// hosts, or else those of the network lab.
+func roundTrips(s Scenario, from int) []time.Duration {
+	trips := make([]time.Duration, s.Nodes+1)
+	if s.measured != nil {
+		for to := range trips {
+			trips[to] = s.measuredTrip(from, to)
+		}
+		return trips
+	}
+
+	plan := LabPlan(s.profiled(), 0)
+	trips[0] = roundTrip(plan, netlab.ClientHost, from)
+	for to := 1; to <= s.Nodes; to++ {
+		trips[to] = roundTrip(plan, from, to)
+	}
+	return trips
+}
+
+// QuorumTrip returns the round trip from a leader to its nearest quorum. It is 0 without a network lab or hosts.
 func QuorumTrip(s Scenario, leader int) time.Duration {
-	if !PlacementOf(s).lab || s.Nodes < 2 {
+	if (!PlacementOf(s).lab && s.measured == nil) || s.Nodes < 2 {
 		return 0
 	}
-	plan := LabPlan(s.profiled(), 0)
+
 	var trips []time.Duration
-	for node := 1; node <= s.Nodes; node++ {
-		if node != leader {
-			trips = append(trips, roundTrip(plan, leader, node))
+	for node, trip := range roundTrips(s, leader) {
+		if node != 0 && node != leader {
+			trips = append(trips, trip)
 		}
 	}
 	slices.Sort(trips)
 	return trips[s.Nodes/2-1]
 }
 
-// clientTrip returns the round trip in the network lab from the clients to a node.
-func clientTrip(s Scenario, node int) time.Duration {
-	return roundTrip(LabPlan(s.profiled(), 0), netlab.ClientHost, node)
-}
+// clientTrip returns the round trip from the clients to a node.
+func clientTrip(s Scenario, node int) time.Duration { return roundTrips(s, node)[0] }
 
-// WriteTrip returns the time that a write spends on the links of the network lab, if the given node leads.
+// WriteTrip returns the time that a write spends on the links, if the given node leads.
 func WriteTrip(s Scenario, leader int) time.Duration {
 	return clientTrip(s, leader) + QuorumTrip(s, leader)
 }
@@ -94,7 +123,7 @@ func NodesByWriteTrip(s Scenario) (nodes []int) {
 		nodes = append(nodes, node)
 	}
 
-	placed := NodesAt(s, s.Leader)
+	placed := NodesAt(s, LeaderPlace(s))
 	cost := func(node int) time.Duration {
 		if slices.Contains(placed, uint64(node)) {
 			return -1
@@ -108,9 +137,16 @@ func NodesByWriteTrip(s Scenario) (nodes []int) {
 // bestLeader returns a node at the scenario's leader, or else the node under which writes are fastest.
 func (s Scenario) bestLeader() int { return NodesByWriteTrip(s)[0] }
 
-// SamePlace reports whether two nodes have the same emulated links to their peers and to the clients, so that it does
-// not matter which of them leads.
+// SamePlace reports whether two nodes have the same links to their peers and to the clients, so that it does not matter
+// which of them leads.
 func SamePlace(s Scenario, a, b int) bool {
+	if s.measured != nil {
+		same := func(trip func(Scenario, int) time.Duration) bool {
+			return result.SameRoundTrip(float64(trip(s, a).Microseconds()), float64(trip(s, b).Microseconds()))
+		}
+		return same(clientTrip) && same(QuorumTrip)
+	}
+
 	plan := LabPlan(s.profiled(), 0)
 	links := func(from int) (all []string) {
 		for to := 1; to <= s.Nodes; to++ {
@@ -127,7 +163,7 @@ func SamePlace(s Scenario, a, b int) bool {
 // LeaderIsPlaced reports whether it makes no difference that a node leads instead of the scenario's leader. The loss of
 // a region makes a difference even between regions with the same links.
 func LeaderIsPlaced(s Scenario, node uint64) bool {
-	placed := NodesAt(s, s.Leader)
+	placed := NodesAt(s, LeaderPlace(s))
 	return len(placed) == 0 || slices.Contains(placed, node) ||
 		(len(s.Regions) == 0 && SamePlace(s, int(node), int(placed[0])))
 }

@@ -134,7 +134,10 @@ func FloorUs(s Scenario, c *result.Calibration) *float64 {
 		if c.RTTUs.P50 == nil {
 			return nil
 		}
-		client = *c.RTTUs.P50 + float64(clientTrip(s, s.bestLeader()).Nanoseconds())/1000
+		client = float64(clientTrip(s, s.bestLeader()).Nanoseconds()) / 1000
+		if s.measured == nil { // a measured round trip includes the network stack
+			client += *c.RTTUs.P50
+		}
 	}
 	if DurabilityOf(s) == result.DurabilityFsync {
 		if c.FsyncUs.P50 == nil {

@@ -100,7 +100,7 @@ func startError(cmd *cobra.Command, err error) error {
 
 // printHosts prints the properties of the nodes' hosts and the round-trip times between them.
 func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
-	nodes := found.Hosts[:len(found.Trips)] // the load generator's host comes last
+	nodes := found.Nodes()
 	table := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
 	fmt.Fprint(table, "node\thost\tCPUs\tkernel\tfsync\tclock error\tround trip")
 	for _, h := range nodes {
@@ -116,12 +116,12 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 
 		fmt.Fprintf(table, "%d\t%s\t%d\t%s\t%s\t%s\t%s", h.Node, h.Name, h.Environment.CPUs, h.Environment.Kernel,
 			format.P50(h.FsyncUs).Text, format.Duration(h.ClockBoundUs), roundTrip)
-		for to, trip := range found.Trips[i] {
+		for to, us := range h.RoundTripsUs[:len(nodes)] {
 			if to == i {
 				fmt.Fprint(table, "\t")
 				continue
 			}
-			fmt.Fprintf(table, "\t%s", format.Milliseconds(1e3*trip.Seconds()))
+			fmt.Fprintf(table, "\t%s", format.Milliseconds(us/1000))
 		}
 		fmt.Fprintln(table)
 	}

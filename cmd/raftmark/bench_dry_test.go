@@ -3,7 +3,6 @@ package main
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -18,10 +17,11 @@ func TestDryRunMarksAnUnmeasuredRoundTrip(t *testing.T) {
 		N:   16,
 		P50: &median,
 	}
-	found := bench.HostsFound{
-		Hosts: []result.Host{{Name: "vm1"}, {RoundTripUs: measured}},
-		Trips: [][]time.Duration{{0, time.Millisecond}, {time.Millisecond, 0}},
-	}
+	found := bench.HostsFound{Hosts: []result.Host{
+		{Name: "vm1", RoundTripsUs: []float64{0, 1000, 0}},
+		{RoundTripUs: measured, RoundTripsUs: []float64{1000, 0, median}},
+		{Name: "local"},
+	}}
 
 	var out strings.Builder
 	cmd := &cobra.Command{}

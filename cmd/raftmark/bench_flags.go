@@ -104,6 +104,11 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (scenario.Scenari
 			return err
 		}
 
+		// An operational scenario uses further hosts for the nodes that it adds.
+		if s.Placement == scenario.PlacementRemote && s.Course == nil && !sizeIsChosen(name, *s) {
+			s.Nodes = max(s.Nodes, len(f.hosts))
+		}
+
 		if s.Trial.Recover != limit && scenarioSets(name, "trial.recover") {
 			f.notes = append(f.notes, fmt.Sprintf("%s: trial.recover is raised from %v to %v; to keep it, set placement: %s",
 				s.Name, limit, s.Trial.Recover, s.Placement))
@@ -149,6 +154,11 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (scenario.Scenari
 		f.notes = append(f.notes, s.Name+": "+analysis.ModeledDelayWarning)
 	}
 	return s, err
+}
+
+// sizeIsChosen reports whether a scenario has its own number of nodes.
+func sizeIsChosen(name string, s scenario.Scenario) bool {
+	return s.Nodes != scenario.Default().Nodes || scenario.HasPlaces(s) || scenarioSets(name, "nodes")
 }
 
 // given returns a function that reports whether a flag is to be applied.

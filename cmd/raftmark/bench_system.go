@@ -212,8 +212,11 @@ func (f *benchFlags) onTestbed(s *scenario.Scenario, name string, files []*syste
 	if builtin && on.Safety == nil && scenario.Remote(on) {
 		f.omitLocalFaults(&on)
 	}
-	if s.Nodes == scenario.Default().Nodes && !scenario.HasPlaces(*s) && !scenarioSets(name, "nodes") {
+	if !sizeIsChosen(name, *s) {
 		on.Nodes = nodes
+		if !slices.ContainsFunc(files, func(file *systemfile.File) bool { return file.Nodes() != 0 }) {
+			on.Nodes = max(nodes, len(f.hosts))
+		}
 	}
 
 	byFlag := slices.ContainsFunc(f.axes, func(axis string) bool { return strings.HasPrefix(axis, "nodes=") })

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -101,11 +102,15 @@ func addSubcommands(root *cobra.Command) {
 		newAgentCommand(), newCarriedCommand(), newWireCommand(), newExchangeEndCommand(), newManCommand(),
 		newDiskCommand(), newSupervisorCommand(),
 		newNATSClientCommand(), {
-			Use:   "host-watch",
+			Use:   "host-watch OPTIONS",
 			Short: "Record host pauses and the CPU use of other processes (internal)",
-			Args:  noArguments,
-			RunE: func(cmd *cobra.Command, _ []string) error {
-				return hostwatch.Main(cmd.OutOrStdout(), hostinfo.WatchQuota("/"))
+			Args:  cobra.ExactArgs(1),
+			RunE: func(cmd *cobra.Command, args []string) error {
+				var o hostwatch.Options
+				if err := json.Unmarshal([]byte(args[0]), &o); err != nil {
+					return fmt.Errorf("read the options: %w", err)
+				}
+				return hostwatch.Main(cmd.OutOrStdout(), o, hostinfo.WatchQuota("/"))
 			},
 		},
 	} {

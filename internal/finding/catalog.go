@@ -17,7 +17,7 @@ const (
 	adviceUnsafe = "Keep the result directory and the nodes' data. raftmark check DIR repeats the check."
 	adviceErrors = "Operations failed without a fault being injected. Check the server logs. If the generator was late " +
 		"too, fix that first."
-	adviceLogs       = "Check the server logs, and events.jsonl in the result directory."
+	adviceLogs       = "Check logs and events.jsonl in the result directory."
 	adviceQuota      = "Raise the container's CPU limit, or lower the rate."
 	adviceProgram    = "Install the same build on the host, or pass it with --host-program."
 	adviceDurability = "Do not compare these numbers with those of a system that syncs its writes."

@@ -3,10 +3,11 @@ package finding
 // hostKinds are the findings about the load generator and the host.
 var hostKinds = []Kind{
 	{
-		Code:     GeneratorLate,
-		Severity: invalid,
-		Noise:    true,
-		Advice:   adviceNoise,
+		Code:       GeneratorLate,
+		OfLoadHost: true,
+		Severity:   invalid,
+		Noise:      true,
+		Advice:     adviceNoise,
 		Message: "the generator was late: send lag p99 {lag_us:0} µs is above {limit_us:0} µs and above " +
 			"{percent:0}% of response {quantile} {response_us:0} µs",
 		old: []string{
@@ -16,9 +17,10 @@ var hostKinds = []Kind{
 		},
 	},
 	{
-		Code:     LatencyInflated,
-		Severity: warning,
-		Advice:   adviceNoise,
+		Code:       LatencyInflated,
+		OfLoadHost: true,
+		Severity:   warning,
+		Advice:     adviceNoise,
 		Message: "send lag added up to {added_us:0} µs to the {quantile} of {response_us:0} µs, so that quantile and " +
 			"the higher ones are upper bounds",
 	},
@@ -57,10 +59,11 @@ var hostKinds = []Kind{
 		Advice:   "Use an idle host. raftmark needs /proc/stat on Linux, and /bin/ps on macOS.",
 	},
 	{
-		Code:     HostPartlyObserved,
-		Severity: note,
-		Message: "host pauses, disk stalls, CPU steal, swapping, thermal throttling and the nodes' memory were not " +
-			"observed, because that needs Linux",
+		Code:       HostPartlyObserved,
+		OfLoadHost: true,
+		Severity:   note,
+		Message: "host pauses, disk stalls, CPU steal, swapping, thermal throttling, network use and local nodes' memory " +
+			"were not observed, because that needs Linux",
 	},
 	{
 		Code:     OnlyBounds,
@@ -91,22 +94,24 @@ var hostKinds = []Kind{
 		old: []string{"garbage collection stopped"},
 	},
 	{
-		Code:     ClockStep,
-		Severity: invalid,
-		Noise:    true,
-		Message:  "the wall clock moved by {step_ms:0} ms relative to the monotonic clock",
-		Advice:   "The clock was set, or the machine was suspended. Repeat the run.",
+		Code:       ClockStep,
+		OfLoadHost: true,
+		Severity:   invalid,
+		Noise:      true,
+		Message:    "the wall clock moved by {step_ms:0} ms relative to the monotonic clock",
+		Advice:     "The clock was set, or the machine was suspended. Repeat the run.",
 		old: []string{
 			"the wall clock moved by {step_ms:0} ms against the monotonic one: it was set, or the machine slept",
 			"the wall clock moved",
 		},
 	},
 	{
-		Code:     Suspended,
-		Severity: invalid,
-		Noise:    true,
-		Message:  "raftmark was suspended for about {stopped_s:1} s during the measurement",
-		Advice:   "That time would count against the system. Repeat the run without Ctrl-Z or SIGSTOP.",
+		Code:       Suspended,
+		OfLoadHost: true,
+		Severity:   invalid,
+		Noise:      true,
+		Message:    "raftmark was suspended for about {stopped_s:1} s during the measurement",
+		Advice:     "That time would count against the system. Repeat the run without Ctrl-Z or SIGSTOP.",
 	},
 	{
 		Code:     TimingError,
@@ -115,9 +120,10 @@ var hostKinds = []Kind{
 		Advice:   "The clock or the load generator is faulty. If it happens again, report a bug.",
 	},
 	{
-		Code:     ClientLimit,
-		Severity: invalid,
-		Message:  "the load generator ran out of open files, local ports or reply memory in {operations:0} operations",
+		Code:       ClientLimit,
+		OfLoadHost: true,
+		Severity:   invalid,
+		Message:    "the load generator ran out of open files, local ports or reply memory in {operations:0} operations",
 		Advice: "This is a limit of the client, not of the server. Raise ulimit -n or net.ipv4.ip_local_port_range " +
 			"(on macOS, lower net.inet.ip.portrange.first), or lower the rate.",
 	},
@@ -190,8 +196,8 @@ var hostKinds = []Kind{
 		Code:     RuntimeDiffers,
 		Severity: warning,
 		Message:  "the nodes ran with {variable} {value}, but with {other_value} in {other_arm}",
-		Advice: "Set the variable in the environment, so that all arms use one value. Otherwise a node lowers " +
-			"GOMAXPROCS if its host has no more CPUs than nodes.",
+		Advice: "Set the variable in the nodes' environment (with --hosts, that of an ssh command), so that all arms use " +
+			"one value. Otherwise a node lowers GOMAXPROCS if its host has no more CPUs than nodes.",
 	},
 	{
 		Code:     SharedHost,
@@ -205,8 +211,9 @@ var hostKinds = []Kind{
 		Advice:   "Correct the task in the system file, or raise its timeout. A failure during a fault is only a warning.",
 	},
 	{
-		Code:     DriverLimit,
-		Severity: warning,
+		Code:       DriverLimit,
+		OfLoadHost: true,
+		Severity:   warning,
 		Message: "the load of {rate:0} ops/s exceeds half of the {limit:0} ops/s that the {driver} driver reaches " +
 			"against an empty server, so the driver may limit the result",
 		Advice: "Lower the rate, or use a faster client driver or host.",
@@ -223,6 +230,12 @@ var hostKinds = []Kind{
 		Message:  "the hosts {hosts} are one machine, so their nodes share its kernel and CPUs",
 		Advice:   "Give each node its own machine.",
 		old:      []string{"the hosts {hosts} are one machine: their nodes share its kernel and processors"},
+	},
+	{
+		Code:     HostsUnused,
+		Severity: warning,
+		Message:  "the cluster has {nodes:0} nodes, so the hosts {hosts} are not used",
+		Advice:   "To use them, set -L nodes to the number of hosts. To run the clients on one, name it with --load-host.",
 	},
 	{
 		Code:     SystemVersionsDiffer,

@@ -31,6 +31,19 @@ var setupKinds = []Kind{
 		Advice: "Set the scenario key leader, or make it an axis. If it is set, an election moved the leader.",
 	},
 	{
+		Code:     LeaderUnplaced,
+		Severity: warning,
+		Message:  "the hosts are unequally far apart, and the leader could not be put on the first",
+		Advice: "The arms are not ranked. List the host on which this system leads first in --hosts, or add a leader query " +
+			"to the system file.",
+	},
+	{
+		Code:     LeaderByChance,
+		Severity: note,
+		Message: "the system did not move its leader, so only the {kept:0} of {started:0} new clusters that elected it in " +
+			"the right place were measured",
+	},
+	{
 		Code:     WireSlow,
 		Severity: invalid,
 		Noise:    true,

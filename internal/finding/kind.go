@@ -16,6 +16,10 @@ type Kind struct {
 	// Noise is set if interference on the host causes the finding. Symptom is set if overload can cause it.
 	Noise, Symptom  bool
 	Message, Advice string
+	// OfLoadHost is set if the finding concerns the load generator's host. With remote nodes, it then names that host.
+	OfLoadHost bool
+	// AdviceOnHosts, if not empty, replaces Advice in a finding that names a host.
+	AdviceOnHosts string
 	// old holds the message templates, or their prefixes, that earlier releases stored in results. If you reword a
 	// message, add its previous template here.
 	old []string

@@ -21,6 +21,7 @@ import (
 // family holds the results of one scenario on one host, oldest first.
 type family struct {
 	scenario, host string
+	on             hosts.Hosts // of the oldest result, whose round trips the others have too
 	entries        []*entry
 }
 
@@ -70,18 +71,25 @@ func (s *pages) trends() (int, error) {
 // families groups the readable results by scenario and host. The entries must be sorted newest first.
 func families(entries []*entry) []family {
 	var all []family
-	byKey := map[string]int{}
 	for _, e := range slices.Backward(entries) {
 		if e.result == nil {
 			continue
 		}
-		f := family{scenario: e.result.Manifest.Name, host: conditionsOf(e.result)}
-		key := f.scenario + "\x00" + f.host
-		if _, ok := byKey[key]; !ok {
-			byKey[key] = len(all)
+
+		f := family{scenario: e.result.Manifest.Name, host: conditionsOf(e.result), on: hosts.Of(&e.result.Manifest)}
+		i := slices.IndexFunc(all, func(other family) bool {
+			return other.scenario == f.scenario && other.host == f.host &&
+				len(hosts.RoundTripDifferences(&other.on, &f.on)) == 0
+		})
+		if i < 0 {
+			i = len(all)
 			all = append(all, f)
 		}
-		all[byKey[key]].entries = append(all[byKey[key]].entries, e)
+		all[i].entries = append(all[i].entries, e)
+	}
+
+	for i := range all {
+		all[i].host = strings.Join(format.Distinct(all[i].host, all[i].on.RoundTripRange()), ", ")
 	}
 
 	slices.SortStableFunc(all, func(a, b family) int { return strings.Compare(a.scenario, b.scenario) })

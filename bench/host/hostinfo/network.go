@@ -1,11 +1,11 @@
 package hostinfo
 
 import (
-	"net"
 	"os"
 	"strconv"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/result"
 )
 
@@ -19,20 +19,10 @@ func Network(address string) result.HostNetwork {
 		n, _ := strconv.ParseInt(setting(name), 10, 64)
 		return n
 	}
-	n := result.HostNetwork{
+	return result.HostNetwork{
 		Congestion:    setting("ipv4/tcp_congestion_control"),
 		ReceiveBuffer: number("core/rmem_max"),
 		SendBuffer:    number("core/wmem_max"),
+		MTU:           hostwatch.InterfaceWith(address).MTU,
 	}
-
-	interfaces, _ := net.Interfaces()
-	for _, i := range interfaces {
-		addresses, _ := i.Addrs()
-		for _, a := range addresses {
-			if ip, ok := a.(*net.IPNet); ok && ip.IP.Equal(net.ParseIP(address)) {
-				n.MTU = i.MTU
-			}
-		}
-	}
-	return n
 }

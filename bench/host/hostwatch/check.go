@@ -7,13 +7,16 @@ import (
 )
 
 // Check returns a finding for each steady-state validity condition that a measurement violates; see
-// docs/explanation/methodology.md. The meter must be nil unless the system under test runs on the meter's host.
+// docs/explanation/methodology.md. The meter must be nil unless it watches the system under test.
 //
-// Send lag caused by host pauses is excluded: the system was paused too, so a request sent on time would have waited
-// just as long. If the only violation is send lag that inflates the tail latency, the median and the throughput remain
-// valid, and the finding is a warning.
+// On a single host, send lag caused by host pauses is excluded: the system was paused too, so a request sent on time
+// would have waited just as long. If the only violation is send lag that inflates the tail latency, the median and the
+// throughput remain valid, and the finding is a warning.
 func (m *Meter) Check(stats loadgen.Stats) (findings []result.Finding) {
-	paused := float64(m.Between(stats.From, stats.To).lagP99().Microseconds())
+	var paused float64
+	if len(m.snapshot()) == 1 {
+		paused = float64(m.Between(stats.From, stats.To).lagP99().Microseconds())
+	}
 	if lag := stats.SendLagUs.P99; lag != nil {
 		stats.SendLagUs.P99 = new(max(0, *lag-paused))
 	}

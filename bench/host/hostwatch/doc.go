@@ -9,6 +9,9 @@
 // when a hypervisor enforces a CPU quota. The thread has its own process, because in the load generator it would hold
 // one of the Go runtime's Ps, and would be stopped by the garbage collector.
 //
+// With nodes on other hosts, each host has such a process, and one Meter follows them all. A disturbance on any host
+// counts, and its finding names the host.
+//
 // The benchmark's own processes are its descendants. If the system under test has further ones, the caller must call
 // [Meter.ClaimAll].
 //

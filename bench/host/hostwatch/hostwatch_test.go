@@ -130,7 +130,7 @@ func TestClaimedProcessesAreNotInterference(t *testing.T) {
 	m := &Meter{}
 	busySecond := func(from time.Duration) Window {
 		m.Add(Sample{Span: Span{from, from + time.Second}, Others: 0.5, Top: "server"})
-		return m.Last(0)
+		return m.Latest()
 	}
 
 	releaseFirst := m.ClaimAll()

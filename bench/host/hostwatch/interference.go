@@ -20,7 +20,7 @@ type Interference struct {
 	Foreign Spans
 	// Suspect adds disk stalls and heavy steal. The system under test can cause those, so its latencies include them.
 	Suspect Spans
-	// Others is the mean fraction of the CPUs that other processes used.
+	// Others is the mean fraction of the CPUs that other processes used, on the host where it is highest.
 	Others float64
 }
 
@@ -33,15 +33,18 @@ func (w Window) Interference() Interference {
 		return Merge(spans)
 	}
 	n := Interference{Foreign: widen(slices.Concat(w.Busy(), w.longPauses())), Suspect: widen(w.Stalls())}
-	length := w.Length().Seconds()
-	for _, s := range w {
-		n.Others += s.Others * s.Length().Seconds() / length
+	for _, own := range w.byHost() {
+		if u := own.Usage(); u != nil {
+			n.Others = max(n.Others, u.OthersPercent/100)
+		}
 	}
 	return n
 }
 
 // Foreign returns the findings about other processes and long pauses of the host.
-func (w Window) Foreign() []result.Finding { return slices.Concat(w.busy(), w.paused(math.Inf(1))) }
+func (w Window) Foreign() []result.Finding {
+	return w.onEachHost(func(w Window) []result.Finding { return slices.Concat(w.busy(), w.paused(math.Inf(1))) })
+}
 
 // Convert returns the interference on another clock. at must not decrease.
 func (n Interference) Convert(at func(time.Duration) time.Duration) Interference {

@@ -1,25 +1,16 @@
 package hostwatch
 
 import (
-	"bufio"
-	"debug/buildinfo"
-	"encoding/json"
-	"math"
-	"os/exec"
+	"slices"
 	"sort"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/host/child"
 	"github.com/raftmark/raftmark/bench/host/program"
 )
 
 // interval is the duration of each sleep, which determines the resolution of pause measurements.
 const interval = time.Millisecond
-
-// startupMax bounds the wait for the monitoring process.
-const startupMax = time.Second
 
 // sampleLength returns the length of the next sample. On a host with many processes, samples are lengthened so that
 // listing them uses about 2% of one CPU.
@@ -37,11 +28,14 @@ func (s Span) Length() time.Duration { return s.To - s.From }
 // Sample describes the host during a span.
 type Sample struct {
 	Span
+	Host   Host    `json:"-"`
 	CPUs   int     // number of CPUs that the benchmark may use
 	Others float64 // fraction of the allowed CPUs that other processes used
 	Own    float64 // fraction used by the benchmark's own processes
 	Steal  float64 // fraction that the hypervisor gave to other guests; see CPUTimes.StealSince
 	Top    string  `json:",omitempty"` // name of the other process with the highest CPU usage
+	// Received and Sent are the bytes on the network interface of [Options.Address].
+	Received, Sent uint64 `json:",omitempty"`
 	// Blind is set if the CPU times could not be read.
 	Blind bool `json:",omitempty"`
 	// Throttled is the percentage of periods in which the CPU quota of the benchmark's cgroup was exhausted.
@@ -50,27 +44,30 @@ type Sample struct {
 	Pauses, DiskStalls []Span `json:",omitempty"`
 }
 
-// Meter collects samples. It is safe for concurrent use. A nil *Meter has no samples.
+// Meter collects the samples of one or more hosts, on this host's clock. It is safe for concurrent use. A nil *Meter has
+// no samples.
 type Meter struct {
-	stop    func()
-	exited  atomic.Bool // of the monitoring process
-	mu      sync.Mutex
-	samples Window
-	claims  int // calls of ClaimAll that are in effect
+	mu     sync.Mutex
+	hosts  []*watched // in the order of Host.Node
+	stops  []func()
+	claims int // calls of ClaimAll that are in effect
 }
 
-// Start starts the process that monitors the host. The current process and its descendants are excluded from
+// watched holds the samples of one host.
+type watched struct {
+	Host
+	samples Window
+	ended   bool // one of its sources has ended, or did not start
+}
+
+// Start starts the process that monitors this host. The current process and its descendants are excluded from
 // Sample.Others. Start returns nil if executable is not raftmark or fails to start.
 func Start(executable string) *Meter {
-	image, err := program.Image(executable)
-	if err != nil {
+	m := &Meter{}
+	if !m.Follow(Host{}, Local(executable, Options{})) {
 		return nil
 	}
-	info, err := buildinfo.ReadFile(image)
-	if err != nil || info.Path != "github.com/raftmark/raftmark/cmd/raftmark" {
-		return nil
-	}
-	return start(exec.Command(executable, program.HostWatch))
+	return m
 }
 
 // StartOwn calls Start with the current executable, for a caller that needs only pauses, disk stalls, steal and
@@ -83,36 +80,39 @@ func StartOwn() *Meter {
 	return Start(own)
 }
 
-func start(cmd *exec.Cmd) *Meter {
-	_, out, err := child.Pipes(cmd)
-	if err != nil {
-		return nil
+// Follow adds the samples of a source to those of a host, and reports whether the source has started.
+func (m *Meter) Follow(h Host, source Source) bool {
+	stop, ok := source(func(s Sample) {
+		s.Host = h
+		m.Add(s)
+	}, func() { m.markEnded(h) })
+	if !ok {
+		m.markEnded(h)
+		return false
 	}
 
-	// Wait for the first line, so that the process does not start up during the measurement.
-	output := bufio.NewReader(out)
-	_ = out.SetReadDeadline(time.Now().Add(startupMax))
-	_, _ = output.Peek(1) // a lasting error stops the decoder too
-	_ = out.SetReadDeadline(time.Time{})
-
-	done := make(chan struct{})
-	m := &Meter{stop: func() { _ = cmd.Process.Kill(); <-done }}
-	go func() {
-		defer close(done)
-		for lines := json.NewDecoder(output); ; {
-			var s Sample
-			if lines.Decode(&s) != nil {
-				break
-			}
-			m.Add(s)
-		}
-		m.exited.Store(true)
-		_, _ = out.Close(), cmd.Wait() // the samples stay valid, whatever the exit status
-	}()
-	return m
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.stops = append(m.stops, stop)
+	return true
 }
 
-// Add appends samples, which must be later than all earlier ones.
+func (m *Meter) markEnded(h Host) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.of(h).ended = true
+}
+
+// of returns the record of a host, which it adds if necessary. The caller holds the lock.
+func (m *Meter) of(h Host) *watched {
+	i, found := slices.BinarySearchFunc(m.hosts, h.Node, func(w *watched, node int) int { return w.Node - node })
+	if !found {
+		m.hosts = slices.Insert(m.hosts, i, &watched{Host: h})
+	}
+	return m.hosts[i]
+}
+
+// Add appends samples, which must be later than all earlier ones of their host.
 func (m *Meter) Add(samples ...Sample) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -123,7 +123,8 @@ func (m *Meter) Add(samples ...Sample) {
 			s.Others = 0
 			s.Top = ""
 		}
-		m.samples = append(m.samples, s)
+		host := m.of(s.Host)
+		host.samples = append(host.samples, s)
 	}
 }
 
@@ -143,35 +144,62 @@ func (m *Meter) ClaimAll() (release func()) {
 	return sync.OnceFunc(func() { addClaims(-1) })
 }
 
-// Stop kills the monitoring process.
+// Stop ends the monitoring of all hosts.
 func (m *Meter) Stop() {
-	if m != nil {
-		m.stop()
+	if m == nil {
+		return
+	}
+
+	m.mu.Lock()
+	stops := m.stops
+	m.mu.Unlock()
+	for _, stop := range stops {
+		stop()
 	}
 }
 
-// Last returns the latest samples that together cover d, or nil if there are too few.
-func (m *Meter) Last(d time.Duration) Window {
-	all := m.Between(0, math.MaxInt64)
-	for i := len(all) - 1; i >= 0; i-- {
-		if all[len(all)-1].To-all[i].From >= d {
-			return all[i:]
-		}
-	}
-	return nil
-}
-
-// Between returns the samples received so far whose midpoint is in [from, to).
-func (m *Meter) Between(from, to time.Duration) Window {
+// snapshot returns the records of all hosts as they are now.
+func (m *Meter) snapshot() (all []watched) {
 	if m == nil {
 		return nil
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	index := func(t time.Duration) int {
-		return sort.Search(len(m.samples), func(i int) bool { return m.samples[i].From+m.samples[i].Length()/2 >= t })
+	for _, host := range m.hosts {
+		all = append(all, *host)
 	}
-	first := index(from)
-	end := index(max(from, to))
-	return m.samples[first:end:end]
+	return all
+}
+
+// Latest returns the last sample of each host.
+func (m *Meter) Latest() (w Window) {
+	for _, host := range m.snapshot() {
+		if n := len(host.samples); n > 0 {
+			w = append(w, host.samples[n-1])
+		}
+	}
+	return w
+}
+
+// WatchedUntil returns the time up to which all hosts have delivered their samples. ok is false if there are none.
+func (m *Meter) WatchedUntil() (until time.Duration, ok bool) {
+	for _, s := range m.Latest() {
+		if !ok || s.To < until {
+			until, ok = s.To, true
+		}
+	}
+	return until, ok
+}
+
+// Between returns the samples received so far whose midpoint is in [from, to).
+func (m *Meter) Between(from, to time.Duration) (w Window) {
+	for _, host := range m.snapshot() {
+		all := host.samples
+		index := func(t time.Duration) int {
+			return sort.Search(len(all), func(i int) bool { return all[i].From+all[i].Length()/2 >= t })
+		}
+		w = append(w, all[index(from):index(max(from, to))]...)
+	}
+	return w
 }

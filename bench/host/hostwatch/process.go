@@ -16,11 +16,27 @@ const tick = 10 * time.Millisecond
 type Process struct {
 	Name string
 
+	started      uint64 // in ticks since boot
 	parent       int
 	lastCPU      int
 	kernelThread bool
 	cpuTime      time.Duration
 	reapedTime   time.Duration
+}
+
+// ProcessID identifies a process in every PID namespace that can see it. A PID would not.
+type ProcessID struct {
+	Name    string
+	Started uint64
+}
+
+func (p Process) id() ProcessID { return ProcessID{p.Name, p.started} }
+
+// OwnID returns the ID of this process. It is zero without /proc.
+func OwnID() ProcessID {
+	text, _ := os.ReadFile("/proc/self/stat") // exists only on Linux
+	p, _ := parseProcess(text)
+	return p.id()
 }
 
 // Used returns the CPU time of the process and of its reaped children.
@@ -61,7 +77,7 @@ func Processes(dir string, skip func(pid int) bool) map[int]Process {
 // parseProcess parses /proc/PID/stat. The name in parentheses can contain any character.
 func parseProcess(text []byte) (p Process, ok bool) {
 	// The numbers of the fields, as in proc_pid_stat(5).
-	const state, ppid, flags, utime, stime, cutime, cstime, processor = 3, 4, 9, 14, 15, 16, 17, 39
+	const state, ppid, flags, utime, stime, cutime, cstime, starttime, processor = 3, 4, 9, 14, 15, 16, 17, 22, 39
 	const kernelThread = 0x00200000 // PF_KTHREAD
 
 	opening := bytes.IndexByte(text, '(')
@@ -74,6 +90,7 @@ func parseProcess(text []byte) (p Process, ok bool) {
 	parseCounters(text[closing+1:], fields[state:])
 	return Process{
 		Name:         string(text[opening+1 : closing]),
+		started:      fields[starttime],
 		parent:       int(fields[ppid]),
 		lastCPU:      int(fields[processor]),
 		kernelThread: fields[flags]&kernelThread != 0,

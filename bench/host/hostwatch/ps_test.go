@@ -76,7 +76,8 @@ func TestWholeSecondsOfCPUTimeAreRefused(t *testing.T) {
 }
 
 func TestMeterReportsWhatItCouldNotObserve(t *testing.T) {
-	exited := start(exec.Command("false"))
+	exited := &Meter{}
+	exited.Follow(Host{}, outputOf(exec.Command("false")))
 	exited.Stop()
 
 	for name, c := range map[string]struct {

@@ -1,8 +1,6 @@
 package hostwatch
 
 import (
-	"math"
-
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 )
@@ -22,10 +20,13 @@ func (m *Meter) Unobserved() []result.Finding {
 		return nil
 	}
 
-	all := m.Between(0, math.MaxInt64)
-	blind := Total(all.spansWhere(func(s Sample) bool { return s.Blind }))
-	if (m.exited.Load() && len(all) == 0) || blind.Seconds() > disturbedMin*all.Length().Seconds() {
-		return append(Unsupported(), result.NewFinding(finding.HostUnobserved, 0, nil))
+	findings := Unsupported()
+	for _, host := range m.snapshot() {
+		all := host.samples
+		blind := Total(all.spansWhere(func(s Sample) bool { return s.Blind }))
+		if (host.ended && len(all) == 0) || blind.Seconds() > disturbedMin*all.Length().Seconds() {
+			findings = append(findings, host.Named(result.NewFinding(finding.HostUnobserved, 0, nil))...)
+		}
 	}
-	return Unsupported()
+	return findings
 }

@@ -22,7 +22,7 @@ const seesKernel = true
 // Main writes samples to out as JSON lines until a write fails, as it does once the parent process has exited.
 // The first line is empty, and reports that the process is ready.
 // throttled returns [Sample.Throttled] for the time since its last call.
-func Main(out io.Writer, throttled func() float64) error {
+func Main(out io.Writer, o Options, throttled func() float64) error {
 	const proc = procfs.DefaultMountPoint
 	if _, err := os.Stat(proc); err != nil {
 		return err
@@ -34,8 +34,9 @@ func Main(out io.Writer, throttled func() float64) error {
 	lines := json.NewEncoder(out)
 	thread := newSleeper()
 	disks := newDisks()
-	usage := usage{proc: proc, root: os.Getppid(), cpus: cpuset.Allowed("/")}
+	usage := usage{proc: proc, root: os.Getppid(), siblings: o.Siblings, cpus: cpuset.Allowed("/")}
 	usage.sample()
+	network := newTraffic(o.Address)
 	if _, err := fmt.Fprintln(out); err != nil {
 		return fmt.Errorf("report the start: %w", err)
 	}
@@ -44,6 +45,11 @@ func Main(out io.Writer, throttled func() float64) error {
 	length := sampleLength(0)
 	for n := 1; ; n++ {
 		for s = (Sample{Span: Span{s.To, s.To}}); s.Length() < length; s.To = clk.Now() {
+			if o.SharesKernel {
+				time.Sleep(length)
+				continue
+			}
+
 			s.DiskStalls = append(s.DiskStalls, disks.poll(s.To)...)
 			pause := thread.sleep(clk)
 			if pause.Length() > 0 {
@@ -51,13 +57,14 @@ func Main(out io.Writer, throttled func() float64) error {
 			}
 		}
 
+		s.Received, s.Sent = network.sample()
 		before := usage
 		s.Others, s.Top = usage.sample()
 		s.CPUs = usage.host.CPUs
 		s.Blind = usage.host.Total == 0
 		s.Steal = usage.host.StealSince(before.host)
 		if elapsed := usage.host.Total - before.host.Total; elapsed > 0 {
-			s.Own = (usage.own - before.own) / elapsed
+			s.Own = max(0, usage.own-before.own) / elapsed
 		}
 		s.Throttled = throttled()
 		if err := lines.Encode(s); err != nil {
@@ -76,15 +83,17 @@ const (
 	collectEvery = 25 // number of samples between manual GC cycles
 )
 
-// usage tracks the CPU time of the processes that do not descend from root. Times are in seconds.
+// usage tracks the CPU time of the processes that do not descend from root or a sibling. Times are in seconds.
 type usage struct {
-	proc   string // the mount point of the proc file system
-	root   int
-	cpus   []int        // the CPUs that the benchmark may use
-	kernel map[int]bool // kernel threads, which mostly work for the system under test
+	proc     string // the mount point of the proc file system
+	root     int
+	siblings []ProcessID
+	cpus     []int        // the CPUs that the benchmark may use
+	kernel   map[int]bool // kernel threads, which mostly work for the system under test
 
 	host        CPUTimes
 	own, others float64
+	ofSiblings  float64
 	byProcess   map[int]float64
 }
 
@@ -96,6 +105,7 @@ func (u *usage) sample() (share float64, top string) {
 	topAllowed := false
 	u.own = 0
 	u.others = 0
+	u.ofSiblings = 0
 	u.byProcess = make(map[int]float64, len(before.byProcess))
 	u.kernel = make(map[int]bool, len(before.kernel))
 
@@ -106,14 +116,12 @@ func (u *usage) sample() (share float64, top string) {
 	for pid, stat := range all {
 		u.kernel[pid] = stat.kernelThread
 		used := stat.Used().Seconds()
-		ancestor := pid
-		for steps := 0; ancestor != u.root && ancestor != 0 && steps < len(all); steps++ {
-			ancestor = all[ancestor].parent
-		}
-
-		if ancestor == u.root {
+		switch ancestor := u.rootOf(pid, all); {
+		case ancestor == u.root:
 			u.own += used
-		} else if !u.kernel[pid] {
+		case ancestor != 0:
+			u.ofSiblings += used
+		case !u.kernel[pid]:
 			u.others += used
 			u.byProcess[pid] = stat.cpuTime.Seconds()
 			recent := u.byProcess[pid] - before.byProcess[pid]
@@ -136,6 +144,18 @@ func (u *usage) sample() (share float64, top string) {
 	}
 	// Both estimates can be too high, so use the lower one. The per-process sum jumps if a process is reaped during the
 	// scan, and it covers all CPUs. The total of the allowed CPUs includes kernel work.
-	others := min(u.others-before.others, u.host.Busy-before.host.Busy-(u.own-before.own))
+	benchmark := u.own - before.own + u.ofSiblings - before.ofSiblings
+	others := min(u.others-before.others, u.host.Busy-before.host.Busy-benchmark)
 	return min(1, max(0, others)/(u.host.Total-before.host.Total)), top
+}
+
+// rootOf returns the nearest of a process and its ancestors that is the root or a sibling, or 0.
+func (u *usage) rootOf(pid int, all map[int]Process) int {
+	for range len(all) { // a PID that is reused during the scan can cause a cycle
+		if pid == u.root || pid == 0 || slices.Contains(u.siblings, all[pid].id()) {
+			return pid
+		}
+		pid = all[pid].parent
+	}
+	return 0
 }

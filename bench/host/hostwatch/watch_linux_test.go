@@ -23,7 +23,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if os.Args[len(os.Args)-1] == program.HostWatch {
-		_ = Main(os.Stdout, func() float64 { return 0 })
+		_ = Main(os.Stdout, Options{}, func() float64 { return 0 })
 		return
 	}
 	if os.Args[len(os.Args)-1] == reportSuspension {
@@ -42,7 +42,8 @@ func TestMeterReportsSIGSTOPAsHostPause(t *testing.T) {
 	}
 
 	cmd := exec.Command(os.Args[0], program.HostWatch)
-	m := start(cmd)
+	m := &Meter{}
+	m.Follow(Host{}, outputOf(cmd))
 	defer m.Stop()
 	pauseDetected, _ := await.Until(t.Context(), time.Minute, func() bool {
 		_ = cmd.Process.Signal(syscall.SIGSTOP)
@@ -82,6 +83,31 @@ func TestCPUUsageOfOtherProcessesExcludesDescendants(t *testing.T) {
 		t.Errorf("busy process counted as interference: "+
 			"got %v if the benchmark is an unrelated process and %v if it is the parent, "+
 			"want true and false", countedByUnrelated, countedByParent)
+	}
+}
+
+// The nodes of another host that shares this kernel are neither this host's load nor interference.
+func TestSiblingsAreNeitherOwnNorOthers(t *testing.T) {
+	after := func(seconds int) string {
+		process := func(name string, parent, ticks int) string {
+			return fmt.Sprintf("1 (%s) R %d %s%d %s77%s\n", name, parent, strings.Repeat("0 ", 9), seconds*ticks,
+				strings.Repeat("0 ", 7), strings.Repeat(" 0", 30))
+		}
+		return filepath.Join(fakeroot.Files{
+			"proc/2/stat": process("load", 0, 10),
+			"proc/3/stat": process("agent", 2, 0),
+			"proc/4/stat": process("node", 3, 50),
+			"proc/5/stat": process("backup", 0, 20),
+			"proc/stat":   fmt.Sprintf("cpu %d 0 0 %d 0 0 0 0 0 0\n", seconds*80, seconds*20),
+		}.Root(t), "proc")
+	}
+
+	u := usage{proc: after(1), root: 2, siblings: []ProcessID{{"agent", 77}}}
+	u.sample()
+	before := u.own
+	u.proc = after(2)
+	if share, top := u.sample(); math.Abs(share-0.2) > 1e-9 || top != "backup" || math.Abs(u.own-before-0.1) > 1e-9 {
+		t.Errorf("got %v used by %q and %v by the load, want 0.2 by backup and 0.1", share, top, u.own-before)
 	}
 }
 

@@ -14,7 +14,7 @@ const seesKernel = false
 
 // Main writes samples to out as JSON lines until a write fails, as it does once the parent process has exited.
 // The first line is empty, and reports that the process is ready.
-func Main(out io.Writer, _ func() float64) error {
+func Main(out io.Writer, _ Options, _ func() float64) error {
 	return psWatcher{list: runPS, root: os.Getppid(), cpus: runtime.NumCPU()}.watch(out)
 }
 

@@ -29,10 +29,10 @@ const (
 	ThrottledMax = 1.0
 )
 
-// Window is a sequence of samples in chronological order. It may have gaps.
+// Window holds samples of one or more hosts. Those of each host are in chronological order, and may have gaps.
 type Window []Sample
 
-// Length returns the time that the samples cover.
+// Length returns the time that the samples of one host cover.
 func (w Window) Length() (total time.Duration) {
 	for _, s := range w {
 		total += s.Length()
@@ -40,8 +40,8 @@ func (w Window) Length() (total time.Duration) {
 	return total
 }
 
-// Busy returns the spans in which other processes used at least BusyMin of the [Counted] CPUs.
-func (w Window) Busy() []Span { return w.spansWhere(Sample.isBusy) }
+// Busy returns the spans in which other processes used at least BusyMin of the [Counted] CPUs of any host.
+func (w Window) Busy() []Span { return Merge(w.spansWhere(Sample.isBusy)) }
 
 // spansWhere returns the spans of the matching samples, and joins adjacent ones.
 func (w Window) spansWhere(matches func(Sample) bool) (spans []Span) {
@@ -100,17 +100,23 @@ func (s Sample) withheld() float64 {
 
 // Disturbances returns the evidence that the host may have slowed a measurement.
 func (w Window) Disturbances() []result.Finding {
-	return slices.Concat(w.busy(), w.stolen(BusyMin), w.paused(math.Inf(1)), w.diskStalled())
+	return w.onEachHost(func(w Window) []result.Finding {
+		return slices.Concat(w.busy(), w.stolen(BusyMin), w.paused(math.Inf(1)), w.diskStalled())
+	})
 }
 
 // CapacityLosses is like Disturbances, but has a lower limit for steal. It is for searches of the maximum throughput.
 func (w Window) CapacityLosses() []result.Finding {
-	return slices.Concat(w.busy(), w.stolen(withheldMin), w.paused(math.Inf(1)), w.diskStalled())
+	return w.onEachHost(func(w Window) []result.Finding {
+		return slices.Concat(w.busy(), w.stolen(withheldMin), w.paused(math.Inf(1)), w.diskStalled())
+	})
 }
 
 // Findings returns the warnings about the window. They omit steal, which a benchmark reports for its whole duration.
 func (w Window) Findings() []result.Finding {
-	return slices.Concat(w.busy(), w.paused(pausedMin), w.diskStalled())
+	return w.onEachHost(func(w Window) []result.Finding {
+		return slices.Concat(w.busy(), w.paused(pausedMin), w.diskStalled())
+	})
 }
 
 // Interruptions returns warnings if the window has a long pause, a significant total pause time, a disk stall, an

@@ -24,6 +24,7 @@ import (
 	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/version"
+	"github.com/raftmark/raftmark/storage"
 )
 
 const (
@@ -94,7 +95,17 @@ func (c *Client) Address() string {
 	return c.hello.Address
 }
 
-// IP returns the address on which the host's nodes listen. It differs from Address for a pod that has a DNS name.
+// ListenAddress returns the address on which the host's nodes listen. If the user's address is on none of the host's
+// interfaces, a NAT must forward it to the address at which the agent was reached.
+func (c *Client) ListenAddress() string {
+	ip, err := netip.ParseAddr(c.host.Address)
+	if err != nil || ip.IsLoopback() || slices.Contains(c.hello.Addresses, ip.WithZone("")) {
+		return c.Address()
+	}
+	return c.hello.Address
+}
+
+// IP returns the address at which the host's nodes are reached. It differs from Address for a pod that has a DNS name.
 func (c *Client) IP() netip.Addr {
 	ip, err := netip.ParseAddr(c.host.Address)
 	if err != nil {
@@ -212,6 +223,9 @@ func (c *Client) Calibrate() (result.Calibration, error) {
 	return answer, c.call("calibrate", nil, &answer)
 }
 
+// Space measures the disk of the session directory.
+func (c *Client) Space() (space storage.Space, err error) { return space, c.call("space", nil, &space) }
+
 // Dial connects from the host to an address.
 func (c *Client) Dial(_ context.Context, network, address string) (net.Conn, error) {
 	return c.open("dial", endpoint{Network: network, Address: address}, nil)
@@ -238,14 +252,10 @@ func (c lease) Close() error {
 func (c *Client) Claim(address string, wanted ...int) (ports []int, held io.Closer, err error) {
 	got := claimed{Address: address, Ports: slices.Clone(wanted)} // the reply overwrites them
 	call, err := c.open("claim", got, &got)
-	if err == nil {
-		return got.Ports, lease{call}, nil
+	if err != nil {
+		return nil, nil, err
 	}
-	if errors.Is(err, syscall.EADDRNOTAVAIL) {
-		err = fmt.Errorf("host %s: it has no address %s; give one of its addresses, as in %s=10.0.0.5", c.host.Name, address,
-			c.host.Name)
-	}
-	return nil, nil, err
+	return got.Ports, lease{call}, nil
 }
 
 // upload sends the executable for the host's platform, unless the host already has it. If there is no build for that

@@ -150,6 +150,10 @@ func (h Host) command(o Options, programs images) []string {
 
 	destination, _ := h.destination() // validated by ParseHost
 	// The shell splits the user's ssh command into words, as it does for git and rsync.
-	return slices.Concat([]string{"sh", "-c", o.ssh() + ` -T -o BatchMode=yes "$@"`, "ssh"}, destination,
+	return slices.Concat([]string{"sh", "-c", o.ssh() + " " + sshOptions + ` "$@"`, "ssh"}, destination,
 		[]string{programs.script(h.Dir)})
 }
+
+// sshOptions override the parts of a configuration that are meant for interactive sessions. RemoteCommand excludes any
+// other command, and a forwarded port may be taken by the user's own session.
+const sshOptions = "-T -o BatchMode=yes -o RemoteCommand=none -o ClearAllForwardings=yes"

@@ -50,6 +50,18 @@ func interfaceAddresses() (all []netip.Addr) {
 	return all
 }
 
+// SourceAddress returns the IP address from which this host connects to an address, or "". It sends nothing.
+func SourceAddress(address string) string {
+	conn, err := net.Dial("udp", address)
+	if err != nil {
+		return ""
+	}
+	defer func() { _ = conn.Close() }()
+
+	ip, _, _ := net.SplitHostPort(conn.LocalAddr().String())
+	return ip
+}
+
 // endpoint is a network address in the form that Dial accepts.
 type endpoint struct {
 	Network string `json:"network"`
@@ -140,7 +152,8 @@ func hasKey(probe []byte, key string) bool {
 	return len(probe) == len(key)+1 && subtle.ConstantTimeCompare(probe[:len(key)], []byte(key)) == 1
 }
 
-// echoStreams replies to each probe with its last byte. It closes a connection that sends anything else.
+// echoStreams replies to each probe with its last byte, or with the transfer that it asks for. It closes a connection
+// that sends anything else.
 func echoStreams(l net.Listener, key string) {
 	for {
 		conn, err := l.Accept()
@@ -154,6 +167,10 @@ func echoStreams(l net.Listener, key string) {
 			for {
 				_ = conn.SetDeadline(time.Now().Add(callMax)) // fails only on a broken connection
 				if _, err := io.ReadFull(conn, probe); err != nil || !hasKey(probe, key) {
+					return
+				}
+				if request := probe[len(key)]; request >= probeUpload {
+					serveTransfer(conn, request)
 					return
 				}
 				_, _ = conn.Write(probe[len(key):]) // the next read reports a broken connection
@@ -195,7 +212,7 @@ func RoundTrips(ctx context.Context, network, address, key string, n int) ([]tim
 	defer func() { _ = conn.Close() }()
 
 	trips := make([]time.Duration, 0, n)
-	for word, failures := byte(0), 0; len(trips) < n; word++ {
+	for word, failures := byte(0), 0; len(trips) < n; word = (word + 1) % probeUpload {
 		began := time.Now()
 		wait := reachWithin
 		if network == "udp" { // packets may be lost, so retry sooner

@@ -6,12 +6,8 @@ import (
 	node "github.com/raftmark/raftmark/server"
 )
 
-// Preflight returns an error if a node with the configuration could not start on the host. It does not check a host
-// that runs another release, which may lack the request.
+// Preflight returns an error if a node with the configuration could not start on the host.
 func (c *Client) Preflight(config node.Config) error {
-	if c.warning != "" {
-		return nil
-	}
 	text, err := config.Encode()
 	if err != nil {
 		return err

@@ -20,11 +20,13 @@ import (
 
 	"github.com/raftmark/raftmark/bench/host/child"
 	"github.com/raftmark/raftmark/bench/host/hostinfo"
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/bench/system/nodehost"
 	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/version"
+	"github.com/raftmark/raftmark/storage"
 )
 
 // endWithin is the grace period for processes to exit after the agent's input closes.
@@ -50,6 +52,8 @@ type Hello struct {
 	Raftmark string `json:"raftmark"`
 	// Env has the names of the agent's environment variables.
 	Env []string `json:"env"`
+	// Process identifies the agent, from which the nodes descend.
+	Process hostwatch.ProcessID `json:"process"`
 }
 
 // server is the state of a running agent.
@@ -187,6 +191,10 @@ func (s *server) do(call *stream, r request) error {
 		return call.answer(s.name())
 	case "host":
 		return call.answer(s.host())
+	case "space":
+		return call.answer(storage.MeasureSpace(s.dir))
+	case "watch":
+		return with(call, r, s.watch)
 	case "preflight":
 		return with(call, r, s.preflight)
 	case "write":
@@ -259,6 +267,7 @@ func (s *server) hello() (Hello, error) {
 		Program:   hash,
 		Raftmark:  nodehost.Raftmark(nil),
 		Env:       env,
+		Process:   hostwatch.OwnID(),
 	}, err
 }
 

@@ -22,6 +22,7 @@ func (c *Client) NodeHost() *product.Host {
 		Agent:    c,
 		Name:     c.Name(),
 		Address:  c.Address(),
+		Listen:   c.ListenAddress(),
 		Dir:      c.hello.Dir,
 		Raftmark: cmp.Or(c.program, c.hello.Raftmark),
 		Env:      c.hello.Env,

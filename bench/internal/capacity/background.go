@@ -26,7 +26,7 @@ func restLimit(load time.Duration) time.Duration { return max(backgroundWaitMax,
 // reading is the CPU time that the nodes have used until a point in time.
 type reading struct{ at, cpu time.Duration }
 
-// background measures the flushes and compactions that local nodes finish outside of their slices.
+// background measures the flushes and compactions that the nodes finish outside of their slices.
 type background struct {
 	read  func() reading
 	clock func() turns.CPUClock

@@ -51,7 +51,7 @@ type levels struct {
 // Do measures each number of clients, and then each rate of an open loop.
 func (r *levels) Do(ctx context.Context) error {
 	var work *background
-	if r.Cluster.CPUClock(ctx) != nil {
+	if r.Cluster.CPUClock(ctx) != nil || scenario.Remote(r.Scenario) {
 		work = &background{
 			clock: func() turns.CPUClock { return r.Cluster.CPUClock(ctx) },
 			read:  func() reading { return reading{r.Clock.Now(), r.Cluster.NodesCPU(ctx)} },
@@ -97,7 +97,7 @@ func (r *levels) Record(m *run.Measurement, arm *experiment.Arm) run.Notes {
 
 	host := m.Host.Between(m.Closed.From, m.Closed.To)
 	for i := range r.points {
-		r.points[i].Disturbed = len(host.Foreign()) > 0
+		r.points[i].Disturbed = r.points[i].Disturbed || len(host.Foreign()) > 0
 	}
 
 	runs.points = append(runs.points, r.points)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"runtime"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/hostinfo"
@@ -40,7 +39,7 @@ type level struct {
 	*run.Run
 	load    *loadgen.Generator
 	clients int
-	work    *background // nil unless the nodes run on this host
+	work    *background // nil if the nodes' CPU time is unknown
 	// done receives an estimate of the throughput in the last turn, and so before any other arm continues.
 	done func(perS float64)
 
@@ -219,7 +218,13 @@ func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
 			finding.Values{finding.At: with(l.clients), "clients": l.clients, "limit_ms": l.work.limit})
 	}
 
-	charged := l.background / time.Duration(runtime.GOMAXPROCS(0))
+	for _, f := range l.LoadLimit(hostwatch.Span{From: l.slices[0].From, To: l.slices[len(l.slices)-1].To}) {
+		f.Values[finding.At], f.Values["clients"] = with(l.clients), float64(l.clients)
+		l.AddFindings(f)
+		p.Disturbed = true
+	}
+
+	charged := l.background / time.Duration(l.NodesCPUs())
 	measured := hostwatch.Total(l.slices) + charged
 	perOp := func(d time.Duration) float64 { return float64(max(0, d).Nanoseconds()) / 1e3 / float64(l.used.ok) }
 	p.PerS = float64(stats.OK) / measured.Seconds()

@@ -44,10 +44,19 @@ func (e *Experiment) warnOfDiskSpace() {
 	}
 }
 
-// reportFullDisk adds a finding if a run has left the local disk full. The run's data must still exist.
+// reportFullDisk adds a finding if a run has left a disk of its nodes full. The run's data must still exist.
 func (e *Experiment) reportFullDisk(arm *Arm) {
-	free := e.FreeBytes()
-	if reserve := scenario.DiskReserve(arm.Scenario); scenario.UsesLocalDisk(arm.Scenario) && free < reserve {
-		arm.ReportOnce(finding.DiskFull, finding.Values{"free_mb": free / 1e6, "reserve_mb": reserve / 1e6})
+	values := finding.Values{}
+	free := math.Inf(1)
+	switch {
+	case scenario.UsesLocalDisk(arm.Scenario):
+		free = e.FreeBytes()
+	case e.Hosts != nil && arm.Product != nil: // raftmark's own nodes report their disks
+		values[finding.Host], free = e.Hosts.FullestDisk()
+	}
+
+	if reserve := scenario.DiskReserve(arm.Scenario); free < reserve {
+		values["free_mb"], values["reserve_mb"] = free/1e6, reserve/1e6
+		arm.ReportOnce(finding.DiskFull, values)
 	}
 }

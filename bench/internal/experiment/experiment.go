@@ -52,7 +52,7 @@ type Experiment struct {
 	// RepeatsLeft is the number of runs that may still be repeated because of host interference.
 	// A round in slices counts once.
 	RepeatsLeft int
-	// Host monitors the host. It is nil unless the nodes are descendants of this process.
+	// Host monitors the hosts. It is nil unless the benchmark starts the nodes.
 	Host *hostwatch.Meter
 	// Measured holds the host monitor's samples for the measurements that were not discarded.
 	Measured hostwatch.Window
@@ -115,8 +115,13 @@ func (e *Experiment) spendRepeat(why []result.Finding) bool {
 
 // AddMeasured adds host samples to e.Measured. Runs in slices share their samples, which count once.
 func (e *Experiment) AddMeasured(w hostwatch.Window) {
+	until := map[int]time.Duration{}
+	for _, s := range e.Measured {
+		until[s.Host.Node] = s.To
+	}
+
 	for _, s := range w {
-		if n := len(e.Measured); n == 0 || s.From >= e.Measured[n-1].To {
+		if s.From >= until[s.Host.Node] {
 			e.Measured = append(e.Measured, s)
 		}
 	}
@@ -194,6 +199,8 @@ type Arm struct {
 	// Disturbed is set if too little undisturbed time remains in the steady phases, so that absolute numbers cover all of
 	// it.
 	Disturbed bool
+
+	Placing Placing
 
 	// KeepData is set by a run to keep the nodes' logs and data in the result directory.
 	KeepData bool

@@ -1,6 +1,7 @@
 package hosts
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -23,9 +25,8 @@ const checkTrips = 16
 
 // Found is the result of [Hosts.Check].
 type Found struct {
+	// Hosts describes the hosts of the nodes, and then the load generator's.
 	Hosts []result.Host
-	// Trips[i][j] is the median round trip from host i to host j on the nodes' network path, or 0 if i == j.
-	Trips [][]time.Duration
 	// Missing lists the unmet requirements that prevent the benchmark from running.
 	Missing []string
 	// Warnings has an entry for each host that is listed under several names.
@@ -38,12 +39,16 @@ type Found struct {
 	Copies []string
 }
 
-// Slowest returns the longest round trip between two hosts.
-func (f *Found) Slowest() (slowest time.Duration) {
-	for _, row := range f.Trips {
-		slowest = max(slowest, slices.Max(row))
+// Nodes returns the hosts of the nodes.
+func (f *Found) Nodes() []result.Host { return f.Hosts[:max(0, len(f.Hosts)-1)] }
+
+// Slowest returns the longest round trip between two nodes' hosts.
+func (f *Found) Slowest() time.Duration {
+	var us float64
+	for _, h := range f.Nodes() {
+		us = max(us, slices.Max(h.RoundTripsUs[:len(f.Nodes())]))
 	}
-	return slowest
+	return time.Duration(us * float64(time.Microsecond))
 }
 
 // Paths are the connections that a cluster needs.
@@ -59,13 +64,13 @@ func OwnPaths(networks []string) Paths {
 }
 
 // Check verifies that nodes can run on the hosts. It measures their disks, their clocks and the round trips between
-// them. If clientsHere is set, it also measures the round trips from this host. If ctx is canceled during the check,
-// the connections to the hosts are closed.
-func (h *Hosts) Check(ctx context.Context, paths Paths, clientsHere bool) (Found, error) {
+// them. load describes this host. If clientsHere is set, Check also measures the round trips from it. If ctx is canceled
+// during the check, the connections to the hosts are closed.
+func (h *Hosts) Check(ctx context.Context, paths Paths, load result.Host, clientsHere bool) (Found, error) {
 	defer context.AfterFunc(ctx, h.Close)() // aborts all calls
-	f := Found{Hosts: make([]result.Host, len(h.agents)), Trips: make([][]time.Duration, len(h.agents))}
+	f := Found{Hosts: append(make([]result.Host, len(h.agents)), load)}
+	h.described = f.Hosts
 	err := h.each(func(i int, c *agent.Client) (err error) {
-		f.Trips[i] = make([]time.Duration, len(h.agents))
 		if f.Hosts[i], err = c.Facts(); err != nil {
 			return err
 		}
@@ -73,6 +78,9 @@ func (h *Hosts) Check(ctx context.Context, paths Paths, clientsHere bool) (Found
 		f.Hosts[i].Node, f.Hosts[i].FsyncUs, f.Hosts[i].Storage = uint64(i+1), disk.FsyncUs, disk.Storage
 		return err
 	})
+	for i := range f.Hosts {
+		f.Hosts[i].RoundTripsUs = make([]float64, len(f.Hosts))
+	}
 	if err != nil {
 		return f, err
 	}
@@ -125,7 +133,7 @@ func (h *Hosts) claimEndpoints(paths Paths) (endpoints []endpoint, closeAll func
 		var ports []int
 		var claim io.Closer
 		if err == nil {
-			ports, claim, err = c.Claim(c.Address(), wanted...)
+			ports, claim, err = c.Claim(c.ListenAddress(), wanted...)
 		}
 		if err != nil {
 			closeAll()
@@ -153,7 +161,6 @@ func (h *Hosts) claimEndpoints(paths Paths) (endpoints []endpoint, closeAll func
 // checkPaths measures the round trip to each host, from this host and from every other host.
 func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, paths Paths, clientsHere bool) {
 	var mu sync.Mutex
-	const firewall = "check the firewall."
 	lacks := func(from, to, endpoint, network, ask string, err error) {
 		mu.Lock()
 		defer mu.Unlock()
@@ -163,6 +170,12 @@ func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, 
 
 	for to, endpoint := range endpoints { // one target at a time, to avoid CPU contention on it
 		key := h.agents[to].Hello().EchoKey
+		firewall := "check the firewall."
+		if c := h.agents[to]; c.ListenAddress() != c.Address() {
+			firewall = fmt.Sprintf("the host has no such address, so check that it is forwarded to %s, and the firewall.",
+				c.ListenAddress())
+		}
+
 		for i := 0; clientsHere && i < len(paths.Clients); i++ {
 			address := endpoint[paths.Clients[i]]
 			trips, err := agent.RoundTrips(ctx, "tcp", address, key, checkTrips)
@@ -172,6 +185,7 @@ func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, 
 			}
 			if i == 0 {
 				f.Hosts[to].RoundTripUs = observe.QuantilesOf(microseconds(trips))
+				f.noteTrips(len(endpoints), to, trips)
 			}
 		}
 
@@ -190,8 +204,9 @@ func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, 
 						lacks(c.Name(), h.agents[to].Name(), endpoint[port], network, firewall, err)
 						continue
 					}
-					slices.Sort(trips)
-					f.Trips[from][to] = max(f.Trips[from][to], trips[len(trips)/2])
+					mu.Lock()
+					f.noteTrips(from, to, trips)
+					mu.Unlock()
 				}
 			}
 			return nil
@@ -199,6 +214,19 @@ func (f *Found) checkPaths(ctx context.Context, h *Hosts, endpoints []endpoint, 
 	}
 
 	slices.Sort(f.Missing)
+}
+
+// noteTrips records the median of the round trips between two hosts. Of several measurements, it keeps the lowest,
+// because a busy CPU only adds to the distance.
+func (f *Found) noteTrips(a, b int, trips []time.Duration) {
+	if len(trips) == 0 {
+		return
+	}
+
+	us := stats.Median(slices.Sorted(slices.Values(microseconds(trips))))
+	us = min(us, cmp.Or(f.Hosts[a].RoundTripsUs[b], us))
+	f.Hosts[a].RoundTripsUs[b] = us
+	f.Hosts[b].RoundTripsUs[a] = us
 }
 
 func microseconds(all []time.Duration) []float64 {

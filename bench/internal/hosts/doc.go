@@ -2,6 +2,7 @@
 //
 //	Open ──► an agent on each host ──► RefusePublic ──► Check: properties of the hosts, and unmet requirements
 //	            │
+//	            ├──► MeasureBandwidth, Watch ──► a meter of all hosts ──► LoadLimit
 //	            ├──► Place ──► the network of one run's cluster ──► Remove, or Keep
 //	            └──► Deploy ──► NodeHosts, on which the testbed runs the nodes of a system file
 //

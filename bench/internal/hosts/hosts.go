@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"path"
 	"slices"
 	"sync"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/system/product"
@@ -24,6 +26,9 @@ type Hosts struct {
 	nodeHosts []*product.Host // set once, by Open
 
 	unprotected Unprotected // set once, by RefusePublic
+
+	described []result.Host    // set once, by Check; the load generator's host is the last
+	meter     *hostwatch.Meter // set once, by Watch
 }
 
 // Open starts an agent on each of the named hosts; see [agent.ParseHost].
@@ -139,6 +144,19 @@ func (h *Hosts) Busy(known []result.Host) error {
 		}
 		return nil
 	})
+}
+
+// FullestDisk returns the host with the minimum of free disk space, among those that answer.
+func (h *Hosts) FullestDisk() (name string, freeBytes float64) {
+	free := slices.Repeat([]float64{math.Inf(1)}, len(h.all()))
+	_ = h.each(func(i int, c *agent.Client) error { // the run reports a lost host
+		space, err := c.Space()
+		if err == nil {
+			free[i] = float64(space.FreeBytes)
+		}
+		return err
+	})
+	return h.all()[slices.Index(free, slices.Min(free))].Name(), slices.Min(free)
 }
 
 // Close stops all agents and their processes.

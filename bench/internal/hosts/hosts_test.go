@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/raftmark/raftmark/bench/host/child"
 	"github.com/raftmark/raftmark/bench/internal/agent"
@@ -86,8 +85,10 @@ func TestBlockedPathsAreReported(t *testing.T) {
 
 	closedAddress := addresses[0]
 	endpoints[1][peerPort], endpoints[2][clientPort] = closedAddress, closedAddress
-	f := Found{Hosts: make([]result.Host, 3), Trips: [][]time.Duration{make([]time.Duration, 3), nil, nil}}
-	f.Trips[1], f.Trips[2] = slices.Clone(f.Trips[0]), slices.Clone(f.Trips[0])
+	f := Found{Hosts: make([]result.Host, 4)}
+	for i := range f.Hosts {
+		f.Hosts[i].RoundTripsUs = make([]float64, 4)
+	}
 	f.checkPaths(t.Context(), h, endpoints, OwnPaths([]string{"tcp", "udp"}), true)
 	want := []string{
 		"the load host cannot reach vm3 at " + closedAddress + " over tcp: check the firewall. To run the clients elsewhere",
@@ -99,8 +100,8 @@ func TestBlockedPathsAreReported(t *testing.T) {
 	if !slices.EqualFunc(f.Missing, want, strings.HasPrefix) {
 		t.Errorf("got %q, want %q", f.Missing, want)
 	}
-	if f.Trips[0][1] != 0 || f.Trips[0][2] <= 0 {
-		t.Errorf("got round-trip times %v, want them only between hosts that can reach each other", f.Trips)
+	if load := f.Hosts[3].RoundTripsUs; load[0] <= 0 || load[2] != 0 || f.Hosts[0].RoundTripsUs[2] <= 0 {
+		t.Errorf("got hosts %+v, want round trips only between those that can reach each other", f.Hosts)
 	}
 	if f.Hosts[0].RoundTripUs.N != checkTrips || f.Hosts[2].RoundTripUs.N != 0 {
 		t.Errorf("got hosts %+v, want round trips only to reachable hosts", f.Hosts)

@@ -55,7 +55,7 @@ func (p *Place) Folder(id raft.NodeID) string {
 // The admin port is on 127.0.0.1, the only IPv4 loopback address of macOS. Its number identifies the node on all hosts.
 func (p *Place) Addresses(id raft.NodeID) (server.Peer, error) {
 	c := p.hosts.of(uint64(id))
-	ports, claim, err := c.Claim(c.Address(), peerPort, clientPort)
+	ports, claim, err := c.Claim(c.ListenAddress(), peerPort, clientPort)
 	if err != nil {
 		return server.Peer{}, err
 	}
@@ -77,6 +77,12 @@ func (p *Place) Addresses(id raft.NodeID) (server.Peer, error) {
 		Client: at(c.Address(), ports[1]),
 		Admin:  at(loopback, own[0]),
 	}, nil
+}
+
+// ListenAddress returns the address on which a node listens for one of its [Place.Addresses].
+func (p *Place) ListenAddress(id raft.NodeID, advertised string) string {
+	_, port, _ := net.SplitHostPort(advertised) // Addresses has joined them
+	return net.JoinHostPort(p.hosts.of(uint64(id)).ListenAddress(), port)
 }
 
 func at(address string, port int) string { return net.JoinHostPort(address, strconv.Itoa(port)) }
@@ -150,10 +156,14 @@ func (p *Place) Return(ctx context.Context, id raft.NodeID) error {
 	if err != nil {
 		return err
 	}
+
 	h := p.hosts
 	h.mu.Lock()
-	defer h.mu.Unlock()
+	i := slices.Index(h.agents, was)
 	h.agents = slices.Clone(h.agents)
-	h.agents[slices.Index(h.agents, was)] = now
+	h.agents[i] = now
+	h.mu.Unlock()
+
+	h.watchNode(i)
 	return h.unprotected.check(now) // the new pod has a new address
 }

@@ -38,7 +38,11 @@ func (u Unprotected) check(agents ...*agent.Client) error {
 	var public []string
 	var example string
 	for _, c := range agents {
-		if ip := c.IP(); isPublic(ip) {
+		ip := c.IP()
+		if listen, err := netip.ParseAddr(c.ListenAddress()); err == nil && isPublic(listen) {
+			ip = listen
+		}
+		if isPublic(ip) {
 			public = append(public, fmt.Sprintf("%s=%s", c.Name(), ip))
 			example = c.Name() + "=10.0.0.5"
 		}

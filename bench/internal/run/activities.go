@@ -14,7 +14,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/telemetry"
-	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/server/adminhttp"
 )
 
@@ -29,7 +28,7 @@ const (
 type activitySampler struct {
 	r        *Run
 	term     uint64
-	hostRead time.Duration            // the end of the last sample of the host
+	hostRead time.Duration            // the hosts' samples were read until then
 	read     map[uint64]time.Duration // by node: the time up to which its telemetry was read, on its clock
 }
 
@@ -53,12 +52,14 @@ func (s *activitySampler) addTo(ctx context.Context, i *series.Interval) {
 }
 
 func (s *activitySampler) addHost(i *series.Interval) {
-	w := s.r.Host.Between(s.hostRead, loadgen.Forever)
+	until, _ := s.r.Host.WatchedUntil()
+	w := s.r.Host.Between(s.hostRead, until)
+	s.hostRead = max(s.hostRead, until)
+
 	var pauses, stalls []hostwatch.Span
 	for _, sample := range w {
 		pauses = append(pauses, sample.Pauses...)
 		stalls = append(stalls, sample.DiskStalls...)
-		s.hostRead = sample.To
 	}
 
 	add := func(kind series.Kind, spans []hostwatch.Span) {

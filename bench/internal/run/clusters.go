@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -47,6 +48,7 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		}
 
 		r.Host = c.Host
+		r.hosts = c.Hosts
 		r.profile = c.Profile
 		if c.Dashboard != nil {
 			r.dashboard = c.Dashboard
@@ -66,9 +68,23 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		err = r.execute(ctx, func(ctx context.Context) (*sut.Cluster, error) {
 			return sut.Start(ctx, c.Experiment, dir, arm, r.Seed)
 		}, suspensionWatch{p, r})
+		if errors.Is(err, sut.ErrLeaderElsewhere) {
+			return experiment.ErrAgain
+		}
 
-		return c.conclude(arm, r, p, err)
+		if err = c.conclude(arm, r, p, err); errors.Is(err, experiment.ErrAgain) || r.Cluster == nil {
+			return err
+		}
+		return errors.Join(err, c.keepLogs(r.Cluster, filepath.Base(dir)))
 	})
+}
+
+// keepLogs adds the logs of a cluster that has stopped to the result.
+func (c *Clusters) keepLogs(cluster *sut.Cluster, run string) (err error) {
+	for node, text := range cluster.Logs(result.LogEndBytes) {
+		err = errors.Join(err, c.Writer.WriteLog(run, node, text))
+	}
+	return err
 }
 
 // suspensionWatch reports if raftmark is suspended during a procedure. The start of the cluster and the final checks
@@ -172,7 +188,8 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []res
 	sum.StageGroups = observe.StageGroupsOf(stages, a.Followers, observe.PhaseSteady)
 	sum.StageClock = a.stageClock
 	sum.LogWrites = a.wire.logWritesPerCommit()
-	return slices.Concat(a.replies.Quote(arm.Findings), a.settings.Warnings, c.judgeLeaders(arm), a.judgeReads())
+	return slices.Concat(a.replies.Quote(arm.Findings), a.settings.Warnings, c.judgeLeaders(arm), arm.Placing.Findings(),
+		a.judgeReads())
 }
 
 // Write writes the distributions of the steady phases.

@@ -62,7 +62,7 @@ func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 	placed := scenario.NodesAt(s, s.Leader)
 	var expected []uint64
 	for _, other := range c.Arms {
-		if o := other.Scenario; s.Leader == "" && o.Leader == "" && o.Nodes == s.Nodes && o.System == s.System {
+		if o := other.Scenario; scenario.LeaderPlace(s) == "" && o.Leader == "" && o.Nodes == s.Nodes && o.System == s.System {
 			for _, run := range c.records[other].leaders {
 				expected = append(expected, run.Nodes...)
 			}
@@ -86,7 +86,8 @@ func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 			name += fmt.Sprintf(" (%s)", scenario.PlaceOf(s, int(node)))
 		}
 		parts = append(parts, fmt.Sprintf("%s led in %d of %d runs", name, runs[node], len(own)))
-		varied = varied || (placed != nil && !slices.Contains(placed, node)) ||
+		varied = varied || (arm.Placing.GaveUp == "" && !scenario.LeaderIsPlaced(s, node)) ||
+			(placed != nil && !slices.Contains(placed, node)) ||
 			slices.ContainsFunc(expected, func(e uint64) bool { return !scenario.SamePlace(s, int(e), int(node)) })
 	}
 

@@ -168,7 +168,7 @@ func (r *search) measure(p *heldPoint, over period) {
 	p.to = over.To
 	p.omitted = over.omitted
 	p.stats = statsWithout(p.ops, p.from, p.to, p.omitted)
-	p.disturbed = p.interference(r.hostDuring(over))
+	p.disturbed = append(p.interference(r.hostDuring(over)), r.LoadLimit(over.Span)...)
 }
 
 // hostDuring returns the host's samples of a period.

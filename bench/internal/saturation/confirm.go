@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -199,7 +200,7 @@ func (p *heldPoint) cause() string {
 	switch {
 	case p.outcome != result.OutcomeInvalid:
 		return ""
-	case len(p.disturbed) > 0:
+	case slices.ContainsFunc(p.disturbed, func(f result.Finding) bool { return f.Code != finding.LoadLimited }):
 		return result.CauseHost
 	}
 	return result.CauseGenerator
@@ -263,8 +264,8 @@ func (f *fall) steer(g *loadgen.Generator, now time.Duration) (over bool) {
 		f.host = nil
 		x.omitted = nil
 	}
-	if last := f.host.Last(0); last != nil {
-		x.watched = min(now, max(last[0].To, now-sampleDelayMax))
+	if until, ok := f.host.WatchedUntil(); ok {
+		x.watched = min(now, max(until, now-sampleDelayMax))
 	}
 	f.omitted = x.omitted
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
@@ -154,8 +155,7 @@ func (r *search) rest(ctx context.Context) error {
 	const restMax = 2 * time.Second
 	from := r.Clock.Now() - scenario.SaturationPause
 	_, err := await.Until(ctx, restMax, func() bool {
-		last := r.Host.Last(0)
-		return last == nil || (last[0].From > from && last[0].AtRest())
+		return !slices.ContainsFunc(r.Host.Latest(), func(s hostwatch.Sample) bool { return s.From <= from || !s.AtRest() })
 	})
 	return err
 }

@@ -24,6 +24,7 @@ type Cluster struct {
 	clock    clock.Clock
 	product  *product.Product // from the system file, or nil
 	external bool
+	placing  *experiment.Placing // of the arm; nil unless Start has created the Cluster
 
 	settings []server.Status                   // see ReadSettings
 	cpu      map[testbed.Process]time.Duration // see NodesCPU
@@ -57,7 +58,8 @@ func Start(
 	c := New(sys, arm.ScenarioOfRun(), e.Clock)
 	c.product = arm.Product
 	c.external = e.Service != nil
-	if err := c.PlaceLeader(ctx, experiment.BootMax); err != nil {
+	c.placing = &arm.Placing
+	if err := c.placeFirstLeader(ctx, c.placing); err != nil {
 		return nil, errors.Join(err, c.Release())
 	}
 	return c, nil

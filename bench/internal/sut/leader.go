@@ -8,15 +8,61 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/raft"
 )
 
-// PlaceLeader moves leadership to the place that the scenario names, if any, and waits until a node there has taken
+// ErrLeaderElsewhere reports that a new cluster has elected its leader in another place than the other runs, and cannot
+// move it. The next cluster may have more luck.
+var ErrLeaderElsewhere = errors.New("the leader was elected in another place")
+
+// electionsPerNode bounds the clusters that are started for one run. With fair elections, all fail in 1% of the runs.
+const electionsPerNode = 5
+
+// placeFirstLeader gives a new cluster its leader. The default place on hosts was not asked for, so it is no error if a
+// system cannot take it.
+func (c *Cluster) placeFirstLeader(ctx context.Context, p *experiment.Placing) error {
+	s := c.scenario
+	switch {
+	case s.Leader != "" || c.Own() != nil:
+		return c.PlaceLeader(ctx, experiment.BootMax)
+	case scenario.LeaderPlace(s) == "" || p.GaveUp != "":
+		return nil
+	case c.LeaderUnknown():
+		p.GaveUp = "the system file has no leader query"
+		return nil
+	}
+
+	if !p.Immovable {
+		err := c.PlaceLeader(ctx, time.Duration(s.Trial.Recover))
+		if err == nil || ctx.Err() != nil {
+			return err
+		}
+		p.Immovable = true
+		p.Started++
+		return ErrLeaderElsewhere // the pauses may have harmed this cluster
+	}
+
+	p.Started++
+	leader, _ := LeaderOf(c.Status(ctx, false))
+	switch {
+	case leader.Node != 0 && scenario.LeaderIsPlaced(s, leader.Node):
+		p.Kept++
+	case p.Started >= electionsPerNode*s.Nodes*(p.Kept+1):
+		p.GaveUp = fmt.Sprintf("only %d of %d new clusters elected it there", p.Kept, p.Started)
+	default:
+		return ErrLeaderElsewhere
+	}
+	return nil
+}
+
+// PlaceLeader moves leadership to the scenario's [scenario.LeaderPlace], if any, and waits until a node there has taken
 // over.
 func (c *Cluster) PlaceLeader(ctx context.Context, limit time.Duration) error {
-	wanted := scenario.NodesAt(c.scenario, c.scenario.Leader)
+	place := scenario.LeaderPlace(c.scenario)
+	wanted := scenario.NodesAt(c.scenario, place)
 	if len(wanted) == 0 {
 		return nil
 	}
@@ -29,7 +75,7 @@ func (c *Cluster) PlaceLeader(ctx context.Context, limit time.Duration) error {
 		leader, ok := LeaderOf(c.Status(within, false))
 		switch {
 		case !ok:
-		case slices.Contains(wanted, leader.Node):
+		case slices.Contains(wanted, leader.Node), c.scenario.Leader == "" && scenario.LeaderIsPlaced(c.scenario, leader.Node):
 			return true
 		case c.Own() != nil: // a transfer fails if the node does not catch up within an election timeout
 			_, last = c.Own().Transfer(within, raft.NodeID(wanted[0]))
@@ -41,8 +87,24 @@ func (c *Cluster) PlaceLeader(ctx context.Context, limit time.Duration) error {
 	if placed {
 		return nil
 	}
-	return fmt.Errorf("place the leader at %s: %w", c.scenario.Leader,
+	return fmt.Errorf("place the leader at %s: %w", place,
 		cmp.Or(context.Cause(ctx), last, err, context.DeadlineExceeded))
+}
+
+// ReturnLeader is like PlaceLeader after a fault. If a system cannot take the default place on hosts, it only records
+// that.
+func (c *Cluster) ReturnLeader(ctx context.Context) error {
+	optional := c.scenario.Leader == "" && c.Own() == nil
+	if optional && c.placing.GaveUp != "" {
+		return nil
+	}
+
+	err := c.PlaceLeader(ctx, time.Duration(c.scenario.Trial.Recover))
+	if optional && err != nil && ctx.Err() == nil {
+		c.placing.GaveUp = "it did not return there after a fault"
+		return nil
+	}
+	return err
 }
 
 // depose pauses the leader until another node has been elected. A system file cannot describe a leadership transfer,

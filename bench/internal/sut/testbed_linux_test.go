@@ -51,7 +51,7 @@ func TestNoTimeIsOmittedWhileASystemRunsUnderADaemon(t *testing.T) {
 	omitsBusySecond := func() bool {
 		now += time.Second
 		e.Host.Add(hostwatch.Sample{Span: hostwatch.Span{From: now - time.Second, To: now}, Others: 0.5})
-		return len(e.Host.Last(0).Interference().Foreign) > 0
+		return len(e.Host.Latest().Interference().Foreign) > 0
 	}
 
 	for range 2 {

@@ -135,7 +135,7 @@ func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error 
 
 // returnLeader moves the leader back to its place after an earlier trial, so that all trials measure the same failure.
 func (r *trials) returnLeader(ctx context.Context) error {
-	if r.Scenario.Leader == "" {
+	if scenario.LeaderPlace(r.Scenario) == "" {
 		return nil
 	}
 	leader, ok := sut.LeaderOf(r.Look(ctx))
@@ -144,7 +144,7 @@ func (r *trials) returnLeader(ctx context.Context) error {
 	}
 
 	r.Note([]fault.Step{{At: r.Clock.Now(), Node: leader.Node, Kind: result.EventOrderTransfer}})
-	err := r.Cluster.PlaceLeader(ctx, time.Duration(r.Scenario.Trial.Recover))
+	err := r.Cluster.ReturnLeader(ctx)
 	if err != nil && ctx.Err() == nil {
 		return notSettledError{err.Error()}
 	}

@@ -40,6 +40,8 @@ func Rules() []Rule {
 		{"`load.lag_tolerance`", "Send lag within it is a warning.", tolerateLag},
 		{"lost host", "If a host is lost, the invalid findings of that run are warnings, as are symptoms that belong " +
 			"to no single run. `ended-early` invalidates the result.", set(result.SeverityWarning, symptomOfLostHost)},
+		{"load's limit", "If operations failed or queued up in a run with `load-limited`, that finding is invalid, and its " +
+			"symptoms are warnings.", loadLimit},
 		{"overload", "If operations queued up and the generator was on time, the symptoms are overload.", overload},
 		{"full disk", "If operations failed or queued up in a run with `disk-full`, that finding is invalid, and its " +
 			"symptoms are warnings.", fullDisk},
@@ -226,6 +228,20 @@ func tolerateLag(findings []result.Finding, c Conditions) []result.Finding {
 func symptomOfLostHost(f result.Finding, c Conditions) bool {
 	ofRun := f.Run == c.HostLostIn || (f.Run == 0 && finding.Of(string(f.Code)).Symptom)
 	return c.HostLostIn > 0 && ofRun && f.Severity == result.SeverityInvalid
+}
+
+// loadLimit keeps a system from being called overloaded for a load that could not reach it.
+func loadLimit(findings []result.Finding, _ Conditions) []result.Finding {
+	for i, f := range findings {
+		cause := slices.IndexFunc(findings, func(limit result.Finding) bool {
+			return limit.Code == finding.LoadLimited && (limit.Run == f.Run || f.Run == 0)
+		})
+		if cause >= 0 && f.Severity.Fails() && finding.Of(string(f.Code)).Symptom {
+			findings[i].Severity = result.SeverityWarning
+			findings[cause].Severity = result.SeverityInvalid
+		}
+	}
+	return findings
 }
 
 func overload(findings []result.Finding, _ Conditions) []result.Finding {

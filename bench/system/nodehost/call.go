@@ -14,6 +14,7 @@ const (
 	opRun       = "run"
 	opPrepare   = "prepare"
 	opMissing   = "missing"
+	opFind      = "find"
 	opIsScript  = "script"
 	opUnchanged = "unchanged"
 	opReadLog   = "log"
@@ -48,6 +49,8 @@ func (s *Server) Do(ctx context.Context, name string, argument []byte) (any, err
 		return serve(ctx, prepare, argument)
 	case opMissing:
 		return serve(ctx, missing, argument)
+	case opFind:
+		return serve(ctx, find, argument)
 	case opIsScript:
 		return serve(ctx, isScript, argument)
 	case opUnchanged:

@@ -1,13 +1,16 @@
 package nodehost
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"os/user"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"syscall"
 
@@ -116,6 +119,19 @@ type Log struct {
 type logRequest struct {
 	Path  string
 	Bytes int64
+}
+
+// Joined returns both ends of the log, and says how much is omitted between them.
+func (l Log) Joined() []byte {
+	omitted := l.Size - int64(len(l.Head)+len(l.Tail))
+	if omitted <= 0 {
+		return slices.Concat(l.Head, l.Tail[-omitted:])
+	}
+
+	// Only whole lines, because a part of a secret would not be recognized.
+	head := l.Head[:bytes.LastIndexByte(l.Head, '\n')+1]
+	_, tail, _ := bytes.Cut(l.Tail, []byte("\n"))
+	return slices.Concat(head, fmt.Appendf(nil, "[%d bytes omitted]\n", l.Size-int64(len(head)+len(tail))), tail)
 }
 
 // ReadLog reads up to n bytes from each end of a file.

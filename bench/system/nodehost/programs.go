@@ -44,6 +44,22 @@ func missing(_ context.Context, programs []string) ([]string, error) {
 	return product.Product{Programs: programs}.Missing(), nil
 }
 
+// Find returns the path of a program in the absolute directories of a PATH on a host, or "".
+func Find(ctx context.Context, h *product.Host, name, path string) (string, error) {
+	return on(ctx, h, opFind, find, findRequest{Name: name, Path: path})
+}
+
+type findRequest struct{ Name, Path string }
+
+func find(_ context.Context, r findRequest) (string, error) {
+	for _, dir := range filepath.SplitList(r.Path) {
+		if found, err := exec.LookPath(filepath.Join(dir, r.Name)); err == nil && filepath.IsAbs(dir) {
+			return found, nil
+		}
+	}
+	return "", nil
+}
+
 // IsScript reports whether a program can be found and read on a host, and starts with "#!".
 func IsScript(ctx context.Context, h *product.Host, name string) (bool, error) {
 	return on(ctx, h, opIsScript, isScript, name)

@@ -18,6 +18,8 @@ type Host struct {
 	Name string
 	// Address is the IP address at which the other hosts reach the host.
 	Address string
+	// Listen is the IP address on which its nodes listen. It differs from Address behind a NAT.
+	Listen string
 	// Forbidden are the host's public addresses, unless the user lets the nodes listen on them.
 	Forbidden []netip.Addr
 	// Dir is the directory of the agent's session. The agent removes it when its connection closes.

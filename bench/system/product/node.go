@@ -19,8 +19,16 @@ type Node struct {
 	On    *Host // the remote host that has Dir and runs the node; nil for this host
 }
 
-// IP returns the address on which the node listens, and at which its peers and clients reach it.
+// IP returns the address at which the node's peers and clients reach it.
 func (n Node) IP() string { return cmp.Or(n.Host, "127.0.0.1") }
+
+// ListenIP returns the address on which the node listens. It differs from IP behind a NAT.
+func (n Node) ListenIP() string {
+	if n.On != nil && n.On.Listen != "" {
+		return n.On.Listen
+	}
+	return n.IP()
+}
 
 // Path returns a path in the node's directory.
 func (n Node) Path(elements ...string) string {

@@ -31,6 +31,10 @@ func Main(in io.Reader, out io.Writer) error {
 		return fmt.Errorf("become a child subreaper: %w", err)
 	}
 
+	if err := raiseFileLimit(); err != nil {
+		return fmt.Errorf("raise the limit on open files: %w", err)
+	}
+
 	k := &supervisor{ended: make(chan struct{}, 1), names: map[int]string{}}
 	children := make(chan os.Signal, 1)
 	signal.Notify(children, syscall.SIGCHLD)
@@ -60,6 +64,20 @@ func Main(in io.Reader, out io.Writer) error {
 			return errors.Join(err, k.kill())
 		}
 	}
+}
+
+// openFilesMax is systemd's default hard limit. Some servers allocate or loop by the limit, so it must not be unlimited.
+const openFilesMax = 524_288
+
+// raiseFileLimit gives the servers the open files that a service manager would. A login has only 1,024. Go raises this
+// process's own limit, but restores the old one in children unless it is set explicitly.
+func raiseFileLimit() error {
+	var limit syscall.Rlimit
+	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
+		return err
+	}
+	limit.Cur = min(limit.Max, openFilesMax)
+	return syscall.Setrlimit(syscall.RLIMIT_NOFILE, &limit)
 }
 
 // supervisor owns the processes of a node. It handles one request at a time.

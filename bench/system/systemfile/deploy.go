@@ -20,6 +20,11 @@ func (f *File) Deploy(ctx context.Context, h *product.Host, vars map[string]stri
 		return "", err
 	}
 
+	if h.Listen != "" && h.Listen != h.Address && !f.Uses(listen) {
+		return "", fmt.Errorf("%s: host %s has no address %s, so its node must listen on another than it advertises: "+
+			"bind {{listen}} or {{PORT.listen}}", f.source, h.Name, h.Address)
+	}
+
 	s := f.sample(all)
 	s.on = h
 	if err := f.install(ctx, s, f.nodeCommands(), f.spec.Requires, copies); err != nil {
@@ -105,11 +110,7 @@ func (f *File) checkInstalled(ctx context.Context, s scope, commands []*command,
 	}
 
 	p := product.Product{Name: f.Name, Install: f.spec.Install}
-	hint := ""
-	if _, ok := f.spec.Env["PATH"]; ok {
-		hint = " (the PATH in env is not searched: write the program's full path)"
-	}
-	return fmt.Errorf("%s: %w%s", positions[missing[0]], p.NotInstalled(s.on, missing), hint)
+	return fmt.Errorf("%s: %w", positions[missing[0]], p.NotInstalled(s.on, missing))
 }
 
 // checkUser returns an error if the file's user cannot run a process in the agent's directory.

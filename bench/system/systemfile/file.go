@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/internal/choice"
@@ -41,6 +42,7 @@ type File struct {
 	server, build string
 	// watch covers all clusters of the file, so that every arm and run starts the same programs.
 	watch *program.Watch
+	found *sync.Map // from a search to the path of its program
 	compiled
 }
 
@@ -84,7 +86,7 @@ func Parse(path string, raw []byte) (*File, error) {
 		return nil, err
 	}
 
-	f := &File{source: path, here: here, watch: new(program.Watch)}
+	f := &File{source: path, here: here, watch: new(program.Watch), found: new(sync.Map)}
 	if f.doc, err = textfile.Load(raw, formatVersion, &f.spec); err != nil {
 		return nil, decodeError(path, raw, err)
 	}

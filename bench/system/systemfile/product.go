@@ -147,9 +147,7 @@ func (f *File) programsOf(
 ) (programs []string, positions map[string]string) {
 	positions = map[string]string{}
 	add := func(name, at string) {
-		if strings.Contains(name, "/") {
-			name = s.hostPath(name)
-		}
+		name = s.programPath(name)
 		if positions[name] == "" && !strings.HasPrefix(name, s.node.Dir+"/") {
 			programs, positions[name] = append(programs, name), at[:strings.LastIndex(at, ": ")]
 		}

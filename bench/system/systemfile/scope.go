@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -47,8 +48,12 @@ func reservedNames() []string {
 		strings.Fields("key value old last if else end each others fail and or not contains matches true false"))
 }
 
-// firstStart is not reserved, because a file of an earlier release may have a variable of this name.
-const firstStart = "first_start"
+// These names are not reserved, because a file of an earlier release may have a variable or a port of the same name.
+const (
+	firstStart = "first_start"
+	// listen is the IP address on which a node listens. As the suffix of a port, it adds the port's number.
+	listen = "listen"
+)
 
 // hasEnv is the prefix of the names that tell whether an environment variable is set. They do not reveal its value,
 // which may be a secret.
@@ -61,7 +66,7 @@ const isScript = "is_script."
 func (c *compiler) known(u use) expr.Known {
 	names := slices.Concat(slices.Sorted(maps.Keys(c.spec.Vars)), fileNames)
 	if u&forNode != 0 {
-		names = slices.Concat(names, c.spec.Ports, nodeNames, []string{firstStart})
+		names = slices.Concat(names, c.spec.Ports, nodeNames, []string{firstStart, listen})
 	}
 	if u&forCaptured != 0 {
 		names = append(names, c.captures...)
@@ -90,6 +95,9 @@ func (c *compiler) known(u use) expr.Known {
 			return errors.New("the name password needs the key credentials")
 		case slices.Contains(names, name), u&forReply != 0 && rest != "" && slices.Contains(replyPrefixes, prefix),
 			u&forNode != 0 && (slices.Contains(nodeNames, own) || c.port(strings.TrimSuffix(own, ".port")) >= 0):
+			return nil
+		case u&forNode != 0 && rest == listen && c.port(prefix) >= 0:
+			c.used[listen] = true
 			return nil
 		case u&forNode != 0 && prefix+"." == hasEnv && envName.MatchString(rest),
 			u&forNode != 0 && prefix+"." == isScript && rest != "":
@@ -128,6 +136,7 @@ type scope struct {
 	key, value, old    string
 	reply, leaderReply *reply
 	firstStart         bool
+	inPath             bool          // the PATH of env is being rendered
 	on                 *product.Host // the host whose paths and environment apply; nil for this host
 }
 
@@ -212,6 +221,7 @@ func (s scope) declared(name string) (string, bool, error) {
 	}
 
 	portName, onlyNumber := strings.CutSuffix(name, ".port")
+	portName, listening := strings.CutSuffix(portName, "."+listen)
 	port := s.port(portName)
 	switch part, ofLeader := strings.CutPrefix(name, "leader."); {
 	case port >= 0:
@@ -220,10 +230,12 @@ func (s scope) declared(name string) (string, bool, error) {
 		return value, ok, nil
 	case name == firstStart:
 		return strconv.FormatBool(s.firstStart), true, nil
+	case name == listen:
+		return s.node.ListenIP(), true, nil
 	case strings.HasPrefix(name, hasEnv):
 		return strconv.FormatBool(s.isSet(name[len(hasEnv):])), true, nil
 	case strings.HasPrefix(name, isScript):
-		script, err := nodehost.IsScript(context.Background(), s.on, s.executable(name[len(isScript):]))
+		script, err := nodehost.IsScript(context.Background(), s.on, s.onPath(s.executable(name[len(isScript):])))
 		return strconv.FormatBool(script), true, err
 	case ofLeader:
 		return s.leaderReply.lookup(part)
@@ -234,6 +246,9 @@ func (s scope) declared(name string) (string, bool, error) {
 	address, err := s.address(s.node, port)
 	if err == nil && onlyNumber {
 		address = strconv.Itoa(s.node.Ports[port])
+	}
+	if err == nil && listening {
+		address = net.JoinHostPort(s.node.ListenIP(), strconv.Itoa(s.node.Ports[port]))
 	}
 	return address, true, err
 }
@@ -314,8 +329,8 @@ func (c *command) render(s scope) (args []string, err error) {
 	for _, w := range words {
 		args = append(args, w.Text)
 	}
-	if c.process && strings.Contains(args[0], "/") {
-		args[0] = s.hostPath(args[0])
+	if c.process {
+		args[0] = s.programPath(args[0])
 	}
 	return args, nil
 }

@@ -1,6 +1,7 @@
 package testbed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,7 +35,7 @@ func (c *Cluster) placeRemotely() (err error) {
 
 	for i, n := range c.nodes {
 		h := c.opts.Remote[i]
-		ports, claim, err := h.Claim(h.Address, product.PreferredPorts(c.opts.Product.Ports)...)
+		ports, claim, err := h.Claim(cmp.Or(h.Listen, h.Address), product.PreferredPorts(c.opts.Product.Ports)...)
 		if err != nil {
 			return err
 		}
@@ -64,7 +65,7 @@ func (c *Cluster) checkListeners(ctx context.Context) error {
 		for _, s := range sockets {
 			if public, ok := exposedAt(s, n.at); ok {
 				return product.Locate(c.opts.Product, "start", fmt.Errorf("node %d listens on %s, which exposes it at the "+
-					"public address %s of host %s; bind only {{host}}, or add --insecure if a firewall protects the ports",
+					"public address %s of host %s; bind only {{listen}}, or add --insecure if a firewall protects the ports",
 					n.at.ID, &s.Local, public, h.Name))
 			}
 		}
@@ -104,12 +105,22 @@ func (m *member) copyLog() error {
 	if err != nil {
 		return err
 	}
+	return os.WriteFile(m.log, log.Joined(), 0o644)
+}
 
-	rest := log.Tail
-	if omitted := log.Size - int64(len(log.Head)+len(log.Tail)); omitted > 0 {
-		rest = slices.Concat(fmt.Appendf(nil, "\n[%d bytes omitted]\n", omitted), rest)
-	} else {
-		rest = rest[-omitted:]
+// LogFiles returns the local file with each node's log. That of a remote node exists once the cluster is closed.
+func (c *Cluster) LogFiles() map[uint64]string {
+	files := map[uint64]string{}
+	for _, n := range c.nodes {
+		files[uint64(n.at.ID)] = n.log
 	}
-	return os.WriteFile(m.log, slices.Concat(log.Head, rest), 0o644)
+	return files
+}
+
+// Hide masks the cluster's secrets in a text.
+func (c *Cluster) Hide(text string) string {
+	if s, ok := c.servers.(product.Scripted); ok {
+		return s.Hide(text)
+	}
+	return text
 }

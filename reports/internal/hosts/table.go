@@ -45,3 +45,30 @@ func (h *Hosts) Table() *table.Table {
 	}
 	return t
 }
+
+// UsageTable returns one row per host, with the mean use of its CPUs and network, and its bandwidth to the load. It is
+// empty if no host was observed.
+func (h *Hosts) UsageTable() *table.Table {
+	t := format.Table("Mean use of each host during the measurements. CPU: by its node or the load, and by processes "+
+		"outside the benchmark. Bandwidth: of one TCP connection, before the run.", 1,
+		"host", "CPU", "other CPU", "received", "sent", "bandwidth from load", "bandwidth to load")
+	for _, host := range h.withClients() {
+		if u := host.Usage; u != nil {
+			t.Add(table.Of(placeName(host)), table.Ofn("%.0f%%", u.CPUPercent), table.Ofn("%.0f%%", u.OthersPercent),
+				bitRate(u.ReceivedBitsPerS), bitRate(u.SentBitsPerS), bitRate(host.FromLoadBitsPerS),
+				bitRate(host.ToLoadBitsPerS))
+		}
+	}
+	return t
+}
+
+// bitRate formats a rate, of which 0 is unknown.
+func bitRate(perS float64) table.Cell {
+	switch {
+	case perS == 0:
+		return format.Absent("–")
+	case perS < 999.5e6:
+		return table.Ofn("%.3g Mbit/s", perS/1e6)
+	}
+	return table.Ofn("%.3g Gbit/s", perS/1e9)
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
@@ -17,12 +18,12 @@ const stealCaution = 10
 
 // stealCaveat returns a caveat if any of the results had heavy CPU steal.
 func stealCaveat(all []*model.Study) Caveats {
-	_, percent := worstWarning(all, finding.CPUSteal, "percent")
+	worst, percent := worstWarning(all, finding.CPUSteal, "percent")
 	if percent < stealCaution {
 		return nil
 	}
 
-	amount := fmt.Sprintf("%.0f%% of the CPU time (steal)", percent)
+	amount := fmt.Sprintf("%.0f%% of the CPU time (steal)", percent) + onHost(worst)
 	if len(format.DistinctOf(all, func(s *model.Study) string { return s.Manifest.Name })) > 1 {
 		affected := format.DistinctOf(all, func(s *model.Study) string {
 			if _, own := worstWarning([]*model.Study{s}, finding.CPUSteal, "percent"); own < stealCaution {
@@ -38,6 +39,14 @@ func stealCaveat(all []*model.Study) Caveats {
 		Text:   "The hypervisor took " + amount + ", which lowers throughput and raises latency.",
 		Detail: "Measure again later, or on dedicated CPUs.",
 	}}
+}
+
+// onHost returns " on host NAME" for a finding that names one, or else "".
+func onHost(f result.Finding) string {
+	if name, ok := f.Values[finding.Host].(string); ok {
+		return " on host " + hosts.Name(name)
+	}
+	return ""
 }
 
 // worstWarning returns the warning with the given code whose named value is the largest.
@@ -68,9 +77,10 @@ func HostCaveats(all ...*model.Study) Caveats {
 		caveats = append(caveats, Caveat{Rank: rank, Code: code, Text: text, Detail: detail})
 	}
 
-	if _, percent := worstWarning(all, finding.CPUThrottled, "percent"); percent > 0 {
+	if f, percent := worstWarning(all, finding.CPUThrottled, "percent"); percent > 0 {
 		add(RankSkew, finding.CPUThrottled,
-			fmt.Sprintf("The CPU quota was exhausted in %.0f%% of its periods, which limits the throughput.", percent),
+			fmt.Sprintf("The CPU quota%s was exhausted in %.0f%% of its periods, which limits the throughput.", onHost(f),
+				percent),
 			"Latencies include the waits for the next period.")
 	}
 	if _, wanted := worstWarning(all, finding.UDPBuffersCapped, "wanted_bytes"); wanted > 0 {
@@ -107,6 +117,8 @@ func leaderCaveat(all []*model.Study) Caveats {
 				c := Caveat{Rank: RankUnfair, Code: f.Code, Text: "The leader's place varied on unequal links"}
 				if node := a.Settings()["leader"]; node != "" && node != "0" {
 					c.Text = "An election moved the leader away from the requested node " + node
+				} else if s.Hosts.Topology() != nil {
+					c.Text = "An election moved the leader away from the first host"
 				} else {
 					c.Detail = "The scenario key leader fixes the place."
 				}
@@ -173,12 +185,14 @@ func unquotable(s *model.Study) bool { return !s.Status().Quotable() }
 // busyCaveat says what else ran on the host, and what that means for the numbers.
 func busyCaveat(all []*model.Study) Caveats {
 	var busy, observed float64
-	var processes, bounds []string
+	var processes, bounds, busyHosts []string
 	for _, s := range all {
 		if f, seconds := worstWarning([]*model.Study{s}, finding.HostBusy, "busy_s"); seconds > 0 {
 			length, _ := f.Values["observed_s"].(float64)
 			name, _ := f.Values["process"].(string)
 			busy, observed, processes = busy+seconds, observed+max(seconds, length), append(processes, name)
+			host, _ := f.Values[finding.Host].(string)
+			busyHosts = append(busyHosts, hosts.Name(host))
 		}
 		for _, f := range s.Summary.Findings {
 			if what, _ := f.Values["what"].(string); f.Code == finding.OnlyBounds {
@@ -198,7 +212,11 @@ func busyCaveat(all []*model.Study) Caveats {
 		if names := format.Distinct(processes...); len(names) > 0 {
 			c.Text += ", mostly “" + strings.Join(names, "”, “") + "”,"
 		}
-		c.Text += fmt.Sprintf(" kept the host busy for %.0f%% of the measured time", 100*busy/observed)
+		host := "the host"
+		if names := format.Distinct(busyHosts...); len(names) > 0 {
+			host = "host " + format.Listed(names)
+		}
+		c.Text += fmt.Sprintf(" kept %s busy for %.0f%% of the measured time", host, 100*busy/observed)
 	}
 
 	var details []string

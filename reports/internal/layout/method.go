@@ -155,7 +155,8 @@ func EnvironmentSection(s *model.Study) page.Section {
 		ID:    "environment",
 		Title: "Environment",
 		Blocks: Present(
-			page.Table{Table: servers}, page.Table{Table: s.Hosts.Table()}, page.Table{Table: t},
+			page.Table{Table: servers}, page.Table{Table: s.Hosts.Table()}, page.Table{Table: s.Hosts.UsageTable()},
+			page.Table{Table: t},
 			Fold("Settings of the nodes", page.Table{Table: nodes}),
 			Fold("Effective options", page.Code(optionsText(s))), Fold("Scenario", page.Code(string(s.Scenario))),
 		),

@@ -11,8 +11,12 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Topology returns the places that all arms share, or nil.
+// Topology returns the hosts of a result, or else the places that all its arms share, or nil.
 func Topology(s *model.Study) *result.Topology {
+	if t := s.Hosts.Topology(); t != nil {
+		return t
+	}
+
 	arms := s.Stored().Arms
 	differs := func(a *model.Arm) bool { return !reflect.DeepEqual(a.Topology, arms[0].Topology) }
 	if len(arms) == 0 || slices.ContainsFunc(arms, differs) {
@@ -26,6 +30,9 @@ func RoundTrips(t *result.Topology) *table.Table {
 	trips := format.Table("Emulated round trips.", 1, "round trip", "nodes")
 	if t == nil {
 		return trips
+	}
+	if t.Measured {
+		trips.Caption = "Round trips between the hosts, measured before the run."
 	}
 	if t.Clients == "" {
 		trips.Caption += " The clients are next to every node."
@@ -42,11 +49,19 @@ func RoundTrips(t *result.Topology) *table.Table {
 		for i, to := range t.Places {
 			cell := format.Absent("–")
 			if i < len(from.RoundTripsUs) && (from.RoundTripsUs[i] > 0 || to.Name != from.Name) {
-				cell = table.Of(fmt.Sprintf("%g ms", from.RoundTripsUs[i]/1000))
+				cell = roundTripCell(from.RoundTripsUs[i], t.Measured)
 			}
 			cells = append(cells, cell)
 		}
 		trips.Add(cells...)
 	}
 	return trips
+}
+
+// roundTripCell keeps a configured round trip as it was typed.
+func roundTripCell(us float64, measured bool) table.Cell {
+	if measured {
+		return format.TimeCell(us)
+	}
+	return table.Of(fmt.Sprintf("%g ms", us/1000))
 }

@@ -30,10 +30,10 @@ func RankOf(code result.FindingCode) Rank {
 		finding.ProposalsFailed, finding.NotAcknowledged:
 		return RankFailure
 	case finding.LinkIgnored, finding.SyncDelayIgnored, finding.RuntimeDiffers, finding.HostVersion, finding.HostBuild,
-		finding.UDPOffloadMissing, finding.LeaderUnknown:
+		finding.UDPOffloadMissing, finding.LeaderUnknown, finding.LeaderUnplaced:
 		return RankUnfair
 	case finding.GeneratorLimit, finding.DriverLimit, finding.SearchRangeLimit, finding.SearchDiskLimit,
-		finding.OutageCoarse, finding.WorkUnfinished:
+		finding.OutageCoarse, finding.WorkUnfinished, finding.LoadLimited:
 		return RankBound
 	case finding.TailCliff, finding.StallDiscarded, finding.LateSends:
 		return RankTail

@@ -15,8 +15,8 @@ ports: [client, peer]
 # etcd refuses to start if a setting is in both a flag and the environment, and a wrapper script may set either.
 start: >
   etcd --name {{node}} --data-dir {{dir}}/data --log-level warn
-  --listen-client-urls http://{{client}} --advertise-client-urls http://{{client}}
-  --listen-peer-urls http://{{peer}} --initial-advertise-peer-urls http://{{peer}}
+  --listen-client-urls http://{{client.listen}} --advertise-client-urls http://{{client}}
+  --listen-peer-urls http://{{peer.listen}} --initial-advertise-peer-urls http://{{peer}}
   --initial-cluster {{each ","}}{{node}}=http://{{peer}}{{end}}
   --election-timeout {{election_timeout}} --heartbeat-interval {{election_timeout | div 10}}
   {{if not has_env.ETCD_QUOTA_BACKEND_BYTES and not is_script.etcd}}--quota-backend-bytes 8589934592{{end}}

@@ -16,9 +16,15 @@ files:
   - path: nats.conf
     text: |
       server_name: {{node}}
-      listen: "{{client}}"
-      http: "{{monitor}}"
-      cluster { name: raftmark, listen: "{{route}}", routes: [{{each ", "}}nats://{{route}}{{end}}] }
+      listen: "{{client.listen}}"
+      client_advertise: "{{client}}"
+      http: "{{monitor.listen}}"
+      cluster {
+        name: raftmark
+        listen: "{{route.listen}}"
+        advertise: "{{route}}"
+        routes: [{{each ", "}}"nats://{{route}}"{{end}}]
+      }
       jetstream {
         store_dir: "data"
         {{if durability != "shipped" and version < 2.10}}

@@ -19,6 +19,9 @@ start: >
   --set client.connections_max=20000
   {{if durability == "none"}}--set sync=none{{end}}
   {{if host != "127.0.0.1"}}--insecure{{end}}
+  {{if host != listen}}
+  --set peer_listen={{peer.listen}} --set client_listen={{client.listen}} --set admin_listen={{admin.listen}}
+  {{end}}
 write: {resp: "SET {{key}} {{value}}", then: [{if: round_trips == 2, resp: PING}]}
 read: {resp: "GET {{key}}"}
 cas: {resp: "CAS {{key}} {{old}} {{value}}", swapped: body == 1}

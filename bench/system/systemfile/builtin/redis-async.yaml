@@ -12,7 +12,7 @@ durable: durability == "hardened"
 ordered: true
 renewal: 10s # repl-ping-replica-period
 start: >
-  redis-server --bind {{host}} --port {{client.port}} --protected-mode no --repl-diskless-sync-delay 0
+  redis-server --bind {{listen}} --port {{client.port}} --protected-mode no --repl-diskless-sync-delay 0
   {{if durability != "shipped"}}--save "" --appendonly yes --appendfsync {{if durability == "none"}}no{{else}}always{{end}}{{end}}
   {{if not first}}--replicaof {{first.host}} {{first.client.port}}{{end}}
 form:

@@ -23,8 +23,9 @@ files: # Both servers rewrite their files to record the current primary.
   - path: redis.conf
     once: true
     text: |
-      bind {{host}}
+      bind {{listen}}
       port {{client.port}}
+      replica-announce-ip {{host}}
       protected-mode no
       {{if not first}}replicaof {{first.host}} {{first.client.port}}{{end}}
       {{if durability != "shipped"}}
@@ -36,8 +37,9 @@ files: # Both servers rewrite their files to record the current primary.
   - path: sentinel.conf
     once: true
     text: |
-      bind {{host}}
+      bind {{listen}}
       port {{sentinel.port}}
+      sentinel announce-ip {{host}}
       protected-mode no
       sentinel monitor raftmark {{first.host}} {{first.client.port}} {{majority}}
       sentinel down-after-milliseconds raftmark {{election_timeout}}

@@ -10,11 +10,11 @@ import (
 )
 
 func TestDefaultsFollowTheRoundTripOfHosts(t *testing.T) {
-	const between = 30 * time.Millisecond
-	trip := RoundTrip(bench.HostsFound{
-		Hosts: []result.Host{{RoundTripUs: result.Quantiles{P50: new(10_000.0)}}, {}},
-		Trips: [][]time.Duration{{0, between}, {between, 0}},
-	})
+	trip := RoundTrip(bench.HostsFound{Hosts: []result.Host{
+		{RoundTripUs: result.Quantiles{P50: new(10_000.0)}, RoundTripsUs: []float64{0, 30_000, 10_000}},
+		{RoundTripsUs: []float64{30_000, 0, 0}},
+		{},
+	}})
 	for given, want := range map[bool]string{false: "[2560]", true: "[1024]"} {
 		s, _, err := bench.LoadScenarioWith("sustained", nil)
 		if err != nil {

@@ -122,6 +122,9 @@ func (r *Report) addFirstScreen(s summary, latency Part) {
 	}
 	r.Title = cmp.Or(r.Title, "Commit latency, throughput and failover")
 	r.First = append(layout.Tables(s.table()), latency.curves()...)
+	if latency.Study != nil {
+		r.Next = layout.Present(page.Table{Table: layout.RoundTrips(latency.Hosts.Topology())})
+	}
 }
 
 // progress says how many parts have ended, or returns "" if all have.

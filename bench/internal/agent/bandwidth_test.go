@@ -1,0 +1,59 @@
+package agent
+
+import (
+	"cmp"
+	"math"
+	"net"
+	"net/netip"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// The first third of the transfer is slow, like a congestion window that opens.
+func TestReceiveRateOmitsTheSlowStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		near, far := net.Pipe()
+		go func() {
+			for ms := 0; ; ms++ {
+				if _, err := far.Write(make([]byte, min(1250, 1+25*ms))); err != nil {
+					return
+				}
+				time.Sleep(time.Millisecond)
+			}
+		}()
+
+		got, err := receiveRate(near, 300*time.Millisecond)
+		if err != nil || math.Abs(got-10e6) > 1e4 {
+			t.Errorf("got %v bit/s and error %v, want 10e6", got, err)
+		}
+		_ = near.Close()
+		time.Sleep(time.Second)
+	})
+}
+
+func TestBandwidthNeedsTheKey(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = l.Close() }()
+	go echoStreams(l, "right")
+
+	if up, down, err := Bandwidth(t.Context(), l.Addr().String(), "right", 20*time.Millisecond); err != nil || up*down <= 0 {
+		t.Errorf("got %v up, %v down and error %v, want both rates", up, down, err)
+	}
+	if _, _, err := Bandwidth(t.Context(), l.Addr().String(), "wrong", 20*time.Millisecond); err == nil {
+		t.Error("got a transfer with the wrong key")
+	}
+}
+
+func TestAddressOnNoInterfaceIsOnlyAdvertised(t *testing.T) {
+	hello := Hello{Address: "10.0.0.5", Addresses: []netip.Addr{netip.MustParseAddr("10.1.0.5")}}
+	for given, want := range map[string]string{"": "10.0.0.5", "10.1.0.5": "10.1.0.5", "203.0.113.5": "10.0.0.5"} {
+		c := &Client{host: Host{Address: given}, hello: hello}
+		if got := c.ListenAddress(); got != want || c.Address() != cmp.Or(given, want) {
+			t.Errorf("%q: got %s, advertised as %s, want %s", given, got, c.Address(), want)
+		}
+	}
+}

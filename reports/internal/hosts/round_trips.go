@@ -1,0 +1,77 @@
+package hosts
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/format"
+)
+
+// withClients returns all hosts in the order of the manifest.
+func (h *Hosts) withClients() []result.Host {
+	if h.Clients == nil {
+		return h.All
+	}
+	return append(slices.Clone(h.All), *h.Clients)
+}
+
+// placeName names a host by its role, which also distinguishes hosts with the same name.
+func placeName(h result.Host) string {
+	if h.Node == 0 {
+		return "clients"
+	}
+	return fmt.Sprintf("%d: %s", h.Node, h.Name)
+}
+
+// Topology returns the round trips between the hosts, or nil if they were not measured.
+func (h *Hosts) Topology() *result.Topology {
+	return result.TopologyOfHosts(h.withClients(), placeName)
+}
+
+// roundTripUs returns the round trip from the i-th node to the j-th, or to the clients if j is the number of nodes. It
+// is 0 if it is unknown: 0.5.0 stored only those to the clients.
+func (h *Hosts) roundTripUs(i, j int) float64 {
+	switch host := &h.All[i]; {
+	case j < len(host.RoundTripsUs):
+		return host.RoundTripsUs[j]
+	case j == len(h.All) && host.RoundTripUs.P50 != nil:
+		return *host.RoundTripUs.P50
+	}
+	return 0
+}
+
+// RoundTripDifferences returns the round trips that differ between two results with the same number of hosts.
+func RoundTripDifferences(was, now *Hosts) (all []Difference) {
+	nodes := min(len(was.All), len(now.All))
+	for i := range nodes {
+		for j := i + 1; j <= nodes; j++ {
+			a, b := was.roundTripUs(i, j), now.roundTripUs(i, j)
+			if a == 0 || b == 0 || result.SameRoundTrip(a, b) {
+				continue
+			}
+
+			to := fmt.Sprint("node ", j+1)
+			if j == nodes {
+				to = "the clients"
+			}
+			what := fmt.Sprintf("round trip from node %d to %s", i+1, to)
+			all = append(all, Difference{What: what, Was: format.Time(a), Now: format.Time(b)})
+		}
+	}
+	return all
+}
+
+// RoundTripRange describes the shortest and the longest round trip, or returns "" if they were not measured.
+func (h *Hosts) RoundTripRange() string {
+	var all []float64
+	for _, host := range h.All {
+		all = append(all, host.RoundTripsUs...)
+	}
+
+	all = slices.DeleteFunc(all, func(us float64) bool { return us == 0 })
+	if len(all) == 0 {
+		return ""
+	}
+	return "round trips of " + format.Span(format.Time(slices.Min(all)), " to ", format.Time(slices.Max(all)))
+}

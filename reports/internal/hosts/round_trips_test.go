@@ -1,0 +1,41 @@
+package hosts
+
+import (
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+)
+
+func TestOnlyMaterialRoundTripsDiffer(t *testing.T) {
+	apart := func(nodesUs, clientsUs float64) *Hosts {
+		return new(Of(&result.Manifest{Hosts: []result.Host{
+			{Name: "a", Node: 1, RoundTripsUs: []float64{0, nodesUs, clientsUs}},
+			{Name: "b", Node: 2, RoundTripsUs: []float64{nodesUs, 0, 100}},
+			{Name: "local", RoundTripsUs: []float64{clientsUs, 100, 0}},
+		}}))
+	}
+	earlier := apart(0, 0) // as stored by 0.5.0
+	earlier.All[0].RoundTripsUs = nil
+	earlier.All[0].RoundTripUs.P50 = new(100.0)
+
+	for _, c := range []struct {
+		was, now *Hosts
+		want     string
+	}{
+		{apart(100, 100), apart(250, 60), ""},
+		{apart(60e3, 100), apart(63e3, 100), ""},
+		{apart(100, 100), apart(20e3, 100), "round trip from node 1 to node 2"},
+		{earlier, apart(20e3, 100), ""},
+		{earlier, apart(100, 5e3), "round trip from node 1 to the clients"},
+	} {
+		got := ""
+		for _, d := range Differences(c.was, c.now) {
+			if d.Kind == Condition {
+				got += d.What
+			}
+		}
+		if got != c.want {
+			t.Errorf("got the differences %q, want %q", got, c.want)
+		}
+	}
+}
