@@ -1,5 +1,5 @@
 # An image that holds the program and nothing else: docker build -t raftmark .
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -buildvcs=auto -ldflags '-s -w' -o /raftmark ./cmd/raftmark && mkdir /data

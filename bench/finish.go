@@ -281,8 +281,8 @@ func (b *bench) disturbances() (findings []result.Finding) {
 	return findings
 }
 
-// bounds returns a warning for each kind of number that a busy host left only a bound of. own are the arm's findings, of
-// which one may give another reason.
+// bounds returns a warning for each kind of number that a busy host left only a bound of. own are the arm's findings,
+// of which one may give another reason.
 func bounds(arm *result.Arm, own []result.Finding) (findings []result.Finding) {
 	limited := slices.ContainsFunc(own, func(f result.Finding) bool { return f.Code == finding.LoadLimited })
 	add := func(disturbed bool, what string) {
@@ -292,7 +292,8 @@ func bounds(arm *result.Arm, own []result.Finding) (findings []result.Finding) {
 	}
 	add((arm.Steady != nil && arm.Steady.Disturbed) ||
 		slices.ContainsFunc(arm.Open, func(p result.OpenPoint) bool { return p.Disturbed }), "latency")
-	add(slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed && !limited }), "throughput")
+	add(!limited && slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed }),
+		"throughput")
 	add(slices.ContainsFunc(arm.Faults, func(f result.FaultSummary) bool {
 		return f.Disturbed && f.Kind != faultkind.NoOp
 	}), "outage")

@@ -78,8 +78,9 @@ func TestVolatileStorageOfAHostIsRefused(t *testing.T) {
 		result.StorageSuspicious + ": too fast": "",
 	} {
 		found := hosts.Found{Hosts: []result.Host{
-			{Name: "a", Storage: result.Storage{Verdict: result.StorageHonest}},
-			{Name: "b", Storage: result.Storage{Verdict: verdict}},
+			{Name: "a", Storage: result.Storage{Verdict: result.StorageHonest}, RoundTripsUs: make([]float64, 3)},
+			{Name: "b", Storage: result.Storage{Verdict: verdict}, RoundTripsUs: make([]float64, 3)},
+			{Name: "local"},
 		}}
 		wantRefusal(t, verdict, o.preflightHosts(nil, found), fix)
 	}

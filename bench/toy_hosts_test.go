@@ -2,6 +2,7 @@ package bench
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -66,6 +67,9 @@ func checkManifestHosts(t *testing.T, r *result.Result) {
 	t.Helper()
 	nodes := 0
 	for _, h := range r.Manifest.Hosts {
+		if len(h.RoundTripsUs) != 4 || h.RoundTripsUs[h.Node%3] <= 0 || h.Usage == nil {
+			t.Errorf("got host %+v, want its round trips to the other hosts, and its usage", h)
+		}
 		if h.Node == 0 { // the load generator's host
 			continue
 		}
@@ -76,6 +80,10 @@ func checkManifestHosts(t *testing.T, r *result.Result) {
 	}
 	if nodes != 3 {
 		t.Errorf("got %d node hosts, want 3", nodes)
+	}
+
+	if logs, _ := fs.Glob(os.DirFS(r.Dir), result.LogsDir+"/run1-*/node-?.log"); len(logs) != 3 {
+		t.Errorf("got the logs %q, want one for each node", logs)
 	}
 }
 

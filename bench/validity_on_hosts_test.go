@@ -117,8 +117,8 @@ func TestHostsRefuseWhatTheirRulesCannotJudge(t *testing.T) {
 	}{
 		byLoad:       {"quick", "", false},
 		inLab:        {"quick", scenario.PlacementNetns, true},
-		inProcess:    {"core", "", true},
-		ofTransports: {"transports", "", true},
+		inProcess:    {"closed", "", true},
+		ofTransports: {"transport", "", true},
 		ofService:    {"quick", scenario.PlacementService, true},
 	} {
 		s, err := LoadScenario(c.builtin)

@@ -4,7 +4,7 @@ DIRS         ?=
 WRITE        ?=
 PUBLISH      ?=
 SITE_TITLE   := raftmark: published results
-GORELEASER   := $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
+GORELEASER   := $(GO) run github.com/goreleaser/goreleaser/v2@v2.20.7
 
 .PHONY: publish verify site site-lessons check-site release-ref release-check package test-package
 
@@ -16,7 +16,7 @@ verify: build ## check the numbers in README.md and docs/ against the published 
 	$(BIN) verify --quiet $(WRITE) README.md docs/*.md docs/*/*.md
 	$(BIN) publish --check docs/results
 
-HUGO         ?= $(GO) run github.com/gohugoio/hugo@v0.162.1
+HUGO         ?= $(GO) run github.com/gohugoio/hugo@v0.174.0
 
 # Hugo reads a temporary copy of the tree, because rendering the results changes committed files. It needs the whole
 # tree to check the links to source files.
@@ -39,10 +39,10 @@ site-lessons: ## build only the lessons, as a static page in bin/site/learn
 		gzip -9n < bin/lessons.wasm | base64 | tr -d '\n' && echo '";'; } > bin/site/learn/engine.js
 	cp "$$($(GO) env GOROOT)/LICENSE" bin/site/learn/GO-LICENSE.txt
 
-check-site: ## type-check the scripts of the site, the results index, the live page and the lessons (needs node and npm)
-	npx --yes --package typescript@5.9.3 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
+check-site: ## type-check the scripts of the site, the results index, the live page and the lessons (needs Node.js 26)
+	npx --yes --package typescript@7.1.2 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
 		--moduleDetection force site/assets/search.js reports/site/side_by_side.js
-	npx --yes --package typescript@5.9.3 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
+	npx --yes --package typescript@7.1.2 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
 		cmd/raftmark/internal/clusterview/web/*.js cmd/raftmark/internal/learn/web/*.js cmd/raftmark/internal/live/web/*.js
 
 # RELEASE_BASE is REF as a Git revision. A release number without a tag is looked up in the table of the changelog.

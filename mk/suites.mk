@@ -114,8 +114,8 @@ check-systems: build ## run raftmark system check with real etcd, Redis and NATS
 check-deploy: ## validate the manifests in deploy/ against the Kubernetes API types (2 minutes the first time)
 	cd deploy/check && $(GO) vet $(TOOLFLAGS) ./... && $(GO) test $(TOOLFLAGS) -vet=off -count=1 ./...
 
-check-page: ## check report pages in headless Chromium: accessibility, HTML, widths, themes, print (needs node and npm)
+check-page: ## check report pages in headless Chromium: accessibility, HTML, widths, themes, print (needs Node.js 26)
 	.ci/check-page $(ARGS)
 
-check-live: build site-lessons ## use the live page and play every lesson in headless Chromium (needs node and npm)
+check-live: build site-lessons ## use the live page and play every lesson in headless Chromium (needs Node.js 26)
 	.ci/check-page --live

@@ -43,11 +43,14 @@ jobs:
       - run: mkdir bin && echo '${{ matrix.steps }}' >bin/cache-key
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
           cache-dependency-path: |
             go.sum
             bin/cache-key
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
       - run: .ci/run ${{ matrix.steps }}
         env:
           RAFTMARK_REQUIRE_VULNDB: 1
@@ -62,7 +65,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: go test -v -exec "$AS_ROOT" -run '^(TestPowerLoss|TestBenchInTheNetworkLab|TestProbeDelays)' ./cmd/raftmark
       - run: go test -v -exec "$AS_ROOT" ./bench/host/netlab/...
@@ -75,7 +78,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: make cross-build
 
@@ -86,6 +89,6 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: make build test-all

@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: make site # also builds raftmark, which renders the pages of docs/results
       - uses: actions/upload-pages-artifact@v5

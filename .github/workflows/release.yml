@@ -19,7 +19,7 @@ jobs:
       # The latest patch release: goreleaser needs a newer Go than the minimum in go.mod.
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: make package PUBLISH=yes
         env:

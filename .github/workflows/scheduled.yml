@@ -22,8 +22,11 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
       - run: make ${{ matrix.target }}
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7

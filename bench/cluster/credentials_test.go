@@ -39,8 +39,9 @@ func (m *localMachines) Addresses(raft.NodeID) (server.Peer, error) {
 
 func (m *localMachines) Start(_ raft.NodeID, cmd *exec.Cmd) error           { return cmd.Start() }
 func (m *localMachines) ListenAddress(_ raft.NodeID, address string) string { return address }
-func (m *localMachines) Folder(id raft.NodeID) string                       { return filepath.Join(m.dir, fmt.Sprint(id)) }
-func (m *localMachines) Read(_ raft.NodeID, name string) ([]byte, error)    { return os.ReadFile(name) }
+
+func (m *localMachines) Folder(id raft.NodeID) string                    { return filepath.Join(m.dir, fmt.Sprint(id)) }
+func (m *localMachines) Read(_ raft.NodeID, name string) ([]byte, error) { return os.ReadFile(name) }
 
 func (m *localMachines) Clock(raft.NodeID) func(time.Duration) (_, _ time.Duration) { return nil }
 

@@ -116,7 +116,8 @@ func TestTopologyHasTheRoundTripsOfEachPlace(t *testing.T) {
 		"placement: netns\nlink: {delay: 5ms}\nlinks: [{from: 3, delay: 43ms}]": "{[{node 1 [1] [0 10000 86000]} " +
 			"{node 2 [2] [10000 0 86000]} {node 3 [3] [86000 86000 0]}] }",
 	} {
-		if got := fmt.Sprint(*TopologyOf(parseRegions(t, text))); got != want {
+		topology := TopologyOf(parseRegions(t, text))
+		if got := fmt.Sprintf("{%v %s}", topology.Places, topology.Clients); got != want {
 			t.Errorf("%s: got %s, want %s", text, got, want)
 		}
 	}

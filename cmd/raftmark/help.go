@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/reports/format"
 )
@@ -51,15 +52,30 @@ func helpPage(cmd *cobra.Command, groups flagGroupsByCommand) string {
 	}
 
 	for _, flags := range groups.sections(cmd) {
-		section(flags.title, flags.set.FlagUsagesWrapped(format.ConsoleWidth))
+		section(flags.title, flagTable(flags.set))
 	}
-	section("Global flags", cmd.InheritedFlags().FlagUsagesWrapped(format.ConsoleWidth))
+	section("Global flags", flagTable(cmd.InheritedFlags()))
 
 	if cmd.HasAvailableSubCommands() {
 		parts = append(parts, format.Wrap("", fmt.Sprintf(`Run "%s COMMAND --help" for the help of a command.`,
 			cmd.CommandPath())))
 	}
 	return strings.Join(parts, "\n")
+}
+
+// flagTable lists flags with their descriptions. It hides from pflag which of them are switches, because
+// "[=true|false]" after each would take a fifth of the console's width.
+func flagTable(flags *pflag.FlagSet) string {
+	shown := pflag.NewFlagSet("", pflag.ContinueOnError)
+	shown.SortFlags = flags.SortFlags
+	flags.VisitAll(func(flag *pflag.Flag) {
+		plain := *flag
+		if flag.Value.Type() == "bool" {
+			plain.Value = struct{ pflag.Value }{flag.Value}
+		}
+		shown.AddFlag(&plain)
+	})
+	return shown.FlagUsagesWrapped(format.ConsoleWidth)
 }
 
 // splitLead divides a text into its first paragraph and the rest. Indented paragraphs stay with the first one.

@@ -1,4 +1,4 @@
 // Results are no part of the module: whoever downloads it does not need them.
 module github.com/raftmark/raftmark/docs/network
 
-go 1.26.0
+go 1.27.0

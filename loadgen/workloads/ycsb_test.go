@@ -51,12 +51,12 @@ func TestUnsupportedPropertiesAreRefused(t *testing.T) {
 
 		"requestdistribution=exponential":                    "uniform, zipfian, latest, hotspot, sequential",
 		"requestdistribution=hotspot\nhotspotopnfraction=80": `mine:2: hotspotopnfraction = "80"`,
-		"redis.port=6379":                                    "want a property of YCSB's core workload",
-		"requestdistribution=latest":                         `default updateproportion = "0.05"`,
-		"workload=my.TimeSeries":                             "CoreWorkload",
-		"readproportion=0,5":                                 `"0,5": want a number`,
-		"recordcount=0":                                      "from 1 to",
-		"fieldlength=1":                                      "mine:1: fieldlength × fieldcount = 10: want 16 to",
+		"redis.port=6379":            "want a property of YCSB's core workload",
+		"requestdistribution=latest": `default updateproportion = "0.05"`,
+		"workload=my.TimeSeries":     "CoreWorkload",
+		"readproportion=0,5":         `"0,5": want a number`,
+		"recordcount=0":              "from 1 to",
+		"fieldlength=1":              "mine:1: fieldlength × fieldcount = 10: want 16 to",
 	} {
 		_, _, err := loadText(t, text)
 		if err == nil || !strings.Contains(err.Error(), want) {

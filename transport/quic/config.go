@@ -38,7 +38,7 @@ func checkOptions(o transport.Options) error {
 	return errs.Err()
 }
 
-// Congestion is quic-go's congestion control algorithm, which is not configurable.
+// Congestion is the congestion control algorithm. quic-go's only other one, Prague, is experimental.
 const Congestion = "NewReno"
 
 // Status reports a transport's effective settings, so that benchmark results can be compared.
@@ -63,16 +63,11 @@ func (t *Transport) Status() (Status, error) {
 	}, err
 }
 
-// gsoDisabled reports whether quic-go avoids GSO although the kernel offers it. It does so on request, before Linux 5,
-// and for a connection whose network device has rejected a batch.
+// gsoDisabled reports whether quic-go avoids GSO although the kernel offers it. It does so on request, and for a
+// connection whose network device has rejected a batch.
 func (t *Transport) gsoDisabled() bool {
-	for _, c := range t.latestConnections() {
-		if !c.ConnectionState().GSO {
-			return true
-		}
-	}
 	disabled, _ := strconv.ParseBool(os.Getenv("QUIC_GO_DISABLE_GSO")) // quic-go parses it in the same way
-	return disabled
+	return disabled || t.socket.gsoRejected.Load()
 }
 
 // config returns the QUIC configuration for both dialing and listening.

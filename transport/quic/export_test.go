@@ -21,7 +21,9 @@ type socketWithoutGSO struct{ *socket }
 
 func (s socketWithoutGSO) WriteMsgUDP(b, oob []byte, to *net.UDPAddr) (n, oobn int, err error) {
 	if segmentSize(oob) > 0 {
-		return 0, 0, os.NewSyscallError("sendmsg", syscall.EIO)
+		if err := os.NewSyscallError("sendmsg", syscall.EIO); !s.tolerates(b, err) {
+			return 0, 0, err
+		}
 	}
 	return s.socket.WriteMsgUDP(b, oob, to)
 }

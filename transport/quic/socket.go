@@ -8,6 +8,7 @@ import (
 	"os"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"golang.org/x/net/ipv4"
@@ -46,8 +47,9 @@ type socket struct {
 	gate  Gate // nil if fault injection is disabled
 	late  late // datagrams delayed by fault injection
 
-	icmp       *icmp // nil unless ICMP errors are received
-	sendErrors sendErrors
+	icmp        *icmp // nil unless ICMP errors are received
+	sendErrors  sendErrors
+	gsoRejected atomic.Bool // a network device has refused a batch
 
 	sends, sendSegments, sendBytes atomic.Uint64
 	_                              [40]byte // padding to keep the send and receive counters on separate cache lines
@@ -146,13 +148,22 @@ func (s *socket) write(b, oob []byte, size int, to *net.UDPAddr) (n, oobn int, e
 	} else {
 		n, oobn, err = writeTo(s.UDPConn, b, oob, to)
 	}
-	// A dial still fails at once, so that the log names the cause of a lasting error.
-	if err != nil && isPacketLoss(err) && !isHandshake(b) {
-		s.sendErrors.add(err)
+	if err != nil && s.tolerates(b, err) {
 		return len(b), len(oob), nil
 	}
-
 	return n, oobn, err
+}
+
+// tolerates records the failure to send b, and reports whether it counts as packet loss.
+func (s *socket) tolerates(b []byte, err error) bool {
+	if errors.Is(err, syscall.EIO) {
+		s.gsoRejected.Store(true)
+	}
+	if !isPacketLoss(err) || isHandshake(b) { // a dial fails at once, so that the log names the cause of a lasting error
+		return false
+	}
+	s.sendErrors.add(err)
+	return true
 }
 
 // writeTo is conn.WriteMsgUDP without its allocation.

@@ -2,6 +2,7 @@ package quic
 
 import (
 	"encoding/binary"
+	"strings"
 
 	"golang.org/x/sys/unix"
 )
@@ -78,6 +79,12 @@ func inspect(fd int, status *SocketStatus) (err error) {
 		return err
 	}
 	_, err = unix.GetsockoptInt(fd, unix.IPPROTO_UDP, unix.UDP_SEGMENT)
-	status.GSO = err == nil
+	status.GSO = err == nil && !isLinux4()
 	return nil
+}
+
+// isLinux4 reports whether the kernel is one of those that have GSO, but on which quic-go does not use it.
+func isLinux4() bool {
+	var name unix.Utsname
+	return unix.Uname(&name) == nil && strings.HasPrefix(unix.ByteSliceToString(name.Release[:]), "4.")
 }

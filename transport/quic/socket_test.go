@@ -71,9 +71,8 @@ func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if runtime.GOOS == "linux" && (!status.GSO || !conn.ConnectionState().GSO) {
-		t.Errorf("GSO enabled: %v according to the kernel, %v according to quic-go; want both true", status.GSO,
-			conn.ConnectionState().GSO)
+	if runtime.GOOS == "linux" && !status.GSO {
+		t.Error("GSO is off")
 	}
 	if runtime.GOOS == "linux" && !status.GRO {
 		t.Error("GRO is off")

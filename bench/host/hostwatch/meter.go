@@ -44,8 +44,8 @@ type Sample struct {
 	Pauses, DiskStalls []Span `json:",omitempty"`
 }
 
-// Meter collects the samples of one or more hosts, on this host's clock. It is safe for concurrent use. A nil *Meter has
-// no samples.
+// Meter collects the samples of one or more hosts, on this host's clock. It is safe for concurrent use. A nil *Meter
+// has no samples.
 type Meter struct {
 	mu     sync.Mutex
 	hosts  []*watched // in the order of Host.Node

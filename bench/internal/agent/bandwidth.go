@@ -16,28 +16,28 @@ const (
 	probeDownload              // the prober receives, until it disconnects
 )
 
-// transferMax bounds the transfers of [Bandwidth].
+// transferMax bounds the length of a transfer.
 const transferMax = 5 * time.Second
 
-// Bandwidth measures the bits per second that one TCP connection carries to an echo port, and then from it. Each
-// direction takes the given time.
-func Bandwidth(ctx context.Context, address, key string, each time.Duration) (up, down float64, err error) {
+// UploadRate measures the bits per second that one TCP connection carries to an echo port, for the given time.
+func UploadRate(ctx context.Context, address, key string, length time.Duration) (rate float64, err error) {
 	err = transfer(ctx, address, key, probeUpload, func(conn net.Conn) error {
-		if err := binary.Write(conn, binary.BigEndian, each); err != nil {
+		if err := binary.Write(conn, binary.BigEndian, length); err != nil {
 			return err
 		}
 		go flood(conn)
-		return binary.Read(conn, binary.BigEndian, &up)
+		return binary.Read(conn, binary.BigEndian, &rate)
 	})
-	if err != nil {
-		return 0, 0, err
-	}
+	return rate, err
+}
 
+// DownloadRate is like [UploadRate] for the other direction.
+func DownloadRate(ctx context.Context, address, key string, length time.Duration) (rate float64, err error) {
 	err = transfer(ctx, address, key, probeDownload, func(conn net.Conn) (err error) {
-		down, err = receiveRate(conn, each)
+		rate, err = receiveRate(conn, length)
 		return err
 	})
-	return up, down, err
+	return rate, err
 }
 
 // transfer makes a request on a new connection, and calls do.
@@ -60,7 +60,7 @@ func transfer(ctx context.Context, address, key string, request byte, do func(ne
 	return nil
 }
 
-// serveTransfer answers a request of [Bandwidth].
+// serveTransfer answers a request of [UploadRate] or [DownloadRate].
 func serveTransfer(conn net.Conn, request byte) {
 	defer abort(conn)
 	if request == probeDownload {

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"cmp"
+	"context"
 	"math"
 	"net"
 	"net/netip"
@@ -40,11 +41,15 @@ func TestBandwidthNeedsTheKey(t *testing.T) {
 	defer func() { _ = l.Close() }()
 	go echoStreams(l, "right")
 
-	if up, down, err := Bandwidth(t.Context(), l.Addr().String(), "right", 20*time.Millisecond); err != nil || up*down <= 0 {
-		t.Errorf("got %v up, %v down and error %v, want both rates", up, down, err)
-	}
-	if _, _, err := Bandwidth(t.Context(), l.Addr().String(), "wrong", 20*time.Millisecond); err == nil {
-		t.Error("got a transfer with the wrong key")
+	for _, measure := range []func(context.Context, string, string, time.Duration) (float64, error){
+		UploadRate, DownloadRate,
+	} {
+		if rate, err := measure(t.Context(), l.Addr().String(), "right", 20*time.Millisecond); err != nil || rate <= 0 {
+			t.Errorf("got the rate %v and error %v, want a rate", rate, err)
+		}
+		if _, err := measure(t.Context(), l.Addr().String(), "wrong", 20*time.Millisecond); err == nil {
+			t.Error("got a transfer with the wrong key")
+		}
 	}
 }
 

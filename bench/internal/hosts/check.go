@@ -64,8 +64,8 @@ func OwnPaths(networks []string) Paths {
 }
 
 // Check verifies that nodes can run on the hosts. It measures their disks, their clocks and the round trips between
-// them. load describes this host. If clientsHere is set, Check also measures the round trips from it. If ctx is canceled
-// during the check, the connections to the hosts are closed.
+// them. load describes this host. If clientsHere is set, Check also measures the round trips from it. If ctx is
+// canceled during the check, the connections to the hosts are closed.
 func (h *Hosts) Check(ctx context.Context, paths Paths, load result.Host, clientsHere bool) (Found, error) {
 	defer context.AfterFunc(ctx, h.Close)() // aborts all calls
 	f := Found{Hosts: append(make([]result.Host, len(h.agents)), load)}

@@ -12,12 +12,14 @@ import (
 )
 
 const (
-	// A transfer lasts for transferTrips round trips, so that the congestion window opens, but at least for transferMin.
-	// All transfers together last for at most transfersMax.
-	transferTrips, transferMin, transfersMax = 20, 300 * time.Millisecond, 6 * time.Second
+	// A first transfer lasts for transferFirst. If it is slower than fastBitsPerS, the congestion window may still have
+	// been opening, or a retransmission timeout may have taken most of it. A longer one then replaces it. All transfers
+	// together last for at most transfersMax.
+	transferFirst, transfersMax = 150 * time.Millisecond, 7 * time.Second
+	fastBitsPerS                = 800e6
 	// A link is saturated if it carries at least linkFullMin of its measured bandwidth. Above linkFullMax, the
 	// measurement has not found the limit of the link, but that of one new connection.
-	linkFullMin, linkFullMax = 0.75, 1.5
+	linkFullMin, linkFullMax = 0.75, 2
 	// cpuFullPercent is the use from which the CPUs of the load generator's host are saturated.
 	cpuFullPercent = 90
 )
@@ -36,11 +38,20 @@ func (h *Hosts) MeasureBandwidth(ctx context.Context, paths Paths) error {
 			continue
 		}
 
+		measure := func(rateOf func(context.Context, string, string, time.Duration) (float64, error)) (float64, error) {
+			address, key := endpoints[i][paths.Clients[0]], c.Hello().EchoKey
+			rate, err := rateOf(ctx, address, key, transferFirst)
+			if rest := transfersMax/time.Duration(2*len(h.agents)) - transferFirst; err == nil && rate < fastBitsPerS &&
+				rest > transferFirst {
+				return rateOf(ctx, address, key, rest)
+			}
+			return rate, err
+		}
+
 		host := &h.described[i]
-		trip := time.Duration(host.RoundTripsUs[len(h.agents)] * float64(time.Microsecond))
-		each := min(max(transferMin, transferTrips*trip), transfersMax/time.Duration(2*len(h.agents)))
-		host.FromLoadBitsPerS, host.ToLoadBitsPerS, err = agent.Bandwidth(ctx, endpoints[i][paths.Clients[0]],
-			c.Hello().EchoKey, each)
+		if host.FromLoadBitsPerS, err = measure(agent.UploadRate); err == nil {
+			host.ToLoadBitsPerS, err = measure(agent.DownloadRate)
+		}
 		if err != nil {
 			return fmt.Errorf("host %s: %w", c.Name(), err)
 		}

@@ -59,7 +59,8 @@ func withoutDisks(source hostwatch.Source) hostwatch.Source {
 
 // hasKernelOf reports whether one of the hosts shares its kernel with h.
 func hasKernelOf(hosts []result.Host, h result.Host) bool {
-	return h.Machine != "" && slices.ContainsFunc(hosts, func(other result.Host) bool { return other.Machine == h.Machine })
+	return h.Machine != "" &&
+		slices.ContainsFunc(hosts, func(other result.Host) bool { return other.Machine == h.Machine })
 }
 
 // CPUs returns the number of CPUs of the first nodes' hosts. Those that share a kernel count once.

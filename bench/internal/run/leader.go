@@ -62,7 +62,8 @@ func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 	placed := scenario.NodesAt(s, s.Leader)
 	var expected []uint64
 	for _, other := range c.Arms {
-		if o := other.Scenario; scenario.LeaderPlace(s) == "" && o.Leader == "" && o.Nodes == s.Nodes && o.System == s.System {
+		o := other.Scenario
+		if scenario.LeaderPlace(s) == "" && o.Leader == "" && o.Nodes == s.Nodes && o.System == s.System {
 			for _, run := range c.records[other].leaders {
 				expected = append(expected, run.Nodes...)
 			}

@@ -75,7 +75,8 @@ func (c *Cluster) PlaceLeader(ctx context.Context, limit time.Duration) error {
 		leader, ok := LeaderOf(c.Status(within, false))
 		switch {
 		case !ok:
-		case slices.Contains(wanted, leader.Node), c.scenario.Leader == "" && scenario.LeaderIsPlaced(c.scenario, leader.Node):
+		case slices.Contains(wanted, leader.Node),
+			c.scenario.Leader == "" && scenario.LeaderIsPlaced(c.scenario, leader.Node):
 			return true
 		case c.Own() != nil: // a transfer fails if the node does not catch up within an election timeout
 			_, last = c.Own().Transfer(within, raft.NodeID(wanted[0]))

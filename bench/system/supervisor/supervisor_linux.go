@@ -66,7 +66,7 @@ func Main(in io.Reader, out io.Writer) error {
 	}
 }
 
-// openFilesMax is systemd's default hard limit. Some servers allocate or loop by the limit, so it must not be unlimited.
+// openFilesMax is systemd's default hard limit. Some servers allocate or loop by the limit, so it must be finite.
 const openFilesMax = 524_288
 
 // raiseFileLimit gives the servers the open files that a service manager would. A login has only 1,024. Go raises this
