@@ -17,7 +17,7 @@ import (
 
 // fakeSSH returns a fake ssh that runs the remote command in a local shell, after the given login commands.
 func fakeSSH(loginCommands string) string {
-	return `sh -c 'shift 4; ` + loginCommands + ` exec sh -c "$1"' ssh`
+	return `sh -c 'shift $(($# - 1)); ` + loginCommands + ` exec sh -c "$1"' ssh`
 }
 
 // wrapperScript returns a wrapper script for this binary, which is quick to upload.
