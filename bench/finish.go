@@ -274,7 +274,8 @@ func (b *bench) disturbances() (findings []result.Finding) {
 	}
 
 	findings = slices.Concat(findings, hosts.Aliases(b.manifest.Hosts), b.Measured.Findings(), b.Host.Unobserved())
-	findings = slices.Concat(findings, b.systems.versionWarnings(b.manifest.Hosts), b.opts.unusedHosts())
+	findings = slices.Concat(findings, b.systems.versionWarnings(b.manifest.Hosts), b.opts.unusedHosts(),
+		b.Hosts.Unmeasured())
 	if shared {
 		findings = append(findings, result.NewFinding(finding.SharedHost, 0, nil))
 	}
@@ -291,7 +292,7 @@ func bounds(arm *result.Arm, own []result.Finding) (findings []result.Finding) {
 		}
 	}
 	add((arm.Steady != nil && arm.Steady.Disturbed) ||
-		slices.ContainsFunc(arm.Open, func(p result.OpenPoint) bool { return p.Disturbed }), "latency")
+		slices.ContainsFunc(arm.Open, func(p result.OpenPoint) bool { return p.Disturbed && !limited }), "latency")
 	add(!limited && slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed }),
 		"throughput")
 	add(slices.ContainsFunc(arm.Faults, func(f result.FaultSummary) bool {

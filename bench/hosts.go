@@ -62,8 +62,12 @@ func (o Options) deletes() string {
 
 // maxNodes returns the node count of the largest arm.
 func (o Options) maxNodes() int {
-	most := o.Scenario.Nodes
-	arms, _ := scenario.Arms(o.Scenario) // Scenario.Validate reports the error
+	arms, err := scenario.Arms(o.Scenario)
+	if err != nil { // Scenario.Validate reports it
+		return o.Scenario.Nodes
+	}
+
+	most := 0
 	for _, arm := range arms {
 		most = max(most, arm.Scenario.Nodes)
 	}
@@ -152,7 +156,7 @@ func (o Options) openHosts(ctx context.Context, systems descriptions) (*hosts.Ho
 
 // usedHosts returns the hosts that get a node.
 func (o Options) usedHosts() []string {
-	if o.Scenario.Course != nil || !scenario.Remote(o.Scenario) { // an operational scenario may add nodes
+	if scenario.AddsNodes(o.Scenario) || !scenario.Remote(o.Scenario) {
 		return o.Hosts
 	}
 	return o.Hosts[:o.maxNodes()]

@@ -157,9 +157,10 @@ func (e *earlier) checkHosts(now []result.Host) error {
 		return fmt.Errorf("the hosts differ: they are %q, and were %q", is, was)
 	}
 
+	same := func(a, b float64) bool { return result.SameRoundTrip(a, b, result.JitterUs(e.Manifest.Hosts, now)) }
 	for i, was := range e.Manifest.Hosts {
-		if !slices.EqualFunc(was.RoundTripsUs, now[i].RoundTripsUs, result.SameRoundTrip) {
-			return fmt.Errorf("the round trips of host %s differ: they are %.0f µs, and were %.0f µs", was.Name,
+		if !slices.EqualFunc(was.RoundTripsUs, now[i].RoundTripsUs, same) {
+			return fmt.Errorf("the round trips of host %s are %.0f µs, and were %.0f µs: start a new comparison", was.Name,
 				now[i].RoundTripsUs, was.RoundTripsUs)
 		}
 	}
@@ -296,7 +297,8 @@ func (b *bench) measureMore(ctx context.Context, e *earlier) error {
 		}
 	}
 
-	if err := errors.Join(err, b.copyStreams(e.Result), b.Writer.WriteCalibration(e.Calibration)); err != nil {
+	err = errors.Join(err, b.copyStreams(e.Result), b.Writer.CopyLogs(e.Dir), b.Writer.WriteCalibration(e.Calibration))
+	if err != nil {
 		return fmt.Errorf("copy the earlier rounds: %w", err)
 	}
 

@@ -87,7 +87,7 @@ func (t Threshold) withUnstored(whole []subject, pooled string) []subject {
 func (t Threshold) asBound(j judgement) judgement {
 	if j.held == t.blamedOnHost() {
 		j.held = HeldUnknown
-		j.detail += ", which is only a bound because the host was busy"
+		j.detail += ", which is only a bound because a host was busy, or the load's own host or link was saturated"
 	}
 	return j
 }

@@ -50,6 +50,7 @@ var rulesOnHosts = map[evidence][]string{
 		finding.GeneratorLate, finding.LatencyInflated, finding.ClockStep, finding.Suspended, finding.ClientLimit,
 		finding.DriverLimit, finding.GeneratorLimit, finding.LoadLimited, finding.SearchDiskLimit,
 		finding.HostPartlyObserved,
+		finding.BandwidthUnknown,
 	},
 	onEveryHost: {
 		finding.HostBusy, finding.HostPaused, finding.DiskStalled, finding.OnlyBounds, finding.HostUnobserved,

@@ -31,7 +31,8 @@ func whyUnranked(r *result.Result, c comparison) string {
 		return f.Code == finding.DriverLimit || (ofLevel && concernsLevel(f, worse.Point))
 	})
 	leadersDiffer := slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool {
-		return f.Code == finding.LeaderUnplaced && (f.Arm == winner.Name || f.Arm == loser.Name)
+		return f.Code == finding.LeaderUnplaced && (f.Arm == winner.Name || f.Arm == loser.Name) &&
+			(ofFault || f.Values[finding.AfterFault] == nil)
 	})
 	workOmitted := slices.ContainsFunc(r.Summary.FindingsOf(winner.Name), func(f result.Finding) bool {
 		return f.Code == finding.WorkUnfinished && concernsLevel(f, worse.Point)

@@ -93,7 +93,7 @@ func TestCIFilesFormatTheTable(t *testing.T) {
 		{"a / 8 proposers, 0 B / rate", "op/s", "inconclusive; 900 op/s in the undisturbed time", 300},
 		{"a / 8 proposers, 0 B / service p50", "us", "n=50", 70},
 		{"a / open loop, 500 op/s / response p50", "us", "n=9", 30},
-		{"a / open loop, 900 op/s / response p50", "us", "inconclusive; n=9; only a bound: the host was busy", 60},
+		{"a / open loop, 900 op/s / response p50", "us", "inconclusive; n=9; only a bound: a host was busy or saturated", 60},
 		{"a / echo, 0 B, 1 in flight / rate", "op/s", "inconclusive; 900 op/s in the undisturbed time", 300},
 		{"a / leader-kill / outage", "ms", "n=2", 200},
 		{"a / leader-kill / outage p50", "ms", "n=2", 250},

@@ -32,7 +32,7 @@ type ciEntry struct {
 
 // Texts of an entry. Workflows search for ciInconclusive, which begins the text.
 const (
-	ciBound        = "only a bound: the host was busy"
+	ciBound        = "only a bound: a host was busy or saturated"
 	ciCoarse       = "only an upper bound: the load is too sparse"
 	ciFlattered    = "may be too good"
 	ciInconclusive = "inconclusive"

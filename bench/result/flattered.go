@@ -23,7 +23,7 @@ func (a *Arm) Flattered(name string) (Finding, bool) {
 // flattering returns the findings that can make any metric look better.
 func flattering(findings []Finding) (kept []Finding) {
 	for _, f := range findings {
-		if canFlatter(string(f.Code)) {
+		if canFlatter(string(f.Code)) && f.Values[finding.AfterFault] == nil { // a steady phase precedes all faults
 			kept = append(kept, f)
 		}
 	}

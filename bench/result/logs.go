@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 )
 
@@ -19,37 +20,53 @@ const (
 	logsBytesMax = 32 << 20
 )
 
-// WriteLog stores the log of a node in one run, without the known secrets. It does nothing once the logs of the result
-// have reached their limit.
+// logsOmittedFile, in LogsDir, says that the limit was reached.
+const logsOmittedFile = "OMITTED"
+
+// WriteLog stores the log of a node in one run, without the known secrets. Once the logs of the result have reached
+// their limit, it only records that.
 func (w *Writer) WriteLog(run string, node uint64, text string) error {
-	if !w.logsCounted { // a resumed result has those of its earlier rounds
-		w.logBytes = sizeBelow(filepath.Join(w.dir, LogsDir))
-		w.logsCounted = true
-	}
-	if text == "" || w.logBytes >= logsBytesMax {
+	if text == "" {
 		return nil
 	}
 
-	text = w.redactor.Text(text)
-	w.logBytes += int64(len(text))
-	dir := filepath.Join(w.dir, LogsDir, run)
-	name := filepath.Join(dir, fmt.Sprintf("node-%d.log", node))
-	if err := errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(name, []byte(text), 0o644)); err != nil {
-		return fmt.Errorf("keep the log of node %d: %w", node, err)
+	name := path.Join(run, fmt.Sprintf("node-%d.log", node))
+	if w.logBytes >= logsBytesMax {
+		name, text = logsOmittedFile, fmt.Sprintf("The logs of later runs are omitted, because these have %d MiB.\n",
+			logsBytesMax>>20)
+	}
+	return w.writeLog(name, []byte(w.redactor.Text(text)))
+}
+
+// CopyLogs takes over the logs of the result in dir, if it has any.
+func (w *Writer) CopyLogs(dir string) error {
+	return EachLog(dir, w.writeLog)
+}
+
+func (w *Writer) writeLog(name string, text []byte) error {
+	w.logBytes += len(text)
+	file := filepath.Join(w.dir, LogsDir, name)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, text, 0o644)); err != nil {
+		return fmt.Errorf("keep a server's log: %w", err)
 	}
 	return nil
 }
 
-// sizeBelow returns the size of the readable files below dir.
-func sizeBelow(dir string) (bytes int64) {
-	_ = fs.WalkDir(os.DirFS(dir), ".", func(_ string, entry fs.DirEntry, err error) error { // dir may not exist
+// EachLog calls do for each file in the LogsDir of the result in dir, with its name below that directory.
+func EachLog(dir string, do func(name string, text []byte) error) error {
+	logs := os.DirFS(filepath.Join(dir, LogsDir))
+	return fs.WalkDir(logs, ".", func(name string, entry fs.DirEntry, err error) error {
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		if err != nil || !entry.Type().IsRegular() {
+			return err
+		}
+
+		text, err := fs.ReadFile(logs, name)
 		if err != nil {
 			return err
 		}
-		if info, err := entry.Info(); err == nil && !entry.IsDir() {
-			bytes += info.Size()
-		}
-		return nil
+		return do(name, text)
 	})
-	return bytes
 }

@@ -1,8 +1,10 @@
 package result
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -23,12 +25,19 @@ func TestLogsHaveNoSecretsAndALimit(t *testing.T) {
 		t.Errorf("got %q and error %v, want the line without its secret", text, err)
 	}
 
-	// A resumed result counts the logs that it has.
+	// A resumed result counts the logs that it has taken over.
 	if err := os.Truncate(filepath.Join(dir, LogsDir, "run1", "node-1.log"), logsBytesMax); err != nil {
 		t.Fatal(err)
 	}
-	resumed := &Writer{dir: dir}
-	if err := resumed.WriteLog("run2", 1, "more\n"); err != nil || sizeBelow(filepath.Join(dir, LogsDir)) != logsBytesMax {
-		t.Errorf("got error %v, or a log beyond the limit", err)
+	resumed, err := Create(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var names []string
+	err = errors.Join(resumed.CopyLogs(dir), resumed.WriteLog("run2", 1, "more\n"),
+		EachLog(resumed.Dir(), func(name string, _ []byte) error { names = append(names, name); return nil }))
+	if want := []string{logsOmittedFile, "run1/node-1.log"}; err != nil || !slices.Equal(names, want) {
+		t.Errorf("got the logs %q and error %v, want %q", names, err, want)
 	}
 }

@@ -74,6 +74,8 @@ type Host struct {
 	Storage     Storage   `json:"storage"`  // as in Calibration
 	// RoundTripsUs has the median round trip to each host of the manifest. It is absent in results of 0.5.0.
 	RoundTripsUs []float64 `json:"round_trips_us,omitempty"`
+	// JitterUs is the maximum by which the median of this host's probes to another exceeded their minimum.
+	JitterUs float64 `json:"jitter_us,omitempty"`
 	// FromLoadBitsPerS and ToLoadBitsPerS are the bandwidths of one TCP connection with the load generator's host.
 	FromLoadBitsPerS float64 `json:"from_load_bits_per_s,omitempty"`
 	ToLoadBitsPerS   float64 `json:"to_load_bits_per_s,omitempty"`

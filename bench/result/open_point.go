@@ -14,7 +14,7 @@ type OpenPoint struct {
 	Runs int `json:"runs,omitempty"`
 	// Held counts the runs in which the system kept up. In one process, the generator must also have been on time.
 	Held int `json:"held,omitempty"`
-	// Disturbed is set if other processes kept the host busy, so that the latencies are upper bounds.
+	// Disturbed is set if a host was busy, or the load's own host or link was saturated. The latencies are upper bounds.
 	Disturbed bool `json:"disturbed,omitempty"`
 	// Inflated is the lowest percentile that send lag inflated, such as "p99", if the nodes are other processes.
 	Inflated string `json:"inflated,omitempty"`

@@ -44,10 +44,19 @@ func TopologyOfHosts(hosts []Host, name func(Host) string) *Topology {
 	return t
 }
 
+// JitterUs returns the maximum [Host.JitterUs] of all hosts.
+func JitterUs(lists ...[]Host) (us float64) {
+	for _, h := range slices.Concat(lists...) {
+		us = max(us, h.JitterUs)
+	}
+	return us
+}
+
 // SameRoundTrip reports whether two measured round trips differ by no more than repeated measurements of one path do.
-func SameRoundTrip(aUs, bUs float64) bool {
+// jitterUs is the [JitterUs] of their hosts.
+func SameRoundTrip(aUs, bUs, jitterUs float64) bool {
 	const noiseUs, noiseShare = 300, 0.1
-	return math.Abs(aUs-bUs) <= max(noiseUs, noiseShare*min(aUs, bUs))
+	return math.Abs(aUs-bUs) <= max(noiseUs, noiseShare*min(aUs, bUs), 2*jitterUs)
 }
 
 // PlaceOf returns the name of a node's place, or "" if t is nil or lacks the node.

@@ -26,8 +26,7 @@ type Writer struct {
 	checksums   map[string]string // file name to hexadecimal SHA-256
 	histories   map[string]string // like checksums, for the files in HistoryDir
 	redactor    redact.Redactor
-	logBytes    int64 // the size of LogsDir, once logsCounted is set
-	logsCounted bool
+	logBytes    int // the size of LogsDir
 }
 
 // Create creates dir and its parents for a new result. It refuses a directory that is not empty.

@@ -129,3 +129,6 @@ func (s Scenario) plannedCourse() time.Duration {
 	}
 	return total
 }
+
+// AddsNodes reports whether a run starts further nodes than the scenario has at first.
+func AddsNodes(s Scenario) bool { return s.Course != nil && s.Course.Kind == CourseMembers }

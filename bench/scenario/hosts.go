@@ -19,29 +19,39 @@ func OnHosts(s Scenario) Scenario {
 	return s
 }
 
+// hostTrips holds the round trips between real hosts, by node. Node 0 is the load generator.
+type hostTrips struct {
+	us       [][]float64
+	jitterUs float64
+}
+
 // Measured returns s with the round trips between its hosts. The rules about places use them like the links of the
 // network lab.
 func Measured(s Scenario, hosts []result.Host) Scenario {
-	s.measured = make([][]time.Duration, len(hosts))
+	s.measured = &hostTrips{us: make([][]float64, len(hosts)), jitterUs: result.JitterUs(hosts)}
 	for _, from := range hosts {
-		s.measured[from.Node] = make([]time.Duration, len(hosts))
+		s.measured.us[from.Node] = make([]float64, len(hosts))
 		for i, us := range from.RoundTripsUs {
-			s.measured[from.Node][hosts[i].Node] = time.Duration(us * float64(time.Microsecond))
+			s.measured.us[from.Node][hosts[i].Node] = us
 		}
 	}
 	return s
 }
 
-// measuredTrip returns the round trip between two nodes, of which 0 is the load generator. Nodes beyond the hosts share
-// them.
-func (s Scenario) measuredTrip(a, b int) time.Duration {
+// between returns the round trip between two nodes. Nodes beyond the hosts share them.
+func (t *hostTrips) between(a, b int) time.Duration {
 	host := func(node int) int {
 		if node == 0 {
 			return 0
 		}
-		return (node-1)%(len(s.measured)-1) + 1
+		return (node-1)%(len(t.us)-1) + 1
 	}
-	return s.measured[host(a)][host(b)]
+	return time.Duration(t.us[host(a)][host(b)] * float64(time.Microsecond))
+}
+
+// same reports whether two round trips are equal within the noise of their measurement.
+func (t *hostTrips) same(a, b time.Duration) bool {
+	return result.SameRoundTrip(float64(a.Microseconds()), float64(b.Microseconds()), t.jitterUs)
 }
 
 // Remote reports whether the benchmark starts the nodes on remote hosts.

@@ -43,7 +43,7 @@ func NeedsWholeRuns(s Scenario) string {
 	case len(tasks) > 0:
 		return "maintenance tasks would run during the slices of other arms"
 	case s.Closed == nil && !PlacementOf(s).Local:
-		return "the background work of nodes on other hosts cannot be observed"
+		return "the background work of nodes on other hosts cannot be awaited between short slices"
 	}
 
 	return ""

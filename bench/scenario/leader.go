@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/netlab"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -80,7 +79,7 @@ func roundTrips(s Scenario, from int) []time.Duration {
 	trips := make([]time.Duration, s.Nodes+1)
 	if s.measured != nil {
 		for to := range trips {
-			trips[to] = s.measuredTrip(from, to)
+			trips[to] = s.measured.between(from, to)
 		}
 		return trips
 	}
@@ -141,10 +140,7 @@ func (s Scenario) bestLeader() int { return NodesByWriteTrip(s)[0] }
 // which of them leads.
 func SamePlace(s Scenario, a, b int) bool {
 	if s.measured != nil {
-		same := func(trip func(Scenario, int) time.Duration) bool {
-			return result.SameRoundTrip(float64(trip(s, a).Microseconds()), float64(trip(s, b).Microseconds()))
-		}
-		return same(clientTrip) && same(QuorumTrip)
+		return s.measured.same(clientTrip(s, a), clientTrip(s, b)) && s.measured.same(QuorumTrip(s, a), QuorumTrip(s, b))
 	}
 
 	plan := LabPlan(s.profiled(), 0)

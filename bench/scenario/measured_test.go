@@ -25,6 +25,11 @@ func TestFirstHostLeadsIfTheHostsAreUnequallyFarApart(t *testing.T) {
 		t.Errorf("in one network: got the place %q, want any", LeaderPlace(s))
 	}
 
+	wireless := onLine(0, 100, 900, 5000)
+	if wireless.measured.jitterUs = 500; LeaderPlace(wireless) != "" {
+		t.Error("a difference within the jitter has placed the leader")
+	}
+
 	s := onLine(0, 100, 20_000, 200)
 	arms, err := Arms(s)
 	if err != nil {

@@ -89,8 +89,8 @@ type Scenario struct {
 	Safety        *Safety             `yaml:"safety,omitempty"`
 	Axes          map[string][]string `yaml:"axes,omitempty"`
 
-	testbedOnHosts bool              // see OnHosts
-	measured       [][]time.Duration // round trips between the load generator (0) and the nodes; see Measured
+	testbedOnHosts bool       // see OnHosts
+	measured       *hostTrips // see Measured
 }
 
 // Election bounds the election timeout, which is drawn uniformly between Min and Max.

@@ -104,8 +104,7 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (scenario.Scenari
 			return err
 		}
 
-		// An operational scenario uses further hosts for the nodes that it adds.
-		if s.Placement == scenario.PlacementRemote && s.Course == nil && !sizeIsChosen(name, *s) {
+		if s.Placement == scenario.PlacementRemote && !scenario.AddsNodes(*s) && !sizeIsChosen(name, *s) {
 			s.Nodes = max(s.Nodes, len(f.hosts))
 		}
 

@@ -62,8 +62,8 @@ var hostKinds = []Kind{
 		Code:       HostPartlyObserved,
 		OfLoadHost: true,
 		Severity:   note,
-		Message: "host pauses, disk stalls, CPU steal, swapping, thermal throttling, network use and local nodes' memory " +
-			"were not observed, because that needs Linux",
+		Message: "host pauses, disk stalls, CPU steal, swapping, thermal throttling and the nodes' memory were not " +
+			"observed, because that needs Linux",
 	},
 	{
 		Code:     OnlyBounds,

@@ -105,6 +105,13 @@ var loadKinds = []Kind{
 		Advice: "To measure the capacity, use more clients, or set closed.saturate or capacity.clients_max.",
 	},
 	{
+		Code:       BandwidthUnknown,
+		Severity:   warning,
+		OfLoadHost: true,
+		Message:    "the bandwidth of the load's network link could not be measured, so that link may have been the limit",
+		Advice:     "With --load-host, run the load next to the nodes.",
+	},
+	{
 		Code:       LoadLimited,
 		Severity:   warning,
 		OfLoadHost: true,

@@ -48,6 +48,7 @@ const (
 	HostPartlyObserved       = "host-partly-observed"
 	HostBusy                 = "host-busy"
 	ConcurrencyLimit         = "concurrency-limit"
+	BandwidthUnknown         = "bandwidth-unknown"
 	LoadLimited              = "load-limited"
 	GeneratorLimit           = "generator-limit"
 	WorkUnfinished           = "work-unfinished"

@@ -161,7 +161,7 @@ func checkAnonymizable(site string, dirs []string) error {
 		if _, err := os.Lstat(filepath.Join(dir, result.CheckpointFile)); copied && err != nil {
 			continue
 		}
-		if edits, _ := planEdits(dir); len(edits) > 0 { // the index reports a corrupt result
+		if edits, _ := planEdits(dir); len(edits) > 0 || logsHaveNames(dir) { // the index reports a corrupt result
 			errs = append(errs, fmt.Errorf("%w: %s names hosts or users, and may be an original, which publish does "+
 				"not change: move it out of the site and publish it from there, or pass --keep-names", ErrSource, dir))
 		}
@@ -171,6 +171,21 @@ func checkAnonymizable(site string, dirs []string) error {
 		errs = append(errs, checkDirName(dir))
 	}
 	return errors.Join(errs...)
+}
+
+// logsHaveNames reports whether the servers' logs in a result name a host or a user. A published copy has no logs.
+func logsHaveNames(dir string) (found bool) {
+	s, err := surveyResult(dir, []string{result.ManifestFile, result.SummaryFile})
+	if err != nil {
+		return false
+	}
+
+	err = result.EachLog(dir, func(_ string, text []byte) error {
+		s.names.Learn(string(text))
+		found = found || s.names.Text(string(text)) != string(text)
+		return nil
+	})
+	return found || err != nil
 }
 
 // checkDirName refuses a result whose directory is named after a host or a user. The name is the result's address in

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/reports/resulttest"
@@ -186,5 +187,45 @@ func TestPublishRefusesNamesThatItCannotReplace(t *testing.T) {
 		if !reflect.DeepEqual(contents(t, base), before) {
 			t.Errorf("%s: the refusal changed files", c.name)
 		}
+	}
+}
+
+func TestPublishKeepsFindingsAndLogsFromNamingAHost(t *testing.T) {
+	need.FullSuite(t)
+	base := t.TempDir()
+	o := resulttest.Options{Hosts: []string{"db", "n2", "n3"}, Amend: func(s *result.Summary, _ *[]result.Trial) {
+		s.FillFindings()
+		f := result.NewFinding(finding.Swapped, 0, finding.Values{"pages": 9, finding.Host: "db"})
+		f.Arm = s.Arms[0].Name
+		s.Findings = append(s.Findings, f)
+	}}
+	source := makeResult(t, base, "a", o, nil)
+	addLog(t, source)
+
+	dir := filepath.Join(base, "site")
+	publish(t, dir, site.Options{}, source)
+	for name, text := range contents(t, dir) {
+		if strings.Contains(text, "host db") || strings.Contains(text, `"db"`) || strings.Contains(name, "node-1.log") {
+			t.Errorf("%s names the host, or is a log", name)
+		}
+	}
+}
+
+func TestPublishRefusesAnOriginalInTheSiteWhoseLogsHaveNames(t *testing.T) {
+	base := t.TempDir()
+	source := makeResult(t, base, "a", resulttest.Options{}, nil)
+	addLog(t, source)
+	if _, err := site.Publish(base, []string{source}, site.Options{}); !errors.Is(err, site.ErrSource) {
+		t.Errorf("got %v, want a refusal", err)
+	}
+}
+
+func addLog(t *testing.T, dir string) {
+	t.Helper()
+	logs := filepath.Join(dir, result.LogsDir, "run1")
+	text := []byte("open dir=/home/Alice/data\n")
+	err := errors.Join(os.MkdirAll(logs, 0o755), os.WriteFile(filepath.Join(logs, "node-1.log"), text, 0o644))
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -165,7 +165,7 @@ var (
 	intervalTag = regexp.MustCompile(`(?m)^Tag=[^,]*`)
 	jsonString  = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 	// hostKeys are the JSON keys whose value only has hosts or addresses.
-	hostKeys = []string{"address", "hosts", "server"}
+	hostKeys = []string{"address", "host", "hosts", "server"}
 )
 
 // json rewrites the strings of JSON text. It decodes each, because an escape sequence would hide the start of a name.

@@ -21,8 +21,10 @@ import (
 // family holds the results of one scenario on one host, oldest first.
 type family struct {
 	scenario, host string
-	on             hosts.Hosts // of the oldest result, whose round trips the others have too
-	entries        []*entry
+	// on has the hosts of the oldest result, whose round trips the others have too. If that result has only those to
+	// the clients, on also has the first with all of them.
+	on      []hosts.Hosts
+	entries []*entry
 }
 
 // trends writes the trends page, if there is any trend, and returns the number of configurations on it.
@@ -76,20 +78,24 @@ func families(entries []*entry) []family {
 			continue
 		}
 
-		f := family{scenario: e.result.Manifest.Name, host: conditionsOf(e.result), on: hosts.Of(&e.result.Manifest)}
+		f := family{scenario: e.result.Manifest.Name, host: conditionsOf(e.result)}
+		on := hosts.Of(&e.result.Manifest)
+		farther := func(other hosts.Hosts) bool { return len(hosts.RoundTripDifferences(&other, &on)) > 0 }
 		i := slices.IndexFunc(all, func(other family) bool {
-			return other.scenario == f.scenario && other.host == f.host &&
-				len(hosts.RoundTripDifferences(&other.on, &f.on)) == 0
+			return other.scenario == f.scenario && other.host == f.host && !slices.ContainsFunc(other.on, farther)
 		})
 		if i < 0 {
 			i = len(all)
 			all = append(all, f)
 		}
 		all[i].entries = append(all[i].entries, e)
+		if len(all[i].on) == 0 || (len(all[i].on) == 1 && all[i].on[0].Topology() == nil && on.Topology() != nil) {
+			all[i].on = append(all[i].on, on)
+		}
 	}
 
-	for i := range all {
-		all[i].host = strings.Join(format.Distinct(all[i].host, all[i].on.RoundTripRange()), ", ")
+	for i, f := range all {
+		all[i].host = strings.Join(format.Distinct(f.host, f.on[len(f.on)-1].RoundTripRange()), ", ")
 	}
 
 	slices.SortStableFunc(all, func(a, b family) int { return strings.Compare(a.scenario, b.scenario) })

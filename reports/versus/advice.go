@@ -29,7 +29,7 @@ func (r *Row) inconclusive(needed int, wider string) string {
 	case r.mixedLoss:
 		return "inconclusive: not comparable, because TCP's loss is modeled"
 	case r.base.Disturbed || r.fresh.Disturbed:
-		return "inconclusive: a value is only a bound, because the host was busy"
+		return "inconclusive: a value is only a bound, because a host was busy or the load was limited"
 	case r.shown.StallsDiffer:
 		return "inconclusive: " + stats.StallsDiffer
 	case r.BaseMissing != r.NewMissing:

@@ -378,10 +378,6 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 	}
 
 	_ = udp.Close()
-	// 192.0.2.1 is reserved for documentation, so no local interface has this address.
-	if _, _, err := c.Claim("192.0.2.1", occupiedPort); err == nil || !strings.Contains(err.Error(), "local=10.0.0.5") {
-		t.Errorf("non-local address: got %v, want an error that suggests a fix", err)
-	}
 }
 
 // The agent replies to invalid requests with an error, and keeps serving.

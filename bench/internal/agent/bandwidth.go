@@ -17,7 +17,7 @@ const (
 )
 
 // transferMax bounds the length of a transfer.
-const transferMax = 5 * time.Second
+const transferMax = 8 * time.Second
 
 // UploadRate measures the bits per second that one TCP connection carries to an echo port, for the given time.
 func UploadRate(ctx context.Context, address, key string, length time.Duration) (rate float64, err error) {

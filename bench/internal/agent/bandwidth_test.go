@@ -1,11 +1,9 @@
 package agent
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"net"
-	"net/netip"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -49,16 +47,6 @@ func TestBandwidthNeedsTheKey(t *testing.T) {
 		}
 		if _, err := measure(t.Context(), l.Addr().String(), "wrong", 20*time.Millisecond); err == nil {
 			t.Error("got a transfer with the wrong key")
-		}
-	}
-}
-
-func TestAddressOnNoInterfaceIsOnlyAdvertised(t *testing.T) {
-	hello := Hello{Address: "10.0.0.5", Addresses: []netip.Addr{netip.MustParseAddr("10.1.0.5")}}
-	for given, want := range map[string]string{"": "10.0.0.5", "10.1.0.5": "10.1.0.5", "203.0.113.5": "10.0.0.5"} {
-		c := &Client{host: Host{Address: given}, hello: hello}
-		if got := c.ListenAddress(); got != want || c.Address() != cmp.Or(given, want) {
-			t.Errorf("%q: got %s, advertised as %s, want %s", given, got, c.Address(), want)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,20 +37,21 @@ const (
 
 // Client is a connection to an agent on another host. Its methods are safe for concurrent use.
 type Client struct {
-	host    Host
-	options Options // used to connect
-	uid     string  // pod UID; set by ExpectReturn
-	deleted atomic.Bool
-	kept    atomic.Bool        // set by Keep
-	copied  sync.Map           // the destinations of Copy
-	conn    io.ReadWriteCloser // underlies session
-	session *yamux.Session
-	hello   Hello
-	program string // path of the executable on the host
-	warning string // set if the executable's version may differ from ours
-	reached time.Time
-	before  busy // interference recorded on the pods that this one replaced
-	clock   clock.Clock
+	host       Host
+	options    Options // used to connect
+	uid        string  // pod UID; set by ExpectReturn
+	deleted    atomic.Bool
+	kept       atomic.Bool        // set by Keep
+	copied     sync.Map           // the destinations of Copy
+	conn       io.ReadWriteCloser // underlies session
+	session    *yamux.Session
+	hello      Hello
+	program    string // path of the executable on the host
+	warning    string // set if the executable's version may differ from ours
+	translated string // see findTranslation
+	reached    time.Time
+	before     busy // interference recorded on the pods that this one replaced
+	clock      clock.Clock
 	// clockError is the error bound of the agent's own clock readings.
 	clockError time.Duration
 
@@ -66,6 +68,10 @@ func connect(h Host, conn io.ReadWriteCloser) (*Client, error) {
 
 	c := &Client{host: h, conn: conn, session: session, reached: time.Now(), clock: clock.New()}
 	if err := c.call("hello", nil, &c.hello); err != nil {
+		return nil, err
+	}
+
+	if err := c.findTranslation(); err != nil {
 		return nil, err
 	}
 
@@ -95,14 +101,20 @@ func (c *Client) Address() string {
 	return c.hello.Address
 }
 
-// ListenAddress returns the address on which the host's nodes listen. If the user's address is on none of the host's
-// interfaces, a NAT must forward it to the address at which the agent was reached.
-func (c *Client) ListenAddress() string {
+// ListenAddress returns the address on which the host's nodes listen.
+func (c *Client) ListenAddress() string { return cmp.Or(c.translated, c.Address()) }
+
+// findTranslation notes the address to which a NAT must forward the user's address, if that is on none of the host's
+// interfaces. It is the one by which the host would reach it. The address of an ssh tunnel or a VPN may be another.
+func (c *Client) findTranslation() error {
 	ip, err := netip.ParseAddr(c.host.Address)
 	if err != nil || ip.IsLoopback() || slices.Contains(c.hello.Addresses, ip.WithZone("")) {
-		return c.Address()
+		return nil
 	}
-	return c.hello.Address
+
+	err = c.call("source", netip.AddrPortFrom(ip, 1).String(), &c.translated)
+	c.translated = cmp.Or(c.translated, c.hello.Address) // without a route, the check of the paths fails later
+	return err
 }
 
 // IP returns the address at which the host's nodes are reached. It differs from Address for a pod that has a DNS name.

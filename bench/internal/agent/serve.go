@@ -191,6 +191,8 @@ func (s *server) do(call *stream, r request) error {
 		return call.answer(s.name())
 	case "host":
 		return call.answer(s.host())
+	case "source":
+		return with(call, r, func(call *stream, to string) error { return call.answer(SourceAddress(to), nil) })
 	case "space":
 		return call.answer(storage.MeasureSpace(s.dir))
 	case "watch":

@@ -57,7 +57,12 @@ func (r *levels) offer(ctx context.Context, rate scenario.Rate, work *background
 
 	point := openPoint(rate, stats)
 	point.Inflated = observe.Inflated(r.Host.Check(stats))
-	r.rates = append(r.rates, openRate{point, hostwatch.Span{From: stats.From, To: stats.To}})
+	measured := hostwatch.Span{From: stats.From, To: stats.To}
+	if point.Disturbed = len(r.LoadLimit(measured)) > 0; point.Disturbed && point.Held == 0 {
+		point.Why = fmt.Sprintf("the load saturated its own host or network link at %.0f/s", stats.AchievedPerS)
+	}
+
+	r.rates = append(r.rates, openRate{point, measured})
 	if work != nil {
 		work.afterTurn()
 	}
@@ -97,7 +102,7 @@ func openPoint(rate scenario.Rate, stats loadgen.Stats) result.OpenPoint {
 func (r *levels) recordRates(host *hostwatch.Meter, arm *experiment.Arm) (points []result.OpenPoint) {
 	for _, p := range r.rates {
 		if p.measured.Length() > 0 {
-			p.Disturbed = len(host.Between(p.measured.From-hostwatch.Margin, p.measured.To).Foreign()) > 0
+			p.Disturbed = p.Disturbed || len(host.Between(p.measured.From-hostwatch.Margin, p.measured.To).Foreign()) > 0
 		}
 		points = append(points, p.OpenPoint)
 

@@ -13,16 +13,25 @@ type Placing struct {
 	Started, Kept int
 	// GaveUp says why clusters were measured with the leader in any place. It is empty if none was.
 	GaveUp string
+	// Wandered is set if a trial began with the leader in another place.
+	Wandered bool
 }
 
 // Findings says how the attempts have affected the runs.
-func (p Placing) Findings() []result.Finding {
-	switch {
-	case p.GaveUp != "":
-		return []result.Finding{result.NewFinding(finding.LeaderUnplaced, 0, finding.Values{finding.Detail: p.GaveUp})}
-	case p.Kept < p.Started:
-		values := finding.Values{"kept": p.Kept, "started": p.Started}
-		return []result.Finding{result.NewFinding(finding.LeaderByChance, 0, values)}
+func (p Placing) Findings() (findings []result.Finding) {
+	add := func(code result.FindingCode, values finding.Values) {
+		findings = append(findings, result.NewFinding(code, 0, values))
 	}
-	return nil
+
+	if p.GaveUp != "" {
+		add(finding.LeaderUnplaced, finding.Values{finding.Detail: p.GaveUp})
+		return findings
+	}
+	if p.Kept < p.Started {
+		add(finding.LeaderByChance, finding.Values{"kept": p.Kept, "started": p.Started})
+	}
+	if p.Wandered {
+		add(finding.LeaderUnplaced, finding.Values{finding.AfterFault: true, finding.Detail: "only after a fault"})
+	}
+	return findings
 }

@@ -1,7 +1,6 @@
 package hosts
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -223,10 +222,13 @@ func (f *Found) noteTrips(a, b int, trips []time.Duration) {
 		return
 	}
 
-	us := stats.Median(slices.Sorted(slices.Values(microseconds(trips))))
-	us = min(us, cmp.Or(f.Hosts[a].RoundTripsUs[b], us))
-	f.Hosts[a].RoundTripsUs[b] = us
-	f.Hosts[b].RoundTripsUs[a] = us
+	sorted := slices.Sorted(slices.Values(microseconds(trips)))
+	us := stats.Median(sorted)
+	if known := f.Hosts[a].RoundTripsUs[b]; known == 0 || us < known {
+		f.Hosts[a].RoundTripsUs[b] = us
+		f.Hosts[b].RoundTripsUs[a] = us
+	}
+	f.Hosts[a].JitterUs = max(f.Hosts[a].JitterUs, us-sorted[0])
 }
 
 func microseconds(all []time.Duration) []float64 {

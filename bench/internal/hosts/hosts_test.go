@@ -57,8 +57,7 @@ func openFakeHostsAt(t *testing.T, address string, names ...string) *Hosts {
 		names[i] += "=" + address + ":" + dir
 	}
 	// The agent replaces ssh, and "#" comments out the remote command.
-	ssh := "SSH_CONNECTION='127.0.0.1 1 127.0.0.1 22' " + executable + " agent --dir " + dir + " #"
-	h, err := Open(t.Context(), names, agent.Options{Program: executable, SSH: ssh})
+	h, err := Open(t.Context(), names, agent.Options{Program: executable, SSH: executable + " agent --dir " + dir + " #"})
 	if err != nil {
 		t.Fatal(err)
 	}

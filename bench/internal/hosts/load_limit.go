@@ -3,6 +3,7 @@ package hosts
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/hostwatch"
@@ -12,11 +13,12 @@ import (
 )
 
 const (
-	// A first transfer lasts for transferFirst. If it is slower than fastBitsPerS, the congestion window may still have
-	// been opening, or a retransmission timeout may have taken most of it. A longer one then replaces it. All transfers
-	// together last for at most transfersMax.
-	transferFirst, transfersMax = 150 * time.Millisecond, 7 * time.Second
-	fastBitsPerS                = 800e6
+	// On a fast link nearby, a transfer of transferShort suffices. On a slow one, a retransmission timeout can take
+	// most of that, and on a long one the congestion window needs transferTrips round trips to open.
+	transferShort, transferLong, transferTrips = 150 * time.Millisecond, time.Second, 15
+	fastBitsPerS                               = 800e6
+	// transfersMax bounds all transfers together.
+	transfersMax = 8 * time.Second
 	// A link is saturated if it carries at least linkFullMin of its measured bandwidth. Above linkFullMax, the
 	// measurement has not found the limit of the link, but that of one new connection.
 	linkFullMin, linkFullMax = 0.75, 2
@@ -25,7 +27,7 @@ const (
 )
 
 // MeasureBandwidth adds the bandwidth between this host and each of the others to the hosts that [Hosts.Check] has
-// described. It skips hosts on the loopback interface.
+// described. It stays unknown for a host on the loopback interface, after an error, and once the time is used up.
 func (h *Hosts) MeasureBandwidth(ctx context.Context, paths Paths) error {
 	endpoints, closeAll, err := h.claimEndpoints(paths)
 	if err != nil {
@@ -33,44 +35,94 @@ func (h *Hosts) MeasureBandwidth(ctx context.Context, paths Paths) error {
 	}
 	defer closeAll()
 
+	within, cancel := context.WithTimeout(ctx, transfersMax)
+	defer cancel()
+
 	for i, c := range h.agents { // one at a time, because they share this host's link
 		if c.IP().IsLoopback() {
 			continue
 		}
 
-		measure := func(rateOf func(context.Context, string, string, time.Duration) (float64, error)) (float64, error) {
-			address, key := endpoints[i][paths.Clients[0]], c.Hello().EchoKey
-			rate, err := rateOf(ctx, address, key, transferFirst)
-			if rest := transfersMax/time.Duration(2*len(h.agents)) - transferFirst; err == nil && rate < fastBitsPerS &&
-				rest > transferFirst {
-				return rateOf(ctx, address, key, rest)
-			}
-			return rate, err
-		}
-
 		host := &h.described[i]
-		if host.FromLoadBitsPerS, err = measure(agent.UploadRate); err == nil {
-			host.ToLoadBitsPerS, err = measure(agent.DownloadRate)
-		}
-		if err != nil {
-			return fmt.Errorf("host %s: %w", c.Name(), err)
-		}
+		p := probe{endpoints[i][paths.Clients[0]], c.Hello().EchoKey, host.RoundTripsUs[len(h.agents)]}
+		host.FromLoadBitsPerS = p.rate(within, agent.UploadRate)
+		host.ToLoadBitsPerS = p.rate(within, agent.DownloadRate)
 	}
-	return nil
+	return context.Cause(ctx)
 }
 
-// LoadLimit returns a finding if the load saturated its own host, or its link to the leader, during the window. If the
-// leader is 0, any node's link counts. h may be nil.
+// probe measures the path to one echo port.
+type probe struct {
+	address, key string
+	tripUs       float64
+}
+
+// rate returns the bits per second of one direction, or 0 if it is unknown.
+func (p probe) rate(
+	ctx context.Context, transfer func(ctx context.Context, address, key string, length time.Duration) (float64, error),
+) float64 {
+	opening := time.Duration(transferTrips * p.tripUs * float64(time.Microsecond))
+	if opening <= transferShort {
+		if rate, err := transfer(ctx, p.address, p.key, transferShort); err == nil && rate >= fastBitsPerS {
+			return rate
+		}
+	}
+
+	length := max(transferLong, opening)
+	if end, ok := ctx.Deadline(); ok && time.Until(end) < length {
+		return 0
+	}
+	rate, err := transfer(ctx, p.address, p.key, length)
+	if err != nil {
+		return 0
+	}
+	return rate
+}
+
+// Unmeasured returns a warning if no link of the load has a known bandwidth, so that [Hosts.LoadLimit] cannot judge it.
+// h may be nil.
+func (h *Hosts) Unmeasured() []result.Finding {
+	if h == nil || h.all()[0].IP().IsLoopback() || slices.ContainsFunc(h.described, hasBandwidth) {
+		return nil
+	}
+	return []result.Finding{result.NewFinding(finding.BandwidthUnknown, 0, nil)}
+}
+
+func hasBandwidth(h result.Host) bool { return h.FromLoadBitsPerS > 0 && h.ToLoadBitsPerS > 0 }
+
+// LoadLimit returns a finding if the load saturated its own host, or its link to the leader, during the window. If that
+// link is unknown, any node's link counts. h may be nil.
 func (h *Hosts) LoadLimit(w hostwatch.Window, leader uint64) []result.Finding {
 	if h == nil {
 		return nil
 	}
 
-	why := loadLimit(h.described, w.On(0).Usage(), leader)
+	why := loadLimit(h.described, loadUsage(w, len(h.described)-1), leader)
 	if why == "" {
 		return nil
 	}
 	return []result.Finding{result.NewFinding(finding.LoadLimited, 0, finding.Values{finding.Detail: why})}
+}
+
+// loadUsage returns the usage of the load generator's host, or nil. Only Linux reports its traffic. Elsewhere, the
+// nodes give a lower bound: what they send to each other cancels out, which leaves the load's net traffic.
+func loadUsage(w hostwatch.Window, nodes int) *result.HostUsage {
+	used := w.On(0).Usage()
+	if used == nil || used.SentBitsPerS > 0 {
+		return used
+	}
+
+	var net float64
+	for node := 1; node <= nodes; node++ {
+		u := w.On(node).Usage()
+		if u == nil {
+			return used
+		}
+		net += u.ReceivedBitsPerS - u.SentBitsPerS
+	}
+	used.SentBitsPerS = max(0, net)
+	used.ReceivedBitsPerS = max(0, -net)
+	return used
 }
 
 // loadLimit describes the resource of the last host that is saturated, or returns "".
@@ -83,10 +135,13 @@ func loadLimit(all []result.Host, used *result.HostUsage, leader uint64) string 
 	fills := func(rate, bandwidth float64) bool {
 		return bandwidth > 0 && rate >= linkFullMin*bandwidth && rate <= linkFullMax*bandwidth
 	}
+	if i := int(leader) - 1; i >= 0 && i < len(nodes) && hasBandwidth(nodes[i]) {
+		nodes = nodes[i : i+1]
+	}
+
 	const link = "it %s %.1f Mbit/s, and the link %s node %d carries %.1f Mbit/s"
 	for _, h := range nodes {
 		switch {
-		case leader != 0 && h.Node != leader:
 		case fills(used.SentBitsPerS, h.FromLoadBitsPerS):
 			return fmt.Sprintf(link, "sent", used.SentBitsPerS/1e6, "to", h.Node, h.FromLoadBitsPerS/1e6)
 		case fills(used.ReceivedBitsPerS, h.ToLoadBitsPerS):
@@ -94,7 +149,7 @@ func loadLimit(all []result.Host, used *result.HostUsage, leader uint64) string 
 		}
 	}
 
-	if used.CPUPercent >= cpuFullPercent && !hasKernelOf(nodes, load) {
+	if used.CPUPercent >= cpuFullPercent && !hasKernelOf(all[:len(all)-1], load) {
 		return fmt.Sprintf("it used %.0f%% of the CPUs", used.CPUPercent)
 	}
 	return ""

@@ -1,9 +1,13 @@
 package hosts
 
 import (
+	"context"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/result"
 )
 
@@ -34,6 +38,44 @@ func TestLoadIsLimitedByItsLinkToTheLeaderOrByItsOwnCPUs(t *testing.T) {
 		if got := loadLimit(hosts(c.machine), &c.used, c.leader); (got == "") != (c.want == "") ||
 			!strings.Contains(got, c.want) {
 			t.Errorf("%+v: got %q, want %q", c, got, c.want)
+		}
+	}
+}
+
+func TestNodesGiveTheTrafficOfALoadHostWithoutCounters(t *testing.T) {
+	second := hostwatch.Span{To: time.Second}
+	w := hostwatch.Window{
+		{Span: second},
+		{Span: second, Host: hostwatch.Host{Node: 1}, Received: 1010, Sent: 2000},
+		{Span: second, Host: hostwatch.Host{Node: 2}, Received: 1000, Sent: 5},
+		{Span: second, Host: hostwatch.Host{Node: 3}, Received: 1000, Sent: 5},
+	}
+	if got := loadUsage(w, 3); got.SentBitsPerS != 8000 || got.ReceivedBitsPerS != 0 {
+		t.Errorf("got %+v, want 8,000 bit/s sent", got)
+	}
+}
+
+// A transfer that ends during the slow start would make a fast link look saturated.
+func TestTransferOutlastsTheSlowStartOrIsLeftOut(t *testing.T) {
+	for _, c := range []struct {
+		tripUs, rate float64
+		left         time.Duration
+		want         []time.Duration
+	}{
+		{100, 10e9, time.Minute, []time.Duration{transferShort}},
+		{100, 10e6, time.Minute, []time.Duration{transferShort, transferLong}},
+		{200e3, 10e9, time.Minute, []time.Duration{3 * time.Second}},
+		{200e3, 10e9, 2 * time.Second, nil},
+	} {
+		ctx, cancel := context.WithTimeout(t.Context(), c.left)
+		var got []time.Duration
+		rate := probe{tripUs: c.tripUs}.rate(ctx, func(_ context.Context, _, _ string, d time.Duration) (float64, error) {
+			got = append(got, d)
+			return c.rate, nil
+		})
+		cancel()
+		if !slices.Equal(got, c.want) || (rate == 0) != (c.want == nil) {
+			t.Errorf("%+v: got the transfers %v and the rate %v", c, got, rate)
 		}
 	}
 }

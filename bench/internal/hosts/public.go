@@ -39,7 +39,7 @@ func (u Unprotected) check(agents ...*agent.Client) error {
 	var example string
 	for _, c := range agents {
 		ip := c.IP()
-		if listen, err := netip.ParseAddr(c.ListenAddress()); err == nil && isPublic(listen) {
+		if listen, err := netip.ParseAddr(c.ListenAddress()); err == nil && isPublic(listen) && !isPublic(ip) {
 			ip = listen
 		}
 		if isPublic(ip) {

@@ -2,6 +2,7 @@ package hosts
 
 import (
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -21,11 +22,11 @@ func TestOnlyKnownPrivateRangesAreNotPublic(t *testing.T) {
 	}
 }
 
-// No port is opened on these addresses, which the host does not have.
+// No port is opened on the public address, which the host does not have.
 func TestPublicAddressIsRefusedUnlessEveryPortIsProtected(t *testing.T) {
 	t.Parallel()
 	public := openFakeHostsAt(t, "203.0.113.5", "vm1")
-	private := openFakeHostsAt(t, "10.0.0.5", "vm1")
+	private := openFakeHosts(t, "vm1")
 
 	for plaintext, settings := range map[Plaintext]string{
 		{Peer: true}:               "add -L transport=tls ",
@@ -43,6 +44,10 @@ func TestPublicAddressIsRefusedUnlessEveryPortIsProtected(t *testing.T) {
 		}
 	}
 
+	c := public.of(1)
+	if c.Address() != "203.0.113.5" || !slices.Contains(c.Hello().Addresses, netip.MustParseAddr(c.ListenAddress())) {
+		t.Errorf("got a node on %s as %s, want an interface's address as the given one", c.ListenAddress(), c.Address())
+	}
 	if err := public.RefusePublic(Plaintext{}.Unprotected()); err != nil {
 		t.Errorf("protected ports: %v", err)
 	}

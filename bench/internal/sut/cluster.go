@@ -60,7 +60,11 @@ func Start(
 	c.external = e.Service != nil
 	c.placing = &arm.Placing
 	if err := c.placeFirstLeader(ctx, c.placing); err != nil {
-		return nil, errors.Join(err, c.Release())
+		stopErr := c.Release()
+		if stopErr != nil && errors.Is(err, ErrLeaderElsewhere) { // no further cluster may start
+			return nil, stopErr
+		}
+		return nil, errors.Join(err, stopErr)
 	}
 	return c, nil
 }

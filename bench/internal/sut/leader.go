@@ -26,7 +26,7 @@ const electionsPerNode = 5
 func (c *Cluster) placeFirstLeader(ctx context.Context, p *experiment.Placing) error {
 	s := c.scenario
 	switch {
-	case s.Leader != "" || c.Own() != nil:
+	case !c.placeIsOptional():
 		return c.PlaceLeader(ctx, experiment.BootMax)
 	case scenario.LeaderPlace(s) == "" || p.GaveUp != "":
 		return nil
@@ -37,7 +37,7 @@ func (c *Cluster) placeFirstLeader(ctx context.Context, p *experiment.Placing) e
 
 	if !p.Immovable {
 		err := c.PlaceLeader(ctx, time.Duration(s.Trial.Recover))
-		if err == nil || ctx.Err() != nil {
+		if !errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
 			return err
 		}
 		p.Immovable = true
@@ -92,21 +92,27 @@ func (c *Cluster) PlaceLeader(ctx context.Context, limit time.Duration) error {
 		cmp.Or(context.Cause(ctx), last, err, context.DeadlineExceeded))
 }
 
-// ReturnLeader is like PlaceLeader after a fault. If a system cannot take the default place on hosts, it only records
-// that.
-func (c *Cluster) ReturnLeader(ctx context.Context) error {
-	optional := c.scenario.Leader == "" && c.Own() == nil
-	if optional && c.placing.GaveUp != "" {
-		return nil
-	}
+// MovesLeader reports whether [Cluster.ReturnLeader] would try to move a leader.
+func (c *Cluster) MovesLeader() bool {
+	return scenario.LeaderPlace(c.scenario) != "" &&
+		(!c.placeIsOptional() || (!c.placing.Immovable && !c.placing.Wandered && c.placing.GaveUp == ""))
+}
 
+// placeIsOptional reports whether the place of the leader is only the default on hosts, which a system may not reach.
+func (c *Cluster) placeIsOptional() bool { return c.scenario.Leader == "" && c.Own() == nil }
+
+// ReturnLeader is like PlaceLeader after a fault. If a system does not reach an optional place, that is no error.
+func (c *Cluster) ReturnLeader(ctx context.Context) error {
 	err := c.PlaceLeader(ctx, time.Duration(c.scenario.Trial.Recover))
-	if optional && err != nil && ctx.Err() == nil {
-		c.placing.GaveUp = "it did not return there after a fault"
+	if c.placeIsOptional() && errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+		c.NoteWanderingLeader()
 		return nil
 	}
 	return err
 }
+
+// NoteWanderingLeader records that a trial begins with the leader in another place.
+func (c *Cluster) NoteWanderingLeader() { c.placing.Wandered = true }
 
 // depose pauses the leader until another node has been elected. A system file cannot describe a leadership transfer,
 // but repeated elections reach every node.

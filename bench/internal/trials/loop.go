@@ -142,6 +142,10 @@ func (r *trials) returnLeader(ctx context.Context) error {
 	if ok && scenario.LeaderIsPlaced(r.Scenario, leader.Node) {
 		return nil
 	}
+	if !r.Cluster.MovesLeader() {
+		r.Cluster.NoteWanderingLeader()
+		return nil
+	}
 
 	r.Note([]fault.Step{{At: r.Clock.Now(), Node: leader.Node, Kind: result.EventOrderTransfer}})
 	err := r.Cluster.ReturnLeader(ctx)

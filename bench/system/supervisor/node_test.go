@@ -172,6 +172,32 @@ func TestStopShutsDownGracefullyOrKillsAfterTimeout(t *testing.T) {
 	}
 }
 
+func TestServerMayOpenMoreFilesThanALogin(t *testing.T) {
+	var limit syscall.Rlimit
+	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
+		t.Fatal(err)
+	}
+	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: 256, Max: limit.Max}); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = syscall.Setrlimit(syscall.RLIMIT_NOFILE, &limit) }()
+
+	dir := t.TempDir()
+	n, err := Start(Options{
+		Commands: []product.Command{{Program: "sh", Args: []string{"-c", "ulimit -Sn >limit"}}},
+		Dir:      dir,
+		Log:      filepath.Join(dir, "log"),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = n.Close() }()
+
+	if got := awaitNumberInFile(t, filepath.Join(dir, "limit")); uint64(got) < min(limit.Max, 4096) {
+		t.Errorf("got a limit of %d open files, with a hard limit of %d", got, limit.Max)
+	}
+}
+
 func TestStartReportsMissingProgram(t *testing.T) {
 	dir := t.TempDir()
 	_, err := Start(Options{

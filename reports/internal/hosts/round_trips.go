@@ -44,10 +44,11 @@ func (h *Hosts) roundTripUs(i, j int) float64 {
 // RoundTripDifferences returns the round trips that differ between two results with the same number of hosts.
 func RoundTripDifferences(was, now *Hosts) (all []Difference) {
 	nodes := min(len(was.All), len(now.All))
+	jitterUs := result.JitterUs(was.withClients(), now.withClients())
 	for i := range nodes {
 		for j := i + 1; j <= nodes; j++ {
 			a, b := was.roundTripUs(i, j), now.roundTripUs(i, j)
-			if a == 0 || b == 0 || result.SameRoundTrip(a, b) {
+			if a == 0 || b == 0 || result.SameRoundTrip(a, b, jitterUs) {
 				continue
 			}
 

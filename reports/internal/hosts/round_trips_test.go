@@ -14,6 +14,8 @@ func TestOnlyMaterialRoundTripsDiffer(t *testing.T) {
 			{Name: "local", RoundTripsUs: []float64{clientsUs, 100, 0}},
 		}}))
 	}
+	wireless := apart(100, 3000)
+	wireless.Clients.JitterUs = 600
 	earlier := apart(0, 0) // as stored by 0.5.0
 	earlier.All[0].RoundTripsUs = nil
 	earlier.All[0].RoundTripUs.P50 = new(100.0)
@@ -25,6 +27,7 @@ func TestOnlyMaterialRoundTripsDiffer(t *testing.T) {
 		{apart(100, 100), apart(250, 60), ""},
 		{apart(60e3, 100), apart(63e3, 100), ""},
 		{apart(100, 100), apart(20e3, 100), "round trip from node 1 to node 2"},
+		{apart(100, 2000), wireless, ""},
 		{earlier, apart(20e3, 100), ""},
 		{earlier, apart(100, 5e3), "round trip from node 1 to the clients"},
 	} {

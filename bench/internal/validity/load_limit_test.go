@@ -1,0 +1,24 @@
+package validity
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/internal/finding"
+)
+
+func TestSaturatedLoadIsNoOverloadOfTheSystem(t *testing.T) {
+	for run, want := range map[int]result.Finding{
+		1: {Code: finding.LoadLimited, Severity: result.SeverityInvalid},
+		2: {Code: finding.RateNotAchieved, Severity: result.SeverityOverload},
+	} {
+		found := append(one(finding.LoadLimited, nil), result.NewFinding(finding.RateNotAchieved, run, nil))
+		failing := slices.DeleteFunc(Judge(found, Conditions{Scenario: scenario.Default()}),
+			func(f result.Finding) bool { return !f.Severity.Fails() })
+		if len(failing) != 1 || failing[0].Code != want.Code || failing[0].Severity != want.Severity {
+			t.Errorf("a missed rate in run %d: got %v, want only %s as %s", run, failing, want.Code, want.Severity)
+		}
+	}
+}
