@@ -25,7 +25,8 @@ snapshot_inflight_bytes=4194304,8388608 snapshot_log_bytes=1048576,2097152 snaps
 stack=tls,quic sync=fsync,none sync_delay=0s,1ms system=floor,raftmark tick=1ms,2ms timeout=1s,2s tracing=on,off
 transport=tcp,tls uncommitted_entries_max=10000,20000 node.reads=index,log
 batching=on,off pipelining=on,off rtt=0,8ms slo_p99=20ms,30ms routing=leader,all load.conns=2,per-client
-load.workload=ycsb-a,ycsb-b leader=1,2 load.preload=off,on load.maintenance=none,compact:1s program=./a,./b`
+load.workload=ycsb-a,ycsb-b leader=1,2 load.preload=off,on load.maintenance=none,compact:1s program=./a,./b
+lost_region=east,west`
 
 // This test lists the axes that each kind of scenario accepts, independently of effectRules. A new axis makes the test
 // fail until the axis is added to axisSamples and to the lists below.
