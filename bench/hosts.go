@@ -45,6 +45,9 @@ func (o Options) validateHosts() error {
 		}
 	}
 	if n := len(o.Hosts); scenario.Remote(o.Scenario) && n < o.maxNodes() {
+		if o.Resume {
+			return fmt.Errorf("hosts: %d, want the %d of the resumed result: repeat its --hosts", n, o.maxNodes())
+		}
 		return fmt.Errorf("hosts: %d, want one for each of the %d nodes", n, o.maxNodes())
 	}
 	return nil

@@ -98,7 +98,7 @@ func checkVolatile(s Scenario, disk result.Storage, place, fix string) error {
 
 // preflightHosts is like preflight for nodes on remote hosts.
 func (o Options) preflightHosts(on *hosts.Hosts, found hosts.Found) error {
-	arms, err := scenario.Arms(scenario.Paced(o.Scenario, found.Slowest()))
+	arms, err := scenario.Arms(scenario.Paced(o.Scenario, found.Pace()))
 	if err != nil {
 		return err
 	}

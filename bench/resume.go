@@ -167,6 +167,20 @@ func (e *earlier) checkHosts(now []result.Host) error {
 	return nil
 }
 
+// hostNames returns the names of the nodes' hosts in parentheses, after a space, or "" if there are none.
+func (e *earlier) hostNames() string {
+	var names []string
+	for _, h := range e.Manifest.Hosts {
+		if h.Node != 0 {
+			names = append(names, h.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return " (" + strings.Join(names, ",") + ")"
+}
+
 // short abbreviates a hash.
 func short(sum string) string { return fmt.Sprintf("%.16s", sum) }
 
@@ -186,7 +200,8 @@ func (e *earlier) checkOptions(o Options) error {
 		return fmt.Errorf("the scenario differs from its %s", result.ScenarioFile)
 	}
 	if elsewhere, err := o.elsewhere(); err != nil || elsewhere != e.Elsewhere {
-		return cmp.Or(err, errors.New("--hosts, --system and their options must be as at first, with unchanged files"))
+		return cmp.Or(err, fmt.Errorf("--hosts%s, --system and their options must be as at first, with unchanged files",
+			e.hostNames()))
 	}
 	if err := e.checkPrograms(o.Scenario); err != nil {
 		return err

@@ -58,7 +58,7 @@ var rulesOnHosts = map[evidence][]string{
 		finding.ThermalThrottling, finding.MemoryLimit, finding.DiskFull, finding.StorageUnstable,
 		finding.WorkUnfinished, finding.SharedHost, finding.HostsUnused, finding.HostsAliased,
 		finding.SystemVersionsDiffer, finding.HostVersion, finding.HostBuild, finding.LeaderVaried,
-		finding.LeaderUnplaced, finding.LeaderByChance,
+		finding.LeaderUnplaced, finding.LeaderByChance, finding.LeaderOnFirstHost, finding.LeaderDistant,
 	},
 	byNodes: {
 		finding.LogsDiffer, finding.StatesDiffer, finding.ReplicasBehind, finding.FollowerBehind,

@@ -32,8 +32,8 @@ type Steady struct {
 	// CommitUs is the commit latency of the traced writes: from the proposal to the reply, at the leader. It is empty if
 	// none were traced, and in results of earlier releases.
 	CommitUs Quantiles `json:"commit_us,omitzero"`
-	// Inflated names the lowest quantile of ResponseUs that send lag or a late network lab significantly increased in
-	// any run, such as "p99". That quantile and the higher ones are upper bounds.
+	// Inflated names the lowest quantile of ResponseUs that send lag, a late network lab or a saturated load host
+	// significantly increased in any run, such as "p99". That quantile and the higher ones are upper bounds.
 	Inflated string `json:"inflated,omitempty"`
 	// TailMeanUs is the mean response time of the slowest 1% of a run's operations, averaged over the runs.
 	TailMeanUs float64 `json:"tail_mean_us,omitempty"`

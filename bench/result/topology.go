@@ -25,6 +25,9 @@ type Place struct {
 	RoundTripsUs []float64 `json:"round_trips_us"`
 }
 
+// FastLinkBitsPerS is the bandwidth from which one short transfer measures the hosts' CPUs as much as their link.
+const FastLinkBitsPerS = 800e6
+
 // TopologyOfHosts returns a place for each of the hosts, or nil unless the round trips between them were measured.
 func TopologyOfHosts(hosts []Host, name func(Host) string) *Topology {
 	if len(hosts) == 0 || slices.ContainsFunc(hosts, func(h Host) bool { return len(h.RoundTripsUs) != len(hosts) }) {

@@ -54,6 +54,20 @@ func (t *hostTrips) same(a, b time.Duration) bool {
 	return result.SameRoundTrip(float64(a.Microseconds()), float64(b.Microseconds()), t.jitterUs)
 }
 
+// FasterLeader returns the node under which writes between the hosts are fastest, or 0 if the given leader is as good.
+func FasterLeader(s Scenario, leader int) int {
+	best := leader
+	for node := 1; node <= s.Nodes; node++ {
+		if WriteTrip(s, node) < WriteTrip(s, best) {
+			best = node
+		}
+	}
+	if s.measured == nil || s.measured.same(WriteTrip(s, best), WriteTrip(s, leader)) {
+		return 0
+	}
+	return best
+}
+
 // Remote reports whether the benchmark starts the nodes on remote hosts.
 func Remote(s Scenario) bool {
 	return s.Placement == PlacementRemote || (s.Placement == PlacementTestbed && s.testbedOnHosts)

@@ -283,8 +283,8 @@ func explainResult(dir string) (all []explained, err error) {
 	}
 
 	if !slices.ContainsFunc(all, func(e explained) bool { return len(e.Findings) > 0 }) {
-		return nil, fmt.Errorf("%s has no telemetry of writes: explain needs a benchmark with network clients, such as "+
-			"quick or throughput", dir)
+		return nil, fmt.Errorf("%s has no telemetry of writes: explain needs an open loop with network clients, such as "+
+			"bench quick or bench throughput", dir)
 	}
 	return all, nil
 }

@@ -38,6 +38,18 @@ var setupKinds = []Kind{
 			"to the system file.",
 	},
 	{
+		Code:     LeaderOnFirstHost,
+		Severity: note,
+		Message:  "the hosts are unequally far apart, so the first one leads, and a write spends {trip_ms:1} ms between them",
+	},
+	{
+		Code:     LeaderDistant,
+		Severity: warning,
+		Message: "the first host leads, so a write spends {trip_ms:1} ms between the hosts, instead of {best_ms:1} ms " +
+			"under node {node:0}",
+		Advice: "List that host first, or choose the leader with -L leader.",
+	},
+	{
 		Code:     LeaderByChance,
 		Severity: note,
 		Message: "the system did not move its leader, so only the {kept:0} of {started:0} new clusters that elected it in " +

@@ -85,6 +85,8 @@ const (
 	StallDiscarded           = "stall-discarded"
 	WholeRuns                = "whole-runs"
 	LeaderUnplaced           = "leader-unplaced"
+	LeaderOnFirstHost        = "leader-on-first-host"
+	LeaderDistant            = "leader-distant"
 	LeaderByChance           = "leader-by-chance"
 	LeaderVaried             = "leader-varied"
 	WireInflated             = "lab-inflated"

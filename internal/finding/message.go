@@ -38,6 +38,8 @@ const (
 	// Backlog is true if the throughput shortfall is far larger than send lag can explain, or if latency rose
 	// throughout the phase.
 	Backlog = "backlog"
+	// Answered is set on LoadLimited: the acknowledgements within the steady phase, per operation that was due in it.
+	Answered = "answered"
 	// Abandoned is true if operations timed out or failed before the measurement ended. The system may still have
 	// completed them, so the achieved rate is a lower bound on its capacity.
 	Abandoned = "abandoned"

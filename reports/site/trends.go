@@ -80,9 +80,9 @@ func families(entries []*entry) []family {
 
 		f := family{scenario: e.result.Manifest.Name, host: conditionsOf(e.result)}
 		on := hosts.Of(&e.result.Manifest)
-		farther := func(other hosts.Hosts) bool { return len(hosts.RoundTripDifferences(&other, &on)) > 0 }
+		otherNetwork := func(other hosts.Hosts) bool { return len(hosts.NetworkDifferences(&other, &on)) > 0 }
 		i := slices.IndexFunc(all, func(other family) bool {
-			return other.scenario == f.scenario && other.host == f.host && !slices.ContainsFunc(other.on, farther)
+			return other.scenario == f.scenario && other.host == f.host && !slices.ContainsFunc(other.on, otherNetwork)
 		})
 		if i < 0 {
 			i = len(all)

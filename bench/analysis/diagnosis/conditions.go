@@ -25,6 +25,8 @@ const (
 // path hides: a member that the quorum does not wait for, or requests that have not reached a stopped leader.
 type conditions []Cause
 
+const summaryOfConditions = "Measured on the nodes and links."
+
 // add reports a cause, or adds evidence to it.
 func (c *conditions) add(code Code, node uint64, format string, args ...any) *Cause {
 	evidence := fmt.Sprintf(format, args...)

@@ -122,7 +122,7 @@ func (d *Diagnosis) settle(found conditions) {
 		d.Findings = append(d.Findings, Finding{
 			Metric:  Conditions,
 			Causes:  slices.Clone(found),
-			Summary: "Measured on the nodes and links.",
+			Summary: summaryOfConditions,
 			cost:    costOfConditions,
 		})
 	}

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -12,6 +13,12 @@ import (
 // OfArm diagnoses one arm (benchmark configuration) of a result, including its fault trials, and adds advice.
 func OfArm(r *result.Result, arm *result.Arm, recordings []Recording) Diagnosis {
 	d := Diagnose(recordings)
+	if s := arm.Steady; s != nil && len(d.Findings) > 0 {
+		if median := cmp.Or(s.WriteResponseUs.P50, s.ResponseUs.P50); median != nil {
+			d.addDistance(distanceOf(r.Manifest.Hosts, arm), Micros(*median))
+		}
+	}
+
 	coarse := map[string]bool{} // the fault kinds whose outages are largely idle time, which has no cause
 	for _, f := range r.Summary.FindingsOf(arm.Name) {
 		if kind, ok := f.Values["kind"].(string); ok && f.Code == finding.OutageCoarse {

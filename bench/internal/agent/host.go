@@ -52,6 +52,7 @@ func parseHost(text string) (h Host, err error) {
 	}
 
 	name, address, found := strings.Cut(name, "=")
+	address = strings.Trim(address, "[]") // as people write an IPv6 address before a colon
 	if _, err := netip.ParseAddr(address); found && err != nil {
 		return h, fmt.Errorf("%q is not an IP address (example: vm1=10.0.0.5)", address)
 	}

@@ -18,6 +18,7 @@ func TestParseHostFormats(t *testing.T) {
 		"ssh://vm1/data":                "vm1|/data",
 		"ssh://[::1]:22/~/data":         "-p 22 ::1|~/data",
 		"ssh://vm1:2222=10.0.0.5:/data": "-p 2222 vm1|/data",
+		"vm1=[fd00::13]:/data":          "vm1|/data",
 		"vm1:~/a/b":                     "vm1|~/a/b",
 		"me@fe80::1:~":                  "me@fe80::1|~",
 		"vm1:2222":                      "write a port as ssh://HOST:PORT",

@@ -50,6 +50,18 @@ func (f *Found) Slowest() time.Duration {
 	return time.Duration(us * float64(time.Microsecond))
 }
 
+// Pace returns the round trip from which default election timings follow: [Found.Slowest], rounded up to 1, 1.5, 2, 3,
+// 4, 6 ms and so on. Without the rounding, the noise of the probes would give every repeat its own scenario.
+func (f *Found) Pace() time.Duration {
+	for step := time.Millisecond; ; step *= 2 {
+		for _, pace := range []time.Duration{step, step * 3 / 2} {
+			if pace >= f.Slowest() {
+				return pace
+			}
+		}
+	}
+}
+
 // Paths are the connections that a cluster needs.
 type Paths struct {
 	Networks []string // the protocols between the nodes: tcp, udp or both

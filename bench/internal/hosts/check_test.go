@@ -2,6 +2,7 @@ package hosts
 
 import (
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -16,5 +17,14 @@ func TestAliasWarningIgnoresLoadGeneratorHost(t *testing.T) {
 	})
 	if len(got) != 1 || got[0].Code != finding.HostsAliased || got[0].Values["hosts"] != "a, c" {
 		t.Errorf("got %v, want one warning that a and c are the same host", got)
+	}
+}
+
+func TestSimilarRoundTripsGiveTheSamePace(t *testing.T) {
+	for us, wantMs := range map[float64]time.Duration{90: 1, 40_180: 48, 40_420: 48, 48_100: 64} {
+		found := Found{Hosts: []result.Host{{RoundTripsUs: []float64{0, us, 9e5}}, {RoundTripsUs: []float64{us, 0, 9e5}}, {}}}
+		if got := found.Pace(); got != wantMs*time.Millisecond {
+			t.Errorf("a round trip of %v µs: got %v, want %d ms", us, got, wantMs)
+		}
 	}
 }

@@ -16,7 +16,6 @@ const (
 	// On a fast link nearby, a transfer of transferShort suffices. On a slow one, a retransmission timeout can take
 	// most of that, and on a long one the congestion window needs transferTrips round trips to open.
 	transferShort, transferLong, transferTrips = 150 * time.Millisecond, time.Second, 15
-	fastBitsPerS                               = 800e6
 	// transfersMax bounds all transfers together.
 	transfersMax = 8 * time.Second
 	// A link is saturated if it carries at least linkFullMin of its measured bandwidth. Above linkFullMax, the
@@ -63,7 +62,7 @@ func (p probe) rate(
 ) float64 {
 	opening := time.Duration(transferTrips * p.tripUs * float64(time.Microsecond))
 	if opening <= transferShort {
-		if rate, err := transfer(ctx, p.address, p.key, transferShort); err == nil && rate >= fastBitsPerS {
+		if rate, err := transfer(ctx, p.address, p.key, transferShort); err == nil && rate >= result.FastLinkBitsPerS {
 			return rate
 		}
 	}

@@ -81,6 +81,23 @@ func (ops Ops) Due(from, to time.Duration) iter.Seq[*loadgen.Entry] {
 	return ops.Where(func(e *loadgen.Entry) bool { return e.Intended >= from })(from, to)
 }
 
+// AnsweredShare returns the acknowledgements that arrived in [from, to), per operation that was due then.
+func (ops Ops) AnsweredShare(from, to time.Duration) float64 {
+	var due, answered float64
+	for e := range ops.InFlight(from, to) {
+		if e.Intended >= from && e.Intended < to {
+			due++
+		}
+		if e.Outcome == loadgen.OK && e.Done >= from && e.Done < to {
+			answered++
+		}
+	}
+	if due == 0 {
+		return 1
+	}
+	return answered / due
+}
+
 // Stats summarizes the window [from, to).
 func (ops Ops) Stats(from, to time.Duration) loadgen.Stats {
 	h := loadgen.NewHistograms()

@@ -189,7 +189,7 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []res
 	sum.StageClock = a.stageClock
 	sum.LogWrites = a.wire.logWritesPerCommit()
 	return slices.Concat(a.replies.Quote(arm.Findings), a.settings.Warnings, c.judgeLeaders(arm), arm.Placing.Findings(),
-		a.judgeReads())
+		defaultLeader(arm), a.judgeReads())
 }
 
 // Write writes the distributions of the steady phases.

@@ -54,6 +54,21 @@ func (a *record) recordLeaders(m *Measurement) {
 	}
 }
 
+// defaultLeader says that the order of the hosts has chosen an arm's leader. It warns if another one would be faster.
+func defaultLeader(arm *experiment.Arm) []result.Finding {
+	s := arm.Scenario
+	if s.Leader != "" || scenario.LeaderPlace(s) == "" || arm.Placing.GaveUp != "" {
+		return nil
+	}
+
+	values := finding.Values{"trip_ms": scenario.WriteTrip(s, 1)}
+	if faster := scenario.FasterLeader(s, 1); faster != 0 {
+		values["node"], values["best_ms"] = faster, scenario.WriteTrip(s, faster)
+		return []result.Finding{result.NewFinding(finding.LeaderDistant, 0, values)}
+	}
+	return []result.Finding{result.NewFinding(finding.LeaderOnFirstHost, 0, values)}
+}
+
 // judgeLeaders warns if an arm's leader was not always where the scenario asks for it. Without such a place, it
 // warns if the links are unequal and the place differs from that of the leaders in the arms with which it is compared.
 func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/raft/replica"
 )
@@ -73,6 +74,34 @@ func TestLatenessIsComparedWithTheQuorumRoundTrip(t *testing.T) {
 	for want, led := range map[float64][]uint64{2000: {3, 1}, 80_000: nil} {
 		if got := (&Run{Scenario: s, observed: Measurement{led: led}}).quorumRTTUs(80_000); got != want {
 			t.Errorf("leaders %v: got %v µs, want %v µs", led, got, want)
+		}
+	}
+}
+
+func TestFirstHostIsNamedAsTheLeader(t *testing.T) {
+	for _, c := range []struct {
+		positionsUs []float64 // of three nodes and the load, on a line
+		want        result.Severity
+	}{
+		{[]float64{0, 50, 100, 150}, ""},
+		{[]float64{0, 100, 20e3, 200}, result.SeverityNote},
+		{[]float64{20e3, 100, 0, 200}, result.SeverityWarning},
+	} {
+		var hosts []result.Host
+		for i, from := range c.positionsUs {
+			hosts = append(hosts, result.Host{Node: uint64(i+1) % 4})
+			for _, to := range c.positionsUs {
+				hosts[i].RoundTripsUs = append(hosts[i].RoundTripsUs, max(from-to, to-from))
+			}
+		}
+
+		var got result.Severity
+		s := scenario.Measured(scenario.OnHosts(scenario.Default()), hosts)
+		for _, f := range defaultLeader(experiment.NewArm(scenario.Arm{Scenario: s})) {
+			got = f.Severity
+		}
+		if got != c.want {
+			t.Errorf("hosts at %v µs: got the severity %q, want %q", c.positionsUs, got, c.want)
 		}
 	}
 }

@@ -65,7 +65,7 @@ type Measurement struct {
 	checks        audit.Outcome
 
 	findings  []result.Finding
-	inflated  []result.Finding // late packets inflated the steady phase's tail
+	inflated  []result.Finding // late packets or the load's own limit inflated the steady phase's latencies
 	abandoned []result.Finding // interference that aborted the run after its steady phase
 }
 

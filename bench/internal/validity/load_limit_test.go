@@ -22,3 +22,13 @@ func TestSaturatedLoadIsNoOverloadOfTheSystem(t *testing.T) {
 		}
 	}
 }
+
+func TestSaturatedLoadIsInvalidIfItsAnswersFallBehind(t *testing.T) {
+	for answered, want := range map[float64]result.Severity{0.55: result.SeverityInvalid, 0.99: result.SeverityWarning} {
+		got := Judge(one(finding.LoadLimited, finding.Values{finding.Answered: answered}),
+			Conditions{Scenario: scenario.Default()})
+		if got[0].Severity != want {
+			t.Errorf("%v answered: got %s, want %s", answered, got[0].Severity, want)
+		}
+	}
+}

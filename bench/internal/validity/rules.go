@@ -40,8 +40,8 @@ func Rules() []Rule {
 		{"`load.lag_tolerance`", "Send lag within it is a warning.", tolerateLag},
 		{"lost host", "If a host is lost, the invalid findings of that run are warnings, as are symptoms that belong " +
 			"to no single run. `ended-early` invalidates the result.", set(result.SeverityWarning, symptomOfLostHost)},
-		{"load's limit", "If operations failed or queued up in a run with `load-limited`, that finding is invalid, and its " +
-			"symptoms are warnings.", loadLimit},
+		{"load's limit", "`load-limited` is invalid if operations failed or queued up in its run, or if under 90% were " +
+			"answered within the steady phase. Its symptoms are warnings.", loadLimit},
 		{"overload", "If operations queued up and the generator was on time, the symptoms are overload.", overload},
 		{"full disk", "If operations failed or queued up in a run with `disk-full`, that finding is invalid, and its " +
 			"symptoms are warnings.", fullDisk},
@@ -111,10 +111,12 @@ func longRunDrift(f result.Finding, c Conditions) bool {
 	return f.Code == finding.LatencyDrift && c.trials() && time.Duration(c.Scenario.Steady) >= series.LongRun
 }
 
+// servedMin is the share of the load below which a backlog is more than a passing one.
+const servedMin = 0.9
+
 // slight reports whether a symptom can come from a passing backlog: the system served nearly all of the load, and no
 // queue grew throughout the run.
 func slight(f result.Finding, all []result.Finding) bool {
-	const servedMin = 0.9
 	achieved, _ := f.Values["achieved_per_s"].(float64)
 	offered, _ := f.Values["offered_per_s"].(float64)
 	growing := func(o result.Finding) bool {
@@ -233,6 +235,11 @@ func symptomOfLostHost(f result.Finding, c Conditions) bool {
 // loadLimit keeps a system from being called overloaded for a load that could not reach it.
 func loadLimit(findings []result.Finding, _ Conditions) []result.Finding {
 	for i, f := range findings {
+		// Connections share a full link, so its queue can grow without a trend in the latency.
+		if answered, known := f.Values[finding.Answered].(float64); known && answered < servedMin {
+			findings[i].Severity = result.SeverityInvalid
+		}
+
 		cause := slices.IndexFunc(findings, func(limit result.Finding) bool {
 			return limit.Code == finding.LoadLimited && (limit.Run == f.Run || f.Run == 0)
 		})

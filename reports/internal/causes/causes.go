@@ -129,7 +129,8 @@ func section(all []diagnosed) page.Section {
 	blocks := []page.Block{page.Paragraph("The time of a sample of writes is divided among its causes, from " +
 		"measurements only. For the slowest 1%, the shares are of the time by which they exceed the median. " +
 		"`raftmark explain DIR` prints the same, and exports the slowest writes as a trace.")}
-	if !slices.ContainsFunc(all, func(d diagnosed) bool { return d.Findings[0].Metric != diagnosis.Exported }) {
+	exported := func(f diagnosis.Finding) bool { return f.Metric == diagnosis.Exported }
+	if !slices.ContainsFunc(all, func(d diagnosed) bool { return !slices.ContainsFunc(d.Findings, exported) }) {
 		blocks[0] = page.Paragraph("The servers' own metrics were read before the warm-up and after the measurement, " +
 			"and compared with the limits in the system file. `raftmark explain DIR` prints the same.")
 	}

@@ -124,7 +124,7 @@ func Differences(was, now *Hosts) []Difference {
 		return []Difference{{What: "nodes on", Was: was.count(), Now: now.count()}}
 	}
 
-	all := RoundTripDifferences(was, now)
+	all := NetworkDifferences(was, now)
 	if len(was.Shared) != len(now.Shared) {
 		all = append(all, Difference{What: "load generator", Was: was.generatorPlacement(), Now: now.generatorPlacement()})
 	}

@@ -37,7 +37,7 @@ func RankOf(code result.FindingCode) Rank {
 		return RankBound
 	case finding.TailCliff, finding.StallDiscarded, finding.LateSends:
 		return RankTail
-	case finding.RoundsKept, finding.HostsAliased:
+	case finding.RoundsKept, finding.HostsAliased, finding.LeaderDistant:
 		return RankScope
 	}
 	return RankSkew

@@ -42,3 +42,14 @@ func TestOnlyMaterialRoundTripsDiffer(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyMaterialBandwidthsDiffer(t *testing.T) {
+	linked := func(bitsPerS float64) *Hosts {
+		return new(Of(&result.Manifest{Hosts: []result.Host{{Node: 1, FromLoadBitsPerS: bitsPerS}, {}}}))
+	}
+	for pair, want := range map[[2]float64]int{{10e6, 9e9}: 1, {10e6, 15e6}: 0, {2e9, 9e9}: 0, {0, 10e6}: 0} {
+		if got := NetworkDifferences(linked(pair[0]), linked(pair[1])); len(got) != want {
+			t.Errorf("%v bit/s: got %v, want %d differences", pair, got, want)
+		}
+	}
+}

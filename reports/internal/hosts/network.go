@@ -41,8 +41,33 @@ func (h *Hosts) roundTripUs(i, j int) float64 {
 	return 0
 }
 
-// RoundTripDifferences returns the round trips that differ between two results with the same number of hosts.
-func RoundTripDifferences(was, now *Hosts) (all []Difference) {
+// NetworkDifferences returns the round trips and bandwidths that differ between two results with the same number of
+// hosts.
+func NetworkDifferences(was, now *Hosts) []Difference {
+	return slices.Concat(roundTripDifferences(was, now), bandwidthDifferences(was, now))
+}
+
+// bandwidthDifferences returns the links of the load whose bandwidth differs by more than one transfer can err.
+func bandwidthDifferences(was, now *Hosts) (all []Difference) {
+	const factorMax = 2
+	for i := range min(len(was.All), len(now.All)) {
+		a, b := &was.All[i], &now.All[i]
+		add := func(what string, before, after float64) {
+			if low := min(before, after); low > 0 && low < result.FastLinkBitsPerS && max(before, after) > factorMax*low {
+				all = append(all, Difference{
+					What: fmt.Sprintf(what, i+1),
+					Was:  fmt.Sprintf("%.1f Mbit/s", before/1e6),
+					Now:  fmt.Sprintf("%.1f Mbit/s", after/1e6),
+				})
+			}
+		}
+		add("bandwidth from the clients to node %d", a.FromLoadBitsPerS, b.FromLoadBitsPerS)
+		add("bandwidth from node %d to the clients", a.ToLoadBitsPerS, b.ToLoadBitsPerS)
+	}
+	return all
+}
+
+func roundTripDifferences(was, now *Hosts) (all []Difference) {
 	nodes := min(len(was.All), len(now.All))
 	jitterUs := result.JitterUs(was.withClients(), now.withClients())
 	for i := range nodes {
