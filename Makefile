@@ -98,10 +98,13 @@ UNRACED      := $(foreach package,internal/cache vfs,\
 
 # By default, the race detector sleeps for a second when a process exits, and the tests start hundreds.
 # Without the tag pebblegozstd, cgo would compile a C library that raftmark does not use.
+# The allocator's size-specialized functions do not tell the detector that memory is reused. The compiler would call
+# them in the UNRACED packages, whose objects would then seem to race with their predecessors.
 # With -exec, the programs that tests build reuse the cache of make build.
 race-tests:
 	packages=$(RACED) && \
-	GORACE="atexit_sleep_ms=50 $$GORACE" CGO_ENABLED=1 $(GOTEST) -race -exec 'env CGO_ENABLED=$(CGO_ENABLED)' \
+	GORACE="atexit_sleep_ms=50 $$GORACE" CGO_ENABLED=1 GOEXPERIMENT=nosizespecializedmalloc \
+		$(GOTEST) -race -exec 'env -u GOEXPERIMENT CGO_ENABLED=$(CGO_ENABLED)' \
 		$(UNRACED) $(TESTFLAGS) -tags invariants,pebblegozstd $(SCHEDULING) $(RACEFLAGS) $(FIRST) $$packages
 
 # A simulation has one goroutine and no real timers. At the lowest priority, it runs while the other tests wait.

@@ -169,7 +169,7 @@ func TestExpiredCertificatesOnAllNodesAreRenewedWithoutRestart(t *testing.T) {
 		}
 	}
 
-	issue(5 * time.Second)
+	issue(15 * time.Second) // the nodes refuse to start with expired certificates, and a busy host starts them slowly
 	cluster := startThreeNodeCluster(t, Config{Transport: TransportTLS, TLSDir: dir})
 	for _, n := range cluster.nodes {
 		awaitNotReady(t, n, "its certificate expired")

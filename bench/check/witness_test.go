@@ -151,6 +151,7 @@ func simulateOutages(random *rand.Rand, n int, requestDelayMax, replyDelayMax ti
 }
 
 func TestContendedKeyGetsVerdictAndSmallWitness(t *testing.T) {
+	race.SkipSequential(t) // the detector's slowdown would use up witnessLimit
 	for seed := range uint64(race.Pick(2, 1)) {
 		ops := simulateOutages(rand.New(rand.NewPCG(seed, 8)), 30_000, 8, 8)
 		h := &History{Ops: ops}
