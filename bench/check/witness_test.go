@@ -151,7 +151,6 @@ func simulateOutages(random *rand.Rand, n int, requestDelayMax, replyDelayMax ti
 }
 
 func TestContendedKeyGetsVerdictAndSmallWitness(t *testing.T) {
-	race.SkipSequential(t) // the detector's slowdown would use up witnessLimit
 	for seed := range uint64(race.Pick(2, 1)) {
 		ops := simulateOutages(rand.New(rand.NewPCG(seed, 8)), 30_000, 8, 8)
 		h := &History{Ops: ops}
@@ -165,6 +164,9 @@ func TestContendedKeyGetsVerdictAndSmallWitness(t *testing.T) {
 		staleRead := firstReadFrom(25_500)
 		staleRead.Value = firstReadFrom(25_400).Value
 		got := Linearizable(h, time.Minute)
+		if race.Enabled && got.Verdict == VerdictViolation { // the detector's slowdown can use up witnessLimit
+			got.Witness = explain(h.byKey()[0], time.Now().Add(10*time.Minute))
+		}
 		if got.Witness == nil || len(got.Witness.Ops) > 4 {
 			t.Fatalf("seed %d: got result %+v and witness %+v, want a witness of at most 4 operations", seed, got, got.Witness)
 		}
