@@ -47,7 +47,7 @@ func startWithFaults(t *testing.T, c Config, output *hangingOutput) *Node {
 	c.AdminListen = addrs.Admin
 	c.ElectionMin, c.Client.RequestTimeout = time.Second, waitLimit // no request times out
 	c.Logger = slog.New(slog.NewTextHandler(output, nil))
-	n, err := Start(c)
+	n, err := startOnFreedPorts(t, c)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -40,19 +40,24 @@ func startTCPNode(t *testing.T, c Config) *Node {
 	c.PeerListen = addrs.Peer
 	c.ClientListen = addrs.Client
 	c.AdminListen = addrs.Admin
-	var n *Node
-	var err error
 
-	// If another test forks, its child holds a copy of a closed listener until it calls exec.
-	poll.Until(t, "the ports are free", func() bool {
-		n, err = Start(c)
-		return !errors.Is(err, syscall.EADDRINUSE)
-	})
+	n, err := startOnFreedPorts(t, c)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Abort() })
 	return n
+}
+
+// startOnFreedPorts is like Start, for ports that this process has just closed, such as those of freshPeers or of a
+// stopped node. If another test forks, its child holds a copy of a closed listener until it calls exec.
+func startOnFreedPorts(t *testing.T, c Config) (n *Node, err error) {
+	t.Helper()
+	poll.Until(t, "the ports are free", func() bool {
+		n, err = Start(c)
+		return !errors.Is(err, syscall.EADDRINUSE)
+	})
+	return n, err
 }
 
 // freshPeers returns currently free addresses for the node IDs in [firstID, lastID].

@@ -155,7 +155,7 @@ func TestNullStateMachineRefusesDirectoryWithKeys(t *testing.T) {
 		c.ClientListener = nil
 		c.AdminListener = nil
 		c.known = nil
-		n, err := Start(c)
+		n, err := startOnFreedPorts(t, c)
 		if isConfigErr := errors.As(err, new(ConfigError)); isConfigErr != (stateMachine != MachineNull) {
 			t.Errorf("null state machine after %s: got %v, want a ConfigError only if the state machine changed", stateMachine,
 				err)

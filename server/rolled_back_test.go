@@ -93,7 +93,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	restoredConfig := config
 	restoredConfig.ClientListener = nil
 	restoredConfig.AdminListener = nil
-	if _, err := Start(restoredConfig); !IsConfig(err) || !errors.Is(err, storage.ErrCopied) ||
+	if _, err := startOnFreedPorts(t, restoredConfig); !IsConfig(err) || !errors.Is(err, storage.ErrCopied) ||
 		!strings.Contains(err.Error(), "--adopt-copied-dir") || !strings.Contains(err.Error(), "with a new ID") {
 		t.Fatalf("Start on a copied directory: got %v, want ErrCopied with advice to adopt the directory or use a new ID",
 			err)

@@ -184,7 +184,7 @@ func TestFailedFirstStartDoesNotPersistBootstrapMode(t *testing.T) {
 			c.WALPrimeBytes = storage.WALPrimeOff
 			failingConfig := c
 			causeFailure(&failingConfig)
-			if n, err := Start(failingConfig); err == nil {
+			if n, err := startOnFreedPorts(t, failingConfig); err == nil {
 				t.Fatalf("%s: Start succeeded, want an error (Abort returned %v)", name, n.Abort())
 			}
 
@@ -223,7 +223,7 @@ func (row startCase) run(t *testing.T, c Config) {
 	if row.err != nil {
 		c.Cluster = "test"
 		c.PeerListen = c.Peers[c.Node].Peer
-		if n, err := Start(c); !errors.Is(err, row.err) {
+		if n, err := startOnFreedPorts(t, c); !errors.Is(err, row.err) {
 			t.Errorf("Start = %v, %v; want %v", n, err, row.err)
 		}
 		return
