@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"time"
 )
 
 // Topology says where the nodes and the clients of an arm are, if the round trips between them differ.
@@ -60,6 +61,35 @@ func JitterUs(lists ...[]Host) (us float64) {
 func SameRoundTrip(aUs, bUs, jitterUs float64) bool {
 	const noiseUs, noiseShare = 300, 0.1
 	return math.Abs(aUs-bUs) <= max(noiseUs, noiseShare*min(aUs, bUs), 2*jitterUs)
+}
+
+// ElectionRoundTrips is the default number of round trips in the minimum election timeout. etcd's tuning guide
+// recommends at least this many.
+const ElectionRoundTrips = 10
+
+// SlowestRoundTrip returns the longest round trip between the hosts of two nodes, or 0 if none was measured.
+func SlowestRoundTrip(hosts []Host) time.Duration {
+	nodes := max(0, len(hosts)-1) // the last host is the load generator's
+	var slowestUs float64
+	for _, from := range hosts[:nodes] {
+		for _, us := range from.RoundTripsUs[:min(nodes, len(from.RoundTripsUs))] {
+			slowestUs = max(slowestUs, us)
+		}
+	}
+	return time.Duration(slowestUs * float64(time.Microsecond))
+}
+
+// Pace returns the round trip from which default election timings follow: [SlowestRoundTrip], rounded up to 1, 1.5, 2,
+// 3, 4, 6 ms and so on. Without the rounding, the noise of the probes would give every repeat its own scenario.
+func Pace(hosts []Host) time.Duration {
+	slowest := min(SlowestRoundTrip(hosts), time.Hour) // a stored value must not overflow the steps
+	for step := time.Millisecond; ; step *= 2 {
+		for _, pace := range []time.Duration{step, step * 3 / 2} {
+			if pace >= slowest {
+				return pace
+			}
+		}
+	}
 }
 
 // PlaceOf returns the name of a node's place, or "" if t is nil or lacks the node.

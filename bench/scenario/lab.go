@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/calibrate"
 	"github.com/raftmark/raftmark/bench/host/netlab"
 	"github.com/raftmark/raftmark/bench/host/netlab/relay"
+	"github.com/raftmark/raftmark/bench/result"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
@@ -25,9 +26,8 @@ type LabLink struct {
 	Queue   Size    `yaml:"queue,omitempty"`
 }
 
-// defaultRoundTrips is the default of Election.RoundTrips. etcd's tuning guide recommends an election timeout of at
-// least this many round trips.
-const defaultRoundTrips = 10
+// defaultRoundTrips is the default of Election.RoundTrips.
+const defaultRoundTrips = result.ElectionRoundTrips
 
 // paced returns the scenario with its link profiles applied, and its election timings scaled to its links.
 func (s Scenario) paced() Scenario {

@@ -26,8 +26,8 @@ func (r *Row) inconclusive(needed int, wider string) string {
 	bench := ""
 	bounded := r.base.LowerBound || r.fresh.LowerBound
 	switch {
-	case r.mixedLoss:
-		return "inconclusive: not comparable, because TCP's loss is modeled"
+	case r.incomparable != "":
+		return "inconclusive: not comparable, because " + r.incomparable
 	case r.base.Disturbed || r.fresh.Disturbed:
 		return "inconclusive: a value is only a bound, because a host was busy or the load was limited"
 	case r.shown.StallsDiffer:
@@ -79,7 +79,7 @@ func (c *Comparison) outcome(r *Row) string {
 		return c.rule(r).Describe(r.shown, r.unit())
 	case r.busy:
 		return dependsOnBusyTime
-	case !r.hasRatio() && !r.mixedLoss && !r.from.Sample.LowerBound:
+	case !r.hasRatio() && r.incomparable == "" && !r.from.Sample.LowerBound:
 		return "inconclusive: not every " + r.unit() + " has a value"
 	case r.shown.NeedsLongRun && !r.base.Disturbed && !r.fresh.Disturbed:
 		return fmt.Sprintf("inconclusive: %s; it takes %d operations", stats.NeedsLongRun, analysis.LongRunOperations)

@@ -115,7 +115,7 @@ func (c *Comparison) judge(r *Row, limit float64) (gate Gate, change, text strin
 	gate, text, complete := GateFailed, "failed", r.BaseMissing == r.NewMissing
 	passes := (complete && found.Outcome == stats.Equivalent) || r.gross(0) == Better
 	switch {
-	case r.mixedLoss, !r.identical && ((passes && r.base.Disturbed) || (!passes && r.fresh.Disturbed)):
+	case r.incomparable != "", !r.identical && ((passes && r.base.Disturbed) || (!passes && r.fresh.Disturbed)):
 		gate, text = GateUnknown, r.inconclusive(0, "")
 	case passes && r.flattered && !r.identical:
 		gate, text = GateUnknown, "inconclusive: the new value may be too good; see the warnings of its result"

@@ -91,3 +91,44 @@ func TestCompareNamesSMTAndGovernorIfBothResultsRecordThem(t *testing.T) {
 		}
 	}
 }
+
+func TestOutagesAreNotComparedIfTheRoundTripsChangedTheElectionTimeout(t *testing.T) {
+	type side struct {
+		tripUs  float64 // 0 for a result of 0.5.0
+		timeout string
+	}
+
+	gen := newResultGenerator(t)
+	measure := func(seed uint64, s side, outageFactor float64) *result.Result {
+		r := addHosts(gen.result(seed, 6, 1), func(*result.Host) {})
+		for i := 0; s.tripUs > 0 && i < len(r.Manifest.Hosts); i++ {
+			r.Manifest.Hosts[i].RoundTripsUs = []float64{s.tripUs, s.tripUs, s.tripUs, s.tripUs}
+			r.Manifest.Hosts[i].RoundTripsUs[i] = 0
+		}
+		for _, arm := range r.Summary.Arms {
+			arm.Config["election"] = map[string]any{"min": s.timeout}
+		}
+		for i := range r.Trials {
+			r.Trials[i].OutageMs *= outageFactor
+		}
+		return r
+	}
+
+	for name, c := range map[string]struct {
+		was, now side
+		want     versus.Gate
+	}{
+		"adjacent steps":   {side{31_900, "320ms"}, side{32_100, "480ms"}, versus.GateUnknown},
+		"base of 0.5.0":    {side{0, "170ms"}, side{17_000, "240ms"}, versus.GateUnknown},
+		"same timeout":     {side{31_900, "480ms"}, side{32_100, "480ms"}, versus.GateFailed},
+		"one own timeout":  {side{31_000, "320ms"}, side{31_900, "1s"}, versus.GateFailed},
+		"two own timeouts": {side{31_900, "500ms"}, side{32_100, "1s"}, versus.GateFailed},
+	} {
+		comparison := compare(t, versus.Options{}, measure(1, c.was, 1), measure(2, c.now, 4))
+		got, lines, err := comparison.Check([]versus.Limit{{Metric: "outage", Most: 0.1}})
+		explained := strings.Contains(comparison.Text(), "different election timeouts")
+		if err != nil || got != c.want || explained != (c.want == versus.GateUnknown) {
+			t.Errorf("%s: got the gate %d with %q and the error %v, want %d", name, got, lines, err, c.want)
+		}
+	}
+}

@@ -54,7 +54,7 @@ type Row struct {
 	drift           float64          // see stats.Rule
 	runs            int              // number of runs per side; the minimum if the sides differ
 	identical       bool             // both sides are the same measurement
-	mixedLoss       bool             // the packet loss was modeled on one side and real on the other
+	incomparable    string           // see whyIncomparable
 	unranked        string           // see result.Ratio.Unranked
 	busy            bool             // the undisturbed time has another outcome
 	byFactor        bool             // the verdict comes from grossFactor, not from the confidence interval

@@ -1,14 +1,18 @@
 package versus
 
 import (
+	"cmp"
 	"math"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // tableOf returns the table of a result.
@@ -66,18 +70,17 @@ func (c *Comparison) addPeak(base, fresh *result.Result, p pair) {
 
 // newRow returns the row of a metric, with the values that it shows.
 func (c *Comparison) newRow(base, fresh *result.Result, p pair, was, now analysis.Metric) Row {
-	_, mixed := analysis.ModeledLoss(*p.base, *p.fresh)
 	row := Row{
-		New:       filepath.Base(fresh.Dir),
-		Arm:       p.fresh.Name,
-		Metric:    rowName(was.Key),
-		Floor:     math.NaN(),
-		from:      c.valueOf(base, p.base, was),
-		to:        c.valueOf(fresh, p.fresh, now),
-		status:    c.tableOf(fresh).Arm(p.fresh.Name).Status,
-		runs:      min(runsOf(p.base), runsOf(p.fresh)),
-		mixedLoss: mixed,
-		part:      p.partOf(was.Key),
+		New:          filepath.Base(fresh.Dir),
+		Arm:          p.fresh.Name,
+		Metric:       rowName(was.Key),
+		Floor:        math.NaN(),
+		from:         c.valueOf(base, p.base, was),
+		to:           c.valueOf(fresh, p.fresh, now),
+		status:       c.tableOf(fresh).Arm(p.fresh.Name).Status,
+		runs:         min(runsOf(p.base), runsOf(p.fresh)),
+		incomparable: whyIncomparable(base, fresh, p, was.Key),
+		part:         p.partOf(was.Key),
 	}
 	if status := c.tableOf(base).Arm(p.base.Name).Status; !status.Quotable() && row.status != result.StatusUnsafe {
 		row.status = status
@@ -85,9 +88,38 @@ func (c *Comparison) newRow(base, fresh *result.Result, p pair, was, now analysi
 	return row
 }
 
+// whyIncomparable returns why a metric of two arms has no ratio although their conditions are the same, or "".
+func whyIncomparable(base, fresh *result.Result, p pair, k analysis.Key) string {
+	if _, mixed := analysis.ModeledLoss(*p.base, *p.fresh); mixed {
+		return "TCP's loss is modeled"
+	}
+	if k.OfFault() && pacedApart(base.Manifest.Hosts, fresh.Manifest.Hosts, p) {
+		return "the round trips led to different election timeouts; set election in the scenario"
+	}
+	return ""
+}
+
+// pacedApart reports whether the election timeouts of two arms differ because they follow from the round trips between
+// the hosts. Equal round trips can be rounded to different steps, and 0.5.0 neither rounded nor stored them.
+func pacedApart(was, now []result.Host, p pair) bool {
+	if len(was) == 0 || len(now) == 0 || result.Pace(was) == result.Pace(now) {
+		return false
+	}
+
+	timeoutOf := func(hosts []result.Host, arm *result.Arm) (timeout time.Duration, derived bool) {
+		settings := model.Settings(arm.Config)
+		timeout, _ = time.ParseDuration(settings["election.min"])
+		trips, _ := strconv.Atoi(settings["election.round_trips"])
+		return timeout, timeout == time.Duration(cmp.Or(trips, result.ElectionRoundTrips))*result.Pace(hosts)
+	}
+	before, wasDerived := timeoutOf(was, p.base)
+	after, isDerived := timeoutOf(now, p.fresh)
+	return before != after && (wasDerived || isDerived)
+}
+
 // hasRatio reports whether the values of a row can be divided.
 func (r *Row) hasRatio() bool {
-	return r.from.Value > 0 && r.to.Value > 0 && !r.from.Pooled && !r.to.Pooled && !r.mixedLoss &&
+	return r.from.Value > 0 && r.to.Value > 0 && !r.from.Pooled && !r.to.Pooled && r.incomparable == "" &&
 		(!r.from.Sample.LowerBound || !r.to.Sample.LowerBound)
 }
 

@@ -42,25 +42,10 @@ type Found struct {
 func (f *Found) Nodes() []result.Host { return f.Hosts[:max(0, len(f.Hosts)-1)] }
 
 // Slowest returns the longest round trip between two nodes' hosts.
-func (f *Found) Slowest() time.Duration {
-	var us float64
-	for _, h := range f.Nodes() {
-		us = max(us, slices.Max(h.RoundTripsUs[:len(f.Nodes())]))
-	}
-	return time.Duration(us * float64(time.Microsecond))
-}
+func (f *Found) Slowest() time.Duration { return result.SlowestRoundTrip(f.Hosts) }
 
-// Pace returns the round trip from which default election timings follow: [Found.Slowest], rounded up to 1, 1.5, 2, 3,
-// 4, 6 ms and so on. Without the rounding, the noise of the probes would give every repeat its own scenario.
-func (f *Found) Pace() time.Duration {
-	for step := time.Millisecond; ; step *= 2 {
-		for _, pace := range []time.Duration{step, step * 3 / 2} {
-			if pace >= f.Slowest() {
-				return pace
-			}
-		}
-	}
-}
+// Pace returns the [result.Pace] of the hosts.
+func (f *Found) Pace() time.Duration { return result.Pace(f.Hosts) }
 
 // Paths are the connections that a cluster needs.
 type Paths struct {
