@@ -30,6 +30,7 @@ const (
 const (
 	CauseGenerator = "generator" // send lag may explain the miss at the next rate
 	CauseHost      = "host"      // the host was disturbed during the miss at the next rate
+	CauseLoad      = "load"      // the load saturated its own host or network link during the miss at the next rate
 	CauseRate      = "rate"      // saturation.to was sustained
 	CauseDisk      = "disk"      // the data of a higher rate would not fit on the disk
 	CauseTime      = "time"      // saturation.time_max passed
@@ -77,8 +78,8 @@ type SaturationRun struct {
 	NextPerS *float64 `json:"next_per_s"` // the lowest rate that was not sustained, or null
 	Bound    string   `json:"bound"`      // system, generator or range
 	Why      string   `json:"why"`        // human-readable reason why NextPerS failed
-	// Cause is why the knee is a lower bound: generator, host, rate, disk or time. It is absent if Bound is system, and
-	// in results of earlier releases.
+	// Cause is why the knee is a lower bound: generator, host, load, rate, disk or time. It is absent if Bound is system,
+	// and in results of earlier releases.
 	Cause string `json:"cause,omitempty"`
 	// FlatToPerS is set if the limit lies on a flat part of the curve. The cluster served this rate, far above the knee,
 	// with at most twice the limit. A repeat can have its knee anywhere between the two.

@@ -200,10 +200,24 @@ func (p *heldPoint) cause() string {
 	switch {
 	case p.outcome != result.OutcomeInvalid:
 		return ""
-	case slices.ContainsFunc(p.disturbed, func(f result.Finding) bool { return f.Code != finding.LoadLimited }):
+	case ofBusyHost(p.disturbed):
 		return result.CauseHost
+	case len(p.disturbed) > 0:
+		return result.CauseLoad
 	}
 	return result.CauseGenerator
+}
+
+// ofBusyHost reports whether the findings contain a disturbance that may pass. A limit of the load would recur.
+func ofBusyHost(findings []result.Finding) bool {
+	return slices.ContainsFunc(findings, func(f result.Finding) bool { return f.Code != finding.LoadLimited })
+}
+
+// loadLimit returns the warning that the attempt saturated the load's own host or link, if it did.
+func (p *heldPoint) loadLimit() []result.Finding {
+	return slices.DeleteFunc(slices.Clone(p.disturbed), func(f result.Finding) bool {
+		return f.Code != finding.LoadLimited
+	})
 }
 
 // attempts returns the finished attempts in chronological order. A falling load has one for each rate that it judged.

@@ -112,6 +112,7 @@ func (r *search) limits(knee int) (findings []result.Finding) {
 		findings = append(findings, result.NewFinding(finding.SearchDiskLimit, r.Number, r.diskLimit))
 	}
 
+	findings = append(findings, r.loadLimit()...)
 	size, _ := connpool.Parse(r.Scenario.Load.Conns) // the scenario is valid
 	return append(findings, inflightLimit(r.Number, r.attempts(), knee, cmp.Or(size.Min, connpool.DefaultMin))...)
 }
@@ -127,13 +128,29 @@ func (r *search) boundCause(knee int) string {
 		return r.cause
 	}
 
-	cause := result.CauseGenerator
+	if p := r.invalidBound(); p != nil {
+		return p.cause()
+	}
+	return result.CauseGenerator
+}
+
+// invalidBound returns the invalid attempt that ended the search, or nil.
+func (r *search) invalidBound() (last *heldPoint) {
 	for _, p := range r.attempts() {
-		if p.number == r.rates.high && p.outcome == result.OutcomeInvalid {
-			cause = p.cause()
+		if r.rates.bound == result.BoundGenerator && p.number == r.rates.high && p.outcome == result.OutcomeInvalid {
+			last = p
 		}
 	}
-	return cause
+	return last
+}
+
+// loadLimit returns a warning if the search ended at a rate that saturated the load's own host or link.
+func (r *search) loadLimit() []result.Finding {
+	p := r.invalidBound()
+	if p == nil {
+		return nil
+	}
+	return observe.In(r.Number, finding.Values{finding.At: "at " + scenario.Rate(p.rate).String()}, p.loadLimit()...)
 }
 
 // inflightLimit warns if the client's limit on the requests in flight may have caused a miss above the knee. Any

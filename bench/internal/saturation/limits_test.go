@@ -112,6 +112,38 @@ func TestBoundOfTheKnee(t *testing.T) {
 	}
 }
 
+func TestSearchNamesTheLimitOfTheLoad(t *testing.T) {
+	const knee = 20
+	r := searchWithSpace(new(1e12))
+	r.Repeatable = true
+	p := &heldPoint{
+		number:    knee + 1,
+		rate:      2000,
+		outcome:   result.OutcomeInvalid,
+		disturbed: []result.Finding{result.NewFinding(finding.LoadLimited, 0, nil)},
+	}
+	if r.excuse(p) {
+		t.Error("the search repeats an attempt that would saturate the link again")
+	}
+
+	r.points = append(r.points, p)
+	l := newLasting(r.Scenario.Saturation, 2*knee, 0, false)
+	l.miss(p.number, p.cause())
+	l.hold(knee)
+	r.conclude(l)
+	if got := r.boundCause(knee); got != result.CauseLoad {
+		t.Errorf("got the cause %q, want %q", got, result.CauseLoad)
+	}
+	if got := r.limits(knee); len(got) != 1 || got[0].Code != finding.LoadLimited || got[0].Severity.Fails() ||
+		got[0].Values[finding.At] == nil {
+		t.Errorf("got %v, want the warning %s with its rate", got, finding.LoadLimited)
+	}
+
+	if f := noKnee(result.SaturationRun{NextPerS: &p.rate, Bound: result.BoundGenerator}, p.disturbed); f.Noise() {
+		t.Errorf("without a knee: got the advice %q, which blames a busy host", f.Advice())
+	}
+}
+
 func TestFullPipelinesAreTheLimitOnlyAtAHighLatency(t *testing.T) {
 	for serviceUs, want := range map[float64]int{8000: 0, 80_000: 1} {
 		held := &heldPoint{number: 1, rate: 38_000, outcome: result.OutcomeHeld}

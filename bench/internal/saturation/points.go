@@ -137,7 +137,7 @@ func (r *search) ofSLO(us *float64) float64 {
 // excuse reports whether the search ignores a finished attempt, and repeats it. A few seconds of interference would
 // otherwise end the search.
 func (r *search) excuse(p *heldPoint) bool {
-	if !r.mayExcuse() || p.outcome != result.OutcomeInvalid || len(p.disturbed) == 0 {
+	if !r.mayExcuse() || p.cause() != result.CauseHost {
 		return false
 	}
 	r.excused += time.Duration(r.Scenario.Saturation.Warmup) + p.to - p.from + scenario.SaturationPause

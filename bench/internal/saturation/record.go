@@ -75,6 +75,7 @@ func (r *search) Record(_ *run.Measurement, a *experiment.Arm) (notes run.Notes)
 	}
 	if run.KneePerS == nil {
 		notes.Findings = append(notes.Findings, noKnee(run, why))
+		notes.Findings = append(notes.Findings, r.loadLimit()...)
 	}
 
 	sums.runs = append(sums.runs, run)
@@ -132,7 +133,10 @@ func noKnee(run result.SaturationRun, why []result.Finding) result.Finding {
 	f := result.NewFinding(finding.FirstRateMissed, run.Run,
 		finding.Values{"rate": scenario.Rate(*run.NextPerS), finding.Detail: run.Why})
 	if run.Bound == result.BoundGenerator {
-		f.Severity, f.Values[finding.Noisy] = result.SeverityInvalid, true
+		f.Severity = result.SeverityInvalid
+		if len(why) == 0 || ofBusyHost(why) {
+			f.Values[finding.Noisy] = true
+		}
 	}
 	for _, reason := range why {
 		if reason.Code == finding.TooFewOperations || reason.Values[finding.Refused] == true {

@@ -32,3 +32,15 @@ func TestSaturatedLoadIsInvalidIfItsAnswersFallBehind(t *testing.T) {
 		}
 	}
 }
+
+func TestSaturatedLoadExplainsNoSymptomOfAnotherRate(t *testing.T) {
+	for at, want := range map[string]bool{"at 2000/s": true, "at 50% of the knee": false} {
+		got := loadLimit([]result.Finding{
+			result.NewFinding(finding.LoadLimited, 1, finding.Values{finding.At: "at 2000/s"}),
+			result.NewFinding(finding.RateNotAchieved, 1, finding.Values{finding.At: at}),
+		}, Conditions{})
+		if got[0].Severity.Fails() != want || got[1].Severity.Fails() == want {
+			t.Errorf("a missed rate %s: got %v, want the load to be its cause: %t", at, got, want)
+		}
+	}
+}

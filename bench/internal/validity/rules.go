@@ -241,7 +241,9 @@ func loadLimit(findings []result.Finding, _ Conditions) []result.Finding {
 		}
 
 		cause := slices.IndexFunc(findings, func(limit result.Finding) bool {
-			return limit.Code == finding.LoadLimited && (limit.Run == f.Run || f.Run == 0)
+			at := limit.Values[finding.At]
+			otherLoad := at != nil && f.Values[finding.At] != nil && at != f.Values[finding.At]
+			return limit.Code == finding.LoadLimited && (limit.Run == f.Run || f.Run == 0) && !otherLoad
 		})
 		if cause >= 0 && f.Severity.Fails() && finding.Of(string(f.Code)).Symptom {
 			findings[i].Severity = result.SeverityWarning

@@ -24,6 +24,8 @@ func limitOf(s *model.Study, a *model.Arm, run result.SaturationRun) limit {
 		return limit{"the load generator", "the load generator was late at the next rate"}
 	case cause == result.CauseHost:
 		return limit{"the host", "the host was disturbed at the next rate"}
+	case cause == result.CauseLoad:
+		return limit{"the load's link or CPUs", "the load saturated its own network link or CPUs at the next rate"}
 	case cause == result.CauseRate:
 		return limit{"the maximum rate", "the search reached its maximum rate (`saturation.to`)"}
 	case cause == result.CauseDisk:

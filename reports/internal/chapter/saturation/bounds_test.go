@@ -12,7 +12,7 @@ import (
 )
 
 func TestCautionNamesTheOneCauseOfABound(t *testing.T) {
-	words := []string{"load generator", "host", "maximum rate", "disk", "out of time", "invalid"}
+	words := []string{"load generator", "host", "link", "maximum rate", "disk", "out of time", "invalid"}
 	for _, c := range []struct {
 		bound, cause string
 		finding      result.FindingCode
@@ -21,6 +21,7 @@ func TestCautionNamesTheOneCauseOfABound(t *testing.T) {
 		{bound: result.BoundSystem},
 		{bound: result.BoundGenerator, cause: result.CauseGenerator, want: "load generator"},
 		{bound: result.BoundGenerator, cause: result.CauseHost, want: "host"},
+		{bound: result.BoundGenerator, cause: result.CauseLoad, want: "link"},
 		{bound: result.BoundRange, cause: result.CauseRate, want: "maximum rate"},
 		{bound: result.BoundRange, cause: result.CauseDisk, want: "disk"},
 		{bound: result.BoundRange, cause: result.CauseTime, want: "out of time"},
