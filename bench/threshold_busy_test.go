@@ -113,3 +113,31 @@ func TestThresholdPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T)
 		}
 	}
 }
+
+func TestLimitOfTheLoadBoundsResponseAndServiceTimes(t *testing.T) {
+	q := result.Quantiles{N: 1000, P99: new(80e3)}
+	for _, c := range []struct {
+		limited bool
+		text    string
+		want    Held
+		reason  string
+	}{
+		{true, "service.p99<5ms", HeldUnknown, "saturated host or network link"},
+		{true, "response.p99<5ms", HeldUnknown, "saturated host or network link"},
+		{true, "service.p99<90ms", HeldYes, ""},
+		{true, "commit.p99<5ms", HeldNo, ""},
+		{false, "service.p99<5ms", HeldNo, ""},
+		{false, "response.p99<5ms", HeldUnknown, "send lag"},
+	} {
+		threshold, err := ParseThreshold(c.text)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		steady := &result.Steady{ResponseUs: q, ServiceUs: q, CommitUs: q, Inflated: "p50", LoadLimited: c.limited}
+		if got, sentence := threshold.Check(result.Arm{Steady: steady}); got != c.want ||
+			!strings.Contains(sentence, c.reason) {
+			t.Errorf("%+v: got %q", c, sentence)
+		}
+	}
+}

@@ -31,7 +31,9 @@ type subject struct {
 	unstored  bool // see Threshold.withUnstored
 
 	lag      result.Quantiles // send lag, which may inflate p99.9 and the maximum
-	inflated string           // the lowest quantile that send lag inflated
+	inflated string           // the lowest quantile that is an upper bound
+	// loadLimited is set if the cause of inflated is that the load saturated its own host or link.
+	loadLimited bool
 
 	noFailover *result.NoFailover // set if a trial had no failover, so the outage is a lower bound
 	trials     int
@@ -89,6 +91,10 @@ func (t Threshold) subjects(arm result.Arm) (all []subject) {
 		if t.name.Metric == "response" || ofKind { // no other metric includes the send lag
 			s.inflated = inflated
 			s.lag = arm.Steady.SendLagUs
+		}
+		if arm.Steady.LoadLimited && (t.name.Metric == "service" || s.inflated == "p50") {
+			s.inflated = "p50"
+			s.loadLimited = true
 		}
 		if ok && (!ofKind || q.N > 0) {
 			all = append(all, s)
@@ -270,7 +276,11 @@ func (t Threshold) judge(s subject) judgement {
 	lag := map[string]*float64{"p999": s.lag.P999, "max": s.lag.Max}[t.name.Statistic]
 	explained := lag != nil && finding.Material(*lag, v) && v-*lag < t.limit
 	if v >= t.limit && (explained || finding.Inflates(s.inflated, t.name.Statistic)) {
-		return s.judged(HeldUnknown, ", send lag or a late network lab makes %s an upper bound", t.format(v))
+		cause := "send lag or a late network lab"
+		if s.loadLimited {
+			cause = "the load's saturated host or network link"
+		}
+		return s.judged(HeldUnknown, ", %s makes %s an upper bound", cause, t.format(v))
 	}
 	if s.lowerBound && (v < t.limit || (t.above && v == t.limit)) {
 		return s.judged(HeldUnknown, ", %s is only a lower bound", t.format(v))

@@ -179,7 +179,7 @@ func pooledValues(arm *result.Arm, overloaded bool, measured map[Key]bool) (all 
 		case f.Name == metric.Throughput:
 			all = append(all, v)
 		case f.Unit == metric.Micros && !overloaded: // overload counts failed operations at their timeout
-			if sendLagInflates(f, whole) {
+			if isInflated(f, whole) {
 				v.Bound = result.AtMost
 			}
 			undisturbed, _ := f.Value(quiet)
@@ -189,13 +189,16 @@ func pooledValues(arm *result.Arm, overloaded bool, measured map[Key]bool) (all 
 	return all
 }
 
-// sendLagInflates reports whether send lag makes a latency of a steady phase an upper bound.
-func sendLagInflates(f metric.Field, s *result.Steady) bool {
+// isInflated reports whether send lag or a limit of the load makes a latency of a steady phase an upper bound.
+func isInflated(f metric.Field, s *result.Steady) bool {
 	family, statistic, _ := strings.Cut(f.Name, ".")
 	if f.ScalarLatency() {
 		statistic = "p99"
 	}
-	return family != "service" && family != "commit" && finding.Inflates(s.Inflated, statistic)
+	if family == "service" { // it omits the send lag, but includes the queue of the load's link
+		return s.LoadLimited
+	}
+	return family != "commit" && finding.Inflates(s.Inflated, statistic)
 }
 
 // pooled returns a value that does not consist of one value for each of its runs or trials.

@@ -35,6 +35,9 @@ type Steady struct {
 	// Inflated names the lowest quantile of ResponseUs that send lag, a late network lab or a saturated load host
 	// significantly increased in any run, such as "p99". That quantile and the higher ones are upper bounds.
 	Inflated string `json:"inflated,omitempty"`
+	// LoadLimited is set if the load saturated its own host or network link in any run. All response times and service
+	// times are then upper bounds.
+	LoadLimited bool `json:"load_limited,omitempty"`
 	// TailMeanUs is the mean response time of the slowest 1% of a run's operations, averaged over the runs.
 	TailMeanUs float64 `json:"tail_mean_us,omitempty"`
 	// SlowestOf100Us is the geometric mean of the highest response time among each 100 consecutive operations, averaged

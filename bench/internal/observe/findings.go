@@ -27,6 +27,8 @@ func Tolerate(findings []result.Finding, tolerance time.Duration) []result.Findi
 // IsLag reports whether a finding is about send lag.
 func IsLag(f result.Finding) bool { return f.Values["lag_us"] != nil }
 
+func isLoadLimit(f result.Finding) bool { return f.Code == finding.LoadLimited }
+
 // Inflated returns the lowest latency quantile that the findings report as inflated, or "".
 func Inflated(findings []result.Finding) (lowest string) {
 	for _, f := range findings {

@@ -242,6 +242,7 @@ func (s *Steady) Sums() *result.Steady {
 		WriteResponseUs: result.Quantiles(quoted.WriteResponseUs),
 		SendLagUs:       result.Quantiles(quoted.SendLagUs),
 		Inflated:        Inflated(s.findings),
+		LoadLimited:     slices.ContainsFunc(s.findings, isLoadLimit),
 		OK:              all.OK,
 		Failed:          all.Failed,
 		Unknown:         all.Unknown,

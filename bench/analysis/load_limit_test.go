@@ -1,0 +1,20 @@
+package analysis
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+)
+
+func TestServiceTimeIsABoundOnlyIfTheLoadWasLimited(t *testing.T) {
+	for limited, want := range map[bool]result.Limit{false: result.Exact, true: result.AtMost} {
+		q := result.Quantiles{N: 1000, P99: new(80e3)}
+		arm := &result.Arm{Steady: &result.Steady{ServiceUs: q, Inflated: "p50", LoadLimited: limited}}
+
+		got := pooledValues(arm, false, nil)
+		if !slices.ContainsFunc(got, func(v result.Value) bool { return v.Metric == "service.p99" && v.Bound == want }) {
+			t.Errorf("limited %t: got %+v, want service.p99 with the bound %q", limited, got, want)
+		}
+	}
+}

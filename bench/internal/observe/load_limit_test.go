@@ -1,0 +1,22 @@
+package observe
+
+import (
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+)
+
+func TestSteadyPhaseRecordsALimitOfTheLoad(t *testing.T) {
+	for code, want := range map[result.FindingCode]bool{finding.LoadLimited: true, finding.WireInflated: false} {
+		s := NewSteady()
+		s.Duration = time.Second
+		s.Runs = []result.SteadyRun{{Run: 1}}
+		s.Amend(0, []result.Finding{result.NewFinding(code, 1, finding.Values{"quantile": "p50"})})
+
+		if got := s.Sums().LoadLimited; got != want {
+			t.Errorf("with %s: got LoadLimited = %t, want %t", code, got, want)
+		}
+	}
+}
