@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/fakeroot"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // noopKind is a stub for a kind of benchmark. It measures nothing.
@@ -99,5 +100,15 @@ func TestArmsWithDifferentRuntimesAreReported(t *testing.T) {
 	}
 	if got := append(b.runtimeDifferences(earlier, arm("2")), b.runtimeDifferences(earlier, earlier[0])...); got != nil {
 		t.Errorf("got %v for equal or unreported values, want none", got)
+	}
+}
+
+func TestLimitOfTheLoadExplainsOnlyTheBoundsOfItsOwnLoop(t *testing.T) {
+	arm := &result.Arm{Open: []result.OpenPoint{{Disturbed: true}}, Closed: []result.ClosedPoint{{Disturbed: true}}}
+	for value, want := range map[string]string{finding.OpenRate: "throughput", "clients": "latency"} {
+		got := bounds(arm, []result.Finding{result.NewFinding(finding.LoadLimited, 1, finding.Values{value: 64})})
+		if len(got) != 1 || got[0].Values["what"] != want {
+			t.Errorf("a limit with %s: got %v, want a busy host to bound only the %s", value, got, want)
+		}
 	}
 }

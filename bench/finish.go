@@ -285,15 +285,19 @@ func (b *bench) disturbances() (findings []result.Finding) {
 // bounds returns a warning for each kind of number that a busy host left only a bound of. own are the arm's findings,
 // of which one may give another reason.
 func bounds(arm *result.Arm, own []result.Finding) (findings []result.Finding) {
-	limited := slices.ContainsFunc(own, func(f result.Finding) bool { return f.Code == finding.LoadLimited })
+	limited := func(open bool) bool {
+		return slices.ContainsFunc(own, func(f result.Finding) bool {
+			return f.Code == finding.LoadLimited && open == (f.Values[finding.OpenRate] != nil)
+		})
+	}
 	add := func(disturbed bool, what string) {
 		if disturbed {
 			findings = append(findings, result.NewFinding(finding.OnlyBounds, 0, finding.Values{"what": what}))
 		}
 	}
 	add((arm.Steady != nil && arm.Steady.Disturbed) ||
-		slices.ContainsFunc(arm.Open, func(p result.OpenPoint) bool { return p.Disturbed && !limited }), "latency")
-	add(!limited && slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed }),
+		slices.ContainsFunc(arm.Open, func(p result.OpenPoint) bool { return p.Disturbed && !limited(true) }), "latency")
+	add(!limited(false) && slices.ContainsFunc(arm.Closed, func(p result.ClosedPoint) bool { return p.Disturbed }),
 		"throughput")
 	add(slices.ContainsFunc(arm.Faults, func(f result.FaultSummary) bool {
 		return f.Disturbed && f.Kind != faultkind.NoOp

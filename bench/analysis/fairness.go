@@ -60,8 +60,13 @@ func whyUnranked(r *result.Result, c comparison) string {
 }
 
 // concernsLevel reports whether a finding applies to the value of a load level. A finding without a number of clients
-// applies to every level, and the peak and the mean over all loads depend on every level.
+// applies to every level, and the peak and the mean over all loads depend on every level. A finding about a rate of the
+// open loop applies to none.
 func concernsLevel(f result.Finding, level string) bool {
+	if f.Values[finding.OpenRate] != nil {
+		return false
+	}
+
 	clients, located := f.Values["clients"]
 	return !located || !strings.HasPrefix(level, "proposers=") ||
 		strings.HasPrefix(level, fmt.Sprintf("proposers=%v,", clients))

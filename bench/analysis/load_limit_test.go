@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 func TestServiceTimeIsABoundOnlyIfTheLoadWasLimited(t *testing.T) {
@@ -16,5 +17,11 @@ func TestServiceTimeIsABoundOnlyIfTheLoadWasLimited(t *testing.T) {
 		if !slices.ContainsFunc(got, func(v result.Value) bool { return v.Metric == "service.p99" && v.Bound == want }) {
 			t.Errorf("limited %t: got %+v, want service.p99 with the bound %q", limited, got, want)
 		}
+	}
+}
+
+func TestLimitAtAnOpenRateConcernsNoClosedLoop(t *testing.T) {
+	if concernsLevel(result.NewFinding(finding.LoadLimited, 1, finding.Values{finding.OpenRate: 2000}), BestLevel) {
+		t.Error("a limit at one rate of the open loop applies to the peak of the closed loop")
 	}
 }

@@ -40,6 +40,8 @@ const (
 	Backlog = "backlog"
 	// Answered is set on LoadLimited: the acknowledgements within the steady phase, per operation that was due in it.
 	Answered = "answered"
+	// OpenRate is set on LoadLimited if it applies to one rate of the open loop that follows a closed loop.
+	OpenRate = "open_per_s"
 	// Abandoned is true if operations timed out or failed before the measurement ended. The system may still have
 	// completed them, so the achieved rate is a lower bound on its capacity.
 	Abandoned = "abandoned"

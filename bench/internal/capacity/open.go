@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -58,15 +59,27 @@ func (r *levels) offer(ctx context.Context, rate scenario.Rate, work *background
 	point := openPoint(rate, stats)
 	point.Inflated = observe.Inflated(r.Host.Check(stats))
 	measured := hostwatch.Span{From: stats.From, To: stats.To}
-	if point.Disturbed = len(r.LoadLimit(measured)) > 0; point.Disturbed && point.Held == 0 {
-		point.Why = fmt.Sprintf("the load saturated its own host or network link at %.0f/s", stats.AchievedPerS)
-	}
+	r.noteLoadLimit(&point, r.LoadLimit(measured))
 
 	r.rates = append(r.rates, openRate{point, measured})
 	if work != nil {
 		work.afterTurn()
 	}
 	return nil
+}
+
+// noteLoadLimit reports the findings that a rate saturated the load's own host or link, and makes its point a bound.
+func (r *levels) noteLoadLimit(p *result.OpenPoint, limits []result.Finding) {
+	for _, f := range limits {
+		f.Values[finding.At] = "at " + scenario.Rate(p.OfferedPerS).String()
+		f.Values[finding.OpenRate] = p.OfferedPerS
+		r.AddFindings(f)
+
+		p.Disturbed = true
+		if p.Held == 0 {
+			p.Why = fmt.Sprintf("the load saturated its own host or network link at %.0f/s", p.AchievedPerS)
+		}
+	}
 }
 
 // hopeless reports whether a rate is far above the highest throughput of a run that has already fallen behind.

@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 // searchWithSpace returns a search that is about to confirm its highest rate.
@@ -141,6 +142,22 @@ func TestSearchNamesTheLimitOfTheLoad(t *testing.T) {
 
 	if f := noKnee(result.SaturationRun{NextPerS: &p.rate, Bound: result.BoundGenerator}, p.disturbed); f.Noise() {
 		t.Errorf("without a knee: got the advice %q, which blames a busy host", f.Advice())
+	}
+}
+
+func TestFractionOfTheKneeNamesWhatBoundsItsLatency(t *testing.T) {
+	for code, want := range map[result.FindingCode]result.FindingCode{
+		finding.HostBusy:    finding.OnlyBounds,
+		finding.LoadLimited: finding.LoadLimited,
+	} {
+		p := newAttempt(func(e *loadgen.Entry) { e.Done += 20 * ms })
+		p.phase = result.SaturationShare
+		p.disturbed = []result.Finding{result.NewFinding(code, 0, nil)}
+		p.judge(10*ms, 0, nil)
+
+		if got := shareFaults(1, []*heldPoint{p}); len(got) != 1 || got[0].Code != want || got[0].Severity.Fails() {
+			t.Errorf("with %s: got %v, want the warning %s", code, got, want)
+		}
 	}
 }
 

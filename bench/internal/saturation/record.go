@@ -173,7 +173,10 @@ func shareFaults(run int, points []*heldPoint) (faults []result.Finding) {
 		case p.outcome != result.OutcomeInvalid:
 			reasons = own
 		case len(p.disturbed) > 0 && len(validity.OnBusyHost(own)) == 0:
-			reasons = []result.Finding{result.NewFinding(finding.OnlyBounds, 0, finding.Values{"what": "latency"})}
+			reasons = p.loadLimit()
+			if ofBusyHost(p.disturbed) {
+				reasons = append(reasons, result.NewFinding(finding.OnlyBounds, 0, finding.Values{"what": "latency"}))
+			}
 		}
 		at := finding.Values{finding.At: fmt.Sprintf("at %.0f%% of the knee", 100*share)}
 		faults = append(faults, observe.In(run, at, reasons...)...)

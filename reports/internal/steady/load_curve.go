@@ -50,7 +50,8 @@ func LoadCurve(s *model.Study) page.Block {
 	if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool {
 		return slices.ContainsFunc(a.Open, func(p result.OpenPoint) bool { return p.Inflated != "" || p.Disturbed })
 	}) {
-		caption += " Send lag or a busy host raised some latencies, which the table marks as upper bounds."
+		caption += " Send lag, a busy host or the load's saturated link raised some latencies, which the table marks as " +
+			"upper bounds."
 	}
 	return page.Figure{Figure: plot.LoadCurves("load-curve", curves), Caption: caption}
 }
@@ -59,8 +60,8 @@ func LoadCurve(s *model.Study) page.Block {
 func LoadCurveTable(s *model.Study) *table.Table {
 	t := s.Table("Response times in an open loop, as geometric means of the runs. A run carries a rate if no "+
 		"operation fails, and 95% of the rate is answered within the measured time. A rate that most runs did not carry "+
-		"has no latency, because its queue grows. If fewer runs fell behind, the latency is a lower bound (≥). Send lag "+
-		"or a busy host makes it an upper bound (≤).", 0, "offered", "carried", "p50", "p99")
+		"has no latency, because its queue grows. If fewer runs fell behind, the latency is a lower bound (≥). Send lag, "+
+		"a busy host or the load's saturated link makes it an upper bound (≤).", 0, "offered", "carried", "p50", "p99")
 	t.Columns = append(t.Columns, table.Column{Name: "why not carried", Text: true})
 
 	for _, a := range s.Arms {
