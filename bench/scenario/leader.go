@@ -63,14 +63,26 @@ func LeaderPlaces(s Scenario) (places []string) {
 }
 
 // LeaderPlace returns the place of the leader, or "" if the election may decide. On hosts that are unequally far apart,
-// the default is the first host, because it is the same for every arm, system and repeat.
+// the default is the first host with the highest priority, because it is the same for every arm, system and repeat.
 func LeaderPlace(s Scenario) Place {
 	for node := 2; s.Leader == "" && s.measured != nil && node <= s.Nodes; node++ {
 		if !SamePlace(s, 1, node) {
-			return "1"
+			return Place(strconv.Itoa(s.preferredNode()))
 		}
 	}
 	return s.Leader
+}
+
+// preferredNode returns the first of the nodes with the highest election priority.
+func (s Scenario) preferredNode() int {
+	priorities := s.nodePriorities()
+	best := 1
+	for node := 2; node <= s.Nodes; node++ {
+		if priorities[raft.NodeID(node)] > priorities[raft.NodeID(best)] {
+			best = node
+		}
+	}
+	return best
 }
 
 // roundTrips returns the round trips from a node to the clients, and then to each node. They are those between the
@@ -182,8 +194,7 @@ func (s Scenario) validatePlaces(f *fieldErrors) {
 		places = fmt.Sprintf("one of %s, or %s", strings.Join(s.Regions.withNodes(), ", "), places)
 	}
 
-	f.need(s.Leader == "" || NodesAt(s, s.Leader) != nil, AxisLeader, s.Leader, "%s, or 0 for the winner of the election",
-		places)
+	f.need(s.Leader == "" || NodesAt(s, s.Leader) != nil, AxisLeader, s.Leader, "%s, or 0 for the default", places)
 	for _, place := range slices.Sorted(maps.Keys(s.Priorities)) {
 		field := "priorities." + place
 		f.need(NodesAt(s, place) != nil, field, "an unknown place", "%s", places)

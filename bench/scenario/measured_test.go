@@ -42,6 +42,11 @@ func TestFirstHostLeadsIfTheHostsAreUnequallyFarApart(t *testing.T) {
 		t.Errorf("got a write's round trips of %v under node 3, want %v", got, want)
 	}
 
+	s.Priorities = map[string]int{"2": 1, "3": 1}
+	if got := LeaderPlace(s); got != "2" {
+		t.Errorf("with priorities for nodes 2 and 3: got the place %q, want the first of them", got)
+	}
+
 	if s.Leader = "3"; LeaderPlace(s) != "3" || LeaderIsPlaced(s, 1) {
 		t.Errorf("with leader 3: got the place %q", LeaderPlace(s))
 	}

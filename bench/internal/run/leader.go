@@ -57,7 +57,7 @@ func (a *record) recordLeaders(m *Measurement) {
 // defaultLeader says that the order of the hosts has chosen an arm's leader. It warns if another one would be faster.
 func defaultLeader(arm *experiment.Arm) []result.Finding {
 	s := arm.Scenario
-	if s.Leader != "" || scenario.LeaderPlace(s) == "" || arm.Placing.GaveUp != "" {
+	if s.Leader != "" || scenario.LeaderPlace(s) != "1" || arm.Placing.GaveUp != "" {
 		return nil
 	}
 

@@ -118,7 +118,7 @@ func leaderCaveat(all []*model.Study) Caveats {
 				if node := a.Settings()["leader"]; node != "" && node != "0" {
 					c.Text = "An election moved the leader away from the requested node " + node
 				} else if s.Hosts.Topology() != nil {
-					c.Text = "An election moved the leader away from the first host"
+					c.Text = "An election moved the leader away from its default host"
 				} else {
 					c.Detail = "The scenario key leader fixes the place."
 				}
