@@ -67,6 +67,14 @@ func Name(typed string) string {
 	return strings.TrimPrefix(typed[strings.Index(typed, "@")+1:], scheme)
 }
 
+// Phrase names a host within a sentence.
+func Phrase(typed string) string {
+	if typed == local {
+		return "the local host"
+	}
+	return "host " + Name(typed)
+}
+
 // scheme is the prefix of a host that was given as a URL.
 const scheme = "ssh://"
 

@@ -119,3 +119,24 @@ func TestPeriodInLabelDoesNotEndCaveat(t *testing.T) {
 		t.Errorf("got %q, want %q", got, reason)
 	}
 }
+
+func TestCaveatsNameTheirHost(t *testing.T) {
+	for _, c := range []struct {
+		code       result.FindingCode
+		host, want string
+	}{
+		{finding.HostPaused, "me@vm2", "pauses of up to 20 ms on host vm2"},
+		{finding.HostPaused, "me@vm2", "Host vm2 paused all processes"},
+		{finding.DiskStalled, "vm3", "disk stalls of up to 20 ms on host vm3"},
+		{finding.HostBusy, "local", "kept the local host busy"},
+	} {
+		values := finding.Values{finding.Host: c.host, "percent": 5, "max_ms": 20, "busy_s": 1}
+		r := &result.Result{}
+		r.Summary.Findings = []result.Finding{result.NewFinding(c.code, 0, values)}
+
+		got := HostCaveats(&model.Study{Result: r})
+		if len(got) != 1 || !strings.Contains(got[0].Text+got[0].Detail, c.want) {
+			t.Errorf("%s: got %v, want %q", c.code, got, c.want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package layout
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -41,10 +42,18 @@ func stealCaveat(all []*model.Study) Caveats {
 	}}
 }
 
+// hostOf returns the [hosts.Phrase] for the host that a finding names, or else "".
+func hostOf(f result.Finding) string {
+	if name, ok := f.Values[finding.Host].(string); ok {
+		return hosts.Phrase(name)
+	}
+	return ""
+}
+
 // onHost returns " on host NAME" for a finding that names one, or else "".
 func onHost(f result.Finding) string {
-	if name, ok := f.Values[finding.Host].(string); ok {
-		return " on host " + hosts.Name(name)
+	if host := hostOf(f); host != "" {
+		return " on " + host
 	}
 	return ""
 }
@@ -139,19 +148,20 @@ func delayCaveat(all []*model.Study) Caveats {
 	pause, paused := worstWarning(all, finding.HostPaused, "percent")
 	if paused > 0 {
 		us := func(name string) float64 { ms, _ := pause.Values[name].(float64); return 1000 * ms }
-		text := fmt.Sprintf("The host paused all processes for up to %.1f%% of the time: typically %s at once, at most %s",
-			paused, format.Time(us("median_ms")), format.Time(us("max_ms")))
+		host := format.Titled(cmp.Or(hostOf(pause), "the host"))
+		text := fmt.Sprintf("%s paused all processes for up to %.1f%% of the time: typically %s at once, at most %s",
+			host, paused, format.Time(us("median_ms")), format.Time(us("max_ms")))
 		if us("period_ms") > 0 {
 			text += ", on a " + format.Time(us("period_ms")) + " cycle"
 		}
 		causes = append(causes,
-			fmt.Sprintf("host pauses of up to %s (%.1f%% of the time)", format.Time(us("max_ms")), paused))
+			fmt.Sprintf("host pauses of up to %s%s (%.1f%% of the time)", format.Time(us("max_ms")), onHost(pause), paused))
 		details = append(details, text+".")
 	}
 
-	_, stalled := worstWarning(all, finding.DiskStalled, "max_ms")
+	stall, stalled := worstWarning(all, finding.DiskStalled, "max_ms")
 	if stalled > 0 {
-		causes = append(causes, "disk stalls of up to "+format.Time(1000*stalled))
+		causes = append(causes, "disk stalls of up to "+format.Time(1000*stalled)+onHost(stall))
 	}
 
 	const bounds = "The affected quantiles are upper bounds, and Validity lists them."
@@ -191,8 +201,7 @@ func busyCaveat(all []*model.Study) Caveats {
 			length, _ := f.Values["observed_s"].(float64)
 			name, _ := f.Values["process"].(string)
 			busy, observed, processes = busy+seconds, observed+max(seconds, length), append(processes, name)
-			host, _ := f.Values[finding.Host].(string)
-			busyHosts = append(busyHosts, hosts.Name(host))
+			busyHosts = append(busyHosts, hostOf(f))
 		}
 		for _, f := range s.Summary.Findings {
 			if what, _ := f.Values["what"].(string); f.Code == finding.OnlyBounds {
@@ -214,7 +223,7 @@ func busyCaveat(all []*model.Study) Caveats {
 		}
 		host := "the host"
 		if names := format.Distinct(busyHosts...); len(names) > 0 {
-			host = "host " + format.Listed(names)
+			host = format.Listed(names)
 		}
 		c.Text += fmt.Sprintf(" kept %s busy for %.0f%% of the measured time", host, 100*busy/observed)
 	}
