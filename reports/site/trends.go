@@ -95,7 +95,8 @@ func families(entries []*entry) []family {
 	}
 
 	for i, f := range all {
-		all[i].host = strings.Join(format.Distinct(f.host, f.on[len(f.on)-1].RoundTripRange()), ", ")
+		on := &f.on[len(f.on)-1]
+		all[i].host = strings.Join(format.Distinct(f.host, on.RoundTripRange(), on.SlowLinks()), ", ")
 	}
 
 	slices.SortStableFunc(all, func(a, b family) int { return strings.Compare(a.scenario, b.scenario) })

@@ -56,8 +56,8 @@ func bandwidthDifferences(was, now *Hosts) (all []Difference) {
 			if low := min(before, after); low > 0 && low < result.FastLinkBitsPerS && max(before, after) > factorMax*low {
 				all = append(all, Difference{
 					What: fmt.Sprintf(what, i+1),
-					Was:  fmt.Sprintf("%.1f Mbit/s", before/1e6),
-					Now:  fmt.Sprintf("%.1f Mbit/s", after/1e6),
+					Was:  bandwidth(before),
+					Now:  bandwidth(after),
 				})
 			}
 		}
@@ -101,3 +101,21 @@ func (h *Hosts) RoundTripRange() string {
 	}
 	return "round trips of " + format.Span(format.Time(slices.Min(all)), " to ", format.Time(slices.Max(all)))
 }
+
+// SlowLinks describes the bandwidths of the load's links that are below [result.FastLinkBitsPerS], or returns "".
+func (h *Hosts) SlowLinks() string {
+	var all []float64
+	for _, host := range h.All {
+		all = append(all, host.FromLoadBitsPerS, host.ToLoadBitsPerS)
+	}
+
+	all = slices.DeleteFunc(all, func(bitsPerS float64) bool {
+		return bitsPerS == 0 || bitsPerS >= result.FastLinkBitsPerS
+	})
+	if len(all) == 0 {
+		return ""
+	}
+	return "client links of " + format.Span(bandwidth(slices.Min(all)), " to ", bandwidth(slices.Max(all)))
+}
+
+func bandwidth(bitsPerS float64) string { return fmt.Sprintf("%.1f Mbit/s", bitsPerS/1e6) }
