@@ -40,8 +40,8 @@ func Rules() []Rule {
 		{"`load.lag_tolerance`", "Send lag within it is a warning.", tolerateLag},
 		{"lost host", "If a host is lost, the invalid findings of that run are warnings, as are symptoms that belong " +
 			"to no single run. `ended-early` invalidates the result.", set(result.SeverityWarning, symptomOfLostHost)},
-		{"load's limit", "`load-limited` is invalid if operations failed or queued up in its run, or if under 90% were " +
-			"answered within the steady phase. Its symptoms are warnings.", loadLimit},
+		{"load's limit", "`load-limited` is invalid if operations failed or queued up in its run, or if under 90% of " +
+			"the steady phase's operations were answered within it. Its symptoms are warnings.", loadLimit},
 		{"overload", "If operations queued up and the generator was on time, the symptoms are overload.", overload},
 		{"full disk", "If operations failed or queued up in a run with `disk-full`, that finding is invalid, and its " +
 			"symptoms are warnings.", fullDisk},

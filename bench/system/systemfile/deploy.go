@@ -21,8 +21,8 @@ func (f *File) Deploy(ctx context.Context, h *product.Host, vars map[string]stri
 	}
 
 	if h.Listen != "" && h.Listen != h.Address && !f.Uses(listen) {
-		return "", fmt.Errorf("%s: host %s has no address %s, so its node must listen on another than it advertises: "+
-			"bind {{listen}} or {{PORT.listen}}", f.source, h.Name, h.Address)
+		return "", fmt.Errorf("%s: host %s has no address %s, so its node must listen on a different address than "+
+			"the one it advertises: bind {{listen}} or {{PORT.listen}}", f.source, h.Name, h.Address)
 	}
 
 	s := f.sample(all)
