@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/stat"
 )
@@ -52,7 +53,7 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 			s, band = drawing.Series{Style: drawing.ArmStyle(series, arm.Label), Band: .1}, stats.DKW(len(arm.Outages))
 			series++
 		}
-		s.Label = fmt.Sprintf("%s (%d trials)", arm.Label, len(arm.Outages))
+		s.Label = fmt.Sprintf("%s (%s)", arm.Label, format.Plural(len(arm.Outages), "trial"))
 		panel.Series = append(panel.Series, staircase(s, arm.Outages, x.Min, x.Max, band))
 	}
 
@@ -102,7 +103,7 @@ func countsOf(arms []CDFArm) string {
 	}
 
 	if same && n >= 0 {
-		return fmt.Sprintf("%d trials each", n)
+		return format.Plural(n, "trial") + " each"
 	}
 	return "trial counts in the legend"
 }

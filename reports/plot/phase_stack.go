@@ -8,6 +8,7 @@ import (
 
 	"gonum.org/v1/plot"
 
+	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
@@ -72,7 +73,7 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 			d.Sayf("%s: %s is %.0f %% of the total time. ", arm.Label, o.Share, 100*first/sum)
 		}
 
-		title := fmt.Sprintf("%s (%d trials)", arm.Label, len(arm.Trials))
+		title := fmt.Sprintf("%s (%s)", arm.Label, format.Plural(len(arm.Trials), "trial"))
 		l.Panels = append(l.Panels, drawing.Panel{Title: title, Series: phases})
 	}
 

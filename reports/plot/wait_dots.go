@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/stat"
 )
@@ -74,7 +75,7 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 
 // describeOutages returns the alt text for a non-empty sample.
 func describeOutages(label string, ms stat.Sample) string {
-	return fmt.Sprintf("%s: %d trials from %.0f to %.0f ms. ", label, len(ms), ms[0], ms[len(ms)-1])
+	return fmt.Sprintf("%s: %s from %.0f to %.0f ms. ", label, format.Plural(len(ms), "trial"), ms[0], ms[len(ms)-1])
 }
 
 // linearSpread is the maximum ratio of the longest outage to the median for which a linear axis is used.

@@ -135,7 +135,7 @@ func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 
 	what := w.rank
 	if what != "" {
-		what = fmt.Sprintf(", %s of %d trials", what, w.n)
+		what = fmt.Sprintf(", %s of %s", what, format.Plural(w.n, "trial"))
 	}
 
 	d.Title = fmt.Sprintf("Node events: %s, trial %d of %s%s; outage %s", t.Kind, t.Trial, w.arm.Label, what,
