@@ -79,8 +79,8 @@ type Config struct {
 	ApplyUnsynced bool
 
 	// SnapshotChunkBytes is the size of a snapshot chunk. SnapshotInflightBytes limits the chunks that a follower has not
-	// yet acknowledged as stored. Defaults 256 KiB and 2 MiB. Lower values slow the transfer, use less memory and leave
-	// more bandwidth for entries.
+	// yet acknowledged as stored. Defaults 256 KiB and 8 MiB, which fills the same links as InflightBytesMax. Lower
+	// values slow the transfer, use less memory and leave more bandwidth for entries.
 	SnapshotChunkBytes, SnapshotInflightBytes int
 	// PromoteLagMax is the maximum lag, in entries, at which a learner may be promoted (thesis §4.2.1). Default 4096. With
 	// a higher value, a new voter may delay commits for longer while it catches up.
@@ -137,7 +137,7 @@ func (c Config) WithDefaults() Config {
 	c.TailBytesMax = cmp.Or(c.TailBytesMax, 32<<20)
 	c.ApplyBytesMax = cmp.Or(c.ApplyBytesMax, 4<<20)
 	c.SnapshotChunkBytes = cmp.Or(c.SnapshotChunkBytes, 256<<10)
-	c.SnapshotInflightBytes = cmp.Or(c.SnapshotInflightBytes, 2<<20)
+	c.SnapshotInflightBytes = cmp.Or(c.SnapshotInflightBytes, 8<<20)
 	c.PromoteLagMax = cmp.Or(c.PromoteLagMax, 4096)
 	c.ReadsMax = cmp.Or(c.ReadsMax, 4096)
 	return c

@@ -260,7 +260,7 @@ type Config struct {
 	// waiting to be added. It is nil if the directory is new, in which case the membership comes from the settings.
 	known        *raft.Configuration
 	telemetry    *telemetry.Recorder                     // set only while the components are opened; nil if tracing is off
-	procs        *procs.Limiter                          // nil unless the node shares CPUs
+	procs        *procs.Limiter                          // nil unless the node may set GOMAXPROCS
 	measureSpace func(dir string) (storage.Space, error) // replaces storage.MeasureSpace in tests
 }
 
@@ -316,7 +316,7 @@ type RaftLimits struct {
 	PromoteLagMax int `yaml:"promote_lag_max,omitempty" json:"promote_lag_max"`
 	// SnapshotChunkBytes is the size of one chunk of a snapshot transfer. Default: 256KiB.
 	SnapshotChunkBytes int `yaml:"snapshot_chunk_bytes,omitempty" json:"snapshot_chunk_bytes"`
-	// SnapshotInflightBytes is the maximum size of the unacknowledged chunks of a snapshot transfer. Default: 2MiB.
+	// SnapshotInflightBytes is the maximum size of the unacknowledged chunks of a snapshot transfer. Default: 8MiB.
 	SnapshotInflightBytes int `yaml:"snapshot_inflight_bytes,omitempty" json:"snapshot_inflight_bytes"`
 	// SnapshotLogBytes is the size of the applied entries that triggers a log compaction; -1 disables this trigger and
 	// [RaftLimits.SnapshotLogEntries]. While the state is cheap to persist, compaction starts at an eighth of this size.

@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Message and window sizes used to saturate a transport lane. They match the defaults of a Raft leader.
+// Message and window sizes used to saturate a transport lane. They match the defaults of a Raft leader, except that a
+// leader has more of a snapshot in flight. That window stays fixed, so that results remain comparable.
 const (
 	fullMessageBytes      = 1 << 20
 	fullMessages          = windowBytes / fullMessageBytes
