@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/raftmark/raftmark/raft"
@@ -34,6 +35,40 @@ func TestDeepLevel0SuspendsCompactionPacing(t *testing.T) {
 		m.backlog.sublevels.Store(sublevels)
 		if got := m.urgent(compactionCategory); got != want {
 			t.Errorf("with %d sublevels: urgent = %v, want %v", sublevels, got, want)
+		}
+	}
+}
+
+func TestMuchGarbageSuspendsPacing(t *testing.T) {
+	m := openTestPebble(t, vfs.NewMem())
+	for referenced, want := range map[uint64]bool{70: false, 60: true} {
+		var metrics pebble.Metrics
+		metrics.BlobFiles.ValueSize = 100
+		metrics.BlobFiles.ReferencedValueSize = referenced
+		m.backlog.observe(&metrics)
+		if m.urgent(compactionCategory) != want || m.urgent(rewriteCategory) != want {
+			t.Errorf("with %d%% garbage: want urgent = %v for compactions and rewrites", 100-referenced, want)
+		}
+	}
+}
+
+func TestCompactionsArePacedUntilTheStateMachineIsIdle(t *testing.T) {
+	m := openTestPebble(t, vfs.NewMem())
+	key := []byte("k")
+	for name, command := range map[string]func(){
+		"Apply":     func() { mustApply(t, m, AppendSet(nil, key, nil, 0)) },
+		"Read":      func() { _, _ = m.Read(AppendGet(nil, key)) },
+		"GetCached": func() { m.GetCached([][]byte{key}, func([]byte, bool) bool { return true }) },
+	} {
+		for range 2 { // the second time, the state machine was idle before
+			command()
+			pacedSteps := 0
+			for pacedSteps <= idleStepsMin && !m.urgent(compactionCategory) {
+				pacedSteps++
+			}
+			if pacedSteps != idleStepsMin {
+				t.Errorf("after %s: got %d paced steps, want %d", name, pacedSteps, idleStepsMin)
+			}
 		}
 	}
 }

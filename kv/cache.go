@@ -35,6 +35,7 @@ type cache struct {
 	current, flushed epoch
 	dirty            []location
 	dirtyBytes       int
+	dirtyLargeBytes  int // of the values that belong in a blob file
 
 	// complete is true if every key in Pebble is also in the index, so a cache miss needs no Pebble lookup.
 	complete bool
@@ -211,6 +212,9 @@ func (c *cache) put(ch *change) {
 	c.list[c.position(at)].epoch = c.current
 	c.dirty = append(c.dirty, at)
 	c.dirtyBytes += ch.size() + dirtyOverheadBytes
+	if len(ch.value) >= separatedBytesMin && ch.prefix == prefixData {
+		c.dirtyLargeBytes += len(ch.value)
+	}
 }
 
 func (c *cache) nearlyFull() bool { return c.size() > c.limit/8*7 }
@@ -358,15 +362,18 @@ type frozen struct {
 	epoch   epoch
 	records []location // includes records that were superseded within the epoch
 
-	supersededBytes int // set by sorted; counted like cache.dirtyBytes
+	mostlyLarge     bool // values that belong in a blob file make up most of the records
+	supersededBytes int  // set by sorted; counted like cache.dirtyBytes
 }
 
 // freeze ends the current epoch.
 func (c *cache) freeze() frozen {
 	f := frozen{segments: segments{list: slices.Clone(c.list), first: c.first}, epoch: c.current, records: c.dirty}
+	f.mostlyLarge = 2*c.dirtyLargeBytes > c.dirtyBytes
 	c.current++
 	c.dirty = nil
 	c.dirtyBytes = 0
+	c.dirtyLargeBytes = 0
 	return f
 }
 

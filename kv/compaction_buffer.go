@@ -11,8 +11,8 @@ import (
 
 const compactionBufferBytes = pace.StepBytes
 
-// compactionBufferFS buffers the output of compactions. Pebble's own buffer is smaller than a block, so it makes up to
-// two system calls per block.
+// compactionBufferFS buffers the tables and blob files that Pebble writes. Pebble's own buffer is smaller than a block,
+// so it makes up to two system calls per block.
 type compactionBufferFS struct{ vfs.FS }
 
 // Unwrap implements vfs.FS.
@@ -21,13 +21,13 @@ func (fs compactionBufferFS) Unwrap() vfs.FS { return fs.FS }
 // Create implements vfs.FS.
 func (fs compactionBufferFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	file, err := fs.FS.Create(name, category)
-	if err != nil || category != compactionCategory {
+	if err != nil || (!isCompaction(category) && category != flushCategory) {
 		return file, err
 	}
 	return &bufferedTable{File: file, buffer: bufio.NewWriterSize(file, compactionBufferBytes)}, nil
 }
 
-// bufferedTable is a table that a compaction appends to. Pebble opens the file again to read it.
+// bufferedTable is a table or a blob file that Pebble appends to. Pebble opens the file again to read it.
 type bufferedTable struct {
 	vfs.File
 	buffer *bufio.Writer

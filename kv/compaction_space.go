@@ -14,8 +14,9 @@ import (
 var errCompactionSpace = errors.New("compaction aborted: too little free disk space")
 
 const (
-	// compactionCategory is the write category that Pebble uses for compaction output. Flushes use a different one.
+	// These are the write categories that Pebble uses for the output of compactions, and for rewritten blob files.
 	compactionCategory vfs.DiskWriteCategory = "pebble-compaction"
+	rewriteCategory    vfs.DiskWriteCategory = "pebble-blob-file-rewrite"
 	// spaceCheckBytes is the number of bytes written to a table between checks of the free disk space. Smaller tables are
 	// never checked, so that tombstones can still be compacted down to the values that they delete.
 	spaceCheckBytes = 256 << 10
@@ -27,10 +28,15 @@ const (
 	keepInodesPart = 32
 )
 
+// isCompaction reports whether a file replaces others, so that the state machine can do without it.
+func isCompaction(category vfs.DiskWriteCategory) bool {
+	return category == compactionCategory || category == rewriteCategory
+}
+
 // compactionSpaceFS aborts a compaction, automatic or manual, whose output would leave less than Options.KeepFreeBytes
 // free. The size of the output is not known in advance: it depends on tombstones and on open Pebble snapshots. After an
 // abort, Pebble removes the partial output, and excludes the input tables from automatic compactions for 30 s, unless
-// they are in level 0.
+// they are in level 0. The rewrite of a blob file counts as a compaction.
 type compactionSpaceFS struct {
 	vfs.FS
 	disk    vfs.FS // used to query free space; its errors must not stop the state machine
@@ -45,7 +51,7 @@ func (fs *compactionSpaceFS) Unwrap() vfs.FS { return fs.FS }
 
 // Create implements vfs.FS.
 func (fs *compactionSpaceFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	if category != compactionCategory || fs.keep == 0 {
+	if !isCompaction(category) || fs.keep == 0 {
 		return fs.FS.Create(name, category)
 	}
 	if err := fs.require(fs.hasInodes); err != nil {
@@ -56,7 +62,7 @@ func (fs *compactionSpaceFS) Create(name string, category vfs.DiskWriteCategory)
 	if err != nil {
 		return nil, err
 	}
-	return &compactionOutput{File: file, fs: fs, allowed: spaceCheckBytes}, nil
+	return &compactionOutput{File: file, fs: fs, path: name, allowed: spaceCheckBytes}, nil
 }
 
 // require returns the error that aborts a compaction, unless enough is true now or after spaceWait.
@@ -91,20 +97,25 @@ func (fs *compactionSpaceFS) fits(size int) bool {
 	return err != nil || usage.AvailBytes >= fs.keep+uint64(size)
 }
 
-// compactionOutput is a table that a compaction writes.
+// compactionOutput is a table or a blob file that a compaction writes.
 type compactionOutput struct {
 	vfs.File
 	fs      *compactionSpaceFS
+	path    string
 	allowed int // bytes that may be written before the next free space check
+	aborted bool
 }
 
 // Write implements vfs.File.
 func (f *compactionOutput) Write(p []byte) (int, error) {
-	if len(p) > f.allowed {
+	// Pebble panics if the last write to a blob file fails. That write has at most 4 KiB.
+	mustSucceed := isBlobFile(f.path) && mayEndBlobFile(p)
+	if len(p) > f.allowed && !mustSucceed {
 		size := max(len(p), spaceCheckBytes)
 		// Buffered bytes do not occupy disk space yet, and each concurrent compaction sees the same free space.
 		need := compactionsMax * (size + compactionBufferBytes)
 		if err := f.fs.require(func() bool { return f.fs.fits(need) }); err != nil {
+			f.aborted = true
 			return 0, err
 		}
 		f.allowed = size
@@ -112,4 +123,13 @@ func (f *compactionOutput) Write(p []byte) (int, error) {
 
 	f.allowed -= len(p)
 	return f.File.Write(p)
+}
+
+// Close implements vfs.File. It removes an aborted blob file, which Pebble would keep until it is opened again.
+func (f *compactionOutput) Close() error {
+	err := f.File.Close()
+	if f.aborted && isBlobFile(f.path) {
+		err = errors.Join(err, f.fs.Remove(f.path))
+	}
+	return err
 }

@@ -51,7 +51,8 @@
 // count as 0x80 0x00, so that the other implementations refuse its state.
 //
 // Records on Pebble have format version 1, unless a file VERSION in the directory names a later one, as in
-// "raftmark-machine 2". [CheckFormats] reads that file before anything is written.
+// "raftmark-machine 2". [CheckFormats] reads that file before anything is written. Version 2 has the same records, but
+// can keep values of 512 B or more in Pebble's blob files. A directory gets that version with its first blob file.
 //
 // # Durability
 //

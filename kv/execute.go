@@ -13,8 +13,11 @@ import (
 type state interface {
 	// get returns the value of key, valid until the next call.
 	get(key []byte) (value []byte, found bool, err error)
+	// size returns the size of the value of key. Unlike get, it need not read a large value from the disk.
+	size(key []byte) (valueBytes int, found bool, err error)
 	set(key, value []byte) error
-	del(key []byte) error
+	// del deletes a key whose value has the given size.
+	del(key []byte, valueBytes int) error
 	// setRecord and delRecord modify the records of the session table, which are separate from client keys.
 	setRecord(key, value []byte) error
 	delRecord(key []byte) error
@@ -225,7 +228,14 @@ func (x *executor) set(c *Command) error {
 		return x.state.set(c.Key, c.Value)
 	}
 
-	old, found, err := x.state.get(c.Key)
+	var old []byte
+	var found bool
+	var err error
+	if c.Flags&FlagGet != 0 {
+		old, found, err = x.state.get(c.Key)
+	} else {
+		_, found, err = x.state.size(c.Key)
+	}
 	if err != nil {
 		return err
 	}
@@ -250,7 +260,7 @@ func (x *executor) set(c *Command) error {
 func (x *executor) count(c *Command) error {
 	n := int64(0)
 	for _, key := range c.Keys {
-		_, found, err := x.state.get(key)
+		valueBytes, found, err := x.state.size(key)
 		if err != nil {
 			return err
 		}
@@ -259,7 +269,7 @@ func (x *executor) count(c *Command) error {
 		}
 		n++
 		if c.Op == OpDel {
-			if err := x.state.del(key); err != nil {
+			if err := x.state.del(key, valueBytes); err != nil {
 				return err
 			}
 		}

@@ -16,9 +16,9 @@ import (
 
 const (
 	// versionName is the file in the state machine's directory that holds the record format version. Version 1 has no such
-	// file, for compatibility with older releases. A later version must write the file before its first record.
+	// file. Version 2 adds blob files; see versionFS.
 	versionName    = "VERSION"
-	recordsVersion = 1
+	recordsVersion = 2
 	versionPrefix  = "raftmark-machine "
 )
 

@@ -26,6 +26,11 @@ func (s *memState) get(key []byte) (value []byte, found bool, err error) {
 	return value, found, nil
 }
 
+func (s *memState) size(key []byte) (valueBytes int, found bool, err error) {
+	value, found := s.data.get(key)
+	return len(value), found, nil
+}
+
 // set implements state.
 func (s *memState) set(key, value []byte) error {
 	s.data.set(key, owned(value))
@@ -36,7 +41,7 @@ func (s *memState) set(key, value []byte) error {
 func owned(value []byte) []byte { return append([]byte{}, value...) }
 
 // del implements state.
-func (s *memState) del(key []byte) error {
+func (s *memState) del(key []byte, _ int) error {
 	s.data.del(key)
 	return nil
 }

@@ -32,9 +32,9 @@ const (
 type Options struct {
 	// Dir is the state machine's directory, which must not be shared. It is created if missing. Required.
 	Dir string `json:"dir"`
-	// MemTableBytes is the amount of dirty data that triggers a flush of the write-back cache. The whole cache uses up to
-	// four times this size. A higher value serves more reads from memory and reduces disk writes, but more commands must
-	// be replayed after a crash. Default: 32 MiB.
+	// MemTableBytes is the amount of dirty data that triggers a flush of the write-back cache. Values of 512 B or more
+	// count twice. The whole cache uses up to four times this size. A higher value serves more reads from memory and
+	// reduces disk writes, but more commands must be replayed after a crash. Default: 32 MiB.
 	MemTableBytes int `json:"mem_table_bytes"`
 	// CacheBytes is the size of the block cache, for keys that are not in the write-back cache. Default: 32 MiB.
 	CacheBytes int `json:"cache_bytes"`
@@ -47,8 +47,7 @@ type Options struct {
 	Logger *slog.Logger `json:"-"`
 	// Telemetry is set by package server to collect data for "raftmark explain". Other callers leave it zero.
 	Telemetry *telemetry.Recorder `json:"-"`
-	// Procs lets background work raise GOMAXPROCS on a node that shares CPUs. Package server sets it; other callers leave
-	// it zero.
+	// Procs lets background work and slow reads raise GOMAXPROCS. Package server sets it; other callers leave it zero.
 	Procs *procs.Limiter `json:"-"`
 }
 

@@ -155,10 +155,10 @@ func TestReadsThatFillCacheTriggerFlush(t *testing.T) {
 // If the cache is full, overwrites cause frequent evictions. The state machine must not start a flush for each
 // eviction.
 func TestOverwritesOfALargeStateFlushInLargeBatches(t *testing.T) {
-	const flushes, valueBytes = 24, 4 << 10
+	const flushes, valueBytes = 48, 4 << 10
 	m := openTestPebble(t, vfs.NewMem())
 	rng := rand.New(rand.NewPCG(1, 1))
-	for range flushes * MemTableBytesMin / valueBytes {
+	for range flushes * MemTableBytesMin / (2 * valueBytes) { // large values count twice
 		mustApply(t, m, AppendSet(nil, fmt.Appendf(nil, "%04d", rng.IntN(2000)), make([]byte, valueBytes), 0))
 		if err := m.lastFlush.wait(); err != nil {
 			t.Fatal(err)

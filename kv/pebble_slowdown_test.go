@@ -10,24 +10,38 @@ import (
 )
 
 func TestApplySlowsDownBeforeTheCacheIsFull(t *testing.T) {
-	const valueBytes = MemTableBytesMin / 32
+	t.Run("small values", func(t *testing.T) { checkSlowdown(t, separatedBytesMin-1, 2) })
+	t.Run("large values, whose flushes have half the size", func(t *testing.T) { checkSlowdown(t, 32<<10, 4) })
+}
+
+func checkSlowdown(t *testing.T, valueBytes, wantFlushes int) {
+	const spanBytes = MemTableBytesMin / 32
 	m := openTestPebble(t, vfs.NewMem())
 	logDurable := make(chan struct{})
 	m.AwaitLog(func(raft.Index) error { <-logDurable; return nil })
 
-	// No flush can proceed, so the cache needs no lock.
-	mustApply(t, m, AppendSet(nil, []byte{0}, []byte("superseded before the first flush"), 0))
-	values := 0
-	for ; !m.flushesLag() && m.state.cache.headroom() > MemTableBytesMin/2; values++ {
-		mustApply(t, m, AppendSet(nil, []byte{byte(values)}, make([]byte, valueBytes), 0))
+	keys := 0
+	applySpan := func() {
+		var commands [][]byte
+		for bytes := 0; bytes < spanBytes; bytes += valueBytes {
+			commands = append(commands, setLarge(keys, valueBytes, 0))
+			keys++
+		}
+		mustApply(t, m, commands...)
 	}
-	if len(m.flushes) != 2 {
-		t.Errorf("the slowdown began with %d pending flushes, want 2", len(m.flushes))
+
+	// No flush can proceed, so the cache needs no lock.
+	mustApply(t, m, setLarge(0, 10, 0)) // superseded before the first flush
+	for !m.flushesLag() && m.state.cache.headroom() > MemTableBytesMin/2 {
+		applySpan()
+	}
+	if len(m.flushes) != wantFlushes {
+		t.Errorf("the slowdown began with %d pending flushes, want %d", len(m.flushes), wantFlushes)
 	}
 
 	began := time.Now()
-	mustApply(t, m, AppendSet(nil, []byte{byte(values)}, make([]byte, valueBytes), 0))
-	if took, want := time.Since(began), valueBytes*time.Second/slowdownBytesPerS; took < want {
+	applySpan()
+	if took, want := time.Since(began), spanBytes*time.Second/slowdownBytesPerS; took < want {
 		t.Errorf("Apply took %v, want a delay of %v", took, want)
 	}
 

@@ -82,7 +82,7 @@ func (m *Pebble) Unstage() error {
 // also removes a staged state, unless keepStaged is set. The caller must hold the lock on the data directory.
 func RemoveLeftovers(o Options, keepStaged bool) error {
 	o = o.WithDefaults()
-	names := []string{tablesName, flushName, statefile.Name + ".tmp"}
+	names := []string{tablesName, flushName, statefile.Name + ".tmp", versionName + ".tmp"}
 	if !keepStaged {
 		names = append(names, stagedName)
 	}

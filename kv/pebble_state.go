@@ -12,9 +12,6 @@ type pebbleState struct {
 	cache  *cache
 	engine engineReader // if engine.db is nil, a cache miss only sets missed
 	missed bool
-	// lastValueBytes is the size of the value that the get method last returned. The del method relies on it, because a
-	// key is always read before it is deleted.
-	lastValueBytes int
 	// deleted counts the bytes of the keys and values that were deleted since the last flush started.
 	deleted uint64
 }
@@ -28,8 +25,21 @@ func (s *pebbleState) get(key []byte) (value []byte, found bool, err error) {
 			value, found, err = s.engine.get(key)
 		}
 	}
-	s.lastValueBytes = len(value)
 	return value, found, err
+}
+
+// size implements state.
+func (s *pebbleState) size(key []byte) (valueBytes int, found bool, err error) {
+	value, found, known := s.cache.get(key)
+	if known {
+		return len(value), found, nil
+	}
+
+	s.missed = true
+	if s.engine.db == nil {
+		return 0, false, nil
+	}
+	return s.engine.size(key)
 }
 
 // set implements state.
@@ -40,10 +50,10 @@ func (s *pebbleState) set(key, value []byte) error {
 
 // del implements state. The tombstone carries the size of the deleted data, so that the engine can estimate how much
 // space a compaction would free.
-func (s *pebbleState) del(key []byte) error {
-	s.deleted += uint64(len(key) + s.lastValueBytes)
+func (s *pebbleState) del(key []byte, valueBytes int) error {
+	s.deleted += uint64(len(key) + valueBytes)
 	var buf [binary.MaxVarintLen64]byte
-	size := binary.AppendUvarint(buf[:0], uint64(1+len(key)+s.lastValueBytes))
+	size := binary.AppendUvarint(buf[:0], uint64(1+len(key)+valueBytes))
 	s.cache.put(&change{prefix: prefixData, key: key, value: size, tombstone: true})
 	return nil
 }
@@ -64,26 +74,47 @@ func (s *pebbleState) delRecord(key []byte) error {
 type engineReader struct {
 	db      *pebble.DB
 	filters *lastLevelFilters
+	reads   *slowReads
 	iter    *pebble.Iterator
 	key     []byte // reusable buffer for the prefixed key
 }
 
-func (m *Pebble) reader(db *pebble.DB) engineReader { return engineReader{db: db, filters: &m.filters} }
+func (m *Pebble) reader(db *pebble.DB) engineReader {
+	return engineReader{db: db, filters: &m.filters, reads: &m.reads}
+}
 
-// get returns a value that is valid until the next get or release. Unlike DB.Get, an iterator can use the Bloom filters
-// of the last level.
+// get returns a value that is valid until the next call.
 func (r *engineReader) get(key []byte) (value []byte, found bool, err error) {
+	defer r.reads.observeLookup()
+	if found, err := r.seek(key); !found {
+		return nil, false, err
+	}
+	value, err = r.iter.ValueAndErr()
+	return value, err == nil, err
+}
+
+// size reads no blob file.
+func (r *engineReader) size(key []byte) (valueBytes int, found bool, err error) {
+	defer r.reads.observeLookup()
+	if found, err := r.seek(key); !found {
+		return 0, false, err
+	}
+	value := r.iter.LazyValue()
+	return value.Len(), true, nil
+}
+
+// seek positions r.iter at key. Unlike DB.Get, an iterator can use the Bloom filters of the last level.
+func (r *engineReader) seek(key []byte) (found bool, err error) {
 	if r.iter == nil {
 		if r.iter, err = r.db.NewIter(&pebble.IterOptions{UseL6Filters: r.filters.use(r.db)}); err != nil {
-			return nil, false, err
+			return false, err
 		}
 	}
 	r.key = append(append(r.key[:0], prefixData), key...)
 	if !r.iter.SeekPrefixGE(r.key) {
-		return nil, false, r.iter.Error()
+		return false, r.iter.Error()
 	}
-	value, err = r.iter.ValueAndErr()
-	return value, err == nil, err
+	return true, nil
 }
 
 func (r *engineReader) release() error {

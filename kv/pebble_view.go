@@ -191,7 +191,8 @@ func (v *pebbleView) pin() (err error) {
 }
 
 // EstimateStreamBytes implements replica.StreamableView. It sums the sizes of tables that do not overlap each other,
-// starting at the bottom level. No key is counted twice, so the estimate tends to be low.
+// starting at the bottom level, and their share of the level's values in blob files. No key is counted twice, so the
+// estimate tends to be low.
 func (v *pebbleView) EstimateStreamBytes() uint64 {
 	defer v.machine.backlog.suspendPacing()()
 	_ = v.flush.wait() // Stream reports the error
@@ -200,18 +201,36 @@ func (v *pebbleView) EstimateStreamBytes() uint64 {
 		return 0 // Stream reports the error
 	}
 
-	var size uint64
+	separated := v.machine.separatedPerTableByte()
+	var size float64
 	var counted []tableSpan
-	for _, level := range slices.Backward(levels) {
+	for i, level := range slices.Backward(levels) {
 		for _, t := range level {
 			if !slices.ContainsFunc(counted, t.overlaps) {
 				counted = append(counted, t)
-				size += t.bytes
+				size += float64(t.bytes) * (1 + separated[i])
 			}
 		}
 	}
 
-	return size
+	return uint64(size)
+}
+
+// separatedPerTableByte returns, for each level, the size of its values in blob files divided by that of its tables.
+func (m *Pebble) separatedPerTableByte() (ratios [tableLevel + 1]float64) {
+	if m.enter() != nil {
+		return ratios
+	}
+	defer m.mu.RUnlock()
+
+	_ = m.engine(func() error { // the error is sticky
+		levels := &m.db.Metrics().Levels
+		for i := range ratios {
+			ratios[i] = float64(levels[i].EstimatedReferencesSize) / float64(max(1, levels[i].TablesSize))
+		}
+		return nil
+	})
+	return ratios
 }
 
 // Close implements raft.View.

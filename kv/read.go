@@ -1,10 +1,6 @@
 package kv
 
-import (
-	"bytes"
-	"errors"
-	"slices"
-)
+import "errors"
 
 // readOnly reports whether op changes nothing.
 func readOnly(op Op) bool { return op == OpGet || op == OpMGet || op == OpExists }
@@ -69,6 +65,7 @@ func (m *Pebble) GetCached(keys [][]byte, yield func(value []byte, found bool) b
 		return
 	}
 	defer m.mu.RUnlock()
+	m.backlog.noteCommand()
 
 	m.cacheMu.RLock()
 	defer m.cacheMu.RUnlock()
@@ -94,6 +91,7 @@ func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err er
 		return nil, 0, err
 	}
 	defer m.mu.RUnlock()
+	m.backlog.noteCommand()
 
 	st := &pebbleState{cache: m.state.cache}
 	execute := func() (err error) {
@@ -126,56 +124,4 @@ func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err er
 	})
 
 	return reply, size, err
-}
-
-// prefetchBytes is the size of the values after which Prefetch stops.
-const prefetchBytes = 1 << 20
-
-// Prefetch loads keys into the cache, so that GetCached can serve them. That is faster than reading them one by one. It
-// may skip any key. If it fails, the next Read returns the error.
-func (m *Pebble) Prefetch(keys [][]byte) {
-	if m.enter() != nil {
-		return
-	}
-	defer m.mu.RUnlock()
-	_ = m.engine(func() error { return m.loadKeys(keys, prefetchBytes) }) // the error is sticky
-}
-
-// loadKeys copies keys from Pebble to the cache, until their values exceed limit bytes. It caches absent keys as
-// tombstones. It looks them up in key order, so that neighbors share their tables.
-func (m *Pebble) loadKeys(keys [][]byte, limit int) (err error) {
-	cache := m.state.cache
-	missing := make([][]byte, 0, len(keys))
-	m.cacheMu.RLock()
-	for _, key := range keys {
-		if _, _, known := cache.get(key); !known {
-			missing = append(missing, key)
-		}
-	}
-
-	mark := cache.mark() // before the reader fixes its version of the engine, so that fill sees all later writes
-	m.cacheMu.RUnlock()
-
-	slices.SortFunc(missing, bytes.Compare)
-	engine := m.reader(m.db)
-	defer func() { err = errors.Join(err, engine.release()) }()
-
-	for _, key := range slices.CompactFunc(missing, bytes.Equal) {
-		value, found, err := engine.get(key)
-		if err != nil {
-			return err
-		}
-		if len(value) <= cache.segmentBytes {
-			m.cacheMu.Lock()
-			cache.fill(&change{prefix: prefixData, key: key, value: value, tombstone: !found}, mark)
-			m.flushIfDue()
-			m.cacheMu.Unlock()
-		}
-		limit -= len(value)
-		if limit < 0 {
-			break
-		}
-	}
-
-	return nil
 }

@@ -31,48 +31,64 @@ func inner(data []byte) []byte {
 	return d.rest
 }
 
-// DiskUsage returns the total size of the tables, and an estimate of the space that deleted keys occupy in them.
-func (m *Pebble) DiskUsage() (total, deleted uint64) {
+// DiskUsage is the disk space of a [Pebble] state machine, in bytes.
+type DiskUsage struct {
+	Total   uint64 // of the tables and the blob files
+	Deleted uint64 // an estimate of what deleted keys and their values occupy until they are compacted
+	Garbage uint64 // of overwritten and deleted values in blob files, after their keys were compacted
+}
+
+// DiskUsage returns the current disk space, or zero after Close or a failure.
+func (m *Pebble) DiskUsage() (usage DiskUsage) {
 	if m.enter() != nil {
-		return 0, 0
+		return usage
 	}
 	defer m.mu.RUnlock()
 
 	m.cacheMu.RLock()
-	deleted = m.state.deleted
+	usage.Deleted = m.state.deleted
 	for _, f := range m.flushes {
-		deleted += f.deleted
+		usage.Deleted += f.deleted
 	}
 	m.cacheMu.RUnlock()
 
 	_ = m.engine(func() error { // the error is sticky
 		metrics := m.db.Metrics()
-		total = metrics.Table.Local.LiveSize
-		deleted += metrics.Table.Garbage.PointDeletionsBytesEstimate
+		usage.Total = metrics.Table.Local.LiveSize + metrics.BlobFiles.LiveSize
+		usage.Deleted += metrics.Table.Garbage.PointDeletionsBytesEstimate
+		usage.Garbage = blobGarbage(metrics)
 		return nil
 	})
-	return total, deleted
+	return usage
 }
 
 // reclaimStepBytes is how much of the lowest level one step of Reclaim rewrites, unless one table is larger.
 const reclaimStepBytes = 128 << 20
 
-// Reclaim compacts the tables, which frees the space of deleted and overwritten values that no open snapshot view
-// needs. It may be called concurrently with Apply.
+// Reclaim compacts the tables and then rewrites the blob files, which frees the space of deleted and overwritten values
+// that no open snapshot view needs. It may be called concurrently with Apply.
 //
 // A compaction writes its output before it deletes its input, so Reclaim compacts one key range at a time. Before each
 // step, it calls the function available to learn how many bytes it may write, and skips the step if that is not enough.
 // It returns the largest space requirement of any skipped step. Requirements are estimates that ignore open views;
-// Options.KeepFreeBytes is the hard limit.
+// Options.KeepFreeBytes is the hard limit, and the only one for the rewrite of a blob file.
 func (m *Pebble) Reclaim(ctx context.Context, available func() uint64) (lacking uint64, err error) {
 	m.procs.Borrow()
 	defer m.procs.Return()
 	defer m.backlog.suspendPacing()()
+	m.blobs.reclaims.Add(1)
+	defer m.blobs.reclaims.Add(-1)
+
 	err = m.flush()
 	for from := appliedKey(); err == nil && from != nil; {
 		var need uint64
 		from, need, err = m.reclaimStep(ctx, from, available())
 		lacking, err = max(lacking, need), cmp.Or(err, ctx.Err())
+	}
+	if err == nil {
+		var need uint64
+		need, err = m.dropGarbage(ctx)
+		lacking = max(lacking, need)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("compact the state machine: %w", err)
@@ -148,6 +164,14 @@ func (m *Pebble) compact(ctx context.Context, step tableSpan) (fits bool, _ erro
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
+	go func() {
+		select {
+		case <-m.rewriteParked: // it may occupy the engine's only slot for a compaction
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+
 	var aborts atomic.Int32
 	aborted := func() {
 		if aborts.Add(1) == stepAbortsMax {
@@ -168,7 +192,7 @@ func (m *Pebble) compact(ctx context.Context, step tableSpan) (fits bool, _ erro
 	}
 }
 
-// tableSpan holds the inclusive key range and the total size of one or more tables.
+// tableSpan holds the inclusive key range and the total size of one or more tables, without their blob files.
 type tableSpan struct {
 	first, last []byte
 	bytes       uint64
@@ -234,17 +258,24 @@ func splitOverlapBytes(level []tableSpan) uint64 {
 	return 20 * target
 }
 
-// liveBytes returns the size of the keys and values in s.
+// blobHandleBytes is an upper bound on the size of a table's reference to a value in a blob file.
+const blobHandleBytes = 16
+
+// liveBytes returns the size of the keys in s, and of those values that a compaction would copy.
 func liveBytes(db *pebble.DB, s tableSpan) (size uint64, _ error) {
 	iter, err := db.NewIter(&pebble.IterOptions{LowerBound: s.first, UpperBound: append(slices.Clone(s.last), 0)})
 	if err != nil {
 		return 0, err
 	}
-	err = scanIter(iter, func(key, value []byte) error {
-		size += uint64(len(key) + len(value))
-		return nil
-	})
-	return size, errors.Join(err, iter.Close())
+	for valid := iter.First(); valid; valid = iter.Next() {
+		size += uint64(len(iter.Key()))
+		if value := iter.LazyValue(); value.Fetcher != nil && value.Fetcher.BlobFileID != 0 {
+			size += blobHandleBytes
+		} else {
+			size += uint64(value.Len())
+		}
+	}
+	return size, iter.Close()
 }
 
 // levels returns the tables of each level.

@@ -76,17 +76,19 @@ func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		tableBytes, _ = m.DiskUsage()
-		return shortfall, tableBytes
+		return shortfall, m.DiskUsage().Total
 	}
 
+	// A restored state has its values in the tables, so their compaction needs space for the live values.
+	appliedIndex, _ := m.Applied()
+	mustSucceed(t, m.Restore(appliedIndex, bytes.NewReader(snapshotBytes(t, m))))
 	reclaim(1 << 30)
 	for i := 1; i < 4; i++ { // delete three of every four keys
 		for k := i; k < len(keys); k += 4 {
 			apply(AppendDel(nil, keys[k]))
 		}
 	}
-	if _, deletedBytes := m.DiskUsage(); deletedBytes < 29<<20 || deletedBytes > 31<<20 {
+	if deletedBytes := m.DiskUsage().Deleted; deletedBytes < 29<<20 || deletedBytes > 31<<20 {
 		t.Errorf("DiskUsage reports %d deleted bytes, want about 30 MiB", deletedBytes)
 	}
 
@@ -100,6 +102,25 @@ func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 		t.Errorf(
 			"12 MiB available: got a shortfall of %d bytes and %d bytes of tables, want a shortfall of 0 and about 10 MiB",
 			shortfall, tableBytes)
+	}
+	if _, hashAfter, _ := m.Hash(); hashAfter != hashBefore {
+		t.Error("Reclaim changed the state hash")
+	}
+}
+
+func TestReclaimFreesDeletedValuesInBlobFiles(t *testing.T) {
+	need.FullSuite(t)
+	m, keys, apply := newLargeState(t)
+	for k := range keys {
+		if k%4 != 0 {
+			apply(AppendDel(nil, keys[k]))
+		}
+	}
+
+	_, hashBefore, _ := m.Hash()
+	lacking, err := m.Reclaim(t.Context(), func() uint64 { return 100 << 10 }) // enough to compact the keys
+	if usage := m.DiskUsage(); err != nil || lacking > 0 || usage.Total > 11<<20 || usage.Garbage > 0 {
+		t.Errorf("Reclaim() = %d, %v, and left %+v; want about 10 MiB without garbage", lacking, err, usage)
 	}
 	if _, hashAfter, _ := m.Hash(); hashAfter != hashBefore {
 		t.Error("Reclaim changed the state hash")

@@ -2,6 +2,7 @@ package kv
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -265,8 +266,10 @@ func (r *stateMachineRun) checkStopped(err error) error {
 
 func (r *stateMachineRun) step() error {
 	switch n := r.rng.IntN(100); {
-	case n < 75:
+	case n < 72:
 		return r.apply()
+	case n < 75:
+		return r.reclaim()
 	case n < 88:
 		return r.persist()
 	case n < 93:
@@ -331,6 +334,16 @@ func (r *stateMachineRun) persist() (err error) {
 		return sweep.Violation("wrong snapshot stream at index %d: got %d bytes, want %d", index, got.Len(), len(stream))
 	}
 	return nil
+}
+
+// reclaim makes a Pebble state machine compact its tables and rewrite its blob files.
+func (r *stateMachineRun) reclaim() error {
+	m, ok := r.stateMachine.(*Pebble)
+	if !ok {
+		return r.apply()
+	}
+	_, err := m.Reclaim(context.Background(), unlimited)
+	return err
 }
 
 // restore skips ahead by restoring a snapshot.

@@ -38,7 +38,7 @@ func (s indexStamp) collector() sstable.BlockPropertyCollector {
 }
 
 // checkIdentities opens the store read-only, and returns an error that wraps storage.ErrCorrupt if a file is not the
-// table that the manifest describes. It reads one data block per table.
+// table or the blob file that the manifest describes. It reads one data block per table.
 func checkIdentities(dir string, opts *pebble.Options) (err error) {
 	opts = opts.Clone()
 	opts.ReadOnly = true
@@ -49,6 +49,10 @@ func checkIdentities(dir string, opts *pebble.Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
+
+	if err := checkBlobFiles(db, opts.FS, dir); err != nil {
+		return err
+	}
 
 	levels, err := db.SSTables()
 	if err != nil {
@@ -89,13 +93,14 @@ func checkIdentities(dir string, opts *pebble.Options) (err error) {
 }
 
 // identify compares the first key of a table with the manifest, and returns the table's applied index. The index is 0
-// if a compaction or an earlier release wrote the table.
+// if the engine or an earlier release wrote the table.
 func identify(r *sstable.Reader, listed *pebble.SSTableInfo) (index raft.Index, err error) {
 	if listed.Virtual || listed.Smallest.Kind() == pebble.InternalKeyKindRangeDelete {
 		return 0, nil // the bound need not be a point key of the file
 	}
 
-	iter, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
+	// The context allows references to blob files, and never follows them.
+	iter, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.DebugHandlesBlobContext)
 	if err != nil {
 		return 0, err
 	}
@@ -118,7 +123,7 @@ func identify(r *sstable.Reader, listed *pebble.SSTableInfo) (index raft.Index, 
 		return 0, fmt.Errorf("%w: its first key is %.80q, but the manifest has %.80q", storage.ErrCorrupt, first.K,
 			listed.Smallest)
 	case stamped && !maybeIngested:
-		return 0, fmt.Errorf("%w: it was ingested, but the manifest lists the output of a compaction", storage.ErrCorrupt)
+		return 0, fmt.Errorf("%w: it was ingested, but the manifest lists a table that the engine wrote", storage.ErrCorrupt)
 	case !stamped:
 		return 0, nil
 	}

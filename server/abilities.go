@@ -47,7 +47,7 @@ var _, _ limitedMachine = (*kv.Pebble)(nil), (*kv.Mem)(nil)
 
 // reclaimer is a state machine whose files keep deleted data until they are compacted.
 type reclaimer interface {
-	DiskUsage() (total, deleted uint64)
+	DiskUsage() kv.DiskUsage
 	Reclaim(ctx context.Context, available func() uint64) (lacking uint64, err error)
 }
 
@@ -63,8 +63,9 @@ var _ udpTransport = (*quic.Transport)(nil)
 
 // The abilities that other packages define.
 var (
-	_, _    replica.IncarnationLog   = (*pebble.Log)(nil), (*segments.Log)(nil)
-	_, _, _ replica.WriteBackMachine = (*kv.Pebble)(nil), (*kv.Mem)(nil), (*kv.Null)(nil)
-	_       replica.Prober           = (*quic.Transport)(nil)
-	_       snapshot.Stager          = (*kv.Pebble)(nil)
+	_, _    replica.IncarnationLog    = (*pebble.Log)(nil), (*segments.Log)(nil)
+	_, _, _ replica.WriteBackMachine  = (*kv.Pebble)(nil), (*kv.Mem)(nil), (*kv.Null)(nil)
+	_       replica.PreloadingMachine = (*kv.Pebble)(nil)
+	_       replica.Prober            = (*quic.Transport)(nil)
+	_       snapshot.Stager           = (*kv.Pebble)(nil)
 )

@@ -14,6 +14,7 @@ type RuntimeStatus struct {
 	GoVersion string `json:"go_version"`
 	CPUs      int    `json:"cpus"` // those that the process may use
 	// GOMAXPROCS is the usual value. A node that shares its CPUs raises it to GOMAXPROCSMax during background work.
+	// Neither includes the Ps that a node adds for reads that wait for the disk, which use no CPU.
 	GOMAXPROCS    int    `json:"gomaxprocs"`
 	GOMAXPROCSMax int    `json:"gomaxprocs_max"`
 	GOGC          int    `json:"gogc"`       // -1 if off

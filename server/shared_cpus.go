@@ -23,8 +23,8 @@ func (c *Config) shareCPUs() {
 			local++
 		}
 	}
-	c.procs = procs.Share(local)
-	if c.procs != nil {
+	c.procs = procs.New(local)
+	if c.procs.Shared() {
 		c.Raft.HoldMax = cmp.Or(c.Raft.HoldMax, sharedHoldMax)
 		c.Logger.Info("sharing CPUs: GOMAXPROCS is 1 except during background work", "local_nodes", local)
 	}

@@ -227,7 +227,7 @@ func checkCompactionOnFullDisk(t *testing.T, dir string) {
 	must(view.Close())
 	poll.Until(t, "the space is reclaimed", func() bool {
 		err := n.reclaimMachine(t.Context(), m)
-		sstableBytes, _ := m.DiskUsage()
+		sstableBytes := m.DiskUsage().Total
 		return err == nil && sstableBytes < 1<<20
 	})
 

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 )
@@ -20,7 +21,7 @@ type ReclaimAnswer struct {
 
 const (
 	// A node compacts its state machine if deleted data occupies at least reclaimBytesMin and 1/reclaimPart of its
-	// SSTables. If disk space is low, any deleted data triggers a compaction.
+	// files. If disk space is low, any deleted data or garbage in blob files triggers a compaction.
 	reclaimBytesMin = 16 << 20
 	reclaimPart     = 4
 	// reclaimPoll is the interval between checks for deleted data. If a compaction leaves deleted data behind and no more
@@ -31,10 +32,13 @@ const (
 	reclaimKeepsPart = 4
 )
 
-// reclaimDue reports whether the deleted data is worth a compaction.
-func reclaimDue(total, deleted uint64, low bool) bool {
-	return deleted >= max(reclaimBytesMin, total/reclaimPart) || (low && deleted > 0)
+// reclaimDue reports whether a compaction is worth its cost. The state machine bounds its garbage by itself, so that
+// counts only if disk space is low.
+func reclaimDue(usage kv.DiskUsage, low bool) bool {
+	return usage.Deleted >= max(reclaimBytesMin, usage.Total/reclaimPart) || (low && reclaimable(usage) > 0)
 }
+
+func reclaimable(usage kv.DiskUsage) uint64 { return usage.Deleted + usage.Garbage }
 
 // watchDeletes frees the space of deleted keys until the replica stops. Pebble compacts only as new writes fill its
 // levels, so an idle or full node would otherwise keep that space.
@@ -62,11 +66,11 @@ func (n *Node) watchDeletes() {
 			continue
 		}
 
-		total, deleted := m.DiskUsage()
-		if !reclaimDue(total, deleted, disk.Low) || (deleted <= left && time.Now().Before(retryAt)) {
+		usage := m.DiskUsage()
+		if !reclaimDue(usage, disk.Low) || (reclaimable(usage) <= left && time.Now().Before(retryAt)) {
 			continue
 		}
-		if deleted > left {
+		if reclaimable(usage) > left {
 			pause = reclaimPoll
 		}
 
@@ -75,7 +79,7 @@ func (n *Node) watchDeletes() {
 			n.config.Logger.Warn("cannot reclaim the space of deleted keys", "node", uint64(n.config.Node), "err", err)
 		}
 
-		_, left = m.DiskUsage()
+		left = reclaimable(m.DiskUsage())
 		pause = min(2*pause, reclaimRetryMax)
 		retryAt = time.Now().Add(pause)
 	}
@@ -91,7 +95,7 @@ func (n *Node) reclaimMachine(ctx context.Context, m reclaimer) error {
 	}
 
 	keep := n.space.reserve / reclaimKeepsPart
-	before, _ := m.DiskUsage()
+	before := m.DiskUsage().Total
 	lacking, err := m.Reclaim(ctx, func() uint64 { return n.space.freeAbove(keep) })
 	if err != nil {
 		return err
@@ -102,7 +106,7 @@ func (n *Node) reclaimMachine(ctx context.Context, m reclaimer) error {
 			"than was available; delete more keys or free space", replica.ErrDiskFull, lacking)
 	}
 
-	after, _ := m.DiskUsage()
+	after := m.DiskUsage().Total
 	n.config.Logger.Info("state machine compacted", "node", uint64(n.config.Node), "bytes_before", before, "bytes", after)
 	return nil
 }

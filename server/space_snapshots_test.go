@@ -105,7 +105,7 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 		if response.StatusCode != http.StatusOK {
 			t.Fatalf("POST /reclaim: %s", response.Status)
 		}
-		sstableBytes, _ = n.machine.(reclaimer).DiskUsage()
+		sstableBytes = n.machine.(reclaimer).DiskUsage().Total
 		return sstableBytes
 	}
 
@@ -143,20 +143,21 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 	}
 
 	poll.Until(t, "the node reclaims the space by itself", func() bool {
-		sstableBytes, _ := n.machine.(reclaimer).DiskUsage()
+		sstableBytes := n.machine.(reclaimer).DiskUsage().Total
 		return sstableBytes < 300<<10
 	})
 }
 
 func TestReclaimIsDueAfterLargeDeletesOrOnLowDisk(t *testing.T) {
 	for _, c := range []struct {
-		total, deleted uint64
-		low, want      bool
+		total, deleted, garbage uint64
+		low, want               bool
 	}{
-		{1 << 30, 1 << 28, false, true}, {1 << 30, 1 << 27, false, false}, {1 << 20, 1 << 20, false, false},
-		{1 << 30, 1, true, true}, {1 << 30, 0, true, false},
+		{1 << 30, 1 << 28, 0, false, true}, {1 << 30, 1 << 27, 0, false, false}, {1 << 20, 1 << 20, 0, false, false},
+		{1 << 30, 1, 0, true, true}, {1 << 30, 0, 0, true, false},
+		{1 << 30, 0, 1 << 28, false, false}, {1 << 30, 0, 1, true, true},
 	} {
-		if got := reclaimDue(c.total, c.deleted, c.low); got != c.want {
+		if got := reclaimDue(kv.DiskUsage{Total: c.total, Deleted: c.deleted, Garbage: c.garbage}, c.low); got != c.want {
 			t.Errorf("reclaimDue for %+v: got %t", c, got)
 		}
 	}

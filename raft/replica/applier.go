@@ -44,6 +44,7 @@ func (a *applier) run() {
 	defer func() { a.failTasks(a.reads, raft.ErrClosed) }()
 
 	for tasks := range a.applies.batches() {
+		a.preload(tasks)
 		for i := range tasks {
 			if err := a.runTask(&tasks[i]); err != nil {
 				a.failTasks(tasks[i:], ErrUnknown)
@@ -54,6 +55,27 @@ func (a *applier) run() {
 			}
 		}
 	}
+}
+
+// preload shows a PreloadingMachine the entries of all tasks. A single task often has too few to keep a disk busy.
+func (a *applier) preload(tasks []applyTask) {
+	machine, ok := a.machine.(PreloadingMachine)
+	if !ok {
+		return
+	}
+
+	a.applyBegan.Store(max(1, int64(a.clock()))) // a hung read is a stall, as in Apply
+	defer a.applyBegan.Store(0)
+	machine.Preload(func(yield func(*raft.Entry) bool) {
+		for i := range tasks {
+			entries := tasks[i].apply.Span.Entries
+			for j := range entries {
+				if !yield(&entries[j]) {
+					return
+				}
+			}
+		}
+	})
 }
 
 // runTask executes one task. An error stops the replica.
@@ -123,6 +145,7 @@ func (a *applier) apply(t *applyTask) error {
 				return err
 			}
 			invariant.Check1(len(span.Entries) > 0, "nothing read after %v", span.Prev)
+			a.preload([]applyTask{{apply: raft.Apply{Span: span}}})
 		}
 
 		var wanted [][]byte // nil if no proposal is waiting, so that the state machine builds no replies

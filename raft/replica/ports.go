@@ -2,6 +2,7 @@ package replica
 
 import (
 	"io"
+	"iter"
 
 	"github.com/raftmark/raftmark/raft"
 )
@@ -90,6 +91,14 @@ type WriteBackMachine interface {
 	// the state as of index i durable, except in Restore. await blocks until the log is durable up to i. It fails if the
 	// replica stops first, and the state must then not be written.
 	AwaitLog(await func(raft.Index) error)
+}
+
+// PreloadingMachine is a Machine whose Apply may wait for reads from a disk.
+type PreloadingMachine interface {
+	Machine
+	// Preload passes committed entries that the next calls of Apply will get, so that the state machine can read their
+	// data concurrently. It is a hint, which need not cover all entries, and must not change the state.
+	Preload(entries iter.Seq[*raft.Entry])
 }
 
 // Snapshots stores two snapshot files: one created locally for lagging followers, and one received from a leader. One

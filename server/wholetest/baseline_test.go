@@ -167,7 +167,11 @@ func (s *scriptedCluster) makeLeader(id raft.NodeID) error {
 func (s *scriptedCluster) write(n int) error {
 	for range n {
 		s.keyCount++
-		id, value := s.history.newValue(100 + s.keyCount%60)
+		valueBytes := 100 + s.keyCount%60
+		if s.keyCount%8 == 0 { // large enough that flushes create blob files
+			valueBytes = 1500 + s.keyCount
+		}
+		id, value := s.history.newValue(valueBytes)
 		key := fmt.Sprintf("key%03d", s.keyCount)
 		if err := s.await("a write is acknowledged", func() bool {
 			leader := s.leader()

@@ -32,7 +32,7 @@ func kindOf(name string) string {
 	dir, base := path.Split(name)
 	for _, k := range []struct{ pattern, name string }{
 		{`^\d+\.log$`, "write-ahead log"}, {`^\d+\.sst$`, "table"}, {`^MANIFEST-`, "MANIFEST"}, {`^OPTIONS-`, "OPTIONS"},
-		{`^marker\.`, "marker"}, {`^\d+\.segment$`, "segment"},
+		{`^marker\.`, "marker"}, {`^\d+\.segment$`, "segment"}, {`^\d+\.blob$`, "blob file"},
 	} {
 		if regexp.MustCompile(k.pattern).MatchString(base) {
 			return dir + k.name

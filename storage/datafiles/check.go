@@ -80,7 +80,7 @@ func (f *FS) Check() error {
 		if needed[dir] == nil && e.Needed != nil {
 			needed[dir] = e.Needed()
 		}
-		if l.kind == state || l.kind == marker || (l.kind == manifest && l.open) || needed[dir][name] {
+		if l.kind == state || l.kind == marker || l.kind == blob || (l.kind == manifest && l.open) || needed[dir][name] {
 			// The file may have received its first data between the inspection and the engine's answer.
 			if loss := l.inspect(f.workingDir); loss != "" && f.current(l) {
 				return loss.At(l.path)

@@ -40,6 +40,27 @@ func TestTruncationIsFoundAfterMoreWritesAndClose(t *testing.T) {
 	}
 }
 
+func TestLostBlobFileIsFoundButEmptyOneIsNot(t *testing.T) {
+	for loss, lose := range map[Loss]func(string) error{
+		Removed:   os.Remove,
+		Truncated: func(path string) error { return os.Truncate(path, 0) },
+	} {
+		f, path, handle := watchedFile(t, "000007.blob")
+		newPath := filepath.Join(filepath.Dir(path), "000008.blob")
+		unwritten, err := f.Create(newPath, vfs.WriteCategoryUnspecified)
+		if err != nil {
+			t.Fatal(err)
+		}
+		withoutFiller := os.Truncate(newPath, 0) // as on a full disk
+		if err := errors.Join(withoutFiller, handle.Close(), f.Check(), unwritten.Close(), lose(path)); err != nil {
+			t.Fatal(err)
+		}
+		if err, want := f.Check(), loss.At(path); err == nil || err.Error() != want.Error() {
+			t.Errorf("got %v, want %v", err, want)
+		}
+	}
+}
+
 func TestClosedManifestMayBeRemoved(t *testing.T) {
 	f, path, handle := watchedFile(t, "MANIFEST-000001")
 	if err := errors.Join(f.Check(), handle.Close(), os.Remove(path), f.Check()); err != nil {

@@ -47,6 +47,7 @@ const (
 	manifest              // while it is open
 	wal                   // until Engine.Repair
 	table                 // if Engine.Needed says so
+	blob                  // always, because Pebble does not name those in use; a new one is empty if it got no filler
 	segment               // like a table, but it begins with zeros until its first record
 )
 
@@ -62,6 +63,8 @@ func kindOf(name string) kind {
 		return wal
 	case extension == ".sst":
 		return table
+	case extension == ".blob":
+		return blob
 	case extension == ".segment":
 		return segment
 	}
@@ -120,7 +123,7 @@ func (f *file) inspect(workingDir string) Loss {
 }
 
 // mustHaveContent reports whether the file is never empty while a restart needs it.
-func (f *file) mustHaveContent() bool { return f.kind != wal && f.kind != manifest }
+func (f *file) mustHaveContent() bool { return f.kind != wal && f.kind != manifest && f.kind != blob }
 
 // mayHaveChanged keeps Check from reading files that are at rest.
 func (f *file) mayHaveChanged(found fs.FileInfo) bool {

@@ -31,7 +31,10 @@ type FS struct {
 // Unwrap implements vfs.FS.
 func (fs *FS) Unwrap() vfs.FS { return fs.FS }
 
-func isTable(name string) bool { return strings.HasSuffix(name, ".sst") }
+// isTable reports whether a file is a table, or a blob file with the large values of tables.
+func isTable(name string) bool {
+	return strings.HasSuffix(name, ".sst") || strings.HasSuffix(name, ".blob")
+}
 
 // pause sleeps in proportion to the duration of the step that began at the given time. It skips a pause below the
 // resolution of the runtime's timers.

@@ -34,6 +34,7 @@ func TestPausesAfterSSTableWritesAndRemovals(t *testing.T) {
 		wantWritePause, wantRemovalPause time.Duration // the expected pauses after a write step and after a removal
 	}{
 		{"1.sst", false, ms, 4 * ms, 4 * ms},
+		{"1.blob", false, ms, 4 * ms, 4 * ms},
 		{"stalled.sst", false, time.Second, pauseMax, pauseMax},
 		{"urgent.sst", true, ms, 0, 0},
 		{"wal.log", false, ms, 0, 0},
@@ -72,7 +73,7 @@ func TestPausesAfterSSTableWritesAndRemovals(t *testing.T) {
 func TestUrgentSSTableRaisesGOMAXPROCSUntilClosed(t *testing.T) {
 	t.Setenv("GOMAXPROCS", "")
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
-	fs := &FS{FS: vfs.NewMem(), Urgent: func(vfs.DiskWriteCategory) bool { return true }, Procs: procs.Share(3)}
+	fs := &FS{FS: vfs.NewMem(), Urgent: func(vfs.DiskWriteCategory) bool { return true }, Procs: procs.New(3)}
 	fs.Procs.Return()
 	file, err := fs.Create("1.sst", vfs.WriteCategoryUnspecified)
 	if err != nil {

@@ -20,7 +20,8 @@ import (
 // saveUnlistedTables prevents Pebble from deleting tables after manifest corruption. Pebble reads its manifest up to
 // the first invalid record, and deletes all tables that it has not seen by then. If the manifest is missing or has an
 // invalid record, those tables are moved to a numbered subdirectory of DIR/salvage, with a copy of the manifest. It is
-// used for stores such as the state machine's, which lack the raft log's check for lost data.
+// used for stores such as the state machine's, which lack the raft log's check for lost data. Blob files are saved in
+// the same way.
 func saveUnlistedTables(dir string, opts *pebble.Options) error {
 	fsys := opts.FS
 	found, err := pebble.Peek(dir, fsys)
@@ -42,7 +43,7 @@ func saveUnlistedTables(dir string, opts *pebble.Options) error {
 
 	names, err := fsys.List(dir)
 	names = slices.DeleteFunc(names, func(name string) bool {
-		return !strings.HasSuffix(name, ".sst") || listed[name]
+		return listed[name] || (!strings.HasSuffix(name, ".sst") && !strings.HasSuffix(name, ".blob"))
 	})
 	if err != nil || len(names) == 0 {
 		return err
@@ -107,7 +108,7 @@ func validManifest(fsys vfs.FS, name string) (valid bool, err error) {
 	}
 }
 
-// listedTables returns the names of the table files that the manifest lists.
+// listedTables returns the names of the tables and blob files that the manifest lists.
 func listedTables(dir string, opts *pebble.Options) (map[string]bool, error) {
 	opts = opts.Clone()
 	opts.ReadOnly = true
@@ -116,6 +117,9 @@ func listedTables(dir string, opts *pebble.Options) (map[string]bool, error) {
 		return nil, err
 	}
 	names, err := datafiles.Tables(db)
+	for blob := range db.DebugCurrentVersion().BlobFiles.All() { // safe, because a read-only store has one version
+		names[blob.Physical.FileNum.String()+".blob"] = true
+	}
 	return names, errors.Join(err, db.Close())
 }
 

@@ -1,0 +1,169 @@
+package kv
+
+import (
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+
+	"github.com/raftmark/raftmark/internal/poll"
+	"github.com/raftmark/raftmark/raft"
+)
+
+func entriesOf(span raft.Span) func(func(*raft.Entry) bool) {
+	return func(yield func(*raft.Entry) bool) {
+		for i := range span.Entries {
+			if !yield(&span.Entries[i]) {
+				return
+			}
+		}
+	}
+}
+
+// coldState returns a state machine whose caches hold none of its keys. Each value has its own block. onRead is called
+// before each read of a value from the disk.
+func coldState(t *testing.T, keyCount int, onRead func() error) (m *Pebble, keys [][]byte) {
+	t.Helper()
+	disk := vfs.NewMem()
+	m = openOn(t, disk)
+	for key := range keyCount {
+		keys = append(keys, fmt.Appendf(nil, "key%06d", key))
+		mustApply(t, m, setLarge(key, 2*blockBytes, 1))
+	}
+	mustSucceed(t, m.Close())
+
+	var open atomic.Bool
+	m = openOn(t, errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if open.Load() && op.Kind == errorfs.OpFileReadAt && isBlobFile(op.Path) {
+			return onRead()
+		}
+		return nil
+	})))
+	if _, err := m.Read(AppendGet(nil, keys[0])); err != nil { // opens the blob file
+		t.Fatal(err)
+	}
+	open.Store(true)
+	return m, keys[1:]
+}
+
+func TestPreloadOverlapsTheReadsOfUpdatesOnSlowDisk(t *testing.T) {
+	var reads atomic.Int32
+	release := make(chan struct{})
+	m, keys := coldState(t, 9, func() error {
+		reads.Add(1)
+		<-release
+		return nil
+	})
+	applied, _ := m.Applied()
+	span := spanOf(applied,
+		AppendCAS(nil, keys[0], []byte("old"), []byte("new")),
+		AppendIncr(nil, keys[1]),
+		AppendDel(nil, keys[2], keys[3]),
+		AppendSet(nil, keys[4], nil, FlagNX),
+		AppendSession(nil, 1, 1, 1, AppendIncr(nil, keys[5])),
+		AppendSet(nil, keys[6], nil, 0),
+		AppendGet(nil, keys[7]),
+	)
+
+	m.Preload(entriesOf(span)) // would block if it read anything while the disk is fast
+
+	m.reads.slow.Store(true)
+	preloaded := make(chan struct{})
+	go func() {
+		defer close(preloaded)
+		m.Preload(entriesOf(span))
+	}()
+	poll.Until(t, "six reads are in flight", func() bool { return reads.Load() == 6 })
+	close(release)
+	<-preloaded
+
+	mustSucceed(t, m.Apply(span, nil))
+	if got := reads.Load(); got != 6 {
+		t.Errorf("got %d reads after Apply, want only the six of Preload", got)
+	}
+}
+
+func TestCommandsThatNeedNoValueReadNoBlobFile(t *testing.T) {
+	m, keys := coldState(t, 4, func() error { return errorfs.ErrInjected })
+	replies := mustApply(t, m,
+		AppendExists(nil, keys[0]),
+		AppendSet(nil, keys[1], nil, FlagNX),
+		AppendDel(nil, keys[2]),
+	)
+	if replies[0].Int != 1 || replies[1].Kind != ReplyNil || replies[2].Int != 1 {
+		t.Errorf("got %v, want replies for keys that exist", replies)
+	}
+	if got, want := m.DiskUsage().Deleted, uint64(len(keys[2])+2*blockBytes); got != want {
+		t.Errorf("DiskUsage reports %d deleted bytes, want %d", got, want)
+	}
+}
+
+func TestLookupsDetectSlowDisk(t *testing.T) {
+	m, keys := coldState(t, 100, func() error {
+		time.Sleep(10 * slowRead)
+		return nil
+	})
+	for _, key := range keys {
+		if _, err := m.Read(AppendGet(nil, key)); err != nil || m.reads.slow.Load() {
+			mustSucceed(t, err)
+			return
+		}
+	}
+	t.Errorf("reads are not slow after %d lookups that waited for the disk", len(keys))
+}
+
+func TestReadErrorInPreloadFailsApply(t *testing.T) {
+	m, keys := coldState(t, 9, func() error { return errorfs.ErrInjected })
+	applied, _ := m.Applied()
+	span := spanOf(applied, AppendDel(nil, keys...))
+
+	m.reads.slow.Store(true)
+	m.Preload(entriesOf(span))
+	if m.Failure().Get() == nil || m.Apply(span, nil) == nil {
+		t.Error("the state machine continues after a read error")
+	}
+}
+
+func TestReadsAreSlowOnlyWhileLookupsWaitForTheDisk(t *testing.T) {
+	type lookup struct {
+		took       time.Duration
+		valueBytes int
+	}
+	cached := lookup{10 * time.Microsecond, 128}
+	waited := lookup{time.Millisecond, 128}
+	for name, c := range map[string]struct {
+		pattern []lookup
+		want    bool
+	}{
+		"slow disk":                   {[]lookup{waited}, true},
+		"slow disk, mostly cached":    {append(slices.Repeat([]lookup{cached}, 7), waited), true},
+		"page cache":                  {[]lookup{cached}, false},
+		"page cache, preempted":       {append(slices.Repeat([]lookup{cached}, 99), waited), false},
+		"page cache, values of 1 MiB": {[]lookup{{500 * time.Microsecond, 1 << 20}}, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var reads slowReads
+			for range 4 {
+				for _, l := range slices.Repeat(c.pattern, 100) {
+					reads.observeRead(l.took, l.valueBytes)
+					reads.observeLookup()
+				}
+				time.Sleep(slowReadsCheck)
+				synctest.Wait()
+				if got := reads.slow.Load(); got != c.want {
+					t.Errorf("%s: slow is %v, want %v", name, got, c.want)
+				}
+			}
+
+			time.Sleep(2 * slowReadsCheck)
+			if reads.slow.Load() {
+				t.Errorf("%s: reads are still slow after the last lookup", name)
+			}
+		})
+	}
+}
