@@ -15,7 +15,7 @@ BENCH        ?= ^Benchmark(CoreReplicate|Pipeline|Propose|EncodeFrame|DecodeFram
 BENCHSTAT    := $(GO) run golang.org/x/perf/cmd/benchstat@v0.0.0-20260929162123-406019bb8b68
 
 .PHONY: bench-core bench-storage bench-transport bench-redis bench-versus-quorum bench-versus-redis bench-generator
-.PHONY: bench-compare test-overhead ab-campaign profile build-peers bench-peers
+.PHONY: bench-store bench-compare test-overhead ab-campaign profile build-peers bench-peers
 
 bench-core: build ## measure the closed-loop commit throughput of the replicated log with 1 to 1024 proposers
 	$(BIN) bench closed $(ARGS)
@@ -43,6 +43,10 @@ bench-versus-quorum: build ## compare write throughput with etcd and with Redis 
 
 bench-versus-redis: build ## run redis-benchmark in interleaved slices against raftmark and a Redis primary with two replicas (2 to 4 minutes, on an idle Linux host); ALSO=path adds another build
 	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./bench/system/testbed \
+		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
+
+bench-store: build ## measure a fill with large values, GET and CAS on a large state, and a snapshot transfer (5 minutes, on an idle Linux host); ALSO=path adds another build, and ARGS='-run Store/fill' selects fill, state or snapshot
+	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestStore$$' -timeout 0 ./bench/system/testbed \
 		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
 
 bench-generator: ## measure the maximum rate of the load generator on one core, alone and against a no-op server (1 minute)

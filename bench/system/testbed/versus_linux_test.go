@@ -20,7 +20,7 @@ import (
 
 var (
 	builds = flag.String("builds", "", "comma-separated raftmark executables; the others are compared with the first")
-	rounds = flag.Int("rounds", 6, "number of rounds; each round starts a new cluster of every system")
+	rounds = flag.Int("rounds", 6, "number of rounds; each round gives one paired sample of every system")
 )
 
 // slicesPerLoad is the number of measured turns that each system gets per load and round, after one to warm up.
