@@ -13,10 +13,20 @@ type stream struct {
 	ended        bool    // the last chunk was sent
 	rewindOffset uint64  // offset of the last rewind; valid if rewound, which is cleared on progress
 	rewound      bool
+	rewinds      int    // of the whole transfer; see window
 	failures     int    // consecutive failures to read or store a chunk
 	pause        int    // heartbeat replies to wait for after a failure
 	heardAt      uint64 // value of stored at the last heartbeat reply
 	hasHeard     bool
+}
+
+// reducedWindowMin is the smallest window to which rewinds reduce a transfer. It is the default of release 0.5.0.
+const reducedWindowMin = 2 << 20
+
+// window returns the bytes that may be in flight. Each rewind halves the configured value. A follower with a lower
+// setting rejects the excess while its disk is slower than the link, so most chunks would be sent many times.
+func (s *stream) window(configured int) uint64 {
+	return uint64(max(configured>>s.rewinds, min(configured, reducedWindowMin)))
 }
 
 // beginSnapshot starts a snapshot transfer to a follower.
@@ -28,7 +38,7 @@ func (c *Core) beginSnapshot(p *peer) {
 // sendSnapshot requests the next chunk for a follower if its window has space.
 func (c *Core) sendSnapshot(p *peer) {
 	s := &p.stream
-	if s.reading || s.ended || s.pause > 0 || s.sent-s.stored >= uint64(c.cfg.SnapshotInflightBytes) {
+	if s.reading || s.ended || s.pause > 0 || s.sent-s.stored >= s.window(c.cfg.SnapshotInflightBytes) {
 		return
 	}
 	if p.outstanding.chunks >= peerRequestsMax {
@@ -146,6 +156,7 @@ func (s *stream) rewind(m Message, seq uint64) {
 	}
 	s.rewindOffset = s.sent
 	s.rewound = true
+	s.rewinds++
 	s.reading = false
 	s.ended = false
 }
