@@ -42,8 +42,8 @@ func hasBlobChecksum(data, sum []byte) bool {
 	return bits.RotateLeft32(crc32.Checksum(data, castagnoli), -15)+0xa282ead8 == binary.LittleEndian.Uint32(sum)
 }
 
-// checkedBlobFS finds lost, corrupt and misplaced blob files before Pebble does. Pebble panics in a background job if it
-// finds one of the first two. From a valid file under the wrong name, it returns the values of other keys.
+// checkedBlobFS finds lost, corrupt and misplaced blob files before Pebble does. Pebble panics in a background job if
+// it finds one of the first two. From a valid file under the wrong name, it returns the values of other keys.
 type checkedBlobFS struct {
 	vfs.FS
 	readFailed func(error) // called before a read of a block returns an error
@@ -74,7 +74,7 @@ func (fsys checkedBlobFS) Open(path string, opts ...vfs.OpenOption) (vfs.File, e
 }
 
 func corruptBlob(path, format string, args ...any) error {
-	return fmt.Errorf("blob file %s: %w: %s", path, storage.ErrCorrupt, fmt.Sprintf(format, args...))
+	return fmt.Errorf("state machine's blob file %s: %w: %s", path, storage.ErrCorrupt, fmt.Sprintf(format, args...))
 }
 
 // checkedBlob is an open blob file with a valid footer.

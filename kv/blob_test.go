@@ -184,6 +184,32 @@ func TestRewriteWithoutSpaceLeavesNoFileAndIsRetried(t *testing.T) {
 	}
 }
 
+// Reclaim's estimate ignores the open view, which makes the output as large as the state.
+func TestCompactionWithoutSpaceIsAbortedAndLeavesNoFile(t *testing.T) {
+	disk := newMeteredFS()
+	m := openOn(t, disk)
+	source := NewMem()
+	var keys [][]byte
+	for key := range 30 {
+		keys = append(keys, fmt.Appendf(nil, "key%06d", key))
+		mustApply(t, source, setLarge(key, 32<<10, 1))
+	}
+	mustSucceed(t, m.Restore(30, bytes.NewReader(snapshotBytes(t, source)))) // the values are in a table
+	view, err := m.Snapshot()
+	mustSucceed(t, err)
+	defer view.Close()
+
+	disk.free.Store(100 << 10)
+	mustApply(t, m, AppendDel(nil, keys[1:]...))
+	if lacking, err := m.Reclaim(t.Context(), unlimited); err != nil || lacking == 0 {
+		t.Errorf("Reclaim() = %d, %v; want a lack of space and no error", lacking, err)
+	}
+	mustSucceed(t, m.Close())
+	if left := filesIn(t, disk, blobDir, blobSuffix); len(left) > 0 {
+		t.Errorf("the aborted compaction left %q", left)
+	}
+}
+
 // Pebble reports this error to no listener of background errors, and would retry forever.
 func TestReadErrorInRewriteStopsTheStateMachine(t *testing.T) {
 	var broken atomic.Bool

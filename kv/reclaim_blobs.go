@@ -8,21 +8,21 @@ import (
 // garbagePoll is the interval at which dropGarbage checks the engine's progress.
 const garbagePoll = 20 * time.Millisecond
 
-// dropGarbage makes the engine rewrite blob files until they contain no garbage. Writes can add garbage indefinitely, so
-// it also returns once as much is dropped as there was at first. If a rewrite lacks disk space, dropGarbage returns the
-// size of that file.
+// dropGarbage makes the engine rewrite blob files until they contain no garbage. Writes can add garbage indefinitely,
+// so it also returns once as much is dropped as there was at first. If a rewrite lacks disk space, dropGarbage returns
+// the size of that file.
 func (m *Pebble) dropGarbage(ctx context.Context) (lacking uint64, _ error) {
 	m.blobs.collections.Add(1)
 	defer m.blobs.collections.Add(-1)
 	m.blobs.lastAbort.Store(nil)
 
 	goal := m.blobs.freed.Load() + m.DiskUsage().Garbage
-	for m.blobs.freed.Load() < goal {
+	for {
+		if garbage, err := m.wakeEngine(); err != nil || garbage == 0 || m.blobs.freed.Load() >= goal {
+			return 0, err
+		}
 		if abort := m.blobs.lastAbort.Load(); abort != nil {
 			return abort.fileBytes, nil
-		}
-		if garbage, err := m.startRewrites(); err != nil || garbage == 0 {
-			return 0, err
 		}
 
 		select {
@@ -31,12 +31,12 @@ func (m *Pebble) dropGarbage(ctx context.Context) (lacking uint64, _ error) {
 		case <-time.After(garbagePoll):
 		}
 	}
-	return 0, nil
 }
 
-// startRewrites makes an idle engine consult the blobPolicy, and returns the size of the garbage. The engine has no call
-// for that, but looks for work after each of its flushes, even an empty one.
-func (m *Pebble) startRewrites() (garbage uint64, _ error) {
+// wakeEngine makes an idle engine look for work, and returns the size of the garbage. The engine has no call for that,
+// but does so after each of its flushes, even an empty one. The work includes deleted keys in the last level, which a
+// manual compaction skips, and which an idle engine would otherwise keep after an aborted compaction.
+func (m *Pebble) wakeEngine() (garbage uint64, _ error) {
 	if err := m.enter(); err != nil {
 		return 0, err
 	}
@@ -45,7 +45,7 @@ func (m *Pebble) startRewrites() (garbage uint64, _ error) {
 	err := m.engine(func() (err error) {
 		metrics := m.db.Metrics()
 		garbage = blobGarbage(metrics)
-		if garbage > 0 && metrics.Compact.NumInProgress == 0 {
+		if metrics.Compact.NumInProgress == 0 {
 			_, err = m.db.AsyncFlush()
 		}
 		return err

@@ -191,7 +191,8 @@ func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 }
 
 // checkCompactionOnFullDisk checks that a compaction whose output does not fit is aborted, and that the node keeps
-// running. An open snapshot of the state machine retains the deleted values, so the output is as large as the state.
+// running. Only one value is deleted at first, so the output is nearly as large as its blob file. An open snapshot of
+// the state machine then retains the other deleted values.
 // The function also checks that the node can restart with the little free space that remains after deletes on a full
 // disk.
 func checkCompactionOnFullDisk(t *testing.T, dir string) {
@@ -214,10 +215,16 @@ func checkCompactionOnFullDisk(t *testing.T, dir string) {
 	}
 
 	must(n.reclaimMachine(t.Context(), m))
+	release := fillDiskUntilFree(t, dir, reserve/2)
+	_, err = n.Replica().ProposeWait(t.Context(), kv.AppendDel(nil, keys[1]))
+	must(err)
+	if err := n.reclaimMachine(t.Context(), m); !errors.Is(err, replica.ErrDiskFull) {
+		t.Fatalf("rewrite of a blob file: got %v, want ErrDiskFull", err)
+	}
+
 	view, err := m.Snapshot()
 	must(err)
-	release := fillDiskUntilFree(t, dir, reserve/2)
-	_, err = n.Replica().ProposeWait(t.Context(), kv.AppendDel(nil, keys[1:]...))
+	_, err = n.Replica().ProposeWait(t.Context(), kv.AppendDel(nil, keys[2:]...))
 	must(err)
 	if err := n.reclaimMachine(t.Context(), m); !errors.Is(err, replica.ErrDiskFull) {
 		t.Fatalf("compaction with an open snapshot: got %v, want ErrDiskFull", err)

@@ -184,7 +184,7 @@ func TestFailedFirstStartDoesNotPersistBootstrapMode(t *testing.T) {
 			c.WALPrimeBytes = storage.WALPrimeOff
 			failingConfig := c
 			causeFailure(&failingConfig)
-			if n, err := startOnFreedPorts(t, failingConfig); err == nil {
+			if n, err := Start(failingConfig); err == nil {
 				t.Fatalf("%s: Start succeeded, want an error (Abort returned %v)", name, n.Abort())
 			}
 

@@ -1,5 +1,5 @@
-// Package procs sets GOMAXPROCS for a node that shares its CPUs with the other nodes of its cluster, or whose reads wait
-// for the disk (see [Limiter.BeginBlocking]).
+// Package procs sets GOMAXPROCS for a node that shares its CPUs with the other nodes of its cluster, or whose reads
+// wait for the disk (see [Limiter.BeginBlocking]).
 //
 // With several Ps (the Go scheduler's logical processors), Go wakes a second thread whenever one goroutine hands work
 // to another. That thread takes a CPU from another node, and usually finds no work. With one P, a node behaves like an

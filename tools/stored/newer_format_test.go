@@ -116,7 +116,7 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 		{"WATERMARK", newerWatermark, 1},
 		{"log/" + pebbleVersionFile, withContent(""), 24},
 		{"kv/" + pebbleVersionFile, withContent(""), 24},
-		{"kv/VERSION", withContent("raftmark-machine 9\n"), 1},
+		{"kv/VERSION", withContent("raftmark-machine 9\n"), 2},
 		{"kv/STATE", withContent("raftmark\x09"), 1},
 		{"snapshot/received.snap", withContent("raftsnap\x09\x00\x00\x00\x00"), 2},
 		{"snapshot/received.snap", snapshotWithNewerState, 1},
