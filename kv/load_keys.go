@@ -46,7 +46,13 @@ func (m *Pebble) Prefetch(keys [][]byte) {
 // Preload implements replica.PreloadingMachine. If reads wait for the disk, it loads the keys that the entries will
 // read, all at once. Apply would read them one by one, and block the cache meanwhile.
 func (m *Pebble) Preload(entries iter.Seq[*raft.Entry]) {
-	if !m.reads.slow.Load() || m.enter() != nil {
+	if m.reads.slow.Load() {
+		m.preload(entries) // a separate function, because its loop allocates on entry
+	}
+}
+
+func (m *Pebble) preload(entries iter.Seq[*raft.Entry]) {
+	if m.enter() != nil {
 		return
 	}
 	defer m.mu.RUnlock()

@@ -70,7 +70,10 @@ func TestPreloadOverlapsTheReadsOfUpdatesOnSlowDisk(t *testing.T) {
 		AppendGet(nil, keys[7]),
 	)
 
-	m.Preload(entriesOf(span)) // would block if it read anything while the disk is fast
+	entries := entriesOf(span)
+	if n := testing.AllocsPerRun(100, func() { m.Preload(entries) }); n > 0 { // blocks if it reads
+		t.Errorf("Preload allocates %v times while the disk is fast, want 0", n)
+	}
 
 	m.reads.slow.Store(true)
 	preloaded := make(chan struct{})

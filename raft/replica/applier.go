@@ -2,6 +2,7 @@ package replica
 
 import (
 	"fmt"
+	"iter"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/invariant"
@@ -37,6 +38,10 @@ type applier struct {
 	pace    compactionPace
 	reads   []applyTask // waiting for their read index
 	results [][]byte    // reused buffer
+
+	// A new iterator for each call of Preload would be an allocation per batch.
+	preloadEntries iter.Seq[*raft.Entry] // over preloadTasks
+	preloadTasks   []applyTask
 }
 
 // run applies committed entries in batches, and completes the proposals of each batch.
@@ -66,16 +71,24 @@ func (a *applier) preload(tasks []applyTask) {
 
 	a.applyBegan.Store(max(1, int64(a.clock()))) // a hung read is a stall, as in Apply
 	defer a.applyBegan.Store(0)
-	machine.Preload(func(yield func(*raft.Entry) bool) {
-		for i := range tasks {
-			entries := tasks[i].apply.Span.Entries
-			for j := range entries {
-				if !yield(&entries[j]) {
-					return
-				}
+
+	if a.preloadEntries == nil {
+		a.preloadEntries = a.yieldPreloadEntries
+	}
+	a.preloadTasks = tasks
+	machine.Preload(a.preloadEntries)
+	a.preloadTasks = nil
+}
+
+func (a *applier) yieldPreloadEntries(yield func(*raft.Entry) bool) {
+	for i := range a.preloadTasks {
+		entries := a.preloadTasks[i].apply.Span.Entries
+		for j := range entries {
+			if !yield(&entries[j]) {
+				return
 			}
 		}
-	})
+	}
 }
 
 // runTask executes one task. An error stops the replica.
