@@ -45,7 +45,7 @@ bench-versus-redis: build ## run redis-benchmark in interleaved slices against r
 	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./bench/system/testbed \
 		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
 
-bench-store: build ## measure a fill with large values, GET and CAS on a large state, and a snapshot transfer (5 minutes, on an idle Linux host); ALSO=path adds another build, and ARGS='-run Store/fill' selects fill, state or snapshot
+bench-store: build ## measure a fill with large values, GET and CAS on a large state, and a snapshot transfer (6 minutes with two builds, on an idle Linux host); ALSO=path adds another build, and ARGS='-run Store/fill' selects fill, state or snapshot
 	$(SHARED) $(GO) test -v -count=1 -tags campaign -run '^TestStore$$' -timeout 0 ./bench/system/testbed \
 		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
 
