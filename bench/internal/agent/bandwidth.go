@@ -12,17 +12,26 @@ import (
 
 // The last byte of a probe is one of these requests, or else a number below them that is to be echoed.
 const (
-	probeUpload   = 128 + iota // the prober sends, for the duration that follows; the reply is the rate
+	probeUpload   = 128 + iota // the prober sends, for the Transfer that follows; the reply is the rate
 	probeDownload              // the prober receives, until it disconnects
 )
 
 // transferMax bounds the length of a transfer.
 const transferMax = 8 * time.Second
 
-// UploadRate measures the bits per second that one TCP connection carries to an echo port, for the given time.
-func UploadRate(ctx context.Context, address, key string, length time.Duration) (rate float64, err error) {
+// Transfer times the measurement of a rate, from its first byte on.
+type Transfer struct {
+	// Omitted is the time in which the congestion window opens. Keep it short: once a packet is lost, the receiver holds
+	// back the later ones. If that began in the omitted time, they would count as sent afterwards, and raise the rate.
+	Omitted time.Duration
+	// Length includes Omitted.
+	Length time.Duration
+}
+
+// UploadRate measures the bits per second that one TCP connection carries to an echo port.
+func UploadRate(ctx context.Context, address, key string, t Transfer) (rate float64, err error) {
 	err = transfer(ctx, address, key, probeUpload, func(conn net.Conn) error {
-		if err := binary.Write(conn, binary.BigEndian, length); err != nil {
+		if err := binary.Write(conn, binary.BigEndian, t); err != nil {
 			return err
 		}
 		go flood(conn)
@@ -32,9 +41,9 @@ func UploadRate(ctx context.Context, address, key string, length time.Duration) 
 }
 
 // DownloadRate is like [UploadRate] for the other direction.
-func DownloadRate(ctx context.Context, address, key string, length time.Duration) (rate float64, err error) {
+func DownloadRate(ctx context.Context, address, key string, t Transfer) (rate float64, err error) {
 	err = transfer(ctx, address, key, probeDownload, func(conn net.Conn) (err error) {
-		rate, err = receiveRate(conn, length)
+		rate, err = receiveRate(conn, t)
 		return err
 	})
 	return rate, err
@@ -68,11 +77,13 @@ func serveTransfer(conn net.Conn, request byte) {
 		return
 	}
 
-	var length time.Duration
-	if binary.Read(conn, binary.BigEndian, &length) != nil {
+	var t Transfer
+	if binary.Read(conn, binary.BigEndian, &t) != nil {
 		return
 	}
-	if rate, err := receiveRate(conn, min(length, transferMax)); err == nil {
+	t.Length = min(t.Length, transferMax)
+	t.Omitted = min(max(t.Omitted, 0), t.Length/2)
+	if rate, err := receiveRate(conn, t); err == nil {
 		_ = binary.Write(conn, binary.BigEndian, rate) // the prober reports a missing reply
 		_, _ = io.Copy(io.Discard, conn)               // a reset could overtake the reply
 	}
@@ -97,9 +108,8 @@ func flood(conn net.Conn) {
 	}
 }
 
-// receiveRate reads for the given time from the first byte on, and returns the bits per second. It omits the first
-// third, in which the congestion window opens.
-func receiveRate(conn net.Conn, length time.Duration) (float64, error) {
+// receiveRate reads a transfer, and returns its bits per second.
+func receiveRate(conn net.Conn, t Transfer) (float64, error) {
 	buffer := make([]byte, 256<<10)
 	readUntil := func(end time.Time) (bytes int, last time.Time, err error) {
 		for n := 0; err == nil && last.Before(end); last = time.Now() {
@@ -112,10 +122,10 @@ func receiveRate(conn net.Conn, length time.Duration) (float64, error) {
 	if _, err := conn.Read(buffer); err != nil {
 		return 0, err
 	}
-	_, from, err := readUntil(time.Now().Add(length / 3))
+	_, from, err := readUntil(time.Now().Add(t.Omitted))
 	if err != nil {
 		return 0, err
 	}
-	bytes, to, err := readUntil(from.Add(length - length/3))
+	bytes, to, err := readUntil(from.Add(t.Length - t.Omitted))
 	return 8 * float64(bytes) / to.Sub(from).Seconds(), err
 }

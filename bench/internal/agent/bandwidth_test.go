@@ -22,7 +22,7 @@ func TestReceiveRateOmitsTheSlowStart(t *testing.T) {
 			}
 		}()
 
-		got, err := receiveRate(near, 300*time.Millisecond)
+		got, err := receiveRate(near, Transfer{Omitted: 100 * time.Millisecond, Length: 300 * time.Millisecond})
 		if err != nil || math.Abs(got-10e6) > 1e4 {
 			t.Errorf("got %v bit/s and error %v, want 10e6", got, err)
 		}
@@ -39,13 +39,14 @@ func TestBandwidthNeedsTheKey(t *testing.T) {
 	defer func() { _ = l.Close() }()
 	go echoStreams(l, "right")
 
-	for _, measure := range []func(context.Context, string, string, time.Duration) (float64, error){
+	brief := Transfer{Length: 20 * time.Millisecond}
+	for _, measure := range []func(context.Context, string, string, Transfer) (float64, error){
 		UploadRate, DownloadRate,
 	} {
-		if rate, err := measure(t.Context(), l.Addr().String(), "right", 20*time.Millisecond); err != nil || rate <= 0 {
+		if rate, err := measure(t.Context(), l.Addr().String(), "right", brief); err != nil || rate <= 0 {
 			t.Errorf("got the rate %v and error %v, want a rate", rate, err)
 		}
-		if _, err := measure(t.Context(), l.Addr().String(), "wrong", 20*time.Millisecond); err == nil {
+		if _, err := measure(t.Context(), l.Addr().String(), "wrong", brief); err == nil {
 			t.Error("got a transfer with the wrong key")
 		}
 	}

@@ -58,20 +58,21 @@ type probe struct {
 
 // rate returns the bits per second of one direction, or 0 if it is unknown.
 func (p probe) rate(
-	ctx context.Context, transfer func(ctx context.Context, address, key string, length time.Duration) (float64, error),
+	ctx context.Context, transfer func(ctx context.Context, address, key string, t agent.Transfer) (float64, error),
 ) float64 {
 	opening := time.Duration(transferTrips * p.tripUs * float64(time.Microsecond))
+	t := agent.Transfer{Omitted: opening / 3, Length: transferShort}
 	if opening <= transferShort {
-		if rate, err := transfer(ctx, p.address, p.key, transferShort); err == nil && rate >= result.FastLinkBitsPerS {
+		if rate, err := transfer(ctx, p.address, p.key, t); err == nil && rate >= result.FastLinkBitsPerS {
 			return rate
 		}
 	}
 
-	length := max(transferLong, opening)
-	if end, ok := ctx.Deadline(); ok && time.Until(end) < length {
+	t.Length = max(transferLong, opening)
+	if end, ok := ctx.Deadline(); ok && time.Until(end) < t.Length {
 		return 0
 	}
-	rate, err := transfer(ctx, p.address, p.key, length)
+	rate, err := transfer(ctx, p.address, p.key, t)
 	if err != nil {
 		return 0
 	}

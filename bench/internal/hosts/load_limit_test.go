@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/hostwatch"
+	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/result"
 )
 
@@ -69,8 +70,11 @@ func TestTransferOutlastsTheSlowStartOrIsLeftOut(t *testing.T) {
 	} {
 		ctx, cancel := context.WithTimeout(t.Context(), c.left)
 		var got []time.Duration
-		rate := probe{tripUs: c.tripUs}.rate(ctx, func(_ context.Context, _, _ string, d time.Duration) (float64, error) {
-			got = append(got, d)
+		rate := probe{tripUs: c.tripUs}.rate(ctx, func(_ context.Context, _, _ string, x agent.Transfer) (float64, error) {
+			got = append(got, x.Length)
+			if trips := float64(x.Omitted.Microseconds()) / c.tripUs; trips != 5 { // see agent.Transfer.Omitted
+				t.Errorf("%+v: the transfer omits %v round trips, want 5 for any length", c, trips)
+			}
 			return c.rate, nil
 		})
 		cancel()
