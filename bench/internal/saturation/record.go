@@ -306,7 +306,11 @@ func (s *armSums) points() []result.SaturationPoint {
 				p.Invalid++
 				continue
 			}
-			achieved, p50, p99 = append(achieved, row.AchievedPerS), append(p50, row.P50Us), append(p99, row.P99Us)
+			achieved = append(achieved, row.AchievedPerS)
+			if row.P50Us >= 0 {
+				p50 = append(p50, row.P50Us)
+				p99 = append(p99, p99OrMax(row))
+			}
 		}
 
 		p.Runs = len(runs)
@@ -317,6 +321,14 @@ func (s *armSums) points() []result.SaturationPoint {
 	}
 
 	return points
+}
+
+// p99OrMax returns the p99 of an attempt, or the maximum, its upper bound, if the attempt had too few operations.
+func p99OrMax(row *result.SaturationRow) float64 {
+	if row.P99Us < 0 {
+		return row.MaxUs
+	}
+	return row.P99Us
 }
 
 // sharesOf summarizes each fraction of the knee, using the last attempt of each run.
