@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/storage/pace"
 )
 
 // errCompactionSpace aborts a compaction. Unlike a disk error, it does not stop the state machine.
@@ -15,7 +16,7 @@ var errCompactionSpace = errors.New("compaction aborted: too little free disk sp
 
 const (
 	// These are the write categories that Pebble uses for the output of compactions, and for rewritten blob files.
-	compactionCategory vfs.DiskWriteCategory = "pebble-compaction"
+	compactionCategory vfs.DiskWriteCategory = pace.CompactionCategory
 	rewriteCategory    vfs.DiskWriteCategory = "pebble-blob-file-rewrite"
 	// spaceCheckBytes is the number of bytes written to a table between checks of the free disk space. Smaller tables are
 	// never checked, so that tombstones can still be compacted down to the values that they delete.

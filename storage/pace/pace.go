@@ -17,6 +17,9 @@ const (
 	pauseFactor = 4
 	// pauseMax bounds a pause, so that a stall of the disk is not multiplied.
 	pauseMax = 20 * time.Millisecond
+
+	// CompactionCategory is the write category that Pebble uses for the output of compactions.
+	CompactionCategory vfs.DiskWriteCategory = "pebble-compaction"
 )
 
 // FS is a file system that pauses after each deletion of a table, and between the writes to a table.
@@ -69,6 +72,7 @@ type table struct {
 	category vfs.DiskWriteCategory
 	began    time.Time // start of the current step
 	written  int       // bytes in the current step
+	stepped  bool      // a step is complete
 	urgent   bool      // the rest is written without pauses, and fs.Procs is borrowed
 }
 
@@ -83,13 +87,18 @@ func (t *table) Write(p []byte) (int, error) {
 		}
 		t.began = time.Now()
 		t.written = 0
+		t.stepped = true
 	}
 	t.written += len(p)
 	return t.File.Write(p)
 }
 
-// Close implements vfs.File.
+// Close implements vfs.File. A compaction's table that is smaller than a step counts as one. Pebble sizes tables by the
+// blob values that they refer to, so a compaction can write hundreds of tiny tables, each with its own fsync.
 func (t *table) Close() error {
+	if !t.stepped && t.category == CompactionCategory && !t.fs.Urgent(t.category) {
+		defer pause(t.began)
+	}
 	if t.urgent {
 		t.urgent = false
 		defer t.fs.Procs.Return()

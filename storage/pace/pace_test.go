@@ -70,6 +70,33 @@ func TestPausesAfterSSTableWritesAndRemovals(t *testing.T) {
 	}
 }
 
+func TestSmallTableOfCompactionCountsAsStep(t *testing.T) {
+	for name, c := range map[string]struct {
+		category vfs.DiskWriteCategory
+		isUrgent bool
+		want     time.Duration
+	}{
+		"compaction":        {CompactionCategory, false, pauseFactor * time.Millisecond},
+		"urgent compaction": {CompactionCategory, true, 0},
+		"flush":             {"pebble-memtable-flush", false, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			fs := &FS{FS: vfs.NewMem(), Urgent: func(vfs.DiskWriteCategory) bool { return c.isUrgent }}
+			file, err := fs.Create("1.sst", c.category)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, _ = file.Write(make([]byte, 1000))
+			<-time.After(time.Millisecond)
+
+			start := time.Now()
+			if err := file.Close(); err != nil || time.Since(start) != c.want {
+				t.Errorf("%s: Close paused for %v (error: %v), want %v", name, time.Since(start), err, c.want)
+			}
+		})
+	}
+}
+
 func TestUrgentSSTableRaisesGOMAXPROCSUntilClosed(t *testing.T) {
 	t.Setenv("GOMAXPROCS", "")
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
