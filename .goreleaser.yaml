@@ -1,4 +1,4 @@
-# What a release is made of, see docs/how-to/release.md. `make package` makes it without a tag, and publishes nothing.
+# What a release is made of, see docs/contributing/release.md. `make package` makes it without a tag, and publishes nothing.
 version: 2
 project_name: raftmark
 dist: bin/packages

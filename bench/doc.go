@@ -38,7 +38,7 @@
 // # Invariants
 //
 //  1. Outages are computed only from acknowledgements, never from timeouts or operation latencies (see T12 in
-//     docs/explanation/testing.md).
+//     docs/contributing/testing.md).
 //  2. A failed operation never lowers a latency, a latency debt or an outage.
 //  3. No process outlives Run, and no measurement is deleted. The nodes' data is removed only after a successful run
 //     without a safety violation.

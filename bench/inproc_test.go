@@ -76,7 +76,7 @@ func runInprocScenario(t *testing.T, s scenario.Scenario, systems ...inproc.Cand
 }
 
 // If a system cannot sustain the only offered rate, the result is invalid (rule R16 in
-// docs/explanation/methodology.md).
+// docs/contributing/rules.md).
 func TestUnsustainedOpenLoopIsInvalid(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()

@@ -359,7 +359,7 @@ func compareHashes(a, b stateMachine) error {
 }
 
 // TestExactlyOnce checks that a retried command is applied once, even across restores and crashes (invariant I16 in
-// docs/explanation/testing.md).
+// docs/contributing/testing.md).
 func TestExactlyOnce(t *testing.T) {
 	for seed := range race.Pick[uint64](4, 1) {
 		err := checkExactlyOnce(t, rand.New(rand.NewPCG(seed, 33)), 250, func(stream []byte) []byte { return stream })

@@ -42,7 +42,7 @@ func (d delayTarget) Close() error {
 }
 
 // The measured phase starts at the configured rate, with no backlog from the warm-up. See measurement trap T3 in
-// docs/explanation/testing.md.
+// docs/contributing/testing.md.
 func TestWarmupBacklogDoesNotCarryOver(t *testing.T) {
 	trace := NewTrace(1, 0)
 	clk := clock.New()
@@ -103,7 +103,7 @@ func (windowStartRecorder) Record(*Op)                        {}
 func (f windowStartRecorder) SetWindow(from, _ time.Duration) { f(from) }
 
 // After a stall, the generator sends overdue operations immediately and keeps their intended start times. See
-// measurement trap T4 in docs/explanation/testing.md.
+// measurement trap T4 in docs/contributing/testing.md.
 func TestLateOperationsKeepTheirIntendedStart(t *testing.T) {
 	s, _ := runInVirtualTime(t, Options{Rate: 1000, Duration: time.Second}, func(clk clock.Clock) Target {
 		return &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 300*time.Millisecond}
@@ -122,7 +122,7 @@ func TestLateOperationsKeepTheirIntendedStart(t *testing.T) {
 }
 
 // Operations that are shed at the in-flight limit are counted, and they raise the response time percentiles. See
-// measurement trap T8 in docs/explanation/testing.md.
+// measurement trap T8 in docs/contributing/testing.md.
 func TestShedOperationsAreCounted(t *testing.T) {
 	opts := Options{Rate: 2000, Duration: 500 * time.Millisecond, InflightMax: 10, Timeout: 3 * time.Second}
 	s, entries := runInVirtualTime(t, opts, func(clk clock.Clock) Target {
@@ -142,7 +142,7 @@ func TestShedOperationsAreCounted(t *testing.T) {
 	}
 }
 
-// Run returns even if the target never replies. See measurement trap T1 in docs/explanation/testing.md.
+// Run returns even if the target never replies. See measurement trap T1 in docs/contributing/testing.md.
 func TestRunReturnsWhenTargetIsStuck(t *testing.T) {
 	need.FullSuite(t)
 	for _, closedLoop := range []bool{false, true} {

@@ -22,7 +22,7 @@ func okOp(intended, latency time.Duration) *Op {
 }
 
 // The histogram's quantiles match the exact quantiles of a million samples. See measurement trap T6 in
-// docs/explanation/testing.md.
+// docs/contributing/testing.md.
 func TestQuantilesMatchExactValues(t *testing.T) {
 	h := NewHistograms()
 	random := rand.New(rand.NewPCG(1, 2))
@@ -46,8 +46,8 @@ func TestQuantilesMatchExactValues(t *testing.T) {
 	}
 }
 
-// An error burst never improves a percentile (measurement trap T7 in docs/explanation/testing.md, and rule R5 in
-// docs/explanation/methodology.md).
+// An error burst never improves a percentile (measurement trap T7 in docs/contributing/testing.md, and rule R5 in
+// docs/contributing/rules.md).
 func TestErrorsNeverImproveAPercentile(t *testing.T) {
 	for _, outcome := range []Outcome{Failed, Unknown, Shed} {
 		withoutErrors := NewHistograms()
@@ -78,7 +78,8 @@ func TestErrorsNeverImproveAPercentile(t *testing.T) {
 	}
 }
 
-// A latency beyond the histogram's range is capped and counted. See measurement trap T5 in docs/explanation/testing.md.
+// A latency beyond the histogram's range is capped and counted. See measurement trap T5 in
+// docs/contributing/testing.md.
 func TestOutOfRangeLatencyIsFlagged(t *testing.T) {
 	h := NewHistograms()
 	h.Record(okOp(0, HistogramMax+time.Second))
@@ -88,7 +89,7 @@ func TestOutOfRangeLatencyIsFlagged(t *testing.T) {
 	}
 }
 
-// A negative latency is clamped and counted. See measurement trap T9 in docs/explanation/testing.md.
+// A negative latency is clamped and counted. See measurement trap T9 in docs/contributing/testing.md.
 func TestNegativeLatencyIsCounted(t *testing.T) {
 	h := NewHistograms()
 	op := okOp(time.Second, time.Millisecond)
@@ -105,7 +106,7 @@ func TestNegativeLatencyIsCounted(t *testing.T) {
 	}
 }
 
-// A quantile is reported only if the sample is large enough for it. See rule R9 in docs/explanation/methodology.md.
+// A quantile is reported only if the sample is large enough for it. See rule R9 in docs/contributing/rules.md.
 func TestQuantilesRequireMinimumSample(t *testing.T) {
 	for _, c := range []struct {
 		q    float64

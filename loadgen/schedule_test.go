@@ -85,7 +85,7 @@ func TestScheduleIsDeterministicPerSeed(t *testing.T) {
 }
 
 // The warm-up runs at the initial rate, and Reanchor discards any backlog. In the first second after Reanchor, the rate
-// is within 1% of the configured rate. See measurement trap T3 in docs/explanation/testing.md.
+// is within 1% of the configured rate. See measurement trap T3 in docs/contributing/testing.md.
 func TestReanchoredScheduleStartsAtConfiguredRate(t *testing.T) {
 	for name, o := range allSchedules() {
 		s := scheduleFromOptions(o)

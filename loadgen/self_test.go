@@ -54,7 +54,7 @@ func TestGCPauseQuantiles(t *testing.T) {
 }
 
 // Violating any single validity condition of the generator invalidates the result. See rule R16 in
-// docs/explanation/methodology.md.
+// docs/contributing/rules.md.
 func TestEachViolatedConditionInvalidatesResult(t *testing.T) {
 	us := func(v float64) *float64 { return &v }
 	validStats := Stats{

@@ -67,7 +67,7 @@ func runInVirtualTime(
 }
 
 // At 1,000 operations/s, a server stall of 1 s delays exactly the 1,000 operations that are due during the stall, by
-// half a second on average. See measurement trap T4 in docs/explanation/testing.md.
+// half a second on average. See measurement trap T4 in docs/contributing/testing.md.
 func TestStallDelaysOnlyOperationsDueDuringIt(t *testing.T) {
 	stats, entries := runWithStall(t, Options{Rate: 1000, Duration: 10 * time.Second})
 	var delayedCount int

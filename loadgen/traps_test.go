@@ -33,7 +33,7 @@ func (failingTarget) Close() error { return nil }
 
 // During a second in which every operation fails, no service time or throughput is recorded, and the response times
 // equal the timeout. The statistics of the other seconds match those of a fault-free run. See measurement trap T2 in
-// docs/explanation/testing.md.
+// docs/contributing/testing.md.
 func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 	opts := Options{Rate: 1000, Duration: 5 * time.Second, Timeout: 3 * time.Second}
 	runWithErrorBurst := func(burstLength time.Duration) (Stats, []Entry) {
@@ -77,7 +77,7 @@ func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 
 // Even if the generator stalls for most of the warm-up, no backlog carries over into the measurement. For every
 // schedule, the rate in the first measured second is within 1% of the configured rate. See measurement trap T3 in
-// docs/explanation/testing.md.
+// docs/contributing/testing.md.
 func TestStalledWarmupLeavesNoBacklog(t *testing.T) {
 	for name, o := range map[string]Options{
 		"const":   {Rate: 5000},

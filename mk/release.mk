@@ -1,4 +1,4 @@
-# The published results, the site and the packages. See docs/how-to/release.md.
+# The published results, the site and the packages. See docs/contributing/release.md.
 
 DIRS         ?=
 WRITE        ?=

@@ -13,7 +13,7 @@ import (
 // TestScripts runs the scripts in testdata. Package rafttest documents the script language. After an intended change,
 // run the test with -rewrite and review the diff.
 //
-// The interaction tests of etcd-io/raft have these equivalents (docs/reference/scripts.md lists the differences):
+// The interaction tests of etcd-io/raft have these equivalents (docs/contributing/scripts.md lists the differences):
 //   - async_storage_writes, replicate_pause: log_replication, slow_follower, pipeline_window_full
 //   - async_storage_writes_append_aba_race: async_writes_aba
 //   - async_storage_writes_apply_nonlocally_committed: leader_not_in_quorum, leader_applies_unsynced
@@ -81,10 +81,10 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// TestScriptsAreDocumented checks that docs/explanation/raft.md links to each script, and that each script begins with
+// TestScriptsAreDocumented checks that docs/contributing/raft.md links to each script, and that each script begins with
 // a description.
 func TestScriptsAreDocumented(t *testing.T) {
-	document, err := os.ReadFile("../docs/explanation/raft.md")
+	document, err := os.ReadFile("../docs/contributing/raft.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +102,7 @@ func TestScriptsAreDocumented(t *testing.T) {
 	for _, path := range paths {
 		name := strings.TrimSuffix(filepath.Base(path), ".txt")
 		if !strings.Contains(string(document), "["+name+"](../../raft/"+path+")") {
-			t.Errorf("docs/explanation/raft.md does not list %s", name)
+			t.Errorf("docs/contributing/raft.md does not list %s", name)
 		}
 		script, err := os.ReadFile(path)
 		if err != nil {

@@ -1,4 +1,4 @@
-# A tag makes a draft of a release, see docs/how-to/release.md.
+# A tag makes a draft of a release, see docs/contributing/release.md.
 name: release
 
 on:

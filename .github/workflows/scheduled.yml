@@ -1,4 +1,4 @@
-# Runs the suites that are too slow for the gate, or that need a browser or an idle host. See docs/explanation/testing.md.
+# Runs the suites that are too slow for the gate, or that need a browser or an idle host. See docs/contributing/testing.md.
 name: scheduled
 
 on:

@@ -2,7 +2,7 @@ package result
 
 import "github.com/raftmark/raftmark/bench/fault/faultkind"
 
-// The phases of a trial (see R12 in docs/explanation/methodology.md). Unless noted otherwise, each phase starts when
+// The phases of a trial (see R12 in docs/contributing/rules.md). Unless noted otherwise, each phase starts when
 // the previous one ends.
 const (
 	PhaseRestart     = "restart"      // power-loss: from the restart to the first election timeout

@@ -233,7 +233,7 @@ func TimesSyncs(s Scenario) bool {
 }
 
 // DurabilityOf returns the durability class of the scenario's acknowledged writes (see R20 in
-// docs/explanation/methodology.md).
+// docs/contributing/rules.md).
 func DurabilityOf(s Scenario) result.Durability {
 	switch {
 	case !KindOf(s).replicates, Foreign(s):

@@ -121,7 +121,7 @@ func Transports(arms []Arm) []calibrate.Transport {
 }
 
 // FloorUs estimates the minimum commit latency from the calibration's medians: the client's round trip to the leader,
-// plus the time until the entry is durable on a majority (see R15 in docs/explanation/methodology.md). All followers
+// plus the time until the entry is durable on a majority (see R15 in docs/contributing/rules.md). All followers
 // share one host, so they are treated as equal. It returns nil if the calibration lacks a component.
 func FloorUs(s Scenario, c *result.Calibration) *float64 {
 	client := 0.0

@@ -29,7 +29,7 @@ func saturationIgnores(Scenario) []effectRule {
 }
 
 // Saturation configures a search for the maximum rate that meets a p99 objective (see R19 in
-// docs/explanation/methodology.md), followed by latency measurements at fractions of that rate. Each rate is a separate
+// docs/contributing/rules.md), followed by latency measurements at fractions of that rate. Each rate is a separate
 // open loop with its own warm-up, on the same cluster.
 type Saturation struct {
 	SLOP99    Duration  `yaml:"slo_p99"`

@@ -92,7 +92,7 @@ func dropNodeSettings(root *yaml.Node, placement Placement) {
 }
 
 // FaultWithin returns the range of the random delay before a trial's fault. It is one heartbeat interval, so that the
-// benchmark's timing does not bias the outage (see R10 in docs/explanation/methodology.md). For other systems that
+// benchmark's timing does not bias the outage (see R10 in docs/contributing/rules.md). For other systems that
 // interval is unknown, and assumed to be at most one second.
 func FaultWithin(s Scenario) time.Duration {
 	if Foreign(s) {

@@ -153,7 +153,7 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 
 // This test uses real sockets. At 1,000 operations/s, a server stall of 0.2 s delays 200 operations by 100 ms on
 // average, so the open-loop p99 is about 0.18 s. Closed-loop percentiles, which other tools report, do not show the
-// stall. See measurement trap T4 in docs/explanation/testing.md.
+// stall. See measurement trap T4 in docs/contributing/testing.md.
 func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 	need.FullSuite(t)
 	const ms = time.Millisecond

@@ -60,7 +60,7 @@ func waitOffered(g *loadgen.Generator, n int64) {
 }
 
 // If the server dies permanently, Run still returns, and every operation has an outcome and a completion time. See
-// measurement traps T1 and T2 in docs/explanation/testing.md.
+// measurement traps T1 and T2 in docs/contributing/testing.md.
 func TestRunReturnsWhenServerDies(t *testing.T) {
 	for _, closedLoop := range []bool{false, true} {
 		server := startServer(t)
@@ -93,7 +93,7 @@ func TestRunReturnsWhenServerDies(t *testing.T) {
 }
 
 // A burst of errors raises the tail of the response time, and does not affect the other operations. See measurement
-// trap T2 in docs/explanation/testing.md.
+// trap T2 in docs/contributing/testing.md.
 func TestErrorBurst(t *testing.T) {
 	server := startServer(t)
 	var writes atomic.Int64

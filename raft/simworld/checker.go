@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Rule names an invariant: its number in docs/explanation/testing.md and its name, which is taken from Figure 3 of the
+// Rule names an invariant: its number in docs/contributing/testing.md and its name, which is taken from Figure 3 of the
 // Raft paper if the invariant appears there.
 type Rule string
 

@@ -9,7 +9,7 @@
 //
 // SYSTEM is raftmark or etcd. PLANTS is a regular expression for the names of the runs.
 // A run's name is its kind and a number, so -1 selects one run of each kind. With RAFTMARK, list and score
-// diagnose the stored inputs again with that executable. docs/explanation/diagnosis.md defines the verdicts.
+// diagnose the stored inputs again with that executable. docs/contributing/diagnosis.md defines the verdicts.
 //
 // An etcd run uses the etcd on PATH, and is stored in DIR/NAME@VERSION, so one DIR can hold several versions.
 // A run whose setup fails is attempted up to three times. If it still fails, the other runs continue.

@@ -111,7 +111,7 @@ func typical(runs []run) latency {
 // score writes the blind test's results as a Markdown page. It returns an error if a target is missed.
 func score(out io.Writer, all []run) (err error) {
 	fmt.Fprint(out, "# Accuracy of the diagnosis\n\n"+
-		"[The blind test](../explanation/diagnosis.md#the-blind-test) defines the verdicts. The plants are strong, and the "+
+		"[The blind test](../contributing/diagnosis.md#the-blind-test) defines the verdicts. The plants are strong, and the "+
 		"rules were developed\nfor the same kinds of causes. The test does not cover other kinds, or several weak causes.\n")
 	for _, system := range []string{"raftmark", "etcd"} {
 		runs := where(all, func(r run) bool { return r.Plant.system() == system })

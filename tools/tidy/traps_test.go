@@ -8,13 +8,13 @@ import (
 )
 
 // trapRow matches a row of the table of traps (known mistakes that benchmark tools make) in
-// docs/explanation/testing.md. It captures the trap's ID and the column that lists the tests for the trap.
+// docs/contributing/testing.md. It captures the trap's ID and the column that lists the tests for the trap.
 var trapRow = regexp.MustCompile(`(?m)^\| (T\d+) \|[^|]*\|([^|]*)\|$`)
 
 // TestEveryKnownBenchmarkMistakeHasATest checks that each row of the table of traps names at least one test. The
 // separate rule checkMentions verifies that the named tests exist.
 func TestEveryKnownBenchmarkMistakeHasATest(t *testing.T) {
-	const page, trapCount = "docs/explanation/testing.md", 13
+	const page, trapCount = "docs/contributing/testing.md", 13
 	testCountByTrap := map[string]int{}
 	for _, text := range repository(t).Texts {
 		if text.Path != page {

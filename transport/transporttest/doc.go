@@ -23,7 +23,7 @@
 //	certificates  renewal keeps connections open, and revocation closes them
 //	close         Close stops all goroutines and deliveries, even under load or with a stalled peer
 //
-// [RunHostile] runs the transport attacks of docs/explanation/security.md against a busy node. It runs short versions
+// [RunHostile] runs the transport attacks of docs/contributing/security.md against a busy node. It runs short versions
 // by default, and the full versions with RAFTMARK_HOSTILE=long (make test-hostile).
 //
 // [RoundTrip] and [Throughput] are benchmarks.

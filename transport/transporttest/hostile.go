@@ -47,7 +47,7 @@ type Line interface {
 }
 
 // RunHostile attacks a node that is exchanging heartbeats with its peer. It checks that each attack stays within its
-// time and memory limits and does not affect the peer. The attacks are those that docs/explanation/security.md lists
+// time and memory limits and does not affect the peer. The attacks are those that docs/contributing/security.md lists
 // for the transport. By default it runs a short version of each, and with RAFTMARK_HOSTILE=long (make test-hostile) it
 // runs them in full. If RAFTMARK_HOSTILE_ROWS names a directory, the rows of the results table are written there.
 func RunHostile(t *testing.T, network func() New, config Config) {

@@ -1,5 +1,5 @@
 // Package diagnosis attributes a run's latency to causes, and recommends changes. The method is described in
-// docs/explanation/diagnosis.md.
+// docs/explanation/diagnosis.md and docs/contributing/diagnosis.md.
 //
 //	node telemetry ────┬─► Digest ─► Recording ─► Diagnose ─► Diagnosis ─► Advise
 //	client operations ─┘

@@ -270,7 +270,7 @@ func (l Limits) since(before Limits) (events []result.Finding) {
 }
 
 // Exhausted returns a finding if the CPU quota throttled too much of a fixed-rate measurement (see R16 in
-// docs/explanation/methodology.md).
+// docs/contributing/rules.md).
 func (l Limits) Exhausted(before Limits, run int) []result.Finding {
 	share := l.throttledSince(before)
 	if share <= hostwatch.ThrottledMax {

@@ -1,5 +1,5 @@
 // Package audit checks the safety of one run: that no acknowledged write was lost, that the clients' history is
-// linearizable, and that the nodes have the same log and state (see R21 in docs/explanation/methodology.md).
+// linearizable, and that the nodes have the same log and state (see R21 in docs/contributing/rules.md).
 //
 //	AddLoad ──► the loads fill their traces ──► EndLoads ──► Check ──► Outcome, WriteHistories
 //

@@ -19,7 +19,7 @@ func electionTrials(n, leaderlessCount int) []electionsim.Trial {
 	return trials
 }
 
-// Each quantile needs a minimum sample size, 368 for p99. See rule R9 in docs/explanation/methodology.md.
+// Each quantile needs a minimum sample size, 368 for p99. See rule R9 in docs/contributing/rules.md.
 func TestElectionQuantilesNeedMinimumSample(t *testing.T) {
 	if q, _, _ := timesOf(electionTrials(367, 0)); q.P99 != nil || q.P95 == nil {
 		t.Errorf("367 trials: got p99 %v and p95 %v, want a p95 but no p99", q.P99, q.P95)
@@ -32,7 +32,7 @@ func TestElectionQuantilesNeedMinimumSample(t *testing.T) {
 }
 
 // A trial that elects no leader counts as the longest election, so it never lowers a statistic. See rule R4 in
-// docs/explanation/methodology.md.
+// docs/contributing/rules.md.
 func TestTrialsWithoutALeaderCountAsLongest(t *testing.T) {
 	q, mean, leaderlessCount := timesOf(electionTrials(100, 60))
 	if leaderlessCount != 60 || q.N != 100 || q.P50 != nil || q.Max != nil || mean != nil {

@@ -155,7 +155,7 @@ func (e *Experiment) groups(arms []*Arm) (groups [][]*Arm) {
 }
 
 // order returns the arms in the order of a round, so that drift in host performance affects all arms equally (see R18
-// in docs/explanation/methodology.md). Every second round is reversed (ABBA), and the order rotates by one arm after
+// in docs/contributing/rules.md). Every second round is reversed (ABBA), and the order rotates by one arm after
 // each pair of rounds.
 func order(arms []*Arm, number int) []*Arm {
 	first := (number - 1) / 2 % max(1, len(arms))

@@ -11,7 +11,7 @@
 // # Invariants
 //
 //  1. Outages are computed from acknowledgements only, never from timeouts or latencies (see T12 in
-//     docs/explanation/testing.md).
+//     docs/contributing/testing.md).
 //  2. An unsuccessful operation never lowers a latency, a latency debt or an outage.
 //  3. Operations are streamed. Only the assessment of a trial or a step holds values for each of its operations.
 package observe

@@ -114,7 +114,7 @@ func (o Observations) LastAck(t time.Duration) time.Duration {
 
 // Outage returns the longest gap between consecutive acknowledgements that overlaps [from, to]. The first gap starts at
 // the last acknowledgement at or before from, or at from if there is none. Only acknowledgements count, not latencies
-// or timeouts (see T12 in docs/explanation/testing.md). A gap that extends to the end of the range is open.
+// or timeouts (see T12 in docs/contributing/testing.md). A gap that extends to the end of the range is open.
 func (o Observations) Outage(from, to time.Duration) Gap {
 	first := sort.Search(len(o.acks), func(i int) bool { return o.acks[i] > from })
 	last := from
@@ -179,7 +179,7 @@ func (o Observations) Recovery(since, from, to time.Duration) time.Duration {
 //
 // The latency debt, in operation-seconds, is the sum of max(0, response - baseline). An unsuccessful operation accrues
 // debt until the next acknowledgement, when a retry could have succeeded. Fast errors thus never reduce the debt (see
-// R5 in docs/explanation/methodology.md).
+// R5 in docs/contributing/rules.md).
 //
 // Note: from is when the fault was requested, not when it took effect. A dying process closes its connections before it
 // exits, so counting from the exit would leave those operations out of every trial.
@@ -252,7 +252,7 @@ func (e *Event) Note() string {
 	return ""
 }
 
-// Election describes a leader change, as reported by the nodes (see R12 in docs/explanation/methodology.md).
+// Election describes a leader change, as reported by the nodes (see R12 in docs/contributing/rules.md).
 type Election struct {
 	Detect, Elect, Commit time.Duration
 	Rounds                int

@@ -8,11 +8,11 @@ import (
 )
 
 // QuantilesOf returns the quantiles of values. A quantile is omitted if the sample is too small to estimate it (see R9
-// in docs/explanation/methodology.md).
+// in docs/contributing/rules.md).
 func QuantilesOf(values []float64) result.Quantiles { return result.Quantiles(stats.OrderOf(values)) }
 
 // HistogramQuantiles returns the quantiles of a nanosecond histogram in microseconds. A quantile is omitted if the
-// sample is too small to estimate it (see R9 in docs/explanation/methodology.md).
+// sample is too small to estimate it (see R9 in docs/contributing/rules.md).
 func HistogramQuantiles(h *hdrhistogram.Histogram) result.Quantiles {
 	if h == nil || h.TotalCount() == 0 {
 		return result.Quantiles{}

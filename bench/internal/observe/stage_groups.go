@@ -8,7 +8,7 @@ import (
 )
 
 // stageGroupMin is the minimum number of proposals that a group needs before its means are reported. It equals the
-// minimum sample for a median's confidence interval (see R9 in docs/explanation/methodology.md).
+// minimum sample for a median's confidence interval (see R9 in docs/contributing/rules.md).
 const stageGroupMin = 6
 
 // stageGroup is a range of latency ranks: [from*n, to*n) among n proposals.

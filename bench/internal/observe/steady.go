@@ -41,7 +41,7 @@ func NewSteady() *Steady {
 }
 
 // Add records the steady phase of one run, and checks its validity conditions (see R16 in
-// docs/explanation/methodology.md). Each run is checked separately, because pooling would hide a bad run.
+// docs/contributing/rules.md). Each run is checked separately, because pooling would hide a bad run.
 func (s *Steady) Add(number int, p SteadyPhase) {
 	whole := s.AddWindow(p.Ops, p.From, p.To)
 	waited := waitedOf(p.Ops, p.From, p.To)
@@ -251,7 +251,7 @@ func (s *Steady) Sums() *result.Steady {
 	}
 }
 
-// DriftOf compares the two halves of a phase by their per-second medians (see R6 in docs/explanation/methodology.md).
+// DriftOf compares the two halves of a phase by their per-second medians (see R6 in docs/contributing/rules.md).
 // It returns nil if they agree.
 func DriftOf(ops Ops, from, to time.Duration) []result.Finding {
 	return driftOf(ops, from, from+(to-from).Truncate(time.Second), time.Second)

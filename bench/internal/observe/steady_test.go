@@ -14,7 +14,7 @@ import (
 )
 
 // The health of the load generator's process is checked for each run, and a finding names the affected run. See rule
-// R16 in docs/explanation/methodology.md.
+// R16 in docs/contributing/rules.md.
 func TestGeneratorHealthIsCheckedPerRun(t *testing.T) {
 	for name, c := range map[string]struct {
 		processHealth loadgen.Self

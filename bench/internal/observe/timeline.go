@@ -59,7 +59,7 @@ func (p *PhaseLog) at(t time.Duration) string {
 	return p.spans[i].name
 }
 
-// Timeline returns all bins of a run, including empty ones (see T10 in docs/explanation/testing.md). Offered and
+// Timeline returns all bins of a run, including empty ones (see T10 in docs/contributing/testing.md). Offered and
 // Shed are binned by intended start, and the other outcomes by completion time. InFlight is the count at the end of the
 // bin.
 func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
@@ -171,7 +171,7 @@ func (c Clock) Us(at time.Duration) int64 {
 	return (at - c.offset).Microseconds()
 }
 
-// intervalWidth is the full resolution of intervals.hlog (see R7 in docs/explanation/methodology.md). It is
+// intervalWidth is the full resolution of intervals.hlog (see R7 in docs/contributing/rules.md). It is
 // long enough to yield a latency distribution at a few hundred operations per second, and short enough to isolate an
 // outage.
 const intervalWidth = 250 * time.Millisecond

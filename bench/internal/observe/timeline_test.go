@@ -24,7 +24,7 @@ func newPhaseLog(spans ...span) *PhaseLog {
 }
 
 // A second in which no operation completes still has 100 bins, with zero completions each. See measurement trap T10 in
-// docs/explanation/testing.md.
+// docs/contributing/testing.md.
 func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {
@@ -179,7 +179,7 @@ func TestValidityConditionsApplyToEachRun(t *testing.T) {
 	}
 }
 
-// Failed operations raise the response time percentiles. See measurement trap T7 in docs/explanation/testing.md.
+// Failed operations raise the response time percentiles. See measurement trap T7 in docs/contributing/testing.md.
 func TestErrorsRaiseResponseTime(t *testing.T) {
 	s := NewSteady()
 	entries := benchtest.Ops(0, 4000*ms, func(e *loadgen.Entry) { benchtest.End(e, e.Seq%20 == 0, loadgen.Failed) })

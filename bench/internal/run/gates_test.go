@@ -101,7 +101,7 @@ func (condition validityCondition) findings() []result.Finding {
 }
 
 // Each validity condition is violated in isolation and must be reported with the message that bench/testdata/gates.txt
-// lists. See rule R16 in docs/explanation/methodology.md.
+// lists. See rule R16 in docs/contributing/rules.md.
 func TestEveryViolatedValidityConditionIsReported(t *testing.T) {
 	if findings := (validityCondition{}).findings(); len(findings) > 0 {
 		t.Fatalf("no condition violated: got findings %q, want none", findings)

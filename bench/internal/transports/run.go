@@ -21,7 +21,7 @@ import (
 
 // Measure executes all runs. A run starts the endpoints of all arms, and measures each point (test case) on one arm
 // after another, so that drift in host performance affects all arms equally (see R18 in
-// docs/explanation/methodology.md). The order of the arms rotates with each point and each run. Idle arms send only a
+// docs/contributing/rules.md). The order of the arms rotates with each point and each run. Idle arms send only a
 // few keepalives per second.
 func (k *Kind) Measure(ctx context.Context) error {
 	var took time.Duration

@@ -130,7 +130,7 @@ func TestAssessComputesPhasesOfKnownFailover(t *testing.T) {
 }
 
 // The outage starts at the last acknowledgement, which is before the killed process exits. See rule R13 in
-// docs/explanation/methodology.md.
+// docs/contributing/rules.md.
 func TestOutageBeginsAtTheLastAcknowledgement(t *testing.T) {
 	trial := leaderKillTrial()
 	trial.command = 992 * ms // the process takes 8 ms to exit
@@ -161,7 +161,7 @@ func TestNoOpHasNoOutageAndNoPhases(t *testing.T) {
 }
 
 // Operations that time out long after service is restored do not lengthen the outage. See measurement trap T12 in
-// docs/explanation/testing.md.
+// docs/contributing/testing.md.
 func TestLateTimeoutsDoNotLengthenOutage(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 1400*ms {
@@ -294,7 +294,7 @@ func TestTrialThatDidNotRecoverIsInvalid(t *testing.T) {
 }
 
 // Fault times are uniform within the heartbeat interval (one-sample Kolmogorov-Smirnov test at 1%). See measurement
-// trap T13 in docs/explanation/testing.md.
+// trap T13 in docs/contributing/testing.md.
 func TestFaultTimeIsUniformWithinHeartbeatInterval(t *testing.T) {
 	const n = 2000
 	heartbeat := 50 * ms

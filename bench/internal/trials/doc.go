@@ -9,7 +9,7 @@
 // A trial also waits for the operations that its fault delayed.
 //
 // The delay before a fault is seeded and uniformly distributed over one heartbeat interval (see R10 in
-// docs/explanation/methodology.md). A fault's timestamp is the time at which it took effect (see R11 in
-// docs/explanation/methodology.md). The setting trial.recover is the timeout for each wait, and exceeding it is
+// docs/contributing/rules.md). A fault's timestamp is the time at which it took effect (see R11 in
+// docs/contributing/rules.md). The setting trial.recover is the timeout for each wait, and exceeding it is
 // reported as a finding.
 package trials

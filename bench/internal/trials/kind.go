@@ -217,7 +217,7 @@ func (t *trialRecord) held(recovered time.Duration) anomalies {
 		finding.Values{"cluster_ms": t.recover - t.command, "client_ms": recovered - t.command})
 }
 
-// onset returns when a killed leader stopped serving (see R11 in docs/explanation/methodology.md). A process stops when
+// onset returns when a killed leader stopped serving (see R11 in docs/contributing/rules.md). A process stops when
 // SIGKILL arrives, but its exit is confirmed only once the kernel has freed its memory, which can take tens of
 // milliseconds. On a busy host, any fault that deposes the leader may be confirmed only after the election.
 func (t *trialRecord) onset(o observe.Observations) time.Duration {

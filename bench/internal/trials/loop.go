@@ -299,7 +299,7 @@ func (r *trials) lookBriefly(ctx context.Context, t *trialRecord) []sut.NodeStat
 }
 
 // randomPhase returns a fault's delay, uniform in [0, heartbeat), so that the benchmark's timing does not bias the
-// outage (see R10 in docs/explanation/methodology.md).
+// outage (see R10 in docs/contributing/rules.md).
 func randomPhase(random *rand.Rand, heartbeat time.Duration) time.Duration {
 	return time.Duration(random.Int64N(max(1, int64(heartbeat))))
 }

@@ -36,7 +36,7 @@ func TestRecoveryTimeIsIndependentOfPollTime(t *testing.T) {
 	}
 }
 
-// The longest outage need not coincide with the failover. See rule R13 in docs/explanation/methodology.md.
+// The longest outage need not coincide with the failover. See rule R13 in docs/contributing/rules.md.
 func TestOutageUnrelatedToFailoverIsReported(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		delayDuringOutage(e)
