@@ -3,6 +3,7 @@ package claims_test
 import (
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -93,6 +94,24 @@ func TestCheckDetectsMismatchAndWriteFixesIt(t *testing.T) {
 
 // The "count" format groups digits with no-break spaces. Users' documents contain that output, so it must not change
 // when the reports change their number style.
+func TestTableHasTheValuesOfTheReport(t *testing.T) {
+	fx := newFixture(t, "")
+	sumOfLogs, kills := 0.0, 0.0
+	for _, trial := range fx.result.Trials {
+		if trial.Arm == "transport=tcp" && trial.Kind == "leader-kill" {
+			sumOfLogs += math.Log(trial.OutageMs)
+			kills++
+		}
+	}
+
+	const path = "run.table.arms[transport=tcp].values[metric=outage][at=leader-kill].value"
+	findings, err := fx.check(fmt.Sprintf("<!-- claim: %s / 1000 %%.1f -->%.1f<!-- /claim -->\n", path,
+		math.Exp(sumOfLogs/kills)))
+	if err != nil || len(findings) != 1 || findings[0].State != claims.Holds {
+		t.Errorf("got %+v, %v; want the geometric mean of the outages", findings, err)
+	}
+}
+
 func TestCountFormatGroupsDigitsWithSpaces(t *testing.T) {
 	findings, err := newFixture(t, "").check(
 		"<!-- claim: tcp.faults[leader-kill].trials * 2000 count -->12\u00a0000<!-- /claim -->\n")

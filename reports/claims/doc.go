@@ -42,6 +42,7 @@
 //
 //   - the fields of summary.json; the prefixes manifest and elections select the fields of manifest.json and
 //     elections.json;
+//   - table, the table of results, which has the values and ratios that reports show;
 //   - trials, timeline, stages, exchange, election_trials or election_hours, which list the rows of that CSV file;
 //   - list[NAME], the element with that name or kind, or list[a=b,c>1], a filter (quote values that contain a comma);
 //   - the aggregates list.count, list.sum(field), list.min(field), list.max(field) and list.median(field);

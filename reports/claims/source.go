@@ -9,7 +9,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/site"
 )
@@ -120,6 +122,7 @@ func openResult(dir string) (root any, whyInvalid string, err error) {
 		return nil, "", err
 	}
 
+	tree["table"] = lazy(sync.OnceValues(func() (any, error) { return treeOf(analysis.Tabulate(r)) }))
 	tree["report"] = lazy(func() (any, error) { return readSections(dir) })
 	tree["elections"] = lazy(func() (any, error) {
 		if _, _, _, err := r.Elections(); err != nil {
@@ -158,11 +161,8 @@ func correct(tree map[string]any, r *result.Result) error {
 			if fields[name] == nil {
 				continue
 			}
-			data, err := json.Marshal(sums)
-			if err != nil {
-				return err
-			}
-			if fields[name], err = decodeTree(data); err != nil {
+			var err error
+			if fields[name], err = treeOf(sums); err != nil {
 				return err
 			}
 		}
@@ -198,6 +198,15 @@ func readTree(path string) (any, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return tree, nil
+}
+
+// treeOf returns the JSON form of a value as a tree of maps and lists.
+func treeOf(value any) (any, error) {
+	data, err := json.Marshal(value)
+	if err != nil {
+		return nil, err
+	}
+	return decodeTree(data)
 }
 
 func decodeTree(data []byte) (tree any, err error) {
