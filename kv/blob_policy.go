@@ -54,6 +54,7 @@ func (p *blobPolicy) current() pebble.ValueSeparationPolicy {
 		MinimumSize:           separatedBytesMin,
 		MaxBlobReferenceDepth: blobsPerTableMax,
 		TargetGarbageRatio:    garbageShareMax,
+		RewriteMinimumAge:     math.MinInt64, // a file seems to be from the future after the clock is set back
 	}
 	if p.reclaims.Load() > 0 {
 		policy.MaxBlobReferenceDepth = math.MaxInt32

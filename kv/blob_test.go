@@ -2,6 +2,7 @@ package kv
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
@@ -181,6 +183,28 @@ func TestRewriteWithoutSpaceLeavesNoFileAndIsRetried(t *testing.T) {
 	lacking, err = m.Reclaim(t.Context(), unlimited)
 	if usage := m.DiskUsage(); err != nil || lacking != 0 || usage.Garbage != 0 || usage.Total > 28*16<<10 {
 		t.Errorf("with space: Reclaim() = %d, %v, and left %+v; want only the 27 live values", lacking, err, usage)
+	}
+}
+
+// The engine retries a compaction of level 0 indefinitely, and starts no rewrite meanwhile.
+func TestReclaimReturnsIfCompactionWithoutSpaceBlocksRewrites(t *testing.T) {
+	disk := newMeteredFS()
+	m := withGarbage(t, disk)
+	disk.free.Store(100 << 10)
+	_, err := m.Reclaim(t.Context(), unlimited) // turns the overwritten values into garbage
+	mustSucceed(t, err)
+
+	for range sublevelsToCompact {
+		for key := range 1000 {
+			mustApply(t, m, setLarge(1000+key, separatedBytesMin-1, 3))
+		}
+		mustSucceed(t, m.flush())
+	}
+
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if lacking, err := m.Reclaim(ctx, unlimited); err != nil || lacking == 0 {
+		t.Errorf("Reclaim() = %d, %v; want a lack of space and no error", lacking, err)
 	}
 }
 

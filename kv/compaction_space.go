@@ -83,6 +83,18 @@ func (fs *compactionSpaceFS) require(enough func() bool) error {
 	return errCompactionSpace
 }
 
+// afterAborts calls do when count more compactions have been aborted, unless stop was called before.
+func (fs *compactionSpaceFS) afterAborts(count int32, do func()) (stop func()) {
+	var aborts atomic.Int32
+	aborted := func() {
+		if aborts.Add(1) == count {
+			do()
+		}
+	}
+	fs.aborted.Store(&aborted)
+	return func() { fs.aborted.CompareAndSwap(&aborted, nil) }
+}
+
 // hasInodes reports whether another table may be created. It returns true if the free inodes cannot be determined.
 func (fs *compactionSpaceFS) hasInodes() bool {
 	if fs.measure == nil {

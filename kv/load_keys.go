@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"iter"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -20,6 +21,16 @@ const (
 	prefetchBytes = 1 << 20
 	// preloadKeysMax is the number of keys after which Preload stops.
 	preloadKeysMax = 1 << 16
+)
+
+// valueChoice says which values loadKeys reads.
+type valueChoice int
+
+const (
+	allValues valueChoice = iota
+	// smallValues suits commands that ask only whether a key exists. A large value stays in its blob file, and the
+	// command then finds its key in the engine's block cache.
+	smallValues
 )
 
 // newLoadHelpers returns the limit on the goroutines that help all callers of loadKeys together. Each blocks a thread,
@@ -40,7 +51,7 @@ func (m *Pebble) Prefetch(keys [][]byte) {
 		return
 	}
 	defer m.mu.RUnlock()
-	_ = m.engine(func() error { return m.loadKeys(keys, prefetchBytes) }) // the error is sticky
+	_ = m.engine(func() error { return m.loadKeys(keys, allValues, prefetchBytes) }) // the error is sticky
 }
 
 // Preload implements replica.PreloadingMachine. If reads wait for the disk, it loads the keys that the entries will
@@ -58,37 +69,47 @@ func (m *Pebble) preload(entries iter.Seq[*raft.Entry]) {
 	defer m.mu.RUnlock()
 
 	var command Command
-	var keys [][]byte
+	var keys keysOfUpdates
 	for e := range entries {
-		if len(keys) >= preloadKeysMax {
+		if len(keys.read)+len(keys.tested) >= preloadKeysMax {
 			break
 		}
 		if e.Kind == raft.EntryCommand && command.Decode(e.Data) == nil {
-			keys = appendKeysReadByUpdate(keys, &command)
+			keys.add(&command)
 		}
 	}
 
 	// More values would evict the first ones before they are used.
-	_ = m.engine(func() error { return m.loadKeys(keys, m.flushBytes) }) // the error is sticky
+	_ = m.engine(func() error { // the error is sticky
+		if err := m.loadKeys(keys.read, allValues, m.flushBytes); err != nil {
+			return err
+		}
+		return m.loadKeys(keys.tested, smallValues, m.flushBytes)
+	})
 }
 
-// appendKeysReadByUpdate appends the keys whose old values decide what c changes. It ignores the values that only a
-// reply needs, because followers build none.
-func appendKeysReadByUpdate(keys [][]byte, c *Command) [][]byte {
+// keysOfUpdates holds the keys that updates look up. It omits those of reads in the log, which only a reply needs,
+// because followers build none.
+type keysOfUpdates struct {
+	read   [][]byte // for their values
+	tested [][]byte // for their existence
+}
+
+func (k *keysOfUpdates) add(c *Command) {
 	switch {
+	case c.Op == OpIncr, c.Op == OpCAS, c.Op == OpSet && c.Flags&FlagGet != 0:
+		k.read = append(k.read, c.Key)
 	case c.Op == OpDel:
-		return append(keys, c.Keys...)
-	case c.Op == OpIncr, c.Op == OpCAS, c.Op == OpSet && c.Flags != 0:
-		return append(keys, c.Key)
-	default:
-		return keys
+		k.tested = append(k.tested, c.Keys...)
+	case c.Op == OpSet && c.Flags != 0:
+		k.tested = append(k.tested, c.Key)
 	}
 }
 
 // loadKeys copies keys from Pebble to the cache, until their values exceed limit bytes. It caches absent keys as
 // tombstones. It looks them up in key order, so that neighbors share their tables. If reads wait for the disk, it
 // overlaps them.
-func (m *Pebble) loadKeys(keys [][]byte, limit int) error {
+func (m *Pebble) loadKeys(keys [][]byte, values valueChoice, limit int) error {
 	missing := make([][]byte, 0, len(keys))
 	m.cacheMu.RLock()
 	for _, key := range keys {
@@ -101,7 +122,7 @@ func (m *Pebble) loadKeys(keys [][]byte, limit int) error {
 	m.cacheMu.RUnlock()
 
 	slices.SortFunc(missing, bytes.Compare)
-	load := keyLoad{machine: m, keys: slices.CompactFunc(missing, bytes.Equal), mark: mark}
+	load := keyLoad{machine: m, keys: slices.CompactFunc(missing, bytes.Equal), values: values, mark: mark}
 	load.bytesLeft.Store(int64(limit))
 	defer load.helpers.Wait()
 	if m.reads.slow.Load() {
@@ -114,6 +135,7 @@ func (m *Pebble) loadKeys(keys [][]byte, limit int) error {
 type keyLoad struct {
 	machine *Pebble
 	keys    [][]byte
+	values  valueChoice
 	mark    uint64 // see cache.mark
 
 	taken, bytesLeft atomic.Int64
@@ -136,7 +158,6 @@ func (l *keyLoad) startHelpers() {
 
 func (l *keyLoad) run() (err error) {
 	m := l.machine
-	cache := m.state.cache
 	engine := m.reader(m.db)
 	defer func() { err = errors.Join(err, engine.release()) }()
 
@@ -146,17 +167,9 @@ func (l *keyLoad) run() (err error) {
 			break
 		}
 
-		value, found, err := engine.get(l.keys[i])
-		if err != nil {
+		if err := l.load(&engine, l.keys[i]); err != nil {
 			return err
 		}
-		if len(value) <= cache.segmentBytes {
-			m.cacheMu.Lock()
-			cache.fill(&change{prefix: prefixData, key: l.keys[i], value: value, tombstone: !found}, l.mark)
-			m.flushIfDue()
-			m.cacheMu.Unlock()
-		}
-		l.bytesLeft.Add(-int64(len(value)))
 
 		if m.reads.slow.Load() { // many readers then wait at once, and each would keep several blob files open
 			if err := engine.release(); err != nil {
@@ -164,5 +177,26 @@ func (l *keyLoad) run() (err error) {
 			}
 		}
 	}
+	return nil
+}
+
+func (l *keyLoad) load(engine *engineReader, key []byte) error {
+	bytesMax := math.MaxInt
+	if l.values == smallValues {
+		bytesMax = separatedBytesMin - 1
+	}
+	value, valueBytes, found, err := engine.lookUp(key, bytesMax)
+	if err != nil || valueBytes > bytesMax {
+		return err
+	}
+
+	m := l.machine
+	if valueBytes <= m.state.cache.segmentBytes {
+		m.cacheMu.Lock()
+		m.state.cache.fill(&change{prefix: prefixData, key: key, value: value, tombstone: !found}, l.mark)
+		m.flushIfDue()
+		m.cacheMu.Unlock()
+	}
+	l.bytesLeft.Add(-int64(valueBytes))
 	return nil
 }

@@ -63,8 +63,9 @@ func TestPreloadOverlapsTheReadsOfUpdatesOnSlowDisk(t *testing.T) {
 	span := spanOf(applied,
 		AppendCAS(nil, keys[0], []byte("old"), []byte("new")),
 		AppendIncr(nil, keys[1]),
-		AppendDel(nil, keys[2], keys[3]),
+		AppendDel(nil, keys[2], keys[3], []byte("deleted")),
 		AppendSet(nil, keys[4], nil, FlagNX),
+		AppendSet(nil, []byte("created"), nil, FlagNX),
 		AppendSession(nil, 1, 1, 1, AppendIncr(nil, keys[5])),
 		AppendSet(nil, keys[6], nil, 0),
 		AppendGet(nil, keys[7]),
@@ -81,13 +82,18 @@ func TestPreloadOverlapsTheReadsOfUpdatesOnSlowDisk(t *testing.T) {
 		defer close(preloaded)
 		m.Preload(entriesOf(span))
 	}()
-	poll.Until(t, "six reads are in flight", func() bool { return reads.Load() == 6 })
+	poll.Until(t, "three reads are in flight", func() bool { return reads.Load() == 3 })
 	close(release)
 	<-preloaded
+	for _, key := range []string{"deleted", "created"} {
+		if _, _, known := m.state.cache.get([]byte(key)); !known {
+			t.Errorf("Preload did not look up the key %q", key)
+		}
+	}
 
 	mustSucceed(t, m.Apply(span, nil))
-	if got := reads.Load(); got != 6 {
-		t.Errorf("got %d reads after Apply, want only the six of Preload", got)
+	if got := reads.Load(); got != 3 {
+		t.Errorf("got %d reads after Apply, want only the three of Preload", got)
 	}
 }
 
@@ -100,6 +106,9 @@ func TestCommandsThatNeedNoValueReadNoBlobFile(t *testing.T) {
 	)
 	if replies[0].Int != 1 || replies[1].Kind != ReplyNil || replies[2].Int != 1 {
 		t.Errorf("got %v, want replies for keys that exist", replies)
+	}
+	if _, err := m.Read(AppendExists(nil, keys[0])); err != nil {
+		t.Errorf("a client's EXISTS: %v", err)
 	}
 	if got, want := m.DiskUsage().Deleted, uint64(len(keys[2])+2*blockBytes); got != want {
 		t.Errorf("DiskUsage reports %d deleted bytes, want %d", got, want)
@@ -123,7 +132,7 @@ func TestLookupsDetectSlowDisk(t *testing.T) {
 func TestReadErrorInPreloadFailsApply(t *testing.T) {
 	m, keys := coldState(t, 9, func() error { return errorfs.ErrInjected })
 	applied, _ := m.Applied()
-	span := spanOf(applied, AppendDel(nil, keys...))
+	span := spanOf(applied, AppendIncr(nil, keys[0]), AppendIncr(nil, keys[1]))
 
 	m.reads.slow.Store(true)
 	m.Preload(entriesOf(span))

@@ -2,6 +2,7 @@ package kv
 
 import (
 	"encoding/binary"
+	"math"
 
 	"github.com/cockroachdb/pebble/v2"
 )
@@ -85,22 +86,28 @@ func (m *Pebble) reader(db *pebble.DB) engineReader {
 
 // get returns a value that is valid until the next call.
 func (r *engineReader) get(key []byte) (value []byte, found bool, err error) {
-	defer r.reads.observeLookup()
-	if found, err := r.seek(key); !found {
-		return nil, false, err
-	}
-	value, err = r.iter.ValueAndErr()
-	return value, err == nil, err
+	value, _, found, err = r.lookUp(key, math.MaxInt)
+	return value, found, err
 }
 
 // size reads no blob file.
 func (r *engineReader) size(key []byte) (valueBytes int, found bool, err error) {
+	_, valueBytes, found, err = r.lookUp(key, 0)
+	return valueBytes, found, err
+}
+
+// lookUp returns the size of a key's value, and reads that value only if it has at most bytesMax bytes.
+func (r *engineReader) lookUp(key []byte, bytesMax int) (value []byte, valueBytes int, found bool, err error) {
 	defer r.reads.observeLookup()
 	if found, err := r.seek(key); !found {
-		return 0, false, err
+		return nil, 0, false, err
 	}
-	value := r.iter.LazyValue()
-	return value.Len(), true, nil
+
+	lazy := r.iter.LazyValue()
+	if valueBytes = lazy.Len(); valueBytes <= bytesMax {
+		value, err = r.iter.ValueAndErr()
+	}
+	return value, valueBytes, err == nil, err
 }
 
 // seek positions r.iter at key. Unlike DB.Get, an iterator can use the Bloom filters of the last level.

@@ -111,10 +111,14 @@ func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err er
 			return err
 		}
 
-		if c.Op == OpGet {
+		values := allValues
+		switch c.Op {
+		case OpGet:
 			c.Keys = [][]byte{c.Key}
+		case OpExists:
+			values = smallValues
 		}
-		if err := m.loadKeys(c.Keys, ReplyBytesMax); err != nil {
+		if err := m.loadKeys(c.Keys, values, ReplyBytesMax); err != nil {
 			return err
 		}
 

@@ -156,7 +156,7 @@ func (m *Pebble) reclaimStep(
 }
 
 // stepAbortsMax is the number of aborted compactions after which Reclaim gives up on a step. Pebble runs automatic
-// compactions before manual ones, and may retry a level 0 compaction indefinitely.
+// compactions before manual ones and before rewrites of blob files, and may retry a level 0 compaction indefinitely.
 const stepAbortsMax = 4
 
 // compact compacts the keys of step, and reports false if that failed for lack of space.
@@ -172,21 +172,15 @@ func (m *Pebble) compact(ctx context.Context, step tableSpan) (fits bool, _ erro
 		}
 	}()
 
-	var aborts atomic.Int32
-	aborted := func() {
-		if aborts.Add(1) == stepAbortsMax {
-			cancel()
-		}
-	}
-	m.space.aborted.Store(&aborted)
-	defer m.space.aborted.CompareAndSwap(&aborted, nil)
+	var stuck atomic.Bool
+	defer m.space.afterAborts(stepAbortsMax, func() { stuck.Store(true); cancel() })()
 
 	err := m.db.Compact(ctx, step.first, step.last, false)
 	switch {
 	case errors.Is(err, errCompactionSpace):
 		return false, nil
 	case err != nil && errors.Is(err, ctx.Err()):
-		return aborts.Load() < stepAbortsMax, nil
+		return !stuck.Load(), nil
 	default:
 		return true, err
 	}

@@ -66,8 +66,7 @@
 // The log does not share the state machine's instance, because only the log needs a WAL. That costs memory and file
 // descriptors. One key per run makes the overhead per batch instead of per entry, but a read decodes the whole run.
 // Memtables of 16 MiB mean fewer WAL switches and flushes, which delay syncs; they cost up to 48 MiB of memory, and as
-// much to replay. Files are preallocated. Tables are written once and rarely read, so they have row blocks and no
-// compression.
+// much to replay. Files are preallocated. Tables are written once and rarely read, so they are not compressed.
 //
 // These features of Pebble v2.1.7 and Linux are not used:
 //

@@ -251,9 +251,6 @@ func engineOptions(
 	opts.TargetFileSizes[0], opts.Levels[0].BlockSize = tableBytes, blockBytes
 	opts.Experimental.ReadSamplingMultiplier = -1
 
-	// A block often holds a single run. The columnar format would copy it once more, into a new buffer.
-	opts.Experimental.EnableColumnarBlocks = func() bool { return false }
-
 	// Put the hard state and the guard in their own tables. Mixed with entries, they would make all tables overlap.
 	opts.Experimental.SpanPolicyFunc = func(start []byte) (pebble.SpanPolicy, []byte, error) {
 		for _, end := range [][]byte{guardKey(), {prefixRun}} {
