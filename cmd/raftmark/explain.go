@@ -63,7 +63,10 @@ diagnosis uses only measurements. Time without a measured cause is shown as unkn
 the outages of failovers. Benchmarks within one process are not diagnosed.
 
 With --admin, it observes a running cluster under that cluster's own load, and sends no requests of its own.
-With --system and --targets, it reads the Prometheus metrics of another system, and sends only GET requests.
+With --system and --targets, it reads the Prometheus metrics of another system, and writes no key. It sends the
+requests of the system file's section metrics: a GET for the metrics, a GET or OPTIONS as a ping, and one POST per
+member for the alarms and for the member list. It also logs in if the file has a login. For etcd, the requests are
+GET /metrics, OPTIONS /version, POST /v3/maintenance/status and POST /v3/cluster/member/list.
 
 Exit codes: 0 diagnosed, 1 the cluster could not be observed or, with --admin, was idle or had no leader or quorum,
 2 RESULT is not a result, is corrupt or has no requests to diagnose.`,
