@@ -66,6 +66,9 @@ func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, 
 	if err != nil {
 		return Scenario{}, nil, err
 	}
+	if _, err := ReadThresholds(src); err != nil {
+		return Scenario{}, nil, err
+	}
 	if !isFile(name) {
 		override = droppingStaleDescription(override)
 	}

@@ -124,6 +124,7 @@ func (b *bench) write(s result.Summary, streams ...io.Closer) error {
 // summary summarizes all arms, and derives the verdict from their findings.
 func (b *bench) summary(interrupted bool, failed error) result.Summary {
 	s := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK, Calibration: b.calibration}
+	thresholds, _ := ParseThresholds(b.Scenario.Thresholds) // Options.Validate has checked them
 	for _, arm := range b.Arms {
 		one := result.Arm{
 			Name:       arm.Name,
@@ -145,6 +146,7 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 		})
 
 		conditions := validity.Conditions{Scenario: arm.Scenario, Rounds: len(one.SteadyRuns), Faults: one.Faults}
+		conditions.ToleratedErrors = ToleratedErrors(thresholds, &one)
 		if failed != nil && !b.rewound { // otherwise, nothing else would invalidate the result
 			conditions.HostLostIn = arm.HostLostIn
 		}
@@ -366,6 +368,7 @@ func (b *bench) workloadName(arm *experiment.Arm) string {
 // config returns the effective scenario of an arm as plain values, keyed as in a scenario file.
 func config(s scenario.Scenario) map[string]any {
 	s.Axes = nil
+	s.Thresholds = nil // comparisons and trends must not depend on them
 	text, err := scenario.Marshal(s)
 	if err != nil {
 		return map[string]any{"error": err.Error()}

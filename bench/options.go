@@ -22,7 +22,8 @@ import (
 
 // Options configure [Run].
 type Options struct {
-	// Scenario is the experiment. It must be valid.
+	// Scenario is the experiment. It must be valid. Run stores its thresholds, and tolerates the errors that they
+	// allow. The caller applies them to the result with [CheckThresholds].
 	Scenario Scenario
 	// Dir is the result directory, which must be new or empty unless Resume is set. Required.
 	Dir string
@@ -168,9 +169,10 @@ func (o Options) Validate() error {
 		"--load-host":    o.LoadHost != "",
 		"--host-program": len(o.HostPrograms) > 0,
 	})
-	faults = append(faults, applies.Check(flags, scenario.Features(o.Scenario)...))
+	_, err := ParseThresholds(o.Scenario.Thresholds)
+	faults = append(faults, err, applies.Check(flags, scenario.Features(o.Scenario)...))
 
-	err := errors.Join(append(faults, o.validateHosts(), o.validateService(), o.Scenario.Validate(o.systemNames()...))...)
+	err = errors.Join(append(faults, o.validateHosts(), o.validateService(), o.Scenario.Validate(o.systemNames()...))...)
 	if err == nil {
 		_, err = o.loadSystems()
 	}

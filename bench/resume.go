@@ -190,6 +190,11 @@ func (e *earlier) checkOptions(o Options) error {
 		return fmt.Errorf("budget %v: must exceed the %v that the result has used", o.Scenario.Budget, used)
 	}
 
+	stored, err := scenario.Parse(result.ScenarioFile, e.Scenario)
+	if err != nil {
+		return err
+	}
+	o.Scenario.Thresholds = stored.Thresholds // they do not change what is measured
 	o.Scenario.Budget = e.Budget
 	text, err := storedScenario(o.Scenario)
 	if err != nil {

@@ -28,6 +28,9 @@ type Threshold struct {
 	name  analysis.Selector
 	above bool    // true for ">", false for "<"
 	limit float64 // in the unit of the metric
+
+	file string // of the scenario that lists it, or ""
+	line int
 }
 
 var thresholdForm = regexp.MustCompile(`^([^<>]+?)\s*([<>])\s*(\S+)$`)
@@ -35,8 +38,8 @@ var thresholdForm = regexp.MustCompile(`^([^<>]+?)\s*([<>])\s*(\S+)$`)
 // ErrNotMeasured indicates that no arm measured the metric of a threshold.
 var ErrNotMeasured = errors.New("it was never measured")
 
-// ParseThreshold parses a metric name, < or >, and a duration, rate or number. An unknown metric name is an error,
-// because such a threshold could never fail.
+// ParseThreshold parses a metric name, < or >, and a duration, rate, size, share or number.
+// An unknown metric name is an error, because such a threshold could never fail.
 func ParseThreshold(text string) (Threshold, error) {
 	t := Threshold{Text: strings.TrimSpace(text)}
 	if err := t.parse(); err != nil {
@@ -60,6 +63,10 @@ func (t *Threshold) parse() (err error) {
 	}
 
 	t.above = parts[2] == ">"
+	if t.LimitsErrors() {
+		return t.parseErrorLimit(parts[3])
+	}
+
 	m := t.name.Definition()
 	switch at := t.name.At; {
 	case at == "":
@@ -124,7 +131,12 @@ func (t Threshold) CheckResult(r *result.Result) (answers []Held, sentences []st
 	table := analysis.Tabulate(r)
 	measured := false
 	for i, arm := range r.Summary.Arms {
-		judgements := t.withValues(t.judgements(arm), &arm, table.Arms[i])
+		var judgements []judgement
+		if t.LimitsErrors() {
+			judgements = t.judgeErrors(analysis.ErrorRates(&arm, r.Trials))
+		} else {
+			judgements = t.withValues(t.judgements(arm), &arm, table.Arms[i])
+		}
 		held, sentence := worstOf(judgements)
 		answers = append(answers, held)
 		sentences = append(sentences, fmt.Sprintf("%s: %s: %s", arm.Name, t.Text, sentence))
@@ -165,6 +177,8 @@ func (t Threshold) notMeasured() error {
 		what = "a fault"
 	case t.name.At != "":
 		what = t.name.Metric + " at " + t.name.At
+	case t.LimitsErrors():
+		what = "a steady phase, or a closed loop through the client port"
 	case !t.name.Definition().In(metric.Steady):
 		what = "a closed loop"
 	}
@@ -225,27 +239,42 @@ func (t Threshold) share(arm Scenario) float64 {
 // Metric returns the name of the metric that the threshold limits, without a statistic or a load level.
 func (t Threshold) Metric() string { return t.name.Metric }
 
+// Point returns the fault kind or the load level that the threshold selects, or "".
+func (t Threshold) Point() string { return t.name.At }
+
 // Possible returns an error that wraps ErrNotMeasured if no arm of the scenario will measure the metric.
 func (t Threshold) Possible(s Scenario) error {
-	m := t.name.Definition()
-	if s.Safety != nil || !slices.ContainsFunc(armsOf(s), func(a scenario.Arm) bool { return t.share(a.Scenario) > 0 }) {
-		return fmt.Errorf("scenario %s: %w", s.Name, t.notMeasured())
+	if t.measuredBy(s) {
+		return nil
 	}
+	return t.located(fmt.Errorf("scenario %s: %w", s.Name, t.notMeasured()))
+}
+
+func (t Threshold) measuredBy(s Scenario) bool {
+	if s.Safety != nil || !slices.ContainsFunc(armsOf(s), func(a scenario.Arm) bool { return t.share(a.Scenario) > 0 }) {
+		return false
+	}
+	if t.LimitsErrors() {
+		return t.errorsPossible(s)
+	}
+
+	m := t.name.Definition()
 	closed := slices.ContainsFunc(metric.Closed.Fields(), func(f metric.Field) bool {
 		return t.name.Matches(analysis.Key{Name: f.Name, At: t.name.At})
 	})
-	if len(t.plannedTrials(s)) > 0 || (m.In(metric.Steady) && t.name.At == "" && scenario.HasSteady(s)) ||
+	return len(t.plannedTrials(s)) > 0 || (m.In(metric.Steady) && t.name.At == "" && scenario.HasSteady(s)) ||
 		(closed && (s.Closed != nil || (s.Capacity != nil && m.Name != metric.Allocations)) &&
 			t.name.At != analysis.Knee) ||
-		(m.In(metric.Knee) && s.Saturation != nil && t.name.Includes(analysis.Knee)) {
-		return nil
-	}
-	return fmt.Errorf("scenario %s: %w", s.Name, t.notMeasured())
+		(m.In(metric.Knee) && s.Saturation != nil && t.name.Includes(analysis.Knee))
 }
 
 // Decidable returns an error if an arm of the scenario will have too few trials or operations to estimate the
 // threshold's quantile, so that the threshold can never pass. The error states the required sample size.
 func (t Threshold) Decidable(s Scenario) error {
+	if t.LimitsErrors() {
+		return t.errorsDecidable(s)
+	}
+
 	q, ok := map[string]float64{"p50": .5, "p90": .9, "p95": .95, "p99": .99, "p999": .999}[t.name.Statistic]
 	if !ok {
 		return nil
@@ -270,18 +299,23 @@ func (t Threshold) Decidable(s Scenario) error {
 			}
 		}
 
-		n := float64(runs) * t.share(a) * loadgen.Options{
-			Rate:     float64(a.Load.Rate),
-			RampTo:   float64(a.Load.RampTo),
-			Schedule: loadgen.ScheduleKind(a.Load.Schedule),
-			Steps:    a.Load.Steps,
-			Repeat:   true,
-			Duration: time.Duration(a.Steady),
-		}.Operations()
+		n := float64(runs) * t.share(a) * steadyOperations(a)
 		if !t.name.OfFault() && scenario.HasSteady(a) && a.Course == nil && t.share(a) > 0 && n < float64(needed) {
 			return refuse(int(n), cmp.Or(partNouns[t.name.Metric], "operations"), "raise --duration or --rate")
 		}
 	}
 
 	return nil
+}
+
+// steadyOperations returns the number of operations that are due in the steady phase of one run.
+func steadyOperations(arm Scenario) float64 {
+	return loadgen.Options{
+		Rate:     float64(arm.Load.Rate),
+		RampTo:   float64(arm.Load.RampTo),
+		Schedule: loadgen.ScheduleKind(arm.Load.Schedule),
+		Steps:    arm.Load.Steps,
+		Repeat:   true,
+		Duration: time.Duration(arm.Steady),
+	}.Operations()
 }

@@ -72,6 +72,7 @@ func values(r *result.Result, arm *result.Arm) []result.Value {
 
 		// The commit latency too is only a lower bound under overload: it omits the writes that never committed.
 		m.LowerBound = m.LowerBound || (overloaded && m.At == "" && m.Definition().Unit.IsTime())
+		m.LowerBound = m.LowerBound || (m.At == "" && arm.Censored(m.Name))
 		calm, ok := undisturbed[m.Key]
 		calm.Disturbed = calm.Disturbed || (!ok && arm.Exchange != nil) // each of its rows was disturbed
 		all = append(all, valueOf(m, calm))

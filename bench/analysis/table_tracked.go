@@ -36,6 +36,7 @@ func track(r *result.Result, arm *result.Arm, row *result.TableArm) {
 	t.steps()
 	t.faults()
 	t.withoutRegion()
+	t.errorRates(r.Trials)
 }
 
 // add tracks the arm's value of the metric and point of v. If the arm has none, it tracks v, provided that v is known.
@@ -111,7 +112,7 @@ func (t tracker) closed() {
 			median, known := f.Value(&p)
 			undisturbed, _ := f.Value(&quiet)
 			v := pooled(Key{f.Name, ClosedPoint(p)}, median, max(1, len(t.whole.ClosedRuns)))
-			t.add(fmt.Sprintf("%d proposers, %d B / %s", p.Proposers, p.PayloadBytes, f.CI), f.Unit, int(p.N),
+			t.add(closedEntry(p)+f.CI, f.Unit, int(p.N),
 				withHost(v, undisturbed, quiet.Disturbed), known && (p.N > 0 || f.Name == metric.Throughput))
 		}
 	}

@@ -20,6 +20,9 @@ type ClosedPoint struct {
 	AllocsPerOp  float64  `json:"allocs_per_op"`     // process-wide heap allocations
 	Failed       int64    `json:"failed,omitempty"`  // failed proposals, including the warm-up
 	Failure      string   `json:"failure,omitempty"` // the first error
+	// Offered counts the operations of the measured time, of which Failed were not acknowledged. It is absent without a
+	// client port, and in results of earlier releases.
+	Offered int64 `json:"offered,omitempty"`
 	// GeneratorCPUUsPerOp is the CPU time of the load generator, if the nodes are other processes.
 	GeneratorCPUUsPerOp float64 `json:"generator_cpu_us_per_op,omitempty"`
 	// Connections is as in Arm.

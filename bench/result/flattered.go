@@ -13,17 +13,41 @@ import (
 func (a *Arm) Flattered(name string) (Finding, bool) {
 	family, statistic, _ := strings.Cut(name, ".")
 	for _, f := range a.flattering {
-		if flatters(string(f.Code), family, statistic) {
+		if flatters(string(f.Code), family, statistic) || censors(f, family, statistic) {
 			return f, true
 		}
 	}
 	return Finding{}, false
 }
 
+// Censored reports whether tolerated errors make a latency of the steady phase a lower bound.
+func (a *Arm) Censored(name string) bool {
+	family, statistic, _ := strings.Cut(name, ".")
+	return slices.ContainsFunc(a.flattering, func(f Finding) bool {
+		return f.Values[finding.At] == nil && censors(f, family, statistic)
+	})
+}
+
+func isTolerated(f Finding) bool {
+	return f.Code == finding.NotAcknowledged && f.Values[finding.Tolerated] == true
+}
+
+// censors reports whether a finding has so many tolerated errors that a latency may be the timeout of one of them. Any
+// error affects the maximum, and the measures of the tail that are not quantiles.
+func censors(f Finding, family, statistic string) bool {
+	if m := metric.Named(family); !isTolerated(f) || m.Unit != metric.Micros || !m.In(metric.Steady) {
+		return false
+	}
+	errors, _ := f.Values["operations"].(float64)
+	offered, _ := f.Values["offered"].(float64)
+	above := map[string]float64{"min": 1, "p50": .5, "p90": .1, "p95": .05, "p99": .01, "p999": .001}[statistic]
+	return errors >= above*offered
+}
+
 // flattering returns the findings that can make any metric look better.
 func flattering(findings []Finding) (kept []Finding) {
 	for _, f := range findings {
-		if canFlatter(string(f.Code)) && f.Values[finding.AfterFault] == nil { // a steady phase precedes all faults
+		if (canFlatter(string(f.Code)) || isTolerated(f)) && f.Values[finding.AfterFault] == nil { // a steady phase precedes all faults
 			kept = append(kept, f)
 		}
 	}

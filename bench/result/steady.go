@@ -53,6 +53,9 @@ type Steady struct {
 	// Disturbed is set if too little undisturbed time remained. The latencies then cover all of the time, and are upper
 	// bounds.
 	Disturbed bool `json:"disturbed,omitempty"`
+	// UndisturbedErrors counts the operations that were due outside of DisturbedS. It is absent unless there were both
+	// errors and disturbed time, and in results of earlier releases.
+	UndisturbedErrors ErrorCounts `json:"undisturbed_errors,omitzero"`
 	// Whole is set if the latencies above omit disturbed time. A gate passes only on it. For an earlier release, [Open]
 	// derives upper bounds for its response times from [Result.Intervals].
 	Whole *RunLatencies `json:"whole,omitempty"`

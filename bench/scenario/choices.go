@@ -53,6 +53,9 @@ func (s *Scenario) normalize() {
 	if len(s.Priorities) == 0 {
 		s.Priorities = nil
 	}
+	if len(s.Thresholds) == 0 {
+		s.Thresholds = nil
+	}
 	for key, text := range s.Node {
 		s.Node[key] = nodeSpelling(key, text)
 	}

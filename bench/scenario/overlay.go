@@ -8,7 +8,7 @@ import (
 )
 
 // Overlay is a scenario file whose cluster, network and load apply to other scenarios. Those keep their own axes and
-// their own way of measuring.
+// thresholds, and their own way of measuring.
 type Overlay struct {
 	// Scenario is the file on its own. With emulated links, it is in the network lab.
 	Scenario Scenario
@@ -17,7 +17,7 @@ type Overlay struct {
 	doc *textfile.Document
 }
 
-// measurementKeys returns the keys that an [Overlay] does not apply, other than the name and the axes.
+// measurementKeys returns the keys that an [Overlay] does not apply, other than the name, axes and thresholds.
 func measurementKeys() []string {
 	return []string{"warmup", "steady", "faults", "trial", "runs", "budget", "precision", "interleave", AxisLostRegion}
 }
@@ -83,6 +83,7 @@ func (o Overlay) ApplyTo(s *Scenario) {
 	s.Name = own.Name
 	s.Placement = own.Placement
 	s.Axes = own.Axes
+	s.Thresholds = own.Thresholds
 	s.Warmup = own.Warmup
 	s.Steady = own.Steady
 	s.Faults = own.Faults

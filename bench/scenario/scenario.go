@@ -88,6 +88,7 @@ type Scenario struct {
 	Saturation    *Saturation         `yaml:"saturation,omitempty"`
 	Safety        *Safety             `yaml:"safety,omitempty"`
 	Axes          map[string][]string `yaml:"axes,omitempty"`
+	Thresholds    []string            `yaml:"thresholds,omitempty"` // package bench parses them
 
 	testbedOnHosts bool       // see OnHosts
 	measured       *hostTrips // see Measured
@@ -139,6 +140,7 @@ func Default() Scenario {
 func (s Scenario) Clone() Scenario {
 	s.Faults = slices.Clone(s.Faults)
 	s.Links = slices.Clone(s.Links)
+	s.Thresholds = slices.Clone(s.Thresholds)
 	s.Regions = slices.Clone(s.Regions)
 	s.RoundTrips = s.RoundTrips.clone()
 	s.Priorities = maps.Clone(s.Priorities)

@@ -31,6 +31,18 @@ func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []stri
 	return src.load(file, doc, override)
 }
 
+// Thresholds returns the thresholds of the file, and the line of each.
+func (src Source) Thresholds() (texts []string, lines []int, err error) {
+	s, doc, err := decodeScenario(Default(), src.Text)
+	if err != nil {
+		return nil, nil, &Error{File: src.Name, Line: textfile.ErrorLine(err), Err: err}
+	}
+	for i := range s.Thresholds {
+		lines = append(lines, doc.Line(fmt.Sprintf("thresholds[%d]", i)))
+	}
+	return s.Thresholds, lines, nil
+}
+
 // load is [Source.Load] for the decoded file.
 func (src Source) load(
 	file Scenario, doc *textfile.Document, override func(*Scenario) error,

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/scenario/preload"
 	"github.com/raftmark/raftmark/bench/system/space"
 	"github.com/raftmark/raftmark/internal/clock"
@@ -37,10 +38,12 @@ type loadFlags struct {
 	progress string
 	quiet    bool
 	json     bool
+	limits   []string // of --threshold
 
 	opts        loadgen.Options // set by check
 	reach       Reach
 	allowMisses bool
+	thresholds  []bench.Threshold
 	notes       []string // about the workload's file
 }
 
@@ -64,6 +67,8 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 	flags.DurationVar(&f.load.Timeout, "timeout", 10*time.Second, "timeout per operation, from its intended start")
 	flags.Uint64Var(&f.load.Seed, "seed", 0, "random seed for arrivals, keys and values; 0 picks and prints one")
 	f.workload.Bind(cmd, loadgen.Options{}.WithDefaults().Workload)
+	flags.StringArrayVar(&f.limits, "threshold", nil,
+		"condition that the load must meet, such as 'errors<0.1%' or 'response.p99<5ms' (repeatable)")
 	flags.StringVar(&f.history, "history", "", "write every operation to this file, for raftmark check")
 	flags.BoolVar(&f.verify, "verify", false, "read back all keys at the end; exit with 6 if a write was lost")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
@@ -79,6 +84,9 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 func (f *loadFlags) check(changed func(string) bool) error {
 	var err error
 	f.opts, f.reach, err = f.options(changed)
+	if err == nil {
+		f.thresholds, err = parseThresholds(f.limits, f.opts.Workload)
+	}
 	if err != nil {
 		return exit.Usage(exit.OneLine(err))
 	}

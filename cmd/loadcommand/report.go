@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/result"
@@ -38,6 +39,12 @@ type Report struct {
 
 	Preload  loadgen.PreloadProgress `json:"preload,omitzero"`
 	Workload string                  `json:"workload,omitempty"` // the name of --workload
+
+	Thresholds *bench.Gate `json:"thresholds,omitempty"` // absent without --threshold, or if the load did not finish
+
+	findings         []result.Finding
+	tolerated        int64 // errors that the thresholds allow
+	otherwiseInvalid bool  // for a reason other than errors
 }
 
 // fail records an error in the report.
@@ -49,6 +56,7 @@ func (r *Report) stoppedBy(err error) {
 		r.Invalid = nil
 	}
 	r.Invalid = append(r.Invalid, err.Error())
+	r.otherwiseInvalid = true
 }
 
 func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
@@ -64,6 +72,7 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	}
 	report.Stats.Closed = r.opts.Closed
 	report.Stats.Self = r.generator.Self()
+	report.tolerated = bench.ToleratedErrors(r.flags.thresholds, new(report.arm()))
 	report.add("", r.host.Check(report.Stats))
 	report.add("", r.host.Between(report.Stats.From, report.Stats.To).Interruptions())
 	if report.SameHost {
@@ -97,6 +106,9 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 
 // add appends each finding to r.Invalid or r.Warnings, depending on its severity.
 func (r *Report) add(prefix string, findings []result.Finding) {
+	result.TolerateErrors(findings, r.tolerated)
+	r.findings = append(r.findings, findings...)
+	r.otherwiseInvalid = r.otherwiseInvalid || !result.FailOnlyByErrors(findings)
 	for _, f := range findings {
 		if f.Severity.Fails() {
 			r.Invalid = append(r.Invalid, prefix+f.String())
@@ -149,8 +161,14 @@ func (r Report) exit() error {
 		return exit.Error{Code: exit.Interrupted}
 	case len(r.Failures) > 0:
 		return exit.Error{Code: exit.RunError}
-	case len(r.Invalid) > 0, r.Verified != nil && r.Verified.Verdict() != check.VerdictOK:
+	case r.otherwiseInvalid, r.Verified != nil && r.Verified.Verdict() != check.VerdictOK:
 		return exit.Error{Code: exit.Invalid}
+	case r.Thresholds != nil && r.Thresholds.Held == bench.HeldNo:
+		return exit.Error{Code: exit.Threshold}
+	case len(r.Invalid) > 0:
+		return exit.Error{Code: exit.Invalid}
+	case r.Thresholds != nil && r.Thresholds.Held == bench.HeldUnknown:
+		return exit.Error{Code: exit.Inconclusive}
 	}
 	return nil
 }
@@ -375,5 +393,10 @@ func (r Report) verdict(b *strings.Builder) {
 	}
 	if len(r.Invalid)+len(r.Failures) == 0 && !r.Interrupted {
 		b.WriteString("VALID: the generator kept its schedule\n")
+	}
+	if r.Thresholds != nil {
+		for _, line := range r.Thresholds.Lines {
+			fmt.Fprintf(b, "threshold: %s\n", line)
+		}
 	}
 }

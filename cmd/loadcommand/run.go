@@ -111,6 +111,7 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	}
 
 	r.report.add("", r.evictions.Stop(ctx, 0))
+	r.report.checkThresholds(f.thresholds)
 	if f.json {
 		r.report.json(out)
 	} else {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -63,7 +64,8 @@ func newBenchCommand() *cobra.Command {
 
 A scenario is a YAML file or the name of a built-in scenario (see raftmark list). The default is ` +
 			bench.DefaultScenarioName + `.
-Flags override the scenario in all arms. Each result is written to its own directory.
+Flags override the scenario in all arms, but --threshold adds to its thresholds.
+Each result is written to its own directory.
 
 With --resume DIR and --budget, the benchmark adds rounds to an inconclusive or interrupted result that had a budget.
 
@@ -140,13 +142,12 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		if scenarios[i], err = load(cmd, name); err != nil {
 			return exit.Usage(err)
 		}
-		for _, t := range thresholds {
-			if err := t.Possible(scenarios[i]); err != nil {
-				return exit.Usage(err)
-			}
-			if err := t.Decidable(scenarios[i]); err != nil {
-				f.notes = append(f.notes, err.Error())
-			}
+		own, err := thresholdsOfFile(f.fileOf(name))
+		if err == nil {
+			err = f.addThresholds(&scenarios[i], append(own, thresholds...)...)
+		}
+		if err != nil {
+			return exit.Usage(err)
 		}
 	}
 
@@ -177,17 +178,25 @@ func (f *benchFlags) run(cmd *cobra.Command, args []string) error {
 		return startError(cmd, err)
 	}
 
-	tables, err := f.runScenarios(cmd, scenarios, labels, thresholds)
+	tables, err := f.runScenarios(cmd, scenarios, labels)
 	if f.json {
 		err = errors.Join(err, printTables(stdout, scenarios, tables))
 	}
 	return err
 }
 
+// fileOf returns the scenario file that an argument stands for.
+func (f *benchFlags) fileOf(arg string) string {
+	if f.resume != "" {
+		return filepath.Join(arg, result.ScenarioFile)
+	}
+	return arg
+}
+
 // runScenarios runs the scenarios in order, and returns the tables of their results and the most severe error. A bad
 // verdict does not stop the later scenarios, but an error or an interruption does.
 func (f *benchFlags) runScenarios(
-	cmd *cobra.Command, scenarios []scenario.Scenario, labels map[string]string, thresholds []bench.Threshold,
+	cmd *cobra.Command, scenarios []scenario.Scenario, labels map[string]string,
 ) (tables namedTables, worst error) {
 	tables = namedTables{}
 	for i, scenario := range scenarios {
@@ -195,7 +204,7 @@ func (f *benchFlags) runScenarios(
 			fmt.Fprintln(cmd.OutOrStdout())
 		}
 
-		table, err := f.runScenario(cmd, scenario, labels, thresholds)
+		table, err := f.runScenario(cmd, scenario, labels)
 		if table != nil {
 			tables[scenario.Name] = table
 		}
@@ -231,7 +240,7 @@ var renderResult = reports.Render
 
 // runScenario runs a scenario, renders its report and prints the outcome. With --json, it returns the table.
 func (f *benchFlags) runScenario(
-	cmd *cobra.Command, s scenario.Scenario, labels map[string]string, thresholds []bench.Threshold,
+	cmd *cobra.Command, s scenario.Scenario, labels map[string]string,
 ) (*result.Table, error) {
 	interrupt.OutlivePipes()
 
@@ -277,7 +286,7 @@ func (f *benchFlags) runScenario(
 	}
 
 	var gates strings.Builder
-	verdict := judge(&gates, outcome, thresholds, errors.Join(err, cmp.Or(renderErr, openErr)))
+	verdict := judge(&gates, outcome, s.Thresholds, errors.Join(err, cmp.Or(renderErr, openErr)))
 	summary.gates = gates.String()
 
 	// Print the summary, and where the details are.
@@ -359,13 +368,13 @@ func invalidError(s result.Summary) error {
 }
 
 // verdictError is like judge, and prints to the command's output.
-func verdictError(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, err error) error {
+func verdictError(cmd *cobra.Command, o bench.Outcome, thresholds []string, err error) error {
 	return judge(cmd.OutOrStdout(), o, thresholds, err)
 }
 
 // judge prints the outcome of each threshold, and returns an error with the most severe exit code that applies.
-func judge(out io.Writer, o bench.Outcome, thresholds []bench.Threshold, err error) error {
-	// Thresholds apply only to a safe, complete and valid result.
+func judge(out io.Writer, o bench.Outcome, thresholds []string, err error) error {
+	// Thresholds pass only on a safe, complete and valid result.
 	switch {
 	case o.Summary.Verdict == result.VerdictUnsafe:
 		return exit.Error{Code: exit.Unsafe, Err: errors.Join(errors.New("safety violation"), err)}
@@ -375,40 +384,12 @@ func judge(out io.Writer, o bench.Outcome, thresholds []bench.Threshold, err err
 	case err != nil:
 		return err
 	case o.Summary.Verdict == result.VerdictInvalid:
-		return exit.Error{Code: exit.Invalid, Err: invalidError(o.Summary)}
+		return judgeInvalid(out, o, thresholds)
 	case o.Summary.Unverified():
 		return exit.Error{Code: exit.Invalid, Err: errUnverified}
 	}
 
-	if len(thresholds) == 0 {
-		return nil
-	}
-	stored, err := result.Open(o.Dir)
-	if err != nil {
-		return err
-	}
-
-	var failed, inconclusive bool
-	for _, t := range thresholds {
-		answers, sentences, err := t.CheckResult(stored)
-		if err != nil {
-			return exit.Usage(err)
-		}
-		for i, held := range answers {
-			say(out, "", "threshold: %s", sentences[i])
-			failed = failed || held == bench.HeldNo
-			inconclusive = inconclusive || held == bench.HeldUnknown
-		}
-	}
-
-	switch {
-	case failed:
-		return exit.Error{Code: exit.Threshold, Err: errors.New("a threshold failed")}
-	case inconclusive:
-		return exit.Error{Code: exit.Inconclusive, Err: errors.New("a threshold is inconclusive")}
-	}
-
-	return nil
+	return judgeThresholds(out, o.Dir, thresholds)
 }
 
 // parse validates the flags that do not depend on a scenario.

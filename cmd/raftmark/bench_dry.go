@@ -31,6 +31,7 @@ func (f *benchFlags) printDryRun(cmd *cobra.Command, scenarios []scenario.Scenar
 		for _, arm := range arms {
 			cmd.Printf("  %s\n", arm.Name)
 		}
+		printPlannedThresholds(cmd, s)
 
 		servers, err := bench.CheckSystems(cmd.Context(), f.options(s))
 		if err == nil && f.measured != nil {

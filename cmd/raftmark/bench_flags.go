@@ -54,7 +54,8 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 	flags.Uint64Var(&f.seed, "seed", 0, "random seed for arrivals, keys, and the order and timing of faults")
 	flags.StringArrayVar(&f.labels, "label", nil, "key=value to record in the manifest (repeatable)")
 	flags.StringArrayVar(&f.thresholds, "threshold", nil,
-		"condition that every arm must meet, such as 'outage.p95<800ms' or 'outage.p95[power-loss]<3s' (repeatable)")
+		"condition that every arm must meet, such as 'errors<0.1%' or 'outage.p95[power-loss]<3s', in addition to the "+
+			"scenario's thresholds (repeatable)")
 	flags.StringVarP(&f.out, "output", "o", "", "result directory, new or empty (default results/<utc>-<name>)")
 	flags.StringSliceVar(&f.hosts, "hosts", nil,
 		"one host per node: an SSH destination, ssh://USER@HOST:PORT or pod/NAME, optionally with =ADDRESS and :/DIR")
@@ -68,7 +69,7 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 	f.system.bind(cmd)
 	f.service.bind(cmd)
 	flags.BoolVar(&f.dryRun, "dry-run", false,
-		"check the scenario and its hosts or targets, print the arms and the expected duration, and exit")
+		"check the scenario and its hosts or targets, print the arms, thresholds and expected duration, and exit")
 	flags.BoolVar(&f.pprof, "pprof", false, "store a CPU profile of each node with the result")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
 	f.summary.bind(cmd)

@@ -30,6 +30,7 @@ type overviewCommand struct {
 	measure func(context.Context, bench.Options) (bench.Outcome, error)
 	plan    sequence.Plan
 	sizes   overviewSizes
+	ofFile  []bench.Threshold // of the file that applies to all parts
 
 	compared []*result.Table // of the parts by which a deployment chooses its settings
 }
@@ -49,8 +50,8 @@ func newOverviewCommand(measure func(context.Context, bench.Options) (bench.Outc
   What does a leader failure cost?      standard, and failover-loaded at half
                                         of the sustained throughput
 
-A file with your own cluster and load applies to all parts. If it has regions or other emulated links, the page answers
-the questions of that deployment instead, and ends with the node settings:
+A file with your own cluster and load applies to all parts, and its thresholds act like --threshold. If it has regions
+or other emulated links, the page answers the questions of that deployment instead, and ends with the node settings:
 
   Which transport?                      latency (TLS with BBR, QUIC, and QUIC
                                         with FEC)
@@ -108,7 +109,7 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 
 	parts, index, err := o.parts(cmd, files)
 	if err == nil {
-		err = assignThresholds(parts, thresholds, index.Compared != "")
+		err = assignThresholds(parts, append(o.ofFile, thresholds...), index.Compared != "")
 	}
 	if err != nil {
 		return exit.Usage(err)
@@ -216,6 +217,6 @@ func (o *overviewCommand) runParts(
 		}
 
 		o.printPart(cmd, outcome, parts[i].flags.continuation(part.Scenario, outcome))
-		return outcome.Summary, verdictError(cmd, outcome, parts[i].thresholds, err)
+		return outcome.Summary, verdictError(cmd, outcome, parts[i].Thresholds, err)
 	})
 }

@@ -16,6 +16,7 @@ import (
 type overviewFiles struct {
 	replacements map[string]string // the files that have the name of a part, by that name
 	overlay      *scenario.Overlay // the file that applies to all other parts, or nil
+	thresholds   []bench.Threshold // of that file
 	notes        []string          // about the keys of that file that have no effect
 }
 
@@ -40,6 +41,9 @@ func readOverviewFiles(files []string) (overviewFiles, error) {
 				"apply to all parts", file, name, strings.Join(overview.Parts(), ", "))
 		default:
 			given.overlay = &overlay
+			if given.thresholds, err = bench.ReadThresholds(src); err != nil {
+				return given, err
+			}
 			if given.notes, err = checkOverlay(file, overlay); err != nil {
 				return given, err
 			}

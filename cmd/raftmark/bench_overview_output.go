@@ -47,6 +47,7 @@ func (p *overviewPart) printWithoutHosts(cmd *cobra.Command) error {
 	for _, arm := range arms {
 		cmd.Printf("  %s\n", arm.Name)
 	}
+	printPlannedThresholds(cmd, p.Scenario)
 
 	if _, err := bench.CheckSystems(cmd.Context(), options); err != nil {
 		return exit.Error{Code: exit.RunError, Err: err}

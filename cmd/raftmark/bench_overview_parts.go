@@ -23,9 +23,8 @@ import (
 // overviewPart is a scenario of the overview, with its own copy of the flags.
 type overviewPart struct {
 	scenario.Scenario
-	flags      benchFlags
-	thresholds []bench.Threshold
-	custom     bool // it comes from the user's file
+	flags  benchFlags
+	custom bool // it comes from the user's file
 }
 
 // derivePlan derives from the flags and the user's file, which may be nil, what the overview measures.
@@ -92,6 +91,7 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 	if err == nil {
 		o.plan, err = o.derivePlan(cmd, given.overlay)
 	}
+	o.ofFile = given.thresholds
 	plan := o.plan
 	index := overview.Index{Parts: map[string]string{}, Omitted: map[string]string{}, Compared: plan.ComparedAxis()}
 	if err != nil {
@@ -117,6 +117,10 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 		}
 		if name == overview.Loaded && named[overview.Sustained] == nil {
 			why = cmp.Or(why, "The leader kill under a heavy load is left out, because it needs the sustained throughput.")
+			if p := named[name]; p != nil && len(p.Thresholds) > 0 {
+				return nil, index, fmt.Errorf("%s: thresholds: cannot be checked without the part %s",
+					given.replacements[name], overview.Sustained)
+			}
 			delete(named, name)
 		}
 
@@ -211,12 +215,18 @@ func (o *overviewCommand) part(cmd *cobra.Command, plan sequence.Plan, name, fil
 	if plan.Compared != "" && name != overview.Batching && len(p.Axes) > 1 && !plan.IsDeployment() {
 		return nil, fmt.Errorf("%s: axes: must be left out, because the overview compares %s", file, plan.Compared)
 	}
-	return p, nil
+
+	own, err := thresholdsOfFile(cmp.Or(file, name))
+	if err != nil {
+		return nil, err
+	}
+	return p, f.addThresholds(&p.Scenario, own...)
 }
 
 // assignThresholds gives each threshold to the part that answers for its metric. The others have different loads.
 // The part sustained answers only for the headline throughput. It has one run and, by default, one transport, so a
-// limit on anything else, or on compared sides, needs the rounds of capacity.
+// limit on anything else, or on compared sides, needs the rounds of capacity. A limit on the error rate goes to each
+// part that can decide it, because a single error makes any other part invalid.
 func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold, compared bool) error {
 	order := []string{
 		overview.Throughput, overview.Sustained, overview.Capacity, overview.Latency, overview.Standard, overview.RegionLoss,
@@ -235,10 +245,16 @@ func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold, compa
 		preferred := slices.IndexFunc(able, func(p *overviewPart) bool {
 			return p.Name != overview.Sustained || (!compared && t.Metric() == metric.Throughput)
 		})
-		p := able[max(0, preferred)]
-		p.thresholds = append(p.thresholds, t)
-		if err := t.Decidable(p.Scenario); err != nil {
-			p.flags.notes = append(p.flags.notes, err.Error())
+		chosen := slices.DeleteFunc(slices.Clone(able), func(p *overviewPart) bool {
+			return !t.LimitsErrors() || t.Decidable(p.Scenario) != nil
+		})
+		if len(chosen) == 0 {
+			chosen = append(chosen, able[max(0, preferred)])
+		}
+		for _, p := range chosen {
+			if err := p.flags.addThresholds(&p.Scenario, t); err != nil {
+				return err
+			}
 		}
 	}
 

@@ -69,7 +69,7 @@ func (z *overviewSizes) size(p *overviewPart) {
 	p.Scenario = unsized.Clone()
 	chosen := sequence.Size(&p.Scenario, z.host, func(key string) bool {
 		if key == "threshold" {
-			return len(p.thresholds) > 0
+			return len(p.Thresholds) > 0
 		}
 		return z.given(key)
 	})

@@ -211,8 +211,8 @@ func TestOverviewGivesEachThresholdToOnePart(t *testing.T) {
 		parts, _ := overviewParts(t)
 		err = assignThresholds(slices.Collect(maps.Values(parts)), []bench.Threshold{threshold}, c.compared)
 		for name, p := range parts {
-			if err != nil || (len(p.thresholds) == 1) != (name == c.want) {
-				t.Errorf("%+v: %s has the thresholds %v (%v)", c, name, p.thresholds, err)
+			if err != nil || (len(p.Thresholds) == 1) != (name == c.want) {
+				t.Errorf("%+v: %s has the thresholds %v (%v)", c, name, p.Thresholds, err)
 			}
 		}
 	}

@@ -48,7 +48,7 @@ Results from different hosts, networks, loads, durability or read consistency ar
 --anyway. Other differences in settings and versions are listed.
 
 --max-regression and --threshold take the same metric names, such as response.p99, throughput, outage and
-outage[leader-kill].
+outage[leader-kill]. Only --threshold takes errors. The thresholds of a stored scenario are not checked again.
 
 Exit codes: 0 all limits passed, or none was given; 2 invalid arguments or results; 3 a limit failed;
 4 a limit is inconclusive; 6 a result has a safety violation.`,
@@ -169,7 +169,6 @@ func (f *compareFlags) compareOverviews(dirs []string, o versus.Options) (*versu
 
 func (f *compareFlags) gates() ([]versus.Limit, []bench.Threshold, error) {
 	var limits []versus.Limit
-	var thresholds []bench.Threshold
 	for _, text := range f.maxRegressions {
 		l, err := versus.ParseLimit(text)
 		if err != nil {
@@ -178,14 +177,8 @@ func (f *compareFlags) gates() ([]versus.Limit, []bench.Threshold, error) {
 		limits = append(limits, l)
 	}
 
-	for _, text := range f.threshold {
-		t, err := bench.ParseThreshold(text)
-		if err != nil {
-			return nil, nil, err
-		}
-		thresholds = append(thresholds, t)
-	}
-	return limits, thresholds, nil
+	thresholds, err := bench.ParseThresholds(f.threshold)
+	return limits, thresholds, err
 }
 
 // checkThresholds checks the thresholds against every configuration (arm) in a result. Unless its status is ok, no

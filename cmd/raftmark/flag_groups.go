@@ -77,7 +77,7 @@ func flagGroups() flagGroupsByCommand {
 			group("Load", "rate duration warmup closed clients conns max-inflight timeout seed"),
 			group("Arrivals", "schedule steps ramp spacing"),
 			workload,
-			group("Checks and output", "verify history json progress quiet"),
+			group("Checks and output", "threshold verify history json progress quiet"),
 		},
 		"raftmark node": {
 			group("Configuration", "config set"),

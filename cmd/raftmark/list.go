@@ -226,7 +226,9 @@ func transportRows() (rows [][]string) {
 // metricRows returns the metrics of stored results.
 func metricRows() (rows [][]string) {
 	for _, m := range metric.All() {
-		if m.Secondary {
+		if m.Counted() {
+			m.Label += " (only --threshold, as in errors<0.1%)"
+		} else if m.Secondary {
 			m.Label += " (secondary: a limit covers it only by name)"
 		}
 		if m.Family() == "service" {

@@ -49,6 +49,7 @@ before it takes more. Its keys begin with raftmark: and remain on the servers. A
 ones override earlier ones. The other flags override them all.
 CAS, which --mix and ycsb-f can use, is a raftmark command that Redis does not have.
 
+Exit code 3: a --threshold failed. Exit code 4: one is inconclusive.
 Exit code 5: the measurement is invalid or the server was overloaded. Exit code 6: --verify found lost writes.`,
 		Example: `  # Offer a constant rate (an open loop)
   raftmark load --targets 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003 -r 5000/s

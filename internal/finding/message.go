@@ -25,6 +25,8 @@ const (
 	Refused = "refused"
 	// Replied is true if the most frequent error of the run is a server's reply, which Detail quotes.
 	Replied = "replied"
+	// Tolerated is true if a threshold on the error rate has turned the finding into a warning.
+	Tolerated = "tolerated"
 	// Noisy is true if host noise caused the finding, although its Kind does not have Noise set.
 	Noisy = "noise"
 	// Undisturbed is set on a symptom of overload if the host disturbed its run. It is Absent if the undisturbed time

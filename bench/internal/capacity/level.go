@@ -195,7 +195,12 @@ func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
 
 	stats := h.Stats()
 	l.CountReads(stats)
-	p := result.ClosedPoint{Proposers: l.clients, PayloadBytes: int(l.Scenario.Load.Payload), Failed: stats.NotOK()}
+	p := result.ClosedPoint{
+		Proposers:    l.clients,
+		PayloadBytes: int(l.Scenario.Load.Payload),
+		Offered:      stats.Offered,
+		Failed:       stats.NotOK(),
+	}
 	if p.Failed > 0 {
 		l.Report(finding.NotAcknowledged, finding.Values{
 			finding.At:   with(l.clients),

@@ -182,6 +182,10 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	if s.Quotable() != s.Histograms {
 		sums.Whole = s.wholeLatencies()
 	}
+	if s.disturbed > 0 && sums.Failed+sums.Unknown+sums.Shed > 0 {
+		kept := s.undisturbed.Stats()
+		sums.UndisturbedErrors = result.CountErrors(kept.OK, kept.Failed, kept.Unknown, kept.Shed)
+	}
 
 	sums.CommittedPerS = stats.MeanOfKnown(s.Runs, func(r result.SteadyRun) float64 { return r.CommittedPerS })
 	for _, r := range s.Runs {

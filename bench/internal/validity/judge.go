@@ -15,6 +15,8 @@ type Conditions struct {
 	Faults   []result.FaultSummary // the outcome of the trials
 	// HostLostIn is the run that failed after a host was lost, or 0.
 	HostLostIn int
+	// ToleratedErrors is the number of unacknowledged operations that the thresholds on the error rate allow.
+	ToleratedErrors int64
 }
 
 // RoundsMin replaces a lower Conditions.Rounds while more rounds can follow, so that one unsteady round does not end an

@@ -25,8 +25,10 @@ func Rules() []Rule {
 		{"`require_stable`", "Warnings about durability are invalid.", requireStable},
 		{"missed fault", "With `processes-unknown`, `old-leader-returned` is invalid: the signal may have missed the " +
 			"server.", missedFault},
-		{"unwritten keys", "If operations were not acknowledged, `reads-missed` is a warning: the reads look for their " +
-			"keys.", missesOfUnwrittenKeys},
+		{"error rate", "If the arm meets its thresholds on `errors`, `not-acknowledged` is a warning, and so is a missed " +
+			"rate that the errors account for.", tolerateErrors},
+		{"unwritten keys", "If operations were not acknowledged, and no threshold allows that, `reads-missed` is a " +
+			"warning: the reads look for their keys.", missesOfUnwrittenKeys},
 		{"`trial.recovery_optional`", "After the first trial, a missed recovery and drift are warnings.",
 			set(result.SeverityWarning, optionalRecovery)},
 		{"long run", "From five minutes on, drift is a warning.", set(result.SeverityWarning, longRunDrift)},
@@ -86,10 +88,15 @@ func missedFault(findings []result.Finding, _ Conditions) []result.Finding {
 	return findings
 }
 
+func tolerateErrors(findings []result.Finding, c Conditions) []result.Finding {
+	result.TolerateErrors(findings, c.ToleratedErrors)
+	return findings
+}
+
 // missesOfUnwrittenKeys leaves the verdict to the cause, such as an overload that has shed the writes.
 func missesOfUnwrittenKeys(findings []result.Finding, c Conditions) []result.Finding {
 	unwritten := slices.ContainsFunc(findings, func(f result.Finding) bool {
-		return is(f, finding.NotAcknowledged, finding.NoneAcknowledged)
+		return is(f, finding.NotAcknowledged, finding.NoneAcknowledged) && f.Severity.Fails()
 	})
 	return set(result.SeverityWarning, func(f result.Finding, _ Conditions) bool {
 		return unwritten && f.Code == finding.ReadsMissed
@@ -130,7 +137,7 @@ func slight(f result.Finding, all []result.Finding) bool {
 func busyHost(findings []result.Finding, _ Conditions) []result.Finding {
 	own := slices.ContainsFunc(findings, func(f result.Finding) bool { // it also fell behind on an undisturbed host
 		return is(f, finding.RateNotAchieved, finding.NotAcknowledged, finding.NoneAcknowledged) &&
-			f.Values[finding.Undisturbed] == nil && !slight(f, findings)
+			f.Severity.Fails() && f.Values[finding.Undisturbed] == nil && !slight(f, findings)
 	})
 	for i, f := range findings {
 		switch retest := f.Values[finding.Undisturbed]; {

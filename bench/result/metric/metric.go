@@ -101,7 +101,11 @@ func (m Metric) In(sources ...Source) bool {
 func (m Metric) Timed() bool { return m.Unit != Bytes && m.Unit != Count }
 
 // Gated reports whether stored results contain the metric in a form that thresholds and comparisons can use.
-func (m Metric) Gated() bool { return m.In(Steady, Closed, Knee, Fault) }
+func (m Metric) Gated() bool { return m.Counted() || m.In(Steady, Closed, Knee, Fault) }
+
+// Counted reports whether the metric is derived from counts of operations, and so has no [Field]. It can be 0, so it
+// has no ratio, and takes a threshold but no regression limit.
+func (m Metric) Counted() bool { return m.Unit == Fraction }
 
 // PerRun reports whether the metric is one number per run, and not a distribution of operations or trials.
 func (m Metric) PerRun() bool { return m.Name == m.Family() && !m.In(Fault) }

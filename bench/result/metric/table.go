@@ -36,6 +36,7 @@ const (
 	LatencyDebt        = "latency_debt"
 	CommitP50          = "commit.p50"
 	CommitP99          = "commit.p99"
+	Errors             = "errors"
 )
 
 // The units.
@@ -46,6 +47,7 @@ const (
 	Count     Unit = "1"
 	Bytes     Unit = "B"
 	OpSeconds Unit = "op*s"
+	Fraction  Unit = "share" // 0 to 1
 )
 
 // metrics lists all metrics, in the order in which raftmark ab reports them.
@@ -122,6 +124,13 @@ var metrics = []Metric{
 	part(ReadResponseP99, ResponseP99, "p99 read latency"),
 	part(WriteResponseP50, ResponseP50, "p50 write latency"),
 	part(WriteResponseP99, ResponseP99, "p99 write latency"),
+	{
+		Name:        Errors,
+		Label:       "error rate",
+		Description: "The error rate is the share of the operations that failed, had an unknown outcome or were shed.",
+		Unit:        Fraction,
+		Secondary:   true,
+	},
 }
 
 // part returns the metric that restricts a response time to the reads or the writes.

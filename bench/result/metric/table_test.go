@@ -136,6 +136,9 @@ func TestEveryMetricIsDocumentedComparedAndExported(t *testing.T) {
 				}
 				return
 			}
+			if m.Counted() { // it has no field and no ratio; package bench tests it
+				return
+			}
 			checkThreshold(t, m)
 			checkCompare(t, m)
 			checkEffects(t, m)

@@ -70,6 +70,10 @@ func NewPlan(nameOrFile, system string, axes []string) (p Plan, err error) {
 			p.Notes = append(p.Notes, "Left out, because only raftmark's nodes have them: "+strings.Join(dropped, ", ")+".")
 		}
 	}
+	if len(s.Thresholds) > 0 {
+		p.Notes = append(p.Notes, "Not checked, because ab only compares builds: the thresholds "+
+			strings.Join(s.Thresholds, ", ")+". Check them with raftmark bench.")
+	}
 	if p.Scenario.Leader != "" {
 		p.Notes = append(p.Notes, fmt.Sprintf("leader %s is ignored: ab does not place the leader.", p.Scenario.Leader))
 	}

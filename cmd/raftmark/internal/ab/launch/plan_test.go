@@ -37,6 +37,17 @@ func TestPlanNotesThatTheLeaderIsNotPlaced(t *testing.T) {
 	}
 }
 
+func TestPlanNotesThatThresholdsAreNotChecked(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "gated.yaml")
+	if err := os.WriteFile(path, []byte("thresholds: [errors<1%]\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	p, err := NewPlan(path, "", nil)
+	if err != nil || !strings.Contains(strings.Join(p.Notes, " "), "errors<1%") {
+		t.Errorf("got notes %q and error %v, want a note about the threshold", p.Notes, err)
+	}
+}
+
 func TestPlanPreloadsIfTheReadsNeedIt(t *testing.T) {
 	for axis, want := range map[string]bool{"read_share=0.25": true, "read_share=0": false, "load.preload=false": false} {
 		if p, err := NewPlan(DefaultScenario, "", []string{axis}); err != nil || p.Workload().Preload != want {

@@ -1,0 +1,81 @@
+package loadcommand
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// parseThresholds parses the values of --threshold, and refuses those that the load does not measure.
+func parseThresholds(texts []string, w loadgen.Workload) ([]bench.Threshold, error) {
+	thresholds, err := bench.ParseThresholds(texts)
+	measured := []string{"errors", "throughput", "response", "service"}
+	if w.ReadShare > 0 {
+		measured = append(measured, "read_response")
+	}
+	if w.ReadShare < 1 {
+		measured = append(measured, "write_response")
+	}
+
+	for _, t := range thresholds {
+		if !slices.Contains(measured, t.Metric()) || t.Point() != "" {
+			return nil, fmt.Errorf("threshold %q: this load measures only %s, without brackets", t.Text,
+				strings.Join(measured, ", "))
+		}
+	}
+	return thresholds, err
+}
+
+// arm returns the measurement as the steady phase of a benchmark, to which thresholds apply.
+func (r *Report) arm() result.Arm {
+	s := r.Stats
+	steady := &result.Steady{
+		DurationS:       s.DurationS,
+		OfferedPerS:     s.OfferedPerS,
+		AchievedPerS:    s.AchievedPerS,
+		ResponseUs:      result.Quantiles(s.ResponseUs),
+		ReadResponseUs:  result.Quantiles(s.ReadResponseUs),
+		WriteResponseUs: result.Quantiles(s.WriteResponseUs),
+		ServiceUs:       result.Quantiles(s.ServiceUs),
+		SendLagUs:       result.Quantiles(s.SendLagUs),
+		OK:              s.OK,
+		Failed:          s.Failed,
+		Unknown:         s.Unknown,
+		Shed:            s.Shed,
+	}
+	for _, f := range r.findings {
+		if q, _ := f.Values["quantile"].(string); q != "" && !finding.Inflates(steady.Inflated, q) {
+			steady.Inflated = q
+		}
+	}
+
+	load := map[string]any{"read_share": r.Options.Workload.ReadShare}
+	return result.Arm{Name: "load", Steady: steady, Config: map[string]any{"load": load}}
+}
+
+// checkThresholds applies the thresholds to a load that has run to its end.
+func (r *Report) checkThresholds(thresholds []bench.Threshold) {
+	if len(thresholds) == 0 || r.Interrupted || len(r.Failures) > 0 {
+		return
+	}
+
+	summary := result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{r.arm()}}
+	for _, f := range r.findings {
+		f.Arm = summary.Arms[0].Name
+		summary.Findings = append(summary.Findings, f)
+	}
+	summary.FillFindings()
+	if len(r.Invalid) > 0 {
+		summary.Verdict = result.VerdictInvalid
+	}
+	gate, err := bench.CheckThresholds(thresholds, &result.Result{Summary: summary})
+	if err != nil { // the load had no such operation
+		gate = bench.Gate{Held: bench.HeldUnknown, Lines: []string{err.Error()}}
+	}
+	r.Thresholds = &gate
+}
