@@ -47,7 +47,8 @@ func censors(f Finding, family, statistic string) bool {
 // flattering returns the findings that can make any metric look better.
 func flattering(findings []Finding) (kept []Finding) {
 	for _, f := range findings {
-		if (canFlatter(string(f.Code)) || isTolerated(f)) && f.Values[finding.AfterFault] == nil { // a steady phase precedes all faults
+		// A steady phase precedes all faults.
+		if (canFlatter(string(f.Code)) || isTolerated(f)) && f.Values[finding.AfterFault] == nil {
 			kept = append(kept, f)
 		}
 	}

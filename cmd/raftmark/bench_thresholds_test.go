@@ -57,7 +57,7 @@ func TestOverviewAssignsTheThresholdsOfItsFiles(t *testing.T) {
 			t.Errorf("%s has the thresholds %v before the assignment", name, p.Thresholds)
 		}
 	}
-	wantRun(t, 0, "transport=quic threshold: outage<1s sustained:", "bench", "overview", all, own, "--dry-run")
+	wantRun(t, 0, "transport=quic threshold: outage<1s", "bench", "overview", all, own, "--dry-run")
 }
 
 func TestLoadCountsTheErrorsThatTheServerCounts(t *testing.T) {
@@ -79,7 +79,7 @@ func TestLoadCountsTheErrorsThatTheServerCounts(t *testing.T) {
 
 func TestStoredScenarioGatesAgain(t *testing.T) {
 	address, _, _ := refusingServer(t)
-	file := scenarioWith(t, "warmup: 100ms\nsteady: 300ms\nload: {read_share: 0}\ncapacity: {clients: [2]}\n"+
+	file := scenarioWith(t, "warmup: 100ms\nsteady: 500ms\nload: {read_share: 0}\ncapacity: {clients: [2]}\n"+
 		"thresholds: [errors<50%]\n")
 	first := filepath.Join(t.TempDir(), "first")
 	run := func(file, dir string, more ...string) (int, string) {

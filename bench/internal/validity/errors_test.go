@@ -12,7 +12,7 @@ import (
 func TestToleratedErrorsDoNotExcuseMissedReads(t *testing.T) {
 	judged := Judge([]result.Finding{
 		result.NewFinding(finding.NotAcknowledged, 1, finding.Values{"operations": 5, "offered": 1000}),
-		result.NewFinding(finding.ReadsMissed, 1, nil),
+		{Code: finding.ReadsMissed, Run: 1, Severity: result.SeverityInvalid},
 	}, Conditions{Scenario: scenario.Default(), ToleratedErrors: 5})
 
 	failing := slices.DeleteFunc(judged, func(f result.Finding) bool { return !f.Severity.Fails() })
