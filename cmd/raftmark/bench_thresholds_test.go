@@ -2,11 +2,13 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
@@ -58,6 +60,24 @@ func TestOverviewAssignsTheThresholdsOfItsFiles(t *testing.T) {
 		}
 	}
 	wantRun(t, 0, "transport=quic threshold: outage<1s", "bench", "overview", all, own, "--dry-run")
+}
+
+func TestOverviewLimitsErrorsInEachPartThatCanDecide(t *testing.T) {
+	thresholds, err := bench.ParseThresholds([]string{"errors<0.1%"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	parts, _ := overviewParts(t)
+	if err := assignThresholds(slices.Collect(maps.Values(parts)), thresholds, false); err != nil {
+		t.Fatal(err)
+	}
+
+	want := []string{overview.Latency, overview.Sustained, overview.Capacity} // standard has too few operations
+	for name, p := range parts {
+		if (len(p.Thresholds) == 1) != slices.Contains(want, name) {
+			t.Errorf("%s has the thresholds %v, want one only in %v", name, p.Thresholds, want)
+		}
+	}
 }
 
 func TestLoadCountsTheErrorsThatTheServerCounts(t *testing.T) {
