@@ -1,12 +1,13 @@
 #!/bin/sh
 # Usage: prune-results.sh SITE
-# Reduces the output of raftmark publish to what is committed. It deletes the HTML pages and the CSV files of the
-# charts, which make site renders again, and updates the links in the Markdown files and the checksums to match.
+# Reduces the output of raftmark publish to what is committed. It deletes the HTML pages, their style sheets, the
+# digests and the CSV files of the charts, which make site renders again. It updates the links in the Markdown files
+# and the checksums to match.
 set -eu
 cd "$1"
 sum=sha256sum
 command -v $sum >/dev/null || sum='shasum -a 256'
-rendered='(^|/)(index\.html|figures/[^/]+\.(csv|png))$'
+rendered='(^|/)(index\.html|results\.html|raftmark\.css|digest\.jsonl|figures/[^/]+\.(csv|png))$'
 
 names=$(cut -c 67- SHA256SUMS)
 for name in $(echo "$names" | grep -E "$rendered"); do

@@ -27,6 +27,7 @@ type publishFlags struct {
 	thin      bool
 	history   bool
 	keepNames bool
+	keepRaw   int
 }
 
 func newPublishCommand() *cobra.Command {
@@ -34,14 +35,19 @@ func newPublishCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "publish [DIR...] -o SITE | --check SITE",
 		Short: "Publish results as a static site, or verify a site",
-		Long: `Add results to a static site and regenerate its pages. The site has an index with a card for each result,
+		Long: `Add results to a static site and update its pages. The site has an index with cards for the newest results,
 each result's report and data, trends over time, and a SHA256SUMS file. It works from any directory or
 web server and loads nothing from the network.
 
 Publishing into an existing site adds results and keeps the existing ones. A resumed result replaces its
-earlier copy. A DIR that is not a result is skipped, unless none is. Without DIR, publish only
-regenerates the pages. The same results always produce the same files. A result that records no commit,
-or was measured with uncommitted changes, is published with a warning.
+earlier copy. A DIR that is not a result is skipped, unless none is. Only the results in DIR, the index and
+the trends are rendered. Without DIR, publish renders all pages again. The same results always produce the
+same files. A result that records no commit, or was measured with uncommitted changes, is published with a
+warning.
+
+--keep-raw N deletes the raw data of all but the newest N results from the site. An overview counts as one.
+The older results keep their numbers, their points in the trends and a report with fewer charts. Without
+this flag, nothing is deleted. publish warns if the site nears the 1 GB that GitHub Pages allows.
 
 Unless you pass --keep-names, the hosts, logins and home directories that publish recognizes become host-1,
 user-1 and /home/user-1 in all results of the site. Commands such as --kill and --ssh become REDACTED. A bare
@@ -61,16 +67,20 @@ result or a changed file.`,
   raftmark publish -o site \
       --compare 20260102T150405Z-standard,20260103T150405Z-standard
   raftmark publish --check site`,
-		Args: func(_ *cobra.Command, args []string) error {
+		Args: func(cmd *cobra.Command, args []string) error {
 			if f.check && len(args) != 1 {
 				return exit.Usage(fmt.Errorf("publish --check takes one site, got %d arguments", len(args)))
 			}
 			if f.check == (f.out != "") {
 				return exit.Usage(errors.New("publish needs either -o SITE or --check SITE"))
 			}
-			if f.check && (f.png || f.pack || f.thin || f.history || f.keepNames || f.title != "" || len(f.compare) > 0) {
-				return exit.Usage(errors.New("--png, --pack, --thin, --history, --keep-names, --title, --compare: must be " +
-					"left out with --check, which writes no pages"))
+			if cmd.Flags().Changed("keep-raw") && f.keepRaw < 1 {
+				return exit.Usage(fmt.Errorf("--keep-raw %d: must be at least 1", f.keepRaw))
+			}
+			if f.check && (f.png || f.pack || f.thin || f.history || f.keepNames || f.keepRaw > 0 || f.title != "" ||
+				len(f.compare) > 0) {
+				return exit.Usage(errors.New("--png, --pack, --thin, --history, --keep-names, --keep-raw, --title, " +
+					"--compare: must be left out with --check, which writes no pages"))
 			}
 			return nil
 		},
@@ -91,6 +101,7 @@ result or a changed file.`,
 	flags.BoolVar(&f.thin, "thin", false, "like --pack, and omit per-operation data and the charts that need it")
 	flags.BoolVar(&f.history, "history", false, "include the client histories, which raftmark check needs")
 	flags.BoolVar(&f.keepNames, "keep-names", false, "publish hosts, logins and home directories instead of stand-ins")
+	flags.IntVar(&f.keepRaw, "keep-raw", 0, "keep the raw data of only the newest `N` results in the site (default: all)")
 	flags.BoolVar(&f.check, "check", false, "verify SITE instead of publishing")
 	return cmd
 }
@@ -103,6 +114,7 @@ func (f *publishFlags) run(cmd *cobra.Command, args []string) error {
 		Thin:      f.thin,
 		Histories: f.history,
 		KeepNames: f.keepNames,
+		KeepRaw:   f.keepRaw,
 	}
 	for _, text := range f.compare {
 		base, fresh, ok := strings.Cut(text, ",")
@@ -122,6 +134,9 @@ func (f *publishFlags) run(cmd *cobra.Command, args []string) error {
 
 	for _, name := range p.Added {
 		cmd.Printf("added %s\n", name)
+	}
+	for _, name := range p.Pruned {
+		cmd.Printf("deleted the raw data of %s\n", name)
 	}
 	for _, warning := range p.Warnings {
 		cmd.PrintErrf("warning: %s\n", warning)

@@ -26,6 +26,12 @@ const (
 // them.
 const Marker = "<!-- raftmark replaces this file. Delete this line to keep your own version. -->"
 
+// StyleFile is the style sheet next to a page, and StyleMarker is its first line.
+const (
+	StyleFile   = "raftmark.css"
+	StyleMarker = "/* raftmark replaces this file. */\n"
+)
+
 // The signatures of generated files, which must match the output of every release. None is anchored at the start of the
 // file, where git may put a conflict marker.
 var (
@@ -91,13 +97,15 @@ func Generated(path string) bool {
 		return bytes.Contains(data, []byte(Marker)) || unmarkedReadme(dir, data)
 	case name == sumsFile:
 		return sumsSignature.Match(data)
+	case name == StyleFile:
+		return bytes.Contains(data, []byte(StyleMarker))
 	case extension == ".html":
 		return pageSignature.Match(data)
 	case extension == ".md":
 		return reportSignature.Match(data) || chartlessReport(dir, data)
 	case extension == ".svg":
 		return len(data) == 0 || chartSignature.Match(data)
-	case extension == ".json":
+	case extension == ".json", extension == ".jsonl":
 		return jsonSignature.Match(data)
 	case extension == ".txt":
 		return seedSignature.Match(data)
@@ -158,9 +166,9 @@ func unmarkedReadme(dir string, data []byte) bool {
 // chartLink matches a link to a chart's file in HTML or Markdown.
 var chartLink = regexp.MustCompile(`(?:href="|\]\()(` + chartsDir + `/[^/"()\s]+)[")]`)
 
-// Files lists the generated files of the page in dir, relative to dir: its charts, then those of index.html and the
-// named Markdown versions that are generated. A chart belongs to the page only if one of these links to it, so the
-// user's copy of a chart does not.
+// Files lists the generated files of the page in dir, relative to dir: its charts and its style sheet, then those of
+// index.html and the named Markdown versions that are generated. A chart belongs to the page only if one of these links
+// to it, so the user's copy of a chart does not.
 func Files(dir string, markdown ...string) []string {
 	var charts, pages []string
 	for _, name := range append(slices.Clone(markdown), pageFile) {
@@ -178,5 +186,8 @@ func Files(dir string, markdown ...string) []string {
 	charts = slices.DeleteFunc(slices.Compact(charts), func(name string) bool {
 		return !Generated(filepath.Join(dir, name))
 	})
+	if Generated(filepath.Join(dir, StyleFile)) {
+		charts = append(charts, StyleFile)
+	}
 	return append(charts, pages...)
 }

@@ -2,7 +2,6 @@ package network
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 
 	"github.com/raftmark/raftmark/internal/outdir"
@@ -34,7 +33,7 @@ func (s *Study) Write() (path string, err error) {
 		if err := plot.WriteVectors(filepath.Join(fresh, figuresDir), figures); err != nil {
 			return err
 		}
-		return os.WriteFile(filepath.Join(fresh, pageFile), []byte(page.HTML(d)), 0o644)
+		return page.Write(fresh, pageFile, d)
 	})
 	if err != nil {
 		return "", fmt.Errorf("write page: %w", err)

@@ -11,6 +11,9 @@
 // Hovering over a rounded number shows its exact value. Following a link into a collapsed section expands it, and
 // printing expands collapsed charts. The content is the same without JavaScript.
 //
+// [Write] also stores the styles in a file that the page links to, and no element has a style attribute. The page
+// therefore looks the same under a Content-Security-Policy that forbids inline styles, such as that of Jenkins.
+//
 // The page fits widths from 360 to 1920 pixels; wide tables scroll horizontally. It supports light and dark themes,
 // printing, keyboards and screen readers: it has one h1, ordered headings, a skip link, captions, row and column
 // headers, and a description of each chart. make check-page verifies this in a browser.

@@ -2,16 +2,18 @@ package page
 
 import (
 	"cmp"
-	_ "embed" // for the style sheet and the script
+	_ "embed" // for the script
 	"fmt"
 	"html"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/raftmark/raftmark/internal/atomicfile"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
 // writer accumulates the markup of a page.
@@ -28,13 +30,38 @@ func (w *writer) printf(format string, args ...any) { fmt.Fprintf(w, format, arg
 
 // HTML renders the document as a self-contained HTML page.
 func HTML(d Document) string {
-	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, stamped: d.Stamp != "", tables: map[string]int{}}
-	light, dark, figures := drawing.StyleSheet()
+	text, _ := render(d)
+	return text
+}
+
+// Write writes the document to the named HTML file in dir, and its style sheet next to it. It replaces each file
+// atomically.
+func Write(dir, name string, d Document) error {
+	if err := outdir.Check(dir, outdir.StyleFile); err != nil {
+		return err
+	}
+	text, sheet := render(d)
+	o := atomicfile.Options{Mode: 0o644}
+	if err := atomicfile.Write(filepath.Join(dir, outdir.StyleFile), []byte(outdir.StyleMarker+sheet), o); err != nil {
+		return err
+	}
+	return atomicfile.Write(filepath.Join(dir, name), []byte(text), o)
+}
+
+// render returns the HTML page and the style sheet that it embeds.
+func render(d Document) (text, sheet string) {
+	sheet, body := extractStyles(bodyOf(d))
+	var w writer
 	w.printf("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n")
 	w.printf("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n")
 	w.printf("<meta name=\"color-scheme\" content=\"light dark\">\n<title>%s</title>\n", html.EscapeString(titleOf(d)))
-	w.printf("<link rel=\"icon\" href=\"data:,\">\n<style>\n%s</style>\n</head>\n<body>\n",
-		strings.NewReplacer("/*light*/", light, "/*dark*/", dark, "/*figures*/\n", figures).Replace(styleSheet))
+	w.printf("<link rel=\"icon\" href=\"data:,\">\n%s<style>\n%s</style>\n</head>\n", styleLink, sheet)
+	w.printf("<body>\n%s<script>\n%s</script>\n</body>\n</html>\n", body, script())
+	return w.String(), sheet
+}
+
+func bodyOf(d Document) string {
+	w := &writer{level: 2, vectorsOnly: d.VectorsOnly, stamped: d.Stamp != "", tables: map[string]int{}}
 	w.printf("<a class=\"skip\" href=\"#main\">Skip to the findings</a>\n")
 	w.warnings(d)
 	w.header(d)
@@ -77,8 +104,8 @@ func HTML(d Document) string {
 	}
 
 	// Package site recognizes its own pages, including those of earlier releases, by the start of the footer.
-	w.printf("</main>\n<footer><p>Made by <code>raftmark</code>. Every number on this page is computed "+
-		"from result files.</p></footer>\n<script>\n%s</script>\n</body>\n</html>\n", script())
+	w.printf("</main>\n<footer><p>Made by <code>raftmark</code>. Every number on this page is computed " +
+		"from result files.</p></footer>\n")
 	return w.String()
 }
 
@@ -408,15 +435,6 @@ func inline(text string) string {
 
 	return b.String()
 }
-
-// styleSheet is embedded in each page. The placeholders /*light*/, /*dark*/ and /*figures*/ are replaced by the charts'
-// styles.
-//
-//go:embed style.css
-var styleSheet string
-
-// Style returns the style sheet without the styles of charts, for other pages that should look like a report.
-func Style() string { return styleSheet }
 
 // scriptText sorts tables and zooms timelines. The content does not depend on it.
 //

@@ -15,31 +15,52 @@ import (
 type TrendSeries struct {
 	Label  string
 	Values []float64
+	Minor  bool // drawn as gray dots, under one label for all such series
 }
+
+// markedMax is the number of results up to which a trend marks and describes each point.
+const markedMax = 30
 
 // Trend plots a metric over results in chronological order, at equal spacing. It connects consecutive results that both
 // have a value. The vertical axis begins at zero. The name of a result may have several lines.
 func Trend(name, title, yLabel string, results []string, series []TrendSeries) Figure {
 	d := drawing.NewData(title+". ", "result", "series", "value")
-	// Filled glyphs keep isolated points visible.
-	filled := [...]draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}}
 	var panel drawing.Panel
 	unit := drawing.Plain
-	for i, one := range series {
-		s := drawing.Series{Style: drawing.ArmStyle(i, one.Label)}
-		s.Width, s.Glyph = 1.75, filled[i%len(filled)]
+	minor := drawing.Series{Style: drawing.Style{
+		Label: "other settings", Tint: drawing.Rule, Glyph: draw.CircleGlyph{}, Radius: 1.5,
+	}}
+	drawn := 0
+	for _, one := range series {
+		var measured []int
 		for at, value := range one.Values {
-			s.Add(float64(at), value)
-			if !math.IsNaN(value) {
-				if value >= 10_000 {
-					unit = drawing.Count
-				}
-				result := strings.ReplaceAll(results[at], "\n", " · ")
-				d.Row(result, one.Label, value)
-				d.Sayf("%s, %s: %s. ", one.Label, result, format.Significant(value))
+			if math.IsNaN(value) {
+				continue
+			}
+			if value >= 10_000 {
+				unit = drawing.Count
+			}
+			measured = append(measured, at)
+			d.Row(oneLine(results[at]), one.Label, value)
+			if one.Minor {
+				minor.Add(float64(at), value)
 			}
 		}
-		panel.Series = append(panel.Series, s)
+		if one.Minor {
+			continue
+		}
+
+		if len(results) > markedMax && len(measured) > 2 {
+			measured = []int{measured[0], measured[len(measured)-1]}
+		}
+		for _, at := range measured {
+			d.Sayf("%s, %s: %s. ", one.Label, oneLine(results[at]), format.Significant(one.Values[at]))
+		}
+		panel.Series = append(panel.Series, one.drawn(drawn)...)
+		drawn++
+	}
+	if len(minor.Points) > 0 {
+		panel.Series = append(panel.Series, minor)
 	}
 
 	last := float64(len(results) - 1)
@@ -57,7 +78,34 @@ func Trend(name, title, yLabel string, results []string, series []TrendSeries) F
 	}.Draw)
 }
 
-// trendTicks returns one tick per result, and labels at most 12 of them, including the newest.
+func oneLine(name string) string { return strings.ReplaceAll(name, "\n", " · ") }
+
+// drawn returns the i-th line of a chart. In a long trend, glyphs and dashes would hide the line, so it is solid, and
+// only the points without a neighbor have a glyph.
+func (t TrendSeries) drawn(i int) []drawing.Series {
+	line := drawing.Series{Style: drawing.ArmStyle(i, t.Label)}
+	for at, value := range t.Values {
+		line.Add(float64(at), value)
+	}
+	if len(t.Values) <= markedMax {
+		filled := [...]draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}}
+		line.Width, line.Glyph = 1.75, filled[i%len(filled)]
+		return []drawing.Series{line}
+	}
+
+	line.Width = 1.25
+	line.Dash = nil
+	isolated := drawing.Series{Style: drawing.Style{Tint: line.Tint, Glyph: draw.CircleGlyph{}, Radius: 1.5}}
+	gap := func(at int) bool { return at < 0 || at >= len(t.Values) || math.IsNaN(t.Values[at]) }
+	for at, value := range t.Values {
+		if !gap(at) && gap(at-1) && gap(at+1) {
+			isolated.Add(float64(at), value)
+		}
+	}
+	return []drawing.Series{line, isolated}
+}
+
+// trendTicks labels at most 12 results, including the newest. In a short trend, the others have a tick too.
 func trendTicks(results []string) plot.ConstantTicks {
 	every := max(1, int(math.Ceil(float64(len(results))/float64(12))))
 	var ticks []plot.Tick
@@ -65,6 +113,8 @@ func trendTicks(results []string) plot.ConstantTicks {
 		tick := plot.Tick{Value: float64(i)}
 		if (len(results)-1-i)%every == 0 {
 			tick.Label = shortened(label)
+		} else if len(results) > markedMax {
+			continue
 		}
 		ticks = append(ticks, tick)
 	}

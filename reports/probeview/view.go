@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result/proberecord"
-	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -227,5 +226,5 @@ func Write(dir string, p *proberecord.Probe) error {
 	if err := plot.WriteVectors(filepath.Join(dir, "figures"), []plot.Figure{figure.Figure}); err != nil {
 		return err
 	}
-	return atomicfile.Write(filepath.Join(dir, PageFile), []byte(page.HTML(d)), atomicfile.Options{})
+	return page.Write(dir, PageFile, d)
 }

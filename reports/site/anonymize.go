@@ -144,21 +144,22 @@ func writeEdits(old, fresh string, edits []edit) error {
 }
 
 // checkAnonymizable refuses the results whose names publish cannot remove. dirs are the results to add.
-func checkAnonymizable(site string, dirs []string) error {
-	names, err := dataDirs(site)
-	if err != nil {
-		return err
+func (s *pages) checkAnonymizable(dirs []string) error {
+	if s.options.KeepNames {
+		return nil
 	}
 
 	var errs []error
-	published, _ := readSums(site) // a new site has none
-	for _, name := range names {
-		dir := filepath.Join(site, name)
+	for _, e := range s.entries {
+		if !e.stale {
+			continue
+		}
+		dir := e.dir
 		errs = append(errs, checkDirName(dir))
 
 		// A result that was measured into the site is the user's only copy. A published copy never has a checkpoint.
-		_, copied := published[path.Join(name, result.ManifestFile)]
-		if _, err := os.Lstat(filepath.Join(dir, result.CheckpointFile)); copied && err != nil {
+		_, noCheckpoint := os.Lstat(filepath.Join(dir, result.CheckpointFile))
+		if noCheckpoint != nil && (e.Copy || s.wasPublished(e.name)) {
 			continue
 		}
 		if edits, _ := planEdits(dir); len(edits) > 0 || logsHaveNames(dir) { // the index reports a corrupt result

@@ -1,43 +1,138 @@
 package site
 
 import (
-	"cmp"
+	"encoding/json"
+	"fmt"
+	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/plot"
 )
 
 // numbersMax is the number of key numbers on the card of a result.
 const numbersMax = 2
 
-// card is a preview of a report. Its conditions are filled in when those of all cards are known.
+// The index has cards for this many of the newest overviews, and of the newest other results.
+const (
+	overviewCardsMax = 5
+	resultCardsMax   = 12
+)
+
+// preview is the part of a card that comes from the report. Its links are relative to the report.
+type preview struct {
+	Card       page.Card  `json:"card"`
+	Stamp      string     `json:"stamp,omitempty"` // empty if it is the card's title
+	Conditions conditions `json:"conditions,omitempty"`
+}
+
+// card is a preview in the index. Its conditions are filled in when those of all cards are known.
 type card struct {
 	page.Card
-	started    time.Time
 	conditions conditions
 	parts      conditions // of an overview: what distinguishes its parts from those of other overviews
 }
 
-// cards returns the conditions that most cards share, and then the cards: first the overviews, then the results that
-// belong to none.
-func (s *pages) cards(overviews []summary) (blocks []page.Block) {
-	var all []card
-	for _, o := range overviews {
-		all = append(all, o.card(overviews))
+// resultPreview returns a short preview of a report. For an invalid or unsafe result, it shows the reason instead of
+// the finding and the chart.
+func resultPreview(r reports.Rendered) *preview {
+	d := r.Document
+	p := previewOf(r)
+	p.Conditions = conditionsIn(d)
+	switch {
+	case d.Stamp != "":
+		p.Card.Title = d.Stamp
+		if p.Stamp == d.Stamp {
+			p.Stamp = ""
+		}
+		if len(d.Reasons) > 0 {
+			p.Card.Text = strings.TrimSuffix(d.Reasons[0], ".") + "."
+		}
+		return p
+	case d.Arms != nil:
+		p.Card.Arms = d.Arms
+	default:
+		p.Card.Numbers = d.Numbers[:min(len(d.Numbers), numbersMax)]
 	}
+	p.Card.Chart = firstChart(d.First)
+	return p
+}
 
-	slices.SortStableFunc(all, func(a, b card) int { return b.started.Compare(a.started) })
-	for _, e := range s.entries {
-		if e.err == nil && !slices.ContainsFunc(overviews, func(o summary) bool { return o.has(e) }) {
-			all = append(all, e.card())
+// overviewPreview returns the key numbers and the first chart of an overview.
+func overviewPreview(r reports.Rendered) *preview {
+	blocks := slices.Clone(r.Document.First)
+	for _, answer := range r.Document.Answers {
+		for _, e := range answer.Findings {
+			blocks = append(blocks, e.First...)
 		}
 	}
+
+	p := previewOf(r)
+	p.Card.Chart = firstChart(blocks)
+	p.Card.Numbers = layout.KeyNumbers(r.Document.Answers...)
+	return p
+}
+
+// previewOf returns what the previews of results and overviews have in common.
+func previewOf(r reports.Rendered) *preview {
+	d := r.Document
+	caveats := page.Caveats{Texts: layout.ShownCaveats(d), More: d.MoreCautions}
+	return &preview{Card: page.Card{Title: d.Title, Caveats: caveats}, Stamp: r.Stamp}
+}
+
+func firstChart(blocks []page.Block) *page.Chart {
+	for _, b := range blocks {
+		if f, ok := b.(page.Figure); ok {
+			return page.ChartOf(f.Figure)
+		}
+	}
+	return nil
+}
+
+// preview reads the stored preview of an entry.
+func (e *entry) preview() (p preview, err error) {
+	data, err := os.ReadFile(e.digestPath())
+	if err == nil {
+		_, data, err = decodeDigest(data)
+	}
+	if err == nil {
+		err = json.Unmarshal(data, &p)
+	}
+	if err != nil {
+		return p, fmt.Errorf("read %s: %w", e.digestPath(), err)
+	}
+	return p, nil
+}
+
+// cards returns the conditions that most cards share, and then the cards: first the overviews, then the results that
+// belong to none.
+func (s *pages) cards(shown []measurement) (blocks []page.Block, err error) {
+	var all, results []card
+	var parts []partConditions
+	for _, m := range shown {
+		c, err := m.card()
+		if err != nil {
+			return nil, err
+		}
+		if !m.isOverview {
+			results = append(results, c)
+			continue
+		}
+
+		own, err := s.addParts(&c, m.entry)
+		if err != nil {
+			return nil, err
+		}
+		all, parts = append(all, c), append(parts, own)
+	}
+	for i := range all {
+		all[i].conditions, all[i].parts = parts[i].split(parts)
+	}
+	all = append(all, results...)
 
 	var each []conditions
 	for _, c := range all {
@@ -55,84 +150,51 @@ func (s *pages) cards(overviews []summary) (blocks []page.Block) {
 	var cards page.Cards
 	for _, c := range all {
 		own := c.conditions.unlike(usual)
-		if c.Body != nil { // some parts of an overview may have what not all of them share
+		if c.Parts != nil { // some parts of an overview may have what not all of them share
 			own = append(c.conditions.without(usual), c.parts...)
 		}
 		c.Conditions = own.String()
 		cards = append(cards, c.Card)
 	}
-	return append(blocks, cards)
+	return append(blocks, cards), nil
 }
 
-// card returns a short preview of the report. For an invalid or unsafe result, it shows the reason instead of the
-// finding and the chart.
-func (e *entry) card() card {
-	d := e.rendered.Document
-	c := e.preview(e.scenario(), e)
-	c.Figure, c.conditions = firstFigure(d.First), e.conditions()
-	c.Lead = page.Numbers(d.Numbers[:min(len(d.Numbers), numbersMax)])
-	if d.Arms != nil {
-		c.Lead = page.Stacked{Table: d.Arms}
-	}
-	if d.Stamp != "" {
-		c.Lead = nil
-		c.Title, c.Figure, c.Kicker = d.Stamp, nil, strings.TrimSuffix(c.Kicker, " · "+d.Stamp)
-		if len(d.Reasons) > 0 {
-			c.Lead = page.Paragraph(strings.TrimSuffix(d.Reasons[0], ".") + ".")
+// withCards returns the measurements that get a card.
+func withCards(all []measurement) (shown []measurement) {
+	left := map[bool]int{true: overviewCardsMax, false: resultCardsMax}
+	for _, m := range all {
+		if left[m.isOverview] > 0 {
+			left[m.isOverview]--
+			shown = append(shown, m)
 		}
 	}
-	return c
+	return shown
 }
 
-// card returns the preview of an overview: its key numbers, links to its parts, and its first chart.
-func (o summary) card(all []summary) card {
-	var first *entry
-	links := page.Links{}
+func (m measurement) card() (card, error) {
+	p, err := m.preview()
+	c := card{Card: p.Card, conditions: p.Conditions}
+	c.Href = m.page()
+	c.Caveats.More.Href = c.Href + c.Caveats.More.Href
+	c.Kicker = strings.Join(format.Distinct(m.kicker(), p.Stamp), " · ")
+	return c, err
+}
+
+// addParts adds links to the readable parts of an overview to its card, and returns their conditions.
+func (s *pages) addParts(c *card, o *entry) (partConditions, error) {
+	all := partConditions{}
+	c.Parts = page.Links{}
 	for _, name := range overview.Parts() {
-		if part := o.part(name); part != nil {
-			first = cmp.Or(first, part)
-			links = append(links, page.Link{Href: part.page(), Text: name})
+		e := s.part(o, name)
+		if e == nil {
+			continue
 		}
-	}
-
-	c := o.preview(overview.Name, first)
-	c.conditions, c.parts = o.conditions(all)
-	c.Figure = firstFigure(o.rendered.Document.First)
-	for _, answer := range o.rendered.Document.Answers {
-		for _, e := range answer.Findings {
-			c.Figure = cmp.Or(c.Figure, firstFigure(e.First))
+		p, err := e.preview()
+		if err != nil {
+			return nil, err
 		}
+		all[name] = p.Conditions
+		c.Parts = append(c.Parts, page.Link{Href: e.page(), Text: name})
 	}
-
-	c.Lead = page.Numbers(layout.KeyNumbers(o.rendered.Document.Answers...))
-	c.Body = links
-	return c
-}
-
-// preview returns what the cards of results and overviews have in common. The result of origin, which may be nil,
-// provides the date and the labels.
-func (e *entry) preview(scenario string, origin *entry) card {
-	d := e.rendered.Document
-	c := card{Card: page.Card{Title: d.Title, Href: e.page()}}
-	kicker := []string{scenario}
-	if origin != nil {
-		c.started = origin.started()
-		kicker = append(kicker, c.started.UTC().Format("2 January 2006, 15:04"), labelsOf(origin.result.Manifest.Labels))
-	}
-
-	c.Kicker = strings.Join(format.Distinct(append(kicker, e.rendered.Stamp)...), " · ")
-	c.Caveats = page.Caveats{
-		Texts: layout.ShownCaveats(d),
-		More:  page.Link{Href: c.Href + d.MoreCautions.Href, Text: d.MoreCautions.Text},
-	}
-	return c
-}
-
-func firstFigure(blocks []page.Block) *plot.Figure {
-	for _, b := range blocks {
-		if f, ok := b.(page.Figure); ok {
-			return &f.Figure
-		}
-	}
-	return nil
+	return all, nil
 }

@@ -1,6 +1,7 @@
 package site
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
@@ -53,10 +54,12 @@ func Check(dir string) (problems []string, err error) {
 		}
 	}
 
-	entries, err := read(dir)
-	for _, e := range entries {
-		if e.err != nil {
-			problems = append(problems, e.name+": "+e.err.Error())
+	names, err := dataDirs(dir)
+	for _, name := range names {
+		if path := filepath.Join(dir, name); looksLikeResult(path) {
+			if _, err := openFully(path); err != nil {
+				problems = append(problems, name+": "+err.Error())
+			}
 		}
 	}
 	return problems, err
@@ -101,46 +104,101 @@ func readSums(dir string) (checksum.List, error) {
 	return listed, nil
 }
 
-func writeSums(dir string) error {
-	names, err := covered(dir)
+// writeSums writes the checksums of the site, and returns its size. It hashes only the index and the trends. The other
+// files keep the checksums in their digests, so Check still finds a change that Publish did not notice.
+func (s *pages) writeSums() (size int64, err error) {
+	own, err := hashFiles(s.dir, indexFiles(s.dir))
 	if err != nil {
-		return err
+		return 0, err
 	}
-	all := checksum.List{}
-	for _, name := range names {
-		if all[name], err = checksum.File(filepath.Join(dir, filepath.FromSlash(name))); err != nil {
-			return err
+
+	// A group has the files whose paths begin with its prefix. No prefix begins with another.
+	type group struct {
+		prefix string
+		entry  *entry
+		file   file
+	}
+	var groups []group
+	for _, f := range own {
+		groups = append(groups, group{prefix: f.Name, file: file{Size: f.Size, Sum: f.Sum}})
+	}
+	for _, e := range slices.Concat(s.entries, s.overviews, s.comparisons) {
+		groups = append(groups, group{e.name + "/", e, e.stored})
+	}
+	slices.SortFunc(groups, func(a, b group) int { return strings.Compare(a.prefix, b.prefix) })
+
+	sums, err := atomicfile.Create(filepath.Join(s.dir, checksumsFile), atomicfile.Options{Mode: 0o644})
+	if err != nil {
+		return 0, err
+	}
+	defer sums.Abort()
+
+	w := bufio.NewWriter(sums)
+	for _, g := range groups {
+		files := []file{g.file}
+		if g.entry != nil {
+			files = append(files, g.entry.Files...)
 		}
+		list := checksum.List{}
+		for _, f := range files {
+			list[g.prefix+f.Name] = f.Sum
+			size += f.Size
+		}
+		_ = list.Write(w) // Flush returns the error
 	}
-	var b bytes.Buffer
-	_ = all.Write(&b) // writes to a bytes.Buffer cannot fail
-	return writeFile(filepath.Join(dir, checksumsFile), b.Bytes())
+
+	if err := w.Flush(); err != nil || s.unlessForeign(checksumsFile, "the site cannot be verified") == "" {
+		return size, err
+	}
+	return size, sums.Commit()
+}
+
+// hashFiles returns the sizes and checksums of the named files in dir.
+func hashFiles(dir string, names []string) (files []file, err error) {
+	for _, name := range names {
+		path := filepath.Join(dir, name)
+		info, err := os.Stat(path)
+		if err != nil {
+			return nil, err
+		}
+		sum, err := checksum.File(path)
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, file{Name: filepath.ToSlash(name), Size: info.Size(), Sum: sum})
+	}
+	return files, nil
+}
+
+// indexFiles returns the generated files of the index and the trends, relative to the site.
+func indexFiles(site string) []string {
+	names := slices.Concat(pageFiles(site, ".", markdownFile), pageFiles(site, trendsDir, markdownFile))
+	if outdir.Generated(filepath.Join(site, listFile)) {
+		names = append(names, listFile)
+	}
+	return names
+}
+
+// pageFiles returns the generated files of the page in a directory of the site, relative to the site.
+func pageFiles(site, dir, markdown string) (names []string) {
+	for _, name := range outdir.Files(filepath.Join(site, dir), markdown) {
+		names = append(names, filepath.ToSlash(filepath.Join(dir, name)))
+	}
+	return names
 }
 
 // covered returns the sorted, slash-separated paths of the files that the checksums of a site cover: the generated
 // pages, and the contents of the results and overviews.
 func covered(site string) (names []string, err error) {
-	addPage := func(dir, markdown string) {
-		for _, name := range outdir.Files(filepath.Join(site, dir), markdown) {
-			names = append(names, filepath.ToSlash(filepath.Join(dir, name)))
-		}
-	}
-	addPage(".", markdownFile)
-	addPage(trendsDir, markdownFile)
+	names = indexFiles(site)
 	for _, pair := range pairsIn(site) {
-		addPage(pairDir(pair), compareFile)
+		names = append(names, pageFiles(site, pairDir(pair), compareFile)...)
 	}
 
 	dirs, err := dataDirs(site)
 	for _, dir := range dirs {
-		err = errors.Join(err, fs.WalkDir(os.DirFS(site), dir, func(name string, entry fs.DirEntry, err error) error {
-			if err != nil || entry.IsDir() || hidden(name) {
-				return err
-			}
-			if !entry.Type().IsRegular() {
-				return fmt.Errorf("%s is not a regular file", filepath.Join(site, name))
-			}
-			names = append(names, name)
+		err = errors.Join(err, walkFiles(filepath.Join(site, dir), func(name string, _ fs.DirEntry) error {
+			names = append(names, dir+"/"+name)
 			return nil
 		}))
 	}

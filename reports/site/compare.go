@@ -18,9 +18,25 @@ import (
 // it.
 const between = ".."
 
-// compare writes the requested comparison pages, regenerates the existing ones, and returns their entries for the
-// index.
-func (s *pages) compare() ([]page.Block, error) {
+// comparisons lists the comparison pages of a site, sorted by name.
+type comparisons struct {
+	links page.Links
+	gaps  []string // why an existing page cannot be updated
+}
+
+// blocks lists the last n comparisons.
+func (c comparisons) blocks(n int) (blocks []page.Block) {
+	if len(c.links) > 0 {
+		blocks = append(blocks, c.links[max(0, len(c.links)-n):])
+	}
+	if len(c.gaps) > 0 {
+		blocks = append(blocks, page.List{Items: c.gaps[max(0, len(c.gaps)-n):]})
+	}
+	return blocks
+}
+
+// compare writes the requested comparison pages, updates the existing ones, and returns links to them.
+func (s *pages) compare() (c comparisons, err error) {
 	pairs := pairsIn(s.dir)
 	asked := map[[2]string]bool{}
 	for _, pair := range s.options.Compare {
@@ -31,32 +47,35 @@ func (s *pages) compare() ([]page.Block, error) {
 	}
 
 	slices.SortFunc(pairs, func(a, b [2]string) int { return strings.Compare(a[0]+between+a[1], b[0]+between+b[1]) })
-	var links page.Links
-	var gaps page.List
 	for _, pair := range pairs {
-		title, err := s.comparePair(pair)
-		switch {
+		e := loadEntry(s.dir, pairDir(pair), digestFile)
+		s.comparisons = append(s.comparisons, e)
+		switch err := s.comparePair(e, pair); {
 		case err == nil:
-			links = append(links, page.Link{
-				Href: pairDir(pair) + "/" + pageFile,
-				Text: title,
+			c.links = append(c.links, page.Link{
+				Href: e.name + "/" + pageFile,
+				Text: e.Title,
 				Note: pair[1] + " compared with " + pair[0],
 			})
 		case asked[pair]:
-			return nil, fmt.Errorf("compare %s with %s: %w", pair[1], pair[0], err)
+			return c, fmt.Errorf("compare %s with %s: %w", pair[1], pair[0], err)
 		default:
-			gaps.Items = append(gaps.Items, fmt.Sprintf("Cannot compare %s with %s: %v", pair[1], pair[0], err))
+			c.gaps = append(c.gaps, fmt.Sprintf("Cannot compare %s with %s: %v", pair[1], pair[0], err))
+			if err := e.keepOutdated(); err != nil {
+				return c, err
+			}
 		}
 	}
+	return c, nil
+}
 
-	var blocks []page.Block
-	if len(links) > 0 {
-		blocks = append(blocks, links)
+// keepOutdated records the checksums of a comparison that cannot be updated.
+func (e *entry) keepOutdated() (err error) {
+	if err := e.invalidate(); err != nil {
+		return err
 	}
-	if len(gaps.Items) > 0 {
-		blocks = append(blocks, gaps)
-	}
-	return blocks, nil
+	e.Files, err = hashFiles(e.dir, outdir.Files(e.dir, compareFile))
+	return err
 }
 
 // pairDir returns the directory of a comparison, relative to the site.
@@ -68,28 +87,54 @@ func pairsIn(site string) (pairs [][2]string) {
 	for _, f := range dirs {
 		base, fresh, ok := strings.Cut(f.Name(), between)
 		pair := [2]string{base, fresh}
-		if ok && base != "" && !hidden(base) && len(outdir.Files(filepath.Join(site, pairDir(pair)), compareFile)) > 0 {
+		dir := filepath.Join(site, pairDir(pair))
+		if ok && base != "" && !hidden(base) &&
+			(versionOf(filepath.Join(dir, digestFile)) > 0 || len(outdir.Files(dir, compareFile)) > 0) {
 			pairs = append(pairs, pair)
 		}
 	}
 	return pairs
 }
 
-// comparePair writes or replaces the comparison page for two results or overviews, and returns its title.
-func (s *pages) comparePair(pair [2]string) (title string, err error) {
-	c, err := s.comparison(pair)
-	if err != nil {
-		return "", err
+// comparePair writes the comparison page for two results or overviews, unless it is up to date.
+func (s *pages) comparePair(e *entry, pair [2]string) error {
+	inputs := inputsOf(s.byName[pair[0]], s.byName[pair[1]])
+	changed := func(f file) bool {
+		info, err := os.Lstat(filepath.Join(e.dir, f.Name))
+		return err != nil || info.Size() != f.Size
+	}
+	if !e.stale && !s.all && e.Inputs == inputs && !slices.ContainsFunc(e.Files, changed) {
+		return nil
 	}
 
-	dir := filepath.Join(s.dir, pairDir(pair))
-	d, figure := c.DocumentIn(dir)
-	return d.Title, outdir.Update(dir, func(fresh string) error {
+	c, err := s.comparison(pair)
+	if err == nil {
+		err = outdir.Check(e.dir, digestFile)
+	}
+	if err == nil && !e.stale {
+		err = e.invalidate()
+	}
+	if err != nil {
+		return err
+	}
+
+	d, figure := c.DocumentIn(e.dir)
+	err = outdir.Update(e.dir, func(fresh string) error {
 		if err := plot.Write(filepath.Join(fresh, figuresDir), []plot.Figure{figure}); err != nil {
 			return err
 		}
 		return writeDocument(fresh, compareFile, "../..", d)
 	})
+	if err == nil {
+		e.Files, err = hashFiles(e.dir, outdir.Files(e.dir, compareFile))
+	}
+	if err != nil {
+		return err
+	}
+
+	e.Title = d.Title
+	e.Inputs = inputs
+	return e.store(nil)
 }
 
 // comparison compares two results or two overviews of the site.
@@ -118,14 +163,12 @@ func (s *pages) comparison(pair [2]string) (*versus.Comparison, error) {
 }
 
 func (s *pages) named(name string) (*result.Result, error) {
-	for _, e := range s.entries {
-		if e.name != name {
-			continue
-		}
-		if e.result == nil {
-			return nil, fmt.Errorf("%s: %w", name, e.err)
-		}
-		return e.result, nil
+	switch e := s.byName[name]; {
+	case e == nil:
+		return nil, fmt.Errorf("%w: the site has no result named %s", ErrSource, name)
+	case e.err != nil:
+		return nil, fmt.Errorf("%s: %w", name, e.err)
+	default:
+		return openFully(e.dir)
 	}
-	return nil, fmt.Errorf("%w: the site has no result named %s", ErrSource, name)
 }

@@ -21,10 +21,10 @@ var (
 	deviations = []string{"Injected", nonDefault}
 )
 
-// conditions returns the conditions of the report. It omits the safety checks, which the index has in its table,
+// conditionsIn returns the conditions of a report. It omits the safety checks, which the index has in its table,
 // and the measured connections, which differ in every result.
-func (e *entry) conditions() (all conditions) {
-	for _, f := range e.rendered.Document.Conditions {
+func conditionsIn(d page.Document) (all conditions) {
+	for _, f := range d.Conditions {
 		switch {
 		case slices.Contains(listed, f.Name):
 			for _, setting := range settingsIn(f.Value, f.Name == nonDefault) {
@@ -56,17 +56,18 @@ func settingsIn(list string, keyed bool) (settings []string) {
 	return settings
 }
 
-// conditions returns what all parts of the overview share. It also returns the conditions of each part that the same
-// part of another overview lacks.
-func (o summary) conditions(all []summary) (shared, parts conditions) {
+// partConditions has the conditions of each readable part of an overview.
+type partConditions map[string]conditions
+
+// split returns what all parts of the overview share. It also returns the conditions of each part that the same part
+// of another overview lacks.
+func (p partConditions) split(all []partConditions) (shared, parts conditions) {
 	first := true
 	for _, name := range overview.Parts() {
-		e := o.part(name)
-		if e == nil {
+		own, ok := p[name]
+		if !ok {
 			continue
 		}
-
-		own := e.conditions()
 		if first {
 			shared = own
 			first = false
@@ -75,8 +76,8 @@ func (o summary) conditions(all []summary) (shared, parts conditions) {
 		shared = shared.among(own)
 		everywhere := own
 		for _, other := range all {
-			if theirs := other.part(name); theirs != nil {
-				everywhere = everywhere.among(theirs.conditions())
+			if theirs, ok := other[name]; ok {
+				everywhere = everywhere.among(theirs)
 			}
 		}
 

@@ -16,22 +16,22 @@ func TestTrendsKeepClientDriversApart(t *testing.T) {
 		for _, driver := range []string{"http", "grpc"} {
 			r := stored.OverviewPart(t, stored.Sixth, part)
 			r.Manifest.Systems = []result.System{{Arm: r.Summary.Arms[0].Name, Driver: driver}}
-			f.entries = append(f.entries, &entry{result: r})
+			f.entries = append(f.entries, entryOf(r))
 		}
 
 		metrics, lines := f.lines()
 		isRatio := map[quantity]bool{}
 		for _, m := range metrics {
-			if m.unit == "multiples" {
+			if m.Unit == "multiples" {
 				isRatio[m] = true
 				ratios++
 			}
 		}
 
 		for _, l := range lines {
-			dependsOnDriver := l.arm == f.entries[0].result.Summary.Arms[0].Name || isRatio[l.quantity]
+			dependsOnDriver := l.arm == f.entries[0].Result.Arms[0].Name || isRatio[l.quantity]
 			if joined := l.count() == 2; l.count() > 0 && joined == dependsOnDriver {
-				t.Errorf("%s: %s of %s: got joined = %v, want the opposite", part, l.quantity.name, l.arm, joined)
+				t.Errorf("%s: %s of %s: got joined = %v, want the opposite", part, l.quantity.Name, l.arm, joined)
 			}
 		}
 	}
@@ -55,7 +55,7 @@ func TestTrendsSayWhereTheMethodChanged(t *testing.T) {
 	whole := *sliced
 	whole.Summary.Findings = nil
 
-	f := family{entries: []*entry{{result: &whole}, {result: &whole}, {result: sliced}}}
+	f := family{entries: []*entry{entryOf(&whole), entryOf(&whole), entryOf(sliced)}}
 	section, _, _ := f.section(1)
 	text := page.Markdown(page.Document{Sections: []page.Section{section}})
 	if strings.Count(text, "The method changed") != 1 || !strings.Contains(text, "idle clusters, not whole runs") {

@@ -1,231 +1,151 @@
 package site
 
 import (
-	"bytes"
-	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
+	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/outdir"
-	"github.com/raftmark/raftmark/reports"
-	"github.com/raftmark/raftmark/reports/internal/layout"
 )
 
-// entry is a result directory in the site.
+// entry is a directory of the site that has a digest: a result, an overview or a comparison.
 type entry struct {
-	name     string         // the directory's name
-	result   *result.Result // nil if err is set
-	err      error          // why the result is unreadable
-	rendered reports.Rendered
+	name       string // slash-separated, and relative to the site
+	dir        string
+	digestName string // relative to dir
+	digest
+	stored file  // the digest's own file; zero if it is missing or corrupt
+	stale  bool  // the pages and the digest must be written again
+	err    error // why the result is unreadable
+}
+
+// loadEntry reads the digest of a directory, if it has one.
+func loadEntry(site, name, digestName string) *entry {
+	e := &entry{name: name, dir: filepath.Join(site, name), digestName: digestName}
+	data, err := os.ReadFile(e.digestPath())
+	if err == nil {
+		e.digest, _, err = decodeDigest(data)
+	}
+	if err == nil {
+		e.stored = e.fileOf(data)
+	}
+	e.stale = len(e.Files) == 0
+	return e
+}
+
+// loadData reads the digest of a result or an overview, and compares it with the names and sizes of the files. It does
+// not use their modification times, which git does not keep.
+func loadData(site, name string) *entry {
+	e := loadEntry(site, name, path.Join(result.ReportDir, digestFile))
+	if !e.stale {
+		found, err := e.list()
+		e.stale = err != nil ||
+			!slices.EqualFunc(found, e.Files, func(a, b file) bool { return a.Name == b.Name && a.Size == b.Size })
+	}
+	return e
+}
+
+func (e *entry) digestPath() string { return filepath.Join(e.dir, e.digestName) }
+
+func (e *entry) fileOf(data []byte) file {
+	return file{Name: e.digestName, Size: int64(len(data)), Sum: fmt.Sprintf("%x", sha256.Sum256(data))}
 }
 
 // started returns the start of the measurement, or the zero time for an unreadable result.
 func (e *entry) started() time.Time {
-	if e.err != nil {
+	if e.Result == nil {
 		return time.Time{}
 	}
-	return e.result.Manifest.Started
+	return e.Result.Started
 }
 
-// goodName matches the directory names that need no escaping in links.
-var goodName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._+-]*$`)
-
-func checkName(name string) error {
-	switch {
-	case !goodName.MatchString(name) || strings.Contains(name, "..") || strings.HasSuffix(name, "."):
-		return fmt.Errorf("invalid name %q: use letters, digits and . _ + -, starting with a letter or digit", name)
-	case name == trendsDir || name == compareDir || name == pageFile || name == markdownFile || name == checksumsFile:
-		return fmt.Errorf("the name %q is reserved: rename the directory", name)
-	}
-	return nil
-}
-
-// read returns the results of a site, sorted by name.
-func read(dir string) ([]*entry, error) {
-	dirs, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, fmt.Errorf("read site: %w", err)
-	}
-
-	var entries []*entry
-	for _, f := range dirs {
-		if !f.IsDir() || strings.HasPrefix(f.Name(), ".") || f.Name() == trendsDir || f.Name() == compareDir {
-			continue
+// list returns the files of a result or an overview, except for the digest, without their checksums.
+func (e *entry) list() (files []file, err error) {
+	err = walkFiles(e.dir, func(name string, f fs.DirEntry) error {
+		info, err := f.Info()
+		if err == nil && name != e.digestName {
+			files = append(files, file{Name: name, Size: info.Size()})
 		}
-		path := filepath.Join(dir, f.Name())
-		if !looksLikeResult(path) {
-			continue
-		}
-		e := &entry{name: f.Name()}
-		e.result, e.err = openFully(path)
-		entries = append(entries, e)
-	}
-
-	return entries, nil
+		return err
+	})
+	return files, err
 }
 
-// looksLikeResult reports whether dir is a result, even a corrupt one. The names of its files do not suffice, because
-// a web site may have its own manifest.json or SHA256SUMS.
-func looksLikeResult(dir string) bool {
-	exists := false
-	for _, name := range []string{result.ManifestFile, result.SummaryFile, result.ChecksumsFile} {
-		path := filepath.Join(dir, name)
-		if name != result.ChecksumsFile && outdir.Generated(path) {
-			return true
-		}
-		if _, err := os.Lstat(path); err == nil {
-			exists = true
-		}
-	}
-	return exists && hasReport(dir)
-}
-
-func hasReport(dir string) bool {
-	return outdir.Generated(filepath.Join(dir, result.ReportDir, layout.MarkdownFile))
-}
-
-// dataDirs returns the names of the results and overviews of a site.
-func dataDirs(site string) (names []string, err error) {
-	all, err := os.ReadDir(site)
-	for _, f := range all {
-		dir := filepath.Join(site, f.Name())
-		if f.IsDir() && !strings.HasPrefix(f.Name(), ".") && (looksLikeResult(dir) || looksLikeOverview(dir)) {
-			names = append(names, f.Name())
-		}
-	}
-	return names, err
-}
-
-// openFully opens a result and also validates the files that result.Open does not read.
-func openFully(dir string) (*result.Result, error) {
-	r, err := result.Open(dir)
-	if err != nil {
-		// Unwrap the error to drop the local path, so that the site's content does not depend on its location.
-		return nil, cmp.Or(errors.Unwrap(err), err)
-	}
-	if _, _, _, err := r.Elections(); err != nil {
-		return nil, err
-	}
-	if _, err := os.Lstat(filepath.Join(dir, result.OpsFile)); errors.Is(err, fs.ErrNotExist) {
-		return r, nil
-	}
-
-	for _, err := range r.Ops() {
-		if err != nil {
-			return nil, err
-		}
-	}
-	return r, nil
-}
-
-// add copies a result into the site, unless the site already has it. It replaces a copy with fewer rounds.
-func add(site, dir, name string, o Options) error {
-	to := filepath.Join(site, name)
-	if extends(dir, to) {
-		return replace(dir, to, o)
-	}
-	same, err := sameResult(dir, to)
-	if err != nil || same {
+// invalidate precedes each change to the directory, so that the next Publish completes an interrupted change.
+func (e *entry) invalidate() error {
+	e.stale = true
+	e.digest = digest{Copy: e.Copy, Deleting: e.Deleting, Pruned: e.Pruned, Parts: e.Parts}
+	if err := outdir.Check(e.dir, e.digestName); err != nil {
 		return err
 	}
-	names, err := filesOf(dir)
+	if err := os.MkdirAll(filepath.Dir(e.digestPath()), 0o755); err != nil {
+		return err
+	}
+	return e.store(nil)
+}
+
+func (e *entry) store(p *preview) error {
+	data, err := encodeDigest(&e.digest, p)
 	if err != nil {
 		return err
 	}
-	return atomicfile.CreateDir(to, func(fresh string) error { return copyResult(dir, fresh, names, o) })
+	e.stored = e.fileOf(data)
+	return writeFile(e.digestPath(), data)
 }
 
-// copyResult copies the named files of a result to a new directory. It then verifies, redacts and optionally compresses
-// the copy.
-func copyResult(dir, fresh string, names []string, o Options) error {
-	if err := copyFiles(dir, fresh, names); err != nil {
+// seal records the checksums of a result or an overview, and stores its digest. An unreadable result gets none, so that
+// each Publish tries it again.
+func (e *entry) seal(p *preview) error {
+	found, err := e.list()
+	if err != nil {
 		return err
 	}
 
-	// The source may have changed since it was validated.
-	if _, err := openFully(fresh); err != nil {
+	var names []string
+	for _, f := range found {
+		names = append(names, f.Name)
+	}
+	if e.Files, err = hashFiles(e.dir, names); err != nil {
 		return err
 	}
-	if o.Histories {
-		if err := copyHistories(dir, fresh, o.Pack || o.Thin); err != nil {
+
+	e.stale = false
+	if e.err != nil {
+		e.Result = nil
+		return nil
+	}
+	err = e.store(p)
+	e.Words = ""
+	return err
+}
+
+// inputsOf identifies the content of entries, which are nil if they are missing.
+func inputsOf(entries ...*entry) string {
+	sum := sha256.New()
+	for _, e := range entries {
+		if e != nil {
+			sum.Write([]byte(e.stored.Sum))
+		}
+	}
+	return fmt.Sprintf("%x", sum.Sum(nil))
+}
+
+// walkFiles calls visit for each file below dir that is not hidden, with its slash-separated path relative to dir.
+func walkFiles(dir string, visit func(name string, f fs.DirEntry) error) error {
+	return fs.WalkDir(os.DirFS(dir), ".", func(name string, f fs.DirEntry, err error) error {
+		if err != nil || f.IsDir() || hidden(name) {
 			return err
 		}
-	}
-	if _, err := redactCopy(fresh, o); err != nil {
-		return err
-	}
-	if o.Pack || o.Thin || slices.Contains(names, result.CheckpointFile) {
-		return reduce(fresh, o)
-	}
-
-	return nil
-}
-
-// sameFiles reports whether the destination directory (to) already holds the result in dir. It returns an error if the
-// destination holds a different result.
-func sameFiles(dir, to string) (bool, error) {
-	there, err := os.Stat(to)
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
-	}
-	if here, err := os.Stat(dir); err != nil || os.SameFile(here, there) {
-		return true, err
-	}
-
-	conflict := func(name string) error {
-		return fmt.Errorf("the site already has a different result named %s: %s differs", filepath.Base(to), name)
-	}
-	for _, name := range []string{result.ManifestFile, result.SummaryFile} {
-		a, errA := os.ReadFile(filepath.Join(dir, name))
-		b, errB := os.ReadFile(filepath.Join(to, name))
-		if (errA == nil) != (errB == nil) || !bytes.Equal(a, b) {
-			return false, conflict(name)
+		if !f.Type().IsRegular() {
+			return errors.New(filepath.Join(dir, name) + " is not a regular file")
 		}
-	}
-
-	ours, errA := readSums(dir)
-	theirs, errB := readSums(to)
-	if (errA == nil) != (errB == nil) {
-		return false, conflict(checksumsFile)
-	}
-
-	for name, sum := range theirs { // a copy published with Options.Thin has fewer files
-		if want, ok := ours[name]; ok && want != sum {
-			return false, conflict(name)
-		}
-	}
-	return true, nil
-}
-
-// filesOf lists the files of a result according to its SHA256SUMS. If that file is missing, it lists all regular files.
-func filesOf(dir string) ([]string, error) {
-	listed, err := readSums(dir)
-	if err == nil {
-		return append([]string{checksumsFile}, slices.Sorted(maps.Keys(listed))...), nil
-	}
-	if !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
-	}
-
-	entries, err := os.ReadDir(dir)
-	var names []string
-	for _, e := range entries {
-		if e.Type().IsRegular() && !strings.HasPrefix(e.Name(), ".") {
-			names = append(names, e.Name())
-		}
-	}
-	return names, err
+		return visit(name, f)
+	})
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/internal/layout"
@@ -37,19 +38,89 @@ func titleOf(site string) string {
 	return defaultTitle
 }
 
-// index returns the front page: the cards, then a table of all results.
-func (s *pages) index(overviews []summary, comparisons []page.Block, trends int) page.Document {
+// The index lists this many of the newest results and comparisons. A larger site lists all of them in listFile.
+const (
+	rowsMax        = 50
+	comparisonsMax = 20
+)
+
+// writeIndex writes the front page and, if that omits anything, the list of all results.
+func (s *pages) writeIndex(compared comparisons, trends int) error {
+	all := s.measurements()
+	cards, err := s.cards(withCards(all))
+	if err != nil {
+		return err
+	}
+
+	list := filepath.Join(s.dir, listFile)
+	whole := s.lists(all, len(s.entries), compared.blocks(len(s.comparisons)))
+	d := s.index(cards, trends)
+	switch long := len(s.entries) > rowsMax || len(s.comparisons) > comparisonsMax; {
+	case long && s.unlessForeign(listFile, "the index lists all results") != "":
+		// The index is written last, because its style sheet has the rules of both pages.
+		err = page.Write(s.dir, listFile, page.Document{Title: "All results", Kicker: s.title, Index: ".", Sections: whole})
+		d.Next = slices.Insert(d.Next, 0, page.Block(page.Links{{
+			Href: listFile, Text: "All results", Note: "this page shows only the newest",
+		}}))
+		d.Sections = slices.Concat(s.lists(nil, rowsMax, compared.blocks(comparisonsMax)), d.Sections)
+	case outdir.Generated(list):
+		err = os.Remove(list)
+		fallthrough
+	default:
+		d.Sections = slices.Concat(whole, d.Sections)
+	}
+	if err != nil {
+		return err
+	}
+	return writeDocument(s.dir, s.unlessForeign(markdownFile, "the index has no Markdown version"), "", d)
+}
+
+// lists returns a table of the newest n results, links to the overviews if some have no card, and the comparisons.
+func (s *pages) lists(all []measurement, n int, comparisons []page.Block) []page.Section {
+	scenarios := map[string]int{}
+	for _, e := range s.entries {
+		if e.err == nil {
+			scenarios[e.scenario()]++
+		}
+	}
+
+	t := format.Table("Verdict and origin of each result.", 7,
+		"result", "started (UTC)", "verdict", "safety", "durability", "host", "commit")
+	for _, e := range s.entries[:min(n, len(s.entries))] {
+		t.Add(e.row(scenarios)...)
+	}
+	sections := []page.Section{
+		{ID: "results", Title: "All results", Blocks: []page.Block{page.Table{Table: t}, page.Script(sideBySideScript)}},
+	}
+	if n < len(s.entries) {
+		sections[0].Title = "Newest results"
+	}
+
+	var overviews page.Links
+	for _, m := range all {
+		if m.isOverview {
+			overviews = append(overviews, page.Link{Href: m.page(), Text: m.kicker(), Note: m.Title})
+		}
+	}
+	if len(overviews) > overviewCardsMax {
+		folded := page.Details{Summary: format.Plural(len(overviews), "overview"), Blocks: []page.Block{overviews}}
+		sections = slices.Insert(sections, 0, page.Section{ID: "overviews", Title: "Overviews", Blocks: []page.Block{folded}})
+	}
+	if len(comparisons) > 0 {
+		sections = append(sections, page.Section{ID: "comparisons", Title: "Comparisons", Blocks: comparisons})
+	}
+	return sections
+}
+
+// index returns the front page without its lists.
+func (s *pages) index(cards []page.Block, trends int) page.Document {
 	d := page.Document{
 		Title:  s.title,
 		Kicker: s.count(),
 		Lead: "Each headline links to its report, which lists all conditions. Numbers from different hosts, scenarios " +
 			"or durability classes are not comparable.",
 	}
-
-	t := format.Table("Verdict and origin of each result.", 7,
-		"result", "started (UTC)", "verdict", "safety", "durability", "host", "commit")
 	for _, e := range s.entries {
-		t.Add(e.row(s.entries)...)
 		if e.err != nil {
 			d.Cautions = append(d.Cautions, fmt.Sprintf("`%s` is corrupt and cannot be read: %v", e.name, e.err))
 		}
@@ -62,14 +133,7 @@ func (s *pages) index(overviews []summary, comparisons []page.Block, trends int)
 			Note: format.Plural(trends, "configuration") + " measured more than once under the same conditions",
 		}})
 	}
-
-	d.Next = append(d.Next, s.cards(overviews)...)
-	d.Sections = []page.Section{
-		{ID: "results", Title: "All results", Blocks: []page.Block{page.Table{Table: t}, page.Script(sideBySideScript)}},
-	}
-	if len(comparisons) > 0 {
-		d.Sections = append(d.Sections, page.Section{ID: "comparisons", Title: "Comparisons", Blocks: comparisons})
-	}
+	d.Next = append(d.Next, cards...)
 
 	d.Sections = append(d.Sections, page.Section{
 		ID:    "check",
@@ -104,34 +168,36 @@ func (e *entry) scenario() string {
 	if parts := timestamped.FindStringSubmatch(e.name); parts != nil {
 		return parts[1]
 	}
-	return cmp.Or(e.result.Manifest.Name, e.name)
+	return cmp.Or(e.Result.Scenario, e.name)
 }
 
 // page returns the path of the report, relative to the index.
 func (e *entry) page() string { return e.name + "/" + result.ReportDir + "/" + pageFile }
 
 // row returns the result's row in the index. The row shows the directory's name if several results share the scenario.
-func (e *entry) row(all []*entry) []table.Cell {
+func (e *entry) row(scenarios map[string]int) []table.Cell {
 	if e.err != nil {
 		none := format.Absent("–")
 		return []table.Cell{table.Of(e.name), none, e.verdict(), none, none, none, none}
 	}
 	name := e.scenario()
-	if slices.ContainsFunc(all, func(o *entry) bool { return o != e && o.err == nil && o.scenario() == name }) {
+	if scenarios[name] > 1 {
 		name = e.name
 	}
-	host := strings.NewReplacer("(R)", "", "(TM)", "", " Processor", "", " CPU", "").Replace(hostOf(e.result))
+	f := e.Result
 	return []table.Cell{
-		{Text: name, Href: e.page()}, table.Of(e.result.Manifest.Started.UTC().Format("2006-01-02 15:04")), e.verdict(),
-		safetyCell(e.result), durabilityCell(e.result), table.Of(host), e.commit(),
+		{Text: name, Href: e.page()}, table.Of(f.Started.Format("2006-01-02 15:04")), e.verdict(),
+		table.Cell(f.Safety), table.Cell(f.Durability), table.Of(shortHost.Replace(f.Host)), table.Cell(f.Commit),
 	}
 }
+
+var shortHost = strings.NewReplacer("(R)", "", "(TM)", "", " Processor", "", " CPU", "")
 
 func (e *entry) verdict() table.Cell {
 	if e.err != nil {
 		return table.Cell{Text: "CORRUPT", Tone: table.Bad}
 	}
-	return statusCell(e.result.Status())
+	return statusCell(e.Result.Status)
 }
 
 func statusCell(status result.Status) table.Cell {
@@ -141,8 +207,8 @@ func statusCell(status result.Status) table.Cell {
 	return table.Cell{Text: string(status), Tone: table.Bad}
 }
 
-func (e *entry) commit() table.Cell {
-	commits := model.Commits(&e.result.Manifest, 12, ", modified")
+func commitCell(r *result.Result) table.Cell {
+	commits := model.Commits(&r.Manifest, 12, ", modified")
 	if len(commits) == 0 {
 		return format.Absent("not recorded")
 	}

@@ -22,7 +22,7 @@ type line struct {
 	*configuration
 	quantity quantity
 	values   []float64 // NaN leaves a gap
-	cells    []table.Cell
+	cells    []*cell   // nil if the result lacks the line
 }
 
 // configuration is an arm under fixed conditions, whatever its name in each result.
@@ -38,35 +38,47 @@ type configuration struct {
 // is not ok leaves a gap.
 func (f *family) lines() (quantities []quantity, all []*line) {
 	var configurations []*configuration
-	byClass := map[string]*configuration{}
+	type identity struct {
+		class class
+		arm   string // only if the class is ambiguous
+	}
+	type key struct {
+		configuration *configuration
+		quantity      quantity
+	}
+	byIdentity := map[identity]*configuration{}
+	byKey := map[key]*line{}
 	ambiguous := f.ambiguous()
 	for at, e := range f.entries {
-		s := model.New(e.result)
-		for i := range e.result.Summary.Arms {
-			arm := &e.result.Summary.Arms[i]
-			class := classOf(e.result, arm)
-			if ambiguous[class] {
-				class += arm.Name
+		for _, arm := range e.Result.Arms {
+			id := identity{class: arm.Class}
+			if ambiguous[arm.Class] {
+				id.arm = arm.Name
 			}
 
-			c := byClass[class]
+			c := byIdentity[id]
 			if c == nil {
-				c = &configuration{arm: arm.Name, durability: arm.Durability, settings: settingsOf(e.result, arm)}
-				byClass[class] = c
+				c = &configuration{arm: arm.Name, durability: arm.Class.Durability, settings: arm.Class.Settings.values()}
+				byIdentity[id] = c
 				configurations = append(configurations, c)
 			}
 
-			for _, m := range tracked(s, arm) {
-				if !slices.Contains(quantities, m.quantity) {
-					quantities = append(quantities, m.quantity)
+			for i, m := range arm.Measured {
+				if !slices.Contains(quantities, m.Quantity) {
+					quantities = append(quantities, m.Quantity)
 				}
 
-				l := find(&all, c, m.quantity, len(f.entries))
-				if status := s.Results.Arm(arm.Name).Status; status != result.StatusOK {
-					l.cells[at] = statusCell(status)
+				l := byKey[key{c, m.Quantity}]
+				if l == nil {
+					l = newLine(c, m.Quantity, len(f.entries))
+					byKey[key{c, m.Quantity}] = l
+					all = append(all, l)
+				}
+				if arm.Status != result.StatusOK {
+					l.cells[at] = new(cell(statusCell(arm.Status)))
 				} else {
-					l.values[at] = m.value
-					l.cells[at] = m.cell
+					l.values[at] = float64(m.Value)
+					l.cells[at] = &arm.Measured[i].Cell
 				}
 			}
 		}
@@ -76,24 +88,56 @@ func (f *family) lines() (quantities []quantity, all []*line) {
 	return quantities, all
 }
 
-// find returns the line of a configuration and a quantity. If there is none, it adds an empty one.
-func find(all *[]*line, c *configuration, q quantity, results int) *line {
-	if i := slices.IndexFunc(*all, func(l *line) bool { return l.configuration == c && l.quantity == q }); i >= 0 {
-		return (*all)[i]
-	}
-
-	l := &line{
+func newLine(c *configuration, q quantity, results int) *line {
+	return &line{
 		configuration: c,
 		quantity:      q,
 		values:        slices.Repeat([]float64{math.NaN()}, results),
-		cells:         slices.Repeat([]table.Cell{format.Missing()}, results),
+		cells:         make([]*cell, results),
 	}
-	*all = append(*all, l)
-	return l
 }
 
-func (l *line) count() int {
-	return len(slices.DeleteFunc(slices.Clone(l.values), math.IsNaN))
+func (l *line) count() (n int) {
+	for _, value := range l.values {
+		if !math.IsNaN(value) {
+			n++
+		}
+	}
+	return n
+}
+
+// last returns the position of the newest result that has the line.
+func (l *line) last() int {
+	at := len(l.cells) - 1
+	for l.cells[at] == nil {
+		at--
+	}
+	return at
+}
+
+func (l *line) cell(at int) table.Cell {
+	if l.cells[at] == nil {
+		return format.Missing()
+	}
+	return table.Cell(*l.cells[at])
+}
+
+// linesMax is the number of lines that a chart names, unless the newest result alone has more.
+const linesMax = 12
+
+// prominent returns the lines that a chart names: those that were measured last. A scenario whose settings change often
+// has too many for a legend.
+func prominent(lines []*line) []*line {
+	if len(lines) <= linesMax {
+		return lines
+	}
+	var ends []int
+	for _, l := range lines {
+		ends = append(ends, l.last())
+	}
+	slices.Sort(ends)
+	from := min(ends[len(ends)-1-linesMax]+1, ends[len(ends)-1])
+	return slices.DeleteFunc(slices.Clone(lines), func(l *line) bool { return l.last() < from })
 }
 
 // nameAll names each configuration by its arm and durability class. If others share those, it adds a setting that
@@ -158,20 +202,14 @@ func settingsOf(r *result.Result, arm *result.Arm) map[string]string {
 	return settings
 }
 
-// classOf identifies the conditions under which the values of an arm are comparable.
-func classOf(r *result.Result, arm *result.Arm) string {
-	return fmt.Sprint(arm.Durability, settingsOf(r, arm)) // sorts the keys
-}
-
 // ambiguous returns the classes that several arms of one result share. Only their names distinguish such arms.
-func (f *family) ambiguous() map[string]bool {
-	shared := map[string]bool{}
+func (f *family) ambiguous() map[class]bool {
+	shared := map[class]bool{}
 	for _, e := range f.entries {
-		seen := map[string]bool{}
-		for i := range e.result.Summary.Arms {
-			class := classOf(e.result, &e.result.Summary.Arms[i])
-			shared[class] = shared[class] || seen[class]
-			seen[class] = true
+		seen := map[class]bool{}
+		for _, arm := range e.Result.Arms {
+			shared[arm.Class] = shared[arm.Class] || seen[arm.Class]
+			seen[arm.Class] = true
 		}
 	}
 	return shared

@@ -3,7 +3,6 @@ package site
 import (
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -42,32 +41,17 @@ func splitOverviews(dirs []string) (results []string, overviews map[string]overv
 	return results, overviews, nil
 }
 
-// writeOverviews writes the indexes of the added overviews. Unless o keeps the names, it also removes them from all
-// indexes of the site, which quote the error that left a part out.
-func writeOverviews(site string, added map[string]overview.Index, o Options) error {
-	names, err := dataDirs(site)
-	if err != nil {
-		return err
-	}
-
-	all := maps.Clone(added)
-	for _, name := range names {
-		_, isAdded := added[name]
-		if x, err := overview.Read(filepath.Join(site, name)); err == nil && !isAdded {
-			all[name] = x
+// addOverviews writes the indexes of overviews, and marks them for rendering. Unless the options keep the names, it
+// removes them from the errors that left a part out.
+func (s *pages) addOverviews(added map[string]overview.Index) error {
+	for name, x := range added {
+		if !s.options.KeepNames {
+			x.Omitted = anonymizeTexts(x.Omitted)
 		}
-	}
-
-	for name, x := range all {
-		_, isAdded := added[name]
-		stored := x.Omitted
-		if !o.KeepNames {
-			x.Omitted = anonymizeTexts(stored)
+		if err := x.Write(filepath.Join(s.dir, name)); err != nil {
+			return err
 		}
-		if !isAdded && maps.Equal(stored, x.Omitted) {
-			continue
-		}
-		if err := x.Write(filepath.Join(site, name)); err != nil {
+		if err := s.load(name).invalidate(); err != nil {
 			return err
 		}
 	}
@@ -77,49 +61,4 @@ func writeOverviews(site string, added map[string]overview.Index, o Options) err
 // looksLikeOverview reports whether dir is an overview that raftmark wrote, even a corrupt one.
 func looksLikeOverview(dir string) bool {
 	return overview.Is(dir) && (outdir.Generated(filepath.Join(dir, "overview.json")) || hasReport(dir))
-}
-
-// summary is an overview in the site.
-type summary struct {
-	*entry                   // has no result
-	parts  map[string]*entry // the results that it summarizes, by the name of the part
-}
-
-func (o summary) has(e *entry) bool { return slices.Contains(slices.Collect(maps.Values(o.parts)), e) }
-
-// part returns the result of a part, or nil if it is missing or unreadable.
-func (o summary) part(name string) *entry {
-	if e := o.parts[name]; e != nil && e.err == nil {
-		return e
-	}
-	return nil
-}
-
-// overviews renders the site's overviews.
-func (s *pages) overviews() (found []summary, err error) {
-	all, err := os.ReadDir(s.dir)
-	for _, f := range all {
-		dir := filepath.Join(s.dir, f.Name())
-		if !looksLikeOverview(dir) {
-			continue
-		}
-
-		o := summary{entry: &entry{name: f.Name()}, parts: map[string]*entry{}}
-		x, err := overview.Read(dir)
-		if err == nil {
-			err = s.report(o.entry)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("publish %s: %w", f.Name(), err)
-		}
-
-		for part, name := range x.Parts {
-			if i := slices.IndexFunc(s.entries, func(e *entry) bool { return e.name == name }); i >= 0 {
-				o.parts[part] = s.entries[i]
-			}
-		}
-		found = append(found, o)
-	}
-
-	return found, err
 }

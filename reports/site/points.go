@@ -22,12 +22,12 @@ type point struct{ date, system, labels string }
 func (f *family) points() []point {
 	points := make([]point, len(f.entries))
 	for i, date := range f.dates() {
-		m := &f.entries[i].result.Manifest
+		m := f.entries[i].Result
 		labels := maps.Clone(m.Labels)
 		maps.DeleteFunc(labels, func(key, value string) bool {
-			return !slices.ContainsFunc(f.entries, func(e *entry) bool { return e.result.Manifest.Labels[key] != value })
+			return !slices.ContainsFunc(f.entries, func(e *entry) bool { return e.Result.Labels[key] != value })
 		})
-		points[i] = point{date: date, system: versionsOf(m), labels: labelsOf(labels)}
+		points[i] = point{date: date, system: m.System, labels: labelsOf(labels)}
 	}
 	return points
 }
@@ -39,7 +39,7 @@ func (f *family) dates() (dates []string) {
 		for _, e := range f.entries {
 			dates = append(dates, e.started().UTC().Format(layout))
 		}
-		if len(format.Distinct(dates...)) == len(dates) {
+		if len(slices.Compact(slices.Clone(dates))) == len(dates) { // the dates are sorted
 			break
 		}
 	}

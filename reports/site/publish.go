@@ -27,13 +27,16 @@ type Options struct {
 	// PNG also writes each chart as PNG, which about doubles the size of the site.
 	PNG bool
 	// Compare lists pairs of result names, each with the base result first. Each pair gets a comparison page. Existing
-	// comparison pages are regenerated even if they are not listed here.
+	// comparison pages are kept up to date even if they are not listed here.
 	Compare [][2]string
 	// Pack compresses the CSV files of the added results. Thin implies Pack, and also omits per-operation data and
 	// exports. Histories includes the client histories that `raftmark check` needs.
 	Pack, Thin, Histories bool
 	// KeepNames keeps hosts, logins and home directories. By default, all results of the site get stand-ins for them.
 	KeepNames bool
+	// KeepRaw is the number of the newest results that keep their raw data in the site. An overview counts as one,
+	// together with its parts. The others keep their numbers and a report. 0 deletes nothing.
+	KeepRaw int
 }
 
 // Published describes a site after Publish.
@@ -41,19 +44,26 @@ type Published struct {
 	Page    string   // path of the index
 	Results int      // number of readable results
 	Added   []string // names of the new results, and of those that have more rounds now
+	Pruned  []string // names of the results whose raw data was deleted
+	Bytes   int64    // size of the published files
 	// Corrupt has the name and the error of each result that is no longer readable.
 	Corrupt []string
-	// Warnings lists the results that cannot be traced to an exact source commit, or whose arm names may have a
-	// secret. They are still published. It also lists the user's files that were kept in place of generated ones.
+	// Warnings lists the rendered results that cannot be traced to an exact source commit, or whose arm names may have
+	// a secret. They are still published. It also lists the user's files that were kept, and says if the site is large.
 	Warnings []string
 }
 
 // ErrSource is wrapped by errors about an unusable result or site directory.
 var ErrSource = errors.New("cannot publish")
 
-// Publish adds results to the site in the directory out, which it creates if needed, and regenerates all pages. If
-// another Publish is writing to the site, it waits.
+// Publish adds results to the site in the directory out, which it creates if needed. It renders these results, those
+// whose files have changed, the index and the trends. Without dirs, it renders all pages. If another Publish is writing
+// to the site, it waits.
 func Publish(out string, dirs []string, o Options) (*Published, error) {
+	if o.KeepRaw < 0 {
+		return nil, fmt.Errorf("%w: the number of results that keep their raw data is negative: %d", ErrSource, o.KeepRaw)
+	}
+	s := &pages{dir: out, options: o, all: len(dirs) == 0}
 	dirs, overviews, err := splitOverviews(dirs)
 	if err != nil {
 		return nil, err
@@ -70,73 +80,64 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	}
 	defer unlock()
 
-	if err := recoverSite(out); err != nil {
+	if err := checkVersions(out); err != nil {
+		return nil, err
+	}
+	existing, err := recoverSite(out)
+	if err != nil {
 		return nil, fmt.Errorf("clean up after an interrupted publish: %w", err)
 	}
 	if err := checkConflicts(out, dirs, names, overviews); err != nil {
 		return nil, err
 	}
-	if !o.KeepNames {
-		if err := checkAnonymizable(out, dirs); err != nil {
-			return nil, err
-		}
+	s.scan(existing)
+	if err := s.checkAnonymizable(dirs); err != nil {
+		return nil, err
 	}
 
 	p := &Published{Page: filepath.Join(out, pageFile)}
 	for i, dir := range dirs {
-		_, absent := os.Stat(filepath.Join(out, names[i]))
-		fresh := absent != nil || extends(dir, filepath.Join(out, names[i]))
-		if err := add(out, dir, names[i], o); err != nil {
+		fresh, err := s.add(dir, names[i])
+		if err != nil {
 			return nil, fmt.Errorf("%w: %s: %w", ErrSource, dir, err)
 		}
 		if fresh {
 			p.Added = append(p.Added, names[i])
 		}
 	}
-
-	if err := writeOverviews(out, overviews, o); err != nil {
+	if err := s.addOverviews(overviews); err != nil {
 		return nil, err
 	}
-
-	entries, err := read(out)
-	if err == nil {
-		err = redactEntries(out, entries, o)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if len(entries) == 0 {
+	if len(s.entries) == 0 {
 		return nil, fmt.Errorf("%w: %s contains no results", ErrSource, out)
 	}
 
-	s := &pages{dir: out, title: cmp.Or(o.Title, titleOf(out)), options: o, entries: entries}
-	if err := s.write(); err != nil {
+	s.title = cmp.Or(o.Title, titleOf(out))
+	if p.Bytes, err = s.write(); err != nil {
 		return nil, err
 	}
 
-	for _, e := range entries {
+	for _, e := range s.entries {
 		if e.err != nil {
 			p.Corrupt = append(p.Corrupt, e.name+": "+e.err.Error())
-			continue
-		}
-		for _, warning := range []string{untraceable(&e.result.Manifest), secretInArm(e.result)} {
-			if warning != "" {
-				p.Warnings = append(p.Warnings, e.name+" "+warning)
-			}
 		}
 	}
-
-	p.Results = len(entries) - len(p.Corrupt)
-	p.Warnings = append(p.Warnings, s.kept...)
+	p.Results = len(s.entries) - len(p.Corrupt)
+	p.Pruned = s.pruned
+	p.Warnings = s.warnings
+	if warning := sizeWarning(p.Bytes, o.KeepRaw); warning != "" {
+		p.Warnings = append(p.Warnings, warning)
+	}
 	return p, nil
 }
 
-// recoverSite completes or deletes what an interrupted Publish left behind. The caller holds the lock.
-func recoverSite(site string) error {
+// recoverSite completes or deletes what an interrupted Publish left behind, and returns the names of the site's
+// results and overviews. The caller holds the lock.
+func recoverSite(site string) (names []string, err error) {
 	if err := atomicfile.Recover(site); err != nil {
-		return err
+		return nil, err
 	}
-	names, err := dataDirs(site)
+	names, err = dataDirs(site)
 	dirs := []string{trendsDir}
 	for _, name := range names {
 		dirs = append(dirs, name, filepath.Join(name, result.ReportDir))
@@ -145,12 +146,19 @@ func recoverSite(site string) error {
 	for _, dir := range append(dirs, comparisons...) {
 		err = errors.Join(err, atomicfile.Recover(filepath.Join(site, dir)))
 	}
-	return err
+	return names, err
 }
 
 // checkConflicts rejects the results and overviews whose names the site already uses for something else.
 func checkConflicts(out string, dirs, names []string, overviews map[string]overview.Index) error {
 	var errs []error
+	for _, name := range slices.Concat(names, slices.Sorted(maps.Keys(overviews))) {
+		to := filepath.Join(out, name)
+		if info, err := os.Lstat(to); err == nil && info.Mode()&fs.ModeSymlink != 0 {
+			errs = append(errs, fmt.Errorf("%w: %s is a symbolic link: remove it, so that the site gets a copy", ErrSource, to))
+		}
+	}
+
 	for i, dir := range dirs {
 		to := filepath.Join(out, names[i])
 		if _, err := sameResult(dir, to); err != nil && !extends(dir, to) {
@@ -228,9 +236,11 @@ func checkSite(out string) error {
 	if outdir.Generated(filepath.Join(out, result.ManifestFile)) {
 		return fmt.Errorf("%w: %s is a result directory: choose another directory for the site", ErrSource, out)
 	}
-	if info, err := os.Stat(out); err == nil && info.IsDir() && outdir.Foreign(filepath.Join(out, pageFile)) {
-		return fmt.Errorf("%w: %s contains an %s that raftmark did not write: publish into a subdirectory, such as %s",
-			ErrSource, out, pageFile, filepath.Join(out, "benchmarks"))
+	for _, name := range []string{pageFile, outdir.StyleFile} {
+		if info, err := os.Stat(out); err == nil && info.IsDir() && outdir.Foreign(filepath.Join(out, name)) {
+			return fmt.Errorf("%w: %s contains a file %s that raftmark did not write: publish into a subdirectory, such as %s",
+				ErrSource, out, name, filepath.Join(out, "benchmarks"))
+		}
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package site
 
 import (
 	"os"
-	"path/filepath"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
@@ -18,24 +17,6 @@ func redactCopy(dir string, o Options) (changed bool, err error) {
 	}
 	anonymized, err := anonymize(dir)
 	return changed || anonymized, err
-}
-
-// redactEntries applies redactCopy to the results of a site, including those that an earlier release published.
-func redactEntries(site string, entries []*entry, o Options) error {
-	for _, e := range entries {
-		if e.err != nil {
-			continue
-		}
-		dir := filepath.Join(site, e.name)
-		changed, err := redactCopy(dir, o)
-		if changed && err == nil {
-			e.result, err = result.Open(dir)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // secretInArm returns a warning if the name of an arm has a secret. Earlier releases stored such names in every file.

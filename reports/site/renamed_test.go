@@ -11,8 +11,8 @@ import (
 func TestTrendsContinueThroughRenamedAndShortenedArms(t *testing.T) {
 	for part, renamed := range reporttest.RenamedArms() {
 		f := family{entries: []*entry{
-			{result: stored.OverviewPart(t, stored.Fourth, part)},
-			{result: stored.OverviewPart(t, stored.Fifth, part)},
+			entryOf(stored.OverviewPart(t, stored.Fourth, part)),
+			entryOf(stored.OverviewPart(t, stored.Fifth, part)),
 		}}
 		var got, want []string
 		for _, names := range renamed {

@@ -255,18 +255,36 @@ func (s *survey) addHost(text string) {
 	}
 }
 
+// publisher has the names of the user who runs Publish.
+type publisher struct {
+	host, login string
+	homes       []string
+}
+
+func currentPublisher() publisher {
+	var p publisher
+	p.host, _ = os.Hostname() // empty if it is unknown
+	if current, err := user.Current(); err == nil {
+		p.login = current.Username
+		p.homes = append(p.homes, current.HomeDir)
+	}
+	p.homes = append(p.homes, os.Getenv("HOME"))
+	return p
+}
+
 // addLocalNames adds the names of the publisher, who usually also measured. A result does not list them, but its
 // paths, labels and error messages may have them.
 func addLocalNames(names *redact.Names) {
-	if name, err := os.Hostname(); err == nil {
-		names.AddHost(name)
+	p := currentPublisher()
+	if p.host != "" {
+		names.AddHost(p.host)
 	}
-	if current, err := user.Current(); err == nil {
-		names.AddLogin(current.Username)
-		names.AddHome(current.HomeDir)
+	if p.login != "" {
+		names.AddLogin(p.login)
 	}
-	names.AddHome(os.Getenv("HOME"))
-	names.AddHome("/root")
+	for _, home := range append(p.homes, "/root") {
+		names.AddHome(home)
+	}
 }
 
 // anonymizeTexts returns messages that belong to no result, with stand-ins.

@@ -11,20 +11,35 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/model"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // quantity is a metric, or its ratio between two arms, that has a chart.
 type quantity struct {
-	name, unit     string
-	higherIsBetter bool
+	Name           string `json:"name"`
+	Unit           string `json:"unit"`
+	HigherIsBetter bool   `json:"higher_is_better,omitempty"`
 }
 
 // measured is a value or a ratio of a result's table.
 type measured struct {
-	quantity quantity
-	value    float64 // in the unit of the quantity
-	cell     table.Cell
+	Quantity quantity `json:"quantity"`
+	Value    number   `json:"value"` // in the unit of the quantity
+	Cell     cell     `json:"cell"`
+}
+
+// number is stored as a string, because JSON has no NaN and no infinity.
+type number float64
+
+// MarshalText implements [encoding.TextMarshaler].
+func (n number) MarshalText() ([]byte, error) {
+	return strconv.AppendFloat(nil, float64(n), 'g', -1, 64), nil
+}
+
+// UnmarshalText implements [encoding.TextUnmarshaler].
+func (n *number) UnmarshalText(text []byte) error {
+	value, err := strconv.ParseFloat(string(text), 64)
+	*n = number(value)
+	return err
 }
 
 // tracked returns the values of an arm that have a trend, and then its ratios.
@@ -39,16 +54,20 @@ func tracked(s *model.Study, arm *result.Arm) []measured {
 		}
 
 		key := analysis.KeyOf(v)
-		m := measured{quantity{answer.MetricLabel(s, key), "ops/s", key.HigherIsBetter()}, v.Value, format.ValueCell(v)}
+		m := measured{
+			Quantity: quantity{answer.MetricLabel(s, key), "ops/s", key.HigherIsBetter()},
+			Value:    number(v.Value),
+			Cell:     cell(format.ValueCell(v)),
+		}
 		if v.Unit == metric.Micros {
-			m.quantity.unit = "ms"
-			m.value /= usPerMs
+			m.Quantity.Unit = "ms"
+			m.Value /= usPerMs
 		}
 		values = append(values, m)
 
 		if ratio, base, ok := ratioToFirst(s, arm, v); ok {
-			q := quantity{m.quantity.name + " relative to " + base, "multiples", key.HigherIsBetter()}
-			ratios = append(ratios, measured{q, ratio.Ratio, format.RatioCell(ratio.Estimate)})
+			q := quantity{m.Quantity.Name + " relative to " + base, "multiples", key.HigherIsBetter()}
+			ratios = append(ratios, measured{q, number(ratio.Ratio), cell(format.RatioCell(ratio.Estimate))})
 		}
 	}
 	return append(values, ratios...)

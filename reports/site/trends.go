@@ -63,7 +63,7 @@ func (s *pages) trends() (int, error) {
 		return writeDocument(fresh, markdown, "..", d)
 	})
 	if errors.Is(err, outdir.ErrForeign) {
-		s.kept = append(s.kept, "the site has no trends: "+err.Error())
+		s.warnings = append(s.warnings, "the site has no trends: "+err.Error())
 		return 0, outdir.Remove(dir, markdownFile)
 	}
 
@@ -74,12 +74,12 @@ func (s *pages) trends() (int, error) {
 func families(entries []*entry) []family {
 	var all []family
 	for _, e := range slices.Backward(entries) {
-		if e.result == nil {
+		if e.Result == nil {
 			continue
 		}
 
-		f := family{scenario: e.result.Manifest.Name, host: conditionsOf(e.result)}
-		on := hosts.Of(&e.result.Manifest)
+		f := family{scenario: e.Result.Scenario, host: e.Result.Conditions}
+		on := hosts.Of(&result.Manifest{Hosts: e.Result.Hosts})
 		otherNetwork := func(other hosts.Hosts) bool { return len(hosts.NetworkDifferences(&other, &on)) > 0 }
 		i := slices.IndexFunc(all, func(other family) bool {
 			return other.scenario == f.scenario && other.host == f.host && !slices.ContainsFunc(other.on, otherNetwork)
@@ -130,7 +130,7 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 	quantities, lines := f.lines()
 	points := f.points()
 	for i := 1; i < len(f.entries); i++ {
-		changes := format.DistinctOf(model.MethodChanges(f.entries[i-1].result, f.entries[i].result),
+		changes := format.DistinctOf(f.entries[i-1].Result.Method.Changes(f.entries[i].Result.Method),
 			model.MethodChange.String)
 		if len(changes) > 0 {
 			section.Blocks = append(section.Blocks, page.Paragraph("The method changed with the result of "+points[i].date+
@@ -148,8 +148,9 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 
 		var series []plot.TrendSeries
 		names := map[string]string{}
+		named := prominent(own)
 		for _, l := range own {
-			series = append(series, plot.TrendSeries{Label: l.label, Values: l.values})
+			series = append(series, plot.TrendSeries{Label: l.label, Values: l.values, Minor: !slices.Contains(named, l)})
 			names[l.label] = l.name
 			if l.count() > 1 {
 				joined[l.configuration] = true
@@ -157,12 +158,12 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 		}
 
 		figure := plot.Trend(fmt.Sprintf("trend-%d-%d", number, i+1), fmt.Sprintf("%s: %s, %d results", f.scenario,
-			q.name, len(f.entries)), q.unit, namesOf(points), series).Named(names)
+			q.Name, len(f.entries)), q.Unit, namesOf(points), series).Named(names)
 		figures = append(figures, figure)
-		section.Blocks = append(section.Blocks, q.captioned(figure), q.values(own, points))
+		section.Blocks = append(section.Blocks, q.captioned(figure), q.values(named, points))
 	}
 
-	section.Blocks = append(section.Blocks, page.Table{Table: f.table(points)})
+	section.Blocks = append(section.Blocks, f.table(points))
 	return section, figures, len(joined)
 }
 
@@ -170,43 +171,57 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 func (q quantity) captioned(figure plot.Figure) page.Figure {
 	return page.Figure{
 		Figure: figure,
-		Caption: fmt.Sprintf("The %s, in %s. %s is better.", q.name, q.unit,
-			map[bool]string{false: "Lower", true: "Higher"}[q.higherIsBetter]),
+		Caption: fmt.Sprintf("The %s, in %s. %s is better.", q.Name, q.Unit,
+			map[bool]string{false: "Lower", true: "Higher"}[q.HigherIsBetter]),
 		How: "Each point is a result, and each line is one arm under fixed conditions. An arm that is overloaded or " +
 			"invalid, or has too few samples, leaves a gap. The table marks a point that is only a bound with ≤ or ≥.",
 		Not: "The chart does not show the time between results, their spread, or whether a change is significant.",
 	}
 }
 
-// values prints the points of a chart, newest first.
+// printedMax is the number of results in a table of the trends. The CSV file of a chart has all of them.
+const printedMax = 30
+
+// values prints the newest points of a chart, newest first.
 func (q quantity) values(lines []*line, points []point) page.Block {
-	t := format.Table("The "+q.name+", as in each result's report.", 1, "started (UTC)")
+	t := format.Table("The "+q.Name+", as in each result's report.", 1, "started (UTC)")
 	for _, l := range lines {
 		t.Columns = append(t.Columns, table.Column{Name: l.label})
 	}
 	for at, p := range slices.Backward(points) {
+		if len(t.Rows) == printedMax {
+			t.Caption += fmt.Sprintf(" These are the newest %d results, and the chart's data has all.", printedMax)
+			break
+		}
 		row := []table.Cell{table.Of(p.date)}
 		for _, l := range lines {
-			row = append(row, l.cells[at])
+			row = append(row, l.cell(at))
 		}
 		t.Add(row...)
 	}
 
+	return foldedIfLong("Values", t)
+}
+
+func foldedIfLong(summary string, t *table.Table) page.Block {
 	const unfoldedMax = 12
-	if len(points) > unfoldedMax {
-		return page.Details{Summary: "Values", Blocks: []page.Block{page.Table{Table: t}}}
+	if len(t.Rows) > unfoldedMax {
+		return page.Details{Summary: summary, Blocks: []page.Block{page.Table{Table: t}}}
 	}
 	return page.Table{Table: t}
 }
 
-// table lists the source result of each data point.
-func (f *family) table(points []point) *table.Table {
-	t := format.Table("The results, oldest first.", 6,
-		"started (UTC)", "labels", "measured system", "verdict", "result", "raftmark commit")
-	for i, e := range f.entries {
-		m := &e.result.Manifest
-		t.Add(table.Cell{Text: points[i].date, Href: "../" + e.page()}, table.Of(cmp.Or(labelsOf(m.Labels), "–")),
-			table.Of(points[i].system), e.verdict(), table.Of(e.name), e.commit())
+// table lists the source results of the newest points.
+func (f *family) table(points []point) page.Block {
+	caption := "The results, oldest first."
+	if len(points) > printedMax {
+		caption = fmt.Sprintf("The newest %d results, oldest first.", printedMax)
 	}
-	return t
+	t := format.Table(caption, 6, "started (UTC)", "labels", "measured system", "verdict", "result", "raftmark commit")
+	for i := max(0, len(points)-printedMax); i < len(points); i++ {
+		e := f.entries[i]
+		t.Add(table.Cell{Text: points[i].date, Href: "../" + e.page()}, table.Of(cmp.Or(labelsOf(e.Result.Labels), "–")),
+			table.Of(points[i].system), e.verdict(), table.Of(e.name), table.Cell(e.Result.Commit))
+	}
+	return foldedIfLong("Results", t)
 }

@@ -10,7 +10,7 @@ import (
 
 // methods returns the differences in how two results were measured. They have no key.
 func methods(base, other *result.Result) (all []change) {
-	for _, c := range model.MethodChanges(base, other) {
+	for _, c := range model.MethodOf(base).Changes(model.MethodOf(other)) {
 		all = append(all, change{was: c.Was, now: c.Now})
 	}
 	return all

@@ -136,10 +136,11 @@ func (c *Comparison) WritePage(dir string) (string, error) {
 	if err == nil {
 		err = plot.Write(filepath.Join(dir, "figures"), []plot.Figure{figure})
 	}
-	for name, text := range map[string]string{"index.html": page.HTML(d), "compare.md": page.Markdown(d)} {
-		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644)
-		}
+	if err == nil {
+		err = page.Write(dir, "index.html", d)
+	}
+	if err == nil {
+		err = os.WriteFile(filepath.Join(dir, "compare.md"), []byte(page.Markdown(d)), 0o644)
 	}
 	if err != nil {
 		return "", fmt.Errorf("write comparison: %w", err)

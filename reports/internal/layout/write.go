@@ -29,10 +29,8 @@ func writeFiles(fresh string, d page.Document) error {
 	if err := writeFigures(filepath.Join(fresh, figuresDir), Figures(d)); err != nil {
 		return err
 	}
-	for name, text := range map[string]string{PageFile: page.HTML(d), MarkdownFile: page.Markdown(d)} {
-		if err := os.WriteFile(filepath.Join(fresh, name), []byte(text), 0o644); err != nil {
-			return err
-		}
+	if err := page.Write(fresh, PageFile, d); err != nil {
+		return err
 	}
-	return nil
+	return os.WriteFile(filepath.Join(fresh, MarkdownFile), []byte(page.Markdown(d)), 0o644)
 }

@@ -14,10 +14,19 @@ type MethodChange struct{ Was, Now string }
 
 func (c MethodChange) String() string { return c.Now + ", not " + c.Was }
 
-// MethodChanges returns the differences in the method of two results, other than the lengths of their phases.
-func MethodChanges(base, other *result.Result) (all []MethodChange) {
-	for _, describe := range []func(*result.Result) string{turns, search, readBack, correction} {
-		if c := (MethodChange{describe(base), describe(other)}); c.Was != c.Now && c.Was != "" && c.Now != "" {
+// Method describes how a result was measured, other than the lengths of its phases. An aspect that does not apply is
+// empty.
+type Method [4]string
+
+// MethodOf returns the method of a result.
+func MethodOf(r *result.Result) Method {
+	return Method{turns(r), search(r), readBack(r), correction(r)}
+}
+
+// Changes returns the aspects in which another method differs.
+func (m Method) Changes(other Method) (all []MethodChange) {
+	for i := range m {
+		if c := (MethodChange{m[i], other[i]}); c.Was != c.Now && c.Was != "" && c.Now != "" {
 			all = append(all, c)
 		}
 	}
@@ -49,7 +58,7 @@ func search(r *result.Result) string {
 	return ""
 }
 
-// SampleKey is the setting that [MethodChanges] describes in words.
+// SampleKey is the setting that [Method] describes in words.
 const SampleKey = "capacity.check_one_in"
 
 // readBack says which of the written keys were checked for loss.

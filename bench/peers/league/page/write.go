@@ -31,7 +31,7 @@ func (l *League) Write() (path string, err error) {
 		}
 		return errors.Join(plot.WriteVectors(filepath.Join(fresh, figuresDir), l.figures()),
 			os.WriteFile(filepath.Join(fresh, DataFile), text, 0o644),
-			os.WriteFile(filepath.Join(fresh, pageFile), []byte(page.HTML(l.document())), 0o644))
+			page.Write(fresh, pageFile, l.document()))
 	})
 	if err == nil {
 		err = l.fillReadme()

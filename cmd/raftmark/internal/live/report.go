@@ -18,6 +18,9 @@ const embeddedBytesMax = 16 << 20
 // relativeLink matches the start of a link to a file. Its group is the path, without the fragment.
 var relativeLink = regexp.MustCompile(`<a href="([^"#:/][^"#:]*)(?:#[^"]*)?"`)
 
+// styleLink matches the link to a style sheet, whose rules the report also embeds.
+var styleLink = regexp.MustCompile(`<link rel="stylesheet"[^>]*>\n`)
+
 // standalone returns the report whose HTML file is page, with the files that it links to embedded as downloads. The
 // browser keeps the report after this process has exited, so a relative link would lead nowhere. A link to another
 // report, to a file outside of the result, or beyond the size limit becomes text with the path as its tooltip.
@@ -27,6 +30,7 @@ func standalone(page string) ([]byte, error) {
 		return nil, err
 	}
 
+	text = styleLink.ReplaceAll(text, nil)
 	dir := filepath.Dir(page)
 	root, err := os.OpenRoot(filepath.Dir(dir))
 	if err != nil {

@@ -1,0 +1,136 @@
+package site_test
+
+import (
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/race"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/site"
+)
+
+func exists(parts ...string) bool {
+	_, err := os.Stat(filepath.Join(parts...))
+	return err == nil
+}
+
+func wantNoDeadLinks(t *testing.T, dir string) {
+	t.Helper()
+	for name, text := range contents(t, dir) {
+		if filepath.Ext(name) != ".html" {
+			continue
+		}
+		for _, m := range linkPattern.FindAllStringSubmatch(text, -1) {
+			if m[1] != "data:," && !exists(dir, filepath.Dir(name), m[1]) {
+				t.Errorf("%s has the dead link %s", name, m[1])
+			}
+		}
+	}
+}
+
+func TestKeepRawDeletesOnlyOldRawDataOfTheSite(t *testing.T) {
+	race.SkipSequential(t)
+	t.Parallel()
+	dir := t.TempDir()
+	results := writeResultSeries(t, 3)
+	sources := contents(t, filepath.Dir(results[0]))
+	whole := publish(t, dir, site.Options{Compare: [][2]string{{"a", "b"}}}, results...)
+	trends := contents(t, filepath.Join(dir, "trends"))
+	writeUserFiles(t, dir, "a/notes.txt")
+
+	p := publish(t, dir, site.Options{KeepRaw: 2}, results[2])
+	if len(whole.Pruned) > 0 || !slices.Equal(p.Pruned, []string{"a"}) || p.Results != 3 || p.Bytes >= whole.Bytes {
+		t.Errorf("got %+v and then %+v, want only the second call to prune the oldest result", whole, p)
+	}
+	for name, want := range map[string]bool{"a": false, "b": true, "c": true} {
+		if got := exists(dir, name, result.OpsFile); got != want {
+			t.Errorf("%s has its operations: got %v, want %v", name, got, want)
+		}
+	}
+	if !reflect.DeepEqual(contents(t, filepath.Dir(results[0])), sources) {
+		t.Error("the sources changed")
+	}
+	wantUserFiles(t, dir, "a/notes.txt")
+	wantNoDeadLinks(t, dir)
+	wantSiteCheckPasses(t, dir)
+
+	if p := publish(t, dir, site.Options{KeepRaw: 2}, results...); len(p.Added)+len(p.Pruned) > 0 {
+		t.Errorf("publishing again: got %+v, want no change", p)
+	}
+	if !reflect.DeepEqual(contents(t, filepath.Join(dir, "trends")), trends) {
+		t.Error("the trends changed")
+	}
+}
+
+func TestKeepRawSparesAResultThatWasMeasuredIntoTheSite(t *testing.T) {
+	race.SkipSequential(t)
+	t.Parallel()
+	results := writeResultSeries(t, 2)
+	dir := filepath.Dir(results[0])
+	thin := t.TempDir()
+	publish(t, thin, site.Options{Thin: true, KeepNames: true}, results[0])
+
+	// The site's checksums list the original after the first call. A thin copy does not replace its raw data.
+	for _, dirs := range [][]string{results, nil, {filepath.Join(thin, "a")}} {
+		p := publish(t, dir, site.Options{KeepRaw: 1, KeepNames: true}, dirs...)
+		if len(p.Pruned) > 0 || !exists(dir, "a", result.OpsFile) {
+			t.Fatalf("%v: the original lost its raw data", dirs)
+		}
+		reporttest.Contains(t, strings.Join(p.Warnings, "\n"), "kept the raw data of a")
+	}
+}
+
+func TestKeepRawCountsAnOverviewOnceAndKeepsTheNumbers(t *testing.T) {
+	need.FullSuite(t)
+	race.SkipSequential(t)
+	need.Checkout(t, "../..")
+	t.Parallel()
+	dir := t.TempDir()
+	const releases = "../testdata/releases/"
+	p := publish(t, dir, site.Options{KeepRaw: 2}, releases+"20261226T171758Z-handover",
+		releases+"20261231T152639Z-closed", releases+"20270104T024743Z-overview", releases+"20270104T204801Z-transport")
+	if len(p.Pruned) != 2 {
+		t.Errorf("got %q, want the two results before the overview to be pruned", p.Pruned)
+	}
+
+	p = publish(t, dir, site.Options{KeepRaw: 1}, releases+"20270104T204801Z-transport")
+	if len(p.Pruned) != 6 || len(p.Corrupt) > 0 {
+		t.Errorf("got %+v, want the parts of the overview to be pruned", p)
+	}
+	for _, name := range append(p.Pruned, "20261226T171758Z-handover", "20261231T152639Z-closed") {
+		if !reflect.DeepEqual(analysis.Tabulate(open(t, dir, name)), analysis.Tabulate(open(t, releases, name))) {
+			t.Errorf("the table of %s changed", name)
+		}
+	}
+	wantNoDeadLinks(t, dir)
+	wantSiteCheckPasses(t, dir)
+}
+
+// A file of the user stops the first call after it has deleted the data, and before it has rendered the report.
+func TestInterruptedPruningIsCompleted(t *testing.T) {
+	race.SkipSequential(t)
+	t.Parallel()
+	dir := t.TempDir()
+	results := writeResultSeries(t, 2)
+	publish(t, dir, site.Options{}, results[0])
+	page := filepath.Join(dir, "a/report/index.html")
+	text := read(t, page)
+	edit(t, page, "Made by", "Made BY")
+	if _, err := site.Publish(dir, results[1:], site.Options{KeepRaw: 1}); err == nil || exists(dir, "a", result.OpsFile) {
+		t.Fatalf("got error %v, want one after the deletion", err)
+	}
+
+	must(t, os.WriteFile(page, []byte(text), 0o644))
+	if p := publish(t, dir, site.Options{}, results[1]); p.Results != 2 {
+		t.Errorf("got %+v, want two results", p)
+	}
+	wantNoDeadLinks(t, dir)
+	wantSiteCheckPasses(t, dir)
+}
