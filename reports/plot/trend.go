@@ -31,6 +31,7 @@ func Trend(name, title, yLabel string, results []string, series []TrendSeries) F
 		Label: "other settings", Tint: drawing.Rule, Glyph: draw.CircleGlyph{}, Radius: 1.5,
 	}}
 	drawn := 0
+	tints := map[drawing.Tint]int{}
 	for _, one := range series {
 		var measured []int
 		for at, value := range one.Values {
@@ -56,7 +57,7 @@ func Trend(name, title, yLabel string, results []string, series []TrendSeries) F
 		for _, at := range measured {
 			d.Sayf("%s, %s: %s. ", one.Label, oneLine(results[at]), format.Significant(one.Values[at]))
 		}
-		panel.Series = append(panel.Series, one.drawn(drawn)...)
+		panel.Series = append(panel.Series, one.drawn(drawn, tints)...)
 		drawn++
 	}
 	if len(minor.Points) > 0 {
@@ -80,9 +81,9 @@ func Trend(name, title, yLabel string, results []string, series []TrendSeries) F
 
 func oneLine(name string) string { return strings.ReplaceAll(name, "\n", " · ") }
 
-// drawn returns the i-th line of a chart. In a long trend, glyphs and dashes would hide the line, so it is solid, and
-// only the points without a neighbor have a glyph.
-func (t TrendSeries) drawn(i int) []drawing.Series {
+// drawn returns the i-th line of a chart. In a long trend, glyphs and dashes would hide the line. Only the points
+// without a neighbor then have a glyph, and the first line of each color is solid. tints counts the lines by color.
+func (t TrendSeries) drawn(i int, tints map[drawing.Tint]int) []drawing.Series {
 	line := drawing.Series{Style: drawing.ArmStyle(i, t.Label)}
 	for at, value := range t.Values {
 		line.Add(float64(at), value)
@@ -94,7 +95,8 @@ func (t TrendSeries) drawn(i int) []drawing.Series {
 	}
 
 	line.Width = 1.25
-	line.Dash = nil
+	line.Dash = drawing.SeriesDash(tints[line.Tint])
+	tints[line.Tint]++
 	isolated := drawing.Series{Style: drawing.Style{Tint: line.Tint, Glyph: draw.CircleGlyph{}, Radius: 1.5}}
 	gap := func(at int) bool { return at < 0 || at >= len(t.Values) || math.IsNaN(t.Values[at]) }
 	for at, value := range t.Values {

@@ -32,7 +32,7 @@ type digest struct {
 	Copy bool `json:"copy,omitempty"`
 	// Deleting lists the raw data whose deletion is in progress.
 	Deleting []string `json:"deleting,omitempty"`
-	// Pruned is set if the table of results needs all the raw data that is left.
+	// Pruned is set once Options.KeepRaw was applied. The table of results needs any raw data that is left.
 	Pruned bool `json:"pruned,omitempty"`
 
 	PNG bool `json:"png,omitempty"`

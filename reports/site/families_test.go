@@ -10,7 +10,7 @@ import (
 func TestTrendsThatDifferInBandwidthHaveDifferentLabels(t *testing.T) {
 	linked := func(bitsPerS float64) *entry {
 		hosts := []result.Host{{Name: "vm1", Node: 1, FromLoadBitsPerS: bitsPerS}, {Name: "local"}}
-		return &entry{Result: &facts{Hosts: hosts}}
+		return &entry{Result: &facts{Hosts: hosts, Conditions: "one host"}}
 	}
 
 	got := families([]*entry{linked(9e9), linked(10e6)})

@@ -135,7 +135,7 @@ func TestLargeSiteListsOlderResultsOnAnotherPage(t *testing.T) {
 	race.SkipSequential(t)
 	t.Parallel()
 	dir := t.TempDir()
-	a := writeResultSeries(t, 1)[0]
+	a := makeResult(t, t.TempDir(), "a", resulttest.Options{}, nil)
 	publish(t, dir, site.Options{Thin: true}, a)
 	for i := range 59 {
 		must(t, os.CopyFS(filepath.Join(dir, fmt.Sprint("copy-", i)), os.DirFS(filepath.Join(dir, "a"))))
@@ -170,5 +170,27 @@ func TestPagesNeedNoInlineStyle(t *testing.T) {
 		if !strings.HasSuffix(read(t, dir, name, "raftmark.css"), embedded) || !strings.Contains(embedded, "[data-style=") {
 			t.Errorf("%s: the linked and the embedded style sheet differ, or lack the rules of the charts", name)
 		}
+	}
+}
+
+// The target: adding to the large site takes at most twice as long as adding to the small one.
+func BenchmarkAddResult(b *testing.B) {
+	source := filepath.Join("..", "testdata", "releases", "20270104T024743Z-latency")
+	name := filepath.Base(source)
+	for _, results := range []int{10, 365} {
+		b.Run(fmt.Sprint("results=", results), func(b *testing.B) {
+			dir := b.TempDir()
+			_, err := site.Publish(dir, []string{source}, site.Options{})
+			for i := range results {
+				err = errors.Join(err, os.CopyFS(filepath.Join(dir, fmt.Sprint("copy-", i)), os.DirFS(filepath.Join(dir, name))))
+			}
+			for b.Loop() {
+				err = errors.Join(err, os.RemoveAll(filepath.Join(dir, name)))
+				_, errAdd := site.Publish(dir, []string{source}, site.Options{})
+				if err := errors.Join(err, errAdd); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
 	}
 }

@@ -155,7 +155,7 @@ func (s *pages) count() string {
 	}
 	text := format.Plural(len(s.entries), "result")
 	for _, verdict := range slices.Sorted(maps.Keys(counts)) {
-		text += fmt.Sprintf(" · %d %s", counts[verdict], verdict)
+		text += " · " + format.Grouped(int64(counts[verdict])) + " " + verdict
 	}
 	return text
 }

@@ -41,7 +41,8 @@ func (s *pages) prune() error {
 
 	var originals []string
 	for _, e := range s.entries {
-		if recent[e] || e.err != nil || e.Pruned || !slices.ContainsFunc(e.Files, func(f file) bool { return isRaw(f.Name) }) {
+		hasRaw := slices.ContainsFunc(e.Files, func(f file) bool { return isRaw(f.Name) })
+		if recent[e] || e.err != nil || e.Pruned || !hasRaw {
 			continue
 		}
 		if !e.Copy {
@@ -105,9 +106,7 @@ func dispensable(r *result.Result) (names []string, err error) {
 		return names, nil
 	}
 
-	records := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return omittedWhenThin(name) || path.Dir(name) != "."
-	})
+	records := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return path.Dir(name) != "." })
 	if err := copyFiles(r.Dir, trial, records); err != nil || !same() {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
 )
 
@@ -72,8 +73,10 @@ func TestKeepRawDeletesOnlyOldRawDataOfTheSite(t *testing.T) {
 func TestKeepRawSparesAResultThatWasMeasuredIntoTheSite(t *testing.T) {
 	race.SkipSequential(t)
 	t.Parallel()
-	results := writeResultSeries(t, 2)
-	dir := filepath.Dir(results[0])
+	dir := t.TempDir()
+	results := []string{
+		makeResult(t, dir, "a", resulttest.Options{}, nil), makeResult(t, dir, "b", resulttest.Options{}, withNthCommit(1)),
+	}
 	thin := t.TempDir()
 	publish(t, thin, site.Options{Thin: true, KeepNames: true}, results[0])
 
@@ -94,17 +97,24 @@ func TestKeepRawCountsAnOverviewOnceAndKeepsTheNumbers(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	const releases = "../testdata/releases/"
-	p := publish(t, dir, site.Options{KeepRaw: 2}, releases+"20261226T171758Z-handover",
-		releases+"20261231T152639Z-closed", releases+"20270104T024743Z-overview", releases+"20270104T204801Z-transport")
-	if len(p.Pruned) != 2 {
-		t.Errorf("got %q, want the two results before the overview to be pruned", p.Pruned)
+	const transport = "20270104T204801Z-transport" // its table needs exchange.csv
+	p := publish(t, dir, site.Options{KeepRaw: 2}, releases+"20270104T024743Z-overview", releases+transport)
+	if len(p.Pruned) > 0 {
+		t.Errorf("pruned %q, want the overview and the other result to keep their raw data", p.Pruned)
 	}
 
-	p = publish(t, dir, site.Options{KeepRaw: 1}, releases+"20270104T204801Z-transport")
-	if len(p.Pruned) != 6 || len(p.Corrupt) > 0 {
-		t.Errorf("got %+v, want the parts of the overview to be pruned", p)
+	newest := makeResult(t, t.TempDir(), "a", resulttest.Options{}, func(m *result.Manifest) {
+		m.Started = m.Started.AddDate(100, 0, 0)
+		m.Finished = m.Finished.AddDate(100, 0, 0)
+	})
+	p = publish(t, dir, site.Options{KeepRaw: 1}, newest)
+	if len(p.Pruned) != p.Results-1 || len(p.Corrupt) > 0 {
+		t.Errorf("got %+v, want all but the newest result to be pruned", p)
 	}
-	for _, name := range append(p.Pruned, "20261226T171758Z-handover", "20261231T152639Z-closed") {
+	if !exists(dir, transport, "exchange.csv.gz") || exists(dir, transport, "timeline.csv.gz") {
+		t.Error("want only the raw data that the table needs to remain")
+	}
+	for _, name := range p.Pruned {
 		if !reflect.DeepEqual(analysis.Tabulate(open(t, dir, name)), analysis.Tabulate(open(t, releases, name))) {
 			t.Errorf("the table of %s changed", name)
 		}
