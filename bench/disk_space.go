@@ -15,7 +15,7 @@ const resultOpBytes, temporaryOpBytes = 30, 80
 // checkDiskSpace returns an error if the operations of the arms do not fit into the free space of the result directory.
 // The nodes' data has only a rough estimate, which causes a warning instead. With a budget, only one round is certain.
 func checkDiskSpace(arms []scenario.Arm, dir string, freeBytes uint64) error {
-	var operations, temporary float64
+	var operations, rows, temporary float64
 	var names []string
 	for _, arm := range arms {
 		names = append(names, arm.Name)
@@ -30,6 +30,7 @@ func checkDiskSpace(arms []scenario.Arm, dir string, freeBytes uint64) error {
 			runs = 1
 		}
 		operations += perRun * float64(runs)
+		rows += scenario.AllOpsBytes(arm.Scenario, perRun*float64(runs))
 		file := max(0, perRun*temporaryOpBytes-spill.MemoryBytes)
 		if scenario.WantsSlices(arm.Scenario) && scenario.NeedsWholeRuns(arm.Scenario) == "" {
 			sliced[conditions[arm.Name]] += file // arms with the same conditions run concurrently
@@ -38,7 +39,7 @@ func checkDiskSpace(arms []scenario.Arm, dir string, freeBytes uint64) error {
 		temporary = max(temporary, file)
 	}
 
-	if needed := operations*resultOpBytes + temporary; needed > float64(freeBytes) {
+	if needed := operations*resultOpBytes + rows + temporary; needed > float64(freeBytes) {
 		return fmt.Errorf("recording %.1f million operations takes about %.0f MB, but %s has %.0f MB free: "+
 			"lower load.rate, steady or runs, or use another directory", operations/1e6, needed/1e6, dir,
 			float64(freeBytes)/1e6)

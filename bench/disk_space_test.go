@@ -38,3 +38,14 @@ func TestArmsInSlicesNeedTheirTemporaryFilesAtOnce(t *testing.T) {
 		}
 	}
 }
+
+// The 10 million operations take 300 MB in the result, and 766 MB in the temporary file.
+func TestAllOpsCountsInTheDiskSpace(t *testing.T) {
+	s := scenario.Default()
+	s.Load.Rate, s.Warmup, s.Steady = 10_000, 0, scenario.Duration(1000*time.Second)
+	for _, s.AllOps = range []bool{false, true} {
+		if err := checkDiskSpace([]scenario.Arm{{Scenario: s}}, "out", 1.1e9); (err != nil) != s.AllOps {
+			t.Errorf("all_ops %t with 1.1 GB free: got %v, want an error only with all_ops", s.AllOps, err)
+		}
+	}
+}

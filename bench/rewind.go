@@ -98,7 +98,7 @@ func (b *bench) copyStreams(r *result.Result) error {
 
 	for i, err := range r.Intervals() {
 		if err == nil && i.From < ends[i.Arm] {
-			err = b.Intervals.Write(i.Arm, i.Outcome, i.Kind, i.From, i.To, i.Histogram)
+			err = b.Intervals.Write(i)
 		}
 		if err != nil {
 			return err

@@ -71,6 +71,7 @@ type Op struct {
 	Conns int // connections to the server with requests in flight
 	Depth int // requests in flight on the operation's connection
 
+	size    int // the length of the value to write, even if Value is truncated
 	limited bool
 	ticket  ticket
 	held    bool          // the operation has waited in the backlog

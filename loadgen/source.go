@@ -86,7 +86,8 @@ func (s *source) fillUpTo(op *Op, bytesMax int) {
 		return
 	}
 
-	op.Value = s.appendValue(op.Value, op.Seq, bytesMax)
+	op.size = s.workload.size(s.random)
+	op.Value = s.appendValue(op.Value, op.Seq, min(op.size, bytesMax))
 	if op.Kind == CAS {
 		writer, known := s.seen.writer(s.workload.position(key))
 		if !known {
@@ -169,8 +170,7 @@ func (s *source) chosen(seq uint64) uint64 {
 }
 
 // appendValue appends the value that operation seq writes. It must be called after kind and key.
-func (s *source) appendValue(b []byte, seq uint64, bytesMax int) []byte {
-	length := min(s.workload.size(s.random), bytesMax)
+func (s *source) appendValue(b []byte, seq uint64, length int) []byte {
 	b = appendValueID(b, s.run, seq)
 	at := s.random.IntN(fillerBytes)
 	return append(b, s.filler[at:at+length-IDBytes]...)
@@ -179,7 +179,7 @@ func (s *source) appendValue(b []byte, seq uint64, bytesMax int) []byte {
 // appendValueOf regenerates and appends the value that the earlier operation seq wrote.
 func (s *source) appendValueOf(b []byte, seq uint64, bytesMax int) []byte {
 	s.key(s.kind(seq), seq)
-	return s.appendValue(b, seq, bytesMax)
+	return s.appendValue(b, seq, min(s.workload.size(s.random), bytesMax))
 }
 
 // seen holds what the replies have shown. Each number is the Seq of a write plus one, or 0 if it is unknown.

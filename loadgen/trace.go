@@ -28,6 +28,7 @@ type Entry struct {
 	Value      int64  // Seq of the operation that wrote the value, a counter value, ValueNone or ValueForeign
 	Old        int64  // Seq of the operation that wrote the value that CAS expected
 	Node       uint64 // see Op.Node
+	ValueBytes uint32 // the length of the value that was to be written, or that a successful Get returned
 	Attempts   uint16
 	Redirects  uint16
 	Conns      uint16 // see Op.Conns
@@ -36,6 +37,14 @@ type Entry struct {
 	Outcome    Outcome
 	Swapped    bool  // whether a CAS succeeded
 	flags      uint8 // see entryReason
+}
+
+// Response returns the response time. An unsuccessful operation counts at least until its deadline.
+func (e *Entry) Response() time.Duration {
+	if e.Outcome == OK {
+		return e.Done - e.Intended
+	}
+	return max(e.Done, e.Deadline) - e.Intended
 }
 
 // The parts of Entry.flags.
@@ -100,6 +109,11 @@ func entryOf(op *Op, run uint64) Entry {
 		Outcome:    op.Outcome,
 	}
 
+	if op.Kind.Writes() {
+		e.ValueBytes = uint32(op.size)
+	} else if op.Outcome == OK {
+		e.ValueBytes = uint32(len(op.Value))
+	}
 	if n, ok := KeyNumber(op.Key); ok {
 		e.Key = n
 	}

@@ -51,7 +51,7 @@ func (b *openBlock) add(e *Entry) {
 	b.last = max(b.last, e.Intended, e.Done)
 	p := &b.previous
 	data := b.data
-	class := int64(e.Kind)<<3 | int64(e.Outcome)<<1
+	class := int64(e.Redirects)<<5 | int64(e.Kind)<<3 | int64(e.Outcome)<<1
 	if e.Swapped {
 		class |= 1
 	}
@@ -59,8 +59,9 @@ func (b *openBlock) add(e *Entry) {
 	for _, field := range &[entryFields]int64{
 		int64(e.Seq - p.Seq), int64(e.Intended - p.Intended), int64(e.Dispatched - e.Intended),
 		int64(e.Sent - e.Dispatched), int64(e.Done - e.Sent), int64(e.Deadline - e.Intended - (p.Deadline - p.Intended)),
-		int64(e.Key - p.Key), e.Value - int64(e.Seq), e.Old, int64(e.Node), int64(e.Attempts), int64(e.Redirects),
-		class, int64(e.flags), int64(e.Conns) - int64(p.Conns), int64(e.Depth) - int64(p.Depth),
+		int64(e.Key - p.Key), e.Value - int64(e.Seq), e.Old, int64(e.Node), int64(e.Attempts),
+		int64(e.ValueBytes) - int64(p.ValueBytes), class, int64(e.flags),
+		int64(e.Conns) - int64(p.Conns), int64(e.Depth) - int64(p.Depth),
 	} {
 		data = binary.AppendVarint(data, field)
 	}
@@ -88,8 +89,9 @@ func appendDecoded(entries []Entry, data []byte) []Entry {
 		e.Sent = e.Dispatched + time.Duration(f[3])
 		e.Done = e.Sent + time.Duration(f[4])
 		e.Value, e.Old, e.Node = f[7]+int64(e.Seq), f[8], uint64(f[9])
-		e.Attempts, e.Redirects, e.flags = uint16(f[10]), uint16(f[11]), uint8(f[13])
-		e.Kind, e.Outcome, e.Swapped = OpKind(f[12]>>3), Outcome(f[12]>>1&3), f[12]&1 != 0
+		e.Attempts, e.Redirects, e.flags = uint16(f[10]), uint16(f[12]>>5), uint8(f[13])
+		e.Kind, e.Outcome, e.Swapped = OpKind(f[12]>>3&3), Outcome(f[12]>>1&3), f[12]&1 != 0
+		e.ValueBytes += uint32(f[11])
 		e.Conns += uint16(f[14])
 		e.Depth += uint16(f[15])
 		entries = append(entries, e)

@@ -145,7 +145,8 @@ func writeDayIntervals(w *result.Writer, arm string) error {
 		err = errors.Join(err, h.RecordValues(ns, dayRate*60/buckets))
 	}
 	for at := time.Duration(0); at < dayUs*time.Microsecond; at += width {
-		err = errors.Join(err, out.Write(arm, "ok", "set", at, at+width, h))
+		line := result.Interval{Arm: arm, Outcome: "ok", Kind: "set", From: at, To: at + width, Histogram: h}
+		err = errors.Join(err, out.Write(line))
 	}
 	return errors.Join(err, out.Close())
 }

@@ -37,58 +37,6 @@ func columnsOf[T any]() []column {
 	return columns
 }
 
-// csvEncoder writes a header, followed by records of T.
-type csvEncoder[T any] struct {
-	w       *csv.Writer
-	columns []column
-	fields  []string
-}
-
-func newCSVEncoder[T any](w io.Writer) (*csvEncoder[T], error) {
-	e := &csvEncoder[T]{w: csv.NewWriter(w), columns: columnsOf[T]()}
-	e.fields = make([]string, len(e.columns))
-	for i, c := range e.columns {
-		e.fields[i] = c.name
-	}
-	return e, e.w.Write(e.fields)
-}
-
-func (e *csvEncoder[T]) encode(record *T) error {
-	v := reflect.ValueOf(record).Elem()
-	for i, c := range e.columns {
-		text, err := formatField(v.Field(c.index))
-		if err != nil {
-			return fmt.Errorf("encode column %s: %w", c.name, err)
-		}
-		e.fields[i] = text
-	}
-	return e.w.Write(e.fields)
-}
-
-func (e *csvEncoder[T]) flush() error {
-	e.w.Flush()
-	return e.w.Error()
-}
-
-func formatField(v reflect.Value) (string, error) {
-	switch v.Kind() {
-	case reflect.String:
-		return v.String(), nil
-	case reflect.Int, reflect.Int64:
-		return strconv.FormatInt(v.Int(), 10), nil
-	case reflect.Uint64:
-		return strconv.FormatUint(v.Uint(), 10), nil
-	case reflect.Float64:
-		f := v.Float()
-		if math.IsNaN(f) || math.IsInf(f, 0) {
-			return "", fmt.Errorf("%v is not finite", f)
-		}
-		return strconv.FormatFloat(f, 'f', -1, 64), nil
-	default:
-		return "", fmt.Errorf("type %s has no CSV form", v.Type())
-	}
-}
-
 // csvDecoder reads records of T, finding columns by name.
 type csvDecoder[T any] struct {
 	file     string

@@ -65,7 +65,7 @@ func exportAgain(from, dir string) error {
 
 	for i, err := range r.Intervals() {
 		if err == nil {
-			err = intervals.Write(i.Arm, i.Outcome, i.Kind, i.From, i.To, i.Histogram)
+			err = intervals.Write(i)
 		}
 		if err != nil {
 			return err

@@ -2,6 +2,7 @@ package result
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,14 +13,45 @@ import (
 )
 
 // IntervalsFile holds the response times of all operations in the HdrHistogram interval log format, which
-// HistogramLogAnalyzer reads. Values are nanoseconds, and timestamps are seconds on the arm's clock. The lines of all
-// arms are sorted by timestamp, because HdrHistogram's reader stops at the first line after the requested range.
+// HistogramLogAnalyzer reads. Values are nanoseconds, and timestamps are Unix time. The lines of all arms are sorted by
+// timestamp, because HdrHistogram's reader stops at the first line after the requested range.
 const IntervalsFile = "intervals.hlog"
+
+// Interval is a line of intervals.hlog: the operations of one phase, step, outcome and kind that were due in
+// [From, To). Older results have no run, phase, step or wall-clock time.
+type Interval struct {
+	Arm, Outcome, Kind string
+	Run, Step          int
+	Phase              string
+	From, To           time.Duration                 // on the arm's clock
+	UnixOffset         time.Duration                 // Unix time minus the arm's clock, at From
+	Gaps               time.Duration                 // the time between slices that the arm's clock omits in the interval
+	Histogram          *hdrhistogram.PackedHistogram // in nanoseconds
+}
+
+// tagSuffix keeps the operations of other phases out of the tags that reproduce the summary.
+func tagSuffix(phase string) string {
+	if phase == "" || phase == PhaseSteady {
+		return ""
+	}
+	return tagOf("/" + phase)
+}
+
+// intervalNote is a comment in JSON that describes the lines up to the next one. Other readers skip it.
+type intervalNote struct {
+	Run    int    `json:"run"`
+	Phase  string `json:"phase"`
+	Step   int    `json:"step"`
+	FromUs int64  `json:"from_us"`
+	ToUs   int64  `json:"to_us"`
+}
 
 // IntervalsWriter writes intervals.hlog. It accepts the intervals in any order, and keeps them on disk until Close.
 type IntervalsWriter struct {
 	stream
-	spool *spool
+	spool   *spool
+	note    intervalNote // of the previous line
+	startMs int64        // of the previous line
 }
 
 // NewIntervalsWriter starts intervals.hlog. The file appears at Close.
@@ -28,19 +60,6 @@ func (w *Writer) NewIntervalsWriter() (*IntervalsWriter, error) {
 	if err != nil {
 		return nil, err
 	}
-
-	header := hdrhistogram.NewHistogramLogWriter(file.buffered)
-	err = errors.Join(
-		header.OutputComment("[Response times in ns by intended start; tags are ARM/OUTCOME/OPERATION. What did not end "+
-			"ok is censored: at least to its deadline]"),
-		header.OutputLogFormatVersion(),
-		header.OutputStartTime(0),
-		header.OutputLegend(),
-	)
-	if err != nil {
-		return nil, file.end(err)
-	}
-
 	lines, err := newSpool(w.dir)
 	if err != nil {
 		return nil, file.end(err)
@@ -48,18 +67,25 @@ func (w *Writer) NewIntervalsWriter() (*IntervalsWriter, error) {
 	return &IntervalsWriter{stream: file, spool: lines}, nil
 }
 
-// Write adds the histogram of the operations that have the given kind and outcome and were scheduled in [from, to). It
-// rounds the times to milliseconds, and replaces the histogram's tag and timestamps.
-func (i *IntervalsWriter) Write(arm, outcome, kind string, from, to time.Duration,
-	h *hdrhistogram.PackedHistogram,
-) error {
-	h.SetTag(tagOf(arm + "/" + outcome + "/" + kind))
-	h.SetStartTimeMs(from.Round(time.Millisecond).Milliseconds())
-	h.SetEndTimeMs(to.Round(time.Millisecond).Milliseconds())
-	var line bytes.Buffer
-	err := hdrhistogram.NewHistogramLogWriter(&line).OutputIntervalPackedHistogram(h)
+// Write adds an interval. It rounds the timestamps to milliseconds, and replaces the histogram's tag and timestamps.
+func (i *IntervalsWriter) Write(v Interval) error {
+	h := v.Histogram
+	h.SetTag(tagOf(v.Arm+"/"+v.Outcome+"/"+v.Kind) + tagSuffix(v.Phase))
+	h.SetStartTimeMs((v.From + v.UnixOffset).Round(time.Millisecond).Milliseconds())
+	h.SetEndTimeMs((v.To + v.UnixOffset + v.Gaps).Round(time.Millisecond).Milliseconds())
+
+	var lines bytes.Buffer
+	var err error
+	note := intervalNote{Run: v.Run, Phase: v.Phase, Step: v.Step, FromUs: v.From.Microseconds(), ToUs: v.To.Microseconds()}
+	if note != i.note || h.StartTimeMs() != i.startMs {
+		i.note, i.startMs = note, h.StartTimeMs()
+		lines.WriteByte('#')
+		err = json.NewEncoder(&lines).Encode(note)
+	}
+
+	err = errors.Join(err, hdrhistogram.NewHistogramLogWriter(&lines).OutputIntervalPackedHistogram(h))
 	if err == nil {
-		err = i.spool.add(h.StartTimeMs(), line.Bytes())
+		err = i.spool.add(h.StartTimeMs(), lines.Bytes())
 	}
 	if err != nil {
 		return fmt.Errorf("write %s: %w", IntervalsFile, err)
@@ -84,7 +110,17 @@ func (i *IntervalsWriter) Close() error {
 		return nil
 	}
 	defer i.spool.discard()
-	return i.end(i.spool.writeSorted(i.buffered))
+
+	header := hdrhistogram.NewHistogramLogWriter(i.buffered)
+	return i.end(errors.Join(
+		header.OutputComment("[Response times in ns by intended start. Tags are ARM/OUTCOME/OPERATION, followed by "+
+			"/PHASE outside the steady phase. An unsuccessful operation counts at least until its deadline]"),
+		header.OutputLogFormatVersion(),
+		header.OutputStartTime(i.spool.firstMs()),
+		header.OutputBaseTime(0), // the timestamps are absolute
+		header.OutputLegend(),
+		i.spool.writeSorted(i.buffered),
+	))
 }
 
 // Abort discards the file.

@@ -2,6 +2,7 @@ package result
 
 import (
 	"bufio"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,13 +15,6 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 )
-
-// Interval is a line of intervals.hlog.
-type Interval struct {
-	Arm, Outcome, Kind string
-	From, To           time.Duration                 // on the arm's clock
-	Histogram          *hdrhistogram.PackedHistogram // in nanoseconds
-}
 
 // Intervals reads intervals.hlog line by line. The sequence is empty if the file is missing, and ends after an error.
 func (r *Result) Intervals() iter.Seq2[Interval, error] {
@@ -51,13 +45,21 @@ func (r *Result) yieldIntervals(file io.Reader, yield func(Interval, error) bool
 
 	lines := bufio.NewScanner(file)
 	lines.Buffer(nil, intervalLineMax)
+	var note *intervalNote // nil in older results
 	number := 1
 	for ; lines.Scan(); number++ {
 		line := lines.Text()
+		if strings.HasPrefix(line, "#{") {
+			note = new(intervalNote)
+			if json.Unmarshal([]byte(line[1:]), note) != nil || note.FromUs < 0 || note.ToUs < note.FromUs {
+				yield(Interval{}, fileErrorf(IntervalsFile, number, "", "the comment does not describe an interval"))
+				return
+			}
+		}
 		if line == "" || line[0] == '#' || line[0] == '"' { // comments and the legend
 			continue
 		}
-		i, err := parseInterval(line, names)
+		i, err := parseInterval(line, note, names)
 		if err != nil {
 			yield(Interval{}, fileErrorf(IntervalsFile, number, "", "%w", err))
 			return
@@ -72,14 +74,19 @@ func (r *Result) yieldIntervals(file io.Reader, yield func(Interval, error) bool
 	}
 }
 
-// parseInterval parses Tag=TAG,FROM,LENGTH,MAXIMUM,HISTOGRAM. The times are in seconds.
-func parseInterval(line string, names map[string]string) (Interval, error) {
+// parseInterval parses Tag=TAG,FROM,LENGTH,MAXIMUM,HISTOGRAM. The times are in seconds. Without a note, they are on the
+// arm's clock.
+func parseInterval(line string, note *intervalNote, names map[string]string) (Interval, error) {
 	fields := strings.Split(line, ",")
 	if len(fields) != 5 || !strings.HasPrefix(fields[0], "Tag=") {
 		return Interval{}, errors.New("want a tag, two times, a maximum and a histogram")
 	}
 
-	i, err := parseTag(strings.TrimPrefix(fields[0], "Tag="), names)
+	tag := strings.TrimPrefix(fields[0], "Tag=")
+	if note != nil {
+		tag = strings.TrimSuffix(tag, tagSuffix(note.Phase))
+	}
+	i, err := parseTag(tag, names)
 	if err != nil {
 		return Interval{}, err
 	}
@@ -99,6 +106,12 @@ func parseInterval(line string, names map[string]string) (Interval, error) {
 
 	i.From = from
 	i.To = from + length
+	if note != nil {
+		i.Run, i.Phase, i.Step = note.Run, note.Phase, note.Step
+		i.From, i.To = time.Duration(note.FromUs)*time.Microsecond, time.Duration(note.ToUs)*time.Microsecond
+		i.UnixOffset = from - i.From
+		i.Gaps = length.Round(time.Millisecond) - (i.To - i.From)
+	}
 	i.Histogram, err = hdrhistogram.DecodePacked([]byte(fields[4]))
 	return i, err
 }

@@ -27,7 +27,7 @@ func writeIntervals(t *testing.T, arm string) string {
 		h := hdrhistogram.NewPacked(1000, int64(10*time.Minute), 3)
 		err := h.RecordValues(int64(2*time.Millisecond), int64(5+second))
 		start := time.Duration(second) * time.Second
-		if err := errors.Join(err, intervals.Write(arm, "ok", "set", start, start+time.Second, h)); err != nil {
+		if err := errors.Join(err, intervals.Write(interval(arm, "set", start, start+time.Second, h))); err != nil {
 			t.Fatal(err)
 		}
 	}

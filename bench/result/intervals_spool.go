@@ -29,6 +29,11 @@ func newSpool(dir string) (*spool, error) {
 
 func (s *spool) empty() bool { return len(s.spans) == 0 }
 
+// firstMs returns the earliest start time. The spool must not be empty.
+func (s *spool) firstMs() int64 { return slices.MinFunc(s.spans, byStart).startMs }
+
+func byStart(x, y span) int { return cmp.Compare(x.startMs, y.startMs) }
+
 func (s *spool) add(startMs int64, line []byte) error {
 	if _, err := s.file.WriteAt(line, s.size); err != nil {
 		return err
@@ -43,7 +48,7 @@ func (s *spool) add(startMs int64, line []byte) error {
 
 // writeSorted writes the lines by start time. Lines with the same start time keep their order.
 func (s *spool) writeSorted(out io.Writer) error {
-	slices.SortStableFunc(s.spans, func(x, y span) int { return cmp.Compare(x.startMs, y.startMs) })
+	slices.SortStableFunc(s.spans, byStart)
 	var lines []byte
 	for _, at := range s.spans {
 		lines = slices.Grow(lines[:0], int(at.length))[:at.length]

@@ -25,6 +25,11 @@ func newWriter(t *testing.T) *result.Writer {
 	return w
 }
 
+// interval returns an interval of successful operations.
+func interval(arm, kind string, from, to time.Duration, h *hdrhistogram.PackedHistogram) result.Interval {
+	return result.Interval{Arm: arm, Outcome: "ok", Kind: kind, From: from, To: to, Histogram: h}
+}
+
 // Other programs must be able to read the interval log, so the test uses the HdrHistogram library's reader.
 func TestIntervalsAreReadBack(t *testing.T) {
 	w := newWriter(t)
@@ -42,7 +47,7 @@ func TestIntervalsAreReadBack(t *testing.T) {
 			}
 		}
 		start := time.Duration(index) * 250 * time.Millisecond
-		if err := intervals.Write("a=b, c", "ok", "set", start, start+250*time.Millisecond, h); err != nil {
+		if err := intervals.Write(interval("a=b, c", "set", start, start+250*time.Millisecond, h)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -90,7 +95,7 @@ func TestTimeRangeCoversAllArms(t *testing.T) {
 	}{{"a", 0, 3}, {"b", 0, 3}, {"b", 3, 6}, {"a", 3, 6}} {
 		for at := run.from * time.Second; at < run.to*time.Second; at += time.Second {
 			for _, kind := range []string{"get", "set"} {
-				if err := intervals.Write(run.arm, "ok", kind, at, at+time.Second, h); err != nil {
+				if err := intervals.Write(interval(run.arm, kind, at, at+time.Second, h)); err != nil {
 					t.Fatal(err)
 				}
 			}

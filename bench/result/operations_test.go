@@ -49,7 +49,7 @@ func storeUnsplit(t *testing.T, kinds ...string) *result.Result {
 			}
 			h := hdrhistogram.NewPacked(1000, int64(time.Minute), 3)
 			from := time.Duration(i) * width
-			err = errors.Join(err, h.RecordValues(int64(took), 10), log.Write("a", "ok", kind, from, from+width, h))
+			err = errors.Join(err, h.RecordValues(int64(took), 10), log.Write(interval("a", kind, from, from+width, h)))
 		}
 	}
 

@@ -4,50 +4,12 @@ import (
 	"bufio"
 	"compress/gzip"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"iter"
 	"os"
 	"path/filepath"
 )
-
-// OpsWriter streams ops.csv.gz to disk.
-type OpsWriter struct {
-	stream
-	zip     *gzip.Writer
-	encoder *csvEncoder[OpRow]
-	rows    int
-}
-
-// NewOpsWriter starts ops.csv.gz. The file appears at Close.
-func (w *Writer) NewOpsWriter() (*OpsWriter, error) {
-	file, err := w.stream(OpsFile)
-	if err != nil {
-		return nil, err
-	}
-	o := &OpsWriter{stream: file}
-	// Use the fastest compression level: the rows are written during a measurement, and are mostly digits.
-	if o.zip, err = gzip.NewWriterLevel(file.buffered, gzip.BestSpeed); err == nil {
-		o.encoder, err = newCSVEncoder[OpRow](o.zip)
-	}
-	if err != nil {
-		return nil, file.end(err)
-	}
-	return o, nil
-}
-
-// Write adds a row.
-func (o *OpsWriter) Write(row OpRow) error {
-	o.rows++
-	if err := o.encoder.encode(&row); err != nil {
-		return fmt.Errorf("write %s: row %d: %w", OpsFile, o.rows, err)
-	}
-	return nil
-}
-
-// Close commits the file.
-func (o *OpsWriter) Close() error { return o.end(errors.Join(o.encoder.flush(), o.zip.Close())) }
 
 // Ops reads and validates ops.csv.gz row by row. The sequence is empty if the file is missing, and ends after an error.
 func (r *Result) Ops() iter.Seq2[OpRow, error] {

@@ -129,4 +129,6 @@ type Trial struct {
 	ReadOutageIdleMs float64 `csv:"read_outage_idle_ms,absent=0"`
 	// NewLeader is the node that took over while the fault lasted. It is 0 if none did, and in older results.
 	NewLeader uint64 `csv:"new_leader,absent=0"`
+	Run       int    `csv:"run,absent=0"`
+	UnixUs    int64  `csv:"unix_us,absent=-1"` // the wall-clock time of InjectUs
 }

@@ -3,6 +3,7 @@ package scenario
 import (
 	"time"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
@@ -62,6 +63,19 @@ func PlannedData(s Scenario) float64 {
 		return 0
 	}
 
+	initial := float64(storage.WALPrimeBytesDefault)
+	if KindOf(s).clientPort && Preloads(s) {
+		initial += float64(LoadOptions(s).Workload.Keys) * float64(s.payload()+entryBytes)
+	}
+	if s.Course != nil {
+		initial += float64(s.Course.Backlog.Entries) * float64(s.payload()+entryBytes)
+	}
+	return float64(s.Nodes)*initial + DataGrowth(s, 0, RoughOperations(s))
+}
+
+// RoughOperations is like [PlannedOperations], but also guesses those of a closed loop, and counts the first rate of a
+// search.
+func RoughOperations(s Scenario) float64 {
 	operations := PlannedOperations(s)
 	closedPerS := min(closedLoopPerS, closedLoopBytesPerS/float64(max(1, s.payload())))
 	switch {
@@ -74,13 +88,13 @@ func PlannedData(s Scenario) float64 {
 	case s.Closed != nil:
 		operations = closedPerS * PlannedRun(s).Seconds()
 	}
+	return operations
+}
 
-	initial := float64(storage.WALPrimeBytesDefault)
-	if KindOf(s).clientPort && Preloads(s) {
-		initial += float64(LoadOptions(s).Workload.Keys) * float64(s.payload()+entryBytes)
+// AllOpsBytes estimates the disk space that all_ops takes for the given number of operations. It is 0 without that key.
+func AllOpsBytes(s Scenario, operations float64) float64 {
+	if !s.AllOps {
+		return 0
 	}
-	if s.Course != nil {
-		initial += float64(s.Course.Backlog.Entries) * float64(s.payload()+entryBytes)
-	}
-	return float64(s.Nodes)*initial + DataGrowth(s, 0, operations)
+	return operations * result.OpRowBytes
 }

@@ -93,6 +93,7 @@ func (o Overlay) ApplyTo(s *Scenario) {
 	s.Interleave = own.Interleave
 	s.LostRegion = own.LostRegion
 
+	s.AllOps = s.AllOps && KindOf(*s).clientPort // as the overview does with --all-ops
 	s.Steady = s.Load.Steps.wholeCycles(s.Steady)
 	if len(s.Load.Steps) > 0 { // they replace the rate
 		s.Load.Rate = o.Scenario.Load.Rate

@@ -31,7 +31,7 @@ func placements() []Placement {
 	// network.
 	clientKeys := []string{
 		"name", "description", "placement", "nodes", "load", "warmup", "steady", "faults", "trial", "runs", "seed", "axes",
-		"vars", "budget", "precision", "interleave", AxisRouting, SectionCapacity, "open",
+		"vars", "budget", "precision", "interleave", AxisRouting, SectionCapacity, "open", "all_ops",
 	}
 	testbedKeys := slices.Concat(clientKeys,
 		[]string{"system", "link", "links", "client_link", "retransmit_min", "disk_delay", SectionSaturation,

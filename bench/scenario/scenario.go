@@ -55,6 +55,7 @@ type Scenario struct {
 	DiskDelay     Duration            `yaml:"disk_delay,omitempty"`
 	SyncDelay     Duration            `yaml:"sync_delay,omitempty"`
 	Tracing       string              `yaml:"tracing,omitempty" choice:"on,off,all"`
+	AllOps        bool                `yaml:"all_ops,omitempty"`
 	Regions       Regions             `yaml:"regions,omitempty"`
 	RoundTrips    RoundTrips          `yaml:"round_trips,omitempty"`
 	Clients       string              `yaml:"clients,omitempty"`
@@ -243,6 +244,7 @@ func (s Scenario) Validate(others ...string) error {
 	s.validateTransport(&f)
 	f.oneOf("log", s.Log, server.StoragePebble, server.StorageSegments, server.StorageMem)
 	f.oneOf("tracing", s.Tracing, TracingOn, TracingOff, TracingAll)
+	f.applies(s.AllOps, "--all-ops", s, "all_ops", s.AllOps)
 	f.oneOf("sync", s.Sync, string(storage.SyncFsync), string(storage.SyncNone))
 	f.oneOf("machine", s.Machine, "pebble", "mem", "null")
 	f.need(!processes || s.Log != server.StorageMem || s.Machine != server.StoragePebble, "machine",

@@ -36,6 +36,7 @@ func OnService(s Scenario, servers int) Scenario {
 	on.Budget = s.Budget
 	on.Precision = s.Precision
 	on.Interleave = s.Interleave
+	on.AllOps = s.AllOps
 	on.Trial.Recover = max(on.Trial.Recover, serviceRecover)
 	on.Closed, on.Course, on.Exchange, on.Saturation = s.Closed, s.Course, s.Exchange, s.Saturation // see Validate
 	on.Safety = s.Safety

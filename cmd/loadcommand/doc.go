@@ -3,7 +3,7 @@
 //
 //	flags ──► loadgen.Options ──► loadgen.Generator ──► space.Guard ──► Target (from the Destination)
 //	                                     │
-//	                                     └──► Report: text or JSON, exit code; history, --verify
+//	                                     └──► Report: text or JSON, exit code; history, --verify, --all-ops
 //
 // A program passes a [Destination] and gets a command:
 //

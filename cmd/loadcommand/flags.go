@@ -1,6 +1,8 @@
 package loadcommand
 
 import (
+	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -33,6 +35,7 @@ type loadFlags struct {
 	spacing  string
 	workload WorkloadFlags
 	history  string
+	allOps   string
 	verify   bool
 	progress string
 	quiet    bool
@@ -65,6 +68,7 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 	flags.Uint64Var(&f.load.Seed, "seed", 0, "random seed for arrivals, keys and values; 0 picks and prints one")
 	f.workload.Bind(cmd, loadgen.Options{}.WithDefaults().Workload)
 	flags.StringVar(&f.history, "history", "", "write every operation to this file, for raftmark check")
+	flags.StringVar(&f.allOps, "all-ops", "", "write the latency of every operation to this file, as CSV with gzip")
 	flags.BoolVar(&f.verify, "verify", false, "read back all keys at the end; exit with 6 if a write was lost")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "do not show progress")
@@ -114,6 +118,10 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 
 	errs.Check(f.progress == "auto" || f.progress == "plain" || f.progress == "json",
 		"--progress = %q: want auto, plain or json", f.progress)
+	errs.Check(!changed("all-ops") || strings.HasSuffix(f.allOps, ".gz"),
+		"--all-ops = %q: want a file name that ends in .gz, such as ops.csv.gz", f.allOps)
+	errs.Check(f.allOps == "" || filepath.Clean(f.allOps) != filepath.Clean(f.history),
+		"--all-ops and --history are both %q: want two files", f.allOps)
 	errs.Check(f.connect > 0, "--connect-timeout = %v: want above 0", f.connect)
 	load.Closed = load.Closed || f.rate.Max
 	if load.Seed == 0 {

@@ -5,11 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/check/spill"
@@ -53,34 +50,21 @@ func openHistory(path string, verifies bool, load loadgen.Options) (h *history, 
 	return h, nil
 }
 
-// warnIfDiskFull prints a warning if the expected operations exceed the free disk space.
-func (h *history) warnIfDiskFull(f *loadFlags, notes io.Writer) {
-	if f.opts.Closed || f.opts.Duration == 0 {
-		return
-	}
-
-	operations := f.opts.Operations()
-	if w := f.opts.Workload; w.Preload {
-		operations += float64(w.Keys)
-	}
-
-	warn := func(what, dir string, wanted float64, effect string) {
-		var disk unix.Statfs_t
-		if unix.Statfs(dir, &disk) != nil {
-			return
-		}
-		if free := float64(disk.Bavail) * float64(disk.Bsize); wanted > free {
-			fmt.Fprintf(notes, "warning: %s takes about %.1f MB, but %s has only %.1f MB free: %s\n",
-				what, wanted/1e6, dir, free/1e6, effect)
-		}
+// diskNeeds returns the disk space that the history takes for a load.
+func (h *history) diskNeeds(o loadgen.Options) (needs []diskNeed) {
+	operations := o.Operations()
+	if o.Workload.Preload {
+		operations += float64(o.Workload.Keys)
 	}
 
 	if h.writer != nil && h.writer.Regular() { // a pipe or device needs no disk space
-		warn("the history", filepath.Dir(h.writer.Path()), historyOpBytes*operations, "it will be incomplete")
+		dir := filepath.Dir(h.writer.Path())
+		needs = append(needs, diskNeed{"the history", dir, historyOpBytes * operations, "it will be incomplete"})
 	}
 	if h.load != nil {
-		warn("--verify", os.TempDir(), verifyOpBytes*operations-spill.MemoryBytes, "set TMPDIR")
+		needs = append(needs, diskNeed{"--verify", os.TempDir(), verifyOpBytes*operations - spill.MemoryBytes, "set TMPDIR"})
 	}
+	return needs
 }
 
 // begin overwrites any previous history file, so that stale data cannot be mistaken for this run's history if the

@@ -32,6 +32,7 @@ type loadRun struct {
 	histograms *loadgen.Histograms
 	steps      *loadgen.StepStats // nil without steps
 	history    *history           // nil without --history or --verify
+	allOps     *allOps            // nil without --all-ops
 	host       *hostwatch.Meter   // nil unless the servers share this host
 	evictions  *eviction.Watch    // nil unless the servers can evict keys
 	guard      *space.Guard
@@ -45,12 +46,9 @@ type loadRun struct {
 func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err error) {
 	interrupt.OutlivePipes()
 	r := &loadRun{flags: f, clock: f.opts.Clock, opts: f.opts, histograms: loadgen.NewHistograms()}
-	if f.history != "" || f.verify {
-		if r.history, err = openHistory(f.history, f.verify, f.opts); err != nil {
-			return exit.Usage(exit.OneLine(err))
-		}
-		defer r.history.end()
-		r.history.warnIfDiskFull(f, stderr)
+	defer r.closeRecords()
+	if err := r.openRecords(stderr); err != nil {
+		return exit.Usage(exit.OneLine(err))
 	}
 
 	defer r.disconnect()
@@ -58,10 +56,8 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 		return err
 	}
 
-	if r.history != nil {
-		if err := r.history.begin(); err != nil {
-			return err
-		}
+	if err := r.beginRecords(); err != nil {
+		return err
 	}
 	if r.generator, err = loadgen.New(f.opts, r.guard.Protect(r.target), r.recorder()); err != nil {
 		return exit.Usage(exit.OneLine(err))
@@ -111,12 +107,55 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	}
 
 	r.report.add("", r.evictions.Stop(ctx, 0))
+	if r.allOps != nil {
+		if err := r.allOps.complete(r.generator.Counters().Offered); err != nil {
+			r.report.fail(err)
+		}
+	}
 	if f.json {
 		r.report.json(out)
 	} else {
 		r.report.verdicts(out)
 	}
 	return r.report.exit()
+}
+
+// openRecords prepares the files that record the operations, so that an unwritable path fails before the load.
+func (r *loadRun) openRecords(stderr io.Writer) (err error) {
+	var needs []diskNeed
+	if f := r.flags; f.history != "" || f.verify {
+		if r.history, err = openHistory(f.history, f.verify, r.opts); err != nil {
+			return err
+		}
+		needs = r.history.diskNeeds(r.opts)
+	}
+	if r.flags.allOps != "" {
+		if r.allOps, err = newAllOps(r.flags.allOps, r.opts); err != nil {
+			return err
+		}
+		needs = append(needs, r.allOps.diskNeeds()...)
+	}
+	warnIfDiskFull(stderr, r.opts, needs)
+	return nil
+}
+
+func (r *loadRun) beginRecords() (err error) {
+	if r.history != nil {
+		err = r.history.begin()
+	}
+	if r.allOps != nil && err == nil {
+		err = r.allOps.begin()
+	}
+	return err
+}
+
+func (r *loadRun) closeRecords() {
+	if r.history != nil {
+		r.history.end()
+	}
+	if r.allOps != nil {
+		r.allOps.end()
+	}
 }
 
 // connectGuarded connects to the servers and starts the guard. A large pool can fill a server as soon as it connects,
@@ -179,11 +218,16 @@ func (r *loadRun) announce(ctx context.Context, stderr io.Writer) {
 	r.evictions = eviction.Start(ctx, eviction.ServersOf(r.target))
 }
 
-// offer runs the generator, and stops it if the target fails or a server runs short of space.
-func (r *loadRun) offer(ctx context.Context) error {
+// offer runs the generator, and stops it if the target fails, a server runs short of space, or the operations of
+// --all-ops could exhaust the memory.
+func (r *loadRun) offer(ctx context.Context) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer r.guard.OnStop(cancel)()
+	if r.allOps != nil {
+		defer context.AfterFunc(r.allOps.failed, cancel)()
+		defer func() { err = cmp.Or(context.Cause(r.allOps.failed), err) }()
+	}
 
 	target, ok := r.target.(Fallible)
 	if !ok {
@@ -199,7 +243,7 @@ func (r *loadRun) offer(ctx context.Context) error {
 		}
 	}()
 
-	err := r.generator.Run(ctx)
+	err = r.generator.Run(ctx)
 	return cmp.Or(target.Err(), r.guard.Err(), err)
 }
 
@@ -212,6 +256,10 @@ func (r *loadRun) recorder() loadgen.Recorder {
 	if len(r.opts.Steps) > 0 {
 		r.steps = loadgen.NewStepStats(r.opts.Steps)
 		recorders = append(recorders, r.steps)
+	}
+
+	if r.allOps != nil {
+		recorders = append(recorders, r.allOps)
 	}
 
 	measured := loadgen.WithoutPreload(loadgen.Tee(recorders...))

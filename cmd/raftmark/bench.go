@@ -40,7 +40,7 @@ type benchFlags struct {
 	quiet, dryRun, noFaults, pprof, live      bool
 	hosts, hostPrograms                       []string
 	loadHost, ssh, kubectl                    string
-	insecure, json                            bool
+	insecure, json, allOps                    bool
 	summary                                   summaryForm
 	workload                                  loadcommand.WorkloadFlags
 	service                                   serviceFlags

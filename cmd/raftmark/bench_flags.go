@@ -69,6 +69,7 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 	f.service.bind(cmd)
 	flags.BoolVar(&f.dryRun, "dry-run", false,
 		"check the scenario and its hosts or targets, print the arms and the expected duration, and exit")
+	flags.BoolVar(&f.allOps, "all-ops", false, "store every operation in ops.csv.gz, instead of a sample")
 	flags.BoolVar(&f.pprof, "pprof", false, "store a CPU profile of each node with the result")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
 	f.summary.bind(cmd)
@@ -223,6 +224,9 @@ func (f *benchFlags) override(cmd *cobra.Command, s *scenario.Scenario) error {
 	}
 	if given("interleave") {
 		s.Interleave = f.interleave
+	}
+	if given("all-ops") {
+		s.AllOps = f.allOps
 	}
 
 	if given("max-inflight") {

@@ -50,6 +50,7 @@ func (f *benchFlags) originOf(cmd *cobra.Command, key string) string {
 		"warmup":            "warmup",
 		"runs":              "runs",
 		"interleave":        "interleave",
+		"all_ops":           "all-ops",
 		"capacity.clients":  "clients",
 		"closed.proposers":  "clients",
 		"closed.duration":   "duration",

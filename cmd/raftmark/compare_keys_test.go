@@ -64,7 +64,7 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 	// capacity.check_one_in is reported in words.
 	unreportedKeys := strings.Fields("name description seed runs budget precision interleave axes require_stable " +
 		"open.tail_max exchange.heartbeat_max placement vars routing load.allow_misses saturation.start " +
-		"capacity.check_one_in allow_volatile")
+		"capacity.check_one_in allow_volatile all_ops")
 	incomparableKeys := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
 		"slow_follower course new_key")
 

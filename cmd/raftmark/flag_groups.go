@@ -66,7 +66,7 @@ func flagGroups() flagGroupsByCommand {
 		group("Other systems", "system set"),
 		group("Running servers", "targets endpoint max-data kill stop start leader-of user password-file cacert"),
 		group("Several hosts", "hosts load-host host-program ssh kubectl insecure"),
-		group("Checks and output", "dry-run threshold output label summary json progress quiet live pprof"),
+		group("Checks and output", "dry-run threshold output label summary json progress quiet live pprof all-ops"),
 	}
 
 	return flagGroupsByCommand{
@@ -77,7 +77,7 @@ func flagGroups() flagGroupsByCommand {
 			group("Load", "rate duration warmup closed clients conns max-inflight timeout seed"),
 			group("Arrivals", "schedule steps ramp spacing"),
 			workload,
-			group("Checks and output", "verify history json progress quiet"),
+			group("Checks and output", "verify history all-ops json progress quiet"),
 		},
 		"raftmark node": {
 			group("Configuration", "config set"),

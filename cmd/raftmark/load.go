@@ -143,8 +143,14 @@ func (l *loadLogin) read() error {
 }
 
 func (l *loadLogin) options(reach loadcommand.Reach) resp.Options {
+	nodes := map[string]uint64{}
+	for i, address := range l.addresses {
+		nodes[address] = uint64(i + 1)
+	}
+
 	return resp.Options{
 		Addrs:              l.addresses,
+		Nodes:              nodes,
 		TLS:                l.tls,
 		Conns:              reach.Pool.Min,
 		ConnsMax:           reach.Pool.Max,

@@ -63,6 +63,9 @@ func Create(path string, o Options) (*File, error) {
 // Write implements [io.Writer].
 func (f *File) Write(p []byte) (int, error) { return f.file.Write(p) }
 
+// Sync flushes the content so far to the disk. The file still appears only at Commit.
+func (f *File) Sync() error { return f.file.Sync() }
+
 // Commit renames the file to its target. After an error the target is unchanged, unless only the fsync of the directory
 // failed.
 func (f *File) Commit() (err error) {

@@ -31,7 +31,14 @@ func writeIntervals(w *result.Writer, ops []result.OpRow) error {
 		if now == nil {
 			return nil
 		}
-		err := out.Write(now.Arm, now.Outcome, now.Kind, at(now), at(now)+intervalWidth, h)
+		err := out.Write(result.Interval{
+			Arm:       now.Arm,
+			Outcome:   now.Outcome,
+			Kind:      now.Kind,
+			From:      at(now),
+			To:        at(now) + intervalWidth,
+			Histogram: h,
+		})
 		h.Reset()
 		return err
 	}

@@ -46,6 +46,7 @@ type levels struct {
 	points   []result.ClosedPoint
 	finished bool // all levels are measured
 	rates    []openRate
+	windows  []observe.Window // the slices of the levels, and the rates
 }
 
 // Do measures each number of clients, and then each rate of an open loop.
@@ -74,6 +75,7 @@ func (r *levels) Do(ctx context.Context) error {
 				return err
 			}
 			r.points = append(r.points, l.point(trace))
+			r.addWindows(observe.PhaseSteady, len(r.points), l.slices...)
 		}
 
 		r.finished = true
@@ -83,6 +85,13 @@ func (r *levels) Do(ctx context.Context) error {
 		return err
 	}
 	return r.measureRates(ctx, work)
+}
+
+// addWindows notes the measured time of a level or a rate.
+func (r *levels) addWindows(phase string, step int, spans ...hostwatch.Span) {
+	for _, s := range spans {
+		r.windows = append(r.windows, observe.Window{Span: s, Label: observe.Label{Phase: phase, Step: step}})
+	}
 }
 
 // KeepsAllOps returns false: there are millions of operations, so only a sample is stored.
@@ -101,7 +110,7 @@ func (r *levels) Record(m *run.Measurement, arm *experiment.Arm) run.Notes {
 	}
 
 	runs.points = append(runs.points, r.points)
-	runs.fastest = min(runs.fastest, r.fastest(m.Ops))
+	runs.fastest = min(runs.fastest, r.fastest(m))
 	r.kind.AddMeasured(host)
 	for _, p := range r.points {
 		if r.kind.Pairs == nil {
@@ -113,15 +122,15 @@ func (r *levels) Record(m *run.Measurement, arm *experiment.Arm) run.Notes {
 	if len(r.rates) > 0 {
 		runs.rates = append(runs.rates, r.recordRates(m.Host, arm))
 	}
-	return run.Notes{}
+	return run.Notes{Windows: r.windows}
 }
 
 // fastest returns the minimum service time of the more common class of operations, reads or writes. It includes the
 // first requests of each turn, which meet no queue.
-func (r *levels) fastest(ops observe.Ops) time.Duration {
+func (r *levels) fastest(m *run.Measurement) time.Duration {
 	fastest := loadgen.Forever
 	writes := r.Scenario.Load.ReadShare <= 0.5
-	for e := range ops.All() {
+	for e := range m.Ops.Due(m.From, m.Closed.To) {
 		if e.Outcome == loadgen.OK && e.Kind.Writes() == writes {
 			fastest = min(fastest, e.Done-e.Intended)
 		}

@@ -62,6 +62,9 @@ func (r *levels) offer(ctx context.Context, rate scenario.Rate, work *background
 	r.noteLoadLimit(&point, r.LoadLimit(measured))
 
 	r.rates = append(r.rates, openRate{point, measured})
+	if r.Scenario.AllOps {
+		r.addWindows(observe.PhaseOpen, len(r.rates), measured)
+	}
 	if work != nil {
 		work.afterTurn()
 	}

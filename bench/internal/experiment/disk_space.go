@@ -33,9 +33,30 @@ func lacksSpace(freeBytes float64, arms ...*Arm) string {
 		(data+reserve)/1e6, freeBytes/1e6)
 }
 
+// rowsLackSpace explains why the rows of all_ops may not fit into freeBytes next to the nodes' data, or returns "".
+func rowsLackSpace(freeBytes float64, arms []*Arm) string {
+	var rows, nodes float64
+	for _, arm := range arms {
+		s := arm.Scenario
+		rows += scenario.AllOpsBytes(s, scenario.RoughOperations(s)*float64(s.Runs))
+		if scenario.UsesLocalDisk(s) {
+			nodes = max(nodes, scenario.PlannedData(s)+scenario.DiskReserve(s))
+		}
+	}
+
+	if rows == 0 || rows+nodes <= freeBytes {
+		return ""
+	}
+	return fmt.Sprintf("all_ops may need %.0f MB of disk space and the nodes %.0f MB, and %.0f MB are free",
+		rows/1e6, nodes/1e6, freeBytes/1e6)
+}
+
 // warnOfDiskSpace warns of the first arm whose data may not fit. The estimate is too rough to refuse the experiment.
 func (e *Experiment) warnOfDiskSpace() {
 	free := e.FreeBytes()
+	if why := rowsLackSpace(free, e.Arms); why != "" {
+		e.Progress.Warn(why + " in " + e.Dir)
+	}
 	for _, arm := range e.Arms {
 		if why := lacksSpace(free, arm); why != "" {
 			e.Progress.Warn(why + " in " + e.Dir)

@@ -32,3 +32,14 @@ func TestPlanCountsTheDataOfLocalNodes(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanCountsAllOpsOfAClosedLoop(t *testing.T) {
+	s := scenario.Default()
+	s.Capacity = &scenario.Capacity{Clients: []int{64}}
+	s.Runs = 100
+	for _, s.AllOps = range []bool{false, true} {
+		if why := rowsLackSpace(1e9, []*Arm{NewArm(scenario.Arm{Scenario: s})}); (why != "") != s.AllOps {
+			t.Errorf("all_ops %t with 1 GB free: got %q, want a warning only with all_ops", s.AllOps, why)
+		}
+	}
+}

@@ -69,6 +69,7 @@ func (k *Kind) runStops(ctx context.Context, arm *experiment.Arm, number int, sy
 
 	stop()
 	err = errors.Join(err, <-ended, target.Close())
+	arm.Clock = arm.Clock.Dated(number, observe.WallOf(k.Clock))
 	recordStops(arm, trace.Entries(), trials, from, k.Clock.Now())
 	if err != nil {
 		return fmt.Errorf("stop the leader: %w", err)
@@ -190,6 +191,8 @@ func recordStops(a *experiment.Arm, entries []loadgen.Entry, trials []stopTrial,
 			Failed:       counts[loadgen.Failed],
 			Unknown:      counts[loadgen.Unknown],
 			Shed:         counts[loadgen.Shed],
+			Run:          a.Clock.Run,
+			UnixUs:       a.Clock.UnixUs(t.effect),
 		})
 	}
 }

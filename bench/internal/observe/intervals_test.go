@@ -10,6 +10,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -47,9 +48,11 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 		entries = append(entries, e)
 	}
 
-	armClock := Clock{Name: "x", offset: time.Hour - 3*time.Second}
+	armClock := Clock{Name: "x", offset: time.Hour - 3*time.Second, wall: Wall{Boot: 3*time.Second - time.Hour}}
 	resolution := withoutFaults(&PhaseLog{}, startTime, startTime+2*time.Second)
-	if err := errors.Join(WriteIntervals(intervalsWriter, armClock, OpsOf(entries), resolution),
+	steady := Window{hostwatch.Span{From: startTime, To: startTime + 2*time.Second}, Label{Phase: PhaseSteady}}
+	labels := NewLabels(&PhaseLog{}, []Window{steady})
+	if err := errors.Join(WriteIntervals(intervalsWriter, armClock, OpsOf(entries), resolution, labels),
 		intervalsWriter.Close()); err != nil {
 		t.Fatal(err)
 	}

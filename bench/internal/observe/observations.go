@@ -154,7 +154,7 @@ func (o Observations) Recovery(since, from, to time.Duration) time.Duration {
 			slow = append(slow, hostwatch.Span{From: e.Intended + limit, To: e.Done})
 		}
 		if e.Intended >= from {
-			due, responses = append(due, e.Intended), append(responses, responseOf(e))
+			due, responses = append(due, e.Intended), append(responses, e.Response())
 		}
 	}
 

@@ -35,6 +35,15 @@ func (s Stitch) At(t time.Duration) time.Duration {
 	return min(t, s.spans[i].To) - s.removed[i]
 }
 
+// removedAt returns the length of the gaps up to a stitched time. The zero Stitch has none.
+func (s Stitch) removedAt(stitched time.Duration) time.Duration {
+	next := sort.Search(len(s.spans), func(i int) bool { return s.spans[i].From-s.removed[i] > stitched })
+	if next == 0 {
+		return 0
+	}
+	return s.removed[next-1]
+}
+
 // Ops returns the operations that were due in the spans. Each moves as a whole, and so keeps its latency. The result
 // is a view that copies nothing: each query reads ops again from its start.
 func (s Stitch) Ops(ops Ops) Ops {
@@ -80,7 +89,7 @@ func Thirds(ops Ops, s hostwatch.Span) (medians [3]time.Duration) {
 	var thirds [3][]time.Duration
 	for e := range ops.Due(s.From, s.To) {
 		third := 3 * (e.Intended - s.From) / s.Length()
-		thirds[third] = append(thirds[third], responseOf(e))
+		thirds[third] = append(thirds[third], e.Response())
 	}
 	for i, responses := range thirds {
 		if len(responses) > 0 {

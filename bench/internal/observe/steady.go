@@ -267,7 +267,7 @@ func driftOf(ops Ops, from, to, period time.Duration) []result.Finding {
 			medians = append(medians, middle(responses))
 			responses = responses[:0]
 		}
-		current, responses = at, append(responses, responseOf(e))
+		current, responses = at, append(responses, e.Response())
 	}
 
 	if len(responses) > 0 {
@@ -289,15 +289,6 @@ func driftOf(ops Ops, from, to, period time.Duration) []result.Finding {
 	return []result.Finding{
 		result.NewFinding(finding.LatencyDrift, 0, finding.Values{"first_ms": first, "second_ms": second}),
 	}
-}
-
-// responseOf returns an operation's response time. A failed operation is treated as lasting at least until its
-// deadline.
-func responseOf(e *loadgen.Entry) time.Duration {
-	if e.Outcome == loadgen.OK {
-		return e.Done - e.Intended
-	}
-	return max(e.Done, e.Deadline) - e.Intended
 }
 
 // middle sorts values, which must not be empty, and returns their median.
@@ -323,7 +314,7 @@ func (b Baseline) Limit() time.Duration {
 func BaselineOf(ops Ops, from, to time.Duration) Baseline {
 	var responses distribution
 	for e := range ops.Due(from, to) {
-		responses.add(responseOf(e))
+		responses.add(e.Response())
 	}
 	if responses.n == 0 {
 		return Baseline{}

@@ -55,8 +55,8 @@ func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 		t.Errorf("bin during the outage: got %+v, want 10 offered, 0 successful and 510 in-flight operations, and no p99",
 			outageBin)
 	}
-	if b := bins[20]; b.OK != 10 || b.P99Us != -1 || b.P50Us < 0 || b.MaxUs < 0 {
-		t.Errorf("got %+v in a steady bin, want a median and a maximum, but no p99 for 10 operations", b)
+	if b := bins[20]; b.OK != 10 || b.P99Us < 0 || b.P50Us < 0 || b.MaxUs < 0 {
+		t.Errorf("got %+v in a bin with 10 operations, want a median, a maximum, and the p99 of its window", b)
 	}
 	if b := bins[200]; b.P99Us < 0 || b.OK != 1010 || b.MaxUs != 1_005_000 || b.InFlight != 0 {
 		t.Errorf("bin after the outage: got %+v, want 1010 successful operations and a maximum latency of 1005 ms", b)

@@ -53,7 +53,8 @@ func (r *Run) UnderClosedLoop(ctx context.Context, measure func(*loadgen.Generat
 }
 
 // ContinueInOpenLoop offers one rate of the scenario's open section, after [Run.UnderClosedLoop] has returned. Its
-// operations continue those of the earlier loops, and are checked with them.
+// operations continue those of the earlier loops, and are checked with them. The run stores them only if the scenario
+// sets all_ops.
 func (r *Run) ContinueInOpenLoop(ctx context.Context, rate scenario.Rate) (loadgen.Stats, error) {
 	o := r.LoadOptions()
 	o.Closed = false
@@ -64,7 +65,17 @@ func (r *Run) ContinueInOpenLoop(ctx context.Context, rate scenario.Rate) (loadg
 	o.Duration = time.Duration(r.Scenario.Open.Duration)
 
 	histograms := loadgen.NewHistograms()
-	generator, err := loadgen.New(o, r.Target, loadgen.Tee(r.history, histograms))
+	recorder := loadgen.Tee(r.history, histograms)
+	if r.Scenario.AllOps {
+		trace := r.NewTrace(o.Seed)
+		recorder = loadgen.Tee(recorder, trace)
+		m := r.observing()
+		m.Ops = observe.Concat(m.Ops, observe.Ops(trace.Between).WithoutPreload())
+		m.phases.Begin(observe.PhaseOpen, r.Clock.Now())
+		defer r.EndPhase()
+	}
+
+	generator, err := loadgen.New(o, r.Target, recorder)
 	if err != nil {
 		return loadgen.Stats{}, err
 	}

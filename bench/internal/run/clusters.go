@@ -117,13 +117,14 @@ func (c *Clusters) conclude(arm *experiment.Arm, r *Run, p Procedure, err error)
 	before := len(arm.Findings)
 	histories := make(chan error, 1) // they take as long as all other records
 	go func() { histories <- r.checker.WriteHistories(arm, c.Writer) }()
-	err = errors.Join(err, c.records[arm].take(m, p, c.Ops))
+	labels := c.records[arm].take(m, p)
+	err = errors.Join(err, observe.WriteOps(c.Ops, arm.Clock, m.Ops, m.resolution(p), labels, m.Scenario.AllOps))
 	if runs := c.records[arm].steady.Runs; timed && c.Pairs == nil {
 		c.Note(arm, "steady state: %s", m.steadySummary(runs[len(runs)-1]))
 	}
 
 	arm.KeepData = arm.Product != nil && m.needsLogs(arm.Findings[before:])
-	return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, m.Ops, m.resolution(p)), <-histories)
+	return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, m.Ops, m.resolution(p), labels), <-histories)
 }
 
 // Summarise summarizes an arm, including its steady phases.

@@ -14,7 +14,7 @@
 //   - The run's clock is the host's, except for an open loop in slices. There it is the stitched clock, which omits the
 //     time between the slices. [Measurement] says which of the two each of its fields uses.
 //   - The arm's clock starts at 0, and joins the runs of an arm. The result's timeline, events and operations use it;
-//     see [observe.Clock].
+//     see [observe.Clock]. It also gives each record its wall-clock time.
 //
 // # From one operation to summary.json
 //
@@ -31,4 +31,6 @@
 //     arm's [observe.Steady]. It pools all runs in two sets of histograms: of all time, and of the undisturbed time.
 //  5. [Clusters.Summarise] takes the quantiles from one set; see [observe.Steady.Quotable]. Package bench writes them
 //     as steady.response_us of the arm. The sample in ops.csv.gz and the timeline are not inputs of the summary.
+//  6. The exports label each operation with the same window; see [observe.NewLabels]. Their steady phase therefore has
+//     exactly the operations of step 4.
 package run

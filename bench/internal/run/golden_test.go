@@ -82,6 +82,7 @@ func recordSyntheticRun(t *testing.T, dir string, inSlices bool) {
 	p := newSyntheticRun(e, inSlices)
 	start := func(context.Context) (*sut.Cluster, error) { return sut.New(p.system, e.Scenario, e.Clock), nil }
 	must(p.execute(t.Context(), start, p))
+	p.observed.wall.Boot = syntheticBoot // the real one depends on the uptime
 	must(c.conclude(arm, p.Run, p, nil))
 
 	var sum result.Arm

@@ -36,6 +36,7 @@ type Measurement struct {
 	Events               []observe.Event
 	Actions              []observe.Action
 	phases               observe.PhaseLog
+	wall                 observe.Wall
 	steady               loadgen.Stats // of Ops in the steady phase; the summary has its own histograms
 
 	// Host has the host's samples, on the host's clock. In slices, it has a single sample, which spans the stitched
@@ -113,6 +114,27 @@ func (r *Run) finish() *Measurement {
 
 // hasSteady reports whether the run has measured a steady phase, or a part of it.
 func (m *Measurement) hasSteady() bool { return m.SteadyTo > m.SteadyFrom }
+
+// windows returns the steady phase and the steps of its load, on the run's clock.
+func (m *Measurement) windows() (windows []observe.Window) {
+	if !m.hasSteady() {
+		return nil
+	}
+	for i, step := range m.steps() {
+		span := hostwatch.Span{From: m.window.From + step.From, To: m.window.From + step.To}
+		windows = append(windows, observe.Window{Span: span, Label: observe.Label{Step: i + 1}})
+	}
+	steady := hostwatch.Span{From: m.SteadyFrom, To: m.SteadyTo}
+	return append(windows, observe.Window{Span: steady, Label: observe.Label{Phase: observe.PhaseSteady}})
+}
+
+// eventOnHost returns the time of m.Events[i] on the host's clock.
+func (m *Measurement) eventOnHost(i int) time.Duration {
+	if m.sliced != nil {
+		return m.sliced.events[i].At
+	}
+	return m.Events[i].At
+}
 
 // steadyPhase returns the steady phase on the run's clock.
 func (m *Measurement) steadyPhase() observe.SteadyPhase {

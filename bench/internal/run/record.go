@@ -12,7 +12,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
-	"github.com/raftmark/raftmark/loadgen"
 )
 
 // record accumulates the measurements of an arm's runs.
@@ -46,12 +45,13 @@ func newRecord(arm *experiment.Arm) *record {
 	return a
 }
 
-// take records a run, complete or not, and writes its operations. [experiment.Arm.Follow] must come first, because it
-// sets the arm's clock, to which all other steps convert the run's clock.
-func (a *record) take(m *Measurement, p Procedure, ops *result.OpsWriter) error {
+// take records a run, complete or not, and returns the labels of its operations. [experiment.Arm.Follow] must come
+// first, because it sets the arm's clock, to which all other steps convert the run's clock.
+func (a *record) take(m *Measurement, p Procedure) observe.Labels {
 	// Round up to whole bins, so that the next run's bins are contiguous with these.
 	bins := (m.To - m.From + observe.BinWidth - 1) / observe.BinWidth
 	a.Follow(m.From, bins*observe.BinWidth)
+	a.Clock = a.Clock.Dated(m.Number, m.wall)
 	a.runs++
 
 	stages := m.stages
@@ -80,7 +80,7 @@ func (a *record) take(m *Measurement, p Procedure, ops *result.OpsWriter) error 
 	}
 	a.recordEvents(m, notes.Actions)
 	a.recordTelemetry(m)
-	return a.writeOps(m, p, ops)
+	return observe.NewLabels(&m.phases, slices.Concat(m.windows(), notes.Windows))
 }
 
 // recordSteady adds the operations of the steady phase to the arm's histograms, from which Summarise takes its
@@ -148,6 +148,8 @@ func (a *record) recordEvents(m *Measurement, actions []observe.Action) {
 		TimeUs: a.Clock.Us(m.From),
 		Kind:   result.EventRun,
 		Note:   fmt.Sprintf("run %d; the machine's clock reads %d us%s", m.Number, m.From.Microseconds(), m.keysNote()),
+		Run:    m.Number,
+		UnixUs: a.Clock.UnixUs(m.From),
 	})
 
 	for i := range m.Events {
@@ -162,6 +164,8 @@ func (a *record) recordEvents(m *Measurement, actions []observe.Action) {
 			Index:  uint64(e.Event.Index),
 			Peer:   uint64(e.Event.Peer),
 			Note:   e.Note(),
+			Run:    m.Number,
+			UnixUs: (m.eventOnHost(i) + m.wall.Boot).Microseconds(),
 		})
 	}
 
@@ -172,6 +176,8 @@ func (a *record) recordEvents(m *Measurement, actions []observe.Action) {
 			Node:   act.Node,
 			Kind:   act.Kind,
 			Note:   act.Note,
+			Run:    m.Number,
+			UnixUs: a.Clock.UnixUs(act.At),
 		})
 	}
 	slices.SortStableFunc(a.Events[first:], func(x, y result.Event) int { return cmp.Compare(x.TimeUs, y.TimeUs) })
@@ -190,37 +196,4 @@ func (a *record) recordChecks(checks audit.Outcome) {
 		row.Arm = a.Name
 		a.Chains = append(a.Chains, row)
 	}
-}
-
-// writeOps writes a run's operations: all of them where [Procedure.KeepsAllOps] is true, and a sample elsewhere.
-func (a *record) writeOps(m *Measurement, p Procedure, ops *result.OpsWriter) error {
-	ratio := m.resolution(p).Sampler()
-	for e := range m.Ops.All() {
-		oneIn := ratio(e.Intended)
-		if e.Seq%uint64(oneIn) != 0 {
-			continue
-		}
-
-		row := result.OpRow{
-			Arm:          a.Name,
-			Kind:         e.Kind.String(),
-			IntendedUs:   a.Clock.Us(e.Intended),
-			SentUs:       a.Clock.Us(e.Sent),
-			DoneUs:       a.Clock.Us(e.Done),
-			Outcome:      e.Outcome.String(),
-			Attempts:     int(e.Attempts),
-			Redirects:    int(e.Redirects),
-			SampledOneIn: oneIn,
-		}
-
-		if e.Outcome == loadgen.Shed {
-			row.SentUs = -1
-			row.DoneUs = -1
-		}
-		if err := ops.Write(row); err != nil {
-			return err
-		}
-	}
-
-	return nil
 }

@@ -16,7 +16,7 @@ func (a *record) recordSteps(m *Measurement) {
 	}
 
 	steps := m.Scenario.Load.Steps
-	spans := steps.Within(min(m.window.To-m.window.From, time.Duration(m.Scenario.Steady)))
+	spans := m.steps()
 	for i := range spans {
 		a.steps = append(a.steps, m.pooledSteps(i+1, spans[i:i+1]))
 	}
@@ -28,6 +28,11 @@ func (a *record) recordSteps(m *Measurement) {
 			a.rates = append(a.rates, m.pooledSteps(first+1, own))
 		}
 	}
+}
+
+// steps returns the load's steps, whose times count from the start of the generator's window.
+func (m *Measurement) steps() []scenario.Span {
+	return m.Scenario.Load.Steps.Within(min(m.window.To-m.window.From, time.Duration(m.Scenario.Steady)))
 }
 
 // pooledSteps summarizes steps that have the same rate.

@@ -22,7 +22,8 @@ type turnTimes struct {
 type slicedHost struct {
 	samples      hostwatch.Window
 	interference hostwatch.Interference
-	kept         observe.Stitch // converts from the host's clock to the stitched one
+	kept         observe.Stitch  // converts from the host's clock to the stitched one
+	events       []observe.Event // the stitched clock loses the time of an event between two turns
 }
 
 // stitched returns a copy of m without the time between the turns, and without the operations that were due in it. The
@@ -39,7 +40,8 @@ func (m Measurement) stitched(t turnTimes) Measurement {
 	kept := observe.NewStitch(spans)
 
 	out := m
-	out.sliced = &slicedHost{kept: kept}
+	out.sliced = &slicedHost{kept: kept, events: m.Events}
+	out.wall.Stitch = kept
 	if len(t.slices) > 0 {
 		out.SteadyFrom = kept.At(m.SteadyFrom)
 		out.SteadyTo = kept.At(m.SteadyTo)

@@ -29,6 +29,8 @@ import (
 const (
 	// syntheticOrigin is the start of a synthetic run on the host's clock. It exceeds the uptime of any host.
 	syntheticOrigin = 100_000 * time.Hour
+	// syntheticBoot is the Unix time at which the host's clock reads 0. A synthetic run starts at 1,800,000,000 s.
+	syntheticBoot = 400_000 * time.Hour
 	// syntheticEvery is the time between two operations of a synthetic run.
 	syntheticEvery = 5 * ms
 )

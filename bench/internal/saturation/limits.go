@@ -43,7 +43,8 @@ func (r *search) bytesFor(operations float64) float64 {
 	for _, p := range r.points {
 		earlier += float64(p.acked)
 	}
-	return scenario.DataGrowth(r.Scenario, earlier, operations) + operations*traceOpBytes
+	rows := scenario.AllOpsBytes(r.Scenario, earlier+operations) // they are written after the search
+	return scenario.DataGrowth(r.Scenario, earlier, operations) + operations*traceOpBytes + rows
 }
 
 // highestFitting returns the highest index of the grid, up to wanted, whose attempt fits into a share of the spare

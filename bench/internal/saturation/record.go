@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
@@ -39,7 +40,12 @@ func (r *search) Record(_ *run.Measurement, a *experiment.Arm) (notes run.Notes)
 	sums := r.kind.sums[a]
 	attempts := r.attempts()
 	firstRow := len(sums.rows)
-	for _, p := range attempts {
+	for i, p := range attempts {
+		notes.Windows = append(notes.Windows, observe.Window{
+			Span:  hostwatch.Span{From: p.from, To: p.to},
+			Label: observe.Label{Phase: p.phase, Step: i + 1},
+		})
+
 		row := rowOf(a, r.Number, p)
 		if p.confirm {
 			row.ConfirmS = time.Duration(o.Confirm).Seconds()

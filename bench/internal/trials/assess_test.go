@@ -82,6 +82,7 @@ func TestAssessComputesPhasesOfKnownFailover(t *testing.T) {
 		PhaseUs:      17_000,
 		CommandUs:    999_000,
 		InjectUs:     1_000_000,
+		UnixUs:       1_000_000,
 		LastAckUs:    999_500,
 		DetectUs:     1_250_000,
 		ElectUs:      1_380_000,

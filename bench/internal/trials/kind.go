@@ -123,6 +123,8 @@ func assess(o observe.Observations, t trialRecord, arm observe.Clock) (row resul
 		Shed:           counts[loadgen.Shed],
 		FirstWriteUs:   arm.Us(firstWrite),
 		Note:           t.note,
+		Run:            arm.Run,
+		UnixUs:         arm.UnixUs(t.inject),
 		NewLeader:      t.newLeader,
 		ReadOutageMs:   observe.Milliseconds(readOutage),
 		ClockBoundUs:   int64((bound + time.Microsecond - 1) / time.Microsecond),

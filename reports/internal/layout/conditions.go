@@ -33,7 +33,7 @@ var defaults = map[string]string{
 // entry in Conditions or only control the schedule of the experiment.
 var described = []string{
 	"name", "description", "seed", "runs", "budget", "precision", "interleave",
-	"warmup", "steady", "faults", "trial", "require_stable", "allow_volatile", "version",
+	"warmup", "steady", "faults", "trial", "require_stable", "allow_volatile", "version", "all_ops",
 	"placement", "nodes", "transport", "log", "sync", "machine", "system", "settings", "vars", "routing",
 	"load.rate", "load.payload", "load.read_share", "closed", "open", "stops", "course", "exchange", "saturation",
 	"safety", "capacity", "load.key_dist", "load.keys", "load.steps",

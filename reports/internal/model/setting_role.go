@@ -28,7 +28,7 @@ func RoleOf(key string) Role {
 	switch {
 	// For interleave, see analysis.NextToIdleClusters.
 	case in("name description seed runs budget precision interleave axes require_stable allow_volatile"),
-		in("open.tail_max exchange.heartbeat_max load.allow_misses saturation.start"):
+		in("open.tail_max exchange.heartbeat_max load.allow_misses saturation.start all_ops"):
 		return Bookkeeping
 	case in("placement vars routing"):
 		return InManifest

@@ -102,6 +102,10 @@ func onlyArm(s scenario.Scenario, systems []string) (scenario.Scenario, error) {
 		return s, fmt.Errorf("scenario %s: has no cluster of local processes on loopback; want placement process", s.Name)
 	}
 
+	if s.AllOps {
+		return s, fmt.Errorf("scenario %s: all_ops: ab stores no operations; use raftmark bench -L program=A,B", s.Name)
+	}
+
 	w := workloadOf(s)
 	if w.CASShare > 0 || w.KeyDist == loadgen.KeysLatest || (w.Preload && w.KeyDist.Inserts()) {
 		return s, fmt.Errorf("scenario %s: each turn of ab is a new load, so it cannot have CAS, key_dist latest, or a "+
