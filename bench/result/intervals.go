@@ -76,7 +76,7 @@ func (i *IntervalsWriter) Write(v Interval) error {
 
 	var lines bytes.Buffer
 	var err error
-	note := intervalNote{Run: v.Run, Phase: v.Phase, Step: v.Step, FromUs: v.From.Microseconds(), ToUs: v.To.Microseconds()}
+	note := intervalNote{v.Run, v.Phase, v.Step, v.From.Microseconds(), v.To.Microseconds()}
 	if note != i.note || h.StartTimeMs() != i.startMs {
 		i.note, i.startMs = note, h.StartTimeMs()
 		lines.WriteByte('#')

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -81,5 +82,48 @@ func TestTruncatedIntervalsAreAnError(t *testing.T) {
 	}
 	if counts, err := readIntervals(t, dir); err == nil {
 		t.Errorf("reading a truncated file: got histogram counts %v, want an error", counts)
+	}
+}
+
+// Resuming a benchmark copies the intervals, so they must survive with both of their clocks.
+func TestIntervalKeepsItsLabelsAndItsWallClockTime(t *testing.T) {
+	want := interval("a/ok", "get", 1500*time.Microsecond, time.Second, hdrhistogram.NewPacked(1000, 1e9, 3))
+	want.Run, want.Phase, want.Step = 2, "kill, pause/set", 3
+	want.UnixOffset, want.Gaps = 500_000*time.Hour+500*time.Microsecond, 4*time.Second-500*time.Microsecond
+
+	w := newWriter(t)
+	intervals, err := w.NewIntervalsWriter()
+	if err != nil {
+		t.Fatal(err)
+	}
+	summary := result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{{Name: want.Arm}}}
+	err = errors.Join(intervals.Write(want), intervals.Close(), w.WriteManifest(result.Manifest{}),
+		w.WriteSummary(summary))
+	r, openErr := result.Open(w.Dir())
+	if err := errors.Join(err, openErr); err != nil {
+		t.Fatal(err)
+	}
+
+	var got result.Interval
+	for got, err = range r.Intervals() {
+		got.Histogram = want.Histogram
+	}
+	if err != nil || got != want {
+		t.Errorf("got %+v and the error %v, want %+v", got, err, want)
+	}
+}
+
+// Earlier releases wrote no notes, and timestamps on the arm's clock.
+func TestIntervalsWithoutNotesAreRead(t *testing.T) {
+	dir := writeIntervals(t, "disk=a/b, c")
+	path := filepath.Join(dir, result.IntervalsFile)
+	data, err := os.ReadFile(path)
+	data = regexp.MustCompile(`(?m)^#(\{|\[BaseTime).*\n`).ReplaceAll(data, nil)
+	err = errors.Join(err, os.WriteFile(path, data, 0o600), os.Remove(filepath.Join(dir, result.ChecksumsFile)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if counts, err := readIntervals(t, dir); err != nil || len(counts) != 2 {
+		t.Errorf("got the counts %v and the error %v, want two intervals", counts, err)
 	}
 }

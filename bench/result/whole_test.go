@@ -55,7 +55,8 @@ func TestMostlyDisturbedResultOfAnEarlierReleaseQuotesAllOfItsTime(t *testing.T)
 	for i, took := range []time.Duration{time.Millisecond, time.Second, 9 * time.Second} {
 		h := hdrhistogram.NewPacked(1000, int64(time.Minute), 3)
 		from := time.Duration(i) * time.Second
-		err = errors.Join(err, h.RecordValues(int64(took), 1000>>(4*i)), log.Write(interval("a", "set", from, from+1e9, h)))
+		line := Interval{Arm: "a", Outcome: "ok", Kind: "set", From: from, To: from + 1e9, Histogram: h}
+		err = errors.Join(err, h.RecordValues(int64(took), 1000>>(4*i)), log.Write(line))
 	}
 
 	bins := []TimelineBin{

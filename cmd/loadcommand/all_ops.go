@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/check/spill"
+	"github.com/raftmark/raftmark/bench/oprow"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/bench/result/oprow"
 	"github.com/raftmark/raftmark/loadgen"
 )
 

@@ -83,7 +83,7 @@ func TestHistoryWarnsAboutDiskSpace(t *testing.T) {
 			t.Fatal(err)
 		}
 		var notes bytes.Buffer
-		h.warnIfDiskFull(f, &notes)
+		warnIfDiskFull(&notes, f.opts, h.diskNeeds(f.opts))
 		h.end()
 		if got := strings.Contains(notes.String(), "it will be incomplete"); got != want {
 			t.Errorf("%s: got notes %q, want a disk space warning only for a regular file", path, notes.String())

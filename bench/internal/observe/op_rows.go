@@ -1,8 +1,8 @@
 package observe
 
 import (
+	"github.com/raftmark/raftmark/bench/oprow"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/bench/result/oprow"
 )
 
 // WriteOps writes all operations of a run, or else the sample that r selects.

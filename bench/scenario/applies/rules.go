@@ -100,7 +100,7 @@ func kindRules() []Rule {
 		{Subjects: of(Lab), With: of(Remote), Why: "another system's links are emulated and cut only on one host"},
 		{Subjects: of(FUSE), With: of(Remote), Why: "another system's disks are emulated only on one host"},
 		{Subjects: of(Pods), With: of(Testbed), Why: "its nodes need ssh destinations, or local"},
-		{Subjects: of("--all-ops"), With: of(closed, exchange), Why: "it keeps only histograms; use capacity or an open loop"},
+		{Subjects: of("--all-ops"), With: of(closed, exchange), Why: "it keeps only histograms; use capacity or quick"},
 		{Subjects: of("--budget"), With: of(Section("safety")), Why: "a safety search compares nothing"},
 	}
 }

@@ -264,6 +264,11 @@ func optionsText(s *model.Study) string {
 
 // filesSection links to the files of the result, which are in the parent directory of the report.
 func filesSection(s *model.Study) page.Section {
+	ops := "all operations around faults, and a sample of the others"
+	if len(s.Arms) > 0 && s.Arms[0].Config["all_ops"] == true {
+		ops = "all operations"
+	}
+
 	var links page.Links
 	for _, f := range [][2]string{
 		{result.ManifestFile, "command, version and environment"}, {result.ScenarioFile, "effective scenario"},
@@ -274,7 +279,7 @@ func filesSection(s *model.Study) page.Section {
 		{result.StagesFile, "sampled proposals at the leader"}, {result.FollowersFile, "the same at each follower"},
 		{result.TelemetryFile, "input of the diagnosis"}, {"*" + result.ProfileSuffix, "CPU profile, for go tool pprof"},
 		{result.EventsFile, "events of the nodes and the benchmark"}, {result.SeriesFile, "the intervals of long runs"},
-		{result.OpsFile, "all operations around faults, and a sample of the others"},
+		{result.OpsFile, ops},
 		{result.SaturationFile, "one row per attempted rate"}, {result.ExchangeFile, "one row per point and run"},
 		{result.ElectionsFile, "simulation settings and quantiles"}, {result.ElectionsTrialsFile, "one row per crash"},
 		{result.ElectionsHoursFile, "one row per virtual hour"}, {result.IntervalsFile, "for HistogramLogAnalyzer"},

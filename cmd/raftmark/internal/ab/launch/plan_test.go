@@ -48,3 +48,13 @@ func TestPlanPreloadsIfTheReadsNeedIt(t *testing.T) {
 		t.Error("got no error for reads of more keys than a preload can write")
 	}
 }
+
+func TestPlanRefusesAllOps(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "s.yaml")
+	if err := os.WriteFile(path, []byte("all_ops: true\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := NewPlan(path, "", nil); err == nil || !strings.Contains(err.Error(), "all_ops") {
+		t.Errorf("got %v, want an error about all_ops", err)
+	}
+}
