@@ -3,7 +3,6 @@ package observe
 import (
 	"cmp"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/hostwatch"
@@ -17,7 +16,7 @@ type Label struct {
 }
 
 // Window is a span of time whose operations a value of the summary covers. It sets the parts of their label that are
-// not zero. Windows that set the same part must not overlap.
+// not zero. If several windows set the same part, the one that began last counts.
 type Window struct {
 	hostwatch.Span
 	Label
@@ -35,7 +34,7 @@ type labeled struct {
 // window, and are [PhaseUnmeasured] elsewhere. A label therefore selects exactly the operations of a summary's value.
 func NewLabels(phases *PhaseLog, windows []Window) Labels {
 	measured := map[string]bool{PhaseSteady: true}
-	var ofPhase, ofStep []Window
+	var ofPhase, ofStep sweep
 	var edges []time.Duration
 	for _, s := range phases.spans {
 		edges = append(edges, s.from)
@@ -44,10 +43,10 @@ func NewLabels(phases *PhaseLog, windows []Window) Labels {
 	for _, w := range slices.SortedFunc(slices.Values(windows), byStart) {
 		edges = append(edges, w.From, w.To)
 		if w.Phase != "" {
-			ofPhase, measured[w.Phase] = append(ofPhase, w), true
+			ofPhase.ahead, measured[w.Phase] = append(ofPhase.ahead, w), true
 		}
 		if w.Step != 0 {
-			ofStep = append(ofStep, w)
+			ofStep.ahead = append(ofStep.ahead, w)
 		}
 	}
 
@@ -58,7 +57,7 @@ func NewLabels(phases *PhaseLog, windows []Window) Labels {
 		if measured[outside] {
 			outside = PhaseUnmeasured
 		}
-		l := Label{Phase: cmp.Or(labelIn(ofPhase, at).Phase, outside), Step: labelIn(ofStep, at).Step}
+		l := Label{Phase: cmp.Or(ofPhase.labelAt(at).Phase, outside), Step: ofStep.labelAt(at).Step}
 		if l != labels[len(labels)-1].Label {
 			labels = append(labels, labeled{at, l})
 		}
@@ -66,13 +65,20 @@ func NewLabels(phases *PhaseLog, windows []Window) Labels {
 	return labels
 }
 
-// labelIn returns the label of the window that contains a time, or the zero value.
-func labelIn(sorted []Window, at time.Duration) Label {
-	next := sort.Search(len(sorted), func(i int) bool { return sorted[i].From > at })
-	if next == 0 || at >= sorted[next-1].To {
-		return Label{}
+// sweep passes over windows in the order of their start.
+type sweep struct{ begun, ahead []Window }
+
+// labelAt returns the label of the last window that contains a time, or the zero value. The times must not decrease.
+func (s *sweep) labelAt(at time.Duration) Label {
+	for len(s.ahead) > 0 && s.ahead[0].From <= at {
+		s.begun, s.ahead = append(s.begun, s.ahead[0]), s.ahead[1:]
 	}
-	return sorted[next-1].Label
+	for ; len(s.begun) > 0; s.begun = s.begun[:len(s.begun)-1] {
+		if last := s.begun[len(s.begun)-1]; at < last.To {
+			return last.Label
+		}
+	}
+	return Label{}
 }
 
 // since drops the parts that have ended at the given time. The first remaining one contains that time.

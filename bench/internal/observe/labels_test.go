@@ -17,11 +17,13 @@ func TestMeasuredPhasesExistOnlyInTheirWindows(t *testing.T) {
 
 	got := NewLabels(phases, []Window{
 		window(55, 70, PhaseOpen, 1), window(12, 40, PhaseSteady, 0), window(8, 20, "", 1), window(20, 30, "", 2),
+		window(60, 65, PhaseOpen, 2),
 	})
 	want := Labels{
 		{0, Label{PhaseWarmup, 0}}, {8, Label{PhaseWarmup, 1}}, {10, Label{PhaseUnmeasured, 1}},
 		{12, Label{PhaseSteady, 1}}, {20, Label{PhaseSteady, 2}}, {30, Label{PhaseSteady, 0}},
-		{40, Label{PhaseUnmeasured, 0}}, {55, Label{PhaseOpen, 1}}, {70, Label{PhaseDrain, 0}},
+		{40, Label{PhaseUnmeasured, 0}}, {55, Label{PhaseOpen, 1}}, {60, Label{PhaseOpen, 2}},
+		{65, Label{PhaseOpen, 1}}, {70, Label{PhaseDrain, 0}},
 	}
 	if !slices.Equal(got[1:], want) {
 		t.Errorf("got %v, want %v", got[1:], want)
