@@ -31,7 +31,7 @@ const (
 func (b *bench) measureUntilDiskFull(ctx context.Context) error {
 	needed := b.freeBytesNeeded()
 	checkSpace := func() error {
-		if free := b.FreeBytes(); free < needed {
+		if free, needed := b.FreeBytes(), max(needed, b.trimBytes()); free < needed {
 			dir, flag := b.opts.resultPlace()
 			return fmt.Errorf("%w: %s has %.0f MB free, and the benchmark needs %.0f MB: free disk space, or choose "+
 				"another %s", experiment.ErrDiskFull, dir, free/1e6, needed/1e6, flag)

@@ -128,21 +128,27 @@ func TestExportsReproduceAnOpenLoop(t *testing.T) {
 	table := analysis.Tabulate(x.Result)
 	for i := range x.Summary.Arms {
 		arm := x.Summary.Arms[i].Whole()
-		n, product := 0, 1.0
+		n, products := 0, map[string]float64{metric.ResponseP50: 1, metric.ResponseP99: 1}
 		for _, run := range arm.SteadyRuns {
 			key := selection{arm.Name, result.PhaseSteady, run.Run, 0}
 			x.check(t, key, run.ResponseUs.N, run.ResponseUs.P50, run.ResponseUs.P99)
 			n += run.ResponseUs.N
-			product *= stats.Median(x.ops[key])
+			products[metric.ResponseP50] *= stats.Median(x.ops[key])
+			products[metric.ResponseP99] *= stats.Quantile(x.ops[key], 0.99)
 		}
 		if got := x.countByTag(t, arm.Name); got != n || n == 0 {
 			t.Errorf("%s: got %d operations by tag, want the %d of the steady phases", arm.Name, got, n)
 		}
 
 		for _, v := range table.Arms[i].Values {
-			if v.Metric == metric.ResponseP50 && !v.Pooled && !withinHistogramPrecision(math.Sqrt(product), v.Value) {
+			product, ok := products[v.Metric]
+			if ok && !withinHistogramPrecision(math.Sqrt(product), v.Value) {
 				t.Errorf("%s: got a geometric mean of %v us, want that of the table: %+v", arm.Name, math.Sqrt(product), v)
 			}
+			delete(products, v.Metric)
+		}
+		if len(products) > 0 {
+			t.Errorf("%s: the table lacks the metrics %v", arm.Name, products)
 		}
 	}
 }

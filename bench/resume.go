@@ -317,7 +317,8 @@ func (b *bench) measureMore(ctx context.Context, e *earlier) error {
 		}
 	}
 
-	err = errors.Join(err, b.copyStreams(e.Result), b.Writer.CopyLogs(e.Dir), b.Writer.WriteCalibration(e.Calibration))
+	err = errors.Join(err, b.copyStreams(e.Result), b.Ops.Sync(), b.Writer.CopyLogs(e.Dir),
+		b.Writer.WriteCalibration(e.Calibration))
 	if err != nil {
 		return fmt.Errorf("copy the earlier rounds: %w", err)
 	}

@@ -64,6 +64,14 @@ func (b *bench) trim() error {
 	return errors.Join(errs...)
 }
 
+// trimBytes returns the free space that trim can need, because it copies the operations of all complete rounds.
+func (b *bench) trimBytes() float64 {
+	if b.Ops == nil || (b.Pairs == nil && b.Scenario.Runs < 2) {
+		return 0
+	}
+	return float64(b.Ops.Bytes())
+}
+
 // stream is a file that is written during the runs.
 type stream interface {
 	Close() error

@@ -56,10 +56,17 @@ func (t Threshold) errorsPossible(s Scenario) bool {
 	case at == "":
 		return s.Capacity != nil || scenario.HasSteady(s)
 	case strings.Contains(at, "="):
-		return s.Capacity != nil
+		return slices.ContainsFunc(armsOf(s), func(arm scenario.Arm) bool { return t.selectsLevelOf(arm.Scenario) })
 	default:
 		return slices.ContainsFunc(s.Faults, func(p scenario.FaultPlan) bool { return p.Kind == at })
 	}
+}
+
+// selectsLevelOf reports whether the threshold covers a level of the scenario's closed loop.
+func (t Threshold) selectsLevelOf(s Scenario) bool {
+	return s.Capacity != nil && slices.ContainsFunc(s.Capacity.Clients, func(clients int) bool {
+		return t.name.Includes(analysis.ClosedPoint(result.ClosedPoint{Proposers: clients, PayloadBytes: int(s.Load.Payload)}))
+	})
 }
 
 // errorsDecidable returns an error if the steady phases of an arm will have too few operations for a pass.

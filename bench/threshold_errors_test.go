@@ -91,6 +91,16 @@ func TestErrorRateNeedsAScenarioThatCountsErrors(t *testing.T) {
 	}
 }
 
+func TestErrorRateNeedsItsLevel(t *testing.T) {
+	s := scenario.Default()
+	s.Capacity = &scenario.Capacity{Clients: []int{64}}
+	for text, possible := range map[string]bool{"errors[proposers=64]<1%": true, "errors[proposers=8]<1%": false} {
+		if err := mustParse(t, text)[0].Possible(s); errors.Is(err, ErrNotMeasured) == possible {
+			t.Errorf("%s: got %v, want possible = %v", text, err, possible)
+		}
+	}
+}
+
 func TestErrorsAreToleratedOnlyWithinEveryLimit(t *testing.T) {
 	arm := &result.Arm{Steady: &result.Steady{OK: 980, Failed: 20}}
 	for texts, want := range map[string]int64{
@@ -125,6 +135,30 @@ func TestLatencyThatErrorsReachPassesNoThreshold(t *testing.T) {
 	} {
 		if held, lines, _ := mustParse(t, text)[0].CheckResult(r); held[0] != want {
 			t.Errorf("got %q, want %s", lines[0], want.word())
+		}
+	}
+}
+
+func TestFewErrorsReachTheLatencyOfARareKindAndTheServiceTime(t *testing.T) {
+	findings := []result.Finding{
+		result.NewFinding(finding.NotAcknowledged, 1, finding.Values{"operations": 50, "offered": 10_000}),
+	}
+	result.TolerateErrors(findings, 50)
+	findings[0].Arm = "a"
+	steady := &result.Steady{
+		ResponseUs:      result.Quantiles{N: 10_000},
+		ReadResponseUs:  result.Quantiles{N: 9500},
+		WriteResponseUs: result.Quantiles{N: 500},
+	}
+	s := result.Summary{Arms: []result.Arm{{Name: "a", Steady: steady}}, Findings: findings}
+	s.FillFindings()
+
+	for name, want := range map[string]bool{
+		"response.p99": false, "read_response.p99": false, "write_response.p99": true,
+		"service.p50": false, "service.p99": true,
+	} {
+		if got := s.Arms[0].Censored(name); got != want {
+			t.Errorf("%s is a lower bound: got %v, want %v", name, got, want)
 		}
 	}
 }

@@ -29,7 +29,8 @@ func (c ErrorCounts) Plus(other ErrorCounts) ErrorCounts {
 func (c ErrorCounts) Rate() float64 { return float64(c.Errors) / float64(c.Operations) }
 
 // TolerateErrors turns the findings about unacknowledged operations into warnings, unless they report more than the
-// allowed number in total. A missed rate becomes a warning too if the errors of its run account for it.
+// allowed number in total. A missed rate becomes a warning too if the errors of its run account for it. Shed operations
+// are never tolerated: they mean overload, in which the in-flight limit caps the latencies.
 func TolerateErrors(findings []Finding, allowed int64) {
 	number := func(f Finding, key string) float64 {
 		n, _ := f.Values[key].(float64)
@@ -40,6 +41,9 @@ func TolerateErrors(findings []Finding, allowed int64) {
 	succeeded := map[int]float64{} // share of the operations, by run
 	for _, f := range findings {
 		if f.Code == finding.NotAcknowledged && f.Severity.Fails() {
+			if number(f, "shed") > 0 {
+				return
+			}
 			total += number(f, "operations")
 			succeeded[f.Run] = 1 - number(f, "operations")/number(f, "offered")
 		}

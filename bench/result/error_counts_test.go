@@ -15,6 +15,8 @@ func TestOnlyAllowedErrorsAndTheirMissedRateAreTolerated(t *testing.T) {
 			finding.Values{"achieved_per_s": achieved, "offered_per_s": 1000, "min_percent": 99})
 	}
 
+	shed := NewFinding(finding.NotAcknowledged, 1, finding.Values{"operations": 50, "offered": 1000, "shed": 1})
+
 	for name, c := range map[string]struct {
 		findings []Finding
 		allowed  int64
@@ -25,6 +27,7 @@ func TestOnlyAllowedErrorsAndTheirMissedRateAreTolerated(t *testing.T) {
 		"more than allowed":   {[]Finding{errorsIn(1), errorsIn(2)}, 99, 2},
 		"a backlog too":       {[]Finding{errorsIn(1), rate(1, 900)}, 50, 1},
 		"rate of another run": {[]Finding{errorsIn(1), rate(2, 950)}, 50, 1},
+		"shed":                {[]Finding{shed, rate(1, 950)}, 50, 2},
 		"another finding":     {[]Finding{errorsIn(1), NewFinding(finding.LatencyDrift, 1, nil)}, 50, 1},
 	} {
 		TolerateErrors(c.findings, c.allowed)

@@ -13,7 +13,7 @@ import (
 func (a *Arm) Flattered(name string) (Finding, bool) {
 	family, statistic, _ := strings.Cut(name, ".")
 	for _, f := range a.flattering {
-		if flatters(string(f.Code), family, statistic) || censors(f, family, statistic) {
+		if flatters(string(f.Code), family, statistic) || a.censors(f, family, statistic) {
 			return f, true
 		}
 	}
@@ -24,7 +24,7 @@ func (a *Arm) Flattered(name string) (Finding, bool) {
 func (a *Arm) Censored(name string) bool {
 	family, statistic, _ := strings.Cut(name, ".")
 	return slices.ContainsFunc(a.flattering, func(f Finding) bool {
-		return f.Values[finding.At] == nil && censors(f, family, statistic)
+		return f.Values[finding.At] == nil && a.censors(f, family, statistic)
 	})
 }
 
@@ -34,14 +34,29 @@ func isTolerated(f Finding) bool {
 
 // censors reports whether a finding has so many tolerated errors that a latency may be the timeout of one of them. Any
 // error affects the maximum, and the measures of the tail that are not quantiles.
-func censors(f Finding, family, statistic string) bool {
+func (a *Arm) censors(f Finding, family, statistic string) bool {
 	if m := metric.Named(family); !isTolerated(f) || m.Unit != metric.Micros || !m.In(metric.Steady) {
 		return false
 	}
 	errors, _ := f.Values["operations"].(float64)
 	offered, _ := f.Values["offered"].(float64)
 	above := map[string]float64{"min": 1, "p50": .5, "p90": .1, "p95": .05, "p99": .01, "p999": .001}[statistic]
-	return errors >= above*offered
+	return errors >= above*offered*a.errorShareThatCensors(family)
+}
+
+// errorShareThatCensors scales the number of errors from which a quantile of a metric is a lower bound.
+func (a *Arm) errorShareThatCensors(family string) float64 {
+	s := a.Steady
+	switch {
+	case family == "response":
+		return 1
+	case family == "read_response" && s != nil: // all errors may be of that kind
+		return float64(s.ReadResponseUs.N) / float64(max(1, s.ResponseUs.N))
+	case family == "write_response" && s != nil:
+		return float64(s.WriteResponseUs.N) / float64(max(1, s.ResponseUs.N))
+	default:
+		return 0.1 // the metric omits the errors, so its p99 is then only the p98.9 of all operations
+	}
 }
 
 // flattering returns the findings that can make any metric look better.

@@ -82,5 +82,14 @@ func (o *OpsWriter) Sync() error {
 	return nil
 }
 
+// Bytes returns the size of the file so far, or 0 if that is unknown. It may be called concurrently with Write.
+func (o *OpsWriter) Bytes() int64 {
+	info, err := o.file.file.Stat()
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}
+
 // Close commits the file.
 func (o *OpsWriter) Close() error { return o.end(o.encoder.Close()) }

@@ -15,8 +15,8 @@ type TimelineBin struct {
 	Shed     int64  `csv:"shed"`
 	InFlight int64  `csv:"in_flight"`
 	P50Us    int64  `csv:"p50_us"`
-	// P99Us covers the time from P99FromUs to P99ToUs: the bin, and as many of its neighbors in the same phase as give
-	// 368 successful operations. It is -1 if the whole phase has fewer. In older results, it covers only the bin.
+	// P99Us covers the time from P99FromUs to P99ToUs: the bin, and as many neighbors in the same phase and step as give
+	// 368 successful operations. It is -1 if they have fewer in all. In older results, it covers only the bin.
 	P99Us     int64 `csv:"p99_us"`
 	MaxUs     int64 `csv:"max_us"`
 	P99FromUs int64 `csv:"p99_from_us,absent=-1"`

@@ -37,6 +37,7 @@ func OnService(s Scenario, servers int) Scenario {
 	on.Precision = s.Precision
 	on.Interleave = s.Interleave
 	on.AllOps = s.AllOps
+	on.Thresholds = s.Thresholds
 	on.Trial.Recover = max(on.Trial.Recover, serviceRecover)
 	on.Closed, on.Course, on.Exchange, on.Saturation = s.Closed, s.Course, s.Exchange, s.Saturation // see Validate
 	on.Safety = s.Safety

@@ -89,7 +89,7 @@ func (f *loadFlags) check(changed func(string) bool) error {
 	var err error
 	f.opts, f.reach, err = f.options(changed)
 	if err == nil {
-		f.thresholds, err = parseThresholds(f.limits, f.opts.Workload)
+		f.thresholds, err = parseThresholds(f.limits, f.opts)
 	}
 	if err != nil {
 		return exit.Usage(exit.OneLine(err))

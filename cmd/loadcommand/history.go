@@ -86,7 +86,18 @@ func (h *history) start() loadgen.Recorder {
 	if h.load != nil {
 		recorders = append(recorders, h.load.Trace)
 	}
-	return loadgen.Tee(recorders...)
+	return withoutNodes{loadgen.Tee(recorders...)}
+}
+
+// withoutNodes omits an operation's node, which is only its position in --targets. The checks would report it as an ID.
+type withoutNodes struct{ loadgen.Recorder }
+
+// Record implements loadgen.Recorder.
+func (w withoutNodes) Record(op *loadgen.Op) {
+	node := op.Node
+	op.Node = 0
+	w.Recorder.Record(op)
+	op.Node = node
 }
 
 // end closes the history, unless the complete method has already done so. It removes the file if it was created for a

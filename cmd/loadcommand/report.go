@@ -44,6 +44,7 @@ type Report struct {
 
 	findings         []result.Finding
 	tolerated        int64 // errors that the thresholds allow
+	disturbed        bool  // by other processes, or by long pauses of the host
 	otherwiseInvalid bool  // for a reason other than errors
 }
 
@@ -72,6 +73,7 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	}
 	report.Stats.Closed = r.opts.Closed
 	report.Stats.Self = r.generator.Self()
+	report.disturbed = len(r.host.Between(report.Stats.From, report.Stats.To).Foreign()) > 0
 	report.tolerated = bench.ToleratedErrors(r.flags.thresholds, new(report.arm()))
 	report.add("", r.host.Check(report.Stats))
 	report.add("", r.host.Between(report.Stats.From, report.Stats.To).Interruptions())

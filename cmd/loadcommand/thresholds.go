@@ -12,14 +12,17 @@ import (
 )
 
 // parseThresholds parses the values of --threshold, and refuses those that the load does not measure.
-func parseThresholds(texts []string, w loadgen.Workload) ([]bench.Threshold, error) {
+func parseThresholds(texts []string, o loadgen.Options) ([]bench.Threshold, error) {
 	thresholds, err := bench.ParseThresholds(texts)
-	measured := []string{"errors", "throughput", "response", "service"}
-	if w.ReadShare > 0 {
-		measured = append(measured, "read_response")
-	}
-	if w.ReadShare < 1 {
-		measured = append(measured, "write_response")
+	measured := []string{"errors", "throughput", "service"}
+	if !o.Closed { // a closed loop omits the queueing delay
+		measured = append(measured, "response")
+		if o.Workload.ReadShare > 0 {
+			measured = append(measured, "read_response")
+		}
+		if o.Workload.ReadShare < 1 {
+			measured = append(measured, "write_response")
+		}
 	}
 
 	for _, t := range thresholds {
@@ -47,6 +50,7 @@ func (r *Report) arm() result.Arm {
 		Failed:          s.Failed,
 		Unknown:         s.Unknown,
 		Shed:            s.Shed,
+		Disturbed:       r.disturbed, // the histograms cannot omit that time
 	}
 	for _, f := range r.findings {
 		if q, _ := f.Values["quantile"].(string); q != "" && !finding.Inflates(steady.Inflated, q) {

@@ -41,6 +41,11 @@ func TestThresholdFlagAddsToTheFile(t *testing.T) {
 		"bench", file, "--dry-run", "--threshold", "errors<0.01", "--threshold", "response.p99<9ms")
 }
 
+func TestClosedLoadRefusesAThresholdOnResponseTime(t *testing.T) {
+	wantRun(t, 2, "measures only errors, throughput, service,",
+		"load", "--targets", startRESPServer(t).Addr(), "--closed", "--threshold", "response.p99<5ms")
+}
+
 func TestMistakeInAThresholdNamesItsLine(t *testing.T) {
 	for _, mistake := range []string{"erors<1%", "errors<1", "response.p99", "outage[power-loss]<1s"} {
 		file := scenarioWith(t, "thresholds:\n  - errors<1%\n  - "+mistake+"\n")

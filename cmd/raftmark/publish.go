@@ -41,9 +41,8 @@ web server and loads nothing from the network.
 
 Publishing into an existing site adds results and keeps the existing ones. A resumed result replaces its
 earlier copy. A DIR that is not a result is skipped, unless none is. Only the results in DIR, the index and
-the trends are rendered. Without DIR, publish renders all pages again. The same results always produce the
-same files. A result that records no commit, or was measured with uncommitted changes, is published with a
-warning.
+the trends are rendered. Without DIR, publish renders all pages again. A result that records no commit, or
+was measured with uncommitted changes, is published with a warning.
 
 --keep-raw N deletes the raw data of all but the newest N results from the site. An overview counts as one.
 The older results keep their numbers, their points in the trends and a report with fewer charts. Without

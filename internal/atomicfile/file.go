@@ -66,6 +66,9 @@ func (f *File) Write(p []byte) (int, error) { return f.file.Write(p) }
 // Sync flushes the content so far to the disk. The file still appears only at Commit.
 func (f *File) Sync() error { return f.file.Sync() }
 
+// Stat describes the content so far.
+func (f *File) Stat() (os.FileInfo, error) { return f.file.Stat() }
+
 // Commit renames the file to its target. After an error the target is unchanged, unless only the fsync of the directory
 // failed.
 func (f *File) Commit() (err error) {

@@ -19,14 +19,15 @@ import (
 // A digest file has three lines of JSON: a header with the version and the CRC-32 of the rest, a digest, and a preview.
 //
 // Raise digestVersion if existing digests must not be used any more, for example after a change to the table of results
-// or to the replacement of names. The next Publish then renders the whole site.
+// or to the replacement of names. The next Publish then renders the whole site. The new version must keep Copy.
 const (
 	digestFile    = "digest.jsonl"
 	digestVersion = 1
 )
 
 // digest has all that a site needs to know about a result, an overview or a comparison whose pages are up to date.
-// It is derived from the results, so a missing or corrupt digest only causes them to be rendered again.
+// It is derived from the results, so a missing or corrupt digest causes them to be rendered again. They then count as
+// originals.
 type digest struct {
 	// Copy is set if Publish copied the result into the site. Any other result may be the user's original.
 	Copy bool `json:"copy,omitempty"`

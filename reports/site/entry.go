@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -48,8 +49,17 @@ func loadData(site, name string) *entry {
 		found, err := e.list()
 		e.stale = err != nil ||
 			!slices.EqualFunc(found, e.Files, func(a, b file) bool { return a.Name == b.Name && a.Size == b.Size })
+		if e.stale && slices.ContainsFunc(found, e.cameWithOriginal) {
+			e.Copy = false
+		}
 	}
 	return e
+}
+
+// cameWithOriginal reports whether a file suggests that the user has put the original in place of the published copy.
+func (e *entry) cameWithOriginal(f file) bool {
+	measured := isRaw(f.Name) || f.Name == result.CheckpointFile || strings.HasPrefix(f.Name, result.LogsDir+"/")
+	return measured && !slices.ContainsFunc(e.Files, func(known file) bool { return known.Name == f.Name })
 }
 
 func (e *entry) digestPath() string { return filepath.Join(e.dir, e.digestName) }

@@ -30,6 +30,12 @@ func (s *pages) prune() error {
 		return nil
 	}
 
+	for _, pair := range s.options.Compare { // a mistake must fail the command before it deletes anything
+		if _, err := s.comparison(pair); err != nil {
+			return fmt.Errorf("compare %s with %s: %w", pair[1], pair[0], err)
+		}
+	}
+
 	recent := map[*entry]bool{}
 	all := s.measurements()
 	for _, m := range all[:min(len(all), s.options.KeepRaw)] {

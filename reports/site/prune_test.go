@@ -90,6 +90,45 @@ func TestKeepRawSparesAResultThatWasMeasuredIntoTheSite(t *testing.T) {
 	}
 }
 
+func TestKeepRawSparesWhatMayBeAnOriginal(t *testing.T) {
+	race.SkipSequential(t)
+	t.Parallel()
+	results := writeResultSeries(t, 2)
+	for name, change := range map[string]func(dir string){
+		"without a digest": func(dir string) { must(t, os.Remove(filepath.Join(dir, "a/report/digest.jsonl"))) },
+		"with new logs": func(dir string) {
+			must(t, os.Mkdir(filepath.Join(dir, "a", result.LogsDir), 0o755))
+			must(t, os.WriteFile(filepath.Join(dir, "a", result.LogsDir, "node.log"), nil, 0o644))
+		},
+	} {
+		dir := t.TempDir()
+		publish(t, dir, site.Options{}, results...)
+		change(dir)
+		if publish(t, dir, site.Options{KeepRaw: 1}, results[1]); !exists(dir, "a", result.OpsFile) {
+			t.Fatalf("%s: the result lost its raw data", name)
+		}
+
+		// The guide's way to release the raw data of such results.
+		archive := t.TempDir()
+		must(t, os.CopyFS(archive, os.DirFS(dir)))
+		if publish(t, dir, site.Options{KeepRaw: 1}, filepath.Join(archive, "a")); exists(dir, "a", result.OpsFile) {
+			t.Errorf("%s: the raw data stays, although the result was published from elsewhere", name)
+		}
+	}
+}
+
+func TestKeepRawDeletesNothingIfAComparisonFails(t *testing.T) {
+	race.SkipSequential(t)
+	t.Parallel()
+	dir := t.TempDir()
+	options := site.Options{KeepRaw: 1, Compare: [][2]string{{"typo", "b"}}}
+	results := writeResultSeries(t, 2)
+	publish(t, dir, site.Options{}, results[0])
+	if _, err := site.Publish(dir, results[1:], options); err == nil || !exists(dir, "a", result.OpsFile) {
+		t.Errorf("got error %v, want one before any deletion", err)
+	}
+}
+
 func TestKeepRawCountsAnOverviewOnceAndKeepsTheNumbers(t *testing.T) {
 	need.FullSuite(t)
 	race.SkipSequential(t)

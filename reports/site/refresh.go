@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -31,9 +30,6 @@ func (s *pages) scan(names []string) {
 		named := !e.Anonymous || slices.ContainsFunc(local, func(word string) bool { return hasWord(e.Words, word) })
 		e.stale = e.stale || s.all || e.PNG != s.options.PNG || (named && !s.options.KeepNames)
 		e.Words = ""
-		if e.stored == (file{}) {
-			e.Copy = s.wasPublished(name) && !looksMeasured(e.dir)
-		}
 	}
 }
 
@@ -58,14 +54,6 @@ func (s *pages) load(name string) *entry {
 func (s *pages) wasPublished(name string) bool {
 	_, listed := s.published()[path.Join(name, result.ManifestFile)]
 	return listed
-}
-
-// looksMeasured reports whether a result has files that a published copy lacks by default.
-func looksMeasured(dir string) bool {
-	return slices.ContainsFunc([]string{result.CheckpointFile, result.LogsDir, result.HistoryDir}, func(name string) bool {
-		_, err := os.Lstat(filepath.Join(dir, name))
-		return err == nil
-	})
 }
 
 // partsOf returns the results of an overview that the site has, in a fixed order.

@@ -3,6 +3,7 @@ package observe
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/hostwatch"
@@ -87,4 +88,13 @@ func (l Labels) since(at time.Duration) Labels {
 		l = l[1:]
 	}
 	return l
+}
+
+// stepAt returns the step that contains a time, or 0.
+func (l Labels) stepAt(at time.Duration) int {
+	next := sort.Search(len(l), func(i int) bool { return l[i].from > at })
+	if next == 0 {
+		return 0
+	}
+	return l[next-1].Step
 }

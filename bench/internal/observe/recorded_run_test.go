@@ -94,7 +94,7 @@ func TestStreamedRunGivesTheNumbersOfOneInMemory(t *testing.T) {
 	turns := []hostwatch.Span{{From: s, To: 7 * s}, {From: 8 * s, To: 19 * s}}
 	fmt.Fprintf(&got, "trends %.3g\n", Trends(ops, turns))
 	for _, of := range []Ops{ops, NewStitch(turns).Ops(ops)} {
-		bins := Timeline(of, withoutFaults(&PhaseLog{}, 2*s, 40*s), Clock{})
+		bins := Timeline(of, withoutFaults(&PhaseLog{}, 2*s, 40*s), Clock{}, nil)
 		fmt.Fprintf(&got, "timeline %x\n", sha256.Sum256(fmt.Append(nil, bins)))
 	}
 	if want, err := os.ReadFile("testdata/recorded_run.txt"); err != nil || got.String() != string(want) {

@@ -39,7 +39,7 @@ func TestLongRunKeepsFullResolutionOnlyAroundFaults(t *testing.T) {
 		entries = append(entries, loadgen.Entry{Intended: at, Done: at + 95*ms})
 	}
 
-	bins := Timeline(OpsOf(entries), r, Clock{})
+	bins := Timeline(OpsOf(entries), r, Clock{}, nil)
 	if len(bins) < 45_000 || len(bins) > 45_400 {
 		t.Errorf("got %d bins, want 45,000 of 80 ms and about 300 of 10 ms", len(bins))
 	}

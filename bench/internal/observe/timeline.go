@@ -14,8 +14,8 @@ const BinWidth = 10 * time.Millisecond
 
 // Timeline returns all bins of a run, including empty ones (see T10 in docs/contributing/testing.md). Offered and
 // Shed are binned by intended start, and the other outcomes by completion time. InFlight is the count at the end of the
-// bin.
-func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
+// bin. A bin's p99 includes no neighbor from another step of the labels.
+func Timeline(ops Ops, r Resolution, arm Clock, labels Labels) []result.TimelineBin {
 	bins, edges := []result.TimelineBin{}, []time.Duration{r.from} // bin i is [edges[i], edges[i+1])
 	for at := r.from; at < r.to; {
 		end := r.end(at, BinWidth)
@@ -60,6 +60,10 @@ func Timeline(ops Ops, r Resolution, arm Clock) []result.TimelineBin {
 			bin.InFlight = max(0, inflight)
 			setLatencies(bin, responses[complete])
 			tail.add(complete, responses[complete])
+			if next := complete + 1; next == n || bins[next].Phase != bin.Phase ||
+				labels.stepAt(edges[next]) != labels.stepAt(edges[complete]) {
+				tail.end(complete)
+			}
 			delete(responses, complete)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // p99Windows gives the bins of a timeline a p99, for which a single bin usually has too few operations. It divides each
-// phase into consecutive windows that have just enough. The remainder of a phase shares the last full window.
+// phase or step into consecutive windows that have just enough. The remainder shares the last full window.
 type p99Windows struct {
 	bins   []result.TimelineBin
 	enough int // the minimum number of operations in a window
@@ -17,7 +17,7 @@ type p99Windows struct {
 	responses []int64 // of the open window
 
 	previousFirst int
-	previous      []int64 // the responses of the last full window; empty at the start of a phase
+	previous      []int64 // the responses of the last full window; empty at the start of a phase or step
 }
 
 // add takes the sorted response times of the next bin.
@@ -31,14 +31,15 @@ func (w *p99Windows) add(bin int, responsesUs []int64) {
 		w.previousFirst, w.first = w.first, bin+1
 		w.previous, w.responses = w.responses, w.previous[:0]
 	}
+}
 
-	if bin+1 == len(w.bins) || w.bins[bin+1].Phase != w.bins[bin].Phase {
-		if len(w.previous) > 0 && len(w.responses) > 0 {
-			w.set(w.first, bin, w.previousFirst, append(w.previous, w.responses...))
-		}
-		w.first = bin + 1
-		w.previous, w.responses = w.previous[:0], w.responses[:0]
+// end closes the open window at the last bin of a phase or a step.
+func (w *p99Windows) end(bin int) {
+	if len(w.previous) > 0 && len(w.responses) > 0 {
+		w.set(w.first, bin, w.previousFirst, append(w.previous, w.responses...))
 	}
+	w.first = bin + 1
+	w.previous, w.responses = w.previous[:0], w.responses[:0]
 }
 
 // set gives the bins from first to last the p99 of the responses, which belong to the bins from start to last.

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
@@ -20,7 +21,7 @@ func TestEveryBinHasTheP99OfItsWindow(t *testing.T) {
 	})
 	phases := newPhaseLog(span{PhaseWarmup, 0, 0}, span{PhaseSteady, 200 * ms, 3000 * ms})
 
-	for _, b := range Timeline(OpsOf(entries), withoutFaults(phases, 0, 3000*ms), Clock{}) {
+	for _, b := range Timeline(OpsOf(entries), withoutFaults(phases, 0, 3000*ms), Clock{}, nil) {
 		if b.Phase == PhaseWarmup || b.OK == 0 {
 			if b.P99Us != -1 {
 				t.Fatalf("got %+v, want no p99", b)
@@ -41,6 +42,26 @@ func TestEveryBinHasTheP99OfItsWindow(t *testing.T) {
 		}
 		if b.OK >= int64(stats.MinSample(0.99)) && b.P99ToUs-b.P99FromUs != b.WidthUs {
 			t.Fatalf("got %+v, want the bin's own p99", b)
+		}
+	}
+}
+
+func TestP99OfAStepOmitsTheNextStep(t *testing.T) {
+	entries := benchtest.Ops(0, 2000*ms, func(e *loadgen.Entry) {
+		e.Done = e.Intended + 100*time.Microsecond
+		if e.Intended >= 1000*ms {
+			e.Done += 5 * ms
+		}
+	})
+	phases := newPhaseLog(span{PhaseSteady, 0, 2000 * ms})
+	labels := NewLabels(phases, []Window{
+		{hostwatch.Span{From: 0, To: 1000 * ms}, Label{Step: 1}},
+		{hostwatch.Span{From: 1000 * ms, To: 2000 * ms}, Label{Step: 2}},
+	})
+
+	for _, b := range Timeline(OpsOf(entries), withoutFaults(phases, 0, 2000*ms), Clock{}, labels)[:100] {
+		if b.P99Us != 100 {
+			t.Fatalf("got %+v, want the p99 of the first step, 100 us", b)
 		}
 	}
 }

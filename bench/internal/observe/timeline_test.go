@@ -33,7 +33,7 @@ func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 	})
 
 	phaseLog := newPhaseLog(span{"warmup", 0, 0}, span{"steady", 500 * ms, 0}, span{"leader-kill", 1000 * ms, 3000 * ms})
-	bins := Timeline(OpsOf(entries), withoutFaults(phaseLog, 0, 3000*ms), Clock{Name: "a"})
+	bins := Timeline(OpsOf(entries), withoutFaults(phaseLog, 0, 3000*ms), Clock{Name: "a"}, nil)
 	if len(bins) != 300 {
 		t.Fatalf("got %d bins, want 300", len(bins))
 	}

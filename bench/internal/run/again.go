@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/analysis/series"
@@ -15,7 +16,8 @@ import (
 // again reports whether a run must be repeated because of host interference. A run with a safety violation is never
 // repeated, and neither is one that failed with err. A long run is kept too, because a repeat would also be disturbed.
 func (c *Clusters) again(arm *experiment.Arm, m *Measurement, err error) bool {
-	long := arm.Participant == nil && len(m.abandoned) == 0 && m.To-m.From >= series.LongRun
+	end := cmp.Or(m.Closed.To, m.To) // the open rates after a closed loop extend m.To only with all_ops
+	long := arm.Participant == nil && len(m.abandoned) == 0 && end-m.From >= series.LongRun
 	if err != nil || long || slices.ContainsFunc(m.findings, experiment.Unsafe) {
 		arm.Participant.Keep(err != nil)
 		return false

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/system/turns"
 	"github.com/raftmark/raftmark/loadgen"
@@ -72,6 +73,7 @@ func (r *Run) ContinueInOpenLoop(ctx context.Context, rate scenario.Rate) (loadg
 		m := r.observing()
 		m.Ops = observe.Concat(m.Ops, observe.Ops(trace.Between).WithoutPreload())
 		m.phases.Begin(observe.PhaseOpen, r.Clock.Now())
+		r.RecordAction(result.EventPhase, 0, observe.PhaseOpen)
 		defer r.EndPhase()
 	}
 

@@ -67,7 +67,6 @@ func (a *record) take(m *Measurement, p Procedure) observe.Labels {
 	a.recordNodes(m)
 	a.recordLeaders(m)
 	a.recordChecks(m.checks)
-	a.Timeline = append(a.Timeline, observe.Timeline(m.Ops, m.resolution(p), a.Clock)...)
 
 	// The findings are stored in this order: those that Record adds to the arm itself, those about the stages, those of
 	// the run, and those in the notes.
@@ -80,7 +79,10 @@ func (a *record) take(m *Measurement, p Procedure) observe.Labels {
 	}
 	a.recordEvents(m, notes.Actions)
 	a.recordTelemetry(m)
-	return observe.NewLabels(&m.phases, slices.Concat(m.windows(), notes.Windows))
+
+	labels := observe.NewLabels(&m.phases, slices.Concat(m.windows(), notes.Windows))
+	a.Timeline = append(a.Timeline, observe.Timeline(m.Ops, m.resolution(p), a.Clock, labels)...)
+	return labels
 }
 
 // recordSteady adds the operations of the steady phase to the arm's histograms, from which Summarise takes its

@@ -57,7 +57,8 @@ func Run(ctx context.Context, parts []bench.Options, measure Measure) (errs []er
 			if name == overview.Sustained {
 				sustained = throughputs(summary)
 			}
-			if name == overview.Loaded && exit.Of(err) == exit.Invalid && onlyOverloaded(summary) {
+			gated := len(part.Scenario.Thresholds) > 0
+			if name == overview.Loaded && !gated && exit.Of(err) == exit.Invalid && onlyOverloaded(summary) {
 				err = nil // not a user error: the overview chose the rate, and its page reports the overload
 			}
 		}
