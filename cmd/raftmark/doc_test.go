@@ -27,7 +27,7 @@ var raftmarkPaths = []string{"bin/raftmark", "./bin/raftmark", "./raftmark-base"
 // externalPrograms lists the documented programs from outside this module. They are not run, and need not be installed.
 // The commands of raftmark-peers are checked in its own module.
 var externalPrograms = map[string]bool{
-	"raftmark-peers":     true,
+	"cp": true, "raftmark-peers": true,
 	"bin/raftmark-peers": true,
 	"docker":             true,
 	"kubectl":            true,
