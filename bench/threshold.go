@@ -54,6 +54,10 @@ func (t *Threshold) parse() (err error) {
 		return errors.New("must be like response.p99<5ms, outage.p95[power-loss]<3s or throughput>1000/s")
 	}
 
+	if strings.HasPrefix(parts[3], "=") {
+		return fmt.Errorf("%s= is not supported: write %[1]s", parts[2])
+	}
+
 	t.name, err = analysis.ParseSelector(parts[1])
 	if err != nil {
 		return err
@@ -171,7 +175,7 @@ func worstOf(judgements []judgement) (Held, string) {
 func (t Threshold) notMeasured() error {
 	what := "a steady phase in an open loop"
 	switch {
-	case t.name.OfFault() && t.name.At != "":
+	case t.name.At != "" && (t.name.OfFault() || slices.Contains(thresholdKinds(), t.name.At)):
 		what = "the fault " + t.name.At
 	case t.name.OfFault():
 		what = "a fault"

@@ -31,7 +31,10 @@ func (t *Threshold) parseErrorLimit(text string) error {
 	}
 
 	limit, ok := quantity.Share(text)
-	if !ok || limit <= 0 || limit >= 1 { // errors<1 would tolerate nearly any number
+	if ok && limit == 0 {
+		return errors.New("no rate is below 0; without this threshold, any error outside of a fault makes a result invalid")
+	}
+	if !ok || limit < 0 || limit >= 1 { // errors<1 would tolerate nearly any number
 		return fmt.Errorf("%s must be a share above 0 and below 100%%, such as 0.1%%", text)
 	}
 	t.limit = limit
@@ -65,7 +68,8 @@ func (t Threshold) errorsPossible(s Scenario) bool {
 // selectsLevelOf reports whether the threshold covers a level of the scenario's closed loop.
 func (t Threshold) selectsLevelOf(s Scenario) bool {
 	return s.Capacity != nil && slices.ContainsFunc(s.Capacity.Clients, func(clients int) bool {
-		return t.name.Includes(analysis.ClosedPoint(result.ClosedPoint{Proposers: clients, PayloadBytes: int(s.Load.Payload)}))
+		level := result.ClosedPoint{Proposers: clients, PayloadBytes: int(s.Load.Payload)}
+		return t.name.Includes(analysis.ClosedPoint(level))
 	})
 }
 

@@ -69,6 +69,7 @@ func TestErrorRateThreshold(t *testing.T) {
 func TestErrorRateTakesOnlyAnUpperShare(t *testing.T) {
 	for _, text := range []string{
 		"errors<0", "errors<1", "errors<100%", "errors<5ms", "errors>1%", "errors.p99<1%", "errors[knee]<1%", "errors<NaN",
+		"errors<=1%",
 	} {
 		if _, err := ParseThreshold(text); err == nil {
 			t.Errorf("%s was accepted", text)

@@ -21,7 +21,7 @@ const (
 		"flap history host-program hosts kill kubectl label leader-of load-host name new node-admin " +
 		"noise-floor output password-file path peer probe ramp resume save ssh start steps stop targets " +
 		"timeout title tls-dir to token trace user warmup admin-token-file cacert host " +
-		"admin-cert-file admin-key-file client-cert-file client-key-file"
+		"all-ops admin-cert-file admin-key-file client-cert-file client-key-file"
 )
 
 func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {

@@ -27,7 +27,8 @@ var raftmarkPaths = []string{"bin/raftmark", "./bin/raftmark", "./raftmark-base"
 // externalPrograms lists the documented programs from outside this module. They are not run, and need not be installed.
 // The commands of raftmark-peers are checked in its own module.
 var externalPrograms = map[string]bool{
-	"cp": true, "raftmark-peers": true,
+	"raftmark-peers":     true,
+	"cp":                 true,
 	"bin/raftmark-peers": true,
 	"docker":             true,
 	"kubectl":            true,

@@ -72,7 +72,14 @@ func TestAddingAResultRepairsStalePages(t *testing.T) {
 	edit(t, filepath.Join(dir, "d/report/digest.jsonl"), "raftmark.digest/1", "raftmark.digest/0")
 
 	publish(t, dir, site.Options{}, results[4])
+	repaired := contents(t, dir)
+	publish(t, dir, site.Options{}, results...) // only this tells the new digests that their results are copies
 	wantSameAsFreshSite(t, dir, results...)
+	for name, text := range contents(t, dir) {
+		if filepath.Base(name) != "digest.jsonl" && name != "SHA256SUMS" && repaired[name] != text {
+			t.Errorf("%s was not repaired", name)
+		}
+	}
 
 	must(t, os.Truncate(filepath.Join(dir, "a", result.SummaryFile), 99))
 	if p := publish(t, dir, site.Options{}, results[4]); len(p.Corrupt) != 1 {

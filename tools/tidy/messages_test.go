@@ -43,9 +43,10 @@ func TestStartupPageQuotesRealMessages(t *testing.T) {
 
 // nodeLiterals returns the string literals in the non-test files of the packages that print a node's messages.
 func nodeLiterals(tree *Tree) []string {
+	nodeDirs := []string{"server", "storage", "transport", "raft"}
 	var literals []string
 	for dir, p := range tree.Packages {
-		if topDir, _, _ := strings.Cut(dir, "/"); topDir != "server" && topDir != "storage" && topDir != "transport" {
+		if topDir, _, _ := strings.Cut(dir, "/"); !slices.Contains(nodeDirs, topDir) {
 			continue
 		}
 		for _, f := range p.Files {

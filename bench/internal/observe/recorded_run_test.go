@@ -12,8 +12,10 @@ import (
 
 	"github.com/raftmark/raftmark/bench/check/spill"
 	"github.com/raftmark/raftmark/bench/host/hostwatch"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/internal/race"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -95,9 +97,21 @@ func TestStreamedRunGivesTheNumbersOfOneInMemory(t *testing.T) {
 	fmt.Fprintf(&got, "trends %.3g\n", Trends(ops, turns))
 	for _, of := range []Ops{ops, NewStitch(turns).Ops(ops)} {
 		bins := Timeline(of, withoutFaults(&PhaseLog{}, 2*s, 40*s), Clock{}, nil)
-		fmt.Fprintf(&got, "timeline %x\n", sha256.Sum256(fmt.Append(nil, bins)))
+		fmt.Fprintf(&got, "timeline %x\n", sha256.Sum256(fmt.Append(nil, ownValues(bins))))
 	}
 	if want, err := os.ReadFile("testdata/recorded_run.txt"); err != nil || got.String() != string(want) {
 		t.Errorf("got\n%s\nwant\n%s (%v)", &got, want, err)
 	}
+}
+
+// ownValues returns the columns that depend only on the operations of each bin.
+func ownValues(bins []result.TimelineBin) (rows []string) {
+	for _, b := range bins {
+		if b.OK < int64(stats.MinSample(0.99)) {
+			b.P99Us = -1
+		}
+		rows = append(rows, fmt.Sprintf("{%s %d %d %s %d %d %d %d %d %d %d %d %d}", b.Arm, b.StartUs, b.WidthUs, b.Phase,
+			b.Offered, b.OK, b.Failed, b.Unknown, b.Shed, b.InFlight, b.P50Us, b.P99Us, b.MaxUs))
+	}
+	return rows
 }
