@@ -111,11 +111,11 @@ func (m *Pebble) read(command []byte, limit int) (reply []byte, size int, err er
 			return err
 		}
 
-		values := allValues
-		switch c.Op {
-		case OpGet:
+		if c.Op == OpGet {
 			c.Keys = [][]byte{c.Key}
-		case OpExists:
+		}
+		values := allValues
+		if c.Op == OpExists {
 			values = smallValues
 		}
 		if err := m.loadKeys(c.Keys, values, ReplyBytesMax); err != nil {
