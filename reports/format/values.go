@@ -60,6 +60,8 @@ func Ratio(e result.Estimate) string {
 		return ratio + " [very wide]"
 	case e.Low != nil && e.High != nil:
 		return fmt.Sprintf("%s [%s, %s]", ratio, Factor(*e.Low), Factor(*e.High))
+	case e.Low != nil && *e.Low < min(1, e.Ratio/spanMax), e.High != nil && *e.High > max(1, e.Ratio*spanMax):
+		return ratio + " [very wide]"
 	case e.Low != nil:
 		return fmt.Sprintf("%s [at least %s]", ratio, Factor(*e.Low))
 	case e.High != nil:
