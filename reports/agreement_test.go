@@ -217,7 +217,8 @@ func (a *agreement) wantRatio(cell string, r result.Ratio) {
 	low, high, _ := strings.Cut(interval, ", ")
 	switch {
 	case interval == "very wide":
-		a.want(r.Low != nil && r.High != nil && *r.High > 10**r.Low, "%q: the interval is not wide", cell)
+		from, to := cmp.Or(r.Low, &r.Ratio), cmp.Or(r.High, &r.Ratio) // a one-sided interval must be wide on that side
+		a.want(*to > 10**from, "%q: the interval is not wide", cell)
 		r.Low, r.High, low = nil, nil, ""
 	case interval == "no interval":
 		low = ""

@@ -14,8 +14,8 @@ import (
 )
 
 // pageBytesMax is the maximum size of the report page for the standard scenario, so that the page loads over slow
-// connections.
-const pageBytesMax = 300_000
+// connections. It is for up to standardArms arms, and grows in proportion for the overview's part, which has six.
+const pageBytesMax, standardArms = 300_000, 4
 
 // For a result written by an earlier release, the report shows the same numbers as the result's stored summary. The
 // levels of a closed loop are an exception: the summary has medians, and the report has the values of the table.
@@ -36,15 +36,23 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 			dir := reporttest.Write(t, func(dir string) error { return os.CopyFS(dir, os.DirFS(sourceDir)) })
 			rendered := reporttest.Render(t, dir)
 			r, err := result.Open(dir)
-			if err != nil || rendered.Stamp != "" {
-				t.Fatalf("got error %v and warning stamp %q, want no error and no warning stamp", err, rendered.Stamp)
+			wantStamp := ""
+			if err == nil && r.Manifest.Name == "lossy-link" { // its finding is which stacks are overloaded
+				wantStamp = "OVERLOADED"
+			}
+			if err != nil || rendered.Stamp != wantStamp {
+				t.Fatalf("got error %v and warning stamp %q, want no error and the stamp %q", err, rendered.Stamp, wantStamp)
 			}
 			for i, values := range rendered.Results.Arms {
 				arm := &r.Summary.Arms[i]
+				if values.Status == result.StatusOverloaded { // the report has only bounds
+					continue
+				}
 				reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), formattedKeyNumbers(arm, values)...)
 			}
-			if n := len(reporttest.Read(t, rendered.Page)); n > pageBytesMax && r.Manifest.Name == "standard" {
-				t.Errorf("the page has %d bytes, want at most %d", n, pageBytesMax)
+			limit := pageBytesMax * max(standardArms, len(r.Summary.Arms)) / standardArms
+			if n := len(reporttest.Read(t, rendered.Page)); n > limit && r.Manifest.Name == "standard" {
+				t.Errorf("the page has %d bytes, want at most %d", n, limit)
 			}
 		})
 	}
@@ -60,7 +68,7 @@ func formattedKeyNumbers(a *result.Arm, values result.TableArm) (texts []string)
 		}
 	}
 	if a.Steady != nil {
-		q := a.Steady.ResponseUs
+		q := a.Whole().Steady.ResponseUs
 		addDurations(1, q.P50, q.P99, q.P999, q.Max)
 	}
 
