@@ -134,7 +134,7 @@ func TestLostLoadHostLeavesTheFinishedRuns(t *testing.T) {
 func TestLostNodeHostIsTheOnlyReasonOfTheVerdict(t *testing.T) {
 	needProc(t)
 	s := scenario.OnHosts(toyScenario(t))
-	s.Load.Rate = 20_000
+	s.Load.Rate = 2000
 	s.Load.MaxInflight = 1 // the steady phase sheds operations
 	s.Trial.Settle = scenario.Duration(time.Minute)
 	s.Trial.Recover = scenario.Duration(2 * time.Minute)
