@@ -40,7 +40,7 @@ type OpRow struct {
 	SampledOneIn int    `csv:"sampled_one_in"`
 	Run          int    `csv:"run,absent=0"`
 	Phase        string `csv:"phase,absent="` // the phase in which it was due
-	Step         int    `csv:"step,absent=0"` // the step of that phase, from 1; 0 if there is none
+	Step         int    `csv:"step,absent=0"` // the step of that phase, from 1; 0 outside the steps
 	// ValueBytes is the size of the value to write, or of the value that a successful read returned.
 	ValueBytes int    `csv:"value_bytes,absent=-1"`
 	Node       uint64 `csv:"node,absent=0"` // the node that received the last attempt; 0 if that is unknown

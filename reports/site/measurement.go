@@ -14,7 +14,7 @@ import (
 type measurement struct {
 	*entry
 	isOverview bool
-	origin     *entry // provides the date and the labels: the result, or the first part; nil if there is none
+	origin     *entry // provides the date and the labels: the result, or the first part; nil without a part
 }
 
 // measurements returns the measurements of the site, newest first.
