@@ -3,11 +3,8 @@ package site
 import (
 	"bytes"
 	"cmp"
-	"compress/gzip"
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -22,7 +19,7 @@ import (
 // edit is the change of one file of a result. Its paths are relative to the result, and slash-separated.
 type edit struct {
 	from, to string
-	data     []byte
+	content  content
 }
 
 // anonymize replaces the hosts, logins and home directories in the copy of a result, and updates its checksums. It
@@ -55,15 +52,14 @@ func planEdits(dir string) (edits []edit, err error) {
 
 	for _, name := range files {
 		e := edit{from: name, to: r.fileName(name)}
-		if e.data, err = r.file(filepath.Join(dir, name), formatOf(name)); err != nil {
+		file := filepath.Join(dir, name)
+		if e.content, err = r.file(file, formatOf(name)); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
-		if e.data == nil && e.to != name {
-			if e.data, err = os.ReadFile(filepath.Join(dir, name)); err != nil {
-				return nil, err
-			}
+		if e.content == nil && e.to != name {
+			e.content = copyOf(file)
 		}
-		if e.data != nil {
+		if e.content != nil {
 			edits = append(edits, e)
 		}
 	}
@@ -126,8 +122,11 @@ func writeEdits(old, fresh string, edits []edit) error {
 	edited := checksum.List{}
 	for _, e := range edits {
 		delete(sums, path.Base(e.from))
-		edited[path.Base(e.to)] = fmt.Sprintf("%x", sha256.Sum256(e.data))
-		if err := os.WriteFile(filepath.Join(fresh, path.Base(e.to)), e.data, 0o644); err != nil {
+		name := path.Base(e.to)
+		if err := e.content.create(filepath.Join(fresh, name)); err != nil {
+			return fmt.Errorf("%s: %w", e.from, err)
+		}
+		if edited[name], err = checksum.File(filepath.Join(fresh, name)); err != nil {
 			return err
 		}
 	}
@@ -202,35 +201,4 @@ func checkDirName(dir string) error {
 			ErrSource, dir)
 	}
 	return nil
-}
-
-// gzipMagic begins each gzip file, including a profile.
-const gzipMagic = "\x1f\x8b"
-
-// readUnpacked returns the content of a file that may be compressed.
-func readUnpacked(file string) ([]byte, error) {
-	data, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	return unpack(data)
-}
-
-func unpack(data []byte) ([]byte, error) {
-	if !bytes.HasPrefix(data, []byte(gzipMagic)) {
-		return data, nil
-	}
-	zip, err := gzip.NewReader(bytes.NewReader(data))
-	if err != nil {
-		return nil, err
-	}
-	return io.ReadAll(zip)
-}
-
-func pack(data []byte) []byte {
-	var out bytes.Buffer
-	zip := gzip.NewWriter(&out)
-	_, _ = zip.Write(data) // writes to a bytes.Buffer cannot fail
-	_ = zip.Close()
-	return out.Bytes()
 }

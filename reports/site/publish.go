@@ -324,11 +324,7 @@ func copyHistories(from, to string, pack bool) error {
 
 func copyFiles(from, to string, names []string) error {
 	for _, name := range names {
-		data, err := os.ReadFile(filepath.Join(from, name))
-		if err == nil {
-			err = os.WriteFile(filepath.Join(to, name), data, 0o644)
-		}
-		if err != nil {
+		if err := copyOf(filepath.Join(from, name)).create(filepath.Join(to, name)); err != nil {
 			return err
 		}
 	}

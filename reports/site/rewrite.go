@@ -118,10 +118,15 @@ func (r *rewriter) fileName(name string) string {
 }
 
 // file returns the new content of a file, or nil if it has no name.
-func (r *rewriter) file(file string, format fileFormat) ([]byte, error) {
+func (r *rewriter) file(file string, format fileFormat) (content, error) {
 	onlyArms := format == recordsFormat || format == intervalsFormat
-	if format == numbersFormat || (onlyArms && r.arms == nil) {
+	switch {
+	case format == numbersFormat, onlyArms && r.arms == nil:
 		return nil, nil
+	case format == recordsFormat:
+		return editedLines(file, r.arms.Replace), nil
+	case format == intervalsFormat:
+		return editedLines(file, r.intervalLine), nil
 	}
 
 	stored, err := os.ReadFile(file)
@@ -137,23 +142,23 @@ func (r *rewriter) file(file string, format fileFormat) ([]byte, error) {
 	if r.manifest != nil && filepath.Base(file) == result.ManifestFile {
 		data = encodeJSON(r.manifest)
 	}
-	if data, err = r.content(data, format); err != nil || bytes.Equal(data, old) {
+	if data, err = r.rewrite(data, format); err != nil || bytes.Equal(data, old) {
 		return nil, err
 	}
 	if !bytes.Equal(stored, old) {
 		data = pack(data)
 	}
-	return data, nil
+	return contentOf(data), nil
 }
 
-func (r *rewriter) content(data []byte, format fileFormat) ([]byte, error) {
+func (r *rewriter) intervalLine(line string) string {
+	return intervalTag.ReplaceAllStringFunc(line, r.names.Text)
+}
+
+func (r *rewriter) rewrite(data []byte, format fileFormat) ([]byte, error) {
 	switch format {
 	case jsonFormat:
 		return r.json(data), nil
-	case recordsFormat:
-		return []byte(r.arms.Replace(string(data))), nil
-	case intervalsFormat:
-		return intervalTag.ReplaceAllFunc(data, func(tag []byte) []byte { return []byte(r.names.Text(string(tag))) }), nil
 	case profileFormat:
 		return rewriteProfile(data, r.names.Text)
 	default:
@@ -162,7 +167,7 @@ func (r *rewriter) content(data []byte, format fileFormat) ([]byte, error) {
 }
 
 var (
-	intervalTag = regexp.MustCompile(`(?m)^Tag=[^,]*`)
+	intervalTag = regexp.MustCompile(`^Tag=[^,]*`)
 	jsonString  = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 	// hostKeys are the JSON keys whose value only has hosts or addresses.
 	hostKeys = []string{"address", "host", "hosts", "server"}
