@@ -14,8 +14,8 @@ import (
 )
 
 // pageBytesMax is the maximum size of the report page for the standard scenario, so that the page loads over slow
-// connections. It is for up to standardArms arms, and grows in proportion for the overview's part, which has six.
-const pageBytesMax, standardArms = 300_000, 4
+// connections.
+const pageBytesMax = 300_000
 
 // For a result written by an earlier release, the report shows the same numbers as the result's stored summary. The
 // levels of a closed loop are an exception: the summary has medians, and the report has the values of the table.
@@ -45,14 +45,10 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 			}
 			for i, values := range rendered.Results.Arms {
 				arm := &r.Summary.Arms[i]
-				if values.Status == result.StatusOverloaded { // the report has only bounds
-					continue
-				}
 				reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), formattedKeyNumbers(arm, values)...)
 			}
-			limit := pageBytesMax * max(standardArms, len(r.Summary.Arms)) / standardArms
-			if n := len(reporttest.Read(t, rendered.Page)); n > limit && r.Manifest.Name == "standard" {
-				t.Errorf("the page has %d bytes, want at most %d", n, limit)
+			if n := len(reporttest.Read(t, rendered.Page)); n > pageBytesMax && r.Manifest.Name == "standard" {
+				t.Errorf("the page has %d bytes, want at most %d", n, pageBytesMax)
 			}
 		})
 	}
@@ -60,10 +56,14 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 
 // formattedKeyNumbers returns the key numbers of an arm, formatted as in the report's tables.
 func formattedKeyNumbers(a *result.Arm, values result.TableArm) (texts []string) {
+	formatted := format.Duration
+	if values.Status == result.StatusOverloaded { // its latencies are lower bounds
+		formatted = format.AtLeast
+	}
 	addDurations := func(unitUs float64, values ...*float64) {
 		for _, v := range values {
 			if v != nil {
-				texts = append(texts, format.Duration(unitUs**v))
+				texts = append(texts, formatted(unitUs**v))
 			}
 		}
 	}

@@ -383,7 +383,7 @@ func (f Figure) html(w *writer) {
 	name := html.EscapeString(f.Name)
 	if f.Apart {
 		w.printf("<p id=\"fig-%[1]s\"><a href=\"figures/%[1]s.svg\">%[2]s</a> (<a href=\"figures/%[1]s.csv\" "+
-			"aria-label=\"data of %[1]s\">data</a>)</p>\n", name, inline(w.titleOf(f)))
+			"aria-label=\"data of %[1]s\">data</a>). %[3]s</p>\n", name, inline(w.titleOf(f)), inline(f.Caption))
 		return
 	}
 

@@ -6,9 +6,9 @@
 
   // Tables.
   var units = { "µs": 1, ms: 1e3, s: 1e6 };
-  // value is what a cell is sorted by: the exact value, or the number that its text begins with, or the text.
+  // value is what a cell is sorted by: the exact value in its tooltip, or the number that its text begins with, or the text.
   function value(cell) {
-    if (cell.dataset.value) return Number(cell.dataset.value);
+    if (cell.title) return parseFloat(cell.title);
     var text = cell.textContent.trim();
     if (cell.classList.contains("missing") || text === "" || text === "—") return null;
     var number = /^[[(≥><×±+]?\s*([-−]?\d+(?:[,\u00a0]\d{3})*(?:\.\d+)?(?:e[-+]?\d+)?)\s*(µs|ms|s)?(?![a-z])/.exec(text);

@@ -194,8 +194,7 @@ func (t *Table) HTML(label string) string {
 				attributes = " scope=\"row\"" + attributes
 			}
 			if cell.Exact != "" {
-				attributes += fmt.Sprintf(" title=\"%s\" data-value=\"%s\"",
-					html.EscapeString(strings.TrimSpace(cell.Exact+" "+cell.Unit)), html.EscapeString(cell.Exact))
+				attributes += fmt.Sprintf(" title=\"%s\"", html.EscapeString(strings.TrimSpace(cell.Exact+" "+cell.Unit)))
 			}
 
 			text := html.EscapeString(cell.Text)

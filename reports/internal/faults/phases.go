@@ -124,6 +124,7 @@ func (s *Trials) phaseFigure(kind string) page.Block {
 
 	return page.Figure{
 		Figure:  plot.PhaseStack(o, arms),
+		Apart:   s.HasManyArms(),
 		Caption: "Each bar is one trial. Trials in which a phase was not observed are omitted.",
 	}
 }

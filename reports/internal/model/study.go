@@ -211,6 +211,13 @@ func (s *Study) Lanes(a *Arm) []plot.Lane {
 	return slices.DeleteFunc(lanes, func(l plot.Lane) bool { return l.ToS <= l.FromS })
 }
 
+// embeddedArmsMax is the number of arms up to which a page embeds its secondary charts that have a panel per arm.
+const embeddedArmsMax = 4
+
+// HasManyArms reports whether the page only links to the secondary charts that have a panel per arm. Each panel takes
+// up to 10 kB.
+func (s *Study) HasManyArms() bool { return len(s.Arms) > embeddedArmsMax }
+
 // Foreign reports whether the result measures an external system, for which only client-side data is available.
 func (s *Study) Foreign() bool { return s.OfService() || len(s.Manifest.Systems) > 0 }
 

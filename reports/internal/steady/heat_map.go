@@ -114,6 +114,7 @@ func heatFigure(s *model.Study) (page.Block, error) {
 	}
 	return page.Figure{
 		Figure: plot.LatencyHeatMap("latency-heat-map", arms),
+		Apart:  s.HasManyArms(),
 		Caption: "Response time of every operation by its intended start. The shade is the number of operations per cell, " +
 			"on one log scale for all panels. Operations without a response are marked at the top.",
 	}, nil

@@ -221,6 +221,7 @@ func withoutWarmup(s *model.Study) *model.Study {
 func ThroughputTimeline(s *model.Study) page.Block {
 	return page.Figure{
 		Figure: plot.ThroughputTimeline("throughput-timeline", timelineArms(s, columnsMax)),
+		Apart:  s.HasManyArms(),
 		Caption: "Offered load (gray), acknowledged operations (color) and errors (red). A drop to zero is an outage, and " +
 			"the spike after it is the backlog. Outages shorter than a column are not visible." + preloadNote(s),
 	}
