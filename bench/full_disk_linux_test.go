@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"crypto/rand"
 	"errors"
 	"os"
 	"os/exec"
@@ -111,6 +112,35 @@ func TestFullDiskKeepsTheCompleteRounds(t *testing.T) {
 			}
 			wantCompleteRounds(t, outcome.Dir)
 		})
+	}
+}
+
+// Discarding an unfinished round copies the operations of the complete ones, which needs as much space again.
+func TestDiskIsFullIfItCannotTakeACopyOfTheOperations(t *testing.T) {
+	need.FullSuite(t)
+	disk := onSmallDisk(t)
+	if disk == "" {
+		return
+	}
+
+	b := &bench{Experiment: &experiment.Experiment{Dir: filepath.Join(disk, "r"), Scenario: Scenario{Runs: 2}}}
+	var err error
+	if b.Writer, err = result.Create(b.Dir); err == nil {
+		b.Ops, err = b.Writer.NewOpsWriter()
+	}
+	for err == nil && b.Ops.Bytes() < 3*recordsFreeMin {
+		err = b.Ops.Write(result.OpRow{Arm: rand.Text()})
+	}
+	if err == nil {
+		err = os.WriteFile(filepath.Join(disk, "other"), make([]byte, int(b.FreeBytes())-2*recordsFreeMin), 0o644)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer b.Ops.Abort()
+
+	if err := b.measureUntilDiskFull(t.Context()); !errors.Is(err, experiment.ErrDiskFull) {
+		t.Errorf("got %v with %.0f bytes free, want a full disk", err, b.FreeBytes())
 	}
 }
 

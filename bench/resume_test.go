@@ -80,6 +80,7 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 	t.Parallel()
 	s := toyScenario(t)
 	s.Faults = nil
+	s.AllOps = true
 	s.Axes = map[string][]string{"batching": {"on", "off"}}
 	s.Warmup, s.Load.LagTolerance = scenario.Duration(100*ms), scenario.Duration(time.Second)
 	o := endless(t, s)
@@ -106,11 +107,13 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 	}
 
 	sampled := map[string]int64{}
+	rows := map[selection]int{}
 	for row, err := range r.Ops() {
 		if err != nil || row.IntendedUs < sampled[row.Arm] || row.IntendedUs >= ends[row.Arm] {
 			t.Fatalf("got %+v and the error %v, want operations in order and within the timeline", row, err)
 		}
 		sampled[row.Arm] = row.IntendedUs
+		rows[selection{row.Arm, row.Phase, row.Run, row.Step}]++
 	}
 
 	for i, arm := range r.Summary.Arms {
@@ -120,6 +123,9 @@ func TestResumeAddsRoundsToAnInterruptedResult(t *testing.T) {
 			n += run.ResponseUs.N
 			if run.Run != j+1 {
 				t.Errorf("%s: got run %d in round %d", arm.Name, run.Run, j+1)
+			}
+			if got := rows[selection{arm.Name, result.PhaseSteady, run.Run, 0}]; got != run.ResponseUs.N {
+				t.Errorf("%s: got %d steady rows of run %d, want %d", arm.Name, got, run.Run, run.ResponseUs.N)
 			}
 		}
 		if len(arm.SteadyRuns) != rounds || n != arm.Steady.ResponseUs.N || n <= was.Steady.ResponseUs.N ||

@@ -159,3 +159,20 @@ func TestVerifyReportsUnwritableTemporaryDirectory(t *testing.T) {
 		t.Errorf("later: got warnings %q and failures %q, want one warning", r.report.Warnings, r.report.Failures)
 	}
 }
+
+// --all-ops shows the position of a server in --targets, which the checks would report as the ID of a node.
+func TestHistoryOmitsTheNodeThatOtherRecordersGet(t *testing.T) {
+	h, err := openHistory("", true, loadgen.Options{}.WithDefaults())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer h.end()
+
+	other := newTestAllOps(t)
+	loadgen.Tee(h.start(), other).Record(&loadgen.Op{Node: 2})
+	for trace, want := range map[*loadgen.Trace]uint64{h.load.Trace: 0, other.Trace: 2} {
+		if got := trace.Entries(); len(got) != 1 || got[0].Node != want {
+			t.Errorf("got %+v, want one operation with the node %d", got, want)
+		}
+	}
+}
