@@ -156,9 +156,7 @@ func (s *pages) checkAnonymizable(dirs []string) error {
 		dir := e.dir
 		errs = append(errs, checkDirName(dir))
 
-		// A result that was measured into the site is the user's only copy. A published copy never has a checkpoint.
-		_, noCheckpoint := os.Lstat(filepath.Join(dir, result.CheckpointFile))
-		if noCheckpoint != nil && (e.Copy || s.wasPublished(e.name)) {
+		if s.isCopy(e) { // any other result may be the user's only one
 			continue
 		}
 		if edits, _ := planEdits(dir); len(edits) > 0 || logsHaveNames(dir) { // the index reports a corrupt result
@@ -171,6 +169,21 @@ func (s *pages) checkAnonymizable(dirs []string) error {
 		errs = append(errs, checkDirName(dir))
 	}
 	return errors.Join(errs...)
+}
+
+// isCopy reports whether this or an earlier release copied a result into the site, and the user has not put the
+// original in its place. A copy has neither a checkpoint nor logs.
+func (s *pages) isCopy(e *entry) bool {
+	for _, name := range []string{result.CheckpointFile, result.LogsDir} {
+		if _, err := os.Lstat(filepath.Join(e.dir, name)); err == nil {
+			return false
+		}
+	}
+	if e.Copy {
+		return true
+	}
+	sum, err := checksum.File(filepath.Join(e.dir, result.ManifestFile))
+	return err == nil && sum == s.published()[path.Join(e.name, result.ManifestFile)]
 }
 
 // logsHaveNames reports whether the servers' logs in a result name a host or a user. A published copy has no logs.

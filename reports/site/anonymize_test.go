@@ -220,6 +220,36 @@ func TestPublishRefusesAnOriginalInTheSiteWhoseLogsHaveNames(t *testing.T) {
 	}
 }
 
+func TestPublishRefusesAnOriginalInPlaceOfItsCopy(t *testing.T) {
+	for name, c := range map[string]struct {
+		hosts []string
+		logs  bool
+	}{
+		"names in the manifest": {hosts: []string{"deployer@zeus", "n2", "n3"}},
+		"names in the logs":     {logs: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			base := t.TempDir()
+			source := makeResult(t, base, "a", resulttest.Options{Hosts: c.hosts}, nil)
+			if c.logs {
+				addLog(t, source)
+			}
+			original := contents(t, source)
+			dir := filepath.Join(base, "site")
+			publish(t, dir, site.Options{}, source)
+
+			moved := filepath.Join(dir, "a")
+			if err := errors.Join(os.RemoveAll(moved), os.Rename(source, moved)); err != nil {
+				t.Fatal(err)
+			}
+			_, err := site.Publish(dir, nil, site.Options{})
+			if !errors.Is(err, site.ErrSource) || !reflect.DeepEqual(contents(t, moved), original) {
+				t.Errorf("got %v, want a refusal that leaves the original unchanged", err)
+			}
+		})
+	}
+}
+
 func addLog(t *testing.T, dir string) {
 	t.Helper()
 	logs := filepath.Join(dir, result.LogsDir, "run1")

@@ -19,7 +19,8 @@ import (
 // A digest file has three lines of JSON: a header with the version and the CRC-32 of the rest, a digest, and a preview.
 //
 // Raise digestVersion if existing digests must not be used any more, for example after a change to the table of results
-// or to the replacement of names. The next Publish then renders the whole site. The new version must keep Copy.
+// or to the replacement of names. The next Publish then renders the whole site. The new version must read Copy,
+// Pruned and Deleting from the old digests, which decodeDigest discards today.
 const (
 	digestFile    = "digest.jsonl"
 	digestVersion = 1

@@ -20,9 +20,9 @@
 //
 // Guarantees:
 //
-//  1. The same results and options produce the same bytes, regardless of the order and number of Publish calls.
-//     Publishing again adds results, and keeps the existing measurements and the title. A different result with the
-//     same name is rejected.
+//  1. The same results and options produce the same pages and data, regardless of the order and number of Publish
+//     calls. Only a digest, and so its checksum, also records whether its result is a copy. Publishing again adds
+//     results, and keeps the existing measurements and the title. A different result with the same name is rejected.
 //  2. An unreadable result is rejected before anything is written. A result that becomes corrupt later is marked in the
 //     index, without numbers, once it is stale. Check reports it at once, and until it is repaired.
 //  3. Only the files listed in a result's SHA256SUMS are copied.

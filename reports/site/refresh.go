@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -48,12 +47,6 @@ func (s *pages) load(name string) *entry {
 		e.stale = e.stale || e.Result == nil
 	}
 	return e
-}
-
-// wasPublished reports whether the site's checksums list a result.
-func (s *pages) wasPublished(name string) bool {
-	_, listed := s.published()[path.Join(name, result.ManifestFile)]
-	return listed
 }
 
 // partsOf returns the results of an overview that the site has, in a fixed order.
