@@ -104,6 +104,9 @@ async function look(browser, file, name) {
   }
 }
 
+// The number of exact values whose order was checked, on all pages.
+let sortedValues = 0;
+
 // sorts returns what is wrong with the sorting of tables, by the keyboard.
 async function sorts(page) {
   const wrong = [];
@@ -122,10 +125,11 @@ async function sorts(page) {
         await buttons.nth(b).press("Enter");
         order.push(await buttons.nth(b).evaluate((e) => {
           const cells = [...e.closest("table").tBodies[0].rows].map((r) => r.cells[e.parentElement.cellIndex]);
-          return { is: e.parentElement.getAttribute("aria-sort"), values: cells.filter((c) => c.dataset.value)
-            .map((c) => Number(c.dataset.value)) };
+          return { is: e.parentElement.getAttribute("aria-sort"), values: cells.filter((c) => c.title)
+            .map((c) => Number(c.title.split(" ")[0])) };
         }));
       }
+      sortedValues += order[0].values.length;
       const rising = (v) => v.every((x, i) => i === 0 || v[i - 1] <= x);
       if (order[0].is !== "ascending" || !rising(order[0].values) || order[1].is !== "descending" ||
         !rising(order[1].values.toReversed()) || order[2].is !== null) wrong.push(`column ${b} of "${caption}"`);
@@ -168,5 +172,6 @@ for (const dir of dirs) {
   }
 }
 await browser.close();
+if (sortedValues === 0) fault("all pages", "no sortable table has an exact value");
 console.log(`${count} pages, ${views} views, ${faults.length} failures`);
 process.exit(faults.length > 0 || count === 0 ? 1 : 0);
