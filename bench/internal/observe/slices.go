@@ -2,10 +2,12 @@ package observe
 
 import (
 	"iter"
+	"slices"
 	"sort"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/hostwatch"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -93,7 +95,8 @@ func Thirds(ops Ops, s hostwatch.Span) (medians [3]time.Duration) {
 	}
 	for i, responses := range thirds {
 		if len(responses) > 0 {
-			medians[i] = middle(responses)
+			slices.Sort(responses)
+			medians[i] = stats.Median(responses)
 		}
 	}
 	return medians

@@ -12,9 +12,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// steadyDrift and steadyDriftMin bound the latency drift of a steady phase. Each half of the phase is summarized by the
-// median of its per-second medians. The two halves must differ by less than a factor of steadyDrift, or by less than
-// steadyDriftMin.
+// steadyDrift and steadyDriftMin bound the latency drift of a steady phase. The median response times of its two halves
+// must differ by less than a factor of steadyDrift, or by less than steadyDriftMin.
 const (
 	steadyDrift    = 2.0
 	steadyDriftMin = 2 * time.Millisecond
@@ -255,35 +254,27 @@ func (s *Steady) Sums() *result.Steady {
 	}
 }
 
-// DriftOf compares the two halves of a phase by their per-second medians (see R6 in docs/contributing/rules.md).
-// It returns nil if they agree.
+// DriftOf compares the median response times of the two halves of a phase (see R6 in docs/contributing/rules.md). Each
+// half has the same number of whole seconds. It returns nil if they agree.
 func DriftOf(ops Ops, from, to time.Duration) []result.Finding {
 	return driftOf(ops, from, from+(to-from).Truncate(time.Second), time.Second)
 }
 
-// driftOf is DriftOf with medians of the given length of time. It skips the periods without operations.
+// driftOf is DriftOf with periods of the given length instead of seconds. It skips the periods without operations.
 func driftOf(ops Ops, from, to, period time.Duration) []result.Finding {
-	var medians, responses []time.Duration
-	var current time.Duration // the period to which responses belong
+	var starts []time.Duration // of the periods
 	for e := range ops.Due(from, to) {
-		at := (e.Intended - from) / period
-		if at != current && len(responses) > 0 {
-			medians = append(medians, middle(responses))
-			responses = responses[:0]
+		if start := from + (e.Intended - from).Truncate(period); len(starts) == 0 || start != starts[len(starts)-1] {
+			starts = append(starts, start)
 		}
-		current, responses = at, append(responses, e.Response())
 	}
-
-	if len(responses) > 0 {
-		medians = append(medians, middle(responses))
-	}
-	if len(medians) < 2 {
+	if len(starts) < 2 {
 		return nil
 	}
 
-	half := len(medians) / 2
-	first := middle(slices.Clone(medians[:half]))
-	second := middle(slices.Clone(medians[len(medians)-half:]))
+	half := len(starts) / 2
+	first := BaselineOf(ops, from, starts[half]).P50
+	second := BaselineOf(ops, starts[len(starts)-half], to).P50
 	low := min(first, second)
 	high := max(first, second)
 	if high-low < steadyDriftMin || float64(high) < steadyDrift*float64(low) {
@@ -293,12 +284,6 @@ func driftOf(ops Ops, from, to, period time.Duration) []result.Finding {
 	return []result.Finding{
 		result.NewFinding(finding.LatencyDrift, 0, finding.Values{"first_ms": first, "second_ms": second}),
 	}
-}
-
-// middle sorts values, which must not be empty, and returns their median.
-func middle(values []time.Duration) time.Duration {
-	slices.Sort(values)
-	return stats.Median(values)
 }
 
 // Baseline holds the steady-phase statistics of a run, against which recovery is measured.

@@ -149,6 +149,17 @@ func TestOneSlowSecondInSixIsNotDrift(t *testing.T) {
 	}
 }
 
+func TestOneStallInAShortPhaseIsNotDrift(t *testing.T) {
+	ops := OpsOf(benchtest.Ops(0, 5000*ms, func(e *loadgen.Entry) {
+		if e.Intended >= 400*ms && e.Intended < 1000*ms { // most of the first second
+			e.Done = 1000 * ms
+		}
+	}))
+	if got := DriftOf(ops, 0, 5000*ms); got != nil {
+		t.Errorf("got %q, want no drift", benchtest.Text(got))
+	}
+}
+
 // A finding names the run that violates a validity condition, even if that run is pooled with many valid runs.
 func TestValidityConditionsApplyToEachRun(t *testing.T) {
 	leaveUnchanged := func(*loadgen.Entry) {}

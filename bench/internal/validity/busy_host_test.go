@@ -92,7 +92,7 @@ func TestOnlyTheSystemsOwnSymptomsFail(t *testing.T) {
 			"rate-not-achieved/invalid latency-drift/invalid"},
 		{"a third of the rate on half of the CPUs", queueFrom(0, 2), busyFrom(0),
 			"rate-not-achieved/overload latency-drift/overload"},
-		{"small backlog, always busy", queueFrom(3*second, 0.1), busyFrom(0),
+		{"small backlog, always busy", queueFrom(2500*ms, 0.1), busyFrom(0),
 			"rate-not-achieved/warning latency-drift/warning"},
 		{"late generator on an idle host", lateFrom(0), idle, "generator-late/invalid"},
 		{"late generator only while the host is busy", lateFrom(1600 * ms), busyFrom(1600 * ms), ""},
