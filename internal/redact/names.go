@@ -75,6 +75,7 @@ var (
 	beforeHost  = regexp.MustCompile(`(?:@|://|\b(?:host|lookup|ssh) )$`)
 	afterHost   = regexp.MustCompile(`^(?::\d{2,5}(?:$|[^\d.]|\.\D)|:/[^/]|:~|=\d+\.\d+\.)`)
 	beforeLogin = regexp.MustCompile(`[/_](?:home|Users)[/_]$`)
+	inHostList  = regexp.MustCompile(`\bhosts (?:[^\s,]+, )*$`)
 )
 
 // AddWords declares that the words of text have another meaning, so a name that equals one of them is ambiguous.
@@ -268,8 +269,15 @@ func (n *Names) spells(text, name string) bool {
 	return text == name || (strings.EqualFold(text, name) && n.hosts[name] != "" && !n.ambiguous(text))
 }
 
-// contextMax is the number of bytes on each side of a name that can mark it.
-const contextMax = 10
+// contextMax is the number of bytes on each side of a name that can mark it, and listMax is the length of a list of
+// hosts that can.
+const contextMax, listMax = 10, 4096
+
+// listsHosts reports whether the word after text is an item of a list such as "the hosts a, b".
+func listsHosts(text string) bool {
+	return (strings.HasSuffix(text, ", ") || strings.HasSuffix(text, "hosts ")) &&
+		inHostList.MatchString(text[max(0, len(text)-listMax):])
+}
 
 // replacement returns the stand-in for the name at a span of text, or "" if it is not a name there.
 func (n *Names) replacement(name, text string, at span, onlyNames bool) string {
@@ -287,7 +295,7 @@ func (n *Names) replacement(name, text string, at span, onlyNames bool) string {
 
 	asLogin := n.logins[name] && (strings.HasPrefix(after, "@") || beforeLogin.MatchString(before))
 	if n.ambiguous(name) {
-		asHost := n.hosts[name] != "" && (onlyNames || beforeHost.MatchString(before) ||
+		asHost := n.hosts[name] != "" && (onlyNames || beforeHost.MatchString(before) || listsHosts(text[:at.from]) ||
 			(afterHost.MatchString(after) && strings.ContainsFunc(name, unicode.IsLetter)))
 		if continued || strings.TrimRight(before, ".-") != before || (!asLogin && !asHost) {
 			return ""

@@ -32,6 +32,7 @@ var nameCases = map[string]string{
 	"ssh deploy@{host} true":                                     "ssh user-1@{host} true",
 	"root@a, host etcd: raftmark:7000":                           "user-1@host-1, host host-2: host-3:7000",
 	"postgres://dave:REDACTED@hera/db":                           "postgres://user-1:REDACTED@host-1/db",
+	"the hosts local, a, 7 are one, a fault":                     "the hosts local, host-1, host-2 are one, a fault",
 	"raftmark@raftmark":                                          "user-1@host-1",
 	"VM1 is vm1, DB1.Corp.Example is not Kill":                   "host-1 is host-1, host-2 is not Kill",
 	"grafana=https://grafana.acme.net/d/x, http://wiki":          "grafana=https://host-1/d/x, http://host-2",
