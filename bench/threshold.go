@@ -36,7 +36,7 @@ type Threshold struct {
 var thresholdForm = regexp.MustCompile(`^([^<>]+?)\s*([<>])\s*(\S+)$`)
 
 // ErrNotMeasured indicates that no arm measured the metric of a threshold.
-var ErrNotMeasured = errors.New("it was never measured")
+var ErrNotMeasured = errors.New("it is not measured")
 
 // ParseThreshold parses a metric name, < or >, and a duration, rate, size, share or number.
 // An unknown metric name is an error, because such a threshold could never fail.
@@ -248,10 +248,35 @@ func (t Threshold) Point() string { return t.name.At }
 
 // Possible returns an error that wraps ErrNotMeasured if no arm of the scenario will measure the metric.
 func (t Threshold) Possible(s Scenario) error {
+	err := t.notMeasured()
 	if t.measuredBy(s) {
+		err = t.observableIn(s)
+	}
+	if err == nil {
 		return nil
 	}
-	return t.located(fmt.Errorf("scenario %s: %w", s.Name, t.notMeasured()))
+	return t.located(fmt.Errorf("scenario %s: %w", s.Name, err))
+}
+
+// observableIn returns an error if the metric needs access to the nodes that no arm has.
+func (t Threshold) observableIn(s Scenario) error {
+	var observes func(Scenario) bool
+	var needs string
+	switch t.name.Metric {
+	case metric.Named(metric.CommitP50).Family():
+		observes = func(arm Scenario) bool { return !scenario.Foreign(arm) }
+		needs = "raftmark's own nodes, without --system or --targets"
+	case metric.PeakMemory, metric.DiskUse:
+		observes = scenario.MeasuresUsage
+		needs = "nodes that the benchmark starts on this host, or with --system"
+	default:
+		return nil
+	}
+
+	if slices.ContainsFunc(armsOf(s), func(a scenario.Arm) bool { return observes(a.Scenario) }) {
+		return nil
+	}
+	return fmt.Errorf("threshold %q: %w: it needs %s", t.Text, ErrNotMeasured, needs)
 }
 
 func (t Threshold) measuredBy(s Scenario) bool {

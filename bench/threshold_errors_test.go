@@ -46,17 +46,17 @@ func TestErrorRateThreshold(t *testing.T) {
 		{"errors<1%", steady(result.Steady{Failed: 10}), HeldNo, "100%"},
 		{"errors<0.1%", steady(result.Steady{OK: 3000}), HeldYes, "0% (0 of 3000"},
 		{"errors<0.1%", steady(result.Steady{OK: 2999}), HeldUnknown, "needs 3000"},
-		{"errors<1%", steady(result.Steady{}), HeldUnknown, "never measured"},
+		{"errors<1%", steady(result.Steady{}), HeldUnknown, "is not measured"},
 		{"errors<1%", busy(result.ErrorCounts{Operations: 800}), HeldUnknown, "undisturbed"},
 		{"errors<1%", busy(result.ErrorCounts{}), HeldUnknown, "only a bound"},
 		{"errors<1%", busy(result.ErrorCounts{Errors: 8, Operations: 800}), HeldNo, "10%"},
 		{"errors<3%", closed, HeldYes, "2% (20 of 1000"},
 		{"errors<1%", closed, HeldNo, "proposers=8"},
 		{"errors[proposers=1]<1%", closed, HeldUnknown, "needs 300"},
-		{"errors<1%", result.Arm{Closed: []result.ClosedPoint{{N: 9000}}}, HeldUnknown, "never measured"},
+		{"errors<1%", result.Arm{Closed: []result.ClosedPoint{{N: 9000}}}, HeldUnknown, "is not measured"},
 		{"errors<1%", faults, HeldYes, "0 of 1000"},
 		{"errors[leader-kill]<1%", faults, HeldNo, "5% (50 of 1000"},
-		{"errors[power-loss]<1%", faults, HeldUnknown, "never measured"},
+		{"errors[power-loss]<1%", faults, HeldUnknown, "is not measured"},
 	} {
 		r := &result.Result{Summary: result.Summary{Arms: []result.Arm{c.arm}}, Trials: trials}
 		held, lines, _ := mustParse(t, c.text)[0].CheckResult(r)

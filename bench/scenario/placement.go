@@ -72,5 +72,8 @@ func (p Placement) applies(key string) bool { return p.keys == nil || within(key
 // Foreign reports whether the scenario measures an external system, which can be observed only through its clients.
 func Foreign(s Scenario) bool { return PlacementOf(s).foreign }
 
+// MeasuresUsage reports whether the benchmark can measure the memory and the disk space of the nodes.
+func MeasuresUsage(s Scenario) bool { return PlacementOf(s).Local || s.Placement == PlacementTestbed }
+
 // NodeProcesses reports whether the experiment runs a cluster of raftmark's own node processes, on any host.
 func NodeProcesses(s Scenario) bool { return PlacementOf(s).processes && KindOf(s).replicates }

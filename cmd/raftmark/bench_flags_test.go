@@ -38,7 +38,7 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 		{"bench quick -L pipelinig=on,off", "did you mean pipelining?"},
 		{"bench mixed --no-faults", "--no-faults: must be used with faults"},
 		{"bench quick --no-faults --threshold outage.p50<1s", "outage.p50<1s"},
-		{"bench mixed --threshold outage.p50<1s", "scenario mixed: threshold \"outage.p50<1s\": it was never measured"},
+		{"bench mixed --threshold outage.p50<1s", "scenario mixed: threshold \"outage.p50<1s\": it is not measured"},
 		{"publish --check --png site", "must be left out with --check"},
 		{"bench --kill x", "--kill: must be used with placement service (--targets)"},
 		{"bench leader-isolate --system etcd --hosts a,b,c --ssh false", "links are emulated and cut only on one host"},

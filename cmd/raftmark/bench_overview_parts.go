@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/bench/scenario/applies"
 	sequence "github.com/raftmark/raftmark/cmd/raftmark/internal/overview"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/stats"
 )
 
 // overviewPart is a scenario of the overview, with its own copy of the flags.
@@ -252,6 +253,7 @@ func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold, compa
 			chosen = append(chosen, able[max(0, preferred)])
 		}
 		for _, p := range chosen {
+			p.addTrialsFor(t)
 			if err := p.flags.addThresholds(&p.Scenario, t); err != nil {
 				return err
 			}
@@ -259,4 +261,17 @@ func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold, compa
 	}
 
 	return nil
+}
+
+// addTrialsFor gives the built-in part region-loss the trials that a threshold on a median needs. It has fewer by
+// default, because they take long.
+func (p *overviewPart) addTrialsFor(t bench.Threshold) {
+	if p.Name != overview.RegionLoss || p.custom || p.flags.trials > 0 || t.Decidable(p.Scenario) == nil {
+		return
+	}
+	longer := p.Clone()
+	longer.Faults[0].Trials = stats.MinSample(0.5)
+	if t.Decidable(longer) == nil {
+		p.Scenario = longer
+	}
 }

@@ -106,7 +106,7 @@ func TestOverviewDryRunAndUsageErrors(t *testing.T) {
 		"--dry-run", "-L", "log=pebble,segments", "-L", "nodes=3,5")
 	wantRun(t, 2, "--profile", "bench", "overview", "--dry-run", "--profile", "bogus")
 	wantRun(t, 2, "--rate", "bench", "overview", "--dry-run", "--rate", "fast")
-	wantRun(t, 2, "never measured", "bench", "overview", "--dry-run", "--no-faults", "--threshold", "outage.p50<1s")
+	wantRun(t, 2, "is not measured", "bench", "overview", "--dry-run", "--no-faults", "--threshold", "outage.p50<1s")
 	wantRun(t, 2, "program ./missing", "bench", "overview", "--dry-run", "-L", "program=./missing")
 }
 

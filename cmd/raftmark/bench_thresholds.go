@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -76,6 +77,9 @@ func judgeInvalid(out io.Writer, o bench.Outcome, texts []string) error {
 	}
 	if err == nil && gate.Held == bench.HeldNo && result.FailOnlyByErrors(o.Summary.Findings) {
 		return errThresholdFailed
+	}
+	if len(texts) > 0 {
+		say(out, "", "threshold: none passes in an invalid or overloaded result: %s", strings.Join(texts, ", "))
 	}
 	return exit.Error{Code: exit.Invalid, Err: invalidError(o.Summary)}
 }

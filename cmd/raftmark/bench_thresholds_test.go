@@ -5,12 +5,14 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
@@ -54,6 +56,23 @@ func TestMistakeInAThresholdNamesItsLine(t *testing.T) {
 	}
 }
 
+func TestThresholdThatNeedsAccessToTheNodesIsRefused(t *testing.T) {
+	for _, text := range []string{"commit.p50<1s", "peak_memory<1GiB", "disk_use<1GiB"} {
+		file := scenarioWith(t, "thresholds: ["+text+"]\n")
+		wantRun(t, 0, "threshold: "+text, "bench", file, "--dry-run")
+		wantRun(t, 2, "it is not measured: it needs", "bench", file, "--dry-run", "--targets", startRESPServer(t).Addr())
+	}
+}
+
+func TestInvalidResultNamesItsThresholds(t *testing.T) {
+	var out strings.Builder
+	invalid := bench.Outcome{Dir: t.TempDir(), Summary: result.Summary{Verdict: result.VerdictInvalid}}
+	err := judge(&out, invalid, []string{"response.p99<5ms"}, nil)
+	if exit.Of(err) != exit.Invalid || !containsWrapped(out.String(), "response.p99<5ms") {
+		t.Errorf("got %q and %v, want the threshold, and the exit code of an invalid result", out.String(), err)
+	}
+}
+
 func TestOverviewAssignsTheThresholdsOfItsFiles(t *testing.T) {
 	all := scenarioWith(t, "thresholds: [outage<1s]\n")
 	own := scenarioWith(t, "name: latency\nthresholds: [response.p50<7ms]\n")
@@ -81,6 +100,22 @@ func TestOverviewLimitsErrorsInEachPartThatCanDecide(t *testing.T) {
 	for name, p := range parts {
 		if (len(p.Thresholds) == 1) != slices.Contains(want, name) {
 			t.Errorf("%s has the thresholds %v, want one only in %v", name, p.Thresholds, want)
+		}
+	}
+}
+
+func TestDeploymentHasTheTrialsForAThresholdOnALostRegion(t *testing.T) {
+	file := scenarioWith(t, "regions: {a: 1, b: 1, c: 1}\nround_trips: {a: {b: 10ms, c: 10ms}, b: {c: 10ms}}\nclients: a\n")
+	thresholds, err := bench.ParseThresholds([]string{"outage[region-loss]<1s"})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for want, args := range map[int][]string{6: {file}, 2: {file, "--trials", "2"}} {
+		parts, _ := overviewParts(t, args...)
+		err := assignThresholds(slices.Collect(maps.Values(parts)), thresholds, false)
+		if got := parts[overview.RegionLoss].Faults[0].Trials; err != nil || got != want {
+			t.Errorf("%q: got %d trials and the error %v, want %d", args, got, err, want)
 		}
 	}
 }

@@ -117,8 +117,7 @@ type NodeUsage struct {
 
 // Usage returns the usage of each node, or nil unless the nodes run on this host or on the testbed.
 func (c *Cluster) Usage() (all []NodeUsage) {
-	measurable := scenario.PlacementOf(c.scenario).Local || c.scenario.Placement == scenario.PlacementTestbed
-	if m, ok := c.system.(meter); ok && measurable {
+	if m, ok := c.system.(meter); ok && scenario.MeasuresUsage(c.scenario) {
 		for _, id := range c.system.Members() {
 			all = append(all, NodeUsage{ID: id, Node: m.Usage(id)})
 		}
