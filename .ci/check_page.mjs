@@ -118,7 +118,9 @@ async function sorts(page) {
     if (written.length < 2) continue;
     const caption = await table.evaluate((e) => e.parentElement.getAttribute("aria-label"));
     const buttons = table.locator("th button");
-    if (await buttons.count() === 0) wrong.push(`no sortable header in "${caption}"`);
+    // The rows of a first screen's table refer to each other, so it keeps its order.
+    const fixed = await table.evaluate((e) => e.closest(".arms, .summary, .answers") !== null);
+    if (fixed !== (await buttons.count() === 0)) wrong.push(`${fixed ? "a" : "no"} sortable header in "${caption}"`);
     for (let b = 0; b < await buttons.count(); b++) {
       const order = [];
       for (let press = 0; press < 3; press++) {
@@ -160,7 +162,9 @@ async function looksOnce(browser, file, name) {
   views += 2;
 }
 
-const browser = await chromium.launch({ executablePath: browserPath, args: ["--no-sandbox", "--disable-gpu"] });
+// axe fetches a page's linked style sheet, which a file: URL otherwise forbids.
+const args = ["--no-sandbox", "--disable-gpu", "--allow-file-access-from-files"];
+const browser = await chromium.launch({ executablePath: browserPath, args });
 let count = 0;
 for (const dir of dirs) {
   const pages = pagesBelow(dir);
