@@ -173,8 +173,11 @@ func TestErrorReplies(t *testing.T) {
 		})
 
 		var op *loadgen.Op
-		poll.Longer(t, "the allowed attempts", 300*time.Millisecond, func(timeout time.Duration) bool {
+		poll.Longer(t, "the allowed attempts, all answered", 300*time.Millisecond, func(timeout time.Duration) bool {
 			op = submitAndWait(target, c.kind, "k", "v", timeout)
+			if _, answered := errors.AsType[ReplyError](op.Err); errors.Is(op.Err, ErrDeadline) && !answered {
+				return false // the deadline came between the last attempt and its reply
+			}
 			return op.Attempts > 1 || (c.maxAttempts > 0 && op.Attempts > 0)
 		})
 		checkOutcome(t, op, c.want)
