@@ -105,7 +105,8 @@ func TestOverviewLimitsErrorsInEachPartThatCanDecide(t *testing.T) {
 }
 
 func TestDeploymentHasTheTrialsForAThresholdOnALostRegion(t *testing.T) {
-	file := scenarioWith(t, "regions: {a: 1, b: 1, c: 1}\nround_trips: {a: {b: 10ms, c: 10ms}, b: {c: 10ms}}\nclients: a\n")
+	file := scenarioWith(t, "regions: {a: 1, b: 1, c: 1}\nround_trips: {a: {b: 10ms, c: 10ms}, b: {c: 10ms}}\n"+
+		"clients: a\n")
 	thresholds, err := bench.ParseThresholds([]string{"outage[region-loss]<1s"})
 	if err != nil {
 		t.Fatal(err)
