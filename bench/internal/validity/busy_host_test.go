@@ -94,6 +94,8 @@ func TestOnlyTheSystemsOwnSymptomsFail(t *testing.T) {
 			"rate-not-achieved/overload latency-drift/overload"},
 		{"small backlog, always busy", queueFrom(2500*ms, 0.1), busyFrom(0),
 			"rate-not-achieved/warning latency-drift/warning"},
+		{"backlog in the last second, on an idle host", queueFrom(3*second, 0.1), idle, "rate-not-achieved/overload"},
+		{"backlog in the last second, always busy", queueFrom(3*second, 0.1), busyFrom(0), "rate-not-achieved/warning"},
 		{"late generator on an idle host", lateFrom(0), idle, "generator-late/invalid"},
 		{"late generator only while the host is busy", lateFrom(1600 * ms), busyFrom(1600 * ms), ""},
 		{"late generator also in undisturbed time", lateFrom(0), busyFrom(2 * second), "generator-late/invalid"},
