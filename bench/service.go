@@ -167,18 +167,6 @@ func (o Options) dialService(ctx context.Context, systems descriptions) (*servic
 	return service.Open(ctx, o.controlled(), &running, within)
 }
 
-// warnOfService names the servers whose free space is unknown, before the calibration and the first run.
-func (b *bench) warnOfService() {
-	if b.Service == nil {
-		return
-	}
-	for _, server := range b.Service.Found() {
-		if server.Warning != "" {
-			b.Progress.Warn(server.Warning)
-		}
-	}
-}
-
 // serversOf converts server descriptions to their manifest form.
 func serversOf(found []system.Found) (all []result.Server) {
 	for _, f := range found {

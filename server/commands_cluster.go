@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/hostid"
 	"github.com/raftmark/raftmark/internal/slot"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
@@ -280,6 +281,6 @@ func (s *commands) info(c *resp.Conn, args [][]byte) {
 		"master_repl_offset", status.Raft.CommitIndex)
 	section("Cluster", "cluster_enabled", 1)
 	section("Disk", "disk_total_bytes", status.Disk.TotalBytes, "disk_free_bytes", status.Disk.FreeBytes,
-		"disk_reserve_bytes", status.Disk.ReserveBytes)
+		"disk_reserve_bytes", status.Disk.ReserveBytes, "host_id", hostid.Get())
 	replyValue(c, b.String())
 }

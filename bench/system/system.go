@@ -44,7 +44,6 @@ type Found struct {
 	Address string
 	Program string // name and version; empty if unknown
 	Leads   bool
-	Warning string // how the load can harm the server's data; usually empty
 }
 
 // Client sends operations to the system.

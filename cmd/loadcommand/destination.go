@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/bench/system/space"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/connpool"
@@ -17,6 +18,7 @@ type Reach struct {
 	Pool  connpool.Size // connections to each server
 	Write bool          // the load includes writes, so a read-only server is not enough
 	Clock clock.Clock   // the run's clock, used for latencies
+	Guard *space.Guard  // must admit each server to which the target is redirected; nil except for Open
 }
 
 // Target is the system that receives the load.
@@ -51,6 +53,9 @@ type Destination struct {
 	// Check validates the connection settings, and rejects load options that the target does not support. It need not
 	// report missing addresses.
 	Check func(reach Reach, load loadgen.Options) error
+	// Inspect returns the servers that the load would reach, and a function that closes the connections to them. It
+	// must not write, and may wait for the servers until ctx is done. It is nil only if the target has no servers.
+	Inspect func(ctx context.Context, reach Reach) (servers []space.Server, release func() error, err error)
 	// Open returns a target that is not yet connected. It is called only after Check succeeds.
 	Open func(reach Reach) (Target, error)
 }

@@ -25,11 +25,11 @@ func (c *cache) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	go done(op)
 }
 
-func (c *cache) SpaceServers() []space.Server {
+func (c *cache) inspect(context.Context, Reach) ([]space.Server, func() error, error) {
 	read := func(context.Context) (space.Reading, error) {
 		return space.Reading{Limit: 40 << 20, Evicted: c.evicted.Load()}, nil
 	}
-	return []space.Server{{Address: "a:1", Read: read, InMemory: true}}
+	return []space.Server{{Address: "a:1", Read: read, InMemory: true}}, c.Close, nil
 }
 
 func (*cache) WaitReady(context.Context) error { return nil }
@@ -42,6 +42,7 @@ func (c *cache) read(t *testing.T, flags string) (string, error) {
 	cmd := New(Destination{
 		AddressFlag: "targets",
 		Check:       func(Reach, loadgen.Options) error { return nil },
+		Inspect:     c.inspect,
 		Open: func(reach Reach) (Target, error) {
 			c.pools = append(c.pools, reach.Pool.Min)
 			return c, nil

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -19,7 +18,6 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/loadgen"
-	"github.com/raftmark/raftmark/loadgen/connpool"
 )
 
 // loadRun is one run of the command.
@@ -36,7 +34,7 @@ type loadRun struct {
 	host       *hostwatch.Meter   // nil unless the servers share this host
 	evictions  *eviction.Watch    // nil unless the servers can evict keys
 	guard      *space.Guard
-	opened     []Target // the guard's target, and the load's if it is another one
+	closers    []func() error // of the guard's connections, and of the target
 	fastest    fastest
 	cpu        loadCPU
 	report     Report
@@ -52,7 +50,10 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	}
 
 	defer r.disconnect()
-	if err := r.connectGuarded(ctx, stderr); err != nil {
+	if err := r.startGuard(ctx); err != nil {
+		return err
+	}
+	if err := r.connect(ctx); err != nil {
 		return err
 	}
 
@@ -159,57 +160,6 @@ func (r *loadRun) closeRecords() {
 	}
 }
 
-// connectGuarded connects to the servers and starts the guard. A large pool can fill a server as soon as it connects,
-// so it is opened only after the guard has admitted it.
-func (r *loadRun) connectGuarded(ctx context.Context, stderr io.Writer) error {
-	reach := r.flags.reach
-	large := reach.Pool.Min > connpool.DefaultMin
-	if large {
-		reach.Pool = connpool.Fixed(1)
-		reach.Conns = 1
-	}
-
-	if err := r.connect(ctx, reach); err != nil {
-		return err
-	}
-	if err := r.startGuard(ctx, stderr); err != nil || !large {
-		return err
-	}
-	return r.connect(ctx, r.flags.reach)
-}
-
-func (r *loadRun) disconnect() {
-	r.guard.Close()
-	for _, target := range r.opened {
-		_ = target.Close() // a close error does not affect the results
-	}
-}
-
-// startGuard returns an error if the load does not fit on the servers.
-func (r *loadRun) startGuard(ctx context.Context, stderr io.Writer) (err error) {
-	load := space.Load{Options: r.opts, Runs: 1, Pool: r.flags.reach.Pool, ReadsBack: r.flags.verify}
-	o := space.Options{Servers: space.ServersOf(r.target), MaxData: r.flags.maxData}
-	if r.opts.Duration > 0 {
-		o.Planned = r.opts.Warmup + r.opts.Duration
-	}
-	if r.opts.Duration > 0 && !r.opts.Closed {
-		load.Operations = r.opts.Operations()
-	}
-	o.Loads = []space.Load{load}
-
-	r.guard, err = space.Start(ctx, o)
-	if err != nil && ctx.Err() != nil {
-		return interruptedEarly()
-	}
-
-	for _, server := range o.Servers {
-		if warning := r.guard.Warning(server.Address); warning != "" {
-			fmt.Fprintf(stderr, "warning: %s\n", warning)
-		}
-	}
-	return err
-}
-
 // announce prints what the user must know before the load starts, and begins to watch for evictions.
 func (r *loadRun) announce(ctx context.Context, stderr io.Writer) {
 	for _, note := range r.flags.notes {
@@ -306,40 +256,4 @@ func (f *fastest) Record(op *loadgen.Op) {
 			return
 		}
 	}
-}
-
-func interruptedEarly() error {
-	return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted before the load began")}
-}
-
-// connect opens r.target, and waits until it is ready.
-func (r *loadRun) connect(ctx context.Context, reach Reach) (err error) {
-	if r.target, err = r.flags.to.Open(reach); err != nil {
-		return exit.Usage(exit.OneLine(err))
-	}
-	r.opened = append(r.opened, r.target)
-
-	wait, cancel := context.WithTimeout(ctx, r.flags.connect)
-	defer cancel()
-
-	err = r.target.WaitReady(wait)
-	if ctx.Err() != nil {
-		return interruptedEarly()
-	}
-	if err == nil {
-		return nil
-	}
-	if target, ok := r.target.(Fallible); ok && target.Err() != nil {
-		return exit.OneLine(err)
-	}
-
-	said := exit.OneLine(fmt.Errorf("--%s %s within --connect-timeout %v: %w",
-		r.flags.to.AddressFlag, strings.Join(r.flags.addrs, ","), r.flags.connect, err))
-	if errors.Is(err, loadgen.ErrRefused) {
-		if r.opts.Workload.ReadShare == 1 && r.opts.Workload.Preload {
-			said = fmt.Errorf("%w (the preload writes; on a replica, use --preload=false)", said)
-		}
-		return exit.Error{Code: exit.Invalid, Err: fmt.Errorf("INVALID: nothing was measured: %w", said)}
-	}
-	return said
 }

@@ -66,11 +66,5 @@ func printServers(cmd *cobra.Command, service bench.Service, found []system.Foun
 			}
 		}
 	}
-
-	for _, server := range found {
-		if server.Warning != "" {
-			fmt.Fprintf(table, "warning: %s\n", server.Warning)
-		}
-	}
 	return table.Flush()
 }

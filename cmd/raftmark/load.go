@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/connpool"
 	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
@@ -42,8 +43,9 @@ The load goes to the server that accepts writes, and follows it after a failover
 enough: each key goes to the master of its slot. The password comes from ` + passwordVariable + ` or --password-file,
 and is never printed. For TLS, write the targets as rediss://host:port, and name a private CA with --cacert.
 
-The load may take half of each server's free space, or --max-data. It does not start if it needs more, and it stops
-before it takes more. Its keys begin with raftmark: and remain on the servers. A load with reads writes its keys first.
+Without --max-data, the load may take half of each server's free space. A server that does not report all of its limits,
+such as Redis, gets at most 16 MiB of writes, and one whose state cannot be read gets none. A refusal gives the flag to
+paste. The load's keys begin with raftmark: and remain on the servers. A load with reads writes its keys first.
 
 --workload takes a preset (ycsb-a, -b, -c, -d, -f), a YAML file or a YCSB property file. If it is repeated, later
 ones override earlier ones. The other flags override them all.
@@ -87,12 +89,18 @@ Exit code 5: the measurement is invalid or the server was overloaded. Exit code 
 			}
 			return login.options(reach).Validate()
 		},
+		Inspect: func(ctx context.Context, reach loadcommand.Reach) ([]space.Server, func() error, error) {
+			if system.file != nil {
+				return system.inspect(ctx, reach)
+			}
+			servers, err := login.inspect(ctx, reach)
+			return servers, func() error { return nil }, err
+		},
 		Open: func(reach loadcommand.Reach) (loadcommand.Target, error) {
 			if system.file != nil {
 				return system.open(reach)
 			}
-			target, err := resp.NewCluster(login.options(reach))
-			return respTarget{target}, err
+			return login.open(reach)
 		},
 	})
 }
@@ -164,13 +172,42 @@ func (l *loadLogin) options(reach loadcommand.Reach) resp.Options {
 	}.WithDefaults()
 }
 
+// inspect waits until a server answers a read, and returns the servers that the load would reach.
+func (l *loadLogin) inspect(ctx context.Context, reach loadcommand.Reach) ([]space.Server, error) {
+	reach.Pool = connpool.Fixed(1)
+	reach.Write = false
+	options := l.options(reach)
+
+	reader, err := resp.New(options)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = reader.Close() }() // it never fails
+
+	if err := reader.WaitReady(ctx); err != nil {
+		return nil, suggestCredentials(err)
+	}
+	return space.FromAddresses(context.WithoutCancel(ctx), l.addresses, options), nil
+}
+
+// open returns a target that connects only to the servers that the guard admits.
+func (l *loadLogin) open(reach loadcommand.Reach) (loadcommand.Target, error) {
+	queries := l.options(reach)
+	options := queries
+	options.Admit = func(ctx context.Context, address string) error {
+		return reach.Guard.Admit(ctx, space.FromInfo(address, queries))
+	}
+
+	target, err := resp.NewCluster(options)
+	return respTarget{target}, err
+}
+
 // respTarget is a resp.Cluster that reports its settings.
 type respTarget struct{ *resp.Cluster }
 
 var _ interface {
 	loadgen.Batcher
 	eviction.Lister
-	space.Lister
 } = respTarget{}
 
 // WaitReady implements loadcommand.Target.
@@ -193,17 +230,6 @@ func (t respTarget) InfoServers() []eviction.Server {
 	addrs := slices.Concat(o.Addrs, strings.FieldsFunc(t.Leader(), func(r rune) bool { return r == ',' }))
 	slices.Sort(addrs)
 	return eviction.At(slices.Compact(addrs), o)
-}
-
-// SpaceServers implements [space.Lister].
-func (t respTarget) SpaceServers() []space.Server {
-	if t.Masters() > 1 {
-		master, _, _ := strings.Cut(t.Leader(), ",")
-		if servers := space.FromCluster(context.Background(), master, t.Options()); servers != nil {
-			return servers
-		}
-	}
-	return space.FromInfo(t.InfoServers())
 }
 
 // Reentrant implements loadgen.Batcher.

@@ -77,6 +77,68 @@ func TestClosedLoopStopsBeforeTheServerIsFull(t *testing.T) {
 	})
 }
 
+// startServerWithoutInfo starts a server that fails the test if it gets a write.
+func startServerWithoutInfo(t *testing.T) (address string) {
+	server := startRESPServer(t)
+	server.Answer(func(r resptest.Request) []byte {
+		switch string(r.Name) {
+		case "INFO":
+			return redcon.AppendError(nil, "ERR unknown command")
+		case "ROLE":
+			return redcon.AppendBulkString(redcon.AppendArray(nil, 1), "master")
+		case "SET", "DEL":
+			t.Errorf("a server whose state is unknown got %s %s", r.Name, r.Args[0])
+		}
+		return nil
+	})
+	return server.Addr()
+}
+
+func TestServerWithoutInfoGetsNoWrite(t *testing.T) {
+	t.Parallel()
+	address := startServerWithoutInfo(t)
+	for _, command := range []string{"load -q", "load -q --system redis", "bench quick --no-faults --dry-run"} {
+		wantRun(t, int(exit.RunError), "pass --max-data", append(strings.Fields(command), "--targets", address)...)
+	}
+}
+
+func TestRedirectToAServerWithoutInfoStopsTheLoad(t *testing.T) {
+	t.Parallel()
+	redirects := func(t *testing.T, want exit.Code, command ...string) {
+		moved := redcon.AppendError(nil, "MOVED 0 "+startServerWithoutInfo(t))
+		server := startRESPServer(t)
+		server.Answer(func(r resptest.Request) []byte {
+			switch string(r.Name) {
+			case "ROLE":
+				return redcon.AppendBulkString(redcon.AppendArray(nil, 1), "master")
+			case "SET":
+				return moved
+			}
+			return nil
+		})
+		wantRun(t, int(want), "cannot read the state", append(command, "-q", "--timeout", "3s", "--targets", server.Addr())...)
+	}
+
+	t.Run("load", func(t *testing.T) { redirects(t, exit.Invalid, "load") })
+	t.Run("bench", func(t *testing.T) {
+		need.FullSuite(t)
+		redirects(t, exit.RunError, "bench", "quick", "--no-faults", "-o", filepath.Join(t.TempDir(), "result"))
+	})
+}
+
+func TestDefaultLoadsFitIntoTheSmallTotal(t *testing.T) {
+	server := startRESPServer(t)
+	server.Answer(func(r resptest.Request) []byte {
+		if string(r.Name) == "ROLE" {
+			return redcon.AppendBulkString(redcon.AppendArray(nil, 1), "master")
+		}
+		return nil
+	})
+
+	wantRun(t, 0, "", "bench", "quick", "--no-faults", "--dry-run", "--targets", server.Addr())
+	wantRun(t, int(exit.RunError), "gets only 16 MiB", "load", "--payload", "4KiB", "--targets", server.Addr())
+}
+
 func TestLoadWhoseReadsMissIsInvalidUnlessTheyAreMeantTo(t *testing.T) {
 	args := []string{"load", "--targets", startRESPServer(t).Addr(), "-q", "-w", "0s", "-d", "100ms", "--read-share", "1",
 		"--keys", "100000000"}

@@ -66,6 +66,14 @@ func (l *loadSystem) check(reach loadcommand.Reach, load loadgen.Options) (err e
 	return errs.Err()
 }
 
+func (l *loadSystem) inspect(ctx context.Context, reach loadcommand.Reach) ([]space.Server, func() error, error) {
+	cluster, _, err := l.file.Attach(l.vars, reach.Addrs)
+	if err != nil {
+		return nil, nil, err
+	}
+	return cluster.(space.Lister).SpaceServers(ctx), cluster.Close, nil
+}
+
 func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {
 	cluster, nodes, err := l.file.Attach(l.vars, reach.Addrs)
 	if err != nil {
@@ -102,7 +110,6 @@ var _ interface {
 	loadgen.Preparer
 	loadcommand.Fallible
 	eviction.Lister
-	space.Lister
 } = systemTarget{}
 
 // WaitReady implements loadcommand.Target. Its error lists the system file's variables, because their defaults may not
@@ -129,9 +136,6 @@ func (systemTarget) Reentrant(outer loadgen.Target) bool {
 
 // InfoServers implements [eviction.Lister].
 func (t systemTarget) InfoServers() []eviction.Server { return eviction.ServersOf(t.cluster) }
-
-// SpaceServers implements [space.Lister].
-func (t systemTarget) SpaceServers() []space.Server { return space.ServersOf(t.cluster) }
 
 func (t systemTarget) Leader() string {
 	if n, ok := t.Serving(); ok && !t.missesLeader() {

@@ -17,6 +17,12 @@ var errHandshake = errors.New("TLS handshake")
 
 // dial connects to a node. Like a login, a handshake that times out gets more time in the next attempt.
 func (t *Target) dial(addr string) (net.Conn, error) {
+	if admit := t.opts.Admit; admit != nil {
+		if err := admit(t.ctx, addr); err != nil {
+			return nil, err
+		}
+	}
+
 	timeout := t.loginTimeout()
 	sock, err := t.opts.dial(t.ctx, &t.gate, addr, timeout)
 	if errors.Is(err, errHandshake) && errors.Is(err, os.ErrDeadlineExceeded) {

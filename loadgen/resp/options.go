@@ -2,6 +2,7 @@ package resp
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
 	"net"
 	"time"
@@ -34,6 +35,8 @@ type Options struct {
 	// TLS, if not nil, encrypts all connections. Without a ServerName, each server's certificate must be valid for the
 	// host in its address, also after a redirect. Default: plaintext.
 	TLS *tls.Config `json:"-"`
+	// Admit, if not nil, is called before each connection of a Target, also after a redirect. An error prevents it.
+	Admit func(ctx context.Context, addr string) error `json:"-"`
 	// Writes indicates that the load contains writes. A new leader must then accept a write, a DEL of ProbeKey, which
 	// rules out Redis replicas. Default false: a read is sufficient.
 	Writes bool `json:",omitempty"`

@@ -28,6 +28,8 @@ type Server struct {
 	opts Options
 	gate firstcontact.Gate
 
+	replyBytesMax int
+
 	mu   sync.Mutex
 	sock net.Conn // nil if not connected
 }
@@ -35,7 +37,7 @@ type Server struct {
 // NewServer returns a Server for addr without connecting. It uses the credentials from opts, and opts.DialTimeout as
 // the timeout for both connecting and each reply.
 func NewServer(addr string, opts Options) *Server {
-	return &Server{addr: addr, opts: opts.WithDefaults()}
+	return &Server{addr: addr, opts: opts.WithDefaults(), replyBytesMax: answerBytesMax}
 }
 
 // Role is a server's replication role.
@@ -131,7 +133,7 @@ func (s *Server) askOnce(ctx context.Context, request []byte) (redcon.RESP, erro
 	sock := s.sock
 	unwatch := context.AfterFunc(ctx, func() { _ = sock.Close() })
 	defer unwatch()
-	reply, err := ask(sock, request, answerBytesMax, s.opts.DialTimeout)
+	reply, err := ask(sock, request, s.replyBytesMax, s.opts.DialTimeout)
 	if err != nil {
 		s.drop()
 	} else if reply.Type == redcon.Error {

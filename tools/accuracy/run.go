@@ -124,7 +124,7 @@ func (r *run) provideServer(flags string) []string {
 
 	case byUser:
 		addresses, pid := r.startServer(flags)
-		args = []string{"--targets", addresses}
+		args = []string{"--targets", addresses, "--max-data", "1024GiB"} // the server stores nothing
 		if strings.Contains(addresses, ",") {
 			toggle := fmt.Sprint("kill -USR1 ", pid)
 			args = append(args, "--kill", toggle, "--start", toggle)

@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/calibrate"
 	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/hostid"
 )
 
 // calibrateEach is the duration of each calibration step on a host.
@@ -18,7 +19,7 @@ func (s *server) host() (result.Host, error) {
 	changes := hostinfo.Read("/").Since(s.before)
 	h.Environment.StealPercent = changes.StealPercent
 	h.Environment.ThrottledPercent = changes.ThrottledPercent
-	h.Notes, h.Machine = lines(changes.Events), hostinfo.Identity()
+	h.Notes, h.Machine = lines(changes.Events), hostid.Get()
 	return h, nil
 }
 

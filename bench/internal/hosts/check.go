@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/hostid"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/server"
 )
@@ -240,7 +241,7 @@ func microseconds(all []time.Duration) []float64 {
 func Here(name string) result.Host {
 	return result.Host{
 		Name:        name,
-		Machine:     hostinfo.Identity(),
+		Machine:     hostid.Get(),
 		Environment: hostinfo.Environment(".", "remote"),
 		Network:     hostinfo.Network(""),
 	}

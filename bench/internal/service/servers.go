@@ -125,6 +125,7 @@ func (s *Servers) newClient(clk loadgen.Clock, size connpool.Size) (system.Clien
 
 	o := s.respOptions()
 	o.Addrs = addrs
+	o.Admit = s.admit
 	o.Writes = true
 	o.SuspectAfter = suspectAfter
 	o.Clock = clk

@@ -11,22 +11,21 @@ import (
 // too much space. planned is the duration of all loads. Call it once, before the servers are used concurrently.
 func (s *Servers) Protect(ctx context.Context, loads []space.Load, planned time.Duration) (err error) {
 	o := space.Options{Servers: s.spaceServers(ctx), Loads: loads, Planned: planned, MaxData: s.opts.MaxData}
-	if s.guard, err = space.Start(ctx, o); err != nil {
-		return err
-	}
-
-	for i := range s.found {
-		s.found[i].Warning = s.guard.Warning(s.found[i].Address)
-	}
-	return nil
+	s.guard, err = space.Start(ctx, o)
+	return err
 }
 
 func (s *Servers) spaceServers(ctx context.Context) []space.Server {
 	if s.described != nil {
-		return space.ServersOf(s.described.Cluster)
+		return s.described.Cluster.(space.Lister).SpaceServers(ctx)
 	}
-	if servers := space.FromCluster(ctx, s.opts.Targets[0], s.respOptions()); servers != nil {
-		return servers // the clients follow redirects to masters that are not among the targets
+	return space.FromAddresses(ctx, s.opts.Targets, s.respOptions())
+}
+
+// admit lets the guard read a server to which a client is redirected. The endpoint only passes requests to the targets.
+func (s *Servers) admit(ctx context.Context, address string) error {
+	if address == s.opts.Endpoint {
+		return nil
 	}
-	return space.FromInfo(s.InfoServers())
+	return s.guard.Admit(ctx, space.FromInfo(address, s.respOptions()))
 }

@@ -15,9 +15,6 @@ import (
 // queryTimeout bounds the queries of one reading.
 const queryTimeout = 3 * time.Second
 
-// ErrNoInfo is wrapped by the error of a server that does not have the command INFO.
-var ErrNoInfo = errors.New("INFO is not supported")
-
 // Server is a server that may support INFO.
 type Server struct {
 	Address string
@@ -46,29 +43,14 @@ func At(addresses []string, options resp.Options) (servers []Server) {
 			defer server.Close()
 
 			text, err := server.Info(ctx, section)
-			if reply, ok := errors.AsType[resp.ReplyError](err); ok {
-				err = InfoError(reply, func() bool { return server.Alive(ctx) })
+			if reply, ok := errors.AsType[resp.ReplyError](err); ok && strings.HasPrefix(string(reply), "NOPERM ") {
+				err = fmt.Errorf("%w (allow +info for this user)", err)
 			}
 			return text, err
 		}
 		servers = append(servers, Server{Address: address, Info: info})
 	}
 	return servers
-}
-
-// InfoError explains an error reply to INFO. alive reports whether the same connection still gets replies.
-//
-// Redis uses the prefix ERR both for an unknown command and for a connection above maxclients. It closes the connection
-// only in the second case.
-func InfoError(reply resp.ReplyError, alive func() bool) error {
-	prefix, _, _ := strings.Cut(string(reply), " ")
-	switch {
-	case prefix == "NOPERM":
-		return fmt.Errorf("%w (allow +info for this user)", reply)
-	case prefix == "ERR" && alive():
-		return fmt.Errorf("%w: %w", ErrNoInfo, reply)
-	}
-	return reply
 }
 
 // Fields holds the fields of INFO.

@@ -5,116 +5,190 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"net"
 	"slices"
+	"sync"
+	"time"
 
-	"github.com/dustin/go-humanize"
-
-	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/await"
 )
 
-const mib = 1 << 20
+const (
+	// A first reading that fails is repeated every retryEvery for retryFor.
+	retryEvery, retryFor = 200 * time.Millisecond, time.Second
+	// serversMax bounds the servers that other servers can make the guard read.
+	serversMax = 1024
+)
 
-// override names the flag without a size, because such a size harms the server.
-const override = "a --" + Flag + " above the free space overrides this, " +
-	"and the server then evicts keys or rejects writes"
+// Admit returns an error unless the loads may reach the server, which it reads if it is new. A client that follows
+// redirects must call it before it connects. If the server is up, a refusal also stops the loads.
+func (g *Guard) Admit(ctx context.Context, server Server) error {
+	if g == nil || g.opts.MaxData > 0 || !g.concerns(server) || g.knows(server.Address) {
+		return nil
+	}
 
-// admit returns an error for the first server on which the planned loads may not fit.
-func (g *Guard) admit() error {
-	for _, s := range g.servers {
-		if err := cmp.Or(g.checkRead(s), g.checkConnections(s), g.checkSpace(s)); err != nil {
+	err := g.admit(ctx, []Server{server}, 0)
+	if err != nil && ctx.Err() == nil && !unreachable(err) { // a redirect may name a leader that has just failed
+		g.stop(err)
+	}
+	return err
+}
+
+// concerns reports whether the loads take any space on a server.
+func (g *Guard) concerns(server Server) bool { return g.writes || server.InMemory }
+
+func (g *Guard) knows(address string) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return hasAddress(g.servers, address)
+}
+
+func hasAddress(servers []*watched, address string) bool {
+	return slices.ContainsFunc(servers, func(s *watched) bool { return s.Address == address })
+}
+
+// admit reads servers and their replicas. If the loads fit on all of them, it begins to watch them. It waits up to
+// patience for a server that accepts no connection.
+func (g *Guard) admit(ctx context.Context, servers []Server, patience time.Duration) error {
+	found := g.readFirst(ctx, servers, patience)
+	if g.writes && g.opts.MaxData == 0 {
+		var err error
+		if found, err = g.withReplicas(ctx, found); err != nil {
+			return cmp.Or(ctx.Err(), err)
+		}
+	}
+
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	found = slices.DeleteFunc(found, func(s *watched) bool { return hasAddress(g.servers, s.Address) })
+	all := slices.Concat(g.servers, found)
+	countSharers(all)
+	for _, s := range all {
+		if err := cmp.Or(ctx.Err(), g.open.Err(), g.check(s)); err != nil {
 			return err
 		}
 	}
+
+	g.servers = all
+	for _, s := range found {
+		g.reading.Go(func() { g.keepReading(s) })
+	}
 	return nil
 }
 
-// checkRead returns an error if nothing would limit the loads on a server that may have a limit. Some of the servers
-// may be down on purpose. Each of them gets its allowance when it replies.
-func (g *Guard) checkRead(s *watched) error {
-	someRead := slices.ContainsFunc(g.servers, func(other *watched) bool { return !other.unread() })
-	if !s.unread() || g.opts.MaxData > 0 || (someRead && unreachable(s.failure)) {
-		return nil
-	}
-	return fmt.Errorf("cannot read the free space of %s: %w; fix that, or limit the load with a --%s below the free space",
-		s.Address, exit.OneLine(s.failure), Flag)
-}
+// withReplicas adds the servers to which the given ones pass their writes, directly or not.
+func (g *Guard) withReplicas(ctx context.Context, found []*watched) ([]*watched, error) {
+	for i := 0; i < len(found); i++ {
+		s := found[i]
+		if s.unread() || s.Group == nil {
+			continue
+		}
 
-// unreachable reports whether err means that a server accepts no connection, or is silent.
-func unreachable(err error) bool {
-	op, ok := errors.AsType[*net.OpError](err)
-	return errors.Is(err, context.DeadlineExceeded) || (ok && (op.Op == "dial" || op.Timeout()))
-}
+		var group []Server
+		err := retry(ctx, 0, func(ctx context.Context) (err error) {
+			group, err = s.Group(ctx)
+			return err
+		})
+		if err == nil && len(found)+len(group) > serversMax {
+			err = fmt.Errorf("there are more than %d", serversMax)
+		}
+		if err != nil {
+			return nil, s.unreadError(fmt.Errorf("list its replicas: %w", err), g.planned())
+		}
 
-// checkConnections returns an error if the loads could lock the server's other clients out.
-func (g *Guard) checkConnections(s *watched) error {
-	free := max(0, s.first.ClientsMax-s.first.Clients)
-	allowed := int(freeShare * float64(free))
-	if g.opts.MaxData > 0 {
-		allowed = int(free)
-	}
-
-	for _, l := range g.opts.Loads {
-		if s.first.ClientsMax > 0 && l.connections() > allowed {
-			return fmt.Errorf("not enough connections on %s: the load needs %d, but it may take only %d, with %d of %d "+
-				"free (maxclients); lower --conns or --clients, or raise maxclients (--%s allows all free ones)",
-				s.Address, l.connections(), allowed, free, s.first.ClientsMax, Flag)
+		// Behind a NAT, servers know each other by addresses that only they can reach. The user then lists them all.
+		allListed := len(group) <= len(g.opts.Servers)
+		group = slices.DeleteFunc(group, func(r Server) bool { return hasAddress(found, r.Address) || g.knows(r.Address) })
+		for _, replica := range g.readFirst(ctx, group, 0) {
+			replica.Share = s.Share
+			if replica.unread() {
+				replica.failure = fmt.Errorf("%w (it stores the writes of %s)", replica.failure, s.Address)
+			}
+			if !allListed || !unreachable(replica.failure) {
+				found = append(found, replica)
+			}
 		}
 	}
-	return nil
+	return found, nil
 }
 
-// checkSpace returns an error if the loads need more than the server's allowance.
-func (g *Guard) checkSpace(s *watched) error {
-	need := g.need(s, func(l Load) float64 { return max(1, l.Operations) })
-	if need <= s.allowance {
-		return nil
+// readFirst takes the first readings of the servers that the loads concern, concurrently.
+func (g *Guard) readFirst(ctx context.Context, servers []Server, patience time.Duration) (found []*watched) {
+	var all sync.WaitGroup
+	for _, server := range servers {
+		if !g.concerns(server) {
+			continue
+		}
+
+		s := g.newWatched(server)
+		found = append(found, s)
+		all.Go(func() {
+			s.failure = retry(ctx, patience, func(ctx context.Context) error {
+				r, err := s.Read(ctx)
+				if err == nil {
+					s.first = r
+					s.evicted = r.Evicted
+				}
+				return err
+			})
+		})
 	}
 
-	if slices.ContainsFunc(g.opts.Loads, func(l Load) bool { return l.Operations == 0 }) {
-		return g.limitError(s, "the load needs at least "+formatBytes(need), need, false)
-	}
-	return g.limitError(s, "the load needs about "+formatBytes(need), need, true)
+	all.Wait()
+	return found
 }
 
-// need returns the space that the loads take on a server with the given numbers of operations.
-func (g *Guard) need(s *watched, operations func(Load) float64) float64 {
-	need := s.buffers
+func (g *Guard) newWatched(server Server) *watched {
+	s := &watched{Server: server, maxData: float64(g.opts.MaxData), wake: make(chan struct{}, 1), sharers: 1}
+	s.Share = cmp.Or(s.Share, 1)
 	for _, l := range g.opts.Loads {
-		need += s.Share * l.data(operations(l), s.KeepsVersions)
+		if s.InMemory {
+			s.buffers = max(s.buffers, l.buffers())
+		}
 	}
-	return need
+	return s
 }
 
-// limitError explains why a server's allowance is too small. need is only a lower bound unless it is complete.
-func (g *Guard) limitError(s *watched, problem string, need float64, complete bool) error {
-	allowed := fmt.Sprintf("it may take only %s, with %s", formatBytes(s.allowance), s.first.free())
-	if g.opts.MaxData > 0 {
-		allowed = fmt.Sprintf("--%s allows only %s", Flag, formatBytes(s.allowance))
+// retry repeats a request that fails for retryFor, or for patience if that is longer and the server is unreachable.
+func retry(ctx context.Context, patience time.Duration, request func(context.Context) error) error {
+	began := time.Now()
+	for {
+		attempt, cancel := context.WithTimeout(ctx, readTimeout)
+		err := request(attempt)
+		cancel()
+
+		limit := retryFor
+		if unreachable(err) {
+			limit = max(limit, patience)
+		}
+		if err == nil || errors.Is(err, errors.ErrUnsupported) || time.Since(began) >= limit {
+			return err
+		}
+		if await.Pause(ctx, retryEvery) != nil {
+			return err
+		}
 	}
-	return fmt.Errorf("%w on %s: %s, but %s; %s", ErrLimit, s.Address, problem, allowed, s.advice(need, complete))
 }
 
-// advice returns the fix for loads that need more than the allowance. A size in it always fits into the free space,
-// because users paste it.
-func (s *watched) advice(need float64, complete bool) string {
-	reduce := "write less"
-	if s.buffers > need/2 {
-		reduce = "use fewer connections or smaller values"
-	}
-	if s.first == (Reading{}) {
-		return fmt.Sprintf("%s, or raise --%s if the server has the space", reduce, Flag)
-	}
-
-	sizeMiB := math.Floor(s.first.room() / mib)
-	if sizeMiB*mib < need {
-		return fmt.Sprintf("the load cannot fit, so it must %s (%s)", reduce, override)
-	}
-	if complete { // a tenth more, because the rate varies
-		sizeMiB = min(sizeMiB, math.Ceil(1.1*need/mib))
-	}
-	return fmt.Sprintf("%s, or use --%s %.0fMiB, which fits into the free space", reduce, Flag, sizeMiB)
+// unreachable reports whether err means that a server accepts no connection.
+func unreachable(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	return ok && op.Op == "dial"
 }
 
-func formatBytes(n float64) string { return humanize.IBytes(uint64(min(n, math.MaxInt64))) }
+// countSharers counts the servers on each server's disk.
+func countSharers(servers []*watched) {
+	nodes := map[string]map[string]bool{}
+	for _, s := range servers {
+		if nodes[s.first.Disk] == nil {
+			nodes[s.first.Disk] = map[string]bool{}
+		}
+		nodes[s.first.Disk][s.first.Node] = true
+	}
+
+	for _, s := range servers {
+		if s.first.Disk != "" {
+			s.sharers = float64(len(nodes[s.first.Disk]))
+		}
+	}
+}

@@ -9,7 +9,8 @@ import (
 // Flag is the name of the flag that sets Options.MaxData, and FlagHelp is its help text.
 const (
 	Flag     = "max-data"
-	FlagHelp = "space that the load may take on each server, even if that fills it (default: half of the free space)"
+	FlagHelp = "space that the load may take on each server, even if that fills it " +
+		"(default: half of the free space, and 16 MiB of writes unless the server reports all of its limits)"
 )
 
 // Size is the flag's value in bytes. It is 0 if the flag is absent.

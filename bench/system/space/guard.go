@@ -1,28 +1,17 @@
 package space
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/await"
-	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// ErrLimit is wrapped by the error of a load that was refused or stopped.
-var ErrLimit = errors.New("not enough space")
-
 const (
-	// A server's reserve is reserveShare of its limit, and at most reserveMax.
-	reserveShare, reserveMax = 0.1, 256 << 20
-	// freeShare is the share of the free space beyond the reserve that the loads may take by default.
-	freeShare = 0.5
 	// overrunShare is the share of the allowance that may still be written while the caller stops its load. Without it,
 	// the last operations would fail, and distort the measurement.
 	overrunShare = 0.125
@@ -33,11 +22,6 @@ const (
 	readsPerAllowance  = 16
 	// readMemoryEvery replaces readEvery for a server whose buffers can fill it without any write.
 	readMemoryEvery = time.Second
-	// A first reading that fails is repeated every retryEvery for retryFor.
-	retryEvery, retryFor = 200 * time.Millisecond, time.Second
-
-	// extrapolateAfter excludes the first burst of a closed loop, which says nothing about its rate.
-	extrapolateAfter = 50 * time.Millisecond
 )
 
 // Options configure a [Guard].
@@ -46,14 +30,18 @@ type Options struct {
 	Loads   []Load
 	// Planned is the duration of all loads. If it is known, the error of a stopped load says how much the loads need.
 	Planned time.Duration
+	// Patience is how long Start waits for a server that accepts no connection, without MaxData. Default: one second.
+	Patience time.Duration
 	// MaxData is the space in bytes that the loads may take on each server, whatever is free. Default: see the package.
 	MaxData int64
 }
 
 // Guard watches the space of servers. A nil Guard allows everything. Its methods are safe for concurrent use.
 type Guard struct {
-	opts    Options
-	servers []*watched
+	opts   Options
+	writes bool // one of the loads does
+
+	open    context.Context // canceled by Close
 	cancel  context.CancelFunc
 	reading sync.WaitGroup
 
@@ -61,104 +49,43 @@ type Guard struct {
 	stop    context.CancelCauseFunc
 
 	mu      sync.Mutex // also guards the fields of servers
+	servers []*watched
 	keys    *keySet
 	began   time.Time // of the first write
-	written float64   // the estimated space of all writes
-	created float64   // the part of written that belongs to new keys
+	sent    amount
 }
-
-// watched is a server and the guard's state for it.
-type watched struct {
-	Server
-	wake    chan struct{} // requests a reading
-	buffers float64
-
-	first     Reading // zero until the server has reported its space
-	failure   error   // of the latest reading
-	evicted   int64   // Reading.Evicted of the latest successful reading
-	allowance float64 // the space that the loads may take
-	readAt    float64 // the value of Guard.written at which the next reading is due
-}
-
-// unlimited reports whether the server has no way to report its space. It is then not asked again.
-func (s *watched) unlimited() bool { return s.first == Reading{} && errors.Is(s.failure, ErrNoLimit) }
-
-// unread reports whether the server may have a limit that no reading has returned yet.
-func (s *watched) unread() bool { return s.first == Reading{} && !s.unlimited() }
 
 // Start reads the servers, and returns an error if the loads may not fit. The caller must Close the Guard.
 func Start(ctx context.Context, o Options) (*Guard, error) {
-	g := &Guard{opts: o, keys: newKeySet()}
+	g := &Guard{opts: o, writes: slices.ContainsFunc(o.Loads, Load.writes), keys: newKeySet()}
 	g.stopped, g.stop = context.WithCancelCause(context.Background())
-	writes := slices.ContainsFunc(o.Loads, Load.writes)
-	for _, s := range o.Servers {
-		if writes || s.InMemory {
-			g.servers = append(g.servers, g.watch(s))
-		}
-	}
+	g.open, g.cancel = context.WithCancel(context.WithoutCancel(ctx))
 
-	var first sync.WaitGroup
-	for _, s := range g.servers {
-		first.Go(func() { g.readFirst(ctx, s) })
+	if o.MaxData > 0 {
+		o.Patience = 0
 	}
-	first.Wait()
-	if err := cmp.Or(ctx.Err(), g.admit()); err != nil {
+	if err := g.admit(ctx, o.Servers, o.Patience); err != nil {
+		g.Close()
 		return nil, err
-	}
-
-	ctx, g.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	for _, s := range g.servers {
-		g.reading.Go(func() { g.keepReading(ctx, s) })
 	}
 	return g, nil
 }
 
-func (g *Guard) watch(server Server) *watched {
-	s := &watched{Server: server, wake: make(chan struct{}, 1), allowance: math.Inf(1)}
-	s.Share = cmp.Or(s.Share, 1)
-	if g.opts.MaxData > 0 {
-		s.allowance = float64(g.opts.MaxData)
-	}
-
-	for _, l := range g.opts.Loads {
-		if s.InMemory {
-			s.buffers = max(s.buffers, l.buffers())
-		}
-	}
-	return s
-}
-
-// room returns the free space beyond the reserve, which is negative if the server uses its reserve.
-func (r Reading) room() float64 { return r.Limit - min(reserveShare*r.Limit, reserveMax) - r.Used }
-
-func (r Reading) free() string {
-	return fmt.Sprintf("%s of %s free (%s)", formatBytes(max(0, r.Limit-r.Used)), formatBytes(r.Limit), r.Of)
-}
-
-// readFirst repeats a server's first reading for a short time if it fails.
-func (g *Guard) readFirst(ctx context.Context, s *watched) {
-	deadline := time.Now().Add(retryFor)
-	g.read(ctx, s)
-	for s.unread() && time.Now().Before(deadline) && await.Pause(ctx, retryEvery) == nil {
-		g.read(ctx, s)
-	}
-}
-
-// keepReading reads a server until ctx is done. A reading may fail only for a time, as in a fault.
-func (g *Guard) keepReading(ctx context.Context, s *watched) {
+// keepReading reads a server until the guard is closed. A reading may fail for a time, as in a fault.
+func (g *Guard) keepReading(s *watched) {
 	every := readEvery
 	if s.InMemory {
 		every = readMemoryEvery
 	}
 
-	for await.Pause(ctx, readGap) == nil {
+	for await.Pause(g.open, readGap) == nil {
 		select {
-		case <-ctx.Done():
+		case <-g.open.Done():
 			return
 		case <-s.wake:
 		case <-time.After(every):
 		}
-		g.read(ctx, s)
+		g.read(g.open, s)
 	}
 }
 
@@ -168,8 +95,12 @@ func (g *Guard) Check(ctx context.Context) {
 		return
 	}
 
+	g.mu.Lock()
+	servers := g.servers
+	g.mu.Unlock()
+
 	var all sync.WaitGroup
-	for _, s := range g.servers {
+	for _, s := range servers {
 		if s.InMemory { // only these evict keys
 			all.Go(func() { g.read(ctx, s) })
 		}
@@ -177,106 +108,68 @@ func (g *Guard) Check(ctx context.Context) {
 	all.Wait()
 }
 
-// read takes a reading. A server's first one sets its allowance, and a later one may stop the loads.
+// read takes a reading, which may stop the loads.
 func (g *Guard) read(ctx context.Context, s *watched) {
-	g.mu.Lock()
-	unlimited := s.unlimited()
-	g.mu.Unlock()
-	if unlimited {
-		return
-	}
-
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	r, err := s.Read(ctx)
-
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	s.failure = err
 	if err != nil {
 		return
 	}
 
+	g.mu.Lock()
+	defer g.mu.Unlock()
 	switch {
-	case s.first == Reading{}:
+	case s.unread(): // the user has consented to a server that was down at the start
 		s.first = r
-		if g.opts.MaxData == 0 {
-			s.allowance = freeShare * max(0, r.room())
-		}
-		s.readAt = 0
-	case r.Evicted > s.evicted && g.opts.MaxData == 0:
+	case r.Evicted > s.evicted && s.maxData == 0:
 		g.stop(fmt.Errorf("%w on %s: the load was stopped, because the server evicted %d keys; write less, or use "+
 			"fewer connections (%s)", ErrLimit, s.Address, r.Evicted-s.evicted, override))
-	case r.room() < 0 && s.allowance <= s.first.room(): // otherwise, the user has allowed a full server
-		g.stop(fmt.Errorf("%w on %s: the load was stopped, because the server has only %s left; write less (%s)",
-			ErrLimit, s.Address, r.free(), override))
+	case r.room() < s.floor():
+		g.stop(fmt.Errorf("%w on %s: the load was stopped, because the server has only %s left; write less, or "+
+			"allow more with --%s", ErrLimit, s.Address, r.free(), Flag))
 	}
 	s.evicted = r.Evicted
 }
 
-// count adds a write to the estimate, and reports whether it may be sent.
-func (g *Guard) count(op *loadgen.Op) bool {
-	bytes := stored(len(op.Key) + len(op.Value))
+// count adds a write to the estimate, and reports whether it may be sent. capped means that it is part of a small total.
+func (g *Guard) count(op *loadgen.Op) (allowed, capped bool) {
+	bytes := len(op.Key) + len(op.Value)
 
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.written == 0 {
+	if g.began.IsZero() {
 		g.began = time.Now()
 	}
-	g.written += bytes
-	g.created += bytes * g.keys.add(op.Key)
+	g.sent.add(amount{written: float64(bytes), versions: stored(bytes), live: stored(bytes) * g.keys.add(op.Key)})
 
-	allowed := true
+	allowed = true
 	for _, s := range g.servers {
-		taken := s.buffers + s.Share*g.created
-		if s.KeepsVersions {
-			taken = s.buffers + s.Share*g.written
+		if !s.fits(g.sent) {
+			if g.Err() == nil {
+				g.stop(g.exhausted(s))
+			}
+			withinOverrun := s.taken(g.sent) <= (1+overrunShare)*s.allowance() && g.sent.written <= s.writtenMax()
+			allowed = allowed && withinOverrun
 		}
+		capped = capped || s.writtenMax() == smallTotal
 
-		if taken > s.allowance && g.Err() == nil {
-			g.stop(g.exhausted(s, taken))
-		}
-		allowed = allowed && taken <= (1+overrunShare)*s.allowance
-
-		if g.written >= s.readAt {
-			s.readAt = g.written + s.allowance/readsPerAllowance
+		if g.sent.versions >= s.readAt {
+			s.readAt = g.sent.versions + s.allowance()/readsPerAllowance
 			select {
 			case s.wake <- struct{}{}:
 			default:
 			}
 		}
 	}
-	return allowed
+	return allowed, capped
 }
 
-// exhausted returns the error for a server whose allowance is used up. It extrapolates the need from the rate so far.
-func (g *Guard) exhausted(s *watched, taken float64) error {
-	elapsed := max(time.Millisecond, time.Since(g.began).Round(time.Millisecond))
-	problem := fmt.Sprintf("the load was stopped after %v", elapsed)
-	if g.opts.Planned <= elapsed || elapsed < extrapolateAfter {
-		return g.limitError(s, problem, taken, false)
-	}
-
-	need := s.buffers + (taken-s.buffers)*float64(g.opts.Planned)/float64(elapsed)
-	need = max(taken, min(need, g.need(s, func(Load) float64 { return math.MaxInt64 }))) // the keys may be bounded
-	return g.limitError(s, problem+", and needs about "+formatBytes(need)+" at this rate", need, true)
-}
-
-// Warning returns a text if the server at address has no allowance, because its space could not be read.
-func (g *Guard) Warning(address string) string {
-	if g == nil {
-		return ""
-	}
-
+// refund takes a write that no server has applied out of the total.
+func (g *Guard) refund(bytes int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for _, s := range g.servers {
-		if s.Address == address && math.IsInf(s.allowance, 1) {
-			return fmt.Sprintf("cannot read the free space of %s, so only --%s can limit the load's data: %v",
-				address, Flag, exit.OneLine(s.failure))
-		}
-	}
-	return ""
+	g.sent.written -= float64(bytes)
 }
 
 // OnStop calls f in its own goroutine when the loads must stop, unless release is called first.
@@ -297,8 +190,12 @@ func (g *Guard) Err() error {
 
 // Close ends the readings.
 func (g *Guard) Close() {
-	if g != nil {
-		g.cancel()
-		g.reading.Wait()
+	if g == nil {
+		return
 	}
+
+	g.mu.Lock() // no server is admitted from now on
+	g.cancel()
+	g.mu.Unlock()
+	g.reading.Wait()
 }

@@ -32,6 +32,23 @@ type Load struct {
 	ReadsBack  bool            // final reads follow
 }
 
+// amount is the size of a number of writes, in bytes.
+type amount struct {
+	written  float64 // their keys and values
+	versions float64 // the space that they take if the server keeps overwritten values
+	live     float64 // the space that they take otherwise
+}
+
+func (a *amount) add(b amount) {
+	a.written += b.written
+	a.versions += b.versions
+	a.live += b.live
+}
+
+func (a amount) times(factor float64) amount {
+	return amount{written: factor * a.written, versions: factor * a.versions, live: factor * a.live}
+}
+
 // stored returns the space that a key and its value of the given total length take.
 func stored(bytes int) float64 { return roundingFactor*float64(bytes) + entryBytes }
 
@@ -54,16 +71,19 @@ func (l Load) entries(operations float64, keepsVersions bool) float64 {
 	return min(keys, preloaded+writes-inserts) + inserts
 }
 
-// data returns the space that all runs take, with the given number of operations each.
-func (l Load) data(operations float64, keepsVersions bool) float64 {
+// amount returns what all runs write, with the given number of operations each.
+func (l Load) amount(operations float64) amount {
 	w := l.Options.Workload
-	counters := operations * w.IncrShare
-	if !keepsVersions {
-		counters = min(counters, float64(w.Keys))
-	}
+	entry := keyBytes + w.PayloadMean()
+	writes := l.entries(operations, true)
+	increments := operations * w.IncrShare
 
-	values := l.entries(operations, keepsVersions) * stored(keyBytes+w.PayloadMean())
-	return float64(l.Runs) * (values + counters*stored(keyBytes))
+	run := amount{
+		written:  writes * float64(entry),
+		versions: writes*stored(entry) + increments*stored(keyBytes),
+		live:     l.entries(operations, false)*stored(entry) + min(increments, float64(w.Keys))*stored(keyBytes),
+	}
+	return run.times(float64(l.Runs))
 }
 
 // connections returns the number of connections that the load is known to open to a server. A pool may grow beyond it.

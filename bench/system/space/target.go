@@ -36,14 +36,33 @@ var _ interface {
 
 // Submit implements loadgen.Target.
 func (t *target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
-	if !op.Kind.Writes() || t.guard.count(op) {
+	if !op.Kind.Writes() {
 		t.Client.Submit(op, done)
 		return
 	}
 
-	op.Outcome = loadgen.Failed
-	op.Err = ErrLimit
-	time.AfterFunc(refuseAfter, func() { done(op) })
+	switch allowed, capped := t.guard.count(op); {
+	case !allowed:
+		op.Outcome = loadgen.Failed
+		op.Err = ErrLimit
+		time.AfterFunc(refuseAfter, func() { done(op) })
+	case capped:
+		t.Client.Submit(op, t.refunding(op, done))
+	default:
+		t.Client.Submit(op, done)
+	}
+}
+
+// refunding returns a callback that does not count op if it fails. Otherwise, a few long outages would use up the small
+// total. It allocates, so faster loads do without it.
+func (t *target) refunding(op *loadgen.Op, done func(*loadgen.Op)) func(*loadgen.Op) {
+	bytes := len(op.Key) + len(op.Value)
+	return func(op *loadgen.Op) {
+		if op.Outcome == loadgen.Failed {
+			t.guard.refund(bytes)
+		}
+		done(op)
+	}
 }
 
 // Err returns the fatal error of the guard or the client, if any.

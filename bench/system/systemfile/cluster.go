@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/bench/system/space"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/connpool"
+	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
 // blockingConns is the default number of RESP connections for writes with follow-up ("then") requests. It is high
@@ -27,8 +28,12 @@ const blockingConns = 256
 // cluster implements [product.Cluster].
 type cluster struct {
 	*binding
-	tls    *tls.Config
-	usage  driver.Usage
+	tls   *tls.Config
+	usage driver.Usage
+
+	attached bool   // raftmark did not start the nodes
+	scheme   string // of the first target, such as "https://"; "" if it has none
+
 	within time.Duration // the default time limit of a step or an init command
 
 	mu       sync.Mutex
@@ -105,16 +110,30 @@ func (r *request) locate(err error) error {
 func (c *cluster) Hide(text string) string { return c.hide(text) }
 
 // InfoServers implements [eviction.Lister].
-func (c *cluster) InfoServers() (servers []eviction.Server) {
+func (c *cluster) InfoServers() []eviction.Server {
 	if c.Driver(c.vars) != kindRESP {
 		return nil
 	}
+	return eviction.At(c.respAddresses(), c.respOptions())
+}
 
+// respAddresses returns the addresses to which a RESP driver sends its writes.
+func (c *cluster) respAddresses() (addresses []string) {
+	port := c.operations[loadgen.Set].request.port
 	for _, n := range c.nodes {
-		info := func(ctx context.Context, section string) (string, error) { return c.info(ctx, n, section) }
-		servers = append(servers, eviction.Server{Address: n.Address(0), Info: info})
+		addresses = append(addresses, n.Address(min(port, len(n.Ports)-1))) // the driver reports a missing port
 	}
-	return servers
+	return addresses
+}
+
+// respOptions returns the login for queries to RESP servers.
+func (c *cluster) respOptions() resp.Options {
+	// The nodes have passed the check for plaintext, but the servers that they name have not.
+	o := resp.Options{TLS: c.tls, Password: c.password, AllowPlaintext: c.scheme != "" || !c.attached}
+	if c.spec.Credentials != nil && c.password != "" {
+		o.User = c.spec.Credentials.User
+	}
+	return o
 }
 
 // shared returns the cached client for a node's port or client process, and creates it on first use.

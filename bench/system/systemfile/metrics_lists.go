@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis/scraped"
+	"github.com/raftmark/raftmark/bench/system/product"
 )
 
 // The bounds of a stored list.
@@ -17,6 +18,7 @@ type listSpec struct {
 	Field    string `yaml:"field" doc:"The field of that object with the list."`
 	Requires string `yaml:"requires" doc:"A field that every valid reply has, even if the list is omitted."`
 	Name     string `yaml:"name" doc:"The field that identifies an element. The default is the whole element."`
+	Address  string `yaml:"address" doc:"The field with a member's URL for clients, or with a list of them."`
 	Started  string `yaml:"started" doc:"The field that is set once a member has started."`
 	Learner  string `yaml:"learner" doc:"The field that is set if a member does not vote."`
 }
@@ -32,20 +34,13 @@ type list struct {
 func (c *cluster) lists(ctx context.Context, i int) map[scraped.List][]scraped.Item {
 	all := map[scraped.List][]scraped.Item{}
 	for name, l := range c.metrics.lists {
-		var reply map[string]any
-		x, err := c.ask(ctx, l.request, c.scope(c.nodes[i]), c.nodes[i])
-		if err != nil || x.check() != nil || json.Unmarshal([]byte(x.reply.Body), &reply) != nil {
-			continue
-		}
-
-		elements, ok := reply[l.Field].([]any)
-		omitted := reply != nil && reply[l.Field] == nil // servers omit an empty list
-		if (!ok && !omitted) || (l.Requires != "" && reply[l.Requires] == nil) {
+		elements, err := c.readList(ctx, l, c.nodes[i])
+		if err != nil {
 			continue
 		}
 
 		all[name] = []scraped.Item{}
-		for _, element := range elements[:min(len(elements), itemsMax)] {
+		for _, element := range elements {
 			fields, _ := element.(map[string]any)
 			isSet := func(field string) bool { v := fields[field]; return v != nil && v != false && v != "" }
 			if l.Name != "" {
@@ -61,4 +56,24 @@ func (c *cluster) lists(ctx context.Context, i int) map[scraped.List][]scraped.I
 	}
 
 	return all
+}
+
+// readList returns the elements of a node's list.
+func (c *cluster) readList(ctx context.Context, l list, n product.Node) ([]any, error) {
+	x, err := c.ask(ctx, l.request, c.scope(n), n)
+	if err == nil {
+		err = x.failure(x.check())
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	var reply map[string]any
+	err = json.Unmarshal([]byte(x.reply.Body), &reply)
+	elements, ok := reply[l.Field].([]any)
+	omitted := reply != nil && reply[l.Field] == nil // servers omit an empty list
+	if err != nil || (!ok && !omitted) || (l.Requires != "" && reply[l.Requires] == nil) {
+		return nil, x.failure(x.unexpected(", want a list in the field " + l.Field))
+	}
+	return elements[:min(len(elements), itemsMax)], nil
 }

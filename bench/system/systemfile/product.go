@@ -286,6 +286,11 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 	if err != nil {
 		return nil, nil, err
 	}
+
+	c.attached = true
+	if scheme, _, ok := strings.Cut(targets[0], "://"); ok {
+		c.scheme = scheme + "://"
+	}
 	return c, nodes, nil
 }
 

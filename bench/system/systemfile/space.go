@@ -2,18 +2,17 @@ package systemfile
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis/scraped"
-	"github.com/raftmark/raftmark/bench/system/driver"
-	"github.com/raftmark/raftmark/bench/system/eviction"
 	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/bench/system/scrape"
 	"github.com/raftmark/raftmark/bench/system/space"
 	"github.com/raftmark/raftmark/bench/system/systemfile/expr"
-	"github.com/raftmark/raftmark/loadgen"
-	"github.com/raftmark/raftmark/loadgen/resp"
 )
 
 type spaceSpec struct {
@@ -44,47 +43,60 @@ func (c *compiler) spaceQuery(s *spaceSpec) *spaceQuery {
 	}
 }
 
-// SpaceServers implements [space.Lister]. Without the section "space", it uses the metrics db_size
-// and db_quota, or else INFO.
-func (c *cluster) SpaceServers() (servers []space.Server) {
-	if c.space == nil && c.exports(scraped.DatabaseSize) && c.exports(scraped.DatabaseQuota) {
-		return space.FromMetrics(c.Metrics())
-	}
-	if info := c.InfoServers(); c.space == nil && len(info) > 0 {
-		return space.FromInfo(info)
+// SpaceServers implements [space.Lister]. Without the section "space", it uses the metrics db_size and db_quota, or else
+// INFO.
+func (c *cluster) SpaceServers(ctx context.Context) (servers []space.Server) {
+	hasQuota := c.exports(scraped.DatabaseSize) && c.exports(scraped.DatabaseQuota)
+	if c.space == nil && !hasQuota && c.Driver(c.vars) == kindRESP {
+		return space.FromAddresses(ctx, c.respAddresses(), c.respOptions())
 	}
 
-	for _, n := range c.nodes {
-		servers = append(servers, space.Server{
-			Address:       n.Address(0),
-			Read:          func(ctx context.Context) (space.Reading, error) { return c.readSpace(ctx, n) },
-			KeepsVersions: c.space != nil && c.spec.Space.KeepsVersions,
-		})
+	for i, n := range c.nodes {
+		read := func(ctx context.Context) (space.Reading, error) { return c.readSpace(ctx, n) }
+		server := space.Server{Address: n.Address(0), Read: read}
+		if c.space == nil && hasQuota {
+			server = space.FromMetrics(c.Metrics(), i)
+			server.Group = func(ctx context.Context) ([]space.Server, error) { return c.readMembers(ctx, n) }
+		}
+		servers = append(servers, server)
 	}
 	return servers
 }
 
-// info returns one section of a node's INFO.
-func (c *cluster) info(ctx context.Context, n product.Node, section string) (text string, err error) {
-	client, err := c.shared(kindRESP, n, c.operations[loadgen.Set].request.port)
-	if err != nil {
-		return "", err
+// readMembers returns the members that a node lists, if the file says where the list has their addresses.
+func (c *cluster) readMembers(ctx context.Context, n product.Node) (servers []space.Server, err error) {
+	l := c.metrics.lists[scraped.Members]
+	if l.Address == "" {
+		return nil, nil
 	}
 
-	err = client.With(ctx, nil, func(s driver.Sender) error {
-		alive := func() bool {
-			_, err := s.Send(ctx, driver.Request{Args: []string{"PING"}})
-			return err == nil
+	elements, err := c.readList(ctx, l, n)
+	for _, element := range elements {
+		fields, _ := element.(map[string]any)
+		address := fields[l.Address]
+		if several, ok := address.([]any); ok && len(several) > 0 {
+			address = several[0]
 		}
+		if url, ok := address.(string); ok { // a member that has not started has none
+			servers = append(servers, c.memberAt(url))
+		}
+	}
+	return servers, err
+}
 
-		reply, err := s.Send(ctx, driver.Request{Args: []string{"INFO", section}})
-		if err == nil && reply.Failed {
-			return eviction.InfoError(resp.ReplyError(reply.Error), alive)
+// memberAt returns a member that need not be a target. It is read with the targets' TLS settings and credentials.
+func (c *cluster) memberAt(url string) space.Server {
+	address := url[strings.LastIndex(url, "/")+1:]
+	read := func(ctx context.Context) (space.Reading, error) {
+		member, _, err := c.Attach(c.vars, []string{c.scheme + address})
+		if err != nil {
+			return space.Reading{}, err
 		}
-		text = reply.Body
-		return err
-	})
-	return text, err
+		defer func() { _ = member.Close() }() // the reading is already known
+
+		return space.FromMetrics(scrape.SourceOf(member), 0).Read(ctx)
+	}
+	return space.Server{Address: address, Read: read}
 }
 
 func (c *cluster) exports(q scraped.Quantity) bool {
@@ -94,7 +106,7 @@ func (c *cluster) exports(q scraped.Quantity) bool {
 func (c *cluster) readSpace(ctx context.Context, n product.Node) (space.Reading, error) {
 	q := c.space
 	if q == nil {
-		return space.Reading{}, fmt.Errorf("%w: the system file has no key space", space.ErrNoLimit)
+		return space.Reading{}, fmt.Errorf("%w: the system file has no key space", errors.ErrUnsupported)
 	}
 
 	x, err := c.ask(ctx, q.request, c.scope(n), n)
@@ -105,13 +117,18 @@ func (c *cluster) readSpace(ctx context.Context, n product.Node) (space.Reading,
 		return space.Reading{}, q.request.locate(err)
 	}
 
-	r := space.Reading{Used: x.bytes(q.used), Limit: x.bytes(q.limit), Of: q.limit.String()}
+	r := space.Reading{
+		Used:          x.bytes(q.used),
+		Limit:         x.bytes(q.limit),
+		Of:            q.limit.String(),
+		KeepsVersions: c.spec.Space.KeepsVersions,
+	}
 	if r.Used < 0 || math.IsNaN(r.Used) || math.IsNaN(r.Limit) {
 		err := x.unexpected(", want numbers of bytes for space.used and space.limit")
 		return space.Reading{}, q.request.locate(x.failure(err))
 	}
 	if r.Limit <= 0 {
-		return space.Reading{}, space.ErrNoLimit
+		r.Limit = space.NoLimit
 	}
 	return r, nil
 }

@@ -1,7 +1,6 @@
 package systemfile
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -10,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/system/space"
-	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
 func TestSpaceOfARunningServer(t *testing.T) {
@@ -24,28 +22,50 @@ func TestSpaceOfARunningServer(t *testing.T) {
 
 	with := func(text string) *File { return parse(t, fileHeader+httpKVSpec+text) }
 	for i, c := range []struct {
-		file                             *File
-		readable, keepsVersions, noLimit bool
+		file                    *File
+		limit                   float64 // 0 if the server cannot be read
+		keepsVersions, complete bool
 	}{
-		{must(Load("etcd"))(t), true, true, false},
-		{with("space: {http: GET /df, used: json.used, limit: json.max}"), true, false, false},
-		{with("space: {http: GET /df, used: json.used, limit: 8000000000, keeps_versions: true}"), true, true, false},
-		{with("space: {http: GET /df, used: json.name, limit: json.max}"), false, false, false},
-		{with("space: {http: GET /df, used: json.used, limit: json.absent}"), false, false, false},
-		{with("space: {http: GET /df, used: json.used, limit: 0}"), false, false, true},
-		{parse(t, fileOfTheGuide(t)), true, true, false},
-		{with(""), false, false, true},
+		{must(Load("etcd"))(t), 8e9, true, true},
+		{with("space: {http: GET /df, used: json.used, limit: json.max}"), 8e9, false, false},
+		{with("space: {http: GET /df, used: json.used, limit: 8000000000, keeps_versions: true}"), 8e9, true, false},
+		{with("space: {http: GET /df, used: json.name, limit: json.max}"), 0, false, false},
+		{with("space: {http: GET /df, used: json.used, limit: json.absent}"), 0, false, false},
+		{with("space: {http: GET /df, used: json.used, limit: 0}"), space.NoLimit, false, false},
+		{parse(t, fileOfTheGuide(t)), 8e9, true, true},
+		{with(""), 0, false, false},
 	} {
-		attached, _, err := c.file.Attach(nil, []string{server.URL})
-		must(0, err)(t)
-
-		s := space.ServersOf(attached)[0]
-		got, err := s.Read(t.Context())
-		if (got.Used == 3 && got.Limit == 8e9) != c.readable || errors.Is(err, space.ErrNoLimit) != c.noLimit ||
-			s.KeepsVersions != c.keepsVersions {
-			t.Errorf("case %d: got %+v, KeepsVersions = %t and error %v", i, got, s.KeepsVersions, err)
+		got, err := spaceServer(t, c.file, server.URL).Read(t.Context())
+		if got.Limit != c.limit || (err == nil) != (got.Used == 3) || got.KeepsVersions != c.keepsVersions ||
+			got.Complete != c.complete {
+			t.Errorf("case %d: got %+v and error %v", i, got, err)
 		}
-		must(0, attached.Close())(t)
+	}
+}
+
+func spaceServer(t *testing.T, file *File, target string) space.Server {
+	attached, _, err := file.Attach(nil, []string{target})
+	must(0, err)(t)
+	t.Cleanup(func() { must(0, attached.Close())(t) })
+	return attached.(space.Lister).SpaceServers(t.Context())[0]
+}
+
+func TestEtcdNamesTheMembersThatAreNotTargets(t *testing.T) {
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintln(w, "etcd_mvcc_db_total_size_in_bytes 7\netcd_server_quota_backend_bytes 9")
+	}))
+	defer other.Close()
+	target := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `{"members": [{"name": "b", "clientURLs": [%q]}, {"peerURLs": ["not started"]}]}`, other.URL)
+	}))
+	defer target.Close()
+
+	group := must(spaceServer(t, must(Load("etcd"))(t), target.URL).Group(t.Context()))(t)
+	if len(group) != 1 {
+		t.Fatalf("got %d members, want the one that has started", len(group))
+	}
+	if got := must(group[0].Read(t.Context()))(t); got.Used != 7 || got.Limit != 9 {
+		t.Errorf("got %+v, want 7 of 9 bytes", got)
 	}
 }
 
@@ -55,21 +75,4 @@ func fileOfTheGuide(t *testing.T) string {
 	_, text, _ := strings.Cut(string(page), "```yaml\n")
 	text, _, _ = strings.Cut(text, "```")
 	return text
-}
-
-func TestOnlyAnUnknownInfoMeansNoLimit(t *testing.T) {
-	server := must(resptest.Start())(t)
-	defer server.Close()
-
-	attached, _, err := must(Load("redis"))(t).Attach(nil, []string{server.Addr()})
-	must(0, err)(t)
-	defer attached.Close()
-
-	for prefix, noLimit := range map[string]bool{"ERR": true, "BUSY": false, "NOPERM": false} {
-		server.Answer(func(resptest.Request) []byte { return []byte("-" + prefix + " any text\r\n") })
-		_, err := space.ServersOf(attached)[0].Read(t.Context())
-		if err == nil || errors.Is(err, space.ErrNoLimit) != noLimit {
-			t.Errorf("%s: got error %v, want no limit = %t", prefix, err, noLimit)
-		}
-	}
 }

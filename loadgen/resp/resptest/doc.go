@@ -1,5 +1,5 @@
 // Package resptest provides servers with known behavior for testing the load generator. A Server implements SET, GET,
-// INCR and CAS on a map over real TCP, and can stall, return errors, stay silent or close abruptly. By default it
+// INCR, CAS and INFO on a map over real TCP, and can stall, return errors, stay silent or close abruptly. By default it
 // answers as fast as it can read, so the throughput against it is the generator's own limit.
 //
 //	s, err := resptest.Start()

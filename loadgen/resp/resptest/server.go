@@ -161,6 +161,8 @@ func (s *Server) reply(out []byte, args [][]byte) []byte {
 			return redcon.AppendNull(out)
 		}
 		return redcon.AppendBulk(out, value)
+	case string(args[0]) == "INFO":
+		return redcon.AppendBulkString(out, "maxmemory:0\r\n")
 	case string(args[0]) == "INCR" && len(args) == 2:
 		return s.count(out, string(args[1]))
 	case string(args[0]) == "CAS" && len(args) == 4:

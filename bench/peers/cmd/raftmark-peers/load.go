@@ -50,6 +50,7 @@ Exit code 5: the measurement is invalid or the cluster was overloaded. Exit code
 			}
 			return options(reach).Validate()
 		},
+		Inspect: inspectEtcd,
 		Open: func(reach loadcommand.Reach) (loadcommand.Target, error) {
 			target, err := etcdclient.New(options(reach))
 			return etcdTarget{target}, err

@@ -1,21 +1,22 @@
 package main
 
 import (
+	"context"
+
 	"github.com/raftmark/raftmark/bench/system/space"
 	"github.com/raftmark/raftmark/bench/system/systemfile"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/invariant"
 )
 
-// SpaceServers implements the interface of [space.ServersOf]. It reads the quota from the members' metrics, because
-// older versions of etcd's API do not report it. The connections stay open until the command exits.
-func (t etcdTarget) SpaceServers() (servers []space.Server) {
+// inspectEtcd reads the quota from the members' metrics, because older versions of etcd's API do not report it.
+func inspectEtcd(ctx context.Context, reach loadcommand.Reach) ([]space.Server, func() error, error) {
 	file, err := systemfile.Load("etcd")
 	invariant.Check(err == nil, "the built-in system file is valid: %v", err)
 
-	for _, address := range t.Options().Addrs {
-		if source, _, err := file.AttachMetrics([]string{address}); err == nil { // the client rejects a bad address too
-			servers = append(servers, space.FromMetrics(source)...)
-		}
+	cluster, _, err := file.Attach(nil, reach.Addrs)
+	if err != nil {
+		return nil, nil, err
 	}
-	return servers
+	return cluster.(space.Lister).SpaceServers(ctx), cluster.Close, nil
 }

@@ -73,7 +73,8 @@ maintenance:
 metrics:
   ping: OPTIONS /version # from 3.6, a GET waits for the backend's lock
   alarms: {post: /v3/maintenance/status, field: errors, requires: dbSize} # an empty list is omitted
-  members: {post: /v3/cluster/member/list, field: members, name: peerURLs, started: name, learner: isLearner}
+  members:
+    {post: /v3/cluster/member/list, field: members, name: peerURLs, address: clientURLs, started: name, learner: isLearner}
   tls_env: [ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY]
   quantities:
     log_fsync: {metric: etcd_disk_wal_fsync_duration_seconds, limit: 10ms, source: etcd's FAQ}

@@ -1,4 +1,4 @@
-package hostinfo
+package hostid
 
 import (
 	"crypto/sha256"
@@ -6,11 +6,11 @@ import (
 	"os"
 )
 
-// Identity identifies the running kernel until its next boot, or returns "" if it cannot. Containers and network
+// Get identifies the running kernel until its next boot, or returns "" if it cannot. Containers and network
 // namespaces on one host have the same identity, because they share its processors.
 //
 // Note: /etc/machine-id is unsuitable: clones of an image share it, and containers on one host do not.
-func Identity() string {
+func Get() string {
 	id, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil || len(id) == 0 {
 		return ""

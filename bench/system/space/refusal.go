@@ -1,0 +1,176 @@
+package space
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/dustin/go-humanize"
+
+	"github.com/raftmark/raftmark/internal/exit"
+)
+
+// ErrLimit is wrapped by the error of a load that was refused or stopped.
+var ErrLimit = errors.New("not enough space")
+
+// override names the flag without a size, because such a size harms the server.
+const override = "a --" + Flag + " above the free space overrides this, " +
+	"and the server then evicts keys or rejects writes"
+
+const (
+	// A suggested size is the need times one of these margins. The rate of a load varies, or is not known at all.
+	estimateMargin, guessMargin = 1.1, 10
+	// extrapolateAfter excludes the first burst of a closed loop, which says nothing about its rate.
+	extrapolateAfter = 50 * time.Millisecond
+)
+
+// demand is what the loads need in all.
+type demand struct {
+	amount
+	lowerBound bool // the number of operations is not known
+}
+
+func (d demand) qualifier() string {
+	if d.lowerBound {
+		return "at least"
+	}
+	return "about"
+}
+
+// planned returns the demand of the loads, as far as it is known before they start.
+func (g *Guard) planned() (d demand) {
+	for _, l := range g.opts.Loads {
+		d.add(l.amount(max(1, l.Operations)))
+		d.lowerBound = d.lowerBound || (l.Operations == 0 && l.Options.Workload.ReadShare < 1)
+	}
+	return d
+}
+
+// extrapolated returns the demand of loads that have run for some time, if they keep their rate. The caller holds g.mu.
+func (g *Guard) extrapolated(elapsed time.Duration) demand {
+	if g.opts.Planned <= elapsed || elapsed < extrapolateAfter {
+		return demand{amount: g.sent, lowerBound: true}
+	}
+
+	var unending amount // the keys may be bounded
+	for _, l := range g.opts.Loads {
+		unending.add(l.amount(math.MaxInt64))
+	}
+
+	all := g.sent.times(float64(g.opts.Planned) / float64(elapsed))
+	all.live = max(g.sent.live, min(all.live, unending.live))
+	return demand{amount: all}
+}
+
+// check returns an error if the loads may not reach the server.
+func (g *Guard) check(s *watched) error {
+	d := g.planned()
+	if s.unread() && s.maxData == 0 {
+		return s.unreadError(s.failure, d)
+	}
+
+	if err := g.checkConnections(s); err != nil || s.fits(d.amount) {
+		return err
+	}
+	return s.limitError("the load", d)
+}
+
+// checkConnections returns an error if the loads could lock the server's other clients out.
+func (g *Guard) checkConnections(s *watched) error {
+	free := max(0, s.first.ClientsMax-s.first.Clients)
+	allowed := int(freeShare * float64(free))
+	if s.maxData > 0 {
+		allowed = int(free)
+	}
+
+	for _, l := range g.opts.Loads {
+		if s.first.ClientsMax > 0 && l.connections() > allowed {
+			return fmt.Errorf("not enough connections on %s: the load needs %d, but it may take only %d, with %d of %d "+
+				"free (maxclients); lower --conns or --clients, or raise maxclients (--%s allows all free ones)",
+				s.Address, l.connections(), allowed, free, s.first.ClientsMax, Flag)
+		}
+	}
+	return nil
+}
+
+// exhausted returns the error for a server whose allowance is used up. The caller holds g.mu.
+func (g *Guard) exhausted(s *watched) error {
+	elapsed := max(time.Millisecond, time.Since(g.began).Round(time.Millisecond))
+	return s.limitError(fmt.Sprintf("the load was stopped after %v. It", elapsed), g.extrapolated(elapsed))
+}
+
+// unreadError is the error for a server whose state is unknown. It wraps [ErrLimit], but does not claim a lack of space.
+type unreadError struct {
+	error
+	cause error
+}
+
+func (e unreadError) Unwrap() []error { return []error{ErrLimit, e.cause} }
+
+func (s *watched) unreadError(cause error, d demand) error {
+	text := fmt.Errorf("cannot read the state of %s, so it gets no load: %w; the load %s; %s",
+		s.Address, exit.OneLine(cause), s.needs(d), s.suggestion(d))
+	return unreadError{text, cause}
+}
+
+// limitError explains why a server's allowance is too small for the loads, which are the subject of its sentence.
+func (s *watched) limitError(subject string, d demand) error {
+	reduce := "write less"
+	if s.buffers > s.withinLimit(d.amount)/2 && s.buffers > d.written {
+		reduce = "use fewer connections or smaller values"
+	}
+
+	advice := reduce + ", or " + s.suggestion(d)
+	if s.withinLimit(d.amount) > s.room() {
+		advice = fmt.Sprintf("the load cannot fit, so it must %s (%s)", reduce, override)
+	}
+	return fmt.Errorf("%w on %s: %s %s, but %s; %s", ErrLimit, s.Address, subject, s.needs(d), s.allows(d), advice)
+}
+
+// needs says what the loads write, and the space that this takes on the server.
+func (s *watched) needs(d demand) string {
+	space := formatBytes(s.anywhere(d.amount))
+	if d.written == 0 {
+		return fmt.Sprintf("would need about %s for its connections", space)
+	}
+	return fmt.Sprintf("would write %s %s and take %s of space", d.qualifier(), formatBytes(d.written), space)
+}
+
+// allows names the limit that a demand exceeds.
+func (s *watched) allows(d demand) string {
+	if s.maxData > 0 {
+		return fmt.Sprintf("--%s allows only %s", Flag, formatBytes(s.maxData))
+	}
+	if s.taken(d.amount) <= s.allowance() {
+		return fmt.Sprintf("a server that does not report all of its limits gets only %s", formatBytes(smallTotal))
+	}
+
+	text := fmt.Sprintf("it may take only %s, with %s", formatBytes(s.allowance()), s.first.free())
+	if s.sharers > 1 {
+		text += fmt.Sprintf(" for %.0f nodes", s.sharers)
+	}
+	return text
+}
+
+// suggestion returns the flag that admits a demand. Users paste it, so it never lets the loads pass a known limit.
+func (s *watched) suggestion(d demand) string {
+	margin := estimateMargin
+	if d.lowerBound {
+		margin = guessMargin
+	}
+
+	size := s.anywhere(d.amount)
+	if !s.first.Complete {
+		size = max(size, d.written) // the consent should cover all that the server might keep
+	}
+
+	fittingMiB := math.Floor(s.room() / mib * size / s.withinLimit(d.amount))
+	sizeMiB := max(math.Ceil(size/mib), min(math.Ceil(margin*size/mib), fittingMiB))
+	if s.first.Complete {
+		return fmt.Sprintf("pass --%s %.0fMiB, which fits into the free space", Flag, sizeMiB)
+	}
+	return fmt.Sprintf("pass --%s %.0fMiB if the server's memory and disk have that much free", Flag, sizeMiB)
+}
+
+func formatBytes(n float64) string { return humanize.IBytes(uint64(min(n, math.MaxInt64))) }
