@@ -116,7 +116,9 @@ func TestRedirectToAServerWithoutInfoStopsTheLoad(t *testing.T) {
 			}
 			return nil
 		})
-		wantRun(t, int(want), "cannot read the state", append(command, "-q", "--timeout", "3s", "--targets", server.Addr())...)
+
+		command = append(command, "-q", "--targets", server.Addr())
+		wantRun(t, int(want), "cannot read the state", command...)
 	}
 
 	t.Run("load", func(t *testing.T) { redirects(t, exit.Invalid, "load") })

@@ -36,6 +36,7 @@ func TestLoadThatDoesNotFitIsRefused(t *testing.T) {
 	pool.Pool = connpool.Fixed(2000)
 	repeated := loadOf(overwrites, 100)
 	repeated.Runs = 5
+	preload := loadOf(loadgen.Workload{Keys: 1e6, Preload: true}, 0)
 	unlimited := Reading{Limit: NoLimit}
 	memory := Server{InMemory: true}
 
@@ -55,7 +56,7 @@ func TestLoadThatDoesNotFitIsRefused(t *testing.T) {
 		"more than is allowed":     {load: loadOf(overwrites, 100), maxData: mib, refused: true},
 		"a full server":            {load: loadOf(loadgen.Workload{}, 0), used: 95 * mib, refused: true},
 		"reads on a full server":   {load: loadOf(loadgen.Workload{ReadShare: 1}, 100), used: 95 * mib},
-		"a preload":                {load: loadOf(loadgen.Workload{Keys: 1e6, Preload: true}, 0), traits: complete, refused: true},
+		"a preload":                {load: preload, traits: complete, refused: true},
 		"reads that miss":          {load: misses, server: memory},
 		"reads in full memory":     {load: misses, used: 89 * mib, server: memory, refused: true},
 		"idle connections":         {load: pool, server: memory, refused: true},

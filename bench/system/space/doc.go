@@ -7,8 +7,8 @@
 //	                                                          │
 //	a client that follows a redirect ─────────────────────► Admit: reads the new server first
 //
-// Each server keeps a reserve below its limit. The loads may add half of the remaining free space. The other half covers
-// the error of the estimate, and the growth of the user's own data. The same share applies to a server's free
+// Each server keeps a reserve below its limit. The loads may add half of the remaining free space. The other half
+// covers the error of the estimate, and the growth of the user's own data. The same share applies to a server's free
 // connections. The buffers of connections count for read-only loads too.
 //
 // Most servers have limits that they do not report, such as the memory of a container or the disk of a log. Unless a

@@ -132,7 +132,8 @@ func (g *Guard) read(ctx context.Context, s *watched) {
 	s.evicted = r.Evicted
 }
 
-// count adds a write to the estimate, and reports whether it may be sent. capped means that it is part of a small total.
+// count adds a write to the estimate, and reports whether it may be sent.
+// capped means that it is part of a small total.
 func (g *Guard) count(op *loadgen.Op) (allowed, capped bool) {
 	bytes := len(op.Key) + len(op.Value)
 

@@ -17,7 +17,8 @@ import (
 func FromAddresses(ctx context.Context, addresses []string, options resp.Options) (servers []Server) {
 	options.DialTimeout = readTimeout
 	shares, _ := resp.SlotShares(ctx, addresses[0], options) // most servers do not belong to a cluster
-	if sharded := slices.ContainsFunc(slices.Collect(maps.Values(shares)), func(s float64) bool { return s < 1 }); sharded {
+	sharded := slices.ContainsFunc(slices.Collect(maps.Values(shares)), func(share float64) bool { return share < 1 })
+	if sharded {
 		addresses = slices.Sorted(maps.Keys(shares))
 	}
 

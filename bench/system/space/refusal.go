@@ -100,7 +100,8 @@ func (g *Guard) exhausted(s *watched) error {
 	return s.limitError(fmt.Sprintf("the load was stopped after %v. It", elapsed), g.extrapolated(elapsed))
 }
 
-// unreadError is the error for a server whose state is unknown. It wraps [ErrLimit], but does not claim a lack of space.
+// unreadError is about a server whose state is unknown. It wraps [ErrLimit], but its text does not
+// claim a lack of space.
 type unreadError struct {
 	error
 	cause error
@@ -109,7 +110,7 @@ type unreadError struct {
 func (e unreadError) Unwrap() []error { return []error{ErrLimit, e.cause} }
 
 func (s *watched) unreadError(cause error, d demand) error {
-	text := fmt.Errorf("cannot read the state of %s, so it gets no load: %w; the load %s; %s",
+	text := fmt.Errorf("cannot read the state of %s, so it gets no load: %w; the load %s; to run it anyway, %s",
 		s.Address, exit.OneLine(cause), s.needs(d), s.suggestion(d))
 	return unreadError{text, cause}
 }

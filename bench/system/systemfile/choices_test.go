@@ -37,8 +37,8 @@ read: {http: "Get /{{key}}"}
 // Each string field of a system file must either have a "choice" struct tag that lists the allowed values, or be listed
 // here as free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
-	const freeTextKeys = "advice body ca capture caught_up cert copy definite descriptors durable env expired features " +
-		"field flush_bytes follows gateway grpc headers http if install key labels leads learner " +
+	const freeTextKeys = "address advice body ca capture caught_up cert copy definite descriptors durable env " +
+		"expired features field flush_bytes follows gateway grpc headers http if install key labels leads learner " +
 		"limit message metric missing name ok ordered password_env password_file path permanent ping port " +
 		"ports post promise renewal requires server_name source started swapped text timeout " +
 		"title tls_env tuning used user value"

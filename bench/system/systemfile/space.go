@@ -43,8 +43,8 @@ func (c *compiler) spaceQuery(s *spaceSpec) *spaceQuery {
 	}
 }
 
-// SpaceServers implements [space.Lister]. Without the section "space", it uses the metrics db_size and db_quota, or else
-// INFO.
+// SpaceServers implements [space.Lister]. Without the section "space", it uses the metrics db_size and db_quota, or
+// else INFO.
 func (c *cluster) SpaceServers(ctx context.Context) (servers []space.Server) {
 	hasQuota := c.exports(scraped.DatabaseSize) && c.exports(scraped.DatabaseQuota)
 	if c.space == nil && !hasQuota && c.Driver(c.vars) == kindRESP {
