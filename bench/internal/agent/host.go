@@ -155,6 +155,11 @@ func (h Host) command(o Options, programs images) []string {
 		[]string{programs.script(h.Dir)})
 }
 
-// sshOptions override the parts of a configuration that are meant for interactive sessions. RemoteCommand excludes any
-// other command, and a forwarded port may be taken by the user's own session.
-const sshOptions = "-T -o BatchMode=yes -o RemoteCommand=none -o ClearAllForwardings=yes"
+// sshOptions override the parts of a configuration that are meant for interactive sessions:
+//
+//   - RemoteCommand excludes any other command.
+//   - A host gets no access to the user's agent (-a), display (-x), Kerberos tickets (-k), ports and tunnel devices.
+//     Unlike -o, these flags also override an earlier option in the user's ssh command.
+//   - The session may use the user's master connection, and then requests no forwarding either. It must not become the
+//     master, because the user's own sessions would lose their forwardings.
+const sshOptions = "-T -a -x -k -o BatchMode=yes -o RemoteCommand=none -o ClearAllForwardings=yes -o ControlMaster=no"

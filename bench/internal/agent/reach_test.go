@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -97,7 +98,7 @@ func TestAgentStartErrorNamesHostAndCause(t *testing.T) {
 			"host vm1: vm1: Permission denied (publickey)."},
 		{"ssh exits without output", "true", "host vm1: the connection closed before the agent's handshake"},
 		{"ssh is not installed", "/no/ssh", "host vm1: "},
-		{"different protocol version", `sh -c 'echo "raftmark agent 999"; cat'`, "protocol 999, here 3"},
+		{"different protocol version", `sh -c 'echo "raftmark agent 999"; cat'`, "protocol 999, here 4"},
 		{"different platform", `sh -c 'echo "raftmark wanted Plan9 mips"; cat'`,
 			"it is Plan9 mips, and this program is for " + runtime.GOOS},
 		{"output is not a handshake", "seq 200", "no agent handshake"},
@@ -129,5 +130,32 @@ func TestReachAllCanBeCanceled(t *testing.T) {
 		Options{Program: wrapperScript(t), SSH: "echo >" + startedFIFO + "; cat #"})
 	if !errors.Is(err, cause) || err.Error() != cause.Error() {
 		t.Errorf("got %v, want %v", err, cause)
+	}
+}
+
+// With -G, ssh prints its effective options, and does not connect.
+func TestSSHForwardsNothing(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("ssh"); err != nil {
+		t.Skip("needs ssh")
+	}
+
+	config := filepath.Join(t.TempDir(), "config")
+	text := "ForwardAgent yes\nForwardX11 yes\nTunnel yes\nControlMaster auto\nGSSAPIDelegateCredentials yes\n" +
+		"LocalForward 1 localhost:1\nRemoteForward 2 localhost:2\nDynamicForward 3\n"
+	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	command := Host{Name: "localhost"}.command(Options{SSH: "ssh -G -A -X -K -F '" + config + "'"}, nil)
+	effective, err := exec.Command(command[0], command[1:]...).Output()
+	if err != nil || !strings.Contains(string(effective), "forwardagent no\n") {
+		t.Fatalf("got the error %v and the options\n%s\nwant forwardagent no", err, effective)
+	}
+
+	forwarding := regexp.MustCompile(`(?m)^(?:(?:forwardx11|gssapidelegatecredentials) yes|tunnel (?:point|true)|` +
+		`controlmaster auto|(?:local|remote|dynamic)forward ).*`)
+	if found := forwarding.FindAll(effective, -1); len(found) > 0 {
+		t.Errorf("got the options %q, want none of them", found)
 	}
 }

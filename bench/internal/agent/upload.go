@@ -139,10 +139,13 @@ const (
 		`writable "$d" && executable "$d" && p=$d/raftmark-$h && break; done; [ -n "$p" ] || { ` +
 		`echo "cannot store the program: $c and /tmp are read-only or noexec; name a directory with HOST:/DIR" >&2; ` +
 		`exit 1; }; `
-	// Cached executables that have not been used for a week are removed.
+	// Hosts that share a home directory run this concurrently. ln does not replace a program that another host already
+	// runs; mv is for file systems without hard links. Without -c, touch opens the program for writing, which makes a
+	// concurrent exec fail with ETXTBSY. Cached executables that have not been used for a week are removed.
 	scriptRun = `if [ ! -x "$p" ]; then t=$(mktemp "$d/part-XXXXXX") && echo "` + wanted + ` $s" || exit 1; ` +
-		`head -c $n | gzip -dc >"$t" && chmod 700 "$t" && mv "$t" "$p" || { rm -f "$t"; exit 1; }; fi; ` +
-		`touch "$p"; find "$d"/raftmark-* -type f -mtime +7 -exec rm -f {} +; exec "$p" agent --dir "$w"`
+		`head -c $n | gzip -dc >"$t" && chmod 700 "$t" && { ln "$t" "$p" 2>/dev/null || [ -x "$p" ] || mv "$t" "$p"; }; ` +
+		`r=$?; rm -f "$t"; [ $r = 0 ] || exit 1; fi; ` +
+		`touch -c "$p"; find "$d"/raftmark-* -type f -mtime +7 -exec rm -f {} +; exec "$p" agent --dir "$w"`
 )
 
 // script returns the shell command that starts an agent on a host. dir is the data directory, or "" for the default.
