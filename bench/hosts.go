@@ -124,6 +124,9 @@ func (o Options) openHosts(ctx context.Context, systems descriptions) (*hosts.Ho
 	if err := all.RefusePublic(o.unprotectedPorts(systems)); err != nil {
 		return all, HostsFound{}, err
 	}
+	if err := o.checkPlaintext(systems, all.ClientAddresses()); err != nil {
+		return all, HostsFound{}, err
+	}
 	if o.deletes() != "" {
 		if err := all.ExpectReturn(ctx); err != nil {
 			return all, HostsFound{}, err

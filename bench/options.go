@@ -57,8 +57,9 @@ type Options struct {
 	// LoadHost is the host that runs the load generator and coordinates the experiment, in the same format as Hosts.
 	// Default: this host.
 	LoadHost string
-	// Insecure lets unprotected ports listen on public addresses of Hosts. The ports of a system file count as
-	// unprotected, and so do raftmark's own without an encrypted transport and Scenario.ClientTLS. Default: false.
+	// Insecure lets the user's secrets reach Hosts in plaintext, and unprotected ports listen on their public addresses.
+	// The ports of a system file count as unprotected, and so do raftmark's own without an encrypted transport and
+	// Scenario.ClientTLS. Default: false.
 	Insecure bool
 	// Service is the cluster to measure with [scenario.PlacementService].
 	Service *Service

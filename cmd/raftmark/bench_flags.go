@@ -63,7 +63,8 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 		"raftmark executable for hosts of another OS or architecture (repeatable; default the one installed there)")
 	flags.StringVar(&f.loadHost, "load-host", "",
 		"host that runs the load generator, in the format of --hosts (default this host)")
-	flags.BoolVar(&f.insecure, "insecure", false, "let unprotected ports listen on public addresses of --hosts")
+	flags.BoolVar(&f.insecure, "insecure", false,
+		"with --hosts, allow your secrets in plaintext, and unprotected ports on public addresses")
 	flags.StringVar(&f.ssh, "ssh", "ssh", "ssh command, such as 'ssh -F config'")
 	flags.StringVar(&f.kubectl, "kubectl", "kubectl", "kubectl command, such as 'kubectl --context lab'")
 	f.system.bind(cmd)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/access"
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"
@@ -79,9 +78,9 @@ func (f *ctlFlags) operate(cmd *cobra.Command, op *loadgen.Op) error {
 		if err != nil {
 			return err
 		}
-		if login.CheckAddresses("redis", addresses...) != nil { // its advice is for addresses that the user has written
-			return fmt.Errorf("client ports: %w: start the nodes with --client-tls, or write every address of "+
-				"--admin with http:// to allow plaintext", access.ErrPlaintext)
+		const fix = "start the nodes with --client-tls, or write every address of --admin with http:// to allow plaintext"
+		if err := login.Check(fix, addresses...); err != nil {
+			return fmt.Errorf("client ports: %w", err)
 		}
 
 		clk := clock.New()

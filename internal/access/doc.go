@@ -4,7 +4,7 @@
 // and a client sends the first one, so a secret can be rotated without an outage. Both skip the lines that are not
 // secrets, such as comments, and refuse a source without one. No error or warning contains a secret.
 //
-// Every client calls [Credentials.CheckAddresses] before it sends a secret.
+// Every client calls [Credentials.Check] before it sends a secret.
 //
 // A [ServerCertificate] is an ordinary certificate for one of these ports.
 //

@@ -11,10 +11,10 @@ import (
 // ErrPlaintext means that a client has refused to send its secret.
 var ErrPlaintext = errors.New("the password or token would cross the network in plaintext")
 
-// CheckAddresses returns an error that wraps [ErrPlaintext] unless the secret may be sent to every host:port. It is
-// the rule for all clients: a secret leaves loopback only over TLS, or if the user has asked for plaintext.
-// plainScheme, redis or http, is for the error's advice.
-func (c Credentials) CheckAddresses(plainScheme string, addresses ...string) error {
+// Check returns an error that wraps [ErrPlaintext] unless the secret may be sent to every host:port. It is the rule
+// for all clients: a user's secret leaves loopback only over TLS, or if the user has asked for plaintext. The error
+// ends with fix, which says how to do either.
+func (c Credentials) Check(fix string, addresses ...string) error {
 	if c.Secret == "" || c.TLS != nil || c.AllowPlaintext {
 		return nil
 	}
@@ -22,11 +22,16 @@ func (c Credentials) CheckAddresses(plainScheme string, addresses ...string) err
 	for _, address := range addresses {
 		// An invalid address is never dialed, and has an error of its own.
 		if host, _, err := net.SplitHostPort(address); err == nil && !isThisHost(host) {
-			return fmt.Errorf("%w to %s: write every address with %[3]ss:// for TLS, or with %[3]s:// to allow plaintext",
-				ErrPlaintext, address, plainScheme)
+			return fmt.Errorf("%w to %s: %s", ErrPlaintext, address, fix)
 		}
 	}
 	return nil
+}
+
+// CheckAddresses is [Credentials.Check] for addresses that the user writes. plainScheme is redis or http.
+func (c Credentials) CheckAddresses(plainScheme string, addresses ...string) error {
+	fix := "write every address with " + plainScheme + "s:// for TLS, or with " + plainScheme + ":// to allow plaintext"
+	return c.Check(fix, addresses...)
 }
 
 // isThisHost reports whether a connection to host stays on loopback. It resolves no name, because the next lookup may

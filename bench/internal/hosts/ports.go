@@ -22,6 +22,14 @@ func (p Plaintext) Unprotected() Unprotected {
 	return Unprotected{Risk: strings.Join(risks, ", and "), Settings: strings.Join(settings, " ")}
 }
 
+// ClientAddresses returns the preferred client address of each host's node.
+func (h *Hosts) ClientAddresses() (addresses []string) {
+	for _, c := range h.all() {
+		addresses = append(addresses, at(c.IP().String(), clientPort))
+	}
+	return addresses
+}
+
 // Ports describes the ports that nodes will open, as [Hosts.Check] has found them. It returns one line per kind of
 // port.
 func (h *Hosts) Ports(plaintext Plaintext) []string {

@@ -17,6 +17,7 @@ type compiled struct {
 	env                      map[string]*template
 	form, afterStart         []step
 	maintenance              map[string][]step
+	requests                 []*request // of all keys
 	login                    *request
 	expired                  *expr.Expr
 	captures                 []string        // the names that the steps and the login capture

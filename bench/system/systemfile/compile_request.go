@@ -61,6 +61,7 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 	}
 
 	r.names, r.needsLogin = c.names, slices.ContainsFunc(c.names, c.fromLogin)
+	c.requests = append(c.requests, r)
 	return r
 }
 

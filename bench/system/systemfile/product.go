@@ -281,7 +281,7 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 
 	c, err := f.newCluster(all, nodes, secure > 0)
 	if err == nil {
-		err = c.checkPlaintext(targets)
+		err = c.checkTargets(targets)
 	}
 	if err != nil {
 		return nil, nil, err
