@@ -115,8 +115,8 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions, secret
 		err = fmt.Errorf("%w; the partial result stays in %s:%s", err, there.Name(), there.Hello().Dir)
 	}
 
-	copies := there.NodeHost().Mirror("/")
-	failed := ended.failure(strings.NewReplacer(far, o.Dir, copies, "")) // name the local files, not their copies
+	localPaths := strings.NewReplacer(far, o.Dir, there.NodeHost().Mirror("/"), "")
+	failed := ended.failure(there.Name(), localPaths)
 	if ended.Outcome.DataDir != "" {
 		ended.Outcome.DataDir = data
 	}

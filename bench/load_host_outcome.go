@@ -2,6 +2,7 @@ package bench
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/system/product"
@@ -26,13 +27,14 @@ func newCarriedOutcome(outcome Outcome, err error) carriedOutcome {
 	return c
 }
 
-// failure returns the job's error, or nil. paths converts the load host's paths to local ones.
-func (c carriedOutcome) failure(paths *strings.Replacer) error {
+// failure returns the job's error, or nil. It names the load host, because a file or a program that fails there may
+// work here. paths converts that host's paths to local ones.
+func (c carriedOutcome) failure(loadHost string, paths *strings.Replacer) error {
 	if c.Error == "" {
 		return nil
 	}
 
-	text := errors.New(paths.Replace(c.Error))
+	text := fmt.Errorf("load host %s: %s", loadHost, paths.Replace(c.Error))
 	failed := carriedError{error: text}
 	if c.Node != nil {
 		c.Node.Err = text

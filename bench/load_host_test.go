@@ -110,8 +110,6 @@ func TestLoadHostLostInTheFirstRunGivesAFailedResult(t *testing.T) {
 	}
 }
 
-// TestLostLoadHostLeavesTheFinishedRuns is not parallel: its nodes would take the ports of another test's killed nodes,
-// because all local hosts prefer the same ports.
 func TestLostLoadHostLeavesTheFinishedRuns(t *testing.T) {
 	hostDir := t.TempDir()
 	o := Options{
@@ -243,6 +241,9 @@ func TestFailureOnTheLoadHostKeepsTheLogExcerpt(t *testing.T) {
 	if !ok || !slices.Equal(node.Tail, []string{"the last words"}) {
 		t.Fatalf("got %v with the evidence %+v, want the end of a node's log", err, node)
 	}
+	if text := err.Error(); !strings.HasPrefix(text, "load host local: ") || !strings.Contains(text, " on host local: ") {
+		t.Errorf("got %v, want the load host and the node's host", err)
+	}
 	if _, err := os.Stat(node.Log); err != nil {
 		t.Errorf("got %v, want the log in the local result", err)
 	}
@@ -256,9 +257,9 @@ func TestCarriedErrorKeepsTheRequestAndTheReply(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	err = received.failure(strings.NewReplacer("/far", "/near"))
+	err = received.failure("vm4", strings.NewReplacer("/far", "/near"))
 	got, ok := errors.AsType[*product.ExchangeError](err)
-	if !ok || got.Request != sent.Request || got.Reply != sent.Reply || err.Error() != "see /near/log" {
-		t.Errorf("got %v with the evidence %#v, want %#v with a local path", err, got, sent)
+	if !ok || got.Request != sent.Request || got.Reply != sent.Reply || err.Error() != "load host vm4: see /near/log" {
+		t.Errorf("got %v with the evidence %#v, want %#v with its host and a local path", err, got, sent)
 	}
 }

@@ -134,8 +134,9 @@ func (f clusterDir) configs(o Options, samePorts bool) ([]server.Config, error) 
 	}
 
 	for _, c := range configs {
-		at := c.Peers[c.Node]
-		o.ports.Keep(at.Peer, at.Client, at.Admin)
+		if err := o.keepPorts(c.Peers[c.Node]); err != nil {
+			return nil, fmt.Errorf("node %d: %w", c.Node, err)
+		}
 	}
 
 	if len(configs) == 0 {

@@ -50,12 +50,12 @@ func (c *Cluster) run(n *Node) (child.Running, error) {
 	return child.Start(spec, c.options.starter(n.id))
 }
 
-// addressInUse reports whether a node exited because one of its ports was in use. It searches the node's log for the
-// text of EADDRINUSE, because all runtime errors share one exit code. The text is the same on Linux and macOS, and in
-// nodes from earlier releases.
+// addressInUse reports whether a node's port was reserved, or the node exited because it was in use. It searches the
+// node's log for the text of EADDRINUSE, because all runtime errors share one exit code. The text is the same on Linux
+// and macOS, and in nodes from earlier releases.
 func addressInUse(err error) bool {
-	var end child.End
-	return errors.As(err, &end) && strings.Contains(end.Tail, syscall.EADDRINUSE.Error())
+	end, _ := errors.AsType[child.End](err)
+	return errors.Is(err, syscall.EADDRINUSE) || strings.Contains(end.Tail, syscall.EADDRINUSE.Error())
 }
 
 // refused reports whether err means that a node exited because it rejected its configuration or data directory.

@@ -51,6 +51,14 @@ func (o Options) freshPeers(ids ...raft.NodeID) (peers []server.Peer, err error)
 	return peers, nil
 }
 
+// keepPorts reserves a node's ports, which may be those of an earlier start. A Network reserves its own.
+func (o Options) keepPorts(at server.Peer) error {
+	if o.Network != nil {
+		return nil
+	}
+	return o.ports.Keep(at.Peer, at.Client, at.Admin)
+}
+
 // starter returns the function that starts a node's process.
 func (o Options) starter(id raft.NodeID) func(*exec.Cmd) error {
 	if o.Network == nil {

@@ -1,9 +1,12 @@
 package loopback
 
 import (
+	"errors"
 	"net"
+	"net/netip"
 	"os/exec"
 	"sync"
+	"syscall"
 	"testing"
 )
 
@@ -14,22 +17,23 @@ func TestAddressesStayReservedUntilClose(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	failIfProbed := func(string) bool {
+	port := int(netip.MustParseAddrPort(addresses[0]).Port())
+	failIfProbed := func() error {
 		t.Error("a second Ports value probed a reserved address; the probe binds the port, " +
 			"so the reserving process could fail to listen")
-		return true
+		return nil
 	}
-	if secondCluster.claim(addresses[0], failIfProbed) {
+	if secondCluster.claim(port, failIfProbed) == nil {
 		t.Error("a second Ports value claimed an address that is reserved but has no listener")
 	}
-	if err := firstCluster.Close(); err != nil {
+	if err := secondCluster.Keep(addresses...); !errors.Is(err, syscall.EADDRINUSE) {
+		t.Errorf("Keep of another cluster's address: got %v, want %v", err, syscall.EADDRINUSE)
+	}
+	if err := errors.Join(firstCluster.Keep(addresses...), firstCluster.Close()); err != nil {
 		t.Error(err)
 	}
-	if !secondCluster.claim(addresses[0], free) {
-		t.Error("the address is still reserved after Close")
-	}
-	if err := secondCluster.Close(); err != nil {
-		t.Error(err)
+	if err := errors.Join(secondCluster.Keep(addresses...), secondCluster.Close()); err != nil {
+		t.Errorf("after Close: %v", err)
 	}
 }
 

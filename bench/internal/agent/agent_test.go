@@ -131,7 +131,7 @@ func TestAgentStartsPausesAndKillsProcess(t *testing.T) {
 	<-p.Done()
 	exitStatus := p.End()
 	errorBound := c.ClockBound() + time.Millisecond
-	if exitStatus.How != "signal: killed" || exitStatus.Code >= 0 {
+	if exitStatus.How != "signal: killed on host "+c.Name() || exitStatus.Code >= 0 {
 		t.Errorf("got exit status %+v, want termination by SIGKILL", exitStatus)
 	}
 	if exitStatus.At.Before(killTime.Add(-errorBound)) || exitStatus.At.After(time.Now().Add(errorBound)) {
@@ -347,12 +347,12 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 	defer func() { _ = occupyingListener.Close() }()
 
 	occupiedPort := occupyingListener.Addr().(*net.TCPAddr).Port
-	ports, claim, err := c.Claim("127.0.0.1", occupiedPort)
+	ports, claim, err := c.Echo("127.0.0.1", occupiedPort)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if ports[0] <= occupiedPort || ports[0] >= occupiedPort+portTries {
-		t.Errorf("got port %d, want a port shortly after the occupied port %d", ports[0], occupiedPort)
+	if ports[0] <= occupiedPort {
+		t.Errorf("got port %d, want a port after the occupied port %d", ports[0], occupiedPort)
 	}
 
 	address := fmt.Sprintf("127.0.0.1:%d", ports[0])

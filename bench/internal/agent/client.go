@@ -259,11 +259,19 @@ func (c lease) Close() error {
 	return errors.Join(err, readErr)
 }
 
-// Claim reserves the requested ports, or the next free ones, at an address of the host. The agent runs an echo server
-// on each port until the caller closes held.
+// Claim implements [product.Agent].
 func (c *Client) Claim(address string, wanted ...int) (ports []int, held io.Closer, err error) {
-	got := claimed{Address: address, Ports: slices.Clone(wanted)} // the reply overwrites them
-	call, err := c.open("claim", got, &got)
+	return c.claim(claimed{Address: address, Ports: wanted})
+}
+
+// Echo is like Claim, but the agent also runs an echo server on each port.
+func (c *Client) Echo(address string, wanted ...int) (ports []int, held io.Closer, err error) {
+	return c.claim(claimed{Address: address, Ports: wanted, Echo: true})
+}
+
+func (c *Client) claim(wanted claimed) (ports []int, held io.Closer, err error) {
+	var got claimed
+	call, err := c.open("claim", wanted, &got)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -333,6 +341,7 @@ func (p *process) await(call *stream) {
 		here, _ := p.client.Here(e.At)
 		p.end = e.End
 		p.end.At = p.client.clock.Time(here)
+		p.end.How += " on host " + p.client.host.Name
 		p.end.Log = p.client.host.Name + ":" + e.Log
 	}
 	close(p.done)

@@ -21,4 +21,5 @@
 //     It never keeps the copies of the user's files.
 //  2. The file requests reach only the session's directory. The commands of a system file have no such limit.
 //  3. A [Client] converts remote timestamps to this process's clock, and gives a bound for the error.
+//  4. A port that an agent has handed out stays reserved against other benchmarks until that agent exits.
 package agent

@@ -12,13 +12,12 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/loopback"
 )
 
 const (
-	// portTries is the number of consecutive ports to try, starting at the requested port.
-	portTries = 100
 	// reachWithin is the timeout for connecting to a port, and for each reply from it.
 	reachWithin = 3 * time.Second
 	// tripsMax bounds the round trips of one call.
@@ -97,24 +96,53 @@ func (s *server) dial(call *stream, to endpoint) error {
 type claimed struct {
 	Address string `json:"address"`
 	Ports   []int  `json:"ports"`
+	Echo    bool   `json:"echo,omitempty"` // run echo servers on them
 }
 
-// claim reserves the requested ports, or the next free ones, and runs echo servers on them until the call is closed.
-func (s *server) claim(call *stream, wanted claimed) error {
-	var held []io.Closer
-	defer func() {
-		for _, h := range held {
-			_ = h.Close()
-		}
-	}()
+// portPool hands out the ports of a session. A port stays reserved against other processes until the session ends, so
+// every run gets the ports that the benchmark has tested and announced.
+type portPool struct {
+	reserved loopback.Ports
 
+	mu     sync.Mutex
+	leased map[int]bool
+}
+
+// lease returns the first free port at or above wanted. No other lease gets it until release is called.
+func (p *portPool) lease(address string, wanted int) (port int, release func(), err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if port, err = p.reserved.From(address, wanted, p.leased); err != nil {
+		return 0, nil, err
+	}
+
+	p.leased[port] = true
+	return port, func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		delete(p.leased, port)
+	}, nil
+}
+
+// claim leases the requested ports, or the next free ones, until the call is closed.
+func (s *server) claim(call *stream, wanted claimed) error {
 	got := claimed{Address: wanted.Address}
-	for _, port := range wanted.Ports {
-		free, both, err := take(wanted.Address, port, s.echoKey)
+	for _, first := range wanted.Ports {
+		port, release, err := s.ports.lease(wanted.Address, first)
 		if err != nil {
 			return call.answer(nil, err)
 		}
-		held, got.Ports = append(held, both...), append(got.Ports, free)
+		defer release()
+		got.Ports = append(got.Ports, port)
+
+		if wanted.Echo {
+			stop, err := serveEcho(net.JoinHostPort(wanted.Address, strconv.Itoa(port)), s.echoKey)
+			if err != nil {
+				return call.answer(nil, err)
+			}
+			defer stop()
+		}
 	}
 
 	if err := call.answer(got, nil); err != nil {
@@ -125,26 +153,20 @@ func (s *server) claim(call *stream, wanted claimed) error {
 	return err
 }
 
-// take listens on the first port at or above wanted that is free for both TCP and UDP.
-func take(address string, wanted int, key string) (port int, held []io.Closer, err error) {
-	for port = wanted; port < wanted+portTries; port++ {
-		at := net.JoinHostPort(address, strconv.Itoa(port))
-		tcp, tcpErr := net.Listen("tcp", at)
-		if tcpErr == nil {
-			udp, udpErr := net.ListenPacket("udp", at)
-			if udpErr == nil {
-				go echoStreams(tcp, key)
-				go echoPackets(udp, key)
-				return port, []io.Closer{tcp, udp}, nil
-			}
-			tcpErr = errors.Join(udpErr, tcp.Close())
-		}
-		if err = tcpErr; !errors.Is(err, syscall.EADDRINUSE) {
-			break
-		}
+// serveEcho runs a TCP and a UDP echo server at an address, until stop is called.
+func serveEcho(address, key string) (stop func(), err error) {
+	tcp, err := net.Listen("tcp", address)
+	if err != nil {
+		return nil, err
+	}
+	udp, err := net.ListenPacket("udp", address)
+	if err != nil {
+		return nil, errors.Join(err, tcp.Close())
 	}
 
-	return 0, nil, err
+	go echoStreams(tcp, key)
+	go echoPackets(udp, key)
+	return func() { _ = errors.Join(tcp.Close(), udp.Close()) }, nil
 }
 
 // hasKey reports whether a probe is the key, followed by one byte.

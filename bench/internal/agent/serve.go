@@ -63,6 +63,7 @@ type server struct {
 	clock  clock.Clock
 	before hostinfo.Reading
 
+	ports      portPool
 	echoKey    string
 	operations nodehost.Server
 
@@ -94,6 +95,9 @@ func sessionDir(dir string) (path string, goesOn bool, err error) {
 func Serve(ctx context.Context, conn io.ReadWriteCloser, dir string) (err error) {
 	s := &server{clock: clock.New(), processes: map[int]*child.Process{}, before: hostinfo.Read("/")}
 	s.echoKey = rand.Text()
+	s.ports.leased = map[int]bool{}
+	defer func() { err = errors.Join(err, s.ports.reserved.Close()) }() // after the nodes have exited
+
 	if s.dir, s.keep, err = sessionDir(dir); err != nil {
 		return err
 	}

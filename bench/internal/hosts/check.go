@@ -129,7 +129,7 @@ func (h *Hosts) claimEndpoints(paths Paths) (endpoints []endpoint, closeAll func
 		var ports []int
 		var claim io.Closer
 		if err == nil {
-			ports, claim, err = c.Claim(c.ListenAddress(), wanted...)
+			ports, claim, err = c.Echo(c.ListenAddress(), wanted...)
 		}
 		if err != nil {
 			closeAll()

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"net"
 	"os"
@@ -13,7 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/host/child"
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/loopback"
@@ -21,22 +19,19 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestMain runs the test binary as an agent or as a node, if the first argument selects one of these roles.
+// TestMain runs the test binary as an agent, if the first argument selects that role.
 func TestMain(m *testing.M) {
-	switch {
-	case len(os.Args) < 2 || strings.HasPrefix(os.Args[1], "-"):
+	if len(os.Args) < 2 || os.Args[1] != "agent" {
 		os.Exit(m.Run())
-	case os.Args[1] == "agent": // --dir DIR
-		conn, err := agent.Standard()
-		if err == nil {
-			err = agent.Serve(context.Background(), conn, os.Args[3])
-		}
-		if err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-	default:
-		_, _ = io.Copy(io.Discard, os.Stdin)
+	}
+
+	conn, err := agent.Standard()
+	if err == nil {
+		err = agent.Serve(context.Background(), conn, os.Args[3]) // after --dir
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
 	}
 }
 
@@ -108,9 +103,9 @@ func TestBlockedPathsAreReported(t *testing.T) {
 	}
 }
 
-// Nodes that share a host get distinct ports. The ports stay reserved until the first node starts. This test uses a
-// dedicated loopback address, so that other tests cannot take the released ports.
-func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
+// Nodes that share a host get distinct ports, even if one is added while the others are down. This test uses a
+// dedicated loopback address, so that other programs cannot take the ports.
+func TestNodesThatAreDownKeepTheirPorts(t *testing.T) {
 	t.Parallel()
 	need.Loopback(t, "127.0.1.1")
 	placement := openFakeHostsAt(t, "127.0.1.1", "vm1", "vm2").Place("run1")
@@ -123,20 +118,10 @@ func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 		addresses = append(addresses, nodeAddresses.Peer, nodeAddresses.Client, nodeAddresses.Admin)
 	}
 
-	if err := placement.Write(103, path.Join(placement.Folder(103), "node.yaml"), nil); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := placement.Run(103, child.Spec{
-		Args: []string{"node"},
-		Log:  path.Join(placement.Folder(103), "node.log"),
-	}); err != nil {
-		t.Fatal(err)
-	}
-
 	for _, address := range addresses {
 		l, err := net.Listen("tcp", address)
 		if err != nil {
-			t.Errorf("listening on a node's address: got %v, want the port to be released", err)
+			t.Errorf("listening on a node's address: got %v, want a free port", err)
 			continue
 		}
 		defer func() { _ = l.Close() }() // keep listening, so that a duplicate address fails to bind
@@ -152,6 +137,12 @@ func TestAdminPortsNeedOnlyOneLoopbackAddress(t *testing.T) {
 		if err != nil || !strings.HasPrefix(node.Admin, "127.0.0.1:") {
 			t.Fatalf("node %d: got the admin address %q and error %v, want 127.0.0.1", id, node.Admin, err)
 		}
+
+		admin, err := net.Listen("tcp", node.Admin)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() { _ = admin.Close() }()
 
 		conn, err := placement.DialAdmin(t.Context(), "tcp", node.Admin)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"net"
 	"os/exec"
 	"path"
@@ -28,22 +29,36 @@ const (
 	adminPort  = 7200 // plus the node's ID
 )
 
+// adminHost is the address of the admin ports. It is the only IPv4 loopback address of macOS.
+const adminHost = "127.0.0.1"
+
 // Place runs the nodes of one run on remote hosts. Package cluster uses it to start and reach them.
 type Place struct {
 	hosts *Hosts
 	run   string
 
 	mu            sync.Mutex
-	claims        []io.Closer            // port reservations for nodes that have not started yet
-	admins        map[string]raft.NodeID // by admin address
+	nodes         map[raft.NodeID]nodePorts
 	lastAdminPort int
+}
+
+// nodePorts are the ports of a node, and the claims that hold them.
+type nodePorts struct {
+	peer, client, admin int
+	claims              []io.Closer
+}
+
+func (n nodePorts) release() {
+	for _, claim := range n.claims {
+		_ = claim.Close() // fails only if the host is lost
+	}
 }
 
 var _ cluster.PodNetwork = (*Place)(nil)
 
-// Place returns the Place for a run. run is used as a directory name.
+// Place returns the Place for a run, which the caller closes. run is used as a directory name.
 func (h *Hosts) Place(run string) *Place {
-	return &Place{hosts: h, run: run, admins: map[string]raft.NodeID{}}
+	return &Place{hosts: h, run: run, nodes: map[raft.NodeID]nodePorts{}}
 }
 
 // Folder returns a node's directory on its host.
@@ -51,32 +66,67 @@ func (p *Place) Folder(id raft.NodeID) string {
 	return path.Join(p.hosts.of(uint64(id)).Hello().Dir, p.run, fmt.Sprintf("node-%d", id))
 }
 
-// Addresses reserves ports on a node's host and returns their addresses. The ports are released when any node starts.
-// The admin port is on 127.0.0.1, the only IPv4 loopback address of macOS. Its number identifies the node on all hosts.
+// Addresses reserves ports on a node's host until Close, and returns their addresses. The number of the admin port
+// identifies the node on all hosts.
 func (p *Place) Addresses(id raft.NodeID) (server.Peer, error) {
-	c := p.hosts.of(uint64(id))
-	ports, claim, err := c.Claim(c.ListenAddress(), peerPort, clientPort)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	n, err := p.claim(id, nodePorts{peer: peerPort, client: clientPort, admin: max(adminPort+int(id), p.lastAdminPort+1)})
 	if err != nil {
 		return server.Peer{}, err
+	}
+
+	p.lastAdminPort = n.admin
+	address := p.hosts.of(uint64(id)).Address()
+	return server.Peer{Peer: at(address, n.peer), Client: at(address, n.client), Admin: at(adminHost, n.admin)}, nil
+}
+
+// claim replaces a node's ports with the wanted ones, or the next free ones. The caller holds p.mu.
+func (p *Place) claim(id raft.NodeID, wanted nodePorts) (nodePorts, error) {
+	p.nodes[id].release()
+	delete(p.nodes, id)
+
+	c := p.hosts.of(uint64(id))
+	ports, claim, err := c.Claim(c.ListenAddress(), wanted.peer, wanted.client)
+	if err != nil {
+		return nodePorts{}, err
+	}
+	admin, adminClaim, err := c.Claim(adminHost, wanted.admin)
+	if err != nil {
+		return nodePorts{}, errors.Join(err, claim.Close())
+	}
+
+	p.nodes[id] = nodePorts{peer: ports[0], client: ports[1], admin: admin[0], claims: []io.Closer{claim, adminClaim}}
+	return p.nodes[id], nil
+}
+
+// reclaim reserves a node's ports again, on the pod that has replaced its host.
+func (p *Place) reclaim(id raft.NodeID) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	was := p.nodes[id]
+	now, err := p.claim(id, was)
+	if err == nil && (now.peer != was.peer || now.client != was.client || now.admin != was.admin) {
+		return fmt.Errorf("host %s: another process has taken a port of node %d", p.hosts.of(uint64(id)).Name(), id)
+	}
+	return err
+}
+
+// Close makes the nodes' ports available to the next run. The nodes must have exited. p may be nil.
+func (p *Place) Close() {
+	if p == nil {
+		return
 	}
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	const loopback = "127.0.0.1"
-	own, adminClaim, err := c.Claim(loopback, max(adminPort+int(id), p.lastAdminPort+1))
-	if err != nil {
-		return server.Peer{}, errors.Join(err, claim.Close())
+	for _, n := range p.nodes {
+		n.release()
 	}
-
-	p.lastAdminPort = own[0]
-	p.admins[at(loopback, own[0])] = id
-	p.claims = append(p.claims, claim, adminClaim)
-	return server.Peer{
-		Peer:   at(c.Address(), ports[0]),
-		Client: at(c.Address(), ports[1]),
-		Admin:  at(loopback, own[0]),
-	}, nil
+	clear(p.nodes)
 }
 
 // ListenAddress returns the address on which a node listens for one of its [Place.Addresses].
@@ -87,22 +137,8 @@ func (p *Place) ListenAddress(id raft.NodeID, advertised string) string {
 
 func at(address string, port int) string { return net.JoinHostPort(address, strconv.Itoa(port)) }
 
-// release frees the reserved ports so that the nodes can bind them.
-func (p *Place) release() (err error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, c := range p.claims {
-		err = errors.Join(err, c.Close())
-	}
-	p.claims = nil
-	return err
-}
-
 // Run starts a process on a node's host.
 func (p *Place) Run(id raft.NodeID, s child.Spec) (child.Running, error) {
-	if err := p.release(); err != nil {
-		return nil, err
-	}
 	return p.hosts.of(uint64(id)).Start(s)
 }
 
@@ -114,13 +150,15 @@ func (p *Place) Start(id raft.NodeID, _ *exec.Cmd) error {
 // DialAdmin connects to a node's admin address from that node's host.
 func (p *Place) DialAdmin(ctx context.Context, network, address string) (net.Conn, error) {
 	p.mu.Lock()
-	id, known := p.admins[address]
+	nodes := maps.Clone(p.nodes)
 	p.mu.Unlock()
 
-	if !known {
-		return nil, fmt.Errorf("dial %s: no node has this admin address", address)
+	for id, n := range nodes {
+		if at(adminHost, n.admin) == address {
+			return p.hosts.of(uint64(id)).Dial(ctx, network, address)
+		}
 	}
-	return p.hosts.of(uint64(id)).Dial(ctx, network, address)
+	return nil, fmt.Errorf("dial %s: no node has this admin address", address)
 }
 
 // Write writes a file on a node's host.
@@ -165,5 +203,8 @@ func (p *Place) Return(ctx context.Context, id raft.NodeID) error {
 	h.mu.Unlock()
 
 	h.watchNode(i)
-	return h.unprotected.check(now) // the new pod has a new address
+	if err := h.unprotected.check(now); err != nil { // the new pod has a new address
+		return err
+	}
+	return p.reclaim(id)
 }

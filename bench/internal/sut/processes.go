@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/host/partition"
 	"github.com/raftmark/raftmark/bench/host/usage"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/hosts"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/system"
@@ -33,7 +34,8 @@ const stagesTimeout = 2 * time.Second
 // processes is a system with one raftmark process per node. It implements the optional introspection interfaces.
 type processes struct {
 	ownnodes.System
-	lab *lab // nil if the nodes use loopback
+	lab   *lab         // nil if the nodes use loopback
+	place *hosts.Place // nil if the nodes run on this host
 	// disposable is set if the run has passed its checks, so that its data will be deleted.
 	disposable bool
 	// namedProgram is set if the axis program chose the executable.
@@ -73,11 +75,13 @@ func startProcesses(
 	}
 
 	if e.Hosts != nil {
-		options.Network = e.Hosts.Place(filepath.Base(dir))
+		p.place = e.Hosts.Place(filepath.Base(dir))
+		options.Network = p.place
 	}
 
 	p.Cluster, err = cluster.Start(ctx, options)
 	if err != nil {
+		p.place.Close()
 		if p.lab != nil {
 			err = errors.Join(err, p.lab.Close())
 		}
@@ -230,6 +234,7 @@ func (p *processes) Release() error {
 		nodes.Wait()
 	}
 	err := p.System.Release()
+	p.place.Close()
 	if p.lab != nil {
 		err = errors.Join(err, p.lab.Close())
 	}

@@ -36,7 +36,8 @@ type Agent interface {
 	Call(ctx context.Context, operation string, in, out any) error
 	// Supervise starts a process of package supervisor on the host.
 	Supervise() (Worker, error)
-	// Claim reserves the wanted ports, or the next free ones, until the caller closes held.
+	// Claim reserves the wanted ports, or the next free ones, without binding them. No other claim gets them until the
+	// caller closes held, and no other benchmark until the connection closes.
 	Claim(address string, wanted ...int) (ports []int, held io.Closer, err error)
 	// Copy copies a local file to a path below Host.Dir, unless it has done so before.
 	Copy(ctx context.Context, local, remote string) error

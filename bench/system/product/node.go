@@ -3,6 +3,7 @@ package product
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"net"
 	"path/filepath"
@@ -17,6 +18,14 @@ type Node struct {
 	Host  string // IP address; "" means 127.0.0.1
 	Ports []int
 	On    *Host // the remote host that has Dir and runs the node; nil for this host
+}
+
+// Label identifies the node in an error. It names the host of a remote node.
+func (n Node) Label() string {
+	if n.On == nil {
+		return fmt.Sprintf("node %d", n.ID)
+	}
+	return fmt.Sprintf("node %d on host %s", n.ID, n.On.Name)
 }
 
 // IP returns the address at which the node's peers and clients reach it.

@@ -35,6 +35,7 @@ const RequestTimeout = time.Hour
 type Node struct {
 	worker product.Worker
 	log    string
+	on     *product.Host
 }
 
 // request is one line of input to the supervisor. It has at most one field set, and gets one answer.
@@ -74,7 +75,7 @@ func Start(o Options) (*Node, error) {
 		return nil, err
 	}
 
-	n := &Node{w, cmp.Or(o.ShownLog, o.Log)}
+	n := &Node{worker: w, log: cmp.Or(o.ShownLog, o.Log), on: o.On}
 	if _, err := n.tell(request{Start: &o}); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
@@ -161,10 +162,15 @@ func (n *Node) tell(o request) (a answer, err error) {
 	if err := n.worker.Tell(context.Background(), RequestTimeout, o, &a); err != nil {
 		return a, err
 	}
-	if a.Error != "" {
-		return a, fmt.Errorf("%s (see %s)", strings.TrimSpace(a.Error), n.log)
+	if a.Error == "" {
+		return a, nil
 	}
-	return a, nil
+
+	err = fmt.Errorf("%s (see %s)", strings.TrimSpace(a.Error), n.log)
+	if n.on != nil {
+		err = fmt.Errorf("host %s: %w", n.on.Name, err)
+	}
+	return a, err
 }
 
 // Close kills any remaining processes, and stops the supervisor.

@@ -29,7 +29,7 @@ func (c *cluster) Form(ctx context.Context) error {
 	for _, st := range c.form {
 		for _, n := range c.nodes {
 			if err := c.step(ctx, st, n, product.Until); err != nil {
-				return fmt.Errorf("node %d: %w", n.ID, err)
+				return fmt.Errorf("%s: %w", n.Label(), err)
 			}
 		}
 	}
@@ -58,7 +58,7 @@ func (c *cluster) Maintain(ctx context.Context, task string, leader product.Node
 				continue
 			}
 			if err := c.step(ctx, st, n, once); err != nil {
-				return fmt.Errorf("node %d: %w", n.ID, err)
+				return fmt.Errorf("%s: %w", n.Label(), err)
 			}
 		}
 	}

@@ -18,7 +18,7 @@ const (
 
 // NodeError is the failure of one node.
 type NodeError struct {
-	Node int
+	Node string   // see [product.Node.Label]
 	Err  error    `json:"-"`
 	Log  string   // the path of the node's log
 	Tail []string // the log's last lines at the time of the failure
@@ -26,7 +26,7 @@ type NodeError struct {
 }
 
 // Error implements error.
-func (e *NodeError) Error() string { return fmt.Sprintf("node %d: %v", e.Node, e.Err) }
+func (e *NodeError) Error() string { return fmt.Sprintf("%s: %v", e.Node, e.Err) }
 
 // Unwrap returns the cause.
 func (e *NodeError) Unwrap() error { return e.Err }
@@ -38,14 +38,14 @@ func (m *member) failure(err error) error {
 		return fmt.Errorf("node %d: %w", m.at.ID, err)
 	}
 	_, tail := m.excerpt()
-	return &NodeError{Node: m.at.ID, Err: err, Log: m.log, Tail: tail}
+	return &NodeError{Node: m.at.Label(), Err: err, Log: m.log, Tail: tail}
 }
 
 // exit wraps err with the head and tail of the node's log. The head is included because servers often print a long
 // usage message after the actual error.
 func (m *member) exit(err error) error {
 	head, tail := m.excerpt()
-	return &NodeError{Node: m.at.ID, Err: err, Log: m.log, Head: head, Tail: tail}
+	return &NodeError{Node: m.at.Label(), Err: err, Log: m.log, Head: head, Tail: tail}
 }
 
 // excerpt returns the first and the last lines of the log, without overlap, or nothing if it is unreadable.

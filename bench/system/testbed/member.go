@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"sync"
 	"time"
 
@@ -21,6 +22,7 @@ type member struct {
 	delay   time.Duration    // added to every sync on the FUSE disk
 	enter   func(start func() error) error
 	hide    func(string) string // masks secrets in the log; may be nil
+	claim   io.Closer           // holds the ports of a remote node
 
 	mu   sync.Mutex
 	run  *supervisor.Node // nil if the node is down
@@ -58,7 +60,7 @@ func (m *member) start(ctx context.Context, servers product.Cluster) (err error)
 
 	commands, err := servers.Commands(m.at)
 	if err != nil {
-		return fmt.Errorf("node %d: %w", m.at.ID, err)
+		return fmt.Errorf("%s: %w", m.at.Label(), err)
 	}
 
 	return m.enter(func() (err error) {
@@ -98,7 +100,7 @@ func (m *member) end(how func(*supervisor.Node) error) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.run == nil {
-		return fmt.Errorf("node %d is not running", m.at.ID)
+		return fmt.Errorf("%s is not running", m.at.Label())
 	}
 	err := errors.Join(how(m.run), m.run.Close())
 	m.run = nil
@@ -110,7 +112,7 @@ func (m *member) does(what func(*supervisor.Node) error) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.run == nil {
-		return fmt.Errorf("node %d is not running", m.at.ID)
+		return fmt.Errorf("%s is not running", m.at.Label())
 	}
 	return what(m.run)
 }
@@ -185,6 +187,9 @@ func (m *member) close() error {
 	}
 
 	err = errors.Join(err, m.unplug(), m.copyLog())
+	if m.claim != nil {
+		_ = m.claim.Close() // fails only if the host is lost
+	}
 	if errors.Is(err, product.ErrHostLost) { // the agent kills the processes itself
 		return nil
 	}

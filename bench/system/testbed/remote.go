@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/netip"
 	"os"
 	"path"
@@ -20,18 +19,11 @@ import (
 const logCopyBytes = 1 << 20
 
 // placeRemotely moves the nodes to their hosts, and finds ports for them there.
-func (c *Cluster) placeRemotely() (err error) {
+func (c *Cluster) placeRemotely() error {
 	if len(c.opts.Remote) < len(c.nodes) || c.opts.Disks || c.opts.Hosts {
 		return fmt.Errorf("%d remote hosts: want one for each of the %d nodes, without FUSE disks and the network lab",
 			len(c.opts.Remote), len(c.nodes))
 	}
-
-	var claims []io.Closer // held until all nodes have ports, because several names may refer to one host
-	defer func() {
-		for _, claim := range claims {
-			err = errors.Join(err, claim.Close())
-		}
-	}()
 
 	for i, n := range c.nodes {
 		h := c.opts.Remote[i]
@@ -39,8 +31,8 @@ func (c *Cluster) placeRemotely() (err error) {
 		if err != nil {
 			return err
 		}
-		claims = append(claims, claim)
 
+		n.claim = claim
 		n.at.On = h
 		n.at.Host = h.Address
 		n.at.Ports = ports
