@@ -33,7 +33,9 @@ func TestPasswordReachesPrivateHostsInPlaintextOnlyWithInsecure(t *testing.T) {
 	for insecure, want := range map[bool]string{false: access.ErrPlaintext.Error(), true: "no-such-server not found"} {
 		o, dirs := hostedOptions(t)
 		o.Scenario.Vars["server"] = "no-such-server"
-		o.Hosts[1] = "local=198.18.0.5:" + dirs[1]
+		for i, address := range []string{"127.0.0.1", "198.18.0.5", "127.0.0.1"} {
+			o.Hosts[i] = "local=" + address + ":" + dirs[i]
+		}
 		o.Insecure = insecure
 
 		if _, err := CheckHosts(t.Context(), o); err == nil || !strings.Contains(err.Error(), want) {

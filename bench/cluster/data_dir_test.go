@@ -1,11 +1,13 @@
 package cluster
 
 import (
+	"errors"
 	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/loopback"
 	"github.com/raftmark/raftmark/internal/need"
 )
 
@@ -38,5 +40,25 @@ func TestNodesWithoutDataAreNotReinitialized(t *testing.T) {
 		if _, err := os.Stat(n.DataDir()); !os.IsNotExist(err) {
 			t.Errorf("node %d: Stat of its deleted data directory returned %v, want it still missing", n.ID(), err)
 		}
+	}
+}
+
+// The port may belong to a killed node of another cluster, whose clients would reach this one.
+func TestRestartedClusterLeavesAReservedPort(t *testing.T) {
+	need.Linux(t, "port reservations")
+	need.FullSuite(t)
+	t.Parallel()
+	o := Options{Dir: t.TempDir(), Nodes: 1}
+	c := startCluster(t, o)
+	address := c.Node(1).ClientAddr()
+
+	var other loopback.Ports
+	defer func() { _ = other.Close() }()
+	if err := errors.Join(c.Close(), other.Keep(address)); err != nil {
+		t.Fatal(err)
+	}
+
+	if startCluster(t, o).Node(1).ClientAddr() == address {
+		t.Errorf("the node listens on %s, which another cluster has reserved", address)
 	}
 }
