@@ -121,10 +121,8 @@ func (o Options) openHosts(ctx context.Context, systems descriptions) (*hosts.Ho
 		return nil, HostsFound{}, err
 	}
 
-	if err := all.RefusePublic(o.unprotectedPorts(systems)); err != nil {
-		return all, HostsFound{}, err
-	}
-	if err := o.checkPlaintext(systems, all.ClientAddresses()); err != nil {
+	err = errors.Join(all.RefusePublic(o.unprotectedPorts(systems)), o.checkPlaintext(systems, all.ClientAddresses()))
+	if err != nil {
 		return all, HostsFound{}, err
 	}
 	if o.deletes() != "" {

@@ -13,7 +13,7 @@ import (
 func TestSystemOnPublicHostsNeedsInsecure(t *testing.T) {
 	t.Setenv("HOSTED_PASSWORD", "a-password-of-this-test")
 	for _, loadHost := range []string{"", "local:" + t.TempDir()} {
-		for insecure, want := range map[bool]string{false: "or add --insecure", true: "no-such-server not found"} {
+		for insecure, want := range map[bool]string{false: "on a public address", true: "no-such-server not found"} {
 			o, dirs := hostedOptions(t)
 			o.Scenario.Vars["server"] = "no-such-server"
 			o.Hosts[1] = "local=203.0.113.5:" + dirs[1]
@@ -33,9 +33,7 @@ func TestPasswordReachesPrivateHostsInPlaintextOnlyWithInsecure(t *testing.T) {
 	for insecure, want := range map[bool]string{false: access.ErrPlaintext.Error(), true: "no-such-server not found"} {
 		o, dirs := hostedOptions(t)
 		o.Scenario.Vars["server"] = "no-such-server"
-		for i, address := range []string{"127.0.0.1", "198.18.0.5", "127.0.0.1"} {
-			o.Hosts[i] = "local=" + address + ":" + dirs[i]
-		}
+		o.Hosts[1] = "local=198.18.0.5:" + dirs[1]
 		o.Insecure = insecure
 
 		if _, err := CheckHosts(t.Context(), o); err == nil || !strings.Contains(err.Error(), want) {

@@ -7,11 +7,13 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/netip"
+	"os"
 	"runtime"
 	"slices"
 	"strconv"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/raftmark/raftmark/internal/forksafe"
 )
@@ -109,12 +111,13 @@ func (p *Ports) Close() error {
 
 // Addresses reserves and returns n further addresses that were free for both TCP and UDP at the time of the call.
 func (p *Ports) Addresses(n int) (addresses []string, err error) {
+	rng := rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), uint64(os.Getpid())))
 	for tries := 0; len(addresses) < n; tries++ {
 		if tries == n*triesMax {
 			return nil, fmt.Errorf("no free port found from %d to %d", portMin, portMax)
 		}
 
-		port := portMin + rand.IntN(portMax-portMin)
+		port := portMin + rng.IntN(portMax-portMin)
 		address := fmt.Sprintf("127.0.0.1:%d", port)
 		isNew := !p.holds(port) && !slices.Contains(addresses, address)
 		if isNew && p.claim(port, func() error { return probe(address) }) == nil {
