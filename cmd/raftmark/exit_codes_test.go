@@ -88,7 +88,7 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 				}
 				return nil
 			})
-			return exitCodeOf(ctx, loadArgs(server, "-d", "1h")...)
+			return exitCodeOf(ctx, loadArgs(server, "-d", "1h", "--max-data", "1GiB")...)
 		}},
 	} {
 		if got := c.run(t); got != int(c.code) {

@@ -76,7 +76,7 @@ func TestLoadWithSystemFileGoesToTheLeader(t *testing.T) {
 			var stdout string
 			var total int32
 			poll.Longer(t, "50 writes", 200*time.Millisecond, func(d time.Duration) bool {
-				_, stdout, _ = runInProcess(t.Context(), "load", "--system", file, "--closed", "-c", "1",
+				_, stdout, _ = runInProcess(t.Context(), "load", "--system", file, "--closed", "-c", "1", "--max-data", "1GiB",
 					"--targets", strings.Join(targets, ","), "-w", "0s", "-d", d.String(), "--connect-timeout", "1m", "-q")
 				total = nodes[0].loadWrites.Load() + nodes[1].loadWrites.Load() + nodes[2].loadWrites.Load()
 				return total >= 50

@@ -287,7 +287,8 @@ func TestInterruptedLoadKeepsPartialResults(t *testing.T) {
 		}
 		return nil
 	})
-	code, stdout, _ := runInProcess(ctx, "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "1h", "-w", "0s", "-q")
+	code, stdout, _ := runInProcess(ctx, "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "1h", "-w", "0s", "-q",
+		"--max-data", "1GiB")
 	if code != int(exit.Interrupted) || !strings.Contains(stdout, "INTERRUPTED") {
 		t.Errorf("got exit code %d, want an interrupted run that prints partial results\n%s", code, stdout)
 	}

@@ -76,7 +76,7 @@ func TestLoadWithSystemFileQuotesErrorReply(t *testing.T) {
 	poll.Longer(t, "a second write, which follows the first reply", 200*time.Millisecond, func(d time.Duration) bool {
 		requests.Store(0)
 		_, _, stderr = runInProcess(t.Context(), "load", "--system", "etcd", "--targets", server.URL,
-			"--set", "api=gateway,durability=none", "--connect-timeout", d.String())
+			"--set", "api=gateway,durability=none", "--max-data", "1GiB", "--connect-timeout", d.String())
 		return requests.Load() > 1
 	})
 	if !strings.Contains(stderr, "write: got HTTP 403 read-only (with api=gateway, durability=none, "+

@@ -31,8 +31,8 @@ type cluster struct {
 	tls   *tls.Config
 	usage driver.Usage
 
-	attached bool   // raftmark did not start the nodes
-	scheme   string // of the first target, such as "https://"; "" if it has none
+	refusesPlaintext bool   // the nodes were running already, and the user has not asked for plaintext
+	scheme           string // of the first target, such as "https://"; "" if it has none
 
 	within time.Duration // the default time limit of a step or an init command
 
@@ -129,7 +129,7 @@ func (c *cluster) respAddresses() (addresses []string) {
 // respOptions returns the login for queries to RESP servers.
 func (c *cluster) respOptions() resp.Options {
 	// The nodes have passed the check for plaintext, but the servers that they name have not.
-	o := resp.Options{TLS: c.tls, Password: c.password, AllowPlaintext: c.scheme != "" || !c.attached}
+	o := resp.Options{TLS: c.tls, Password: c.password, AllowPlaintext: !c.refusesPlaintext}
 	if c.spec.Credentials != nil && c.password != "" {
 		o.User = c.spec.Credentials.User
 	}

@@ -287,7 +287,7 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 		return nil, nil, err
 	}
 
-	c.attached = true
+	c.refusesPlaintext = !access.AsksForPlaintext(targets...)
 	if scheme, _, ok := strings.Cut(targets[0], "://"); ok {
 		c.scheme = scheme + "://"
 	}
