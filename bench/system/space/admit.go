@@ -161,7 +161,7 @@ func retry(ctx context.Context, patience time.Duration, request func(context.Con
 		if unreachable(err) {
 			limit = max(limit, patience)
 		}
-		if err == nil || errors.Is(err, errors.ErrUnsupported) || time.Since(began) >= limit {
+		if err == nil || time.Since(began) >= limit {
 			return err
 		}
 		if await.Pause(ctx, retryEvery) != nil {

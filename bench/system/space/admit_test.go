@@ -88,7 +88,6 @@ func TestServerThatCannotBeReadRefusesTheLoad(t *testing.T) {
 		"a lasting failure":      {failure: errBusy, lasts: 2 * retryFor, refused: true},
 		"a brief failure":        {failure: errBusy, lasts: retryFor / 2},
 		"a given size":           {failure: errBusy, lasts: time.Minute, maxData: mib},
-		"no way to read":         {failure: errors.ErrUnsupported, lasts: time.Minute, refused: true},
 		"a server that is down":  {failure: errDown, lasts: time.Minute, refused: true},
 		"a server that comes up": {failure: errDown, lasts: 4 * time.Second},
 	} {
@@ -235,7 +234,7 @@ func TestRefusalGivesTheTotalAndASizeThatAdmitsTheLoad(t *testing.T) {
 		"above the reserve":  {&store{traits: complete}, loadOf(inserts, 100), "100 MiB", ""},
 		"overwrites":         {new(store), loadOf(overwrites, 200), "200 MiB", "221MiB"},
 		"overwrites in logs": {&store{traits: Reading{LogsWrites: true}}, loadOf(overwrites, 200), "200 MiB", "276MiB"},
-		"an unknown state":   {failing(errors.ErrUnsupported), loadOf(overwrites, 2), "2.0 MiB", "3MiB"},
+		"an unknown state":   {failing(errBusy), loadOf(overwrites, 2), "2.0 MiB", "3MiB"},
 	} {
 		text := fmt.Sprint(refusal(t, c.load, 0, c.server.server()))
 		size := strings.TrimPrefix(regexp.MustCompile(`--max-data \d\w+`).FindString(text), "--max-data ")

@@ -3,7 +3,6 @@ package systemfile
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -106,7 +105,7 @@ func (c *cluster) exports(q scraped.Quantity) bool {
 func (c *cluster) readSpace(ctx context.Context, n product.Node) (space.Reading, error) {
 	q := c.space
 	if q == nil {
-		return space.Reading{}, fmt.Errorf("%w: the system file has no key space", errors.ErrUnsupported)
+		return space.Reading{}, errors.New("the system file has no key space")
 	}
 
 	x, err := c.ask(ctx, q.request, c.scope(n), n)
