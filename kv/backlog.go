@@ -12,8 +12,9 @@ type backlog struct {
 	waiters    atomic.Int32 // callers that cannot continue until tables are written
 	dirtyBytes atomic.Int64 // of all flushes in progress
 
-	requested atomic.Bool  // whether a command arrived since the last step of a compaction
-	idleSteps atomic.Int64 // consecutive steps of compactions without a command
+	requested atomic.Bool   // whether a command arrived since the last call of activity
+	busyCalls atomic.Uint64 // calls of activity that found a command
+	idleSteps atomic.Int64  // consecutive steps of compactions without a command
 
 	// The engine's state before the latest flush.
 	sublevels   atomic.Int32 // of level 0
@@ -36,11 +37,18 @@ func (b *backlog) noteCommand() {
 	}
 }
 
-// idleAfterStep counts a step of a compaction, and reports whether the state machine is idle.
-func (b *backlog) idleAfterStep() bool {
+// activity returns a number that changes if a command has arrived since the last call.
+func (b *backlog) activity() uint64 {
 	if b.requested.Swap(false) {
 		b.idleSteps.Store(0)
+		b.busyCalls.Add(1)
 	}
+	return b.busyCalls.Load()
+}
+
+// idleAfterStep counts a step of a compaction, and reports whether the state machine is idle.
+func (b *backlog) idleAfterStep() bool {
+	b.activity()
 	return b.idleSteps.Add(1) > idleStepsMin
 }
 

@@ -110,9 +110,11 @@ func TestCommandsThatNeedNoValueReadNoBlobFile(t *testing.T) {
 	if _, err := m.Read(AppendExists(nil, keys[0])); err != nil {
 		t.Errorf("a client's EXISTS: %v", err)
 	}
-	if got, want := m.DiskUsage().Deleted, uint64(len(keys[2])+2*blockBytes); got != want {
-		t.Errorf("DiskUsage reports %d deleted bytes, want %d", got, want)
-	}
+
+	mustSucceed(t, m.flush())
+	poll.Until(t, "the engine knows the size of the deleted value", func() bool {
+		return m.DiskUsage().Deleted >= 2*blockBytes
+	})
 }
 
 func TestLookupsDetectSlowDisk(t *testing.T) {

@@ -13,8 +13,6 @@ type pebbleState struct {
 	cache  *cache
 	engine engineReader // if engine.db is nil, a cache miss only sets missed
 	missed bool
-	// deleted counts the bytes of the keys and values that were deleted since the last flush started.
-	deleted uint64
 }
 
 // get implements state.
@@ -52,7 +50,6 @@ func (s *pebbleState) set(key, value []byte) error {
 // del implements state. The tombstone carries the size of the deleted data, so that the engine can estimate how much
 // space a compaction would free.
 func (s *pebbleState) del(key []byte, valueBytes int) error {
-	s.deleted += uint64(len(key) + valueBytes)
 	var buf [binary.MaxVarintLen64]byte
 	size := binary.AppendUvarint(buf[:0], uint64(1+len(key)+valueBytes))
 	s.cache.put(&change{prefix: prefixData, key: key, value: size, tombstone: true})

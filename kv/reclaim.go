@@ -34,7 +34,7 @@ func inner(data []byte) []byte {
 // DiskUsage is the disk space of a [Pebble] state machine, in bytes.
 type DiskUsage struct {
 	Total   uint64 // of the tables and the blob files
-	Deleted uint64 // an estimate of what deleted keys and their values occupy until they are compacted
+	Deleted uint64 // the engine's estimate of what flushed deletes will free when they are compacted
 	Garbage uint64 // of overwritten and deleted values in blob files, after their keys were compacted
 }
 
@@ -45,17 +45,10 @@ func (m *Pebble) DiskUsage() (usage DiskUsage) {
 	}
 	defer m.mu.RUnlock()
 
-	m.cacheMu.RLock()
-	usage.Deleted = m.state.deleted
-	for _, f := range m.flushes {
-		usage.Deleted += f.deleted
-	}
-	m.cacheMu.RUnlock()
-
 	_ = m.engine(func() error { // the error is sticky
 		metrics := m.db.Metrics()
 		usage.Total = metrics.Table.Local.LiveSize + metrics.BlobFiles.LiveSize
-		usage.Deleted += metrics.Table.Garbage.PointDeletionsBytesEstimate
+		usage.Deleted = metrics.Table.Garbage.PointDeletionsBytesEstimate
 		usage.Garbage = blobGarbage(metrics)
 		return nil
 	})
@@ -66,7 +59,8 @@ func (m *Pebble) DiskUsage() (usage DiskUsage) {
 const reclaimStepBytes = 128 << 20
 
 // Reclaim compacts the tables and then rewrites the blob files, which frees the space of deleted and overwritten values
-// that no open snapshot view needs. It may be called concurrently with Apply.
+// that no open snapshot view needs. It returns once the old files are deleted. It may be called concurrently with
+// Apply, but not with itself.
 //
 // A compaction writes its output before it deletes its input, so Reclaim compacts one key range at a time. Before each
 // step, it calls the function available to learn how many bytes it may write, and skips the step if that is not enough.
@@ -80,6 +74,9 @@ func (m *Pebble) Reclaim(ctx context.Context, available func() uint64) (lacking 
 	defer m.blobs.reclaims.Add(-1)
 
 	err = m.flush()
+	if err == nil {
+		err = m.markRetained()
+	}
 	for from := appliedKey(); err == nil && from != nil; {
 		var need uint64
 		from, need, err = m.reclaimStep(ctx, from, available())
@@ -89,6 +86,9 @@ func (m *Pebble) Reclaim(ctx context.Context, available func() uint64) (lacking 
 		var need uint64
 		need, err = m.dropGarbage(ctx)
 		lacking = max(lacking, need)
+	}
+	if err == nil {
+		err = m.awaitDeletions(ctx)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("compact the state machine: %w", err)

@@ -88,8 +88,8 @@ func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 			apply(AppendDel(nil, keys[k]))
 		}
 	}
-	if deletedBytes := m.DiskUsage().Deleted; deletedBytes < 29<<20 || deletedBytes > 31<<20 {
-		t.Errorf("DiskUsage reports %d deleted bytes, want about 30 MiB", deletedBytes)
+	if dead := measureDead(t, m, true); dead < 29<<20 || dead > 31<<20 {
+		t.Errorf("the meter reports %d dead bytes, want about 30 MiB", dead)
 	}
 
 	_, hashBefore, _ := m.Hash()

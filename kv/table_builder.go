@@ -72,12 +72,16 @@ func (b *tableBuilder) buildFrom(index raft.Index, sorted iter.Seq[cacheRecord],
 	return b.finish()
 }
 
-func (b *tableBuilder) begin(index raft.Index) error {
+func (b *tableBuilder) makeDir() error {
 	// MkdirAll would put a new directory in the place of one that an operator has moved away.
 	if _, err := b.fs.Stat(b.owner); errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	if err := b.fs.MkdirAll(b.dir, 0o755); err != nil {
+	return b.fs.MkdirAll(b.dir, 0o755)
+}
+
+func (b *tableBuilder) begin(index raft.Index) error {
+	if err := b.makeDir(); err != nil {
 		return err
 	}
 	b.options.BlockPropertyCollectors = []func() sstable.BlockPropertyCollector{indexStamp(index).collector}

@@ -45,9 +45,10 @@ type limitedMachine interface {
 
 var _, _ limitedMachine = (*kv.Pebble)(nil), (*kv.Mem)(nil)
 
-// reclaimer is a state machine whose files keep deleted data until they are compacted.
+// reclaimer is a state machine whose files keep dead values until they are compacted.
 type reclaimer interface {
 	DiskUsage() kv.DiskUsage
+	NewDeadMeter() *kv.DeadMeter
 	Reclaim(ctx context.Context, available func() uint64) (lacking uint64, err error)
 }
 

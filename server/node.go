@@ -263,7 +263,7 @@ func (n *Node) serve() error {
 	n.watchDisk()
 	n.serving.Go(n.watchDataDir)
 	n.serving.Go(n.watchDiskSpace)
-	n.serving.Go(n.watchDeletes)
+	n.serving.Go(n.watchDeadValues)
 	n.serving.Go(n.followMembers)
 	n.serving.Go(n.followCluster)
 	n.serving.Go(n.watchReplication)

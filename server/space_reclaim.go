@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 )
@@ -20,29 +19,58 @@ type ReclaimAnswer struct {
 }
 
 const (
-	// A node compacts its state machine if deleted data occupies at least reclaimBytesMin and 1/reclaimPart of its
-	// files. If disk space is low, any deleted data or garbage in blob files triggers a compaction.
+	// A node compacts its state machine if dead values occupy at least reclaimBytesMin and 1/reclaimPart of its files.
+	// That bounds the bytes rewritten per byte freed. If disk space is low, any dead value triggers a compaction.
 	reclaimBytesMin = 16 << 20
 	reclaimPart     = 4
-	// reclaimPoll is the interval between checks for deleted data. If a compaction leaves deleted data behind and no more
-	// is deleted, retries back off exponentially, up to reclaimRetryMax.
-	reclaimPoll     = time.Second
-	reclaimRetryMax = time.Minute
+	// reclaimPoll is the interval between checks for dead values. If a compaction leaves some behind, retries back off
+	// exponentially, up to reclaimRetryMax. The limit is reclaimRetryMaxLow if disk space is or was too low.
+	reclaimPoll        = time.Second
+	reclaimRetryMax    = time.Hour
+	reclaimRetryMaxLow = time.Minute
 	// A compaction of the state machine leaves at least 1/reclaimKeepsPart of the reserve free.
 	reclaimKeepsPart = 4
 )
 
-// reclaimDue reports whether a compaction is worth its cost. The state machine bounds its garbage by itself, so that
-// counts only if disk space is low.
-func reclaimDue(usage kv.DiskUsage, low bool) bool {
-	return usage.Deleted >= max(reclaimBytesMin, usage.Total/reclaimPart) || (low && reclaimable(usage) > 0)
+// reclaimDue reports whether a compaction is worth its cost.
+func reclaimDue(deadBytes, totalBytes uint64, low bool) bool {
+	return deadBytes >= max(reclaimBytesMin, totalBytes/reclaimPart) || (low && deadBytes > 0)
 }
 
-func reclaimable(usage kv.DiskUsage) uint64 { return usage.Deleted + usage.Garbage }
+// reclaimSchedule keeps a node from repeating a compaction that cannot free the dead values.
+type reclaimSchedule struct {
+	left    uint64 // bytes of dead values that the last compaction left
+	lacked  bool   // whether the last compaction failed
+	endedAt time.Time
+	pause   time.Duration // between endedAt and the next retry
+}
 
-// watchDeletes frees the space of deleted keys until the replica stops. Pebble compacts only as new writes fill its
-// levels, so an idle or full node would otherwise keep that space.
-func (n *Node) watchDeletes() {
+// due reports whether to compact now. New dead values that are worth a compaction by themselves end the backoff.
+func (s *reclaimSchedule) due(now time.Time, deadBytes, totalBytes uint64, low bool) bool {
+	s.left = min(s.left, deadBytes)
+	if reclaimDue(deadBytes-s.left, totalBytes, low) {
+		s.pause = 0
+		return true
+	}
+
+	pause := s.pause
+	if low || s.lacked {
+		pause = min(pause, reclaimRetryMaxLow)
+	}
+	return reclaimDue(deadBytes, totalBytes, low) && now.Sub(s.endedAt) >= pause
+}
+
+// ended records the outcome of a compaction.
+func (s *reclaimSchedule) ended(now time.Time, leftBytes uint64, err error) {
+	s.left = leftBytes
+	s.lacked = err != nil
+	s.endedAt = now
+	s.pause = min(2*max(s.pause, reclaimPoll), reclaimRetryMax)
+}
+
+// watchDeadValues frees the space of deleted and overwritten values until the replica stops. Pebble compacts only as
+// new writes fill its levels, so it would keep that space if the node is idle or full, or if the writes are small.
+func (n *Node) watchDeadValues() {
 	m, ok := n.machine.(reclaimer)
 	if !ok {
 		return
@@ -51,9 +79,8 @@ func (n *Node) watchDeletes() {
 	tick := time.NewTicker(reclaimPoll)
 	defer tick.Stop()
 
-	var left uint64 // bytes of deleted data left by the last compaction
-	var retryAt time.Time
-	pause := reclaimPoll
+	meter := m.NewDeadMeter()
+	var schedule reclaimSchedule
 	for {
 		select {
 		case <-n.replica.Done():
@@ -66,22 +93,18 @@ func (n *Node) watchDeletes() {
 			continue
 		}
 
-		usage := m.DiskUsage()
-		if !reclaimDue(usage, disk.Low) || (reclaimable(usage) <= left && time.Now().Before(retryAt)) {
+		total := m.DiskUsage().Total
+		worthMeasuring := reclaimDue(total, total, disk.Low)
+		if !worthMeasuring || !schedule.due(time.Now(), meter.Step(disk.Low), total, disk.Low) {
 			continue
-		}
-		if reclaimable(usage) > left {
-			pause = reclaimPoll
 		}
 
 		// Closing the state machine ends the compaction after its current step.
-		if err := n.reclaimMachine(context.Background(), m); err != nil && !n.stopping.Load() {
-			n.config.Logger.Warn("cannot reclaim the space of deleted keys", "node", uint64(n.config.Node), "err", err)
+		err := n.reclaimMachine(context.Background(), m)
+		if err != nil && !n.stopping.Load() {
+			n.config.Logger.Warn("cannot reclaim the space of dead values", "node", uint64(n.config.Node), "err", err)
 		}
-
-		left = reclaimable(m.DiskUsage())
-		pause = min(2*pause, reclaimRetryMax)
-		retryAt = time.Now().Add(pause)
+		schedule.ended(time.Now(), meter.Step(disk.Low), err)
 	}
 }
 

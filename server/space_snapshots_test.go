@@ -148,21 +148,6 @@ func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 	})
 }
 
-func TestReclaimIsDueAfterLargeDeletesOrOnLowDisk(t *testing.T) {
-	for _, c := range []struct {
-		total, deleted, garbage uint64
-		low, want               bool
-	}{
-		{1 << 30, 1 << 28, 0, false, true}, {1 << 30, 1 << 27, 0, false, false}, {1 << 20, 1 << 20, 0, false, false},
-		{1 << 30, 1, 0, true, true}, {1 << 30, 0, 0, true, false},
-		{1 << 30, 0, 1 << 28, false, false}, {1 << 30, 0, 1, true, true},
-	} {
-		if got := reclaimDue(kv.DiskUsage{Total: c.total, Deleted: c.deleted, Garbage: c.garbage}, c.low); got != c.want {
-			t.Errorf("reclaimDue for %+v: got %t", c, got)
-		}
-	}
-}
-
 // The follower falls behind while its disk is full. It then gets enough free space for log entries, but not for the
 // snapshot.
 func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {

@@ -292,7 +292,7 @@ func newReclaimCommand(f *ctlFlags) *cobra.Command {
 		Use:   "reclaim",
 		Short: "Free the disk space of deleted and overwritten data now",
 		Long: `Compact the log and the state machine of each node in --admin, one node at a time. The nodes keep serving.
-A node also does this automatically after many keys were deleted.`,
+The command returns once the space is free. A node also compacts by itself after many deletes or overwrites.`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return f.onEach(cmd, func(ctx context.Context, c *control.Client, admin string) error {
