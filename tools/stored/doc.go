@@ -36,7 +36,8 @@
 // of raftmark bench, with a history. Its restored cluster skips log indexes. dd7037bf-overview is the overview that it
 // published, without raw records. Release 46b49023 has all of these, and 46b49023-series, a run with a series.jsonl.
 // Releases 740d5ca0, 6cb66f77 and 12b2229f have the same samples. Their results were measured on a busy host, so some
-// of their numbers are bounds.
+// of their numbers are bounds. The same holds for release 85e6ce49, which adds two formats: the state machine of node 1
+// has blob files (version 2), and the interval logs of its results have Unix time and phases.
 //
 // The archive is compressed twice, because write-ahead logs are preallocated with zeros: 150 MB become 50 KB.
 //

@@ -32,7 +32,7 @@ import (
 // backup, a telemetry journal, a restored cluster and benchmark results.
 func eachRecentSample(t *testing.T, test func(t *testing.T, sample string)) {
 	t.Parallel()
-	for _, sample := range race.Pick([]string{Third, Fourth, Fifth, Sixth, Seventh, Eighth}, []string{Eighth}) {
+	for _, sample := range race.Pick([]string{Third, Fourth, Fifth, Sixth, Seventh, Eighth, Ninth}, []string{Ninth}) {
 		t.Run(sample, func(t *testing.T) {
 			t.Parallel()
 			test(t, sample)
@@ -112,7 +112,7 @@ func checkBackupIsRestored(t *testing.T, sample string) {
 		AdminListener:  listen(t),
 	}
 
-	last := map[string]raft.Index{Third: 46, Fourth: 46, Fifth: 45, Sixth: 46, Seventh: 46, Eighth: 46}[sample]
+	last := map[string]raft.Index{Third: 46, Fourth: 46, Fifth: 45, Sixth: 46, Seventh: 46, Eighth: 46, Ninth: 52}[sample]
 	r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join("testdata", sample, backupFile)})
 	if err != nil || r.FromCluster != "stored" || r.FromClusterID.String() != want.ClusterID || r.Last.Index != last {
 		t.Fatalf("Restore returned %+v and error %v, want the sample's cluster and last index %d", r, err, last)
@@ -148,6 +148,7 @@ func checkJournalIsDecoded(t *testing.T, sample string) {
 		Sixth:   {14, 32380657, 2, 4},
 		Seventh: {15, 23952752, 2, 4},
 		Eighth:  {9, 4481223, 2, 4},
+		Ninth:   {11, 18346209, 2, 4},
 	}[sample]
 
 	j, err := telemetry.Decode(sampleFile(t, sample, journalFile))
@@ -189,7 +190,7 @@ func checkSystemFilesAreLoaded(t *testing.T, sample string) {
 		"raftmark": "raftmark resp 150",
 		"redis":    "redis resp 30000",
 	} {
-		if file == "etcd" && (sample == Seventh || sample == Eighth) {
+		if file == "etcd" && slices.Contains([]string{Seventh, Eighth, Ninth}, sample) {
 			want = "etcd grpc 1000"
 		}
 
@@ -237,6 +238,8 @@ func TestStoredResultIsRead(t *testing.T) {
 		[]int{110, 111, 14, 96, 14, 2, 4, 163})
 	checkResultIsRead(t, Eighth, []string{"269 ms", "872 µs", "0 of 351"}, 742,
 		[]int{111, 112, 14, 97, 14, 2, 4, 168})
+	checkResultIsRead(t, Ninth, []string{"≤ 184 ms", "≤ 5.64 ms", "0 of 380"}, 805,
+		[]int{110, 110, 14, 96, 14, 2, 4, 198})
 }
 
 func checkResultIsRead(t *testing.T, sample string, headline []string, operations int, telemetryCounts []int) {
@@ -279,6 +282,7 @@ func TestStoredSeriesIsRead(t *testing.T) {
 	checkSeriesIsRead(t, Sixth, 31, "2002381 µs, 0 not ok, slowest 30764 µs, lag 43 µs, 125493248 B, 2 activities")
 	checkSeriesIsRead(t, Seventh, 18, "2009318 µs, 0 not ok, slowest 31678 µs, lag 36 µs, 97898496 B, 7 activities")
 	checkSeriesIsRead(t, Eighth, 31, "2000492 µs, 0 not ok, slowest 1588 µs, lag 11 µs, 137732096 B, 0 activities")
+	checkSeriesIsRead(t, Ninth, 31, "2000893 µs, 0 not ok, slowest 15511 µs, lag 644 µs, 134459392 B, 2 activities")
 }
 
 func checkSeriesIsRead(t *testing.T, sample string, intervals int, wantFirst string) {
@@ -336,5 +340,40 @@ func TestStoredProbeIsRead(t *testing.T) {
 	if p.Load.WritesPerFsync.Value != 8.06 || *p.PowerLoss != (probe.PowerLoss{Acknowledged: 100, Checked: 100}) {
 		t.Errorf("got load %+v and power loss %+v, want 8.06 writes per fsync and 100 acknowledged and checked writes",
 			p.Load, p.PowerLoss)
+	}
+}
+
+func TestStoredIntervalsHaveUnixTimeAndPhases(t *testing.T) {
+	t.Parallel()
+	r, err := result.Open(filepath.Join(unpackResults(t, Ninth), "standard"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	operations := map[string]int64{}
+	var first time.Time
+	for interval, err := range r.Intervals() {
+		if err != nil {
+			t.Fatal(err)
+		}
+		if first.IsZero() {
+			first = time.Unix(0, int64(interval.From+interval.UnixOffset)).UTC()
+		}
+		operations[interval.Phase] += interval.Histogram.TotalCount()
+	}
+
+	const want = "2027-01-09T12:06:22.848Z map[leader-kill:227 settle:59 steady:110 unmeasured:1 warmup:25]"
+	if got := fmt.Sprint(first.Format(time.RFC3339Nano), " ", operations); got != want {
+		t.Errorf("got the start and the operations per phase %s, want %s", got, want)
+	}
+}
+
+func TestStoredOverviewPartsOpen(t *testing.T) {
+	t.Parallel()
+	parts := []string{"batching-pipelining", "capacity", "failover-loaded", "latency", "standard", "sustained"}
+	for _, part := range parts {
+		if r := OverviewPart(t, Ninth, part); r.Manifest.Name != part || len(r.Summary.Arms) == 0 {
+			t.Errorf("part %s: got the result %s with %d arms", part, r.Manifest.Name, len(r.Summary.Arms))
+		}
 	}
 }

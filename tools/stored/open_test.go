@@ -23,7 +23,7 @@ import (
 // eachSample runs test on an unpacked copy of every sample (the data directories that an earlier release wrote). The
 // samples differ only in their file formats, so -race and -short test only the latest sample.
 func eachSample(t *testing.T, test func(t *testing.T, dir string, want Want)) {
-	for _, sample := range race.Pick(All(), []string{Eighth}) {
+	for _, sample := range race.Pick(All(), []string{Ninth}) {
 		t.Run(sample, func(t *testing.T) {
 			t.Parallel()
 			dir, want := unpackSample(t, sample)

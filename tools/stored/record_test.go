@@ -288,6 +288,10 @@ func (r *recorder) runWorkload() (want Want) {
 	delete(want.Keys, "key-04")
 	want.Gone = []string{"key-03", "key-04"}
 	r.saveJournal()
+
+	for i := range 4 {
+		set(fmt.Sprintf("blob-%d", i), strings.Repeat(fmt.Sprintf("first-%d.", i), 80))
+	}
 	r.run("ctl", "snapshot", "--admin", r.address(1, 2))
 
 	r.start(4, "node-4.yaml")
@@ -302,6 +306,8 @@ func (r *recorder) runWorkload() (want Want) {
 		set(fmt.Sprintf("key-%02d", 10+i), fmt.Sprintf("second-%d", i))
 	}
 
+	set("blob-0", "small") // leaves a dead value in the first blob file
+	set("blob-1", strings.Repeat("second-1.", 200))
 	r.run("ctl", "snapshot", "--admin", r.address(1, 2))
 	r.stop(1, os.Interrupt) // after a restart, the leader cannot send compacted entries from memory
 	r.start(1, "node-1.yaml")
@@ -320,7 +326,7 @@ func (r *recorder) runWorkload() (want Want) {
 
 	r.stop(2, os.Kill)
 	r.stop(1, os.Interrupt)
-	for _, relativePath := range []string{"node-4/snapshot/received.snap", "node-2/log", "node-1/kv"} {
+	for _, relativePath := range []string{"node-4/snapshot/received.snap", "node-2/log", "node-1/kv/VERSION"} {
 		if _, err := os.Stat(filepath.Join(r.dir, relativePath)); err != nil {
 			r.t.Fatal(err)
 		}

@@ -24,10 +24,13 @@ const (
 	Sixth   = "740d5ca0"
 	Seventh = "6cb66f77"
 	Eighth  = "12b2229f"
+	Ninth   = "85e6ce49"
 )
 
 // All returns the names of all samples, oldest first.
-func All() []string { return []string{First, Second, Third, Fourth, Fifth, Sixth, Seventh, Eighth} }
+func All() []string {
+	return []string{First, Second, Third, Fourth, Fifth, Sixth, Seventh, Eighth, Ninth}
+}
 
 const (
 	dataFile = "data.tar.gz.gz"
