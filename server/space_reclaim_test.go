@@ -11,31 +11,46 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-func TestBusyNodeFreesOverwrittenValues(t *testing.T) {
-	need.FullSuite(t)
-	t.Parallel()
-	var f fakeDisk
-	f.free.Store(1 << 40)
-	n := startWithPorts(t, configWithFakeDisk(t.TempDir(), f.measure))
+// startWithDeadValues starts a node that has flushed values of the given total size, and then overwritten all of them.
+func startWithDeadValues(t *testing.T, disk *fakeDisk, size int) (*Node, reclaimer) {
+	t.Helper()
+	const valueBytes = 256 << 10
+	disk.free.Store(1 << 40)
+	n := startWithPorts(t, configWithFakeDisk(t.TempDir(), disk.measure))
 	m := n.machine.(reclaimer)
 	setAll := func(value string) {
-		for i := range 96 {
+		for i := range size / valueBytes {
 			if _, err := proposeSet(n, fmt.Sprint("k", i), value); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
 
-	setAll(strings.Repeat("v", 256<<10))
-	if err := n.reclaimMachine(t.Context(), m); err != nil || m.DiskUsage().Total < 24<<20 {
-		t.Fatalf("got error %v and %+v, want 24 MiB on the disk", err, m.DiskUsage())
+	setAll(strings.Repeat("v", valueBytes))
+	if err := n.reclaimMachine(t.Context(), m); err != nil || m.DiskUsage().Total < uint64(size) {
+		t.Fatalf("got error %v and %+v, want %d bytes on the disk", err, m.DiskUsage(), size)
 	}
-
 	setAll("small")
+	return n, m
+}
+
+func TestBusyNodeFreesOverwrittenValues(t *testing.T) {
+	need.FullSuite(t)
+	t.Parallel()
+	n, m := startWithDeadValues(t, new(fakeDisk), reclaimBytesMin*3/2)
 	poll.Until(t, "the node reclaims the space by itself", func() bool {
 		_, _ = proposeSet(n, "busy", "v") // only keeps the node from being idle
-		return m.DiskUsage().Total < 1<<20
+		return m.DiskUsage().Total < 256<<10
 	})
+}
+
+func TestFullNodeFreesFewOverwrittenValues(t *testing.T) {
+	need.FullSuite(t)
+	t.Parallel()
+	var disk fakeDisk
+	_, m := startWithDeadValues(t, &disk, reclaimBytesMin/8)
+	disk.free.Store(1<<20 - 1)
+	poll.Until(t, "the node reclaims the space by itself", func() bool { return m.DiskUsage().Total < 256<<10 })
 }
 
 func TestReclaimIsDueForManyDeadValuesOrOnLowDisk(t *testing.T) {
