@@ -178,6 +178,8 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 	direct := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: level}))
 	c.Logger = logqueue.Wrap(direct)
 	c.OwnsProcess = true
+	fitMemoryLimit(c, "/")
+
 	ctx := cmd.Context()
 	if f.exitWithParent {
 		var cancel context.CancelCauseFunc

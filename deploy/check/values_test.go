@@ -55,6 +55,31 @@ settings: {client.keys_max: 1000000, election_min: 300ms, raft.disconnect_hints:
 	}
 }
 
+// A node derives GOMEMLIMIT from its container's limit and its cache. A fixed value would override that, and would be
+// wrong after a change of either.
+func TestNodesDeriveTheirGoMemoryLimit(t *testing.T) {
+	for name, c := range map[string]struct {
+		rendered objects
+		want     string
+	}{
+		"kustomize":        {kustomize(t, "serve"), ""},
+		"secure kustomize": {kustomize(t, "secure"), ""},
+		"helm":             {helm(t, parseValues(t, "secure: true")), ""},
+		"goMemoryLimit":    {helm(t, parseValues(t, "{secure: true, goMemoryLimit: 700MiB}")), "700MiB"},
+	} {
+		node := c.rendered["StatefulSet raftmark"].(*appsv1.StatefulSet).Spec.Template.Spec.Containers[0]
+		got := ""
+		for _, variable := range node.Env {
+			if variable.Name == "GOMEMLIMIT" {
+				got = variable.Value
+			}
+		}
+		if limit := node.Resources.Limits.Memory(); got != c.want || limit.IsZero() {
+			t.Errorf("%s: got GOMEMLIMIT %q and the memory limit %s, want %q and a limit", name, got, limit, c.want)
+		}
+	}
+}
+
 func TestChartRefusesInvalidValues(t *testing.T) {
 	for text, want := range map[string]string{
 		"replica: 5":         "replica",

@@ -133,6 +133,9 @@ type Limits struct {
 	full       int64     // how often the memory limit was reached
 }
 
+// MemoryBytes returns the memory limit, or 0 if there is none.
+func (l Limits) MemoryBytes() uint64 { return l.memory }
+
 // periods counts the quota periods since a group was created, and those in which the quota was exhausted.
 type periods struct{ all, throttled int64 }
 

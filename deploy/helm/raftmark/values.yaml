@@ -23,8 +23,8 @@ resources:
   requests: {cpu: 500m, memory: 1Gi}
   limits: {memory: 1Gi}
 
-# GOMEMLIMIT. Keep it about 10% below the memory limit to avoid OOM kills.
-goMemoryLimit: 900MiB
+# GOMEMLIMIT, such as 700MiB. If it is empty, a node takes 90% of its memory limit, minus state_cache_bytes.
+goMemoryLimit: ""
 
 # Further node settings (docs/reference/node-settings.md), such as client.keys_max: 100
 settings: {}

@@ -9,7 +9,6 @@ spec:
         - name: raftmark
           env:
             - {name: ID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
-            - {name: GOMEMLIMIT, value: 900MiB} # leaves headroom for memory outside the Go heap
           args:
             - node
             - --id=$(ID)

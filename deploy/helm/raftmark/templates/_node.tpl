@@ -5,7 +5,9 @@
 {{- if $secure }}{{ $scheme = ", scheme: HTTPS" }}{{ end -}}
 env:
   - {name: ID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
-  - {name: GOMEMLIMIT, value: {{ .Values.goMemoryLimit | quote }}}
+  {{- with .Values.goMemoryLimit }}
+  - {name: GOMEMLIMIT, value: {{ quote . }}}
+  {{- end }}
   - {name: TMPDIR, value: /data}
   {{- if $secure }}
   - {name: RAFTMARK_CACERT, value: /tls/ca.crt}
