@@ -59,7 +59,13 @@ leader: {http: GET /role, leads: status == 200}
 		o := Options{
 			Scenario:    scenario.OnService(scenario.Default(), 1),
 			SystemFiles: []string{file},
-			Service:     &Service{Targets: []string{address}, Endpoint: endpoint.URL, Kill: "true", Start: "true"},
+			Service: &Service{
+				Targets:  []string{address},
+				Endpoint: endpoint.URL,
+				Kill:     "true",
+				Start:    "true",
+				MaxData:  1 << 30,
+			},
 		}
 
 		systems, err := o.loadSystems()
