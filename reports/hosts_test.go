@@ -51,7 +51,7 @@ func TestMultiHostPage(t *testing.T) {
 	wantContains(t, page, "The nodes ran on 3 hosts",
 		"processor 4 × Example CPU", "socket buffers up to 208 KiB", "MTU 1500", "limits none",
 		"known to within 190 µs in all trials",
-		"--hosts vm1,vm2,vm3", "swapped 3 pages (host vm1)", "to the follower and back", "may be apart by up to 190 µs")
+		"--hosts vm1,vm2,vm3", "3 pages of memory (host vm1)", "to the follower and back", "may be apart by up to 190 µs")
 	wantOmits(t, page, "me@", "one machine", "single host", "share one host", "Clients and servers share", "this host",
 		"this machine", "one monotonic clock", "All nodes read one clock", "acknowledgement: back")
 	wantContains(t, conditionsHTMLForHosts(t, "me@vm1", "me@vm2", "vm3"), "processes on 3 hosts",

@@ -95,9 +95,10 @@ func (r *Result) redact(known redact.Redactor) redact.Redactor {
 	return known
 }
 
-// Redact verifies a result directory, removes secrets from its files, and updates SHA256SUMS. Use it before publishing
-// a result, because earlier releases stored more secrets. It also removes the values of environment variables such as
-// REDISCLI_AUTH. It reports whether any file changed. It does not rename arms or regenerate the report.
+// Redact verifies the copy of a result that is to be published, and removes the secrets and the output of other
+// programs from its files. Earlier releases stored more secrets, and the environment may have further ones, such as
+// REDISCLI_AUTH. Redact updates SHA256SUMS, and reports whether any file changed. It does not rename arms or regenerate
+// the report.
 func Redact(dir string) (changed bool, err error) {
 	stored := &Result{Dir: dir, arms: map[string]bool{}}
 	if err = stored.readStored(); err == nil {
@@ -109,7 +110,7 @@ func Redact(dir string) (changed bool, err error) {
 	return changed, nil
 }
 
-// redactFiles replaces the files that contain a secret.
+// redactFiles replaces the files that contain a secret or the output of another program.
 func (r *Result) redactFiles() (changed bool, err error) {
 	known := redact.New()
 	texts := map[string][]byte{ScenarioFile: r.Scenario}
@@ -127,6 +128,9 @@ func (r *Result) redactFiles() (changed bool, err error) {
 
 	clean := *r
 	known = clean.redact(known)
+	hadSecrets := !reflect.DeepEqual(clean.Manifest, r.Manifest) || !reflect.DeepEqual(clean.Summary, r.Summary)
+	hadOutput := clean.withholdOutput()
+
 	w := &Writer{
 		manifest:   clean.Manifest,
 		trials:     clean.Trials,
@@ -136,7 +140,10 @@ func (r *Result) redactFiles() (changed bool, err error) {
 		redactor:   known,
 	}
 
-	var writes []func() error
+	writes, err := r.withholdFromRecords(w)
+	if err != nil {
+		return false, err
+	}
 	for name, text := range texts {
 		if !bytes.Equal(redactedYAML(name, text, known), text) {
 			writes = append(writes, func() error { return w.writeYAML(name, text) })
@@ -146,7 +153,7 @@ func (r *Result) redactFiles() (changed bool, err error) {
 	if !slices.EqualFunc(clean.Trials, r.Trials, func(a, b Trial) bool { return a.Note == b.Note }) {
 		writes = append(writes, func() error { return w.WriteTrials(clean.Trials) })
 	}
-	if !reflect.DeepEqual(clean.Manifest, r.Manifest) || !reflect.DeepEqual(clean.Summary, r.Summary) {
+	if hadSecrets || hadOutput {
 		writes = append(writes, func() error {
 			return errors.Join(w.writeJSON(ManifestFile, clean.Manifest), w.WriteSummary(clean.Summary),
 				w.redactCI(r, clean.Summary))

@@ -3,6 +3,7 @@
 //
 //	code + values ──Message──► sentence           for the console and reports
 //	stored sentence ──Parse──► code + values      for older results that store only sentences
+//	values ──Publishable──► values                without the output of other programs, for sites
 //
 // Codes and the names of values are part of the result format and never change. Messages may be reworded at any time,
 // so programs must match on the code and severity instead. docs/reference/findings.md is generated from the catalog.

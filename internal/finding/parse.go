@@ -31,10 +31,15 @@ func Parse(sentence string) (code string, run int, values Values) {
 	// Use the leftmost match, because the details of an error or a repeated run may quote another message.
 	code, values, whole := Other, Values{}, false
 	for from, scopes := 0, 0; scopes <= scopesMax; scopes++ {
-		if c, v, w := bestMatch(body[from:]); v != nil {
+		if c, v, rest := bestMatch(body[from:]); v != nil {
 			code = c
 			values = v
-			whole = w
+			detail, detailed := strings.CutPrefix(rest, ": ")
+			if detailed {
+				values[Detail] = detail
+			}
+			_, complete := expand(Of(code).Message, values)
+			whole = complete && (detailed || rest == "")
 			addScope(values, strings.TrimSuffix(body[:from], ": "))
 			break
 		}
@@ -62,33 +67,25 @@ func addScope(values Values, scope string) {
 	}
 }
 
-// bestMatch finds the template that matches the longest prefix of text. It returns nil values if no template matches.
-// The result whole is true if the current message can be rebuilt from the values without losing information.
-func bestMatch(text string) (code string, values Values, whole bool) {
-	left := len(text)
+// bestMatch finds the template that matches the longest prefix of text, and returns the text after that prefix. It
+// returns nil values if no template matches.
+func bestMatch(text string) (code string, values Values, rest string) {
+	rest = text
 	for _, k := range catalog {
 		if k.Code == Other {
 			continue
 		}
 
 		for _, template := range append([]string{k.Message}, k.old...) {
-			found, rest, ok := match(template, text)
-			if !ok || len(rest) >= left {
-				continue
+			if found, after, ok := match(template, text); ok && len(after) < len(rest) {
+				code = k.Code
+				values = found
+				rest = after
 			}
-			detail, detailed := strings.CutPrefix(rest, ": ")
-			if detailed {
-				found[Detail] = detail
-			}
-			_, complete := expand(k.Message, found)
-			code = k.Code
-			values = found
-			whole = complete && (detailed || rest == "")
-			left = len(rest)
 		}
 	}
 
-	return code, values, whole
+	return code, values, rest
 }
 
 // match matches a template against the beginning of text. A placeholder extends to the literal that follows it, or to

@@ -41,7 +41,7 @@ func (o Options) place(m *result.Manifest) {
 			RoundTripUs:  ladder(16, 210+us, 400+us),
 			FsyncUs:      ladder(300, 410+10*us, 1900),
 			Storage:      result.Storage{Verdict: result.StorageHonest},
-			Notes:        []string{fmt.Sprintf("note: swapped 3 pages (host %s)", name)},
+			Notes:        []string{swappedNote(name)},
 		})
 	}
 
@@ -64,7 +64,11 @@ func (o Options) apart(s *result.Summary, trials []result.Trial) {
 	for i := range s.Arms {
 		s.Arms[i].StageClock.ErrorUs, s.Arms[i].FloorUs = clockBoundUs, nil
 		for _, name := range o.Hosts {
-			s.Arms[i].Validity = append(s.Arms[i].Validity, fmt.Sprintf("note: swapped 3 pages (host %s)", name))
+			s.Arms[i].Validity = append(s.Arms[i].Validity, swappedNote(name))
 		}
 	}
+}
+
+func swappedNote(host string) string {
+	return fmt.Sprintf("note: the host swapped 3 pages of memory (host %s)", host)
 }
