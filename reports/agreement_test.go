@@ -105,7 +105,7 @@ func generate(t *testing.T, seed uint64) (*agreement, *outputsOfResult) {
 		t.Fatal(err)
 	}
 	published := t.TempDir()
-	if _, err := site.Publish(published, []string{dir}, site.Options{Thin: true}); err != nil {
+	if _, err := site.Publish(t.Context(), published, []string{dir}, site.Options{Thin: true}); err != nil {
 		t.Fatal(err)
 	}
 

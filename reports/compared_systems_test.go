@@ -97,7 +97,7 @@ func TestCaveatsAccompanyComparedSystemsEverywhere(t *testing.T) {
 	single := reporttest.Render(t, part)
 
 	published := t.TempDir()
-	if _, err := site.Publish(published, []string{dir}, site.Options{Thin: true}); err != nil {
+	if _, err := site.Publish(t.Context(), published, []string{dir}, site.Options{Thin: true}); err != nil {
 		t.Fatal(err)
 	}
 

@@ -243,7 +243,7 @@ func TestCardOfPartlyInvalidResultHasTheValidNumbers(t *testing.T) {
 	editSummary(t, dir, withFinding(drift(), "transport=quic"))
 
 	published := t.TempDir()
-	if _, err := site.Publish(published, []string{dir}, site.Options{Thin: true}); err != nil {
+	if _, err := site.Publish(t.Context(), published, []string{dir}, site.Options{Thin: true}); err != nil {
 		t.Fatal(err)
 	}
 

@@ -116,7 +116,7 @@ func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
 	for i, name := range publishedNames {
 		sources[i] = filepath.Join(dir, name)
 	}
-	if _, err := site.Publish(filepath.Join(dir, "site"), sources, site.Options{}); err != nil {
+	if _, err := site.Publish(t.Context(), filepath.Join(dir, "site"), sources, site.Options{}); err != nil {
 		t.Error(err)
 	}
 }

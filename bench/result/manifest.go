@@ -4,7 +4,9 @@ import "time"
 
 // Manifest is the content of manifest.json. It records how a result was produced, in enough detail to reproduce it.
 type Manifest struct {
-	Schema string `json:"schema"` // "raftmark.manifest/1"
+	// Published is set in the copy that publish wrote into a site, and never in an original.
+	Published bool   `json:"published,omitempty"`
+	Schema    string `json:"schema"` // "raftmark.manifest/1"
 	// CSV is the version of the CSV files. Older results have 0, which means 1.
 	CSV         int               `json:"csv_version"`
 	Name        string            `json:"name"` // the name of the scenario

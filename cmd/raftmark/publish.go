@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/reports/site"
 )
 
@@ -48,19 +49,19 @@ was measured with uncommitted changes, is published with a warning.
 The older results keep their numbers, their points in the trends and a report with fewer charts. Without
 this flag, nothing is deleted. publish warns if the site nears the 1 GB that GitHub Pages allows.
 
-Unless you pass --keep-names, the hosts, logins and home directories that publish recognizes become host-1,
-user-1 and /home/user-1 in all results of the site. Commands such as --kill and --ssh become REDACTED. A bare
-name in a label or in a command's output can remain, so search the site before you upload it. The result in
-DIR stays as it is.
+Unless you pass --keep-names, hosts, logins and home directories become host-1, user-1 and /home/user-1 in
+all results of the site. Commands such as --kill and --ssh become REDACTED. The output of other programs is
+never published. The result in DIR stays as it is.
 
-Only files that raftmark wrote are replaced, so SITE can be a git checkout with its own README.md.
-If another publish is writing to SITE, this one waits.
+publish changes only files that it wrote, so SITE can be a git checkout with its own README.md. It refuses
+a SITE with any result that it did not copy there. If it fails, SITE stays as it was. If another publish is
+writing to SITE, this one waits.
 
 --check verifies that no file has changed and that every result is readable.
 
-Exit codes: 0 success; 1 the site could not be written; 2 invalid arguments, or DIR is not a result, is
-corrupt, has an unknown schema, or has the same name as a different result; 3 the site contains a corrupt
-result or a changed file.`,
+Exit codes: 0 success; 1 the site could not be written; 2 invalid arguments, DIR is not a result, is
+corrupt, has an unknown schema or has the name of a different result, or SITE has a result that publish did
+not copy; 3 the site contains a corrupt result or a changed file; 130 interrupted.`,
 		Example: `  raftmark publish results/20260102T150405Z-standard \
       results/20260102T160000Z-failover -o site
   raftmark publish -o site \
@@ -123,11 +124,19 @@ func (f *publishFlags) run(cmd *cobra.Command, args []string) error {
 		options.Compare = append(options.Compare, [2]string{base, fresh})
 	}
 
-	p, err := site.Publish(f.out, onlyResults(cmd, args), options)
-	if errors.Is(err, site.ErrSource) {
+	ctx, stop := interrupt.Context(cmd.Context())
+	defer stop()
+
+	p, err := site.Publish(ctx, f.out, onlyResults(cmd, args), options)
+	switch {
+	case err == nil:
+	case ctx.Err() != nil:
+		return exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted: the site is unchanged")}
+	case errors.Is(err, site.ErrSource):
 		return exit.Usage(err)
-	}
-	if err != nil {
+	case errors.Is(err, site.ErrCorrupt):
+		return exit.Error{Code: exit.Threshold, Err: err}
+	default:
 		return err
 	}
 
@@ -141,13 +150,7 @@ func (f *publishFlags) run(cmd *cobra.Command, args []string) error {
 		cmd.PrintErrf("warning: %s\n", warning)
 	}
 
-	for _, problem := range p.Corrupt {
-		cmd.Printf("CORRUPT %s\n", problem)
-	}
 	cmd.Printf("site: %s (results: %d)\n", p.Page, p.Results)
-	if len(p.Corrupt) > 0 {
-		return exit.Error{Code: exit.Threshold, Err: fmt.Errorf("corrupt results in the site: %d", len(p.Corrupt))}
-	}
 	return nil
 }
 

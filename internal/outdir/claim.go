@@ -2,6 +2,7 @@ package outdir
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -22,10 +23,7 @@ func stamp(at time.Time) string { return at.UTC().Format("20060102T150405Z") + "
 // Claim creates and locks the directory of a new result: dir, or if that is empty, one that [Stamped] names. The caller
 // must call release, which also removes the directories that Claim created if they are still empty.
 func Claim(dir, parent, name string) (claimed string, release func(), err error) {
-	var created []string
-	for missing := filepath.Clean(cmp.Or(dir, parent)); !exists(missing); missing = filepath.Dir(missing) {
-		created = append(created, missing)
-	}
+	created := missingDirs(cmp.Or(dir, parent))
 	if dir == "" {
 		if dir, err = createStamped(parent, name); err != nil {
 			return "", nil, fmt.Errorf("create the result directory: %w", err)
@@ -42,11 +40,50 @@ func Claim(dir, parent, name string) (claimed string, release func(), err error)
 	}
 
 	return dir, func() {
-		for _, path := range created {
-			_ = os.Remove(path) // fails unless it is empty
-		}
+		removeEmpty(created)
 		unlock()
 	}, nil
+}
+
+// awaitInterval is the time between the attempts of Await. A blocking flock could not be canceled.
+const awaitInterval = 20 * time.Millisecond
+
+// Await creates dir, and waits for its lock. The caller must call release, which also removes the directories that
+// Await created if they are still empty.
+func Await(ctx context.Context, dir string) (release func(), err error) {
+	for {
+		created := missingDirs(dir)
+		unlock, err := Lock(dir, false)
+		if err == nil {
+			return func() {
+				removeEmpty(created)
+				unlock()
+			}, nil
+		}
+		if !errors.Is(err, ErrLocked) {
+			return nil, err
+		}
+
+		select {
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case <-time.After(awaitInterval):
+		}
+	}
+}
+
+// missingDirs returns dir and its parents, as far as they do not exist.
+func missingDirs(dir string) (missing []string) {
+	for dir = filepath.Clean(dir); !exists(dir); dir = filepath.Dir(dir) {
+		missing = append(missing, dir)
+	}
+	return missing
+}
+
+func removeEmpty(dirs []string) {
+	for _, dir := range dirs {
+		_ = os.Remove(dir) // fails unless it is empty
+	}
 }
 
 // exists reports false only for a path that is known to be missing.

@@ -289,7 +289,9 @@ func TestResultWithDifferentLogsIsNotQuoted(t *testing.T) {
 
 func TestQuotedReportSectionIsChecksummed(t *testing.T) {
 	fx := newFixture(t, "")
-	if _, err := site.Publish(fx.dir, nil, site.Options{}); err != nil {
+	original := filepath.Join(fx.dir, "run")
+	fx.dir = t.TempDir()
+	if _, err := site.Publish(t.Context(), fx.dir, []string{original}, site.Options{}); err != nil {
 		t.Fatal(err)
 	}
 

@@ -1,10 +1,9 @@
 package site
 
 import (
-	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -42,65 +41,36 @@ func openFully(dir string) (*result.Result, error) {
 // add copies a result into the site, and marks it for rendering. It reports whether the result is new or has more
 // rounds now.
 func (s *pages) add(dir, name string) (fresh bool, err error) {
-	to := filepath.Join(s.dir, name)
-	_, absent := os.Stat(to)
-	fresh = absent != nil || extends(dir, to)
-	if err := install(dir, to, s.options); err != nil {
+	to, err := s.stage.checkOut(name)
+	if err != nil {
+		return false, err
+	}
+
+	switch {
+	case !exists(to):
+		fresh = true
+		err = atomicfile.CreateDir(to, func(empty string) error { return copyResult(dir, empty, s.options) })
+	case extends(dir, to):
+		fresh = true
+		err = replace(dir, to, s.options)
+	}
+	if err != nil {
 		return false, err
 	}
 
 	e := s.load(name)
-	e.Copy = e.Copy || absent != nil || isSourceOf(dir, to)
-	if fresh {
-		e.Pruned = false
-		e.Deleting = nil
-	}
+	e.added = fresh
+	e.Pruned = e.Pruned && !fresh
 	return fresh, e.invalidate()
 }
 
-// isSourceOf reports whether dir is another directory than to, and has all of its raw data.
-func isSourceOf(dir, to string) bool {
-	here, errHere := os.Stat(dir)
-	there, errThere := os.Stat(to)
-	ours, errOurs := filesWithHistories(dir)
-	theirs, errTheirs := filesWithHistories(to)
-	if errors.Join(errHere, errThere, errOurs, errTheirs) != nil || os.SameFile(here, there) {
-		return false
-	}
-
-	kind := func(name string) string { // the copy may be compressed, and its arms may have stand-ins
-		if path.Dir(name) == result.HistoryDir {
-			return result.HistoryDir
-		}
-		if extension := path.Ext(name); extension == result.ProfileSuffix || extension == result.PercentilesSuffix {
-			return extension
-		}
-		return strings.TrimSuffix(name, result.PackedSuffix)
-	}
-	return !slices.ContainsFunc(theirs, func(name string) bool {
-		return isRaw(name) && !slices.ContainsFunc(ours, func(own string) bool { return kind(own) == kind(name) })
-	})
-}
-
-// install copies a result to the directory to, unless that already has it. It replaces a copy with fewer rounds.
-func install(dir, to string, o Options) error {
-	if extends(dir, to) {
-		return replace(dir, to, o)
-	}
-	same, err := sameResult(dir, to)
-	if err != nil || same {
-		return err
-	}
+// copyResult copies the files of a result to a new directory. It then verifies, redacts and optionally compresses the
+// copy.
+func copyResult(dir, fresh string, o Options) error {
 	names, err := filesOf(dir)
 	if err != nil {
 		return err
 	}
-	return atomicfile.CreateDir(to, func(fresh string) error { return copyResult(dir, fresh, names, o) })
-}
-
-// copyResult copies the named files of a result to a new directory. It then verifies, redacts and optionally compresses
-// the copy.
-func copyResult(dir, fresh string, names []string, o Options) error {
 	if err := copyFiles(dir, fresh, names); err != nil {
 		return err
 	}
@@ -124,46 +94,25 @@ func copyResult(dir, fresh string, names []string, o Options) error {
 	return nil
 }
 
-// sameFiles reports whether the destination directory (to) already holds the result in dir. It returns an error if the
-// destination holds a different result.
-func sameFiles(dir, to string) (bool, error) {
-	there, err := os.Stat(to)
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
-	}
-	if here, err := os.Stat(dir); err != nil || os.SameFile(here, there) {
-		return true, err
-	}
-
-	conflict := func(name string) error {
-		return fmt.Errorf("the site already has a different result named %s: %s differs", filepath.Base(to), name)
-	}
-	for _, name := range []string{result.ManifestFile, result.SummaryFile} {
-		a, errA := os.ReadFile(filepath.Join(dir, name))
-		b, errB := os.ReadFile(filepath.Join(to, name))
-		if (errA == nil) != (errB == nil) || !bytes.Equal(a, b) {
-			return false, conflict(name)
-		}
-	}
-
-	ours, errA := readSums(dir)
-	theirs, errB := readSums(to)
-	if (errA == nil) != (errB == nil) {
-		return false, conflict(checksumsFile)
-	}
-
-	for name, sum := range theirs { // a copy published with Options.Thin has fewer files
-		if want, ok := ours[name]; ok && want != sum {
-			return false, conflict(name)
-		}
-	}
-	return true, nil
+// sameMeasurement reports whether two directories hold one result. It does not compare their files, because a copy has
+// stand-ins, and may be thin or pruned.
+func sameMeasurement(dir, copied string) bool {
+	here, errHere := readManifest(dir)
+	there, errThere := readManifest(copied)
+	return errHere == nil && errThere == nil && here.Seed == there.Seed &&
+		here.Started.Equal(there.Started) && here.Finished.Equal(there.Finished)
 }
 
-// filesOf lists the files of a result according to its SHA256SUMS. If that file is missing, it lists all regular files.
+func readManifest(dir string) (m result.Manifest, err error) {
+	data, err := os.ReadFile(filepath.Join(dir, result.ManifestFile))
+	if err == nil {
+		err = json.Unmarshal(data, &m)
+	}
+	return m, err
+}
+
+// filesOf lists the files of a result or of its histories according to SHA256SUMS. An unfinished result has none, so
+// the names of its files decide. Any other file may be a log.
 func filesOf(dir string) ([]string, error) {
 	listed, err := readSums(dir)
 	if err == nil {
@@ -176,9 +125,95 @@ func filesOf(dir string) ([]string, error) {
 	entries, err := os.ReadDir(dir)
 	var names []string
 	for _, e := range entries {
-		if e.Type().IsRegular() && !strings.HasPrefix(e.Name(), ".") {
+		isHistory := filepath.Base(dir) == result.HistoryDir && strings.Contains(e.Name(), ".csv")
+		if e.Type().IsRegular() && !hidden(e.Name()) && (isResultFile(e.Name()) || isHistory) {
 			names = append(names, e.Name())
 		}
 	}
 	return names, err
+}
+
+// isResultFile reports whether a benchmark writes a file with that name into the directory of its result.
+func isResultFile(name string) bool {
+	isSystemFile, _ := path.Match(result.SystemFile("*"), name) // the pattern is valid
+	return isSystemFile || (path.Dir(name) == "." && isRaw(name)) || slices.Contains([]string{
+		result.ManifestFile, result.SummaryFile, result.ScenarioFile, result.CalibrationFile, result.TrialsFile,
+		result.SaturationFile, result.ElectionsFile, result.ElectionsTrialsFile, result.ElectionsHoursFile,
+	}, name)
+}
+
+// omittedWhenThin reports whether Options.Thin omits the file: per-operation data, profiles and summary exports.
+func omittedWhenThin(name string) bool {
+	suffixed := strings.HasSuffix(name, result.PercentilesSuffix) || strings.HasSuffix(name, result.ProfileSuffix)
+	return suffixed || slices.Contains([]string{
+		result.OpsFile, result.IntervalsFile, result.FollowersFile, result.SummaryCSVFile, result.BenchfmtFile,
+		result.SmallerIsBetterFile, result.BiggerIsBetterFile,
+	}, name)
+}
+
+// packed reports whether Options.Pack compresses the file.
+func packed(name string) bool {
+	return slices.Contains([]string{
+		result.TimelineFile, result.StagesFile, result.FollowersFile, result.EventsFile, result.ExchangeFile,
+		result.SeriesFile,
+	}, name)
+}
+
+// reduce applies Options.Pack and Options.Thin to a copied result, and rewrites its checksums. It always deletes the
+// checkpoint, which identifies the host and cannot be redacted.
+func reduce(dir string, o Options) error {
+	names, err := filesOf(dir)
+	if err != nil {
+		return err
+	}
+
+	var kept []string
+	for _, name := range names {
+		path := filepath.Join(dir, name)
+		switch {
+		case o.Thin && omittedWhenThin(name), name == result.CheckpointFile:
+			err = os.Remove(path)
+		case (o.Pack || o.Thin) && packed(name):
+			err = result.Pack(path)
+			kept = append(kept, name+result.PackedSuffix)
+		default:
+			kept = append(kept, name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return writeSumsOf(dir, kept)
+}
+
+// copyHistories copies and verifies the client histories, which are the input of the safety checks.
+func copyHistories(from, to string, pack bool) error {
+	from, to = filepath.Join(from, result.HistoryDir), filepath.Join(to, result.HistoryDir)
+	names, err := filesOf(from)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if err := os.Mkdir(to, 0o755); err != nil {
+		return err
+	}
+	if err := copyFiles(from, to, names); err != nil {
+		return err
+	}
+
+	if err := result.VerifyHistories(to); err != nil || !pack {
+		return err
+	}
+	return result.PackHistories(to)
+}
+
+func copyFiles(from, to string, names []string) error {
+	for _, name := range names {
+		if err := copyOf(filepath.Join(from, name)).create(filepath.Join(to, name)); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -86,7 +86,7 @@ func filesWithHistories(dir string) ([]string, error) {
 	return names, err
 }
 
-// applyEdits replaces the files and their checksums together, so that an interruption cannot make the result corrupt.
+// applyEdits replaces the files and their checksums.
 func applyEdits(dir string, edits []edit) error {
 	err := atomicfile.ReplaceFiles(dir, func(fresh string) error {
 		for _, sub := range []string{".", result.HistoryDir} {
@@ -142,70 +142,29 @@ func writeEdits(old, fresh string, edits []edit) error {
 	return os.WriteFile(filepath.Join(fresh, checksumsFile), list.Bytes(), 0o644)
 }
 
-// checkAnonymizable refuses the results whose names publish cannot remove. dirs are the results to add.
-func (s *pages) checkAnonymizable(dirs []string) error {
+// checkDirNames applies checkDirName to the stale results, and to dirs, which are the results to add.
+func (s *pages) checkDirNames(dirs []string) error {
 	if s.options.KeepNames {
 		return nil
 	}
 
 	var errs []error
 	for _, e := range s.entries {
-		if !e.stale {
-			continue
-		}
-		dir := e.dir
-		errs = append(errs, checkDirName(dir))
-
-		if s.isCopy(e) { // any other result may be the user's only one
-			continue
-		}
-		if edits, _ := planEdits(dir); len(edits) > 0 || logsHaveNames(dir) { // the index reports a corrupt result
-			errs = append(errs, fmt.Errorf("%w: %s names hosts or users, and may be an original, which publish does "+
-				"not change: move it out of the site and publish it from there, or pass --keep-names", ErrSource, dir))
+		if e.stale {
+			errs = append(errs, checkDirName(e.dir))
 		}
 	}
-
 	for _, dir := range dirs {
 		errs = append(errs, checkDirName(dir))
 	}
 	return errors.Join(errs...)
 }
 
-// isCopy reports whether this or an earlier release copied a result into the site, and the user has not put the
-// original in its place. A copy has neither a checkpoint nor logs.
-func (s *pages) isCopy(e *entry) bool {
-	for _, name := range []string{result.CheckpointFile, result.LogsDir} {
-		if _, err := os.Lstat(filepath.Join(e.dir, name)); err == nil {
-			return false
-		}
-	}
-	if e.Copy {
-		return true
-	}
-	sum, err := checksum.File(filepath.Join(e.dir, result.ManifestFile))
-	return err == nil && sum == s.published()[path.Join(e.name, result.ManifestFile)]
-}
-
-// logsHaveNames reports whether the servers' logs in a result name a host or a user. A published copy has no logs.
-func logsHaveNames(dir string) (found bool) {
-	s, err := surveyResult(dir, []string{result.ManifestFile, result.SummaryFile})
-	if err != nil {
-		return false
-	}
-
-	err = result.EachLog(dir, func(_ string, text []byte) error {
-		s.names.Learn(string(text))
-		found = found || s.names.Text(string(text)) != string(text)
-		return nil
-	})
-	return found || err != nil
-}
-
 // checkDirName refuses a result whose directory is named after a host or a user. The name is the result's address in
 // the site and its identity, so a stand-in would break links and could collide with another result.
 func checkDirName(dir string) error {
 	s, err := surveyResult(dir, []string{result.ManifestFile, result.SummaryFile})
-	if err != nil { // an overview, or a corrupt result, which the index reports
+	if err != nil { // a corrupt result, which refresh reports
 		return nil
 	}
 	full, _ := filepath.Abs(dir) // validateAll has resolved it

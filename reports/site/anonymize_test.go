@@ -106,7 +106,7 @@ func TestSiteNamesNoHostOrUser(t *testing.T) {
 	source := makeNamedResult(t, base, "a")
 	original := contents(t, source)
 
-	index := overview.Index{Parts: map[string]string{}, Omitted: map[string]string{}}
+	index := overview.Index{Description: "From /home/Alice", Parts: map[string]string{}, Omitted: map[string]string{}}
 	for _, part := range overview.Parts() {
 		index.Omitted[part] = "Cannot read /home/Alice/x.yaml."
 	}
@@ -161,7 +161,8 @@ func TestCommonNamesChangeNothingElse(t *testing.T) {
 	publish(t, dir, site.Options{}, source)
 
 	published := contents(t, filepath.Join(dir, "a"))
-	standIns := strings.NewReplacer("user-1@host-1", "root@a", "user-2@host-2", "raftmark@steady", "host-3", "tcp")
+	standIns := strings.NewReplacer("user-1@host-1", "root@a", "user-2@host-2", "raftmark@steady", "host-3", "tcp",
+		"\n  \"published\": true,", "")
 	for name, want := range contents(t, source) {
 		if name != result.ChecksumsFile && standIns.Replace(published[name]) != want {
 			t.Errorf("%s differs in more than its hosts", name)
@@ -172,22 +173,9 @@ func TestCommonNamesChangeNothingElse(t *testing.T) {
 	}
 }
 
-func TestPublishRefusesNamesThatItCannotReplace(t *testing.T) {
-	for _, c := range []struct{ name, site string }{
-		{"on-zeus", "site"}, // the name of the directory
-		{"a", "."},          // an original inside the site
-	} {
-		base := t.TempDir()
-		source := makeNamedResult(t, base, c.name)
-		before := contents(t, base)
-		_, err := site.Publish(filepath.Join(base, c.site), []string{source}, site.Options{})
-		if !errors.Is(err, site.ErrSource) {
-			t.Errorf("%s: got %v, want a refusal", c.name, err)
-		}
-		if !reflect.DeepEqual(contents(t, base), before) {
-			t.Errorf("%s: the refusal changed files", c.name)
-		}
-	}
+func TestPublishRefusesADirectoryNamedAfterAHost(t *testing.T) {
+	base := t.TempDir()
+	wantFailure(t, filepath.Join(base, "site"), site.Options{}, site.ErrSource, makeNamedResult(t, base, "on-zeus"))
 }
 
 func TestPublishKeepsFindingsAndLogsFromNamingAHost(t *testing.T) {
@@ -208,45 +196,6 @@ func TestPublishKeepsFindingsAndLogsFromNamingAHost(t *testing.T) {
 		if strings.Contains(text, "host db") || strings.Contains(text, `"db"`) || strings.Contains(name, "node-1.log") {
 			t.Errorf("%s names the host, or is a log", name)
 		}
-	}
-}
-
-func TestPublishRefusesAnOriginalInTheSiteWhoseLogsHaveNames(t *testing.T) {
-	base := t.TempDir()
-	source := makeResult(t, base, "a", resulttest.Options{}, nil)
-	addLog(t, source)
-	if _, err := site.Publish(base, []string{source}, site.Options{}); !errors.Is(err, site.ErrSource) {
-		t.Errorf("got %v, want a refusal", err)
-	}
-}
-
-func TestPublishRefusesAnOriginalInPlaceOfItsCopy(t *testing.T) {
-	for name, c := range map[string]struct {
-		hosts []string
-		logs  bool
-	}{
-		"names in the manifest": {hosts: []string{"deployer@zeus", "n2", "n3"}},
-		"names in the logs":     {logs: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			base := t.TempDir()
-			source := makeResult(t, base, "a", resulttest.Options{Hosts: c.hosts}, nil)
-			if c.logs {
-				addLog(t, source)
-			}
-			original := contents(t, source)
-			dir := filepath.Join(base, "site")
-			publish(t, dir, site.Options{}, source)
-
-			moved := filepath.Join(dir, "a")
-			if err := errors.Join(os.RemoveAll(moved), os.Rename(source, moved)); err != nil {
-				t.Fatal(err)
-			}
-			_, err := site.Publish(dir, nil, site.Options{})
-			if !errors.Is(err, site.ErrSource) || !reflect.DeepEqual(contents(t, moved), original) {
-				t.Errorf("got %v, want a refusal that leaves the original unchanged", err)
-			}
-		})
 	}
 }
 

@@ -97,7 +97,7 @@ func firstChart(blocks []page.Block) *page.Chart {
 func (e *entry) preview() (p preview, err error) {
 	data, err := os.ReadFile(e.digestPath())
 	if err == nil {
-		_, data, err = decodeDigest(data)
+		_, data, err = decodeDigest(data, digestVersion)
 	}
 	if err == nil {
 		err = json.Unmarshal(data, &p)

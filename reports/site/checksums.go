@@ -107,7 +107,7 @@ func readSums(dir string) (checksum.List, error) {
 // writeSums writes the checksums of the site, and returns its size. It hashes only the index and the trends. The other
 // files keep the checksums in their digests, so Check still finds a change that Publish did not notice.
 func (s *pages) writeSums() (size int64, err error) {
-	own, err := hashFiles(s.dir, indexFiles(s.dir))
+	own, err := hashFiles(s.stage.root, indexFiles(s.stage.root))
 	if err != nil {
 		return 0, err
 	}
@@ -127,7 +127,7 @@ func (s *pages) writeSums() (size int64, err error) {
 	}
 	slices.SortFunc(groups, func(a, b group) int { return strings.Compare(a.prefix, b.prefix) })
 
-	sums, err := atomicfile.Create(filepath.Join(s.dir, checksumsFile), atomicfile.Options{Mode: 0o644})
+	sums, err := atomicfile.Create(filepath.Join(s.stage.root, checksumsFile), atomicfile.Options{Mode: 0o644})
 	if err != nil {
 		return 0, err
 	}

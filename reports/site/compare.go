@@ -1,12 +1,17 @@
 package site
 
 import (
+	"cmp"
+	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports/page"
@@ -18,26 +23,17 @@ import (
 // it.
 const between = ".."
 
-// comparisons lists the comparison pages of a site, sorted by name.
-type comparisons struct {
-	links page.Links
-	gaps  []string // why an existing page cannot be updated
+// lastLinks returns a block with the last n links, or nothing if there are none.
+func lastLinks(links page.Links, n int) []page.Block {
+	if len(links) == 0 {
+		return nil
+	}
+	return []page.Block{links[max(0, len(links)-n):]}
 }
 
-// blocks lists the last n comparisons.
-func (c comparisons) blocks(n int) (blocks []page.Block) {
-	if len(c.links) > 0 {
-		blocks = append(blocks, c.links[max(0, len(c.links)-n):])
-	}
-	if len(c.gaps) > 0 {
-		blocks = append(blocks, page.List{Items: c.gaps[max(0, len(c.gaps)-n):]})
-	}
-	return blocks
-}
-
-// compare writes the requested comparison pages, updates the existing ones, and returns links to them.
-func (s *pages) compare() (c comparisons, err error) {
-	pairs := pairsIn(s.dir)
+// compare writes the requested comparison pages, updates the existing ones, and returns links to them, sorted by name.
+func (s *pages) compare(ctx context.Context) (links page.Links, err error) {
+	pairs := pairsIn(s.site)
 	asked := map[[2]string]bool{}
 	for _, pair := range s.options.Compare {
 		asked[pair] = true
@@ -48,34 +44,36 @@ func (s *pages) compare() (c comparisons, err error) {
 
 	slices.SortFunc(pairs, func(a, b [2]string) int { return strings.Compare(a[0]+between+a[1], b[0]+between+b[1]) })
 	for _, pair := range pairs {
-		e := loadEntry(s.dir, pairDir(pair), digestFile)
-		s.comparisons = append(s.comparisons, e)
-		switch err := s.comparePair(e, pair); {
+		e := loadEntry(s.stage, pairDir(pair), digestFile)
+		err := s.comparePair(e, pair)
+		switch {
 		case err == nil:
-			c.links = append(c.links, page.Link{
+			s.comparisons = append(s.comparisons, e)
+			links = append(links, page.Link{
 				Href: e.name + "/" + pageFile,
 				Text: e.Title,
 				Note: pair[1] + " compared with " + pair[0],
 			})
-		case asked[pair]:
-			return c, fmt.Errorf("compare %s with %s: %w", pair[1], pair[0], err)
-		default:
-			c.gaps = append(c.gaps, fmt.Sprintf("Cannot compare %s with %s: %v", pair[1], pair[0], err))
-			if err := e.keepOutdated(); err != nil {
-				return c, err
-			}
+		case errors.Is(err, ErrSource) && !asked[pair]:
+			s.warnings = append(s.warnings, fmt.Sprintf("deleted the comparison of %s with %s: %v", pair[1], pair[0], err))
+			err = e.removeComparison()
+		}
+		if err := cmp.Or(err, context.Cause(ctx)); err != nil {
+			return nil, fmt.Errorf("compare %s with %s: %w", pair[1], pair[0], err)
 		}
 	}
-	return c, nil
+	return links, nil
 }
 
-// keepOutdated records the checksums of a comparison that cannot be updated.
-func (e *entry) keepOutdated() (err error) {
+// removeComparison deletes a page that cannot be rendered again. It may have names that the site no longer keeps.
+func (e *entry) removeComparison() error {
 	if err := e.invalidate(); err != nil {
 		return err
 	}
-	e.Files, err = hashFiles(e.dir, outdir.Files(e.dir, compareFile))
-	return err
+	if err := os.Remove(e.digestPath()); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return outdir.Remove(e.dir, compareFile)
 }
 
 // pairDir returns the directory of a comparison, relative to the site.
@@ -109,9 +107,6 @@ func (s *pages) comparePair(e *entry, pair [2]string) error {
 
 	c, err := s.comparison(pair)
 	if err == nil {
-		err = outdir.Check(e.dir, digestFile)
-	}
-	if err == nil && !e.stale {
 		err = e.invalidate()
 	}
 	if err != nil {
@@ -137,38 +132,37 @@ func (s *pages) comparePair(e *entry, pair [2]string) error {
 	return e.store(nil)
 }
 
-// comparison compares two results or two overviews of the site.
-func (s *pages) comparison(pair [2]string) (*versus.Comparison, error) {
-	isOverview := func(name string) bool {
-		return checkName(name) == nil && looksLikeOverview(filepath.Join(s.dir, name))
-	}
-	if slices.ContainsFunc(pair[:], isOverview) {
-		for _, name := range pair {
-			if !isOverview(name) {
-				return nil, fmt.Errorf("%w: %s: must be an overview in the site, like the other name", ErrSource, name)
+// comparison compares two results or two overviews of the site. It stages them, because the page links to them by
+// relative paths.
+func (s *pages) comparison(pair [2]string) (c *versus.Comparison, err error) {
+	var sides [2]*entry
+	for i, name := range pair {
+		if sides[i] = s.byName[name]; sides[i] == nil {
+			return nil, fmt.Errorf("%w: the site has no result named %s", ErrSource, name)
+		}
+		for _, e := range append(s.partsOf(sides[i]), sides[i]) {
+			if err := e.checkOut(); err != nil {
+				return nil, err
 			}
 		}
-		return versus.CompareOverviews(filepath.Join(s.dir, pair[0]), filepath.Join(s.dir, pair[1]), "", versus.Options{})
 	}
 
-	base, err := s.named(pair[0])
-	if err != nil {
-		return nil, err
-	}
-	fresh, err := s.named(pair[1])
-	if err != nil {
-		return nil, err
-	}
-	return versus.Compare(base, []*result.Result{fresh}, versus.Options{})
-}
-
-func (s *pages) named(name string) (*result.Result, error) {
-	switch e := s.byName[name]; {
-	case e == nil:
-		return nil, fmt.Errorf("%w: the site has no result named %s", ErrSource, name)
-	case e.err != nil:
-		return nil, fmt.Errorf("%s: %w", name, e.err)
+	switch isResult := slices.IndexFunc(sides[:], func(e *entry) bool { return !overview.Is(e.dir) }); {
+	case isResult < 0:
+		c, err = versus.CompareOverviews(sides[0].dir, sides[1].dir, "", versus.Options{})
+	case overview.Is(sides[1-isResult].dir):
+		err = fmt.Errorf("%s: must be an overview in the site, like the other name", pair[isResult])
 	default:
-		return openFully(e.dir)
+		var results [2]*result.Result
+		for i, e := range sides {
+			if results[i], err = openFully(e.dir); err != nil {
+				return nil, fmt.Errorf("%s: %w", e.name, e.unreadable(err))
+			}
+		}
+		c, err = versus.Compare(results[0], results[1:], versus.Options{})
 	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrSource, err)
+	}
+	return c, nil
 }

@@ -34,7 +34,7 @@ func TestTwoOverviewsAreCompared(t *testing.T) {
 		t.Errorf("got the problems %q and error %v, want none", problems, err)
 	}
 
-	_, err = site.Publish(out, nil, site.Options{Compare: [][2]string{{"before", "a-latency"}}})
+	_, err = site.Publish(t.Context(), out, nil, site.Options{Compare: [][2]string{{"before", "a-latency"}}})
 	if !errors.Is(err, site.ErrSource) {
 		t.Errorf("an overview and a result: got error %v, want %v", err, site.ErrSource)
 	}

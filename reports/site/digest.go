@@ -19,21 +19,18 @@ import (
 // A digest file has three lines of JSON: a header with the version and the CRC-32 of the rest, a digest, and a preview.
 //
 // Raise digestVersion if existing digests must not be used any more, for example after a change to the table of results
-// or to the replacement of names. The next Publish then renders the whole site. The new version must read Copy,
-// Pruned and Deleting from the old digests, which decodeDigest discards today.
+// or to the replacement of names. The next Publish then cleans and renders the whole site.
 const (
 	digestFile    = "digest.jsonl"
-	digestVersion = 1
+	digestVersion = 2
+	dataDigest    = result.ReportDir + "/" + digestFile // of a result or an overview
 )
 
 // digest has all that a site needs to know about a result, an overview or a comparison whose pages are up to date.
-// It is derived from the results, so a missing or corrupt digest causes them to be rendered again. They then count as
-// originals.
+// It is derived from the results, so a missing or corrupt digest causes them to be rendered again.
 type digest struct {
-	// Copy is set if Publish copied the result into the site. Any other result may be the user's original.
+	// Copy is the mark of a copy in version 1; see sealedFiles.
 	Copy bool `json:"copy,omitempty"`
-	// Deleting lists the raw data whose deletion is in progress.
-	Deleting []string `json:"deleting,omitempty"`
 	// Pruned is set once Options.KeepRaw was applied. The table of results needs any raw data that is left.
 	Pruned bool `json:"pruned,omitempty"`
 
@@ -44,7 +41,7 @@ type digest struct {
 
 	// Inputs identifies the digests of an overview's parts, or of the two sides of a comparison.
 	Inputs string `json:"inputs,omitempty"`
-	// Files lists the files of the directory, except for the digest. It is empty while the directory changes.
+	// Files lists the files of the directory, except for the digest.
 	Files []file `json:"files,omitempty"`
 
 	Title  string            `json:"title,omitempty"`
@@ -59,8 +56,8 @@ type file struct {
 	Sum  string `json:"sha256"`
 }
 
-func digestHeader(rest []byte) []byte {
-	return fmt.Appendf(nil, `{"schema":"raftmark.digest/%d","crc32":"%08x"}`, digestVersion, crc32.ChecksumIEEE(rest))
+func digestHeader(rest []byte, version int) []byte {
+	return fmt.Appendf(nil, `{"schema":"raftmark.digest/%d","crc32":"%08x"}`, version, crc32.ChecksumIEEE(rest))
 }
 
 // encodeDigest returns the content of a digest file. The preview may be nil.
@@ -71,16 +68,16 @@ func encodeDigest(d *digest, p *preview) ([]byte, error) {
 	if err := errors.Join(encoder.Encode(d), encoder.Encode(p)); err != nil {
 		return nil, err
 	}
-	return append(append(digestHeader(rest.Bytes()), '\n'), rest.Bytes()...), nil
+	return append(append(digestHeader(rest.Bytes(), digestVersion), '\n'), rest.Bytes()...), nil
 }
 
 var errDigest = errors.New("the digest is corrupt, or has another version")
 
 // decodeDigest parses a digest file. It does not decode the preview, which only the newest results need.
-func decodeDigest(data []byte) (d digest, preview []byte, err error) {
+func decodeDigest(data []byte, version int) (d digest, preview []byte, err error) {
 	header, rest, _ := bytes.Cut(data, []byte("\n"))
 	line, preview, _ := bytes.Cut(rest, []byte("\n"))
-	if !bytes.Equal(header, digestHeader(rest)) || json.Unmarshal(line, &d) != nil {
+	if !bytes.Equal(header, digestHeader(rest, version)) || json.Unmarshal(line, &d) != nil {
 		return digest{}, nil, errDigest
 	}
 
@@ -89,12 +86,14 @@ func decodeDigest(data []byte) (d digest, preview []byte, err error) {
 			return digest{}, nil, errDigest
 		}
 	}
-	for _, name := range d.Deleting {
-		if !filepath.IsLocal(name) || !isRaw(name) {
-			return digest{}, nil, errDigest
-		}
-	}
 	return d, preview, nil
+}
+
+// firstDigest returns the digest of a result or an overview if it has version 1, and else the zero digest.
+func firstDigest(dir string) digest {
+	data, _ := os.ReadFile(filepath.Join(dir, dataDigest)) // it may be missing
+	d, _, _ := decodeDigest(data, 1)
+	return d
 }
 
 var digestSchema = regexp.MustCompile(`"schema":"raftmark\.digest/(\d+)"`)

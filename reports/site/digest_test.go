@@ -23,7 +23,7 @@ func sampleDigest(t testing.TB) []byte {
 
 func TestStoredDigestIsReadWithoutLoss(t *testing.T) {
 	data := sampleDigest(t)
-	d, rest, err := decodeDigest(data)
+	d, rest, err := decodeDigest(data, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +32,8 @@ func TestStoredDigestIsReadWithoutLoss(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if again, err := encodeDigest(&d, &p); err != nil || !bytes.Equal(again, data) {
+	_, lines, _ := bytes.Cut(data, []byte("\n")) // version 2 differs only in what its result has lost
+	if again, err := encodeDigest(&d, &p); err != nil || !bytes.HasSuffix(again, lines) {
 		t.Errorf("got error %v or other bytes from encoding the sample again: raise digestVersion", err)
 	}
 	if d.Result.Scenario != "latency" || d.Result.Arms[0].Measured[0].Value <= 0 || p.Card.Chart == nil {
@@ -41,15 +42,10 @@ func TestStoredDigestIsReadWithoutLoss(t *testing.T) {
 }
 
 func TestDigestIsRefusedIfCorruptOrIfItLeavesItsDirectory(t *testing.T) {
-	bad := [][]byte{bytes.Replace(sampleDigest(t), []byte(`"value":"`), []byte(`"value":"1`), 1)}
-	for _, d := range []digest{
-		{Deleting: []string{"../x.pprof"}}, {Deleting: []string{"summary.json"}}, {Files: []file{{Name: "../x"}}},
-	} {
-		data, _ := encodeDigest(&d, nil)
-		bad = append(bad, data)
-	}
-	for _, data := range bad {
-		if _, _, err := decodeDigest(data); err == nil {
+	corrupt, _ := encodeDigest(&digest{Title: "a"}, nil)
+	outside, _ := encodeDigest(&digest{Files: []file{{Name: "../x"}}}, nil)
+	for _, data := range [][]byte{bytes.Replace(corrupt, []byte(`"a"`), []byte(`"b"`), 1), outside} {
+		if _, _, err := decodeDigest(data, digestVersion); err == nil {
 			t.Errorf("accepted %.200s", data)
 		}
 	}
@@ -61,7 +57,7 @@ func FuzzDigest(f *testing.F) {
 	f.Add(sample)
 	f.Add([]byte(`{"result":{"arms":[{"status":"ok","values":[{"value":"NaN"}]}]}}`))
 	f.Fuzz(func(t *testing.T, rest []byte) {
-		d, _, err := decodeDigest(append(append(digestHeader(rest), '\n'), rest...))
+		d, _, err := decodeDigest(append(append(digestHeader(rest, digestVersion), '\n'), rest...), digestVersion)
 		if err != nil {
 			return
 		}

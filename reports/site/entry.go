@@ -6,33 +6,31 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/outdir"
 )
 
 // entry is a directory of the site that has a digest: a result, an overview or a comparison.
 type entry struct {
 	name       string // slash-separated, and relative to the site
-	dir        string
+	dir        string // in the site, and in the stage after checkOut
 	digestName string // relative to dir
 	digest
-	stored file  // the digest's own file; zero if it is missing or corrupt
-	stale  bool  // the pages and the digest must be written again
-	err    error // why the result is unreadable
+	stage  *stage
+	stored file // the digest's own file; zero if it is missing or corrupt
+	stale  bool // the pages and the digest must be written again
+	added  bool // this Publish copied the data
 }
 
 // loadEntry reads the digest of a directory, if it has one.
-func loadEntry(site, name, digestName string) *entry {
-	e := &entry{name: name, dir: filepath.Join(site, name), digestName: digestName}
+func loadEntry(t *stage, name, digestName string) *entry {
+	e := &entry{name: name, dir: t.pathOf(name), digestName: digestName, stage: t}
 	data, err := os.ReadFile(e.digestPath())
 	if err == nil {
-		e.digest, _, err = decodeDigest(data)
+		e.digest, _, err = decodeDigest(data, digestVersion)
 	}
 	if err == nil {
 		e.stored = e.fileOf(data)
@@ -43,23 +41,22 @@ func loadEntry(site, name, digestName string) *entry {
 
 // loadData reads the digest of a result or an overview, and compares it with the names and sizes of the files. It does
 // not use their modification times, which git does not keep.
-func loadData(site, name string) *entry {
-	e := loadEntry(site, name, path.Join(result.ReportDir, digestFile))
+func loadData(t *stage, name string) *entry {
+	e := loadEntry(t, name, dataDigest)
 	if !e.stale {
 		found, err := e.list()
 		e.stale = err != nil ||
 			!slices.EqualFunc(found, e.Files, func(a, b file) bool { return a.Name == b.Name && a.Size == b.Size })
-		if e.stale && slices.ContainsFunc(found, e.cameWithOriginal) {
-			e.Copy = false
-		}
 	}
 	return e
 }
 
-// cameWithOriginal reports whether a file suggests that the user has put the original in place of the published copy.
-func (e *entry) cameWithOriginal(f file) bool {
-	measured := isRaw(f.Name) || f.Name == result.CheckpointFile || strings.HasPrefix(f.Name, result.LogsDir+"/")
-	return measured && !slices.ContainsFunc(e.Files, func(known file) bool { return known.Name == f.Name })
+// unreadable returns the error for data that cannot be read or rendered.
+func (e *entry) unreadable(cause error) error {
+	if e.added {
+		return fmt.Errorf("%w: %w", ErrSource, cause)
+	}
+	return fmt.Errorf("%w: %w: delete it from the site, and publish it again", ErrCorrupt, cause)
 }
 
 func (e *entry) digestPath() string { return filepath.Join(e.dir, e.digestName) }
@@ -68,7 +65,7 @@ func (e *entry) fileOf(data []byte) file {
 	return file{Name: e.digestName, Size: int64(len(data)), Sum: fmt.Sprintf("%x", sha256.Sum256(data))}
 }
 
-// started returns the start of the measurement, or the zero time for an unreadable result.
+// started returns the start of the measurement, or the zero time if it is not known yet.
 func (e *entry) started() time.Time {
 	if e.Result == nil {
 		return time.Time{}
@@ -88,17 +85,36 @@ func (e *entry) list() (files []file, err error) {
 	return files, err
 }
 
-// invalidate precedes each change to the directory, so that the next Publish completes an interrupted change.
+// hash returns the files of a result or an overview, except for the digest, with their checksums.
+func (e *entry) hash() ([]file, error) {
+	found, err := e.list()
+	if err != nil {
+		return nil, err
+	}
+
+	var names []string
+	for _, f := range found {
+		names = append(names, f.Name)
+	}
+	return hashFiles(e.dir, names)
+}
+
+func (e *entry) checkOut() error {
+	dir, err := e.stage.checkOut(e.name)
+	if err == nil {
+		e.dir = dir
+	}
+	return err
+}
+
+// invalidate stages the directory, and discards what the digest says about its files. It precedes each change.
 func (e *entry) invalidate() error {
 	e.stale = true
-	e.digest = digest{Copy: e.Copy, Deleting: e.Deleting, Pruned: e.Pruned, Parts: e.Parts}
-	if err := outdir.Check(e.dir, e.digestName); err != nil {
+	e.digest = digest{Pruned: e.Pruned, Parts: e.Parts}
+	if err := e.checkOut(); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(e.digestPath()), 0o755); err != nil {
-		return err
-	}
-	return e.store(nil)
+	return outdir.Check(e.dir, e.digestName)
 }
 
 func (e *entry) store(p *preview) error {
@@ -110,27 +126,13 @@ func (e *entry) store(p *preview) error {
 	return writeFile(e.digestPath(), data)
 }
 
-// seal records the checksums of a result or an overview, and stores its digest. An unreadable result gets none, so that
-// each Publish tries it again.
-func (e *entry) seal(p *preview) error {
-	found, err := e.list()
-	if err != nil {
-		return err
-	}
-
-	var names []string
-	for _, f := range found {
-		names = append(names, f.Name)
-	}
-	if e.Files, err = hashFiles(e.dir, names); err != nil {
+// seal records the checksums of a result or an overview, and stores its digest.
+func (e *entry) seal(p *preview) (err error) {
+	if e.Files, err = e.hash(); err != nil {
 		return err
 	}
 
 	e.stale = false
-	if e.err != nil {
-		e.Result = nil
-		return nil
-	}
 	err = e.store(p)
 	e.Words = ""
 	return err

@@ -25,7 +25,10 @@ import (
 //go:embed side_by_side.js
 var sideBySideScript string
 
-const defaultTitle = "raftmark: results"
+const (
+	defaultTitle = "raftmark: results"
+	checkCommand = "raftmark publish --check ."
+)
 
 var titleElement = regexp.MustCompile(`<title>([^<]*)</title>`)
 
@@ -45,24 +48,25 @@ const (
 )
 
 // writeIndex writes the front page and, if that omits anything, the list of all results.
-func (s *pages) writeIndex(compared comparisons, trends int) error {
+func (s *pages) writeIndex(compared page.Links, trends int) error {
 	all := s.measurements()
 	cards, err := s.cards(withCards(all))
 	if err != nil {
 		return err
 	}
 
-	list := filepath.Join(s.dir, listFile)
-	whole := s.lists(all, len(s.entries), compared.blocks(len(s.comparisons)))
+	list := filepath.Join(s.stage.root, listFile)
+	whole := s.lists(all, len(s.entries), lastLinks(compared, len(compared)))
 	d := s.index(cards, trends)
 	switch long := len(s.entries) > rowsMax || len(s.comparisons) > comparisonsMax; {
 	case long && s.unlessForeign(listFile, "the index lists all results") != "":
 		// The index is written last, because its style sheet has the rules of both pages.
-		err = page.Write(s.dir, listFile, page.Document{Title: "All results", Kicker: s.title, Index: ".", Sections: whole})
+		listed := page.Document{Title: "All results", Kicker: s.title, Index: ".", Sections: whole}
+		err = page.Write(s.stage.root, listFile, listed)
 		d.Next = slices.Insert(d.Next, 0, page.Block(page.Links{{
 			Href: listFile, Text: "All results", Note: "this page shows only the newest",
 		}}))
-		d.Sections = slices.Concat(s.lists(nil, rowsMax, compared.blocks(comparisonsMax)), d.Sections)
+		d.Sections = slices.Concat(s.lists(nil, rowsMax, lastLinks(compared, comparisonsMax)), d.Sections)
 	case outdir.Generated(list):
 		err = os.Remove(list)
 		fallthrough
@@ -72,16 +76,14 @@ func (s *pages) writeIndex(compared comparisons, trends int) error {
 	if err != nil {
 		return err
 	}
-	return writeDocument(s.dir, s.unlessForeign(markdownFile, "the index has no Markdown version"), "", d)
+	return writeDocument(s.stage.root, s.unlessForeign(markdownFile, "the index has no Markdown version"), "", d)
 }
 
 // lists returns a table of the newest n results, links to the overviews if some have no card, and the comparisons.
 func (s *pages) lists(all []measurement, n int, comparisons []page.Block) []page.Section {
 	scenarios := map[string]int{}
 	for _, e := range s.entries {
-		if e.err == nil {
-			scenarios[e.scenario()]++
-		}
+		scenarios[e.scenario()]++
 	}
 
 	t := format.Table("Verdict and origin of each result.", 7,
@@ -120,11 +122,6 @@ func (s *pages) index(cards []page.Block, trends int) page.Document {
 		Lead: "Each headline links to its report, which lists all conditions. Numbers from different hosts, scenarios " +
 			"or durability classes are not comparable.",
 	}
-	for _, e := range s.entries {
-		if e.err != nil {
-			d.Cautions = append(d.Cautions, fmt.Sprintf("`%s` is corrupt and cannot be read: %v", e.name, e.err))
-		}
-	}
 
 	if trends > 0 {
 		d.Next = append(d.Next, page.Links{{
@@ -141,7 +138,7 @@ func (s *pages) index(cards []page.Block, trends int) page.Document {
 		Blocks: []page.Block{
 			page.Paragraph("Run either command in the directory that `raftmark publish` wrote. Both detect changed files. " +
 				"The second also opens every result."),
-			page.Code("sha256sum --check --quiet " + checksumsFile + "\nraftmark publish --check ."),
+			page.Code("sha256sum --check --quiet " + checksumsFile + "\n" + checkCommand),
 		},
 	})
 	return d
@@ -176,10 +173,6 @@ func (e *entry) page() string { return e.name + "/" + result.ReportDir + "/" + p
 
 // row returns the result's row in the index. The row shows the directory's name if several results share the scenario.
 func (e *entry) row(scenarios map[string]int) []table.Cell {
-	if e.err != nil {
-		none := format.Absent("–")
-		return []table.Cell{table.Of(e.name), none, e.verdict(), none, none, none, none}
-	}
 	name := e.scenario()
 	if scenarios[name] > 1 {
 		name = e.name
@@ -193,12 +186,7 @@ func (e *entry) row(scenarios map[string]int) []table.Cell {
 
 var shortHost = strings.NewReplacer("(R)", "", "(TM)", "", " Processor", "", " CPU", "")
 
-func (e *entry) verdict() table.Cell {
-	if e.err != nil {
-		return table.Cell{Text: "CORRUPT", Tone: table.Bad}
-	}
-	return statusCell(e.Result.Status)
-}
+func (e *entry) verdict() table.Cell { return statusCell(e.Result.Status) }
 
 func statusCell(status result.Status) table.Cell {
 	if status == result.StatusOK {

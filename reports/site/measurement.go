@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 )
 
-// measurement is an overview, or a readable result that belongs to none.
+// measurement is an overview, or a result that belongs to none.
 type measurement struct {
 	*entry
 	isOverview bool
@@ -29,7 +29,7 @@ func (s *pages) measurements() (all []measurement) {
 		all = append(all, m)
 	}
 	for _, e := range s.entries {
-		if e.err == nil && !isPart[e] {
+		if !isPart[e] {
 			all = append(all, measurement{entry: e, origin: e})
 		}
 	}
@@ -40,7 +40,7 @@ func (s *pages) measurements() (all []measurement) {
 	return all
 }
 
-// part returns the result of an overview's part, or nil if it is missing or unreadable.
+// part returns the result of an overview's part, or nil if it is missing.
 func (s *pages) part(o *entry, name string) *entry {
 	if e := s.byName[o.Parts[name]]; e != nil && e.Result != nil {
 		return e

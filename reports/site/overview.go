@@ -5,9 +5,12 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/outdir"
+	"github.com/raftmark/raftmark/internal/redact"
 )
 
 // splitOverviews replaces each overview directory in dirs with the result directories that it refers to. It also
@@ -41,14 +44,14 @@ func splitOverviews(dirs []string) (results []string, overviews map[string]overv
 	return results, overviews, nil
 }
 
-// addOverviews writes the indexes of overviews, and marks them for rendering. Unless the options keep the names, it
-// removes them from the errors that left a part out.
+// addOverviews copies the indexes of overviews into the site, and marks them for rendering.
 func (s *pages) addOverviews(added map[string]overview.Index) error {
 	for name, x := range added {
-		if !s.options.KeepNames {
-			x.Omitted = anonymizeTexts(x.Omitted)
+		dir, err := s.stage.checkOut(name)
+		if err != nil {
+			return err
 		}
-		if err := x.Write(filepath.Join(s.dir, name)); err != nil {
+		if err := x.Write(dir); err != nil {
 			return err
 		}
 		if err := s.load(name).invalidate(); err != nil {
@@ -58,7 +61,64 @@ func (s *pages) addOverviews(added map[string]overview.Index) error {
 	return nil
 }
 
+// prepareOverview brings the index of an overview into its published form.
+func (s *pages) prepareOverview(o *entry) error {
+	if err := o.invalidate(); err != nil {
+		return err
+	}
+	x, err := overview.Read(o.dir)
+	if err != nil {
+		return err
+	}
+
+	x.Published = true
+	for part, why := range x.Omitted {
+		if sentence, cause, quotesError := strings.Cut(why, ": "); quotesError {
+			x.Omitted[part] = sentence + ": " + finding.Failure(cause) + "."
+		}
+	}
+	if !s.options.KeepNames {
+		o.Anonymous = true
+		o.Words = wordsOf(slices.Values(anonymizeIndex(&x)))
+	}
+	return x.Write(o.dir)
+}
+
+// anonymizeIndex puts stand-ins into the free texts of an overview, and returns those texts.
+func anonymizeIndex(x *overview.Index) (texts []string) {
+	names := redact.NewNames()
+	addLocalNames(names)
+	editTexts(x, func(text string) string {
+		names.Learn(text)
+		return text
+	})
+
+	editTexts(x, func(text string) string {
+		text = names.Text(text)
+		texts = append(texts, text)
+		return text
+	})
+	return texts
+}
+
+// editTexts replaces each free text of an overview, in a fixed order.
+func editTexts(x *overview.Index, edit func(string) string) {
+	x.Description = edit(x.Description)
+	for _, sentences := range []map[string]string{x.Omitted, x.Sized} {
+		for _, part := range slices.Sorted(maps.Keys(sentences)) {
+			sentences[part] = edit(sentences[part])
+		}
+	}
+
+	if d := x.Deployment; d != nil {
+		d.NodeFile = edit(d.NodeFile)
+		for i, sentence := range d.Advice {
+			d.Advice[i] = edit(sentence)
+		}
+	}
+}
+
 // looksLikeOverview reports whether dir is an overview that raftmark wrote, even a corrupt one.
 func looksLikeOverview(dir string) bool {
-	return overview.Is(dir) && (outdir.Generated(filepath.Join(dir, "overview.json")) || hasReport(dir))
+	return overview.Is(dir) && (outdir.Generated(filepath.Join(dir, overview.File)) || hasReport(dir))
 }

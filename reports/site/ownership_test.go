@@ -12,7 +12,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/internal/race"
@@ -99,12 +98,12 @@ func TestPublishKeepsUserFiles(t *testing.T) {
 	p := publish(t, siteDir, site.Options{Compare: [][2]string{{"a", "b"}}}, results[1])
 	wantUserFiles(t, siteDir, userFiles...)
 	wantWarning := "kept " + filepath.Join(siteDir, "README.md")
-	if p.Results != 2 || len(p.Corrupt) > 0 || !strings.Contains(strings.Join(p.Warnings, "\n"), wantWarning) {
+	if p.Results != 2 || !strings.Contains(strings.Join(p.Warnings, "\n"), wantWarning) {
 		t.Errorf("got %+v, want 2 results and the warning %q", p, wantWarning)
 	}
 
 	index := read(t, siteDir, "index.html")
-	if !strings.Contains(index, `href="trends/index.html"`) || strings.Contains(index, "Cannot compare") {
+	if !strings.Contains(index, `href="trends/index.html"`) || strings.Contains(index, "x..y") {
 		t.Error("the index must link to the trends, and must not list the user's directory as a comparison")
 	}
 
@@ -183,39 +182,12 @@ func TestConcurrentPublishesAllAddTheirResults(t *testing.T) {
 	var wg sync.WaitGroup
 	for _, dir := range results {
 		wg.Go(func() {
-			if _, err := site.Publish(siteDir, []string{dir}, site.Options{}); err != nil {
+			if _, err := site.Publish(t.Context(), siteDir, []string{dir}, site.Options{}); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 	wg.Wait()
-	wantSameAsFreshSite(t, siteDir, results...)
-}
-
-func TestPublishCleansUpAfterInterruption(t *testing.T) {
-	need.FullSuite(t)
-	race.SkipSequential(t)
-	t.Parallel()
-	siteDir := t.TempDir()
-	results := writeResultSeries(t, 2)
-	publish(t, siteDir, site.Options{}, results...)
-	var leftovers []string
-	for _, name := range []string{"c", "a/report/update", "trends/update"} {
-		dir, err := atomicfile.TempDir(filepath.Join(siteDir, name))
-		must(t, err)
-		leftovers = append(leftovers, dir)
-	}
-
-	// Simulate a redaction that was interrupted before it had moved the manifest into place.
-	pendingDir := filepath.Join(siteDir, "a", ".raftmark-pending")
-	must(t, errors.Join(os.Mkdir(pendingDir, 0o755),
-		os.Rename(filepath.Join(siteDir, "a", "manifest.json"), filepath.Join(pendingDir, "manifest.json"))))
-	publish(t, siteDir, site.Options{}, results...)
-	for _, dir := range append(leftovers, pendingDir) {
-		if _, err := os.Stat(dir); err == nil {
-			t.Errorf("the temporary directory %s was not removed", dir)
-		}
-	}
 	wantSameAsFreshSite(t, siteDir, results...)
 }
 

@@ -1,47 +1,47 @@
 package site
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
 // pages is a site during one Publish.
 type pages struct {
-	dir     string
+	site    string
+	stage   *stage // receives all writes
 	title   string
 	options Options
 	all     bool // render all pages again
 
-	entries     []*entry // the results; refresh sorts them: newest first, unreadable ones last
+	entries     []*entry // the results; refresh sorts them, newest first
 	overviews   []*entry
 	comparisons []*entry
-	byName      map[string]*entry    // the results and overviews
-	published   func() checksum.List // the site's checksums before this Publish
+	byName      map[string]*entry // the results and overviews
 
 	pruned   []string // the results whose raw data was deleted
 	warnings []string
 }
 
 // write brings all pages and the checksums up to date, and returns the size of the site.
-func (s *pages) write() (size int64, err error) {
-	if err := s.refresh(); err != nil {
+func (s *pages) write(ctx context.Context) (size int64, err error) {
+	if err := s.refresh(ctx); err != nil {
 		return 0, err
 	}
-	if err := s.prune(); err != nil {
+	if err := s.prune(ctx); err != nil {
 		return 0, err
 	}
-	if err := s.refresh(); err != nil {
+	if err := s.refresh(ctx); err != nil {
 		return 0, err
 	}
 
-	comparisons, err := s.compare()
+	comparisons, err := s.compare(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -58,7 +58,7 @@ func (s *pages) write() (size int64, err error) {
 // unlessForeign returns the base name of a file of the site. If the user's own file has that name, it returns "" and
 // adds a warning with the consequence.
 func (s *pages) unlessForeign(name, consequence string) string {
-	path := filepath.Join(s.dir, name)
+	path := filepath.Join(s.stage.root, name)
 	if _, err := os.Lstat(path); err != nil || !outdir.Foreign(path) {
 		return filepath.Base(name)
 	}

@@ -1,10 +1,10 @@
 package site
 
 import (
-	"bytes"
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -23,17 +23,11 @@ func isRaw(name string) bool {
 		(path.Dir(name) == "." && (omittedWhenThin(name) || packed(unpacked) || name == result.TelemetryFile))
 }
 
-// prune marks the raw data of all but the newest Options.KeepRaw measurements for deletion, which the next refresh
-// carries out. An overview counts as one measurement, together with its parts.
-func (s *pages) prune() error {
+// prune deletes the raw data of all but the newest Options.KeepRaw measurements, whose reports the next refresh renders
+// again. An overview counts as one measurement, together with its parts.
+func (s *pages) prune(ctx context.Context) error {
 	if s.options.KeepRaw == 0 {
 		return nil
-	}
-
-	for _, pair := range s.options.Compare { // a mistake must fail the command before it deletes anything
-		if _, err := s.comparison(pair); err != nil {
-			return fmt.Errorf("compare %s with %s: %w", pair[1], pair[0], err)
-		}
 	}
 
 	recent := map[*entry]bool{}
@@ -45,42 +39,43 @@ func (s *pages) prune() error {
 		}
 	}
 
-	var originals []string
 	for _, e := range s.entries {
 		hasRaw := slices.ContainsFunc(e.Files, func(f file) bool { return isRaw(f.Name) })
-		if recent[e] || e.err != nil || e.Pruned || !hasRaw {
+		if recent[e] || e.Pruned || !hasRaw {
 			continue
 		}
-		if !e.Copy {
-			originals = append(originals, e.name)
-		} else if err := s.pruneResult(e); err != nil {
+		if err := cmp.Or(s.pruneResult(e), context.Cause(ctx)); err != nil {
 			return fmt.Errorf("delete the raw data of %s: %w", e.name, err)
 		}
-	}
-
-	if len(originals) > 0 {
-		s.warnings = append(s.warnings, fmt.Sprintf("kept the raw data of %s, which may be the only copy: "+
-			"to let --keep-raw delete it, publish the result again from a directory outside the site",
-			format.Named(originals, "result")))
 	}
 	return nil
 }
 
-// pruneResult records in the digest which files to delete.
-func (s *pages) pruneResult(e *entry) (err error) {
-	r, err := openFully(e.dir)
-	if err != nil { // refresh reports the result as corrupt
-		return e.invalidate()
+// pruneResult deletes the dispensable files of a result, and updates its checksums.
+func (s *pages) pruneResult(e *entry) error {
+	e.Pruned = true
+	if err := e.invalidate(); err != nil {
+		return err
 	}
-	if e.Deleting, err = dispensable(r); err != nil {
+	r, err := openFully(e.dir)
+	if err != nil {
+		return e.unreadable(err)
+	}
+	raw, errRaw := dispensable(r)
+	files, errFiles := filesOf(e.dir)
+	if err := errors.Join(errRaw, errFiles); err != nil || len(raw) == 0 {
 		return err
 	}
 
-	e.Pruned = true
-	if len(e.Deleting) > 0 {
-		s.pruned = append(s.pruned, e.name)
+	for _, name := range raw {
+		if err := os.Remove(filepath.Join(e.dir, name)); err != nil {
+			return err
+		}
 	}
-	return e.invalidate()
+	_ = os.Remove(filepath.Join(e.dir, result.HistoryDir)) // fails unless it is empty
+
+	s.pruned = append(s.pruned, e.name)
+	return writeSumsOf(e.dir, slices.DeleteFunc(files, func(name string) bool { return slices.Contains(raw, name) }))
 }
 
 // dispensable returns the raw data without which a result has the same table of results and the same facts. The numbers
@@ -134,35 +129,6 @@ func dispensable(r *result.Result) (names []string, err error) {
 // numbersOf returns a text that is equal for results with the same numbers.
 func numbersOf(r *result.Result) string {
 	return string(encodeJSON(analysis.Tabulate(r))) + string(encodeJSON(factsOf(r)))
-}
-
-// finishPruning deletes the files that the digest lists for deletion. It can be repeated after an interruption.
-func (e *entry) finishPruning() error {
-	if len(e.Deleting) == 0 {
-		return nil
-	}
-
-	sums, err := readSums(e.dir)
-	if err == nil {
-		for _, name := range e.Deleting {
-			delete(sums, name)
-		}
-		var list bytes.Buffer
-		_ = sums.Write(&list) // writes to a bytes.Buffer cannot fail
-		err = writeFile(filepath.Join(e.dir, checksumsFile), list.Bytes())
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-
-	for _, name := range e.Deleting {
-		if err := os.Remove(filepath.Join(e.dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-	}
-	_ = os.Remove(filepath.Join(e.dir, result.HistoryDir)) // fails unless it is empty
-	e.Deleting = nil
-	return nil
 }
 
 // hostedBytesMax is the size limit of a site on GitHub Pages.

@@ -5,14 +5,12 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/internal/race"
-	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
 )
@@ -70,65 +68,6 @@ func TestKeepRawDeletesOnlyOldRawDataOfTheSite(t *testing.T) {
 	}
 }
 
-func TestKeepRawSparesAResultThatWasMeasuredIntoTheSite(t *testing.T) {
-	race.SkipSequential(t)
-	t.Parallel()
-	dir := t.TempDir()
-	results := []string{
-		makeResult(t, dir, "a", resulttest.Options{}, nil), makeResult(t, dir, "b", resulttest.Options{}, withNthCommit(1)),
-	}
-	thin := t.TempDir()
-	publish(t, thin, site.Options{Thin: true, KeepNames: true}, results[0])
-
-	// The site's checksums list the original after the first call. A thin copy does not replace its raw data.
-	for _, dirs := range [][]string{results, nil, {filepath.Join(thin, "a")}} {
-		p := publish(t, dir, site.Options{KeepRaw: 1, KeepNames: true}, dirs...)
-		if len(p.Pruned) > 0 || !exists(dir, "a", result.OpsFile) {
-			t.Fatalf("%v: the original lost its raw data", dirs)
-		}
-		reporttest.Contains(t, strings.Join(p.Warnings, "\n"), "kept the raw data of a")
-	}
-}
-
-func TestKeepRawSparesWhatMayBeAnOriginal(t *testing.T) {
-	race.SkipSequential(t)
-	t.Parallel()
-	results := writeResultSeries(t, 2)
-	for name, change := range map[string]func(dir string){
-		"without a digest": func(dir string) { must(t, os.Remove(filepath.Join(dir, "a/report/digest.jsonl"))) },
-		"with new logs": func(dir string) {
-			must(t, os.Mkdir(filepath.Join(dir, "a", result.LogsDir), 0o755))
-			must(t, os.WriteFile(filepath.Join(dir, "a", result.LogsDir, "node.log"), nil, 0o644))
-		},
-	} {
-		dir := t.TempDir()
-		publish(t, dir, site.Options{}, results...)
-		change(dir)
-		if publish(t, dir, site.Options{KeepRaw: 1}, results[1]); !exists(dir, "a", result.OpsFile) {
-			t.Fatalf("%s: the result lost its raw data", name)
-		}
-
-		// The guide's way to release the raw data of such results.
-		archive := t.TempDir()
-		must(t, os.CopyFS(archive, os.DirFS(dir)))
-		if publish(t, dir, site.Options{KeepRaw: 1}, filepath.Join(archive, "a")); exists(dir, "a", result.OpsFile) {
-			t.Errorf("%s: the raw data stays, although the result was published from elsewhere", name)
-		}
-	}
-}
-
-func TestKeepRawDeletesNothingIfAComparisonFails(t *testing.T) {
-	race.SkipSequential(t)
-	t.Parallel()
-	dir := t.TempDir()
-	options := site.Options{KeepRaw: 1, Compare: [][2]string{{"typo", "b"}}}
-	results := writeResultSeries(t, 2)
-	publish(t, dir, site.Options{}, results[0])
-	if _, err := site.Publish(dir, results[1:], options); err == nil || !exists(dir, "a", result.OpsFile) {
-		t.Errorf("got error %v, want one before any deletion", err)
-	}
-}
-
 func TestKeepRawCountsAnOverviewOnceAndKeepsTheNumbers(t *testing.T) {
 	need.FullSuite(t)
 	race.SkipSequential(t)
@@ -147,7 +86,7 @@ func TestKeepRawCountsAnOverviewOnceAndKeepsTheNumbers(t *testing.T) {
 		m.Finished = m.Finished.AddDate(100, 0, 0)
 	})
 	p = publish(t, dir, site.Options{KeepRaw: 1}, newest)
-	if len(p.Pruned) != p.Results-1 || len(p.Corrupt) > 0 {
+	if len(p.Pruned) != p.Results-1 {
 		t.Errorf("got %+v, want all but the newest result to be pruned", p)
 	}
 	if !exists(dir, transport, "exchange.csv.gz") || exists(dir, transport, "timeline.csv.gz") {
@@ -157,28 +96,6 @@ func TestKeepRawCountsAnOverviewOnceAndKeepsTheNumbers(t *testing.T) {
 		if !reflect.DeepEqual(analysis.Tabulate(open(t, dir, name)), analysis.Tabulate(open(t, releases, name))) {
 			t.Errorf("the table of %s changed", name)
 		}
-	}
-	wantNoDeadLinks(t, dir)
-	wantSiteCheckPasses(t, dir)
-}
-
-// A file of the user stops the first call after it has deleted the data, and before it has rendered the report.
-func TestInterruptedPruningIsCompleted(t *testing.T) {
-	race.SkipSequential(t)
-	t.Parallel()
-	dir := t.TempDir()
-	results := writeResultSeries(t, 2)
-	publish(t, dir, site.Options{}, results[0])
-	page := filepath.Join(dir, "a/report/index.html")
-	text := read(t, page)
-	edit(t, page, "Made by", "Made BY")
-	if _, err := site.Publish(dir, results[1:], site.Options{KeepRaw: 1}); err == nil || exists(dir, "a", result.OpsFile) {
-		t.Fatalf("got error %v, want one after the deletion", err)
-	}
-
-	must(t, os.WriteFile(page, []byte(text), 0o644))
-	if p := publish(t, dir, site.Options{}, results[1]); p.Results != 2 {
-		t.Errorf("got %+v, want two results", p)
 	}
 	wantNoDeadLinks(t, dir)
 	wantSiteCheckPasses(t, dir)

@@ -2,19 +2,16 @@ package site
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/atomicfile"
-	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
@@ -42,64 +39,94 @@ type Options struct {
 // Published describes a site after Publish.
 type Published struct {
 	Page    string   // path of the index
-	Results int      // number of readable results
+	Results int      // number of results
 	Added   []string // names of the new results, and of those that have more rounds now
 	Pruned  []string // names of the results whose raw data was deleted
 	Bytes   int64    // size of the published files
-	// Corrupt has the name and the error of each result that is no longer readable.
-	Corrupt []string
 	// Warnings lists the rendered results that cannot be traced to an exact source commit, or whose arm names may have
 	// a secret. They are still published. It also lists the user's files that were kept, and says if the site is large.
 	Warnings []string
 }
 
-// ErrSource is wrapped by errors about an unusable result or site directory.
-var ErrSource = errors.New("cannot publish")
+var (
+	// ErrSource is wrapped by errors about an unusable result, option or site directory.
+	ErrSource = errors.New("cannot publish")
+	// ErrCorrupt is wrapped by the error for a copy in the site that is no longer readable.
+	ErrCorrupt = errors.New("the site has a corrupt result")
+)
 
 // Publish adds results to the site in the directory out, which it creates if needed. It renders these results, those
 // whose files have changed, the index and the trends. Without dirs, it renders all pages. If another Publish is writing
-// to the site, it waits.
-func Publish(out string, dirs []string, o Options) (*Published, error) {
+// to the site, it waits. If it fails or ctx is canceled, the site stays as it was.
+func Publish(ctx context.Context, out string, dirs []string, o Options) (*Published, error) {
 	if o.KeepRaw < 0 {
 		return nil, fmt.Errorf("%w: the number of results that keep their raw data is negative: %d", ErrSource, o.KeepRaw)
 	}
-	s := &pages{dir: out, options: o, all: len(dirs) == 0}
+	s := &pages{site: out, options: o, all: len(dirs) == 0}
 	dirs, overviews, err := splitOverviews(dirs)
 	if err != nil {
 		return nil, err
 	}
-
-	names, err := validateAll(out, dirs)
+	names, err := validateAll(ctx, out, dirs)
 	if err != nil {
 		return nil, err
 	}
 
-	unlock, err := outdir.Lock(out, true)
+	release, err := outdir.Await(ctx, out)
 	if err != nil {
 		return nil, fmt.Errorf("create site: %w", err)
 	}
-	defer unlock()
+	defer release()
 
 	if err := checkVersions(out); err != nil {
 		return nil, err
 	}
-	existing, err := recoverSite(out)
-	if err != nil {
-		return nil, fmt.Errorf("clean up after an interrupted publish: %w", err)
+	if s.stage, err = openStage(out); err != nil {
+		return nil, fmt.Errorf("prepare site: %w", err)
 	}
-	if err := checkConflicts(out, dirs, names, overviews); err != nil {
+
+	p, err := s.update(ctx, dirs, names, overviews)
+	if err == nil {
+		err = context.Cause(ctx)
+	}
+	if err == nil {
+		err = s.stage.commit()
+	}
+
+	errClose := s.stage.close()
+	if err != nil {
+		return nil, errors.Join(s.explain(err), errClose)
+	}
+	if errClose != nil {
+		p.Warnings = append(p.Warnings, "the site is complete, but its working files remain: "+errClose.Error())
+	}
+	return p, nil
+}
+
+// update stages the results in dirs, the overviews, and all pages that they affect.
+func (s *pages) update(
+	ctx context.Context, dirs, names []string, overviews map[string]overview.Index,
+) (*Published, error) {
+	existing, err := copiesIn(s.site)
+	if err != nil {
 		return nil, err
 	}
 	s.scan(existing)
-	if err := s.checkAnonymizable(dirs); err != nil {
+	if err := errors.Join(s.checkConflicts(dirs, names, overviews), s.checkDirNames(dirs)); err != nil {
 		return nil, err
 	}
 
-	p := &Published{Page: filepath.Join(out, pageFile)}
+	for _, name := range []string{checksumsFile, pageFile, markdownFile, listFile, outdir.StyleFile, trendsDir} {
+		if _, err := s.stage.checkOut(name); err != nil {
+			return nil, err
+		}
+	}
+
+	p := &Published{Page: filepath.Join(s.site, pageFile)}
 	for i, dir := range dirs {
 		fresh, err := s.add(dir, names[i])
-		if err != nil {
-			return nil, fmt.Errorf("%w: %s: %w", ErrSource, dir, err)
+		if err = cmp.Or(context.Cause(ctx), err); err != nil {
+			return nil, fmt.Errorf("copy %s: %w", dir, err)
 		}
 		if fresh {
 			p.Added = append(p.Added, names[i])
@@ -109,68 +136,64 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 		return nil, err
 	}
 	if len(s.entries) == 0 {
-		return nil, fmt.Errorf("%w: %s contains no results", ErrSource, out)
+		return nil, fmt.Errorf("%w: %s contains no results", ErrSource, s.site)
 	}
 
-	s.title = cmp.Or(o.Title, titleOf(out))
-	if p.Bytes, err = s.write(); err != nil {
+	s.title = cmp.Or(s.options.Title, titleOf(s.site))
+	if p.Bytes, err = s.write(ctx); err != nil {
 		return nil, err
 	}
 
-	for _, e := range s.entries {
-		if e.err != nil {
-			p.Corrupt = append(p.Corrupt, e.name+": "+e.err.Error())
-		}
-	}
-	p.Results = len(s.entries) - len(p.Corrupt)
+	p.Results = len(s.entries)
 	p.Pruned = s.pruned
-	p.Warnings = s.warnings
-	if warning := sizeWarning(p.Bytes, o.KeepRaw); warning != "" {
+	for _, warning := range s.warnings {
+		p.Warnings = append(p.Warnings, s.stage.inSite(warning))
+	}
+	if warning := sizeWarning(p.Bytes, s.options.KeepRaw); warning != "" {
 		p.Warnings = append(p.Warnings, warning)
 	}
 	return p, nil
 }
 
-// recoverSite completes or deletes what an interrupted Publish left behind, and returns the names of the site's
-// results and overviews. The caller holds the lock.
-func recoverSite(site string) (names []string, err error) {
-	if err := atomicfile.Recover(site); err != nil {
-		return nil, err
+// explain returns an error that names the files of the site, and not their staged versions, which are gone.
+func (s *pages) explain(err error) error {
+	if errors.Is(err, outdir.ErrForeign) {
+		err = fmt.Errorf("%w: %w", ErrSource, err)
 	}
-	names, err = dataDirs(site)
-	dirs := []string{trendsDir}
-	for _, name := range names {
-		dirs = append(dirs, name, filepath.Join(name, result.ReportDir))
-	}
-	comparisons, _ := fs.Glob(os.DirFS(site), compareDir+"/*"+between+"*") // the pattern is valid
-	for _, dir := range append(dirs, comparisons...) {
-		err = errors.Join(err, atomicfile.Recover(filepath.Join(site, dir)))
-	}
-	return names, err
+	return rewordedError{err, s.stage.inSite(err.Error())}
 }
 
+type rewordedError struct {
+	cause   error
+	message string
+}
+
+func (e rewordedError) Error() string { return e.message }
+func (e rewordedError) Unwrap() error { return e.cause }
+
 // checkConflicts rejects the results and overviews whose names the site already uses for something else.
-func checkConflicts(out string, dirs, names []string, overviews map[string]overview.Index) error {
+func (s *pages) checkConflicts(dirs, names []string, overviews map[string]overview.Index) error {
 	var errs []error
-	for _, name := range slices.Concat(names, slices.Sorted(maps.Keys(overviews))) {
-		to := filepath.Join(out, name)
-		if info, err := os.Lstat(to); err == nil && info.Mode()&fs.ModeSymlink != 0 {
-			errs = append(errs, fmt.Errorf("%w: %s is a symbolic link: remove it, so that the site gets a copy", ErrSource, to))
+	check := func(name string, same func(copied string) bool) {
+		switch to := filepath.Join(s.site, name); {
+		case !exists(to):
+		case s.byName[name] == nil:
+			errs = append(errs, fmt.Errorf("%s is in the way, and %w: move it, or rename the result", to, outdir.ErrForeign))
+		case !same(to):
+			errs = append(errs, fmt.Errorf("%w: the site already has a different result named %s", ErrSource, name))
 		}
 	}
 
 	for i, dir := range dirs {
-		to := filepath.Join(out, names[i])
-		if _, err := sameResult(dir, to); err != nil && !extends(dir, to) {
-			errs = append(errs, fmt.Errorf("%w: %s: %w", ErrSource, dir, err))
-		}
+		check(names[i], func(copied string) bool { return sameMeasurement(dir, copied) || extends(dir, copied) })
 	}
-
 	for _, name := range slices.Sorted(maps.Keys(overviews)) {
-		dir := filepath.Join(out, name)
-		there, err := overview.Read(dir)
-		if looksLikeResult(dir) || (overview.Is(dir) && (err != nil || !maps.Equal(there.Parts, overviews[name].Parts))) {
-			errs = append(errs, fmt.Errorf("%w: the site already has a different result named %s", ErrSource, name))
+		check(name, func(copied string) bool {
+			there, err := overview.Read(copied)
+			return err == nil && maps.Equal(there.Parts, overviews[name].Parts)
+		})
+		if slices.Contains(names, name) {
+			errs = append(errs, fmt.Errorf("%w: a result and an overview are both named %s", ErrSource, name))
 		}
 	}
 	return errors.Join(errs...)
@@ -195,7 +218,7 @@ func untraceable(m *result.Manifest) string {
 }
 
 // validateAll validates the site and all results before anything is written, and returns the names of the results.
-func validateAll(out string, dirs []string) (names []string, err error) {
+func validateAll(ctx context.Context, out string, dirs []string) (names []string, err error) {
 	var errs []error
 	if err := checkSite(out); err != nil {
 		errs = append(errs, err)
@@ -203,6 +226,9 @@ func validateAll(out string, dirs []string) (names []string, err error) {
 
 	seen := map[string]string{}
 	for _, dir := range dirs {
+		if err := context.Cause(ctx); err != nil {
+			return nil, err
+		}
 		name, err := validateResult(dir)
 		if other, twice := seen[name]; err == nil && twice {
 			err = fmt.Errorf("has the same name as %s", other)
@@ -240,92 +266,6 @@ func checkSite(out string) error {
 		if info, err := os.Stat(out); err == nil && info.IsDir() && outdir.Foreign(filepath.Join(out, name)) {
 			return fmt.Errorf("%w: %s contains a file %s that raftmark did not write: publish into a subdirectory, such as %s",
 				ErrSource, out, name, filepath.Join(out, "benchmarks"))
-		}
-	}
-	return nil
-}
-
-// omittedWhenThin reports whether Options.Thin omits the file: per-operation data, profiles and summary exports.
-func omittedWhenThin(name string) bool {
-	suffixed := strings.HasSuffix(name, result.PercentilesSuffix) || strings.HasSuffix(name, result.ProfileSuffix)
-	return suffixed || slices.Contains([]string{
-		result.OpsFile, result.IntervalsFile, result.FollowersFile, result.SummaryCSVFile, result.BenchfmtFile,
-		result.SmallerIsBetterFile, result.BiggerIsBetterFile,
-	}, name)
-}
-
-// packed reports whether Options.Pack compresses the file.
-func packed(name string) bool {
-	return slices.Contains([]string{
-		result.TimelineFile, result.StagesFile, result.FollowersFile, result.EventsFile, result.ExchangeFile,
-		result.SeriesFile,
-	}, name)
-}
-
-// reduce applies Options.Pack and Options.Thin to a copied result, and rewrites its checksums. It always deletes the
-// checkpoint, which identifies the host and cannot be redacted.
-func reduce(dir string, o Options) error {
-	names, err := filesOf(dir)
-	if err != nil {
-		return err
-	}
-
-	var sums strings.Builder
-	for _, name := range names {
-		path := filepath.Join(dir, name)
-		switch {
-		case name == result.ChecksumsFile:
-			continue
-		case o.Thin && omittedWhenThin(name), name == result.CheckpointFile:
-			if err := os.Remove(path); err != nil {
-				return err
-			}
-			continue
-		case (o.Pack || o.Thin) && packed(name):
-			if err := result.Pack(path); err != nil {
-				return err
-			}
-			name += result.PackedSuffix
-			path += result.PackedSuffix
-		}
-
-		sum, err := checksum.File(path)
-		if err != nil {
-			return err
-		}
-		fmt.Fprintf(&sums, "%s  %s\n", sum, name)
-	}
-
-	return os.WriteFile(filepath.Join(dir, result.ChecksumsFile), []byte(sums.String()), 0o644)
-}
-
-// copyHistories copies and verifies the client histories, which are the input of the safety checks.
-func copyHistories(from, to string, pack bool) error {
-	from, to = filepath.Join(from, result.HistoryDir), filepath.Join(to, result.HistoryDir)
-	names, err := filesOf(from)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	if err := os.Mkdir(to, 0o755); err != nil {
-		return err
-	}
-	if err := copyFiles(from, to, names); err != nil {
-		return err
-	}
-
-	if err := result.VerifyHistories(to); err != nil || !pack {
-		return err
-	}
-	return result.PackHistories(to)
-}
-
-func copyFiles(from, to string, names []string) error {
-	for _, name := range names {
-		if err := copyOf(filepath.Join(from, name)).create(filepath.Join(to, name)); err != nil {
-			return err
 		}
 	}
 	return nil

@@ -2,27 +2,21 @@ package site
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
 	"slices"
-	"sync"
 
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/reports"
 )
 
 // scan loads the digests of the named results and overviews, and decides which of them must be rendered again.
 func (s *pages) scan(names []string) {
 	s.byName = map[string]*entry{}
-	s.published = sync.OnceValue(func() checksum.List {
-		listed, _ := readSums(s.dir) // a new site has none
-		return listed
-	})
-
 	local := localWords()
 	for _, name := range names {
 		e := s.load(name)
@@ -38,9 +32,9 @@ func (s *pages) load(name string) *entry {
 		return e
 	}
 
-	e := loadData(s.dir, name)
+	e := loadData(s.stage, name)
 	s.byName[name] = e
-	if looksLikeOverview(e.dir) {
+	if overview.Is(e.dir) {
 		s.overviews = append(s.overviews, e)
 	} else {
 		s.entries = append(s.entries, e)
@@ -62,7 +56,7 @@ func (s *pages) partsOf(o *entry) (parts []*entry) {
 func isStale(e *entry) bool { return e.stale }
 
 // refresh renders the stale results and overviews, one at a time, and stores their digests. It then sorts the results.
-func (s *pages) refresh() error {
+func (s *pages) refresh(ctx context.Context) error {
 	overviews, err := s.staleOverviews()
 	if err != nil {
 		return err
@@ -88,6 +82,9 @@ func (s *pages) refresh() error {
 		}},
 	} {
 		for _, e := range step.entries {
+			if err := context.Cause(ctx); err != nil {
+				return err
+			}
 			if err := step.run(e); err != nil {
 				return fmt.Errorf("publish %s: %w", e.name, err)
 			}
@@ -111,7 +108,7 @@ func (s *pages) staleOverviews() (stale []*entry, err error) {
 	for _, o := range stale {
 		x, err := overview.Read(o.dir)
 		if err != nil {
-			return nil, fmt.Errorf("publish %s: %w", o.name, err)
+			return nil, fmt.Errorf("publish %s: %w", o.name, o.unreadable(err))
 		}
 		o.Parts = x.Parts
 		for _, e := range s.partsOf(o) {
@@ -121,39 +118,20 @@ func (s *pages) staleOverviews() (stale []*entry, err error) {
 	return stale, nil
 }
 
-// prepareOverview removes the names from the index of an overview, unless the options keep them.
-func (s *pages) prepareOverview(o *entry) error {
-	if err := o.invalidate(); err != nil || s.options.KeepNames {
-		return err
-	}
-	x, err := overview.Read(o.dir)
-	if err != nil {
-		return err
-	}
-
-	stored := x.Omitted
-	x.Omitted = anonymizeTexts(stored)
-	o.Anonymous = true
-	o.Words = wordsOf(maps.Values(x.Omitted))
-	if maps.Equal(stored, x.Omitted) {
-		return nil
-	}
-	return x.Write(o.dir)
-}
-
 // prepareResult brings the data of a result into its published form, and extracts its facts.
 func (s *pages) prepareResult(e *entry) error {
 	if err := e.invalidate(); err != nil {
 		return err
 	}
-	if err := e.finishPruning(); err != nil {
+
+	r, err := openFully(e.dir)
+	if err != nil {
+		return e.unreadable(err)
+	}
+	if err := markCopy(e.dir); err != nil {
 		return err
 	}
 
-	var r *result.Result
-	if r, e.err = openFully(e.dir); e.err != nil {
-		return nil
-	}
 	changed, err := redactCopy(e.dir, s.options)
 	if changed && err == nil {
 		r, err = result.Open(e.dir)
@@ -176,13 +154,11 @@ func (s *pages) prepareResult(e *entry) error {
 }
 
 func (s *pages) renderResult(e *entry) error {
-	if e.err != nil {
-		return e.seal(nil)
-	}
 	p, err := s.report(e, resultPreview)
 	if errors.Is(err, reports.ErrResult) {
-		e.err = err
-	} else if err != nil {
+		return e.unreadable(err)
+	}
+	if err != nil {
 		return err
 	}
 	return e.seal(p)

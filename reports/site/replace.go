@@ -1,7 +1,6 @@
 package site
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,9 +23,8 @@ func extends(dir, to string) bool {
 // replace replaces the files of a published result. The copy stays as thin and as packed as it was, and keeps any files
 // that the user has added.
 func replace(dir, to string, o Options) error {
-	earlier, errEarlier := filesOf(to)
-	names, err := filesOf(dir)
-	if err := errors.Join(errEarlier, err); err != nil {
+	earlier, err := filesOf(to)
+	if err != nil {
 		return err
 	}
 	if _, err := os.Stat(filepath.Join(to, result.HistoryDir)); err == nil {
@@ -35,7 +33,7 @@ func replace(dir, to string, o Options) error {
 
 	o.Thin = !slices.Contains(earlier, result.BenchfmtFile)
 	o.Pack = slices.Contains(earlier, result.EventsFile+result.PackedSuffix)
-	err = atomicfile.ReplaceFiles(to, func(fresh string) error { return copyResult(dir, fresh, names, o) })
+	err = atomicfile.ReplaceFiles(to, func(fresh string) error { return copyResult(dir, fresh, o) })
 	if err != nil {
 		return err
 	}

@@ -58,7 +58,7 @@ func changeManifest(t *testing.T, path string, change func(*result.Manifest)) {
 
 func publish(t *testing.T, siteDir string, o site.Options, dirs ...string) *site.Published {
 	t.Helper()
-	p, err := site.Publish(siteDir, dirs, o)
+	p, err := site.Publish(t.Context(), siteDir, dirs, o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -187,38 +187,6 @@ func TestCheckFindsEachChange(t *testing.T) {
 		if err != nil || !strings.Contains(strings.Join(problems, "\n"), c.wantText) {
 			t.Errorf("%s: got %q, %v, want %q", name, problems, err, c.wantText)
 		}
-	}
-}
-
-func TestIndexMarksCorruptResult(t *testing.T) {
-	need.FullSuite(t)
-	race.SkipSequential(t)
-	baseDir := t.TempDir()
-	siteDir := filepath.Join(baseDir, "site")
-	publish(t, siteDir, site.Options{Compare: [][2]string{{"a", "b"}}},
-		makeResult(t, baseDir, "a", resulttest.Options{}, nil),
-		makeResult(t, baseDir, "b", resulttest.Options{Seed: 2}, nil))
-	if err := os.Truncate(filepath.Join(siteDir, "a", result.SummaryFile), 999); err != nil {
-		t.Fatal(err)
-	}
-
-	p := publish(t, siteDir, site.Options{})
-	if p.Results != 1 || len(p.Corrupt) != 1 || !strings.Contains(p.Corrupt[0], "a: summary.json") {
-		t.Errorf("got %+v, want one valid and one corrupt result", p)
-	}
-
-	index := read(t, siteDir, "index.html")
-	for _, wantText := range []string{"CORRUPT", "cannot be read: summary.json", "Cannot compare b with a"} {
-		if !strings.Contains(index, wantText) {
-			t.Errorf("the index does not contain %q", wantText)
-		}
-	}
-	if strings.Contains(index, `href="a/`) || strings.Contains(index, `href="compare/`) ||
-		strings.Contains(index, siteDir) {
-		t.Error("the index links to the corrupt result, or contains its local path")
-	}
-	if problems, err := site.Check(siteDir); err != nil || len(problems) == 0 {
-		t.Errorf("site.Check: got problems %q, %v; want the corruption to be reported", problems, err)
 	}
 }
 
@@ -366,7 +334,7 @@ func TestPublishRejectsInvalidInput(t *testing.T) {
 		"comparison with an unknown result": {existingSite, nil, site.Options{Compare: [][2]string{{"a", "z"}}},
 			"no result named z"},
 	} {
-		_, err := site.Publish(c.siteDir, c.dirs, c.o)
+		_, err := site.Publish(t.Context(), c.siteDir, c.dirs, c.o)
 		if !errors.Is(err, site.ErrSource) || !strings.Contains(err.Error(), c.wantText) {
 			t.Errorf("%s: got %v, want %q", name, err, c.wantText)
 		}

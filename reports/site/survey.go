@@ -38,11 +38,8 @@ func surveyResult(dir string, files []string) (*survey, error) {
 		variables: map[string]bool{},
 	}
 
-	data, err := os.ReadFile(filepath.Join(dir, result.ManifestFile))
-	if err == nil {
-		err = json.Unmarshal(data, &s.manifest)
-	}
-	if err != nil {
+	var err error
+	if s.manifest, err = readManifest(dir); err != nil {
 		return nil, err
 	}
 	for _, name := range files {
@@ -285,20 +282,4 @@ func addLocalNames(names *redact.Names) {
 	for _, home := range append(p.homes, "/root") {
 		names.AddHome(home)
 	}
-}
-
-// anonymizeTexts returns messages that belong to no result, with stand-ins.
-func anonymizeTexts(texts map[string]string) map[string]string {
-	names := redact.NewNames()
-	addLocalNames(names)
-	keys := slices.Sorted(maps.Keys(texts))
-	for _, key := range keys {
-		names.Learn(texts[key])
-	}
-
-	texts = maps.Clone(texts)
-	for _, key := range keys {
-		texts[key] = names.Text(texts[key])
-	}
-	return texts
 }

@@ -29,7 +29,7 @@ type family struct {
 
 // trends writes the trends page, if there is any trend, and returns the number of configurations on it.
 func (s *pages) trends() (int, error) {
-	dir := filepath.Join(s.dir, trendsDir)
+	dir := filepath.Join(s.stage.root, trendsDir)
 	d := page.Document{
 		Title:       "Trends",
 		Kicker:      s.title,

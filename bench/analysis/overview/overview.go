@@ -55,14 +55,16 @@ func BuiltInParts() []string {
 // DeploymentParts returns the parts that run instead if the user's file describes a network.
 func DeploymentParts() []string { return []string{Latency, Standard, Regions, RegionLoss} }
 
-const (
-	indexFile = "overview.json"
-	schema    = "raftmark.overview/1"
-)
+// File is the name of the index.
+const File = "overview.json"
+
+const schema = "raftmark.overview/1"
 
 // Index is the content of overview.json.
 type Index struct {
-	Schema string `json:"schema"`
+	// Published is set in the copy that publish wrote into a site, and never in an original.
+	Published bool   `json:"published,omitempty"`
+	Schema    string `json:"schema"`
 	// Parts maps each part to the name of its result directory. The directory does not exist if the part did not run.
 	Parts map[string]string `json:"parts"`
 	// Omitted maps each part that cannot apply to the settings to a sentence that says why.
@@ -110,7 +112,7 @@ func Is(dir string) bool {
 	if _, err := os.Stat(filepath.Join(dir, result.SummaryFile)); err == nil {
 		return false
 	}
-	_, err := os.Stat(filepath.Join(dir, indexFile))
+	_, err := os.Stat(filepath.Join(dir, File))
 	return err == nil
 }
 
@@ -121,13 +123,13 @@ func (x Index) Write(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	return atomicfile.Write(filepath.Join(dir, indexFile), append(data, '\n'), atomicfile.Options{})
+	return atomicfile.Write(filepath.Join(dir, File), append(data, '\n'), atomicfile.Options{})
 }
 
 // Read reads and validates the index in dir.
 func Read(dir string) (Index, error) {
 	var x Index
-	file := filepath.Join(dir, indexFile)
+	file := filepath.Join(dir, File)
 	data, err := textfile.Read(file)
 	if err != nil {
 		return x, err

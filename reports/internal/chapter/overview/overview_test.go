@@ -51,7 +51,7 @@ func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	}
 
 	out := t.TempDir()
-	published, err := site.Publish(out, []string{filepath.Join(dir, "..", "a-standard"), dir}, site.Options{})
+	published, err := site.Publish(t.Context(), out, []string{filepath.Join(dir, "..", "a-standard"), dir}, site.Options{})
 	if err != nil || published.Results != 6 {
 		t.Fatalf("got %+v, %v; want 6 published results, one per part", published, err)
 	}
@@ -173,7 +173,8 @@ func TestComparingOverviewDividesEachSettingByTheFirst(t *testing.T) {
 		reporttest.Contains(t, unwrapped(r), "TLS ÷ TCP", "QUIC ÷ TCP", "!÷ TLS", "throughput over 2 s",
 			"p99 commit latency", "The part standard is left out.", "The part throughput is left out.", "!NO RESULT")
 		reporttest.Accessible(t, reporttest.Read(t, r.Page))
-		if _, err := site.Publish(t.TempDir(), []string{dir}, site.Options{Thin: true}); err != nil || r.Stamp != "" {
+		_, err := site.Publish(t.Context(), t.TempDir(), []string{dir}, site.Options{Thin: true})
+		if err != nil || r.Stamp != "" {
 			t.Errorf("got the stamp %q, and publishing gave %v", r.Stamp, err)
 		}
 	}
