@@ -48,6 +48,7 @@ var externalPrograms = map[string]bool{
 	"deploy/rollout":     true,
 	"openssl":            true,
 	"mkdir":              true,
+	"mv":                 true,
 }
 
 // TestDocumentedCommands checks every command that the documentation shows: each line that starts with "$ " in a

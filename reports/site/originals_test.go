@@ -78,7 +78,7 @@ func TestOriginalDoesNotInheritTheMarkOfItsCopy(t *testing.T) {
 		dir := t.TempDir()
 		publish(t, dir, site.Options{Histories: true}, results[0])
 		for name, text := range tree(t, filepath.Join(results[0], part)) {
-			if text != "" {
+			if text != "" && filepath.Dir(name) == "." {
 				writeText(t, filepath.Join(dir, "a", part, name), text)
 			}
 		}
