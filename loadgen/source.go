@@ -3,11 +3,11 @@ package loadgen
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"sync/atomic"
-)
 
-// fillerBytes is the number of possible start offsets in the shared filler block, from which values are padded.
-const fillerBytes = 1 << 16
+	"github.com/raftmark/raftmark/internal/filler"
+)
 
 // PreloadSeq is the sequence number of the first preload write. It fits in the 40 bits of a value's ID. Regular
 // operations are numbered from 0 and never reach it.
@@ -22,7 +22,6 @@ type source struct {
 	pcg      *rand.PCG
 	random   *rand.Rand
 	zipf     *rand.Zipf
-	filler   []byte
 	setShare float64
 	block    uint64 // see blockOf
 	seen     *seen  // nil if no operation depends on earlier replies; shared by clones
@@ -33,7 +32,6 @@ func newSource(workload Workload, seed uint64) *source {
 		workload: workload,
 		run:      RunID(seed),
 		seed:     seed,
-		filler:   makeFiller(workload, seed),
 		setShare: workload.SetShare(),
 		block:    blockOf(workload),
 	}
@@ -53,22 +51,6 @@ func (s *source) clone() *source {
 	other.random = rand.New(other.pcg)
 	other.zipf = rand.NewZipf(other.random, s.workload.ZipfS, 1, uint64(s.workload.Keys-1))
 	return &other
-}
-
-func makeFiller(workload Workload, seed uint64) []byte {
-	random := rand.New(rand.NewPCG(seed, 0x66696c6c6572))
-	block := make([]byte, fillerBytes+workload.PayloadMax())
-	for i := range block {
-		switch workload.Filler {
-		case FillerRandom:
-			block[i] = byte(random.Uint32())
-		case FillerText:
-			block[i] = "etaoinshrdlu cmf"[random.Uint32()&15]
-		case FillerConstant:
-			block[i] = 'x'
-		}
-	}
-	return block
 }
 
 // fill generates the operation from op.Seq, reusing the buffers of op.
@@ -172,8 +154,18 @@ func (s *source) chosen(seq uint64) uint64 {
 // appendValue appends the value that operation seq writes. It must be called after kind and key.
 func (s *source) appendValue(b []byte, seq uint64, length int) []byte {
 	b = appendValueID(b, s.run, seq)
-	at := s.random.IntN(fillerBytes)
-	return append(b, s.filler[at:at+length-IDBytes]...)
+	at := len(b)
+	b = slices.Grow(b, length-IDBytes)[:at+length-IDBytes]
+
+	switch s.workload.Filler {
+	case FillerRandom:
+		filler.Random(b[at:], s.random.Uint64())
+	case FillerText:
+		filler.Text(b[at:], s.random.Uint64())
+	case FillerConstant:
+		filler.Constant(b[at:])
+	}
+	return b
 }
 
 // appendValueOf regenerates and appends the value that the earlier operation seq wrote.

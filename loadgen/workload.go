@@ -32,8 +32,8 @@ type Filler string
 
 // Fillers, in order of decreasing entropy.
 const (
-	FillerRandom   Filler = "random"   // 8 bits of entropy per byte: incompressible
-	FillerText     Filler = "text"     // 4 bits of entropy per byte
+	FillerRandom   Filler = "random"   // incompressible, also across values
+	FillerText     Filler = "text"     // compresses about as well as JSON documents
 	FillerConstant Filler = "constant" // no entropy: fully compressible
 )
 

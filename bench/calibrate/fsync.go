@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/filler"
 )
 
 // The writes mimic those of a Raft log: small sequential writes to preallocated space.
@@ -44,11 +46,11 @@ func measureWrites(
 	block := make([]byte, bytes)
 	end := time.Now().Add(each)
 	for at := int64(0); ctx.Err() == nil; at = (at + int64(bytes)) % fsyncFileBytes {
+		filler.Random(block, uint64(len(took))) // a file system that compresses would write less of other bytes
 		start := time.Now()
 		if start.After(end) {
 			break
 		}
-		block[0]++
 		if _, err := file.WriteAt(block, at); err != nil {
 			return nil, fmt.Errorf("write: %w", err)
 		}

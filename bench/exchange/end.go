@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/filler"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
@@ -235,9 +236,11 @@ func (e *end) close() error {
 	return e.transport.Close()
 }
 
-// spanOf returns a span with one command of the given size, pre-encoded as on a leader.
+// spanOf returns a span with one command of the given size, pre-encoded as on a leader. All messages of a loop
+// share it, because nothing between two endpoints on one host compresses across messages.
 func spanOf(sizeBytes int) raft.Span {
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, sizeBytes)}}}
+	filler.Random(span.Entries[0].Data, 1)
 	span.Encoded = raft.AppendEntries(nil, span.Entries)
 	return span
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/filler"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -31,11 +32,13 @@ type snapshots struct {
 }
 
 func newSnapshots(e *end, number uint64, length int) *snapshots {
+	data := make([]byte, snapshotChunkBytes)
+	filler.Random(data, number)
 	return &snapshots{
 		end:    e,
 		number: number,
 		length: uint64(length),
-		data:   make([]byte, snapshotChunkBytes),
+		data:   data,
 		idle:   make(chan struct{}),
 		name: raft.Snapshot{
 			Last:          raft.EntryID{Term: 1, Index: 1},

@@ -18,6 +18,8 @@ type Manifest struct {
 	Dirty       bool              `json:"dirty"`  // the build had uncommitted changes
 	Labels      map[string]string `json:"labels"` // from --label
 	Environment Environment       `json:"environment"`
+	// Values is the version of the fillers random and text. It is absent up to 0.6.0, whose values repeated each other.
+	Values int `json:"values_version,omitempty"`
 	// Durability is the durability class of each arm.
 	Durability map[string]Durability `json:"durability"`
 	// Storage is the storage verdict from calibration.json.
@@ -37,6 +39,9 @@ type Manifest struct {
 	// Systems has one entry per arm, if the systems under test were defined by system files.
 	Systems []System `json:"systems,omitempty"`
 }
+
+// ValuesVersion is the current Manifest.Values. It changes with the compressibility of a filler.
+const ValuesVersion = 2
 
 // provisional reports whether the benchmark was still running when it wrote m.
 func (m *Manifest) provisional() bool { return m.Interrupted && m.Finished.IsZero() }

@@ -121,6 +121,7 @@ func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
 		if r == variable {
 			of.compareNodes(p)
 			of.comparePreload(p)
+			of.compareValues(p, base.Manifest.Values, other.Manifest.Values)
 			of.compareClients(p)
 		}
 

@@ -2,6 +2,7 @@ package versus
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"net"
 	"slices"
@@ -85,6 +86,20 @@ func (all *changes) comparePreload(p pair) {
 	texts := map[bool]string{false: "none", true: "automatic"}
 	if model.Settings(p.base.Config)["load.preload"] == model.Settings(p.fresh.Config)["load.preload"] {
 		all.compare("the workload's preload", texts[p.base.Reads.AutomaticPreload], texts[p.fresh.Reads.AutomaticPreload])
+	}
+}
+
+// compareValues names a change of the written values, which affects any system, link or file system that compresses.
+// was and now are the versions in the manifests.
+func (all *changes) compareValues(p pair, was, now int) {
+	text := func(version int) string {
+		if version == 0 {
+			return "of 0.6.0 or earlier (they repeat, and so compress)"
+		}
+		return fmt.Sprintf("of version %d", version)
+	}
+	if model.Settings(p.fresh.Config)["load.filler"] != "constant" {
+		all.compare("the written values", text(was), text(now))
 	}
 }
 

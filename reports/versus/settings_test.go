@@ -98,3 +98,18 @@ func TestCompareNamesAnAutomaticPreload(t *testing.T) {
 		t.Errorf("want the preload among the differences, got\n%s", text)
 	}
 }
+
+func TestCompareNamesTheValuesOfAnEarlierRelease(t *testing.T) {
+	gen := newResultGenerator(t)
+	base := gen.result(1, 6, 1)
+	fresh := gen.result(2, 6, 1)
+	fresh.Manifest.Values = result.ValuesVersion
+
+	for _, was := range []int{0, result.ValuesVersion} {
+		base.Manifest.Values = was
+		text := compare(t, versus.Options{}, base, fresh).Text()
+		if named := strings.Contains(text, "written values"); named != (was == 0) {
+			t.Errorf("version %d: want the values among the differences only for an earlier release, got\n%s", was, text)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -17,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/filler"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/kv"
@@ -238,9 +240,11 @@ func (l *closedLoop) commit(ctx context.Context, key, value []byte) error {
 	}
 }
 
-// propose makes one attempt. It allocates a new buffer, because the log retains the data.
+// propose makes one attempt, with new random bytes in each value. It allocates a new buffer, because the log retains
+// the data.
 func (l *closedLoop) propose(ctx context.Context, key, value []byte) error {
 	if l.batch == 1 {
+		filler.Random(value, rand.Uint64())
 		return l.proposer.Propose(ctx, kv.AppendSet(nil, key, value, 0))
 	}
 
@@ -248,6 +252,7 @@ func (l *closedLoop) propose(ctx context.Context, key, value []byte) error {
 	size := 0
 	var all []byte
 	for i := range commands {
+		filler.Random(value, rand.Uint64())
 		all = kv.AppendSet(all, key, value, 0)
 		if i == 0 {
 			size = len(all)

@@ -22,6 +22,7 @@ type compiled struct {
 	captures                 []string        // the names that the steps and the login capture
 	used                     map[string]bool // the names in the keys that affect the servers or the client
 	operations               map[loadgen.OpKind]*operation
+	textValues               bool // a write needs its values as text, so all writes convert them
 	definite, permanent      *expr.Expr
 	durable                  *expr.Expr
 	hints                    []hint

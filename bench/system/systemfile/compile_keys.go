@@ -100,6 +100,12 @@ func (c *compiler) load() {
 		c.check(s.CAS.Swapped != "", "cas.swapped", "missing, want a condition such as json.succeeded")
 		cas.result = c.condition("cas.swapped", s.CAS.Swapped, forNode|forKey|forValue|forOld|forReply)
 	}
+
+	for _, op := range c.operations {
+		if op != nil && (op.request.needsText() || slices.ContainsFunc(op.then, (*request).needsText)) {
+			c.textValues = true
+		}
+	}
 }
 
 func (c *compiler) operation(kind loadgen.OpKind, field string, s requestSpec, then []thenSpec, names use) *operation {

@@ -68,7 +68,7 @@ func (c *conn) prepare(ctx context.Context, op *loadgen.Op, x *exchange) error {
 		return product.Fatal(product.Refused(fmt.Errorf("%s: %s: the key %.60q needs escaping: use a key prefix of "+
 			"letters, digits and -_.:/, or the filter url, json or base64", s.source, o.request.field, s.key)))
 	}
-	if op.Kind.Writes() && o.request.hasBody() {
+	if op.Kind.Writes() && s.textValues {
 		s.value, s.old = driver.Text(op.Value), driver.Text(op.Old)
 	} else if op.Kind.Writes() {
 		s.value, s.old = string(op.Value), string(op.Old)

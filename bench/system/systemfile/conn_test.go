@@ -124,6 +124,23 @@ func TestReadDistinguishesErrorFromMissingKey(t *testing.T) {
 	}
 }
 
+// Text has 6 bits of entropy per byte, and so compresses. A CAS must expect the bytes that a write has stored.
+func TestValuesKeepTheirBytesIfEveryRequestEncodesThem(t *testing.T) {
+	const spec = `
+write: {http: "PUT /kv/{{key}}", body: "{{value | base64}}"}
+read: {http: "GET /kv/{{key}}", value: body | unbase64}
+cas: {http: "PUT /kv/{{key}}", headers: {If-Match: "{{OLD}}"}, body: "{{value | base64}}", swapped: status == 200}
+`
+	server := httptest.NewServer(&fakeStore{})
+	defer server.Close()
+
+	for old, want := range map[string]string{"old | base64": "v\x00", "old | hex": "v\x00", "old | json": "v0"} {
+		conn := dial(t, strings.Replace(spec, "OLD", old, 1), server.URL)
+		must(0, writeKey(t, conn, "k"))(t)
+		checkRead(t, conn, "k", want)
+	}
+}
+
 func TestKeyWithURLDelimiterRequiresEscaping(t *testing.T) {
 	server := httptest.NewServer(&fakeStore{})
 	defer server.Close()

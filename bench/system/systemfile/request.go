@@ -84,8 +84,17 @@ func (r *request) render(s *scope) (out driver.Request, err error) {
 
 // unfiltered reports whether the path, the body or a header has the placeholder {{name}}.
 func (r *request) unfiltered(name string) bool {
+	return r.anyTemplate(func(t *expr.Template) bool { return t.Unfiltered(name) })
+}
+
+// needsText reports whether the path, the body or a header has a value without an encoding for arbitrary bytes.
+func (r *request) needsText() bool {
+	return r.anyTemplate(func(t *expr.Template) bool { return t.Unencoded("value") || t.Unencoded("old") })
+}
+
+func (r *request) anyTemplate(matches func(*expr.Template) bool) bool {
 	return slices.ContainsFunc(append(slices.Collect(maps.Values(r.headers)), r.path, r.body), func(t *template) bool {
-		return t != nil && t.parsed != nil && t.parsed.Unfiltered(name)
+		return t != nil && t.parsed != nil && matches(t.parsed)
 	})
 }
 

@@ -12,6 +12,7 @@ type Template struct {
 	source     string
 	parts      []part
 	unfiltered []string
+	unencoded  []string
 	plain      []plainWord // nil unless AppendPlain can render the template
 	flat       []plainWord // nil if the template has a block or {{fail}}
 }
@@ -47,6 +48,7 @@ func ParseTemplate(source string, known Known) (*Template, error) {
 	}
 	t.source = source
 	t.unfiltered = p.unfiltered
+	t.unencoded = p.unencoded
 	t.plain = plainWords(source, p.placeholders)
 	if !p.hasBlock {
 		t.flat = p.pieces
@@ -56,6 +58,9 @@ func ParseTemplate(source string, known Known) (*Template, error) {
 
 // Unfiltered reports whether the template has the placeholder {{name}}, without a filter.
 func (t *Template) Unfiltered(name string) bool { return slices.Contains(t.unfiltered, name) }
+
+// Unencoded reports whether the template uses name other than as the direct input of the filter base64 or hex.
+func (t *Template) Unencoded(name string) bool { return slices.Contains(t.unencoded, name) }
 
 // Source returns the text that the template was parsed from.
 func (t *Template) Source() string { return t.source }
@@ -99,6 +104,7 @@ type templateParser struct {
 	inLoop       bool
 	placeholders []*Expr
 	unfiltered   []string
+	unencoded    []string
 	pieces       []plainWord // the texts and the placeholders, in order
 	hasBlock     bool
 }
@@ -132,6 +138,7 @@ func (p *templateParser) block(depth int) (t *Template, end []string, err error)
 		}
 
 		p.rest = rest[len("}}"):]
+		p.noteUnencoded(tokens)
 		if tokens[0] == "else" || tokens[0] == "end" {
 			return t, tokens, nil
 		}
@@ -141,6 +148,15 @@ func (p *templateParser) block(depth int) (t *Template, end []string, err error)
 			return nil, nil, err
 		}
 		t.parts = append(t.parts, next)
+	}
+}
+
+func (p *templateParser) noteUnencoded(tokens []string) {
+	for i, token := range tokens {
+		next := strings.ToLower(strings.Join(tokens[i+1:min(i+3, len(tokens))], " "))
+		if next != "| base64" && next != "| hex" {
+			p.unencoded = append(p.unencoded, token)
+		}
 	}
 }
 
