@@ -14,11 +14,12 @@ type closedLoop struct {
 	mu      sync.Mutex // held while operations are started
 	changed sync.Cond  // the loop has handled a wake-up, or is over
 	clients int
+	limit   uint64 // no operation gets this or a higher number
 	over    bool
 }
 
 func newClosedLoop(clients int) *closedLoop {
-	l := &closedLoop{wake: make(chan struct{}, 1), clients: clients}
+	l := &closedLoop{wake: make(chan struct{}, 1), clients: clients, limit: PreloadSeq}
 	l.changed.L = &l.mu
 	return l
 }
@@ -46,6 +47,10 @@ func (g *Generator) SetClients(n int) {
 		l.changed.Wait()
 	}
 }
+
+// LimitOperations makes a closed loop start at most n operations. The load still ends with its duration or its context.
+// Call it before Run.
+func (g *Generator) LimitOperations(n int) { g.closed.limit = uint64(n) }
 
 // runClosed starts operations until the measured phase ends. An operation's intended start is the time at which it is
 // started. There is no schedule, so queueing delay is not measured.
@@ -99,11 +104,16 @@ func (g *Generator) refill(to time.Duration, done func(*Op)) {
 	defer b.flush()
 	for range int64(l.clients) - g.live.inflight.Load() {
 		now := g.clock.Now()
-		if now >= to || g.stopped.Load() {
+		if !g.mayStart(now, to) {
 			return
 		}
 		b.submit(now, done)
 	}
+}
+
+// mayStart reports whether the closed loop, which ends at the time to, has another operation.
+func (g *Generator) mayStart(now, to time.Duration) bool {
+	return now < to && !g.stopped.Load() && g.seq.Load() < g.closed.limit
 }
 
 // startSuccessor starts the successor of a completed operation without waking the loop. It reports whether it did.
@@ -116,7 +126,7 @@ func (g *Generator) startSuccessor(to time.Duration, done func(*Op)) bool {
 	defer l.changed.Broadcast()
 
 	now := g.clock.Now()
-	if now >= to || l.over || g.stopped.Load() || g.live.inflight.Load() >= int64(l.clients) {
+	if l.over || !g.mayStart(now, to) || g.live.inflight.Load() >= int64(l.clients) {
 		return false
 	}
 

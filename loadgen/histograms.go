@@ -33,6 +33,7 @@ type Histograms struct {
 
 	last  time.Duration // the latest timestamp seen
 	acked int64         // successful operations that completed in the window, regardless of intended start
+	work  ClosedWork    // the same for a closed loop, in shares
 	trend trend         // response time trend of successful operations
 	why   *reasons      // errors of unsuccessful operations
 	stats Stats         // only the counter fields are kept up to date
@@ -44,6 +45,7 @@ var _ Windowed = (*Histograms)(nil)
 func NewHistograms() *Histograms {
 	h := &Histograms{
 		to:       Forever,
+		work:     ClosedWork{To: Forever},
 		response: newHistogram(),
 		service:  newHistogram(),
 		lag:      newHistogram(),
@@ -67,6 +69,8 @@ func (h *Histograms) SetWindow(from, to time.Duration) {
 	defer h.mu.Unlock()
 	h.from = from
 	h.to = to
+	h.work.From = from
+	h.work.To = to
 }
 
 // Record implements Recorder.
@@ -77,6 +81,9 @@ func (h *Histograms) Record(op *Op) {
 	h.last = max(h.last, op.Intended, op.Done)
 	if op.Outcome == OK && op.Done >= h.from && op.Done < h.to {
 		h.acked++
+	}
+	if op.Outcome == OK && op.Closed && op.Seq < PreloadSeq {
+		h.work.Add(op.Intended, op.Done)
 	}
 	if op.Intended < h.from || op.Intended >= h.to {
 		return
@@ -184,7 +191,12 @@ func (h *Histograms) Stats() Stats {
 		to = h.last
 	}
 
-	s.setWindow(h.from, to, h.acked, h.trend.growth())
+	acked := float64(h.acked)
+	if s.Closed && h.acked > 0 { // without a reply in the window, the loop has stalled
+		acked, _ = h.work.Operations()
+	}
+
+	s.setWindow(h.from, to, acked, h.trend.growth())
 	s.ResponseUs = quantilesOf(h.response)
 	if h.read.TotalCount() > 0 && h.write.TotalCount() > 0 {
 		s.ReadResponseUs, s.WriteResponseUs = quantilesOf(h.read), quantilesOf(h.write)

@@ -101,16 +101,16 @@ func (s *Stats) countResult(op *Op) {
 }
 
 // setWindow sets the window and computes the offered and achieved rates. The achieved rate is the rate of
-// acknowledgements received in the window. An open loop uses a second estimate if that is higher: the rate of
-// successful operations scheduled in the window. This estimate includes replies that arrive after the window, so it is
-// discounted by growth, the slope of the response time (see trend).
-func (s *Stats) setWindow(from, to time.Duration, acked int64, growth float64) {
+// acknowledgements in the window, which a closed loop counts in shares; see [ClosedWork]. An open loop uses a second
+// estimate if that is higher: the rate of successful operations scheduled in the window. This estimate includes replies
+// that arrive after the window, so it is discounted by growth, the slope of the response time (see trend).
+func (s *Stats) setWindow(from, to time.Duration, acked, growth float64) {
 	s.From = from
 	s.To = to
 	if length := to - from; length > 0 {
 		s.DurationS = length.Seconds()
 		s.OfferedPerS = float64(s.Offered) / s.DurationS
-		s.AchievedPerS = float64(acked) / s.DurationS
+		s.AchievedPerS = acked / s.DurationS
 		if !s.Closed {
 			s.AchievedPerS = max(s.AchievedPerS, float64(s.OK)/s.DurationS/(1+growth))
 		}

@@ -173,7 +173,7 @@ func (e *end) newBackground(o Beat) background {
 	switch o.Background {
 	case Append, OneLane:
 		l := e.newLoop(raft.Message{Kind: raft.MsgAppend, Span: spanOf(fullMessageBytes)}, fullMessages)
-		l.to = 24 * time.Hour // run until stop is called
+		l.timed.To = 24 * time.Hour // run until stop is called
 		return fullLane{l}
 	case Snapshot:
 		e.loads++

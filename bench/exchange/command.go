@@ -116,9 +116,9 @@ type Connect struct {
 
 // loopResult is the driver's measurement of a closed loop. Histogram is an encoded HdrHistogram, in nanoseconds.
 type loopResult struct {
-	Messages  int64  `json:"messages"`  // answered messages, including the warm-up
-	Completed int64  `json:"completed"` // messages answered in the timed window
-	Histogram []byte `json:"histogram"` // round-trip times of messages sent in the timed window
+	Messages  int64   `json:"messages"`  // answered messages, including the warm-up
+	Completed float64 `json:"completed"` // see Cell
+	Histogram []byte  `json:"histogram"` // round-trip times of messages sent in the timed window
 }
 
 // beatResult is the driver's measurement of heartbeats.

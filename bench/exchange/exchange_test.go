@@ -91,8 +91,8 @@ func TestEchoAndStreamLoopsReportMeasurements(t *testing.T) {
 				}
 				return c.Times.TotalCount() >= n
 			})
-			if c.Messages < c.Completed || c.Messages < n {
-				t.Errorf("loop %+v: got %d messages, %d completions and %d latency samples; want at least InFlight samples", l,
+			if float64(c.Messages) < c.Completed || c.Messages < n {
+				t.Errorf("loop %+v: got %d messages, %.1f completions and %d latency samples; want at least InFlight samples", l,
 					c.Messages, c.Completed, c.Times.TotalCount())
 			}
 			if roundTripMin := time.Duration(c.Times.Min()); roundTripMin < 5*time.Microsecond || c.Used.CPU <= 0 ||

@@ -97,8 +97,8 @@ func (e *end) roundTrips(ctx context.Context, o LocalOptions) (trips RoundTrips,
 	} {
 		for window := 0; window < windowsMax && (window == 0 || (*lane.into).TotalCount() == 0); window++ {
 			l := e.newLoop(lane.message, 1)
-			l.from = o.Warmup
-			l.to = o.Warmup + o.Duration
+			l.timed.From = o.Warmup
+			l.timed.To = o.Warmup + o.Duration
 			if err := e.complete(ctx, l); err != nil {
 				return trips, fmt.Errorf("round trips over %s: %w", o.Transport, err)
 			}

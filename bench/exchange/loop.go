@@ -9,6 +9,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -33,10 +34,8 @@ func encodeHistogram(h *hdrhistogram.Histogram) ([]byte, error) {
 // loop is a running closed loop at the sending endpoint.
 type loop struct {
 	end     *end
-	message raft.Message  // template for each message, without Seq
-	number  uint64        // identifies the loop in the high 32 bits of Seq
-	from    time.Duration // beginning of the timed period, relative to start
-	to      time.Duration
+	message raft.Message // template for each message, without Seq
+	number  uint64       // identifies the loop in the high 32 bits of Seq
 	done    chan struct{}
 
 	mu          sync.Mutex
@@ -45,7 +44,7 @@ type loop struct {
 	outstanding int             // messages in flight
 	stopped     bool
 	messages    int64
-	completed   int64
+	timed       loadgen.ClosedWork // its window is the timed period, relative to start
 	histogram   *hdrhistogram.Histogram
 }
 
@@ -69,13 +68,14 @@ func (e *end) runLoop(ctx context.Context, o Loop) (*loopResult, error) {
 		message.Commit = echoCommit
 	}
 	l := e.newLoop(message, o.InFlight)
-	l.from = o.Warmup
-	l.to = o.Warmup + o.Duration
+	l.timed.From = o.Warmup
+	l.timed.To = o.Warmup + o.Duration
 	if err := e.complete(ctx, l); err != nil {
 		return nil, fmt.Errorf("%s of %d B, %d in flight: %w", o.Mode, o.SizeBytes, o.InFlight, err)
 	}
+	completed, _ := l.timed.Operations()
 	text, err := encodeHistogram(l.histogram)
-	return &loopResult{Messages: l.messages, Completed: l.completed, Histogram: text}, err
+	return &loopResult{Messages: l.messages, Completed: completed, Histogram: text}, err
 }
 
 // complete runs a loop to completion.
@@ -84,7 +84,7 @@ func (e *end) complete(ctx context.Context, l *loop) error {
 	stop := e.receive(l.take)
 	defer stop()
 	l.begin()
-	if err := l.wait(ctx, l.to+answerMax); err != nil {
+	if err := l.wait(ctx, l.timed.To+answerMax); err != nil {
 		return err
 	}
 	if n := e.dropped.Load() - dropped; n > 0 {
@@ -128,14 +128,13 @@ func (l *loop) take(m *raft.Message) {
 	l.mu.Lock()
 	now := time.Since(l.start)
 	l.messages++
-	if sent := l.sent[slot]; sent >= l.from && sent < l.to {
+	sent := l.sent[slot]
+	l.timed.Add(sent, now)
+	if sent >= l.timed.From && sent < l.timed.To {
 		record(l.histogram, now-sent) // includes replies after the timed period, which are the slowest
 	}
-	if now >= l.from && now < l.to {
-		l.completed++
-	}
 
-	more := now < l.to && !l.stopped
+	more := now < l.timed.To && !l.stopped
 	l.mu.Unlock()
 
 	if more {

@@ -55,8 +55,8 @@ type Used struct {
 
 // Cell is the result of a closed-loop measurement.
 type Cell struct {
-	Messages  int64 // all messages, including the warm-up; Used refers to this count
-	Completed int64 // messages answered within Loop.Duration
+	Messages  int64   // all messages, including the warm-up; Used refers to this count
+	Completed float64 // messages within Loop.Duration, in shares; see loadgen.ClosedWork
 	Times     *hdrhistogram.Histogram
 	Used      Used
 }

@@ -67,6 +67,7 @@ func allCases() []testCase {
 	add("fast-reads", checkLatency("-read 1ms -write 20ms"), load, bench, benchRESP)
 	add("stalls", repeated(checkStalls), load, benchHTTP)
 	add("capacity", repeated(checkCapacity), load, bench, benchRESP, benchHTTP, busyBench)
+	add("waves", checkWaves, load, bench, benchHTTP)
 	add("curve", checkCurve, benchRESP)
 	add("search", checkSearch, benchRESP)
 	add("descent", checkDescent, benchRESP)
@@ -145,6 +146,20 @@ func checkCapacity(r *run) {
 	r.checkNumber("service.p50", p50Tolerance, r.truth.measured(3).latency(50), p50)
 	r.checkNumber("service.p99", p99Tolerance, r.truth.measured(3).latency(99), p99)
 	r.checkWrites()
+}
+
+// checkWaves measures a closed loop for two and a half latencies, so that a count of replies is 20% off wherever it
+// starts. Without a warm-up, a server that queues must not seem faster for the operations that still wait in it.
+func checkWaves(r *run) {
+	command := r.pick("load --closed --read-share 0", "bench capacity") + " -c 64 -d 1100ms"
+	path := r.pick("stats.achieved_per_s", "arms.closed.per_s")
+
+	r.measure("-write 437ms", command+" -w 1s")
+	r.checkNumber("throughput", capacityTolerance, 64/0.437, r.reported(path))
+	if r.command == "load" { // bench always has a lead-in
+		r.measure("-capacity 150", command+" -w 0")
+		r.checkNumber("throughput of a queue", capacityTolerance, 150, r.reported(path))
+	}
 }
 
 // checkSearch uses evenly spaced arrivals, which do not queue below the capacity, and a grid with steps of 3%.

@@ -32,8 +32,9 @@ const (
 //
 //	turn:  lead-in │ slice │ drain │ background work      repeated during a paced compaction
 //
-// The operations that start in a slice are counted, however late their replies. A whole run is one slice. If the
-// clusters are paused between their turns, background work continues in the next turn, and is awaited after the last.
+// The latencies are those of the operations that start in a slice, however late their replies. The throughput counts
+// the operations that overlap it; see [loadgen.ClosedWork]. A whole run is one slice. If the clusters are paused between
+// their turns, background work continues in the next turn, and is awaited after the last.
 // The slower arms then get a further turn; see catchUp.
 type level struct {
 	*run.Run
@@ -46,9 +47,10 @@ type level struct {
 	latency    time.Duration // the mean of the warm-up
 	lead       time.Duration // of the latest turn
 	slices     []hostwatch.Span
-	used       usage         // in the slices, including their lead-in
-	loaded     time.Duration // the length of the slices, including their lead-in
-	background time.Duration // the nodes' CPU time between and after the slices
+	began      []time.Duration // the start of each slice's lead-in
+	used       usage           // in the slices, including their lead-in
+	loaded     time.Duration   // the length of the slices, including their lead-in
+	background time.Duration   // the nodes' CPU time between and after the slices
 }
 
 // usage holds cumulative counters, or the difference of two readings.
@@ -149,6 +151,7 @@ func (l *level) turnOf(ctx context.Context, operations int64) (done int64, err e
 func (l *level) slice(ctx context.Context, lead, length time.Duration) (time.Duration, error) {
 	lead += time.Duration(l.Random.Int64N(int64(min(lead, l.latency)) + 1)) // the clients start together, in waves
 	before := l.read(ctx)
+	began := l.Clock.Now()
 	l.load.SetClients(l.clients)
 	s := hostwatch.Span{From: l.Clock.Now() + lead}
 	err := await.Pause(ctx, lead+length)
@@ -165,6 +168,7 @@ func (l *level) slice(ctx context.Context, lead, length time.Duration) (time.Dur
 	}
 
 	l.slices = append(l.slices, s)
+	l.began = append(l.began, began)
 	l.used.add(before, l.read(ctx))
 	l.loaded += lead + s.Length()
 	if hostwatch.Total(l.slices) >= time.Duration(l.Scenario.Steady) {
@@ -183,14 +187,22 @@ func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
 	h := loadgen.NewHistograms()
 	h.SetWindow(l.slices[0].From, l.slices[len(l.slices)-1].To)
 	var served time.Duration // from sending to the reply
-	for _, s := range l.slices {
-		for e := range trace.Between(s.From, s.To) {
+	var operations float64
+	for i, s := range l.slices {
+		work := loadgen.ClosedWork{From: s.From, To: s.To}
+		for e := range trace.Between(l.began[i], s.To) {
+			if e.Outcome == loadgen.OK {
+				work.Add(e.Intended, e.Done)
+			}
 			if e.Intended < s.From {
 				continue
 			}
 			h.Add(e)
 			served += e.Done - max(e.Sent, e.Intended)
 		}
+
+		within, _ := work.Operations()
+		operations += within
 	}
 
 	stats := h.Stats()
@@ -232,7 +244,7 @@ func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
 	charged := l.background / time.Duration(l.NodesCPUs())
 	measured := hostwatch.Total(l.slices) + charged
 	perOp := func(d time.Duration) float64 { return float64(max(0, d).Nanoseconds()) / 1e3 / float64(l.used.ok) }
-	p.PerS = float64(stats.OK) / measured.Seconds()
+	p.PerS = operations / measured.Seconds()
 	p.Background = charged.Seconds() / measured.Seconds()
 	p.N = int64(stats.ResponseUs.N)
 	p.Connections = stats.Connections

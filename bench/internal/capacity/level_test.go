@@ -33,9 +33,20 @@ func oneClient(outcome func(seq uint64) loadgen.Outcome) (*level, *loadgen.Trace
 	return &level{
 		Run:     &run.Run{},
 		clients: 1,
+		began:   []time.Duration{time.Second / 2, 4 * time.Second},
 		used:    usage{nodes: time.Second, generator: time.Second / 4, ok: 2500},
 		slices:  []hostwatch.Span{{From: time.Second, To: 2 * time.Second}, {From: 5 * time.Second, To: 6 * time.Second}},
 	}, trace
+}
+
+func TestSliceCountsOperationsByTheirShareInIt(t *testing.T) {
+	l, trace := oneClient(func(uint64) loadgen.Outcome { return loadgen.OK })
+	for i := range l.slices { // ten and a half operations
+		l.slices[i].To = l.slices[i].From + 10500*time.Microsecond
+	}
+	if p := l.point(trace); math.Abs(p.PerS-1000) > 0.001 {
+		t.Errorf("got %.1f/s, want 1000/s", p.PerS)
+	}
 }
 
 func TestArmPaysForItsBackgroundWork(t *testing.T) {

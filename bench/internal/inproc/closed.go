@@ -22,6 +22,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 // proposer is the target of a closed loop. Propose returns once data is committed and applied.
@@ -60,8 +61,9 @@ func newClosedLoop(p proposer, n, batch, payload int, saturate bool) *closedLoop
 }
 
 // measure applies the load, in slices if participant is not nil. The measurement starts after the warm-up and lasts for
-// duration. Throughput counts the commands applied in that window. Latency covers all commands proposed in it, so that
-// the slowest are included. Failed commands are counted and retried, and cause no error.
+// duration. Throughput counts the commands that overlap that window; see [loadgen.ClosedWork]. Latency covers all
+// commands proposed in it, so that the slowest are included. Failed commands are counted and retried, and cause no
+// error.
 func (l *closedLoop) measure(
 	ctx context.Context, participant *experiment.Participant, warmup, duration time.Duration,
 ) error {
@@ -154,8 +156,8 @@ type closedLoop struct {
 
 	mu        sync.Mutex
 	responses *hdrhistogram.Histogram // latency of commands proposed in the window, in nanoseconds
-	completed int64                   // commands completed in the window, even if proposed earlier
-	late      int64                   // commands completed after the current window
+	completed float64                 // the shares of commands in the window
+	late      float64                 // their shares after the current window
 	last      time.Time               // the last completion
 	failed    int64
 	failure   error // the first failure
@@ -187,8 +189,8 @@ func (l *closedLoop) queued(took time.Duration) bool {
 func (l *closedLoop) work(ctx context.Context, worker int) {
 	key := binary.BigEndian.AppendUint64(nil, uint64(worker))
 	value := make([]byte, l.payload)
-	var own []time.Duration // one latency per batch, shared by its commands
-	var completed, late int64
+	var own []time.Duration                          // one latency per batch, shared by its commands
+	work := loadgen.ClosedWork{To: l.to.Sub(l.from)} // its times count from l.from
 	var end time.Time
 	for {
 		start := time.Now()
@@ -205,18 +207,17 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 		if !start.Before(l.from) {
 			own = append(own, end.Sub(start)) // include late and unfinished commands, which are the slowest
 		}
-		if err == nil && !end.Before(l.from) && end.Before(l.to) {
-			completed += int64(l.batch)
-		} else if err == nil && !end.Before(l.to) {
-			late += int64(l.batch)
+		if err == nil {
+			work.Add(start.Sub(l.from), end.Sub(l.from))
 		}
 	}
 
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	l.completed += completed
-	l.late += late
+	completed, late := work.Operations()
+	l.completed += completed * float64(l.batch)
+	l.late += late * float64(l.batch)
 	if end.After(l.last) {
 		l.last = end
 	}
@@ -288,14 +289,14 @@ func (l *closedLoop) point() result.ClosedPoint {
 	}
 
 	us := func(q float64) float64 { return stats.InHistogram(l.responses, q) / 1000 }
-	point.PerS, point.N, point.P50Us = float64(l.completed)/l.measured.Seconds(), l.responses.TotalCount(), us(0.5)
+	point.PerS, point.N, point.P50Us = l.completed/l.measured.Seconds(), l.responses.TotalCount(), us(0.5)
 	if point.N >= int64(stats.MinSample(0.99)) {
 		p99 := us(0.99)
 		point.P99Us = &p99
 	}
 
-	point.CPUUsPerOp = float64(l.used.cpu.Microseconds()) / float64(l.completed)
-	point.AllocsPerOp = float64(l.used.mallocs) / float64(l.completed)
+	point.CPUUsPerOp = float64(l.used.cpu.Microseconds()) / l.completed
+	point.AllocsPerOp = float64(l.used.mallocs) / l.completed
 	return point
 }
 

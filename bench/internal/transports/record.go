@@ -67,7 +67,7 @@ func (x *record) addLoop(r *result.ExchangeRow, l *exchange.Loop, c exchange.Cel
 	r.InFlight = l.InFlight
 	r.N = c.Times.TotalCount()
 	r.Messages = c.Messages
-	r.PerS = float64(c.Completed) / l.Duration.Seconds()
+	r.PerS = c.Completed / l.Duration.Seconds()
 	r.BytesPerS = r.PerS * float64(l.SizeBytes)
 	setTimes(r, c.Times)
 	setUsed(r, c.Used, c.Used.Socket, c.Messages)

@@ -47,12 +47,14 @@ func (r *runner) serialLoad() *load {
 	return l
 }
 
-// size returns the operation count and the time limit for each turn of the next round.
+// size returns the operation count and the time limit for each turn of the next round. The count is a multiple of the
+// clients, because their replies can come in waves, and a partial wave would take as long as a whole one.
 func (l *load) size() (operations int, limit time.Duration) {
 	if len(l.rates) == 0 {
 		return math.MaxInt, l.turn
 	}
-	return max(4*l.Clients, int(median(l.rates)*l.turn.Seconds())), turnStretchMax * l.turn
+	waves := max(4, int(median(l.rates)*l.turn.Seconds())/l.Clients)
+	return waves * l.Clients, turnStretchMax * l.turn
 }
 
 // orders returns the order of the arms in each of n rounds. Six consecutive rounds use all six orders.

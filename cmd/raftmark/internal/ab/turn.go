@@ -28,9 +28,9 @@ func latencies(operations []operation, paused []hostwatch.Span) (us []float64) {
 }
 
 // turnRecorder collects the operations of a [Turn] (one short burst of load), and stops the load generator when enough
-// operations have started.
+// operations have completed.
 type turnRecorder struct {
-	enough int // completions after which to stop; the other clients then finish one more each
+	enough int // completions after which to stop
 	stop   func()
 	expire func() // starts the timer for the turn's time limit
 
@@ -67,15 +67,15 @@ func (t *turnRecorder) Record(op *loadgen.Op) {
 	}
 }
 
-// runTurn runs approximately the given number of operations, but at least one, and returns them. The time limit starts
-// when the first operation completes. No operation starts after it expires.
+// runTurn runs the given number of operations, and returns them. The time limit starts when the first operation
+// completes. No operation starts after it expires.
 func runTurn(
 	ctx context.Context, c Cluster, o loadgen.Options, operations int, limit time.Duration,
 ) (Turn, []operation, error) {
 	limited, stop := context.WithCancel(ctx)
 	defer stop()
 
-	t := &turnRecorder{enough: operations - o.Clients, stop: stop, expire: func() { time.AfterFunc(limit, stop) }}
+	t := &turnRecorder{enough: operations, stop: stop, expire: func() { time.AfterFunc(limit, stop) }}
 	var recorder loadgen.Recorder = t
 	if observer, ok := c.(Observer); ok {
 		also, stopObserving := observer.Observe()
@@ -85,6 +85,7 @@ func runTurn(
 
 	generator, err := loadgen.New(o, c.Target(), recorder)
 	if err == nil {
+		generator.LimitOperations(operations)
 		err = generator.Run(limited)
 	}
 	if err := cmp.Or(ctx.Err(), c.Err(), err); err != nil {
