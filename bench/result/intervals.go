@@ -25,7 +25,7 @@ type Interval struct {
 	Phase              string
 	From, To           time.Duration                 // on the arm's clock
 	UnixOffset         time.Duration                 // Unix time minus the arm's clock, at From
-	Gaps               time.Duration                 // the time between slices that the arm's clock omits in the interval
+	Gaps               time.Duration                 // the time between slices in the interval; only up to 0.6.0
 	Histogram          *hdrhistogram.PackedHistogram // in nanoseconds
 }
 

@@ -120,7 +120,6 @@ func (i *intervals) flush() error {
 			To:    g.to - i.arm.offset,
 		}
 		line.UnixOffset = i.arm.unix(g.from) - line.From
-		line.Gaps = i.arm.unix(g.to-1) - i.arm.unix(g.from) - (g.to - 1 - g.from) // without a gap that follows
 
 		for _, c := range g.classes {
 			line.Outcome, line.Kind, line.Histogram = c.outcome.String(), c.kind.String(), c.responses

@@ -14,11 +14,18 @@ type Resolution struct {
 	whole    func(at time.Duration) bool
 	from, to time.Duration
 	scale    int
+	slices   Stitch // zero unless the run's clock is stitched
 }
 
 // NewResolution returns the resolution of the run [from, to). whole reports whether a fault or a step is active.
 func NewResolution(phases *PhaseLog, whole func(at time.Duration) bool, from, to time.Duration) Resolution {
 	return Resolution{phases: phases, whole: whole, from: from, to: to, scale: scaleOf(to - from)}
+}
+
+// CutAt returns the resolution for a stitched clock. No bin then spans two slices, and so the time between them.
+func (r Resolution) CutAt(slices Stitch) Resolution {
+	r.slices = slices
+	return r
 }
 
 // scaleOf returns the scale factor of a run. Each factor gives the histograms a round interval.
@@ -34,15 +41,20 @@ func scaleOf(length time.Duration) (scale int) {
 	return scale
 }
 
-// end returns the end of the bin that starts at the given time. The bin is a multiple of width. If it is wider than
-// that, it lies within one phase and outside all faults. A bin ends at each multiple of the scaled width.
+// end returns the end of the bin that starts at the given time. That is a multiple of width since the start of the run,
+// or the end of a slice. A bin of several widths lies within one phase and outside all faults. A bin ends at each
+// multiple of the scaled width, unless that would leave less than a microsecond, which the files cannot express.
 func (r Resolution) end(start, width time.Duration) time.Duration {
-	end := start + width
+	end := r.from + (start + time.Microsecond - r.from).Truncate(width) + width
 	for int((end-r.from)/width)%r.scale != 0 && end < r.to && !r.whole(start) {
 		if last := end + width - 1; r.whole(end) || r.whole(last) || r.phases.at(last) != r.phases.at(start) {
 			break
 		}
 		end += width
+	}
+
+	if seam, ok := r.slices.seamAfter(start); ok && seam < end+time.Microsecond {
+		return seam
 	}
 	return end
 }

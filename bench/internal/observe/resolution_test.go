@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -79,6 +80,42 @@ func TestLongRunKeepsFullResolutionOnlyAroundFaults(t *testing.T) {
 	}{{from, 160}, {kill, 1}, {kill + 5*time.Second, 20}, {kill + time.Minute, 160}} {
 		if got := oneIn(c.at); got != c.want {
 			t.Errorf("at %v: got a sample of 1 in %d, want 1 in %d", c.at, got, c.want)
+		}
+	}
+}
+
+// The slices end within a bin, on its edge, and a nanosecond before and after its edge.
+func TestNoBinOrIntervalSpansTwoSlices(t *testing.T) {
+	spans := []hostwatch.Span{
+		{From: 0, To: 34 * ms},
+		{From: 1000 * ms, To: 1016 * ms},
+		{From: 2000 * ms, To: 2020*ms - 1},
+		{From: 3000 * ms, To: 3020*ms + 2},
+		{From: 4000 * ms, To: 4410*ms - 1},
+	}
+	const to = 500 * ms
+	arm := Clock{}.Dated(1, Wall{Stitch: NewStitch(spans)})
+	r := withoutFaults(newPhaseLog(span{"steady", 0, to}), 0, to).CutAt(arm.wall.Stitch)
+	inOneSlice := func(from, length time.Duration) bool {
+		s := spans[spanAt(spans, from+time.Microsecond)]
+		return length > 0 && from+length <= s.To+time.Microsecond
+	}
+
+	var endUs int64
+	for _, b := range Timeline(OpsOf(nil), r, arm, nil) {
+		from, width := time.Duration(b.UnixUs)*time.Microsecond, time.Duration(b.WidthUs)*time.Microsecond
+		if b.StartUs != endUs || !inOneSlice(from, width) {
+			t.Errorf("got %+v, want a bin from %d us that lies in one slice", b, endUs)
+		}
+		endUs = b.StartUs + b.WidthUs
+	}
+	if endUs != to.Microseconds() {
+		t.Errorf("the bins end at %d us, want %v", endUs, to)
+	}
+
+	for at := time.Duration(0); at < to; at = r.end(at, intervalWidth) {
+		if length := r.end(at, intervalWidth) - at; !inOneSlice(arm.unix(at), length) {
+			t.Errorf("the interval of %v from %v spans two slices", length, at)
 		}
 	}
 }

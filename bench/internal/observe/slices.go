@@ -37,13 +37,27 @@ func (s Stitch) At(t time.Duration) time.Duration {
 	return min(t, s.spans[i].To) - s.removed[i]
 }
 
+// spanAfter returns the index of the first span that starts after a stitched time.
+func (s Stitch) spanAfter(stitched time.Duration) int {
+	return sort.Search(len(s.spans), func(i int) bool { return s.spans[i].From-s.removed[i] > stitched })
+}
+
 // removedAt returns the length of the gaps up to a stitched time. The zero Stitch has none.
 func (s Stitch) removedAt(stitched time.Duration) time.Duration {
-	next := sort.Search(len(s.spans), func(i int) bool { return s.spans[i].From-s.removed[i] > stitched })
+	next := s.spanAfter(stitched)
 	if next == 0 {
 		return 0
 	}
 	return s.removed[next-1]
+}
+
+// seamAfter returns the next stitched time at which a gap was removed, if there is one.
+func (s Stitch) seamAfter(stitched time.Duration) (seam time.Duration, ok bool) {
+	next := s.spanAfter(stitched)
+	if next == len(s.spans) {
+		return 0, false
+	}
+	return s.spans[next].From - s.removed[next], true
 }
 
 // Ops returns the operations that were due in the spans. Each moves as a whole, and so keeps its latency. The result

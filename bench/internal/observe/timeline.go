@@ -22,7 +22,7 @@ func Timeline(ops Ops, r Resolution, arm Clock, labels Labels) []result.Timeline
 		bins = append(bins, result.TimelineBin{
 			Arm:       arm.Name,
 			StartUs:   arm.Us(at),
-			WidthUs:   (end - at).Microseconds(),
+			WidthUs:   arm.Us(end) - arm.Us(at),
 			Phase:     r.phases.at(at),
 			P50Us:     -1,
 			P99Us:     -1,

@@ -178,7 +178,7 @@ func (m *Measurement) hostUntil(to time.Duration) hostwatch.Window {
 
 // resolution returns how much detail is stored of the run.
 func (m *Measurement) resolution(p Procedure) observe.Resolution {
-	return observe.NewResolution(&m.phases, p.KeepsAllOps, m.From, m.To)
+	return observe.NewResolution(&m.phases, p.KeepsAllOps, m.From, m.To).CutAt(m.wall.Stitch)
 }
 
 // steadySummary describes the steady phase in one line, with the latencies that were recorded for it.
