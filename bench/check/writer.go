@@ -4,11 +4,12 @@ import (
 	"bufio"
 	"cmp"
 	"compress/gzip"
+	"context"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 
+	"github.com/raftmark/raftmark/internal/outfile"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -22,11 +23,9 @@ type Writer struct {
 	run      uint64
 	workload loadgen.Workload
 
-	file    *os.File
-	created bool // this writer created the file
-	regular bool // a regular file, whose header can be overwritten
-	begun   bool
-	broken  bool // a write failed
+	file   *outfile.File // the header of a regular file can be overwritten
+	begun  bool
+	broken bool // a write failed
 
 	buffered *bufio.Writer
 	zipped   *gzip.Writer
@@ -35,17 +34,10 @@ type Writer struct {
 
 // Create opens path for the history of the run with the given seed. w is the workload, with defaults applied. An
 // existing file is not modified until the first Write or Close.
-func Create(path string, seed uint64, w loadgen.Workload) (*Writer, error) {
-	_, err := os.Stat(path)
-	created := errors.Is(err, os.ErrNotExist)
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o644)
+func Create(ctx context.Context, path string, seed uint64, w loadgen.Workload) (*Writer, error) {
+	file, err := outfile.Open(ctx, path)
 	if err != nil {
 		return nil, fmt.Errorf("create history: %w", err)
-	}
-
-	info, err := file.Stat()
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("create history: %w", err), file.Close())
 	}
 
 	buffered := bufio.NewWriterSize(file, 1<<16)
@@ -54,8 +46,6 @@ func Create(path string, seed uint64, w loadgen.Workload) (*Writer, error) {
 		run:      loadgen.RunID(seed),
 		workload: w,
 		file:     file,
-		created:  created,
-		regular:  info.Mode().IsRegular(),
 		buffered: buffered,
 		zipped:   zipped,
 	}, err
@@ -65,7 +55,7 @@ func Create(path string, seed uint64, w loadgen.Workload) (*Writer, error) {
 func (w *Writer) Path() string { return w.file.Name() }
 
 // Regular reports whether the output is a regular file, which can be read back, rather than a pipe or a device.
-func (w *Writer) Regular() bool { return w.regular }
+func (w *Writer) Regular() bool { return w.file.Regular() }
 
 // header writes the first line.
 func (w *Writer) header(to io.Writer, dropped int64) error {
@@ -81,11 +71,11 @@ func (w *Writer) header(to io.Writer, dropped int64) error {
 func (w *Writer) begin() error {
 	w.begun = true
 	missing := int64(0)
-	if w.regular {
+	if w.Regular() {
 		missing = 1
-		if err := w.file.Truncate(0); err != nil {
-			return err
-		}
+	}
+	if err := w.file.Empty(); err != nil {
+		return err
 	}
 	if err := w.header(w.buffered, missing); err != nil {
 		return err
@@ -148,7 +138,7 @@ func (w *Writer) Close(dropped int64) error {
 	}
 	switch {
 	case err != nil: // the header still states that operations are missing
-	case w.regular:
+	case w.Regular():
 		err = w.header(&writerAt{w.file, 0}, dropped)
 	case dropped > 0: // the header cannot be rewritten, so make the stream look truncated
 		w.zipped.Reset(w.buffered)
@@ -158,13 +148,7 @@ func (w *Writer) Close(dropped int64) error {
 }
 
 // Abandon closes a file that was never written to, and removes it if Create created it.
-func (w *Writer) Abandon() error {
-	err := w.file.Close()
-	if w.created && w.regular {
-		err = errors.Join(err, os.Remove(w.Path()))
-	}
-	return err
-}
+func (w *Writer) Abandon() error { return w.file.Abandon() }
 
 // writerAt writes sequentially, starting at an offset.
 type writerAt struct {

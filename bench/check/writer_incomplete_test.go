@@ -31,7 +31,7 @@ func TestIncompleteHistoryIsMarked(t *testing.T) {
 		"pipe with dropped operations": {isPipe: true, dropped: 3, wantIncomplete: true},
 	} {
 		path := filepath.Join(t.TempDir(), "h.csv.gz")
-		w, err := Create(path, o.Seed, o.Workload)
+		w, err := Create(t.Context(), path, o.Seed, o.Workload)
 		if err != nil {
 			t.Fatal(err)
 		}

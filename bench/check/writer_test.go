@@ -69,7 +69,7 @@ func TestDayLongHistoryIsCheckedCompletely(t *testing.T) {
 	race.SkipSequential(t)
 	o := loadgen.Options{Rate: *dayRate, Workload: loadgen.Workload{Keys: 1009}}.WithDefaults()
 	path := filepath.Join(t.TempDir(), "day.csv.gz")
-	w, err := Create(path, o.Seed, o.Workload)
+	w, err := Create(t.Context(), path, o.Seed, o.Workload)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -170,7 +170,7 @@ func TestCheckingInPartsMatchesCheckingWholeHistory(t *testing.T) {
 func TestTruncatedHistoryIsReadable(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "h.csv.gz")
 	o := loadgen.Options{}.WithDefaults()
-	w, err := Create(path, o.Seed, o.Workload)
+	w, err := Create(t.Context(), path, o.Seed, o.Workload)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -219,7 +219,7 @@ func TestAbandonedWriterLeavesFilesUnchanged(t *testing.T) {
 	}
 
 	for _, path := range []string{existingFile, filepath.Join(dir, "new")} {
-		w, err := Create(path, o.Seed, o.Workload)
+		w, err := Create(t.Context(), path, o.Seed, o.Workload)
 		if err == nil {
 			err = w.Abandon()
 		}
@@ -234,7 +234,7 @@ func TestAbandonedWriterLeavesFilesUnchanged(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(dir, "new")); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("new file: Stat returned %v, want ErrNotExist", err)
 	}
-	if _, err := Create(filepath.Join(dir, "missing", "file"), 1, o.Workload); err == nil ||
+	if _, err := Create(t.Context(), filepath.Join(dir, "missing", "file"), 1, o.Workload); err == nil ||
 		!strings.Contains(err.Error(), "no such file") {
 		t.Errorf("Create in a missing directory: got %v, want a no-such-file error", err)
 	}

@@ -4,16 +4,17 @@ import (
 	"bufio"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/check/spill"
 	"github.com/raftmark/raftmark/bench/oprow"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/outfile"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -25,7 +26,7 @@ const traceOpBytes = 30
 type allOps struct {
 	*loadgen.Trace
 	load   loadgen.Options
-	path   string
+	file   *outfile.File
 	store  *spill.Store
 	failed context.Context // done once the store has failed, and so keeps further operations in memory
 	began  time.Time
@@ -36,13 +37,18 @@ type allOps struct {
 
 var _ loadgen.Windowed = (*allOps)(nil)
 
-// newAllOps checks both directories, but leaves an existing file as it is.
-func newAllOps(path string, load loadgen.Options) (*allOps, error) {
+// newAllOps opens the file, so that an unusable one fails before the load, but leaves its content as it is.
+func newAllOps(ctx context.Context, path string, load loadgen.Options) (*allOps, error) {
 	if err := spill.Probe(os.TempDir()); err != nil {
 		return nil, fmt.Errorf("--all-ops: %w; set TMPDIR to a writable directory", err)
 	}
-	if err := spill.Probe(filepath.Dir(path)); err != nil {
-		return nil, fmt.Errorf("--all-ops %s: %w", path, cmp.Or(errors.Unwrap(err), err))
+	file, err := outfile.Open(ctx, path)
+	if err != nil {
+		return nil, fmt.Errorf("--all-ops: %w", err)
+	}
+	if file.Regular() && !strings.HasSuffix(path, ".gz") {
+		_ = file.Abandon() // nothing was written
+		return nil, fmt.Errorf("--all-ops = %q: want a file name that ends in .gz, such as ops.csv.gz", path)
 	}
 
 	failed, fail := context.WithCancelCause(context.Background())
@@ -50,22 +56,26 @@ func newAllOps(path string, load loadgen.Options) (*allOps, error) {
 		fail(fmt.Errorf("--all-ops: %w; set TMPDIR to a directory with more space", err))
 	})
 	trace := loadgen.NewStoredTrace(load.Seed, store)
-	return &allOps{Trace: trace, load: load, path: path, store: store, failed: failed}, nil
+	return &allOps{Trace: trace, load: load, file: file, store: store, failed: failed}, nil
 }
 
 // diskNeeds returns the disk space that the operations take.
 func (a *allOps) diskNeeds() []diskNeed {
 	n := a.load.Operations()
-	return []diskNeed{
+	needs := []diskNeed{
 		{"the temporary file of --all-ops", os.TempDir(), traceOpBytes*n - spill.MemoryBytes, "set TMPDIR"},
-		{"--all-ops", filepath.Dir(a.path), result.OpRowBytes * n, "it will be incomplete"},
 	}
+	if a.file.Regular() { // a pipe or device needs no disk space
+		dir := filepath.Dir(a.file.Name())
+		needs = append(needs, diskNeed{"--all-ops", dir, result.OpRowBytes * n, "it will be incomplete"})
+	}
+	return needs
 }
 
 // begin empties the file, so that a killed load does not leave the operations of an earlier one.
 func (a *allOps) begin() error {
 	a.began = time.Now()
-	if err := os.WriteFile(a.path, nil, 0o644); err != nil {
+	if err := a.file.Empty(); err != nil {
 		return fmt.Errorf("--all-ops: %w", err)
 	}
 	return nil
@@ -85,19 +95,15 @@ func (a *allOps) complete(offered int64) error {
 		err = fmt.Errorf("it has %d of %d operations", rows, offered)
 	}
 	if err != nil {
-		return fmt.Errorf("--all-ops: %s is incomplete: %w", a.path, err)
+		return fmt.Errorf("--all-ops: %s is incomplete: %w", a.file.Name(), err)
 	}
 	return nil
 }
 
 func (a *allOps) write() (rows int64, err error) {
-	file, err := os.Create(a.path)
-	if err != nil {
-		return 0, err
-	}
-	defer func() { err = cmp.Or(err, file.Close()) }()
+	defer func() { err = cmp.Or(err, a.file.Close()) }()
 
-	buffered := bufio.NewWriterSize(file, 1<<16)
+	buffered := bufio.NewWriterSize(a.file, 1<<16)
 	out, err := result.NewOpsEncoder(buffered)
 	if err != nil {
 		return 0, err
@@ -137,5 +143,12 @@ func (a *allOps) labeler() func(intended time.Duration) (phase string, step int)
 	}
 }
 
-// end frees the temporary file.
-func (a *allOps) end() { _ = a.store.Close() } // its errors have stopped the load, or left rows missing
+// end frees the temporary file, and removes an output file that was created for a load that never started.
+func (a *allOps) end() {
+	_ = a.store.Close() // its errors have stopped the load, or left rows missing
+	if a.began.IsZero() {
+		_ = a.file.Abandon() // nothing was written
+	} else {
+		_ = a.file.Close() // complete has closed it, unless the load failed
+	}
+}

@@ -78,10 +78,15 @@ func TestAllOpsHasTheOperationsOfTheReport(t *testing.T) {
 
 func TestAllOpsRefusesAnUnusableFile(t *testing.T) {
 	dir := t.TempDir()
+	if err := os.Symlink("a.gz", dir+"/link.gz"); err != nil {
+		t.Fatal(err)
+	}
+
 	for _, args := range []string{
 		"--all-ops " + dir + "/ops.csv",
 		"--all-ops " + dir + "/missing/ops.csv.gz",
 		"--all-ops " + dir + "/a.gz --history " + dir + "/./a.gz",
+		"--all-ops " + dir + "/link.gz --history " + dir + "/a.gz",
 	} {
 		if _, err := runAgainstAnsweringTarget(args); err == nil || !strings.HasPrefix(err.Error(), "--all-ops") {
 			t.Errorf("%s: got %v, want an error about --all-ops", args, err)
@@ -91,7 +96,8 @@ func TestAllOpsRefusesAnUnusableFile(t *testing.T) {
 
 func newTestAllOps(t *testing.T) *allOps {
 	t.Helper()
-	a, err := newAllOps(filepath.Join(t.TempDir(), "ops.csv.gz"), loadgen.Options{Clock: loadgen.NewClock()})
+	path := filepath.Join(t.TempDir(), "ops.csv.gz")
+	a, err := newAllOps(t.Context(), path, loadgen.Options{Clock: loadgen.NewClock()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,8 +1,6 @@
 package loadcommand
 
 import (
-	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -126,10 +124,7 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 
 	errs.Check(f.progress == "auto" || f.progress == "plain" || f.progress == "json",
 		"--progress = %q: want auto, plain or json", f.progress)
-	errs.Check(!changed("all-ops") || strings.HasSuffix(f.allOps, ".gz"),
-		"--all-ops = %q: want a file name that ends in .gz, such as ops.csv.gz", f.allOps)
-	errs.Check(f.allOps == "" || filepath.Clean(f.allOps) != filepath.Clean(f.history),
-		"--all-ops and --history are both %q: want two files", f.allOps)
+	errs.Check(!changed("all-ops") || f.allOps != "", `--all-ops = "": want a file name, such as ops.csv.gz`)
 	errs.Check(f.connect > 0, "--connect-timeout = %v: want above 0", f.connect)
 	load.Closed = load.Closed || f.rate.Max
 	if load.Seed == 0 {

@@ -29,7 +29,7 @@ type history struct {
 }
 
 // openHistory opens the file before the load starts, so that an unwritable path fails early.
-func openHistory(path string, verifies bool, load loadgen.Options) (h *history, err error) {
+func openHistory(ctx context.Context, path string, verifies bool, load loadgen.Options) (h *history, err error) {
 	if verifies {
 		if err := spill.Probe(os.TempDir()); err != nil {
 			return nil, fmt.Errorf("--verify: %w; set TMPDIR to a writable directory", err)
@@ -38,7 +38,7 @@ func openHistory(path string, verifies bool, load loadgen.Options) (h *history, 
 
 	h = &history{seed: load.Seed}
 	if path != "" {
-		if h.writer, err = check.Create(path, load.Seed, load.Workload); err != nil {
+		if h.writer, err = check.Create(ctx, path, load.Seed, load.Workload); err != nil {
 			return nil, fmt.Errorf("--history: %w", err)
 		}
 	}
@@ -155,6 +155,9 @@ func (h *history) complete(ctx context.Context, r *loadRun) {
 	}
 	if h.writer != nil {
 		err = cmp.Or(err, h.writer.Close(dropped+stuck))
+	}
+	if err == nil && dropped > 0 {
+		err = fmt.Errorf("--history: %s lacks %d operations, because it was written too slowly", h.writer.Path(), dropped)
 	}
 	if err != nil {
 		r.report.fail(err)

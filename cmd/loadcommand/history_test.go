@@ -78,7 +78,7 @@ func TestHistoryWarnsAboutDiskSpace(t *testing.T) {
 		Duration: 1e5 * time.Hour,
 	}.WithDefaults()}
 	for path, want := range map[string]bool{filepath.Join(t.TempDir(), "h.csv.gz"): true, "/dev/null": false} {
-		h, err := openHistory(path, false, f.opts)
+		h, err := openHistory(t.Context(), path, false, f.opts)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -143,7 +143,7 @@ func TestVerifyReportsUnwritableTemporaryDirectory(t *testing.T) {
 	missing := filepath.Join(t.TempDir(), "missing")
 	t.Setenv("TMPDIR", missing)
 	o := loadgen.Options{Rate: 1, Duration: time.Second}.WithDefaults()
-	if _, err := openHistory("", true, o); err == nil || !strings.Contains(err.Error(), "set TMPDIR") {
+	if _, err := openHistory(t.Context(), "", true, o); err == nil || !strings.Contains(err.Error(), "set TMPDIR") {
 		t.Errorf("at the start: got %v, want an error that names TMPDIR", err)
 	}
 	generator, err := loadgen.New(o, unresponsiveTarget{}, loadgen.NewHistograms())
@@ -162,7 +162,7 @@ func TestVerifyReportsUnwritableTemporaryDirectory(t *testing.T) {
 
 // --all-ops shows the position of a server in --targets, which the checks would report as the ID of a node.
 func TestHistoryOmitsTheNodeThatOtherRecordersGet(t *testing.T) {
-	h, err := openHistory("", true, loadgen.Options{}.WithDefaults())
+	h, err := openHistory(t.Context(), "", true, loadgen.Options{}.WithDefaults())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -174,5 +174,26 @@ func TestHistoryOmitsTheNodeThatOtherRecordersGet(t *testing.T) {
 		if got := trace.Entries(); len(got) != 1 || got[0].Node != want {
 			t.Errorf("got %+v, want one operation with the node %d", got, want)
 		}
+	}
+}
+
+// A stream drops operations if the reader of a pipe is too slow, as it does once it is closed.
+func TestDroppedOperationsFailTheLoad(t *testing.T) {
+	o := loadgen.Options{}.WithDefaults()
+	h, err := openHistory(t.Context(), filepath.Join(t.TempDir(), "h.csv.gz"), false, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	recorder := h.start()
+	r := &loadRun{opts: o}
+	if r.generator, err = loadgen.New(o, answeringTarget{}, recorder); err != nil {
+		t.Fatal(err)
+	}
+
+	_, _ = h.stream.Close() // nothing was recorded
+	recorder.Record(&loadgen.Op{})
+	h.complete(t.Context(), r)
+	if len(r.report.Failures) != 1 {
+		t.Errorf("got the failures %q, want one", r.report.Failures)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/outfile"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/connpool"
 )
@@ -47,7 +48,9 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 	interrupt.OutlivePipes()
 	r := &loadRun{flags: f, clock: f.opts.Clock, opts: f.opts, histograms: loadgen.NewHistograms()}
 	defer r.closeRecords()
-	if err := r.openRecords(stderr); err != nil {
+	if err := r.openRecords(ctx, stderr); errors.Is(err, context.Canceled) {
+		return interruptedEarly()
+	} else if err != nil {
 		return exit.Usage(exit.OneLine(err))
 	}
 
@@ -122,16 +125,19 @@ func (f *loadFlags) run(ctx context.Context, stdout, stderr io.Writer) (err erro
 }
 
 // openRecords prepares the files that record the operations, so that an unwritable path fails before the load.
-func (r *loadRun) openRecords(stderr io.Writer) (err error) {
+func (r *loadRun) openRecords(ctx context.Context, stderr io.Writer) (err error) {
 	var needs []diskNeed
 	if f := r.flags; f.history != "" || f.verify {
-		if r.history, err = openHistory(f.history, f.verify, r.opts); err != nil {
+		if r.history, err = openHistory(ctx, f.history, f.verify, r.opts); err != nil {
 			return err
 		}
 		needs = r.history.diskNeeds(r.opts)
 	}
 	if r.flags.allOps != "" {
-		if r.allOps, err = newAllOps(r.flags.allOps, r.opts); err != nil {
+		if outfile.Same(r.flags.allOps, r.flags.history) {
+			return fmt.Errorf("--all-ops and --history are both %q: want two files", r.flags.allOps)
+		}
+		if r.allOps, err = newAllOps(ctx, r.flags.allOps, r.opts); err != nil {
 			return err
 		}
 		needs = append(needs, r.allOps.diskNeeds()...)

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,8 +22,8 @@ import (
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/system/collect"
-	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/outfile"
 	"github.com/raftmark/raftmark/reports/format"
 )
 
@@ -120,7 +121,7 @@ func (f *explainFlags) run(cmd *cobra.Command, args []string) error {
 	}
 
 	if f.trace != "" {
-		if err := writeSlowest(f.trace, all); err != nil {
+		if err := writeSlowest(cmd.Context(), f.trace, all); err != nil {
 			return fmt.Errorf("--trace: %w", err)
 		}
 		fmt.Fprintf(cmd.ErrOrStderr(), "trace: %s (open it at ui.perfetto.dev)\n", f.trace)
@@ -183,7 +184,7 @@ func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {
 	if f.save != "" {
 		data, err := file.Encode()
 		if err == nil {
-			err = atomicfile.Write(f.save, data, atomicfile.Options{})
+			err = outfile.Write(cmd.Context(), f.save, data)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("--save: %w", err)
@@ -292,7 +293,7 @@ func explainResult(dir string) (all []explained, err error) {
 	return all, nil
 }
 
-func writeSlowest(path string, all []explained) error {
+func writeSlowest(ctx context.Context, path string, all []explained) error {
 	var recordings []diagnosis.Recording
 	for _, e := range all {
 		recordings = append(recordings, e.recordings...)
@@ -301,7 +302,7 @@ func writeSlowest(path string, all []explained) error {
 	if err := diagnosis.Trace(&trace, recordings); err != nil {
 		return err
 	}
-	return atomicfile.Write(path, trace.Bytes(), atomicfile.Options{})
+	return outfile.Write(ctx, path, trace.Bytes())
 }
 
 // printCauses prints the causes as JSON, and the notes to standard error.
