@@ -3,11 +3,12 @@ package filler
 import (
 	"encoding/binary"
 	"math/bits"
+	"strings"
 )
 
 const (
 	// Random masks each block with a new key.
-	blockBytes = 64
+	blockBytes = 4 << 10
 	// offsetBits is the number of a key's bits that select a block of the pool, which thus fits in the L1 cache.
 	offsetBits = 13
 )
@@ -30,33 +31,26 @@ func mix(state uint64) uint64 {
 }
 
 // Random fills b with incompressible bytes. Each block is a block of the pool, XORed with a random 64-bit key. That is
-// twice as fast as drawing a random number for each word.
+// several times faster than drawing a random number for each word.
 func Random(b []byte, seed uint64) {
 	for state := seed + step; len(b) > 0; state += step {
 		key := mix(state)
-		if len(b) < blockBytes {
-			var last [blockBytes]byte
-			maskBlock(&last, key)
-			copy(b, last[:])
-			return
-		}
-		maskBlock((*[blockBytes]byte)(b), key)
-		b = b[blockBytes:]
+		n := min(len(b), blockBytes)
+		mask(b[:n], pool[key>>(64-offsetBits):], key)
+		b = b[n:]
 	}
 }
 
-// maskBlock is unrolled, because the compiler does not unroll loops.
-func maskBlock(to *[blockBytes]byte, key uint64) {
-	from := (*[blockBytes]byte)(pool[key>>(64-offsetBits):])
+// maskWords fills to with the bytes of from, XORed with the repeated bytes of key.
+func maskWords(to, from []byte, key uint64) {
 	le := binary.LittleEndian
-	le.PutUint64(to[0:], le.Uint64(from[0:])^key)
-	le.PutUint64(to[8:], le.Uint64(from[8:])^key)
-	le.PutUint64(to[16:], le.Uint64(from[16:])^key)
-	le.PutUint64(to[24:], le.Uint64(from[24:])^key)
-	le.PutUint64(to[32:], le.Uint64(from[32:])^key)
-	le.PutUint64(to[40:], le.Uint64(from[40:])^key)
-	le.PutUint64(to[48:], le.Uint64(from[48:])^key)
-	le.PutUint64(to[56:], le.Uint64(from[56:])^key)
+	for ; len(to) >= 16; to, from = to[16:], from[16:] {
+		le.PutUint64(to, le.Uint64(from)^key)
+		le.PutUint64(to[8:], le.Uint64(from[8:])^key)
+	}
+	for i := range to {
+		to[i] = from[i] ^ byte(key>>(i%8*8))
+	}
 }
 
 // record is the JSON object that Text repeats. Each field has fieldBytes, and begins with a value of 8 bytes that Text
@@ -72,16 +66,19 @@ const record = `________","status":"active","customer_account":"` +
 
 const fieldBytes = 48
 
+// records lets Text fill most values with one copy.
+var records = strings.Repeat(record, 16)
+
 // Text fills b with text that compresses about as well as JSON documents do: fixed keys alternate with random strings.
 func Text(b []byte, seed uint64) {
-	for rest := b; len(rest) > 0; {
-		rest = rest[copy(rest, record):]
-	}
-
-	state := seed
-	for at := 0; at+8 <= len(b); at += fieldBytes {
-		state += step
-		binary.LittleEndian.PutUint64(b[at:], mix(state)&0x0f0f0f0f0f0f0f0f+0x6161616161616161) // letters from a to p
+	const nibbles, letterA = 0x0f0f0f0f0f0f0f0f, 0x6161616161616161
+	for state := seed; len(b) > 0; {
+		n := copy(b, records)
+		for at := 0; at+8 <= n; at += fieldBytes {
+			state += step
+			binary.LittleEndian.PutUint64(b[at:], mix(state)&nibbles+letterA) // letters from a to p
+		}
+		b = b[n:]
 	}
 }
 

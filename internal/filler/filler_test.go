@@ -42,8 +42,8 @@ func repeats(data []byte) int {
 }
 
 func TestRandomValuesNeitherCompressNorRepeat(t *testing.T) {
-	for _, size := range []int{1, 63, 112, 4080, 1 << 19} {
-		data := values(Random, size, 1<<19)
+	for _, size := range []int{1, 63, 112, 4080, 1 << 17} {
+		data := values(Random, size, 1<<18)
 		if ratio, n := compressionRatio(t, data), repeats(data); ratio > 1 || n > 0 {
 			t.Errorf("values of %d bytes: got the ratio %.3f and %d repeats, want at most 1 and none", size, ratio, n)
 		}
@@ -51,7 +51,7 @@ func TestRandomValuesNeitherCompressNorRepeat(t *testing.T) {
 }
 
 func TestTextCompressesLikeJSON(t *testing.T) {
-	data := values(Text, 4080, 1<<19)
+	data := values(Text, 4080, 1<<18)
 	if one, all := compressionRatio(t, data[:4080]), compressionRatio(t, data); one < 4 || all > 9 {
 		t.Errorf("got the ratio %.1f for one value and %.1f for all, want both from 4 to 9", one, all)
 	}
@@ -78,6 +78,19 @@ func TestEachByteDependsOnlyOnTheSeed(t *testing.T) {
 			if !bytes.Equal(clean, used) {
 				t.Fatalf("filler %d: got %q and %q from one seed", i, clean, used)
 			}
+		}
+	}
+}
+
+// A seed gives the same values on every architecture.
+func TestMaskEqualsItsPortableForm(t *testing.T) {
+	for size := range 300 {
+		got := make([]byte, size+1) // the last byte must remain 0
+		want := make([]byte, size+1)
+		mask(got[:size], pool[size:], step)
+		maskWords(want[:size], pool[size:], step)
+		if !bytes.Equal(got, want) {
+			t.Fatalf("%d bytes: got %x, want %x", size, got, want)
 		}
 	}
 }

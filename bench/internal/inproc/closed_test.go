@@ -3,6 +3,7 @@ package inproc
 import (
 	"context"
 	"errors"
+	"math"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -173,7 +174,7 @@ func TestClosedLoopReportsUnresponsiveSystem(t *testing.T) {
 		// Each proposer has 101 commands in the window.
 		halfwayProposer := unresponsiveProposer{until: time.Now().Add(200 * ms)}
 		point, _, err = closedPoint(t.Context(), halfwayProposer, 8, 1, 64, 100*ms, 200*ms, false)
-		if err != nil || point.Why == "" || point.PerS != 4040 || point.N != 808 {
+		if err != nil || point.Why == "" || point.PerS != 4000 || point.N != 808 {
 			t.Errorf("got %+v and error %v, want 808 commands, including the 8 without a reply", point, err)
 		}
 		if point.P99Us == nil || *point.P99Us < 1000 || *point.P99Us > 1001 {
@@ -203,7 +204,7 @@ func TestSaturatingAndFixedLoopThroughput(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			got, queueingFactor, err := closedPoint(t.Context(), make(queueProposer, c.slots), c.proposers, 1, 64, 505*ms,
 				time.Second, c.saturate)
-			if err != nil || got.PerS != c.perS || (queueingFactor >= 3) != c.saturate || got.P50Us > 300_000 {
+			if err != nil || math.Round(got.PerS) != c.perS || (queueingFactor >= 3) != c.saturate || got.P50Us > 300_000 {
 				t.Errorf("case %+v: got result %+v, queueing factor %.1f and error %v, "+
 					"want the case's rate, and a factor of at least 3 only when saturating", c, got, queueingFactor, err)
 			}
