@@ -2,8 +2,8 @@ package loadgen
 
 import "time"
 
-// ClosedWork counts the successful operations of a closed loop in the window [From, To), for its throughput. Each counts
-// by the share of its duration that lies in the window. A count of replies would be off by up to one per client,
+// ClosedWork counts the successful operations of a closed loop in the window [From, To), for its throughput. Each
+// counts by the share of its duration that lies in the window. A count of replies would be off by up to one per client,
 // because clients that start together get their replies in waves.
 //
 // The first operations of the clients start at once, and so find a shorter queue than later ones. Each of them is

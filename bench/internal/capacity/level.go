@@ -33,8 +33,8 @@ const (
 //	turn:  lead-in │ slice │ drain │ background work      repeated during a paced compaction
 //
 // The latencies are those of the operations that start in a slice, however late their replies. The throughput counts
-// the operations that overlap it; see [loadgen.ClosedWork]. A whole run is one slice. If the clusters are paused between
-// their turns, background work continues in the next turn, and is awaited after the last.
+// the operations that overlap it; see [loadgen.ClosedWork]. A whole run is one slice. If the clusters are paused
+// between their turns, background work continues in the next turn, and is awaited after the last.
 // The slower arms then get a further turn; see catchUp.
 type level struct {
 	*run.Run

@@ -151,8 +151,9 @@ type closedLoop struct {
 
 	proposers int
 	workers   sync.WaitGroup
-	started   atomic.Int64 // number of calls to start
-	fastest   atomic.Int64 // the minimum service time, in nanoseconds
+	started   atomic.Int64  // number of calls to start
+	streams   atomic.Uint64 // number of calls to newSeeds
+	fastest   atomic.Int64  // the minimum service time, in nanoseconds
 
 	mu        sync.Mutex
 	responses *hdrhistogram.Histogram // latency of commands proposed in the window, in nanoseconds
@@ -189,6 +190,7 @@ func (l *closedLoop) queued(took time.Duration) bool {
 func (l *closedLoop) work(ctx context.Context, worker int) {
 	key := binary.BigEndian.AppendUint64(nil, uint64(worker))
 	value := make([]byte, l.payload)
+	seeds := l.newSeeds()
 	var own []time.Duration                          // one latency per batch, shared by its commands
 	work := loadgen.ClosedWork{To: l.to.Sub(l.from)} // its times count from l.from
 	var end time.Time
@@ -198,7 +200,7 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 			break
 		}
 
-		err := l.commit(ctx, key, value)
+		err := l.commit(ctx, key, value, seeds)
 		end = time.Now()
 		if err == nil && !l.queued(end.Sub(start)) && l.growing && end.Before(l.from) {
 			l.start(ctx)
@@ -227,10 +229,16 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 	}
 }
 
+// newSeeds returns the seeds of a proposer's values. They differ from those of other proposers, turns and loops.
+func (l *closedLoop) newSeeds() rand.Source {
+	loop := uint64(l.proposers)<<48 ^ uint64(l.batch)<<32 ^ uint64(l.payload)
+	return rand.NewPCG(loop, l.streams.Add(1))
+}
+
 // commit retries a command until it is committed. Latency is measured from the first attempt, as a client would see it.
-func (l *closedLoop) commit(ctx context.Context, key, value []byte) error {
+func (l *closedLoop) commit(ctx context.Context, key, value []byte, seeds rand.Source) error {
 	for {
-		err := l.propose(ctx, key, value)
+		err := l.propose(ctx, key, value, seeds)
 		if err == nil || ctx.Err() != nil {
 			return err
 		}
@@ -243,9 +251,9 @@ func (l *closedLoop) commit(ctx context.Context, key, value []byte) error {
 
 // propose makes one attempt, with new random bytes in each value. It allocates a new buffer, because the log retains
 // the data.
-func (l *closedLoop) propose(ctx context.Context, key, value []byte) error {
+func (l *closedLoop) propose(ctx context.Context, key, value []byte, seeds rand.Source) error {
 	if l.batch == 1 {
-		filler.Random(value, rand.Uint64())
+		filler.Random(value, seeds.Uint64())
 		return l.proposer.Propose(ctx, kv.AppendSet(nil, key, value, 0))
 	}
 
@@ -253,7 +261,7 @@ func (l *closedLoop) propose(ctx context.Context, key, value []byte) error {
 	size := 0
 	var all []byte
 	for i := range commands {
-		filler.Random(value, rand.Uint64())
+		filler.Random(value, seeds.Uint64())
 		all = kv.AppendSet(all, key, value, 0)
 		if i == 0 {
 			size = len(all)
