@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -17,9 +18,11 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/filler"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 // proposer is the target of a closed loop. Propose returns once data is committed and applied.
@@ -58,8 +61,9 @@ func newClosedLoop(p proposer, n, batch, payload int, saturate bool) *closedLoop
 }
 
 // measure applies the load, in slices if participant is not nil. The measurement starts after the warm-up and lasts for
-// duration. Throughput counts the commands applied in that window. Latency covers all commands proposed in it, so that
-// the slowest are included. Failed commands are counted and retried, and cause no error.
+// duration. Throughput counts the commands that overlap that window; see [loadgen.ClosedWork]. Latency covers all
+// commands proposed in it, so that the slowest are included. Failed commands are counted and retried, and cause no
+// error.
 func (l *closedLoop) measure(
 	ctx context.Context, participant *experiment.Participant, warmup, duration time.Duration,
 ) error {
@@ -147,13 +151,14 @@ type closedLoop struct {
 
 	proposers int
 	workers   sync.WaitGroup
-	started   atomic.Int64 // number of calls to start
-	fastest   atomic.Int64 // the minimum service time, in nanoseconds
+	started   atomic.Int64  // number of calls to start
+	streams   atomic.Uint64 // number of calls to newSeeds
+	fastest   atomic.Int64  // the minimum service time, in nanoseconds
 
 	mu        sync.Mutex
 	responses *hdrhistogram.Histogram // latency of commands proposed in the window, in nanoseconds
-	completed int64                   // commands completed in the window, even if proposed earlier
-	late      int64                   // commands completed after the current window
+	completed float64                 // the shares of commands in the window
+	late      float64                 // their shares after the current window
 	last      time.Time               // the last completion
 	failed    int64
 	failure   error // the first failure
@@ -185,8 +190,9 @@ func (l *closedLoop) queued(took time.Duration) bool {
 func (l *closedLoop) work(ctx context.Context, worker int) {
 	key := binary.BigEndian.AppendUint64(nil, uint64(worker))
 	value := make([]byte, l.payload)
-	var own []time.Duration // one latency per batch, shared by its commands
-	var completed, late int64
+	seeds := l.newSeeds()
+	var own []time.Duration                          // one latency per batch, shared by its commands
+	work := loadgen.ClosedWork{To: l.to.Sub(l.from)} // its times count from l.from
 	var end time.Time
 	for {
 		start := time.Now()
@@ -194,7 +200,7 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 			break
 		}
 
-		err := l.commit(ctx, key, value)
+		err := l.commit(ctx, key, value, seeds)
 		end = time.Now()
 		if err == nil && !l.queued(end.Sub(start)) && l.growing && end.Before(l.from) {
 			l.start(ctx)
@@ -203,18 +209,17 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 		if !start.Before(l.from) {
 			own = append(own, end.Sub(start)) // include late and unfinished commands, which are the slowest
 		}
-		if err == nil && !end.Before(l.from) && end.Before(l.to) {
-			completed += int64(l.batch)
-		} else if err == nil && !end.Before(l.to) {
-			late += int64(l.batch)
+		if err == nil {
+			work.Add(start.Sub(l.from), end.Sub(l.from))
 		}
 	}
 
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	l.completed += completed
-	l.late += late
+	completed, late := work.Operations()
+	l.completed += completed * float64(l.batch)
+	l.late += late * float64(l.batch)
 	if end.After(l.last) {
 		l.last = end
 	}
@@ -224,10 +229,16 @@ func (l *closedLoop) work(ctx context.Context, worker int) {
 	}
 }
 
+// newSeeds returns the seeds of a proposer's values. They differ from those of other proposers, turns and loops.
+func (l *closedLoop) newSeeds() rand.Source {
+	loop := uint64(l.proposers)<<48 ^ uint64(l.batch)<<32 ^ uint64(l.payload)
+	return rand.NewPCG(loop, l.streams.Add(1))
+}
+
 // commit retries a command until it is committed. Latency is measured from the first attempt, as a client would see it.
-func (l *closedLoop) commit(ctx context.Context, key, value []byte) error {
+func (l *closedLoop) commit(ctx context.Context, key, value []byte, seeds rand.Source) error {
 	for {
-		err := l.propose(ctx, key, value)
+		err := l.propose(ctx, key, value, seeds)
 		if err == nil || ctx.Err() != nil {
 			return err
 		}
@@ -238,9 +249,11 @@ func (l *closedLoop) commit(ctx context.Context, key, value []byte) error {
 	}
 }
 
-// propose makes one attempt. It allocates a new buffer, because the log retains the data.
-func (l *closedLoop) propose(ctx context.Context, key, value []byte) error {
+// propose makes one attempt, with new random bytes in each value. It allocates a new buffer, because the log retains
+// the data.
+func (l *closedLoop) propose(ctx context.Context, key, value []byte, seeds rand.Source) error {
 	if l.batch == 1 {
+		filler.Random(value, seeds.Uint64())
 		return l.proposer.Propose(ctx, kv.AppendSet(nil, key, value, 0))
 	}
 
@@ -248,6 +261,7 @@ func (l *closedLoop) propose(ctx context.Context, key, value []byte) error {
 	size := 0
 	var all []byte
 	for i := range commands {
+		filler.Random(value, seeds.Uint64())
 		all = kv.AppendSet(all, key, value, 0)
 		if i == 0 {
 			size = len(all)
@@ -283,14 +297,14 @@ func (l *closedLoop) point() result.ClosedPoint {
 	}
 
 	us := func(q float64) float64 { return stats.InHistogram(l.responses, q) / 1000 }
-	point.PerS, point.N, point.P50Us = float64(l.completed)/l.measured.Seconds(), l.responses.TotalCount(), us(0.5)
+	point.PerS, point.N, point.P50Us = l.completed/l.measured.Seconds(), l.responses.TotalCount(), us(0.5)
 	if point.N >= int64(stats.MinSample(0.99)) {
 		p99 := us(0.99)
 		point.P99Us = &p99
 	}
 
-	point.CPUUsPerOp = float64(l.used.cpu.Microseconds()) / float64(l.completed)
-	point.AllocsPerOp = float64(l.used.mallocs) / float64(l.completed)
+	point.CPUUsPerOp = float64(l.used.cpu.Microseconds()) / l.completed
+	point.AllocsPerOp = float64(l.used.mallocs) / l.completed
 	return point
 }
 
