@@ -123,6 +123,7 @@ func (r *Result) withholdFromRecords(w *Writer) (writes []func() error, err erro
 	for name, edit := range map[string]func([]byte) ([]byte, error){
 		EventsFile:     withholdFromEvents,
 		SaturationFile: withholdFromSearch,
+		strings.TrimSuffix(TelemetryFile, PackedSuffix): withholdFromTelemetry,
 	} {
 		stored, err := ReadFile(filepath.Join(r.Dir, name))
 		if errors.Is(err, fs.ErrNotExist) {
@@ -174,6 +175,20 @@ func withholdFromSearch(stored []byte) ([]byte, error) {
 	var data bytes.Buffer
 	err = csv.NewWriter(&data).WriteAll(rows)
 	return data.Bytes(), err
+}
+
+// scrapeError matches the only field of the telemetry that quotes another program. A quotation mark inside a JSON string
+// follows a backslash, so the pattern cannot begin there.
+var scrapeError = regexp.MustCompile(`"error":\s*"(?:[^"\\]|\\.)*"`)
+
+func withholdFromTelemetry(stored []byte) ([]byte, error) {
+	return scrapeError.ReplaceAllFunc(stored, func(field []byte) []byte {
+		_, message, _ := strings.Cut(strings.TrimSuffix(string(field), `"`), `:`)
+		if message = strings.TrimLeft(message, ` "`); message == "" {
+			return field
+		}
+		return []byte(`"error":"` + finding.Failure(message) + `"`) // a failure needs no escapes
+	}), nil
 }
 
 // writeLike writes a file, and compresses it if the result in dir has it compressed.

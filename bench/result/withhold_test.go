@@ -59,3 +59,17 @@ func TestSearchRecordsLoseQuotedErrors(t *testing.T) {
 		t.Errorf("got %q, %v, want %q", got, err, want)
 	}
 }
+
+func TestTelemetryLosesTheRepliesOfFailedScrapes(t *testing.T) {
+	const own = `{"advice":"write \"error\":\"x\"","scrapes":[{"error":"`
+	stored := own + `got HTTP 503 \"busy on paydb07\\\"","hung":true}]}`
+	want := own + "HTTP 503, " + finding.Withheld + `","hung":true}]}`
+
+	for range 2 { // a published copy is cleaned again by every later publish
+		got, err := withholdFromTelemetry([]byte(stored))
+		if err != nil || string(got) != want {
+			t.Errorf("got %s, %v, want %s", got, err, want)
+		}
+		stored = string(got)
+	}
+}

@@ -47,6 +47,7 @@ func (r *loadRun) startGuard(ctx context.Context) error {
 func (r *loadRun) connect(ctx context.Context) error {
 	reach := r.flags.reach
 	reach.Guard = r.guard
+	reach.Pool = r.guard.LimitPool(reach.Pool)
 	target, err := r.flags.to.Open(reach)
 	if err != nil {
 		return exit.Usage(exit.OneLine(err))

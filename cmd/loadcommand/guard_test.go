@@ -16,8 +16,9 @@ import (
 
 // cache is a server of 40 MiB that evicts a key for each operation.
 type cache struct {
-	evicted atomic.Int64
-	pools   []int // the size of each pool that was opened
+	evicted    atomic.Int64
+	clientsMax int64
+	pools      []int // the size to which each opened pool may grow
 }
 
 func (c *cache) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
@@ -27,7 +28,7 @@ func (c *cache) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 
 func (c *cache) inspect(context.Context, Reach) ([]space.Server, func() error, error) {
 	read := func(context.Context) (space.Reading, error) {
-		return space.Reading{Limit: 40 << 20, Evicted: c.evicted.Load()}, nil
+		return space.Reading{Limit: 40 << 20, ClientsMax: c.clientsMax, Evicted: c.evicted.Load()}, nil
 	}
 	return []space.Server{{Address: "a:1", Read: read, InMemory: true}}, c.Close, nil
 }
@@ -44,7 +45,7 @@ func (c *cache) read(t *testing.T, flags string) (string, error) {
 		Check:       func(Reach, loadgen.Options) error { return nil },
 		Inspect:     c.inspect,
 		Open: func(reach Reach) (Target, error) {
-			c.pools = append(c.pools, reach.Pool.Min)
+			c.pools = append(c.pools, reach.Pool.Largest())
 			return c, nil
 		},
 	})
@@ -65,6 +66,13 @@ func TestLargePoolIsOpenedOnlyIfItFits(t *testing.T) {
 
 	if _, err := c.read(t, "--conns 10"); !slices.Contains(c.pools, 10) {
 		t.Errorf("got error %v and pools of %v connections, want one of 10", err, c.pools)
+	}
+}
+
+func TestAutomaticPoolLeavesHalfOfTheConnections(t *testing.T) {
+	c := cache{clientsMax: 40}
+	if _, err := c.read(t, "-c 1"); !slices.Equal(c.pools, []int{20}) {
+		t.Errorf("got error %v and pools of %v connections, want one of 20", err, c.pools)
 	}
 }
 

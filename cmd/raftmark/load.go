@@ -162,7 +162,7 @@ func (l *loadLogin) options(reach loadcommand.Reach) resp.Options {
 		Nodes:              nodes,
 		TLS:                l.tls,
 		Conns:              reach.Pool.Min,
-		ConnsMax:           reach.Pool.Max,
+		ConnsMax:           reach.Pool.Largest(),
 		InflightPerConnMax: reach.Pool.DepthMax,
 		Clock:              reach.Clock,
 		Writes:             reach.Write,

@@ -38,28 +38,27 @@ type Ports struct {
 	claims map[int]io.Closer // by port
 }
 
-// claim reserves a port by binding an abstract Unix socket named after it. Such a socket needs no file, and is released
-// when the process exits. Only Linux has them, so other systems reserve nothing. The name has no IP address, because a
-// server may bind a wildcard. The error is EADDRINUSE if the port is reserved, but not by p.
+// claim reserves a port. The error is EADDRINUSE if the port is reserved, but not by p.
 //
 // A new claim is kept only if check succeeds. It comes before that check, because binding the port of another cluster,
 // however briefly, can make the start of its node fail.
 func (p *Ports) claim(port int, check func() error) error {
-	if runtime.GOOS != "linux" {
-		return check() // without forksafe.Block, under which macOS cannot create a socket
-	}
-
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	unblock := forksafe.Block() // otherwise, a child process could keep the port bound after the check
-	defer unblock()
+	reserve := reserveWithFile
+	if runtime.GOOS == "linux" {
+		reserve = reserveWithSocket
+		// Otherwise, a child process could keep the port bound after the check. macOS could create no socket meanwhile.
+		unblock := forksafe.Block()
+		defer unblock()
+	}
 
 	if p.claims[port] != nil {
 		return check()
 	}
 
-	socket, err := net.Listen("unix", fmt.Sprintf("@raftmark port %d", port))
+	reservation, err := reserve(port)
 	if errors.Is(err, syscall.EADDRINUSE) {
 		return fmt.Errorf("another cluster has reserved port %d: %w", port, syscall.EADDRINUSE)
 	}
@@ -68,14 +67,14 @@ func (p *Ports) claim(port int, check func() error) error {
 	}
 
 	if err := check(); err != nil {
-		_ = socket.Close() // nothing was sent
+		_ = reservation.Close() // nothing was written
 		return err
 	}
 
 	if p.claims == nil {
 		p.claims = map[int]io.Closer{}
 	}
-	p.claims[port] = socket
+	p.claims[port] = reservation
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package connpool
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -31,6 +32,13 @@ const (
 type Size struct {
 	Min, Max int // the pool starts with Min connections, and may grow to Max
 	DepthMax int // requests in flight per connection; 0 stands for the client's default
+	Limit    int // the connections that the server can spare, whatever the client's default is; 0 if it is unknown
+}
+
+// Largest returns the number of connections to which the pool may grow.
+func (s Size) Largest() int {
+	largest := cmp.Or(s.Max, s.Min, DefaultMax)
+	return min(largest, cmp.Or(s.Limit, largest))
 }
 
 // Fixed returns the size of a pool of exactly n connections.

@@ -56,7 +56,8 @@ func isMarked(file string) bool {
 
 // isPublishedPage reports whether a page has the link to the index, or the index's command. Only Publish writes those.
 func isPublishedPage(page []byte) bool {
-	return bytes.Contains(page, []byte(`<p class="back">`)) || bytes.Contains(page, []byte(checkCommand))
+	linksToIndex := bytes.Contains(page, []byte(`<p class="back">`)) || bytes.Contains(page, []byte("[← All results]("))
+	return linksToIndex || bytes.Contains(page, []byte(checkCommand))
 }
 
 // sealedFiles reads the mark that 0.6.0 left: a digest of version 1 that calls its result a copy, and that still has

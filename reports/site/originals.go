@@ -123,7 +123,7 @@ var (
 	// measuredName matches the files that have no signature: those of ab, compressed ones, and the nodes' logs, which are
 	// all that a killed benchmark may leave.
 	measuredName = regexp.MustCompile(`(?:^|/)(?:ab\.json|rounds\.json|checkpoint\.gz|telemetry\.json\.gz|` +
-		`(?:data|logs)/.*/node[^/]*\.log)$`)
+		`events\.jsonl(?:\.gz)?|(?:data|logs)/.*/node[^/]*\.log)$`)
 	// measuredJSON matches the JSON files of bench, an overview, probe, the league and load, under any name.
 	measuredJSON = regexp.MustCompile(`"schema":\s*"raftmark\.|"cpu_us_per_op":`)
 )
@@ -136,9 +136,9 @@ func isMeasurement(file, name string) (bool, error) {
 	switch {
 	case measuredName.MatchString(name):
 		return true, nil
-	case path.Base(name) == digestFile:
+	case path.Base(name) == digestFile || name == markdownFile:
 		return false, nil
-	case path.Ext(name) == ".html":
+	case path.Ext(name) == ".html" || path.Ext(name) == ".md":
 		page, err := os.ReadFile(file)
 		return err == nil && !isPublishedPage(page) && outdir.Generated(file), err
 	}

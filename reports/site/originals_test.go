@@ -49,6 +49,8 @@ func TestPublishRefusesAnyResultThatItDidNotCopy(t *testing.T) {
 		"study/cells/one/manifest.json":    manifest,
 		"pr/ab.json":                       `{"version": 1}`,
 		"load.txt":                         `{"leader": "db:7000", "cpu_us_per_op": 3}`,
+		"notes/report.md":                  read(t, filepath.Dir(rendered.Page), "report.md"),
+		"old/events.jsonl":                 "{}",
 		"index.html":                       read(t, rendered.Page),
 		"compare/a..b/index.html":          read(t, rendered.Page),
 		"nested/a/" + result.ManifestFile:  read(t, published, "a", result.ManifestFile),

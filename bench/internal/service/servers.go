@@ -100,7 +100,7 @@ const suspectAfter = time.Second
 
 // Client implements [system.System].
 func (s *Servers) Client(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
-	client, err := s.newClient(clk, size)
+	client, err := s.newClient(clk, s.guard.LimitPool(size))
 	if err != nil {
 		return nil, err
 	}
@@ -131,7 +131,7 @@ func (s *Servers) newClient(clk loadgen.Clock, size connpool.Size) (system.Clien
 	o.Clock = clk
 	o.Nodes = ids
 	o.Conns = size.Min
-	o.ConnsMax = size.Max
+	o.ConnsMax = size.Largest()
 	o.InflightPerConnMax = size.DepthMax
 	return resp.New(o)
 }

@@ -93,20 +93,19 @@ func (g *Guard) withReplicas(ctx context.Context, found []*watched) ([]*watched,
 			err = fmt.Errorf("there are more than %d", serversMax)
 		}
 		if err != nil {
-			return nil, s.unreadError(fmt.Errorf("list its replicas: %w", err), g.planned())
+			return nil, g.newWatched(s.Server).unreadError(fmt.Errorf("list its replicas: %w", err), g.planned())
+		}
+		if len(group) == 1 { // it is alone, even if it knows itself by an address behind a NAT
+			continue
 		}
 
-		// Behind a NAT, servers know each other by addresses that only they can reach. The user then lists them all.
-		allListed := len(group) <= len(g.opts.Servers)
 		group = slices.DeleteFunc(group, func(r Server) bool { return hasAddress(found, r.Address) || g.knows(r.Address) })
 		for _, replica := range g.readFirst(ctx, group, 0) {
 			replica.Share = s.Share
 			if replica.unread() {
 				replica.failure = fmt.Errorf("%w (it stores the writes of %s)", replica.failure, s.Address)
 			}
-			if !allListed || !unreachable(replica.failure) {
-				found = append(found, replica)
-			}
+			found = append(found, replica)
 		}
 	}
 	return found, nil

@@ -121,6 +121,8 @@ func TestReplicasMustBeReadToo(t *testing.T) {
 	full.used.Store(100 * mib)
 	primary := healthy.at("a:1")
 	down := failing(errDown).at("internal:1")
+	translated := primary
+	translated.Group = func(context.Context) ([]Server, error) { return []Server{down}, nil }
 	secretive := primary
 	secretive.Group = func(context.Context) ([]Server, error) { return nil, errBusy }
 
@@ -132,7 +134,8 @@ func TestReplicasMustBeReadToo(t *testing.T) {
 		"a full replica":        {[]Server{replicating(primary, full.at("b:1"))}, true},
 		"a replica's replica":   {[]Server{replicating(primary, replicating(healthy.at("b:1"), full.at("c:1")))}, true},
 		"an unreachable one":    {[]Server{replicating(primary, down)}, true},
-		"listed behind a NAT":   {[]Server{replicating(primary, down), healthy.at("b:1")}, false},
+		"another target":        {[]Server{replicating(primary, down), healthy.at("b:1")}, true},
+		"alone behind a NAT":    {[]Server{translated}, false},
 		"replicas without name": {[]Server{secretive}, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -220,6 +223,37 @@ func TestLoadLeavesConnectionsForOtherClients(t *testing.T) {
 		if err := refusal(t, load, c.maxData, s.server()); (err != nil) != c.refused {
 			t.Errorf("%+v: got error %v", c, err)
 		}
+	}
+}
+
+func TestPoolCannotGrowBeyondTheSpareConnections(t *testing.T) {
+	perClient, _ := connpool.Parse(connpool.PerClient)
+	for _, c := range []struct {
+		clientsMax, maxData int64
+		pool                connpool.Size
+		want                int
+	}{
+		{clientsMax: 40, want: 20},
+		{clientsMax: 40, maxData: 100 * mib, want: 20},
+		{clientsMax: 40, maxData: 100 * mib, pool: connpool.Fixed(30), want: 30},
+		{clientsMax: 10000, want: connpool.DefaultMax},
+		{clientsMax: 10000, pool: perClient, want: 409},
+		{maxData: 100 * mib, pool: perClient, want: connpool.ConnsMax},
+	} {
+		s := store{traits: Reading{ClientsMax: c.clientsMax}}
+		server := s.server()
+		server.InMemory = true
+		load := small
+		load.Pool = c.pool
+
+		g, err := Start(t.Context(), Options{Servers: []Server{server}, Loads: []Load{load}, MaxData: c.maxData})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := g.LimitPool(c.pool).Largest(); got != c.want {
+			t.Errorf("%+v: the pool may grow to %d connections", c, got)
+		}
+		g.Close()
 	}
 }
 

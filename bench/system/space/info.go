@@ -88,11 +88,12 @@ func readingOf(info eviction.Fields) Reading {
 // Note: a device number does not identify the disk, because each container's overlay and each subvolume has its own.
 func readingOfNode(info eviction.Fields) Reading {
 	total := info.Number("disk_total_bytes")
+	onlyOnDisk := info["machine"] == "pebble" && info["log_storage"] != "mem" // a node does not report its memory
 	return Reading{
 		Used:     float64(total - info.Number("disk_free_bytes")),
 		Limit:    float64(total - info.Number("disk_reserve_bytes")),
 		Of:       "disk",
-		Complete: true,
+		Complete: onlyOnDisk,
 		Disk:     fmt.Sprint(info["host_id"], " ", total),
 		Node:     info["cluster"] + " " + info["node"],
 	}

@@ -29,9 +29,11 @@ func TestReadingsOfInfo(t *testing.T) {
 			Used: 4, Limit: 9, Of: "maxmemory",
 		},
 		"used_memory:5\nused_memory_rss:7\nmaxmemory:0\ntotal_system_memory:99": {Used: 7, Limit: 99, Of: "host memory"},
-		"disk_total_bytes:99\ndisk_free_bytes:90\ndisk_reserve_bytes:1\nhost_id:h\ncluster:c\nnode:2": {
+		"disk_total_bytes:99\ndisk_free_bytes:90\ndisk_reserve_bytes:1\nhost_id:h\ncluster:c\nnode:2\nmachine:pebble": {
 			Used: 9, Limit: 98, Of: "disk", Complete: true, Disk: "h 99", Node: "c 2",
 		},
+		"disk_total_bytes:9\nmachine:mem":                     {Used: 9, Limit: 9, Of: "disk", Disk: " 9", Node: " "},
+		"disk_total_bytes:9\nmachine:pebble\nlog_storage:mem": {Used: 9, Limit: 9, Of: "disk", Disk: " 9", Node: " "},
 		"maxmemory:9\nevicted_keys:1\nconnected_clients:2\nmaxclients:3": {
 			Limit: 9, Of: "maxmemory", Evicted: 1, Clients: 2, ClientsMax: 3,
 		},

@@ -76,24 +76,6 @@ func (g *Guard) check(s *watched) error {
 	return s.limitError("the load", d)
 }
 
-// checkConnections returns an error if the loads could lock the server's other clients out.
-func (g *Guard) checkConnections(s *watched) error {
-	free := max(0, s.first.ClientsMax-s.first.Clients)
-	allowed := int(freeShare * float64(free))
-	if s.maxData > 0 {
-		allowed = int(free)
-	}
-
-	for _, l := range g.opts.Loads {
-		if s.first.ClientsMax > 0 && l.connections() > allowed {
-			return fmt.Errorf("not enough connections on %s: the load needs %d, but it may take only %d, with %d of %d "+
-				"free (maxclients); lower --conns or --clients, or raise maxclients (--%s allows all free ones)",
-				s.Address, l.connections(), allowed, free, s.first.ClientsMax, Flag)
-		}
-	}
-	return nil
-}
-
 // exhausted returns the error for a server whose allowance is used up. The caller holds g.mu.
 func (g *Guard) exhausted(s *watched) error {
 	elapsed := max(time.Millisecond, time.Since(g.began).Round(time.Millisecond))

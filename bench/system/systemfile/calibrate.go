@@ -103,7 +103,7 @@ func (b *binding) emptyCall(
 	}
 
 	result.Covers = "templates, the protocol and loopback TCP for a 128 B write, but not TLS or conditions on replies"
-	conn, err := c.dial(n, 0)
+	conn, err := c.dial(n, c.connections(n))
 	if err != nil {
 		return nil, nil, err
 	}

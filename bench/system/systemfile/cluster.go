@@ -214,6 +214,11 @@ func (c *cluster) DialPool(ctx context.Context, n product.Node, size connpool.Si
 	if c.client != nil {
 		return c.dialProcess(ctx, n)
 	}
+
+	size.Max = cmp.Or(size.Max, c.connections(n))
+	if size.Limit > 0 && size.Largest() == size.Limit { // only RESP servers report a limit
+		size.Max = size.Limit
+	}
 	conn, err := c.dial(n, size.Max)
 	if err != nil {
 		return nil, err
@@ -238,10 +243,9 @@ func (c *cluster) connections(n product.Node) int {
 	return 0
 }
 
-// dial returns a client with at most conns connections. If conns is 0, the file decides.
+// dial returns a client with at most conns connections. If conns is 0, the driver decides.
 func (c *cluster) dial(n product.Node, conns int) (*conn, error) {
 	write := c.operations[loadgen.Set]
-	conns = cmp.Or(conns, c.connections(n))
 	client, err := c.newClient(c.kindOf(write.request), n, write.request.port, conns)
 	if err != nil {
 		return nil, product.Fatal(err)

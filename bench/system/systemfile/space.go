@@ -3,6 +3,7 @@ package systemfile
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -70,6 +71,10 @@ func (c *cluster) readMembers(ctx context.Context, n product.Node) (servers []sp
 	}
 
 	elements, err := c.readList(ctx, l, n)
+	if err != nil {
+		return nil, fmt.Errorf("POST %s: %w", l.Post, err)
+	}
+
 	for _, element := range elements {
 		fields, _ := element.(map[string]any)
 		address := fields[l.Address]
@@ -80,7 +85,7 @@ func (c *cluster) readMembers(ctx context.Context, n product.Node) (servers []sp
 			servers = append(servers, c.memberAt(url))
 		}
 	}
-	return servers, err
+	return servers, nil
 }
 
 // memberAt returns a member that need not be a target. It is read with the targets' TLS settings and credentials.
