@@ -12,12 +12,17 @@ import (
 // it must clean that too.
 func TestEveryTextOfTheTelemetryIsKnown(t *testing.T) {
 	texts := map[string]bool{}
+	seen := map[reflect.Type]bool{}
 	var visit func(typ reflect.Type, field string)
 	visit = func(typ reflect.Type, field string) {
 		switch typ.Kind() {
 		case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
 			visit(typ.Elem(), field)
 		case reflect.Struct:
+			if seen[typ] {
+				return
+			}
+			seen[typ] = true
 			for f := range typ.Fields() {
 				if f.IsExported() {
 					visit(f.Type, typ.Name()+"."+f.Name)
