@@ -128,11 +128,12 @@ func (o Options) plannedLoads() (loads []space.Load, err error) {
 		s := arm.Scenario
 		pool, _ := connpool.Parse(s.Load.Conns) // Arms has validated it
 		l := space.Load{
-			Options:    scenario.LoadOptions(s).WithDefaults(),
-			Operations: scenario.PlannedOperations(s),
-			Runs:       s.Runs,
-			Pool:       pool,
-			ReadsBack:  true,
+			Options:      scenario.LoadOptions(s).WithDefaults(),
+			Operations:   scenario.PlannedOperations(s),
+			MayRunLonger: len(s.Faults) > 0 || s.Budget > 0,
+			Runs:         s.Runs,
+			Pool:         pool,
+			ReadsBack:    true,
 		}
 		if s.Budget > 0 {
 			l.Runs = 1

@@ -111,7 +111,9 @@ func (s *Stats) setWindow(from, to time.Duration, acked, growth float64) {
 		s.DurationS = length.Seconds()
 		s.OfferedPerS = float64(s.Offered) / s.DurationS
 		s.AchievedPerS = acked / s.DurationS
-		if !s.Closed {
+		if s.Closed { // its requests come in the same waves as its replies
+			s.OfferedPerS = s.AchievedPerS + float64(s.NotOK())/s.DurationS
+		} else {
 			s.AchievedPerS = max(s.AchievedPerS, float64(s.OK)/s.DurationS/(1+growth))
 		}
 	}

@@ -8,8 +8,7 @@ const (
 	AdviceOverload = "The offered load exceeds the capacity of this configuration. To measure its latency, lower the " +
 		"rate or change the configuration. To find its maximum rate, run the saturation scenario."
 	// AdviceReplied comes first if a server gave a reason for the operations that it did not acknowledge.
-	AdviceReplied = "The server gave a reason for the errors, which the finding quotes. Start there, and check the " +
-		"server logs."
+	AdviceReplied = "The server gave a reason for the errors. Start there, and check the server logs."
 	// AdviceBusy is the advice for any finding that other processes may have caused.
 	AdviceBusy  = "Other processes kept the host busy. Stop them, or use another host."
 	adviceNoise = "The load generator or the host was short of CPU time. Repeat the run on a quieter machine, or with a " +

@@ -15,14 +15,15 @@ var (
 		LostWriteTimes, LostWriteExample, NotLinearizable, LeftOut, RateNotAchieved, FirstRateMissed, RateNotSustained,
 		ClosedLoopStalled, ConcurrencyLimit, LoadLimited, GeneratorLimit, GeneratorLate, LatencyInflated, HostPaused,
 		MeasuredAgain, InSlices, StallDiscarded, WholeRuns, LeaderUnplaced, LeaderVaried, WireLate, StorageUnstable,
-		NoNewLeader, OldLeaderReturned, StopUnsupported,
+		NoNewLeader, OldLeaderReturned, StopUnsupported, ReadsMissed,
 	}
 	// ownValues are the strings that any kind may have in addition to those in its message.
 	ownValues = []string{Fault, At, Host, Undisturbed, "clients", "kind", "quantile", "what"}
 
 	// failure matches the ways in which a command or a request can fail. None has room for a name.
-	failure = regexp.MustCompile(`\b(?:exit status \d{1,3}|` +
+	failure = regexp.MustCompile(`\b(?:exit(?:ed with)? status \d{1,3}|` +
 		`signal: (?:aborted|broken pipe|bus error|hangup|interrupt|killed|quit|segmentation fault|terminated)|` +
+		`terminated by SIG(?:ABRT|BUS|HUP|INT|KILL|PIPE|QUIT|SEGV|TERM)|` +
 		`timed out|deadline (?:passed|exceeded)|connection (?:broken|refused|reset)|broken pipe|EOF|` +
 		`no space left on device|limit of operations in flight was reached|other reasons|` +
 		`HTTP \d{3}|gRPC status \d{1,2}|CLUSTERDOWN|LOADING|MOVED|NOAUTH|OOM|READONLY|TRYAGAIN)\b`)

@@ -40,8 +40,8 @@ func copiesIn(site string) (names []string, err error) {
 		return nil, fmt.Errorf("search %s for results: %w", site, err)
 	}
 	if len(s.found) > 0 {
-		return nil, fmt.Errorf("%w: publish cannot clean results that it has not marked as its copies, and %s has %s: "+
-			"move them out of the site, and publish them from there", ErrSource, site, s.describe())
+		return nil, fmt.Errorf("%w: a site may contain only the unchanged copies that publish made, but %s has %s: "+
+			"move that out of the site; to keep a benchmark on the site, publish its original from outside", ErrSource, site, s.describe())
 	}
 	return names, nil
 }

@@ -34,6 +34,27 @@ func (g *Guard) Admit(ctx context.Context, server Server) error {
 	return err
 }
 
+// admitNewReplicas reads the replicas that have joined a server during the loads.
+func (g *Guard) admitNewReplicas(s *watched) {
+	if s.Group == nil || !g.followsReplicas() {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(g.open, readTimeout)
+	defer cancel()
+	group, _ := s.Group(ctx) // it fails during a fault, and the next attempt follows soon
+	if len(group) == 1 {
+		return
+	}
+
+	for _, replica := range group {
+		replica.Share = s.Share
+		_ = g.Admit(g.open, replica) // a refusal stops the loads
+	}
+}
+
+func (g *Guard) followsReplicas() bool { return g.writes && g.opts.MaxData == 0 }
+
 // concerns reports whether the loads take any space on a server.
 func (g *Guard) concerns(server Server) bool { return g.writes || server.InMemory }
 
@@ -51,7 +72,7 @@ func hasAddress(servers []*watched, address string) bool {
 // patience for a server that accepts no connection.
 func (g *Guard) admit(ctx context.Context, servers []Server, patience time.Duration) error {
 	found := g.readFirst(ctx, servers, patience)
-	if g.writes && g.opts.MaxData == 0 {
+	if g.followsReplicas() {
 		var err error
 		if found, err = g.withReplicas(ctx, found); err != nil {
 			return cmp.Or(ctx.Err(), err)

@@ -172,6 +172,26 @@ func TestRedirectReachesOnlyAServerWithSpace(t *testing.T) {
 	}
 }
 
+func TestReplicaThatJoinsLaterIsRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		joins := time.Now().Add(time.Minute)
+		primary := new(store).at("a:1")
+		group := []Server{primary, failing(errBusy).at("b:1")}
+		primary.Group = func(context.Context) ([]Server, error) {
+			if time.Now().Before(joins) {
+				return group[:1], nil
+			}
+			return group, nil
+		}
+
+		g := startGuard(t, primary, 0)
+		time.Sleep(time.Until(joins) + 2*readEvery)
+		if !errors.Is(g.Err(), ErrLimit) {
+			t.Errorf("got error %v, want a stop because the replica cannot be read", g.Err())
+		}
+	})
+}
+
 func TestAdmittedServerLimitsTheWrites(t *testing.T) {
 	s := store{traits: complete}
 	g := startGuard(t, s.server(), 0)
@@ -254,6 +274,21 @@ func TestPoolCannotGrowBeyondTheSpareConnections(t *testing.T) {
 			t.Errorf("%+v: the pool may grow to %d connections", c, got)
 		}
 		g.Close()
+	}
+}
+
+func TestLoadOfUnknownSizeGetsAGenerousSuggestion(t *testing.T) {
+	withFaults := loadOf(overwrites, 20)
+	withFaults.MayRunLonger = true
+	unlimited := store{traits: Reading{Limit: NoLimit}}
+
+	for _, err := range []error{
+		refusal(t, withFaults, 0, unlimited.server()),
+		refusal(t, loadOf(overwrites, 0), 0, failing(errBusy).server()),
+	} {
+		if text := fmt.Sprint(err); !strings.Contains(text, "at least") || !strings.Contains(text, "--max-data 1024MiB") {
+			t.Errorf("got %q, want a lower bound and a size of 1024MiB", text)
+		}
 	}
 }
 

@@ -78,6 +78,7 @@ func (g *Guard) keepReading(s *watched) {
 		every = readMemoryEvery
 	}
 
+	listed := time.Now()
 	for await.Pause(g.open, readGap) == nil {
 		select {
 		case <-g.open.Done():
@@ -86,6 +87,11 @@ func (g *Guard) keepReading(s *watched) {
 		case <-time.After(every):
 		}
 		g.read(g.open, s)
+
+		if time.Since(listed) >= readEvery {
+			g.admitNewReplicas(s)
+			listed = time.Now()
+		}
 	}
 }
 
@@ -125,9 +131,11 @@ func (g *Guard) read(ctx context.Context, s *watched) {
 	case r.Evicted > s.evicted && s.maxData == 0:
 		g.stop(fmt.Errorf("%w on %s: the load was stopped, because the server evicted %d keys; write less, or use "+
 			"fewer connections (%s)", ErrLimit, s.Address, r.Evicted-s.evicted, override))
+	case r.room() < min(0, s.floor()):
+		g.stop(fmt.Errorf("%w on %s: the load was stopped, because the server has only %s; write less (%s)",
+			ErrLimit, s.Address, r.free(), override))
 	case r.room() < s.floor():
-		g.stop(fmt.Errorf("%w on %s: the load was stopped, because the server has only %s left; write less, or "+
-			"allow more with --%s", ErrLimit, s.Address, r.free(), Flag))
+		g.stop(g.stoppedError(s, "logs or other data have used up its half of the free space, and left "+r.free()))
 	}
 	s.evicted = r.Evicted
 }

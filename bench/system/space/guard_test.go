@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"net"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -149,6 +150,9 @@ func TestCompleteServerKeepsHalfOfItsFreeSpace(t *testing.T) {
 
 			if errors.Is(g.Err(), ErrLimit) != stops {
 				t.Errorf("%d MiB used: got error %v, want stopped = %t", usedMiB, g.Err(), stops)
+			}
+			if stops && !strings.Contains(fmt.Sprint(g.Err()), "pass --max-data 90MiB") {
+				t.Errorf("got error %v, want the flag to paste", g.Err())
 			}
 		})
 	}

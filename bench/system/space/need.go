@@ -25,11 +25,12 @@ const (
 
 // Load is a planned load.
 type Load struct {
-	Options    loadgen.Options // with defaults
-	Operations float64         // without the preload; 0 if the number is not known in advance
-	Runs       int             // each run has its own keys
-	Pool       connpool.Size   // the connections to each server
-	ReadsBack  bool            // final reads follow
+	Options      loadgen.Options // with defaults
+	Operations   float64         // without the preload; 0 if the number is not known in advance
+	MayRunLonger bool            // Operations is a minimum, as with faults or a budget
+	Runs         int             // each run has its own keys
+	Pool         connpool.Size   // the connections to each server
+	ReadsBack    bool            // final reads follow
 }
 
 // amount is the size of a number of writes, in bytes.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -16,51 +17,62 @@ var ErrLimit = errors.New("not enough space")
 
 // override names the flag without a size, because such a size harms the server.
 const override = "a --" + Flag + " above the free space overrides this, " +
-	"and the server then evicts keys or rejects writes"
+	"and lets the load fill the server"
+
+// A suggested size is the need times one of these margins, which depend on how well the need is known.
+const (
+	plannedMargin      = 1.1
+	extrapolatedMargin = 2 // the rate of a closed loop varies
+	lowerBoundMargin   = 10
+)
 
 const (
-	// A suggested size is the need times one of these margins. The rate of a load varies, or is not known at all.
-	estimateMargin, guessMargin = 1.1, 10
-	// extrapolateAfter excludes the first burst of a closed loop, which says nothing about its rate.
-	extrapolateAfter = 50 * time.Millisecond
+	// lowerBoundSizeMin is the minimum suggestion for a load of unknown size.
+	lowerBoundSizeMin = 1024 * mib
+	// burstTime is the first burst of a closed loop, which overstates its rate.
+	burstTime = 50 * time.Millisecond
 )
 
 // demand is what the loads need in all.
 type demand struct {
 	amount
-	lowerBound bool // the number of operations is not known
+	margin float64
 }
 
 func (d demand) qualifier() string {
-	if d.lowerBound {
+	if d.margin == lowerBoundMargin {
 		return "at least"
 	}
 	return "about"
 }
 
 // planned returns the demand of the loads, as far as it is known before they start.
-func (g *Guard) planned() (d demand) {
+func (g *Guard) planned() demand {
+	d := demand{margin: plannedMargin}
 	for _, l := range g.opts.Loads {
 		d.add(l.amount(max(1, l.Operations)))
-		d.lowerBound = d.lowerBound || (l.Operations == 0 && l.Options.Workload.ReadShare < 1)
+		if (l.Operations == 0 || l.MayRunLonger) && l.Options.Workload.ReadShare < 1 {
+			d.margin = lowerBoundMargin
+		}
 	}
 	return d
 }
 
 // extrapolated returns the demand of loads that have run for some time, if they keep their rate. The caller holds g.mu.
 func (g *Guard) extrapolated(elapsed time.Duration) demand {
-	if g.opts.Planned <= elapsed || elapsed < extrapolateAfter {
-		return demand{amount: g.sent, lowerBound: true}
-	}
-
 	var unending amount // the keys may be bounded
 	for _, l := range g.opts.Loads {
 		unending.add(l.amount(math.MaxInt64))
 	}
 
-	all := g.sent.times(float64(g.opts.Planned) / float64(elapsed))
+	all := g.sent.times(max(1, float64(g.opts.Planned)/float64(max(elapsed, burstTime))))
 	all.live = max(g.sent.live, min(all.live, unending.live))
-	return demand{amount: all}
+
+	mayRunLonger := slices.ContainsFunc(g.opts.Loads, func(l Load) bool { return l.MayRunLonger })
+	if mayRunLonger || elapsed >= g.opts.Planned || elapsed < burstTime {
+		return demand{all, lowerBoundMargin}
+	}
+	return demand{all, extrapolatedMargin}
 }
 
 // check returns an error if the loads may not reach the server.
@@ -73,13 +85,22 @@ func (g *Guard) check(s *watched) error {
 	if err := g.checkConnections(s); err != nil || s.fits(d.amount) {
 		return err
 	}
-	return s.limitError("the load", d)
+	return s.limitError("the load", d, s.allows(d))
 }
 
 // exhausted returns the error for a server whose allowance is used up. The caller holds g.mu.
 func (g *Guard) exhausted(s *watched) error {
+	return g.stoppedError(s, s.allows(demand{amount: g.sent}))
+}
+
+// stoppedError returns the error for loads that have reached a limit, which it is given in words. The caller holds g.mu.
+func (g *Guard) stoppedError(s *watched, limit string) error {
+	if g.began.IsZero() {
+		return s.limitError("the load was stopped. It", g.planned(), limit)
+	}
+
 	elapsed := max(time.Millisecond, time.Since(g.began).Round(time.Millisecond))
-	return s.limitError(fmt.Sprintf("the load was stopped after %v. It", elapsed), g.extrapolated(elapsed))
+	return s.limitError(fmt.Sprintf("the load was stopped after %v. It", elapsed), g.extrapolated(elapsed), limit)
 }
 
 // unreadError is about a server whose state is unknown. It wraps [ErrLimit], but its text does not
@@ -98,7 +119,7 @@ func (s *watched) unreadError(cause error, d demand) error {
 }
 
 // limitError explains why a server's allowance is too small for the loads, which are the subject of its sentence.
-func (s *watched) limitError(subject string, d demand) error {
+func (s *watched) limitError(subject string, d demand, limit string) error {
 	reduce := "write less"
 	if s.buffers > s.withinLimit(d.amount)/2 && s.buffers > d.written {
 		reduce = "use fewer connections or smaller values"
@@ -108,7 +129,7 @@ func (s *watched) limitError(subject string, d demand) error {
 	if s.withinLimit(d.amount) > s.room() {
 		advice = fmt.Sprintf("the load cannot fit, so it must %s (%s)", reduce, override)
 	}
-	return fmt.Errorf("%w on %s: %s %s, but %s; %s", ErrLimit, s.Address, subject, s.needs(d), s.allows(d), advice)
+	return fmt.Errorf("%w on %s: %s %s, but %s; %s", ErrLimit, s.Address, subject, s.needs(d), limit, advice)
 }
 
 // needs says what the loads write, and the space that this takes on the server.
@@ -126,7 +147,8 @@ func (s *watched) allows(d demand) string {
 		return fmt.Sprintf("--%s allows only %s", Flag, formatBytes(s.maxData))
 	}
 	if s.taken(d.amount) <= s.allowance() {
-		return fmt.Sprintf("a server that does not report all of its limits gets only %s", formatBytes(smallTotal))
+		return fmt.Sprintf("a server that does not report all of its limits gets only %s of writes, and as much for "+
+			"connections", formatBytes(smallTotal))
 	}
 
 	text := fmt.Sprintf("it may take only %s, with %s", formatBytes(s.allowance()), s.first.free())
@@ -138,20 +160,20 @@ func (s *watched) allows(d demand) string {
 
 // suggestion returns the flag that admits a demand. Users paste it, so it never lets the loads pass a known limit.
 func (s *watched) suggestion(d demand) string {
-	margin := estimateMargin
-	if d.lowerBound {
-		margin = guessMargin
-	}
-
 	size := s.anywhere(d.amount)
 	if !s.first.Complete {
 		size = max(size, d.written) // the consent should cover all that the server might keep
 	}
 
+	wanted := d.margin * size
+	if d.margin == lowerBoundMargin {
+		wanted = max(wanted, lowerBoundSizeMin)
+	}
+
 	fittingMiB := math.Floor(s.room() / mib * size / s.withinLimit(d.amount))
-	sizeMiB := max(math.Ceil(size/mib), min(math.Ceil(margin*size/mib), fittingMiB))
+	sizeMiB := max(math.Ceil(size/mib), min(math.Ceil(wanted/mib), fittingMiB))
 	if s.first.Complete {
-		return fmt.Sprintf("pass --%s %.0fMiB, which fits into the free space", Flag, sizeMiB)
+		return fmt.Sprintf("pass --%s %.0fMiB, which is within the free space", Flag, sizeMiB)
 	}
 	return fmt.Sprintf("pass --%s %.0fMiB if the server's memory and disk have that much free", Flag, sizeMiB)
 }

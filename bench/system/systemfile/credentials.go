@@ -10,6 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
+const clientTLSUnknown = "raftmark cannot tell whether the client process uses TLS"
+
 // checkTargets refuses running servers that a secret would reach in plaintext. It checks the cluster, not each
 // connection, because any request may contain the secret, and no driver follows a redirect.
 func (c *cluster) checkTargets(targets []string) error {
@@ -21,7 +23,11 @@ func (c *cluster) checkTargets(targets []string) error {
 	login, at := c.exposure(c.vars, c.tls != nil)
 	login.AllowPlaintext = access.AsksForPlaintext(targets...)
 	for _, n := range c.nodes {
-		if err := login.CheckAddresses(scheme, n.Address(0)); err != nil {
+		err := login.CheckAddresses(scheme, n.Address(0))
+		if c.client != nil {
+			err = login.Check(clientTLSUnknown+"; write every address with http:// to allow it", n.Address(0))
+		}
+		if err != nil {
 			return fmt.Errorf("%s: %w", at, err)
 		}
 	}
@@ -38,7 +44,7 @@ func (f *File) CheckPlaintext(vars map[string]string, addresses []string) error 
 
 	fix := "set the key tls, or add --insecure to allow plaintext"
 	if f.client != nil {
-		fix = "raftmark cannot tell whether the client process uses TLS; add --insecure to allow it"
+		fix = clientTLSUnknown + "; add --insecure to allow it"
 	}
 
 	login, at := f.exposure(all, f.spec.TLS != nil)

@@ -110,7 +110,7 @@ func (c *cluster) exports(q scraped.Quantity) bool {
 func (c *cluster) readSpace(ctx context.Context, n product.Node) (space.Reading, error) {
 	q := c.space
 	if q == nil {
-		return space.Reading{}, errors.New("the system file has no key space")
+		return space.Reading{}, errors.New(`the system file has no "space" request`)
 	}
 
 	x, err := c.ask(ctx, q.request, c.scope(n), n)
