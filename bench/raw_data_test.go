@@ -129,9 +129,11 @@ func TestExportsReproduceAnOpenLoop(t *testing.T) {
 	for i := range x.Summary.Arms {
 		arm := x.Summary.Arms[i].Whole()
 		n, products := 0, map[string]float64{metric.ResponseP50: 1, metric.ResponseP99: 1}
+		var all []float64
 		for _, run := range arm.SteadyRuns {
 			key := selection{arm.Name, result.PhaseSteady, run.Run, 0}
 			x.check(t, key, run.ResponseUs.N, run.ResponseUs.P50, run.ResponseUs.P99)
+			all = append(all, x.ops[key]...)
 			n += run.ResponseUs.N
 			products[metric.ResponseP50] *= stats.Median(x.ops[key])
 			products[metric.ResponseP99] *= stats.Quantile(x.ops[key], 0.99)
@@ -140,10 +142,15 @@ func TestExportsReproduceAnOpenLoop(t *testing.T) {
 			t.Errorf("%s: got %d operations by tag, want the %d of the steady phases", arm.Name, got, n)
 		}
 
+		slices.Sort(all)
 		for _, v := range table.Arms[i].Values {
 			product, ok := products[v.Metric]
-			if ok && !withinHistogramPrecision(math.Sqrt(product), v.Value) {
-				t.Errorf("%s: got a geometric mean of %v us, want that of the table: %+v", arm.Name, math.Sqrt(product), v)
+			got := math.Sqrt(product)
+			if v.Pooled && v.Metric == metric.ResponseP99 { // a busy host has left a run too few operations for its own
+				got = stats.Quantile(all, 0.99)
+			}
+			if ok && !withinHistogramPrecision(got, v.Value) {
+				t.Errorf("%s: got %v us from the operations, want the value of the table: %+v", arm.Name, got, v)
 			}
 			delete(products, v.Metric)
 		}

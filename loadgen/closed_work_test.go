@@ -75,3 +75,15 @@ func TestClosedLoopWithoutReplyInTheWindowHasNoRate(t *testing.T) {
 		t.Errorf("got %.1f/s, want 0", got)
 	}
 }
+
+func TestClosedLoopWithoutErrorsOffersWhatItAchieves(t *testing.T) {
+	h := NewHistograms()
+	h.SetWindow(0, time.Second)
+	for start := time.Duration(0); start < time.Second; start += 400 * time.Millisecond {
+		h.Record(&Op{Closed: true, Intended: start, Sent: start, Done: start + 400*time.Millisecond, Outcome: OK})
+	}
+
+	if s := h.Stats(); s.OfferedPerS != 2.5 || s.AchievedPerS != 2.5 {
+		t.Errorf("got %v offered and %v achieved per second, want 2.5 of each", s.OfferedPerS, s.AchievedPerS)
+	}
+}
