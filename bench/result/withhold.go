@@ -177,8 +177,8 @@ func withholdFromSearch(stored []byte) ([]byte, error) {
 	return data.Bytes(), err
 }
 
-// scrapeError matches the only field of the telemetry that quotes another program. A quotation mark inside a JSON string
-// follows a backslash, so the pattern cannot begin there.
+// scrapeError matches the only field of the telemetry that quotes another program. A quotation mark inside a JSON
+// string follows a backslash, so the pattern cannot begin there.
 var scrapeError = regexp.MustCompile(`"error":\s*"(?:[^"\\]|\\.)*"`)
 
 func withholdFromTelemetry(stored []byte) ([]byte, error) {

@@ -13,7 +13,7 @@ import (
 // A reservation is named after its port, without an IP address, because a server may bind a wildcard. It ends when it
 // is closed or its process exits. Both functions return EADDRINUSE if the port is reserved.
 
-// reserveWithSocket binds an abstract Unix socket. Only Linux has them. Like a port, they belong to a network namespace.
+// reserveWithSocket binds an abstract Unix socket. Only Linux has them. They belong to a network namespace.
 func reserveWithSocket(port int) (io.Closer, error) {
 	return net.Listen("unix", fmt.Sprintf("@raftmark port %d", port))
 }

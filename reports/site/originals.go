@@ -41,7 +41,8 @@ func copiesIn(site string) (names []string, err error) {
 	}
 	if len(s.found) > 0 {
 		return nil, fmt.Errorf("%w: a site may contain only the unchanged copies that publish made, but %s has %s: "+
-			"move that out of the site; to keep a benchmark on the site, publish its original from outside", ErrSource, site, s.describe())
+			"move that out of the site; to keep a benchmark on the site, publish its original from outside",
+			ErrSource, site, s.describe())
 	}
 	return names, nil
 }

@@ -93,7 +93,7 @@ func (g *Guard) exhausted(s *watched) error {
 	return g.stoppedError(s, s.allows(demand{amount: g.sent}))
 }
 
-// stoppedError returns the error for loads that have reached a limit, which it is given in words. The caller holds g.mu.
+// stoppedError returns the error for loads that have reached the limit that it names. The caller holds g.mu.
 func (g *Guard) stoppedError(s *watched, limit string) error {
 	if g.began.IsZero() {
 		return s.limitError("the load was stopped. It", g.planned(), limit)
