@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -300,10 +299,4 @@ func checkStopWithoutReserve(t *testing.T, dir string) {
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
 	}
-}
-
-func proposeSet(n *Node, key, value string) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
-	defer cancel()
-	return n.Replica().ProposeWait(ctx, encodeSet([][]byte{nil, []byte(key), []byte(value)}).data)
 }

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -97,4 +98,10 @@ func TestReclaimBacksOffIfItFreesNothing(t *testing.T) {
 			t.Errorf("error %v: many new dead values do not end the backoff", c.err)
 		}
 	}
+}
+
+func proposeSet(n *Node, key, value string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
+	defer cancel()
+	return n.Replica().ProposeWait(ctx, encodeSet([][]byte{nil, []byte(key), []byte(value)}).data)
 }

@@ -37,8 +37,8 @@ func (r *loadRun) startGuard(ctx context.Context) error {
 	o.Loads = []space.Load{load}
 
 	r.guard, err = space.Start(ctx, o)
-	if ctx.Err() != nil {
-		return interruptedEarly()
+	if ctx.Err() != nil || space.Unreachable(err) {
+		return r.connectError(ctx, err)
 	}
 	return err
 }

@@ -28,7 +28,7 @@ func (g *Guard) Admit(ctx context.Context, server Server) error {
 	}
 
 	err := g.admit(ctx, []Server{server}, 0)
-	if err != nil && ctx.Err() == nil && !unreachable(err) { // a redirect may name a leader that has just failed
+	if err != nil && ctx.Err() == nil && !Unreachable(err) { // a redirect may name a leader that has just failed
 		g.stop(err)
 	}
 	return err
@@ -178,7 +178,7 @@ func retry(ctx context.Context, patience time.Duration, request func(context.Con
 		cancel()
 
 		limit := retryFor
-		if unreachable(err) {
+		if Unreachable(err) {
 			limit = max(limit, patience)
 		}
 		if err == nil || time.Since(began) >= limit {
@@ -190,8 +190,8 @@ func retry(ctx context.Context, patience time.Duration, request func(context.Con
 	}
 }
 
-// unreachable reports whether err means that a server accepts no connection.
-func unreachable(err error) bool {
+// Unreachable reports whether err means that a server accepts no connection.
+func Unreachable(err error) bool {
 	op, ok := errors.AsType[*net.OpError](err)
 	return ok && op.Op == "dial"
 }
