@@ -14,6 +14,7 @@ import (
 func Tabulate(r *result.Result) *result.Table {
 	t := tabulateValues(r)
 	t.Ratios = ratios(r, t)
+	t.Gate = r.Summary.Gate
 	return t
 }
 

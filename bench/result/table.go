@@ -19,6 +19,8 @@ type Table struct {
 	Arms   []TableArm `json:"arms"`
 	// Ratios compares quotable arms that differ in one axis, or that are alternatives under the same load and network.
 	Ratios []Ratio `json:"ratios"`
+	// Gate is absent if the scenario has no thresholds.
+	Gate *Gate `json:"gate,omitempty"`
 }
 
 // TableArm holds the values of one arm. They may be quoted only if its status is.
@@ -50,6 +52,8 @@ type Value struct {
 	Value float64     `json:"value"`
 	Unit  metric.Unit `json:"unit"`
 	Bound Limit       `json:"bound,omitempty"`
+	// Cause is the reason for Bound.
+	Cause BoundCause `json:"cause,omitempty"`
 	// UpTo is set for a knee on a flat part of the curve. The result is then the range from Value to UpTo.
 	UpTo float64 `json:"up_to,omitempty"`
 	// Disturbed is set if a busy host is the reason for Bound.

@@ -16,8 +16,8 @@ var ownTexts = strings.Fields(`
 	Driver DriverCovers DurabilityClass Endpoint Fault Features File Filesystem Final From GoVersion Governor Group
 	HostVersions How Inconclusive Indistinguishable Inflated Kernel Key Kind Labels Linearizable Link Logs Machine
 	Method Metric Metrics Missing Mode Name Note OS Offload Old Outcome Phase PipelineOrder Placement Program
-	Programs Promise Routing Runtime SMT Schema Skipped Storage TLS Text Title To Tuning Validity Value Values Vars
-	Verdict Version Virtual Wire Workload WriteCache
+	Programs Promise Routing Runtime SMT Schema Second Skipped Storage TLS Text Threshold Title To Tuning Validity Value
+	Values Vars Verdict Version Virtual Wire Workload WriteCache
 `)
 
 func TestEveryTextIsClassified(t *testing.T) {

@@ -35,6 +35,8 @@ func Quantity(x float64, unit metric.Unit) string {
 		return Rate(x)
 	case metric.Bytes:
 		return Bytes(x)
+	case metric.Fraction:
+		return result.AsLimit(x, unit)
 	case metric.OpSeconds:
 		return Significant(x) + " op·s"
 	default:

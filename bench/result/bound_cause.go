@@ -1,0 +1,49 @@
+package result
+
+// BoundCause says why a number is only a bound.
+type BoundCause string
+
+// The causes of bounds.
+const (
+	ByBusyHost    BoundCause = "busy-host"
+	BySendLag     BoundCause = "send-lag"
+	BySparseLoad  BoundCause = "sparse-load"
+	ByClient      BoundCause = "client"
+	ByOverload    BoundCause = "overload"
+	ByOfferedRate BoundCause = "offered-rate"
+	ByErrors      BoundCause = "errors"
+	ByNoFailover  BoundCause = "no-failover"
+	ByOldOutage   BoundCause = "old-outage"
+	BySearchEnd   BoundCause = "search-end"
+	ByFlatCurve   BoundCause = "flat-curve"
+)
+
+// Reason completes the sentence "The number is only a bound, because ...".
+func (c BoundCause) Reason() string {
+	switch c {
+	case ByBusyHost:
+		return "a host was busy, or the load's own host or link was saturated"
+	case BySendLag:
+		return "the load generator or the network lab was late"
+	case BySparseLoad:
+		return "the load is too sparse to resolve it"
+	case ByClient:
+		return "the load generator or its driver may be the limit"
+	case ByOverload:
+		return "the system was overloaded"
+	case ByOfferedRate:
+		return "the system carried all of the offered load"
+	case ByErrors:
+		return "errors count only as their timeout"
+	case ByNoFailover:
+		return "a trial ended without a failover"
+	case ByOldOutage:
+		return "an earlier release let a read end the outage"
+	case BySearchEnd:
+		return "the search ended before it found the system's limit"
+	case ByFlatCurve:
+		return "the latency limit lies on a flat part of the curve"
+	default:
+		return "the measurement does not resolve it"
+	}
+}
