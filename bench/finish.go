@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/host/hostwatch"
@@ -95,12 +96,23 @@ func (b *bench) readChanges() {
 	b.manifest.Environment.ThrottledPercent = b.changes.ThrottledPercent
 }
 
-// conclude returns the summary with its comparisons, as it is stored.
+// storedChecksMax keeps summary.json far below the size that a reader accepts. A reader computes a larger gate again.
+const storedChecksMax = 10_000
+
+// conclude returns the summary with its comparisons and its gate, as it is stored.
 func (b *bench) conclude(interrupted bool, failed error) result.Summary {
 	r := b.analyze(b.summary(interrupted, failed))
 	s := r.Summary
 	s.Effects, s.Best = analysis.Effects(r)
+	if g := gate.Check(analysis.TabulateValues(r), b.thresholds()); g != nil && len(g.Checks) <= storedChecksMax {
+		s.Gate = g
+	}
 	return s
+}
+
+func (b *bench) thresholds() []gate.Threshold {
+	thresholds, _ := gate.ParseThresholds(b.Scenario.Thresholds) // Options.Validate has checked them
+	return thresholds
 }
 
 // write stores the manifest, the summary and the records, and closes the given streams. If the experiment has
@@ -124,7 +136,7 @@ func (b *bench) write(s result.Summary, streams ...io.Closer) error {
 // summary summarizes all arms, and derives the verdict from their findings.
 func (b *bench) summary(interrupted bool, failed error) result.Summary {
 	s := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK, Calibration: b.calibration}
-	thresholds, _ := ParseThresholds(b.Scenario.Thresholds) // Options.Validate has checked them
+	thresholds := b.thresholds()
 	for _, arm := range b.Arms {
 		one := result.Arm{
 			Name:       arm.Name,
@@ -146,7 +158,9 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 		})
 
 		conditions := validity.Conditions{Scenario: arm.Scenario, Rounds: len(one.SteadyRuns), Faults: one.Faults}
-		conditions.ToleratedErrors = ToleratedErrors(thresholds, &one)
+		if slices.ContainsFunc(thresholds, gate.Threshold.LimitsErrors) {
+			conditions.ToleratedErrors = gate.ToleratedErrors(thresholds, analysis.Samples(&result.Result{}, &one))
+		}
 		if failed != nil && !b.rewound { // otherwise, nothing else would invalidate the result
 			conditions.HostLostIn = arm.HostLostIn
 		}

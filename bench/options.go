@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/bench/internal/agent"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
@@ -23,7 +24,7 @@ import (
 // Options configure [Run].
 type Options struct {
 	// Scenario is the experiment. It must be valid. Run stores its thresholds, and tolerates the errors that they
-	// allow. The caller applies them to the result with [CheckThresholds].
+	// allow. Their outcome is the gate of the summary.
 	Scenario Scenario
 	// Dir is the result directory, which must be new or empty unless Resume is set. Required.
 	Dir string
@@ -170,7 +171,7 @@ func (o Options) Validate() error {
 		"--load-host":    o.LoadHost != "",
 		"--host-program": len(o.HostPrograms) > 0,
 	})
-	_, err := ParseThresholds(o.Scenario.Thresholds)
+	_, err := gate.ParseThresholds(o.Scenario.Thresholds)
 	faults = append(faults, err, applies.Check(flags, scenario.Features(o.Scenario)...))
 
 	err = errors.Join(append(faults, o.validateHosts(), o.validateService(), o.Scenario.Validate(o.systemNames()...))...)

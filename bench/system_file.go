@@ -365,9 +365,6 @@ func (b *bench) describeSystems(ctx context.Context) error {
 
 func microseconds(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1000 }
 
-// driverShareMax is the fraction of a client driver's maximum rate above which the driver may be the bottleneck.
-const driverShareMax = 0.5
-
 // systemFindings returns the warnings about the system file of an arm.
 func systemFindings(systems []result.System, arm *experiment.Arm, sum *result.Arm) (findings []result.Finding) {
 	i := slices.IndexFunc(systems, func(s result.System) bool { return s.Arm == arm.Name })
@@ -393,7 +390,7 @@ func systemFindings(systems []result.System, arm *experiment.Arm, sum *result.Ar
 			rate = max(rate, p.OfferedPerS)
 		}
 	}
-	if rate > driverShareMax*system.DriverMaxPerS {
+	if rate > finding.DriverShareMax*system.DriverMaxPerS {
 		findings = append(findings, result.NewFinding(finding.DriverLimit, 0,
 			finding.Values{"rate": rate, "limit": system.DriverMaxPerS, "driver": system.Driver}))
 	}

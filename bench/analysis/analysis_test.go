@@ -18,10 +18,26 @@ import (
 
 func ptr(v float64) *float64 { return &v }
 
-// An arm is one configuration of a benchmark. Metrics extracts the arm's comparable measurements from a result.
+// comparedRuns is what a comparison takes from a series.
+type comparedRuns struct {
+	Key
+	stats.Group
+	Missing int
+}
+
+// comparedOf returns the series of an arm that have anything to compare, with the runs that of selects.
+func comparedOf(r *result.Result, arm *result.Arm, of func(*result.Series) result.Runs) (all []comparedRuns) {
+	for _, s := range Samples(r, arm) {
+		if runs := of(s); s.Compared && len(runs.Values) > 0 {
+			all = append(all, comparedRuns{Key{s.Metric, s.Point}, runs.Group, runs.Missing})
+		}
+	}
+	return all
+}
+
 func TestMetricsOfEachExperimentKind(t *testing.T) {
-	metricOf := func(name, pointName string, values ...float64) Metric {
-		return Metric{Key: Key{name, pointName}, Group: stats.Group{Values: values}}
+	metricOf := func(name, pointName string, values ...float64) comparedRuns {
+		return comparedRuns{Key: Key{name, pointName}, Group: stats.Group{Values: values}}
 	}
 	const closedLoopPoint, leaderKill = "proposers=8,payload=128B", faultkind.LeaderKill
 	point := result.ClosedPoint{Proposers: 8, PayloadBytes: 128, PerS: 900, P50Us: 70}
@@ -29,15 +45,15 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 	for name, c := range map[string]struct {
 		arm  result.Arm
 		r    result.Result
-		want []Metric
+		want []comparedRuns
 	}{
 		"steady load with one run and too few samples for a p99": {
 			arm:  result.Arm{Steady: &result.Steady{AchievedPerS: 100, ResponseUs: result.Quantiles{P50: ptr(5)}}},
-			want: []Metric{metricOf(metric.ResponseP50, "", 5)},
+			want: []comparedRuns{metricOf(metric.ResponseP50, "", 5)},
 		},
 		"closed loop": {
 			arm: result.Arm{ClosedRuns: [][]result.ClosedPoint{{point}, {point}}},
-			want: []Metric{metricOf(metric.Throughput, closedLoopPoint, 900, 900),
+			want: []comparedRuns{metricOf(metric.Throughput, closedLoopPoint, 900, 900),
 				metricOf(metric.ServiceP50, closedLoopPoint, 70, 70)},
 		},
 		"saturation search": {
@@ -47,7 +63,7 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 					{KneePerS: ptr(500), Bound: result.BoundGenerator}, {Bound: result.BoundSystem},
 				},
 			}},
-			want: []Metric{{
+			want: []comparedRuns{{
 				Key:     Key{metric.Throughput, Knee},
 				Group:   stats.Group{Values: []float64{500}, LowerBound: true, Step: 1.2},
 				Missing: 1,
@@ -59,7 +75,7 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 				{Kind: leaderKill, OutageMs: 3, LeaderlessMs: 2}, {Kind: leaderKill, OutageMs: 9, NoFailoverMs: 7},
 				{Kind: faultkind.NoOp, OutageMs: 1}, {Arm: "other", Kind: leaderKill, OutageMs: 1},
 			}},
-			want: []Metric{
+			want: []comparedRuns{
 				{Key: Key{metric.Outage, leaderKill}, Group: stats.Group{Values: []float64{3000, 7000}, LowerBound: true}},
 				{Key: Key{metric.Leaderless, leaderKill}, Group: stats.Group{Values: []float64{2000}}, Missing: 1},
 			},
@@ -69,13 +85,13 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 				{Mode: "echo", SizeBytes: 1, InFlight: 1, P50Us: 20}, {Mode: "echo", SizeBytes: 1, InFlight: 8, PerS: 99},
 				{Mode: "echo", SizeBytes: 1, InFlight: 8, PerS: 1, Foreign: 0.5}, {Mode: "connect", P50Us: 1},
 			}},
-			want: []Metric{
+			want: []comparedRuns{
 				metricOf(metric.ServiceP50, ExchangePoint("echo", 1, 1), 20),
 				metricOf(metric.Throughput, ExchangePoint("echo", 1, 8), 99),
 			},
 		},
 	} {
-		if got := Metrics(&c.r, &c.arm); !reflect.DeepEqual(got, c.want) {
+		if got := comparedOf(&c.r, &c.arm, (*result.Series).Undisturbed); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 	}
@@ -166,7 +182,7 @@ func TestOverloadedThroughputIsLowerBoundIfRunIsAbandonedOrKeepsUp(t *testing.T)
 		r := result.Result{Summary: result.Summary{Findings: []result.Finding{
 			{Severity: result.SeverityOverload, Values: finding.Values{finding.Abandoned: c.abandoned}},
 		}}}
-		if m := Metrics(&r, &arm)[0]; m.Name != metric.Throughput || m.LowerBound != c.want {
+		if m := comparedOf(&r, &arm, (*result.Series).Whole)[0]; m.Name != metric.Throughput || m.LowerBound != c.want {
 			t.Errorf("case %+v: got metric %+v, want the throughput with the expected LowerBound flag", c, m)
 		}
 	}
@@ -194,7 +210,8 @@ func TestOverloadedLatencyUsesActualWaitInsteadOfTimeout(t *testing.T) {
 	r := result.Result{Summary: result.Summary{Findings: []result.Finding{
 		{Severity: result.SeverityOverload, Run: 1, Values: finding.Values{finding.WaitedP50: 1.5e6}},
 	}}}
-	if m := Metrics(&r, &arm)[0]; m.Name != metric.ResponseP50 || !m.LowerBound || m.Values[0] != 1.5e6 {
+	m := comparedOf(&r, &arm, (*result.Series).Whole)[0]
+	if m.Name != metric.ResponseP50 || !m.LowerBound || m.Values[0] != 1.5e6 {
 		t.Errorf("got metric %+v, want the median response time with a lower bound of 1.5 s", m)
 	}
 }

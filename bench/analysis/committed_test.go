@@ -31,7 +31,7 @@ func TestThroughputOfOverloadedArmIsItsCommitRate(t *testing.T) {
 				{Arm: "a", Severity: result.SeverityOverload, Values: finding.Values{finding.Abandoned: true}},
 			},
 		}}
-		m := Metrics(r, &arm)[0]
+		m := comparedOf(r, &arm, (*result.Series).Whole)[0]
 		if m.Name != metric.Throughput || m.Values[0] != c.want || m.LowerBound != c.lowerBound ||
 			Carried(arm.Steady) != c.want {
 			t.Errorf("%s: got %+v and %v carried, want %v with lower bound = %v", c.name, m, Carried(arm.Steady), c.want,

@@ -24,8 +24,8 @@ func TestUndisturbedValuesKeepTheirRounds(t *testing.T) {
 		r.Trials = append(r.Trials, result.Trial{Kind: faultkind.LeaderKill, OutageMs: 200, DisturbedMs: ms})
 	}
 
-	undisturbed := UndisturbedMetrics(r, arm)
-	whole := WholeMetrics(r, arm)
+	undisturbed := comparedOf(r, arm, (*result.Series).Undisturbed)
+	whole := comparedOf(r, arm, (*result.Series).Whole)
 	if len(undisturbed) != 3 || len(whole) != 3 {
 		t.Fatalf("got %v and %v, want a throughput, a latency and an outage", undisturbed, whole)
 	}

@@ -26,8 +26,9 @@ func Axes(arm string) (axes, values []string) {
 // series holds the values of one metric for each arm.
 type series struct {
 	Key
-	arms  []string
-	cells []stats.Cell
+	arms   []string
+	cells  []stats.Cell
+	values []result.Value // nil for the mean over the load levels
 }
 
 // Effects returns the effect of every axis on every metric, largest first, and the best arms. Confidence intervals are
@@ -184,8 +185,8 @@ func seriesOf(r *result.Result, t *result.Table) (axes []string, all []*series) 
 	byKey := map[Key]*series{}
 	for _, arm := range t.Arms {
 		_, levels := Axes(arm.Name)
-		for _, v := range comparedValues(t, arm) {
-			if v.At == BestLevel && !ComparesPeaksByRun(r) {
+		for _, v := range comparedValues(arm) {
+			if v.Series.Supplement || (v.At == BestLevel && !ComparesPeaksByRun(r)) {
 				continue
 			}
 			s := byKey[KeyOf(v)]
@@ -195,11 +196,12 @@ func seriesOf(r *result.Result, t *result.Table) (axes []string, all []*series) 
 				all = append(all, s)
 			}
 			s.arms = append(s.arms, arm.Name)
+			s.values = append(s.values, v)
 			s.cells = append(s.cells, stats.Cell{Levels: levels, Group: v.Sample})
 		}
 	}
 
-	return axes, append(all, acrossPoints(r, axes, all)...)
+	return axes, append(all, acrossPoints(all)...)
 }
 
 // comparedAxes returns the axes of a result whose arms can be compared, or nil.

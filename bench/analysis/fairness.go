@@ -26,10 +26,6 @@ func whyUnranked(r *result.Result, c comparison) string {
 	timeout := ElectionTimeoutOf(m, winner)
 	ofFault := KeyOf(*c.from).OfFault()
 	closedLoop := len(winner.Closed) > 0 && !ofFault
-	clientLimits := slices.ContainsFunc(r.Summary.FindingsOf(loser.Name), func(f result.Finding) bool {
-		ofLevel := f.Code == finding.GeneratorLimit || f.Code == finding.LoadLimited
-		return f.Code == finding.DriverLimit || (ofLevel && concernsLevel(f, worse.Point))
-	})
 	leadersDiffer := slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool {
 		return f.Code == finding.LeaderUnplaced && (f.Arm == winner.Name || f.Arm == loser.Name) &&
 			(ofFault || f.Values[finding.AfterFault] == nil)
@@ -49,7 +45,7 @@ func whyUnranked(r *result.Result, c comparison) string {
 		return "the load is too sparse to resolve the longer outage"
 	case c.Metric == metric.PeakMemory && (!FillsCaches(winner) || !FillsCaches(loser)):
 		return "the load stored too little data to fill the caches"
-	case closedLoop && clientLimits && c.Metric != metric.CPU:
+	case closedLoop && worse.Cause == result.ByClient:
 		return "the client may be the limit"
 	case closedLoop && otherSystem && Unflushed(m, winner):
 		return "the runs were too short to include a flush"

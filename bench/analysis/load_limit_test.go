@@ -13,7 +13,7 @@ func TestServiceTimeIsABoundOnlyIfTheLoadWasLimited(t *testing.T) {
 		q := result.Quantiles{N: 1000, P99: new(80e3)}
 		arm := &result.Arm{Steady: &result.Steady{ServiceUs: q, Inflated: "p50", LoadLimited: limited}}
 
-		got := pooledValues(arm, false, nil)
+		got := Tabulate(&result.Result{Summary: result.Summary{Arms: []result.Arm{*arm}}}).Arms[0].Values
 		if !slices.ContainsFunc(got, func(v result.Value) bool { return v.Metric == "service.p99" && v.Bound == want }) {
 			t.Errorf("limited %t: got %+v, want service.p99 with the bound %q", limited, got, want)
 		}

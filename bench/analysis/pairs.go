@@ -121,7 +121,7 @@ func pairRules(s *result.Sequential) func(name string) stats.Rule {
 }
 
 // Decide completes r.Summary.Sequential. It compares each decisive metric between all valid arms with the same
-// [Conditions], unless both values are only lower bounds, the arms mix real and [ModeledLoss], or one is ruled out by
+// [Conditions], unless their bounds leave no ratio, the arms mix real and [ModeledLoss], or one is ruled out by
 // its overload. Each pair has the ratio that the table of the result then has.
 func Decide(r *result.Result) {
 	var arms []string
@@ -133,17 +133,15 @@ func Decide(r *result.Result) {
 	conditions := Conditions(arms)
 	pairs := []result.Pair{}
 	effects := 0
-	t := tabulateValues(r)
+	t := TabulateValues(r)
 	_, all := seriesOf(r, t)
 	for _, s := range slices.DeleteFunc(all, func(s *series) bool { return !s.Decisive(r.Summary.Sequential) }) {
 		s = s.among(func(arm string) bool { return !ruledOut(t, named[arm], conditions) })
 		effects += stats.NewMatrix(s.cells).Comparisons()
 		for a, from := range s.arms {
 			for b := a + 1; b < len(s.arms); b++ {
-				x := s.cells[a].Group
-				y := s.cells[b].Group
 				_, mixed := ModeledLoss(named[from], named[s.arms[b]])
-				if !mixed && conditions[from] == conditions[s.arms[b]] && (!x.LowerBound || !y.LowerBound) {
+				if !mixed && conditions[from] == conditions[s.arms[b]] && HaveRatio(s.values[a], s.values[b]) {
 					pairs = append(pairs, result.Pair{Metric: s.Name, At: s.At, From: from, To: s.arms[b]})
 				}
 			}

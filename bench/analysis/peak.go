@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/bench/result/metric"
 )
 
 // Peak returns the level of an arm's closed loop that has the highest median throughput. It is zero without one.
@@ -50,36 +49,8 @@ func ComparesPeaksByRun(r *result.Result) bool { return PeakInHeadline(r) && Has
 
 // peaksOfRuns returns the best level of each run. If per-run data is missing, it returns that of the medians.
 func peaksOfRuns(arm *result.Arm) (peaks []result.ClosedPoint) {
-	if len(arm.ClosedRuns) == 0 {
-		return []result.ClosedPoint{Peak(arm)}
-	}
-	for _, levels := range arm.ClosedRuns {
+	for _, levels := range closedRuns(arm) {
 		peaks = append(peaks, Peak(&result.Arm{Closed: levels}))
 	}
 	return peaks
-}
-
-// peakByRun returns the highest throughput of each run, if the levels differ only in their clients. A level that is
-// chosen from all runs gives all of them the same luck, which their spread does not show. A choice within each run
-// keeps them independent.
-func peakByRun(r *result.Result, arm *result.Arm) []Metric {
-	otherPayload := func(p result.ClosedPoint) bool { return p.PayloadBytes != arm.Closed[0].PayloadBytes }
-	if !HasLevels(r) || len(arm.Closed) == 0 || slices.ContainsFunc(arm.Closed, otherPayload) {
-		return nil
-	}
-
-	ms := metrics{byKey: map[Key]*Metric{}}
-	for i, best := range peaksOfRuns(arm) {
-		ms.round = i + 1
-		ms.add(metric.Throughput, BestLevel, best.PerS)
-	}
-
-	m := *ms.all[0]
-	var paired bool
-	m.Stopping, paired = Stopping(r, arm)
-	if !paired {
-		m.Rounds = nil
-	}
-	m.Final = r.Summary.Sequential != nil && slices.Contains(r.Summary.Sequential.Final, arm.Name)
-	return []Metric{m}
 }

@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/result"
+	"gonum.org/v1/gonum/stat"
+
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
@@ -17,7 +18,7 @@ const AllPoints = "all"
 
 // acrossPoints returns a series of geometric means for each metric that has several load levels. Load levels in the
 // same run use the same processes and are not independent, so each run contributes one value.
-func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*series) {
+func acrossPoints(all []*series) (pooled []*series) {
 	for _, name := range []string{metric.Throughput, metric.ServiceP50} {
 		points := slices.DeleteFunc(slices.Clone(all), func(s *series) bool {
 			return s.Name != name || !strings.Contains(s.At, "=")
@@ -33,39 +34,8 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 		}
 
 		mean := &series{Key: Key{name, AllPoints}, arms: arms}
-		for i, arm := range arms {
-			means := map[Key]float64{}
-			center := 0.0
-			for _, s := range points {
-				means[s.Key] = math.Log(s.cells[i].Mean())
-				center += means[s.Key] / float64(len(points))
-			}
-
-			cell := stats.Cell{Levels: points[0].cells[i].Levels}
-			for round, run := range metricsByRun(r, arm) {
-				// Average the deviations from each load level's mean, so that a run that lacks a level stays comparable.
-				sum := 0.0
-				n := 0.0
-				for _, m := range run {
-					if typical, ok := means[withoutAxes(m.Key, axes)]; ok {
-						sum = sum + math.Log(m.Mean()) - typical
-						n++
-					}
-				}
-
-				if n == 0 {
-					continue
-				}
-
-				cell.Values = append(cell.Values, math.Exp(center+sum/n))
-				if first := points[0].cells[i]; first.Rounds != nil {
-					cell.Rounds = append(cell.Rounds, round+1)
-					cell.Final = first.Final
-					cell.Stopping = first.Stopping
-				}
-			}
-
-			mean.cells = append(mean.cells, cell)
+		for i := range arms {
+			mean.cells = append(mean.cells, meanOfLevels(points, i))
 		}
 
 		pooled = append(pooled, mean)
@@ -74,26 +44,31 @@ func acrossPoints(r *result.Result, axes []string, all []*series) (pooled []*ser
 	return pooled
 }
 
-// metricsByRun returns the metrics of an arm's load levels, separately for each run.
-func metricsByRun(r *result.Result, name string) (runs [][]Metric) {
-	arm := &r.Summary.Arms[slices.IndexFunc(r.Summary.Arms, func(a result.Arm) bool { return a.Name == name })]
-	closed := arm.ClosedRuns
-	if len(closed) == 0 {
-		closed = [][]result.ClosedPoint{arm.Closed}
+// meanOfLevels returns the geometric mean over the load levels for each run of one arm. It averages the deviations from
+// each level's mean, so that a run that lacks a level stays comparable.
+func meanOfLevels(levels []*series, arm int) stats.Cell {
+	center := 0.0
+	deviations := map[int][]float64{} // logarithms, by run
+	for _, s := range levels {
+		v := s.values[arm]
+		typical := math.Log(v.Sample.Mean())
+		center += typical / float64(len(levels))
+		for i, run := range v.Runs {
+			deviations[run] = append(deviations[run], math.Log(v.PerRun[i])-typical)
+		}
 	}
 
-	for _, points := range closed {
-		runs = append(runs, Metrics(&result.Result{}, &result.Arm{Closed: points}))
+	first := levels[0].cells[arm]
+	cell := stats.Cell{Levels: first.Levels}
+	for _, run := range slices.Sorted(maps.Keys(deviations)) {
+		cell.Values = append(cell.Values, math.Exp(center+stat.Mean(deviations[run], nil)))
+		if first.Rounds != nil {
+			cell.Rounds = append(cell.Rounds, run)
+			cell.Final = first.Final
+			cell.Stopping = first.Stopping
+		}
 	}
-	rows := map[int][]result.ExchangeRow{}
-	for _, row := range rowsOf(r, name) {
-		rows[row.Run] = append(rows[row.Run], row)
-	}
-
-	for _, run := range slices.Sorted(maps.Keys(rows)) {
-		runs = append(runs, WholeMetrics(&result.Result{Exchange: rows[run]}, &result.Arm{Name: name}))
-	}
-	return runs
+	return cell
 }
 
 // among returns a copy of the series with only the arms for which keep returns true.
@@ -102,6 +77,9 @@ func (s *series) among(keep func(arm string) bool) *series {
 	for i, arm := range s.arms {
 		if keep(arm) {
 			kept.arms, kept.cells = append(kept.arms, arm), append(kept.cells, s.cells[i])
+			if s.values != nil {
+				kept.values = append(kept.values, s.values[i])
+			}
 		}
 	}
 	return kept

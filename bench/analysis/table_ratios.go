@@ -1,7 +1,7 @@
 package analysis
 
 import (
-	"slices"
+	"math"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
@@ -29,7 +29,7 @@ func ratios(r *result.Result, t *result.Table) []result.Ratio {
 
 	var values [][]result.Value
 	for _, arm := range t.Arms {
-		values = append(values, comparedValues(t, arm))
+		values = append(values, comparedValues(arm))
 	}
 
 	var planned []comparison
@@ -50,7 +50,7 @@ func ratios(r *result.Result, t *result.Table) []result.Ratio {
 
 	ruleOf := corrections(r, planned, decided)
 	for _, p := range planned {
-		c := Quotient(ruleOf(p.Ratio), *p.from, *p.to)
+		c := Quotient(ruleOf(p), *p.from, *p.to)
 		p.Estimate = Estimate(c)
 		p.Imprecise = c.Imprecise
 		p.Unranked = whyUnranked(r, p)
@@ -63,17 +63,34 @@ func ratios(r *result.Result, t *result.Table) []result.Ratio {
 	return all
 }
 
-// comparedValues returns the values of an arm that can have ratios. The rate of a steady phase only repeats the offered
-// rate, unless some arm is overloaded.
-func comparedValues(t *result.Table, arm result.TableArm) []result.Value {
-	if !arm.Status.Quotable() {
-		return nil
+// comparedValues returns the values of an arm that can have ratios.
+func comparedValues(arm result.TableArm) (all []result.Value) {
+	for _, s := range arm.Series {
+		if v, ok := Compared(s); ok && arm.Status.Quotable() {
+			all = append(all, v)
+		}
 	}
+	return all
+}
 
-	overloaded := slices.ContainsFunc(t.Arms, func(a result.TableArm) bool { return a.Status == result.StatusOverloaded })
-	return slices.DeleteFunc(slices.Clone(arm.Values), func(v result.Value) bool {
-		return v.Pooled || (v.Metric == metric.Throughput && v.Point == "" && !overloaded)
-	})
+// Compared returns the value of a series as a ratio takes it, if it can have one. That differs from its value in the
+// table only for an error rate, which is compared by its runs, and as at least [result.ErrorRateMin].
+func Compared(s *result.Series) (result.Value, bool) {
+	v := s.Value
+	if s.Unit == metric.Fraction {
+		v.Value = max(v.Value, result.ErrorRateMin)
+		v.Sample = s.Whole().Group
+	}
+	return v, s.Compared && len(v.Sample.Values) > 0
+}
+
+// HaveRatio reports whether the quotient of two compared values says anything. It does not if both are unbounded on
+// the same side, or if both are error rates of 0.
+func HaveRatio(a, b result.Value) bool {
+	lowerBounds := a.Sample.LowerBound && b.Sample.LowerBound
+	upperBounds := math.IsInf(a.Sample.Slack, 1) && math.IsInf(b.Sample.Slack, 1)
+	noErrors := a.Unit == metric.Fraction && a.Errors.Errors+b.Errors.Errors == 0
+	return !lowerBounds && !upperBounds && !noErrors
 }
 
 // DifferingAxes returns the axes in which two arms of one result differ.
@@ -88,13 +105,13 @@ func DifferingAxes(a, b string) (differing []string) {
 	return differing
 }
 
-// comparisons returns the metrics that a pair of arms can be compared by. Two lower bounds have no ratio.
+// comparisons returns the metrics that a pair of arms can be compared by.
 func comparisons(pair result.Ratio, from, to []result.Value) (all []comparison) {
 	for i := range from {
 		for j := range to {
 			x := &from[i]
 			y := &to[j]
-			if x.Metric == y.Metric && x.At == y.At && (!x.Sample.LowerBound || !y.Sample.LowerBound) {
+			if x.Metric == y.Metric && x.At == y.At && HaveRatio(*x, *y) {
 				pair.Metric = x.Metric
 				pair.At = x.At
 				all = append(all, comparison{pair, x, y})
@@ -119,10 +136,12 @@ func decidedPairs(r *result.Result) map[result.Ratio]bool {
 
 // corrections returns the rule for each of a table's comparisons. One that was chosen before the measurement keeps the
 // correction of its family. A primary metric is corrected for all primary comparisons, and any other for those too.
-func corrections(r *result.Result, all []comparison, decided map[result.Ratio]bool) func(result.Ratio) stats.Rule {
-	var primary, secondary, parts int
+func corrections(r *result.Result, all []comparison, decided map[result.Ratio]bool) func(comparison) stats.Rule {
+	var primary, secondary, parts, supplements int
 	for _, c := range all {
 		switch k := KeyOf(*c.from); {
+		case c.from.Series.Supplement:
+			supplements++
 		case k.Part():
 			parts++
 		case k.Secondary():
@@ -134,7 +153,8 @@ func corrections(r *result.Result, all []comparison, decided map[result.Ratio]bo
 
 	sequential := r.Summary.Sequential
 	pairRule := pairRules(sequential)
-	return func(ratio result.Ratio) stats.Rule {
+	return func(c comparison) stats.Rule {
+		ratio := c.Ratio
 		k := Key{ratio.Metric, ratio.At}
 		n := primary
 		switch {
@@ -150,6 +170,9 @@ func corrections(r *result.Result, all []comparison, decided map[result.Ratio]bo
 
 		if k.Part() {
 			n += parts
+		}
+		if c.from.Series.Supplement {
+			n += supplements
 		}
 		return stats.Rule{Comparisons: max(n, otherFamily(r))}
 	}

@@ -13,6 +13,7 @@ const (
 	ByOfferedRate BoundCause = "offered-rate"
 	ByErrors      BoundCause = "errors"
 	ByNoFailover  BoundCause = "no-failover"
+	ByNoRecovery  BoundCause = "no-recovery"
 	ByOldOutage   BoundCause = "old-outage"
 	BySearchEnd   BoundCause = "search-end"
 	ByFlatCurve   BoundCause = "flat-curve"
@@ -37,6 +38,8 @@ func (c BoundCause) Reason() string {
 		return "errors count only as their timeout"
 	case ByNoFailover:
 		return "a trial ended without a failover"
+	case ByNoRecovery:
+		return "a trial ended before the latency had recovered"
 	case ByOldOutage:
 		return "an earlier release let a read end the outage"
 	case BySearchEnd:

@@ -45,7 +45,7 @@ type ciEntries struct {
 }
 
 // WriteCI writes the two files for CI actions. t is the table of the result whose summary is s. Unless its status is
-// ok, the files have only the validity entries, so that a CI action does not plot invalid measurements.
+// ok, the files have only the thresholds and the validity entries, so that a CI action does not plot invalid measurements.
 func (w *Writer) WriteCI(s Summary, t *Table) error {
 	s = s.redacted(w.redactor)
 	s.FillFindings()
@@ -57,6 +57,7 @@ func (w *Writer) WriteCI(s Summary, t *Table) error {
 		}
 		c.addElections(w.elections.arms)
 	}
+	c.addGate(t.Gate)
 	c.judge(s, t.Status)
 	return errors.Join(w.writeJSON(SmallerIsBetterFile, c.smaller), w.writeJSON(BiggerIsBetterFile, c.bigger))
 }
@@ -89,7 +90,7 @@ func ciEntryOf(arm *Arm, v Value) ciEntry {
 	}
 
 	var texts []string
-	warning, flattered := arm.Flattered(v.Metric)
+	flattered := v.Series.Flattered != ""
 	if flattered || v.Disturbed || (v.Undisturbed > 0 && finding.Diverge(v.Value, v.Undisturbed)) {
 		texts = append(texts, ciInconclusive)
 	}
@@ -97,14 +98,14 @@ func ciEntryOf(arm *Arm, v Value) ciEntry {
 		texts = append(texts, fmt.Sprintf("n=%d", v.Entry.N))
 	}
 	if flattered {
-		texts = append(texts, ciFlattered+" ["+string(warning.Code)+"]")
+		texts = append(texts, ciFlattered+" ["+v.Series.Flattered+"]")
 	}
 
 	switch {
 	case v.Disturbed:
 		texts = append(texts, ciBound)
-	case v.Sample.Slack > 0:
-		texts = append(texts, fmt.Sprintf("%s (at least %.0f ms)", ciCoarse, math.Floor(e.Value/v.Sample.Slack)))
+	case v.Cause == BySparseLoad:
+		texts = append(texts, fmt.Sprintf("%s (at least %.0f ms)", ciCoarse, math.Floor(v.Series.Quoted.Whole.Low/scale)))
 	case v.Bound == AtMost:
 		texts = append(texts, "only an upper bound")
 	case v.Bound == AtLeast:
@@ -119,6 +120,26 @@ func ciEntryOf(arm *Arm, v Value) ciEntry {
 	}
 	e.Extra = strings.Join(texts, "; ")
 	return e
+}
+
+// addGate adds an entry for each check of the thresholds. As in [ciEntries.judge], a comparison by ratio rates any
+// outcome but a pass as infinitely worse.
+func (c *ciEntries) addGate(g *Gate) {
+	if g == nil {
+		return
+	}
+
+	for _, check := range g.Checks {
+		e := ciEntry{Name: check.Arm + " / threshold " + check.Threshold, Unit: "passed"}
+		if check.At != "" {
+			e.Name += " / " + check.At
+		}
+		if check.Outcome == GatePassed {
+			e.Value = 1
+		}
+		e.Extra = string(check.Outcome) + ": " + check.String()
+		c.bigger = append(c.bigger, e)
+	}
 }
 
 // addElections adds the times of a simulated election study, whose table has no values.

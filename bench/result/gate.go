@@ -3,6 +3,7 @@ package result
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -76,11 +77,7 @@ func (c Check) Excess() float64 {
 
 // String describes the check in one line, such as "tcp: outage<800ms: leader-kill: passed with 220ms".
 func (c Check) String() string {
-	fields := []string{c.Arm, c.Threshold}
-	if c.At != "" {
-		fields = append(fields, c.At)
-	}
-
+	fields := slices.DeleteFunc([]string{c.Arm, c.Threshold, c.At}, func(field string) bool { return field == "" })
 	outcome := string(c.Outcome)
 	switch {
 	case c.Second != "" && c.Value != nil:

@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"go.yaml.in/yaml/v4"
+
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
@@ -47,6 +49,13 @@ func Open(dir string) (*Result, error) {
 		return nil, fmt.Errorf("open result %s: %w", dir, err)
 	}
 	return r, nil
+}
+
+// Thresholds returns the thresholds of the stored scenario.
+func (r *Result) Thresholds() []string {
+	var scenario struct{ Thresholds []string }
+	_ = yaml.Unmarshal(r.Scenario, &scenario) // the benchmark wrote the file, and another program's result may lack it
+	return scenario.Thresholds
 }
 
 // read loads the files, and upgrades data from earlier releases in memory.

@@ -21,6 +21,9 @@ type Table struct {
 	Ratios []Ratio `json:"ratios"`
 	// Gate is absent if the scenario has no thresholds.
 	Gate *Gate `json:"gate,omitempty"`
+
+	// Unverified is set if the safety checks did not cover all that was asked. No gate then passes.
+	Unverified bool `json:"-"`
 }
 
 // TableArm holds the values of one arm. They may be quoted only if its status is.
@@ -28,8 +31,11 @@ type TableArm struct {
 	Name   string  `json:"name"`
 	Status Status  `json:"status"`
 	Values []Value `json:"values"`
-	// Details has the other numbers that the CI files track. They have no ratios, and no gate applies to them.
+	// Details has the error rates, and the other numbers that the CI files track. Only the error rates have ratios.
 	Details []Value `json:"details,omitempty"`
+
+	// Series has the samples of all of those numbers, and of the statistics that only a threshold can name.
+	Series []*Series `json:"-"`
 }
 
 // Limit says on which side of a value the truth lies.
@@ -68,7 +74,11 @@ type Value struct {
 	Adjusted bool `json:"adjusted,omitempty"`
 	// Undisturbed is the value without the time in which the host was busy. It is absent if that is the same.
 	Undisturbed float64 `json:"undisturbed,omitempty"`
+	// Errors has the counts of an error rate.
+	Errors ErrorCounts `json:"counts,omitzero"`
 
+	// Series has the samples of the value.
+	Series *Series `json:"-"`
 	// Sample is PerRun with what a comparison must know about it.
 	Sample stats.Group `json:"-"`
 	// Point is At with the settings that are axes.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/scenario/preload"
 	"github.com/raftmark/raftmark/bench/system/space"
 	"github.com/raftmark/raftmark/internal/clock"
@@ -44,7 +44,7 @@ type loadFlags struct {
 	opts        loadgen.Options // set by check
 	reach       Reach
 	allowMisses bool
-	thresholds  []bench.Threshold
+	thresholds  []gate.Threshold
 	notes       []string // about the workload's file
 }
 

@@ -12,7 +12,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/result"
@@ -40,7 +41,7 @@ type Report struct {
 	Preload  loadgen.PreloadProgress `json:"preload,omitzero"`
 	Workload string                  `json:"workload,omitempty"` // the name of --workload
 
-	Thresholds *bench.Gate `json:"thresholds,omitempty"` // absent without --threshold, or if the load did not finish
+	Thresholds *Thresholds `json:"thresholds,omitempty"` // absent without --threshold, or if the load did not finish
 
 	findings         []result.Finding
 	tolerated        int64 // errors that the thresholds allow
@@ -74,7 +75,7 @@ func newReport(r *loadRun, interrupted bool, cpu time.Duration) Report {
 	report.Stats.Closed = r.opts.Closed
 	report.Stats.Self = r.generator.Self()
 	report.disturbed = len(r.host.Between(report.Stats.From, report.Stats.To).Foreign()) > 0
-	report.tolerated = bench.ToleratedErrors(r.flags.thresholds, new(report.arm()))
+	report.tolerated = gate.ToleratedErrors(r.flags.thresholds, analysis.Samples(&result.Result{}, new(report.arm())))
 	report.add("", r.host.Check(report.Stats))
 	report.add("", r.host.Between(report.Stats.From, report.Stats.To).Interruptions())
 	if report.SameHost {
@@ -165,11 +166,11 @@ func (r Report) exit() error {
 		return exit.Error{Code: exit.RunError}
 	case r.otherwiseInvalid, r.Verified != nil && r.Verified.Verdict() != check.VerdictOK:
 		return exit.Error{Code: exit.Invalid}
-	case r.Thresholds != nil && r.Thresholds.Held == bench.HeldNo:
+	case r.Thresholds != nil && r.Thresholds.Outcome == result.GateFailed:
 		return exit.Error{Code: exit.Threshold}
 	case len(r.Invalid) > 0:
 		return exit.Error{Code: exit.Invalid}
-	case r.Thresholds != nil && r.Thresholds.Held == bench.HeldUnknown:
+	case r.Thresholds != nil && r.Thresholds.Outcome == result.GateInconclusive:
 		return exit.Error{Code: exit.Inconclusive}
 	}
 	return nil

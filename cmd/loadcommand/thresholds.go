@@ -5,15 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
 // parseThresholds parses the values of --threshold, and refuses those that the load does not measure.
-func parseThresholds(texts []string, o loadgen.Options) ([]bench.Threshold, error) {
-	thresholds, err := bench.ParseThresholds(texts)
+func parseThresholds(texts []string, o loadgen.Options) ([]gate.Threshold, error) {
+	thresholds, err := gate.ParseThresholds(texts)
 	measured := []string{"errors", "throughput", "service"}
 	if !o.Closed { // a closed loop omits the queueing delay
 		measured = append(measured, "response")
@@ -26,7 +27,7 @@ func parseThresholds(texts []string, o loadgen.Options) ([]bench.Threshold, erro
 	}
 
 	for _, t := range thresholds {
-		if !slices.Contains(measured, t.Metric()) || t.Point() != "" {
+		if !slices.Contains(measured, t.Metric) || t.At != "" {
 			return nil, fmt.Errorf("threshold %q: this load measures only %s, without brackets", t.Text,
 				strings.Join(measured, ", "))
 		}
@@ -63,7 +64,7 @@ func (r *Report) arm() result.Arm {
 }
 
 // checkThresholds applies the thresholds to a load that has run to its end.
-func (r *Report) checkThresholds(thresholds []bench.Threshold) {
+func (r *Report) checkThresholds(thresholds []gate.Threshold) {
 	if len(thresholds) == 0 || r.Interrupted || len(r.Failures) > 0 {
 		return
 	}
@@ -77,9 +78,14 @@ func (r *Report) checkThresholds(thresholds []bench.Threshold) {
 	if len(r.Invalid) > 0 {
 		summary.Verdict = result.VerdictInvalid
 	}
-	gate, err := bench.CheckThresholds(thresholds, &result.Result{Summary: summary})
-	if err != nil { // the load had no such operation
-		gate = bench.Gate{Held: bench.HeldUnknown, Lines: []string{err.Error()}}
+	r.Thresholds = &Thresholds{Gate: gate.Check(analysis.TabulateValues(&result.Result{Summary: summary}), thresholds)}
+	for _, c := range r.Thresholds.Checks {
+		r.Thresholds.Lines = append(r.Thresholds.Lines, c.String())
 	}
-	r.Thresholds = &gate
+}
+
+// Thresholds is the outcome of --threshold.
+type Thresholds struct {
+	*result.Gate
+	Lines []string `json:"lines"` // one per check
 }

@@ -7,11 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/cmd/raftmark/internal/ab"
 	"github.com/raftmark/raftmark/cmd/raftmark/internal/ab/build"
 	"github.com/raftmark/raftmark/cmd/raftmark/internal/ab/launch"
 	"github.com/raftmark/raftmark/internal/choice"
-	"github.com/raftmark/raftmark/reports/versus"
 )
 
 // abFlags are the flags of raftmark ab.
@@ -82,7 +82,7 @@ func (f *abFlags) parseLimits() error {
 	}
 
 	for _, text := range f.limits {
-		l, err := versus.ParseLimit(text)
+		l, err := gate.ParseLimit(text)
 		if err != nil {
 			return err
 		}

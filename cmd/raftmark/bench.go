@@ -374,7 +374,6 @@ func verdictError(cmd *cobra.Command, o bench.Outcome, thresholds []string, err 
 
 // judge prints the outcome of each threshold, and returns an error with the most severe exit code that applies.
 func judge(out io.Writer, o bench.Outcome, thresholds []string, err error) error {
-	// Thresholds pass only on a safe, complete and valid result.
 	switch {
 	case o.Summary.Verdict == result.VerdictUnsafe:
 		return exit.Error{Code: exit.Unsafe, Err: errors.Join(errors.New("safety violation"), err)}
@@ -383,13 +382,9 @@ func judge(out io.Writer, o bench.Outcome, thresholds []string, err error) error
 		return exit.Error{Code: exit.Interrupted, Err: errors.Join(partial, err)}
 	case err != nil:
 		return err
-	case o.Summary.Verdict == result.VerdictInvalid:
-		return judgeInvalid(out, o, thresholds)
-	case o.Summary.Unverified():
-		return exit.Error{Code: exit.Invalid, Err: errUnverified}
+	default:
+		return judgeThresholds(out, o, thresholds)
 	}
-
-	return judgeThresholds(out, o.Dir, thresholds)
 }
 
 // parse validates the flags that do not depend on a scenario.

@@ -244,7 +244,7 @@ func assignThresholds(parts []*overviewPart, thresholds []bench.Threshold, compa
 		}
 
 		preferred := slices.IndexFunc(able, func(p *overviewPart) bool {
-			return p.Name != overview.Sustained || (!compared && t.Metric() == metric.Throughput)
+			return p.Name != overview.Sustained || (!compared && t.Metric == metric.Throughput)
 		})
 		chosen := slices.DeleteFunc(slices.Clone(able), func(p *overviewPart) bool {
 			return !t.LimitsErrors() || t.Decidable(p.Scenario) != nil

@@ -1,15 +1,18 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/exit"
 )
@@ -25,15 +28,17 @@ func thresholdsOfFile(name string) ([]bench.Threshold, error) {
 
 // addThresholds gives a scenario the thresholds. It returns an error if the scenario does not measure one of them.
 func (f *benchFlags) addThresholds(s *scenario.Scenario, thresholds ...bench.Threshold) error {
+	noted := map[gate.Selector]bool{} // the limits of one metric share their note
 	for _, t := range thresholds {
 		if err := t.Possible(*s); err != nil {
 			return err
 		}
-		if err := t.Decidable(*s); err != nil && !slices.Contains(f.notes, err.Error()) {
+		if err := t.Decidable(*s); err != nil && !noted[t.Selector] && !slices.Contains(f.notes, err.Error()) {
+			noted[t.Selector] = true
 			f.notes = append(f.notes, err.Error())
 		}
-		t.AddTo(s)
 	}
+	bench.AddThresholds(s, thresholds...)
 	return nil
 }
 
@@ -44,59 +49,42 @@ func printPlannedThresholds(cmd *cobra.Command, s scenario.Scenario) {
 	}
 }
 
-// judgeThresholds prints the outcome of each threshold on a stored result, and returns the error for the worst one.
-func judgeThresholds(out io.Writer, dir string, texts []string) error {
-	gate, err := checkStored(dir, texts)
-	if err != nil {
-		return err
+// judgeThresholds prints the outcome of each threshold of a finished result, and returns the error for the exit code.
+// If errors are all that is wrong with an invalid result, a failed threshold on them gives that code.
+func judgeThresholds(out io.Writer, o bench.Outcome, thresholds []string) error {
+	g := gate.Of(nil)
+	if len(thresholds) > 0 {
+		stored, err := result.Open(o.Dir)
+		if err != nil {
+			return err
+		}
+		g = cmp.Or(analysis.Tabulate(stored).Gate, &result.Gate{Outcome: result.GateInconclusive})
 	}
-	for _, line := range gate.Lines {
-		say(out, "", "threshold: %s", line)
+	for _, c := range g.Checks {
+		say(out, "", "threshold: %s", c)
 	}
 
-	switch gate.Held {
-	case bench.HeldNo:
-		return errThresholdFailed
-	case bench.HeldUnknown:
-		return exit.Error{Code: exit.Inconclusive, Err: errors.New("a threshold is inconclusive")}
+	failedByErrors := result.FailOnlyByErrors(o.Summary.Findings) && slices.ContainsFunc(g.Checks, func(c result.Check) bool {
+		return c.Outcome == result.GateFailed && c.Metric == metric.Errors
+	})
+	switch invalid := o.Summary.Verdict == result.VerdictInvalid; {
+	case invalid && !failedByErrors:
+		return exit.Error{Code: exit.Invalid, Err: invalidError(o.Summary)}
+	case !invalid && o.Summary.Unverified():
+		return exit.Error{Code: exit.Invalid, Err: errUnverified}
+	default:
+		return gateError("a threshold", g.Outcome)
+	}
+}
+
+// gateError returns the error for the outcome of a gate. subject names a limit of its kind.
+func gateError(subject string, outcome result.GateOutcome) error {
+	switch outcome {
+	case result.GateFailed:
+		return exit.Error{Code: exit.Threshold, Err: errors.New(subject + " failed")}
+	case result.GateInconclusive:
+		return exit.Error{Code: exit.Inconclusive, Err: errors.New(subject + " is inconclusive: it neither passed nor failed")}
 	default:
 		return nil
 	}
-}
-
-var errThresholdFailed = exit.Error{Code: exit.Threshold, Err: errors.New("a threshold failed")}
-
-// judgeInvalid returns the error for an invalid or overloaded result, and prints the thresholds on the error rate that
-// it missed. If its errors are all that is wrong with it, the failed threshold gives the exit code.
-func judgeInvalid(out io.Writer, o bench.Outcome, texts []string) error {
-	gate, err := checkStored(o.Dir, texts)
-	if err == nil {
-		for _, line := range gate.Lines {
-			say(out, "", "threshold: %s", line)
-		}
-	}
-	if err == nil && gate.Held == bench.HeldNo && result.FailOnlyByErrors(o.Summary.Findings) {
-		return errThresholdFailed
-	}
-	if len(texts) > 0 {
-		say(out, "", "threshold: none passes in an invalid or overloaded result: %s", strings.Join(texts, ", "))
-	}
-	return exit.Error{Code: exit.Invalid, Err: invalidError(o.Summary)}
-}
-
-func checkStored(dir string, texts []string) (bench.Gate, error) {
-	thresholds, err := bench.ParseThresholds(texts)
-	if err != nil || len(thresholds) == 0 {
-		return bench.Gate{Held: bench.HeldYes}, err
-	}
-	stored, err := result.Open(dir)
-	if err != nil {
-		return bench.Gate{}, err
-	}
-
-	gate, err := bench.CheckThresholds(thresholds, stored)
-	if err != nil {
-		return gate, exit.Usage(err)
-	}
-	return gate, nil
 }

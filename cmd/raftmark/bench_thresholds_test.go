@@ -87,12 +87,12 @@ func TestOverviewAssignsTheThresholdsOfItsFiles(t *testing.T) {
 }
 
 func TestOverviewLimitsErrorsInEachPartThatCanDecide(t *testing.T) {
-	thresholds, err := bench.ParseThresholds([]string{"errors<0.1%"})
+	threshold, err := bench.ParseThreshold("errors<0.1%")
 	if err != nil {
 		t.Fatal(err)
 	}
 	parts, _ := overviewParts(t)
-	if err := assignThresholds(slices.Collect(maps.Values(parts)), thresholds, false); err != nil {
+	if err := assignThresholds(slices.Collect(maps.Values(parts)), []bench.Threshold{threshold}, false); err != nil {
 		t.Fatal(err)
 	}
 
@@ -107,14 +107,14 @@ func TestOverviewLimitsErrorsInEachPartThatCanDecide(t *testing.T) {
 func TestDeploymentHasTheTrialsForAThresholdOnALostRegion(t *testing.T) {
 	file := scenarioWith(t, "regions: {a: 1, b: 1, c: 1}\nround_trips: {a: {b: 10ms, c: 10ms}, b: {c: 10ms}}\n"+
 		"clients: a\n")
-	thresholds, err := bench.ParseThresholds([]string{"outage[region-loss]<1s"})
+	threshold, err := bench.ParseThreshold("outage[region-loss]<1s")
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	for want, args := range map[int][]string{6: {file}, 2: {file, "--trials", "2"}} {
 		parts, _ := overviewParts(t, args...)
-		err := assignThresholds(slices.Collect(maps.Values(parts)), thresholds, false)
+		err := assignThresholds(slices.Collect(maps.Values(parts)), []bench.Threshold{threshold}, false)
 		if got := parts[overview.RegionLoss].Faults[0].Trials; err != nil || got != want {
 			t.Errorf("%q: got %d trials and the error %v, want %d", args, got, err, want)
 		}

@@ -4,13 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
@@ -48,7 +47,7 @@ Results from different hosts, networks, loads, durability or read consistency ar
 --anyway. Other differences in settings and versions are listed.
 
 --max-regression and --threshold take the same metric names, such as response.p99, throughput, outage and
-outage[leader-kill]. Only --threshold takes errors. The thresholds of a stored scenario are not checked again.
+outage[leader-kill]. The thresholds of a stored scenario are not checked again.
 
 Exit codes: 0 all limits passed, or none was given; 2 invalid arguments or results; 3 a limit failed;
 4 a limit is inconclusive; 6 a result has a safety violation.`,
@@ -87,11 +86,15 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 		return exit.Usage(fmt.Errorf("--equivalence-margin: %w", err))
 	}
 
-	comparison, checked, err := f.compare(args, options)
+	comparison, err := f.compare(args, options)
 	if errors.As(err, new(*versus.ConditionsError)) {
 		err = fmt.Errorf("%w (pass --anyway to compare them regardless)", err)
 	}
 	if err != nil {
+		return exit.Usage(err)
+	}
+
+	if err := comparison.Check(limits, thresholds); err != nil {
 		return exit.Usage(err)
 	}
 
@@ -104,51 +107,34 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 		cmd.Printf("page: %s\n", page)
 	}
 
-	gate, lines, err := comparison.Check(limits)
-	if err != nil {
-		return exit.Usage(err)
-	}
-
-	for _, r := range checked {
-		answer, more, err := checkThresholds(thresholds, r)
-		if err != nil {
-			return exit.Usage(fmt.Errorf("%s: %w", filepath.Base(r.Dir), err))
-		}
-		gate, lines = max(gate, answer), append(lines, more...)
-	}
-
 	if len(comparison.Unsafe) > 0 {
 		return exit.Error{Code: exit.Unsafe, Err: errors.New(strings.Join(comparison.Unsafe, "; "))}
 	}
-	return gateError(gate, lines, cmd)
+	return gateError("a limit", comparison.Gate.Outcome)
 }
 
-// compare compares results or overviews. It also returns the results to which thresholds apply.
-func (f *compareFlags) compare(dirs []string, o versus.Options) (c *versus.Comparison, _ []*result.Result, err error) {
+// compare compares results or overviews.
+func (f *compareFlags) compare(dirs []string, o versus.Options) (_ *versus.Comparison, err error) {
 	if slices.ContainsFunc(dirs, overview.Is) {
-		c, err = f.compareOverviews(dirs, o)
-		return c, nil, err
+		return f.compareOverviews(dirs, o)
 	}
 
 	all := make([]*result.Result, len(dirs))
 	for i, dir := range dirs {
 		if all[i], err = result.Open(dir); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 	}
 
 	if f.floor != "" {
 		if o.Floor, err = result.Open(f.floor); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 	}
 	if len(all) == 1 {
-		c, err = versus.CompareArms(all[0], o)
-		return c, all, err
+		return versus.CompareArms(all[0], o)
 	}
-
-	c, err = versus.Compare(all[0], all[1:], o)
-	return c, all[1:], err
+	return versus.Compare(all[0], all[1:], o)
 }
 
 func (f *compareFlags) compareOverviews(dirs []string, o versus.Options) (*versus.Comparison, error) {
@@ -167,63 +153,16 @@ func (f *compareFlags) compareOverviews(dirs []string, o versus.Options) (*versu
 	return versus.CompareOverviews(dirs[0], dirs[1], f.floor, o)
 }
 
-func (f *compareFlags) gates() ([]versus.Limit, []bench.Threshold, error) {
-	var limits []versus.Limit
+func (f *compareFlags) gates() ([]gate.Limit, []gate.Threshold, error) {
+	var limits []gate.Limit
 	for _, text := range f.maxRegressions {
-		l, err := versus.ParseLimit(text)
+		l, err := gate.ParseLimit(text)
 		if err != nil {
 			return nil, nil, err
 		}
 		limits = append(limits, l)
 	}
 
-	thresholds, err := bench.ParseThresholds(f.threshold)
+	thresholds, err := gate.ParseThresholds(f.threshold)
 	return limits, thresholds, err
-}
-
-// checkThresholds checks the thresholds against every configuration (arm) in a result. Unless its status is ok, no
-// threshold passes.
-func checkThresholds(thresholds []bench.Threshold, r *result.Result) (gate versus.Gate, lines []string, err error) {
-	if len(thresholds) > 0 && r.Status() != result.StatusOK {
-		gate = versus.GateUnknown
-		lines = []string{fmt.Sprintf("%s is %s, so no threshold passes", filepath.Base(r.Dir), r.Status())}
-	} else if len(thresholds) > 0 && r.Summary.Unverified() {
-		gate = versus.GateUnknown
-		lines = []string{filepath.Base(r.Dir) + " was not fully verified, so no threshold passes"}
-	}
-
-	for _, t := range thresholds {
-		answers, sentences, err := t.CheckResult(r)
-		if err != nil {
-			return gate, nil, err
-		}
-
-		for i, held := range answers {
-			switch held {
-			case bench.HeldYes:
-				continue
-			case bench.HeldNo:
-				gate = max(gate, versus.GateFailed)
-			default:
-				gate = max(gate, versus.GateUnknown)
-			}
-			lines = append(lines, sentences[i])
-		}
-	}
-
-	return gate, lines, nil
-}
-
-func gateError(gate versus.Gate, lines []string, cmd *cobra.Command) error {
-	for _, line := range lines {
-		cmd.Println(line)
-	}
-	switch gate {
-	case versus.GateFailed:
-		return exit.Error{Code: exit.Threshold, Err: errors.New("a limit failed")}
-	case versus.GateUnknown:
-		return exit.Error{Code: exit.Inconclusive, Err: errors.New("a limit is inconclusive: it neither passed nor failed")}
-	default:
-		return nil
-	}
 }

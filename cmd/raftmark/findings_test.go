@@ -12,7 +12,6 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/reports/versus"
 )
 
 // TestFindingsAreDocumented checks docs/reference/findings.md against the catalog of findings, which are the errors
@@ -84,21 +83,6 @@ func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
 			strings.Contains(text, "fast") || !strings.Contains(err.Error(), " in slow ") {
 			t.Errorf("result invalid because %s: got exit code %d and output\n%s\n"+
 				"want advice that fits this reason, only for the configuration named slow", c.reason, exit.Of(err), text)
-		}
-	}
-}
-
-func TestThresholdNeverPassesOnInvalidResult(t *testing.T) {
-	threshold, err := bench.ParseThreshold("throughput>1/s")
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := &result.Result{Summary: result.Summary{Arms: []result.Arm{{Steady: &result.Steady{AchievedPerS: 25}}}}}
-	for _, r.Summary.Verdict = range []result.Verdict{result.VerdictOK, result.VerdictInvalid} {
-		gateResult, lines, err := checkThresholds([]bench.Threshold{threshold}, r)
-		if err != nil || (gateResult == versus.GateHeld) != (r.Summary.Verdict == result.VerdictOK) {
-			t.Errorf("verdict %s: got threshold outcome %v, output %q, error %v; want a pass only for a valid result",
-				r.Summary.Verdict, gateResult, lines, err)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -50,11 +50,8 @@ func outputsOfP99(t *testing.T, whole *result.RunLatencies) map[string]string {
 	must(err)
 	stored, err := result.Open(dir)
 	must(err)
-	threshold, err := bench.ParseThreshold("response.p99<60ms")
-	must(err)
-	_, sentences, err := threshold.CheckResult(stored)
-	must(err)
-	sentence := sentences[0]
+	stored.Scenario = []byte("thresholds: [response.p99<60ms]")
+	sentence := analysis.Tabulate(stored).Gate.Checks[0].String()
 
 	type entry struct {
 		Name, Extra string
@@ -86,7 +83,7 @@ func TestAllOutputsQuoteTheSameP99(t *testing.T) {
 				"terminal":  {"p99 latency: 20.1 ms"},
 				"compact":   {"p99 latency 20.1 ms"},
 				"report":    {"p99 latency: **20.1 ms**"},
-				"threshold": {"steady phase: passed with 20.132ms"},
+				"threshold": {"60ms: passed with 20.132ms"},
 				"csv":       {"response,p99,us,3000,24000"}, // the pooled operations
 				"ci":        {"20132.45"},
 			},

@@ -22,3 +22,6 @@ func Inflates(from, statistic string) bool {
 // QueueingMin is the minimum ratio of median to minimum service time in a saturated closed loop. At a lower ratio,
 // requests barely queue, so the number of clients may limit the throughput. Group commit alone causes a ratio of 2.
 const QueueingMin = 3
+
+// DriverShareMax is the fraction of a client driver's maximum rate above which the driver may be the bottleneck.
+const DriverShareMax = 0.5

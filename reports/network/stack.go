@@ -33,11 +33,13 @@ const medianRunsMin = 4
 func newStack(r *result.Result, a *result.Arm) *stack {
 	s := &stack{Arm: a, name: strings.TrimPrefix(a.Name, stacks.ArmPrefix)}
 	s.overloaded = r.Summary.Has(a.Name, result.SeverityOverload)
-	for _, m := range analysis.Metrics(r, a) {
-		if m.Name == metric.TailMean && m.Missing == 0 {
-			s.means = m.Group
-		} else if m.Name == metric.ResponseP50 && m.Missing == 0 {
-			s.medians = m.Group
+	for _, series := range analysis.Samples(r, a) {
+		switch runs := series.Whole(); {
+		case !runs.Complete() || series.Point != "":
+		case series.Metric == metric.TailMean:
+			s.means = runs.Group
+		case series.Metric == metric.ResponseP50:
+			s.medians = runs.Group
 		}
 	}
 

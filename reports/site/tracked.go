@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
@@ -96,7 +97,7 @@ func hasTrend(v result.Value, all []result.Value, arm *result.Arm) bool {
 		}
 	}
 
-	smallEcho := analysis.Selector{At: "mode=" + result.ModeEcho + ",payload=256B"}
+	smallEcho := gate.Selector{At: "mode=" + result.ModeEcho + ",payload=256B"}
 	if len(counts) == 0 || (arm.Exchange != nil && !smallEcho.Includes(v.At)) {
 		return false
 	}

@@ -1,17 +1,17 @@
 package versus
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
 )
-
-const dependsOnBusyTime = "inconclusive: the outcome depends on time in which the host was busy"
 
 // runsOf returns the number of runs of an arm.
 func runsOf(arm *result.Arm) int {
@@ -24,24 +24,25 @@ func runsOf(arm *result.Arm) int {
 // optional suggestion, such as a wider margin, that would be conclusive with the existing data.
 func (r *Row) inconclusive(needed int, wider string) string {
 	bench := ""
-	bounded := r.base.LowerBound || r.fresh.LowerBound
+	bounded := r.whole.Base.LowerBound || r.whole.New.LowerBound
+	cause := cmp.Or(r.to.Cause, r.from.Cause)
 	switch {
 	case r.incomparable != "":
 		return "inconclusive: not comparable, because " + r.incomparable
-	case r.base.Disturbed || r.fresh.Disturbed:
-		return "inconclusive: a value is only a bound, because a host was busy or the load was limited"
+	case r.from.Disturbed || r.to.Disturbed:
+		return onlyBound(result.ByBusyHost)
 	case r.shown.StallsDiffer:
 		return "inconclusive: " + stats.StallsDiffer
-	case r.BaseMissing != r.NewMissing:
-		return "inconclusive: the sides lack different numbers of values"
-	case (r.base.Coarse() || r.fresh.Coarse()) && needed == 0:
-		return "inconclusive: an outage is only an upper bound; try a higher rate of writes"
-	case r.paired() && !r.base.Stopping.Fixed && !bounded:
+	case r.whole.Base.Missing != r.whole.New.Missing:
+		return "inconclusive: not every " + r.unit() + " has a value"
+	case cause != "" && needed == 0:
+		return onlyBound(cause)
+	case r.paired() && !r.whole.Base.Stopping.Fixed && !bounded:
 		bench = "a larger bench --budget"
 	case (needed == 0 || needed > stats.MoreRunsMax) && r.drift > driftMin && !bounded:
 		return strings.TrimSuffix("inconclusive: may be drift; try a paired comparison, or "+wider, ", or ")
 	case needed == 0 || needed > stats.MoreRunsMax:
-	case r.base.OfFault(): // --trials counts the trials per run
+	case r.unit() == "trial": // --trials counts the trials per run
 		bench = fmt.Sprintf("bench --trials %d", (needed+r.runs-1)/r.runs)
 	default:
 		bench = fmt.Sprintf("bench --runs %d", needed)
@@ -52,14 +53,16 @@ func (r *Row) inconclusive(needed int, wider string) string {
 		return "inconclusive: try " + bench + ", or " + wider
 	case bench+wider != "":
 		return "inconclusive: try " + bench + wider
-	case bounded:
-		return "inconclusive: a value is only a lower bound"
 	}
 	return "inconclusive: more runs are unlikely to decide it"
 }
 
+func onlyBound(cause result.BoundCause) string {
+	return "inconclusive: a value is only a bound, because " + cause.Reason()
+}
+
 // paired reports whether the sides were measured in the same rounds.
-func (r *Row) paired() bool { return r.base.Rounds != nil && r.fresh.Rounds != nil }
+func (r *Row) paired() bool { return r.whole.Base.Rounds != nil && r.whole.New.Rounds != nil }
 
 // percentAbove converts a factor to the next higher whole percentage, such as 1.123 to 13. It returns NaN for NaN.
 func percentAbove(factor float64) float64 { return math.Floor(100*(factor-1)) + 1 }
@@ -72,16 +75,16 @@ func (c *Comparison) outcome(r *Row) string {
 	case r.identical:
 		return "identical"
 	case r.byFactor:
-		return fmt.Sprintf("%s, over %d times", r.Verdict, grossFactor)
-	case r.Verdict != Inconclusive && r.base.Decisive(c.sequential):
+		return fmt.Sprintf("%s, over %d times", r.Verdict, gate.GrossFactor)
+	case r.Verdict != Inconclusive && r.key.Decisive(c.sequential):
 		return c.rule(r).Describe(r.shown, r.unit()) + r.shown.Wider(c.sequential.Precision)
 	case r.Verdict != Inconclusive:
 		return c.rule(r).Describe(r.shown, r.unit())
 	case r.busy:
-		return dependsOnBusyTime
-	case !r.hasRatio() && r.incomparable == "" && !r.from.Sample.LowerBound:
+		return "inconclusive: the outcome depends on time in which the host was busy"
+	case r.incomparable == "" && !(r.whole.Base.Complete() && r.whole.New.Complete()):
 		return "inconclusive: not every " + r.unit() + " has a value"
-	case r.shown.NeedsLongRun && !r.base.Disturbed && !r.fresh.Disturbed:
+	case r.shown.NeedsLongRun && !r.from.Disturbed && !r.to.Disturbed:
 		return fmt.Sprintf("inconclusive: %s; it takes %d operations", stats.NeedsLongRun, analysis.LongRunOperations)
 	case margin < 100 && r.drift < assumedDrift/2 && (r.Needed == 0 || r.Needed > stats.MoreRunsMax):
 		return r.inconclusive(0, fmt.Sprintf("compare --equivalence-margin %.0f%%", margin))

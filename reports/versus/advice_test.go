@@ -6,19 +6,20 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
 // checkGate evaluates the regression gate with a limit on one metric, and returns the outcome and its explanation.
 // GateHeld means that the gate passed, and GateUnknown means that the comparison is inconclusive.
-func checkGate(t *testing.T, c *versus.Comparison, metric string, limit float64) (versus.Gate, string) {
+func checkGate(t *testing.T, c *versus.Comparison, metric string, limit float64) (result.GateOutcome, string) {
 	t.Helper()
-	gate, lines, err := c.Check([]versus.Limit{{Metric: metric, Most: limit}})
+	outcome, lines, err := checkLimits(c, []gate.Limit{{Metric: metric, Most: limit}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return gate, strings.Join(lines, "\n")
+	return outcome, strings.Join(lines, "\n")
 }
 
 // suggestedValue returns the largest number that follows prefix in text.
@@ -37,20 +38,20 @@ func suggestedValue(t *testing.T, text, prefix string) (value int) {
 func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
 	gen := newResultGenerator(t)
 	for _, c := range []struct {
-		factor float64
-		want   versus.Verdict
-		gate   versus.Gate
+		factor  float64
+		want    versus.Verdict
+		outcome result.GateOutcome
 	}{
-		{383, versus.Worse, versus.GateFailed}, {1.0 / 383, versus.Better, versus.GateHeld},
-		{8, versus.Inconclusive, versus.GateUnknown},
+		{383, versus.Worse, result.GateFailed}, {1.0 / 383, versus.Better, result.GatePassed},
+		{8, versus.Inconclusive, result.GateInconclusive},
 	} {
 		got := compare(t, versus.Options{}, gen.result(1, 1, 1), gen.result(2, 1, c.factor))
 		p50 := findRow(t, got, "transport=tcp", "response p50")
 		p99 := findRow(t, got, "transport=tcp", "response p99")
-		gate, lines := checkGate(t, got, "response.p50", .1)
-		if p50.Verdict != c.want || p99.Verdict != versus.Inconclusive || gate != c.gate {
+		outcome, lines := checkGate(t, got, "response.p50", .1)
+		if p50.Verdict != c.want || p99.Verdict != versus.Inconclusive || outcome != c.outcome {
 			t.Errorf("latency factor %v: got verdicts %s for p50 and %s for p99, and gate %v: %s", c.factor, p50.Verdict,
-				p99.Verdict, gate, lines)
+				p99.Verdict, outcome, lines)
 		}
 	}
 
@@ -68,16 +69,16 @@ func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
 func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	gen := newResultGenerator(t)
 	c := compare(t, versus.Options{}, gen.result(1, 3, 1), gen.result(2, 3, 1))
-	gate, lines := checkGate(t, c, "response.p50", .02)
-	if runs := suggestedValue(t, lines, "--runs"); gate != versus.GateUnknown || runs <= 3 {
-		t.Errorf("got gate %v, want GateUnknown and a suggestion of more than 3 runs in\n%s", gate, lines)
+	outcome, lines := checkGate(t, c, "response.p50", .02)
+	if runs := suggestedValue(t, lines, "--runs"); outcome != result.GateInconclusive || runs <= 3 {
+		t.Errorf("got gate %v, want GateUnknown and a suggestion of more than 3 runs in\n%s", outcome, lines)
 	}
 
 	limit := float64(suggestedValue(t, lines, "a limit of"))
-	if gate, lines := checkGate(t, c, "response.p50", limit/100); gate != versus.GateHeld {
+	if outcome, lines := checkGate(t, c, "response.p50", limit/100); outcome != result.GatePassed {
 		t.Errorf("the gate does not pass with the suggested limit: %s", lines)
 	}
-	if gate, _ := checkGate(t, c, "response.p50", (limit-1)/100); gate == versus.GateHeld {
+	if outcome, _ := checkGate(t, c, "response.p50", (limit-1)/100); outcome == result.GatePassed {
 		t.Errorf("the gate also passes with a limit below the suggested %v%%", limit)
 	}
 
@@ -98,4 +99,17 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	if got := findRow(t, c, "transport=tcp", "response p50").Verdict; got != versus.Same {
 		t.Errorf("with the suggested equivalence margin of %v: got verdict %s, want Same", o.Threshold, got)
 	}
+}
+
+// checkLimits returns the outcome of regression limits, and a line for each check that did not pass.
+func checkLimits(c *versus.Comparison, limits []gate.Limit) (outcome result.GateOutcome, lines []string, err error) {
+	if err := c.Check(limits, nil); err != nil {
+		return "", nil, err
+	}
+	for _, check := range c.Gate.Checks {
+		if check.Outcome != result.GatePassed {
+			lines = append(lines, check.String())
+		}
+	}
+	return c.Gate.Outcome, lines, nil
 }

@@ -32,17 +32,17 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 	for name, c := range map[string]struct {
 		base, fresh outageBounds
 		verdict     versus.Verdict
-		gate        versus.Gate
+		outcome     result.GateOutcome
 	}{
-		"exact and equal":         {outageBounds{400, 400}, outageBounds{400, 400}, versus.Same, versus.GateHeld},
-		"exact and longer":        {outageBounds{200, 200}, outageBounds{400, 400}, versus.Worse, versus.GateFailed},
-		"equal bounds":            {outageBounds{4, 400}, outageBounds{4, 400}, versus.Inconclusive, versus.GateUnknown},
-		"longer only as a bound":  {outageBounds{200, 200}, outageBounds{4, 400}, versus.Inconclusive, versus.GateUnknown},
-		"shorter than a bound":    {outageBounds{4, 400}, outageBounds{200, 200}, versus.Inconclusive, versus.GateUnknown},
-		"no lower bound":          {outageBounds{0, 400}, outageBounds{200, 200}, versus.Inconclusive, versus.GateUnknown},
-		"above the upper bound":   {outageBounds{4, 400}, outageBounds{1000, 1200}, versus.Worse, versus.GateFailed},
-		"below the lower bound":   {outageBounds{1000, 1200}, outageBounds{4, 400}, versus.Better, versus.GateHeld},
-		"bounds within the limit": {outageBounds{375, 400}, outageBounds{375, 400}, versus.Same, versus.GateHeld},
+		"exact and equal":         {outageBounds{400, 400}, outageBounds{400, 400}, versus.Same, result.GatePassed},
+		"exact and longer":        {outageBounds{200, 200}, outageBounds{400, 400}, versus.Worse, result.GateFailed},
+		"equal bounds":            {outageBounds{4, 400}, outageBounds{4, 400}, versus.Inconclusive, result.GateInconclusive},
+		"longer only as a bound":  {outageBounds{200, 200}, outageBounds{4, 400}, versus.Inconclusive, result.GateInconclusive},
+		"shorter than a bound":    {outageBounds{4, 400}, outageBounds{200, 200}, versus.Inconclusive, result.GateInconclusive},
+		"no lower bound":          {outageBounds{0, 400}, outageBounds{200, 200}, versus.Inconclusive, result.GateInconclusive},
+		"above the upper bound":   {outageBounds{4, 400}, outageBounds{1000, 1200}, versus.Worse, result.GateFailed},
+		"below the lower bound":   {outageBounds{1000, 1200}, outageBounds{4, 400}, versus.Better, result.GatePassed},
+		"bounds within the limit": {outageBounds{375, 400}, outageBounds{375, 400}, versus.Same, result.GatePassed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := gen.result(1, 6, 1)
@@ -61,7 +61,7 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 			if row.Verdict != c.verdict || (c.verdict == versus.Inconclusive && (row.Low > 1 || row.High < 1)) {
 				t.Errorf("got %q with the interval [%g, %g], want %q", row.Verdict, row.Low, row.High, c.verdict)
 			}
-			if text := wantGate(t, comparison, "outage[leader-kill]", c.gate); c.gate == versus.GateUnknown {
+			if text := wantGate(t, comparison, "outage[leader-kill]", c.outcome); c.outcome == result.GateInconclusive {
 				if shown := fmt.Sprint(comparison.Table()); !strings.Contains(text, "upper bound") ||
 					!strings.Contains(shown, "≤ ") {
 					t.Errorf("got %q and %s, want both to say that an outage is a bound", text, shown)

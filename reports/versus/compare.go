@@ -10,7 +10,9 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
@@ -44,15 +46,18 @@ type Comparison struct {
 	Rows     []Row
 	Warnings []string // warnings about differing conditions, and the status of each result that is not ok
 	Notes    []string // arms and metrics that only one side has
+	// Gate is set by [Comparison.Check].
+	Gate *result.Gate
 	// Unsafe lists the results that failed a safety check. Doubtful lists the invalid and overloaded results, followed by
-	// Notes. If Doubtful is not empty, no [Limit] passes.
+	// Notes. If Doubtful is not empty, no regression limit passes.
 	Unsafe, Doubtful []string
 
 	options       Options
-	dirs          []string // of the compared results or overviews
+	dirs          []string         // of the compared results or overviews
+	news          []*result.Result // those to which thresholds apply
 	gatedRows     int
 	primaryRows   int
-	partRows      int                // see metric.Metric.PartOf
+	partRows      int                // see Row.widensNoOther
 	interleaved   bool               // the sides are arms of one result
 	within        *result.Result     // the result whose arms are compared, if any
 	sequential    *result.Sequential // of that result, if it was measured to a precision
@@ -64,6 +69,7 @@ type Comparison struct {
 	usualParts    []string           // of this kind of overview
 	inTurns       string             // the command that compares the sides of two overviews in turns, if there is one
 	unmatched     []unmatchedMetric
+	errorFree     []Row // error rates of 0 on both sides, which only a limit can ask about
 
 	headlineDiffers string // why the headline throughputs of two overviews are not compared, or ""
 
@@ -103,8 +109,8 @@ func (c *Comparison) nameOf(r *result.Result) string {
 
 // unmatchedMetric is a secondary metric that only one side has. It affects only the limits that name it.
 type unmatchedMetric struct {
-	key  analysis.Key
-	note string
+	series *result.Series
+	note   string
 }
 
 // Compare compares each new result with the base result, arm by arm. It returns a *ConditionsError if the conditions
@@ -112,13 +118,14 @@ type unmatchedMetric struct {
 func Compare(base *result.Result, news []*result.Result, o Options) (*Comparison, error) {
 	c := newComparison(filepath.Base(base.Dir), o)
 	c.dirs = []string{base.Dir}
+	c.news = news
 	if err := c.addBase(base); err != nil {
 		return nil, err
 	}
 	for _, fresh := range news {
 		c.News = append(c.News, filepath.Base(fresh.Dir))
 		c.dirs = append(c.dirs, fresh.Dir)
-		changed, err := c.addNew(base, fresh, metricsOf)
+		changed, err := c.addNew(base, fresh, allOf)
 		if err != nil {
 			return nil, err
 		}
@@ -143,8 +150,10 @@ func (c *Comparison) addBase(base *result.Result) error {
 	return c.accept(floor, differences(base, floor, pairs))
 }
 
-// selection returns the metrics of an arm that are compared.
-type selection func(*result.Result, *result.Arm, coverage) []analysis.Metric
+// selection chooses among the compared series of an arm.
+type selection func(*result.Arm, []*result.Series) []*result.Series
+
+func allOf(_ *result.Arm, all []*result.Series) []*result.Series { return all }
 
 // addNew adds the rows of a new result, and returns how its settings, method and versions differ from the base's.
 func (c *Comparison) addNew(base, fresh *result.Result, metrics selection) (changed []change, err error) {
@@ -192,7 +201,7 @@ func (c *Comparison) describeChanges(name string, changed []string) {
 // markIdentical flags the rows if a result is compared with itself or with a copy. The statistical test assumes
 // independent samples, so it would report these rows as inconclusive.
 func (c *Comparison) markIdentical(name string, rows []Row) {
-	if slices.ContainsFunc(rows, func(r Row) bool { return !slices.Equal(r.BaseValues, r.NewValues) }) {
+	if slices.ContainsFunc(rows, func(r Row) bool { return !slices.Equal(r.whole.Base.Values, r.whole.New.Values) }) {
 		return
 	}
 	for i := range rows {
@@ -213,6 +222,7 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 	c.dirs = []string{r.Dir}
 	c.interleaved = true
 	c.within = r
+	c.news = []*result.Result{r}
 	c.method = analysis.Method(r)
 	if s := r.Summary.Sequential; s != nil && s.Precision > 0 {
 		c.sequential = s
@@ -227,7 +237,7 @@ func CompareArms(r *result.Result, o Options) (*Comparison, error) {
 
 	for i := 1; i < len(arms); i++ {
 		c.News = append(c.News, arms[i].Name)
-		c.addRows(r, r, pair{&arms[0], &arms[i]}, metricsOf)
+		c.addRows(r, r, pair{&arms[0], &arms[i]}, allOf)
 	}
 	return c.finish()
 }
@@ -276,7 +286,7 @@ func (c *Comparison) finish() (*Comparison, error) {
 		c.gatedRows++
 		if !r.secondary() {
 			c.primaryRows++
-		} else if r.base.Part() {
+		} else if r.widensNoOther() {
 			c.partRows++
 		}
 	}
@@ -290,17 +300,17 @@ func (c *Comparison) finish() (*Comparison, error) {
 // rule returns the parameters of the statistical test for a row.
 func (c *Comparison) rule(r *Row) stats.Rule {
 	rule := stats.Rule{Margin: c.options.Threshold, Comparisons: c.primaryRows, Drift: r.drift}
-	if r.base.Decisive(c.sequential) { // keep the correction by which the measurement stopped
-		stored := analysis.PairRule(c.sequential, r.base.Key)
+	if r.key.Decisive(c.sequential) { // keep the correction by which the measurement stopped
+		stored := analysis.PairRule(c.sequential, r.key)
 		rule.Comparisons = stored.Comparisons
 		rule.Weight = stored.Weight
-	} else if r.base.Part() {
+	} else if r.widensNoOther() {
 		rule.Comparisons = c.gatedRows
 	} else if c.sequential != nil || r.secondary() {
 		rule.Comparisons = c.gatedRows - c.partRows
 	}
 	if c.within != nil {
-		rule.Comparisons = analysis.Correct(c.within, r.base.Key, c.Base, r.Arm, rule.Comparisons)
+		rule.Comparisons = analysis.Correct(c.within, r.key, c.Base, r.Arm, rule.Comparisons)
 	}
 	if r.Floor > 0 && !c.interleaved {
 		rule.Speedup = r.Floor
@@ -308,13 +318,15 @@ func (c *Comparison) rule(r *Row) stats.Rule {
 	return rule
 }
 
-// checkValidity warns if the status of a result is not ok, or if it has outages that are only bounds.
+// checkValidity warns if the status of a result is not ok, if its host was busy, or if it has outages that are
+// only bounds.
 func (c *Comparison) checkValidity(r *result.Result) {
 	warn := func(list *[]string, format string, args ...any) {
 		line := c.nameOf(r) + fmt.Sprintf(format, args...)
 		*list = append(*list, line)
 		c.Warnings = append(c.Warnings, line)
 	}
+	table := c.tableOf(r)
 	for i := range r.Summary.Arms {
 		for _, f := range r.Summary.Arms[i].Faults {
 			if f.NoFailover != nil {
@@ -324,18 +336,21 @@ func (c *Comparison) checkValidity(r *result.Result) {
 		}
 	}
 
+	busy := false
 	for _, f := range r.Summary.Findings {
+		busy = busy || f.Code == finding.HostBusy
 		if f.Code == finding.OutageCoarse {
 			c.Warnings = append(c.Warnings, fmt.Sprintf("%s, %s: %s", c.nameOf(r), f.Arm, f))
 		}
 	}
+	if busy {
+		c.Warnings = append(c.Warnings, "other processes kept a host busy while "+c.sideOf(r)+" was measured")
+	}
 
-	if status := r.Status(); status == result.StatusUnsafe {
-		warn(&c.Unsafe, " is %s", status)
-	} else if status != result.StatusOK {
-		warn(&c.Doubtful, " is %s", status)
-	} else if r.Summary.Unverified() {
-		warn(&c.Doubtful, " was not fully verified")
+	if table.Status == result.StatusUnsafe {
+		warn(&c.Unsafe, " %s", gate.Doubt(table))
+	} else if doubt := gate.Doubt(table); doubt != "" {
+		warn(&c.Doubtful, " %s", doubt)
 	}
 }
 
@@ -431,61 +446,66 @@ func armsLike(r *result.Result, name string) (arms []*result.Arm) {
 	return arms
 }
 
-func (c *Comparison) addRows(base, fresh *result.Result, p pair, metrics selection) {
-	time := absolute
-	if c.interleaved {
-		time = relative
-	}
-
-	first := len(c.Rows)
-	was, now := p.metrics(base, fresh, metrics, time)
-	var repeat []analysis.Metric
+// addRows adds a row for each metric that both arms have, and notes the others.
+func (c *Comparison) addRows(base, fresh *result.Result, p pair, selected selection) {
+	was := c.seriesOf(base, p.base, selected)
+	now := c.seriesOf(fresh, p.fresh, selected)
+	var repeat []*result.Series
 	if floor := c.options.Floor; floor != nil && counterpart(base, floor, p.base.Name) != nil {
-		repeat = metrics(floor, counterpart(base, floor, p.base.Name), time)
-	}
-
-	unmatched := func(m analysis.Metric, r *result.Result, arm *result.Arm) {
-		note := fmt.Sprintf("only %s, %s has the metric %s", c.nameOf(r), arm.Name, m.Key)
-		if m.Definition().Secondary {
-			c.unmatched = append(c.unmatched, unmatchedMetric{m.Key, note})
-		} else {
-			c.Notes = append(c.Notes, note)
-		}
+		repeat = c.seriesOf(floor, counterpart(base, floor, p.base.Name), selected)
 	}
 
 	for _, b := range now {
-		if indexOf(was, b.Key) < 0 {
-			unmatched(b, fresh, p.fresh)
+		if find(was, keyOf(b)) == nil {
+			c.noteUnmatched(b, fresh, p.fresh)
 		}
 	}
 
-	for _, a := range was {
-		i := indexOf(now, a.Key)
-		if i < 0 {
-			unmatched(a, base, p.base)
-			continue
+	add := func(k analysis.Key) {
+		row := c.newRow(base, fresh, p, k, gate.Pair{Base: find(was, k), New: find(now, k), Interleaved: c.interleaved})
+		if row.pair.Base.Unit == metric.Fraction && row.pair.Base.Errors.Errors+row.pair.New.Errors.Errors == 0 {
+			c.errorFree = append(c.errorFree, row)
+			return
 		}
 
-		row := c.newRow(base, fresh, p, a, now[i])
-		c.setValues(&row, a, now[i])
-		_, row.flattered = p.fresh.Flattered(a.Name)
-
 		floorError := 0.0
-		if i := indexOf(repeat, a.Key); i >= 0 {
-			aa := stats.Rule{}.Compare(row.base.Group, repeat[i].Group)
-			row.Floor = max(aa.Ratio, 1/aa.Ratio) - 1
-			floorError = aa.High/aa.Ratio - 1
+		if again := find(repeat, k); again != nil {
+			aa := gate.Pair{Base: row.pair.Base, New: again}.Undisturbed()
+			found := stats.Rule{}.Compare(aa.Base.Group, aa.New.Group)
+			row.Floor = max(found.Ratio, 1/found.Ratio) - 1
+			floorError = found.High/found.Ratio - 1
 		}
 		if !c.interleaved {
 			_, fixedUs := hostChange(base, fresh, p.base)
 			row.allowForDrift(fixedUs, floorError)
 		}
-
 		c.Rows = append(c.Rows, row)
 	}
 
-	c.addVariants(c.Rows[first:], base, fresh, p, metrics)
-	if len(c.overviews) == 0 { // a topic selects its own peak
-		c.addPeak(base, fresh, p)
+	for _, a := range was {
+		if find(now, keyOf(a)) == nil {
+			c.noteUnmatched(a, base, p.base)
+		} else {
+			add(keyOf(a))
+		}
+	}
+
+	// If only the new arm separates reads and writes, the base has one of those under its second name.
+	for _, b := range now {
+		if a := find(was, keyOf(b)); a != nil && a.Metric != b.Metric && b.Alias == "" {
+			add(keyOf(b))
+		}
+	}
+}
+
+// noteUnmatched records a metric that only one side has.
+func (c *Comparison) noteUnmatched(s *result.Series, r *result.Result, arm *result.Arm) {
+	note := fmt.Sprintf("only %s, %s has the metric %s", c.nameOf(r), arm.Name, keyOf(s))
+	switch {
+	case s.Point == analysis.BestLevel && len(c.overviews) == 0: // a limit covers the levels instead
+	case len(c.overviews) == 0 && isSecondary(s): // an overview has no secondary metrics
+		c.unmatched = append(c.unmatched, unmatchedMetric{s, note})
+	default:
+		c.Notes = append(c.Notes, note)
 	}
 }

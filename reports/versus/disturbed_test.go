@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/versus"
 )
@@ -17,11 +18,11 @@ func slowWhileBusy(arm *result.Arm, factor float64) {
 	}
 }
 
-func wantGate(t *testing.T, c *versus.Comparison, metric string, want versus.Gate) string {
+func wantGate(t *testing.T, c *versus.Comparison, metric string, want result.GateOutcome) string {
 	t.Helper()
-	got, lines, err := c.Check([]versus.Limit{{Metric: metric, Most: 0.25}})
+	got, lines, err := checkLimits(c, []gate.Limit{{Metric: metric, Most: 0.25}})
 	if err != nil || got != want {
-		t.Errorf("got outcome %d, %q and error %v, want outcome %d", got, lines, err, want)
+		t.Errorf("got outcome %s, %q and error %v, want outcome %s", got, lines, err, want)
 	}
 	return strings.Join(lines, "\n")
 }
@@ -30,12 +31,12 @@ func TestLimitPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
 	gen := newResultGenerator(t)
 	for name, c := range map[string]struct {
 		slowdown, busyBase, busyNew float64
-		want                        versus.Gate
+		want                        result.GateOutcome
 	}{
-		"harmless disturbance":           {1, 1, 1.05, versus.GateHeld},
-		"slow only in disturbed time":    {1, 1, 50, versus.GateUnknown},
-		"slow throughout":                {5, 1, 2, versus.GateFailed},
-		"a busy base hides a regression": {5, 5, 1, versus.GateUnknown},
+		"harmless disturbance":           {1, 1, 1.05, result.GatePassed},
+		"slow only in disturbed time":    {1, 1, 50, result.GateInconclusive},
+		"slow throughout":                {5, 1, 2, result.GateFailed},
+		"a busy base hides a regression": {5, 5, 1, result.GateInconclusive},
 	} {
 		t.Run(name, func(t *testing.T) {
 			base := gen.result(1, 8, 1)
@@ -46,7 +47,7 @@ func TestLimitPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
 			}
 
 			comparison := compare(t, versus.Options{}, base, fresh)
-			held := c.want == versus.GateHeld
+			held := c.want == result.GatePassed
 			if text := wantGate(t, comparison, "response.p99", c.want); strings.Contains(text, "all of the time") == held {
 				t.Errorf("got %q, want both changes unless the limit passes", text)
 			}
@@ -56,7 +57,7 @@ func TestLimitPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
 
 			// A busy host alone makes no metric better or worse.
 			got := findRow(t, comparison, "transport=tcp", "response p99").Verdict
-			if (got == versus.Worse) != (c.want == versus.GateFailed) || got == versus.Better {
+			if (got == versus.Worse) != (c.want == result.GateFailed) || got == versus.Better {
 				t.Errorf("got the verdict %q", got)
 			}
 
@@ -82,7 +83,7 @@ func TestLimitOnWritesCoversAWriteOnlyArm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantGate(t, c, "write_response.p50", versus.GateHeld)
+	wantGate(t, c, "write_response.p50", result.GatePassed)
 }
 
 func TestLimitOnOneOperationCoversTwoArmsThatHaveNoOther(t *testing.T) {
@@ -101,7 +102,7 @@ func TestLimitOnOneOperationCoversTwoArmsThatHaveNoOther(t *testing.T) {
 			}
 		}
 
-		wantGate(t, compare(t, versus.Options{}, base, fresh), name, versus.GateFailed)
+		wantGate(t, compare(t, versus.Options{}, base, fresh), name, result.GateFailed)
 	}
 }
 
@@ -118,5 +119,5 @@ func TestBusyHostDoesNotExcuseDiskUse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantGate(t, c, "disk_use", versus.GateFailed)
+	wantGate(t, c, "disk_use", result.GateFailed)
 }

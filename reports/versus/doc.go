@@ -17,8 +17,8 @@
 // Options.Floor, a repeat of the base (an A/A test), can lower or raise that allowance. A difference between the stored
 // calibrations is only a warning. The arms of one result are interleaved, so they have no drift.
 //
-// A [Limit] is checked against the runs, with and without the time in which the host was busy. It applies to a
-// secondary metric only if it names it.
+// [Comparison.Check] passes the rows to package gate. A regression limit applies to a secondary metric only if it
+// names it.
 //
 // Results that were measured under different conditions are rejected with a [ConditionsError], unless Options.Anyway is
 // set. The conditions are the hosts, the durability class and all scenario keys except the settings under test. The

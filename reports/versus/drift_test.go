@@ -24,17 +24,17 @@ func TestGateUsesNoiseFloor(t *testing.T) {
 	gen := newResultGenerator(t)
 	for _, c := range []struct {
 		repeatFactor, factor float64
-		want                 versus.Gate
+		want                 result.GateOutcome
 	}{
-		{1.02, 1, versus.GateHeld},
-		{1.2, 1, versus.GateUnknown},   // the measured drift may hide a regression
-		{1.02, 1.3, versus.GateFailed}, // the noise floor is within the run-to-run variation
+		{1.02, 1, result.GatePassed},
+		{1.2, 1, result.GateInconclusive}, // the measured drift may hide a regression
+		{1.02, 1.3, result.GateFailed},    // the noise floor is within the run-to-run variation
 	} {
 		got := compare(t, versus.Options{Floor: gen.result(1, 8, c.repeatFactor)}, gen.result(1, 8, 1),
 			gen.result(1, 8, c.factor+.001))
-		gate, lines := checkGate(t, got, "response.p50", .1)
-		if gate != c.want || (gate != versus.GateHeld && !strings.Contains(lines, "%], drift ±")) {
-			t.Errorf("%+v: got gate %v: %s", c, gate, lines)
+		outcome, lines := checkGate(t, got, "response.p50", .1)
+		if outcome != c.want || (outcome != result.GatePassed && !strings.Contains(lines, "%], drift ±")) {
+			t.Errorf("%+v: got gate %v: %s", c, outcome, lines)
 		}
 	}
 }
@@ -42,7 +42,7 @@ func TestGateUsesNoiseFloor(t *testing.T) {
 // Injected delay is constant, so the allowance for host drift does not apply to that part of the latency.
 func TestDriftAllowanceExcludesInjectedDelay(t *testing.T) {
 	gen := newResultGenerator(t)
-	for floorUs, want := range map[float64]versus.Gate{600: versus.GateUnknown, 10_600: versus.GateFailed} {
+	for floorUs, want := range map[float64]result.GateOutcome{600: result.GateInconclusive, 10_600: result.GateFailed} {
 		base := gen.result(1, 8, 11)
 		candidate := gen.result(2, 8, 11*1.41)
 		for _, r := range []*result.Result{base, candidate} {
@@ -51,12 +51,12 @@ func TestDriftAllowanceExcludesInjectedDelay(t *testing.T) {
 			r.Summary.Arms[0].FloorUs = &floorUs
 		}
 		c := compare(t, versus.Options{}, base, candidate)
-		if gate, lines := checkGate(t, c, "response.p50", .1); gate != want {
-			t.Errorf("p50, with an estimated minimum latency of %v µs: got gate %v: %s", floorUs, gate, lines)
+		if outcome, lines := checkGate(t, c, "response.p50", .1); outcome != want {
+			t.Errorf("p50, with an estimated minimum latency of %v µs: got gate %v: %s", floorUs, outcome, lines)
 		}
-		if gate, lines := checkGate(t, c, "response.p99",
-			.1); gate != versus.GateUnknown { // the injected delay is a small part of the p99 latency
-			t.Errorf("p99, with an estimated minimum latency of %v µs: got gate %v, want GateUnknown: %s", floorUs, gate, lines)
+		if outcome, lines := checkGate(t, c, "response.p99",
+			.1); outcome != result.GateInconclusive { // the injected delay is a small part of the p99 latency
+			t.Errorf("p99, with an estimated minimum latency of %v µs: got gate %v, want GateUnknown: %s", floorUs, outcome, lines)
 		}
 	}
 }
@@ -76,11 +76,11 @@ func TestModeledLossIsInconclusive(t *testing.T) {
 				}
 			}
 			c := compareArms(t, versus.Options{Floor: gen.result(3, 12, 5)}, r) // CompareArms ignores the noise floor
-			gate, lines := checkGate(t, c, "response.p50", .1)
+			outcome, lines := checkGate(t, c, "response.p50", .1)
 			verdict := findRow(t, c, "transport=quic", "response p50").Verdict
-			if (verdict != versus.Inconclusive) != conclusive || (gate != versus.GateUnknown) != conclusive ||
+			if (verdict != versus.Inconclusive) != conclusive || (outcome != result.GateInconclusive) != conclusive ||
 				strings.Contains(lines, "not comparable") == conclusive {
-				t.Errorf("placement %s, latency factor %v: got verdict %s and gate %v: %s", placement, factor, verdict, gate, lines)
+				t.Errorf("placement %s, latency factor %v: got verdict %s and gate %v: %s", placement, factor, verdict, outcome, lines)
 			}
 		}
 	}
@@ -133,8 +133,8 @@ func TestStorageCheckTimingsDoNotPreventComparison(t *testing.T) {
 	} {
 		candidate.Manifest.Storage = storage
 		c := compare(t, versus.Options{}, base, candidate)
-		if gate, lines := checkGate(t, c, "response.p50", .1); gate != versus.GateHeld || len(c.Warnings) != wantWarnings {
-			t.Errorf("storage %s: got gate %v (%s) and warnings %q", storage, gate, lines, c.Warnings)
+		if outcome, lines := checkGate(t, c, "response.p50", .1); outcome != result.GatePassed || len(c.Warnings) != wantWarnings {
+			t.Errorf("storage %s: got gate %v (%s) and warnings %q", storage, outcome, lines, c.Warnings)
 		}
 	}
 }

@@ -5,157 +5,132 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/reports/format"
 )
-
-// Limit is the maximum allowed regression.
-type Limit struct {
-	Metric string  // such as response.p99, outage[leader-kill] or a Row.Metric; "" means all primary metrics
-	Most   float64 // 0.1 allows a metric to be worse by a factor of 1.1
-}
-
-// ParseLimit parses a limit such as "10%" or "response.p99=10%".
-func ParseLimit(text string) (Limit, error) {
-	at := strings.LastIndex(text, "=")
-	number, percent := strings.CutSuffix(strings.TrimSpace(text[at+1:]), "%")
-	value, err := strconv.ParseFloat(number, 64)
-	if err != nil || !percent || !(value >= 0 && value <= 1000) {
-		return Limit{}, fmt.Errorf("maximum regression %q: must be 0%% to 1000%%, such as 10%% or response.p99=10%%", text)
-	}
-	return Limit{Metric: strings.TrimSpace(text[:max(0, at)]), Most: value / 100}, nil
-}
 
 // ErrNoSuchMetric is wrapped by the error for a limit on a metric that was not compared.
 var ErrNoSuchMetric = errors.New("no such metric was compared")
 
-// Gate is the outcome of checking limits.
-type Gate int
-
-// The outcomes, from best to worst.
-const (
-	GateHeld    Gate = iota // every interval is within its limit, if the host drifted no more than was measured
-	GateUnknown             // inconclusive
-	GateFailed              // a confidence interval lies beyond its limit, even after allowing for drift
-)
-
-// Check applies limits. It returns the worst outcome, and a line for each row that did not pass. No limit passes if
-// Comparison.Doubtful is not empty. A limit that matches no row is an error, because it could never fail.
-func (c *Comparison) Check(limits []Limit) (gate Gate, lines []string, err error) {
-	if len(limits) > 0 && len(c.Doubtful) > 0 {
-		gate, lines = GateUnknown, slices.Clone(c.Doubtful)
-	}
-
+// Check applies regression limits to the rows, and thresholds to the new results, and sets Comparison.Gate. A limit or
+// a threshold that matches nothing is an error, because it could never fail.
+func (c *Comparison) Check(limits []gate.Limit, thresholds []gate.Threshold) error {
+	var checks []result.Check
 	for _, l := range limits {
-		selector, err := analysis.ParseSelector(l.Metric)
-		covers := func(k analysis.Key) bool {
-			return (l.Metric == "" && !k.Definition().Secondary) || (err == nil && selector.Matches(k))
+		own := c.checkLimit(l)
+		if len(own) == 0 {
+			names := format.DistinctOf(c.Rows, func(r Row) string { return r.key.String() })
+			return fmt.Errorf("maximum regression of %q: %w; choose from %s", l.Metric, ErrNoSuchMetric,
+				strings.Join(slices.Sorted(slices.Values(names)), " "))
 		}
-		matched := false
-		for _, u := range c.unmatched {
-			if covers(u.key) {
-				gate, lines, matched = max(gate, GateUnknown), append(lines, u.note), true
-			}
-		}
+		checks = append(checks, own...)
+	}
 
-		var others []string
-		for i := range c.Rows {
-			r := &c.Rows[i]
-			if !r.gated() {
-				continue
+	for _, r := range c.news {
+		for _, t := range thresholds {
+			if !t.MeasuredIn(c.tableOf(r)) {
+				return fmt.Errorf("%s: %w", c.nameOf(r), t.NotMeasured())
 			}
-
-			named := covers(r.base.Key) || covers(r.part) || l.Metric == r.Metric || l.Metric == rowName(r.part)
-			if (l.Metric == "" && r.secondary()) || (l.Metric != "" && !named) {
-				others = append(others, r.name())
-				continue
+			for _, check := range gate.Check(c.tableOf(r), []gate.Threshold{t}).Checks {
+				check.Arm = c.armOf(c.nameOf(r), check.Arm)
+				checks = append(checks, check)
 			}
-
-			matched = true
-			if outcome, line := c.checkRow(r, l.Most); outcome != GateHeld {
-				gate, lines = max(gate, outcome), append(lines, fmt.Sprintf("%s, %s, %s: %s", r.New, r.Arm, r.name(), line))
-			}
-		}
-
-		if !matched {
-			slices.Sort(others)
-			return gate, nil, fmt.Errorf("maximum regression of %q: %w; choose from %s", l.Metric, ErrNoSuchMetric,
-				strings.Join(slices.Compact(others), " "))
 		}
 	}
 
-	return gate, lines, nil
+	c.Gate = gate.Of(checks)
+	return nil
 }
 
-// checkRow applies a limit to one row. If the row does not pass, it also returns an explanation.
-func (c *Comparison) checkRow(r *Row, limit float64) (Gate, string) {
-	if r.variants != nil && !r.identical {
-		return c.checkVariants(*r.variants, limit)
+// armOf names an arm, and its result if several are compared with the base.
+func (c *Comparison) armOf(result, arm string) string {
+	if len(c.News) > 1 && !c.interleaved {
+		return result + ", " + arm
 	}
-	gate, change, text := c.judge(r, limit)
-	return gate, explain(change, limit, text)
+	return arm
 }
 
-func explain(change string, limit float64, outcome string) string {
-	return fmt.Sprintf("%s, limit %.4g%%: %s", change, 100*limit, outcome)
-}
+// checkLimit returns a check for each metric that a limit covers.
+func (c *Comparison) checkLimit(l gate.Limit) (checks []result.Check) {
+	selector, err := gate.ParseSelector(l.Metric)
+	names := func(s *result.Series) bool { return err == nil && selector.Selects(s) }
+	describe := func(name string) string { return name + " regression<" + result.AsLimit(l.Most, metric.Fraction) }
 
-// judge applies a limit to the values of a row, which may be nil. It also describes the change and the outcome.
-func (c *Comparison) judge(r *Row, limit float64) (gate Gate, change, text string) {
-	if r == nil {
-		return GateUnknown, "unknown", "inconclusive: a side has no value"
+	for _, u := range c.unmatched {
+		if names(u.series) || (l.Metric == "" && !isSecondary(u.series)) {
+			checks = append(checks, result.Check{
+				Threshold: describe(keyOf(u.series).String()),
+				Metric:    u.series.Metric,
+				Outcome:   result.GateInconclusive,
+				Note:      u.note,
+			})
+		}
 	}
 
-	a, b := r.groups()
-	found := c.rule(r).Regression(a, b, limit)
-	single := stats.Rule{}.Compare(a, b) // the limit is checked against the uncorrected interval
-	gate, text, complete := GateFailed, "failed", r.BaseMissing == r.NewMissing
-	passes := (complete && found.Outcome == stats.Equivalent) || r.gross(0) == Better
+	for _, r := range slices.Concat(c.Rows, c.errorFree) {
+		named := names(&result.Series{Metric: r.key.Name, Point: r.key.At}) || l.Metric == r.Metric ||
+			(names(r.pair.Base) && names(r.pair.New) && r.pair.Base.Alias == r.pair.New.Alias)
+		if !r.gated() || (!named && (l.Metric != "" || r.secondary())) {
+			continue
+		}
+
+		check := c.checkRow(&r, l.Most)
+		check.Threshold = describe(r.key.Name)
+		check.Arm = c.armOf(r.New, r.Arm)
+		check.Metric = r.key.Name
+		check.At = r.key.At
+		if len(c.Doubtful) > 0 {
+			gate.Withhold(&check, strings.Join(c.Doubtful, "; "))
+		}
+		checks = append(checks, check)
+	}
+	return checks
+}
+
+// checkRow applies a limit to one row. The note has the interval, and says what would decide an inconclusive limit.
+func (c *Comparison) checkRow(r *Row, limit float64) result.Check {
+	rule := c.rule(r)
+	found := r.pair.Check(limit, rule)
 	switch {
-	case r.incomparable != "", !r.identical && ((passes && r.base.Disturbed) || (!passes && r.fresh.Disturbed)):
-		gate, text = GateUnknown, r.inconclusive(0, "")
-	case passes && r.flattered && !r.identical:
-		gate, text = GateUnknown, "inconclusive: the new value may be too good; see the warnings of its result"
-	case r.identical, passes:
-		gate = GateHeld
-		text = "passed"
-	case complete && found.Outcome == stats.Worse:
-	case r.gross(limit) == Worse:
-		text = fmt.Sprintf("failed: every run is over %d times worse", grossFactor)
-	default:
+	case r.incomparable != "":
+		return result.Check{Outcome: result.GateInconclusive, Note: "not comparable, because " + r.incomparable}
+	case !r.status.Quotable():
+		return result.Check{Outcome: result.GateInconclusive, Note: "the measurement is " + string(r.status)}
+	case r.identical:
+		return result.Check{Outcome: result.GatePassed, Note: "both sides are the same measurement"}
+	case found.Outcome == result.GateInconclusive && found.Note == "":
 		wider := ""
-		if passing := percentAbove(single.High * (1 + c.rule(r).Speedup)); passing <= 1000 {
+		if passing := percentAbove(found.Interval.High * (1 + rule.Speedup)); passing <= 1000 {
 			wider = fmt.Sprintf("a limit of %.0f%%", passing)
 		}
-		needed := 0
-		if found.MoreRuns > 0 {
-			needed = r.size() + found.MoreRuns
-		}
-		gate, text = GateUnknown, r.inconclusive(needed, wider)
+		found.Note = strings.TrimPrefix(r.inconclusive(found.Needed, wider), "inconclusive: ")
 	}
 
-	change = changeText(ends(single, r.base.HigherIsBetter()))
+	drift := ""
 	if r.drift > 0 {
-		change += fmt.Sprintf(", drift ±%.1f%%", 100*r.drift)
+		drift = fmt.Sprintf("drift ±%.1f%%", 100*r.drift)
 	}
-	return gate, change, text
+	found.Note = strings.Join(format.Distinct(intervalText(found.Interval), drift, found.Note), "; ")
+	return found.Check
 }
 
-// changeText formats a ratio and its interval in percent, like a limit.
-func changeText(ratio, low, high float64) string {
-	change := percentChange(ratio)
-	switch {
+// intervalText formats the interval of a ratio in percent, like a limit.
+func intervalText(c stats.Comparison) string {
+	switch _, low, high := ends(c, false); {
 	case low > 0 && high > 0:
-		return change + " [" + percentChange(low) + ", " + percentChange(high) + "]"
+		return percentChange(low) + " to " + percentChange(high)
 	case low > 0:
-		return change + " [at least " + percentChange(low) + "]"
+		return "at least " + percentChange(low)
 	case high > 0:
-		return change + " [at most " + percentChange(high) + "]"
+		return "at most " + percentChange(high)
+	default:
+		return "no interval"
 	}
-	return change + " [no interval]"
 }
 
 // percentChange formats a ratio as a percentage change, such as "+21%" or "-3.5%".

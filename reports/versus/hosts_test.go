@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/versus"
 )
@@ -116,18 +117,18 @@ func TestOutagesAreNotComparedIfTheRoundTripsChangedTheElectionTimeout(t *testin
 
 	for name, c := range map[string]struct {
 		was, now side
-		want     versus.Gate
+		want     result.GateOutcome
 	}{
-		"adjacent steps":   {side{31_900, "320ms"}, side{32_100, "480ms"}, versus.GateUnknown},
-		"base of 0.5.0":    {side{0, "170ms"}, side{17_000, "240ms"}, versus.GateUnknown},
-		"same timeout":     {side{31_900, "480ms"}, side{32_100, "480ms"}, versus.GateFailed},
-		"one own timeout":  {side{31_000, "320ms"}, side{31_900, "1s"}, versus.GateFailed},
-		"two own timeouts": {side{31_900, "500ms"}, side{32_100, "1s"}, versus.GateFailed},
+		"adjacent steps":   {side{31_900, "320ms"}, side{32_100, "480ms"}, result.GateInconclusive},
+		"base of 0.5.0":    {side{0, "170ms"}, side{17_000, "240ms"}, result.GateInconclusive},
+		"same timeout":     {side{31_900, "480ms"}, side{32_100, "480ms"}, result.GateFailed},
+		"one own timeout":  {side{31_000, "320ms"}, side{31_900, "1s"}, result.GateFailed},
+		"two own timeouts": {side{31_900, "500ms"}, side{32_100, "1s"}, result.GateFailed},
 	} {
 		comparison := compare(t, versus.Options{}, measure(1, c.was, 1), measure(2, c.now, 4))
-		got, lines, err := comparison.Check([]versus.Limit{{Metric: "outage", Most: 0.1}})
+		got, lines, err := checkLimits(comparison, []gate.Limit{{Metric: "outage", Most: 0.1}})
 		explained := strings.Contains(comparison.Text(), "different election timeouts")
-		if err != nil || got != c.want || explained != (c.want == versus.GateUnknown) {
+		if err != nil || got != c.want || explained != (c.want == result.GateInconclusive) {
 			t.Errorf("%s: got the gate %d with %q and the error %v, want %d", name, got, lines, err, c.want)
 		}
 	}

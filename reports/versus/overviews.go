@@ -36,33 +36,34 @@ func topics() []topic {
 		{overview.QuestionThroughput, overview.Capacity, []string{metric.Throughput}},
 		{overview.QuestionBatching, overview.Batching, []string{metric.Throughput, metric.ResponseP50}},
 		{overview.QuestionLeader, overview.Regions, []string{metric.WriteResponseP50, metric.ResponseP50}},
-		{overview.QuestionFailover, overview.Standard, []string{metric.Outage}},
-		{overview.QuestionFailover, overview.Loaded, []string{metric.Outage}},
-		{overview.QuestionRegionLoss, overview.RegionLoss, []string{metric.Outage}},
+		{overview.QuestionFailover, overview.Standard, []string{metric.Outage, metric.Errors}},
+		{overview.QuestionFailover, overview.Loaded, []string{metric.Outage, metric.Errors}},
+		{overview.QuestionRegionLoss, overview.RegionLoss, []string{metric.Outage, metric.Errors}},
 	}
 }
 
-// of returns the topic's metrics of an arm. If reads and writes are divided, it omits their common response time.
-func (t topic) of(r *result.Result, arm *result.Arm, time coverage) (kept []analysis.Metric) {
-	all := append(metricsOf(r, arm, time), fixedRate(arm, time)...)
-	divided := slices.ContainsFunc(all, func(m analysis.Metric) bool { return m.Name == metric.WriteResponseP50 })
+// of returns the topic's series of an arm. If reads and writes are divided, it omits their common response time.
+func (t topic) of(arm *result.Arm, all []*result.Series) (kept []*result.Series) {
+	divided := slices.ContainsFunc(all, func(s *result.Series) bool { return s.Metric == metric.WriteResponseP50 })
 	for _, name := range t.metrics {
-		for _, m := range all {
-			if m.Name == name && (!divided || m.At != "" || (name != metric.ResponseP50 && name != metric.ResponseP99)) {
-				kept = append(kept, m)
+		for _, s := range all {
+			common := s.Point == "" && (name == metric.ResponseP50 || name == metric.ResponseP99)
+			ofTrials := name == metric.Errors && s.Thresholds == result.NamedThreshold
+			if s.Metric == name && !(divided && common) && (!s.Supplement || ofTrials) {
+				kept = append(kept, s)
 			}
 		}
 	}
 
 	if t.part == overview.Capacity && len(arm.Closed) > 0 {
-		peak := analysis.AtPeak(arm, metric.Throughput)
-		if i := slices.IndexFunc(kept, func(m analysis.Metric) bool { return m.Key == peak }); i >= 0 {
-			best := kept[i]
-			best.At = analysis.BestLevel // the other overview may have its peak at another level
-			kept = append(kept, best)
+		best := analysis.Key{Name: metric.Throughput, At: analysis.BestLevel}
+		if level := find(kept, analysis.AtPeak(arm, metric.Throughput)); level != nil && find(kept, best) == nil {
+			peak := *level // a single level is its own peak
+			peak.Point = analysis.BestLevel
+			kept = append(kept, &peak)
 		}
 		for _, added := range arm.Closed[len(analysis.ListedLevels(arm)):] {
-			kept = slices.DeleteFunc(kept, func(m analysis.Metric) bool { return m.At == analysis.ClosedPoint(added) })
+			kept = slices.DeleteFunc(kept, func(s *result.Series) bool { return s.Point == analysis.ClosedPoint(added) })
 		}
 	}
 	return kept
@@ -86,32 +87,14 @@ func (t topic) shared(was, now *result.Result) selection {
 
 	withPeak := t.part == overview.Capacity && hasPeak(was) && hasPeak(now) &&
 		(analysis.HasLevels(was) || analysis.HasLevels(now) || !slices.Equal(levels(was), levels(now)))
-	return func(r *result.Result, arm *result.Arm, time coverage) []analysis.Metric {
-		return slices.DeleteFunc(t.of(r, arm, time), func(m analysis.Metric) bool {
-			if m.At == analysis.BestLevel {
+	return func(arm *result.Arm, all []*result.Series) []*result.Series {
+		return slices.DeleteFunc(t.of(arm, all), func(s *result.Series) bool {
+			if s.Point == analysis.BestLevel {
 				return !withPeak
 			}
-			return withPeak && (!slices.Contains(levels(was), m.At) || !slices.Contains(levels(now), m.At))
+			return withPeak && (!slices.Contains(levels(was), s.Point) || !slices.Contains(levels(now), s.Point))
 		})
 	}
-}
-
-// fixedRate returns the median latency of each run at the first rate of an in-process open loop. An overloaded run
-// gives a lower bound.
-func fixedRate(arm *result.Arm, time coverage) []analysis.Metric {
-	if len(arm.OpenRuns) == 0 {
-		return nil
-	}
-	m := analysis.Metric{Key: analysis.Key{Name: metric.ResponseP50}}
-	for _, run := range arm.OpenRuns {
-		if len(run) == 0 || run[0].P50Us <= 0 || (!run[0].Valid() && !overview.Overloaded(run[0])) {
-			m.Missing++
-			continue
-		}
-		m.Values, m.LowerBound = append(m.Values, run[0].P50Us), m.LowerBound || overview.Overloaded(run[0])
-		m.Disturbed = m.Disturbed || (time == undisturbedTime && run[0].Disturbed)
-	}
-	return []analysis.Metric{m}
 }
 
 // label names a row of the topic within its question.
@@ -120,6 +103,8 @@ func (t topic) label(arm *result.Arm, k analysis.Key) string {
 	switch i, ok := overview.Combination(arm.Name); {
 	case ok && strings.Count(arm.Name, "=") == 2:
 		return overview.Combinations()[i] + map[bool]string{true: " ops/s", false: " p50"}[k.Name == metric.Throughput]
+	case k.Name == metric.Errors:
+		return t.label(arm, analysis.Key{Name: metric.Outage, At: k.At}) + ", errors"
 	case t.part == overview.Loaded:
 		return name + ", heavy load"
 	case t.part == overview.Sustained && k.Name == metric.Throughput:
@@ -133,7 +118,7 @@ func (t topic) label(arm *result.Arm, k analysis.Key) string {
 			}
 		}
 		return name + ", peak"
-	case len(t.metrics) == 1:
+	case len(t.metrics) == 1 || k.Name == metric.Outage:
 		return cmp.Or(name, k.Name)
 	}
 
@@ -223,16 +208,12 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 		changed = append(changed, c.separateMethod(t.part, own)...)
 		for i := range c.Rows[first:] {
 			r := &c.Rows[first+i]
-			r.New, r.question, r.label = c.News[0], t.question, t.label(counterpart(now, now, r.Arm), r.base.Key)
+			r.New, r.question, r.label = c.News[0], t.question, t.label(counterpart(now, now, r.Arm), r.key)
 		}
 	}
 
-	for _, u := range c.unmatched { // an overview has no secondary metrics
-		c.Notes = append(c.Notes, u.note)
-	}
-	c.unmatched = nil
 	if c.headlineDiffers != "" { // the other throughputs alone must not pass a limit on the throughput
-		c.unmatched = []unmatchedMetric{{analysis.Key{Name: metric.Throughput}, c.headlineDiffers}}
+		c.unmatched = []unmatchedMetric{{&result.Series{Metric: metric.Throughput}, c.headlineDiffers}}
 	}
 	if len(c.Rows) == 0 && len(c.Notes) > 0 {
 		return nil, errors.New("nothing to compare: " + c.Notes[0])

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -43,8 +44,8 @@ func TestOverviewsAreComparedByQuestion(t *testing.T) {
 			t.Errorf("got %d columns, want at most 80: %s", n, line)
 		}
 	}
-	if gate, _, err := c.Check([]versus.Limit{{Most: .1}}); gate != versus.GateFailed || err != nil {
-		t.Errorf("limit without a metric name: got gate %d and error %v, want a failure", gate, err)
+	if outcome, _, err := checkLimits(c, []gate.Limit{{Most: .1}}); outcome != result.GateFailed || err != nil {
+		t.Errorf("limit without a metric name: got gate %d and error %v, want a failure", outcome, err)
 	}
 	if _, err := c.WritePage(filepath.Join(t.TempDir(), "page")); err != nil {
 		t.Error(err)
@@ -52,8 +53,8 @@ func TestOverviewsAreComparedByQuestion(t *testing.T) {
 
 	c, text = compareOverviews(t, base, base)
 	reporttest.Contains(t, text, "TCP, heavy load", "!left out")
-	if gate, lines, _ := c.Check([]versus.Limit{{Most: .1}}); gate != versus.GateHeld {
-		t.Errorf("same overview: got gate %d, want a pass: %q", gate, lines)
+	if outcome, lines, _ := checkLimits(c, []gate.Limit{{Most: .1}}); outcome != result.GatePassed {
+		t.Errorf("same overview: got gate %d, want a pass: %q", outcome, lines)
 	}
 }
 
@@ -74,8 +75,8 @@ func TestPartOfOnlyOneOverviewPassesNoLimit(t *testing.T) {
 	}
 	c, text := compareOverviews(t, base, fresh)
 	reporttest.Contains(t, text, "latency is left out: only one overview has it", "!commit p50")
-	if gate, _, _ := c.Check([]versus.Limit{{Most: .1}}); gate != versus.GateUnknown {
-		t.Errorf("got gate %d, want inconclusive", gate)
+	if outcome, _, _ := checkLimits(c, []gate.Limit{{Most: .1}}); outcome != result.GateInconclusive {
+		t.Errorf("got gate %d, want inconclusive", outcome)
 	}
 }
 
@@ -202,13 +203,13 @@ func TestThroughputOfASearchIsNotComparedWithThatOfAClosedLoop(t *testing.T) {
 
 	c, text := compareOverviews(t, earlier, later)
 	reporttest.Contains(t, text, "their method differs", "QUIC commit p50", "!, peak", "!sustained ", "!only one overview")
-	limits := []versus.Limit{{Metric: "throughput", Most: 10}}
-	if gate, _, err := c.Check(limits); gate != versus.GateUnknown || err != nil {
-		t.Errorf("got gate %d and error %v, want an inconclusive limit on the throughput", gate, err)
+	limits := []gate.Limit{{Metric: "throughput", Most: 10}}
+	if outcome, _, err := checkLimits(c, limits); outcome != result.GateInconclusive || err != nil {
+		t.Errorf("got gate %d and error %v, want an inconclusive limit on the throughput", outcome, err)
 	}
-	gate, lines, err := c.Check([]versus.Limit{{Metric: "commit.p50", Most: 10}})
-	if gate != versus.GateHeld || err != nil {
-		t.Errorf("got gate %d, %q and error %v, want a limit on the latency to pass", gate, lines, err)
+	outcome, lines, err := checkLimits(c, []gate.Limit{{Metric: "commit.p50", Most: 10}})
+	if outcome != result.GatePassed || err != nil {
+		t.Errorf("got gate %d, %q and error %v, want a limit on the latency to pass", outcome, lines, err)
 	}
 
 	_, text = compareOverviews(t, later, later)
@@ -222,8 +223,8 @@ func TestHeadlineWithOtherClientsPassesNoLimit(t *testing.T) {
 
 	c, text := compareOverviews(t, base, fresh)
 	reporttest.Contains(t, text, "different clients", "!TCP, sustained")
-	limits := []versus.Limit{{Metric: "throughput", Most: 10}}
-	if gate, _, err := c.Check(limits); gate != versus.GateUnknown || err != nil {
-		t.Errorf("got gate %d and error %v, want an inconclusive limit on the throughput", gate, err)
+	limits := []gate.Limit{{Metric: "throughput", Most: 10}}
+	if outcome, _, err := checkLimits(c, limits); outcome != result.GateInconclusive || err != nil {
+		t.Errorf("got gate %d and error %v, want an inconclusive limit on the throughput", outcome, err)
 	}
 }

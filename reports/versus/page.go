@@ -34,6 +34,11 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 		}},
 	}
 
+	if c.Gate != nil && len(c.Gate.Checks) > 0 {
+		limits := format.GateTable(c.Gate.Checks, func(arm string) string { return arm })
+		limits.Caption = "The limits: " + string(c.Gate.Outcome) + "."
+		d.First = slices.Insert(d.First, 0, page.Block(page.Table{Table: limits}))
+	}
 	if caveats := c.caveats(); len(caveats) > 0 {
 		d.First = append(d.First, page.List{Items: caveats})
 	}
@@ -101,7 +106,7 @@ func (c *Comparison) figure() plot.Figure {
 		}
 
 		last := &panels[len(panels)-1]
-		row := plot.RatioRow{Label: r.caption(), HigherIsBetter: r.base.HigherIsBetter()}
+		row := plot.RatioRow{Label: r.caption(), HigherIsBetter: r.key.HigherIsBetter()}
 		row.Ratio, row.Low, row.High = ends(r.shown, false)
 		last.Rows = append(last.Rows, row)
 	}

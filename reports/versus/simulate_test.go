@@ -191,25 +191,25 @@ func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
 
 	for _, c := range []struct {
 		calibrationFactor, factor float64
-		gate                      versus.Gate
+		outcome                   result.GateOutcome
 		want                      string
 	}{
-		{1, 2, versus.GateFailed, ""},
-		{2, 2, versus.GateFailed, "+100%"},
-		{.5, 2, versus.GateFailed, "-50%"},
-		{2, 1, versus.GateHeld, "+100%"},
-		{1, 1, versus.GateHeld, ""},
-		{.85, 1, versus.GateHeld, ""}, // within the normal variation of the calibration
-		{.77, 1, versus.GateHeld, "-23%"},
+		{1, 2, result.GateFailed, ""},
+		{2, 2, result.GateFailed, "+100%"},
+		{.5, 2, result.GateFailed, "-50%"},
+		{2, 1, result.GatePassed, "+100%"},
+		{1, 1, result.GatePassed, ""},
+		{.85, 1, result.GatePassed, ""}, // within the normal variation of the calibration
+		{.77, 1, result.GatePassed, "-23%"},
 	} {
 		got := compare(t, versus.Options{}, withCalibration(1, gen.result(1, 6, 1)),
 			withCalibration(c.calibrationFactor, gen.result(2, 6, c.factor)))
-		gate, lines := checkGate(t, got, "response.p50", .1)
+		outcome, lines := checkGate(t, got, "response.p50", .1)
 		text := got.Text()
-		if gate != c.gate || strings.Contains(lines, "--runs") || strings.Count(text, "response.p50") != 1 ||
+		if outcome != c.outcome || strings.Contains(lines, "--runs") || strings.Count(text, "response.p50") != 1 ||
 			strings.Contains(text, "calibrated latency changed by "+c.want) != (c.want != "") ||
 			!strings.Contains(text, "assumes that there was no drift") || !strings.Contains(text, "raftmark ab") {
-			t.Errorf("%+v: got gate %v (%s) and comparison\n%s", c, gate, lines, text)
+			t.Errorf("%+v: got gate %v (%s) and comparison\n%s", c, outcome, lines, text)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
@@ -61,7 +62,7 @@ func (c *Comparison) table(outcome func(*Row) string) *table.Table {
 func count(v result.Value) int { return max(len(v.Runs), len(v.Sample.Values)) }
 
 func valueCell(v result.Value) table.Cell {
-	if v.Value == 0 {
+	if v.Metric == "" {
 		return format.Missing()
 	}
 	return format.ValueCell(v)
@@ -138,7 +139,7 @@ func (c *Comparison) caveats() (lines []string) {
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.byFactor }) {
 		lines = append(lines, fmt.Sprintf("If all runs of one side are over %d times those of the other, a median or "+
 			"throughput is decided without its interval. A host that was disturbed for a whole run can cause that too.",
-			grossFactor))
+			gate.GrossFactor))
 	}
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Verdict == Inconclusive }) {
 		lines = append(lines, "Inconclusive does not mean equal: the true ratio may be anywhere in the interval.")
@@ -147,7 +148,19 @@ func (c *Comparison) caveats() (lines []string) {
 		}
 	}
 
-	return slices.Concat(c.unrankedSentences(), lines, c.driftSentences(), c.Notes, c.leftOut)
+	return slices.Concat(c.boundSentences(), c.unrankedSentences(), lines, c.driftSentences(), c.Notes, c.leftOut)
+}
+
+// boundSentences says why some values are only bounds.
+func (c *Comparison) boundSentences() (lines []string) {
+	for i := range c.Rows {
+		for _, v := range []result.Value{c.Rows[i].from, c.Rows[i].to} {
+			if v.Bound != result.Exact {
+				lines = append(lines, "A value with ≤ or ≥ is only a bound, because "+v.Cause.Reason()+".")
+			}
+		}
+	}
+	return format.Distinct(lines...)
 }
 
 // unrankedSentences says why some rows do not rank their arms.
@@ -157,15 +170,27 @@ func (c *Comparison) unrankedSentences() (lines []string) {
 			if r.unranked != reason {
 				return ""
 			}
-			return r.base.Name
+			return r.key.Name
 		})
 		lines = append(lines, "Not ranked, because "+reason+": "+format.Listed(metrics)+".")
 	}
 	return lines
 }
 
-// Text returns the comparison for a terminal. Each metric of an arm appears once.
+// Text returns the comparison for a terminal, followed by the outcome of each limit.
 func (c *Comparison) Text() string {
+	var text strings.Builder
+	text.WriteString(c.tableText())
+	if c.Gate != nil {
+		for _, check := range c.Gate.Checks {
+			fmt.Fprintf(&text, "limit: %s\n", check)
+		}
+	}
+	return text.String()
+}
+
+// tableText returns the title, the warnings, the table and its caveats. Each metric of an arm appears once.
+func (c *Comparison) tableText() string {
 	lines := slices.Concat([]string{c.title()}, c.changes, c.methods)
 	for _, w := range c.Warnings {
 		lines = append(lines, "WARNING: "+w)

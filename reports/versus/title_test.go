@@ -46,8 +46,8 @@ func TestPageUsesTheStatusOfTheResult(t *testing.T) {
 		if quoted := findRow(t, c, "transport=quic", "response p50").Ratio > 0; quoted != want.Quotable() {
 			t.Errorf("%s: got a ratio = %v", want, quoted)
 		}
-		if gate, _ := checkGate(t, c, "outage", 9); gate != versus.GateUnknown {
-			t.Errorf("%s: got gate %v, want GateUnknown", want, gate)
+		if outcome, _ := checkGate(t, c, "outage", 9); outcome != result.GateInconclusive {
+			t.Errorf("%s: got gate %v, want GateUnknown", want, outcome)
 		}
 	}
 }

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"math"
 	"path/filepath"
+	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
@@ -23,66 +23,36 @@ func (c *Comparison) tableOf(r *result.Result) *result.Table {
 	return c.tables[r]
 }
 
-// valueOf returns the value that a result's table has for a metric of an arm. It is zero if the arm is not quotable,
-// or if some of its runs lack the metric.
-func (c *Comparison) valueOf(r *result.Result, arm *result.Arm, m analysis.Metric) result.Value {
-	own := c.tableOf(r).Arm(arm.Name)
-	if !own.Status.Quotable() {
-		return result.Value{}
-	}
-
-	keys := []analysis.Key{m.Key, {Name: analysis.Undivided(arm, m.Name), At: m.At}}
-	if m.At == analysis.BestLevel { // a single level is its own peak
-		keys = append(keys, analysis.AtPeak(arm, m.Name))
-	}
-	if len(arm.OpenRuns) > 0 && m.At == "" { // see fixedRate
-		keys = append(keys, analysis.Key{Name: m.Name, At: analysis.FixedRate})
-	}
-
-	for _, k := range keys {
-		for _, v := range own.Values {
-			level, _, _ := strings.Cut(v.Point, ",batch=") // see byLoad
-			if v.Metric == k.Name && (v.Point == k.At || level == k.At) {
-				return v
-			}
-		}
-	}
-	return result.Value{}
-}
-
-// addPeak adds the highest throughput of two closed loops. A limit covers their levels instead.
-func (c *Comparison) addPeak(base, fresh *result.Result, p pair) {
-	if !analysis.HasLevels(base) || !analysis.HasLevels(fresh) {
-		return
-	}
-
-	peak := analysis.Metric{Key: analysis.Key{Name: metric.Throughput, At: analysis.BestLevel}}
-	row := c.newRow(base, fresh, p, peak, peak)
-	if row.from.At == analysis.BestLevel && row.to.At == analysis.BestLevel {
-		row.base = peak
-		row.fresh = peak
-		if !c.interleaved {
-			row.allowForDrift(0, 0)
-		}
-		c.Rows = append(c.Rows, row)
-	}
+// seriesOf returns the selected series of an arm that have anything to compare.
+func (c *Comparison) seriesOf(r *result.Result, arm *result.Arm, selected selection) []*result.Series {
+	all := slices.Clone(c.tableOf(r).Arm(arm.Name).Series)
+	return selected(arm, slices.DeleteFunc(all, func(s *result.Series) bool {
+		return !s.Compared || len(s.Whole().Values) == 0
+	}))
 }
 
 // newRow returns the row of a metric, with the values that it shows.
-func (c *Comparison) newRow(base, fresh *result.Result, p pair, was, now analysis.Metric) Row {
+func (c *Comparison) newRow(base, fresh *result.Result, p pair, k analysis.Key, series gate.Pair) Row {
 	row := Row{
 		New:          filepath.Base(fresh.Dir),
 		Arm:          p.fresh.Name,
-		Metric:       rowName(was.Key),
+		Metric:       rowName(k),
 		Floor:        math.NaN(),
-		from:         c.valueOf(base, p.base, was),
-		to:           c.valueOf(fresh, p.fresh, now),
+		key:          k,
+		pair:         series,
+		whole:        series.Whole(),
+		undisturbed:  series.Undisturbed(),
 		status:       c.tableOf(fresh).Arm(p.fresh.Name).Status,
 		runs:         min(runsOf(p.base), runsOf(p.fresh)),
-		incomparable: whyIncomparable(base, fresh, p, was.Key),
-		part:         p.partOf(was.Key),
+		incomparable: whyIncomparable(base, fresh, p, k),
 	}
-	if status := c.tableOf(base).Arm(p.base.Name).Status; !status.Quotable() && row.status != result.StatusUnsafe {
+
+	if row.status.Quotable() {
+		row.to = series.New.Value
+	}
+	if status := c.tableOf(base).Arm(p.base.Name).Status; status.Quotable() {
+		row.from = series.Base.Value
+	} else if row.status != result.StatusUnsafe {
 		row.status = status
 	}
 	return row
@@ -95,6 +65,9 @@ func whyIncomparable(base, fresh *result.Result, p pair, k analysis.Key) string 
 	}
 	if k.OfFault() && pacedApart(base.Manifest.Hosts, fresh.Manifest.Hosts, p) {
 		return "the round trips led to different election timeouts; set election in the scenario"
+	}
+	if k.At == analysis.FixedRate && base != fresh && p.base.Open[0].OfferedPerS != p.fresh.Open[0].OfferedPerS {
+		return "the open loops had different rates"
 	}
 	return ""
 }
@@ -117,39 +90,40 @@ func pacedApart(was, now []result.Host, p pair) bool {
 	return before != after && (wasDerived || isDerived)
 }
 
-// hasRatio reports whether the values of a row can be divided.
-func (r *Row) hasRatio() bool {
-	return r.from.Value > 0 && r.to.Value > 0 && !r.from.Pooled && !r.to.Pooled && r.incomparable == "" &&
-		(!r.from.Sample.LowerBound || !r.to.Sample.LowerBound)
+// compared returns the values of a row as a ratio takes them. ok is false if they cannot be divided.
+func (r *Row) compared() (from, to result.Value, ok bool) {
+	from, hasFrom := analysis.Compared(r.pair.Base)
+	to, hasTo := analysis.Compared(r.pair.New)
+	return from, to, hasFrom && hasTo && r.status.Quotable() && r.incomparable == "" && analysis.HaveRatio(from, to)
 }
 
 // decide sets the ratio, the interval and the outcome of a row.
 func (c *Comparison) decide(r *Row) {
-	switch {
+	switch from, to, hasRatio := r.compared(); {
 	case r.identical && r.status.Quotable():
 		r.shown = stats.Comparison{Ratio: 1, Low: 1, High: 1, Outcome: stats.Equivalent}
-	case !r.hasRatio():
+	case !hasRatio:
 		r.shown = stats.Comparison{Ratio: math.NaN(), High: math.Inf(1), Outcome: stats.Inconclusive}
 	case c.interleaved:
-		r.shown = c.withinResult(r)
+		r.shown = c.withinResult(r, from, to)
 	default:
-		c.decideBetweenResults(r)
+		c.decideBetweenResults(r, from, to)
 	}
 
-	r.Ratio, r.Low, r.High = ends(r.shown, r.base.HigherIsBetter())
+	r.Ratio, r.Low, r.High = ends(r.shown, r.key.HigherIsBetter())
 	r.Verdict = verdictOf(r.shown.Outcome)
 	if r.shown.MoreRuns > 0 {
-		r.Needed = min(len(r.from.Sample.Values), len(r.to.Sample.Values)) + r.shown.MoreRuns
+		r.Needed = r.whole.Size() + r.shown.MoreRuns
 	}
 }
 
 // withinResult returns the ratio that the result's table has for a row. The table has none for arms that differ in
 // several axes, which get the quotient of their values.
-func (c *Comparison) withinResult(r *Row) stats.Comparison {
+func (c *Comparison) withinResult(r *Row, from, to result.Value) stats.Comparison {
 	ratio, ok := c.tableOf(c.within).Ratio(r.from.Metric, r.from.At, c.Base, r.Arm)
 	found := analysis.Comparison(ratio.Estimate)
 	if !ok || r.from.Metric != r.to.Metric {
-		found = analysis.Quotient(c.rule(r), r.from, r.to)
+		found = analysis.Quotient(c.rule(r), from, to)
 	}
 	r.unranked = ratio.Unranked
 	if c.options.Threshold == 0 || r.unranked != "" {
@@ -161,9 +135,9 @@ func (c *Comparison) withinResult(r *Row) stats.Comparison {
 	decided := stats.Comparison{Outcome: stats.Inconclusive}
 	switch {
 	case found.Low >= 1/edge && found.High <= edge: // stalls may still prevent equivalence
-		decided = analysis.Quotient(stats.Rule{Margin: c.options.Threshold}, r.from, r.to)
+		decided = analysis.Quotient(stats.Rule{Margin: c.options.Threshold}, from, to)
 	case found.Low <= edge && found.High >= 1/edge:
-	case (found.Low > edge) == r.base.HigherIsBetter():
+	case (found.Low > edge) == r.key.HigherIsBetter():
 		decided.Outcome = stats.Better
 	default:
 		decided.Outcome = stats.Worse
@@ -177,7 +151,7 @@ func (c *Comparison) withinResult(r *Row) stats.Comparison {
 
 // decideBetweenResults divides the values of two results. A busy host affects only one of them, so it must not be the
 // possible cause of an outcome.
-func (c *Comparison) decideBetweenResults(r *Row) {
+func (c *Comparison) decideBetweenResults(r *Row, from, to result.Value) {
 	unpaired := func(v result.Value) result.Value { // different results share no rounds, and may differ in length
 		v.Sample.Rounds = nil
 		v.Sample.Stalls = 0
@@ -186,17 +160,19 @@ func (c *Comparison) decideBetweenResults(r *Row) {
 
 	rule := c.rule(r)
 	rule.Noise = c.options.Threshold
-	r.shown = analysis.Quotient(rule, unpaired(r.from), unpaired(r.to))
+	r.shown = analysis.Quotient(rule, unpaired(from), unpaired(to))
 
 	outcome := r.shown.Outcome
 	diverges := r.from.UndisturbedDiffers() || r.to.UndisturbedDiffers()
-	r.busy = diverges && rule.Compare(r.groups()).Outcome != outcome
-	switch gross := r.gross(rule.Noise); {
-	case r.busy, r.fresh.Disturbed && outcome != stats.Better, r.base.Disturbed && outcome != stats.Worse:
+	quiet := r.undisturbed
+	rule.HigherIsBetter = r.key.HigherIsBetter()
+	r.busy = diverges && rule.Compare(quiet.Base.Group, quiet.New.Group).Outcome != outcome
+	switch gross := quiet.Gross(max(rule.Noise, r.drift)); {
+	case r.busy, quiet.New.Disturbed && outcome != stats.Better, quiet.Base.Disturbed && outcome != stats.Worse:
 		r.shown.Outcome = stats.Inconclusive
 		r.shown.MoreRuns = 0
-	case outcome == stats.Inconclusive && gross != Inconclusive && !diverges:
-		r.shown.Outcome = stats.Outcome(gross)
+	case outcome == stats.Inconclusive && gross != stats.Inconclusive && !diverges:
+		r.shown.Outcome = gross
 		r.shown.MoreRuns = 0
 		r.byFactor = true
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/reports/resulttest"
@@ -227,36 +228,36 @@ func TestGate(t *testing.T) {
 		factor float64
 		runs   int
 		limit  string
-		want   versus.Gate
+		want   result.GateOutcome
 	}{
-		{1.8, 8, "response p99=10%", versus.GateFailed},
-		{1.3, 8, "response p99=10%", versus.GateUnknown}, // the difference may be host drift
-		{1.3, 8, "response p99=60%", versus.GateHeld},
-		{1.3, 8, "response p99=30%", versus.GateUnknown},
-		{.8, 8, "response p99=0%", versus.GateHeld},
-		{2, 3, "response.p99=10%", versus.GateFailed},
-		{1.3, 8, "outage.p50[leader-kill]=60%", versus.GateHeld},
-		{1, 3, "response.p99=20%", versus.GateHeld},
-		{1, 1, "response.p99=10%", versus.GateUnknown},
+		{1.8, 8, "response p99=10%", result.GateFailed},
+		{1.3, 8, "response p99=10%", result.GateInconclusive}, // the difference may be host drift
+		{1.3, 8, "response p99=60%", result.GatePassed},
+		{1.3, 8, "response p99=30%", result.GateInconclusive},
+		{.8, 8, "response p99=0%", result.GatePassed},
+		{2, 3, "response.p99=10%", result.GateFailed},
+		{1.3, 8, "outage.p50[leader-kill]=60%", result.GatePassed},
+		{1, 3, "response.p99=20%", result.GatePassed},
+		{1, 1, "response.p99=10%", result.GateInconclusive},
 	} {
-		limit, err := versus.ParseLimit(c.limit)
+		limit, err := gate.ParseLimit(c.limit)
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, lines, err := compare(t, versus.Options{}, base, gen.result(2, c.runs, c.factor)).Check([]versus.Limit{limit})
-		if err != nil || got != c.want || (got == versus.GateHeld) != (len(lines) == 0) {
+		got, lines, err := checkLimits(compare(t, versus.Options{}, base, gen.result(2, c.runs, c.factor)), []gate.Limit{limit})
+		if err != nil || got != c.want || (got == result.GatePassed) != (len(lines) == 0) {
 			t.Errorf("latency factor %v with limit %s: got gate %v, messages %q and error %v; want gate %v", c.factor, c.limit,
 				got, lines, err, c.want)
 		}
 	}
 
-	_, _, err := compare(t, versus.Options{}, base, base).Check([]versus.Limit{{Metric: "respnse p99", Most: .1}})
+	_, _, err := checkLimits(compare(t, versus.Options{}, base, base), []gate.Limit{{Metric: "respnse p99", Most: .1}})
 	if !errors.Is(err, versus.ErrNoSuchMetric) {
 		t.Errorf("limit on an unknown metric: got %v, want %v", err, versus.ErrNoSuchMetric)
 	}
 
 	for _, invalidLimit := range []string{"", "10", "x%", "-1%", "response p99", "1001%", "NaN%"} {
-		if _, err := versus.ParseLimit(invalidLimit); err == nil {
+		if _, err := gate.ParseLimit(invalidLimit); err == nil {
 			t.Errorf("ParseLimit(%q) succeeded, want an error", invalidLimit)
 		}
 	}
@@ -265,7 +266,7 @@ func TestGate(t *testing.T) {
 // Missing data must not count as a small value, and an invalid result must not pass the gate.
 func TestMissingDataLeavesGateUnknown(t *testing.T) {
 	gen := newResultGenerator(t)
-	limit := []versus.Limit{{Most: 9}}
+	limit := []gate.Limit{{Most: 9}}
 	base := gen.result(1, 8, 1)
 	for name, change := range map[string]func(*result.Result){
 		"trials without a leader": func(r *result.Result) {
@@ -280,15 +281,15 @@ func TestMissingDataLeavesGateUnknown(t *testing.T) {
 		candidate := gen.result(2, 8, 1)
 		change(candidate)
 		c := compare(t, versus.Options{}, base, candidate)
-		if gate, lines, err := c.Check(limit); gate != versus.GateUnknown || len(lines) == 0 || err != nil {
-			t.Errorf("%s: got gate %v, messages %q and error %v; want GateUnknown with a message", name, gate, lines, err)
+		if outcome, lines, err := checkLimits(c, limit); outcome != result.GateInconclusive || len(lines) == 0 || err != nil {
+			t.Errorf("%s: got gate %v, messages %q and error %v; want GateUnknown with a message", name, outcome, lines, err)
 		}
 	}
 
 	candidate := gen.result(2, 8, 1)
-	if gate, lines, err := compare(t, versus.Options{}, base, candidate).Check(limit); gate != versus.GateHeld ||
+	if outcome, lines, err := checkLimits(compare(t, versus.Options{}, base, candidate), limit); outcome != result.GatePassed ||
 		err != nil {
-		t.Errorf("complete data: got gate %v, messages %q and error %v; want GateHeld", gate, lines, err)
+		t.Errorf("complete data: got gate %v, messages %q and error %v; want GateHeld", outcome, lines, err)
 	}
 
 	candidate.Summary.Verdict = result.VerdictUnsafe
@@ -316,8 +317,8 @@ func TestCompareArmsWithinOneResult(t *testing.T) {
 		t.Fatal(err)
 	}
 	row := findRow(t, c, "transport=quic", "outage after leader-kill")
-	if len(row.BaseValues) != 12 || len(row.NewValues) != 12 {
-		t.Errorf("got %d and %d outages, want 12 each", len(row.BaseValues), len(row.NewValues))
+	if !strings.Contains(c.Text(), "12, 12") {
+		t.Errorf("got\n%s\nwant 12 outages on each side of %s", c.Text(), row.Metric)
 	}
 	r.Summary.Arms = r.Summary.Arms[:1]
 	if _, err := versus.CompareArms(r, versus.Options{}); err == nil {
@@ -378,9 +379,9 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 
 	c := compare(t, versus.Options{}, closedLoopResult(1, 20000), closedLoopResult(2, 10000))
 	got := findRow(t, c, "transport=tcp", "time a command, 64 proposers of 128 B")
-	if got.Verdict != versus.Worse || got.Ratio < 1.9 || got.Ratio > 2.1 || len(got.BaseValues) != 6 {
-		t.Errorf("half the throughput: got verdict %s and ratio %v from %d runs, want Worse and about 2 from 6 runs",
-			got.Verdict, got.Ratio, len(got.BaseValues))
+	if got.Verdict != versus.Worse || got.Ratio < 1.9 || got.Ratio > 2.1 || c.Table().Rows[0][6].Text != "6, 6" {
+		t.Errorf("half the throughput: got verdict %s and ratio %v from %s runs, want Worse and about 2 from 6 runs",
+			got.Verdict, got.Ratio, c.Table().Rows[0][6].Text)
 	}
 	if row := c.Table().Rows[0]; row[1].Text != "throughput[proposers=64,payload=128B]" ||
 		!strings.HasSuffix(row[3].Text, "/s") || math.Abs(parseNumber(t, row[4].Exact)-.5) > .02 {
@@ -388,9 +389,9 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 	}
 
 	for _, text := range []string{"throughput=10%", "throughput[proposers=64]=10%", got.Metric + "=10%"} {
-		limit, _ := versus.ParseLimit(text)
-		if gate, _, err := c.Check([]versus.Limit{limit}); gate != versus.GateFailed || err != nil {
-			t.Errorf("limit %s: got gate %v and error %v, want GateFailed", text, gate, err)
+		limit, _ := gate.ParseLimit(text)
+		if outcome, _, err := checkLimits(c, []gate.Limit{limit}); outcome != result.GateFailed || err != nil {
+			t.Errorf("limit %s: got gate %v and error %v, want GateFailed", text, outcome, err)
 		}
 	}
 

@@ -136,8 +136,8 @@ func TestHeadlineIntervalIsTheSameEverywhere(t *testing.T) {
 	latency, _ := simulation{quic: 1.23}.run(rand.New(rand.NewPCG(3, 4)))
 	key := analysis.Key{Name: metric.CommitP50}
 	group := func(arm int) stats.Group {
-		all := analysis.Metrics(latency, &latency.Summary.Arms[arm])
-		return all[slices.IndexFunc(all, func(m analysis.Metric) bool { return m.Key == key })].Group
+		v, _ := analysis.Tabulate(latency).Arms[arm].Value(key.Name, key.At)
+		return v.Sample
 	}
 	check := func(where string, got stats.Comparison, from, comparisons int) {
 		t.Helper()

@@ -6,7 +6,7 @@
 // function. The tests check every name.
 //
 // To add a metric, add its field to package result, measure it, and add a Metric and its Fields to table.go. Mark it
-// Secondary, so that existing gates and stored results keep their outcomes. The primary metrics for compare are listed
-// in package analysis, because they need corrections for overload. Then run make golden. CONTRIBUTING.md has the steps
-// for a latency. The error rate has no Field: package analysis derives it from the counts of operations.
+// Secondary, so that existing gates and stored results keep their outcomes. Then run make golden.
+// CONTRIBUTING.md has the steps for a latency. The error rate has no Field: package analysis derives it from the counts
+// of operations.
 package metric

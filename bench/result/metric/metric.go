@@ -74,6 +74,9 @@ func loaded(unit string, minimum float64) *AB {
 	return &AB{Unit: unit, Minimum: minimum, Concurrent: true}
 }
 
+// Statistics returns the names of the statistics that results store of a distribution, in ascending order.
+func Statistics() []string { return []string{"min", "p50", "p90", "p95", "p99", "p999", "max"} }
+
 // All returns all metrics.
 func All() []Metric { return slices.Clone(metrics) }
 
@@ -103,8 +106,7 @@ func (m Metric) Timed() bool { return m.Unit != Bytes && m.Unit != Count }
 // Gated reports whether stored results contain the metric in a form that thresholds and comparisons can use.
 func (m Metric) Gated() bool { return m.Counted() || m.In(Steady, Closed, Knee, Fault) }
 
-// Counted reports whether the metric is derived from counts of operations, and so has no [Field]. It can be 0, so it
-// has no ratio, and takes a threshold but no regression limit.
+// Counted reports whether the metric is derived from counts of operations, and so has no [Field].
 func (m Metric) Counted() bool { return m.Unit == Fraction }
 
 // PerRun reports whether the metric is one number per run, and not a distribution of operations or trials.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
@@ -131,12 +131,12 @@ func TestEveryMetricIsDocumentedComparedAndExported(t *testing.T) {
 				t.Error("docs/how-to/gate-ci.md does not list the metric")
 			}
 			if !m.Gated() {
-				if _, err := bench.ParseThreshold(m.Name + "<1"); err == nil || !strings.Contains(err.Error(), "raftmark ab") {
+				if _, err := gate.ParseThreshold(m.Name + "<1"); err == nil || !strings.Contains(err.Error(), "raftmark ab") {
 					t.Errorf("ParseThreshold: got %v, want an error that refers to \"raftmark ab\"", err)
 				}
 				return
 			}
-			if m.Counted() { // it has no field and no ratio; package bench tests it
+			if m.Counted() { // it has no field; package gate tests it
 				return
 			}
 			checkThreshold(t, m)
@@ -151,50 +151,49 @@ func TestEveryMetricIsDocumentedComparedAndExported(t *testing.T) {
 func checkThreshold(t *testing.T, m metric.Metric) {
 	t.Helper()
 	unit := map[metric.Unit]string{metric.PerSecond: "/s", metric.Micros: "us", metric.Millis: "ms"}[m.Unit]
-	for text, want := range map[string]bench.Held{
-		fmt.Sprint(m.Name, "<", highThreshold, unit): bench.HeldYes,
-		fmt.Sprint(m.Name, "<", lowThreshold, unit):  bench.HeldNo,
-		fmt.Sprint(m.Name, ">", highThreshold, unit): bench.HeldNo,
-		fmt.Sprint(m.Name, ">", lowThreshold, unit):  bench.HeldYes,
+	for text, want := range map[string]result.GateOutcome{
+		fmt.Sprint(m.Name, "<", highThreshold, unit): result.GatePassed,
+		fmt.Sprint(m.Name, "<", lowThreshold, unit):  result.GateFailed,
+		fmt.Sprint(m.Name, ">", highThreshold, unit): result.GateFailed,
+		fmt.Sprint(m.Name, ">", lowThreshold, unit):  result.GatePassed,
 	} {
-		threshold, err := bench.ParseThreshold(text)
+		threshold, err := gate.ParseThreshold(text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, line, _ := threshold.CheckResult(syntheticResult("")); got[0] != want {
-			t.Errorf("got threshold result %s, want result %s", line, want)
+		if got := gate.Check(analysis.Tabulate(syntheticResult("")), []gate.Threshold{threshold}); got.Outcome != want {
+			t.Errorf("got %v, want %s", got.Checks, want)
 		}
 		empty := &result.Result{Summary: result.Summary{Arms: []result.Arm{{}}}}
-		if _, _, err := threshold.CheckResult(empty); !errors.Is(err, bench.ErrNotMeasured) {
-			t.Errorf("threshold %s on an arm without measurements: got %v, want ErrNotMeasured", text, err)
+		if threshold.MeasuredIn(analysis.Tabulate(empty)) {
+			t.Errorf("threshold %s counts as measured in an arm without measurements", text)
 		}
 	}
 }
 
 // gateOutcome compares the two arms of r, and returns the outcome of a 10% regression limit on the named metric.
-func gateOutcome(t *testing.T, r *result.Result, name string) versus.Gate {
+func gateOutcome(t *testing.T, r *result.Result, name string) result.GateOutcome {
 	t.Helper()
 	c, err := versus.CompareArms(r, versus.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, _, err := c.Check([]versus.Limit{{Metric: name, Most: 0.1}})
-	if err != nil {
+	if err := c.Check([]gate.Limit{{Metric: name, Most: 0.1}}, nil); err != nil {
 		t.Fatal(err)
 	}
-	return got
+	return c.Gate.Outcome
 }
 
 func checkCompare(t *testing.T, m metric.Metric) {
 	t.Helper()
 	unchangedResult := syntheticResult("")
 	worse := syntheticResult(m.Family())
-	if gateOutcome(t, unchangedResult, m.Name) != versus.GateHeld || gateOutcome(t, worse, m.Name) != versus.GateFailed {
+	if gateOutcome(t, unchangedResult, m.Name) != result.GatePassed || gateOutcome(t, worse, m.Name) != result.GateFailed {
 		t.Error("compare: a limit on the metric does not distinguish a regression from no change")
 	}
 	secondaryFamily := metric.Named(m.Family()).Secondary // the whole family is worse
-	if got := gateOutcome(t, worse, ""); (got == versus.GateHeld) != secondaryFamily {
-		t.Errorf("compare: got gate outcome %d for a limit without a metric name, "+
+	if got := gateOutcome(t, worse, ""); (got == result.GatePassed) != secondaryFamily {
+		t.Errorf("compare: got gate outcome %s for a limit without a metric name, "+
 			"want a failure for a primary metric and a pass for a secondary metric",
 			got)
 	}
@@ -258,8 +257,8 @@ func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
 		t.Errorf("with and without the secondary metric: got upper confidence limits %v and effects %+v, "+
 			"want the same limit and the same effect in both cases", upperLimits, effects)
 	}
-	if gateOutcome(t, withoutLatencyDebt(1), metric.Throughput) != versus.GateHeld ||
-		gateOutcome(t, withoutLatencyDebt(1), metric.LatencyDebt) != versus.GateUnknown {
+	if gateOutcome(t, withoutLatencyDebt(1), metric.Throughput) != result.GatePassed ||
+		gateOutcome(t, withoutLatencyDebt(1), metric.LatencyDebt) != result.GateInconclusive {
 		t.Error("one arm lacks latency debt: want the throughput limit to pass, " +
 			"and the latency debt limit to be inconclusive")
 	}

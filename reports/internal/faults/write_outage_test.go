@@ -97,12 +97,13 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 		for _, f := range r.Summary.Findings {
 			code += f.Code
 		}
-		if outageUs := analysis.Metrics(r, arm)[0].Values[0]; *arm.Faults[0].OutageMs.Max != c.wantMs ||
+		outage, _ := analysis.Tabulate(r).Arms[0].Value("outage", arm.Faults[0].Kind)
+		if outageUs := outage.PerRun[0]; *arm.Faults[0].OutageMs.Max != c.wantMs ||
 			outageUs != 1e3*c.wantMs || code != c.code {
 			t.Errorf("%s: got outage %v µs and finding %q, want outage %v ms and finding %q", name, outageUs, code, c.wantMs,
 				c.code)
 		}
-		if got := analysis.Metrics(r, arm)[0].LowerBound; got != (c.code == finding.OutageCorrectedBound) {
+		if got := outage.Bound == result.AtLeast; got != (c.code == finding.OutageCorrectedBound) {
 			t.Errorf("%s: got LowerBound = %v, want true only for the finding OutageCorrectedBound", name, got)
 		}
 

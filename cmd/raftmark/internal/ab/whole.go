@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/raftmark/raftmark/bench/analysis/gate"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
@@ -23,18 +25,36 @@ func withPauses(blocks []Block) []Block {
 	return blocks
 }
 
-// checkWhole takes the same row over all of the time, and withholds a pass unless that row passes too. A build can
-// itself stall the disk, which looks like a pause of the host.
+// checkWhole takes the same row over all of the time, and combines the two outcomes. A build can itself stall the disk,
+// which looks like a pause of the host, and a pause can hit the base.
 func (r *Row) checkWhole(whole Row) {
 	if whole.Ratio != r.Ratio {
 		r.WholeRatio = whole.Ratio
 	}
-	if r.Outcome == Pass && whole.Outcome != Pass {
-		r.Outcome = Inconclusive
-		r.PassWithheld = true
-	}
-	if r.Outcome == Inconclusive && (whole.Outcome == Suspected || whole.Outcome == Regression) {
+
+	suspected := r.Outcome.pointsToRegression() || whole.Outcome.pointsToRegression()
+	switch combined := gate.Combine(whole.Outcome.ofGate(), r.Outcome.ofGate(), true); {
+	case combined != result.GateInconclusive, r.Outcome == Ignored, r.Outcome == NotAvailable:
+	case suspected:
+		r.PassWithheld = r.Outcome == Pass
 		r.Outcome = Suspected
+	default:
+		r.PassWithheld = r.Outcome == Pass
+		r.Outcome = Inconclusive
+	}
+}
+
+func (o Outcome) pointsToRegression() bool { return o == Suspected || o == Regression }
+
+// ofGate returns the outcome in the terms of package gate.
+func (o Outcome) ofGate() result.GateOutcome {
+	switch o {
+	case Pass:
+		return result.GatePassed
+	case Regression:
+		return result.GateFailed
+	default:
+		return result.GateInconclusive
 	}
 }
 

@@ -1,9 +1,10 @@
-package bench
+package gate_test
 
 import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 )
@@ -26,21 +27,21 @@ func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {
 	for _, c := range []struct {
 		arm  result.Arm
 		text string
-		want Held
+		want result.GateOutcome
 	}{
-		{bound, "response.p50<5ms", HeldUnknown}, {bound, "response.p50<50ms", HeldYes},
-		{bound, "response.p50>5ms", HeldUnknown}, {bound, "commit.p50<5ms", HeldUnknown},
-		{bound, "outage.p50<200ms", HeldUnknown}, {bound, "throughput>2000/s", HeldUnknown},
-		{bound, "disk_use<1MiB", HeldNo},
-		{oneBusyRun, "response.p50<50ms", HeldYes},
-		{oneBusyRun, "response.p50<5ms", HeldUnknown}, {oneBusyRun, "response.p50<500us", HeldNo},
+		{bound, "response.p50<5ms", result.GateInconclusive}, {bound, "response.p50<50ms", result.GatePassed},
+		{bound, "response.p50>5ms", result.GateInconclusive}, {bound, "commit.p50<5ms", result.GateInconclusive},
+		{bound, "outage.p50<200ms", result.GateInconclusive}, {bound, "throughput>2000/s", result.GateInconclusive},
+		{bound, "disk_use<1MiB", result.GateFailed},
+		{oneBusyRun, "response.p50<50ms", result.GatePassed},
+		{oneBusyRun, "response.p50<5ms", result.GateInconclusive}, {oneBusyRun, "response.p50<500us", result.GateFailed},
 	} {
-		threshold, err := ParseThreshold(c.text)
+		threshold, err := gate.ParseThreshold(c.text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, sentence := threshold.Check(c.arm); got != c.want || strings.Contains(sentence, "0000000") ||
-			!strings.Contains(sentence, ": "+c.want.word()+" with ") {
+		if got, sentence := check(threshold, c.arm); got != c.want || strings.Contains(sentence, "0000000") ||
+			!strings.Contains(sentence, ": "+string(c.want)+" with ") {
 			t.Errorf("%s: got %q, want %s, with rounded numbers", c.text, sentence, c.want)
 		}
 	}
@@ -99,16 +100,16 @@ func TestThresholdPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T)
 		"71, reversed":    {fewKills, "outage.p95>", "", "120ms", "200ms"},
 		"outage":          {kills, "outage.max<", "200ms", "60ms", "1ms"},
 	} {
-		for want, limit := range map[Held]string{HeldYes: c.passes, HeldUnknown: c.inconclusive, HeldNo: c.fails} {
+		for want, limit := range map[result.GateOutcome]string{result.GatePassed: c.passes, result.GateInconclusive: c.inconclusive, result.GateFailed: c.fails} {
 			if limit == "" {
 				continue
 			}
-			threshold, err := ParseThreshold(c.metric + limit)
+			threshold, err := gate.ParseThreshold(c.metric + limit)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got, sentence := threshold.Check(c.arm); got != want {
-				t.Errorf("%s: got %q, want %s", name, sentence, want.word())
+			if got, sentence := check(threshold, c.arm); got != want {
+				t.Errorf("%s: got %q, want %s", name, sentence, want)
 			}
 		}
 	}
@@ -119,23 +120,23 @@ func TestLimitOfTheLoadBoundsResponseAndServiceTimes(t *testing.T) {
 	for _, c := range []struct {
 		limited bool
 		text    string
-		want    Held
+		want    result.GateOutcome
 		reason  string
 	}{
-		{true, "service.p99<5ms", HeldUnknown, "saturated host or network link"},
-		{true, "response.p99<5ms", HeldUnknown, "saturated host or network link"},
-		{true, "service.p99<90ms", HeldYes, ""},
-		{true, "commit.p99<5ms", HeldNo, ""},
-		{false, "service.p99<5ms", HeldNo, ""},
-		{false, "response.p99<5ms", HeldUnknown, "send lag"},
+		{true, "service.p99<5ms", result.GateInconclusive, "saturated host or network link"},
+		{true, "response.p99<5ms", result.GateInconclusive, "saturated host or network link"},
+		{true, "service.p99<90ms", result.GatePassed, ""},
+		{true, "commit.p99<5ms", result.GateFailed, ""},
+		{false, "service.p99<5ms", result.GateFailed, ""},
+		{false, "response.p99<5ms", result.GateInconclusive, "send lag"},
 	} {
-		threshold, err := ParseThreshold(c.text)
+		threshold, err := gate.ParseThreshold(c.text)
 		if err != nil {
 			t.Fatal(err)
 		}
 
 		steady := &result.Steady{ResponseUs: q, ServiceUs: q, CommitUs: q, Inflated: "p50", LoadLimited: c.limited}
-		if got, sentence := threshold.Check(result.Arm{Steady: steady}); got != c.want ||
+		if got, sentence := check(threshold, result.Arm{Steady: steady}); got != c.want ||
 			!strings.Contains(sentence, c.reason) {
 			t.Errorf("%+v: got %q", c, sentence)
 		}

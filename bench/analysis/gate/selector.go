@@ -1,4 +1,4 @@
-package analysis
+package gate
 
 import (
 	"fmt"
@@ -6,19 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 )
-
-// String returns the name by which users select the metric, such as outage[leader-kill].
-func (k Key) String() string {
-	if k.At == "" {
-		return k.Name
-	}
-	return k.Name + "[" + k.At + "]"
-}
-
-// OfFault reports whether the metric is measured per fault trial instead of per run.
-func (k Key) OfFault() bool { return k.Definition().In(metric.Fault) }
 
 // Selector is a parsed metric name for --threshold and --max-regression. Its form is METRIC or METRIC.STATISTIC,
 // optionally followed by a fault kind or load level in square brackets.
@@ -54,7 +44,7 @@ func ParseSelector(text string) (Selector, error) {
 		}
 	}
 
-	statistics := []string{"min", "p50", "p90", "p95", "p99", "p999", "max"}
+	statistics := metric.Statistics()
 	switch m := s.Definition(); {
 	case !m.Gated() && m.AB != nil:
 		return Selector{}, fmt.Errorf("only raftmark ab measures %s; a stored result has %s", s.Metric,
@@ -75,13 +65,20 @@ func ParseSelector(text string) (Selector, error) {
 func (s Selector) Definition() metric.Metric { return metric.Named(s.Metric) }
 
 // OfFault reports whether the selected metric is measured per fault trial.
-func (s Selector) OfFault() bool { return Key{Name: s.Metric}.OfFault() }
+func (s Selector) OfFault() bool { return s.Definition().In(metric.Fault) }
 
-// Matches reports whether the selector selects metric k. The statistic p50 also matches the plain name of a fault
-// metric, which represents the typical trial.
-func (s Selector) Matches(k Key) bool {
-	named := k.Name == s.Metric+"."+s.Statistic || (k.Name == s.Metric && (s.Statistic == "" || s.Statistic == "p50"))
-	return named && s.Includes(k.At)
+// Name returns the metric with its statistic, such as response.p99.
+func (s Selector) Name() string { return strings.TrimSuffix(s.Metric+"."+s.Statistic, ".") }
+
+// Matches reports whether the selector selects a metric at a fault kind or load level. The statistic p50 also matches
+// the plain name of a fault metric, which represents the typical trial.
+func (s Selector) Matches(name, at string) bool {
+	return (name == s.Name() || (name == s.Metric && s.Statistic == "p50")) && s.Includes(at)
+}
+
+// Selects is like [Selector.Matches] for a series under either of its names.
+func (s Selector) Selects(series *result.Series) bool {
+	return s.Matches(series.Metric, series.Point) || s.Matches(series.Alias, series.Point)
 }
 
 // Includes reports whether the given fault kind or load level contains every comma-separated part of s.At.

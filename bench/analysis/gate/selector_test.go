@@ -1,4 +1,4 @@
-package analysis
+package gate
 
 import (
 	"testing"
@@ -7,21 +7,22 @@ import (
 )
 
 func TestSelectorMatches(t *testing.T) {
-	outageKey := Key{metric.Outage, "leader-kill"}
-	throughputKey := Key{metric.Throughput, "proposers=64,payload=128B"}
+	type key struct{ name, at string }
+	outageKey := key{metric.Outage, "leader-kill"}
+	throughputKey := key{metric.Throughput, "proposers=64,payload=128B"}
 	for _, c := range []struct {
 		text string
-		key  Key
+		key  key
 		want bool
 	}{
-		{"outage", outageKey, true}, {"outage.p50[leader-kill]", outageKey, true}, {outageKey.String(), outageKey, true},
+		{"outage", outageKey, true}, {"outage.p50[leader-kill]", outageKey, true}, {"outage[leader-kill]", outageKey, true},
 		{"outage.p95", outageKey, false}, {"outage[power-loss]", outageKey, false}, {"leaderless", outageKey, false},
-		{"throughput", throughputKey, true}, {throughputKey.String(), throughputKey, true},
+		{"throughput", throughputKey, true}, {"throughput[proposers=64,payload=128B]", throughputKey, true},
 		{"throughput[proposers=64]", throughputKey, true},
 		{"throughput[proposers=6]", throughputKey, false},
-		{"response.p99", Key{Name: metric.ResponseP99}, true}, {"response.p50", Key{Name: metric.ResponseP99}, false},
+		{"response.p99", key{name: metric.ResponseP99}, true}, {"response.p50", key{name: metric.ResponseP99}, false},
 	} {
-		if s, err := ParseSelector(c.text); err != nil || s.Matches(c.key) != c.want {
+		if s, err := ParseSelector(c.text); err != nil || s.Matches(c.key.name, c.key.at) != c.want {
 			t.Errorf("selector %s, key %s: got selector %+v and error %v, want a selector whose Matches returns %v", c.text,
 				c.key, s, err, c.want)
 		}
