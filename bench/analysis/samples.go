@@ -132,13 +132,13 @@ func scaleOf(unit metric.Unit) float64 {
 }
 
 // statisticOf returns a statistic of a distribution, such as "p99".
-func statisticOf(q result.Quantiles, name string) *float64 {
-	stored := []*float64{q.Min, q.P50, q.P90, q.P95, q.P99, q.P999, q.Max}
+func statisticOf(q *result.Quantiles, name string) *float64 {
+	stored := [...]*float64{q.Min, q.P50, q.P90, q.P95, q.P99, q.P999, q.Max}
 	return stored[slices.Index(metric.Statistics(), name)]
 }
 
 // between returns the range that the other statistics of a distribution give for one whose sample is too small.
-func between(q result.Quantiles, name string, unit metric.Unit) result.Reading {
+func between(q *result.Quantiles, name string, unit metric.Unit) result.Reading {
 	r := result.Unknown()
 	above := false
 	for _, other := range metric.Statistics() {

@@ -16,14 +16,18 @@ type errorCounts struct {
 func (l *lister) errors() {
 	l.steadyErrors()
 
-	for _, median := range l.arm.Closed {
-		var runs []errorCounts
-		for _, p := range ClosedPoints(l.arm) {
-			if ClosedPoint(p) == ClosedPoint(median) {
-				runs = append(runs, errorCounts{result.ErrorCounts{Errors: p.Failed, Operations: p.Offered}, p.Disturbed})
-			}
+	var levels []result.ClosedPoint
+	runs := map[string][]errorCounts{}
+	for _, p := range ClosedPoints(l.arm) {
+		level := ClosedPoint(p)
+		if runs[level] == nil {
+			levels = append(levels, p)
 		}
-		l.addErrors(ClosedPoint(median), closedEntry(median), runs)
+		counts := result.ErrorCounts{Errors: p.Failed, Operations: p.Offered}
+		runs[level] = append(runs[level], errorCounts{counts, p.Disturbed})
+	}
+	for _, p := range levels {
+		l.addErrors(ClosedPoint(p), closedEntry(p), runs[ClosedPoint(p)])
 	}
 
 	for i := range l.arm.Faults {
@@ -103,7 +107,8 @@ func (l *lister) addErrors(point, entry string, runs []errorCounts) *result.Seri
 	s := l.series(metric.Errors, point)
 	s.Samples = samples
 	s.Errors = whole
-	s.Summary = result.Sample{Whole: rateOf(whole), Undisturbed: rateOf(undisturbed), Disturbed: undisturbed.Operations == 0}
+	s.Summary = result.Sample{Whole: rateOf(whole), Undisturbed: rateOf(undisturbed)}
+	s.Summary.Disturbed = undisturbed.Operations == 0
 	s.Compared = true
 	s.Supplement = true
 	s.Thresholds = result.AnyThreshold

@@ -136,9 +136,9 @@ func (l *lister) statisticOfTrials(fault, quiet *result.FaultSummary, f metric.F
 	}
 
 	readFrom := func(s *result.FaultSummary) result.Reading {
-		value := statisticOf(*f.Pointer(s).(*result.Quantiles), statistic)
+		value := statisticOf(f.Pointer(s).(*result.Quantiles), statistic)
 		r := readOptional(value, f.Unit)
-		if low := statisticOf(s.LowerBounds(f.Name), statistic); outage.CoarseStatistic(low, value) {
+		if low := statisticOf(new(s.LowerBounds(f.Name)), statistic); outage.CoarseStatistic(low, value) {
 			r = r.DownTo(*low*scaleOf(f.Unit), result.BySparseLoad)
 		}
 		return l.boundedByFault(fault, f, r)
@@ -146,7 +146,7 @@ func (l *lister) statisticOfTrials(fault, quiet *result.FaultSummary, f metric.F
 
 	x := result.Sample{Whole: readFrom(fault), Undisturbed: readFrom(quiet)}
 	if x.Whole.Known() && !x.Undisturbed.Known() {
-		x.Undisturbed = between(*f.Pointer(quiet).(*result.Quantiles), statistic, f.Unit)
+		x.Undisturbed = between(f.Pointer(quiet).(*result.Quantiles), statistic, f.Unit)
 	}
 	return x
 }
@@ -154,7 +154,7 @@ func (l *lister) statisticOfTrials(fault, quiet *result.FaultSummary, f metric.F
 // addRegionLoss lists the response times while a region was lost. They pool the operations of all trials.
 func (l *lister) addRegionLoss(fault *result.FaultSummary) {
 	for _, f := range slices.Concat(metric.Steady.Family("response"), metric.Steady.Family("write_response")) {
-		r, n := readSteady(f.Name, fault.Under)
+		r, n := steadyMetricNamed(f.Name).read(fault.Under)
 		s := l.series(f.Name, fault.Kind)
 		s.Summary = alone(r)
 		s.Disturbed = fault.Disturbed

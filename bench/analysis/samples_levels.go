@@ -17,8 +17,9 @@ func (l *lister) closed() {
 	omitsDisturbed := len(l.quiet.ClosedRuns) < len(l.arm.ClosedRuns)
 	for i, run := range closedRuns(l.arm) {
 		for j := range run {
+			level := ClosedPoint(run[j])
 			for _, f := range metric.Closed.Fields() {
-				s := l.series(f.Name, ClosedPoint(run[j]))
+				s := l.series(f.Name, level)
 				s.Compared = true
 				s.Thresholds = result.AnyThreshold
 				s.Samples = append(s.Samples, ofRun(i+1, l.readClosed(f, &run[j]), omitsDisturbed && run[0].Disturbed))
@@ -44,10 +45,9 @@ func (l *lister) closed() {
 
 // readClosed returns a metric of a load level. If the client may be the limit, the system can do better.
 func (l *lister) readClosed(f metric.Field, p *result.ClosedPoint) result.Reading {
-	generatorLimits := l.has(finding.GeneratorLimit, func(limit result.Finding) bool {
-		return concernsLevel(limit, ClosedPoint(*p))
-	})
-	if (generatorLimits || l.driverLimits(p.PerS)) && f.Timed() && f.Name != metric.CPU {
+	ofLevel := func(limit result.Finding) bool { return concernsLevel(limit, ClosedPoint(*p)) }
+	limited := l.has(finding.GeneratorLimit, ofLevel) || l.has(finding.LoadLimited, ofLevel) || l.driverLimits(p.PerS)
+	if limited && f.Timed() && f.Name != metric.CPU {
 		return read(f, p).OrBetter(f.Metric, result.ByClient)
 	}
 	return read(f, p)
@@ -154,10 +154,13 @@ func fellBehind(p *result.OpenPoint, clientPort bool) bool {
 
 func (l *lister) readOpen(f metric.Field, p *result.OpenPoint, clientPort bool) result.Reading {
 	_, statistic, _ := strings.Cut(f.Name, ".")
+	saturated := p.Disturbed && l.has(finding.LoadLimited, func(limit result.Finding) bool {
+		return limit.Values[finding.OpenRate] == p.OfferedPerS
+	})
 	switch r := read(f, p); {
 	case fellBehind(p, clientPort):
 		return r.AtLeast(result.ByOverload)
-	case l.driverLimits(p.OfferedPerS):
+	case saturated || l.driverLimits(p.OfferedPerS):
 		return r.AtMost(result.ByClient)
 	case !p.Valid() || finding.Inflates(p.Inflated, statistic):
 		return r.AtMost(result.BySendLag)

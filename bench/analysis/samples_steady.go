@@ -1,6 +1,7 @@
 package analysis
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -39,7 +40,7 @@ func SteadyRuns(arm *result.Arm) []result.SteadyRun {
 // steadyPhase lists the fault-free time of an arm.
 type steadyPhase struct {
 	*lister
-	runs, quietRuns []result.SteadyRun // with and without the disturbed time
+	runs, storedRuns []result.SteadyRun // with and without the disturbed time
 	// overloads has the findings that the arm did not carry its load.
 	overloads []result.Finding
 }
@@ -49,13 +50,13 @@ func (l *lister) steady() {
 		return
 	}
 
-	p := steadyPhase{lister: l, runs: SteadyRuns(l.whole), quietRuns: SteadyRuns(l.arm)}
+	p := steadyPhase{lister: l, runs: SteadyRuns(l.whole), storedRuns: SteadyRuns(l.arm)}
 	p.overloads = slices.DeleteFunc(slices.Clone(l.findings), func(f result.Finding) bool {
 		return f.Severity != result.SeverityOverload
 	})
 
 	p.throughput()
-	for _, name := range steadyMetrics() {
+	for _, name := range steadyMetrics {
 		p.metric(name)
 	}
 	p.rates()
@@ -69,9 +70,9 @@ func (l *lister) steady() {
 	}
 }
 
-// steadyMetrics returns the metrics of a steady phase, and then the other statistics of their distributions. It omits
-// the throughput.
-func steadyMetrics() (names []string) {
+// steadyMetrics has the metrics of a steady phase, and then the other statistics of their distributions. It omits the
+// throughput.
+var steadyMetrics = func() (names []string) {
 	var others []string
 	for _, m := range metric.All() {
 		if !m.In(metric.Steady) || m.Name == metric.Throughput {
@@ -85,7 +86,7 @@ func steadyMetrics() (names []string) {
 		}
 	}
 	return append(names, slices.DeleteFunc(others, func(name string) bool { return slices.Contains(names, name) })...)
-}
+}()
 
 // throughput lists the rate of the runs. It is compared only if some arm was overloaded, because it otherwise repeats
 // the offered rate.
@@ -100,7 +101,9 @@ func (p steadyPhase) throughput() {
 	all := p.arm.Steady
 	s.Summary = alone(result.Exactly(all.AchievedPerS))
 	_, late := Committed(all)
-	abandoned := slices.ContainsFunc(p.overloads, func(f result.Finding) bool { return f.Values[finding.Abandoned] == true })
+	abandoned := slices.ContainsFunc(p.overloads, func(f result.Finding) bool {
+		return f.Values[finding.Abandoned] == true
+	})
 	for i := range p.runs {
 		run := &p.runs[i]
 		rate := result.Exactly(run.AchievedPerS)
@@ -136,87 +139,109 @@ func undisturbedRateMax(s *result.Steady) float64 {
 	return min(s.OfferedPerS, s.AchievedPerS*s.DurationS/(s.DurationS-s.DisturbedS))
 }
 
+// steadyMetric is a latency or a size of the steady phase.
+type steadyMetric struct {
+	name, family, statistic string
+	field                   metric.Field // the first of its family
+	// censored and driverLimited are the bounds that apply to all of its samples.
+	censored, driverLimited bool
+}
+
+func (p steadyPhase) describe(name string) steadyMetric {
+	m := steadyMetricNamed(name)
+	m.censored = p.arm.Censored(name)
+	m.driverLimited = p.driverLimits(p.arm.Steady.OfferedPerS)
+	return m
+}
+
+func steadyMetricNamed(name string) steadyMetric {
+	family, statistic, _ := strings.Cut(name, ".")
+	return steadyMetric{name: name, family: family, statistic: statistic, field: metric.Steady.Family(family)[0]}
+}
+
+// read returns the metric in a result.Steady or a result.SteadyRun, and the size of its distribution if it has one.
+func (m steadyMetric) read(record any) (r result.Reading, n int) {
+	if q, ok := m.field.Pointer(record).(*result.Quantiles); ok {
+		return readOptional(statisticOf(q, m.statistic), m.field.Unit), q.N
+	}
+	return read(m.field, record), 0
+}
+
+// includesSendLag reports whether the metric is measured from the intended start of an operation.
+func (m steadyMetric) includesSendLag() bool {
+	return m.field.Unit.IsTime() && m.family != "service" && m.family != "commit"
+}
+
 // metric lists a latency or a size, for each run and for all of them together.
 func (p steadyPhase) metric(name string) {
-	family, _, _ := strings.Cut(name, ".")
-	m := metric.Named(family)
-	if _, n := readSteady(name, p.arm.Steady); n == 0 && m.PartOf != "" && !p.runsHave(name) {
+	m := p.describe(name)
+	samples := make([]result.Sample, len(p.runs))
+	operations := 0
+	for i := range p.runs {
+		run := &p.runs[i]
+		whole, n := m.read(run)
+		samples[i] = ofRun(i+1, p.ofRun(m, whole, run), run.Disturbed)
+		if stored := &p.storedRuns[i]; stored.Whole != nil || len(p.runs) == 1 {
+			quiet, _ := m.read(stored)
+			samples[i].Undisturbed = p.ofRun(m, quiet, run)
+		}
+
+		if m.statistic == "" {
+			n = run.ResponseUs.N
+		}
+		operations += n
+	}
+
+	whole, n := m.read(p.whole.Steady)
+	quiet, _ := m.read(p.quiet.Steady)
+	operations = cmp.Or(n, operations) // an earlier release stored only the runs over all of the time
+	if operations == 0 && m.field.PartOf != "" {
 		return // the load does not have both kinds of operations
 	}
 
 	s := p.series(name, "")
-	s.Alias = aliasOf(p.arm, name)
+	s.Samples = samples
+	if len(p.overloads) == 0 || !m.field.Unit.IsTime() { // overload counts failed operations at their timeout
+		s.Summary.Whole = p.bounded(m, whole, p.arm.Steady.Inflated)
+		s.Summary.Undisturbed = p.bounded(m, quiet, p.arm.Steady.Inflated)
+	}
+	s.Alias = aliasOf(p.arm, m)
 	s.Thresholds = result.AnyThreshold
 	s.Disturbed = p.quiet.Steady.Disturbed
-	_, paired := Stopping(p.r, p.arm)
-	recent := p.arm.Steady.StallUs > 0 // older results omit runs with send lag, and are compared by fewer metrics
-	s.ToleratesLag = p.r.Summary.Sequential != nil || (paired && recent)
-	later := name == metric.ResponseP90 || name == metric.ResponseP95 || name == metric.SlowestOf100
-	s.Compared = metric.Named(name).Name == name && family != "service" && (recent || !later)
+	s.ToleratesLag = p.toleratesLag()
+
+	inOlderResults := name != metric.ResponseP90 && name != metric.ResponseP95 && name != metric.SlowestOf100
+	s.Compared = metric.Named(name).Name == name && m.family != "service" && (inOlderResults || !p.older())
 	if metric.Named(name).Tail {
 		p.addStalls(s)
 	}
-
-	operations := 0
-	for i := range p.runs {
-		whole, n := readSteady(name, &p.runs[i])
-		quiet, _ := readSteady(name, &p.quietRuns[i])
-		operations += n
-		s.Samples = append(s.Samples, result.Sample{
-			Run:         i + 1,
-			Whole:       p.ofRun(name, whole, &p.runs[i]),
-			Undisturbed: p.ofRun(name, quiet, &p.runs[i]),
-			Disturbed:   p.runs[i].Disturbed,
-		})
-	}
-
-	whole, n := readSteady(name, p.whole.Steady)
-	quiet, _ := readSteady(name, p.quiet.Steady)
-	if len(p.overloads) == 0 || !m.Unit.IsTime() { // overload counts failed operations at their timeout
-		s.Summary.Whole = p.bounded(name, whole, p.arm.Steady.Inflated)
-		s.Summary.Undisturbed = p.bounded(name, quiet, p.arm.Steady.Inflated)
-	}
-	if n > 0 { // otherwise an earlier release stored only the runs over all of the time
-		operations = n
-	}
-	for _, f := range metric.Steady.Family(family) {
+	for _, f := range metric.Steady.Family(m.family) {
 		if f.Name == name && f.CI != "" {
 			s.Entry = result.Entry{Name: f.CI, Unit: f.Unit, N: int64(operations)}
 		}
 	}
 }
 
-func (p steadyPhase) runsHave(name string) bool {
-	return slices.ContainsFunc(p.runs, func(run result.SteadyRun) bool {
-		_, n := readSteady(name, &run)
-		return n > 0
-	})
-}
+// older reports whether the arm comes from a release that did not count stalls. Its ratios stay as they were published.
+func (p steadyPhase) older() bool { return p.arm.Steady.StallUs == 0 }
 
-// readSteady returns a metric of a result.Steady or a result.SteadyRun, and its number of operations.
-func readSteady(name string, record any) (r result.Reading, operations int) {
-	family, statistic, _ := strings.Cut(name, ".")
-	f := metric.Steady.Family(family)[0]
-	if q, ok := f.Pointer(record).(*result.Quantiles); ok {
-		return readOptional(statisticOf(*q, statistic), f.Unit), q.N
-	}
-	responses := metric.Steady.Family("response")[0].Pointer(record).(*result.Quantiles)
-	return read(f, record), responses.N
+func (p steadyPhase) toleratesLag() bool {
+	_, paired := Stopping(p.r, p.arm)
+	return p.r.Summary.Sequential != nil || (paired && !p.older())
 }
 
 // ofRun applies the bounds of a run to one of its numbers. A run with unacknowledged operations records them at their
 // timeout, and has the time that they really waited only for the p50 and the p99 of all operations.
-func (p steadyPhase) ofRun(name string, r result.Reading, run *result.SteadyRun) result.Reading {
-	family, statistic, _ := strings.Cut(name, ".")
+func (p steadyPhase) ofRun(m steadyMetric, r result.Reading, run *result.SteadyRun) result.Reading {
 	at := slices.IndexFunc(p.overloads, func(f result.Finding) bool {
 		return f.Run == max(1, run.Run) && f.Values[finding.WaitedP50] != nil
 	})
 
 	switch {
-	case at < 0 || statistic == "" || !includesSendLag(family):
-	case name == metric.ResponseP50 || name == metric.ResponseP99:
+	case at < 0 || m.statistic == "" || !m.includesSendLag():
+	case m.name == metric.ResponseP50 || m.name == metric.ResponseP99:
 		key := finding.WaitedP50
-		if name == metric.ResponseP99 {
+		if m.name == metric.ResponseP99 {
 			key = finding.WaitedP99
 		}
 		if waited, _ := p.overloads[at].Values[key].(float64); waited > 0 && r.Known() {
@@ -225,43 +250,35 @@ func (p steadyPhase) ofRun(name string, r result.Reading, run *result.SteadyRun)
 	default:
 		r = result.Unknown()
 	}
-	return p.bounded(name, r, run.Inflated)
-}
-
-// includesSendLag reports whether a family of metrics is measured from the intended start of an operation.
-func includesSendLag(family string) bool {
-	m := metric.Named(family)
-	return m.Unit.IsTime() && family != "service" && family != "commit"
+	return p.bounded(m, r, run.Inflated)
 }
 
 // bounded applies the bounds of the steady phase to a number. inflated is as in result.Steady.
-func (p steadyPhase) bounded(name string, r result.Reading, inflated string) result.Reading {
-	family, statistic, _ := strings.Cut(name, ".")
-	all := p.arm.Steady
-	if !metric.Named(family).Unit.IsTime() {
+func (p steadyPhase) bounded(m steadyMetric, r result.Reading, inflated string) result.Reading {
+	if !r.Known() || !m.field.Unit.IsTime() {
 		return r
 	}
 	if len(p.overloads) > 0 { // the commit latency too: it omits the writes that never committed
 		return r.AtLeast(result.ByOverload)
 	}
 
-	if statistic == "" { // a measure of the tail
-		statistic = "p99"
-	}
-	lag := orZero(statisticOf(all.SendLagUs, statistic))
-	saturated := all.LoadLimited && (family == "service" || inflated == "p50")
+	all := p.arm.Steady
+	statistic := cmp.Or(m.statistic, "p99") // any other measure of the tail
+	saturated := all.LoadLimited && (m.family == "service" || inflated == "p50")
 	switch {
-	case family == "commit": // it is measured at the leader
-	case saturated || p.driverLimits(all.OfferedPerS):
+	case m.family == "commit": // it is measured at the leader
+	case saturated || m.driverLimited:
 		r = r.AtMost(result.ByClient)
-	case family == "service":
+	case !m.includesSendLag():
 	case finding.Inflates(inflated, statistic):
 		r = r.AtMost(result.BySendLag)
-	case (statistic == "p999" || statistic == "max") && finding.Material(lag, r.Value): // inflated ends at the p99
-		r = r.DownTo(r.Value-lag, result.BySendLag)
+	case statistic == "p999" || statistic == "max": // inflated ends at the p99
+		if lag := orZero(statisticOf(&all.SendLagUs, statistic)); finding.Material(lag, r.Value) {
+			r = r.DownTo(r.Value-lag, result.BySendLag)
+		}
 	}
 
-	if p.arm.Censored(name) {
+	if m.censored {
 		r = r.AtLeast(result.ByErrors)
 	}
 	return r
@@ -300,14 +317,14 @@ func (p steadyPhase) rates() {
 			for _, f := range metric.Steady.Family("response") {
 				r := result.Unknown() // the step records unacknowledged operations at their timeout
 				if step.NotOK == 0 {
-					r = p.bounded(f.Name, read(f, step), run.Inflated)
+					r = p.bounded(p.describe(f.Name), read(f, step), run.Inflated)
 				}
 
 				s := p.series(f.Name, AtRate(step.RatePerS))
 				s.Samples = append(s.Samples, ofRun(i+1, r, run.Disturbed))
 				s.Compared = true
 				s.Disturbed = p.quiet.Steady.Disturbed
-				s.ToleratesLag = p.series(f.Name, "").ToleratesLag
+				s.ToleratesLag = p.toleratesLag()
 				s.Entry.Name = fmt.Sprintf("steps of %g op/s / %s", step.RatePerS, f.CI)
 				s.Entry.Unit = f.Unit
 				s.Entry.N += int64(step.ResponseUs.N)
@@ -317,10 +334,10 @@ func (p steadyPhase) rates() {
 }
 
 // aliasOf returns the second name of a metric in an arm that has only writes or only reads, or "".
-func aliasOf(arm *result.Arm, name string) string {
-	for _, alias := range []string{"read_" + name, "write_" + name} {
-		if family, _, _ := strings.Cut(alias, "."); Undivided(arm, family) != family {
-			return alias
+func aliasOf(arm *result.Arm, m steadyMetric) string {
+	for _, kind := range []string{"read_", "write_"} {
+		if Undivided(arm, kind+m.family) == m.family {
+			return kind + m.name
 		}
 	}
 	return ""

@@ -66,27 +66,16 @@ func sharedAxes(r *result.Result) (axes []string) {
 // quote sets the number that represents a series: the geometric mean of its runs, or else its summary, which rests on
 // the given number of runs.
 func quote(s *result.Series, runs int) {
-	whole := s.Whole()
-	quiet := s.Undisturbed()
-	if s.Point == Knee { // a search repeats its disturbed attempts, so its knee omits that time
-		whole = quiet
-	}
-
 	v := result.Value{Metric: s.Metric, Point: s.Point, Unit: s.Unit, Errors: s.Errors, Entry: s.Entry, Series: s}
-	if whole.Complete() && s.Unit != metric.Fraction {
+	if mean, whole, ok := meanOf(s); ok {
+		s.Quoted = mean
 		v.Runs = whole.Numbers
 		v.PerRun = whole.Values
 		v.Sample = whole.Group
-		s.Quoted = result.Sample{Whole: whole.Typical, Undisturbed: quiet.Typical, Disturbed: quiet.Disturbed}
-		if quiet.Disturbed {
-			s.Quoted.Undisturbed = whole.Typical.OrBetter(s.Definition(), result.ByBusyHost)
-		} else if !quiet.Complete() {
-			s.Quoted.Undisturbed = result.Unknown()
-		}
 	} else {
+		s.Quoted = s.Summary
 		v.Runs = firstRuns(runs)
 		v.Pooled = true
-		s.Quoted = s.Summary
 	}
 	if !s.Quoted.Whole.Known() {
 		return
@@ -96,6 +85,8 @@ func quote(s *result.Series, runs int) {
 	v.Value = shown.Value
 	switch {
 	case s.Unit == metric.Fraction: // a count is exact, whatever caused it
+	case s.Quoted.Disturbed && shown.Cause == result.ByClient: // the stored mark also covers a saturated load host
+		v.Disturbed = true
 	case shown.Bound() == result.AtLeast:
 	case s.Quoted.Disturbed:
 		v.Disturbed = true
@@ -113,6 +104,29 @@ func quote(s *result.Series, runs int) {
 		v.UpTo = shown.High
 	}
 	s.Value = v
+}
+
+// meanOf returns the geometric mean of a series, and the runs on which it rests. An error rate has none, and neither has
+// a statistic that only a threshold can name.
+func meanOf(s *result.Series) (mean result.Sample, whole result.Runs, ok bool) {
+	inTable := s.Compared || s.Entry.Name != "" || s.Metric == metric.Throughput
+	if !inTable || s.Unit == metric.Fraction {
+		return mean, whole, false
+	}
+
+	whole = s.Whole()
+	quiet := s.Undisturbed()
+	if s.Point == Knee { // a search repeats its disturbed attempts, so its knee omits that time
+		whole = quiet
+	}
+
+	mean = result.Sample{Whole: whole.Typical, Undisturbed: quiet.Typical, Disturbed: quiet.Disturbed}
+	if quiet.Disturbed {
+		mean.Undisturbed = whole.Typical.OrBetter(s.Definition(), result.ByBusyHost)
+	} else if !quiet.Complete() {
+		mean.Undisturbed = result.Unknown()
+	}
+	return mean, whole, whole.Complete()
 }
 
 // runCount returns the number of runs or trials that the summary of a series covers.
@@ -142,12 +156,10 @@ func firstRuns(n int) []int {
 // list divides the numbers of an arm into values and details. The other statistics serve only thresholds.
 func list(arm *result.TableArm) {
 	arm.Values = []result.Value{}
+	steady := metric.Steady.Fields()
 	for _, s := range arm.Series {
 		v := s.Value
-		ofSteady := s.Point == "" && slices.ContainsFunc(metric.Steady.Fields(), func(f metric.Field) bool {
-			return f.Name == s.Metric
-		})
-
+		ofSteady := s.Point == "" && slices.ContainsFunc(steady, func(f metric.Field) bool { return f.Name == s.Metric })
 		switch {
 		case v.Metric == "":
 		case s.Unit == metric.Fraction:

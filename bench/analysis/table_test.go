@@ -51,6 +51,7 @@ func TestValues(t *testing.T) {
 				[]result.OpenPoint{{OfferedPerS: 500, AchievedPerS: 500, P50Us: us, Runs: 1, Held: 1}})
 		}
 		amend(&arm.OpenRuns[1][0])
+		arm.Open = result.OpenMedians(arm.OpenRuns)
 		return resultOf(arm)
 	}
 	exchange := func(first, second float64) *result.Result {
@@ -193,8 +194,12 @@ func checkAgreement(t *testing.T, r *result.Result) {
 	}
 
 	for _, ratio := range table.Ratios {
-		from, _ := table.Arm(ratio.From).Value(ratio.Metric, ratio.At)
-		to, _ := table.Arm(ratio.To).Value(ratio.Metric, ratio.At)
+		from, _ := table.Arm(ratio.From).ValueOrDetail(ratio.Metric, ratio.At)
+		to, _ := table.Arm(ratio.To).ValueOrDetail(ratio.Metric, ratio.At)
+		if ratio.Metric == metric.Errors {
+			from.Value = max(from.Value, result.ErrorRateMin)
+			to.Value = max(to.Value, result.ErrorRateMin)
+		}
 		if c := Comparison(ratio.Estimate); c.Ratio != to.Value/from.Value || c.Low > c.Ratio || c.High < c.Ratio {
 			t.Errorf("got %+v for the values %v and %v", ratio, from.Value, to.Value)
 		}

@@ -23,13 +23,13 @@ const (
 func (c BoundCause) Reason() string {
 	switch c {
 	case ByBusyHost:
-		return "a host was busy, or the load's own host or link was saturated"
+		return "a host was busy or paused"
 	case BySendLag:
 		return "the load generator or the network lab was late"
 	case BySparseLoad:
 		return "the load is too sparse to resolve it"
 	case ByClient:
-		return "the load generator or its driver may be the limit"
+		return "the load's generator, driver, host or link may be the limit"
 	case ByOverload:
 		return "the system was overloaded"
 	case ByOfferedRate:

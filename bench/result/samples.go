@@ -183,7 +183,7 @@ func (s *Series) runs(samples []Sample, of func(Sample) Reading) Runs {
 	tolerated := s.ToleratesLag && 2*lagged <= len(samples)
 
 	runs := Runs{Group: s.Method}
-	var readings []Reading
+	readings := make([]Reading, 0, len(samples))
 	for _, x := range samples {
 		r := of(x)
 		switch {

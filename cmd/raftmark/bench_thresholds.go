@@ -64,9 +64,8 @@ func judgeThresholds(out io.Writer, o bench.Outcome, thresholds []string) error 
 		say(out, "", "threshold: %s", c)
 	}
 
-	failedByErrors := result.FailOnlyByErrors(o.Summary.Findings) && slices.ContainsFunc(g.Checks, func(c result.Check) bool {
-		return c.Outcome == result.GateFailed && c.Metric == metric.Errors
-	})
+	tooManyErrors := func(c result.Check) bool { return c.Outcome == result.GateFailed && c.Metric == metric.Errors }
+	failedByErrors := slices.ContainsFunc(g.Checks, tooManyErrors) && result.FailOnlyByErrors(o.Summary.Findings)
 	switch invalid := o.Summary.Verdict == result.VerdictInvalid; {
 	case invalid && !failedByErrors:
 		return exit.Error{Code: exit.Invalid, Err: invalidError(o.Summary)}
@@ -83,7 +82,7 @@ func gateError(subject string, outcome result.GateOutcome) error {
 	case result.GateFailed:
 		return exit.Error{Code: exit.Threshold, Err: errors.New(subject + " failed")}
 	case result.GateInconclusive:
-		return exit.Error{Code: exit.Inconclusive, Err: errors.New(subject + " is inconclusive: it neither passed nor failed")}
+		return exit.Error{Code: exit.Inconclusive, Err: errors.New(subject + " is inconclusive")}
 	default:
 		return nil
 	}

@@ -62,7 +62,7 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 				t.Errorf("got %q with the interval [%g, %g], want %q", row.Verdict, row.Low, row.High, c.verdict)
 			}
 			if text := wantGate(t, comparison, "outage[leader-kill]", c.outcome); c.outcome == result.GateInconclusive {
-				if shown := fmt.Sprint(comparison.Table()); !strings.Contains(text, "upper bound") ||
+				if shown := fmt.Sprint(comparison.Table()); !strings.Contains(text, "too sparse") ||
 					!strings.Contains(shown, "≤ ") {
 					t.Errorf("got %q and %s, want both to say that an outage is a bound", text, shown)
 				}

@@ -48,8 +48,9 @@ func TestLimitPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
 
 			comparison := compare(t, versus.Options{}, base, fresh)
 			held := c.want == result.GatePassed
-			if text := wantGate(t, comparison, "response.p99", c.want); strings.Contains(text, "all of the time") == held {
-				t.Errorf("got %q, want both changes unless the limit passes", text)
+			text := wantGate(t, comparison, "response.p99", c.want)
+			if strings.Contains(text, "all of the time") != (c.want == result.GateInconclusive) {
+				t.Errorf("got %q, want both outcomes if the limit is inconclusive", text)
 			}
 			if text := comparison.Text(); strings.Contains(text, "undisturbed time only") == held {
 				t.Errorf("want a row for the undisturbed time only if it differs materially, got\n%s", text)

@@ -33,7 +33,7 @@ func TestGateUsesNoiseFloor(t *testing.T) {
 		got := compare(t, versus.Options{Floor: gen.result(1, 8, c.repeatFactor)}, gen.result(1, 8, 1),
 			gen.result(1, 8, c.factor+.001))
 		outcome, lines := checkGate(t, got, "response.p50", .1)
-		if outcome != c.want || (outcome != result.GatePassed && !strings.Contains(lines, "%], drift ±")) {
+		if outcome != c.want || (outcome != result.GatePassed && !strings.Contains(lines, "%; drift ±")) {
 			t.Errorf("%+v: got gate %v: %s", c, outcome, lines)
 		}
 	}

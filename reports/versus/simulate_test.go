@@ -206,7 +206,7 @@ func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
 			withCalibration(c.calibrationFactor, gen.result(2, 6, c.factor)))
 		outcome, lines := checkGate(t, got, "response.p50", .1)
 		text := got.Text()
-		if outcome != c.outcome || strings.Contains(lines, "--runs") || strings.Count(text, "response.p50") != 1 ||
+		if outcome != c.outcome || strings.Contains(lines, "--runs") || strings.Count(text, "response.p50  ") != 1 ||
 			strings.Contains(text, "calibrated latency changed by "+c.want) != (c.want != "") ||
 			!strings.Contains(text, "assumes that there was no drift") || !strings.Contains(text, "raftmark ab") {
 			t.Errorf("%+v: got gate %v (%s) and comparison\n%s", c, outcome, lines, text)

@@ -123,6 +123,8 @@ func (t Threshold) decide(c *result.Check, s *result.Series) {
 		if deciding = x.Whole.Value; x.Whole.Known() && deciding != s.Quoted.Whole.Value {
 			c.Second = name
 			c.SecondValue = deciding
+		} else if !x.Whole.Known() && s.Quoted.Whole.Known() {
+			c.Note = name + ": " + note
 		}
 	}
 	judge := func(name string, x result.Sample) {
@@ -172,7 +174,7 @@ func (t Threshold) judge(x result.Sample, s *result.Series) (outcome result.Gate
 	outcome = Combine(whole, undisturbed, t.hostMayHelp())
 
 	switch {
-	case outcome == result.GateFailed && !x.Whole.Known() && x.Whole.Low > 0:
+	case !x.Whole.Known() && x.Whole.Low > 0:
 		note = "at least " + result.AsLimit(x.Whole.Low, s.Unit) + ", because " + x.Whole.Cause.Reason()
 	case outcome != result.GateInconclusive:
 	case !x.Whole.Known() && x.Whole.Cause != "":

@@ -31,7 +31,7 @@ func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {
 	}{
 		{bound, "response.p50<5ms", result.GateInconclusive}, {bound, "response.p50<50ms", result.GatePassed},
 		{bound, "response.p50>5ms", result.GateInconclusive}, {bound, "commit.p50<5ms", result.GateInconclusive},
-		{bound, "outage.p50<200ms", result.GateInconclusive}, {bound, "throughput>2000/s", result.GateInconclusive},
+		{bound, "outage.p50<200ms", result.GateInconclusive}, {bound, "throughput[proposers=1]>2000/s", result.GateInconclusive},
 		{bound, "disk_use<1MiB", result.GateFailed},
 		{oneBusyRun, "response.p50<50ms", result.GatePassed},
 		{oneBusyRun, "response.p50<5ms", result.GateInconclusive}, {oneBusyRun, "response.p50<500us", result.GateFailed},
@@ -91,7 +91,7 @@ func TestThresholdPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T)
 		"only writes":     {writes, "write_response.p99<", "200ms", "60ms", "1ms"},
 		"10 s of an hour": {steady(3600, q(1e5)), "response.p99<", "200ms", "1ms", ""},
 		"not stored":      {steady(20, result.Quantiles{}), "response.p99<", "", "200ms", "1ms"},
-		"stored per run":  {steady(20, result.Quantiles{}, run, run), "response.p99<", "200ms", "60ms", "1ms"},
+		"stored per run":  {steady(20, result.Quantiles{}, run, run), "response.p99<", "", "200ms", "1ms"},
 		"open-loop rate":  {steady(20, q(1e5)), "throughput>", "800/s", "950/s", "1100/s"},
 		"closed rate":     {closed, "throughput>", "50/s", "500/s", "2000/s"},
 		"closed latency":  {closed, "service.p50<", "200ms", "60ms", "1ms"},
@@ -123,12 +123,12 @@ func TestLimitOfTheLoadBoundsResponseAndServiceTimes(t *testing.T) {
 		want    result.GateOutcome
 		reason  string
 	}{
-		{true, "service.p99<5ms", result.GateInconclusive, "saturated host or network link"},
-		{true, "response.p99<5ms", result.GateInconclusive, "saturated host or network link"},
+		{true, "service.p99<5ms", result.GateInconclusive, "host or link may be the limit"},
+		{true, "response.p99<5ms", result.GateInconclusive, "host or link may be the limit"},
 		{true, "service.p99<90ms", result.GatePassed, ""},
 		{true, "commit.p99<5ms", result.GateFailed, ""},
 		{false, "service.p99<5ms", result.GateFailed, ""},
-		{false, "response.p99<5ms", result.GateInconclusive, "send lag"},
+		{false, "response.p99<5ms", result.GateInconclusive, "was late"},
 	} {
 		threshold, err := gate.ParseThreshold(c.text)
 		if err != nil {

@@ -81,12 +81,12 @@ func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 		message string
 	}{
 		"outage.p50<800ms":               {result.GateFailed, "a: outage.p50<800ms: power-loss: failed with 2600ms"},
-		"outage.p50<3s":                  {result.GateInconclusive, "leader-pause: inconclusive, the sample is too small"},
+		"outage.p50<3s":                  {result.GateInconclusive, "leader-pause: inconclusive (the sample is too small"},
 		"outage.p50[power-loss]<3s":      {result.GatePassed, "power-loss: passed with 2600ms"},
 		"leaderless.p50<1s":              {result.GateFailed, "power-loss: failed with 2500ms"},
 		"leaderless.p50[leader-kill]<1s": {result.GatePassed, "leader-kill: passed with 300ms"},
 		"response.p99<5ms":               {result.GateFailed, "run 2: failed with 7ms"},
-		"response.p99<8ms":               {result.GatePassed, "steady phase: passed"},
+		"response.p99<8ms":               {result.GatePassed, "8ms: passed"},
 	} {
 		threshold, err := gate.ParseThreshold(text)
 		if err != nil {
@@ -121,7 +121,7 @@ func TestThresholdOnTrialsWithoutFailover(t *testing.T) {
 				NoFailover: &result.NoFailover{Trials: c.trialsWithoutFailover, WithinMs: 7000},
 			},
 		}})
-		if outcome != c.want || !strings.Contains(explanation, "no failover within 7 s") {
+		if outcome != c.want || !strings.Contains(explanation, "without a failover") {
 			t.Errorf("with no failover in %d of 3 trials: got the message '%s', want a no-failover message and outcome %s",
 				c.trialsWithoutFailover, explanation,
 				c.want)

@@ -82,12 +82,17 @@ func All() []Metric { return slices.Clone(metrics) }
 
 // Named returns the metric with the given name. For a family such as "response", it returns the family's first metric.
 // It returns the zero Metric for an unknown name.
-func Named(name string) Metric {
-	if i := slices.IndexFunc(metrics, func(m Metric) bool { return m.Name == name || m.Family() == name }); i >= 0 {
-		return metrics[i]
+func Named(name string) Metric { return byName[name] }
+
+// byName has each metric under its name, and the first of each family under that name too.
+var byName = func() map[string]Metric {
+	all := map[string]Metric{}
+	for _, m := range slices.Backward(metrics) {
+		all[m.Name] = m
+		all[m.Family()] = m
 	}
-	return Metric{}
-}
+	return all
+}()
 
 // Family returns the name without the statistic, such as "response" for "response.p99".
 func (m Metric) Family() string {

@@ -1,0 +1,98 @@
+package gate_test
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// measured is a closed loop whose true throughput is known. A slow driver or a busy host may have lowered it.
+type measured struct {
+	truePerS float64
+	table    *result.Table
+}
+
+func measure(random *rand.Rand, truePerS float64) measured {
+	perS := truePerS
+	limitedBy := random.IntN(3)
+	if limitedBy > 0 {
+		perS *= random.Float64()
+	}
+
+	arm := result.Arm{}
+	for range 6 {
+		x := perS * (1 + random.Float64()/1000)
+		run := []result.ClosedPoint{{Proposers: 8, N: 1000, PerS: x, P50Us: 8e6 / x, Disturbed: limitedBy == 1}}
+		arm.ClosedRuns = append(arm.ClosedRuns, run)
+	}
+	arm.Closed = result.ClosedMedians(arm.ClosedRuns)
+
+	r := resultOf(arm)
+	if limitedBy == 2 {
+		r.Summary.Findings = []result.Finding{result.NewFinding(finding.DriverLimit, 0, finding.Values{"limit": perS})}
+	}
+	return measured{truePerS, analysis.Tabulate(r)}
+}
+
+func (m measured) series(name string) *result.Series {
+	v, _ := m.table.Arms[0].Value(name, "proposers=8,payload=0B")
+	return v.Series
+}
+
+// Whatever made a number a bound, a decided outcome must be that of its true value.
+func TestDecidedOutcomeIsThatOfTheTrueValue(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	counts := map[result.GateOutcome]int{}
+	want := func(what string, got result.GateOutcome, met bool) {
+		t.Helper()
+		counts[got]++
+		if got != result.GateInconclusive && (got == result.GatePassed) != met {
+			t.Errorf("%s: got %s, although the true value meets the limit: %t", what, got, met)
+		}
+	}
+
+	for range 200 {
+		// The true values are 1,000/s times a power of 2, so that none is near a limit.
+		base := measure(random, 1000*math.Exp2(float64(random.IntN(4))))
+		fresh := measure(random, 1000*math.Exp2(float64(random.IntN(4))))
+		for text, met := range map[string]bool{
+			"throughput>3000/s": fresh.truePerS > 3000,
+			"throughput<3000/s": fresh.truePerS < 3000,
+			"service.p50<3ms":   8e6/fresh.truePerS < 3000,
+			"service.p50>3ms":   8e6/fresh.truePerS > 3000,
+		} {
+			want(text, gate.Check(fresh.table, mustParse(t, text)).Outcome, met)
+		}
+
+		for _, name := range []string{metric.Throughput, metric.ServiceP50} {
+			got := gate.Pair{Base: base.series(name), New: fresh.series(name)}.Check(0.5, stats.Rule{})
+			want(fmt.Sprint(name, " from ", base.truePerS, " to ", fresh.truePerS), got.Outcome,
+				base.truePerS/fresh.truePerS < 1.5)
+		}
+	}
+
+	if len(counts) != 3 {
+		t.Errorf("got the outcomes %v, want some of each", counts)
+	}
+}
+
+func TestCombine(t *testing.T) {
+	const pass, open, fail = result.GatePassed, result.GateInconclusive, result.GateFailed
+	for _, c := range [][4]result.GateOutcome{ // whole, undisturbed, combined, and combined if the host may help
+		{pass, pass, pass, pass}, {pass, open, pass, open}, {pass, fail, open, open},
+		{open, pass, open, open}, {open, open, open, open}, {open, fail, fail, fail},
+		{fail, pass, open, open}, {fail, open, open, open}, {fail, fail, fail, fail},
+	} {
+		if got, helped := gate.Combine(c[0], c[1], false), gate.Combine(c[0], c[1], true); got != c[2] || helped != c[3] {
+			t.Errorf("%s and %s: got %s and %s, want %s and %s", c[0], c[1], got, helped, c[2], c[3])
+		}
+	}
+}
