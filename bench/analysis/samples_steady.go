@@ -56,8 +56,8 @@ func (l *lister) steady() {
 	})
 
 	p.throughput()
-	for _, name := range steadyMetrics {
-		p.metric(name)
+	for _, m := range steadyMetrics {
+		p.metric(p.withBounds(m))
 	}
 	p.rates()
 
@@ -72,8 +72,8 @@ func (l *lister) steady() {
 
 // steadyMetrics has the metrics of a steady phase, and then the other statistics of their distributions. It omits the
 // throughput.
-var steadyMetrics = func() (names []string) {
-	var others []string
+var steadyMetrics = func() (all []steadyMetric) {
+	var names, others []string
 	for _, m := range metric.All() {
 		if !m.In(metric.Steady) || m.Name == metric.Throughput {
 			continue
@@ -85,7 +85,12 @@ var steadyMetrics = func() (names []string) {
 			}
 		}
 	}
-	return append(names, slices.DeleteFunc(others, func(name string) bool { return slices.Contains(names, name) })...)
+
+	others = slices.DeleteFunc(others, func(name string) bool { return slices.Contains(names, name) })
+	for _, name := range append(names, others...) {
+		all = append(all, steadyMetricNamed(name))
+	}
+	return all
 }()
 
 // throughput lists the rate of the runs. It is compared only if some arm was overloaded, because it otherwise repeats
@@ -143,20 +148,25 @@ func undisturbedRateMax(s *result.Steady) float64 {
 type steadyMetric struct {
 	name, family, statistic string
 	field                   metric.Field // the first of its family
+	entry                   string       // its name in the CI files, if they track it
 	// censored and driverLimited are the bounds that apply to all of its samples.
 	censored, driverLimited bool
 }
 
-func (p steadyPhase) describe(name string) steadyMetric {
-	m := steadyMetricNamed(name)
-	m.censored = p.arm.Censored(name)
+func (p steadyPhase) withBounds(m steadyMetric) steadyMetric {
+	m.censored = p.arm.Censored(m.name)
 	m.driverLimited = p.driverLimits(p.arm.Steady.OfferedPerS)
 	return m
 }
 
 func steadyMetricNamed(name string) steadyMetric {
 	family, statistic, _ := strings.Cut(name, ".")
-	return steadyMetric{name: name, family: family, statistic: statistic, field: metric.Steady.Family(family)[0]}
+	fields := metric.Steady.Family(family)
+	m := steadyMetric{name: name, family: family, statistic: statistic, field: fields[0]}
+	if i := slices.IndexFunc(fields, func(f metric.Field) bool { return f.Name == name }); i >= 0 {
+		m.entry = fields[i].CI
+	}
+	return m
 }
 
 // read returns the metric in a result.Steady or a result.SteadyRun, and the size of its distribution if it has one.
@@ -173,8 +183,8 @@ func (m steadyMetric) includesSendLag() bool {
 }
 
 // metric lists a latency or a size, for each run and for all of them together.
-func (p steadyPhase) metric(name string) {
-	m := p.describe(name)
+func (p steadyPhase) metric(m steadyMetric) {
+	name := m.name
 	samples := make([]result.Sample, len(p.runs))
 	operations := 0
 	for i := range p.runs {
@@ -215,10 +225,8 @@ func (p steadyPhase) metric(name string) {
 	if metric.Named(name).Tail {
 		p.addStalls(s)
 	}
-	for _, f := range metric.Steady.Family(m.family) {
-		if f.Name == name && f.CI != "" {
-			s.Entry = result.Entry{Name: f.CI, Unit: f.Unit, N: int64(operations)}
-		}
+	if m.entry != "" {
+		s.Entry = result.Entry{Name: m.entry, Unit: m.field.Unit, N: int64(operations)}
 	}
 }
 
@@ -317,7 +325,7 @@ func (p steadyPhase) rates() {
 			for _, f := range metric.Steady.Family("response") {
 				r := result.Unknown() // the step records unacknowledged operations at their timeout
 				if step.NotOK == 0 {
-					r = p.bounded(p.describe(f.Name), read(f, step), run.Inflated)
+					r = p.bounded(p.withBounds(steadyMetricNamed(f.Name)), read(f, step), run.Inflated)
 				}
 
 				s := p.series(f.Name, AtRate(step.RatePerS))

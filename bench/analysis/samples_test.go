@@ -58,7 +58,10 @@ func TestEachBoundHasItsCause(t *testing.T) {
 
 func TestValueWithOneLateRunIsABoundAndKeepsItsRatio(t *testing.T) {
 	r := resultOf(steadyArm("v=a", 100, 101, 102), steadyArm("v=b", 200, 202, 205))
-	r.Summary.Sequential = &result.Sequential{}
+	for i := range r.Summary.Arms {
+		r.Summary.Arms[i].Config = map[string]any{"interleave": "rounds"}
+		r.Summary.Arms[i].Steady.StallUs = 50_000
+	}
 	r.Summary.Arms[0].SteadyRuns[1].Inflated = "p50"
 
 	table := Tabulate(r)

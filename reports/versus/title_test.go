@@ -18,7 +18,7 @@ func TestComparisonTitleAndLeadParagraph(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const want = "QUIC compared with TCP: worse in 2 and inconclusive in 3 of 5 metrics"
+	const want = "QUIC compared with TCP: worse in 2 and inconclusive in 4 of 6 metrics"
 	if d, _ := c.Document(); d.Title != want {
 		t.Errorf("got %q, want %q", d.Title, want)
 	}
