@@ -14,7 +14,8 @@ import (
 )
 
 // fitSafety removes from a safety search the faults and operations that this host or any arm does not support. It
-// returns a finding for each. Other kinds of experiment reject such a scenario instead.
+// returns a finding for each. Other kinds of experiment reject such a scenario instead. So does a search that
+// would lose all partitions of its leader, because they are its main test for stale reads.
 func (o *Options) fitSafety(ctx context.Context, systems descriptions) (omitted []result.Finding, err error) {
 	if o.Scenario.Safety == nil {
 		return nil, nil
@@ -38,6 +39,14 @@ func (o *Options) fitSafety(ctx context.Context, systems descriptions) (omitted 
 	})
 	if len(s.Faults) == 0 {
 		return nil, fmt.Errorf("no fault of the scenario can be injected: %s", omitted[0])
+	}
+
+	asked := scenario.DeposingFault(o.Scenario)
+	failsOver := slices.ContainsFunc(arms, func(a scenario.Arm) bool { return scenario.CanFailOver(a.Scenario) })
+	if asked != "" && failsOver && scenario.DeposingFault(s) == "" {
+		return nil, fmt.Errorf("a safety search without a partition can miss stale reads, and %s cannot be injected (%s): "+
+			"search on one host with three or more nodes, or remove the partitions from the scenario "+
+			"(raftmark list scenarios safety prints it)", asked, whyUnsupported(ctx, arms, systems, asked))
 	}
 
 	i := slices.IndexFunc(systems, func(d described) bool { return !d.file.HasCAS() })

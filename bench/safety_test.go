@@ -120,3 +120,20 @@ func TestSafetyScenarioOmitsUnsupportedFaults(t *testing.T) {
 		t.Error("got no error for an in-memory single node, which supports none of the faults")
 	}
 }
+
+func TestSafetySearchThatWouldLoseItsPartitionsIsRefused(t *testing.T) {
+	s, err := LoadScenario("safety")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, _ = scenario.OnTestbed(s, "etcd")
+	o := Options{Scenario: scenario.OnHosts(s)}
+	if _, err := o.fitSafety(t.Context(), nil); err == nil {
+		t.Errorf("on remote hosts: got no error, and the faults %v", o.Scenario.Faults)
+	}
+
+	o.Scenario.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}}
+	if _, err := o.fitSafety(t.Context(), nil); err != nil {
+		t.Errorf("got %v for a scenario that asks for no partition", err)
+	}
+}

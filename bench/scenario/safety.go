@@ -68,3 +68,23 @@ func (s Scenario) validateSafety(f *fieldErrors) {
 			"left out of a safety search, which sequences single faults itself")
 	}
 }
+
+// Deposes reports whether a kind of fault leaves a deposed leader behind a partition. After any other fault, the old
+// leader is down, keeps its role, or learns of its successor at once.
+func Deposes(kind string) bool {
+	traits := faultkind.TraitsOf(kind)
+	return traits.Links && traits.WatchLeader
+}
+
+// DeposingFault returns the first fault of the scenario that [Deposes] the leader, or "" if it has none.
+func DeposingFault(s Scenario) string {
+	for _, plan := range s.Faults {
+		if Deposes(plan.Kind) {
+			return plan.Kind
+		}
+	}
+	return ""
+}
+
+// CanFailOver reports whether the other nodes may be able to replace the leader. In Raft, that needs a majority.
+func CanFailOver(s Scenario) bool { return s.Nodes >= 3 || (s.Nodes == 2 && Foreign(s)) }

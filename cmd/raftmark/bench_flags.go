@@ -152,7 +152,7 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (scenario.Scenari
 	}
 
 	arms, err := scenario.Arms(s)
-	if slices.ContainsFunc(arms, modelsDelay) {
+	if slices.ContainsFunc(arms, bench.ModelsDelay) {
 		f.notes = append(f.notes, s.Name+": "+analysis.ModeledDelayWarning)
 	}
 	return s, err

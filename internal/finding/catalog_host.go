@@ -56,7 +56,8 @@ var hostKinds = []Kind{
 		Code:     HostUnobserved,
 		Severity: warning,
 		Message:  "other processes could not be observed, so the numbers include any time in which the host was busy",
-		Advice:   "Use an idle host. raftmark needs /proc/stat on Linux, and /bin/ps on macOS.",
+		Advice: "Use an idle host. raftmark needs /proc/stat on Linux, and /bin/ps on macOS. It cannot tell other " +
+			"processes from its own in another container on the same machine.",
 	},
 	{
 		Code:       HostPartlyObserved,

@@ -146,14 +146,14 @@ var safetyKinds = []Kind{
 	},
 	{
 		Code:     DeposedUntested,
-		Severity: warning,
+		Severity: invalid,
 		Message:  "the safety search tested no deposed leader behind a partition, so it can miss stale reads",
-		Advice: "Include leader-isolate among the faults. It needs three nodes and, with a system file, the network lab. " +
-			"If no failover occurred, raise safety.failover_max.",
+		Advice: "Include leader-isolate among the faults. If no failover occurred, raise trial.recover. If the system " +
+			"has no failover, remove the partitions from the scenario.",
 	},
 	{
 		Code:     PipelineUntested,
-		Severity: warning,
+		Severity: invalid,
 		Message:  "the order within a connection was not tested, because no pipelined write succeeded",
 		Advice:   "If operations timed out, raise --timeout. In a pipeline, write must work without its then requests.",
 	},

@@ -5,6 +5,7 @@ import "github.com/prometheus/procfs"
 // CPUTimes holds CPU times since boot, in seconds, summed over CPUs.
 type CPUTimes struct {
 	Busy           float64 // user and system time
+	User           float64 // the part of Busy in user mode
 	SoftIRQ, Steal float64
 	Total          float64 // including idle time
 	CPUs           int     // the number of CPUs in the sums
@@ -32,6 +33,7 @@ func ReadCPU(proc procfs.FS, allowed []int) (t CPUTimes) {
 	for _, c := range cpus {
 		busy := c.User + c.Nice + c.System // User and Nice include the guest times
 		t.Busy += busy
+		t.User += c.User + c.Nice
 		t.SoftIRQ += c.SoftIRQ
 		t.Steal += c.Steal
 		t.Total += busy + c.Idle + c.Iowait + c.IRQ + c.SoftIRQ + c.Steal

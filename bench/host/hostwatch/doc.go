@@ -15,6 +15,6 @@
 // The benchmark's own processes are its descendants. If the system under test has further ones, the caller must call
 // [Meter.ClaimAll].
 //
-// Inside a container, it sees only the processes of that container. On macOS it sees only the CPU usage of processes,
-// which it reads with ps(1). [Meter.Unobserved] reports what is missing.
+// Inside a container, it estimates the invisible processes from the CPU times of the host. On macOS it sees only the
+// CPU usage of processes, which it reads with ps(1). [Meter.Unobserved] reports what is missing.
 package hostwatch

@@ -36,7 +36,7 @@ type Sample struct {
 	Top    string  `json:",omitempty"` // name of the other process with the highest CPU usage
 	// Received and Sent are the bytes on the network interface of [Options.Address].
 	Received, Sent uint64 `json:",omitempty"`
-	// Blind is set if the CPU times could not be read.
+	// Blind is set if the CPU times could not be read, or not be attributed; see [Options.Neighbors].
 	Blind bool `json:",omitempty"`
 	// Throttled is the percentage of periods in which the CPU quota of the benchmark's cgroup was exhausted.
 	Throttled float64 `json:",omitempty"`

@@ -22,6 +22,7 @@ type Process struct {
 	kernelThread bool
 	cpuTime      time.Duration
 	reapedTime   time.Duration
+	userTime     time.Duration // the part of both in user mode
 }
 
 // ProcessID identifies a process in every PID namespace that can see it. A PID would not.
@@ -96,6 +97,7 @@ func parseProcess(text []byte) (p Process, ok bool) {
 		kernelThread: fields[flags]&kernelThread != 0,
 		cpuTime:      time.Duration(fields[utime]+fields[stime]) * tick,
 		reapedTime:   time.Duration(fields[cutime]+fields[cstime]) * tick,
+		userTime:     time.Duration(fields[utime]+fields[cutime]) * tick,
 	}, true
 }
 

@@ -21,6 +21,9 @@ type Options struct {
 	// Siblings are the processes that run other parts of the benchmark. If they are visible on this host, they and their
 	// descendants count neither as Sample.Own nor as Sample.Others.
 	Siblings []ProcessID `json:",omitempty"`
+	// Neighbors are the Siblings that run on this host's kernel. If one is invisible, as in another container, its CPU
+	// time cannot be distinguished from that of other processes, and the samples are blind.
+	Neighbors []ProcessID `json:",omitempty"`
 	// SharesKernel omits pauses and disk stalls, which the monitor of a sibling records. That saves its frequent wakeups.
 	SharesKernel bool `json:",omitempty"`
 }

@@ -34,7 +34,14 @@ func Main(out io.Writer, o Options, throttled func() float64) error {
 	lines := json.NewEncoder(out)
 	thread := newSleeper()
 	disks := newDisks()
-	usage := usage{proc: proc, root: os.Getppid(), siblings: o.Siblings, cpus: cpuset.Allowed("/")}
+	usage := usage{
+		proc:      proc,
+		root:      os.Getppid(),
+		siblings:  o.Siblings,
+		neighbors: o.Neighbors,
+		cpus:      cpuset.Allowed("/"),
+		confined:  !complete(Processes(proc, func(int) bool { return false })),
+	}
 	usage.sample()
 	network := newTraffic(o.Address)
 	if _, err := fmt.Fprintln(out); err != nil {
@@ -61,7 +68,7 @@ func Main(out io.Writer, o Options, throttled func() float64) error {
 		before := usage
 		s.Others, s.Top = usage.sample()
 		s.CPUs = usage.host.CPUs
-		s.Blind = usage.host.Total == 0
+		s.Blind = usage.host.Total == 0 || usage.blind
 		s.Steal = usage.host.StealSince(before.host)
 		if elapsed := usage.host.Total - before.host.Total; elapsed > 0 {
 			s.Own = max(0, usage.own-before.own) / elapsed
@@ -85,15 +92,19 @@ const (
 
 // usage tracks the CPU time of the processes that do not descend from root or a sibling. Times are in seconds.
 type usage struct {
-	proc     string // the mount point of the proc file system
-	root     int
-	siblings []ProcessID
-	cpus     []int        // the CPUs that the benchmark may use
-	kernel   map[int]bool // kernel threads, which mostly work for the system under test
+	proc      string // the mount point of the proc file system
+	root      int
+	siblings  []ProcessID
+	neighbors []ProcessID
+	confined  bool         // some processes are invisible; see complete
+	cpus      []int        // the CPUs that the benchmark may use
+	kernel    map[int]bool // kernel threads, which mostly work for the system under test
 
 	host        CPUTimes
 	own, others float64
 	ofSiblings  float64
+	user        float64 // the part of own and ofSiblings in user mode
+	blind       bool    // invisible processes may belong to the benchmark
 	byProcess   map[int]float64
 }
 
@@ -106,6 +117,7 @@ func (u *usage) sample() (share float64, top string) {
 	u.own = 0
 	u.others = 0
 	u.ofSiblings = 0
+	u.user = 0
 	u.byProcess = make(map[int]float64, len(before.byProcess))
 	u.kernel = make(map[int]bool, len(before.kernel))
 
@@ -119,8 +131,10 @@ func (u *usage) sample() (share float64, top string) {
 		switch ancestor := u.rootOf(pid, all); {
 		case ancestor == u.root:
 			u.own += used
+			u.user += stat.userTime.Seconds()
 		case ancestor != 0:
 			u.ofSiblings += used
+			u.user += stat.userTime.Seconds()
 		case !u.kernel[pid]:
 			u.others += used
 			u.byProcess[pid] = stat.cpuTime.Seconds()
@@ -145,8 +159,45 @@ func (u *usage) sample() (share float64, top string) {
 	// Both estimates can be too high, so use the lower one. The per-process sum jumps if a process is reaped during the
 	// scan, and it covers all CPUs. The total of the allowed CPUs includes kernel work.
 	benchmark := u.own - before.own + u.ofSiblings - before.ofSiblings
-	others := min(u.others-before.others, u.host.Busy-before.host.Busy-benchmark)
+	unexplained := u.host.Busy - before.host.Busy - benchmark
+	others := min(u.others-before.others, unexplained)
+
+	u.blind = u.confined && !allVisible(u.neighbors, all)
+	if u.confined && !u.blind && benchmark >= 0 { // it is negative if the scan missed a process that was just reaped
+		user := u.host.User - before.host.User - (u.user - before.user)
+		if estimate := withInvisible(unexplained, user); estimate > others {
+			if estimate > 2*others {
+				top = "" // most of the time belongs to invisible processes
+			}
+			others = estimate
+		}
+	}
 	return min(1, max(0, others)/(u.host.Total-before.host.Total)), top
+}
+
+// complete reports whether processes are those of the whole host. In a container's PID namespace, or under the mount
+// option hidepid, the kernel's threads are invisible, and so are other processes.
+func complete(processes map[int]Process) bool {
+	for _, p := range processes {
+		if p.kernelThread {
+			return true
+		}
+	}
+	return false
+}
+
+// withInvisible estimates the CPU time of all other processes from the time that the benchmark's processes do not
+// explain, and its part in user mode. The rest can belong to kernel threads that work for the benchmark, such as a file
+// system's journal. They never run in user mode, so system time counts only up to the amount of user time.
+func withInvisible(unexplained, user float64) float64 { return min(unexplained, 2*user) }
+
+// allVisible reports whether all of the given processes are among those of a scan.
+func allVisible(ids []ProcessID, all map[int]Process) bool {
+	missing := slices.Clone(ids)
+	for _, p := range all {
+		missing = slices.DeleteFunc(missing, func(id ProcessID) bool { return id == p.id() })
+	}
+	return len(missing) == 0
 }
 
 // rootOf returns the nearest of a process and its ancestors that is the root or a sibling, or 0.

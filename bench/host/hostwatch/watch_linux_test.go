@@ -145,3 +145,36 @@ func TestOnlyAllowedCPUsAreJudged(t *testing.T) {
 		}
 	}
 }
+
+// The benchmark uses 20 of 100 ticks per second, half of them in user mode, and is the only visible process.
+func TestInvisibleProcessesAreEstimatedInAContainer(t *testing.T) {
+	for name, c := range map[string]struct {
+		user, system, softirq int // ticks per second that the benchmark's processes do not explain
+		neighbors             []ProcessID
+		want                  float64
+		blind                 bool
+	}{
+		"idle host":                         {},
+		"kernel threads and interrupts":     {system: 40, softirq: 30},
+		"process outside":                   {user: 40, system: 10, want: 0.5},
+		"visible neighbor":                  {user: 50, neighbors: []ProcessID{{"load", 77}}, want: 0.5},
+		"our own node in another container": {user: 50, neighbors: []ProcessID{{"agent", 5}}, blind: true},
+	} {
+		after := func(s int) string {
+			idle := 80 - c.user - c.system - c.softirq
+			return filepath.Join(fakeroot.Files{
+				"proc/2/stat": fmt.Sprintf("2 (load) R 0 %s%d %[2]d %s77%s\n", strings.Repeat("0 ", 9), s*10,
+					strings.Repeat("0 ", 6), strings.Repeat(" 0", 30)),
+				"proc/stat": fmt.Sprintf("cpu %d 0 %d %d 0 0 %d 0 0 0\n", s*(10+c.user), s*(10+c.system), s*idle, s*c.softirq),
+			}.Root(t), "proc")
+		}
+
+		u := usage{proc: after(1), root: 2, neighbors: c.neighbors}
+		u.confined = !complete(Processes(u.proc, func(int) bool { return false }))
+		u.sample()
+		u.proc = after(2)
+		if share, _ := u.sample(); math.Abs(share-c.want) > 1e-9 || u.blind != c.blind {
+			t.Errorf("%s: got the share %v and blind = %t, want %v and %t", name, share, u.blind, c.want, c.blind)
+		}
+	}
+}

@@ -15,6 +15,7 @@ func (h *Hosts) Watch(executable string) *hostwatch.Meter {
 	own := hostwatch.Options{
 		Address:      agent.SourceAddress(at(h.all()[0].IP().String(), clientPort)),
 		Siblings:     h.processes(),
+		Neighbors:    h.neighbors(load),
 		SharesKernel: hasKernelOf(h.described[:len(h.described)-1], load),
 	}
 	h.meter.Follow(hostwatch.Host{Name: load.Name}, withoutDisks(hostwatch.Local(executable, own)))
@@ -33,6 +34,7 @@ func (h *Hosts) watchNode(i int) {
 	h.meter.Follow(hostwatch.Host{Node: i + 1, Name: c.Name()}, c.Watch(hostwatch.Options{
 		Address:      c.ListenAddress(),
 		Siblings:     h.processes(),
+		Neighbors:    h.neighbors(h.described[i]),
 		SharesKernel: hasKernelOf(h.described[:i], h.described[i]),
 	}))
 }
@@ -45,6 +47,19 @@ func (h *Hosts) processes() []hostwatch.ProcessID {
 		all = append(all, c.Hello().Process)
 	}
 	return all
+}
+
+// neighbors returns those of [Hosts.processes] that run on the kernel of a host.
+func (h *Hosts) neighbors(of result.Host) (ids []hostwatch.ProcessID) {
+	if hasKernelOf(h.described[len(h.described)-1:], of) {
+		ids = append(ids, hostwatch.OwnID())
+	}
+	for i, c := range h.all() {
+		if hasKernelOf(h.described[i:i+1], of) {
+			ids = append(ids, c.Hello().Process)
+		}
+	}
+	return ids
 }
 
 // withoutDisks omits the disk stalls of the load generator's host, which delay no request.

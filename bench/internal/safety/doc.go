@@ -3,5 +3,6 @@
 // the system promises the order within a connection, further clients test it with pipelines.
 //
 // The search measures no latency, so interference on the host changes how many operations it checks, but not its
-// verdict. The verdict is invalid if a check did not finish, the cluster did not recover, or nothing was tested.
+// verdict. The verdict is invalid if a check did not finish, the cluster did not recover, nothing was tested, or the
+// scenario's partitions deposed no leader.
 package safety

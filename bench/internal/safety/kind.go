@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -53,6 +53,7 @@ func (r *search) Record(m *run.Measurement, a *experiment.Arm) (notes run.Notes)
 	}
 
 	reads := 0
+	hitLeader := r.targets <= 1 || r.deposed()
 	for op := range m.Ops.All() {
 		if op.Outcome == loadgen.OK && !op.Kind.Writes() && len(r.episodes) > 0 && op.Sent >= r.episodes[0].from {
 			reads++
@@ -62,7 +63,8 @@ func (r *search) Record(m *run.Measurement, a *experiment.Arm) (notes run.Notes)
 			continue
 		}
 		row := rowOf(e)
-		if e.failover > 0 && op.Sent >= e.failover && r.clients.NodeOf(op.Seq) == e.node {
+		afterFailover := hitLeader && e.failover > 0 && op.Sent >= e.failover
+		if afterFailover && r.clients.NodeOf(op.Seq) == e.node {
 			row.ToDeposed++
 		}
 		if op.Outcome == loadgen.OK {
@@ -116,18 +118,12 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 			finding.Detail: "the system file does not promise it with the key ordered",
 		})
 	}
-	if arm.Scenario.Nodes >= 3 && !slices.ContainsFunc(sum.Coverage, testedDeposed) {
+	if scenario.CanFailOver(arm.Scenario) && !slices.ContainsFunc(sum.Coverage, testedDeposed) {
 		report(finding.DeposedUntested, nil)
 	}
 
 	return findings
 }
 
-// testedDeposed reports whether operations were sent to a deposed leader behind a partition. After any other fault, the
-// old leader is down, or learns of its successor at once.
-func testedDeposed(row result.FaultCoverage) bool {
-	first, _, _ := strings.Cut(row.Fault, "+")
-	return row.ToDeposed > 0 && slices.Contains([]string{
-		faultkind.LeaderIsolate, faultkind.LeaderIsolateSend, faultkind.LeaderIsolateRecv, faultkind.PartialPartition,
-	}, first)
-}
+// testedDeposed reports whether operations were sent to a deposed leader behind a partition.
+func testedDeposed(row result.FaultCoverage) bool { return row.ToDeposed > 0 && deposes(row.Fault) }

@@ -61,12 +61,21 @@ type search struct {
 	clients  *failover.Pinned
 	episodes []episode
 	order    pipelines
+	// targets is the number of nodes that must be partitioned so that one of them is the leader: all, if it is unknown.
+	targets int
+	// failoverMax limits the wait for a new leader in the current step.
+	failoverMax time.Duration
 }
 
 // Do injects the faults after the steady phase, under the same load.
 func (r *search) Do(ctx context.Context) error {
 	return r.Pinned(ctx, func(clients *failover.Pinned, system *product.Product) error {
 		r.clients = clients
+		r.targets = 1
+		if system.LeaderUnknown {
+			r.targets = r.Scenario.Nodes
+		}
+
 		if !system.Ordered {
 			return r.UnderLoad(ctx, r.rounds)
 		}
@@ -102,11 +111,20 @@ func (r *search) rounds(ctx context.Context) error {
 			}
 			return err
 		}
-		if n > 0 && r.Clock.Now() >= end {
+		opening := r.opening(n)
+		if n > 0 && opening == nil && r.Clock.Now() >= end {
 			return nil
 		}
 		if len(steps) == 0 {
 			steps = round(r.Scenario.Faults, r.Random)
+		}
+
+		r.failoverMax = time.Duration(r.Scenario.Safety.FailoverMax)
+		if opening != nil {
+			r.failoverMax = max(r.failoverMax, time.Duration(r.Scenario.Trial.Recover)) // Redis Sentinel waits for 30 s
+			if !slices.Equal(steps[0], opening) {
+				steps = slices.Insert(steps, 0, opening)
+			}
 		}
 
 		// Each step has its own generator, so that its outcome cannot change the choices of later steps.
@@ -221,10 +239,9 @@ func (r *search) overlap(
 	return effective, errors.Join(err, f.Heal(ctx, c.Cluster))
 }
 
-// awaitFailover waits at most safety.failover_max until another node acknowledges a write. From then on, the state of
-// the old leader is stale.
+// awaitFailover waits until another node acknowledges a write. From then on, the state of the old leader is stale.
 func (r *search) awaitFailover(ctx context.Context, e *episode) error {
-	wrote, err := await.Until(ctx, time.Duration(r.Scenario.Safety.FailoverMax), func() bool {
+	wrote, err := await.Until(ctx, r.failoverMax, func() bool {
 		return r.clients.WroteSince(e.from, e.node)
 	})
 	if wrote {

@@ -86,10 +86,16 @@ func (c *Cluster) NewClient() (system.Client, error) {
 	return system.NewClient(c.system, c.clock, c.scenario.Load.Conns)
 }
 
-// AwaitReady waits until the cluster serves the client's requests, by the route that the system file asks for.
+// AwaitReady waits until the cluster serves the client's requests, by the route that the system file asks for. It
+// returns an error if the nodes of a system file do not write to a disk.
 func (c *Cluster) AwaitReady(ctx context.Context, client system.Client) error {
 	if err := client.WaitReady(ctx); err != nil || c.product == nil {
 		return err
+	}
+	if nodes, started := c.system.(*productNodes); started {
+		if err := nodes.checkData(ctx, client); err != nil {
+			return err
+		}
 	}
 	return failover.Route(ctx, client, c.product.Routing, c.system.Look)
 }

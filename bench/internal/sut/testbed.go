@@ -2,6 +2,7 @@ package sut
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 // productNodes is a cluster that is started from a system file for a single run.
 type productNodes struct {
 	*testbed.Cluster
+	arm     *experiment.Arm
 	network *lab // nil if the nodes use loopback
 
 	releaseHost func() // ends the claim on all processes of the host
@@ -37,7 +39,7 @@ func startTestbed(
 	ctx context.Context, e *experiment.Experiment, dir string, arm *experiment.Arm, seed uint64,
 ) (_ system.System, err error) {
 	s := arm.Scenario
-	n := &productNodes{watched: make(chan struct{}), failed: make(chan struct{})}
+	n := &productNodes{arm: arm, watched: make(chan struct{}), failed: make(chan struct{})}
 	o := testbed.Options{
 		Product:     *arm.Product,
 		Dir:         dir,
@@ -76,6 +78,21 @@ func startTestbed(
 		}
 	}()
 	return n, nil
+}
+
+// checkData treats data that misses the disk like a volatile data directory: it is an error unless the scenario allows
+// it.
+func (n *productNodes) checkData(ctx context.Context, client system.Client) error {
+	if !scenario.TimesSyncs(n.arm.Scenario) {
+		return nil
+	}
+
+	err := n.CheckData(ctx, client.WaitReady)
+	if volatile, ok := errors.AsType[*testbed.VolatileError](err); ok && n.arm.Scenario.AllowVolatile {
+		n.arm.ReportOnce(finding.StorageUnstable, finding.Values{"storage": volatile.Verdict})
+		return nil
+	}
+	return err
 }
 
 // OnDisks reports whether the nodes started from a system file need FUSE-backed disks.

@@ -53,6 +53,8 @@ func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {
 	testbedInLab := scenario.Scenario{Budget: hour, Placement: scenario.PlacementTestbed}
 	testbedInLab.Link.Delay = scenario.Duration(time.Millisecond)
 	search := scenario.Scenario{Safety: &scenario.Safety{}}
+	partitions := search
+	partitions.Faults = []scenario.FaultPlan{{Kind: "leader-isolate"}}
 	late := one(finding.GeneratorLate, values{"lag_us": 1400})
 	behind := one(finding.RateNotAchieved, nil)
 	missed := observe.As(result.SeverityInvalid, one(finding.ReadsMissed, nil)...)
@@ -66,6 +68,13 @@ func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {
 		{"lost write", Conditions{}, one(finding.WritesLost, nil), "writes-lost/unsafe"},
 		{"safety search", Conditions{Scenario: search}, append(one(finding.KeysSkipped, nil), late...),
 			"keys-skipped/invalid"},
+		{"no leader deposed", Conditions{Scenario: partitions}, one(finding.DeposedUntested, nil),
+			"deposed-untested/invalid"},
+		{"no partition asked for", Conditions{Scenario: search}, one(finding.DeposedUntested, nil),
+			"deposed-untested/warning"},
+		{"no pipeline tested", Conditions{Scenario: search}, one(finding.PipelineUntested, nil), "pipeline-untested/invalid"},
+		{"search under a daemon", Conditions{Scenario: search}, one(finding.ProcessesUnknown, nil),
+			"processes-unknown/invalid"},
 		{"skipped keys", Conditions{}, one(finding.KeysSkipped, nil), "keys-skipped/warning"},
 		{"maintenance", Conditions{}, one(finding.MaintenanceFailed, nil), "maintenance-failed/invalid"},
 		{"maintenance after a fault", Conditions{}, one(finding.MaintenanceFailed, values{finding.AfterFault: true}),

@@ -18,13 +18,15 @@ import (
 func Rules() []Rule {
 	return []Rule{
 		{"safety search", "Findings about timing are dropped.", dropTiming},
+		{"no partition", "`deposed-untested` is a warning if the scenario asks for no partition of the leader.",
+			set(result.SeverityWarning, partitionNotAsked)},
 		{"incomplete check", "Outside a safety search, `keys-skipped`, `keys-evicted` and `linearizability-undecided` " +
 			"are warnings. The exit code is still 5.", set(result.SeverityWarning, incompleteCheck)},
 		{"maintenance", "`maintenance-failed` after a fault is a warning.",
 			set(result.SeverityWarning, maintenanceDuringFault)},
 		{"`require_stable`", "Warnings about durability are invalid.", requireStable},
-		{"missed fault", "With `processes-unknown`, `old-leader-returned` is invalid: the signal may have missed the " +
-			"server.", missedFault},
+		{"missed fault", "With `processes-unknown`, `old-leader-returned` is invalid, and so is a safety search: the " +
+			"fault may have missed the server.", missedFault},
 		{"error rate", "If the arm meets its thresholds on `errors`, `not-acknowledged` is a warning, and so is a missed " +
 			"rate that the errors account for.", tolerateErrors},
 		{"unwritten keys", "If operations were not acknowledged, and no threshold allows that, `reads-missed` is a " +
@@ -58,6 +60,10 @@ func dropTiming(findings []result.Finding, c Conditions) []result.Finding {
 	})
 }
 
+func partitionNotAsked(f result.Finding, c Conditions) bool {
+	return f.Code == finding.DeposedUntested && scenario.DeposingFault(c.Scenario) == ""
+}
+
 func incompleteCheck(f result.Finding, c Conditions) bool {
 	return c.Scenario.Safety == nil && is(f, finding.KeysSkipped, finding.KeysEvicted, finding.LinearizabilityUndecided)
 }
@@ -77,12 +83,16 @@ func requireStable(findings []result.Finding, c Conditions) []result.Finding {
 }
 
 // missedFault keeps the short outage of a leader that never stopped, such as one in a container, from passing a gate.
-func missedFault(findings []result.Finding, _ Conditions) []result.Finding {
+// Such a server would also pass a safety search.
+func missedFault(findings []result.Finding, c Conditions) []result.Finding {
 	outside := slices.ContainsFunc(findings, func(f result.Finding) bool { return f.Code == finding.ProcessesUnknown })
 	for i, f := range findings {
 		if outside && f.Code == finding.OldLeaderReturned {
 			findings[i].Severity = result.SeverityInvalid
 			f.Values[finding.Detail] = "the fault may have missed the server, which runs outside of raftmark's processes"
+		}
+		if c.Scenario.Safety != nil && f.Code == finding.ProcessesUnknown {
+			findings[i].Severity = result.SeverityInvalid
 		}
 	}
 	return findings

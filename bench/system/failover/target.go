@@ -25,6 +25,9 @@ const (
 // probeKey is the key that WaitReady writes.
 const probeKey = "raftmark:probe"
 
+// ProbeValue is the value that WaitReady writes. It does not occur in a server's files by chance.
+const ProbeValue = "raftmark-ready-1"
+
 // ErrClosed is the error of operations that are submitted after Close.
 var ErrClosed = errors.New("the client is closed")
 
@@ -130,7 +133,7 @@ func (t *Target) Serving() (product.Node, bool) {
 // WaitReady blocks until a write is acknowledged or a [product.Fatal] error occurs. If ctx is done first, the returned
 // error wraps the last failure of each node.
 func (t *Target) WaitReady(ctx context.Context) error {
-	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte(probeKey), Value: []byte("1")}
+	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte(probeKey), Value: []byte(ProbeValue)}
 	reasons := make([]error, len(t.nodes))
 	timeouts := make([]int, len(t.nodes)) // each doubles the node's next timeout, up to the deadline of ctx
 	for t.Err() == nil {

@@ -22,6 +22,7 @@ const (
 	opCPU       = "cpu"
 	opProc      = "proc"
 	opSockets   = "sockets"
+	opData      = "data"
 )
 
 // on performs an operation in this process if h is nil, and otherwise through the host's agent.
@@ -65,6 +66,8 @@ func (s *Server) Do(ctx context.Context, name string, argument []byte) (any, err
 		return serve(ctx, procMetrics, argument)
 	case opSockets:
 		return serve(ctx, sockets, argument)
+	case opData:
+		return serve(ctx, findData, argument)
 	default:
 		return nil, fmt.Errorf("unknown operation %.40q", name)
 	}

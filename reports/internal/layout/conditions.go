@@ -259,6 +259,8 @@ func notDurable(s *model.Study) (lines []string) {
 		lines = append(lines, "Storage: "+storage.Verdict+"."+risk)
 	} else if s.Calibration.DurabilityClass == "volatile" { // older results have no storage verdict
 		lines = append(lines, "Storage: fsync returned implausibly fast."+risk)
+	} else if anyHas([]*model.Study{s}, finding.StorageUnstable) {
+		lines = append(lines, "Storage: a system kept its data on volatile storage outside of its directory."+risk)
 	}
 	return lines
 }

@@ -64,6 +64,9 @@ func NewPlan(nameOrFile, system string, axes []string) (p Plan, err error) {
 	if p.Scenario, err = onlyArm(s, systems); err != nil {
 		return p, err
 	}
+	if err := checkApplied(s, p.Scenario, axes); err != nil {
+		return p, err
+	}
 	if nameOrFile != DefaultScenario {
 		p.Notes = append(notes, "Only the scenario's cluster and operations are used, not its rate, durations or faults.")
 		if len(dropped) > 0 {
@@ -76,6 +79,9 @@ func NewPlan(nameOrFile, system string, axes []string) (p Plan, err error) {
 	}
 	if p.Scenario.Leader != "" {
 		p.Notes = append(p.Notes, fmt.Sprintf("leader %s is ignored: ab does not place the leader.", p.Scenario.Leader))
+	}
+	if link := p.Scenario.Link; !link.IsZero() {
+		p.Notes = append(p.Notes, fmt.Sprintf("The links (%s) are modeled above the kernel, not in the network lab.", link))
 	}
 
 	p.Maintenance, _ = product.ParseTasks(p.Scenario.Load.Maintenance)
@@ -102,7 +108,11 @@ func onlyArm(s scenario.Scenario, systems []string) (scenario.Scenario, error) {
 	s = arms[0].Scenario
 
 	local := s.Placement == scenario.PlacementProcess || (s.Placement == scenario.PlacementTestbed && len(systems) > 0)
-	if !local || s.Exchange != nil || scenario.InLab(s) {
+	if scenario.InLab(s) {
+		return s, fmt.Errorf("scenario %s: its network settings need the network lab, which ab does not use; "+
+			"leave them out, or use raftmark bench", s.Name)
+	}
+	if !local || s.Exchange != nil {
 		return s, fmt.Errorf("scenario %s: has no cluster of local processes on loopback; want placement process", s.Name)
 	}
 

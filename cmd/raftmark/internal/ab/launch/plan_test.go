@@ -69,3 +69,27 @@ func TestPlanRefusesAllOps(t *testing.T) {
 		t.Errorf("got %v, want an error about all_ops", err)
 	}
 }
+
+func TestPlanRefusesWhatOnlyBenchApplies(t *testing.T) {
+	for axes, want := range map[string]string{
+		"loss=1%":                   "needs the network lab",
+		"rtt=10ms congestion=cubic": "needs the network lab",
+		"rate=500/s":                "rate must be left out",
+		"program=/bin/true":         "program must be left out",
+		"slow_follower=50%":         "slow_follower must be left out",
+		"routing=all":               "routing must be left out",
+	} {
+		if _, err := NewPlan(DefaultScenario, "", strings.Fields(axes)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want an error with %q", axes, err, want)
+		}
+	}
+}
+
+func TestPlanNotesThatLinksAreModeled(t *testing.T) {
+	for _, axes := range []string{"link.loss=1%", "rtt=10ms", "loss=1% transport=quic"} {
+		p, err := NewPlan(DefaultScenario, "", strings.Fields(axes))
+		if err != nil || len(p.Notes) != 1 || !strings.Contains(p.Notes[0], "modeled") {
+			t.Errorf("%s: got notes %q and error %v, want one note about the model", axes, p.Notes, err)
+		}
+	}
+}

@@ -60,12 +60,20 @@ func System(s scenario.Scenario, file *systemfile.File, executable string) ab.St
 		if err == nil {
 			limited, cancel := context.WithTimeout(ctx, readyTimeout)
 			defer cancel()
-			err = failover.Route(limited, c.client, p.Routing, servers.Look)
+			if !s.AllowVolatile {
+				err = servers.CheckData(limited, c.client.WaitReady)
+			}
+			if err == nil {
+				err = failover.Route(limited, c.client, p.Routing, servers.Look)
+			}
 		}
 		if err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
 
+		if servers.OutsideWork() != "" {
+			c.pids = nil // the CPU time and the memory of a launcher, such as docker run, must pass no limit
+		}
 		return c, nil
 	}
 }
@@ -89,7 +97,8 @@ func productOf(s scenario.Scenario, file *systemfile.File, executable string) (p
 	return p, err
 }
 
-// PIDs implements ab.Cluster. It returns the process IDs recorded when the cluster started.
+// PIDs implements ab.Cluster. It returns the process IDs recorded when the cluster started, or none if other
+// processes may do the system's work.
 func (c *described) PIDs() []int { return c.pids }
 
 // Maintain implements ab.Maintainer.
