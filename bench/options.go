@@ -174,8 +174,12 @@ func (o Options) Validate() error {
 	faults = append(faults, err, applies.Check(flags, scenario.Features(o.Scenario)...))
 
 	err = errors.Join(append(faults, o.validateHosts(), o.validateService(), o.Scenario.Validate(o.systemNames()...))...)
+	var systems descriptions
 	if err == nil {
-		_, err = o.loadSystems()
+		systems, err = o.loadSystems()
+	}
+	if err == nil {
+		err = o.validateSafety(systems)
 	}
 	if err == nil {
 		_, err = programsOf(o.Scenario)
