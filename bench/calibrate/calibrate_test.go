@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/poll"
 )
@@ -72,24 +73,24 @@ func TestStorageVerdict(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name          string
-		place         place
+		place         hostinfo.Place
 		syncDurations []time.Duration
 		want          string
 		wantStable    bool
 	}{
-		{"too fast", place{}, samplesWithMedian(9 * time.Microsecond),
+		{"too fast", hostinfo.Place{}, samplesWithMedian(9 * time.Microsecond),
 			"suspicious: the median time to overwrite and sync 4 KiB was 9µs", false},
-		{"just below the minimum sync time", place{}, samplesWithMedian(honestSyncMin - 1), "suspicious: the median time",
+		{"just below the minimum sync time", hostinfo.Place{}, samplesWithMedian(honestSyncMin - 1), "suspicious: the median time",
 			false},
-		{"exactly the minimum sync time", place{}, samplesWithMedian(honestSyncMin), "honest", true},
-		{"ext4 on a real disk", place{filesystem: "ext4", writeCache: "write back"}, samplesWithMedian(3 * time.Millisecond),
+		{"exactly the minimum sync time", hostinfo.Place{}, samplesWithMedian(honestSyncMin), "honest", true},
+		{"ext4 on a real disk", hostinfo.Place{Filesystem: "ext4", WriteCache: "write back"}, samplesWithMedian(3 * time.Millisecond),
 			"honest", true},
-		{"slow tmpfs", place{unstable: "tmpfs"}, samplesWithMedian(time.Millisecond), "no stable storage: tmpfs", false},
-		{"no barriers", place{suspicious: "ext4 is mounted with nobarrier"}, samplesWithMedian(time.Millisecond),
+		{"slow tmpfs", hostinfo.Place{Unstable: "tmpfs"}, samplesWithMedian(time.Millisecond), "no stable storage: tmpfs", false},
+		{"no barriers", hostinfo.Place{Suspicious: "ext4 is mounted with nobarrier"}, samplesWithMedian(time.Millisecond),
 			"suspicious: ext4 is mounted with nobarrier", false},
-		{"not measured", place{}, nil, "suspicious: no sync was measured", false},
+		{"not measured", hostinfo.Place{}, nil, "suspicious: no sync was measured", false},
 	} {
-		got := result.Storage{Verdict: c.place.judge(c.syncDurations)}
+		got := result.Storage{Verdict: judge(c.place, c.syncDurations)}
 		if !strings.HasPrefix(got.Verdict, c.want) || got.Stable() != c.wantStable {
 			t.Errorf("%s: got verdict %q and stable=%v, want verdict %q and stable=%v", c.name, got.Verdict, got.Stable(),
 				c.want, c.wantStable)

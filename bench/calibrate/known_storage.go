@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/result"
 )
 
@@ -17,10 +18,10 @@ func KnownStorage(dir string) result.Storage {
 		dir = filepath.Dir(dir)
 	}
 
-	where := placeOf(dir)
-	known := result.Storage{Filesystem: where.filesystem, Device: where.device, WriteCache: where.writeCache}
-	if where.unstable != "" {
-		known.Verdict = where.judge(nil)
+	where := hostinfo.PlaceOf(dir)
+	known := result.Storage{Filesystem: where.Filesystem, Device: where.Device, WriteCache: where.WriteCache}
+	if where.Unstable != "" {
+		known.Verdict = judge(where, nil)
 	}
 	return known
 }

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/datasync"
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/result"
 )
 
@@ -19,18 +19,9 @@ const overwriteBytes = 4 << 10
 // explains the value.
 const honestSyncMin = 20 * time.Microsecond
 
-// place describes the storage under a directory, as reported by the operating system.
-type place struct {
-	filesystem string // such as "ext4" or "overlay on tmpfs"
-	device     string // block device, such as "nvme0n1p1"; "" if none or unknown
-	writeCache string // the device's mode: "write back", "write through", or "" if unknown
-	unstable   string // why data does not survive a power loss; "" if no reason is known
-	suspicious string // why syncs may not be durable; "" if no reason is known
-}
-
 // probeStorage identifies the storage under dir and estimates whether its syncs are durable.
 func probeStorage(ctx context.Context, dir string, each time.Duration) (result.Storage, error) {
-	where := placeOf(dir)
+	where := hostinfo.PlaceOf(dir)
 	synced, err := measureWrites(ctx, dir, overwriteBytes, each, datasync.File)
 	if err != nil {
 		return result.Storage{}, err
@@ -42,22 +33,22 @@ func probeStorage(ctx context.Context, dir string, each time.Duration) (result.S
 	}
 
 	return result.Storage{
-		Verdict:     where.judge(synced),
-		Filesystem:  where.filesystem,
-		Device:      where.device,
-		WriteCache:  where.writeCache,
+		Verdict:     judge(where, synced),
+		Filesystem:  where.Filesystem,
+		Device:      where.Device,
+		WriteCache:  where.WriteCache,
 		OverwriteUs: microseconds(synced),
 		WriteUs:     microseconds(written),
 	}, nil
 }
 
 // judge returns the verdict for p, given the latencies of synced overwrites.
-func (p place) judge(synced []time.Duration) string {
+func judge(p hostinfo.Place, synced []time.Duration) string {
 	switch {
-	case p.unstable != "":
-		return result.StorageUnstable + ": " + p.unstable
-	case p.suspicious != "":
-		return result.StorageSuspicious + ": " + p.suspicious
+	case p.Unstable != "":
+		return result.StorageUnstable + ": " + p.Unstable
+	case p.Suspicious != "":
+		return result.StorageSuspicious + ": " + p.Suspicious
 	case len(synced) == 0:
 		return result.StorageSuspicious + ": no sync was measured"
 	}
@@ -66,18 +57,4 @@ func (p place) judge(synced []time.Duration) string {
 			result.StorageSuspicious, median.Round(100*time.Nanosecond), honestSyncMin)
 	}
 	return result.StorageHonest
-}
-
-// on combines the description of p with that of its underlying storage layer.
-func (p place) on(below place) place {
-	p.filesystem = strings.TrimSuffix(p.filesystem+" on "+below.filesystem, " on ")
-	if p.unstable == "" {
-		p.unstable = below.unstable
-	}
-	if p.suspicious == "" {
-		p.suspicious = below.suspicious
-	}
-	p.device = below.device
-	p.writeCache = below.writeCache
-	return p
 }

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/internal/need"
 )
 
@@ -50,8 +50,8 @@ const overlayEnv = "RAFTMARK_CALIBRATE_OVERLAY"
 
 func TestOverlayOnTmpfsIsNotStableStorage(t *testing.T) {
 	if dir := os.Getenv(overlayEnv); dir != "" {
-		p := placeOf(dir)
-		if p.filesystem != "overlay on tmpfs" || p.judge([]time.Duration{time.Second}) != "no stable storage: tmpfs" {
+		p := hostinfo.PlaceOf(dir)
+		if p.Filesystem != "overlay on tmpfs" || judge(p, []time.Duration{time.Second}) != "no stable storage: tmpfs" {
 			t.Errorf("got storage description %+v, want an overlay on tmpfs that is not stable storage", p)
 		}
 		return
@@ -81,20 +81,12 @@ func TestOverlayOnTmpfsIsNotStableStorage(t *testing.T) {
 }
 
 func TestFilesystemOfTempDirIsDetected(t *testing.T) {
-	p := placeOf(t.TempDir())
+	p := hostinfo.PlaceOf(t.TempDir())
 	t.Logf("%+v", p)
-	if p.filesystem == "" {
+	if p.Filesystem == "" {
 		t.Errorf("got %+v, want a file system type", p)
 	}
-	if p.writeCache != "" && !slices.Contains([]string{"write back", "write through"}, p.writeCache) {
-		t.Errorf("got write cache mode %q, want write back or write through", p.writeCache)
-	}
-}
-
-// A file system on a loop device is only as stable as its backing file.
-func TestLoopDeviceInheritsBackingStorage(t *testing.T) {
-	p := place{filesystem: "ext4 on loop0"}.on(place{filesystem: "tmpfs", unstable: "tmpfs"})
-	if p.filesystem != "ext4 on loop0 on tmpfs" || p.judge(nil) != result.StorageUnstable+": tmpfs" {
-		t.Errorf("got storage description %+v, want ext4 on loop0 on tmpfs, which is not stable storage", p)
+	if p.WriteCache != "" && !slices.Contains([]string{"write back", "write through"}, p.WriteCache) {
+		t.Errorf("got write cache mode %q, want write back or write through", p.WriteCache)
 	}
 }

@@ -13,7 +13,8 @@ import (
 
 	"github.com/prometheus/procfs"
 
-	"github.com/raftmark/raftmark/bench/calibrate"
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/system/product"
 )
 
@@ -78,12 +79,13 @@ func findData(_ context.Context, r dataRequest) (d Data, _ error) {
 			}
 
 			// The storage of the node's directory was judged before the node started.
-			storage := calibrate.KnownStorage(descriptor)
-			if !storage.Volatile() || stat.Dev == dir.Sys().(*syscall.Stat_t).Dev {
+			volatile := hostinfo.PlaceOf(descriptor).Unstable
+			if volatile == "" || stat.Dev == dir.Sys().(*syscall.Stat_t).Dev {
 				d.Modified += info.ModTime().UnixNano()
 			} else if contains(descriptor, r.Value) {
 				path, _ := os.Readlink(descriptor) // it only names the file in a message
-				d.Volatile = append(d.Volatile, VolatileFile{Path: path, Verdict: storage.Verdict, Mapped: isMapped(pid, path)})
+				verdict := result.StorageUnstable + ": " + volatile
+				d.Volatile = append(d.Volatile, VolatileFile{Path: path, Verdict: verdict, Mapped: isMapped(pid, path)})
 			}
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/raftmark/raftmark/bench/calibrate"
+	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/system/failover"
 	"github.com/raftmark/raftmark/bench/system/product"
 )
@@ -32,7 +32,7 @@ func (fileHolder) Form(context.Context) error { return nil }
 func (fileHolder) Close() error               { return nil }
 
 func TestDataThatMissesTheDiskIsFound(t *testing.T) {
-	if !calibrate.KnownStorage("/dev/shm").Volatile() {
+	if hostinfo.PlaceOf("/dev/shm").Unstable == "" {
 		t.Skip("/dev/shm is not in memory")
 	}
 

@@ -1,4 +1,4 @@
-package calibrate
+package hostinfo
 
 import (
 	"errors"
@@ -10,32 +10,30 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/raftmark/raftmark/bench/host/hostinfo"
 )
 
 // layersMax is the maximum depth of stacked file systems to inspect.
 const layersMax = 4
 
-// placeOf queries the kernel for the storage under dir. Unknown fields stay empty.
-func placeOf(dir string) place { return placeBelow(dir, layersMax) }
+// PlaceOf queries the kernel for the storage under dir. Unknown fields stay empty.
+func PlaceOf(dir string) Place { return placeBelow(dir, layersMax) }
 
-func placeBelow(dir string, layers int) place {
-	m := hostinfo.MountOf(dir)
-	p := memoryOf(place{filesystem: m.Kind}, dir)
-	if p.unstable != "" || layers == 0 || m.Kind == "" {
+func placeBelow(dir string, layers int) Place {
+	m := MountOf(dir)
+	p := memoryOf(Place{Filesystem: m.Kind}, dir)
+	if p.Unstable != "" || layers == 0 || m.Kind == "" {
 		return p
 	}
 
 	for _, option := range []string{"nobarrier", "barrier=0"} {
 		if slices.Contains(m.Options, option) {
-			p.suspicious = fmt.Sprintf("%s is mounted with %s", m.Kind, option)
+			p.Suspicious = fmt.Sprintf("%s is mounted with %s", m.Kind, option)
 		}
 	}
 
 	if m.Kind == "overlay" {
 		if slices.Contains(m.Options, "volatile") {
-			p.unstable = "overlay that is mounted with volatile"
+			p.Unstable = "overlay that is mounted with volatile"
 		}
 		upper := m.Option("upperdir")
 		if _, err := os.Stat(upper); err != nil || upper == "" {
@@ -48,24 +46,24 @@ func placeBelow(dir string, layers int) place {
 }
 
 // memoryOf detects in-memory file systems by their statfs magic number.
-func memoryOf(p place, dir string) place {
+func memoryOf(p Place, dir string) Place {
 	var s unix.Statfs_t
 	if err := unix.Statfs(dir, &s); err != nil {
 		return p
 	}
 	switch uint32(s.Type) { //nolint:gosec // the numbers have 32 bits; the field's type depends on the machine
 	case unix.TMPFS_MAGIC:
-		p.filesystem = "tmpfs"
-		p.unstable = "tmpfs"
+		p.Filesystem = "tmpfs"
+		p.Unstable = "tmpfs"
 	case unix.RAMFS_MAGIC:
-		p.filesystem = "ramfs"
-		p.unstable = "ramfs"
+		p.Filesystem = "ramfs"
+		p.Unstable = "ramfs"
 	}
 	return p
 }
 
 // onDevice inspects the block device under a file system.
-func onDevice(p place, m hostinfo.Mount, layers int) place {
+func onDevice(p Place, m Mount, layers int) Place {
 	number := m.Device
 	if major, _, _ := strings.Cut(number, ":"); major == "0" { // anonymous device, as used by Btrfs
 		number = numberOf(m.Source)
@@ -78,17 +76,17 @@ func onDevice(p place, m hostinfo.Mount, layers int) place {
 	if err != nil {
 		return p
 	}
-	p.device = filepath.Base(link)
+	p.Device = filepath.Base(link)
 
 	for _, queue := range []string{filepath.Join(link, "queue"), filepath.Join(filepath.Dir(link), "queue")} {
 		if mode, err := os.ReadFile(filepath.Join(queue, "write_cache")); err == nil { // partitions use the parent's queue
-			p.writeCache = strings.TrimSpace(string(mode))
+			p.WriteCache = strings.TrimSpace(string(mode))
 			break
 		}
 	}
 
-	if name := strings.TrimRight(p.device, "0123456789"); name == "ram" || name == "zram" || name == "brd" {
-		p.unstable = "RAM disk " + p.device
+	if name := strings.TrimRight(p.Device, "0123456789"); name == "ram" || name == "zram" || name == "brd" {
+		p.Unstable = "RAM disk " + p.Device
 	}
 
 	backing, err := os.ReadFile(filepath.Join(link, "loop", "backing_file"))
@@ -97,7 +95,7 @@ func onDevice(p place, m hostinfo.Mount, layers int) place {
 	}
 
 	below := placeBelow(filepath.Dir(strings.TrimSpace(string(backing))), layers-1)
-	return place{filesystem: p.filesystem + " on " + p.device}.on(below)
+	return Place{Filesystem: p.Filesystem + " on " + p.Device}.on(below)
 }
 
 // numberOf returns the "major:minor" number of a block device file, or "".
