@@ -13,6 +13,7 @@ const (
 	ByOfferedRate BoundCause = "offered-rate"
 	ByErrors      BoundCause = "errors"
 	ByNoFailover  BoundCause = "no-failover"
+	ByNoRecovery  BoundCause = "no-recovery"
 	ByOldOutage   BoundCause = "old-outage"
 	BySearchEnd   BoundCause = "search-end"
 	ByFlatCurve   BoundCause = "flat-curve"
@@ -22,13 +23,13 @@ const (
 func (c BoundCause) Reason() string {
 	switch c {
 	case ByBusyHost:
-		return "a host was busy, or the load's own host or link was saturated"
+		return "a host was busy or paused"
 	case BySendLag:
 		return "the load generator or the network lab was late"
 	case BySparseLoad:
 		return "the load is too sparse to resolve it"
 	case ByClient:
-		return "the load generator or its driver may be the limit"
+		return "the load's generator, driver, host or link may be the limit"
 	case ByOverload:
 		return "the system was overloaded"
 	case ByOfferedRate:
@@ -37,6 +38,8 @@ func (c BoundCause) Reason() string {
 		return "errors count only as their timeout"
 	case ByNoFailover:
 		return "a trial ended without a failover"
+	case ByNoRecovery:
+		return "a trial ended before the latency had recovered"
 	case ByOldOutage:
 		return "an earlier release let a read end the outage"
 	case BySearchEnd:
