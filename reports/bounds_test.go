@@ -40,7 +40,7 @@ func TestBoundKeepsItsMark(t *testing.T) {
 	}{
 		"closed loop on a busy host": {
 			busyLoop.Write,
-			[]string{"commits ≥ 2,520/s", "Throughput ≥ 2,520/s", "≤ 25.4 ms"},
+			[]string{"commits ≥ 2,520/s", "Throughput ≥ 2,520/s", "≤ 25.4 ms", "≥ marks a lower bound, because"},
 			[]string{"≥ 2,520/s ≤ 12.7 ms ≤ 25.4 ms"},
 		},
 		"outage on a busy host": {
@@ -56,7 +56,7 @@ func TestBoundKeepsItsMark(t *testing.T) {
 		"ratio to one overloaded run": {
 			reporttest.Matrix{Axes: []string{"pipelining=on,off"}, Runs: 1, Offered: 2000}.Write,
 			[]string{"on ≥ 2,000/s 12.7 ms", "1,761/s ≥ 5.00 s ≥ 5.00 s overloaded", "its latencies are lower bounds"},
-			[]string{"≤ 0.88 [no interval]"},
+			[]string{"≥ 1.14 [no interval]"},
 		},
 		"ratio of one overloaded run among others": {
 			reporttest.Matrix{Axes: []string{"batching=on,off", "pipelining=on,off"}, Runs: 1, Offered: 2000}.Write,

@@ -138,11 +138,13 @@ var (
 	equalForm        = regexp.MustCompile(`^(.+) are equal within 10% in (.+)$`)
 	inconclusiveForm = regexp.MustCompile(`^(.*)[Mm]ore (?:run|trial)s are needed to compare the (.+?) of (.+)$`)
 	statusForm       = regexp.MustCompile(`^(.+) (did not carry the load|is invalid|are invalid)(?: \(.*\))?$`)
+	qualifierForm    = regexp.MustCompile(` on a busy host.*| \(only bounds were measured\)`)
 	noClaimForm      = regexp.MustCompile(` cannot be compared$|^\d settings compared by `)
 )
 
 // checkClause checks a claim of a title or a lead.
 func (a *agreement) checkClause(clause, caption string, rows []armRow) {
+	clause = qualifierForm.ReplaceAllString(clause, "") // TestTitleQualifiesItsValues checks it
 	if m := lowerForm.FindStringSubmatch(clause); m != nil {
 		a.checkWin(a.armOf(m[1]+m[2]), a.armOf(m[1]+m[3]), m[4], m[5], caption, rows)
 	} else if m := higherForm.FindStringSubmatch(clause); m != nil {

@@ -28,6 +28,9 @@ type Rendered struct {
 	// An INVALID result can have valid arms, which the summaries then describe; see Document.InvalidArms.
 	Stamp   string
 	Reasons []string
+	// Gate is the outcome of the thresholds, or nil if there are none. Headline and Compact omit it. That of an overview
+	// has the checks of all parts, and their Arm begins with the name of the part.
+	Gate *result.Gate
 	// Unverified is set if a history was not fully verified; see [result.Summary.Unverified].
 	Unverified bool
 	// Document is the whole report. Package site builds its preview from it.
@@ -113,6 +116,7 @@ func write(dir string, made layout.Report, vectorsOnly bool) (Rendered, error) {
 		Compact:  made.Compact,
 		Stamp:    made.Stamp,
 		Reasons:  made.Reasons,
+		Gate:     made.Thresholds,
 		Document: d,
 	}, nil
 }

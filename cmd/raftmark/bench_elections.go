@@ -107,7 +107,7 @@ func (f *electionFlags) run(cmd *cobra.Command) error {
 		return err
 	}
 
-	fmt.Fprintf(cmd.OutOrStdout(), "\n%s\nresults: %s\n", f.summary.text(cmd, rendered), outcome.Dir)
+	fmt.Fprintf(cmd.OutOrStdout(), "\n%s\nresults: %s\n", f.summary.text(rendered, ""), outcome.Dir)
 	return nil
 }
 

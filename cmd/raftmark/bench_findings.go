@@ -17,13 +17,13 @@ func say(out io.Writer, indent, text string, args ...any) {
 
 // printFindings prints the verdict and all validity findings.
 func printFindings(out io.Writer, summary result.Summary) {
-	fmt.Fprint(out, verdictLine(statusOf(summary)))
+	fmt.Fprint(out, verdictLine(statusOf(summary), summary.Gate))
 	printSelectedFindings(out, summary, anySeverity)
 }
 
 // printFailures is like printFindings, but omits the warnings and the notes.
 func printFailures(out io.Writer, summary result.Summary) {
-	fmt.Fprint(out, verdictLine(statusOf(summary)))
+	fmt.Fprint(out, verdictLine(statusOf(summary), summary.Gate))
 	printSelectedFindings(out, summary, result.Severity.Fails)
 }
 

@@ -94,5 +94,5 @@ func (o *overviewCommand) printPart(cmd *cobra.Command, outcome bench.Outcome, c
 
 // printSummary prints the summary of the overview, its verdict and the path of its page.
 func (o *overviewCommand) printSummary(cmd *cobra.Command, r reports.Rendered) {
-	fmt.Fprint(cmd.OutOrStdout(), "\n", o.summary.text(cmd, r))
+	fmt.Fprint(cmd.OutOrStdout(), "\n", o.summary.text(r, ""))
 }

@@ -62,7 +62,7 @@ Exit codes: 0 ok, 1 the report could not be written, 2 DIR is not a result or is
 				return err
 			}
 
-			cmd.Print(summary.text(cmd, rendered))
+			cmd.Print(summary.text(rendered, summary.gateLines(rendered.Gate)))
 			if asJSON {
 				return errors.Join(renderedExit(rendered), printStoredTables(stdout, args[0]))
 			}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 // summaryForm is the value of --summary.
@@ -34,8 +35,9 @@ func (s summaryForm) check() error {
 // compact reports whether the summary is compact.
 func (s summaryForm) compact() bool { return s != summaryFull }
 
-// text returns the summary of a report in the selected form, its verdict and the path of its page.
-func (s summaryForm) text(cmd *cobra.Command, r reports.Rendered) string {
+// text returns the summary of a report in the selected form, its verdict and the path of its page. The lines gates
+// precede the verdict. A benchmark has none here, because it has already printed them.
+func (s summaryForm) text(r reports.Rendered, gates string) string {
 	status := cmp.Or(result.Status(strings.ToLower(r.Stamp)), result.StatusOK)
 	body := r.Headline + "\n"
 	reasons := reasonsText(r)
@@ -45,10 +47,33 @@ func (s summaryForm) text(cmd *cobra.Command, r reports.Rendered) string {
 			reasons = ""
 		}
 	}
-	return fmt.Sprintf("%s%s%sreport: %s\n", body, verdictLine(status), reasons, r.Page)
+	return fmt.Sprintf("%s%s%s%sreport: %s\n", body, gates, verdictLine(status, r.Gate), reasons, r.Page)
 }
 
-func verdictLine(status result.Status) string { return fmt.Sprintf("verdict: %s\n", status) }
+// gateLines returns a line for each check of a gate, which may be nil. The compact form has only the main checks.
+func (s summaryForm) gateLines(gate *result.Gate) string {
+	if gate == nil {
+		return ""
+	}
+	shown := format.WorstFirst(gate.Checks)
+	if s.compact() {
+		shown = format.MainChecks(gate.Checks)
+	}
+
+	var lines strings.Builder
+	for _, c := range shown {
+		say(&lines, "", "threshold: %s", format.Printable(c.String()))
+	}
+	if len(shown) < len(gate.Checks) {
+		say(&lines, "", "  %s. --summary full lists them.", format.CheckCounts(gate.Checks))
+	}
+	return lines.String()
+}
+
+// verdictLine returns the line whose second word is the status. gate may be nil.
+func verdictLine(status result.Status, gate *result.Gate) string {
+	return fmt.Sprintf("verdict: %s%s\n", status, format.GateRemark(gate))
+}
 
 // benchSummary is what a benchmark prints about its result.
 type benchSummary struct {
@@ -75,7 +100,7 @@ func (b benchSummary) printCompact(out io.Writer) {
 }
 
 func (b benchSummary) printVerdict(out io.Writer, selected func(result.Severity) bool) {
-	fmt.Fprint(out, b.gates, verdictLine(b.status))
+	fmt.Fprint(out, b.gates, verdictLine(b.status, cmp.Or(b.rendered.Gate, b.summary.Gate)))
 	printSelectedFindings(out, b.summary, selected)
 	if b.summary.Verdict == result.VerdictOK {
 		printUndecided(out, b.summary, b.continuation)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -189,4 +190,28 @@ func TestOverviewAnswersEarlyAndEndsOnOneScreen(t *testing.T) {
 	summary, _, _ := strings.Cut(out.String(), "report: ")
 	wantOneScreen(t, strings.TrimPrefix(summary, "\n"), 33) // an empty line separates it from the progress
 	wantOneScreen(t, compactSummaryOf(t, dirs["latency"]), 20)
+}
+
+func TestReportPrintsEachThresholdOnceAndQualifiesTheVerdict(t *testing.T) {
+	for outcome, verdict := range map[result.GateOutcome]string{
+		result.GatePassed:       "verdict: ok\n",
+		result.GateInconclusive: "verdict: ok (rates only the measurement; thresholds INCONCLUSIVE)\n",
+		result.GateFailed:       "verdict: ok (rates only the measurement; thresholds FAILED)\n",
+	} {
+		check := result.Check{Threshold: "outage<1s", Arm: "a\x1b", Outcome: outcome}
+		r := reports.Rendered{Gate: &result.Gate{Outcome: outcome, Checks: slices.Repeat([]result.Check{check}, 100)}}
+		line := "threshold: a : outage<1s: " + string(outcome) + "\n"
+
+		var bench strings.Builder
+		benchSummary{rendered: r, status: result.StatusOK, gates: line}.printCompact(&bench)
+		for got, lines := range map[string]int{
+			bench.String(): 1,
+			summaryCompact.text(r, summaryCompact.gateLines(r.Gate)): 6,
+			summaryFull.text(r, summaryFull.gateLines(r.Gate)):       100,
+		} {
+			if strings.Count(got, line) != lines || !strings.Contains(got, "\n"+verdict) {
+				t.Errorf("got\n%swant %d lines %q, and %q", got, lines, line, verdict)
+			}
+		}
+	}
 }

@@ -17,9 +17,13 @@ func GateCell(o result.GateOutcome) table.Cell {
 	return table.Cell{Text: string(o), Tone: table.Bad}
 }
 
+func worstFirst() []result.GateOutcome {
+	return []result.GateOutcome{result.GateFailed, result.GateInconclusive, result.GatePassed}
+}
+
 // WorstFirst returns the checks that failed, then the inconclusive ones, and then those that passed.
 func WorstFirst(checks []result.Check) []result.Check {
-	order := []result.GateOutcome{result.GateFailed, result.GateInconclusive, result.GatePassed}
+	order := worstFirst()
 	return slices.SortedStableFunc(slices.Values(checks), func(a, b result.Check) int {
 		return cmp.Compare(slices.Index(order, a.Outcome), slices.Index(order, b.Outcome))
 	})
@@ -27,7 +31,7 @@ func WorstFirst(checks []result.Check) []result.Check {
 
 // GateTable lists checks, worst first. label returns the display name of an arm.
 func GateTable(checks []result.Check, label func(arm string) string) *table.Table {
-	t := Table("Each threshold, and the value that it applies to.", 5, "threshold", "arm", "outcome", "measured", "detail")
+	t := Table("Thresholds and measured values.", 5, "threshold", "arm", "outcome", "measured", "detail")
 	for _, c := range WorstFirst(checks) {
 		where := label(c.Arm)
 		if c.At != "" {
@@ -68,4 +72,55 @@ func CheckDetail(c result.Check) string {
 		}
 	}
 	return strings.Join(Distinct(second, excess, c.Note), ", ")
+}
+
+// checksShownMax is the number of checks on a first screen.
+const checksShownMax = 6
+
+// MainChecks selects the checks for a first screen, worst first. The check of each threshold that is furthest from
+// passing has priority, so that the many arms of one threshold do not hide another threshold.
+func MainChecks(checks []result.Check) []result.Check {
+	if len(checks) <= checksShownMax {
+		return WorstFirst(checks)
+	}
+	byExcess := slices.SortedStableFunc(slices.Values(checks), func(a, b result.Check) int {
+		return cmp.Compare(b.Excess(), a.Excess())
+	})
+
+	var firsts, others []result.Check
+	seen := map[string]bool{}
+	for _, c := range WorstFirst(byExcess) {
+		if seen[c.Threshold] {
+			others = append(others, c)
+		} else {
+			firsts = append(firsts, c)
+		}
+		seen[c.Threshold] = true
+	}
+	return WorstFirst(append(firsts, others...)[:checksShownMax])
+}
+
+// CheckCounts counts the checks by outcome: "5 checks: 1 failed and 4 passed".
+func CheckCounts(checks []result.Check) string {
+	counts := map[result.GateOutcome]int{}
+	for _, c := range checks {
+		counts[c.Outcome]++
+	}
+
+	var parts []string
+	for _, outcome := range worstFirst() {
+		if n := counts[outcome]; n > 0 {
+			parts = append(parts, Grouped(int64(n))+" "+string(outcome))
+		}
+	}
+	return Plural(len(checks), "check") + ": " + Listed(parts)
+}
+
+// GateRemark follows a verdict, which must not be taken for the outcome of the thresholds. It is empty if there are
+// none, or if all passed.
+func GateRemark(gate *result.Gate) string {
+	if gate == nil || gate.Outcome == result.GatePassed {
+		return ""
+	}
+	return " (rates only the measurement; thresholds " + strings.ToUpper(string(gate.Outcome)) + ")"
 }

@@ -17,7 +17,7 @@ func Value(v result.Value) string {
 	if v.UpTo > 0 {
 		return Significant(v.Value) + " to " + Quantity(v.UpTo, v.Unit)
 	}
-	return map[result.Limit]string{result.AtLeast: "≥ ", result.AtMost: "≤ "}[v.Bound] + Quantity(v.Value, v.Unit)
+	return Mark(v.Bound) + Quantity(v.Value, v.Unit)
 }
 
 // ValueCell returns the cell for a value of a result's table.

@@ -54,3 +54,13 @@ func Unruled(text string) string {
 	}
 	return b.String()
 }
+
+// Printable strips control characters, so that a label cannot inject terminal escapes.
+func Printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r != '\n' && unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, text)
+}

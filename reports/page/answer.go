@@ -115,10 +115,10 @@ func (e Excerpt) Lines() []string {
 		lines = append(lines, n.Name+": "+strings.ReplaceAll(n.Value, "*", ""))
 	}
 
-	lines = slices.Concat(lines, e.Cautions)
+	lines = slices.Concat(lines, []string{Legends(e.Numbers)}, e.Cautions)
 	if len(e.Trust) > 0 {
 		status, _ := e.status()
-		lines = append(lines, status+" · "+strings.Join(e.Trust, " · "))
+		lines = append(lines, status+e.Gate.remark()+" · "+strings.Join(e.Trust, " · "))
 	}
 	return format.Distinct(lines...)
 }

@@ -72,6 +72,9 @@ func (n Numbers) markdown(w *writer) {
 	if len(n) > 0 {
 		w.printf("\n")
 	}
+	if legend := Legends(n); legend != "" {
+		Paragraph(legend).markdown(w)
+	}
 }
 
 // Script is JavaScript for the HTML page. The page's content must not depend on the script.

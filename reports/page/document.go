@@ -2,6 +2,7 @@ package page
 
 import (
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/raftmark/raftmark/reports/format"
@@ -15,8 +16,12 @@ type Document struct {
 	// Description is the author's text about the experiment. It follows the title, whatever the stamp.
 	Description string
 	Lead        string // the sentences below the title
+	// Gate is nil without thresholds. It follows the lead, whatever the stamp.
+	Gate *Gate
 	// Arms is the table of a comparison. It precedes Numbers, and collapses Conditions.
-	Arms     *table.Table
+	Arms *table.Table
+	// Errors counts the operations that were not acknowledged. It follows Arms, and is nil if there are none.
+	Errors   *table.Table
 	Numbers  []Number
 	First    []Block  // the blocks before the sections
 	Next     []Block  // further blocks after First
@@ -72,6 +77,16 @@ func (d Document) summary() []Block {
 	return d.First
 }
 
+// tables returns the tables of the first screen.
+func (d Document) tables() (blocks []Block) {
+	for _, t := range []*table.Table{d.Arms, d.Errors} {
+		if t != nil {
+			blocks = append(blocks, Stacked{t})
+		}
+	}
+	return blocks
+}
+
 // aroundConditions divides the leading blocks into those before and after the conditions. If a valid result begins with
 // a chart, that chart shows the answer and comes first.
 func (d Document) aroundConditions() (before, after []Block) {
@@ -115,13 +130,23 @@ func (d Document) status() (label, tone string) {
 		return StampInvalid + ": " + format.Named(d.InvalidArms, "arm"), "bad"
 	case d.Overloaded:
 		return StampOverloaded, "warn"
+	case d.Gate.unmet():
+		return "OK", "plain"
 	default:
 		return "OK", ""
 	}
 }
 
 // Number is a key number at the top of the page. Asterisks in Value enclose the parts to emphasize.
-type Number struct{ Name, Value string }
+type Number struct {
+	Name, Value string
+	Legend      string `json:",omitempty"` // explains the marks in Value
+}
+
+// Legends returns the distinct legends of some numbers as one paragraph, or "".
+func Legends(numbers []Number) string {
+	return strings.Join(format.DistinctOf(numbers, func(n Number) string { return n.Legend }), " ")
+}
 
 // Fact is a name and its value.
 type Fact struct{ Name, Value string }

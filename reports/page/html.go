@@ -67,6 +67,7 @@ func bodyOf(d Document) string {
 	w.header(d)
 	w.printf("<main id=\"main\">\n")
 	w.reasons(d)
+	w.gate(d.Gate)
 
 	experiment := len(d.Conditions) > 0
 	if len(d.First) == 0 && !experiment {
@@ -74,7 +75,9 @@ func bodyOf(d Document) string {
 	}
 	w.summary(d)
 	if !w.stamped {
-		w.arms(d)
+		for _, b := range d.tables() {
+			b.html(w)
+		}
 		w.numbers(d.Numbers)
 	}
 	if len(d.Answers) > 0 {
@@ -138,13 +141,6 @@ func (w *writer) header(d Document) {
 	w.printf("</header>\n")
 }
 
-// arms writes the table of a comparison.
-func (w *writer) arms(d Document) {
-	if d.Arms != nil {
-		Stacked{d.Arms}.html(w)
-	}
-}
-
 func (w *writer) numbers(numbers []Number) {
 	if len(numbers) == 0 {
 		return
@@ -154,6 +150,9 @@ func (w *writer) numbers(numbers []Number) {
 		w.printf("<div><dt>%s</dt><dd>%s</dd></div>\n", inline(n.Name), strong(n.Value))
 	}
 	w.printf("</dl>\n")
+	if legend := Legends(numbers); legend != "" {
+		w.printf("<p class=\"legend\">%s</p>\n", inline(legend))
+	}
 }
 
 // strong makes the text between asterisks bold, and keeps each number on one line with its label.
@@ -187,6 +186,7 @@ func (w *writer) trust(d Document) {
 	if len(d.InvalidArms) > 0 && !w.stamped {
 		w.printf(", which the numbers and ratios above omit")
 	}
+	w.printf("%s", d.Gate.remark())
 
 	for _, part := range d.Trust {
 		w.printf(" · %s", inline(part))

@@ -43,16 +43,17 @@ func Markdown(d Document) string {
 		w.printf("\n")
 	}
 
+	w.gateMarkdown(d.Gate)
 	for _, b := range d.summary() {
 		b.markdown(w)
 	}
 	if !w.stamped {
-		if d.Arms != nil {
-			Table{d.Arms}.markdown(w)
+		for _, b := range d.tables() {
+			b.markdown(w)
 		}
 		Numbers(d.Numbers).markdown(w)
 		if status, _ := d.status(); len(d.Conditions) > 0 && len(d.Answers) == 0 {
-			w.printf("Verdict: **%s**\n\n", plain(status))
+			w.printf("Verdict: **%s**%s\n\n", plain(status), d.Gate.remark())
 		}
 	}
 

@@ -32,11 +32,29 @@ type Answer struct {
 	Metric analysis.Key
 	// Columns holds the metrics that Arms shows.
 	Columns []analysis.Key
+
+	shown []result.Ratio // the ratios in Arms
 }
 
 // Of compares the arms of a study by the given metrics, most important first. It shows the first three that the result
-// has.
-func Of(s *model.Study, metrics []analysis.Key) Answer {
+// has. Each ratio divides the higher value by the lower one.
+func Of(s *model.Study, metrics []analysis.Key) Answer { return compare(s, metrics, higherByLower) }
+
+// InOrder is like [Of], but each ratio divides a later arm by an earlier one. It is for a page with a table of such
+// ratios, which would otherwise give one ratio as both 1.27 and 0.79.
+func InOrder(s *model.Study, metrics []analysis.Key) Answer {
+	return compare(s, metrics, laterByEarlier)
+}
+
+// direction says which value of a pair is the dividend of its ratio.
+type direction int
+
+const (
+	higherByLower direction = iota
+	laterByEarlier
+)
+
+func compare(s *model.Study, metrics []analysis.Key, d direction) Answer {
 	s = s.Stored()
 	if len(s.Arms) < 2 {
 		return Answer{}
@@ -48,9 +66,9 @@ func Of(s *model.Study, metrics []analysis.Key) Answer {
 
 	// If no alternatives differ, the load or the network may still matter.
 	groups := alternatives(s)
-	rankings := rankAll(s, a.Columns, groups)
+	rankings := rankAll(s, a.Columns, groups, d)
 	if across := acrossConditions(s); !slices.ContainsFunc(rankings, ranking.differs) {
-		if others := rankAll(s, a.Columns, across); slices.ContainsFunc(others, ranking.differs) {
+		if others := rankAll(s, a.Columns, across, d); slices.ContainsFunc(others, ranking.differs) {
 			groups = across
 			rankings = append(others, rankings...)
 		}
@@ -92,7 +110,7 @@ func Of(s *model.Study, metrics []analysis.Key) Answer {
 		a.Lead = append(a.Lead, s.Sentence(sentence)+".")
 	}
 
-	a.Arms = armsTable(s, groups, a.Columns, a.Metric)
+	a.addArms(s, groups, d)
 	return a
 }
 
@@ -164,11 +182,11 @@ func groupArms(s *model.Study, together func(a, b string) bool) (groups [][]stri
 }
 
 // rankAll ranks each group that has several arms by each metric.
-func rankAll(s *model.Study, metrics []analysis.Key, groups [][]string) (rankings []ranking) {
+func rankAll(s *model.Study, metrics []analysis.Key, groups [][]string, d direction) (rankings []ranking) {
 	labels, _ := columnLabels(s, metrics)
 	for i, key := range metrics {
 		for _, arms := range groups {
-			if r := rank(s, key, arms); len(r.arms) > 1 {
+			if r := rank(s, key, arms, d); len(r.arms) > 1 {
 				r.label = labels[i]
 				rankings = append(rankings, r)
 			}
@@ -219,7 +237,7 @@ func tradeOff(main ranking, all []ranking) string {
 
 	for _, r := range all {
 		if slices.Contains(r.rivals(stats.Worse), main.arms[0]) {
-			return "; " + r.winner() + " wins in " + r.label
+			return "; " + r.winner() + " wins in " + r.label + r.qualifier(r.arms[0], main.arms[0])
 		}
 	}
 	for _, r := range all {

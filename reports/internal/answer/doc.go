@@ -13,6 +13,8 @@
 //	A did not carry the load
 //	TCP's modeled packet loss and QUIC's real loss cannot be compared
 //
+// A claim that rests on disturbed values ends with "on a busy host", and one that rests only on bounds says so too.
+//
 // If the first sentence is too long for a title, the title omits the factor or the names. If that is too long as well,
 // the sentence opens the lead, and the title only names the metric.
 package answer

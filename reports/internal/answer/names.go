@@ -23,8 +23,8 @@ func MetricLabel(s *model.Study, key analysis.Key) string {
 		return name
 	case key.OfFault():
 		return key.At + " " + name
-	case key.At == analysis.FixedRate:
-		return name + " (open loop)"
+	case OfOpenLoop(key):
+		return name + " (" + openLabel(s, key.At) + ")"
 	case key.At == analysis.BestLevel:
 		return "peak " + name
 	case key.At == analysis.AllPoints:
@@ -34,6 +34,31 @@ func MetricLabel(s *model.Study, key analysis.Key) string {
 	default:
 		return name + " (" + loadLabel(s, key.At) + ")"
 	}
+}
+
+// OfOpenLoop reports whether a metric belongs to an open loop that follows a closed loop.
+func OfOpenLoop(key analysis.Key) bool {
+	loop, _, _ := strings.Cut(key.At, ",")
+	return loop == analysis.FixedRate
+}
+
+// openLabel names a rate of such an open loop. It omits the rate if there is only one, or if the arms differ in it.
+func openLabel(s *model.Study, at string) string {
+	var rates []string
+	several := false
+	for _, a := range s.Arms {
+		several = several || len(a.Open) > 1
+		for i, p := range a.Open {
+			if analysis.OpenRate(&a.Arm, i) == at {
+				rates = format.Distinct(append(rates, format.Offered(p.OfferedPerS))...)
+			}
+		}
+	}
+
+	if !several || len(rates) != 1 {
+		return "open loop"
+	}
+	return "open loop at " + rates[0]
 }
 
 // columnLabels names the metrics of a table. If they share a load level, the labels omit it, and load names it.

@@ -18,11 +18,13 @@ type ranking struct {
 	key   analysis.Key
 	label string   // of the metric, as in the table of arms
 	arms  []string // best value first
+
+	direction direction
 }
 
 // rank returns the ranking of those arms that carried their load and have a value. The throughput of an open loop ranks
 // the arms only if all are overloaded.
-func rank(s *model.Study, key analysis.Key, arms []string) ranking {
+func rank(s *model.Study, key analysis.Key, arms []string, d direction) ranking {
 	status := result.StatusOK
 	if key == achieved {
 		if slices.ContainsFunc(arms, func(name string) bool { return s.Results.Arm(name).Status == result.StatusOK }) {
@@ -31,10 +33,10 @@ func rank(s *model.Study, key analysis.Key, arms []string) ranking {
 		status = result.StatusOverloaded
 	}
 
-	r := ranking{s: s, key: key}
+	r := ranking{s: s, key: key, direction: d}
 	for _, name := range arms {
 		arm := s.Results.Arm(name)
-		if _, ok := arm.Value(key.Name, key.At); ok && arm.Status == status {
+		if _, ok := valueOf(arm, key); ok && arm.Status == status {
 			r.arms = append(r.arms, name)
 		}
 	}
@@ -64,7 +66,7 @@ func (r ranking) outOfCompetition(name string) bool {
 }
 
 func (r ranking) value(arm string) result.Value {
-	v, _ := r.s.Results.Arm(arm).Value(r.key.Name, r.key.At)
+	v, _ := valueOf(r.s.Results.Arm(arm), r.key)
 	return v
 }
 
@@ -133,11 +135,8 @@ func (r ranking) sentences() (all []string) {
 	if r.differs() {
 		loser := r.loser()
 		given, labels := naming(r.s, []string{r.arms[0], loser})
-		by := fmt.Sprintf("whose %s is %s times as high", name, r.factor(loser))
-		if r.key.HigherIsBetter() {
-			by = fmt.Sprintf("with %s times the %s", r.factor(loser), name)
-		}
-		all = append(all, fmt.Sprintf("%s%s %s %s, %s", given, labels[0], r.verb(loser), labels[1], by))
+		all = append(all, fmt.Sprintf("%s%s %s %s, %s%s", given, labels[0], r.verb(loser), labels[1], r.margin(loser),
+			r.qualifier(r.arms[0], loser)))
 	}
 
 	if open := r.rivals(stats.Inconclusive); len(open) > 0 && r.onlyBounds(open) {
@@ -150,8 +149,8 @@ func (r ranking) sentences() (all []string) {
 
 	if equal := r.rivals(stats.Equivalent); len(equal) > 0 {
 		given, labels := naming(r.s, r.withBest(equal))
-		all = append(all, fmt.Sprintf("%s%s are equal within %.0f%% in %s", given, listed(labels), 100*stats.DefaultMargin,
-			name))
+		all = append(all, fmt.Sprintf("%s%s are equal within %.0f%% in %s%s", given, listed(labels),
+			100*stats.DefaultMargin, name, r.qualifier(r.withBest(equal)...)))
 	}
 
 	if len(all) == 0 {
@@ -165,7 +164,8 @@ func (r ranking) brief() string {
 	if r.differs() {
 		loser := r.loser()
 		given, labels := naming(r.s, []string{r.arms[0], loser})
-		return fmt.Sprintf("%s%s %s %s in %s", given, labels[0], r.verb(loser), labels[1], r.label)
+		return fmt.Sprintf("%s%s %s %s in %s%s", given, labels[0], r.verb(loser), labels[1], r.label,
+			r.qualifier(r.arms[0], loser))
 	}
 	if open := r.rivals(stats.Inconclusive); len(open) > 0 && !r.onlyBounds(open) {
 		given, _ := naming(r.s, r.withBest(open))
@@ -209,30 +209,34 @@ func (r ranking) onlyBounds(arms []string) bool {
 		!slices.ContainsFunc(arms, func(arm string) bool { return !r.value(arm).Sample.LowerBound })
 }
 
-// factor formats the ratio of an arm, and says if it is only a bound.
-func (r ranking) factor(arm string) string {
-	ratio, _ := r.ratio(arm)
-	prefix := map[result.Limit]string{result.AtLeast: "at least ", result.AtMost: "at most "}
-	return prefix[boundOf(r.value(ratio.From), r.value(ratio.To))] + format.Factor(ratio.Ratio)
+// margin states the ratio of the best arm and a worse one, and says if that is only a bound.
+func (r ranking) margin(loser string) string {
+	ratio, _ := r.ratio(loser)
+	if r.direction == laterByEarlier && ratio.From != r.withBest([]string{loser})[0] {
+		ratio = ratio.Inverse()
+	}
+
+	factor := format.Factor(ratio.Ratio)
+	switch boundOf(r.value(ratio.From), r.value(ratio.To)) {
+	case result.AtLeast:
+		factor = "at least " + factor
+	case result.AtMost:
+		factor = "at most " + factor
+	default:
+	}
+
+	if ratio.To == loser {
+		return fmt.Sprintf("whose %s is %s times as high", r.label, factor)
+	}
+	return fmt.Sprintf("with %s times the %s", factor, r.label)
 }
 
-// boundOf says on which side of the quotient to ÷ from the true ratio lies. It is exact if the bounds of the values
-// cancel. A busy host makes no bound of a ratio, because it reaches both arms.
-func boundOf(from, to result.Value) result.Limit {
-	side := func(v result.Value) int {
-		if v.Disturbed {
-			return 0
-		}
-		return map[result.Limit]int{result.AtLeast: 1, result.AtMost: -1}[v.Bound]
+func (r ranking) qualifier(arms ...string) string {
+	var values []result.Value
+	for _, arm := range arms {
+		values = append(values, r.value(arm))
 	}
-
-	switch sum := side(to) - side(from); {
-	case sum > 0:
-		return result.AtLeast
-	case sum < 0:
-		return result.AtMost
-	}
-	return result.Exact
+	return Qualifier(values...)
 }
 
 // withBest returns the given arms and the best one, in the order of the table.

@@ -8,14 +8,14 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// armsTable has a row for each arm, with its values and its ratio to the best of its group in the metric main.
-func armsTable(s *model.Study, groups [][]string, metrics []analysis.Key, main analysis.Key) *table.Table {
+// addArms sets a.Arms. It has a row for each arm, with its values and its ratio to the reference of its group.
+func (a *Answer) addArms(s *model.Study, groups [][]string, d direction) {
+	metrics, main := a.Columns, a.Metric
 	labels, load := columnLabels(s, metrics)
 	for i, key := range metrics {
 		if m := key.Definition(); m.Description != "" { // the caption has its full name
@@ -33,27 +33,36 @@ func armsTable(s *model.Study, groups [][]string, metrics []analysis.Key, main a
 	}
 	t.Caption += "."
 
+	var legend format.Legend
 	for _, group := range groups {
-		r := rank(s, main, group)
+		r := rank(s, main, group, d)
 		for _, name := range group {
 			arm := s.Results.Arm(name)
+			if ratio, ok := r.toReference(name); ok {
+				a.shown = append(a.shown, ratio)
+			}
+			for i, key := range metrics {
+				if v, ok := arm.Value(key.Name, key.At); ok && arm.Status.Quotable() {
+					legend.Add(labels[i], v)
+				}
+			}
+
 			values, undisturbed := valueCells(arm, metrics)
 			t.Add(slices.Concat([]table.Cell{table.Of(inWords(s.Calls.Of(name)))}, values, ratioCells(r, arm))...)
 			if undisturbed != nil {
 				header := table.Of("… undisturbed")
-				t.Add(slices.Concat([]table.Cell{header}, undisturbed, []table.Cell{empty(), empty()})...)
+				t.Add(slices.Concat([]table.Cell{header}, undisturbed, []table.Cell{format.Missing(), format.Missing()})...)
 			}
 		}
 	}
 
 	if slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[len(row)-2].Blank }) {
-		t.Caption += ratioLegend(len(groups), main, labels[slices.Index(metrics, main)])
+		dividesReference := main.HigherIsBetter() && d == higherByLower
+		t.Caption += ratioLegend(len(groups), dividesReference, labels[slices.Index(metrics, main)])
 	}
 	t.Caption += unrankedNotes(s, metrics, labels) + definitions(metrics)
-	if len(t.Rows) > len(s.Arms) {
-		t.Caption += " Undisturbed: without the time in which the host was busy."
-	}
-	return t
+	legend.AddTo(t)
+	a.Arms = t
 }
 
 // Unranked returns the reasons why a metric does not rank some pairs of arms.
@@ -94,13 +103,13 @@ func definitions(metrics []analysis.Key) (text string) {
 }
 
 // ratioLegend says what the ratios of the table of arms divide.
-func ratioLegend(groups int, main analysis.Key, label string) string {
+func ratioLegend(groups int, dividesReference bool, label string) string {
 	reference := "reference"
 	if groups > 1 {
 		reference += " of its group"
 	}
 	quotient := "row ÷ " + reference
-	if main.HigherIsBetter() {
+	if dividesReference {
 		quotient = reference + " ÷ row"
 	}
 	return " Ratio of the " + label + ": " + quotient + " [95% confidence interval]."
@@ -147,12 +156,11 @@ func valueCells(arm result.TableArm, metrics []analysis.Key) (values, undisturbe
 	differs := false
 	for _, key := range metrics {
 		cell := format.Missing()
-		quiet := empty()
+		quiet := format.Missing()
 		if v, ok := arm.Value(key.Name, key.At); ok && arm.Status.Quotable() {
 			cell = format.ValueCell(v)
 			differs = differs || v.UndisturbedDiffers()
-			v.Value = cmp.Or(v.Undisturbed, v.Value)
-			quiet = format.ValueCell(v)
+			quiet = format.ValueCell(format.Undisturbed(v))
 		}
 		values = append(values, cell)
 		undisturbed = append(undisturbed, quiet)
@@ -164,17 +172,37 @@ func valueCells(arm result.TableArm, metrics []analysis.Key) (values, undisturbe
 	return values, undisturbed
 }
 
-// ratioCells returns the ratio of an arm to the best of a ranking, and the outcome. The status of an arm that is not ok
-// replaces the outcome.
+// reference returns the arm with which the table compares the others.
+func (r ranking) reference() string {
+	if r.direction == laterByEarlier {
+		return r.withBest(r.arms)[0]
+	}
+	return r.arms[0]
+}
+
+// toReference returns the ratio in an arm's row, whose outcome rates that arm.
+func (r ranking) toReference(arm string) (result.Ratio, bool) {
+	switch {
+	case len(r.arms) == 0:
+		return result.Ratio{}, false
+	case r.direction == laterByEarlier:
+		return r.s.Results.Ratio(r.key.Name, r.key.At, r.reference(), arm)
+	default:
+		return r.ratio(arm)
+	}
+}
+
+// ratioCells returns the ratio of an arm to the reference of a ranking, and the outcome. The status of an arm that is
+// not ok replaces the outcome.
 func ratioCells(r ranking, arm result.TableArm) []table.Cell {
 	ratio := empty()
 	outcome := empty()
 	if len(r.arms) > 0 {
-		compared := func(other result.TableArm) bool { _, ok := r.ratio(other.Name); return ok }
-		if found, ok := r.ratio(arm.Name); ok {
+		compared := func(other result.TableArm) bool { _, ok := r.toReference(other.Name); return ok }
+		if found, ok := r.toReference(arm.Name); ok {
 			ratio = ratioCell(r.s, found)
 			outcome = table.Of(found.Outcome)
-		} else if arm.Name == r.arms[0] && slices.ContainsFunc(r.s.Results.Arms, compared) {
+		} else if arm.Name == r.reference() && slices.ContainsFunc(r.s.Results.Arms, compared) {
 			ratio = table.Of("1")
 			outcome = table.Of("reference")
 		}
@@ -184,57 +212,4 @@ func ratioCells(r ranking, arm result.TableArm) []table.Cell {
 		outcome = table.Cell{Text: string(arm.Status), Tone: table.Bad}
 	}
 	return []table.Cell{ratio, outcome}
-}
-
-// ratioCell marks a ratio that is only a bound, and has no interval that would say so.
-func ratioCell(s *model.Study, r result.Ratio) table.Cell {
-	cell := format.RatioCell(r.Estimate)
-	from, _ := s.Results.Arm(r.From).Value(r.Metric, r.At)
-	to, _ := s.Results.Arm(r.To).Value(r.Metric, r.At)
-	if r.Low == nil && r.High == nil {
-		cell.Text = map[result.Limit]string{result.AtLeast: "≥ ", result.AtMost: "≤ "}[boundOf(from, to)] + cell.Text
-	}
-	return cell
-}
-
-// Ratios lists the ratios of the result's table for which keep returns true, by metric, with the values that they
-// divide.
-func Ratios(s *model.Study, caption string, keep func(result.Ratio) bool) *table.Table {
-	var keys []analysis.Key
-	byMetric := map[analysis.Key][]result.Ratio{}
-	for _, r := range s.Results.Ratios {
-		if key := (analysis.Key{Name: r.Metric, At: r.At}); keep(r) {
-			if byMetric[key] == nil {
-				keys = append(keys, key)
-			}
-			byMetric[key] = append(byMetric[key], r)
-		}
-	}
-
-	t := format.Table(caption+definitions(keys), 3,
-		"metric", "A", "B", "value of A", "value of B", "B ÷ A", "outcome for B")
-	t.Columns[len(t.Columns)-1].Text = true
-	for _, key := range keys {
-		for _, r := range byMetric[key] {
-			t.Add(pairCells(s, key, r)...)
-		}
-	}
-	return t
-}
-
-// pairCells returns a row of [Ratios].
-func pairCells(s *model.Study, key analysis.Key, r result.Ratio) []table.Cell {
-	from, _ := s.Results.Arm(r.From).Value(r.Metric, r.At)
-	to, _ := s.Results.Arm(r.To).Value(r.Metric, r.At)
-	outcome := stats.Rule{}.Describe(analysis.Comparison(r.Estimate), sampleNoun(key))
-	if r.Unranked != "" {
-		outcome += ": " + r.Unranked
-	} else if r.Imprecise && stats.Outcome(r.Outcome) != stats.Inconclusive {
-		outcome += ", but less precise than requested"
-	}
-
-	return []table.Cell{
-		table.Of(MetricLabel(s, key)), table.Of(inWords(s.Calls.Of(r.From))), table.Of(inWords(s.Calls.Of(r.To))),
-		table.Of(format.Value(from)), table.Of(format.Value(to)), ratioCell(s, r), table.Of(outcome),
-	}
 }

@@ -74,7 +74,7 @@ func (s *Trials) title(a *model.Arm, kinds []string) string {
 	fewest := math.MaxInt
 	for _, kind := range kinds {
 		if v := s.value(a, metric.Outage, kind); v.Value > 0 {
-			outages = append(outages, model.Value{Label: kind, X: v.Value, Text: format.Value(v)})
+			outages = append(outages, model.Value{Label: kind, X: v.Value, Text: format.Stated(v)})
 			fewest = min(fewest, len(v.Runs))
 		}
 	}
@@ -102,15 +102,21 @@ func (s *Trials) numbers(a *model.Arm, kinds []string) []page.Number {
 	longest := 0.0
 	text := ""
 	trials := 0
+	var marked []result.Value // those of the title too
 	for _, kind := range kinds {
 		if ms, ok := a.Outages(kind).Max(); ok && ms >= longest {
 			longest = ms
 			text = model.MarkIf(a.OutageBounded(kind, 1)) + format.Milliseconds(ms)
 		}
+		marked = append(marked, s.value(a, metric.Outage, kind), a.OutageBound(kind, 1))
 		trials += len(a.Trials[kind])
 	}
 
-	numbers := []page.Number{{Name: "Longest outage in " + format.Plural(trials, "trial"), Value: "*" + text + "*"}}
+	numbers := []page.Number{{
+		Name:   "Longest outage in " + format.Plural(trials, "trial"),
+		Value:  "*" + text + "*",
+		Legend: format.LegendOf(marked...),
+	}}
 	if len(kinds) > 1 || !a.OutageCoarse(kinds[0], .5) {
 		return numbers
 	}

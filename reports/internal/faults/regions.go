@@ -5,8 +5,10 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -23,11 +25,16 @@ func (s *Trials) ListsRegions() bool {
 
 // regionsTitle names the region whose loss has the longest mean outage, or returns "".
 func (s *Trials) regionsTitle() (title string) {
-	longest := 0.0
+	var outages []result.Value
 	for _, a := range s.Arms {
-		if v := s.value(a, metric.Outage, faultkind.RegionLoss); v.Value > longest {
+		outages = append(outages, s.value(a, metric.Outage, faultkind.RegionLoss))
+	}
+
+	longest := 0.0
+	for i, a := range s.Arms {
+		if v := outages[i]; v.Value > longest {
 			longest = v.Value
-			title = "the " + a.Label + " costs the most, an outage of " + format.Value(v)
+			title = "the " + a.Label + " costs the most" + answer.Qualifier(outages...) + ", an outage of " + format.Stated(v)
 		}
 	}
 	return title

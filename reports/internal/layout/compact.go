@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/table"
 )
 
 // compact renders one screen of plain text: the title, the table of arms or the key numbers, and the caveats. An
@@ -20,7 +21,7 @@ func compact(s *model.Study, d page.Document, witnesses []string) string {
 		if d.Stamp == page.StampInvalid {
 			replies = tableText(errorsTable(s, "Most frequent errors", consoleErrorsMax))
 		}
-		return Printable(d.Stamp + "\n" + witnessText(witnesses) + replies + warnings)
+		return format.Printable(d.Stamp + "\n" + witnessText(witnesses) + replies + warnings)
 	}
 
 	if len(d.InvalidArms) > 0 {
@@ -31,15 +32,18 @@ func compact(s *model.Study, d page.Document, witnesses []string) string {
 	if names := workloads(s); names != "" {
 		numbers = slices.Concat([]page.Number{{Name: workloadFact, Value: names}}, numbers)
 	}
-	return Printable(format.Wrap("", d.Title) + armsText(d) + NumberLines(numbers) + warnings)
+	return format.Printable(format.Wrap("", d.Title) + armsText(d) + NumberLines(numbers) + warnings)
 }
 
-// armsText returns the table of a comparison with its caption, or "".
-func armsText(d page.Document) string {
-	if d.Arms == nil {
+// armsText returns the tables of a comparison with their captions, or "".
+func armsText(d page.Document) string { return CaptionedText(d.Arms) + CaptionedText(d.Errors) }
+
+// CaptionedText renders a table of a first screen above its caption. It returns "" for nil.
+func CaptionedText(t *table.Table) string {
+	if t == nil {
 		return ""
 	}
-	return "\n" + format.Unruled(page.Table{Table: d.Arms}.Console()) + format.Wrap("", d.Arms.Caption)
+	return "\n" + format.Unruled(page.Table{Table: t}.Console()) + format.Wrap("", t.Caption)
 }
 
 // NumberLines renders key numbers in two columns. If the values of a number do not fit one line, each gets its own.
@@ -65,7 +69,7 @@ func NumberLines(numbers []page.Number) string {
 			b.WriteString(strings.TrimRight(line, " ") + "\n")
 		}
 	}
-	return b.String()
+	return b.String() + format.Wrap("", page.Legends(numbers))
 }
 
 // nameLines wraps the name of a row, and indents its further lines.

@@ -3,7 +3,6 @@ package layout
 import (
 	"fmt"
 	"strings"
-	"unicode"
 
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/page"
@@ -17,6 +16,7 @@ func console(d page.Document, caveats, witnesses []string, tables []*table.Table
 	for _, n := range d.Numbers {
 		numbers += format.Hang("  ", "    ", n.Name+": "+strings.ReplaceAll(n.Value, "*", ""))
 	}
+	numbers += format.Wrap("", page.Legends(d.Numbers))
 
 	for _, c := range d.Conditions {
 		conditions += format.Hang(fmt.Sprintf("  %-12s ", c.Name), strings.Repeat(" ", 15), c.Value)
@@ -35,7 +35,7 @@ func console(d page.Document, caveats, witnesses []string, tables []*table.Table
 	if len(d.Warnings) > 0 {
 		parts = append(parts, "NOT DURABLE\n"+format.Wrap("  ", d.Warnings...))
 	}
-	return Printable(strings.Join(format.Distinct(parts...), "\n"))
+	return format.Printable(strings.Join(format.Distinct(parts...), "\n"))
 }
 
 // witnessText wraps the evidence of a safety violation, and keeps its indentation.
@@ -54,14 +54,4 @@ func tableText(t *table.Table) string {
 	}
 	name, _, _ := strings.Cut(t.Caption, ". ")
 	return format.Wrap("", strings.TrimSuffix(name, ".")+":") + t.Fit("", format.ConsoleWidth)
-}
-
-// Printable strips control characters, so that a label cannot inject terminal escapes.
-func Printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if r != '\n' && unicode.IsControl(r) {
-			return ' '
-		}
-		return r
-	}, text)
 }

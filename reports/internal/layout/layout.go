@@ -9,6 +9,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -63,6 +64,8 @@ type Report struct {
 	Compact  string // the short form of Headline
 	Stamp    string // validity label from Judge; Document.Stamp is set only if no arm may be quoted
 	Reasons  []string
+	// Thresholds has all checks, of which Document.Gate shows some. It is nil without thresholds.
+	Thresholds *result.Gate
 	// Caveats has all caveats, most serious first. Document.Cautions has only those of the first screen. The caveat
 	// about durability is in Document.Warnings.
 	Caveats Caveats
@@ -195,6 +198,7 @@ func New(s *model.Study, c Chapter) Report {
 	}
 
 	r.Document = d
+	r.ShowGate(s.Results.Gate, s.Calls.Of)
 	r.Compact = compact(s, d, lines)
 	r.Headline = console(d, stated, lines, tables)
 	return r

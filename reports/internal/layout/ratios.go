@@ -22,32 +22,26 @@ func keyOf(r result.Ratio) analysis.Key { return analysis.Key{Name: r.Metric, At
 func decided(r result.Ratio) bool { return stats.Outcome(r.Outcome) != stats.Inconclusive }
 
 // isMain reports whether a ratio belongs to the title's metric, or is decided in another metric of the first screen.
+// The latencies of an open loop count too, because those are the ones that clients would see.
 func isMain(a answer.Answer, r result.Ratio) bool {
-	return keyOf(r) == a.Metric || (decided(r) && slices.Contains(a.Columns, keyOf(r)))
+	key := keyOf(r)
+	return key == a.Metric || answer.OfOpenLoop(key) || (decided(r) && slices.Contains(a.Columns, key))
 }
 
 func mainRatios(s *model.Study, a answer.Answer) *table.Table {
-	return answer.Ratios(s, "Ratios of the main metrics. Brackets hold the 95% confidence interval, which is corrected "+
+	return a.Ratios(s, "Ratios of the main metrics. Brackets hold the 95% confidence interval, which is corrected "+
 		"for multiple comparisons.", func(r result.Ratio) bool { return isMain(a, r) })
 }
 
-// informative reports whether a ratio says more than the values that it divides, and than that of all operations.
-func informative(r result.Ratio) bool {
-	const spanMax = 4 // of an inconclusive interval
-
-	narrow := r.Low != nil && r.High != nil && *r.High <= spanMax**r.Low
-	return decided(r) || (narrow && !keyOf(r).Part())
-}
-
-// ratiosSection lists each main ratio of the result's table once, and folds the others that are informative.
+// ratiosSection lists each main ratio of the result's table once, and folds the others.
 func ratiosSection(s *model.Study, a answer.Answer) page.Section {
 	if a.Arms == nil {
 		return page.Section{}
 	}
 
 	folded := func(name string, wantDecided bool) page.Block {
-		t := answer.Ratios(s, name+".", func(r result.Ratio) bool {
-			return !isMain(a, r) && informative(r) && decided(r) == wantDecided
+		t := a.Ratios(s, name+".", func(r result.Ratio) bool {
+			return !isMain(a, r) && decided(r) == wantDecided
 		})
 		return Fold(fmt.Sprintf("%s (%d)", name, len(t.Rows)), page.Table{Table: t})
 	}
@@ -57,25 +51,25 @@ func ratiosSection(s *model.Study, a answer.Answer) page.Section {
 		ID:    "ratios",
 		Title: "Ratios",
 		Blocks: []page.Block{
-			page.Table{Table: mainRatios(s, a)}, List(stallText), ratiosChart(s, a.Columns),
+			page.Table{Table: mainRatios(s, a)}, List(stallText), ratiosChart(s, a),
 			folded("Decided ratios of other metrics", true), folded("Inconclusive ratios of other metrics", false),
 		},
 	}
 }
 
 // ratiosChart draws the first ratios of each metric with their intervals.
-func ratiosChart(s *model.Study, metrics []analysis.Key) page.Block {
+func ratiosChart(s *model.Study, a answer.Answer) page.Block {
 	const rowsMax = 15
 
 	var panels []plot.RatioPanel
-	for _, key := range metrics {
+	for _, key := range a.Columns {
 		panel := plot.RatioPanel{Title: answer.MetricLabel(s, key) + ", lower is better"}
 		if key.HigherIsBetter() {
 			panel.Title = answer.MetricLabel(s, key) + ", higher is better"
 		}
 		for _, r := range s.Results.Ratios {
 			if keyOf(r) == key && len(panel.Rows) < rowsMax {
-				panel.Rows = append(panel.Rows, ratioRow(s, r))
+				panel.Rows = append(panel.Rows, ratioRow(s, a.Directed(r)))
 			}
 		}
 		if len(panel.Rows) > 0 {

@@ -44,6 +44,9 @@ func Text(v result.Value) string {
 	return format.Value(v)
 }
 
+// Stated is like [Text] for a title or a sentence; see [format.Stated].
+func Stated(v result.Value) string { return Text(v) + format.UndisturbedRemark(v) }
+
 // Cell returns the cell for a value, which may be missing.
 func Cell(v result.Value) table.Cell {
 	if v.Value == 0 {
@@ -67,11 +70,8 @@ func Number(name string, v result.Value) page.Number {
 		return page.Number{Name: name}
 	}
 
-	text := "*" + format.Value(v) + "*"
-	if v.UndisturbedDiffers() {
-		text += " (undisturbed: " + format.Quantity(v.Undisturbed, v.Unit) + ")"
-	}
-	return page.Number{Name: name, Value: text}
+	text := "*" + format.Value(v) + "*" + format.UndisturbedRemark(v)
+	return page.Number{Name: name, Value: text, Legend: format.LegendOf(v)}
 }
 
 // Bar returns a value with all of its runs.

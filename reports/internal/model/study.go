@@ -34,7 +34,8 @@ type Study struct {
 // Arm holds the data of one arm.
 type Arm struct {
 	result.Arm
-	Label string // for display; data files use Name
+	Results result.TableArm // the arm's row of [Study.Results]
+	Label   string          // for display; data files use Name
 	// Suffix keeps the arm's chart names and anchors unique if another arm's name or label has the same [format.Slug].
 	Suffix string
 	Bins   []result.TimelineBin
@@ -78,6 +79,7 @@ func New(r *result.Result) *Study {
 	s.Calls = label.Of(names)
 	for _, arm := range r.Summary.Arms {
 		a := &Arm{Arm: arm, Label: s.Calls.Of(arm.Name), Trials: map[string][]result.Trial{}}
+		a.Results = s.Results.Arm(arm.Name)
 		a.Overloaded = r.Summary.Has(arm.Name, result.SeverityOverload)
 		a.Invalid = r.Summary.Has(arm.Name, result.SeverityInvalid)
 		s.Arms = append(s.Arms, a)

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/page"
@@ -93,16 +92,6 @@ func (s *Study) Table(caption string, texts int, columns ...string) *table.Table
 // Row adds a row for the arm to a table from [Study.Table].
 func (a *Arm) Row(t *table.Table, cells ...table.Cell) {
 	t.Add(append([]table.Cell{table.Of(a.Label)}, cells...)...)
-}
-
-// Inflated reports whether a busy host, send lag or a late network lab inflated the arm's steady-state p50 or p99,
-// which makes it an upper bound.
-func (a *Arm) Inflated(of func(result.Quantiles) *float64) bool {
-	statistic := "p99"
-	if of(result.Quantiles{P50: new(float64)}) != nil {
-		statistic = "p50"
-	}
-	return a.Steady != nil && a.Steady.Bounded(statistic)
 }
 
 // Rate returns the arm's offered rate: the configured rate if it is constant, and otherwise the measured mean, which

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/table"
@@ -47,8 +48,8 @@ func leaders(s *model.Study) *table.Table {
 			if p.tripUs > 0 {
 				trip = format.TimeCell(p.tripUs)
 			}
-			a.Row(t, table.Of(name), format.Count(p.runs), trip, boundedCell(a, model.Median(p.p50s), model.P50),
-				boundedCell(a, model.Median(p.p99s), model.P99))
+			a.Row(t, table.Of(name), format.Count(p.runs), trip, boundedCell(a, model.Median(p.p50s), metric.ResponseP50),
+				boundedCell(a, model.Median(p.p99s), metric.ResponseP99))
 		}
 	}
 

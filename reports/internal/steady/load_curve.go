@@ -60,17 +60,19 @@ func LoadCurve(s *model.Study) page.Block {
 func LoadCurveTable(s *model.Study) *table.Table {
 	t := s.Table("Response times in an open loop, as geometric means of the runs. A run carries a rate if no "+
 		"operation fails, and 95% of the rate is answered within the measured time. A rate that most runs did not carry "+
-		"has no latency, because its queue grows. If fewer runs fell behind, the latency is a lower bound (≥). Send lag, "+
-		"a busy host or the load's saturated link makes it an upper bound (≤).", 0, "offered", "carried", "p50", "p99")
+		"has no latency, because its queue grows.", 0, "offered", "carried", "p50", "p99")
 	t.Columns = append(t.Columns, table.Column{Name: "why not carried", Text: true})
 
+	var legend format.Legend
 	for _, a := range s.Arms {
 		for i, p := range a.Open {
 			cells := []table.Cell{format.RateCell(p.OfferedPerS), table.Ofn("%d of %d runs", p.Held, p.Runs)}
 			for _, name := range []string{metric.ResponseP50, metric.ResponseP99} {
 				cell := format.Missing()
 				if p.Valid() {
-					cell = lookup.Cell(openValue(s, a, i, name))
+					v := openValue(s, a, i, name)
+					cell = lookup.Cell(v)
+					legend.Add(format.Arm(a.Label), result.Value{Bound: v.Bound, Cause: v.Cause})
 				}
 				cells = append(cells, cell)
 			}
@@ -83,5 +85,7 @@ func LoadCurveTable(s *model.Study) *table.Table {
 			a.Row(t, append(cells, why)...)
 		}
 	}
+
+	legend.AddTo(t)
 	return t
 }

@@ -52,7 +52,7 @@ func TestUndisturbedLatencyHasOneLabeledRow(t *testing.T) {
 
 		s := model.New(r)
 		got := Headline(s).Markdown()
-		if strings.Count(got, "undisturbed time only") != want || strings.Count(got, "500 µs") != want {
+		if strings.Count(got, "a, undisturbed") != want || strings.Count(got, "500 µs") != want {
 			t.Errorf("got %q, want %d rows with the undisturbed value", got, want)
 		}
 		if finding := Finding(s, s.Arms[0]); !strings.Contains(finding, format.Duration(wholeUs)) {

@@ -106,8 +106,8 @@ func Finding(s *model.Study, a *model.Arm) string {
 		return overloadFinding(s, a)
 	}
 
-	p50 := lookup.Text(value(s, a, metric.ResponseP50))
-	p99 := lookup.Text(value(s, a, metric.ResponseP99))
+	p50 := lookup.Stated(value(s, a, metric.ResponseP50))
+	p99 := lookup.Stated(value(s, a, metric.ResponseP99))
 	if p50 == "" {
 		return ""
 	}
@@ -119,7 +119,7 @@ func Finding(s *model.Study, a *model.Arm) string {
 
 // overloadFinding states the rate of an overloaded arm.
 func overloadFinding(s *model.Study, a *model.Arm) string {
-	rate := lookup.Text(value(s, a, metric.Throughput))
+	rate := lookup.Stated(value(s, a, metric.Throughput))
 	of := " of the " + format.Rate(a.Rate()) + " offered"
 
 	switch _, late := analysis.Committed(a.Steady); {
@@ -172,6 +172,7 @@ func estimator(s *model.Study, names ...string) string {
 func Headline(s *model.Study) *table.Table {
 	t := s.Table("Steady state. "+estimator(s, metric.ResponseP50, metric.ResponseP99)+" The maximum and the errors "+
 		"(failed, timed-out and shed operations) cover all runs.", 0, "offered", "achieved", "p50", "p99", "max", "errors")
+	var legend format.Legend
 	for _, a := range s.Arms {
 		st := a.Whole().Steady
 		if st == nil {
@@ -199,26 +200,28 @@ func Headline(s *model.Study) *table.Table {
 
 		// A comparison has this row in its table of arms.
 		if len(s.Arms) == 1 && (p50.UndisturbedDiffers() || p99.UndisturbedDiffers()) {
-			none := table.Cell{Tone: table.Missing, Blank: true}
-			t.Add(table.Of(a.Label+", undisturbed time only"), none, none, undisturbedCell(p50), undisturbedCell(p99),
-				none, none)
+			none := format.Missing()
+			t.Add(table.Of(a.Label+", undisturbed"), load, none, lookup.Cell(format.Undisturbed(p50)),
+				lookup.Cell(format.Undisturbed(p99)), a.Latency(a.Undisturbed().Steady.ResponseUs.Max), none)
+		} else {
+			p50.Undisturbed, p99.Undisturbed = 0, 0
 		}
+		legend.Add("achieved", value(s, a, metric.Throughput))
+		legend.Add("p50", p50)
+		legend.Add("p99", p99)
 	}
 
+	legend.AddTo(t)
 	return t
 }
 
-func undisturbedCell(v result.Value) table.Cell {
-	return lookup.Cell(result.Value{Value: v.Undisturbed, Unit: v.Unit})
-}
-
-// boundedCell returns a value of a quantile, marked if it is only a bound.
-func boundedCell(a *model.Arm, us *float64, of func(result.Quantiles) *float64) table.Cell {
-	cell := a.Latency(us)
-	if a.Inflated(of) && !a.Overloaded && !cell.Blank {
-		cell.Text = "≤ " + cell.Text
+// boundedCell returns the latency of some runs of an arm, with the bound that the named metric has for all of them.
+func boundedCell(a *model.Arm, us *float64, name string) table.Cell {
+	if us == nil {
+		return format.Missing()
 	}
-	return cell
+	v, _ := a.Results.Value(name, "")
+	return format.ValueCell(result.Value{Value: *us, Unit: metric.Micros, Bound: v.Bound})
 }
 
 // Quantiles is like [format.Quantiles], but marks the response times as lower bounds if the arm is overloaded.

@@ -202,11 +202,11 @@ func (l *loops) opening(a *model.Arm, at point) (o layout.Opening) {
 	}
 
 	if rate.Value > 0 {
-		o.Title = fmt.Sprintf("in a closed loop, the cluster %s %s (%s)", l.verb(), format.Value(rate), load)
+		o.Title = fmt.Sprintf("in a closed loop, the cluster %s %s (%s)", l.verb(), format.Stated(rate), load)
 	}
 	for _, points := range l.points[1:] {
 		other := l.busiest(points)
-		if text := lookup.Text(l.value(a, other, metric.Throughput)); text != "" {
+		if text := lookup.Stated(l.value(a, other, metric.Throughput)); text != "" {
 			o.Lead = append(o.Lead, fmt.Sprintf("With %s, it %s %s.", l.name(other), l.verb(), text))
 		}
 	}

@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/stages"
@@ -68,13 +71,28 @@ func (s *courses) medians(of func(*courseRun) []float64) model.Values {
 	}, format.Time)
 }
 
-func (s *courses) p99(segment string) model.Values {
-	return s.medians(func(c *courseRun) []float64 {
+// p99 returns the p99 of a segment as a key number. The table of results has no segments, so each arm's number gets the
+// bound of its p99 in the steady state.
+func (s *courses) p99(name, segment string) page.Number {
+	medians := s.medians(func(c *courseRun) []float64 {
 		if g := c.segment(segment); g != nil && g.ResponseUs.P99 != nil {
 			return []float64{*g.ResponseUs.P99}
 		}
 		return nil
 	})
+
+	var legend format.Legend
+	for _, a := range s.Arms {
+		if i := slices.IndexFunc(medians, func(m model.Value) bool { return m.Label == format.Arm(a.Label) }); i >= 0 {
+			v, _ := a.Results.Value(metric.ResponseP99, "")
+			medians[i].Text = format.Mark(v.Bound) + medians[i].Text
+			legend.Add(medians[i].Label, result.Value{Bound: v.Bound, Cause: v.Cause})
+		}
+	}
+
+	number := s.Number(name, medians)
+	number.Legend = legend.String()
+	return number
 }
 
 // catchUps returns how long each restarted follower took to catch up, in microseconds.
@@ -124,16 +142,22 @@ func (s *courses) opening() (o layout.Opening) {
 		operation = "follower restarts"
 	}
 
-	o.Title = "the longest outage during " + operation + " is " + model.IdleMark(worst, worst-observed) +
-		format.Time(1e3*worst)
+	mark := model.IdleMark(worst, worst-observed)
+	o.Title = "the longest outage during " + operation + " is " + mark + format.Time(1e3*worst)
+	if slices.ContainsFunc(first.arm.Results.Values, answer.OfBusyHost) {
+		o.Title += " on a busy host"
+	}
 	if control > 0 {
 		o.Lead = []string{"In the control periods, the longest gap between acknowledged writes is " +
 			format.Time(1e3*control) + "."}
 	}
+	if mark != "" {
+		o.Lead = append(o.Lead, format.LegendOf(result.Value{Bound: result.AtMost, Cause: result.BySparseLoad}))
+	}
 	o.Caveats = unacknowledged(failed, unknown, shed)
 
 	o.Numbers = []page.Number{
-		s.Number("p99 before, median of runs", s.p99("before")), s.Number("p99 during, median of runs", s.p99(segment)),
+		s.p99("p99 before, median of runs", "before"), s.p99("p99 during, median of runs", segment),
 		s.Number("Median time to catch up", s.medians(catchUps)),
 	}
 	o.Charts = []page.Block{s.figure(first), s.restartsFigure(), s.segmentSpectrum()}

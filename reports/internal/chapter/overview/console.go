@@ -18,7 +18,7 @@ func opening(d page.Document, tables string) string {
 
 // compact renders the first screen as plain text.
 func compact(d page.Document, tables string) string {
-	return layout.Printable(format.Words(opening(d, tables) + layout.CaveatLines(d)))
+	return format.Printable(format.Words(opening(d, tables) + layout.CaveatLines(d)))
 }
 
 // fits reports whether all columns of an indented table fit next to each other in a terminal.
@@ -43,7 +43,7 @@ func (p Part) answerLine(e page.Excerpt) string {
 	if len(p.Report.Warnings) > 0 {
 		line += " (NOT DURABLE)"
 	}
-	return layout.Printable(format.Words(line))
+	return format.Printable(format.Words(line))
 }
 
 // factLines renders the facts as plain text, as many on a line as fit.
@@ -90,5 +90,5 @@ func console(d page.Document, tables string, shared layout.Caveats) string {
 	if len(d.Warnings) > 0 {
 		b.WriteString("NOT DURABLE\n" + format.Wrap("  ", d.Warnings...) + "\n")
 	}
-	return layout.Printable(format.Words(b.String() + factLines(d) + format.Wrap("", shared.Texts()...)))
+	return format.Printable(format.Words(b.String() + factLines(d) + format.Wrap("", shared.Texts()...)))
 }

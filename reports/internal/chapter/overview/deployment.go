@@ -63,7 +63,7 @@ func (r *Report) addDeployment(rows []row, named map[string]Part, d overview.Dep
 	var compared answer.Answer
 	var single string // the latency of the only arm
 	if latency.valid() {
-		compared = answer.Of(latency.Study, latency.clientMetrics())
+		compared = answer.InOrder(latency.Study, latency.clientMetrics())
 		single = r.Answers[0].Findings[0].Title
 	}
 	r.Title = cmp.Or(regions.title(), compared.Finding, single, "Latency and failover of a deployment")

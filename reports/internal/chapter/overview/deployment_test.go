@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
@@ -18,6 +19,7 @@ import (
 type deployment struct {
 	nodes    [3][]uint64 // of east, central and west
 	replaced []string
+	edit     func(*result.Arm) // changes each arm of the part regions
 }
 
 func (d deployment) place(a *result.Arm) {
@@ -53,6 +55,9 @@ func (d deployment) write(dir string) error {
 		us := map[any]float64{"east": 10e3, "central": 20e3, "west": 30e3}[a.Config["leader"]]
 		for i := range a.SteadyRuns {
 			a.SteadyRuns[i].ResponseUs.P50 = &us
+		}
+		if d.edit != nil {
+			d.edit(a)
 		}
 	}
 
@@ -103,4 +108,46 @@ func TestDeploymentAnswersByRegion(t *testing.T) {
 		reporttest.Contains(t, text, c.phrases...)
 		reporttest.Contains(t, reporttest.Read(t, r.Page), "Our &lt;store&gt;", "!How much does it sustain?")
 	}
+}
+
+// Only the host makes east look slower than central.
+func TestDeploymentOnABusyHostSaysSo(t *testing.T) {
+	t.Parallel()
+	d := deployment{nodes: [3][]uint64{{1}, {2}, {3}}, edit: func(a *result.Arm) {
+		for i := range a.SteadyRuns {
+			if run := &a.SteadyRuns[i]; a.Name == "leader=east" {
+				run.Whole = &result.RunLatencies{ResponseUs: run.ResponseUs}
+				run.Whole.ResponseUs.P50 = new(25e3)
+			}
+		}
+	}}
+
+	r := reporttest.Render(t, reporttest.Write(t, d.write))
+	reporttest.Contains(t, r.Document.Title, "the p50 latency is 25.0 ms (undisturbed: 10.0 ms)")
+	reporttest.Contains(t, r.Compact, "25.0 ms (undisturbed: 10.0 ms)", "Undisturbed: without the time")
+	reporttest.Contains(t, r.Headline, "Leader in central beats leader in east",
+		"on a busy host, which reversed the order")
+}
+
+func TestDeploymentRanksTheLeadersAsItsPartDoes(t *testing.T) {
+	t.Parallel()
+	d := deployment{nodes: [3][]uint64{{1}, {2}, {3}}, edit: func(a *result.Arm) {
+		for i := range a.SteadyRuns {
+			run := &a.SteadyRuns[i]
+			run.ReadResponseUs = result.Quantiles{N: 100, P50: new(*run.ResponseUs.P50 / 2)}
+			run.WriteResponseUs = result.Quantiles{N: 900, P50: new(*run.ResponseUs.P50 + 1e3*float64(1+i))}
+			a.Steady.ReadResponseUs, a.Steady.WriteResponseUs = run.ReadResponseUs, run.WriteResponseUs
+		}
+	}}
+
+	dir := reporttest.Write(t, d.write)
+	whole := reporttest.Render(t, dir)
+	part := reporttest.Render(t, filepath.Join(dir, "..", "a-"+overview.Regions)).Document
+	reporttest.Contains(t, whole.Document.Title, "p50 write latency")
+	const finding = "in east beats leader in central, whose p50 latency is 2.00 times as high"
+	reporttest.Contains(t, part.Title, finding)
+	reporttest.Contains(t, whole.Headline, finding, "include the reads")
+
+	table := strings.TrimPrefix(page.Markdown(page.Document{Arms: part.Arms}), "# \n\n")
+	reporttest.Contains(t, reporttest.Read(t, whole.Markdown), table)
 }

@@ -62,11 +62,14 @@ func New(parts []Part, x overview.Index) Report {
 		r.Sections = append(r.Sections, r.Caveats.Section())
 	}
 
+	r.ShowGate(gateOf(parts), func(arm string) string { return arm })
+
 	r.Compact = compact(r.Document, tables)
 	r.Headline = console(r.Document, tables, shared)
 
 	// The command prints the verdict after either summary.
-	r.Facts = slices.Insert(r.Facts, 0, page.Fact{Name: "verdict", Value: string(status)})
+	verdict := string(status) + format.GateRemark(r.Thresholds)
+	r.Facts = slices.Insert(r.Facts, 0, page.Fact{Name: "verdict", Value: verdict})
 	return r
 }
 
@@ -189,10 +192,11 @@ func condition(p Part, name string) string {
 }
 
 func partsSection(parts []Part, x overview.Index) page.Section {
-	t := format.Table("Each scenario has a result with its own report, method and data.", 5,
-		"scenario", "verdict", "cluster", "placement", "acknowledged writes lost")
+	t := format.Table("Each scenario has a result with its own report, method and data.", 6,
+		"scenario", "verdict", "thresholds", "cluster", "placement", "acknowledged writes lost")
 	for _, p := range parts {
 		lost := "not checked"
+		thresholds := table.Cell{Text: "none", Tone: table.Missing, Blank: true}
 		verdict := table.Cell{Text: string(p.status()), Tone: table.Bad}
 		switch {
 		case p.Pending:
@@ -206,7 +210,13 @@ func partsSection(parts []Part, x overview.Index) page.Section {
 		if p.Study != nil {
 			lost = cmp.Or(strings.ReplaceAll(layout.LostWrites(p.Study).Value, "*", ""), lost)
 		}
-		t.Add(table.Cell{Text: p.Name, Href: p.Href}, verdict, table.Of(condition(p, "Cluster")),
+		if p.Study != nil && p.Results.Gate != nil {
+			thresholds = format.GateCell(p.Results.Gate.Outcome)
+			if verdict.Tone == table.Good && thresholds.Tone != table.Good {
+				verdict = table.Of(verdict.Text)
+			}
+		}
+		t.Add(table.Cell{Text: p.Name, Href: p.Href}, verdict, thresholds, table.Of(condition(p, "Cluster")),
 			table.Of(condition(p, "Placement")), table.Of(lost))
 	}
 

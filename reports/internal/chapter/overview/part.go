@@ -97,6 +97,7 @@ func (p Part) excerpt(c content) page.Excerpt {
 	e.Lead = c.lead
 	e.Cautions = p.caveats().Where(accompanies).Texts()
 	e.InvalidArms = d.InvalidArms
+	e.Gate = d.Gate
 	e.Overloaded, e.Trust = d.Overloaded, []string{p.setup()}
 	if p.sized != "" {
 		e.Trust = append(e.Trust, p.sized)
@@ -127,8 +128,14 @@ func (p Part) addFinding(e *page.Excerpt, metrics []analysis.Key, c content) {
 	}
 	e.Key = p.number(subject, main)
 
-	switch a := answer.Of(p.Study, ranking); {
+	compare := answer.Of
+	if _, arms := p.columns(); len(c.rows) > 0 && len(arms) == len(p.Stored().Arms) { // the first screen has these pairs
+		compare = answer.InOrder
+	}
+
+	switch a := compare(p.Study, ranking); {
 	case a.Title == "" || c.form == listed:
+		e.Lead = sentences(e.Lead, e.Key.Legend)
 	case c.form == pairwise:
 		title, lead := newSummary(c.rows).findings()
 		e.Title = cmp.Or(title, e.Title)

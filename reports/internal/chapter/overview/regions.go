@@ -67,11 +67,14 @@ func (p Part) writeKeys() (p50, p99 analysis.Key) {
 	return analysis.Key{Name: metric.ResponseP50}, analysis.Key{Name: metric.ResponseP99}
 }
 
-// leaderPlaces describes the clients' latency with the leader in each place.
+// leaderPlaces describes the clients' latency with the leader in each place. It ranks the places by the metrics of the
+// part's own report, so that both pages have the same finding, ratios and intervals.
 func (p Part) leaderPlaces() content {
-	p50, p99 := p.writeKeys()
-	c := content{metrics: []analysis.Key{p50, p99, {Name: metric.ReadResponseP50}}, load: p.offered()}
+	c := content{metrics: p.Chapter.Metrics, load: p.offered()}
 	c.lead = "A write takes the clients' round trip to the leader, and the leader's round trip to its nearest quorum."
+	if p50, _ := p.writeKeys(); p50.Name == metric.WriteResponseP50 {
+		c.lead += " The latencies of this comparison include the reads."
+	}
 	return c
 }
 
@@ -176,8 +179,8 @@ func (p Part) armAt(system, place string) *model.Arm {
 	return nil
 }
 
-// cell returns the value of an arm, which may be nil, or else its status.
-func (p Part) cell(a *model.Arm, key analysis.Key) table.Cell {
+// cell returns the value of an arm, which may be nil, or else its status. It adds the value to a legend.
+func (p Part) cell(a *model.Arm, key analysis.Key, legend *format.Legend) table.Cell {
 	if a == nil {
 		return format.Missing()
 	}
@@ -192,7 +195,11 @@ func (p Part) cell(a *model.Arm, key analysis.Key) table.Cell {
 	case !ok:
 		return format.Missing()
 	}
-	return format.ValueCell(v)
+
+	legend.Add(placeOf(a), v)
+	cell := format.ValueCell(v)
+	cell.Text = format.Stated(v)
+	return cell
 }
 
 // table has a row for each place, with the latency if the leader is there, and the cost of its loss.
@@ -203,6 +210,7 @@ func (g regions) table() *table.Table {
 		t.Columns[0].Name = "place"
 	}
 
+	legend := &format.Legend{}
 	p50, p99 := g.leaders.writeKeys()
 	for _, system := range g.systems {
 		for _, place := range cmp.Or(g.topology, &result.Topology{}).Places {
@@ -212,18 +220,20 @@ func (g regions) table() *table.Table {
 			}
 
 			leads := g.leaders.armAt(system, place.Name)
-			cells := slices.Concat([]table.Cell{g.leaders.cell(leads, p50), g.leaders.cell(leads, p99)},
-				g.lossCells(system, place))
+			cells := slices.Concat([]table.Cell{g.leaders.cell(leads, p50, legend), g.leaders.cell(leads, p99, legend)},
+				g.lossCells(system, place, legend))
 			if len(place.Nodes) > 0 && filled(cells) {
 				t.Add(append([]table.Cell{table.Of(name)}, cells...)...)
 			}
 		}
 	}
+
+	legend.AddTo(t)
 	return t
 }
 
 // lossCells returns the outage after the loss of a place, the latency until it returns, and the new leader.
-func (g regions) lossCells(system string, place result.Place) []table.Cell {
+func (g regions) lossCells(system string, place result.Place, legend *format.Legend) []table.Cell {
 	none := table.Cell{Tone: table.Missing, Blank: true}
 	if g.named && !g.topology.QuorumWithout(place) {
 		return []table.Cell{{Text: "no quorum", Tone: table.Bad}, none, none}
@@ -238,11 +248,11 @@ func (g regions) lossCells(system string, place result.Place) []table.Cell {
 	p50.At = faultkind.RegionLoss
 	leader := table.Cell{Text: g.fails.newLeaders(a)}
 	leader.Blank = leader.Text == ""
-	return []table.Cell{g.fails.cell(a, regionOutageKey()), g.fails.cell(a, p50), leader}
+	return []table.Cell{g.fails.cell(a, regionOutageKey(), legend), g.fails.cell(a, p50, legend), leader}
 }
 
 func (g regions) caption() string {
-	var latency, loss, bound string
+	var latency, loss string
 	for _, p := range []Part{g.fails, g.leaders} {
 		if p50, _ := p.writeKeys(); p.valid() {
 			latency = "The clients' latency " + p.offered() + "."
@@ -257,15 +267,7 @@ func (g regions) caption() string {
 			loss = "Lost: the outage if a region fails with the " + phrase + ", and the latency until it returns."
 		}
 	}
-	if g.fails.valid() && slices.ContainsFunc(g.fails.Arms, g.fails.outageIsBound) {
-		bound = "≤: too short to resolve at this rate."
-	}
-	return sentences(latency, loss, bound)
-}
-
-func (p Part) outageIsBound(a *model.Arm) bool {
-	v, _ := p.Results.Arm(a.Name).Value(metric.Outage, faultkind.RegionLoss)
-	return v.Bound == result.AtMost
+	return sentences(latency, loss)
 }
 
 // title states the latency with the leader in its usual place, and whether the cluster survives the loss of each

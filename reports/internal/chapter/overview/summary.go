@@ -117,11 +117,11 @@ func (s summary) table() *table.Table {
 		}
 		for _, x := range pairs {
 			cells = append(cells, r.ratioCell(x))
-			quiet = append(quiet, table.Cell{Blank: true})
+			quiet = append(quiet, format.Missing())
 		}
 
 		t.Add(cells...)
-		if r.note != "" && filled(quiet[1:]) {
+		if slices.ContainsFunc(r.values(s.columns), result.Value.UndisturbedDiffers) {
 			t.Add(quiet...)
 		}
 	}
@@ -147,14 +147,24 @@ func (r row) valueCell(column string) table.Cell {
 	return format.Missing()
 }
 
-// undisturbedCell is blank unless the value differs materially without the time in which the host was busy.
+// undisturbedCell is like valueCell, but omits the time in which the host was busy.
 func (r row) undisturbedCell(column string) table.Cell {
-	if a := r.arm(column); a != nil {
-		if v, ok := r.value(a, r.key); ok && v.UndisturbedDiffers() {
-			return format.ValueCell(result.Value{Value: v.Undisturbed, Unit: v.Unit})
+	if values := r.values([]string{column}); len(values) > 0 {
+		return format.ValueCell(format.Undisturbed(values[0]))
+	}
+	return r.valueCell(column)
+}
+
+// values returns the values that the row has in some columns.
+func (r row) values(columns []string) (all []result.Value) {
+	for _, column := range columns {
+		if a := r.arm(column); a != nil {
+			if v, ok := r.value(a, r.key); ok {
+				all = append(all, v)
+			}
 		}
 	}
-	return table.Cell{Blank: true}
+	return all
 }
 
 func (r row) ratioCell(x pair) table.Cell {
@@ -181,7 +191,11 @@ func (s summary) caption() string {
 	var notes, reasons []string
 	unrankedRows := map[string][]string{}
 	legend := means
+	var marks format.Legend
 	for _, r := range s.rows {
+		for _, v := range r.values(s.columns) {
+			marks.Add(r.label, v)
+		}
 		notes = append(notes, r.note)
 		for _, x := range s.pairs {
 			_, reason, ok := r.ratio(x)
@@ -199,7 +213,7 @@ func (s summary) caption() string {
 		}
 	}
 
-	notes = append(notes, legend)
+	notes = append(notes, legend, marks.String())
 	for _, reason := range format.Distinct(reasons...) {
 		notes = append(notes, "Not ranked, because "+reason+": "+format.Listed(unrankedRows[reason])+".")
 	}

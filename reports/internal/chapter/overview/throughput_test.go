@@ -36,7 +36,8 @@ func TestHeadlineIsTheClosedLoopAndTheCurveMarksWhatWasNotCarried(t *testing.T) 
 	r, _ := renderOverview(t, reporttest.Overview{Sustained: true, Families: true, Peak: .8})
 	reporttest.Contains(t, compactOf(r), "throughput over 30 s 90,000/s", "its p99 service time 30.0 ms",
 		"throughput over 2 s", "CPU time per operation", "!p99 ≤", "!earlier release")
-	reporttest.Contains(t, unwrapped(r), "TLS beats QUIC, with 1.2", "!More runs are needed to compare the throughput")
+	reporttest.Contains(t, unwrapped(r), "TLS beats QUIC, whose throughput is 0.", "!with 1.2",
+		"!More runs are needed to compare the throughput")
 
 	data := reporttest.Read(t, filepath.Dir(r.Page), "figures", "load-curve.csv")
 	reporttest.Contains(t, data, "TLS,10000,true,2000,10000", "TLS,90000,true", "QUIC,90000,false,,")

@@ -16,7 +16,7 @@ type statement struct {
 	text   string
 	winner string // the column that is better, or that alone carried the load; empty if neither is
 	pair   pair
-	metric string // the label of the row
+	metric string // the label of the row, and what qualifies its values
 }
 
 // statement returns the sentence about a pair, which is empty if the row does not rank it.
@@ -28,7 +28,11 @@ func (r row) statement(x pair) statement {
 		return statement{}
 	}
 
-	s := statement{text: answer.Of(r.only(base, side), []analysis.Key{r.key}).Title, pair: x, metric: r.label}
+	s := statement{text: answer.InOrder(r.only(base, side), []analysis.Key{r.key}).Title, pair: x, metric: r.label}
+	from, _ := r.value(base, r.key)
+	to, _ := r.value(side, r.key)
+	s.metric += answer.Qualifier(from, to)
+
 	switch outcome := stats.Outcome(ratio.Outcome); {
 	case base.Overloaded && !side.Overloaded, ok && outcome == stats.Better && !side.Overloaded:
 		s.winner = x.side

@@ -31,7 +31,7 @@ func (p Part) has(key analysis.Key) bool {
 // text formats an arm's value, or returns "" if it has none.
 func (p Part) text(a *model.Arm, key analysis.Key) string {
 	if v, ok := p.value(a, key); ok {
-		return format.Value(v)
+		return format.Stated(v)
 	}
 	return ""
 }
@@ -39,12 +39,14 @@ func (p Part) text(a *model.Arm, key analysis.Key) string {
 // number returns a key number with the value of each arm.
 func (p Part) number(title string, key analysis.Key) page.Number {
 	var values []string
+	var legend format.Legend
 	for _, a := range p.Arms {
-		if value := p.text(a, key); value != "" {
-			values = append(values, "*"+value+"* "+strings.ReplaceAll(name(a), "*", "∗"))
+		if v, ok := p.value(a, key); ok {
+			values = append(values, "*"+format.Value(v)+"* "+strings.ReplaceAll(name(a), "*", "∗")+format.UndisturbedRemark(v))
+			legend.Add(name(a), v)
 		}
 	}
-	return page.Number{Name: p.sentence(title), Value: strings.Join(values, " · ")}
+	return page.Number{Name: p.sentence(title), Value: strings.Join(values, " · "), Legend: legend.String()}
 }
 
 // bars is a chart of one metric, with a bar for the value of each arm, and a dot for each run on which that rests.

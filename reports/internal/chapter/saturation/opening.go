@@ -27,10 +27,10 @@ func opening(s *model.Study, x search) (o layout.Opening) {
 		o.Title = "no rate is sustained " + limit + " in every run"
 	case x.failed > 0:
 		name = "Maximum throughput, not stable"
-		o.Title = fmt.Sprintf("the cluster reaches %s %s, but also missed that limit at %s", format.Value(x.knee), limit,
+		o.Title = fmt.Sprintf("the cluster reaches %s %s, but also missed that limit at %s", format.Stated(x.knee), limit,
 			format.Rate(x.failed))
 	default:
-		o.Title = "the cluster sustains " + format.Value(x.knee) + " " + limit
+		o.Title = "the cluster sustains " + format.Stated(x.knee) + " " + limit
 	}
 
 	o.Lead = steady.Carried(s)

@@ -53,7 +53,7 @@ func (at point) value(s *model.Study, a *model.Arm) result.Value {
 // bandwidth converts an arm's messages per second to bytes.
 func (at point) bandwidth(s *model.Study, a *model.Arm) table.Cell {
 	if v := at.value(s, a); v.Metric == metric.Throughput {
-		return table.Of(format.Bandwidth(v.Value * float64(at.size)))
+		return table.Of(format.Mark(v.Bound) + format.Bandwidth(v.Value*float64(at.size)))
 	}
 	return format.Missing()
 }
@@ -118,15 +118,21 @@ func describeArm(s *model.Study, c *layout.Chapter, trip, stream point) {
 	size := format.Size(trip.size)
 	switch v := trip.value(s, s.Arms[0]); v.Metric {
 	case metric.ServiceP50:
-		c.Title = "a round trip of " + size + " takes " + format.Value(v)
+		c.Title = "a round trip of " + size + " takes " + format.Stated(v)
 		c.Numbers = []page.Number{lookup.Number("p50 round trip, "+size, v)}
 	case metric.Throughput:
-		c.Title = fmt.Sprintf("with %d in flight, round trips of %s reach %s", trip.inFlight, size, format.Value(v))
+		c.Title = fmt.Sprintf("with %d in flight, round trips of %s reach %s", trip.inFlight, size, format.Stated(v))
 	}
 
 	if cell := stream.bandwidth(s, s.Arms[0]); !cell.Blank {
 		name := "One-way throughput, " + format.Size(stream.size) + " messages"
-		c.Numbers = append(c.Numbers, page.Number{Name: name, Value: "*" + cell.Text + "*"})
+		v := stream.value(s, s.Arms[0])
+		legend := format.LegendOf(v)
+		remark := ""
+		if v.UndisturbedDiffers() {
+			remark = " (undisturbed: " + format.Bandwidth(v.Undisturbed*float64(stream.size)) + ")"
+		}
+		c.Numbers = append(c.Numbers, page.Number{Name: name, Value: "*" + cell.Text + "*" + remark, Legend: legend})
 	}
 }
 
