@@ -26,6 +26,8 @@ type Answer struct {
 	Title string
 	// Finding is Title without the impairments that all arms share.
 	Finding string
+	// Decided is set unless Title only says that the arms are equal, or that they cannot be ranked yet.
+	Decided bool
 	Lead    []string     // further findings that the title does not imply
 	Arms    *table.Table // the values of each arm, and its ratio in Metric
 	// Metric is the first of the given metrics in which arms differ, or else the first.
@@ -36,14 +38,21 @@ type Answer struct {
 	shown []result.Ratio // the ratios in Arms
 }
 
-// Of compares the arms of a study by the given metrics, most important first. It shows the first three that the result
-// has. Each ratio divides the higher value by the lower one.
-func Of(s *model.Study, metrics []analysis.Key) Answer { return compare(s, metrics, higherByLower) }
+// Of compares the arms of a study by the given metrics, most important first, and by their errors. It shows the first
+// three metrics that the result has. Each ratio divides the higher value by the lower one.
+func Of(s *model.Study, metrics []analysis.Key) Answer {
+	return comparison{direction: higherByLower, errors: true}.of(s, metrics)
+}
 
 // InOrder is like [Of], but each ratio divides a later arm by an earlier one. It is for a page with a table of such
 // ratios, which would otherwise give one ratio as both 1.27 and 0.79.
 func InOrder(s *model.Study, metrics []analysis.Key) Answer {
-	return compare(s, metrics, laterByEarlier)
+	return comparison{direction: laterByEarlier, errors: true}.of(s, metrics)
+}
+
+// Sentence returns the title that [InOrder] would give for one metric, if the arms had no errors.
+func Sentence(s *model.Study, key analysis.Key) string {
+	return comparison{direction: laterByEarlier}.of(s, []analysis.Key{key}).Title
 }
 
 // direction says which value of a pair is the dividend of its ratio.
@@ -54,7 +63,13 @@ const (
 	laterByEarlier
 )
 
-func compare(s *model.Study, metrics []analysis.Key, d direction) Answer {
+// comparison says how to compare arms.
+type comparison struct {
+	direction direction
+	errors    bool // a difference in errors is a finding
+}
+
+func (c comparison) of(s *model.Study, metrics []analysis.Key) Answer {
 	s = s.Stored()
 	if len(s.Arms) < 2 {
 		return Answer{}
@@ -66,20 +81,27 @@ func compare(s *model.Study, metrics []analysis.Key, d direction) Answer {
 
 	// If no alternatives differ, the load or the network may still matter.
 	groups := alternatives(s)
-	rankings := rankAll(s, a.Columns, groups, d)
+	rankings := rankAll(s, a.Columns, groups, c.direction)
 	if across := acrossConditions(s); !slices.ContainsFunc(rankings, ranking.differs) {
-		if others := rankAll(s, a.Columns, across, d); slices.ContainsFunc(others, ranking.differs) {
+		if others := rankAll(s, a.Columns, across, c.direction); slices.ContainsFunc(others, ranking.differs) {
 			groups = across
 			rankings = append(others, rankings...)
 		}
 	}
 
 	a.Metric = a.Columns[0]
+	if len(rankings) > 0 {
+		a.Metric = mainRanking(rankings).key
+	}
+	if c.errors {
+		rankings = withErrors(s, rankings, a.Columns[0])
+	}
+
 	sentences := format.Distinct(lossSentence(s), overloadSentence(s))
+	a.Decided = len(sentences) > 0 || slices.ContainsFunc(rankings, ranking.differs)
 	brief := ""
 	if len(rankings) > 0 {
 		main := mainRanking(rankings)
-		a.Metric = main.key
 		if len(sentences) == 0 {
 			brief = main.brief() + main.undecidedSystems() + tradeOff(main, rankings)
 		}
@@ -91,6 +113,13 @@ func compare(s *model.Study, metrics []analysis.Key, d direction) Answer {
 		return Answer{}
 	}
 
+	a.setText(s, sentences, brief)
+	a.addArms(s, groups, c.direction)
+	return a
+}
+
+// setText makes the first sentence the title, or its brief form, and the next ones the lead.
+func (a *Answer) setText(s *model.Study, sentences []string, brief string) {
 	switch {
 	case page.FitsTitle(sentences[0]):
 	case brief != "" && page.FitsTitle(brief): // the table has the rest
@@ -109,9 +138,6 @@ func compare(s *model.Study, metrics []analysis.Key, d direction) Answer {
 	for _, sentence := range sentences[1:min(len(sentences), 1+leadMax)] {
 		a.Lead = append(a.Lead, s.Sentence(sentence)+".")
 	}
-
-	a.addArms(s, groups, d)
-	return a
 }
 
 // achieved is the throughput of an open loop. It only repeats the offered rate unless an arm is overloaded.
@@ -208,13 +234,15 @@ func mainRanking(all []ranking) ranking {
 }
 
 // findings returns the sentences of the main ranking, and those of other rankings that a reader would not expect from
-// it: another winner, or another outcome in the same or a more important metric.
+// it: a difference in errors, another winner, or another outcome in the same or a more important metric.
 func findings(main ranking, all []ranking) []string {
-	var reversals, others []string
+	var errors, reversals, others []string
 	important := true
 	for i, r := range all {
 		important = important && (r.key == main.key || i == 0 || all[i-1].key != main.key)
 		switch {
+		case r.key.Name == metric.Errors && r.key != main.key:
+			errors = append(errors, r.sentences()[0])
 		case r.differs() && r.winner() != main.winner():
 			reversals = append(reversals, r.sentences()[0])
 		case important && r.form() != main.form() && r.form() != "":
@@ -224,7 +252,7 @@ func findings(main ranking, all []ranking) []string {
 
 	own := main.sentences()
 	own[0] += main.undecidedSystems() + tradeOff(main, all)
-	return format.Distinct(slices.Concat(own[:1], reversals, own[1:], others)...)
+	return format.Distinct(slices.Concat(own[:1], errors, reversals, own[1:], others)...)
 }
 
 // tradeOff returns a clause for the first metric in which the winner of the main ranking loses, or "". It belongs to

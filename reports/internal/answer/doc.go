@@ -6,6 +6,7 @@
 //	A beats B, whose p50 latency is 1.28 times as high
 //	A beats B, with 44.6 times the throughput; B wins in p50 latency
 //	A beats B, with 44.6 times the throughput; its p50 latency is worse, but not ranked
+//	A beats B, with 6 errors against 5,498 (leader-kill)
 //	A beats B in p50 latency
 //	A and B are equal within 10% in p50 latency
 //	More runs are needed to compare the p50 latency of A and B
@@ -13,6 +14,7 @@
 //	A did not carry the load
 //	TCP's modeled packet loss and QUIC's real loss cannot be compared
 //
+// A decided difference in errors is the title, unless the most important metric differs too. It then opens the lead.
 // A claim that rests on disturbed values ends with "on a busy host", and one that rests only on bounds says so too.
 //
 // If the first sentence is too long for a title, the title omits the factor or the names. If that is too long as well,

@@ -21,7 +21,7 @@ func MetricLabel(s *model.Study, key analysis.Key) string {
 	switch {
 	case key.At == "":
 		return name
-	case key.OfFault():
+	case ofFault(key):
 		return key.At + " " + name
 	case OfOpenLoop(key):
 		return name + " (" + openLabel(s, key.At) + ")"
@@ -105,7 +105,7 @@ func loadLabel(s *model.Study, at string) string {
 }
 
 func sampleNoun(key analysis.Key) string {
-	if key.OfFault() {
+	if ofFault(key) {
 		return "trial"
 	}
 	return "run"

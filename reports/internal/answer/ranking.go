@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -62,7 +63,7 @@ func (r ranking) arm(name string) *model.Arm {
 func (r ranking) outOfCompetition(name string) bool {
 	a := r.arm(name)
 	otherSystem := func(other string) bool { return r.arm(other).System() != a.System() }
-	return a.Baseline() || (r.key.OfFault() && model.Hints(a) && slices.ContainsFunc(r.arms, otherSystem))
+	return a.Baseline() || (ofFault(r.key) && model.Hints(a) && slices.ContainsFunc(r.arms, otherSystem))
 }
 
 func (r ranking) value(arm string) result.Value {
@@ -211,6 +212,10 @@ func (r ranking) onlyBounds(arms []string) bool {
 
 // margin states the ratio of the best arm and a worse one, and says if that is only a bound.
 func (r ranking) margin(loser string) string {
+	if r.key.Name == metric.Errors {
+		return r.errorMargin(loser)
+	}
+
 	ratio, _ := r.ratio(loser)
 	if r.direction == laterByEarlier && ratio.From != r.withBest([]string{loser})[0] {
 		ratio = ratio.Inverse()

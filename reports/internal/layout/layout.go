@@ -171,6 +171,9 @@ func New(s *model.Study, c Chapter) Report {
 		d.Overloaded = overloads(s) != ""
 		d.Diagnosis = invalid.diagnosis(s, c.Diagnosis)
 	}
+	if !unquotable(s) && !c.Pinned && len(stored.Arms) > 1 {
+		d.Errors = answer.ErrorTable(answer.ErrorsOf(s, a.Arms != nil, ""))
+	}
 	if !c.NoCluster {
 		d.Warnings = notDurable(stored)
 	}

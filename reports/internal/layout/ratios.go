@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/answer"
@@ -25,7 +26,8 @@ func decided(r result.Ratio) bool { return stats.Outcome(r.Outcome) != stats.Inc
 // The latencies of an open loop count too, because those are the ones that clients would see.
 func isMain(a answer.Answer, r result.Ratio) bool {
 	key := keyOf(r)
-	return key == a.Metric || answer.OfOpenLoop(key) || (decided(r) && slices.Contains(a.Columns, key))
+	onFirstScreen := slices.Contains(a.Columns, key) || key.Name == metric.Errors
+	return key == a.Metric || answer.OfOpenLoop(key) || (decided(r) && onFirstScreen)
 }
 
 func mainRatios(s *model.Study, a answer.Answer) *table.Table {

@@ -32,6 +32,8 @@ type Overview struct {
 	Latency, Capacity func(*result.Arm)
 	// Peak is the peak throughput of QUIC as a multiple of that of TCP and TLS. 0 means 1.
 	Peak float64
+	// Kills, if set, changes each trial of the part "standard".
+	Kills func(*result.Trial)
 	// Killed lists the transports of the part "standard". The default is only TCP.
 	Killed []string
 	// Families stores the families of the ratios, which earlier releases did not.
@@ -58,7 +60,12 @@ func (o Overview) Write(dir string) error {
 	var errs []error
 	if !o.Released {
 		standard.Arms = o.killedArms()
-		standard.Amend = markHints
+		standard.Amend = func(s *result.Summary, trials *[]result.Trial) {
+			markHints(s, trials)
+			for i := 0; o.Kills != nil && i < len(*trials); i++ {
+				o.Kills(&(*trials)[i])
+			}
+		}
 		matrix.Axes = matrix.Axes[:2]
 		matrix.Edit = addFixedRate
 		latency.Arms = []string{"transport=tcp", "transport=tls", "transport=quic"}

@@ -67,6 +67,7 @@ func (r *Report) addDeployment(rows []row, named map[string]Part, d overview.Dep
 		single = r.Answers[0].Findings[0].Title
 	}
 	r.Title = cmp.Or(regions.title(), compared.Finding, single, "Latency and failover of a deployment")
+	r.decided = compared.Decided || r.Title != compared.Finding
 	r.Lead = sentences(compared.Lead...)
 	if compared.Finding != "" && compared.Finding != r.Title {
 		r.Lead = sentences(compared.Finding+".", r.Lead)

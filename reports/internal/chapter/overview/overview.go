@@ -19,6 +19,8 @@ type Report struct {
 	layout.Report
 	// PartAnswers has the main finding of each part as one line, by the name of the part.
 	PartAnswers map[string]string
+
+	decided bool // the title says more than that the arms are equal, or cannot be ranked yet
 }
 
 // New builds the overview report.
@@ -36,13 +38,13 @@ func New(parts []Part, x overview.Index) Report {
 	case status == result.StatusUnsafe:
 		r.Title = "UNSAFE: a safety check failed"
 	case x.Deployment != nil:
-		tables = r.addDeployment(rows, named, *x.Deployment)
+		tables = r.addDeployment(rows, named, *x.Deployment) + r.addErrors(parts)
 		r.addSystemTerms(parts)
 	default:
 		s := newSummary(rows)
 		r.addFirstScreen(s, named[overview.Latency])
+		tables = s.text() + r.addErrors(parts)
 		r.addSystemTerms(parts)
-		tables = s.text()
 	}
 	r.Description = x.Description
 	r.Lead = sentences(progress(parts), r.Lead, failures(parts))
@@ -119,7 +121,7 @@ func worstStatus(parts []Part) result.Status {
 // addFirstScreen sets the title, the table and the percentile curves. If nothing is compared, the title is that of the
 // latency.
 func (r *Report) addFirstScreen(s summary, latency Part) {
-	r.Title, r.Lead = s.findings()
+	r.Title, r.Lead, r.decided = s.findings()
 	if r.Title == "" && len(s.columns) == 1 && latency.valid() {
 		r.Title = r.Answers[0].Findings[0].Title
 	}

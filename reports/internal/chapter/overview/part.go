@@ -137,7 +137,7 @@ func (p Part) addFinding(e *page.Excerpt, metrics []analysis.Key, c content) {
 	case a.Title == "" || c.form == listed:
 		e.Lead = sentences(e.Lead, e.Key.Legend)
 	case c.form == pairwise:
-		title, lead := newSummary(c.rows).findings()
+		title, lead, _ := newSummary(c.rows).findings()
 		e.Title = cmp.Or(title, e.Title)
 		e.Lead = sentences(lead, e.Lead)
 	default:

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/internal/answer"
@@ -28,7 +27,7 @@ func (r row) statement(x pair) statement {
 		return statement{}
 	}
 
-	s := statement{text: answer.InOrder(r.only(base, side), []analysis.Key{r.key}).Title, pair: x, metric: r.label}
+	s := statement{text: answer.Sentence(r.only(base, side), r.key), pair: x, metric: r.label}
 	from, _ := r.value(base, r.key)
 	to, _ := r.value(side, r.key)
 	s.metric += answer.Qualifier(from, to)
@@ -56,8 +55,9 @@ func (p Part) only(a, b *model.Arm) *model.Study {
 
 // findings returns the first difference in the table, or else its first statement. It begins with the last pair, which
 // is that of the encrypted transports by default. lead has what a reader would not expect from the title: the first
-// statement, and the first difference that has another winner. Both are empty if the table has no ratio.
-func (s summary) findings() (title, lead string) {
+// statement, and the first difference that has another winner. Both are empty if the table has no ratio. decided is set
+// if the title has a winner.
+func (s summary) findings() (title, lead string, decided bool) {
 	var all []statement
 	var terms []string
 	for _, x := range slices.Backward(s.pairs) {
@@ -69,7 +69,7 @@ func (s summary) findings() (title, lead string) {
 		}
 	}
 	if len(all) == 0 {
-		return "", ""
+		return "", "", false
 	}
 
 	main := all[max(0, slices.IndexFunc(all, func(s statement) bool { return s.winner != "" }))]
@@ -86,5 +86,5 @@ func (s summary) findings() (title, lead string) {
 	if i := slices.IndexFunc(all, reverses); i >= 0 { // a card omits the lead
 		title += "; " + all[i].winner + " wins in " + all[i].metric
 	}
-	return title, sentences(append(further, terms...)...)
+	return title, sentences(append(further, terms...)...), main.winner != ""
 }

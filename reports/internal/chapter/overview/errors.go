@@ -1,0 +1,45 @@
+package overview
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/reports/internal/answer"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/page"
+)
+
+// addErrors adds the errors of all parts to the first screen, and returns their table as plain text. A decided
+// difference opens the lead, or replaces a title that has no finding.
+func (r *Report) addErrors(parts []Part) string {
+	var all []answer.Errors
+	var findings []string
+	for _, p := range parts {
+		if !p.valid() {
+			continue
+		}
+
+		e := answer.ErrorsOf(p.Study, p.Report.Arms != nil, p.Name)
+		all = append(all, e)
+		if e.Finding != "" && !strings.Contains(r.Title+r.Lead, e.Finding) { // a deployment's answer may have it
+			findings = append(findings, e.Finding)
+		}
+	}
+
+	if len(findings) > 0 && !r.decided && page.FitsTitle(findings[0]) {
+		r.Title, findings[0] = findings[0], r.Title
+	}
+	for _, finding := range slices.Backward(findings) {
+		r.Lead = sentences(finding+".", r.Lead)
+	}
+
+	t := answer.ErrorTable(all...)
+	if t == nil {
+		return ""
+	}
+
+	// The table precedes the chart, which would push it off the first screen.
+	isTable := func(b page.Block) bool { _, ok := b.(page.Table); return ok }
+	r.First = slices.Insert(r.First, slices.IndexFunc(r.First, isTable)+1, page.Block(page.Stacked{Table: t}))
+	return layout.CaptionedText(t)
+}
