@@ -36,7 +36,7 @@ func withUnknownWrites(t *testing.T, outageMs func(quic bool, trial int) float64
 func TestDecidedDifferenceInErrorsIsInTheAnswer(t *testing.T) {
 	t.Parallel()
 	const finding = "TLS beats QUIC, with 6 errors against 5,430 (leader-kill)"
-	rows := []string{"TLS leader-kill 6 0.01% 1 reference", "QUIC leader-kill 5,430 9.05% 905 [", "] worse"}
+	rows := []string{"TLS 6 0.01% 1 reference", "QUIC 5,430 9.05% 905 [", "] worse", "shed (leader-kill)."}
 
 	t.Run("outages are inconclusive", func(t *testing.T) {
 		compact, markdown, title := withUnknownWrites(t, func(quic bool, trial int) float64 {

@@ -4,105 +4,98 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// phasesMax is the number of faults and load levels whose errors a first screen counts.
-const phasesMax = 2
-
 // Errors is what a first screen says about the operations that failed, had an unknown outcome or were shed.
 type Errors struct {
-	Finding string // the largest decided difference between two arms, or ""
-
-	rows    [][]table.Cell
-	values  []result.Value
-	omitted int // phases with errors for which there is no room
+	Finding string       // the largest decided difference between two arms, or ""
+	Table   *table.Table // nil if no arm has errors
 }
 
-// ErrorsOf counts the errors of each arm in the phases that have any. If compared is set, the arms are alternatives,
-// and get ratios. part, if not empty, names the result on a page that quotes several.
+// ErrorsOf counts each arm's errors in one phase: that of the finding, or else the one with the most errors. The
+// caption has the totals of the other phases. If compared is set, the arms are alternatives, and get ratios. part, if
+// not empty, names the result on a page that quotes several.
 func ErrorsOf(s *model.Study, compared bool, part string) (e Errors) {
 	s = s.Stored()
 	keys := errorKeys(s)
+	if len(keys) == 0 {
+		return e
+	}
+
+	key := keys[0]
 	groups := alternatives(s)
 	if worst, ok := worstErrors(s, groups); ok && compared {
 		e.Finding = s.Sentence(worst.sentences()[0])
-		keys = slices.Insert(slices.DeleteFunc(keys, func(k analysis.Key) bool { return k == worst.key }), 0, worst.key)
-	}
-	e.omitted = max(0, len(keys)-phasesMax)
-
-	for _, key := range keys[:len(keys)-e.omitted] {
-		phase := phaseLabel(s, key.At)
-		if part != "" {
-			phase = part + ": " + phase
-		}
-		for _, group := range groups {
-			r := ranking{s: s, key: key}
-			if compared {
-				r = rank(s, key, group, higherByLower)
-			}
-			e.addRows(r, group, phase)
-		}
-	}
-	return e
-}
-
-// addRows adds a row for each arm of a group, unless none of them has errors. An invalid arm keeps its counts, which
-// are often the reason for its status.
-func (e *Errors) addRows(r ranking, group []string, phase string) {
-	if !slices.ContainsFunc(group, func(arm string) bool { return r.value(arm).Errors.Errors > 0 }) {
-		return
+		key = worst.key
 	}
 
-	for _, arm := range group {
-		v := r.value(arm)
-		if v.Errors.Operations == 0 {
-			continue
-		}
-
-		rate := format.ValueCell(v)
-		rate.Text = format.Stated(v)
-		e.values = append(e.values, v)
-		e.rows = append(e.rows, append([]table.Cell{
-			table.Of(inWords(r.s.Calls.Of(arm))), table.Of(phase), format.Bad(v.Errors.Errors), rate,
-		}, ratioCells(r, r.s.Results.Arm(arm))...))
-	}
-}
-
-// ErrorTable joins the counts of some results. It returns nil if no arm has errors.
-func ErrorTable(all ...Errors) *table.Table {
-	t := format.Table("Errors: operations that failed, had an unknown outcome or were shed.", 2,
-		"arm", "phase", "errors", "error rate", "ratio")
+	where := strings.Join(format.Distinct(part, phaseLabel(s, key.At)), ", ")
+	t := format.Table("Operations that failed, had an unknown outcome or were shed ("+where+").", 1,
+		armColumn(s), "errors", "error rate", "ratio")
 	t.Columns = append(t.Columns, table.Column{Name: "outcome", Text: true})
 
-	var values []result.Value
-	omitted := 0
-	for _, e := range all {
-		t.Rows = append(t.Rows, e.rows...)
-		values = append(values, e.values...)
-		omitted += e.omitted
-	}
-	if t.Empty() {
-		return nil
+	var legend format.Legend
+	for _, group := range groups {
+		r := ranking{s: s, key: key}
+		if compared {
+			r = rank(s, key, group, higherByLower)
+		}
+		for _, arm := range group {
+			if v := r.value(arm); v.Errors.Operations > 0 {
+				t.Add(errorCells(r, arm)...)
+				legend.Add(inWords(s.Calls.Of(arm)), v)
+			}
+		}
 	}
 
 	if slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[len(row)-2].Blank }) {
-		t.Caption += ratioLegend(1, false, "error rate") + " It counts a rate below 0.01% as 0.01%."
+		t.Caption += ratioLegend(len(groups), false, "error rate") + " It counts a rate below 0.01% as 0.01%."
 	}
-	if omitted > 0 {
-		t.Caption += " Not shown: " + format.Plural(omitted, "more phase") + " with errors."
+	t.Caption += otherErrors(s, slices.DeleteFunc(keys, func(k analysis.Key) bool { return k == key }))
+	legend.AddTo(t)
+	e.Table = t
+	return e
+}
+
+// errorCells returns the row of an arm. An invalid arm keeps its counts, which are often the reason for its status.
+func errorCells(r ranking, arm string) []table.Cell {
+	v := r.value(arm)
+	rate := format.ValueCell(v)
+	rate.Text = format.Stated(v)
+	cells := []table.Cell{table.Of(inWords(r.s.Calls.Of(arm))), format.Bad(v.Errors.Errors), rate}
+	return append(cells, ratioCells(r, r.s.Results.Arm(arm))...)
+}
+
+// otherErrors returns a sentence with the errors of all arms in some phases, and a leading space. It may be empty.
+func otherErrors(s *model.Study, keys []analysis.Key) string {
+	var totals []string
+	for _, key := range keys[:min(len(keys), format.ListMax)] {
+		totals = append(totals, format.Grouped(totalErrors(s, key))+" ("+phaseLabel(s, key.At)+")")
 	}
-	if legend := format.LegendOf(values...); legend != "" {
-		t.Caption += " " + legend
+	if more := len(keys) - len(totals); more > 0 {
+		totals = append(totals, "fewer in "+format.Plural(more, "more phase"))
 	}
-	return t
+
+	if len(totals) == 0 {
+		return ""
+	}
+	return " Other errors, of all arms: " + format.Listed(totals) + "."
+}
+
+func totalErrors(s *model.Study, key analysis.Key) (n int64) {
+	for _, arm := range s.Results.Arms {
+		v, _ := valueOf(arm, key)
+		n += v.Errors.Errors
+	}
+	return n
 }
 
 // errorKeys returns the error rates that are above 0 in some arm, beginning with the one that has the most errors.
@@ -110,11 +103,9 @@ func errorKeys(s *model.Study) (keys []analysis.Key) {
 	counts := map[analysis.Key]int64{}
 	for _, arm := range s.Results.Arms {
 		for _, v := range arm.Details {
-			if key := analysis.KeyOf(v); v.Metric == metric.Errors && v.Errors.Errors > 0 {
-				if counts[key] == 0 {
-					keys = append(keys, key)
-				}
-				counts[key] += v.Errors.Errors
+			if key := analysis.KeyOf(v); v.Errors.Errors > 0 && counts[key] == 0 {
+				keys = append(keys, key)
+				counts[key] = totalErrors(s, key)
 			}
 		}
 	}

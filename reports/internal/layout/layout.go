@@ -172,7 +172,7 @@ func New(s *model.Study, c Chapter) Report {
 		d.Diagnosis = invalid.diagnosis(s, c.Diagnosis)
 	}
 	if !unquotable(s) && !c.Pinned && len(stored.Arms) > 1 {
-		d.Errors = answer.ErrorTable(answer.ErrorsOf(s, a.Arms != nil, ""))
+		d.Errors = answer.ErrorsOf(s, a.Arms != nil, "").Table
 	}
 	if !c.NoCluster {
 		d.Warnings = notDurable(stored)

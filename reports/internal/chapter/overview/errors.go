@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// addErrors adds the errors of all parts to the first screen, and returns their table as plain text. A decided
+// addErrors adds the errors of all parts to the first screen, and returns their tables as plain text. A decided
 // difference opens the lead, or replaces a title that has no finding.
-func (r *Report) addErrors(parts []Part) string {
-	var all []answer.Errors
+func (r *Report) addErrors(parts []Part) (text string) {
+	var tables []page.Block
 	var findings []string
 	for _, p := range parts {
 		if !p.valid() {
@@ -20,7 +20,10 @@ func (r *Report) addErrors(parts []Part) string {
 		}
 
 		e := answer.ErrorsOf(p.Study, p.Report.Arms != nil, p.Name)
-		all = append(all, e)
+		if e.Table != nil {
+			tables = append(tables, page.Stacked{Table: e.Table})
+			text += layout.CaptionedText(e.Table)
+		}
 		if e.Finding != "" && !strings.Contains(r.Title+r.Lead, e.Finding) { // a deployment's answer may have it
 			findings = append(findings, e.Finding)
 		}
@@ -33,13 +36,8 @@ func (r *Report) addErrors(parts []Part) string {
 		r.Lead = sentences(finding+".", r.Lead)
 	}
 
-	t := answer.ErrorTable(all...)
-	if t == nil {
-		return ""
-	}
-
-	// The table precedes the chart, which would push it off the first screen.
+	// The tables precede the chart, which would push them off the first screen.
 	isTable := func(b page.Block) bool { _, ok := b.(page.Table); return ok }
-	r.First = slices.Insert(r.First, slices.IndexFunc(r.First, isTable)+1, page.Block(page.Stacked{Table: t}))
-	return layout.CaptionedText(t)
+	r.First = slices.Insert(r.First, slices.IndexFunc(r.First, isTable)+1, tables...)
+	return text
 }

@@ -19,6 +19,6 @@ func TestFirstScreenCountsTheErrorsOfAPart(t *testing.T) {
 	}})
 
 	reporttest.Contains(t, r.Document.Lead, "TLS beats QUIC, with 0 errors against 3,000 (leader-kill).")
-	reporttest.Contains(t, compactOf(r), "3,000 10%", "worse", "reference", "Errors: operations that failed")
-	reporttest.Contains(t, reporttest.Read(t, r.Page), "standard: leader-kill")
+	reporttest.Contains(t, compactOf(r), "3,000 10%", "worse", "reference", "Operations that failed")
+	reporttest.Contains(t, reporttest.Read(t, r.Page), "(standard, leader-kill)")
 }
