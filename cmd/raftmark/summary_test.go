@@ -195,8 +195,8 @@ func TestOverviewAnswersEarlyAndEndsOnOneScreen(t *testing.T) {
 func TestReportPrintsEachThresholdOnceAndQualifiesTheVerdict(t *testing.T) {
 	for outcome, verdict := range map[result.GateOutcome]string{
 		result.GatePassed:       "verdict: ok\n",
-		result.GateInconclusive: "verdict: ok (rates only the measurement; thresholds INCONCLUSIVE)\n",
-		result.GateFailed:       "verdict: ok (rates only the measurement; thresholds FAILED)\n",
+		result.GateInconclusive: "verdict: ok (for the measurement only; thresholds INCONCLUSIVE)\n",
+		result.GateFailed:       "verdict: ok (for the measurement only; thresholds FAILED)\n",
 	} {
 		check := result.Check{Threshold: "outage<1s", Arm: "a\x1b", Outcome: outcome}
 		r := reports.Rendered{Gate: &result.Gate{Outcome: outcome, Checks: slices.Repeat([]result.Check{check}, 100)}}

@@ -122,5 +122,5 @@ func GateRemark(gate *result.Gate) string {
 	if gate == nil || gate.Outcome == result.GatePassed {
 		return ""
 	}
-	return " (rates only the measurement; thresholds " + strings.ToUpper(string(gate.Outcome)) + ")"
+	return " (for the measurement only; thresholds " + strings.ToUpper(string(gate.Outcome)) + ")"
 }

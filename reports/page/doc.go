@@ -6,7 +6,7 @@
 // A block is a Finding, Paragraph, List, Code, Links, Numbers, Cards, Caveats, Details, Figure, Script, Table or
 // Stacked. Text between backquotes is code. Nothing else is markup, so names and log lines from a result are escaped.
 //
-// The outcome of the thresholds precedes the numbers. Unless all passed, no status on the page is green.
+// The outcome of the thresholds precedes the numbers. Unless all passed, their result's status is not green.
 //
 // Clicking a column header, or pressing Enter on it, sorts the table. The third click restores the original order.
 // The table of a first screen keeps its order, because its rows refer to each other.
