@@ -216,7 +216,11 @@ func addFixedRate(a *result.Arm) {
 }
 
 // setLatencies gives each transport six runs, which differ by up to 5%.
-func (o Overview) setLatencies(s *result.Summary, _ *[]result.Trial) {
+func (o Overview) setLatencies(s *result.Summary, trials *[]result.Trial) {
+	for i := range *trials { // the real part has no faults, and so none of their errors
+		(*trials)[i].Unknown = 0
+	}
+
 	quantiles := func(p50 float64) result.Quantiles {
 		return result.Quantiles{
 			N:    4000,
