@@ -45,6 +45,10 @@ func ErrorsOf(s *model.Study, compared bool, part string) (e Errors) {
 	var legend format.Legend
 	for _, group := range groups {
 		r := ranking{s: s, key: key}
+		if !slices.ContainsFunc(group, func(arm string) bool { return r.value(arm).Errors.Errors > 0 }) {
+			continue
+		}
+
 		if compared {
 			r = rank(s, key, group, higherByLower)
 		}
