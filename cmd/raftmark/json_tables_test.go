@@ -44,7 +44,7 @@ func TestReportPrintsOnlyTheTableAsJSON(t *testing.T) {
 
 		code, stdout, stderr := runInProcess(t.Context(), "report", dir, "--json")
 		table := decodeOnly[result.Table](t, stdout)
-		if exit.Code(code) != want || len(table.Arms) != 1 || !strings.Contains(stderr, verdictLine(table.Status)) {
+		if exit.Code(code) != want || len(table.Arms) != 1 || !strings.Contains(stderr, verdictLine(table.Status, nil)) {
 			t.Errorf("%s: got exit code %d, the status %s and the summary\n%s", verdict, code, table.Status, stderr)
 		}
 	}
@@ -92,7 +92,7 @@ func TestBenchPrintsOnlyTheTableAsJSON(t *testing.T) {
 	t.Log(stderr)
 
 	table := decodeOnly[result.Table](t, stdout)
-	if !strings.Contains(stderr, verdictLine(table.Status)) {
+	if !strings.Contains(stderr, verdictLine(table.Status, nil)) {
 		t.Errorf("got the status %s, but another verdict", table.Status)
 	}
 
