@@ -19,6 +19,8 @@ type Report struct {
 	layout.Report
 	// PartAnswers has the main finding of each part as one line, by the name of the part.
 	PartAnswers map[string]string
+
+	decided bool // the title says more than that the arms are equal, or cannot be ranked yet
 }
 
 // New builds the overview report.
@@ -36,13 +38,13 @@ func New(parts []Part, x overview.Index) Report {
 	case status == result.StatusUnsafe:
 		r.Title = "UNSAFE: a safety check failed"
 	case x.Deployment != nil:
-		tables = r.addDeployment(rows, named, *x.Deployment)
+		tables = r.addDeployment(rows, named, *x.Deployment) + r.addErrors(parts)
 		r.addSystemTerms(parts)
 	default:
 		s := newSummary(rows)
 		r.addFirstScreen(s, named[overview.Latency])
+		tables = s.text() + r.addErrors(parts)
 		r.addSystemTerms(parts)
-		tables = s.text()
 	}
 	r.Description = x.Description
 	r.Lead = sentences(progress(parts), r.Lead, failures(parts))
@@ -62,11 +64,14 @@ func New(parts []Part, x overview.Index) Report {
 		r.Sections = append(r.Sections, r.Caveats.Section())
 	}
 
+	r.ShowGate(gateOf(parts), func(arm string) string { return arm })
+
 	r.Compact = compact(r.Document, tables)
 	r.Headline = console(r.Document, tables, shared)
 
 	// The command prints the verdict after either summary.
-	r.Facts = slices.Insert(r.Facts, 0, page.Fact{Name: "verdict", Value: string(status)})
+	verdict := string(status) + format.GateRemark(r.Thresholds)
+	r.Facts = slices.Insert(r.Facts, 0, page.Fact{Name: "verdict", Value: verdict})
 	return r
 }
 
@@ -116,7 +121,7 @@ func worstStatus(parts []Part) result.Status {
 // addFirstScreen sets the title, the table and the percentile curves. If nothing is compared, the title is that of the
 // latency.
 func (r *Report) addFirstScreen(s summary, latency Part) {
-	r.Title, r.Lead = s.findings()
+	r.Title, r.Lead, r.decided = s.findings()
 	if r.Title == "" && len(s.columns) == 1 && latency.valid() {
 		r.Title = r.Answers[0].Findings[0].Title
 	}
@@ -189,10 +194,11 @@ func condition(p Part, name string) string {
 }
 
 func partsSection(parts []Part, x overview.Index) page.Section {
-	t := format.Table("Each scenario has a result with its own report, method and data.", 5,
-		"scenario", "verdict", "cluster", "placement", "acknowledged writes lost")
+	t := format.Table("Each scenario has a result with its own report, method and data.", 6,
+		"scenario", "verdict", "thresholds", "cluster", "placement", "acknowledged writes lost")
 	for _, p := range parts {
 		lost := "not checked"
+		thresholds := table.Cell{Text: "none", Tone: table.Missing, Blank: true}
 		verdict := table.Cell{Text: string(p.status()), Tone: table.Bad}
 		switch {
 		case p.Pending:
@@ -206,7 +212,13 @@ func partsSection(parts []Part, x overview.Index) page.Section {
 		if p.Study != nil {
 			lost = cmp.Or(strings.ReplaceAll(layout.LostWrites(p.Study).Value, "*", ""), lost)
 		}
-		t.Add(table.Cell{Text: p.Name, Href: p.Href}, verdict, table.Of(condition(p, "Cluster")),
+		if p.Study != nil && p.Results.Gate != nil {
+			thresholds = format.GateCell(p.Results.Gate.Outcome)
+			if verdict.Tone == table.Good && thresholds.Tone != table.Good {
+				verdict = table.Of(verdict.Text)
+			}
+		}
+		t.Add(table.Cell{Text: p.Name, Href: p.Href}, verdict, thresholds, table.Of(condition(p, "Cluster")),
 			table.Of(condition(p, "Placement")), table.Of(lost))
 	}
 
