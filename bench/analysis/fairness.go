@@ -26,6 +26,7 @@ func whyUnranked(r *result.Result, c comparison) string {
 	timeout := ElectionTimeoutOf(m, winner)
 	ofFault := KeyOf(*c.from).OfFault()
 	closedLoop := len(winner.Closed) > 0 && !ofFault
+	clientLimits := worse.Cause == result.ByClient || worse.Series.Flattered == finding.GeneratorLimit
 	leadersDiffer := slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool {
 		return f.Code == finding.LeaderUnplaced && (f.Arm == winner.Name || f.Arm == loser.Name) &&
 			(ofFault || f.Values[finding.AfterFault] == nil)
@@ -45,7 +46,7 @@ func whyUnranked(r *result.Result, c comparison) string {
 		return "the load is too sparse to resolve the longer outage"
 	case c.Metric == metric.PeakMemory && (!FillsCaches(winner) || !FillsCaches(loser)):
 		return "the load stored too little data to fill the caches"
-	case closedLoop && worse.Cause == result.ByClient:
+	case closedLoop && clientLimits:
 		return "the client may be the limit"
 	case closedLoop && otherSystem && Unflushed(m, winner):
 		return "the runs were too short to include a flush"

@@ -34,6 +34,7 @@ func TestEachBoundHasItsCause(t *testing.T) {
 		{driver, Key{metric.Throughput, Knee}, result.AtLeast, result.ByClient},
 		{generator, Key{metric.Throughput, one}, result.AtLeast, result.ByClient},
 		{generator, Key{metric.Throughput, eight}, result.Exact, ""},
+		{generator, Key{metric.ServiceP50, one}, result.Exact, ""},
 		{saturated, Key{metric.Throughput, eight}, result.AtLeast, result.ByClient},
 		{unrecovered, Key{metric.LatencyDebt, faultkind.LeaderKill}, result.AtLeast, result.ByNoRecovery},
 		{unrecovered, Key{metric.Outage, faultkind.LeaderKill}, result.Exact, ""},
