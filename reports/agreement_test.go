@@ -29,7 +29,8 @@ type outputsOfResult struct {
 	page, markdown, card string
 	terminal, stamp      string
 	compare              string
-	smaller, bigger      string // the CI files
+	smaller, bigger      string   // the CI files
+	charts               []string // their disagreements
 }
 
 // agreement compares outputs with the table of their result.
@@ -108,6 +109,7 @@ func generate(t *testing.T, seed uint64) (*agreement, *outputsOfResult) {
 	if _, err := site.Publish(t.Context(), published, []string{dir}, site.Options{Thin: true}); err != nil {
 		t.Fatal(err)
 	}
+	charts, _ := checkCharts(t, dir)
 
 	return &agreement{Random: random, table: analysis.Tabulate(r)}, &outputsOfResult{
 		page:     reporttest.Read(t, rendered.Page),
@@ -117,6 +119,7 @@ func generate(t *testing.T, seed uint64) (*agreement, *outputsOfResult) {
 		stamp:    rendered.Stamp,
 		compare:  compared.Text(),
 		smaller:  reporttest.Read(t, dir, result.SmallerIsBetterFile),
+		charts:   charts,
 		bigger:   reporttest.Read(t, dir, result.BiggerIsBetterFile),
 	}
 }
@@ -135,7 +138,7 @@ func (a *agreement) check(o *outputsOfResult) []string {
 
 	a.checkCompare(o.compare)
 	a.checkCI(o.smaller, o.bigger)
-	return a.problems
+	return append(a.problems, o.charts...)
 }
 
 func (a *agreement) want(ok bool, format string, args ...any) bool {

@@ -84,6 +84,10 @@ func (o outputs) addResult(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 
+	if problems, _ := checkCharts(t, dir); len(problems) > 0 {
+		t.Error(strings.Join(problems, "\n"))
+	}
+
 	o.addCharts(t, filepath.Dir(rendered.Page))
 	d := rendered.Document
 	values := tableValues(slices.Concat(d.First, d.Next), d.Sections)

@@ -15,7 +15,7 @@ type StageRow struct {
 	CommitUs   int64  `csv:"committed_us"`
 	AppliedUs  int64  `csv:"applied_us"`
 	AnsweredUs int64  `csv:"answered_us"`
-	// Phase is "steady", "disturbed" for the time that absolute numbers omit, or the kind of the fault that was active.
+	// Phase is "steady", "disturbed" for a steady phase on a busy host, or the kind of the fault that was active.
 	Phase     string `csv:"phase,absent=steady"`
 	Run       int    `csv:"run,absent=0"` // Run, Term and Index identify the entry
 	Term      uint64 `csv:"term,absent=0"`
@@ -25,6 +25,11 @@ type StageRow struct {
 	// QuorumUs is when the leader knew that the entry was durable on a majority.
 	QuorumUs int64  `csv:"quorum_us,absent=-1"`
 	QuorumBy uint64 `csv:"quorum_by,absent=0"` // the node whose ack completed the quorum
+}
+
+// SteadyCommit reports whether the commit latency of a steady phase, over all of its time, includes the proposal.
+func (r *StageRow) SteadyCommit() bool {
+	return (r.Phase == "steady" || r.Phase == "disturbed") && r.AnsweredUs >= 0
 }
 
 // FollowerStageRow is a row of stages_followers.csv: one sampled proposal at one follower. Times are microseconds since

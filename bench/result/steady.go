@@ -2,8 +2,15 @@ package result
 
 import (
 	"slices"
+	"time"
 
 	"github.com/raftmark/raftmark/internal/finding"
+)
+
+// An operation is stalled if it takes at least StallMin, and StallMedians times the median of its run.
+const (
+	StallMin     = 50 * time.Millisecond
+	StallMedians = 10
 )
 
 // Steady summarizes an open-loop phase. Response times cover all operations. An unsuccessful operation is recorded with

@@ -139,7 +139,7 @@ func (r *Result) wholeCommits(arm string) Quantiles {
 	var us []float64
 	for i := range r.Stages {
 		row := &r.Stages[i]
-		if row.Arm == arm && (row.Phase == "steady" || row.Phase == "disturbed") && row.AnsweredUs >= 0 {
+		if row.Arm == arm && row.SteadyCommit() {
 			us = append(us, float64(row.AnsweredUs))
 		}
 	}

@@ -12,12 +12,11 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
-// SystemLine is one line in a [Concurrency] chart. If Bound is set, the line is a reference and is drawn dashed and
-// uncoloured.
+// SystemLine is one line in a [Concurrency] chart. If Reference is set, the line is drawn dashed and uncolored.
 type SystemLine struct {
-	Label  string
-	Bound  bool
-	Points []PanelPoint
+	Label     string
+	Reference bool
+	Points    []PanelPoint
 }
 
 // SystemPanel is one of several plots that share both scales.
@@ -31,6 +30,7 @@ type SystemPanel struct {
 // appear.
 func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 	l := o.lines(255)
+	l.X.Unit, l.X.Symbol = drawing.Count, "clients"
 	styles := map[string]drawing.Style{}
 	next := 0
 	var measured plot.ConstantTicks
@@ -38,7 +38,7 @@ func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 		panel := drawing.Panel{Title: p.Title}
 		for _, line := range p.Lines {
 			style, known := styles[line.Label]
-			if !known && line.Bound {
+			if !known && line.Reference {
 				style = drawing.Style{Tint: drawing.Ink, Dash: []vg.Length{5, 4}, Glyph: draw.CrossGlyph{}}
 			} else if !known {
 				style = drawing.Style{Tint: drawing.ArmTint(next, line.Label), Glyph: drawing.SeriesGlyph(next)}

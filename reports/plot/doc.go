@@ -14,6 +14,7 @@
 //  2. In the chapter below reports/internal, usually in its charts.go, collect the values from the model.Study. Return
 //     the chart in a page.Figure with its caption.
 //  3. Add that block to the Charts of the chapter's opening, or to one of its sections. The report writes its files.
+//  4. Add a check of its CSV file to chartChecks in reports/charts_test.go, and a result that has the chart.
 //
 // # Invariants
 //
@@ -22,4 +23,7 @@
 //  3. In an idle interval, a rate is drawn as zero and a latency as a gap. No line crosses unmeasured values.
 //  4. Colors come from the Okabe–Ito palette, and each series also differs in its dash pattern or label.
 //  5. Text never shrinks. In HTML output, lines stretch to the available width, and labels and marks keep their size.
+//  6. A chart covers the same operations, runs and trials as the result's table, including those on a busy host. A mark
+//     that represents a value or a run comes from a result.Value. The picture and the CSV file both mark a bound.
+//  7. In a CSV file, the unit of a quantity is in the name of its column, or in a column for units.
 package plot

@@ -6,6 +6,7 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
@@ -41,7 +42,7 @@ type OverlayOptions struct {
 // FaultOverlay draws goodput and response time around the fault.
 func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
 	d := drawing.NewData(o.Alt+" ", "arm", "start_ms", "width_ms", "goodput_low", "goodput_median", "goodput_high",
-		"response_low_us", "response_median_us", "response_high_us")
+		"response_low_us", "response_median_us", "response_high_us", "goodput_unit")
 	n := 0
 	for _, arm := range arms {
 		n = max(n, arm.N)
@@ -50,7 +51,7 @@ func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
 		}
 		for _, b := range arm.Bins {
 			d.Row(arm.Label, b.StartMs, o.BinMs, b.GoodputLow, b.GoodputMid, b.GoodputHigh, b.ResponseLowUs,
-				b.ResponseMidUs, b.ResponseHiUs)
+				b.ResponseMidUs, b.ResponseHiUs, metric.PerSecond)
 		}
 	}
 

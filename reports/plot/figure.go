@@ -20,11 +20,12 @@ const (
 	UnitMicroseconds   = drawing.Microseconds
 	UnitBytes          = drawing.Bytes
 	UnitBytesPerSecond = drawing.BytesPerSecond
+	UnitPerSecond      = drawing.PerSecond
 	UnitCount          = drawing.Count
 )
 
 // PanelPoint is a measured point (X, Y) with an interval from Low to High around Y. Low and High are NaN if there is no
-// interval, and Y is NaN if nothing was measured.
+// interval, and Y is NaN if nothing was measured. XBound and YBound mark a coordinate that is only a bound.
 type PanelPoint = drawing.Point
 
 // Link is the hyperlink of a mark.

@@ -29,7 +29,7 @@ type FrontierPanel struct {
 // Frontier draws failover time against the rate of elections without a fault. The lower left corner is best.
 func Frontier(name, title string, panels [2]FrontierPanel) Figure {
 	d := drawing.NewData("Median outage against elections per hour without a fault, both on log scales. ",
-		"panel", "protocol", "setting", "outage_p50_ms", "elections_per_hour", "low", "high")
+		"panel", "protocol", "setting", "outage_p50_ms", "elections_per_hour", "low", "high", "interval_unit")
 	l := drawing.Lines{
 		X: drawing.Axis{
 			Label: "median time without a leader after a crash, ms (log)",
@@ -57,7 +57,7 @@ func Frontier(name, title string, panels [2]FrontierPanel) Figure {
 			some := drawing.Series{Style: dot(t, 4, 1)}
 			none := drawing.Series{Style: drawing.Style{Tint: t, Radius: 4, Glyph: draw.RingGlyph{}}} // zero rates
 			for _, pt := range line.Points {
-				d.Row(p.Title, line.Label, pt.Label, pt.OutageMs, pt.PerHour, pt.Low, pt.High)
+				d.Row(p.Title, line.Label, pt.Label, pt.OutageMs, pt.PerHour, pt.Low, pt.High, "1/h")
 				if at == 0 {
 					d.Sayf("%s, %s: %.0f ms, %.3g per hour. ", line.Label, pt.Label, pt.OutageMs, pt.PerHour)
 				}

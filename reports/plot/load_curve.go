@@ -3,9 +3,9 @@ package plot
 import (
 	"math"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
-	"gonum.org/v1/plot/vg/draw"
 )
 
 // CurvePoint is the latency at one offered rate, in microseconds. X of both points is that rate, and Y is NaN if the
@@ -13,7 +13,6 @@ import (
 type CurvePoint struct {
 	P50, P99 PanelPoint
 	Carried  bool // otherwise the queue grew, and the point has no latency
-	AtLeast  bool // a minority of the runs fell behind, so the latencies are lower bounds
 }
 
 // Curve holds the points of one arm, in the order of their rates.
@@ -29,7 +28,7 @@ const linearSpanMax = 12
 // cross above all latencies.
 func LoadCurves(name string, curves []Curve) Figure {
 	d := drawing.NewData("Response time against the offered rate, p99 above and p50 below. ",
-		"arm", "offered_per_s", "carried", "p50_us", "p99_us", "lower_bound")
+		"arm", "offered_per_s", "carried", "p50_us", "p99_us", "lower_bound", "p50_bound", "p99_bound")
 	p99 := drawing.Panel{Label: "p99 response time (log)"}
 	p50 := drawing.Panel{Label: "p50 response time (log)"}
 	l := drawing.Lines{
@@ -39,8 +38,6 @@ func LoadCurves(name string, curves []Curve) Figure {
 		OwnY:   true,
 	}
 
-	ring := drawing.Style{Tint: drawing.Ink, Glyph: draw.RingGlyph{}, Radius: 6}
-	rings := [2]drawing.Series{{Style: ring.With("lower bound")}, {Style: ring}}
 	lowest := math.Inf(1)
 	highest := 0.0
 	for i, c := range curves {
@@ -52,18 +49,16 @@ func LoadCurves(name string, curves []Curve) Figure {
 			lowest = min(lowest, p.P50.X)
 			highest = max(highest, p.P50.X)
 			if !p.Carried {
-				d.Row(c.Label, p.P50.X, false, "", "", "")
+				d.Row(c.Label, p.P50.X, false, "", "", "", "", "")
 				d.Sayf("%s did not carry %s. ", c.Label, format.Rate(p.P50.X))
 				continue
 			}
 
-			d.Row(c.Label, p.P50.X, true, drawing.NumberOrNone(p.P50.Y), drawing.NumberOrNone(p.P99.Y), p.AtLeast)
+			d.Row(c.Label, p.P50.X, true, drawing.NumberOrNone(p.P50.Y), drawing.NumberOrNone(p.P99.Y),
+				p.P50.YBound == result.AtLeast, p.P50.YBound, p.P99.YBound)
 			upper.Points = append(upper.Points, p.P99)
 			lower.Points = append(lower.Points, p.P50)
-			if p.AtLeast {
-				rings[0].Add(p.P99.X, p.P99.Y)
-				rings[1].Add(p.P50.X, p.P50.Y)
-			} else if p.P50.Y > 0 {
+			if p.P50.YBound == result.Exact && p.P50.Y > 0 {
 				exact = p.P50
 			}
 		}
@@ -75,10 +70,6 @@ func LoadCurves(name string, curves []Curve) Figure {
 		p50.Series = append(p50.Series, lower)
 	}
 
-	if len(rings[0].Points) > 0 {
-		p99.Series = append(p99.Series, rings[0])
-		p50.Series = append(p50.Series, rings[1])
-	}
 	if markUncarried(&p99, curves) {
 		markUncarried(&p50, curves)
 		l.Key = []drawing.Style{{Label: "not carried", Tint: drawing.Ink, Glyph: drawing.Cross{}, Radius: 4}}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
@@ -14,6 +15,7 @@ import (
 type CDFArm struct {
 	Label   string
 	Outages stat.Sample
+	Bound   result.Limit // set if some or all of the outages are only bounds
 	// Control marks fault-free trials; they are drawn gray.
 	Control bool
 }
@@ -21,7 +23,8 @@ type CDFArm struct {
 // OutageCDF draws the cumulative distribution of outages. The parameter named least is the minimum election timeout in
 // milliseconds, which is drawn as a reference line, or 0 if it is unknown.
 func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
-	d := drawing.NewData("Cumulative distribution of the outage. ", "arm", "control", "outage_ms", "share_of_trials")
+	d := drawing.NewData("Cumulative distribution of the outage. ", "arm", "control", "outage_ms", "share_of_trials",
+		"bound")
 	var panel drawing.Panel
 	var faults []float64
 	reach := []float64{least} // keep the reference line visible, even if all outages are much longer
@@ -46,14 +49,18 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 			d.Alt += describeOutages(arm.Label, arm.Outages)
 		}
 		for _, step := range arm.Outages.ECDF() {
-			d.Row(arm.Label, arm.Control, step.X, step.P)
+			d.Row(arm.Label, arm.Control, step.X, step.P, arm.Bound)
 		}
 		s, band := drawing.Series{Style: drawing.Style{Tint: drawing.Rule}}, math.NaN()
 		if !arm.Control {
 			s, band = drawing.Series{Style: drawing.ArmStyle(series, arm.Label), Band: .1}, stats.DKW(len(arm.Outages))
 			series++
 		}
-		s.Label = fmt.Sprintf("%s (%s)", arm.Label, format.Plural(len(arm.Outages), "trial"))
+		trials := format.Plural(len(arm.Outages), "trial")
+		if arm.Bound != result.Exact {
+			trials += fmt.Sprintf(", %s bound", arm.Bound)
+		}
+		s.Label = fmt.Sprintf("%s (%s)", arm.Label, trials)
 		panel.Series = append(panel.Series, staircase(s, arm.Outages, x.Min, x.Max, band))
 	}
 

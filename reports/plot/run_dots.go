@@ -16,7 +16,8 @@ type RunPanel struct {
 
 // RunDots draws each run as a dot, and a tick at each arm's value.
 func RunDots(name string, panels []RunPanel) Figure {
-	d := drawing.NewData("One dot per run, one row per arm. ", "metric", "arm", "run", "response_us")
+	d := drawing.NewData("One dot per run, one row per arm. ", "metric", "arm", "run", "response_us", "value_us",
+		"bound")
 	rows := drawing.Rows{
 		X:     drawing.Axis{Unit: drawing.Microseconds, Ends: drawing.Tight, Pad: .08},
 		OwnX:  true,
@@ -29,22 +30,22 @@ func RunDots(name string, panels []RunPanel) Figure {
 	for _, p := range panels {
 		panel := drawing.RowPanel{Title: p.Metric + " response time"}
 		for i, r := range p.Rows {
-			var lane drawing.Lane
-			lane.Add(drawing.Median(""), r.Value)
-			d.Sayf("%s, %s: %d runs from %s to %s. ", p.Metric, r.Label, len(r.Runs),
-				format.ShortDuration(slices.Min(r.Runs)), format.ShortDuration(slices.Max(r.Runs)))
+			v := r.Value
+			lane := drawing.Lane{Items: []drawing.Item{tick(v.Value, v.Bound)}}
+			d.Sayf("%s, %s: %d runs from %s to %s. ", p.Metric, r.Label, len(v.PerRun),
+				format.ShortDuration(slices.Min(v.PerRun)), format.ShortDuration(slices.Max(v.PerRun)))
 
-			for k, v := range r.Runs {
-				d.Row(p.Metric, r.Label, r.number(k), v)
+			for k, us := range v.PerRun {
+				d.Row(p.Metric, r.Label, v.Runs[k], us, v.Value, v.Bound)
 				lane.Items = append(lane.Items, drawing.Item{
 					Style: dot(drawing.ArmTint(i, r.Label), 3, .8),
-					From:  v,
-					To:    v,
-					Shift: .36 - .72*(float64(k)+.5)/float64(len(r.Runs)), // draw later runs lower
+					From:  us,
+					To:    us,
+					Shift: .36 - .72*(float64(k)+.5)/float64(len(v.PerRun)), // draw later runs lower
 				})
 			}
 
-			label := fmt.Sprintf("%s (%d runs)", format.Arm(r.Label), len(r.Runs))
+			label := fmt.Sprintf("%s (%d runs)", format.Arm(r.Label), len(v.PerRun))
 			panel.Rows = append(panel.Rows, drawing.Row{Label: label, Lanes: []drawing.Lane{lane}})
 		}
 

@@ -2,11 +2,13 @@ package plot
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
@@ -23,13 +25,12 @@ type SaturationPoint struct {
 type SaturationMedian struct{ OfferedPS, P50, P99 float64 }
 
 // SaturationArm holds the latency curve of an arm. Points lists every attempt, and the line connects the Medians.
-// KneeLow and Top are the minimum and maximum over runs of the knee, the highest sustained rate. Knee is NaN if no knee
-// was found.
+// Knee is the highest sustained rate in the result's table. Its number is 0 if no knee was found.
 type SaturationArm struct {
-	Label              string
-	Points             []SaturationPoint
-	Medians            []SaturationMedian
-	Knee, KneeLow, Top float64
+	Label   string
+	Points  []SaturationPoint
+	Medians []SaturationMedian
+	Knee    result.Value
 }
 
 // SaturationOptions holds the reference values of [Saturation]. An unknown value is 0.
@@ -51,20 +52,20 @@ const kneeBand = .16
 // on the same scale.
 func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 	d := drawing.NewData("Response time against offered load, p99 above and p50 below. ",
-		"arm", "kind", "offered_per_s", "p50_us", "p99_us", "held")
+		"arm", "kind", "offered_per_s", "p50_us", "p99_us", "held", "bound")
 	p99 := drawing.Panel{Label: "p99 response time (log)"}
 	p50 := drawing.Panel{Label: "p50 response time (same scale)"}
 	for i, a := range arms {
 		for _, p := range a.Points {
 			kind := map[bool]string{false: "attempt", true: "confirmation"}[p.Long]
-			d.Row(a.Label, kind, p.OfferedPS, p.P50, drawing.NumberOrNone(p.P99), p.Held)
+			d.Row(a.Label, kind, p.OfferedPS, p.P50, drawing.NumberOrNone(p.P99), p.Held, "")
 		}
 		for _, p := range a.Medians {
-			d.Row(a.Label, "median", p.OfferedPS, p.P50, drawing.NumberOrNone(p.P99), "")
+			d.Row(a.Label, "median", p.OfferedPS, p.P50, drawing.NumberOrNone(p.P99), "", "")
 		}
-		if !math.IsNaN(a.Knee) {
-			d.Row(a.Label, "knee", a.Knee, "", "", "")
-			d.Sayf("%s: the knee is at %s ops/s. ", a.Label, format.ShortCount(a.Knee))
+		if a.Knee.Value > 0 {
+			d.Row(a.Label, "knee", a.Knee.Value, "", "", "", a.Knee.Bound)
+			d.Sayf("%s: the knee is at %s. ", a.Label, format.Value(a.Knee))
 		}
 		a.addTo(&p99, i, o.SLOUs, func(_, p99 float64) float64 { return p99 })
 		a.addTo(&p50, i, o.SLOUs, func(p50, _ float64) float64 { return p50 })
@@ -129,6 +130,9 @@ func (o SaturationOptions) key() []drawing.Style {
 // addTo adds the curve and the knee of arm i to a panel. The callback selects which percentile to plot.
 func (a SaturationArm) addTo(p *drawing.Panel, i int, limitUs float64, of func(p50, p99 float64) float64) {
 	curve := drawing.Series{Style: drawing.ArmStyle(i, a.Label)}
+	if a.Knee.Bound != result.Exact {
+		curve.Label += fmt.Sprintf(" (knee: %s bound)", a.Knee.Bound)
+	}
 	for _, m := range a.Medians {
 		if us := of(m.P50, m.P99); us > 0 && !math.IsInf(us, 0) {
 			if limitUs > 0 {
@@ -146,11 +150,11 @@ func (a SaturationArm) addTo(p *drawing.Panel, i int, limitUs float64, of func(p
 		p.Series = append(p.Series, attempt)
 	}
 
-	if !math.IsNaN(a.Knee) {
-		p.Refs = append(p.Refs, drawing.Ref{Style: drawing.Style{Tint: curve.Tint, Width: 1.5, Dash: curve.Dash}, At: a.Knee})
-		if a.Top > a.KneeLow {
+	if knee := PointOf(0, a.Knee); a.Knee.Value > 0 {
+		p.Refs = append(p.Refs, drawing.Ref{Style: drawing.Style{Tint: curve.Tint, Width: 1.5, Dash: curve.Dash}, At: knee.Y})
+		if knee.High > knee.Low {
 			band := drawing.Style{Tint: curve.Tint, Box: true, Alpha: kneeBand}
-			p.Refs = append(p.Refs, drawing.Ref{Style: band, At: a.KneeLow, To: a.Top})
+			p.Refs = append(p.Refs, drawing.Ref{Style: band, At: knee.Low, To: knee.High})
 		}
 	}
 }

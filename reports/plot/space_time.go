@@ -253,9 +253,15 @@ func (d *SpaceTime) eventPlaces() *places {
 
 // data returns the CSV rows and the alternative text.
 func (d *SpaceTime) data() *drawing.Data {
-	data := drawing.NewData(d.describe(), "what", "node", "peer", "from", "to", "kind", "term", "text")
+	data := drawing.NewData(d.describe(), "what", "node", "peer", "from", "to", "kind", "term", "text", "unit")
+	unit := "ms"
+	if d.Scale == TimeByRow {
+		unit = "row"
+	}
+	row := func(cells ...any) { data.Row(append(cells, unit)...) }
+
 	for _, r := range d.Roles {
-		data.Row("role", r.Node, "", r.From, r.To, r.Role, r.Term, "")
+		row("role", r.Node, "", r.From, r.To, r.Role, r.Term, "")
 	}
 
 	for _, m := range d.Messages {
@@ -268,21 +274,21 @@ func (d *SpaceTime) data() *drawing.Data {
 				notes = append(notes, n.name)
 			}
 		}
-		data.Row("message", m.From, m.To, m.Sent, drawing.NumberOrNone(m.Ended), m.Kind, m.Term, strings.Join(notes, ", "))
+		row("message", m.From, m.To, m.Sent, drawing.NumberOrNone(m.Ended), m.Kind, m.Term, strings.Join(notes, ", "))
 	}
 
 	for _, m := range d.Marks {
-		data.Row("mark", m.Node, "", m.At, "", "", "", m.Text)
+		row("mark", m.Node, "", m.At, "", "", "", m.Text)
 	}
 	for _, r := range d.Rows {
-		data.Row("row", "", "", r.At, "", "", "", r.Text)
+		row("row", "", "", r.At, "", "", "", r.Text)
 	}
 
 	for _, l := range d.Logs {
-		data.Row("log", l.Node, "", l.At, "", "", "", l.text())
+		row("log", l.Node, "", l.At, "", "", "", l.text())
 	}
 	for _, a := range d.Answers {
-		data.Row("answer", "", "", a.At, "", map[bool]string{true: "ok", false: "not ok"}[a.OK], "", "")
+		row("answer", "", "", a.At, "", map[bool]string{true: "ok", false: "not ok"}[a.OK], "", "")
 	}
 	return data
 }

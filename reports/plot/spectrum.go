@@ -3,9 +3,12 @@ package plot
 import (
 	"math"
 	"strconv"
+	"strings"
 
 	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
@@ -20,13 +23,15 @@ type SpectrumPanel struct {
 // SpectrumArm holds the latencies of one arm in a window.
 type SpectrumArm struct {
 	Label             string
-	N                 int // operations recorded
-	Response, Service []Percentile
-	Runs              []PercentileRange // range of Response over runs; nil for a single run
+	Response, Service []Percentile      // of all operations together
+	Values            []PercentileValue // in ascending order of their quantiles
 }
 
-// PercentileRange is the range of a quantile over runs, in microseconds.
-type PercentileRange struct{ Q, LowUs, HighUs float64 }
+// PercentileValue is the latency that a result's table has at a quantile.
+type PercentileValue struct {
+	Q float64
+	result.Value
+}
 
 // Percentile is a latency in microseconds at a quantile.
 type Percentile struct{ Q, Us float64 }
@@ -46,40 +51,58 @@ func SpectrumQuantiles(n int) []float64 {
 
 // Spectrum draws response time against percentile, each panel on its own scale. The CSV also has the service times.
 func Spectrum(name string, panels []SpectrumPanel) Figure {
-	d := drawing.NewData("Response time against percentile, one line per arm. ",
-		"window", "arm", "latency", "quantile", "us")
-
 	// Use a separate y scale per panel, because a shared scale would flatten the steady-state curves.
-	l := drawing.Lines{Y: logTime(""), OwnY: true, Height: 165}
+	return spectrum(name, "response", "Response time", drawing.Lines{Y: logTime(""), OwnY: true, Height: 165}, panels)
+}
+
+// CommitSpectrum is like [Spectrum] for the commit latency, which each arm has in place of its response times.
+func CommitSpectrum(name string, arms []SpectrumArm) Figure {
+	l := drawing.Lines{Y: logTime("commit latency (log)"), Height: 250, EndLabels: true}
+	l.Y.Ends = drawing.Steps
+	return spectrum(name, "commit", "Commit latency", l, []SpectrumPanel{{Arms: arms}})
+}
+
+// spectrum draws the panels with l. The CSV file calls the drawn latency by the name latency, and the title by words.
+func spectrum(name, latency, words string, l drawing.Lines, panels []SpectrumPanel) Figure {
+	d := drawing.NewData(words+" against percentile, one line per arm. ",
+		"window", "arm", "latency", "quantile", "us", "bound")
+
 	farthest := 10.0
 	for _, p := range panels {
 		panel := drawing.Panel{Title: p.Label}
-		for _, arm := range p.Arms {
-			row := func(latency string, q, us float64) (x float64) {
-				d.Row(p.Label, arm.Label, latency, strconv.FormatFloat(q, 'f', 6, 64), us)
+		for i, arm := range p.Arms {
+			row := func(latency string, q, us float64, bound result.Limit) {
+				d.Row(p.Label, arm.Label, latency, strconv.FormatFloat(q, 'f', 6, 64), us, bound)
 				farthest = max(farthest, 1/(1-q))
-				return 1 / (1 - q)
 			}
 
 			line := drawing.Series{Style: drawing.Style{Label: arm.Label}}
-			runs := drawing.Series{Style: line.Style, Band: .13}
 			for _, pt := range arm.Response {
-				line.Add(row("response", pt.Q, pt.Us), max(pt.Us, 1))
+				row(latency, pt.Q, pt.Us, arm.boundAt(pt.Q))
+				line.Add(1/(1-pt.Q), max(pt.Us, 1))
+			}
+			for _, pt := range arm.Service {
+				row("service", pt.Q, pt.Us, result.Exact)
 			}
 
-			for _, pt := range arm.Service {
-				row("service", pt.Q, pt.Us)
-			}
-			for _, r := range arm.Runs {
-				row("response, lowest run", r.Q, r.LowUs)
-				runs.AddInterval(row("response, highest run", r.Q, r.HighUs), math.NaN(), r.LowUs, r.HighUs)
+			dots := drawing.Series{Style: drawing.Style{Label: arm.Label, Glyph: draw.CircleGlyph{}}}
+			for _, v := range arm.Values {
+				pt := PointOf(1/(1-v.Q), v.Value)
+				row(latency+", table", v.Q, pt.Y, v.Bound)
+				if len(v.PerRun) > 1 {
+					row(latency+", lowest run", v.Q, pt.Low, v.Bound)
+					row(latency+", highest run", v.Q, pt.High, v.Bound)
+					pt.X *= dodge(i, len(p.Arms))
+				}
+				dots.Points = append(dots.Points, pt)
+				l.Key = []drawing.Style{dot(drawing.Muted, 0, 1).With("value in the table")}
 			}
 
 			if last := len(arm.Response) - 1; last >= 0 {
-				d.Sayf("%s, %s: response reaches %s at percentile %.5g. ", p.Label, arm.Label,
+				d.Sayf("%s: %s reaches %s at percentile %.5g. ", strings.Join(format.Distinct(p.Label, arm.Label), ", "), latency,
 					format.ShortDuration(arm.Response[last].Us), 100*arm.Response[last].Q)
 			}
-			panel.Series = append(panel.Series, line, runs)
+			panel.Series = append(panel.Series, line, dots)
 		}
 
 		l.Panels = append(l.Panels, panel)
@@ -96,5 +119,22 @@ func Spectrum(name string, panels []SpectrumPanel) Figure {
 		},
 	}
 
-	return d.Figure(name, "Response time by percentile", l.Draw)
+	return d.Figure(name, words+" by percentile", l.Draw)
+}
+
+// boundAt returns the bound of the arm's line at a quantile. The cause of a value's bound also affects the slower
+// operations, and that of the first value affects all.
+func (a SpectrumArm) boundAt(q float64) (bound result.Limit) {
+	for i, v := range a.Values {
+		if i == 0 || v.Q <= q {
+			bound = v.Bound
+		}
+	}
+	return bound
+}
+
+// dodge returns the factor by which the dots of arm i of n move sideways, so that their ranges do not overlap.
+func dodge(i, n int) float64 {
+	const spread = 1.18 // within the padding of the axis
+	return math.Pow(spread, (float64(i)+.5)/float64(n)-.5)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/stat"
@@ -14,9 +15,7 @@ import (
 type WaitRow struct {
 	Label string
 	Waits []Wait
-	// Ms is the outage that represents the arm, and Text labels it. An arm without a Text gets no tick.
-	Ms   float64
-	Text string
+	Value result.Value // the arm's outage in the result's table; without one, the arm gets no tick
 }
 
 // Wait is the outage of one trial.
@@ -33,7 +32,7 @@ type Band struct {
 
 // WaitDots plots outages with one row per arm, a dot per trial and a tick at the arm's outage.
 func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
-	d := drawing.NewData("One dot per trial, in milliseconds. ", "arm", "wait_ms")
+	d := drawing.NewData("One dot per trial, in milliseconds. ", "arm", "wait_ms", "value_ms", "bound")
 	d.Linked = true
 	var panel drawing.RowPanel
 	var all []float64
@@ -44,7 +43,7 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 		for _, w := range slices.SortedStableFunc(slices.Values(r.Waits), func(a, b Wait) int {
 			return cmp.Compare(a.Ms, b.Ms)
 		}) {
-			d.Row(r.Label, w.Ms)
+			d.Row(r.Label, w.Ms, drawing.NumberOrNone(valueMs(r.Value)), r.Value.Bound)
 			sample = append(sample, w.Ms)
 			lane.Items = append(lane.Items, drawing.Item{Style: style, From: w.Ms, To: w.Ms, Link: w.Link})
 		}
@@ -53,9 +52,9 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 		if len(sample) > 0 {
 			d.Alt += describeOutages(r.Label, sample)
 		}
-		if r.Text != "" {
-			lane.Items = append(lane.Items, drawing.Item{Style: drawing.Median(""), From: r.Ms, To: r.Ms, Caption: r.Text})
-		}
+		value := tick(valueMs(r.Value), r.Value.Bound)
+		value.Caption = format.Value(r.Value)
+		lane.Items = append(lane.Items, value)
 
 		panel.Rows = append(panel.Rows, drawing.Row{Label: r.Label, Lanes: []drawing.Lane{lane}})
 	}

@@ -15,7 +15,9 @@ type ExchangeOptions struct {
 	Late bool
 	// Uncounted omits the socket counters, as on a platform that lacks them.
 	Uncounted bool
-	Verdict   result.Verdict // default ok
+	// Busy makes the first run three times as slow, on a busy host. The summary omits that run.
+	Busy    bool
+	Verdict result.Verdict // default ok
 }
 
 // The fixture's message sizes and numbers of messages in flight.
@@ -164,6 +166,12 @@ func (a *exchangeArm) cell(mode string, size, inFlight int) result.ExchangeCell 
 	var p50s, perSs, bytes, cpus []float64
 	for run := range a.o.Runs {
 		p50 := perMessage * math.Sqrt(float64(inFlight)) * (1 + .1*a.random.Float64())
+		foreign := .01
+		if a.o.Busy && run == 0 {
+			foreign = .5
+			p50 *= 3
+		}
+
 		perS := float64(inFlight) / p50 * 1e6
 		row := result.ExchangeRow{
 			Arm:        "transport=" + a.name,
@@ -184,9 +192,12 @@ func (a *exchangeArm) cell(mode string, size, inFlight int) result.ExchangeCell 
 			Allocs:     4,
 			LagP99Us:   -1,
 			SnapshotUs: -1,
-			Foreign:    .01,
+			Foreign:    foreign,
 		}
 		a.rows = append(a.rows, row)
+		if row.Disturbed() {
+			continue
+		}
 		p50s, perSs = append(p50s, p50), append(perSs, perS)
 		bytes, cpus = append(bytes, row.BytesPerS), append(cpus, row.CPUUs)
 	}
@@ -222,6 +233,14 @@ func (a *exchangeArm) delay(place int, beside string) result.LaneDelay {
 		RoundTripUs: ladder(4200, p50, 5*p50),
 		SendLagUs:   ladder(4200, 5, 90),
 		FromDueUs:   ladder(4200, p50+5, 5*p50+90),
+	}
+
+	if a.o.Busy {
+		h.Disturbed = 1
+		a.rows = append(a.rows, result.ExchangeRow{
+			Arm: "transport=" + a.name, Run: 1, Mode: result.ModeHeartbeat, Beside: beside,
+			N: 700, P50Us: 3 * p50, P99Us: 15 * p50, MaxUs: 24 * p50, Foreign: .5,
+		})
 	}
 
 	if place > 0 {

@@ -92,9 +92,11 @@ func Write(dir string, options Options) error {
 	summary := result.Summary{Verdict: o.Verdict, Calibration: calibration}
 	var all arm
 	var bins []result.TimelineBin
+	var arms []*arm
 	for i, name := range o.Arms {
 		a := newArm(o, name, uint64(i))
 		a.run()
+		arms = append(arms, a)
 		bins = append(bins, a.timeline()...)
 		summary.Arms = append(summary.Arms, a.summary(i == 0))
 		all.trials = append(all.trials, a.trials...)
@@ -118,7 +120,7 @@ func Write(dir string, options Options) error {
 		events:   all.events,
 		ops:      all.ops,
 		more: func(w *result.Writer) error {
-			return errors.Join(w.WriteStages(all.stages), writeIntervals(w, all.ops))
+			return errors.Join(w.WriteStages(all.stages), writeIntervals(w, all.ops), writePercentiles(w, arms))
 		},
 	}.write(dir)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/format"
 )
 
 const (
@@ -57,4 +58,21 @@ func writeIntervals(w *result.Writer, ops []result.OpRow) error {
 	}
 
 	return errors.Join(err, flush(), out.Close())
+}
+
+// writePercentiles writes the distributions of the response and service times in each arm's steady phase.
+func writePercentiles(w *result.Writer, arms []*arm) (err error) {
+	for _, a := range arms {
+		response := hdrhistogram.New(1, clientTimeout.Microseconds(), 3)
+		service := hdrhistogram.New(1, clientTimeout.Microseconds(), 3)
+		for _, op := range a.ops {
+			if a.inSteadyPhase(op.IntendedUs) {
+				err = errors.Join(err, response.RecordValue(op.DoneUs-op.IntendedUs), service.RecordValue(op.DoneUs-op.SentUs))
+			}
+		}
+
+		name := format.Slug(a.name)
+		err = errors.Join(err, w.WritePercentiles("response-"+name, response), w.WritePercentiles("service-"+name, service))
+	}
+	return err
 }

@@ -227,9 +227,10 @@ func (a *arm) stageQuantiles(of func(result.StageRow) int64) result.Quantiles {
 	return quantiles(values)
 }
 
-func (a *arm) steady() *result.Steady {
-	end := warmup + int64(a.SteadyS)*second
-	return a.phase(float64(a.SteadyS), func(at int64) bool { return at >= warmup && at < end })
+func (a *arm) steady() *result.Steady { return a.phase(float64(a.SteadyS), a.inSteadyPhase) }
+
+func (a *arm) inSteadyPhase(at int64) bool {
+	return at >= warmup && at < warmup+int64(a.SteadyS)*second
 }
 
 // steadyRuns splits the steady phase into runs of equal length.

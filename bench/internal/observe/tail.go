@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -51,11 +52,10 @@ func slowestOf100Us(ops Ops, from, to time.Duration) float64 {
 
 // stallMinOf returns the latency from which an operation counts as stalled.
 func stallMinOf(waited distribution) time.Duration {
-	const stallMin, medians = 50 * time.Millisecond, 10
 	if waited.n == 0 {
-		return stallMin
+		return result.StallMin
 	}
-	return max(stallMin, medians*time.Duration(waited.quantile(0.5))*time.Microsecond)
+	return max(result.StallMin, result.StallMedians*time.Duration(waited.quantile(0.5))*time.Microsecond)
 }
 
 // stallsOf counts the stalls. Operations that take at least limit and overlap in time are one stall.

@@ -141,10 +141,10 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 
 	if steady != nil {
 		steady.PeakMemoryBytes, steady.DiskBytes = peakUsage(a.usage, 0)
-		steady.CommitUs = sum.StagesUs["answered"]
+		steady.CommitUs = observe.StageQuantiles(a.QuotableStages(), nil, observe.PhaseSteady)["answered"]
 	}
 	if steady != nil && steady.Whole != nil {
-		steady.Whole.CommitUs = observe.StageQuantiles(observe.Unmarked(a.Stages), nil, observe.PhaseSteady)["answered"]
+		steady.Whole.CommitUs = sum.StagesUs["answered"]
 	}
 
 	undisturbed := observe.CommitsByRun(a.Stages)
@@ -184,7 +184,7 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []res
 		}
 	}
 
-	stages := a.QuotableStages()
+	stages := observe.Unmarked(a.Stages) // like the table of results, they cover all of the time
 	sum.StagesUs = observe.StageQuantiles(stages, a.Followers, observe.PhaseSteady)
 	sum.StageGroups = observe.StageGroupsOf(stages, a.Followers, observe.PhaseSteady)
 	sum.StageClock = a.stageClock
@@ -199,8 +199,8 @@ func (c *Clusters) Write(out *result.Writer) error {
 	for _, arm := range c.Arms {
 		if steady := c.records[arm].steady; steady.Duration > 0 {
 			name := arm.FileName()
-			errs = append(errs, out.WritePercentiles("response-"+name, steady.Quotable().Response()),
-				out.WritePercentiles("service-"+name, steady.Quotable().Service()))
+			errs = append(errs, out.WritePercentiles("response-"+name, steady.Histograms.Response()),
+				out.WritePercentiles("service-"+name, steady.Histograms.Service()))
 		}
 	}
 	return errors.Join(errs...)

@@ -18,6 +18,7 @@ import (
 type Axis struct {
 	Label    string
 	Unit     Unit
+	Symbol   string // the unit in a CSV file, if Unit does not imply it
 	Log      bool
 	Min, Max float64
 	Ends     Ends
@@ -120,7 +121,7 @@ func (a Axis) ticks(low, high float64) (ticks []plot.Tick) {
 		ticks = powersOfTwo(low, high)
 	case a.Log:
 		ticks = logTicks(low, high, a.Unit)
-	case a.Unit == Count:
+	case a.Unit == Count || a.Unit == PerSecond:
 		ticks = LinearTicks(a.count(), Grouped)(low, high)
 	case a.Unit == Milliseconds || a.Unit == Plain:
 		ticks = LinearTicks(a.count(), Decimal)(low, high)

@@ -11,11 +11,12 @@
 //	s.Add(1000, 420)
 //	s.Add(2000, 610)
 //	figure := drawing.Lines{
-//		X:      drawing.Axis{Label: "ops/s", Unit: drawing.Count},
+//		X:      drawing.Axis{Label: "ops/s", Unit: drawing.PerSecond},
 //		Y:      drawing.Axis{Label: "p99 (log)", Unit: drawing.Microseconds, Log: true},
 //		Panels: []drawing.Panel{{Series: []drawing.Series{s}}},
 //	}.Figure("p99", "p99 by load", "One line per arm.", "arm", "ops_per_s")
 //
-// This package knows nothing about benchmarks. A new chart belongs in reports/plot, which lists the steps and the
-// invariants of all charts. Only a chart that is inseparable from one chapter's data is drawn in that chapter.
+// This package knows nothing about benchmarks but the kinds of bounds.
+// A new chart belongs in reports/plot, which lists the steps and the invariants of all charts. Only a chart that is
+// inseparable from one chapter's data is drawn in that chapter.
 package drawing

@@ -10,6 +10,8 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
+
+	"github.com/raftmark/raftmark/bench/result"
 )
 
 // Fit chooses an axis range that covers the values. It ignores the values that the axis cannot show: NaN, infinity, and
@@ -105,8 +107,11 @@ func TestLineChartGeneratesCSVAndAltText(t *testing.T) {
 	s.Add(1000, 420)
 	s.Add(1500, math.NaN())
 	s.AddInterval(2000, 1610, 1500, 1700)
-	f := Lines{Panels: []Panel{{Series: []Series{s}}}}.Figure("p99", "title", "Lines.", "arm", "ops_per_s")
-	want := "panel,arm,ops_per_s,y,low,high\n,tcp,1000,420,,\n,tcp,2000,1610,1500,1700\n"
+	s.Points[2].YBound = result.AtMost
+	l := Lines{X: Axis{Unit: PerSecond}, Panels: []Panel{{Series: []Series{s}}}}
+	f := l.Figure("p99", "title", "Lines.", "arm", "ops_per_s")
+	want := "panel,arm,ops_per_s,y,low,high,x_unit,y_unit,x_bound,y_bound\n" +
+		",tcp,1000,420,,,1/s,us,,\n,tcp,2000,1610,1500,1700,1/s,us,,upper\n"
 	if got := string(f.CSV()); got != want {
 		t.Errorf("got CSV\n%swant\n%s", got, want)
 	}

@@ -30,13 +30,13 @@ type endName struct {
 	x, wanted, y vg.Length
 }
 
-// endNames labels the last point of each series, without overlaps.
+// endNames labels the last point of each line, without overlaps.
 func endNames(series []Series) Mark {
 	return func(c *draw.Canvas, x, y func(float64) vg.Length) {
 		var names []endName
 		right := vg.Length(0)
 		for _, s := range series {
-			if points := slices.DeleteFunc(s.measured(), Point.undrawable); len(points) > 0 {
+			if points := slices.DeleteFunc(s.measured(), Point.undrawable); len(points) > 0 && s.hasLine() {
 				end := points[len(points)-1]
 				names, right = append(names, endName{s.Style, x(end.X), y(end.Y), y(end.Y)}), max(right, x(end.X))
 			}

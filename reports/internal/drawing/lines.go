@@ -50,11 +50,11 @@ type Series struct {
 }
 
 // Add appends a point without an interval.
-func (s *Series) Add(x, y float64) { s.Points = append(s.Points, Point{x, y, math.NaN(), math.NaN()}) }
+func (s *Series) Add(x, y float64) { s.AddInterval(x, y, math.NaN(), math.NaN()) }
 
 // AddInterval appends a point with an interval.
 func (s *Series) AddInterval(x, y, low, high float64) {
-	s.Points = append(s.Points, Point{x, y, low, high})
+	s.Points = append(s.Points, Point{X: x, Y: y, Low: low, High: high})
 }
 
 // Strip is a labeled bar of segments that shares the x axis of the panel above it.
@@ -71,16 +71,17 @@ type Segment struct {
 }
 
 // Figure returns the chart as a [Figure]. It appends the first and last value of each series to the alt text. The CSV
-// data has one row per point, with the columns panel, series, x, y, low and high. The arguments series and x set the
-// names of those two columns.
+// data has one row per point, with the columns panel, series, x, y, low and high, followed by the unit and the bound of
+// x and of y. The arguments series and x set the names of those two columns.
 func (l Lines) Figure(name, title, alt, series, x string) Figure {
-	d := NewData(alt, "panel", series, x, "y", "low", "high")
+	d := NewData(alt, "panel", series, x, "y", "low", "high", "x_unit", "y_unit", "x_bound", "y_bound")
 	for _, p := range l.Panels {
 		d.Alt += strings.TrimSuffix(" "+p.Title+":", " :")
 		for _, s := range p.Series {
 			seen := s.measured()
 			for _, pt := range seen {
-				d.Row(p.Title, s.Label, pt.X, pt.Y, NumberOrNone(pt.Low), NumberOrNone(pt.High))
+				d.Row(p.Title, s.Label, pt.X, pt.Y, NumberOrNone(pt.Low), NumberOrNone(pt.High),
+					l.X.symbol(), l.Y.symbol(), pt.XBound, pt.YBound)
 			}
 			if n := len(seen); n > 0 {
 				d.Sayf(" %s from %s to %s.", s.Label, Format(l.Y.Unit, seen[0].Y), Format(l.Y.Unit, seen[n-1].Y))
@@ -204,6 +205,11 @@ func (l Lines) key() (key []Style) {
 
 	key = append(key, l.Key...)
 	for _, p := range l.Panels {
+		for _, s := range p.Series {
+			for _, pt := range s.measured() {
+				key = append(key, boundKey(pt.YBound, upwards), boundKey(pt.XBound, rightwards))
+			}
+		}
 		for _, r := range p.Refs {
 			key = append(key, r.Style)
 		}
@@ -277,7 +283,9 @@ func (s Series) within(x, y Axis) Series {
 		if math.IsNaN(pt.X) || math.IsInf(pt.X, 0) {
 			pt.X, pt.Y = x.Min, math.NaN()
 		}
-		s.Points[i] = Point{x.mappable(pt.X), y.mappable(pt.Y), y.clamp(pt.Low), y.clamp(pt.High)}
+		pt.X, pt.Y = x.mappable(pt.X), y.mappable(pt.Y)
+		pt.Low, pt.High = y.clamp(pt.Low), y.clamp(pt.High)
+		s.Points[i] = pt
 	}
 	for i, b := range s.Boxes {
 		s.Boxes[i] = Box{x.clamp(b.Left), x.clamp(b.Right), y.clamp(b.Bottom), y.clamp(b.Top)}
@@ -303,7 +311,10 @@ func (s Series) dots(yAxis Axis) Mark {
 		}
 
 		for _, pt := range points {
-			c.DrawGlyphNoClip(s.glyph(), vg.Point{X: x(pt.X), Y: y(yAxis.clamp(pt.Y))})
+			at := vg.Point{X: x(pt.X), Y: y(yAxis.clamp(pt.Y))}
+			c.DrawGlyphNoClip(s.glyph(), at)
+			drawBound(c, s.Tint, at, pt.XBound, rightwards)
+			drawBound(c, s.Tint, at, pt.YBound, upwards)
 		}
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/raftmark/raftmark/bench/result"
 )
 
 // Mark draws on a plot. x and y convert data coordinates to canvas coordinates.
@@ -22,7 +24,10 @@ func (m Mark) Plot(c draw.Canvas, p *plot.Plot) {
 
 // Point is a position in data coordinates. A NaN in Y leaves a gap in a line. Low and High bound an interval around Y,
 // and are NaN if there is no interval.
-type Point struct{ X, Y, Low, High float64 }
+type Point struct {
+	X, Y, Low, High float64
+	XBound, YBound  result.Limit // a bound gets an arrow towards the true value
+}
 
 // Box is a rectangle in data coordinates.
 type Box struct{ Left, Right, Bottom, Top float64 }

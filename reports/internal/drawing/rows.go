@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing/svg"
 )
@@ -53,8 +54,9 @@ type Lane struct {
 type Item struct {
 	Style
 	From, To float64
-	Shift    float64 // vertical offset of a glyph, as a fraction of the lane height
-	Caption  string  // written below a glyph, in the gap between the rows
+	Shift    float64      // vertical offset of a glyph, as a fraction of the lane height
+	Caption  string       // written below a glyph, in the gap between the rows
+	Bound    result.Limit // a bound gets an arrow from To towards the true value
 	Link     svg.Link
 	Joined   bool // draw a thin connector from the end of the bar to the next row
 }
@@ -83,16 +85,17 @@ const (
 
 // Draw adds the legend and the panels to a sheet.
 func (r Rows) Draw(s *Sheet) {
-	var key []Style
+	var key, bounds []Style
 	most := 0
 	for _, panel := range r.Panels {
 		most = max(most, len(panel.Rows))
 		for item := range panel.items {
 			key = append(key, item.Style)
+			bounds = append(bounds, boundKey(item.Bound, rightwards))
 		}
 	}
 
-	key = append(key, r.Key...)
+	key = slices.Concat(key, r.Key, bounds)
 	for _, ref := range r.Refs {
 		key = append(key, ref.Style)
 	}
@@ -254,6 +257,7 @@ func (r Rows) lane(lane Lane, axis Axis, at, pitch float64) Mark {
 			from := x(axis.clamp(item.From))
 			to := x(axis.clamp(item.To))
 			item.draw(c, from, to, y(at), r.Lane)
+			drawBound(c, Ink, vg.Point{X: to, Y: y(at)}, item.Bound, rightwards)
 			if item.Joined {
 				c.StrokeLine2(draw.LineStyle{Color: item.Tint.Alpha(.35), Width: .75}, to, y(at), to, y(at-pitch))
 			}

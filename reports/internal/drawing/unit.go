@@ -11,11 +11,12 @@ import (
 // Unit selects the number format of an axis.
 type Unit int
 
-// Values of Unit. Package reports/plot exports the first four.
+// Values of Unit. Package reports/plot exports the first five.
 const (
 	Microseconds Unit = iota
 	Bytes
 	BytesPerSecond
+	PerSecond
 	Count
 	Milliseconds // formatted as durations on a log axis, and as plain numbers on a linear axis
 	Share        // a fraction, formatted as a percentage
@@ -39,6 +40,26 @@ func Format(u Unit, x float64) string {
 		return Number(Round3(x))
 	default:
 		return format.ShortCount(x)
+	}
+}
+
+// symbol returns the unit of the axis in a CSV file, as in the table of results.
+func (a Axis) symbol() string {
+	switch a.Unit {
+	case Microseconds:
+		return "us"
+	case Milliseconds:
+		return "ms"
+	case Bytes:
+		return "B"
+	case BytesPerSecond:
+		return "B/s"
+	case PerSecond:
+		return "1/s"
+	case Share:
+		return "share"
+	default:
+		return a.Symbol
 	}
 }
 

@@ -3,8 +3,10 @@ package faults
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
@@ -29,13 +31,38 @@ func (s *Trials) electionTimeout() (low, high float64) {
 	return low, high
 }
 
+// outages returns the outage of each of an arm's trials in milliseconds, as the result's table counts it.
+func (s *Trials) outages(a *model.Arm, kind string) stat.Sample {
+	if a.Censored[kind] == nil { // the table has these too, except for the control
+		return a.Outages(kind)
+	}
+
+	var ms []float64
+	for _, us := range s.value(a, metric.Outage, kind).PerRun {
+		ms = append(ms, us/1e3)
+	}
+	return stat.Sorted(ms)
+}
+
+// boundsNote returns a sentence with a leading space for each reason why the outage of a fault kind is only a bound.
+func (s *Trials) boundsNote(kinds ...string) string {
+	var sentences []string
+	for _, kind := range kinds {
+		for _, a := range s.Arms {
+			if v := s.value(a, metric.Outage, kind); v.Bound != result.Exact {
+				sentences = append(sentences, " An outage is only a bound, because "+v.Cause.Reason()+".")
+			}
+		}
+	}
+	return strings.Join(format.Distinct(sentences...), "")
+}
+
 // outagesFigure plots the outage of every trial of one fault kind.
 func (s *Trials) outagesFigure(kind string) page.Block {
 	var rows []plot.WaitRow
 	var all []float64
 	for _, a := range s.Arms {
-		outage := s.value(a, metric.Outage, kind)
-		row := plot.WaitRow{Label: a.Label, Ms: outage.Value / 1e3, Text: lookup.Text(outage)}
+		row := plot.WaitRow{Label: a.Label, Value: s.value(a, metric.Outage, kind)}
 		for _, t := range a.Trials[kind] {
 			row.Waits = append(row.Waits, plot.Wait{
 				Ms: t.OutageMs,
@@ -48,15 +75,25 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 			})
 		}
 
-		all = append(all, a.Outages(kind)...)
+		if a.Censored[kind] != nil { // these trials have no rows to link to
+			for _, ms := range s.outages(a, kind) {
+				row.Waits = append(row.Waits, plot.Wait{Ms: ms})
+			}
+		}
+
+		all = append(all, s.outages(a, kind)...)
 		if len(row.Waits) > 0 {
 			rows = append(rows, row)
 		}
 	}
 
-	caption := "A dot is the outage of one trial, and the tick is the geometric mean. Select a dot to see that trial."
-	if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.OutageCoarse(kind, .5) }) {
-		caption += " The load is sparse, so these outages are upper bounds."
+	caption := "A dot is the outage of one trial, and the tick is the " + lookup.Mean(s.Study) +
+		". Select a dot to see that trial."
+	caption += s.boundsNote(kind)
+
+	bounded := ""
+	if s.boundsNote(kind) != "" {
+		bounded = ", including bounds"
 	}
 
 	band := plot.Band{Label: "election timeout"}
@@ -71,7 +108,7 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 		Figure:  plot.WaitDots("waits-"+format.Slug(kind), "Outage of each trial of "+kind, band, rows),
 		Caption: caption,
 		Finding: fmt.Sprintf("Outages in %s: %s", format.Plural(len(all), "trial"),
-			format.Span(format.TimeMs(slices.Min(all)), " to ", format.TimeMs(slices.Max(all)))),
+			format.Span(format.TimeMs(slices.Min(all)), " to ", format.TimeMs(slices.Max(all)))) + bounded,
 	}
 }
 
@@ -86,7 +123,8 @@ func (s *Trials) kindsFigure() page.Block {
 	for _, kind := range append([]string{faultkind.NoOp}, s.Kinds...) {
 		row := plot.FaultRow{Kind: kind, Control: kind == faultkind.NoOp}
 		for _, a := range s.Arms {
-			row.Outages = append(row.Outages, a.Outages(kind))
+			row.Outages = append(row.Outages, s.outages(a, kind))
+			row.Values = append(row.Values, s.value(a, metric.Outage, kind))
 		}
 		rows = append(rows, row)
 	}
@@ -95,7 +133,7 @@ func (s *Trials) kindsFigure() page.Block {
 	return page.Figure{
 		Figure: plot.FaultDots("outages-by-fault", arms, rows, least),
 		Caption: "A dot is the outage of one trial. Fault types are sorted by their median, with the number of trials in " +
-			"parentheses. The row without a fault is the control.",
+			"parentheses. The row without a fault is the control." + s.boundsNote(s.Kinds...),
 	}
 }
 
@@ -103,8 +141,8 @@ func (s *Trials) cdfFigure(kind string) page.Block {
 	var arms []plot.CDFArm
 	var control []float64
 	for _, a := range s.Arms {
-		if outages := a.Outages(kind); len(outages) > 0 {
-			arms = append(arms, plot.CDFArm{Label: a.Label, Outages: outages})
+		if outages := s.outages(a, kind); len(outages) > 0 {
+			arms = append(arms, plot.CDFArm{Label: a.Label, Outages: outages, Bound: s.value(a, metric.Outage, kind).Bound})
 		}
 		control = append(control, a.Outages(faultkind.NoOp)...)
 	}
@@ -124,7 +162,7 @@ func (s *Trials) cdfFigure(kind string) page.Block {
 	return page.Figure{
 		Figure: plot.OutageCDF("outage-cdf-"+format.Slug(kind), kind, arms, least),
 		Caption: "Cumulative distribution of the outage; further left is better. The pale band is the 95% " +
-			"Dvoretzky-Kiefer-Wolfowitz confidence band.",
+			"Dvoretzky-Kiefer-Wolfowitz confidence band." + s.boundsNote(kind),
 	}
 }
 

@@ -6,8 +6,11 @@ import (
 	"math"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -48,23 +51,27 @@ func calibration(s *model.Study) []page.Block {
 
 	minimum := s.Table("Response time compared with the estimated minimum latency of a commit: the client's round trip, "+
 		"one round trip between nodes and one sync, with any injected delay. A read-heavy load has no ratio.", 0,
-		"pooled p50", "estimated minimum", "ratio")
+		"p50", "estimated minimum", "ratio")
 	for _, a := range s.Arms {
-		if a.Steady == nil || a.Steady.ResponseUs.P50 == nil || a.FloorUs == nil || a.Overloaded {
+		p50 := lookup.Value(s, a, analysis.Key{Name: metric.ResponseP50})
+		p99 := lookup.Value(s, a, analysis.Key{Name: metric.ResponseP99})
+		if p50.Value == 0 || a.FloorUs == nil || a.Overloaded {
 			continue
 		}
 
-		q, ratio := a.Steady.ResponseUs, format.Missing()
+		ratio := format.Missing()
 		if reads, _ := model.Flatten(a.Config)["load.read_share"].(float64); reads < .5 && *a.FloorUs > 0 {
-			ratio = table.Of("×" + format.Significant(*q.P50 / *a.FloorUs))
+			ratio = model.Marked(table.Of("×"+format.Significant(p50.Value / *a.FloorUs)), p50.Bound == result.AtMost)
 		}
 
-		a.Row(minimum, format.P50(q), format.TimeCell(*a.FloorUs), ratio)
+		a.Row(minimum, lookup.Cell(p50), format.TimeCell(*a.FloorUs), ratio)
 		rows = append(rows, plot.CalibrationRow{Label: "estimated minimum, " + a.Label, P50: *a.FloorUs, P99: math.NaN()},
 			plot.CalibrationRow{
 				Label:    "response time, " + a.Label,
-				P50:      *q.P50,
-				P99:      *cmp.Or(q.P99, new(math.NaN())),
+				P50:      p50.Value,
+				P50Bound: p50.Bound,
+				P99:      cmp.Or(p99.Value, math.NaN()),
+				P99Bound: p99.Bound,
 				Measured: true,
 			})
 	}

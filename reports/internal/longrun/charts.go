@@ -27,16 +27,15 @@ func scaleOf(arms []arm) timeScale {
 	for _, a := range arms {
 		end = max(end, a.intervals[len(a.intervals)-1].ToUs)
 	}
-	unit := "minutes"
-	us := 60e6
+	unit, symbol, us := "minutes", "min", 60e6
 	if end > 3*3600e6 {
-		unit = "hours"
-		us = 3600e6
+		unit, symbol, us = "hours", "h", 3600e6
 	}
 	return timeScale{
 		drawing.Axis{
 			Label:  unit + " since the start",
 			Unit:   drawing.Plain,
+			Symbol: symbol,
 			Max:    float64(end) / us,
 			Count:  12,
 			NoGrid: true,
@@ -195,12 +194,16 @@ func busyShare(intervals []series.Interval, kind series.Kind) float64 {
 func resourceFigure(arms []arm) page.Block {
 	scale := scaleOf(arms)
 	var charts []drawing.Lines
-	for _, label := range []string{"throughput (ops/s)", "resident memory (MiB)", "disk space (MiB)"} {
-		charts = append(charts, drawing.Lines{X: scale.axis, Y: drawing.Axis{Label: label, Unit: drawing.Count}, Height: 120})
+	for _, y := range []drawing.Axis{
+		{Label: "throughput (ops/s)", Unit: drawing.Count, Symbol: "1/s"},
+		{Label: "resident memory (MiB)", Unit: drawing.Count, Symbol: "MiB"},
+		{Label: "disk space (MiB)", Unit: drawing.Count, Symbol: "MiB"},
+	} {
+		charts = append(charts, drawing.Lines{X: scale.axis, Y: y, Height: 120})
 	}
 
 	d := drawing.NewData("Throughput, and each node's memory and disk space over time.", "arm", "quantity", "series",
-		"time", "value")
+		"time", "value", "time_unit", "unit")
 	for _, a := range arms {
 		for i, lines := range resources(a, a.columns(len(arms)), scale) {
 			if len(lines) > 0 {
@@ -209,7 +212,7 @@ func resourceFigure(arms []arm) page.Block {
 			for _, line := range lines {
 				for _, pt := range line.Points {
 					if !math.IsNaN(pt.Y) {
-						d.Row(a.Label, charts[i].Y.Label, line.Label, pt.X, pt.Y)
+						d.Row(a.Label, charts[i].Y.Label, line.Label, pt.X, pt.Y, scale.axis.Symbol, charts[i].Y.Symbol)
 					}
 				}
 			}

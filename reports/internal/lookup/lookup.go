@@ -1,7 +1,6 @@
 package lookup
 
 import (
-	"math"
 	"slices"
 	"strings"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -33,6 +31,13 @@ func Key(s *model.Study, a *model.Arm, key analysis.Key) analysis.Key {
 func Value(s *model.Study, a *model.Arm, key analysis.Key) result.Value {
 	key = Key(s, a, key)
 	v, _ := s.Results.Arm(a.Name).Value(key.Name, key.At)
+	return v
+}
+
+// ValueOrDetail is like [Value], but also looks among the table's details.
+func ValueOrDetail(s *model.Study, a *model.Arm, key analysis.Key) result.Value {
+	key = Key(s, a, key)
+	v, _ := s.Results.Arm(a.Name).ValueOrDetail(key.Name, key.At)
 	return v
 }
 
@@ -74,20 +79,12 @@ func Number(name string, v result.Value) page.Number {
 	return page.Number{Name: name, Value: text}
 }
 
-// Bar returns a value with all of its runs.
-func Bar(label string, v result.Value) plot.Bar {
-	return plot.Bar{Label: label, Value: v.Value, Runs: v.PerRun, Numbers: v.Runs}
-}
-
-// Point returns a chart point at x with a value and the range of its runs. Y is NaN if the value is missing.
-func Point(x float64, v result.Value) plot.PanelPoint {
-	p := plot.PanelPoint{X: x, Y: math.NaN(), Low: math.NaN(), High: math.NaN()}
-	if v.Value > 0 {
-		p.Y = v.Value
+// Mean names the statistic that represents the runs or trials of an arm in a chart, such as "geometric mean".
+func Mean(s *model.Study) string {
+	for _, arm := range s.Results.Arms {
+		if slices.ContainsFunc(arm.Values, func(v result.Value) bool { return v.Adjusted }) {
+			return "geometric mean (adjusted if an arm missed rounds)"
+		}
 	}
-	if len(v.PerRun) > 0 {
-		p.Low = slices.Min(v.PerRun)
-		p.High = slices.Max(v.PerRun)
-	}
-	return p
+	return "geometric mean"
 }

@@ -27,20 +27,19 @@ func StoredPercentiles(q result.Quantiles) (line []plot.Percentile) {
 }
 
 // Curve returns the percentiles of the distribution that q summarizes, so that a chart agrees with the tables. The
-// parameter latency is "response" or "service". If the result lacks that exported distribution, complete is false, and
-// the line has only the [StoredPercentiles].
-func (s *Study) Curve(a *Arm, latency string, q result.Quantiles) (line []plot.Percentile, complete bool) {
-	line = StoredPercentiles(q)
-	exported := s.exportedPercentiles(latency+"-"+a.Name, q)
+// parameter latency is "response" or "service". If the result lacks that exported distribution, the line has only
+// the [StoredPercentiles].
+func (s *Study) Curve(a *Arm, latency string, q result.Quantiles) []plot.Percentile {
+	line := StoredPercentiles(q)
 	qs := plot.SpectrumQuantiles(q.N)
-	for _, p := range exported {
+	for _, p := range s.exportedPercentiles(latency+"-"+a.Name, q) {
 		if p.Q <= qs[len(qs)-1] && !slices.ContainsFunc(line, func(other plot.Percentile) bool { return other.Q == p.Q }) {
 			line = append(line, p)
 		}
 	}
 
 	slices.SortFunc(line, func(a, b plot.Percentile) int { return cmp.Compare(a.Q, b.Q) })
-	return line, len(exported) > 0
+	return line
 }
 
 // exportedPercentiles reads the named .hgrm file. It returns nil unless the file has the size and the maximum of q,

@@ -81,6 +81,14 @@ func (l *Latencies) Merge(other *Latencies) {
 	l.Service.Merge(&other.Service)
 }
 
+// Line returns the percentiles of the sample for a chart. It has none if the sample is too small for a median.
+func (l *Latencies) Line(label string) plot.SpectrumArm {
+	if l.Response.Len() < stats.MinSample(.5) {
+		return plot.SpectrumArm{Label: label}
+	}
+	return plot.SpectrumArm{Label: label, Response: Percentiles(&l.Response), Service: Percentiles(&l.Service)}
+}
+
 // Percentiles returns the percentiles of a sample. It omits the percentiles that are infinite or that need a larger
 // sample.
 func Percentiles(w *stats.Weighted) []plot.Percentile {

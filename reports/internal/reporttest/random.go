@@ -36,6 +36,9 @@ type Random struct {
 	host   []float64 // the factor by which the host slows each round
 	noise  float64   // standard deviation of the logarithm of a run's value
 	levels []int     // the numbers of clients of a closed loop
+	fault  string    // the kind of the trials
+	// extend, if set, adds to each arm what only a part of an overview has.
+	extend func(*Random, RandomArm, *result.Arm)
 }
 
 // RandomArm is the truth about an arm of a [Random].
@@ -52,13 +55,20 @@ type RandomArm struct {
 
 // NewRandom generates a comparison of two to six arms on one or two axes.
 func NewRandom(seed uint64) *Random {
-	random := rand.New(rand.NewPCG(seed, 0))
 	g := &Random{
 		Load:   []string{OpenLoop, ClosedLoop, FaultTrials}[seed%3],
-		random: random,
-		noise:  pick(random, 0.005, 0.03, 0.3),
-		levels: pick(random, []int{32}, []int{1, 64}),
+		random: rand.New(rand.NewPCG(seed, 0)),
+		fault:  faultkind.LeaderKill,
 	}
+	g.generate(nil)
+	return g
+}
+
+// generate measures the named arms, or random ones if names is nil.
+func (g *Random) generate(names []string) {
+	random := g.random
+	g.noise = pick(random, 0.005, 0.03, 0.3)
+	g.levels = pick(random, []int{32}, []int{1, 64})
 	g.result.Manifest = result.Manifest{
 		Name:        "random",
 		Started:     time.Date(2026, 2, 3, 4, 5, 6, 0, time.UTC),
@@ -75,7 +85,10 @@ func NewRandom(seed uint64) *Random {
 
 	var final []string
 	scale := pick(random, 0.1, 1, 1, 30)
-	for i, name := range randomNames(random) {
+	if names == nil {
+		names = randomNames(random)
+	}
+	for i, name := range names {
 		arm := RandomArm{
 			Name:      name,
 			Status:    g.randomStatus(),
@@ -102,7 +115,6 @@ func NewRandom(seed uint64) *Random {
 		}
 		analysis.Decide(&g.result)
 	}
-	return g
 }
 
 // Status returns the status that the whole result must have.
@@ -122,8 +134,8 @@ func (g *Random) Write(dir string) error {
 		return err
 	}
 	r := &g.result
-	return errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary),
-		w.WriteCI(r.Summary, analysis.Tabulate(r)), w.Close())
+	return errors.Join(w.WriteManifest(r.Manifest), w.WriteTrials(r.Trials), w.WriteStages(r.Stages),
+		w.WriteSummary(r.Summary), w.WriteCI(r.Summary, analysis.Tabulate(r)), w.Close())
 }
 
 func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
@@ -172,6 +184,10 @@ func (g *Random) add(truth RandomArm, interleave string) {
 		g.closedLoop(truth, &arm)
 	default:
 		g.faultTrials(truth, &arm)
+	}
+
+	if g.extend != nil {
+		g.extend(g, truth, &arm)
 	}
 
 	summary := &g.result.Summary
@@ -267,11 +283,11 @@ func (g *Random) faultTrials(truth RandomArm, arm *result.Arm) {
 	var all, undisturbed []float64
 	for round := range truth.rounds {
 		slowdown, busy := g.slowdown(truth, round)
-		us := truth.record(metric.Outage, faultkind.LeaderKill, math.Round(200e3*slowdown))
+		us := truth.record(metric.Outage, g.fault, math.Round(200e3*slowdown))
 		start := int64(round+1) * 1e9
 		end := start + int64(us)
 		trial := result.Trial{
-			Arm: arm.Name, Kind: faultkind.LeaderKill, Trial: round + 1, Node: 1, Rounds: 1, Terms: 1,
+			Arm: arm.Name, Kind: g.fault, Trial: round + 1, Node: 1, Rounds: 1, Terms: 1,
 			CommandUs: start, InjectUs: start, LastAckUs: start, DetectUs: end - 300, ElectUs: end - 200,
 			CommitUs: end - 100, FirstAckUs: end, FirstWriteUs: end, RecoverUs: end, HealUs: end + 1e5,
 			CaughtUpUs: end + 2e5, EndUs: end + 1e6, OutageMs: us / 1e3, LeaderlessMs: (us - 100) / 1e3,
@@ -286,7 +302,7 @@ func (g *Random) faultTrials(truth RandomArm, arm *result.Arm) {
 		g.result.Trials = append(g.result.Trials, trial)
 	}
 
-	fault := result.FaultSummary{Kind: faultkind.LeaderKill, Trials: len(all), OutageMs: outages(all)}
+	fault := result.FaultSummary{Kind: g.fault, Trials: len(all), OutageMs: outages(all)}
 	if len(undisturbed) == 0 {
 		fault.Disturbed = true
 	} else if len(undisturbed) < len(all) {

@@ -66,11 +66,23 @@ func Section(s *model.Study) page.Section {
 		Title: "Latency breakdown",
 		Blocks: []page.Block{
 			page.Paragraph("A sample of writes was traced from proposal to reply, through the node that completed the " +
-				"majority. The client, its connection and request parsing are not included. " + clockLimits(s)),
+				"majority. The client, its connection and request parsing are not included. " + clockLimits(s) +
+				DisturbedNote(s.Arms...)),
 			waterfall(s), layout.Fold("Tables of the stages",
 				layout.Tables(groupTable(s), meanings, batchTable(s), cumulative)...),
 		},
 	}
+}
+
+// DisturbedNote returns a sentence with a leading space if the stored stages of an arm lack the writes on a busy host,
+// as in results of earlier releases. Otherwise it returns "".
+func DisturbedNote(arms ...*model.Arm) string {
+	for _, a := range arms {
+		if st := a.Whole().Steady; st != nil && a.StagesUs["answered"].N < st.CommitUs.N {
+			return " Unlike the commit latency, the stages omit the time in which the host was busy."
+		}
+	}
+	return ""
 }
 
 func groupTable(s *model.Study) *table.Table {
@@ -153,7 +165,8 @@ func waterfall(s *model.Study) page.Block {
 	return page.Figure{
 		Figure: plot.Waterfall("waterfall", arms),
 		Caption: "Mean time of each stage; a stage starts where the one above ends. A stage that is long only in the slow " +
-			"group causes the tail. The writes of a group are not independent: one slow sync delays many.",
+			"group causes the tail. The writes of a group are not independent: one slow sync delays many." +
+			DisturbedNote(s.Arms...),
 	}
 }
 

@@ -3,6 +3,7 @@ package steady
 import (
 	"slices"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -27,11 +28,18 @@ func latencyThroughput(s *model.Study) page.Block {
 	caption := "Each point is one arm: its p99 response time, and the range of its runs. " +
 		"The latency of an overloaded arm is a lower bound."
 	return LatencyThroughput(s, "p99", caption, func(a *model.Arm) []plot.PanelPoint {
-		if rate := value(s, a, metric.Throughput).Value; rate > 0 {
-			return []plot.PanelPoint{lookup.Point(rate, value(s, a, metric.ResponseP99))}
-		}
-		return nil
+		return PointAtRate(value(s, a, metric.Throughput), value(s, a, metric.ResponseP99))
 	})
+}
+
+// PointAtRate returns the point of a latency at a throughput, or none if the throughput is missing.
+func PointAtRate(rate, latency result.Value) []plot.PanelPoint {
+	if rate.Value == 0 {
+		return nil
+	}
+	p := plot.PointOf(rate.Value, latency)
+	p.XBound = rate.Bound
+	return []plot.PanelPoint{p}
 }
 
 // LatencyThroughput plots a latency quantile against throughput. points returns an arm's measurements, one per load
@@ -40,9 +48,6 @@ func LatencyThroughput(s *model.Study, quantile, caption string, points func(*mo
 	var panel plot.Panel
 	for _, a := range s.Arms {
 		series := plot.PanelSeries{Label: a.Label, Points: points(a)}
-		if a.Overloaded && a.Steady != nil {
-			series.Label += " (overloaded)"
-		}
 		if len(series.Points) > 0 && !a.Baseline() { // each arm keeps the color that it has in the other charts
 			panel.Series = append(panel.Series, series)
 		}
@@ -55,7 +60,7 @@ func LatencyThroughput(s *model.Study, quantile, caption string, points func(*mo
 			Alt:    quantile + " latency against throughput, one series per arm.",
 			XLabel: "throughput, ops/s",
 			YLabel: quantile + " latency",
-			X:      plot.UnitCount,
+			X:      plot.UnitPerSecond,
 			Y:      plot.UnitMicroseconds,
 		}, []plot.Panel{panel}),
 		Caption: caption + " Lower and further right is better.",
@@ -69,7 +74,7 @@ func runsFigure(s *model.Study) page.Block {
 		panel := plot.RunPanel{Metric: []string{"p50", "p99"}[i]}
 		for _, a := range s.Arms {
 			if v := lookup.Value(s, a, key); len(v.PerRun) > 1 && !a.Overloaded {
-				panel.Rows = append(panel.Rows, lookup.Bar(a.Label, v))
+				panel.Rows = append(panel.Rows, plot.Bar{Label: a.Label, Value: v})
 			}
 		}
 		if len(panel.Rows) > 0 {

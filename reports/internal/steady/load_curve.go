@@ -2,7 +2,6 @@ package steady
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
@@ -17,8 +16,7 @@ import (
 
 // openValue returns an arm's value of a metric at rate i of its open loop. Its number is 0 if it is unknown.
 func openValue(s *model.Study, a *model.Arm, i int, name string) result.Value {
-	v, _ := s.Results.Arm(a.Name).ValueOrDetail(name, analysis.OpenRate(&a.Arm, i))
-	return v
+	return lookup.ValueOrDetail(s, a, analysis.Key{Name: name, At: analysis.OpenRate(&a.Arm, i)})
 }
 
 // LoadCurve draws the latency at each rate of the open loop that follows a closed one, or returns nil without one.
@@ -26,15 +24,13 @@ func LoadCurve(s *model.Study) page.Block {
 	var curves []plot.Curve
 	runs := 0
 	for _, a := range s.Arms {
-		curve := plot.Curve{Label: format.Arm(a.Label)}
+		curve := plot.Curve{Label: a.Label}
 		for i, p := range a.Open {
 			runs = max(runs, p.Runs)
-			p50 := openValue(s, a, i, metric.ResponseP50)
 			curve.Points = append(curve.Points, plot.CurvePoint{
-				P50:     lookup.Point(p.OfferedPerS, p50),
-				P99:     lookup.Point(p.OfferedPerS, openValue(s, a, i, metric.ResponseP99)),
+				P50:     plot.PointOf(p.OfferedPerS, openValue(s, a, i, metric.ResponseP50)),
+				P99:     plot.PointOf(p.OfferedPerS, openValue(s, a, i, metric.ResponseP99)),
 				Carried: p.Valid(),
-				AtLeast: p50.Bound == result.AtLeast,
 			})
 		}
 		curves = append(curves, curve)
@@ -44,15 +40,8 @@ func LoadCurve(s *model.Study) page.Block {
 	}
 
 	caption := fmt.Sprintf("An open loop at the same rates for every line, timed from the intended start of each "+
-		"operation. A point is the geometric mean of %s of %s, and a bar is their range. Such short runs miss rare "+
-		"stalls, so a longer load has a higher p99. A point is a lower bound if one of its runs fell behind.",
-		format.Plural(runs, "run"), s.Setting("open.duration"))
-	if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool {
-		return slices.ContainsFunc(a.Open, func(p result.OpenPoint) bool { return p.Inflated != "" || p.Disturbed })
-	}) {
-		caption += " Send lag, a busy host or the load's saturated link raised some latencies, which the table marks as " +
-			"upper bounds."
-	}
+		"operation. A point is the %s of %s of %s, and a bar is their range. Such short runs miss rare stalls, so a "+
+		"longer load has a higher p99.", lookup.Mean(s), format.Plural(runs, "run"), s.Setting("open.duration"))
 	return page.Figure{Figure: plot.LoadCurves("load-curve", curves), Caption: caption}
 }
 

@@ -1,17 +1,13 @@
 package steady
 
 import (
-	"iter"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
-	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
-	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -68,47 +64,4 @@ func derived(s *model.Study) string {
 		return " The split comes from the interval log, without up to 250 ms at either end of a run."
 	}
 	return ""
-}
-
-// operationsFigure plots the percentiles of reads and of writes. It returns nil unless a load had both.
-func operationsFigure(s *model.Study) (page.Block, error) {
-	if !slices.ContainsFunc(s.Arms, mixed) {
-		return nil, nil
-	}
-
-	histograms, err := s.SteadyHistograms()
-	panels := []plot.SpectrumPanel{{Label: "Reads"}, {Label: "Writes"}}
-	for _, a := range s.Arms {
-		h := histograms[a.Name]
-		if h == nil || !mixed(a) {
-			continue
-		}
-		for i, buckets := range []iter.Seq2[int64, int64]{h.Read.ForEachBucket, h.Write.ForEachBucket} {
-			n := int([]int64{h.Read.TotalCount(), h.Write.TotalCount()}[i])
-			line := plot.SpectrumArm{Label: a.Label, N: n, Response: percentiles(buckets, n)}
-			if n >= stats.MinSample(.5) {
-				panels[i].Arms = append(panels[i].Arms, line)
-			}
-		}
-	}
-
-	figure := plot.Spectrum("percentiles-by-operation",
-		slices.DeleteFunc(panels, func(p plot.SpectrumPanel) bool { return len(p.Arms) == 0 }))
-	return page.Figure{
-		Figure: figure,
-		Caption: "Response time of reads and of writes by percentile, all runs pooled; each panel has its own scale. An " +
-			"operation without a response counts as its timeout.",
-	}, err
-}
-
-// percentiles returns the line of a histogram with n values, whose buckets are in ascending order.
-func percentiles(buckets iter.Seq2[int64, int64], n int) (line []plot.Percentile) {
-	qs := plot.SpectrumQuantiles(n)
-	seen := 0
-	for us, count := range buckets {
-		for seen += int(count); len(qs) > 0 && stats.Rank(n, qs[0]) <= seen; qs = qs[1:] {
-			line = append(line, plot.Percentile{Q: qs[0], Us: float64(us)})
-		}
-	}
-	return line
 }

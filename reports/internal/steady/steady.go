@@ -277,12 +277,11 @@ func Section(s *model.Study) (page.Section, error) {
 	}
 
 	heat, err := heatFigure(s)
-	operations, operationsErr := operationsFigure(s)
 	return page.Section{
 		ID:    "steady",
 		Title: "Steady state",
 		Blocks: []page.Block{
-			page.Table{Table: leaders(s)}, operations, latencyThroughput(s),
+			page.Table{Table: leaders(s)}, operationsFigure(s), latencyThroughput(s),
 			layout.Fold("Each run", runsFigure(s)),
 			layout.Fold("Each step of the load schedule", layout.Tables(steps, stepOperations)...),
 			layout.Fold("Pooled percentiles, service time and send lag", page.Table{Table: pooled}),
@@ -290,5 +289,5 @@ func Section(s *model.Study) (page.Section, error) {
 			layout.Fold("Memory and disk use of each node", page.Table{Table: usageTable(s)}),
 			layout.Fold("Throughput and latency over time", ThroughputTimeline(s), heat),
 		},
-	}, cmp.Or(err, operationsErr)
+	}, err
 }

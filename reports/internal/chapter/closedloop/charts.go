@@ -16,6 +16,7 @@ import (
 // different injected impairments get separate panels.
 func (l *loops) bars() page.Block {
 	var panels []plot.BarPanel
+	names := map[string]string{}
 	for _, points := range l.points {
 		at := l.busiest(points)
 		for _, a := range l.Arms {
@@ -35,16 +36,16 @@ func (l *loops) bars() page.Block {
 				i, panels = len(panels), append(panels, plot.BarPanel{Title: title})
 			}
 
-			bar := lookup.Bar(a.Plain(), rate)
-			bar.Bound = a.Baseline()
-			panels[i].Bars = append(panels[i].Bars, bar)
+			panels[i].Bars = append(panels[i].Bars, plot.Bar{Label: a.Plain(), Value: rate, Reference: a.Baseline()})
+			names[a.Plain()] = a.Name
 		}
 	}
 
+	o := plot.BarOptions{Name: "rates", Title: "Throughput of each arm", Axis: "ops/s"}
 	return page.Figure{
-		Figure: plot.Bars("rates", "Throughput of each arm", "ops/s", panels),
-		Caption: "A bar is the geometric mean of the runs, and a dot is one run. The load is the one with the highest " +
-			"throughput. Each panel has its own scale." + l.baselineNote(),
+		Figure: plot.Bars(o, panels).Named(names),
+		Caption: "A bar is the " + lookup.Mean(l.Study) + " of the runs, and a dot is one run. The load is the one with " +
+			"the highest throughput. Each panel has its own scale." + l.baselineNote(),
 	}
 }
 
@@ -59,12 +60,10 @@ func (l *loops) latencyThroughput() page.Block {
 	name, latency := l.latency(l.busiest(l.points[0]))
 	return steady.LatencyThroughput(l.Study, name,
 		"Each point is one number of clients with commands of "+l.points[0][0].size()+
-			": the geometric mean of the runs, and the range of the "+name+" service time.",
+			": the "+lookup.Mean(l.Study)+" of the runs, and the range of the "+name+" service time.",
 		func(a *model.Arm) (points []plot.PanelPoint) {
 			for _, at := range l.points[0] {
-				if rate := l.value(a, at, metric.Throughput).Value; rate > 0 {
-					points = append(points, lookup.Point(rate, l.value(a, at, latency)))
-				}
+				points = append(points, steady.PointAtRate(l.value(a, at, metric.Throughput), l.value(a, at, latency))...)
 			}
 			return points
 		})
@@ -81,9 +80,9 @@ func (l *loops) byClients(name, title string, unit plot.Unit, names []string, al
 		for i, of := range all {
 			panel := plot.SystemPanel{Title: names[i] + ", " + points[0].size()}
 			for _, a := range l.Arms {
-				line := plot.SystemLine{Label: a.Label, Bound: a.Baseline()}
+				line := plot.SystemLine{Label: a.Label, Reference: a.Baseline()}
 				for _, at := range points {
-					line.Points = append(line.Points, lookup.Point(float64(at.clients), l.value(a, at, of)))
+					line.Points = append(line.Points, plot.PointOf(float64(at.clients), l.value(a, at, of)))
 				}
 				panel.Lines = append(panel.Lines, line)
 			}
@@ -97,7 +96,7 @@ func (l *loops) byClients(name, title string, unit plot.Unit, names []string, al
 			Title:   title + " by number of clients (log scales)",
 			Alt:     title + " against the number of clients.",
 			XLabel:  "clients",
-			YLabel:  "geometric mean and range of the runs",
+			YLabel:  lookup.Mean(l.Study) + " and range of the runs",
 			Y:       unit,
 			Columns: 2,
 		}, panels),

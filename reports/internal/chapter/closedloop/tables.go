@@ -96,7 +96,7 @@ func (l *loops) section() page.Section {
 		ID:    "closed",
 		Title: "Throughput and latency",
 		Blocks: []page.Block{
-			l.byClients("closed-throughput", "Throughput", plot.UnitCount, []string{"ops/s"}, metric.Throughput),
+			l.byClients("closed-throughput", "Throughput", plot.UnitPerSecond, []string{"ops/s"}, metric.Throughput),
 			l.byClients("closed-latency", "Service time", plot.UnitMicroseconds, []string{"p50", "p99"},
 				metric.ServiceP50, metric.ServiceP99),
 			page.Table{Table: open}, layout.Fold("Background work during the open loop", page.Table{Table: work}),

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -186,13 +185,8 @@ func (s *courses) segmentSpectrum() page.Block {
 					all.Merge(l)
 				}
 			}
-			if n := all.Response.Len(); n >= stats.MinSample(.5) {
-				panel.Arms = append(panel.Arms, plot.SpectrumArm{
-					Label:    name,
-					N:        n,
-					Response: model.Percentiles(&all.Response),
-					Service:  model.Percentiles(&all.Service),
-				})
+			if line := all.Line(name); len(line.Response) > 0 {
+				panel.Arms = append(panel.Arms, line)
 			}
 		}
 

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/stages"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -139,6 +140,6 @@ func (p Part) breakdown() page.Block {
 		Caption: "A typical commit lies between p49 and p51 of its run. Queueing is the wait for an event loop, the " +
 			"window or an earlier disk write. The fsync and the network are those of the node that completed the majority; " +
 			"the latter includes the transport's code and its wait for a CPU. The minimum is one fsync and one round " +
-			"trip, each timed on the idle host.",
+			"trip, each timed on the idle host." + stages.DisturbedNote(a),
 	}
 }

@@ -88,12 +88,12 @@ func (p Part) aroundKill() []page.Block {
 	figure := func(id, title, caption string, panel drawing.Panel, y drawing.Axis) page.Block {
 		panel.Refs = []drawing.Ref{drawing.Dashed(0, drawing.Danger, "kill")}
 		l := drawing.Lines{
-			X:      drawing.Axis{Label: "ms since the kill", Unit: drawing.Count, Ends: drawing.Tight},
+			X:      drawing.Axis{Label: "ms since the kill", Unit: drawing.Count, Symbol: "ms", Ends: drawing.Tight},
 			Y:      y,
 			Panels: []drawing.Panel{panel},
 			Height: 130,
 		}
-		return page.Figure{Figure: l.Figure(id, title, title+".", "arm", "ms"), Caption: caption}
+		return page.Figure{Figure: p.withArmNames(l.Figure(id, title, title+".", "arm", "ms")), Caption: caption}
 	}
 
 	return []page.Block{
@@ -120,7 +120,7 @@ func rateAxis(rates drawing.Panel, offered float64) drawing.Axis {
 		}
 	}
 
-	axis := drawing.Axis{Label: "acknowledged ops/s", Unit: drawing.Count, Limit: 2 * offered, Count: 4}.Fit(peak)
+	axis := drawing.Axis{Label: "acknowledged ops/s", Unit: drawing.PerSecond, Limit: 2 * offered, Count: 4}.Fit(peak)
 	if peak > axis.Max {
 		axis.Label += " (peak of " + format.Ops(peak) + " cut off)"
 	}

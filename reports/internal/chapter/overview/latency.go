@@ -1,29 +1,21 @@
 package overview
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 
-	"gonum.org/v1/plot"
-
 	"github.com/raftmark/raftmark/bench/analysis"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/answer"
-	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/plot"
 )
 
 // responseCurves is the name of the chart of response times by percentile in a part's report.
 const responseCurves = "percentiles"
-
-// commit returns the commit latency of an arm: from a proposal to its reply, at the leader.
-func commit(a *model.Arm) result.Quantiles { return a.StagesUs["answered"] }
 
 // traced reports whether all arms have a commit latency. Other systems and services have none.
 func (p Part) traced() bool {
@@ -91,47 +83,26 @@ func (p Part) curves() []page.Block {
 
 // percentiles draws the commit latency of each arm against the percentile.
 func (p Part) percentiles() page.Block {
-	d := drawing.NewData("Commit latency against percentile, one line per arm. ", "arm", "quantile", "us")
-	var panel drawing.Panel
-	for i, a := range p.Arms {
-		var sample stats.Weighted
-		for k := range p.Stages {
-			if row := &p.Stages[k]; row.Arm == a.Name && row.Phase == "steady" && row.AnsweredUs >= 0 {
-				sample.Add(float64(row.AnsweredUs), 1)
+	var arms []plot.SpectrumArm
+	for _, a := range p.Arms {
+		var commits stats.Weighted
+		for i := range p.Stages {
+			if row := &p.Stages[i]; row.Arm == a.Name && row.SteadyCommit() {
+				commits.Add(float64(row.AnsweredUs), 1)
 			}
 		}
 
-		line := drawing.Series{Style: drawing.Style{Label: name(a), Tint: drawing.ArmTint(i, name(a))}}
-		for _, pt := range model.Percentiles(&sample) {
-			if pt.Q >= .1 && pt.Q < .9991 {
-				d.Row(a.Name, fmt.Sprintf("%.6f", pt.Q), pt.Us)
-				line.Add(1/(1-pt.Q), max(pt.Us, 1))
-			}
-		}
-
-		d.Sayf("%s: p50 %s. ", name(a), p.text(a, analysis.Key{Name: metric.CommitP50}))
-		panel.Series = append(panel.Series, line)
-	}
-
-	l := drawing.Lines{
-		X: drawing.Axis{
-			Label: "percentile",
-			Log:   true,
-			Ends:  drawing.Tight,
-			Ticks: plot.ConstantTicks{
-				{Value: 2, Label: "p50"}, {Value: 10, Label: "p90"}, {Value: 100, Label: "p99"}, {Value: 1e3, Label: "p99.9"},
-			},
-		},
-		Y:         drawing.Axis{Label: "commit latency (log)", Unit: drawing.Microseconds, Log: true, Ends: drawing.Steps},
-		Panels:    []drawing.Panel{panel},
-		Height:    250,
-		EndLabels: true,
+		fastest := func(pt plot.Percentile) bool { return pt.Q < .1 } // they would stretch the axis
+		arms = append(arms, plot.SpectrumArm{
+			Label:    name(a),
+			Response: slices.DeleteFunc(model.Percentiles(&commits), fastest),
+			Values:   steady.PercentileValues(p.Study, a, metric.CommitP50, metric.CommitP99),
+		})
 	}
 
 	return page.Figure{
-		Figure: d.Figure("commit-percentiles", "Commit latency by percentile", l.Draw),
-		Caption: "The traced writes of all runs together, " + cmp.Or(each(p.Arms, func(a *model.Arm) string {
-			return format.Grouped(int64(commit(a).N))
-		}), "none") + ". A line ends at the highest percentile for which its sample is large enough.",
+		Figure: p.withArmNames(plot.CommitSpectrum("commit-percentiles", arms)),
+		Caption: steady.PercentilesLegend(p.Study, "traced writes") +
+			" A line ends at the highest percentile for which its sample is large enough.",
 	}
 }

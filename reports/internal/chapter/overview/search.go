@@ -50,7 +50,8 @@ func (p Part) knee() content {
 
 // search draws the p99 of the short and the long attempts against the offered rate.
 func (p Part) search(s *result.Saturation) page.Block {
-	d := drawing.NewData("The p99 response time against the offered rate. ", "arm", "attempts", "rate_per_s", "p99_us")
+	d := drawing.NewData("The p99 response time against the offered rate. ", "arm", "attempts", "rate_per_s", "p99_us",
+		"bound")
 	limit := drawing.Dashed(s.SLOP99Us, drawing.Danger, "limit "+format.Time(s.SLOP99Us))
 	limit.Level = true
 	panel := drawing.Panel{Refs: []drawing.Ref{limit}}
@@ -65,7 +66,7 @@ func (p Part) search(s *result.Saturation) page.Block {
 			}
 
 			for _, r := range p.attempts(a, long) {
-				d.Row(a.Name, label, r.RatePerS, r.P99Us)
+				d.Row(a.Name, label, r.RatePerS, r.P99Us, "")
 				line.Add(r.RatePerS, r.P99Us)
 			}
 
@@ -77,10 +78,14 @@ func (p Part) search(s *result.Saturation) page.Block {
 		}
 
 		if v, ok := p.value(a, kneeKey()); ok {
+			d.Row(a.Name, "knee", v.Value, "", v.Bound)
 			d.Sayf("%s sustains %s. ", name(a), format.Value(v))
 			knee := drawing.Dashed(v.Value, drawing.ArmTint(i, name(a)), "")
 			if len(p.Arms) == 1 {
 				knee.Text = "sustained"
+			}
+			if v.Bound != result.Exact {
+				knee.Label = fmt.Sprintf("sustained %s: %s bound", over(a), v.Bound)
 			}
 			panel.Refs = append(panel.Refs, knee)
 		}

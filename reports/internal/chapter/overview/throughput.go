@@ -77,7 +77,8 @@ func (p Part) capacity() content {
 	}
 
 	c.charts = []page.Block{bars{id: "peak", title: "Throughput on a small state", axis: "ops/s", key: key}.of(p)}
-	if curve := steady.LoadCurve(p.Study); curve != nil {
+	if curve, ok := steady.LoadCurve(p.Study).(page.Figure); ok {
+		curve.Figure = curve.Named(p.Calls.Names())
 		numbers := page.Table{Table: steady.LoadCurveTable(p.Study)}
 		c.charts = []page.Block{curve, c.charts[0], layout.Fold("Latency at each rate", numbers)}
 	}

@@ -5,15 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"gonum.org/v1/plot/vg/draw"
-
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/drawing"
+	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/plot"
 )
 
 // value returns an arm's value in the part's table, if it may be quoted.
@@ -57,44 +55,31 @@ type bars struct {
 }
 
 func (b bars) of(p Part) page.Block {
-	const labelMax = 20 // a longer label does not fit next to its bar on a phone
-
-	rows := drawing.Rows{X: drawing.Axis{Label: b.axis, Unit: drawing.Count, Pad: .25, Count: 4}, Lane: 18, Gap: 10}
-	d := drawing.NewData("One bar per arm, and a dot per run. ", "panel", "arm", "run", "value")
-	var panel drawing.RowPanel
-	for i, a := range p.Arms {
-		row := drawing.Row{Label: name(a)}
-		lane := drawing.Lane{Tint: drawing.Muted}
+	var panel plot.BarPanel
+	for _, a := range p.Arms {
+		v, ok := p.value(a, b.key)
+		bar := plot.Bar{Label: name(a), Value: v}
 		if b.absent != nil {
-			lane.Text = b.absent(a)
+			bar.Absent = b.absent(a)
 		}
-
-		if v, ok := p.value(a, b.key); ok && lane.Text == "" {
-			if v.Unit == metric.Micros {
-				rows.X.Unit = drawing.Microseconds
-			}
-
-			tint := drawing.ArmTint(i, row.Label)
-			row.Value = format.Value(v)
-			lane.AddRange(drawing.Style{Tint: tint, Box: true, Alpha: .4}, 0, v.Value)
-			lane.Add(drawing.Style{Tint: tint, Glyph: draw.CircleGlyph{}, Radius: 2.5}, v.PerRun...)
-			d.Row("", a.Name, "geometric mean", v.Value)
-			for k, value := range v.PerRun {
-				d.Row("", a.Name, v.Runs[k], value)
-			}
-		} else {
-			lane.Text = cmp.Or(lane.Text, "not measured")
+		if !ok {
+			bar.Absent = cmp.Or(bar.Absent, "not measured")
 		}
-
-		d.Sayf("%s: %s. ", row.Label, row.Value+lane.Text)
-		row.Lanes = []drawing.Lane{lane}
-		rows.Above = rows.Above || len(row.Label) > labelMax
-		panel.Rows = append(panel.Rows, row)
+		panel.Bars = append(panel.Bars, bar)
 	}
 
-	rows.Panels = []drawing.RowPanel{panel}
+	o := plot.BarOptions{Name: b.id, Title: b.title, Axis: b.axis, ValueRow: "geometric mean"}
 	return page.Figure{
-		Figure:  d.Figure(b.id, b.title, rows.Draw),
-		Caption: sentences("A dot is one run or trial, and a bar is their geometric mean.", b.caption),
+		Figure:  p.withArmNames(plot.Bars(o, []plot.BarPanel{panel})),
+		Caption: sentences("A dot is one run or trial, and a bar is their "+lookup.Mean(p.Study)+".", b.caption),
 	}
+}
+
+// withArmNames returns a chart whose CSV file has the stored names of the arms instead of their labels.
+func (p Part) withArmNames(f plot.Figure) plot.Figure {
+	names := map[string]string{}
+	for _, a := range p.Arms {
+		names[name(a)] = a.Name
+	}
+	return f.Named(names)
 }

@@ -31,16 +31,7 @@ func curves(s *model.Study, all []search) page.Block {
 			o.FloorUs = *x.FloorUs
 		}
 
-		arm := plot.SaturationArm{Label: x.Label, Knee: math.NaN()}
-		if x.Saturation.LowerBound {
-			arm.Label += " (knee: a lower bound)"
-		}
-		if x.knee.Value > 0 {
-			arm.Knee = x.knee.Value
-			arm.KneeLow = slices.Min(x.knee.PerRun)
-			arm.Top = slices.Max(x.knee.PerRun)
-		}
-
+		arm := plot.SaturationArm{Label: x.Label, Knee: x.knee}
 		for i := range s.Saturation {
 			r := &s.Saturation[i]
 			if r.Arm == x.Name && r.Phase == result.SaturationSearch && r.Outcome != result.OutcomeInvalid && r.P50Us > 0 {
@@ -120,8 +111,13 @@ func attempts(s *model.Study, all []search) page.Block {
 		panels = append(panels, panel)
 	}
 
+	caption := "A filled dot is an attempt that was sustained, and a red ring one that was missed."
+	if slices.ContainsFunc(all, func(x search) bool { return len(x.Saturation.WholeShares) > 0 }) {
+		caption += " An attempt omits the time in which the host was busy."
+	}
+
 	return page.Figure{
 		Figure:  plot.LoadDots("load", "p99 latency of every attempt", all[0].Saturation.SLOP99Us, panels),
-		Caption: "A filled dot is an attempt that was sustained, and a red ring one that was missed.",
+		Caption: caption,
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/lookup"
@@ -14,17 +15,11 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// roundTripTable returns the p50 round trips. The result's table has them only for one message in flight.
+// roundTripTable returns the p50 round trips.
 func roundTripTable(s *model.Study, inFlight int) *table.Table {
-	if inFlight == 1 {
-		return bySize(s, "p50 round trip with 1 in flight. Values are geometric means of the runs.", result.ModeEcho, 1,
-			func(a *model.Arm, at point) table.Cell { return lookup.Cell(at.value(s, a)) })
-	}
-
-	caption := fmt.Sprintf("p50 round trip with %d in flight. Values are medians over runs, with 95%% confidence "+
-		"intervals.", inFlight)
+	caption := fmt.Sprintf("p50 round trip with %d in flight. Values are geometric means of the runs.", inFlight)
 	return bySize(s, caption, result.ModeEcho, inFlight, func(a *model.Arm, at point) table.Cell {
-		return format.Median(cellOf(a, at.mode, at.size, at.inFlight).P50Us, format.Duration)
+		return lookup.Cell(cellValue(s, a, cellOf(a, at.mode, at.size, at.inFlight), metric.ServiceP50))
 	})
 }
 
@@ -60,10 +55,10 @@ func bySize(s *model.Study, caption, mode string, inFlight int, of func(*model.A
 }
 
 func heartbeatTable(s *model.Study) *table.Table {
-	t := s.Table("Heartbeat round trips. All runs are pooled. The limit applies to the maximum from the "+
-		"intended start.", 1,
+	t := s.Table("Heartbeat round trips. The p99 and the max pool all runs, and the other columns omit the "+
+		"disturbed ones. The limit applies to the maximum from the intended start.", 1,
 		"background", "n", "p50", "p99", "max", "max from intended start", "limit", "background rate", "snapshot time",
-		"excluded runs")
+		"disturbed runs")
 	for _, background := range backgrounds {
 		for _, a := range armsOf(s) {
 			h := delayOf(a, background[0])
@@ -79,8 +74,8 @@ func heartbeatTable(s *model.Study) *table.Table {
 			}
 
 			q := h.RoundTripUs
-			a.Row(t, table.Of(background[1]), format.Count(q.N), format.P50(q), format.P99(q),
-				format.Maybe(q.Max, format.Duration),
+			p99, slowest := heartbeatTail(s, a, h)
+			a.Row(t, table.Of(background[1]), format.Count(q.N), format.P50(q), lookup.Cell(p99), lookup.Cell(slowest),
 				format.Maybe(h.FromDueUs.Max, format.Duration), limit, format.Maybe(h.BesideBytesPerS.Median, format.Bandwidth),
 				format.Maybe(h.SnapshotUs.Median, format.Duration), format.Count(h.Disturbed))
 		}
@@ -101,14 +96,16 @@ func costs(s *model.Study) (blocks []page.Block) {
 			mode = result.ModeStream
 		}
 
-		t := s.Table("Cost per message, "+pointName(mode, n)+": medians over runs, for both processes together. Bytes "+
+		t := s.Table("Cost per message, "+pointName(mode, n)+", for both processes together. The columns up to CPU are "+
+			"geometric means of all runs, and the others are medians of the undisturbed runs. Bytes "+
 			"exclude TCP, UDP and IP headers. Interrupt time has a resolution of 10 ms per point.", 1, "size", "p50", "p99",
-			"messages/s", "CPU", "interrupts", "allocations", "bytes", "segments", "system calls", "excluded runs")
+			"messages", "CPU", "interrupts", "allocations", "bytes", "segments", "system calls", "disturbed runs")
 		for _, size := range sizesOf(s, mode) {
 			for _, a := range armsOf(s) {
 				if c := cellOf(a, mode, size, n); c != nil {
-					a.Row(t, table.Of(format.Size(size)), duration(c.P50Us), duration(c.P99Us), number(c.PerS),
-						duration(c.CPUUsPerMessage), duration(c.SoftirqUsPerMessage), number(c.AllocsPerMessage),
+					value := func(name string) table.Cell { return lookup.Cell(cellValue(s, a, c, name)) }
+					a.Row(t, table.Of(format.Size(size)), value(metric.ServiceP50), value(metric.ServiceP99),
+						value(metric.Throughput), value(metric.CPU), duration(c.SoftirqUsPerMessage), number(c.AllocsPerMessage),
 						number(c.BytesPerMessage), number(c.SegmentsPerMessage), number(c.CallsPerMessage), format.Count(c.Disturbed))
 				}
 			}

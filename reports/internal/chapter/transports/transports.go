@@ -23,12 +23,6 @@ func Is(s *model.Study) bool { return len(armsOf(s)) > 0 }
 // size.
 const anyWindow = 0
 
-// statistic extracts one statistic from a measurement.
-type statistic func(*result.ExchangeCell) result.Median
-
-func roundTrip(c *result.ExchangeCell) result.Median { return c.P50Us }
-func bandwidth(c *result.ExchangeCell) result.Median { return c.BytesPerS }
-
 // point is one load level.
 type point struct {
 	mode           string
@@ -164,8 +158,8 @@ func method() []string {
 		"Each point is measured on one transport after the other, in alternating order. Each run has new processes.",
 		"Heartbeats follow a fixed schedule. The background traffic is 8 MiB of appends in 1 MiB messages, or 2 MiB of a " +
 			"snapshot in 256 KiB chunks. The limit applies from a heartbeat's intended start to its reply.",
-		"A point of a run is excluded if other programs used more than a fifth of the CPUs. The result is invalid if a " +
-			"message was lost, or if more than a tenth of a transport's points or a third of a point's runs are excluded.",
+		"A point of a run is disturbed if other programs used more than a fifth of the CPUs. The result is invalid if a " +
+			"message was lost, or if more than a tenth of a transport's points or a third of a point's runs are disturbed.",
 	}
 }
 

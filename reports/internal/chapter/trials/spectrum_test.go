@@ -16,25 +16,7 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// The percentile chart shades the range between the fastest and the slowest run. That range ends at the highest
-// percentile for which the shortest run has enough operations.
-func TestRunToRunRangeSpansFastestToSlowestRun(t *testing.T) {
-	runs := []result.SteadyRun{
-		{ResponseUs: result.Quantiles{P50: new(100.0), P90: new(150.0), P99: new(900.0)}},
-		{ResponseUs: result.Quantiles{P50: new(200.0), P90: new(450.0)}},
-		{ResponseUs: result.Quantiles{P50: new(300.0), P90: new(350.0), P99: new(500.0)}},
-	}
-
-	want := []plot.PercentileRange{{Q: .5, LowUs: 100, HighUs: 300}, {Q: .9, LowUs: 150, HighUs: 450}}
-	if got := runBand(runs); !slices.Equal(got, want) {
-		t.Errorf("got %+v, want %+v", got, want)
-	}
-	if runBand(runs[:1]) != nil {
-		t.Error("got a run-to-run range for a single run, want nil")
-	}
-}
-
-// The recorded operations are a sample. The curve must be that of all operations, if the result has it.
+// The curve must be that of all operations.
 func TestCurveAgreesWithTheTables(t *testing.T) {
 	quoted := hdrhistogram.New(1, 1e9, 3)
 	for i := range int64(20_000) {
@@ -55,14 +37,7 @@ func TestCurveAgreesWithTheTables(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	const sampledUs = 12_500
-	curve := func() []plot.Percentile {
-		x := newSpectrum(model.New(r))
-		for range 1000 {
-			x.seen[x.Arms[0]].faultFree.Add(&result.OpRow{SampledOneIn: 1, Outcome: "ok"}, sampledUs)
-		}
-		return x.panels()[0].Arms[0].Response
-	}
+	curve := func() []plot.Percentile { return newSpectrum(model.New(r)).panels()[0].Arms[0].Response }
 
 	line := curve()
 	ascending := slices.IsSortedFunc(line, func(a, b plot.Percentile) int { return cmp.Compare(a.Us, b.Us) })
@@ -73,10 +48,12 @@ func TestCurveAgreesWithTheTables(t *testing.T) {
 		t.Errorf("got %v, want a line through %v", line, p99)
 	}
 
-	// The export omits disturbed time, which the result's table includes. Only the recorded operations cover it.
-	r.Summary.Arms[0].Steady.Whole = &result.RunLatencies{ResponseUs: result.Quantiles{N: 21_000, Max: new(13_000.0)}}
-	if line := curve(); line[0].Us != sampledUs {
-		t.Errorf("with disturbed time: got %v, want the recorded operations", line)
+	// The export of an earlier release omits disturbed time, which the result's table includes.
+	r.Summary.Arms[0].Steady.Whole = &result.RunLatencies{ResponseUs: result.Quantiles{
+		N: 21_000, P50: new(3100.0), P99: new(12_500.0), Max: new(13_000.0),
+	}}
+	if got, want := curve(), []plot.Percentile{{Q: .5, Us: 3100}, {Q: .99, Us: 12_500}}; !slices.Equal(got, want) {
+		t.Errorf("with disturbed time: got %v, want %v", got, want)
 	}
 }
 

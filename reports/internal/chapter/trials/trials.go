@@ -20,9 +20,6 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	if err := s.EachOp(f.Take, operations.take); err != nil {
 		return layout.Chapter{}, err
 	}
-	if err := operations.fromIntervals(); err != nil {
-		return layout.Chapter{}, err
-	}
 
 	o := f.Opening()
 	if len(s.Arms) == 1 {
