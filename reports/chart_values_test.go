@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
@@ -248,18 +249,18 @@ func (c *chart) checkBySize() {
 	name := map[string]string{"round-trip": metric.ServiceP50, "throughput": metric.Throughput, "cpu": metric.CPU}[c.name]
 	for _, row := range c.rows {
 		size := row.number("x")
-		at := fmt.Sprintf("mode=stream,payload=%.0fB,", size)
-		if n := capture(`(\d+) in flight`, row["panel"]); n != "" {
-			at = fmt.Sprintf("mode=echo,payload=%.0fB,in_flight=%s,", size, n)
-		}
-
 		factor := 1.0
 		if row["y_unit"] == "B/s" {
 			factor = size
 		}
+
+		inFlight := capture(`(\d+) in flight`, row["panel"]) // empty for a stream
 		values := c.values(row["series"], name)
-		i := slices.IndexFunc(values, func(v result.Value) bool { return strings.HasPrefix(v.Point+",", at) })
-		if c.want(i >= 0, "got %v, but the table has no %s at %s", row, name, at) {
+		i := slices.IndexFunc(values, func(v result.Value) bool {
+			payload, _ := strconv.ParseFloat(capture(`payload=(\d+)`, v.Point), 64)
+			return sameDigits(size, payload) && capture(`mode=echo.*in_flight=(\d+)`, v.Point) == inFlight
+		})
+		if c.want(i >= 0, "got %v, but the table has no %s there", row, name) {
 			c.wantPoint(row, factor, values[i])
 		}
 	}

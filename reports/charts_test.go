@@ -98,7 +98,8 @@ func checkCharts(t *testing.T, dir string) (problems, patterns []string) {
 	paths, _ := filepath.Glob(filepath.Join(dir, result.ReportDir, "figures", "*.csv")) // the pattern is valid
 	sources := map[string]chart{}
 	for _, file := range paths {
-		name := strings.TrimSuffix(filepath.Base(file), ".csv")
+		// A chart with this suffix also has the invalid arms.
+		name := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(file), ".csv"), "-all-arms")
 		i := slices.IndexFunc(chartChecks, func(c chartCheck) bool { ok, _ := path.Match(c.pattern, name); return ok })
 		if i < 0 {
 			problems = append(problems, "chart "+name+" has no entry in chartChecks")

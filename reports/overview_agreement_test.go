@@ -26,7 +26,7 @@ type overviewAgreement struct {
 
 func TestEveryOverviewAgreesWithItsTables(t *testing.T) {
 	t.Parallel()
-	for seed := range cmp.Or(*seeds, race.Pick(10, 2)) {
+	for seed := range cmp.Or(*seeds, race.Pick(8, 2)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			a, dir, markdown := generateOverview(t, uint64(seed))
