@@ -34,14 +34,8 @@ func newOperationHistograms() OperationHistograms {
 	}
 }
 
-// SteadyHistograms reads the response times of the steady phases from intervals.hlog, by arm name. It omits an
-// interval that also has operations of another phase, so each run may lack up to 250 ms at either end. The map is empty
-// if the file is missing.
-func (r *Result) SteadyHistograms() (map[string]*ArmHistograms, error) {
-	return r.histogramsIn(r.steadySpans())
-}
-
-// histogramsIn sums the intervals that lie within each period. The periods of an arm are sorted and disjoint.
+// histogramsIn sums the intervals that lie within each period, by arm name. The periods of an arm are sorted and
+// disjoint. Each may lack up to 250 ms at either end. The map is empty if intervals.hlog is missing.
 func (r *Result) histogramsIn(spans map[string][]period) (map[string]*ArmHistograms, error) {
 	arms := map[string]*ArmHistograms{}
 	if len(spans) == 0 {

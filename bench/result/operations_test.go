@@ -110,16 +110,9 @@ func TestOpenSeparatesReadsFromWritesOfEarlierReleases(t *testing.T) {
 	}
 }
 
-func TestOneKindOfOperationHasHistogramsButNoSplit(t *testing.T) {
+func TestOneKindOfOperationHasNoSplit(t *testing.T) {
 	r := storeUnsplit(t, "set")
 	if got := r.Summary.Arms[0].Steady.WriteResponseUs; got.N != 0 {
 		t.Errorf("got a split with the writes %v, want none", got)
-	}
-	arms, err := r.SteadyHistograms()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if reads, writes := arms["a"].Read.TotalCount(), arms["a"].Write.TotalCount(); reads != 0 || writes != 50 {
-		t.Errorf("got %d reads and %d writes, want 0 and 50", reads, writes)
 	}
 }

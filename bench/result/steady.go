@@ -30,7 +30,7 @@ type Steady struct {
 	// Held counts the writes that waited in the generator's backlog under overload, whether they were then sent or shed.
 	Held int64 `json:"held,omitempty"`
 	// ReadResponseUs and WriteResponseUs divide ResponseUs by operation. They are empty unless there were both. For an
-	// earlier release, [Open] derives them from [Result.SteadyHistograms].
+	// earlier release, [Open] derives them from [Result.Intervals].
 	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
 	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
 	// CommittedPerS is the number of log entries that the cluster committed per second, including writes whose reply

@@ -50,7 +50,7 @@ func LoadCurves(name string, curves []Curve) Figure {
 			highest = max(highest, p.P50.X)
 			if !p.Carried {
 				d.Row(c.Label, p.P50.X, false, "", "", "", "", "")
-				d.Sayf("%s did not carry %s. ", c.Label, format.Rate(p.P50.X))
+				d.Sayf("%s did not carry %s. ", format.Arm(c.Label), format.Rate(p.P50.X))
 				continue
 			}
 
@@ -64,7 +64,8 @@ func LoadCurves(name string, curves []Curve) Figure {
 		}
 
 		if exact.X > 0 {
-			d.Sayf("%s carried %s with a p50 of %s. ", c.Label, format.Rate(exact.X), format.Duration(exact.Y))
+			d.Sayf("%s carried %s with a p50 of %s. ", format.Arm(c.Label), format.Rate(exact.X),
+				format.Duration(exact.Y))
 		}
 		p99.Series = append(p99.Series, upper)
 		p50.Series = append(p50.Series, lower)

@@ -82,7 +82,7 @@ func spectrum(name, latency, words string, l drawing.Lines, panels []SpectrumPan
 				line.Add(1/(1-pt.Q), max(pt.Us, 1))
 			}
 			for _, pt := range arm.Service {
-				row("service", pt.Q, pt.Us, result.Exact)
+				row("service", pt.Q, pt.Us, arm.boundAt(pt.Q))
 			}
 
 			dots := drawing.Series{Style: drawing.Style{Label: arm.Label, Glyph: draw.CircleGlyph{}}}

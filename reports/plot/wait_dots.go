@@ -20,7 +20,8 @@ type WaitRow struct {
 
 // Wait is the outage of one trial.
 type Wait struct {
-	Ms float64
+	Ms    float64
+	Bound result.Limit
 	Link
 }
 
@@ -45,7 +46,7 @@ func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 		}) {
 			d.Row(r.Label, w.Ms, drawing.NumberOrNone(valueMs(r.Value)), r.Value.Bound)
 			sample = append(sample, w.Ms)
-			lane.Items = append(lane.Items, drawing.Item{Style: style, From: w.Ms, To: w.Ms, Link: w.Link})
+			lane.Items = append(lane.Items, drawing.Item{Style: style, From: w.Ms, To: w.Ms, Bound: w.Bound, Link: w.Link})
 		}
 
 		all = append(all, sample...)

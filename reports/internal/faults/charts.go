@@ -75,10 +75,12 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 			})
 		}
 
-		if a.Censored[kind] != nil { // these trials have no rows to link to
-			for _, ms := range s.outages(a, kind) {
-				row.Waits = append(row.Waits, plot.Wait{Ms: ms})
+		for _, t := range a.Censored[kind] { // these trials have no rows to link to
+			wait := plot.Wait{Ms: t.OutageMs}
+			if t.NoFailoverMs > 0 {
+				wait = plot.Wait{Ms: t.NoFailoverMs, Bound: result.AtLeast}
 			}
+			row.Waits = append(row.Waits, wait)
 		}
 
 		all = append(all, s.outages(a, kind)...)

@@ -58,7 +58,7 @@ func TestPeakRestsOnAllRuns(t *testing.T) {
 	}
 
 	data := string(l.bars().(page.Figure).CSV())
-	for _, want := range []string{",all,2000\n", ",1,1000\n", ",2,8000\n", ",3,1000\n"} {
+	for _, want := range []string{",all,2000,", ",1,1000,", ",2,8000,", ",3,1000,"} {
 		if !strings.Contains(data, want) {
 			t.Errorf("got %q, want %q", data, want)
 		}

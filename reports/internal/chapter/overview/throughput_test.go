@@ -39,7 +39,7 @@ func TestHeadlineIsTheClosedLoopAndTheCurveMarksWhatWasNotCarried(t *testing.T) 
 	reporttest.Contains(t, unwrapped(r), "TLS beats QUIC, with 1.2", "!More runs are needed to compare the throughput")
 
 	data := reporttest.Read(t, filepath.Dir(r.Page), "figures", "load-curve.csv")
-	reporttest.Contains(t, data, "TLS,10000,true,2000,10000", "TLS,90000,true", "QUIC,90000,false,,")
+	reporttest.Contains(t, data, "tls,10000,true,2000,10000", "tls,90000,true", "quic,90000,false,,")
 	reporttest.Contains(t, reporttest.Read(t, r.Page), "QUIC did not carry 90,000/s", "0 of 2 runs", `"fig-kill-latency"`)
 }
 

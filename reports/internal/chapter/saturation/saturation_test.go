@@ -35,7 +35,7 @@ func TestSaturationGolden(t *testing.T) {
 func TestGeneratorLimitedKneeIsLowerBound(t *testing.T) {
 	rendered := reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{LateGenerator: true}))
 	reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), "with QUIC is a lower bound, because",
-		"the generator was late: send lag p99 90000 µs", "QUIC (knee: a lower bound)")
+		"the generator was late: send lag p99 90000 µs", "QUIC: the knee is at ≥ 5,243/s")
 	reporttest.Contains(t, rendered.Headline, "≥ ", "an invalid attempt", "!beats")
 	if rendered.Stamp != "" {
 		t.Errorf("got warning stamp %q, want none", rendered.Stamp)
