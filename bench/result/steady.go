@@ -2,8 +2,15 @@ package result
 
 import (
 	"slices"
+	"time"
 
 	"github.com/raftmark/raftmark/internal/finding"
+)
+
+// An operation is stalled if it takes at least StallMin, and StallMedians times the median of its run.
+const (
+	StallMin     = 50 * time.Millisecond
+	StallMedians = 10
 )
 
 // Steady summarizes an open-loop phase. Response times cover all operations. An unsuccessful operation is recorded with
@@ -23,7 +30,7 @@ type Steady struct {
 	// Held counts the writes that waited in the generator's backlog under overload, whether they were then sent or shed.
 	Held int64 `json:"held,omitempty"`
 	// ReadResponseUs and WriteResponseUs divide ResponseUs by operation. They are empty unless there were both. For an
-	// earlier release, [Open] derives them from [Result.SteadyHistograms].
+	// earlier release, [Open] derives them from [Result.Intervals].
 	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
 	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
 	// CommittedPerS is the number of log entries that the cluster committed per second, including writes whose reply
