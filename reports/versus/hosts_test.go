@@ -129,7 +129,7 @@ func TestOutagesAreNotComparedIfTheRoundTripsChangedTheElectionTimeout(t *testin
 		got, lines, err := checkLimits(comparison, []gate.Limit{{Metric: "outage", Most: 0.1}})
 		explained := strings.Contains(comparison.Text(), "different election timeouts")
 		if err != nil || got != c.want || explained != (c.want == result.GateInconclusive) {
-			t.Errorf("%s: got the gate %d with %q and the error %v, want %d", name, got, lines, err, c.want)
+			t.Errorf("%s: got the gate %s with %q and the error %v, want %s", name, got, lines, err, c.want)
 		}
 	}
 }

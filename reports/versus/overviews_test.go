@@ -45,7 +45,7 @@ func TestOverviewsAreComparedByQuestion(t *testing.T) {
 		}
 	}
 	if outcome, _, err := checkLimits(c, []gate.Limit{{Most: .1}}); outcome != result.GateFailed || err != nil {
-		t.Errorf("limit without a metric name: got gate %d and error %v, want a failure", outcome, err)
+		t.Errorf("limit without a metric name: got gate %s and error %v, want a failure", outcome, err)
 	}
 	if _, err := c.WritePage(filepath.Join(t.TempDir(), "page")); err != nil {
 		t.Error(err)
@@ -54,7 +54,7 @@ func TestOverviewsAreComparedByQuestion(t *testing.T) {
 	c, text = compareOverviews(t, base, base)
 	reporttest.Contains(t, text, "TCP, heavy load", "!left out")
 	if outcome, lines, _ := checkLimits(c, []gate.Limit{{Most: .1}}); outcome != result.GatePassed {
-		t.Errorf("same overview: got gate %d, want a pass: %q", outcome, lines)
+		t.Errorf("same overview: got gate %s, want a pass: %q", outcome, lines)
 	}
 }
 
@@ -76,7 +76,7 @@ func TestPartOfOnlyOneOverviewPassesNoLimit(t *testing.T) {
 	c, text := compareOverviews(t, base, fresh)
 	reporttest.Contains(t, text, "latency is left out: only one overview has it", "!commit p50")
 	if outcome, _, _ := checkLimits(c, []gate.Limit{{Most: .1}}); outcome != result.GateInconclusive {
-		t.Errorf("got gate %d, want inconclusive", outcome)
+		t.Errorf("got gate %s, want inconclusive", outcome)
 	}
 }
 
@@ -205,11 +205,11 @@ func TestThroughputOfASearchIsNotComparedWithThatOfAClosedLoop(t *testing.T) {
 	reporttest.Contains(t, text, "their method differs", "QUIC commit p50", "!, peak", "!sustained ", "!only one overview")
 	limits := []gate.Limit{{Metric: "throughput", Most: 10}}
 	if outcome, _, err := checkLimits(c, limits); outcome != result.GateInconclusive || err != nil {
-		t.Errorf("got gate %d and error %v, want an inconclusive limit on the throughput", outcome, err)
+		t.Errorf("got gate %s and error %v, want an inconclusive limit on the throughput", outcome, err)
 	}
 	outcome, lines, err := checkLimits(c, []gate.Limit{{Metric: "commit.p50", Most: 10}})
 	if outcome != result.GatePassed || err != nil {
-		t.Errorf("got gate %d, %q and error %v, want a limit on the latency to pass", outcome, lines, err)
+		t.Errorf("got gate %s, %q and error %v, want a limit on the latency to pass", outcome, lines, err)
 	}
 
 	_, text = compareOverviews(t, later, later)
@@ -225,6 +225,6 @@ func TestHeadlineWithOtherClientsPassesNoLimit(t *testing.T) {
 	reporttest.Contains(t, text, "different clients", "!TCP, sustained")
 	limits := []gate.Limit{{Metric: "throughput", Most: 10}}
 	if outcome, _, err := checkLimits(c, limits); outcome != result.GateInconclusive || err != nil {
-		t.Errorf("got gate %d and error %v, want an inconclusive limit on the throughput", outcome, err)
+		t.Errorf("got gate %s and error %v, want an inconclusive limit on the throughput", outcome, err)
 	}
 }

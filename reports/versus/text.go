@@ -148,19 +148,17 @@ func (c *Comparison) caveats() (lines []string) {
 		}
 	}
 
-	return slices.Concat(c.boundSentences(), c.unrankedSentences(), lines, c.driftSentences(), c.Notes, c.leftOut)
+	return slices.Concat(c.legend(), c.unrankedSentences(), lines, c.driftSentences(), c.Notes, c.leftOut)
 }
 
-// boundSentences says why some values are only bounds.
-func (c *Comparison) boundSentences() (lines []string) {
+// legend says why some values are only bounds.
+func (c *Comparison) legend() []string {
+	var l format.Legend
 	for i := range c.Rows {
-		for _, v := range []result.Value{c.Rows[i].from, c.Rows[i].to} {
-			if v.Bound != result.Exact {
-				lines = append(lines, "A value with ≤ or ≥ is only a bound, because "+v.Cause.Reason()+".")
-			}
-		}
+		l.Add(c.Rows[i].caption(), c.Rows[i].from)
+		l.Add(c.Rows[i].caption(), c.Rows[i].to)
 	}
-	return format.Distinct(lines...)
+	return format.Distinct(l.String())
 }
 
 // unrankedSentences says why some rows do not rank their arms.
