@@ -7,25 +7,41 @@ import (
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
 )
 
-// TrendSeries holds one value per result, in chronological order. A missing value is NaN.
+// TrendSeries holds one point per result, in chronological order.
 type TrendSeries struct {
 	Label  string
-	Values []float64
+	Points []TrendPoint
 	Minor  bool // drawn as gray dots, under one label for all such series
+}
+
+// TrendPoint is the value of a series in one result.
+type TrendPoint struct {
+	Value  float64 // NaN leaves a gap
+	Bound  result.Limit
+	Limits []TrendLimit
+	Change string // the size of the lasting change that begins here, such as "+20%"
+}
+
+// TrendLimit is a threshold, with its limit in the unit of the chart.
+type TrendLimit struct {
+	Threshold string  `json:"threshold"`
+	Value     float64 `json:"value"`
 }
 
 // markedMax is the number of results up to which a trend marks and describes each point.
 const markedMax = 30
 
 // Trend plots a metric over results in chronological order, at equal spacing. It connects consecutive results that both
-// have a value. The vertical axis begins at zero. The name of a result may have several lines.
-func Trend(name, title, yLabel string, results []string, series []TrendSeries) Figure {
-	d := drawing.NewData(title+". ", "result", "series", "value")
-	var panel drawing.Panel
+// have an exact value. The vertical axis begins at zero. The name of a result may have several lines.
+func Trend(name, title, yUnit string, results []string, series []TrendSeries) Figure {
+	d := drawing.NewData(title+". ", "result", "series", "value", "unit", "bound", "thresholds", "change")
+	limits, key := limitLines(series, len(results))
+	panel := drawing.Panel{Refs: changeMarks(series, results)}
 	unit := drawing.Plain
 	minor := drawing.Series{Style: drawing.Style{
 		Label: "other settings", Tint: drawing.Rule, Glyph: draw.CircleGlyph{}, Radius: 1.5,
@@ -34,34 +50,37 @@ func Trend(name, title, yLabel string, results []string, series []TrendSeries) F
 	tints := map[drawing.Tint]int{}
 	for _, one := range series {
 		var measured []int
-		for at, value := range one.Values {
-			if math.IsNaN(value) {
+		for at, p := range one.Points {
+			if math.IsNaN(p.Value) {
 				continue
 			}
-			if value >= 10_000 {
+			if p.Value >= 10_000 {
 				unit = drawing.Count
 			}
 			measured = append(measured, at)
-			d.Row(oneLine(results[at]), one.Label, value)
+			d.Row(oneLine(results[at]), one.Label, p.Value, yUnit, p.Bound, thresholdsOf(p.Limits), p.Change)
 			if one.Minor {
-				minor.Add(float64(at), value)
+				p.addTo(&minor, at)
 			}
 		}
 		if one.Minor {
 			continue
 		}
 
-		if len(results) > markedMax && len(measured) > 2 {
-			measured = []int{measured[0], measured[len(measured)-1]}
-		}
-		for _, at := range measured {
-			d.Sayf("%s, %s: %s. ", one.Label, oneLine(results[at]), format.Significant(one.Values[at]))
+		for i, at := range measured {
+			if p := one.Points[at]; len(results) <= markedMax || i == 0 || i == len(measured)-1 || p.Change != "" {
+				d.Sayf("%s, %s: %s. ", one.Label, oneLine(results[at]), p.text())
+			}
 		}
 		panel.Series = append(panel.Series, one.drawn(drawn, tints)...)
 		drawn++
 	}
 	if len(minor.Points) > 0 {
 		panel.Series = append(panel.Series, minor)
+	}
+	panel.Series = append(panel.Series, limits...)
+	for _, limit := range limits {
+		d.Sayf("Dashed: %s. ", limit.Label)
 	}
 
 	last := float64(len(results) - 1)
@@ -74,37 +93,59 @@ func Trend(name, title, yLabel string, results []string, series []TrendSeries) F
 			Ticks:  trendTicks(results),
 			NoGrid: true,
 		},
-		Y:      drawing.Axis{Label: yLabel, Unit: unit, Pad: .05, Count: 5},
+		Y:      drawing.Axis{Label: yUnit, Unit: unit, Pad: .05, Count: 5},
 		Panels: []drawing.Panel{panel},
+		Key:    key,
 	}.Draw)
 }
 
 func oneLine(name string) string { return strings.ReplaceAll(name, "\n", " · ") }
 
-// drawn returns the i-th line of a chart. In a long trend, glyphs and dashes would hide the line. Only the points
-// without a neighbor then have a glyph, and the first line of each color is solid. tints counts the lines by color.
+func (p TrendPoint) text() string {
+	text := format.Significant(p.Value)
+	if p.Bound != result.Exact {
+		text += " (" + string(p.Bound) + " bound)"
+	}
+	if p.Change != "" {
+		text += ", where a lasting change of " + p.Change + " begins"
+	}
+	return text
+}
+
+func (p TrendPoint) addTo(s *drawing.Series, at int) {
+	s.Add(float64(at), p.Value)
+	s.Points[len(s.Points)-1].YBound = p.Bound
+}
+
+// connected reports whether the line passes through the point of a result.
+func (t TrendSeries) connected(at int) bool {
+	return at >= 0 && at < len(t.Points) && !math.IsNaN(t.Points[at].Value) && t.Points[at].Bound == result.Exact
+}
+
+// drawn returns the i-th line of a chart, and its loose points. In a long trend, glyphs and dashes would hide the line.
+// Only the loose points then have a glyph, and the first line of each color is solid. tints counts the lines by color.
 func (t TrendSeries) drawn(i int, tints map[drawing.Tint]int) []drawing.Series {
 	line := drawing.Series{Style: drawing.ArmStyle(i, t.Label)}
-	for at, value := range t.Values {
-		line.Add(float64(at), value)
-	}
-	if len(t.Values) <= markedMax {
+	loose := drawing.Series{Style: drawing.Style{Tint: line.Tint, Glyph: draw.CircleGlyph{}, Radius: 1.5}}
+	if len(t.Points) <= markedMax {
 		filled := [...]draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}}
 		line.Width, line.Glyph = 1.75, filled[i%len(filled)]
-		return []drawing.Series{line}
+		loose.Glyph, loose.Radius = line.Glyph, 0
+	} else {
+		line.Width = 1.25
+		line.Dash = drawing.SeriesDash(tints[line.Tint])
+		tints[line.Tint]++
 	}
 
-	line.Width = 1.25
-	line.Dash = drawing.SeriesDash(tints[line.Tint])
-	tints[line.Tint]++
-	isolated := drawing.Series{Style: drawing.Style{Tint: line.Tint, Glyph: draw.CircleGlyph{}, Radius: 1.5}}
-	gap := func(at int) bool { return at < 0 || at >= len(t.Values) || math.IsNaN(t.Values[at]) }
-	for at, value := range t.Values {
-		if !gap(at) && gap(at-1) && gap(at+1) {
-			isolated.Add(float64(at), value)
+	for at, p := range t.Points {
+		if t.connected(at) && (t.connected(at-1) || t.connected(at+1)) {
+			p.addTo(&line, at)
+		} else {
+			line.Add(float64(at), math.NaN())
+			p.addTo(&loose, at)
 		}
 	}
-	return []drawing.Series{line, isolated}
+	return []drawing.Series{line, loose}
 }
 
 // trendTicks labels at most 12 results, including the newest. In a short trend, the others have a tick too.

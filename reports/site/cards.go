@@ -118,6 +118,7 @@ func (s *pages) cards(shown []measurement) (blocks []page.Block, err error) {
 		if err != nil {
 			return nil, err
 		}
+		addGate(&c.Card, s.gateOf(m))
 		if !m.isOverview {
 			results = append(results, c)
 			continue

@@ -22,6 +22,7 @@ const (
 	compareDir   = "compare"
 	compareFile  = "compare.md"
 	figuresDir   = "figures"
+	noJekyllFile = ".nojekyll"
 )
 
 // reservedNames are those that a result cannot have.

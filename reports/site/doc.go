@@ -1,10 +1,10 @@
 // Package site publishes results as a static site.
 //
-//	SITE/index.html, README.md         cards and a table of the newest overviews and results
+//	SITE/index.html, README.md         recent thresholds, lasting changes, and cards and a table of the newest results
 //	SITE/results.html                  the table of all results, if the index omits some
 //	SITE/NAME/                         the files of a result, and its regenerated report
 //	SITE/NAME/report/digest.jsonl      its card, its row, its points in the trends and its checksums
-//	SITE/trends/index.html             metrics over results
+//	SITE/trends/index.html             metrics over results, with their limits and lasting changes
 //	SITE/compare/BASE..NEW/index.html  the comparisons of Options.Compare
 //	SITE/SHA256SUMS                    checksums of these files, in the format of sha256sum(1)
 //
@@ -27,8 +27,9 @@
 //     and the commit renames those into place. After SIGKILL, the next call completes the site, and nothing is lost.
 //  3. Only the files listed in a result's SHA256SUMS are copied.
 //  4. All links are relative and no external resources are loaded, so the site works under any URL path and offline.
-//  5. A trend connects only results with the same scenario, host, storage, durability and configuration. Its
-//     values are those of the results' tables. An arm that is not ok, or has too few samples, leaves a gap.
+//  5. A trend connects only results of one scenario that package setup finds comparable. Its values and bounds are
+//     those of the results' tables. An arm that is not ok, or has too few samples, leaves a gap. Only exact values that
+//     no busy host has moved can mark a lasting change.
 //  6. Only files that Publish wrote and marked are replaced or deleted. A site with any other result, a corrupt copy or
 //     the user's index.html is rejected. The user's README.md, SHA256SUMS or trends page is kept, with a warning.
 //  7. Concurrent calls for one directory run one after the other.

@@ -45,8 +45,8 @@ func TestTrendsKeepSlicesAndWholeRunsApart(t *testing.T) {
 	sliced := stored.OverviewPart(t, stored.Sixth, "latency")
 	whole := *sliced
 	whole.Summary.Findings = nil
-	if arm := &sliced.Summary.Arms[0]; classOf(sliced, arm) == classOf(&whole, arm) {
-		t.Error("a result in slices and one in whole runs have the same class")
+	if trendsOf([]*entry{entryOf(sliced), entryOf(&whole)})[0].id != "" {
+		t.Error("a line connects a result in slices with one in whole runs")
 	}
 }
 
@@ -56,7 +56,7 @@ func TestTrendsSayWhereTheMethodChanged(t *testing.T) {
 	whole.Summary.Findings = nil
 
 	f := family{entries: []*entry{entryOf(&whole), entryOf(&whole), entryOf(sliced)}}
-	section, _, _ := f.section(1)
+	section, _ := trendOf(&f).section()
 	text := page.Markdown(page.Document{Sections: []page.Section{section}})
 	if strings.Count(text, "The method changed") != 1 || !strings.Contains(text, "idle clusters, not whole runs") {
 		t.Errorf("got no single remark on the change to slices in:\n%s", text)

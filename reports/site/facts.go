@@ -2,11 +2,15 @@ package site
 
 import (
 	"encoding/json"
+	"strings"
 	"time"
 	"unique"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/setup"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -16,32 +20,26 @@ type facts struct {
 	Scenario   string            `json:"scenario"`
 	Labels     map[string]string `json:"labels,omitempty"`
 	Status     result.Status     `json:"status"`
+	Gate       *result.Gate      `json:"gate,omitempty"`
 	Safety     cell              `json:"safety"`
 	Durability cell              `json:"durability"`
 	Commit     cell              `json:"commit"`
-	Host       string            `json:"host"`       // see hostOf
-	Conditions string            `json:"conditions"` // see conditionsOf
-	Hosts      []result.Host     `json:"hosts,omitempty"`
+	Host       setup.Host        `json:"setup"`
 	System     string            `json:"system"` // see versionsOf
 	Method     model.Method      `json:"method"`
-	Arms       []armFacts        `json:"arms"`
+	// Interference is the warning of the report about a busy host, or empty.
+	Interference string     `json:"interference,omitempty"`
+	Arms         []armFacts `json:"arms"`
 }
 
 // armFacts has the values of an arm that have a trend. They come from the table of results.
 type armFacts struct {
-	Name     string        `json:"name"`
-	Status   result.Status `json:"status"`
-	Class    class         `json:"class"`
-	Measured []measured    `json:"values"`
+	Name     string     `json:"name"`
+	Settings settings   `json:"settings"`
+	Measured []measured `json:"values"`
 }
 
-// class identifies the conditions under which the values of an arm are comparable.
-type class struct {
-	Durability result.Durability `json:"durability"`
-	Settings   settings          `json:"settings"`
-}
-
-// settings is the result of settingsOf as a JSON object with sorted keys. It is interned, because most results of a
+// settings is a setup.Arm as a JSON object with sorted keys. It is interned, because most results of a
 // site repeat the same settings.
 type settings struct{ text unique.Handle[string] }
 
@@ -59,11 +57,16 @@ func (s *settings) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-func (s settings) values() (values map[string]string) {
+func settingsOf(r *result.Result, arm *result.Arm) settings {
+	text, _ := json.Marshal(setup.ArmOf(r, arm)) // encoding strings cannot fail
+	return settings{unique.Make(string(text))}
+}
+
+func (s settings) setup() (own setup.Setup) {
 	if s != (settings{}) {
-		_ = json.Unmarshal([]byte(s.text.Value()), &values) // any other JSON value has no settings
+		_ = json.Unmarshal([]byte(s.text.Value()), &own.Arm) // any other JSON value has no settings
 	}
-	return values
+	return own
 }
 
 // cell is the stored form of a table.Cell.
@@ -77,6 +80,7 @@ type cell struct {
 }
 
 func factsOf(r *result.Result) *facts {
+	s := model.New(r)
 	f := &facts{
 		Started:    r.Manifest.Started.UTC(),
 		Scenario:   r.Manifest.Name,
@@ -85,27 +89,20 @@ func factsOf(r *result.Result) *facts {
 		Safety:     cell(safetyCell(r)),
 		Durability: cell(durabilityCell(r)),
 		Commit:     cell(commitCell(r)),
-		Host:       hostOf(r),
-		Conditions: conditionsOf(r),
-		Hosts:      r.Manifest.Hosts,
+		Gate:       s.Results.Gate,
+		Host:       setup.HostOf(&r.Manifest),
 		System:     versionsOf(&r.Manifest),
 		Method:     model.MethodOf(r),
 	}
 
-	s := model.New(r)
+	for _, c := range layout.HostCaveats(s) {
+		if c.Code == finding.HostBusy || c.Code == finding.CPUSteal {
+			f.Interference = strings.TrimSpace(f.Interference + " " + c.Text)
+		}
+	}
 	for i := range r.Summary.Arms {
 		arm := &r.Summary.Arms[i]
-		f.Arms = append(f.Arms, armFacts{
-			Name:     arm.Name,
-			Status:   s.Results.Arm(arm.Name).Status,
-			Class:    classOf(r, arm),
-			Measured: tracked(s, arm),
-		})
+		f.Arms = append(f.Arms, armFacts{Name: arm.Name, Settings: settingsOf(r, arm), Measured: tracked(s, arm)})
 	}
 	return f
-}
-
-func classOf(r *result.Result, arm *result.Arm) class {
-	text, _ := json.Marshal(settingsOf(r, arm)) // encoding strings cannot fail
-	return class{arm.Durability, settings{unique.Make(string(text))}}
 }

@@ -35,7 +35,7 @@ func TestPublishMultiHostResults(t *testing.T) {
 	}
 
 	trends := read(t, siteDir, "trends", "README.md")
-	if !strings.Contains(trends, "congestion control cubic,") || strings.Contains(trends, "bbr") {
+	if !strings.Contains(trends, ", 2 results") || strings.Contains(trends, ", 3 results") {
 		t.Errorf("want one trend, with the two results whose hosts have the same settings:\n%.2000s", trends)
 	}
 

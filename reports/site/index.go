@@ -15,9 +15,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/setup"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -48,7 +48,7 @@ const (
 )
 
 // writeIndex writes the front page and, if that omits anything, the list of all results.
-func (s *pages) writeIndex(compared page.Links, trends int) error {
+func (s *pages) writeIndex(compared page.Links, trends []*trend) error {
 	all := s.measurements()
 	cards, err := s.cards(withCards(all))
 	if err != nil {
@@ -57,13 +57,13 @@ func (s *pages) writeIndex(compared page.Links, trends int) error {
 
 	list := filepath.Join(s.stage.root, listFile)
 	whole := s.lists(all, len(s.entries), lastLinks(compared, len(compared)))
-	d := s.index(cards, trends)
+	d := s.index(all, cards, trends)
 	switch long := len(s.entries) > rowsMax || len(s.comparisons) > comparisonsMax; {
 	case long && s.unlessForeign(listFile, "the index lists all results") != "":
 		// The index is written last, because its style sheet has the rules of both pages.
 		listed := page.Document{Title: "All results", Kicker: s.title, Index: ".", Sections: whole}
 		err = page.Write(s.stage.root, listFile, listed)
-		d.Next = slices.Insert(d.Next, 0, page.Block(page.Links{{
+		d.Next = slices.Insert(d.Next, len(d.Next)-len(cards), page.Block(page.Links{{
 			Href: listFile, Text: "All results", Note: "this page shows only the newest",
 		}}))
 		d.Sections = slices.Concat(s.lists(nil, rowsMax, lastLinks(compared, comparisonsMax)), d.Sections)
@@ -86,8 +86,8 @@ func (s *pages) lists(all []measurement, n int, comparisons []page.Block) []page
 		scenarios[e.scenario()]++
 	}
 
-	t := format.Table("Verdict and origin of each result.", 7,
-		"result", "started (UTC)", "verdict", "safety", "durability", "host", "commit")
+	t := format.Table("Outcome and origin of each result. A valid measurement can fail its thresholds.", 8,
+		"result", "started (UTC)", "thresholds", "measurement", "safety", "durability", "host", "commit")
 	for _, e := range s.entries[:min(n, len(s.entries))] {
 		t.Add(e.row(scenarios)...)
 	}
@@ -115,20 +115,17 @@ func (s *pages) lists(all []measurement, n int, comparisons []page.Block) []page
 }
 
 // index returns the front page without its lists.
-func (s *pages) index(cards []page.Block, trends int) page.Document {
-	d := page.Document{
-		Title:  s.title,
-		Kicker: s.count(),
-		Lead: "Each headline links to its report, which lists all conditions. Numbers from different hosts, scenarios " +
-			"or durability classes are not comparable.",
-	}
+func (s *pages) index(all []measurement, cards []page.Block, trends []*trend) page.Document {
+	d := page.Document{Title: s.title, Kicker: s.count()}
+	s.leadWithGates(&d, all)
+	d.Next = append(d.Next, s.trendsState(trends)...)
 
-	if trends > 0 {
-		d.Next = append(d.Next, page.Links{{
-			Href: trendsDir + "/" + pageFile,
-			Text: "Trends",
-			Note: format.Plural(trends, "configuration") + " measured more than once under the same conditions",
-		}})
+	const advice = "Each headline links to its report, which lists all conditions. Numbers from different hosts, " +
+		"scenarios or durability classes are not comparable."
+	if d.Lead == "" {
+		d.Lead = advice
+	} else {
+		d.Next = append(d.Next, page.Paragraph(advice))
 	}
 	d.Next = append(d.Next, cards...)
 
@@ -144,17 +141,31 @@ func (s *pages) index(cards []page.Block, trends int) page.Document {
 	return d
 }
 
-// count returns a line with the number of results that have each verdict.
+// count returns a line with the number of results that have each outcome of their thresholds, and each status.
 func (s *pages) count() string {
-	counts := map[string]int{}
-	for _, e := range s.entries {
-		counts[strings.ToLower(e.verdict().Text)]++
+	tally := func(name string, cell func(*entry) table.Cell) string {
+		counts := map[string]int{}
+		for _, e := range s.entries {
+			if c := cell(e); !c.Blank {
+				counts[c.Text]++
+			}
+		}
+
+		var parts []string
+		for _, text := range slices.Sorted(maps.Keys(counts)) {
+			parts = append(parts, format.Grouped(int64(counts[text]))+" "+text)
+		}
+		if len(parts) == 0 {
+			return "no " + name
+		}
+		return name + ": " + strings.Join(parts, ", ")
 	}
-	text := format.Plural(len(s.entries), "result")
-	for _, verdict := range slices.Sorted(maps.Keys(counts)) {
-		text += " · " + format.Grouped(int64(counts[verdict])) + " " + verdict
-	}
-	return text
+
+	return strings.Join([]string{
+		format.Plural(len(s.entries), "result"),
+		tally("thresholds", (*entry).thresholds),
+		tally("measurements", (*entry).validity),
+	}, " · ")
 }
 
 // timestamped matches the default name of a result's directory.
@@ -179,18 +190,19 @@ func (e *entry) row(scenarios map[string]int) []table.Cell {
 	}
 	f := e.Result
 	return []table.Cell{
-		{Text: name, Href: e.page()}, table.Of(f.Started.Format("2006-01-02 15:04")), e.verdict(),
-		table.Cell(f.Safety), table.Cell(f.Durability), table.Of(shortHost.Replace(f.Host)), table.Cell(f.Commit),
+		{Text: name, Href: e.page()}, table.Of(f.Started.Format("2006-01-02 15:04")), e.thresholds(), e.validity(),
+		table.Cell(f.Safety), table.Cell(f.Durability), table.Of(shortHost.Replace(hostOf(&f.Host))), table.Cell(f.Commit),
 	}
 }
 
 var shortHost = strings.NewReplacer("(R)", "", "(TM)", "", " Processor", "", " CPU", "")
 
-func (e *entry) verdict() table.Cell { return statusCell(e.Result.Status) }
+func (e *entry) validity() table.Cell { return statusCell(e.Result.Status) }
 
+// statusCell says whether a measurement is valid. It avoids "ok" and green, which would suggest that limits were met.
 func statusCell(status result.Status) table.Cell {
 	if status == result.StatusOK {
-		return table.Cell{Text: string(status), Tone: table.Good}
+		return table.Of("valid")
 	}
 	return table.Cell{Text: string(status), Tone: table.Bad}
 }
@@ -265,10 +277,10 @@ func durabilityCell(r *result.Result) table.Cell {
 	return format.BadIf(text != string(result.DurabilityFsync), text)
 }
 
-// hostOf describes the host of a result. Two results are comparable only if their descriptions are equal.
-func hostOf(r *result.Result) string {
-	e := r.Manifest.Environment
-	on := hosts.Of(&r.Manifest)
+// hostOf describes the host of a result.
+func hostOf(h *setup.Host) string {
+	e := h.Environment
+	on := h.Nodes()
 	if len(on.All) > 0 { // the local host only runs the load generator
 		e = on.All[0].Environment
 	}

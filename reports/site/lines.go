@@ -1,68 +1,90 @@
 package site
 
 import (
-	"cmp"
-	"fmt"
-	"maps"
 	"math"
 	"slices"
-	"strconv"
 
-	"github.com/raftmark/raftmark/bench/analysis"
-	"github.com/raftmark/raftmark/bench/fault/faultkind"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/changepoint"
 	"github.com/raftmark/raftmark/reports/internal/label"
-	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/setup"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// line is the trend of one quantity for one configuration, with a value and a cell for each result of the family.
+// line is the trend of one quantity for one configuration.
 type line struct {
 	*configuration
 	quantity quantity
-	values   []float64 // NaN leaves a gap
-	cells    []*cell   // nil if the result lacks the line
+	points   []*measured // for each result of the family; nil if it lacks the line
+	changes  []changepoint.Change
 }
 
 // configuration is an arm under fixed conditions, whatever its name in each result.
 type configuration struct {
-	label      string // display label
-	name       string // name in CSV files
-	arm        string // its name in the first result
-	durability result.Durability
-	settings   map[string]string // see settingsOf
+	label  string // display label
+	name   string // name in CSV files
+	arm    string // its name in the first result
+	byName bool   // another arm of a result has the same settings
+	// setups has the distinct settings of its arms. A setting that one does not record must not join two that differ.
+	setups []setup.Setup
 }
 
-// lines returns the quantities of a family of results, and one line per quantity and configuration. An arm whose status
-// is not ok leaves a gap.
-func (f *family) lines() (quantities []quantity, all []*line) {
-	var configurations []*configuration
-	type identity struct {
-		class class
-		arm   string // only if the class is ambiguous
+// admits reports whether a line can continue with an arm.
+func (c *configuration) admits(s setup.Setup) bool {
+	return !slices.ContainsFunc(c.setups, func(own setup.Setup) bool { return len(setup.Breaks(own, s)) > 0 })
+}
+
+// armKey identifies the arms that need not be compared, because their settings are equal.
+type armKey struct {
+	name     string
+	settings settings
+}
+
+// configurations returns the configuration of each arm of the family.
+func (f *family) configurations() map[armKey]*configuration {
+	var all []*configuration
+	byArm := map[armKey]*configuration{}
+	for _, e := range f.entries {
+		for _, arm := range e.Result.Arms {
+			key := armKey{arm.Name, arm.Settings}
+			if byArm[key] != nil {
+				continue
+			}
+
+			own := arm.Settings.setup()
+			byName := slices.ContainsFunc(e.Result.Arms, func(other armFacts) bool {
+				return other.Name != arm.Name && len(setup.Breaks(own, other.Settings.setup())) == 0
+			})
+			i := slices.IndexFunc(all, func(c *configuration) bool {
+				return (c.arm == arm.Name || (!byName && !c.byName)) && c.admits(own)
+			})
+			if i < 0 {
+				i = len(all)
+				all = append(all, &configuration{arm: arm.Name})
+			}
+
+			c := all[i]
+			c.byName = c.byName || byName
+			c.setups = append(c.setups, own)
+			byArm[key] = c
+		}
 	}
+
+	nameAll(all)
+	return byArm
+}
+
+// lines returns the quantities of a family of results, and one line per quantity and configuration.
+func (f *family) lines() (quantities []quantity, all []*line) {
 	type key struct {
 		configuration *configuration
 		quantity      quantity
 	}
-	byIdentity := map[identity]*configuration{}
 	byKey := map[key]*line{}
-	ambiguous := f.ambiguous()
+	byArm := f.configurations()
 	for at, e := range f.entries {
 		for _, arm := range e.Result.Arms {
-			id := identity{class: arm.Class}
-			if ambiguous[arm.Class] {
-				id.arm = arm.Name
-			}
-
-			c := byIdentity[id]
-			if c == nil {
-				c = &configuration{arm: arm.Name, durability: arm.Class.Durability, settings: arm.Class.Settings.values()}
-				byIdentity[id] = c
-				configurations = append(configurations, c)
-			}
-
+			c := byArm[armKey{arm.Name, arm.Settings}]
 			for i, m := range arm.Measured {
 				if !slices.Contains(quantities, m.Quantity) {
 					quantities = append(quantities, m.Quantity)
@@ -70,36 +92,29 @@ func (f *family) lines() (quantities []quantity, all []*line) {
 
 				l := byKey[key{c, m.Quantity}]
 				if l == nil {
-					l = newLine(c, m.Quantity, len(f.entries))
+					l = &line{configuration: c, quantity: m.Quantity, points: make([]*measured, len(f.entries))}
 					byKey[key{c, m.Quantity}] = l
 					all = append(all, l)
 				}
-				if arm.Status != result.StatusOK {
-					l.cells[at] = new(cell(statusCell(arm.Status)))
-				} else {
-					l.values[at] = float64(m.Value)
-					l.cells[at] = &arm.Measured[i].Cell
-				}
+				l.points[at] = &arm.Measured[i]
 			}
 		}
 	}
-
-	nameAll(configurations)
 	return quantities, all
 }
 
-func newLine(c *configuration, q quantity, results int) *line {
-	return &line{
-		configuration: c,
-		quantity:      q,
-		values:        slices.Repeat([]float64{math.NaN()}, results),
-		cells:         make([]*cell, results),
+// value returns the value or the bound of a result, or NaN for a gap.
+func (l *line) value(at int) float64 {
+	if l.points[at] == nil {
+		return math.NaN()
 	}
+	return float64(l.points[at].Value)
 }
 
+// count returns the number of points that a chart draws.
 func (l *line) count() (n int) {
-	for _, value := range l.values {
-		if !math.IsNaN(value) {
+	for at := range l.points {
+		if !math.IsNaN(l.value(at)) {
 			n++
 		}
 	}
@@ -108,18 +123,18 @@ func (l *line) count() (n int) {
 
 // last returns the position of the newest result that has the line.
 func (l *line) last() int {
-	at := len(l.cells) - 1
-	for l.cells[at] == nil {
+	at := len(l.points) - 1
+	for l.points[at] == nil {
 		at--
 	}
 	return at
 }
 
 func (l *line) cell(at int) table.Cell {
-	if l.cells[at] == nil {
+	if l.points[at] == nil {
 		return format.Missing()
 	}
-	return table.Cell(*l.cells[at])
+	return table.Cell(l.points[at].Cell)
 }
 
 // linesMax is the number of lines that a chart names, unless the newest result alone has more.
@@ -145,72 +160,26 @@ func prominent(lines []*line) []*line {
 func nameAll(all []*configuration) {
 	calls := label.Of(format.DistinctOf(all, func(c *configuration) string { return c.arm }))
 	for _, c := range all {
-		var keys []string
+		own := c.setups[len(c.setups)-1]
+		named := []string{setup.Durability}
+		suffix := ""
+		if durability := own.Arm[setup.Durability]; durability != "" {
+			suffix = ", " + durability
+		}
+
 		for _, other := range all {
-			differs := func(key string) bool { return c.settings[key] != other.settings[key] }
-			if other.arm != c.arm || other.durability != c.durability || slices.ContainsFunc(keys, differs) {
+			if other == c || other.arm != c.arm {
 				continue
 			}
-
-			both := slices.AppendSeq(slices.Collect(maps.Keys(c.settings)), maps.Keys(other.settings))
-			slices.Sort(both)
-			if i := slices.IndexFunc(both, differs); i >= 0 {
-				keys = append(keys, both[i])
+			breaks := setup.Breaks(other.setups[len(other.setups)-1], own)
+			isNamed := func(d setup.Difference) bool { return slices.Contains(named, d.What) }
+			if len(breaks) > 0 && !slices.ContainsFunc(breaks, isNamed) {
+				named = append(named, breaks[0].What)
+				suffix += ", " + breaks[0].What + " " + breaks[0].Now
 			}
-		}
-
-		suffix := ""
-		if c.durability != "" {
-			suffix = ", " + string(c.durability)
-		}
-		for _, key := range keys {
-			suffix += ", " + key + " " + cmp.Or(c.settings[key], model.DefaultOf(key), "unset")
 		}
 
 		c.label = calls.Of(c.arm) + suffix
 		c.name = c.arm + suffix
 	}
-}
-
-// settingsOf returns the conditions of an arm: its client driver, effective settings, faults and use of slices. It
-// leaves out the seed, the amount of measurement, and the measurements without a trend: no-op trials and the in-process
-// open loop.
-func settingsOf(r *result.Result, arm *result.Arm) map[string]string {
-	settings := model.Settings(arm.Config)
-	maps.DeleteFunc(settings, func(key, _ string) bool {
-		return model.RoleOf(key) == model.Amount || model.RoleOf(key) == model.Bookkeeping
-	})
-	settings["client driver"] = analysis.SystemOf(&r.Manifest, arm).Driver
-	settings["next to idle clusters"] = strconv.FormatBool(analysis.NextToIdleClusters(r))
-
-	faults := 0
-	plans, _ := arm.Config["faults"].([]any)
-	for _, plan := range plans {
-		config, _ := plan.(map[string]any)
-		fault := model.Settings(config)
-		if fault["kind"] == faultkind.NoOp {
-			continue
-		}
-
-		faults++
-		delete(fault, "trials")
-		for key, value := range fault {
-			settings[fmt.Sprintf("fault %d %s", faults, key)] = value
-		}
-	}
-
-	return settings
-}
-
-// ambiguous returns the classes that several arms of one result share. Only their names distinguish such arms.
-func (f *family) ambiguous() map[class]bool {
-	shared := map[class]bool{}
-	for _, e := range f.entries {
-		seen := map[class]bool{}
-		for _, arm := range e.Result.Arms {
-			shared[arm.Class] = shared[arm.Class] || seen[arm.Class]
-			seen[arm.Class] = true
-		}
-	}
-	return shared
 }

@@ -55,14 +55,19 @@ func (m measurement) started() time.Time {
 	return m.origin.started()
 }
 
+func (m measurement) scenario() string {
+	if m.isOverview {
+		return overview.Name
+	}
+	return m.entry.scenario()
+}
+
+func (m measurement) date() string { return m.started().Format("2 January 2006, 15:04") }
+
 // kicker names the scenario, the date and the labels.
 func (m measurement) kicker() string {
-	texts := []string{overview.Name}
-	if !m.isOverview {
-		texts[0] = m.scenario()
+	if m.origin == nil {
+		return m.scenario()
 	}
-	if m.origin != nil {
-		texts = append(texts, m.started().Format("2 January 2006, 15:04"), labelsOf(m.origin.Result.Labels))
-	}
-	return strings.Join(format.Distinct(texts...), " · ")
+	return strings.Join(format.Distinct(m.scenario(), m.date(), labelsOf(m.origin.Result.Labels)), " · ")
 }

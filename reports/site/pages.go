@@ -45,14 +45,30 @@ func (s *pages) write(ctx context.Context) (size int64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	trends, err := s.trends()
+	trends, err := s.writeTrends()
 	if err != nil {
 		return 0, err
 	}
 	if err := s.writeIndex(comparisons, trends); err != nil {
 		return 0, err
 	}
+	if err := s.disableJekyll(); err != nil {
+		return 0, err
+	}
 	return s.writeSums()
+}
+
+// disableJekyll makes GitHub Pages serve a branch as it is. Jekyll would convert the Markdown reports, and take "{{" in
+// a user's text for a template. A directory with Jekyll's configuration relies on it, and stays as it is.
+func (s *pages) disableJekyll() error {
+	if exists(filepath.Join(s.site, noJekyllFile)) || exists(filepath.Join(s.site, "_config.yml")) {
+		return nil
+	}
+	path, err := s.stage.checkOut(noJekyllFile)
+	if err != nil {
+		return err
+	}
+	return writeFile(path, nil)
 }
 
 // unlessForeign returns the base name of a file of the site. If the user's own file has that name, it returns "" and

@@ -46,6 +46,9 @@ func (f *family) dates() (dates []string) {
 	return dates
 }
 
+// build names what was measured.
+func (p point) build() string { return strings.Join(format.Distinct(p.system, p.labels), ", ") }
+
 // namesOf returns the name of each point, with one line per field.
 func namesOf(points []point) (names []string) {
 	for _, p := range points {

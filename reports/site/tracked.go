@@ -1,6 +1,7 @@
 package site
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/plot"
 )
 
 // quantity is a metric, or its ratio between two arms, that has a chart.
@@ -22,9 +24,13 @@ type quantity struct {
 
 // measured is a value or a ratio of a result's table.
 type measured struct {
-	Quantity quantity `json:"quantity"`
-	Value    number   `json:"value"` // in the unit of the quantity
-	Cell     cell     `json:"cell"`
+	Quantity quantity     `json:"quantity"`
+	Value    number       `json:"value"` // in the unit of the quantity; NaN unless the arm is ok
+	Bound    result.Limit `json:"bound,omitempty"`
+	// Doubtful is set if a busy host has moved the value, or if it is the ratio of a bound.
+	Doubtful bool              `json:"doubtful,omitempty"`
+	Limits   []plot.TrendLimit `json:"limits,omitempty"`
+	Cell     cell              `json:"cell"`
 }
 
 // number is stored as a string, because JSON has no NaN and no infinity.
@@ -42,35 +48,111 @@ func (n *number) UnmarshalText(text []byte) error {
 	return err
 }
 
-// tracked returns the values of an arm that have a trend, and then its ratios.
-func tracked(s *model.Study, arm *result.Arm) []measured {
-	const usPerMs = 1000
+// percent is the unit of a share.
+const percent = "%"
 
+// chartUnit returns the unit in which a trend shows a value of the table, and how many of the table's units it has.
+func chartUnit(unit metric.Unit) (name string, size float64) {
+	switch unit {
+	case metric.Micros:
+		return "ms", 1000
+	case metric.PerSecond:
+		return "ops/s", 1
+	case metric.Bytes:
+		return "MiB", 1 << 20
+	case metric.Fraction:
+		return percent, 0.01
+	default:
+		return string(unit), 1
+	}
+}
+
+func measuredOf(name string, higherIsBetter bool, v result.Value) measured {
+	unit, size := chartUnit(v.Unit)
+	return measured{
+		Quantity: quantity{name, unit, higherIsBetter},
+		Value:    number(v.Value / size),
+		Bound:    v.Bound,
+		Doubtful: v.UndisturbedDiffers(),
+		Cell:     cell(format.ValueCell(v)),
+	}
+}
+
+// tracked returns the values of an arm that have a trend or a threshold, and then its ratios.
+func tracked(s *model.Study, arm *result.Arm) []measured {
 	var values, ratios []measured
-	own := s.Results.Arm(arm.Name).Values
-	for _, v := range own {
-		if !hasTrend(v, own, arm) {
+	own := s.Results.Arm(arm.Name)
+	for _, v := range own.Values {
+		if !hasTrend(v, own.Values, arm) {
 			continue
 		}
 
 		key := analysis.KeyOf(v)
-		m := measured{
-			Quantity: quantity{answer.MetricLabel(s, key), "ops/s", key.HigherIsBetter()},
-			Value:    number(v.Value),
-			Cell:     cell(format.ValueCell(v)),
-		}
-		if v.Unit == metric.Micros {
-			m.Quantity.Unit = "ms"
-			m.Value /= usPerMs
-		}
+		m := measuredOf(answer.MetricLabel(s, key), key.HigherIsBetter(), v)
 		values = append(values, m)
-
 		if ratio, base, ok := ratioToFirst(s, arm, v); ok {
-			q := quantity{m.Quantity.Name + " relative to " + base, "multiples", key.HigherIsBetter()}
-			ratios = append(ratios, measured{q, number(ratio.Ratio), cell(format.RatioCell(ratio.Estimate))})
+			first, _ := s.Results.Arms[0].Value(v.Metric, v.At)
+			ratios = append(ratios, measured{
+				Quantity: quantity{m.Quantity.Name + " relative to " + base, "multiples", key.HigherIsBetter()},
+				Value:    number(ratio.Ratio),
+				Doubtful: v.Bound != result.Exact || first.Bound != result.Exact,
+				Cell:     cell(format.RatioCell(ratio.Estimate)),
+			})
 		}
 	}
-	return append(values, ratios...)
+
+	all := append(withLimits(values, s, own), ratios...)
+	if own.Status != result.StatusOK {
+		for i, m := range all {
+			gap := cell(statusCell(own.Status))
+			all[i] = measured{Quantity: m.Quantity, Value: number(math.NaN()), Limits: m.Limits, Cell: gap}
+		}
+	}
+	return all
+}
+
+// withLimits adds the limits of an arm's thresholds to its values, and the values that only a threshold tracks.
+func withLimits(all []measured, s *model.Study, arm result.TableArm) []measured {
+	if s.Results.Gate == nil {
+		return all
+	}
+
+	for _, c := range s.Results.Gate.Checks {
+		if c.Arm != arm.Name {
+			continue
+		}
+
+		m := checked(s, arm, c)
+		i := slices.IndexFunc(all, func(other measured) bool { return other.Quantity == m.Quantity })
+		if i < 0 {
+			i = len(all)
+			all = append(all, m)
+		}
+		_, size := chartUnit(c.Unit)
+		all[i].Limits = append(all[i].Limits, plot.TrendLimit{Threshold: c.Threshold, Value: c.Limit / size})
+	}
+	return all
+}
+
+// checked returns the value to which a check applies. The table lacks some statistics, such as outage.p95.
+func checked(s *model.Study, arm result.TableArm, c result.Check) measured {
+	key := analysis.KeyOf(result.Value{Metric: c.Metric, At: c.At})
+	name := answer.MetricLabel(s, key)
+	if key.Definition().Name != c.Metric {
+		name = strings.TrimSpace(c.At + " " + c.Metric)
+	}
+	higherIsBetter := metric.Named(metric.Metric{Name: c.Metric}.Family()).HigherIsBetter
+	if v, ok := arm.ValueOrDetail(c.Metric, c.At); ok {
+		return measuredOf(name, higherIsBetter, v)
+	}
+
+	m := measuredOf(name, higherIsBetter, result.Value{Value: math.NaN(), Unit: c.Unit})
+	if c.Value != nil {
+		m = measuredOf(name, higherIsBetter, result.Value{Value: *c.Value, Unit: c.Unit, Bound: c.Bound})
+	}
+	m.Doubtful = c.Outcome == result.GateInconclusive
+	m.Cell = cell(format.CheckValue(c))
+	return m
 }
 
 // hasTrend selects among the values of an arm. Of the load levels, it selects the throughput with the most clients and
@@ -96,8 +178,9 @@ func hasTrend(v result.Value, all []result.Value, arm *result.Arm) bool {
 		}
 	}
 
-	smallEcho := analysis.Selector{At: "mode=" + result.ModeEcho + ",payload=256B"}
-	if len(counts) == 0 || (arm.Exchange != nil && !smallEcho.Includes(v.At)) {
+	settings := strings.Split(v.At, ",")
+	smallEcho := slices.Contains(settings, "mode="+result.ModeEcho) && slices.Contains(settings, "payload=256B")
+	if len(counts) == 0 || (arm.Exchange != nil && !smallEcho) {
 		return false
 	}
 	return (v.Metric == metric.Throughput && clients == slices.Max(counts)) ||
@@ -129,7 +212,7 @@ func ratioToFirst(s *model.Study, arm *result.Arm, v result.Value) (ratio result
 
 	base = values[0]
 	driver := analysis.SystemOf(&s.Manifest, first).Driver
-	if driver != analysis.SystemOf(&s.Manifest, arm).Driver { // classOf covers only the arm's own driver
+	if driver != analysis.SystemOf(&s.Manifest, arm).Driver { // setup.ArmOf covers only the arm's own driver
 		base += " through " + driver
 	}
 

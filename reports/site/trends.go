@@ -8,27 +8,46 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/setup"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// family holds the results of one scenario on one host, oldest first.
-type family struct {
-	scenario, host string
-	// on has the hosts of the oldest result, whose round trips the others have too. If that result has only those to
-	// the clients, on also has the first with all of them.
-	on      []hosts.Hosts
-	entries []*entry
+// trend is a family with its lines.
+type trend struct {
+	*family
+	id         string // of its section; empty if it has no chart
+	quantities []quantity
+	lines      []*line
+	points     []point
+	// unlike says how the hosts differ from those of the scenario's previous family.
+	unlike []setup.Difference
 }
 
-// trends writes the trends page, if there is any trend, and returns the number of configurations on it.
-func (s *pages) trends() (int, error) {
+// trendsOf returns the trend of each family, with its lasting changes. The entries must be sorted newest first.
+func trendsOf(entries []*entry) (all []*trend) {
+	for i, f := range families(entries) {
+		t := &trend{family: f, points: f.points()}
+		t.quantities, t.lines = f.lines()
+		if slices.ContainsFunc(t.lines, func(l *line) bool { return l.count() > 1 }) {
+			t.id = fmt.Sprintf("trend-%d", i+1)
+		}
+		if i > 0 && all[i-1].scenario == f.scenario {
+			t.unlike = all[i-1].breaks(f.entries[0])
+		}
+		all = append(all, t)
+	}
+
+	findChanges(all)
+	return all
+}
+
+// writeTrends writes the trends page, and returns the trends. It returns none if the site has no such page.
+func (s *pages) writeTrends() ([]*trend, error) {
 	dir := filepath.Join(s.stage.root, trendsDir)
 	d := page.Document{
 		Title:       "Trends",
@@ -36,23 +55,22 @@ func (s *pages) trends() (int, error) {
 		Question:    "How did a metric change from result to result, on the same host and under the same conditions?",
 		VectorsOnly: true,
 		Verdict: []string{
-			"A line connects only results with the same scenario, host, storage, durability class and configuration. Use " +
-				"`raftmark compare` to test whether a change is significant.",
+			"A line connects only results of one scenario that `raftmark compare` accepts, and that have the same " +
+				"settings. A CUSUM test marks a change of about 10% or more that lasts for at least three results.",
 		},
 	}
 
 	var figures []plot.Figure
-	count := 0
-	for at, f := range families(s.entries) {
-		section, drawn, configurations := f.section(at + 1)
-		if len(drawn) == 0 {
-			continue
+	trends := trendsOf(s.entries)
+	for _, t := range trends {
+		if t.id != "" {
+			section, drawn := t.section()
+			d.Sections, figures = append(d.Sections, section), append(figures, drawn...)
 		}
-		d.Sections, figures, count = append(d.Sections, section), append(figures, drawn...), count+configurations
 	}
 
 	if len(figures) == 0 {
-		return 0, outdir.Remove(dir, markdownFile)
+		return nil, outdir.Remove(dir, markdownFile)
 	}
 
 	markdown := s.unlessForeign(filepath.Join(trendsDir, markdownFile), "the trends have no Markdown version")
@@ -64,84 +82,22 @@ func (s *pages) trends() (int, error) {
 	})
 	if errors.Is(err, outdir.ErrForeign) {
 		s.warnings = append(s.warnings, "the site has no trends: "+err.Error())
-		return 0, outdir.Remove(dir, markdownFile)
+		return nil, outdir.Remove(dir, markdownFile)
 	}
 
-	return count, err
+	return trends, err
 }
 
-// families groups the readable results by scenario and host. The entries must be sorted newest first.
-func families(entries []*entry) []family {
-	var all []family
-	for _, e := range slices.Backward(entries) {
-		if e.Result == nil {
-			continue
-		}
-
-		f := family{scenario: e.Result.Scenario, host: e.Result.Conditions}
-		on := hosts.Of(&result.Manifest{Hosts: e.Result.Hosts})
-		otherNetwork := func(other hosts.Hosts) bool { return len(hosts.NetworkDifferences(&other, &on)) > 0 }
-		i := slices.IndexFunc(all, func(other family) bool {
-			return other.scenario == f.scenario && other.host == f.host && !slices.ContainsFunc(other.on, otherNetwork)
-		})
-		if i < 0 {
-			i = len(all)
-			all = append(all, f)
-		}
-		all[i].entries = append(all[i].entries, e)
-		if len(all[i].on) == 0 || (len(all[i].on) == 1 && all[i].on[0].Topology() == nil && on.Topology() != nil) {
-			all[i].on = append(all[i].on, on)
-		}
-	}
-
-	for i, f := range all {
-		on := &f.on[len(f.on)-1]
-		all[i].host = strings.Join(format.Distinct(f.host, on.RoundTripRange(), on.SlowLinks()), ", ")
-	}
-
-	slices.SortStableFunc(all, func(a, b family) int { return strings.Compare(a.scenario, b.scenario) })
-	return all
-}
-
-// conditionsOf describes the host and its settings that affect the measurements.
-func conditionsOf(r *result.Result) string {
-	e := r.Manifest.Environment
-	rest := "storage not calibrated"
-	if verdict := r.Summary.Calibration.Storage.Verdict; verdict != "" {
-		rest = "storage " + verdict
-	}
-	if e.CPUQuota > 0 && e.CPUQuota != float64(e.CPUs) {
-		rest += fmt.Sprintf(", CPU quota %.2f", e.CPUQuota)
-	}
-	if on := hosts.Of(&r.Manifest); len(on.All) > 0 {
-		rest += ", hosts of the nodes: " + on.Conditions()
-	}
-	return fmt.Sprintf("%s, GOMAXPROCS %d, placement %s, %s", hostOf(r), e.GOMAXPROCS, e.Placement, rest)
-}
-
-// section plots the trends of the family. It returns no charts if no two results are comparable.
-func (f *family) section(number int) (page.Section, []plot.Figure, int) {
-	section := page.Section{
-		ID:     fmt.Sprintf("trend-%d", number),
-		Title:  f.scenario,
-		Blocks: []page.Block{page.Paragraph("Host: " + f.host + ".")},
-	}
-
-	quantities, lines := f.lines()
-	points := f.points()
-	for i := 1; i < len(f.entries); i++ {
-		changes := format.DistinctOf(f.entries[i-1].Result.Method.Changes(f.entries[i].Result.Method),
-			model.MethodChange.String)
-		if len(changes) > 0 {
-			section.Blocks = append(section.Blocks, page.Paragraph("The method changed with the result of "+points[i].date+
-				": "+strings.Join(changes, "; ")+"."))
-		}
+// section plots the quantities that have a line of two points.
+func (t *trend) section() (page.Section, []plot.Figure) {
+	section := page.Section{ID: t.id, Title: t.scenario, Blocks: t.remarks()}
+	if changes := changesOf([]*trend{t}); len(changes) > 0 {
+		section.Blocks = append(section.Blocks, page.Table{Table: changeTable(changes, "../")})
 	}
 
 	var figures []plot.Figure
-	joined := map[*configuration]bool{}
-	for i, q := range quantities {
-		own := slices.DeleteFunc(slices.Clone(lines), func(l *line) bool { return l.quantity != q })
+	for i, q := range t.quantities {
+		own := slices.DeleteFunc(slices.Clone(t.lines), func(l *line) bool { return l.quantity != q })
 		if !slices.ContainsFunc(own, func(l *line) bool { return l.count() > 1 }) {
 			continue
 		}
@@ -150,32 +106,83 @@ func (f *family) section(number int) (page.Section, []plot.Figure, int) {
 		names := map[string]string{}
 		named := prominent(own)
 		for _, l := range own {
-			series = append(series, plot.TrendSeries{Label: l.label, Values: l.values, Minor: !slices.Contains(named, l)})
+			series = append(series, t.series(l, !slices.Contains(named, l)))
 			names[l.label] = l.name
-			if l.count() > 1 {
-				joined[l.configuration] = true
-			}
 		}
 
-		figure := plot.Trend(fmt.Sprintf("trend-%d-%d", number, i+1), fmt.Sprintf("%s: %s, %d results", f.scenario,
-			q.Name, len(f.entries)), q.Unit, namesOf(points), series).Named(names)
+		title := fmt.Sprintf("%s: %s, %d results", t.scenario, q.Name, len(t.entries))
+		figure := plot.Trend(fmt.Sprintf("%s-%d", t.id, i+1), title, q.Unit, namesOf(t.points), series).Named(names)
 		figures = append(figures, figure)
-		section.Blocks = append(section.Blocks, q.captioned(figure), q.values(named, points))
+		section.Blocks = append(section.Blocks, q.captioned(figure), q.values(named, t.points))
 	}
 
-	section.Blocks = append(section.Blocks, f.table(points))
-	return section, figures, len(joined)
+	section.Blocks = append(section.Blocks, t.table())
+	return section, figures
+}
+
+// remarks describes the host, the changes of the method, and the interference that the results report.
+func (t *trend) remarks() []page.Block {
+	host := "Host: " + t.host() + "."
+	if len(t.unlike) > 0 {
+		host += " Unlike earlier results, these have " + t.unlikeText() + "."
+	}
+	blocks := []page.Block{page.Paragraph(host)}
+
+	var disturbed []int
+	for i, e := range t.entries {
+		if e.Result.Interference != "" {
+			disturbed = append(disturbed, i)
+		}
+		previous := t.entries[max(0, i-1)]
+		changes := format.DistinctOf(previous.Result.Method.Changes(e.Result.Method), model.MethodChange.String)
+		if len(changes) > 0 {
+			blocks = append(blocks, page.Paragraph("The method changed with the result of "+t.points[i].date+": "+
+				strings.Join(changes, "; ")+"."))
+		}
+	}
+
+	if len(disturbed) > 0 {
+		last := disturbed[len(disturbed)-1]
+		text := fmt.Sprintf("The host was busy in %d of %d results, most recently on %s. %s", len(disturbed),
+			len(t.entries), t.points[last].date, t.entries[last].Result.Interference)
+		blocks = append(blocks, page.Caveats{Texts: []string{text}})
+	}
+	return blocks
+}
+
+func (t *trend) unlikeText() string {
+	return strings.Join(format.DistinctOf(t.unlike, setup.Difference.String), "; ")
+}
+
+// series returns a line with its limits and its changes.
+func (t *trend) series(l *line, minor bool) plot.TrendSeries {
+	s := plot.TrendSeries{Label: l.label, Minor: minor, Points: make([]plot.TrendPoint, len(l.points))}
+	for at, m := range l.points {
+		s.Points[at].Value = l.value(at)
+		if m != nil {
+			s.Points[at].Bound, s.Points[at].Limits = m.Bound, m.Limits
+		}
+	}
+	for _, c := range l.changes {
+		s.Points[c.First].Change = percentChange(c)
+	}
+	return s
 }
 
 // captioned explains the chart of a quantity.
 func (q quantity) captioned(figure plot.Figure) page.Figure {
+	better := "Lower"
+	if q.HigherIsBetter {
+		better = "Higher"
+	}
 	return page.Figure{
-		Figure: figure,
-		Caption: fmt.Sprintf("The %s, in %s. %s is better.", q.Name, q.Unit,
-			map[bool]string{false: "Lower", true: "Higher"}[q.HigherIsBetter]),
+		Figure:  figure,
+		Caption: fmt.Sprintf("The %s, in %s. %s is better.", q.Name, q.Unit, better),
 		How: "Each point is a result, and each line is one arm under fixed conditions. An arm that is overloaded or " +
-			"invalid, or has too few samples, leaves a gap. The table marks a point that is only a bound with ≤ or ≥.",
-		Not: "The chart does not show the time between results, their spread, or whether a change is significant.",
+			"invalid, or has too few samples, leaves a gap. A bound is not connected, and its arrow points towards the " +
+			"true value. A dashed horizontal line is a limit, and a vertical line marks the first result of a lasting change.",
+		Not: "The chart does not show the time between results, or their spread. A single run can fail a threshold " +
+			"although the point meets it.",
 	}
 }
 
@@ -212,16 +219,21 @@ func foldedIfLong(summary string, t *table.Table) page.Block {
 }
 
 // table lists the source results of the newest points.
-func (f *family) table(points []point) page.Block {
+func (t *trend) table() page.Block {
 	caption := "The results, oldest first."
-	if len(points) > printedMax {
+	if len(t.points) > printedMax {
 		caption = fmt.Sprintf("The newest %d results, oldest first.", printedMax)
 	}
-	t := format.Table(caption, 6, "started (UTC)", "labels", "measured system", "verdict", "result", "raftmark commit")
-	for i := max(0, len(points)-printedMax); i < len(points); i++ {
-		e := f.entries[i]
-		t.Add(table.Cell{Text: points[i].date, Href: "../" + e.page()}, table.Of(cmp.Or(labelsOf(e.Result.Labels), "–")),
-			table.Of(points[i].system), e.verdict(), table.Of(e.name), table.Cell(e.Result.Commit))
+	results := format.Table(caption, 8,
+		"started (UTC)", "labels", "measured system", "thresholds", "measurement", "host", "result", "raftmark commit")
+	for i := max(0, len(t.points)-printedMax); i < len(t.points); i++ {
+		e, p := t.entries[i], t.points[i]
+		host := format.Missing()
+		if e.Result.Interference != "" {
+			host = table.Of("busy")
+		}
+		results.Add(table.Cell{Text: p.date, Href: "../" + e.page()}, table.Of(cmp.Or(labelsOf(e.Result.Labels), "–")),
+			table.Of(p.system), e.thresholds(), e.validity(), host, table.Of(e.name), table.Cell(e.Result.Commit))
 	}
-	return foldedIfLong("Results", t)
+	return foldedIfLong("Results", results)
 }

@@ -3,6 +3,7 @@ package site
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,6 +17,12 @@ import (
 )
 
 func entryOf(r *result.Result) *entry { return &entry{Result: factsOf(r)} }
+
+func trendOf(f *family) *trend {
+	newestFirst := slices.Clone(f.entries)
+	slices.Reverse(newestFirst)
+	return trendsOf(newestFirst)[0]
+}
 
 func TestTrendsKeepTheHealthyArmsOfAResult(t *testing.T) {
 	for severity, status := range map[result.Severity]result.Status{
@@ -36,7 +43,7 @@ func TestTrendsKeepTheHealthyArmsOfAResult(t *testing.T) {
 			}
 		}
 
-		section, _, _ := f.section(1)
+		section, _ := trendOf(&f).section()
 		value, _ := analysis.Tabulate(healthy).Arms[0].Value(metric.ResponseP50, "")
 		reporttest.Contains(t, page.Markdown(page.Document{Sections: []page.Section{section}}),
 			format.Value(value), string(status))
@@ -68,7 +75,7 @@ func TestLongTrendKeepsEveryPointAndPrintsTheNewest(t *testing.T) {
 		f.entries = append(f.entries, entryOf(r))
 	}
 
-	section, figures, _ := f.section(1)
+	section, figures := trendOf(&f).section()
 	if got, want := bytes.Count(figures[0].CSV(), []byte("\n"))-1, nights*len(r.Summary.Arms); got != want {
 		t.Errorf("the chart has %d points, want %d", got, want)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/setup"
 )
 
 // ConditionsError lists the conditions that differ between a result and the base result.
@@ -62,36 +63,45 @@ func (all *changes) compareKnown(what, was, now string) {
 
 // differences returns the host and arm conditions that differ between two results and would confound a comparison.
 func differences(base, other *result.Result, pairs []pair) []change {
-	var all changes
-	a := base.Manifest.Environment
-	b := other.Manifest.Environment
-	all.compare("operating system", a.OS, b.OS)
-	all.compare("architecture", a.Arch, b.Arch)
-	all.compare("processor", a.CPUModel, b.CPUModel)
-	all.compare("processors", a.CPUs, b.CPUs)
-
-	if a.CPUQuota > 0 && b.CPUQuota > 0 { // older results do not record the quota
-		all.compare("processors by the CPU quota", a.CPUQuota, b.CPUQuota)
-		all.compare("bytes of memory by its limit", a.MemoryLimitBytes, b.MemoryLimitBytes)
-	}
-
-	all.compare("GOMAXPROCS", a.GOMAXPROCS, b.GOMAXPROCS)
-	all.compare("microseconds of timer slack", a.TimerSlackUs, b.TimerSlackUs)
-	all.compare("file system", a.Filesystem, b.Filesystem)
-	all.compare("placement", a.Placement, b.Placement)
-	if hasStorage(base) != hasStorage(other) {
-		all.compare("storage", base.Manifest.Storage, other.Manifest.Storage)
-	}
-
-	all.compareHosts(base, other, hosts.Condition)
-	all.compareService(base, other, condition)
-	return append(all, armDifferences(base, other, pairs, condition)...)
+	all := setupChanges(hostSetup(base), hostSetup(other), setup.Condition)
+	return append(all, byArm(pairs, func(p pair) []change { return armChanges(base, other, p, setup.Condition) })...)
 }
 
 // variables returns the differences in configuration and service that do not prevent a comparison.
 func variables(base, other *result.Result, pairs []pair) []change {
-	all := changes(armDifferences(base, other, pairs, variable))
-	all.compareService(base, other, variable)
+	all := byArm(pairs, func(p pair) []change {
+		own := armChanges(base, other, p, setup.UnderTest, setup.Amount)
+		own.compareNodes(p)
+		own.comparePreload(p)
+		own.compareClients(p)
+		was, now := analysis.SystemOf(&base.Manifest, p.base), analysis.SystemOf(&other.Manifest, p.fresh)
+		own.compare("server version", cmp.Or(was.Version, unset), cmp.Or(now.Version, unset))
+		return own
+	})
+
+	all = append(all, setupChanges(hostSetup(base), hostSetup(other), setup.Amount)...)
+	program := func(s result.Server) string { return cmp.Or(s.Program, "unknown") }
+	all.compare("server version", setup.Servers(base.Manifest.Service, program),
+		setup.Servers(other.Manifest.Service, program))
+	return all
+}
+
+const unset = setup.Unset
+
+func hostSetup(r *result.Result) setup.Setup { return setup.Setup{Host: setup.HostOf(&r.Manifest)} }
+
+func armChanges(base, other *result.Result, p pair, kinds ...setup.Kind) changes {
+	was, now := setup.ArmOf(base, p.base), setup.ArmOf(other, p.fresh)
+	return setupChanges(setup.Setup{Arm: was}, setup.Setup{Arm: now}, kinds...)
+}
+
+// setupChanges returns the differences of the given kinds.
+func setupChanges(was, now setup.Setup, kinds ...setup.Kind) (all changes) {
+	for _, d := range setup.Differences(was, now) {
+		if slices.Contains(kinds, d.Kind) {
+			all.compare(d.What, d.Was, d.Now)
+		}
+	}
 	return all
 }
 
@@ -106,27 +116,12 @@ func (all *changes) compareHosts(base, other *result.Result, kind hosts.Kind) {
 	}
 }
 
-// armDifferences compares the configuration keys of the given role (see roleOf), arm by arm. A difference that all arms
-// share is listed once.
-func armDifferences(base, other *result.Result, pairs []pair, r role) []change {
+// byArm returns the changes of each pair of arms. A change that all arms share is listed once.
+func byArm(pairs []pair, changesOf func(pair) []change) changes {
 	var all []change
 	count := map[change]int{}
 	for _, p := range pairs {
-		var of changes
-		if r == condition {
-			of.compare("durability", p.base.Durability, p.fresh.Durability)
-		}
-
-		of.compareSettings(p, r)
-		if r == variable {
-			of.compareNodes(p)
-			of.comparePreload(p)
-			of.compareValues(p, base.Manifest.Values, other.Manifest.Values)
-			of.compareClients(p)
-		}
-
-		of.compareSystems(analysis.SystemOf(&base.Manifest, p.base), analysis.SystemOf(&other.Manifest, p.fresh), r)
-		for _, c := range of {
+		for _, c := range changesOf(p) {
 			count[c]++
 			c.arm = p.fresh.Name
 			all = append(all, c)

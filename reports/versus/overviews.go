@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/setup"
 )
 
 // topic is a part of an overview, with the metrics by which it answers a question.
@@ -249,9 +250,8 @@ func inTurns(was, now *result.Result) string {
 		return ""
 	}
 
-	var all changes
-	all.compareSettings(pair{base: &was.Summary.Arms[0], fresh: &now.Summary.Arms[0]}, variable)
-	all = slices.DeleteFunc(all, func(c change) bool { return model.RoleOf(c.what) == model.Amount })
+	all := armChanges(was, now, pair{base: &was.Summary.Arms[0], fresh: &now.Summary.Arms[0]}, setup.UnderTest)
+	all = slices.DeleteFunc(all, func(c change) bool { return model.RoleOf(c.what) != model.UnderTest })
 	builds := !slices.EqualFunc(model.Builds(&was.Manifest), model.Builds(&now.Manifest), func(a, b result.Build) bool {
 		return a.Commit == b.Commit && !a.Dirty && !b.Dirty
 	})

@@ -169,24 +169,3 @@ func (t trait) differ(whose string, was, now *result.Host) []Difference {
 	}
 	return []Difference{d}
 }
-
-// Conditions describes the traits of kind Condition for all hosts, in one line.
-func (h *Hosts) Conditions() string {
-	var parts []string
-	for _, t := range traits() {
-		if t.kind != Condition {
-			continue
-		}
-		if h.alike(t) {
-			parts = append(parts, t.name+" "+t.of(&h.All[0]))
-			continue
-		}
-		var each []string
-		for i := range h.All {
-			each = append(each, t.of(&h.All[i]))
-		}
-		parts = append(parts, t.name+" "+strings.Join(each, " / "))
-	}
-
-	return strings.Join(parts, ", ")
-}

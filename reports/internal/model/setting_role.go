@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Role classifies what a difference in a scenario key means for two results. Comparisons and trends share it.
+// Role classifies what a difference in a scenario key means for two results. Package setup applies it.
 type Role int
 
 // The roles.
@@ -13,7 +13,6 @@ const (
 	Condition   Role = iota // the results are not comparable
 	UnderTest               // a comparison names the difference, and each value has its own trend
 	Amount                  // which loads are measured, and for how long: a comparison names it, and a trend ignores it
-	InManifest              // a comparison uses the manifest's record instead, and each value has its own trend
 	Bookkeeping             // the difference does not affect the measured distribution
 )
 
@@ -30,8 +29,8 @@ func RoleOf(key string) Role {
 	case in("name description seed runs budget precision interleave axes require_stable allow_volatile"),
 		in("open.tail_max exchange.heartbeat_max load.allow_misses saturation.start all_ops"):
 		return Bookkeeping
-	case in("placement vars routing"):
-		return InManifest
+	case in("placement vars routing"): // package setup takes them from the manifest
+		return Bookkeeping
 	case in("warmup steady faults trial.settle trial.watch saturation.time_max open capacity closed.warmup " +
 		"closed.duration"):
 		return Amount
