@@ -36,9 +36,9 @@ func newPublishCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "publish [DIR...] -o SITE | --check SITE",
 		Short: "Publish results as a static site, or verify a site",
-		Long: `Add results to a static site and update its pages. The site has an index with cards for the newest results,
-each result's report and data, trends over time, and a SHA256SUMS file. It works from any directory or
-web server and loads nothing from the network.
+		Long: `Add results to a static site and update its pages. The index shows the thresholds of the recent results,
+lasting changes and cards for the newest results. The site also has each result's report and data, trends
+over time, and a SHA256SUMS file. It works from any directory or web server and loads nothing from the network.
 
 Publishing into an existing site adds results and keeps the existing ones. A resumed result replaces its
 earlier copy. A DIR that is not a result is skipped, unless none is. Only the results in DIR, the index and

@@ -71,13 +71,15 @@ type side struct {
 
 // alarms returns the position of the first value of each new level.
 func alarms(logs []float64, lines int) (firsts []int) {
-	// By Lorden's bound, a side raises a false alarm at most once in exp(threshold) values on average.
-	threshold := math.Log(2 * float64(max(1, lines)) * horizon / falseShare)
+	// With normal noise, a side raises a false alarm at most once in exp(threshold) values on average. Real noise has
+	// heavier tails, for which TestRatesWithRealNoise has shown this margin to suffice.
+	const margin = 2
+	sides := [...]side{{sign: 1}, {sign: -1}}
+	threshold := math.Log(margin * float64(len(sides)*max(1, lines)) * horizon / falseShare)
 	// No outlier, nor a pair of them, reaches the threshold. The same limit keeps one from hiding a change.
 	evidenceMax := threshold / (lastingMin - 0.5)
 
 	from := 0 // of the current level
-	sides := [...]side{{sign: 1}, {sign: -1}}
 	for at := historyMin; at < len(logs); at++ {
 		level, variance := predict(logs[max(0, at-window):at], min(at-from, window))
 		shift := max(math.Log(step), math.Sqrt(variance))

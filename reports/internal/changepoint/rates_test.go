@@ -20,7 +20,7 @@ import (
 var (
 	sites   = flag.Int("sites", 60, "number of simulated sites")
 	runs    = flag.Int("runs", 7, "runs per night, whose noise is that of the runs in the stored results")
-	trials  = flag.Int("trials", 12, "trials per night, likewise")
+	trials  = flag.Int("trials", 14, "trials per night, likewise")
 	drift   = flag.Float64("drift", 0, "standard deviation of a factor that all runs of a night share, such as 0.03")
 	repeats = flag.String("repeats", "", "absolute `glob` of repeats of one benchmark, which replace the stored noise")
 )
@@ -192,8 +192,8 @@ func TestRatesWithRealNoise(t *testing.T) {
 		t.Logf("%-12s noise %4.1f%% (%3d samples): marked by result 3: %5.1f%%, 4: %5.1f%%, 7: %5.1f%%, 14: %5.1f%%; "+
 			"sites with a false mark: %.1f%%", name, 100*n.sigma(), len(n.deviations),
 			share(within[3]), share(within[4]), share(within[7]), share(within[14]), share(falsely))
-		if quiet := n.sigma() < 0.035; quiet && share(within[3]) < 90 {
-			t.Errorf("%s: a step was marked by its third result in %.0f%% of the lines, want 90%%", name, share(within[3]))
+		if quiet := n.sigma() < 0.035; quiet && share(within[3]) < 85 {
+			t.Errorf("%s: a step was marked by its third result in %.0f%% of the lines, want 85%%", name, share(within[3]))
 		}
 	}
 
