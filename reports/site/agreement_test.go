@@ -55,7 +55,7 @@ func TestTrendPointsAreThoseOfTheTables(t *testing.T) {
 	race.SkipSequential(t)
 	type key struct{ date, arm, quantity string }
 	seen := map[string]int{}
-	for seed := range uint64(12) {
+	for seed := range uint64(18) {
 		var entries []*entry
 		want := map[key]result.Value{}
 		for night, own := range []uint64{seed, seed + 300, seed + 600, seed} {

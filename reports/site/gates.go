@@ -1,6 +1,7 @@
 package site
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,11 +31,12 @@ func (s *pages) isCurrent(measured time.Time) bool {
 
 // gateOf returns the outcome of the thresholds of a measurement, or nil if it has none. Its arms have their labels.
 func (s *pages) gateOf(m measurement) *result.Gate {
-	gate := &result.Gate{Outcome: result.GatePassed}
+	var gate *result.Gate
 	add := func(e *entry, prefix string) {
 		if e.Result.Gate == nil {
 			return
 		}
+		gate = cmp.Or(gate, &result.Gate{Outcome: result.GatePassed})
 		gate.Outcome = gate.Outcome.Worst(e.Result.Gate.Outcome)
 		labels := label.Of(format.DistinctOf(e.Result.Arms, func(a armFacts) string { return a.Name }))
 		for _, c := range e.Result.Gate.Checks {
@@ -57,10 +59,7 @@ func (s *pages) gateOf(m measurement) *result.Gate {
 		}
 	}
 
-	if len(gate.Checks) == 0 {
-		return nil
-	}
-	if len(missing) > 0 {
+	if gate != nil && len(missing) > 0 {
 		gate.Outcome = gate.Outcome.Worst(result.GateInconclusive)
 		gate.Checks = append(gate.Checks, missing...)
 	}
@@ -169,6 +168,9 @@ func addGate(c *page.Card, gate *result.Gate) {
 	}
 
 	c.Kicker += " · THRESHOLDS " + strings.ToUpper(string(gate.Outcome))
+	if len(gate.Checks) == 0 {
+		return
+	}
 	worst := format.WorstFirst(gate.Checks)[0]
 	facts := format.Distinct(worst.Arm, worst.At, format.CheckValue(worst).Text, format.CheckDetail(worst))
 	text := fmt.Sprintf("Threshold %s %s: %s.", worst.Threshold, worst.Outcome, strings.Join(facts, ", "))

@@ -76,13 +76,14 @@ func alarms(logs []float64, lines int) (firsts []int) {
 	const margin = 2
 	sides := [...]side{{sign: 1}, {sign: -1}}
 	threshold := math.Log(margin * float64(len(sides)*max(1, lines)) * horizon / falseShare)
-	// No outlier, nor a pair of them, reaches the threshold. The same limit keeps one from hiding a change.
-	evidenceMax := threshold / (lastingMin - 0.5)
+	shift := math.Log(step)
 
 	from := 0 // of the current level
 	for at := historyMin; at < len(logs); at++ {
-		level, variance := predict(logs[max(0, at-window):at], min(at-from, window))
-		shift := max(math.Log(step), math.Sqrt(variance))
+		// The history omits the latest values, with which a change may have begun.
+		end := max(at-lastingMin+1, from+lastingMin, historyMin)
+		level, variance := predict(logs[max(0, end-window):end], min(end-from, window))
+		evidenceMax := threshold / valuesNeeded(variance)
 
 		for i := range sides {
 			s := &sides[i]
@@ -99,6 +100,13 @@ func alarms(logs []float64, lines int) (firsts []int) {
 		}
 	}
 	return firsts
+}
+
+// valuesNeeded returns the number of extreme values that a change must exceed, so that a few outliers can neither cause
+// nor hide one. A noisy series has more outliers: it needs one more value for every 3% of its standard deviation.
+func valuesNeeded(variance float64) float64 {
+	const noisyMax = 7
+	return min(max(math.Sqrt(variance)/0.03, lastingMin-0.5), noisyMax-0.5)
 }
 
 // predict returns the mean and the variance of the value that follows a history, whose last n values have one level.

@@ -173,7 +173,7 @@ func TestRatesWithRealNoise(t *testing.T) {
 				falsely++
 			}
 
-			logs, first := n.series(random), 20+random.IntN(60)
+			logs, first := n.series(random), 15+random.IntN(65)
 			worse := math.Log(1.2)
 			if metric.Named(name).HigherIsBetter {
 				worse = math.Log(0.8)
