@@ -164,7 +164,8 @@ func TestCommonNamesChangeNothingElse(t *testing.T) {
 	standIns := strings.NewReplacer("user-1@host-1", "root@a", "user-2@host-2", "raftmark@steady", "host-3", "tcp",
 		"\n  \"published\": true,", "")
 	for name, want := range contents(t, source) {
-		if name != result.ChecksumsFile && standIns.Replace(published[name]) != want {
+		got := published[strings.Replace(name, "-tcp.", "-host-3.", 1)] // the files of an arm have its name
+		if name != result.ChecksumsFile && standIns.Replace(got) != want {
 			t.Errorf("%s differs in more than its hosts", name)
 		}
 	}

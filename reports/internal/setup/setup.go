@@ -46,7 +46,9 @@ const (
 // ArmOf returns the settings of an arm.
 func ArmOf(r *result.Result, arm *result.Arm) Arm {
 	a := Arm(model.Settings(arm.Config))
-	maps.DeleteFunc(a, func(key, _ string) bool { return model.RoleOf(key) == model.Bookkeeping || key == model.SampleKey })
+	maps.DeleteFunc(a, func(key, _ string) bool {
+		return model.RoleOf(key) == model.Bookkeeping || key == model.SampleKey // model.Method describes the latter
+	})
 	a.addFaults(arm)
 	a[Durability] = string(arm.Durability)
 	a[nextToIdle] = strconv.FormatBool(analysis.NextToIdleClusters(r))
