@@ -44,6 +44,15 @@ func makeNamedResult(t *testing.T, dir, name string) string {
 			"--kill", "ssh -J bastion -l deploybob {host} halt")
 	})
 
+	// A benchmark names the files of an arm differently than the fixture does.
+	asBenchmark := strings.NewReplacer("-home-alice-", "_home_Alice_", "-srv-people-carol-", "_srv_people_carol_")
+	percentiles, _ := filepath.Glob(filepath.Join(path, "*"+result.PercentilesSuffix))
+	for _, file := range percentiles {
+		if err := os.Rename(file, asBenchmark.Replace(file)); err != nil {
+			t.Fatal(err)
+		}
+	}
+
 	executable := "/home/Alice/old"
 	profile := append([]byte{0x48, 1, 0x32, byte(len(executable))}, executable...) // a time and a string
 	err := errors.Join(
