@@ -103,7 +103,7 @@ func TestPublishKeepsUserFiles(t *testing.T) {
 	}
 
 	index := read(t, siteDir, "index.html")
-	if !strings.Contains(index, `href="trends/index.html"`) || strings.Contains(index, "x..y") {
+	if !strings.Contains(index, `href="trends/index.html#trend-1"`) || strings.Contains(index, "x..y") {
 		t.Error("the index must link to the trends, and must not list the user's directory as a comparison")
 	}
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
@@ -178,9 +179,8 @@ func hasTrend(v result.Value, all []result.Value, arm *result.Arm) bool {
 		}
 	}
 
-	settings := strings.Split(v.At, ",")
-	smallEcho := slices.Contains(settings, "mode="+result.ModeEcho) && slices.Contains(settings, "payload=256B")
-	if len(counts) == 0 || (arm.Exchange != nil && !smallEcho) {
+	smallEcho := gate.Selector{At: "mode=" + result.ModeEcho + ",payload=256B"}
+	if len(counts) == 0 || (arm.Exchange != nil && !smallEcho.Includes(v.At)) {
 		return false
 	}
 	return (v.Metric == metric.Throughput && clients == slices.Max(counts)) ||
