@@ -115,8 +115,8 @@ func (t Threshold) Decidable(s Scenario) error {
 		return t.errorsDecidable(s)
 	}
 
-	q, ok := map[string]float64{"p50": .5, "p90": .9, "p95": .95, "p99": .99, "p999": .999}[t.Statistic]
-	if !ok {
+	q, _ := metric.QuantileOf(t.Statistic)
+	if q == 0 || q == 1 { // any sample has a minimum and a maximum
 		return nil
 	}
 

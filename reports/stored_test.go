@@ -108,8 +108,8 @@ func (o outputs) addResult(t *testing.T, dir string) {
 	if c, err := versus.CompareArms(r, versus.Options{}); err == nil {
 		for i := range c.Rows {
 			row := &c.Rows[i]
-			o["compare"] += fmt.Sprintf("%s %s %.6g %.6g %.6g %s\n", row.Arm, row.Metric, row.Ratio, row.Low, row.High,
-				row.Verdict)
+			o["compare"] += fmt.Sprintf("%s %s %.6g %.6g %.6g %s\n", row.Arm, row.Key, row.Ratio, row.Low, row.High,
+				row.Outcome)
 		}
 	}
 }

@@ -64,8 +64,10 @@ func (l *lister) series(name, point string) *result.Series {
 func (l *lister) complete(s *result.Series) {
 	s.Method.Stopping, s.Paired = Stopping(l.r, l.arm)
 	s.Method.Final = l.r.Summary.Sequential != nil && slices.Contains(l.r.Summary.Sequential.Final, l.arm.Name)
-	if warning, ok := l.arm.Flattered(s.Metric); ok {
-		s.Flattered = string(warning.Code)
+	for _, f := range l.findings {
+		if l.flatters(f, s) {
+			s.Flattered = string(f.Code)
+		}
 	}
 
 	// A busy host makes a number that depends on its speed worse, and leaves any other alone.
@@ -131,10 +133,9 @@ func scaleOf(unit metric.Unit) float64 {
 	return 1
 }
 
-// statisticOf returns a statistic of a distribution, such as "p99".
+// statisticOf returns a statistic of a distribution, such as "p99", or nil if its sample is too small.
 func statisticOf(q *result.Quantiles, name string) *float64 {
-	stored := [...]*float64{q.Min, q.P50, q.P90, q.P95, q.P99, q.P999, q.Max}
-	return stored[slices.Index(metric.Statistics(), name)]
+	return [...]*float64{q.Min, q.P50, q.P90, q.P95, q.P99, q.P999, q.Max}[slices.Index(metric.Statistics(), name)]
 }
 
 // between returns the range that the other statistics of a distribution give for one whose sample is too small.

@@ -38,9 +38,6 @@ func (l *lister) closed() {
 			s := l.series(f.Name, ClosedPoint(*median))
 			s.Summary = result.Sample{Whole: l.readClosed(f, median), Undisturbed: l.readClosed(f, quiet)}
 			s.Disturbed = quiet.Disturbed
-			if isLatency(f) && l.concerns(finding.GeneratorLimit, median) { // it kept fewer operations in flight than asked
-				s.Flattered = finding.GeneratorLimit
-			}
 			s.Entry = result.Entry{Name: closedEntry(*median) + f.CI, Unit: f.Unit, N: median.N}
 		}
 	}
@@ -48,18 +45,16 @@ func (l *lister) closed() {
 
 // readClosed returns a metric of a load level. If the client may be the limit, the system can do better.
 func (l *lister) readClosed(f metric.Field, p *result.ClosedPoint) result.Reading {
-	queues := l.concerns(finding.LoadLimited, p) || l.driverLimits(p.PerS)
-	if (queues && isLatency(f)) || (f.HigherIsBetter && (queues || l.concerns(finding.GeneratorLimit, p))) {
-		return read(f, p).OrBetter(f.Metric, result.ByClient)
+	ofLevel := func(limit result.Finding) bool { return concernsLevel(limit, ClosedPoint(*p)) }
+	queues := l.has(finding.LoadLimited, ofLevel) || l.driverLimits(p.PerS)
+	switch {
+	case f.HigherIsBetter && (queues || l.has(finding.GeneratorLimit, ofLevel)):
+		return read(f, p).AtLeast(result.ByClient)
+	case isLatency(f.Metric) && queues:
+		return read(f, p).AtMost(result.ByClient)
+	default:
+		return read(f, p)
 	}
-	return read(f, p)
-}
-
-func isLatency(f metric.Field) bool { return f.Unit.IsTime() && f.Name != metric.CPU }
-
-// concerns reports whether the arm has a finding about a load level.
-func (l *lister) concerns(code string, p *result.ClosedPoint) bool {
-	return l.has(code, func(f result.Finding) bool { return concernsLevel(f, ClosedPoint(*p)) })
 }
 
 // closedEntry returns the prefix of a closed loop's names in the CI files.

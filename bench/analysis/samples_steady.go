@@ -154,7 +154,9 @@ type steadyMetric struct {
 }
 
 func (p steadyPhase) withBounds(m steadyMetric) steadyMetric {
-	m.censored = p.arm.Censored(m.name)
+	m.censored = p.has(finding.NotAcknowledged, func(f result.Finding) bool {
+		return f.Values[finding.At] == nil && f.Values[finding.AfterFault] == nil && p.censors(f, m.name)
+	})
 	m.driverLimited = p.driverLimits(p.arm.Steady.OfferedPerS)
 	return m
 }
@@ -215,7 +217,7 @@ func (p steadyPhase) metric(m steadyMetric) {
 		s.Summary.Whole = p.bounded(m, whole, p.arm.Steady.Inflated)
 		s.Summary.Undisturbed = p.bounded(m, quiet, p.arm.Steady.Inflated)
 	}
-	s.Alias = aliasOf(p.arm, m)
+	s.Alias = p.aliasOf(m)
 	s.Thresholds = result.AnyThreshold
 	s.Disturbed = p.quiet.Steady.Disturbed
 	s.ToleratesLag = p.toleratesLag()
@@ -341,12 +343,16 @@ func (p steadyPhase) rates() {
 	}
 }
 
-// aliasOf returns the second name of a metric in an arm that has only writes or only reads, or "".
-func aliasOf(arm *result.Arm, m steadyMetric) string {
-	for _, kind := range []string{"read_", "write_"} {
-		if Undivided(arm, kind+m.family) == m.family {
-			return kind + m.name
-		}
+// aliasOf returns the second name of a response time in a load that has only writes or only reads, or "".
+func (p steadyPhase) aliasOf(m steadyMetric) string {
+	switch {
+	case m.family != "response" || p.arm.Steady.ReadResponseUs.N > 0:
+		return ""
+	case OnlyWrites(p.arm):
+		return "write_" + m.name
+	case loadSetting(p.arm, "read_share") == "1":
+		return "read_" + m.name
+	default:
+		return ""
 	}
-	return ""
 }

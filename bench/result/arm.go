@@ -68,8 +68,6 @@ type Arm struct {
 	// Validity has one sentence for each of the arm's findings. Warnings begin with "warning: " and notes with
 	// "note: ". The wording may change, so programs should read Summary.Findings.
 	Validity []string `json:"validity"`
-
-	flattering []Finding // the warnings that [Arm.Flattered] considers; set by [Summary.FillFindings]
 }
 
 // ReadCounts counts the successful reads in the measured, fault-free time of all runs.

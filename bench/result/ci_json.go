@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -32,8 +31,6 @@ type ciEntry struct {
 
 // Texts of an entry. Workflows search for ciInconclusive, which begins the text.
 const (
-	ciBound        = "only a bound: a host was busy or saturated"
-	ciCoarse       = "only an upper bound: the load is too sparse"
 	ciFlattered    = "may be too good"
 	ciInconclusive = "inconclusive"
 )
@@ -101,17 +98,9 @@ func ciEntryOf(arm *Arm, v Value) ciEntry {
 		texts = append(texts, ciFlattered+" ["+v.Series.Flattered+"]")
 	}
 
-	switch {
-	case v.Disturbed:
-		texts = append(texts, ciBound)
-	case v.Cause == BySparseLoad:
-		texts = append(texts, fmt.Sprintf("%s (at least %.0f ms)", ciCoarse, math.Floor(v.Series.Quoted.Whole.Low/scale)))
-	case v.Bound == AtMost:
-		texts = append(texts, "only an upper bound")
-	case v.Bound == AtLeast:
-		texts = append(texts, "only a lower bound")
+	if v.Bound != Exact {
+		texts = append(texts, fmt.Sprintf("only a bound (%s), because %s", v.Bound, v.Cause.Reason()))
 	}
-
 	if v.Undisturbed > 0 {
 		texts = append(texts, fmt.Sprintf("%.7g %s in the undisturbed time", v.Undisturbed/scale, e.Unit))
 	}

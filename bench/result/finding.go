@@ -156,7 +156,6 @@ func (s *Summary) FillFindings() {
 		for _, f := range typed[both:] {
 			arm.Validity = append(slices.Clip(arm.Validity), f.Line())
 		}
-		arm.flattering = flattering(s.FindingsOf(arm.Name))
 	}
 }
 

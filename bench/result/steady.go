@@ -71,11 +71,6 @@ type Steady struct {
 	DiskBytes       float64 `json:"disk_bytes,omitempty"`
 }
 
-// Bounded reports whether a statistic of the response times, such as "p99", is only an upper bound.
-func (s *Steady) Bounded(statistic string) bool {
-	return s.Disturbed || finding.Inflates(s.Inflated, statistic)
-}
-
 // SteadyStep summarizes one step of the load schedule in one run. An operation belongs to the step in which it was
 // scheduled to start.
 type SteadyStep struct {

@@ -31,7 +31,7 @@ func (r *Row) inconclusive(needed int, wider string) string {
 		return "inconclusive: not comparable, because " + r.incomparable
 	case r.from.Disturbed || r.to.Disturbed:
 		return onlyBound(result.ByBusyHost)
-	case r.shown.StallsDiffer:
+	case r.StallsDiffer:
 		return "inconclusive: " + stats.StallsDiffer
 	case r.whole.Base.Missing != r.whole.New.Missing:
 		return "inconclusive: not every " + r.unit() + " has a value"
@@ -75,20 +75,20 @@ func (c *Comparison) outcome(r *Row) string {
 	case r.identical:
 		return "identical"
 	case r.byFactor:
-		return fmt.Sprintf("%s, over %d times", r.Verdict, gate.GrossFactor)
-	case r.Verdict != Inconclusive && r.key.Decisive(c.sequential):
-		return c.rule(r).Describe(r.shown, r.unit()) + r.shown.Wider(c.sequential.Precision)
-	case r.Verdict != Inconclusive:
-		return c.rule(r).Describe(r.shown, r.unit())
+		return fmt.Sprintf("%s, over %d times", r.Outcome, gate.GrossFactor)
+	case r.Outcome != stats.Inconclusive && r.Key.Decisive(c.sequential):
+		return c.rule(r).Describe(r.Comparison, r.unit()) + r.Wider(c.sequential.Precision)
+	case r.Outcome != stats.Inconclusive:
+		return c.rule(r).Describe(r.Comparison, r.unit())
 	case r.busy:
 		return "inconclusive: the outcome depends on time in which the host was busy"
 	case r.incomparable == "" && !(r.whole.Base.Complete() && r.whole.New.Complete()):
 		return "inconclusive: not every " + r.unit() + " has a value"
-	case r.shown.NeedsLongRun && !r.from.Disturbed && !r.to.Disturbed:
+	case r.NeedsLongRun && !r.from.Disturbed && !r.to.Disturbed:
 		return fmt.Sprintf("inconclusive: %s; it takes %d operations", stats.NeedsLongRun, analysis.LongRunOperations)
-	case margin < 100 && r.drift < assumedDrift/2 && (r.Needed == 0 || r.Needed > stats.MoreRunsMax):
+	case margin < 100 && r.drift < assumedDrift/2 && (r.Needed() == 0 || r.Needed() > stats.MoreRunsMax):
 		return r.inconclusive(0, fmt.Sprintf("compare --equivalence-margin %.0f%%", margin))
 	}
 
-	return r.inconclusive(r.Needed, "")
+	return r.inconclusive(r.Needed(), "")
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
@@ -39,28 +40,28 @@ func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
 	gen := newResultGenerator(t)
 	for _, c := range []struct {
 		factor  float64
-		want    versus.Verdict
+		want    stats.Outcome
 		outcome result.GateOutcome
 	}{
-		{383, versus.Worse, result.GateFailed}, {1.0 / 383, versus.Better, result.GatePassed},
-		{8, versus.Inconclusive, result.GateInconclusive},
+		{383, stats.Worse, result.GateFailed}, {1.0 / 383, stats.Better, result.GatePassed},
+		{8, stats.Inconclusive, result.GateInconclusive},
 	} {
 		got := compare(t, versus.Options{}, gen.result(1, 1, 1), gen.result(2, 1, c.factor))
-		p50 := findRow(t, got, "transport=tcp", "response p50")
-		p99 := findRow(t, got, "transport=tcp", "response p99")
+		p50 := findRow(t, got, "transport=tcp", "response.p50")
+		p99 := findRow(t, got, "transport=tcp", "response.p99")
 		outcome, lines := checkGate(t, got, "response.p50", .1)
-		if p50.Verdict != c.want || p99.Verdict != versus.Inconclusive || outcome != c.outcome {
-			t.Errorf("latency factor %v: got verdicts %s for p50 and %s for p99, and gate %v: %s", c.factor, p50.Verdict,
-				p99.Verdict, outcome, lines)
+		if p50.Outcome != c.want || p99.Outcome != stats.Inconclusive || outcome != c.outcome {
+			t.Errorf("latency factor %v: got verdicts %s for p50 and %s for p99, and gate %v: %s", c.factor, p50.Outcome,
+				p99.Outcome, outcome, lines)
 		}
 	}
 
 	// The latency of an overloaded result is only a lower bound, so its verdict can be Worse, but never Better.
-	for factor, want := range map[float64]versus.Verdict{383: versus.Worse, 1.0 / 383: versus.Inconclusive} {
+	for factor, want := range map[float64]stats.Outcome{383: stats.Worse, 1.0 / 383: stats.Inconclusive} {
 		candidate := gen.result(2, 1, factor)
 		candidate.Summary.Findings = []result.Finding{{Arm: "transport=tcp", Severity: result.SeverityOverload}}
 		c := compare(t, versus.Options{}, gen.result(1, 1, 1), candidate)
-		if got := findRow(t, c, "transport=tcp", "response p50").Verdict; got != want {
+		if got := findRow(t, c, "transport=tcp", "response.p50").Outcome; got != want {
 			t.Errorf("overloaded, latency factor %v: got verdict %s, want %s", factor, got, want)
 		}
 	}
@@ -83,9 +84,9 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	}
 
 	for i, row := range c.Table().Rows { // --trials is the number of trials per run
-		if r := c.Rows[i]; r.Arm == "transport=tcp" && r.Metric == "outage after leader-kill" {
-			if trials := suggestedValue(t, row[5].Text, "--trials"); 3*trials < r.Needed || 3*(trials-1) >= r.Needed {
-				t.Errorf("got advice %q, want the minimum --trials that gives %d trials in 3 runs", row[5].Text, r.Needed)
+		if r := c.Rows[i]; r.Arm == "transport=tcp" && r.Key.String() == "outage[leader-kill]" {
+			if trials := suggestedValue(t, row[5].Text, "--trials"); 3*trials < r.Needed() || 3*(trials-1) >= r.Needed() {
+				t.Errorf("got advice %q, want the minimum --trials that gives %d trials in 3 runs", row[5].Text, r.Needed())
 			}
 		}
 	}
@@ -96,7 +97,7 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	c = compare(t, o, gen.result(1, 8, 1), gen.result(2, 8, 1.2))
 	o.Threshold = float64(suggestedValue(t, c.Text(), "--equivalence-margin")) / 100
 	c = compare(t, o, gen.result(1, 8, 1), gen.result(2, 8, 1.2))
-	if got := findRow(t, c, "transport=tcp", "response p50").Verdict; got != versus.Same {
+	if got := findRow(t, c, "transport=tcp", "response.p50").Outcome; got != stats.Equivalent {
 		t.Errorf("with the suggested equivalence margin of %v: got verdict %s, want Same", o.Threshold, got)
 	}
 }

@@ -31,18 +31,18 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 	gen := newResultGenerator(t)
 	for name, c := range map[string]struct {
 		base, fresh outageBounds
-		verdict     versus.Verdict
+		verdict     stats.Outcome
 		outcome     result.GateOutcome
 	}{
-		"exact and equal":         {outageBounds{400, 400}, outageBounds{400, 400}, versus.Same, result.GatePassed},
-		"exact and longer":        {outageBounds{200, 200}, outageBounds{400, 400}, versus.Worse, result.GateFailed},
-		"equal bounds":            {outageBounds{4, 400}, outageBounds{4, 400}, versus.Inconclusive, result.GateInconclusive},
-		"longer only as a bound":  {outageBounds{200, 200}, outageBounds{4, 400}, versus.Inconclusive, result.GateInconclusive},
-		"shorter than a bound":    {outageBounds{4, 400}, outageBounds{200, 200}, versus.Inconclusive, result.GateInconclusive},
-		"no lower bound":          {outageBounds{0, 400}, outageBounds{200, 200}, versus.Inconclusive, result.GateInconclusive},
-		"above the upper bound":   {outageBounds{4, 400}, outageBounds{1000, 1200}, versus.Worse, result.GateFailed},
-		"below the lower bound":   {outageBounds{1000, 1200}, outageBounds{4, 400}, versus.Better, result.GatePassed},
-		"bounds within the limit": {outageBounds{375, 400}, outageBounds{375, 400}, versus.Same, result.GatePassed},
+		"exact and equal":         {outageBounds{400, 400}, outageBounds{400, 400}, stats.Equivalent, result.GatePassed},
+		"exact and longer":        {outageBounds{200, 200}, outageBounds{400, 400}, stats.Worse, result.GateFailed},
+		"equal bounds":            {outageBounds{4, 400}, outageBounds{4, 400}, stats.Inconclusive, result.GateInconclusive},
+		"longer only as a bound":  {outageBounds{200, 200}, outageBounds{4, 400}, stats.Inconclusive, result.GateInconclusive},
+		"shorter than a bound":    {outageBounds{4, 400}, outageBounds{200, 200}, stats.Inconclusive, result.GateInconclusive},
+		"no lower bound":          {outageBounds{0, 400}, outageBounds{200, 200}, stats.Inconclusive, result.GateInconclusive},
+		"above the upper bound":   {outageBounds{4, 400}, outageBounds{1000, 1200}, stats.Worse, result.GateFailed},
+		"below the lower bound":   {outageBounds{1000, 1200}, outageBounds{4, 400}, stats.Better, result.GatePassed},
+		"bounds within the limit": {outageBounds{375, 400}, outageBounds{375, 400}, stats.Equivalent, result.GatePassed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := gen.result(1, 6, 1)
@@ -57,9 +57,9 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			row := findRow(t, comparison, fresh, "outage after leader-kill")
-			if row.Verdict != c.verdict || (c.verdict == versus.Inconclusive && (row.Low > 1 || row.High < 1)) {
-				t.Errorf("got %q with the interval [%g, %g], want %q", row.Verdict, row.Low, row.High, c.verdict)
+			row := findRow(t, comparison, fresh, "outage[leader-kill]")
+			if row.Outcome != c.verdict || (c.verdict == stats.Inconclusive && (row.Low > 1 || row.High < 1)) {
+				t.Errorf("got %q with the interval [%g, %g], want %q", row.Outcome, row.Low, row.High, c.verdict)
 			}
 			if text := wantGate(t, comparison, "outage[leader-kill]", c.outcome); c.outcome == result.GateInconclusive {
 				if shown := fmt.Sprint(comparison.Table()); !strings.Contains(text, "too sparse") ||
@@ -70,7 +70,7 @@ func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 
 			// A report's ratios follow the same rule.
 			effect, ok := analysis.Tabulate(r).Ratio(metric.Outage, faultkind.LeaderKill, base, fresh)
-			if !ok || (stats.Outcome(effect.Outcome) == stats.Inconclusive) != (c.verdict == versus.Inconclusive) {
+			if !ok || (stats.Outcome(effect.Outcome) == stats.Inconclusive) != (c.verdict == stats.Inconclusive) {
 				t.Errorf("got the effect %+v, want it to agree with %q", effect, c.verdict)
 			}
 		})

@@ -48,7 +48,7 @@ type Comparison struct {
 	Notes    []string // arms and metrics that only one side has
 	// Gate is set by [Comparison.Check].
 	Gate *result.Gate
-	// Unsafe lists the results that failed a safety check. Doubtful lists the invalid and overloaded results, followed by
+	// Unsafe lists the results that failed a safety check. Doubtful lists the results that are not ok, followed by
 	// Notes. If Doubtful is not empty, no regression limit passes.
 	Unsafe, Doubtful []string
 
@@ -300,8 +300,8 @@ func (c *Comparison) finish() (*Comparison, error) {
 // rule returns the parameters of the statistical test for a row.
 func (c *Comparison) rule(r *Row) stats.Rule {
 	rule := stats.Rule{Margin: c.options.Threshold, Comparisons: c.primaryRows, Drift: r.drift}
-	if r.key.Decisive(c.sequential) { // keep the correction by which the measurement stopped
-		stored := analysis.PairRule(c.sequential, r.key)
+	if r.Key.Decisive(c.sequential) { // keep the correction by which the measurement stopped
+		stored := analysis.PairRule(c.sequential, r.Key)
 		rule.Comparisons = stored.Comparisons
 		rule.Weight = stored.Weight
 	} else if r.widensNoOther() {
@@ -310,7 +310,7 @@ func (c *Comparison) rule(r *Row) stats.Rule {
 		rule.Comparisons = c.gatedRows - c.partRows
 	}
 	if c.within != nil {
-		rule.Comparisons = analysis.Correct(c.within, r.key, c.Base, r.Arm, rule.Comparisons)
+		rule.Comparisons = analysis.Correct(c.within, r.Key, c.Base, r.Arm, rule.Comparisons)
 	}
 	if r.Floor > 0 && !c.interleaved {
 		rule.Speedup = r.Floor
@@ -318,40 +318,23 @@ func (c *Comparison) rule(r *Row) stats.Rule {
 	return rule
 }
 
-// checkValidity warns if the status of a result is not ok, if its host was busy, or if it has outages that are
-// only bounds.
+// checkValidity warns if the status of a result is not ok, or if its host was busy.
 func (c *Comparison) checkValidity(r *result.Result) {
-	warn := func(list *[]string, format string, args ...any) {
-		line := c.nameOf(r) + fmt.Sprintf(format, args...)
-		*list = append(*list, line)
-		c.Warnings = append(c.Warnings, line)
-	}
 	table := c.tableOf(r)
-	for i := range r.Summary.Arms {
-		for _, f := range r.Summary.Arms[i].Faults {
-			if f.NoFailover != nil {
-				warn(&c.Doubtful, ", %s: %s after %s in %d of %d trials, so its outages are lower bounds",
-					r.Summary.Arms[i].Name, f.NoFailover, f.Kind, f.NoFailover.Trials, f.Trials)
-			}
-		}
-	}
-
-	busy := false
-	for _, f := range r.Summary.Findings {
-		busy = busy || f.Code == finding.HostBusy
-		if f.Code == finding.OutageCoarse {
-			c.Warnings = append(c.Warnings, fmt.Sprintf("%s, %s: %s", c.nameOf(r), f.Arm, f))
-		}
-	}
-	if busy {
+	if slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.HostBusy }) {
 		c.Warnings = append(c.Warnings, "other processes kept a host busy while "+c.sideOf(r)+" was measured")
 	}
 
-	if table.Status == result.StatusUnsafe {
-		warn(&c.Unsafe, " %s", gate.Doubt(table))
-	} else if doubt := gate.Doubt(table); doubt != "" {
-		warn(&c.Doubtful, " %s", doubt)
+	doubt := gate.Doubt(table)
+	if doubt == "" {
+		return
 	}
+	line := c.nameOf(r) + " " + doubt
+	c.Warnings = append(c.Warnings, line)
+	if table.Status == result.StatusUnsafe {
+		c.Unsafe = append(c.Unsafe, line)
+	}
+	c.Doubtful = append(c.Doubtful, line)
 }
 
 // checkLoss warns if the packet loss of an arm was modeled.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
@@ -57,8 +58,8 @@ func TestLimitPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
 			}
 
 			// A busy host alone makes no metric better or worse.
-			got := findRow(t, comparison, "transport=tcp", "response p99").Verdict
-			if (got == versus.Worse) != (c.want == result.GateFailed) || got == versus.Better {
+			got := findRow(t, comparison, "transport=tcp", "response.p99").Outcome
+			if (got == stats.Worse) != (c.want == result.GateFailed) || got == stats.Better {
 				t.Errorf("got the verdict %q", got)
 			}
 

@@ -6,11 +6,7 @@
 // A [Row] shows the values that the tables of the results have (see analysis.Tabulate). For the arms of one result, it
 // also takes the ratio, the interval and the outcome from that table, so it agrees with the result's page. Between
 // results, the ratio is the quotient of the values, and its interval is Welch's t interval on the logarithms, with
-// Bonferroni's correction for the number of primary rows. The verdict of a row is one of:
-//
-//   - [Same]: the interval lies within the equivalence margin, 10% by default.
-//   - [Better], [Worse]: the interval excludes 1, and lies beyond Options.Threshold.
-//   - [Inconclusive]: anything else. It does not mean that there is no difference.
+// Bonferroni's correction for the number of primary rows. The outcome of a row is that of [stats.Rule].
 //
 // The host drifts between two results, and the runs of one result cannot reveal that. The interval is therefore widened
 // by 50% (in a latency, of the part that is not injected delay), or by 5% for counts and the metrics of faults.

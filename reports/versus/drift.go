@@ -84,9 +84,9 @@ func hasStorage(r *result.Result) bool { return storageClass(r) != result.Storag
 // half-width of the confidence interval of r.Floor.
 func (r *Row) allowForDrift(fixedUs, floorError float64) {
 	r.drift = driftMin
-	if r.unit() == "run" && r.key.Definition().Unit != metric.Count {
+	if r.unit() == "run" && r.Key.Definition().Unit != metric.Count {
 		r.drift = assumedDrift
-		latency := r.key.Definition().Unit.IsTime() && (!r.secondary() || r.key.Part())
+		latency := r.Key.Definition().Unit.IsTime() && (!r.secondary() || r.Key.Part())
 		if us := r.undisturbed.Base.Mean(); latency && us > fixedUs {
 			r.drift = max(driftMin, assumedDrift*(1-fixedUs/us))
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
@@ -77,8 +78,8 @@ func TestModeledLossIsInconclusive(t *testing.T) {
 			}
 			c := compareArms(t, versus.Options{Floor: gen.result(3, 12, 5)}, r) // CompareArms ignores the noise floor
 			outcome, lines := checkGate(t, c, "response.p50", .1)
-			verdict := findRow(t, c, "transport=quic", "response p50").Verdict
-			if (verdict != versus.Inconclusive) != conclusive || (outcome != result.GateInconclusive) != conclusive ||
+			verdict := findRow(t, c, "transport=quic", "response.p50").Outcome
+			if (verdict != stats.Inconclusive) != conclusive || (outcome != result.GateInconclusive) != conclusive ||
 				strings.Contains(lines, "not comparable") == conclusive {
 				t.Errorf("placement %s, latency factor %v: got verdict %s and gate %v: %s", placement, factor, verdict, outcome, lines)
 			}
@@ -87,7 +88,7 @@ func TestModeledLossIsInconclusive(t *testing.T) {
 }
 
 func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
-	const rounds, arm, metric = 12, "transport=quic", "response p50"
+	const rounds, arm, metric = 12, "transport=quic", "response.p50"
 	gen := newResultGenerator(t)
 	// Host drift changes latency by a factor of 9 over the rounds, and the second arm is 30% slower.
 	driftingResult := func(seed uint64, factor float64, reversed bool) *result.Result {
@@ -101,10 +102,10 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 		return r
 	}
 
-	for reversed, want := range map[bool]versus.Verdict{false: versus.Worse, true: versus.Inconclusive} {
+	for reversed, want := range map[bool]stats.Outcome{false: stats.Worse, true: stats.Inconclusive} {
 		c := compareArms(t, versus.Options{}, driftingResult(1, 1, reversed))
-		if got := findRow(t, c, arm, metric); got.Verdict != want {
-			t.Errorf("reversed rounds = %v: got verdict %s with interval [%v, %v], want %s", reversed, got.Verdict, got.Low,
+		if got := findRow(t, c, arm, metric); got.Outcome != want {
+			t.Errorf("reversed rounds = %v: got verdict %s with interval [%v, %v], want %s", reversed, got.Outcome, got.Low,
 				got.High, want)
 		}
 		if text := c.Text(); reversed && !strings.Contains(text, "--budget") {
@@ -114,9 +115,9 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 
 	base := driftingResult(1, 1, false)
 	got := findRow(t, compare(t, versus.Options{Floor: base}, base, driftingResult(2, 1.3, false)), arm, metric)
-	if got.Verdict != versus.Inconclusive || !(got.Low < .9) {
+	if got.Outcome != stats.Inconclusive || !(got.Low < .9) {
 		t.Errorf("two results: got verdict %s with interval [%v, %v], want the wide interval of an unpaired comparison",
-			got.Verdict, got.Low, got.High)
+			got.Outcome, got.Low, got.High)
 	}
 }
 

@@ -24,7 +24,7 @@ func (c *Comparison) Check(limits []gate.Limit, thresholds []gate.Threshold) err
 	for _, l := range limits {
 		own := c.checkLimit(l)
 		if len(own) == 0 {
-			names := format.DistinctOf(c.Rows, func(r Row) string { return r.key.String() })
+			names := format.DistinctOf(c.Rows, func(r Row) string { return r.Key.String() })
 			return fmt.Errorf("maximum regression of %q: %w; choose from %s", l.Metric, ErrNoSuchMetric,
 				strings.Join(slices.Sorted(slices.Values(names)), " "))
 		}
@@ -73,17 +73,17 @@ func (c *Comparison) checkLimit(l gate.Limit) (checks []result.Check) {
 	}
 
 	for _, r := range slices.Concat(c.Rows, c.errorFree) {
-		named := names(&result.Series{Metric: r.key.Name, Point: r.key.At}) || l.Metric == r.Metric ||
+		named := names(&result.Series{Metric: r.Key.Name, Point: r.Key.At}) ||
 			(names(r.pair.Base) && names(r.pair.New) && r.pair.Base.Alias == r.pair.New.Alias)
 		if !r.gated() || (!named && (l.Metric != "" || r.secondary())) {
 			continue
 		}
 
 		check := c.checkRow(&r, l.Most)
-		check.Threshold = describe(r.key.Name)
+		check.Threshold = describe(r.Key.Name)
 		check.Arm = c.armOf(r.New, r.Arm)
-		check.Metric = r.key.Name
-		check.At = r.key.At
+		check.Metric = r.Key.Name
+		check.At = r.Key.At
 		if len(c.Doubtful) > 0 {
 			gate.Withhold(&check, strings.Join(c.Doubtful, "; "))
 		}
@@ -121,7 +121,7 @@ func (c *Comparison) checkRow(r *Row, limit float64) result.Check {
 
 // intervalText formats the interval of a ratio in percent, like a limit.
 func intervalText(c stats.Comparison) string {
-	switch _, low, high := ends(c, false); {
+	switch low, high := ends(c); {
 	case low > 0 && high > 0:
 		return percentChange(low) + " to " + percentChange(high)
 	case low > 0:

@@ -209,7 +209,7 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 		changed = append(changed, c.separateMethod(t.part, own)...)
 		for i := range c.Rows[first:] {
 			r := &c.Rows[first+i]
-			r.New, r.question, r.label = c.News[0], t.question, t.label(counterpart(now, now, r.Arm), r.key)
+			r.New, r.question, r.label = c.News[0], t.question, t.label(counterpart(now, now, r.Arm), r.Key)
 		}
 	}
 

@@ -84,7 +84,7 @@ func TestUnsafePartIsReportedEvenIfLeftOut(t *testing.T) {
 	t.Parallel()
 	unsafe := reporttest.Overview{Loaded: func(s *result.Summary, trials *[]result.Trial) {
 		loadedAt("9000/s")(s, trials)
-		s.Verdict, s.Arms[0].Safety.Lost = result.VerdictUnsafe, 2
+		s.Outcome, s.Arms[0].Safety.Lost = result.VerdictUnsafe, 2
 	}}
 	c, _ := compareOverviews(t, reporttest.Write(t, reporttest.Overview{}.Write), reporttest.Write(t, unsafe.Write))
 	if len(c.Unsafe) != 1 {
@@ -100,7 +100,7 @@ func TestPartWithOtherConnectionsIsLeftOut(t *testing.T) {
 	base := reporttest.Write(t, reporttest.Overview{Loaded: loadedAt("7000/s")}.Write)
 
 	_, text := compareOverviews(t, base, reporttest.Write(t, slowDisk.Write))
-	reporttest.Contains(t, text, "commit p50", "failover-loaded is left out", "different connections")
+	reporttest.Contains(t, text, "commit.p50", "failover-loaded is left out", "different connections")
 }
 
 // rewrite changes the stored summary of a part of the overview in dir.

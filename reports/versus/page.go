@@ -106,8 +106,9 @@ func (c *Comparison) figure() plot.Figure {
 		}
 
 		last := &panels[len(panels)-1]
-		row := plot.RatioRow{Label: r.caption(), HigherIsBetter: r.key.HigherIsBetter()}
-		row.Ratio, row.Low, row.High = ends(r.shown, false)
+		row := plot.RatioRow{Label: r.caption(), HigherIsBetter: r.Key.HigherIsBetter()}
+		row.Ratio = r.Ratio
+		row.Low, row.High = ends(r.Comparison)
 		last.Rows = append(last.Rows, row)
 	}
 	return plot.Ratios("ratios", "New divided by base, with 95% confidence intervals", panels, 1)

@@ -66,12 +66,12 @@ func TestMarginDecidesAgainWithTheSameInterval(t *testing.T) {
 		*run.ResponseUs.P50 = float64(1300 + 10*(i%2))
 	}
 
-	for margin, want := range map[float64]Verdict{0: Worse, 0.05: Worse, 0.305: Inconclusive, 0.5: Same} {
+	for margin, want := range map[float64]stats.Outcome{0: stats.Worse, 0.05: Worse, 0.305: stats.Inconclusive, 0.5: stats.Equivalent} {
 		c, err := CompareArms(r, Options{Threshold: margin})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := c.Rows[0].Verdict; got != want {
+		if got := c.Rows[0].Outcome; got != want {
 			t.Errorf("margin %g: got %s, want %s", margin, got, want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
@@ -73,7 +74,7 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 			comparison := compare(t, versus.Options{Floor: a}, a, b) // a zero noise floor gives the minimum drift allowance
 			rows = len(comparison.Rows)
 			for i := range comparison.Rows {
-				if v := comparison.Rows[i].Verdict; v == versus.Better || v == versus.Worse {
+				if v := comparison.Rows[i].Outcome; v == stats.Better || v == stats.Worse {
 					falsePositives++
 					break
 				}
@@ -93,7 +94,7 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 func TestTrueShiftIsDetected(t *testing.T) {
 	need.FullSuite(t)
 	base := newResultGenerator(t).result(1, 5, 1)
-	const metric = "response p50"
+	const metric = "response.p50"
 	for _, c := range []struct{ runs, pairs, minDetections, maxDetections int }{
 		{5, 100, 30, 100}, {10, 100, 75, 100}, {20, 100, 90, 100}, {100, 40, 40, 40},
 	} {
@@ -103,14 +104,14 @@ func TestTrueShiftIsDetected(t *testing.T) {
 			a := noisyCopy(base, random, c.runs, simulatedSigma, 1)
 			b := noisyCopy(base, random, c.runs, simulatedSigma, 1.05*math.Exp(2*simulatedSigma))
 			got := findRow(t, compare(t, versus.Options{Floor: a}, a, b), "transport=tcp", metric)
-			switch got.Verdict {
-			case versus.Worse:
+			switch got.Outcome {
+			case stats.Worse:
 				detections++
-			case versus.Better:
-				t.Errorf("%d runs: an increase in latency got the verdict %s", c.runs, got.Verdict)
+			case stats.Better:
+				t.Errorf("%d runs: an increase in latency got the verdict %s", c.runs, got.Outcome)
 			}
-			if c.runs == 5 && got.Verdict == versus.Inconclusive && got.Needed > 0 && got.Needed < 6 {
-				t.Errorf("5 runs: got a suggested sample size of %d, want at least 6", got.Needed)
+			if c.runs == 5 && got.Outcome == stats.Inconclusive && got.Needed() > 0 && got.Needed() < 6 {
+				t.Errorf("5 runs: got a suggested sample size of %d, want at least 6", got.Needed())
 			}
 		}
 
@@ -151,7 +152,7 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 			b := driftedResult(c.factor)
 			o := versus.Options{Floor: map[string]*result.Result{"repeat": driftedResult(1), "base": a}[c.noiseFloor]}
 			if slices.ContainsFunc(compare(t, o, a, b).Rows, func(r versus.Row) bool {
-				return r.Verdict == versus.Worse || (r.Verdict == versus.Better && c.factor == 1)
+				return r.Outcome == stats.Worse || (r.Outcome == stats.Better && c.factor == 1)
 			}) {
 				detections++
 			}

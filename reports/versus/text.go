@@ -37,7 +37,7 @@ func (c *Comparison) table(outcome func(*Row) string) *table.Table {
 		r := &c.Rows[i]
 		ratio := format.Missing()
 		if !math.IsNaN(r.Ratio) {
-			ratio = format.RatioCell(analysis.Estimate(r.shown))
+			ratio = format.RatioCell(analysis.Estimate(r.Comparison))
 		}
 
 		drift := format.Missing()
@@ -46,7 +46,7 @@ func (c *Comparison) table(outcome func(*Row) string) *table.Table {
 		}
 
 		arm := table.Of(armLabel(r))
-		tone := map[Verdict]table.Tone{Better: table.Good, Worse: table.Bad}[r.Verdict]
+		tone := map[stats.Outcome]table.Tone{stats.Better: table.Good, stats.Worse: table.Bad}[r.Outcome]
 		t.Add(arm, table.Of(r.caption()), valueCell(r.from), valueCell(r.to), ratio,
 			table.Cell{Text: outcome(r), Tone: tone}, table.Ofn("%d, %d", count(r.from), count(r.to)), drift)
 		if r.from.UndisturbedDiffers() || r.to.UndisturbedDiffers() {
@@ -115,7 +115,7 @@ func (c *Comparison) title() string {
 
 	counts := map[stats.Outcome]int{}
 	for i := range c.Rows {
-		counts[c.Rows[i].shown.Outcome]++
+		counts[c.Rows[i].Outcome]++
 	}
 
 	var parts []string
@@ -141,7 +141,7 @@ func (c *Comparison) caveats() (lines []string) {
 			"throughput is decided without its interval. A host that was disturbed for a whole run can cause that too.",
 			gate.GrossFactor))
 	}
-	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Verdict == Inconclusive }) {
+	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Outcome == stats.Inconclusive }) {
 		lines = append(lines, "Inconclusive does not mean equal: the true ratio may be anywhere in the interval.")
 		if c.inTurns != "" {
 			lines = append(lines, "To measure both sides in turns, which cancels the drift, run `"+c.inTurns+"`.")
@@ -168,7 +168,7 @@ func (c *Comparison) unrankedSentences() (lines []string) {
 			if r.unranked != reason {
 				return ""
 			}
-			return r.key.Name
+			return r.Key.Name
 		})
 		lines = append(lines, "Not ranked, because "+reason+": "+format.Listed(metrics)+".")
 	}
@@ -213,7 +213,7 @@ func (c *Comparison) questionsText() string {
 		if !r.status.Quotable() {
 			return string(r.status)
 		}
-		return string(r.shown.Outcome)
+		return string(r.Outcome)
 	})
 
 	t := columns(all, metricColumn, outcomeColumn+1)

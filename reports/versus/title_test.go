@@ -43,7 +43,7 @@ func TestPageUsesTheStatusOfTheResult(t *testing.T) {
 		c := compare(t, versus.Options{}, gen.result(1, 6, 1), r)
 		d, _ := c.Document()
 		reporttest.Contains(t, page.Markdown(d), "seed2 compared with seed1", "seed2 is "+string(want), "!INVALID")
-		if quoted := findRow(t, c, "transport=quic", "response p50").Ratio > 0; quoted != want.Quotable() {
+		if quoted := findRow(t, c, "transport=quic", "response.p50").Ratio > 0; quoted != want.Quotable() {
 			t.Errorf("%s: got a ratio = %v", want, quoted)
 		}
 		if outcome, _ := checkGate(t, c, "outage", 9); outcome != result.GateInconclusive {

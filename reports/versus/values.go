@@ -36,9 +36,8 @@ func (c *Comparison) newRow(base, fresh *result.Result, p pair, k analysis.Key, 
 	row := Row{
 		New:          filepath.Base(fresh.Dir),
 		Arm:          p.fresh.Name,
-		Metric:       rowName(k),
 		Floor:        math.NaN(),
-		key:          k,
+		Key:          k,
 		pair:         series,
 		whole:        series.Whole(),
 		undisturbed:  series.Undisturbed(),
@@ -101,19 +100,13 @@ func (r *Row) compared() (from, to result.Value, ok bool) {
 func (c *Comparison) decide(r *Row) {
 	switch from, to, hasRatio := r.compared(); {
 	case r.identical && r.status.Quotable():
-		r.shown = stats.Comparison{Ratio: 1, Low: 1, High: 1, Outcome: stats.Equivalent}
+		r.Comparison = stats.Comparison{Ratio: 1, Low: 1, High: 1, Outcome: stats.Equivalent}
 	case !hasRatio:
-		r.shown = stats.Comparison{Ratio: math.NaN(), High: math.Inf(1), Outcome: stats.Inconclusive}
+		r.Comparison = stats.Comparison{Ratio: math.NaN(), High: math.Inf(1), Outcome: stats.Inconclusive}
 	case c.interleaved:
-		r.shown = c.withinResult(r, from, to)
+		r.Comparison = c.withinResult(r, from, to)
 	default:
 		c.decideBetweenResults(r, from, to)
-	}
-
-	r.Ratio, r.Low, r.High = ends(r.shown, r.key.HigherIsBetter())
-	r.Verdict = verdictOf(r.shown.Outcome)
-	if r.shown.MoreRuns > 0 {
-		r.Needed = r.whole.Size() + r.shown.MoreRuns
 	}
 }
 
@@ -137,7 +130,7 @@ func (c *Comparison) withinResult(r *Row, from, to result.Value) stats.Compariso
 	case found.Low >= 1/edge && found.High <= edge: // stalls may still prevent equivalence
 		decided = analysis.Quotient(stats.Rule{Margin: c.options.Threshold}, from, to)
 	case found.Low <= edge && found.High >= 1/edge:
-	case (found.Low > edge) == r.key.HigherIsBetter():
+	case (found.Low > edge) == r.Key.HigherIsBetter():
 		decided.Outcome = stats.Better
 	default:
 		decided.Outcome = stats.Worse
@@ -160,20 +153,20 @@ func (c *Comparison) decideBetweenResults(r *Row, from, to result.Value) {
 
 	rule := c.rule(r)
 	rule.Noise = c.options.Threshold
-	r.shown = analysis.Quotient(rule, unpaired(from), unpaired(to))
+	r.Comparison = analysis.Quotient(rule, unpaired(from), unpaired(to))
 
-	outcome := r.shown.Outcome
+	outcome := r.Outcome
 	diverges := r.from.UndisturbedDiffers() || r.to.UndisturbedDiffers()
 	quiet := r.undisturbed
-	rule.HigherIsBetter = r.key.HigherIsBetter()
+	rule.HigherIsBetter = r.Key.HigherIsBetter()
 	r.busy = diverges && rule.Compare(quiet.Base.Group, quiet.New.Group).Outcome != outcome
 	switch gross := quiet.Gross(max(rule.Noise, r.drift)); {
 	case r.busy, quiet.New.Disturbed && outcome != stats.Better, quiet.Base.Disturbed && outcome != stats.Worse:
-		r.shown.Outcome = stats.Inconclusive
-		r.shown.MoreRuns = 0
+		r.Outcome = stats.Inconclusive
+		r.MoreRuns = 0
 	case outcome == stats.Inconclusive && gross != stats.Inconclusive && !diverges:
-		r.shown.Outcome = gross
-		r.shown.MoreRuns = 0
+		r.Outcome = gross
+		r.MoreRuns = 0
 		r.byFactor = true
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/versus"
 )
@@ -79,7 +80,7 @@ func compare(t *testing.T, o versus.Options, base *result.Result, candidates ...
 func findRow(t *testing.T, c *versus.Comparison, arm, metric string) versus.Row {
 	t.Helper()
 	for _, r := range c.Rows {
-		if r.Arm == arm && r.Metric == metric {
+		if r.Arm == arm && r.Key.String() == metric {
 			return r
 		}
 	}
@@ -96,7 +97,7 @@ func TestFalsePositiveRate(t *testing.T) {
 	for seed := range uint64(pairs) {
 		c := compare(t, versus.Options{}, gen.result(2*seed+1, 6, 1), gen.result(2*seed+2, 6, 1))
 		for _, r := range c.Rows {
-			if r.Verdict == versus.Better || r.Verdict == versus.Worse {
+			if r.Outcome == stats.Better || r.Outcome == stats.Worse {
 				falsePositives++
 				break
 			}
@@ -121,7 +122,7 @@ func TestRatioMatchesRowValues(t *testing.T) {
 	}
 	for i := range c.Rows {
 		if !strings.Contains(string(figure.CSV()), ","+strconv.FormatFloat(c.Rows[i].Ratio, 'g', 6, 64)+",") {
-			t.Errorf("the chart lacks the ratio of %s", c.Rows[i].Metric)
+			t.Errorf("the chart lacks the ratio of %s", c.Rows[i].Key.String())
 		}
 	}
 }
@@ -132,11 +133,11 @@ func TestSmallHostDriftIsNotSignificant(t *testing.T) {
 	gen := newResultGenerator(t)
 	base := gen.result(1, 40, 1)
 	candidate := gen.result(2, 40, 1.03)
-	for noiseFloor, want := range map[*result.Result]versus.Verdict{nil: versus.Inconclusive, base: versus.Same} {
+	for noiseFloor, want := range map[*result.Result]stats.Outcome{nil: stats.Inconclusive, base: stats.Equivalent} {
 		o := versus.Options{Floor: noiseFloor, Threshold: .15} // includes the minimum drift allowance of 5%
-		got := findRow(t, compare(t, o, base, candidate), "transport=quic", "response p50")
-		if got.Verdict != want || got.Low > 1 || got.High < 1 {
-			t.Errorf("got %s in [%g, %g], want %s and an interval that contains 1", got.Verdict, got.Low, got.High, want)
+		got := findRow(t, compare(t, o, base, candidate), "transport=quic", "response.p50")
+		if got.Outcome != want || got.Low > 1 || got.High < 1 {
+			t.Errorf("got %s in [%g, %g], want %s and an interval that contains 1", got.Outcome, got.Low, got.High, want)
 		}
 	}
 }
@@ -146,12 +147,12 @@ func TestChangeIsDetectedWithItsMagnitude(t *testing.T) {
 	base := gen.result(1, 8, 1)
 	for _, c := range []struct {
 		factor float64
-		want   versus.Verdict
-	}{{1.7, versus.Worse}, {.55, versus.Better}} {
-		got := findRow(t, compare(t, versus.Options{}, base, gen.result(2, 8, c.factor)), "transport=tcp", "response p99")
-		if got.Verdict != c.want || got.Ratio < c.factor-.05 || got.Ratio > c.factor+.05 ||
+		want   stats.Outcome
+	}{{1.7, stats.Worse}, {.55, stats.Better}} {
+		got := findRow(t, compare(t, versus.Options{}, base, gen.result(2, 8, c.factor)), "transport=tcp", "response.p99")
+		if got.Outcome != c.want || got.Ratio < c.factor-.05 || got.Ratio > c.factor+.05 ||
 			got.Low > c.factor || got.High < c.factor {
-			t.Errorf("latency factor %v: got verdict %s and ratio %.3f with interval [%.3f, %.3f]", c.factor, got.Verdict,
+			t.Errorf("latency factor %v: got verdict %s and ratio %.3f with interval [%.3f, %.3f]", c.factor, got.Outcome,
 				got.Ratio, got.Low, got.High)
 		}
 	}
@@ -162,30 +163,30 @@ func TestNoiseFloorAndThresholdHideSmallDifferences(t *testing.T) {
 	gen := newResultGenerator(t)
 	base := gen.result(1, 8, 1)
 	candidate := gen.result(2, 8, 1.2)
-	const arm, metric = "transport=quic", "response p50"
+	const arm, metric = "transport=quic", "response.p50"
 	for _, c := range []struct {
 		name string
 		o    versus.Options
-		want versus.Verdict
+		want stats.Outcome
 	}{
-		{"unknown drift", versus.Options{}, versus.Inconclusive},
-		{"negligible drift", versus.Options{Floor: gen.result(1, 8, 1.005)}, versus.Worse},
-		{"noise floor larger than the difference", versus.Options{Floor: gen.result(3, 8, 1.3)}, versus.Inconclusive},
-		{"threshold below the difference", versus.Options{Floor: base, Threshold: .05}, versus.Worse},
-		{"threshold above the difference", versus.Options{Floor: base, Threshold: .4}, versus.Same},
+		{"unknown drift", versus.Options{}, stats.Inconclusive},
+		{"negligible drift", versus.Options{Floor: gen.result(1, 8, 1.005)}, stats.Worse},
+		{"noise floor larger than the difference", versus.Options{Floor: gen.result(3, 8, 1.3)}, stats.Inconclusive},
+		{"threshold below the difference", versus.Options{Floor: base, Threshold: .05}, stats.Worse},
+		{"threshold above the difference", versus.Options{Floor: base, Threshold: .4}, stats.Equivalent},
 	} {
-		if got := findRow(t, compare(t, c.o, base, candidate), arm, metric); got.Verdict != c.want {
-			t.Errorf("%s: got %s, want %s", c.name, got.Verdict, c.want)
+		if got := findRow(t, compare(t, c.o, base, candidate), arm, metric); got.Outcome != c.want {
+			t.Errorf("%s: got %s, want %s", c.name, got.Outcome, c.want)
 		}
 	}
 }
 
 func TestComparisonIsConclusiveWithThreeRunsButNotOne(t *testing.T) {
 	gen := newResultGenerator(t)
-	for runs, want := range map[int]versus.Verdict{1: versus.Inconclusive, 3: versus.Worse} {
+	for runs, want := range map[int]stats.Outcome{1: stats.Inconclusive, 3: stats.Worse} {
 		c := compare(t, versus.Options{}, gen.result(1, runs, 1), gen.result(2, runs, 3))
-		got := findRow(t, c, "transport=tcp", "response p50")
-		if got.Verdict != want || strings.Contains(c.Text(), "--runs 3") != (runs == 1) {
+		got := findRow(t, c, "transport=tcp", "response.p50")
+		if got.Outcome != want || strings.Contains(c.Text(), "--runs 3") != (runs == 1) {
 			t.Errorf("%d runs: want verdict %s, and the advice --runs 3 only if there was a single run; got\n%s", runs, want,
 				c.Text())
 		}
@@ -230,11 +231,11 @@ func TestGate(t *testing.T) {
 		limit  string
 		want   result.GateOutcome
 	}{
-		{1.8, 8, "response p99=10%", result.GateFailed},
-		{1.3, 8, "response p99=10%", result.GateInconclusive}, // the difference may be host drift
-		{1.3, 8, "response p99=60%", result.GatePassed},
-		{1.3, 8, "response p99=30%", result.GateInconclusive},
-		{.8, 8, "response p99=0%", result.GatePassed},
+		{1.8, 8, "response.p99=10%", result.GateFailed},
+		{1.3, 8, "response.p99=10%", result.GateInconclusive}, // the difference may be host drift
+		{1.3, 8, "response.p99=60%", result.GatePassed},
+		{1.3, 8, "response.p99=30%", result.GateInconclusive},
+		{.8, 8, "response.p99=0%", result.GatePassed},
 		{2, 3, "response.p99=10%", result.GateFailed},
 		{1.3, 8, "outage.p50[leader-kill]=60%", result.GatePassed},
 		{1, 3, "response.p99=20%", result.GatePassed},
@@ -256,7 +257,7 @@ func TestGate(t *testing.T) {
 		t.Errorf("limit on an unknown metric: got %v, want %v", err, versus.ErrNoSuchMetric)
 	}
 
-	for _, invalidLimit := range []string{"", "10", "x%", "-1%", "response p99", "1001%", "NaN%"} {
+	for _, invalidLimit := range []string{"", "10", "x%", "-1%", "response.p99", "1001%", "NaN%"} {
 		if _, err := gate.ParseLimit(invalidLimit); err == nil {
 			t.Errorf("ParseLimit(%q) succeeded, want an error", invalidLimit)
 		}
@@ -316,9 +317,9 @@ func TestCompareArmsWithinOneResult(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	row := findRow(t, c, "transport=quic", "outage after leader-kill")
+	row := findRow(t, c, "transport=quic", "outage[leader-kill]")
 	if !strings.Contains(c.Text(), "12, 12") {
-		t.Errorf("got\n%s\nwant 12 outages on each side of %s", c.Text(), row.Metric)
+		t.Errorf("got\n%s\nwant 12 outages on each side of %s", c.Text(), row.Key.String())
 	}
 	r.Summary.Arms = r.Summary.Arms[:1]
 	if _, err := versus.CompareArms(r, versus.Options{}); err == nil {
@@ -378,17 +379,17 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 	}
 
 	c := compare(t, versus.Options{}, closedLoopResult(1, 20000), closedLoopResult(2, 10000))
-	got := findRow(t, c, "transport=tcp", "time a command, 64 proposers of 128 B")
-	if got.Verdict != versus.Worse || got.Ratio < 1.9 || got.Ratio > 2.1 || c.Table().Rows[0][6].Text != "6, 6" {
+	got := findRow(t, c, "transport=tcp", "throughput[proposers=64,payload=128B]")
+	if got.Outcome != stats.Worse || got.Ratio < 1.9 || got.Ratio > 2.1 || c.Table().Rows[0][6].Text != "6, 6" {
 		t.Errorf("half the throughput: got verdict %s and ratio %v from %s runs, want Worse and about 2 from 6 runs",
-			got.Verdict, got.Ratio, c.Table().Rows[0][6].Text)
+			got.Outcome, got.Ratio, c.Table().Rows[0][6].Text)
 	}
 	if row := c.Table().Rows[0]; row[1].Text != "throughput[proposers=64,payload=128B]" ||
 		!strings.HasSuffix(row[3].Text, "/s") || math.Abs(parseNumber(t, row[4].Exact)-.5) > .02 {
 		t.Errorf("got row %+v, want it to show that throughput halved", row)
 	}
 
-	for _, text := range []string{"throughput=10%", "throughput[proposers=64]=10%", got.Metric + "=10%"} {
+	for _, text := range []string{"throughput=10%", "throughput[proposers=64]=10%", got.Key.String() + "=10%"} {
 		limit, _ := gate.ParseLimit(text)
 		if outcome, _, err := checkLimits(c, []gate.Limit{limit}); outcome != result.GateFailed || err != nil {
 			t.Errorf("limit %s: got gate %v and error %v, want GateFailed", text, outcome, err)
@@ -397,9 +398,9 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 
 	c = compare(t, versus.Options{Floor: closedLoopResult(1, 20000), Threshold: .2}, closedLoopResult(1, 20000),
 		closedLoopResult(2, 10000))
-	got = findRow(t, c, "transport=tcp", "service p50, 64 proposers of 128 B")
-	if got.Verdict != versus.Same {
-		t.Errorf("equal service times: got verdict %s, want Same", got.Verdict)
+	got = findRow(t, c, "transport=tcp", "service.p50[proposers=64,payload=128B]")
+	if got.Outcome != stats.Equivalent {
+		t.Errorf("equal service times: got verdict %s, want Same", got.Outcome)
 	}
 }
 
@@ -420,7 +421,7 @@ func TestKneesAreCompared(t *testing.T) {
 		return r
 	}
 
-	const metric = "time a command at the knee"
+	const metric = "throughput[knee]"
 	base := saturationResult(1, result.BoundSystem, 20_000)
 	row := findRow(t, compare(t, versus.Options{}, base, saturationResult(2, result.BoundSystem, 10_000)),
 		"transport=tcp", metric)
@@ -428,10 +429,10 @@ func TestKneesAreCompared(t *testing.T) {
 		t.Errorf("half the rate: got ratio %.2f, want 2", row.Ratio)
 	}
 
-	for perS, want := range map[float64]versus.Verdict{10_000: versus.Inconclusive, 40_000: versus.Better} {
+	for perS, want := range map[float64]stats.Outcome{10_000: stats.Inconclusive, 40_000: stats.Better} {
 		c := compare(t, versus.Options{}, base, saturationResult(3, result.BoundGenerator, perS))
-		if row := findRow(t, c, "transport=tcp", metric); row.Verdict != want {
-			t.Errorf("knee of at least %v ops/s: got verdict %s, want %s", perS, row.Verdict, want)
+		if row := findRow(t, c, "transport=tcp", metric); row.Outcome != want {
+			t.Errorf("knee of at least %v ops/s: got verdict %s, want %s", perS, row.Outcome, want)
 		}
 	}
 }

@@ -1,8 +1,8 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -198,21 +198,12 @@ func (t Threshold) judgeRuns(s *result.Series) (worst result.Sample, outcome res
 		return worst, result.GateInconclusive, "no run has a value"
 	}
 
-	distance := func(x result.Sample) float64 { // a run without a value is the worst
-		if !x.Whole.Known() {
-			return math.Inf(1)
-		}
+	worst = slices.MaxFunc(s.Samples, func(a, b result.Sample) int {
 		if t.Above {
-			return -x.Whole.Value
+			return cmp.Compare(b.Whole.Value, a.Whole.Value)
 		}
-		return x.Whole.Value
-	}
-	worst = s.Samples[0]
-	for _, x := range s.Samples {
-		if distance(x) > distance(worst) {
-			worst = x
-		}
-	}
+		return cmp.Compare(a.Whole.High, b.Whole.High) // which is infinite for a run without a value
+	})
 
 	rule := stats.Rule{HigherIsBetter: t.Above}
 	var described string
@@ -245,10 +236,8 @@ func (t Threshold) judgeRuns(s *result.Series) (worst result.Sample, outcome res
 	if outcome = Combine(whole, undisturbed, t.hostMayHelp()); outcome != result.GateInconclusive {
 		return worst, outcome, ""
 	}
-	if _, note = t.judge(worst, s); note == "" {
-		note = described
-	}
-	return worst, outcome, note
+	_, note = t.judge(worst, s)
+	return worst, outcome, cmp.Or(note, described)
 }
 
 // outcomeOf translates the outcome of [stats.Rule.Regression].

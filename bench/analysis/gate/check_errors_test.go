@@ -112,20 +112,48 @@ func TestFewErrorsReachTheLatencyOfARareKindAndTheServiceTime(t *testing.T) {
 	}
 	result.TolerateErrors(findings, 50)
 	findings[0].Arm = "a"
+	of := func(n int) result.Quantiles { return result.Quantiles{N: n, P50: new(1.0), P99: new(2.0)} }
 	steady := &result.Steady{
-		ResponseUs:      result.Quantiles{N: 10_000},
-		ReadResponseUs:  result.Quantiles{N: 9500},
-		WriteResponseUs: result.Quantiles{N: 500},
+		ResponseUs:      of(10_000),
+		ServiceUs:       of(9950),
+		ReadResponseUs:  of(9500),
+		WriteResponseUs: of(500),
 	}
-	s := result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{{Name: "a", Steady: steady}}, Findings: findings}
-	s.FillFindings()
+	r := resultOf(result.Arm{Name: "a", Steady: steady})
+	r.Summary.Findings = findings
 
 	for name, want := range map[string]bool{
 		"response.p99": false, "read_response.p99": false, "write_response.p99": true,
 		"service.p50": false, "service.p99": true,
 	} {
-		if got := s.Arms[0].Censored(name); got != want {
-			t.Errorf("%s is a lower bound: got %v, want %v", name, got, want)
+		if v, _ := analysis.Tabulate(r).Arms[0].Value(name, ""); (v.Bound == result.AtLeast) != want {
+			t.Errorf("%s: got the bound %q, want a lower bound: %v", name, v.Bound, want)
+		}
+	}
+}
+
+func TestWarningWithholdsThePassOfTheMetricsThatItFlatters(t *testing.T) {
+	q := result.Quantiles{N: 1000, P50: new(1.0), P99: new(2.0)}
+	steady := result.Arm{Steady: &result.Steady{AchievedPerS: 100, ResponseUs: q, PeakMemoryBytes: 1}}
+	closed := result.Arm{Closed: []result.ClosedPoint{{Proposers: 8, N: 9, PerS: 100, P50Us: 1, CPUUsPerOp: 1}}}
+	for _, c := range []struct {
+		code             result.FindingCode
+		arm              result.Arm
+		withheld, passes string
+	}{
+		{finding.StallDiscarded, steady, "response.p99<1s", "response.p50<1s"},
+		{finding.LeaderVaried, steady, "response.p50<1s", "throughput>1/s"},
+		{finding.ProcessesUnknown, steady, "peak_memory<1GiB", "response.p50<1s"},
+		{finding.WorkUnfinished, closed, "throughput>1/s", "service.p50<1s"},
+		{finding.WorkUnfinished, closed, "cpu<1s", "service.p50<1s"},
+		{finding.GeneratorLimit, closed, "service.p50<1s", "throughput>1/s"},
+	} {
+		r := resultOf(c.arm)
+		r.Summary.Findings = []result.Finding{result.NewFinding(c.code, 0, nil)}
+		withheld, _ := checkResult(mustParse(t, c.withheld)[0], r)
+		passes, _ := checkResult(mustParse(t, c.passes)[0], r)
+		if withheld != result.GateInconclusive || passes != result.GatePassed {
+			t.Errorf("%s: %s is %s, and %s is %s", c.code, c.withheld, withheld, c.passes, passes)
 		}
 	}
 }

@@ -77,6 +77,12 @@ func loaded(unit string, minimum float64) *AB {
 // Statistics returns the names of the statistics that results store of a distribution, in ascending order.
 func Statistics() []string { return []string{"min", "p50", "p90", "p95", "p99", "p999", "max"} }
 
+// QuantileOf returns the quantile that one of the [Statistics] names, such as 0.99 for "p99" and 1 for "max".
+func QuantileOf(statistic string) (q float64, ok bool) {
+	i := slices.Index(Statistics(), statistic)
+	return []float64{0, .5, .9, .95, .99, .999, 1}[max(0, i)], i >= 0
+}
+
 // All returns all metrics.
 func All() []Metric { return slices.Clone(metrics) }
 

@@ -281,7 +281,7 @@ func TestPartsDoNotAffectOtherMetrics(t *testing.T) {
 		}
 
 		for j := range c.Rows {
-			if row := &c.Rows[j]; !strings.Contains(row.Metric, "_response") {
+			if row := &c.Rows[j]; !strings.Contains(row.Key.Name, "_response") {
 				got[i] = append(got[i], row.High)
 			}
 		}

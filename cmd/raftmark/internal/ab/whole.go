@@ -32,19 +32,20 @@ func (r *Row) checkWhole(whole Row) {
 		r.WholeRatio = whole.Ratio
 	}
 
-	suspected := r.Outcome.pointsToRegression() || whole.Outcome.pointsToRegression()
-	switch combined := gate.Combine(whole.Outcome.ofGate(), r.Outcome.ofGate(), true); {
-	case combined != result.GateInconclusive, r.Outcome == Ignored, r.Outcome == NotAvailable:
-	case suspected:
-		r.PassWithheld = r.Outcome == Pass
+	undecided := gate.Combine(whole.Outcome.ofGate(), r.Outcome.ofGate(), true) == result.GateInconclusive
+	if !undecided || r.Outcome == Ignored || r.Outcome == NotAvailable {
+		return
+	}
+
+	suspected := slices.ContainsFunc([]Outcome{r.Outcome, whole.Outcome}, func(o Outcome) bool {
+		return o == Suspected || o == Regression
+	})
+	r.PassWithheld = r.Outcome == Pass
+	r.Outcome = Inconclusive
+	if suspected {
 		r.Outcome = Suspected
-	default:
-		r.PassWithheld = r.Outcome == Pass
-		r.Outcome = Inconclusive
 	}
 }
-
-func (o Outcome) pointsToRegression() bool { return o == Suspected || o == Regression }
 
 // ofGate returns the outcome in the terms of package gate.
 func (o Outcome) ofGate() result.GateOutcome {
