@@ -35,7 +35,8 @@ func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 	} {
 		threshold := mustParse(t, text)
 		for i, s := range []scenario.Scenario{faultFree, withFaults} {
-			if err := threshold.Possible(s); (err == nil) != wantMeasurable[i] || err != nil && !errors.Is(err, gate.ErrNotMeasured) {
+			err := threshold.Possible(s)
+			if (err == nil) != wantMeasurable[i] || err != nil && !errors.Is(err, gate.ErrNotMeasured) {
 				t.Errorf("%s: Possible returned %v, want measurable = %v", text, err, wantMeasurable[i])
 			}
 		}

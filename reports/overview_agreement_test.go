@@ -133,6 +133,8 @@ func (a *overviewAgreement) checkTransportCell(label, column, cell string) {
 	dividend, divisor, isRatio := strings.Cut(column, " ÷ ")
 	switch {
 	case isRatio && cell == "":
+	case isRatio && strings.Contains(label, "undisturbed"):
+		a.want(cell == "n/a", "got the ratio %q of undisturbed values", cell)
 	case isRatio:
 		r, ok := table.Ratio(key.Name, key.At, arm(divisor).Name, arm(dividend).Name)
 		if ratio, outcome, _ := strings.Cut(cell, "] "); a.want(ok, "got %q, but the table has no ratio of %s", cell, key) {

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"gonum.org/v1/gonum/stat"
-
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
@@ -47,21 +45,21 @@ func acrossPoints(all []*series) (pooled []*series) {
 // meanOfLevels returns the geometric mean over the load levels for each run of one arm. It averages the deviations from
 // each level's mean, so that a run that lacks a level stays comparable.
 func meanOfLevels(levels []*series, arm int) stats.Cell {
-	center := 0.0
-	deviations := map[int][]float64{} // logarithms, by run
+	center := 1.0
+	deviations := map[int][]float64{} // factors, by run
 	for _, s := range levels {
 		v := s.values[arm]
-		typical := math.Log(v.Sample.Mean())
-		center += typical / float64(len(levels))
+		typical := v.Sample.Mean()
+		center *= math.Pow(typical, 1/float64(len(levels)))
 		for i, run := range v.Runs {
-			deviations[run] = append(deviations[run], math.Log(v.PerRun[i])-typical)
+			deviations[run] = append(deviations[run], v.PerRun[i]/typical)
 		}
 	}
 
 	first := levels[0].cells[arm]
 	cell := stats.Cell{Levels: first.Levels}
 	for _, run := range slices.Sorted(maps.Keys(deviations)) {
-		cell.Values = append(cell.Values, math.Exp(center+stat.Mean(deviations[run], nil)))
+		cell.Values = append(cell.Values, center*stats.Group{Values: deviations[run]}.Mean())
 		if first.Rounds != nil {
 			cell.Rounds = append(cell.Rounds, run)
 			cell.Final = first.Final

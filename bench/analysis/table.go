@@ -106,8 +106,8 @@ func quote(s *result.Series, runs int) {
 	s.Value = v
 }
 
-// meanOf returns the geometric mean of a series, and the runs on which it rests. An error rate has none, and neither has
-// a statistic that only a threshold can name.
+// meanOf returns the geometric mean of a series, and the runs on which it rests. An error rate has none, and neither
+// has a statistic that only a threshold can name.
 func meanOf(s *result.Series) (mean result.Sample, whole result.Runs, ok bool) {
 	inTable := s.Compared || s.Entry.Name != "" || s.Metric == metric.Throughput
 	if !inTable || s.Unit == metric.Fraction {

@@ -42,7 +42,8 @@ type ciEntries struct {
 }
 
 // WriteCI writes the two files for CI actions. t is the table of the result whose summary is s. Unless its status is
-// ok, the files have only the thresholds and the validity entries, so that a CI action does not plot invalid measurements.
+// ok, the files have only the thresholds and the validity entries, so that a CI action does not plot invalid
+// measurements.
 func (w *Writer) WriteCI(s Summary, t *Table) error {
 	s = s.redacted(w.redactor)
 	s.FillFindings()
@@ -98,9 +99,15 @@ func ciEntryOf(arm *Arm, v Value) ciEntry {
 		texts = append(texts, ciFlattered+" ["+v.Series.Flattered+"]")
 	}
 
-	if v.Bound != Exact {
-		texts = append(texts, fmt.Sprintf("only a bound (%s), because %s", v.Bound, v.Cause.Reason()))
+	switch low := v.Series.Quoted.Whole.Low / scale; {
+	case v.Bound == AtLeast:
+		texts = append(texts, "only a lower bound, because "+v.Cause.Reason())
+	case v.Cause == BySparseLoad:
+		texts = append(texts, fmt.Sprintf("only an upper bound, because %s (at least %d ms)", v.Cause.Reason(), int(low)))
+	case v.Bound == AtMost:
+		texts = append(texts, "only an upper bound, because "+v.Cause.Reason())
 	}
+
 	if v.Undisturbed > 0 {
 		texts = append(texts, fmt.Sprintf("%.7g %s in the undisturbed time", v.Undisturbed/scale, e.Unit))
 	}

@@ -13,11 +13,11 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// outageBounds are the bounds of all outages of one side, in milliseconds.
-type outageBounds struct{ low, high float64 }
+// bounds are the bounds of all outages of one side, in milliseconds.
+type bounds struct{ low, high float64 }
 
 // set gives the trials of an arm these bounds, with a little noise.
-func (b outageBounds) set(r *result.Result, arm string) {
+func (b bounds) set(r *result.Result, arm string) {
 	for i := range r.Trials {
 		if t := &r.Trials[i]; t.Arm == arm {
 			noise := 1 + 0.01*float64(i%3)
@@ -30,19 +30,19 @@ func (b outageBounds) set(r *result.Result, arm string) {
 func TestVerdictOnOutagesHoldsForAllValuesBetweenTheirBounds(t *testing.T) {
 	gen := newResultGenerator(t)
 	for name, c := range map[string]struct {
-		base, fresh outageBounds
+		base, fresh bounds
 		verdict     stats.Outcome
 		outcome     result.GateOutcome
 	}{
-		"exact and equal":         {outageBounds{400, 400}, outageBounds{400, 400}, stats.Equivalent, result.GatePassed},
-		"exact and longer":        {outageBounds{200, 200}, outageBounds{400, 400}, stats.Worse, result.GateFailed},
-		"equal bounds":            {outageBounds{4, 400}, outageBounds{4, 400}, stats.Inconclusive, result.GateInconclusive},
-		"longer only as a bound":  {outageBounds{200, 200}, outageBounds{4, 400}, stats.Inconclusive, result.GateInconclusive},
-		"shorter than a bound":    {outageBounds{4, 400}, outageBounds{200, 200}, stats.Inconclusive, result.GateInconclusive},
-		"no lower bound":          {outageBounds{0, 400}, outageBounds{200, 200}, stats.Inconclusive, result.GateInconclusive},
-		"above the upper bound":   {outageBounds{4, 400}, outageBounds{1000, 1200}, stats.Worse, result.GateFailed},
-		"below the lower bound":   {outageBounds{1000, 1200}, outageBounds{4, 400}, stats.Better, result.GatePassed},
-		"bounds within the limit": {outageBounds{375, 400}, outageBounds{375, 400}, stats.Equivalent, result.GatePassed},
+		"exact and equal":         {bounds{400, 400}, bounds{400, 400}, stats.Equivalent, result.GatePassed},
+		"exact and longer":        {bounds{200, 200}, bounds{400, 400}, stats.Worse, result.GateFailed},
+		"equal bounds":            {bounds{4, 400}, bounds{4, 400}, stats.Inconclusive, result.GateInconclusive},
+		"longer only as a bound":  {bounds{200, 200}, bounds{4, 400}, stats.Inconclusive, result.GateInconclusive},
+		"shorter than a bound":    {bounds{4, 400}, bounds{200, 200}, stats.Inconclusive, result.GateInconclusive},
+		"no lower bound":          {bounds{0, 400}, bounds{200, 200}, stats.Inconclusive, result.GateInconclusive},
+		"above the upper bound":   {bounds{4, 400}, bounds{1000, 1200}, stats.Worse, result.GateFailed},
+		"below the lower bound":   {bounds{1000, 1200}, bounds{4, 400}, stats.Better, result.GatePassed},
+		"bounds within the limit": {bounds{375, 400}, bounds{375, 400}, stats.Equivalent, result.GatePassed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := gen.result(1, 6, 1)

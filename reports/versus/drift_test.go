@@ -57,7 +57,8 @@ func TestDriftAllowanceExcludesInjectedDelay(t *testing.T) {
 		}
 		if outcome, lines := checkGate(t, c, "response.p99",
 			.1); outcome != result.GateInconclusive { // the injected delay is a small part of the p99 latency
-			t.Errorf("p99, with an estimated minimum latency of %v µs: got gate %v, want GateUnknown: %s", floorUs, outcome, lines)
+			t.Errorf("p99, with an estimated minimum latency of %v µs: got gate %v, want inconclusive: %s", floorUs,
+				outcome, lines)
 		}
 	}
 }
@@ -81,7 +82,8 @@ func TestModeledLossIsInconclusive(t *testing.T) {
 			verdict := findRow(t, c, "transport=quic", "response.p50").Outcome
 			if (verdict != stats.Inconclusive) != conclusive || (outcome != result.GateInconclusive) != conclusive ||
 				strings.Contains(lines, "not comparable") == conclusive {
-				t.Errorf("placement %s, latency factor %v: got verdict %s and gate %v: %s", placement, factor, verdict, outcome, lines)
+				t.Errorf("placement %s, latency factor %v: got verdict %s and gate %v: %s", placement, factor, verdict,
+					outcome, lines)
 			}
 		}
 	}
@@ -134,7 +136,8 @@ func TestStorageCheckTimingsDoNotPreventComparison(t *testing.T) {
 	} {
 		candidate.Manifest.Storage = storage
 		c := compare(t, versus.Options{}, base, candidate)
-		if outcome, lines := checkGate(t, c, "response.p50", .1); outcome != result.GatePassed || len(c.Warnings) != wantWarnings {
+		if outcome, lines := checkGate(t, c, "response.p50", .1); outcome != result.GatePassed ||
+			len(c.Warnings) != wantWarnings {
 			t.Errorf("storage %s: got gate %v (%s) and warnings %q", storage, outcome, lines, c.Warnings)
 		}
 	}

@@ -84,7 +84,7 @@ func TestUnsafePartIsReportedEvenIfLeftOut(t *testing.T) {
 	t.Parallel()
 	unsafe := reporttest.Overview{Loaded: func(s *result.Summary, trials *[]result.Trial) {
 		loadedAt("9000/s")(s, trials)
-		s.Outcome, s.Arms[0].Safety.Lost = result.VerdictUnsafe, 2
+		s.Verdict, s.Arms[0].Safety.Lost = result.VerdictUnsafe, 2
 	}}
 	c, _ := compareOverviews(t, reporttest.Write(t, reporttest.Overview{}.Write), reporttest.Write(t, unsafe.Write))
 	if len(c.Unsafe) != 1 {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 )
 
@@ -66,7 +67,9 @@ func TestMarginDecidesAgainWithTheSameInterval(t *testing.T) {
 		*run.ResponseUs.P50 = float64(1300 + 10*(i%2))
 	}
 
-	for margin, want := range map[float64]stats.Outcome{0: stats.Worse, 0.05: Worse, 0.305: stats.Inconclusive, 0.5: stats.Equivalent} {
+	for margin, want := range map[float64]stats.Outcome{
+		0: stats.Worse, 0.05: stats.Worse, 0.305: stats.Inconclusive, 0.5: stats.Equivalent,
+	} {
 		c, err := CompareArms(r, Options{Threshold: margin})
 		if err != nil {
 			t.Fatal(err)

@@ -69,8 +69,8 @@ func (r *Row) Needed() int {
 	return r.whole.Size() + r.MoreRuns
 }
 
-// gated reports whether limits apply to the row. Outside of overviews, they cover the levels of a closed loop instead of
-// its peak.
+// gated reports whether limits apply to the row. Outside of overviews, they cover the levels of a closed loop instead
+// of its peak.
 func (r *Row) gated() bool { return r.Key.At != analysis.BestLevel || r.question != "" }
 
 func (r *Row) caption() string { return cmp.Or(r.label, r.Key.String()) }

@@ -245,7 +245,8 @@ func TestGate(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, lines, err := checkLimits(compare(t, versus.Options{}, base, gen.result(2, c.runs, c.factor)), []gate.Limit{limit})
+		compared := compare(t, versus.Options{}, base, gen.result(2, c.runs, c.factor))
+		got, lines, err := checkLimits(compared, []gate.Limit{limit})
 		if err != nil || got != c.want || (got == result.GatePassed) != (len(lines) == 0) {
 			t.Errorf("latency factor %v with limit %s: got gate %v, messages %q and error %v; want gate %v", c.factor, c.limit,
 				got, lines, err, c.want)
@@ -288,7 +289,8 @@ func TestMissingDataLeavesGateUnknown(t *testing.T) {
 	}
 
 	candidate := gen.result(2, 8, 1)
-	if outcome, lines, err := checkLimits(compare(t, versus.Options{}, base, candidate), limit); outcome != result.GatePassed ||
+	outcome, lines, err := checkLimits(compare(t, versus.Options{}, base, candidate), limit)
+	if outcome != result.GatePassed ||
 		err != nil {
 		t.Errorf("complete data: got gate %v, messages %q and error %v; want GateHeld", outcome, lines, err)
 	}

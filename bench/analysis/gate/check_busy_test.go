@@ -31,7 +31,8 @@ func TestBoundFromBusyHostCannotFailThreshold(t *testing.T) {
 	}{
 		{bound, "response.p50<5ms", result.GateInconclusive}, {bound, "response.p50<50ms", result.GatePassed},
 		{bound, "response.p50>5ms", result.GateInconclusive}, {bound, "commit.p50<5ms", result.GateInconclusive},
-		{bound, "outage.p50<200ms", result.GateInconclusive}, {bound, "throughput[proposers=1]>2000/s", result.GateInconclusive},
+		{bound, "outage.p50<200ms", result.GateInconclusive},
+		{bound, "throughput[proposers=1]>2000/s", result.GateInconclusive},
 		{bound, "disk_use<1MiB", result.GateFailed},
 		{oneBusyRun, "response.p50<50ms", result.GatePassed},
 		{oneBusyRun, "response.p50<5ms", result.GateInconclusive}, {oneBusyRun, "response.p50<500us", result.GateFailed},
@@ -100,7 +101,9 @@ func TestThresholdPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T)
 		"71, reversed":    {fewKills, "outage.p95>", "", "120ms", "200ms"},
 		"outage":          {kills, "outage.max<", "200ms", "60ms", "1ms"},
 	} {
-		for want, limit := range map[result.GateOutcome]string{result.GatePassed: c.passes, result.GateInconclusive: c.inconclusive, result.GateFailed: c.fails} {
+		for want, limit := range map[result.GateOutcome]string{
+			result.GatePassed: c.passes, result.GateInconclusive: c.inconclusive, result.GateFailed: c.fails,
+		} {
 			if limit == "" {
 				continue
 			}

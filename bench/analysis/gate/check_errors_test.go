@@ -91,7 +91,8 @@ func TestLatencyThatErrorsReachPassesNoThreshold(t *testing.T) {
 	}
 	result.TolerateErrors(findings, 200)
 	findings[0].Arm = "a"
-	r := &result.Result{Summary: result.Summary{Verdict: result.VerdictOK, Arms: []result.Arm{{Name: "a", Steady: steady}}, Findings: findings}}
+	r := resultOf(result.Arm{Name: "a", Steady: steady})
+	r.Summary.Findings = findings
 	r.Summary.FillFindings()
 
 	for text, want := range map[string]result.GateOutcome{

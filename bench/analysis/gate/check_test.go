@@ -107,8 +107,9 @@ func TestThresholdOnTrialsWithoutFailover(t *testing.T) {
 		trialsWithoutFailover int
 		want                  result.GateOutcome
 	}{
-		{"outage.max<5s", 1, result.GateFailed}, {"outage.max<9s", 1, result.GateInconclusive}, {"outage.max>5s", 1, result.GatePassed},
-		{"outage.p50<5s", 1, result.GateInconclusive}, {"outage.p50<5s", 3, result.GateFailed}, {"latency_debt.max<5", 3, result.GateInconclusive},
+		{"outage.max<5s", 1, result.GateFailed}, {"outage.max<9s", 1, result.GateInconclusive},
+		{"outage.max>5s", 1, result.GatePassed}, {"outage.p50<5s", 1, result.GateInconclusive},
+		{"outage.p50<5s", 3, result.GateFailed}, {"latency_debt.max<5", 3, result.GateInconclusive},
 	} {
 		threshold, err := gate.ParseThreshold(c.text)
 		if err != nil {
