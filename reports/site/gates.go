@@ -18,8 +18,6 @@ import (
 const (
 	// recentMax is the number of the newest measurements of a scenario whose thresholds the index reports.
 	recentMax = 7
-	// checksMax is the number of checks of a measurement in the index.
-	checksMax = 6
 	// retiredAfter is the time without a result after which the index no longer leads with a scenario.
 	retiredAfter = 31 * 24 * time.Hour
 )
@@ -87,28 +85,21 @@ func (s *pages) recentByScenario(all []measurement) (groups [][]measurement) {
 // recent measurements did not meet.
 func (s *pages) leadWithGates(d *page.Document, all []measurement) {
 	newest := checkTable("Thresholds of the newest result of each scenario.")
-	earlier := checkTable(fmt.Sprintf("Thresholds that were not met in the %d results before it.", recentMax-1))
+	earlier := checkTable("Thresholds that the recent results before it did not meet.")
+	outcome := result.GatePassed
+	var checks []result.Check
 	var unmet, others []string
 	for _, group := range s.recentByScenario(all) {
 		gate := s.gateOf(group[0])
 		sentence := "The newest result of " + group[0].scenario() + ", from " + group[0].date() + ", " + outcomeText(gate)
+		if n := s.addUnmet(earlier, group[1:]); n > 0 {
+			sentence += fmt.Sprintf(" %d of the %d before it did not pass.", n, len(group)-1)
+		}
+
 		if gate != nil {
+			outcome, checks = outcome.Worst(gate.Outcome), append(checks, gate.Checks...)
 			addChecks(newest, group[0], gate.Checks)
 		}
-
-		var dates []string
-		for _, m := range group[1:] {
-			if gate := s.gateOf(m); gate != nil && gate.Outcome != result.GatePassed {
-				dates = append(dates, m.date())
-				addChecks(earlier, m, slices.DeleteFunc(gate.Checks, func(c result.Check) bool {
-					return c.Outcome == result.GatePassed
-				}))
-			}
-		}
-		if len(dates) > 0 {
-			sentence += fmt.Sprintf(" %d of the %d before it did not pass.", len(dates), len(group)-1)
-		}
-
 		if gate != nil && gate.Outcome != result.GatePassed {
 			unmet = append(unmet, sentence)
 		} else {
@@ -117,11 +108,24 @@ func (s *pages) leadWithGates(d *page.Document, all []measurement) {
 	}
 
 	d.Lead = strings.Join(append(unmet, others...), " ")
-	for _, t := range []*table.Table{newest, earlier} {
-		if !t.Empty() {
-			d.Next = append(d.Next, page.Table{Table: t})
+	if !newest.Empty() {
+		d.Gate = &page.Gate{Outcome: outcome, Counts: format.CheckCounts(checks), Checks: newest}
+	}
+	if !earlier.Empty() {
+		d.Next = append(d.Next, page.Table{Table: earlier})
+	}
+}
+
+// addUnmet adds the checks that did not pass to a checkTable, and returns how many measurements did not pass.
+func (s *pages) addUnmet(t *table.Table, all []measurement) (n int) {
+	passed := func(c result.Check) bool { return c.Outcome == result.GatePassed }
+	for _, m := range all {
+		if gate := s.gateOf(m); gate != nil && gate.Outcome != result.GatePassed {
+			addChecks(t, m, slices.DeleteFunc(gate.Checks, passed))
+			n++
 		}
 	}
+	return n
 }
 
 func outcomeText(gate *result.Gate) string {
@@ -147,13 +151,15 @@ func checkTable(caption string) *table.Table {
 
 // addChecks adds the main checks of a measurement to a checkTable.
 func addChecks(t *table.Table, m measurement, checks []result.Check) {
-	shown := format.WorstFirst(checks)[:min(len(checks), checksMax)]
+	shown := format.MainChecks(checks)
 	name := table.Cell{Text: m.kicker(), Href: m.page()}
 	for _, row := range format.GateTable(shown, func(arm string) string { return arm }).Rows {
 		t.Add(slices.Insert(row, 0, name)...)
 	}
 	if len(shown) < len(checks) {
-		t.Caption += fmt.Sprintf(" The result of %s has %d more.", m.date(), len(checks)-len(shown))
+		more := table.Cell{Text: format.Plural(len(checks)-len(shown), "more check"), Href: m.page()}
+		none := table.Cell{Blank: true}
+		t.Add(name, more, none, none, none, none)
 	}
 }
 
