@@ -170,7 +170,11 @@ func (a *overviewAgreement) checkRegionCell(label, column, cell string) {
 func (a *overviewAgreement) wantValueOrStatus(cell string, arm result.TableArm, key analysis.Key) {
 	a.cells++
 	if _, ok := arm.Value(key.Name, key.At); ok && arm.Status.Quotable() || arm.Status == result.StatusOK {
-		a.wantValue(cell, arm, key)
+		value, undisturbed, stated := strings.Cut(strings.TrimSuffix(cell, ")"), " (undisturbed: ")
+		if stated {
+			a.wantUndisturbed(undisturbed, arm, key)
+		}
+		a.wantValue(value, arm, key)
 	} else {
 		a.want(cell == string(arm.Status), "%s: got %q for %s, want %s", arm.Name, cell, key, arm.Status)
 	}

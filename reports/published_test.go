@@ -18,7 +18,7 @@ import (
 const pageBytesMax = 300_000
 
 // For a result written by an earlier release, the report shows the same numbers as the result's stored summary. The
-// levels of a closed loop are an exception: the summary has medians, and the report has the values of the table.
+// load levels are an exception: the summary has medians, and the report has the values of the table.
 func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 	need.FullSuite(t)
 	need.Checkout(t, "..")
@@ -76,17 +76,13 @@ func formattedKeyNumbers(a *result.Arm, values result.TableArm) (texts []string)
 		addDurations(1e3, f.OutageMs.P50, f.OutageMs.Min, f.OutageMs.Max)
 	}
 	for _, v := range values.Values {
-		if strings.HasPrefix(v.Point, "proposers=") && !v.Definition().Secondary {
+		ofLevel := strings.HasPrefix(v.Point, "proposers=") || strings.HasPrefix(v.Point, "mode=echo")
+		if ofLevel && !v.Definition().Secondary {
 			texts = append(texts, format.Value(v))
 		}
 	}
 	if a.Saturation != nil {
 		texts = append(texts, format.RateCell(*a.Saturation.Knee.Median).Text)
-	}
-	if a.Exchange != nil {
-		for i := range a.Exchange.Cells {
-			addDurations(1, a.Exchange.Cells[i].P50Us.Median)
-		}
 	}
 	return texts
 }

@@ -19,7 +19,8 @@ func TestTitleThatRanksSystemsSaysHowTheyDiffer(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := reporttest.Render(t, filepath.Join(dir, prefix+"overview"))
-	reporttest.Contains(t, r.Document.Title, "raftmark beats etcd, whose p50 latency is 2.15 times", "protocols differ")
+	reporttest.Contains(t, r.Document.Title, "raftmark beats etcd, with 0.466 times the p50 latency",
+		"protocols differ")
 	reporttest.Contains(t, oneLine(r.Headline), "!Choose", "raftmark: with 256 clients: the load generator may have",
 		"possibly pipelined", "1000 ms for etcd and 150 ms for raftmark")
 	if n := strings.Count(oneLine(r.Headline), "its median write takes"); n != 1 {

@@ -100,7 +100,7 @@ func TestPartWithOtherConnectionsIsLeftOut(t *testing.T) {
 	base := reporttest.Write(t, reporttest.Overview{Loaded: loadedAt("7000/s")}.Write)
 
 	_, text := compareOverviews(t, base, reporttest.Write(t, slowDisk.Write))
-	reporttest.Contains(t, text, "commit.p50", "failover-loaded is left out", "different connections")
+	reporttest.Contains(t, text, "commit p50", "failover-loaded is left out", "different connections")
 }
 
 // rewrite changes the stored summary of a part of the overview in dir.

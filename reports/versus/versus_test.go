@@ -382,8 +382,8 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 
 	c := compare(t, versus.Options{}, closedLoopResult(1, 20000), closedLoopResult(2, 10000))
 	got := findRow(t, c, "transport=tcp", "throughput[proposers=64,payload=128B]")
-	if got.Outcome != stats.Worse || got.Ratio < 1.9 || got.Ratio > 2.1 || c.Table().Rows[0][6].Text != "6, 6" {
-		t.Errorf("half the throughput: got verdict %s and ratio %v from %s runs, want Worse and about 2 from 6 runs",
+	if got.Outcome != stats.Worse || got.Ratio < .475 || got.Ratio > .525 || c.Table().Rows[0][6].Text != "6, 6" {
+		t.Errorf("half the throughput: got verdict %s and ratio %v from %s runs, want worse and about 0.5 from 6 runs",
 			got.Outcome, got.Ratio, c.Table().Rows[0][6].Text)
 	}
 	if row := c.Table().Rows[0]; row[1].Text != "throughput[proposers=64,payload=128B]" ||
@@ -427,8 +427,8 @@ func TestKneesAreCompared(t *testing.T) {
 	base := saturationResult(1, result.BoundSystem, 20_000)
 	row := findRow(t, compare(t, versus.Options{}, base, saturationResult(2, result.BoundSystem, 10_000)),
 		"transport=tcp", metric)
-	if row.Ratio < 1.9 || row.Ratio > 2.1 {
-		t.Errorf("half the rate: got ratio %.2f, want 2", row.Ratio)
+	if row.Ratio < .475 || row.Ratio > .525 {
+		t.Errorf("half the rate: got ratio %.2f, want 0.5", row.Ratio)
 	}
 
 	for perS, want := range map[float64]stats.Outcome{10_000: stats.Inconclusive, 40_000: stats.Better} {

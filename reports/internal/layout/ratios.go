@@ -35,7 +35,15 @@ func mainRatios(s *model.Study, a answer.Answer) *table.Table {
 		"for multiple comparisons.", func(r result.Ratio) bool { return isMain(a, r) })
 }
 
-// ratiosSection lists each main ratio of the result's table once, and folds the others.
+// informative reports whether a ratio says more than the values that it divides, and than that of all operations.
+func informative(r result.Ratio) bool {
+	const spanMax = 4 // of an inconclusive interval
+
+	narrow := r.Low != nil && r.High != nil && *r.High <= spanMax**r.Low
+	return decided(r) || (narrow && !keyOf(r).Part())
+}
+
+// ratiosSection lists each main ratio of the result's table once, and folds the others that are informative.
 func ratiosSection(s *model.Study, a answer.Answer) page.Section {
 	if a.Arms == nil {
 		return page.Section{}
@@ -43,7 +51,7 @@ func ratiosSection(s *model.Study, a answer.Answer) page.Section {
 
 	folded := func(name string, wantDecided bool) page.Block {
 		t := a.Ratios(s, name+".", func(r result.Ratio) bool {
-			return !isMain(a, r) && decided(r) == wantDecided
+			return !isMain(a, r) && informative(r) && decided(r) == wantDecided
 		})
 		return Fold(fmt.Sprintf("%s (%d)", name, len(t.Rows)), page.Table{Table: t})
 	}

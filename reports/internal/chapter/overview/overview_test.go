@@ -164,7 +164,7 @@ func TestComparingOverviewDividesEachSettingByTheFirst(t *testing.T) {
 	t.Parallel()
 	for quic, want := range map[float64]string{
 		1.25: "TCP beats QUIC, whose p50 commit latency is 1.25 times as high",
-		0.8:  "QUIC beats TCP, whose p50 commit latency is 1.25 times as high",
+		0.8:  "QUIC beats TCP, with 0.80 times the p50 commit latency",
 		1:    "TCP and QUIC are equal within 10% in p50 commit latency",
 	} {
 		dir := reporttest.Write(t, reporttest.Overview{Compared: true, QUIC: quic}.Write)

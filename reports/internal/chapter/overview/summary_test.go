@@ -151,13 +151,14 @@ func TestTitleIsTheFirstDifference(t *testing.T) {
 		overview    reporttest.Overview
 		title, lead string
 	}{
-		"one winner": {reporttest.Overview{QUIC: .8, Peak: 1.25}, "QUIC beats TLS, whose p50 commit latency", "!beats"},
+		"one winner": {reporttest.Overview{QUIC: .8, Peak: 1.25}, "QUIC beats TLS, with 0.80 times the p50", "!beats"},
 		"two winners": {
 			reporttest.Overview{Peak: 1.25}, "TLS beats QUIC, whose p50 commit latency", "times the throughput",
 		},
 		"equal": {reporttest.Overview{QUIC: 1}, "TLS and QUIC are equal within 10% in p50 commit latency", "!beats"},
 		"only the peak differs": {
-			reporttest.Overview{QUIC: 1, Latency: scatter, Peak: .8}, "TLS beats QUIC, with 1.25 times", "More runs are needed",
+			reporttest.Overview{QUIC: 1, Latency: scatter, Peak: .8}, "TLS beats QUIC, whose throughput is 0.80 times",
+			"More runs are needed",
 		},
 		"the client limits the loser": {reporttest.Overview{
 			QUIC:     1,
