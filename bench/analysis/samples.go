@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// Samples lists all that an arm measured. It is the only reader of the shapes in which a result stores its runs, and
-// the only place that decides whether a number is a bound.
+// Samples lists all that an arm measured. The table, the gates and the charts of their values know the shapes in which
+// a result stores its runs only through this list, and take every bound from it.
 func Samples(r *result.Result, arm *result.Arm) []*result.Series {
 	l := lister{
 		r:        r,

@@ -155,6 +155,9 @@ func (l *lister) statisticOfTrials(fault, quiet *result.FaultSummary, f metric.F
 func (l *lister) addRegionLoss(fault *result.FaultSummary) {
 	for _, f := range slices.Concat(metric.Steady.Family("response"), metric.Steady.Family("write_response")) {
 		r, n := steadyMetricNamed(f.Name).read(fault.Under)
+		if l.driverLimits(fault.Under.OfferedPerS) {
+			r = r.AtMost(result.ByClient)
+		}
 		s := l.series(f.Name, fault.Kind)
 		s.Summary = alone(r)
 		s.Disturbed = fault.Disturbed

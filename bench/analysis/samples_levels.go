@@ -211,6 +211,9 @@ func (l *lister) saturation() {
 				s := l.series(f.Name, "share="+share)
 				s.Summary.Whole = result.Exactly(*m.Median)
 				s.Summary.Undisturbed = readOptional(mediansOf(quiet)[f.Name].Median, f.Unit)
+				if l.driverLimits(whole.Share * search.MaxPerS) {
+					s.Summary.Whole = s.Summary.Whole.AtMost(result.ByClient)
+				}
 				s.Entry = result.Entry{Name: share + " of the highest rate / " + f.CI, Unit: f.Unit, N: int64(m.N)}
 			}
 		}

@@ -26,9 +26,10 @@ func Unknown() Reading { return Reading{High: math.Inf(1)} }
 // Known reports whether there is a value to quote.
 func (r Reading) Known() bool { return r.Value > 0 || r.High == 0 }
 
-// AtLeast returns the reading as a lower bound.
+// AtLeast returns the reading as a lower bound. Nothing remains of one that was only an upper bound.
 func (r Reading) AtLeast(cause BoundCause) Reading {
 	if r.Known() {
+		r.Value = r.Low
 		r.High = math.Inf(1)
 		r.Cause = cause
 	}
@@ -55,7 +56,7 @@ func (r Reading) OrBetter(m metric.Metric, cause BoundCause) Reading {
 	return r.AtMost(cause)
 }
 
-// Bound says on which side of the value the truth lies. If it can lie on both, the reading counts as a lower bound.
+// Bound says on which side of the value the truth lies.
 func (r Reading) Bound() Limit {
 	switch {
 	case !r.Known():
@@ -209,7 +210,7 @@ func (s *Series) runs(samples []Sample, of func(Sample) Reading) Runs {
 	}
 	runs.Long = slices.DeleteFunc(slices.Clone(runs.Long), func(n int) bool { return !slices.Contains(runs.Numbers, n) })
 	runs.summarize(readings)
-	if tolerated && lagged > 0 {
+	if tolerated && lagged > 0 && !runs.LowerBound {
 		runs.Typical = runs.Typical.AtMost(BySendLag)
 	}
 	return runs
@@ -238,11 +239,11 @@ func (r *Runs) summarize(readings []Reading) {
 		}
 	}
 
-	if r.LowerBound {
-		r.Typical.High = highest
-	}
 	if logSlack > 0 {
 		r.Slack = math.Exp(logSlack)
 		r.Typical = r.Typical.DownTo(r.Typical.Value/r.Slack, slackCause)
+	}
+	if r.LowerBound {
+		r.Typical.High = highest
 	}
 }

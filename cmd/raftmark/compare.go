@@ -94,11 +94,12 @@ func (f *compareFlags) run(cmd *cobra.Command, args []string) error {
 		return exit.Usage(err)
 	}
 
-	if err := comparison.Check(limits, thresholds); err != nil {
+	err = comparison.Check(limits, thresholds)
+	cmd.Print(comparison.Text()) // the table also helps to correct a limit
+	if err != nil {
 		return exit.Usage(err)
 	}
 
-	cmd.Print(comparison.Text())
 	if f.out != "" {
 		page, err := comparison.WritePage(f.out)
 		if err != nil {

@@ -1,12 +1,12 @@
 package site
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
@@ -29,39 +29,23 @@ func (s *pages) isCurrent(measured time.Time) bool {
 
 // gateOf returns the outcome of the thresholds of a measurement, or nil if it has none. Its arms have their labels.
 func (s *pages) gateOf(m measurement) *result.Gate {
-	var gate *result.Gate
+	var joined gate.Parts
 	add := func(e *entry, prefix string) {
-		if e.Result.Gate == nil {
-			return
-		}
-		gate = cmp.Or(gate, &result.Gate{Outcome: result.GatePassed})
-		gate.Outcome = gate.Outcome.Worst(e.Result.Gate.Outcome)
 		labels := label.Of(format.DistinctOf(e.Result.Arms, func(a armFacts) string { return a.Name }))
-		for _, c := range e.Result.Gate.Checks {
-			c.Arm = prefix + labels.Of(c.Arm)
-			gate.Checks = append(gate.Checks, c)
-		}
+		joined.Add(e.Result.Gate, func(arm string) string { return prefix + labels.Of(arm) })
 	}
 
 	if !m.isOverview {
 		add(m.entry, "")
 	}
-	var missing []result.Check
 	for _, name := range overview.Parts() {
 		if e := s.part(m.entry, name); e != nil {
 			add(e, name+": ")
-		} else if m.Parts[name] != "" { // its thresholds are unknown, so the others do not suffice for a pass
-			missing = append(missing, result.Check{
-				Threshold: "any", Arm: name, Outcome: result.GateInconclusive, Note: "the site lacks this part",
-			})
+		} else if m.Parts[name] != "" {
+			joined.AddMissing(name)
 		}
 	}
-
-	if gate != nil && len(missing) > 0 {
-		gate.Outcome = gate.Outcome.Worst(result.GateInconclusive)
-		gate.Checks = append(gate.Checks, missing...)
-	}
-	return gate
+	return joined.Gate()
 }
 
 // recentByScenario returns the newest measurements of each scenario that is still in use, and that had thresholds in

@@ -95,7 +95,7 @@ func TestOverviewPassesOnlyIfAllItsPartsDo(t *testing.T) {
 	}
 	publish(t, siteDir, site.Options{})
 	top, cards, _ = splitIndex(t, siteDir)
-	reporttest.Contains(t, top, "INCONCLUSIVE", "the site lacks this part")
+	reporttest.Contains(t, top, "INCONCLUSIVE", "no result")
 	reporttest.Contains(t, cards[0], "THRESHOLDS INCONCLUSIVE")
 }
 

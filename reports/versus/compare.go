@@ -169,13 +169,13 @@ func (c *Comparison) addNew(base, fresh *result.Result, metrics selection) (chan
 	c.checkCalibrations(base, fresh, pairs)
 	c.checkSlices(base, fresh)
 	changed = slices.Concat(methods(base, fresh), variables(base, fresh, pairs), versions(base, fresh))
-	first := len(c.Rows)
+	first, firstErrorFree := len(c.Rows), len(c.errorFree)
 	for _, p := range pairs {
 		c.addRows(base, fresh, p, metrics)
 	}
 
 	if len(changed) == 0 && base.Manifest.Started.Equal(fresh.Manifest.Started) {
-		c.markIdentical(c.sideOf(fresh), c.Rows[first:])
+		c.markIdentical(c.sideOf(fresh), c.Rows[first:], c.errorFree[firstErrorFree:])
 	}
 	return changed, nil
 }
@@ -200,12 +200,15 @@ func (c *Comparison) describeChanges(name string, changed []string) {
 
 // markIdentical flags the rows if a result is compared with itself or with a copy. The statistical test assumes
 // independent samples, so it would report these rows as inconclusive.
-func (c *Comparison) markIdentical(name string, rows []Row) {
+func (c *Comparison) markIdentical(name string, rows, errorFree []Row) {
 	if slices.ContainsFunc(rows, func(r Row) bool { return !slices.Equal(r.whole.Base.Values, r.whole.New.Values) }) {
 		return
 	}
 	for i := range rows {
 		rows[i].identical, rows[i].drift = true, 0
+	}
+	for i := range errorFree {
+		errorFree[i].identical = true
 	}
 	c.Warnings = append(c.Warnings, name+" is the same measurement as the base, so this comparison tests nothing. "+
 		"For an A/A test, run the benchmark twice")

@@ -119,7 +119,7 @@ func (c *Comparison) checkRow(r *Row, limit float64) result.Check {
 	return found.Check
 }
 
-// intervalText formats the interval of a ratio in percent, like a limit.
+// intervalText formats the interval of a ratio in percent, like a limit. It returns "" if there is none.
 func intervalText(c stats.Comparison) string {
 	switch low, high := ends(c); {
 	case low > 0 && high > 0:
@@ -129,7 +129,7 @@ func intervalText(c stats.Comparison) string {
 	case high > 0:
 		return "at most " + percentChange(high)
 	default:
-		return "no interval"
+		return ""
 	}
 }
 

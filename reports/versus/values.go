@@ -145,15 +145,11 @@ func (c *Comparison) withinResult(r *Row, from, to result.Value) stats.Compariso
 // decideBetweenResults divides the values of two results. A busy host affects only one of them, so it must not be the
 // possible cause of an outcome.
 func (c *Comparison) decideBetweenResults(r *Row, from, to result.Value) {
-	unpaired := func(v result.Value) result.Value { // different results share no rounds, and may differ in length
-		v.Sample.Rounds = nil
-		v.Sample.Stalls = 0
-		return v
-	}
-
 	rule := c.rule(r)
 	rule.Noise = c.options.Threshold
-	r.Comparison = analysis.Quotient(rule, unpaired(from), unpaired(to))
+	from.Sample.Rounds, to.Sample.Rounds = nil, nil // different results share no rounds, and may differ in length
+	from.Sample.Stalls, to.Sample.Stalls = 0, 0
+	r.Comparison = analysis.Quotient(rule, from, to)
 
 	outcome := r.Outcome
 	diverges := r.from.UndisturbedDiffers() || r.to.UndisturbedDiffers()

@@ -96,3 +96,37 @@ func TestCombine(t *testing.T) {
 		}
 	}
 }
+
+func TestLimitOnErrorsJudgesAllOperations(t *testing.T) {
+	rateOf := func(operations int64, errors ...int64) *result.Series {
+		r := resultOf(result.Arm{Faults: []result.FaultSummary{{Kind: "leader-kill"}}})
+		for i := range 14 {
+			n := errors[min(i, len(errors)-1)]
+			r.Trials = append(r.Trials, result.Trial{Kind: "leader-kill", OK: operations - n, Unknown: n})
+		}
+		v, _ := analysis.Tabulate(r).Arms[0].ValueOrDetail(metric.Errors, "leader-kill")
+		return v.Series
+	}
+
+	for name, c := range map[string]struct {
+		base, fresh *result.Series
+		want        result.GateOutcome
+	}{
+		"fewer":               {rateOf(9000, 100), rateOf(9000, 25), result.GatePassed},
+		"more":                {rateOf(9000, 100), rateOf(9000, 400), result.GateFailed},
+		"more in one burst":   {rateOf(9000, 100), rateOf(9000, 5498, 25), result.GateInconclusive},
+		"none":                {rateOf(9000, 0), rateOf(9000, 0), result.GatePassed},
+		"none in a short run": {rateOf(100, 0), rateOf(100, 0), result.GateInconclusive},
+		"none any more":       {rateOf(100, 10), rateOf(100, 0), result.GatePassed},
+	} {
+		if got := (gate.Pair{Base: c.base, New: c.fresh}).Check(0.1, stats.Rule{}); got.Outcome != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestNumberThatIsOpenOnBothSidesHasNoValue(t *testing.T) {
+	if r := result.Exactly(5).AtMost(result.ByClient).AtLeast(result.ByErrors); r.Known() || r.Bound() != result.Exact {
+		t.Errorf("got %+v, want no value", r)
+	}
+}

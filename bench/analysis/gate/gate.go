@@ -1,6 +1,11 @@
 package gate
 
-import "github.com/raftmark/raftmark/bench/result"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+)
 
 // Combine returns the outcome of a limit, given its outcomes over all of the time and in the undisturbed time. A system
 // can slow down by itself just while the host is busy, so the limit passes only on the former, and fails only on the
@@ -53,6 +58,31 @@ func Of(checks []result.Check) *result.Gate {
 		g.Outcome = g.Outcome.Worst(c.Outcome)
 	}
 	return g
+}
+
+// Parts joins the gates of the parts of an overview. The zero value has none.
+type Parts struct{ checks, missing []result.Check }
+
+// Add adds the gate of a part, which may be nil. label returns the name of an arm in the joined gate.
+func (p *Parts) Add(g *result.Gate, label func(arm string) string) {
+	for _, c := range cmp.Or(g, &result.Gate{}).Checks {
+		c.Arm = label(c.Arm)
+		p.checks = append(p.checks, c)
+	}
+}
+
+// AddMissing adds a part without a result. It may have had thresholds too, so the joined gate does not pass.
+func (p *Parts) AddMissing(name string) {
+	unknown := result.Check{Threshold: "any others", Arm: name, Outcome: result.GateInconclusive, Note: "no result"}
+	p.missing = append(p.missing, unknown)
+}
+
+// Gate returns the joined gate, or nil if no part has thresholds.
+func (p *Parts) Gate() *result.Gate {
+	if len(p.checks) == 0 {
+		return nil
+	}
+	return Of(slices.Concat(p.checks, p.missing))
 }
 
 func onlyBound(cause result.BoundCause) string { return "only a bound, because " + cause.Reason() }

@@ -119,8 +119,33 @@ func (p Pair) Check(limit float64, rule stats.Rule) Regression {
 	}
 
 	found.Outcome = outcome
+	if p.Base.Unit == metric.Fraction {
+		p.checkPooledErrors(&found)
+	}
 	withholdIfFlattered(&found.Check, p.New)
 	return found
+}
+
+// checkPooledErrors applies the limit to the error rates of all operations too. The runs alone would miss one burst.
+func (p Pair) checkPooledErrors(r *Regression) {
+	base := max(p.Base.Errors.Rate(), result.ErrorRateMin)
+	ratio := max(p.New.Errors.Rate(), result.ErrorRateMin) / base
+	r.Value = new(ratio - 1)
+	r.Interval = stats.Rule{}.Around(r.Interval, ratio)
+
+	switch met := *r.Value <= r.Limit; {
+	case p.New.Errors.Errors == 0: // no run can be worse, but there must be enough operations to tell
+		allowed := (1 + r.Limit) * max(min(base, p.Base.Summary.Undisturbed.Low), result.ErrorRateMin)
+		r.Outcome = result.GatePassed
+		r.Interval = stats.Comparison{High: math.Inf(1)}
+		r.Note = fmt.Sprintf("no errors in %d operations", p.New.Errors.Operations)
+		if needed := operationsToRuleOut(allowed); float64(p.New.Errors.Operations) < needed {
+			Withhold(&r.Check, fmt.Sprintf("%s, and a pass needs %.0f", r.Note, needed))
+		}
+	case (r.Outcome == result.GatePassed && !met) || (r.Outcome == result.GateFailed && met):
+		r.Outcome = result.GateInconclusive
+		r.Note = "the errors come in a few bursts, so the typical run or trial has another outcome"
+	}
 }
 
 // check applies a limit to one selection of the runs.

@@ -139,9 +139,12 @@ func FaultKinds() []string { return append(faultkind.Names(), faultkind.LeaderSt
 // its errors make invalid.
 func (t Threshold) LimitsErrors() bool { return t.Metric == metric.Errors }
 
-// OperationsNeeded returns the sample size from which a measurement without errors rules out the limit of an error rate
-// with 95% confidence (the rule of three).
-func (t Threshold) OperationsNeeded() float64 { return math.Ceil(3/t.Limit - 1e-6) }
+// OperationsNeeded returns the number of operations that a threshold on the error rate needs for a pass.
+func (t Threshold) OperationsNeeded() float64 { return operationsToRuleOut(t.Limit) }
+
+// operationsToRuleOut returns the sample size from which a measurement without errors rules out an error rate with 95%
+// confidence (the rule of three).
+func operationsToRuleOut(rate float64) float64 { return math.Ceil(3/rate - 1e-6) }
 
 // ErrNotMeasured indicates that no arm measures the metric of a threshold.
 var ErrNotMeasured = errors.New("it is not measured")
