@@ -63,40 +63,28 @@ func (all *changes) compareKnown(what, was, now string) {
 
 // differences returns the host and arm conditions that differ between two results and would confound a comparison.
 func differences(base, other *result.Result, pairs []pair) []change {
-	all := setupChanges(hostSetup(base), hostSetup(other), setup.Condition)
-	return append(all, byArm(pairs, func(p pair) []change { return armChanges(base, other, p, setup.Condition) })...)
+	return byArm(pairs, func(p pair) []change { return setupChanges(base, other, p, setup.Condition) })
 }
 
 // variables returns the differences in configuration and service that do not prevent a comparison.
 func variables(base, other *result.Result, pairs []pair) []change {
-	all := byArm(pairs, func(p pair) []change {
-		own := armChanges(base, other, p, setup.UnderTest, setup.Amount)
-		own.compareNodes(p)
-		own.comparePreload(p)
-		own.compareClients(p)
+	return byArm(pairs, func(p pair) []change {
+		all := setupChanges(base, other, p, setup.UnderTest, setup.Amount)
+		all.compareNodes(p)
+		all.comparePreload(p)
+		all.compareClients(p)
 		was, now := analysis.SystemOf(&base.Manifest, p.base), analysis.SystemOf(&other.Manifest, p.fresh)
-		own.compare("server version", cmp.Or(was.Version, unset), cmp.Or(now.Version, unset))
-		return own
+		all.compare("server version", cmp.Or(was.Version, unset), cmp.Or(now.Version, unset))
+		return all
 	})
-
-	all = append(all, setupChanges(hostSetup(base), hostSetup(other), setup.Amount)...)
-	program := func(s result.Server) string { return cmp.Or(s.Program, "unknown") }
-	all.compare("server version", setup.Servers(base.Manifest.Service, program),
-		setup.Servers(other.Manifest.Service, program))
-	return all
 }
 
 const unset = setup.Unset
 
-func hostSetup(r *result.Result) setup.Setup { return setup.Setup{Host: setup.HostOf(&r.Manifest)} }
-
-func armChanges(base, other *result.Result, p pair, kinds ...setup.Kind) changes {
-	was, now := setup.ArmOf(base, p.base), setup.ArmOf(other, p.fresh)
-	return setupChanges(setup.Setup{Arm: was}, setup.Setup{Arm: now}, kinds...)
-}
-
-// setupChanges returns the differences of the given kinds.
-func setupChanges(was, now setup.Setup, kinds ...setup.Kind) (all changes) {
+// setupChanges returns the differences of the given kinds between two arms, including those of their hosts.
+func setupChanges(base, other *result.Result, p pair, kinds ...setup.Kind) (all changes) {
+	was := setup.Setup{Host: setup.HostOf(&base.Manifest), Arm: setup.ArmOf(base, p.base)}
+	now := setup.Setup{Host: setup.HostOf(&other.Manifest), Arm: setup.ArmOf(other, p.fresh)}
 	for _, d := range setup.Differences(was, now) {
 		if slices.Contains(kinds, d.Kind) {
 			all.compare(d.What, d.Was, d.Now)
@@ -117,7 +105,7 @@ func (all *changes) compareHosts(base, other *result.Result, kind hosts.Kind) {
 }
 
 // byArm returns the changes of each pair of arms. A change that all arms share is listed once.
-func byArm(pairs []pair, changesOf func(pair) []change) changes {
+func byArm(pairs []pair, changesOf func(pair) []change) []change {
 	var all []change
 	count := map[change]int{}
 	for _, p := range pairs {

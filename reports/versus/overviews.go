@@ -231,7 +231,7 @@ func inTurns(was, now *result.Result) string {
 		return ""
 	}
 
-	all := armChanges(was, now, pair{base: &was.Summary.Arms[0], fresh: &now.Summary.Arms[0]}, setup.UnderTest)
+	all := setupChanges(was, now, pair{base: &was.Summary.Arms[0], fresh: &now.Summary.Arms[0]}, setup.UnderTest)
 	all = slices.DeleteFunc(all, func(c change) bool { return model.RoleOf(c.what) != model.UnderTest })
 	builds := !slices.EqualFunc(model.Builds(&was.Manifest), model.Builds(&now.Manifest), func(a, b result.Build) bool {
 		return a.Commit == b.Commit && !a.Dirty && !b.Dirty

@@ -97,14 +97,17 @@ func (all *list) addService(was, now []result.Server) {
 	}
 
 	kind := Amount
-	if Servers(was, host) != Servers(now, host) {
+	if distinct(was, host) != distinct(now, host) {
 		kind = Condition
 	}
-	all.add(kind, "servers at", Servers(was, address), Servers(now, address))
+	all.add(kind, "servers at", distinct(was, address), distinct(now, address))
+
+	program := func(s result.Server) string { return cmp.Or(s.Program, "unknown") }
+	all.add(Amount, "server version", distinct(was, program), distinct(now, program))
 }
 
-// Servers lists the distinct values of a property of running servers.
-func Servers(servers []result.Server, property func(result.Server) string) string {
+// distinct lists the values of a property of running servers.
+func distinct(servers []result.Server, property func(result.Server) string) string {
 	var texts []string
 	for _, server := range servers {
 		texts = append(texts, property(server))

@@ -4,5 +4,5 @@
 //	                  │                       UnderTest: compare names it, and each value has its own line
 //	                  └──► a site's digest    Amount:    compare names it, and the line continues
 //
-// Versions are not part of a Setup, because they are the subject of comparisons and trends.
+// A version never prevents a comparison, because it is the usual subject of one.
 package setup
