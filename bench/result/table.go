@@ -14,13 +14,13 @@ const TableSchema = "raftmark.table/1"
 // Table holds the numbers of a result that pages, the terminal, comparisons, sites and CI files show. They only format
 // it. Package analysis computes it.
 type Table struct {
-	Schema string     `json:"schema"`
-	Status Status     `json:"status"`
-	Arms   []TableArm `json:"arms"`
+	Schema string `json:"schema"`
+	Status Status `json:"status"`
+	// Gate is absent if the scenario has no thresholds.
+	Gate *Gate      `json:"gate,omitempty"`
+	Arms []TableArm `json:"arms"`
 	// Ratios compares quotable arms that differ in one axis, or that are alternatives under the same load and network.
 	Ratios []Ratio `json:"ratios"`
-	// Gate is absent if the scenario has no thresholds.
-	Gate *Gate `json:"gate,omitempty"`
 
 	// Unverified is set if the safety checks did not cover all that was asked. No gate then passes.
 	Unverified bool `json:"-"`

@@ -92,7 +92,7 @@ func TestCompareDetectsKnownRegression(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	const limit = "outage after leader-kill=10%"
+	const limit = "outage[leader-kill]=10%"
 	for newDir, want := range map[string]exit.Code{slowerDir: exit.Threshold, repeatDir: exit.Inconclusive} {
 		var stdout, stderr bytes.Buffer
 		got := run(t.Context(), []string{"compare", baseDir, newDir, "--max-regression", limit}, &stdout, &stderr)

@@ -48,11 +48,28 @@ func (s *pages) gateOf(m measurement) *result.Gate {
 	return joined.Gate()
 }
 
+// job identifies the measurements that replace each other at the top of the index. If it merged two scenarios or
+// systems, a pass of one would hide a failure of the other.
+type job struct{ name, arms string }
+
+func (m measurement) job() job {
+	j := job{name: m.scenario()}
+	if m.origin == nil {
+		return j
+	}
+
+	if stored := m.origin.Result.Scenario; !m.isOverview && stored != "" && stored != j.name {
+		j.name += " (" + stored + ")"
+	}
+	j.arms = strings.Join(format.DistinctOf(m.origin.Result.Arms, func(a armFacts) string { return a.Name }), " ")
+	return j
+}
+
 // recentByScenario returns the newest measurements of each scenario that is still in use, and that had thresholds in
 // one of them. All lists begin with the newest.
 func (s *pages) recentByScenario(all []measurement) (groups [][]measurement) {
 	for _, m := range all {
-		i := slices.IndexFunc(groups, func(group []measurement) bool { return group[0].scenario() == m.scenario() })
+		i := slices.IndexFunc(groups, func(group []measurement) bool { return group[0].job() == m.job() })
 		if i < 0 && s.isCurrent(m.started()) {
 			groups = append(groups, []measurement{m})
 		} else if i >= 0 && len(groups[i]) < recentMax {
@@ -68,23 +85,30 @@ func (s *pages) recentByScenario(all []measurement) (groups [][]measurement) {
 // leadWithGates puts the thresholds of each scenario's newest measurement at the top of the index, and then those that
 // recent measurements did not meet.
 func (s *pages) leadWithGates(d *page.Document, all []measurement) {
-	newest := checkTable("Thresholds of the newest result of each scenario.")
-	earlier := checkTable("Thresholds that the recent results before it did not meet.")
-	outcome := result.GatePassed
+	newest := format.GateTable(nil, nil)
+	newest.Caption = "Thresholds of the newest result of each scenario."
+	newest.Columns = slices.Insert(newest.Columns, 0, table.Column{Name: "result", Text: true})
+
 	var checks []result.Check
+	var earlier page.Links
 	var unmet, others []string
 	for _, group := range s.recentByScenario(all) {
-		gate := s.gateOf(group[0])
-		sentence := "The newest result of " + group[0].scenario() + ", from " + group[0].date() + ", " + outcomeText(gate)
-		if n := s.addUnmet(earlier, group[1:]); n > 0 {
-			sentence += fmt.Sprintf(" %d of the %d before it did not pass.", n, len(group)-1)
+		m := group[0]
+		g := s.gateOf(m)
+		sentence := "The newest result of " + m.job().name + ", from " + m.date() + ", " + outcomeText(g)
+		if !m.isOverview && m.Result.Status != result.StatusOK {
+			sentence += " It is " + string(m.Result.Status) + "."
+		}
+		if missed := s.unmet(group[1:]); len(missed) > 0 {
+			earlier = append(earlier, missed...)
+			sentence += fmt.Sprintf(" %d of the %d before it did not pass.", len(missed), len(group)-1)
 		}
 
-		if gate != nil {
-			outcome, checks = outcome.Worst(gate.Outcome), append(checks, gate.Checks...)
-			addChecks(newest, group[0], gate.Checks)
+		if g != nil {
+			checks = append(checks, g.Checks...)
+			addChecks(newest, m, g.Checks)
 		}
-		if gate != nil && gate.Outcome != result.GatePassed {
+		if g != nil && g.Outcome != result.GatePassed {
 			unmet = append(unmet, sentence)
 		} else {
 			others = append(others, sentence)
@@ -92,51 +116,55 @@ func (s *pages) leadWithGates(d *page.Document, all []measurement) {
 	}
 
 	d.Lead = strings.Join(append(unmet, others...), " ")
-	if !newest.Empty() {
-		d.Gate = &page.Gate{Outcome: outcome, Counts: format.CheckCounts(checks), Checks: newest}
+	if len(checks) > 0 {
+		d.Gate = &page.Gate{Outcome: gate.Of(checks).Outcome, Counts: format.CheckCounts(checks), Checks: newest}
 	}
-	if !earlier.Empty() {
-		d.Next = append(d.Next, page.Table{Table: earlier})
+	if len(earlier) > 0 {
+		d.Next = append(d.Next, page.Paragraph("Earlier results that did not meet their thresholds:"), earlier)
 	}
 }
 
-// addUnmet adds the checks that did not pass to a checkTable, and returns how many measurements did not pass.
-func (s *pages) addUnmet(t *table.Table, all []measurement) (n int) {
-	passed := func(c result.Check) bool { return c.Outcome == result.GatePassed }
+// unmet returns a link to each measurement that did not meet its thresholds. Unlike a table, links fit any screen.
+func (s *pages) unmet(all []measurement) (links page.Links) {
 	for _, m := range all {
-		if gate := s.gateOf(m); gate != nil && gate.Outcome != result.GatePassed {
-			addChecks(t, m, slices.DeleteFunc(gate.Checks, passed))
-			n++
+		if g := s.gateOf(m); g != nil && g.Outcome != result.GatePassed {
+			links = append(links, page.Link{Href: m.page(), Text: m.kicker(), Note: unmetText(g)})
 		}
 	}
-	return n
+	return links
 }
 
-func outcomeText(gate *result.Gate) string {
+// unmetText describes the main checks that did not pass.
+func unmetText(g *result.Gate) string {
+	unmet := slices.DeleteFunc(slices.Clone(g.Checks), func(c result.Check) bool { return c.Outcome == result.GatePassed })
+	var sentences []string
+	for _, c := range format.MainChecks(unmet) {
+		facts := format.Distinct(c.Arm, c.At, format.CheckValue(c).Text, format.CheckDetail(c))
+		sentences = append(sentences, fmt.Sprintf("Threshold %s %s: %s.", c.Threshold, c.Outcome, strings.Join(facts, ", ")))
+	}
+	if more := len(unmet) - len(sentences); more > 0 {
+		sentences = append(sentences, format.Plural(more, "more check")+" did not pass.")
+	}
+	return strings.Join(sentences, " ")
+}
+
+func outcomeText(g *result.Gate) string {
 	switch {
-	case gate == nil:
+	case g == nil:
 		return "has no thresholds."
-	case gate.Outcome == result.GatePassed:
+	case g.Outcome == result.GatePassed:
 		return "met its thresholds."
-	case gate.Outcome == result.GateFailed:
+	case g.Outcome == result.GateFailed:
 		return "FAILED its thresholds."
 	default:
 		return "is INCONCLUSIVE about its thresholds."
 	}
 }
 
-// checkTable returns an empty table for the checks of several measurements.
-func checkTable(caption string) *table.Table {
-	t := format.GateTable(nil, nil)
-	t.Caption = caption
-	t.Columns = slices.Insert(t.Columns, 0, table.Column{Name: "result", Text: true})
-	return t
-}
-
-// addChecks adds the main checks of a measurement to a checkTable.
+// addChecks adds the main checks of a measurement to the table of the newest results.
 func addChecks(t *table.Table, m measurement, checks []result.Check) {
 	shown := format.MainChecks(checks)
-	name := table.Cell{Text: m.kicker(), Href: m.page()}
+	name := table.Cell{Text: m.job().name, Href: m.page()}
 	for _, row := range format.GateTable(shown, func(arm string) string { return arm }).Rows {
 		t.Add(slices.Insert(row, 0, name)...)
 	}
@@ -148,23 +176,17 @@ func addChecks(t *table.Table, m measurement, checks []result.Check) {
 }
 
 // addGate states the outcome of the thresholds on a card, whose title says nothing about them.
-func addGate(c *page.Card, gate *result.Gate) {
-	if gate == nil {
+func addGate(c *page.Card, g *result.Gate) {
+	if g == nil {
 		return
 	}
-	if gate.Outcome == result.GatePassed {
+	if g.Outcome == result.GatePassed {
 		c.Kicker += " · thresholds passed"
 		return
 	}
 
-	c.Kicker += " · THRESHOLDS " + strings.ToUpper(string(gate.Outcome))
-	if len(gate.Checks) == 0 {
-		return
-	}
-	worst := format.WorstFirst(gate.Checks)[0]
-	facts := format.Distinct(worst.Arm, worst.At, format.CheckValue(worst).Text, format.CheckDetail(worst))
-	text := fmt.Sprintf("Threshold %s %s: %s.", worst.Threshold, worst.Outcome, strings.Join(facts, ", "))
-	c.Caveats.Texts = slices.Insert(c.Caveats.Texts, 0, text)
+	c.Kicker += " · THRESHOLDS " + strings.ToUpper(string(g.Outcome))
+	c.Caveats.Texts = slices.Insert(c.Caveats.Texts, 0, unmetText(g))
 }
 
 // thresholds returns the cell for the outcome of a result's thresholds.

@@ -71,6 +71,23 @@ func TestIndexLeadsWithTheThresholdsOfRecentResults(t *testing.T) {
 	reporttest.Contains(t, top, "The newest result of another", "3.00 times the limit", "has no thresholds")
 }
 
+func TestPassOfAnotherScenarioHidesNoFailure(t *testing.T) {
+	race.SkipSequential(t)
+	baseDir := t.TempDir()
+	siteDir := filepath.Join(baseDir, "site")
+	for i, name := range []string{"writes", "reads"} {
+		dir := makeResult(t, baseDir, fmt.Sprintf("2027010%dT030000Z-nightly", i+1), gated(125-50*float64(i)),
+			func(m *result.Manifest) {
+				withNthCommit(i)(m)
+				m.Name = name
+			})
+		publish(t, siteDir, site.Options{Thin: true}, dir)
+	}
+
+	top, _, _ := splitIndex(t, siteDir)
+	reporttest.Contains(t, top, "nightly (writes)", "FAILED its thresholds", "nightly (reads)", "!PASSED")
+}
+
 func TestOverviewPassesOnlyIfAllItsPartsDo(t *testing.T) {
 	race.SkipSequential(t)
 	baseDir := t.TempDir()

@@ -87,7 +87,7 @@ func (s *pages) lists(all []measurement, n int, comparisons []page.Block) []page
 	}
 
 	t := format.Table("Outcome and origin of each result. A valid measurement can fail its thresholds.", 8,
-		"result", "started (UTC)", "thresholds", "measurement", "safety", "durability", "host", "commit")
+		"result", "started (UTC)", "thresholds", "measurement", "safety", "durability", "host", "raftmark commit")
 	for _, e := range s.entries[:min(n, len(s.entries))] {
 		t.Add(e.row(scenarios)...)
 	}

@@ -112,7 +112,7 @@ func (c *Comparison) checkRow(r *Row, limit float64) result.Check {
 	}
 
 	drift := ""
-	if r.drift > 0 {
+	if r.drift > 0 && found.Outcome != result.GatePassed { // it can only prevent a failure
 		drift = fmt.Sprintf("drift ±%.1f%%", 100*r.drift)
 	}
 	found.Note = strings.Join(format.Distinct(intervalText(found.Interval), drift, found.Note), "; ")

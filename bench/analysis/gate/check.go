@@ -180,7 +180,10 @@ func (t Threshold) judge(x result.Sample, s *result.Series) (outcome result.Gate
 	case !x.Whole.Known() && x.Whole.Cause != "":
 		note = x.Whole.Cause.Reason()
 	case !x.Whole.Known():
-		note = "the sample is too small, or the result has no value"
+		note = "there is no value"
+		if q, _ := metric.QuantileOf(t.Statistic); q > 0 && q < 1 {
+			note += fmt.Sprintf("; a %s needs a sample of %d", t.Statistic, stats.MinSample(q))
+		}
 	case whole == result.GateInconclusive:
 		note = onlyBound(x.Whole.Cause)
 	case undisturbed != result.GateInconclusive:

@@ -81,7 +81,7 @@ func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 		message string
 	}{
 		"outage.p50<800ms":               {result.GateFailed, "a: outage.p50<800ms: power-loss: failed with 2600ms"},
-		"outage.p50<3s":                  {result.GateInconclusive, "leader-pause: inconclusive (the sample is too small"},
+		"outage.p50<3s":                  {result.GateInconclusive, "leader-pause: inconclusive (there is no value"},
 		"outage.p50[power-loss]<3s":      {result.GatePassed, "power-loss: passed with 2600ms"},
 		"leaderless.p50<1s":              {result.GateFailed, "power-loss: failed with 2500ms"},
 		"leaderless.p50[leader-kill]<1s": {result.GatePassed, "leader-kill: passed with 300ms"},
