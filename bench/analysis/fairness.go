@@ -38,6 +38,8 @@ func whyUnranked(r *result.Result, c comparison) string {
 	switch {
 	case leadersDiffer && KeyOf(*c.from).Definition().Timed():
 		return "the leaders were in different or unknown places"
+	case c.Metric == metric.Errors && otherSystem:
+		return "the systems have different clients, whose retries decide what counts as an error"
 	case ofFault && otherSystem && (timeout == "" || timeout != ElectionTimeoutOf(m, loser)):
 		return "the election timeouts differ or are unknown"
 	case ofFault && otherSystem && hasDisconnectHints(winner):

@@ -88,3 +88,16 @@ func TestUnequalConditionsRankNoSystem(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorsRankNoSystem(t *testing.T) {
+	r := twoSystems()
+	for i := range r.Trials {
+		r.Trials[i].OK = 1000
+		r.Trials[i].Failed = int64(200 - 199*(i/5))
+	}
+
+	got, _ := Tabulate(r).Ratio(metric.Errors, faultkind.LeaderKill, "system=slow", "system=fast")
+	if got.Outcome != result.NotRanked || got.Ratio > 0.01 {
+		t.Errorf("got %+v, want a ratio that ranks neither system", got)
+	}
+}
