@@ -295,5 +295,5 @@ func TestAnotherMarginDoesNotRankUnequalConditions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	reporttest.Contains(t, oneLine(c.Text()), "not ranked in 4 of", "Not ranked, because the election timeouts differ")
+	reporttest.Contains(t, oneLine(c.Text()), "not ranked in 5 of", "Not ranked, because the election timeouts differ")
 }

@@ -52,8 +52,8 @@ func printPlannedThresholds(cmd *cobra.Command, s scenario.Scenario) {
 // judgeThresholds prints the outcome of each threshold of a finished result, and returns the error for the exit code.
 // If errors are all that is wrong with an invalid result, a failed threshold on them gives that code.
 func judgeThresholds(out io.Writer, o bench.Outcome, thresholds []string) error {
-	g := gate.Of(nil)
-	if len(thresholds) > 0 {
+	g := cmp.Or(o.Summary.Gate, gate.Of(nil))
+	if o.Summary.Gate == nil && len(thresholds) > 0 { // it had too many checks to be stored
 		stored, err := result.Open(o.Dir)
 		if err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
@@ -67,6 +68,7 @@ func TestThresholdThatNeedsAccessToTheNodesIsRefused(t *testing.T) {
 func TestInvalidResultNamesItsThresholds(t *testing.T) {
 	var out strings.Builder
 	invalid := bench.Outcome{Dir: t.TempDir(), Summary: result.Summary{Verdict: result.VerdictInvalid}}
+	invalid.Summary.Gate = gate.Of([]result.Check{{Threshold: "response.p99<5ms", Outcome: result.GateInconclusive}})
 	err := judge(&out, invalid, []string{"response.p99<5ms"}, nil)
 	if exit.Of(err) != exit.Invalid || !containsWrapped(out.String(), "response.p99<5ms") {
 		t.Errorf("got %q and %v, want the threshold, and the exit code of an invalid result", out.String(), err)

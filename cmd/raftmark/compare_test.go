@@ -36,7 +36,7 @@ func TestCompareExitCodes(t *testing.T) {
 	}
 
 	reportDir := filepath.Join(t.TempDir(), "page")
-	const outageLimitPrefix = "outage after leader-kill="
+	const outageLimitPrefix = "outage[leader-kill]="
 	for _, c := range []struct {
 		args   []string
 		want   exit.Code
@@ -50,7 +50,7 @@ func TestCompareExitCodes(t *testing.T) {
 		{[]string{dir, repeatDir, "--max-regression", outageLimitPrefix + "0%"}, exit.Inconclusive,
 			"a limit is inconclusive"},
 		{[]string{dir, dir, "--threshold", "outage.p50<1ms"}, exit.Threshold, "failed with"},
-		{[]string{dir, dir, "--threshold", "outage.p99<9s"}, exit.Inconclusive, "too small"},
+		{[]string{dir, dir, "--threshold", "outage.p99<9s"}, exit.Inconclusive, "needs a sample of 368"},
 		{[]string{dir, dir, "--max-regression", "outtage=5%"}, exit.UsageError, "no such metric"},
 		{[]string{dir, dir, "--max-regression", "much"}, exit.UsageError, "10%"},
 		{[]string{dir, dir, "--equivalence-margin", "2"}, exit.UsageError, "threshold = 2"},

@@ -131,7 +131,8 @@ func TestTracingBuiltinScriptShowsRaftLogs(t *testing.T) {
 	var logs []string
 	for line := range strings.Lines(data) {
 		if strings.HasPrefix(line, "log,7,") {
-			logs = append(logs, strings.TrimSpace(line[strings.LastIndex(line, ",")+1:]))
+			const textColumn = 7
+			logs = append(logs, strings.Split(line, ",")[textColumn])
 		}
 	}
 	if len(logs) != 2 || logs[0] != "term 1 to 3; term 2 to 6; term 3 to 11; commit 0" || logs[1] != repairedLog {

@@ -21,6 +21,7 @@ func FuzzParseProcess(f *testing.F) {
 
 		text := fmt.Sprintf("9 (%s) S 7 9 9 0 -1 2129984 0 0 0 0 1 2 30 40 %s5 0 0\n", name, strings.Repeat("0 ", 21))
 		want := Process{Name: name, parent: 7, lastCPU: 5, kernelThread: true, cpuTime: 3 * tick, reapedTime: 70 * tick}
+		want.userTime = 31 * tick
 		if got, _ := parseProcess([]byte(text)); got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}

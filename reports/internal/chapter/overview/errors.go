@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// addErrors adds the errors of all parts to the first screen, and returns their tables as plain text. A decided
-// difference opens the lead, or replaces a title that has no finding.
+// addErrors adds the errors of all parts to the first screen. A decided difference opens the lead, or replaces a title
+// that has no finding. It returns the tables of those as plain text, because a terminal has no room for the others.
 func (r *Report) addErrors(parts []Part) (text string) {
 	var tables []page.Block
 	var findings []string
@@ -22,6 +22,8 @@ func (r *Report) addErrors(parts []Part) (text string) {
 		e := answer.ErrorsOf(p.Study, p.Report.Arms != nil, p.Name)
 		if e.Table != nil {
 			tables = append(tables, page.Stacked{Table: e.Table})
+		}
+		if e.Finding != "" {
 			text += layout.CaptionedText(e.Table)
 		}
 		if e.Finding != "" && !strings.Contains(r.Title+r.Lead, e.Finding) { // a deployment's answer may have it
