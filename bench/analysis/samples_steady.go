@@ -216,6 +216,9 @@ func (p steadyPhase) metric(m steadyMetric) {
 	if len(p.overloads) == 0 || !m.field.Unit.IsTime() { // overload counts failed operations at their timeout
 		s.Summary.Whole = p.bounded(m, whole, p.arm.Steady.Inflated)
 		s.Summary.Undisturbed = p.bounded(m, quiet, p.arm.Steady.Inflated)
+		if quiet.Known() && !whole.Known() { // an earlier release stored it only without the disturbed time
+			s.Summary.Whole = rangeOf(samples)
+		}
 	}
 	s.Alias = p.aliasOf(m)
 	s.Thresholds = result.AnyThreshold
@@ -230,6 +233,16 @@ func (p steadyPhase) metric(m steadyMetric) {
 	if m.entry != "" {
 		s.Entry = result.Entry{Name: m.entry, Unit: m.field.Unit, N: int64(operations)}
 	}
+}
+
+// rangeOf returns the range of the runs, in which a statistic of their pooled operations lies.
+func rangeOf(runs []result.Sample) result.Reading {
+	r := result.Reading{Low: runs[0].Whole.Low, High: runs[0].Whole.High}
+	for _, run := range runs {
+		r.Low = min(r.Low, run.Whole.Low)
+		r.High = max(r.High, run.Whole.High)
+	}
+	return r
 }
 
 // older reports whether the arm comes from a release that did not count stalls. Its ratios stay as they were published.

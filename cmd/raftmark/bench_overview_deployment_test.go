@@ -17,7 +17,6 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	sequence "github.com/raftmark/raftmark/cmd/raftmark/internal/overview"
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/internal/textfile"
@@ -206,12 +205,8 @@ axes: {leader: [virginia, ohio, oregon]}
 	}
 
 	fsyncMs := sequence.Fsync(r.Summary.Calibration).Seconds() * 1000
-	slackMs := 2.0
-	if slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.WireInflated }) {
-		slackMs = 6 // every packet may be late, but a wrong path still adds twice as much
-	}
 	near := func(what string, q result.Quantiles, wantMs float64) {
-		if q.Min == nil || *q.Min/1000 < 0.99*wantMs || *q.Min/1000 > wantMs+fsyncMs+max(slackMs, 0.05*wantMs) {
+		if q.Min == nil || *q.Min/1000 < 0.99*wantMs || *q.Min/1000 > wantMs+fsyncMs+max(2, 0.05*wantMs) {
 			t.Errorf("%s: got the latencies %v, want %v ms\n%s", what, q, wantMs, output)
 		}
 	}

@@ -174,7 +174,7 @@ func (t Threshold) judge(x result.Sample, s *result.Series) (outcome result.Gate
 	outcome = Combine(whole, undisturbed, t.hostMayHelp())
 
 	switch {
-	case !x.Whole.Known() && x.Whole.Low > 0:
+	case !x.Whole.Known() && x.Whole.Low > 0 && x.Whole.Cause != "":
 		note = "at least " + result.AsLimit(x.Whole.Low, s.Unit) + ", because " + x.Whole.Cause.Reason()
 	case outcome != result.GateInconclusive:
 	case !x.Whole.Known() && x.Whole.Cause != "":

@@ -92,7 +92,7 @@ func TestThresholdPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T)
 		"only writes":     {writes, "write_response.p99<", "200ms", "60ms", "1ms"},
 		"10 s of an hour": {steady(3600, q(1e5)), "response.p99<", "200ms", "1ms", ""},
 		"not stored":      {steady(20, result.Quantiles{}), "response.p99<", "", "200ms", "1ms"},
-		"stored per run":  {steady(20, result.Quantiles{}, run, run), "response.p99<", "", "200ms", "1ms"},
+		"stored per run":  {steady(20, result.Quantiles{}, run, run), "response.p99<", "200ms", "60ms", "1ms"},
 		"open-loop rate":  {steady(20, q(1e5)), "throughput>", "800/s", "950/s", "1100/s"},
 		"closed rate":     {closed, "throughput>", "50/s", "500/s", "2000/s"},
 		"closed latency":  {closed, "service.p50<", "200ms", "60ms", "1ms"},

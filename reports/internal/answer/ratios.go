@@ -58,7 +58,7 @@ func (a Answer) Ratios(s *model.Study, caption string, keep func(result.Ratio) b
 	var legend format.Legend
 	byMetric := map[analysis.Key][]result.Ratio{}
 	for _, r := range s.Results.Ratios {
-		if key := (analysis.Key{Name: r.Metric, At: r.At}); keep(r) {
+		if key := (analysis.Key{Name: r.Metric, At: r.At}); keep(r) && !ofUnsustainedRate(s, r) {
 			if byMetric[key] == nil {
 				keys = append(keys, key)
 			}
@@ -81,6 +81,14 @@ func (a Answer) Ratios(s *model.Study, caption string, keep func(result.Ratio) b
 		}
 	}
 	return t
+}
+
+// ofUnsustainedRate reports whether a ratio belongs to a point of a load curve that an arm did not carry. Its latency
+// there measures only the length of a queue.
+func ofUnsustainedRate(s *model.Study, r result.Ratio) bool {
+	unsustained := func(v result.Value) bool { return v.Cause == result.ByOverload && v.Series.Supplement }
+	from, to := valuesOf(s, r)
+	return unsustained(from) || unsustained(to)
 }
 
 // pairCells returns a row of [Answer.Ratios].

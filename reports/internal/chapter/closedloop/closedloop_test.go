@@ -182,15 +182,14 @@ func TestExceedingBaselineAddsNoCaution(t *testing.T) {
 	}
 }
 
-// At a rate that was not sustained, latency only measures the queue length, so it is only a lower bound.
-func TestUnsustainedRateHasNoExactLatency(t *testing.T) {
+// At a rate that was not sustained, latency only measures the queue length, so it is not shown.
+func TestUnsustainedRateHidesLatencies(t *testing.T) {
 	text := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{})).Markdown)
 	if !strings.Contains(text, "NO (0 of 3 runs): achieved 6000.0/s of 20000.0/s offered: below 99 %") {
 		t.Error("an unsustained rate is not marked as invalid")
 	}
-	text = strings.NewReplacer("≥ 433 ms", "", "≥ 877 ms", "").Replace(text)
 	if strings.Contains(text, "433 ms") || strings.Contains(text, "877 ms") {
-		t.Error("the report shows the latencies of an unsustained rate without their mark")
+		t.Error("the report shows the latencies of an unsustained rate")
 	}
 }
 
