@@ -13,7 +13,7 @@ publish: build ## add DIRS="results/A results/B" to docs/results and render thei
 	site/prune-results.sh docs/results
 
 verify: build ## check the numbers in README.md and docs/ against the published results; WRITE=--write updates them
-	$(BIN) verify --quiet $(WRITE) README.md docs/*.md docs/*/*.md
+	$(GO) run $(BUILDFLAGS) ./tools/verify $(WRITE) README.md docs/*.md docs/*/*.md
 	$(BIN) publish --check docs/results
 
 HUGO         ?= $(GO) run github.com/gohugoio/hugo@v0.174.0

@@ -94,7 +94,7 @@ func addSubcommands(root *cobra.Command) {
 	group("Analyze", newReportCommand(), newCheckCommand(), newTraceCommand(), newAdviseCommand())
 	group("Run a cluster", newClusterCommand(), newNodeCommand(), newCtlCommand(), newCertsCommand(),
 		newRestoreCommand(), newConvertLogCommand())
-	group("For contributors", newSimCommand(), newVerifyCommand())
+	group("For contributors", newSimCommand())
 	root.AddCommand(newLearnCommand(), newVersionCommand())
 
 	// Benchmarks and package builds run these commands; users do not.

@@ -10,7 +10,7 @@ func TestHelpGroupsCommands(t *testing.T) {
 	rest := help
 	for _, want := range []string{
 		"COMMAND\n\nMain commands:\n  bench ", "\n  compare ", "\n  explain ", "\n  publish ", "Measure:\n  ab ",
-		"Analyze:\n", "Run a cluster:\n", "For contributors:\n  sim ", "\n  verify ", "Other commands:\n",
+		"Analyze:\n", "Run a cluster:\n", "For contributors:\n  sim ", "Other commands:\n",
 	} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, want); !found {

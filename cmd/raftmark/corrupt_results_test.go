@@ -11,55 +11,9 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/internal/race"
-	"github.com/raftmark/raftmark/reports/claims"
 	"github.com/raftmark/raftmark/reports/resulttest"
-	"github.com/raftmark/raftmark/reports/site"
+	"github.com/raftmark/raftmark/tools/verify/claims"
 )
-
-// documentFiles returns the files of the repository that may quote measurements.
-func documentFiles(t *testing.T) []string {
-	t.Helper()
-	files := []string{"../../README.md"}
-	for _, pattern := range []string{"../../docs/*.md", "../../docs/*/*.md"} {
-		matches, err := filepath.Glob(pattern)
-		if err != nil || len(matches) == 0 {
-			t.Fatalf("pattern %s: got %d files (error %v), want at least one", pattern, len(matches), err)
-		}
-		files = append(files, matches...)
-	}
-	return files
-}
-
-// The test checks the numbers in the README and the manual against the published results. It also verifies the
-// checksums of those results.
-func TestDocumentedNumbersMatchResults(t *testing.T) {
-	need.FullSuite(t)
-	race.SkipSequential(t)
-	need.Checkout(t, "../..")
-	findings, err := claims.Check(documentFiles(t))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	hasClaims := map[string]bool{}
-	for _, f := range findings {
-		hasClaims[filepath.Base(f.File)] = true
-		if f.State == claims.Parted {
-			t.Errorf("%s:%d: %s (%s); run make publish, then make verify WRITE=--write", f.File, f.Line, f.Why, f.Expression)
-		}
-	}
-
-	for _, name := range []string{"README.md", "throughput.md", "failover.md", "transports.md"} {
-		if !hasClaims[name] {
-			t.Errorf("%s quotes measurements, but has no <!-- claim --> markers that link them to results", name)
-		}
-	}
-
-	problems, err := site.Check("../../docs/results")
-	if err != nil || len(problems) > 0 {
-		t.Errorf("docs/results differs from its checksums: problems %q, error %v; run make publish", problems, err)
-	}
-}
 
 // The test corrupts a result in several ways. Every command must reject the result, and print none of its measurements.
 func TestCommandsRejectCorruptResults(t *testing.T) {
@@ -93,7 +47,7 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 
 			for _, args := range [][]string{
 				{"report", dir}, {"compare", base, dir}, {"compare", dir, base},
-				{"publish", dir, "-o", filepath.Join(root, "site")}, {"verify", documentPath}, {"verify", "--write", documentPath},
+				{"publish", dir, "-o", filepath.Join(root, "site")},
 			} {
 				if c.onlyOpsReaders && args[0] != "report" && args[0] != "publish" {
 					continue // the other commands do not read the corrupt file
@@ -103,6 +57,14 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 				if got != int(exit.UsageError) || !strings.Contains(stderr.String(), c.substr) || stdout.Len() > 0 {
 					t.Errorf("%s: got exit code %d, want 2 and an error with %q; standard error %q, standard output %q", args[0], got,
 						c.substr, &stderr, &stdout)
+				}
+			}
+
+			_, checkErr := claims.Check([]string{documentPath})
+			_, writeErr := claims.Write([]string{documentPath})
+			for _, err := range []error{checkErr, writeErr} {
+				if !c.onlyOpsReaders && (err == nil || !strings.Contains(err.Error(), c.substr)) {
+					t.Errorf("the check of the manual's numbers: got the error %v, want one with %q", err, c.substr)
 				}
 			}
 

@@ -1,4 +1,4 @@
-// Package claims checks the numbers that a Markdown file quotes against stored results. It implements raftmark verify.
+// Package claims checks the numbers that a Markdown file quotes against stored results.
 //
 // A claim is the text between two HTML comments, which the rendered page does not show. A file first names its sources,
 // with paths relative to the file. A name can also refer to a part of another source:

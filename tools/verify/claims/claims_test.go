@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/claims"
 	"github.com/raftmark/raftmark/reports/resulttest"
 	"github.com/raftmark/raftmark/reports/site"
+	"github.com/raftmark/raftmark/tools/verify/claims"
 )
 
 // fixture is a site directory that contains a Markdown file and a small result named "run". A claim is a value in the
