@@ -18,6 +18,7 @@ const module = "github.com/raftmark/raftmark/"
 // event is a line of go test -json. Test is empty in an event of the whole package.
 type event struct {
 	Action, Package, Test, Output string
+	OutputType                    string  // "error" for the first line of a test's error
 	Elapsed                       float64 // seconds
 }
 
@@ -29,10 +30,17 @@ type report struct {
 	passed   []event        // without subtests
 	failed   []string       // tests without subtests, and packages that failed outside of a test
 	skipped  map[string]int // by reason
+	// firstError has the first line of each failed test's first error, by its name in failed.
+	firstError map[string]string
 }
 
 func newReport(out io.Writer) *report {
-	return &report{out: out, output: map[string]map[string][]string{}, skipped: map[string]int{}}
+	return &report{
+		out:        out,
+		output:     map[string]map[string][]string{},
+		skipped:    map[string]int{},
+		firstError: map[string]string{},
+	}
 }
 
 func (r *report) read(events io.Reader) {
@@ -63,8 +71,12 @@ func (r *report) add(e event) {
 		r.output[e.Package] = map[string][]string{}
 	}
 
+	test, _, subtest := strings.Cut(e.Test, "/")
+	if name := e.Package + " " + test; e.OutputType == "error" && r.firstError[name] == "" {
+		r.firstError[name] = e.Output
+	}
+
 	output := r.output[e.Package]
-	subtest := strings.Contains(e.Test, "/")
 	switch {
 	case e.Action == "build-output":
 		fmt.Fprint(r.out, e.Output)
@@ -167,8 +179,8 @@ func (r *report) printTotals(ok bool, elapsed time.Duration) {
 		}
 	}
 
-	for _, name := range r.failed {
-		fmt.Fprintln(r.out, "failed:", name)
+	for _, name := range r.failed { // with the cause, because a CI service may show only the end of the log
+		fmt.Fprintf(r.out, "failed: %s\n%s", name, r.firstError[name])
 	}
 	verdict := "FAIL"
 	if ok {

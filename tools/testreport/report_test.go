@@ -28,7 +28,7 @@ func TestReportShowsEveryKindOfFailure(t *testing.T) {
 	for pattern, want := range map[string][]string{
 		"./passes": {"ok  \tsample/passes", " s  sample/passes TestIt", "PASS in", "failed 0, skipped 1 (1: no disk)\n"},
 		"./...": {
-			"wrong sum", "panic: in a goroutine", "undefined: missing", "failed: sample/fails TestIt\n",
+			"panic: in a goroutine", "undefined: missing", "failed: sample/fails TestIt\n    p_test.go:3: wrong sum\n",
 			"failed: sample/panics", "failed: sample/broken\n", "FAIL in", "packages 4, tests passed 1, failed 3,",
 		},
 	} {
