@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/poll"
 )
 
 func TestClosedLoopThroughTheClientPort(t *testing.T) {
@@ -153,26 +154,32 @@ func TestOpenLoopFollowsTheClosedOneAndMarksWhatItCannotCarry(t *testing.T) {
 	s.Load.KeyDist = "hashed"
 	s.Load.ReadShare = 0
 	s.Capacity = &scenario.Capacity{Clients: []int{8}}
-	s.Open = &scenario.Open{
-		Rates: []scenario.Rate{200, 80_000, 1_000_000}, Duration: scenario.Duration(500 * ms), Runs: 1,
-	}
+	s.Open = &scenario.Open{Rates: []scenario.Rate{200, 80_000, 1_000_000}, Runs: 1}
 	s.Warmup = scenario.Duration(50 * ms)
 	s.Steady = scenario.Duration(500 * ms)
 	s.Runs = 2
 	s.Interleave = "slices"
 	s.Axes = map[string][]string{"log": {"pebble", "segments"}}
 
-	outcome, err := Run(t.Context(), Options{
-		Scenario:      s,
-		Dir:           filepath.Join(t.TempDir(), "result"),
-		Executable:    executable(t),
-		CalibrateEach: 10 * ms,
-	})
-	if err != nil || outcome.Summary.Verdict == result.VerdictUnsafe {
-		t.Fatalf("got the verdict %s and the error %v", outcome.Summary.Verdict, err)
-	}
+	// If the host stalls a cluster at the first rate, the second one is rightly not offered.
+	var arms []result.Arm
+	poll.Longer(t, "a first rate that both clusters carry", 500*ms, func(d time.Duration) bool {
+		s.Open.Duration = scenario.Duration(d)
+		outcome, err := Run(t.Context(), Options{
+			Scenario:      s,
+			Dir:           filepath.Join(t.TempDir(), "result"),
+			Executable:    executable(t),
+			CalibrateEach: 10 * ms,
+		})
+		if err != nil || outcome.Summary.Verdict == result.VerdictUnsafe {
+			t.Fatalf("got the verdict %s and the error %v", outcome.Summary.Verdict, err)
+		}
 
-	for _, arm := range outcome.Summary.Arms {
+		arms = outcome.Summary.Arms
+		return !slices.ContainsFunc(arms, func(arm result.Arm) bool { return len(arm.Open) > 0 && arm.Open[0].Held == 0 })
+	})
+
+	for _, arm := range arms {
 		if len(arm.ClosedRuns) != 2 || len(arm.OpenRuns) != 1 || len(arm.Open) != 3 {
 			t.Fatalf("%s: got %v and %v, want two closed loops and one run of three rates", arm.Name, arm.Closed, arm.Open)
 		}
