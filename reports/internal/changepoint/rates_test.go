@@ -71,8 +71,19 @@ func (n *noise) sigma() float64 {
 	return math.Sqrt(squares/float64(len(n.deviations)*n.perNight) + *drift**drift)
 }
 
-// eachValue visits the exact values of the simulated metrics in the results that match a glob. It omits the throughput
-// of an open loop, which has no trend.
+// isSimulated omits the values without a trend: the throughput of an open loop, and the latencies at further rates.
+func isSimulated(v result.Value) bool {
+	switch v.Metric {
+	case metric.Throughput:
+		return strings.Contains(v.At, "proposers")
+	case metric.Outage:
+		return true
+	default:
+		return v.At == "" && slices.Contains(simulated, v.Metric)
+	}
+}
+
+// eachValue visits the exact values of the simulated metrics in the results that match a glob.
 func eachValue(t *testing.T, glob string, visit func(arm string, v result.Value)) {
 	t.Helper()
 	dirs, _ := filepath.Glob(glob)
@@ -83,8 +94,7 @@ func eachValue(t *testing.T, glob string, visit func(arm string, v result.Value)
 		}
 		for _, arm := range analysis.Tabulate(r).Arms {
 			for _, v := range arm.Values {
-				offered := v.Metric == metric.Throughput && !strings.Contains(v.At, "proposers")
-				if arm.Status == result.StatusOK && v.Bound == result.Exact && !offered && slices.Contains(simulated, v.Metric) {
+				if arm.Status == result.StatusOK && v.Bound == result.Exact && isSimulated(v) {
 					visit(arm.Name, v)
 				}
 			}
@@ -132,18 +142,24 @@ func realNoise(t *testing.T) map[string]*noise {
 	return all
 }
 
-// delayOf returns how many values at a new level it takes until a change is marked near the first of them.
-func delayOf(logs []float64, first, lines int) int {
+// markOf returns how many values at a new level it takes until a change in the direction of shift is marked near the
+// first of them, and where that mark is.
+func markOf(logs []float64, first int, shift float64, lines int) (delay, position int) {
 	const delayMax = 20
+	isStep := func(c Change) bool { return c.First >= first-lastingMin && (c.After > c.Before) == (shift > 0) }
+
 	var values []float64
 	for at, x := range logs[:first+delayMax] {
 		values = append(values, math.Exp(x))
-		near := func(c Change) bool { return c.First >= first-lastingMin }
-		if at >= first+lastingMin-1 && slices.ContainsFunc(Find(values, lines), near) {
-			return at - first + 1
+		if at < first+lastingMin-1 {
+			continue
+		}
+		changes := Find(values, lines)
+		if i := slices.IndexFunc(changes, isStep); i >= 0 {
+			return at - first + 1, changes[i].First
 		}
 	}
-	return math.MaxInt
+	return math.MaxInt, -1
 }
 
 // The flags of this test give the rates in docs/how-to/nightly.md, or those for other noise.
@@ -164,7 +180,7 @@ func TestRatesWithRealNoise(t *testing.T) {
 			continue
 		}
 
-		falsely := 0
+		falsely, exactly := 0, 0
 		within := map[int]int{3: 0, 4: 0, 7: 0, 14: 0}
 		for site := range *sites {
 			// An alarm counts even if later values withdraw its mark.
@@ -181,7 +197,10 @@ func TestRatesWithRealNoise(t *testing.T) {
 			for at := first; at < nights; at++ {
 				logs[at] += worse
 			}
-			delay := delayOf(logs, first, lines)
+			delay, position := markOf(logs, first, worse, lines)
+			if position == first {
+				exactly++
+			}
 			for limit := range within {
 				if delay <= limit {
 					within[limit]++
@@ -190,8 +209,8 @@ func TestRatesWithRealNoise(t *testing.T) {
 		}
 
 		t.Logf("%-12s noise %4.1f%% (%3d samples): marked by result 3: %5.1f%%, 4: %5.1f%%, 7: %5.1f%%, 14: %5.1f%%; "+
-			"sites with a false mark: %.1f%%", name, 100*n.sigma(), len(n.deviations),
-			share(within[3]), share(within[4]), share(within[7]), share(within[14]), share(falsely))
+			"on the right one: %.1f%%; sites with a false mark: %.1f%%", name, 100*n.sigma(), len(n.deviations),
+			share(within[3]), share(within[4]), share(within[7]), share(within[14]), share(exactly), share(falsely))
 		if quiet := n.sigma() < 0.035; quiet && share(within[3]) < 85 {
 			t.Errorf("%s: a step was marked by its third result in %.0f%% of the lines, want 85%%", name, share(within[3]))
 		}
