@@ -123,7 +123,7 @@ func (t Threshold) Decidable(s Scenario) error {
 	needed := stats.MinSample(q)
 	runs := max(1, s.Runs)
 	refuse := func(n int, what, fix string) error {
-		return fmt.Errorf("threshold %q cannot be decided: %s needs %d %s per arm, and scenario %s has %d; %s, or raise "+
+		return fmt.Errorf("threshold %q cannot pass: %s needs %d %s per arm, and scenario %s has %d; %s, or raise "+
 			"--runs", t.Text, t.Statistic, needed, what, s.Name, n, fix)
 	}
 	for _, arm := range armsOf(s) {

@@ -14,7 +14,7 @@ import (
 
 // closed lists each load level of a closed loop.
 func (l *lister) closed() {
-	omitsDisturbed := len(l.quiet.ClosedRuns) < len(l.arm.ClosedRuns)
+	omitsDisturbed := len(l.arm.QuotableClosedRuns()) < len(l.arm.ClosedRuns)
 	for i, run := range closedRuns(l.arm) {
 		for j := range run {
 			level := ClosedPoint(run[j])
@@ -145,7 +145,7 @@ func (l *lister) addOpenRuns(s *result.Series, f metric.Field, rate int, clientP
 	s.Disturbed = float64(undisturbed) < finding.UndisturbedMin*float64(len(s.Samples))
 	for i, x := range s.Samples {
 		if anyBehind {
-			s.Samples[i] = ofRun(x.Run, result.Exactly(x.Whole.Value).AtLeast(result.ByOverload), x.Disturbed)
+			s.Samples[i] = ofRun(x.Run, x.Whole.AtLeast(result.ByOverload), x.Disturbed)
 		}
 	}
 }

@@ -56,8 +56,12 @@ func (l *lister) steady() {
 	})
 
 	p.throughput()
+	highest := l.arm.Steady.OfferedPerS
+	for _, step := range l.arm.SteadyRates {
+		highest = max(highest, step.RatePerS)
+	}
 	for _, m := range steadyMetrics {
-		p.metric(p.withBounds(m))
+		p.metric(p.withBounds(m, highest))
 	}
 	p.rates()
 
@@ -153,11 +157,12 @@ type steadyMetric struct {
 	censored, driverLimited bool
 }
 
-func (p steadyPhase) withBounds(m steadyMetric) steadyMetric {
+// withBounds sets the bounds of a metric whose operations were offered at up to perS.
+func (p steadyPhase) withBounds(m steadyMetric, perS float64) steadyMetric {
 	m.censored = p.has(finding.NotAcknowledged, func(f result.Finding) bool {
 		return f.Values[finding.At] == nil && f.Values[finding.AfterFault] == nil && p.censors(f, m.name)
 	})
-	m.driverLimited = p.driverLimits(p.arm.Steady.OfferedPerS)
+	m.driverLimited = p.driverLimits(perS)
 	return m
 }
 
@@ -340,7 +345,7 @@ func (p steadyPhase) rates() {
 			for _, f := range metric.Steady.Family("response") {
 				r := result.Unknown() // the step records unacknowledged operations at their timeout
 				if step.NotOK == 0 {
-					r = p.bounded(p.withBounds(steadyMetricNamed(f.Name)), read(f, step), run.Inflated)
+					r = p.bounded(p.withBounds(steadyMetricNamed(f.Name), step.RatePerS), read(f, step), run.Inflated)
 				}
 
 				s := p.series(f.Name, AtRate(step.RatePerS))

@@ -139,7 +139,7 @@ func TestTableHasTheGateOfItsResult(t *testing.T) {
 		t.Errorf("got %+v, want the failed threshold of a result that stores no outcome", g)
 	}
 
-	r.Summary.Gate = &result.Gate{Outcome: result.GatePassed}
+	r.Summary.Gate = &result.Gate{Outcome: result.GatePassed, Checks: []result.Check{{Outcome: result.GatePassed}}}
 	if g := Tabulate(r).Gate; g.Outcome != result.GatePassed {
 		t.Errorf("got %+v, want the stored outcome", g)
 	}
@@ -147,5 +147,28 @@ func TestTableHasTheGateOfItsResult(t *testing.T) {
 	r.Summary.Verdict = result.VerdictInvalid
 	if g := Tabulate(r).Gate; g.Outcome != result.GateInconclusive {
 		t.Errorf("got %+v, want no pass in a result that turned out to be invalid", g)
+	}
+
+	r.Summary.Gate.Outcome = result.GateInconclusive // by another check
+	if g := Tabulate(r).Gate; g.Checks[0].Outcome != result.GateInconclusive {
+		t.Errorf("got %+v, want no check that passes in an invalid result", g)
+	}
+}
+
+func TestDriverBoundsTheStepsThatReachItsLimit(t *testing.T) {
+	latencies := result.Quantiles{P50: new(5.0)}
+	r := resultOf(result.Arm{
+		Steady: &result.Steady{OfferedPerS: 300, ResponseUs: latencies},
+		SteadyRates: []result.SteadyStep{
+			{Run: 1, RatePerS: 100, ResponseUs: latencies},
+			{Run: 1, RatePerS: 900, ResponseUs: latencies},
+		},
+	})
+	r.Summary.Findings = []result.Finding{result.NewFinding(finding.DriverLimit, 0, finding.Values{"limit": 1000})}
+
+	for at, want := range map[string]result.Limit{AtRate(100): result.Exact, AtRate(900): result.AtMost, "": result.AtMost} {
+		if got, ok := Tabulate(r).Arms[0].Value(metric.ResponseP50, at); !ok || got.Bound != want {
+			t.Errorf("at %q: got %+v, want the bound %q", at, got, want)
+		}
 	}
 }

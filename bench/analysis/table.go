@@ -17,7 +17,8 @@ func Tabulate(r *result.Result) *result.Table {
 
 	// An earlier release did not store the outcome, and a later one can find that the result is not valid after all.
 	t.Gate = r.Summary.Gate
-	if t.Gate == nil || (t.Gate.Outcome == result.GatePassed && t.Status != result.StatusOK) {
+	passed := func(c result.Check) bool { return c.Outcome == result.GatePassed }
+	if t.Gate == nil || (t.Status != result.StatusOK && slices.ContainsFunc(t.Gate.Checks, passed)) {
 		thresholds, _ := gate.ParseThresholds(r.Thresholds()) // the benchmark has accepted them
 		t.Gate = gate.Check(t, thresholds)
 	}

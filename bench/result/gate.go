@@ -54,6 +54,7 @@ type Check struct {
 	// Second names the number that decides the outcome, such as "run 2", if Value alone would give a better one.
 	Second      string  `json:"second,omitempty"`
 	SecondValue float64 `json:"second_value,omitempty"`
+	SecondBound Limit   `json:"second_bound,omitempty"`
 	// Note says why the outcome is inconclusive, or gives the counts of an error rate. The wording may change.
 	Note string `json:"note,omitempty"`
 }
@@ -81,11 +82,12 @@ func (c Check) String() string {
 	outcome := string(c.Outcome)
 	switch {
 	case c.Second != "" && c.Value != nil:
-		outcome = fmt.Sprintf("%s, but %s: %s with %s", c.valueText(), c.Second, outcome, AsLimit(c.SecondValue, c.Unit))
+		outcome = fmt.Sprintf("%s, but %s: %s with %s", c.text(*c.Value, c.Bound), c.Second, outcome,
+			c.text(c.SecondValue, c.SecondBound))
 	case c.Second != "":
-		outcome = fmt.Sprintf("%s: %s with %s", c.Second, outcome, AsLimit(c.SecondValue, c.Unit))
+		outcome = fmt.Sprintf("%s: %s with %s", c.Second, outcome, c.text(c.SecondValue, c.SecondBound))
 	case c.Value != nil:
-		outcome += " with " + c.valueText()
+		outcome += " with " + c.text(*c.Value, c.Bound)
 	}
 	if c.Note != "" {
 		outcome += " (" + c.Note + ")"
@@ -93,9 +95,10 @@ func (c Check) String() string {
 	return strings.Join(append(fields, outcome), ": ")
 }
 
-func (c Check) valueText() string {
-	text := AsLimit(*c.Value, c.Unit)
-	switch c.Bound {
+// text formats one of the check's numbers.
+func (c Check) text(x float64, bound Limit) string {
+	text := AsLimit(x, c.Unit)
+	switch bound {
 	case AtLeast:
 		return "at least " + text
 	case AtMost:

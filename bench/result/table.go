@@ -48,6 +48,19 @@ const (
 	AtMost  Limit = "upper" // an upper bound, such as an outage under a sparse load
 )
 
+// Over returns the bound of a quotient, given those of its numerator and its denominator. ok is false if the true
+// quotient can lie on either side.
+func (l Limit) Over(denominator Limit) (bound Limit, ok bool) {
+	switch denominator {
+	case Exact:
+		return l, true
+	case AtLeast:
+		return AtMost, l != AtLeast
+	default:
+		return AtLeast, l != AtMost
+	}
+}
+
 // Value is the one number that represents a metric of an arm: the geometric mean of its runs or trials, over all of the
 // measured time. If the arm left a comparison early, the mean is adjusted for the host's speed in the rounds that it
 // missed.

@@ -26,21 +26,17 @@ func (a *Arm) Whole() Arm {
 	return whole
 }
 
-// Undisturbed returns a copy of the arm without the time, runs and trials that the host disturbed. A gate fails only on
+// Undisturbed returns the arm's totals without the time, runs and trials that the host disturbed. A gate fails only on
 // these numbers. If too little remains of a measurement, it stays, with Disturbed set. The copy shares memory with a.
 func (a *Arm) Undisturbed() Arm {
 	undisturbed := *a
-	undisturbed.ClosedRuns = a.QuotableClosedRuns()
+	undisturbed.SteadyRuns = nil
+	undisturbed.ClosedRuns = nil
 
 	if s := a.Steady; s != nil {
 		undisturbed.Steady = new(*s)
 		undisturbed.Steady.Whole = nil
 		undisturbed.Steady.Disturbed = s.Disturbed || s.mostlyDisturbed()
-	}
-
-	undisturbed.SteadyRuns = slices.Clone(a.QuotableRuns())
-	for i := range undisturbed.SteadyRuns {
-		undisturbed.SteadyRuns[i].Whole = nil
 	}
 
 	undisturbed.Faults = slices.Clone(a.Faults)

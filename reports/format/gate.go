@@ -58,7 +58,7 @@ func CheckValue(c result.Check) table.Cell {
 func CheckDetail(c result.Check) string {
 	var second, excess string
 	if c.Second != "" {
-		second = c.Second + " had " + Quantity(c.SecondValue, c.Unit)
+		second = c.Second + " had " + Mark(c.SecondBound) + Quantity(c.SecondValue, c.Unit)
 	}
 
 	if share := c.Excess(); c.Outcome == result.GateFailed {

@@ -78,11 +78,15 @@ func spectrum(name, latency, words string, l drawing.Lines, panels []SpectrumPan
 
 			line := drawing.Series{Style: drawing.Style{Label: arm.Label}}
 			for _, pt := range arm.Response {
-				row(latency, pt.Q, pt.Us, arm.boundAt(pt.Q))
+				row(latency, pt.Q, pt.Us, arm.valueAt(pt.Q).Bound)
 				line.Add(1/(1-pt.Q), max(pt.Us, 1))
 			}
 			for _, pt := range arm.Service {
-				row("service", pt.Q, pt.Us, arm.boundAt(pt.Q))
+				v := arm.valueAt(pt.Q)
+				if v.Cause == result.BySendLag { // a service time does not include it
+					v.Bound = result.Exact
+				}
+				row("service", pt.Q, pt.Us, v.Bound)
 			}
 
 			dots := drawing.Series{Style: drawing.Style{Label: arm.Label, Glyph: draw.CircleGlyph{}}}
@@ -122,15 +126,15 @@ func spectrum(name, latency, words string, l drawing.Lines, panels []SpectrumPan
 	return d.Figure(name, words+" by percentile", l.Draw)
 }
 
-// boundAt returns the bound of the arm's line at a quantile. The cause of a value's bound also affects the slower
-// operations, and that of the first value affects all.
-func (a SpectrumArm) boundAt(q float64) (bound result.Limit) {
+// valueAt returns the value whose bound applies to the arm's line at a quantile. The cause of a bound also affects the
+// slower operations, and that of the first value affects all.
+func (a SpectrumArm) valueAt(q float64) (found result.Value) {
 	for i, v := range a.Values {
 		if i == 0 || v.Q <= q {
-			bound = v.Bound
+			found = v.Value
 		}
 	}
-	return bound
+	return found
 }
 
 // dodge returns the factor by which the dots of arm i of n move sideways, so that their ranges do not overlap.

@@ -2,6 +2,7 @@ package site
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"maps"
 	"math"
@@ -12,11 +13,13 @@ import (
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/plot"
+	"github.com/raftmark/raftmark/tools/stored"
 )
 
 // reloaded returns the entry of a result as a later Publish reads it.
@@ -77,7 +80,10 @@ func TestTrendPointsAreThoseOfTheTables(t *testing.T) {
 					}
 					want[key{date, arm.Name, name}] = v
 					if ratio, ok := s.Results.Ratio(v.Metric, v.At, r.Summary.Arms[0].Name, arm.Name); ok {
-						want[key{date, arm.Name, name + " relative"}] = result.Value{Value: ratio.Ratio}
+						first, _ := s.Results.Arms[0].Value(v.Metric, v.At)
+						inverse := map[result.Limit]result.Limit{result.AtLeast: result.AtMost, result.AtMost: result.AtLeast}
+						bound := cmp.Or(v.Bound, inverse[first.Bound])
+						want[key{date, arm.Name, name + " relative"}] = result.Value{Value: ratio.Ratio, Bound: bound}
 					}
 				}
 			}
@@ -128,5 +134,33 @@ func TestTrendPointsAreThoseOfTheTables(t *testing.T) {
 		if seen[kind] == 0 {
 			t.Errorf("no result had a point or an arm of the kind %q", kind)
 		}
+	}
+}
+
+func TestTrendOfARatioKeepsTheBoundOfItsArm(t *testing.T) {
+	race.SkipSequential(t)
+	r := stored.OverviewPart(t, stored.Sixth, "latency")
+	slowDriver := result.NewFinding(finding.DriverLimit, 0, finding.Values{"limit": 1})
+	slowDriver.Arm = r.Summary.Arms[1].Name
+	r.Summary.Findings = append(r.Summary.Findings, slowDriver)
+
+	bounds := 0
+	_, figures := trendsOf([]*entry{reloaded(t, r), reloaded(t, r)})[0].section()
+	for _, f := range figures {
+		if !strings.Contains(f.Title, "p50 latency relative to") {
+			continue
+		}
+		for _, row := range rowsOf(t, f) {
+			limited := strings.HasPrefix(row["series"], slowDriver.Arm)
+			if limited != (row["bound"] == string(result.AtMost)) {
+				t.Errorf("%s: got %v, want an upper bound only for %s", f.Title, row, slowDriver.Arm)
+			}
+			if limited {
+				bounds++
+			}
+		}
+	}
+	if bounds != 2 {
+		t.Errorf("got %d ratios of the limited arm, want one per result", bounds)
 	}
 }

@@ -30,17 +30,17 @@ func (s *pages) isCurrent(measured time.Time) bool {
 // gateOf returns the outcome of the thresholds of a measurement, or nil if it has none. Its arms have their labels.
 func (s *pages) gateOf(m measurement) *result.Gate {
 	var joined gate.Parts
-	add := func(e *entry, prefix string) {
+	add := func(e *entry, part, prefix string) {
 		labels := label.Of(format.DistinctOf(e.Result.Arms, func(a armFacts) string { return a.Name }))
-		joined.Add(e.Result.Gate, func(arm string) string { return prefix + labels.Of(arm) })
+		joined.Add(part, e.Result.Status, e.Result.Gate, func(arm string) string { return prefix + labels.Of(arm) })
 	}
 
 	if !m.isOverview {
-		add(m.entry, "")
+		add(m.entry, "", "")
 	}
 	for _, name := range overview.Parts() {
 		if e := s.part(m.entry, name); e != nil {
-			add(e, name+": ")
+			add(e, name, name+": ")
 		} else if m.Parts[name] != "" {
 			joined.AddMissing(name)
 		}

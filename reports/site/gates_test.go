@@ -116,6 +116,26 @@ func TestOverviewPassesOnlyIfAllItsPartsDo(t *testing.T) {
 	reporttest.Contains(t, cards[0], "THRESHOLDS INCONCLUSIVE")
 }
 
+func TestOverviewWithAnUnsafePartMeetsNoThresholds(t *testing.T) {
+	race.SkipSequential(t)
+	baseDir := t.TempDir()
+	siteDir := filepath.Join(baseDir, "site")
+	index := overview.Index{Parts: map[string]string{
+		overview.Standard: "o-standard", overview.Loaded: "o-loaded", overview.Batching: "o-batching",
+	}}
+	makeResult(t, baseDir, "o-standard", gated(90), nil)
+	makeResult(t, baseDir, "o-batching", resulttest.Options{}, nil)
+	makeResult(t, baseDir, "o-loaded", resulttest.Options{Verdict: result.VerdictUnsafe}, nil)
+	if err := index.Write(filepath.Join(baseDir, "o")); err != nil {
+		t.Fatal(err)
+	}
+
+	publish(t, siteDir, site.Options{Thin: true}, filepath.Join(baseDir, "o"))
+	top, _, _ := splitIndex(t, siteDir)
+	reporttest.Contains(t, top, "INCONCLUSIVE", "the result is unsafe", "!met its thresholds")
+	reporttest.Contains(t, read(t, siteDir, "o", "report", "index.html"), "the result is unsafe", "!PASSED")
+}
+
 func TestCopyKeepsItsThresholdsWithoutTheNames(t *testing.T) {
 	race.SkipSequential(t)
 	baseDir := t.TempDir()

@@ -28,7 +28,7 @@ type measured struct {
 	Quantity quantity     `json:"quantity"`
 	Value    number       `json:"value"` // in the unit of the quantity; NaN unless the arm is ok
 	Bound    result.Limit `json:"bound,omitempty"`
-	// Doubtful is set if a busy host has moved the value, or if it is the ratio of a bound.
+	// Doubtful is set if a busy host has moved the value.
 	Doubtful bool              `json:"doubtful,omitempty"`
 	Limits   []plot.TrendLimit `json:"limits,omitempty"`
 	Cell     cell              `json:"cell"`
@@ -93,10 +93,14 @@ func tracked(s *model.Study, arm *result.Arm) []measured {
 		values = append(values, m)
 		if ratio, base, ok := ratioToFirst(s, arm, v); ok {
 			first, _ := s.Results.Arms[0].Value(v.Metric, v.At)
+			bound, bounded := v.Bound.Over(first.Bound)
+			if !bounded {
+				continue
+			}
 			ratios = append(ratios, measured{
 				Quantity: quantity{m.Quantity.Name + " relative to " + base, "multiples", key.HigherIsBetter()},
 				Value:    number(ratio.Ratio),
-				Doubtful: v.Bound != result.Exact || first.Bound != result.Exact,
+				Bound:    bound,
 				Cell:     cell(format.RatioCell(ratio.Estimate)),
 			})
 		}

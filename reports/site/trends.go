@@ -56,7 +56,8 @@ func (s *pages) writeTrends() ([]*trend, error) {
 		VectorsOnly: true,
 		Verdict: []string{
 			"A line connects only results of one scenario that `raftmark compare` accepts, and that have the same " +
-				"settings. A CUSUM test marks a change of about 10% or more that lasts for at least three results.",
+				"settings. A CUSUM test marks a lasting change of 10% or more. That takes three results in a quiet line, " +
+				"and can take two weeks of nights in a noisy one, such as a p99.",
 		},
 	}
 

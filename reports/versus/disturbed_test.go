@@ -123,3 +123,42 @@ func TestBusyHostDoesNotExcuseDiskUse(t *testing.T) {
 	}
 	wantGate(t, c, "disk_use", result.GateFailed)
 }
+
+func TestLimitDoesNotPassWithoutTheRunsThatAreBounds(t *testing.T) {
+	gen := newResultGenerator(t)
+	for _, late := range []int{5, 8} {
+		base, fresh := gen.result(1, 8, 1), gen.result(2, 8, 1)
+		for _, r := range []*result.Result{base, fresh} {
+			r.Summary.Arms = r.Summary.Arms[:1]
+			r.Summary.Arms[0].Faults = nil
+			r.Summary.Arms[0].Steady.Inflated = "p99"
+			r.Trials = nil
+			for i := range late {
+				r.Summary.Arms[0].SteadyRuns[i].Inflated = "p99"
+			}
+		}
+		for i := range late {
+			*fresh.Summary.Arms[0].SteadyRuns[i].ResponseUs.P99 *= 11
+		}
+
+		c := compare(t, versus.Options{}, base, fresh)
+		wantGate(t, c, "response.p50", result.GatePassed)
+		wantGate(t, c, "response.p99", result.GateInconclusive)
+		wantGate(t, c, "", result.GateInconclusive)
+	}
+}
+
+func TestNoLimitPassesAgainstAnArmThatWasBusyThroughout(t *testing.T) {
+	r := newResultGenerator(t).result(1, 8, 1)
+	base := &r.Summary.Arms[0]
+	base.Steady.Disturbed = true
+	for i := range base.SteadyRuns {
+		base.SteadyRuns[i].Disturbed = true
+	}
+
+	c, err := versus.CompareArms(r, versus.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantGate(t, c, "response.p50", result.GateInconclusive)
+}

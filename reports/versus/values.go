@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
@@ -23,11 +24,13 @@ func (c *Comparison) tableOf(r *result.Result) *result.Table {
 	return c.tables[r]
 }
 
-// seriesOf returns the selected series of an arm that have anything to compare.
+// seriesOf returns the selected series of an arm that measured anything. A series of bounds stays, so that no limit
+// passes without it.
 func (c *Comparison) seriesOf(r *result.Result, arm *result.Arm, selected selection) []*result.Series {
 	all := slices.Clone(c.tableOf(r).Arm(arm.Name).Series)
 	return selected(arm, slices.DeleteFunc(all, func(s *result.Series) bool {
-		return !s.Compared || len(s.Whole().Values) == 0
+		measured := func(x result.Sample) bool { return x.Whole.Value > 0 || s.Unit == metric.Fraction }
+		return !s.Compared || !slices.ContainsFunc(s.Samples, measured)
 	}))
 }
 

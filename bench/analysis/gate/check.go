@@ -123,6 +123,7 @@ func (t Threshold) decide(c *result.Check, s *result.Series) {
 		if deciding = x.Whole.Value; x.Whole.Known() && deciding != s.Quoted.Whole.Value {
 			c.Second = name
 			c.SecondValue = deciding
+			c.SecondBound = x.Whole.Bound()
 		} else if !x.Whole.Known() && s.Quoted.Whole.Known() {
 			c.Note = name + ": " + note
 		}

@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
@@ -61,20 +60,29 @@ func Of(checks []result.Check) *result.Gate {
 }
 
 // Parts joins the gates of the parts of an overview. The zero value has none.
-type Parts struct{ checks, missing []result.Check }
+type Parts struct{ checks, doubts []result.Check }
 
 // Add adds the gate of a part, which may be nil. label returns the name of an arm in the joined gate.
-func (p *Parts) Add(g *result.Gate, label func(arm string) string) {
-	for _, c := range cmp.Or(g, &result.Gate{}).Checks {
+func (p *Parts) Add(name string, status result.Status, g *result.Gate, label func(arm string) string) {
+	if g == nil {
+		if !status.Quotable() { // a part may overload the system on purpose
+			p.addDoubt(name, "the result is "+string(status))
+		}
+		return
+	}
+
+	for _, c := range g.Checks {
 		c.Arm = label(c.Arm)
 		p.checks = append(p.checks, c)
 	}
 }
 
 // AddMissing adds a part without a result. It may have had thresholds too, so the joined gate does not pass.
-func (p *Parts) AddMissing(name string) {
-	unknown := result.Check{Threshold: "any others", Arm: name, Outcome: result.GateInconclusive, Note: "no result"}
-	p.missing = append(p.missing, unknown)
+func (p *Parts) AddMissing(name string) { p.addDoubt(name, "no result") }
+
+func (p *Parts) addDoubt(name, note string) {
+	doubt := result.Check{Threshold: "any others", Arm: name, Outcome: result.GateInconclusive, Note: note}
+	p.doubts = append(p.doubts, doubt)
 }
 
 // Gate returns the joined gate, or nil if no part has thresholds.
@@ -82,7 +90,7 @@ func (p *Parts) Gate() *result.Gate {
 	if len(p.checks) == 0 {
 		return nil
 	}
-	return Of(slices.Concat(p.checks, p.missing))
+	return Of(slices.Concat(p.checks, p.doubts))
 }
 
 func onlyBound(cause result.BoundCause) string { return "only a bound, because " + cause.Reason() }

@@ -103,8 +103,10 @@ func (p Pair) Check(limit float64, rule stats.Rule) Regression {
 	found := all.check(limit, rule)
 	undisturbed := quiet.check(limit, rule)
 
-	baseDisturbed := quiet.Base.Disturbed || !slices.Equal(all.Base.Values, quiet.Base.Values)
-	outcome := Combine(found.Outcome, undisturbed.Outcome, baseDisturbed && !p.Interleaved)
+	// Sides that take turns share a busy spell, unless it has left no undisturbed time of the base.
+	inTurns := p.Interleaved && p.Base.Paired
+	hostMayHelp := quiet.Base.Disturbed || (!inTurns && !slices.Equal(all.Base.Values, quiet.Base.Values))
+	outcome := Combine(found.Outcome, undisturbed.Outcome, hostMayHelp)
 	switch {
 	case outcome != result.GateInconclusive:
 		found.Note = ""
@@ -156,20 +158,20 @@ func (s Sides) check(limit float64, rule stats.Rule) Regression {
 		Check:    result.Check{Outcome: outcomeOf(test), Limit: limit, Unit: metric.Fraction},
 		Interval: stats.Rule{}.Compare(s.Base.Group, s.New.Group),
 	}
+	bound, bounded := s.New.Typical.Bound().Over(s.Base.Typical.Bound())
 	if s.metric.HigherIsBetter {
 		r.Interval = stats.Rule{}.Compare(s.New.Group, s.Base.Group)
+		bound, bounded = s.Base.Typical.Bound().Over(s.New.Typical.Bound())
 	}
-	if !math.IsNaN(r.Interval.Ratio) {
+	if bounded && !math.IsNaN(r.Interval.Ratio) {
 		r.Value = new(r.Interval.Ratio - 1)
+		r.Bound = bound
 	}
 	if test.MoreRuns > 0 {
 		r.Needed = s.Size() + test.MoreRuns
 	}
 
 	switch {
-	case s.Size() == 0 || s.Base.Missing != s.New.Missing:
-		r.Outcome = result.GateInconclusive
-		r.Note = "not every run or trial has a value"
 	case r.Outcome != result.GateInconclusive:
 	case s.Gross(rule.Drift) == stats.Better:
 		r.Outcome = result.GatePassed
@@ -178,6 +180,13 @@ func (s Sides) check(limit float64, rule stats.Rule) Regression {
 		r.Note = fmt.Sprintf("every run is over %d times worse", GrossFactor)
 	case r.Needed == 0 && s.Cause() != "":
 		r.Note = "a value is " + onlyBound(s.Cause())
+	}
+
+	// The omitted runs can hide any regression. If both sides omit as many, the others can still show one.
+	complete := s.Base.Complete() && s.New.Complete()
+	if !complete && (r.Outcome != result.GateFailed || s.Base.Missing != s.New.Missing) {
+		r.Outcome = result.GateInconclusive
+		r.Note = "not every run or trial has a value"
 	}
 
 	// The interval does not allow for these two bounds. They can hide a regression in the base, and cause one otherwise.

@@ -1,7 +1,6 @@
 package outage
 
 import (
-	"math"
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/stats"
@@ -46,19 +45,3 @@ func (s Sample) Quantile(q float64) (lowMs, highMs float64) {
 
 // Coarse reports whether a quantile must be quoted as an upper bound.
 func (s Sample) Coarse(q float64) bool { return Coarse(s.Quantile(q)) }
-
-// Slack returns the [stats.Group.Slack] of the upper bounds. It is 0 unless the median is coarse.
-func (s Sample) Slack() float64 {
-	if !s.Coarse(.5) {
-		return 0
-	}
-
-	sum := 0.0
-	for i, low := range s.LowsMs {
-		if low <= 0 {
-			return math.Inf(1)
-		}
-		sum += math.Log(s.HighsMs[i] / low)
-	}
-	return math.Exp(sum / float64(len(s.LowsMs)))
-}

@@ -1,7 +1,6 @@
 package outage
 
 import (
-	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -105,21 +104,21 @@ func TestOnlyMaterialIdleTimeIsCoarse(t *testing.T) {
 	}
 }
 
-func TestOnlySampleWithCoarseMedianHasSlack(t *testing.T) {
+func TestSampleIsCoarseByQuantile(t *testing.T) {
 	var s Sample
-	if s.Coarse(.5) || s.Slack() != 0 {
+	if s.Coarse(.5) {
 		t.Error("an empty sample is coarse")
 	}
 
 	s.Add(200, 0)
 	s.Add(200, 0)
 	s.Add(3200, 3000)
-	if s.Coarse(.5) || s.Slack() != 0 || !s.Coarse(1) {
-		t.Errorf("%v: want only a coarse maximum, and no slack", s)
+	if s.Coarse(.5) || !s.Coarse(1) {
+		t.Errorf("%v: want only a coarse maximum", s)
 	}
 
 	s.Add(400, 200)
-	if low, high := s.Quantile(.5); low != 200 || high != 300 || math.Abs(s.Slack()-math.Pow(16*2, 1.0/4)) > 1e-9 {
-		t.Errorf("got a median of %v to %v ms with the slack %v, want 200 to 300 ms and 2.38", low, high, s.Slack())
+	if low, high := s.Quantile(.5); low != 200 || high != 300 || !s.Coarse(.5) {
+		t.Errorf("got a median of %v to %v ms, want a coarse one of 200 to 300 ms", low, high)
 	}
 }

@@ -13,7 +13,8 @@ func gateOf(parts []Part) *result.Gate {
 		if p.Study == nil {
 			joined.AddMissing(p.Name)
 		} else {
-			joined.Add(p.Results.Gate, func(arm string) string { return p.Name + ": " + format.Arm(p.Calls.Of(arm)) })
+			label := func(arm string) string { return p.Name + ": " + format.Arm(p.Calls.Of(arm)) }
+			joined.Add(p.Name, p.Results.Status, p.Results.Gate, label)
 		}
 	}
 	return joined.Gate()
