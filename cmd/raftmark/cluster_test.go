@@ -47,6 +47,7 @@ func TestMain(m *testing.M) {
 		main()
 	}
 	need.TempOnDisk()
+	resolveTestNames()
 	os.Exit(runTestsWithLock(m))
 }
 

@@ -3,9 +3,7 @@ package main
 import (
 	"context"
 	"crypto/tls"
-	"encoding/binary"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"slices"
@@ -129,7 +127,6 @@ type secureCluster struct {
 func newSecureCluster(t *testing.T) *secureCluster {
 	t.Helper()
 	t.Chdir(t.TempDir())
-	resolveAllNamesToLoopback(t)
 
 	c := &secureCluster{t: t, peers: freeNodeAddresses(t, 5), stop: map[raft.NodeID]func(){}}
 	for id, p := range c.peers {
@@ -314,44 +311,4 @@ func (c *secureCluster) wantService(step string, leader raft.NodeID) {
 			return client.Set(c.t.Context(), key, key, 0).Err() == nil && !slices.ContainsFunc(c.written, isMissing)
 		})
 	}
-}
-
-// resolveAllNamesToLoopback replaces the process's resolver until the test ends. No query leaves the process.
-func resolveAllNamesToLoopback(t *testing.T) {
-	previous := net.DefaultResolver
-	t.Cleanup(func() { net.DefaultResolver = previous })
-
-	net.DefaultResolver = &net.Resolver{
-		PreferGo: true,
-		Dial: func(context.Context, string, string) (net.Conn, error) {
-			client, server := net.Pipe()
-			go answerDNSQuery(server)
-			return client, nil
-		},
-	}
-}
-
-// answerDNSQuery serves one query in the format of DNS over TCP. Every name has the address 127.0.0.1, and no other.
-func answerDNSQuery(conn net.Conn) {
-	const headerBytes, typeA = 12, 1
-	defer func() { _ = conn.Close() }()
-
-	var size uint16
-	if binary.Read(conn, binary.BigEndian, &size) != nil {
-		return
-	}
-
-	query := make([]byte, size)
-	if _, err := io.ReadFull(conn, query); err != nil {
-		return
-	}
-
-	nameEnd := headerBytes + slices.Index(query[headerBytes:], 0) + 1
-	reply := query[:nameEnd+4]                                  // the header, and the question with its type and class
-	copy(reply[2:], []byte{0x85, 0x80, 0, 1, 0, 0, 0, 0, 0, 0}) // an authoritative response with one question
-	if binary.BigEndian.Uint16(query[nameEnd:]) == typeA {
-		reply[7] = 1 // one answer: the question's name, type A, class IN, no caching, and four bytes of data
-		reply = append(reply, 0xc0, headerBytes, 0, typeA, 0, 1, 0, 0, 0, 0, 0, 4, 127, 0, 0, 1)
-	}
-	_, _ = conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(reply))), reply...))
 }
