@@ -13,8 +13,12 @@ SCENARIO     ?= overview
 RACEFLAGS    ?=
 DIR          ?= $(shell ls -1d results/*-$(SCENARIO) $(if $(filter file,$(origin SCENARIO)),results/*-standard) 2>/dev/null \
 	| sort -t- -k1,1 -k2r | tail -n 1)
-GOVULNCHECK   = $(GO) run $(TOOLFLAGS) golang.org/x/vuln/cmd/govulncheck@v1.11.0
-GOLANGCI      = $(GO) run $(TOOLFLAGS) github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
+
+# $(call pinned,NAME,FLAGS) runs a tool. Each has its own module file, because their dependencies conflict. To upgrade one:
+#	go get -modfile=tools/pinned/NAME.mod -tool PACKAGE@VERSION
+pinned        = $(GO) run $(2) '-modfile=$(CURDIR)/tools/pinned/$(1).mod' tool
+GOVULNCHECK   = $(call pinned,govulncheck,$(TOOLFLAGS))
+GOLANGCI      = $(call pinned,golangci-lint,$(TOOLFLAGS))
 
 # The full suite runs in a random order, with the expensive invariants. The timeout is for one package. make vet is for vet.
 TESTFLAGS    := -vet=off -shuffle=on -tags invariants -timeout 25m

@@ -12,7 +12,7 @@ SIZE         ?= 128
 # The packages on the path of every command, each with a benchmark; see docs/measurements/write-path.md.
 HOT          ?= raft raft/progress raft/replica transport/internal/wire storage/pebble kv server/resp loadgen
 BENCH        ?= ^Benchmark(CoreReplicate|Pipeline|Propose|EncodeFrame|DecodeFrame|Append|Apply|Reader|Record)$$
-BENCHSTAT    := $(GO) run golang.org/x/perf/cmd/benchstat@v0.0.0-20260929162123-406019bb8b68
+BENCHSTAT    := $(call pinned,benchstat)
 
 .PHONY: bench-core bench-storage bench-transport bench-redis bench-versus-quorum bench-versus-redis bench-generator
 .PHONY: bench-store bench-compare test-overhead ab-campaign profile build-peers bench-peers

@@ -4,7 +4,7 @@ DIRS         ?=
 WRITE        ?=
 PUBLISH      ?=
 SITE_TITLE   := raftmark: published results
-GORELEASER   := $(GO) run github.com/goreleaser/goreleaser/v2@v2.20.7
+GORELEASER   := $(call pinned,goreleaser)
 
 .PHONY: publish verify site site-lessons check-site release-ref release-check package test-package
 
@@ -16,7 +16,7 @@ verify: build ## check the numbers in README.md and docs/ against the published 
 	$(GO) run $(BUILDFLAGS) ./tools/verify $(WRITE) README.md docs/*.md docs/*/*.md
 	$(BIN) publish --check docs/results
 
-HUGO         ?= $(GO) run github.com/gohugoio/hugo@v0.174.0
+HUGO         ?= $(call pinned,hugo)
 
 # Hugo reads a temporary copy of the tree, because rendering the results changes committed files. It needs the whole
 # tree to check the links to source files.

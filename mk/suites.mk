@@ -93,7 +93,7 @@ mutants: ## run mutation tests of the Raft rules (about 30 minutes); select with
 		-mutants '$(MUTANTS)' -out $(CURDIR)/results/mutants.md
 
 lint-workflows: ## check the GitHub workflows, and their use of action.yml, with actionlint
-	$(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+	$(call pinned,actionlint)
 
 test-peers: ## vet and test the bench/peers module (3 minutes)
 	cd bench/peers && $(GO) vet ./... && $(GO) mod tidy -diff && $(GO) test -count=1 -timeout 10m ./...
