@@ -48,6 +48,7 @@
 // The package opens no sockets, writes no files and draws no charts. [Stats.Invalid] checks the measurement for
 // unserved operations, send lag and clock steps (see [Self]). It does not check the correctness of the cluster.
 //
-// Package resp is the driver for raftmark's nodes and for Redis. The drivers for other servers, over HTTP, gRPC, RESP
-// or a client process, are in bench/system/driver, because system files define their requests.
+// Package leader follows the leader of any system. Package resp is the driver for raftmark's nodes and for Redis. The
+// drivers for other servers, over HTTP, gRPC, RESP or a client process, are in bench/system/driver, because system
+// files define their requests.
 package loadgen

@@ -65,6 +65,16 @@ type (
 		// RouteFinalReads is called when the load is over and only those reads follow.
 		RouteFinalReads(leaderKnown bool)
 	}
+	// Prober is a client whose search for the leader takes space on the servers.
+	Prober interface {
+		// CountProbes makes the client call count for each write of its own that may have been applied. After an error,
+		// the client writes no more.
+		CountProbes(count func(*loadgen.Op) error)
+	}
+	// Wrapper is a client that passes its operations to another one.
+	Wrapper interface {
+		Unwrap() Client
+	}
 )
 
 // Optional interfaces for fault injection. [fault.Cluster] documents their methods.

@@ -6,45 +6,28 @@ import (
 	"github.com/tidwall/redcon"
 
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
-// call is an operation in progress, or a probe request for leader discovery. It has one owner at a time: the target's
-// waiting list or a connection.
-type call struct {
-	op   *loadgen.Op // nil for a probe
-	done func(*loadgen.Op)
+// call is an operation in progress, or a probe.
+type call = leader.Request
 
-	writes  bool          // whether the probe is a write
-	timeout time.Duration // of the probe
-	to      *node         // node named by a redirect; nil means the current leader
-	queued  time.Duration // when the current attempt was queued on a connection
-	retryAt time.Duration // earliest retry time after a TRYAGAIN or a redirect
-	backoff time.Duration
-}
-
-// isWrite reports whether an unanswered attempt may have had an effect.
-func (c *call) isWrite() bool { return c.op != nil && c.op.Kind.Writes() }
-
-func (c *call) bytes() int64 { return int64(len(c.op.Key) + len(c.op.Value) + len(c.op.Old)) }
-
-// appendRequest encodes the call.
-func (c *call) appendRequest(b []byte, probeKey string) []byte {
-	switch {
-	case c.op == nil && c.writes:
-		return redcon.AppendBulkString(appendCommand(b, "DEL", 1), probeKey)
-	case c.op == nil:
-		return redcon.AppendBulkString(appendCommand(b, "GET", 1), probeKey)
-	case c.op.Kind == loadgen.Set:
-		b = redcon.AppendBulk(appendCommand(b, "SET", 2), c.op.Key)
-		return redcon.AppendBulk(b, c.op.Value)
-	case c.op.Kind == loadgen.Incr:
-		return redcon.AppendBulk(appendCommand(b, "INCR", 1), c.op.Key)
-	case c.op.Kind == loadgen.CAS:
-		b = redcon.AppendBulk(appendCommand(b, "CAS", 3), c.op.Key)
-		b = redcon.AppendBulk(b, c.op.Old)
-		return redcon.AppendBulk(b, c.op.Value)
+// appendRequest encodes a call. A probe that writes is a DEL, which takes no space.
+func appendRequest(b []byte, c *call) []byte {
+	switch op := c.Op; {
+	case op.Kind == loadgen.Set && c.Probe:
+		return redcon.AppendBulk(appendCommand(b, "DEL", 1), op.Key)
+	case op.Kind == loadgen.Set:
+		b = redcon.AppendBulk(appendCommand(b, "SET", 2), op.Key)
+		return redcon.AppendBulk(b, op.Value)
+	case op.Kind == loadgen.Incr:
+		return redcon.AppendBulk(appendCommand(b, "INCR", 1), op.Key)
+	case op.Kind == loadgen.CAS:
+		b = redcon.AppendBulk(appendCommand(b, "CAS", 3), op.Key)
+		b = redcon.AppendBulk(b, op.Old)
+		return redcon.AppendBulk(b, op.Value)
 	default:
-		return redcon.AppendBulk(appendCommand(b, "GET", 1), c.op.Key)
+		return redcon.AppendBulk(appendCommand(b, "GET", 1), op.Key)
 	}
 }
 
@@ -52,29 +35,59 @@ func appendCommand(b []byte, name string, args int) []byte {
 	return redcon.AppendBulkString(redcon.AppendArray(b, 1+args), name)
 }
 
-// keep stores the reply's result in the operation.
-func (c *call) keep(reply redcon.RESP) {
-	switch c.op.Kind {
-	case loadgen.Set:
-	case loadgen.Incr:
-		c.op.Number = -1 // remains -1 (invalid) if the reply is not an integer
-		if reply.Type == redcon.Integer {
-			c.op.Number = reply.Int()
+// answered reports the reply from n to the tracker.
+func (n *node) answered(c *call, reply redcon.RESP, now time.Duration) {
+	verdict := classify(reply)
+	if verdict == served || (verdict == refused && c.Probe) { // the operations themselves will report the error
+		keep(c.Op, reply)
+		c.Served(now)
+		return
+	}
+
+	err := ReplyError(reply.Data)
+	switch verdict {
+	case moved, readOnly:
+		var to *leader.Node
+		if verdict == moved {
+			to = n.t.nodeAt(movedTo(reply.Data, n.addr))
 		}
-	case loadgen.CAS:
-		c.op.Swapped = reply.Type == redcon.Integer && reply.Int() == 1
-	case loadgen.Get:
-		c.keepValue(reply)
+		n.tracked.SetDoubted(false)
+		c.Op.Redirects++
+		c.Redirected(to, err, now)
+	case leaderless:
+		c.Redirected(nil, err, now)
+	case tryAgain:
+		c.Deferred(err, now)
+	case unknown:
+		c.Unanswered(err, now)
+	default: // the verdict is refused or denied
+		c.Failed(err, now)
 	}
 }
 
-func (c *call) keepValue(reply redcon.RESP) {
+// keep stores the reply's result in the operation.
+func keep(op *loadgen.Op, reply redcon.RESP) {
+	switch op.Kind {
+	case loadgen.Set:
+	case loadgen.Incr:
+		op.Number = -1 // remains -1 (invalid) if the reply is not an integer
+		if reply.Type == redcon.Integer {
+			op.Number = reply.Int()
+		}
+	case loadgen.CAS:
+		op.Swapped = reply.Type == redcon.Integer && reply.Int() == 1
+	case loadgen.Get:
+		keepValue(op, reply)
+	}
+}
+
+func keepValue(op *loadgen.Op, reply redcon.RESP) {
 	if reply.Type == redcon.Bulk && reply.Data == nil {
-		c.op.Value = nil
+		op.Value = nil
 		return
 	}
-	if c.op.Value == nil {
-		c.op.Value = make([]byte, 0, len(reply.Data))
+	if op.Value == nil {
+		op.Value = make([]byte, 0, len(reply.Data))
 	}
-	c.op.Value = append(c.op.Value[:0], reply.Data...)
+	op.Value = append(op.Value[:0], reply.Data...)
 }

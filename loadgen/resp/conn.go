@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/tidwall/redcon"
 
+	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/loadgen/connpool"
 	"github.com/raftmark/raftmark/loadgen/firstcontact"
 )
@@ -21,6 +23,12 @@ import (
 const (
 	readBufferBytesMin = 1 << 10
 	readBufferBytes    = 64 << 10
+)
+
+// The bounds of the exponential backoff between two attempts to connect.
+const (
+	redialMin = time.Millisecond
+	redialMax = 20 * time.Millisecond
 )
 
 // conn is a connection to a node. [Target.Flush] or a writer goroutine sends the queued calls in batches, and a reader
@@ -47,13 +55,12 @@ type conn struct {
 }
 
 // enqueue takes ownership of a call that the pool has assigned to c. The caller holds c.mu.
-func (c *conn) enqueue(call *call, now time.Duration) {
-	call.queued = now
-	c.usedAt = now
+func (c *conn) enqueue(call *call) {
+	c.usedAt = call.Queued
 	if c.live == 0 && len(c.queue) == 0 {
-		c.earliest = call.expires()
+		c.earliest = call.Op.Deadline
 	} else {
-		c.earliest = min(c.earliest, call.expires())
+		c.earliest = min(c.earliest, call.Op.Deadline)
 	}
 	c.queue = append(c.queue, call)
 
@@ -66,21 +73,21 @@ func (c *conn) enqueue(call *call, now time.Duration) {
 // keepOpen connects, serves and reconnects until the target closes. Only the first few connections, by rank, poll a
 // node that is down, and are used without a PING.
 func (c *conn) keepOpen(rank int) {
-	backoff := c.t.opts.BackoffMin
+	backoff := redialMin
 	for first := true; c.t.ctx.Err() == nil; first = false {
 		if first || rank < connpool.DefaultMin || c.node.connected() {
 			answered, err := c.connect(rank >= connpool.DefaultMin)
 			if answered {
-				backoff = c.t.opts.BackoffMin
+				backoff = redialMin
 			}
 			// The error that caused a pause says more than the pause.
-			if err != nil && (c.node.lastErr.Load() == nil || !errors.Is(err, firstcontact.ErrOtherProtocol)) {
-				c.node.lastErr.Store(&err)
+			if err != nil && (c.node.tracked.Err() == nil || !errors.Is(err, firstcontact.ErrOtherProtocol)) {
+				c.node.tracked.SetErr(err)
 			}
 		}
 
-		c.t.pause(backoff)
-		backoff = min(2*backoff, c.t.opts.BackoffMax)
+		_ = await.Pause(c.t.ctx, backoff) // the loop ends with the context
+		backoff = min(2*backoff, redialMax)
 	}
 }
 
@@ -128,19 +135,16 @@ func (o Options) confirmAccepted(sock net.Conn, timeout time.Duration) error {
 // serve offers sock to the pool, and runs the reader and the writer until it breaks.
 func (c *conn) serve(sock net.Conn) (answered bool, fault error) {
 	out := newOutput(sock)
-	await := make([]*call, c.t.opts.InflightPerConnMax)
+	ring := make([]*call, c.t.opts.InflightPerConnMax)
 	c.mu.Lock()
 	c.sock = sock
-	c.await = await
+	c.await = ring
 	c.openedAt = c.t.clock.Now()
 	c.output.Store(out)
 	c.slot = c.node.pool.Add(c)
 	c.mu.Unlock()
 
-	c.t.drainWaiting()
-	if c.t.leader.Load() != c.node {
-		c.t.wakeTracker()
-	}
+	c.node.tracked.Up()
 
 	dead := make(chan struct{})
 	go func() {
@@ -203,7 +207,7 @@ func (c *conn) deliver(data []byte) (used int, err error) {
 	now := c.t.clock.Now()
 	c.t.Hold()
 	defer c.t.Flush()
-	defer c.t.drainWaiting()
+	defer c.t.tracker.Drain()
 
 	for {
 		n, reply, ok := nextReply(data[used:])
@@ -219,7 +223,7 @@ func (c *conn) deliver(data []byte) (used int, err error) {
 			return used, unasked(reply)
 		}
 		if call != nil {
-			c.t.answered(c.node, call, reply, now)
+			c.node.answered(call, reply, now)
 		}
 		used += n
 	}
@@ -268,7 +272,7 @@ func (c *conn) pop(now time.Duration) (call *call, pending bool) {
 	return call, true
 }
 
-// broken handles a broken connection by returning all its calls to the target. Unwritten calls are retried, and written
+// broken handles a broken connection by returning all its calls to the tracker. Unwritten calls are retried, and written
 // ones are treated as unanswered.
 func (c *conn) broken() {
 	c.mu.Lock()
@@ -285,22 +289,23 @@ func (c *conn) broken() {
 	}
 	c.live = 0
 
+	lostOperations := slices.ContainsFunc(written, func(c *call) bool { return !c.Probe })
 	if len(written) > 0 {
 		c.node.retireIdle()
 	}
 	// A connection that was idle, or whose calls timed out while others were served, says nothing about the leader.
-	serving := len(written) == 0 && c.node.pool.Usable() > 0 && c.node.answeredAt >= c.usedAt
+	serving := !lostOperations && c.node.pool.Usable() > 0 && c.node.answeredAt >= c.usedAt
 	c.mu.Unlock()
 
 	now := c.t.clock.Now()
 	if !serving {
-		c.t.dropLeader(c.node)
+		c.node.lost()
 	}
 	for _, call := range written {
-		c.t.unanswered(c.node, call, ErrBroken, now)
+		call.Unanswered(ErrBroken, now)
 	}
 	for _, call := range queued {
-		c.t.unsent(c.node, call, now)
+		call.Unsent(now)
 	}
-	c.t.drainWaiting()
+	c.t.tracker.Drain()
 }

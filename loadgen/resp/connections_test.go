@@ -143,13 +143,13 @@ func TestConnectionBeyondTheServersLimitIsNotUsed(t *testing.T) {
 func TestLeaderThatServesOnlyReadsIsLeft(t *testing.T) {
 	old := startBlockingServer(t)
 	successor := startServer(t)
-	target := startTarget(t, Options{Addrs: []string{old.Addr()}, SuspectAfter: time.Hour})
+	target := startTarget(t, Options{Addrs: []string{old.Addr()}})
 	awaitIdleConns(t, target, 4)
 	target.Know(successor.Addr())
 
 	poll.Until(t, "the change of the leader", func() bool {
 		write := newWrite(target, "slow", nil)
-		write.Deadline = write.Intended + 100*time.Millisecond
+		write.Deadline = write.Intended + 20*time.Millisecond
 		done := make(chan struct{})
 		target.Submit(write, func(*loadgen.Op) { close(done) })
 		submitAndWait(target, loadgen.Get, "k", "", time.Minute)

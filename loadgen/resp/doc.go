@@ -1,12 +1,7 @@
 // Package resp is the load generator's target for the Redis protocol (RESP2). It keeps connections to every
-// node of a cluster and sends the load to the leader.
+// node of a cluster. Package leader chooses the node for each operation, and decides on retries.
 //
-//	Submit ──► leader known? ──yes──► conn: queue ──writer──► socket ──reader──► FIFO match ──► done
-//	              │ no                                                              │ MOVED, CLUSTERDOWN
-//	              ▼                                                                 │
-//	           waiting ◄────────────────────────── definitely not applied ──────────┘
-//	              │ all nodes are probed; the first to answer is the leader
-//	              └──► flushed to the leader's connections
+//	leader.Tracker ──► conn: queue ──writer──► socket ──reader──► FIFO match ──► leader.Tracker
 //
 // # Connections
 //
@@ -15,23 +10,17 @@
 // background, up to Options.ConnsMax, and checks each with PING. Closed loops and high rates pipeline on the permanent
 // connections instead. Op.Conns and Op.Depth record how an operation was sent.
 //
-// # Leader discovery
+// # Probes
 //
-// The leader is the node that answers a GET. While no leader is known, the target probes all connected nodes in
-// parallel, at intervals of Options.ProbeInterval. It also probes the other nodes if a reply from the leader is pending
-// for longer than Options.SuspectAfter. Only a leader that can commit answers a linearizable GET, so an outage is
-// measured to within one probe interval and one round trip. After a MOVED reply, the target stops using the sender and
-// immediately probes the node that the reply names.
-//
-// A Redis replica also answers GET. With Options.Writes, a node must therefore accept a write (a DEL of the probe key)
-// before it is used. After the first leader, a read is enough for a follower that has answered MOVED or CLUSTERDOWN.
+// A probe is a GET of Options.ProbeKey, or a DEL of it if the load has writes, because a Redis replica answers GET too.
+// The target also probes each node that a MOVED reply names.
 //
 // # Sharding
 //
 // A [Cluster] sends CLUSTER SLOTS once, and uses one Target for each master and its replicas. If keys are sharded in
 // another way, each operation follows its own redirects, with a backoff of up to 500 ms.
 //
-// # Retries
+// # Replies
 //
 //   - After MOVED, READONLY, CLUSTERDOWN, LOADING or MASTERDOWN, or a connection error before the request was written,
 //     the operation was definitely not applied. It waits for a leader, and is Failed at its deadline.
@@ -47,8 +36,8 @@
 //  2. A write is resent only if every earlier attempt was definitely not applied.
 //  3. Sent is the time at which the first attempt was passed to a socket, before any of it can reach a server. Retries
 //     do not change it.
-//  4. All queues are bounded: by Options.InflightPerConnMax per connection, and by Options.WaitingMax and
-//     WaitingBytesMax while waiting for a leader. An operation beyond these limits is Failed with [ErrOverload].
+//  4. All queues are bounded: by Options.InflightPerConnMax per connection, and by Options.WaitingMax while
+//     waiting for a leader. An operation beyond these limits is Failed with [ErrOverload].
 //
 // The package does not support RESP3, or replies larger than Options.ReplyBytesMax, and it does not discover masters
 // that join a Redis Cluster during the run.

@@ -4,14 +4,15 @@ import (
 	"errors"
 
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
 // Errors of unsuccessful operations. An error reply from the server is a [ReplyError].
 var (
-	ErrClosed   = errors.New("target closed")
-	ErrDeadline = errors.New("deadline passed")
+	ErrClosed   = leader.ErrClosed
+	ErrDeadline = leader.ErrDeadline
 	ErrBroken   = errors.New("connection broken while the answer was awaited")
-	ErrOverload = errors.New("too many operations wait for a leader")
+	ErrOverload = leader.ErrOverload
 	ErrProtocol = errors.New("reply is not of the Redis protocol")
 	errNoAnswer = errors.New("the server ended the connection instead of answering: another port, or one that wants TLS")
 )

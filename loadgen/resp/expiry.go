@@ -1,22 +1,22 @@
 package resp
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// probeTimeout is the initial timeout of a probe. It does not affect measured outages, because the other nodes are
-// probed concurrently.
-const probeTimeout = time.Second
+// replyTimeoutMin is the initial timeout of a login.
+const replyTimeoutMin = time.Second
 
 // idleMax is how long an unused additional connection counts against the server's connection limit.
 const idleMax = 30 * time.Second
 
-// timedOut doubles the timeout of probes and logins after one has expired, until the first leader is found. Only the
-// context of WaitReady thus limits how slow a healthy server may be.
+// timedOut doubles the timeout of logins after a login or a probe has expired, until the first leader is found. Only
+// the context of WaitReady thus limits how slow a healthy server may be.
 func (t *Target) timedOut(after time.Duration) {
-	if !t.found.Load() {
+	if !t.tracker.HasFound() {
 		t.replyTimeout.Store(max(t.replyTimeout.Load(), int64(2*after)))
 	}
 }
@@ -26,17 +26,23 @@ func (t *Target) loginTimeout() time.Duration {
 	return max(t.opts.DialTimeout, time.Duration(t.replyTimeout.Load()))
 }
 
-// expires returns the call's deadline.
-func (c *call) expires() time.Duration {
-	if c.op == nil {
-		return c.queued + c.timeout
+// Expire implements [leader.Queue].
+func (n *node) Expire(now time.Duration) {
+	for _, c := range n.allConns() {
+		c.expire(now)
 	}
-	return c.op.Deadline
+}
+
+// Recall implements [leader.Queue].
+func (n *node) Recall(now time.Duration) {
+	for _, c := range n.allConns() {
+		c.reclaimReads(now)
+	}
 }
 
 // expire abandons the calls whose deadline has passed. An unwritten call was definitely not applied. A written call
-// keeps its position in c.await, so that later replies are matched to the right calls. If only abandoned calls remain,
-// the connection is closed.
+// keeps its position in c.await, so that later replies are matched to the right calls. If no operation remains, the
+// connection is closed, because later probes would keep a dead one open for ever.
 func (c *conn) expire(now time.Duration) {
 	c.mu.Lock()
 	if c.additional && c.n+len(c.queue) == 0 && now > max(c.usedAt, c.openedAt)+idleMax {
@@ -47,44 +53,49 @@ func (c *conn) expire(now time.Duration) {
 		return
 	}
 	var written, queued []*call
+	hasOperations := false
 	c.earliest = loadgen.Forever
 	for i := range c.n {
 		slot := &c.await[(c.head+i)%len(c.await)]
 		switch call := *slot; {
 		case call == nil:
-		case call.expires() <= now:
+		case call.Op.Deadline <= now:
 			written = append(written, call)
 			*slot = nil
 			c.live--
 		default:
-			c.earliest = min(c.earliest, call.expires())
+			hasOperations = hasOperations || !call.Probe
+			c.earliest = min(c.earliest, call.Op.Deadline)
 		}
 	}
 	kept := c.queue[:0]
 	for _, call := range c.queue {
-		if call.expires() <= now {
+		if call.Op.Deadline <= now {
 			queued = append(queued, call)
 			c.node.pool.Release(c.slot)
 			continue
 		}
-		c.earliest = min(c.earliest, call.expires())
+		c.earliest = min(c.earliest, call.Op.Deadline)
 		kept = append(kept, call)
 	}
 	clear(c.queue[len(kept):])
 	c.queue = kept
-	if c.live == 0 && len(c.queue) == 0 && c.n > 0 {
+	if !hasOperations && len(c.queue) == 0 && c.n > c.live {
 		c.retire()
 	}
 	c.mu.Unlock()
 
 	for _, call := range written {
-		if call.op != nil {
-			c.node.suspectUntil.Store(int64(now + c.t.opts.SuspectAfter))
+		err := ErrDeadline
+		if call.Probe {
+			timeout := call.Op.Deadline - call.Queued
+			c.t.timedOut(timeout)
+			err = fmt.Errorf("no answer within %v: the server is unresponsive, or the port is wrong", timeout)
 		}
-		c.t.unanswered(c.node, call, ErrDeadline, now)
+		call.Unanswered(err, now)
 	}
 	for _, call := range queued {
-		c.t.unsent(c.node, call, now)
+		call.Unsent(now)
 	}
 }
 
@@ -95,7 +106,7 @@ func (c *conn) reclaimReads(now time.Duration) {
 	var reads []*call
 	for i := range c.n {
 		slot := &c.await[(c.head+i)%len(c.await)]
-		if call := *slot; call != nil && call.op != nil && !call.isWrite() {
+		if call := *slot; call != nil && !call.Writes() {
 			reads = append(reads, call)
 			*slot = nil
 			c.live--
@@ -113,26 +124,7 @@ func (c *conn) reclaimReads(now time.Duration) {
 	}
 	c.mu.Unlock()
 
-	for _, call := range reads {
-		c.t.again(call, now)
+	for _, call := range append(reads, queued...) {
+		call.Unsent(now)
 	}
-	for _, call := range queued {
-		c.t.unsent(c.node, call, now)
-	}
-}
-
-// silentFor returns the age of the oldest unanswered call, or 0 if there is none. It returns loadgen.Forever if that
-// call was abandoned.
-func (c *conn) silentFor(now time.Duration) time.Duration {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	switch {
-	case c.n == 0 && len(c.queue) == 0:
-		return 0
-	case c.n == 0:
-		return now - c.queue[0].queued
-	case c.await[c.head] == nil: // the oldest call was already abandoned
-		return loadgen.Forever
-	}
-	return now - c.await[c.head].queued
 }

@@ -68,7 +68,7 @@ func TestIncrAndCASAreNotResent(t *testing.T) {
 		server := startServer(t)
 		var requestCount atomic.Int64
 		server.Answer(func(r resptest.Request) []byte {
-			if string(r.Name) == "GET" {
+			if string(r.Args[0]) != "k" { // a probe
 				return nil
 			}
 			requestCount.Add(1)

@@ -3,35 +3,27 @@ package resp
 import (
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/descriptors"
 	"github.com/raftmark/raftmark/loadgen/connpool"
+	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
-// node holds the connections and probe state for one server.
+// node holds the connections to one server.
 type node struct {
-	t    *Target
-	addr string
-	id   uint64 // from Options.Nodes
+	t       *Target
+	addr    string
+	id      uint64 // from Options.Nodes
+	tracked *leader.Node
 
 	mu         sync.Mutex // also guards the node's connections
 	conns      []*conn    // replaced instead of modified, except by append
 	pool       *connpool.Pool[*conn]
 	answeredAt time.Duration // time of the latest reply
-
-	suspectUntil atomic.Int64 // set when a call times out
-	probing      atomic.Bool
-	probedAt     atomic.Int64
-	lastErr      atomic.Pointer[error] // error of the last failed connection attempt or probe
-
-	// mustWrite is set once the node has been a replica or a primary. From then on, only a write probe can make it the
-	// leader. It is never cleared, because the reply to a probe can be processed after the node's role has changed.
-	mustWrite atomic.Bool
-	// refusesReads is set once the node has answered MOVED or CLUSTERDOWN, so it serves reads only as the leader.
-	refusesReads atomic.Bool
 }
+
+var _ leader.Queue = (*node)(nil)
 
 // newNode starts connecting to addr.
 func newNode(t *Target, addr string) *node {
@@ -40,7 +32,7 @@ func newNode(t *Target, addr string) *node {
 		size.Max = min(size.Max, limit/2) // the rest is for other nodes and for files
 	}
 	n := &node{t: t, addr: addr, id: t.opts.Nodes[addr], pool: connpool.New[*conn](size)}
-	n.probedAt.Store(int64(-t.opts.ProbeInterval))
+	n.tracked = t.tracker.Add(n)
 
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -78,11 +70,22 @@ func (n *node) connected() bool {
 	return n.pool.Usable() > 0
 }
 
-// push queues the call on a connection, which then owns it. It returns false if all connections are down or full.
-func (n *node) push(call *call, now time.Duration) bool {
-	request := connpool.Request{Writes: call.writes, Probe: true}
-	if op := call.op; op != nil {
-		request = connpool.Request{Writes: op.Kind.Writes(), Scheduled: !op.Closed, Due: op.Intended}
+// lost handles the failure of a connection that was in use. A leader may have crashed, and return as a second primary.
+func (n *node) lost() {
+	if n.t.tracker.Leader() == n.tracked {
+		n.tracked.SetDoubted(true)
+	}
+	n.tracked.Down()
+}
+
+// Send implements [leader.Driver]. It queues the call on a connection, unless all are down or full.
+func (n *node) Send(call *call) bool {
+	op := call.Op
+	request := connpool.Request{
+		Writes:    call.Writes(),
+		Probe:     call.Probe,
+		Scheduled: !op.Closed && !call.Probe,
+		Due:       op.Intended,
 	}
 
 	n.mu.Lock()
@@ -90,7 +93,7 @@ func (n *node) push(call *call, now time.Duration) bool {
 
 	slot := n.pool.Acquire(request)
 	// The goroutine of a usable connection is still running, so Close cannot have finished waiting for t.work.
-	for n.pool.Usable() > 0 && n.pool.Grow(now) {
+	for n.pool.Usable() > 0 && n.pool.Grow(call.Queued) {
 		c := n.addConn()
 		c.additional = true
 		n.t.work.Go(c.openOnce)
@@ -99,11 +102,9 @@ func (n *node) push(call *call, now time.Duration) bool {
 		return false
 	}
 
-	if call.op != nil {
-		call.op.Conns = n.pool.Busy()
-		call.op.Depth = slot.Depth()
-	}
-	slot.Conn.enqueue(call, now)
+	op.Conns = n.pool.Busy()
+	op.Depth = slot.Depth()
+	slot.Conn.enqueue(call)
 	return true
 }
 

@@ -99,8 +99,8 @@ func unasked(reply redcon.RESP) error {
 func (t *Target) lastErrors() []error {
 	var all []error
 	for _, n := range t.known() {
-		if err := n.lastErr.Load(); err != nil {
-			all = append(all, fmt.Errorf("%s: %w", n.addr, *err))
+		if err := n.tracked.Err(); err != nil {
+			all = append(all, fmt.Errorf("%s: %w", n.addr, err))
 		}
 	}
 	return all

@@ -10,14 +10,11 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/connpool"
+	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
 // NodesMax bounds the known nodes, including those learned from MOVED replies.
 const NodesMax = 64
-
-// redirectBackoffMax is the maximum backoff between redirects. It ensures that servers in a redirect loop receive a few
-// requests per operation instead of thousands.
-const redirectBackoffMax = 500 * time.Millisecond
 
 // Options configures a Target. Only Addrs has no default.
 type Options struct {
@@ -38,7 +35,7 @@ type Options struct {
 	// Admit, if not nil, is called before each connection of a Target, also after a redirect. An error prevents it.
 	Admit func(ctx context.Context, addr string) error `json:"-"`
 	// Writes indicates that the load contains writes. A new leader must then accept a write, a DEL of ProbeKey, which
-	// rules out Redis replicas. Default false: a read is sufficient.
+	// rules out Redis replicas. Default false: a read is sufficient until the first write is submitted.
 	Writes bool `json:",omitempty"`
 	// Conns is the number of permanent connections per node. Reads and writes use different ones, unless there is only
 	// one. Default 4.
@@ -51,20 +48,10 @@ type Options struct {
 	InflightPerConnMax int
 	// WaitingMax caps the operations that wait for a leader or a free connection. Default 262144.
 	WaitingMax int
-	// WaitingBytesMax limits the total size of the keys and values of waiting operations. Default 256 MiB.
-	WaitingBytesMax int64
 	// DialTimeout bounds one attempt to connect. Default 1 s.
 	DialTimeout time.Duration
-	// ProbeInterval is the pause between probes of a node while no leader is known. It determines the resolution of outage
-	// measurements. Each node receives one request per interval. Default 2 ms.
-	ProbeInterval time.Duration
-	// SuspectAfter is how long a reply from the leader may be pending before the other nodes are probed. Default 100
-	// ms.
+	// SuspectAfter is how long a reply from the leader may be overdue before the other nodes are probed. Default 100 ms.
 	SuspectAfter time.Duration
-	// BackoffMin and BackoffMax bound the exponential backoff for reconnecting and for retrying after TRYAGAIN. Default
-	// 1 ms and 20 ms. The backoff after repeated redirects grows to 500 ms.
-	BackoffMin time.Duration
-	BackoffMax time.Duration
 	// ReplyBytesMax caps the buffer for one reply. Default 64 MiB.
 	ReplyBytesMax int
 	// ProbeKey is the key that probes use to find the leader. Default "raftmark:probe".
@@ -78,20 +65,25 @@ func (o Options) WithDefaults() Options {
 	o.ConnsMax = cmp.Or(o.ConnsMax, o.Conns, connpool.DefaultMax)
 	o.Conns = cmp.Or(o.Conns, connpool.DefaultMin)
 	o.InflightPerConnMax = cmp.Or(o.InflightPerConnMax, 1024)
-	o.WaitingMax = cmp.Or(o.WaitingMax, 1<<18)
-	o.WaitingBytesMax = cmp.Or(o.WaitingBytesMax, 256<<20)
 	o.DialTimeout = cmp.Or(o.DialTimeout, time.Second)
-	o.ProbeInterval = cmp.Or(o.ProbeInterval, 2*time.Millisecond)
-	o.SuspectAfter = cmp.Or(o.SuspectAfter, 100*time.Millisecond)
-	o.BackoffMin = cmp.Or(o.BackoffMin, time.Millisecond)
-	o.BackoffMax = cmp.Or(o.BackoffMax, 20*time.Millisecond)
 	o.ReplyBytesMax = cmp.Or(o.ReplyBytesMax, 64<<20)
-	o.ProbeKey = cmp.Or(o.ProbeKey, "raftmark:probe")
 
-	if o.Clock == (loadgen.Clock{}) {
-		o.Clock = loadgen.NewClock()
-	}
+	tracker := o.tracker().WithDefaults()
+	o.WaitingMax = tracker.WaitingMax
+	o.SuspectAfter = tracker.SuspectAfter
+	o.ProbeKey = tracker.ProbeKey
+	o.Clock = tracker.Clock
 	return o
+}
+
+func (o Options) tracker() leader.Options {
+	return leader.Options{
+		Writes:       o.Writes,
+		SuspectAfter: o.SuspectAfter,
+		WaitingMax:   o.WaitingMax,
+		ProbeKey:     o.ProbeKey,
+		Clock:        o.Clock,
+	}
 }
 
 // Validate returns all validation errors. Call WithDefaults first.
@@ -112,22 +104,8 @@ func (o Options) Validate() error {
 	errs.Check(o.InflightPerConnMax > 0 && o.InflightPerConnMax <= 1<<16,
 		"InflightPerConnMax = %d: want 1 to %d", o.InflightPerConnMax, 1<<16)
 	errs.Check(o.WaitingMax > 0, "WaitingMax = %d: want above 0", o.WaitingMax)
-	errs.Check(o.WaitingBytesMax > 0, "WaitingBytesMax = %d: want above 0", o.WaitingBytesMax)
 	errs.Check(o.ReplyBytesMax >= 1<<10, "ReplyBytesMax = %d: want 1024 or more", o.ReplyBytesMax)
-
-	for _, f := range []struct {
-		name  string
-		value time.Duration
-	}{
-		{"DialTimeout", o.DialTimeout},
-		{"ProbeInterval", o.ProbeInterval},
-		{"SuspectAfter", o.SuspectAfter},
-		{"BackoffMin", o.BackoffMin},
-	} {
-		errs.Check(f.value > 0, "%s = %v: want above 0", f.name, f.value)
-	}
-
-	errs.Check(o.BackoffMax >= o.BackoffMin,
-		"BackoffMax = %v: want BackoffMin = %v or more", o.BackoffMax, o.BackoffMin)
+	errs.Check(o.DialTimeout > 0, "DialTimeout = %v: want above 0", o.DialTimeout)
+	errs.Check(o.SuspectAfter > 0, "SuspectAfter = %v: want above 0", o.SuspectAfter)
 	return errs.Err()
 }

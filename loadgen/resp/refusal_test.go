@@ -258,27 +258,25 @@ func TestClusterFallsBackToStandaloneServer(t *testing.T) {
 	}
 }
 
-func TestWaitReadyToleratesSlowProbesAndLogins(t *testing.T) {
-	for _, password := range []string{"", "password"} {
-		server := startServer(t)
-		loadingServer := startServer(t)
-		loadingServer.Answer(func(resptest.Request) []byte { return []byte("-LOADING\r\n") })
-		server.Answer(replySlowly)
-		const shortTimeout = 10 * time.Millisecond
-		target := startTarget(t, Options{
-			Addrs:       []string{loadingServer.Addr()},
-			Password:    password,
-			DialTimeout: shortTimeout,
-		})
+func TestWaitReadyToleratesSlowLogins(t *testing.T) {
+	server := startServer(t)
+	loadingServer := startServer(t)
+	loadingServer.Answer(func(resptest.Request) []byte { return []byte("-LOADING\r\n") })
+	server.Answer(replySlowly)
+	const shortTimeout = 10 * time.Millisecond
+	target := startTarget(t, Options{
+		Addrs:       []string{loadingServer.Addr()},
+		Password:    "password",
+		DialTimeout: shortTimeout,
+	})
 
-		target.replyTimeout.Store(int64(shortTimeout))
-		target.Know(server.Addr()) // added late, so that the first request to it uses the short timeout
-		waitReady(t, target)
-		timeoutWhenReady := target.loginTimeout()
-		target.timedOut(time.Hour)
-		if timeoutWhenReady <= shortTimeout || target.loginTimeout() >= time.Hour {
-			t.Errorf("password %q: got login timeout %v after WaitReady and %v after reporting a 1 h timeout, "+
-				"want the first above 10 ms and the second below 1 h", password, timeoutWhenReady, target.loginTimeout())
-		}
+	target.replyTimeout.Store(int64(shortTimeout))
+	target.Know(server.Addr()) // added late, so that the first request to it uses the short timeout
+	waitReady(t, target)
+	timeoutWhenReady := target.loginTimeout()
+	target.timedOut(time.Hour)
+	if timeoutWhenReady <= shortTimeout || target.loginTimeout() >= time.Hour {
+		t.Errorf("got login timeout %v after WaitReady and %v after reporting a 1 h timeout, "+
+			"want the first above 10 ms and the second below 1 h", timeoutWhenReady, target.loginTimeout())
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tidwall/redcon"
 
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
@@ -118,6 +119,31 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 	checkOutcome(t, op, loadgen.OK)
 	if string(op.Value) != "new" || target.Leader() != serverB.Addr() {
 		t.Errorf("got value %q from %s, want value \"new\" from %s", op.Value, target.Leader(), serverB.Addr())
+	}
+}
+
+// A primary that restarts accepts writes until it learns of its successor. The target probes it until it has.
+func TestRestartedPrimaryIsProbedWhileItsSuccessorServes(t *testing.T) {
+	first := startServer(t)
+	successor := startServer(t)
+	successor.Answer(replyAsReplica)
+	target := startTarget(t, Options{Addrs: []string{first.Addr(), successor.Addr()}, Writes: true})
+	waitReady(t, target)
+	if err := first.Close(); err != nil {
+		t.Fatal(err)
+	}
+	successor.Answer(nil)
+	poll.Until(t, "the failover", func() bool { return target.Leader() == successor.Addr() })
+
+	restarted, err := resptest.StartAt(first.Addr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer restarted.Close()
+
+	poll.Until(t, "two probes", func() bool { return restarted.Served() >= 2 })
+	if got := target.Leader(); got != successor.Addr() {
+		t.Errorf("got leader %s, want %s", got, successor.Addr())
 	}
 }
 

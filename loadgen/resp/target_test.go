@@ -383,14 +383,3 @@ func TestMovedToParsesRedirectAddress(t *testing.T) {
 		}
 	}
 }
-
-func TestRejectedWriteIsResentOnlyInTime(t *testing.T) {
-	target := &Target{opts: Options{}.WithDefaults()}
-	for took, resent := range map[time.Duration]bool{time.Second: true, 4 * time.Second: false} {
-		c := &call{op: &loadgen.Op{Kind: loadgen.Set, Deadline: 10 * time.Second}}
-		target.delay(c, time.Millisecond, took)
-		if got := c.retryAt < c.op.Deadline; got != resent {
-			t.Errorf("rejected after %v of 10s: got resent = %v, want %v", took, got, resent)
-		}
-	}
-}

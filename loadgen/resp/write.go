@@ -132,18 +132,16 @@ func (c *conn) encode(o *output, callBytesMax int64) (more bool) {
 	now := c.t.clock.Now()
 	taken := 0
 	for _, call := range c.queue {
-		if taken == batchCallsMax || len(o.batch) >= batchBytesFull || (call.isWrite() && call.bytes() > callBytesMax) {
+		if taken == batchCallsMax || len(o.batch) >= batchBytesFull || (call.Writes() && call.Bytes() > callBytesMax) {
 			break
 		}
 
-		o.batch = call.appendRequest(o.batch, c.t.opts.ProbeKey)
-		if call.op != nil {
-			if call.op.Attempts == 0 {
-				call.op.Sent = now
-			}
-			call.op.Attempts++
-			call.op.Node = c.node.id
+		o.batch = appendRequest(o.batch, call)
+		if call.Op.Attempts == 0 {
+			call.Op.Sent = now
 		}
+		call.Op.Attempts++
+		call.Op.Node = c.node.id
 
 		c.await[(c.head+c.n)%len(c.await)] = call
 		c.n++

@@ -94,10 +94,6 @@ func Open(ctx context.Context, o Options, d *Described, within time.Duration) (_
 // Found describes the state of the servers when they were opened.
 func (s *Servers) Found() []system.Found { return s.found }
 
-// suspectAfter is how long clients wait for the leader's reply before they try other servers. A restarted server may
-// briefly consider itself the leader, so a short delay must not send clients there.
-const suspectAfter = time.Second
-
 // Client implements [system.System].
 func (s *Servers) Client(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
 	client, err := s.newClient(clk, s.guard.LimitPool(size))
@@ -127,7 +123,6 @@ func (s *Servers) newClient(clk loadgen.Clock, size connpool.Size) (system.Clien
 	o.Addrs = addrs
 	o.Admit = s.admit
 	o.Writes = true
-	o.SuspectAfter = suspectAfter
 	o.Clock = clk
 	o.Nodes = ids
 	o.Conns = size.Min

@@ -21,5 +21,5 @@
 //     The sum omits gRPC replies, which grpc-go buffers.
 //  4. Only a TCP connection attempt has a fixed timeout, after which the caller may retry.
 //
-// The RESP client is separate from loadgen/resp, which sends a fixed set of commands and finds the leader by itself.
+// The RESP client is separate from loadgen/resp, which sends a fixed set of commands with less CPU time.
 package driver

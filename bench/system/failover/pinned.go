@@ -31,10 +31,9 @@ func (t *Target) Pinned() *Pinned {
 	for _, e := range t.nodes {
 		nodes = append(nodes, e.node)
 	}
-	p := &Pinned{Target: New(slices.Repeat(nodes, int(classes)), t.nodes[0].dial, t.clock), n: len(nodes)}
+	p := &Pinned{Target: New(slices.Repeat(nodes, int(classes)), t.dial, t.clock), n: len(nodes)}
 	p.busy = make([]atomic.Int32, len(p.nodes))
 	p.wrote = make([]atomic.Int64, p.n)
-	p.once = p.sendOnce
 	p.read = make([]atomic.Int64, p.n)
 	return p
 }
@@ -42,7 +41,7 @@ func (t *Target) Pinned() *Pinned {
 // Pipeliners returns a new client for each node of an ordered product. The caller closes them.
 func (p *Pinned) Pipeliners(ctx context.Context) (all []product.Pipeliner, err error) {
 	for _, e := range p.nodes[:p.n] {
-		conn, err := e.dial(ctx, e.node)
+		conn, err := p.dial(ctx, e.node)
 		if err != nil {
 			return nil, err // the earlier clients connect on demand, so they hold no resources
 		}
@@ -69,27 +68,56 @@ func (p *Pinned) AnsweredSince(at time.Duration, node uint64) bool {
 	return p.read[node-1].Load() > int64(at)
 }
 
-func (p *Pinned) sendOnce(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, error) {
-	node := int(p.NodeOf(op.Seq) - 1)
-	i := int(classOf(op))*p.n + node
-	defer p.busy[i].Add(-1)
-
-	if p.busy[i].Add(1) > PinnedClients || expired(ctx) {
-		return loadgen.Shed, nil
+// Submit implements [loadgen.Target].
+func (p *Pinned) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+	op.Sent = -1
+	op.Attempts = 0
+	finish := func(outcome loadgen.Outcome, err error) {
+		product.AwaitDue(op) // if it failed before it was sent
+		op.Outcome = outcome
+		op.Err = err
+		op.Done = p.clock.Now()
+		done(op)
 	}
 
-	err := p.attempt(ctx, i, op)
-	if !op.Kind.Writes() && op.Sent >= 0 && !expired(ctx) {
+	node := int(p.NodeOf(op.Seq) - 1)
+	i := int(classOf(op))*p.n + node
+	if p.busy[i].Add(1) > PinnedClients || p.clock.Now() >= op.Deadline {
+		p.busy[i].Add(-1)
+		finish(loadgen.Shed, nil)
+		return
+	}
+
+	e := p.nodes[i]
+	conn, err := e.begin(op)
+	if err != nil {
+		p.busy[i].Add(-1)
+		finish(loadgen.Failed, product.Refused(err))
+		return
+	}
+
+	p.workers.run(func() {
+		defer e.inflight.Done()
+		err := e.do(conn, op)
+		p.busy[i].Add(-1)
+		e.handleError(conn, err)
+		finish(p.record(node, op, err), err)
+	})
+}
+
+// record notes the result of a request to the node with the given index, and returns its outcome.
+func (p *Pinned) record(node int, op *loadgen.Op, err error) loadgen.Outcome {
+	if !op.Kind.Writes() && p.open.Err() == nil && p.clock.Now() < op.Deadline {
 		p.read[node].Store(int64(op.Sent))
 	}
 
 	switch {
 	case err != nil && op.Kind.Writes() && !product.IsRefused(err):
-		return loadgen.Unknown, err
+		return loadgen.Unknown
 	case err != nil:
-		return loadgen.Failed, err
+		return loadgen.Failed
 	case op.Kind.Writes() && (op.Kind != loadgen.CAS || op.Swapped):
 		p.wrote[node].Store(int64(op.Sent))
 	}
-	return loadgen.OK, nil
+	return loadgen.OK
 }

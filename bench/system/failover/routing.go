@@ -13,23 +13,26 @@ import (
 	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
 const (
-	lookEvery   = time.Second            // interval between leader queries
-	lookSoon    = 100 * time.Millisecond // the same after a failure
-	failuresMax = 3                      // consecutive errors after which the routing avoids a node
+	lookEvery = time.Second            // interval between leader queries
+	lookSoon  = 100 * time.Millisecond // the same after a failure
 )
 
 // routes holds the indexes of the nodes that receive first attempts.
 type routes struct {
-	chosen []int
-	leader int // -1 if there is none
+	chosen []int // empty for the routing leader, which the trackers implement
+	leader int   // -1 if there is none
 }
 
 // Route makes a client follow a routing until it is closed. It first waits until look returns a node that the routing
-// selects. It does nothing unless the client is a [Target] and the routing is leader, follower or all.
+// selects. It does nothing unless the client is or wraps a [Target], and the routing is leader, follower or all.
 func Route(ctx context.Context, client system.Client, routing string, look func(context.Context) []system.Seen) error {
+	if wrapper, ok := client.(system.Wrapper); ok {
+		client = wrapper.Unwrap()
+	}
 	t, ok := client.(*Target)
 	if !ok || !slices.Contains(product.Routings(), routing) {
 		return nil
@@ -64,6 +67,7 @@ func (t *Target) PreferLeader(ctx context.Context, state StateQuery) error {
 	})
 	if !update(ctx) {
 		t.routes.Store(nil)
+		t.readAtWriter()
 		return cmp.Or(errs...)
 	}
 
@@ -108,29 +112,40 @@ func (t *Target) queryStates(ctx context.Context, state StateQuery) ([]*product.
 // routeUpdater returns a function that sets the routes from the nodes' current roles, and reports whether the routing
 // selects any node.
 func (t *Target) routeUpdater(routing string, look func(context.Context) []system.Seen) func(context.Context) bool {
-	trustedAt := make([]uint64, len(t.nodes)) // the leader at the time when each node was last trusted
 	return func(ctx context.Context) bool {
 		seen := look(ctx)
 		if t.open.Err() != nil { // Close has interrupted the query
 			return false
 		}
 
-		leader, _ := system.LeaderOf(seen) // 0 if there is none
-		for _, s := range seen {
-			if i := s.Node - 1; leader != 0 && trustedAt[i] != leader {
-				trustedAt[i] = leader
-				t.nodes[i].trust() // it may still hold requests that it forwarded to the former leader
-			}
-		}
-		r := t.routesOf(routing, leader, seen)
+		r := t.routesOf(routing, seen)
 		t.routes.Store(r)
-		return len(r.chosen) > 0
+		t.prefer(r.leader)
+		return len(r.chosen) > 0 || (routing == product.RouteLeader && r.leader >= 0)
 	}
 }
 
-// keepUpdating calls update periodically, and sooner after a failure, until the target is closed.
+// prefer makes the trackers prefer the node with the given index, or none if it is -1.
+func (t *Target) prefer(index int) {
+	for c, tracker := range t.trackers {
+		if index >= 0 {
+			tracker.Prefer(t.nodes[index].tracked[c])
+		} else {
+			tracker.Prefer(nil)
+		}
+	}
+}
+
+// keepUpdating starts the load at the reported leader. It then calls update periodically, and sooner after a failure,
+// until the target is closed.
 func (t *Target) keepUpdating(update func(context.Context) bool) {
-	t.calls.Go(func() {
+	if i := t.routes.Load().leader; i >= 0 {
+		for c, tracker := range t.trackers {
+			tracker.Follow(t.nodes[i].tracked[c])
+		}
+	}
+
+	t.updater.Go(func() {
 		for last := t.clock.Now(); await.Pause(t.open, lookSoon) == nil; {
 			if t.diverted.Swap(false) || t.clock.Now()-last >= lookEvery {
 				update(t.open)
@@ -140,17 +155,17 @@ func (t *Target) keepUpdating(update func(context.Context) bool) {
 	})
 }
 
-func (t *Target) routesOf(routing string, leader uint64, seen []system.Seen) *routes {
-	r := &routes{leader: int(leader) - 1}
+func (t *Target) routesOf(routing string, seen []system.Seen) *routes {
+	leads, _ := system.LeaderOf(seen) // 0 if there is none
+	r := &routes{leader: int(leads) - 1}
+	if routing == product.RouteLeader {
+		return r
+	}
+
 	for i := range t.nodes {
 		node := uint64(i + 1)
-		role := ""
-		if node == leader {
-			role = product.RouteLeader
-		} else if slices.ContainsFunc(seen, func(s system.Seen) bool { return s.Node == node && !s.Leads }) {
-			role = product.RouteFollower
-		}
-		if routing == role || (routing == product.RouteAll && role != "") {
+		follows := slices.ContainsFunc(seen, func(s system.Seen) bool { return s.Node == node && !s.Leads })
+		if follows || (routing == product.RouteAll && node == leads) {
 			r.chosen = append(r.chosen, i)
 		}
 	}
@@ -158,26 +173,32 @@ func (t *Target) routesOf(routing string, leader uint64, seen []system.Seen) *ro
 }
 
 // RouteFinalReads overrides the routing for a check for lost writes, which must not read from a follower that lags.
-// All later attempts go to the leader or, if it is unknown, to the node that last acknowledged a write.
+// All later attempts go to the leader or, if it is unknown, to the node that serves the writes.
 func (t *Target) RouteFinalReads(leaderKnown bool) {
-	t.atLeader.Store(leaderKnown)
 	t.final.Store(true)
+	if !leaderKnown || t.routes.Load() == nil {
+		t.readAtWriter()
+		return
+	}
+
+	for _, tracker := range t.trackers {
+		tracker.Confine()
+	}
 }
 
-// routed returns the index of the node for an attempt, or -1 if the routing does not decide it.
-func (t *Target) routed(op *loadgen.Op, first bool) int {
+// routed returns the node for the first attempt of op, or nil if the tracker chooses it.
+func (t *Target) routed(op *loadgen.Op) *leader.Node {
 	r := t.routes.Load()
-	if r != nil && t.atLeader.Load() {
-		return r.leader
-	} else if r == nil || !first || t.final.Load() {
-		return -1
+	if r == nil || len(r.chosen) == 0 || t.final.Load() {
+		return nil
 	}
-	nodes, c := r.chosen, classOf(op)
-	for skip := range uint64(len(nodes)) {
-		if i := nodes[(op.Seq+skip)%uint64(len(nodes))]; !t.nodes[i].silent(c) && !t.nodes[i].failing(c) {
-			return i
+
+	count := uint64(len(r.chosen))
+	for skip := range count {
+		if n := t.nodes[r.chosen[(op.Seq+skip)%count]].tracked[classOf(op)]; n.Usable() {
+			return n
 		}
 	}
 	t.diverted.Store(true)
-	return -1
+	return nil
 }

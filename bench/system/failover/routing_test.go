@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/system"
 	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
 // routedCluster is a fake three-node cluster that runs in the virtual time of testing/synctest. All nodes serve reads.
@@ -55,8 +56,10 @@ func (c routedConn) Do(ctx context.Context, op *loadgen.Op) error {
 	c.mu.Lock()
 	handler := c.writeHandlers[c.node]
 	if handler == nil {
-		c.ackedWrites[c.node]++
 		handler = serveRequest
+		if string(op.Key) != leader.ProbeKey {
+			c.ackedWrites[c.node]++
+		}
 	}
 	c.mu.Unlock()
 	return handler(ctx)
@@ -122,6 +125,23 @@ func TestRoutingFollowsTheLeader(t *testing.T) {
 	}
 }
 
+type wrappedClient struct{ system.Client }
+
+func (w wrappedClient) Unwrap() system.Client { return w.Client }
+
+// The guard of a running cluster's space wraps its client.
+func TestRoutingReachesAWrappedTarget(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startRoutedCluster(t, product.RouteAny)
+		if err := Route(t.Context(), wrappedClient{c.Target}, product.RouteFollower, c.observeNodes); err != nil {
+			t.Fatal(err)
+		}
+		if got := c.runLoad(); got[1] != 30 || got[2] != 30 {
+			t.Errorf("got writes per node %v, want 30 at each follower", got)
+		}
+	})
+}
+
 func TestWritesFailOverFromReadOnlyLeader(t *testing.T) {
 	failRequest := func(context.Context) error { return errors.New("no quorum") }
 	for name, oldLeaderHandler := range map[string]func(context.Context) error{
@@ -164,7 +184,7 @@ func TestRoutingToAllNodesSkipsUnavailableNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nodeStates := []system.Seen{{Node: 1}, {Node: 3, Leads: true}}
 		c := startRoutedCluster(t, product.RouteAll)
-		if got := c.routesOf(product.RouteAll, 3, nodeStates).chosen; !slices.Equal(got, []int{0, 2}) {
+		if got := c.routesOf(product.RouteAll, nodeStates).chosen; !slices.Equal(got, []int{0, 2}) {
 			t.Errorf("got the node indexes %v, want 0 and 2", got)
 		}
 	})

@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,26 +11,17 @@ import (
 
 	"github.com/raftmark/raftmark/bench/system"
 	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/connpool"
+	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
-// Timeouts and intervals of the client.
-const (
-	SuspectAfter = 250 * time.Millisecond // time without a reply after which a node is considered unresponsive
-	pause        = time.Millisecond       // delay before a retry; also the global retry interval during an outage
-	dialEvery    = 10 * time.Millisecond
-	dialTimeout  = time.Second
-)
+// ProbeValue is the value that WaitReady writes.
+const ProbeValue = leader.ProbeValue
 
-// probeKey is the key that WaitReady writes.
-const probeKey = "raftmark:probe"
-
-// ProbeValue is the value that WaitReady writes. It does not occur in a server's files by chance.
-const ProbeValue = "raftmark-ready-1"
-
-// ErrClosed is the error of operations that are submitted after Close.
-var ErrClosed = errors.New("the client is closed")
+// readyInterval is the polling interval of WaitReady.
+const readyInterval = time.Millisecond
 
 // Dial connects to a node.
 type Dial func(ctx context.Context, n product.Node) (product.Conn, error)
@@ -50,42 +42,27 @@ func classOf(op *loadgen.Op) class {
 	return reads
 }
 
-// search finds a node that serves one class of requests.
-type search struct {
-	serves atomic.Int64 // index of the node that acknowledged last, or -1
-	turn   atomic.Uint64
-	turns  chan struct{} // paces the retries of refused operations
-}
-
-// policy sends requests until an operation has an outcome.
-type policy func(context.Context, *loadgen.Op) (loadgen.Outcome, error)
-
 // Target executes operations on a cluster. It implements [loadgen.Batcher].
 type Target struct {
-	clock loadgen.Clock
-	open  context.Context // canceled by Close
-	end   context.CancelFunc
-	nodes []*endpoint
+	clock    loadgen.Clock
+	dial     Dial
+	open     context.Context // canceled by Close
+	end      context.CancelFunc
+	nodes    []*endpoint
+	trackers [classes]*leader.Tracker
+	batch    connpool.Batch
+	workers  workers
 
-	once  policy // replaces run if the target is [Pinned]; otherwise nil
-	batch connpool.Batch
+	wrote        atomic.Bool // a write was submitted
+	probeCounter atomic.Pointer[func(*loadgen.Op) error]
 
-	jobs        chan job // received by idle workers
-	idleWorkers atomic.Int32
-
-	search [classes]search
-	wrote  atomic.Bool // a write was submitted
-
-	routes          atomic.Pointer[routes] // nil without routing
-	diverted        atomic.Bool            // the routed node did not serve a request since the last leader query
-	final, atLeader atomic.Bool            // set by RouteFinalReads
+	routes   atomic.Pointer[routes] // nil without routing
+	diverted atomic.Bool            // a request has failed, or the leader has changed, since the last query of the roles
+	final    atomic.Bool            // set by RouteFinalReads
+	updater  sync.WaitGroup
 
 	failed context.Context // canceled with the first fatal error
 	fail   context.CancelCauseFunc
-
-	mu     sync.RWMutex
-	closed bool // new operations are rejected
-	calls  sync.WaitGroup
 }
 
 var _ interface {
@@ -93,22 +70,50 @@ var _ interface {
 	loadgen.Preparer
 	system.FailureReporter
 	system.FinalReader
+	system.Prober
 } = (*Target)(nil)
 
-// New returns a target. It does not connect until the first operation.
+// New returns a target. It does not connect until the first operation, which goes to the first node.
 func New(nodes []product.Node, dial Dial, clk loadgen.Clock) *Target {
-	t := &Target{clock: clk, jobs: make(chan job)}
+	t := &Target{clock: clk, dial: dial}
 	t.open, t.end = context.WithCancel(context.Background())
 	t.failed, t.fail = context.WithCancelCause(context.Background())
+	t.workers = workers{jobs: make(chan func()), closed: t.open.Done()}
+	t.trackers[reads] = leader.New(leader.Options{Clock: clk})
+	t.trackers[writes] = leader.New(leader.Options{Clock: clk, Writes: true, Found: t.foundLeader})
+
 	for _, n := range nodes {
-		t.nodes = append(t.nodes, &endpoint{node: n, dial: dial, clock: clk})
+		e := &endpoint{target: t, node: n}
+		for c, tracker := range t.trackers {
+			e.tracked[c] = tracker.Add(e)
+		}
+		t.nodes = append(t.nodes, e)
 	}
-	for c := range classes {
-		t.search[c].serves.Store(-1)
-		t.search[c].turns = make(chan struct{})
-		t.calls.Go(func() { t.giveTurns(c) })
+
+	for c, tracker := range t.trackers {
+		tracker.Follow(t.nodes[0].tracked[c])
+		tracker.Start()
 	}
 	return t
+}
+
+func (t *Target) foundLeader() {
+	t.diverted.Store(true)
+	t.readAtWriter()
+}
+
+// readAtWriter moves the reads to the node that serves the writes, because other nodes may return stale values.
+func (t *Target) readAtWriter() {
+	n := t.trackers[writes].Leader()
+	if n == nil {
+		return
+	}
+
+	reader := n.Driver.(*endpoint).tracked[reads]
+	if !t.KnowsLeader() {
+		t.trackers[reads].Prefer(reader)
+	}
+	t.trackers[reads].Follow(reader)
 }
 
 // Err returns the first [product.Fatal] error of any request, or nil. After such an error, all operations fail at once.
@@ -117,264 +122,120 @@ func (t *Target) Err() error { return context.Cause(t.failed) }
 // Failed returns a channel that is closed when Err becomes non-nil.
 func (t *Target) Failed() <-chan struct{} { return t.failed.Done() }
 
-// Serving returns the node that acknowledged the last write (or read, if the load has no writes), unless it has since
-// refused one or become unresponsive.
+func (t *Target) failIfFatal(err error) {
+	if !product.IsFatal(err) {
+		return
+	}
+
+	t.fail(err)
+	for _, tracker := range t.trackers {
+		tracker.Stop(err)
+	}
+}
+
+// CountProbes implements [system.Prober].
+func (t *Target) CountProbes(count func(*loadgen.Op) error) { t.probeCounter.Store(&count) }
+
+func (t *Target) countProbe(op *loadgen.Op) {
+	if count := t.probeCounter.Load(); count != nil {
+		if err := (*count)(op); err != nil {
+			t.trackers[writes].Stop(err)
+		}
+	}
+}
+
+// Serving returns the node that receives the writes (or reads, if the load has no writes), unless it is unknown.
 func (t *Target) Serving() (product.Node, bool) {
 	c := reads
 	if t.wrote.Load() {
 		c = writes
 	}
-	if i := t.serving(c); i >= 0 {
-		return t.nodes[i].node, true
+	if n := t.trackers[c].Leader(); n != nil {
+		return n.Driver.(*endpoint).node, true
 	}
 	return product.Node{}, false
 }
 
-// WaitReady blocks until a write is acknowledged or a [product.Fatal] error occurs. If ctx is done first, the returned
+// WaitReady blocks until a new probe has written, or a [product.Fatal] error occurs. If ctx is done first, the returned
 // error wraps the last failure of each node.
 func (t *Target) WaitReady(ctx context.Context) error {
-	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte(probeKey), Value: []byte(ProbeValue)}
-	reasons := make([]error, len(t.nodes))
-	timeouts := make([]int, len(t.nodes)) // each doubles the node's next timeout, up to the deadline of ctx
-	for t.Err() == nil {
-		i := t.pick(writes)
-		try, cancel := context.WithTimeout(ctx, dialTimeout<<min(timeouts[i], 16))
-		err := t.attempt(try, i, op)
-		if expired(try) {
-			timeouts[i]++
-		}
-
-		cancel()
-		if err == nil || t.open.Err() != nil || product.IsFatal(err) {
-			return err
-		}
-		// Keep the previous error if ctx interrupted this attempt, because it is more informative.
-		if reasons[i] == nil || (!expired(ctx) && !errors.Is(err, errNotConnected)) {
-			reasons[i] = err
-		}
-		if !wait(ctx) {
-			return fmt.Errorf("%w: %w", context.Cause(ctx), t.join(reasons))
-		}
+	tracker := t.trackers[writes]
+	if n := tracker.Leader(); n != nil {
+		n.Down()
 	}
 
-	return t.Err()
+	for tracker.Leader() == nil {
+		if err := cmp.Or(t.Err(), tracker.Err()); err != nil {
+			return err
+		}
+		if await.Pause(ctx, readyInterval) != nil {
+			return fmt.Errorf("%w: %w", context.Cause(ctx), t.lastErrors())
+		}
+	}
+	return nil
 }
 
-// join combines the nodes' errors into a one-line error. Refusals come last, because they are expected from followers.
-func (t *Target) join(reasons []error) (all error) {
-	if len(reasons) == 1 {
-		return reasons[0]
+// lastErrors combines the nodes' errors into a one-line error. Refusals come last, because they are expected from
+// followers.
+func (t *Target) lastErrors() (all error) {
+	errSilent := errors.New("no reply")
+	if len(t.nodes) == 1 {
+		return cmp.Or(t.nodes[0].tracked[writes].Err(), errSilent)
 	}
 
 	for _, refused := range []bool{false, true} {
-		for i, reason := range reasons {
-			switch id := t.nodes[i].node.ID; {
-			case reason == nil || product.IsRefused(reason) != refused:
+		for _, e := range t.nodes {
+			switch reason := cmp.Or(e.tracked[writes].Err(), errSilent); {
+			case product.IsRefused(reason) != refused:
 			case all == nil:
-				all = fmt.Errorf("node %d: %w", id, reason)
+				all = fmt.Errorf("node %d: %w", e.node.ID, reason)
 			default:
-				all = fmt.Errorf("%w; node %d: %w", all, id, reason)
+				all = fmt.Errorf("%w; node %d: %w", all, e.node.ID, reason)
 			}
 		}
 	}
-
 	return all
 }
 
 // Submit implements [loadgen.Target].
 func (t *Target) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
-	op.Sent = -1
 	op.Attempts = 0
 	op.Redirects = 0
-	if op.Kind.Writes() {
+	op.Err = nil
+
+	c := classOf(op)
+	if c == writes {
 		t.wrote.Store(true)
 	}
-
-	if !t.admit() {
-		product.AwaitDue(op)
-		op.Outcome = loadgen.Failed
-		op.Err = ErrClosed
-		done(op)
-		return
-	}
-
-	if t.once != nil {
-		t.dispatch(job{op, done, t.once})
-	} else if !t.start(op, done) {
-		t.dispatch(job{op, done, t.run})
+	if n := t.routed(op); n != nil {
+		t.trackers[c].SubmitTo(n, op, done)
+	} else {
+		t.trackers[c].Submit(op, done)
 	}
 }
 
-// admit counts an operation until complete, unless the target is closed.
-func (t *Target) admit() bool {
-	t.mu.RLock()
-	defer t.mu.RUnlock()
-	if !t.closed {
-		t.calls.Add(1)
-	}
-	return !t.closed
-}
+// Hold implements [loadgen.Batcher].
+func (t *Target) Hold() { t.batch.Hold() }
 
-// execute follows a policy until the operation's deadline, and completes the operation.
-func (t *Target) execute(op *loadgen.Op, done func(*loadgen.Op), follow policy) {
-	ctx, cancel := context.WithTimeout(t.open, op.Deadline-t.clock.Now())
-	defer cancel()
+// Flush implements [loadgen.Batcher].
+func (t *Target) Flush() { t.batch.Flush() }
 
-	outcome, err := follow(ctx, op)
-	product.AwaitDue(op) // if it failed before it was sent
-	op.Done = t.clock.Now()
-	t.complete(op, outcome, err, done)
-}
+// Reentrant implements [loadgen.Batcher].
+func (t *Target) Reentrant(outer loadgen.Target) bool { return outer == t }
 
-func (t *Target) complete(op *loadgen.Op, outcome loadgen.Outcome, err error, done func(*loadgen.Op)) {
-	defer t.calls.Done()
-	op.Outcome = outcome
-	op.Err = err
-	done(op)
-}
-
-// run is the policy of a target that fails over.
-func (t *Target) run(ctx context.Context, op *loadgen.Op) (loadgen.Outcome, error) {
-	if err := t.Err(); err != nil {
-		return loadgen.Failed, err
-	}
-	routed, err := t.attemptNext(ctx, op, true)
-	return t.retry(ctx, op, routed, err)
-}
-
-// retry takes the result of an operation's first attempt, and sends further requests until there is an outcome.
-func (t *Target) retry(ctx context.Context, op *loadgen.Op, routed bool, err error) (loadgen.Outcome, error) {
-	c := classOf(op)
-	last := errors.New("no node could be reached")
-	for {
-		switch {
-		case err == nil:
-			return loadgen.OK, nil
-		case product.IsPermanent(err):
-			return loadgen.Failed, err
-		case !product.IsRefused(err) && op.Kind.Writes():
-			return loadgen.Unknown, err
-		}
-
-		// Keep the previous refusal if the deadline interrupted this dial, because it is more informative.
-		interrupted := expired(ctx) && product.IsRefused(err) && product.IsRefused(last)
-		if !errors.Is(err, errNotConnected) && !interrupted {
-			last = err
-		}
-
-		// If another node serves, a pause would only add latency.
-		otherServes := routed && !t.final.Load() && !expired(ctx) && t.serving(c) >= 0
-		if !otherServes && (!wait(ctx) || !t.awaitTurn(ctx, c)) {
-			return loadgen.Failed, last
-		}
-		if err := t.Err(); err != nil {
-			return loadgen.Failed, err
-		}
-
-		routed, err = t.attemptNext(ctx, op, false)
-	}
-}
-
-// attemptNext sends one request, and reports whether the routing chose its node.
-func (t *Target) attemptNext(ctx context.Context, op *loadgen.Op, first bool) (routed bool, err error) {
-	i := t.routed(op, first)
-	routed = i >= 0
-	if !routed {
-		i = t.pick(classOf(op))
-	}
-	return routed, t.attempt(ctx, i, op)
-}
-
-// attempt sends one request to node i, and updates the search based on the result.
-func (t *Target) attempt(ctx context.Context, i int, op *loadgen.Op) error {
-	c := classOf(op)
-	acks := t.nodes[i].healthOf(c).acks
-	err := t.nodes[i].do(ctx, t.open, op)
-	t.updateSearch(i, c, acks, err, err != nil && expired(ctx))
-	return err
-}
-
-// updateSearch takes the result of a request to node i, which had acknowledged acks requests before it.
-func (t *Target) updateSearch(i int, c class, acks uint64, err error, timedOut bool) {
-	if product.IsFatal(err) {
-		t.fail(err)
-	}
-
-	switch {
-	case err == nil:
-		t.search[c].serves.Store(int64(i))
-		t.search[reads].serves.Store(int64(i)) // reads follow writes, because other nodes may return stale values
-	case product.IsPermanent(err): // the request is at fault, not the node
-	case product.IsRefused(err), c == reads,
-		!timedOut && t.nodes[i].healthOf(c).acks == acks: // a deposed leader may fail writes without refusing them
-		t.search[c].serves.CompareAndSwap(int64(i), -1)
-		t.diverted.Store(true)
-	}
-}
-
-// wait sleeps for the retry interval. It returns false if ctx is done first.
-func wait(ctx context.Context) bool {
-	timer := time.NewTimer(pause)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-timer.C:
-		return true
-	}
-}
-
-func (t *Target) awaitTurn(ctx context.Context, c class) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case t.search[c].turns <- struct{}{}:
-		return true
-	}
-}
-
-// giveTurns paces the retries of refused operations. If a node is serving, all may retry immediately; otherwise one
-// retries per interval. Thousands of operations accumulate during a long outage, and unpaced retries would take CPU
-// time from the election.
-func (t *Target) giveTurns(c class) {
-	for {
-		select {
-		case <-t.open.Done():
-			return
-		case <-t.search[c].turns:
-		}
-		if t.serving(c) < 0 && !wait(t.open) {
-			return
-		}
-	}
-}
-
-// serving returns the index of the node that acknowledged last, or -1 if there is no such node or it is unresponsive.
-func (t *Target) serving(c class) int {
-	if i := int(t.search[c].serves.Load()); i >= 0 && !t.nodes[i].silent(c) {
-		return i
-	}
-	return -1
-}
-
-// pick returns the index of the node that should receive the next request.
-func (t *Target) pick(c class) int {
-	if i := t.serving(c); i >= 0 {
-		return i
-	}
-	// Include unresponsive nodes: a node may block requests until a leader is elected, and then serve them.
-	return int(t.search[c].turn.Add(1) % uint64(len(t.nodes)))
-}
+// SubmitLead lets the generator submit an operation early, so that its latency excludes the work of the driver.
+func (t *Target) SubmitLead() time.Duration { return product.Lead }
 
 // Close implements [loadgen.Target]. In-flight writes complete as Unknown, and other pending operations as Failed.
 func (t *Target) Close() error {
-	t.mu.Lock()
-	t.closed = true
-	t.mu.Unlock()
+	for _, tracker := range t.trackers {
+		tracker.Close()
+	}
+
 	t.end()
-	t.calls.Wait()
-	for _, n := range t.nodes {
-		n.close()
+	t.updater.Wait()
+	for _, e := range t.nodes {
+		e.close()
 	}
 	return nil
 }

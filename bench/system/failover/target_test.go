@@ -6,19 +6,21 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/system/product"
-	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
 // fakeCluster is a cluster whose nodes respond with functions that the test sets.
 type fakeCluster struct {
 	mu       sync.Mutex
 	reply    map[int]func(ctx context.Context) error // reply function per node
-	requests []int                                   // the receiving node of each request, in order
+	requests []int                                   // the receiving node of each operation, in order
 }
 
 func (cluster *fakeCluster) setReply(node int, reply func(context.Context) error) {
@@ -36,9 +38,11 @@ type fakeConn struct {
 	node        int
 }
 
-func (c *fakeConn) Do(ctx context.Context, _ *loadgen.Op) error {
+func (c *fakeConn) Do(ctx context.Context, op *loadgen.Op) error {
 	c.fakeCluster.mu.Lock()
-	c.fakeCluster.requests = append(c.fakeCluster.requests, c.node)
+	if string(op.Key) != leader.ProbeKey {
+		c.fakeCluster.requests = append(c.fakeCluster.requests, c.node)
+	}
 	reply := c.fakeCluster.reply[c.node]
 	c.fakeCluster.mu.Unlock()
 	return reply(ctx)
@@ -106,7 +110,7 @@ func TestClientStaysWithAcknowledgingNode(t *testing.T) {
 func TestClientFailsOverFromUnresponsiveLeader(t *testing.T) {
 	cluster, target, clk := startFakeCluster(t, refuseRequest, serveRequest, refuseRequest)
 	cluster.setReply(2, hangUntilCanceled)
-	if op := writeAndWait(target, clk, 2*SuspectAfter); op.Outcome != loadgen.Unknown || op.Attempts != 1 {
+	if op := writeAndWait(target, clk, 2*leader.SuspectAfter); op.Outcome != loadgen.Unknown || op.Attempts != 1 {
 		t.Errorf("got outcome %v after %d attempts, want Unknown after 1 attempt", op.Outcome, op.Attempts)
 	}
 
@@ -115,7 +119,7 @@ func TestClientFailsOverFromUnresponsiveLeader(t *testing.T) {
 	target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Minute},
 		func(*loadgen.Op) { close(pendingWriteDone) })
 	for began := clk.Now(); ; {
-		if op := writeAndWait(target, clk, SuspectAfter); op.Outcome == loadgen.OK {
+		if op := writeAndWait(target, clk, leader.SuspectAfter); op.Outcome == loadgen.OK {
 			break
 		}
 		if clk.Now()-began > 30*time.Second {
@@ -129,27 +133,19 @@ func TestClientFailsOverFromUnresponsiveLeader(t *testing.T) {
 	<-pendingWriteDone
 }
 
-// expiredDeadlineContext is a context that has reached its deadline but is not canceled yet.
-type expiredDeadlineContext struct{ context.Context }
-
-func (expiredDeadlineContext) Deadline() (time.Time, bool) { return time.Now(), true }
-
-// A client library may enforce the deadline itself. The library's timeout error does not count as a reply from the
-// node. A node is "silent" if it has pending requests and has not replied for SuspectAfter.
-func TestLibraryTimeoutDoesNotCountAsReply(t *testing.T) {
-	cluster := &fakeCluster{reply: map[int]func(context.Context) error{
-		1: func(context.Context) error { return errors.New("timeout") },
-	}}
-	clk := loadgen.NewClock()
-	e := &endpoint{clock: clk, conn: &connection{Conn: &fakeConn{cluster, 1}}}
-	opClass := classOf(&loadgen.Op{})
-	e.health[opClass] = health{pending: 1, since: clk.Now() - time.Hour}
-	if err := e.do(expiredDeadlineContext{t.Context()}, t.Context(), &loadgen.Op{}); err == nil || !e.silent(opClass) {
-		t.Errorf("after a timeout: got %v and silent = %t, want an error and true", err, e.silent(opClass))
-	}
-	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); err == nil || e.silent(opClass) {
-		t.Errorf("after an error reply: got %v and silent = %t, want an error and false", err, e.silent(opClass))
-	}
+// A timeout does not count as a reply from the node, even if it comes before the node is suspected.
+func TestTimeoutDoesNotCountAsReply(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cluster, target, clk := startFakeCluster(t, serveRequest, refuseRequest)
+		cluster.setReply(1, hangUntilCanceled)
+		cluster.setReply(2, serveRequest)
+		for range 20 {
+			if writeAndWait(target, clk, leader.SuspectAfter/10).Outcome == loadgen.OK {
+				return
+			}
+		}
+		t.Error("the client kept sending writes to the silent node")
+	})
 }
 
 // After a connection failure, a request is retried only if it was not sent.
@@ -190,57 +186,90 @@ func TestPermanentRefusalIsNotRetried(t *testing.T) {
 func TestOperationFailsIfAllNodesRefuse(t *testing.T) {
 	cluster, target, clk := startFakeCluster(t, serveRequest)
 	cluster.setReply(1, refuseRequest)
-	if op := writeAndWait(target, clk, 50*time.Millisecond); op.Outcome != loadgen.Failed || op.Err == nil ||
-		op.Attempts < 2 {
-		t.Errorf("got outcome %v after %d attempts (error: %v), want Failed with an error after at least 2 attempts",
+	if op := writeAndWait(target, clk, 50*time.Millisecond); op.Outcome != loadgen.Failed || !product.IsRefused(op.Err) {
+		t.Errorf("got outcome %v after %d attempts (error: %v), want Failed with the refusal",
 			op.Outcome, op.Attempts, op.Err)
 	}
 }
 
-// Retries are rate-limited across operations, so that they do not overload the nodes during an election.
+// Refused operations wait for a leader, so that they do not overload the nodes during an election.
 func TestRetriesAreRateLimitedWithoutLeader(t *testing.T) {
-	const operations = 500
-	cluster, target, clk := startFakeCluster(t, serveRequest)
-	cluster.setReply(1, refuseRequest)
-	began := clk.Now()
-	var writers sync.WaitGroup
-	for range operations {
-		writers.Go(func() { writeAndWait(target, clk, 100*time.Millisecond) })
-	}
-	writers.Wait()
-	cluster.mu.Lock()
-	defer cluster.mu.Unlock()
-	if limit := operations + 1 + int((clk.Now()-began)/pause); len(cluster.requests) > limit {
-		t.Errorf("%d operations made %d requests in %v, want at most %d", operations, len(cluster.requests), clk.Now()-began,
-			limit)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		const operations, timeout = 500, 100 * time.Millisecond
+		cluster, target, clk := startFakeCluster(t, serveRequest)
+		var requests atomic.Int64
+		cluster.setReply(1, func(ctx context.Context) error {
+			requests.Add(1)
+			return refuseRequest(ctx)
+		})
+
+		var writers sync.WaitGroup
+		for range operations {
+			writers.Go(func() { writeAndWait(target, clk, timeout) })
+		}
+		writers.Wait()
+		if limit := operations + timeout.Milliseconds(); requests.Load() > limit {
+			t.Errorf("%d operations made %d requests, want at most %d", operations, requests.Load(), limit)
+		}
+	})
 }
 
 // Some systems block operations until a leader is elected. The client must keep trying nodes that have blocked
 // operations, instead of retrying only the failed node, which refuses each request immediately.
 func TestClientRetriesNodesWithBlockedOperations(t *testing.T) {
-	cluster, target, clk := startFakeCluster(t, serveRequest, refuseRequest, refuseRequest)
-	cluster.setReply(2, hangUntilCanceled)
-	cluster.setReply(3, hangUntilCanceled)
-	cluster.setReply(1, refuseRequest)
-	for range 20 {
-		target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Hour}, func(*loadgen.Op) {})
-	}
+	synctest.Test(t, func(t *testing.T) {
+		cluster, target, clk := startFakeCluster(t, serveRequest, refuseRequest, refuseRequest)
+		cluster.setReply(2, hangUntilCanceled)
+		cluster.setReply(3, hangUntilCanceled)
+		cluster.setReply(1, refuseRequest)
 
-	bothBlocked, err := await.Until(t.Context(), time.Minute, func() bool {
-		return target.nodes[1].silent(writes) && target.nodes[2].silent(writes)
+		const election = 1500 * time.Millisecond
+		time.AfterFunc(election, func() { cluster.setReply(2, serveRequest) })
+		if op := writeAndWait(target, clk, election+20*time.Millisecond); op.Outcome != loadgen.OK {
+			t.Errorf("got outcome %v (error: %v), want OK within 20 ms of the election", op.Outcome, op.Err)
+		}
 	})
-	if err != nil || !bothBlocked {
-		t.Fatalf("no operations are blocked on nodes 2 and 3: %v", err)
-	}
+}
 
-	cluster.setReply(2, serveRequest)
-	leaderFound, err := await.Until(t.Context(), time.Minute, func() bool {
-		return writeAndWait(target, clk, 50*time.Millisecond).Outcome == loadgen.OK
+func TestReadsContinueWhileAllNodesRefuseWrites(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startRoutedCluster(t, product.RouteLeader)
+		c.setLeaderAndHandlers(3, map[int]func(context.Context) error{1: refuseRequest, 2: refuseRequest, 3: refuseRequest})
+		c.runLoad()
+
+		done := make(chan *loadgen.Op)
+		c.Submit(&loadgen.Op{Kind: loadgen.Get, Deadline: c.clock.Now() + time.Second}, func(op *loadgen.Op) { done <- op })
+		if op := <-done; op.Outcome != loadgen.OK {
+			t.Errorf("got outcome %v (error: %v), want OK", op.Outcome, op.Err)
+		}
 	})
-	if err != nil || !leaderFound {
-		t.Errorf("the new leader was not found: %v", err)
-	}
+}
+
+// Refused probes take no space, and the others end at the limit.
+func TestProbesAreCounted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const allowed = 5
+		errLimit := errors.New("no space")
+		cluster, target, clk := startFakeCluster(t, serveRequest)
+		var counted atomic.Int64
+		target.CountProbes(func(*loadgen.Op) error {
+			if counted.Add(1) > allowed {
+				return errLimit
+			}
+			return nil
+		})
+
+		cluster.setReply(1, refuseRequest)
+		writeAndWait(target, clk, time.Second)
+		if counted.Load() != 0 {
+			t.Errorf("%d refused probes were counted", counted.Load())
+		}
+
+		cluster.setReply(1, func(context.Context) error { return errors.New("outcome unknown") })
+		if op := writeAndWait(target, clk, time.Second); !errors.Is(op.Err, errLimit) || counted.Load() != allowed+1 {
+			t.Errorf("got error %v after %d probes, want %v after %d", op.Err, counted.Load(), errLimit, allowed+1)
+		}
+	})
 }
 
 // funcConn is a connection whose type cannot be compared with ==.
@@ -250,41 +279,46 @@ func (cluster funcConn) Do(context.Context, *loadgen.Op) error { return cluster(
 func (funcConn) Close() error                                  { return nil }
 
 func TestConnNeedNotBeComparable(t *testing.T) {
-	e := &endpoint{
-		clock: loadgen.NewClock(),
-		dial: func(context.Context, product.Node) (product.Conn, error) {
-			return funcConn(func() error { return product.Gone(errors.New("closed"), true) }), nil
-		},
+	var dials atomic.Int64
+	clk := loadgen.NewClock()
+	target := New([]product.Node{{ID: 1}}, func(context.Context, product.Node) (product.Conn, error) {
+		if dials.Add(1) > 1 {
+			return funcConn(func() error { return nil }), nil
+		}
+		return funcConn(func() error { return product.Gone(errors.New("closed"), false) }), nil
+	}, clk)
+	defer target.Close()
+
+	if op := writeAndWait(target, clk, time.Minute); op.Outcome != loadgen.OK || dials.Load() != 2 {
+		t.Errorf("got outcome %v after %d dials (error: %v), want OK after 2", op.Outcome, dials.Load(), op.Err)
 	}
-	e.connect(t.Context())
-	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); !product.IsGone(err) || e.conn != nil {
-		t.Errorf("got error %v and connection %v, want a connection failure and a nil connection", err, e.conn)
-	}
-	e.close()
 }
 
 // After an indefinite error, the client cannot tell whether the write was applied.
 func TestClientFailsOverAfterIndefiniteErrors(t *testing.T) {
-	cluster, target, clk := startFakeCluster(t, serveRequest, refuseRequest)
-	cluster.setReply(1, func(context.Context) error { return errors.New("not the leader") })
-	cluster.setReply(2, serveRequest)
-	for range 1000 { // the client may have to connect to node 2 first
-		if writeAndWait(target, clk, time.Minute).Outcome == loadgen.OK {
-			return
+	synctest.Test(t, func(t *testing.T) {
+		cluster, target, clk := startFakeCluster(t, serveRequest, refuseRequest)
+		cluster.setReply(1, func(context.Context) error { return errors.New("not the leader") })
+		cluster.setReply(2, serveRequest)
+		for range 150 {
+			time.Sleep(time.Millisecond)
+			if writeAndWait(target, clk, time.Minute).Outcome == loadgen.OK {
+				return
+			}
 		}
-	}
-	t.Error("the client kept sending writes to the former leader")
+		t.Error("the client kept sending writes to the former leader")
+	})
 }
 
 func TestWaitReadyReportsEachNode(t *testing.T) {
 	cluster, target, _ := startFakeCluster(t, serveRequest, refuseRequest)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	var requests [2]int
+	var requests [2]atomic.Int64
 	for i, err := range []error{refuseRequest(ctx), errors.New("unknown command")} {
 		cluster.setReply(i+1, func(context.Context) error {
-			requests[i]++
-			if min(requests[0], requests[1]) > 1 {
+			requests[i].Add(1)
+			if min(requests[0].Load(), requests[1].Load()) > 2 {
 				cancel()
 			}
 			return err

@@ -1,39 +1,39 @@
 package failover
 
-import "github.com/raftmark/raftmark/loadgen"
+import "sync/atomic"
 
-// idleWorkersMax limits the goroutines that wait for an operation. Further ones exit.
+// idleWorkersMax limits the goroutines that wait for a job. Further ones exit.
 const idleWorkersMax = 256
 
-// job is an operation that blocks a goroutine until it has an outcome.
-type job struct {
-	op     *loadgen.Op
-	done   func(*loadgen.Op)
-	follow policy
+// workers runs jobs that block.
+type workers struct {
+	jobs   chan func() // received by idle workers
+	closed <-chan struct{}
+	idle   atomic.Int32
 }
 
-// dispatch executes a job without waiting. It prefers an idle goroutine, because a new one has to grow its stack.
-func (t *Target) dispatch(j job) {
+// run starts a job without waiting. It prefers an idle goroutine, because a new one has to grow its stack.
+func (w *workers) run(job func()) {
 	select {
-	case t.jobs <- j:
+	case w.jobs <- job:
 	default:
-		go t.work(j)
+		go w.work(job)
 	}
 }
 
-// work executes j, and then further jobs until the target is closed.
-func (t *Target) work(j job) {
+// work executes job, and then further ones until the target is closed.
+func (w *workers) work(job func()) {
 	for open := true; open; {
-		t.execute(j.op, j.done, j.follow)
+		job()
 
-		open = t.idleWorkers.Add(1) <= idleWorkersMax
+		open = w.idle.Add(1) <= idleWorkersMax
 		if open {
 			select {
-			case j = <-t.jobs:
-			case <-t.open.Done():
+			case job = <-w.jobs:
+			case <-w.closed:
 				open = false
 			}
 		}
-		t.idleWorkers.Add(-1)
+		w.idle.Add(-1)
 	}
 }

@@ -12,7 +12,7 @@ const (
 	RouteLeader   = "leader"
 	RouteFollower = "follower" // the followers in turn
 	RouteAll      = "all"      // all nodes in turn
-	RouteAny      = "any"      // the node that acknowledged last; the default if the leader is unknown
+	RouteAny      = "any"      // the first node that serves a probe; the default if the leader is unknown
 	RouteEndpoint = "endpoint" // one address in front of the cluster
 )
 

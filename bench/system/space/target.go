@@ -18,7 +18,17 @@ func (g *Guard) Protect(c system.Client) system.Client {
 	}
 	t := &target{Client: c, guard: g}
 	t.batcher, _ = c.(loadgen.Batcher)
+	if prober, ok := c.(system.Prober); ok {
+		prober.CountProbes(g.countProbe)
+	}
 	return t
+}
+
+func (g *Guard) countProbe(op *loadgen.Op) error {
+	if allowed, _ := g.count(op); !allowed {
+		return ErrLimit
+	}
+	return nil
 }
 
 type target struct {
@@ -32,6 +42,7 @@ var _ interface {
 	loadgen.Preparer
 	system.FailureReporter
 	system.FinalReader
+	system.Wrapper
 } = (*target)(nil)
 
 // Submit implements loadgen.Target.
@@ -64,6 +75,9 @@ func (t *target) refunding(op *loadgen.Op, done func(*loadgen.Op)) func(*loadgen
 		done(op)
 	}
 }
+
+// Unwrap implements [system.Wrapper].
+func (t *target) Unwrap() system.Client { return t.Client }
 
 // Err returns the fatal error of the guard or the client, if any.
 func (t *target) Err() error {
