@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -20,6 +21,7 @@ import (
 	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
 // loadSystem holds the flags that make raftmark load use the client protocol defined in a system file, which describes
@@ -81,6 +83,7 @@ func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {
 	}
 
 	settings := systemSettings{System: l.file.Name, Driver: l.file.Driver(l.vars), Addrs: reach.Addrs}
+	settings.SuspectAfter = leader.SuspectAfter
 	vars := l.file.Vars()
 	maps.Copy(vars, l.vars)
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
@@ -163,6 +166,7 @@ func (t systemTarget) Close() error { return errors.Join(t.Target.Close(), t.clu
 type systemSettings struct {
 	System, Driver string
 	Addrs          []string
+	SuspectAfter   time.Duration
 	Vars           []string `json:",omitempty"` // NAME=VALUE
 	Warning        string   `json:",omitempty"`
 }

@@ -82,8 +82,15 @@ func (d *dialogue) expect(done chan *loadgen.Op, outcome loadgen.Outcome, attemp
 
 func TestStartedWriteIsRepeatedOnlyAfterARefusal(t *testing.T) {
 	d := newDialogue(t)
+
+	// The node serves another write in the meantime, so the client sends no probe after the refusal.
+	other := d.submit(loadgen.Set, "other", "v", time.Hour)
+	d.answer("SET other v", "+OK\r\n")
+	d.answer("WAIT 1 0", "")
 	refused := d.submit(loadgen.Set, "a", "v", time.Hour)
-	d.answer("SET a v", "-MOVED 0 other\r\n")
+	d.answer("SET a v", ":1\r\n-MOVED 0 other\r\n")
+	d.expect(other, loadgen.OK, 1)
+
 	d.answer("SET a v", "+OK\r\n")
 	d.answer("WAIT 1 0", ":1\r\n")
 	d.expect(refused, loadgen.OK, 2)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/peers/league"
-	"github.com/raftmark/raftmark/bench/system/failover"
 	"github.com/raftmark/raftmark/internal/stats"
 	show "github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/table"
@@ -115,19 +114,22 @@ func (l *League) outage(server string, s settings, kind string) string {
 	return text + mark
 }
 
+// clientTimeoutMs is how long the client of the stored leagues waited for a silent leader.
+const clientTimeoutMs = 250
+
 // A median outage is attributed to the client's timeout if it is at most clientBoundMax times that timeout.
 const clientBoundMax = 1.2
 
 // caveats returns the notes needed to interpret the overview and the chart.
 func (l *League) caveats() []string {
-	timeout := show.Outage(float64(failover.SuspectAfter.Milliseconds()))
+	timeout := show.Outage(clientTimeoutMs)
 	clientText := "The league's client tries other nodes after " + timeout + " without a reply, so it cannot observe a " +
 		"shorter outage if the leader stops replying without closing its connections."
 	var bound []string
 	for _, r := range l.all() {
 		silent := r.Fault == faultkind.LeaderPause || r.Fault == faultkind.HostLoss || r.Fault == faultkind.LeaderIsolate ||
 			r.Fault == faultkind.LeaderPowerLoss
-		if silent && r.valid() && r.median() <= clientBoundMax*float64(failover.SuspectAfter.Milliseconds()) {
+		if silent && r.valid() && r.median() <= clientBoundMax*clientTimeoutMs {
 			bound = append(bound, l.called(r)+l.mark(r))
 		}
 	}
