@@ -8,7 +8,7 @@ import (
 // Driver sends requests to one node. It never retries, and never follows a redirect.
 type Driver interface {
 	// Send takes ownership of r, or returns false if it has no usable connection. It must not wait for the network, and
-	// must not call the tracker or return r before it returns itself.
+	// must not call the tracker or return r on the caller's goroutine.
 	Send(r *Request) bool
 }
 

@@ -13,7 +13,7 @@ const (
 	recheckInterval = 100 * time.Millisecond // while the leader is responsive
 )
 
-// A probe times out after probeTimeout. That of a patient probe doubles up to doublingsMax times.
+// probeTimeout is the timeout of a probe. A patient probe doubles it up to doublingsMax times.
 const (
 	probeTimeout = time.Second
 	doublingsMax = 16

@@ -160,7 +160,7 @@ func TestLongLinkCausesNoSuspicion(t *testing.T) {
 			c.nodes[1].set(serve)
 			for _, op := range c.load(loadgen.Set, 50, interval) {
 				if op.Outcome != loadgen.OK || op.Done-op.Intended != roundTrip {
-					t.Fatalf("interval %v: got %v after %v, want OK after one round trip", interval, op.Outcome, op.Done-op.Intended)
+					t.Fatalf("interval %v: got %v after %v, want OK after %v", interval, op.Outcome, op.Done-op.Intended, roundTrip)
 				}
 			}
 			if operations, probes := c.nodes[1].count(); operations+probes != 0 {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/slot"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
 // slotsBytesMax bounds the reply to CLUSTER SLOTS.
@@ -52,8 +53,8 @@ func (c *Cluster) Leader() string {
 	}
 	var leaders []string
 	for _, shard := range c.shards {
-		if leader := shard.Leader(); leader != "" {
-			leaders = append(leaders, leader)
+		if addr := shard.Leader(); addr != "" {
+			leaders = append(leaders, addr)
 		}
 	}
 	return strings.Join(leaders, ",")
@@ -95,7 +96,7 @@ func (c *Cluster) split(ranges []slotRange) error {
 	defer c.mu.Unlock()
 
 	if c.closed {
-		return ErrClosed
+		return leader.ErrClosed
 	}
 
 	of := new([slot.Count]*Target)

@@ -272,7 +272,7 @@ func (c *conn) pop(now time.Duration) (call *call, pending bool) {
 	return call, true
 }
 
-// broken handles a broken connection by returning all its calls to the tracker. Unwritten calls are retried, and written
+// broken handles a broken connection by returning its calls to the tracker. Unwritten calls are retried, and written
 // ones are treated as unanswered.
 func (c *conn) broken() {
 	c.mu.Lock()

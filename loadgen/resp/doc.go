@@ -37,7 +37,7 @@
 //  3. Sent is the time at which the first attempt was passed to a socket, before any of it can reach a server. Retries
 //     do not change it.
 //  4. All queues are bounded: by Options.InflightPerConnMax per connection, and by Options.WaitingMax while
-//     waiting for a leader. An operation beyond these limits is Failed with [ErrOverload].
+//     waiting for a leader. An operation beyond these limits is Failed with [leader.ErrOverload].
 //
 // The package does not support RESP3, or replies larger than Options.ReplyBytesMax, and it does not discover masters
 // that join a Redis Cluster during the run.

@@ -4,15 +4,11 @@ import (
 	"errors"
 
 	"github.com/raftmark/raftmark/loadgen"
-	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
-// Errors of unsuccessful operations. An error reply from the server is a [ReplyError].
+// Errors of unsuccessful operations, in addition to those of package leader. An error reply is a [ReplyError].
 var (
-	ErrClosed   = leader.ErrClosed
-	ErrDeadline = leader.ErrDeadline
 	ErrBroken   = errors.New("connection broken while the answer was awaited")
-	ErrOverload = leader.ErrOverload
 	ErrProtocol = errors.New("reply is not of the Redis protocol")
 	errNoAnswer = errors.New("the server ended the connection instead of answering: another port, or one that wants TLS")
 )

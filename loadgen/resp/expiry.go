@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
 // replyTimeoutMin is the initial timeout of a login.
@@ -86,7 +87,7 @@ func (c *conn) expire(now time.Duration) {
 	c.mu.Unlock()
 
 	for _, call := range written {
-		err := ErrDeadline
+		err := leader.ErrDeadline
 		if call.Probe {
 			timeout := call.Op.Deadline - call.Queued
 			c.t.timedOut(timeout)

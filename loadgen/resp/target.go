@@ -82,7 +82,7 @@ func (t *Target) WaitReady(ctx context.Context) error {
 		case <-ctx.Done():
 			return fmt.Errorf("wait for a leader: %w", errors.Join(append(errs, ctx.Err())...))
 		case <-t.ctx.Done():
-			return ErrClosed
+			return leader.ErrClosed
 		case <-ticker.C:
 		}
 	}

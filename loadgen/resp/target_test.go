@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/leader"
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
@@ -175,7 +176,7 @@ func TestErrorReplies(t *testing.T) {
 		var op *loadgen.Op
 		poll.Longer(t, "the allowed attempts, all answered", 300*time.Millisecond, func(timeout time.Duration) bool {
 			op = submitAndWait(target, c.kind, "k", "v", timeout)
-			if _, answered := errors.AsType[ReplyError](op.Err); errors.Is(op.Err, ErrDeadline) && !answered {
+			if _, answered := errors.AsType[ReplyError](op.Err); errors.Is(op.Err, leader.ErrDeadline) && !answered {
 				return false // the deadline came between the last attempt and its reply
 			}
 			return op.Attempts > 1 || (c.maxAttempts > 0 && op.Attempts > 0)
@@ -249,7 +250,7 @@ func TestOutcomesWhenDeadlineExpires(t *testing.T) {
 	target = startTarget(t, Options{Addrs: []string{closedServer.Addr()}})
 	op := submitAndWait(target, loadgen.Set, "k", "v", 150*time.Millisecond) // never sent
 	checkOutcome(t, op, loadgen.Failed)
-	if op.Attempts != 0 || op.Sent != -1 || !errors.Is(op.Err, ErrDeadline) {
+	if op.Attempts != 0 || op.Sent != -1 || !errors.Is(op.Err, leader.ErrDeadline) {
 		t.Errorf("got %d attempts, send time %v and error %v, want 0, -1 and ErrDeadline", op.Attempts, op.Sent, op.Err)
 	}
 
@@ -339,7 +340,7 @@ func TestWaitQueueIsBounded(t *testing.T) {
 			func(op *loadgen.Op) {
 				mu.Lock()
 				defer mu.Unlock()
-				outcomes[fmt.Sprint(op.Outcome, " ", errors.Is(op.Err, ErrOverload))]++
+				outcomes[fmt.Sprint(op.Outcome, " ", errors.Is(op.Err, leader.ErrOverload))]++
 				ops.Done()
 			})
 	}

@@ -35,6 +35,10 @@ func (t *Target) Pinned() *Pinned {
 	p.busy = make([]atomic.Int32, len(p.nodes))
 	p.wrote = make([]atomic.Int64, p.n)
 	p.read = make([]atomic.Int64, p.n)
+
+	for _, tracker := range p.trackers { // their probes could block the connections of the reads
+		tracker.Close()
+	}
 	return p
 }
 
