@@ -42,16 +42,17 @@ func (c testCase) name() string {
 
 func allCases() []testCase {
 	var (
-		load      = testCase{command: "load", driver: builtin}
-		loadRESP  = testCase{command: "load", driver: "resp"}
-		loadHTTP  = testCase{command: "load", driver: "http"}
-		bench     = testCase{command: "bench", driver: builtin}
-		benchRESP = testCase{command: "bench", driver: "resp", starter: byRaftmark}
-		benchHTTP = testCase{command: "bench", driver: "http", starter: byRaftmark}
-		running   = testCase{command: "bench", driver: "http"}
-		daemon    = testCase{command: "bench", driver: "resp", starter: byDaemon}
-		busyLoad  = testCase{command: "load", driver: builtin, neighbor: true}
-		busyBench = testCase{command: "bench", driver: "resp", starter: byRaftmark, neighbor: true}
+		load        = testCase{command: "load", driver: builtin}
+		loadRESP    = testCase{command: "load", driver: "resp"}
+		loadHTTP    = testCase{command: "load", driver: "http"}
+		bench       = testCase{command: "bench", driver: builtin}
+		benchRESP   = testCase{command: "bench", driver: "resp", starter: byRaftmark}
+		benchHTTP   = testCase{command: "bench", driver: "http", starter: byRaftmark}
+		runningRESP = testCase{command: "bench", driver: "resp"}
+		runningHTTP = testCase{command: "bench", driver: "http"}
+		daemon      = testCase{command: "bench", driver: "resp", starter: byDaemon}
+		busyLoad    = testCase{command: "load", driver: builtin, neighbor: true}
+		busyBench   = testCase{command: "bench", driver: "resp", starter: byRaftmark, neighbor: true}
 	)
 
 	var cases []testCase
@@ -71,7 +72,8 @@ func allCases() []testCase {
 	add("curve", checkCurve, benchRESP)
 	add("search", checkSearch, benchRESP)
 	add("descent", checkDescent, benchRESP)
-	add("outage", checkOutage, bench, running)
+	add("outage", checkOutage(237, 7, ""), bench, runningRESP, runningHTTP)
+	add("pause", checkOutage(137, 30, " -pause"), bench, runningRESP, runningHTTP)
 	add("lost-writes", checkLostWrites, load, bench, benchHTTP, busyBench)
 	add("hits", checkHits, load, loadRESP, loadHTTP)
 	add("only-reads", checkOnlyReads, bench)
@@ -191,20 +193,22 @@ saturation: {slo_p99: 50ms, from: 1000/s, growth: 2, refine: 5, hold: 1s, confir
 }
 
 // checkOutage also compares with the flag, because a client that is slow to find the leader lengthens the recorded gap.
-func checkOutage(r *run) {
-	r.writeFile("outage.yaml", `
+func checkOutage(outageMs, trials int, serverFlags string) func(*run) {
+	return func(r *run) {
+		r.writeFile("outage.yaml", fmt.Sprintf(`
 placement: service
 load: {rate: 1000/s, schedule: const, key_dist: sequential, read_share: 0}
-faults: [{kind: leader-kill, trials: 7}]
-trial: {settle: 200ms, watch: 300ms}`)
-	r.measure("-write 0 -outage 237ms", "bench outage.yaml -w 500ms -d 1s")
+faults: [{kind: leader-kill, trials: %d}]
+trial: {settle: 200ms, watch: 300ms}`, trials))
+		r.measure(fmt.Sprintf("-write 0 -outage %dms%s", outageMs, serverFlags), "bench outage.yaml -w 500ms -d 1s")
 
-	const path = "arms.faults.outage_ms."
-	outages := r.truth.outages()
-	r.checkCount("outages", len(outages), path+"n")
-	r.checkNumber("outage.p50", outageTolerance, percentile(outages, 50), r.reported(path+"p50"))
-	r.checkNumber("outage.max", outageTolerance, percentile(outages, 100), r.reported(path+"max"))
-	r.checkNumber("p50 by the flags", outageTolerance, 237, r.reported(path+"p50"))
+		const path = "arms.faults.outage_ms."
+		outages := r.truth.outages()
+		r.checkCount("outages", len(outages), path+"n")
+		r.checkNumber("outage.p50", outageTolerance, percentile(outages, 50), r.reported(path+"p50"))
+		r.checkNumber("outage.max", outageTolerance, percentile(outages, 100), r.reported(path+"max"))
+		r.checkNumber("p50 by the flags", outageTolerance, float64(outageMs), r.reported(path+"p50"))
+	}
 }
 
 func checkLostWrites(r *run) {

@@ -103,7 +103,12 @@ func (c *connection) serve() {
 		if err != nil {
 			return
 		}
+
+		paused := &c.server.paused[c.node]
+		paused.RLock()
 		r := c.server.execute(request, entry{Arrived: c.arrived, Connection: c.id, Node: c.node})
+		paused.RUnlock()
+
 		if request.http {
 			r.text = asHTTP(r.text)
 		}

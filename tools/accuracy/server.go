@@ -23,15 +23,19 @@ import (
 // loadKey matches the keys of the load. Requests for other keys are probes, which are neither delayed nor recorded.
 var loadKey = regexp.MustCompile(`:[0-9]{12}$`)
 
+const nodesMax = 3
+
 // server is the reference server: a store in memory behind one node, or three that lead in turn.
 type server struct {
 	// The flags of serve describe these fields.
 	read, write, slow, slowAfter, stall, stallEvery, outage time.Duration
 	spread, tail                                            float64
 	capacity, fallsTo, fallsAfter, loseEvery                int
+	pause                                                   bool
 
 	started  time.Time
 	accepted atomic.Int32
+	paused   [nodesMax]sync.RWMutex // write-locked while the node is paused
 
 	mu        sync.Mutex
 	random    *rand.Rand
@@ -63,6 +67,7 @@ func serve(args []string) error {
 	flags.IntVar(&s.fallsAfter, "falls-after", 0, "number of writes until -falls-to applies")
 	flags.IntVar(&s.loseEvery, "lose-every", 0, "acknowledge but drop one in this many writes")
 	flags.DurationVar(&s.outage, "outage", 0, "failover time of three nodes; SIGUSR1 in turn kills and restarts a leader")
+	flags.BoolVar(&s.pause, "pause", false, "with -outage: a killed leader keeps its connections, and is silent")
 	_ = flags.Parse(args) // exits on an error
 	if s.stallEvery <= max(s.stall, 0) {
 		return fmt.Errorf("-stall-every = %v: want above -stall, %v", s.stallEvery, s.stall)
@@ -108,14 +113,29 @@ func (s *server) runNodes(addresses ...string) error {
 		case <-faults:
 		}
 
-		s.mu.Lock()
-		_ = listeners[s.leader].Close()
-		listeners[s.leader] = nil
-		s.leader = (s.leader + 1) % int32(len(listeners))
-		s.electedAt = s.now() + s.outage
-		s.mu.Unlock()
+		old := s.beginElection()
+		if s.pause {
+			s.paused[old].Lock()
+			<-faults // the restart
+			s.paused[old].Unlock()
+			continue
+		}
+
+		_ = listeners[old].Close()
+		listeners[old] = nil
 		<-faults // the restart
 	}
+}
+
+// beginElection deposes the leader, and returns it. The next node leads after the outage.
+func (s *server) beginElection() (old int32) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	old = s.leader
+	s.leader = (old + 1) % nodesMax
+	s.electedAt = s.now() + s.outage
+	return old
 }
 
 // accept serves a node until its listener is closed, and then closes its connections.
