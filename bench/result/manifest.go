@@ -22,6 +22,9 @@ type Manifest struct {
 	Environment Environment       `json:"environment"`
 	// Values is the version of the fillers random and text. It is absent up to 0.6.0, whose values repeated each other.
 	Values int `json:"values_version,omitempty"`
+	// SuspectAfterMs is how long a reply may be overdue before the client looks for another leader. It is absent up to
+	// 0.6.0, which used 100 for raftmark's own nodes, 250 with a system file, and 1,000 for other targets.
+	SuspectAfterMs int64 `json:"suspect_after_ms,omitempty"`
 	// Durability is the durability class of each arm.
 	Durability map[string]Durability `json:"durability"`
 	// Storage is the storage verdict from calibration.json.

@@ -124,6 +124,9 @@ func (all *list) addArm(was, now Arm) {
 		if name == routing && (was[name] == "" || now[name] == "") {
 			kind, absent = Amount, "unrecorded"
 		}
+		if name == suspectAfter && (was[name] == "" || now[name] == "") { // one of the arms has no outage
+			continue
+		}
 		all.add(kind, name, cmp.Or(was[name], absent), cmp.Or(now[name], absent))
 	}
 }
@@ -132,7 +135,7 @@ func kindOf(name string) Kind {
 	switch role := model.RoleOf(name); {
 	case name == nextToIdle, strings.HasPrefix(name, faultPrefix):
 		return Implied
-	case role == model.UnderTest, name == writtenValues, strings.HasPrefix(name, varsPrefix):
+	case role == model.UnderTest, name == writtenValues, name == suspectAfter, strings.HasPrefix(name, varsPrefix):
 		return UnderTest
 	case role == model.Amount:
 		return Amount

@@ -38,6 +38,7 @@ const (
 	Durability    = "durability"
 	routing       = "routing"
 	writtenValues = "the written values"
+	suspectAfter  = "the client's wait for a silent leader"
 	nextToIdle    = "next to idle clusters"
 	faultPrefix   = "fault "
 	varsPrefix    = "vars."
@@ -64,6 +65,9 @@ func ArmOf(r *result.Result, arm *result.Arm) Arm {
 	a["promised durability"] = system.Promise
 	a["client driver"] = system.Driver
 	a[routing] = system.Routing
+	if len(arm.Faults) > 0 || len(arm.Courses) > 0 { // it affects only outages
+		a[suspectAfter] = fmt.Sprintf("%d ms", suspectAfterMs(&r.Manifest, system))
+	}
 	for name, value := range system.Vars {
 		a[varsPrefix+name] = value
 	}
@@ -86,6 +90,20 @@ func (a Arm) addFaults(arm *result.Arm) {
 		for key, value := range fault {
 			a[fmt.Sprintf("%s%d %s", faultPrefix, faults, key)] = value
 		}
+	}
+}
+
+// suspectAfterMs returns [result.Manifest.SuspectAfterMs], or the value of the release that did not record it.
+func suspectAfterMs(m *result.Manifest, system result.System) int64 {
+	switch {
+	case m.SuspectAfterMs > 0:
+		return m.SuspectAfterMs
+	case system.Driver != "":
+		return 250
+	case len(m.Service) > 0:
+		return 1000
+	default:
+		return 100
 	}
 }
 
