@@ -28,7 +28,7 @@ test-pairs: ## run a pairwise covering set of benchmark features, each through r
 	$(GOTEST) -vet=off -count=1 -timeout 1h -run '^TestFeaturesCombine$$' ./cmd/raftmark -all-pairs
 
 .PHONY: accuracy
-accuracy: build ## compare raftmark's numbers with a reference server's record (14 minutes, on an idle Linux host); select with ARGS='-cases outage'
+accuracy: build ## compare raftmark's numbers with a reference server's record (20 minutes, on an idle Linux host); select with ARGS='-cases outage'
 	$(GO) run $(BUILDFLAGS) ./tools/accuracy -program $(BIN) $(ARGS)
 
 test-storage: ## run the full crash, fault and corruption sweeps of storage (10 to 20 minutes on 2 cores; stops after 30)
