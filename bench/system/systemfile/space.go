@@ -48,7 +48,11 @@ func (c *compiler) spaceQuery(s *spaceSpec) *spaceQuery {
 func (c *cluster) SpaceServers(ctx context.Context) (servers []space.Server) {
 	hasQuota := c.exports(scraped.DatabaseSize) && c.exports(scraped.DatabaseQuota)
 	if c.space == nil && !hasQuota && c.Driver(c.vars) == kindRESP {
-		return space.FromAddresses(ctx, c.respAddresses(), c.respOptions())
+		servers = space.FromAddresses(ctx, c.respAddresses(), c.respOptions())
+		for i := range servers {
+			servers[i].Share = 1 // a hash tag in the file's keys sends all of them to one shard of a Redis Cluster
+		}
+		return servers
 	}
 
 	for i, n := range c.nodes {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/system/space"
+	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
 func TestSpaceOfARunningServer(t *testing.T) {
@@ -75,4 +76,28 @@ func fileOfTheGuide(t *testing.T) string {
 	_, text, _ := strings.Cut(string(page), "```yaml\n")
 	text, _, _ = strings.Cut(text, "```")
 	return text
+}
+
+// The file's hash tag sends all keys to one shard, however few slots that shard has.
+func TestEachShardOfARedisClusterMustFitTheWholeLoad(t *testing.T) {
+	server := must(resptest.Start())(t)
+	defer func() { must(0, server.Close())(t) }()
+	other := must(resptest.Start())(t)
+	defer func() { must(0, other.Close())(t) }()
+
+	shard := func(from, to int, address string) string {
+		_, port, _ := strings.Cut(address, ":")
+		return fmt.Sprintf("*3\r\n:%d\r\n:%d\r\n*2\r\n$9\r\n127.0.0.1\r\n:%s\r\n", from, to, port)
+	}
+	slots := "*2\r\n" + shard(0, 4095, server.Addr()) + shard(4096, 16383, other.Addr())
+	server.Answer(func(resptest.Request) []byte { return []byte(slots) })
+
+	attached, _, err := must(Load("redis-cluster"))(t).Attach(nil, []string{server.Addr()})
+	must(0, err)(t)
+	defer func() { must(0, attached.Close())(t) }()
+
+	got := attached.(space.Lister).SpaceServers(t.Context())
+	if len(got) != 2 || got[0].Share != 1 || got[1].Share != 1 {
+		t.Errorf("got the servers %+v, want both shards, each with a share of 1", got)
+	}
 }
