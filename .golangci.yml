@@ -26,25 +26,12 @@ linters:
     # The files of bench/peers that are older than its lint check. Add none. Unlike new-from-rev, a list needs no history.
     paths:
       - ^bench/peers/(conformance_test|doc|systems)\.go$
-      - ^bench/peers/cmd/raftmark-peers/(children|doc|league|league_test|load|load_test|main)\.go$
+      - ^bench/peers/cmd/raftmark-peers/(doc|load|load_test|main)\.go$
       - ^bench/peers/dragonboat/(cluster|doc)\.go$
       - ^bench/peers/etcd/(cluster|doc)\.go$
       - ^bench/peers/etcdclient/(attempt|call|cluster_test|conn|doc|errors|leader|options|server|target|target_test|verdict|verdict_test)\.go$
       - ^bench/peers/etcdraft/(cluster|doc|log|network|node)\.go$
       - ^bench/peers/hashicorp/(cluster|doc)\.go$
-      - ^bench/peers/league/(doc|missing|plan|plan_test|products|run)\.go$
-      - ^bench/peers/league/etcd/(doc|etcd)\.go$
-      - ^bench/peers/league/internal/embedded/embedded\.go$
-      - ^bench/peers/league/nats/(doc|nats)\.go$
-      - ^bench/peers/league/page/(doc|document|finding|fixture_test|methods|methods_test|overview|page_test|power)\.go$
-      - ^bench/peers/league/page/(probes|published_test|read|readme|row|stored_test|tables|words|write)\.go$
-      - ^bench/peers/league/patroni/(conn|doc|patroni|patroni_test)\.go$
-      - ^bench/peers/league/rabbitmq/(conn|doc|messages|rabbitmq|rabbitmq_test|version_test)\.go$
-      - ^bench/peers/league/raftmark/(doc|raftmark|raftmark_test)\.go$
-      - ^bench/peers/league/redis/(doc|redis)\.go$
-      - ^bench/peers/league/rediscluster/(doc|rediscluster)\.go$
-      - ^bench/peers/league/redisconn/(conn|conn_test|doc|nodes|nodes_test)\.go$
-      - ^bench/peers/league/zookeeper/(client|doc|form|zookeeper|zookeeper_test)\.go$
       - ^bench/peers/local/(cluster|doc|kept)\.go$
 
 issues:

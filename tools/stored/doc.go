@@ -30,7 +30,7 @@
 //	ea6dfe55-restored       three nodes restored from the backup; 1 and 2 accepted a write, and 3 never started
 //	ea6dfe55-results        system files, an overview with three of its parts, and a result of raftmark ab
 //
-// ea6dfe55-results/probe.json is a copy of a probe that the release published in docs/peers/league/probes.
+// ea6dfe55-results/probe.json is a copy of a probe that the release published.
 //
 // Release dd7037bf has the same samples, except for the probe, whose format it did not change. Its results include one
 // of raftmark bench, with a history. Its restored cluster skips log indexes. dd7037bf-overview is the overview that it

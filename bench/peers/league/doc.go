@@ -1,16 +1,14 @@
-// Package league runs the failover league, a comparison of real servers such as etcd and ZooKeeper. It measures the
-// outage that clients see when the leader fails. All servers get the same load, faults, checks and statistics.
+// Package league opens the stored results of the failover league, which releases up to 0.6.0 measured.
 //
-//	Products ──► Plan ──a cell──► testbed.Start ──► bench.Run ──► DIR/cells/etcd-default-leader-kill-m2/ ──► page
+//	l, err := league.Read("results/league")
+//	fmt.Print(l.Text())
 //
-//	plan := league.Of(league.Products(), league.Faults(), 20, 5)
-//	err := league.Run(ctx, league.Options{Dir: "results/league", Plan: plan})
+// A league's directory has these files, which this package never changes:
 //
-// A cell is one combination of server, configuration and fault kind. Cells with network faults run in a network lab, a
-// set of network namespaces with emulated links. DIR/cells holds only finished cells, and Run measures the remaining
-// ones.
+//	league.json    all rows: one for each server, configuration and kind of fault
+//	index.html     the page that the release rendered from them
+//	cells/NAME/    the result behind a row, which raftmark report opens
 //
-// To add a server, add a package here with a [product.Product], an entry in Products, and a page with its name in
-// docs/peers/league. The product can come from an embedded system file, as for etcd, NATS, Redis Sentinel and raftmark,
-// unless it needs a client library.
+// The schema of league.json is raftmark.league/1 or raftmark.league/2. Version 2 adds the keys "short", "shipped",
+// "method" and "conditions".
 package league

@@ -11,5 +11,6 @@
 //
 //	$ raftmark-peers load --etcd 127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379 -r 5000/s -d 10s
 //
-// The league command compares the failover times of real servers; see package league.
+// The hidden command client runs the client processes of system files; see package clients. The league command prints a
+// stored league; see package league.
 package main

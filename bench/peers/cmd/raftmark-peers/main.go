@@ -83,8 +83,7 @@ func newCommand() *cobra.Command {
 	}
 	f.register(command)
 	command.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return exit.Usage(err) })
-	command.AddCommand(newLoadCommand(), newLeagueCommand())
-	command.AddCommand(newChildCommands()...)
+	command.AddCommand(newLoadCommand(), newLeagueCommand(), newClientCommand())
 	return command
 }
 
