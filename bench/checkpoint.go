@@ -82,8 +82,7 @@ func identify(executable string) (id identity, err error) {
 // servers, runs on a load host, or if secrets were removed from its scenario, whose text is given.
 func (b *bench) resumable(text []byte) bool {
 	stored, _ := os.ReadFile(filepath.Join(b.Dir, result.ScenarioFile))
-	return b.Pairs != nil && b.opts.clientsOn == "" && b.opts.Service == nil && b.opts.Servers == nil &&
-		bytes.Equal(stored, text)
+	return b.Pairs != nil && b.opts.clientsOn == "" && b.opts.Service == nil && bytes.Equal(stored, text)
 }
 
 // unrepairable reports whether a summary has a failure that more rounds cannot remove.

@@ -17,7 +17,6 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/scenario/applies"
-	"github.com/raftmark/raftmark/bench/system"
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
@@ -64,8 +63,6 @@ type Options struct {
 	Insecure bool
 	// Service is the cluster to measure with [scenario.PlacementService].
 	Service *Service
-	// Servers replaces Service for a cluster that the calling program controls.
-	Servers system.Service
 	// SSH and Kubectl replace the ssh and kubectl commands, as in "ssh -F config".
 	SSH, Kubectl string
 	// CalibrateEach is the duration of each calibration step. Default 800 ms, or down to 200 ms with a short budget.

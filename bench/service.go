@@ -46,7 +46,7 @@ func ServiceCommand(command, address string, node uint64) string {
 
 func (o Options) validateService() error {
 	on := o.Scenario.Placement == scenario.PlacementService
-	given := o.Service != nil || o.Servers != nil
+	given := o.Service != nil
 	switch {
 	case on && !given:
 		return fmt.Errorf("service: missing, want its servers (--targets) with placement %s", scenario.PlacementService)
@@ -54,23 +54,17 @@ func (o Options) validateService() error {
 		return fmt.Errorf("service: set, want it left out with placement %s", o.Scenario.Placement)
 	case !on:
 		return nil
-	case o.Servers == nil && o.Service.CACert != "" && len(o.SystemFiles) > 0:
+	case o.Service.CACert != "" && len(o.SystemFiles) > 0:
 		return errors.New("--cacert with --system: set the key tls in the file")
-	case o.Servers == nil:
-		return checkService(o.Scenario, o.controlled())
-	case o.Service != nil:
-		return errors.New("service: set with Servers, want one of the two")
 	}
-
-	return errors.Join(system.Check(o.Servers, faultKinds(o.Scenario)...),
-		checkSize("servers", len(o.Servers.Members()), o.Scenario))
+	return checkService(o.Scenario, o.controlled())
 }
 
 // openService returns the external cluster to measure, and a function that closes the connections to it. The cluster is
 // nil if the benchmark starts its own nodes.
 func (o Options) openService(ctx context.Context, systems descriptions) (system.Service, func(), error) {
 	if o.Service == nil {
-		return o.Servers, func() {}, nil
+		return nil, func() {}, nil
 	}
 	servers, err := o.connect(ctx, systems)
 	if err == nil {

@@ -6,6 +6,5 @@
 //
 // [Run] runs the network study, in which a cell is one load on one network: a round-trip time and a loss rate. A stack
 // is a transport with its settings. One scenario measures the stacks of a cell, interleaved, on an emulated network.
-// Package reports/network renders the cells. The failover comparison in bench/peers/league uses a [Folder] for its own
-// cells.
+// Package reports/network renders the cells.
 package study

@@ -30,8 +30,6 @@ const (
 // Folder is a directory of cells.
 type Folder struct {
 	Path string // created if it is missing
-	// Kept lists the result files to keep in addition to the summary, the manifest and the scenario.
-	Kept []string
 }
 
 // Finished reports whether a cell already has a result for the scenario s that was not invalidated by host noise.
@@ -122,7 +120,7 @@ func (f Folder) Measure(ctx context.Context, cell string, o bench.Options) error
 		interrupted = context.Cause(ctx)
 	}
 
-	kept := append([]string{result.SummaryFile, result.ManifestFile, result.ScenarioFile}, f.Kept...)
+	kept := []string{result.SummaryFile, result.ManifestFile, result.ScenarioFile}
 	if resumable(dir) {
 		if kept, err = fs.Glob(os.DirFS(dir), "*"); err != nil {
 			return err

@@ -12,7 +12,7 @@ import (
 )
 
 // ErrLocked means that another process is running measurements in the same directory. Lock wraps it.
-var ErrLocked = errors.New("in use by another study or league")
+var ErrLocked = errors.New("in use by another study")
 
 // Lock creates the directory and locks it, without waiting. A caller must hold the lock while it measures, because each
 // measurement deletes the working files of the previous one. If the directory has the user's own index.html, the error

@@ -85,12 +85,7 @@ var _ interface {
 func (c *Cluster) Found() []system.Found { return c.found }
 
 // Renewal returns the period of the servers' heartbeat or lease renewal, or 0 if it is unknown.
-func (c *Cluster) Renewal() time.Duration {
-	if p := c.opts.Product; c.opts.Election > 0 && p.RenewalAt != nil {
-		return p.RenewalAt(c.opts.Election)
-	}
-	return c.opts.Product.Renewal
-}
+func (c *Cluster) Renewal() time.Duration { return c.opts.Product.Renewal }
 
 // Client returns a client that finds the serving node automatically.
 func (c *Cluster) Client(clk loadgen.Clock, size connpool.Size) (system.Client, error) {

@@ -33,8 +33,6 @@ type Options struct {
 	Product product.Product
 	// Dir is the parent of the nodes' directories and logs. It must be new or empty.
 	Dir string
-	// Election is the failure-detection timeout; see [product.Place].
-	Election time.Duration
 	// Disks puts each node's directory on its own FUSE disk.
 	Disks bool
 	// SyncDelay is added to every sync on the FUSE disks, also after a power loss. HealDisk removes it.
@@ -113,7 +111,7 @@ func (c *Cluster) launch(ctx context.Context) (err error) {
 		return err
 	}
 
-	place := product.Place{Nodes: c.places(), Election: c.opts.Election, StartWithin: c.opts.StartWithin}
+	place := product.Place{Nodes: c.places(), StartWithin: c.opts.StartWithin}
 	if c.servers, err = c.opts.Product.New(place); err != nil {
 		return err
 	}
