@@ -1,11 +1,8 @@
 package product
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"os/exec"
-	"regexp"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/host/program"
@@ -32,19 +29,3 @@ func (p Product) NotInstalled(h *Host, missing []string) error {
 	}
 	return errors.New(text)
 }
-
-// VersionOf returns a function that runs a program and extracts the first version number from its output.
-func VersionOf(program string, args ...string) func(context.Context) (string, error) {
-	return func(ctx context.Context) (string, error) {
-		out, err := exec.CommandContext(ctx, program, args...).CombinedOutput()
-		if found := versionPattern().Find(out); found != nil {
-			return string(found), nil
-		}
-		if err != nil {
-			return "", fmt.Errorf("%s %s: %w", program, strings.Join(args, " "), err)
-		}
-		return "", fmt.Errorf("%s %s prints no version: %.80q", program, strings.Join(args, " "), out)
-	}
-}
-
-func versionPattern() *regexp.Regexp { return regexp.MustCompile(`\d+\.\d+(\.\d+)*(-[0-9A-Za-z.]+)?`) }

@@ -2,13 +2,10 @@ package product
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"io"
 	"net"
 	"path/filepath"
 	"strconv"
-	"time"
 )
 
 // Node holds the directory and the addresses of one cluster member.
@@ -46,18 +43,3 @@ func (n Node) Path(elements ...string) string {
 
 // Address returns the host:port of Ports[port].
 func (n Node) Address(port int) string { return net.JoinHostPort(n.IP(), strconv.Itoa(n.Ports[port])) }
-
-// Ask connects to a port, sends a request, and reads the reply until the node closes the connection.
-func (n Node) Ask(ctx context.Context, port int, question string) (string, error) {
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", n.Address(port))
-	if err != nil {
-		return "", err
-	}
-	defer func() { _ = conn.Close() }()
-	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now()) })()
-	if _, err := io.WriteString(conn, question); err != nil {
-		return "", err
-	}
-	answer, err := io.ReadAll(conn)
-	return string(answer), err
-}

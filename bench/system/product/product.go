@@ -11,7 +11,7 @@ import (
 
 // Product is a third-party server with leader-based replication.
 type Product struct {
-	// Name is the name of the product's directory, and its value in --servers.
+	// Name is the product's name in results.
 	Name string
 	// Title is the product's official name.
 	Title string
@@ -30,18 +30,6 @@ type Product struct {
 	// Ordered is set if the pipelined commands of a connection must take effect in the order sent. A [Conn] of such a
 	// product is a [Pipeliner].
 	Ordered bool
-	// Tuned briefly lists the settings that the benchmark changes so that a failed leader is detected within
-	// Place.Election. It is empty if the server has no such settings, in which case only its defaults are measured.
-	Tuned string
-	// TimeoutMin is the shortest failure-detection timeout that the server allows; 0 if it has no relevant minimum.
-	TimeoutMin time.Duration
-	// Hardened lists the durability settings that the benchmark changes from the server's defaults. It may be empty.
-	Hardened string
-	// AsShipped returns a variant of the product with the server's default durability settings instead of those in
-	// Hardened. It is nil if there is no such variant.
-	AsShipped func() Product
-	// Documentation is the URL of the server's documentation on durability settings, or "" if it is unknown.
-	Documentation string
 	// LeaderUnknown is set if the server cannot report its leader. Cluster.State then sets Follows for every serving node.
 	LeaderUnknown bool
 	// Routing selects the nodes that receive the load; see [Product.Route]. It is empty without a system file.
@@ -49,9 +37,6 @@ type Product struct {
 	// Renewal is the period of the server's heartbeat or lease renewal, or 0 if it is unknown. Faults are injected at a
 	// random offset within this period.
 	Renewal time.Duration
-	// RenewalAt returns the renewal period for a given nonzero election timeout. It is nil if the period does not depend
-	// on the timeout.
-	RenewalAt func(election time.Duration) time.Duration
 	// Maintenance lists the names of the maintenance tasks; see [Maintainer].
 	Maintenance []string
 	// Position returns "file:line" of a key, such as "read", or of one of Programs. It is nil without a system file.
@@ -66,8 +51,6 @@ const VersionUnknown = "unknown"
 // Place describes where a cluster runs.
 type Place struct {
 	Nodes []Node
-	// Election is the timeout after which an unresponsive leader is replaced. If it is 0, the server's default is used.
-	Election time.Duration
 	// StartWithin is the user's time limit for a start, or 0 if there is none.
 	StartWithin time.Duration
 }

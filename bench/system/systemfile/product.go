@@ -25,7 +25,7 @@ import (
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
-// ElectionVar is the variable that receives [product.Place.Election], in milliseconds, if the file declares it.
+// ElectionVar is the variable in which a file declares its failure-detection timeout, in milliseconds.
 const ElectionVar = "election_timeout"
 
 const (
@@ -60,19 +60,7 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 			version, err := f.findVersion(ctx, s)
 			return cmp.Or(version, product.VersionUnknown), err
 		},
-	}
-
-	_, tunable := all[ElectionVar]
-	if tunable {
-		p.Tuned = ElectionVar
-	}
-
-	p.New = func(place product.Place) (product.Cluster, error) {
-		own := maps.Clone(all)
-		if tunable && place.Election > 0 {
-			own[ElectionVar] = strconv.FormatInt(place.Election.Milliseconds(), 10)
-		}
-		return f.place(own, place)
+		New: func(place product.Place) (product.Cluster, error) { return f.place(all, place) },
 	}
 
 	if p.Promise, err = f.promise.render(s); err != nil {
