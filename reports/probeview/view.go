@@ -47,30 +47,6 @@ func Paths(p *proberecord.Probe) *table.Table {
 	return t
 }
 
-// Summary returns one row for each probe, with the counts of a write at the leader.
-func Summary(probes ...*proberecord.Probe) *table.Table {
-	t := format.Table(
-		"A write at the leader; one row per run, with 95% confidence intervals",
-		1, "system", "fsyncs", "round trips", "waits for the leader's disk", "writes per fsync",
-		"lost on power loss", "run time")
-	for _, p := range probes {
-		own := table.Of(string(p.LeaderDisk))
-		batch := table.Of("")
-		lost := table.Of("")
-		if p.Load != nil {
-			batch = table.Of(writesPerFsync(p.Load))
-		}
-		if loss := p.PowerLoss; loss != nil && loss.Checked > 0 {
-			lost = format.BadIf(loss.Lost > 0, fmt.Sprintf("%d of %d", loss.Lost, loss.Checked))
-		}
-		t.Add(table.Of(p.Label()), cell(p.Write(), proberecord.Fsyncs), cell(p.Write(), proberecord.RoundTrips), own,
-			batch, lost,
-			table.Ofn("%.0f s", p.TookS))
-	}
-
-	return t
-}
-
 func cell(path *proberecord.Path, of proberecord.Delayed) table.Cell {
 	switch c := path.Count(of); {
 	case path.Status != proberecord.Served:

@@ -83,39 +83,3 @@ func (s *Sheet) beside(titles []string, plots []*plot.Plot, height vg.Length) st
 	b.WriteString("</div>\n")
 	return b.String()
 }
-
-// sharedNames adds a row of small plots that together are as wide as a full-width panel. SVG and PNG output uses the
-// plots in unnamed, where only the first plot has row labels. HTML output may stack the plots vertically, so it uses
-// the plots in named, which all have row labels.
-func (s *Sheet) sharedNames(titles []string, unnamed, named []*plot.Plot, height vg.Length) {
-	style := Text(Ink, TextSize-1, false)
-	s.add(row{
-		height: height + style.Font.Size*1.35,
-		draw: func(c draw.Canvas) {
-			const between = vg.Length(14)
-			left, right := s.dataEnds(draw.Crop(c, -Margin, Margin, 0, 0))
-			width := (right - left - between*vg.Length(len(unnamed)-1)) / vg.Length(len(unnamed))
-			for i, p := range unnamed {
-				from := left + vg.Length(i)*(width+between)
-				box := draw.Canvas{
-					Canvas: c.Canvas,
-					Rectangle: vg.Rectangle{
-						Min: vg.Point{X: from, Y: c.Min.Y},
-						Max: vg.Point{X: from + width, Y: c.Min.Y + height},
-					},
-				}
-
-				if i == 0 { // the first plot also covers the row labels
-					box.Min.X = c.Min.X
-				}
-
-				data := p.DataCanvas(box)
-				box.Min.X -= data.Min.X - from
-				box.Max.X += from + width - data.Max.X
-				drawPlot(p, box)
-				c.FillText(style, vg.Point{X: from, Y: c.Max.Y}, titles[i])
-			}
-		},
-		html: func() string { return s.beside(titles, named, height) },
-	})
-}

@@ -43,14 +43,12 @@ func TestFitCoversTheValuesThatAnAxisCanShow(t *testing.T) {
 }
 
 func TestTickLabels(t *testing.T) {
-	wideAxis := Axis{Unit: Milliseconds, Log: true, Min: 10, Max: 50_000}
 	for want, a := range map[string]Axis{
 		"64 B,1 KiB,16 KiB,1 MiB": {Unit: Bytes, Log: true, Min: 50, Max: 2e6},
 		"500 µs,1 ms,2 ms":        {Unit: Milliseconds, Log: true, Min: .5, Max: 2},
 		"0.1,1,10,100,1000":       {Unit: Plain, Log: true, Min: .1, Max: 1000},
 		"0,50,100 ms":             {Unit: Milliseconds, Max: 100, Count: 2, Suffix: " ms"},
 		"0%,50%,100%":             {Unit: Share, Max: 1, Count: 2},
-		"100 ms,10 s":             {Min: wideAxis.Min, Max: wideAxis.Max, Ticks: sparse(wideAxis)},
 	} {
 		var labels []string
 		for _, tick := range a.ticks(a.Min, a.Max) {

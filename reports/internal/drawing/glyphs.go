@@ -21,28 +21,6 @@ func (Diamond) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, at vg.Point) {
 	c.Stroke(path)
 }
 
-// Lozenge is a glyph: a filled diamond.
-type Lozenge struct{}
-
-// DrawGlyph implements draw.GlyphDrawer.
-func (Lozenge) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, pt vg.Point) {
-	r := style.Radius * 1.25
-	c.FillPolygon(style.Color, []vg.Point{
-		{X: pt.X - r, Y: pt.Y}, {X: pt.X, Y: pt.Y + r}, {X: pt.X + r, Y: pt.Y}, {X: pt.X, Y: pt.Y - r},
-	})
-}
-
-// Rightward is a glyph: a right-pointing triangle that marks a lower bound.
-type Rightward struct{}
-
-// DrawGlyph implements draw.GlyphDrawer.
-func (Rightward) DrawGlyph(c *draw.Canvas, style draw.GlyphStyle, pt vg.Point) {
-	c.FillPolygon(style.Color, []vg.Point{
-		{X: pt.X - style.Radius, Y: pt.Y - style.Radius}, {X: pt.X - style.Radius, Y: pt.Y + style.Radius},
-		{X: pt.X + style.Radius, Y: pt.Y},
-	})
-}
-
 // ArrowDown is a glyph: a triangle that marks a fault.
 type ArrowDown struct{}
 

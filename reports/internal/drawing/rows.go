@@ -25,7 +25,6 @@ type Rows struct {
 	Above   bool      // draw each label above its row, so that the data can use the full screen width
 	OwnX    bool      // each panel has its own range
 	Striped bool      // shade every second row
-	Small   bool      // draw all panels side by side, with row labels only on the first; requires a log axis
 }
 
 // RowPanel is one plot of [Rows].
@@ -37,7 +36,6 @@ type RowPanel struct {
 // Row is a labeled group of lanes. All rows of a panel have the same height.
 type Row struct {
 	Label string
-	Note  string // second line of the label; shown only if the label is left of the row
 	Value string // written at the right edge
 	Lanes []Lane
 }
@@ -104,7 +102,7 @@ func (r Rows) Draw(s *Sheet) {
 	shared := r.fit(r.Panels...)
 	columns := min(len(r.Panels), max(1, r.Columns))
 	var titles []string
-	var plots, unnamed []*plot.Plot
+	var plots []*plot.Plot
 	var height vg.Length
 	for i, panel := range r.Panels {
 		x := shared
@@ -115,7 +113,7 @@ func (r Rows) Draw(s *Sheet) {
 			x.Label = ""
 		}
 
-		if columns == 1 && !r.Small {
+		if columns == 1 {
 			if panel.Title != "" {
 				s.Gap(4)
 			}
@@ -126,19 +124,8 @@ func (r Rows) Draw(s *Sheet) {
 
 		p, own := r.plot(panel, x, most)
 		titles, plots, height = append(titles, panel.Title), append(plots, p), max(height, own)
-		if r.Small {
-			p, _ = r.plot(panel, x, most)
-			if i > 0 {
-				p.Y.Tick.Marker = plot.ConstantTicks{}
-			}
-			unnamed = append(unnamed, p)
-		}
 	}
 
-	if len(unnamed) > 0 {
-		s.sharedNames(titles, unnamed, plots, height)
-		return
-	}
 	s.inColumns(titles, plots, columns, height)
 }
 
@@ -187,9 +174,6 @@ func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 	if slices.ContainsFunc(r.Refs, func(ref Ref) bool { return ref.Box && ref.Text != "" }) {
 		y.Max += float64(bandLine)
 	}
-	if r.Small {
-		x.Ticks = sparse(x)
-	}
 
 	p := newFrame(x, y)
 	for i := 1; r.Striped && i < len(panel.Rows); i += 2 {
@@ -213,9 +197,6 @@ func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 	}
 
 	p.Y.Tick.Marker, p.Y.Tick.Label.Color = names, Ink.Light()
-	if r.Small {
-		p.X.Tick.Label.Font.Size = TextSize - 2
-	}
 	if x.Hidden {
 		return p, vg.Length(y.Max) + 8
 	}
@@ -224,15 +205,10 @@ func (r Rows) plot(panel RowPanel, x Axis, count int) (*plot.Plot, vg.Length) {
 
 // names returns the y axis ticks that label a row.
 func (r Rows) names(row Row, at float64) []plot.Tick {
-	const half = float64(TextSize) * .62
-	switch name := format.Arm(row.Label); {
-	case r.Above:
+	if r.Above {
 		return nil
-	case row.Note != "" && !r.Small:
-		return []plot.Tick{{Value: at + half, Label: name}, {Value: at - half, Label: row.Note}}
-	default:
-		return []plot.Tick{{Value: at, Label: name}}
 	}
+	return []plot.Tick{{Value: at, Label: format.Arm(row.Label)}}
 }
 
 // texts draws the value of a row, and also its label if r.Above is set.
@@ -295,23 +271,4 @@ func (item Item) draw(c *draw.Canvas, from, to, y, lane vg.Length) {
 	default:
 		c.FillPolygon(item.color(), Corners(Around((from+to)/2, y, (to-from)/2, half))[:4])
 	}
-}
-
-// sparse returns the ticks of a small panel. It labels only every second decade of a wide range, and omits the labels
-// near the ends, which would collide with the next panel.
-func sparse(a Axis) plot.ConstantTicks {
-	ticks := a.ticks(a.Min, a.Max)
-	decades := math.Log10(a.Max / a.Min)
-	skip := false
-	for i := range ticks {
-		share := math.Log10(ticks[i].Value/a.Min) / decades
-		switch {
-		case ticks[i].Label == "" || decades <= 2:
-		case share < .1 || share > .9 || skip:
-			ticks[i].Label, skip = "", false
-		default:
-			skip = decades > 3
-		}
-	}
-	return ticks
 }
