@@ -84,6 +84,15 @@ func TestReadsShareOnlyARoundThatBeganAfterThem(t *testing.T) {
 	})
 }
 
+func TestRequestThatGetsNoSlotIsRefused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := make(slots, 1)
+		if first, second := s.take(), s.take(); first != nil || clientprocess.Code(second) != driver.CodeUnavailable {
+			t.Errorf("got %v and %v, want a slot and then a definite error", first, second)
+		}
+	})
+}
+
 type fakeConnection struct{ breaker }
 
 func (fakeConnection) close() {}

@@ -44,7 +44,8 @@ type Postgres struct {
 // with a restart, which breaks the pool.
 type primary struct {
 	breaker
-	pool *pgxpool.Pool
+	pool  *pgxpool.Pool
+	slots slots
 }
 
 func (p *primary) close() { go p.pool.Close() }
@@ -87,7 +88,7 @@ func (p *Postgres) dial(ctx context.Context) (*primary, error) {
 	config.MaxConns = postgresConns
 	config.AfterConnect = rejectStandby
 	pool, err := pgxpool.NewWithConfig(context.WithoutCancel(ctx), config)
-	return &primary{breaker: newBreaker(), pool: pool}, err
+	return &primary{breaker: newBreaker(), pool: pool, slots: make(slots, postgresConns)}, err
 }
 
 var errStandby = errors.New("the server is a standby")
@@ -114,6 +115,11 @@ func (p *Postgres) Handle(ctx context.Context, m driver.Message) (*string, error
 	if err != nil {
 		return nil, err
 	}
+	if err := to.slots.take(); err != nil {
+		return nil, err
+	}
+	defer to.slots.release()
+
 	conn, err := to.pool.Acquire(ctx)
 	if err != nil {
 		to.markBroken()

@@ -24,6 +24,8 @@ const (
 	parent = "/raftmark"
 	// sessionTimeout is how long the ensemble keeps the session of a client that it does not hear from.
 	sessionTimeout = 10 * time.Second
+	// outstandingMax is the default globalOutstandingLimit, above which a server stops reading requests.
+	outstandingMax = 1000
 	// knownMax limits the keys that a client remembers to exist.
 	knownMax = 1 << 22
 
@@ -57,6 +59,10 @@ func (z *ZooKeeper) Handle(ctx context.Context, m driver.Message) (value *string
 	if err != nil {
 		return nil, err
 	}
+	if err := s.slots.take(); err != nil {
+		return nil, err
+	}
+	defer s.slots.release()
 
 	path := parent + "/" + url.PathEscape(m.Key)
 	switch m.Type {
@@ -154,6 +160,7 @@ func (z *ZooKeeper) warmUp(s *session) error {
 type session struct {
 	breaker
 	conn  *zk.Conn
+	slots slots
 	syncs barrier
 }
 
@@ -175,7 +182,7 @@ func (z *ZooKeeper) dial(ctx context.Context) (*session, error) {
 		return socket, nil
 	}
 
-	s := &session{breaker: newBreaker()}
+	s := &session{breaker: newBreaker(), slots: make(slots, outstandingMax)}
 	established := make(chan struct{})
 	observe := func(e zk.Event) {
 		if e.State == zk.StateHasSession {

@@ -21,7 +21,7 @@ files:
       initLimit={{if election_timeout < 1000}}200{{else if election_timeout < 4000}}20{{else}}5{{end}}
       minSessionTimeout=4000
       maxSessionTimeout=40000
-      dataDir=data
+      dataDir=./data
       clientPortAddress={{listen}}
       clientPort={{client.port}}
       admin.enableServer=false
@@ -31,7 +31,7 @@ files:
       {{end}}
 start: >
   java -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dorg.slf4j.simpleLogger.showDateTime=true
-  -cp {{classpath}} org.apache.zookeeper.server.quorum.QuorumPeerMain zoo.cfg
+  -cp {{classpath}} org.apache.zookeeper.server.quorum.QuorumPeerMain ./zoo.cfg
 client: raftmark-peers client zookeeper
 cas: {message: cas}
 form: [{for: each, message: warm_up}] # until the JVM has compiled the write path, it is far slower than in production
