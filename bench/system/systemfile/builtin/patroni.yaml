@@ -100,10 +100,12 @@ sidecars: [sh start.sh]
 client: raftmark-peers client postgres --user raftmark
 cas: {message: cas}
 leader: {message: role, leads: json.value == "primary", follows: json.value == "streaming"}
-ready: # In synchronous mode, Patroni promotes only a standby that it has recorded as synchronous.
-  port: api
-  http: GET /cluster
-  ok: durability == "shipped" or json.members.role=sync_standby
+# In synchronous mode, Patroni promotes only a standby that it has recorded. Polling its own API would slow the node down.
+ready:
+  port: etcd
+  http: POST /v3/kv/range
+  body: '{"key": "L3NlcnZpY2UvcmFmdG1hcmsvc3luYw==", "serializable": true}' # /service/raftmark/sync
+  ok: durability == "shipped" or json.kvs.0.value | unbase64 matches 'sync_standby":\s*"'
 disclose:
   features: >
     is a relational database with SQL, transactions and indexes, whose failover is designed to tolerate stalls of several
