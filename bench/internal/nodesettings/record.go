@@ -31,6 +31,8 @@ func (all *Record) add(node uint64, config map[string]string, s *server.RuntimeS
 	i := slices.IndexFunc(all.Groups, func(g result.NodeSettings) bool {
 		return maps.Equal(g.Config, own.Config) && maps.Equal(g.Runtime, own.Runtime)
 	})
+
+	all.Groups = slices.Clone(all.Groups) // a checkpoint may share the groups
 	if i < 0 {
 		i, all.Groups = len(all.Groups), append(all.Groups, own)
 	}
