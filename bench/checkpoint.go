@@ -22,9 +22,9 @@ import (
 )
 
 // Bounds on the decompressed parts of a checkpoint.
-const checkpointHeaderMax, checkpointStateMax = 1 << 20, 4 << 30
+const checkpointHeaderMax, checkpointRecordsMax = 1 << 20, 4 << 30
 
-// checkpoint is the content of [result.CheckpointFile], which is gzip of one line of JSON and then State.
+// checkpoint is the content of [result.CheckpointFile], which is gzip of one line of JSON and then the records.
 type checkpoint struct {
 	identity
 	experiment.Checkpoint
@@ -34,6 +34,8 @@ type checkpoint struct {
 	Profile bool
 
 	Finished time.Time // as in the manifest, which ties the checkpoint to its result
+
+	records []byte // see [experiment.Experiment.WriteRecords]
 }
 
 // identity is what all rounds of a result have in common, in addition to the scenario.
@@ -116,9 +118,7 @@ func (b *bench) writeCheckpoint(s result.Summary) error {
 
 	var data bytes.Buffer
 	zip := gzip.NewWriter(&data)
-	err := json.NewEncoder(zip).Encode(c)
-	_, stateErr := zip.Write(c.State)
-	if err := errors.Join(err, stateErr, zip.Close()); err != nil {
+	if err := errors.Join(json.NewEncoder(zip).Encode(c), b.WriteRecords(zip), zip.Close()); err != nil {
 		return fmt.Errorf("write %s: %w", result.CheckpointFile, err)
 	}
 	return b.Writer.WriteAttachment(result.CheckpointFile, data.Bytes())
@@ -149,6 +149,6 @@ func readCheckpoint(dir string, finished time.Time) (c checkpoint, err error) {
 		return c, errors.New("the file belongs to another result")
 	}
 
-	c.State, err = io.ReadAll(io.LimitReader(data, checkpointStateMax))
+	c.records, err = io.ReadAll(io.LimitReader(data, checkpointRecordsMax))
 	return c, err
 }

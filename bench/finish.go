@@ -37,9 +37,8 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 		e.extended = b.Last != nil && b.Last.Rounds > e.Rounds
 	}
 
-	var rewindErr error
 	if (interrupted && b.Pairs != nil) || errors.Is(failed, experiment.ErrDiskFull) {
-		rewindErr = b.rewind()
+		b.rewind()
 	}
 	if b.Hosts != nil {
 		_ = b.Hosts.Busy(b.manifest.Hosts) // a disconnected host has already failed the run
@@ -49,7 +48,6 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	outcome.Summary = b.conclude(interrupted, failed)
 	outcome.Noisy = noisy(outcome.Summary)
 	err := errors.Join(
-		rewindErr,
 		b.write(outcome.Summary, b.Ops, b.Intervals),
 		b.Writer.WriteManifest(b.manifest), // only now is a provisional result replaced
 		b.trim(),

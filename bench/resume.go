@@ -119,13 +119,18 @@ func (e *earlier) checkIdentity(executable string) error {
 		id.Nodes = e.Nodes
 	}
 
+	// A ratio of rounds from two builds would mix the change of the build into that of the configuration.
+	if id.Build != e.Build {
+		return fmt.Errorf("the build differs: the result was measured by raftmark %s (executable SHA-256 %s); "+
+			"resume it with that executable, or start a new comparison", e.Manifest.Version, short(e.Build))
+	}
+
 	was := e.Manifest.Environment
 	is := hostinfo.Environment(e.Dir, was.Placement)
 	for _, c := range []struct {
 		name    string
 		was, is any
 	}{
-		{"the build differs: the SHA-256 of the executable", short(e.Build), short(id.Build)},
 		{"the build differs: the SHA-256 of the nodes' executable", short(e.Nodes), short(id.Nodes)},
 		{"the host differs: the hash of its name and machine ID", short(e.Host), short(id.Host)},
 		{"the host differs: its kernel", was.Kernel, is.Kernel},
@@ -186,6 +191,9 @@ func short(sum string) string { return fmt.Sprintf("%.16s", sum) }
 
 // checkOptions returns an error unless o continues the same experiment.
 func (e *earlier) checkOptions(o Options) error {
+	if err := e.checkIdentity(o.Executable); err != nil {
+		return err
+	}
 	if used := scenario.Duration(e.Used); o.Scenario.Budget <= used {
 		return fmt.Errorf("budget %v: must exceed the %v that the result has used", o.Scenario.Budget, used)
 	}
@@ -208,10 +216,7 @@ func (e *earlier) checkOptions(o Options) error {
 		return cmp.Or(err, fmt.Errorf("--hosts%s, --system and their options must be as at first, with unchanged files",
 			e.hostNames()))
 	}
-	if err := e.checkPrograms(o.Scenario); err != nil {
-		return err
-	}
-	return e.checkIdentity(o.Executable)
+	return e.checkPrograms(o.Scenario)
 }
 
 // resume continues the experiment in a hidden subdirectory of its result, and then replaces all files together.
@@ -306,7 +311,7 @@ func (b *bench) measureMore(ctx context.Context, e *earlier) error {
 	if err := b.resumeSystems(ctx); err != nil {
 		return err
 	}
-	if err := b.Restore(&e.Checkpoint); err != nil {
+	if err := b.Resume(&e.Checkpoint, bytes.NewReader(e.records)); err != nil {
 		return err
 	}
 

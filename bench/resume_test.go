@@ -201,7 +201,7 @@ func TestInterruptionKeepsARoundWithASafetyViolation(t *testing.T) {
 	b := &bench{Experiment: &experiment.Experiment{Last: &experiment.Checkpoint{Rounds: 1}}}
 	b.AddArm(scenario.Arm{Name: "a"})
 	b.Arms[0].Report(finding.NotLinearizable, 2, nil)
-	if err := b.rewind(); err != nil || b.rewound || len(b.Arms[0].Findings) != 1 {
-		t.Errorf("got the error %v and the findings %v, want the violation", err, b.Arms[0].Findings)
+	if b.rewind(); b.rewound || len(b.Arms[0].Findings) != 1 {
+		t.Errorf("got the findings %v, want the violation", b.Arms[0].Findings)
 	}
 }

@@ -14,17 +14,17 @@ import (
 )
 
 // rewind discards the measurements of the round that was cut short, unless it is the first or violates safety.
-func (b *bench) rewind() error {
+func (b *bench) rewind() {
 	if b.Last == nil {
-		return nil
+		return
 	}
 	evidence := func(f result.Finding) bool { return experiment.Unsafe(f) && (f.Run == 0 || f.Run > b.Last.Rounds) }
 	if slices.ContainsFunc(b.Arms, func(a *experiment.Arm) bool { return slices.ContainsFunc(a.Findings, evidence) }) {
-		return nil
+		return
 	}
-	err := b.Restore(b.Last)
-	b.rewound = err == nil
-	return err
+
+	b.Undo()
+	b.rewound = true
 }
 
 // trim removes the round that rewind discarded from the files that were written during the runs. All files of the
@@ -92,7 +92,7 @@ func (b *bench) replaceStream(name string, trimmed stream) error {
 func (b *bench) copyStreams(r *result.Result) error {
 	ends := map[string]time.Duration{}
 	for _, arm := range b.Arms {
-		ends[arm.Name] = arm.End()
+		ends[arm.Name] = arm.End
 	}
 
 	for row, err := range r.Ops() {

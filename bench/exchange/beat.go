@@ -131,9 +131,9 @@ func (b *beats) result(o Beat, lasted time.Duration, moved int64, snapshots []ti
 	defer b.mu.Unlock()
 
 	r := &beatResult{Sent: len(b.sent), LastedNs: int64(lasted), BackgroundBytes: moved}
-	took := newHistogram()
-	lag := newHistogram()
-	late := newHistogram()
+	took := NewHistogram()
+	lag := NewHistogram()
+	late := NewHistogram()
 	for i := range b.sent {
 		due := time.Duration(i) * o.Every
 		record(lag, b.sent[i]-due)

@@ -16,7 +16,8 @@ import (
 // histogramMax is the highest trackable value, in nanoseconds.
 const histogramMax = int64(time.Minute)
 
-func newHistogram() *hdrhistogram.Histogram { return hdrhistogram.New(100, histogramMax, 3) }
+// NewHistogram returns an empty histogram of nanoseconds, like those that a [Pair] returns.
+func NewHistogram() *hdrhistogram.Histogram { return hdrhistogram.New(100, histogramMax, 3) }
 
 // record records d, clamped to between 100 ns and one minute.
 func record(h *hdrhistogram.Histogram, d time.Duration) {
@@ -57,7 +58,7 @@ func (e *end) newLoop(message raft.Message, inFlight int) *loop {
 		number:    e.loads,
 		done:      make(chan struct{}),
 		sent:      make([]time.Duration, inFlight),
-		histogram: newHistogram(),
+		histogram: NewHistogram(),
 	}
 }
 

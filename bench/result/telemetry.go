@@ -13,7 +13,7 @@ import (
 // TelemetryFile holds the measurements from which raftmark explain and the report derive their diagnosis.
 const TelemetryFile = "telemetry.json.gz"
 
-// CheckpointFile holds the state from which the same build adds rounds to a result. Its format is private.
+// CheckpointFile holds the records from which the same build adds rounds to a result. Its format is private.
 const CheckpointFile = "checkpoint.gz"
 
 // ProfileSuffix is the suffix of the nodes' CPU profiles.

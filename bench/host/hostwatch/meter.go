@@ -28,7 +28,7 @@ func (s Span) Length() time.Duration { return s.To - s.From }
 // Sample describes the host during a span.
 type Sample struct {
 	Span
-	Host   Host    `json:"-"`
+	Host   Host    `json:",omitzero"`
 	CPUs   int     // number of CPUs that the benchmark may use
 	Others float64 // fraction of the allowed CPUs that other processes used
 	Own    float64 // fraction used by the benchmark's own processes

@@ -37,9 +37,16 @@ func stillRises(levels []throughput) bool {
 // growth decides which of the levels of capacity.clients_max are measured. The first run to reach a level decides, so
 // that all arms and rounds have the same levels. It is safe for concurrent use.
 type growth struct {
-	mu      sync.Mutex   `memento:"-"`
+	mu      sync.Mutex
 	fastest []throughput // by level, the maximum over the runs so far
-	decided map[int]bool // by level
+	// decided is complete once a run has finished, so a checkpoint does not need the throughputs behind it.
+	decided []decision
+}
+
+// decision says whether a level is measured.
+type decision struct {
+	Level    int
+	Included bool
 }
 
 // observe records the throughput of a run at a level, counted from 0.
@@ -59,13 +66,13 @@ func (g *growth) includes(level int) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
-	if g.decided == nil {
-		g.decided = map[int]bool{}
+	if i := slices.IndexFunc(g.decided, func(d decision) bool { return d.Level == level }); i >= 0 {
+		return g.decided[i].Included
 	}
-	if _, ok := g.decided[level]; !ok {
-		g.decided[level] = stillRises(g.fastest)
-	}
-	return g.decided[level]
+
+	included := stillRises(g.fastest)
+	g.decided = append(g.decided, decision{Level: level, Included: included})
+	return included
 }
 
 // concurrencyLimit returns a warning if more clients may reach a higher throughput. fastestUs is the minimum service

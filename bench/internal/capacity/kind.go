@@ -27,14 +27,18 @@ type Kind struct {
 
 // armRuns holds the levels and the rates of each run of an arm.
 type armRuns struct {
-	points  [][]result.ClosedPoint
-	rates   [][]result.OpenPoint
-	fastest time.Duration // the minimum service time
+	Points  [][]result.ClosedPoint
+	Rates   [][]result.OpenPoint
+	Fastest time.Duration // the minimum service time
 }
 
 // New returns the Kind for an experiment.
 func New(e *experiment.Experiment) *Kind {
-	k := &Kind{arms: experiment.Each(e, func(*experiment.Arm) *armRuns { return &armRuns{fastest: loadgen.Forever} })}
+	k := &Kind{arms: experiment.TrackEach[armRuns](e)}
+	for _, runs := range k.arms {
+		runs.Fastest = loadgen.Forever
+	}
+	experiment.Track(e, &k.growth.decided)
 	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &levels{Run: r, kind: k} })
 	return k
 }
@@ -100,7 +104,7 @@ func (r *levels) KeepsAllOps(time.Duration) bool { return false }
 // Record adds the levels of the run to its arm. It omits an unfinished run, unless it is the first.
 func (r *levels) Record(m *run.Measurement, arm *experiment.Arm) run.Notes {
 	runs := r.kind.arms[arm]
-	if len(r.points) == 0 || (!r.finished && len(runs.points) > 0) {
+	if len(r.points) == 0 || (!r.finished && len(runs.Points) > 0) {
 		return run.Notes{}
 	}
 
@@ -109,8 +113,8 @@ func (r *levels) Record(m *run.Measurement, arm *experiment.Arm) run.Notes {
 		r.points[i].Disturbed = r.points[i].Disturbed || len(host.Foreign()) > 0
 	}
 
-	runs.points = append(runs.points, r.points)
-	runs.fastest = min(runs.fastest, r.fastest(m))
+	runs.Points = append(runs.Points, r.points)
+	runs.Fastest = min(runs.Fastest, r.fastest(m))
 	r.kind.AddMeasured(host)
 	for _, p := range r.points {
 		if r.kind.Pairs == nil {
@@ -120,7 +124,7 @@ func (r *levels) Record(m *run.Measurement, arm *experiment.Arm) run.Notes {
 	}
 
 	if len(r.rates) > 0 {
-		runs.rates = append(runs.rates, r.recordRates(m.Host, arm))
+		runs.Rates = append(runs.Rates, r.recordRates(m.Host, arm))
 	}
 	return run.Notes{Windows: r.windows}
 }
@@ -141,9 +145,9 @@ func (r *levels) fastest(m *run.Measurement) time.Duration {
 // Summarise adds the levels to the common cluster summary.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
 	findings := k.SummariseClusters(arm, sum)
-	sum.ClosedRuns = k.arms[arm].points
+	sum.ClosedRuns = k.arms[arm].Points
 	sum.Closed = result.ClosedMedians(sum.ClosedRuns)
-	sum.OpenRuns = k.arms[arm].rates
+	sum.OpenRuns = k.arms[arm].Rates
 	sum.Open = result.OpenMedians(sum.OpenRuns)
 	for _, p := range sum.Closed {
 		sum.Connections.Add(p.Connections)
@@ -151,7 +155,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 	if len(sum.Closed) == 0 {
 		findings = append(findings, result.NewFinding(finding.NothingMeasured, 0, nil))
 	}
-	findings = append(findings, concurrencyLimit(sum.Closed, float64(k.arms[arm].fastest.Microseconds()))...)
+	findings = append(findings, concurrencyLimit(sum.Closed, float64(k.arms[arm].Fastest.Microseconds()))...)
 	return slices.Concat(findings, generatorLimits(sum.Closed, runtime.GOMAXPROCS(0)))
 }
 

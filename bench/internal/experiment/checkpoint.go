@@ -2,61 +2,108 @@ package experiment
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"io"
 	"slices"
 	"time"
-
-	"github.com/raftmark/raftmark/bench/internal/memento"
 )
 
-// Checkpoint is the state of a comparison after a complete round. An experiment continues only from
-// there, because the runs of a round are compared with each other and must be close in time.
+// Checkpoint describes the last complete round of a comparison. An experiment continues only from there, because the
+// runs of a round are compared with each other and must be close in time.
 type Checkpoint struct {
 	Rounds int           // the number of complete rounds
 	Next   []string      // the arms of the next round
 	Took   time.Duration // the length of the last round
-	State  []byte        `json:"-"` // everything that the arms and the kind have accumulated
 }
 
-// state returns the arguments for package memento.
-func (e *Experiment) state() (shared, roots []any) {
-	shared = []any{e, e.Host, e.Progress}
-	roots = []any{e.Kind, &e.Measured}
-	for _, arm := range e.Arms {
-		shared = append(shared, arm)
-		roots = append(roots, arm, &arm.Scenario.Runs)
-	}
-	return shared, roots
+// tracked is a variable that [Track] has registered.
+type tracked struct {
+	keep, undo func()
+	kept       any // points to the variable's value after the last complete round
+}
+
+// Track makes a variable part of the experiment's checkpoints. A checkpoint is a shallow copy, so its cost does not
+// grow with the records, and undoing a round drops what that round has appended.
+//
+// T must be plain data that JSON preserves. Runs may assign its fields and append to its slices. They must not modify
+// an element that an earlier round has appended, so T cannot use a map to accumulate.
+func Track[T any](e *Experiment, records *T) {
+	kept := new(T)
+	e.tracked = append(e.tracked, tracked{
+		keep: func() { *kept = *records },
+		undo: func() { *records = *kept },
+		kept: kept,
+	})
+}
+
+// TrackEach returns an empty, tracked T for each arm.
+func TrackEach[T any](e *Experiment) map[*Arm]*T {
+	return Each(e, func(*Arm) *T {
+		records := new(T)
+		Track(e, records)
+		return records
+	})
 }
 
 // checkpoint sets e.Last after a round of a comparison, unless an interruption may have cut that round short. Without a
 // budget, it only serves a later round that fills the disk.
 func (e *Experiment) checkpoint(ctx context.Context, number int, next []*Arm, took time.Duration) {
 	compares := len(e.Arms) > 1 && e.Scenario.Safety == nil
-	if !compares || (e.Pairs == nil && len(next) == 0) || e.Kind == nil || ctx.Err() != nil {
+	if !compares || (e.Pairs == nil && len(next) == 0) || ctx.Err() != nil {
 		return
 	}
-	shared, roots := e.state()
-	state, err := memento.Save(shared, roots...)
-	e.Last = &Checkpoint{Rounds: number, Next: names(next), Took: took, State: state}
-	if err != nil {
-		e.Last = nil
-		e.Progress.NoteFailure("round %d has no checkpoint: %v", number, err)
+
+	e.Last = &Checkpoint{Rounds: number, Next: names(next), Took: took}
+	for _, t := range e.tracked {
+		t.keep()
 	}
 }
 
-// Restore returns the experiment to a checkpoint, after which [Experiment.EachRound] continues.
-func (e *Experiment) Restore(c *Checkpoint) error {
-	e.Last = c
+// Undo drops the records after e.Last, which must not be nil.
+func (e *Experiment) Undo() {
 	e.Final = nil
-	shared, roots := e.state()
-	if err := memento.Restore(c.State, shared, roots...); err != nil {
-		return fmt.Errorf("restore round %d: %w", c.Rounds, err)
+	for _, t := range e.tracked {
+		t.undo()
+	}
+}
+
+// Kept returns pointers to copies of the tracked variables, as they were at e.Last.
+func (e *Experiment) Kept() (all []any) {
+	for _, t := range e.tracked {
+		all = append(all, t.kept)
+	}
+	return all
+}
+
+// WriteRecords writes the records of the rounds up to e.Last, as one line of JSON per tracked variable.
+func (e *Experiment) WriteRecords(w io.Writer) error {
+	lines := json.NewEncoder(w)
+	for _, kept := range e.Kept() {
+		if err := lines.Encode(kept); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// FitNextRound prepares a restored experiment for a new deadline. If the next round does not fit, its runs are short.
+// Resume gives a new experiment the records that [Experiment.WriteRecords] wrote at c, for the same scenario.
+// [Experiment.EachRound] then continues with the next round.
+func (e *Experiment) Resume(c *Checkpoint, records io.Reader) error {
+	lines := json.NewDecoder(records)
+	lines.DisallowUnknownFields()
+	for _, kept := range e.Kept() {
+		if err := lines.Decode(kept); err != nil {
+			return fmt.Errorf("read the records of %d rounds: %w", c.Rounds, err)
+		}
+	}
+
+	e.Last = c
+	e.Undo()
+	return nil
+}
+
+// FitNextRound prepares a resumed experiment for a new deadline. If the next round does not fit, its runs are short.
 // Even a small budget has time for one such round.
 func (e *Experiment) FitNextRound() {
 	_, arms := e.firstRound()
@@ -65,9 +112,9 @@ func (e *Experiment) FitNextRound() {
 	}
 	var round time.Duration
 	for _, arm := range arms {
-		took, known := arm.took[arm.SteadyOnly]
+		took := *arm.took()
 		round += took
-		if !known {
+		if took == 0 {
 			round = e.Last.Took
 			break
 		}

@@ -7,6 +7,12 @@
 //
 // The runs of a round have the same seed. In the network lab, the nth packet of a link therefore has the same fate.
 //
+// # Checkpoints
+//
+// Runs only append plain records, and a summary is a function of them. Each variable that holds such records is
+// registered with [Track]. [Experiment.Undo] drops those of an unfinished round, and [Experiment.WriteRecords] stores
+// the rest, from which [Experiment.Resume] continues.
+//
 // # Interleaved slices
 //
 // The runs of a round execute concurrently, and each passes its [Load] to [Participant.TakeTurns], in a balanced order.

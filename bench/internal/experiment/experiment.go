@@ -65,12 +65,12 @@ type Experiment struct {
 	Deadline time.Duration
 	// Final lists the arms that were still being measured when the budget ran out.
 	Final []string
-	// Last is the state after the last complete round of a comparison. It is nil before the first.
+	// Last is the last complete round of a comparison. It is nil before the first.
 	Last *Checkpoint
 	// Idle, if set, is called before a run, while no load runs and the arms hold only runs that will be kept.
 	Idle func()
-	// Kind points to the state that the kind of experiment accumulates outside of Arms.
-	Kind any
+
+	tracked []tracked
 }
 
 // Paired reports whether the arms are compared round by round. A disturbed round then stays in the sample.
@@ -175,46 +175,62 @@ func (e *Experiment) leaveHosts(name string, keep bool, runErr error) error {
 	return runErr
 }
 
-// Arm accumulates the records of one arm's runs, for the result files that several kinds of experiment share.
-// Timestamps use the arm's clock; see [observe.Clock].
+// Arm is one of the configurations that an experiment measures.
 type Arm struct {
-	scenario.Arm `memento:"-"`
+	scenario.Arm
 	// Product is the system under test that the arm's system file defines, or nil if there is no system file.
-	Product *product.Product `memento:"-"`
+	Product *product.Product
+
+	Records
+	plan
 
 	suffix string // makes the file name unique
 
 	Clock observe.Clock // for the current run
-	end   time.Duration // end of the last run
+	// KeepData is set by a run to keep the nodes' logs and data in the result directory.
+	KeepData bool
+	// HostLostIn is the run that failed after a host was lost, or 0.
+	HostLostIn int
+	// Participant is set during a run that takes turns with those of other arms.
+	Participant *Participant
+}
 
+// Records holds what the runs of an arm append to the result files that several kinds of experiment share. Timestamps
+// use the arm's clock; see [observe.Clock].
+type Records struct {
 	Trials    []result.Trial
 	Timeline  []result.TimelineBin
 	Events    []result.Event
 	Stages    []result.StageRow
 	Followers []result.FollowerStageRow
 	Chains    []result.LogChain
+	Findings  []result.Finding // Finding.Arm is filled in later
 
-	Findings []result.Finding // Finding.Arm is filled in later
-
+	End time.Duration // of the last run
 	// Disturbed is set if too little undisturbed time remains in the steady phases, so that absolute numbers cover all of
 	// it.
 	Disturbed bool
+	Placing   Placing
+}
 
-	Placing Placing
-
-	// KeepData is set by a run to keep the nodes' logs and data in the result directory.
-	KeepData bool
-	// HostLostIn is the run that failed after a host was lost, or 0.
-	HostLostIn int `memento:"-"`
-	// Participant is set during a run that takes turns with those of other arms.
-	Participant *Participant `memento:"-"`
-	// sliced is what the earlier rounds in slices have shown.
-	sliced sliceHistory
-	// long makes the next run long enough to show rare stalls; see [analysis.LongRunOperations].
-	long bool
-	// SteadyOnly tells the next run to skip its fault trials.
+// plan is what the earlier rounds have decided about an arm's next run.
+type plan struct {
+	// Sliced is what the rounds in slices have shown.
+	Sliced sliceHistory
+	// Long makes the run long enough to show rare stalls; see [analysis.LongRunOperations].
+	Long bool
+	// SteadyOnly tells the run to skip its fault trials.
 	SteadyOnly bool
-	took       map[bool]time.Duration // length of the last run, by SteadyOnly
+	// Took and TookSteadyOnly are the lengths of the last run of each sort, or 0 if there was none.
+	Took, TookSteadyOnly time.Duration
+}
+
+// took returns the length of the last run that was like the next one.
+func (p *plan) took() *time.Duration {
+	if p.SteadyOnly {
+		return &p.TookSteadyOnly
+	}
+	return &p.Took
 }
 
 // QuotableStages returns the stage traces, in which those of the steady phase are the ones that absolute numbers cover.
@@ -228,7 +244,7 @@ func (a *Arm) QuotableStages() []result.StageRow {
 // ScenarioOfRun returns the scenario of the arm's next run.
 func (a *Arm) ScenarioOfRun() scenario.Scenario {
 	s := a.Scenario
-	if a.long {
+	if a.Long {
 		const margin = 1.05 // for random arrivals
 		seconds := margin * analysis.LongRunOperations / float64(s.Load.Rate)
 		s.Steady = max(s.Steady, scenario.Duration(seconds*float64(time.Second)))
@@ -242,7 +258,7 @@ func (a *Arm) expected() time.Duration {
 	if scenario.Pausable(a.Scenario) {
 		leadIns = 1 + 2.0/shortSliceLeads
 	}
-	return a.took[a.SteadyOnly] + time.Duration(leadIns*float64(a.ScenarioOfRun().Steady-a.Scenario.Steady))
+	return *a.took() + time.Duration(leadIns*float64(a.ScenarioOfRun().Steady-a.Scenario.Steady))
 }
 
 // Report adds a finding with the default severity for its code.
@@ -262,7 +278,7 @@ func Unsafe(f result.Finding) bool { return f.Severity == result.SeverityUnsafe 
 
 // NewArm returns an arm without runs.
 func NewArm(a scenario.Arm) *Arm {
-	return &Arm{Arm: a, Clock: observe.Clock{Name: a.Name}, took: map[bool]time.Duration{}}
+	return &Arm{Arm: a, Clock: observe.Clock{Name: a.Name}}
 }
 
 // Each returns a map from each arm to of(arm).
@@ -276,12 +292,9 @@ func Each[T any](e *Experiment, of func(*Arm) T) map[*Arm]T {
 
 // Follow appends a run to the arm's timeline. from is the start of the run on the host's clock.
 func (a *Arm) Follow(from, length time.Duration) {
-	a.Clock = a.Clock.Next(from, a.end)
-	a.end += length
+	a.Clock = a.Clock.Next(from, a.End)
+	a.End += length
 }
-
-// End returns the end of the last run, on the arm's clock.
-func (a *Arm) End() time.Duration { return a.end }
 
 // AddArm adds an arm without runs. Its file name differs from those of the others, even if case is ignored.
 func (e *Experiment) AddArm(a scenario.Arm) {
@@ -291,6 +304,10 @@ func (e *Experiment) AddArm(a scenario.Arm) {
 		arm.suffix = fmt.Sprintf("-%d", n)
 	}
 	e.Arms = append(e.Arms, arm)
+
+	Track(e, &arm.Records)
+	Track(e, &arm.plan)
+	Track(e, &arm.Scenario.Runs)
 }
 
 // fileNameMax leaves space for a prefix and an extension within the 255 bytes that file systems allow.

@@ -71,7 +71,7 @@ func (e *Experiment) wholeRuns(arms []*Arm) string {
 // If slices mislead, the round is tried once more, because the cause is often transient. After a second failure, the
 // arms get whole runs for one round, and for twice as many each time that slices fail again.
 func (e *Experiment) runInSlices(ctx context.Context, arms []*Arm, number int, run RunFunc) ([]*Arm, error) {
-	waits := func(a *Arm) bool { return number < a.sliced.resumeAt }
+	waits := func(a *Arm) bool { return number < a.Sliced.ResumeAt }
 	if !scenario.WantsSlices(e.Scenario) || len(arms) < 2 || slices.ContainsFunc(arms, waits) {
 		return arms, nil
 	}
@@ -97,13 +97,13 @@ func (e *Experiment) runInSlices(ctx context.Context, arms []*Arm, number int, r
 		g.recordDiscard(number)
 		failures++
 		if failures > 1 {
-			return e.fallBack(pending, number, why, func(a *Arm) int { return 1 << a.sliced.fallbacks }), nil
+			return e.fallBack(pending, number, why, func(a *Arm) int { return 1 << a.Sliced.Fallbacks }), nil
 		}
 		e.Progress.Round("repeating round %d, because slices would mislead: %s", number, why)
 	}
 
 	for _, arm := range arms {
-		arm.sliced.fallbacks = 0
+		arm.Sliced.Fallbacks = 0
 	}
 	return nil, nil
 }
@@ -111,8 +111,8 @@ func (e *Experiment) runInSlices(ctx context.Context, arms []*Arm, number int, r
 // fallBack changes the arms to whole runs for a number of rounds, and returns them.
 func (e *Experiment) fallBack(arms []*Arm, number int, why string, rounds func(*Arm) int) []*Arm {
 	for _, arm := range arms {
-		arm.sliced.resumeAt = number + rounds(arm)
-		arm.sliced.fallbacks++
+		arm.Sliced.ResumeAt = number + rounds(arm)
+		arm.Sliced.Fallbacks++
 		arm.Report(finding.WholeRuns, 0, finding.Values{"round": number, finding.Detail: why})
 	}
 	if len(arms) > 0 {
@@ -227,7 +227,7 @@ func (s *Participant) TakeTurns(l Load) (complete bool, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
-	l.history = &s.arm.sliced
+	l.history = &s.arm.Sliced
 	s.load = &l
 	s.err = nil
 	g.waiting = append(g.waiting, s)

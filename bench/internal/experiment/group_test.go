@@ -265,10 +265,10 @@ func TestResumedRoundIsShortIfALongOneDoesNotFit(t *testing.T) {
 		e := newBudgetedExperiment(t, budget, nil)
 		e.Last = &Checkpoint{Rounds: 2, Next: names(e.Arms), Took: time.Hour} // that round was long too
 		for _, arm := range e.Arms {
-			arm.Scenario.Load.Rate, arm.long, arm.took[false] = 100, true, time.Minute
+			arm.Scenario.Load.Rate, arm.Long, arm.Took = 100, true, time.Minute
 		}
 		e.FitNextRound()
-		if err := e.Afford(3, expected(e.Arms)); err != nil || e.Arms[0].long != want {
+		if err := e.Afford(3, expected(e.Arms)); err != nil || e.Arms[0].Long != want {
 			t.Errorf("budget %v: got the error %v, want a round that fits, and is long: %v", budget, err, want)
 		}
 		if left := e.Deadline - e.Clock.Now(); left > max(budget, 5*time.Minute) {

@@ -212,8 +212,8 @@ func (e *Experiment) runTogether(
 	took := time.Since(started) / time.Duration(len(arms))
 	for i, arm := range arms {
 		e.Progress.EndRun(took)
-		if !arm.long {
-			arm.took[arm.SteadyOnly] = took
+		if !arm.Long {
+			*arm.took() = took
 		}
 		if again[i] {
 			e.Progress.OneMore()
@@ -235,7 +235,7 @@ func expected(arms []*Arm) (sum time.Duration) {
 // lengthen makes the next runs long under the conditions where a pair needs that, as far as the budget allows.
 func (e *Experiment) lengthen(arms []*Arm, open []result.Pair) {
 	for _, arm := range arms {
-		arm.long = false
+		arm.Long = false
 	}
 	for _, group := range e.groups(arms) {
 		needed := slices.ContainsFunc(open, func(p result.Pair) bool {
@@ -243,7 +243,7 @@ func (e *Experiment) lengthen(arms []*Arm, open []result.Pair) {
 		})
 		for _, long := range []bool{needed, false} {
 			for _, arm := range group {
-				arm.long = long && !scenario.Moves(arm.Scenario.Load)
+				arm.Long = long && !scenario.Moves(arm.Scenario.Load)
 			}
 			if e.Clock.Now()+expected(arms) <= e.Deadline {
 				break

@@ -51,16 +51,16 @@ type Load struct {
 
 // sliceHistory is what an arm's rounds in slices have shown.
 type sliceHistory struct {
-	latency time.Duration // the minimum of the rounds; 0 if unknown
-	trends  []float64
+	Latency time.Duration // the minimum of the rounds; 0 if unknown
+	Trends  []float64
 
-	fallbacks int // consecutive changes to whole runs
-	resumeAt  int // the first round after the current whole runs
+	Fallbacks int // consecutive changes to whole runs
+	ResumeAt  int // the first round after the current whole runs
 }
 
 // warm returns the latency by which to size the slices. A cold cluster or a busy host raises that of a warm-up.
 func (h *sliceHistory) warm(latency time.Duration) time.Duration {
-	return min(latency, cmp.Or(h.latency, latency))
+	return min(latency, cmp.Or(h.Latency, latency))
 }
 
 // A trend within slices is material if the median latency changes by a factor of trendMin, in the same direction in at
@@ -72,7 +72,7 @@ const (
 
 // trend returns the typical change of the latency within the slices of all rounds if it is material, or else 0.
 func (h *sliceHistory) trend() float64 {
-	sorted := slices.Sorted(slices.Values(h.trends))
+	sorted := slices.Sorted(slices.Values(h.Trends))
 	if len(sorted) < trendSlicesMin {
 		return 0
 	}
@@ -99,9 +99,9 @@ func (l Load) review() error {
 	}
 	h := l.history
 	latency, trends := l.Review()
-	h.latency = h.warm(latency)
-	h.trends = append(h.trends, trends...)
-	h.trends = h.trends[max(0, len(h.trends)-trendSlicesMax):]
+	h.Latency = h.warm(latency)
+	h.Trends = append(h.Trends, trends...)
+	h.Trends = h.Trends[max(0, len(h.Trends)-trendSlicesMax):]
 	if ratio := h.trend(); ratio != 0 {
 		why := fmt.Sprintf("the median latency at the end of a slice was %.2g times that at its start", ratio)
 		return &MisleadingError{Why: why}

@@ -23,26 +23,28 @@ import (
 // Kind implements the in-process experiment, in which all nodes run in this process.
 type Kind struct {
 	*experiment.Experiment
-	systems []Candidate `memento:"-"`
+	systems []Candidate
 	arms    map[*experiment.Arm]*armRuns
 }
 
 // armRuns holds the measurements of an arm, in run order.
 type armRuns struct {
-	closed   [][]result.ClosedPoint
-	open     [][]result.OpenPoint
-	missed   map[scenario.Rate][]result.Finding // violated validity conditions, by open-loop rate
-	queueing []float64                          // per run: ratio of median to minimum service time
-	settings map[string]string                  // Candidate.Settings
-	used     nodesettings.Record
+	Closed   [][]result.ClosedPoint
+	Open     [][]result.OpenPoint
+	Missed   []missedRate
+	Queueing []float64 // per run: ratio of median to minimum service time
+	Used     nodesettings.Record
+}
+
+// missedRate is a validity condition that a rate of the open loop violated.
+type missedRate struct {
+	Rate scenario.Rate
+	Why  result.Finding
 }
 
 // New returns the Kind for an experiment. systems are available in addition to the built-in ones.
 func New(e *experiment.Experiment, systems []Candidate) *Kind {
-	arms := experiment.Each(e, func(*experiment.Arm) *armRuns {
-		return &armRuns{missed: map[scenario.Rate][]result.Finding{}}
-	})
-	return &Kind{Experiment: e, systems: systems, arms: arms}
+	return &Kind{Experiment: e, systems: systems, arms: experiment.TrackEach[armRuns](e)}
 }
 
 // Measure executes all runs.
@@ -60,25 +62,25 @@ func (k *Kind) Measure(ctx context.Context) error {
 
 // Summarise summarizes an arm.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
-	findings := slices.Concat(arm.Findings, k.arms[arm].used.Warnings)
+	findings := slices.Concat(arm.Findings, k.arms[arm].Used.Warnings)
 	report := func(code result.FindingCode, values finding.Values) {
 		findings = append(findings, result.NewFinding(code, 0, values))
 	}
 	sums := k.arms[arm]
-	sum.Closed = result.ClosedMedians(sums.closed)
-	sum.ClosedRuns = sums.closed
-	sum.Open = result.OpenMedians(sums.open)
-	sum.OpenRuns = sums.open
-	sum.NodeSettings = sums.used.Groups
+	sum.Closed = result.ClosedMedians(sums.Closed)
+	sum.ClosedRuns = sums.Closed
+	sum.Open = result.OpenMedians(sums.Open)
+	sum.OpenRuns = sums.Open
+	sum.NodeSettings = sums.Used.Groups
 	sum.Faults = stopsOf(arm.Trials)
 
-	if len(sums.settings) > 0 {
-		sum.Config["settings"] = sums.settings
+	if c, err := k.candidate(arm.Scenario); err == nil && len(c.Settings) > 0 {
+		sum.Config["settings"] = c.Settings
 	}
 	if len(sum.Closed) == 0 {
 		report(finding.NothingMeasured, nil)
 	}
-	if ratio := observe.MedianOf(sums.queueing).Median; ratio != nil && *ratio < finding.QueueingMin {
+	if ratio := observe.MedianOf(sums.Queueing).Median; ratio != nil && *ratio < finding.QueueingMin {
 		report(finding.ConcurrencyLimit,
 			finding.Values{"clients": slices.Max(arm.Scenario.Closed.Proposers), "ratio": *ratio})
 	}
@@ -86,7 +88,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 	nobody := k.unsustainedRates()
 	for i, p := range sum.Open {
 		if rate := arm.Scenario.Open.Rates[i]; nobody[rate] {
-			findings = append(findings, notSustained(rate, p.Why, sums.missed[rate]))
+			findings = append(findings, notSustained(rate, p.Why, sums.Missed))
 		}
 	}
 	return findings
@@ -94,13 +96,16 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 
 // notSustained returns the finding for a rate that no arm sustained. Its severity is overload, or invalid if a run was
 // invalid for another reason.
-func notSustained(rate scenario.Rate, why string, missed []result.Finding) result.Finding {
+func notSustained(rate scenario.Rate, why string, missed []missedRate) result.Finding {
 	f := result.NewFinding(finding.RateNotSustained, 0, finding.Values{finding.At: openLoopAt(rate), finding.Detail: why})
 	for _, m := range missed {
-		if m.Severity == result.SeverityInvalid {
-			f.Severity = m.Severity
+		if m.Rate != rate {
+			continue
 		}
-		if m.Noise() {
+		if m.Why.Severity == result.SeverityInvalid {
+			f.Severity = m.Why.Severity
+		}
+		if m.Why.Noise() {
 			f.Values[finding.Noisy] = true
 		}
 	}
@@ -118,7 +123,6 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 	if err != nil {
 		return err
 	}
-	k.arms[arm].settings = candidate.Settings
 	runtime.GC() // do not charge this system for the previous one's garbage
 
 	boot, cancel := context.WithTimeout(ctx, experiment.BootMax)
@@ -157,7 +161,7 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 	}
 
 	host := k.Host.Between(from, k.Clock.Now())
-	points := k.arms[arm].closed[len(sums.closed)]
+	points := k.arms[arm].Closed[len(sums.Closed)]
 	own := len(arm.Findings)
 	why := host.Foreign()
 	for i := range points {
@@ -185,14 +189,14 @@ func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, d
 func (a *armRuns) noteSettings(ctx context.Context, system System) error {
 	own, ok := system.(raftmarkSystem)
 	if !ok {
-		a.used.AddRuntime(server.RuntimeOf(nil))
+		a.Used.AddRuntime(server.RuntimeOf(nil))
 		return nil
 	}
 	leader, err := own.Inproc.Leader(ctx)
 	if err != nil {
 		return err
 	}
-	a.used.Add(new(leader.Status()))
+	a.Used.Add(new(leader.Status()))
 	return nil
 }
 
@@ -219,7 +223,7 @@ func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, s
 
 	var points []result.ClosedPoint
 	sums := k.arms[arm]
-	defer func() { sums.closed = append(sums.closed, points) }()
+	defer func() { sums.Closed = append(sums.Closed, points) }()
 
 	for at, payload := range scenario.SizesOf(closed) {
 		for _, n := range closed.Proposers {
@@ -233,7 +237,7 @@ func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, s
 
 			point, queueing := loop.result()
 			if at == 0 && n == slices.Max(closed.Proposers) && point.N > 0 {
-				sums.queueing = append(sums.queueing, queueing)
+				sums.Queueing = append(sums.Queueing, queueing)
 			}
 
 			k.Note(arm, "%d proposers, %s: %s", cmp.Or(point.Active, n), payload, closedNote(point))
@@ -270,12 +274,12 @@ func closedNote(p result.ClosedPoint) string {
 func (k *Kind) unsustainedRates() map[scenario.Rate]bool {
 	nobody := map[scenario.Rate]bool{}
 	for arm, sums := range k.arms {
-		for i := range result.OpenMedians(sums.open) {
+		for i := range result.OpenMedians(sums.Open) {
 			nobody[arm.Scenario.Open.Rates[i]] = true
 		}
 	}
 	for arm, sums := range k.arms {
-		for i, p := range result.OpenMedians(sums.open) {
+		for i, p := range result.OpenMedians(sums.Open) {
 			if p.Valid() {
 				delete(nobody, arm.Scenario.Open.Rates[i])
 			}

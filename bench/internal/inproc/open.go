@@ -101,7 +101,7 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 
 	var points []result.OpenPoint
 	sums := k.arms[arm]
-	defer func() { sums.open = append(sums.open, points) }()
+	defer func() { sums.Open = append(sums.Open, points) }()
 
 	for i, rate := range s.Open.Rates {
 		k.Progress.Phase(fmt.Sprintf("open loop, %s", rate), i+1, len(s.Open.Rates))
@@ -141,7 +141,9 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 
 		result.AttributeOverload(reasons)
 		reasons = append(reasons, hostinfo.ReadLimits("/").Exhausted(limits, 0)...)
-		sums.missed[rate] = append(sums.missed[rate], reasons...)
+		for _, why := range reasons {
+			sums.Missed = append(sums.Missed, missedRate{Rate: rate, Why: why})
+		}
 		located := observe.In(number, finding.Values{finding.At: openLoopAt(rate)}, reasons...)
 		arm.Findings = append(arm.Findings, observe.As(result.SeverityWarning, located...)...)
 

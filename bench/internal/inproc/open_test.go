@@ -33,7 +33,7 @@ func TestRateThatNoArmSustainedIsInvalid(t *testing.T) {
 					}
 					points = append(points, p)
 				}
-				runResults.open = append(runResults.open, points)
+				runResults.Open = append(runResults.Open, points)
 			}
 			k.arms[experiment.NewArm(scenario.Arm{
 				Scenario: scenario.Scenario{Open: &scenario.Open{Rates: a.rates}},

@@ -9,12 +9,13 @@ import (
 )
 
 func TestCommitRateIsTheMeanOfTheRunsThatHaveOne(t *testing.T) {
-	s := NewSteady()
+	var runs []Period
 	for i, perS := range []float64{100, 0, 300} {
-		s.Add(i+1, SteadyPhase{Ops: OpsOf(benchtest.Ops(0, time.Second, func(*loadgen.Entry) {})), To: time.Second})
-		s.Amend(perS, nil)
+		phase := SteadyPhase{Ops: OpsOf(benchtest.Ops(0, time.Second, func(*loadgen.Entry) {})), To: time.Second}
+		runs = append(runs, phase.Record(i+1, nil))
+		runs[i].Amend(perS, nil)
 	}
-	if sum, _ := s.Summary(); sum.CommittedPerS != 200 {
+	if sum, _ := Pool(runs...).Summary(); sum.CommittedPerS != 200 {
 		t.Errorf("got %v commits per second, want 200", sum.CommittedPerS)
 	}
 }

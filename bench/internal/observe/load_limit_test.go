@@ -10,12 +10,10 @@ import (
 
 func TestSteadyPhaseRecordsALimitOfTheLoad(t *testing.T) {
 	for code, want := range map[result.FindingCode]bool{finding.LoadLimited: true, finding.WireInflated: false} {
-		s := NewSteady()
-		s.Duration = time.Second
-		s.Runs = []result.SteadyRun{{Run: 1}}
-		s.Amend(0, []result.Finding{result.NewFinding(code, 1, finding.Values{"quantile": "p50"})})
+		p := Period{Duration: time.Second, Run: &result.SteadyRun{Run: 1}}
+		p.Amend(0, []result.Finding{result.NewFinding(code, 1, finding.Values{"quantile": "p50"})})
 
-		if got := s.Sums().LoadLimited; got != want {
+		if got := Pool(p).Sums().LoadLimited; got != want {
 			t.Errorf("with %s: got LoadLimited = %t, want %t", code, got, want)
 		}
 	}

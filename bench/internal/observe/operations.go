@@ -99,13 +99,15 @@ func (ops Ops) AnsweredShare(from, to time.Duration) float64 {
 }
 
 // Stats summarizes the window [from, to).
-func (ops Ops) Stats(from, to time.Duration) loadgen.Stats {
+func (ops Ops) Stats(from, to time.Duration) loadgen.Stats { return ops.histograms(from, to).Stats() }
+
+func (ops Ops) histograms(from, to time.Duration) *loadgen.Histograms {
 	h := loadgen.NewHistograms()
 	h.SetWindow(from, to)
 	for e := range ops.InFlight(from, to) {
 		h.Add(e)
 	}
-	return h.Stats()
+	return h
 }
 
 // distribution counts durations by value, so that its size does not depend on their number. It keeps whole

@@ -69,9 +69,7 @@ func TestOverloadIsDistinguishedFromLateGenerator(t *testing.T) {
 		"the server times out before the client": {queueModel{10 * ms, 1500 * ms, 0, phaseLength, 8192},
 			"not-acknowledged/overload/1500000 rate-not-achieved/overload/1500000"},
 	} {
-		s := NewSteady()
-		s.Moves = true
-		s.Add(1, SteadyPhase{Ops: OpsOf(c.q.entries(phaseLength)), To: phaseLength})
+		s := Pool(SteadyPhase{Ops: OpsOf(c.q.entries(phaseLength)), To: phaseLength, Moves: true}.Record(1, nil))
 		_, findings := s.Summary()
 		result.AttributeOverload(findings)
 		var got []string

@@ -79,8 +79,7 @@ func TestStreamedRunGivesTheNumbersOfOneInMemory(t *testing.T) {
 	for _, w := range [][2]time.Duration{{2 * s, 19 * s}, {19 * s, 21 * s}, {23 * s, 24 * s}, {19 * s, 39 * s}} {
 		from := w[0]
 		to := w[1]
-		steady := NewSteady()
-		steady.Add(1, SteadyPhase{Ops: ops, From: from, To: to})
+		steady := Pool(SteadyPhase{Ops: ops, From: from, To: to}.Record(1, nil))
 		sums, findings := steady.Summary()
 		fmt.Fprintf(&got, "%v\n%v\n%v\n%.6g/s, tail mean %.5g\n%s\n", w, sums.ResponseUs, sums.ServiceUs,
 			sums.AchievedPerS, sums.TailMeanUs, Messages(findings))

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -19,93 +18,53 @@ const (
 	steadyDriftMin = 2 * time.Millisecond
 )
 
-// Steady accumulates the steady phases of an arm's runs.
+// Steady pools the steady phases of an arm's runs, or other periods under the same load.
 type Steady struct {
 	Histograms *loadgen.Histograms // of all operations
 	Duration   time.Duration
 	acked      float64
 	Runs       []result.SteadyRun
 	findings   []result.Finding
-	Host       *hostwatch.Meter
-	Moves      bool // the rate varies, so skip the drift check
 
-	undisturbed *loadgen.Histograms // of the operations that were due in undisturbed time
-	disturbed   time.Duration
-	stallMin    time.Duration // the highest limit of the runs
+	undisturbed  *loadgen.Histograms // of the operations that were due in undisturbed time
+	disturbed    time.Duration
+	tooDisturbed bool
+	stallMin     time.Duration // the highest limit of the runs
 }
 
-// NewSteady returns an empty Steady.
-func NewSteady() *Steady {
-	return &Steady{Histograms: loadgen.NewHistograms(), undisturbed: loadgen.NewHistograms()}
-}
+// Pool returns the sum of the periods. A change to its Runs does not affect them.
+func Pool(periods ...Period) *Steady {
+	s := &Steady{Histograms: loadgen.NewHistograms(), undisturbed: loadgen.NewHistograms()}
+	for i := range periods {
+		p := &periods[i]
+		s.Histograms.AddTotals(&p.All)
+		s.Duration += p.Duration
+		s.acked += p.Acked
+		s.findings = append(s.findings, p.Findings...)
 
-// Add records the steady phase of one run, and checks its validity conditions (see R16 in
-// docs/contributing/rules.md). Each run is checked separately, because pooling would hide a bad run.
-func (s *Steady) Add(number int, p SteadyPhase) {
-	whole := s.AddWindow(p.Ops, p.From, p.To)
-	waited := waitedOf(p.Ops, p.From, p.To)
-	findings := p.Check(s.Host, p.withoutFinalBacklog(whole))
-	if whole.NotOK() > 0 {
-		findings = In(number, censoring(p.Ops, p.To, waited), findings...)
-	}
-	if !s.Moves {
-		findings = append(findings, p.drift()...)
-	}
-	for _, f := range findings {
-		if s.Moves && f.Code == finding.RateNotAchieved {
-			f.Values[finding.Detail] = "both are means over the changing rate"
+		s.undisturbed.AddTotals(&p.Undisturbed)
+		s.disturbed += p.Disturbed
+		s.stallMin = max(s.stallMin, p.StallMin)
+
+		if p.Run != nil {
+			run := *p.Run
+			if run.Whole != nil {
+				run.Whole = new(*run.Whole)
+			}
+			s.Runs = append(s.Runs, run)
 		}
 	}
-	s.findings = append(s.findings, In(number, nil, findings...)...)
 
-	kept := p.outside(p.Foreign)
-	s.disturbed += hostwatch.Total(p.Foreign.Within(p.From, p.To))
-	s.undisturbed.SetWindow(p.From, p.To)
-	for e := range kept.Due(p.From, p.To) {
-		s.undisturbed.Add(e)
-	}
-
-	stallMin := stallMinOf(waited)
-	s.stallMin = max(s.stallMin, stallMin)
-	run := result.SteadyRun{
-		Run:          number,
-		OfferedPerS:  whole.OfferedPerS,
-		AchievedPerS: whole.AchievedPerS,
-		Inflated:     Inflated(findings),
-		Stalls:       stallsOf(p.Ops, p.From, p.To, stallMin),
-		Disturbed:    p.Disturbed(),
-	}
-	latencies := p.latencies(p.Ops, whole, waited)
-	if len(p.Foreign.Within(p.From, p.To)) > 0 && !run.Disturbed {
-		run.Whole = new(latencies)
-		latencies = p.latencies(kept, kept.Stats(p.From, p.To), waitedOf(kept, p.From, p.To))
-	}
-	metric.CopyLatencies(&run, &latencies)
-	s.Runs = append(s.Runs, run)
-}
-
-// Disturbed reports whether too little undisturbed time remains for absolute numbers.
-func (s *Steady) Disturbed() bool {
-	return !hostwatch.Enough(s.Duration-s.disturbed, s.Duration) ||
-		!slices.ContainsFunc(s.Runs, func(r result.SteadyRun) bool { return !r.Disturbed })
+	s.tooDisturbed = TooDisturbed(periods)
+	return s
 }
 
 // Quotable returns the histograms from which absolute numbers come.
 func (s *Steady) Quotable() *loadgen.Histograms {
-	if s.disturbed == 0 || s.Disturbed() {
+	if s.disturbed == 0 || s.tooDisturbed {
 		return s.Histograms
 	}
 	return s.undisturbed
-}
-
-// Amend adds what the clients cannot see to the latest run: the commit rate, and findings about inflated quantiles.
-func (s *Steady) Amend(committedPerS float64, inflated []result.Finding) {
-	run := &s.Runs[len(s.Runs)-1]
-	run.CommittedPerS = committedPerS
-	if q := Inflated(inflated); q != "" && !finding.Inflates(run.Inflated, q) {
-		run.Inflated = q
-	}
-	s.findings = append(s.findings, inflated...)
 }
 
 // waitedOf returns how long clients waited for the operations that were scheduled in [from, to) and sent.
@@ -144,25 +103,6 @@ func censoring(ops Ops, to time.Duration, waited distribution) finding.Values {
 	return values
 }
 
-// AddDuring records a period with a fault, [from, to), and returns its findings.
-func (s *Steady) AddDuring(ops Ops, from, to time.Duration) []result.Finding {
-	findings := During(s.AddWindow(ops, from, to), s.Host)
-	s.findings = append(s.findings, findings...)
-	return findings
-}
-
-// AddWindow adds the operations scheduled in [from, to), and returns the statistics of that window alone.
-func (s *Steady) AddWindow(ops Ops, from, to time.Duration) loadgen.Stats {
-	one := ops.Stats(from, to)
-	s.acked += one.AchievedPerS * one.DurationS
-	s.Duration += to - from
-	s.Histograms.SetWindow(from, to)
-	for e := range ops.Due(from, to) {
-		s.Histograms.Add(e)
-	}
-	return one
-}
-
 // Summary returns the summary and the findings of all runs.
 func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	if s.Duration == 0 {
@@ -170,7 +110,7 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	}
 
 	sums := s.Sums()
-	sums.DisturbedS, sums.Disturbed = s.disturbed.Seconds(), s.Disturbed()
+	sums.DisturbedS, sums.Disturbed = s.disturbed.Seconds(), s.tooDisturbed
 	quotable := (&result.Arm{SteadyRuns: s.Runs}).QuotableRuns()
 	if sums.Disturbed {
 		quotable = s.wholeRuns()

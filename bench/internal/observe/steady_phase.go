@@ -20,6 +20,8 @@ type SteadyPhase struct {
 	// OneOfRounds is set for one of several paired rounds. Its drift is tested even if it is shorter than two seconds,
 	// because one unsteady round does not invalidate the arm.
 	OneOfRounds bool
+	// Moves is set if the rate varies. The drift is then not tested.
+	Moves bool
 	// Drained is the time after From by which the backlog of a burst must have been served, or 0 if the load has none.
 	Drained time.Duration
 }

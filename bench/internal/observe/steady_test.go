@@ -23,10 +23,11 @@ func TestGeneratorHealthIsCheckedPerRun(t *testing.T) {
 		"healthy":    {loadgen.Self{GCPauses: 200, GCPauseP99Us: 300, GCPauseMaxUs: 900, ClockStepUs: 40}, ""},
 		"clock step": {loadgen.Self{ClockStepUs: -3e6}, "run 2: the wall clock moved by -3000 ms"},
 	} {
-		s := NewSteady()
 		entries := benchtest.Ops(0, 4000*ms, func(*loadgen.Entry) {})
-		s.Add(1, SteadyPhase{Ops: OpsOf(entries), To: 4000 * ms, Self: &loadgen.Self{}})
-		s.Add(2, SteadyPhase{Ops: OpsOf(entries), To: 4000 * ms, Self: &c.processHealth})
+		s := Pool(
+			SteadyPhase{Ops: OpsOf(entries), To: 4000 * ms, Self: &loadgen.Self{}}.Record(1, nil),
+			SteadyPhase{Ops: OpsOf(entries), To: 4000 * ms, Self: &c.processHealth}.Record(2, nil),
+		)
 		_, findings := s.Summary()
 		text := benchtest.Text(findings)
 		if (c.want == "" && text != "") || !strings.Contains(text, c.want) || strings.Contains(text, "run 1:") {
@@ -45,8 +46,7 @@ func TestSummaryKeepsTheLatencyOfAllOfTheTime(t *testing.T) {
 				e.Done += 100 * ms
 			}
 		}))
-		s := NewSteady()
-		s.Add(1, p)
+		s := Pool(p.Record(1, nil))
 
 		sum, _ := s.Summary()
 		whole := (&result.Arm{Steady: sum}).Whole().Steady
@@ -91,9 +91,7 @@ func TestFinalBurstIsNoOverloadIfEarlierOnesDrained(t *testing.T) {
 		{"throughout", func(due time.Duration) time.Duration { return due / 4 }, true},
 	} {
 		ops := OpsOf(benchtest.Ops(0, length, func(e *loadgen.Entry) { e.Done += c.backlog(e.Intended) }))
-		s := NewSteady()
-		s.Moves = true
-		s.Add(1, SteadyPhase{Ops: ops, To: length, Drained: 7 * time.Second})
+		s := Pool(SteadyPhase{Ops: ops, To: length, Drained: 7 * time.Second, Moves: true}.Record(1, nil))
 
 		_, findings := s.Summary()
 		missed := slices.ContainsFunc(findings, func(f result.Finding) bool { return f.Code == finding.RateNotAchieved })

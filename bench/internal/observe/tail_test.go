@@ -36,8 +36,7 @@ func TestSlowestOf100SeesRecurringTailAndStallsAreCounted(t *testing.T) {
 		"two stalls":     {stallAt(1000*ms, 3000*ms), 500 * math.Pow(200, 2.0/40), 2},
 		"slow, no stall": {func(e *loadgen.Entry) { e.Done = e.Intended + 60*ms }, 60_000, 0},
 	} {
-		s := NewSteady()
-		s.Add(1, SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, c.change)), To: 4000 * ms})
+		s := Pool(SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, c.change)), To: 4000 * ms}.Record(1, nil))
 		if got, _ := s.Summary(); math.Abs(got.SlowestOf100Us-c.slowestUs) > 0.01 || got.Stalls != c.stalls {
 			t.Errorf("%s: got %.2f µs and %d stalls, want %.2f and %d", name, got.SlowestOf100Us, got.Stalls,
 				c.slowestUs, c.stalls)
@@ -46,12 +45,13 @@ func TestSlowestOf100SeesRecurringTailAndStallsAreCounted(t *testing.T) {
 }
 
 func TestEveryScalarLatencyIsMeasuredAndAveraged(t *testing.T) {
-	s := NewSteady()
+	var runs []Period
 	for run := 1; run <= 2; run++ {
 		vary := func(e *loadgen.Entry) { e.Done += time.Duration(run) * time.Duration(e.Seq%10) * ms }
-		s.Add(run, SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, vary)), To: 4000 * ms})
+		runs = append(runs, SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, vary)), To: 4000 * ms}.Record(run, nil))
 	}
 
+	s := Pool(runs...)
 	summary, _ := s.Summary()
 
 	for _, f := range metric.ScalarLatencies() {

@@ -92,9 +92,10 @@ func TestArmClockContinuesAcrossRuns(t *testing.T) {
 
 func TestSteadyPhaseSelectsOperationsByIntendedStart(t *testing.T) {
 	entries := benchtest.Ops(0, 4000*ms, func(*loadgen.Entry) {})
-	s := NewSteady()
-	s.Add(1, SteadyPhase{Ops: OpsOf(entries), From: 1000 * ms, To: 3000 * ms})
-	s.Add(2, SteadyPhase{Ops: OpsOf(entries), To: 1000 * ms})
+	s := Pool(
+		SteadyPhase{Ops: OpsOf(entries), From: 1000 * ms, To: 3000 * ms}.Record(1, nil),
+		SteadyPhase{Ops: OpsOf(entries), To: 1000 * ms}.Record(2, nil),
+	)
 	got, findings := s.Summary()
 	if got.OK != 3000 || got.DurationS != 3 || got.OfferedPerS != 1000 || got.AchievedPerS < 999 {
 		t.Errorf("got %+v, want 3000 operations in 3 s", got)
@@ -124,8 +125,7 @@ func TestSteadyPhaseValidityConditions(t *testing.T) {
 		"latency drift":           {func(e *loadgen.Entry) { e.Done += e.Intended / 100 }, "was not steady"},
 		"no successful operation": {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Failed) }, "none of"},
 	} {
-		s := NewSteady()
-		s.Add(1, SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp)), To: 4000 * ms})
+		s := Pool(SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp)), To: 4000 * ms}.Record(1, nil))
 		if _, findings := s.Summary(); !strings.Contains(benchtest.Text(findings), c.want) {
 			t.Errorf("%s: got findings %q, want a finding that contains %q", name, findings, c.want)
 		}
@@ -175,15 +175,16 @@ func TestValidityConditionsApplyToEachRun(t *testing.T) {
 			benchtest.End(e, e.Seq%50 == 0, loadgen.Shed)
 		},
 	} {
-		s := NewSteady()
+		var runs []Period
 		for run := range 10 {
 			modifyOp := leaveUnchanged
 			if run+1 == 2 {
 				modifyOp = violateCondition
 			}
-			s.Add(run+1, SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, modifyOp)), To: 4000 * ms})
+			phase := SteadyPhase{Ops: OpsOf(benchtest.Ops(0, 4000*ms, modifyOp)), To: 4000 * ms}
+			runs = append(runs, phase.Record(run+1, nil))
 		}
-		_, findings := s.Summary()
+		_, findings := Pool(runs...).Summary()
 		if text := benchtest.Text(findings); !strings.Contains(text, want) || strings.Contains(text, "run 1:") {
 			t.Errorf("got %q, want %q and no finding for other runs", findings, want)
 		}
@@ -192,9 +193,8 @@ func TestValidityConditionsApplyToEachRun(t *testing.T) {
 
 // Failed operations raise the response time percentiles. See measurement trap T7 in docs/contributing/testing.md.
 func TestErrorsRaiseResponseTime(t *testing.T) {
-	s := NewSteady()
 	entries := benchtest.Ops(0, 4000*ms, func(e *loadgen.Entry) { benchtest.End(e, e.Seq%20 == 0, loadgen.Failed) })
-	s.Add(1, SteadyPhase{Ops: OpsOf(entries), To: 4000 * ms})
+	s := Pool(SteadyPhase{Ops: OpsOf(entries), To: 4000 * ms}.Record(1, nil))
 	got, _ := s.Summary()
 	if *got.ResponseUs.P99 < 9e6 {
 		t.Errorf("got a p99 of %v µs with 5%% failed operations, want about 10 s, the deadline of those operations",

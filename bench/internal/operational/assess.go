@@ -75,7 +75,9 @@ func (r *courseRun) Record(m *run.Measurement, a *experiment.Arm) (notes run.Not
 		course.Restarts = c.restartResults(a.Clock)
 		r.judgeRestarts(&notes, course.Restarts)
 	}
-	r.kind.courses[a] = append(r.kind.courses[a], course)
+
+	courses := r.kind.courses[a]
+	*courses = append(*courses, course)
 	return notes
 }
 

@@ -298,12 +298,12 @@ func memberChanges(op string, nodes []uint64) []server.MemberChange {
 // Kind implements the experiment that runs a fixed sequence of steps on a cluster under load.
 type Kind struct {
 	*run.Clusters
-	courses map[*experiment.Arm][]result.Course // one per run
+	courses map[*experiment.Arm]*[]result.Course // one per run
 }
 
 // New returns the Kind for an experiment.
 func New(e *experiment.Experiment) *Kind {
-	k := &Kind{courses: map[*experiment.Arm][]result.Course{}}
+	k := &Kind{courses: experiment.TrackEach[[]result.Course](e)}
 	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &courseRun{Run: r, kind: k} })
 	return k
 }
@@ -328,6 +328,6 @@ func (r *courseRun) KeepsAllOps(at time.Duration) bool { return r.course.covers(
 
 // Summarise adds the results of the operational scenarios to the common cluster summary.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
-	sum.Courses = k.courses[arm]
+	sum.Courses = *k.courses[arm]
 	return k.Clusters.Summarise(arm, sum)
 }

@@ -27,7 +27,12 @@ type Clusters struct {
 
 // NewClusters returns a Clusters that calls p to create the procedure of each run.
 func NewClusters(e *experiment.Experiment, p func(*Run) Procedure) *Clusters {
-	return &Clusters{Experiment: e, procedure: p, records: experiment.Each(e, newRecord)}
+	records := experiment.Each(e, func(arm *experiment.Arm) *record {
+		a := newRecord(arm)
+		experiment.Track(e, &a.clusterRecords)
+		return a
+	})
+	return &Clusters{Experiment: e, procedure: p, records: records}
 }
 
 // Measure executes all runs. It also records the partial results of a failed run.
@@ -119,8 +124,8 @@ func (c *Clusters) conclude(arm *experiment.Arm, r *Run, p Procedure, err error)
 	go func() { histories <- r.checker.WriteHistories(arm, c.Writer) }()
 	labels := c.records[arm].take(m, p)
 	err = errors.Join(err, observe.WriteOps(c.Ops, arm.Clock, m.Ops, m.resolution(p), labels, m.Scenario.AllOps))
-	if runs := c.records[arm].steady.Runs; timed && c.Pairs == nil {
-		c.Note(arm, "steady state: %s", m.steadySummary(runs[len(runs)-1]))
+	if phases := c.records[arm].Steady; timed && c.Pairs == nil {
+		c.Note(arm, "steady state: %s", m.steadySummary(*phases[len(phases)-1].Run))
 	}
 
 	arm.KeepData = arm.Product != nil && m.needsLogs(arm.Findings[before:])
@@ -131,16 +136,17 @@ func (c *Clusters) conclude(arm *experiment.Arm, r *Run, p Procedure, err error)
 func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
 	others := c.SummariseClusters(arm, sum)
 	a := c.records[arm]
-	steady, findings := a.steady.Summary()
+	pool := observe.Pool(a.Steady...)
+	steady, findings := pool.Summary()
 	sum.Steady = steady
-	sum.Wire = a.wire.perCommit()
-	sum.Connections = a.steady.Histograms.Stats().Connections
-	sum.SteadySteps = a.steps
-	sum.SteadyRates = a.rates
-	sum.Usage = a.usage
+	sum.Wire = a.Wire.perCommit()
+	sum.Connections = pool.Histograms.Stats().Connections
+	sum.SteadySteps = a.Steps
+	sum.SteadyRates = a.Rates
+	sum.Usage = a.Usage
 
 	if steady != nil {
-		steady.PeakMemoryBytes, steady.DiskBytes = peakUsage(a.usage, 0)
+		steady.PeakMemoryBytes, steady.DiskBytes = peakUsage(a.Usage, 0)
 		steady.CommitUs = observe.StageQuantiles(a.QuotableStages(), nil, observe.PhaseSteady)["answered"]
 	}
 	if steady != nil && steady.Whole != nil {
@@ -149,9 +155,9 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 
 	undisturbed := observe.CommitsByRun(a.Stages)
 	whole := observe.CommitsByRun(observe.Unmarked(a.Stages))
-	for i := range a.steady.Runs {
-		run := &a.steady.Runs[i]
-		run.PeakMemoryBytes, run.DiskBytes = peakUsage(a.usage, run.Run)
+	for i := range pool.Runs {
+		run := &pool.Runs[i]
+		run.PeakMemoryBytes, run.DiskBytes = peakUsage(a.Usage, run.Run)
 		run.CommitUs = whole[run.Run]
 		if run.Whole != nil {
 			run.CommitUs = undisturbed[run.Run]
@@ -159,27 +165,27 @@ func (c *Clusters) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Find
 		}
 	}
 
-	if a.runs > 1 {
-		sum.SteadyRuns = a.steady.Runs
+	if a.Runs > 1 {
+		sum.SteadyRuns = pool.Runs
 	}
-	return slices.Concat(a.steadyReplies.Quote(findings), others)
+	return slices.Concat(a.SteadyReplies.Quote(findings), others)
 }
 
 // SummariseClusters fills in the parts of the summary that do not depend on the kind of load, and returns their
 // findings.
 func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []result.Finding {
 	a := c.records[arm]
-	sum.NodeSettings = a.settings.Groups
-	sum.Safety = a.safety
-	sum.Reads = a.reads
-	sum.CAS = a.cas
-	sum.Network = a.network
-	sum.Leaders = a.leaders
-	sum.Errors = observe.ErrorGroups(a.errors, a.steadyErrors)
+	sum.NodeSettings = a.Settings.Groups
+	sum.Safety = a.Safety
+	sum.Reads = a.Reads
+	sum.CAS = a.CAS
+	sum.Network = a.Network
+	sum.Leaders = a.Leaders
+	sum.Errors = observe.ErrorGroups(a.Errors, a.SteadyErrors)
 
-	if a.runs == 0 {
+	if a.Runs == 0 {
 		sum.Safety.Linearizable = "unknown"
-		if a.safety.Logs != "" {
+		if a.Safety.Logs != "" {
 			sum.Safety.Logs = "unknown"
 		}
 	}
@@ -187,9 +193,11 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []res
 	stages := observe.Unmarked(a.Stages) // like the table of results, they cover all of the time
 	sum.StagesUs = observe.StageQuantiles(stages, a.Followers, observe.PhaseSteady)
 	sum.StageGroups = observe.StageGroupsOf(stages, a.Followers, observe.PhaseSteady)
-	sum.StageClock = a.stageClock
-	sum.LogWrites = a.wire.logWritesPerCommit()
-	return slices.Concat(a.replies.Quote(arm.Findings), a.settings.Warnings, c.judgeLeaders(arm), arm.Placing.Findings(),
+	if len(a.Stages) > 0 {
+		sum.StageClock = new(a.StageClock)
+	}
+	sum.LogWrites = a.Wire.logWritesPerCommit()
+	return slices.Concat(a.Replies.Quote(arm.Findings), a.Settings.Warnings, c.judgeLeaders(arm), arm.Placing.Findings(),
 		defaultLeader(arm), a.judgeReads())
 }
 
@@ -197,7 +205,7 @@ func (c *Clusters) SummariseClusters(arm *experiment.Arm, sum *result.Arm) []res
 func (c *Clusters) Write(out *result.Writer) error {
 	errs := []error{c.WriteTelemetry(out)}
 	for _, arm := range c.Arms {
-		if steady := c.records[arm].steady; steady.Duration > 0 {
+		if steady := observe.Pool(c.records[arm].Steady...); steady.Duration > 0 {
 			name := arm.FileName()
 			errs = append(errs, out.WritePercentiles("response-"+name, steady.Histograms.Response()),
 				out.WritePercentiles("service-"+name, steady.Histograms.Service()))

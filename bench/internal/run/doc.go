@@ -27,10 +27,10 @@
 //  2. When the load has ended, endLoad makes the trace, without the preload, the run's Ops.
 //  3. finish returns the Measurement. In slices, stitched first drops each operation that was due outside the warm-up
 //     and the slices, and moves each remaining operation back by the gaps before its slice. Its latency is unchanged.
-//  4. Unless the run is repeated, recordSteady passes the operations that were due in [SteadyFrom, SteadyTo) to the
-//     arm's [observe.Steady]. It pools all runs in two sets of histograms: of all time, and of the undisturbed time.
-//  5. [Clusters.Summarise] takes the quantiles from one set; see [observe.Steady.Quotable]. Package bench writes them
-//     as steady.response_us of the arm. The sample in ops.csv.gz and the timeline are not inputs of the summary.
+//  4. Unless the run is repeated, recordSteady appends an [observe.Period] with the operations that were due in
+//     [SteadyFrom, SteadyTo). It has two sets of histograms: of all time, and of the undisturbed time.
+//  5. [Clusters.Summarise] pools all runs, and takes the quantiles from one set; see [observe.Steady.Quotable]. Package
+//     bench writes them as steady.response_us of the arm. The sample in ops.csv.gz and the timeline are not inputs.
 //  6. The exports label each operation with the same window; see [observe.NewLabels]. Their steady phase therefore has
 //     exactly the operations of step 4.
 package run

@@ -94,9 +94,10 @@ func (condition validityCondition) findings() []result.Finding {
 		condition.modifyRun(r)
 	}
 	r.judgeEvents()
-	c.records[arm].runs, arm.Findings = 1, r.Findings()
+	c.records[arm].Runs, arm.Findings = 1, r.Findings()
 	ops := observe.OpsOf(benchtest.Ops(0, 4000*ms, condition.modifyOp))
-	c.records[arm].steady.Add(1, observe.SteadyPhase{Ops: ops, To: 4000 * ms, Self: &condition.processHealth})
+	phase := observe.SteadyPhase{Ops: ops, To: 4000 * ms, Self: &condition.processHealth}
+	c.records[arm].Steady = []observe.Period{phase.Record(1, nil)}
 	return validity.Judge(c.Summarise(arm, &result.Arm{}), validity.Conditions{Scenario: arm.Scenario})
 }
 

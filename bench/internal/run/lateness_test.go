@@ -83,9 +83,9 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 			got = r.Findings()[0].Code
 		}
 
-		steady := observe.NewSteady()
-		steady.Add(1, observe.SteadyPhase{Ops: m.Ops, To: m.SteadyTo})
-		steady.Amend(0, m.inflated)
+		period := observe.SteadyPhase{Ops: m.Ops, To: m.SteadyTo}.Record(1, nil)
+		period.Amend(0, m.inflated)
+		steady := observe.Pool(period)
 		sum, _ := steady.Summary()
 		if got != c.want || sum.Inflated != c.inflated || steady.Runs[0].Inflated != c.inflated {
 			t.Errorf("%s: got finding %q and inflated quantile %q, want %q and %q", c.name, got, sum.Inflated, c.want,

@@ -46,7 +46,7 @@ func (r *Run) quorumRTTUs(slowestUs float64) float64 {
 func (a *record) recordLeaders(m *Measurement) {
 	if len(m.led) > 0 {
 		trip := scenario.QuorumTrip(a.Scenario, int(m.led[0]))
-		a.leaders = append(a.leaders, result.RunLeader{
+		a.Leaders = append(a.Leaders, result.RunLeader{
 			Run:         m.Number,
 			Nodes:       m.led,
 			QuorumRTTUs: float64(trip.Nanoseconds()) / 1000,
@@ -73,13 +73,13 @@ func defaultLeader(arm *experiment.Arm) []result.Finding {
 // warns if the links are unequal and the place differs from that of the leaders in the arms with which it is compared.
 func (c *Clusters) judgeLeaders(arm *experiment.Arm) []result.Finding {
 	s := arm.Scenario
-	own := c.records[arm].leaders
+	own := c.records[arm].Leaders
 	placed := scenario.NodesAt(s, s.Leader)
 	var expected []uint64
 	for _, other := range c.Arms {
 		o := other.Scenario
 		if scenario.LeaderPlace(s) == "" && o.Leader == "" && o.Nodes == s.Nodes && o.System == s.System {
-			for _, run := range c.records[other].leaders {
+			for _, run := range c.records[other].Leaders {
 				expected = append(expected, run.Nodes...)
 			}
 		}

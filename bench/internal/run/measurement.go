@@ -19,7 +19,7 @@ import (
 )
 
 // Measurement is everything that one run has observed. It is read-only: it ends the run, and is the only input of the
-// recording. Do not keep it in a kind of experiment, because a checkpoint saves everything that the kind can reach.
+// recording.
 //
 // Its times use two clocks. The host's clock is [Run.Clock]. The run's clock equals it, except for an open loop in
 // slices. There it is the stitched clock, which omits the time between the slices.
@@ -145,6 +145,7 @@ func (m *Measurement) steadyPhase() observe.SteadyPhase {
 		Self:         m.self,
 		Interference: m.interferenceOnHost(),
 		OneOfRounds:  m.paired && m.Scenario.Runs > 1,
+		Moves:        scenario.Moves(m.Scenario.Load),
 		Drained:      m.Scenario.Load.Steps.Drained(min(m.SteadyTo-m.SteadyFrom, time.Duration(m.Scenario.Steady))),
 	}
 	if m.sliced != nil {

@@ -10,11 +10,11 @@ import (
 )
 
 func (a *record) recordReads(m *Measurement) {
-	a.reads.Hits += m.reads.Hits
-	a.reads.Misses += m.reads.Misses
-	a.cas.Swapped += m.cas.Swapped
-	a.cas.Unswapped += m.cas.Unswapped
-	a.reads.AutomaticPreload = scenario.Preloads(m.Scenario) && !m.Scenario.Load.Preload
+	a.Reads.Hits += m.reads.Hits
+	a.Reads.Misses += m.reads.Misses
+	a.CAS.Swapped += m.cas.Swapped
+	a.CAS.Unswapped += m.cas.Unswapped
+	a.Reads.AutomaticPreload = scenario.Preloads(m.Scenario) && !m.Scenario.Load.Preload
 }
 
 // judgeReads reports if many reads found no value.
@@ -23,5 +23,5 @@ func (a *record) judgeReads() []result.Finding {
 		return nil
 	}
 	evicted := slices.ContainsFunc(a.Findings, func(f result.Finding) bool { return f.Code == finding.ServerEvicted })
-	return preload.JudgeReads(a.reads.Hits, a.reads.Misses, !a.Scenario.Load.Preload && !evicted)
+	return preload.JudgeReads(a.Reads.Hits, a.Reads.Misses, !a.Scenario.Load.Preload && !evicted)
 }

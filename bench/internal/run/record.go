@@ -14,34 +14,39 @@ import (
 	"github.com/raftmark/raftmark/bench/scenario"
 )
 
-// record accumulates the measurements of an arm's runs.
+// record takes the measurements of an arm's runs.
 type record struct {
 	*experiment.Arm
-	steady     *observe.Steady
-	steps      []result.SteadyStep
-	rates      []result.SteadyStep
-	wire       wireCost         // network traffic of the steady phases
-	network    []result.Network // one per run
-	leaders    []result.RunLeader
-	stageClock *result.StageClock // nil if no stages were traced
-	recorded   []Recorded
-	safety     result.Safety
-	reads      result.ReadCounts
-	cas        result.CASCounts
-	usage      []result.NodeUsage
-	settings   nodesettings.Record
-	runs       int // number of recorded runs
+	clusterRecords
+}
 
-	errors, steadyErrors   observe.Errors
-	replies, steadyReplies observe.Replies
+// clusterRecords is what runs on clusters append, in addition to [experiment.Records].
+type clusterRecords struct {
+	Runs       int // number of recorded runs
+	Steady     []observe.Period
+	Steps      []result.SteadyStep
+	Rates      []result.SteadyStep
+	Wire       wireCost         // network traffic of the steady phases
+	Network    []result.Network // one per run
+	Leaders    []result.RunLeader
+	StageClock result.StageClock
+	Recorded   []Recorded // see recordingsMax
+	Safety     result.Safety
+	Reads      result.ReadCounts
+	CAS        result.CASCounts
+	Usage      []result.NodeUsage
+	Settings   nodesettings.Record
+
+	Errors, SteadyErrors   observe.Errors
+	Replies, SteadyReplies observe.Replies
 }
 
 func newRecord(arm *experiment.Arm) *record {
-	a := &record{Arm: arm, steady: observe.NewSteady(), safety: result.Safety{Linearizable: "ok", Logs: "ok"}}
+	a := &record{Arm: arm}
+	a.Safety = result.Safety{Linearizable: "ok", Logs: "ok"}
 	if scenario.Foreign(arm.Scenario) {
-		a.safety.Logs = "" // other systems do not expose their logs
+		a.Safety.Logs = "" // other systems do not expose their logs
 	}
-	a.steady.Moves = scenario.Moves(arm.Scenario.Load)
 	return a
 }
 
@@ -52,7 +57,7 @@ func (a *record) take(m *Measurement, p Procedure) observe.Labels {
 	bins := (m.To - m.From + observe.BinWidth - 1) / observe.BinWidth
 	a.Follow(m.From, bins*observe.BinWidth)
 	a.Clock = a.Clock.Dated(m.Number, m.wall)
-	a.runs++
+	a.Runs++
 
 	stages := m.stages
 	if m.hasSteady() {
@@ -85,34 +90,33 @@ func (a *record) take(m *Measurement, p Procedure) observe.Labels {
 	return labels
 }
 
-// recordSteady adds the operations of the steady phase to the arm's histograms, from which Summarise takes its
-// latencies.
+// recordSteady adds the steady phase, from which Summarise takes the arm's latencies.
 func (a *record) recordSteady(m *Measurement) {
-	a.steady.Host = m.Host
-	a.steady.Add(m.Number, m.steadyPhase())
-	a.steady.Amend(m.committedPerS, m.inflated)
-	a.Disturbed = a.steady.Disturbed()
+	period := m.steadyPhase().Record(m.Number, m.Host)
+	period.Amend(m.committedPerS, m.inflated)
+	a.Steady = append(a.Steady, period)
+	a.Disturbed = observe.TooDisturbed(a.Steady)
 }
 
 // recordErrors adds the errors of a run's loads and of its final reads.
 func (a *record) recordErrors(m *Measurement) {
 	all := slices.Concat(m.errors, m.checks.Errors)
-	a.errors = append(a.errors, all...)
-	a.steadyErrors = append(a.steadyErrors, m.steadyErrors...)
-	a.replies.Add(m.Number, all)
-	a.steadyReplies.Add(m.Number, m.steadyErrors)
+	a.Errors = append(a.Errors, all...)
+	a.SteadyErrors = append(a.SteadyErrors, m.steadyErrors...)
+	a.Replies.Add(m.Number, all)
+	a.SteadyReplies.Add(m.Number, m.steadyErrors)
 }
 
 // recordNodes adds the nodes' settings, usage and network traffic.
 func (a *record) recordNodes(m *Measurement) {
 	for i := range m.started {
-		a.settings.Add(&m.started[i])
+		a.Settings.Add(&m.started[i])
 	}
 
-	a.usage = append(a.usage, m.usage...)
-	a.wire.add(m.wire)
+	a.Usage = append(a.Usage, m.usage...)
+	a.Wire.add(m.wire)
 	if m.network != nil {
-		a.network = append(a.network, *m.network)
+		a.Network = append(a.Network, *m.network)
 	}
 }
 
@@ -132,11 +136,8 @@ func (a *record) recordStages(s *observe.StageRecord) {
 	if len(s.Rows) == 0 {
 		return
 	}
-	if a.stageClock == nil {
-		a.stageClock = &result.StageClock{}
-	}
 
-	c := a.stageClock
+	c := &a.StageClock
 	c.ErrorUs = max(c.ErrorUs, s.ClockErrorUs)
 	c.Steps += s.Steps
 	c.Disordered += s.Disordered
@@ -192,7 +193,7 @@ func (a *record) recordChecks(checks audit.Outcome) {
 	if !scenario.Foreign(a.Scenario) {
 		s.Logs = cmp.Or(s.Logs, string(check.VerdictUnknown))
 	}
-	a.safety = audit.Sum(a.safety, s)
+	a.Safety = audit.Sum(a.Safety, s)
 
 	for _, row := range checks.Chains {
 		row.Arm = a.Name

@@ -1,9 +1,11 @@
 package run
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/analysis/diagnosis"
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
@@ -29,14 +31,30 @@ func TestLoadStepsAreSummarizedSeparately(t *testing.T) {
 	}))
 
 	armRecord.recordSteps(m)
-	if len(armRecord.steps) != 2 || armRecord.steps[0].Run != 2 || armRecord.steps[1].ResponseUs.N != 3000 ||
-		*armRecord.steps[0].ResponseUs.P50 >= 50_000 || *armRecord.steps[1].ResponseUs.P50 < 50_000 {
-		t.Errorf("got steps %+v, want a fast step of 1000 operations and a slow step of 3000", armRecord.steps)
+	if len(armRecord.Steps) != 2 || armRecord.Steps[0].Run != 2 || armRecord.Steps[1].ResponseUs.N != 3000 ||
+		*armRecord.Steps[0].ResponseUs.P50 >= 50_000 || *armRecord.Steps[1].ResponseUs.P50 < 50_000 {
+		t.Errorf("got steps %+v, want a fast step of 1000 operations and a slow step of 3000", armRecord.Steps)
 	}
 
-	armRecord.steady.Add(2, observe.SteadyPhase{Ops: m.Ops, To: 4000 * ms})
-	_, findings := armRecord.steady.Summary()
+	armRecord.recordSteady(m)
+	_, findings := observe.Pool(armRecord.Steady...).Summary()
 	if text := benchtest.Text(findings); strings.Contains(text, "not steady") {
 		t.Errorf("got findings %q, want no latency drift finding for a stepped load", text)
+	}
+}
+
+func TestLastStoredRecordingIsTheSlowestBeyondTheLimit(t *testing.T) {
+	a := newRecord(experiment.NewArm(scenario.Arm{Name: "a"}))
+	for run, us := range []diagnosis.Micros{9, 9, 9, 9, 9, 9, 9, 9, 9, 2, 1, 3, 5, 5, 4} {
+		recording := diagnosis.Recording{Slowest: []diagnosis.Request{{Done: us}}}
+		a.recordTelemetry(&Measurement{Number: run + 1, recorded: []Recorded{{Recording: recording}}})
+	}
+
+	var got []int
+	for _, x := range a.storedRecordings() {
+		got = append(got, x.Run)
+	}
+	if want := []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 13}; !slices.Equal(got, want) {
+		t.Errorf("got the recordings of the runs %v, want %v", got, want)
 	}
 }

@@ -61,7 +61,7 @@ func (c *Clusters) openSeries(arm *experiment.Arm, r *Run) (closeSeries func() e
 		out:       out,
 		arm:       slices.Index(c.Arms, arm),
 		run:       r.Number,
-		armFrom:   arm.End(),
+		armFrom:   arm.End,
 		width:     intervalOf(planned),
 		responses: series.NewHistogram(),
 	}

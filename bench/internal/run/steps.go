@@ -18,14 +18,14 @@ func (a *record) recordSteps(m *Measurement) {
 	steps := m.Scenario.Load.Steps
 	spans := m.steps()
 	for i := range spans {
-		a.steps = append(a.steps, m.pooledSteps(i+1, spans[i:i+1]))
+		a.Steps = append(a.Steps, m.pooledSteps(i+1, spans[i:i+1]))
 	}
 
 	for _, rate := range steps.Rates() {
 		hasRate := func(s scenario.Span) bool { return s.Rate == rate }
 		if first := slices.IndexFunc(spans, hasRate); first >= 0 {
 			own := slices.DeleteFunc(slices.Clone(spans), func(s scenario.Span) bool { return !hasRate(s) })
-			a.rates = append(a.rates, m.pooledSteps(first+1, own))
+			a.Rates = append(a.Rates, m.pooledSteps(first+1, own))
 		}
 	}
 }
@@ -37,12 +37,12 @@ func (m *Measurement) steps() []scenario.Span {
 
 // pooledSteps summarizes steps that have the same rate.
 func (m *Measurement) pooledSteps(number int, spans []scenario.Span) result.SteadyStep {
-	pool := observe.NewSteady()
-	for _, span := range spans {
-		pool.AddWindow(m.Ops, m.window.From+span.From, m.window.From+span.To)
+	periods := make([]observe.Period, len(spans))
+	for i, span := range spans {
+		periods[i], _ = observe.PeriodOf(m.Ops, m.window.From+span.From, m.window.From+span.To)
 	}
 
-	sums := pool.Sums()
+	sums := observe.Pool(periods...).Sums()
 	return result.SteadyStep{
 		Run:             m.Number,
 		Step:            number,

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,7 +47,7 @@ type Telemetry struct {
 // Recorded holds the data and CPU profiles that a Telemetry collected.
 type Recorded struct {
 	diagnosis.Recording
-	profiles map[uint64][]byte
+	Profiles map[uint64][]byte // by node
 }
 
 // StartTelemetry starts collecting telemetry for an interval of the given length that begins after the warm-up.
@@ -188,14 +187,19 @@ func (a *record) recordTelemetry(m *Measurement) {
 	for _, x := range recorded {
 		x.Arm = a.Name
 		x.Run = m.Number
-		a.recorded = append(a.recorded, x)
-		if len(a.recorded) > recordingsMax {
-			slices.SortStableFunc(a.recorded[recordingsMax-1:], func(x, y Recorded) int {
-				return cmp.Compare(slowest(y), slowest(x))
-			})
-			a.recorded = a.recorded[:recordingsMax]
+		if n := len(a.Recorded); n < recordingsMax || slowest(x) > slowest(a.Recorded[n-1]) {
+			a.Recorded = append(a.Recorded, x)
 		}
 	}
+}
+
+// storedRecordings returns the recordings that no later one has replaced.
+func (a *record) storedRecordings() []Recorded {
+	n := len(a.Recorded)
+	if n <= recordingsMax {
+		return a.Recorded
+	}
+	return slices.Concat(a.Recorded[:recordingsMax-1], a.Recorded[n-1:])
 }
 
 // WriteTelemetry writes the recordings and profiles of all arms.
@@ -203,9 +207,9 @@ func (c *Clusters) WriteTelemetry(out *result.Writer) error {
 	var recordings []diagnosis.Recording
 	var errs []error
 	for _, arm := range c.Arms {
-		for _, x := range c.records[arm].recorded {
+		for _, x := range c.records[arm].storedRecordings() {
 			recordings = append(recordings, x.Recording)
-			for node, data := range x.profiles {
+			for node, data := range x.Profiles {
 				name := fmt.Sprintf("cpu-run%d-%s-node%d", x.Run, arm.FileName(), node)
 				if x.Limit {
 					name += "-limit"

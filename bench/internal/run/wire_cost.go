@@ -78,10 +78,10 @@ func commitRate(before, after wireReading) float64 {
 
 // wireCost is the transport activity between two readings, with the number of entries committed meanwhile.
 type wireCost struct {
-	commits, messages, bytes, segments, calls uint64
-	fec                                       result.FEC
+	Commits, Messages, Bytes, Segments, Calls uint64
+	FEC                                       result.FEC
 
-	logCommits, logWrites, leaderWrites uint64 // available even without socket metrics
+	LogCommits, LogWrites, LeaderWrites uint64 // available even without socket metrics
 }
 
 // costBetween returns the activity of the given number of nodes between two readings, as far as it is known.
@@ -93,13 +93,13 @@ func costBetween(before, after wireReading, nodes int) wireCost {
 
 	a := after.socket
 	b := before.socket
-	w.commits = after.commit - before.commit
-	w.messages = after.messages - before.messages
-	w.bytes = a.SendBytes - b.SendBytes
-	w.segments = a.SendSegments - b.SendSegments
-	w.calls = a.Sends + a.Receives - b.Sends - b.Receives
-	w.fec = after.fec
-	addFEC(&w.fec, -1, before.fec)
+	w.Commits = after.commit - before.commit
+	w.Messages = after.messages - before.messages
+	w.Bytes = a.SendBytes - b.SendBytes
+	w.Segments = a.SendSegments - b.SendSegments
+	w.Calls = a.Sends + a.Receives - b.Sends - b.Receives
+	w.FEC = after.fec
+	addFEC(&w.FEC, -1, before.fec)
 	return w
 }
 
@@ -120,57 +120,57 @@ func logWritesBetween(before, after wireReading, nodes int) wireCost {
 	}
 
 	return wireCost{
-		logCommits:   after.commit - before.commit,
-		logWrites:    all,
-		leaderWrites: after.writes[after.leader] - before.writes[after.leader],
+		LogCommits:   after.commit - before.commit,
+		LogWrites:    all,
+		LeaderWrites: after.writes[after.leader] - before.writes[after.leader],
 	}
 }
 
 func (w *wireCost) add(other wireCost) {
-	w.commits += other.commits
-	w.messages += other.messages
-	w.bytes += other.bytes
-	w.segments += other.segments
-	w.calls += other.calls
-	addFEC(&w.fec, 1, other.fec)
-	w.logCommits += other.logCommits
-	w.logWrites += other.logWrites
-	w.leaderWrites += other.leaderWrites
+	w.Commits += other.Commits
+	w.Messages += other.Messages
+	w.Bytes += other.Bytes
+	w.Segments += other.Segments
+	w.Calls += other.Calls
+	addFEC(&w.FEC, 1, other.FEC)
+	w.LogCommits += other.LogCommits
+	w.LogWrites += other.LogWrites
+	w.LeaderWrites += other.LeaderWrites
 }
 
 // logWritesPerCommit returns the synced log writes per commit, or nil if they are unknown.
 func (w wireCost) logWritesPerCommit() *result.LogWrites {
-	if w.logCommits == 0 {
+	if w.LogCommits == 0 {
 		return nil
 	}
-	n := float64(w.logCommits)
+	n := float64(w.LogCommits)
 	return &result.LogWrites{
-		Commits:         int64(w.logCommits),
-		PerCommit:       float64(w.logWrites) / n,
-		PerCommitLeader: float64(w.leaderWrites) / n,
+		Commits:         int64(w.LogCommits),
+		PerCommit:       float64(w.LogWrites) / n,
+		PerCommitLeader: float64(w.LeaderWrites) / n,
 	}
 }
 
 // perCommit returns the network traffic per commit, or nil if it is unknown.
 func (w wireCost) perCommit() *result.WirePerCommit {
-	if w.commits == 0 {
+	if w.Commits == 0 {
 		return nil
 	}
 
-	n := float64(w.commits)
+	n := float64(w.Commits)
 	cost := &result.WirePerCommit{
-		Commits:  int64(w.commits),
-		Messages: float64(w.messages) / n,
-		Bytes:    float64(w.bytes) / n,
-		Calls:    float64(w.calls) / n,
+		Commits:  int64(w.Commits),
+		Messages: float64(w.Messages) / n,
+		Bytes:    float64(w.Bytes) / n,
+		Calls:    float64(w.Calls) / n,
 	}
 
-	if w.segments > 0 {
-		segments := float64(w.segments) / n
+	if w.Segments > 0 {
+		segments := float64(w.Segments) / n
 		cost.Segments = &segments
 	}
-	if w.fec.SourcePackets > 0 {
-		cost.FEC = &w.fec
+	if w.FEC.SourcePackets > 0 {
+		cost.FEC = &w.FEC
 	}
 	return cost
 }

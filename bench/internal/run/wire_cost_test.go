@@ -51,7 +51,7 @@ func TestNetworkCostPerCommitNeedsTwoValidReadings(t *testing.T) {
 }
 
 func TestSegmentCountIsNullIfNotMeasured(t *testing.T) {
-	if cost := (wireCost{commits: 2, bytes: 10}).perCommit(); cost.Segments != nil || cost.Bytes != 5 {
+	if cost := (wireCost{Commits: 2, Bytes: 10}).perCommit(); cost.Segments != nil || cost.Bytes != 5 {
 		t.Errorf("got %+v, want 5 bytes per commit and no segment count", cost)
 	}
 }

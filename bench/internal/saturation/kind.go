@@ -24,7 +24,8 @@ type Kind struct {
 
 // New returns the Kind for an experiment.
 func New(e *experiment.Experiment) *Kind {
-	k := &Kind{sums: experiment.Each(e, func(*experiment.Arm) *armSums { return &armSums{} })}
+	k := &Kind{sums: experiment.TrackEach[armSums](e)}
+	experiment.Track(e, &k.teardown)
 	k.freeBytes = e.FreeBytes
 	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &search{Run: r, kind: k} })
 	return k
@@ -68,7 +69,7 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 	others := k.SummariseClusters(arm, sum)
 	saturation, findings := k.sums[arm].summary(arm.Scenario.Saturation)
 	sum.Saturation = saturation
-	sum.Connections = k.sums[arm].connections
+	sum.Connections = k.sums[arm].Connections
 	return slices.Concat(others, findings)
 }
 
@@ -76,8 +77,8 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding 
 func (k *Kind) Write(out *result.Writer) error {
 	var rows, wholeShares []result.SaturationRow
 	for _, arm := range k.Arms {
-		rows = append(rows, k.sums[arm].rows...)
-		wholeShares = append(wholeShares, k.sums[arm].wholeShares...)
+		rows = append(rows, k.sums[arm].Rows...)
+		wholeShares = append(wholeShares, k.sums[arm].WholeShares...)
 	}
 
 	out.SetWholeShares(wholeShares)

@@ -21,13 +21,13 @@ import (
 
 // armSums accumulates the searches of an arm.
 type armSums struct {
-	rows []result.SaturationRow
-	runs []result.SaturationRun
+	Rows []result.SaturationRow
+	Runs []result.SaturationRun
 
-	wholeShares []result.SaturationRow // the attempts at fractions of the knee, over all of their time
-	sharesOmit  bool                   // one of them omitted disturbed time
+	WholeShares []result.SaturationRow // the attempts at fractions of the knee, over all of their time
+	SharesOmit  bool                   // one of them omitted disturbed time
 
-	connections connpool.Usage // at the knee
+	Connections connpool.Usage // at the knee
 }
 
 // Record adds the search of a run to the arm.
@@ -39,7 +39,7 @@ func (r *search) Record(_ *run.Measurement, a *experiment.Arm) (notes run.Notes)
 	o := r.Scenario.Saturation
 	sums := r.kind.sums[a]
 	attempts := r.attempts()
-	firstRow := len(sums.rows)
+	firstRow := len(sums.Rows)
 	for i, p := range attempts {
 		notes.Windows = append(notes.Windows, observe.Window{
 			Span:  hostwatch.Span{From: p.from, To: p.to},
@@ -50,10 +50,10 @@ func (r *search) Record(_ *run.Measurement, a *experiment.Arm) (notes run.Notes)
 		if p.confirm {
 			row.ConfirmS = time.Duration(o.Confirm).Seconds()
 		}
-		sums.rows = append(sums.rows, row)
+		sums.Rows = append(sums.Rows, row)
 		if p.phase == result.SaturationShare {
-			sums.wholeShares = append(sums.wholeShares, rowOf(a, r.Number, p.whole()))
-			sums.sharesOmit = sums.sharesOmit || p.wholeStats != nil
+			sums.WholeShares = append(sums.WholeShares, rowOf(a, r.Number, p.whole()))
+			sums.SharesOmit = sums.SharesOmit || p.wholeStats != nil
 		}
 	}
 
@@ -63,12 +63,12 @@ func (r *search) Record(_ *run.Measurement, a *experiment.Arm) (notes run.Notes)
 		rate := rateOf(o, knee)
 		run.KneePerS = &rate
 		run.Cause = r.boundCause(knee)
-		run.FlatToPerS = flatTo(sums.rows[firstRow:], rate, float64(o.SLOP99)/1e3, o.Confirm > 0)
+		run.FlatToPerS = flatTo(sums.Rows[firstRow:], rate, float64(o.SLOP99)/1e3, o.Confirm > 0)
 		notes.Findings = append(notes.Findings, r.limits(knee)...)
 		run.WholePerS = new(wholeKnee(attempts, o, rate))
 		for _, p := range attempts {
 			if p.number == knee && p.outcome == result.OutcomeHeld {
-				sums.connections.Add(p.stats.Connections)
+				sums.Connections.Add(p.stats.Connections)
 			}
 		}
 	}
@@ -84,7 +84,7 @@ func (r *search) Record(_ *run.Measurement, a *experiment.Arm) (notes run.Notes)
 		notes.Findings = append(notes.Findings, r.loadLimit()...)
 	}
 
-	sums.runs = append(sums.runs, run)
+	sums.Runs = append(sums.Runs, run)
 	notes.Findings = append(notes.Findings, pipeliningLimit(r.Number, attempts)...)
 	notes.Findings = append(notes.Findings, shareFaults(r.Number, attempts)...)
 	notes.Findings = append(notes.Findings, inflation(r.Number, attempts)...)
@@ -251,28 +251,28 @@ func backlogAt(ops observe.Ops, t time.Duration) (n int64) {
 
 // summary summarizes all runs, and returns the findings that invalidate them.
 func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.Finding) {
-	if len(s.rows) == 0 {
+	if len(s.Rows) == 0 {
 		return nil, []result.Finding{result.NewFinding(finding.NothingMeasured, 0, nil)}
 	}
 
 	sum := &result.Saturation{
 		SLOP99Us: float64(o.SLOP99) / 1e3,
 		Step:     rateOf(o, topOf(o)) / rateOf(o, max(0, topOf(o)-1)),
-		Runs:     s.runs,
+		Runs:     s.Runs,
 		ConfirmS: time.Duration(o.Confirm).Seconds(),
 		Points:   s.points(),
-		Shares:   sharesOf(s.rows, o),
+		Shares:   sharesOf(s.Rows, o),
 	}
 
 	if o.Confirm > 0 {
 		sum.Method = result.MethodDescent
 	}
-	if s.sharesOmit {
-		sum.WholeShares = sharesOf(s.wholeShares, o)
+	if s.SharesOmit {
+		sum.WholeShares = sharesOf(s.WholeShares, o)
 	}
 
 	var knees []float64
-	for _, run := range s.runs {
+	for _, run := range s.Runs {
 		if run.KneePerS != nil {
 			knees = append(knees, *run.KneePerS)
 			sum.Step = max(sum.Step, *cmp.Or(run.NextPerS, run.KneePerS) / *run.KneePerS)
@@ -290,8 +290,8 @@ func (s *armSums) summary(o *scenario.Saturation) (*result.Saturation, []result.
 // points summarizes the search by rate.
 func (s *armSums) points() []result.SaturationPoint {
 	byRate := map[float64][]*result.SaturationRow{}
-	for i := range s.rows {
-		if row := &s.rows[i]; row.Phase == result.SaturationSearch && row.ConfirmS == 0 {
+	for i := range s.Rows {
+		if row := &s.Rows[i]; row.Phase == result.SaturationSearch && row.ConfirmS == 0 {
 			byRate[row.RatePerS] = append(byRate[row.RatePerS], row)
 		}
 	}

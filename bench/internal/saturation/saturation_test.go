@@ -338,13 +338,13 @@ func TestSaturationSummary(t *testing.T) {
 
 	knee := func(v float64) *float64 { return &v }
 	s := armSums{
-		rows: []result.SaturationRow{
+		Rows: []result.SaturationRow{
 			row(1, "search", 500, 100, "held"), row(1, "search", 800, 200, "missed"), row(1, "search", 800, 220, "missed"),
 			row(1, "share", 150, 90, "invalid"), row(1, "share", 150, 80, "held"),
 			row(2, "search", 500, 110, "held"), row(2, "search", 800, 9000, "invalid"), row(2, "search", 800, 9000, "invalid"),
 			row(2, "share", 150, 70, "held"),
 		},
-		runs: []result.SaturationRun{
+		Runs: []result.SaturationRun{
 			{Run: 1, KneePerS: knee(500), NextPerS: knee(800), Bound: result.BoundSystem},
 			{Run: 2, KneePerS: knee(640), NextPerS: knee(800), Bound: result.BoundGenerator},
 		},

@@ -29,36 +29,65 @@ func keyOf(r *result.ExchangeRow) rowKey {
 	return rowKey{mode: r.Mode, beside: r.Beside, size: r.SizeBytes, inFlight: r.InFlight}
 }
 
-// record accumulates the transport measurements of one arm.
+// record takes the transport measurements of one arm.
 type record struct {
-	arm    *experiment.Arm
-	rows   []result.ExchangeRow
-	times  map[rowKey]*hdrhistogram.Histogram // merged over all runs
-	lags   map[rowKey]*hdrhistogram.Histogram
-	dues   map[rowKey]*hdrhistogram.Histogram
-	took   map[rowKey][]float64 // connection setup times, in microseconds
-	ledger *result.TransportLedger
-	used   nodesettings.Record
-	// handshakes counts the TLS handshakes of reconnections, and resumed counts those that resumed a session.
-	handshakes, resumed uint64
+	arm *experiment.Arm
+	measurements
 }
 
-func newRecord(arm *experiment.Arm) *record {
-	return &record{
-		arm:   arm,
-		times: map[rowKey]*hdrhistogram.Histogram{},
-		lags:  map[rowKey]*hdrhistogram.Histogram{},
-		dues:  map[rowKey]*hdrhistogram.Histogram{},
-		took:  map[rowKey][]float64{},
-	}
+// measurements is what the runs of an arm append.
+type measurements struct {
+	Rows    []result.ExchangeRow
+	Samples []sample // of the undisturbed rows
+	Ledger  result.TransportLedger
+	// HasLedger is set once Ledger describes the sockets.
+	HasLedger bool
+	Used      nodesettings.Record
+	// Handshakes counts the TLS handshakes of reconnections, and Resumed counts those that resumed a session.
+	Handshakes, Resumed uint64
 }
 
-func merge(into map[rowKey]*hdrhistogram.Histogram, key rowKey, h *hdrhistogram.Histogram) {
-	if into[key] == nil {
-		into[key] = h
-		return
+// sample holds the distributions behind one row.
+type sample struct {
+	Row                 int // the index in Rows
+	Times, Lag, FromDue stats.Buckets
+	TookUs              []float64 // connection setup times
+}
+
+// add appends a row, and its distributions unless the row is disturbed.
+func (x *record) add(r *result.ExchangeRow, s sample) {
+	if !r.Disturbed() {
+		s.Row = len(x.Rows)
+		x.Samples = append(x.Samples, s)
 	}
-	into[key].Merge(h)
+	x.Rows = append(x.Rows, *r)
+}
+
+// pooled holds the distributions of one point over all runs.
+type pooled struct {
+	times, lag, fromDue, tookUs result.Quantiles
+}
+
+func (x *record) pool(key rowKey) pooled {
+	times := exchange.NewHistogram()
+	lag := exchange.NewHistogram()
+	fromDue := exchange.NewHistogram()
+	var tookUs []float64
+	for _, s := range x.Samples {
+		if keyOf(&x.Rows[s.Row]) == key {
+			s.Times.AddTo(times)
+			s.Lag.AddTo(lag)
+			s.FromDue.AddTo(fromDue)
+			tookUs = append(tookUs, s.TookUs...)
+		}
+	}
+
+	return pooled{
+		times:   observe.HistogramQuantiles(times),
+		lag:     observe.HistogramQuantiles(lag),
+		fromDue: observe.HistogramQuantiles(fromDue),
+		tookUs:  observe.QuantilesOf(tookUs),
+	}
 }
 
 func (x *record) addLoop(r *result.ExchangeRow, l *exchange.Loop, c exchange.Cell) {
@@ -71,10 +100,7 @@ func (x *record) addLoop(r *result.ExchangeRow, l *exchange.Loop, c exchange.Cel
 	r.BytesPerS = r.PerS * float64(l.SizeBytes)
 	setTimes(r, c.Times)
 	setUsed(r, c.Used, c.Used.Socket, c.Messages)
-	if !r.Disturbed() {
-		merge(x.times, keyOf(r), c.Times)
-	}
-	x.rows = append(x.rows, *r)
+	x.add(r, sample{Times: stats.BucketsOf(c.Times)})
 }
 
 func (x *record) addBeats(r *result.ExchangeRow, o *exchange.Beat, b exchange.Beats) {
@@ -95,12 +121,7 @@ func (x *record) addBeats(r *result.ExchangeRow, o *exchange.Beat, b exchange.Be
 	}
 
 	r.Foreign = b.Used.Foreign
-	if !r.Disturbed() {
-		merge(x.times, keyOf(r), b.Times)
-		merge(x.lags, keyOf(r), b.Lag)
-		merge(x.dues, keyOf(r), b.FromDue)
-	}
-	x.rows = append(x.rows, *r)
+	x.add(r, sample{Times: stats.BucketsOf(b.Times), Lag: stats.BucketsOf(b.Lag), FromDue: stats.BucketsOf(b.FromDue)})
 }
 
 func (x *record) addConnections(r *result.ExchangeRow, o *exchange.Connect, c exchange.Connections) {
@@ -108,8 +129,8 @@ func (x *record) addConnections(r *result.ExchangeRow, o *exchange.Connect, c ex
 	r.Beside = result.ConnectFresh
 	if o.Again {
 		r.Beside = result.ConnectAgain
-		x.handshakes += c.Handshakes
-		x.resumed += c.Resumed
+		x.Handshakes += c.Handshakes
+		x.Resumed += c.Resumed
 	}
 
 	r.N = int64(len(c.Took))
@@ -122,15 +143,12 @@ func (x *record) addConnections(r *result.ExchangeRow, o *exchange.Connect, c ex
 	q := observe.QuantilesOf(took)
 	r.P50Us, r.MaxUs = observe.OrAbsent(q.P50), observe.OrAbsent(q.Max)
 	setUsed(r, c.Used, nil, r.Messages)
-	if !r.Disturbed() {
-		x.took[keyOf(r)] = append(x.took[keyOf(r)], took...)
-	}
 	if c.Socket != nil {
 		// Count both directions at the connecting node only. The other end would count the same bytes again.
 		r.SocketBytes = float64(c.Socket.SendBytes+c.Socket.ReceiveBytes) / float64(r.N)
 	}
 
-	x.rows = append(x.rows, *r)
+	x.add(r, sample{TookUs: took})
 }
 
 func us(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1000 }
@@ -187,17 +205,14 @@ func (x *record) noteSettings(ctx context.Context, pair *exchange.Pair, p point)
 		return err
 	}
 
-	x.used.AddRuntime(facts.Runtime)
-	if x.ledger != nil {
-		x.ledger.Offload = facts.Offload
+	x.Used.AddRuntime(facts.Runtime)
+	if x.HasLedger {
+		x.Ledger.Offload = facts.Offload
+	} else if p.loop != nil && p.loop.InFlight == 1 {
+		x.Ledger = ledgerOf(facts)
+		x.Ledger.SnapshotBytes = int(x.arm.Scenario.Exchange.Snapshot)
+		x.HasLedger = true
 	}
-	if x.ledger != nil || p.loop == nil || p.loop.InFlight != 1 {
-		return nil
-	}
-
-	l := ledgerOf(facts)
-	l.SnapshotBytes = int(x.arm.Scenario.Exchange.Snapshot)
-	x.ledger = &l
 	return nil
 }
 
@@ -241,29 +256,26 @@ func overRuns(rows []*result.ExchangeRow, of func(*result.ExchangeRow) float64) 
 	return observe.MedianOf(values)
 }
 
-// summary summarizes all runs, and returns the findings that invalidate them.
+// summary summarizes all runs, and returns their findings.
 func (x *record) summary() (*result.Exchange, []result.Finding) {
-	if len(x.rows) == 0 {
+	if len(x.Rows) == 0 {
 		return nil, []result.Finding{result.NewFinding(finding.NothingMeasured, 0, nil)}
 	}
 
 	by := map[rowKey][]*result.ExchangeRow{}
 	out := map[rowKey]int{}
-	for i := range x.rows {
-		key := keyOf(&x.rows[i])
-		if x.rows[i].Disturbed() {
+	for i := range x.Rows {
+		key := keyOf(&x.Rows[i])
+		if x.Rows[i].Disturbed() {
 			out[key]++
 			continue
 		}
-		by[key] = append(by[key], &x.rows[i])
+		by[key] = append(by[key], &x.Rows[i])
 	}
 
-	s := &result.Exchange{}
-	if x.ledger != nil {
-		s.Ledger = *x.ledger
-	}
-	s.Ledger.Handshakes = int64(x.handshakes)
-	s.Ledger.Resumed = int64(x.resumed)
+	s := &result.Exchange{Ledger: x.Ledger}
+	s.Ledger.Handshakes = int64(x.Handshakes)
+	s.Ledger.Resumed = int64(x.Resumed)
 
 	var faults []result.Finding
 	for _, p := range pointsOf(x.arm.Scenario.Exchange) {
@@ -317,7 +329,7 @@ func (x *record) cell(
 		SizeBytes:   key.size,
 		InFlight:    key.inFlight,
 		Skipped:     p.skipped,
-		RoundTripUs: observe.HistogramQuantiles(x.times[key]),
+		RoundTripUs: x.pool(key).times,
 	}
 
 	if p.skipped != "" {
@@ -339,19 +351,20 @@ func (x *record) cell(
 func (x *record) delay(o *exchange.Beat, by map[rowKey][]*result.ExchangeRow) result.LaneDelay {
 	key := rowKey{mode: result.ModeHeartbeat, beside: string(o.Background), inFlight: 1}
 	rows := by[key]
+	all := x.pool(key)
 	d := result.LaneDelay{
 		Beside:      key.beside,
-		RoundTripUs: observe.HistogramQuantiles(x.times[key]),
-		SendLagUs:   observe.HistogramQuantiles(x.lags[key]),
-		FromDueUs:   observe.HistogramQuantiles(x.dues[key]),
+		RoundTripUs: all.times,
+		SendLagUs:   all.lag,
+		FromDueUs:   all.fromDue,
 	}
 
 	for median, of := range d.OverRuns() {
 		*median = overRuns(rows, of)
 	}
-	for i := range x.rows { // count lost messages even in rows with host interference
-		if keyOf(&x.rows[i]) == key {
-			d.Lost += x.rows[i].Lost
+	for i := range x.Rows { // count lost messages even in rows with host interference
+		if keyOf(&x.Rows[i]) == key {
+			d.Lost += x.Rows[i].Lost
 		}
 	}
 
@@ -370,7 +383,7 @@ func (x *record) connections(o *exchange.Connect, by map[rowKey][]*result.Exchan
 	if o.Again {
 		key.beside = result.ConnectAgain
 	}
-	cost := result.ConnectCost{How: key.beside, TookUs: observe.QuantilesOf(x.took[key])}
+	cost := result.ConnectCost{How: key.beside, TookUs: x.pool(key).tookUs}
 	for median, of := range cost.OverRuns() {
 		*median = overRuns(by[key], of)
 	}

@@ -50,7 +50,7 @@ func newExchangeRecord(runs int, otherCPU float64, roundTrips int64) *record {
 	s := scenario.Default()
 	s.Exchange = &scenario.Exchange{Sizes: []scenario.Size{64}, InFlight: []int{1}}
 	s.Runs = runs
-	armRecord := newRecord(experiment.NewArm(scenario.Arm{Name: "transport=tcp", Scenario: s}))
+	armRecord := &record{arm: experiment.NewArm(scenario.Arm{Name: "transport=tcp", Scenario: s})}
 	for run := range runs {
 		for _, mode := range []string{result.ModeEcho, result.ModeStream} {
 			row := newRow("transport=tcp", run+1)
@@ -63,10 +63,24 @@ func newExchangeRecord(runs int, otherCPU float64, roundTrips int64) *record {
 				row.InFlight = exchange.StreamWindow(64)
 			}
 			row.P50Us = float64(10 + run)
-			armRecord.rows = append(armRecord.rows, *row)
+			armRecord.Rows = append(armRecord.Rows, *row)
 		}
 	}
 	return armRecord
+}
+
+// failing returns the findings that invalidate a result.
+func failing(findings []result.Finding) []result.Finding {
+	return slices.DeleteFunc(slices.Clone(findings), func(f result.Finding) bool { return !f.Severity.Fails() })
+}
+
+// A budget summarizes after each round, and a note about its first rounds must not stay in the result.
+func TestSummaryLeavesTheArmUnchanged(t *testing.T) {
+	armRecord := newExchangeRecord(2, -1, 1000)
+	_, findings := armRecord.summary()
+	if benchtest.Count(findings, result.SeverityNote) == 0 || len(armRecord.arm.Findings) > 0 {
+		t.Errorf("got %q, and %q in the arm, want notes only in the summary", findings, armRecord.arm.Findings)
+	}
 }
 
 // A closed loop slows down without errors on a busy host. So a measurement is valid only if other processes used little
@@ -85,12 +99,12 @@ func TestExchangeValidityConditions(t *testing.T) {
 	} {
 		armRecord := newExchangeRecord(6, c.otherCPU, c.roundTrips)
 		_, findings := armRecord.summary()
-		if got := benchtest.Text(findings); (c.want == "") != (got == "") || !strings.Contains(got, c.want) {
+		if got := benchtest.Text(failing(findings)); (c.want == "") != (got == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
-		hasWarning := benchtest.Count(armRecord.arm.Findings, result.SeverityWarning) > 0
+		hasWarning := benchtest.Count(findings, result.SeverityWarning) > 0
 		if hasWarning {
-			t.Errorf("%s: got warnings %q, want none", c.name, armRecord.arm.Findings)
+			t.Errorf("%s: got warnings %q, want none", c.name, findings)
 		}
 	}
 
@@ -108,7 +122,7 @@ func TestDisturbedRowsAreLeftOut(t *testing.T) {
 	}{{0, false}, {1, false}, {2, true}, {3, true}} { // 2 of 12 rows are more than a tenth
 		armRecord := newExchangeRecord(6, 0.01, 1000)
 		for i := range c.disturbedRuns {
-			armRecord.rows[2*i].Foreign, armRecord.rows[2*i].P50Us = 0.21, 1e6
+			armRecord.Rows[2*i].Foreign, armRecord.Rows[2*i].P50Us = 0.21, 1e6
 		}
 		s, findings := armRecord.summary()
 		echoCell := s.Cells[0]
@@ -117,10 +131,10 @@ func TestDisturbedRowsAreLeftOut(t *testing.T) {
 			t.Errorf("%d disturbed rows: got %+v, want those rows counted and excluded from the median", c.disturbedRuns,
 				echoCell)
 		}
-		hasWarning := strings.Contains(benchtest.Text(armRecord.arm.Findings), "warning: 1 of 12 rows")
-		if (len(findings) > 0) != c.wantInvalid || hasWarning != (c.disturbedRuns == 1) {
-			t.Errorf("%d disturbed rows: got findings %q and warnings %q, "+
-				"want a warning for 1 row and an invalid result for more", c.disturbedRuns, findings, armRecord.arm.Findings)
+		hasWarning := strings.Contains(benchtest.Text(findings), "warning: 1 of 12 rows")
+		if (len(failing(findings)) > 0) != c.wantInvalid || hasWarning != (c.disturbedRuns == 1) {
+			t.Errorf("%d disturbed rows: got findings %q, want a warning for 1 row and an invalid result for more",
+				c.disturbedRuns, findings)
 		}
 	}
 }
@@ -179,7 +193,7 @@ func TestSlowestHeartbeatIsCheckedAgainstLimit(t *testing.T) {
 			}
 		}
 
-		if len(findings) > 0 {
+		if len(failing(findings)) > 0 {
 			t.Errorf("%s: got findings %q, want a valid result even if the heartbeat limit is exceeded", c.name, findings)
 		}
 	}
@@ -199,8 +213,8 @@ func TestLateHeartbeatsInvalidateResult(t *testing.T) {
 	o := exchange.Beat{Background: exchange.Append, Every: ms, Duration: 500 * ms}
 	armRecord.addBeats(newRow("transport=tcp", 1), &o,
 		exchange.Beats{Sent: 500, Times: latencies, Lag: sendLags, FromDue: sendLags})
-	if _, findings := armRecord.summary(); len(findings) != 1 ||
-		!strings.Contains(findings[0].String(), "sent 30.0 ms late") {
+	if _, findings := armRecord.summary(); len(failing(findings)) != 1 ||
+		!strings.Contains(failing(findings)[0].String(), "sent 30.0 ms late") {
 		t.Errorf("got findings %q, want one about heartbeats sent 30 ms late", findings)
 	}
 }

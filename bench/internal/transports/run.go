@@ -206,15 +206,20 @@ type Kind struct {
 // New returns the Kind for an experiment. Each run covers all arms.
 func New(e *experiment.Experiment) *Kind {
 	e.Runs = e.Scenario.Runs
-	return &Kind{Experiment: e, arms: experiment.Each(e, newRecord)}
+	arms := experiment.Each(e, func(arm *experiment.Arm) *record {
+		x := &record{arm: arm}
+		experiment.Track(e, &x.measurements)
+		return x
+	})
+	return &Kind{Experiment: e, arms: arms}
 }
 
 // Summarise summarizes an arm.
 func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) []result.Finding {
 	exchange, findings := k.arms[arm].summary()
 	sum.Exchange = exchange
-	sum.NodeSettings = k.arms[arm].used.Groups
-	return slices.Concat(arm.Findings, findings, k.arms[arm].used.Warnings)
+	sum.NodeSettings = k.arms[arm].Used.Groups
+	return slices.Concat(arm.Findings, findings, k.arms[arm].Used.Warnings)
 }
 
 // Write writes the rows of all arms.
@@ -295,46 +300,45 @@ func (p point) key() rowKey {
 	}
 }
 
-// disturbed reports the rows that were excluded because of interference, and returns findings if there are too many.
-// The parameter out holds the number of excluded rows per point. It also reports if there are too few runs for a
-// confidence interval.
-func (x *record) disturbed(out map[rowKey]int) (faults []result.Finding) {
+// disturbed returns the findings about the rows that were excluded because of interference, and about too few runs for
+// a confidence interval. The parameter out holds the number of excluded rows per point.
+func (x *record) disturbed(out map[rowKey]int) (findings []result.Finding) {
 	all := 0
 	known := false
-	for i := range x.rows {
-		known = known || x.rows[i].Foreign >= 0
+	for i := range x.Rows {
+		known = known || x.Rows[i].Foreign >= 0
 	}
 
 	for _, p := range pointsOf(x.arm.Scenario.Exchange) {
 		n := out[p.key()]
 		all += n
 		if runs := x.arm.Scenario.Runs; float64(n) > disturbedPointMax*float64(runs) {
-			faults = append(faults, result.NewFinding(finding.PointDisturbed, 0,
+			findings = append(findings, result.NewFinding(finding.PointDisturbed, 0,
 				finding.Values{finding.At: p, "percent": 100 * result.ExchangeForeignMax, "disturbed": n, "runs": runs}))
 		}
 	}
 
 	excluded := result.NewFinding(finding.RowsDisturbed, 0,
-		finding.Values{"disturbed": all, "rows": len(x.rows), "percent": 100 * result.ExchangeForeignMax})
+		finding.Values{"disturbed": all, "rows": len(x.Rows), "percent": 100 * result.ExchangeForeignMax})
 	switch {
 	case !known:
-		x.arm.Report(finding.InterferenceUnknown, 0, nil)
-	case float64(all) > disturbedMax*float64(len(x.rows)):
-		faults = append(faults, excluded)
+		findings = append(findings, result.NewFinding(finding.InterferenceUnknown, 0, nil))
+	case float64(all) > disturbedMax*float64(len(x.Rows)):
+		findings = append(findings, excluded)
 	case all > 0:
-		x.arm.Findings = append(x.arm.Findings, observe.As(result.SeverityWarning, excluded)...)
+		findings = append(findings, observe.As(result.SeverityWarning, excluded)...)
 	}
 
 	if runs, least := x.arm.Scenario.Runs, stats.MinSample(0.5); runs < least {
-		x.arm.Report(finding.TooFewRuns, 0, finding.Values{"runs": runs, "min": least})
+		findings = append(findings, result.NewFinding(finding.TooFewRuns, 0, finding.Values{"runs": runs, "min": least}))
 	}
-	return faults
+	return findings
 }
 
 // Rows returns the rows of all arms.
 func (k *Kind) Rows() (rows []result.ExchangeRow) {
 	for _, arm := range k.Arms {
-		rows = append(rows, k.arms[arm].rows...)
+		rows = append(rows, k.arms[arm].Rows...)
 	}
 	return rows
 }

@@ -310,14 +310,18 @@ const aroundFault = time.Second
 // Kind implements the experiment that injects faults repeatedly and measures their effect on clients.
 type Kind struct {
 	*run.Clusters
-	under map[*experiment.Arm]map[string]*observe.Steady // statistics while a fault is active, by fault kind
+	under map[*experiment.Arm]*[]underFault
+}
+
+// underFault is the record of the operations that were scheduled while the fault of one trial was active.
+type underFault struct {
+	Kind string
+	observe.Period
 }
 
 // New returns the Kind for an experiment.
 func New(e *experiment.Experiment) *Kind {
-	k := &Kind{under: experiment.Each(e, func(*experiment.Arm) map[string]*observe.Steady {
-		return map[string]*observe.Steady{}
-	})}
+	k := &Kind{under: experiment.TrackEach[[]underFault](e)}
 	k.Clusters = run.NewClusters(e, func(r *run.Run) run.Procedure { return &trials{Run: r, kind: k} })
 	return k
 }
@@ -394,19 +398,21 @@ func (r *trials) recordUnder(m *run.Measurement, a *experiment.Arm, t *trialReco
 	if !t.traits().Lasts() || t.heal == observe.Never {
 		return
 	}
-	under := r.kind.under[a][t.kind]
-	if under == nil {
-		under = observe.NewSteady()
-		under.Host, r.kind.under[a][t.kind] = m.Host, under
-	}
 
 	from := t.inject
 	if t.traits().Region {
 		from = t.backlogServed(m.Ops)
 	}
-	if from < t.heal {
-		a.Findings = append(a.Findings, t.locate(r.Number, under.AddDuring(m.Ops, from, t.heal))...)
+	if from >= t.heal {
+		return
 	}
+
+	period, stats := observe.PeriodOf(m.Ops, from, t.heal)
+	period.Findings = observe.During(stats, m.Host)
+	a.Findings = append(a.Findings, t.locate(r.Number, period.Findings)...)
+
+	under := r.kind.under[a]
+	*under = append(*under, underFault{Kind: t.kind, Period: period})
 }
 
 // backlogServed returns when the first operation of the observation window was acknowledged, or else the time of the
@@ -454,8 +460,16 @@ func (k *Kind) faults(a *experiment.Arm) []result.FaultSummary {
 			f.Censor(t)
 		}
 		setUndisturbed(&f, own)
-		if under := k.under[a][plan.Kind]; under != nil && under.Duration > 0 {
-			f.Under, f.UnderStagesUs = under.Sums(), observe.StageQuantiles(a.Stages, a.Followers, plan.Kind)
+
+		var under []observe.Period
+		for _, u := range *k.under[a] {
+			if u.Kind == plan.Kind {
+				under = append(under, u.Period)
+			}
+		}
+		if len(under) > 0 {
+			f.Under = observe.Pool(under...).Sums()
+			f.UnderStagesUs = observe.StageQuantiles(a.Stages, a.Followers, plan.Kind)
 		}
 		summaries = append(summaries, f)
 	}

@@ -98,7 +98,7 @@ func TestOnlyCoarseMedianOutageGetsAWarning(t *testing.T) {
 		}
 	}
 
-	faults := new(Kind).faults(&arm)
+	faults := New(&experiment.Experiment{Arms: []*experiment.Arm{&arm}}).faults(&arm)
 	for _, f := range faults {
 		if f.Kind == faultkind.LeaderKill && (*f.OutageLowMs.Min != 200 || *f.OutageLowMs.Max != 300) {
 			t.Errorf("got the lower bounds %v, want 200 to 300 ms", f.OutageLowMs)

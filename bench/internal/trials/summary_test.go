@@ -17,7 +17,7 @@ func TestSummaryOmitsUnobservedValues(t *testing.T) {
 		{Kind: faultkind.LeaderKill, LeaderlessMs: -1},
 		{Kind: faultkind.NoOp, OutageMs: 99},
 	}
-	faultSummary := new(Kind).faults(&arm)[0]
+	faultSummary := New(&experiment.Experiment{Arms: []*experiment.Arm{&arm}}).faults(&arm)[0]
 	if faultSummary.Trials != 2 || faultSummary.OutageMs.N != 2 || faultSummary.LeaderlessMs.N != 1 ||
 		faultSummary.LatencyDebtOpS.N != 2 ||
 		*faultSummary.OutageMs.Max != 30 || *faultSummary.LeaderlessMs.Max != 20 || *faultSummary.LatencyDebtOpS.Max != 4 {

@@ -23,13 +23,12 @@ func measure(change func(*loadgen.Entry), host func(*hostwatch.Sample)) *observe
 		host(&sample)
 		samples = append(samples, sample)
 	}
-	s := observe.NewSteady()
-	s.Add(1, observe.SteadyPhase{
+	phase := observe.SteadyPhase{
 		Ops:          observe.OpsOf(benchtest.Ops(0, 4*second, change)),
 		To:           4 * second,
 		Interference: samples.Interference(),
-	})
-	return s
+	}
+	return observe.Pool(phase.Record(1, nil))
 }
 
 func busyFrom(from time.Duration) func(*hostwatch.Sample) {
