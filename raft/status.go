@@ -71,6 +71,9 @@ func (c *Core) TransferTo() NodeID { return c.transfer.to }
 // TermCommitted reports whether this server is the leader and has committed an entry of its term.
 func (c *Core) TermCommitted() bool { return c.role == Leader && c.commitIndex >= c.termStart }
 
+// ElectionTimer returns the ticks since the election timer was reset, and its randomized timeout in ticks.
+func (c *Core) ElectionTimer() (elapsed, timeout int) { return c.electionElapsed, c.electionTimeout }
+
 // Status returns the core's current state.
 func (c *Core) Status() Status {
 	s := Status{

@@ -3,7 +3,6 @@ package learn
 import (
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -44,13 +43,6 @@ var properties = []property{
 func nameOf(r simworld.Rule) string {
 	_, name, _ := strings.Cut(string(r), " ")
 	return name
-}
-
-// electionTimer returns the elapsed ticks and the timeout of a core's election timer. It reads unexported fields by
-// reflection, because only the lessons need them, and an accessor would become part of the core's public API.
-func electionTimer(c *raft.Core) (elapsed, timeout int) {
-	core := reflect.ValueOf(c).Elem()
-	return int(core.FieldByName("electionElapsed").Int()), int(core.FieldByName("electionTimeout").Int())
 }
 
 func (s *simulation) frame(say string) frame {
@@ -136,7 +128,7 @@ func (s *simulation) viewOf(n *node, after raft.Index) clusterview.Node {
 	case member.Learner:
 		v.Role = "learner"
 	case !n.Leads():
-		elapsed, timeout := electionTimer(n.Core)
+		elapsed, timeout := n.Core.ElectionTimer()
 		v.Timer = float64(100*max(0, timeout-elapsed)/timeout) / 100
 	}
 	return v

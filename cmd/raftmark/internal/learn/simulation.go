@@ -211,7 +211,7 @@ func (s *simulation) timeOut(n *node) {
 		return
 	}
 	s.note("The election timer of node %d expires.", n.ID)
-	elapsed, timeout := electionTimer(n.Core)
+	elapsed, timeout := n.Core.ElectionTimer()
 	for range max(1, timeout-elapsed) {
 		n.Core.Tick()
 	}
