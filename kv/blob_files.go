@@ -5,14 +5,13 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"io"
 	"io/fs"
-	"math/bits"
 	"strconv"
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/sstable/block"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/raftmark/raftmark/storage"
@@ -22,6 +21,9 @@ import (
 //
 //	block    data | compression (1 B) | checksum of both (4 B)
 //	footer   checksum of the rest (4 B) | index and versions (18 B) | the number in the file's name (8 B) | magic (8 B)
+//
+// Pebble's blob.FileReader neither checks nor returns that number, so this file repeats the layout of the footer.
+// TestBlobFooterMatchesPebble fails if an upgrade changes it.
 const (
 	blobSuffix       = ".blob"
 	blobMagic        = "\xf0\x9f\xaa\xb3\xf0\x9f\xa6\x80"
@@ -37,9 +39,11 @@ func mayEndBlobFile(p []byte) bool {
 	return len(p) < len(blobMagic) || bytes.HasSuffix(p, []byte(blobMagic))
 }
 
-// hasBlobChecksum reports whether sum is Pebble's masked CRC32C of data.
+// hasBlobChecksum reports whether sum is Pebble's checksum of data.
 func hasBlobChecksum(data, sum []byte) bool {
-	return bits.RotateLeft32(crc32.Checksum(data, castagnoli), -15)+0xa282ead8 == binary.LittleEndian.Uint32(sum)
+	last := len(data) - 1 // Pebble takes the last byte separately
+	summer := block.Checksummer{Type: block.ChecksumTypeCRC32c}
+	return last >= 0 && summer.Checksum(data[:last], data[last]) == binary.LittleEndian.Uint32(sum)
 }
 
 // checkedBlobFS finds lost, corrupt and misplaced blob files before Pebble does. Pebble panics in a background job if

@@ -21,7 +21,9 @@ func (m *Pebble) parkFailedRewrite(err error) {
 	select {}
 }
 
-// calledByRewrite inspects the stack, because a rewrite shares its open files with other readers.
+// calledByRewrite inspects the stack, because Pebble has no public way to tell a rewrite's reads from others: they
+// share the open files, and its events do not identify the goroutine. TestRewriteIsRecognizedOnTheStack fails if an
+// upgrade renames the function.
 func calledByRewrite() bool {
 	callers := make([]uintptr, 64)
 	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
