@@ -10,8 +10,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/raftmark/raftmark/bench/host/datasync"
 	"github.com/raftmark/raftmark/bench/host/hostinfo"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/poll"
 )
 
 // tempDirIn creates a temporary directory in dir, and removes it after the test.
@@ -32,16 +35,28 @@ func TestTmpfsIsNotStableStorage(t *testing.T) {
 	if err := unix.Statfs("/dev/shm", &s); err != nil || s.Type != unix.TMPFS_MAGIC {
 		t.Skipf("/dev/shm is not a tmpfs: %v", err)
 	}
-	c, err := Run(t.Context(), Options{Dir: tempDirIn(t, "/dev/shm"), Each: 20 * time.Millisecond})
+	dir := tempDirIn(t, "/dev/shm")
+	c, err := Run(t.Context(), Options{Dir: dir, Each: 20 * time.Millisecond})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if c.Storage.Verdict != "no stable storage: tmpfs" || c.DurabilityClass != DurabilityVolatile {
 		t.Errorf("got storage verdict %q and durability class %s, want volatile tmpfs", c.Storage.Verdict, c.DurabilityClass)
 	}
-	// Syncs on tmpfs are normally too fast for a real disk, so their latency also reveals that the storage is volatile.
-	if p50 := c.Storage.OverwriteUs.P50; p50 == nil || *p50 >= float64(honestSyncMin.Microseconds()) {
-		t.Logf("an overwrite and sync took %v µs: the host is busy", p50)
+
+	// The latency alone must also reveal that the storage is volatile. A busy host preempts only a few of many writes, so
+	// it does not move their median.
+	var synced []time.Duration
+	poll.Longer(t, "1000 synced writes", 20*time.Millisecond, func(each time.Duration) bool {
+		synced, err = measureWrites(t.Context(), dir, overwriteBytes, each, datasync.File)
+		return err != nil || len(synced) >= 1000
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if verdict := judge(hostinfo.Place{}, synced); verdict == result.StorageHonest {
+		t.Errorf("got the verdict %q for a median of %v, want syncs on tmpfs to be faster than %v",
+			verdict, quantile(slices.Sorted(slices.Values(synced)), 0.5), honestSyncMin)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/raftmark/raftmark/raft"
@@ -227,33 +228,37 @@ func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 }
 
 func TestFlappingCutAlternates(t *testing.T) {
-	recordTransitions := func() (transitionTimes []time.Duration) {
-		l := newLinks(t, Rule{Direction: Both, Action: Cut, FlapMin: 2 * ms, FlapMax: 20 * ms, Seed: 3})
-		begin := time.Now()
-		wasConnected := false
-		for len(transitionTimes) < 4 {
-			ruleSet := l.inForce.Load()
-			if isConnected := !ruleSet.cut(link{peer: 2, direction: Out}); isConnected != wasConnected {
-				wasConnected, transitionTimes = isConnected, append(transitionTimes, time.Since(begin))
+	const shortest, longest = 2 * time.Millisecond, 20 * time.Millisecond
+
+	// periodsOf returns how long the link stays in each of its first states. The bubble's clock makes them exact.
+	periodsOf := func(seed uint64) (periods []time.Duration) {
+		synctest.Test(t, func(t *testing.T) {
+			l := newLinks(t, Rule{Direction: Both, Action: Cut, FlapMin: 2 * ms, FlapMax: 20 * ms, Seed: seed})
+			for i := range 8 {
+				ruleSet := l.inForce.Load()
+				if got, want := ruleSet.cut(link{peer: 2, direction: Out}), i%2 == 0; got != want {
+					t.Errorf("period %d: got cut = %v, want %v", i, got, want)
+				}
+				begin := time.Now()
+				<-ruleSet.changed
+				periods = append(periods, time.Since(begin))
+				synctest.Wait()
 			}
-			<-ruleSet.changed
-		}
-		if l.Rules()[0].Hits != 0 {
-			t.Error("the rule has hits although no packet was sent")
-		}
-		_ = l.Close()
-		return transitionTimes
+			if l.Rules()[0].Hits != 0 {
+				t.Error("the rule has hits although no packet was sent")
+			}
+		})
+		return periods
 	}
 
-	first := recordTransitions()
-	second := recordTransitions()
-	for i := range first {
-		if d := (first[i] - second[i]).Abs(); d > 15*time.Millisecond {
-			t.Logf("transition %d took %v in run 1 and %v in run 2: the host is slow, or the seed is ignored", i, first[i],
-				second[i])
-		}
-		if first[i] < time.Duration(2*(i+1))*time.Millisecond {
-			t.Errorf("transition %d came after only %v, want at least 2 ms per transition", i, first[i])
-		}
+	first := periodsOf(3)
+	if slices.Min(first) < shortest || slices.Max(first) > longest {
+		t.Errorf("got the periods %v, want each between %v and %v", first, shortest, longest)
+	}
+	if again := periodsOf(3); !slices.Equal(first, again) {
+		t.Errorf("the same seed gave the periods %v and %v", first, again)
+	}
+	if other := periodsOf(4); slices.Equal(first, other) {
+		t.Errorf("two seeds both gave the periods %v", first)
 	}
 }
