@@ -1,18 +1,19 @@
 package agent
 
 import (
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/hostinfo"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // busy records the interference on a host, such as CPU steal and throttling, during a period.
 type busy struct {
 	lasted time.Duration
 	hostinfo.Changes
-	notes []string // Changes.Events as text, which all agent versions can send
 }
 
 // add merges b with the period that follows it, weighting the percentages by duration.
@@ -24,31 +25,45 @@ func (b busy) add(later busy) busy {
 	return busy{whole, hostinfo.Changes{
 		StealPercent:     mean(b.StealPercent, later.StealPercent),
 		ThrottledPercent: mean(b.ThrottledPercent, later.ThrottledPercent),
-	}, slices.Concat(b.notes, later.notes)}
+		Events:           slices.Concat(b.Events, later.Events),
+	}}
 }
 
 // Facts describes the host and the interference on it since the first connection. If the host is a replacement pod, the
 // interference on the deleted pods is included.
-func (c *Client) Facts() (result.Host, error) {
+func (c *Client) Facts() (Facts, error) {
 	h, whole, err := c.facts()
-	h.Notes = append(lines(whole.Findings()), whole.notes...)
-	if c.warning != "" {
-		h.Notes = append(h.Notes, c.warning)
+	facts := Facts{Host: h}
+	for _, reported := range slices.Concat(whole.Findings(), c.warnings) {
+		values := finding.Values{}
+		maps.Copy(values, reported.Values)
+		values[finding.Host] = c.Name()
+
+		f := result.NewFinding(reported.Code, 0, values)
+		if f.Severity.Fails() { // a remote host's finding must not invalidate the result
+			f.Severity = result.SeverityWarning
+		}
+		facts.Findings = append(facts.Findings, f)
+		facts.Host.Notes = append(facts.Host.Notes, f.Line())
 	}
-	return h, err
+	return facts, err
 }
 
 func (c *Client) facts() (h result.Host, whole busy, err error) {
-	if err := c.call("host", nil, &h); err != nil {
+	var reported Facts
+	if err := c.call("host", nil, &reported); err != nil {
 		return h, whole, err
 	}
+
+	h = reported.Host
 	h.Name = c.host.Name
 	h.Program = c.hello.Program
 	e := &h.Environment
 	whole = c.before.add(busy{time.Since(c.reached), hostinfo.Changes{
 		StealPercent:     e.StealPercent,
 		ThrottledPercent: e.ThrottledPercent,
-	}, h.Notes})
+		Events:           reported.Findings,
+	}})
 	e.StealPercent = whole.StealPercent
 	e.ThrottledPercent = whole.ThrottledPercent
 	return h, whole, nil

@@ -46,9 +46,9 @@ type Client struct {
 	conn       io.ReadWriteCloser // underlies session
 	session    *yamux.Session
 	hello      Hello
-	program    string // path of the executable on the host
-	warning    string // set if the executable's version may differ from ours
-	translated string // see findTranslation
+	program    string           // path of the executable on the host
+	warnings   []result.Finding // set if the executable's version may differ from ours
+	translated string           // see findTranslation
 	reached    time.Time
 	before     busy // interference recorded on the pods that this one replaced
 	clock      clock.Clock
@@ -289,7 +289,7 @@ func (c *Client) upload(o Options) error {
 	i := slices.IndexFunc(builds, func(b build) bool { return b.platform == c.hello.OS+"/"+c.hello.Arch })
 	if i < 0 || builds[i].hash == c.hello.Program {
 		if c.hello.Program != builds[len(builds)-1].hash {
-			c.warning = versionWarning(c.hello.Version, version.Of().String())
+			c.warnings = versionWarnings(c.hello.Version, version.Of().String())
 		}
 		return nil
 	}

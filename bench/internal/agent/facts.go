@@ -13,22 +13,21 @@ import (
 // calibrateEach is the duration of each calibration step on a host.
 const calibrateEach = 300 * time.Millisecond
 
-// host describes this host and the interference on it since the agent started.
-func (s *server) host() (result.Host, error) {
+// Facts describes a host. The notes of Host are the lines of Findings.
+type Facts struct {
+	Host     result.Host      `json:"host"`
+	Findings []result.Finding `json:"findings"`
+}
+
+// host describes this host and the interference on it since the agent started. The client adds the findings that follow
+// from the percentages, and the notes.
+func (s *server) host() (Facts, error) {
 	h := result.Host{Environment: hostinfo.Environment(s.dir, "remote"), Network: hostinfo.Network(address())}
 	changes := hostinfo.Read("/").Since(s.before)
 	h.Environment.StealPercent = changes.StealPercent
 	h.Environment.ThrottledPercent = changes.ThrottledPercent
-	h.Notes, h.Machine = lines(changes.Events), hostid.Get()
-	return h, nil
-}
-
-// lines formats findings as text for [result.Host.Notes].
-func lines(findings []result.Finding) (notes []string) {
-	for _, f := range findings {
-		notes = append(notes, f.Line())
-	}
-	return notes
+	h.Machine = hostid.Get()
+	return Facts{Host: h, Findings: changes.Events}, nil
 }
 
 func (s *server) calibrate() (result.Calibration, error) {

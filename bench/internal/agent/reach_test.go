@@ -98,7 +98,7 @@ func TestAgentStartErrorNamesHostAndCause(t *testing.T) {
 			"host vm1: vm1: Permission denied (publickey)."},
 		{"ssh exits without output", "true", "host vm1: the connection closed before the agent's handshake"},
 		{"ssh is not installed", "/no/ssh", "host vm1: "},
-		{"different protocol version", `sh -c 'echo "raftmark agent 999"; cat'`, "protocol 999, here 4"},
+		{"different protocol version", `sh -c 'echo "raftmark agent 999"; cat'`, "protocol 999, here 5"},
 		{"different platform", `sh -c 'echo "raftmark wanted Plan9 mips"; cat'`,
 			"it is Plan9 mips, and this program is for " + runtime.GOOS},
 		{"output is not a handshake", "seq 200", "no agent handshake"},

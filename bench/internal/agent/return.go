@@ -157,7 +157,7 @@ func (c *Client) next(ctx context.Context, uid string) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	next.warning = c.warning
+	next.warnings = c.warnings
 	next.uid = uid
 	next.program = c.program
 	next.hello.Program = c.hello.Program

@@ -6,15 +6,16 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/child"
 	"github.com/raftmark/raftmark/bench/host/hostinfo"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/need"
 )
 
@@ -59,7 +60,8 @@ func testPodReplacement(t *testing.T, signal string) {
 		t.Fatal(err)
 	}
 
-	c.before = busy{1000 * time.Hour, hostinfo.Changes{StealPercent: 40}, []string{"a warning"}}
+	failure := result.NewFinding(finding.GeneratorLate, 0, nil)
+	c.before = busy{1000 * time.Hour, hostinfo.Changes{StealPercent: 40, Events: []result.Finding{failure}}}
 	unresponsiveProcess := startProcess(t, c, roleUnresponsive)
 	startTime := c.clock.Now()
 	requestedAt, completedAt, err := c.Delete(t.Context())
@@ -102,11 +104,16 @@ func testPodReplacement(t *testing.T, signal string) {
 		t.Errorf("reading from the replacement pod: got %q and error %v, want the stored data", got, err)
 	}
 	facts, err := newClient.Facts()
-	const stealWarning = "warning: CPU steal time was 40.0%"
-	if e := facts.Environment; err != nil || e.StealPercent < 39 ||
-		!slices.Equal(facts.Notes, []string{stealWarning, "a warning"}) {
-		t.Errorf("got CPU steal %v percent, notes %q and error %v, "+
-			"want the steal time and notes recorded for the deleted pod", e.StealPercent, facts.Notes, err)
+	if err != nil || len(facts.Findings) != 2 {
+		t.Fatalf("got the findings %v and error %v, want the two of the deleted pod", facts.Findings, err)
+	}
+	stealNote := "warning: CPU steal time was 40.0% (host " + newClient.Name() + ")"
+	if h := facts.Host; h.Environment.StealPercent < 39 || h.Notes[0] != stealNote {
+		t.Errorf("got CPU steal %v percent and notes %q, want those of the deleted pod", h.Environment.StealPercent, h.Notes)
+	}
+	f := facts.Findings[1]
+	if !failure.Severity.Fails() || f.Code != failure.Code || f.Severity != result.SeverityWarning {
+		t.Errorf("got %+v, want %+v as a warning", f, failure)
 	}
 
 	startProcess(t, newClient, roleNode)

@@ -15,7 +15,7 @@ import (
 )
 
 // protocol is the version of the agent protocol. It increases with each incompatible change.
-const protocol = 4
+const protocol = 5
 
 // handshakeLine starts the first line that an agent writes. Output of a login shell may precede it.
 const handshakeLine = "raftmark agent"

@@ -204,14 +204,15 @@ func checkInstalled(system, theirs, ours string) error {
 		"for it with --host-program FILE", system, runtime.GOOS, runtime.GOARCH, has, release(ours))
 }
 
-// versionWarning returns a warning if the host's executable may be built from different source code, or else "".
-func versionWarning(theirs, ours string) string {
+// versionWarnings returns a warning if the host's executable may be built from different source code.
+func versionWarnings(theirs, ours string) []result.Finding {
 	switch theirs, ours = release(theirs), release(ours); {
 	case theirs != ours:
-		return result.NewFinding(finding.HostVersion, 0, finding.Values{"version": theirs, "expected": ours}).Line()
+		values := finding.Values{"version": theirs, "expected": ours}
+		return []result.Finding{result.NewFinding(finding.HostVersion, 0, values)}
 	case strings.HasPrefix(ours, "(devel)") || strings.HasSuffix(ours, "modified"):
-		return result.NewFinding(finding.HostBuild, 0, finding.Values{"version": ours}).Line()
+		return []result.Finding{result.NewFinding(finding.HostBuild, 0, finding.Values{"version": ours})}
 	default:
-		return ""
+		return nil
 	}
 }

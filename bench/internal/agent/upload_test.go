@@ -111,8 +111,8 @@ func TestBinariesAreMatchedByPlatformAndVersion(t *testing.T) {
 	if b, _ := binaries.runningOn("Linux aarch64"); b.file != "given" {
 		t.Errorf("got the binary %q for Linux aarch64, want the one built for linux/arm64", b.file)
 	}
-	if versionWarning("v1.0.0, go1.26", "v1.0.0, go1.27") != "" || versionWarning("v1.0.0", "v1.0.1") == "" ||
-		versionWarning("(devel)", "(devel)") == "" {
-		t.Error("versionWarning must warn unless both raftmark versions are known and equal")
+	if versionWarnings("v1.0.0, go1.26", "v1.0.0, go1.27") != nil || versionWarnings("v1.0.0", "v1.0.1") == nil ||
+		versionWarnings("(devel)", "(devel)") == nil {
+		t.Error("versionWarnings must warn unless both raftmark versions are known and equal")
 	}
 }
