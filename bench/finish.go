@@ -278,15 +278,9 @@ func (b *bench) disturbances() (findings []result.Finding) {
 		clients := b.manifest.Hosts[len(b.manifest.Hosts)-1]
 		same := h.Name == clients.Name || (h.Machine != "" && h.Machine == clients.Machine)
 		shared = shared || (h.Node != 0 && same)
-		for _, line := range h.Notes { // notes are text, because an agent may run a different version
-			f := result.ParseFinding(line)
-			if f.Severity.Fails() { // a remote host's note must not invalidate the result
-				f.Severity = result.SeverityWarning
-			}
-			findings = append(findings, f)
-		}
 	}
 
+	findings = append(findings, b.Hosts.Findings()...)
 	findings = slices.Concat(findings, hosts.Aliases(b.manifest.Hosts), b.Measured.Findings(), b.Host.Unobserved())
 	findings = slices.Concat(findings, b.systems.versionWarnings(b.manifest.Hosts), b.opts.unusedHosts(),
 		b.Hosts.Unmeasured())

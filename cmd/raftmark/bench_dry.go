@@ -130,7 +130,7 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 	_ = table.Flush() // a failed write to stdout does not fail the check
 	for _, h := range nodes {
 		for _, note := range h.Notes {
-			fmt.Fprintf(cmd.OutOrStdout(), "%s (host %s)\n", note, h.Name)
+			fmt.Fprintln(cmd.OutOrStdout(), note)
 		}
 	}
 

@@ -67,10 +67,14 @@ func (h *Hosts) Check(ctx context.Context, paths Paths, load result.Host, client
 	defer context.AfterFunc(ctx, h.Close)() // aborts all calls
 	f := Found{Hosts: append(make([]result.Host, len(h.agents)), load)}
 	h.described = f.Hosts
-	err := h.each(func(i int, c *agent.Client) (err error) {
-		if f.Hosts[i], err = c.Facts(); err != nil {
+	err := h.each(func(i int, c *agent.Client) error {
+		facts, err := c.Facts()
+		if err != nil {
 			return err
 		}
+		f.Hosts[i] = facts.Host
+		h.findings[i] = facts.Findings
+
 		disk, err := c.Calibrate()
 		f.Hosts[i].Node, f.Hosts[i].FsyncUs, f.Hosts[i].Storage = uint64(i+1), disk.FsyncUs, disk.Storage
 		return err

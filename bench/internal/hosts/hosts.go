@@ -22,6 +22,8 @@ type Hosts struct {
 	agents []*agent.Client // copy-on-write
 	kept   map[string]bool // directories to keep, as HOST:DIR
 
+	findings [][]result.Finding // per agent; set by Check, and replaced by Busy
+
 	endpoints []endpoint      // set once, by Check
 	nodeHosts []*product.Host // set once, by Open
 
@@ -42,7 +44,7 @@ func Open(ctx context.Context, names []string, o agent.Options) (*Hosts, error) 
 		return nil, err
 	}
 
-	h := &Hosts{agents: agents, kept: map[string]bool{}}
+	h := &Hosts{agents: agents, kept: map[string]bool{}, findings: make([][]result.Finding, len(agents))}
 	for _, c := range agents {
 		h.nodeHosts = append(h.nodeHosts, c.NodeHost())
 	}
@@ -136,14 +138,20 @@ func (h *Hosts) Busy(known []result.Host) error {
 		if err != nil {
 			return err
 		}
-		known[i].Environment.StealPercent = now.Environment.StealPercent
-		known[i].Environment.ThrottledPercent = now.Environment.ThrottledPercent
-		known[i].Notes = nil // the old notes covered only the time until Check
-		for _, note := range now.Notes {
-			known[i].Notes = append(known[i].Notes, fmt.Sprintf("%s (host %s)", note, c.Name()))
-		}
+		known[i].Environment.StealPercent = now.Host.Environment.StealPercent
+		known[i].Environment.ThrottledPercent = now.Host.Environment.ThrottledPercent
+		known[i].Notes = now.Host.Notes // the old notes covered only the time until Check
+		h.findings[i] = now.Findings
 		return nil
 	})
+}
+
+// Findings returns the warnings that the hosts gave to Check, or later to Busy. h may be nil.
+func (h *Hosts) Findings() []result.Finding {
+	if h == nil {
+		return nil
+	}
+	return slices.Concat(h.findings...)
 }
 
 // FullestDisk returns the host with the minimum of free disk space, among those that answer.
