@@ -60,9 +60,11 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 	flags.BoolVar(&f.load.Closed, "closed", false, "run a closed loop, which measures service time")
 	flags.IntVarP(&f.load.Clients, "clients", "c", 64, "concurrent clients in a closed loop; implies --closed")
 	flags.StringVar(&f.schedule, "schedule", string(loadgen.ScheduleConst), "arrivals: const, poisson, step or ramp")
+	SetChoices(flags, "schedule", "const", "poisson", "step", "ramp")
 	flags.StringVar(&f.steps, "steps", "", "rates and durations of a load in steps, such as 1000/s:10s,2000/s:10s")
 	flags.StringVar(&f.ramp, "ramp", "", "first and last rate of a ramp, such as 100/s..5000/s")
 	flags.StringVar(&f.spacing, "spacing", string(loadgen.ScheduleConst), "arrivals in steps and ramps: const or poisson")
+	SetChoices(flags, "spacing", "const", "poisson")
 	flags.IntVar(&f.load.InflightMax, "max-inflight", 1<<16,
 		"maximum operations in flight; further ones are shed; the default is lowered to keep values within 2GiB")
 	flags.DurationVar(&f.load.Timeout, "timeout", 10*time.Second, "timeout per operation, from its intended start")
@@ -74,6 +76,7 @@ func (f *loadFlags) bind(cmd *cobra.Command) {
 	flags.StringVar(&f.allOps, "all-ops", "", "write the latency of every operation to this file, as CSV with gzip")
 	flags.BoolVar(&f.verify, "verify", false, "read back all keys at the end; exit with 6 if a write was lost")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
+	SetChoices(flags, "progress", "auto", "plain", "json")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "do not show progress")
 	flags.BoolVar(&f.json, "json", false, "print the summary as JSON")
 

@@ -39,6 +39,7 @@ func (f *WorkloadFlags) Bind(cmd *cobra.Command, defaults loadgen.Workload) {
 	flags.IntVar(&f.values.Keys, "keys", defaults.Keys, "number of keys")
 	flags.StringVar((*string)(&f.values.KeyDist), "key-dist", string(defaults.KeyDist),
 		"key distribution: uniform, zipfian, scrambled, hotspot, cyclic, sequential, hashed or latest")
+	SetChoices(flags, "key-dist", "uniform", "zipfian", "scrambled", "hotspot", "cyclic", "sequential", "hashed", "latest")
 	flags.Var((*quantity.ShareFlag)(&f.values.HotShare), "hot-share",
 		"share of operations that go to one key, such as 0.1 or 10%")
 	flags.Var((*quantity.ShareFlag)(&f.values.ReadShare), "read-share", "share of reads, such as 0.5 or 50%")
@@ -47,6 +48,7 @@ func (f *WorkloadFlags) Bind(cmd *cobra.Command, defaults loadgen.Workload) {
 		"write every key once before the warm-up (default: if the reads need it)")
 	flags.StringVar((*string)(&f.values.Filler), "filler", string(defaults.Filler),
 		"content of values: random, text or constant")
+	SetChoices(flags, "filler", "random", "text", "constant")
 }
 
 // Apply replaces w with --workload, if any, and then applies the other given flags. It returns the notes about the
