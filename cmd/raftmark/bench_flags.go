@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/scenario/applies"
 	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/connpool"
@@ -40,15 +41,18 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 		"how the arms take turns: slices (short turns of clusters that start together), runs (whole runs), "+
 			"rounds (paired whole runs) or auto (slices with --budget); compared systems default to whole runs, "+
 			"and the network lab always uses them")
+	loadcommand.SetChoices(flags, "interleave", "slices", "runs", "rounds", "auto")
 	flags.IntVar(&f.trials, "trials", 0, "trials per fault and run")
 	flags.BoolVar(&f.noFaults, "no-faults", false, "skip the scenario's fault trials")
 	flags.BoolVar(&f.live, "live", false, "serve a read-only page that shows the benchmark as it runs")
 	flags.StringVar(&f.profile, "profile", "",
 		"sample size: quick, standard or paper (10, 100 or 1000 trials per fault, over 2, 5 or 20 runs)")
+	loadcommand.SetChoices(flags, "profile", "quick", "standard", "paper")
 	flags.StringVar(&f.timeout, "timeout", "", "client timeout per operation")
 	flags.StringVar(&f.conns, "conns", "", connpool.Help)
 	flags.IntVar(&f.maxInflight, "max-inflight", 0, "maximum operations in flight; further ones are shed and counted")
 	flags.StringVar(&f.schedule, "schedule", "", "arrival process: const or poisson")
+	loadcommand.SetChoices(flags, "schedule", "const", "poisson")
 	flags.StringArrayVarP(&f.axes, "axis", "L", nil,
 		"setting to vary, such as batching=on,off or rtt=0,10ms; one value only sets it (repeatable; see raftmark list axes)")
 	flags.Uint64Var(&f.seed, "seed", 0, "random seed for arrivals, keys, and the order and timing of faults")
@@ -74,6 +78,7 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 	flags.BoolVar(&f.allOps, "all-ops", false, "store every operation in ops.csv.gz, instead of a sample")
 	flags.BoolVar(&f.pprof, "pprof", false, "store a CPU profile of each node with the result")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
+	loadcommand.SetChoices(flags, "progress", "auto", "plain", "json")
 	f.summary.bind(cmd)
 	flags.BoolVar(&f.json, "json", false, jsonTableUsage)
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only the result, without progress")

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/internal/race"
 )
@@ -32,12 +33,15 @@ func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
 			if !strings.HasPrefix(f.Value.Type(), "string") {
 				return
 			}
-			choices := choicesOf(f)
+			choices := loadcommand.ChoicesOf(f)
 			if choices == nil && !slices.Contains(exemptFlags, f.Name) {
-				t.Errorf("%s --%s has no fixed set of values: list the values in the flag's help, or add the flag to freeTextFlags",
+				t.Errorf("%s --%s has no fixed set of values: call loadcommand.SetChoices, or add the flag to freeTextFlags",
 					cmd.CommandPath(), f.Name)
 			}
 			for _, choice := range choices {
+				if f.Name != "kind" && !strings.Contains(f.Usage, choice) { // raftmark list faults shows the kinds
+					t.Errorf("%s --%s: the help does not mention the choice %s", cmd.CommandPath(), f.Name, choice)
+				}
 				for _, spelling := range []string{strings.ToUpper(choice), strings.ToLower(choice)} {
 					if err := f.Value.Set(spelling); err != nil || f.Value.String() != choice {
 						t.Errorf("%s --%s %s: got value %s and error %v, want value %s", cmd.CommandPath(), f.Name, spelling, f.Value,

@@ -120,9 +120,8 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 	c := &o.Config
 	flags.IntVarP(&o.Nodes, "nodes", "n", 3, "number of nodes")
 	flags.StringVar(&o.Name, "name", server.DefaultCluster, "name of the cluster")
-	flags.StringVar(&c.Transport, "transport", server.TransportTCP, transportHelp())
-	flags.StringVar(&c.LogStorage, "log-storage", server.StoragePebble, logStorageHelp)
-	flags.StringVar(&c.Machine, "state-machine", "", machineHelp)
+	addTransportFlag(cmd, &c.Transport)
+	addStorageFlags(cmd, &c.LogStorage, &c.Machine)
 	flags.BoolVar(&detach, "detach", false, "run in the background; return when the cluster is up")
 	flags.BoolVar(&page, "live", false, "serve a page that shows the cluster under load, with controls to inject faults")
 	addTimeFlags(cmd, &c.Heartbeat, &c.ElectionMin, &c.ElectionMax)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -9,9 +10,10 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 )
 
-// addCompletions derives shell completions from the help texts of cmd and all its subcommands.
+// addCompletions adds shell completions for the flags and arguments of cmd and all its subcommands.
 func addCompletions(cmd *cobra.Command) {
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		// An error means that a parent command has already registered the flag.
@@ -30,7 +32,7 @@ func addCompletions(cmd *cobra.Command) {
 
 // valuesOf returns the completion function for a flag's value.
 func valuesOf(f *pflag.Flag) cobra.CompletionFunc {
-	switch values := choicesOf(f); {
+	switch values := loadcommand.ChoicesOf(f); {
 	case f.Name == "axis":
 		return func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			keys := scenario.AxisKeys()
@@ -47,13 +49,26 @@ func valuesOf(f *pflag.Flag) cobra.CompletionFunc {
 		return cobra.FixedCompletions(kinds, cobra.ShellCompDirectiveNoFileComp)
 	case values != nil:
 		return cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)
-	case strings.Contains(f.Usage, "directory") || strings.Contains(f.Usage, "DIR"):
+	case takesDirectory(f.Name):
 		return cobra.FixedCompletions(nil, cobra.ShellCompDirectiveFilterDirs)
-	case strings.Contains(f.Usage, "file") || strings.Contains(f.Usage, "script"):
+	case takesFile(f.Name):
 		return cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault)
 	default:
 		return cobra.NoFileCompletions
 	}
+}
+
+// takesDirectory reports whether the flags with a name take a directory.
+func takesDirectory(name string) bool {
+	return strings.HasSuffix(name, "-dir") ||
+		slices.Contains([]string{"dir", "noise-floor", "output", "probe", "resume"}, name)
+}
+
+// takesFile reports whether the flags with a name take a file.
+func takesFile(name string) bool {
+	return strings.HasSuffix(name, "-file") || slices.Contains([]string{
+		"all-ops", "base", "cacert", "config", "history", "host-program", "new", "save", "system", "trace", "workload",
+	}, name)
 }
 
 // argumentsOf returns the completion function for a command's arguments, based on its usage line.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/server"
@@ -45,6 +46,7 @@ Exit codes: 0 converted, or already in that format; 1 the conversion failed; 2 u
 		},
 	}
 	cmd.Flags().StringVar(&to, "to", "", "target log storage: segments or pebble (required)")
+	loadcommand.SetChoices(cmd.Flags(), "to", "segments", "pebble")
 	return cmd
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/server/control"
@@ -103,10 +104,12 @@ func newFaultsAddCommand(f *ctlFlags) *cobra.Command {
 
 	flags := cmd.Flags()
 	flags.StringVar(&r.op, "op", "", "operation to match: sync, write, read, create, remove or any (required)")
+	loadcommand.SetChoices(flags, "op", "sync", "write", "read", "create", "remove", "any")
 	flags.StringVar(&r.rule.Path, "path", "", "match paths that contain this text, such as log/, kv/ or snapshot/")
 	flags.DurationVar(&r.delay, "delay", 0, "delay each operation by this duration")
 	flags.BoolVar(&r.stall, "stall", false, "block each operation until the rules are cleared")
 	flags.StringVar(&r.rule.Error, "error", "", "fail each operation with EIO or ENOSPC")
+	loadcommand.SetChoices(flags, "error", faultfs.EIO, faultfs.ENOSPC)
 	flags.BoolVar(&r.short, "short", false, "write half of the bytes, then fail with --error (default ENOSPC)")
 	flags.Int64Var(&r.rule.After, "after", 0, "skip this many matching operations first")
 	flags.Int64Var(&r.rule.Count, "count", 0, "affect only this many operations (default: all)")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/loadgen/units"
@@ -76,7 +77,9 @@ func newLinkFaultsAddCommand(f *ctlFlags) *cobra.Command {
 	flags.StringVar(&r.rule.Name, "name", "", "name of the rules, for clear --name")
 	flags.Uint64Var(&r.peer, "node", 0, "ID of the peer at the other end (default: all peers)")
 	flags.StringVar(&r.direction, "direction", string(faults.Both), "out, in or both, as seen from the node")
+	loadcommand.SetChoices(flags, "direction", "out", "in", "both")
 	flags.StringVar(&r.rule.Lane, "lane", "", "control, append or snapshot; not with quic (default: all)")
+	loadcommand.SetChoices(flags, "lane", "control", "append", "snapshot")
 	flags.BoolVar(&r.cut, "cut", false, "block all traffic (a network partition)")
 	flags.StringVar(&r.flap, "flap", "", "with --cut: alternate cut and healed periods in this range, such as 50ms-500ms")
 	flags.DurationVar(&r.delay, "delay", 0, "one-way delay to add")

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/logqueue"
@@ -89,12 +90,11 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
 	flags.StringVar(&c.DataDir, "data-dir", "", "data directory (default raftmark-data/node-ID)")
 	flags.BoolVar(&c.AdoptCopiedDir, "adopt-copied-dir", false,
 		"accept a copied or moved data directory; safe only if the original is never used again")
-	flags.StringVar(&c.Transport, "transport", server.TransportTCP, transportHelp())
+	addTransportFlag(cmd, &c.Transport)
 	addInsecureFlag(cmd, &c.Insecure)
 	addPortSecurityFlags(cmd, c)
 	addCertificateFlags(flags, c)
-	flags.StringVar(&c.LogStorage, "log-storage", server.StoragePebble, logStorageHelp)
-	flags.StringVar(&c.Machine, "state-machine", "", machineHelp)
+	addStorageFlags(cmd, &c.LogStorage, &c.Machine)
 	addTimeFlags(cmd, &c.Heartbeat, &c.ElectionMin, &c.ElectionMax)
 	addStallFlag(cmd, &c.DiskStallMax)
 	addSpaceFlags(cmd, &c.DiskReserve, &c.LogBytesMax)
@@ -108,21 +108,26 @@ If the node refuses to start, look up the message in docs/reference/startup.md.`
 	return cmd
 }
 
-// Help texts of flags that the "node" and "cluster up" commands share.
-const (
-	logStorageHelp = "Raft log storage: pebble, segments, or mem (not durable)"
-	machineHelp    = "state machine: pebble, mem or null (default pebble, or mem with --log-storage mem)"
-)
+// addStorageFlags adds the flags that select the log storage and the state machine.
+func addStorageFlags(cmd *cobra.Command, log, machine *string) {
+	flags := cmd.Flags()
+	flags.StringVar(log, "log-storage", server.StoragePebble, "Raft log storage: pebble, segments, or mem (not durable)")
+	loadcommand.SetChoices(flags, "log-storage", server.StoragePebble, server.StorageSegments, server.StorageMem)
+	flags.StringVar(machine, "state-machine", "",
+		"state machine: pebble, mem or null (default pebble, or mem with --log-storage mem)")
+	loadcommand.SetChoices(flags, "state-machine", server.MachinePebble, server.MachineMem, server.MachineNull)
+}
 
-// transportHelp returns the help text of --transport, from which the flag also takes its choices.
-func transportHelp() string {
+// addTransportFlag adds --transport.
+func addTransportFlag(cmd *cobra.Command, transport *string) {
 	names := transportkind.Networked()
 	for i, name := range names {
 		if remark := transportkind.Named(name).Remark; remark != "" {
 			names[i] += " (" + remark + ")"
 		}
 	}
-	return "transport between nodes: " + names.Or()
+	cmd.Flags().StringVar(transport, "transport", server.TransportTCP, "transport between nodes: "+names.Or())
+	loadcommand.SetChoices(cmd.Flags(), "transport", transportkind.Networked()...)
 }
 
 // addInsecureFlag adds --insecure, which allows plaintext ports on non-loopback addresses.
@@ -157,6 +162,7 @@ func addSpaceFlags(cmd *cobra.Command, reserve, logMax *server.ByteLimit) {
 func addReadFlags(cmd *cobra.Command, reads *string, lease *time.Duration) {
 	cmd.Flags().StringVar(reads, "reads", server.ReadsIndex,
 		"how reads are served: index (ReadIndex), log, or lease (relies on bounded clock drift)")
+	loadcommand.SetChoices(cmd.Flags(), "reads", server.ReadsIndex, server.ReadsLog, server.ReadsLease)
 	cmd.Flags().DurationVar(lease, "lease", 0, "lease duration, with --reads lease (default 80% of --election-min)")
 }
 

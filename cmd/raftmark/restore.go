@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/cmd/internal/statusline"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/server"
@@ -67,7 +68,9 @@ Exit codes: 0 restored; 1 the source is corrupt, in use or too new, or the resto
 	flags.StringVar(&c.DataDir, "data-dir", "", "data directory to create (default raftmark-data/node-ID)")
 	flags.StringVar(&c.Cluster, "cluster", server.DefaultCluster, "name of the new cluster")
 	flags.StringVar(&c.LogStorage, "log-storage", server.StoragePebble, "Raft log storage: pebble or segments")
+	loadcommand.SetChoices(flags, "log-storage", server.StoragePebble, server.StorageSegments)
 	flags.StringVar(&c.Machine, "state-machine", server.MachinePebble, "state machine: pebble or mem")
+	loadcommand.SetChoices(flags, "state-machine", server.MachinePebble, server.MachineMem)
 	return cmd
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/study"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/outdir"
@@ -72,6 +73,7 @@ Exit codes are those of bench: 5 if no load has a valid result that a stack carr
 	flags.IntVar(&f.runs, "runs", 0, "runs per stack, network and load (default 5, with --quick 2, with --budget 1)")
 	flags.DurationVar(&f.budget, "budget", 0, "time for all networks, each of which is measured until it is decided")
 	flags.StringVar(&f.progress, "progress", "auto", "progress format: auto, plain or json")
+	loadcommand.SetChoices(flags, "progress", "auto", "plain", "json")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only the result")
 	return cmd
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/format"
 )
@@ -23,6 +24,7 @@ const (
 
 func (s *summaryForm) bind(cmd *cobra.Command) {
 	cmd.Flags().StringVar((*string)(s), "summary", string(summaryCompact), "form of the summary: compact or full")
+	loadcommand.SetChoices(cmd.Flags(), "summary", summaryCompact, summaryFull)
 }
 
 func (s summaryForm) check() error {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/system/natsclient"
 	"github.com/raftmark/raftmark/bench/system/systemfile"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
@@ -53,6 +54,7 @@ standard output. An existing file is never overwritten.`,
 		},
 	}
 	cmd.Flags().StringVar(&from, "from", "", "copy an embedded file: "+builtin)
+	loadcommand.SetChoices(cmd.Flags(), "from", systemfile.Builtin()...)
 	return cmd
 }
 

@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/cmd/raftmark/internal/spacetime"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/outdir"
@@ -79,6 +81,7 @@ Exit codes: 0 written; 1 a file could not be written; 2 usage error, no such tri
 		"trial number within its arm and fault kind (default: the median and the worst trial)")
 	cmd.Flags().StringVar(&f.Kind, "kind", "", "fault kind (default: all; with --trial, the first kind that has that "+
 		"trial)")
+	loadcommand.SetChoices(cmd.Flags(), "kind", faultkind.Names()...)
 	cmd.Flags().StringVar(&f.Arm, "arm", "", "arm (default: all; with --trial, the first arm that has that trial)")
 	cmd.Flags().Uint64Var(&f.seed, "seed", 0, "draw the simulated run with this seed")
 	cmd.Flags().Float64Var(&f.seconds, "seconds", 60, "with --seed: length of the fault phase, as in raftmark sim")
