@@ -25,6 +25,7 @@ func TestSettingsReachTheirParts(t *testing.T) {
 		Transport TLSDir LogStorage Sync Machine Reads Lease Heartbeat ElectionMin ElectionMax
 		DiskReserve WALPrimeBytes StateCacheBytes BlockCacheBytes EnableFaults OwnsProcess`)
 	checkSettingsReach(t, &c, usedByNode, func() []any { return append(replicaOptions(), c.transportOptions()) })
+	checkSettingsReach(t, &c.Tuning, nil, func() []any { return []any{c.transportOptions()} })
 	checkSettingsReach(t, &c.Raft, []string{"AwaitLeaderSync"}, replicaOptions)
 	checkSettingsReach(t, &c.Client, []string{"KeyBytesMax", "ValueBytesMax", "KeysMax"},
 		func() []any { return []any{c.respOptions()} })

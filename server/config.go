@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 	"github.com/raftmark/raftmark/transport"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // Values of [Config.Transport], [Config.LogStorage], [Config.Machine] and [Config.Reads].
@@ -73,168 +74,164 @@ type Peer struct {
 
 // Config is the configuration of one node. A zero field selects its default.
 //
-// The field comments are the source of docs/reference/node-settings.md.
+// The field comments are the source of docs/reference/node-settings.md and of "raftmark list keys". The tag "role"
+// tells a benchmark how to treat a setting, or all settings of a section:
+//
+//	tested     a comparison names a difference, and each value has its own trend
+//	condition  results with different values are not comparable
+//	instance   the value belongs to one node or one run, so a result omits it from the settings that nodes report
 type Config struct {
 	// Cluster is the name of the cluster. The node refuses peers and data directories with another name. Default:
 	// raftmark.
-	Cluster string `yaml:"cluster" json:"cluster"`
+	Cluster string `yaml:"cluster" json:"cluster" role:"instance"`
 	// Node is the ID of this node. It must be listed in [Config.Peers] unless [Config.Join] is set. IDs are never
 	// reused: a node that lost its data directory joins under a new ID. Required.
-	Node raft.NodeID `yaml:"node" json:"node"`
+	Node raft.NodeID `yaml:"node" json:"node" role:"instance"`
 	// DataDir is the data directory. If it is missing, it is created with mode 0700. Required.
-	DataDir string `yaml:"data_dir" json:"data_dir"`
+	DataDir string `yaml:"data_dir" json:"data_dir" role:"instance"`
 	// AdoptCopiedDir accepts a data directory that was copied or moved. This is safe only if the original is never
 	// used again. Set it for one start only, because it disables the check. Default: false.
-	AdoptCopiedDir bool `yaml:"adopt_copied_folder,omitempty" json:"adopt_copied_folder,omitempty"`
+	AdoptCopiedDir bool `yaml:"adopt_copied_folder,omitempty" json:"adopt_copied_folder,omitempty" role:"tested"`
 	// Peers are the initial members by node ID, including this node. All initial members need the same list. After the
 	// first start, the log decides the membership, but an address given here still overrides the one in the log.
 	// Required unless [Config.Join] is set.
-	Peers map[raft.NodeID]Peer `yaml:"peers,omitempty" json:"peers,omitempty"`
+	Peers map[raft.NodeID]Peer `yaml:"peers,omitempty" json:"peers,omitempty" role:"instance"`
 	// Join makes the node wait until raftmark ctl members add adds it to a running cluster. It learns the membership
 	// from the leader. Default: false.
-	Join bool `yaml:"join,omitempty" json:"join,omitempty"`
+	Join bool `yaml:"join,omitempty" json:"join,omitempty" role:"instance"`
 
 	// PeerListen is the listen address for other nodes. With the tcp transport, it must be a loopback address unless
 	// [Config.Insecure] is set. The node advertises its own entry in [Config.Peers], or else this address. Default:
 	// this node's peer address in [Config.Peers].
-	PeerListen string `yaml:"peer_listen,omitempty" json:"peer_listen"`
+	PeerListen string `yaml:"peer_listen,omitempty" json:"peer_listen" role:"instance"`
 	// ClientListen is the listen address for Redis clients. It must be a loopback address, unless the port has TLS and a
 	// password or [Config.Insecure] is set. Default: no client port.
-	ClientListen string `yaml:"client_listen,omitempty" json:"client_listen"`
+	ClientListen string `yaml:"client_listen,omitempty" json:"client_listen" role:"instance"`
 	// AdminListen is the listen address of the admin port. It must be a loopback address, unless the port has TLS and a
 	// token or [Config.Insecure] is set, and always with [Config.EnableFaults]. Default: no admin port.
-	AdminListen string `yaml:"admin_listen,omitempty" json:"admin_listen"`
+	AdminListen string `yaml:"admin_listen,omitempty" json:"admin_listen" role:"instance"`
 	// Insecure allows plaintext or unauthenticated ports on non-loopback addresses: the tcp transport, the client port
 	// and the admin port. Anyone who can reach or intercept such a port can read and change all data. The node lists the
 	// exposed ports at startup and in /status. Default: false.
-	Insecure bool `yaml:"insecure,omitempty" json:"insecure,omitempty"`
+	Insecure bool `yaml:"insecure,omitempty" json:"insecure,omitempty" role:"tested"`
 
 	// ClientTLS serves the client port over TLS, with [Config.ClientCertFile] or else the node's certificate from
 	// [Config.TLSDir]. Default: false.
-	ClientTLS bool `yaml:"client_tls,omitempty" json:"client_tls,omitempty"`
+	ClientTLS bool `yaml:"client_tls,omitempty" json:"client_tls,omitempty" role:"tested"`
 	// ClientCertFile is a PEM file with an ordinary server certificate for the client port, followed by any
 	// intermediates. The node reloads the file when it changes. Default: the node's certificate.
-	ClientCertFile string `yaml:"client_cert_file,omitempty" json:"client_cert_file,omitempty"`
+	ClientCertFile string `yaml:"client_cert_file,omitempty" json:"client_cert_file,omitempty" role:"tested"`
 	// ClientKeyFile is a PEM file with the unencrypted RSA, ECDSA or Ed25519 key of [Config.ClientCertFile]. Default:
 	// the node's key.
-	ClientKeyFile string `yaml:"client_key_file,omitempty" json:"client_key_file,omitempty"`
+	ClientKeyFile string `yaml:"client_key_file,omitempty" json:"client_key_file,omitempty" role:"tested"`
 	// PasswordFile is a file with the passwords of the client port, one per line. The node accepts each of them,
 	// skips lines that are not secrets, and reloads the file when it changes. Default: no password.
-	PasswordFile string `yaml:"password_file,omitempty" json:"password_file,omitempty"`
+	PasswordFile string `yaml:"password_file,omitempty" json:"password_file,omitempty" role:"instance"`
 	// PasswordEnv is the name of an environment variable to use instead of [Config.PasswordFile]. Default: no variable.
-	PasswordEnv string `yaml:"password_env,omitempty" json:"password_env,omitempty"`
+	PasswordEnv string `yaml:"password_env,omitempty" json:"password_env,omitempty" role:"tested"`
 	// AdminTLS serves the admin port over TLS, with [Config.AdminCertFile] or else the node's certificate from
 	// [Config.TLSDir]. Default: false.
-	AdminTLS bool `yaml:"admin_tls,omitempty" json:"admin_tls,omitempty"`
+	AdminTLS bool `yaml:"admin_tls,omitempty" json:"admin_tls,omitempty" role:"tested"`
 	// AdminCertFile is like [Config.ClientCertFile], for the admin port. Default: the node's certificate.
-	AdminCertFile string `yaml:"admin_cert_file,omitempty" json:"admin_cert_file,omitempty"`
+	AdminCertFile string `yaml:"admin_cert_file,omitempty" json:"admin_cert_file,omitempty" role:"tested"`
 	// AdminKeyFile is a PEM file with the key of [Config.AdminCertFile]. Default: the node's key.
-	AdminKeyFile string `yaml:"admin_key_file,omitempty" json:"admin_key_file,omitempty"`
+	AdminKeyFile string `yaml:"admin_key_file,omitempty" json:"admin_key_file,omitempty" role:"tested"`
 	// AdminTokenFile is a file with the bearer tokens of the admin port, in the format of [Config.PasswordFile]. Only
 	// /healthz, /readyz and /metrics need no token. Default: no token.
-	AdminTokenFile string `yaml:"admin_token_file,omitempty" json:"admin_token_file,omitempty"`
+	AdminTokenFile string `yaml:"admin_token_file,omitempty" json:"admin_token_file,omitempty" role:"instance"`
 	// AdminTokenEnv is the name of an environment variable to use instead of [Config.AdminTokenFile]. Default: no
 	// variable.
-	AdminTokenEnv string `yaml:"admin_token_env,omitempty" json:"admin_token_env,omitempty"`
+	AdminTokenEnv string `yaml:"admin_token_env,omitempty" json:"admin_token_env,omitempty" role:"tested"`
 	// AdminHosts are further names that an admin port without a token accepts in the Host and Origin headers, such as
 	// the name of a proxy. Default: only IP addresses, the host's own names and the members' names.
-	AdminHosts []string `yaml:"admin_hosts,omitempty" json:"admin_hosts,omitempty"`
+	AdminHosts []string `yaml:"admin_hosts,omitempty" json:"admin_hosts,omitempty" role:"tested"`
 
 	// Transport is the transport between nodes: tcp (plaintext), tls (mTLS), quic, or mem (within one process).
 	// Default: tcp.
-	Transport string `yaml:"transport" json:"transport" choice:"lower"`
+	Transport string `yaml:"transport" json:"transport" choice:"lower" role:"tested"`
 	// TLSDir is the directory with this node's certificate and key, from raftmark certs or from your own CA. The node
 	// reloads the files when they change. Required with tls and quic, and for a port with TLS that has no certificate
 	// of its own.
-	TLSDir string `yaml:"tls_dir,omitempty" json:"tls_dir,omitempty"`
+	TLSDir string `yaml:"tls_dir,omitempty" json:"tls_dir,omitempty" role:"instance"`
 	// DeadPeerTimeout is how long a peer connection may be silent before the node closes it. Idle connections are
 	// probed four times per timeout. A lower value detects a lost peer sooner, but causes reconnects after a pause or a
 	// lost packet, which TCP retransmits after 200ms at the earliest. Default: twice [Config.ElectionMin], between
 	// 500ms and 1m.
-	DeadPeerTimeout time.Duration `yaml:"dead_peer_timeout,omitempty" json:"dead_peer_timeout_ns,omitempty"`
-	// Congestion is the TCP congestion control algorithm for tcp and tls, such as cubic or bbr. Linux only. Default:
-	// the kernel's choice.
-	Congestion string `yaml:"congestion,omitempty" json:"congestion,omitempty" choice:"lower"`
-	// AppendStreams is the number of QUIC streams for the append lane. More streams reduce head-of-line blocking after
-	// a lost packet, but can reorder messages. Default: one stream.
-	AppendStreams int `yaml:"append_streams,omitempty" json:"append_streams,omitempty"`
-	// HeartbeatDatagrams sends heartbeats as QUIC datagrams, which earlier packet loss cannot delay. Default: false.
-	HeartbeatDatagrams bool `yaml:"heartbeat_datagrams,omitempty" json:"heartbeat_datagrams,omitempty"`
-	// FEC adds forward error correction to QUIC, between nodes that both set it. A lost packet then costs neither a round
-	// trip nor the congestion window, at the price of more bytes. Default: false.
-	FEC bool `yaml:"quic_fec,omitempty" json:"quic_fec,omitempty"`
+	DeadPeerTimeout time.Duration `yaml:"dead_peer_timeout,omitempty" json:"dead_peer_timeout_ns,omitempty" role:"tested"`
+	// Tuning holds the settings that only some transports support.
+	transportkind.Tuning `yaml:",inline" role:"tested"`
 	// LogStorage is the storage engine of the Raft log: pebble, segments (append-only files), or mem (not durable, for
 	// benchmarks only). The node refuses a data directory with another engine's log. Default: pebble.
-	LogStorage string `yaml:"log_storage" json:"log_storage" choice:"pebble,segments,mem"`
+	LogStorage string `yaml:"log_storage" json:"log_storage" choice:"pebble,segments,mem" role:"tested"`
 	// Sync is the durability of a log on disk: fsync, or none (for benchmarks only). Default: fsync.
-	Sync storage.Sync `yaml:"sync" json:"sync" choice:"fsync,none"`
+	Sync storage.Sync `yaml:"sync" json:"sync" choice:"fsync,none" role:"tested"`
 	// Machine is the state machine: pebble, mem, or null (discards all data, for benchmarks only). Default: pebble, or
 	// mem if [Config.LogStorage] is mem.
-	Machine string `yaml:"machine" json:"machine" choice:"pebble,mem,null"`
+	Machine string `yaml:"machine" json:"machine" choice:"pebble,mem,null" role:"tested"`
 
 	// Reads selects how GET, MGET and EXISTS are served: index (ReadIndex), log or lease. With log, a read costs as
 	// much as a write. With lease, a read saves a heartbeat round, but is linearizable only while clock drift stays
 	// below [Config.ElectionMin] minus [Config.Lease]. All nodes need the same value. Default: index.
-	Reads string `yaml:"reads" json:"reads" choice:"index,log,lease"`
+	Reads string `yaml:"reads" json:"reads" choice:"index,log,lease" role:"condition"`
 	// Lease is how long a leader serves lease reads after a quorum has confirmed it. It must be at least two ticks
 	// below [Config.ElectionMin], and needs [Config.Reads] set to lease. Default: 80% of [Config.ElectionMin].
-	Lease time.Duration `yaml:"lease,omitempty" json:"lease_ns,omitempty"`
+	Lease time.Duration `yaml:"lease,omitempty" json:"lease_ns,omitempty" role:"tested"`
 
 	// Heartbeat is the leader's heartbeat interval. It must be below [Config.ElectionMin]. A lower value allows shorter
 	// election timeouts, and sends more messages. Default: 50ms.
-	Heartbeat time.Duration `yaml:"heartbeat" json:"heartbeat_ns"`
+	Heartbeat time.Duration `yaml:"heartbeat" json:"heartbeat_ns" role:"tested"`
 	// ElectionMin is the minimum of the randomized election timeout. A lower value shortens failover, but causes more
 	// spurious elections on a busy host. Default: 150ms.
-	ElectionMin time.Duration `yaml:"election_min" json:"election_min_ns"`
+	ElectionMin time.Duration `yaml:"election_min" json:"election_min_ns" role:"tested"`
 	// ElectionMax is the maximum of the randomized election timeout. Default: twice [Config.ElectionMin].
-	ElectionMax time.Duration `yaml:"election_max" json:"election_max_ns"`
+	ElectionMax time.Duration `yaml:"election_max" json:"election_max_ns" role:"tested"`
 	// TickInterval is the resolution of the Raft timers. The heartbeat interval and the election timeouts are rounded
 	// to it. A lower value causes more wake-ups. Default: 5ms.
-	TickInterval time.Duration `yaml:"tick_interval" json:"tick_interval_ns"`
+	TickInterval time.Duration `yaml:"tick_interval" json:"tick_interval_ns" role:"tested"`
 	// DiskStallMax is how long a disk operation may take before a leader transfers leadership to a healthier
 	// follower. It is at least one tick, or off. A lower value shortens the outage if the leader's disk hangs, but
 	// causes more leader changes on a disk with latency spikes. An overloaded leader waits four times as long.
 	// Default: 1s.
-	DiskStallMax StallLimit `yaml:"disk_stall_max,omitempty" json:"disk_stall_max"`
+	DiskStallMax StallLimit `yaml:"disk_stall_max,omitempty" json:"disk_stall_max" role:"tested"`
 	// DiskReserve is the disk space to keep free, or off. Below it, the node rejects writes with DISKFULL, accepts no
 	// entries from the leader and transfers leadership, until 1.25 times the reserve is free. Votes, reads and deletes
 	// continue. A new node needs half of the reserve to start, an existing one a sixteenth. The reserve must absorb
 	// 100ms of writes, because a write that does not fit stops the node. Default: 256MiB, and at least twice
 	// [Config.StateCacheBytes], or off if [Config.LogStorage] is mem.
-	DiskReserve ByteLimit `yaml:"disk_reserve,omitempty" json:"disk_reserve"`
+	DiskReserve ByteLimit `yaml:"disk_reserve,omitempty" json:"disk_reserve" role:"tested"`
 	// LogBytesMax is the maximum size of the Raft log, or off. From three quarters of it, the log is compacted even if
 	// followers then need a snapshot. Above it, the node rejects writes. Default: 1GiB, and at least four times
 	// [RaftLimits.SnapshotLogBytes] and [RaftLimits.UncommittedBytesMax].
-	LogBytesMax ByteLimit `yaml:"log_bytes_max,omitempty" json:"log_bytes_max"`
+	LogBytesMax ByteLimit `yaml:"log_bytes_max,omitempty" json:"log_bytes_max" role:"tested"`
 	// WALPrimeBytes is how much file space the Raft log fills in advance, so that fsync is fast. The first start waits
 	// for this preallocation, and later starts do it in the background. -1 disables it. Default: 64MiB, or none on a
 	// nearly full disk.
-	WALPrimeBytes int `yaml:"wal_prime_bytes,omitempty" json:"wal_prime_bytes,omitempty"`
+	WALPrimeBytes int `yaml:"wal_prime_bytes,omitempty" json:"wal_prime_bytes,omitempty" role:"tested"`
 	// StateCacheBytes is the size of the state machine's write-back cache, which holds recently used keys. A quarter of
 	// it is flushed at a time, and may have to be replayed after a crash. Default: 128MiB.
-	StateCacheBytes ByteLimit `yaml:"state_cache_bytes,omitempty" json:"state_cache_bytes,omitempty"`
+	StateCacheBytes ByteLimit `yaml:"state_cache_bytes,omitempty" json:"state_cache_bytes,omitempty" role:"tested"`
 	// BlockCacheBytes is the size of the cache for the state machine's tables. With at least 2 B per key, it holds their
 	// Bloom filters, which makes reads of absent keys several times faster. Default: 32MiB.
-	BlockCacheBytes ByteLimit `yaml:"block_cache_bytes,omitempty" json:"block_cache_bytes,omitempty"`
+	BlockCacheBytes ByteLimit `yaml:"block_cache_bytes,omitempty" json:"block_cache_bytes,omitempty" role:"tested"`
 	// TraceOneIn is the sampling interval of the stage traces in /stages: one entry in this many, or none with -1. All
 	// nodes need the same value. -1 also disables /telemetry, which raftmark explain reads. Default: 16.
-	TraceOneIn int `yaml:"trace_one_in,omitempty" json:"trace_one_in"`
+	TraceOneIn int `yaml:"trace_one_in,omitempty" json:"trace_one_in" role:"tested"`
 	// EnableFaults enables disk and link fault injection through the admin port, for tests and benchmarks only.
 	// Default: false.
-	EnableFaults bool `yaml:"enable_faults,omitempty" json:"enable_faults"`
+	EnableFaults bool `yaml:"enable_faults,omitempty" json:"enable_faults" role:"tested"`
 	// DiskFaults are disk fault rules that apply from startup, before the first read. A stall rule therefore blocks the
 	// start. They need [Config.EnableFaults]. Default: no rules.
-	DiskFaults []faultfs.Rule `yaml:"disk_faults,omitempty" json:"disk_faults,omitempty"`
+	DiskFaults []faultfs.Rule `yaml:"disk_faults,omitempty" json:"disk_faults,omitempty" role:"instance"`
 	// LinkFaults are link fault rules that apply from startup. They need [Config.EnableFaults]. Default: no rules.
-	LinkFaults []linkfaults.Rule `yaml:"link_faults,omitempty" json:"link_faults,omitempty"`
+	LinkFaults []linkfaults.Rule `yaml:"link_faults,omitempty" json:"link_faults,omitempty" role:"instance"`
 	// Seed seeds the election timeouts, together with the node ID and the incarnation, so that they can be reproduced.
 	// Default: random, shown in /status.
-	Seed uint64 `yaml:"seed,omitempty" json:"seed"`
+	Seed uint64 `yaml:"seed,omitempty" json:"seed" role:"instance"`
 
 	// Raft holds the limits and options of the Raft protocol.
-	Raft RaftLimits `yaml:"raft,omitempty" json:"raft"`
+	Raft RaftLimits `yaml:"raft,omitempty" json:"raft" role:"tested"`
 	// Client holds the limits of the client port.
-	Client ClientLimits `yaml:"client,omitempty" json:"client"`
+	Client ClientLimits `yaml:"client,omitempty" json:"client" role:"tested"`
 
 	// OpenMachine, if not nil, opens the program's own state machine instead of the one that Machine names. The state
 	// machine keeps its files in dir, which exists. Propose commands through [Node.Replica]: the node has no client
@@ -309,8 +306,8 @@ type RaftLimits struct {
 	AwaitLeaderSync bool `yaml:"await_leader_sync,omitempty" json:"await_leader_sync,omitempty"`
 	// HoldMax delays new requests until the current replication round completes, if at least 16 requests are in flight
 	// and a round takes less than this duration. Batches become larger, which saves CPU time and adds up to one round of
-	// latency. A negative value disables it. Default: off, or 4ms in raftmark node if the host has no more CPUs than
-	// there are nodes on loopback addresses and GOMAXPROCS is not set.
+	// latency. A negative value disables it. It is on by default only in raftmark node, if the host has no more CPUs than
+	// there are nodes on loopback addresses and GOMAXPROCS is not set. Default: 4ms on shared CPUs.
 	HoldMax time.Duration `yaml:"hold_max,omitempty" json:"hold_max,omitempty"`
 	// PromoteLagMax is how many entries a learner may lag behind when it is promoted. Default: 4096.
 	PromoteLagMax int `yaml:"promote_lag_max,omitempty" json:"promote_lag_max"`

@@ -98,7 +98,7 @@ func TestValidationErrorReportsFieldValueAndLimit(t *testing.T) {
 			c.TLSDir = "d"
 			c.Congestion = "cubic"
 		},
-			[]string{`congestion: "cubic", want none unless transport is ` + transportkind.Congestion.Transports().Or()}},
+			[]string{`congestion: "cubic", want the default unless transport is tcp`}},
 		{"QUIC-only options", func(c *Config) {
 			c.AppendStreams = 2
 			c.HeartbeatDatagrams = true

@@ -75,18 +75,15 @@ func (c Config) replicaOptions() replica.Options {
 // transportOptions returns the transport's options, except those that come from the data directory.
 func (c Config) transportOptions() transport.Options {
 	return transport.Options{
-		Self:               c.Node,
-		Cluster:            c.Cluster,
-		Listen:             c.PeerListen,
-		Listener:           c.PeerListener,
-		Advertise:          c.advertise(),
-		DeadPeerTimeout:    c.DeadPeerTimeout,
-		Congestion:         c.Congestion,
-		AppendStreams:      c.AppendStreams,
-		HeartbeatDatagrams: c.HeartbeatDatagrams,
-		FEC:                c.FEC,
-		Insecure:           c.Insecure,
-		Logger:             c.Logger,
+		Self:            c.Node,
+		Cluster:         c.Cluster,
+		Listen:          c.PeerListen,
+		Listener:        c.PeerListener,
+		Advertise:       c.advertise(),
+		DeadPeerTimeout: c.DeadPeerTimeout,
+		Tuning:          c.Tuning,
+		Insecure:        c.Insecure,
+		Logger:          c.Logger,
 		// An election needs a round trip within the election timeout, so that timeout bounds the expected round-trip
 		// time. The cap limits how long an unauthenticated peer can keep a connection open.
 		RoundTripMax: min(max(c.ElectionMin, time.Second), 3*time.Second),

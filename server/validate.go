@@ -180,9 +180,10 @@ func (c Config) checkParts(errs *valid.Errors) {
 // checkTransport rejects settings that the selected transport does not support, instead of ignoring them.
 func (c Config) checkTransport(errs *valid.Errors) {
 	kind := transportkind.Named(c.Transport)
-	errs.Check(c.Congestion == "" || kind.Supports(transportkind.Congestion),
-		"congestion: %q, want none unless transport is %s: quic has its own",
-		c.Congestion, transportkind.Congestion.Transports().Or())
+	for _, v := range slices.Concat(transportkind.CheckBounds(c.Tuning), kind.CheckSupport(c.Tuning)) {
+		errs.Check(false, "%s: %s, want %s", v.Key, v.Value, v.Want)
+	}
+
 	if c.PeerListener != nil {
 		_, bound := c.PeerListener.(*net.TCPListener)
 		errs.Check(bound && kind.Network == transportkind.OverTCP,
@@ -190,17 +191,6 @@ func (c Config) checkTransport(errs *valid.Errors) {
 			c.PeerListener, c.Transport, transportkind.OverTCP.Transports().Or())
 		errs.Check(c.Congestion == "", "congestion: %q, want none with PeerListener, which has its own", c.Congestion)
 	}
-
-	errs.Check(c.AppendStreams == 0 || (c.AppendStreams >= 1 && c.AppendStreams <= transport.AppendStreamsMax),
-		"append_streams: %d, want 1 to %d", c.AppendStreams, transport.AppendStreamsMax)
-
-	checkSupport := func(setting transportkind.Setting, used bool, value, unused any) {
-		errs.Check(!used || kind.Supports(setting),
-			"%s: %v, want %v unless transport is %s", setting, value, unused, setting.Transports().Or())
-	}
-	checkSupport(transportkind.AppendStreams, c.AppendStreams > 1, c.AppendStreams, 1)
-	checkSupport(transportkind.HeartbeatDatagrams, c.HeartbeatDatagrams, c.HeartbeatDatagrams, false)
-	checkSupport(transportkind.FEC, c.FEC, c.FEC, false)
 
 	if c.Transport != TransportMem {
 		errs.Check(c.DeadPeerTimeout >= transport.DeadPeerTimeoutMin && c.DeadPeerTimeout <= transport.DeadPeerTimeoutLimit,

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport/faults"
 	"github.com/raftmark/raftmark/transport/identity"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // Options configure a node's transport. All transport types share them. A zero field selects its default.
@@ -108,20 +109,8 @@ type Options struct {
 	// lane, so keep it above three times the number of nodes that share an address. Default 256.
 	ConnectionsPerAddressMax int
 
-	// Congestion names the kernel's TCP congestion control algorithm, such as cubic or bbr. Linux only; the QUIC transport
-	// rejects this option. Default: the kernel's default.
-	Congestion string `json:",omitempty"`
-	// AppendStreams is the number of QUIC streams for the append lane. More streams reduce head-of-line blocking after
-	// packet loss, but reorder more appends, which the leader must then resend. TCP allows only 1. Default 1.
-	AppendStreams int
-	// HeartbeatDatagrams makes QUIC send heartbeats and their replies as unreliable datagrams, which are neither
-	// retransmitted nor blocked by earlier losses. The TCP transport rejects this option. By default, heartbeats use the
-	// control lane's stream.
-	HeartbeatDatagrams bool
-	// FEC makes QUIC use forward error correction with each peer that also sets it. A lost packet then costs neither a
-	// round trip nor the congestion window, at the price of more bytes. The TCP transport rejects this option. By
-	// default, QUIC retransmits.
-	FEC bool `json:",omitempty"`
+	// Tuning holds the settings that only some transports support. The others reject them.
+	transportkind.Tuning
 	// ReceiveWindowBytes is the flow control window of a QUIC stream. It must cover the bandwidth-delay product. A lower
 	// value holds less memory for a slow reader. TCP uses the kernel's window. Default 8 MiB.
 	ReceiveWindowBytes int
@@ -158,8 +147,6 @@ const (
 	AddressesBytesMax = 704
 	// LeaseLimit is the maximum of ClusterInfo.LeaseMax. A longer announced value is clamped to it.
 	LeaseLimit = time.Minute
-	// AppendStreamsMax bounds AppendStreams.
-	AppendStreamsMax = 8
 	// ReceiveWindowBytesMin and ReceiveWindowBytesLimit bound ReceiveWindowBytes.
 	ReceiveWindowBytesMin   = 64 << 10
 	ReceiveWindowBytesLimit = 256 << 20
@@ -195,14 +182,11 @@ func (o Options) WithDefaults() Options {
 	o.HandshakesMax = cmp.Or(o.HandshakesMax, 64)
 	o.HandshakesPerAddressMax = cmp.Or(o.HandshakesPerAddressMax, max(1, o.HandshakesMax/2))
 	o.ConnectionsPerAddressMax = cmp.Or(o.ConnectionsPerAddressMax, 256)
-	o.AppendStreams = cmp.Or(o.AppendStreams, 1)
+	o.Tuning = transportkind.WithDefaults(o.Tuning)
 	o.ReceiveWindowBytes = cmp.Or(o.ReceiveWindowBytes, 8<<20)
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return o
 }
-
-// congestionName matches the names that the kernel allows: TCP_CA_NAME_MAX without the terminating NUL.
-var congestionName = regexp.MustCompile(`^[a-z0-9_-]{1,15}$`)
 
 var clusterName = regexp.MustCompile(`^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)*$`)
 
@@ -216,7 +200,7 @@ func ValidateCluster(name string) error {
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
-	errs := valid.Errors{ValidateCluster(o.Cluster)}
+	errs := valid.Errors{ValidateCluster(o.Cluster), tuningError(transportkind.CheckBounds(o.Tuning))}
 	check := errs.Check
 	check(o.Self != raft.None, "Self = 0: want a node id of at least 1")
 	check(len(o.Peers) <= PeersMax, "Peers has %d nodes: want at most %d", len(o.Peers), PeersMax)
@@ -252,7 +236,7 @@ func (o Options) Validate() error {
 	return errs.Err()
 }
 
-// validateLimits checks the limits on slow, dead and excess connections, and the TCP and QUIC tuning options.
+// validateLimits checks the limits on slow, dead and excess connections, and the receive window.
 func (o Options) validateLimits(check func(ok bool, format string, args ...any)) {
 	check(o.DeadPeerTimeout >= DeadPeerTimeoutMin && o.DeadPeerTimeout <= DeadPeerTimeoutLimit,
 		"DeadPeerTimeout = %v: want %v to %v", o.DeadPeerTimeout, DeadPeerTimeoutMin, DeadPeerTimeoutLimit)
@@ -265,10 +249,19 @@ func (o Options) validateLimits(check func(ok bool, format string, args ...any))
 	check(o.ConnectionsPerAddressMax >= o.HandshakesPerAddressMax && o.ConnectionsPerAddressMax <= connectionsLimit,
 		"ConnectionsPerAddressMax = %d: want HandshakesPerAddressMax = %d to %d",
 		o.ConnectionsPerAddressMax, o.HandshakesPerAddressMax, connectionsLimit)
-	check(o.Congestion == "" || congestionName.MatchString(o.Congestion),
-		"Congestion = %q: want the name of a kernel algorithm, such as cubic", o.Congestion)
-	check(o.AppendStreams >= 1 && o.AppendStreams <= AppendStreamsMax,
-		"AppendStreams = %d: want 1 to %d", o.AppendStreams, AppendStreamsMax)
 	check(o.ReceiveWindowBytes >= ReceiveWindowBytesMin && o.ReceiveWindowBytes <= ReceiveWindowBytesLimit,
 		"ReceiveWindowBytes = %d: want %d to %d", o.ReceiveWindowBytes, ReceiveWindowBytesMin, ReceiveWindowBytesLimit)
+}
+
+// CheckSupport returns an error if the tuning has a setting that the named transport would ignore.
+func (o Options) CheckSupport(transport string) error {
+	return tuningError(transportkind.Named(transport).CheckSupport(o.Tuning))
+}
+
+func tuningError(violations transportkind.Violations) error {
+	var errs valid.Errors
+	for _, v := range violations {
+		errs.Check(false, "%s = %s: want %s", v.Field, v.Value, v.Want)
+	}
+	return errs.Err()
 }

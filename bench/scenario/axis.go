@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/quantity"
@@ -15,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // Arm is one combination of axis values.
@@ -29,7 +31,7 @@ func setters(s *Scenario) map[string]any {
 	course := cmp.Or(s.Course, &Course{})
 	closed := cmp.Or(s.Closed, &Closed{})
 	search := cmp.Or(s.Saturation, &Saturation{})
-	return map[string]any{
+	targets := map[string]any{
 		"allow_volatile":  &s.AllowVolatile,
 		"backlog_entries": &course.Backlog.Entries,
 		"batch":           &closed.Batch,
@@ -65,14 +67,10 @@ func setters(s *Scenario) map[string]any {
 		"max_inflight":    &s.Load.MaxInflight,
 		"timeout":         &s.Load.Timeout,
 
-		"load.preload":        &s.Load.Preload, // the prefix keeps these from hiding a variable of a system file
-		axisWorkload:          workloadAxis{s},
-		"load.conns":          &s.Load.Conns,
-		"load.maintenance":    &s.Load.Maintenance,
-		"congestion":          &s.Congestion,
-		"append_streams":      &s.AppendStreams,
-		"heartbeat_datagrams": &s.HeartbeatDatagrams,
-		"quic_fec":            &s.FEC,
+		"load.preload":     &s.Load.Preload, // the prefix keeps these from hiding a variable of a system file
+		axisWorkload:       workloadAxis{s},
+		"load.conns":       &s.Load.Conns,
+		"load.maintenance": &s.Load.Maintenance,
 
 		"sync_delay":     &s.SyncDelay,
 		"link.profile":   &s.Link.Profile,
@@ -101,6 +99,11 @@ func setters(s *Scenario) map[string]any {
 		"snapshot_log_bytes":      &s.Raft.SnapshotLogBytes,
 		"snapshot_inflight_bytes": &s.Raft.SnapshotInflightBytes,
 	}
+
+	for _, setting := range transportkind.Settings(&s.Tuning) {
+		targets[setting.Key] = setting.Value.Addr().Interface()
+	}
+	return targets
 }
 
 // AxisKeys returns the names of all axes, sorted. Node settings without an axis of their own can be varied as
@@ -201,6 +204,8 @@ func setText(target any, text string) error {
 			return errors.New("a number such as 0.01, or a percentage such as 1%")
 		}
 		*t = share(n)
+	case *time.Duration:
+		return setText((*Duration)(t), text)
 	case encoding.TextUnmarshaler:
 		err := t.UnmarshalText([]byte(text))
 		if syntax, ok := errors.AsType[syntaxError](err); ok {

@@ -90,13 +90,7 @@ func (s Scenario) nodeConfig() server.Config {
 
 // TransportConfig returns the settings of the transport between nodes.
 func TransportConfig(s Scenario) server.Config {
-	return server.Config{
-		Transport:          s.Transport,
-		Congestion:         s.Tuning.Congestion,
-		AppendStreams:      s.Tuning.AppendStreams,
-		HeartbeatDatagrams: s.Tuning.HeartbeatDatagrams,
-		FEC:                s.Tuning.FEC,
-	}
+	return server.Config{Transport: s.Transport, Tuning: s.Tuning}
 }
 
 // tracesWanted is the number of traces that a long steady phase is sampled with. A node keeps its last 8,192.

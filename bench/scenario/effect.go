@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // Unused explains why a key that is set by a flag or an axis has no effect in any arm of the scenario, and suggests the
@@ -31,7 +31,7 @@ func (s Scenario) Unused(key string) string {
 	_, varied := s.Axes[key]
 	// The "transport" axis fully overrides the "stack" axis, unless a stack also sets tuning options.
 	whole := len(own) == 1 || (key == "stack" && !slices.ContainsFunc(arms, func(arm Arm) bool {
-		return arm.Scenario.Tuning != Tuning{} || arm.Scenario.RetransmitMin != 0
+		return arm.Scenario.tuned() || arm.Scenario.RetransmitMin != 0
 	}))
 	for _, other := range slices.Sorted(maps.Keys(s.Axes)) { // the order in which axes are applied
 		if other == key || (varied && other < key) || !whole || !slices.Contains(s.keysOfAxis(other), own[0]) {
@@ -141,7 +141,7 @@ func checkAxis(s Scenario, arms []Arm, key string) (distinct []string, err error
 func (s Scenario) effective() map[string]any {
 	s = s.paced().Clone()
 	s.Link.Profile = "" // s.paced has already applied the profile
-	s.AppendStreams = max(s.AppendStreams, 1)
+	s.Tuning = transportkind.WithDefaults(s.Tuning)
 	s.Link.Burst = max(s.Link.Burst, 1)
 	if s.Tick == Duration(server.DefaultTickInterval) {
 		s.Tick = 0
@@ -187,24 +187,17 @@ func (s Scenario) nodeValues() map[string]any {
 	return values
 }
 
-// withRaftDefaults replaces each zero limit by the default that a node uses.
+// withRaftDefaults replaces each zero limit by the default that a node uses. The replica or its core has that default
+// in a field of the same name.
 func withRaftDefaults(l server.RaftLimits) server.RaftLimits {
 	defaults := replica.Options{}.WithDefaults()
-	l.MessageEntriesMax = cmp.Or(l.MessageEntriesMax, defaults.Core.MessageEntriesMax)
-	l.MessageBytesMax = cmp.Or(l.MessageBytesMax, defaults.Core.MessageBytesMax)
-	l.InflightMessagesMax = cmp.Or(l.InflightMessagesMax, defaults.Core.InflightMessagesMax)
-	l.InflightBytesMax = cmp.Or(l.InflightBytesMax, defaults.Core.InflightBytesMax)
-	l.UncommittedEntriesMax = cmp.Or(l.UncommittedEntriesMax, defaults.Core.UncommittedEntriesMax)
-	l.UncommittedBytesMax = cmp.Or(l.UncommittedBytesMax, defaults.Core.UncommittedBytesMax)
-	l.TailEntriesMax = cmp.Or(l.TailEntriesMax, defaults.Core.TailEntriesMax)
-	l.TailBytesMax = cmp.Or(l.TailBytesMax, defaults.Core.TailBytesMax)
-	l.ApplyBytesMax = cmp.Or(l.ApplyBytesMax, defaults.Core.ApplyBytesMax)
-	l.PromoteLagMax = cmp.Or(l.PromoteLagMax, defaults.Core.PromoteLagMax)
-	l.SnapshotChunkBytes = cmp.Or(l.SnapshotChunkBytes, defaults.Core.SnapshotChunkBytes)
-	l.SnapshotInflightBytes = cmp.Or(l.SnapshotInflightBytes, defaults.Core.SnapshotInflightBytes)
-	l.SnapshotLogBytes = cmp.Or(l.SnapshotLogBytes, defaults.SnapshotLogBytes)
-	l.SnapshotLogEntries = cmp.Or(l.SnapshotLogEntries, defaults.SnapshotLogEntries)
-	l.SnapshotKeepEntries = cmp.Or(l.SnapshotKeepEntries, defaults.SnapshotKeepEntries)
+	for field, limit := range reflect.ValueOf(&l).Elem().Fields() {
+		for _, part := range []any{defaults, defaults.Core} {
+			if usual := reflect.ValueOf(part).FieldByName(field.Name); usual.IsValid() && limit.IsZero() {
+				limit.Set(usual)
+			}
+		}
+	}
 	return l
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // effectRule lists the keys that have no effect under one condition.
@@ -88,9 +89,9 @@ func (s Scenario) effectRules() (rules []effectRule) {
 		{s.Nodes > 1 && s.linksCoverAllPairs(), "links overrides it for every pair of nodes", "link"},
 		{s.Link.Delay == 0 && len(s.Regions) == 0, "link.delay is 0, so packets cannot be reordered", "link.reorder"},
 		{s.Nodes == 1, "a cluster of one node sends no messages between nodes",
-			link + " links transport congestion append_streams heartbeat_datagrams raft.message_entries_max " +
-				"raft.inflight_messages_max raft.inflight_bytes_max raft.adaptive_window raft.adaptive_timeout " +
-				"raft.disconnect_hints raft.snapshot_chunk_bytes raft.snapshot_inflight_bytes quic_fec"},
+			link + " links transport raft.message_entries_max raft.inflight_messages_max raft.inflight_bytes_max " +
+				"raft.adaptive_window raft.adaptive_timeout raft.disconnect_hints raft.snapshot_chunk_bytes " +
+				"raft.snapshot_inflight_bytes " + strings.Join(transportkind.TuningKeys(), " ")},
 	}...)
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // axisSamples lists two values for each axis. The values are valid in every scenario in which the axis has an effect.
@@ -72,6 +73,9 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 
 	samples := strings.Fields(axisSamples)
 	for _, key := range AxisKeys() {
+		if slices.Contains(transportkind.TuningKeys(), key) { // see TestEachTuningSettingIsAKeyAndAnAxis
+			continue
+		}
 		if !slices.ContainsFunc(samples, func(sample string) bool { return strings.HasPrefix(sample, key+"=") }) {
 			t.Errorf("the axis %s is missing from axisSamples", key)
 		}

@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // valuesOf flattens a scenario into a map whose keys are YAML paths, such as "load.rate", derived from the struct tags.
@@ -70,7 +72,7 @@ func (s Scenario) keysOfAxis(axis string) []string {
 	case axis == "durability":
 		return []string{"durability", "sync"} // "log" changes only when switching to or from mem
 	case axis == "stack":
-		return []string{"transport", "congestion", "append_streams", "heartbeat_datagrams", "quic_fec", "retransmit_min"}
+		return append([]string{"transport", "retransmit_min"}, transportkind.TuningKeys()...)
 	case axis == "election":
 		return []string{"election.min", "election.max", "heartbeat"}
 	}

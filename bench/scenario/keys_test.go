@@ -4,12 +4,15 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // defaultsOfAllKeys maps each scenario file key to its default value. A section has no default, so its key maps to nil.
@@ -21,6 +24,7 @@ func defaultsOfAllKeys() map[string]any {
 	s.Stops = &Stops{}
 	s.Safety, s.Capacity = new(defaultSafety()), new(DefaultCapacity())
 	s.Tick = Duration(server.DefaultTickInterval)
+	s.Tuning = transportkind.WithDefaults(s.Tuning)
 	values := s.resolved()
 	values["node"], values["axes"], values["vars"] = nil, nil, nil
 	values["round_trips"], values["priorities"] = nil, nil
@@ -49,6 +53,9 @@ func TestEveryKeyIsDocumentedWithItsDefault(t *testing.T) {
 		}
 		if want == nil || reflect.ValueOf(want).IsZero() {
 			continue
+		}
+		if bytes, ok := quantity.Bytes(e.Default); ok && textfile.CountsBytes(e.Name) { // only its key gives an int a unit
+			e.Default = strconv.FormatInt(bytes, 10)
 		}
 		got := reflect.New(reflect.TypeOf(want))
 		err := textfile.Unmarshal([]byte(e.Default), got.Interface())

@@ -2,11 +2,11 @@ package scenario
 
 import (
 	"fmt"
-	"regexp"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/raftmark/raftmark/internal/quantity"
-	"github.com/raftmark/raftmark/transport"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 	"github.com/raftmark/raftmark/transport/transportkind"
 )
@@ -105,16 +105,8 @@ func (l Link) String() string {
 	return text
 }
 
-// Tuning holds settings that only some transports support. The field names match those of server.Config. Validation
-// rejects a setting that the selected transport does not support.
-type Tuning struct {
-	Congestion         string `yaml:"congestion,omitempty" choice:"lower"`
-	AppendStreams      int    `yaml:"append_streams,omitempty"`
-	HeartbeatDatagrams bool   `yaml:"heartbeat_datagrams,omitempty"`
-	FEC                bool   `yaml:"quic_fec,omitempty"`
-}
-
-var congestionName = regexp.MustCompile(`^[a-z0-9_-]{1,15}$`)
+// tuned reports whether the scenario has a setting that only some transports support.
+func (s Scenario) tuned() bool { return s.Tuning != transportkind.Tuning{} }
 
 func (s Scenario) validateTransport(f *fieldErrors) {
 	transports := transportkind.Networked()
@@ -123,22 +115,11 @@ func (s Scenario) validateTransport(f *fieldErrors) {
 	}
 
 	f.oneOf("transport", s.Transport, transports...)
-	kind := transportkind.Named(s.Transport)
-	t := s.Tuning
-	f.need(t == Tuning{} || PlacementOf(s).processes, "placement", quoted(s.Placement),
-		"%s with congestion, append_streams, heartbeat_datagrams or quic_fec", PlacementProcess)
-	f.need(t.Congestion == "" || congestionName.MatchString(t.Congestion), "congestion", quoted(t.Congestion),
-		"1 to 15 of a-z, 0-9, '-' and '_'")
-	f.need(t.Congestion == "" || kind.Supports(transportkind.Congestion), "congestion", quoted(t.Congestion),
-		"left out with transport %s, which has its own congestion control", s.Transport)
-	f.need(t.AppendStreams >= 0 && t.AppendStreams <= transport.AppendStreamsMax, "append_streams", t.AppendStreams,
-		"1 to %d", transport.AppendStreamsMax)
+	f.need(!s.tuned() || PlacementOf(s).processes, "placement", quoted(s.Placement),
+		"%s with any of %s", PlacementProcess, strings.Join(transportkind.TuningKeys(), ", "))
 
-	needSupport := func(setting transportkind.Setting, used bool, value, unused any) {
-		f.need(!used || kind.Supports(setting), string(setting), value,
-			"%v unless transport is %s", unused, setting.Transports().Or())
+	kind := transportkind.Named(s.Transport)
+	for _, v := range slices.Concat(transportkind.CheckBounds(s.Tuning), kind.CheckSupport(s.Tuning)) {
+		f.need(false, v.Key, v.Value, "%s", v.Want)
 	}
-	needSupport(transportkind.AppendStreams, t.AppendStreams > 1, t.AppendStreams, 1)
-	needSupport(transportkind.HeartbeatDatagrams, t.HeartbeatDatagrams, t.HeartbeatDatagrams, false)
-	needSupport(transportkind.FEC, t.FEC, t.FEC, false)
 }

@@ -98,7 +98,7 @@ func (s Scenario) payload() int {
 // hasFloor reports whether calibration can estimate the minimum commit latency. It cannot for other systems (which have
 // their own transport), transport benchmarks (which commit nothing), or tuned transports.
 func (s Scenario) hasFloor() bool {
-	return KindOf(s).replicates && s.System == SystemRaftmark && s.Tuning == Tuning{} &&
+	return KindOf(s).replicates && s.System == SystemRaftmark && !s.tuned() &&
 		s.Placement != PlacementRemote && !Foreign(s)
 }
 

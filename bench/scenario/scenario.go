@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // The built-in systems under test. SystemFloor is the baseline: a replicated log without Raft.
@@ -33,14 +34,16 @@ const (
 // Scenario describes one experiment. Start from [Default]. A zero field is not replaced by its default,
 // unless the field is optional. docs/reference/scenarios.md describes each field under its YAML key.
 type Scenario struct {
-	Name          string `yaml:"name"`
-	Description   string `yaml:"description,omitempty"`
-	Placement     string `yaml:"placement" choice:"process,inproc,netns,remote,service,testbed"`
-	Nodes         int    `yaml:"nodes"`
-	Program       string `yaml:"program,omitempty"`
-	Leader        Place  `yaml:"leader,omitempty"`
-	Transport     string `yaml:"transport" choice:"lower"`
-	Tuning        `yaml:",inline"`
+	Name        string `yaml:"name"`
+	Description string `yaml:"description,omitempty"`
+	Placement   string `yaml:"placement" choice:"process,inproc,netns,remote,service,testbed"`
+	Nodes       int    `yaml:"nodes"`
+	Program     string `yaml:"program,omitempty"`
+	Leader      Place  `yaml:"leader,omitempty"`
+	Transport   string `yaml:"transport" choice:"lower"`
+
+	transportkind.Tuning `yaml:",inline"`
+
 	ClientTLS     bool                `yaml:"client_tls,omitempty"`
 	Log           string              `yaml:"log" choice:"pebble,segments,mem"`
 	Sync          string              `yaml:"sync" choice:"fsync,none"`

@@ -20,7 +20,8 @@ func (a stackAxis) UnmarshalText(text []byte) error {
 	kind := transportkind.Named(transport)
 	overUDP := kind.Network == transportkind.OverUDP // an unknown name is left to validation
 
-	tuning, retransmit := Tuning{}, Duration(0)
+	var tuning transportkind.Tuning
+	var retransmit Duration
 	for part := range strings.SplitSeq(rest, "/") {
 		least, isTimeout := strings.CutPrefix(part, "rto=")
 		switch {
@@ -29,12 +30,12 @@ func (a stackAxis) UnmarshalText(text []byte) error {
 			if err := retransmit.UnmarshalText([]byte(least)); err != nil {
 				return err
 			}
-		case part == "datagrams" && kind.Supports(transportkind.HeartbeatDatagrams):
+		case part == "datagrams" && overUDP:
 			tuning.HeartbeatDatagrams = true
-		case part == "fec" && kind.Supports(transportkind.FEC):
+		case part == "fec" && overUDP:
 			tuning.FEC = true
 		case !overUDP && part != "datagrams" && part != "fec" && tuning.Congestion == "" &&
-			congestionName.MatchString(part):
+			transportkind.IsCongestionName(part):
 			tuning.Congestion = part
 		default:
 			return syntaxError{string(text),

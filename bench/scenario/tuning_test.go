@@ -1,26 +1,62 @@
 package scenario
 
 import (
+	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
-// TransportConfig assigns the fields one by one, so a new field of Tuning needs a line there.
-func TestEachTuningKeyReachesTheNodes(t *testing.T) {
-	s := Default()
-	s.Tuning = Tuning{Congestion: "reno", AppendStreams: 4, HeartbeatDatagrams: true, FEC: true}
-	tuning := reflect.ValueOf(s.Tuning)
-	config := reflect.ValueOf(ClusterOptions(s, "", "").Config)
-	for _, field := range reflect.VisibleFields(tuning.Type()) {
-		want := tuning.FieldByName(field.Name)
-		if want.IsZero() {
-			t.Errorf("this test does not set Tuning.%s", field.Name)
+// otherValue returns a value of a setting that differs from its default. It may be out of bounds.
+func otherValue(t *testing.T, setting transportkind.Setting) string {
+	switch usual := setting.Default.Interface().(type) {
+	case bool:
+		return fmt.Sprint(!usual)
+	case int:
+		return fmt.Sprint(usual + 1)
+	case time.Duration:
+		return fmt.Sprint(usual + time.Millisecond)
+	case string:
+		return usual + "x"
+	default:
+		t.Fatalf("%s has the type %T: check that setText parses it, and add it here", setting.Key, usual)
+		return ""
+	}
+}
+
+func TestEachTuningSettingIsAKeyAndAnAxis(t *testing.T) {
+	for i, setting := range transportkind.Settings(&transportkind.Tuning{}) {
+		value := otherValue(t, setting)
+		byAxis := Default()
+		if err := byAxis.Axis(setting.Key + "=" + value); err != nil {
+			t.Fatal(err)
 		}
-		if got := config.FieldByName(field.Name); !got.IsValid() || !got.Equal(want) {
-			t.Errorf("got Config.%s = %v, want %v", field.Name, got, want)
+		byKey, _, err := decodeScenario(Default(), []byte(setting.Key+": "+value))
+		if err != nil || byKey.Tuning != byAxis.Tuning {
+			t.Errorf("%s: the key gives %+v (error %v), and the axis %+v", setting.Key, byKey.Tuning, err, byAxis.Tuning)
+		}
+
+		config := ClusterOptions(byAxis, "", "").Config
+		if got := fmt.Sprint(transportkind.Settings(&config.Tuning)[i].Value); got != value {
+			t.Errorf("%s: the nodes get %s, want %s", setting.Key, got, value)
+		}
+
+		for _, name := range transportkind.Networked() {
+			byAxis.Transport = name
+			refused := strings.Contains(fmt.Sprint(byAxis.Validate()), "unless transport is")
+			if want := !slices.Contains(setting.Transports, name); refused != want {
+				t.Errorf("%s with transport %s: got refused = %v, want %v", setting.Key, name, refused, want)
+			}
+		}
+
+		byAxis.Nodes = 1
+		if byAxis.Unused(setting.Key) == "" {
+			t.Errorf("%s counts as effective with one node", setting.Key)
 		}
 	}
 }

@@ -51,17 +51,11 @@ func dropInapplicable(c *server.Config, given server.Config) {
 	}
 
 	kind := transportkind.Named(cmp.Or(c.Transport, server.TransportTCP))
-	if !kind.Supports(transportkind.Congestion) {
-		c.Congestion = given.Congestion
-	}
-	if !kind.Supports(transportkind.AppendStreams) {
-		c.AppendStreams = given.AppendStreams
-	}
-	if !kind.Supports(transportkind.HeartbeatDatagrams) {
-		c.HeartbeatDatagrams = given.HeartbeatDatagrams
-	}
-	if !kind.Supports(transportkind.FEC) {
-		c.FEC = given.FEC
+	givenTuning := transportkind.Settings(&given.Tuning)
+	for i, setting := range transportkind.Settings(&c.Tuning) {
+		if !kind.Supports(setting) {
+			setting.Value.Set(givenTuning[i].Value)
+		}
 	}
 
 	level := linkfaults.ConnectionLevel

@@ -66,19 +66,24 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 		"open.tail_max exchange.heartbeat_max placement vars routing load.allow_misses saturation.start " +
 		"capacity.check_one_in allow_volatile all_ops")
 	incomparableKeys := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
-		"slow_follower course new_key")
+		"slow_follower course regions round_trips clients lost_region closed.saturate closed.batch safety new_key " +
+		"thresholds") // a result does not store them with its arms
 
 	for _, path := range append(scenarioKeyPaths(reflect.TypeFor[scenario.Scenario](), nil), []string{"new_key"}) {
 		key := strings.Join(path, ".")
+		incomparable := slices.Contains(incomparableKeys, path[0]) || slices.Contains(incomparableKeys, key)
 		c, err := versus.Compare(resultWith(path, "old"), []*result.Result{resultWith(path, "new")}, versus.Options{})
 		var conditionsErr *versus.ConditionsError
 		text := ""
 		switch {
 		case errors.As(err, &conditionsErr):
 			text = err.Error()
+			if !incomparable {
+				t.Errorf("Compare refused results that differ in %s: give the key a role, or add it to incomparableKeys", key)
+			}
 		case err != nil:
 			t.Fatal(err)
-		case slices.Contains(incomparableKeys, path[0]) && !slices.Contains(unreportedKeys, key):
+		case incomparable && !slices.Contains(unreportedKeys, key):
 			t.Errorf("Compare accepted results that differ in %s, want a ConditionsError", key)
 		default:
 			text = c.Text()

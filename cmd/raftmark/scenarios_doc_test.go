@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/scenario/applies"
 	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
 	"github.com/raftmark/raftmark/internal/race"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // TestScenariosPage checks the generated tables of docs/reference/scenarios.md. -update rewrites them.
@@ -140,7 +141,7 @@ func combinationTable(t *testing.T) string {
 }
 
 // nodeSettingKeys are the scenario keys that the node settings of the same names describe in full.
-var nodeSettingKeys = []string{"congestion", "heartbeat_datagrams", "quic_fec", "disk_stall_max"}
+var nodeSettingKeys = append(transportkind.TuningKeys(), "disk_stall_max")
 
 func keyTable() string {
 	var b strings.Builder
@@ -150,7 +151,7 @@ func keyTable() string {
 			e.Meaning += " The keys are those of the [node settings](node-settings.md#raft)."
 		}
 		if slices.Contains(nodeSettingKeys, e.Name) {
-			e.Meaning = "See the [node settings](node-settings.md#node)."
+			e.Meaning = "See the [node settings](node-settings.md)."
 		}
 		if !strings.HasPrefix(e.Name, "raft.") {
 			fmt.Fprintf(&b, "| `%s` | %s | %s |\n", e.Name, defaultCell(e.Default, e.Unit), e.Meaning)

@@ -69,10 +69,10 @@ func byKey(of reflect.Value, key string) reflect.Value {
 	if of.Kind() != reflect.Struct {
 		return reflect.Value{}
 	}
-	for i := range of.NumField() {
-		name, _, _ := strings.Cut(of.Type().Field(i).Tag.Get("yaml"), ",")
+	for _, field := range reflect.VisibleFields(of.Type()) { // all embedded structs are inline
+		name, _, _ := strings.Cut(field.Tag.Get("yaml"), ",")
 		if name == key && name != "-" && name != "" {
-			return of.Field(i)
+			return of.FieldByIndex(field.Index)
 		}
 	}
 	return reflect.Value{}

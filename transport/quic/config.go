@@ -9,13 +9,14 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/identity"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // protocol is the ALPN name.
 const protocol = "raftmark/1"
 
 // streamsMax limits the streams that a peer opens per connection: one per lane, or several for the append lane.
-const streamsMax = transport.LaneCount - 1 + transport.AppendStreamsMax
+const streamsMax = transport.LaneCount - 1 + transportkind.AppendStreamsMax
 
 // streamWindowFirst is a stream's initial flow control window, in bytes. It grows to Options.ReceiveWindowBytes if the
 // reader keeps up.
@@ -31,10 +32,9 @@ const quietBufferWarning = "QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING"
 
 // checkOptions rejects options that QUIC does not support.
 func checkOptions(o transport.Options) error {
-	var errs valid.Errors
+	errs := valid.Errors{o.CheckSupport(transportkind.QUIC)}
 	errs.Check(o.Identity != nil, "Identity = nil: %w: QUIC is always encrypted", transport.ErrIdentityRequired)
 	errs.Check(o.Listener == nil, "Listener = %T: want none: QUIC does not use a TCP listener", o.Listener)
-	errs.Check(o.Congestion == "", "Congestion = %q: want none: QUIC always uses %s", o.Congestion, Congestion)
 	return errs.Err()
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/transport/handshake"
 	"github.com/raftmark/raftmark/transport/internal/congestion"
 	"github.com/raftmark/raftmark/transport/internal/link"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // Transport is one node's TCP transport.
@@ -80,13 +81,15 @@ func (t *Transport) bind() (*net.TCPListener, error) {
 
 // checkOptions rejects options that TCP does not support, instead of ignoring them.
 func checkOptions(o transport.Options) error {
-	var errs valid.Errors
-	errs.Check(o.AppendStreams == 1, "AppendStreams = %d: want 1: TCP has one connection per lane", o.AppendStreams)
+	kind := transportkind.TCP
+	if o.Identity != nil {
+		kind = transportkind.TLS
+	}
+
+	errs := valid.Errors{o.CheckSupport(kind)}
 	errs.Check(o.Listener == nil || o.Congestion == "", "Congestion = %q: want none with a Listener, which has its own "+
 		"setting",
 		o.Congestion)
-	errs.Check(!o.HeartbeatDatagrams, "HeartbeatDatagrams = true: want false: TCP has no datagrams")
-	errs.Check(!o.FEC, "FEC = true: want false: TCP has no forward error correction")
 	return errs.Err()
 }
 

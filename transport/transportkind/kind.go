@@ -17,8 +17,6 @@ type Kind struct {
 	// Encrypted is set if the transport authenticates peers and encrypts with transport.Options.Identity. Its nodes then
 	// need certificates, and may use addresses other than loopback without --insecure.
 	Encrypted bool
-	// Settings lists the optional settings that the transport supports. Validation refuses the others.
-	Settings []Setting
 }
 
 // Network is the protocol of a transport's sockets, as package net names it.
@@ -30,17 +28,6 @@ const (
 	OverTCP Network = "tcp"
 	// OverUDP transports apply link faults to datagrams, so their packet loss is real.
 	OverUDP Network = "udp"
-)
-
-// Setting is the key of a node setting that only some transports support.
-type Setting string
-
-// The settings that depend on the transport.
-const (
-	Congestion         Setting = "congestion"
-	AppendStreams      Setting = "append_streams"
-	HeartbeatDatagrams Setting = "heartbeat_datagrams"
-	FEC                Setting = "quic_fec"
 )
 
 // Named returns the transport with the given name, or the zero Kind.
@@ -57,9 +44,6 @@ func (k Kind) Networked() bool { return k.Network != "" }
 // Plaintext reports whether the transport sends unencrypted data over a network.
 func (k Kind) Plaintext() bool { return k.Networked() && !k.Encrypted }
 
-// Supports reports whether the setting applies to the transport.
-func (k Kind) Supports(s Setting) bool { return slices.Contains(k.Settings, s) }
-
 // Names lists transports, in the order of the table.
 type Names []string
 
@@ -71,9 +55,6 @@ func Networked() Names { return namesWhere(Kind.Networked) }
 
 // Transports returns the transports that use the network.
 func (n Network) Transports() Names { return namesWhere(func(k Kind) bool { return k.Network == n }) }
-
-// Transports returns the transports that support the setting.
-func (s Setting) Transports() Names { return namesWhere(func(k Kind) bool { return k.Supports(s) }) }
 
 func namesWhere(matches func(Kind) bool) (names Names) {
 	for _, k := range kinds {

@@ -16,7 +16,6 @@ var kinds = []Kind{
 		Description: "plain TCP",
 		Remark:      "plaintext",
 		Network:     OverTCP,
-		Settings:    []Setting{Congestion},
 	},
 	{
 		Name:        TLS,
@@ -25,7 +24,6 @@ var kinds = []Kind{
 		Remark:      "mTLS",
 		Network:     OverTCP,
 		Encrypted:   true,
-		Settings:    []Setting{Congestion},
 	},
 	{
 		Name:        QUIC,
@@ -33,7 +31,6 @@ var kinds = []Kind{
 		Description: "QUIC, always with TLS 1.3",
 		Network:     OverUDP,
 		Encrypted:   true,
-		Settings:    []Setting{AppendStreams, HeartbeatDatagrams, FEC},
 	},
 	{
 		Name:        Mem,

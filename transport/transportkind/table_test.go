@@ -44,3 +44,13 @@ func TestNamesAreListedInProse(t *testing.T) {
 		}
 	}
 }
+
+func TestEachSettingNamesItsTransports(t *testing.T) {
+	for _, s := range Settings(&Tuning{}) {
+		for _, name := range s.Transports {
+			if !Named(name).Networked() {
+				t.Errorf("Tuning.%s: got the transport %q, want a tag \"only\" with some of %v", s.Field, name, Networked())
+			}
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/server"
 )
@@ -74,12 +75,7 @@ func configValues(c server.Config) map[string]string {
 		return map[string]string{"error": err.Error()}
 	}
 
-	for _, key := range []string{
-		"cluster", "node", "data_dir", "peers", "join", "peer_listen", "client_listen", "admin_listen", "tls_dir", "seed",
-		"disk_faults", "link_faults", "password_file", "admin_token_file",
-	} {
-		delete(plain, key)
-	}
+	maps.DeleteFunc(plain, func(key string, _ any) bool { return scenariodoc.RoleOf("node."+key) == scenariodoc.Instance })
 
 	values := map[string]string{}
 	for key, value := range plain {

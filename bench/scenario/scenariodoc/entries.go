@@ -27,6 +27,12 @@ func Keys() []Entry {
 	var keys []Entry
 	for _, row := range rows(keysTable) {
 		keys = append(keys, Entry{Name: row[0], Unit: row[1], Default: row[2], Meaning: row[3]})
+		switch row[0] {
+		case "transport":
+			keys = append(keys, nodeSettingsIn("")...)
+		case "raft":
+			keys = append(keys, nodeSettingsIn("raft")...)
+		}
 	}
 	return keys
 }
@@ -44,6 +50,11 @@ func Axes() []Entry {
 			Default: cmp.Or(row[3], key.Default),
 			Meaning: cmp.Or(row[4], key.Meaning),
 		})
+	}
+
+	for _, tuning := range nodeSettingsIn("") {
+		tuning.Key = tuning.Name
+		axes = slices.Insert(axes, len(axes)-1, tuning) // node.KEY stays last
 	}
 	return axes
 }

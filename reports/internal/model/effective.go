@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/choice"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // Settings returns the effective settings in the configuration of an arm, under dotted keys. It omits zeros and
@@ -29,8 +30,14 @@ func DefaultOf(key string) string {
 		return "poisson"
 	case "system":
 		return "raftmark"
-	case "closed.batch", "append_streams", "link.burst", "client_link.burst", "burst": // "burst" is a key within links
+	case "closed.batch", "link.burst", "client_link.burst", "burst": // "burst" is a key within links
 		return "1"
+	}
+
+	for _, s := range transportkind.Settings(&transportkind.Tuning{}) {
+		if s.Key == key && !s.Default.IsZero() {
+			return fmt.Sprint(s.Default)
+		}
 	}
 	return ""
 }

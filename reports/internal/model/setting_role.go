@@ -3,6 +3,8 @@ package model
 import (
 	"slices"
 	"strings"
+
+	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
 )
 
 // Role classifies what a difference in a scenario key means for two results. Package setup applies it.
@@ -24,6 +26,14 @@ func RoleOf(key string) Role {
 		})
 	}
 
+	// A node setting declares its own role.
+	switch scenariodoc.RoleOf(key) {
+	case scenariodoc.Condition:
+		return Condition
+	case scenariodoc.Tested, scenariodoc.Instance:
+		return UnderTest
+	}
+
 	switch {
 	// For interleave, see analysis.NextToIdleClusters.
 	case in("name description seed runs budget precision interleave axes require_stable allow_volatile"),
@@ -34,10 +44,8 @@ func RoleOf(key string) Role {
 	case in("warmup steady faults trial.settle trial.watch saturation.time_max open capacity closed.warmup " +
 		"closed.duration"):
 		return Amount
-	case in("node.reads"):
-		return Condition
-	case in("transport congestion append_streams heartbeat_datagrams retransmit_min log sync machine heartbeat " +
-		"quic_fec election leader priorities tick disk_stall_max tracing raft node program client_tls"),
+	case in("transport retransmit_min log sync machine heartbeat election leader priorities tick disk_stall_max tracing"),
+		in("raft node program client_tls"),
 		in("trial saturation exchange stops closed.proposers closed.payload closed.payloads"):
 		return UnderTest
 	}

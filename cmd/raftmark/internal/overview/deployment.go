@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/scenario"
+	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
 // deploymentBudget is the default time for the comparison of a deployment's transports.
@@ -79,7 +80,7 @@ func namesPlaces(axis string) bool {
 
 // setsTransport reports whether the user has chosen the transport or its tuning.
 func (p Plan) setsTransport() bool {
-	keys := []string{"stack", "transport", "congestion", "append_streams", "heartbeat_datagrams", "quic_fec"}
+	keys := append(transportkind.TuningKeys(), "stack", "transport")
 	return p.File.Sets(keys...) || slices.ContainsFunc(keys, func(axis string) bool { return p.value(axis) != "" })
 }
 
