@@ -10,6 +10,7 @@ import (
 func TestGateIsTheWorstOfAllParts(t *testing.T) {
 	part := func(name string, outcome result.GateOutcome) Part {
 		s := model.New(&result.Result{Summary: result.Summary{Arms: []result.Arm{{Name: "transport=tcp"}}}})
+		s.Results.Status = result.StatusOK
 		if outcome != "" {
 			s.Results.Gate = &result.Gate{Outcome: outcome, Checks: []result.Check{{Arm: "transport=tcp", Outcome: outcome}}}
 		}
