@@ -368,7 +368,7 @@ type frozen struct {
 
 // freeze ends the current epoch.
 func (c *cache) freeze() frozen {
-	f := frozen{segments: segments{list: slices.Clone(c.list), first: c.first}, epoch: c.current, records: c.dirty}
+	f := frozen{list: slices.Clone(c.list), first: c.first, epoch: c.current, records: c.dirty}
 	f.mostlyLarge = 2*c.dirtyLargeBytes > c.dirtyBytes
 	c.current++
 	c.dirty = nil

@@ -57,7 +57,7 @@ func TestWarmupBacklogDoesNotCarryOver(t *testing.T) {
 		}
 	}
 
-	target := &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 200*time.Millisecond}
+	target := &blockingTarget{clock: clk, until: clk.Now() + 200*time.Millisecond}
 	g, err := New(opts, target, Tee(window.recorderFunc,
 		windowStartRecorder(func(from time.Duration) { window.from = from })))
 	if err != nil {
@@ -106,7 +106,7 @@ func (f windowStartRecorder) SetWindow(from, _ time.Duration) { f(from) }
 // measurement trap T4 in docs/contributing/testing.md.
 func TestLateOperationsKeepTheirIntendedStart(t *testing.T) {
 	s, _ := runInVirtualTime(t, Options{Rate: 1000, Duration: time.Second}, func(clk clock.Clock) Target {
-		return &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 300*time.Millisecond}
+		return &blockingTarget{clock: clk, until: clk.Now() + 300*time.Millisecond}
 	})
 	if s.Offered != 1000 || s.OK != 1000 {
 		t.Errorf("got %d offered and %d successful operations, want 1000 each", s.Offered, s.OK)

@@ -94,7 +94,7 @@ func TestStalledWarmupLeavesNoBacklog(t *testing.T) {
 			o.Duration = time.Second
 		}
 		stats, entries := runInVirtualTime(t, o, func(clk clock.Clock) Target {
-			return &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 450*time.Millisecond}
+			return &blockingTarget{clock: clk, until: clk.Now() + 450*time.Millisecond}
 		})
 		firstSecond := StatsOf(entries, stats.From, stats.From+time.Second)
 		if n := float64(firstSecond.Offered); n < 0.99*want || n > 1.01*want || firstSecond.Late != 0 {

@@ -52,10 +52,10 @@ func TestOperationDependsOnlyOnSeedAndSeq(t *testing.T) {
 		w := Workload{KeyDist: dist, ReadShare: 0.5}
 		ops := generateOps(t, w, 9, 200)
 		source := newSource(w.withDefaults(9), 9)
-		for seq := len(ops) - 1; seq >= 0; seq-- { // in reverse order
+		for seq, want := range slices.Backward(ops) { // in reverse order
 			op := Op{Seq: uint64(seq)}
 			source.fill(&op)
-			want := ops[seq]
+
 			if op.Kind != want.Kind || !bytes.Equal(op.Key, want.Key) || !bytes.Equal(op.Value, want.Value) {
 				t.Fatalf("%s: operation %d is %v %s in reverse order, but %v %s in forward order", dist, seq, op.Kind, op.Key,
 					want.Kind, want.Key)

@@ -23,7 +23,7 @@ func writeDay(t *testing.T, dir string) {
 	for n := range int64(2880) {
 		from := n * 30e6
 		h := series.NewHistogram()
-		i := series.Interval{Run: 1, Span: series.Span{FromUs: from, ToUs: from + 30e6}}
+		i := series.Interval{Run: 1, FromUs: from, ToUs: from + 30e6}
 		i.Slowest = series.Span{FromUs: from, ToUs: from + 9000 + random.Int64N(9000)}
 		if n == 1000 {
 			i.Slowest.ToUs = from + 700_000

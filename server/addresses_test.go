@@ -109,7 +109,7 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 	need.FullSuite(t)
 	nodes, _ := startTCPCluster(t, 3)
 	extraPeers := freshPeers(t, 4, 5)
-	changeMembers(t, nodes, MemberChange{Op: "priority", ID: 1, Peer: Peer{Priority: 1}})
+	changeMembers(t, nodes, MemberChange{Op: "priority", ID: 1, Priority: 1})
 	poll.Until(t, "node 1 is the leader", func() bool {
 		if leader := awaitLeader(t, nodes); leader != nodes[1] {
 			_ = leader.replica.Transfer(t.Context(), 1) // retried on failure
@@ -182,13 +182,13 @@ func TestAddressSetByOperatorIsKept(t *testing.T) {
 
 	poll.Until(t, "node 1 has forgotten the former addresses of node 2",
 		func() bool { return nodes[1].settingsCheck.announced()[2].former == nil })
-	changeMembers(t, nodes, MemberChange{Op: "address", ID: 2, Peer: Peer{Client: addrs[2].Client}})
+	changeMembers(t, nodes, MemberChange{Op: "address", ID: 2, Client: addrs[2].Client})
 	peers[2] = Peer{Client: addrs[2].Client}.or(addrs[3])
 	awaitAddresses(t, nodes, peers)
 	poll.Until(t, "both nodes redirect to the new address", func() bool {
 		return nodes[1].peerOf(2) == peers[2] && nodes[2].peerOf(2) == peers[2]
 	})
-	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}
+	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Client: "127.0.0.1:2"}}}
 	if err := postJSON(t, nodes[1].AdminAddr(), "/members", request, &MembersAnswer{}); err == nil {
 		t.Error("changing an address that is set in the leader's settings succeeded, want an error")
 	}
@@ -198,7 +198,7 @@ func TestAddressSetByOperatorIsKept(t *testing.T) {
 // reply with a redirect instead of a validation error.
 func TestFollowerRedirectsAnAddressChange(t *testing.T) {
 	_, follower := leaderOf(startCluster(t, 3, nil))
-	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}
+	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Client: "127.0.0.1:2"}}}
 	var adminErr AdminError
 	err := postJSON(t, follower.AdminAddr(), "/members", request, &MembersAnswer{})
 	if !errors.As(err, &adminErr) || adminErr.Code != CodeNotLeader {

@@ -126,8 +126,7 @@ func (n *Node) fail(err error) {
 
 	n.setCause(err)
 	record := EventRecord{Kind: EventFail, Err: err.Error()}
-	var disk StorageError
-	if errors.As(err, &disk) {
+	if disk, ok := errors.AsType[StorageError](err); ok {
 		record.Kind = EventStorageFailed
 		record.Part = disk.Part
 	}

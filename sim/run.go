@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/raft"
@@ -195,22 +196,22 @@ func (w *world) converged() bool {
 
 // state describes all servers in one line.
 func (w *world) state() string {
-	text := ""
+	var text strings.Builder
 	for _, n := range w.nodes {
 		switch {
 		case n.gone:
-			text += fmt.Sprintf("%d gone; ", n.ID)
+			text.WriteString(fmt.Sprintf("%d gone; ", n.ID))
 		case !n.Up():
-			text += fmt.Sprintf("%d down; ", n.ID)
+			text.WriteString(fmt.Sprintf("%d down; ", n.ID))
 		default:
 			c := n.Core
-			text += fmt.Sprintf("%d %v term %d commit %d last %v durable %v applied %d; ", n.ID, c.Role(), c.Term(),
-				c.CommitIndex(), n.Log.Last(), n.Disk.Log.Last(), n.Applied)
+			text.WriteString(fmt.Sprintf("%d %v term %d commit %d last %v durable %v applied %d; ", n.ID, c.Role(), c.Term(),
+				c.CommitIndex(), n.Log.Last(), n.Disk.Log.Last(), n.Applied))
 			if c.Role() == raft.Leader {
-				text += fmt.Sprintf("%+v; ", c.Status().Peers)
+				text.WriteString(fmt.Sprintf("%+v; ", c.Status().Peers))
 			}
 		}
 	}
 
-	return text + fmt.Sprintf("%d operations open", w.clients.open)
+	return text.String() + fmt.Sprintf("%d operations open", w.clients.open)
 }

@@ -157,8 +157,7 @@ func (e *RefusedError) Error() string {
 
 // ReasonOf returns the reason of the RefusedError in err's chain, whichever node refused, or RefusedNone.
 func ReasonOf(err error) Refusal {
-	var refused *RefusedError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*RefusedError](err); ok {
 		return refused.Reason
 	}
 	return RefusedNone

@@ -16,7 +16,8 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-func ptr(v float64) *float64 { return &v }
+//go:fix inline
+func ptr(v float64) *float64 { return new(v) }
 
 // comparedRuns is what a comparison takes from a series.
 type comparedRuns struct {
@@ -37,7 +38,7 @@ func comparedOf(r *result.Result, arm *result.Arm, of func(*result.Series) resul
 
 func TestMetricsOfEachExperimentKind(t *testing.T) {
 	metricOf := func(name, pointName string, values ...float64) comparedRuns {
-		return comparedRuns{Key: Key{name, pointName}, Group: stats.Group{Values: values}}
+		return comparedRuns{Key: Key{name, pointName}, Values: values}
 	}
 	const closedLoopPoint, leaderKill = "proposers=8,payload=128B", faultkind.LeaderKill
 	point := result.ClosedPoint{Proposers: 8, PayloadBytes: 128, PerS: 900, P50Us: 70}
@@ -64,8 +65,8 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 				},
 			}},
 			want: []comparedRuns{{
-				Key:     Key{metric.Throughput, Knee},
-				Group:   stats.Group{Values: []float64{500}, LowerBound: true, Step: 1.2},
+				Key:    Key{metric.Throughput, Knee},
+				Values: []float64{500}, LowerBound: true, Step: 1.2,
 				Missing: 1,
 			}},
 		},
@@ -76,8 +77,8 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 				{Kind: faultkind.NoOp, OutageMs: 1}, {Arm: "other", Kind: leaderKill, OutageMs: 1},
 			}},
 			want: []comparedRuns{
-				{Key: Key{metric.Outage, leaderKill}, Group: stats.Group{Values: []float64{3000, 7000}, LowerBound: true}},
-				{Key: Key{metric.Leaderless, leaderKill}, Group: stats.Group{Values: []float64{2000}}, Missing: 1},
+				{Key: Key{metric.Outage, leaderKill}, Values: []float64{3000, 7000}, LowerBound: true},
+				{Key: Key{metric.Leaderless, leaderKill}, Values: []float64{2000}, Missing: 1},
 			},
 		},
 		"transport benchmark": {
@@ -104,7 +105,7 @@ func syntheticMatrix(random *rand.Rand, runs int, factor float64) *result.Result
 	for i := range 8 {
 		arm := result.Arm{Name: fmt.Sprintf("a=%d,b=%d,c=%d", i&1, i>>1&1, i>>2), Steady: &result.Steady{}}
 		withNoise := func(v float64) *float64 {
-			return ptr(v * math.Pow(factor, float64(i>>1&1)) * math.Exp(0.1*random.NormFloat64()))
+			return new(v * math.Pow(factor, float64(i>>1&1)) * math.Exp(0.1*random.NormFloat64()))
 		}
 		for range runs {
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
@@ -206,7 +207,7 @@ func TestOversizedMatrixIsNotAnalyzed(t *testing.T) {
 // Under overload, the recorded median latency (10 s) is just the request timeout. The metric must instead report the
 // time that the requests actually waited (1.5 s), as a lower bound.
 func TestOverloadedLatencyUsesActualWaitInsteadOfTimeout(t *testing.T) {
-	arm := result.Arm{Steady: &result.Steady{ResponseUs: result.Quantiles{P50: ptr(10e6)}}}
+	arm := result.Arm{Steady: &result.Steady{ResponseUs: result.Quantiles{P50: new(10e6)}}}
 	r := result.Result{Summary: result.Summary{Findings: []result.Finding{
 		{Severity: result.SeverityOverload, Run: 1, Values: finding.Values{finding.WaitedP50: 1.5e6}},
 	}}}

@@ -20,7 +20,7 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 		for run := 1; run <= 12; run++ {
 			hostLatency := float64(1000*run) * (1 + 0.01*math.Sin(float64(run*(i+1))))
 			steadyRun := result.SteadyRun{Run: run, TailMeanUs: hostLatency * []float64{3, 3, 9, 6}[i]}
-			steadyRun.ResponseUs = result.Quantiles{P50: ptr(hostLatency), P99: ptr(2 * hostLatency)}
+			steadyRun.ResponseUs = result.Quantiles{P50: new(hostLatency), P99: new(2 * hostLatency)}
 			if run == i+1 { // one run with an unreliable (inflated) p99 must not exclude the whole metric
 				steadyRun.Inflated = "p99"
 			}
@@ -73,7 +73,7 @@ func roundsResult(s *result.Sequential, ratios []float64, long ...int) *result.R
 		for round, ratio := range ratios {
 			us := float64(1000+500*(round%7)) * math.Pow(ratio*(1+0.01*math.Sin(float64(round))), float64(i))
 			run := result.SteadyRun{Run: round + 1, TailMeanUs: 3 * us}
-			run.ResponseUs = result.Quantiles{N: LongRunOperations - 1, P50: ptr(us), P99: ptr(2 * us)}
+			run.ResponseUs = result.Quantiles{N: LongRunOperations - 1, P50: new(us), P99: new(2 * us)}
 			if slices.Contains(long, round+1) {
 				run.ResponseUs.N++
 			}
@@ -150,7 +150,7 @@ func TestOverloadedArmIsRuledOutAfterTwoRounds(t *testing.T) {
 			arm := result.Arm{Name: name, Steady: &result.Steady{}}
 			for run := 1; run <= c.rounds; run++ {
 				arm.SteadyRuns = append(arm.SteadyRuns,
-					result.SteadyRun{Run: run, OfferedPerS: 100, AchievedPerS: 50, ResponseUs: result.Quantiles{P50: ptr(1e3)}})
+					result.SteadyRun{Run: run, OfferedPerS: 100, AchievedPerS: 50, ResponseUs: result.Quantiles{P50: new(1e3)}})
 			}
 			r.Summary.Arms = append(r.Summary.Arms, arm)
 		}

@@ -106,70 +106,60 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 		secondTermPercentMax int           // maximum percentage of elections that need a second term
 		outageMax            time.Duration // 0 means no limit
 	}{
-		{electionCase: electionCase{name: "3 servers on a LAN", servers: 3, model: lan, timeouts: defaultTimeouts}},
-		{electionCase: electionCase{
+		{name: "3 servers on a LAN", servers: 3, model: lan, timeouts: defaultTimeouts},
+		{
 			name:         "3 servers on a LAN, aligned ticks",
 			servers:      3,
 			model:        lan,
 			timeouts:     defaultTimeouts,
-			alignedTicks: true,
-		}},
-		{electionCase: electionCase{
+			alignedTicks: true},
+		{
 			name:         "3 servers, equal timeouts",
 			servers:      3,
 			model:        lan,
 			timeouts:     equalTimeouts,
-			alignedTicks: true,
-		}},
-		{electionCase: electionCase{
+			alignedTicks: true},
+		{
 			name:         "3 servers, slow disk, aligned ticks",
 			servers:      3,
 			model:        slowDisk,
 			timeouts:     defaultTimeouts,
-			alignedTicks: true,
-		}},
-		{electionCase: electionCase{name: "3 servers on a WAN", servers: 3, model: wan, timeouts: defaultTimeouts}},
+			alignedTicks: true},
+		{name: "3 servers on a WAN", servers: 3, model: wan, timeouts: defaultTimeouts},
 		{
-			electionCase: electionCase{
-				name:         "5 servers on a LAN, aligned ticks",
-				servers:      5,
-				model:        lan,
-				timeouts:     defaultTimeouts,
-				alignedTicks: true,
-			},
+			name:                 "5 servers on a LAN, aligned ticks",
+			servers:              5,
+			model:                lan,
+			timeouts:             defaultTimeouts,
+			alignedTicks:         true,
 			secondTermPercentMax: 1,
 		},
 		{
-			electionCase:         electionCase{name: "5 servers on a WAN", servers: 5, model: wan, timeouts: defaultTimeouts},
+			name: "5 servers on a WAN", servers: 5, model: wan, timeouts: defaultTimeouts,
 			secondTermPercentMax: 1,
 		},
-		{electionCase: electionCase{
+		{
 			name:            "5 servers on a WAN, a follower also crashes",
 			servers:         5,
 			model:           wan,
 			timeouts:        defaultTimeouts,
-			followerCrashes: true,
-		}},
+			followerCrashes: true},
 		{
-			electionCase: electionCase{
-				name:             "5 servers on a WAN, tie winner crashes",
-				servers:          5,
-				model:            wan,
-				timeouts:         defaultTimeouts,
-				tieWinnerCrashes: true,
-			},
+			name:                 "5 servers on a WAN, tie winner crashes",
+			servers:              5,
+			model:                wan,
+			timeouts:             defaultTimeouts,
+			tieWinnerCrashes:     true,
 			secondTermPercentMax: 1,
 		},
 		{
-			electionCase: electionCase{
-				name:             "5 servers, equal timeouts, tie winner crashes",
-				servers:          5,
-				model:            lan,
-				timeouts:         equalTimeouts,
-				alignedTicks:     true,
-				tieWinnerCrashes: true,
-			},
-			outageMax: 190 * time.Millisecond, // one election timeout, a wait of two ticks, and four fsyncs
+			name:             "5 servers, equal timeouts, tie winner crashes",
+			servers:          5,
+			model:            lan,
+			timeouts:         equalTimeouts,
+			alignedTicks:     true,
+			tieWinnerCrashes: true,
+			outageMax:        190 * time.Millisecond, // one election timeout, a wait of two ticks, and four fsyncs
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

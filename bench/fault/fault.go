@@ -151,7 +151,7 @@ func New(kind string, o Options) (Fault, error) {
 	case faultkind.FollowerKill:
 		return &kill{victim{follower: true, seed: o.Seed}}, nil
 	case faultkind.FollowerSlow:
-		return &followerSlow{victim: victim{follower: true, seed: o.Seed}}, nil
+		return &followerSlow{follower: true, seed: o.Seed}, nil
 	case faultkind.RollingRestart:
 		return &rollingRestart{}, nil
 	case faultkind.Chaos:

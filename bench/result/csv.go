@@ -158,8 +158,7 @@ func (d *csvDecoder[T]) intern(text string) string {
 }
 
 func (d *csvDecoder[T]) readError(err error) error {
-	var parse *csv.ParseError
-	if errors.As(err, &parse) {
+	if parse, ok := errors.AsType[*csv.ParseError](err); ok {
 		return fileErrorf(d.file, parse.Line, "", "read row: %w (truncated, or not written by raftmark?)", parse.Err)
 	}
 	return fileErrorf(d.file, d.line+1, "", "read row: %w", err)

@@ -246,8 +246,7 @@ func decodeJSON(name string, data []byte, into any) error {
 }
 
 func fieldOf(err error) string {
-	var mistyped *json.UnmarshalTypeError
-	if errors.As(err, &mistyped) {
+	if mistyped, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return mistyped.Field
 	}
 	return ""

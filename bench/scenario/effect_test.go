@@ -183,7 +183,7 @@ func TestEffectRulesReferToExistingKeys(t *testing.T) {
 	}
 
 	for _, rule := range s.effectRules() {
-		for _, name := range strings.Fields(strings.ReplaceAll(rule.keys, ">", " ")) {
+		for name := range strings.FieldsSeq(strings.ReplaceAll(rule.keys, ">", " ")) {
 			if !slices.ContainsFunc(knownKeys, func(key string) bool { return within(key, name) }) {
 				t.Errorf("the rule %q names %s, which is not a key", rule.why, name)
 			}

@@ -128,8 +128,7 @@ func locate(file string, doc *textfile.Document, err error) error {
 	located := make([]error, 0, len(all))
 	for _, one := range all {
 		line := 0
-		var f *FieldError
-		if errors.As(one, &f) {
+		if f, ok := errors.AsType[*FieldError](one); ok {
 			line = doc.Line(f.Field)
 		}
 		located = append(located, &Error{File: file, Line: line, Err: one})

@@ -36,7 +36,7 @@ func LinkProfiles() []LinkProfile {
 				{"jitter, loss", "assumed"},
 			}},
 		{"wifi", "a host and its Wi-Fi access point",
-			Link{Delay: 5 * ms, Jitter: 5 * ms, Loss: 0.003, Bandwidth: 11_000_000, LabLink: LabLink{Burst: 3}},
+			Link{Delay: 5 * ms, Jitter: 5 * ms, Loss: 0.003, Bandwidth: 11_000_000, Burst: 3},
 			[]LinkSource{{"delay, jitter, loss, burst, bandwidth", "assumed"}}},
 		{"mobile", "a host on 4G or 5G and a nearby server",
 			Link{Delay: 17 * ms, Jitter: 5 * ms, Loss: 1e-4, Bandwidth: 1_400_000},

@@ -118,7 +118,7 @@ func TestUnsupportedTuningIsRejected(t *testing.T) {
 		"transport=tls,quic heartbeat_datagrams=true": "heartbeat_datagrams",
 	} {
 		s := Default()
-		for _, axis := range strings.Fields(axes) {
+		for axis := range strings.FieldsSeq(axes) {
 			if placement, ok := strings.CutPrefix(axis, "placement="); ok {
 				s.Placement = placement
 				s.AppendStreams = 2

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"strings"
 	"sync"
 	"time"
 
@@ -88,18 +89,19 @@ func loadProgressLine(c loadgen.Counters, leader string) string {
 		phase = "warm-up  "
 	}
 
-	line := fmt.Sprintf("%s%d/s  p50 %s  p99 %s", phase, c.LastPerS, orDash(c.LastP50), orDash(c.LastP99))
+	var line strings.Builder
+	line.WriteString(fmt.Sprintf("%s%d/s  p50 %s  p99 %s", phase, c.LastPerS, orDash(c.LastP50), orDash(c.LastP99)))
 	for _, other := range []struct {
 		name string
 		n    int64
 	}{{"failed", c.Failed}, {"unknown", c.Unknown}, {"shed", c.Shed}} {
 		if other.n > 0 {
-			line += fmt.Sprintf("  %s %d", other.name, other.n)
+			line.WriteString(fmt.Sprintf("  %s %d", other.name, other.n))
 		}
 	}
 
 	leader = cmp.Or(leader, "none")
-	return line + fmt.Sprintf("  in flight %d  ok %d of %d  leader %s", c.InFlight, c.OK, c.Offered, leader)
+	return line.String() + fmt.Sprintf("  in flight %d  ok %d of %d  leader %s", c.InFlight, c.OK, c.Offered, leader)
 }
 
 func orDash(d time.Duration) string {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -23,9 +24,7 @@ func storedWithWarning(t *testing.T, o resulttest.Options, code result.FindingCo
 	o.SteadyS = 3
 	o.Runs = 3
 	o.Amend = func(s *result.Summary, _ *[]result.Trial) {
-		for key, value := range config {
-			s.Arms[0].Config[key] = value
-		}
+		maps.Copy(s.Arms[0].Config, config)
 		if code == finding.ReadsMissed {
 			s.Arms[0].Reads = result.ReadCounts{Hits: 10, Misses: 90}
 		}

@@ -24,8 +24,8 @@ func scenarioKeyPaths(t reflect.Type, path []string) (paths [][]string) {
 	if t.Kind() != reflect.Struct || t.Implements(reflect.TypeFor[encoding.TextMarshaler]()) {
 		return [][]string{path}
 	}
-	for i := range t.NumField() {
-		if f := t.Field(i); f.IsExported() {
+	for f := range t.Fields() {
+		if f := f; f.IsExported() {
 			name, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
 			paths = append(paths, scenarioKeyPaths(f.Type, slices.Concat(path, strings.Fields(name)))...)
 		}

@@ -358,7 +358,7 @@ func newMembersPriorityCommand(f *ctlFlags) *cobra.Command {
 				return exit.Usage(fmt.Errorf("priority: %q, want 0 to 255", args[1]))
 			}
 			return f.change(cmd, []server.MemberChange{
-				{Op: "priority", ID: ids[0], Peer: server.Peer{Priority: uint8(priority)}},
+				{Op: "priority", ID: ids[0], Priority: uint8(priority)},
 			})
 		},
 	}

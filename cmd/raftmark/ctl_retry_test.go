@@ -24,7 +24,7 @@ func newFakeStartingNode(t *testing.T, clientAddr string) (address string, mutat
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		reply := server.MembersAnswer{Node: 1}
 		n := requests.Add(1)
-		reply.Members = []server.Member{{ID: 1, Peer: server.Peer{Client: clientAddr}}}
+		reply.Members = []server.Member{{ID: 1, Client: clientAddr}}
 		switch {
 		case r.Method != http.MethodGet && !strings.HasPrefix(r.URL.Path, "/backup"):
 			mutations.Add(1)

@@ -332,7 +332,7 @@ func TestCtlManagesDiskFaults(t *testing.T) {
 		t.Helper()
 		command := strings.Fields("ctl faults --admin " + n.AdminAddr() + " " + args)
 		stdout := wantRun(t, 0, "NODE", command...)
-		for _, line := range strings.Split(want, "|") {
+		for line := range strings.SplitSeq(want, "|") {
 			if !strings.Contains(strings.Join(strings.Fields(stdout), " "), line) {
 				t.Errorf("ctl faults %s: want %q in\n%s", args, line, stdout)
 			}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -83,18 +84,19 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 		return exit.Usage(err)
 	}
 
-	name := "network"
+	var name strings.Builder
+	name.WriteString("network")
 	for _, flag := range []string{"rtt", "loss", "nodes", "payload"} {
 		if cmd.Flags().Changed(flag) {
-			name += "-" + flag + cmd.Flags().Lookup(flag).Value.String()
+			name.WriteString("-" + flag + cmd.Flags().Lookup(flag).Value.String())
 		}
 	}
 
 	if f.quick {
-		name += "-quick"
+		name.WriteString("-quick")
 	}
 
-	f.dir = cmp.Or(f.dir, filepath.Join("results", name))
+	f.dir = cmp.Or(f.dir, filepath.Join("results", name.String()))
 	plan, err := f.plan(cmd.Flags().Changed)
 	if err != nil {
 		return exit.Usage(err)

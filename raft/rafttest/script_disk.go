@@ -98,13 +98,13 @@ func parseConfiguration(text string) (raft.Configuration, error) {
 		return nil
 	}
 
-	for _, word := range strings.Fields(old) {
+	for word := range strings.FieldsSeq(old) {
 		if err := add(word, func(m *raft.Member) { m.Outgoing = true }); err != nil {
 			return c, err
 		}
 	}
 
-	for _, word := range strings.Fields(next) {
+	for word := range strings.FieldsSeq(next) {
 		learner := strings.HasPrefix(word, "+")
 		if err := add(word, func(m *raft.Member) {
 			m.Learner = learner

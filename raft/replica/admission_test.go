@@ -47,7 +47,7 @@ func (s *saturatedLog) run(b bottleneck, size int, length time.Duration) (utiliz
 func TestAdmissionWindowFollowsTheBottleneck(t *testing.T) {
 	const ms = time.Millisecond
 	for _, size := range []int{16 << 10, 256 << 10} {
-		s := saturatedLog{admission: admission{timeout: 1500 * ms}}
+		s := saturatedLog{timeout: 1500 * ms}
 		for _, b := range []bottleneck{
 			{20e6, 150 * ms}, {20e6, ms}, {20e6, 250 * ms}, {20e6, 30 * ms}, {2e6, ms}, {1e6, 30 * ms}, {20e6, 400 * ms},
 		} {
@@ -62,7 +62,7 @@ func TestAdmissionWindowFollowsTheBottleneck(t *testing.T) {
 }
 
 func TestOneStallKeepsTheAdmissionWindow(t *testing.T) {
-	s := saturatedLog{admission: admission{timeout: 1500 * time.Millisecond}}
+	s := saturatedLog{timeout: 1500 * time.Millisecond}
 	b := bottleneck{20e6, time.Millisecond}
 	s.run(b, 16<<10, time.Second)
 	before := s.window
@@ -111,7 +111,7 @@ func TestStallIsNotTheBaseLatency(t *testing.T) {
 }
 
 func TestStallUnderOverloadShortensTheQueueForAWhile(t *testing.T) {
-	s := saturatedLog{admission: admission{timeout: 1500 * time.Millisecond}}
+	s := saturatedLog{timeout: 1500 * time.Millisecond}
 	b := bottleneck{20e6, time.Millisecond}
 	s.run(b, 16<<10, 3*time.Second)
 	before := s.window

@@ -23,7 +23,7 @@ func newYieldingLoop(t *testing.T) *yieldingLoop {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := &yieldingLoop{loop: loop{Replica: &Replica{started: time.Now(), inbox: newInbox(1000, 1<<20)}, core: core}}
+	g := &yieldingLoop{Replica: &Replica{started: time.Now(), inbox: newInbox(1000, 1<<20)}, core: core}
 	g.gathering.yield = func() { g.yields++; time.Sleep(g.yieldTime) }
 	return g
 }

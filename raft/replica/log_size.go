@@ -1,5 +1,7 @@
 package replica
 
+import "slices"
+
 import "github.com/raftmark/raftmark/raft"
 
 // logMeter tracks the size of the log by Entry.Size, and the approximate size of any range. It stores at most
@@ -93,10 +95,10 @@ func (m *logMeter) bytesAfter(index raft.Index) (bytes int) {
 
 // suffixOf returns an index such that the total size of the entries after it is at most bytes.
 func (m *logMeter) suffixOf(bytes int) raft.Index {
-	for i := len(m.runs) - 1; i >= 0; i-- {
-		bytes -= m.runs[i].bytes
+	for _, v := range slices.Backward(m.runs) {
+		bytes -= v.bytes
 		if bytes < 0 {
-			return m.runs[i].upto
+			return v.upto
 		}
 	}
 	return 0

@@ -1,5 +1,7 @@
 package simworld
 
+import "slices"
+
 import "github.com/raftmark/raftmark/raft"
 
 // This file holds the checker's global view of all logs: the entry at each position, and the committed prefix.
@@ -98,11 +100,11 @@ func (k *Checker) elected(n *Node, term raft.Term) {
 // committed (thesis §4.2.2).
 func (k *Checker) mayLead(n *Node) bool {
 	list := n.Log.Configurations
-	for i := len(list) - 1; i >= 0; i-- {
-		if list[i].Configuration.IsVoter(n.ID) {
+	for _, l := range slices.Backward(list) {
+		if l.Configuration.IsVoter(n.ID) {
 			return true
 		}
-		if list[i].Index <= n.Core.CommitIndex() {
+		if l.Index <= n.Core.CommitIndex() {
 			return false
 		}
 	}

@@ -36,7 +36,7 @@ func (s *Study) compare(name string, payload int64) family {
 		return c.stamp != "" || !c.stack(name).comparable() || !c.stack(reference).comparable() ||
 			(s.paired() && (c.stack(name).means.Values == nil || c.stack(reference).means.Values == nil))
 	})
-	f := family{Rule: stats.Rule{Comparisons: len(cells)}, quantile: "p99", in: map[*cell]stats.Comparison{}}
+	f := family{Comparisons: len(cells), quantile: "p99", in: map[*cell]stats.Comparison{}}
 	if slices.ContainsFunc(cells, func(c *cell) bool { return c.stack(name).short() || c.stack(reference).short() }) {
 		f.quantile = "p95"
 	}

@@ -81,25 +81,26 @@ func (s *stack) comparable() bool {
 // words returns the display name of a stack.
 func words(name string) string {
 	transport, rest, _ := strings.Cut(name, "/")
-	text := map[string]string{"tls": "TCP", "tcp": "TCP without TLS", "quic": "QUIC"}[transport]
+	var text strings.Builder
+	text.WriteString(map[string]string{"tls": "TCP", "tcp": "TCP without TLS", "quic": "QUIC"}[transport])
 	for part := range strings.SplitSeq(rest, "/") {
 		least, isTimeout := strings.CutPrefix(part, "rto=")
 		switch {
 		case part == "":
 		case isTimeout:
-			text += ", resends after " + spaced(least)
+			text.WriteString(", resends after " + spaced(least))
 		case part == "bbr":
-			text += " BBR"
+			text.WriteString(" BBR")
 		case part == "fec":
-			text += " with FEC"
+			text.WriteString(" with FEC")
 		case part == "datagrams":
-			text += ", heartbeats as datagrams"
+			text.WriteString(", heartbeats as datagrams")
 		default:
-			text += " " + part
+			text.WriteString(" " + part)
 		}
 	}
 
-	return text
+	return text.String()
 }
 
 // spaced formats a duration string for display, such as "10 ms".

@@ -59,7 +59,7 @@ func Bars(o BarOptions, panels []BarPanel) Figure {
 				}
 
 				row.Value = format.Value(v)
-				bar := drawing.Item{Style: drawing.Style{Tint: t, Box: true, Alpha: .4}, To: v.Value, Bound: v.Bound}
+				bar := drawing.Item{Tint: t, Box: true, Alpha: .4, To: v.Value, Bound: v.Bound}
 				row.Lanes[0].Items = []drawing.Item{bar}
 				row.Lanes[0].Add(dot(t, 2.5, 1), v.PerRun...)
 			}

@@ -235,7 +235,7 @@ func segmentName(span Span, name string) drawing.Mark {
 
 // columns returns a line through the centre of each time bin. Bins without a value or inside the cut become gaps.
 func (a axis) columns(us []float64, width float64, tint drawing.Tint) drawing.Series {
-	s := drawing.Series{Style: drawing.Style{Tint: tint}}
+	s := drawing.Series{Tint: tint}
 	for i, v := range us {
 		t := (float64(i) + .5) * width
 		if a.inCut(t) {

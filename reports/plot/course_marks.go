@@ -2,6 +2,7 @@ package plot
 
 import (
 	"fmt"
+	"slices"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -62,8 +63,8 @@ func groupMarks(s *drawing.Sheet, a axis, marks []CourseMark) []*markGroup {
 		g.after += fmt.Sprintf("%s +%s", m.Text, format.TimeMs(1e3*(m.AtS-first)))
 	}
 
-	for i := len(groups) - 1; i >= 0; i-- {
-		g := groups[i]
+	for i, g := range slices.Backward(groups) {
+
 		data := s.Width - 2*drawing.Margin - markLeft
 		at := vg.Length(g.at * unit)
 		breakLabel(g, data-at-markPad)

@@ -47,7 +47,7 @@ func checkLabels(t *testing.T, s *drawing.Sheet, groups []*markGroup) {
 }
 
 func TestTimeAxisSkipsOmittedSpan(t *testing.T) {
-	a := newAxis(CourseRun{LengthS: 110, Cut: &NamedSpan{Span: Span{FromS: 5, ToS: 95}}})
+	a := newAxis(CourseRun{LengthS: 110, Cut: &NamedSpan{FromS: 5, ToS: 95}})
 	if a.length != 21 || a.at(5) != 5 || a.at(95) != 6 || a.at(110) != 21 {
 		t.Errorf("got axis length %v and positions %v, %v, %v for 5, 95 and 110 s; want 21 and 5, 6, 21", a.length,
 			a.at(5),

@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -64,7 +65,7 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 				}
 			}
 
-			s := drawing.Series{Style: drawing.Style{Tint: drawing.SeriesTint(i), Dash: drawing.SeriesDash(i)}}
+			s := drawing.Series{Tint: drawing.SeriesTint(i), Dash: drawing.SeriesDash(i)}
 			panel.Series = append(panel.Series, staircase(s, line.Times, p.LowMs, min(p.HighMs, p.EndMs), math.NaN()))
 			label := fmt.Sprintf("%s (%d trials)", line.Label, len(line.Times))
 			if low, ok := line.Times.Min(); ok && math.IsInf(low, 0) {
@@ -74,7 +75,7 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 
 			for _, m := range line.Marks {
 				what, height, glyph := m.look()
-				mark := drawing.Series{Style: drawing.Style{Tint: s.Tint, Radius: 5.5, Glyph: glyph}}
+				mark := drawing.Series{Tint: s.Tint, Radius: 5.5, Glyph: glyph}
 				mark.Add(m.ValueMs, height)
 				marks, paper = append(marks, mark), append(paper, drawing.Style{Label: what, Tint: drawing.Muted, Glyph: glyph})
 			}
@@ -97,25 +98,25 @@ func Elections(name, title string, panels [2]ElectionPanel) Figure {
 }
 
 func describeElections(panels [2]ElectionPanel) string {
-	text := ""
+	var text strings.Builder
 	for _, p := range panels {
-		text += p.Title + ": "
+		text.WriteString(p.Title + ": ")
 		for i, l := range p.Lines {
 			if i > 0 {
-				text += "; "
+				text.WriteString("; ")
 			}
-			text += l.Label
+			text.WriteString(l.Label)
 			if low, ok := l.Times.Min(); ok && !math.IsInf(low, 0) {
-				text += fmt.Sprintf(" from %.0f ms", low)
+				text.WriteString(fmt.Sprintf(" from %.0f ms", low))
 			}
 			if high, ok := l.Times.Max(); ok && !math.IsInf(high, 0) {
-				text += fmt.Sprintf(" to %.0f ms", high)
+				text.WriteString(fmt.Sprintf(" to %.0f ms", high))
 			}
 		}
-		text += ". "
+		text.WriteString(". ")
 	}
 
-	return text
+	return text.String()
 }
 
 // look returns the legend label, the vertical position and the glyph of the mark.

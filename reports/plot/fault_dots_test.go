@@ -38,7 +38,7 @@ func TestLogAxesShowAllOutagesAndElectionTimeout(t *testing.T) {
 // The sort must be stable, and its comparison must treat equal medians as equal.
 func TestFaultKindsWithEqualMediansKeepTheirOrder(t *testing.T) {
 	var rows []FaultRow
-	for _, kind := range strings.Fields("a b c d e f g h i j k l m n o p") {
+	for kind := range strings.FieldsSeq("a b c d e f g h i j k l m n o p") {
 		rows = append(rows, FaultRow{Kind: kind, Outages: []stat.Sample{{5}}})
 	}
 	kinds := ""

@@ -72,7 +72,7 @@ func FaultOverlay(o OverlayOptions, arms []OverlayArm) Figure {
 
 // faultLine returns a reference line at time 0, when the fault occurs.
 func faultLine(text string) []drawing.Ref {
-	return []drawing.Ref{{Style: drawing.Style{Tint: drawing.Ink, Width: 1.25}, Text: text}}
+	return []drawing.Ref{{Tint: drawing.Ink, Width: 1.25, Text: text}}
 }
 
 // lines returns the charts of goodput and of response time, which have the same x axis.

@@ -53,9 +53,9 @@ func Frontier(name, title string, panels [2]FrontierPanel) Figure {
 		panel := drawing.Panel{Title: p.Title}
 		for i, line := range p.Lines {
 			t := drawing.SeriesTint(i)
-			path := drawing.Series{Style: drawing.Style{Label: line.Label, Tint: t, Width: 1.5, Dash: drawing.SeriesDash(i)}}
+			path := drawing.Series{Label: line.Label, Tint: t, Width: 1.5, Dash: drawing.SeriesDash(i)}
 			some := drawing.Series{Style: dot(t, 4, 1)}
-			none := drawing.Series{Style: drawing.Style{Tint: t, Radius: 4, Glyph: draw.RingGlyph{}}} // zero rates
+			none := drawing.Series{Tint: t, Radius: 4, Glyph: draw.RingGlyph{}} // zero rates
 			for _, pt := range line.Points {
 				d.Row(p.Title, line.Label, pt.Label, pt.OutageMs, pt.PerHour, pt.Low, pt.High, "1/h")
 				if at == 0 {

@@ -30,7 +30,7 @@ func LaneDelays(name string, groups []LaneGroup, boundUs float64) Figure {
 			d.Row(g.Title, r.Label, r.P50, drawing.NumberOrNone(r.P99), r.Max, r.P99Bound)
 			d.Sayf("%s, %s: p50 %s, maximum %s. ", g.Title, r.Label, format.ShortDuration(r.P50), format.ShortDuration(r.Max))
 			t := drawing.ArmTint(i, r.Label)
-			line := drawing.Item{Style: drawing.Style{Tint: t, Width: 2}, From: r.P50, To: r.P99, Bound: r.P99Bound}
+			line := drawing.Item{Tint: t, Width: 2, From: r.P50, To: r.P99, Bound: r.P99Bound}
 			lane := drawing.Lane{Items: []drawing.Item{line}}
 			lane.Add(drawing.Style{Label: r.Label, Tint: t, Glyph: drawing.SeriesGlyph(i)}, r.P50)
 			lane.Add(drawing.Style{Tint: t, Glyph: drawing.Diamond{}}, r.Max)

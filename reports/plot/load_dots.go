@@ -37,7 +37,7 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 	for i, p := range panels {
 		panel := drawing.Panel{Tint: drawing.ArmTint(i, p.Label), Refs: level(limitUs, "limit", drawing.Danger, true)}
 		held := drawing.Series{Style: dot(panel.Tint, 3.5, .75)}
-		missed := drawing.Series{Style: drawing.Style{Tint: drawing.Danger, Radius: 4, Glyph: draw.RingGlyph{}}}
+		missed := drawing.Series{Tint: drawing.Danger, Radius: 4, Glyph: draw.RingGlyph{}}
 		for _, pt := range p.Dots {
 			reach = append(reach, min(pt.Us, l.Y.Limit)) // an infinite latency extends the axis to its limit
 			d.Row(p.Label, pt.PerS, pt.Us, pt.Held)

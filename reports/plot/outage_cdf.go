@@ -51,7 +51,7 @@ func OutageCDF(name, kind string, arms []CDFArm, least float64) Figure {
 		for _, step := range arm.Outages.ECDF() {
 			d.Row(arm.Label, arm.Control, step.X, step.P, arm.Bound)
 		}
-		s, band := drawing.Series{Style: drawing.Style{Tint: drawing.Rule}}, math.NaN()
+		s, band := drawing.Series{Tint: drawing.Rule}, math.NaN()
 		if !arm.Control {
 			s, band = drawing.Series{Style: drawing.ArmStyle(series, arm.Label), Band: .1}, stats.DKW(len(arm.Outages))
 			series++

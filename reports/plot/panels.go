@@ -45,7 +45,7 @@ func Panels(o PanelOptions, panels []Panel) Figure {
 	for _, p := range panels {
 		panel := drawing.Panel{Title: p.Title}
 		for _, s := range p.Series {
-			panel.Series = append(panel.Series, drawing.Series{Style: drawing.Style{Label: s.Label}, Points: s.Points})
+			panel.Series = append(panel.Series, drawing.Series{Label: s.Label, Points: s.Points})
 		}
 		l.Panels = append(l.Panels, panel)
 	}

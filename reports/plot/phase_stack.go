@@ -46,10 +46,10 @@ func PhaseStack(o PhaseOptions, arms []PhaseArm) Figure {
 			return cmp.Or(cmp.Compare(a.total(), b.total()), cmp.Compare(a.Trial, b.Trial))
 		})
 		phases := []drawing.Series{
-			{Style: drawing.Style{Label: o.First, Tint: drawing.Sky, Box: true}},
-			{Style: drawing.Style{Label: "elect", Tint: drawing.Orange, Box: true}},
-			{Style: drawing.Style{Label: "first commit", Tint: drawing.Green, Box: true}},
-			{Style: drawing.Style{Label: "client redirect", Tint: drawing.Purple, Box: true}},
+			{Label: o.First, Tint: drawing.Sky, Box: true},
+			{Label: "elect", Tint: drawing.Orange, Box: true},
+			{Label: "first commit", Tint: drawing.Green, Box: true},
+			{Label: "client redirect", Tint: drawing.Purple, Box: true},
 		}
 
 		sum := 0.0

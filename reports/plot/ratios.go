@@ -25,7 +25,7 @@ type RatioPanel struct {
 func Ratios(name, title string, panels []RatioPanel, columns int) Figure {
 	d := drawing.NewData("", "panel", "row", "ratio", "low", "high")
 	rows := drawing.Rows{
-		Refs:    []drawing.Ref{{Style: drawing.Style{Tint: drawing.Rule, Width: 1}, At: 1}},
+		Refs:    []drawing.Ref{{Tint: drawing.Rule, Width: 1, At: 1}},
 		Columns: columns,
 		Above:   true,
 		Lane:    9,

@@ -23,8 +23,8 @@ type RestartPoint struct {
 // Restarts plots restart time against log length.
 func Restarts(name string, points []RestartPoint) Figure {
 	d := drawing.NewData(describeRestarts(points), "arm", "log_entries", "answers_us", "caught_up_us")
-	open := drawing.Series{Style: drawing.Style{Label: "ports open", Tint: drawing.Sky, Glyph: draw.RingGlyph{}}}
-	caught := drawing.Series{Style: drawing.Style{Label: "caught up", Tint: drawing.Orange, Glyph: draw.PyramidGlyph{}}}
+	open := drawing.Series{Label: "ports open", Tint: drawing.Sky, Glyph: draw.RingGlyph{}}
+	caught := drawing.Series{Label: "caught up", Tint: drawing.Orange, Glyph: draw.PyramidGlyph{}}
 	for _, p := range points {
 		d.Row(p.Arm, strconv.FormatFloat(p.Entries, 'f', 0, 64), p.AnswersUs, p.CaughtUs)
 		open.Add(p.Entries, p.AnswersUs)

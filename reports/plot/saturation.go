@@ -151,7 +151,7 @@ func (a SaturationArm) addTo(p *drawing.Panel, i int, limitUs float64, of func(p
 	}
 
 	if knee := PointOf(0, a.Knee); a.Knee.Value > 0 {
-		p.Refs = append(p.Refs, drawing.Ref{Style: drawing.Style{Tint: curve.Tint, Width: 1.5, Dash: curve.Dash}, At: knee.Y})
+		p.Refs = append(p.Refs, drawing.Ref{Tint: curve.Tint, Width: 1.5, Dash: curve.Dash, At: knee.Y})
 		if knee.High > knee.Low {
 			band := drawing.Style{Tint: curve.Tint, Box: true, Alpha: kneeBand}
 			p.Refs = append(p.Refs, drawing.Ref{Style: band, At: knee.Low, To: knee.High})

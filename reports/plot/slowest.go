@@ -21,7 +21,7 @@ func Slowest(name, title string, arms []TimelineArm) Figure {
 	l.X.Suffix = " " + symbol
 
 	for i, arm := range arms {
-		s := drawing.Series{Style: drawing.Style{Tint: drawing.ArmTint(i, arm.Label), Width: 1.25}}
+		s := drawing.Series{Tint: drawing.ArmTint(i, arm.Label), Width: 1.25}
 		for _, pt := range arm.Points {
 			d.Row(arm.Label, pt.StartS, pt.WidthS, drawing.NumberOrNone(pt.HighUs))
 			s.Add(pt.StartS+pt.WidthS/2, pt.HighUs)

@@ -76,7 +76,7 @@ func spectrum(name, latency, words string, l drawing.Lines, panels []SpectrumPan
 				farthest = max(farthest, 1/(1-q))
 			}
 
-			line := drawing.Series{Style: drawing.Style{Label: arm.Label}}
+			line := drawing.Series{Label: arm.Label}
 			for _, pt := range arm.Response {
 				row(latency, pt.Q, pt.Us, arm.valueAt(pt.Q).Bound)
 				line.Add(1/(1-pt.Q), max(pt.Us, 1))
@@ -89,7 +89,7 @@ func spectrum(name, latency, words string, l drawing.Lines, panels []SpectrumPan
 				row("service", pt.Q, pt.Us, v.Bound)
 			}
 
-			dots := drawing.Series{Style: drawing.Style{Label: arm.Label, Glyph: draw.CircleGlyph{}}}
+			dots := drawing.Series{Label: arm.Label, Glyph: draw.CircleGlyph{}}
 			for _, v := range arm.Values {
 				pt := PointOf(1/(1-v.Q), v.Value)
 				row(latency+", table", v.Q, pt.Y, v.Bound)

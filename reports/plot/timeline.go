@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"image/color"
 	"math"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -56,8 +57,8 @@ func LatencyTimeline(name string, arms []TimelineArm) Figure {
 		drawing.Style{Label: "p50", Tint: drawing.Ink}, drawing.Style{Label: "slowest", Tint: drawing.Ink, Alpha: .4})
 	for i, arm := range arms {
 		p := &l.Panels[i]
-		top := drawing.Series{Style: drawing.Style{Tint: p.Tint, Width: 1, Alpha: .55}}
-		mid := drawing.Series{Style: drawing.Style{Tint: p.Tint}}
+		top := drawing.Series{Tint: p.Tint, Width: 1, Alpha: .55}
+		mid := drawing.Series{Tint: p.Tint}
 		for _, pt := range arm.Points {
 			top.Add(pt.StartS+pt.WidthS/2, pt.HighUs)
 			mid.Add(pt.StartS+pt.WidthS/2, pt.MidUs)
@@ -85,9 +86,9 @@ func ThroughputTimeline(name string, arms []TimelineArm) Figure {
 	l := timeline(arms, rateAxis("ops/s", high, offered), 155,
 		drawing.Style{Label: "acknowledged (colored)", Tint: drawing.Ink})
 	for i, arm := range arms {
-		notOK := drawing.Series{Style: drawing.Style{Label: "failed, unknown or shed", Tint: drawing.Danger, Box: true}}
-		due := drawing.Series{Style: drawing.Style{Label: "offered", Tint: drawing.Rule, Width: 1.25}}
-		ok := drawing.Series{Style: drawing.Style{Tint: l.Panels[i].Tint, Width: 1.5}}
+		notOK := drawing.Series{Label: "failed, unknown or shed", Tint: drawing.Danger, Box: true}
+		due := drawing.Series{Label: "offered", Tint: drawing.Rule, Width: 1.25}
+		ok := drawing.Series{Tint: l.Panels[i].Tint, Width: 1.5}
 		for _, pt := range arm.Points {
 			for _, x := range []float64{pt.StartS, pt.StartS + pt.WidthS} {
 				due.Add(x, pt.OfferedPS)
@@ -131,7 +132,7 @@ func timelineData(alt string, arms []TimelineArm) *drawing.Data {
 }
 
 func describeTimeline(arms []TimelineArm) string {
-	text := ""
+	var text strings.Builder
 	for _, arm := range arms {
 		faults := 0
 		for _, f := range arm.Faults {
@@ -139,9 +140,9 @@ func describeTimeline(arms []TimelineArm) string {
 				faults++
 			}
 		}
-		text += fmt.Sprintf("%s: %d faults. ", arm.Label, faults)
+		text.WriteString(fmt.Sprintf("%s: %d faults. ", arm.Label, faults))
 	}
-	return text
+	return text.String()
 }
 
 // secondsAxis returns the time axis of a run that ends at end. Its values are seconds. The ticks of a long run are

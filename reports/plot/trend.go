@@ -43,9 +43,8 @@ func Trend(name, title, yUnit string, results []string, series []TrendSeries) Fi
 	limits, key := limitLines(series, len(results))
 	panel := drawing.Panel{Refs: changeMarks(series, results)}
 	unit := drawing.Plain
-	minor := drawing.Series{Style: drawing.Style{
-		Label: "other settings", Tint: drawing.Rule, Glyph: draw.CircleGlyph{}, Radius: 1.5,
-	}}
+	minor := drawing.Series{
+		Label: "other settings", Tint: drawing.Rule, Glyph: draw.CircleGlyph{}, Radius: 1.5}
 	drawn := 0
 	tints := map[drawing.Tint]int{}
 	for _, one := range series {
@@ -126,7 +125,7 @@ func (t TrendSeries) connected(at int) bool {
 // Only the loose points then have a glyph, and the first line of each color is solid. tints counts the lines by color.
 func (t TrendSeries) drawn(i int, tints map[drawing.Tint]int) []drawing.Series {
 	line := drawing.Series{Style: drawing.ArmStyle(i, t.Label)}
-	loose := drawing.Series{Style: drawing.Style{Tint: line.Tint, Glyph: draw.CircleGlyph{}, Radius: 1.5}}
+	loose := drawing.Series{Tint: line.Tint, Glyph: draw.CircleGlyph{}, Radius: 1.5}
 	if len(t.Points) <= markedMax {
 		filled := [...]draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}}
 		line.Width, line.Glyph = 1.75, filled[i%len(filled)]

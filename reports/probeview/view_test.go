@@ -31,7 +31,7 @@ func TestPageShowsOnlyMeasuredValues(t *testing.T) {
 				At:     proberecord.Leader,
 				Status: proberecord.Served,
 				Counts: []proberecord.Count{
-					{Of: proberecord.Fsyncs, Estimate: proberecord.Estimate{Value: 1.2, Low: 0.9, High: 1.8}},
+					{Of: proberecord.Fsyncs, Value: 1.2, Low: 0.9, High: 1.8},
 				},
 			},
 			{Op: proberecord.Write, At: proberecord.Follower, Status: proberecord.Refused, Reply: "MOVED"},

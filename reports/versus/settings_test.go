@@ -14,7 +14,7 @@ func TestCompareDetectsDifferentServiceAndLinkSettings(t *testing.T) {
 	type config = map[string]any
 	serviceResult := func(seed uint64, program, addresses string, c config) *result.Result {
 		r := gen.result(seed, 6, 1)
-		for _, address := range strings.Fields(addresses) {
+		for address := range strings.FieldsSeq(addresses) {
 			r.Manifest.Service = append(r.Manifest.Service, result.Server{Address: address, Program: program})
 		}
 		for i := range r.Summary.Arms {

@@ -224,14 +224,15 @@ func (c *Comparison) questionsText() string {
 
 	const header = 2
 	lines := slices.Collect(strings.Lines(t.Text()))
-	text := strings.Join(lines[:header], "")
+	var text strings.Builder
+	text.WriteString(strings.Join(lines[:header], ""))
 	for i, row := range all.Rows {
 		if i == 0 || row[0] != all.Rows[i-1][0] {
-			text += row[0].Text + "\n"
+			text.WriteString(row[0].Text + "\n")
 		}
-		text += lines[header+i]
+		text.WriteString(lines[header+i])
 	}
-	return text
+	return text.String()
 }
 
 // columns returns a range of a table's columns. It shares their cells.

@@ -306,8 +306,7 @@ func TestCompareRejectsNoiseFloorFromOtherHost(t *testing.T) {
 	noiseFloor := gen.result(3, 8, 1)
 	noiseFloor.Manifest.Environment.CPUModel = "another"
 	_, err := versus.Compare(gen.result(1, 8, 1), []*result.Result{gen.result(2, 8, 1)}, versus.Options{Floor: noiseFloor})
-	var conditionsErr *versus.ConditionsError
-	if !errors.As(err, &conditionsErr) {
+	if _, ok := errors.AsType[*versus.ConditionsError](err); !ok {
 		t.Errorf("got %v, want a ConditionsError", err)
 	}
 }

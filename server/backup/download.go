@@ -110,7 +110,6 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 				response, err = t.request(client, admin)
 			}
 
-			var rejected *adminhttp.StatusError
 			if err == nil {
 				t.patience = d.Timeout
 				t.out = out
@@ -128,7 +127,7 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 					t.cancel(nil)
 					return h, t.bytes, fmt.Errorf("%s: %w; %w", admin, err, stuck)
 				}
-			} else if errors.As(err, &rejected) {
+			} else if rejected, ok := errors.AsType[*adminhttp.StatusError](err); ok {
 				answered, err = true, refusal(rejected)
 				temporary = temporary || rejected.Code == http.StatusServiceUnavailable
 			}

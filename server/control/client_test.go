@@ -63,12 +63,12 @@ func (admin *fakeAdmin) serve(w http.ResponseWriter, r *http.Request) {
 
 // membersReply builds the reply that the given node sends to a membership request.
 func membersReply(node, leader raft.NodeID, term raft.Term, members ...server.Member) server.MembersAnswer {
-	return server.MembersAnswer{Node: node, Leader: leader, Term: term, Membership: server.Membership{Members: members}}
+	return server.MembersAnswer{Node: node, Leader: leader, Term: term, Members: members}
 }
 
 func TestClientFindsLeaderThroughAnyNode(t *testing.T) {
 	leader := newFakeAdmin(t, membersReply(2, 2, 3), membersReply(2, 2, 3))
-	follower := newFakeAdmin(t, membersReply(1, 2, 3, server.Member{ID: 2, Peer: server.Peer{Admin: leader.address()}}))
+	follower := newFakeAdmin(t, membersReply(1, 2, 3, server.Member{ID: 2, Admin: leader.address()}))
 	got, err := New(follower.address()).Change(t.Context(), server.MemberChange{Op: "remove", ID: 1})
 	if err != nil || got.Node != 2 || len(leader.posts) != 1 || len(follower.posts) != 0 {
 		t.Errorf("got reply %+v, error %v, leader POSTs %v and follower POSTs %v; want success and one POST, to the leader",
@@ -129,7 +129,7 @@ func TestAddingLearnerAgainCannotChangeItsAddress(t *testing.T) {
 // If a member has no cluster ID yet, the client must not report that the member belongs to another cluster. That error
 // would lead the operator to delete the member's data directory.
 func TestMemberWithoutClusterIDIsNotTreatedAsOtherCluster(t *testing.T) {
-	voter := newFakeAdmin(t, server.MembersAnswer{Node: 2, Leader: 1, Membership: server.Membership{Configuration: "1 2"}})
+	voter := newFakeAdmin(t, server.MembersAnswer{Node: 2, Leader: 1, Configuration: "1 2"})
 	voterAddress := server.Peer{Admin: voter.address()}
 	admin := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 2, Role: server.RoleVoter, Peer: voterAddress}),
 		server.AdminError{Code: "member", Err: "it is a member"})

@@ -26,8 +26,8 @@ func TestRefusalIsReportedWithoutWaitingForALeader(t *testing.T) {
 		http.Error(w, `{"code": "unauthorized", "error": "wrong token"}`, http.StatusUnauthorized)
 	})
 	follower := serveAt(t, func(w http.ResponseWriter, _ *http.Request) {
-		answer := server.MembersAnswer{Node: 2, Leader: 1, Term: 3}
-		answer.Members = []server.Member{{ID: 1, Peer: server.Peer{Admin: refusing}}}
+		answer := server.MembersAnswer{Node: 2, Leader: 1, Term: 3,
+			Members: []server.Member{{ID: 1, Admin: refusing}}}
 		_ = json.NewEncoder(w).Encode(answer)
 	})
 
@@ -49,11 +49,11 @@ func TestRefusalIsReportedWithoutWaitingForALeader(t *testing.T) {
 }
 
 func TestOnlyTheLeadersRefusalIsFinal(t *testing.T) {
-	members := []server.Member{{ID: 1, Peer: server.Peer{Admin: "down:1"}}, {ID: 3, Peer: server.Peer{Admin: "plain:1"}}}
+	members := []server.Member{{ID: 1, Admin: "down:1"}, {ID: 3, Admin: "plain:1"}}
 	failed := failedRequests{"down:1": errors.New("connection refused"), "plain:1": http.ErrSchemeMismatch}
 
 	for leader, want := range map[raft.NodeID]string{raft.None: "plain:1", 1: "down:1", 3: "the leader, node 3"} {
-		best := seen{MembersAnswer: server.MembersAnswer{Node: 2, Leader: leader}}
+		best := seen{Node: 2, Leader: leader}
 		best.Members = members
 
 		err := failed.explain(&best)

@@ -191,8 +191,8 @@ func TestRepliesAreSentInRequestOrder(t *testing.T) {
 	}
 
 	go func() {
-		for i := len(names) - 1; i >= 0; i-- { // completes the last request first
-			h.complete(names[i])
+		for _, name := range slices.Backward(names) { // completes the last request first
+			h.complete(name)
 		}
 	}()
 	expect(t, r, want...)

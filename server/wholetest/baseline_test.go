@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"path"
 	"strings"
 	"sync/atomic"
@@ -293,9 +294,7 @@ func readTree(fs vfs.FS, dir string) (files, error) {
 				return nil, err
 			}
 			tree[name+"/"] = nil
-			for k, v := range subtree {
-				tree[k] = v
-			}
+			maps.Copy(tree, subtree)
 			continue
 		}
 		if tree[name], err = readAll(fs, name); err != nil {
@@ -319,8 +318,8 @@ func (f files) load() *vfs.MemFS {
 	mem := vfs.NewMem()
 	for name, data := range f {
 		err := mem.MkdirAll(path.Dir(name), 0o755)
-		if strings.HasSuffix(name, "/") {
-			err = errors.Join(err, mem.MkdirAll(strings.TrimSuffix(name, "/"), 0o755))
+		if before, ok := strings.CutSuffix(name, "/"); ok {
+			err = errors.Join(err, mem.MkdirAll(before, 0o755))
 		} else {
 			err = errors.Join(err, writeAll(mem, name, data))
 		}

@@ -64,8 +64,7 @@ func (cl *client) handleError(err error) {
 		return
 	}
 	cl.leader = raft.None
-	var notLeaderErr replica.ErrNotLeader
-	if errors.As(err, &notLeaderErr) {
+	if notLeaderErr, ok := errors.AsType[replica.ErrNotLeader](err); ok {
 		cl.leader = notLeaderErr.Leader
 	}
 	time.Sleep(time.Duration(1+cl.rng.IntN(10)) * time.Millisecond)

@@ -391,7 +391,7 @@ func TestRulesRoundTripJSON(t *testing.T) {
 		t.Errorf("got %s, want %s", encoded, text)
 	}
 
-	state := must(json.Marshal(RuleState{Rule: Rule{Op: Any, Action: Stall}, Matched: 3, Hits: 2, Waiting: 1}))(t)
+	state := must(json.Marshal(RuleState{Op: Any, Action: Stall, Matched: 3, Hits: 2, Waiting: 1}))(t)
 	if want := `{"op":"any","action":"stall","matched":3,"hits":2,"waiting":1}`; string(state) != want {
 		t.Errorf("got %s, want %s", state, want)
 	}

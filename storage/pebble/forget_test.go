@@ -71,7 +71,7 @@ func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	m := measurement{log: l, load: load{compactBytes: 1 << 40}, hs: raft.HardState{Term: 1, Vote: 1}}
+	m := measurement{log: l, compactBytes: 1 << 40, hs: raft.HardState{Term: 1, Vote: 1}}
 	s := makeSpan(1, 200<<10)
 	appendedBytes := int64(0)
 	for ; appendedBytes < 100<<20; appendedBytes += int64(len(s.Encoded)) {

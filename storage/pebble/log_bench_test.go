@@ -3,7 +3,7 @@ package pebble
 import (
 	"bytes"
 	"fmt"
-	"sort"
+	"slices"
 	"testing"
 	"time"
 
@@ -87,7 +87,7 @@ func benchAppend(b *testing.B, primeBytes, entries, depth int) {
 	close(queue)
 	latencies := <-done
 	b.StopTimer()
-	sort.Slice(latencies, func(i, j int) bool { return latencies[i] < latencies[j] })
+	slices.Sort(latencies)
 	b.ReportMetric(float64(b.N*entries)/b.Elapsed().Seconds(), "entries/s")
 	b.ReportMetric(float64(latencies[len(latencies)/2].Microseconds()), "p50-us")
 	b.ReportMetric(float64(latencies[len(latencies)*99/100].Microseconds()), "p99-us")

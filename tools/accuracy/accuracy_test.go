@@ -61,25 +61,25 @@ func TestCountsAndVerdicts(t *testing.T) {
 }
 
 func TestTruthOmitsTheWaitForAnEarlierReply(t *testing.T) {
-	r := run{dir: t.TempDir()}
-	r.driver = builtin
-	r.check = func(r *run) {
-		args := r.provideServer("-write 200ms -read 1ms")
-		if r.err != nil {
-			t.Fatal(r.err)
-		}
-		conn, err := net.Dial("tcp", args[1])
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer func() { _ = conn.Close() }()
+	r := run{dir: t.TempDir(),
+		driver: builtin,
+		check: func(r *run) {
+			args := r.provideServer("-write 200ms -read 1ms")
+			if r.err != nil {
+				t.Fatal(r.err)
+			}
+			conn, err := net.Dial("tcp", args[1])
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer func() { _ = conn.Close() }()
 
-		const key = "$14\r\nk:000000000001\r\n"
-		_, err = io.WriteString(conn, "*3\r\n$3\r\nSET\r\n"+key+"$1\r\nv\r\n*2\r\n$3\r\nGET\r\n"+key)
-		r.keepError(err)
-		_, err = bufio.NewReader(conn).ReadString('v')
-		r.keepError(err)
-	}
+			const key = "$14\r\nk:000000000001\r\n"
+			_, err = io.WriteString(conn, "*3\r\n$3\r\nSET\r\n"+key+"$1\r\nv\r\n*2\r\n$3\r\nGET\r\n"+key)
+			r.keepError(err)
+			_, err = bufio.NewReader(conn).ReadString('v')
+			r.keepError(err)
+		}}
 
 	r.execute(t.Context())
 
@@ -148,11 +148,11 @@ func TestOnlyTheP99IsJudgedOnTheMedianRun(t *testing.T) {
 		{exact, [...]float64{0, 1, 0}, [repeats]float64{}, true},
 	} {
 		runs := 0
-		r := run{dir: t.TempDir()}
-		r.check = repeated(func(one *run) {
-			one.checkAboveHostError("number", c.tolerance, 1000, 1000+c.errors[runs], c.hostErrors[runs])
-			runs++
-		})
+		r := run{dir: t.TempDir(),
+			check: repeated(func(one *run) {
+				one.checkAboveHostError("number", c.tolerance, 1000, 1000+c.errors[runs], c.hostErrors[runs])
+				runs++
+			})}
 
 		r.execute(t.Context())
 		if r.err != nil || runs != repeats || r.failed() != c.miss {
@@ -164,13 +164,13 @@ func TestOnlyTheP99IsJudgedOnTheMedianRun(t *testing.T) {
 func TestMinimalClientIsNeverFasterThanTheTruth(t *testing.T) {
 	const requests = 200
 	var latencies []time.Duration
-	r := run{dir: t.TempDir()}
-	r.check = func(r *run) {
-		address, _ := r.startServer("-read 1ms -write 20ms" + varied)
-		var err error
-		latencies, err = runMinimalClient(address, requests)
-		r.keepError(err)
-	}
+	r := run{dir: t.TempDir(),
+		check: func(r *run) {
+			address, _ := r.startServer("-read 1ms -write 20ms" + varied)
+			var err error
+			latencies, err = runMinimalClient(address, requests)
+			r.keepError(err)
+		}}
 
 	r.execute(t.Context())
 

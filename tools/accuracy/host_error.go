@@ -24,22 +24,22 @@ func (r *run) measureWithHostErrors(serverFlags string, seconds int, readShare f
 	}
 
 	exited := make(chan struct{})
-	minimal := run{dir: r.path("minimal-client")}
-	minimal.driver = builtin
-	minimal.check = func(m *run) {
-		address, _ := m.startServer(serverFlags)
-		if m.err != nil || !awaitLoad(r.path("record"), exited) {
-			return
-		}
+	minimal := run{dir: r.path("minimal-client"),
+		driver: builtin,
+		check: func(m *run) {
+			address, _ := m.startServer(serverFlags)
+			if m.err != nil || !awaitLoad(r.path("record"), exited) {
+				return
+			}
 
-		latencies, err := runMinimalClient(address, hostWarmupRequests+int(time.Duration(seconds)*time.Second/clientGap))
-		m.keepError(err)
-		truth, err := readRecord(m.path("record"))
-		m.keepError(err)
-		if m.err == nil {
-			host = hostErrorsOf(latencies, truth)
-		}
-	}
+			latencies, err := runMinimalClient(address, hostWarmupRequests+int(time.Duration(seconds)*time.Second/clientGap))
+			m.keepError(err)
+			truth, err := readRecord(m.path("record"))
+			m.keepError(err)
+			if m.err == nil {
+				host = hostErrorsOf(latencies, truth)
+			}
+		}}
 
 	var client sync.WaitGroup
 	client.Go(func() { minimal.execute(r.ctx) })

@@ -182,13 +182,11 @@ func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 	now := time.Now()
 	chunkDueAfter := func(after time.Duration, lost, again bool) chunk {
 		return chunk{
-			delivery: delivery{
-				due:       now.Add(after),
-				lost:      lost,
-				again:     again,
-				roundTrip: 10 * time.Millisecond,
-			},
-			data: []byte{1},
+			due:       now.Add(after),
+			lost:      lost,
+			again:     again,
+			roundTrip: 10 * time.Millisecond,
+			data:      []byte{1},
 		}
 	}
 

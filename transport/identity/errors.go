@@ -52,8 +52,7 @@ func refuse(reason Reason, format string, args ...any) error {
 
 // reasonOf returns the Reason of the *Error in err's chain, or "" if there is none.
 func reasonOf(err error) Reason {
-	var refused *Error
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*Error](err); ok {
 		return refused.Reason
 	}
 	return ""

@@ -34,8 +34,7 @@ func (o *outgoing) sendDatagram(frame []byte) (sent bool, err error) {
 		return false, nil
 	}
 	err = o.conn.SendDatagram(frame)
-	var tooLarge *quicgo.DatagramTooLargeError
-	if errors.As(err, &tooLarge) {
+	if _, ok := errors.AsType[*quicgo.DatagramTooLargeError](err); ok {
 		return false, nil
 	}
 	return err == nil, err

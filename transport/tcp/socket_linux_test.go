@@ -13,7 +13,7 @@ import (
 func TestCongestionControlIsSelectedByName(t *testing.T) {
 	names, err := os.ReadFile("/proc/sys/net/ipv4/tcp_allowed_congestion_control")
 	need.Granted(t, "a list of congestion control algorithms", err)
-	for _, name := range strings.Fields(string(names)) {
+	for name := range strings.FieldsSeq(string(names)) {
 		node := newTransport(t, transport.Options{Self: 1, Cluster: "c", Congestion: name})
 		if got := node.Congestion(); got != name {
 			t.Errorf("congestion control is %q, want %q", got, name)

@@ -152,7 +152,7 @@ func TestElectionIsDetectedFromFollowerJournals(t *testing.T) {
 			at := time.Duration(i+1)*200*ms - time.Duration(node)*ms
 			s.Marks = append(s.Marks, telemetry.Mark{Term: term, Index: uint64(i + 1), At: at, Until: at})
 		}
-		return Journal{Journal: telemetry.Journal{Node: node, Now: time.Second, Series: []telemetry.Series{s}}}
+		return Journal{Node: node, Now: time.Second, Series: []telemetry.Series{s}}
 	}
 	for want, journals := range map[Code][]Journal{
 		Election: {followerJournal(1, 1, 2)},
@@ -197,22 +197,20 @@ func TestDigestKeepsCongestedTimePerLink(t *testing.T) {
 	o := Observation{
 		From: 2 * time.Second,
 		To:   4 * time.Second,
-		Journals: []Journal{{Journal: telemetry.Journal{
+		Journals: []Journal{{
 			Node: 1,
 			Now:  time.Hour,
 			Series: []telemetry.Series{
 				{Kind: telemetry.Sent, Peer: 2, Marks: stage}, {Kind: telemetry.Sent, Peer: 3, Marks: stage},
 				{Kind: telemetry.Congested, Peer: 2, Marks: []telemetry.Mark{{At: time.Second, Until: 3500 * ms}}},
-			},
-		}}},
+			}}},
 	}
 
 	for _, node := range []uint64{2, 3} {
-		o.Journals = append(o.Journals, Journal{Journal: telemetry.Journal{
+		o.Journals = append(o.Journals, Journal{
 			Node:   node,
 			Now:    time.Hour,
-			Series: []telemetry.Series{{Kind: telemetry.Received, Marks: stage}},
-		}})
+			Series: []telemetry.Series{{Kind: telemetry.Received, Marks: stage}}})
 	}
 
 	if links := Digest(o).Links; len(links) != 2 || links[0].Congested != 1_500_000 || links[1].Congested != 0 {

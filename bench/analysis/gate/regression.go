@@ -155,7 +155,7 @@ func (s Sides) check(limit float64, rule stats.Rule) Regression {
 	rule.HigherIsBetter = s.metric.HigherIsBetter
 	test := rule.Regression(s.Base.Group, s.New.Group, limit)
 	r := Regression{
-		Check:    result.Check{Outcome: outcomeOf(test), Limit: limit, Unit: metric.Fraction},
+		Outcome: outcomeOf(test), Limit: limit, Unit: metric.Fraction,
 		Interval: stats.Rule{}.Compare(s.Base.Group, s.New.Group),
 	}
 	bound, bounded := s.New.Typical.Bound().Over(s.Base.Typical.Bound())

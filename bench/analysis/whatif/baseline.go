@@ -78,7 +78,7 @@ func BaselineOf(r *result.Result, arm *result.Arm, path Path) (Baseline, error) 
 	}
 
 	b := Baseline{
-		Hardware:   Hardware{FsyncUs: *c.FsyncUs.P50 + microseconds(syncDelay), RTTUs: *c.RTTUs.P50 + 2*microseconds(oneWay)},
+		FsyncUs: *c.FsyncUs.P50 + microseconds(syncDelay), RTTUs: *c.RTTUs.P50 + 2*microseconds(oneWay),
 		MedianUs:   *arm.Steady.ResponseUs.P50,
 		WritesPerS: arm.Steady.OfferedPerS * (1 - s.Load.ReadShare),
 		Poisson:    s.Load.Schedule != "const",

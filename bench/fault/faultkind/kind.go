@@ -116,9 +116,9 @@ func Find(name string) (Kind, bool) {
 		}
 	}
 	return Kind{
-		Name:   name,
-		Order:  "Remove the leader",
-		Traits: Traits{Kills: true, Election: ElectionSure},
+		Name:  name,
+		Order: "Remove the leader",
+		Kills: true, Election: ElectionSure,
 	}, false
 }
 

@@ -121,7 +121,7 @@ func diskProcessID(t *testing.T, o fusedisk.Options) int {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, child := range strings.Fields(string(children)) {
+		for child := range strings.FieldsSeq(string(children)) {
 			if arguments, err := os.ReadFile("/proc/" + child + "/cmdline"); err == nil &&
 				strings.HasSuffix(string(arguments), "\x00"+program.Disk+"\x00") {
 				pid, err := strconv.Atoi(child)

@@ -48,7 +48,7 @@ func Main(out io.Writer, o Options, throttled func() float64) error {
 		return fmt.Errorf("report the start: %w", err)
 	}
 
-	s := Sample{Span: Span{To: clk.Now()}}
+	s := Sample{To: clk.Now()}
 	length := sampleLength(0)
 	for n := 1; ; n++ {
 		for s = (Sample{Span: Span{s.To, s.To}}); s.Length() < length; s.To = clk.Now() {

@@ -77,7 +77,7 @@ func TestRoundTripIncludesLinkDelays(t *testing.T) {
 		Hosts: 3,
 		Plan: relay.Plan{
 			All:   relay.Link{Delay: shortDelay},
-			Pairs: []relay.Pair{{To: 3, Link: relay.Link{Delay: longDelay}}},
+			Pairs: []relay.Pair{{To: 3, Delay: longDelay}},
 		},
 	})
 

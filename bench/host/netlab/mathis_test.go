@@ -40,7 +40,7 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		Hosts: 1,
 		Plan: relay.Plan{
 			All:   relay.Link{Delay: delay},
-			Pairs: []relay.Pair{{From: 1, Link: relay.Link{Delay: delay, Loss: loss}}},
+			Pairs: []relay.Pair{{From: 1, Delay: delay, Loss: loss}},
 			Seed:  1,
 		},
 	})

@@ -150,11 +150,12 @@ const (
 
 // script returns the shell command that starts an agent on a host. dir is the data directory, or "" for the default.
 func (all images) script(dir string) string {
-	choose := `case $(echo "$s" | tr A-Z a-z) in `
+	var choose strings.Builder
+	choose.WriteString(`case $(echo "$s" | tr A-Z a-z) in `)
 	for _, b := range all {
-		choose += fmt.Sprintf(`"%s") h=%s n=%d;; `, strings.Join(systemsOf(b.platform), `"|"`), b.hash[:16], len(b.packed))
+		choose.WriteString(fmt.Sprintf(`"%s") h=%s n=%d;; `, strings.Join(systemsOf(b.platform), `"|"`), b.hash[:16], len(b.packed)))
 	}
-	return "exec sh -c '" + scriptStart + scriptFunctions + scriptData + choose + "*) h=;; esac; " + scriptInstalled +
+	return "exec sh -c '" + scriptStart + scriptFunctions + scriptData + choose.String() + "*) h=;; esac; " + scriptInstalled +
 		scriptPlace + scriptRun + "' sh " + shellescape.Quote(dir)
 }
 

@@ -94,7 +94,7 @@ func (r *levels) Do(ctx context.Context) error {
 // addWindows notes the measured time of a level or a rate.
 func (r *levels) addWindows(phase string, step int, spans ...hostwatch.Span) {
 	for _, s := range spans {
-		r.windows = append(r.windows, observe.Window{Span: s, Label: observe.Label{Phase: phase, Step: step}})
+		r.windows = append(r.windows, observe.Window{Span: s, Phase: phase, Step: step})
 	}
 }
 

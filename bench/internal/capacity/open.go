@@ -47,7 +47,7 @@ func (r *levels) measureRates(ctx context.Context, work *background) error {
 func (r *levels) offer(ctx context.Context, rate scenario.Rate, work *background) error {
 	if highest, hopeless := r.hopeless(rate); hopeless {
 		why := fmt.Sprintf("not offered, because the cluster fell behind and served at most %.0f/s", highest)
-		r.rates = append(r.rates, openRate{OpenPoint: result.OpenPoint{OfferedPerS: float64(rate), Runs: 1, Why: why}})
+		r.rates = append(r.rates, openRate{OfferedPerS: float64(rate), Runs: 1, Why: why})
 		return nil
 	}
 

@@ -52,7 +52,7 @@ func NewLabels(phases *PhaseLog, windows []Window) Labels {
 	}
 
 	slices.Sort(edges)
-	labels := Labels{{from: -loadgen.Forever, Label: Label{Phase: PhaseStart}}}
+	labels := Labels{{from: -loadgen.Forever, Phase: PhaseStart}}
 	for _, at := range edges {
 		outside := phases.at(at)
 		if measured[outside] {

@@ -238,7 +238,7 @@ func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerS
 	}
 
 	us := func(s step) int64 { return stageUs(s.at, s.seen) }
-	s := followerSample{FollowerStageRow: result.FollowerStageRow{
+	s := followerSample{
 		Term:       uint64(t.ID.Term),
 		Index:      uint64(t.ID.Index),
 		Node:       uint64(p.ID),
@@ -247,8 +247,7 @@ func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerS
 		ReceivedUs: us(received),
 		WritingUs:  us(writing),
 		DurableUs:  us(durable),
-		InFlight:   p.Inflight,
-	}}
+		InFlight:   p.Inflight}
 
 	var before step
 	for _, at := range []step{sent, received, writing, durable, acked} {

@@ -122,10 +122,10 @@ func (m *Measurement) windows() (windows []observe.Window) {
 	}
 	for i, step := range m.steps() {
 		span := hostwatch.Span{From: m.window.From + step.From, To: m.window.From + step.To}
-		windows = append(windows, observe.Window{Span: span, Label: observe.Label{Step: i + 1}})
+		windows = append(windows, observe.Window{Span: span, Step: i + 1})
 	}
 	steady := hostwatch.Span{From: m.SteadyFrom, To: m.SteadyTo}
-	return append(windows, observe.Window{Span: steady, Label: observe.Label{Phase: observe.PhaseSteady}})
+	return append(windows, observe.Window{Span: steady, Phase: observe.PhaseSteady})
 }
 
 // eventOnHost returns the time of m.Events[i] on the host's clock.

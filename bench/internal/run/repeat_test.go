@@ -72,7 +72,7 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		r.paired = c.paired
 		r.Host = new(hostwatch.Meter)
 		if c.hostBusy {
-			r.Host.Add(hostwatch.Sample{Span: hostwatch.Span{To: 4 * time.Second}, Others: 0.5})
+			r.Host.Add(hostwatch.Sample{To: 4 * time.Second, Others: 0.5})
 		}
 
 		for _, code := range c.findingCodes {

@@ -42,7 +42,7 @@ type slicedLoad struct {
 
 // inSlices applies the warm-up and the steady phase in turns with the other arms of the round.
 func (r *Run) inSlices(ctx context.Context) (err error) {
-	l := &slicedLoad{Run: r, turnTimes: turnTimes{ready: r.Clock.Now()}, ended: make(chan error, 1)}
+	l := &slicedLoad{Run: r, ready: r.Clock.Now(), ended: make(chan error, 1)}
 	o := r.LoadOptions()
 	o.Warmup = 0 // the first turn is the warm-up
 	if err := r.newGenerator(o); err != nil {

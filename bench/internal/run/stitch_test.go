@@ -41,7 +41,7 @@ func slicedMeasurement() (Measurement, turnTimes) {
 
 	m.phases = phasesOf(m.Actions, m.To)
 	m.Host.Add(hostwatch.Sample{
-		Span:   hostwatch.Span{From: 1500 * ms, To: 2000 * ms},
+		From: 1500 * ms, To: 2000 * ms,
 		Others: 0.5,
 		Pauses: []hostwatch.Span{{From: 1520 * ms, To: 1530 * ms}, {From: 1700 * ms, To: 1750 * ms}},
 	})
@@ -115,7 +115,7 @@ func TestStitchingKeepsTheEvidenceAboutTheHost(t *testing.T) {
 	}
 
 	want := hostwatch.Window{{
-		Span:   hostwatch.Span{From: 1200 * ms, To: 1400 * ms},
+		From: 1200 * ms, To: 1400 * ms,
 		Pauses: []hostwatch.Span{{From: 1520 * ms, To: 1530 * ms}},
 	}}
 	if samples := got.Host.Between(0, loadgen.Forever); !reflect.DeepEqual(samples, want) {

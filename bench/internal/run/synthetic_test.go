@@ -50,7 +50,7 @@ func newSyntheticExperiment() *experiment.Experiment {
 
 	for second := range time.Duration(20) {
 		from := syntheticOrigin + second*time.Second
-		sample := hostwatch.Sample{Span: hostwatch.Span{From: from, To: from + time.Second}, CPUs: 4}
+		sample := hostwatch.Sample{From: from, To: from + time.Second, CPUs: 4}
 		switch second {
 		case 3:
 			sample.Others = 0.5
@@ -195,7 +195,7 @@ func (r *syntheticRun) runWhole(ctx context.Context) {
 
 // takeTurns applies a warm-up and four slices, each with a lead-in and a lead-out.
 func (r *syntheticRun) takeTurns(ctx context.Context) {
-	l := &slicedLoad{Run: r.Run, turnTimes: turnTimes{ready: r.Clock.Now()}}
+	l := &slicedLoad{Run: r.Run, ready: r.Clock.Now()}
 	r.sliced = l
 	time.Sleep(400 * ms)
 	r.telemetry = r.StartTelemetry(ctx, 0, 0)

@@ -125,7 +125,7 @@ func (r *search) descend(ctx context.Context, l *lasting) (settled bool, err err
 	}
 
 	from, to := f.Window()
-	whole := period{Span: hostwatch.Span{From: from, To: to}, omitted: f.omitted}
+	whole := period{From: from, To: to, omitted: f.omitted}
 	r.excused += hostwatch.Total(f.omitted)
 	r.kind.Measured = append(r.kind.Measured, r.hostDuring(whole)...)
 	if d.held != nil {

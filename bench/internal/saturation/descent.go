@@ -283,7 +283,7 @@ func (d *descent) atRisk(x observation, wait time.Duration) bool {
 
 // lower records a miss, and lowers the rate. An inherited backlog says little about the rate, so it costs one step.
 func (d *descent) lower(missed period, now checkpoint, overdue time.Duration, inherited bool) {
-	d.misses = append(d.misses, miss{step: step{period: missed, index: d.index}, at: now.at, haste: d.haste})
+	d.misses = append(d.misses, miss{period: missed, index: d.index, at: now.at, haste: d.haste})
 	d.drain = &now
 	if d.done == 0 {
 		d.haste++

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/host/hostwatch"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
@@ -42,8 +41,8 @@ func (r *search) Record(_ *run.Measurement, a *experiment.Arm) (notes run.Notes)
 	firstRow := len(sums.Rows)
 	for i, p := range attempts {
 		notes.Windows = append(notes.Windows, observe.Window{
-			Span:  hostwatch.Span{From: p.from, To: p.to},
-			Label: observe.Label{Phase: p.phase, Step: i + 1},
+			From: p.from, To: p.to,
+			Phase: p.phase, Step: i + 1,
 		})
 
 		row := rowOf(a, r.Number, p)

@@ -35,7 +35,7 @@ func (y *tally) binAt(t time.Duration) *bin {
 	i := int((t - y.from) / y.width)
 	for len(y.all) <= i {
 		from := y.from + time.Duration(len(y.all))*y.width
-		y.all = append(y.all, bin{Span: hostwatch.Span{From: from, To: from + y.width}})
+		y.all = append(y.all, bin{From: from, To: from + y.width})
 	}
 	return &y.all[i]
 }

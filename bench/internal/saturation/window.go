@@ -58,7 +58,7 @@ func (w *window) period() period {
 	if hostwatch.Total(omitted) >= to-from {
 		omitted = nil
 	}
-	return period{Span: hostwatch.Span{From: from, To: to}, omitted: omitted}
+	return period{From: from, To: to, omitted: omitted}
 }
 
 // statsWithout summarizes the operations that were scheduled in [from, to) but not in any of the spans.

@@ -25,7 +25,7 @@ func TestAttemptIsExtendedOnlyForHostInterference(t *testing.T) {
 		w := &window{host: &hostwatch.Meter{}, length: 30 * s, slo: 50 * ms}
 		w.SetWindow(0, loadgen.Forever)
 		for at := time.Duration(0); at < 60*s; at += s {
-			sample := hostwatch.Sample{Span: hostwatch.Span{From: at, To: at + s}}
+			sample := hostwatch.Sample{From: at, To: at + s}
 			if at >= c.busy.From && at < c.busy.To {
 				sample.Others = 0.5
 			}

@@ -176,9 +176,8 @@ func (s *Servers) find(ctx context.Context, states []state) ([]system.Found, err
 
 // wantsPassword reports whether err is an authentication error.
 func wantsPassword(err error) bool {
-	var said resp.ReplyError
 	code := ""
-	if errors.As(err, &said) {
+	if said, ok := errors.AsType[resp.ReplyError](err); ok {
 		code, _, _ = strings.Cut(string(said), " ")
 	}
 	return code == "NOAUTH" || code == "WRONGPASS"

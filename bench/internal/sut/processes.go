@@ -63,7 +63,7 @@ func startProcesses(
 ) (system.System, error) {
 	options := scenario.ClusterOptions(s, dir, cmp.Or(s.Program, e.Executable))
 	options.ReadyTimeout = experiment.BootMax
-	p := &processes{System: ownnodes.System{Rules: "trial"}, namedProgram: s.Program != ""}
+	p := &processes{Rules: "trial", namedProgram: s.Program != ""}
 	var err error
 	if s.Placement == scenario.PlacementNetns {
 		p.lab, err = openLab(e.Executable, s, seed)

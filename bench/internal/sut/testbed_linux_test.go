@@ -50,7 +50,7 @@ func TestNoTimeIsOmittedWhileASystemRunsUnderADaemon(t *testing.T) {
 	var now time.Duration
 	omitsBusySecond := func() bool {
 		now += time.Second
-		e.Host.Add(hostwatch.Sample{Span: hostwatch.Span{From: now - time.Second, To: now}, Others: 0.5})
+		e.Host.Add(hostwatch.Sample{From: now - time.Second, To: now, Others: 0.5})
 		return len(e.Host.Latest().Interference().Foreign) > 0
 	}
 

@@ -19,7 +19,7 @@ const second, ms = time.Second, time.Millisecond
 func measure(change func(*loadgen.Entry), host func(*hostwatch.Sample)) *observe.Steady {
 	var samples hostwatch.Window
 	for at := time.Duration(0); at < 4*second; at += 200 * ms {
-		sample := hostwatch.Sample{Span: hostwatch.Span{From: at, To: at + 200*ms}}
+		sample := hostwatch.Sample{From: at, To: at + 200*ms}
 		host(&sample)
 		samples = append(samples, sample)
 	}

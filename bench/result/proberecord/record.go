@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/mod/module"
@@ -132,16 +133,17 @@ type PowerLoss struct {
 
 // Label returns the system's name, version and non-default settings, for display.
 func (p *Probe) Label() string {
-	label := p.Title
+	var label strings.Builder
+	label.WriteString(p.Title)
 	if commit, err := module.PseudoVersionRev("v" + p.Version); err == nil {
-		label += fmt.Sprintf(" %.7s", commit)
+		label.WriteString(fmt.Sprintf(" %.7s", commit))
 	} else if p.Version != "unknown" {
-		label += " " + p.Version
+		label.WriteString(" " + p.Version)
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Vars)) {
-		label += ", " + name + "=" + p.Vars[name]
+		label.WriteString(", " + name + "=" + p.Vars[name])
 	}
-	return label
+	return label.String()
 }
 
 // Write returns the path of a write at the leader.

@@ -22,7 +22,7 @@ func TestClusterHealthDiagnosis(t *testing.T) {
 		m.Raft.Leader = leader
 		m.Raft.CommitIndex = uint64(commit)
 		for id := raft.NodeID(1); id <= 3; id++ {
-			memberEntry := server.Member{ID: id, Peer: server.Peer{Admin: "listed"}, Active: true, Match: commit}
+			memberEntry := server.Member{ID: id, Admin: "listed", Active: true, Match: commit}
 			if id == stuckNode {
 				memberEntry.Match = 0
 				memberEntry.Lag = commit

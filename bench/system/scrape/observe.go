@@ -63,7 +63,7 @@ type Observer struct {
 
 // Start returns an Observer without scrapes.
 func Start(s *Source) *Observer {
-	o := &Observer{Cluster: scraped.Cluster{Guidance: s.Guidance}, source: s, start: time.Now()}
+	o := &Observer{Guidance: s.Guidance, source: s, start: time.Now()}
 	for _, address := range s.Addresses {
 		o.Members = append(o.Members, scraped.Member{Address: address})
 	}

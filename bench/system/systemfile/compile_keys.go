@@ -73,7 +73,7 @@ func (c *compiler) load() {
 			"a client process replaces write, read, definite and connections: remove them")
 		c.check(s.Permanent == "" && len(s.Hints) == 0, "client",
 			"a client process classifies and words its own errors: remove permanent and hints")
-		c.check(s.CAS == nil || reflect.DeepEqual(*s.CAS, casSpec{requestSpec: requestSpec{Message: "cas"}}), "cas",
+		c.check(s.CAS == nil || reflect.DeepEqual(*s.CAS, casSpec{Message: "cas"}), "cas",
 			"want {message: cas}, which declares that the client process implements that message")
 		return
 	}

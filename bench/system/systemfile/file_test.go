@@ -185,7 +185,7 @@ func TestTruncatedReplyContainsNoPartOfSecret(t *testing.T) {
 	b := &binding{session: &session{}, secrets: redact.Redactor{}.With("made up secret")}
 	for _, secret := range []string{"made up secret", `{"token":"made-up-secret"}`} {
 		body := strings.Repeat("x", summaryBytesMax-len("HTTP 500  ")-len(secret)+5) + " " + secret
-		x := exchange{scope: scope{binding: b}}
+		x := exchange{binding: b}
 		x.reply = &reply{kind: kindHTTP}
 		x.reply.Status = 500
 		x.reply.Body = body
@@ -196,7 +196,7 @@ func TestTruncatedReplyContainsNoPartOfSecret(t *testing.T) {
 }
 
 func TestErrorIncludesTruncatedReplyWithoutWordBreaks(t *testing.T) {
-	x := exchange{scope: scope{binding: &binding{session: &session{}}}}
+	x := exchange{binding: &binding{session: &session{}}}
 	x.reply = &reply{kind: kindHTTP}
 	x.reply.Status, x.reply.Body = 500, strings.Repeat("x", summaryBytesMax)
 	if err := x.unexpected(""); !strings.HasSuffix(err.Error(), "xxx…") {

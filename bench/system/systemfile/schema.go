@@ -3,6 +3,7 @@ package systemfile
 import (
 	_ "embed"
 	"encoding/json"
+	"maps"
 	"reflect"
 	"strings"
 )
@@ -30,9 +31,7 @@ func Schema() ([]byte, error) {
 		"ports":       {"minItems": 1, "maxItems": portsMax, "uniqueItems": true},
 		"vars":        {"maxProperties": listMax, "propertyNames": object{"pattern": identifier.String()}},
 	} {
-		for name, bound := range bounds {
-			schema["properties"].(object)[key].(object)[name] = bound
-		}
+		maps.Copy(schema["properties"].(object)[key].(object), bounds)
 	}
 
 	text, err := json.MarshalIndent(schema, "", "  ")

@@ -201,7 +201,7 @@ maintenance:
 		t.Errorf("got %v, want an error that names the step", err)
 	}
 
-	for _, want := range strings.Fields("n2/status n1/compact/7 n2/compact/7 n1/full") {
+	for want := range strings.FieldsSeq("n2/status n1/compact/7 n2/compact/7 n1/full") {
 		if request := <-requests; request != want {
 			t.Errorf("got %s, want %s", request, want)
 		}

@@ -140,23 +140,24 @@ func section(all []diagnosed) page.Section {
 		var own []page.Block
 		var advice []string
 		for _, f := range d.Sections() {
-			caption := format.Titled(f.Metric.Title()) + ". " + f.Summary
+			var caption strings.Builder
+			caption.WriteString(format.Titled(f.Metric.Title()) + ". " + f.Summary)
 			for _, c := range f.Causes {
 				if c.Advice != "" && c.Code != diagnosis.Unknown {
 					advice = append(advice, string(c.Code)+": "+c.Advice)
 				}
 				if c.Named && f.Time == 0 {
-					caption += " " + c.Evidence
+					caption.WriteString(" " + c.Evidence)
 				}
 			}
 
 			if f.Time == 0 {
-				own = append(own, page.Paragraph(caption))
+				own = append(own, page.Paragraph(caption.String()))
 				continue
 			}
 
 			t := &table.Table{
-				Caption: caption,
+				Caption: caption.String(),
 				Columns: []table.Column{
 					{Name: "cause", Text: true}, {Name: "share"}, {Name: "evidence", Text: true},
 				},

@@ -40,7 +40,7 @@ func (s *Sheet) columns(titles []string, plots []*plot.Plot, count int, height v
 			width := (c.Max.X - c.Min.X - between*vg.Length(count-1)) / vg.Length(count)
 			left, right, bottom := vg.Length(0), vg.Length(0), vg.Length(0) // the largest margins around the data areas
 			for _, p := range plots {
-				box := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{Max: vg.Point{X: width, Y: height}}}
+				box := draw.Canvas{Canvas: c.Canvas, Max: vg.Point{X: width, Y: height}}
 				data := p.DataCanvas(box)
 				left = max(left, data.Min.X)
 				right = max(right, width-data.Max.X)
@@ -51,10 +51,8 @@ func (s *Sheet) columns(titles []string, plots []*plot.Plot, count int, height v
 				at := c.Min.X + vg.Length(i)*(width+between)
 				box := draw.Canvas{
 					Canvas: c.Canvas,
-					Rectangle: vg.Rectangle{
-						Min: vg.Point{X: at, Y: c.Min.Y},
-						Max: vg.Point{X: at + width, Y: c.Min.Y + height},
-					},
+					Min:    vg.Point{X: at, Y: c.Min.Y},
+					Max:    vg.Point{X: at + width, Y: c.Min.Y + height},
 				}
 				data := p.DataCanvas(box)
 				box.Min.X += at + left - data.Min.X

@@ -101,7 +101,7 @@ func TestChartsDrawEmptyAndNonFiniteValues(t *testing.T) {
 }
 
 func TestLineChartGeneratesCSVAndAltText(t *testing.T) {
-	s := Series{Style: Style{Label: "tcp"}}
+	s := Series{Label: "tcp"}
 	s.Add(1000, 420)
 	s.Add(1500, math.NaN())
 	s.AddInterval(2000, 1610, 1500, 1700)

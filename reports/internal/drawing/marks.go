@@ -44,12 +44,12 @@ type Ref struct {
 
 // Band returns a shaded range of the x axis.
 func Band(from, to float64, text string) Ref {
-	return Ref{Style: Style{Tint: Shade, Box: true}, At: from, To: to, Text: text}
+	return Ref{Tint: Shade, Box: true, At: from, To: to, Text: text}
 }
 
 // Dashed returns a thin dashed reference line.
 func Dashed(at float64, t Tint, text string) Ref {
-	return Ref{Style: Style{Tint: t, Width: 1, Dash: []vg.Length{3, 3}}, At: at, Text: text}
+	return Ref{Tint: t, Width: 1, Dash: []vg.Length{3, 3}, At: at, Text: text}
 }
 
 // values returns the values that the reference's axis must cover.

@@ -89,7 +89,7 @@ func (s *Sheet) Text(class, words string, style draw.TextStyle, after vg.Length)
 func Wrap(words string, style draw.TextStyle, width vg.Length) []string {
 	var lines []string
 	line := ""
-	for _, word := range strings.Fields(words) {
+	for word := range strings.FieldsSeq(words) {
 		longer := strings.TrimSpace(line + " " + word)
 		if line != "" && style.Width(longer) > width {
 			lines = append(lines, line)

@@ -65,13 +65,11 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 		row := plot.WaitRow{Label: a.Label, Value: s.value(a, metric.Outage, kind)}
 		for _, t := range a.Trials[kind] {
 			row.Waits = append(row.Waits, plot.Wait{
-				Ms: t.OutageMs,
-				Link: plot.Link{
-					Href: "#" + trialID(a, t),
-					Text: fmt.Sprintf("%s, trial %d: %s", format.Arm(a.Label), t.Trial, trialText(t)),
-					AtS:  float64(t.CommandUs) / 1e6,
-					Arm:  a.Label,
-				},
+				Ms:   t.OutageMs,
+				Href: "#" + trialID(a, t),
+				Text: fmt.Sprintf("%s, trial %d: %s", format.Arm(a.Label), t.Trial, trialText(t)),
+				AtS:  float64(t.CommandUs) / 1e6,
+				Arm:  a.Label,
 			})
 		}
 

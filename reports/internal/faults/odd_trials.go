@@ -150,18 +150,19 @@ func eventLine(e result.Event, inject int64) string {
 		who = fmt.Sprintf("n%d", e.Node)
 	}
 
-	line := fmt.Sprintf("%+10.3f  %-5s  %s", float64(e.TimeUs-inject)/1e3, who, e.Kind)
+	var line strings.Builder
+	line.WriteString(fmt.Sprintf("%+10.3f  %-5s  %s", float64(e.TimeUs-inject)/1e3, who, e.Kind))
 	for _, f := range []struct {
 		name  string
 		value uint64
 	}{{"term", e.Term}, {"leader", e.Leader}, {"index", e.Index}, {"peer", e.Peer}} {
 		if f.value != 0 {
-			line += fmt.Sprintf(" %s=%d", f.name, f.value)
+			line.WriteString(fmt.Sprintf(" %s=%d", f.name, f.value))
 		}
 	}
 
 	if e.Note != "" {
-		line += " " + strings.Join(strings.Fields(e.Note), " ")
+		line.WriteString(" " + strings.Join(strings.Fields(e.Note), " "))
 	}
-	return line
+	return line.String()
 }

@@ -57,7 +57,7 @@ func TestEveryWarningBecomesOneSentence(t *testing.T) {
 		finding.OutageCorrectedBound,
 	}
 	values := finding.Values{"what": "latency", "quantile": "p99"}
-	for _, name := range strings.Fields("percent max_ms median_ms added_us busy_s observed_s wanted_bytes clients") {
+	for name := range strings.FieldsSeq("percent max_ms median_ms added_us busy_s observed_s wanted_bytes clients") {
 		values[name] = 20
 	}
 

@@ -2,8 +2,6 @@ package model
 
 import (
 	"testing"
-
-	"github.com/raftmark/raftmark/bench/result"
 )
 
 type config = map[string]any
@@ -11,7 +9,7 @@ type config = map[string]any
 func studyOf(configs ...config) *Study {
 	s := &Study{}
 	for _, c := range configs {
-		s.Arms = append(s.Arms, &Arm{Arm: result.Arm{Config: c}})
+		s.Arms = append(s.Arms, &Arm{Config: c})
 	}
 	return s
 }

@@ -204,7 +204,7 @@ func (s *Study) Lanes(a *Arm) []plot.Lane {
 		}
 
 		lanes = append(lanes, plot.Lane{
-			Span: plot.Span{FromS: float64(e.TimeUs) / 1e6, ToS: float64(to) / 1e6},
+			FromS: float64(e.TimeUs) / 1e6, ToS: float64(to) / 1e6,
 			Node: e.Node,
 			Term: e.Term,
 		})

@@ -91,7 +91,7 @@ func openMark(src []byte) (Mark, error) {
 	}
 
 	return Mark{
-		End:  End{Seq: n[0], Chain: Chain(n[1]), Last: raft.EntryID{Term: raft.Term(n[2]), Index: raft.Index(n[3])}},
+		Seq: n[0], Chain: Chain(n[1]), Last: raft.EntryID{Term: raft.Term(n[2]), Index: raft.Index(n[3])},
 		Term: raft.Term(n[4]),
 		Vote: raft.NodeID(n[5]),
 		Lost: raft.EntryID{Term: raft.Term(n[6]), Index: raft.Index(n[7])},

@@ -17,7 +17,7 @@ import (
 // occupies one of the three slots of the watermark file.
 func testMark(seq uint64) Mark {
 	return Mark{
-		End:  End{Seq: seq, Chain: Chain(seq * 31), Last: raft.EntryID{Term: 4, Index: raft.Index(seq)}},
+		Seq: seq, Chain: Chain(seq * 31), Last: raft.EntryID{Term: 4, Index: raft.Index(seq)},
 		Term: 5,
 		Vote: 2,
 		Lost: raft.EntryID{Term: 3, Index: 9},

@@ -13,7 +13,7 @@ import (
 // checksum. An accepted slot must re-encode to the same bytes, ignoring padding.
 func FuzzMark(f *testing.F) {
 	slot := make([]byte, markBytes)
-	Mark{End: End{Seq: 1, Chain: 2, Last: raft.EntryID{Term: 3, Index: 4}}, Term: 5, Vote: 6}.put(slot)
+	Mark{Seq: 1, Chain: 2, Last: raft.EntryID{Term: 3, Index: 4}, Term: 5, Vote: 6}.put(slot)
 	f.Add(slot)
 	f.Add(make([]byte, markBytes))
 	f.Fuzz(func(t *testing.T, raw []byte) {

@@ -219,7 +219,7 @@ func repeatLine(line string) ([]string, error) {
 
 	place := regexp.MustCompile(`\$` + name + `\b`)
 	var all []string
-	for _, value := range strings.Fields(values) {
+	for value := range strings.FieldsSeq(values) {
 		lines, err := repeatLine(place.ReplaceAllLiteralString(body, value))
 		if err != nil {
 			return nil, err

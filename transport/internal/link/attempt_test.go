@@ -206,7 +206,7 @@ func (c *recordingConn) Probe() error {
 // interval. The time between two writes must never exceed a quarter of DeadPeerTimeout.
 func TestIdleConnectionIsProbedInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		conn := &recordingConn{fakeConn: fakeConn{incarnation: 5, done: make(chan struct{})}}
+		conn := &recordingConn{incarnation: 5, done: make(chan struct{})}
 		dial := func(ctx context.Context, _ *Peer, lane transport.Lane) (Outgoing, error) {
 			if lane == transport.LaneControl {
 				return conn, nil

@@ -35,13 +35,11 @@ func exampleHello() Hello {
 		Previous:    []uint64{0x3132333435363738, 0x4142434445464748},
 		Cluster:     "golden",
 		Address:     "127.0.0.1:7001",
-		ClusterInfo: transport.ClusterInfo{
-			ClusterID: 0x6162636465666768,
-			Founders:  0x7172737475767778,
-			LeaseMax:  time.Second,
-			Machine:   "kv/1",
-			Addresses: "peer=127.0.0.1:7001",
-		},
+		ClusterID:   0x6162636465666768,
+		Founders:    0x7172737475767778,
+		LeaseMax:    time.Second,
+		Machine:     "kv/1",
+		Addresses:   "peer=127.0.0.1:7001",
 	}
 }
 

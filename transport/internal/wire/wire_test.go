@@ -192,7 +192,7 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 	}
 
 	longestHello := Hello{
-		Head:     Head{Protocol: 1<<64 - 1, ProtocolMin: 1<<64 - 1, Required: 1<<64 - 1, Optional: 1<<64 - 1},
+		Protocol: 1<<64 - 1, ProtocolMin: 1<<64 - 1, Required: 1<<64 - 1, Optional: 1<<64 - 1,
 		From:     1<<64 - 1,
 		To:       1<<64 - 1,
 		Previous: reply.Previous,

@@ -2,6 +2,7 @@ package relay
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/valid"
@@ -88,8 +89,8 @@ type Plan struct {
 
 // Between returns the link from one host to another, with its defaults.
 func (p Plan) Between(from, to int) Link {
-	for i := len(p.Pairs) - 1; i >= 0; i-- {
-		if pair := p.Pairs[i]; (pair.From == 0 || pair.From == from) && (pair.To == 0 || pair.To == to) {
+	for _, pair := range slices.Backward(p.Pairs) {
+		if (pair.From == 0 || pair.From == from) && (pair.To == 0 || pair.To == to) {
 			return pair.WithDefaults()
 		}
 	}

@@ -24,7 +24,7 @@ func TestValidationErrorNamesFieldValueAndBound(t *testing.T) {
 		{Plan{All: Link{Queue: -5}}, "All.Queue: -5, want 0 to 67108864 bytes"},
 		{Plan{Pairs: []Pair{{}, {From: 251}}}, "Pairs[1].From: 251, want 0 to 250"},
 		{Plan{Pairs: []Pair{{From: 3, To: 3}}}, "Pairs[0].To: 3, must differ from From"},
-		{Plan{Pairs: []Pair{{To: -1, Link: Link{Loss: 2}}}},
+		{Plan{Pairs: []Pair{{To: -1, Loss: 2}}},
 			"Pairs[0].To: -1, want 0 to 250\nPairs[0].Loss: 2, want 0 to 1"},
 	} {
 		if err := c.plan.Validate(); err == nil || err.Error() != c.want {

@@ -169,7 +169,7 @@ func TestPartitionAppliesImmediatelyUntilHealed(t *testing.T) {
 func TestDropsAreCountedByCause(t *testing.T) {
 	w, sockets := startRelay(t, 4, Plan{
 		All:   Link{Delay: time.Millisecond},
-		Pairs: []Pair{{To: 2, Link: Link{Loss: 1}}, {To: 3, Link: Link{Rate: RateMin, Queue: 1}}},
+		Pairs: []Pair{{To: 2, Loss: 1}, {To: 3, Rate: RateMin, Queue: 1}},
 	})
 	initialReport := awaitPacketCount(t, w, 0)
 	if err := unix.Close(sockets[4-1]); err != nil {

@@ -81,7 +81,7 @@ func (host *simulatedHost) serve(arm Arm, at, serviceTime time.Duration, entries
 			end += p.To - max(start, p.From)
 		}
 	}
-	return operation{Span: hostwatch.Span{From: at, To: end}}
+	return operation{From: at, To: end}
 }
 
 // simulateClosedLoop simulates a closed loop in which one operation represents a batch of entries.
@@ -204,7 +204,7 @@ func TestStallIsExcludedOnlyDuringRecordedPause(t *testing.T) {
 func TestHostPauseCountsOnlyWhileNoOperationCompletes(t *testing.T) {
 	var operations []operation
 	for at := time.Duration(0); at < 700*ms; at += ms {
-		operations = append(operations, operation{Span: hostwatch.Span{From: at, To: at + ms}})
+		operations = append(operations, operation{From: at, To: at + ms})
 	}
 	got := halted([]hostwatch.Span{{From: 100 * ms, To: 500 * ms}, {From: 600 * ms, To: 900 * ms}}, operations)
 	if want := (hostwatch.Span{From: 700 * ms, To: 900 * ms}); len(got) != 1 || got[0] != want {

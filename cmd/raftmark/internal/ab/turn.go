@@ -45,7 +45,7 @@ func (t *turnRecorder) Record(op *loadgen.Op) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	measured := operation{Span: hostwatch.Span{From: op.Intended, To: op.Done}}
+	measured := operation{From: op.Intended, To: op.Done}
 	if op.Outcome == loadgen.OK {
 		t.turn.OK++
 	} else {

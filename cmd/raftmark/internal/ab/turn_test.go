@@ -19,7 +19,7 @@ func (immediateTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) { done(op)
 func (immediateTarget) Close() error                                  { return nil }
 
 func TestTurnHasWholeWaves(t *testing.T) {
-	l := &load{Options: loadgen.Options{Closed: true, Clients: 64}, turn: time.Second, rates: []float64{330}}
+	l := &load{Closed: true, Clients: 64, turn: time.Second, rates: []float64{330}}
 	operations, _ := l.size()
 	_, done, err := runTurn(t.Context(), immediateCluster{}, l.Options, operations, time.Hour)
 	if err != nil || len(done) != 5*64 {

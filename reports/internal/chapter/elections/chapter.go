@@ -46,8 +46,8 @@ func (e *simulated) chapter() layout.Chapter {
 			"The pauses and losses of the fault-free hours are assumptions. The order of the settings is a finding; the " +
 				"rates are not.",
 		},
-	}
-	c.Title = "simulated elections"
+
+		Title: "simulated elections"}
 
 	for _, a := range e.group(result.ElectionProductScale) {
 		if median, ok := e.value(a, "p50"); ok && a.MaxMs == defaultMaxMs {

@@ -264,7 +264,7 @@ func (c *courseRun) picture(s *courses) plot.CourseRun {
 		r.Segments = append(r.Segments, plot.NamedSpan{
 			Name:  g.Name,
 			Plain: g.Control,
-			Span:  plot.Span{FromS: c.since(g.FromUs), ToS: c.since(g.ToUs)},
+			FromS: c.since(g.FromUs), ToS: c.since(g.ToUs),
 		})
 	}
 
@@ -312,8 +312,8 @@ func (c *courseRun) cut() *plot.NamedSpan {
 			return nil
 		}
 		return &plot.NamedSpan{
-			Name: fmt.Sprintf("%s entries in %.0f s", format.Millions(c.CatchUp.Behind), c.CatchUp.BacklogS),
-			Span: plot.Span{FromS: c.since(c.Steps[i].FromUs), ToS: c.since(down.FromUs)},
+			Name:  fmt.Sprintf("%s entries in %.0f s", format.Millions(c.CatchUp.Behind), c.CatchUp.BacklogS),
+			FromS: c.since(c.Steps[i].FromUs), ToS: c.since(down.FromUs),
 		}
 	}
 	return nil
@@ -332,7 +332,7 @@ func (c *courseRun) memberSpans() []plot.NamedSpan {
 		spans = append(spans, plot.NamedSpan{ // the stored notation of a joint configuration is "old → new"
 			Name:  m.Text,
 			Plain: !strings.Contains(m.Text, "→"),
-			Span:  plot.Span{FromS: c.since(max(m.AtUs, c.FromUs)), ToS: c.since(end)},
+			FromS: c.since(max(m.AtUs, c.FromUs)), ToS: c.since(end),
 		})
 	}
 

@@ -90,7 +90,7 @@ func (r *Report) addAnswers(named map[string]Part, x overview.Index) (rows []row
 			continue
 		}
 		if len(a.Findings) == 0 {
-			a.Findings = []page.Excerpt{{Document: page.Document{Title: sentences(omitted...)}}}
+			a.Findings = []page.Excerpt{{Title: sentences(omitted...)}}
 		} else {
 			last := &a.Findings[len(a.Findings)-1]
 			last.Trust = append(last.Trust, omitted...)

@@ -59,7 +59,7 @@ func (p Part) search(s *result.Saturation) page.Block {
 		for _, long := range []bool{false, true} {
 			tint := drawing.ArmTint(i, name(a))
 			label := "short bursts"
-			line := drawing.Series{Style: drawing.Style{Tint: tint, Width: 1.25, Dash: drawing.SeriesDash(1)}}
+			line := drawing.Series{Tint: tint, Width: 1.25, Dash: drawing.SeriesDash(1)}
 			if long {
 				label = fmt.Sprintf("up to %g s", s.ConfirmS)
 				line.Style = drawing.Style{Tint: tint, Width: 2, Glyph: draw.CircleGlyph{}, Radius: 3.5}

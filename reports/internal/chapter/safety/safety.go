@@ -58,7 +58,7 @@ func Chapter(s *model.Study) layout.Chapter {
 	}
 
 	return layout.Chapter{
-		Opening:  layout.Opening{Title: title},
+		Title:    title,
 		Question: "Is the history linearizable?",
 		Tables:   []*table.Table{t, order},
 		Load: layout.Settings(s, "load.rate", "%s from clients pinned to every node", "load.keys", "%s contended keys",

@@ -32,7 +32,7 @@ func TestCautionNamesTheOneCauseOfABound(t *testing.T) {
 		{bound: result.BoundRange, finding: finding.SearchDiskLimit, want: "disk"},
 	} {
 		run := result.SaturationRun{Run: 1, KneePerS: new(1000.0), Bound: c.bound, Cause: c.cause}
-		arm := &model.Arm{Arm: result.Arm{Name: "a", Saturation: &result.Saturation{Runs: []result.SaturationRun{run, run}}}}
+		arm := &model.Arm{Name: "a", Saturation: &result.Saturation{Runs: []result.SaturationRun{run, run}}}
 		s := &model.Study{Result: &result.Result{}}
 		s.Summary.Findings = []result.Finding{{Code: c.finding, Arm: "a", Run: 1}}
 
@@ -60,7 +60,7 @@ func TestTableOfADescentKeepsTheLastMissAndTheWindow(t *testing.T) {
 }
 
 func TestTitleDoesNotCallAnUnstableKneeSustained(t *testing.T) {
-	arm := &model.Arm{Arm: result.Arm{Saturation: &result.Saturation{SLOP99Us: 50_000}}}
+	arm := &model.Arm{Saturation: &result.Saturation{SLOP99Us: 50_000}}
 	s := &model.Study{Result: &result.Result{}}
 	for failed, want := range map[float64]string{
 		0:    "the cluster sustains 5,000/s with p99 within 50 ms",

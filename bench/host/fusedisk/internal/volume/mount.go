@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/hanwen/go-fuse/v2/fs"
-	"github.com/hanwen/go-fuse/v2/fuse"
 )
 
 // kind is the filesystem type in the mount table, after the prefix "fuse.".
@@ -26,21 +25,19 @@ const cached = time.Hour
 func (v *Volume) Mount(at string) error {
 	remember := cached
 	_, err := fs.Mount(at, &node{v: v}, &fs.Options{
-		EntryTimeout:    &remember,
-		AttrTimeout:     &remember,
-		NegativeTimeout: &remember,
-		NullPermissions: true,
-		MountOptions: fuse.MountOptions{
-			AllowOther:               true,
-			DirectMountStrict:        true,
-			Options:                  []string{"default_permissions"},
-			FsName:                   v.options.Folder,
-			Name:                     kind,
-			MaxWrite:                 1 << 20,
-			DisableXAttrs:            true,
-			ExplicitDataCacheControl: true,
-			DisableReadDirPlus:       true,
-		},
+		EntryTimeout:             &remember,
+		AttrTimeout:              &remember,
+		NegativeTimeout:          &remember,
+		NullPermissions:          true,
+		AllowOther:               true,
+		DirectMountStrict:        true,
+		Options:                  []string{"default_permissions"},
+		FsName:                   v.options.Folder,
+		Name:                     kind,
+		MaxWrite:                 1 << 20,
+		DisableXAttrs:            true,
+		ExplicitDataCacheControl: true,
+		DisableReadDirPlus:       true,
 	})
 
 	return err

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -121,8 +122,8 @@ func (v *Volume) Cut() error {
 
 	v.cut = true
 	var errs []error
-	for i := len(v.journal) - 1; i >= 0; i-- {
-		if undo := v.journal[i].undo; undo != nil {
+	for _, v0 := range slices.Backward(v.journal) {
+		if undo := v0.undo; undo != nil {
 			errs = append(errs, undo())
 		}
 	}

@@ -262,14 +262,15 @@ func change(ratio float64) string {
 
 // Progress returns the status line that is shown after each block of measurements.
 func Progress(v ab.Verdict, elapsed time.Duration) string {
-	line := fmt.Sprintf("block %d, %s", v.Blocks, elapsed.Round(time.Second))
+	var line strings.Builder
+	line.WriteString(fmt.Sprintf("block %d, %s", v.Blocks, elapsed.Round(time.Second)))
 	for _, m := range v.Metrics {
 		if m.Required && m.Outcome != ab.NotAvailable {
-			line += "  " + m.Name + " " + change(m.Ratio)
+			line.WriteString("  " + m.Name + " " + change(m.Ratio))
 			if m.Low > 0 {
-				line += " (" + interval(m) + ")"
+				line.WriteString(" (" + interval(m) + ")")
 			}
 		}
 	}
-	return line
+	return line.String()
 }
