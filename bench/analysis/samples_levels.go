@@ -143,7 +143,7 @@ func (l *lister) addOpenRuns(s *result.Series, f metric.Field, rate int, clientP
 		return
 	}
 	s.Disturbed = float64(undisturbed) < finding.UndisturbedMin*float64(len(s.Samples))
-	for i, x := range s.Samples {
+	for i, x := range s.Samples { // an upper bound leaves no value, so the table then quotes the median run
 		if anyBehind {
 			s.Samples[i] = ofRun(x.Run, x.Whole.AtLeast(result.ByOverload), x.Disturbed)
 		}

@@ -166,7 +166,8 @@ func TestDriverBoundsTheStepsThatReachItsLimit(t *testing.T) {
 	})
 	r.Summary.Findings = []result.Finding{result.NewFinding(finding.DriverLimit, 0, finding.Values{"limit": 1000})}
 
-	for at, want := range map[string]result.Limit{AtRate(100): result.Exact, AtRate(900): result.AtMost, "": result.AtMost} {
+	bounds := map[string]result.Limit{AtRate(100): result.Exact, AtRate(900): result.AtMost, "": result.AtMost}
+	for at, want := range bounds {
 		if got, ok := Tabulate(r).Arms[0].Value(metric.ResponseP50, at); !ok || got.Bound != want {
 			t.Errorf("at %q: got %+v, want the bound %q", at, got, want)
 		}

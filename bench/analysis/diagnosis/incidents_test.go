@@ -203,14 +203,16 @@ func TestDigestKeepsCongestedTimePerLink(t *testing.T) {
 			Series: []telemetry.Series{
 				{Kind: telemetry.Sent, Peer: 2, Marks: stage}, {Kind: telemetry.Sent, Peer: 3, Marks: stage},
 				{Kind: telemetry.Congested, Peer: 2, Marks: []telemetry.Mark{{At: time.Second, Until: 3500 * ms}}},
-			}}},
+			},
+		}},
 	}
 
 	for _, node := range []uint64{2, 3} {
 		o.Journals = append(o.Journals, Journal{
 			Node:   node,
 			Now:    time.Hour,
-			Series: []telemetry.Series{{Kind: telemetry.Received, Marks: stage}}})
+			Series: []telemetry.Series{{Kind: telemetry.Received, Marks: stage}},
+		})
 	}
 
 	if links := Digest(o).Links; len(links) != 2 || links[0].Congested != 1_500_000 || links[1].Congested != 0 {
