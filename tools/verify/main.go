@@ -1,7 +1,6 @@
 package main
 
 import (
-	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -10,10 +9,13 @@ import (
 )
 
 func main() {
-	write := flag.Bool("write", false, "update the claims in the files from the results")
-	flag.Parse()
+	files := os.Args[1:]
+	write := len(files) > 0 && files[0] == "--write"
+	if write {
+		files = files[1:]
+	}
 
-	if err := run(flag.Args(), *write, os.Stdout); err != nil {
+	if err := run(files, write, os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, "verify:", err)
 		os.Exit(1)
 	}
