@@ -483,8 +483,10 @@ func TestRestoredNodeRefusesPeersWithoutClusterID(t *testing.T) {
 	backupPath := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
 	n := startTCPNode(t, restoreTCPConfig(t, 1, freshPeers(t, 1, 2), backupPath, "token"))
 	for _, id := range []raft.NodeID{2, 3} { // an initial voter and a non-member
-		handshake := transport.Handshake{Node: id, Disk: 1, Incarnation: 1, Nonce: 1,
-			Machine: kv.Kind}
+		handshake := transport.Handshake{
+			Node: id, Disk: 1, Incarnation: 1, Nonce: 1,
+			Machine: kv.Kind,
+		}
 		if err := n.admit(handshake); err == nil {
 			t.Errorf("node %d was admitted without a cluster ID", id)
 		}

@@ -200,15 +200,15 @@ func (w *world) state() string {
 	for _, n := range w.nodes {
 		switch {
 		case n.gone:
-			text.WriteString(fmt.Sprintf("%d gone; ", n.ID))
+			fmt.Fprintf(&text, "%d gone; ", n.ID)
 		case !n.Up():
-			text.WriteString(fmt.Sprintf("%d down; ", n.ID))
+			fmt.Fprintf(&text, "%d down; ", n.ID)
 		default:
 			c := n.Core
-			text.WriteString(fmt.Sprintf("%d %v term %d commit %d last %v durable %v applied %d; ", n.ID, c.Role(), c.Term(),
-				c.CommitIndex(), n.Log.Last(), n.Disk.Log.Last(), n.Applied))
+			fmt.Fprintf(&text, "%d %v term %d commit %d last %v durable %v applied %d; ", n.ID, c.Role(), c.Term(),
+				c.CommitIndex(), n.Log.Last(), n.Disk.Log.Last(), n.Applied)
 			if c.Role() == raft.Leader {
-				text.WriteString(fmt.Sprintf("%+v; ", c.Status().Peers))
+				fmt.Fprintf(&text, "%+v; ", c.Status().Peers)
 			}
 		}
 	}

@@ -90,13 +90,13 @@ func loadProgressLine(c loadgen.Counters, leader string) string {
 	}
 
 	var line strings.Builder
-	line.WriteString(fmt.Sprintf("%s%d/s  p50 %s  p99 %s", phase, c.LastPerS, orDash(c.LastP50), orDash(c.LastP99)))
+	fmt.Fprintf(&line, "%s%d/s  p50 %s  p99 %s", phase, c.LastPerS, orDash(c.LastP50), orDash(c.LastP99))
 	for _, other := range []struct {
 		name string
 		n    int64
 	}{{"failed", c.Failed}, {"unknown", c.Unknown}, {"shed", c.Shed}} {
 		if other.n > 0 {
-			line.WriteString(fmt.Sprintf("  %s %d", other.name, other.n))
+			fmt.Fprintf(&line, "  %s %d", other.name, other.n)
 		}
 	}
 

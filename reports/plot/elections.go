@@ -107,10 +107,10 @@ func describeElections(panels [2]ElectionPanel) string {
 			}
 			text.WriteString(l.Label)
 			if low, ok := l.Times.Min(); ok && !math.IsInf(low, 0) {
-				text.WriteString(fmt.Sprintf(" from %.0f ms", low))
+				fmt.Fprintf(&text, " from %.0f ms", low)
 			}
 			if high, ok := l.Times.Max(); ok && !math.IsInf(high, 0) {
-				text.WriteString(fmt.Sprintf(" to %.0f ms", high))
+				fmt.Fprintf(&text, " to %.0f ms", high)
 			}
 		}
 		text.WriteString(". ")

@@ -140,7 +140,7 @@ func describeTimeline(arms []TimelineArm) string {
 				faults++
 			}
 		}
-		text.WriteString(fmt.Sprintf("%s: %d faults. ", arm.Label, faults))
+		fmt.Fprintf(&text, "%s: %d faults. ", arm.Label, faults)
 	}
 	return text.String()
 }

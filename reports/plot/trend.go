@@ -44,7 +44,8 @@ func Trend(name, title, yUnit string, results []string, series []TrendSeries) Fi
 	panel := drawing.Panel{Refs: changeMarks(series, results)}
 	unit := drawing.Plain
 	minor := drawing.Series{
-		Label: "other settings", Tint: drawing.Rule, Glyph: draw.CircleGlyph{}, Radius: 1.5}
+		Label: "other settings", Tint: drawing.Rule, Glyph: draw.CircleGlyph{}, Radius: 1.5,
+	}
 	drawn := 0
 	tints := map[drawing.Tint]int{}
 	for _, one := range series {

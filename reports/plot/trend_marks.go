@@ -32,7 +32,8 @@ func limitLines(series []TrendSeries, results int) (lines []drawing.Series, key 
 	const factorMax = 10 // a higher limit would flatten the values
 	for _, limit := range limits {
 		line := drawing.Series{
-			Label: "limit " + limit.Threshold, Tint: drawing.Danger, Width: 1.25, Dash: []vg.Length{6, 4}}
+			Label: "limit " + limit.Threshold, Tint: drawing.Danger, Width: 1.25, Dash: []vg.Length{6, 4},
+		}
 		if highest > 0 && limit.Value > factorMax*highest {
 			key = append(key, line.With(line.Label+" (far above the chart)"))
 			continue

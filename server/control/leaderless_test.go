@@ -26,8 +26,10 @@ func TestRefusalIsReportedWithoutWaitingForALeader(t *testing.T) {
 		http.Error(w, `{"code": "unauthorized", "error": "wrong token"}`, http.StatusUnauthorized)
 	})
 	follower := serveAt(t, func(w http.ResponseWriter, _ *http.Request) {
-		answer := server.MembersAnswer{Node: 2, Leader: 1, Term: 3,
-			Members: []server.Member{{ID: 1, Admin: refusing}}}
+		answer := server.MembersAnswer{
+			Node: 2, Leader: 1, Term: 3,
+			Members: []server.Member{{ID: 1, Admin: refusing}},
+		}
 		_ = json.NewEncoder(w).Encode(answer)
 	})
 

@@ -61,7 +61,8 @@ func TestCountsAndVerdicts(t *testing.T) {
 }
 
 func TestTruthOmitsTheWaitForAnEarlierReply(t *testing.T) {
-	r := run{dir: t.TempDir(),
+	r := run{
+		dir:    t.TempDir(),
 		driver: builtin,
 		check: func(r *run) {
 			args := r.provideServer("-write 200ms -read 1ms")
@@ -79,7 +80,8 @@ func TestTruthOmitsTheWaitForAnEarlierReply(t *testing.T) {
 			r.keepError(err)
 			_, err = bufio.NewReader(conn).ReadString('v')
 			r.keepError(err)
-		}}
+		},
+	}
 
 	r.execute(t.Context())
 
@@ -148,11 +150,13 @@ func TestOnlyTheP99IsJudgedOnTheMedianRun(t *testing.T) {
 		{exact, [...]float64{0, 1, 0}, [repeats]float64{}, true},
 	} {
 		runs := 0
-		r := run{dir: t.TempDir(),
+		r := run{
+			dir: t.TempDir(),
 			check: repeated(func(one *run) {
 				one.checkAboveHostError("number", c.tolerance, 1000, 1000+c.errors[runs], c.hostErrors[runs])
 				runs++
-			})}
+			}),
+		}
 
 		r.execute(t.Context())
 		if r.err != nil || runs != repeats || r.failed() != c.miss {
@@ -164,13 +168,15 @@ func TestOnlyTheP99IsJudgedOnTheMedianRun(t *testing.T) {
 func TestMinimalClientIsNeverFasterThanTheTruth(t *testing.T) {
 	const requests = 200
 	var latencies []time.Duration
-	r := run{dir: t.TempDir(),
+	r := run{
+		dir: t.TempDir(),
 		check: func(r *run) {
 			address, _ := r.startServer("-read 1ms -write 20ms" + varied)
 			var err error
 			latencies, err = runMinimalClient(address, requests)
 			r.keepError(err)
-		}}
+		},
+	}
 
 	r.execute(t.Context())
 

@@ -24,7 +24,8 @@ func (r *run) measureWithHostErrors(serverFlags string, seconds int, readShare f
 	}
 
 	exited := make(chan struct{})
-	minimal := run{dir: r.path("minimal-client"),
+	minimal := run{
+		dir:    r.path("minimal-client"),
 		driver: builtin,
 		check: func(m *run) {
 			address, _ := m.startServer(serverFlags)
@@ -39,7 +40,8 @@ func (r *run) measureWithHostErrors(serverFlags string, seconds int, readShare f
 			if m.err == nil {
 				host = hostErrorsOf(latencies, truth)
 			}
-		}}
+		},
+	}
 
 	var client sync.WaitGroup
 	client.Go(func() { minimal.execute(r.ctx) })

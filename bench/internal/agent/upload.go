@@ -153,10 +153,11 @@ func (all images) script(dir string) string {
 	var choose strings.Builder
 	choose.WriteString(`case $(echo "$s" | tr A-Z a-z) in `)
 	for _, b := range all {
-		choose.WriteString(fmt.Sprintf(`"%s") h=%s n=%d;; `, strings.Join(systemsOf(b.platform), `"|"`), b.hash[:16], len(b.packed)))
+		fmt.Fprintf(&choose, `"%s") h=%s n=%d;; `,
+			strings.Join(systemsOf(b.platform), `"|"`), b.hash[:16], len(b.packed))
 	}
-	return "exec sh -c '" + scriptStart + scriptFunctions + scriptData + choose.String() + "*) h=;; esac; " + scriptInstalled +
-		scriptPlace + scriptRun + "' sh " + shellescape.Quote(dir)
+	return "exec sh -c '" + scriptStart + scriptFunctions + scriptData + choose.String() + "*) h=;; esac; " +
+		scriptInstalled + scriptPlace + scriptRun + "' sh " + shellescape.Quote(dir)
 }
 
 // systemsOf returns the possible outputs of uname -sm on a platform, in lower case.

@@ -250,8 +250,10 @@ func TestRoundIsLongIfPairNeedsItAndBudgetAllows(t *testing.T) {
 		for _, arm := range e.Arms {
 			arm.Scenario.Load.Rate = 100
 		}
-		pair := result.Pair{From: "a", To: "b",
-			NeedsLongRun: true}
+		pair := result.Pair{
+			From: "a", To: "b",
+			NeedsLongRun: true,
+		}
 		e.lengthen(e.Arms, []result.Pair{pair})
 		operations := 100 * time.Duration(e.Arms[0].ScenarioOfRun().Steady).Seconds()
 		if long := operations > analysis.LongRunOperations; long != want {

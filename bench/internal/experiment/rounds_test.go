@@ -90,8 +90,10 @@ func TestPairedWholeRunsWithTheSameLoadAreAdjacent(t *testing.T) {
 }
 
 func TestImpreciseLatenciesDoNotStarveFaultTrials(t *testing.T) {
-	latency := result.Pair{From: "a", To: "b", Metric: "tail_mean", Imprecise: true,
-		Outcome: "worse"}
+	latency := result.Pair{
+		From: "a", To: "b", Metric: "tail_mean", Imprecise: true,
+		Outcome: "worse",
+	}
 	for _, outageOpen := range []bool{true, false} {
 		e := newBudgetedExperiment(t, time.Hour, nil)
 		outage := latency

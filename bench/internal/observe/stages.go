@@ -247,7 +247,8 @@ func (f followerTraces) sample(t *replica.Trace, p *replica.TracePeer) followerS
 		ReceivedUs: us(received),
 		WritingUs:  us(writing),
 		DurableUs:  us(durable),
-		InFlight:   p.Inflight}
+		InFlight:   p.Inflight,
+	}
 
 	var before step
 	for _, at := range []step{sent, received, writing, durable, acked} {

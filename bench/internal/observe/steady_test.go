@@ -39,13 +39,15 @@ func TestGeneratorHealthIsCheckedPerRun(t *testing.T) {
 func TestSummaryKeepsTheLatencyOfAllOfTheTime(t *testing.T) {
 	const undisturbed = 11 * time.Second
 	for length, onlyBounds := range map[time.Duration]bool{2 * undisturbed: false, 5 * undisturbed: true} {
-		p := SteadyPhase{To: length,
+		p := SteadyPhase{
+			To:      length,
 			Foreign: hostwatch.Spans{{From: undisturbed, To: length}},
 			Ops: OpsOf(benchtest.Ops(0, length, func(e *loadgen.Entry) {
 				if e.Intended >= undisturbed {
 					e.Done += 100 * ms
 				}
-			}))}
+			})),
+		}
 		s := Pool(p.Record(1, nil))
 
 		sum, _ := s.Summary()

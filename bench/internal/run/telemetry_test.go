@@ -46,9 +46,11 @@ func TestDiagnosisKeepsOnlyThePausesThatTheBenchmarkDidNotCause(t *testing.T) {
 
 	var journals []diagnosis.Journal
 	for node := range uint64(2) {
-		j := diagnosis.Journal{Offset: time.Second,
+		j := diagnosis.Journal{
+			Offset: time.Second,
 			Node:   node,
-			Series: []telemetry.Series{{Kind: telemetry.Pause, Marks: []telemetry.Mark{between, own}}}}
+			Series: []telemetry.Series{{Kind: telemetry.Pause, Marks: []telemetry.Mark{between, own}}},
+		}
 		journals = append(journals, j)
 	}
 

@@ -136,7 +136,7 @@ func (p *Probe) Label() string {
 	var label strings.Builder
 	label.WriteString(p.Title)
 	if commit, err := module.PseudoVersionRev("v" + p.Version); err == nil {
-		label.WriteString(fmt.Sprintf(" %.7s", commit))
+		fmt.Fprintf(&label, " %.7s", commit)
 	} else if p.Version != "unknown" {
 		label.WriteString(" " + p.Version)
 	}

@@ -151,13 +151,13 @@ func eventLine(e result.Event, inject int64) string {
 	}
 
 	var line strings.Builder
-	line.WriteString(fmt.Sprintf("%+10.3f  %-5s  %s", float64(e.TimeUs-inject)/1e3, who, e.Kind))
+	fmt.Fprintf(&line, "%+10.3f  %-5s  %s", float64(e.TimeUs-inject)/1e3, who, e.Kind)
 	for _, f := range []struct {
 		name  string
 		value uint64
 	}{{"term", e.Term}, {"leader", e.Leader}, {"index", e.Index}, {"peer", e.Peer}} {
 		if f.value != 0 {
-			line.WriteString(fmt.Sprintf(" %s=%d", f.name, f.value))
+			fmt.Fprintf(&line, " %s=%d", f.name, f.value)
 		}
 	}
 

@@ -29,8 +29,10 @@ func TestFirstArmStaysUnlessAnotherIsConfirmedBetter(t *testing.T) {
 		b := result.TableArm{Name: c.axis + "=b", Status: c.second, Values: values}
 		table := &result.Table{Arms: []result.TableArm{a, b}}
 		for name, outcome := range map[string]stats.Outcome{metric.ResponseP50: c.median, metric.SlowestOf100: c.tail} {
-			ratio := result.Ratio{Metric: name, From: a.Name, To: b.Name,
-				Outcome: string(outcome)}
+			ratio := result.Ratio{
+				Metric: name, From: a.Name, To: b.Name,
+				Outcome: string(outcome),
+			}
 			table.Ratios = append(table.Ratios, ratio)
 		}
 

@@ -47,7 +47,8 @@ func (e *simulated) chapter() layout.Chapter {
 				"rates are not.",
 		},
 
-		Title: "simulated elections"}
+		Title: "simulated elections",
+	}
 
 	for _, a := range e.group(result.ElectionProductScale) {
 		if median, ok := e.value(a, "p50"); ok && a.MaxMs == defaultMaxMs {

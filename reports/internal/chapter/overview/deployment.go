@@ -100,7 +100,8 @@ func tableText(t *table.Table) string {
 // nodeSettings returns the answer that has the settings to paste.
 func nodeSettings(d overview.Deployment, latency Part) page.Answer {
 	e := page.Excerpt{
-		Lead: sentences(d.Advice...)}
+		Lead: sentences(d.Advice...),
+	}
 	switch {
 	case d.NodeFile != "":
 		e.Title = "Add this to the configuration of each node, with its certificates and addresses"

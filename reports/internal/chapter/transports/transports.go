@@ -61,7 +61,8 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		Method:    method(),
 		Limits:    []string{"Loopback has no distance, loss or bandwidth limit."},
 
-		Caveats: layout.Sentences(layout.RankUnfair, bias(s)...)}
+		Caveats: layout.Sentences(layout.RankUnfair, bias(s)...),
+	}
 
 	var trip, stream point
 	if sizes := sizesOf(s, result.ModeEcho); len(sizes) > 0 {

@@ -263,7 +263,7 @@ func change(ratio float64) string {
 // Progress returns the status line that is shown after each block of measurements.
 func Progress(v ab.Verdict, elapsed time.Duration) string {
 	var line strings.Builder
-	line.WriteString(fmt.Sprintf("block %d, %s", v.Blocks, elapsed.Round(time.Second)))
+	fmt.Fprintf(&line, "block %d, %s", v.Blocks, elapsed.Round(time.Second))
 	for _, m := range v.Metrics {
 		if m.Required && m.Outcome != ab.NotAvailable {
 			line.WriteString("  " + m.Name + " " + change(m.Ratio))
