@@ -37,6 +37,10 @@ func (r *Request) Bytes() int64 { return int64(len(r.Op.Key) + len(r.Op.Value) +
 func (r *Request) Served(now time.Duration) {
 	n := r.node
 	n.watchOf(r).served(r.Queued, now)
+	if !n.t.HasFound() {
+		n.t.firstLatency.Store(int64(max(1, now-r.Queued)))
+	}
+
 	if r.Probe {
 		n.endProbe(r, now)
 		n.t.offer(n, now)

@@ -13,7 +13,7 @@ const (
 	recheckInterval = 100 * time.Millisecond // while the leader is responsive
 )
 
-// probeTimeout is the timeout of a probe. A patient probe doubles it up to doublingsMax times.
+// probeTimeout is the minimum timeout of a probe. A patient probe doubles its timeout up to doublingsMax times.
 const (
 	probeTimeout = time.Second
 	doublingsMax = 16
@@ -45,7 +45,7 @@ func (n *Node) probePause(searching bool) (pause time.Duration, due bool) {
 		return recheckInterval, n == n.t.preferred.Load() || n.wanted.Load() || n.doubted.Load()
 	case n.patient.Load():
 		// Before the first leader, the node may be a slow server or another service, which must not be flooded.
-		return overlapInterval, n.t.found.Load()
+		return overlapInterval, n.t.HasFound()
 	default:
 		return probeInterval, true
 	}
@@ -57,7 +57,8 @@ func (n *Node) probe(now time.Duration) {
 	n.probedAt = now
 	n.wanted.Store(false)
 
-	op := &loadgen.Op{Kind: loadgen.Get, Key: []byte(n.t.opts.ProbeKey), Sent: -1, Done: -1, Deadline: now + probeTimeout}
+	timeout := max(probeTimeout, 2*time.Duration(n.t.firstLatency.Load()))
+	op := &loadgen.Op{Kind: loadgen.Get, Key: []byte(n.t.opts.ProbeKey), Sent: -1, Done: -1, Deadline: now + timeout}
 	if n.t.writes.Load() {
 		op.Kind = loadgen.Set
 		op.Value = []byte(ProbeValue)
@@ -65,7 +66,7 @@ func (n *Node) probe(now time.Duration) {
 
 	r := &Request{Op: op, Probe: true, Queued: now, node: n, patient: !n.patient.Swap(true)}
 	if r.patient {
-		op.Deadline = now + probeTimeout<<min(n.timeouts.Load(), doublingsMax)
+		op.Deadline = now + timeout<<min(n.timeouts.Load(), doublingsMax)
 	}
 	if !n.Driver.Send(r) && r.patient {
 		n.patient.Store(false)
@@ -107,7 +108,6 @@ func (t *Tracker) offer(n *Node, now time.Duration) {
 		return
 	}
 
-	t.found.Store(true)
 	if t.opts.Found != nil {
 		t.opts.Found()
 	}

@@ -24,9 +24,10 @@ type Tracker struct {
 	preferred atomic.Pointer[Node]
 	confined  atomic.Bool           // only the preferred node may be the leader, if there is one
 	writes    atomic.Bool           // probes are writes
-	found     atomic.Bool           // a search has found a leader
 	searchErr atomic.Pointer[error] // the latest refusal of a probe in the current search
 	waitingN  atomic.Int64          // len(waiting), readable without mu
+
+	firstLatency atomic.Int64 // of the first request that a node served; 0 until then
 
 	mu           sync.Mutex // held during Driver.Send, so it is acquired before a driver's locks
 	stopped      error      // the error of all further operations
@@ -66,8 +67,8 @@ func (t *Tracker) Start() { t.work.Go(t.track) }
 // Leader returns the node that receives the load, or nil.
 func (t *Tracker) Leader() *Node { return t.leader.Load() }
 
-// HasFound reports whether a search has ever found a leader.
-func (t *Tracker) HasFound() bool { return t.found.Load() }
+// HasFound reports whether any node has served a request.
+func (t *Tracker) HasFound() bool { return t.firstLatency.Load() > 0 }
 
 // Submit starts an operation, as [loadgen.Target] does.
 func (t *Tracker) Submit(op *loadgen.Op, done func(*loadgen.Op)) {

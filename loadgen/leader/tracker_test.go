@@ -199,6 +199,42 @@ func TestSlowFirstLeaderIsFoundWithFewProbes(t *testing.T) {
 	})
 }
 
+// The tracker of a system file's reads gets its first leader from Follow, without a search.
+func TestFirstSearchAfterFollowOverlapsItsProbes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &fakeCluster{Tracker: New(Options{})}
+		first := &fakeNode{roundTrip: ms, behavior: serve}
+		first.Node = c.Add(first)
+		second := &fakeNode{roundTrip: ms}
+		second.Node = c.Add(second)
+		c.Follow(first.Node)
+		c.Start()
+		defer c.Close()
+		c.load(loadgen.Get, 10, 10*ms)
+
+		const election = 300 * ms
+		first.set(nil)
+		time.AfterFunc(election, func() { second.set(serve) })
+		if got := firstAck(c.load(loadgen.Get, 2000, ms)); got > election+15*ms {
+			t.Errorf("got an outage of %v, want about %v", got, election)
+		}
+	})
+}
+
+// A driver may close a connection when a probe on it expires, and lose the patient probe with it.
+func TestNoProbeOfASlowLeaderExpires(t *testing.T) {
+	withCluster(t, 1500*ms, []behavior{serve}, func(t *testing.T, c *fakeCluster) {
+		start := c.opts.Clock.Now()
+		c.nodes[0].Down()
+		for c.Leader() == nil {
+			time.Sleep(ms)
+		}
+		if got := c.opts.Clock.Now() - start; got > 1510*ms {
+			t.Errorf("the search took %v, want one round trip of 1.5 s", got)
+		}
+	})
+}
+
 func TestDoubtedNodeDoesNotReplaceABrieflyStalledLeader(t *testing.T) {
 	withCluster(t, ms, []behavior{serve, redirect}, func(t *testing.T, c *fakeCluster) {
 		c.nodes[0].set(nil)
