@@ -16,7 +16,8 @@
 // long link is no reason for suspicion. Reads and writes are watched separately, because a node without a quorum may
 // still serve reads.
 //
-// Suspicion only starts a search. The load stays with the suspected leader until another node has served a probe.
+// Suspicion only starts a search. The load stays with the suspected leader until another node has served a probe. The
+// search pauses while there is no load.
 //
 // # Search
 //

@@ -22,10 +22,14 @@ const (
 // doubtedAfter replaces Options.SuspectAfter if the leader's successor would be a doubted node.
 const doubtedAfter = time.Second
 
+// idleAfter is how long after the last operation's deadline the search for a suspected leader's successor pauses.
+const idleAfter = time.Second
+
 // search probes the nodes that may replace the leader. It reports whether the leader is unknown or suspected.
 func (t *Tracker) search(nodes []*Node, now time.Duration) (searching bool) {
 	leader := t.leader.Load()
-	searching = leader == nil || leader.overdue(now) > t.opts.SuspectAfter
+	idle := now-time.Duration(t.busyUntil.Load()) > idleAfter // only an operation can end a suspicion
+	searching = leader == nil || (!idle && leader.overdue(now) > t.opts.SuspectAfter)
 
 	for _, n := range nodes {
 		if n == leader || !t.mayUse(n) {

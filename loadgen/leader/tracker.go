@@ -28,6 +28,7 @@ type Tracker struct {
 	waitingN  atomic.Int64          // len(waiting), readable without mu
 
 	firstLatency atomic.Int64 // of the first request that a node served; 0 until then
+	busyUntil    atomic.Int64 // the latest deadline of an operation, up to trackInterval early
 
 	mu           sync.Mutex // held during Driver.Send, so it is acquired before a driver's locks
 	stopped      error      // the error of all further operations
@@ -93,6 +94,9 @@ func (t *Tracker) SubmitTo(n *Node, op *loadgen.Op, done func(*loadgen.Op)) {
 func (t *Tracker) newRequest(op *loadgen.Op, done func(*loadgen.Op)) *Request {
 	if op.Kind.Writes() && !t.writes.Load() {
 		t.writes.Store(true)
+	}
+	if op.Deadline-time.Duration(t.busyUntil.Load()) > trackInterval {
+		t.busyUntil.Store(int64(op.Deadline))
 	}
 	op.Sent = -1
 

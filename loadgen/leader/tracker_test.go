@@ -235,6 +235,26 @@ func TestNoProbeOfASlowLeaderExpires(t *testing.T) {
 	})
 }
 
+// An idle cluster must not take CPU time from the one that is being measured.
+func TestSuspicionEndsWithTheLoad(t *testing.T) {
+	withCluster(t, ms, []behavior{serve, redirect}, func(t *testing.T, c *fakeCluster) {
+		c.nodes[0].set(nil)
+		c.load(loadgen.Set, 1, 0)
+		time.Sleep(2 * time.Second)
+		c.nodes[1].count()
+
+		time.Sleep(time.Second)
+		if _, probes := c.nodes[1].count(); probes != 0 {
+			t.Errorf("the follower got %d probes per second after the last timeout, want none", probes)
+		}
+
+		c.nodes[1].set(serve)
+		if got := firstAck(c.load(loadgen.Set, 50, ms)); got > 15*ms {
+			t.Errorf("the next load reached the successor after %v, want at once", got)
+		}
+	})
+}
+
 func TestDoubtedNodeDoesNotReplaceABrieflyStalledLeader(t *testing.T) {
 	withCluster(t, ms, []behavior{serve, redirect}, func(t *testing.T, c *fakeCluster) {
 		c.nodes[0].set(nil)
