@@ -182,3 +182,18 @@ func TestWrapperIsNotReentrant(t *testing.T) {
 		t.Error("want only the target itself to be reentrant")
 	}
 }
+
+// A primary that was paused or partitioned also accepts writes until it learns of its successor.
+func TestSilentPrimaryIsProbedWhileItsSuccessorServes(t *testing.T) {
+	old := startBlockingServer(t)
+	successor := startServer(t)
+	target := startTarget(t, Options{Addrs: []string{old.Addr()}, Writes: true})
+	awaitIdleConns(t, target, 4)
+	target.Know(successor.Addr())
+
+	target.Submit(newWrite(target, "slow", nil), func(*loadgen.Op) {})
+	poll.Until(t, "the change of the leader", func() bool { return target.Leader() == successor.Addr() })
+
+	before := old.Served()
+	poll.Until(t, "two probes", func() bool { return old.Served() >= before+2 })
+}

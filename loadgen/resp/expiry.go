@@ -34,8 +34,9 @@ func (n *node) Expire(now time.Duration) {
 	}
 }
 
-// Recall implements [leader.Queue].
+// Recall implements [leader.Queue]. A silent leader may return as a second primary, as one that has crashed may.
 func (n *node) Recall(now time.Duration) {
+	n.tracked.SetDoubted(true)
 	for _, c := range n.allConns() {
 		c.reclaimReads(now)
 	}
