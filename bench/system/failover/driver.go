@@ -16,12 +16,16 @@ const startBytesMax = 16 << 10
 // Send implements [leader.Driver]. It needs no goroutine if the connection is a [product.Starter]. Each goroutine
 // handoff can wake a thread, and that would count as the server's latency.
 func (e *endpoint) Send(r *leader.Request) bool {
+	t := e.target
+	if r.Probe && r.Writes() && !t.mayWrite() {
+		return false
+	}
+
 	conn, err := e.begin(r.Op)
 	if err != nil {
 		return false
 	}
 
-	t := e.target
 	if conn.starter == nil || len(r.Op.Value) > startBytesMax {
 		t.workers.run(func() {
 			err := e.do(conn, r.Op)

@@ -53,7 +53,8 @@ type Target struct {
 	batch    connpool.Batch
 	workers  workers
 
-	wrote        atomic.Bool // a write was submitted
+	wrote        atomic.Bool  // a write was submitted
+	awaiting     atomic.Int32 // calls of WaitReady in progress
 	probeCounter atomic.Pointer[func(*loadgen.Op) error]
 
 	routes   atomic.Pointer[routes] // nil without routing
@@ -136,6 +137,9 @@ func (t *Target) failIfFatal(err error) {
 // CountProbes implements [system.Prober].
 func (t *Target) CountProbes(count func(*loadgen.Op) error) { t.probeCounter.Store(&count) }
 
+// mayWrite reports whether a probe may write. A read-only load writes only in WaitReady.
+func (t *Target) mayWrite() bool { return t.wrote.Load() || t.awaiting.Load() > 0 }
+
 func (t *Target) countProbe(op *loadgen.Op) {
 	if count := t.probeCounter.Load(); count != nil {
 		if err := (*count)(op); err != nil {
@@ -159,6 +163,9 @@ func (t *Target) Serving() (product.Node, bool) {
 // WaitReady blocks until a new probe has written, or a [product.Fatal] error occurs. If ctx is done first, the returned
 // error wraps the last failure of each node.
 func (t *Target) WaitReady(ctx context.Context) error {
+	t.awaiting.Add(1)
+	defer t.awaiting.Add(-1)
+
 	tracker := t.trackers[writes]
 	if n := tracker.Leader(); n != nil {
 		n.Down()
@@ -172,6 +179,8 @@ func (t *Target) WaitReady(ctx context.Context) error {
 			return fmt.Errorf("%w: %w", context.Cause(ctx), t.lastErrors())
 		}
 	}
+
+	t.readAtWriter() // the tracker may not have called foundLeader yet
 	return nil
 }
 

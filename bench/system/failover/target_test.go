@@ -245,6 +245,49 @@ func TestReadsContinueWhileAllNodesRefuseWrites(t *testing.T) {
 	})
 }
 
+// countingConn counts the writes that reach a node.
+type countingConn struct {
+	product.Conn
+	writes *atomic.Int64
+}
+
+func (c countingConn) Do(ctx context.Context, op *loadgen.Op) error {
+	if op.Kind.Writes() {
+		c.writes.Add(1)
+	}
+	return c.Conn.Do(ctx, op)
+}
+
+func TestReadOnlyLoadWritesNothingInAFailover(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cluster := &fakeCluster{reply: map[int]func(context.Context) error{1: serveRequest, 2: refuseRequest}}
+		var written atomic.Int64
+		var killed atomic.Bool
+		clk := loadgen.NewClock()
+		target := New([]product.Node{{ID: 1}, {ID: 2}}, func(ctx context.Context, n product.Node) (product.Conn, error) {
+			if n.ID == 1 && killed.Load() {
+				return nil, errors.New("connection refused")
+			}
+			return countingConn{&fakeConn{cluster, n.ID}, &written}, nil
+		}, clk)
+		defer target.Close()
+		if err := target.WaitReady(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Second)
+		written.Store(0)
+
+		killed.Store(true)
+		cluster.setReply(1, func(context.Context) error { return product.Gone(errors.New("closed"), false) })
+		time.AfterFunc(time.Second, func() { cluster.setReply(2, serveRequest) })
+		done := make(chan *loadgen.Op)
+		target.Submit(&loadgen.Op{Kind: loadgen.Get, Deadline: clk.Now() + time.Minute}, func(op *loadgen.Op) { done <- op })
+		if op := <-done; op.Outcome != loadgen.OK || written.Load() != 0 {
+			t.Errorf("got outcome %v and %d writes, want OK and none", op.Outcome, written.Load())
+		}
+	})
+}
+
 // Refused probes take no space, and the others end at the limit.
 func TestProbesAreCounted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
