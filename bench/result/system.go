@@ -21,7 +21,7 @@ type System struct {
 	Tuning     []string `json:"tuning,omitempty"`
 	FlushBytes int64    `json:"flush_bytes,omitempty"`
 	EntryBytes int      `json:"entry_bytes,omitempty"` // what an entry takes in that buffer in addition to its value
-	// Routing names the nodes that received the load: leader, follower, all, any (the first node that serves a probe),
+	// Routing names the nodes that received the load: leader, follower, all, any (whichever node served first),
 	// endpoint, or pinned (every node, without failover, in a safety search).
 	// It is empty if the result does not record it.
 	Routing string `json:"routing,omitempty"`

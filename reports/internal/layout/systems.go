@@ -46,7 +46,7 @@ func systemFacts(s *model.Study) []page.Fact {
 					"leader":   "to the leader",
 					"follower": "to the followers in turn",
 					"all":      "to all nodes in turn",
-					"any":      "to the first node that serves a probe, which may be a follower",
+					"any":      "to any node that served, which may be a follower",
 					"pinned":   "to every node, without failover",
 					"endpoint": "to one endpoint, which may use a follower",
 				}[o.Routing], o.Routing)
