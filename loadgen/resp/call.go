@@ -55,6 +55,9 @@ func (n *node) answered(c *call, reply redcon.RESP, now time.Duration) {
 		c.Op.Redirects++
 		c.Redirected(to, err, now)
 	case leaderless:
+		n.tracked.SetDoubted(false)
+		c.Redirected(nil, err, now)
+	case loading:
 		c.Redirected(nil, err, now)
 	case tryAgain:
 		c.Deferred(err, now)

@@ -14,7 +14,8 @@ type verdict uint8
 const (
 	served     verdict = iota // succeeded
 	moved                     // not applied: another node is the leader
-	leaderless                // not applied: there is no leader, or this node is not ready
+	leaderless                // not applied: the node knows that there is no leader
+	loading                   // not applied: the node is not ready, and may then consider itself the leader
 	tryAgain                  // not applied: temporarily unavailable
 	readOnly                  // not applied: the node is a replica, and the reply has no master address
 	denied                    // not applied: authentication is missing or failed
@@ -32,8 +33,10 @@ func classify(reply redcon.RESP) verdict {
 	switch string(code) {
 	case "MOVED":
 		return moved
-	case "CLUSTERDOWN", "LOADING", "MASTERDOWN":
+	case "CLUSTERDOWN", "MASTERDOWN":
 		return leaderless
+	case "LOADING":
+		return loading
 	case "READONLY":
 		return readOnly
 	case "NOAUTH", "WRONGPASS":

@@ -141,7 +141,16 @@ func TestRestartedPrimaryIsProbedWhileItsSuccessorServes(t *testing.T) {
 	}
 	defer restarted.Close()
 
-	poll.Until(t, "two probes", func() bool { return restarted.Served() >= 2 })
+	var refusals atomic.Int64
+	restarted.Answer(func(resptest.Request) []byte {
+		refusals.Add(1)
+		return []byte("-LOADING\r\n")
+	})
+	poll.Until(t, "two probes while it loads its data", func() bool { return refusals.Load() >= 2 })
+
+	restarted.Answer(nil)
+	before := restarted.Served()
+	poll.Until(t, "two further probes", func() bool { return restarted.Served() >= before+2 })
 	if got := target.Leader(); got != successor.Addr() {
 		t.Errorf("got leader %s, want %s", got, successor.Addr())
 	}
