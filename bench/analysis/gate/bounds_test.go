@@ -130,3 +130,32 @@ func TestNumberThatIsOpenOnBothSidesHasNoValue(t *testing.T) {
 		t.Errorf("got %+v, want no value", r)
 	}
 }
+
+// Under a sparse load, each outage is known only within a range. A decided limit must still show a number.
+func TestLimitBetweenTwoRangesHasTheBoundThatDecidesIt(t *testing.T) {
+	outagesUpTo := func(us float64) *result.Series {
+		s := &result.Series{Metric: metric.Outage}
+		for i := range 14 {
+			r := result.Exactly(us+float64(i)/1000).DownTo(0.8*us, result.BySparseLoad)
+			s.Samples = append(s.Samples, result.Sample{Run: i + 1, Whole: r, Undisturbed: r})
+		}
+		return s
+	}
+
+	for _, want := range []struct {
+		newUs   float64
+		outcome result.GateOutcome
+		bound   result.Limit
+		value   float64
+	}{
+		{4000, result.GateFailed, result.AtLeast, 3200.0/1000 - 1},
+		{400, result.GatePassed, result.AtMost, 400.0/800 - 1},
+		{1000, result.GateInconclusive, result.Exact, 0},
+	} {
+		got := gate.Pair{Base: outagesUpTo(1000), New: outagesUpTo(want.newUs)}.Check(0.1, stats.Rule{})
+		hasValue := got.Value != nil && math.Abs(*got.Value-want.value) < 0.001
+		if got.Outcome != want.outcome || got.Bound != want.bound || hasValue != (want.bound != result.Exact) {
+			t.Errorf("got %q, want %+v", got.Check, want)
+		}
+	}
+}

@@ -158,14 +158,10 @@ func (s Sides) check(limit float64, rule stats.Rule) Regression {
 		Outcome: outcomeOf(test), Limit: limit, Unit: metric.Fraction,
 		Interval: stats.Rule{}.Compare(s.Base.Group, s.New.Group),
 	}
-	bound, bounded := s.New.Typical.Bound().Over(s.Base.Typical.Bound())
+	numerator, denominator := s.New.Typical, s.Base.Typical
 	if s.metric.HigherIsBetter {
 		r.Interval = stats.Rule{}.Compare(s.New.Group, s.Base.Group)
-		bound, bounded = s.Base.Typical.Bound().Over(s.New.Typical.Bound())
-	}
-	if bounded && !math.IsNaN(r.Interval.Ratio) {
-		r.Value = new(r.Interval.Ratio - 1)
-		r.Bound = bound
+		numerator, denominator = denominator, numerator
 	}
 	if test.MoreRuns > 0 {
 		r.Needed = s.Size() + test.MoreRuns
@@ -195,7 +191,32 @@ func (s Sides) check(limit float64, rule stats.Rule) Regression {
 		r.Outcome = result.GateInconclusive
 		r.Note = "a value is " + onlyBound(s.Cause())
 	}
+
+	r.setValue(numerator, denominator)
 	return r
+}
+
+// setValue sets the share by which the new side is worse. If the true ratio can lie on either side of the measured one,
+// the value is the bound that has decided the outcome, or nil if there is none.
+func (r *Regression) setValue(numerator, denominator result.Reading) {
+	ratio := r.Interval.Ratio
+	bound, bounded := numerator.Bound().Over(denominator.Bound())
+	switch {
+	case bounded:
+	case r.Outcome == result.GateFailed:
+		ratio *= (numerator.Low / numerator.Value) / (denominator.High / denominator.Value)
+		bound = result.AtLeast
+	case r.Outcome == result.GatePassed:
+		ratio *= (numerator.High / numerator.Value) / (denominator.Low / denominator.Value)
+		bound = result.AtMost
+	default:
+		return
+	}
+
+	if !math.IsNaN(ratio) && !math.IsInf(ratio, 0) {
+		r.Value = new(ratio - 1)
+		r.Bound = bound
+	}
 }
 
 // Cause returns why the runs of either side are only bounds, or "".
