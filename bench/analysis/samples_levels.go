@@ -130,6 +130,9 @@ func (l *lister) addOpenRuns(s *result.Series, f metric.Field, rate int, clientP
 		p := &points[rate]
 		behind := fellBehind(p, clientPort)
 		anyBehind = anyBehind || behind
+		if !p.Valid() && !behind { // the omitted run may have been the slowest
+			s.Flattered = string(finding.GeneratorLate)
+		}
 		if r := l.readOpen(f, p, clientPort); r.Known() && (p.Valid() || behind) {
 			s.Samples = append(s.Samples, ofRun(i+1, r, p.Disturbed))
 			if !p.Disturbed {

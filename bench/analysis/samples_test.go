@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
@@ -100,6 +101,27 @@ func TestEveryRateOfAnOpenLoopHasRatiosThatWidenNoOther(t *testing.T) {
 	}
 	if without := Tabulate(r); *without.Ratios[0].High != *with.Ratios[0].High {
 		t.Errorf("the open loop widened %+v to %+v", without.Ratios[0], with.Ratios[0])
+	}
+}
+
+func TestOpenLoopWithAnOmittedRunPassesNoLimit(t *testing.T) {
+	arm := func(name string, lastHeld int) result.Arm {
+		a := result.Arm{Name: name}
+		for _, held := range []int{1, 1, 1, 1, lastHeld} {
+			point := result.OpenPoint{OfferedPerS: 10, AchievedPerS: 10, P50Us: 100, Runs: 1, Held: held}
+			a.OpenRuns = append(a.OpenRuns, []result.OpenPoint{point})
+		}
+		a.Open = result.OpenMedians(a.OpenRuns)
+		return a
+	}
+
+	for lastHeld, want := range []result.GateOutcome{result.GateInconclusive, result.GatePassed} {
+		table := Tabulate(resultOf(arm("v=a", 1), arm("v=b", lastHeld)))
+		base, _ := table.Arms[0].Value(metric.ResponseP50, FixedRate)
+		fresh, _ := table.Arms[1].Value(metric.ResponseP50, FixedRate)
+		if got := (gate.Pair{Base: base.Series, New: fresh.Series}).Check(0.25, stats.Rule{}); got.Outcome != want {
+			t.Errorf("got %+v, want the outcome %s", got, want)
+		}
 	}
 }
 

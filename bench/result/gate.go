@@ -82,12 +82,12 @@ func (c Check) String() string {
 	outcome := string(c.Outcome)
 	switch {
 	case c.Second != "" && c.Value != nil:
-		outcome = fmt.Sprintf("%s, but %s: %s with %s", c.text(*c.Value, c.Bound), c.Second, outcome,
-			c.text(c.SecondValue, c.SecondBound))
+		outcome = fmt.Sprintf("%s, but %s: %s with %s", c.Bound.Text(*c.Value, c.Unit), c.Second, outcome,
+			c.SecondBound.Text(c.SecondValue, c.Unit))
 	case c.Second != "":
-		outcome = fmt.Sprintf("%s: %s with %s", c.Second, outcome, c.text(c.SecondValue, c.SecondBound))
+		outcome = fmt.Sprintf("%s: %s with %s", c.Second, outcome, c.SecondBound.Text(c.SecondValue, c.Unit))
 	case c.Value != nil:
-		outcome += " with " + c.text(*c.Value, c.Bound)
+		outcome += " with " + c.Bound.Text(*c.Value, c.Unit)
 	}
 	if c.Note != "" {
 		outcome += " (" + c.Note + ")"
@@ -95,10 +95,10 @@ func (c Check) String() string {
 	return strings.Join(append(fields, outcome), ": ")
 }
 
-// text formats one of the check's numbers.
-func (c Check) text(x float64, bound Limit) string {
-	text := AsLimit(x, c.Unit)
-	switch bound {
+// Text formats a number with this bound, such as "at most 5ms".
+func (l Limit) Text(x float64, unit metric.Unit) string {
+	text := AsLimit(x, unit)
+	switch l {
 	case AtLeast:
 		return "at least " + text
 	case AtMost:

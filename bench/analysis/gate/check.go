@@ -188,7 +188,8 @@ func (t Threshold) judge(x result.Sample, s *result.Series) (outcome result.Gate
 	case whole == result.GateInconclusive:
 		note = onlyBound(x.Whole.Cause)
 	case undisturbed != result.GateInconclusive:
-		note = fmt.Sprintf("%s with %s in the undisturbed time", undisturbed, result.AsLimit(x.Undisturbed.Value, s.Unit))
+		value := x.Undisturbed.Bound().Text(x.Undisturbed.Value, s.Unit)
+		note = fmt.Sprintf("%s with %s in the undisturbed time", undisturbed, value)
 	default:
 		note = onlyBound(result.ByBusyHost)
 	}

@@ -117,7 +117,7 @@ func (p Pair) Check(limit float64, rule stats.Rule) Regression {
 		found.Note = "a value is " + onlyBound(result.ByBusyHost)
 	case found.Outcome != undisturbed.Outcome && undisturbed.Value != nil:
 		found.Note = fmt.Sprintf("it depends on time in which the host was busy: %s over all of the time, but %s with %s "+
-			"without that", found.Outcome, undisturbed.Outcome, result.AsLimit(*undisturbed.Value, metric.Fraction))
+			"without that", found.Outcome, undisturbed.Outcome, undisturbed.Bound.Text(*undisturbed.Value, metric.Fraction))
 	}
 
 	found.Outcome = outcome
