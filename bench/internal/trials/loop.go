@@ -209,10 +209,17 @@ func (r *trials) afterFault(ctx context.Context, f fault.Fault, t *trialRecord) 
 	}
 
 	t.end = r.Clock.Now()
-	if leader, ok := sut.LeaderOf(r.Look(ctx)); ok && t.silent {
-		t.seen = int(leader.Term - t.term)
+	if leader, ok := sut.LeaderOf(r.Look(ctx)); ok {
+		t.countLeaderChanges(leader)
 	}
 	return nil
+}
+
+// countLeaderChanges records the leader changes since the fault, if the nodes do not report them as events.
+func (t *trialRecord) countLeaderChanges(leader sut.NodeStatus) {
+	if t.silent {
+		t.seen = int(leader.Term - t.term)
+	}
 }
 
 // settle waits until the cluster is healthy, and then for the given delay. It returns the term after the delay, because
@@ -273,6 +280,7 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 			answered, _ := await.Until(ctx, await.Every, func() bool { return r.Recent.ServedSince(asked) })
 			if answered && !t.inTurn {
 				t.newLeader = leader.Node
+				t.countLeaderChanges(leader) // the query at the end of the trial may fail
 			}
 			return answered
 		})

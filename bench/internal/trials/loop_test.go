@@ -195,3 +195,24 @@ func TestTrialDoesNotWaitAfterAPreload(t *testing.T) {
 		t.Error("all operations have completed, but some count as in flight")
 	}
 }
+
+// The query at the end of a trial finds no leader if the benchmark is interrupted, or if the servers answer too late.
+func TestLeaderChangeCountsAsSoonAsItIsSeen(t *testing.T) {
+	s := fixedSystem{statuses: []sut.NodeStatus{{Node: 3, Leads: true, Term: 2}}}
+	threeNodes := scenario.Scenario{Nodes: 3}
+	threeNodes.Trial.Recover = scenario.Duration(time.Minute)
+	clk := clock.New()
+	r := &trials{Run: &run.Run{
+		Cluster:  sut.New(s, threeNodes, clk),
+		Clock:    clk,
+		Progress: &experiment.Progress{},
+		Recent:   &observe.Recent{},
+		Scenario: threeNodes,
+	}}
+	r.Recent.Record(&loadgen.Op{Kind: loadgen.Set, Outcome: loadgen.OK, Done: clk.Now() + time.Hour})
+
+	trial := trialRecord{kind: faultkind.LeaderKill, node: 1, term: 1, silent: true}
+	if err := r.watch(t.Context(), &trial); err != nil || trial.newLeader != 3 || trial.seen != 1 {
+		t.Errorf("got leader %d, %d leader changes and error %v, want leader 3 and 1 change", trial.newLeader, trial.seen, err)
+	}
+}
