@@ -45,6 +45,7 @@ files:
         callbacks: {on_start: python3 move_etcd_leader.py, on_role_change: python3 move_etcd_leader.py}
         parameters:
           unix_socket_directories: ""
+          min_dynamic_shared_memory: 8MB # otherwise, a killed server leaves its statistics in /dev/shm
           fsync: "{{if durability == "none"}}off{{else}}on{{end}}"
         pg_hba:
           - host postgres raftmark all trust

@@ -29,8 +29,9 @@ files:
       server.{{id}}={{listen}}:{{quorum.port}}:{{election.port}}
       {{others}}server.{{id}}={{host}}:{{quorum.port}}:{{election.port}}
       {{end}}
+# Without PerfDisableSharedMem, a killed JVM leaves a file in /tmp.
 start: >
-  java -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dorg.slf4j.simpleLogger.showDateTime=true
+  java -XX:+PerfDisableSharedMem -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dorg.slf4j.simpleLogger.showDateTime=true
   -cp {{classpath}} org.apache.zookeeper.server.quorum.QuorumPeerMain ./zoo.cfg
 client: raftmark-peers client zookeeper
 cas: {message: cas}
