@@ -78,6 +78,8 @@ files:
       export RABBITMQ_CONF_ENV_FILE="$PWD/none" RABBITMQ_ADVANCED_CONFIG_FILE="$PWD/none.config"
       export RABBITMQ_ENABLED_PLUGINS_FILE="$PWD/plugins" RABBITMQ_MNESIA_BASE="$PWD/mnesia"
       export RABBITMQ_LOG_BASE="$PWD/log" RABBITMQ_LOGS=-
+      # By default, each node pins its first and busiest scheduler to the same core, which nodes on one host would share.
+      export RABBITMQ_SCHEDULER_BIND_TYPE=u
       # The program on PATH can be a link to a wrapper that switches the user. The real script is next to its target.
       exec "$(dirname "$(readlink -f "$(command -v rabbitmq-server)")")/rabbitmq-server" \
         -erl_epmd_port {{first.erlang.port}} -kernel inet_dist_use_interface "{$(echo "$own" | tr . ,)}" \
