@@ -232,3 +232,22 @@ func TestConfiguredUserOwnsFilesAndRunsInit(t *testing.T) {
 		}
 	}
 }
+
+func TestPatroniLeavesLoopbackOnlyByConsent(t *testing.T) {
+	text := strings.Replace(string(must(Load("patroni"))(t).Text()), "\nuser: postgres", "\n", 1)
+	for _, c := range []struct {
+		host, network string
+		starts        bool
+	}{{"127.0.0.1", "untrusted", true}, {"192.0.2.1", "untrusted", false}, {"192.0.2.1", "trusted", true}} {
+		var nodes []product.Node
+		for id := 1; id <= 3; id++ {
+			nodes = append(nodes, product.Node{ID: id, Dir: t.TempDir(), Host: c.host, Ports: []int{1, 2, 3, 4}})
+		}
+
+		patroni := must(parse(t, text).Product(map[string]string{"network": c.network}))(t)
+		_, err := must(patroni.New(product.Place{Nodes: nodes}))(t).Commands(nodes[0])
+		if (err == nil) != c.starts || (err != nil && !strings.Contains(err.Error(), "--set network=trusted")) {
+			t.Errorf("%+v: got the error %v", c, err)
+		}
+	}
+}

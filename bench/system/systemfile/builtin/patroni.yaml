@@ -14,6 +14,8 @@ vars: # There is no election_timeout: Patroni's minimum is 20 s, which shortest 
   timeouts: {default: shipped, one_of: [shipped, shortest]}
   # shipped replicates asynchronously. none is hardened without fsync.
   durability: {default: hardened, one_of: [hardened, shipped, none]}
+  # etcd has no password, and its clients can make PostgreSQL run programs. So it leaves loopback only by consent.
+  network: {default: untrusted, one_of: [untrusted, trusted]}
 promise: >
   {{if durability == "hardened"}}synced to the disks of the primary and one synchronous standby
   {{else if durability == "shipped"}}synced to the primary's disk; replication is asynchronous
@@ -97,6 +99,9 @@ start: >
   --listen-peer-urls http://{{etcd_peer.listen}} --initial-advertise-peer-urls http://{{etcd_peer}}
   --initial-cluster {{each ","}}{{node}}=http://{{etcd_peer}}{{end}}
   {{if nodes < 2 and durability != "shipped"}}{{fail "synchronous replication needs at least 2 nodes"}}{{end}}
+  {{if network != "trusted" and not listen matches '^(127[.]|::1$)'}}
+  {{fail "anyone who can reach etcd's port can run programs on this host; to accept that, add --set network=trusted"}}
+  {{end}}
 sidecars: [sh start.sh]
 client: raftmark-peers client postgres --user raftmark
 cas: {message: cas}
