@@ -18,6 +18,7 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
@@ -234,18 +235,30 @@ func TestConfiguredUserOwnsFilesAndRunsInit(t *testing.T) {
 }
 
 func TestPatroniLeavesLoopbackOnlyByConsent(t *testing.T) {
-	text := strings.Replace(string(must(Load("patroni"))(t).Text()), "\nuser: postgres", "\n", 1)
+	patroni := string(must(Load("patroni"))(t).Text())
+	section := func(key string) string { // the whole file needs the server
+		return regexp.MustCompile(`(?m)^` + key + `:.*\n(  .*\n)*`).FindString(patroni)
+	}
+	f := parse(t, fileHeader+httpKVSpec+section("vars")+section("ports")+section("start"))
+
 	for _, c := range []struct {
-		host, network string
-		starts        bool
-	}{{"127.0.0.1", "untrusted", true}, {"192.0.2.1", "untrusted", false}, {"192.0.2.1", "trusted", true}} {
+		host   string
+		vars   map[string]string
+		starts bool
+	}{
+		{"127.0.0.1", nil, true},
+		{"192.0.2.1", nil, false},
+		{"192.0.2.1", map[string]string{"network": "trusted"}, true},
+	} {
 		var nodes []product.Node
 		for id := 1; id <= 3; id++ {
 			nodes = append(nodes, product.Node{ID: id, Dir: t.TempDir(), Host: c.host, Ports: []int{1, 2, 3, 4}})
 		}
 
-		patroni := must(parse(t, text).Product(map[string]string{"network": c.network}))(t)
-		_, err := must(patroni.New(product.Place{Nodes: nodes}))(t).Commands(nodes[0])
+		cluster, err := must(f.Product(c.vars))(t).New(product.Place{Nodes: nodes})
+		if err == nil {
+			_, err = cluster.Commands(nodes[0])
+		}
 		if (err == nil) != c.starts || (err != nil && !strings.Contains(err.Error(), "--set network=trusted")) {
 			t.Errorf("%+v: got the error %v", c, err)
 		}
