@@ -16,9 +16,6 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-//go:fix inline
-func ptr(v float64) *float64 { return new(v) }
-
 // comparedRuns is what a comparison takes from a series.
 type comparedRuns struct {
 	Key
@@ -49,7 +46,7 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 		want []comparedRuns
 	}{
 		"steady load with one run and too few samples for a p99": {
-			arm:  result.Arm{Steady: &result.Steady{AchievedPerS: 100, ResponseUs: result.Quantiles{P50: ptr(5)}}},
+			arm:  result.Arm{Steady: &result.Steady{AchievedPerS: 100, ResponseUs: result.Quantiles{P50: new(5.0)}}},
 			want: []comparedRuns{metricOf(metric.ResponseP50, "", 5)},
 		},
 		"closed loop": {
@@ -61,7 +58,7 @@ func TestMetricsOfEachExperimentKind(t *testing.T) {
 			arm: result.Arm{Saturation: &result.Saturation{
 				Step: 1.2,
 				Runs: []result.SaturationRun{
-					{KneePerS: ptr(500), Bound: result.BoundGenerator}, {Bound: result.BoundSystem},
+					{KneePerS: new(500.0), Bound: result.BoundGenerator}, {Bound: result.BoundSystem},
 				},
 			}},
 			want: []comparedRuns{{
@@ -195,7 +192,7 @@ func TestOversizedMatrixIsNotAnalyzed(t *testing.T) {
 		for i := range arms {
 			r.Summary.Arms = append(r.Summary.Arms, result.Arm{
 				Name:   fmt.Sprint("a=", i),
-				Steady: &result.Steady{ResponseUs: result.Quantiles{P50: ptr(5)}},
+				Steady: &result.Steady{ResponseUs: result.Quantiles{P50: new(5.0)}},
 			})
 		}
 		if effects, _ := Effects(&r); (len(effects) > 0) != (arms == sizeMax) {
