@@ -132,7 +132,7 @@ func TestLoadCountsTheErrorsThatTheServerCounts(t *testing.T) {
 		address, writes, refused := refusingServer(t)
 		code, stdout, stderr := runInProcess(t.Context(), "load", "--targets", address, "-q", "-c", "2", "-d", "500ms",
 			"-w", "0", "--read-share", "0", "--threshold", "errors<"+c.limit)
-		counts := fmt.Sprintf("(%d of %d operations)", refused.Load(), writes.Load())
+		counts := fmt.Sprintf("(%d of %d operations without faults)", refused.Load(), writes.Load())
 		if code != c.code || !containsWrapped(stdout, counts) || !containsWrapped(stdout, c.word+" with") {
 			t.Errorf("got exit code %d, want %d with %s and %s\n%s%s", code, c.code, c.word, counts, stdout, stderr)
 		}

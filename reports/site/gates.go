@@ -101,7 +101,8 @@ func (s *pages) leadWithGates(d *page.Document, all []measurement) {
 		}
 		if missed := s.unmet(group[1:]); len(missed) > 0 {
 			earlier = append(earlier, missed...)
-			sentence += fmt.Sprintf(" %d of the %d before it did not pass.", len(missed), len(group)-1)
+			sentence += fmt.Sprintf(" Earlier, %d of %s did not pass.", len(missed),
+				format.Plural(len(group)-1, "result"))
 		}
 
 		if g != nil {

@@ -61,7 +61,7 @@ func TestIndexLeadsWithTheThresholdsOfRecentResults(t *testing.T) {
 
 	night(2, gated(91))
 	top, _, _ = splitIndex(t, siteDir)
-	reporttest.Contains(t, top, "met its thresholds. 1 of the 2 before it did not pass.", "91 MiB",
+	reporttest.Contains(t, top, "met its thresholds. Earlier, 1 of 2 results did not pass.", "91 MiB",
 		`href="n1/report/index.html"`, "25% above the limit", "!<details", "!n0/")
 
 	night(3, resulttest.Options{})

@@ -116,6 +116,7 @@ func (c *Comparison) driftSentences() []string {
 			"A limit that passes assumes that there was no drift"
 	}
 
-	return []string{text + ".", "The intervals include the drift, which more runs do not reduce. For a paired " +
+	return []string{text + ".", "The table's intervals include the drift, which more runs do not reduce. " +
+		"The percentages of a limit do not include it. For a paired " +
 		"comparison, use `raftmark ab` (builds) or `raftmark bench -L` (settings)."}
 }

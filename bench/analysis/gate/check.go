@@ -99,6 +99,9 @@ func (t Threshold) checkArm(arm result.TableArm) (checks []result.Check) {
 				Withhold(&c, fmt.Sprintf("a pass needs %.0f operations", t.OperationsNeeded()))
 			}
 			counts := fmt.Sprintf("%d of %d operations", s.Errors.Errors, s.Errors.Operations)
+			if s.Thresholds == result.AnyThreshold { // a fault's errors need a threshold that names it
+				counts += " without faults"
+			}
 			c.Note = strings.TrimSuffix(counts+"; "+c.Note, "; ")
 		}
 		checks = append(checks, c)
