@@ -64,7 +64,7 @@ type recorder struct {
 	// failure records the first I/O error on the file. That error stops the node, because the same disk holds its data.
 	failure *storage.Failure
 
-	mu      sync.Mutex // prevents a send on the closed queue
+	mu      sync.Mutex // prevents a send on the closed queue, and keeps the events in the order of their times
 	closed  bool
 	queue   chan EventRecord
 	done    chan struct{}
@@ -110,10 +110,11 @@ func (r *recorder) observe(e replica.Event) {
 
 // record adds time and node to e and queues it; it never blocks.
 func (r *recorder) record(e EventRecord) {
-	e.TimeNs = r.clock.Now().Nanoseconds()
-	e.Node = r.node
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
+	e.TimeNs = r.clock.Now().Nanoseconds()
+	e.Node = r.node
 	if r.closed {
 		r.dropped.Add(1)
 		return
