@@ -213,6 +213,7 @@ func TestLeaderChangeCountsAsSoonAsItIsSeen(t *testing.T) {
 
 	trial := trialRecord{kind: faultkind.LeaderKill, node: 1, term: 1, silent: true}
 	if err := r.watch(t.Context(), &trial); err != nil || trial.newLeader != 3 || trial.seen != 1 {
-		t.Errorf("got leader %d, %d leader changes and error %v, want leader 3 and 1 change", trial.newLeader, trial.seen, err)
+		t.Errorf("got leader %d, %d leader changes and error %v, want leader 3 and 1 change",
+			trial.newLeader, trial.seen, err)
 	}
 }
