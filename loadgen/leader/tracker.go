@@ -100,8 +100,9 @@ func (t *Tracker) newRequest(op *loadgen.Op, done func(*loadgen.Op)) *Request {
 	}
 	op.Sent = -1
 
-	r, _ := t.requests.Get().(*Request)
-	*r = Request{Op: op, done: done}
+	r, _ := t.requests.Get().(*Request) // end has cleared it
+	r.Op = op
+	r.done = done
 	return r
 }
 

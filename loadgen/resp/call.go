@@ -12,22 +12,31 @@ import (
 // call is an operation in progress, or a probe.
 type call = leader.Request
 
+// The beginning of each request, up to its first argument. Formatting it per operation would lower the highest rate.
+const (
+	getHead  = "*2\r\n$3\r\nGET\r\n"
+	setHead  = "*3\r\n$3\r\nSET\r\n"
+	delHead  = "*2\r\n$3\r\nDEL\r\n"
+	incrHead = "*2\r\n$4\r\nINCR\r\n"
+	casHead  = "*4\r\n$3\r\nCAS\r\n"
+)
+
 // appendRequest encodes a call. A probe that writes is a DEL, which takes no space.
 func appendRequest(b []byte, c *call) []byte {
 	switch op := c.Op; {
 	case op.Kind == loadgen.Set && c.Probe:
-		return redcon.AppendBulk(appendCommand(b, "DEL", 1), op.Key)
+		return redcon.AppendBulk(append(b, delHead...), op.Key)
 	case op.Kind == loadgen.Set:
-		b = redcon.AppendBulk(appendCommand(b, "SET", 2), op.Key)
+		b = redcon.AppendBulk(append(b, setHead...), op.Key)
 		return redcon.AppendBulk(b, op.Value)
 	case op.Kind == loadgen.Incr:
-		return redcon.AppendBulk(appendCommand(b, "INCR", 1), op.Key)
+		return redcon.AppendBulk(append(b, incrHead...), op.Key)
 	case op.Kind == loadgen.CAS:
-		b = redcon.AppendBulk(appendCommand(b, "CAS", 3), op.Key)
+		b = redcon.AppendBulk(append(b, casHead...), op.Key)
 		b = redcon.AppendBulk(b, op.Old)
 		return redcon.AppendBulk(b, op.Value)
 	default:
-		return redcon.AppendBulk(appendCommand(b, "GET", 1), op.Key)
+		return redcon.AppendBulk(append(b, getHead...), op.Key)
 	}
 }
 
