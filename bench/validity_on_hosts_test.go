@@ -44,7 +44,7 @@ var rulesOnHosts = map[evidence][]string{
 		finding.OutageCorrected, finding.OutageCorrectedBound, finding.OutageCoarse, finding.OutageUnobserved,
 		finding.RecoveryUnknown, finding.RecoveryHeld, finding.SearchNotSettled, finding.SearchStopped,
 		finding.MeasuredAgain, finding.DurabilityNone, finding.DurabilityMem, finding.Interrupted, finding.Unfinished,
-		finding.RoundsKept, finding.EndedEarly, finding.NothingMeasured, finding.Other,
+		finding.RoundsKept, finding.EndedEarly, finding.NothingMeasured, finding.Other, finding.TrialStalled,
 	},
 	onLoadHost: {
 		finding.GeneratorLate, finding.LatencyInflated, finding.ClockStep, finding.Suspended, finding.ClientLimit,

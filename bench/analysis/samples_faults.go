@@ -111,9 +111,12 @@ func (l *lister) readTrials(fault *result.FaultSummary, f metric.Field, trials [
 // boundedByFault applies the bounds that concern all trials of a kind.
 func (l *lister) boundedByFault(fault *result.FaultSummary, f metric.Field, r result.Reading) result.Reading {
 	ofKind := func(about result.Finding) bool { return about.Values[finding.Fault] == fault.Kind }
+	isOutage := f.Name == metric.Outage || f.Name == metric.ReadOutage
 	switch {
 	case f.Name == metric.Outage && fault.OutageLowerBound:
 		return r.AtLeast(result.ByOldOutage)
+	case isOutage && slices.ContainsFunc(l.trialsOf(fault.Kind), result.Trial.OutageMayBeStall):
+		return r.AtMost(result.ByOldStall)
 	case f.Name == metric.LatencyDebt && l.has(finding.NotRecovered, ofKind):
 		return r.AtLeast(result.ByNoRecovery)
 	default:

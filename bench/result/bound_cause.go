@@ -15,6 +15,7 @@ const (
 	ByNoFailover  BoundCause = "no-failover"
 	ByNoRecovery  BoundCause = "no-recovery"
 	ByOldOutage   BoundCause = "old-outage"
+	ByOldStall    BoundCause = "old-stall"
 	BySearchEnd   BoundCause = "search-end"
 	ByFlatCurve   BoundCause = "flat-curve"
 )
@@ -42,6 +43,8 @@ func (c BoundCause) Reason() string {
 		return "a trial ended before the latency had recovered"
 	case ByOldOutage:
 		return "an earlier release let a read end the outage"
+	case ByOldStall:
+		return "an earlier release counted a gap long after the fault as its outage"
 	case BySearchEnd:
 		return "the search ended before it found the system's limit"
 	case ByFlatCurve:

@@ -52,4 +52,7 @@
 // change. For a fault without commit_us, it takes the longest gap between acknowledged writes in ops.csv.gz (warning
 // outage-corrected). Otherwise it takes first_write_us − last_ack_us (outage-corrected-bound), or ends the outage at
 // end_us if no write did. These last two are lower bounds, which pass no upper limit.
+//
+// If trials.csv has no normal_ms, every gap of a trial counted as an outage. The stored values stay, and the methods of
+// [Trial] say which of them are only upper bounds.
 package result

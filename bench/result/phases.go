@@ -70,17 +70,18 @@ func (t Trial) spans() map[string]int64 {
 	switch {
 	case t.Kind == faultkind.NoOp:
 		return phases
-	case faultkind.Survived(t.Kind), faultkind.IsMixed(t.Kind): // recovery is measured from the time the fault is healed
-		span(PhaseRecover, t.HealUs, t.RecoverUs)
-		span(PhaseCatchUp, t.HealUs, t.CaughtUpUs)
-		return phases
+	case t.SparedLeader(), faultkind.IsMixed(t.Kind): // no failover
 	case t.CommitUs >= 0:
 		t.failover(span)
 	case t.Kind == faultkind.PowerLoss:
 		span(PhaseFirstWrite, t.HealUs, t.FirstWriteUs)
 	}
 
-	span(PhaseRecover, t.FirstAckUs, t.RecoverUs)
+	from := t.FirstAckUs
+	if degraded, _ := t.DegradedUntilHealed(); degraded || faultkind.IsMixed(t.Kind) {
+		from = t.HealUs
+	}
+	span(PhaseRecover, from, t.RecoverUs-t.normalUs())
 	span(PhaseCatchUp, t.HealUs, t.CaughtUpUs)
 	return phases
 }

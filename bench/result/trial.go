@@ -9,7 +9,7 @@ type FaultSummary struct {
 	Kind   string `json:"kind"` // for example, leader-kill
 	Trials int    `json:"trials"`
 	// OutageMs is the outage that clients saw: the longest interval between consecutive acknowledged writes that
-	// overlaps the time from the fault to the end of the trial. Reads count only if the load has no writes.
+	// belongs to the fault. Reads count only if the load has no writes.
 	OutageMs Quantiles `json:"outage_ms"`
 	// ReadOutageMs is the same interval between successful reads. It is omitted unless the load has reads and writes.
 	ReadOutageMs Quantiles `json:"read_outage_ms,omitzero"`
@@ -83,16 +83,16 @@ type Trial struct {
 	// InjectUs is when the fault took effect, for example when a killed leader stopped answering. It equals CommandUs for
 	// graceful faults (leader-shutdown, leader-transfer, rolling-restart).
 	InjectUs  int64 `csv:"inject_us"`
-	LastAckUs int64 `csv:"last_ack_us"` // the last acknowledged write before the outage
+	LastAckUs int64 `csv:"last_ack_us"` // the last acknowledged write before FirstAckUs
 	// DetectUs is when the first election timeout fired, a disk stall was detected, or a leadership transfer started.
 	DetectUs int64 `csv:"detect_us"`
 	ElectUs  int64 `csv:"elect_us"`  // when the trial's final leader was elected
 	CommitUs int64 `csv:"commit_us"` // when that leader committed its no-op entry
-	// FirstAckUs is the time of the first acknowledged write after CommitUs. If the leader did not change, it is the
-	// time of the write that ended the outage. If the load has no writes, it and LastAckUs refer to reads.
+	// FirstAckUs is the time of the first acknowledged write after CommitUs. Without CommitUs, it is the time of the
+	// write that ended the gap at the fault. If the load has no writes, it and LastAckUs refer to reads.
 	FirstAckUs int64 `csv:"first_ack_us"`
 	// RecoverUs is when latency was back to normal: the backlog had drained, and the p99 of the next 100 ms was near
-	// that of the steady phase.
+	// that of the steady phase. If the fault degraded the service again, it is the end of the last such period.
 	RecoverUs int64 `csv:"recovered_us"`
 	HealUs    int64 `csv:"heal_us"` // when the benchmark started to undo the fault
 	// CaughtUpUs is when polling showed that all nodes had applied the committed entries.
@@ -131,4 +131,12 @@ type Trial struct {
 	NewLeader uint64 `csv:"new_leader,absent=0"`
 	Run       int    `csv:"run,absent=0"`
 	UnixUs    int64  `csv:"unix_us,absent=-1"` // the wall-clock time of InjectUs
+	// OutageEndUs is when the outage ended. It differs from FirstAckUs if another gap of the fault was longer.
+	OutageEndUs int64 `csv:"outage_end_us,absent=-1"`
+	// NormalMs is the time before RecoverUs in which the service was normal, which the recovery time omits. It is -1 in
+	// results of releases that counted every gap of a trial as an outage.
+	NormalMs float64 `csv:"normal_ms,absent=-1"`
+	// StallMs is the longest gap that does not belong to the fault. It is 0 unless that gap exceeds OutageMs even without
+	// its idle time.
+	StallMs float64 `csv:"stall_ms,absent=0"`
 }

@@ -113,6 +113,13 @@ var trialKinds = []Kind{
 		},
 	},
 	{
+		Code:     TrialStalled,
+		Severity: warning,
+		Message: "the service stalled for {stall_ms:0} ms, {after_ms:0} ms after the fault, which is too late to count " +
+			"as its outage",
+		Advice: "If other trials stall at the same time, the fault is the likely cause. Otherwise look at the host.",
+	},
+	{
 		Code:     OutageCorrected,
 		Severity: warning,
 		Message: "{corrected:0} of {trials:0} stored outages of {kind} ended with a read, and were corrected to the " +

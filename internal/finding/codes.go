@@ -110,6 +110,7 @@ const (
 	OldLeaderReturned        = "old-leader-returned"
 	SpuriousElection         = "spurious-election"
 	OutageAfterFailover      = "outage-after-failover"
+	TrialStalled             = "trial-stalled"
 	OutageCorrected          = "outage-corrected"
 	OutageCorrectedBound     = "outage-corrected-bound"
 	OutageCoarse             = "outage-coarse"

@@ -44,6 +44,8 @@ type Traits struct {
 	// Mixed is set if the fault is a sequence of faults, each of which is healed before the next. The results cover the
 	// whole sequence and have no failover phases.
 	Mixed bool
+	// Ongoing is set if the fault keeps acting until it is healed, so that it can cause a gap at any time.
+	Ongoing bool
 	// Lab is set if each node needs its own emulated host in the network lab.
 	Lab bool
 	// Power is set if the target loses its unsynced data, which requires a FUSE disk.

@@ -35,7 +35,7 @@ var table = []Kind{
 	{
 		RollingRestart, "restarts each node in turn with SIGTERM, and waits for all nodes to catch up",
 		"Restart the nodes in turn", needs(Stop, Restart),
-		Traits{Kills: true, All: true, Mixed: true, Election: ElectionPossible},
+		Traits{Kills: true, All: true, Mixed: true, Ongoing: true, Election: ElectionPossible},
 		"A rolling restart can transfer leadership several times. Its outage is the longest of them, " +
 			"and it has no failover phases.",
 	},
@@ -47,7 +47,7 @@ var table = []Kind{
 	{
 		FollowerSlow, "pauses a follower for 80 ms of every 100 ms",
 		"Slow a follower down", needs(Pause),
-		Traits{Pauses: true, Follower: true, Seeded: true, Election: ElectionNone},
+		Traits{Pauses: true, Follower: true, Ongoing: true, Seeded: true, Election: ElectionNone},
 		"A slow follower is paused for 80 ms of every 100 ms, which is shorter than the default election timeout.",
 	},
 	{
@@ -78,7 +78,7 @@ var table = []Kind{
 	{
 		Flapping, "cuts and restores all links of the leader every 50 to 500 ms",
 		"Flap the leader's links", needs(CutLinks),
-		Traits{Links: true, FaultPorts: true, Seeded: true, Election: ElectionPossible}, cutLinks,
+		Traits{Links: true, Ongoing: true, FaultPorts: true, Seeded: true, Election: ElectionPossible}, cutLinks,
 	},
 	{
 		LeaderDiskStall, "blocks every fsync of the leader's log",
@@ -88,7 +88,7 @@ var table = []Kind{
 	{
 		LeaderDiskSlow, "adds disk_delay to every fsync of the leader's log",
 		"Slow the leader's disk down", needs(BreakDisk),
-		Traits{Disk: true, FaultPorts: true, Election: ElectionNone}, "",
+		Traits{Disk: true, Ongoing: true, FaultPorts: true, Election: ElectionNone}, "",
 	},
 	{
 		HostLoss, "disconnects the leader's host without resetting connections; needs placement netns",
@@ -124,7 +124,7 @@ var table = []Kind{
 	{
 		Chaos, "injects three other faults in sequence, chosen by the seed",
 		"Inject random faults", needs(Kill, Stop, Restart, Pause, Transfer, BreakDisk, CutLinks),
-		Traits{Kills: true, Mixed: true, FaultPorts: true, Seeded: true, Election: ElectionPossible},
+		Traits{Kills: true, Mixed: true, Ongoing: true, FaultPorts: true, Seeded: true, Election: ElectionPossible},
 		"Chaos is three other faults in sequence, each healed before the next. The seed chooses them, " +
 			"and the note of each trial in trials.csv lists them.",
 	},

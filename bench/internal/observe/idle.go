@@ -11,12 +11,6 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Idle returns how much shorter than gap the true outage of [from, to] can be, because of the time between the
-// operations that test it. gap is the result of [Observations.Outage] for that range, and may have been closed.
-func (o Observations) Idle(gap Gap, from, to time.Duration) time.Duration {
-	return o.idle(gap, from, to, o.Writes != nil)
-}
-
 // Attempted reports whether an operation that can end an outage was due in [from, to).
 func (o Observations) Attempted(from, to time.Duration) bool {
 	for e := range o.Ops.Due(from, to) {
@@ -27,13 +21,15 @@ func (o Observations) Attempted(from, to time.Duration) bool {
 	return false
 }
 
-func (o Observations) idle(gap Gap, from, to time.Duration, writes bool) time.Duration {
+// Idle returns how much shorter than gap the true outage of [from, to] can be, because of the time between the
+// operations that test it. gap is the result of [Observations.Outage] for that range, and may have been closed.
+func (o Observations) Idle(gap Gap, from, to time.Duration) time.Duration {
 	from = min(from, gap.From)
 	to = max(to, gap.To)
 
 	var attempts []outage.Attempt
 	for e := range o.Ops.InFlight(from, to+1) {
-		if e.Kind.Writes() != writes {
+		if e.Kind.Writes() != (o.Writes != nil) {
 			continue
 		}
 		a := outage.Attempt{Start: e.Intended, Ack: outage.Unacknowledged}

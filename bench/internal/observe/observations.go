@@ -23,19 +23,16 @@ type Observations struct {
 	baseline Baseline
 }
 
-// ReadOutage is like [Observations.Outage] and [Observations.Idle] for the reads. It returns zeros unless the load has
-// reads and writes.
-func (o Observations) ReadOutage(from, to time.Duration) (length, idle time.Duration) {
+// Reads returns the same observations, but with the successful reads as the acknowledgements. ok is false unless the
+// load has reads and writes.
+func (o Observations) Reads() (reads Observations, ok bool) {
 	o.acks = o.reads
-	if o.reads == nil {
-		return 0, 0
-	}
-	gap := o.Outage(from, to)
-	if gap.Open {
-		gap = o.Closed(gap)
-	}
-	return gap.To - gap.From, o.idle(gap, from, to, false)
+	o.Writes = nil
+	return o, o.reads != nil
 }
+
+// SteadyP99 returns the p99 response time without a fault.
+func (o Observations) SteadyP99() time.Duration { return o.baseline.P99 }
 
 // Gap is a period without acknowledgements.
 type Gap struct {

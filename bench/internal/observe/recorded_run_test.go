@@ -87,7 +87,12 @@ func TestStreamedRunGivesTheNumbersOfOneInMemory(t *testing.T) {
 		fmt.Fprintf(&got, "baseline %.4g %.4g %v\n", b.P50.Seconds(), b.P99.Seconds(), b.PerS)
 		o := NewRecords(ops, nil, Baseline{P50: s / 1000, P99: s / 20}).Around(from, to)
 		counts, debt := o.Tally(from, from+s/2, to)
-		readOutage, _ := o.ReadOutage(from, to)
+		reads, _ := o.Reads()
+		readGap := reads.Outage(from, to)
+		if readGap.Open {
+			readGap = reads.Closed(readGap)
+		}
+		readOutage := readGap.To - readGap.From
 		fmt.Fprintln(&got, o.Outage(from, to), o.Closed(o.Outage(from, to)), readOutage, o.LastAck(from),
 			o.Recovery(from, from+s/2, to), counts, debt)
 	}

@@ -57,6 +57,14 @@ func noFailover(waitedMs float64, out observe.Gap) anomalies {
 	return odd
 }
 
+// stalled returns a warning about a trial's stall, if it has one.
+func (t *trialRecord) stalled(stall gap) anomalies {
+	if stall.length() == 0 {
+		return nil
+	}
+	return anomaly(finding.TrialStalled, finding.Values{"stall_ms": stall.length(), "after_ms": stall.From - t.inject})
+}
+
 // whySpurious explains why a trial needed no election.
 func whySpurious(t trialRecord) string {
 	switch traits := t.traits(); {

@@ -99,6 +99,7 @@ func TestAssessComputesPhasesOfKnownFailover(t *testing.T) {
 		LeaderlessMs: 390,
 		OK:           2001, // counted from the kill command
 		OutageIdleMs: 0.5,
+		OutageEndUs:  1_400_000,
 	}
 
 	latencyDebt := row.LatencyDebtOpS
@@ -243,8 +244,7 @@ func TestOutageThatDidNotEndIsAnomalous(t *testing.T) {
 	}
 }
 
-// A no-op trial injects no fault, so it has no recovery time, even if the longest gap between acknowledgements is near
-// its end.
+// The longest gap of a no-op trial may be too close to its end to judge the latency after it.
 func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 	trial := leaderKillTrial()
 	trial.kind = faultkind.NoOp
@@ -255,8 +255,8 @@ func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 		}
 	})
 	row, findings := assess(observe.New(entries, nil, steadyBaseline), trial, observe.Clock{})
-	if row.RecoverUs != -1 || findings.text() != "" {
-		t.Errorf("got recovery at %d µs and findings %v, want no recovery time and no findings", row.RecoverUs, findings)
+	if row.RecoverUs != 2_980_000 || findings.text() != "" {
+		t.Errorf("got recovery at %d µs and findings %v, want the end of the gap and no findings", row.RecoverUs, findings)
 	}
 }
 

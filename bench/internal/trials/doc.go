@@ -8,6 +8,9 @@
 // skipped. This check only paces the trials: the reported recovery time is computed from the recorded operations.
 // A trial also waits for the operations that its fault delayed.
 //
+// A trial's outage is the longest gap between acknowledgements that belongs to its fault. A gap in the quiet period is
+// reported as a stall instead; see package bench/result/outage.
+//
 // The delay before a fault is seeded and uniformly distributed over one heartbeat interval (see R10 in
 // docs/contributing/rules.md). A fault's timestamp is the time at which it took effect (see R11 in
 // docs/contributing/rules.md). The setting trial.recover is the timeout for each wait, and exceeding it is

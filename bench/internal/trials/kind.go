@@ -76,7 +76,7 @@ func (r *trials) Record(m *run.Measurement, a *experiment.Arm) run.Notes {
 		}
 
 		row, odd := assess(o, t, a.Clock)
-		out := o.Outage(t.command, t.end)
+		out := t.effects(o).outage
 		disturbed := m.InterferenceBetween(out.From, out.To).Foreign.Within(out.From, out.To)
 		row.DisturbedMs = float64(hostwatch.Total(disturbed).Microseconds()) / 1000
 		a.Trials = append(a.Trials, row)

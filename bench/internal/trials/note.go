@@ -23,7 +23,12 @@ func faultLine(t *trialRecord, recent *observe.Recent) string {
 		case gap.Open:
 			bound = "≥ "
 		}
-		line += fmt.Sprintf(", outage %s%v", bound, (gap.To - gap.From).Round(time.Millisecond))
+
+		name := "outage"
+		if t.quietAfter(t.inject).IsStall(gap.From, gap.To) {
+			name = "longest gap" // only the assessment can tell a stall from an outage
+		}
+		line += fmt.Sprintf(", %s %s%v", name, bound, (gap.To - gap.From).Round(time.Millisecond))
 	}
 
 	if t.recover == observe.Never {

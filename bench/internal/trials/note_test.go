@@ -36,6 +36,8 @@ func TestFaultProgressLineShowsNodeAndOutage(t *testing.T) {
 	}
 
 	checkLine("node 2, outage 410ms")
+	trial.inject = -time.Second // the gap lies in the quiet period
+	checkLine("node 2, longest gap 410ms")
 	recordSuccesses(2990*ms, 3000*ms, 20*time.Nanosecond) // so many operations that Recent evicts those around the outage
 	checkLine("node 2")
 }

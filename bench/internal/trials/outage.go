@@ -5,12 +5,81 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/result/outage"
 )
 
-// outage returns the trial's longest gap. It is measured from when the fault was requested, not from when it took
-// effect: clients lose their leader when the signal arrives, milliseconds before the process exits.
-func (t *trialRecord) outage(o observe.Observations) observe.Gap {
-	out := o.Outage(t.command, t.end)
+// gap is a period without acknowledgements, of which idle can be the time between the operations that tested it.
+type gap struct {
+	observe.Gap
+	idle time.Duration
+}
+
+func (g gap) length() time.Duration { return g.To - g.From }
+
+func (g gap) mostlyIdle() bool { return 2*g.idle > g.length() }
+
+// outage returns the longest gap that belongs to the trial's fault, and the stall if one was longer even without its
+// idle time. The outage is measured from when the fault was requested, not from when it took effect: clients lose their
+// leader when the signal arrives, milliseconds before the process exits.
+func (t *trialRecord) outage(o observe.Observations, quiet outage.Quiet) (out, stall gap) {
+	longest := func(from, to time.Duration) gap {
+		g := t.longestGap(o, from, to)
+		return gap{Gap: g, idle: o.Idle(g, from, to)}
+	}
+
+	out = longest(t.command, t.end)
+	if !quiet.IsStall(out.From, out.To) {
+		return out, gap{}
+	}
+
+	stall = out
+	out = longest(t.command, t.nextAck(o, quiet.From))
+	if healing := longest(quiet.To-1, t.end); healing.length() > out.length() {
+		out = healing
+	}
+	if stall.length()-stall.idle <= out.length() {
+		return out, gap{}
+	}
+	return out, stall
+}
+
+// quietPeriod returns the period in which a gap does not belong to the fault. It is empty unless the trial went as its
+// fault requires. The rule uses only what every system shows, so that a system gains nothing by reporting its
+// elections.
+func (t *trialRecord) quietPeriod(o observe.Observations, x effects) outage.Quiet {
+	terms := t.seen
+	if !t.silent {
+		_, terms = o.Turmoil(t.term, t.inject-2*x.bound, t.end)
+	}
+
+	required := 0
+	served := x.first
+	if t.traits().Election == faultkind.ElectionSure {
+		required = 1
+		served = x.recovered // the backlog of a failover can cause further gaps
+	}
+
+	if terms > required || served == observe.Never {
+		return outage.Quiet{}
+	}
+	return t.quietAfter(served)
+}
+
+// quietAfter returns the quiet period if the cluster served clients from the given time, and kept its leader.
+func (t *trialRecord) quietAfter(served time.Duration) outage.Quiet {
+	switch {
+	case t.kind == faultkind.NoOp, t.traits().Ongoing, t.inTurn, t.gaveUp, t.recover == observe.Never:
+		return outage.Quiet{}
+	case t.heal == observe.Never:
+		return outage.QuietBetween(served, t.end)
+	default:
+		return outage.QuietBetween(served, t.heal)
+	}
+}
+
+// longestGap returns the longest gap that overlaps [from, to].
+func (t *trialRecord) longestGap(o observe.Observations, from, to time.Duration) observe.Gap {
+	out := o.Outage(from, to)
 	if out.Open && t.recover != observe.Never {
 		out = o.Closed(out) // the cluster had recovered; the trial just ended between two acknowledgements
 	}
@@ -18,6 +87,24 @@ func (t *trialRecord) outage(o observe.Observations) observe.Gap {
 		out.Open = false // the load ended before its next write
 	}
 	return out
+}
+
+// firstGap returns the gap with which the fault began. Replies that were in flight can arrive after the fault, and do
+// not end it. If the nodes report no events, it may begin at any time until polling showed a new leader.
+func (t *trialRecord) firstGap(o observe.Observations) observe.Gap {
+	begun := t.inject + o.SteadyP99()
+	if t.silent {
+		begun = max(begun, t.watchFrom)
+	}
+	return t.longestGap(o, t.command, t.nextAck(o, begun))
+}
+
+// nextAck returns the first acknowledgement at or after a time, or else the end of the trial.
+func (t *trialRecord) nextAck(o observe.Observations, at time.Duration) time.Duration {
+	if ack := o.FirstAck(at, t.end); ack != observe.Never {
+		return ack
+	}
+	return t.end
 }
 
 // servedBefore reports whether the cluster had served clients after the fault when the gap began, and has recovered.
@@ -41,7 +128,7 @@ func (t *trialRecord) onset(o observe.Observations) time.Duration {
 	}
 
 	onset := t.inject
-	if out := o.Outage(t.command, t.end); t.traits().Kills && out.To > t.inject {
+	if out := t.firstGap(o); t.traits().Kills && out.To > t.inject {
 		onset = min(onset, out.From)
 	}
 

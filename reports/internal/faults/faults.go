@@ -83,8 +83,9 @@ func (s *Trials) Method() []string {
 	}
 
 	items := []string{
-		"The outage is the longest gap between consecutive acknowledged writes that overlaps a trial. Reads count " +
-			"only if the load has no writes. The control (noop) measures the same gap without a fault. " +
+		"The outage is the longest gap between consecutive acknowledged writes that belongs to a trial's fault. A short " +
+			"gap long after the fault and before its healing is reported as a stall, unless the leader changed again. " +
+			"Reads count only if the load has no writes. The control (noop) measures the longest gap without a fault. " +
 			"The seed chooses the instant of each fault.",
 		"Leaderless time runs from the fault to the new leader's first commit. Latency debt is the sum, over all " +
 			"operations, of the response time above the steady-state median.",

@@ -97,6 +97,9 @@ func (s *Trials) oddities(t result.Trial, outages stat.Sample) (why []string, we
 	if p50, ok := outages.Quantile(.5); ok && t.OutageMs-t.OutageIdleMs > 2*p50 {
 		add(t.OutageMs/p50, "outage of %s, %.1f times the median", format.Milliseconds(t.OutageMs), t.OutageMs/p50)
 	}
+	if t.StallMs > 0 {
+		add(2, "a stall of %s, long after the fault", format.Milliseconds(t.StallMs))
+	}
 	if t.Rounds > 1 {
 		add(1, "%d election rounds", t.Rounds)
 	}

@@ -3,7 +3,6 @@ package faults
 import (
 	"math"
 
-	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
@@ -70,6 +69,14 @@ func band(sample stat.Sample, few bool) (low, high float64) {
 	return sample.OrderStatistic(.1), sample.OrderStatistic(.9)
 }
 
+// resumedUs returns the first acknowledgement after a trial's fault, or -1 if the fault did not interrupt the service.
+func resumedUs(t *result.Trial) int64 {
+	if !t.Interrupted() {
+		return -1
+	}
+	return t.FirstAckUs
+}
+
 // overlayArm aggregates an arm's trials for the chart.
 func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm {
 	e := s.aligned[a][kind]
@@ -89,13 +96,10 @@ func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm
 		Detect:   since(func(t *result.Trial) int64 { return t.DetectUs }),
 		Elect:    since(func(t *result.Trial) int64 { return t.ElectUs }),
 		Commit:   since(func(t *result.Trial) int64 { return t.CommitUs }),
-		FirstAck: since(func(t *result.Trial) int64 { return t.FirstAckUs }),
+		FirstAck: since(resumedUs),
 		Heal:     math.NaN(),
 	}
 
-	if faultkind.Survived(kind) {
-		o.FirstAck = math.NaN() // there was no outage
-	}
 	if kindOf(kind).Lasts() || kindOf(kind).All {
 		o.Heal = since(func(t *result.Trial) int64 { return t.HealUs })
 	}

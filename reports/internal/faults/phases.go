@@ -23,8 +23,12 @@ func phasesOf(kind string) []phase {
 	k := kindOf(kind)
 	recovery := phase{result.PhaseRecover, "recover", "until latency is normal and the backlog is gone (5 ms steps)"}
 	catchUp := phase{result.PhaseCatchUp, "catch up", "from the restart or healing until the nodes have caught up"}
-	if faultkind.Survived(kind) || k.Mixed {
+	if k.Mixed {
 		recovery.meaning = "from the end of the fault " + recovery.meaning
+	} else if faultkind.Survived(kind) || k.Region {
+		recovery.meaning += "; from the end of the fault, if the leader stayed and latency was high until then"
+	}
+	if faultkind.Survived(kind) || k.Mixed {
 		return []phase{recovery, catchUp}
 	}
 
@@ -123,8 +127,9 @@ func (s *Trials) phaseFigure(kind string) page.Block {
 	}
 
 	return page.Figure{
-		Figure:  plot.PhaseStack(o, arms),
-		Apart:   s.HasManyArms(),
-		Caption: "Each bar is one trial. Trials in which a phase was not observed are omitted.",
+		Figure: plot.PhaseStack(o, arms),
+		Apart:  s.HasManyArms(),
+		Caption: "Each bar is the failover of one trial. Its outage begins at the last acknowledgement instead, or is " +
+			"a later gap. Trials in which a phase was not observed are omitted.",
 	}
 }

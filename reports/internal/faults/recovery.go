@@ -23,7 +23,7 @@ type Recovery struct {
 	Backlog         float64 // the peak number of operations in flight
 	PeakUs          float64 // the longest response time of an acknowledged operation
 	Shed            bool    // the in-flight limit capped the backlog in some trial
-	// Us is the time in microseconds from the fault until latency was back to normal. It is +Inf unless most trials
+	// Us is the recovery time in microseconds; see [result.Trial.RecoveryUs]. It is +Inf unless most trials
 	// recovered.
 	Us          float64
 	Unrecovered int     // trials that ended without a recovery
@@ -70,19 +70,34 @@ func RecoveryOf(s *model.Study, a *model.Arm, kind string) Recovery {
 	return r
 }
 
-// recoveryUs returns the time from a trial's fault until latency was back to normal, or +Inf if it never was.
+// recoveryUs returns a trial's recovery time, or +Inf if latency was never back to normal.
 func recoveryUs(s *model.Study, t result.Trial) float64 {
 	if t.RecoverUs < 0 || timedOut(s, t) {
 		return math.Inf(1)
 	}
-	return float64(t.RecoverUs - t.CommandUs)
+	return float64(t.RecoveryUs())
 }
 
-func recoveryCell(us float64) table.Cell {
+// recoveryCell formats the median recovery time of some trials. If most of them were degraded until the healing, that
+// time is mainly the length of the fault, so the cell counts from the healing.
+func recoveryCell(us float64, trials ...result.Trial) table.Cell {
 	if math.IsInf(us, 1) {
 		return table.Cell{Text: "not recovered", Tone: table.Bad}
 	}
-	return format.TimeCell(us)
+
+	var afterHealing []float64
+	for _, t := range trials {
+		switch degraded, known := t.DegradedUntilHealed(); {
+		case degraded && !known:
+			return table.Of("not measured")
+		case degraded:
+			afterHealing = append(afterHealing, float64(t.RecoverUs-t.HealUs))
+		}
+	}
+	if 2*len(afterHealing) < max(1, len(trials)) {
+		return format.TimeCell(us)
+	}
+	return table.Of("until healed + " + format.Duration(*model.Median(afterHealing)))
 }
 
 // timedOut reports whether the benchmark gave up waiting for normal latency and for all nodes to catch up.
@@ -154,12 +169,13 @@ func (s *Trials) recoveryTable(kind string) *table.Table {
 
 	t := s.Table("Recovery from "+kind+": medians over trials. The throughput dip is the share of the offered rate that "+
 		"is missing in the worst window. The backlog counts operations in flight. The recovery time runs from the fault "+
-		"until the backlog has drained and p99 is within twice, or within 10 ms of, its steady-state value."+accepted, 0,
+		"until the backlog has drained and p99 is within twice, or within 10 ms of, its steady-state value. It "+
+		"includes a later outage, but not the normal service before that."+accepted, 0,
 		"dip, worst 100 ms", "dip, worst second", "peak backlog", "peak latency", "recovery time", "trials not recovered")
 	for _, a := range s.Arms {
 		if r := RecoveryOf(s.Study, a, kind); r.Trials > 0 {
 			a.Row(t, table.Ofn("%.0f%%", 100*r.Dip100ms), table.Ofn("%.0f%%", 100*r.Dip1s), table.Of(r.BacklogText()),
-				format.TimeCell(r.PeakUs), recoveryCell(r.Us), format.Bad(int64(r.Unrecovered)))
+				format.TimeCell(r.PeakUs), recoveryCell(r.Us, a.Trials[kind]...), format.Bad(int64(r.Unrecovered)))
 		}
 	}
 

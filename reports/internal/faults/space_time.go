@@ -159,11 +159,14 @@ func (s *Trials) clientMarks(w *watched, d *plot.SpaceTime, t result.Trial, ms f
 	}
 
 	slices.SortStableFunc(d.Answers, func(a, b plot.SpaceAnswer) int { return int(math.Copysign(1, a.At-b.At)) })
+	if !t.Interrupted() {
+		return
+	}
 	for _, m := range []struct {
 		at   int64
 		text string
 	}{{t.LastAckUs, "last response"}, {t.FirstAckUs, "first response"}, {t.RecoverUs, "recovered"}} {
-		if d.HasClients && m.at >= 0 && ms(m.at) >= d.From && ms(m.at) <= d.To && t.Kind != faultkind.NoOp {
+		if d.HasClients && m.at >= 0 && ms(m.at) >= d.From && ms(m.at) <= d.To {
 			d.Marks = append(d.Marks, plot.SpaceMark{Clients: true, At: ms(m.at), Kind: plot.MarkAnswer, Text: m.text})
 		}
 	}

@@ -2,6 +2,7 @@ package faults
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -152,19 +153,59 @@ func outageText(t result.Trial) string {
 	return model.IdleMark(t.OutageMs, t.OutageIdleMs) + format.Milliseconds(t.OutageMs)
 }
 
-// trialText formats the outage of a trial, followed by the durations of its phases.
+// trialText formats the outage of a trial, followed by the phases of its failover. If the outage is another gap, it
+// says when that began.
 func trialText(t result.Trial) string {
-	var parts []string
+	text := outageText(t)
+	if t.NoFailoverMs > 0 {
+		return text
+	}
+
+	switch from := t.OutageFromUs(); {
+	case from <= t.InjectUs || (t.Interrupted() && t.OutageIsFirstGap()):
+	case t.HealUs > t.InjectUs && from >= t.HealUs:
+		text += ", " + format.Duration(float64(from-t.HealUs)) + " after the healing"
+	default:
+		text += ", " + format.Duration(float64(from-t.InjectUs)) + " after the fault"
+	}
+
+	parts := failoverParts(t)
+	if len(parts) == 0 {
+		return text
+	}
+	if t.FirstGapMs() > 0 && !t.OutageIsFirstGap() {
+		text += "; the failover took " + format.Milliseconds(t.FirstGapMs())
+	}
+	return text + " (" + strings.Join(parts, ", ") + ")"
+}
+
+// failoverParts lists the phases of a trial's failover, and what makes them add up to its gap: the phases start with
+// the fault, and the gap with the last acknowledgement.
+func failoverParts(t result.Trial) (parts []string) {
 	all := phasesOf(t.Kind)
-	for _, p := range all[:min(len(all), stackedPhases)] {
-		if ms, ok := t.PhasesMs()[p.name]; ok && len(all) > stackedPhases {
+	if len(all) <= stackedPhases {
+		return nil
+	}
+
+	rest := t.FirstGapMs()
+	for _, p := range all[:stackedPhases] {
+		if ms, ok := t.PhasesMs()[p.name]; ok {
 			parts = append(parts, p.title+" "+format.Milliseconds(ms))
+			rest -= ms
 		}
 	}
-	if len(parts) == 0 || t.NoFailoverMs > 0 {
-		return outageText(t)
+
+	const negligibleShare = 0.005 // three digits do not show it
+	switch {
+	case len(parts) == 0 || t.FirstGapMs() == 0 || math.Abs(rest) < negligibleShare*t.FirstGapMs():
+		return parts
+	case rest < 0:
+		return append(parts, "minus "+format.Milliseconds(-rest)+" until the last ack")
+	case len(parts) < stackedPhases:
+		return append(parts, "other "+format.Milliseconds(rest))
+	default:
+		return slices.Insert(parts, 0, format.Milliseconds(rest)+" since the last ack")
 	}
-	return outageText(t) + " (" + strings.Join(parts, ", ") + ")"
 }
 
 func (s *Trials) trialsTable(kind string) *table.Table {
@@ -178,8 +219,12 @@ func (s *Trials) trialsTable(kind string) *table.Table {
 				text += "; read outage " + model.IdleMark(trial.ReadOutageMs, trial.ReadOutageIdleMs) +
 					format.Milliseconds(trial.ReadOutageMs)
 			}
+			if trial.StallMs > 0 {
+				text += "; later a stall of " + format.Milliseconds(trial.StallMs)
+			}
 			a.Row(t, format.Count(trial.Trial), table.Ofn("%d", trial.Node),
-				table.Ofn("%.2f s", float64(trial.CommandUs)/1e6), recoveryCell(recoveryUs(s.Study, trial)), table.Of(text))
+				table.Ofn("%.2f s", float64(trial.CommandUs)/1e6), recoveryCell(recoveryUs(s.Study, trial), trial),
+				table.Of(text))
 		}
 	}
 	return t
