@@ -13,8 +13,8 @@ type Overlay struct {
 	// Scenario is the file on its own. With emulated links, it is in the network lab.
 	Scenario Scenario
 
-	src Source
-	doc *textfile.Document
+	src  Source
+	file decoded
 }
 
 // measurementKeys returns the keys that an [Overlay] does not apply, other than the name, axes and thresholds.
@@ -24,23 +24,25 @@ func measurementKeys() []string {
 
 // Overlay decodes the file. Call [Overlay.Validate] before it is applied.
 func (src Source) Overlay() (Overlay, error) {
-	s, doc, err := decodeScenario(Default(), src.Text)
+	file, err := src.decode(Default())
 	if err != nil {
-		return Overlay{}, &Error{File: src.Name, Line: textfile.ErrorLine(err), Err: err}
+		return Overlay{}, err
 	}
 
-	o := Overlay{Scenario: s, src: src, doc: doc}
+	s := file.scenario
+	o := Overlay{Scenario: s, src: src, file: file}
 	if !o.Sets("placement") && (emulatesLinks(s) || s.Axes[axisLoss] != nil) {
 		inLab := Default()
 		inLab.Placement = PlacementNetns
-		o.Scenario, _, err = decodeScenario(inLab, src.Text)
+		o.file, err = src.decode(inLab)
+		o.Scenario = o.file.scenario
 	}
 	return o, err
 }
 
 // Sets reports whether the file has any of the keys, such as "load.keys".
 func (o Overlay) Sets(keys ...string) bool {
-	return slices.ContainsFunc(keys, func(key string) bool { return textfile.Find(o.doc.Root, key) != nil })
+	return slices.ContainsFunc(keys, func(key string) bool { return textfile.Find(o.file.doc.Root, key) != nil })
 }
 
 // Ignored returns the keys of the file that ApplyTo leaves out.
@@ -65,10 +67,10 @@ func (o Overlay) Validate() (notes []string, err error) {
 	f.need(s.Axes["program"] == nil, "axes.program", "set", byFlag)
 	f.need(s.Axes["system"] == nil, "axes.system", "set", byFlag)
 	if err := errors.Join(f...); err != nil {
-		return nil, locate(o.src.Name, o.doc, err)
+		return nil, locate(o.src.Name, o.file.doc, err)
 	}
 
-	_, notes, err = o.src.load(s, o.doc, nil)
+	_, notes, err = o.src.load(decoded{s, o.file.doc, o.file.notes}, nil)
 	return notes, err
 }
 
@@ -93,6 +95,9 @@ func (o Overlay) ApplyTo(s *Scenario) {
 	s.Precision = own.Precision
 	s.Interleave = own.Interleave
 	s.LostRegion = own.LostRegion
+	if len(o.Scenario.Regions) > 0 { // the text has a file's name, or other regions too
+		s.RoundTrips = o.Scenario.RoundTrips.clone()
+	}
 
 	s.AllOps = s.AllOps && KindOf(*s).clientPort // as the overview does with --all-ops
 	s.Steady = s.Load.Steps.wholeCycles(s.Steady)

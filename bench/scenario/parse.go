@@ -25,8 +25,8 @@ func (e *Error) Error() string {
 // Unwrap returns the underlying error.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Parse parses a scenario. file is the file name used in error messages. Unknown keys are errors. All invalid values
-// are reported together, each with its line number.
+// Parse parses a scenario. file is its path, as in [Source]. Unknown keys are errors. All invalid values are
+// reported together, each with its line number.
 func Parse(file string, text []byte) (Scenario, error) {
 	s, _, err := Source{Name: file, Text: text}.Load(nil)
 	return s, err
@@ -127,7 +127,7 @@ func locate(file string, doc *textfile.Document, err error) error {
 
 	located := make([]error, 0, len(all))
 	for _, one := range all {
-		line := 0
+		line := textfile.ErrorLine(one)
 		if f, ok := errors.AsType[*FieldError](one); ok {
 			line = doc.Line(f.Field)
 		}

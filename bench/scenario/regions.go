@@ -86,7 +86,7 @@ func (r Regions) byNode() (names []string) {
 	return names
 }
 
-// RoundTrips holds the round trips between regions. A pair needs to appear in only one order.
+// RoundTrips holds the round trips between regions. A pair needs to appear in only one direction.
 type RoundTrips map[string]map[string]Duration
 
 // clone returns a deep copy without empty mappings.
@@ -103,13 +103,15 @@ func (t RoundTrips) clone() RoundTrips {
 	return copied
 }
 
-// between returns the round trip between two regions, and whether it is known.
+// between returns the round trip between two regions, and whether it is known. Of two directions, it returns the mean.
 func (t RoundTrips) between(a, b string) (Duration, bool) {
-	if trip, ok := t[a][b]; ok {
-		return trip, true
-	}
-	if trip, ok := t[b][a]; ok {
-		return trip, true
+	switch {
+	case t.has(a, b) && t.has(b, a):
+		return (t[a][b] + t[b][a]) / 2, true
+	case t.has(a, b):
+		return t[a][b], true
+	case t.has(b, a):
+		return t[b][a], true
 	}
 	return withinRegion, a == b
 }
@@ -137,7 +139,10 @@ func (s Scenario) regionPairs() (pairs []relay.Pair) {
 }
 
 // regionName excludes numbers, which name nodes, and the characters that separate the parts of an arm's name.
-var regionName = regexp.MustCompile(`^\pL[\pL\d_-]{0,31}$`)
+// Persian and Indic scripts need the zero-width joiner and non-joiner.
+var regionName = regexp.MustCompile(`^\pL[\pL\pM\p{Nd}\x{200c}\x{200d}_-]{0,31}$`)
+
+func isInvalidRegionName(name string) bool { return !regionName.MatchString(name) }
 
 func (s Scenario) validateRegions(f *fieldErrors) {
 	if len(s.Regions) == 0 {
@@ -159,7 +164,7 @@ func (s Scenario) validateRegions(f *fieldErrors) {
 	f.oneOf("clients", s.Clients, names...)
 	for _, region := range s.Regions {
 		f.need(regionName.MatchString(region.Name), "regions", quoted(region.Name),
-			"a name of up to 32 letters, digits, '-' or '_' that begins with a letter")
+			"a name of up to 32 letters, digits, '-' or '_' that begins with a letter; east-us matches a table's East US")
 		f.need(region.Nodes > 0 || region.Name == s.Clients, "regions."+region.Name, region.Nodes,
 			"1 or more, unless the clients are there")
 	}
@@ -175,8 +180,18 @@ func (s Scenario) validateRegions(f *fieldErrors) {
 	s.validateRoundTrips(f)
 }
 
+// mistyped reports whether the two directions of a pair differ by more than measurements do. In published tables, short
+// round trips differ by up to a factor of 2. A missing digit or a wrong unit gives a larger one.
+func mistyped(there, back Duration) bool {
+	return max(there, back) > 3*min(there, back)+Duration(5*time.Millisecond)
+}
+
 func (s Scenario) validateRoundTrips(f *fieldErrors) {
 	names := s.Regions.names()
+	if slices.ContainsFunc(names, isInvalidRegionName) { // the table was not matched with them
+		return
+	}
+
 	before := len(*f)
 	known := func(field, name string) {
 		f.need(slices.Contains(names, name), field, "an unknown region", "one of %s", strings.Join(names, ", "))
@@ -190,19 +205,17 @@ func (s Scenario) validateRoundTrips(f *fieldErrors) {
 			back, repeated := s.RoundTrips[to][from]
 			known(field, to)
 			f.need(trip >= 0 && trip <= Duration(relay.DelayMax), field, trip, "0s to %s", relay.DelayMax)
-			f.need(!repeated || from < to || back == trip, field, trip, "left out, or equal to round_trips.%s.%s (%s)",
-				to, from, back)
+			f.need(!repeated || from < to || !mistyped(trip, back), field, trip,
+				"within a factor of 3 of the other direction, round_trips.%s.%s (%s)", to, from, back)
 		}
 	}
 	if len(*f) > before { // a misspelled name would also be reported as missing
 		return
 	}
 
-	for i, from := range names {
-		for _, to := range names[i+1:] {
-			_, given := s.RoundTrips.between(from, to)
-			f.need(given, "round_trips."+from+"."+to, "missing", "the round trip between %s and %s, such as 30ms", from, to)
-		}
+	for _, pair := range s.RoundTrips.missingPairs(names) {
+		from, to := pair[0], pair[1]
+		f.need(false, "round_trips."+from+"."+to, "missing", "the round trip between %s and %s, such as 30ms", from, to)
 	}
 }
 

@@ -83,8 +83,13 @@ func TestErrorsNameTheRegion(t *testing.T) {
 	const loss = "faults: [{kind: region-loss}]\n"
 	for _, c := range []struct{ old, replacement, want string }{
 		{"  ohio: {oregon: 52ms}\n", "", "round_trips.ohio.oregon is missing"},
-		{"{oregon: 52ms}", "{oregano: 52ms}", "us.yaml:5: round_trips.ohio.oregano is an unknown region"},
-		{"{oregon: 52ms}", "{oregon: 52ms, virginia: 13ms}", "equal to round_trips.ohio.virginia (13ms)"},
+		{"{oregon: 52ms}", "{oregano: 52ms}", `us.yaml:5: round_trips.ohio.oregon is missing: must be the round trip ` +
+			`between them; the table also has "oregano"`},
+		{"{oregon: 52ms}", "{oregon: 52ms, virginia: 120ms}", "other direction, round_trips.ohio.virginia (120ms)"},
+		{"{oregon: 52ms}", "{oregon: fast}", `us.yaml:5: round_trips: ohio.oregon: "fast" is not a round trip`},
+		{"oregon: 1", "oregn: 1", `us.yaml:2: regions.oregn is not in round_trips: must be one of its regions; ` +
+			`did you mean "oregon"?`},
+		{"oregon: 1", "West US: 1", "east-us matches a table's East US"},
 		{"clients: virginia", "clients: texas", `clients is "texas": must be one of virginia, ohio, oregon`},
 		{"clients: virginia", "", `clients is ""`},
 		{"oregon: 1", "oregon: 0", "regions.oregon is 0"},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -13,7 +14,7 @@ import (
 
 // Source is a scenario file.
 type Source struct {
-	Name string // file name for error messages
+	Name string // the file's path, for error messages and for the files that it names
 	Text []byte
 	// Stored is set if the file is part of a result directory. Such a file may have identical arms, which earlier releases
 	// allowed.
@@ -24,11 +25,29 @@ type Source struct {
 // has no effect. An axis that yields identical arms is an error, unless src.Stored is set or override caused the
 // duplicates. In those cases the duplicate values are removed. Call [Arms] to validate the modified scenario.
 func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []string, err error) {
-	file, doc, err := decodeScenario(Default(), src.Text)
+	file, err := src.decode(Default())
 	if err != nil {
-		return Scenario{}, nil, &Error{File: src.Name, Line: textfile.ErrorLine(err), Err: err}
+		return Scenario{}, nil, err
 	}
-	return src.load(file, doc, override)
+	return src.load(file, override)
+}
+
+// decoded is a scenario file before its validation.
+type decoded struct {
+	scenario Scenario
+	doc      *textfile.Document
+	notes    []string
+}
+
+// decode returns base with the keys of the file, and with the content of the files that it names.
+func (src Source) decode(base Scenario) (d decoded, err error) {
+	if d.scenario, d.doc, err = decodeScenario(base, src.Text); err != nil {
+		return d, &Error{File: src.Name, Line: textfile.ErrorLine(err), Err: err}
+	}
+	if d.notes, err = d.scenario.resolveRoundTrips(d.doc, filepath.Dir(src.Name)); err != nil {
+		return d, locate(src.Name, d.doc, err)
+	}
+	return d, nil
 }
 
 // Thresholds returns the thresholds of the file, and the line of each.
@@ -44,9 +63,8 @@ func (src Source) Thresholds() (texts []string, lines []int, err error) {
 }
 
 // load is [Source.Load] for the decoded file.
-func (src Source) load(
-	file Scenario, doc *textfile.Document, override func(*Scenario) error,
-) (s Scenario, notes []string, err error) {
+func (src Source) load(d decoded, override func(*Scenario) error) (s Scenario, notes []string, err error) {
+	file, doc := d.scenario, d.doc
 	if err := file.Validate(); err != nil {
 		return Scenario{}, nil, locate(src.Name, doc, err)
 	}
@@ -65,7 +83,7 @@ func (src Source) load(
 	if notes, err = s.reconcile(file, arms, src.Stored); err != nil {
 		return Scenario{}, nil, locate(src.Name, doc, err)
 	}
-	return s, notes, nil
+	return s, slices.Concat(d.notes, notes), nil
 }
 
 // reconcile checks that the axes and keys that s inherited from a file still have an effect. It returns a note for each

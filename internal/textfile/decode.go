@@ -57,6 +57,9 @@ func Unmarshal(text []byte, into any) error {
 	return d.decode(into)
 }
 
+// UnmarshalNode is like [Unmarshal], for the node that a yaml.Unmarshaler gets.
+func UnmarshalNode(node *yaml.Node, into any) error { return (&Document{Root: node}).decode(into) }
+
 func (d *Document) decode(into any) error {
 	root, err := convert(d.Root, field{typ: reflect.TypeOf(into).Elem(), required: true})
 	if err != nil {
@@ -84,7 +87,7 @@ func convert(node *yaml.Node, f field) (*yaml.Node, error) {
 	case isNull(&converted):
 		err = convertNull(&converted, f)
 	case f.implements(reflect.TypeFor[yaml.Unmarshaler]()):
-		err = located(converted.Decode(reflect.New(f.typ).Interface()))
+		err = located(reflect.New(f.typ).Interface().(yaml.Unmarshaler).UnmarshalYAML(&converted))
 	case converted.Kind != f.nodeKind():
 		err = f.mismatch(&converted)
 	case converted.Kind == yaml.MappingNode:

@@ -36,21 +36,14 @@ func Parse(raw []byte) (*Document, error) {
 		return nil, errTooLong
 	}
 
-	text := Decode(raw)
-	lines := bytes.SplitAfter(text, []byte("\n"))
-	for i, line := range lines {
-		if !utf8.Valid(line) || bytes.Contains(line, []byte{0}) {
-			return nil, &Error{Line: i + 1, Err: errNotUnicode}
-		}
-		if at := bytes.IndexFunc(line, Forbidden); at >= 0 {
-			r, _ := utf8.DecodeRune(line[at:])
-			return nil, &Error{Line: i + 1, Err: fmt.Errorf("found the invisible character %U: delete it", r)}
-		}
+	text, err := Text(raw)
+	if err != nil {
+		return nil, err
 	}
 
 	values, err := parseDocuments(text)
 	if err != nil {
-		return nil, withHint(lines, err)
+		return nil, withHint(bytes.SplitAfter(text, []byte("\n")), err)
 	}
 	for i := 1; i < len(values); i++ {
 		if !isBlank(values[i]) {
@@ -69,6 +62,21 @@ func Parse(raw []byte) (*Document, error) {
 		return nil, located(err)
 	}
 	return &Document{Text: text, Root: root}, nil
+}
+
+// Text is like [Decode], but refuses a file that is not Unicode or has a [Forbidden] character.
+func Text(raw []byte) ([]byte, error) {
+	text := Decode(raw)
+	for i, line := range bytes.SplitAfter(text, []byte("\n")) {
+		if !utf8.Valid(line) || bytes.Contains(line, []byte{0}) {
+			return nil, &Error{Line: i + 1, Err: errNotUnicode}
+		}
+		if at := bytes.IndexFunc(line, Forbidden); at >= 0 {
+			r, _ := utf8.DecodeRune(line[at:])
+			return nil, &Error{Line: i + 1, Err: fmt.Errorf("found the invisible character %U: delete it", r)}
+		}
+	}
+	return text, nil
 }
 
 // Forbidden reports whether a file must not contain a character: a control character other than a tab or a line feed,

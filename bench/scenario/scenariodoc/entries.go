@@ -5,6 +5,8 @@ import (
 	_ "embed"
 	"slices"
 	"strings"
+
+	"github.com/raftmark/raftmark/internal/choice"
 )
 
 //go:embed keys.txt
@@ -86,36 +88,9 @@ func NearestAxis(name string) string {
 		return "election"
 	}
 
-	nearest := ""
-	limit := 2 + len(name)/4
-	for _, axis := range slices.Backward(Axes()) { // the more common axis wins a tie
-		d := editDistance(name, axis.Name)
-		if d <= limit && d < len(name)-1 {
-			nearest = axis.Name
-			limit = d
-		}
+	var names []string
+	for _, axis := range Axes() { // the more common axis wins a tie
+		names = append(names, axis.Name)
 	}
-
-	return nearest
-}
-
-// editDistance returns the Levenshtein distance between two strings.
-func editDistance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0]++
-		for j := range len(b) {
-			if a[i] != b[j] {
-				diagonal++
-			}
-			diagonal, row[j+1] = row[j+1], min(diagonal, row[j]+1, row[j+1]+1)
-		}
-	}
-
-	return row[len(b)]
+	return choice.Nearest(name, names)
 }
