@@ -47,7 +47,8 @@ Give the network with --rtt, or measure it with --to. Host pauses are an assumpt
 	flags.DurationVar(&f.options.Network.RoundTrip, "rtt", 0, "round-trip time between nodes; required without --to")
 	flags.DurationVar(&f.options.Network.Jitter, "jitter", 0, "maximum deviation from the round-trip time")
 	flags.Var((*quantity.ShareFlag)(&f.options.Network.Loss), "loss", "packet loss probability, such as 0.01 or 1%")
-	flags.TextVar(&f.bandwidth, "bandwidth", scenario.Bandwidth(0), "link `bandwidth`, such as 100MB/s (default: unknown)")
+	flags.TextVar(&f.bandwidth, "bandwidth", scenario.Bandwidth(0),
+		"link `bandwidth`, such as 100MB/s or 1Gbit/s (default: unknown)")
 	flags.Lookup("bandwidth").DefValue = ""
 	flags.StringSliceVar(&f.to, "to", nil, "measure the round-trip time to these hosts (HOST:PORT) with TCP handshakes")
 	flags.DurationVar(&f.options.Sync, "fsync-latency", time.Millisecond,

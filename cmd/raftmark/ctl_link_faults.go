@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/quantity"
-	"github.com/raftmark/raftmark/loadgen/units"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/server/control"
@@ -87,7 +87,7 @@ func newLinkFaultsAddCommand(f *ctlFlags) *cobra.Command {
 	flags.Var((*quantity.ShareFlag)(&r.drop), "drop", "packet loss probability, such as 0.01 or 1%")
 	flags.DurationVar(&r.retransmit, "retransmit", 0,
 		"with --drop over tcp or tls: retransmission timeout of a lost packet that no other packet follows (default 200ms)")
-	flags.StringVar(&r.bandwidth, "bandwidth", "", "bandwidth limit in bytes per second, such as 100MB/s")
+	flags.StringVar(&r.bandwidth, "bandwidth", "", "bandwidth limit, such as 100MB/s or 1Gbit/s")
 	flags.Uint64Var(&r.rule.Seed, "seed", 0, "random seed (default: chosen by the node)")
 	return cmd
 }
@@ -125,8 +125,8 @@ func (r linkFlags) parse() ([]faults.Rule, error) {
 		})
 	}
 	if r.bandwidth != "" {
-		bytes, err := units.ParseSize(strings.TrimSuffix(r.bandwidth, "/s"))
-		errs = append(errs, err)
+		var bytes scenario.Bandwidth
+		errs = append(errs, bytes.UnmarshalText([]byte(r.bandwidth)))
 		add(faults.Bandwidth, func(rule *faults.Rule) { rule.Bandwidth = int64(bytes) })
 	}
 

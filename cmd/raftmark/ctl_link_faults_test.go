@@ -17,7 +17,7 @@ func TestCtlManagesLinkFaults(t *testing.T) {
 		{"--jitter: 2ms, want 0 to delay", "add --delay 1ms --jitter 2ms"},
 		{"--probability: 1.5, want", "add --drop 1.5"},
 		{"--flap: \"50ms\", want two durations", "add --cut --flap 50ms"},
-		{"size \"fast\"", "add --bandwidth fast"},
+		{"\"fast\" is not a bandwidth", "add --bandwidth fast"},
 		{"--lane: \"bulk\", want one of control", "add --cut --lane bulk"},
 		{"links takes no argument", "explode"},
 	} {
@@ -57,7 +57,7 @@ func TestCtlManagesLinkFaults(t *testing.T) {
 	checkRules("links")
 	checkRules("links add --cut --name c", cutRuleRow)
 	checkRules("links add --node 2 --direction out --lane append --delay 5ms --jitter 1ms --drop 0.01 "+
-		"--bandwidth 100MB/s", cutRuleRow,
+		"--bandwidth 800Mbit/s", cutRuleRow,
 		"1 2 - 2 out append delay 5ms ± 1ms connection 0", "1 3 - 2 out append drop 0.01, stalls 200ms connection 0",
 		"1 4 - 2 out append bandwidth 100000000 B/s connection 0")
 	checkRules("links add --cut --flap 1m-1m", cutRuleRow, "1 5 - all both all cut, flapping 1m0s-1m0s connection 0")

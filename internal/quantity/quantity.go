@@ -3,6 +3,7 @@ package quantity
 import (
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -47,12 +48,26 @@ func FormatBytes(n int) string {
 	return strconv.Itoa(n) + " B"
 }
 
-// BytesPerSecond parses a bandwidth, which is a number of bytes with or without a period such as /s.
+// bits matches a number of bits. It refuses mb and gb, which people write for bytes too.
+var bits = regexp.MustCompile(`^(.*?)(?:(?i:([kmgt]?)bits?)|([kKMGT]?)b)\s*$`)
+
+// BytesPerSecond parses a bandwidth, which is a number of bytes or bits, with or without a period such as /s.
 func BytesPerSecond(text string) (perS float64, ok bool) {
+	if amount, found := strings.CutSuffix(strings.TrimSpace(text), "ps"); found {
+		text = amount + "/s"
+	}
+
 	amount, seconds, known := cutPeriod(text)
-	number, unit := cutUnit(amount)
+	number, bytes := cutUnit(amount)
+	unit := float64(bytes)
+	if match := bits.FindStringSubmatch(amount); match != nil {
+		number = match[1]
+		prefix := slices.Index([]string{"", "k", "m", "g", "t"}, strings.ToLower(match[2]+match[3]))
+		unit = math.Pow10(3*prefix) / 8
+	}
+
 	perS, ok = Number(number)
-	return perS * float64(unit) / seconds, ok && known
+	return perS * unit / seconds, ok && known
 }
 
 // cutUnit removes the unit from text, and returns the number and the unit's size in bytes.

@@ -70,13 +70,19 @@ func TestPerSecondParsesRates(t *testing.T) {
 }
 
 func TestBytesPerSecondParsesBandwidths(t *testing.T) {
-	for text, want := range map[string]float64{"100MB/s": 1e8, "100MB": 1e8, "1_000KiB/s": 1000 << 10, "2.5e6": 2.5e6} {
+	for text, want := range map[string]float64{
+		"100MB/s": 1e8, "100MB": 1e8, "1_000KiB/s": 1000 << 10, "2.5e6": 2.5e6, "100MBps": 1e8,
+		"1Gbit/s": 125e6, "2.5 Gbps": 312.5e6, "100Mbps": 12.5e6, "100 Mb/s": 12.5e6, "100mbit": 12.5e6,
+		"512kbps": 64e3, "8 MBit/s": 1e6, "9600bps": 1200, "16 Mbits/sec": 2e6,
+	} {
 		if got, ok := BytesPerSecond(text); !ok || got != want {
 			t.Errorf("BytesPerSecond(%q) = %v, %v, want %v, true", text, got, ok, want)
 		}
 	}
-	if got, ok := BytesPerSecond("100mb/s"); ok {
-		t.Errorf("100mb/s: got %v, want it rejected because it may mean bits", got)
+	for _, text := range []string{"100mb/s", "100mbps", "1gb", "1Gbps/s", "Gbit/s", "1Gib/s"} {
+		if got, ok := BytesPerSecond(text); ok {
+			t.Errorf("%s: got %v, want it rejected as ambiguous or incomplete", text, got)
+		}
 	}
 }
 

@@ -48,7 +48,8 @@ func Load(raw []byte, known int, into any) (*Document, error) {
 // silently misread: a fraction for an integer, a number with a leading zero, and a missing value.
 //
 // A field with the tag unit:"share" also accepts a percentage: 1% is 0.01. An integer whose key contains the word
-// "bytes" accepts a unit, as in 8MiB. A field with the tag choice accepts any letter case; see [choice.Normalize].
+// "bytes" accepts a unit, as in 8MiB, and so does one with the tag unit:"bandwidth", as in 1Gbit/s. A field with the
+// tag choice accepts any letter case; see [choice.Normalize].
 func Unmarshal(text []byte, into any) error {
 	d, err := Parse(text)
 	if err != nil {
@@ -200,8 +201,11 @@ func tagOf(text string) string {
 
 // plainNumber returns a number without a unit. It returns other text unchanged.
 func plainNumber(text string, f field) string {
-	if n, ok := quantity.Share(text); ok && f.share {
+	if n, ok := quantity.Share(text); ok && f.unit == "share" {
 		return strconv.FormatFloat(n, 'g', -1, 64)
+	}
+	if n, ok := quantity.BytesPerSecond(text); ok && f.unit == "bandwidth" {
+		return strconv.FormatFloat(n, 'f', 0, 64)
 	}
 	if n, ok := quantity.Bytes(text); ok && CountsBytes(f.path) {
 		return strconv.FormatInt(n, 10)

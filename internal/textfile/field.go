@@ -15,8 +15,8 @@ import (
 type field struct {
 	path     string // keys, joined with dots
 	typ      reflect.Type
-	share    bool // it accepts a percentage
-	required bool // its value must not be missing
+	unit     string // "share" accepts a percentage, and "bandwidth" a unit such as Gbit/s
+	required bool   // its value must not be missing
 }
 
 // child returns the field of a key in a map or a struct.
@@ -30,7 +30,7 @@ func (f field) child(key string) (child field, known bool) {
 	for _, member := range reflect.VisibleFields(f.typ) { // all embedded structs are inline
 		if name, _, _ := strings.Cut(member.Tag.Get("yaml"), ","); name == key && name != "" && name != "-" {
 			child.typ = member.Type
-			child.share = member.Tag.Get("unit") == "share"
+			child.unit = member.Tag.Get("unit")
 			child.required = member.Tag.Get("choice") != ""
 			return child, true
 		}
@@ -65,6 +65,8 @@ func (f field) want() string {
 		return "a list"
 	case f.typ == reflect.TypeFor[time.Duration]():
 		return "a duration such as 250ms or 10s"
+	case f.unit == "bandwidth":
+		return "a bandwidth such as 100MB/s or 1Gbit/s"
 	case value.CanInt() && CountsBytes(f.path):
 		return "a number of bytes such as 8MiB"
 	case value.CanInt():
