@@ -72,7 +72,7 @@ func (b Bandwidth) MarshalText() ([]byte, error) { return []byte(b.String()), ni
 func (b *Bandwidth) UnmarshalText(text []byte) error {
 	parsed, ok := quantity.BytesPerSecond(clean(text))
 	if !ok || parsed < 0 || parsed > linkfaults.BandwidthMax {
-		return syntaxError{clean(text), "a bandwidth such as 100MB/s"}
+		return syntaxError{clean(text), "a bandwidth such as 100MB/s or 1Gbit/s"}
 	}
 	*b = Bandwidth(parsed)
 	return nil

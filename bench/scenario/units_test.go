@@ -3,6 +3,9 @@ package scenario
 import (
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/textfile"
+	"github.com/raftmark/raftmark/transport/faults"
 )
 
 // A value with a unit is parsed identically in every YAML notation. Scenario files and flags accept the same units.
@@ -31,5 +34,16 @@ func TestUnitsInScenarios(t *testing.T) {
 	if l := s.Load; l.Rate != 5000 || l.Payload != 64_000 || l.Keys != 2000 ||
 		time.Duration(l.Timeout) != 150*time.Second {
 		t.Errorf("values given to Set: got load %+v, want 5000/s, 64000 B, 2000 keys and a timeout of 150s", l)
+	}
+}
+
+func TestBandwidthsMayBeInBits(t *testing.T) {
+	if got := parseRegions(t, "link: {bandwidth: 1Gbit/s}").Link.Bandwidth; got != 125e6 {
+		t.Errorf("got the link's bandwidth %s, want 125MB/s", got)
+	}
+
+	var rule faults.Rule // as in a node's file
+	if err := textfile.Unmarshal([]byte("bandwidth: 100Mbps"), &rule); rule.Bandwidth != 12.5e6 || err != nil {
+		t.Errorf("got the rule's bandwidth %d and the error %v, want 12.5MB/s", rule.Bandwidth, err)
 	}
 }

@@ -98,7 +98,7 @@ type Rule struct {
 	// at connection level. Default 200ms, the Linux minimum.
 	Retransmit Duration `json:"retransmit,omitzero" yaml:"retransmit,omitempty"`
 	// Bandwidth is in bytes per second, from BandwidthMin to BandwidthMax. Required for action Bandwidth only.
-	Bandwidth int64 `json:"bandwidth,omitempty" yaml:"bandwidth,omitempty"`
+	Bandwidth int64 `json:"bandwidth,omitempty" yaml:"bandwidth,omitempty" unit:"bandwidth"`
 	// FlapMin and FlapMax bound how long a flapping Cut stays cut or healed. Set both or neither. Default: no flapping.
 	FlapMin Duration `json:"flap_min,omitzero" yaml:"flap_min,omitempty"`
 	FlapMax Duration `json:"flap_max,omitzero" yaml:"flap_max,omitempty"`
