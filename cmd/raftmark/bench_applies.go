@@ -45,7 +45,6 @@ func fixedSlices(s *scenario.Scenario) bool {
 // featuresAsWritten returns the features of a scenario that the flags may remove.
 func featuresAsWritten(s *scenario.Scenario) []string {
 	return applies.Present(map[string]bool{
-		applies.Faults:       len(s.Faults) > 0 || s.Stops != nil,
 		applies.SpacedFaults: len(s.Faults) > 0 && time.Duration(s.Trial.Settle) >= time.Minute,
 		applies.MovingRate:   movingRate(s),
 		applies.OpenLoop:     !closedLoop(s) && !movingRate(s),

@@ -36,7 +36,6 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 		{"bench quick -L node.raft.message_entries_max=1 -L batching=on", "both set raft.message_entries_max"},
 		{"bench quick -L loss=1% -L link.loss=0", "-L loss=1% conflicts with -L link.loss=0: both set link.loss"},
 		{"bench quick -L pipelinig=on,off", "did you mean pipelining?"},
-		{"bench mixed --no-faults", "--no-faults: must be used with faults"},
 		{"bench quick --no-faults --threshold outage.p50<1s", "outage.p50<1s"},
 		{"bench mixed --threshold outage.p50<1s", "scenario mixed: threshold \"outage.p50<1s\": it is not measured"},
 		{"publish --check --png site", "must be left out with --check"},
@@ -221,5 +220,6 @@ func TestFlagsThatChangeMoreThanTheySayGetANote(t *testing.T) {
 		}
 		wantRun(t, 0, note, strings.Fields("bench --dry-run "+args)...)
 	}
+	wantRun(t, 0, "mixed", "bench", "mixed", "--dry-run", "--no-faults") // it has no faults
 	wantRun(t, 0, "1 run of 1 arm", "bench", "quick", "--dry-run", "--hosts", "", "--budget", "0s", "-L", "transport=tcp")
 }

@@ -34,7 +34,6 @@ func (o *overviewCommand) derivePlan(cmd *cobra.Command, file *scenario.Overlay)
 	p.NoBBR = p.IsDeployment() && lacksBBR()
 	has := map[string]bool{
 		applies.Overview: true,
-		applies.Faults:   true,
 		"--no-faults":    o.noFaults,
 		applies.Testbed:  len(o.system.names) > 0,
 		applies.Service:  o.measured != nil,

@@ -15,7 +15,7 @@ func TestCheck(t *testing.T) {
 		{"--hosts --load-host", of(Remote), "<nil>"},
 		{"--hosts", of(Service), "--hosts: must be left out with placement service (--targets): it places"},
 		{"--load-host", of(Process), "--load-host: must be used with placement remote (--hosts): "},
-		{"--profile --no-faults", of(Faults), "--profile: must be left out with --no-faults: "},
+		{"--profile --no-faults", nil, "--profile: must be left out with --no-faults: "},
 		{"--resume --budget --quiet", of(Arms), "<nil>"},
 		{"--resume --budget --seed", of(Arms), "--seed: must be left out with --resume: "},
 		{"--clients", of(OpenLoop), "<nil>"}, // only noted

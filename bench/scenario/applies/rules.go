@@ -21,7 +21,6 @@ const (
 	Lab          = "the network lab"
 	FUSE         = "the FUSE disks of a system file's nodes"
 	Pods         = "hosts in Kubernetes"
-	Faults       = "faults"
 	Arms         = "arms to compare"
 	OpenLoop     = "a steady open loop"
 	MovingRate   = "a search, an operational scenario or a changing rate"
@@ -143,7 +142,6 @@ func flagRules() []Rule {
 		},
 		{Subjects: of("--live"), With: of(Lab), Why: "a browser cannot reach it"},
 		{Subjects: of("--clients"), With: of(MovingRate), Why: "for a closed loop, use the scenario capacity"},
-		{Subjects: of("--no-faults"), Without: of(Faults), Why: "this scenario has no trials to skip"},
 		{Subjects: of("--profile"), With: of("--no-faults"), Why: "it sets the number of fault trials"},
 		{Subjects: of("--precision"), Without: of("--budget"), Why: "it needs a time limit, such as 10m"},
 		{Subjects: of("--budget"), Without: of(Arms), Why: "add an axis, such as -L transport=tcp,quic or --system A,B"},
