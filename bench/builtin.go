@@ -60,8 +60,10 @@ func LoadScenario(name string) (Scenario, error) {
 // LoadScenarioWith is like LoadScenario, but calls override to modify the scenario, for example to apply command-line
 // flags. Instead of logging warnings, it returns a note for each key and axis that has no effect after the override. If
 // override makes an axis ineffective, only its first value is kept. Call [scenario.Arms] to validate the modified
-// scenario.
-func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, notes []string, err error) {
+// scenario. axes has the axes that override adds, such as "lost_region=east,west", whose keys the file may omit.
+func LoadScenarioWith(
+	name string, override func(*Scenario) error, axes ...string,
+) (s Scenario, notes []string, err error) {
 	src, err := ReadScenario(name)
 	if err != nil {
 		return Scenario{}, nil, err
@@ -72,6 +74,7 @@ func LoadScenarioWith(name string, override func(*Scenario) error) (s Scenario, 
 	if !isFile(name) {
 		override = droppingStaleDescription(override)
 	}
+	src.Axes = axes
 	return src.Load(override)
 }
 

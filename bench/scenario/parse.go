@@ -118,15 +118,21 @@ func (s Scenario) encode() (*yaml.Node, error) {
 	return root, nil
 }
 
+// splitErrors undoes errors.Join.
+func splitErrors(err error) []error {
+	if joined, ok := err.(interface{ Unwrap() []error }); ok { //nolint:errorlint // errors.Join's own form
+		return joined.Unwrap()
+	}
+	if err == nil {
+		return nil
+	}
+	return []error{err}
+}
+
 // locate annotates each of the joined validation errors with the line number of its field.
 func locate(file string, doc *textfile.Document, err error) error {
-	all := []error{err}
-	if joined, ok := err.(interface{ Unwrap() []error }); ok { //nolint:errorlint // errors.Join's own form
-		all = joined.Unwrap()
-	}
-
-	located := make([]error, 0, len(all))
-	for _, one := range all {
+	var located []error
+	for _, one := range splitErrors(err) {
 		line := textfile.ErrorLine(one)
 		if f, ok := errors.AsType[*FieldError](one); ok {
 			line = doc.Line(f.Field)

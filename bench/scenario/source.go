@@ -19,6 +19,8 @@ type Source struct {
 	// Stored is set if the file is part of a result directory. Such a file may have identical arms, which earlier releases
 	// allowed.
 	Stored bool
+	// Axes has the axes that the caller will add, in the form of [Scenario.Axis]. The file may omit their keys.
+	Axes []string
 }
 
 // Load parses the file and applies override, which may be nil. It returns a note for each key and axis of the file that
@@ -64,7 +66,8 @@ func (src Source) Thresholds() (texts []string, lines []int, err error) {
 
 // load is [Source.Load] for the decoded file.
 func (src Source) load(d decoded, override func(*Scenario) error) (s Scenario, notes []string, err error) {
-	file, doc := d.scenario, d.doc
+	doc := d.doc
+	file := d.scenario.completed(src.Axes, func(key string) bool { return textfile.Find(doc.Root, key) != nil })
 	if err := file.Validate(); err != nil {
 		return Scenario{}, nil, locate(src.Name, doc, err)
 	}
@@ -79,6 +82,7 @@ func (src Source) load(d decoded, override func(*Scenario) error) (s Scenario, n
 		if err := override(&s); err != nil {
 			return Scenario{}, nil, err
 		}
+		s = s.completed(nil, func(string) bool { return false })
 	}
 	if notes, err = s.reconcile(file, arms, src.Stored); err != nil {
 		return Scenario{}, nil, locate(src.Name, doc, err)

@@ -144,7 +144,7 @@ func (f *benchFlags) scenario(cmd *cobra.Command, name string) (scenario.Scenari
 
 		f.equalizeSystems(cmd, name, s)
 		return f.combine(cmd, s, features...)
-	})
+	}, f.axes...)
 	if err != nil {
 		return s, cmp.Or(systemAsScenario(name), err)
 	}

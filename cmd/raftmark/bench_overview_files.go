@@ -20,13 +20,14 @@ type overviewFiles struct {
 	notes        []string          // about the keys of that file that have no effect
 }
 
-func readOverviewFiles(files []string) (overviewFiles, error) {
+func readOverviewFiles(files, axes []string) (overviewFiles, error) {
 	given := overviewFiles{replacements: map[string]string{}}
 	for _, file := range files {
 		src, err := bench.ReadScenario(file)
 		if err != nil {
 			return given, err
 		}
+		src.Axes = axes
 		overlay, err := src.Overlay()
 		if err != nil {
 			return given, cmp.Or(systemAsScenario(file), err)

@@ -87,7 +87,7 @@ func (o *overviewCommand) derivePlan(cmd *cobra.Command, file *scenario.Overlay)
 // parts returns the parts that apply, in order, and an index that lists the others. A file replaces the built-in part
 // that has its name, or else applies to all of them.
 func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overviewPart, overview.Index, error) {
-	given, err := readOverviewFiles(files)
+	given, err := readOverviewFiles(files, o.axes)
 	if err == nil {
 		o.plan, err = o.derivePlan(cmd, given.overlay)
 	}

@@ -56,7 +56,7 @@ func NewPlan(nameOrFile, system string, axes []string) (p Plan, err error) {
 			}
 		}
 		return nil
-	})
+	}, axes...)
 	if err != nil {
 		return p, err
 	}
