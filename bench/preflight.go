@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/raftmark/raftmark/bench/calibrate"
 	"github.com/raftmark/raftmark/bench/host/netlab"
@@ -53,9 +52,9 @@ func (o Options) preflight(ctx context.Context) error {
 			err = sut.TryLab(o.Executable, s)
 		}
 
-		if err == nil && s.Placement == scenario.PlacementTestbed && s.SyncDelay > 0 && !probed {
+		if err == nil && s.Placement == scenario.PlacementTestbed && !s.SyncDelay.IsZero() && !probed {
 			probed = true
-			err = testbed.CheckSyncDelay(ctx, time.Duration(s.SyncDelay))
+			err = testbed.CheckSyncDelay(ctx, s.SyncDelay)
 		}
 		if err != nil {
 			return fmt.Errorf("arm %s: %w", arm.Name, err)

@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 // leaderlessSystem writes a system file without a leader query, and returns a scenario for it with the given faults.
@@ -98,7 +99,7 @@ func TestDelayThatCannotApplyIsRefused(t *testing.T) {
 	}
 
 	o := leaderlessSystem(t)
-	o.Scenario.SyncDelay = scenario.Duration(5 * time.Millisecond)
+	o.Scenario.SyncDelay = quantity.Fixed(5 * time.Millisecond)
 	t.Setenv("TMPDIR", o.SystemFiles[0]) // it is not a directory, so no FUSE disk can be mounted there
 	_, err := CheckSystems(t.Context(), o)
 	wantRefusal(t, "sync_delay", err, "needs FUSE")

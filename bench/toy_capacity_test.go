@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/poll"
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 func TestClosedLoopThroughTheClientPort(t *testing.T) {
@@ -149,7 +150,7 @@ func TestOpenLoopFollowsTheClosedOneAndMarksWhatItCannotCarry(t *testing.T) {
 	s := toyScenario(t)
 	s.Faults = nil
 	s.Nodes = 1
-	s.SyncDelay = scenario.Duration(20 * ms) // with 1,024 requests in flight, that allows at most 51,200 per second
+	s.SyncDelay = quantity.Fixed(20 * ms) // with 1,024 requests in flight, that allows at most 51,200 per second
 	s.Load.Conns = "1"
 	s.Load.KeyDist = "hashed"
 	s.Load.ReadShare = 0

@@ -201,7 +201,7 @@ func TestSystemOnHostsRejectsWhatNeedsOneHost(t *testing.T) {
 		`"power-loss": must be left out with placement remote`:        withFault(faultkind.PowerLoss),
 
 		"links are emulated and cut only on one host":     func(o *Options) { o.Scenario.Link.Delay = scenario.Duration(ms) },
-		"disks are emulated only on one host":             func(o *Options) { o.Scenario.SyncDelay = scenario.Duration(ms) },
+		"disks are emulated only on one host":             func(o *Options) { o.Scenario.SyncDelay.Max = ms },
 		"host pod/c: must be left out with a system file": func(o *Options) { o.Hosts[2] = "pod/c" },
 		"hosts: 2, want one for each of the 3 nodes":      func(o *Options) { o.Hosts = o.Hosts[:2] },
 	} {

@@ -204,6 +204,10 @@ func setText(target any, text string) error {
 			return errors.New("a number such as 0.01, or a percentage such as 1%")
 		}
 		*t = share(n)
+	case *quantity.Spread:
+		if t.UnmarshalText([]byte(clean([]byte(text)))) != nil {
+			return errors.New(quantity.SpreadSyntax)
+		}
 	case *time.Duration:
 		return setText((*Duration)(t), text)
 	case encoding.TextUnmarshaler:

@@ -155,20 +155,23 @@ func NeedsFaultPorts(s Scenario) bool {
 	if s.Placement == PlacementTestbed {
 		return false
 	}
-	return (!s.Link.IsZero() && !PlacementOf(s).lab) || s.SyncDelay > 0 ||
+	return (!s.Link.IsZero() && !PlacementOf(s).lab) || !s.SyncDelay.IsZero() ||
 		slices.ContainsFunc(s.Faults, func(p FaultPlan) bool { return faultkind.TraitsOf(p.Kind).FaultPorts })
 }
 
 // diskRules returns the disk fault rules that each node starts with.
 func (s Scenario) diskRules() []faultfs.Rule {
-	if s.SyncDelay == 0 {
+	if s.SyncDelay.IsZero() {
 		return nil
 	}
+
+	mean := max(1, s.SyncDelay.Mean())
 	return []faultfs.Rule{{
 		Op:     faultfs.Sync,
 		Path:   storage.LogDir("") + "/",
 		Action: faultfs.Delay,
-		Delay:  faultfs.Duration(s.SyncDelay),
+		Delay:  faultfs.Duration(mean),
+		Jitter: faultfs.Duration(mean - s.SyncDelay.Min),
 	}}
 }
 
@@ -202,18 +205,19 @@ func (s Scenario) validateSyncDelay(f *fieldErrors) {
 	d := s.SyncDelay
 	testbed := s.Placement == PlacementTestbed
 	if testbed {
-		f.need(d >= 0 && d <= Duration(time.Second), "sync_delay", d, "0s to 1s")
+		f.need(d.Min >= 0 && d.Max <= time.Second, "sync_delay", d, "0s to 1s")
 	} else {
-		f.need(d >= 0 && d <= s.Election.Min/4, "sync_delay", d, "0s to a quarter of election.min (%s)", s.Election.Min/4)
+		f.need(d.Min >= 0 && Duration(d.Max) <= s.Election.Min/4, "sync_delay", d,
+			"0s to a quarter of election.min (%s)", s.Election.Min/4)
 	}
 
-	f.need(d == 0 || (s.Log != "mem" && s.Sync != string(storage.SyncNone)), "sync_delay", d,
+	f.need(d.IsZero() || (s.Log != "mem" && s.Sync != string(storage.SyncNone)), "sync_delay", d,
 		"left out with log mem or sync none: the log is never fsynced")
-	f.need(d == 0 || testbed || (s.System == SystemRaftmark && KindOf(s).replicates), "sync_delay", d,
+	f.need(d.IsZero() || testbed || (s.System == SystemRaftmark && KindOf(s).replicates), "sync_delay", d,
 		"left out with an exchange or a system other than raftmark, unless it is started from a system file")
 	for _, plan := range s.Faults { // healing a disk fault briefly removes the sync delay
 		disk := faultkind.TraitsOf(plan.Kind).Disk || plan.Kind == faultkind.Chaos // chaos includes disk faults
-		f.need(d == 0 || !disk, "sync_delay", d, "left out with the fault %s", plan.Kind)
+		f.need(d.IsZero() || !disk, "sync_delay", d, "left out with the fault %s", plan.Kind)
 	}
 }
 

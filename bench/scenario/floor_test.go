@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 // FloorUs estimates the minimum latency of a write from the calibrated round-trip and fsync times.
@@ -32,7 +33,7 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 			s.Transport = "mem"
 		}, 10 + 1000},
 		{"link delay", func(s *Scenario) { s.Link.Delay = Duration(5 * time.Millisecond) }, 10 + 10_050 + 1000},
-		{"sync delay", func(s *Scenario) { s.SyncDelay = Duration(2 * time.Millisecond) }, 10 + 50 + 3000},
+		{"sync delay", func(s *Scenario) { s.SyncDelay = quantity.Fixed(2 * time.Millisecond) }, 10 + 50 + 3000},
 		{"in-memory log", func(s *Scenario) { s.Log = "mem" }, 10 + 50},
 		{"closed loop", func(s *Scenario) { s.Closed = &Closed{Payload: 128} }, 50 + 1000},
 		{"uncalibrated payload size", func(s *Scenario) { s.Load.Payload = 4096 }, 0},

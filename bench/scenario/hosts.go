@@ -76,5 +76,5 @@ func Remote(s Scenario) bool {
 // validateTestbedOnHosts checks that the testbed can emulate the links and the disks where its nodes run.
 func (s Scenario) validateTestbedOnHosts(f *fieldErrors) {
 	f.applies(emulatesLinks(s), applies.Lab, s, "link", "set")
-	f.applies(s.SyncDelay > 0, applies.FUSE, s, "sync_delay", s.SyncDelay)
+	f.applies(!s.SyncDelay.IsZero(), applies.FUSE, s, "sync_delay", s.SyncDelay)
 }

@@ -143,7 +143,7 @@ func FloorUs(s Scenario, c *result.Calibration) *float64 {
 		if c.FsyncUs.P50 == nil {
 			return nil
 		}
-		disk = *c.FsyncUs.P50 + float64(time.Duration(s.SyncDelay).Nanoseconds())/1000
+		disk = *c.FsyncUs.P50 + float64(s.SyncDelay.Min.Nanoseconds())/1000
 	}
 
 	if s.Nodes > 1 {

@@ -198,7 +198,8 @@ func (t csvTable) add(row csvRow, from, to, text string) error {
 	case from == "" || to == "":
 		return row.errorf("the round trip %.40q lacks the name of a region", text)
 	case t.trips.has(from, to) && t.trips[from][to] != trip:
-		return row.errorf("a second round trip from %.40q to %.40q: keep either %s or %s", from, to, t.trips[from][to], trip)
+		return row.errorf("a second round trip from %.40q to %.40q: keep either %s or %s",
+			from, to, t.trips[from][to], trip)
 	default:
 		t.trips.set(from, to, trip)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/scenario/applies"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
@@ -56,7 +57,7 @@ type Scenario struct {
 	Tick          Duration            `yaml:"tick,omitempty"`
 	DiskStallMax  StallLimit          `yaml:"disk_stall_max"`
 	DiskDelay     Duration            `yaml:"disk_delay,omitempty"`
-	SyncDelay     Duration            `yaml:"sync_delay,omitempty"`
+	SyncDelay     quantity.Spread     `yaml:"sync_delay,omitempty"`
 	Tracing       string              `yaml:"tracing,omitempty" choice:"on,off,all"`
 	AllOps        bool                `yaml:"all_ops,omitempty"`
 	Regions       Regions             `yaml:"regions,omitempty"`

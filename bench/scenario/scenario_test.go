@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files")
@@ -178,15 +180,15 @@ func TestDurabilityAxis(t *testing.T) {
 
 func TestUnsupportedSyncDelayIsRejected(t *testing.T) {
 	for _, change := range []func(s *Scenario){
-		func(s *Scenario) { s.SyncDelay = -1 },
-		func(s *Scenario) { s.SyncDelay = s.Election.Min/4 + 1 },
+		func(s *Scenario) { s.SyncDelay.Min = -1 },
+		func(s *Scenario) { s.SyncDelay.Max = time.Duration(s.Election.Min/4 + 1) },
 		func(s *Scenario) { s.Sync = "none" },
 		func(s *Scenario) { s.System = SystemFloor },
 		func(s *Scenario) { s.Faults = []FaultPlan{{Kind: "leader-disk-slow", Trials: 1}} },
 		func(s *Scenario) { s.Faults = []FaultPlan{{Kind: "chaos", Trials: 1}} },
 	} {
 		s := Default()
-		s.SyncDelay = Duration(time.Millisecond)
+		s.SyncDelay = quantity.Fixed(time.Millisecond)
 		change(&s)
 		if err := s.Validate(); err == nil || !strings.Contains(err.Error(), "sync_delay is ") {
 			t.Errorf("got %v, want an error about sync_delay", err)

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -51,5 +52,27 @@ func TestSyncDelayDelaysCommits(t *testing.T) {
 	}
 	if commitLatency := time.Since(start); commitLatency < 20*time.Millisecond {
 		t.Errorf("a commit took %v, want 20ms or more", commitLatency)
+	}
+}
+
+func TestSyncDelayMayBeASpread(t *testing.T) {
+	s := parseRegions(t, "sync_delay: 1ms..4ms\n")
+	text, err := Marshal(s)
+	if err != nil || !strings.Contains(string(text), "\nsync_delay: 1ms..4ms\n") {
+		t.Errorf("got the error %v, and the stored scenario\n%s", err, text)
+	}
+	if got := s.diskRules()[0].Delays().String(); got != "1ms..4ms" {
+		t.Errorf("the nodes delay a sync by %s, want 1ms..4ms", got)
+	}
+
+	if err := s.Axis("sync_delay=0,2ms,0..8ms"); err != nil {
+		t.Fatal(err)
+	}
+	arms, err := Arms(s)
+	if err != nil || len(arms) != 3 || arms[2].Scenario.diskRules()[0].Delays().String() != "0s..8ms" {
+		t.Errorf("got the arms %+v and the error %v, want a third one with 0s..8ms", arms, err)
+	}
+	if err := s.Axis("sync_delay=4ms..1ms"); err == nil || !strings.Contains(err.Error(), "MIN..MAX") {
+		t.Errorf("got the error %v for a reversed spread", err)
 	}
 }

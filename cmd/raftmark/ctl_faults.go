@@ -175,7 +175,7 @@ func countText(count int64) string {
 func actionText(r faultfs.Rule) string {
 	switch r.Action {
 	case faultfs.Delay:
-		return fmt.Sprintf("delay %v", time.Duration(r.Delay))
+		return fmt.Sprintf("delay %v", r.Delays())
 	case faultfs.Error, faultfs.Short:
 		return fmt.Sprintf("%s %s", r.Action, r.Error)
 	default:

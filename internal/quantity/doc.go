@@ -6,8 +6,9 @@
 //	100MB/s   100MB   1Gbit/s   100Mbps   bandwidths, in bytes or bits per second
 //	5000   5000/s   5k/s   1M/s   300/m   rates, per second or per minute
 //	250ms   2m30s   2 min   1d            durations
+//	2ms   1ms..4ms                        spreads: durations that may vary
 //
 //	n, ok := quantity.Bytes("64KiB")
 //
-// The caller checks bounds and reports errors. Only ShareFlag has an error message.
+// The caller checks bounds and reports errors. Only ShareFlag and Spread have an error message.
 package quantity

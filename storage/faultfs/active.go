@@ -15,6 +15,7 @@ import (
 type active struct {
 	Rule
 	errno    syscall.Errno
+	delay    func() time.Duration
 	released <-chan struct{} // closed when the rule is cleared
 
 	matched atomic.Int64
@@ -73,7 +74,7 @@ func (rs rules) before(op Op, seen, name string) hookfs.Verdict {
 		}
 		switch a.Action {
 		case Delay:
-			a.hold(time.Duration(a.Delay))
+			a.hold(max(1, a.delay())) // 0 would stall
 		case Stall:
 			a.hold(0)
 		case Error, Short:

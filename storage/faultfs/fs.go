@@ -82,6 +82,7 @@ func (f *FS) Add(added ...Rule) error {
 
 	for _, r := range added {
 		a := &active{Rule: r.WithDefaults(), released: f.release}
+		a.delay = r.Delays().Draws(f.dir)
 		a.errno, _ = errorNumber(a.Error)
 		next = append(next, a)
 	}

@@ -279,6 +279,33 @@ func TestDelayRuleDelaysOperation(t *testing.T) {
 	}
 }
 
+// A busy host can only lengthen a delay. The draws are seeded.
+func TestJitterSpreadsTheDelay(t *testing.T) {
+	const ms = time.Millisecond
+	f := New(vfs.NewMem(), "")
+	if err := f.Add(Rule{Op: Sync, Action: Delay, Delay: Duration(5 * ms), Jitter: Duration(4 * ms)}); err != nil {
+		t.Fatal(err)
+	}
+	file := must(f.Create("1", vfs.WriteCategoryUnspecified))(t)
+	defer func() { _ = file.Close() }()
+
+	shortest, longest, sum := time.Hour, time.Duration(0), time.Duration(0)
+	deadline := time.Now().Add(time.Minute)
+	for i := 0; i < 100 || (shortest >= 5*ms && time.Now().Before(deadline)); i++ {
+		start := time.Now()
+		if err := file.Sync(); err != nil {
+			t.Fatal(err)
+		}
+		took := time.Since(start)
+		shortest = min(shortest, took)
+		longest = max(longest, took)
+		sum += took
+	}
+	if shortest < ms || shortest >= 5*ms || longest < 7*ms || sum < 350*ms {
+		t.Errorf("got syncs of %v to %v, and %v in all, want 1ms to 9ms with a mean of 5ms", shortest, longest, sum)
+	}
+}
+
 func TestRulesChangeConcurrentlyWithOperations(t *testing.T) {
 	f := New(vfs.NewMem(), "")
 	stop := make(chan struct{})

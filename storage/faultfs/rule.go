@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/valid"
 )
 
@@ -93,12 +94,19 @@ type Rule struct {
 	Action Action `json:"action" yaml:"action" choice:"delay,stall,error,short"`
 	// Delay is the added latency. Required for action Delay, and invalid otherwise.
 	Delay Duration `json:"delay,omitzero" yaml:"delay,omitempty"`
+	// Jitter is the maximum deviation from Delay, and at most Delay. Each operation draws its own, uniformly. Default 0.
+	Jitter Duration `json:"jitter,omitzero" yaml:"jitter,omitempty"`
 	// Error is EIO or ENOSPC, and is valid only for actions Error and Short. Default: EIO, or ENOSPC for Short.
 	Error string `json:"error,omitempty" yaml:"error,omitempty" choice:"EIO,ENOSPC"`
 	// After is the number of matching operations to skip first. Default 0.
 	After int64 `json:"after,omitempty" yaml:"after,omitempty"`
 	// Count is the number of operations to affect. Default 0: unlimited.
 	Count int64 `json:"count,omitempty" yaml:"count,omitempty"`
+}
+
+// Delays returns the range of the added latency.
+func (r Rule) Delays() quantity.Spread {
+	return quantity.Spread{Min: time.Duration(r.Delay - r.Jitter), Max: time.Duration(r.Delay + r.Jitter)}
 }
 
 // WithDefaults returns a copy with every zero field set to its default.
@@ -127,6 +135,8 @@ func (r Rule) Validate() error {
 	default:
 		fault(delay == 0, "delay: %v, want none with action %s", delay, r.Action)
 	}
+
+	fault(r.Jitter >= 0 && r.Jitter <= max(0, r.Delay), "jitter: %v, want 0 to the delay", time.Duration(r.Jitter))
 
 	switch r.Action {
 	case Error, Short:

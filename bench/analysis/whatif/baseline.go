@@ -33,7 +33,7 @@ type Baseline struct {
 type settings struct {
 	Placement string
 	Nodes     int
-	SyncDelay string `json:"sync_delay"`
+	SyncDelay quantity.Spread `json:"sync_delay"`
 	Link      map[string]any
 	Links     []any
 	Regions   map[string]any
@@ -71,14 +71,13 @@ func BaselineOf(r *result.Result, arm *result.Arm, path Path) (Baseline, error) 
 	}
 
 	delay, _ := s.Link["delay"].(string)
-	oneWay, linkErr := time.ParseDuration(cmp.Or(delay, "0s"))
-	syncDelay, syncErr := time.ParseDuration(cmp.Or(s.SyncDelay, "0s"))
-	if err := cmp.Or(linkErr, syncErr); err != nil {
+	oneWay, err := time.ParseDuration(cmp.Or(delay, "0s"))
+	if err != nil {
 		return Baseline{}, fmt.Errorf("config: %w", err)
 	}
 
 	b := Baseline{
-		FsyncUs: *c.FsyncUs.P50 + microseconds(syncDelay), RTTUs: *c.RTTUs.P50 + 2*microseconds(oneWay),
+		FsyncUs: *c.FsyncUs.P50 + microseconds(s.SyncDelay.Mean()), RTTUs: *c.RTTUs.P50 + 2*microseconds(oneWay),
 		MedianUs:   *arm.Steady.ResponseUs.P50,
 		WritesPerS: arm.Steady.OfferedPerS * (1 - s.Load.ReadShare),
 		Poisson:    s.Load.Schedule != "const",

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/host/child"
 	"github.com/raftmark/raftmark/bench/host/program"
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 // ErrUnavailable means that the host has no /dev/fuse, or that this process lacks permission to mount.
@@ -134,9 +135,9 @@ func Start(ctx context.Context, o Options) (*Disk, error) {
 // Stall blocks all syncs until [Disk.Heal]. Once a sync is waiting, writes block too.
 func (d *Disk) Stall() error { return d.do(command{Stall: true}) }
 
-// Slow makes each sync take longer by delay, until [Disk.Heal].
-func (d *Disk) Slow(delay time.Duration) error {
-	if delay <= 0 {
+// Slow makes each sync take longer by its own draw from delay, until [Disk.Heal].
+func (d *Disk) Slow(delay quantity.Spread) error {
+	if delay.Max <= 0 {
 		return fmt.Errorf("slow disk: delay %v: want more than 0", delay)
 	}
 	return d.do(command{Slow: delay})

@@ -12,7 +12,7 @@
 //		// no /dev/fuse, or no permission to mount: use a plain directory, without these faults
 //	}
 //	... start a server on node1/data ...
-//	err = d.Stall() // or d.Slow(50 * time.Millisecond)
+//	err = d.Stall() // or d.Slow(quantity.Fixed(50 * time.Millisecond))
 //	err = d.Heal()
 //	err = d.Cut()   // power loss
 //	... kill the server ...

@@ -4,20 +4,20 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"time"
 
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 // command is one line of input to the disk process. It has exactly one field set, and gets one answer.
 type command struct {
-	Start     *Options      `json:"start,omitempty"` // must be the first command
-	Stall     bool          `json:"stall,omitempty"`
-	Slow      time.Duration `json:"slow,omitempty"`
-	Heal      bool          `json:"heal,omitempty"`
-	WriteBack bool          `json:"write_back,omitempty"`
-	Cut       bool          `json:"cut,omitempty"`
-	Counts    bool          `json:"counts,omitempty"`
+	Start     *Options        `json:"start,omitempty"` // must be the first command
+	Stall     bool            `json:"stall,omitempty"`
+	Slow      quantity.Spread `json:"slow,omitzero"`
+	Heal      bool            `json:"heal,omitempty"`
+	WriteBack bool            `json:"write_back,omitempty"`
+	Cut       bool            `json:"cut,omitempty"`
+	Counts    bool            `json:"counts,omitempty"`
 }
 
 type answer struct {

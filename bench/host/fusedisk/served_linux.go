@@ -23,7 +23,7 @@ func (s *served) do(c command) (a answer, err error) {
 		err = errors.New("start must be the first command, and be sent only once")
 	case c.Stall:
 		v.Stall()
-	case c.Slow > 0:
+	case !c.Slow.IsZero():
 		v.Slow(c.Slow)
 	case c.Heal:
 		v.Heal()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/fusedisk"
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 // awaitBlocked waits until the given number of operations are blocked, and returns the disk's counters.
@@ -62,13 +63,13 @@ func TestSlowDiskDelaysSync(t *testing.T) {
 	const delay = 50 * time.Millisecond
 	disk := mountTestDisk(t)
 	f := disk.open("log", os.O_RDWR|os.O_CREATE)
-	disk.must(disk.Slow(delay))
+	disk.must(disk.Slow(quantity.Spread{Min: delay, Max: 2 * delay}))
 	began := time.Now()
 	disk.must(f.Sync())
 	if syncDuration := time.Since(began); syncDuration < delay {
 		t.Errorf("a sync took %v, want at least %v", syncDuration, delay)
 	}
-	disk.must(disk.Slow(time.Hour))
+	disk.must(disk.Slow(quantity.Fixed(time.Hour)))
 	syncResult := make(chan error, 1)
 	go func() { syncResult <- f.Sync() }()
 	disk.awaitBlocked(1)

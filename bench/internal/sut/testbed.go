@@ -47,7 +47,7 @@ func startTestbed(
 		Hosts:       scenario.InLab(e.Scenario),
 		Remote:      e.Hosts.NodeHosts(),
 		StartWithin: time.Duration(s.Trial.Recover),
-		SyncDelay:   time.Duration(s.SyncDelay),
+		SyncDelay:   s.SyncDelay,
 	}
 	if o.Hosts {
 		n.network, err = openLab(e.Executable, s, seed)
@@ -97,7 +97,7 @@ func (n *productNodes) checkData(ctx context.Context, client system.Client) erro
 
 // OnDisks reports whether the nodes started from a system file need FUSE-backed disks.
 func OnDisks(s scenario.Scenario) bool {
-	return s.Placement == scenario.PlacementTestbed && (s.SyncDelay > 0 ||
+	return s.Placement == scenario.PlacementTestbed && (!s.SyncDelay.IsZero() ||
 		slices.ContainsFunc(s.Faults, func(p scenario.FaultPlan) bool { return testbed.NeedsDisks(p.Kind) }))
 }
 

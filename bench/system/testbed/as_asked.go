@@ -3,14 +3,14 @@ package testbed
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/system/product"
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 // CheckSyncDelay returns an error if this process cannot delay the fsyncs of a system file's nodes.
-func CheckSyncDelay(ctx context.Context, delay time.Duration) error {
+func CheckSyncDelay(ctx context.Context, delay quantity.Spread) error {
 	if err := ProbeDisk(ctx); err != nil {
 		return fmt.Errorf("sync_delay %v needs FUSE with a system file, so leave it out on this host: %w", delay, err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/host/program"
 	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/bench/system/supervisor"
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 func TestMain(node *testing.M) {
@@ -67,7 +68,7 @@ func startIdleCluster(t *testing.T, withDisks bool) *Cluster {
 
 func TestSyncDelayPersistsAfterPowerLoss(t *testing.T) {
 	c := startIdleCluster(t, true)
-	c.nodes[0].delay = time.Millisecond
+	c.nodes[0].delay = quantity.Spread{Max: time.Millisecond}
 	if _, _, err := c.KillAll(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +93,7 @@ func TestSyncDelayPersistsAfterPowerLoss(t *testing.T) {
 func TestPowerLossInterruptsASync(t *testing.T) {
 	c := startIdleCluster(t, true)
 	node := c.nodes[0]
-	if err := errors.Join(node.disk.Slow(time.Hour),
+	if err := errors.Join(node.disk.Slow(quantity.Fixed(time.Hour)),
 		os.WriteFile(node.at.Path("log"), []byte("data"), 0o600)); err != nil {
 		t.Fatal(err)
 	}

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io"
 	"sync"
-	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/host/fusedisk"
 	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/bench/system/supervisor"
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 // member is one node: its directory and ports, its processes and its disk.
@@ -19,7 +19,7 @@ type member struct {
 	at      product.Node
 	log     string           // on this host; a remote node's log is copied there at the end
 	options fusedisk.Options // Mount is empty if the node uses no FUSE disk
-	delay   time.Duration    // added to every sync on the FUSE disk
+	delay   quantity.Spread  // added to every sync on the FUSE disk
 	enter   func(start func() error) error
 	hide    func(string) string // masks secrets in the log; may be nil
 	claim   io.Closer           // holds the ports of a remote node
@@ -50,7 +50,7 @@ func (m *member) start(ctx context.Context, servers product.Cluster) (err error)
 	}
 
 	if m.options.Mount != "" && m.disk == nil {
-		if m.disk, err = fusedisk.Start(ctx, m.options); err == nil && m.delay > 0 {
+		if m.disk, err = fusedisk.Start(ctx, m.options); err == nil && !m.delay.IsZero() {
 			err = m.disk.Slow(m.delay)
 		}
 		if err != nil {
@@ -206,5 +206,5 @@ func (m *member) breakDisk(f fault.DiskFault) error {
 	if f.Delay == 0 {
 		return m.disk.Stall()
 	}
-	return m.disk.Slow(f.Delay)
+	return m.disk.Slow(quantity.Fixed(f.Delay))
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/bench/system/supervisor"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 const (
@@ -36,7 +37,7 @@ type Options struct {
 	// Disks puts each node's directory on its own FUSE disk.
 	Disks bool
 	// SyncDelay is added to every sync on the FUSE disks, also after a power loss. HealDisk removes it.
-	SyncDelay time.Duration
+	SyncDelay quantity.Spread
 	// Hosts runs each node on its own emulated host in the network lab. The process must have been started by
 	// netlab.Enter.
 	Hosts bool

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/label"
 )
@@ -78,7 +79,7 @@ func (a *Arm) impairments() (all []impairment) {
 			key == "links" && unequal != "" && !a.linksSetMoreThanDelay():
 			continue
 		case key == "sync_delay":
-			phrase = delay(duration(a.Config, key), "disk sync delay")
+			phrase = syncDelay(value)
 		case key == "link.loss" && share > 0:
 			phrase = fmt.Sprintf("%.3g%% packet loss", 100*share)
 		case key == "slow_follower" && share > 0:
@@ -154,6 +155,17 @@ func (s *Study) ModeledDelay() string {
 		}
 	}
 	return ""
+}
+
+// syncDelay returns a phrase such as "a 2 ms disk sync delay" or "a disk sync delay of 1 to 4 ms".
+func syncDelay(setting string) string {
+	spread, _ := quantity.ParseSpread(setting) // a stored scenario has a valid one
+	low := float64(spread.Min) / float64(time.Millisecond)
+	high := float64(spread.Max) / float64(time.Millisecond)
+	if low == high {
+		return delay(low, "disk sync delay")
+	}
+	return fmt.Sprintf("a disk sync delay of %g to %g ms", low, high)
 }
 
 // delay returns a phrase such as "a 10 ms round trip" or "an 80 ms round trip".

@@ -62,7 +62,7 @@ func (a *Advice) chooseTimeouts(ctx context.Context, part scenario.Scenario) err
 		s := arm.Scenario
 		_, _, slowest := scenario.SlowestLink(s)
 		o.Network.RoundTrip = max(o.Network.RoundTrip, slowest)
-		o.Sync = max(o.Sync, assumedFsync+time.Duration(s.SyncDelay))
+		o.Sync = max(o.Sync, assumedFsync+s.SyncDelay.Max)
 
 		links := []scenario.Link{s.Link}
 		for _, pair := range s.Links {

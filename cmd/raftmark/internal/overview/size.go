@@ -69,7 +69,7 @@ func Size(s *scenario.Scenario, host Host, given func(string) bool) string {
 		_, _, slowest := scenario.SlowestLink(a)
 		z.trip = max(z.trip, host.RoundTrip+max(slowest, 2*time.Duration(a.Link.Delay)))
 		if a.Log != "mem" && a.Sync != "none" {
-			fsync = max(fsync, host.Fsync+time.Duration(a.SyncDelay))
+			fsync = max(fsync, host.Fsync+a.SyncDelay.Max)
 		}
 	}
 	for _, step := range diskSteps() {

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -91,8 +91,8 @@ func (p Part) minimum(a *model.Arm) (v division) {
 		return v
 	}
 	if a.Durability == result.DurabilityFsync {
-		delay, _ := time.ParseDuration(a.Settings()["sync_delay"]) // 0 if it is not set
-		v[fsync] = *c.FsyncUs.P50 + float64(delay.Microseconds())
+		delay, _ := quantity.ParseSpread(a.Settings()["sync_delay"]) // 0 if it is not set
+		v[fsync] = *c.FsyncUs.P50 + float64(delay.Min.Microseconds())
 	}
 	v[network] = max(0, *a.FloorUs-*c.RTTUs.P50-v[fsync]) // FloorUs includes the client's round trip
 	return v

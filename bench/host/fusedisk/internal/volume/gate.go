@@ -25,9 +25,9 @@ type gate struct {
 	mu      sync.Mutex
 	stalled bool
 	shut    bool
-	slow    time.Duration
-	changed chan struct{} // closed and replaced whenever the fields above change
-	commits int           // syncs and journal commits that a stall is blocking
+	slow    func() time.Duration // draws the delay of a sync; nil unless the disk is slow
+	changed chan struct{}        // closed and replaced whenever the fields above change
+	commits int                  // syncs and journal commits that a stall is blocking
 	counts  Counts
 }
 
@@ -47,12 +47,12 @@ func (g *gate) sync() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.counts.Syncs++
-	if !g.shut && (g.stalled || g.slow > 0) {
+	if !g.shut && (g.stalled || g.slow != nil) {
 		g.counts.HeldSyncs++
 	}
 	g.hang()
-	if g.slow > 0 && !g.shut {
-		g.delay(g.slow)
+	if g.slow != nil && !g.shut {
+		g.delay(g.slow())
 		g.hang() // the disk may have stalled in the meantime
 	}
 	return g.open()
@@ -78,7 +78,7 @@ func (g *gate) delay(d time.Duration) {
 	late := false
 	timer := time.AfterFunc(d, func() { g.set(func(*gate) { late = true }) })
 	defer timer.Stop()
-	g.wait(func() bool { return !late && g.slow > 0 })
+	g.wait(func() bool { return !late && g.slow != nil })
 }
 
 // write is called before each unsynced change. It blocks only while a sync or a journal commit is stalled.

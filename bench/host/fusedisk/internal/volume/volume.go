@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/quantity"
 )
 
 // keptBytesMax limits the undo data in memory. If it is exceeded, all data is treated as written back, as Linux does
@@ -81,13 +83,15 @@ func New(o Options) (*Volume, error) {
 func (v *Volume) Stall() { v.gate.set(func(g *gate) { g.stalled = true }) }
 
 // Slow makes each sync take longer by d.
-func (v *Volume) Slow(d time.Duration) { v.gate.set(func(g *gate) { g.slow = d }) }
+func (v *Volume) Slow(d quantity.Spread) {
+	v.gate.set(func(g *gate) { g.slow = d.Draws(v.options.Folder) })
+}
 
 // Heal undoes Stall and Slow.
 func (v *Volume) Heal() {
 	v.gate.set(func(g *gate) {
 		g.stalled = false
-		g.slow = 0
+		g.slow = nil
 	})
 }
 

@@ -2,7 +2,6 @@ package launch
 
 import (
 	"context"
-	"time"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/system/testbed"
@@ -13,8 +12,8 @@ func (p Plan) Preflight(ctx context.Context, dir string) error {
 	if err := bench.CheckStorage(p.Scenario, dir); err != nil {
 		return err
 	}
-	if p.file == nil || p.Scenario.SyncDelay == 0 {
+	if p.file == nil || p.Scenario.SyncDelay.IsZero() {
 		return nil
 	}
-	return testbed.CheckSyncDelay(ctx, time.Duration(p.Scenario.SyncDelay))
+	return testbed.CheckSyncDelay(ctx, p.Scenario.SyncDelay)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/system"
@@ -46,8 +45,8 @@ func System(s scenario.Scenario, file *systemfile.File, executable string) ab.St
 			Product:     p,
 			Dir:         dir,
 			StartWithin: readyTimeout,
-			Disks:       s.SyncDelay > 0,
-			SyncDelay:   time.Duration(s.SyncDelay),
+			Disks:       !s.SyncDelay.IsZero(),
+			SyncDelay:   s.SyncDelay,
 		})
 		if err != nil {
 			return nil, err
