@@ -13,9 +13,11 @@ import (
 
 // Unused explains why a key that is set by a flag or an axis has no effect in any arm of the scenario, and suggests the
 // key that was probably meant. key is "trials" or one of [AxisKeys]. Unused returns "" if the key has an effect.
-func (s Scenario) Unused(key string) string {
+func (s Scenario) Unused(key string) string { return s.unused(key).String() }
+
+func (s Scenario) unused(key string) noEffect {
 	if s.Placement == PlacementService && key == "nodes" {
-		return "the servers are a service, whose size is the number of targets"
+		return noEffect{why: "the servers are a service, whose size is the number of targets"}
 	}
 
 	arms, err := expand(s)
@@ -24,8 +26,8 @@ func (s Scenario) Unused(key string) string {
 	}
 
 	own := s.keysOfAxis(key)
-	if why := ignoredByAll(arms)(own[0]); why != "" {
-		return why
+	if ignored := ignoredByAll(arms)(own[0]); ignored.why != "" {
+		return ignored
 	}
 
 	_, varied := s.Axes[key]
@@ -38,36 +40,36 @@ func (s Scenario) Unused(key string) string {
 			continue
 		}
 		if other == "election" {
-			return "the axis election overwrites it; set it there, as election=MIN..MAX/HEARTBEAT"
+			return noEffect{why: "the axis election overwrites it; set it there, as election=MIN..MAX/HEARTBEAT"}
 		}
-		return fmt.Sprintf("the axis %s overwrites it", other)
+		return noEffect{why: fmt.Sprintf("the axis %s overwrites it", other)}
 	}
 
-	return ""
+	return noEffect{}
 }
 
 // ignoredByAll is like [Scenario.ignored], but reports only keys that every arm ignores. For example, the baseline
 // system ignores "log", but a comparison with raftmark may still vary that key.
-func ignoredByAll(arms []Arm) func(key string) string {
-	each := make([]func(string) string, len(arms))
+func ignoredByAll(arms []Arm) func(key string) noEffect {
+	each := make([]func(string) noEffect, len(arms))
 	for i, arm := range arms {
 		each[i] = arm.Scenario.profiled().ignored()
 	}
-	return func(key string) (why string) {
+	return func(key string) (reason noEffect) {
 		for _, ignored := range slices.Backward(each) {
-			why = ignored(key)
-			if why == "" {
+			reason = ignored(key)
+			if reason.why == "" {
 				break
 			}
 		}
-		return why
+		return reason
 	}
 }
 
 // ineffectiveKeys maps each key that has no effect to the reason. It omits keys at their default, because the scenario
 // stored in a result lists all keys.
-func ineffectiveKeys(s Scenario, arms []Arm) map[string]string {
-	found := map[string]string{}
+func ineffectiveKeys(s Scenario, arms []Arm) map[string]noEffect {
+	found := map[string]noEffect{}
 	usual := Default()
 	kind := KindOf(s)
 	if kind.defaults != nil {
@@ -86,13 +88,13 @@ func ineffectiveKeys(s Scenario, arms []Arm) map[string]string {
 	}
 
 	for key := range values {
-		if why := ignored(key); why != "" && !reflect.DeepEqual(values[key], defaults[key]) {
-			found[key] = why
+		if reason := ignored(key); reason.why != "" && !reflect.DeepEqual(values[key], defaults[key]) {
+			found[key] = reason
 		}
 	}
 
 	if s.Election.RoundTrips != 0 && HasOwnTimeouts(s) {
-		found["election.round_trips"] = "the scenario sets its own heartbeat or timeouts"
+		found["election.round_trips"] = noEffect{why: "the scenario sets its own heartbeat or timeouts"}
 	}
 	return found
 }
@@ -151,7 +153,7 @@ func (s Scenario) effective() map[string]any {
 	}
 	values := s.resolved()
 	ignored := s.ignored()
-	maps.DeleteFunc(values, func(key string, _ any) bool { return ignored(key) != "" })
+	maps.DeleteFunc(values, func(key string, _ any) bool { return ignored(key).why != "" })
 	return values
 }
 

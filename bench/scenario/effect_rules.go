@@ -112,31 +112,39 @@ func (s Scenario) linksCoverAllPairs() bool {
 // suggestion separates the reason why a key is ignored from the key that was probably meant.
 const suggestion = "; did you mean "
 
-// ignored returns a function that explains why the arm ignores a scenario key, and which key was probably meant. The
-// function returns "" for a key that has an effect.
-func (s Scenario) ignored() func(key string) string {
+// noEffect explains why a key is ignored. It is zero for a key that has an effect.
+type noEffect struct {
+	why   string
+	meant string // the key that was probably meant, or ""
+}
+
+func (n noEffect) String() string {
+	if n.meant == "" {
+		return n.why
+	}
+	return n.why + suggestion + n.meant + "?"
+}
+
+// ignored returns a function that explains why the arm ignores a scenario key.
+func (s Scenario) ignored() func(key string) noEffect {
 	rules := slices.DeleteFunc(s.effectRules(), func(r effectRule) bool { return !r.applies })
 	placement := PlacementOf(s)
-	return func(key string) string {
+	return func(key string) noEffect {
 		if key != "trials" && !placement.applies(key) {
 			if s.Placement == PlacementService {
-				return "the servers are a service with its own configuration"
+				return noEffect{why: "the servers are a service with its own configuration"}
 			}
-			return "it configures raftmark's own nodes, and the system is " + s.System
+			return noEffect{why: "it configures raftmark's own nodes, and the system is " + s.System}
 		}
 
 		for _, rule := range rules {
 			for entry := range strings.FieldsSeq(rule.keys) {
-				switch section, meant, _ := strings.Cut(entry, ">"); {
-				case !within(key, section):
-				case meant != "":
-					return rule.why + suggestion + meant + "?"
-				default:
-					return rule.why
+				if section, meant, _ := strings.Cut(entry, ">"); within(key, section) {
+					return noEffect{rule.why, meant}
 				}
 			}
 		}
 
-		return ""
+		return noEffect{}
 	}
 }

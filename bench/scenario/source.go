@@ -104,7 +104,7 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 	ineffective := ineffectiveKeys(*s, arms)
 	for _, key := range slices.Sorted(maps.Keys(ineffective)) {
 		if reflect.DeepEqual(was[key], now[key]) {
-			why := cmp.Or(inFile[key], withoutSuggestion(ineffective[key]))
+			why := cmp.Or(inFile[key].String(), ineffective[key].why)
 			notes = append(notes, fmt.Sprintf("%s has no effect: %s", key, why))
 		}
 	}
@@ -125,10 +125,7 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 			return nil, before
 		}
 
-		why := "its other values run the same experiments"
-		if unused := s.Unused(key); unused != "" {
-			why = withoutSuggestion(unused)
-		}
+		why := cmp.Or(s.unused(key).why, "its other values run the same experiments")
 		notes = append(notes, fmt.Sprintf("the axis %s is reduced to %s: %s", key, strings.Join(distinct, ","), why))
 		s.Axes[key] = distinct
 
@@ -144,9 +141,4 @@ func (s *Scenario) reconcile(file Scenario, fileArms []Arm, stored bool) (notes 
 	}
 
 	return notes, nil
-}
-
-func withoutSuggestion(why string) string {
-	why, _, _ = strings.Cut(why, suggestion)
-	return why
 }
