@@ -19,28 +19,28 @@ func runsOf(arm *result.Arm) int {
 	return max(1, runs, len(arm.SteadyRuns))
 }
 
-// inconclusive describes an inconclusive row of a comparison. It suggests a command-line flag that would make the row
+// whyInconclusive explains an inconclusive row of a comparison. It suggests a command-line flag that would make the row
 // conclusive, or explains why no flag can. needed is the estimated number of runs or trials, or 0. wider is an
 // optional suggestion, such as a wider margin, that would be conclusive with the existing data.
-func (r *Row) inconclusive(needed int, wider string) string {
+func (r *Row) whyInconclusive(needed int, wider string) string {
 	bench := ""
 	bounded := r.whole.Base.LowerBound || r.whole.New.LowerBound
 	cause := cmp.Or(r.to.Cause, r.from.Cause)
 	switch {
 	case r.incomparable != "":
-		return "inconclusive: not comparable, because " + r.incomparable
+		return "not comparable, because " + r.incomparable
 	case r.from.Disturbed || r.to.Disturbed:
 		return onlyBound(result.ByBusyHost)
 	case r.StallsDiffer:
-		return "inconclusive: " + stats.StallsDiffer
+		return stats.StallsDiffer
 	case r.whole.Base.Missing != r.whole.New.Missing:
-		return "inconclusive: not every " + r.unit() + " has a value"
+		return "not every " + r.unit() + " has a value"
 	case cause != "" && needed == 0:
 		return onlyBound(cause)
 	case r.paired() && !r.whole.Base.Stopping.Fixed && !bounded:
 		bench = "a larger bench --budget"
 	case (needed == 0 || needed > stats.MoreRunsMax) && r.drift > driftMin && !bounded:
-		return strings.TrimSuffix("inconclusive: may be drift; try a paired comparison, or "+wider, ", or ")
+		return strings.TrimSuffix("may be drift; try a paired comparison, or "+wider, ", or ")
 	case needed == 0 || needed > stats.MoreRunsMax:
 	case r.unit() == "trial": // --trials counts the trials per run
 		bench = fmt.Sprintf("bench --trials %d", (needed+r.runs-1)/r.runs)
@@ -50,15 +50,15 @@ func (r *Row) inconclusive(needed int, wider string) string {
 
 	switch {
 	case bench != "" && wider != "":
-		return "inconclusive: try " + bench + ", or " + wider
+		return "try " + bench + ", or " + wider
 	case bench+wider != "":
-		return "inconclusive: try " + bench + wider
+		return "try " + bench + wider
 	}
-	return "inconclusive: more runs are unlikely to decide it"
+	return "more runs are unlikely to decide it"
 }
 
 func onlyBound(cause result.BoundCause) string {
-	return "inconclusive: a value is only a bound, because " + cause.Reason()
+	return "a value is only a bound, because " + cause.Reason()
 }
 
 // paired reports whether the sides were measured in the same rounds.
@@ -87,8 +87,8 @@ func (c *Comparison) outcome(r *Row) string {
 	case r.NeedsLongRun && !r.from.Disturbed && !r.to.Disturbed:
 		return fmt.Sprintf("inconclusive: %s; it takes %d operations", stats.NeedsLongRun, analysis.LongRunOperations)
 	case margin < 100 && r.drift < assumedDrift/2 && (r.Needed() == 0 || r.Needed() > stats.MoreRunsMax):
-		return r.inconclusive(0, fmt.Sprintf("compare --equivalence-margin %.0f%%", margin))
+		return "inconclusive: " + r.whyInconclusive(0, fmt.Sprintf("compare --equivalence-margin %.0f%%", margin))
 	}
 
-	return r.inconclusive(r.Needed(), "")
+	return "inconclusive: " + r.whyInconclusive(r.Needed(), "")
 }

@@ -108,7 +108,7 @@ func (c *Comparison) checkRow(r *Row, limit float64) result.Check {
 		if passing := percentAbove(found.Interval.High * (1 + rule.Speedup)); passing <= 1000 {
 			wider = fmt.Sprintf("a limit of %.0f%%", passing)
 		}
-		found.Note = strings.TrimPrefix(r.inconclusive(found.Needed, wider), "inconclusive: ")
+		found.Note = r.whyInconclusive(found.Needed, wider)
 	}
 
 	drift := ""
