@@ -169,7 +169,7 @@ func (d *Disk) call(ctx context.Context, c command) (a answer, err error) {
 	case err != nil:
 		return a, err
 	case a.Unavailable:
-		return a, fmt.Errorf("%w: %s", ErrUnavailable, strings.TrimPrefix(a.Error, ErrUnavailable.Error()+": "))
+		return a, fmt.Errorf("%w: %s", ErrUnavailable, a.Error)
 	case a.Error != "":
 		return a, errors.New(a.Error)
 	}

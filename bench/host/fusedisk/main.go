@@ -22,9 +22,12 @@ type command struct {
 
 type answer struct {
 	Error       string `json:"error,omitempty"`
-	Unavailable bool   `json:"unavailable,omitempty"` // the error is ErrUnavailable
+	Unavailable bool   `json:"unavailable,omitempty"` // Error is the cause of ErrUnavailable
 	Counts      Counts `json:"counts"`
 }
+
+// unavailableError marks a cause of [ErrUnavailable] within the disk process.
+type unavailableError struct{ error }
 
 // Main runs the disk process. It executes commands until its input is closed, and then unmounts the disk. A program
 // that starts disks must call Main from its subcommand [program.Disk].
@@ -44,7 +47,8 @@ func Main(in io.Reader, out io.Writer) (err error) {
 		}
 		a, err := s.do(c)
 		if err != nil {
-			a.Error, a.Unavailable = err.Error(), errors.Is(err, ErrUnavailable)
+			a.Error = err.Error()
+			_, a.Unavailable = errors.AsType[unavailableError](err)
 		}
 		if err := answers.Encode(a); err != nil {
 			return nil // the parent has exited

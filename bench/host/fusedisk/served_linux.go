@@ -61,7 +61,7 @@ func (s *served) start(o Options) error {
 		_ = v.Close() // the volume has no data to lose yet
 		err = fmt.Errorf("mount at %s: %w", o.Mount, err)
 		if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EACCES) || errors.Is(err, syscall.ENODEV) {
-			return fmt.Errorf("%w: %w", ErrUnavailable, err)
+			return unavailableError{err}
 		}
 		return err
 	}
@@ -75,7 +75,7 @@ func (s *served) start(o Options) error {
 func available() error {
 	device, err := os.OpenFile("/dev/fuse", os.O_RDWR, 0)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrUnavailable, err)
+		return unavailableError{err}
 	}
 	return device.Close()
 }

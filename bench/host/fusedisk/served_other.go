@@ -2,13 +2,13 @@
 
 package fusedisk
 
-import "fmt"
+import "errors"
 
 // served is a stub, because disks require Linux.
 type served struct{}
 
 func (served) do(command) (answer, error) {
-	return answer{}, fmt.Errorf("%w: not Linux", ErrUnavailable)
+	return answer{}, unavailableError{errors.New("not Linux")}
 }
 func (served) close() error { return nil }
 
