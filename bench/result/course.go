@@ -1,5 +1,7 @@
 package result
 
+import "strings"
+
 // Course is one run of an operational scenario: a fixed sequence of steps under load. Timestamps use the arm's clock;
 // -1 means never.
 type Course struct {
@@ -66,6 +68,10 @@ type Mark struct {
 	Kind string `json:"kind"`
 	Text string `json:"text"`
 }
+
+// IsJoint reports whether a membership is a joint configuration. Nodes record a membership, and results store it, only
+// in the notation of raft.Configuration.String, which is therefore a part of both formats.
+func IsJoint(members string) bool { return strings.Contains(members, "→") }
 
 // Gap is a time interval.
 type Gap struct {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/hostwatch"
@@ -254,7 +253,7 @@ func marksOf(o observe.Observations, c *record, arm observe.Clock) []result.Mark
 
 		switch e.Event.Kind {
 		case replica.EventConfig:
-			is := strings.Contains(e.Members, "→")
+			is := result.IsJoint(e.Members)
 			if e.Event.ConfigurationIndex > index && is != joint {
 				joint = is
 				kind := "joint"

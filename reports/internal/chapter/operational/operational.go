@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -329,9 +328,9 @@ func (c *courseRun) memberSpans() []plot.NamedSpan {
 		if end <= c.FromUs {
 			continue
 		}
-		spans = append(spans, plot.NamedSpan{ // the stored notation of a joint configuration is "old → new"
+		spans = append(spans, plot.NamedSpan{
 			Name:  m.Text,
-			Plain: !strings.Contains(m.Text, "→"),
+			Plain: !result.IsJoint(m.Text),
 			FromS: c.since(max(m.AtUs, c.FromUs)), ToS: c.since(end),
 		})
 	}
