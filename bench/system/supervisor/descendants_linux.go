@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"os"
+	"slices"
 
 	"github.com/prometheus/procfs"
 )
@@ -23,4 +24,14 @@ func descendants() (found []procfs.ProcStat, err error) {
 		next = append(next, children[next[0].PID]...)
 	}
 	return found, err
+}
+
+// hasRunningThread reports whether a thread of a process has neither stopped nor exited. Each thread acts on SIGSTOP by
+// itself, so the others can still write or send after the main thread has stopped.
+func hasRunningThread(p procfs.ProcStat) bool {
+	threads, _ := procfs.AllThreads(p.PID) // an error means that the process no longer exists
+	return slices.ContainsFunc(threads, func(thread procfs.Proc) bool {
+		stat, err := thread.Stat()
+		return err == nil && !slices.Contains([]string{"T", "t", "Z", "X"}, stat.State)
+	})
 }

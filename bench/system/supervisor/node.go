@@ -116,7 +116,7 @@ func (n *Node) Stop(within time.Duration) error {
 	return err
 }
 
-// Pause sends SIGSTOP to all processes, and returns when they are stopped.
+// Pause sends SIGSTOP to all processes, and returns when all of their threads are stopped.
 func (n *Node) Pause() error {
 	_, err := n.tell(request{Pause: true})
 	return err

@@ -293,6 +293,5 @@ func signalAll(s syscall.Signal) error {
 
 func allStopped() (bool, error) {
 	all, err := descendants()
-	runs := func(p procfs.ProcStat) bool { return p.State != "T" && p.State != "Z" }
-	return len(all) > 0 && !slices.ContainsFunc(all, runs), err
+	return len(all) > 0 && !slices.ContainsFunc(all, hasRunningThread), err
 }
