@@ -2,11 +2,15 @@ package league
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/raftmark/raftmark/bench/result/proberecord"
 )
 
 // DataFile is the file that holds all rows of a league.
@@ -20,6 +24,8 @@ type League struct {
 	Rows   []Row  `json:"rows"`
 	// Missing has the reasons why cells or servers were not measured, by name.
 	Missing map[string]string `json:"missing,omitempty"`
+	// Probes has the content of the directory probes, in the order of the file names.
+	Probes []*proberecord.Probe `json:"-"`
 }
 
 // Row is the result for one server, configuration and kind of fault.
@@ -75,7 +81,31 @@ func Read(dir string) (*League, error) {
 	if !slices.Contains(schemas, l.Schema) {
 		return nil, fmt.Errorf("read %s: schema %q, want one of %q", path, l.Schema, schemas)
 	}
+
+	if l.Probes, err = readProbes(filepath.Join(dir, "probes")); err != nil {
+		return nil, fmt.Errorf("read league: %w", err)
+	}
 	return &l, nil
+}
+
+// readProbes reads the JSON files in a directory, which is optional.
+func readProbes(dir string) (probes []*proberecord.Probe, err error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+
+	for _, entry := range entries {
+		if filepath.Ext(entry.Name()) != ".json" {
+			continue
+		}
+		p, err := proberecord.Open(filepath.Join(dir, entry.Name()))
+		if err != nil {
+			return nil, err
+		}
+		probes = append(probes, p)
+	}
+	return probes, nil
 }
 
 // HasValidRow reports whether any row has valid outages.

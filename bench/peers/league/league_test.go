@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 // readSample returns the league.json that a release published.
@@ -88,6 +89,28 @@ func TestTextGivesTheReasonsForMissingAndInvalidRows(t *testing.T) {
 	for _, want := range []string{"INVALID: busy", "not all could be checked", "nats was not measured: not found"} {
 		if !strings.Contains(l.Text(), want) {
 			t.Errorf("the text lacks %q:\n%s", want, l.Text())
+		}
+	}
+}
+
+func TestStoredProbesArePrinted(t *testing.T) {
+	dir := t.TempDir()
+	err := os.CopyFS(dir, fstest.MapFS{
+		DataFile:           {Data: readSample(t, "league-1.json")},
+		"probes/nats.json": {Data: readSample(t, "probe.json")},
+		"probes/README":    {},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	l, err := Read(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"waits for 0 fsyncs and 1 round trip", "2.00 [1.99, 2.00]", "writes were LOST"} {
+		if text := l.Text(); !strings.Contains(text, want) {
+			t.Errorf("want %q in the text that ends with\n%s", want, text[len(text)-2000:])
 		}
 	}
 }

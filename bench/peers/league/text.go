@@ -7,15 +7,25 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/result/proberecord"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/probeview"
 )
 
-// Text returns all that the league has recorded, with a paragraph for each row.
+// Text returns all that the league has recorded, with a paragraph for each row and each probe.
 func (l *League) Text() string {
 	var lines []string
 	for _, r := range l.Rows {
 		lines = append(lines, r.Name())
 		for _, line := range r.details() {
+			lines = append(lines, "  "+line)
+		}
+		lines = append(lines, "")
+	}
+
+	for _, p := range l.Probes {
+		lines = append(lines, probeview.Headline(p))
+		for _, line := range probeDetails(p) {
 			lines = append(lines, "  "+line)
 		}
 		lines = append(lines, "")
@@ -64,6 +74,15 @@ func (r Row) details() []string {
 		lines = append(lines, "warning: "+warning)
 	}
 	return lines
+}
+
+func probeDetails(p *proberecord.Probe) []string {
+	lines := strings.Split(strings.TrimSpace(probeview.Paths(p).Text()), "\n")
+	for _, fact := range probeview.Facts(p) {
+		lines = append(lines, fact.Name+": "+fact.Value)
+	}
+	lines = append(lines, probeview.Notes(p)...)
+	return append(lines, fmt.Sprintf("probed on %s in %.0f s on %s", p.Started.Format(time.DateOnly), p.TookS, p.Host))
 }
 
 func (r Row) writes() string {
