@@ -106,26 +106,26 @@ func inflightPreset(payload int) int {
 func (o Options) Validate() error {
 	var errs valid.Errors
 	errs = append(errs, o.validateSchedule())
-	errs.Check(o.Clients > 0 && o.Clients <= ClientsMax,
-		"Clients = %d: want 1 to %d", o.Clients, ClientsMax)
-	errs.Check(o.Duration >= 0, "Duration = %v: want 0 (until stopped) or more", o.Duration)
-	errs.Check(o.Warmup >= 0, "Warmup = %v: want 0 or more", o.Warmup)
-	errs.Check(o.InflightMax > 0 && o.InflightMax <= InflightMax,
-		"InflightMax = %d: want 1 to %d", o.InflightMax, InflightMax)
-	errs.Check(o.Timeout > 0 && o.Timeout <= TimeoutMax,
-		"Timeout = %v: want above 0 and at most %v", o.Timeout, TimeoutMax)
-	errs.Check(o.Drain > 0, "Drain = %v: want above 0", o.Drain)
-	errs.Check(o.PreloadWithin >= 0, "PreloadWithin = %v: want 0 or more", o.PreloadWithin)
-	errs.Check(o.BatchInterval >= 0 && o.BatchInterval <= sleepMax,
-		"BatchInterval = %v: want 0 to %v", o.BatchInterval, sleepMax)
+	errs.Field(o.Clients > 0 && o.Clients <= ClientsMax,
+		"Clients", "%d: want 1 to %d", o.Clients, ClientsMax)
+	errs.Field(o.Duration >= 0, "Duration", "%v: want 0 (until stopped) or more", o.Duration)
+	errs.Field(o.Warmup >= 0, "Warmup", "%v: want 0 or more", o.Warmup)
+	errs.Field(o.InflightMax > 0 && o.InflightMax <= InflightMax,
+		"InflightMax", "%d: want 1 to %d", o.InflightMax, InflightMax)
+	errs.Field(o.Timeout > 0 && o.Timeout <= TimeoutMax,
+		"Timeout", "%v: want above 0 and at most %v", o.Timeout, TimeoutMax)
+	errs.Field(o.Drain > 0, "Drain", "%v: want above 0", o.Drain)
+	errs.Field(o.PreloadWithin >= 0, "PreloadWithin", "%v: want 0 or more", o.PreloadWithin)
+	errs.Field(o.BatchInterval >= 0 && o.BatchInterval <= sleepMax,
+		"BatchInterval", "%v: want 0 to %v", o.BatchInterval, sleepMax)
 
 	under := o.InflightMax
 	if o.Closed {
 		under = o.Clients
 	}
 
-	errs.Check(int64(under)*int64(o.Workload.PayloadMax()) <= InflightBytes,
-		"InflightMax (Clients when closed) × PayloadBytes = %d × %d: want at most %d bytes",
+	errs.Field(int64(under)*int64(o.Workload.PayloadMax()) <= InflightBytes,
+		"InflightMax (Clients when closed) × PayloadBytes", "%d × %d: want at most %d bytes",
 		under, o.Workload.PayloadMax(), InflightBytes)
 	return append(errs, o.Workload.validate()).Err()
 }

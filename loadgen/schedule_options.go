@@ -49,45 +49,45 @@ func (o Options) Operations() float64 {
 func (o Options) validateSchedule() error {
 	var errs valid.Errors
 	rate := func(field string, r float64) {
-		errs.Check(r > 0 && r <= RateMax, // also rejects NaN
-			"%s = %v/s: want above 0 and at most %d", field, r, RateMax)
+		errs.Field(r > 0 && r <= RateMax, // also rejects NaN
+			field, "%v/s: want above 0 and at most %d", r, RateMax)
 	}
 	kinds := []ScheduleKind{ScheduleConst, SchedulePoisson, ScheduleStep, ScheduleRamp}
-	errs.Check(slices.Contains(kinds, o.Schedule), "Schedule = %q: want one of %q", o.Schedule, kinds)
+	errs.Field(slices.Contains(kinds, o.Schedule), "Schedule", "%q: want one of %q", o.Schedule, kinds)
 
 	step := o.Schedule == ScheduleStep
 	ramp := o.Schedule == ScheduleRamp
-	errs.Check(!o.Closed || (!step && !ramp),
-		"Schedule = %q with Closed: a closed loop has no schedule", o.Schedule)
+	errs.Field(!o.Closed || (!step && !ramp),
+		"Schedule", "%q with Closed: a closed loop has no schedule", o.Schedule)
 
 	if step {
-		errs.Check(o.Rate == 0, "Rate = %v/s with Schedule %q: want it in Steps", o.Rate, o.Schedule)
+		errs.Field(o.Rate == 0, "Rate", "%v/s with Schedule %q: want it in Steps", o.Rate, o.Schedule)
 		errs.Check(len(o.Steps) > 0 && len(o.Steps) <= StepsMax,
 			"Steps: %d given, want 1 to %d", len(o.Steps), StepsMax)
 		for i, s := range o.Steps {
 			rate(fmt.Sprintf("Steps[%d].Rate", i), s.Rate)
-			errs.Check(s.For > 0, "Steps[%d].For = %v: want above 0", i, s.For)
+			errs.Field(s.For > 0, fmt.Sprintf("Steps[%d].For", i), "%v: want above 0", s.For)
 		}
 		sum := total(o.Steps)
-		errs.Check(o.Duration == sum || o.Repeat,
-			"Duration = %v with Schedule %q: want the sum of the steps, %v", o.Duration, o.Schedule, sum)
+		errs.Field(o.Duration == sum || o.Repeat,
+			"Duration", "%v with Schedule %q: want the sum of the steps, %v", o.Duration, o.Schedule, sum)
 	} else {
 		rate("Rate", o.Rate)
 		errs.Check(len(o.Steps) == 0, "Steps: %d given with Schedule %q, want none", len(o.Steps), o.Schedule)
-		errs.Check(!o.Repeat, "Repeat = true with Schedule %q: want false", o.Schedule)
+		errs.Field(!o.Repeat, "Repeat", "true with Schedule %q: want false", o.Schedule)
 	}
 
 	if ramp {
 		rate("RampTo", o.RampTo)
-		errs.Check(o.Duration > 0, "Duration = %v with Schedule %q: want above 0", o.Duration, o.Schedule)
+		errs.Field(o.Duration > 0, "Duration", "%v with Schedule %q: want above 0", o.Duration, o.Schedule)
 	} else {
-		errs.Check(o.RampTo == 0, "RampTo = %v/s with Schedule %q: want none", o.RampTo, o.Schedule)
+		errs.Field(o.RampTo == 0, "RampTo", "%v/s with Schedule %q: want none", o.RampTo, o.Schedule)
 	}
 	if step || ramp {
-		errs.Check(o.Spacing == ScheduleConst || o.Spacing == SchedulePoisson,
-			"Spacing = %q: want %q or %q", o.Spacing, ScheduleConst, SchedulePoisson)
+		errs.Field(o.Spacing == ScheduleConst || o.Spacing == SchedulePoisson,
+			"Spacing", "%q: want %q or %q", o.Spacing, ScheduleConst, SchedulePoisson)
 	} else {
-		errs.Check(o.Spacing == "", "Spacing = %q with Schedule %q: want none", o.Spacing, o.Schedule)
+		errs.Field(o.Spacing == "", "Spacing", "%q with Schedule %q: want none", o.Spacing, o.Schedule)
 	}
 
 	return errs.Err()

@@ -187,8 +187,8 @@ func (w Workload) PayloadText() string {
 func (w Workload) validateSizes() error {
 	var errs valid.Errors
 	length := func(field string, n int) {
-		errs.Check(n >= IDBytes && n <= PayloadMax,
-			"%s = %d: want %d (the id) to %d", field, n, IDBytes, PayloadMax)
+		errs.Field(n >= IDBytes && n <= PayloadMax,
+			field, "%d: want %d (the id) to %d", n, IDBytes, PayloadMax)
 	}
 	s := w.Sizes
 	if s.Dist == "" {
@@ -196,16 +196,16 @@ func (w Workload) validateSizes() error {
 		return errs.Err()
 	}
 
-	errs.Check(w.PayloadBytes == 0, "PayloadBytes = %d with Sizes %s: want one of them", w.PayloadBytes, s)
+	errs.Field(w.PayloadBytes == 0, "PayloadBytes", "%d with Sizes %s: want one of them", w.PayloadBytes, s)
 	switch s.Dist {
 	case SizesUniform, SizesLognormal:
 		length("Sizes.Min", s.Min)
 		length("Sizes.Max", s.Max)
-		errs.Check(s.Min <= s.Max, "Sizes.Min = %d: want at most Max = %d", s.Min, s.Max)
+		errs.Field(s.Min <= s.Max, "Sizes.Min", "%d: want at most Max = %d", s.Min, s.Max)
 		if s.Dist == SizesLognormal {
-			errs.Check(s.Median >= s.Min && s.Median <= s.Max,
-				"Sizes.Median = %d: want Min = %d to Max = %d", s.Median, s.Min, s.Max)
-			errs.Check(s.Sigma > 0 && s.Sigma <= 5, "Sizes.Sigma = %v: want above 0 and at most 5", s.Sigma)
+			errs.Field(s.Median >= s.Min && s.Median <= s.Max,
+				"Sizes.Median", "%d: want Min = %d to Max = %d", s.Median, s.Min, s.Max)
+			errs.Field(s.Sigma > 0 && s.Sigma <= 5, "Sizes.Sigma", "%v: want above 0 and at most 5", s.Sigma)
 		}
 
 	case SizesList:
@@ -213,13 +213,13 @@ func (w Workload) validateSizes() error {
 			"Sizes.List: %d given, want 1 to %d", len(s.List), SizesListMax)
 		for i, one := range s.List {
 			length(fmt.Sprintf("Sizes.List[%d].Bytes", i), one.Bytes)
-			errs.Check(one.Weight > 0 && !math.IsInf(one.Weight, 0),
-				"Sizes.List[%d].Weight = %v: want above 0", i, one.Weight)
+			errs.Field(one.Weight > 0 && !math.IsInf(one.Weight, 0),
+				fmt.Sprintf("Sizes.List[%d].Weight", i), "%v: want above 0", one.Weight)
 		}
 
 	default:
-		errs.Check(false,
-			"Sizes.Dist = %q: want %q, %q or %q", s.Dist, SizesUniform, SizesLognormal, SizesList)
+		errs.Field(false,
+			"Sizes.Dist", "%q: want %q, %q or %q", s.Dist, SizesUniform, SizesLognormal, SizesList)
 	}
 
 	return errs.Err()

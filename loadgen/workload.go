@@ -98,17 +98,17 @@ func (w Workload) withDefaults(seed uint64) Workload {
 
 func (w Workload) validate() error {
 	var errs valid.Errors
-	errs.Check(w.Keys > 0 && w.Keys <= KeysMax, "Keys = %d: want 1 to %d", w.Keys, KeysMax)
+	errs.Field(w.Keys > 0 && w.Keys <= KeysMax, "Keys", "%d: want 1 to %d", w.Keys, KeysMax)
 	dists := []KeyDist{
 		KeysUniform, KeysZipfian, KeysSequential, KeysLatest, KeysHashed, KeysScrambled, KeysHotspot, KeysCyclic,
 	}
-	errs.Check(slices.Contains(dists, w.KeyDist), "KeyDist = %q: want one of %q", w.KeyDist, dists)
-	errs.Check(w.ZipfS > 1 && w.ZipfS <= 10, "ZipfS = %v: want above 1 and at most 10", w.ZipfS)
+	errs.Field(slices.Contains(dists, w.KeyDist), "KeyDist", "%q: want one of %q", w.KeyDist, dists)
+	errs.Field(w.ZipfS > 1 && w.ZipfS <= 10, "ZipfS", "%v: want above 1 and at most 10", w.ZipfS)
 	errs = append(errs, w.validateMix(), w.validateSizes())
-	errs.Check(w.Filler == FillerRandom || w.Filler == FillerText || w.Filler == FillerConstant,
-		"Filler = %q: want %q, %q or %q", w.Filler, FillerRandom, FillerText, FillerConstant)
-	errs.Check(len(w.KeyPrefix) <= KeyPrefixBytes && !strings.ContainsAny(w.KeyPrefix, ",\"\r\n"),
-		"KeyPrefix = %q: want at most %d bytes without comma, quote or line break", w.KeyPrefix, KeyPrefixBytes)
+	errs.Field(w.Filler == FillerRandom || w.Filler == FillerText || w.Filler == FillerConstant,
+		"Filler", "%q: want %q, %q or %q", w.Filler, FillerRandom, FillerText, FillerConstant)
+	errs.Field(len(w.KeyPrefix) <= KeyPrefixBytes && !strings.ContainsAny(w.KeyPrefix, ",\"\r\n"),
+		"KeyPrefix", "%q: want at most %d bytes without comma, quote or line break", w.KeyPrefix, KeyPrefixBytes)
 	return errs.Err()
 }
 
@@ -138,19 +138,19 @@ func (w Workload) validateMix() error {
 		{"ReadShare", w.ReadShare}, {"IncrShare", w.IncrShare}, {"CASShare", w.CASShare}, {"HotShare", w.HotShare},
 		{"InsertShare", w.InsertShare}, {"HotspotKeys", w.HotspotKeys}, {"HotspotOps", w.HotspotOps},
 	} {
-		errs.Check(share.value >= 0 && share.value <= 1, "%s = %v: want 0 to 1", share.field, share.value)
+		errs.Field(share.value >= 0 && share.value <= 1, share.field, "%v: want 0 to 1", share.value)
 	}
 
-	errs.Check(w.ReadShare+w.IncrShare+w.CASShare <= 1+shareSlack,
-		"ReadShare + IncrShare + CASShare = %v: want at most 1", w.ReadShare+w.IncrShare+w.CASShare)
+	errs.Field(w.ReadShare+w.IncrShare+w.CASShare <= 1+shareSlack,
+		"ReadShare + IncrShare + CASShare", "%v: want at most 1", w.ReadShare+w.IncrShare+w.CASShare)
 	ownKeys := w.KeyDist.Inserts()
-	errs.Check(w.HotShare == 0 || !ownKeys,
-		"HotShare = %v with key distribution %q: want 0 because every write uses a new key", w.HotShare, w.KeyDist)
-	errs.Check(w.CASShare == 0 || !ownKeys,
-		"CASShare = %v with key distribution %q: want 0 because every write uses a new key", w.CASShare, w.KeyDist)
-	errs.Check(w.CASShare == 0 || w.Keys <= casKeysMax,
-		"Keys = %d with CAS: want at most %d", w.Keys, casKeysMax)
-	errs.Check(!w.Preload || w.Keys <= preloadKeysMax,
-		"Keys = %d with a preload: want at most %d", w.Keys, preloadKeysMax)
+	errs.Field(w.HotShare == 0 || !ownKeys,
+		"HotShare", "%v with key distribution %q: want 0 because every write uses a new key", w.HotShare, w.KeyDist)
+	errs.Field(w.CASShare == 0 || !ownKeys,
+		"CASShare", "%v with key distribution %q: want 0 because every write uses a new key", w.CASShare, w.KeyDist)
+	errs.Field(w.CASShare == 0 || w.Keys <= casKeysMax,
+		"Keys", "%d with CAS: want at most %d", w.Keys, casKeysMax)
+	errs.Field(!w.Preload || w.Keys <= preloadKeysMax,
+		"Keys", "%d with a preload: want at most %d", w.Keys, preloadKeysMax)
 	return errs.Err()
 }
