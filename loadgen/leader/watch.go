@@ -9,7 +9,7 @@ import (
 // changes once per batch of replies instead of once per operation. Older requests do not count, because a follower may
 // have forwarded them to a former leader.
 type watch struct {
-	sentAt   atomic.Int64 // of the watched request; there is none unless it is after servedAt
+	sentAt   atomic.Int64 // of the watched request; a request is watched only if sentAt is after servedAt
 	servedAt atomic.Int64
 	latency  atomic.Int64 // of the request that was served at servedAt
 }

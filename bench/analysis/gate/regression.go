@@ -197,7 +197,7 @@ func (s Sides) check(limit float64, rule stats.Rule) Regression {
 }
 
 // setValue sets the share by which the new side is worse. If the true ratio can lie on either side of the measured one,
-// the value is the bound that has decided the outcome, or nil if there is none.
+// the value is the bound that has decided the outcome, or nil if neither bound has.
 func (r *Regression) setValue(numerator, denominator result.Reading) {
 	ratio := r.Interval.Ratio
 	bound, bounded := numerator.Bound().Over(denominator.Bound())

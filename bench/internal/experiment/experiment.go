@@ -221,7 +221,7 @@ type plan struct {
 	Long bool
 	// SteadyOnly tells the run to skip its fault trials.
 	SteadyOnly bool
-	// Took and TookSteadyOnly are the lengths of the last run of each sort, or 0 if there was none.
+	// Took and TookSteadyOnly are the lengths of the last run of each sort, or 0 before the first run.
 	Took, TookSteadyOnly time.Duration
 }
 

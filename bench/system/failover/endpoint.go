@@ -37,7 +37,7 @@ type endpoint struct {
 	mu     sync.Mutex
 	closed bool
 	conn   *connection
-	dialed time.Duration // start of the last dial; 0 if there was none
+	dialed time.Duration // start of the last dial; 0 before the first dial
 	busy   bool          // a dial is in progress
 	err    error         // error of the last dial
 }

@@ -24,7 +24,7 @@ const (
 // routes holds the indexes of the nodes that receive first attempts.
 type routes struct {
 	chosen []int // empty for the routing leader, which the trackers implement
-	leader int   // -1 if there is none
+	leader int   // -1 if no leader is known
 }
 
 // Route makes a client follow a routing until it is closed. It first waits until look returns a node that the routing
@@ -156,7 +156,7 @@ func (t *Target) keepUpdating(update func(context.Context) bool) {
 }
 
 func (t *Target) routesOf(routing string, seen []system.Seen) *routes {
-	leads, _ := system.LeaderOf(seen) // 0 if there is none
+	leads, _ := system.LeaderOf(seen) // 0 if no node is the leader
 	r := &routes{leader: int(leads) - 1}
 	if routing == product.RouteLeader {
 		return r
