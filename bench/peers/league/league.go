@@ -70,6 +70,10 @@ type Host struct {
 func Read(dir string) (*League, error) {
 	path := filepath.Join(dir, DataFile)
 	text, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("read league: %w; if the league was killed, open each result in %s with raftmark report",
+			err, filepath.Join(dir, "cells"))
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read league: %w", err)
 	}
