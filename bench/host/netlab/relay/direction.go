@@ -3,86 +3,96 @@ package relay
 import (
 	"math/rand/v2"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/jitter"
 )
 
-// direction emulates the link from one host to another, and counts its packets. It is deterministic: it uses no clock
-// or device, so its decisions depend only on the link settings, the seed, and the packets' arrival times and sizes.
+// direction emulates the path from one host to another, and counts its packets. It is deterministic: it uses no clock
+// or device, so its decisions depend only on the plan, and on the arrival times and sizes of the packets.
+//
+// Times are relative to the start of the relay process.
 type direction struct {
 	way     Way
 	link    Link
 	cut     bool
 	traffic Traffic
 
-	seed   uint64
-	rng    *rand.Rand
-	losing bool // the previous packet was dropped by random loss
-
-	// Times are relative to the start of the relay process.
-	free time.Duration // when the rate limiter's queue becomes empty
-	last time.Duration // delivery time of the last packet that was not reordered
+	own        *channel
+	route      []hop // a change replaces the slice, because packets in flight refer to it
+	jitterSeed uint64
+	detours    *rand.Rand
 }
 
-// change applies new link settings. Packets in flight are unaffected, and do not delay packets on the changed link.
-func (d *direction) change(link Link, seed uint64) {
-	if d.rng == nil || d.seed != seed {
-		d.seed, d.rng = seed, rand.New(rand.NewPCG(seed, uint64(d.way.From)<<32|uint64(d.way.To)))
-	}
-	if d.link != link {
-		d.link = link
-		d.losing = false
-		d.free = 0
-		d.last = 0
-	}
+// hop is a channel on a route.
+type hop struct {
+	*channel
+	delayed bool // the link's delay follows the channel
 }
 
-// schedule returns a packet's delivery time. If ok is false, the packet was dropped and counted by cause.
-func (d *direction) schedule(now time.Duration, size int) (due time.Duration, ok bool) {
-	// Every packet consumes three random numbers, so the nth packet gets the same numbers under any link settings.
-	loss := d.rng.Float64()
-	reorder := d.rng.Float64()
-	jitter := d.rng.Float64()
-	if d.cut {
-		d.traffic.Cut.add(size)
-		return 0, false
+// change applies a new plan. Packets in flight keep their times, and do not delay packets on a changed channel.
+func (d *direction) change(plan Plan, all channels) {
+	id := channelID{pairChannel, d.way}
+	d.link = plan.Between(d.way.From, d.way.To)
+	if own := all.with(id, d.link.Channel); own != d.own {
+		d.own = own
+		d.detours = id.random(plan.Seed, reorderStream)
 	}
 
-	d.losing = loss < d.lossNow()
-	if d.losing {
-		d.traffic.Chance.add(size)
-		return 0, false
-	}
-
-	due = now
-	if rate := float64(d.link.Rate); rate > 0 {
-		begin := max(now, d.free)
-		if ahead := (begin - now).Seconds() * rate; ahead > float64(d.link.Queue) {
-			d.traffic.Queue.add(size)
-			return 0, false
+	d.route = nil
+	limit := func(host int, way Way) {
+		if rate := plan.HostRates[host]; rate > 0 {
+			d.route = append(d.route, hop{channel: all.with(channelID{hostChannel, way}, Channel{Rate: rate})})
 		}
-		d.free = begin + time.Duration(float64(size)/rate*float64(time.Second))
-		due = d.free
 	}
 
-	if reorder < d.link.Reorder {
-		return due, true
+	limit(d.way.From, Way{From: d.way.From})
+	d.route = append(d.route, hop{channel: d.own})
+	if i := plan.lineBetween(d.way.From, d.way.To); i >= 0 {
+		id = channelID{lineChannel, Way{From: i}}
+		d.route = append(d.route, hop{channel: all.with(id, plan.Lines[i].Channel)})
 	}
+	d.route[len(d.route)-1].delayed = true
+	limit(d.way.To, Way{To: d.way.To})
 
-	due += d.link.Delay + time.Duration((2*jitter-1)*float64(d.link.Jitter))
-	d.last = max(d.last, due)
-	return d.last, true
+	d.jitterSeed = id.random(plan.Seed, jitterStream).Uint64()
 }
 
-// lossNow returns the probability of random loss for the next packet. It uses the Gilbert model: a Markov chain with
-// two states, one of which drops every packet. The transition probabilities follow from the mean burst length and the
-// loss rate. If losses are independent, the probability is the same in both states.
-func (d *direction) lossNow() float64 {
-	loss := d.link.Loss
-	if loss == 0 || loss == 1 {
-		return loss
+// schedule sends a new packet on its route; see advance.
+func (d *direction) schedule(now time.Duration, size int) (due time.Duration, ahead []hop, ok bool) {
+	if d.cut {
+		d.own.rng.Float64() // the nth packet gets the same random number with and without a cut
+		d.traffic.Cut.add(size)
+		return 0, nil, false
 	}
-	leave := min(1/d.link.Burst, 1-loss)
-	if d.losing {
-		return 1 - leave
+	return d.advance(d.route, now, size)
+}
+
+// advance moves a packet over the hops that it reaches now. It returns the remaining hops, and the time at which the
+// packet reaches them or its receiver. The caller must advance it again at that time, because a shared queue has to see
+// packets in the order of their arrival. If ok is false, the packet was dropped and counted by cause.
+func (d *direction) advance(hops []hop, now time.Duration, size int) (due time.Duration, ahead []hop, ok bool) {
+	for due = now; due == now && len(hops) > 0; hops = hops[1:] {
+		if due, ok = hops[0].admit(now, size, &d.traffic); !ok {
+			return 0, nil, false
+		}
+		if hops[0].delayed {
+			due += d.delayAt(due)
+		}
 	}
-	return leave * loss / (1 - loss)
+	return due, hops, true
+}
+
+// delayAt returns the delay of a packet that has left its queues at the given time.
+func (d *direction) delayAt(left time.Duration) time.Duration {
+	delay := d.link.Delay + jitter.Offset(d.jitterSeed, left, d.link.Jitter)
+	if d.link.Reorder == 0 {
+		return delay
+	}
+
+	detour := float64(delay) * DetourShare
+	delay -= time.Duration(d.link.Reorder * detour) // the detours' part of the mean
+	if d.detours.Float64() < d.link.Reorder {
+		delay += time.Duration(detour)
+	}
+	return delay
 }

@@ -16,15 +16,22 @@ type outcome struct {
 // newDirection returns one direction of an emulated link, from host 1 to host 2.
 func newDirection(link Link, seed uint64) *direction {
 	d := &direction{way: Way{From: 1, To: 2}}
-	d.change(link.WithDefaults(), seed)
+	d.change(Plan{All: link, Seed: seed}, newChannels(seed))
 	return d
+}
+
+// changeLink gives a direction another link, and keeps the state of its channel.
+func changeLink(d *direction, link Link, seed uint64) {
+	all := newChannels(seed)
+	all.byID[channelID{pairChannel, d.way}] = d.own
+	d.change(Plan{All: link, Seed: seed}, all)
 }
 
 // send schedules n packets of 1500 bytes, with the given gap between consecutive packets.
 func send(d *direction, n int, gap time.Duration) []outcome {
 	outcomes := make([]outcome, n)
 	for i := range outcomes {
-		outcomes[i].arrivalTime, outcomes[i].delivered = d.schedule(time.Duration(i)*gap, 1500)
+		outcomes[i].arrivalTime, _, outcomes[i].delivered = d.schedule(time.Duration(i)*gap, 1500)
 	}
 	return outcomes
 }
@@ -98,44 +105,66 @@ func TestRateAndQueueLimitThroughput(t *testing.T) {
 	}
 }
 
-func TestJitterPreservesPacketOrder(t *testing.T) {
-	const n, delay, jitter = 20_000, 10 * time.Millisecond, 4 * time.Millisecond
-	link := Link{Delay: delay, Jitter: jitter}
-	closelySpacedOutcomes := send(newDirection(link, 3), n, 10*time.Microsecond)
-	if !slices.IsSortedFunc(closelySpacedOutcomes, func(a, b outcome) int { return int(a.arrivalTime - b.arrivalTime) }) {
-		t.Error("jitter reordered closely spaced packets")
-	}
+func TestJitterKeepsOrderMeanAndSpreadAtAnyRate(t *testing.T) {
+	const delay, jitter, span = 10 * time.Millisecond, 4 * time.Millisecond, 100 * time.Second
+	for _, gap := range []time.Duration{jitter / 20, jitter, 10 * jitter} {
+		var sum, squares float64
+		var previous time.Duration
+		outcomes := send(newDirection(Link{Delay: delay, Jitter: jitter}, 3), int(span/gap), gap)
+		for i, o := range outcomes {
+			offset := o.arrivalTime - time.Duration(i)*gap - delay
+			if offset.Abs() > jitter || o.arrivalTime < previous {
+				t.Fatalf("gap %v: packet %d deviates by %v, and arrives at %v after one at %v", gap, i, offset,
+					o.arrivalTime, previous)
+			}
+			previous = o.arrivalTime
+			sum += float64(offset) / float64(jitter)
+			squares += math.Pow(float64(offset)/float64(jitter), 2)
+		}
 
-	const gap = 2*jitter + 1
-	minimum := time.Duration(math.MaxInt64)
-	maximum := time.Duration(0)
-	sum := time.Duration(0)
-	for i, packetOutcome := range send(newDirection(link, 3), n, gap) {
-		packetDelay := packetOutcome.arrivalTime - time.Duration(i)*gap
-		minimum = min(minimum, packetDelay)
-		maximum = max(maximum, packetDelay)
-		sum = sum + packetDelay
+		n := float64(len(outcomes))
+		independent := float64(span / max(gap, 8*jitter))
+		checkNear(t, "mean offset", sum/n, 0, math.Sqrt(1.0/3/independent))
+		checkNear(t, "variance", squares/n, 1.0/3, math.Sqrt(4.0/45/independent))
 	}
-	if minimum < delay-jitter || minimum > delay-jitter*99/100 || maximum > delay+jitter || maximum < delay+jitter*99/100 {
-		t.Errorf("widely spaced packets took %v to %v, want %v ± %v", minimum, maximum, delay, jitter)
-	}
-	checkNear(t, "mean delay", float64(sum)/n, float64(delay), float64(jitter)/math.Sqrt(3*n))
 }
 
-func TestReorderedPacketsSkipLinkDelay(t *testing.T) {
-	const n, reorderRate = 50_000, 0.1
-	reorderedPackets := 0.0
-	for i, packetOutcome := range send(newDirection(Link{Delay: time.Millisecond, Reorder: reorderRate}, 5), n,
-		time.Microsecond) {
-		switch sent := time.Duration(i) * time.Microsecond; packetOutcome.arrivalTime {
-		case sent:
-			reorderedPackets++
-		case sent + time.Millisecond:
-		default:
-			t.Fatalf("packet %d: got a delay of %v, want 0 or 1 ms", i, packetOutcome.arrivalTime-sent)
+func TestReorderedPacketsTakeADetourAndKeepTheMean(t *testing.T) {
+	const n, share, us = 50_000, 0.1, time.Microsecond
+	var overtaken float64
+	var sum time.Duration
+	outcomes := send(newDirection(Link{Delay: time.Millisecond, Reorder: share}, 5), n+100, us)
+	for i, o := range outcomes[:n] {
+		delay := o.arrivalTime - time.Duration(i)*us
+		if delay != 990*us && delay != 1090*us {
+			t.Fatalf("packet %d: got a delay of %v, want 990 or 1090 µs", i, delay)
+		}
+		sum += delay
+		if slices.ContainsFunc(outcomes[i:i+100], func(later outcome) bool { return later.arrivalTime < o.arrivalTime }) {
+			overtaken++
 		}
 	}
-	checkNear(t, "reordered fraction", reorderedPackets/n, reorderRate, math.Sqrt(reorderRate*(1-reorderRate)/n))
+
+	standardError := math.Sqrt(share * (1 - share) / n)
+	checkNear(t, "overtaken fraction", overtaken/n, share, standardError)
+	checkNear(t, "mean delay", float64(sum)/n, float64(time.Millisecond), float64(100*us)*standardError)
+}
+
+func TestHostsOnALineSeeTheSameDelay(t *testing.T) {
+	plan := Plan{
+		All:   Link{Delay: time.Second, Jitter: time.Second},
+		Lines: []Line{{From: []int{1}, To: []int{2, 3}}},
+	}
+	all := newChannels(0)
+	arrivals := func(to int) []outcome {
+		d := &direction{way: Way{From: 1, To: to}}
+		d.change(plan, all)
+		return send(d, 100, time.Second)
+	}
+
+	if same, other := slices.Equal(arrivals(2), arrivals(3)), slices.Equal(arrivals(2), arrivals(4)); !same || other {
+		t.Errorf("got equal delays = %t on the line and %t off it, want true and false", same, other)
+	}
 }
 
 func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
@@ -154,7 +183,7 @@ func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
 	send(healedDirection, 500, time.Second)
 	healedDirection.cut = false
 	lossyLink := Link{Loss: 0.5}
-	healedDirection.change(lossyLink.WithDefaults(), 9)
+	changeLink(healedDirection, lossyLink, 9)
 	referenceOutcomes := send(newDirection(lossyLink, 9), 1000, time.Second)[500:]
 	for i, packetOutcome := range send(healedDirection, 500, time.Second) {
 		if packetOutcome.delivered != referenceOutcomes[i].delivered {
@@ -166,7 +195,7 @@ func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
 	const n = 100_000
 	forward := newDirection(lossyLink, 9)
 	reverse := &direction{way: Way{From: 2, To: 1}}
-	reverse.change(lossyLink.WithDefaults(), 9)
+	reverse.change(Plan{All: lossyLink, Seed: 9}, newChannels(9))
 	reverseOutcomes := send(reverse, n, 1)
 	lostInBoth := 0.0
 	for i, packetOutcome := range send(forward, n, 1) {
@@ -181,15 +210,15 @@ func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
 func TestChangingLinkResetsQueue(t *testing.T) {
 	d := newDirection(Link{Delay: time.Second, Rate: RateMin}, 1)
 	send(d, 40, 0)
-	d.change(Link{Delay: time.Millisecond}, 1)
-	if arrivalTime, ok := d.schedule(0, 1500); !ok || arrivalTime != time.Millisecond {
+	changeLink(d, Link{Delay: time.Millisecond}, 1)
+	if arrivalTime, _, ok := d.schedule(0, 1500); !ok || arrivalTime != time.Millisecond {
 		t.Errorf("after the link changed: got arrival time %v and delivered = %v, want 1ms and true", arrivalTime, ok)
 	}
 	slowLink := Link{Rate: 1_500_000}.WithDefaults()
-	d.change(slowLink, 1)
+	changeLink(d, slowLink, 1)
 	send(d, 3, 0)
-	d.change(slowLink, 1) // setting the same link parameters again keeps the queue
-	if arrivalTime, ok := d.schedule(0, 1500); !ok || arrivalTime != 4*time.Millisecond {
+	changeLink(d, slowLink, 1) // setting the same link parameters again keeps the queue
+	if arrivalTime, _, ok := d.schedule(0, 1500); !ok || arrivalTime != 4*time.Millisecond {
 		t.Errorf("after setting the same link again: got arrival time %v and delivered = %v, want 4ms and true", arrivalTime,
 			ok)
 	}

@@ -15,8 +15,11 @@
 // Host n, 1 to 250, has the address 10.77.x.n. A [Link] describes one direction, so a round trip includes the delays of
 // two links.
 //
-// Each direction applies these steps in order: cut, loss, queue and rate limit, delay. Random decisions depend only on
-// [Plan.Seed], the pair of hosts and the packet's sequence number.
+// A packet that is not cut passes these steps. Each but the delay is a [Channel], with its own queue:
+//
+//	sender's rate ──► link's loss and rate ──► shared [Line] ──► delay, jitter and detour ──► receiver's rate
+//
+// Losses depend only on [Plan.Seed], the channel and the packet's sequence number in it. Jitter depends on the time.
 //
 // The wire buffers at most PacketsMax packets and BytesMax bytes. It drops and counts packets beyond that.
 //

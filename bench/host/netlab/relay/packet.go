@@ -4,7 +4,8 @@ import "time"
 
 // packet is an IP packet that is queued in the relay.
 type packet struct {
-	due    time.Duration // delivery time, relative to the start of the relay
+	due    time.Duration // arrival at the next hop or the receiver, relative to the start of the relay
+	ahead  []hop         // the rest of the route
 	number uint64        // arrival order
 	to     int           // index of the receiver's device
 	from   *direction

@@ -24,6 +24,10 @@ func TestValidationErrorNamesFieldValueAndBound(t *testing.T) {
 		{Plan{All: Link{Queue: -5}}, "All.Queue: -5, want 0 to 67108864 bytes"},
 		{Plan{Pairs: []Pair{{}, {From: 251}}}, "Pairs[1].From: 251, want 0 to 250"},
 		{Plan{Pairs: []Pair{{From: 3, To: 3}}}, "Pairs[0].To: 3, must differ from From"},
+		{Plan{Lines: []Line{{To: []int{0}}}}, "Lines[0].From or To: 0, want 1 to 250"},
+		{Plan{Lines: []Line{{Loss: 2}}}, "Lines[0].Loss: 2, want 0 to 1"},
+		{Plan{HostRates: map[int]int64{2: 5}},
+			"HostRates[2].Rate: 5, want at least 1000 bytes per second, or 0 for no limit"},
 		{Plan{Pairs: []Pair{{To: -1, Loss: 2}}},
 			"Pairs[0].To: -1, want 0 to 250\nPairs[0].Loss: 2, want 0 to 1"},
 	} {
@@ -80,6 +84,8 @@ func TestPlanJSONRoundTrip(t *testing.T) {
 	link := Link{Delay: 1, Jitter: 1, Reorder: 0.1, Loss: 0.2, Burst: 3, Rate: 4000, Queue: 5}
 	want := Plan{All: link, Seed: math.MaxUint64}
 	want.Pairs = []Pair{{From: 6, To: 7, Link: link}}
+	want.Lines = []Line{{From: []int{1, 2}, To: []int{3}, Channel: link.Channel}}
+	want.HostRates = map[int]int64{2: 4000}
 	text, err := json.Marshal(want)
 	if err != nil {
 		t.Fatal(err)

@@ -20,6 +20,7 @@ type relay struct {
 	buffer []byte
 
 	directions []*direction // indexed by sender, then by receiver
+	channels   channels
 	unroutable Count
 	waiting    packets
 	count      uint64
@@ -44,6 +45,7 @@ func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 		hosts:      hosts,
 		buffer:     make([]byte, packetBytesMax),
 		directions: make([]*direction, len(hosts)*len(hosts)),
+		channels:   newChannels(plan.Seed),
 		pool:       pool{packetsMax: PacketsMax, bytesMax: BytesMax},
 		late:       newLatenessHistogram(),
 		wakeFD:     wakeFD,
@@ -69,8 +71,11 @@ func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 
 // change applies a new plan to all directions.
 func (r *relay) change(plan Plan) {
+	if r.channels.seed != plan.Seed {
+		r.channels = newChannels(plan.Seed)
+	}
 	for _, d := range r.directions {
-		d.change(plan.Between(d.way.From, d.way.To), plan.Seed)
+		d.change(plan, r.channels)
 	}
 }
 
@@ -107,7 +112,22 @@ func (r *relay) deliver() {
 			return
 		}
 		p := heap.Pop(&r.waiting).(*packet)
+		if len(p.ahead) > 0 {
+			r.advance(p)
+			continue
+		}
 		r.forward(p, now)
+		r.pool.give(p)
+	}
+}
+
+// advance moves a packet on from the hop that it has reached. It uses the scheduled time of that arrival, so that the
+// relay's lateness does not add up over the hops.
+func (r *relay) advance(p *packet) {
+	var ok bool
+	if p.due, p.ahead, ok = p.from.advance(p.ahead, p.due, len(p.data)); ok {
+		heap.Push(&r.waiting, p)
+	} else {
 		r.pool.give(p)
 	}
 }
@@ -170,7 +190,7 @@ func (r *relay) take(from int, data []byte, now time.Duration) {
 
 	to := r.places[host]
 	d := r.directions[from*len(r.hosts)+to]
-	due, ok := d.schedule(now, len(data))
+	due, ahead, ok := d.schedule(now, len(data))
 	if !ok {
 		return
 	}
@@ -183,6 +203,7 @@ func (r *relay) take(from int, data []byte, now time.Duration) {
 
 	r.count++
 	p.due = due
+	p.ahead = ahead
 	p.number = r.count
 	p.from = d
 	p.to = to

@@ -31,8 +31,8 @@ type PairTraffic struct {
 // Traffic counts packets by outcome. Each packet is counted once, and packets in flight are not counted yet.
 type Traffic struct {
 	Passed  Count `json:"passed"`
-	Chance  Count `json:"lost_by_chance"`     // see Link.Loss
-	Queue   Count `json:"lost_to_full_queue"` // see Link.Queue
+	Chance  Count `json:"lost_by_chance"`     // see Channel.Loss
+	Queue   Count `json:"lost_to_full_queue"` // see Channel.Queue
 	Cut     Count `json:"lost_to_cut"`
 	Room    Count `json:"lost_for_room"`   // the relay's buffers were full; see PacketsMax, BytesMax
 	Refused Count `json:"lost_as_refused"` // the receiver's device rejected the packet
