@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/jitter"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -30,10 +31,23 @@ type link struct {
 	lane      string
 }
 
+// stream selects the link's random numbers.
+func (l link) stream() uint64 {
+	way := uint64(1)
+	if l.direction == In {
+		way = 2
+	}
+	for _, b := range []byte(l.lane) {
+		way = way<<8 ^ way>>56 ^ uint64(b)
+	}
+	return uint64(l.peer)<<3 ^ way
+}
+
 // active is an installed rule and its state.
 type active struct {
 	Rule
 	seed    uint64
+	added   time.Time
 	removed chan struct{} // closed when the rule is removed
 
 	hits   atomic.Int64
@@ -45,7 +59,7 @@ type active struct {
 }
 
 func newActive(r Rule, seed, number uint64) *active {
-	a := &active{Rule: r, seed: r.Seed, removed: make(chan struct{})}
+	a := &active{Rule: r, seed: r.Seed, added: time.Now(), removed: make(chan struct{})}
 	if a.seed == 0 {
 		a.seed = rand.NewPCG(seed, number).Uint64()
 	}
@@ -65,27 +79,22 @@ func (a *active) covers(at link) bool {
 func (a *active) rng(at link) *rand.Rand {
 	r := a.rngs[at]
 	if r == nil {
-		way := uint64(1)
-		if at.direction == In {
-			way = 2
-		}
-		for _, b := range []byte(at.lane) {
-			way = way<<8 ^ way>>56 ^ uint64(b)
-		}
-		r = rand.New(rand.NewPCG(a.seed, uint64(at.peer)<<3^way))
+		r = rand.New(rand.NewPCG(a.seed, at.stream()))
 		a.rngs[at] = r
 	}
 	return r
 }
 
-// delayed returns the rule's delay for one packet.
-func (a *active) delayed(at link) time.Duration {
-	if a.Jitter == 0 {
-		return time.Duration(a.Delay)
+// delayed returns when data that leaves at the given time has passed the delays of all rules.
+func (rs *rules) delayed(at link, left time.Time) time.Time {
+	for _, a := range rs.list {
+		if a.Action == Delay && a.covers(at) {
+			path := link{peer: at.peer, direction: at.direction} // all lanes take the same path
+			offset := jitter.Offset(a.seed^path.stream(), left.Sub(a.added), time.Duration(a.Jitter))
+			left = left.Add(time.Duration(a.Delay) + offset)
+		}
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return time.Duration(a.Delay) + time.Duration((2*a.rng(at).Float64()-1)*float64(a.Jitter))
+	return left
 }
 
 // lost reports whether a datagram is lost.
@@ -172,7 +181,6 @@ func (rs *rules) schedule(at link, n int, now time.Time) delivery {
 				continue
 			}
 		case Delay:
-			late += a.delayed(at)
 			p.roundTrip += 2 * time.Duration(a.Delay)
 		case Drop:
 			followed, last := a.lostOf(at, n)
@@ -196,7 +204,7 @@ func (rs *rules) schedule(at link, n int, now time.Time) delivery {
 		late += p.roundTrip
 	}
 
-	p.due = p.due.Add(late)
+	p.due = rs.delayed(at, p.due).Add(late)
 	return p
 }
 
@@ -215,8 +223,7 @@ func (rs *rules) scheduleDatagram(at link, n int, now time.Time) (hold time.Dura
 				continue
 			}
 			lost = true
-		case Delay:
-			hold += a.delayed(at)
+		case Delay: // follows all queues
 		case Drop:
 			if !a.lost(at) {
 				continue
@@ -234,5 +241,5 @@ func (rs *rules) scheduleDatagram(at link, n int, now time.Time) (hold time.Dura
 		}
 	}
 
-	return hold + queued, true
+	return rs.delayed(at, now.Add(queued)).Sub(now), true
 }

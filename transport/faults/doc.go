@@ -17,20 +17,20 @@
 // one lane. All matching rules apply together:
 //
 //	cut        nothing passes
-//	delay      traffic is delayed by Delay, plus or minus up to Jitter
+//	delay      traffic is delayed by Delay, plus or minus up to Jitter, which varies over time and keeps the order
 //	drop       each packet is lost with Probability
 //	bandwidth  traffic is limited to Bandwidth bytes per second, per peer and direction
 //
 // A cut can flap: the link starts cut, and alternates between healed and cut after random periods between FlapMin and
-// FlapMax. Each rule, peer, direction and lane has its own seeded random stream, so the n-th packet on a link always
-// gets the same treatment.
+// FlapMax. Each rule, peer, direction and lane has its own seeded random stream, so the n-th packet on a link is
+// lost in every run or in none.
 //
 // Each rule counts how often it was applied. Clear takes effect immediately, and releases delayed data.
 //
 // # Datagram and connection level
 //
-// Datagrams (QUIC) are dropped, delayed and, with jitter, reordered, as on a real link. Under a bandwidth limit, those
-// that would queue for longer than QueueDelayMax are dropped.
+// Datagrams (QUIC) are dropped and delayed as on a real link. Under a bandwidth limit, those that would queue for
+// longer than QueueDelayMax are dropped.
 //
 // On a connection (TCP, TLS), only the byte stream is visible, and the kernel has already acknowledged it. Faults are
 // therefore modeled:
@@ -40,7 +40,7 @@
 //   - A write is modeled as a sequence of packets. A lost packet blocks its lane until one round trip after a later
 //     packet arrives (as with RACK), or, if no packet follows, for Rule.Retransmit. That timeout doubles on each
 //     further loss. A round trip is twice the rules' delay. This does not measure TCP's real loss recovery.
-//   - Order is preserved, so jitter also delays later data. A writer blocks when HeldBytesMax bytes are held.
+//   - Order is preserved, so a lost packet also delays later data. A writer blocks when HeldBytesMax bytes are held.
 //   - Dials are delayed by this node's rules, and hang during a cut. Rules for one peer apply to an inbound connection
 //     after the handshake; rules for all peers apply from the first byte.
 //   - The peer does not see a Close until the cut heals.

@@ -3,6 +3,7 @@ package faults
 import (
 	"encoding/json"
 	"errors"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -137,6 +138,38 @@ func TestDatagramLossIsDeterminedBySeed(t *testing.T) {
 	}
 }
 
+func TestJitterKeepsOrderMeanAndSpreadAtAnyRate(t *testing.T) {
+	const span = 100 * time.Second
+	l := New(ConnectionLevel, 1)
+	mustAdd(t, l, Rule{Direction: Out, Action: Delay, Delay: 10 * ms, Jitter: 4 * ms})
+	rs := l.inForce.Load()
+	at := link{2, Out, ""}
+	begin := rs.list[0].added
+
+	for _, gap := range []time.Duration{500 * time.Microsecond, 20 * time.Millisecond} {
+		var sum, squares, n float64
+		var previous time.Time
+		for now := begin; now.Sub(begin) < span; now = now.Add(gap) {
+			due := rs.schedule(at, 100, now).due
+			if holdTime, _ := rs.scheduleDatagram(at, 100, now); due.Before(previous) || holdTime != due.Sub(now) {
+				t.Fatalf("gap %v: a write takes %v and a datagram %v, and the write before it is due after %v", gap,
+					due.Sub(now), holdTime, previous.Sub(now))
+			}
+			previous = due
+
+			offsetMs := due.Sub(now).Seconds()*1000 - 10
+			sum += offsetMs
+			squares += offsetMs * offsetMs
+			n++
+		}
+
+		if deviation := math.Sqrt(squares / n); math.Abs(sum/n) > 0.2 || math.Abs(deviation-4/math.Sqrt(3)) > 0.1 {
+			t.Errorf("gap %v: got a mean of %.2f ms and a standard deviation of %.2f ms, want 10 and 2.31", gap,
+				10+sum/n, deviation)
+		}
+	}
+}
+
 func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	l := New(DatagramLevel, 1)
 	if holdTime, pass := l.Datagram(2, true, 1200); holdTime != 0 || !pass {
@@ -144,7 +177,11 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	}
 
 	mustAdd(t, l, Rule{Name: "delay", Direction: Out, Action: Delay, Delay: 5 * ms, Jitter: 2 * ms})
-	_, delays := sendDatagrams(l, 2, 1000)
+	var delays []time.Duration
+	for i := range time.Duration(1000) { // the delay varies over time
+		holdTime, _ := l.inForce.Load().scheduleDatagram(link{2, Out, ""}, 1200, time.Now().Add(i*time.Millisecond))
+		delays = append(delays, holdTime)
+	}
 	low := slices.Min(delays)
 	high := slices.Max(delays)
 	if low < 3*time.Millisecond || high > 7*time.Millisecond || high-low < 3*time.Millisecond {
