@@ -107,6 +107,14 @@ func (l *late) hold(h held) {
 		return
 	}
 	l.bytes += len(h.data)
+
+	// The gate reads the clock before its caller does. While the delay shrinks, that error could swap two datagrams.
+	for _, earlier := range l.waiting[l.dueBy(h.due):] {
+		if earlier.to.AddrPort() == h.to.AddrPort() && earlier.from.AddrPort() == h.from.AddrPort() {
+			h.due = earlier.due
+		}
+	}
+
 	at := l.dueBy(h.due)
 	l.waiting = slices.Insert(l.waiting, at, h)
 	if at == 0 {
