@@ -15,6 +15,7 @@ func Impairs(key string) bool {
 	group, _, _ := strings.Cut(key, ".")
 	return slices.Contains([]string{
 		"rtt", "loss", "link", "links", "client_link", "regions", "round_trips", "clients", "sync_delay", "slow_follower",
+		"host_bandwidth",
 	}, group)
 }
 

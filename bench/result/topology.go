@@ -13,6 +13,9 @@ type Topology struct {
 	Places []Place `json:"places"`
 	// Clients names the place of the clients. It is absent if they are next to every node.
 	Clients string `json:"clients,omitempty"`
+	// Links has the conditions of the regions' links beyond their delay. It is absent in results up to 0.6.0, in which
+	// each pair of nodes had its own link with the conditions of the scenario's key link, even inside a region.
+	Links []RegionLink `json:"links,omitempty"`
 	// Measured is set if the places are real hosts; see [TopologyOfHosts].
 	Measured bool `json:"-"`
 }
@@ -24,6 +27,24 @@ type Place struct {
 	// RoundTripsUs has the round trip to each of the places. The one to the place itself is 0 if it has only one node, or
 	// only the clients.
 	RoundTripsUs []float64 `json:"round_trips_us"`
+}
+
+// RegionLink is the line from one region to another, which all nodes and clients share. Inside a region, it describes
+// the link from each host to each other one.
+type RegionLink struct {
+	From       string         `json:"from"`
+	To         string         `json:"to"`
+	Conditions LinkConditions `json:"conditions"`
+}
+
+// LinkConditions has the values of the scenario keys under link, apart from the delay.
+type LinkConditions struct {
+	JitterUs   float64 `json:"jitter_us,omitempty"`
+	Loss       float64 `json:"loss,omitempty"`
+	Burst      float64 `json:"burst,omitempty"`
+	Reorder    float64 `json:"reorder,omitempty"`
+	BytesPerS  int64   `json:"bytes_per_s,omitempty"`
+	QueueBytes int64   `json:"queue_bytes,omitempty"`
 }
 
 // FastLinkBitsPerS is the bandwidth from which one short transfer measures the hosts' CPUs as much as their link.

@@ -81,6 +81,7 @@ func setters(s *Scenario) map[string]any {
 		"link.burst":     &s.Link.Burst,
 		"link.reorder":   (*share)(&s.Link.Reorder),
 		"link.queue":     &s.Link.Queue,
+		"host_bandwidth": &s.HostBandwidth,
 		"retransmit_min": &s.RetransmitMin,
 
 		"slow_follower":           (*share)(&s.SlowFollower),

@@ -40,12 +40,15 @@ func (s Scenario) effectRules() (rules []effectRule) {
 	})
 	losesRegion := slices.ContainsFunc(s.Faults, func(p FaultPlan) bool { return p.Kind == faultkind.RegionLoss })
 	usual := Default()
-	link := "link"
-	if PlacementOf(s).lab { // other placements reject client_link
-		link += ">client_link"
+	links := "links link"
+	switch {
+	case len(s.Regions) > 0: // the clients' packets cross them too
+		links = ""
+	case PlacementOf(s).lab: // other placements reject client_link
+		links += ">client_link"
 	}
 
-	return append(rules, []effectRule{
+	return slices.Concat(rules, s.linkEffectRules(), []effectRule{
 		{s.Closed == nil, "only a closed loop in one process proposes in batches",
 			"closed.batch>batching"},
 		{!NodeProcesses(s), "it needs a cluster with one process per node", "priorities client_tls"},
@@ -86,27 +89,11 @@ func (s Scenario) effectRules() (rules []effectRule) {
 		{s.Raft.SnapshotLogBytes == -1 && s.Node["log_bytes_max"] == "",
 			"raft.snapshot_log_bytes is -1, which turns snapshots off unless node.log_bytes_max forces one",
 			"raft.snapshot_keep_entries raft.snapshot_chunk_bytes raft.snapshot_inflight_bytes"},
-		{s.Nodes > 1 && s.linksCoverAllPairs(), "links overrides it for every pair of nodes", "link"},
-		{s.Link.Delay == 0 && len(s.Regions) == 0, "link.delay is 0, so packets cannot be reordered", "link.reorder"},
 		{s.Nodes == 1, "a cluster of one node sends no messages between nodes",
-			link + " links transport raft.message_entries_max raft.inflight_messages_max raft.inflight_bytes_max " +
+			links + " transport raft.message_entries_max raft.inflight_messages_max raft.inflight_bytes_max " +
 				"raft.adaptive_window raft.adaptive_timeout raft.disconnect_hints raft.snapshot_chunk_bytes " +
 				"raft.snapshot_inflight_bytes " + strings.Join(transportkind.TuningKeys(), " ")},
-	}...)
-}
-
-// linksCoverAllPairs reports whether s.Links overrides both directions between all pairs of nodes.
-func (s Scenario) linksCoverAllPairs() bool {
-	for from := 1; from <= s.Nodes; from++ {
-		for to := 1; to <= s.Nodes; to++ {
-			if from != to && !slices.ContainsFunc(s.Links, func(p PairLink) bool {
-				return (p.From == from && (p.To == 0 || p.To == to)) || (!p.OneWay && p.From == to && (p.To == 0 || p.To == from))
-			}) {
-				return false
-			}
-		}
-	}
-	return true
+	})
 }
 
 // suggestion separates the reason why a key is ignored from the key that was probably meant.

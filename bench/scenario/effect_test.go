@@ -27,7 +27,7 @@ stack=tls,quic sync=fsync,none sync_delay=0s,1ms system=floor,raftmark tick=1ms,
 transport=tcp,tls uncommitted_entries_max=10000,20000 node.reads=index,log
 batching=on,off pipelining=on,off rtt=0,8ms slo_p99=20ms,30ms routing=leader,all load.conns=2,per-client
 load.workload=ycsb-a,ycsb-b leader=1,2 load.preload=off,on load.maintenance=none,compact:1s program=./a,./b
-lost_region=east,west`
+lost_region=east,west host_bandwidth=10MB/s,20MB/s`
 
 // This test lists the axes that each kind of scenario accepts, independently of effectRules. A new axis makes the test
 // fail until the axis is added to axisSamples and to the lists below.
@@ -68,7 +68,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		inproc + "system: floor": "nodes batch payload system allow_volatile",
 		inproc + "stops: {trials: 1, rate: 100, settle: 1s}": peerAxes + nodeAxes + "batch payload system max_inflight",
 		"placement: netns\nlink: {delay: 1ms, loss: 1%, bandwidth: 10MB/s}": steadyAxes +
-			" congestion retransmit_min link.burst link.jitter link.profile link.queue link.reorder",
+			" congestion retransmit_min link.burst link.jitter link.profile link.queue link.reorder host_bandwidth",
 	}
 
 	samples := strings.Fields(axisSamples)

@@ -1,23 +1,13 @@
 package scenario
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/calibrate"
-	"github.com/raftmark/raftmark/bench/host/netlab"
 	"github.com/raftmark/raftmark/bench/host/netlab/relay"
 	"github.com/raftmark/raftmark/bench/result"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
-
-// PairLink overrides the network conditions between two nodes, or between one node and all others.
-type PairLink struct {
-	From   int  `yaml:"from"`
-	To     int  `yaml:"to,omitempty"`
-	OneWay bool `yaml:"one_way,omitempty"`
-	Link   `yaml:",inline"`
-}
 
 // LabLink holds the network conditions that only placement netns can emulate.
 type LabLink struct {
@@ -90,39 +80,6 @@ func SlowestLink(s Scenario) (from, to int, slowest time.Duration) {
 	return from, to, max(0, slowest)
 }
 
-// LabPlan returns the network emulator's configuration for the links of nodes and clients.
-func LabPlan(s Scenario, seed uint64) relay.Plan {
-	if len(s.Regions) > 0 {
-		return relay.Plan{Pairs: s.regionPairs(), Seed: seed}
-	}
-
-	plan := relay.Plan{All: s.Link.wire(), Seed: seed}
-	add := func(from, to int, link relay.Link) {
-		plan.Pairs = append(plan.Pairs, relay.Pair{From: from, To: to, Link: link})
-	}
-	for _, pair := range s.Links {
-		add(pair.From, pair.To, pair.wire())
-		if !pair.OneWay {
-			add(pair.To, pair.From, pair.wire())
-		}
-	}
-	add(netlab.ClientHost, 0, s.ClientLink.wire()) // added last, so it takes precedence
-	add(0, netlab.ClientHost, s.ClientLink.wire())
-	return plan
-}
-
-func (l Link) wire() relay.Link {
-	return relay.Link{
-		Delay:   time.Duration(l.Delay),
-		Jitter:  time.Duration(l.Jitter),
-		Reorder: l.Reorder,
-		Loss:    l.Loss,
-		Burst:   l.Burst,
-		Rate:    int64(l.Bandwidth),
-		Queue:   int(l.Queue),
-	}
-}
-
 // Limits of emulated links in the network lab.
 const (
 	labBandwidthMin = 10_000
@@ -138,6 +95,7 @@ func (s Scenario) validateLab(f *fieldErrors) {
 		{"link.profile", s.Link.Profile != ""}, {"regions", len(s.Regions) > 0},
 		{"links", len(s.Links) > 0}, {"client_link", !s.ClientLink.IsZero()}, {"retransmit_min", s.RetransmitMin != 0},
 		{"link.burst, reorder or queue", s.Link.LabLink != LabLink{}}, {"election.round_trips", s.Election.RoundTrips != 0},
+		{"host_bandwidth", s.HostBandwidth != 0},
 	} {
 		f.need(lab || !only.set, only.field, "set", "left out unless placement is %s", PlacementNetns)
 	}
@@ -151,25 +109,35 @@ func (s Scenario) validateLab(f *fieldErrors) {
 	f.need(s.RetransmitMin == 0 || (s.RetransmitMin >= Duration(time.Millisecond) &&
 		s.RetransmitMin%Duration(time.Millisecond) == 0 && s.RetransmitMin <= Duration(time.Minute)),
 		"retransmit_min", s.RetransmitMin, "1ms to 1m, in whole milliseconds")
-	if len(s.Regions) > 0 { // they set the delays, to which each link's jitter is limited
-		s.Link.Delay = max(0, s.Link.Jitter)
-		s.ClientLink.Delay = max(0, s.ClientLink.Jitter)
-	}
-	s.ClientLink.validateLab(f, "client_link")
-	s.Link.validateLab(f, "link")
-	f.need(len(s.Links) <= nodesMax*nodesMax, "links", len(s.Links), "at most %d", nodesMax*nodesMax)
+	validateBandwidth(f, "host_bandwidth", s.HostBandwidth)
 
-	for i, pair := range s.Links {
-		field := fmt.Sprintf("links[%d]", i)
-		f.need(pair.From >= 1 && pair.From <= s.Nodes, field+".from", pair.From, "a node, 1 to %d", s.Nodes)
-		f.need(pair.To >= 0 && pair.To <= s.Nodes && pair.To != pair.From, field+".to", pair.To,
-			"another node, 1 to %d, or left out for all", s.Nodes)
-		pair.validateLab(f, field)
+	validate := Link.validateLab
+	if len(s.Regions) > 0 {
+		validate = Link.validateWithRegions
 	}
+	validate(s.ClientLink, f, "client_link")
+	validate(s.Link, f, "link")
+	s.validateLinks(f)
 
 	_, _, slowest := SlowestLink(s)
 	f.need(Foreign(s) || slowest <= time.Duration(s.Election.Min/2), "election.min", s.Election.Min,
 		"two round trips (%s) or more", 2*slowest)
+}
+
+func validateBandwidth(f *fieldErrors, field string, b Bandwidth) {
+	f.need(b == 0 || (b >= labBandwidthMin && b <= linkfaults.BandwidthMax), field, b, "0, or %s or more",
+		Bandwidth(labBandwidthMin))
+}
+
+// validateWithRegions checks a link whose delay comes from the round trips. Its jitter is later limited to that delay.
+func (l Link) validateWithRegions(f *fieldErrors, field string) {
+	const replaced = "left out with regions, whose round_trips set the delays"
+	f.need(l.Profile == "", field+".profile", quoted(l.Profile), replaced)
+	f.need(l.Profile != "" || l.Delay == 0, field+".delay", l.Delay, replaced)
+
+	l.Profile = ""
+	l.Delay = Duration(relay.DelayMax)
+	l.validateLab(f, field)
 }
 
 func (l Link) validateLab(f *fieldErrors, field string) {
@@ -179,8 +147,7 @@ func (l Link) validateLab(f *fieldErrors, field string) {
 	f.need(l.Delay >= 0 && l.Delay <= Duration(relay.DelayMax), field+".delay", l.Delay, "0s to %s", relay.DelayMax)
 	f.need(l.Jitter >= 0 && l.Jitter <= l.Delay, field+".jitter", l.Jitter, "0s to %s.delay (%s)", field, l.Delay)
 	f.need(l.Loss >= 0 && l.Loss <= linkLossMax, field+".loss", l.Loss, "0 to %v", linkLossMax)
-	f.need(l.Bandwidth == 0 || (l.Bandwidth >= labBandwidthMin && l.Bandwidth <= linkfaults.BandwidthMax),
-		field+".bandwidth", l.Bandwidth, "0, or %s or more", Bandwidth(labBandwidthMin))
+	validateBandwidth(f, field+".bandwidth", l.Bandwidth)
 	f.need(l.Burst == 0 || (l.Burst >= 1 && l.Burst <= relay.BurstMax), field+".burst", l.Burst, "1 to %d", relay.BurstMax)
 	f.need(l.Reorder >= 0 && l.Reorder <= labReorderMax, field+".reorder", l.Reorder, "0 to %v", labReorderMax)
 	f.need(l.Queue >= 0 && l.Queue <= relay.QueueMax, field+".queue", l.Queue, "0B to %d", relay.QueueMax)

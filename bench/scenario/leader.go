@@ -159,7 +159,8 @@ func SamePlace(s Scenario, a, b int) bool {
 	links := func(from int) (all []string) {
 		for to := 1; to <= s.Nodes; to++ {
 			if to != from {
-				all = append(all, fmt.Sprintf("%#v %#v", plan.Between(from, to), plan.Between(to, from)))
+				all = append(all, fmt.Sprintf("%#v %#v %#v %#v", plan.Between(from, to), plan.Between(to, from),
+					plan.Shared(from, to), plan.Shared(to, from)))
 			}
 		}
 		slices.Sort(all)

@@ -21,8 +21,8 @@ func (s Scenario) profiled() Scenario {
 	return s
 }
 
-// profiled fills the link's unset values from its profile. Explicit values take precedence: the profile's jitter is
-// capped at the delay, and its loss burst length is dropped if there is no loss.
+// profiled fills the link's unset values from its profile. Explicit values take precedence, so the profile's jitter is
+// capped at the delay.
 func (l Link) profiled() Link {
 	all := LinkProfiles()
 	i := slices.IndexFunc(all, func(p LinkProfile) bool { return p.Name == l.Profile })
@@ -30,21 +30,35 @@ func (l Link) profiled() Link {
 		return l
 	}
 
-	given, usual := l, all[i].Link.values()
-	for i, v := range l.values() {
-		if v.value.IsZero() && !l.zeros.has(i) {
+	filled := l.over(all[i].Link)
+	if l.Jitter == 0 {
+		filled.Jitter = min(filled.Jitter, filled.Delay)
+	}
+	return filled
+}
+
+// over returns the link with the values of base that it does not give. It takes no burst length without a loss, and no
+// queue without a bandwidth.
+func (l Link) over(base Link) Link {
+	filled := l
+	usual := base.values()
+	for i, v := range filled.values() {
+		if !l.gives(i) {
 			v.value.Set(usual[i].value)
 		}
 	}
 
-	if given.Jitter == 0 {
-		l.Jitter = min(l.Jitter, l.Delay)
+	if filled.Loss == 0 {
+		filled.Burst = l.Burst
 	}
-	if given.Burst == 0 && l.Loss == 0 {
-		l.Burst = 0
+	if filled.Bandwidth == 0 {
+		filled.Queue = l.Queue
 	}
-	return l
+	return filled
 }
+
+// gives reports whether the link sets an element of Link.values, even to 0.
+func (l Link) gives(i int) bool { return !l.values()[i].value.IsZero() || l.zeros.has(i) }
 
 func profileNames() []string {
 	var names []string

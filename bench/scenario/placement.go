@@ -35,7 +35,8 @@ func placements() []Placement {
 	}
 	testbedKeys := slices.Concat(clientKeys,
 		[]string{"system", "link", "links", "client_link", "retransmit_min", "disk_delay", SectionSaturation,
-			SectionSafety, "sync_delay", "allow_volatile", "regions", "round_trips", "clients", AxisLostRegion, AxisLeader})
+			SectionSafety, "sync_delay", "allow_volatile", "regions", "round_trips", "clients", AxisLostRegion, AxisLeader,
+			"host_bandwidth"})
 	return []Placement{
 		{name: PlacementProcess, processes: true, Local: true},
 		{name: PlacementInproc},

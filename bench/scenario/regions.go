@@ -11,7 +11,6 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/raftmark/raftmark/bench/host/netlab"
 	"github.com/raftmark/raftmark/bench/host/netlab/relay"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/textfile"
@@ -116,28 +115,6 @@ func (t RoundTrips) between(a, b string) (Duration, bool) {
 	return withinRegion, a == b
 }
 
-// regionPairs returns the links between the nodes, and between the clients and each node. They have the conditions of
-// the keys link and client_link, with half of the regions' round trip as their delay.
-func (s Scenario) regionPairs() (pairs []relay.Pair) {
-	connect := func(a, b int, conditions Link, regionOfA, regionOfB string) {
-		trip, _ := s.RoundTrips.between(regionOfA, regionOfB) // Validate reports a missing one
-		link := conditions.wire()
-		link.Delay = time.Duration(trip) / 2
-		link.Jitter = min(link.Jitter, link.Delay)
-		pairs = append(pairs, relay.Pair{From: a, To: b, Link: link}, relay.Pair{From: b, To: a, Link: link})
-	}
-
-	regions := s.Regions.byNode()
-	regions = regions[:min(len(regions), nodesMax)]
-	for i, region := range regions {
-		connect(netlab.ClientHost, i+1, s.ClientLink, s.Clients, region)
-		for j, other := range regions[:i] {
-			connect(j+1, i+1, s.Link, other, region)
-		}
-	}
-	return pairs
-}
-
 // regionName excludes numbers, which name nodes, and the characters that separate the parts of an arm's name.
 // Persian and Indic scripts need the zero-width joiner and non-joiner.
 var regionName = regexp.MustCompile(`^\pL[\pL\pM\p{Nd}\x{200c}\x{200d}_-]{0,31}$`)
@@ -169,14 +146,6 @@ func (s Scenario) validateRegions(f *fieldErrors) {
 			"1 or more, unless the clients are there")
 	}
 
-	const replaced = "left out with regions, whose round_trips set the delays"
-	withoutDelay := func(key string, link Link) {
-		f.need(link.Profile == "", key+".profile", quoted(link.Profile), replaced)
-		f.need(link.Profile != "" || link.Delay == 0, key+".delay", link.Delay, replaced)
-	}
-	withoutDelay("link", s.Link)
-	withoutDelay("client_link", s.ClientLink)
-	f.need(len(s.Links) == 0, "links", "set", replaced)
 	s.validateRoundTrips(f)
 }
 

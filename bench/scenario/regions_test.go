@@ -41,15 +41,15 @@ func TestRegionsSetTheLinks(t *testing.T) {
 		from, to int
 		want     string
 	}{
-		{1, 2, "500µs ± 500µs, 0.01"},
+		{1, 2, "500µs ± 0s, 0"},
 		{2, 3, "6ms ± 2ms, 0.01"},
 		{5, 1, "32ms ± 2ms, 0.01"},
 		{4, 5, "26ms ± 2ms, 0.01"},
 		{netlab.ClientHost, 2, "500µs ± 0s, 0"},
-		{5, netlab.ClientHost, "32ms ± 0s, 0"},
+		{5, netlab.ClientHost, "32ms ± 2ms, 0.01"},
 	} {
 		l := plan.Between(c.from, c.to)
-		if got := fmt.Sprintf("%v ± %v, %v", l.Delay, l.Jitter, l.Loss); got != c.want {
+		if got := fmt.Sprintf("%v ± %v, %v", l.Delay, l.Jitter, l.Loss+plan.Shared(c.from, c.to).Loss); got != c.want {
 			t.Errorf("from %d to %d: got %s, want %s", c.from, c.to, got, c.want)
 		}
 	}

@@ -67,6 +67,7 @@ type Scenario struct {
 	Link          Link                `yaml:"link,omitempty"`
 	Links         []PairLink          `yaml:"links,omitempty"`
 	ClientLink    Link                `yaml:"client_link,omitempty"`
+	HostBandwidth Bandwidth           `yaml:"host_bandwidth,omitempty"`
 	RetransmitMin Duration            `yaml:"retransmit_min,omitempty"`
 	Raft          server.RaftLimits   `yaml:"raft,omitempty"`
 	Node          map[string]string   `yaml:"node,omitempty"`

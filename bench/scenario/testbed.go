@@ -22,11 +22,16 @@ func InLab(s Scenario) bool {
 // emulatesLinks reports whether a key or an axis sets the properties of a link.
 func emulatesLinks(s Scenario) bool {
 	for key := range s.Axes {
-		if key == axisRTT || within(key, "link", "retransmit_min") {
+		if key == axisRTT || within(key, "link", "host_bandwidth", "retransmit_min") {
 			return true
 		}
 	}
-	return !s.Link.IsZero() || HasPlaces(s) || !s.ClientLink.IsZero() || s.RetransmitMin != 0
+	return ShapesTraffic(s) || s.RetransmitMin != 0
+}
+
+// ShapesTraffic reports whether an arm delays, loses or limits any packets of its nodes or clients.
+func ShapesTraffic(s Scenario) bool {
+	return !s.Link.IsZero() || HasPlaces(s) || !s.ClientLink.IsZero() || s.HostBandwidth != 0
 }
 
 // OnTestbed adapts a scenario to the named system file, which describes another system under test. It keeps the load,
@@ -51,6 +56,7 @@ func OnTestbed(s Scenario, system string) (on Scenario, dropped []string) {
 	on.Link = s.Link
 	on.Links = s.Links
 	on.ClientLink = s.ClientLink
+	on.HostBandwidth = s.HostBandwidth
 	on.RetransmitMin = s.RetransmitMin
 	on.DiskDelay = s.DiskDelay
 	on.SyncDelay = s.SyncDelay

@@ -51,7 +51,29 @@ func TopologyOf(s Scenario) *result.Topology {
 			t.Places[i].RoundTripsUs = append(t.Places[i].RoundTripsUs, roundTripUs(plan, hosts(from), hosts(to)))
 		}
 	}
+	t.Links = s.regionLinks()
 	return t
+}
+
+// regionLinks returns the conditions between and inside the regions, where there are any beyond the delay.
+func (s Scenario) regionLinks() (links []result.RegionLink) {
+	for _, from := range s.Regions.names() {
+		for _, to := range s.Regions.names() {
+			l := s.regionLink(from, to)
+			conditions := result.LinkConditions{
+				JitterUs:   float64(l.Jitter) / float64(time.Microsecond),
+				Loss:       l.Loss,
+				Burst:      l.Burst,
+				Reorder:    l.Reorder,
+				BytesPerS:  int64(l.Bandwidth),
+				QueueBytes: int64(l.Queue),
+			}
+			if conditions != (result.LinkConditions{}) {
+				links = append(links, result.RegionLink{From: from, To: to, Conditions: conditions})
+			}
+		}
+	}
+	return links
 }
 
 // roundTripUs returns the round trip between two different hosts of the given places, or 0 if there are none.

@@ -51,7 +51,7 @@ func (f *benchFlags) requireLab(s *scenario.Scenario, available func() error) er
 func onService(s *scenario.Scenario, servers int) error {
 	arms, _ := scenario.Arms(*s) // a scenario that is valid only for a service emulates nothing
 	for _, arm := range arms {
-		if a := arm.Scenario; !a.Link.IsZero() || scenario.HasPlaces(a) || !a.ClientLink.IsZero() || !a.SyncDelay.IsZero() {
+		if a := arm.Scenario; scenario.ShapesTraffic(a) || !a.SyncDelay.IsZero() {
 			return fmt.Errorf("scenario %s: running servers (--targets) cannot apply its link settings or sync_delay: "+
 				"leave them out, or use another scenario", s.Name)
 		}

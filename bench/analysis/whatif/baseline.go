@@ -38,6 +38,7 @@ type settings struct {
 	Links     []any
 	Regions   map[string]any
 	Client    map[string]any `json:"client_link"`
+	HostLimit string         `json:"host_bandwidth"`
 	Slow      float64        `json:"slow_follower"`
 	Raft      struct {
 		AwaitLeaderSync bool `json:"await_leader_sync"`
@@ -114,6 +115,8 @@ func (s *settings) check() error {
 			s.Placement)
 	case len(s.Links) > 0 || len(s.Regions) > 0 || len(s.Client) > 0:
 		return errors.New("the links differ from each other, and the model has one round-trip time")
+	case s.HostLimit != "":
+		return errors.New("the hosts have a bandwidth limit, and the model has only the links' delay")
 	case s.Slow > 0:
 		return errors.New("one follower is slowed down, and the model has equal nodes")
 	case s.Nodes < 1 || s.Nodes > nodesMax:

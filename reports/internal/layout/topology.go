@@ -3,7 +3,6 @@ package layout
 import (
 	"fmt"
 	"reflect"
-	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
@@ -11,18 +10,37 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// Topology returns the hosts of a result, or else the places that all its arms share, or nil.
+// Topology returns the hosts of a result, or else the places that all its arms share, or nil. It has the links'
+// conditions only if the arms share those too.
 func Topology(s *model.Study) *result.Topology {
 	if t := s.Hosts.Topology(); t != nil {
 		return t
 	}
 
 	arms := s.Stored().Arms
-	differs := func(a *model.Arm) bool { return !reflect.DeepEqual(a.Topology, arms[0].Topology) }
-	if len(arms) == 0 || slices.ContainsFunc(arms, differs) {
+	if len(arms) == 0 {
 		return nil
 	}
-	return arms[0].Topology
+
+	shared := arms[0].Topology
+	for _, a := range arms {
+		if !reflect.DeepEqual(withoutLinks(a.Topology), withoutLinks(shared)) {
+			return nil
+		}
+		if !reflect.DeepEqual(a.Topology, shared) {
+			shared = withoutLinks(shared)
+		}
+	}
+	return shared
+}
+
+func withoutLinks(t *result.Topology) *result.Topology {
+	if t == nil {
+		return nil
+	}
+	plain := *t
+	plain.Links = nil
+	return &plain
 }
 
 // RoundTrips returns the table of the round trips between the places. It is empty if t is nil.
@@ -36,6 +54,9 @@ func RoundTrips(t *result.Topology) *table.Table {
 	}
 	if t.Clients == "" {
 		trips.Caption += " The clients are next to every node."
+	}
+	if len(t.Links) > 0 {
+		trips.Caption += " " + linksSentences(t)
 	}
 
 	for _, from := range t.Places {

@@ -57,6 +57,10 @@ func ArmOf(r *result.Result, arm *result.Arm) Arm {
 		a[writtenValues] = valuesText(r.Manifest.Values)
 	}
 
+	if arm.Topology != nil && len(arm.Topology.Links) > 0 { // up to 0.6.0, the same keys gave each pair of nodes a link
+		a["shared lines between regions"] = "true"
+	}
+
 	// Some faults need FUSE disks or the network lab, which add latency to every operation.
 	system := analysis.SystemOf(&r.Manifest, arm)
 	a["FUSE disks"] = strconv.FormatBool(system.FUSE)

@@ -64,14 +64,9 @@ func (a *Advice) chooseTimeouts(ctx context.Context, part scenario.Scenario) err
 		o.Network.RoundTrip = max(o.Network.RoundTrip, slowest)
 		o.Sync = max(o.Sync, assumedFsync+s.SyncDelay.Max)
 
-		links := []scenario.Link{s.Link}
-		for _, pair := range s.Links {
-			links = append(links, pair.Link)
-		}
-		for _, link := range links {
-			o.Network.Loss = max(o.Network.Loss, link.Loss)
-			o.Network.Jitter = min(max(o.Network.Jitter, 2*time.Duration(link.Jitter)), o.Network.RoundTrip)
-		}
+		loss, jitter := scenario.LossAndJitter(s)
+		o.Network.Loss = max(o.Network.Loss, loss)
+		o.Network.Jitter = min(max(o.Network.Jitter, 2*jitter), o.Network.RoundTrip)
 	}
 
 	network := fmt.Sprintf("a round trip of %s and %.3g%% packet loss",
