@@ -2,6 +2,7 @@ package relay
 
 import (
 	"container/heap"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -16,7 +17,7 @@ type relay struct {
 	began  time.Time
 	hosts  []int // host numbers, indexed like poll
 	places [HostMax + 1]int
-	poll   []unix.PollFd // the devices, followed by wakeFD
+	poll   []unix.PollFd // the devices, followed by wakeFD and the sleeper's timerfd
 	buffer []byte
 
 	directions []*direction // indexed by sender, then by receiver
@@ -38,6 +39,10 @@ func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 	wakeFD, err := unix.Eventfd(0, unix.EFD_CLOEXEC|unix.EFD_NONBLOCK)
 	if err != nil {
 		return nil, err
+	}
+	timerFD, err := unix.TimerfdCreate(unix.CLOCK_MONOTONIC, unix.TFD_CLOEXEC)
+	if err != nil {
+		return nil, errors.Join(err, unix.Close(wakeFD))
 	}
 
 	r := &relay{
@@ -61,6 +66,7 @@ func newRelay(hosts, files []int, plan Plan) (*relay, error) {
 	}
 
 	r.poll = append(r.poll, unix.PollFd{Fd: int32(wakeFD), Events: unix.POLLIN})
+	r.poll = append(r.poll, unix.PollFd{Fd: int32(timerFD), Events: unix.POLLIN})
 	for i := range r.directions {
 		r.directions[i] = &direction{way: Way{From: hosts[i/len(hosts)], To: hosts[i%len(hosts)]}}
 	}
@@ -101,7 +107,9 @@ func (r *relay) run() {
 			r.receive(ready)
 		}
 	}
-	_ = unix.Close(r.wakeFD) // an eventfd has no data to lose
+	for _, own := range r.poll[len(r.hosts):] {
+		_ = unix.Close(int(own.Fd)) // it has no data to lose
+	}
 }
 
 // deliver forwards all packets that are due.
@@ -150,7 +158,7 @@ func (r *relay) forward(p *packet, now time.Duration) {
 
 // receive reads from all readable descriptors. The parameter ready is the approximate arrival time of the first packet.
 func (r *relay) receive(ready time.Duration) {
-	wakeFD := len(r.poll) - 1
+	wakeFD := len(r.hosts)
 	for place := range r.poll[:wakeFD] {
 		if r.poll[place].Revents != 0 {
 			r.read(place, ready)

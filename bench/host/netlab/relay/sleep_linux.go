@@ -14,12 +14,15 @@ import (
 //
 // An idle CPU takes tens of microseconds to wake up. The sleeper estimates that latency, wakes that much earlier, and
 // spins for the remaining time.
+//
+// Most sleeps end early, because a packet arrives. A timeout of ppoll would reprogram the CPU's timer before and after
+// each of them, which is slow in a virtual machine. A timerfd stays set until the deadline changes.
 type sleeper struct {
 	began      time.Time
 	medianLate time.Duration // running estimate of the median wake-up latency
 	minLate    time.Duration // recent minimum of the wake-up latency
 	returned   time.Duration // when the sleeper last yielded to Go's scheduler
-	timeout    unix.Timespec
+	alarm      time.Duration // when the timerfd expires
 }
 
 const (
@@ -42,43 +45,63 @@ const (
 // newSleeper returns a sleeper for the calling goroutine, and locks the goroutine to its thread.
 func newSleeper(began time.Time) *sleeper {
 	runtime.LockOSThread()
-	punctual()
-	return &sleeper{began: began}
-}
-
-// punctual tunes the thread for precise wake-ups. Errors are ignored, because Report.Lateness shows their effect.
-func punctual() {
-	_ = sleep.SetSlack(time.Nanosecond)
 	sleep.ShortSlice()
+	return &sleeper{began: began}
 }
 
 func (s *sleeper) now() time.Duration { return time.Since(s.began) }
 
-// wait blocks until a file is ready or the deadline is reached, but may return early. It returns an estimate of when
-// the files became ready, or 0 if none is ready.
+// wait blocks until a file is ready or the deadline is reached, but may return early. The last file is the sleeper's
+// timerfd. wait returns an estimate of when the other files became ready, or 0 if none is ready.
 func (s *sleeper) wait(files []unix.PollFd, until time.Duration) (ready time.Duration) {
 	began := s.now()
-	nap := max(0, until-s.medianLate-began)
-	if nap >= stuckAfter && until != never {
-		nap = napMax
+	alarm := max(began, until-s.medianLate)
+	if alarm-began >= stuckAfter && until != never {
+		alarm = began + napMax
 	}
-	if nap < stuckAfter && began+nap-s.returned > stuckAfter {
+	if until != never && alarm-s.returned > stuckAfter {
 		s.yield()
 		s.returned = began
 	}
 
-	s.timeout = unix.NsecToTimespec(int64(nap))
-	n, err := unix.Ppoll(files, &s.timeout, nil)
+	timer := &files[len(files)-1]
+	timer.Revents = 0
+	var timeout *unix.Timespec
+	switch {
+	case until == never:
+		files = files[:len(files)-1]
+	case alarm == began || !s.setAlarm(int(timer.Fd), alarm):
+		files = files[:len(files)-1]
+		timeout = &unix.Timespec{}
+	}
+
+	n, err := unix.Ppoll(files, timeout, nil)
 	woke := s.now()
+	expired := timer.Revents != 0
 	switch {
 	case err != nil: // interrupted by a signal
+	case expired && n == 1:
+		s.learn(woke - alarm)
 	case n > 0:
 		return max(began, woke-s.minLate)
-	case nap > 0:
-		s.learn(woke - began - nap)
 	}
 
 	return 0
+}
+
+// setAlarm makes the timerfd expire at the given time, and clears an earlier expiration. If it returns false, the time
+// has passed or the timer has failed, and the caller must not sleep.
+func (s *sleeper) setAlarm(timer int, at time.Duration) bool {
+	if at == s.alarm {
+		return true
+	}
+
+	left := at - s.now()
+	if left <= 0 || unix.TimerfdSettime(timer, 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(int64(left))}, nil) != nil {
+		return false
+	}
+	s.alarm = at
+	return true
 }
 
 // learn updates the estimates with the wake-up latency of one sleep.
@@ -96,5 +119,5 @@ func (s *sleeper) yield() {
 	runtime.UnlockOSThread()
 	runtime.Gosched()
 	runtime.LockOSThread()
-	punctual()
+	sleep.ShortSlice()
 }

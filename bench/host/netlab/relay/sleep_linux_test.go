@@ -3,7 +3,31 @@ package relay
 import (
 	"testing"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
+
+// The relay runs without a garbage collector, so a sleep must not allocate.
+func TestSleeperReachesEachDeadlineWithoutAllocating(t *testing.T) {
+	timer, err := unix.TimerfdCreate(unix.CLOCK_MONOTONIC, unix.TFD_CLOEXEC)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = unix.Close(timer) }()
+
+	s := newSleeper(time.Now())
+	files := []unix.PollFd{{Fd: int32(timer), Events: unix.POLLIN}}
+	allocations := testing.AllocsPerRun(20, func() {
+		for until := s.now() + time.Millisecond; s.now() < until; {
+			if ready := s.wait(files, until); ready != 0 {
+				t.Fatalf("got a ready file at %v, want only the timer", ready)
+			}
+		}
+	})
+	if allocations != 0 {
+		t.Errorf("got %v allocations per deadline, want 0", allocations)
+	}
+}
 
 // A sleeper estimates how late the operating system wakes it. learn records the lateness of one wake-up.
 func TestSleeperEstimatesWakeupLatency(t *testing.T) {
