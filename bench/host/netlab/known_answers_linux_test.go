@@ -101,8 +101,8 @@ func meanAndDeviation(values []float64) (mean, deviation float64) {
 }
 
 // pingAllPairs measures a link between all pairs of seven hosts, so that a few seconds give enough independent delays.
-// At the same time, it measures a link with only the delay, whose error is the host's. hostErrorMs bounds that error.
-func pingAllPairs(t *testing.T, link relay.Link, gap time.Duration) (all pinger, hostErrorMs float64) {
+// At the same time, it measures a link with only the delay, whose error is the host's.
+func pingAllPairs(t *testing.T, link relay.Link, gap time.Duration) (all pinger, controlMs []float64) {
 	t.Helper()
 	const hosts, span, controlGap = 7, 2400 * time.Millisecond, 10 * time.Millisecond
 	lab := openLab(t, Options{Hosts: hosts, Plan: relay.Plan{
@@ -131,9 +131,7 @@ func pingAllPairs(t *testing.T, link relay.Link, gap time.Duration) (all pinger,
 		all.tripsMs = append(all.tripsMs, p.tripsMs...)
 		all.overtaken += p.overtaken
 	}
-
-	mean, deviation := meanAndDeviation(control.tripsMs)
-	return all, 3 * (mean - 2*link.Delay.Seconds()*1000 + deviation)
+	return all, slices.Sorted(slices.Values(control.tripsMs))
 }
 
 func TestRoundTripsHaveTheMeanAndSpreadOfTheirLink(t *testing.T) {
@@ -158,15 +156,14 @@ func TestRoundTripsHaveTheMeanAndSpreadOfTheirLink(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			got, hostError := pingAllPairs(t, c.link, c.gap)
-			for attempt := 1; hostError > 30 && attempt < 3; attempt++ { // a larger error could hide a fault
-				got, hostError = pingAllPairs(t, c.link, c.gap)
-			}
+			got, control := pingAllPairs(t, c.link, c.gap)
 			if t.Failed() {
 				return
 			}
 
 			mean, deviation := meanAndDeviation(got.tripsMs)
+			controlMean, controlDeviation := meanAndDeviation(control)
+			hostError := 3 * (controlMean - 300 + controlDeviation)
 			t.Logf("mean %.1f ms, standard deviation %.1f ms, allowed for the host %.1f ms", mean, deviation, hostError)
 
 			if mean < 300-c.meanMargin || mean > 300+c.meanMargin+hostError {
@@ -174,6 +171,12 @@ func TestRoundTripsHaveTheMeanAndSpreadOfTheirLink(t *testing.T) {
 			}
 			if math.Abs(deviation-c.deviation) > c.deviationMargin+hostError {
 				t.Errorf("got a standard deviation of %.1f ms, want %.1f ± %g", deviation, c.deviation, c.deviationMargin)
+			}
+
+			// Long stalls of the host widen those margins, but hardly move a quantile. The link's median is at most 300 ms.
+			quintile := slices.Sorted(slices.Values(got.tripsMs))[len(got.tripsMs)/5]
+			if usual := control[len(control)*3/4]; quintile > usual {
+				t.Errorf("got a p20 of %.1f ms, want less than the p75 of a constant delay (%.1f ms)", quintile, usual)
 			}
 			if fastest := slices.Min(got.tripsMs); fastest < c.minimum-1 { // the relay estimates a packet's arrival
 				t.Errorf("got a round trip of %.1f ms, want at least %g", fastest, c.minimum)
