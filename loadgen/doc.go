@@ -43,6 +43,10 @@
 // their timeout. Reads overtake them. All operations of an open loop are submitted by one goroutine. See
 // docs/explanation/overload.md.
 //
+// # Several origins
+//
+// A [Split] divides one load between several targets, such as a driver per region. Op.Origin says which one it chose.
+//
 // # Non-goals
 //
 // The package opens no sockets, writes no files and draws no charts. [Stats.Invalid] checks the measurement for

@@ -25,6 +25,7 @@ type Generator struct {
 	target    Target
 	batcher   Batcher  // target, or nil if it is not a Batcher
 	preparer  Preparer // target, or nil if it is not a Preparer
+	splitter  Splitter // target, or nil if it is not a Splitter
 	recorder  Recorder
 	service   serviceMedians
 	throttle  *throttle
@@ -80,6 +81,7 @@ func New(opts Options, target Target, recorder Recorder) (*Generator, error) {
 	g.done = g.finish
 	g.batcher, _ = target.(Batcher)
 	g.preparer, _ = target.(Preparer)
+	g.splitter, _ = target.(Splitter)
 	return g, nil
 }
 

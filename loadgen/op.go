@@ -60,7 +60,8 @@ type Op struct {
 	Done       time.Duration // time at which the outcome became known
 	Deadline   time.Duration // on expiry, Outcome is Unknown if the op may have been applied, else Failed
 
-	Closed    bool // whether the operation belongs to a closed loop
+	Closed    bool  // whether the operation belongs to a closed loop
+	Origin    uint8 // index of the target that a [Split] chose; otherwise 0
 	Outcome   Outcome
 	Attempts  int    // number of attempts sent
 	Redirects int    // number of attempts answered with MOVED

@@ -195,6 +195,9 @@ func (p *pacer) submitOrShed(due time.Duration) {
 
 // shed records an operation that is due and cannot be sent.
 func (g *Generator) shed(op *Op, now time.Duration) {
+	if g.splitter != nil {
+		op.Origin = g.splitter.OriginOf(op.Seq)
+	}
 	op.Outcome = Shed
 	op.Done = max(now, op.Intended) // see Preparer
 	g.finish(op)

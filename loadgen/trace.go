@@ -35,6 +35,7 @@ type Entry struct {
 	Depth      uint16 // see Op.Depth
 	Kind       OpKind
 	Outcome    Outcome
+	Origin     uint8 // see Op.Origin
 	Swapped    bool  // whether a CAS succeeded
 	flags      uint8 // see entryReason
 }
@@ -107,6 +108,7 @@ func entryOf(op *Op, run uint64) Entry {
 		Depth:      uint16(min(op.Depth, math.MaxUint16)),
 		Kind:       op.Kind,
 		Outcome:    op.Outcome,
+		Origin:     op.Origin,
 	}
 
 	if op.Kind.Writes() {

@@ -51,7 +51,7 @@ func (b *openBlock) add(e *Entry) {
 	b.last = max(b.last, e.Intended, e.Done)
 	p := &b.previous
 	data := b.data
-	class := int64(e.Redirects)<<5 | int64(e.Kind)<<3 | int64(e.Outcome)<<1
+	class := int64(e.Origin)<<21 | int64(e.Redirects)<<5 | int64(e.Kind)<<3 | int64(e.Outcome)<<1
 	if e.Swapped {
 		class |= 1
 	}
@@ -91,6 +91,7 @@ func appendDecoded(entries []Entry, data []byte) []Entry {
 		e.Value, e.Old, e.Node = f[7]+int64(e.Seq), f[8], uint64(f[9])
 		e.Attempts, e.Redirects, e.flags = uint16(f[10]), uint16(f[12]>>5), uint8(f[13])
 		e.Kind, e.Outcome, e.Swapped = OpKind(f[12]>>3&3), Outcome(f[12]>>1&3), f[12]&1 != 0
+		e.Origin = uint8(f[12] >> 21)
 		e.ValueBytes += uint32(f[11])
 		e.Conns += uint16(f[14])
 		e.Depth += uint16(f[15])

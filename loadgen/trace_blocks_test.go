@@ -28,6 +28,7 @@ func shuffledTrace(store Store) (*Trace, []Entry) {
 			Redirects:  uint16(i),
 			Kind:       OpKind(i % 4),
 			Outcome:    Outcome(i / 4 % 4),
+			Origin:     uint8(i % OriginsMax),
 			Swapped:    i%7 == 0,
 			flags:      uint8(i),
 		}

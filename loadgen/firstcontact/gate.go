@@ -7,6 +7,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -49,14 +50,17 @@ type server struct {
 	refusal  error // applies until resumeAt
 }
 
+// Control prepares a socket before it connects; see [net.Dialer].
+type Control = func(network, address string, socket syscall.RawConn) error
+
 // Dial connects to address. It waits while another connection is on trial. The result implements [syscall.Conn].
-func (g *Gate) Dial(ctx context.Context, address string, p Protocol, timeout time.Duration) (net.Conn, error) {
+func (g *Gate) Dial(ctx context.Context, dialer *net.Dialer, address string, p Protocol) (net.Conn, error) {
 	t, err := g.admit(ctx, address)
 	if err != nil {
 		return nil, err
 	}
 
-	conn, err := (&net.Dialer{Timeout: timeout}).DialContext(ctx, "tcp", address)
+	conn, err := dialer.DialContext(ctx, "tcp", address)
 	switch {
 	case t == nil:
 		return conn, err

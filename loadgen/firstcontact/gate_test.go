@@ -36,7 +36,7 @@ func serve(t *testing.T, text string) (string, *atomic.Int64) {
 
 // exchange connects, and reads until the server closes the connection.
 func exchange(t *testing.T, g *Gate, address string) error {
-	conn, err := g.Dial(t.Context(), address, RESP, time.Minute)
+	conn, err := g.Dial(t.Context(), &net.Dialer{Timeout: time.Minute}, address, RESP)
 	if err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func TestSilentServerGetsMoreConnections(t *testing.T) {
 
 	var g Gate
 	for range 3 {
-		conn, err := g.Dial(t.Context(), listener.Addr().String(), HTTP, time.Minute)
+		conn, err := g.Dial(t.Context(), &net.Dialer{Timeout: time.Minute}, listener.Addr().String(), HTTP)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -43,7 +43,7 @@ func (o Options) dial(
 	if o.TLS != nil {
 		protocol = firstcontact.TLS
 	}
-	sock, err := gate.Dial(ctx, addr, protocol, o.DialTimeout)
+	sock, err := gate.Dial(ctx, &net.Dialer{Timeout: o.DialTimeout, Control: o.Control}, addr, protocol)
 	if err != nil || o.TLS == nil {
 		return sock, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/connpool"
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 	"github.com/raftmark/raftmark/loadgen/leader"
 )
 
@@ -34,6 +35,8 @@ type Options struct {
 	TLS *tls.Config `json:"-"`
 	// Admit, if not nil, is called before each connection of a Target, also after a redirect. An error prevents it.
 	Admit func(ctx context.Context, addr string) error `json:"-"`
+	// Control, if not nil, is called with each socket before it connects, as in [net.Dialer].
+	Control firstcontact.Control `json:"-"`
 	// Writes indicates that the load contains writes. A new leader must then accept a write, a DEL of ProbeKey, which
 	// rules out Redis replicas. Default false: a read is sufficient until the first write is submitted.
 	Writes bool `json:",omitempty"`

@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/system/product"
 	"github.com/raftmark/raftmark/bench/system/protoset"
 	"github.com/raftmark/raftmark/loadgen"
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 )
 
 var errClosed = errors.New("the client is closed")
@@ -31,6 +32,8 @@ type Options struct {
 	Conns int
 	// Metadata makes the gRPC client set [Reply.Header], which costs time.
 	Metadata bool
+	// Control, if not nil, is called with each socket before it connects.
+	Control firstcontact.Control
 	// Usage is shared by all clients of a cluster. Required.
 	Usage *Usage
 }

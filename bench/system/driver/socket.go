@@ -96,7 +96,7 @@ func (o Options) dial(ctx context.Context, protocol firstcontact.Protocol, rank 
 		return nil, fmt.Errorf("connect to %s: %w (ulimit -n is %d)", o.Address, syscall.EMFILE, limit.Cur)
 	}
 	u.sockets.Add(1)
-	conn, err := u.gate.Dial(ctx, o.Address, protocol, connectTimeout)
+	conn, err := u.gate.Dial(ctx, &net.Dialer{Timeout: connectTimeout, Control: o.Control}, o.Address, protocol)
 	if err != nil {
 		u.sockets.Add(-1)
 		return nil, err
