@@ -8,6 +8,9 @@ const (
 	HostsMax   = ClientHost - 1
 )
 
+// ClientHostOf returns the number of the client host with the given index, from 0. The first one is [ClientHost].
+func ClientHostOf(index int) int { return ClientHost - index }
+
 // subnet is the third byte of a lab's addresses. Labs that are open at the same time have different subnets, because
 // they share the client host.
 type subnet byte

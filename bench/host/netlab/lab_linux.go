@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"runtime"
 	"sync"
+	"syscall"
 
 	"golang.org/x/sys/unix"
 
@@ -20,9 +21,10 @@ type Lab struct {
 	// Wire relays the packets.
 	Wire *relay.Wire
 	subnet
+	hosts int // see Options.Hosts
 
-	mu    sync.RWMutex // read-locked while a thread is in a host's namespace
-	hosts []*os.File   // the network namespace of host i+1
+	mu         sync.RWMutex     // read-locked while a thread is in a host's namespace
+	namespaces map[int]*os.File // by host
 }
 
 // Open creates the hosts and starts the packet relay. [Inside] must be true.
@@ -34,7 +36,7 @@ func Open(o Options) (*Lab, error) {
 		return nil, err
 	}
 
-	l := &Lab{}
+	l := &Lab{hosts: o.Hosts, namespaces: map[int]*os.File{}}
 	devices, err := l.makeHosts(o)
 	defer func() {
 		for _, d := range devices { // the relay process has its own descriptors
@@ -59,7 +61,7 @@ func (l *Lab) makeHosts(o Options) (devices []relay.Device, err error) {
 	}
 	devices = append(devices, relay.Device{Host: ClientHost, File: own})
 	err = onLockedThread(func() error {
-		for host := 1; host <= o.Hosts; host++ {
+		for _, host := range o.otherHosts() {
 			if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 				return fmt.Errorf("host %d: create a network namespace: %w", host, err)
 			}
@@ -67,7 +69,7 @@ func (l *Lab) makeHosts(o Options) (devices []relay.Device, err error) {
 			if err != nil {
 				return err
 			}
-			l.hosts = append(l.hosts, here)
+			l.namespaces[host] = here
 			device, err := l.makeDevice(host, o.RetransmitMin)
 			if err != nil {
 				return fmt.Errorf("host %d: %w", host, err)
@@ -79,6 +81,17 @@ func (l *Lab) makeHosts(o Options) (devices []relay.Device, err error) {
 	})
 
 	return devices, err
+}
+
+// otherHosts returns the hosts that need a network namespace of their own.
+func (o Options) otherHosts() (hosts []int) {
+	for host := 1; host <= o.Hosts; host++ {
+		hosts = append(hosts, host)
+	}
+	for index := 1; index <= o.ExtraClientHosts; index++ {
+		hosts = append(hosts, ClientHostOf(index))
+	}
+	return hosts
 }
 
 // threadNamespace is the network namespace of the calling thread.
@@ -101,23 +114,20 @@ func onLockedThread(do func() error) error {
 	return err
 }
 
-// Hosts returns the number of hosts, excluding the client host.
-func (l *Lab) Hosts() int {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return len(l.hosts)
-}
+// Hosts returns the number of hosts, excluding the client hosts.
+func (l *Lab) Hosts() int { return l.hosts }
 
 // On calls the function do on a thread in a host's namespace. Sockets and processes created on that thread belong to
 // the host.
 func (l *Lab) On(host int, do func() error) error {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	if host < 1 || host > len(l.hosts) {
-		return fmt.Errorf("host %d: the lab has only %d hosts", host, len(l.hosts))
+	namespace := l.namespaces[host]
+	if namespace == nil {
+		return fmt.Errorf("host %d: the lab has only %d hosts", host, l.hosts)
 	}
 	return onLockedThread(func() error {
-		if err := unix.Setns(int(l.hosts[host-1].Fd()), unix.CLONE_NEWNET); err != nil {
+		if err := unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET); err != nil {
 			return fmt.Errorf("enter host %d: %w", host, err)
 		}
 		return do()
@@ -136,6 +146,21 @@ func (l *Lab) Dial(ctx context.Context, host int, network, address string) (conn
 	return conn, err
 }
 
+// SocketsOn returns a [net.Dialer.Control] function that replaces each TCP socket with one in a host's namespace.
+// Unlike [Lab.Dial], it needs no thread while a connection is being opened, so a load can open thousands at once.
+func (l *Lab) SocketsOn(host int) func(network, address string, socket syscall.RawConn) error {
+	return func(_, _ string, socket syscall.RawConn) error {
+		return l.On(host, func() error {
+			there, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, 0)
+			if err != nil {
+				return fmt.Errorf("create a socket on host %d: %w", host, err)
+			}
+			controlErr := socket.Control(func(here uintptr) { err = unix.Dup3(there, int(here), unix.O_CLOEXEC) })
+			return errors.Join(controlErr, err, unix.Close(there))
+		})
+	}
+}
+
 // Close stops the packet relay and releases the namespaces. Each namespace is destroyed when its last process exits.
 func (l *Lab) Close() error {
 	var errs []error
@@ -144,9 +169,9 @@ func (l *Lab) Close() error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, host := range l.hosts {
-		errs = append(errs, host.Close())
+	for _, namespace := range l.namespaces {
+		errs = append(errs, namespace.Close())
 	}
-	l.hosts = nil
+	l.namespaces = nil
 	return errors.Join(errs...)
 }

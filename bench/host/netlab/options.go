@@ -17,6 +17,8 @@ type Options struct {
 	Executable string
 	// Hosts is the number of hosts in addition to the client host, 1 to [HostsMax].
 	Hosts int
+	// ExtraClientHosts is the number of client hosts in addition to the first; see [ClientHostOf] and [Lab.SocketsOn].
+	ExtraClientHosts int
 	// Plan configures the links between the hosts.
 	Plan relay.Plan
 	// RetransmitMin is the minimum TCP retransmission timeout of the hosts, in whole milliseconds. Default 0: the kernel's
@@ -30,6 +32,8 @@ func (o Options) validate() error {
 		return errors.New("Executable: empty, want the executable that runs the packet relay")
 	case o.Hosts < 1 || o.Hosts > HostsMax:
 		return fmt.Errorf("Hosts: %d, want 1 to %d", o.Hosts, HostsMax)
+	case o.ExtraClientHosts < 0 || o.ExtraClientHosts > HostsMax-o.Hosts:
+		return fmt.Errorf("ExtraClientHosts: %d, want 0 to %d", o.ExtraClientHosts, HostsMax-o.Hosts)
 	case o.RetransmitMin != 0 && (o.RetransmitMin < time.Millisecond || o.RetransmitMin%time.Millisecond != 0):
 		return fmt.Errorf("RetransmitMin: %v, want whole milliseconds", o.RetransmitMin)
 	}

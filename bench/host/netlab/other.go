@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net"
 	"os/exec"
+	"syscall"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/netlab/relay"
@@ -51,6 +52,11 @@ func (*Lab) RoundTrips(_, _, _ int, _ time.Duration) ([]time.Duration, error) { 
 
 // Dial is supported on Linux only.
 func (*Lab) Dial(context.Context, int, string, string) (net.Conn, error) { return nil, errSystem }
+
+// SocketsOn is supported on Linux only.
+func (*Lab) SocketsOn(int) func(network, address string, socket syscall.RawConn) error {
+	return func(string, string, syscall.RawConn) error { return errSystem }
+}
 
 // Forget is supported on Linux only.
 func (*Lab) Forget(int) error { return errSystem }
