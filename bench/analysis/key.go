@@ -45,6 +45,8 @@ func (k Key) HigherIsBetter() bool { return k.Definition().HigherIsBetter }
 const (
 	Knee      = "knee" // the result of a saturation search
 	FixedRate = "open" // the first rate of an open loop that follows a closed one
+
+	allOperations = "all operations" // the pooled runs of a steady phase
 )
 
 // ClosedPoint returns the [Key.At] value for a closed-loop load level.

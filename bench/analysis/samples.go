@@ -32,7 +32,7 @@ func Samples(r *result.Result, arm *result.Arm) []*result.Series {
 	for _, s := range l.all {
 		l.complete(s)
 	}
-	return l.all
+	return append(l.all, regionalSamples(r, arm)...)
 }
 
 // lister collects the series of an arm in the order in which they are first named.

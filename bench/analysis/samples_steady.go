@@ -67,7 +67,7 @@ func (l *lister) steady() {
 
 	// A stall in one of many runs barely moves their geometric mean, so a CI action needs the pooled p99 too.
 	if len(p.runs) > 1 {
-		all := l.series(metric.ResponseP99, "all operations")
+		all := l.series(metric.ResponseP99, allOperations)
 		p99 := l.series(metric.ResponseP99, "")
 		all.Summary = p99.Summary
 		all.Entry = result.Entry{Name: "response p99 of all operations", Unit: metric.Micros, N: p99.Entry.N}

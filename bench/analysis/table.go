@@ -41,6 +41,7 @@ func TabulateValues(r *result.Result) *result.Table {
 		for _, s := range row.Series {
 			quote(s, runCount(arm, s))
 			s.Value.At = withoutAxes(Key{s.Metric, s.Point}, axes).At
+			addRoundTrips(&s.Value, r, arm)
 		}
 		t.Arms = append(t.Arms, row)
 	}
@@ -135,8 +136,9 @@ func runCount(arm *result.Arm, s *result.Series) int {
 	if len(s.Samples) > 0 {
 		return len(s.Samples)
 	}
+	key, _ := Key{At: s.Point}.CutRegion()
 	for i := range arm.Faults {
-		if arm.Faults[i].Kind == s.Point {
+		if arm.Faults[i].Kind == key.At {
 			return arm.Faults[i].Trials
 		}
 	}

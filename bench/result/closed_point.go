@@ -23,6 +23,8 @@ type ClosedPoint struct {
 	// Offered counts the operations of the measured time, of which Failed were not acknowledged. It is absent without a
 	// client port, and in results of earlier releases.
 	Offered int64 `json:"offered,omitempty"`
+	// Regions has the service times by the region of the clients, if there are several. Only a run's level has them.
+	Regions []RegionLatencies `json:"regions,omitempty"`
 	// GeneratorCPUUsPerOp is the CPU time of the load generator, if the nodes are other processes.
 	GeneratorCPUUsPerOp float64 `json:"generator_cpu_us_per_op,omitempty"`
 	// Connections is as in Arm.

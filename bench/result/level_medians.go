@@ -31,6 +31,7 @@ func closedMedians(runs [][]ClosedPoint) (medians []ClosedPoint) {
 func closedMedian(level []ClosedPoint) ClosedPoint {
 	slices.SortStableFunc(level, func(a, b ClosedPoint) int { return cmp.Compare(a.PerS, b.PerS) })
 	p := level[(len(level)-1)/2]
+	p.Regions = nil
 	if p.PerS == 0 {
 		return p // half of the runs committed nothing, so there are no latencies
 	}

@@ -1,6 +1,7 @@
 package result
 
 import (
+	"reflect"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
@@ -103,7 +104,7 @@ func TestStoredMediansOfClosedLoopsAreCorrected(t *testing.T) {
 	fastRun := ClosedPoint{PerS: 300, N: 30, P50Us: 2}
 	r.Summary.Arms = []Arm{{Name: "a", Closed: []ClosedPoint{slowRun}, ClosedRuns: [][]ClosedPoint{{fastRun}, {slowRun}}}}
 	r.correctMedians()
-	if got := r.Summary.Arms[0].Closed[0]; got != (ClosedPoint{PerS: 200, N: 20, P50Us: 5}) {
+	if got := r.Summary.Arms[0].Closed[0]; !reflect.DeepEqual(got, ClosedPoint{PerS: 200, N: 20, P50Us: 5}) {
 		t.Errorf("got %+v, want the mean of the two runs", got)
 	}
 }

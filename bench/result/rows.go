@@ -48,6 +48,8 @@ type OpRow struct {
 	// operation did not succeed.
 	ResponseUs int64 `csv:"response_us,absent=-1"`
 	UnixUs     int64 `csv:"unix_us,absent=-1"` // the wall-clock time of IntendedUs
+	// Region is the region of the client, if the clients are in several.
+	Region string `csv:"region,absent="`
 }
 
 // PhaseSteady is the phase of the operations that the summary's latencies of a load cover.

@@ -33,6 +33,8 @@ type Steady struct {
 	// earlier release, [Open] derives them from [Result.Intervals].
 	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
 	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
+	// Regions divides those response times by the region of the clients, if there are several.
+	Regions []RegionLatencies `json:"regions,omitempty"`
 	// CommittedPerS is the number of log entries that the cluster committed per second, including writes whose reply
 	// came after the timeout. It is omitted for other systems and for interleaved slices.
 	CommittedPerS float64 `json:"committed_per_s,omitempty"`
@@ -98,10 +100,11 @@ type SteadyRun struct {
 	// ReadResponseUs and WriteResponseUs are as in Steady.
 	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
 	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
-	// SlowestOf100Us, Stalls and Disturbed are as in Steady.
-	SlowestOf100Us float64 `json:"slowest_of_100_us,omitempty"`
-	Stalls         int     `json:"stalls,omitempty"`
-	Disturbed      bool    `json:"disturbed,omitempty"`
+	// Regions, SlowestOf100Us, Stalls and Disturbed are as in Steady.
+	Regions        []RegionLatencies `json:"regions,omitempty"`
+	SlowestOf100Us float64           `json:"slowest_of_100_us,omitempty"`
+	Stalls         int               `json:"stalls,omitempty"`
+	Disturbed      bool              `json:"disturbed,omitempty"`
 	// Whole is set if the latencies above omit disturbed time. Ratios between the arms of a result use it.
 	Whole *RunLatencies `json:"whole,omitempty"`
 	// CommittedPerS is as in Steady.
@@ -120,6 +123,8 @@ type RunLatencies struct {
 	CommitUs        Quantiles `json:"commit_us,omitzero"`
 	TailMeanUs      float64   `json:"tail_mean_us,omitempty"`
 	SlowestOf100Us  float64   `json:"slowest_of_100_us,omitempty"`
+	// Regions is as in Steady.
+	Regions []RegionLatencies `json:"regions,omitempty"`
 	// ServiceUs is as in Steady. It is omitted for a run.
 	ServiceUs Quantiles `json:"service_us,omitzero"`
 }

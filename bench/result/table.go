@@ -87,6 +87,10 @@ type Value struct {
 	Adjusted bool `json:"adjusted,omitempty"`
 	// Undisturbed is the value without the time in which the host was busy. It is absent if that is the same.
 	Undisturbed float64 `json:"undisturbed,omitempty"`
+	// RoundTripsUs is what the emulated round trips alone would give for a write latency; see [WritePath]. It is the
+	// lower end of a range if RoundTripsUpToUs is set.
+	RoundTripsUs     float64 `json:"round_trips_us,omitempty"`
+	RoundTripsUpToUs float64 `json:"round_trips_up_to_us,omitempty"`
 	// Errors has the counts of an error rate.
 	Errors ErrorCounts `json:"counts,omitzero"`
 

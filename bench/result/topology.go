@@ -11,8 +11,10 @@ import (
 type Topology struct {
 	// Places has the regions in the order of the scenario. Without regions, each node is a place.
 	Places []Place `json:"places"`
-	// Clients names the place of the clients. It is absent if they are next to every node.
+	// Clients names the place of the clients. It is absent if they are next to every node, or in several places.
 	Clients string `json:"clients,omitempty"`
+	// ClientShares has the places of the clients, if there are several.
+	ClientShares []ClientShare `json:"client_shares,omitempty"`
 	// Links has the conditions of the regions' links beyond their delay. It is absent in results up to 0.6.0, in which
 	// each pair of nodes had its own link with the conditions of the scenario's key link, even inside a region.
 	Links []RegionLink `json:"links,omitempty"`
@@ -111,6 +113,14 @@ func Pace(hosts []Host) time.Duration {
 			}
 		}
 	}
+}
+
+// ClientPlaces returns the places of the clients. If they are next to every node, that is one place without a name.
+func (t *Topology) ClientPlaces() []ClientShare {
+	if len(t.ClientShares) > 0 {
+		return t.ClientShares
+	}
+	return []ClientShare{{Name: t.Clients, Share: 1}}
 }
 
 // PlaceOf returns the name of a node's place, or "" if t is nil or lacks the node.

@@ -53,6 +53,7 @@ func (s *Steady) whole() *Steady {
 
 	whole := *s
 	whole.Whole = nil
+	whole.Regions = s.Whole.Regions
 	metric.CopyLatencies(&whole, s.Whole)
 	return &whole
 }
@@ -60,6 +61,7 @@ func (s *Steady) whole() *Steady {
 func (r SteadyRun) whole() SteadyRun {
 	if w := r.Whole; w != nil {
 		r.Whole = nil
+		r.Regions = w.Regions
 		metric.CopyLatencies(&r, w)
 	}
 	return r

@@ -15,8 +15,8 @@ var ownTexts = strings.Fields(`
 	Address Arch Arm At Axis Beside Bound CPUModel Cause Cgo Clients Command Commit Config Congestion Device Dir
 	Driver DriverCovers DurabilityClass Endpoint Fault Features File Filesystem Final From GoVersion Governor Group
 	HostVersions How Inconclusive Indistinguishable Inflated Kernel Key Kind Labels Linearizable Link Logs Machine
-	Method Metric Metrics Missing Mode Name Note OS Offload Old Outcome Phase PipelineOrder Placement Program
-	Programs Promise Routing Runtime SMT Schema Second Skipped Storage TLS Text Threshold Title To Tuning Validity Value
+	Method Metric Metrics Missing Mode Name Note OS Offload Old Outcome Phase PipelineOrder Placement Program Programs
+	Promise Region Routing Runtime SMT Schema Second Skipped Storage TLS Text Threshold Title To Tuning Validity Value
 	Values Vars Verdict Version Virtual Wire Workload WriteCache
 `)
 

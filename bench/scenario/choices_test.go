@@ -13,7 +13,7 @@ import (
 // Every string key either lists its allowed values in a "choice" struct tag, or is listed here as free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 	for structType, freeTextKeys := range map[reflect.Type]string{
-		reflect.TypeFor[Scenario](): "axes clients conns description from kind leader lost_region maintenance name " +
+		reflect.TypeFor[Scenario](): "axes conns description from kind leader lost_region maintenance name " +
 			"node program sizes system thresholds to vars",
 		reflect.TypeFor[server.Config](): "admin admin_cert_file admin_hosts admin_key_file admin_listen " +
 			"admin_token_env admin_token_file client client_cert_file client_key_file client_listen cluster data_dir " +

@@ -53,7 +53,9 @@ func (s Scenario) regionHosts() map[string][]int {
 	for i, region := range regions[:min(len(regions), nodesMax)] { // Validate has not checked the number yet
 		hosts[region] = append(hosts[region], i+1)
 	}
-	hosts[s.Clients] = append(hosts[s.Clients], netlab.ClientHost)
+	for origin, clients := range s.Clients.hosts() {
+		hosts[clients.Name] = append(hosts[clients.Name], netlab.ClientHostOf(origin))
+	}
 	return hosts
 }
 
@@ -61,7 +63,7 @@ func (s Scenario) regionHosts() map[string][]int {
 func (s Scenario) regionPlan() (plan relay.Plan) {
 	hosts := s.regionHosts()
 	names := s.Regions.names()
-	names = names[:min(len(names), 2*nodesMax)] // Validate has not checked the number yet
+	names = names[:min(len(names), regionsMax)] // Validate has not checked the number yet
 	for _, from := range names {
 		for _, to := range names {
 			s.connectRegions(&plan, s.regionLink(from, to).wire(), hosts[from], hosts[to], from == to)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/host/netlab"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -85,48 +86,51 @@ func (s Scenario) preferredNode() int {
 	return best
 }
 
-// roundTrips returns the round trips from a node to the clients, and then to each node. They are those between the
-// hosts, or else those of the network lab.
-func roundTrips(s Scenario, from int) []time.Duration {
-	trips := make([]time.Duration, s.Nodes+1)
-	if s.measured != nil {
-		for to := range trips {
-			trips[to] = s.measured.between(from, to)
+// writePath returns the round trips of a write under a leader. They are those between the hosts, or else those of the
+// network lab, or else 0.
+func writePath(s Scenario, leader int) (p result.WritePath) {
+	plan := LabPlan(s.profiled(), 0)
+	tripTo := func(host int) time.Duration {
+		switch {
+		case s.measured != nil && host == netlab.ClientHost:
+			return s.measured.between(leader, 0)
+		case s.measured != nil:
+			return s.measured.between(leader, host)
+		default:
+			return roundTrip(plan, leader, host)
 		}
-		return trips
 	}
 
-	plan := LabPlan(s.profiled(), 0)
-	trips[0] = roundTrip(plan, netlab.ClientHost, from)
-	for to := 1; to <= s.Nodes; to++ {
-		trips[to] = roundTrip(plan, from, to)
+	for origin, region := range s.Clients.hosts() {
+		p.Clients = append(p.Clients, result.ClientTrip{ClientShare: region, ToLeader: tripTo(netlab.ClientHostOf(origin))})
 	}
-	return trips
+
+	var followers []time.Duration
+	for node := 1; node <= s.Nodes; node++ {
+		if node != leader {
+			followers = append(followers, tripTo(node))
+		}
+	}
+	if PlacementOf(s).lab || s.measured != nil {
+		p.ToQuorum, _ = result.QuorumTrip(s.Nodes, followers) // all followers are up
+	}
+	return p
 }
 
 // QuorumTrip returns the round trip from a leader to its nearest quorum. It is 0 without a network lab or hosts.
-func QuorumTrip(s Scenario, leader int) time.Duration {
-	if (!PlacementOf(s).lab && s.measured == nil) || s.Nodes < 2 {
-		return 0
-	}
+func QuorumTrip(s Scenario, leader int) time.Duration { return writePath(s, leader).ToQuorum }
 
-	var trips []time.Duration
-	for node, trip := range roundTrips(s, leader) {
-		if node != 0 && node != leader {
-			trips = append(trips, trip)
-		}
-	}
-	slices.Sort(trips)
-	return trips[s.Nodes/2-1]
+// clientTrip returns the round trip from the nearest clients to a node.
+func clientTrip(s Scenario, node int) time.Duration {
+	p := writePath(s, node)
+	return p.Quantile(0) - p.ToQuorum
 }
 
-// clientTrip returns the round trip from the clients to a node.
-func clientTrip(s Scenario, node int) time.Duration { return roundTrips(s, node)[0] }
+// WriteTrip returns the time that a write spends on the links if the given node leads, as the mean over all clients.
+func WriteTrip(s Scenario, leader int) time.Duration { return writePath(s, leader).Mean() }
 
-// WriteTrip returns the time that a write spends on the links, if the given node leads.
-func WriteTrip(s Scenario, leader int) time.Duration {
-	return clientTrip(s, leader) + QuorumTrip(s, leader)
-}
+// SlowestWriteTrip is like [WriteTrip] for the farthest clients.
+func SlowestWriteTrip(s Scenario, leader int) time.Duration { return writePath(s, leader).Quantile(1) }
 
 // NodesByWriteTrip returns the nodes in the order of their [WriteTrip], after those at the scenario's leader.
 func NodesByWriteTrip(s Scenario) (nodes []int) {
@@ -166,7 +170,8 @@ func SamePlace(s Scenario, a, b int) bool {
 		slices.Sort(all)
 		return all
 	}
-	return !HasPlaces(s) || (slices.Equal(links(a), links(b)) && clientTrip(s, a) == clientTrip(s, b))
+	sameClients := slices.Equal(writePath(s, a).Clients, writePath(s, b).Clients)
+	return !HasPlaces(s) || (slices.Equal(links(a), links(b)) && sameClients)
 }
 
 // LeaderIsPlaced reports whether it makes no difference that a node leads instead of the scenario's leader. The loss of

@@ -124,25 +124,25 @@ func isInvalidRegionName(name string) bool { return !regionName.MatchString(name
 func (s Scenario) validateRegions(f *fieldErrors) {
 	if len(s.Regions) == 0 {
 		f.need(len(s.RoundTrips) == 0, "round_trips", "set", "left out without regions")
-		f.need(s.Clients == "", "clients", quoted(s.Clients),
+		f.need(len(s.Clients) == 0, "clients", quoted(s.Clients.hosts()[0].Name),
 			"left out without regions; capacity.clients is the number of clients of a closed loop")
 		return
 	}
 
 	names := s.Regions.names()
-	if nodes := len(s.Regions.byNode()); nodes < 1 || nodes > nodesMax || len(names) > nodesMax+1 {
+	if nodes := len(s.Regions.byNode()); nodes < 1 || nodes > nodesMax || len(names) > regionsMax {
 		f.need(false, "regions", fmt.Sprintf("%d nodes in %d regions", nodes, len(names)),
-			"1 to %d nodes, and at most one region without any", nodesMax)
+			"1 to %d nodes in at most %d regions", nodesMax, regionsMax)
 		return
 	}
 
 	f.need(s.Nodes == len(s.Regions.byNode()), "nodes", s.Nodes, "left out, or the sum of regions (%d)",
 		len(s.Regions.byNode()))
-	f.oneOf("clients", s.Clients, names...)
+	s.validateClients(f)
 	for _, region := range s.Regions {
 		f.need(regionName.MatchString(region.Name), "regions", quoted(region.Name),
 			"a name of up to 32 letters, digits, '-' or '_' that begins with a letter; east-us matches a table's East US")
-		f.need(region.Nodes > 0 || region.Name == s.Clients, "regions."+region.Name, region.Nodes,
+		f.need(region.Nodes > 0 || s.Clients.index(region.Name) >= 0, "regions."+region.Name, region.Nodes,
 			"1 or more, unless the clients are there")
 	}
 

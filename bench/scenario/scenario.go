@@ -62,7 +62,7 @@ type Scenario struct {
 	AllOps        bool                `yaml:"all_ops,omitempty"`
 	Regions       Regions             `yaml:"regions,omitempty"`
 	RoundTrips    RoundTrips          `yaml:"round_trips,omitempty"`
-	Clients       string              `yaml:"clients,omitempty"`
+	Clients       Clients             `yaml:"clients,omitempty"`
 	LostRegion    string              `yaml:"lost_region,omitempty"`
 	Link          Link                `yaml:"link,omitempty"`
 	Links         []PairLink          `yaml:"links,omitempty"`
@@ -149,6 +149,7 @@ func (s Scenario) Clone() Scenario {
 	s.Thresholds = slices.Clone(s.Thresholds)
 	s.Regions = slices.Clone(s.Regions)
 	s.RoundTrips = s.RoundTrips.clone()
+	s.Clients = slices.Clone(s.Clients)
 	s.Priorities = maps.Clone(s.Priorities)
 	s.Load.Steps = slices.Clone(s.Load.Steps)
 	s.Closed, s.Open, s.Stops, s.Course = s.Closed.clone(), s.Open.clone(), copyOf(s.Stops), copyOf(s.Course)

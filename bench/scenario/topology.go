@@ -22,7 +22,10 @@ func TopologyOf(s Scenario) *result.Topology {
 	}
 
 	s = s.profiled()
-	t := &result.Topology{Places: []result.Place{}, Clients: s.Clients}
+	t := &result.Topology{Places: []result.Place{}, ClientShares: ClientRegions(s)}
+	if len(s.Clients) == 1 {
+		t.Clients = s.Clients[0].Name
+	}
 	for _, region := range s.Regions {
 		t.Places = append(t.Places, result.Place{Name: region.Name, Nodes: append([]uint64{}, NodesAt(s, region.Name)...)})
 	}
@@ -41,8 +44,8 @@ func TopologyOf(s Scenario) *result.Topology {
 		for _, node := range p.Nodes {
 			all = append(all, int(node))
 		}
-		if p.Name == t.Clients {
-			all = append(all, netlab.ClientHost)
+		if origin := Clients(t.ClientPlaces()).index(p.Name); origin >= 0 {
+			all = append(all, netlab.ClientHostOf(origin))
 		}
 		return all
 	}

@@ -44,7 +44,7 @@ type level struct {
 	// done receives an estimate of the throughput in the last turn, and so before any other arm continues.
 	done func(perS float64)
 
-	latency    time.Duration // the mean of the warm-up
+	latency    time.Duration // the mean of the warm-up; see warmUp
 	lead       time.Duration // of the latest turn
 	slices     []hostwatch.Span
 	began      []time.Duration // the start of each slice's lead-in
@@ -105,6 +105,10 @@ func (l *level) warmUp(ctx context.Context) (time.Duration, error) {
 
 	operations := max(1, l.load.Counters().Offered-before)
 	l.latency = (l.Clock.Now() - began) * time.Duration(l.clients) / time.Duration(operations)
+	if len(l.ClientRegions()) > 0 { // the nearest clients dominate the mean, but a turn must also cover the farthest
+		l.latency = max(l.latency, scenario.SlowestWriteTrip(l.Scenario, scenario.NodesByWriteTrip(l.Scenario)[0]))
+	}
+
 	switch {
 	case err != nil || l.work == nil:
 	case l.Participant().Paused() && !scenario.Preloads(l.Scenario): // the work of a warm-up is like that of a lead-in
@@ -250,8 +254,16 @@ func (l *level) point(trace *loadgen.Trace) result.ClosedPoint {
 	p.Connections = stats.Connections
 	p.P50Us = *stats.ResponseUs.P50
 	p.P99Us = stats.ResponseUs.P99
+	p.Regions = l.regions(trace)
 	p.CPUUsPerOp = perOp(l.used.nodes + l.background)
 	p.GeneratorCPUUsPerOp = perOp(l.used.generator)
 	p.Unsent = max(0, 1-served.Seconds()/hostwatch.Total(l.slices).Seconds()/float64(l.clients))
 	return p
+}
+
+// regions returns the latencies of the operations that started in the slices, by the region of their client.
+func (l *level) regions(trace *loadgen.Trace) []result.RegionLatencies {
+	spans := hostwatch.Spans(l.slices)
+	measured := observe.Ops(trace.Between).Where(func(e *loadgen.Entry) bool { return spans.Contain(e.Intended) })
+	return l.ClientRegions().Latencies(measured, spans[0].From, spans[len(spans)-1].To)
 }

@@ -193,7 +193,7 @@ func (o Observations) Tally(since, from, to time.Duration) (byOutcome [loadgen.S
 				end = max(e.Done, to)
 			}
 		}
-		debt += max(0, end-e.Intended-o.baseline.P50).Seconds()
+		debt += max(0, end-e.Intended-o.baseline.medianFor(e)).Seconds()
 	}
 
 	return byOutcome, debt

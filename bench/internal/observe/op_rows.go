@@ -6,7 +6,9 @@ import (
 )
 
 // WriteOps writes all operations of a run, or else the sample that r selects.
-func WriteOps(out *result.OpsWriter, arm Clock, ops Ops, r Resolution, labels Labels, all bool) error {
+func WriteOps(
+	out *result.OpsWriter, arm Clock, ops Ops, regions ClientRegions, r Resolution, labels Labels, all bool,
+) error {
 	ratio := r.Sampler()
 	for e := range ops.All() {
 		oneIn := 1
@@ -22,6 +24,7 @@ func WriteOps(out *result.OpsWriter, arm Clock, ops Ops, r Resolution, labels La
 		row.Arm, row.Run, row.Phase, row.Step = arm.Name, arm.Run, labels[0].Phase, labels[0].Step
 		row.UnixUs = arm.UnixUs(e.Intended)
 		row.SampledOneIn = oneIn
+		row.Region = regions.nameOf(e)
 		if err := out.Write(row); err != nil {
 			return err
 		}

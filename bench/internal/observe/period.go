@@ -15,6 +15,7 @@ type Period struct {
 	Duration time.Duration
 	Acked    float64 // the achieved rate times the duration
 	All      loadgen.Totals
+	Regions  []RegionTotals `json:",omitempty"` // All by the region of the clients
 	Findings []result.Finding
 
 	// The remaining fields are set only for a steady phase.
@@ -22,6 +23,8 @@ type Period struct {
 	Disturbed   time.Duration
 	Undisturbed loadgen.Totals // of the operations that were due in the rest of the time
 	StallMin    time.Duration
+
+	UndisturbedRegions []RegionTotals `json:",omitempty"`
 }
 
 // PeriodOf returns the record and the statistics of the operations scheduled in [from, to).
@@ -35,12 +38,15 @@ func PeriodOf(ops Ops, from, to time.Duration) (Period, loadgen.Stats) {
 // docs/contributing/rules.md). Each run is checked separately, because pooling would hide a bad run.
 func (p SteadyPhase) Record(number int, host *hostwatch.Meter) Period {
 	record, whole := PeriodOf(p.Ops, p.From, p.To)
+	record.Regions = p.Regions.Totals(p.Ops, p.From, p.To)
 	waited := waitedOf(p.Ops, p.From, p.To)
 
 	// Check the phase.
 	findings := p.Check(host, p.withoutFinalBacklog(whole))
 	if whole.NotOK() > 0 {
 		findings = In(number, censoring(p.Ops, p.To, waited), findings...)
+	} else {
+		findings = p.withRegionalLag(findings, host)
 	}
 	if !p.Moves {
 		findings = append(findings, p.drift()...)
@@ -57,9 +63,10 @@ func (p SteadyPhase) Record(number int, host *hostwatch.Meter) Period {
 	undisturbed := kept.histograms(p.From, p.To)
 	record.Disturbed = hostwatch.Total(p.Foreign.Within(p.From, p.To))
 	record.Undisturbed = undisturbed.Totals()
+	record.UndisturbedRegions = p.Regions.Totals(kept, p.From, p.To)
 
 	// Summarize the run. Its latencies cover the undisturbed time, if enough of that remains.
-	record.StallMin = stallMinOf(waited)
+	record.StallMin = p.stallMin(waited)
 	record.Run = &result.SteadyRun{
 		Run:          number,
 		OfferedPerS:  whole.OfferedPerS,
@@ -74,6 +81,7 @@ func (p SteadyPhase) Record(number int, host *hostwatch.Meter) Period {
 		latencies = p.latencies(kept, undisturbed.Stats(), waitedOf(kept, p.From, p.To))
 	}
 	metric.CopyLatencies(record.Run, &latencies)
+	record.Run.Regions = latencies.Regions
 	return record
 }
 

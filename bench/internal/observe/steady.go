@@ -30,6 +30,8 @@ type Steady struct {
 	disturbed    time.Duration
 	tooDisturbed bool
 	stallMin     time.Duration // the highest limit of the runs
+
+	regions, undisturbedRegions []RegionTotals // of all periods
 }
 
 // Pool returns the sum of the periods. A change to its Runs does not affect them.
@@ -45,6 +47,9 @@ func Pool(periods ...Period) *Steady {
 		s.undisturbed.AddTotals(&p.Undisturbed)
 		s.disturbed += p.Disturbed
 		s.stallMin = max(s.stallMin, p.StallMin)
+
+		s.regions = append(s.regions, p.Regions...)
+		s.undisturbedRegions = append(s.undisturbedRegions, p.UndisturbedRegions...)
 
 		if p.Run != nil {
 			run := *p.Run
@@ -146,6 +151,7 @@ func (s *Steady) wholeLatencies() *result.RunLatencies {
 		ReadResponseUs:  result.Quantiles(all.ReadResponseUs),
 		WriteResponseUs: result.Quantiles(all.WriteResponseUs),
 		ServiceUs:       result.Quantiles(all.ServiceUs),
+		Regions:         poolRegions(s.regions),
 	}
 	averageScalarLatencies(whole, s.wholeRuns())
 	return whole
@@ -172,6 +178,11 @@ func averageScalarLatencies(record any, runs []result.SteadyRun) {
 func (s *Steady) Sums() *result.Steady {
 	all := s.Histograms.Stats()
 	quoted := s.Quotable().Stats()
+	regions := s.regions
+	if s.Quotable() == s.undisturbed {
+		regions = s.undisturbedRegions
+	}
+
 	all.DurationS = s.Duration.Seconds()
 	all.OfferedPerS = float64(all.Offered) / all.DurationS
 	all.AchievedPerS = s.acked / all.DurationS
@@ -183,6 +194,7 @@ func (s *Steady) Sums() *result.Steady {
 		ServiceUs:       result.Quantiles(quoted.ServiceUs),
 		ReadResponseUs:  result.Quantiles(quoted.ReadResponseUs),
 		WriteResponseUs: result.Quantiles(quoted.WriteResponseUs),
+		Regions:         poolRegions(regions),
 		SendLagUs:       result.Quantiles(quoted.SendLagUs),
 		Inflated:        Inflated(s.findings),
 		LoadLimited:     slices.ContainsFunc(s.findings, isLoadLimit),
@@ -232,7 +244,12 @@ type Baseline struct {
 	PerS     float64
 	// Accepted is a p99 that counts as recovered regardless of the steady phase: trial.recovered_p99.
 	Accepted time.Duration
+
+	farther [loadgen.OriginsMax]time.Duration // the median of each region of the clients, minus P50
 }
+
+// medianFor returns the median response time of the clients that sent an operation.
+func (b *Baseline) medianFor(e *loadgen.Entry) time.Duration { return b.P50 + b.farther[e.Origin] }
 
 // Limit returns the maximum p99 response time that counts as recovered.
 func (b Baseline) Limit() time.Duration {

@@ -14,6 +14,7 @@ import (
 // which time is disturbed, because selecting operations by their latency would favor the system.
 type SteadyPhase struct {
 	Ops      Ops
+	Regions  ClientRegions
 	From, To time.Duration
 	Self     *loadgen.Self // the load generator's process; nil if the run did not finish
 	hostwatch.Interference
@@ -57,6 +58,7 @@ func (p SteadyPhase) latencies(ops Ops, s loadgen.Stats, waited distribution) re
 		WriteResponseUs: result.Quantiles(s.WriteResponseUs),
 		TailMeanUs:      tailMeanUs(waited),
 		SlowestOf100Us:  slowestOf100Us(ops, p.From, p.To),
+		Regions:         p.Regions.Latencies(ops, p.From, p.To),
 	}
 }
 
@@ -91,6 +93,7 @@ func (p SteadyPhase) Check(host *hostwatch.Meter, whole loadgen.Stats) []result.
 // system's own, whatever the host did. In the undisturbed time only a rise counts, because latency falls after a
 // disturbance.
 func (p SteadyPhase) drift() []result.Finding {
+	p.Ops = p.Regions.largest(p.Ops)
 	findings := DriftOf(p.Ops, p.From, p.To)
 	if length := p.To - p.From; p.OneOfRounds && length < 2*time.Second {
 		period := length / 4

@@ -123,7 +123,8 @@ func (c *Clusters) conclude(arm *experiment.Arm, r *Run, p Procedure, err error)
 	histories := make(chan error, 1) // they take as long as all other records
 	go func() { histories <- r.checker.WriteHistories(arm, c.Writer) }()
 	labels := c.records[arm].take(m, p)
-	err = errors.Join(err, observe.WriteOps(c.Ops, arm.Clock, m.Ops, m.resolution(p), labels, m.Scenario.AllOps))
+	err = errors.Join(err,
+		observe.WriteOps(c.Ops, arm.Clock, m.Ops, m.ClientRegions(), m.resolution(p), labels, m.Scenario.AllOps))
 	if phases := c.records[arm].Steady; timed && c.Pairs == nil {
 		c.Note(arm, "steady state: %s", m.steadySummary(*phases[len(phases)-1].Run))
 	}

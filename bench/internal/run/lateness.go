@@ -2,6 +2,7 @@ package run
 
 import (
 	"fmt"
+	"slices"
 	"sort"
 	"time"
 
@@ -23,8 +24,6 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 	invalid := func(why string) {
 		r.Report(finding.WireLate, finding.Values{"late_ms": p99 / 1000, "limit_ms": limitUs / 1000, finding.Detail: why})
 	}
-	m := r.observing()
-	waited := observe.WaitedUs(m.Ops, m.faultFree().From, m.faultFree().To)
 	switch {
 	case finding.Material(2*late(.5), rttUs): // this lowers the throughput of a window, however long the latency is
 		invalid("the typical round trip was longer than configured")
@@ -32,15 +31,27 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 	case finding.Material(p99, rttUs) && p99 > float64(time.Duration(r.Scenario.Heartbeat).Microseconds()):
 		invalid("a delay above the heartbeat interval can trigger timeouts")
 		return
-	case waited == nil:
-		return // the run is invalid, because nothing was acknowledged
+	}
+
+	m := r.observing()
+	var regions []func(quantile float64) (us float64)
+	for _, ops := range r.ClientRegions().Each(m.Ops) {
+		if waited := observe.WaitedUs(ops, m.faultFree().From, m.faultFree().To); waited != nil {
+			regions = append(regions, waited)
+		}
 	}
 
 	const hops = 4 // client, leader, follower and back: a link without delay also crosses the relay, and its stalls
 	for _, q := range []float64{.5, .9, .95, .99} {
-		response := waited(q)
-		switch added := addedMax(waited, q, late, hops); {
-		case !finding.Material(added, response):
+		var added, response float64
+		material := slices.ContainsFunc(regions, func(waited func(float64) float64) bool {
+			added = addedMax(waited, q, late, hops)
+			response = waited(q)
+			return finding.Material(added, response)
+		})
+
+		switch {
+		case !material:
 			continue
 		case q == .5:
 			invalid(fmt.Sprintf("they can explain %.1f ms of the median response time of %.1f ms", added/1000, response/1000))

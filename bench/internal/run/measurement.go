@@ -112,6 +112,11 @@ func (r *Run) finish() *Measurement {
 	return &m
 }
 
+// ClientRegions returns the regions of the clients, if there are several.
+func (m *Measurement) ClientRegions() observe.ClientRegions {
+	return scenario.ClientRegions(m.Scenario)
+}
+
 // hasSteady reports whether the run has measured a steady phase, or a part of it.
 func (m *Measurement) hasSteady() bool { return m.SteadyTo > m.SteadyFrom }
 
@@ -140,6 +145,7 @@ func (m *Measurement) eventOnHost(i int) time.Duration {
 func (m *Measurement) steadyPhase() observe.SteadyPhase {
 	p := observe.SteadyPhase{
 		Ops:          m.Ops,
+		Regions:      m.ClientRegions(),
 		From:         m.SteadyFrom,
 		To:           m.SteadyTo,
 		Self:         m.self,

@@ -135,7 +135,7 @@ func (r *Run) prepareTrials() bool {
 		return false
 	}
 
-	r.Baseline = observe.BaselineOf(r.trace.Between, r.observed.SteadyFrom, r.observed.SteadyTo)
+	r.Baseline = r.ClientRegions().Baseline(r.trace.Between, r.observed.SteadyFrom, r.observed.SteadyTo)
 	r.Baseline.Accepted = time.Duration(r.Scenario.Trial.RecoveredP99)
 	if r.Repeatable {
 		r.observed.abandoned = new(r.snapshot()).reasonsToRepeat()

@@ -81,11 +81,6 @@ func (c *Cluster) Product() *product.Product { return c.product }
 // Members returns all nodes, including those that are down.
 func (c *Cluster) Members() []uint64 { return c.system.Members() }
 
-// NewClient returns a client with the scenario's connections. The caller closes it.
-func (c *Cluster) NewClient() (system.Client, error) {
-	return system.NewClient(c.system, c.clock, c.scenario.Load.Conns)
-}
-
 // AwaitReady waits until the cluster serves the client's requests, by the route that the system file asks for. It
 // returns an error if the nodes of a system file do not write to a disk.
 func (c *Cluster) AwaitReady(ctx context.Context, client system.Client) error {
@@ -97,7 +92,12 @@ func (c *Cluster) AwaitReady(ctx context.Context, client system.Client) error {
 			return err
 		}
 	}
-	return failover.Route(ctx, client, c.product.Routing, c.system.Look)
+	for _, driver := range driversOf(client) {
+		if err := failover.Route(ctx, driver, c.product.Routing, c.system.Look); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // LeaderUnknown reports whether the system cannot identify its leader. Faults then target the nodes round-robin.

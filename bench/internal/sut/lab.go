@@ -38,10 +38,11 @@ const (
 
 func labOptions(executable string, s scenario.Scenario, seed uint64) netlab.Options {
 	return netlab.Options{
-		Executable:    executable,
-		Hosts:         s.Nodes,
-		Plan:          scenario.LabPlan(s, seed),
-		RetransmitMin: time.Duration(s.RetransmitMin),
+		Executable:       executable,
+		Hosts:            s.Nodes,
+		ExtraClientHosts: max(0, len(s.Clients)-1),
+		Plan:             scenario.LabPlan(s, seed),
+		RetransmitMin:    time.Duration(s.RetransmitMin),
 	}
 }
 

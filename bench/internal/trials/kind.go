@@ -35,7 +35,7 @@ type trials struct {
 	*run.Run
 	kind    *Kind
 	records []trialRecord
-	// steadyTrip is the time that a write spent on emulated links under the leader of the steady phase.
+	// steadyTrip is the longest time that a write spent on emulated links under the leader of the steady phase.
 	steadyTrip time.Duration
 }
 

@@ -39,7 +39,7 @@ func (r *trials) runTrials(ctx context.Context) error {
 	}
 
 	if leader, ok := sut.LeaderOf(r.Look(ctx)); ok {
-		r.steadyTrip = scenario.WriteTrip(r.Scenario, int(leader.Node))
+		r.steadyTrip = scenario.SlowestWriteTrip(r.Scenario, int(leader.Node))
 	}
 
 	r.Random.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })

@@ -61,7 +61,7 @@ func (r *trials) awaitRecovery(ctx context.Context, since time.Duration, t *tria
 // the steady phase adds its longer round trips, and a load with steps may be at its lowest rate.
 func (r *trials) baselineUnder(leader uint64) observe.Baseline {
 	b := r.Baseline
-	b.P99 += max(0, scenario.WriteTrip(r.Scenario, int(leader))-r.steadyTrip)
+	b.P99 += max(0, scenario.SlowestWriteTrip(r.Scenario, int(leader))-r.steadyTrip)
 	if rates := r.Scenario.Load.Steps.Rates(); len(rates) > 0 {
 		b.PerS = min(b.PerS, rates[0])
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/system"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/connpool"
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 	"github.com/raftmark/raftmark/loadgen/resp"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -72,6 +73,13 @@ func (s *System) ClientAddrs() (addrs []string) {
 
 // Client implements [system.System].
 func (s *System) Client(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
+	return s.ClientFrom(nil, clk, size)
+}
+
+// ClientFrom is like Client. The client passes each of its sockets to control, unless that is nil.
+func (s *System) ClientFrom(
+	control firstcontact.Control, clk loadgen.Clock, size connpool.Size,
+) (system.Client, error) {
 	ids := map[string]uint64{}
 	for _, n := range s.Cluster.Nodes() {
 		ids[n.ClientAddr()] = uint64(n.ID())
@@ -79,6 +87,7 @@ func (s *System) Client(clk loadgen.Clock, size connpool.Size) (system.Client, e
 
 	o := s.ClientOptions(clk)
 	o.Nodes = ids
+	o.Control = control
 	o.Writes = s.Writes
 	o.Conns = size.Min
 	o.ConnsMax = size.Max

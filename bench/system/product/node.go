@@ -6,6 +6,8 @@ import (
 	"net"
 	"path/filepath"
 	"strconv"
+
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 )
 
 // Node holds the directory and the addresses of one cluster member.
@@ -15,6 +17,8 @@ type Node struct {
 	Host  string // IP address; "" means 127.0.0.1
 	Ports []int
 	On    *Host // the remote host that has Dir and runs the node; nil for this host
+	// Control, if not nil, moves each socket of the load to the host of its clients; see [Cluster.Dial].
+	Control firstcontact.Control
 }
 
 // Label identifies the node in an error. It names the host of a remote node.

@@ -145,6 +145,7 @@ func (c *cluster) shared(kind string, n product.Node, port int) (driver.Client, 
 	}
 	key := clientKey{kind, n.ID, port}
 	if c.clients[key] == nil {
+		n.Control = nil // the client also serves the benchmark's own queries
 		client, err := c.newClient(kind, n, port, 0)
 		if err != nil {
 			return nil, product.Fatal(err)
@@ -161,6 +162,7 @@ func (c *cluster) newClient(kind string, n product.Node, port, conns int) (drive
 	}
 
 	o := driver.Options{Address: address, TLS: c.tls, Password: c.password, Conns: conns, Usage: &c.usage}
+	o.Control = n.Control
 	if c.login != nil && (kind == kindHTTP || kind == kindGRPC) {
 		o.Password = "" // the requests carry a token instead
 	} else if c.spec.Credentials != nil && c.password != "" {
@@ -210,6 +212,10 @@ func (c *cluster) Dial(ctx context.Context, n product.Node) (product.Conn, error
 func (c *cluster) DialPool(ctx context.Context, n product.Node, size connpool.Size) (product.Conn, error) {
 	if c.client != nil && size.Max > 0 {
 		return nil, product.Fatal(errors.New("--conns: the system's client process manages its own connections"))
+	}
+	if c.client != nil && n.Control != nil {
+		return nil, product.Fatal(errors.New("clients is several regions: must be one region with a system whose " +
+			"client process opens its own connections"))
 	}
 	if c.client != nil {
 		return c.dialProcess(ctx, n)

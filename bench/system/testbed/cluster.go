@@ -24,6 +24,7 @@ import (
 	"github.com/raftmark/raftmark/internal/loopback"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/connpool"
+	"github.com/raftmark/raftmark/loadgen/firstcontact"
 )
 
 const (
@@ -89,7 +90,18 @@ func (c *Cluster) Renewal() time.Duration { return c.opts.Product.Renewal }
 
 // Client returns a client that finds the serving node automatically.
 func (c *Cluster) Client(clk loadgen.Clock, size connpool.Size) (system.Client, error) {
-	return failover.New(c.places(), product.Dialer(c.servers, size), clk), nil
+	return c.ClientFrom(nil, clk, size)
+}
+
+// ClientFrom is like Client. The client passes each of its sockets to control, unless that is nil.
+func (c *Cluster) ClientFrom(
+	control firstcontact.Control, clk loadgen.Clock, size connpool.Size,
+) (system.Client, error) {
+	nodes := c.places()
+	for i := range nodes {
+		nodes[i].Control = control
+	}
+	return failover.New(nodes, product.Dialer(c.servers, size), clk), nil
 }
 
 // Dial connects to one node.
