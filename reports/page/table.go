@@ -2,7 +2,6 @@ package page
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/table"
@@ -13,21 +12,16 @@ func (t Table) Console() string { return t.inWords().Fit("", format.ConsoleWidth
 
 // inWords returns the table prepared for display: transport names are capitalized and empty columns are removed.
 func (t Table) inWords() *table.Table {
-	shown := &table.Table{Caption: format.Words(t.Caption), IDs: t.IDs, Rows: make([][]table.Cell, len(t.Rows))}
-	for i, column := range t.Columns {
-		if i > 0 && !slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[i].Blank }) {
-			continue
-		}
-		shown.Columns = append(shown.Columns, table.Column{Name: format.Arm(column.Name), Text: column.Text})
-		for at, row := range t.Rows {
-			cell := row[i]
+	shown := t.WithoutBlankColumns()
+	shown.Caption = format.Words(t.Caption)
+	for i, column := range shown.Columns {
+		shown.Columns[i].Name = format.Arm(column.Name)
+		for _, row := range shown.Rows {
 			if column.Text {
-				cell.Text = format.Arm(cell.Text)
+				row[i].Text = format.Arm(row[i].Text)
 			}
-			shown.Rows[at] = append(shown.Rows[at], cell)
 		}
 	}
-
 	return shown
 }
 

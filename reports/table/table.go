@@ -52,6 +52,21 @@ type Table struct {
 // Add adds a row.
 func (t *Table) Add(cells ...Cell) { t.Rows = append(t.Rows, cells) }
 
+// WithoutBlankColumns returns a copy without the columns that have only placeholders. It keeps the first column.
+func (t *Table) WithoutBlankColumns() *Table {
+	kept := &Table{Caption: t.Caption, IDs: t.IDs, Rows: make([][]Cell, len(t.Rows))}
+	for i, column := range t.Columns {
+		if i > 0 && !slices.ContainsFunc(t.Rows, func(row []Cell) bool { return !row[i].Blank }) {
+			continue
+		}
+		kept.Columns = append(kept.Columns, column)
+		for at, row := range t.Rows {
+			kept.Rows[at] = append(kept.Rows[at], row[i])
+		}
+	}
+	return kept
+}
+
 // Empty reports whether the table has no rows.
 func (t *Table) Empty() bool { return len(t.Rows) == 0 }
 

@@ -17,6 +17,10 @@ const listedMax = 56
 
 // MetricLabel names a metric with its fault or load level, such as "leader-kill outage" or "throughput (64 clients)".
 func MetricLabel(s *model.Study, key analysis.Key) string {
+	if all, region := key.CutRegion(); region != "" {
+		return MetricLabel(s, all) + " from " + region
+	}
+
 	name := key.Definition().Label
 	switch {
 	case key.At == "":

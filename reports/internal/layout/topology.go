@@ -52,7 +52,7 @@ func RoundTrips(t *result.Topology) *table.Table {
 	if t.Measured {
 		trips.Caption = "Round trips between the hosts, measured before the run."
 	}
-	if t.Clients == "" {
+	if t.ClientPlaces()[0].Name == "" {
 		trips.Caption += " The clients are next to every node."
 	}
 	if len(t.Links) > 0 {
@@ -61,12 +61,7 @@ func RoundTrips(t *result.Topology) *table.Table {
 
 	for _, from := range t.Places {
 		trips.Columns = append(trips.Columns, table.Column{Name: from.Name})
-		name := from.Name
-		if name == t.Clients && name != "clients" {
-			name += " (clients)"
-		}
-
-		cells := []table.Cell{table.Of(name), format.Count(len(from.Nodes))}
+		cells := []table.Cell{table.Of(placeLabel(t, from.Name)), format.Count(len(from.Nodes))}
 		for i, to := range t.Places {
 			cell := format.Absent("–")
 			if i < len(from.RoundTripsUs) && (from.RoundTripsUs[i] > 0 || to.Name != from.Name) {
@@ -77,6 +72,19 @@ func RoundTrips(t *result.Topology) *table.Table {
 		trips.Add(cells...)
 	}
 	return trips
+}
+
+// placeLabel adds to the name of a place whether the clients are there.
+func placeLabel(t *result.Topology, place string) string {
+	for _, clients := range t.ClientShares {
+		if clients.Name == place {
+			return place + " (" + format.Percent(clients.Share) + " of clients)"
+		}
+	}
+	if place == t.Clients && place != "clients" {
+		return place + " (clients)"
+	}
+	return place
 }
 
 // roundTripCell keeps a configured round trip as it was typed.

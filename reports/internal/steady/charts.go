@@ -2,9 +2,11 @@ package steady
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -70,8 +72,8 @@ func LatencyThroughput(s *model.Study, quantile, caption string, points func(*mo
 // runsFigure draws the runs on which the latencies of the result's table rest.
 func runsFigure(s *model.Study) page.Block {
 	var panels []plot.RunPanel
-	for i, key := range overallMetrics() {
-		panel := plot.RunPanel{Metric: []string{"p50", "p99"}[i]}
+	for _, key := range OverallMetrics(s) {
+		panel := plot.RunPanel{Metric: strings.Replace(answer.MetricLabel(s, key), " latency", "", 1)}
 		for _, a := range s.Arms {
 			if v := lookup.Value(s, a, key); len(v.PerRun) > 1 && !a.Overloaded {
 				panel.Rows = append(panel.Rows, plot.Bar{Label: a.Label, Value: v})

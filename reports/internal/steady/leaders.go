@@ -18,7 +18,9 @@ import (
 func leaders(s *model.Study) *table.Table {
 	t := s.Table("Latency by the leader's place, as medians over runs. A write waits for the round trip from the leader "+
 		"to its nearest quorum.", 1, "led by", "runs", "round trip to quorum", "p50", "p99")
-	if s.Setting("links") == "" && s.Setting("clients") == "" && s.Setting("leader") == "" && s.Hosts.Topology() == nil {
+	unequal := s.Setting("links") != "" || s.Hosts.Topology() != nil ||
+		slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.Config["regions"] != nil })
+	if !unequal && s.Setting("leader") == "" {
 		return t
 	}
 

@@ -68,18 +68,20 @@ func Workload(s *model.Study) string {
 // If a budget has found a difference in the tail, that metric follows the first median, because the p99 is rarely
 // decided.
 func Metrics(s *model.Study) []analysis.Key {
-	keys := append(RateMetrics(s), overallMetrics()...)
+	keys := append(RateMetrics(s), OverallMetrics(s)...)
 	tailDiffers := func(p result.Pair) bool {
 		return p.Metric == metric.SlowestOf100 && analysis.Comparison(p.Estimate).Differs()
 	}
 	if budget := s.Summary.Sequential; budget != nil && slices.ContainsFunc(budget.Pairs, tailDiffers) {
-		keys = slices.Insert(keys, 1, analysis.Key{Name: metric.SlowestOf100})
+		return WithTail(keys)
 	}
 	return keys
 }
 
-func overallMetrics() []analysis.Key {
-	return []analysis.Key{{Name: metric.ResponseP50}, {Name: metric.ResponseP99}}
+// WithTail inserts the measure of the tail that a budget decides before the first p99.
+func WithTail(keys []analysis.Key) []analysis.Key {
+	p99 := slices.IndexFunc(keys, func(k analysis.Key) bool { return k.Name == metric.ResponseP99 })
+	return slices.Insert(keys, p99, analysis.Key{Name: metric.SlowestOf100})
 }
 
 // value returns an arm's value of a metric of the steady state.

@@ -36,6 +36,7 @@ func (l *loops) describeClientPort(c *layout.Chapter) {
 	for _, points := range l.points {
 		c.Tables = append(c.Tables, l.fullTable(points))
 	}
+	c.Tables = append(c.Tables, steady.ClosedRegionHeadline(l.Study))
 
 	if len(l.points[0]) > 1 {
 		slices.Reverse(c.Charts)

@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/lookup"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -216,6 +217,8 @@ func (l *loops) opening(a *model.Arm, at point) (o layout.Opening) {
 		lookup.Number(name, rate),
 		lookup.Number(quantile+" service time ("+l.name(at)+")", l.value(a, at, latency)),
 	}
+	o.Numbers = append(o.Numbers,
+		steady.RegionNumbers(l.Study, a, at.key(metric.ServiceP50), "p50 service time from %s")...)
 	return o
 }
 

@@ -23,9 +23,9 @@ import (
 func (p Part) clientMetrics() []analysis.Key {
 	keys := steady.RateMetrics(p.Study)
 	if len(keys) == 0 {
-		keys = []analysis.Key{{Name: metric.ResponseP50}, {Name: metric.ResponseP99}}
+		keys = steady.OverallMetrics(p.Study)
 	}
-	return slices.Insert(keys, 1, analysis.Key{Name: metric.SlowestOf100})
+	return steady.WithTail(keys)
 }
 
 // latencyAtClients describes the part latency of a deployment, whose clients may be far from the leader.
@@ -77,8 +77,10 @@ func (r *Report) addDeployment(rows []row, named map[string]Part, d overview.Dep
 	}
 
 	places := regions.table()
+	clients := regions.clientTable()
 	trips := layout.RoundTrips(regions.topology)
-	r.First = layout.Present(page.Table{Table: places}, page.Table{Table: trips}, page.Table{Table: transports.table()})
+	r.First = layout.Present(page.Table{Table: places}, page.Table{Table: clients}, page.Table{Table: trips},
+		page.Table{Table: transports.table()})
 	if kills := own[overview.Standard]; kills.valid() && kills.has(outageKey()) {
 		r.Numbers = []page.Number{kills.number("outage after a leader kill", outageKey())}
 	}
@@ -86,7 +88,7 @@ func (r *Report) addDeployment(rows []row, named map[string]Part, d overview.Dep
 	if !named[overview.Latency].Pending {
 		r.Answers = append(r.Answers, nodeSettings(d, latency))
 	}
-	return tableText(places) + tableText(trips) + transports.text()
+	return tableText(places) + tableText(clients) + tableText(trips) + transports.text()
 }
 
 // tableText renders a table of the first screen and its caption for a terminal.

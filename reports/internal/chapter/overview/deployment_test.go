@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
@@ -19,7 +20,8 @@ import (
 type deployment struct {
 	nodes    [3][]uint64 // of east, central and west
 	replaced []string
-	edit     func(*result.Arm) // changes each arm of the part regions
+	shares   []result.ClientShare // of several regions of clients
+	edit     func(*result.Arm)    // changes each arm of the part regions
 }
 
 func (d deployment) place(a *result.Arm) {
@@ -28,6 +30,10 @@ func (d deployment) place(a *result.Arm) {
 		{Name: "central", Nodes: d.nodes[1], RoundTripsUs: []float64{9e3, 0, 60e3}},
 		{Name: "west", Nodes: d.nodes[2], RoundTripsUs: []float64{70e3, 60e3, 0}},
 	}}
+	if d.shares != nil {
+		a.Topology.Clients = ""
+		a.Topology.ClientShares = d.shares
+	}
 	a.Config["regions"] = map[string]any{"east": len(d.nodes[0]), "central": 1, "west": 1}
 	a.Config["system"] = "raftmark"
 	a.Config["leader"] = "east"
@@ -107,6 +113,40 @@ func TestDeploymentAnswersByRegion(t *testing.T) {
 		text := strings.Join(strings.Fields(strings.ReplaceAll(reporttest.Read(t, r.Markdown), "**", "")), " ")
 		reporttest.Contains(t, text, c.phrases...)
 		reporttest.Contains(t, reporttest.Read(t, r.Page), "Our &lt;store&gt;", "!How much does it sustain?")
+	}
+}
+
+func TestDeploymentAnswersForEachRegionOfClients(t *testing.T) {
+	t.Parallel()
+	d := deployment{
+		nodes:  [3][]uint64{{1}, {2}, {3}},
+		shares: []result.ClientShare{{Name: "east", Share: .7}, {Name: "west", Share: .3}},
+	}
+	d.edit = func(a *result.Arm) {
+		leader := map[any]int{"east": 0, "central": 1, "west": 2}[a.Config["leader"]]
+		a.Leaders = []result.RunLeader{{Run: 1, Nodes: d.nodes[leader]}}
+		a.Config["load"] = map[string]any{"read_share": 0.0}
+		a.Steady.Regions = []result.RegionLatencies{
+			{Name: "east", ResponseUs: result.Quantiles{N: 700, P50: new([]float64{11e3, 19e3, 131e3}[leader])}},
+			{Name: "west", ResponseUs: result.Quantiles{N: 300, P50: new([]float64{80e3, 70e3, 61e3}[leader])}},
+		}
+		for i := range a.SteadyRuns {
+			a.SteadyRuns[i].Regions = a.Steady.Regions
+		}
+	}
+
+	r := reporttest.Render(t, reporttest.Write(t, d.write))
+	reporttest.Contains(t, r.Document.Title, "the p50 latency is 11.0 ms from east and 80.0 ms from west")
+	reporttest.Contains(t, strings.Join(strings.Fields(reporttest.Read(t, r.Markdown)), " "),
+		"| east | east | 11.0 ms | 10 ms |", "| east | west | 80.0 ms | 79 ms |", "| central | west | 70.0 ms | 69 ms |",
+		"| central | 20.0 ms | 18 ms |", "| west (30% of clients) |", "p50 latency from west",
+		"30.7 ms in east, 33.3 ms in central and 109 ms in west")
+
+	reporttest.Contains(t, strings.Join(strings.Fields(r.Compact), " "), "central west 70.0 ms 69 ms")
+	for line := range strings.Lines(r.Compact) {
+		if utf8.RuneCountInString(strings.TrimSuffix(line, "\n")) > 80 {
+			t.Errorf("got the line %q, want at most 80 columns", line)
+		}
 	}
 }
 

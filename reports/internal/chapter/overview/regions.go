@@ -18,7 +18,6 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 func regionOutageKey() analysis.Key {
@@ -75,7 +74,27 @@ func (p Part) leaderPlaces() content {
 	if p50, _ := p.writeKeys(); p50.Name == metric.WriteResponseP50 {
 		c.lead += " The latencies of this comparison include the reads."
 	}
+	c.lead = sentences(meanTripsSentence(layout.Topology(p.Study)), c.lead)
 	return c
+}
+
+// meanTripsSentence states the mean round trips of a write with the leader in each region, by which the overview
+// chooses one. It returns "" unless the clients are in several regions.
+func meanTripsSentence(t *result.Topology) string {
+	if t == nil || t.ClientShares == nil {
+		return ""
+	}
+
+	var means []string
+	for _, place := range t.Places {
+		if len(place.Nodes) == 0 {
+			continue
+		}
+		if path, ok := t.WritePath(place.Nodes[0], ""); ok {
+			means = append(means, fmt.Sprintf("%.4g ms in %s", 1000*path.Mean().Seconds(), place.Name))
+		}
+	}
+	return "By the leader's place, the mean round trips of all clients' writes are " + format.Listed(means) + "."
 }
 
 // regionLoss describes the outage after the loss of each region. The arms are no alternatives, so they are not ranked.
@@ -179,97 +198,6 @@ func (p Part) armAt(system, place string) *model.Arm {
 	return nil
 }
 
-// cell returns the value of an arm, which may be nil, or else its status. It adds the value to a legend.
-func (p Part) cell(a *model.Arm, key analysis.Key, legend *format.Legend) table.Cell {
-	if a == nil {
-		return format.Missing()
-	}
-
-	arm := p.Results.Arm(a.Name)
-	v, ok := arm.ValueOrDetail(key.Name, key.At)
-	switch {
-	case !p.valid():
-		return table.Cell{Text: string(p.status()), Tone: table.Bad}
-	case !arm.Status.Quotable() || (!ok && arm.Status != result.StatusOK):
-		return table.Cell{Text: string(arm.Status), Tone: table.Bad}
-	case !ok:
-		return format.Missing()
-	}
-
-	legend.Add(placeOf(a), v)
-	cell := format.ValueCell(v)
-	cell.Text = format.Stated(v)
-	return cell
-}
-
-// table has a row for each place, with the latency if the leader is there, and the cost of its loss.
-func (g regions) table() *table.Table {
-	t := format.Table(g.caption(), 1, "region", "leader here: p50", "leader here: p99", "lost: outage",
-		"lost: p50", "new leader")
-	if !g.named {
-		t.Columns[0].Name = "place"
-	}
-
-	legend := &format.Legend{}
-	p50, p99 := g.leaders.writeKeys()
-	for _, system := range g.systems {
-		for _, place := range cmp.Or(g.topology, &result.Topology{}).Places {
-			name := place.Name
-			if len(g.systems) > 1 {
-				name = system + ", " + name
-			}
-
-			leads := g.leaders.armAt(system, place.Name)
-			cells := slices.Concat([]table.Cell{g.leaders.cell(leads, p50, legend), g.leaders.cell(leads, p99, legend)},
-				g.lossCells(system, place, legend))
-			if len(place.Nodes) > 0 && filled(cells) {
-				t.Add(append([]table.Cell{table.Of(name)}, cells...)...)
-			}
-		}
-	}
-
-	legend.AddTo(t)
-	return t
-}
-
-// lossCells returns the outage after the loss of a place, the latency until it returns, and the new leader.
-func (g regions) lossCells(system string, place result.Place, legend *format.Legend) []table.Cell {
-	none := table.Cell{Tone: table.Missing, Blank: true}
-	if g.named && !g.topology.QuorumWithout(place) {
-		return []table.Cell{{Text: "no quorum", Tone: table.Bad}, none, none}
-	}
-
-	a := g.fails.armAt(system, place.Name)
-	if a == nil {
-		return []table.Cell{format.Missing(), none, none}
-	}
-
-	p50, _ := g.fails.writeKeys()
-	p50.At = faultkind.RegionLoss
-	leader := table.Cell{Text: g.fails.newLeaders(a)}
-	leader.Blank = leader.Text == ""
-	return []table.Cell{g.fails.cell(a, regionOutageKey(), legend), g.fails.cell(a, p50, legend), leader}
-}
-
-func (g regions) caption() string {
-	var latency, loss string
-	for _, p := range []Part{g.fails, g.leaders} {
-		if p50, _ := p.writeKeys(); p.valid() {
-			latency = "The clients' latency " + p.offered() + "."
-			if p50.Name == metric.WriteResponseP50 {
-				latency = "The clients' write latency " + p.offered() + "."
-			}
-		}
-	}
-	if g.fails.valid() {
-		loss = "Lost: the outage after a region fails, and the latency until it returns."
-		if phrase := leaderPhrase(g.home); phrase != "" {
-			loss = "Lost: the outage if a region fails with the " + phrase + ", and the latency until it returns."
-		}
-	}
-	return sentences(latency, loss)
-}
-
 // title states the latency with the leader in its usual place, and whether the cluster survives the loss of each
 // region. It returns "" if the places were not measured, or if systems are compared.
 func (g regions) title() string {
@@ -283,12 +211,38 @@ func (g regions) title() string {
 		return ""
 	}
 
-	title := "With the " + leaderPhrase(a) + ", the " + answer.MetricLabel(g.leaders.Study, key) + " is " +
-		g.leaders.text(a, key)
+	latency := cmp.Or(g.latencyByClients(a, key), g.leaders.text(a, key))
+	title := "With the " + leaderPhrase(a) + ", the " + answer.MetricLabel(g.leaders.Study, key) + " is " + latency
 	if clause := g.survival(); clause != "" && page.FitsTitle(title+"; "+clause) {
 		title += "; " + clause
 	}
 	return title
+}
+
+// latencyByClients states an arm's latency for each region of the clients, or for the nearest and the farthest if there
+// are more than two. It returns "" unless there are several, and all have a value.
+func (g regions) latencyByClients(a *model.Arm, key analysis.Key) string {
+	clients := slices.Clone(g.clientShares())
+	unknown := func(c result.ClientShare) bool { return g.leaders.text(a, key.From(c.Name)) == "" }
+	if len(clients) == 0 || slices.ContainsFunc(clients, unknown) {
+		return ""
+	}
+
+	slices.SortStableFunc(clients, func(x, y result.ClientShare) int {
+		first, _ := g.leaders.value(a, key.From(x.Name))
+		second, _ := g.leaders.value(a, key.From(y.Name))
+		return cmp.Compare(first.Value, second.Value)
+	})
+	stated := func(c result.ClientShare) string { return g.leaders.text(a, key.From(c.Name)) + " from " + c.Name }
+	if len(clients) == 2 {
+		return stated(clients[0]) + " and " + stated(clients[1])
+	}
+	return "between " + stated(clients[0]) + " and " + stated(clients[len(clients)-1])
+}
+
+// clientShares returns the regions of the clients, or nil unless there are several.
+func (g regions) clientShares() []result.ClientShare {
+	return cmp.Or(g.topology, &result.Topology{}).ClientShares
 }
 
 // survival says which regions the cluster needs. That it survives the loss of any is said only if all were measured.

@@ -3,6 +3,8 @@ package trials
 import (
 	"slices"
 
+	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/faults"
 	"github.com/raftmark/raftmark/reports/internal/layout"
@@ -24,6 +26,8 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 	o := f.Opening()
 	if len(s.Arms) == 1 {
 		addSteadyState(s, &o)
+		p50 := analysis.Key{Name: metric.ResponseP50}
+		o.Numbers = append(o.Numbers, steady.RegionNumbers(s, s.Arms[0], p50, "p50 latency from %s")...)
 	}
 	o.Caveats = append(o.Caveats, layout.CaveatsOf(layout.RankTail, steady.Unsteady(s)...)...)
 
@@ -44,7 +48,9 @@ func Chapter(s *model.Study) (layout.Chapter, error) {
 		Question: "What is the latency of a commit, and what does a fault cost?",
 		Load:     steady.Load(s, ""),
 		Metrics:  metrics,
-		Tables:   []*table.Table{f.Headline(), steady.Headline(s), steady.RateHeadline(s), steady.OperationHeadline(s)},
+		Tables: []*table.Table{
+			f.Headline(), steady.Headline(s), steady.RateHeadline(s), steady.OperationHeadline(s), steady.RegionHeadline(s),
+		},
 		Sections: []page.Section{f.Section(), details, stages.Section(s)},
 		Method:   append(steady.Method(), f.Method()...),
 	}, err
