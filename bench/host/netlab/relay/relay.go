@@ -97,5 +97,8 @@ func (w *Wire) call(c command) (a answer, err error) {
 	return a, nil
 }
 
+// PID returns the ID of the relay process.
+func (w *Wire) PID() int { return w.child.PID() }
+
 // Close stops the relay process. No packet is delivered afterwards. Later calls do nothing.
 func (w *Wire) Close() error { return w.child.Close() }
