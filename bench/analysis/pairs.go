@@ -159,6 +159,10 @@ func Decide(r *result.Result) {
 		c := Quotient(ruleOf(p.Metric), from, to)
 		pairs[i].Estimate = Estimate(c)
 		pairs[i].Imprecise = c.Imprecise
+		if settledExceptForCPUWait(ruleOf(p.Metric), from, to) {
+			pairs[i].Estimate = notRanked(pairs[i].Estimate)
+			pairs[i].Imprecise = false
+		}
 	}
 }
 

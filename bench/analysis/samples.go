@@ -70,10 +70,13 @@ func (l *lister) complete(s *result.Series) {
 		}
 	}
 
-	// A busy host makes a number that depends on its speed worse, and leaves any other alone.
+	// Waiting for a CPU widens a range. A busy host makes a number that depends on its speed worse, and leaves any
+	// other alone.
 	m := s.Definition()
 	s.Disturbed = s.Disturbed && m.Timed()
 	applyHost := func(x *result.Sample) {
+		x.Whole = downToCPUWait(x.Whole, x.WithoutCPUWait)
+		x.Undisturbed = downToCPUWait(x.Undisturbed, x.WithoutCPUWait)
 		x.Disturbed = m.Timed() && (x.Disturbed || s.Disturbed)
 		if x.Disturbed {
 			x.Undisturbed = x.Whole.OrBetter(m, result.ByBusyHost)

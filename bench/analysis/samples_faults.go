@@ -157,12 +157,14 @@ func (l *lister) statisticOfTrials(fault, quiet *result.FaultSummary, f metric.F
 // addRegionLoss lists the response times while a region was lost. They pool the operations of all trials.
 func (l *lister) addRegionLoss(fault *result.FaultSummary) {
 	for _, f := range slices.Concat(metric.Steady.Family("response"), metric.Steady.Family("write_response")) {
-		r, n := steadyMetricNamed(f.Name).read(fault.Under)
+		m := steadyMetricNamed(f.Name)
+		r, n := m.read(fault.Under)
 		if l.driverLimits(fault.Under.OfferedPerS) {
 			r = r.AtMost(result.ByClient)
 		}
 		s := l.series(f.Name, fault.Kind)
 		s.Summary = alone(r)
+		s.Summary.WithoutCPUWait = m.withoutCPUWait(fault.Under, fault.Under.WithoutCPUWait)
 		s.Disturbed = fault.Disturbed
 		s.Entry = result.Entry{Name: fault.Kind + " / " + f.CI, Unit: f.Unit, N: int64(n)}
 	}

@@ -27,6 +27,7 @@ func SteadyRuns(arm *result.Arm) []result.SteadyRun {
 			CommittedPerS:   s.CommittedPerS,
 			Stalls:          s.Stalls,
 			Disturbed:       s.Disturbed,
+			WithoutCPUWait:  s.WithoutCPUWait,
 			PeakMemoryBytes: s.PeakMemoryBytes,
 			DiskBytes:       s.DiskBytes,
 		}
@@ -202,6 +203,7 @@ func (p steadyPhase) metric(m steadyMetric) {
 			quiet, _ := m.read(stored)
 			samples[i].Undisturbed = p.ofRun(m, quiet, run)
 		}
+		samples[i].WithoutCPUWait = m.withoutCPUWait(run, run.WithoutCPUWait)
 
 		if m.statistic == "" {
 			n = run.ResponseUs.N
@@ -221,6 +223,7 @@ func (p steadyPhase) metric(m steadyMetric) {
 	if len(p.overloads) == 0 || !m.field.Unit.IsTime() { // overload counts failed operations at their timeout
 		s.Summary.Whole = p.bounded(m, whole, p.arm.Steady.Inflated)
 		s.Summary.Undisturbed = p.bounded(m, quiet, p.arm.Steady.Inflated)
+		s.Summary.WithoutCPUWait = m.withoutCPUWait(p.whole.Steady, p.whole.Steady.WithoutCPUWait)
 		if quiet.Known() && !whole.Known() { // an earlier release stored it only without the disturbed time
 			s.Summary.Whole = rangeOf(samples)
 		}
@@ -343,13 +346,16 @@ func (p steadyPhase) rates() {
 			}
 
 			for _, f := range metric.Steady.Family("response") {
+				m := p.withBounds(steadyMetricNamed(f.Name), step.RatePerS)
 				r := result.Unknown() // the step records unacknowledged operations at their timeout
 				if step.NotOK == 0 {
-					r = p.bounded(p.withBounds(steadyMetricNamed(f.Name), step.RatePerS), read(f, step), run.Inflated)
+					r = p.bounded(m, read(f, step), run.Inflated)
 				}
+				x := ofRun(i+1, r, run.Disturbed)
+				x.WithoutCPUWait = m.withoutCPUWait(step, step.WithoutCPUWait)
 
 				s := p.series(f.Name, AtRate(step.RatePerS))
-				s.Samples = append(s.Samples, ofRun(i+1, r, run.Disturbed))
+				s.Samples = append(s.Samples, x)
 				s.Compared = true
 				s.Disturbed = p.quiet.Steady.Disturbed
 				s.ToleratesLag = p.toleratesLag()

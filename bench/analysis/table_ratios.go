@@ -54,8 +54,12 @@ func ratios(r *result.Result, t *result.Table) []result.Ratio {
 		p.Estimate = Estimate(c)
 		p.Imprecise = c.Imprecise
 		p.Unranked = whyUnranked(r, p)
+		if p.Unranked == "" && LeftOpenByCPUWait(c, *p.from, *p.to) {
+			p.Unranked = CPUWaitReason
+			p.CPUWait = true
+		}
 		if p.Unranked != "" {
-			p.Estimate = result.Estimate{Ratio: p.Estimate.Ratio, Low: p.Low, High: p.High, Outcome: result.NotRanked}
+			p.Estimate = notRanked(p.Estimate)
 			p.Imprecise = false
 		}
 		all = append(all, p.Ratio)

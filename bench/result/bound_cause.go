@@ -7,6 +7,7 @@ type BoundCause string
 const (
 	ByBusyHost    BoundCause = "busy-host"
 	BySendLag     BoundCause = "send-lag"
+	ByCPUWait     BoundCause = "cpu-wait"
 	BySparseLoad  BoundCause = "sparse-load"
 	ByClient      BoundCause = "client"
 	ByOverload    BoundCause = "overload"
@@ -20,6 +21,15 @@ const (
 	ByFlatCurve   BoundCause = "flat-curve"
 )
 
+// or returns the cause to name if a number has both. The wait for a CPU yields to any other, because nearly every
+// latency in the network lab has a little of it.
+func (c BoundCause) or(other BoundCause) BoundCause {
+	if c == "" || (c == ByCPUWait && other != "") {
+		return other
+	}
+	return c
+}
+
 // Reason completes the sentence "The number is only a bound, because ...".
 func (c BoundCause) Reason() string {
 	switch c {
@@ -27,6 +37,8 @@ func (c BoundCause) Reason() string {
 		return "a host was busy or paused"
 	case BySendLag:
 		return "the load generator or the network lab was late"
+	case ByCPUWait:
+		return "it can include waits for the CPUs that the lab's nodes share"
 	case BySparseLoad:
 		return "the load is too sparse to resolve it"
 	case ByClient:

@@ -34,6 +34,7 @@ func (a *Arm) From(region string) Arm {
 		run := &from.SteadyRuns[i]
 		metric.CopyLatencies(run, latenciesOf(run.Regions, region))
 		run.Whole = run.Whole.from(region)
+		run.WithoutCPUWait = run.WithoutCPUWait.from(region)
 	}
 
 	from.Faults = slices.Clone(a.Faults)
@@ -65,6 +66,7 @@ func (s *Steady) from(region string) *Steady {
 	from := *s
 	metric.CopyLatencies(&from, latenciesOf(s.Regions, region))
 	from.Whole = s.Whole.from(region)
+	from.WithoutCPUWait = s.WithoutCPUWait.from(region)
 	return &from
 }
 

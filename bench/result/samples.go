@@ -43,7 +43,7 @@ func (r Reading) AtMost(cause BoundCause) Reading { return r.DownTo(0, cause) }
 func (r Reading) DownTo(low float64, cause BoundCause) Reading {
 	if low < r.Low {
 		r.Low = max(0, low)
-		r.Cause = cmp.Or(r.Cause, cause)
+		r.Cause = r.Cause.or(cause)
 	}
 	return r
 }
@@ -56,13 +56,23 @@ func (r Reading) OrBetter(m metric.Metric, cause BoundCause) Reading {
 	return r.AtMost(cause)
 }
 
-// Bound says on which side of the value the truth lies.
+// Waiting for a CPU is material for a latency if it can have added more than CPUWaitMinUs microseconds, and more than
+// the fraction CPUWaitShareMin.
+const (
+	CPUWaitMinUs    = 1200
+	CPUWaitShareMin = 0.03
+)
+
+// Bound says on which side of the value the truth lies. It ignores an immaterial wait for a CPU, which still counts in
+// ratios and gates.
 func (r Reading) Bound() Limit {
 	switch {
 	case !r.Known():
 		return Exact
 	case r.High > r.Value:
 		return AtLeast
+	case r.Cause == ByCPUWait && r.Value-r.Low <= max(CPUWaitMinUs, CPUWaitShareMin*r.Value):
+		return Exact
 	case r.Low < r.Value:
 		return AtMost
 	default:
@@ -77,6 +87,9 @@ type Sample struct {
 	Undisturbed Reading // without the time in which the host was busy
 	// Disturbed is set if too little of its time was undisturbed. Undisturbed is then the whole reading, as a bound.
 	Disturbed bool
+	// WithoutCPUWait is the minimum that a latency would have if no process had waited for a CPU, or 0 if that does not
+	// apply. The readings include it. A ratio keeps it even if it tolerates the run's send lag.
+	WithoutCPUWait float64
 }
 
 // Coverage says which thresholds apply to a series.
@@ -191,7 +204,7 @@ func (s *Series) runs(samples []Sample, of func(Sample) Reading) Runs {
 		case s.Unit == metric.Fraction:
 			r = Exactly(max(r.Value, ErrorRateMin))
 		case r.Cause == BySendLag && tolerated:
-			r = Exactly(r.Value)
+			r = Exactly(r.Value).DownTo(cmp.Or(x.WithoutCPUWait, r.Value), ByCPUWait)
 		case r.Cause == BySendLag && s.Point == "": // the pooled operations give a closer bound
 			r = Unknown()
 		}
@@ -235,7 +248,7 @@ func (r *Runs) summarize(readings []Reading) {
 		}
 		if x.Low < x.Value {
 			logSlack += math.Log(x.Value/x.Low) / float64(len(readings))
-			slackCause = x.Cause
+			slackCause = x.Cause.or(slackCause)
 		}
 	}
 

@@ -68,6 +68,9 @@ type Steady struct {
 	// Whole is set if the latencies above omit disturbed time. A gate passes only on it. For an earlier release, [Open]
 	// derives upper bounds for its response times from [Result.Intervals].
 	Whole *RunLatencies `json:"whole,omitempty"`
+	// WithoutCPUWait has lower bounds of the latencies, had no process waited for a CPU. It covers all of the time. It is
+	// set only in a network lab with a round trip above 2 ms, and not in results of earlier releases.
+	WithoutCPUWait *RunLatencies `json:"without_cpu_wait,omitempty"`
 	// PeakMemoryBytes and DiskBytes are the maxima over the nodes and runs; see NodeUsage.
 	PeakMemoryBytes float64 `json:"peak_memory_bytes,omitempty"`
 	DiskBytes       float64 `json:"disk_bytes,omitempty"`
@@ -86,6 +89,8 @@ type SteadyStep struct {
 	// ReadResponseUs and WriteResponseUs are as in Steady.
 	ReadResponseUs  Quantiles `json:"read_response_us,omitzero"`
 	WriteResponseUs Quantiles `json:"write_response_us,omitzero"`
+	// WithoutCPUWait is as in Steady.
+	WithoutCPUWait *RunLatencies `json:"without_cpu_wait,omitempty"`
 }
 
 // SteadyRun summarizes the steady phase of one run. Comparisons between arms treat each run as one sample.
@@ -107,6 +112,8 @@ type SteadyRun struct {
 	Disturbed      bool              `json:"disturbed,omitempty"`
 	// Whole is set if the latencies above omit disturbed time. Ratios between the arms of a result use it.
 	Whole *RunLatencies `json:"whole,omitempty"`
+	// WithoutCPUWait is as in Steady.
+	WithoutCPUWait *RunLatencies `json:"without_cpu_wait,omitempty"`
 	// CommittedPerS is as in Steady.
 	CommittedPerS float64 `json:"committed_per_s,omitempty"`
 	// PeakMemoryBytes and DiskBytes are the maxima over the nodes; see NodeUsage.

@@ -131,6 +131,8 @@ type Ratio struct {
 	// Unranked says why the ratio compares the conditions of the arms, such as their election timeouts. The outcome is
 	// then [NotRanked].
 	Unranked string `json:"unranked,omitempty"`
+	// CPUWait is set if that reason is the wait for a CPU, which concerns only this pair of arms.
+	CPUWait bool `json:"-"`
 }
 
 // NotRanked is the outcome of a ratio that must not rank its arms.

@@ -70,4 +70,9 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 	if p50 := arm.Steady.ResponseUs.P50; p50 == nil || *p50 < 8000 {
 		t.Errorf("got a p50 of %v us, want at least the RTT of 8000 us", p50)
 	}
+
+	low := arm.Steady.WithoutCPUWait
+	if low == nil || *low.ResponseUs.P50 < 8000 || *low.ResponseUs.Max >= *arm.Whole().Steady.ResponseUs.Max {
+		t.Errorf("got %+v without the waits for a CPU, want latencies from the RTT to below the measured ones", low)
+	}
 }

@@ -28,6 +28,24 @@ func wantGate(t *testing.T, c *versus.Comparison, metric string, want result.Gat
 	return strings.Join(lines, "\n")
 }
 
+func TestDifferenceWithinTheCPUWaitIsNotRanked(t *testing.T) {
+	gen := newResultGenerator(t)
+	for slowdown, want := range map[float64]stats.Outcome{2: result.NotRanked, 8: stats.Worse} {
+		fresh := gen.result(2, 8, slowdown)
+		for _, arm := range fresh.Summary.Arms {
+			for i := range arm.SteadyRuns {
+				run := &arm.SteadyRuns[i]
+				run.WithoutCPUWait = &result.RunLatencies{ResponseUs: result.Quantiles{P99: new(*run.ResponseUs.P99 / 3)}}
+			}
+		}
+
+		c := compare(t, versus.Options{}, gen.result(1, 8, 1), fresh)
+		if got := findRow(t, c, fresh.Summary.Arms[0].Name, "response.p99").Outcome; got != want {
+			t.Errorf("%v times as slow: got the outcome %s, want %s", slowdown, got, want)
+		}
+	}
+}
+
 func TestLimitPassesOnAllOfTheTimeAndFailsOnTheUndisturbedTime(t *testing.T) {
 	gen := newResultGenerator(t)
 	for name, c := range map[string]struct {

@@ -167,5 +167,8 @@ func (c *Comparison) decideBetweenResults(r *Row, from, to result.Value) {
 		r.Outcome = gross
 		r.MoreRuns = 0
 		r.byFactor = true
+	case analysis.LeftOpenByCPUWait(r.Comparison, from, to):
+		r.Comparison = stats.Comparison{Ratio: r.Ratio, Low: r.Low, High: r.High, Outcome: result.NotRanked}
+		r.unranked = analysis.CPUWaitReason
 	}
 }

@@ -17,6 +17,9 @@ type Period struct {
 	All      loadgen.Totals
 	Regions  []RegionTotals `json:",omitempty"` // All by the region of the clients
 	Findings []result.Finding
+	// WithoutCPUWait and RegionsWithoutCPUWait are nil unless [Period.BoundCPUWait] has set them.
+	WithoutCPUWait        *loadgen.Totals `json:",omitempty"`
+	RegionsWithoutCPUWait []RegionTotals  `json:",omitempty"`
 
 	// The remaining fields are set only for a steady phase.
 	Run         *result.SteadyRun

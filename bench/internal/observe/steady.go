@@ -32,6 +32,8 @@ type Steady struct {
 	stallMin     time.Duration // the highest limit of the runs
 
 	regions, undisturbedRegions []RegionTotals // of all periods
+
+	withoutCPUWait *result.RunLatencies
 }
 
 // Pool returns the sum of the periods. A change to its Runs does not affect them.
@@ -61,6 +63,7 @@ func Pool(periods ...Period) *Steady {
 	}
 
 	s.tooDisturbed = TooDisturbed(periods)
+	s.withoutCPUWait = withoutCPUWait(periods)
 	return s
 }
 
@@ -124,7 +127,7 @@ func (s *Steady) Summary() (*result.Steady, []result.Finding) {
 	sums.StallUs = float64(s.stallMin.Microseconds())
 
 	if s.Quotable() != s.Histograms {
-		sums.Whole = s.wholeLatencies()
+		sums.Whole = pooledLatencies(s.Histograms, s.regions, s.wholeRuns())
 	}
 	if s.disturbed > 0 && sums.Failed+sums.Unknown+sums.Shed > 0 {
 		kept := s.undisturbed.Stats()
@@ -143,18 +146,18 @@ func (s *Steady) wholeRuns() []result.SteadyRun {
 	return (&result.Arm{SteadyRuns: s.Runs}).Whole().SteadyRuns
 }
 
-// wholeLatencies returns the latencies of all operations of all runs.
-func (s *Steady) wholeLatencies() *result.RunLatencies {
-	all := s.Histograms.Stats()
-	whole := &result.RunLatencies{
+// pooledLatencies returns the latencies of several runs, whose operations h and regions hold.
+func pooledLatencies(h *loadgen.Histograms, regions []RegionTotals, runs []result.SteadyRun) *result.RunLatencies {
+	all := h.Stats()
+	pooled := &result.RunLatencies{
 		ResponseUs:      result.Quantiles(all.ResponseUs),
 		ReadResponseUs:  result.Quantiles(all.ReadResponseUs),
 		WriteResponseUs: result.Quantiles(all.WriteResponseUs),
 		ServiceUs:       result.Quantiles(all.ServiceUs),
-		Regions:         poolRegions(s.regions),
+		Regions:         poolRegions(regions),
 	}
-	averageScalarLatencies(whole, s.wholeRuns())
-	return whole
+	averageScalarLatencies(pooled, runs)
+	return pooled
 }
 
 // averageScalarLatencies stores the mean of each scalar latency over the runs in *record.
@@ -203,6 +206,7 @@ func (s *Steady) Sums() *result.Steady {
 		Unknown:         all.Unknown,
 		Shed:            all.Shed,
 		Held:            all.Held,
+		WithoutCPUWait:  s.withoutCPUWait,
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 )
 
 // judgeLateness checks what the lab's late packets can have changed in the steady phase. As with send lag, a material
-// change of the median makes the run invalid, and one of the tail makes the tail an upper bound. A p99 lateness of at
-// most [finding.LagMinUs] needs no such check.
+// change of the tail makes the tail an upper bound. One of the median does the same if the run bounds its waits for a
+// CPU, and otherwise makes the run invalid. A p99 lateness of at most [finding.LagMinUs] needs no such check.
 func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs float64) {
 	p99 := late(.99)
 	if p99 <= finding.LagMinUs {
@@ -53,7 +53,7 @@ func (r *Run) judgeLateness(late func(quantile float64) (us float64), rttUs floa
 		switch {
 		case !material:
 			continue
-		case q == .5:
+		case q == .5 && r.cpuWait == nil:
 			invalid(fmt.Sprintf("they can explain %.1f ms of the median response time of %.1f ms", added/1000, response/1000))
 		default:
 			m.inflated = append(m.inflated, result.NewFinding(finding.WireInflated, r.Number, finding.Values{

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/cpuwait"
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
@@ -30,6 +31,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 		late      time.Duration
 		spread    time.Duration // the width of a uniform distribution that is added to the latency
 		rttUs     float64       // the configured round trip, if it is not 10 ms
+		cpuWait   *cpuwait.Meter
 		want      result.FindingCode
 		inflated  string
 	}{
@@ -38,6 +40,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 		{name: "small compared with every quantile", tail: 0, lateShare: .02, late: 3 * ms},
 		{name: "visible in the tail", tail: 11 * ms, lateShare: .015, late: 5 * ms, inflated: "p99"},
 		{name: "visible in the median", tail: 11 * ms, lateShare: .4, late: 3 * ms, want: finding.WireLate},
+		{name: "with CPU waits", tail: 11 * ms, lateShare: .4, late: 3 * ms, cpuWait: &cpuwait.Meter{}, inflated: "p50"},
 		{name: "every packet, behind a long queue", tail: 0, lateShare: 1, late: 2 * ms, want: finding.WireLate},
 		{name: "on a slower link", tail: 11 * ms, lateShare: .4, late: 3 * ms, rttUs: 150e3, want: finding.WireLate},
 		{name: "with the client's two packets", tail: 11 * ms, lateShare: .18, late: 3 * ms, want: finding.WireLate},
@@ -48,7 +51,7 @@ func TestLatenessIsJudgedByItsEffect(t *testing.T) {
 	} {
 		random := rand.New(rand.NewPCG(1, 2))
 		var packets, punctual []float64
-		r := &Run{Scenario: scenario.Default(), Number: 1}
+		r := &Run{Scenario: scenario.Default(), Number: 1, cpuWait: c.cpuWait}
 		m := r.observing()
 		m.SteadyTo = 10_000 * ms
 		m.Ops = observe.OpsOf(benchtest.Ops(0, m.SteadyTo, func(e *loadgen.Entry) {

@@ -33,6 +33,7 @@ type Measurement struct {
 	From, To             time.Duration
 	SteadyFrom, SteadyTo time.Duration // zero without a steady phase
 	Ops                  observe.Ops   // without the preload; nil if no load has ended
+	withoutCPUWait       observe.Ops   // Ops, each shortened by its wait for a CPU; nil unless that was watched
 	Events               []observe.Event
 	Actions              []observe.Action
 	phases               observe.PhaseLog
@@ -92,6 +93,9 @@ func (r *Run) finish() *Measurement {
 	r.finished = true
 	m := r.snapshot()
 	m.checks = r.checker.Outcome()
+	if r.cpuWait != nil {
+		m.withoutCPUWait = m.Ops.Shortened(r.cpuWait.Added)
+	}
 	r.telemetry = nil // the nodes' journals are large, and a run in slices keeps only their digest
 
 	if l := r.sliced; l != nil {
@@ -139,6 +143,14 @@ func (m *Measurement) eventOnHost(i int) time.Duration {
 		return m.sliced.events[i].At
 	}
 	return m.Events[i].At
+}
+
+// Period returns the record and the statistics of the operations that were scheduled in [from, to).
+func (m *Measurement) Period(from, to time.Duration) (observe.Period, loadgen.Stats) {
+	period, stats := observe.PeriodOf(m.Ops, from, to)
+	period.Regions = m.ClientRegions().Totals(m.Ops, from, to)
+	period.BoundCPUWait(m.Ops, m.withoutCPUWait, m.ClientRegions(), from, to)
+	return period, stats
 }
 
 // steadyPhase returns the steady phase on the run's clock.

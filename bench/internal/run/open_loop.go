@@ -16,6 +16,8 @@ import (
 // UnderLoad applies one continuous load during the warm-up, the steady phase and the given callback, which runs last.
 // It returns when all operations have completed.
 func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) error {
+	r.cpuWait = r.Cluster.CPUWaitMeter()
+	defer r.cpuWait.Close()
 	if r.participant != nil { // the scenario has nothing but a steady phase
 		return r.inSlices(ctx)
 	}
@@ -29,6 +31,7 @@ func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) e
 	ended := make(chan error, 1)
 	go func() { ended <- r.generator.Run(load) }()
 	loaded, err := r.awaitPreload(ctx, ended)
+	defer r.cpuWait.Watch()()
 	r.Progress.Load(r.generator.Counters)
 	stopLive := r.dashboard.Measure()
 	if loaded && err == nil {

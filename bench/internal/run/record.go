@@ -93,6 +93,7 @@ func (a *record) take(m *Measurement, p Procedure) observe.Labels {
 // recordSteady adds the steady phase, from which Summarise takes the arm's latencies.
 func (a *record) recordSteady(m *Measurement) {
 	period := m.steadyPhase().Record(m.Number, m.Host)
+	period.BoundCPUWait(m.Ops, m.withoutCPUWait, m.ClientRegions(), m.SteadyFrom, m.SteadyTo)
 	period.Amend(m.committedPerS, m.inflated)
 	a.Steady = append(a.Steady, period)
 	a.Disturbed = observe.TooDisturbed(a.Steady)

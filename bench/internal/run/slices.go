@@ -143,6 +143,7 @@ func (l *slicedLoad) turn(ctx context.Context, lead, length time.Duration) (time
 // continues and counts, as it would in a whole run.
 func (l *slicedLoad) slice(ctx context.Context, lead, length time.Duration) (time.Duration, error) {
 	l.Progress.Phase("slices", 0, 0)
+	defer l.cpuWait.Watch()()
 	began := l.Clock.Now()
 	l.resume()
 	if err := await.Pause(ctx, lead+length); err != nil {

@@ -39,7 +39,7 @@ func (m *Measurement) steps() []scenario.Span {
 func (m *Measurement) pooledSteps(number int, spans []scenario.Span) result.SteadyStep {
 	periods := make([]observe.Period, len(spans))
 	for i, span := range spans {
-		periods[i], _ = observe.PeriodOf(m.Ops, m.window.From+span.From, m.window.From+span.To)
+		periods[i], _ = m.Period(m.window.From+span.From, m.window.From+span.To)
 	}
 
 	sums := observe.Pool(periods...).Sums()
@@ -53,5 +53,6 @@ func (m *Measurement) pooledSteps(number int, spans []scenario.Span) result.Stea
 		NotOK:           sums.Failed + sums.Unknown + sums.Shed,
 		ReadResponseUs:  sums.ReadResponseUs,
 		WriteResponseUs: sums.WriteResponseUs,
+		WithoutCPUWait:  sums.WithoutCPUWait,
 	}
 }

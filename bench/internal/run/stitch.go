@@ -51,6 +51,9 @@ func (m Measurement) stitched(t turnTimes) Measurement {
 	}
 
 	out.Ops = kept.Ops(m.Ops)
+	if m.withoutCPUWait != nil {
+		out.withoutCPUWait = kept.Ops(m.withoutCPUWait)
+	}
 	out.To = kept.At(m.To)
 	for e := range out.Ops.All() {
 		out.To = max(out.To, e.Done)

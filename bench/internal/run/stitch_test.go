@@ -80,6 +80,23 @@ func TestStitchedSteadyPhaseHasTheOperationsOfTheSlices(t *testing.T) {
 	}
 }
 
+// The waits for a CPU use the host's clock, so they must be subtracted before the stitching.
+func TestStitchedPeriodHasTheCPUWaitsOfItsSlices(t *testing.T) {
+	m, times := slicedMeasurement()
+	m.withoutCPUWait = m.Ops.Shortened(func(from, _ time.Duration) time.Duration {
+		if from >= times.slices[1].From {
+			return 300 * time.Microsecond
+		}
+		return 0
+	})
+
+	got := m.stitched(times)
+	period, _ := got.Period(got.SteadyFrom, got.SteadyTo)
+	if us := *observe.Pool(period).Sums().WithoutCPUWait.ResponseUs.Max; us < 1690 || us > 1710 {
+		t.Errorf("got a maximum of %v µs, want 1,999 µs less the wait", us)
+	}
+}
+
 func TestStitchingMovesEventsAndPhases(t *testing.T) {
 	m, times := slicedMeasurement()
 	got := m.stitched(times)

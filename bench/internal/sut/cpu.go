@@ -3,8 +3,10 @@ package sut
 import (
 	"context"
 	"net/http"
+	"os"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/host/cpuwait"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/system/testbed"
 	"github.com/raftmark/raftmark/bench/system/turns"
@@ -67,6 +69,33 @@ func (c *Cluster) NodesCPU(ctx context.Context) (sum time.Duration) {
 }
 
 func (c *Cluster) noteCPU(p testbed.Process, used time.Duration) { c.cpu[p] = max(c.cpu[p], used) }
+
+// distanceMin is the round trip above which a network lab stands for separate hosts. With shorter links, the CPUs set
+// the latency, as they do without a lab.
+const distanceMin = 2 * time.Millisecond
+
+// CPUWaitMeter returns a meter for the nodes, the relay and the load generator. It returns nil unless they run in a
+// network lab with distances.
+func (c *Cluster) CPUWaitMeter() *cpuwait.Meter {
+	l := c.lab()
+	if l == nil {
+		return nil
+	}
+	if _, _, slowest := scenario.SlowestLink(c.scenario); max(slowest, scenario.WriteTrip(c.scenario, 1)) <= distanceMin {
+		return nil
+	}
+
+	return cpuwait.New(c.clock, "/proc", func() []int {
+		pids, _ := c.pids() // a node that is down has none
+		if service, ok := c.system.(*testbed.Cluster); ok {
+			pids, _ = service.PIDs()
+		}
+		if len(pids) == 0 { // the relay and the generator alone say too little
+			return nil
+		}
+		return append(pids, l.Wire.PID(), os.Getpid())
+	})
+}
 
 // pids returns the processes of the nodes, if this host's kernel reports their CPU time.
 func (c *Cluster) pids() (pids []int, err error) {

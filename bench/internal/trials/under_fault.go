@@ -29,8 +29,7 @@ func (r *trials) recordUnder(m *run.Measurement, a *experiment.Arm, t *trialReco
 		return
 	}
 
-	period, stats := observe.PeriodOf(m.Ops, from, t.heal)
-	period.Regions = m.ClientRegions().Totals(m.Ops, from, t.heal)
+	period, stats := m.Period(from, t.heal)
 	period.Findings = observe.During(stats, m.Host)
 	a.Findings = append(a.Findings, t.locate(r.Number, period.Findings)...)
 

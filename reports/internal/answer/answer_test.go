@@ -23,6 +23,17 @@ func slowed(name string, factor float64) func(*result.Arm) {
 	}
 }
 
+// waitedForCPU doubles the latencies of QUIC, all of which can be its wait for a CPU.
+func waitedForCPU(a *result.Arm) {
+	slowed("transport=quic", 2)(a)
+	for i := range a.SteadyRuns {
+		if run := &a.SteadyRuns[i]; a.Name == "transport=quic" {
+			low := result.Quantiles{N: run.ResponseUs.N, P50: new(*run.ResponseUs.P50 / 3), P99: new(*run.ResponseUs.P99 / 3)}
+			run.WithoutCPUWait = &result.RunLatencies{ResponseUs: low}
+		}
+	}
+}
+
 // fastButLate triples the median latency of the closed loop with the higher throughput.
 func fastButLate(a *result.Arm) {
 	for _, run := range a.ClosedRuns {
@@ -60,6 +71,9 @@ func TestTitles(t *testing.T) {
 		"difference": {
 			openLoop(slowed("transport=quic", 2), transports),
 			"With a 10 ms round trip, TCP beats QUIC, whose p50 latency is ",
+		},
+		"CPU wait": {
+			openLoop(waitedForCPU, transports), "not ranked by p50 latency, because waiting for the lab's CPUs can",
 		},
 		"equal":   {openLoop(nil, transports), "TCP and QUIC are equal within 10% in p50 latency"},
 		"one run": {reporttest.Matrix{Axes: []string{transports}, Runs: 1}, "more runs are needed to compare the"},

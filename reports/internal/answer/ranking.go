@@ -93,6 +93,14 @@ func (r ranking) rivals(outcome stats.Outcome) (arms []string) {
 	return arms
 }
 
+// leftOpenByCPUWait returns the arms whose difference from the best one may be only their waits for a CPU.
+func (r ranking) leftOpenByCPUWait() []string {
+	return slices.DeleteFunc(r.rivals(result.NotRanked), func(arm string) bool {
+		ratio, _ := r.ratio(arm)
+		return !ratio.CPUWait
+	})
+}
+
 func (r ranking) differs() bool { return len(r.rivals(stats.Worse)) > 0 }
 
 // loser returns the worse arm that a sentence compares with the best one. That is the nearest of those that differ in
@@ -127,6 +135,9 @@ func (r ranking) form() stats.Outcome {
 			return outcome
 		}
 	}
+	if len(r.leftOpenByCPUWait()) > 0 {
+		return result.NotRanked
+	}
 	return ""
 }
 
@@ -154,6 +165,12 @@ func (r ranking) sentences() (all []string) {
 			100*stats.DefaultMargin, name, r.qualifier(r.withBest(equal)...)))
 	}
 
+	if waited := r.leftOpenByCPUWait(); len(waited) > 0 {
+		given, labels := naming(r.s, r.withBest(waited))
+		all = append(all, fmt.Sprintf("%s%s are not ranked by %s, because %s", given, listed(labels), name,
+			analysis.CPUWaitReason))
+	}
+
 	if len(all) == 0 {
 		all = append(all, r.notComparable(r.withBest(r.arms[1:])))
 	}
@@ -171,6 +188,9 @@ func (r ranking) brief() string {
 	if open := r.rivals(stats.Inconclusive); len(open) > 0 && !r.onlyBounds(open) {
 		given, _ := naming(r.s, r.withBest(open))
 		return fmt.Sprintf("%smore %ss are needed to compare the %s", given, sampleNoun(r.key), r.label)
+	}
+	if r.form() == result.NotRanked {
+		return fmt.Sprintf("the %s is not ranked, because %s", r.label, analysis.CPUWaitReason)
 	}
 	return ""
 }

@@ -65,8 +65,8 @@ func (a *Answer) addArms(s *model.Study, groups [][]string, d direction) {
 	a.Arms = t
 }
 
-// Unranked returns the reasons why a metric does not rank some pairs of arms.
-func Unranked(s *model.Study, key analysis.Key) []string {
+// unranked returns the reasons why a metric does not rank some pairs of arms.
+func unranked(s *model.Study, key analysis.Key) []string {
 	return format.DistinctOf(s.Results.Ratios, func(r result.Ratio) string {
 		if r.Metric != key.Name || r.At != key.At {
 			return ""
@@ -81,7 +81,7 @@ func unrankedNotes(s *model.Study, metrics []analysis.Key, labels []string) (tex
 	var reasons []string
 	concerned := map[string][]string{}
 	for i, key := range metrics {
-		for _, reason := range Unranked(s, key) {
+		for _, reason := range unranked(s, key) {
 			reasons = append(reasons, reason)
 			concerned[reason] = append(concerned[reason], labels[i])
 		}

@@ -18,6 +18,7 @@ func TestFirstArmStaysUnlessAnotherIsConfirmedBetter(t *testing.T) {
 	}{
 		{"stack", ok, ok, stats.Equivalent, stats.Inconclusive, "stack=a"},
 		{"stack", ok, ok, stats.Equivalent, stats.Better, "stack=b"},
+		{"stack", ok, ok, result.NotRanked, result.NotRanked, "stack=a"},
 		{"stack", ok, ok, stats.Worse, stats.Better, "stack=a"},
 		{"stack", ok, overloaded, stats.Better, stats.Better, "stack=a"},
 		{"stack", overloaded, ok, stats.Inconclusive, stats.Inconclusive, "stack=b"},

@@ -169,6 +169,22 @@ func TestDeploymentOnABusyHostSaysSo(t *testing.T) {
 		"on a busy host, which reversed the order")
 }
 
+// The waits cover the difference between central and west, but not that between east and central.
+func TestDeploymentMarksItsCPUWaitsAndRanksBeyondThem(t *testing.T) {
+	t.Parallel()
+	d := deployment{nodes: [3][]uint64{{1}, {2}, {3}}, edit: func(a *result.Arm) {
+		for i := range a.SteadyRuns {
+			run := &a.SteadyRuns[i]
+			run.WithoutCPUWait = &result.RunLatencies{ResponseUs: result.Quantiles{P50: new(0.6 * *run.ResponseUs.P50)}}
+		}
+	}}
+
+	r := reporttest.Render(t, reporttest.Write(t, d.write))
+	reporttest.Contains(t, r.Document.Title, "the p50 latency is ≤ 10.0 ms")
+	reporttest.Contains(t, strings.Join(strings.Fields(r.Compact), " "), "≤ 30.0 ms", result.ByCPUWait.Reason())
+	reporttest.Contains(t, r.Headline, "in east beats leader in central")
+}
+
 func TestDeploymentRanksTheLeadersAsItsPartDoes(t *testing.T) {
 	t.Parallel()
 	d := deployment{nodes: [3][]uint64{{1}, {2}, {3}}, edit: func(a *result.Arm) {

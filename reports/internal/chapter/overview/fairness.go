@@ -5,18 +5,24 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
-	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/transport/transportkind"
 )
 
-// ranking returns the metrics that may rank all arms of the part, and the reasons why the others may not.
+// ranking returns the metrics that may rank the arms of the part, and the reasons why the others may not. The wait for
+// a CPU excludes no metric, because it leaves the larger differences ranked.
 func (p Part) ranking(metrics []analysis.Key) (ranked []analysis.Key, reasons []string) {
 	for _, key := range metrics {
-		own := answer.Unranked(p.Study, key)
+		own := format.DistinctOf(p.Results.Ratios, func(r result.Ratio) string {
+			if r.CPUWait || r.Metric != key.Name || r.At != key.At {
+				return ""
+			}
+			return r.Unranked
+		})
 		if len(own) == 0 {
 			ranked = append(ranked, key)
 		}
