@@ -11,6 +11,9 @@ func (a Arm) String() string { return readable.Text(a) }
 func (r SteadyRun) String() string { return readable.Text(r) }
 
 // String implements fmt.Stringer.
+func (s SteadyStep) String() string { return readable.Text(s) }
+
+// String implements fmt.Stringer.
 func (p ClosedPoint) String() string { return readable.Text(p) }
 
 // String implements fmt.Stringer.
