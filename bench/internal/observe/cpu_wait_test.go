@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -41,7 +42,8 @@ func TestLatenciesWithoutCPUWait(t *testing.T) {
 	} {
 		ops := burstyOps()
 		p := SteadyPhase{Ops: ops, To: time.Second}.Record(1, nil)
-		p.BoundCPUWait(ops, ops.Shortened(func(_, _ time.Duration) time.Duration { return c.added }), 0, time.Second)
+		shortened := ops.Shortened(func(_, _ time.Duration) time.Duration { return c.added })
+		p.BoundCPUWait(ops, shortened, nil, 0, time.Second)
 
 		near := func(us, ms float64) bool { return math.Abs(us/1000/ms-1) < 0.01 }
 		pooled := Pool(p, p).Sums().WithoutCPUWait
@@ -62,9 +64,43 @@ func TestPeriodsWithoutBoundsPoolToNone(t *testing.T) {
 	ops := burstyOps()
 	plain, _ := PeriodOf(ops, 0, time.Second)
 	bounded := plain
-	plain.BoundCPUWait(ops, nil, 0, time.Second)
-	bounded.BoundCPUWait(ops, ops, 0, time.Second)
+	plain.BoundCPUWait(ops, nil, nil, 0, time.Second)
+	bounded.BoundCPUWait(ops, ops, nil, 0, time.Second)
 	if got := Pool(bounded, plain).Sums().WithoutCPUWait; got != nil {
 		t.Errorf("got %+v, want no bounds", got)
+	}
+}
+
+func TestEachRegionHasItsOwnLatenciesWithoutCPUWait(t *testing.T) {
+	fastest := []time.Duration{10 * time.Millisecond, 80 * time.Millisecond}
+	var entries []loadgen.Entry
+	for i := range 1000 {
+		at := time.Duration(i) * time.Millisecond
+		e := loadgen.Entry{Intended: at, Sent: at, Done: at + fastest[0], Kind: loadgen.Set, Outcome: loadgen.OK}
+		if i%2 == 1 {
+			e.Origin = 1
+			e.Done = at + fastest[1]
+		}
+		if i >= 2 {
+			e.Done += 5 * time.Millisecond
+		}
+		entries = append(entries, e)
+	}
+
+	ops := OpsOf(entries)
+	regions := ClientRegions{{Name: "near", Share: .5}, {Name: "far", Share: .5}}
+	p := SteadyPhase{Ops: ops, To: time.Second, Regions: regions}.Record(1, nil)
+	shortened := ops.Shortened(func(_, _ time.Duration) time.Duration { return time.Hour })
+	p.BoundCPUWait(ops, shortened, regions, 0, time.Second)
+
+	arm := result.Arm{Steady: Pool(p).Sums(), SteadyRuns: []result.SteadyRun{*p.Run}}
+	for i, region := range regions {
+		own := arm.From(region.Name)
+		for _, bounds := range []*result.RunLatencies{own.Steady.WithoutCPUWait, own.SteadyRuns[0].WithoutCPUWait} {
+			want := float64(fastest[i].Microseconds())
+			if got := *bounds.WriteResponseUs.P50; math.Abs(got/want-1) > 0.01 {
+				t.Errorf("%s: got a p50 of %v µs, want the region's fastest write, %v µs", region.Name, got, want)
+			}
+		}
 	}
 }
