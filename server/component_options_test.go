@@ -23,7 +23,7 @@ func TestSettingsReachTheirParts(t *testing.T) {
 		ClientTLS ClientCertFile ClientKeyFile PasswordFile PasswordEnv
 		AdminTLS AdminCertFile AdminKeyFile AdminTokenFile AdminTokenEnv
 		Transport TLSDir LogStorage Sync Machine Reads Lease Heartbeat ElectionMin ElectionMax
-		DiskReserve WALPrimeBytes StateCacheBytes BlockCacheBytes EnableFaults OwnsProcess`)
+		DiskReserve WALPrimeBytes StateCacheBytes BlockCacheBytes EnableFaults OwnsProcess PeersAreLocal`)
 	checkSettingsReach(t, &c, usedByNode, func() []any { return append(replicaOptions(), c.transportOptions()) })
 	checkSettingsReach(t, &c.Tuning, nil, func() []any { return []any{c.transportOptions()} })
 	checkSettingsReach(t, &c.Raft, []string{"AwaitLeaderSync"}, replicaOptions)

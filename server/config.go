@@ -248,6 +248,9 @@ type Config struct {
 	// OwnsProcess is set if the process runs only this node, as in raftmark node. If the host has no more CPUs than there
 	// are nodes on loopback addresses, the node then sets GOMAXPROCS to 1, except during background work.
 	OwnsProcess bool `yaml:"-" json:"-"`
+	// PeersAreLocal is set if all Peers run on this host whatever their addresses, as in the network lab. For GOMAXPROCS,
+	// they then count like nodes on loopback addresses.
+	PeersAreLocal bool `yaml:"-" json:"-"`
 	// Logger receives lifecycle events; nil discards them. A bounded queue keeps a slow Logger from blocking the node.
 	// The package does not change signal handling. If Logger writes to standard output or error, catch SIGPIPE with
 	// signal.Notify. Otherwise Go terminates the process at the first line after the reader of that pipe has exited.

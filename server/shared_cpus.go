@@ -17,15 +17,26 @@ func (c *Config) shareCPUs() {
 	if !c.OwnsProcess {
 		return
 	}
-	local := 0
+
+	loopback := 0
 	for _, p := range c.Peers {
 		if host, _, _ := net.SplitHostPort(p.Peer); host == "localhost" || net.ParseIP(host).IsLoopback() {
-			local++
+			loopback++
 		}
 	}
-	c.procs = procs.New(local)
-	if c.procs.Shared() {
-		c.Raft.HoldMax = cmp.Or(c.Raft.HoldMax, sharedHoldMax)
-		c.Logger.Info("sharing CPUs: GOMAXPROCS is 1 except during background work", "local_nodes", local)
+	local := loopback
+	if c.PeersAreLocal {
+		local = len(c.Peers)
 	}
+
+	c.procs = procs.New(local)
+	if !c.procs.Shared() {
+		return
+	}
+
+	// On an emulated network, holding requests would add up to one round trip that real hosts would not wait for.
+	if local == loopback {
+		c.Raft.HoldMax = cmp.Or(c.Raft.HoldMax, sharedHoldMax)
+	}
+	c.Logger.Info("sharing CPUs: GOMAXPROCS is 1 except during background work", "local_nodes", local)
 }

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"testing"
 
@@ -52,6 +53,11 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 	}
 	if len(arm.Network) != 1 {
 		t.Fatalf("got %d network measurements, want 1 for the single run\n%s", len(arm.Network), output)
+	}
+
+	sharesCPUs := os.Getenv("GOMAXPROCS") == "" && runtime.GOMAXPROCS(0) <= 3
+	if s := arm.NodeSettings; sharesCPUs && (len(s) == 0 || s[0].Runtime["GOMAXPROCS"] != "1") {
+		t.Errorf("got the node settings %v, want GOMAXPROCS 1 for three nodes on at most three CPUs", s)
 	}
 
 	placed := slices.ContainsFunc(r.Events, func(e result.Event) bool {

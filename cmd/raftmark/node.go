@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftmark/raftmark/bench/host/netlab"
 	"github.com/raftmark/raftmark/cmd/loadcommand"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
@@ -184,6 +185,7 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 	direct := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: level}))
 	c.Logger = logqueue.Wrap(direct)
 	c.OwnsProcess = true
+	c.PeersAreLocal = netlab.Inside()
 	fitMemoryLimit(c, "/")
 
 	ctx := cmd.Context()
