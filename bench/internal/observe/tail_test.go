@@ -61,7 +61,7 @@ func TestEveryScalarLatencyIsMeasuredAndAveraged(t *testing.T) {
 			t.Errorf("%s: got %v and %v µs, want a measurement per run", f.Name, first, second)
 		}
 
-		for _, record := range []any{summary, pooledLatencies(s.Histograms, s.wholeRuns())} {
+		for _, record := range []any{summary, pooledLatencies(s.Histograms, nil, s.wholeRuns())} {
 			if got, _ := f.Value(record); math.Abs(got-(first+second)/2) > 0.01 {
 				t.Errorf("%s in %T: got %v µs, want the mean of %v and %v", f.Name, record, got, first, second)
 			}
