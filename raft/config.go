@@ -29,6 +29,9 @@ type Config struct {
 	// HeartbeatTicks is the heartbeat interval, which must be below ElectionTicksMin. Default a third of ElectionTicksMin.
 	// A lower value detects lost messages sooner and sends more messages.
 	HeartbeatTicks int
+	// TickNanos is the length of a tick on the clock of [Core.SetClock]. With it, a leader notices that its process was
+	// paused; see [Core.InDoubt]. Package replica sets it. Default 0: pauses go unnoticed.
+	TickNanos int64
 	// NoPreVote disables pre-vote (thesis §9.6), so a partitioned server disrupts the cluster when it reconnects. The
 	// disruption may last indefinitely if that server was demoted to a learner during the partition and its election
 	// timeout is much shorter than that of the other servers.
@@ -156,6 +159,7 @@ func (c Config) Validate() error {
 		}
 	}
 
+	fault(c.TickNanos >= 0, "TickNanos: %d; want at least 0", c.TickNanos)
 	fault(c.LeaseNanos >= 0, "LeaseNanos: %d; want at least 0", c.LeaseNanos)
 	fault(c.QuietTicks >= 0, "QuietTicks: %d; want at least 0", c.QuietTicks)
 	fault(c.LeaseNanos == 0 || !c.NoCheckQuorum, "LeaseNanos: %d with NoCheckQuorum; leases require check-quorum",

@@ -71,6 +71,7 @@ type Core struct {
 	disconnect disconnect
 	silences   silences
 	lag        lag
+	pause      pause
 	abstains   bool // see Abstain
 
 	transfer transfer
@@ -186,9 +187,13 @@ func (c *Core) Tick() {
 	c.checkInvariants()
 }
 
-// SetClock sets the current time of a monotonic clock, in nanoseconds from any origin. Only leases use this clock. The
-// driver must read the clock after the client requests have arrived and before calling ReadIndex for them.
-func (c *Core) SetClock(nanos int64) { c.clock = max(c.clock, nanos) }
+// SetClock sets the current time of a monotonic clock, in nanoseconds from any origin. Leases use this clock, and a
+// leader notices its own pauses by it. The driver must read the clock after the client requests have arrived and before
+// calling ReadIndex or Propose for them.
+func (c *Core) SetClock(nanos int64) {
+	c.clock = max(c.clock, nanos)
+	c.noticePause()
+}
 
 // tickLeader runs the leader's timers.
 func (c *Core) tickLeader() {
@@ -237,10 +242,11 @@ func (c *Core) Abstain(abstains bool) {
 }
 
 // Propose appends commands to the leader's log (§5.3) and returns the number n that it accepted. The first n commands
-// are appended in order. Propose accepts none if this server is not the leader or is transferring leadership, and stops
-// at the limit on uncommitted entries. It reads only the Data field, and takes ownership of the entries and their data.
+// are appended in order. Propose accepts none if this server is not the leader, is transferring leadership or is
+// [Core.InDoubt], and stops at the limit on uncommitted entries. It reads only the Data field, and takes ownership of
+// the entries and their data.
 func (c *Core) Propose(entries []Entry) (n int) {
-	if c.role != Leader || c.transfer.active() {
+	if c.role != Leader || c.transfer.active() || c.InDoubt() {
 		return 0
 	}
 

@@ -30,6 +30,7 @@
 //	order.go                order of servers that time out together
 //	disconnect.go           early pre-vote after a broken connection to the leader
 //	silence.go              adaptive election timeout
+//	pause.go                a leader's doubt after its own pause
 //	recovery.go             recovery after losing the end of the log
 //	ready.go                pending work for the driver
 //	tail.go disk.go         the in-memory end of the log, and its durability

@@ -34,6 +34,7 @@ func (c *Core) enterRole(role Role, leader NodeID) {
 	c.leader = leader
 	c.verified = 0
 	c.lag = lag{}
+	c.pause = pause{}
 	c.recovery.seq = 0
 	c.transfer = transfer{}
 	c.order.enter(role, leader)

@@ -17,8 +17,9 @@ var (
 var (
 	// ErrNotLeader means that this server is not the leader.
 	ErrNotLeader = errors.New("not the leader")
-	// ErrTermNotCommitted means that the leader has not committed its no-op entry yet. Retry shortly.
-	ErrTermNotCommitted = errors.New("no entry of this term is committed yet")
+	// ErrTermNotCommitted means that the leader has not committed its no-op entry yet, or is [Core.InDoubt] after a
+	// pause. Retry shortly.
+	ErrTermNotCommitted = errors.New("no majority has confirmed this leader yet")
 	// ErrTransferring means that a leadership transfer is in progress.
 	ErrTransferring = errors.New("leadership is being transferred")
 	// ErrChangePending means that another membership change is in progress.

@@ -106,6 +106,7 @@ func (c *Core) sendEmptyAppend(p *peer) {
 // sendAppend sends one AppendEntries, and records it in the follower's progress.
 func (c *Core) sendAppend(p *peer, span Span, bytes int) {
 	c.seq++
+	c.pause.sentAt = c.clock
 	c.send(p.ID, Message{Kind: MsgAppend, Span: span, Commit: c.commitIndex, Seq: c.seq})
 	p.progress.Sent(uint64(span.LastIndex()), bytes)
 }
@@ -139,6 +140,7 @@ func (c *Core) Fetched(f Fetch, span Span, err error) {
 // follower's match index, because the follower could otherwise commit entries that differ from the leader's.
 func (c *Core) sendHeartbeats() {
 	c.seq++
+	c.pause.sentAt = c.clock
 	c.joinRound(c.seq)
 	for i := range c.peers {
 		p := &c.peers[i]
@@ -159,6 +161,7 @@ func (c *Core) recordReply(p *peer, m Message) {
 	p.progress.Active = true
 	if m.Seq > p.ackedSeq && m.Seq <= c.seq {
 		p.ackedSeq = m.Seq
+		c.endDoubt()
 		c.confirmReads()
 	}
 }

@@ -24,6 +24,8 @@ func (c *Core) ChangeConfig(changes []Change) error {
 		return fmt.Errorf("change the configuration: %w", ErrTransferring)
 	case !c.TermCommitted():
 		return fmt.Errorf("change the configuration: %w", ErrTermNotCommitted)
+	case c.InDoubt():
+		return fmt.Errorf("change the configuration after a pause: %w", ErrTermNotCommitted)
 	case now.Index > c.commitIndex || now.Configuration.Joint():
 		return fmt.Errorf("change the configuration: %w: %v", ErrChangePending, now.Configuration)
 	}

@@ -268,6 +268,9 @@ func (w *world) serve(n *node, o *op, attempt int) {
 		w.reply(n, o, attempt, answer{definite: true, leader: n.Core.Leader()})
 		return
 	}
+	if n.replacedIn == n.Core.Term() {
+		w.Check.Breach(simworld.RulePause, "server %d appends entry %d in term %d", n.ID, n.Core.LastIndex(), n.replacedIn)
+	}
 
 	n.pending[n.Core.LastIndex()] = proposal{op: o, attempt: attempt, term: n.Core.Term()}
 	w.cov.Proposals++

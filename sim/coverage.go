@@ -28,6 +28,7 @@ type Coverage struct {
 	Starts, Crashes, CrashesAll, CrashPoints      uint64
 	Syncs, LostWrites, TornWrites                 uint64
 	Stalls, DiskErrors, Wipes, Freezes, Drifts    uint64
+	ReplacedWhilePaused                           uint64 // leaders
 	Corruptions, Recoveries                       uint64
 	Hints, HintsFollowed, Silences                uint64
 	Fetches, Persists, Compactions, SnapshotsMade uint64
@@ -80,7 +81,8 @@ func (c *Coverage) counters() []counter {
 		{"logs corrupted", &c.Corruptions, true}, {"corrupt logs recovered", &c.Recoveries, true},
 		{"disconnect hints", &c.Hints, true}, {"pre-votes after a hint", &c.HintsFollowed, true},
 		{"adaptive timeouts", &c.Silences, true},
-		{"freezes", &c.Freezes, true}, {"clock drifts", &c.Drifts, true},
+		{"freezes", &c.Freezes, true}, {"leaders replaced in a pause", &c.ReplacedWhilePaused, true},
+		{"clock drifts", &c.Drifts, true},
 		{"log reads for slow followers", &c.Fetches, true}, {"states persisted", &c.Persists, true},
 		{"compactions", &c.Compactions, true}, {"snapshots created", &c.SnapshotsMade, true},
 		{"chunks read", &c.ChunksRead, true}, {"chunks stored", &c.ChunksStored, true},

@@ -1,6 +1,6 @@
 // Package sim tests the Raft core by deterministic simulation. It runs real cores and state machines on a faulty
 // simulated network, disks and clocks, in virtual time, on one goroutine, from one seed. It can find bugs, but it is
-// not a proof. The invariants I1 to I22 are listed in docs/contributing/testing.md.
+// not a proof. The invariants I1 to I23 are listed in docs/contributing/testing.md.
 //
 //	seed ──► plan: cluster size, limits, fault classes
 //	           │

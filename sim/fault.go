@@ -115,13 +115,34 @@ func (w *world) stall(rng *rand.Rand) {
 	n.disk.stalled = w.now + w.lasts(rng, 10*time.Millisecond, 5*time.Second)
 }
 
-// freeze pauses a server, like SIGSTOP or a VM pause. Its clock keeps running.
 func (w *world) freeze(rng *rand.Rand) {
 	w.cov.Freezes++
 	n := w.victim(rng)
-	n.frozen = w.now + w.lasts(rng, 10*time.Millisecond, 60*time.Second)
+	w.pause(n, w.lasts(rng, 10*time.Millisecond, 60*time.Second))
+}
+
+// pause pauses a server, like SIGSTOP or a VM pause. Its clock keeps running.
+func (w *world) pause(n *node, lasts time.Duration) {
+	began := n.monotonic(w.now)
+	n.frozen = w.now + lasts
 	w.Tracef("%d  paused until %v", n.ID, n.frozen)
 	w.Events.Note(n.ID, "paused")
+
+	w.after(lasts, func() {
+		if n.frozen != w.now || !n.Leads() {
+			return
+		}
+
+		timeout := n.Config.ElectionTicksMin
+		if n.Config.AdaptiveTimeout {
+			timeout = min(timeout, 4*n.Config.HeartbeatTicks)
+		}
+		long := n.monotonic(w.now)-began >= time.Duration(timeout)*w.plan.tick
+		if l := w.leader(); long && l != n && l.Core.TermCommitted() {
+			w.cov.ReplacedWhilePaused++
+			n.replacedIn = n.Core.Term()
+		}
+	})
 }
 
 func (w *world) drift(rng *rand.Rand) {

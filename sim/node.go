@@ -21,10 +21,11 @@ type node struct {
 	pending map[raft.Index]proposal // proposals not yet applied; never iterated, for determinism
 	reads   readQueue
 
-	frozen    time.Duration // paused until this time
-	rate      float64       // clock speed
-	clockBase time.Duration // reading of the server's clock at virtual time clockAt
-	clockAt   time.Duration // virtual time of the last rate change
+	frozen     time.Duration // paused until this time
+	replacedIn raft.Term     // term in which the server was replaced as the leader during a long pause
+	rate       float64       // clock speed
+	clockBase  time.Duration // reading of the server's clock at virtual time clockAt
+	clockAt    time.Duration // virtual time of the last rate change
 
 	settings  settings      // startup settings of this incarnation
 	quiet     int           // how many ticks the server denies votes after startup; survives crashes

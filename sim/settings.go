@@ -121,6 +121,7 @@ func (w *world) configure(n *node) raft.Config {
 	cfg.Bootstrap = s.bootstrap
 	cfg.ElectionTicksMin = s.electionMin
 	cfg.ElectionTicksMax = s.electionMax
+	cfg.TickNanos = int64(w.plan.tick)
 	cfg.LeaseNanos = int64(s.lease)
 	cfg.QuietTicks = n.quiet
 	cfg.DisconnectHints = s.hints

@@ -35,6 +35,7 @@ const (
 	RuleBounded            Rule = "I20 bounded memory"
 	RuleMembership         Rule = "I21 the stored configuration defines the voters"
 	RuleClusterID          Rule = "I22 a cluster keeps its id"
+	RulePause              Rule = "I23 a leader that was replaced during a pause accepts no command"
 )
 
 // Other reasons for a run to fail.

@@ -1,6 +1,6 @@
 // Package simworld is the simulated environment for Raft cores. It has servers that process each raft.Ready as package
 // replica does, disks that lose unsynced writes in a crash, and a checker for Raft's safety invariants. The invariants
-// are numbered I1 to I22 in docs/contributing/testing.md; package sim checks I15, I16 and I19.
+// are numbered I1 to I23 in docs/contributing/testing.md; package sim checks I15, I16, I19 and I23.
 //
 //	caller: scripted (rafttest), random (sim), or per experiment (bench/election)
 //	    │ Start, Crash         │ Take             │ Persist       │ ToApply, Restore, Compact
