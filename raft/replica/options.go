@@ -148,6 +148,7 @@ func (o Options) WithDefaults() Options {
 
 	o.Core = o.Core.WithDefaults()
 	o.TickInterval = cmp.Or(o.TickInterval, 5*time.Millisecond)
+	o.Core.TickNanos = o.TickInterval.Nanoseconds()
 	o.DiskStallMax = cmp.Or(o.DiskStallMax, time.Second)
 	o.QueueEntriesMax = cmp.Or(o.QueueEntriesMax, 1<<16)
 	o.QueueBytesMax = cmp.Or(o.QueueBytesMax, 64<<20)

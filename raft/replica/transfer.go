@@ -82,8 +82,9 @@ func (l *loop) transfer(to raft.NodeID) error {
 // transferring reports whether a leadership transfer is in progress. Proposals are queued during the transfer (thesis
 // §3.10), and for at most one election timeout after this server steps down. If the transfer fails, this server
 // proposes them. Otherwise it rejects them with the new leader's ID, so that callers need not search for the leader.
+// A leader that is in doubt after a pause queues its proposals in the same way.
 func (l *loop) transferring() bool {
-	if l.core.TransferTo() != raft.None {
+	if l.core.TransferTo() != raft.None || l.core.InDoubt() {
 		l.successorBy = l.turnStart + l.electionMin
 		return true
 	}
