@@ -5,8 +5,13 @@ import (
 	"slices"
 )
 
-// roundsMax limits the heartbeat rounds in flight for reads. Further reads wait for the next round.
-const roundsMax = 4
+const (
+	// roundsMax is the number of heartbeat rounds in flight at which further reads wait, and share the next round.
+	roundsMax = 4
+	// If a read has waited for longRoundTicks, the link is long, and the leader starts one more round per tick. A shorter
+	// round completes as soon as the next tick would come. Config.ReadsMax bounds the rounds.
+	longRoundTicks = 2
+)
 
 // reads tracks the linearizable reads in progress (§8, thesis §6.4). On a leader, each read waits for a heartbeat round
 // that started after the read arrived. Replies from a majority prove that this server was the leader when the round
@@ -17,6 +22,7 @@ type reads struct {
 	queued    []read // waiting for a round to start, or for the term's no-op to commit
 	waiting   []read // waiting for their round to complete, oldest first
 	rounds    []round
+	roundAt   uint64 // tick at which the latest round started
 	forwarded []read // sent to the leader, oldest first
 	next      uint64 // ID of the last forwarded request
 	lease     int64  // start time of the latest round that a majority acknowledged in this term
@@ -89,23 +95,24 @@ func (c *Core) TrustLeases(trusted bool) {
 // beginReads starts a heartbeat round for the queued reads. It waits until an entry of the current term is committed,
 // because until then the commit index may be lower than an earlier leader's (§8).
 func (c *Core) beginReads() {
-	if len(c.reads.queued) == 0 || !c.TermCommitted() || c.readRounds() >= roundsMax {
+	if len(c.reads.queued) == 0 || !c.TermCommitted() || !c.mayStartRound() {
 		return
 	}
 	c.sendHeartbeats()
 }
 
-// readRounds counts the rounds that reads wait for.
-func (c *Core) readRounds() int {
+// mayStartRound reports whether the queued reads get their round now.
+func (c *Core) mayStartRound() bool {
+	rs := &c.reads
 	n := 0
 	last := uint64(0)
-	for i := range c.reads.waiting {
-		if r := c.reads.waiting[i].round; r != last {
+	for i := 0; i < len(rs.waiting) && n < roundsMax; i++ {
+		if r := rs.waiting[i].round; r != last {
 			n++
 			last = r
 		}
 	}
-	return n
+	return n < roundsMax || (rs.roundAt < c.ticks && c.ticks-rs.waiting[0].since >= longRoundTicks)
 }
 
 // joinRound assigns the queued reads to the round that starts now.
@@ -120,9 +127,11 @@ func (c *Core) joinRound(seq uint64) {
 		rs.queued = emptied(rs.queued)
 	}
 
-	// Record when the round started, because a lease counts from that time.
-	if len(rs.rounds) == 2*roundsMax { // keep the oldest rounds, which are acknowledged first
-		rs.rounds = rs.rounds[:2*roundsMax-1]
+	// Record when the round started, because a lease counts from that time. There is space for one round per tick of
+	// the longest lease.
+	rs.roundAt = c.ticks
+	if len(rs.rounds)-2*roundsMax == c.cfg.ElectionTicksMin { // keep the oldest rounds, which are acknowledged first
+		rs.rounds = rs.rounds[:len(rs.rounds)-1]
 	}
 	rs.rounds = append(rs.rounds, round{seq: seq, clock: c.clock})
 }

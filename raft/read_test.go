@@ -581,3 +581,20 @@ func TestReadsAreCorrectUnderRandomReplies(t *testing.T) {
 		t.Errorf("too little coverage: only %d reads were confirmed", confirmedCount)
 	}
 }
+
+// With four rounds in flight, the leader starts one more per tick, but only if the round trip exceeds a tick.
+func TestLongLinkGetsOneMoreRoundPerTick(t *testing.T) {
+	node := newLeader(t, raft.Config{HeartbeatTicks: electionTicks - 1}, 2)
+	token := uint64(0)
+	for tick, want := range []int{4, 0, 1, 1, 1} {
+		for range 10 {
+			token++
+			node.core.ReadIndex(token)
+			node.handleReady()
+		}
+		if got := len(node.takeSent()); got != want {
+			t.Errorf("tick %d: got %d rounds, want %d", tick, got, want)
+		}
+		node.core.Tick()
+	}
+}
