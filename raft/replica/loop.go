@@ -28,6 +28,7 @@ type loop struct {
 	waiting        []*Read // reads not yet submitted to the core
 	unanswered     []*Read // reads that were rejected or timed out; retried at the next tick
 	lastToken      uint64
+	readBatchDue   bool // no batch was submitted since the last tick
 
 	electionMin time.Duration // minimum election timeout
 	abstainFor  time.Duration

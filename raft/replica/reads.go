@@ -47,7 +47,8 @@ type readBatch struct {
 	count       int // sum of Read.Count
 }
 
-// submittedReadsMax limits the batches that wait for a read index. At the limit, new reads join the next batch.
+// submittedReadsMax limits the batches that wait for a read index. At the limit, new reads join the next batch. Each
+// tick allows one more batch, so that they do not wait for a long round trip. A batch expires after electionMin.
 const submittedReadsMax = 64
 
 // Read requests a read index, and may call q.Done before it returns. It works on any server: a follower asks the
@@ -109,12 +110,13 @@ func (l *loop) read(ticked bool) {
 	l.waiting = append(l.waiting, l.work.reads...)
 	if ticked {
 		l.retryReads()
+		l.readBatchDue = true
 	}
 	l.submitReads()
 }
 
 func (l *loop) submitReads() {
-	if len(l.waiting) == 0 || len(l.submittedReads) >= submittedReadsMax {
+	if len(l.waiting) == 0 || (len(l.submittedReads) >= submittedReadsMax && !l.readBatchDue) {
 		return
 	}
 
@@ -127,6 +129,7 @@ func (l *loop) submitReads() {
 		return
 	}
 
+	l.readBatchDue = false
 	l.lastToken++
 	l.readHold.begin(l.lastToken, l.turnStart)
 	l.meter.readBatches.Add(1)
