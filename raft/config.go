@@ -59,6 +59,10 @@ type Config struct {
 	// values produce larger batches. A limit of one message disables pipelining. On a long link, the leader spreads the
 	// messages over the round trip.
 	InflightMessagesMax, InflightBytesMax int
+	// InflightMessagesExtra is how far a long link may exceed InflightMessagesMax, so that a message can leave on every
+	// tick: by one for each tick of the round trip beyond half of that limit. By default, it covers a round trip of
+	// ElectionTicksMin. It is 0 by default if InflightMessagesMax or AdaptiveWindow is set, and at most 4096.
+	InflightMessagesExtra int
 	// AdaptiveWindow varies each follower's window between 4 messages and InflightMessagesMax. The window shrinks, which
 	// enlarges batches, while the follower keeps up with the fastest one, and grows while it lags. Default: fixed at the
 	// maximum.
@@ -110,6 +114,9 @@ const (
 	uncommittedBytesDefault   = 16 << 20
 )
 
+// The default of InflightMessagesMax, and the maximum of InflightMessagesExtra.
+const inflightMessagesDefault, inflightExtraLimit = 64, 4096
+
 // MessageEntriesLimit is the maximum of MessageEntriesMax. Receivers reject messages with more entries, because decoded
 // entries take more memory than their encoding.
 const MessageEntriesLimit = 1 << 16
@@ -132,7 +139,11 @@ func (c Config) WithDefaults() Config {
 
 	c.MessageEntriesMax = cmp.Or(c.MessageEntriesMax, 4096)
 	c.MessageBytesMax = cmp.Or(c.MessageBytesMax, 1<<20)
-	c.InflightMessagesMax = cmp.Or(c.InflightMessagesMax, 64)
+	if c.InflightMessagesMax == 0 && !c.AdaptiveWindow {
+		ticks := min(max(0, c.ElectionTicksMin-inflightMessagesDefault/2), inflightExtraLimit)
+		c.InflightMessagesExtra = cmp.Or(c.InflightMessagesExtra, ticks)
+	}
+	c.InflightMessagesMax = cmp.Or(c.InflightMessagesMax, inflightMessagesDefault)
 	c.InflightBytesMax = cmp.Or(c.InflightBytesMax, 8<<20)
 	c.UncommittedEntriesMax = cmp.Or(c.UncommittedEntriesMax, uncommittedEntriesDefault)
 	c.UncommittedBytesMax = cmp.Or(c.UncommittedBytesMax, uncommittedBytesDefault)
@@ -175,6 +186,8 @@ func (c Config) Validate() error {
 		"ElectionTicksMax: %d is below ElectionTicksMin %d", c.ElectionTicksMax, c.ElectionTicksMin)
 	fault(c.MessageEntriesMax <= MessageEntriesLimit, "MessageEntriesMax: %d; want at most %d",
 		c.MessageEntriesMax, MessageEntriesLimit)
+	fault(c.InflightMessagesExtra >= 0 && c.InflightMessagesExtra <= inflightExtraLimit,
+		"InflightMessagesExtra: %d; want 0 to %d", c.InflightMessagesExtra, inflightExtraLimit)
 	fault(c.HeartbeatTicks < c.ElectionTicksMin,
 		"HeartbeatTicks: %d; want below ElectionTicksMin %d", c.HeartbeatTicks, c.ElectionTicksMin)
 

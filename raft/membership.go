@@ -148,6 +148,7 @@ func (c *Core) adoptConfiguration() {
 // newProgress returns a follower's initial progress, for a new term or a new member.
 func (c *Core) newProgress() progress.Progress {
 	p := progress.New(uint64(c.lastIndex()), c.cfg.InflightMessagesMax, c.cfg.InflightBytesMax)
+	p.Window.StretchBy(c.cfg.InflightMessagesExtra)
 	if c.cfg.AdaptiveWindow {
 		p.Window.MakeAdaptive()
 	}

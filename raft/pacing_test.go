@@ -100,3 +100,20 @@ func TestFullMessagesAreNotPaced(t *testing.T) {
 		}
 	}
 }
+
+// The default window grows with the round trip, so an entry waits for at most a tick. A configured limit is exact.
+func TestDefaultWindowStretchesOverLongRoundTrip(t *testing.T) {
+	extra := raft.Config{ElectionTicksMin: 200}.WithDefaults().InflightMessagesExtra
+	for _, ticks := range []int{10, 80, 160} {
+		wait, inflight := linkLoad{raft.Config{InflightMessagesExtra: extra}, 1, ticks * stepsPerTick}.run(t)
+		if want := max(64, 32+ticks+1); wait > stepsPerTick || inflight > want {
+			t.Errorf("round trip of %d ticks: got a wait of %d steps and %d messages, want at most %d and %d", ticks, wait,
+				inflight, stepsPerTick, want)
+		}
+	}
+	for _, cfg := range []raft.Config{{}, {ElectionTicksMin: 200, InflightMessagesMax: 64}} {
+		if got := cfg.WithDefaults().InflightMessagesExtra; got != 0 {
+			t.Errorf("%+v: got %d extra messages, want 0", cfg, got)
+		}
+	}
+}

@@ -10,7 +10,7 @@ type Window struct {
 	floor       int
 	bytesMax    int
 	bytes       int
-	ring        []flight // grows on demand up to messagesMax
+	ring        []flight // grows on demand
 	start, n    int
 	pace        pace
 }
@@ -50,7 +50,9 @@ func (w *Window) shrink() { w.limit = max(w.limit-1, w.floor) }
 func (w *Window) Limit() int { return w.limit }
 
 // Full reports whether the window has reached its message or byte limit.
-func (w *Window) Full() bool { return w.n >= w.limit || (w.n > 0 && w.bytes >= w.bytesMax) }
+func (w *Window) Full() bool {
+	return (w.n >= w.limit && w.n-w.limit >= w.pace.stretch(w.limit)) || (w.n > 0 && w.bytes >= w.bytesMax)
+}
 
 // Empty reports whether nothing is in flight.
 func (w *Window) Empty() bool { return w.n == 0 }
@@ -98,7 +100,7 @@ func (w *Window) Reset() {
 }
 
 func (w *Window) grow() {
-	ring := make([]flight, min(max(4, 2*len(w.ring)), w.messagesMax))
+	ring := make([]flight, max(4, 2*len(w.ring)))
 	for i := range w.n {
 		ring[i] = w.ring[(w.start+i)%len(w.ring)]
 	}

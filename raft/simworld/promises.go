@@ -168,9 +168,9 @@ func (k *Checker) Followers(n *Node) {
 
 	cfg := &n.Config
 	for _, p := range n.Core.Status().Peers {
-		if p.InflightMessages > cfg.InflightMessagesMax {
+		if p.InflightMessages-cfg.InflightMessagesExtra > cfg.InflightMessagesMax {
 			k.breach(RuleBounded, "leader %d has %d messages in flight to %d, at most %d",
-				n.ID, p.InflightMessages, p.ID, cfg.InflightMessagesMax)
+				n.ID, p.InflightMessages, p.ID, cfg.InflightMessagesMax+cfg.InflightMessagesExtra)
 		}
 		if p.InflightMessages > 1 && p.InflightBytes > cfg.InflightBytesMax+max(cfg.MessageBytesMax, 1000) {
 			k.breach(RuleBounded, "leader %d has %d bytes in flight to %d, at most %d and a message",
