@@ -50,6 +50,11 @@ type Config struct {
 	// below a quarter of ElectionTicksMin and equal on all servers. This option detects a failed host sooner, but a pause
 	// longer than any in the last day may cause an election. It has the same requirements as DisconnectHints.
 	AdaptiveTimeout bool
+	// ReturnTicks, if not 0, returns leadership to a voter with a higher [Member.Priority], once that voter has been caught
+	// up for this long. Each return doubles the delay, up to 200 times ReturnTicks, until there has been none for 1200
+	// times ReturnTicks. The target of a [Core.Transfer] keeps leadership for that maximum, unless the voter restarts or a
+	// priority changes. Both servers need the setting. Default 0: priorities affect only elections.
+	ReturnTicks int
 
 	// MessageEntriesMax and MessageBytesMax limit one AppendEntries message, which may always carry one entry of any size.
 	// MessageEntriesMax is at most MessageEntriesLimit. Defaults 4096 and 1 MiB. Higher values mean fewer messages and
@@ -172,6 +177,7 @@ func (c Config) Validate() error {
 
 	fault(c.TickNanos >= 0, "TickNanos: %d; want at least 0", c.TickNanos)
 	fault(c.LeaseNanos >= 0, "LeaseNanos: %d; want at least 0", c.LeaseNanos)
+	fault(c.ReturnTicks >= 0, "ReturnTicks: %d; want at least 0", c.ReturnTicks)
 	fault(c.QuietTicks >= 0, "QuietTicks: %d; want at least 0", c.QuietTicks)
 	fault(c.LeaseNanos == 0 || !c.NoCheckQuorum, "LeaseNanos: %d with NoCheckQuorum; leases require check-quorum",
 		c.LeaseNanos)

@@ -40,7 +40,7 @@ type Member struct {
 	// the member becomes a learner when the joint configuration ends. Learner and Voter are mutually exclusive.
 	Learner bool
 	// Priority is the member's election priority. Before campaigning, a server waits one additional election timeout for
-	// each higher priority level among the voters.
+	// each higher priority level among the voters. See also [Config.ReturnTicks].
 	Priority uint8
 	// Address is the server's address, which is opaque to this package. At most AddressBytesMax bytes.
 	Address string

@@ -74,12 +74,13 @@ type Core struct {
 	pause      pause
 	abstains   bool // see Abstain
 
-	transfer transfer
-	reads    reads
-	incoming incoming
-	storing  uint64 // chunk bytes waiting to be stored, including those of abandoned snapshots
-	recovery recovery
-	attempts uint64 // number of attempts to receive a snapshot
+	transfer   transfer
+	preference preference
+	reads      reads
+	incoming   incoming
+	storing    uint64 // chunk bytes waiting to be stored, including those of abandoned snapshots
+	recovery   recovery
+	attempts   uint64 // number of attempts to receive a snapshot
 
 	uncommittedBytes int // size of the entries above commitIndex
 
@@ -107,6 +108,7 @@ type peer struct {
 	heardAt      uint64 // tick of the last call to progress.Heard, plus 1; 0 if never
 	lost         bool   // the peer lost acknowledged entries: its disk was replaced
 	outstanding  peerRequests
+	asking       asking
 }
 
 // peerRequests counts the outstanding fetches and chunk reads for a follower, across terms.

@@ -31,6 +31,7 @@
 //	disconnect.go           early pre-vote after a broken connection to the leader
 //	silence.go              adaptive election timeout
 //	pause.go                a leader's doubt after its own pause
+//	preferred.go            return of leadership to a higher priority
 //	recovery.go             recovery after losing the end of the log
 //	ready.go                pending work for the driver
 //	tail.go disk.go         the in-memory end of the log, and its durability
@@ -52,10 +53,10 @@
 //	AppendEntries          Span, Commit, Seq
 //	AppendEntriesReply     Match, Reject, Last, Seq    if rejected, Match is the rejected index, Last the conflict hint
 //	Heartbeat              Commit, Match, Seq
-//	HeartbeatReply         Seq
+//	HeartbeatReply         Match, Seq                  a Match other than 0 asks for leadership
 //	InstallSnapshot        Chunk, Seq
 //	InstallSnapshotReply   Chunk, Match, Reject, Seq   Chunk.Offset is the bytes stored; Match is set with Done
-//	TimeoutNow                                         triggers a RequestVote for the next term
+//	TimeoutNow             Transfer                    triggers a RequestVote for the next term
 //	ReadIndex              Seq                         Seq is chosen by the follower
 //	ReadIndexReply         Commit, Reject, Seq
 //	Recover                Seq                         answered by ReadIndexReply

@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/invariant"
@@ -39,6 +40,11 @@ func (c *Core) enterRole(role Role, leader NodeID) {
 	c.transfer = transfer{}
 	c.order.enter(role, leader)
 	c.failReads()
+
+	if leader != None {
+		c.preference.firstTerm = cmp.Or(c.preference.firstTerm, c.currentTerm)
+		c.noteLeadership(leader)
+	}
 }
 
 // resetElectionTimer starts a new randomized election timeout (§5.2).
@@ -195,6 +201,10 @@ func (c *Core) handlePreVote(m Message) {
 // handleVote implements the RequestVote receiver (Figure 2): one vote per term, first come first served, and only for a
 // log that is at least as up-to-date as this one (§5.4.1). A recovering server does not vote.
 func (c *Core) handleVote(m Message) {
+	if m.Transfer && c.leader == None {
+		c.noteLeadership(m.From) // a return counts even if its election fails
+	}
+
 	canVote := !c.recovering() && (c.votedFor == m.From || (c.votedFor == None && c.leader == None))
 	if !canVote || !m.Last.UpToDate(c.tail.last()) {
 		c.replyAfterSync(m, Message{Kind: MsgVoteReply, Reject: true})

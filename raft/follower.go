@@ -159,7 +159,7 @@ func (c *Core) handleHeartbeat(m Message) {
 	c.lag.announced(max(m.Match, m.Commit))
 	c.lag.sample(c.lastApplied, c.ticks)
 
-	answer := Message{Kind: MsgHeartbeatReply, Seq: m.Seq}
+	answer := Message{Kind: MsgHeartbeatReply, Match: c.leadershipRequest(), Seq: m.Seq}
 	if c.cfg.LeaseNanos == 0 || c.disk.term == c.currentTerm {
 		c.send(m.From, answer)
 	} else {

@@ -239,6 +239,7 @@ func (c *Core) handleHeartbeatReply(m Message) {
 	}
 	p := c.peer(m.From)
 	c.recordReply(p, m)
+	c.considerReturn(p, m)
 
 	if p.heardAt != 0 && c.ticks+1-p.heardAt < uint64(c.cfg.HeartbeatTicks) {
 		return // reads cause extra heartbeats; probe for lost messages only once per heartbeat interval

@@ -134,6 +134,9 @@ func (c *Core) adoptConfiguration() {
 	peers := make([]peer, 0, len(members))
 	for _, m := range members {
 		if old := c.peer(m.ID); old != nil {
+			if old.Priority != m.Priority {
+				c.preference.holdUntil = 0
+			}
 			old.Member = m
 			peers = append(peers, *old)
 			continue

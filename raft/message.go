@@ -25,14 +25,16 @@ const (
 	// it behind entries. Commit is min(leader's commit index, follower's matchIndex). Match is the leader's commit index,
 	// or the index of its no-op while that is uncommitted. Uses Seq.
 	MsgHeartbeat MessageKind = 7
-	// MsgHeartbeatReply answers MsgHeartbeat with the same Seq. The core ignores Last, Match, Commit, Reject and
-	// Transfer, so drivers may use them. Reject means that the sender has no space for more entries. Transfer means that
-	// the sender still accepts commands that free space. Last holds the delays of the sender's disk.
+	// MsgHeartbeatReply answers MsgHeartbeat with the same Seq. A voter sets Match to ask for leadership, to the term of
+	// the first leader that it has known since it started. Drivers may set Last, Commit, Reject, Transfer and a learner's
+	// Match. Reject means that the sender has no space for more entries. Transfer means that the sender still accepts
+	// commands that free space. Last holds the delays of the sender's disk.
 	MsgHeartbeatReply MessageKind = 8
 	// MsgSnapshot is InstallSnapshot (Figure 13): a chunk of a snapshot for a follower that fell behind the
 	// log. Uses Chunk, Seq. The core ignores Match, in which a driver may announce the size of the snapshot.
 	MsgSnapshot MessageKind = 9
-	// MsgTimeoutNow tells the receiver to campaign at once (thesis §3.10).
+	// MsgTimeoutNow tells the receiver to campaign at once (thesis §3.10). Transfer is set if the leader returns
+	// leadership to a higher priority by itself.
 	MsgTimeoutNow MessageKind = 10
 	// MsgReadIndex asks the leader for a read index, so that a follower can serve reads (thesis §6.4). Uses Seq.
 	MsgReadIndex MessageKind = 11

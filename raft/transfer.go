@@ -7,6 +7,7 @@ type transfer struct {
 	to       NodeID // target, or None if no transfer is in progress
 	ticks    int    // ticks until the transfer is aborted
 	sent     bool   // TimeoutNow was sent
+	returns  bool   // the transfer returns leadership to a higher priority; see preference
 	everSent bool   // TimeoutNow was sent in this term, so leases are no longer safe
 }
 
@@ -111,7 +112,7 @@ func (c *Core) advanceTransfer() {
 
 	t.sent = true
 	t.everSent = true
-	c.send(t.to, Message{Kind: MsgTimeoutNow})
+	c.send(t.to, Message{Kind: MsgTimeoutNow, Transfer: t.returns})
 	if c.retired() {
 		c.becomeFollower(c.currentTerm, None)
 	}
@@ -128,6 +129,7 @@ func (c *Core) tickTransfer() {
 		return
 	}
 	t.to = None
+	t.returns = false
 	if c.retired() {
 		c.becomeFollower(c.currentTerm, None)
 	} else {
@@ -149,5 +151,8 @@ func (c *Core) leave() {
 func (c *Core) handleTimeoutNow(m Message) {
 	if c.role == Follower && c.leader == m.From && c.promotable() && !c.recovering() {
 		c.becomeCandidate(true)
+		if !m.Transfer {
+			c.holdLeadership()
+		}
 	}
 }

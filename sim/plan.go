@@ -134,6 +134,7 @@ func drawPlan(o Options) *plan {
 	p.every[Hint] = pick(rng, 300*time.Millisecond, 2*time.Second, 10*time.Second)
 	p.every[Settings] = pick(rng, time.Second, 4*time.Second, 10*time.Second)
 	p.every[Name] = pick(rng, 100*time.Millisecond, 5*time.Second, 20*time.Second)
+	p.core.ReturnTicks = pick(rng, 0, 5, 50) // the class Members sets priorities
 	return p
 }
 
