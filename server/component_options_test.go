@@ -26,7 +26,7 @@ func TestSettingsReachTheirParts(t *testing.T) {
 		DiskReserve WALPrimeBytes StateCacheBytes BlockCacheBytes EnableFaults OwnsProcess PeersAreLocal`)
 	checkSettingsReach(t, &c, usedByNode, func() []any { return append(replicaOptions(), c.transportOptions()) })
 	checkSettingsReach(t, &c.Tuning, nil, func() []any { return []any{c.transportOptions()} })
-	checkSettingsReach(t, &c.Raft, []string{"AwaitLeaderSync"}, replicaOptions)
+	checkSettingsReach(t, &c.Raft, []string{"AwaitLeaderSync", "NoLeaderReturn"}, replicaOptions)
 	checkSettingsReach(t, &c.Client, []string{"KeyBytesMax", "ValueBytesMax", "KeysMax"},
 		func() []any { return []any{c.respOptions()} })
 }

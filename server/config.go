@@ -68,7 +68,8 @@ type Peer struct {
 	// Admin is the HTTP address for status, metrics and administration. Default: none.
 	Admin string `yaml:"admin,omitempty" json:"admin,omitempty"`
 	// Priority is the initial election priority, 0 to 255. A node waits one more election timeout before it campaigns
-	// for each higher priority in the cluster. Change it later with raftmark ctl members priority. Default: 0.
+	// for each higher priority in the cluster, and leadership returns to the highest. Change it later with raftmark ctl
+	// members priority. Default: 0.
 	Priority uint8 `yaml:"priority,omitempty" json:"priority,omitempty"`
 }
 
@@ -271,12 +272,16 @@ type RaftLimits struct {
 	// NoCheckQuorum disables CheckQuorum: an isolated leader does not step down, and followers grant votes even while
 	// they hear from a leader. Default: false.
 	NoCheckQuorum bool `yaml:"no_check_quorum,omitempty" json:"no_check_quorum"`
+	// NoLeaderReturn keeps leadership from returning to a voter with a higher priority, so that priorities affect only
+	// elections. Default: false.
+	NoLeaderReturn bool `yaml:"no_leader_return,omitempty" json:"no_leader_return,omitempty"`
 	// MessageEntriesMax is the maximum number of entries per AppendEntries message. Default: 4096.
 	MessageEntriesMax int `yaml:"message_entries_max,omitempty" json:"message_entries_max"`
 	// MessageBytesMax is the maximum size of an AppendEntries message. A larger entry is sent alone. Default: 1MiB.
 	MessageBytesMax int `yaml:"message_bytes_max,omitempty" json:"message_bytes_max"`
 	// InflightMessagesMax is the maximum number of unacknowledged AppendEntries messages per follower. A lower value
-	// makes batches larger, and 1 disables pipelining. Default: 64.
+	// makes batches larger, and 1 disables pipelining. If it is not set, the limit grows by one for each tick of the round
+	// trip beyond 32. Default: 64.
 	InflightMessagesMax int `yaml:"inflight_messages_max,omitempty" json:"inflight_messages_max"`
 	// InflightBytesMax is the maximum size of the unacknowledged entries per follower. Default: 8MiB.
 	InflightBytesMax int `yaml:"inflight_bytes_max,omitempty" json:"inflight_bytes_max"`

@@ -121,6 +121,7 @@ func (n *Node) followMembers() {
 	defer retry.Stop()
 
 	var told map[raft.NodeID]string
+	var warned []string
 	links := oneWayLinks{}
 	for settled, hasLeader := false, false; ; {
 		select {
@@ -148,6 +149,7 @@ func (n *Node) followMembers() {
 			continue // a joining node knows only the peers in its settings
 		}
 
+		warned = n.warnIfPrioritiesDiffer(s.Configuration, warned)
 		n.settingsCheck.follow(s.Committed)
 		if settled {
 			n.settingsCheck.forgetFormer(s.Committed)

@@ -46,6 +46,9 @@ func (c Config) core() raft.Config {
 		SnapshotChunkBytes:    c.Raft.SnapshotChunkBytes,
 		SnapshotInflightBytes: c.Raft.SnapshotInflightBytes,
 	}
+	if !c.Raft.NoLeaderReturn {
+		core.ReturnTicks = c.ticks(leaderReturnDelay)
+	}
 	if c.known == nil {
 		core.Bootstrap = c.initialConfiguration()
 	}

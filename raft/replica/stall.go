@@ -225,6 +225,10 @@ func (l *loop) attachStall(m *raft.Message) {
 	if m.Kind != raft.MsgHeartbeatReply || l.stallMax == DiskStallIgnored {
 		return
 	}
+	if l.stalled.Load() {
+		m.Match = 0 // a stalled server does not ask for leadership
+	}
+
 	s := &l.stall
 	ms := func(d time.Duration) uint64 { return uint64(min(max(d.Milliseconds(), 0), math.MaxUint32-1)) }
 	m.Last.Index = raft.Index(ms(s.write)<<32 | ms(s.blocked))
