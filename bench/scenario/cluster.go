@@ -70,6 +70,9 @@ func (s Scenario) processConfig() (server.Config, error) {
 	c.DiskStallMax, c.EnableFaults = server.StallLimit(s.DiskStallMax), NeedsFaultPorts(s)
 	c.Insecure = PlacementOf(s).exposed
 	c.ClientTLS = s.ClientTLS
+	if len(s.Priorities) > 0 && s.Safety == nil { // a return would move a placed leader, or add an outage to a trial
+		c.Raft.NoLeaderReturn = true
+	}
 	var errs []error
 	for _, key := range slices.Sorted(maps.Keys(s.Node)) {
 		errs = append(errs, settings.Set(&c, key, s.Node[key], true))

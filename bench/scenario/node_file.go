@@ -55,6 +55,7 @@ func (s Scenario) deployedConfig() (*yaml.Node, error) {
 		return nil, err
 	}
 
+	c.Raft.NoLeaderReturn = s.Raft.NoLeaderReturn
 	c.Insecure = false
 	c.TraceOneIn = 0
 	c.EnableFaults = false

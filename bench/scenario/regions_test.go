@@ -79,6 +79,16 @@ func TestRegionsSurviveStorageInTheirOrder(t *testing.T) {
 	}
 }
 
+func TestLeadershipReturnsOnlyOutsideTheBenchmark(t *testing.T) {
+	s := parseRegions(t, threeRegions+"priorities: {ohio: 2}\n")
+	if !ClusterOptions(s, "", "").Config.Raft.NoLeaderReturn {
+		t.Error("leadership returns during the measurement")
+	}
+	if text, err := NodeFile(s); err != nil || strings.Contains(text, "no_leader_return") {
+		t.Errorf("got the settings %q and the error %v, want settings with which leadership returns", text, err)
+	}
+}
+
 func TestErrorsNameTheRegion(t *testing.T) {
 	const loss = "faults: [{kind: region-loss}]\n"
 	for _, c := range []struct{ old, replacement, want string }{

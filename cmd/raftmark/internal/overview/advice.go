@@ -110,7 +110,7 @@ func (a *Advice) choosePriorities(s scenario.Scenario) {
 	}
 	a.Reasons = append(a.Reasons, "The priorities make elections prefer the leader's place, and then the places with "+
 		"the fastest writes. A node with a lower priority wins if it has a longer log, or if all others are down, after "+
-		"one more election timeout. Leadership does not return by itself: use `raftmark ctl transfer`.")
+		"one more election timeout. Leadership returns to the highest priority once that node has caught up.")
 }
 
 // Apply gives a part the advised settings.
