@@ -267,6 +267,10 @@ If the command is interrupted, run it again to resume.`,
 			}
 
 			return f.do(cmd, func(ctx context.Context, c *control.Client) error {
+				if err := passPriorities(ctx, c, ids, &peer.Priority, cmd.Flags().Changed("priority")); err != nil {
+					return err
+				}
+
 				if peer.Peer != "" {
 					add := server.MemberChange{Op: "add", ID: ids[1], Peer: peer}
 					f.warnIfRefused(ctx, cmd, add)
@@ -291,6 +295,33 @@ If the command is interrupted, run it again to resume.`,
 	addressFlags(cmd, &peer)
 	f.bind(cmd, 5*time.Minute)
 	return cmd
+}
+
+// passPriorities gives each new node the priority of the node that it replaces, unless it has its own or the priority
+// is given. It changes the learners, and sets priority for a node that is not a member yet.
+func passPriorities(ctx context.Context, c *control.Client, pairs []raft.NodeID, priority *uint8, given bool) error {
+	now, err := c.AwaitMembers(ctx)
+	if err != nil {
+		return err
+	}
+	members := map[raft.NodeID]server.Member{}
+	for _, m := range now.Members {
+		members[m.ID] = m
+	}
+
+	for pair := range slices.Chunk(pairs, 2) {
+		old, next := members[pair[0]], members[pair[1]]
+		if !given {
+			*priority = cmp.Or(next.Priority, old.Priority)
+		}
+		if next.Role != server.RoleLearner || next.Priority == *priority {
+			continue
+		}
+		if _, err := c.Change(ctx, server.MemberChange{Op: "priority", ID: next.ID, Priority: *priority}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // vacate frees the addresses of the old member for its replacement. If the old member is down and the new learner

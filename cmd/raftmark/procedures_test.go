@@ -44,9 +44,12 @@ func TestManualProceduresOnASecureCluster(t *testing.T) {
 
 	c.stop[2]()
 	c.members = []raft.NodeID{1, 3, 4}
+	c.ctl("members priority 2 7")
 	c.join(5)
 	c.ctl("members replace 2 5" + c.addressFlags(5))
 	c.members = []raft.NodeID{1, 3, 4, 5}
+	wantRun(t, 0, `"priority": 7`, strings.Fields("ctl members --json"+c.adminFlags("client-token"))...)
+	c.ctl("members priority 5 0") // the later steps place the leader themselves
 	c.wantService("replace", 5)
 
 	c.ctl("members remove 1")

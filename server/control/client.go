@@ -283,7 +283,8 @@ func (c *Client) Add(ctx context.Context, add server.MemberChange, progress func
 	return c.Promote(ctx, progress, server.MemberChange{Op: "promote", ID: add.ID})
 }
 
-// AddLearner adds a node as a learner. If the node is already a learner, its addresses must match.
+// AddLearner adds a node as a learner. If the node is already a learner, its addresses must match, and a priority
+// above 0 replaces its own.
 func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error {
 	now, err := c.leaderWithin(ctx)
 	if err != nil {
@@ -298,7 +299,10 @@ func (c *Client) AddLearner(ctx context.Context, add server.MemberChange) error 
 			return fmt.Errorf("%w: node %d was added with %s, not %s; remove it, and add it under an ID that was never used",
 				ErrOtherAddress, add.ID, has, want)
 		}
-		return nil
+		if add.Priority != 0 && add.Priority != m.Priority {
+			_, err = c.Change(ctx, server.MemberChange{Op: "priority", ID: add.ID, Priority: add.Priority})
+		}
+		return err
 	}
 
 	if !isMember { // checkForeignNode's advice does not apply to a member
