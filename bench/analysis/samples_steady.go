@@ -28,6 +28,7 @@ func SteadyRuns(arm *result.Arm) []result.SteadyRun {
 			Stalls:          s.Stalls,
 			Disturbed:       s.Disturbed,
 			WithoutCPUWait:  s.WithoutCPUWait,
+			Regions:         s.Regions,
 			PeakMemoryBytes: s.PeakMemoryBytes,
 			DiskBytes:       s.DiskBytes,
 		}

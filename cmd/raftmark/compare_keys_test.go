@@ -67,7 +67,7 @@ func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 		"capacity.check_one_in allow_volatile all_ops")
 	incomparableKeys := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
 		"slow_follower course regions round_trips clients lost_region closed.saturate closed.batch safety new_key " +
-		"thresholds") // a result does not store them with its arms
+		"host_bandwidth thresholds") // a result does not store them with its arms
 
 	for _, path := range append(scenarioKeyPaths(reflect.TypeFor[scenario.Scenario](), nil), []string{"new_key"}) {
 		key := strings.Join(path, ".")

@@ -58,8 +58,7 @@ var toyScenarios = map[string]string{
 // possible reports whether the values of a combination exist for its kind. The dry run must refuse the others.
 func possible(c []string) bool {
 	closed := c[featureKind] == "closed"
-	return (c[featureFaults] == "" || hasFaults(c)) &&
-		(!closed || (c[featureMix] == "0" && c[featurePlacement] == ""))
+	return !closed || (c[featureMix] == "0" && c[featurePlacement] == "")
 }
 
 // coveringSet returns combinations in which each pair of values occurs. A pair occurs in a possible combination if it

@@ -98,7 +98,7 @@ func TestEachRegionHasItsOwnLatenciesWithoutCPUWait(t *testing.T) {
 		own := arm.From(region.Name)
 		for _, bounds := range []*result.RunLatencies{own.Steady.WithoutCPUWait, own.SteadyRuns[0].WithoutCPUWait} {
 			want := float64(fastest[i].Microseconds())
-			if got := *bounds.WriteResponseUs.P50; math.Abs(got/want-1) > 0.01 {
+			if got := *bounds.ResponseUs.P50; math.Abs(got/want-1) > 0.01 {
 				t.Errorf("%s: got a p50 of %v µs, want the region's fastest write, %v µs", region.Name, got, want)
 			}
 		}

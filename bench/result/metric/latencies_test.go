@@ -10,7 +10,7 @@ import (
 )
 
 func TestEveryLatencyIsCopiedBetweenRecords(t *testing.T) {
-	latencies := &result.RunLatencies{}
+	latencies := &result.RunLatencies{Regions: []result.RegionLatencies{{Name: "east"}}}
 	for i, f := range metric.Steady.Fields() {
 		setField(f, latencies, float64(i+1))
 		if f.Unit.IsTime() && f.Pointer(latencies) == nil {
@@ -35,7 +35,8 @@ func TestEveryLatencyIsCopiedBetweenRecords(t *testing.T) {
 			records = append(records, whole.SteadyRuns[0], onlyRun)
 		}
 		for _, record := range records {
-			if got := reflect.ValueOf(record).FieldByName(field.Name); !got.Equal(want) {
+			got := reflect.ValueOf(record).FieldByName(field.Name)
+			if !reflect.DeepEqual(got.Interface(), want.Interface()) {
 				t.Errorf("%T.%s: got %v, want %v", record, field.Name, got, want)
 			}
 		}
