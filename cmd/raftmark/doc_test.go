@@ -304,7 +304,7 @@ func validateYAMLBlock(path, text string) error {
 		return err
 	}
 
-	parsed, err := scenario.Parse(path, []byte(text))
+	parsed, err := scenario.Parse(filepath.Join(repoRoot, path), []byte(text)) // it may name a file next to the page
 	if err == nil {
 		_, err = scenario.Arms(parsed)
 	}

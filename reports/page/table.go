@@ -2,6 +2,7 @@ package page
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/table"
@@ -25,11 +26,14 @@ func (t Table) inWords() *table.Table {
 	return shown
 }
 
-// html writes the table. It appends a number to a duplicate label, so that screen reader users can tell the tables
-// apart.
+// html writes the table. Its label is the first sentence of its caption, which a screen reader has just read whole. A
+// duplicate label gets the rest of the caption, and then a number, so that users can tell the tables apart.
 func (t Table) html(w *writer) {
 	shown := t.inWords()
-	label := shown.Caption
+	label, _, _ := strings.Cut(shown.Caption, ". ")
+	if w.tables[label] > 0 {
+		label = shown.Caption
+	}
 	w.tables[label]++
 	if n := w.tables[label]; n > 1 {
 		label = fmt.Sprintf("%s (%d)", label, n)
