@@ -1,9 +1,12 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/race"
 	"github.com/raftmark/raftmark/transport/transportkind"
@@ -50,6 +53,37 @@ func TestCompletions(t *testing.T) {
 		if code != 0 || hasMissingWord || (c.exactMatch && len(got) != len(want)) {
 			t.Errorf("%q: got exit code %d and completions %q, want exit code 0 and completions %q; standard error: %s", c.line,
 				code, got, want, stderr)
+		}
+	}
+}
+
+// The last line of the completions tells the shell whether to offer directories, files or no paths.
+func TestFlagsCompletePaths(t *testing.T) {
+	race.SkipSequential(t)
+	root := newRootCommand()
+	for want, flags := range map[cobra.ShellCompDirective][]string{
+		cobra.ShellCompDirectiveFilterDirs: {
+			"node --data-dir", "cluster up --dir", "compare --noise-floor", "bench --output", "bench --resume",
+			"explain --probe",
+		},
+		cobra.ShellCompDirectiveDefault: {
+			"node --password-file", "node --config", "load --all-ops", "load --history", "load --workload", "load --cacert",
+			"ab --base", "ab --new", "bench --host-program", "bench --system", "explain --save", "explain --trace",
+		},
+		cobra.ShellCompDirectiveNoFileComp: {"bench --set", "bench --hosts", "bench --profile", "ctl faults add --path"},
+	} {
+		for _, flag := range flags {
+			// An unknown flag would complete files too.
+			path, name, _ := strings.Cut(flag, " --")
+			if cmd, _, err := root.Find(strings.Fields(path)); err != nil || cmd.Flag(name) == nil {
+				t.Errorf("%s does not exist", flag)
+			}
+
+			args := append(strings.Fields("__complete "+flag), "")
+			_, stdout, stderr := runInProcess(t.Context(), args...)
+			if !strings.HasSuffix(stdout, fmt.Sprintf(":%d\n", want)) {
+				t.Errorf("%s: got %q, want the directive %d; standard error: %s", flag, stdout, want, stderr)
+			}
 		}
 	}
 }
