@@ -131,6 +131,9 @@ func (c *Core) Fetched(f Fetch, span Span, err error) {
 		p.progress.Probing = true
 		return
 	}
+	if p.progress.Window.Full() {
+		return // a shorter round trip has shrunk the window; an acknowledgement starts a new fetch
+	}
 
 	c.sendAppend(p, span, entriesSize(span.Entries))
 	c.checkInvariants()

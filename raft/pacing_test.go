@@ -117,3 +117,61 @@ func TestDefaultWindowStretchesOverLongRoundTrip(t *testing.T) {
 		}
 	}
 }
+
+// A shorter round trip ends the stretch, so a window that had space when a fetch began can be full when it completes.
+func TestFetchedEntriesWaitIfTheWindowHasShrunk(t *testing.T) {
+	const limit = 16
+	node := newLeader(t, raft.Config{
+		InflightMessagesMax: limit, InflightMessagesExtra: 100, MessageEntriesMax: 1, TailEntriesMax: 1,
+		NoCheckQuorum: true,
+	}, 3)
+	for range 100 { // server 3 acknowledges nothing, so it needs entries from storage
+		node.core.Propose(commands(1, 1))
+		node.handleReady()
+		node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: node.core.LastIndex()})
+	}
+	for range 50 {
+		node.core.Tick()
+	}
+
+	var fetches []raft.Fetch
+	takeFetches := func() {
+		for r := (raft.Ready{}); node.core.Ready(&r); {
+			fetches = append(fetches, r.Fetch...)
+		}
+	}
+	acknowledge := func(match raft.Index) {
+		reply := raft.Message{Kind: raft.MsgAppendReply, From: 3, To: 1, Term: 1, Match: match}
+		if err := node.core.Step(reply); err != nil {
+			t.Fatal(err)
+		}
+		takeFetches()
+	}
+	completeFetch := func() raft.Index {
+		if len(fetches) != 1 {
+			t.Fatalf("got the fetches %+v, want one", fetches)
+		}
+		f := fetches[0]
+		fetches = nil
+		entries := []raft.Entry{{Term: 1, Kind: raft.EntryCommand}}
+		node.core.Fetched(f, raft.Span{Prev: raft.EntryID{Term: 1, Index: f.After}, Entries: entries}, nil)
+		takeFetches()
+		return f.After
+	}
+
+	acknowledge(2) // after 50 ticks
+	first := completeFetch() + 1
+	for range limit + 4 {
+		completeFetch()
+	}
+	acknowledge(first) // at once
+	after := completeFetch()
+	if len(fetches) != 0 {
+		t.Fatalf("got the fetches %+v with a full window, want none", fetches)
+	}
+
+	acknowledge(after)
+	if again := completeFetch(); again != after {
+		t.Errorf("got a fetch after entry %d, want the entries after %d again", again, after)
+	}
+}
