@@ -155,7 +155,9 @@ func (c *Core) sendHeartbeats() {
 		c.send(p.ID, Message{Kind: MsgHeartbeat, Commit: commit, Match: max(c.commitIndex, c.termStart), Seq: c.seq})
 	}
 
-	c.confirmReads() // a sole voter is its own majority
+	// A sole voter is its own majority, and gets no replies.
+	c.endDoubt()
+	c.confirmReads()
 }
 
 // recordReply records any reply from a follower in this term. The reply proves that the follower still recognized this

@@ -78,3 +78,19 @@ func TestDoubtEndsWithTheLeadership(t *testing.T) {
 		t.Errorf("got InDoubt = %v and the leader %d, want a follower of 2", node.core.InDoubt(), node.core.Leader())
 	}
 }
+
+// Replies from before the pause commit the joint configuration, after which no other server is left to reply.
+func TestDoubtEndsIfTheLeaderBecomesTheSoleVoter(t *testing.T) {
+	node := newLeader(t, raft.Config{TickNanos: tickNanos, HeartbeatTicks: 1}, 3)
+	if err := node.core.ChangeConfig([]raft.Change{{Kind: raft.Remove, ID: 2}, {Kind: raft.Remove, ID: 3}}); err != nil {
+		t.Fatal(err)
+	}
+	node.handleReady()
+	node.core.SetClock(electionTicks * tickNanos)
+	node.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: node.core.LastIndex()})
+
+	node.core.Tick()
+	if configuration, _ := node.core.Configuration(); len(configuration.Members) != 1 || node.core.InDoubt() {
+		t.Errorf("got the members %v and InDoubt = %v, want a sole voter without doubt", configuration, node.core.InDoubt())
+	}
+}
