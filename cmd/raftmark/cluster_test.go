@@ -138,7 +138,9 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 
 	walPrefillFlag := race.Pick("", fmt.Sprintf(" --set wal_prime_bytes=%d", race.WALPrimeBytes()))
 	// --election-min is long because its value is also the timeout of a leadership transfer.
-	run(0, "3 nodes over tcp", "cluster up -n 3 --detach --election-min 1s"+walPrefillFlag)
+	// A return of leadership to node 4, which gets a priority, would change the roles between two commands.
+	run(0, "3 nodes over tcp", "cluster up -n 3 --detach --election-min 1s --set raft.no_leader_return=true"+
+		walPrefillFlag)
 	run(0, "node 4  redis 127.0.0.1:", "cluster add")
 	run(0, "members 1 2 3 4, since index|committed", "ctl members")
 	run(0, "OK\n", "ctl set greeting hello")
