@@ -70,9 +70,13 @@ func (s Scenario) processConfig() (server.Config, error) {
 	c.DiskStallMax, c.EnableFaults = server.StallLimit(s.DiskStallMax), NeedsFaultPorts(s)
 	c.Insecure = PlacementOf(s).exposed
 	c.ClientTLS = s.ClientTLS
-	if len(s.Priorities) > 0 && s.Safety == nil { // a return would move a placed leader, or add an outage to a trial
+
+	// A return of leadership would move a placed leader, or add an outage to a trial.
+	_, chosen := s.Node["raft.no_leader_return"]
+	if len(s.Priorities) > 0 && s.Safety == nil && !chosen {
 		c.Raft.NoLeaderReturn = true
 	}
+
 	var errs []error
 	for _, key := range slices.Sorted(maps.Keys(s.Node)) {
 		errs = append(errs, settings.Set(&c, key, s.Node[key], true))

@@ -50,12 +50,12 @@ func NodeFile(s Scenario) (string, error) {
 
 // deployedConfig returns the encoded configuration of the nodes, without the benchmark's instruments.
 func (s Scenario) deployedConfig() (*yaml.Node, error) {
+	s.Priorities = nil // they would keep leadership from returning; see prioritiesText
 	c, err := s.processConfig()
 	if err != nil {
 		return nil, err
 	}
 
-	c.Raft.NoLeaderReturn = s.Raft.NoLeaderReturn
 	c.Insecure = false
 	c.TraceOneIn = 0
 	c.EnableFaults = false

@@ -89,6 +89,19 @@ func TestLeadershipReturnsOnlyOutsideTheBenchmark(t *testing.T) {
 	}
 }
 
+// A program without the key raft.no_leader_return can be measured if the key is false, because it is then omitted.
+func TestNodeSectionDecidesWhetherLeadershipReturns(t *testing.T) {
+	for value, off := range map[string]bool{"true": true, "false": false} {
+		s := parseRegions(t, threeRegions+"priorities: {ohio: 2}\nnode: {raft.no_leader_return: "+value+"}\n")
+		if got := ClusterOptions(s, "", "").Config.Raft.NoLeaderReturn; got != off {
+			t.Errorf("%s: got NoLeaderReturn = %v in the measurement", value, got)
+		}
+		if text, err := NodeFile(s); err != nil || strings.Contains(text, "no_leader_return") != off {
+			t.Errorf("%s: got the settings %q and the error %v, want the key only if it is true", value, text, err)
+		}
+	}
+}
+
 func TestErrorsNameTheRegion(t *testing.T) {
 	const loss = "faults: [{kind: region-loss}]\n"
 	for _, c := range []struct{ old, replacement, want string }{
