@@ -22,6 +22,8 @@ type Manifest struct {
 	Environment Environment       `json:"environment"`
 	// Values is the version of the fillers random and text. It is absent up to 0.6.0, whose values repeated each other.
 	Values int `json:"values_version,omitempty"`
+	// Links is the version of the link emulation. It is absent up to 0.6.0, whose jitter and reordering biased delays.
+	Links int `json:"links_version,omitempty"`
 	// SuspectAfterMs is how long a reply may be overdue before the client looks for another leader. It is absent up to
 	// 0.6.0, which used 100 for raftmark's own nodes, 250 with a system file, and 1,000 for other targets.
 	SuspectAfterMs int64 `json:"suspect_after_ms,omitempty"`
@@ -47,6 +49,9 @@ type Manifest struct {
 
 // ValuesVersion is the current Manifest.Values. It changes with the compressibility of a filler.
 const ValuesVersion = 2
+
+// LinksVersion is the current Manifest.Links. It changes with the delay that jitter or reordering gives a packet.
+const LinksVersion = 2
 
 // provisional reports whether the benchmark was still running when it wrote m.
 func (m *Manifest) provisional() bool { return m.Interrupted && m.Finished.IsZero() }

@@ -1,8 +1,10 @@
 package setup
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
+	"slices"
 	"strconv"
 
 	"github.com/raftmark/raftmark/bench/analysis"
@@ -60,6 +62,9 @@ func ArmOf(r *result.Result, arm *result.Arm) Arm {
 	if arm.Topology != nil && len(arm.Topology.Links) > 0 { // up to 0.6.0, the same keys gave each pair of nodes a link
 		a["shared lines between regions"] = "true"
 	}
+	if r.Manifest.Links > 0 && variesDelay(arm.Config) {
+		a["the emulation of jitter and reordering"] = fmt.Sprintf("of version %d", r.Manifest.Links)
+	}
 
 	// Some faults need FUSE disks or the network lab, which add latency to every operation.
 	system := analysis.SystemOf(&r.Manifest, arm)
@@ -76,6 +81,16 @@ func ArmOf(r *result.Result, arm *result.Arm) Arm {
 		a[varsPrefix+name] = value
 	}
 	return a
+}
+
+// variesDelay reports whether any link of a stored scenario has jitter or reordering. Every profile has jitter.
+func variesDelay(config map[string]any) bool {
+	pairs, _ := config["links"].([]any)
+	return slices.ContainsFunc(append([]any{config["link"], config["client_link"]}, pairs...), func(link any) bool {
+		keys, _ := link.(map[string]any)
+		settings := model.Settings(keys)
+		return cmp.Or(settings["jitter"], settings["reorder"], settings["profile"]) != ""
+	})
 }
 
 // addFaults adds the settings of each fault, apart from the no-op control and the number of trials.
