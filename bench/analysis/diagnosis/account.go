@@ -228,8 +228,12 @@ func (a *accountant) measures(node uint64, kind telemetry.Kind) bool {
 // account divides the latency of a request among causes.
 func (a *accountant) account(r *Request) (charges []charge) {
 	segments := criticalPath(r)
+	lineShare := a.clientLineShare(r, segments)
 	for i, s := range segments {
 		b := bill{accountant: a, segment: s, left: float64(s.length())}
+		if s.stage == toLeader || s.stage == toClient {
+			b.onLine = lineShare * b.left
+		}
 		b.chargeElection(r)
 		switch m := r.Commit; {
 		case s.stage == windowWait:

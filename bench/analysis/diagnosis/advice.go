@@ -75,6 +75,9 @@ func (d *Diagnosis) Advise(s Settings) {
 
 		reason.Advice = ""
 		reason.advise(s)
+		if reason.Code == LinkDelay && d.placement != "" {
+			reason.Advice = d.placement
+		}
 		for _, f := range d.Findings {
 			if c := conditions(f.Causes).find(reason.Code); c != nil && c.Advice == "" && f.Metric == Outage {
 				c.advise(s)
@@ -94,6 +97,10 @@ func (c *Cause) advise(s Settings) {
 	case c.Code == CPU && c.how == byQuota:
 		c.Advice = "Find the quota in cpu.max or cpu.cfs_quota_us of the node's cgroup or a parent. Replace it with a CPU " +
 			"weight or a cpuset, which never stop the process. If it must stay, raise it or shorten its period."
+		return
+	case c.Code == LinkDelay && c.how == toMinority:
+		c.Advice = "The leader has a nearer quorum, so writes wait for this link only if a nearer follower is slow or " +
+			"down. If the delay is unexpected, check the link's route and queues."
 		return
 	case c.heavyWrites && c.Code == Compaction:
 		c.Advice = writeVolumeAdvice

@@ -7,6 +7,7 @@ type bill struct {
 	*accountant
 	segment
 	left    float64
+	onLine  float64 // the part that the emulated line to the clients explains
 	charges []charge
 }
 
@@ -113,8 +114,9 @@ func (b *bill) chargeLike(others []charge) {
 // concurrent disturbances, the most specific first, and any remainder to the resource again.
 func (b *bill) chargeStage() {
 	own := b.resource()
-	b.charge(own, float64(b.floor(b.segment)))
+	b.charge(own, float64(b.floor(b.segment))-b.onLine)
 	b.chargeStops()
+	b.charge(item{LinkDelay, 0, byClientDistance}, b.onLine)
 	switch b.stage {
 	case untraced:
 		b.charge(own, b.left)

@@ -55,6 +55,7 @@ func conditionsOf(accountants []*accountant) (common conditions) {
 	for _, a := range accountants {
 		var c conditions
 		a.checkPauses(&c)
+		a.checkClientLines(&c)
 		a.checkLinks(&c)
 		for _, n := range a.Nodes {
 			if n.ID != 0 {

@@ -128,6 +128,8 @@ type Diagnosis struct {
 	healthy bool   // the latency is low and fully observed, and all members are ready
 	verdict string // the headline, if it comes from a server's metrics
 	blind   string // why most of the latency cannot be attributed; empty if unknown
+
+	placement string // the advice for link delay, if the topology is known
 }
 
 // Reasons returns the causes that the headline names, each code once, and the main cause first. Health comes first,
@@ -273,6 +275,10 @@ func (r *Recording) overloaded() bool {
 func latency(l ledgers, facts facts, median, slowest Metric) []Finding {
 	f := newFinding(median, l.ordinary, l.ordinary.of, facts)
 	f.Summary = "A median " + facts.request + " takes " + f.Time.String() + "."
+	if l.medianIsWide() {
+		f.Summary = "The " + facts.request + "s from the 40th to the 60th percentile take " + f.Time.String() +
+			" on average. They vary widely, so this is not the p50."
+	}
 	f.nameMedian(l)
 	if len(l.slow) == 0 {
 		return []Finding{f}

@@ -43,6 +43,18 @@ func ledgersOf(recordings []*Recording) ledgers {
 	return l
 }
 
+// medianIsWide reports whether the mean of the median requests is far from the p50. That happens if the p50 is near the
+// gap between two groups of requests, such as those of near and of distant clients.
+func (l ledgers) medianIsWide() bool {
+	const factor = 1.25
+	var p50 float64
+	for _, a := range l.accountants {
+		p50 += float64(a.Body[len(a.Body)/2].latency()) / float64(len(l.accountants))
+	}
+	mean := l.ordinary.of("")
+	return mean > factor*p50 || p50 > factor*mean
+}
+
 // items returns the items in a fixed order, so that sums are reproducible.
 func (l ledger) items() []item {
 	return slices.SortedFunc(maps.Keys(l), func(a, b item) int {

@@ -98,7 +98,27 @@ func (a *accountant) delayed(l Link) bool {
 		quantileOf(l.Messages, 0, Message.roundTrip) >= 2*slowLink)
 }
 
-// checkLinks reports congested, saturated, long and lossy links, whether or not the quorum waits for them.
+// toMinority marks link delay to followers that the leader does not need for a quorum.
+const toMinority = "to a minority"
+
+// hasNearQuorum reports whether a leader reaches a majority over links that are not delayed.
+func (a *accountant) hasNearQuorum(leader uint64) bool {
+	nodes, near := 1, 1
+	for _, l := range a.Links {
+		learner := slices.ContainsFunc(a.Members, func(m Member) bool { return m.ID == l.Node && m.Learner })
+		if l.Leader != leader || learner {
+			continue
+		}
+		nodes++
+		if len(l.Messages) >= messagesMin && !a.delayed(l) {
+			near++
+		}
+	}
+	return 2*near > nodes
+}
+
+// checkLinks reports congested, saturated, long and lossy links, whether or not the quorum waits for them. It
+// omits the distance of a minority that the scenario itself has placed far away.
 func (a *accountant) checkLinks(c *conditions) {
 	for _, l := range a.Links {
 		out := medianOf(l.Messages, Message.out)
@@ -118,7 +138,7 @@ func (a *accountant) checkLinks(c *conditions) {
 					formatBytes(float64(medianOf(l.Messages, Message.queue))))
 			}
 
-		case len(l.Messages) >= messagesMin && a.delayed(l):
+		case len(l.Messages) >= messagesMin && a.delayed(l) && !a.beyondQuorum(l):
 			remark := ""
 			if l.Delivered > 0 {
 				remark = ", at " + carried
@@ -128,8 +148,11 @@ func (a *accountant) checkLinks(c *conditions) {
 			} else if max(out, back) > 3*min(out, back) {
 				remark += ": the delay is in one direction"
 			}
-			c.add(LinkDelay, l.Node, "A message takes %v from node %d to node %d, and %v back%s.", out, l.Leader, l.Node,
-				back, remark)
+			delay := c.add(LinkDelay, l.Node, "A message takes %v from node %d to node %d, and %v back%s.", out, l.Leader,
+				l.Node, back, remark)
+			if delay.how == "" && a.hasNearQuorum(l.Leader) {
+				delay.how = toMinority
+			}
 		}
 	}
 

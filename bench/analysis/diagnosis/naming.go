@@ -101,6 +101,8 @@ func (d *Diagnosis) independent(code, other Code, found conditions) bool {
 	switch {
 	case own == nil || other == NoQuorum:
 		return false
+	case own.how == byClientDistance:
+		return true
 	case code == CPU:
 		return own.how == byQuota || (own.how == byOthers && other != GC)
 	case code == Disk:

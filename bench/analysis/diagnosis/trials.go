@@ -12,7 +12,11 @@ import (
 
 // OfArm diagnoses one arm (benchmark configuration) of a result, including its fault trials, and adds advice.
 func OfArm(r *result.Result, arm *result.Arm, recordings []Recording) Diagnosis {
+	recordings = inTopology(recordings, arm.Topology)
 	d := Diagnose(recordings)
+	if len(recordings) > 0 {
+		d.placement = recordings[0].placementAdvice()
+	}
 	if s := arm.Steady; s != nil && len(d.Findings) > 0 {
 		if median := cmp.Or(s.WriteResponseUs.P50, s.ResponseUs.P50); median != nil {
 			d.addDistance(distanceOf(r.Manifest.Hosts, arm), Micros(*median))
