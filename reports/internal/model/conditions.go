@@ -93,7 +93,7 @@ func (a *Arm) impairments() (all []impairment) {
 	return all
 }
 
-// unequalRoundTrips describes the round trips between the nodes if link.delay does not, or returns "".
+// unequalRoundTrips describes the round trips of the network if link.delay does not, or returns "".
 func (a *Arm) unequalRoundTrips() string {
 	if a.Topology == nil {
 		if a.Config["links"] != nil && duration(a.Config, "link.delay") > 0 { // an earlier release stored no topology
@@ -106,7 +106,9 @@ func (a *Arm) unequalRoundTrips() string {
 	if len(trips) == 0 { // all nodes are in one region
 		return "all nodes in " + a.Topology.PlaceOf(1)
 	}
-	switch low, high := trips[0]/1000, trips[len(trips)-1]/1000; {
+
+	trips = append(trips, tripsOfWrites(a.Topology)...)
+	switch low, high := slices.Min(trips)/1000, slices.Max(trips)/1000; {
 	case high == 0:
 		return ""
 	case low == high:
@@ -114,6 +116,28 @@ func (a *Arm) unequalRoundTrips() string {
 	default:
 		return fmt.Sprintf("round trips of %g to %g ms", low, high)
 	}
+}
+
+// tripsOfWrites returns the round trips that a write crosses under any leader. They add those from a region that
+// has only clients, and those inside a region that has a quorum.
+func tripsOfWrites(t *result.Topology) (us []float64) {
+	for _, place := range t.Places {
+		if len(place.Nodes) == 0 {
+			continue
+		}
+		path, ok := t.WritePath(place.Nodes[0], "")
+		if !ok {
+			continue
+		}
+
+		us = append(us, float64(path.ToQuorum.Microseconds()))
+		for _, from := range path.Clients {
+			if from.Name != "" && from.Name != place.Name {
+				us = append(us, float64(from.ToLeader.Microseconds()))
+			}
+		}
+	}
+	return us
 }
 
 // linksSetMoreThanDelay reports whether the links between individual nodes have loss or other impairments.

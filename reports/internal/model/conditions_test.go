@@ -2,6 +2,8 @@ package model
 
 import (
 	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
 )
 
 type config = map[string]any
@@ -29,6 +31,27 @@ func TestTitleNamesTheNetwork(t *testing.T) {
 	} {
 		if got := Under(studyOf(c, c).Arms, "x"); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestTitleQuotesOneRoundTripOnlyIfWritesCrossNoOther(t *testing.T) {
+	for _, c := range []struct {
+		east, west    []uint64
+		clients, want string
+	}{
+		{[]uint64{1, 2}, []uint64{3, 4}, "east", "with a 26 ms round trip, x"},
+		{[]uint64{1, 2}, []uint64{3}, "east", "with round trips of 2.1 to 26 ms, x"},
+		{[]uint64{1, 2}, []uint64{3}, "far", "with round trips of 2.1 to 124 ms, x"},
+	} {
+		var a Arm
+		a.Topology = &result.Topology{Clients: c.clients, Places: []result.Place{
+			{Name: "east", Nodes: c.east, RoundTripsUs: []float64{2100, 26e3, 120e3}},
+			{Name: "west", Nodes: c.west, RoundTripsUs: []float64{26e3, 0, 124e3}},
+			{Name: "far", RoundTripsUs: []float64{120e3, 124e3, 0}},
+		}}
+		if got := Under([]*Arm{&a}, "x"); got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}
 }
