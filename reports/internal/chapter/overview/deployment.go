@@ -81,6 +81,7 @@ func (r *Report) addDeployment(rows []row, named map[string]Part, d overview.Dep
 	trips := layout.RoundTrips(regions.topology)
 	r.First = layout.Present(page.Table{Table: places}, page.Table{Table: clients}, page.Table{Table: trips},
 		page.Table{Table: transports.table()})
+	r.continued = !places.Empty() && !clients.Empty()
 	if kills := own[overview.Standard]; kills.valid() && kills.has(outageKey()) {
 		r.Numbers = []page.Number{kills.number("outage after a leader kill", outageKey())}
 	}
@@ -88,7 +89,7 @@ func (r *Report) addDeployment(rows []row, named map[string]Part, d overview.Dep
 	if !named[overview.Latency].Pending {
 		r.Answers = append(r.Answers, nodeSettings(d, latency))
 	}
-	return tableText(places) + tableText(clients) + tableText(trips) + transports.text()
+	return placesText(places) + tableText(clients) + tableText(trips) + transports.text()
 }
 
 // tableText renders a table of the first screen and its caption for a terminal.

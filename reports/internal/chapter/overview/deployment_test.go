@@ -21,6 +21,7 @@ type deployment struct {
 	nodes    [3][]uint64 // of east, central and west
 	replaced []string
 	shares   []result.ClientShare // of several regions of clients
+	unknown  int64                // operations of each trial that loses east
 	edit     func(*result.Arm)    // changes each arm of the part regions
 }
 
@@ -81,6 +82,7 @@ func (d deployment) write(dir string) error {
 		for i, t := range *trials {
 			if t.Arm == "lost_region=east" {
 				(*trials)[i].NewLeader = d.nodes[1][0]
+				(*trials)[i].Unknown = d.unknown
 			}
 		}
 	}
@@ -119,8 +121,9 @@ func TestDeploymentAnswersByRegion(t *testing.T) {
 func TestDeploymentAnswersForEachRegionOfClients(t *testing.T) {
 	t.Parallel()
 	d := deployment{
-		nodes:  [3][]uint64{{1}, {2}, {3}},
-		shares: []result.ClientShare{{Name: "east", Share: .7}, {Name: "west", Share: .3}},
+		nodes:   [3][]uint64{{1}, {2}, {3}},
+		shares:  []result.ClientShare{{Name: "east", Share: .7}, {Name: "west", Share: .3}},
+		unknown: 50,
 	}
 	d.edit = func(a *result.Arm) {
 		leader := map[any]int{"east": 0, "central": 1, "west": 2}[a.Config["leader"]]
@@ -141,6 +144,11 @@ func TestDeploymentAnswersForEachRegionOfClients(t *testing.T) {
 		"| east | east | 11.0 ms | 10 ms |", "| east | west | 80.0 ms | 79 ms |", "| central | west | 70.0 ms | 69 ms |",
 		"| central | 20.0 ms | 18 ms |", "| west (30% of clients) |", "p50 latency from west",
 		"30.7 ms in east, 33.3 ms in central and 109 ms in west")
+
+	markdown := reporttest.Read(t, r.Markdown)
+	if strings.Index(markdown, "The same latencies") > strings.Index(markdown, "Operations that failed") {
+		t.Errorf("want the tables of the regions and of their clients before the errors, got\n%s", markdown)
+	}
 
 	reporttest.Contains(t, strings.Join(strings.Fields(r.Compact), " "), "central west 70.0 ms 69 ms")
 	for line := range strings.Lines(r.Compact) {

@@ -40,6 +40,10 @@ func (r *Report) addErrors(parts []Part) (text string) {
 
 	// The tables precede the chart, which would push them off the first screen.
 	isTable := func(b page.Block) bool { _, ok := b.(page.Table); return ok }
-	r.First = slices.Insert(r.First, slices.IndexFunc(r.First, isTable)+1, tables...)
+	at := slices.IndexFunc(r.First, isTable) + 1
+	if r.continued {
+		at++
+	}
+	r.First = slices.Insert(r.First, at, tables...)
 	return text
 }

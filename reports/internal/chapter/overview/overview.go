@@ -20,7 +20,8 @@ type Report struct {
 	// PartAnswers has the main finding of each part as one line, by the name of the part.
 	PartAnswers map[string]string
 
-	decided bool // the title says more than that the arms are equal, or cannot be ranked yet
+	decided   bool // the title says more than that the arms are equal, or cannot be ranked yet
+	continued bool // the second table of the first screen continues the first
 }
 
 // New builds the overview report.

@@ -3,6 +3,7 @@ package overview
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
@@ -12,6 +13,11 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/steady"
 	"github.com/raftmark/raftmark/reports/table"
+)
+
+const (
+	outageColumn    = "lost: outage" // the first of the columns about the loss of a place
+	lostTripsColumn = "lost: " + steady.RoundTripsColumn
 )
 
 // blank is the cell of a value that does not apply.
@@ -67,22 +73,16 @@ func (g regions) eachPlace(visit func(name, system string, place result.Place)) 
 // table has a row for each place, with the latency if the leader is there, and the cost of its loss.
 func (g regions) table() *table.Table {
 	t := format.Table(g.caption(), 1, "region", "leader here: p50", steady.RoundTripsColumn, "leader here: p99",
-		steady.RoundTripsColumn, "lost: outage", "lost: p50", steady.RoundTripsColumn, "new leader")
+		outageColumn, "lost: p50", lostTripsColumn, "new leader")
 	if !g.named {
 		t.Columns[0].Name = "place"
 	}
 
 	legend := &format.Legend{}
-	_, p99 := g.leaders.writeKeys()
 	g.eachPlace(func(name, system string, place result.Place) {
 		leads := g.leaders.armAt(system, place.Name)
-		tailTrips := blank() // those of a single region's clients are the same for each percentile
-		if g.clientShares() != nil {
-			tailTrips = g.leaders.roundTripsCell(leads, p99)
-		}
-
 		outage, leader := g.lossCells(system, place, legend)
-		cells := slices.Concat(g.leaderCells(leads, "", legend), []table.Cell{tailTrips, outage},
+		cells := slices.Concat(g.leaderCells(leads, "", legend), []table.Cell{outage},
 			g.meanwhileCells(system, place, "", legend), []table.Cell{leader})
 		if filled(cells) {
 			t.Add(append([]table.Cell{table.Of(name)}, cells...)...)
@@ -93,11 +93,28 @@ func (g regions) table() *table.Table {
 	return t.WithoutBlankColumns()
 }
 
+// placesText renders [regions.table] for a terminal. If the table is too wide, it is divided by topic, so that each
+// latency stays next to its round trips.
+func placesText(t *table.Table) string {
+	loss := slices.IndexFunc(t.Columns, func(c table.Column) bool { return c.Name == outageColumn })
+	if t.Empty() || loss < 2 || !strings.Contains(t.Fit("  ", format.ConsoleWidth), "\n\n") {
+		return tableText(t)
+	}
+
+	leaders := &table.Table{Columns: t.Columns[:loss]}
+	losses := &table.Table{Caption: t.Caption, Columns: slices.Concat(t.Columns[:1], t.Columns[loss:])}
+	for _, row := range t.Rows {
+		leaders.Add(row[:loss]...)
+		losses.Add(slices.Concat(row[:1], row[loss:])...)
+	}
+	return tableText(leaders) + tableText(losses)
+}
+
 // clientTable divides the latencies of [regions.table] by the region of the clients. It is empty unless there are
 // several.
 func (g regions) clientTable() *table.Table {
 	t := format.Table("The same latencies for the clients in each region.", 2, "region", "clients in",
-		"leader here: p50", steady.RoundTripsColumn, "leader here: p99", "lost: p50", steady.RoundTripsColumn)
+		"leader here: p50", steady.RoundTripsColumn, "leader here: p99", "lost: p50", lostTripsColumn)
 
 	legend := &format.Legend{}
 	g.eachPlace(func(name, system string, place result.Place) {
