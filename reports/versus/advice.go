@@ -34,7 +34,7 @@ func (r *Row) whyInconclusive(needed int, wider string) string {
 	case r.StallsDiffer:
 		return stats.StallsDiffer
 	case r.whole.Base.Missing != r.whole.New.Missing:
-		return "not every " + r.unit() + " has a value"
+		return r.whyIncomplete()
 	case cause != "" && needed == 0:
 		return onlyBound(cause)
 	case r.paired() && !r.whole.Base.Stopping.Fixed && !bounded:
@@ -55,6 +55,20 @@ func (r *Row) whyInconclusive(needed int, wider string) string {
 		return "try " + bench + wider
 	}
 	return "more runs are unlikely to decide it"
+}
+
+// whyIncomplete explains a row in which some runs or trials have no value that a ratio can take. The row may still show
+// a value over all of them.
+func (r *Row) whyIncomplete() string {
+	switch cause := cmp.Or(r.to.Cause, r.from.Cause); {
+	case r.from.Metric == "" || r.to.Metric == "":
+		return "not every " + r.unit() + " has a value"
+	case r.from.Disturbed || r.to.Disturbed:
+		return onlyBound(result.ByBusyHost)
+	case cause != "":
+		return onlyBound(cause)
+	}
+	return "a value is pooled, because not every " + r.unit() + " has its own"
 }
 
 func onlyBound(cause result.BoundCause) string {
@@ -83,7 +97,7 @@ func (c *Comparison) outcome(r *Row) string {
 	case r.busy:
 		return "inconclusive: the outcome depends on time in which the host was busy"
 	case r.incomparable == "" && !(r.whole.Base.Complete() && r.whole.New.Complete()):
-		return "inconclusive: not every " + r.unit() + " has a value"
+		return "inconclusive: " + r.whyIncomplete()
 	case r.NeedsLongRun && !r.from.Disturbed && !r.to.Disturbed:
 		return fmt.Sprintf("inconclusive: %s; it takes %d operations", stats.NeedsLongRun, analysis.LongRunOperations)
 	case margin < 100 && r.drift < assumedDrift/2 && (r.Needed() == 0 || r.Needed() > stats.MoreRunsMax):

@@ -166,6 +166,27 @@ func TestLimitDoesNotPassWithoutTheRunsThatAreBounds(t *testing.T) {
 	}
 }
 
+func TestRowWithTwoValuesDoesNotClaimThatOneIsMissing(t *testing.T) {
+	gen := newResultGenerator(t)
+	for want, edit := range map[string]func(*result.Arm){
+		"a value is only a bound": func(a *result.Arm) {
+			a.Steady.Inflated = "p99"
+			for i := range a.SteadyRuns {
+				a.SteadyRuns[i].Inflated = "p99"
+			}
+		},
+		"a value is pooled": func(a *result.Arm) { a.SteadyRuns[0].ResponseUs.P99 = nil },
+	} {
+		fresh := gen.result(2, 3, 1)
+		fresh.Summary.Arms[0].Steady.ResponseUs.P99 = new(4e3)
+		edit(&fresh.Summary.Arms[0])
+		text := compare(t, versus.Options{}, gen.result(1, 3, 1), fresh).Text()
+		if !strings.Contains(text, want) || strings.Contains(text, "run has a value") {
+			t.Errorf("want %q as the reason, got\n%s", want, text)
+		}
+	}
+}
+
 func TestNoLimitPassesAgainstAnArmThatWasBusyThroughout(t *testing.T) {
 	r := newResultGenerator(t).result(1, 8, 1)
 	base := &r.Summary.Arms[0]
