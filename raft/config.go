@@ -50,10 +50,10 @@ type Config struct {
 	// below a quarter of ElectionTicksMin and equal on all servers. This option detects a failed host sooner, but a pause
 	// longer than any in the last day may cause an election. It has the same requirements as DisconnectHints.
 	AdaptiveTimeout bool
-	// ReturnTicks, if not 0, returns leadership to a voter with a higher [Member.Priority], once that voter has been caught
-	// up for this long. Each return doubles the delay, up to 200 times ReturnTicks, until there has been none for 1200
-	// times ReturnTicks. The target of a [Core.Transfer] keeps leadership for that maximum, unless the voter restarts or a
-	// priority changes. Both servers need the setting. Default 0: priorities affect only elections.
+	// ReturnTicks, if not 0, returns leadership to a voter with a higher [Member.Priority], once that voter has been
+	// caught up for this long. Each return doubles the delay, up to 200 times ReturnTicks, until there has been none
+	// for 1200 times ReturnTicks. The target of a [Core.Transfer] keeps leadership for that maximum, unless the voter
+	// restarts or a priority changes. Both servers need the setting. Default 0: priorities affect only elections.
 	ReturnTicks int
 
 	// MessageEntriesMax and MessageBytesMax limit one AppendEntries message, which may always carry one entry of any size.

@@ -29,7 +29,8 @@ func wantLeads(t *testing.T, w *world, after time.Duration, want bool) {
 	t.Helper()
 	w.runUntil(w.now + after)
 	if w.Check.Violation != nil || w.node(1).Leads() != want {
-		t.Fatalf("at %v: got %s and the violation %v; want that server 1 leads: %v", w.now, w.state(), w.Check.Violation, want)
+		t.Fatalf("at %v: got %s and the violation %v; want that server 1 leads: %v",
+			w.now, w.state(), w.Check.Violation, want)
 	}
 }
 
