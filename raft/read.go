@@ -22,7 +22,7 @@ type reads struct {
 	queued    []read // waiting for a round to start, or for the term's no-op to commit
 	waiting   []read // waiting for their round to complete, oldest first
 	rounds    []round
-	roundAt   uint64 // tick at which the latest round started
+	roundAt   uint64 // tick at which reads last started a round
 	forwarded []read // sent to the leader, oldest first
 	next      uint64 // ID of the last forwarded request
 	lease     int64  // start time of the latest round that a majority acknowledged in this term
@@ -98,6 +98,7 @@ func (c *Core) beginReads() {
 	if len(c.reads.queued) == 0 || !c.TermCommitted() || !c.mayStartRound() {
 		return
 	}
+	c.reads.roundAt = c.ticks
 	c.sendHeartbeats()
 }
 
@@ -129,7 +130,6 @@ func (c *Core) joinRound(seq uint64) {
 
 	// Record when the round started, because a lease counts from that time. There is space for one round per tick of
 	// the longest lease.
-	rs.roundAt = c.ticks
 	if len(rs.rounds)-2*roundsMax == c.cfg.ElectionTicksMin { // keep the oldest rounds, which are acknowledged first
 		rs.rounds = rs.rounds[:len(rs.rounds)-1]
 	}

@@ -121,6 +121,7 @@ func TestEveryFaultClassOccurs(t *testing.T) {
 	for _, c := range classesAll.List() {
 		p.every[c] = 2 * time.Second
 	}
+	p.every[Transfer] = 200 * time.Millisecond // most attempts find no leader or no reachable target
 
 	w := newWorld(o, p)
 	w.guarded(w.runPhases)
