@@ -234,10 +234,16 @@ func TestConfiguredUserOwnsFilesAndRunsInit(t *testing.T) {
 	}
 }
 
-func TestPatroniLeavesLoopbackOnlyByConsent(t *testing.T) {
-	patroni := string(must(Load("patroni"))(t).Text())
+func TestPatroniLeavesLoopbackOnlyByConsent(t *testing.T) { checkConsent(t, "patroni") }
+
+func TestRabbitMQLeavesLoopbackOnlyByConsent(t *testing.T) { checkConsent(t, "rabbitmq") }
+
+// checkConsent checks that the nodes of a built-in file start outside loopback only with network=trusted.
+func checkConsent(t *testing.T, name string) {
+	t.Helper()
+	text := string(must(Load(name))(t).Text())
 	section := func(key string) string { // the whole file needs the server
-		return regexp.MustCompile(`(?m)^` + key + `:.*\n(  .*\n)*`).FindString(patroni)
+		return regexp.MustCompile(`(?m)^` + key + `:.*\n(  .*\n)*`).FindString(text)
 	}
 	f := parse(t, fileHeader+httpKVSpec+section("vars")+section("ports")+section("start"))
 
@@ -252,7 +258,7 @@ func TestPatroniLeavesLoopbackOnlyByConsent(t *testing.T) {
 	} {
 		var nodes []product.Node
 		for id := 1; id <= 3; id++ {
-			nodes = append(nodes, product.Node{ID: id, Dir: t.TempDir(), Host: c.host, Ports: []int{1, 2, 3, 4}})
+			nodes = append(nodes, product.Node{ID: id, Dir: t.TempDir(), Host: c.host, Ports: []int{1, 2, 3, 4, 5}})
 		}
 
 		cluster, err := must(f.Product(c.vars))(t).New(product.Place{Nodes: nodes})

@@ -13,6 +13,8 @@ server_version:
 vars:
   election_timeout: 5000 # the poll interval of the failure detector, as shipped; a killed leader is detected at once
   durability: {default: hardened, one_of: [hardened, shipped, none]} # it ships hardened
+  # The client logs in as guest, which RabbitMQ ships for loopback only. So the nodes leave loopback only by consent.
+  network: {default: untrusted, one_of: [untrusted, trusted]}
 promise: >
   a confirmed message in a quorum queue, {{if durability == "none"}}written without fsync on{{else}}synced to the disks of{{end}}
   a majority
@@ -91,7 +93,11 @@ init:
     "{{if not first or not first_start}}{{shared_key}}{{end}}"]
 after_start:
   - {if: first and first_start, run: "cat {{dir}}/.erlang.cookie", capture: {shared_key: body}}
-start: sh start.sh
+start: >
+  sh start.sh
+  {{if network != "trusted" and not listen matches '^(127[.]|::1$)'}}
+  {{fail "anyone who can reach RabbitMQ's port can log in as its administrator guest; to accept that, add --set network=trusted"}}
+  {{end}}
 # The client reads from whichever node is up.
 client: raftmark-peers client rabbitmq {{each " "}}--node {{client}}{{end}}
 form: # The queue gets a replica on each node that has joined.
