@@ -100,9 +100,18 @@ func (s Scenario) connectRegions(plan *relay.Plan, link relay.Link, senders, rec
 	}
 }
 
-// regionLink returns the conditions from one region to another, or inside one. Each entry of s.Links changes only the
-// values that it gives.
-func (s Scenario) regionLink(from, to string) (link Link) {
+// regionLink returns the conditions from one region to another, or inside one.
+func (s Scenario) regionLink(from, to string) Link {
+	link := s.givenRegionLink(from, to)
+	trip, _ := s.RoundTrips.between(from, to) // Validate reports a missing one
+	link.Delay = trip / 2
+	link.Jitter = min(link.Jitter, link.Delay)
+	return link
+}
+
+// givenRegionLink is [Scenario.regionLink] before the round trips apply. Each entry of s.Links changes only the values
+// that it gives.
+func (s Scenario) givenRegionLink(from, to string) (link Link) {
 	if from != to {
 		link = s.Link
 	}
@@ -111,10 +120,6 @@ func (s Scenario) regionLink(from, to string) (link Link) {
 			link = pair.over(link)
 		}
 	}
-
-	trip, _ := s.RoundTrips.between(from, to) // Validate reports a missing one
-	link.Delay = trip / 2
-	link.Jitter = min(link.Jitter, link.Delay)
 	return link
 }
 
