@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -25,9 +26,12 @@ const keyRoundTrips = "round_trips"
 // tableCell is a round trip as tables write it: a duration, or a number of milliseconds.
 type tableCell Duration
 
+// belowOneMs matches what ping, and tables of whole milliseconds, write for a shorter round trip.
+var belowOneMs = regexp.MustCompile(`^< ?1 ?(ms)?$`)
+
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (c *tableCell) UnmarshalText(text []byte) error {
-	value := clean(text)
+	value := belowOneMs.ReplaceAllString(clean(text), "1ms")
 	if ms, bare := quantity.Number(value); bare {
 		value = strconv.FormatFloat(ms, 'f', -1, 64) + "ms"
 	}
@@ -90,7 +94,8 @@ func (s *Scenario) resolveRoundTrips(doc *textfile.Document, dir string) (notes 
 		return nil, err
 	}
 
-	if file, ok := given.RoundTrips.(string); ok {
+	file, inFile := given.RoundTrips.(string)
+	if inFile {
 		if !filepath.IsAbs(file) {
 			file = filepath.Join(dir, file)
 		}
@@ -100,10 +105,15 @@ func (s *Scenario) resolveRoundTrips(doc *textfile.Document, dir string) (notes 
 	}
 
 	regions := s.Regions.names()
-	if len(regions) == 0 || len(regions) > nodesMax+1 || slices.ContainsFunc(regions, isInvalidRegionName) {
+	if len(regions) == 0 || len(regions) > regionsMax || slices.ContainsFunc(regions, isInvalidRegionName) {
 		return nil, nil // Validate reports the regions
 	}
 
+	if inFile && len(regions) > 1 {
+		if err := s.RoundTrips.checkListed(regions, file); err != nil {
+			return nil, err
+		}
+	}
 	s.RoundTrips, notes, err = s.RoundTrips.selected(regions)
 	return notes, err
 }
@@ -162,6 +172,53 @@ func (t RoundTrips) selected(regions []string) (selected RoundTrips, notes []str
 		notes = append(notes, "round_trips: ignored, because they are not in regions: "+strings.Join(doubtful, ", "))
 	}
 	return selected.clone(), notes, nil
+}
+
+// checkListed returns an error for each region that the table of a file lacks.
+func (t RoundTrips) checkListed(regions []string, file string) error {
+	const listedMax = 20
+
+	names := t.names()
+	regionOf, err := matchRegions(names, regions)
+	if err != nil {
+		return err
+	}
+	found := slices.Collect(maps.Values(regionOf))
+	others := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return regionOf[name] != "" })
+
+	list := strings.Join(shortNames(names[:min(len(names), listedMax)]), ", ")
+	if len(names) > listedMax {
+		list += fmt.Sprintf(" and %d more", len(names)-listedMax)
+	}
+
+	var f fieldErrors
+	for _, region := range regions {
+		hint := ": " + list
+		if similar := similarRegion(region, others); similar != "" {
+			hint = suggestion + quoted(similar) + "?"
+		}
+		f.need(slices.Contains(found, region), "regions."+region, "not in "+file, "one of its regions%s", hint)
+	}
+	return errors.Join(f...)
+}
+
+// shortNames returns the names of a table as a scenario can write them.
+func shortNames(names []string) (short []string) {
+	for _, name := range names {
+		short = append(short, cmp.Or(regionCode.FindString(name), strings.ReplaceAll(name, " ", "-")))
+	}
+	return short
+}
+
+// similarRegion returns the short form of the only name that contains a region's name, or else of the nearest, or "".
+func similarRegion(region string, names []string) string {
+	containing := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return !strings.Contains(foldName(name), foldName(region))
+	})
+	if len(containing) == 1 {
+		return shortNames(containing)[0]
+	}
+	return choice.Nearest(region, shortNames(names))
 }
 
 // checkSpelling returns an error if a region lacks a round trip, and one of the other names of the table is similar.

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/raftmark/raftmark/internal/textfile"
 )
@@ -63,7 +64,7 @@ func parseRoundTrips(raw []byte) (RoundTrips, error) {
 		header = rows[first-1]
 	}
 	table := csvTable{trips: RoundTrips{}, decimalComma: separator == ';'}
-	if second := rows[first].cells[1]; isRoundTrip(second) || notMeasured.MatchString(second) {
+	if isMatrix(header, rows[first]) {
 		err = table.addMatrix(header, rows[first:])
 	} else {
 		err = table.addPairs(header, rows[first:])
@@ -73,6 +74,16 @@ func parseRoundTrips(raw []byte) (RoundTrips, error) {
 		err = errNoTable
 	}
 	return table.trips, err
+}
+
+// isMatrix reports whether the second cell of a table's first row holds a round trip rather than a region. A matrix
+// with an invalid cell there still has the row's region in its header, and no letter at the start of that cell.
+func isMatrix(header, first csvRow) bool {
+	second := first.cells[1]
+	if isRoundTrip(second) || notMeasured.MatchString(second) {
+		return true
+	}
+	return slices.Contains(header.cells, first.cells[0]) && strings.IndexFunc(second, unicode.IsLetter) != 0
 }
 
 // separatorOf returns the most frequent of the separators that spreadsheets write.

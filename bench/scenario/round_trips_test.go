@@ -149,7 +149,8 @@ func TestErrorsOfATableNameTheirCause(t *testing.T) {
 		"from,to,min,max\neastus,westus2,75,80\n":        "want only the columns from, to and ms",
 		"eastus,westus2,75\neastus,westus2,76\n":         "rtt.csv:2: a second round trip",
 		"eastus,westus2,0\neastus,uk,8\nwestus2,uk,99\n": "round_trips.eastus.West-US-2 is missing",
-		"East US,West US 3,75\n":                         `the table also has "West US 3"`,
+		"East US,West US 3,75\n":                         `rtt.csv: must be one of its regions; did you mean "West-US-3"?`,
+		changed(",,9", ",<5,9"):                          `rtt.csv:2: from "East US" to "East US": "<5" is not a round trip`,
 	} {
 		_, _, err := withTable(t, twoOfAzure, table).Load(nil)
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "s.yaml:") {
@@ -162,6 +163,34 @@ func TestErrorsOfATableNameTheirCause(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got the error %v, want %q", file, err, want)
 		}
+	}
+}
+
+func TestRegionThatAFileLacksGetsOneLine(t *testing.T) {
+	const table = `From,Europe (Frankfurt) eu-central-1,Europe (Ireland) eu-west-1,Europe (Stockholm) eu-north-1
+Europe (Frankfurt) eu-central-1,2,25,22
+Europe (Ireland) eu-west-1,26,2,40
+`
+	for region, hint := range map[string]string{
+		"stockholm": `; did you mean "eu-north-1"?`,
+		"eu-nort-1": `; did you mean "eu-north-1"?`,
+		"tokyo":     ": eu-central-1, eu-west-1, eu-north-1",
+	} {
+		text := "regions: {eu-central-1: 1, eu-west-1: 1, " + region + ": 1}\n" +
+			"clients: eu-west-1\nround_trips: tables/rtt.csv"
+		src := withTable(t, text, table)
+		want := fmt.Sprintf("%s:1: regions.%s is not in %s: must be one of its regions%s", src.Name, region,
+			filepath.Join(filepath.Dir(src.Name), "tables", "rtt.csv"), hint)
+		if _, _, err := src.Load(nil); err == nil || err.Error() != want {
+			t.Errorf("got the error %v, want %s", err, want)
+		}
+	}
+}
+
+func TestCellBelowOneMillisecondIsOneMillisecond(t *testing.T) {
+	const want = "map[a:map[a:1ms b:9ms] b:map[a:8ms b:1ms]]"
+	if got, err := parseRoundTrips([]byte("Source,a,b\na,<1,9\nb,8,< 1 ms\n")); fmt.Sprint(got) != want || err != nil {
+		t.Errorf("got %v and the error %v, want %s", got, err, want)
 	}
 }
 
