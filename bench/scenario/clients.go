@@ -24,17 +24,23 @@ const (
 )
 
 // Clients lists the regions of the clients, in the order of the file. In YAML, it is one name, a list of names with
-// equal shares, or a mapping from names to shares.
+// equal shares, or a mapping from names to shares. If a share is a number above 1, all numbers are percentages.
 type Clients []result.ClientShare
 
 // UnmarshalYAML implements yaml.Unmarshaler.
 func (c *Clients) UnmarshalYAML(node *yaml.Node) error {
 	*c = nil
 	if node.Kind == yaml.MappingNode {
+		inPercent := slices.ContainsFunc(node.Content, isNumberAboveOne)
 		for entry := range slices.Chunk(node.Content, 2) {
 			name := textfile.Resolve(entry[0]).Value
 			value := textfile.Resolve(entry[1])
-			share, ok := quantity.Share(value.Value)
+			text := value.Value
+			if _, bare := quantity.Number(text); bare && inPercent {
+				text += "%"
+			}
+
+			share, ok := quantity.Share(text)
 			if !ok {
 				return fmt.Errorf("region %.40q: %s, want a share such as 30%%", name, textfile.Describe(value))
 			}
@@ -58,6 +64,11 @@ func (c *Clients) UnmarshalYAML(node *yaml.Node) error {
 		}
 	}
 	return nil
+}
+
+func isNumberAboveOne(node *yaml.Node) bool {
+	number, ok := quantity.Number(textfile.Resolve(node).Value)
+	return ok && number > 1
 }
 
 // MarshalYAML implements yaml.Marshaler.

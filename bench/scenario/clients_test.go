@@ -16,12 +16,13 @@ func withClients(clients string) string {
 
 func TestClientsHaveShares(t *testing.T) {
 	for clients, want := range map[string]string{
-		"virginia":                     "[]",
-		"[oregon]":                     "[]",
-		"{ohio: 100%}":                 "[]",
-		"{oregon: 30%, virginia: 0.7}": "[{oregon 0.3} {virginia 0.7}]",
-		"[virginia, oregon]":           "[{virginia 0.5} {oregon 0.5}]",
-		"[virginia, ohio, oregon]":     "[{virginia 0.333} {ohio 0.333} {oregon 0.333}]",
+		"virginia":                                "[]",
+		"[oregon]":                                "[]",
+		"{ohio: 100%}":                            "[]",
+		"{oregon: 30%, virginia: 0.7}":            "[{oregon 0.3} {virginia 0.7}]",
+		"{virginia: 60, ohio: 30, oregon: 10}":    "[{virginia 0.6} {ohio 0.3} {oregon 0.1}]",
+		"[virginia, oregon]":                      "[{virginia 0.5} {oregon 0.5}]",
+		"[virginia, ohio, oregon]":                "[{virginia 0.333} {ohio 0.333} {oregon 0.333}]",
 		"{virginia: 33%, ohio: 33%, oregon: 33%}": "[{virginia 0.333} {ohio 0.333} {oregon 0.333}]",
 	} {
 		s := parseRegions(t, withClients(clients))
@@ -50,7 +51,7 @@ func TestErrorsOfClientsAreOneLine(t *testing.T) {
 		"[ohio, ohio]":                   `clients is "ohio" twice`,
 		"[[ohio]]":                       "want a region, a list of regions, or shares",
 		"{ohio: many}":                   `region "ohio": `,
-		"{ohio: 70, oregon: 30}":         "clients is 10000% in all: must be shares that add up to 100%",
+		"{ohio: 70, oregon: 20}":         "clients is 90% in all: must be shares that add up to 100%",
 		"{ohio: 70%, oregon: 20%}":       "clients is 90% in all",
 		"{ohio: 99%, oregon: 1%}":        "clients.oregon is 1%: must be 2% or more",
 		"{ohio: 110%, oregon: -10%}":     "clients.oregon is -10%",
