@@ -143,7 +143,7 @@ func (t Threshold) decide(c *result.Check, s *result.Series) {
 		consider(fmt.Sprintf("run %d", worst.Run), worst, outcome, note)
 	case t.OfFault():
 		judge("the median trial", s.Summary)
-	case s.Point != "":
+	case s.Point != "" && t.Region() == "":
 		judge("the median run", s.Summary)
 	default:
 		judge("all operations pooled", s.Summary)

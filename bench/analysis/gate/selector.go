@@ -67,6 +67,14 @@ func (s Selector) Definition() metric.Metric { return metric.Named(s.Metric) }
 // OfFault reports whether the selected metric is measured per fault trial.
 func (s Selector) OfFault() bool { return s.Definition().In(metric.Fault) }
 
+// Region returns the region of the clients in a name such as response.p99[region=oregon], or "".
+func (s Selector) Region() string {
+	if region, ok := strings.CutPrefix(s.At, "region="); ok && !strings.Contains(region, ",") {
+		return region
+	}
+	return ""
+}
+
 // Name returns the metric with its statistic, such as response.p99.
 func (s Selector) Name() string { return strings.TrimSuffix(s.Metric+"."+s.Statistic, ".") }
 

@@ -74,6 +74,10 @@ func (t *Threshold) parse() (err error) {
 	m := t.Definition()
 	switch {
 	case t.At == "":
+	case strings.Contains(t.At, "region="):
+		if names := regionalMetrics(); t.Region() == "" || !slices.Contains(names, t.Name()) {
+			return fmt.Errorf("a threshold on a region takes only [region=NAME], and one of %s", strings.Join(names, ", "))
+		}
 	case t.OfFault() && !slices.Contains(FaultKinds(), t.At):
 		return fmt.Errorf("[%s] must be a kind of fault: one of %s", t.At, strings.Join(FaultKinds(), ", "))
 	case !m.In(metric.Closed, metric.Knee, metric.Fault):
@@ -84,6 +88,18 @@ func (t *Threshold) parse() (err error) {
 
 	t.Limit, err = parseLimit(parts[3], m.Unit)
 	return err
+}
+
+// regionalMetrics returns the metrics of the steady phase that a table has for each region of the clients.
+func regionalMetrics() (names []string) {
+	for _, family := range []string{"response", "read_response", "write_response"} {
+		for _, f := range metric.Steady.Family(family) {
+			if f.CI != "" {
+				names = append(names, f.Name)
+			}
+		}
+	}
+	return names
 }
 
 // parseLimit parses a positive value of a metric with the given unit.
@@ -157,6 +173,8 @@ func (t Threshold) NotMeasured() error {
 		what = "the fault " + t.At
 	case t.OfFault():
 		what = "a fault"
+	case t.Region() != "":
+		what = "a steady phase whose clients are in " + t.Region() + " and in another region"
 	case t.At != "":
 		what = t.Metric + " at " + t.At
 	case t.LimitsErrors():
