@@ -47,14 +47,28 @@ func armsOf(s Scenario) []scenario.Arm {
 
 // share returns the fraction of an arm's operations that the metric covers.
 func (t Threshold) share(arm Scenario) float64 {
+	clients := t.clientShare(arm)
 	switch reads := arm.Load.ReadShare; {
 	case t.Definition().PartOf == "":
-		return 1
+		return clients
 	case t.Operations() == "reads":
-		return reads
+		return clients * reads
 	default:
-		return 1 - reads
+		return clients * (1 - reads)
 	}
+}
+
+// clientShare returns the fraction of an arm's clients that the threshold covers.
+func (t Threshold) clientShare(arm Scenario) float64 {
+	if t.Region() == "" {
+		return 1
+	}
+	for _, region := range scenario.ClientRegions(arm) {
+		if region.Name == t.Region() {
+			return region.Share
+		}
+	}
+	return 0
 }
 
 // Possible returns an error that wraps gate.ErrNotMeasured if no arm of the scenario will measure the metric.
@@ -96,6 +110,9 @@ func (t Threshold) measuredBy(s Scenario) bool {
 	}
 	if t.LimitsErrors() {
 		return t.errorsPossible(s)
+	}
+	if t.Region() != "" {
+		return scenario.HasSteady(s)
 	}
 
 	m := t.Definition()

@@ -2,6 +2,7 @@ package bench
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -117,5 +118,24 @@ func TestThresholdsAreNoSettingOfAnArm(t *testing.T) {
 	s.Thresholds = []string{"errors<1%"}
 	if listed, ok := config(s)["thresholds"]; ok {
 		t.Errorf("the arm's settings have the thresholds %v, which would split its trend", listed)
+	}
+}
+
+func TestThresholdOnARegionNeedsItsClients(t *testing.T) {
+	s, err := scenario.Parse("s.yaml", []byte("regions: {east: 2, west: 1}\nround_trips: {east: {west: 9ms}}\n"+
+		"clients: {east: 98%, west: 2%}\nload: {rate: 200/s}\nsteady: 10s\nruns: 1"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for region, want := range map[string]string{
+		"east":  "<nil>",
+		"west":  "has 40; raise --duration",
+		"north": "no arm with a steady phase whose clients are in north",
+	} {
+		threshold := mustParse(t, "response.p99[region="+region+"]<1s")
+		if err := errors.Join(threshold.Possible(s), threshold.Decidable(s)); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got the error %v, want %q", region, err, want)
+		}
 	}
 }

@@ -42,10 +42,13 @@ func regionalSamples(r *result.Result, arm *result.Arm) (all []*result.Series) {
 			if !dividedByRegion(s) {
 				continue
 			}
+			s.Thresholds = result.NoThreshold
+			if s.Point == "" { // the steady phase
+				s.Thresholds = result.NamedThreshold
+			}
 			s.Point = Key{At: s.Point}.From(region.Name).At
 			s.Entry.Name = "clients in " + region.Name + " / " + s.Entry.Name
 			s.Supplement = true
-			s.Thresholds = result.NoThreshold
 			all = append(all, s)
 		}
 	}

@@ -2,6 +2,7 @@ package analysis
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/analysis/gate"
@@ -95,5 +96,24 @@ func TestThresholdAppliesToAllClientsTogether(t *testing.T) {
 	got := gate.Check(TabulateValues(resultOf(acrossTheUS(.7))), thresholds)
 	if len(got.Checks) != 1 || got.Outcome != result.GatePassed {
 		t.Errorf("got %+v, want one check that passes, although oregon is slower", got)
+	}
+}
+
+func TestThresholdCanNameARegion(t *testing.T) {
+	table := TabulateValues(resultOf(acrossTheUS(.7)))
+	for region, want := range map[string]result.GateOutcome{"virginia": result.GatePassed, "oregon": result.GateFailed} {
+		threshold, err := gate.ParseThreshold("response.p50[region=" + region + "]<20ms")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := gate.Check(table, []gate.Threshold{threshold}); len(got.Checks) != 1 || got.Outcome != want {
+			t.Errorf("%s: got %+v, want one check with the outcome %s", region, got, want)
+		}
+	}
+
+	for _, name := range []string{"commit.p99[region=oregon]", "response.p99[region=oregon,proposers=8]"} {
+		if _, err := gate.ParseThreshold(name + "<1s"); !strings.Contains(fmt.Sprint(err), "one of response.p50, ") {
+			t.Errorf("%s: got the error %v, want the metrics of a region", name, err)
+		}
 	}
 }
