@@ -100,6 +100,29 @@ func TestRegionsMatchTheNamesOfATable(t *testing.T) {
 	}
 }
 
+func TestTableIsMatchedWithTheMaximumNumberOfRegions(t *testing.T) {
+	var regions, clients []string
+	var table strings.Builder
+	for i := range regionsMax {
+		if i < nodesMax {
+			regions = append(regions, fmt.Sprintf("site%d: 1", i))
+		} else {
+			regions = append(regions, fmt.Sprintf("site%d: 0", i))
+			clients = append(clients, fmt.Sprintf("site%d", i))
+		}
+		for to := range regionsMax + 1 { // the last one is not needed
+			fmt.Fprintf(&table, "Site %d,Site %d,10\n", i, to)
+		}
+	}
+
+	text := fmt.Sprintf("regions: {%s}\nclients: [%s]\nround_trips: tables/rtt.csv\n", strings.Join(regions, ", "),
+		strings.Join(clients, ", "))
+	s, _, err := withTable(t, text, table.String()).Load(nil)
+	if got := len(s.RoundTrips.names()); got != regionsMax || err != nil {
+		t.Errorf("got %d regions and the error %.200v, want %d", got, err, regionsMax)
+	}
+}
+
 func TestInlineTableMayHaveMoreThanIsNeeded(t *testing.T) {
 	const text = `
 regions: {a1: 2, b1: 1}
