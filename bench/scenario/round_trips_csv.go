@@ -59,15 +59,11 @@ func parseRoundTrips(raw []byte) (RoundTrips, error) {
 		return nil, errNoTable
 	}
 
-	var header csvRow
-	if first > 0 {
-		header = rows[first-1]
-	}
 	table := csvTable{trips: RoundTrips{}, decimalComma: separator == ';'}
-	if isMatrix(header, rows[first]) {
-		err = table.addMatrix(header, rows[first:])
+	if isMatrix(rows[:first], rows[first]) {
+		err = table.addMatrix(rows[:first], rows[first:])
 	} else {
-		err = table.addPairs(header, rows[first:])
+		err = table.addPairs(rows[:first], rows[first:])
 	}
 
 	if err == nil && len(table.trips) == 0 {
@@ -78,12 +74,13 @@ func parseRoundTrips(raw []byte) (RoundTrips, error) {
 
 // isMatrix reports whether the second cell of a table's first row holds a round trip rather than a region. A matrix
 // with an invalid cell there still has the row's region in its header, and no letter at the start of that cell.
-func isMatrix(header, first csvRow) bool {
+func isMatrix(above []csvRow, first csvRow) bool {
 	second := first.cells[1]
 	if isRoundTrip(second) || notMeasured.MatchString(second) {
 		return true
 	}
-	return slices.Contains(header.cells, first.cells[0]) && strings.IndexFunc(second, unicode.IsLetter) != 0
+	namesRow := func(header csvRow) bool { return slices.Contains(header.cells, first.cells[0]) }
+	return slices.ContainsFunc(above, namesRow) && strings.IndexFunc(second, unicode.IsLetter) != 0
 }
 
 // separatorOf returns the most frequent of the separators that spreadsheets write.
@@ -149,11 +146,16 @@ type csvTable struct {
 	decimalComma bool // a comma in a number is certainly one
 }
 
-func (t csvTable) addMatrix(header csvRow, rows []csvRow) error {
-	if header.cells == nil {
+// addMatrix adds the rows from the first one with a round trip. above has the earlier ones, such as the header, or the
+// first row of a triangular table.
+func (t csvTable) addMatrix(above, rows []csvRow) error {
+	isName := func(cell string) bool { return !notMeasured.MatchString(cell) }
+	above = slices.DeleteFunc(above, func(r csvRow) bool { return !slices.ContainsFunc(r.cells[1:], isName) })
+	if len(above) == 0 {
 		return rows[0].errorf("found round trips, but no row of regions above them")
 	}
 
+	header := above[len(above)-1]
 	columns := header.width()
 	for _, row := range rows {
 		// An omitted cell would shift the later ones to other regions.
@@ -170,10 +172,13 @@ func (t csvTable) addMatrix(header csvRow, rows []csvRow) error {
 	return nil
 }
 
-func (t csvTable) addPairs(header csvRow, rows []csvRow) error {
+// addPairs is like addMatrix for the columns from, to and ms. Pairs that were not measured can follow the header.
+func (t csvTable) addPairs(above, rows []csvRow) error {
 	const columns = 3
-	if header.width() == columns && otherUnit.MatchString(header.cells[2]) {
-		return header.errorf("the column %.40q is not in milliseconds: convert it", header.cells[2])
+	for _, header := range above {
+		if header.width() == columns && otherUnit.MatchString(header.cells[2]) {
+			return header.errorf("the column %.40q is not in milliseconds: convert it", header.cells[2])
+		}
 	}
 
 	for _, row := range rows {

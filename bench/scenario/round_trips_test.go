@@ -54,6 +54,15 @@ func TestSavedTablesGiveTheSameRoundTrips(t *testing.T) {
 	}
 }
 
+func TestFirstRowOfATriangularTableIsNotItsHeader(t *testing.T) {
+	for _, first := range []string{"a,,,", "a,-,,", "a,-,-,-", "a,n/a,n/a,n/a", "a,0,,"} {
+		got, err := parseRoundTrips([]byte(",a,b,c\n" + first + "\nb,10,-,\nc,20,30,-\n"))
+		if want := "map[b:map[a:10ms] c:map[a:20ms b:30ms]]"; fmt.Sprint(got) != want || err != nil {
+			t.Errorf("%s: got %v and the error %v, want %s", first, got, err, want)
+		}
+	}
+}
+
 func TestStoredScenarioNeedsNoTable(t *testing.T) {
 	src := withTable(t, twoOfAzure, azureTable)
 	s, _, err := src.Load(nil)
@@ -169,6 +178,7 @@ func TestErrorsOfATableNameTheirCause(t *testing.T) {
 
 		"East US,,75\nWest US 2,78,\n":                   "no row of regions",
 		"from,to,rtt_us\neastus,westus2,75000\n":         `the column "rtt_us" is not in milliseconds`,
+		"a,b,rtt_us\neastus,eastus,\neastus,westus2,750": `the column "rtt_us" is not in milliseconds`,
 		"from,to,min,max\neastus,westus2,75,80\n":        "want only the columns from, to and ms",
 		"eastus,westus2,75\neastus,westus2,76\n":         "rtt.csv:2: a second round trip",
 		"eastus,westus2,0\neastus,uk,8\nwestus2,uk,99\n": "round_trips.eastus.West-US-2 is missing",
