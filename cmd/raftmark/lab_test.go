@@ -77,8 +77,11 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 		t.Errorf("got a p50 of %v us, want at least the RTT of 8000 us", p50)
 	}
 
+	// The maximum can stay the same: after a retransmission, a histogram's bucket is wider than an idle host's waits.
 	low := arm.Steady.WithoutCPUWait
-	if low == nil || *low.ResponseUs.P50 < 8000 || *low.ResponseUs.Max >= *arm.Whole().Steady.ResponseUs.Max {
+	measured := arm.Whole().Steady.ResponseUs
+	if low == nil || *low.ResponseUs.P50 < 8000 || *low.ResponseUs.P50 >= *measured.P50 ||
+		*low.ResponseUs.Max > *measured.Max {
 		t.Errorf("got %+v without the waits for a CPU, want latencies from the RTT to below the measured ones", low)
 	}
 }
