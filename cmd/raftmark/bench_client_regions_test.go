@@ -25,7 +25,7 @@ round_trips:
 clients: {west: 30%, east: 50%, office: 20%}
 leader: east
 priorities: {east: 1, central: 1}
-election: {min: 600ms, max: 900ms}
+election: {min: 1s, max: 1500ms}
 warmup: 500ms
 steady: 2s
 `

@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-func TestLinksOfAnEarlierReleaseDifferOnlyIfTheirDelayVaries(t *testing.T) {
+func TestLinksOfAnEarlierReleaseDifferOnlyIfTheirEmulationChanged(t *testing.T) {
 	type keys = map[string]any
 	for _, c := range []struct {
 		config keys
@@ -17,6 +17,8 @@ func TestLinksOfAnEarlierReleaseDifferOnlyIfTheirDelayVaries(t *testing.T) {
 		{keys{"client_link": keys{"reorder": 0.01}}, 1},
 		{keys{"links": []any{keys{"from": 1.0, "jitter": "1ms"}}}, 1},
 		{keys{"link": keys{"delay": "5ms", "jitter": "0s", "loss": 0.01}}, 0},
+		{keys{"regions": keys{"east": 3.0}, "link": keys{"loss": 0.01}}, 1},
+		{keys{"regions": keys{"east": 3.0}}, 0},
 		{keys{}, 0},
 	} {
 		of := func(version int) Setup {

@@ -59,7 +59,10 @@ func ArmOf(r *result.Result, arm *result.Arm) Arm {
 		a[writtenValues] = valuesText(r.Manifest.Values)
 	}
 
-	if arm.Topology != nil && len(arm.Topology.Links) > 0 { // up to 0.6.0, the same keys gave each pair of nodes a link
+
+	// Up to 0.6.0, the same keys gave each pair of nodes a link, even inside a region.
+	hasLines := arm.Topology != nil && len(arm.Topology.Links) > 0
+	if hasLines || (r.Manifest.Links > 0 && arm.Config["regions"] != nil && arm.Config["link"] != nil) {
 		a["shared lines between regions"] = "true"
 	}
 	if r.Manifest.Links > 0 && variesDelay(arm.Config) {
