@@ -27,7 +27,7 @@ const backlogMin = 128
 
 // accountant attributes the latency of a recording's requests to causes.
 type accountant struct {
-	*Recording
+	placed
 	spans  map[spanKey][]Span // sorted by start time
 	reach  map[spanKey]Micros // longest time from a span's start until its effects end
 	floors map[floorKey]Micros
@@ -54,9 +54,9 @@ type floorKey struct {
 // anyNode is a wildcard that matches all nodes in a spanKey or floorKey.
 const anyNode = ^uint64(0)
 
-func newAccountant(r *Recording) *accountant {
+func newAccountant(r placed) *accountant {
 	a := &accountant{
-		Recording:   r,
+		placed:      r,
 		spans:       map[spanKey][]Span{},
 		reach:       map[spanKey]Micros{},
 		scarce:      r.shortOfCPU(),

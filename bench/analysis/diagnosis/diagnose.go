@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
 )
 
 // Code identifies a cause of latency.
@@ -129,6 +131,7 @@ type Diagnosis struct {
 	verdict string // the headline, if it comes from a server's metrics
 	blind   string // why most of the latency cannot be attributed; empty if unknown
 
+	topology  *result.Topology
 	placement string // the advice for link delay, if the topology is known
 }
 
@@ -181,7 +184,10 @@ func (d *Diagnosis) Causes() []Cause {
 }
 
 // Diagnose attributes the latency in the recordings of one configuration to causes.
-func Diagnose(recordings []Recording) Diagnosis {
+func Diagnose(recordings []Recording) Diagnosis { return diagnoseIn(recordings, nil) }
+
+// diagnoseIn is [Diagnose] for an emulated topology, which may be nil.
+func diagnoseIn(recordings []Recording, t *result.Topology) Diagnosis {
 	var below, beyond []*Recording // recordings below and beyond the throughput limit
 	for i := range recordings {
 		if r := &recordings[i]; len(r.Body) > 0 {
@@ -198,14 +204,14 @@ func Diagnose(recordings []Recording) Diagnosis {
 		below = beyond
 	}
 
-	var d Diagnosis
+	d := Diagnosis{topology: t}
 	var accountants []*accountant
 	if len(below) > 0 {
 		accountants = d.addLatency(below, beyond)
 	} else { // a condition may be the reason why nothing completed
 		for i := range recordings {
 			if recordings[i].Offered > 0 || recordings[i].elected() {
-				accountants = append(accountants, newAccountant(&recordings[i]))
+				accountants = append(accountants, newAccountant(placed{&recordings[i], t}))
 			}
 		}
 	}
@@ -226,7 +232,7 @@ func Diagnose(recordings []Recording) Diagnosis {
 
 // addLatency adds the findings that divide the latency, and returns the accountants of the recordings below the limit.
 func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
-	l := ledgersOf(below)
+	l := d.ledgersOf(below)
 	facts := factsOf(below)
 	d.Findings, d.Notes, d.request = latency(l, facts, Median, Tail), notes(below), facts.request
 	if !slices.ContainsFunc(below, (*Recording).traced) {
@@ -246,7 +252,7 @@ func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 
 	facts.request = "read"
 	if len(reads) > 0 {
-		for _, f := range latency(ledgersOf(reads), facts, ReadMedian, ReadTail) {
+		for _, f := range latency(d.ledgersOf(reads), facts, ReadMedian, ReadTail) {
 			f.cost = costOfReads
 			d.Findings = append(d.Findings, f)
 		}
@@ -257,7 +263,7 @@ func (d *Diagnosis) addLatency(below, beyond []*Recording) []*accountant {
 			(f.Time < healthyMedian || (f.Time < healthyTail && (f.Metric == Tail || f.Metric == ReadTail)))
 	}
 
-	d.Findings = append(d.Findings, throughput(beyond, facts))
+	d.Findings = append(d.Findings, d.throughput(beyond, facts))
 	return l.accountants
 }
 
@@ -310,7 +316,7 @@ func tail(metric Metric, l ledgers, facts facts) Finding {
 }
 
 // throughput identifies the bottleneck by finding where requests wait under overload.
-func throughput(beyond []*Recording, below facts) Finding {
+func (d *Diagnosis) throughput(beyond []*Recording, below facts) Finding {
 	if len(beyond) == 0 {
 		return Finding{
 			Metric:  Throughput,
@@ -325,7 +331,7 @@ func throughput(beyond []*Recording, below facts) Finding {
 		}
 	}
 
-	l := ledgersOf(beyond)
+	l := d.ledgersOf(beyond)
 	facts := factsOf(beyond)
 	f := newFinding(Throughput, l.all, l.all.of, facts)
 	if !slices.ContainsFunc(beyond, (*Recording).overloaded) && len(l.slow) > 0 { // limited by latency, not overload

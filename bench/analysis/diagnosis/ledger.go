@@ -16,7 +16,7 @@ type ledgers struct {
 }
 
 // ledgersOf combines recordings into ledgers, weighting the recordings equally.
-func ledgersOf(recordings []*Recording) ledgers {
+func (d *Diagnosis) ledgersOf(recordings []*Recording) ledgers {
 	l := ledgers{ordinary: ledger{}, slow: ledger{}, all: ledger{}}
 	tails := 0
 	for _, r := range recordings {
@@ -24,7 +24,7 @@ func ledgersOf(recordings []*Recording) ledgers {
 	}
 
 	for _, r := range recordings {
-		a := newAccountant(r)
+		a := newAccountant(placed{r, d.topology})
 		l.accountants = append(l.accountants, a)
 		add := func(to ledger, requests []Request, weight float64) {
 			for i := range requests {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/analysis/scraped"
-	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/telemetry"
 )
 
@@ -72,8 +71,6 @@ type Recording struct {
 	Members []Member `json:"members,omitempty"`
 	// NoLeader is set if the cluster had no working leader at the end of the interval.
 	NoLeader bool `json:"no_leader,omitempty"`
-
-	topology *result.Topology // the emulated topology of its arm, or nil
 }
 
 // length returns the time under load, to which rates refer.

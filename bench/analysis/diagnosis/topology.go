@@ -12,17 +12,14 @@ import (
 // byClientDistance marks link delay between the clients and the node that serves them.
 const byClientDistance = "between the clients' region and the leader"
 
-// inTopology returns copies of the recordings that know the emulated topology, which may be nil.
-func inTopology(recordings []Recording, t *result.Topology) []Recording {
-	placed := slices.Clone(recordings)
-	for i := range placed {
-		placed[i].topology = t
-	}
-	return placed
+// placed is a recording together with the emulated topology of its arm, which may be nil.
+type placed struct {
+	*Recording
+	topology *result.Topology
 }
 
 // writePath returns the emulated round trips under a leader, or false if they are unknown.
-func (r *Recording) writePath(leader uint64) (result.WritePath, bool) {
+func (r placed) writePath(leader uint64) (result.WritePath, bool) {
 	if r.topology == nil {
 		return result.WritePath{}, false
 	}
@@ -30,7 +27,7 @@ func (r *Recording) writePath(leader uint64) (result.WritePath, bool) {
 }
 
 // leader returns the node that served the first traced request, or 0.
-func (r *Recording) leader() uint64 {
+func (r placed) leader() uint64 {
 	if i := slices.IndexFunc(r.Body, func(q Request) bool { return q.server() != 0 }); i >= 0 {
 		return r.Body[i].server()
 	}
@@ -38,7 +35,7 @@ func (r *Recording) leader() uint64 {
 }
 
 // beyondQuorum reports whether the topology puts a follower farther from the leader than the leader's nearest quorum.
-func (r *Recording) beyondQuorum(l Link) bool {
+func (r placed) beyondQuorum(l Link) bool {
 	path, ok := r.writePath(l.Leader)
 	if !ok {
 		return false
@@ -53,7 +50,7 @@ func (r *Recording) beyondQuorum(l Link) bool {
 
 // clientLineShare returns the part of a request's time to and from its node that the emulated line explains. A request
 // does not record its region, so it counts for the region whose round trip is the closest to that time.
-func (r *Recording) clientLineShare(q *Request, segments []segment) float64 {
+func (r placed) clientLineShare(q *Request, segments []segment) float64 {
 	path, ok := r.writePath(q.server())
 	var took Micros
 	for _, s := range segments {
@@ -91,7 +88,7 @@ func (a *accountant) checkClientLines(c *conditions) {
 
 // placementAdvice says whether another leader would shorten the round trips of a write. It returns "" if they are
 // unknown, or too short to be a cause.
-func (r *Recording) placementAdvice() string {
+func (r placed) placementAdvice() string {
 	leader := r.leader()
 	path, ok := r.writePath(leader)
 	if !ok || micros(path.Quantile(1)) < slowLink {

@@ -12,10 +12,9 @@ import (
 
 // OfArm diagnoses one arm (benchmark configuration) of a result, including its fault trials, and adds advice.
 func OfArm(r *result.Result, arm *result.Arm, recordings []Recording) Diagnosis {
-	recordings = inTopology(recordings, arm.Topology)
-	d := Diagnose(recordings)
+	d := diagnoseIn(recordings, arm.Topology)
 	if len(recordings) > 0 {
-		d.placement = recordings[0].placementAdvice()
+		d.placement = placed{&recordings[0], arm.Topology}.placementAdvice()
 	}
 	if s := arm.Steady; s != nil && len(d.Findings) > 0 {
 		if median := cmp.Or(s.WriteResponseUs.P50, s.ResponseUs.P50); median != nil {

@@ -38,7 +38,7 @@ func TestWaitForAdmissionBelongsToTheBottleneck(t *testing.T) {
 	for adaptive, want := range map[bool]Code{false: Window, true: Disk} {
 		q.Commit.Adaptive = adaptive
 		us := map[Code]float64{}
-		for _, c := range newAccountant(&r).account(q) {
+		for _, c := range newAccountant(placed{Recording: &r}).account(q) {
 			us[c.code] += c.us
 		}
 		if us[want] < 450_000 {
