@@ -59,7 +59,6 @@ func ArmOf(r *result.Result, arm *result.Arm) Arm {
 		a[writtenValues] = valuesText(r.Manifest.Values)
 	}
 
-
 	// Up to 0.6.0, the same keys gave each pair of nodes a link, even inside a region.
 	hasLines := arm.Topology != nil && len(arm.Topology.Links) > 0
 	if hasLines || (r.Manifest.Links > 0 && arm.Config["regions"] != nil && arm.Config["link"] != nil) {
