@@ -240,7 +240,7 @@ func TestSharedLimitsCarryTheirBandwidth(t *testing.T) {
 		flows []flow
 	}{
 		{"nodes and clients share a line", lines, []flow{{1, 3, 20}, {2, 4, 20}, {ClientHost, 3, 20}}},
-		{"each direction is a line, and a region is none", lines, []flow{{1, 3, 60}, {4, 2, 60}, {1, 2, 60}}},
+		{"each direction has a line, which a region does not use", lines, []flow{{1, 3, 60}, {4, 2, 60}, {1, 2, 60}}},
 		{"a host sends", host, []flow{{1, 2, 20}, {1, 3, 20}, {1, ClientHost, 20}}},
 		{"a host receives", host, []flow{{2, 1, 20}, {3, 1, 20}, {ClientHost, 1, 20}}},
 		{"a host sends and receives", host, []flow{{1, 2, 60}, {2, 1, 60}, {2, 3, 60}}},
