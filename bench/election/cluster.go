@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/jitter"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/simworld"
 )
@@ -58,7 +59,8 @@ type cluster struct {
 	world *simworld.World
 	model Model
 	tick  time.Duration
-	rng   *rand.Rand // random source for messages, disks and load
+	seed  uint64
+	rng   *rand.Rand // random source for packet loss, disks and load
 	now   time.Duration
 	queue simworld.Queue[event]
 	size  int // number of servers
@@ -102,6 +104,7 @@ func newCluster(a Arm, tick time.Duration, seed uint64) (*cluster, error) {
 	c := &cluster{
 		model: a.Model,
 		tick:  tick,
+		seed:  seed,
 		rng:   rand.New(rand.NewPCG(seed, 1)),
 		watch: func(int) {},
 		size:  cmp.Or(a.servers, servers),
@@ -324,7 +327,7 @@ func (c *cluster) send(_ *simworld.Node, m *raft.Message) {
 		lane = 1
 	}
 
-	at := c.now + uniform(c.rng, c.model.OneWayMin, c.model.OneWayMax)
+	at := c.now + c.oneWay(from, to)
 	if d := c.disturbance; d != nil && d.LossOneIn > 0 && c.rng.IntN(d.LossOneIn) == 0 {
 		at += d.LossDelay
 	}
@@ -336,6 +339,14 @@ func (c *cluster) send(_ *simworld.Node, m *raft.Message) {
 	c.arrival[from][to][lane] = at
 	message := *m
 	c.queue.Push(at, event{kind: eventDeliver, node: to, message: &message, sum: simworld.SumMessage(m)})
+}
+
+// oneWay returns the current delay from one server to another. It drifts over time: with a draw per message, each
+// would wait for the slowest earlier one, and the mean delay would grow with the load.
+func (c *cluster) oneWay(from, to int) time.Duration {
+	spread := (c.model.OneWayMax - c.model.OneWayMin) / 2
+	link := c.seed*servers*servers + uint64(from*servers+to)
+	return c.model.OneWayMin + spread + jitter.Offset(link, c.now, spread)
 }
 
 // crash stops a server. Messages that it has already sent are still delivered.

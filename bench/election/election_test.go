@@ -205,6 +205,29 @@ func TestWritesDuringSyncStartNextSync(t *testing.T) {
 	}
 }
 
+func TestMeanDelayDoesNotGrowWithTheLoad(t *testing.T) {
+	arm := paperArm(ms(150, 300))
+	arm.Model.OneWayMin = time.Millisecond
+	arm.Model.OneWayMax = 3 * time.Millisecond
+	for _, gap := range []time.Duration{50 * time.Microsecond, 10 * time.Millisecond} {
+		c, err := newCluster(arm, smallStudyOptions().Tick, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		const messages = 40_000
+		var sum time.Duration
+		for range messages {
+			c.send(nil, &raft.Message{Kind: raft.MsgVote, From: 1, To: 2})
+			sum += c.arrival[0][1][0] - c.now
+			c.now += gap
+		}
+		if mean := sum / messages; (mean - 2*time.Millisecond).Abs() > 100*time.Microsecond {
+			t.Errorf("with a message every %v, got a mean delay of %v, want 2ms", gap, mean)
+		}
+	}
+}
+
 // An invariant violation stops the study. Package simworld tests the individual invariants.
 func TestInvariantViolationStopsStudy(t *testing.T) {
 	c, err := newCluster(paperArm(ms(150, 300)), smallStudyOptions().Tick, 1)

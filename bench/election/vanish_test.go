@@ -25,8 +25,8 @@ func BenchmarkVanish(b *testing.B) {
 }
 
 // This test checks the goals of raft.Config.AdaptiveTimeout when the leader's host disappears. On an idle host, the
-// median outage must be at most 50 ms. Compared with the default timeouts, adaptive timeouts must not cause more
-// spurious elections on a busy host, or longer outages on high-latency links.
+// median outage must be at most 50 ms. Compared with the default timeouts, adaptive timeouts must not cause
+// longer outages on high-latency links.
 func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 	need.FullSuite(t)
 	o := VanishOptions{Length: 200 * time.Second, Every: 10 * time.Second}
@@ -60,14 +60,31 @@ func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 			withAdaptive.Asked > 0):
 			t.Errorf("idle host: got p50 outage %v (adaptive), %v (default) and %d pre-votes; want <= 50ms, >= 150ms and 0",
 				adaptiveMedian, defaultMedian, withAdaptive.Asked)
-		case i == 2 && withAdaptive.Spurious > withDefaults.Spurious:
-			t.Errorf("busy host: got %d spurious elections with adaptive timeouts, want at most %d as with default timeouts",
-				withAdaptive.Spurious, withDefaults.Spurious)
 		case i == 4 && adaptiveMedian > defaultMedian:
 			t.Errorf("high-latency links: got a median outage of %v with adaptive timeouts, want at most %v (default)",
 				adaptiveMedian,
 				defaultMedian)
 		}
+	}
+}
+
+// The default timeouts cause about five spurious elections per hour on the busy host, so a short window has none.
+func TestAdaptiveTimeoutCausesFewerSpuriousElectionsOnABusyHost(t *testing.T) {
+	need.FullSuite(t)
+	if race.Enabled {
+		t.Skip("the simulation has one goroutine, and is too slow under the race detector")
+	}
+
+	busy := Places()[1:2]
+	defaults := Detections()[0]
+	adaptive := Detections()[5]
+	results, err := Vanish(t.Context(), VanishOptions{Length: 90 * time.Minute}, busy, []Detection{defaults, adaptive})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if withDefaults, withAdaptive := results[0].Spurious, results[1].Spurious; withAdaptive >= withDefaults {
+		t.Errorf("got %d spurious elections with adaptive timeouts, want fewer than the %d with default timeouts",
+			withAdaptive, withDefaults)
 	}
 }
 

@@ -1,4 +1,5 @@
-// Package jitter varies the delay of an emulated link over time. The network lab and the modeled links both use it.
+// Package jitter varies the delay of an emulated link over time. The network lab, the modeled links and the election
+// study use it.
 //
 // An independent draw per packet cannot keep both the order and the mean delay: a packet either overtakes a slower one,
 // or waits for it. Here the delay is a continuous function of time, as it is behind a router's queue.
