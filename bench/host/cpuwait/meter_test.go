@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"testing"
 	"time"
 
@@ -58,6 +59,19 @@ func TestMeterFollowsThreadsAndProcesses(t *testing.T) {
 
 	p.set("9", "9", "2 90 3\n")
 	expect("the new node", waits{sum: 20, wakeups: 2, squares: 2 * 10 * 10})
+}
+
+func TestWaitsOfTooManyThreadsAreUnknown(t *testing.T) {
+	p := fakeProc{t, t.TempDir()}
+	for thread := range threadsMax + 1 {
+		p.set("7", strconv.Itoa(thread), "1 2 3\n")
+	}
+
+	m := New(clock.New(), p.dir, func() []int { return []int{7} })
+	defer m.Close()
+	if w, ok := m.read(); ok {
+		t.Errorf("got the waits %+v, although a thread is missing", w)
+	}
 }
 
 func TestUnobservedTimeCanBeAllWait(t *testing.T) {

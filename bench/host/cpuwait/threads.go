@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// threadsMax limits the open files. Further threads are not measured.
+// threadsMax limits the open files. At the limit, some threads may be missing, so the waits count as unknown.
 const threadsMax = 512
 
 // threads reads the scheduler statistics of some threads. It keeps their files open, because opening one costs more
@@ -42,8 +42,9 @@ func (all threads) find(proc string, pids []int) {
 }
 
 // read returns the waits since the last read, and forgets the threads that have exited. ok is false if the kernel
-// counts none of the threads.
+// counts none of the threads, or if they are too many.
 func (all threads) read() (w waits, ok bool) {
+	complete := len(all) < threadsMax
 	for path, t := range all {
 		waited, wakeups, alive := t.read()
 		if !alive {
@@ -57,7 +58,7 @@ func (all threads) read() (w waits, ok bool) {
 		t.wakeups = wakeups
 		ok = ok || wakeups > 0 // a kernel that has the statistics turned off reports zeros
 	}
-	return w, ok
+	return w, ok && complete
 }
 
 // close closes all files.
