@@ -234,18 +234,31 @@ func TestConfiguredUserOwnsFilesAndRunsInit(t *testing.T) {
 	}
 }
 
-func TestPatroniLeavesLoopbackOnlyByConsent(t *testing.T) { checkConsent(t, "patroni") }
+func TestRiskyServersLeaveLoopbackOnlyByConsent(t *testing.T) {
+	for _, c := range []struct {
+		name, version string
+		risky         bool
+	}{
+		{"patroni", "4.0.0", true},
+		{"rabbitmq", "4.0.0", true},
+		{"redis", "6.2.14", true},
+		{"redis", "7.0.15", false},
+		{"redis-async", "6.2.14", true},
+		{"redis-async", "10.0.0", false},
+	} {
+		t.Run(c.name+" "+c.version, func(t *testing.T) { checkConsent(t, c.name, c.version, c.risky) })
+	}
+}
 
-func TestRabbitMQLeavesLoopbackOnlyByConsent(t *testing.T) { checkConsent(t, "rabbitmq") }
-
-// checkConsent checks that the nodes of a built-in file start outside loopback only with network=trusted.
-func checkConsent(t *testing.T, name string) {
+// checkConsent checks that the nodes of a built-in file need network=trusted only outside loopback, and only if risky.
+func checkConsent(t *testing.T, name, version string, risky bool) {
 	t.Helper()
 	text := string(must(Load(name))(t).Text())
 	section := func(key string) string { // the whole file needs the server
 		return regexp.MustCompile(`(?m)^` + key + `:.*\n(  .*\n)*`).FindString(text)
 	}
-	f := parse(t, fileHeader+httpKVSpec+section("vars")+section("ports")+section("start"))
+	f := parse(t, fileHeader+httpKVSpec+section("vars")+section("ports")+section("start")+
+		"server_version: echo "+version)
 
 	for _, c := range []struct {
 		host   string
@@ -253,7 +266,7 @@ func checkConsent(t *testing.T, name string) {
 		starts bool
 	}{
 		{"127.0.0.1", nil, true},
-		{"192.0.2.1", nil, false},
+		{"192.0.2.1", nil, !risky},
 		{"192.0.2.1", map[string]string{"network": "trusted"}, true},
 	} {
 		var nodes []product.Node

@@ -10,6 +10,8 @@ vars:
   durability: {default: hardened, one_of: [hardened, shipped, none]}
   # auto uses WAITAOF unless raftmark starts a Redis before 7.2. Use wait for a running cluster of such a version.
   confirm: {default: auto, one_of: [auto, wait]}
+  # Before Redis 7, any client can choose the file that the server writes. Such nodes leave loopback only by consent.
+  network: {default: untrusted, one_of: [untrusted, trusted]}
 promise: >
   {{if durability == "shipped"}}in the primary's memory; replication and snapshots are asynchronous
   {{else if durability == "none"}}written without fsync by the primary, and received by one replica
@@ -45,7 +47,11 @@ files: # Both servers rewrite their files to record the current primary.
       sentinel down-after-milliseconds raftmark {{election_timeout}}
       sentinel failover-timeout raftmark {{failover_timeout}}
       sentinel parallel-syncs raftmark 1
-start: redis-server redis.conf {{if nodes < 2}}{{fail "a Sentinel cluster needs at least 2 nodes"}}{{end}}
+start: >
+  redis-server redis.conf {{if nodes < 2}}{{fail "a Sentinel cluster needs at least 2 nodes"}}{{end}}
+  {{if network != "trusted" and not version >= 7 and not listen matches '^(127[.]|::1$)'}}
+  {{fail "before Redis 7, anyone who can reach its port can write files on this host; upgrade it, or add --set network=trusted"}}
+  {{end}}
 sidecars: [redis-sentinel sentinel.conf]
 form: # A failover is possible only after each Sentinel knows all replicas and all other Sentinels.
   - for: each
