@@ -117,7 +117,7 @@ func flagRules() []Rule {
 		{
 			Subjects: of("--hosts", "--load-host", "--host-program"),
 			Without:  of(Remote),
-			Why:      "--hosts moves only a scenario with placement process, or a system file",
+			Why:      "only placement process and system files move to hosts, but not the network lab, which regions need",
 		},
 		{
 			Subjects: of("--kill", "--start", "--stop", "--leader-of", "--max-data", "--user", "--password-file", "--cacert"),
