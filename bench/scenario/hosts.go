@@ -75,6 +75,7 @@ func Remote(s Scenario) bool {
 
 // validateTestbedOnHosts checks that the testbed can emulate the links and the disks where its nodes run.
 func (s Scenario) validateTestbedOnHosts(f *fieldErrors) {
-	f.applies(emulatesLinks(s), applies.Lab, s, "link", "set")
+	key := append(s.labKeys(), "link")[0]
+	f.applies(emulatesLinks(s), applies.Lab, s, key, "set")
 	f.applies(!s.SyncDelay.IsZero(), applies.FUSE, s, "sync_delay", s.SyncDelay)
 }

@@ -86,8 +86,8 @@ const (
 	labReorderMax   = 0.5
 )
 
-func (s Scenario) validateLab(f *fieldErrors) {
-	lab := PlacementOf(s).lab
+// labKeys returns the keys of the scenario that only the network lab applies.
+func (s Scenario) labKeys() (keys []string) {
 	for _, only := range []struct {
 		field string
 		set   bool
@@ -97,7 +97,17 @@ func (s Scenario) validateLab(f *fieldErrors) {
 		{"link.burst, reorder or queue", s.Link.LabLink != LabLink{}}, {"election.round_trips", s.Election.RoundTrips != 0},
 		{"host_bandwidth", s.HostBandwidth != 0},
 	} {
-		f.need(lab || !only.set, only.field, "set", "left out unless placement is %s", PlacementNetns)
+		if only.set {
+			keys = append(keys, only.field)
+		}
+	}
+	return keys
+}
+
+func (s Scenario) validateLab(f *fieldErrors) {
+	lab := PlacementOf(s).lab
+	for _, key := range s.labKeys() {
+		f.need(lab, key, "set", "left out unless placement is %s", PlacementNetns)
 	}
 
 	if !lab {

@@ -41,6 +41,7 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 		{"publish --check --png site", "must be left out with --check"},
 		{"bench --kill x", "--kill: must be used with placement service (--targets)"},
 		{"bench leader-isolate --system etcd --hosts a,b,c --ssh false", "links are emulated and cut only on one host"},
+		{"bench ../../docs/deployments/us.yaml --system etcd --hosts a,b,c,d,e --ssh false", "regions is set: must be left"},
 		{"bench --targets a:1 --hosts vm1", "--hosts: must be left out with placement service"},
 		{"bench network --live --dry-run", "--live: must be left out with the network lab"},
 		{"bench --targets a:1 --kill x --start y -L heartbeat=20ms", "must be left out: the servers are a service"},
