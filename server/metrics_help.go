@@ -119,8 +119,9 @@ transport_greetings_most Maximum number of concurrent incoming handshakes.
 transport_handshakes_done_total TLS handshakes completed, in both directions.
 transport_handshakes_resumed_total TLS handshakes that resumed a session.
 transport_lane_bytes_queued Bytes that are queued or being written.
-transport_lane_bytes_received_total Bytes received.
-transport_lane_bytes_sent_total Bytes sent.
+transport_lane_bytes_received_total Bytes received, before decompression.
+transport_lane_bytes_saved_total Bytes that compression removed. Add the bytes sent to get the size before compression.
+transport_lane_bytes_sent_total Bytes sent, after compression.
 transport_lane_frames_received_total Frames received.
 transport_lane_frames_sent_total Frames sent.
 transport_lane_messages_queued Messages that are queued or being written.

@@ -43,11 +43,14 @@ type Metrics struct {
 	Peers, LearnedPeers int
 }
 
-// LaneMetrics holds the counters of one lane. Bytes are frame bytes, without TLS, QUIC or TCP overhead.
+// LaneMetrics holds the counters of one lane. Bytes are frame bytes after compression, without TLS, QUIC or TCP
+// overhead.
 type LaneMetrics struct {
 	MessagesSent, BytesSent, FramesSent             uint64
 	MessagesReceived, BytesReceived, FramesReceived uint64
-	// MessagesQueued and BytesQueued count the messages and bytes that are currently queued or being written.
+	// BytesSaved counts the bytes that compression removed. Without compression, BytesSent would be that much higher.
+	BytesSaved uint64
+	// MessagesQueued and BytesQueued count the messages and uncompressed bytes that are queued or being written.
 	MessagesQueued, BytesQueued uint64
 }
 

@@ -66,8 +66,8 @@ type Options struct {
 	QueueMessagesMax int
 	// QueueBytesMax limits the queued bytes per peer and lane. At least FrameBytesMax. Default 32 MiB.
 	QueueBytesMax int
-	// FrameBytesMax is the maximum size of a frame, and thus of a message, in either direction. Larger frames are refused
-	// before any allocation. At least FrameBytesMin. Default 16 MiB.
+	// FrameBytesMax is the maximum size of a frame, and thus of a message, in either direction. It also applies after
+	// decompression. Larger frames are refused before any allocation. At least FrameBytesMin. Default 16 MiB.
 	FrameBytesMax int
 	// BatchBytesMax is the size at which a sender ends a frame even if more messages are queued. A higher value means
 	// fewer writes under load, but delays a frame's first message. Default 128 KiB.

@@ -176,6 +176,14 @@ var importRules = []importRule{
 		Why:   "only transport/internal/fec may import reedsolomon",
 	},
 	{
+		Name:  "L4",
+		In:    []string{"..."},
+		NotIn: []string{"transport/internal/wire"},
+		Deny:  []string{"github.com/klauspost/compress/..."},
+		Tests: true,
+		Why:   "only transport/internal/wire may import S2, so that all transports share its limits",
+	},
+	{
 		Name: "L4",
 		In:   []string{"..."},
 		NotIn: []string{

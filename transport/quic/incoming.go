@@ -122,7 +122,13 @@ func (t *Transport) answerHandshake(conn *quicgo.Conn) (hello wire.Hello, err er
 
 // accepted wraps an inbound connection whose handshake was read.
 func accepted(conn *quicgo.Conn, hello wire.Hello) *connection {
-	return &connection{Conn: conn, peer: hello.From, incarnation: hello.Incarnation, address: hello.Address}
+	return &connection{
+		Conn:        conn,
+		peer:        hello.From,
+		incarnation: hello.Incarnation,
+		offered:     hello.Optional,
+		address:     hello.Address,
+	}
 }
 
 // decide determines whether this node will send its own messages on an inbound connection. Of two peers, only the one

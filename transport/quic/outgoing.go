@@ -59,6 +59,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 		rate:        t.options.BodyRateMin,
 	}
 	o.encoder.SharedBytesMin = sharedBytesMin
+	o.encoder.Compressor = t.node.Compressor(lane, c.offered)
 	o.probeEvery = min(t.options.DeadPeerTimeout, stallMin) / silence.Looks // the peer may have a shorter timeout
 	o.datagrams = lane == transport.LaneControl && t.options.HeartbeatDatagrams
 
@@ -113,7 +114,7 @@ func (t *Transport) connect(ctx context.Context, to *link.Peer) (*connection, er
 		return nil, fmt.Errorf("dial node %d: %w", peer, err)
 	}
 
-	incarnation, err := t.greet(ctx, conn, peer)
+	reply, err := t.greet(ctx, conn, peer)
 	if err != nil {
 		err = t.refusedByTLS(err, peer)
 		code := codeRefused
@@ -124,19 +125,25 @@ func (t *Transport) connect(ctx context.Context, to *link.Peer) (*connection, er
 		return nil, fmt.Errorf("handshake with node %d: %w", peer, err)
 	}
 
-	return &connection{Conn: conn, peer: peer, incarnation: incarnation, address: address}, nil
+	return &connection{
+		Conn:        conn,
+		peer:        peer,
+		incarnation: reply.Incarnation,
+		offered:     reply.Optional,
+		address:     address,
+	}, nil
 }
 
-func (t *Transport) greet(ctx context.Context, conn *quicgo.Conn, peer raft.NodeID) (uint64, error) {
+func (t *Transport) greet(ctx context.Context, conn *quicgo.Conn, peer raft.NodeID) (wire.HandshakeReply, error) {
 	stop := context.AfterFunc(ctx, func() { _ = conn.CloseWithError(codeClosed, "") })
 	defer stop()
 
 	stream, err := conn.OpenStreamSync(ctx)
 	if err != nil {
-		return 0, err
+		return wire.HandshakeReply{}, err
 	}
 	if err := stream.SetDeadline(time.Now().Add(t.options.HandshakeTimeout)); err != nil {
-		return 0, fmt.Errorf("set deadline: %w", err)
+		return wire.HandshakeReply{}, fmt.Errorf("set deadline: %w", err)
 	}
 
 	t.fec.attach(conn) // the handshake reply is already protected
@@ -144,7 +151,7 @@ func (t *Transport) greet(ctx context.Context, conn *quicgo.Conn, peer raft.Node
 	if err == nil {
 		t.fec.negotiate(conn, reply.Head)
 	}
-	return reply.Incarnation, err
+	return reply, err
 }
 
 // open opens a stream for the lane. It fails instead of waiting if the peer's stream limit is reached, so that a

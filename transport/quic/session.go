@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/transport"
 	"github.com/raftmark/raftmark/transport/internal/link"
+	"github.com/raftmark/raftmark/transport/internal/wire"
 )
 
 // Timeouts for resolving simultaneous dials. Each waits for a packet that the peer sends within one round trip, and is
@@ -45,8 +46,9 @@ type connection struct {
 	*quicgo.Conn
 	peer        raft.NodeID
 	incarnation uint64
-	address     string    // the peer's address: the dialed one if outbound, the advertised one if inbound
-	since       time.Time // time at which it became the session's current connection
+	offered     wire.Features // the optional features in the peer's handshake
+	address     string        // the peer's address: the dialed one if outbound, the advertised one if inbound
+	since       time.Time     // time at which it became the session's current connection
 	dialed      bool
 
 	fullReads atomic.Uint64 // reads of at least fullReadBytes on the append and snapshot lanes

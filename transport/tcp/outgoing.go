@@ -51,7 +51,7 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 
 	// Canceling ctx also aborts the handshake.
 	stop := context.AfterFunc(ctx, func() { _ = raw.abort() })
-	incarnation, conn, err := t.greet(ctx, raw, peer.ID(), lane)
+	reply, conn, err := t.greet(ctx, raw, peer.ID(), lane)
 	if !stop() && err == nil {
 		err = fmt.Errorf("handshake with node %d: %w", peer.ID(), context.Cause(ctx))
 	}
@@ -66,13 +66,14 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 	o := &outgoing{
 		raw:         raw,
 		conn:        conn,
-		incarnation: incarnation,
+		incarnation: reply.Incarnation,
 		timeout:     t.options.WriteTimeout,
 		rate:        t.options.BodyRateMin,
 		quiet:       func(err error) { t.node.Refuse(err, raw.RemoteAddr().String()) },
 		done:        make(chan struct{}),
 	}
 
+	o.encoder.Compressor = t.node.Compressor(lane, reply.Optional)
 	if t.options.Identity != nil {
 		o.encoder.SharedBytesMin = sharedBytesMinTLS
 	}
@@ -116,11 +117,11 @@ func (t *Transport) connect(
 
 // greet performs the TLS handshake, if there is an identity, and then the node handshake.
 func (t *Transport) greet(ctx context.Context, raw *socket, peer raft.NodeID, lane transport.Lane) (
-	incarnation uint64, conn net.Conn, err error,
+	reply wire.HandshakeReply, conn net.Conn, err error,
 ) {
 	conn = raw
 	if err := conn.SetDeadline(time.Now().Add(t.options.HandshakeTimeout)); err != nil {
-		return 0, conn, fmt.Errorf("set deadline: %w", err)
+		return reply, conn, fmt.Errorf("set deadline: %w", err)
 	}
 
 	if t.options.Identity != nil {
@@ -128,16 +129,16 @@ func (t *Transport) greet(ctx context.Context, raw *socket, peer raft.NodeID, la
 		if err := secure.HandshakeContext(ctx); err != nil {
 			err = refusalOf(err)
 			t.node.Refuse(err, conn.RemoteAddr().String())
-			return 0, conn, fmt.Errorf("handshake with node %d: %w", peer, err)
+			return reply, conn, fmt.Errorf("handshake with node %d: %w", peer, err)
 		}
 		conn = secure
 	}
 
-	reply, err := t.node.Handshake(conn, peer, lane)
+	reply, err = t.node.Handshake(conn, peer, lane)
 	if err != nil {
-		return 0, conn, fmt.Errorf("handshake with node %d: %w", peer, err)
+		return reply, conn, fmt.Errorf("handshake with node %d: %w", peer, err)
 	}
-	return reply.Incarnation, conn, t.handshakeDone(conn, raw)
+	return reply, conn, t.handshakeDone(conn, raw)
 }
 
 // watch reads until the connection closes. After the handshake reply, the peer sends only keep-alives.

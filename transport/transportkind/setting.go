@@ -41,6 +41,12 @@ func TuningKeys() (keys []string) {
 	return keys
 }
 
+// StackKeys returns the keys that a stack, such as quic/fec, sets together with its transport. Compression is
+// independent of the stack, so that compared stacks share it.
+func StackKeys() []string {
+	return slices.DeleteFunc(TuningKeys(), func(key string) bool { return key == "compression" })
+}
+
 // Supports reports whether the setting applies to the transport.
 func (k Kind) Supports(s Setting) bool { return slices.Contains(s.Transports, k.Name) }
 

@@ -23,6 +23,9 @@ type Tuning struct {
 	// FEC adds forward error correction to QUIC, between nodes that both set it. A lost packet then costs neither a round
 	// trip nor the congestion window, at the price of more bytes. Default: false.
 	FEC bool `yaml:"quic_fec,omitempty" json:"quic_fec,omitempty" only:"quic"`
+	// Compression compresses entries and snapshots with S2, between nodes that both set it. It saves bandwidth and costs
+	// CPU time. Under encryption, the compressed sizes can reveal secret values. Default: false.
+	Compression bool `yaml:"compression,omitempty" json:"compression,omitempty" only:"tcp,tls,quic"`
 }
 
 // AppendStreamsMax bounds [Tuning.AppendStreams].

@@ -51,7 +51,7 @@ func Run(t *testing.T, network func() New, config Config) {
 		run  func(*env)
 	}{
 		{"kinds", testKinds}, {"order", testOrder}, {"spans", testSpans}, {"chunks", testChunks},
-		{"dead", testDead}, {"stalled", testStalled}, {"large", testLarge},
+		{"compression", testCompression}, {"dead", testDead}, {"stalled", testStalled}, {"large", testLarge},
 		{"restart", testRestart}, {"hints", testHints}, {"silence", testSilence},
 		{"admission", testAdmission}, {"members", testMembers}, {"learned", testLearned}, {"disk", testDisk},
 		{"certificates", testCertificates}, {"close", testClose},

@@ -22,7 +22,8 @@ type counters struct {
 // laneCounters keeps send and receive counters on separate cache lines.
 type laneCounters struct {
 	messagesSent, bytesSent, framesSent atomic.Uint64
-	_                                   [40]byte
+	bytesSaved                          atomic.Uint64
+	_                                   [32]byte
 	messagesReceived, bytesReceived     atomic.Uint64
 	framesReceived                      atomic.Uint64
 	_                                   [40]byte
@@ -70,6 +71,7 @@ func (n *Node) Metrics() transport.Metrics {
 		m.Lanes[i] = transport.LaneMetrics{
 			MessagesSent:     l.messagesSent.Load(),
 			BytesSent:        l.bytesSent.Load(),
+			BytesSaved:       l.bytesSaved.Load(),
 			FramesSent:       l.framesSent.Load(),
 			MessagesReceived: l.messagesReceived.Load(),
 			BytesReceived:    l.bytesReceived.Load(),

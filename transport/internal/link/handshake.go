@@ -38,6 +38,9 @@ func (n *Node) head() wire.Head {
 	if n.options.FEC {
 		h.Optional |= wire.FeatureFEC
 	}
+	if n.options.Compression {
+		h.Optional |= wire.FeatureCompression
+	}
 	return h
 }
 

@@ -32,8 +32,13 @@ func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 			}
 		}
 
+		messages := frame.Payload
 		switch frame.Kind {
 		case wire.KindMessages:
+		case wire.KindCompressed:
+			if messages, err = p.node.decompress(frame.Payload); err != nil {
+				return err
+			}
 		case wire.KindKeepAlive:
 			continue
 		case wire.KindHandshakeReply:
@@ -42,8 +47,8 @@ func (p *Peer) Receive(lane transport.Lane, r *wire.Reader) error {
 			return transport.Refused(transport.RefusedMalformed, "%v frame after the handshake", frame.Kind)
 		}
 
-		count, aliased, err := p.receiveFrame(frame.Payload)
-		if aliased {
+		count, aliased, err := p.receiveFrame(messages)
+		if aliased && frame.Kind == wire.KindMessages { // decompressed messages have their own memory
 			r.Retain()
 		}
 

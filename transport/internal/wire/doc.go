@@ -14,6 +14,7 @@
 //	2  welcome     the handshake reply; the dialer sends one instead of messages to refuse the connection
 //	3  messages    one or more messages, up to the end of the payload
 //	4  keep-alive  empty; sent in both directions on an idle TCP connection, and on an idle QUIC stream
+//	5  compressed  the payload of a messages frame, compressed; only between nodes that both offer FeatureCompression
 //
 // The handshake payloads are (uv is an unsigned varint):
 //
@@ -51,13 +52,20 @@
 // Only InstallSnapshot and its reply have a chunk. Its configuration uses the encoding of raft.Configuration.AppendTo,
 // and an invalid one makes the message malformed.
 //
+// The payload of a compressed frame is:
+//
+//	| decompressed size uv | length uv | S2 block | length uv | S2 block | ... | padding |
+//
+// Each block but the last decompresses to 128 KiB. The padding is ignored. It extends the payload to the decompressed
+// size divided by ExpansionMax.
+//
 // # Versioning
 //
-// A change to the frame header increments FrameVersion, and any other change increments ProtocolVersion. Golden files
-// in testdata detect changes to either format. The layout of the head field, and the position of the refusal byte in a
-// handshake reply, never change. A node speaks only ProtocolVersion, and refuses a peer that does not offer it. A
-// compatible later version only appends to the handshake, and this version ignores the addition. An optional feature is
-// used if both nodes have it; a node that lacks a required feature is refused.
+// A change to the frame header increments FrameVersion. Any other change increments ProtocolVersion, unless it is an
+// optional feature. Golden files in testdata detect changes to either format. The layout of the head field, and the
+// position of the refusal byte in a handshake reply, never change. A node speaks only ProtocolVersion, and refuses a
+// peer that does not offer it. A compatible later version only appends to the handshake, and this version ignores the
+// addition. An optional feature is used if both nodes have it; a node that lacks a required feature is refused.
 //
 // # Ownership
 //

@@ -16,6 +16,8 @@ type Encoder struct {
 	// SharedBytesMin is the minimum size at which Span.Encoded or Chunk.Data is referenced instead of copied. For smaller
 	// data, copying is cheaper than writing an additional slice. Zero means 512.
 	SharedBytesMin int
+	// Compressor, if not nil, turns each frame that compresses into a KindCompressed frame.
+	Compressor *Compressor
 
 	own    []byte   // frame header and all copied data
 	cuts   []cut    // referenced slices and their insertion points
@@ -82,12 +84,30 @@ func (e *Encoder) share(data []byte) {
 	e.shared += len(data)
 }
 
-// Bytes returns the length of the frame so far.
+// Bytes returns the length of the frame so far, before compression.
 func (e *Encoder) Bytes() int { return len(e.own) + e.shared }
 
 // Frame finishes the frame and returns it as slices to write in order. They are valid until the next Reset. The caller
 // may modify the outer slice, as net.Buffers.WriteTo does.
 func (e *Encoder) Frame() net.Buffers {
+	size := e.Bytes() - HeaderBytes
+	if !e.Compressor.skips(size) {
+		payload := e.parts()
+		payload[0] = payload[0][HeaderBytes:]
+		if frame := e.Compressor.compress(payload, size); frame != nil {
+			e.frame = append(e.frame[:0], frame)
+			return e.frame
+		}
+	}
+
+	frame := e.parts()
+	putHeader(KindMessages, frame[0], size, frame[1:])
+	return frame
+}
+
+// parts returns the slices of the uncompressed frame. The first one begins with the space for the header.
+func (e *Encoder) parts() net.Buffers {
+	e.frame = e.frame[:0]
 	begin := 0
 	for _, c := range e.cuts {
 		if c.at > begin {
@@ -99,6 +119,5 @@ func (e *Encoder) Frame() net.Buffers {
 	if begin < len(e.own) {
 		e.frame = append(e.frame, e.own[begin:])
 	}
-	putHeader(KindMessages, e.frame[0], e.Bytes()-HeaderBytes, e.frame[1:])
 	return e.frame
 }

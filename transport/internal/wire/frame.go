@@ -36,6 +36,8 @@ const (
 	KindMessages Kind = 3
 	// KindKeepAlive is an empty frame that shows that its sender is alive.
 	KindKeepAlive Kind = 4
+	// KindCompressed carries compressed messages; see [Decompress]. It needs FeatureCompression.
+	KindCompressed Kind = 5
 )
 
 // String returns the kind's name.
@@ -49,6 +51,8 @@ func (k Kind) String() string {
 		return "messages"
 	case KindKeepAlive:
 		return "keep-alive"
+	case KindCompressed:
+		return "compressed"
 	default:
 		return fmt.Sprintf("Kind(%d)", uint8(k))
 	}
@@ -105,7 +109,7 @@ func parseHeader(src []byte, payloadBytesMax int) (header, error) {
 	}
 
 	h := header{kind: Kind(src[3]), sum: binary.LittleEndian.Uint32(src[8:])}
-	if h.kind < KindHello || h.kind > KindKeepAlive {
+	if h.kind < KindHello || h.kind > KindCompressed {
 		return header{}, fmt.Errorf("%w: kind %d", ErrFormat, src[3])
 	}
 

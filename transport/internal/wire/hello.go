@@ -27,6 +27,10 @@ const FeatureFEC Features = 1 << 0
 // silent stream has stalled. Other transports ignore it.
 const FeatureLaneKeepAlives Features = 1 << 1
 
+// FeatureCompression is optional: the sender reads KindCompressed frames, and sends them to each peer that also offers
+// it.
+const FeatureCompression Features = 1 << 2
+
 // FeaturesKnown is the set of features that a peer may require. It is empty.
 const FeaturesKnown Features = 0
 
