@@ -49,7 +49,8 @@ func passText(from, to *node, kind raft.MessageKind, seq *uint64, compressed boo
 	const count, size = 4, 200 << 10
 	e := from.env
 	lane := transport.LaneOf(kind)
-	savedBefore, before := from.Metrics().Lanes[lane].BytesSaved, to.Metrics().Lanes[lane]
+	before := to.Metrics().Lanes[lane]
+	var savedBefore uint64
 
 	var want, got [count]raft.Message
 	for i := range want {
@@ -64,6 +65,9 @@ func passText(from, to *node, kind raft.MessageKind, seq *uint64, compressed boo
 			want[i].Span.Entries[1].Data = data
 		}
 		got[i] = from.pass(to, want[i])
+		if i == 0 { // the first attempt may have been written to the connection of the stopped process
+			savedBefore = from.Metrics().Lanes[lane].BytesSaved
+		}
 	}
 
 	what := fmt.Sprintf("%v from node %d to node %d", kind, from.id, to.id)
