@@ -72,7 +72,7 @@ func (s Scenario) keysOfAxis(axis string) []string {
 	case axis == "durability":
 		return []string{"durability", "sync"} // "log" changes only when switching to or from mem
 	case axis == "stack":
-		return append([]string{"transport", "retransmit_min"}, transportkind.TuningKeys()...)
+		return append([]string{"transport", "retransmit_min"}, transportkind.StackKeys()...)
 	case axis == "election":
 		return []string{"election.min", "election.max", "heartbeat"}
 	}

@@ -12,7 +12,7 @@ import (
 // selects QUIC with heartbeats sent as datagrams, and "quic/fec" selects QUIC with forward error correction.
 type stackAxis struct{ scenario *Scenario }
 
-// UnmarshalText sets the transport and replaces its tuning.
+// UnmarshalText sets the transport and replaces the settings in [transportkind.StackKeys].
 func (a stackAxis) UnmarshalText(text []byte) error {
 	transport, rest, _ := strings.Cut(string(text), "/")
 	transport = choice.Match(transport, transportkind.All()...)
@@ -20,7 +20,7 @@ func (a stackAxis) UnmarshalText(text []byte) error {
 	kind := transportkind.Named(transport)
 	overUDP := kind.Network == transportkind.OverUDP // an unknown name is left to validation
 
-	var tuning transportkind.Tuning
+	tuning := transportkind.Tuning{Compression: a.scenario.Compression}
 	var retransmit Duration
 	for part := range strings.SplitSeq(rest, "/") {
 		least, isTimeout := strings.CutPrefix(part, "rto=")

@@ -104,6 +104,26 @@ func TestTuningAxesSetTheNodeConfiguration(t *testing.T) {
 	}
 }
 
+func TestCompressionCombinesWithEveryStack(t *testing.T) {
+	for text, want := range map[string][]bool{
+		"compression: true\naxes: {stack: [tls, quic/fec]}":          {true, true},
+		"axes: {compression: [false, true], stack: [tls, quic/fec]}": {false, false, true, true},
+	} {
+		s, err := Parse("stacks", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		arms, err := Arms(s)
+		var got []bool
+		for _, arm := range arms {
+			got = append(got, ClusterOptions(arm.Scenario, "", "").Config.Compression)
+		}
+		if err != nil || !slices.Equal(got, want) || s.Unused("compression") != "" {
+			t.Errorf("%q: got %v, error %v and the note %q, want %v", text, got, err, s.Unused("compression"), want)
+		}
+	}
+}
+
 // A setting that the chosen transport does not support is rejected, and the error names the setting.
 func TestUnsupportedTuningIsRejected(t *testing.T) {
 	for axes, field := range map[string]string{

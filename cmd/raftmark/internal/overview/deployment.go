@@ -80,7 +80,7 @@ func namesPlaces(axis string) bool {
 
 // setsTransport reports whether the user has chosen the transport or its tuning.
 func (p Plan) setsTransport() bool {
-	keys := append(transportkind.TuningKeys(), "stack", "transport")
+	keys := append(transportkind.StackKeys(), "stack", "transport")
 	return p.File.Sets(keys...) || slices.ContainsFunc(keys, func(axis string) bool { return p.value(axis) != "" })
 }
 
