@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/host/netlab"
 	"github.com/raftmark/raftmark/bench/host/netlab/relay"
+	"github.com/raftmark/raftmark/loadgen"
 )
 
 // linkNotes returns at most one note about the bandwidth and one about the jitter, each for the first arm concerned.
@@ -75,11 +77,21 @@ func roundedAbove(bytesPerS float64, limit Bandwidth) Bandwidth {
 }
 
 // payloadTraffic returns the mean bytes per second of written values at each bottleneck. It is a lower bound of the
-// traffic: it omits headers, and reads, which may miss or go to another node.
+// traffic: it omits headers, and reads, which may miss or go to another node. With compression, only the random bytes
+// of a value count between nodes.
 func (s Scenario) payloadTraffic(plan relay.Plan, leader int) map[bottleneck]float64 {
 	steady := time.Duration(s.Steady)
 	writeShare := 1 - s.Load.ReadShare - s.Load.IncrShare - s.Load.CASShare
-	written := s.Load.operations(0, steady) / steady.Seconds() * writeShare * float64(s.Workload().PayloadMean())
+	writes := s.Load.operations(0, steady) / steady.Seconds() * writeShare
+	workload := s.Workload()
+	written := writes * float64(workload.PayloadMean())
+	replicated := written
+	switch {
+	case s.Compression && cmp.Or(workload.Filler, loadgen.FillerRandom) == loadgen.FillerRandom:
+		replicated -= writes * loadgen.IDBytes
+	case s.Compression:
+		replicated = 0
+	}
 
 	traffic := map[bottleneck]float64{}
 	send := func(from, to int, bytesPerS float64) {
@@ -92,7 +104,7 @@ func (s Scenario) payloadTraffic(plan relay.Plan, leader int) map[bottleneck]flo
 	}
 	for follower := 1; follower <= s.Nodes; follower++ {
 		if follower != leader {
-			send(leader, follower, written)
+			send(leader, follower, replicated)
 		}
 	}
 	return traffic

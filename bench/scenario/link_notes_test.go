@@ -18,6 +18,8 @@ func checkOneNote(t *testing.T, text, want string) {
 func TestLoadThatExceedsABandwidthGetsANote(t *testing.T) {
 	const (
 		load     = "\nload: {rate: 100/s, payload: 1000B, read_share: 0}\n"
+		textLoad = "\nload: {rate: 100/s, payload: 1000B, read_share: 0, filler: text}\n"
+		compress = "\ncompression: true"
 		virginia = threeRegions + "leader: virginia\n"
 		toOhio   = "links: [{from: virginia, to: ohio, bandwidth: 150kB/s}]"
 	)
@@ -38,6 +40,10 @@ func TestLoadThatExceedsABandwidthGetsANote(t *testing.T) {
 			"links: [{from: oregon, to: virginia, one_way: true, bandwidth: 50kB/s}]" + load: "needs 70kB/s of 50kB/s",
 		"placement: netns\nlink: {bandwidth: 50kB/s}" + load:       "the link from node 1 to node 2",
 		virginia + toOhio + "\naxes: {rate: [10/s, 100/s]}" + load: "100/s: the load exceeds",
+
+		virginia + toOhio + compress + load:                                 "needs 197kB/s of 150kB/s",
+		virginia + toOhio + compress + textLoad:                             "",
+		virginia + "client_link: {bandwidth: 90kB/s}" + compress + textLoad: "from the clients in virginia to node 1",
 	} {
 		checkOneNote(t, text, want)
 	}
