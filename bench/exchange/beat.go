@@ -172,7 +172,7 @@ type background interface {
 func (e *end) newBackground(o Beat) background {
 	switch o.Background {
 	case Append, OneLane:
-		l := e.newLoop(raft.Message{Kind: raft.MsgAppend, Span: spanOf(fullMessageBytes)}, fullMessages)
+		l := e.newLoop(raft.Message{Kind: raft.MsgAppend, Span: spanOf(fullMessageBytes, 1)}, fullMessages)
 		l.timed.To = 24 * time.Hour // run until stop is called
 		return fullLane{l}
 	case Snapshot:

@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/filler"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/transport"
 )
 
 const (
@@ -236,11 +237,21 @@ func (e *end) close() error {
 	return e.transport.Close()
 }
 
-// spanOf returns a span with one command of the given size, pre-encoded as on a leader. All messages of a loop
-// share it, because nothing between two endpoints on one host compresses across messages.
-func spanOf(sizeBytes int) raft.Span {
+// spansOf returns so many different spans that no frame repeats one, if messages use them in turn. Otherwise,
+// compression would remove the repetitions.
+func spansOf(sizeBytes int) []raft.Span {
+	frameBytes := transport.Options{}.WithDefaults().BatchBytesMax
+	spans := make([]raft.Span, 1+frameBytes/(sizeBytes+raft.EntryOverheadBytes))
+	for i := range spans {
+		spans[i] = spanOf(sizeBytes, uint64(i))
+	}
+	return spans
+}
+
+// spanOf returns a span with one random command of the given size, pre-encoded as on a leader.
+func spanOf(sizeBytes int, seed uint64) raft.Span {
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, sizeBytes)}}}
-	filler.Random(span.Entries[0].Data, 1)
+	filler.Random(span.Entries[0].Data, seed)
 	span.Encoded = raft.AppendEntries(nil, span.Entries)
 	return span
 }

@@ -92,7 +92,7 @@ func (e *end) roundTrips(ctx context.Context, o LocalOptions) (trips RoundTrips,
 		message raft.Message
 		into    **hdrhistogram.Histogram
 	}{
-		{raft.Message{Kind: raft.MsgAppend, Span: spanOf(o.SizeBytes)}, &trips.Append},
+		{raft.Message{Kind: raft.MsgAppend, Span: spanOf(o.SizeBytes, 1)}, &trips.Append},
 		{raft.Message{Kind: raft.MsgHeartbeat}, &trips.Heartbeat},
 	} {
 		for window := 0; window < windowsMax && (window == 0 || (*lane.into).TotalCount() == 0); window++ {

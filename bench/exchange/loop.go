@@ -36,12 +36,14 @@ func encodeHistogram(h *hdrhistogram.Histogram) ([]byte, error) {
 type loop struct {
 	end     *end
 	message raft.Message // template for each message, without Seq
+	spans   []raft.Span  // if not empty, they replace the template's span in turn
 	number  uint64       // identifies the loop in the high 32 bits of Seq
 	done    chan struct{}
 
 	mu          sync.Mutex
 	start       time.Time
 	sent        []time.Duration // send time of the message in each in-flight slot
+	turn        int             // index in spans
 	outstanding int             // messages in flight
 	stopped     bool
 	messages    int64
@@ -64,11 +66,12 @@ func (e *end) newLoop(message raft.Message, inFlight int) *loop {
 
 // runLoop keeps messages in flight for the configured time, then waits for the remaining replies.
 func (e *end) runLoop(ctx context.Context, o Loop) (*loopResult, error) {
-	message := raft.Message{Kind: raft.MsgAppend, Span: spanOf(o.SizeBytes)}
+	message := raft.Message{Kind: raft.MsgAppend}
 	if o.Mode == Echo {
 		message.Commit = echoCommit
 	}
 	l := e.newLoop(message, o.InFlight)
+	l.spans = spansOf(o.SizeBytes)
 	l.timed.From = o.Warmup
 	l.timed.To = o.Warmup + o.Duration
 	if err := e.complete(ctx, l); err != nil {
@@ -108,6 +111,10 @@ func (l *loop) send(slot int) {
 	m := l.message
 	m.Seq = l.number<<32 | uint64(slot)
 	l.mu.Lock()
+	if len(l.spans) > 0 {
+		l.turn = (l.turn + 1) % len(l.spans)
+		m.Span = l.spans[l.turn]
+	}
 	if l.start.IsZero() {
 		l.start = time.Now() // the first message is sent at time 0
 	} else {
