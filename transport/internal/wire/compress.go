@@ -19,8 +19,9 @@ const (
 	blockBytes = 128 << 10
 	// compressBytesMin is the minimum size of a payload to compress. S2 finds few repetitions in a smaller one.
 	compressBytesMin = 512
-	// A frame is sent compressed only if that saves at least 1/savingDivisor of its payload.
-	savingDivisor = 8
+	// A frame is sent compressed only if that saves at least 1/savingDivisor of its payload. The keys and headers of
+	// small random values compress by less, and are not worth the CPU time.
+	savingDivisor = 4
 	// skipFactorMax bounds Compressor.skipFactor, so that about 1/64 of an incompressible stream is tried.
 	skipFactorMax = 63
 )

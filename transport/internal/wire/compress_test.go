@@ -19,6 +19,9 @@ import (
 
 func zeros([]byte, uint64) {}
 
+// mostlyRandom leaves a fifth of b zero.
+func mostlyRandom(b []byte, seed uint64) { filler.Random(b[len(b)/5:], seed) }
+
 // filledAppend returns an AppendEntries with one entry of the given size.
 func filledAppend(fill func([]byte, uint64), size int, seed uint64) raft.Message {
 	entry := raft.Entry{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, size)}
@@ -67,6 +70,7 @@ func TestFrameIsCompressedOnlyIfThatSavesBytes(t *testing.T) {
 		"several blocks": {filler.Text, 3*blockBytes + 5, KindCompressed},
 		"padded":         {zeros, 1 << 20, KindCompressed},
 		"random":         {filler.Random, 4 << 10, KindMessages},
+		"small saving":   {mostlyRandom, 4 << 10, KindMessages},
 		"small":          {zeros, 200, KindMessages},
 	} {
 		got := sendFrame(t, compressingEncoder(), filledAppend(c.fill, c.size, 1), filledAppend(c.fill, c.size, 2))
