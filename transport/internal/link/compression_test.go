@@ -54,7 +54,8 @@ func TestCompressedFrameNeedsTheSettingAndMustFitAFrame(t *testing.T) {
 
 func TestCompressedFrameIsRefusedBeforeTheHandshake(t *testing.T) {
 	n, _ := startAcceptOnlyNode(t, func(o *transport.Options) { o.Compression = true })
-	if _, err := n.ReadHello(compressedFrame(32<<10), raft.None); transport.OwnReasonOf(err) != transport.RefusedMalformed {
+	_, err := n.ReadHello(compressedFrame(32<<10), raft.None)
+	if transport.OwnReasonOf(err) != transport.RefusedMalformed {
 		t.Errorf("got %v, want the refusal %v", err, transport.RefusedMalformed)
 	}
 }
@@ -73,7 +74,8 @@ func TestCompressingNodeInteroperatesWithRelease060(t *testing.T) {
 	if err != nil || n.Compressor(transport.LaneAppend, reply.Optional) != nil {
 		t.Errorf("dial: got error %v, want an uncompressed connection", err)
 	}
-	if err := n.CheckHello(wire.Hello{Head: released, From: 2, To: 1, Incarnation: 1, Cluster: "c"}, raft.None); err != nil {
+	inbound := wire.Hello{Head: released, From: 2, To: 1, Incarnation: 1, Cluster: "c"}
+	if err := n.CheckHello(inbound, raft.None); err != nil {
 		t.Errorf("accept: %v", err)
 	}
 
