@@ -5,5 +5,5 @@
 //
 // The meter looks for new processes and threads once per second, and loses the last interval of a thread that exits.
 // It does not see the waits of kernel threads, or time that a hypervisor takes. If the kernel reports no waits, or the
-// processes have 512 threads or more, all of an operation's time counts as a possible wait.
+// processes have more than 512 threads, all of an operation's time counts as a possible wait.
 package cpuwait

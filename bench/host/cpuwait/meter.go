@@ -24,6 +24,7 @@ type Meter struct {
 	proc    string
 	pids    func() []int
 	threads threads
+	tooMany bool // some threads are missing
 	foundAt time.Duration
 	readAt  time.Duration
 }
@@ -68,7 +69,7 @@ func (m *Meter) Close() {
 	}
 }
 
-// record adds the interval since the last read. If no thread could be read, the history has a gap instead.
+// record adds the interval since the last read. If the waits are unknown, the history has a gap instead.
 func (m *Meter) record() {
 	from := m.readAt
 	if w, ok := m.read(); ok {
@@ -78,10 +79,11 @@ func (m *Meter) record() {
 
 func (m *Meter) read() (w waits, ok bool) {
 	if now := m.clock.Now(); now-m.foundAt >= findEvery {
-		m.threads.find(m.proc, m.pids())
+		m.tooMany = !m.threads.find(m.proc, m.pids())
 		m.foundAt = now
 	}
 
 	m.readAt = m.clock.Now() // the counters then include all waits that had ended by that time
-	return m.threads.read()
+	w, ok = m.threads.read()
+	return w, ok && !m.tooMany
 }

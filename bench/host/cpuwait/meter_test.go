@@ -72,6 +72,12 @@ func TestWaitsOfTooManyThreadsAreUnknown(t *testing.T) {
 	if w, ok := m.read(); ok {
 		t.Errorf("got the waits %+v, although a thread is missing", w)
 	}
+
+	p.set("7", "0", "")
+	m.read()
+	if w, ok := m.read(); ok {
+		t.Errorf("got the waits %+v after another thread has exited", w)
+	}
 }
 
 func TestUnobservedTimeCanBeAllWait(t *testing.T) {

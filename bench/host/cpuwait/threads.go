@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// threadsMax limits the open files. At the limit, some threads may be missing, so the waits count as unknown.
+// threadsMax limits the open files. With more threads, the waits count as unknown.
 const threadsMax = 512
 
 // threads reads the scheduler statistics of some threads. It keeps their files open, because opening one costs more
@@ -22,15 +22,19 @@ type thread struct {
 	waited, wakeups int64 // as of the last read
 }
 
-// find adds the threads that the processes have now. Their earlier waits do not count.
-func (all threads) find(proc string, pids []int) {
+// find adds the threads that the processes have now, and reports whether all of them fit. Their earlier waits do not
+// count.
+func (all threads) find(proc string, pids []int) (complete bool) {
 	for _, pid := range pids {
 		dir := filepath.Join(proc, strconv.Itoa(pid), "task")
 		entries, _ := os.ReadDir(dir) // the process may have exited
 		for _, e := range entries {
 			path := filepath.Join(dir, e.Name(), "schedstat")
-			if all[path] != nil || len(all) >= threadsMax {
+			if all[path] != nil {
 				continue
+			}
+			if len(all) == threadsMax {
+				return false
 			}
 			if file, err := unix.Open(path, unix.O_RDONLY|unix.O_CLOEXEC, 0); err == nil {
 				t := &thread{file: file}
@@ -39,12 +43,12 @@ func (all threads) find(proc string, pids []int) {
 			}
 		}
 	}
+	return true
 }
 
 // read returns the waits since the last read, and forgets the threads that have exited. ok is false if the kernel
-// counts none of the threads, or if they are too many.
+// counts none of the threads.
 func (all threads) read() (w waits, ok bool) {
-	complete := len(all) < threadsMax
 	for path, t := range all {
 		waited, wakeups, alive := t.read()
 		if !alive {
@@ -58,7 +62,7 @@ func (all threads) read() (w waits, ok bool) {
 		t.wakeups = wakeups
 		ok = ok || wakeups > 0 // a kernel that has the statistics turned off reports zeros
 	}
-	return w, ok && complete
+	return w, ok
 }
 
 // close closes all files.
