@@ -133,9 +133,9 @@ func (c *Cause) advise(s Settings) {
 			"is lost, replace it with raftmark ctl members.",
 		Pause: "Look for what stops the process with that period: SIGSTOP, a debugger, the cgroup freezer, swapping, or " +
 			"a snapshot or migration of the VM. Keep the election timeout above the pause.",
-		Bandwidth: "The leader sends each write once per follower. Compress the values, as compression: true does, " +
-			"shrink them, limit the write rate, or add capacity; on Linux, tc -s qdisc shows a traffic shaper. " +
-			"A larger window would only lengthen the queue.",
+		Bandwidth: "The leader sends each write once per follower. Compress or shrink the values, limit the write rate, or " +
+			"add capacity; on Linux, tc -s qdisc shows a traffic shaper. A larger window would only lengthen the queue. " +
+			"raftmark's nodes have the setting compression, whose sizes can reveal values even under encryption.",
 		CongestionWindow: "CUBIC and NewReno shrink the congestion window at each loss. Set congestion: bbr with the " +
 			"transport tcp or tls on Linux or, with bandwidth for at least twice the load, quic_fec: true with quic. " +
 			"By itself, more bandwidth or a larger in-flight window would not help.",
