@@ -13,9 +13,12 @@ import (
 // batchSlackBytes is the space reserved in a batch for its header, the hard state and the end record.
 const batchSlackBytes = 256
 
+// batchKeepBytesMax is the size up to which Pebble reuses the buffer of a batch, instead of its default of 1 MiB.
+const batchKeepBytesMax = 8 << 20
+
 // build writes hs and the planned changes into a new batch. It also returns the batch's end record, which holds the
-// sequence number, hash chain and last entry of the log.
-func (l *Log) build(hs *raft.HardState, p runs.Plan) (*pebble.Batch, watermark.End, error) {
+// sequence number, hash chain and last entry of the log. If filtered is set, the new runs will pass the flushFilter.
+func (l *Log) build(hs *raft.HardState, p runs.Plan, filtered bool) (*pebble.Batch, watermark.End, error) {
 	come := l.cutter.Cut(p.Spans)
 	defer l.cutter.Clear()
 
@@ -24,8 +27,8 @@ func (l *Log) build(hs *raft.HardState, p runs.Plan) (*pebble.Batch, watermark.E
 		size += r.Bytes + runHeaderBytes + runKeyBytes + 16
 	}
 
-	b := builder{batch: l.db.NewBatchWithSize(size), end: l.end}
-	err := l.fill(&b, hs, p.Cut, come)
+	b := builder{batch: l.db.NewBatchWithSize(size, pebble.WithMaxRetainedSizeBytes(batchKeepBytesMax)), end: l.end}
+	err := l.fill(&b, hs, p.Cut, come, filtered)
 	if err == nil {
 		var e watermark.End
 		if e, err = b.finish(p.Last); err == nil {
@@ -35,7 +38,7 @@ func (l *Log) build(hs *raft.HardState, p runs.Plan) (*pebble.Batch, watermark.E
 	return nil, watermark.End{}, errors.Join(err, b.batch.Close())
 }
 
-func (l *Log) fill(b *builder, hs *raft.HardState, cut raft.Index, come []runs.Run) error {
+func (l *Log) fill(b *builder, hs *raft.HardState, cut raft.Index, come []runs.Run, filtered bool) error {
 	if hs != nil {
 		if err := b.setHardState(*hs); err != nil {
 			return err
@@ -47,6 +50,7 @@ func (l *Log) fill(b *builder, hs *raft.HardState, cut raft.Index, come []runs.R
 		}
 	}
 
+	b.merges = filtered // only now, because fillCut overwrites a run
 	for _, r := range come {
 		h := runHeader{first: r.Prev.Index + 1, prevTerm: r.Prev.Term, lastTerm: r.Last.Term, count: r.Count()}
 		if err := b.setRun(h, r.Bytes, r.AppendTo); err != nil {
@@ -64,20 +68,18 @@ func (l *Log) fillCut(b *builder, cut raft.Index) error {
 		return b.removeRuns(l.lowest, end)
 	}
 
-	h, entries, err := l.runOf(cut)
-	if err != nil {
-		return err
-	}
 	if err := b.removeRuns(cut+1, end); err != nil {
 		return err
 	}
-	if h.last() == cut {
-		return nil
-	}
+	return l.visitRun(cut, func(h runHeader, encoded []byte) error {
+		entries, err := decodeEntries(h, encoded)
+		if err != nil || h.last() == cut {
+			return err
+		}
 
-	head := entries[:cut-h.first+1]
-	encoded := raft.AppendEntries(nil, head)
-	h.count = len(head)
-	h.lastTerm = head[len(head)-1].Term
-	return b.setRun(h, len(encoded), func(dst []byte) []byte { return append(dst, encoded...) })
+		head := entries[:cut-h.first+1]
+		h.count = len(head)
+		h.lastTerm = head[len(head)-1].Term
+		return b.setRun(h, raft.EncodedBytes(head), func(dst []byte) []byte { return raft.AppendEntries(dst, head) })
+	})
 }

@@ -17,41 +17,47 @@ import (
 // runs, which costs one synced manifest record and rewrites nothing. A snapshot that replaces the whole log also costs
 // a range deletion.
 func (l *Log) Compact(upto raft.Snapshot) error {
-	wait, err := l.startCompact(upto)
+	wait, run, err := l.startCompact(upto)
 	if err != nil || wait == nil {
 		return err
 	}
 	if err := wait(); err != nil {
 		return fmt.Errorf("compact log: %w", err)
 	}
-	return l.drop()
+
+	l.filter.compacted(run.first)
+	if run.first == 0 || run.last() == upto.Last.Index {
+		return l.drop(upto.Last.Index + 1)
+	}
+	return l.drop(run.first)
 }
 
-// startCompact writes the new start of the log. It returns a nil wait function if there is nothing to do.
-func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
+// startCompact writes the new start of the log. It returns a nil wait function if there is nothing to do. run is
+// the run that holds the last compacted entry, or zero if the log does not contain that entry.
+func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, run runHeader, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	if err := l.writable(); err != nil {
-		return nil, err
+		return nil, run, err
 	}
 	if !l.state.Changes(upto) {
-		return nil, nil
+		return nil, run, nil
 	}
 
 	begins := upto.Last == raft.EntryID{}
 	matches := begins
 	err = l.guard(func() (err error) {
 		if !begins {
-			matches, err = l.has(upto.Last)
+			run, matches, err = l.find(upto.Last)
 		}
 		return err
 	})
 	if err != nil {
-		return nil, l.failure.Set(fmt.Errorf("compact log: %w", err))
+		return nil, run, l.failure.Set(fmt.Errorf("compact log: %w", err))
 	}
 	if err := runs.CheckCompact(l.state, upto, matches); err != nil {
-		return nil, fmt.Errorf("compact log: %w", err)
+		return nil, run, fmt.Errorf("compact log: %w", err)
 	}
 
 	last := l.state.Last
@@ -64,43 +70,55 @@ func (l *Log) startCompact(upto raft.Snapshot) (wait func() error, err error) {
 	switch {
 	case begins:
 	case matches:
-		err = errors.Join(err, l.forget(&b, upto.Last.Index))
+		err = errors.Join(err, l.forget(&b, run.first))
 	default:
 		err = errors.Join(err, b.removeRuns(l.lowest, l.state.Last.Index+1))
 	}
 
 	e, endErr := b.finish(last)
 	if err = errors.Join(err, endErr); err != nil {
-		return nil, l.failure.Set(fmt.Errorf("compact log: %w", errors.Join(err, b.batch.Close())))
+		return nil, run, l.failure.Set(fmt.Errorf("compact log: %w", errors.Join(err, b.batch.Close())))
 	}
 
 	wait, err = l.commit(b.batch, true, watermark.NewMark(e, l.state.HardState))
 	if err != nil {
-		return nil, l.failure.Set(fmt.Errorf("compact log: %w", err))
+		return nil, run, l.failure.Set(fmt.Errorf("compact log: %w", err))
 	}
 
 	l.state.First = upto.Last
 	l.state.Configuration = upto.Configuration
 	l.state.ConfigurationIndex = upto.ConfigurationIndex
 	l.state.Last = last
-	return wait, nil
+	l.compactedAt = [...]uint64{l.compactedAt[1], l.compactedAt[2], l.filter.wals.Load()}
+	return wait, run, nil
 }
 
-// has reports whether the log contains id, which must be above state.First. mu must be held.
-func (l *Log) has(id raft.EntryID) (bool, error) {
-	if id.Index >= l.state.Last.Index {
-		return id == l.state.Last, nil
+// find returns the header of the run that holds id, and false if the log does not contain id. id must be above
+// state.First. mu must be held.
+func (l *Log) find(id raft.EntryID) (run runHeader, found bool, err error) {
+	if id.Index > l.state.Last.Index {
+		return runHeader{}, false, nil
 	}
-	h, entries, err := l.runOf(id.Index)
-	if err != nil {
-		return false, err
-	}
-	return entries[id.Index-h.first].Term == id.Term, nil
+	err = l.visitRun(id.Index, func(h runHeader, encoded []byte) error {
+		term := h.lastTerm
+		if h.prevTerm != h.lastTerm {
+			entries, err := decodeEntries(h, encoded)
+			if err != nil {
+				return err
+			}
+			term = entries[id.Index-h.first].Term
+		}
+		if term == id.Term {
+			run, found = h, true
+		}
+		return nil
+	})
+	return run, found, err
 }
 
-// drop durably removes the tables that hold only compacted runs. Remaining compacted runs are dropped by a later call,
-// and skipped at the next open.
-func (l *Log) drop() error {
+// drop durably removes the tables that hold only runs below index kept. Remaining compacted runs are dropped by a later
+// call, and skipped at the next open.
+func (l *Log) drop(kept raft.Index) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -112,7 +130,7 @@ func (l *Log) drop() error {
 	}
 
 	err := l.guard(func() error {
-		end, err := l.droppable()
+		end, err := l.droppable(kept)
 		if err != nil || end <= l.lowest {
 			return err
 		}
@@ -127,20 +145,11 @@ func (l *Log) drop() error {
 	return nil
 }
 
-// droppable returns the index below which whole tables hold only compacted runs. It ignores memtables, because Pebble
-// would have to flush them first. mu must be held.
-func (l *Log) droppable() (end raft.Index, err error) {
+// droppable returns the index below which whole tables hold only runs below index kept. It ignores memtables, because
+// Pebble would have to flush them first. mu must be held.
+func (l *Log) droppable(kept raft.Index) (end raft.Index, err error) {
 	if l.db.Metrics().MemTable.Count >= memTablesMax {
 		return 0, nil // Excise might block on a flush; defer the work to the next call
-	}
-
-	keep := l.state.First.Index + 1
-	if l.state.First != l.state.Last {
-		h, _, err := l.runOf(keep)
-		if err != nil {
-			return 0, err
-		}
-		keep = h.first
 	}
 
 	levels, err := l.db.SSTables()
@@ -150,7 +159,7 @@ func (l *Log) droppable() (end raft.Index, err error) {
 
 	for _, tables := range levels {
 		for _, t := range tables {
-			if last, err := parseRunKey(t.Largest.UserKey); err == nil && last < keep {
+			if last, err := parseRunKey(t.Largest.UserKey); err == nil && last < kept {
 				end = max(end, last+1)
 			}
 		}

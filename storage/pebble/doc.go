@@ -47,6 +47,9 @@
 // at a time, with Excise, which rewrites nothing but delays appends by one manifest sync. The run that contains the
 // log's start stays whole. At most about one table and one memtable of compacted runs remain.
 //
+// While compactions are frequent, a full memtable waits for them before it is flushed, and the flush omits the
+// compacted runs: see flushFilter. Such runs are stored as merge operands, and reach only the WAL.
+//
 // If the log does not contain the snapshot's last entry, one atomic batch writes the new record and deletes all runs.
 //
 // # Durability

@@ -26,6 +26,8 @@ func openEnd(value []byte) (watermark.End, error) {
 type builder struct {
 	batch *pebble.Batch
 	end   watermark.End // initially the log's end before this batch; updated by each write
+	// merges makes setRun write merge operands, whose keys must not exist; see flushFilter.
+	merges bool
 }
 
 // setRecord writes a record that consists of numbers and a checksum.
@@ -56,7 +58,11 @@ func (b *builder) removeRuns(from, to raft.Index) error {
 
 // setRun writes a run with header h. The callback put must append the encoded entries, which are size bytes long.
 func (b *builder) setRun(h runHeader, size int, put func([]byte) []byte) error {
-	op := b.batch.SetDeferred(runKeyBytes, runHeaderBytes+size)
+	begin := b.batch.SetDeferred
+	if b.merges {
+		begin = b.batch.MergeDeferred
+	}
+	op := begin(runKeyBytes, runHeaderBytes+size)
 	putRunKey(op.Key, h.first)
 	put(op.Value[runHeaderBytes:runHeaderBytes])
 	b.end.Chain = b.end.Chain.Add(uint64(sealRun(h, op.Value)))

@@ -10,23 +10,12 @@ import (
 // are compacted before the flush are written only once, to the WAL.
 //
 // Runs that are already in tables are removed later by Log.drop. Deleting them here would make tables overlap and
-// trigger Pebble compactions. The run that contains index upto is kept, so that Load can find the start of the log. mu
-// must be held.
-func (l *Log) forget(b *builder, upto raft.Index) error {
-	if l.tuning.forgetOff {
-		return nil
-	}
-
-	var end raft.Index
-	err := l.guard(func() error {
-		h, _, err := l.runOf(upto)
-		end = h.first
-		return err
-	})
-
+// trigger Pebble compactions. end is the first index of the run that contains the last compacted entry. That run is
+// kept, so that Load can find the start of the log. mu must be held.
+func (l *Log) forget(b *builder, end raft.Index) error {
 	from := max(l.lowest, l.forgotten, l.inMemory)
-	if err != nil || from >= end {
-		return err
+	if from >= end || l.tuning.forgetOff {
+		return nil
 	}
 
 	l.forgotten = end
@@ -36,7 +25,7 @@ func (l *Log) forget(b *builder, upto raft.Index) error {
 // noteMemtable records the first log index in a new memtable. Call it after committing p and before updating l.state.
 // An inexact index affects only write volume, because Log.forget deletes only compacted runs. mu must be held.
 func (l *Log) noteMemtable(p runs.Plan) {
-	wals := l.wals.Load()
+	wals := l.filter.wals.Load()
 	if wals == l.walsSeen {
 		return
 	}

@@ -42,8 +42,9 @@ func TestEntriesCompactedInMemtableAreNotFlushed(t *testing.T) {
 		return disk.tables.Load()
 	}
 
-	defaultBytes := tableBytesWritten(tuning{})
-	forgetOffBytes := tableBytesWritten(tuning{forgetOff: true})
+	// The flush filter would drop the same entries.
+	defaultBytes := tableBytesWritten(tuning{filterOff: true})
+	forgetOffBytes := tableBytesWritten(tuning{filterOff: true, forgetOff: true})
 	t.Logf("bytes written to SSTables: %d by default, %d with forgetOff", defaultBytes, forgetOffBytes)
 	// Even with forgetOff, some bytes never reach SSTables: a delayed flush covers two memtables, and omits the entries of
 	// the first memtable that are deleted in the second.
@@ -170,7 +171,7 @@ func checkAndCloseLog(t *testing.T, l *Log, first raft.Index, last raft.EntryID)
 		t.Fatalf("the log covers (%v, %v], want (%d, %v]", l.state.First, l.state.Last, first, last)
 	}
 	if first < last.Index {
-		span, err := l.Read(first, last.Index, 1<<20)
+		span, err := l.Read(first, last.Index, 64<<20)
 		if err != nil {
 			t.Fatal(err)
 		}

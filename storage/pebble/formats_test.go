@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -36,7 +35,7 @@ func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 
 	fullOptions := o.WithDefaults()
 	options := engineOptions(fullOptions, vfs.Default, storage.NewFailure("engine", fullOptions.Logger), tuning{},
-		new(atomic.Uint64))
+		new(flushFilter))
 	db, err := pebble.Open(storage.LogDir(o.Dir), options)
 	if err != nil {
 		t.Fatal(err)

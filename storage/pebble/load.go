@@ -40,7 +40,7 @@ func (l *Log) Load() (raft.LogState, error) {
 	}
 
 	l.loaded = true
-	l.inMemory, l.walsSeen = l.state.Last.Index+1, l.wals.Load() // Pebble has flushed the recovered data to tables
+	l.inMemory, l.walsSeen = l.state.Last.Index+1, l.filter.wals.Load() // Pebble has flushed the recovered data
 	return l.state, nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -43,8 +42,9 @@ type Log struct {
 	forgotten raft.Index    // Log.forget has deleted the memtable-only runs below this index; initially 0
 	inMemory  raft.Index    // runs from this index on are only in the active memtable
 
-	wals     *atomic.Uint64 // number of WALs created, each with its own memtable
-	walsSeen uint64         // value of wals at the last noteMemtable
+	filter      flushFilter
+	walsSeen    uint64    // value of filter.wals at the last noteMemtable
+	compactedAt [3]uint64 // its values at the most recent compactions, oldest first
 
 	watermark *watermark.Watermark // set by Load
 
@@ -115,7 +115,8 @@ func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, 
 		return func() error { return nil }, nil
 	}
 
-	batch, e, err := l.build(hs, p)
+	filtered := len(p.Spans) > 0 && l.compactsOften()
+	batch, e, err := l.build(hs, p, filtered)
 	if err != nil {
 		return nil, l.failure.Set(fmt.Errorf("append to log: %w", err))
 	}
@@ -125,6 +126,10 @@ func (l *Log) Append(hs *raft.HardState, spans []raft.Span) (wait func() error, 
 		next = *hs
 	}
 
+	if filtered {
+		l.filter.appending.Store(uint64(p.Spans[0].Prev.Index + 1))
+		defer l.filter.appending.Store(0)
+	}
 	wait, err = l.commit(batch, l.options.Sync == storage.SyncFsync, watermark.NewMark(e, next))
 	if err != nil {
 		return nil, l.failure.Set(fmt.Errorf("append to log: %w", err))
@@ -205,6 +210,7 @@ func (l *Log) Close() error {
 	l.mu.Unlock()
 
 	close(l.closing)
+	l.filter.resume()
 	l.readers.Wait()
 	if !panicked {
 		l.priming.Wait()

@@ -75,7 +75,6 @@ func open(o storage.Options, base vfs.FS, t tuning, claim *storage.Claim) (*Log,
 		tuning:  t,
 		claim:   claim,
 		fs:      base,
-		wals:    new(atomic.Uint64),
 		closing: make(chan struct{}),
 		failure: storage.NewFailure("raft log engine", o.Logger),
 	}
@@ -126,7 +125,6 @@ func (l *Log) openEngine() (*pebble.DB, error) {
 	fs := l.fs
 	f := l.failure
 	t := l.tuning
-	wals := l.wals
 	dir := storage.LogDir(o.Dir)
 	if err := MakeDir(fs, dir); err != nil {
 		return nil, err
@@ -139,7 +137,7 @@ func (l *Log) openEngine() (*pebble.DB, error) {
 
 	if !t.reopenOff && (!found.Exists || found.FormatMajorVersion < EngineFormat) {
 		// Pebble upgrades the format only after creating the first WAL, so reopen to discard that WAL.
-		db, err := openPebble(dir, engineOptions(o, fs, f, t, wals))
+		db, err := openPebble(dir, engineOptions(o, fs, f, t, &l.filter))
 		if err != nil {
 			return nil, err
 		}
@@ -148,7 +146,7 @@ func (l *Log) openEngine() (*pebble.DB, error) {
 		}
 	}
 
-	db, err := openPebble(dir, engineOptions(o, fs, f, t, wals))
+	db, err := openPebble(dir, engineOptions(o, fs, f, t, &l.filter))
 	if err != nil {
 		return nil, err
 	}
@@ -217,11 +215,12 @@ const (
 
 // engineOptions tunes Pebble for keys that are written once, in order, and rarely read.
 func engineOptions(
-	o storage.Options, fs vfs.FS, f *storage.Failure, t tuning, wals *atomic.Uint64,
+	o storage.Options, fs vfs.FS, f *storage.Failure, t tuning, filter *flushFilter,
 ) *pebble.Options {
-	events, behind := engineEvents(o, f, wals)
+	events, behind := engineEvents(o, f, filter)
 	opts := &pebble.Options{
-		FS:                 &pace.FS{FS: fs, Urgent: behind, Procs: o.Procs},
+		FS:                 &pace.FS{FS: delayFS{fs, filter, behind}, Urgent: behind, Procs: o.Procs},
+		Merger:             &pebble.Merger{Name: pebble.DefaultMerger.Name, Merge: filter.merge},
 		FormatMajorVersion: EngineFormat,
 		// Pebble charges memtables to the cache, so add the size of one memtable.
 		CacheSize:                   int64(o.CacheBytes) + int64(o.MemTableBytes),
@@ -270,20 +269,20 @@ func engineOptions(
 
 // engineEvents returns the event listener, and a function that reports whether more than one memtable awaits its flush.
 func engineEvents(
-	o storage.Options, f *storage.Failure, wals *atomic.Uint64,
+	o storage.Options, f *storage.Failure, filter *flushFilter,
 ) (*pebble.EventListener, func(vfs.DiskWriteCategory) bool) {
 	var stalled time.Time // the engine reports write stalls under its lock
 	var full atomic.Int64 // memtables in the latest flush, and those that were filled since it began
 	events := &pebble.EventListener{
-		WALCreated: func(pebble.WALCreateInfo) { wals.Add(1); full.Add(1) },
+		WALCreated: func(pebble.WALCreateInfo) { full.Add(1); filter.rotated() },
 		FlushBegin: func(info pebble.FlushInfo) { full.Store(int64(info.Input)) },
 		FlushEnd: func(info pebble.FlushInfo) {
-			o.Telemetry.Flushed(time.Now().Add(-info.TotalDuration))
+			o.Telemetry.Flushed(filter.workBegan(time.Now().Add(-info.TotalDuration)))
 		},
 		CompactionEnd: func(info pebble.CompactionInfo) {
 			o.Telemetry.Finished(telemetry.Compaction, time.Now().Add(-info.TotalDuration))
 		},
-		WriteStallBegin: func(pebble.WriteStallBeginInfo) { stalled = time.Now(); full.Add(1) },
+		WriteStallBegin: func(pebble.WriteStallBeginInfo) { stalled = time.Now(); full.Add(1); filter.resume() },
 		WriteStallEnd:   func() { o.Telemetry.Finished(telemetry.WriteStall, stalled) },
 		// A failed flush or compaction is a write error, and is not retried. A compaction that Excise canceled is not a
 		// failure.

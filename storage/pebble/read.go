@@ -25,6 +25,9 @@ func (l *Log) read(after, upto raft.Index, bytesMax int) (span raft.Span, err er
 		span, err = collect(iter, after, upto, bytesMax)
 		return err
 	})
+	if below := raft.Index(l.filter.below.Load()); err != nil && after+1 < below {
+		err = fmt.Errorf("runs below %d were dropped during the read: %w", below, raft.ErrCompacted)
+	}
 	if err != nil {
 		return raft.Span{}, fmt.Errorf("read log (%d, %d]: %w", after, upto, markCorrupt(err))
 	}
@@ -92,31 +95,46 @@ func decodeRun(iter *pebble.Iterator) (runHeader, []raft.Entry, error) {
 		return runHeader{}, nil, err
 	}
 
-	entries, err := raft.DecodeEntries(bytes.Clone(encoded), h.count)
-	if err != nil {
-		return runHeader{}, nil, corrupt("run at %d: %v", h.first, err)
-	}
-	if got := entries[len(entries)-1].Term; got != h.lastTerm {
-		return runHeader{}, nil, corrupt("run at %d: last term %d, header says %d", h.first, got, h.lastTerm)
-	}
-	return h, entries, nil
+	entries, err := decodeEntries(h, bytes.Clone(encoded))
+	return h, entries, err
 }
 
-// runOf returns the run that holds the entry at index, which must be in the log. mu must be held.
-func (l *Log) runOf(index raft.Index) (h runHeader, entries []raft.Entry, err error) {
+// decodeEntries decodes the entries of a run. They alias encoded.
+func decodeEntries(h runHeader, encoded []byte) ([]raft.Entry, error) {
+	entries, err := raft.DecodeEntries(encoded, h.count)
+	if err != nil {
+		return nil, corrupt("run at %d: %v", h.first, err)
+	}
+	if got := entries[len(entries)-1].Term; got != h.lastTerm {
+		return nil, corrupt("run at %d: last term %d, header says %d", h.first, got, h.lastTerm)
+	}
+	return entries, nil
+}
+
+// visitRun verifies the run that holds the entry at index, which must be in the log, and passes it to visit. encoded is
+// valid only during that call. mu must be held.
+func (l *Log) visitRun(index raft.Index, visit func(h runHeader, encoded []byte) error) (err error) {
 	iter, err := l.runs()
 	if err != nil {
-		return runHeader{}, nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, iter.Close()) }()
 	if !iter.SeekLT(runKey(index + 1)) {
-		return runHeader{}, nil, cmp.Or(iter.Error(), corrupt("no run holds entry %d", index))
+		return cmp.Or(iter.Error(), corrupt("no run holds entry %d", index))
 	}
-	h, entries, err = decodeRun(iter)
-	if err == nil && (index < h.first || index > h.last()) {
-		err = corrupt("found run (%d, %d], want entry %d", h.first-1, h.last(), index)
+
+	value, err := iter.ValueAndErr()
+	if err != nil {
+		return err
 	}
-	return h, entries, err
+	h, encoded, err := openRun(iter.Key(), value)
+	if err != nil {
+		return err
+	}
+	if index < h.first || index > h.last() {
+		return corrupt("found run (%d, %d], want entry %d", h.first-1, h.last(), index)
+	}
+	return visit(h, encoded)
 }
 
 // Read implements replica.Log. An I/O error or corruption is sticky, like a write error, because an unreadable log may

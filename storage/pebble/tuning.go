@@ -17,6 +17,8 @@ type tuning struct {
 	watermarkOff bool
 	// forgetOff leaves compacted entries in the memtables; see Log.forget.
 	forgetOff bool
+	// filterOff flushes a full memtable at once, with all its runs; see flushFilter.
+	filterOff bool
 	// submit replaces ApplyNoSyncWait. The wait function that it returns must release the batch.
 	submit func(*pebble.DB, *pebble.Batch) (wait func() error, err error)
 }

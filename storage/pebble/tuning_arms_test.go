@@ -92,6 +92,7 @@ func disabledTuningArms() []arm {
 		}),
 		// Compact does not delete obsolete entries from the memtable.
 		tuningArm("compacted entries stay in the memtable", tuning{forgetOff: true}),
+		tuningArm("flushes do not wait for compactions", tuning{filterOff: true}),
 		tuningArm("no FailStopFS", tuning{failStopOff: true}),
 		{
 			name: "watermark synced continuously",

@@ -58,7 +58,7 @@ func (l *Log) openReadOnly() (*pebble.DB, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	opts := engineOptions(l.options, l.fs, l.failure, l.tuning, l.wals)
+	opts := engineOptions(l.options, l.fs, l.failure, l.tuning, &l.filter)
 	opts.ReadOnly = true
 	return openPebble(dir, opts)
 }
