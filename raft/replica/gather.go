@@ -20,8 +20,12 @@ type gathering struct {
 
 const (
 	// gatherLong is the duration above which a yield is attributed to CPU-bound goroutines. It is under half of the
-	// runtime's 10 ms time slice, and much longer than it takes to run a thousand proposers.
+	// runtime's 10 ms time slice.
 	gatherLong = 4 * time.Millisecond
+	// Each request in flight extends that duration, because its caller and its replication run during the yield too.
+	// Otherwise the loop would stop yielding under the load at which large batches save the most.
+	gatherPerRequest = 10 * time.Microsecond
+	gatherExtraMax   = 20 * time.Millisecond
 	// The backoff doubles after each long yield and shrinks by 1/gatherDecay after each short one. Rare long yields, as on
 	// a briefly busy host, cost little. If more than about one in gatherDecay yields is long, the loop almost stops
 	// yielding.
@@ -33,7 +37,7 @@ const (
 // gather yields before the loop drains the inbox, if this server is the leader and requests are queued. It delays only
 // ticks that fire during the yield.
 func (l *loop) gather() {
-	if l.core.Role() != raft.Leader || !l.inbox.hasRequests() {
+	if l.core.Role() != raft.Leader || l.inbox.requests() == 0 {
 		return
 	}
 	began := l.clock()
@@ -45,13 +49,13 @@ func (l *loop) gather() {
 	} else {
 		l.gathering.yield()
 	}
-	l.gathering.took(began, l.clock())
+	l.gathering.took(began, l.clock(), l.inbox.requests()+len(l.pending))
 }
 
-// took records the duration of a yield.
-func (g *gathering) took(began, ended time.Duration) {
+// took records the duration of a yield, after which the given number of requests were in flight.
+func (g *gathering) took(began, ended time.Duration, requests int) {
 	g.pause = max(g.pause, gatherPauseMin)
-	if ended-began <= gatherLong {
+	if ended-began <= gatherLong+min(time.Duration(requests)*gatherPerRequest, gatherExtraMax) {
 		g.pause -= g.pause / gatherDecay
 		return
 	}

@@ -127,3 +127,27 @@ func TestLoopKeepsYieldingIfLongYieldsAreRare(t *testing.T) {
 		}
 	})
 }
+
+// Many proposers make a yield long, and that is when yielding saves the most.
+func TestRequestsInFlightExtendTheYield(t *testing.T) {
+	for _, c := range []struct {
+		requests int
+		took     time.Duration
+		pauses   bool
+	}{
+		{1, 10 * time.Millisecond, true},
+		{1000, 10 * time.Millisecond, false},
+		{1000, 20 * time.Millisecond, true},
+		{60000, 30 * time.Millisecond, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			g := newYieldingLoop(t).becomeLeader(t)
+			g.yieldTime = c.took
+			g.pending = make([]*Proposal, c.requests/2)
+			g.iterate(t, func(w *work) { w.reads = make([]*Read, c.requests/2) })
+			if pauses := !g.iterate(t, nil); pauses != c.pauses {
+				t.Errorf("a yield of %v with %d requests: got a pause %t, want %t", c.took, c.requests, pauses, c.pauses)
+			}
+		})
+	}
+}

@@ -67,11 +67,11 @@ func (in *inbox) take(w *work) {
 	in.mu.Unlock()
 }
 
-// hasRequests reports whether any proposals or reads are queued.
-func (in *inbox) hasRequests() bool {
+// requests returns the number of queued proposals and reads.
+func (in *inbox) requests() int {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	return len(in.todo.proposals)+len(in.todo.reads) > 0
+	return len(in.todo.proposals) + len(in.todo.reads)
 }
 
 // close makes the inbox reject all further work.
