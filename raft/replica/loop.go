@@ -191,21 +191,33 @@ func (l *loop) handleReady() {
 	l.submitReads() // submit the reads that were waiting for an earlier ReadIndex request to complete
 }
 
-// encodeSpans encodes each span once, for the log and for all messages that carry exactly that span.
+// encodeSpans encodes each span once, for the log and for all messages that carry that span or a part of it.
 func (l *loop) encodeSpans() {
 	for i := range l.ready.Append {
 		s := &l.ready.Append[i]
 		if s.Encoded == nil && len(s.Entries) > 0 {
-			s.Encoded = raft.AppendEntries(make([]byte, 0, entriesSize(s.Entries)), s.Entries)
+			s.Encoded = raft.AppendEntries(make([]byte, 0, raft.EncodedBytes(s.Entries)), s.Entries)
 		}
 
 		for j := range l.ready.SendNow {
-			m := &l.ready.SendNow[j].Span
-			if m.Prev == s.Prev && len(m.Entries) == len(s.Entries) {
-				m.Encoded = s.Encoded
-			}
+			shareEncoding(s, &l.ready.SendNow[j].Span)
 		}
 	}
+}
+
+// shareEncoding sets the encoding of part, if whole contains all of its entries. By the Log Matching Property, that is
+// the case if whole covers its range and has the same last entry.
+func shareEncoding(whole, part *raft.Span) {
+	if len(part.Entries) == 0 || part.Prev.Index < whole.Prev.Index || part.LastIndex() > whole.LastIndex() {
+		return
+	}
+	from, to := part.Prev.Index-whole.Prev.Index, part.LastIndex()-whole.Prev.Index
+	if whole.Entries[to-1].Term != part.Last().Term {
+		return
+	}
+
+	begin, end := raft.EncodedBytes(whole.Entries[:from]), len(whole.Encoded)-raft.EncodedBytes(whole.Entries[to:])
+	part.Encoded = whole.Encoded[begin:end:end]
 }
 
 // send passes a message to the transport, which may drop it.
