@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -80,42 +79,6 @@ func (r *Replica) ProposeBatch(batch []*Proposal) {
 	}
 }
 
-// ProposeWait proposes data and waits for the outcome. If ctx is done first, the error wraps ErrUnknown.
-func (r *Replica) ProposeWait(ctx context.Context, data []byte) ([]byte, error) {
-	w, _ := r.waiters.Get().(*waiter)
-	if w == nil {
-		w = newWaiter()
-	}
-	w.proposal.Data = data
-	r.Propose(&w.proposal)
-
-	select {
-	case <-w.done:
-		result := w.proposal.Result
-		err := w.proposal.Err
-		w.proposal.Data = nil
-		w.proposal.Result = nil
-		w.proposal.Err = nil
-		r.waiters.Put(w)
-		return result, err
-	case <-ctx.Done():
-		return nil, fmt.Errorf("%w: %w", ErrUnknown, ctx.Err()) // the replica still owns the proposal, so w is not reused
-	}
-}
-
-// waiter is a reusable proposal for [Replica.ProposeWait]. It returns to the pool only after Done was called, when the
-// replica no longer uses it. A caller that stops waiting earlier abandons it.
-type waiter struct {
-	proposal Proposal
-	done     chan struct{} // capacity 1
-}
-
-func newWaiter() *waiter {
-	w := &waiter{done: make(chan struct{}, 1)}
-	w.proposal.Done = func(*Proposal) { w.done <- struct{}{} }
-	return w
-}
-
 // propose passes as many proposals to the core as fit.
 func (l *loop) propose() {
 	l.backlog = append(l.backlog, l.work.proposals...)
@@ -178,6 +141,7 @@ func (l *loop) propose() {
 	l.backlog = slices.Delete(l.backlog, 0, n)
 	l.refuseOverflow()
 	l.limited = len(l.backlog)
+	l.waiters.noteLoad(len(l.pending))
 	l.admission.limiting = l.windowIsFull()
 }
 

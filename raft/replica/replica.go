@@ -30,7 +30,7 @@ type Replica struct {
 	compactions   *queue[*compaction]
 	snapshotTasks *queue[snapshotTask]
 
-	waiters sync.Pool // idle *waiter values
+	waiters waiters
 
 	procs      *procs.Limiter
 	slowDisk   procs.Blocking // used only by the writer
