@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/storage"
 )
 
 // filteredLog is a log in a synctest bubble whose flush waits for a compaction.
@@ -170,6 +171,36 @@ func TestReadOfDroppedRunReportsCompaction(t *testing.T) {
 		}
 		if err := l.Failure().Get(); err != nil {
 			t.Errorf("the log failed: %v", err)
+		}
+	})
+}
+
+func TestCorruptionIsReportedDespiteConcurrentCompaction(t *testing.T) {
+	withDelayedFlush(t, func(t *testing.T, l *filteredLog) {
+		first := l.last.Index - 2*filteredRunEntries + 1
+		if err := l.db.Set(runKey(first), []byte{layoutVersion}, pebble.Sync); err != nil {
+			t.Fatal(err)
+		}
+		l.filter.below.Store(uint64(first + filteredRunEntries))
+		if _, err := l.Read(first-1, l.last.Index, 64<<20); !errors.Is(err, storage.ErrCorrupt) {
+			t.Errorf("got %v, want ErrCorrupt", err)
+		}
+	})
+}
+
+// After a rollback, a release without the filter reads the merge operands in the WALs and tables.
+func TestFilteredRunsAreReadableWithDefaultMerger(t *testing.T) {
+	withDelayedFlush(t, func(t *testing.T, l *filteredLog) {
+		plain := tuning{filterOff: true, engine: func(o *pebble.Options) { o.Merger = pebble.DefaultMerger }}
+		for range 2 { // before and after the flush
+			old, err := open(l.options, l.crashed(), plain, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			mustLoad(t, old)
+			checkAndCloseLog(t, old, l.state.First.Index, l.last)
+			time.Sleep(flushDelayMax)
+			synctest.Wait()
 		}
 	})
 }

@@ -22,12 +22,9 @@ func (l *Log) read(after, upto raft.Index, bytesMax int) (span raft.Span, err er
 
 	err, _ = l.failure.Guard(func() (err error) {
 		defer func() { err = errors.Join(err, iter.Close()) }()
-		span, err = collect(iter, after, upto, bytesMax)
+		span, err = l.collect(iter, after, upto, bytesMax)
 		return err
 	})
-	if below := raft.Index(l.filter.below.Load()); err != nil && after+1 < below {
-		err = fmt.Errorf("runs below %d were dropped during the read: %w", below, raft.ErrCompacted)
-	}
 	if err != nil {
 		return raft.Span{}, fmt.Errorf("read log (%d, %d]: %w", after, upto, markCorrupt(err))
 	}
@@ -69,18 +66,26 @@ func (l *Log) runs() (*pebble.Iterator, error) {
 }
 
 // collect reads the entries (after, upto], or as many as fit in bytesMax.
-func collect(iter *pebble.Iterator, after, upto raft.Index, bytesMax int) (raft.Span, error) {
+func (l *Log) collect(iter *pebble.Iterator, after, upto raft.Index, bytesMax int) (raft.Span, error) {
 	r := runs.NewReading(after, upto, bytesMax)
 	for valid := iter.SeekLT(runKey(after + 2)); valid; valid = iter.Next() {
 		h, entries, err := decodeRun(iter)
 		if err != nil {
 			return raft.Span{}, err
 		}
+		if r.Next() < h.first || r.Next() > h.last() {
+			break
+		}
 		if done, err := r.Add(h.prev(), entries); done || err != nil {
 			return r.Span(), err
 		}
 	}
-	return raft.Span{}, cmp.Or(iter.Error(), corrupt("no run holds entry %d", r.Next()))
+
+	missing := corrupt("no run holds entry %d", r.Next())
+	if uint64(r.Next()) < l.filter.below.Load() {
+		missing = fmt.Errorf("entry %d was dropped during the read: %w", r.Next(), raft.ErrCompacted)
+	}
+	return raft.Span{}, cmp.Or(iter.Error(), missing)
 }
 
 // decodeRun verifies and decodes the run at iter. The result does not alias iter's memory.
