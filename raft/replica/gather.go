@@ -16,14 +16,17 @@ type gathering struct {
 	yield       func() // defaults to runtime.Gosched
 	pausedUntil time.Duration
 	pause       time.Duration // backoff after the next long yield; 0 means gatherPauseMin
+	// arrivals is the decaying maximum of the requests per yield. The yields after a large batch gather few requests, but
+	// are long too, because that batch is being replicated.
+	arrivals int
 }
 
 const (
 	// gatherLong is the duration above which a yield is attributed to CPU-bound goroutines. It is under half of the
 	// runtime's 10 ms time slice.
 	gatherLong = 4 * time.Millisecond
-	// Each request in flight extends that duration, because its caller and its replication run during the yield too.
-	// Otherwise the loop would stop yielding under the load at which large batches save the most.
+	// Each request that arrives during the yield extends that duration. Otherwise the loop would stop yielding under the
+	// load at which large batches save the most. Requests that only wait for the disk or the network do not count.
 	gatherPerRequest = 10 * time.Microsecond
 	gatherExtraMax   = 20 * time.Millisecond
 	// The backoff doubles after each long yield and shrinks by 1/gatherDecay after each short one. Rare long yields, as on
@@ -37,7 +40,11 @@ const (
 // gather yields before the loop drains the inbox, if this server is the leader and requests are queued. It delays only
 // ticks that fire during the yield.
 func (l *loop) gather() {
-	if l.core.Role() != raft.Leader || l.inbox.requests() == 0 {
+	if l.core.Role() != raft.Leader {
+		return
+	}
+	queued := l.inbox.requests()
+	if queued == 0 {
 		return
 	}
 	began := l.clock()
@@ -49,13 +56,14 @@ func (l *loop) gather() {
 	} else {
 		l.gathering.yield()
 	}
-	l.gathering.took(began, l.clock(), l.inbox.requests()+len(l.pending))
+	l.gathering.took(began, l.clock(), l.inbox.requests()-queued)
 }
 
-// took records the duration of a yield, after which the given number of requests were in flight.
-func (g *gathering) took(began, ended time.Duration, requests int) {
+// took records the duration of a yield, during which the given number of requests arrived.
+func (g *gathering) took(began, ended time.Duration, arrived int) {
+	g.arrivals = max(arrived, g.arrivals*3/4)
 	g.pause = max(g.pause, gatherPauseMin)
-	if ended-began <= gatherLong+min(time.Duration(requests)*gatherPerRequest, gatherExtraMax) {
+	if ended-began <= gatherLong+min(time.Duration(g.arrivals)*gatherPerRequest, gatherExtraMax) {
 		g.pause -= g.pause / gatherDecay
 		return
 	}

@@ -129,24 +129,34 @@ func TestLoopKeepsYieldingIfLongYieldsAreRare(t *testing.T) {
 }
 
 // Many proposers make a yield long, and that is when yielding saves the most.
-func TestRequestsInFlightExtendTheYield(t *testing.T) {
+func TestArrivalsExtendTheYield(t *testing.T) {
+	const ms = time.Millisecond
 	for _, c := range []struct {
-		requests int
+		arrivals []int // in each yield, of which only the last takes time
 		took     time.Duration
 		pauses   bool
 	}{
-		{1, 10 * time.Millisecond, true},
-		{1000, 10 * time.Millisecond, false},
-		{1000, 20 * time.Millisecond, true},
-		{60000, 30 * time.Millisecond, true},
+		{[]int{1}, 10 * ms, true},
+		{[]int{1000}, 10 * ms, false},
+		{[]int{1000, 0}, 10 * ms, false},
+		{[]int{1000, 0, 0}, 10 * ms, true},
+		{[]int{1000}, 20 * ms, true},
+		{[]int{60000}, 30 * ms, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			g := newYieldingLoop(t).becomeLeader(t)
-			g.yieldTime = c.took
-			g.pending = make([]*Proposal, c.requests/2)
-			g.iterate(t, func(w *work) { w.reads = make([]*Read, c.requests/2) })
-			if pauses := !g.iterate(t, nil); pauses != c.pauses {
-				t.Errorf("a yield of %v with %d requests: got a pause %t, want %t", c.took, c.requests, pauses, c.pauses)
+			g.pending = make([]*Proposal, 5000) // neither these nor the queued reads count
+			for i, n := range c.arrivals {
+				g.gathering.yield = func() {
+					g.inbox.post(func(w *work) { w.reads = append(w.reads, make([]*Read, n)...) })
+					if i == len(c.arrivals)-1 {
+						time.Sleep(c.took)
+					}
+				}
+				g.iterate(t, func(w *work) { w.reads = make([]*Read, 5000) })
+			}
+			if pauses := g.gathering.pausedUntil > 0; pauses != c.pauses {
+				t.Errorf("a yield of %v with arrivals %v: got a pause %t, want %t", c.took, c.arrivals, pauses, c.pauses)
 			}
 		})
 	}

@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// ProposeWait proposes data and waits for the outcome. If ctx is done first, the error wraps ErrUnknown. While 128 or
-// more proposals are in flight, it may notice a cancellation about 10 ms late. That does not apply to a deadline.
+// ProposeWait proposes data and waits for the outcome. If ctx is done first, the error wraps ErrUnknown. Under many
+// concurrent proposals, and for the first calls after them, it polls ctx and may notice a cancellation about 10 ms
+// late. That does not apply to a deadline.
 func (r *Replica) ProposeWait(ctx context.Context, data []byte) ([]byte, error) {
 	w := r.waiters.get()
 	w.proposal.Data = data
@@ -34,7 +35,7 @@ func (r *Replica) ProposeWait(ctx context.Context, data []byte) ([]byte, error) 
 }
 
 const (
-	// Contexts are polled while this many proposals are in flight. Fewer do not pay for the timer, and more wait so long
+	// Polling starts if this many proposals are in flight. Fewer do not pay for the timer, and more wait so long
 	// that the polls cost more than a select.
 	pollPendingMin, pollPendingMax = 128, 4096
 	pollInterval                   = 10 * time.Millisecond
