@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"github.com/raftmark/raftmark/internal/descriptors"
 	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -35,13 +34,9 @@ const (
 
 // newLoadHelpers returns the limit on the goroutines that help all callers of loadKeys together. Each blocks a thread,
 // and keeps the files of one lookup open, even if the engine's cache of open files has dropped them.
-func newLoadHelpers() (*semaphore.Weighted, error) {
+func newLoadHelpers(tableFiles int) *semaphore.Weighted {
 	const filesPerLookup = 8 // most of which other lookups share
-	limit, err := descriptors.Limit()
-	if err != nil {
-		return nil, err
-	}
-	return semaphore.NewWeighted(int64(min(procs.BlockedMax, descriptors.BudgetOf(limit).Tables/filesPerLookup))), nil
+	return semaphore.NewWeighted(int64(min(procs.BlockedMax, tableFiles/filesPerLookup)))
 }
 
 // Prefetch loads keys into the cache, so that GetCached can serve them. That is faster than reading them one by one. It
