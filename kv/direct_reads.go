@@ -41,10 +41,16 @@ type directReads struct {
 	listing  sync.WaitGroup
 	buffers  sync.Pool // of *directBuffers
 
-	mu      sync.RWMutex
-	runs    [][]*directTable        // the list, newest first; the tables of a run are disjoint and sorted
-	open    map[string]*directTable // by path; outlasts a list, so that the next one loads only new tables
-	release func()                  // returns the memory of the open tables to the block cache
+	// openMu is held throughout a listing, which reads from the disk. Lookups and flushes therefore never wait for it.
+	openMu       sync.Mutex
+	open         map[string]*directTable // by path; outlasts a list, so that the next one loads only new tables
+	release      func()                  // returns the memory of the open tables to the block cache
+	checked      bool                    // whether a listing has checked the limits since the last dropList
+	refusedBytes uint64                  // size of the tables when their indexes and filters last exceeded bytesMax, or 0
+
+	mu         sync.RWMutex     // acquired after openMu
+	runs       [][]*directTable // the list, newest first; the tables of a run are disjoint and sorted
+	generation atomic.Uint64    // incremented under mu when the list becomes invalid
 }
 
 // configure takes at most half of the block cache and of the engine's file descriptors, because the engine may need as
@@ -77,7 +83,10 @@ func (d *directReads) lookUp(db *pebble.DB, key []byte, b *directBuffers) (direc
 		if i == len(run) || bytes.Compare(key, run[i].smallest) < 0 {
 			continue
 		}
-		if outcome, err := run[i].lookUp(key, b); err != nil || outcome != directAbsent {
+		switch outcome, err := run[i].lookUp(key, b); {
+		case errors.Is(err, errLargeBlock):
+			return directUnknown, nil
+		case err != nil || outcome != directAbsent:
 			return outcome, tableError(run[i].path, err)
 		}
 	}
@@ -96,12 +105,20 @@ func tableError(path string, err error) error {
 }
 
 // list makes the current tables of db readable, if they are within the limits.
-func (d *directReads) list(db *pebble.DB) (err error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	defer d.closeUnlisted()
+func (d *directReads) list(db *pebble.DB) error {
+	d.openMu.Lock()
+	defer d.openMu.Unlock()
+	generation := d.generation.Load()
+	runs, err := d.currentRuns(db)
+	d.checked = true
 
-	d.runs, err = d.currentRuns(db)
+	d.mu.Lock()
+	if d.generation.Load() == generation {
+		d.runs = runs
+	}
+	d.mu.Unlock()
+	d.closeAllBut(runs)
+
 	if errors.Is(err, fs.ErrNotExist) { // a compaction has replaced a table meanwhile
 		d.unlisted.Store(0)
 		return nil
@@ -119,10 +136,19 @@ func (d *directReads) currentRuns(db *pebble.DB) ([][]*directTable, error) {
 		return nil, err
 	}
 
+	// After a refusal, loading the tables again is futile until they have shrunk.
+	var tableBytes uint64
+	for _, table := range slices.Concat(levels...) {
+		tableBytes += table.Size
+	}
+	if d.refusedBytes > 0 && tableBytes > d.refusedBytes/8*7 {
+		return nil, nil
+	}
+
 	// The tables of level 0 overlap, and are listed from the oldest to the newest.
 	runs := slices.Collect(slices.Chunk(levels[0], 1))
 	slices.Reverse(runs)
-	return d.openRuns(append(runs, levels[1:]...))
+	return d.openRuns(append(runs, levels[1:]...), tableBytes)
 }
 
 // estimateTailBytes returns the size of all indexes and filters. It is too low while the engine still counts the keys.
@@ -135,7 +161,7 @@ func estimateTailBytes(levels [][]pebble.SSTableInfo) (total int) {
 }
 
 // openRuns returns nil if the tables exceed bytesMax, or if one of them needs the engine to interpret it.
-func (d *directReads) openRuns(infos [][]pebble.SSTableInfo) ([][]*directTable, error) {
+func (d *directReads) openRuns(infos [][]pebble.SSTableInfo, tableBytes uint64) ([][]*directTable, error) {
 	runs := make([][]*directTable, len(infos))
 	bytesLeft := d.bytesMax
 	for i, run := range infos {
@@ -150,19 +176,23 @@ func (d *directReads) openRuns(infos [][]pebble.SSTableInfo) ([][]*directTable, 
 				d.open[path] = t
 			}
 
-			bytesLeft -= len(t.file.tail)
-			if bytesLeft < 0 || run[j].Virtual || t.reader.Attributes.Has(sstable.AttributeRangeDels) {
+			if bytesLeft -= len(t.file.tail); bytesLeft < 0 {
+				d.refusedBytes = tableBytes
+				return nil, nil
+			}
+			if run[j].Virtual || t.reader.Attributes.Has(sstable.AttributeRangeDels) {
 				return nil, nil
 			}
 			runs[i] = append(runs[i], t)
 		}
 	}
+	d.refusedBytes = 0
 	return runs, nil
 }
 
-// closeUnlisted closes the tables that are not in the list, and charges the others to the block cache.
-func (d *directReads) closeUnlisted() {
-	listed := slices.Concat(d.runs...)
+// closeAllBut closes the tables that are not in runs, and charges the others to the block cache.
+func (d *directReads) closeAllBut(runs [][]*directTable) {
+	listed := slices.Concat(runs...)
 	tailBytes := 0
 	for _, t := range d.open {
 		if slices.Contains(listed, t) {
@@ -183,30 +213,46 @@ func (d *directReads) closeTable(t *directTable) {
 	delete(d.open, t.path)
 }
 
-// dropList must be called after the engine's records change, and before the write-back cache can forget that change.
-func (d *directReads) dropList() {
+// invalidate stops the use of the list, and of the result of a listing in progress.
+func (d *directReads) invalidate() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.runs = nil
+	d.generation.Add(1)
 	d.unlisted.Store(0)
+}
+
+// dropList must be called after the engine's records change, and before the write-back cache can forget that change.
+// If listings have stopped, it also closes the tables, because the directory could outgrow filesMax unnoticed.
+func (d *directReads) dropList() {
+	if !d.openMu.TryLock() {
+		d.invalidate()
+		return
+	}
+	defer d.openMu.Unlock()
+
+	d.invalidate()
+	if !d.checked {
+		d.closeAllBut(nil)
+	}
+	d.checked = false
 }
 
 // tableDeleted closes a table that the engine has deleted, which frees its disk space.
 func (d *directReads) tableDeleted(info pebble.TableDeleteInfo) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
+	d.openMu.Lock()
+	defer d.openMu.Unlock()
 	if t := d.open[info.Path]; t != nil {
+		d.invalidate()
 		d.closeTable(t)
-		d.runs = nil
-		d.unlisted.Store(0)
 	}
 }
 
 // close closes all tables. No lookup may be in progress.
 func (d *directReads) close() {
 	d.listing.Wait()
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.runs = nil
-	d.closeUnlisted()
+	d.openMu.Lock()
+	defer d.openMu.Unlock()
+	d.invalidate()
+	d.closeAllBut(nil)
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -37,6 +38,26 @@ func lookUpUncached(m *Pebble, key []byte) (value []byte, found, direct bool, er
 	value, found, err = reader.get(key)
 	value, direct = bytes.Clone(value), reader.iter == nil
 	return value, found, direct, errors.Join(err, reader.release())
+}
+
+// onTableRead returns a file system that calls onRead before each read from a table.
+func onTableRead(onRead func() error) vfs.FS {
+	return errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if op.Kind == errorfs.OpFileReadAt && strings.HasSuffix(op.Path, ".sst") {
+			return onRead()
+		}
+		return nil
+	}))
+}
+
+// openCountingReads returns a state machine and the number of its reads from tables.
+func openCountingReads(t *testing.T) (*Pebble, *atomic.Int64) {
+	t.Helper()
+	reads := new(atomic.Int64)
+	return openTestPebble(t, onTableRead(func() error {
+		reads.Add(1)
+		return nil
+	})), reads
 }
 
 func awaitListing(t *testing.T, m *Pebble) {
@@ -128,8 +149,8 @@ func TestIngestedTablesAreNeverQueued(t *testing.T) {
 }
 
 func openDirectTables(m *Pebble) map[string]*directTable {
-	m.direct.mu.RLock()
-	defer m.direct.mu.RUnlock()
+	m.direct.openMu.Lock()
+	defer m.direct.openMu.Unlock()
 	return maps.Clone(m.direct.open)
 }
 
@@ -165,8 +186,8 @@ func TestDirectReadsStayWithinTheirLimits(t *testing.T) {
 		want               bool
 	}{
 		{2 * tailBytes, len(files), true},
-		{tailBytes - 1, len(files), false},
 		{2 * tailBytes, len(files) - 1, false},
+		{tailBytes - 1, len(files), false},
 	} {
 		m.direct.bytesMax, m.direct.filesMax = c.bytesMax, c.filesMax
 		mustSucceed(t, m.direct.list(m.db))
@@ -174,6 +195,115 @@ func TestDirectReadsStayWithinTheirLimits(t *testing.T) {
 		if open := len(openDirectTables(m)); err != nil || !found || direct != c.want || (open > 0) != c.want {
 			t.Errorf("%+v: found %v, direct %v, %d open tables, error %v", c, found, direct, open, err)
 		}
+	}
+}
+
+func TestRefusedTablesAreLoadedAgainOnlyAfterTheyShrink(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, reads := openCountingReads(t)
+		setNumbered(t, m, 100, 1)
+		listingReads := func() int64 {
+			synctest.Wait()
+			reads.Store(0)
+			mustSucceed(t, m.direct.list(m.db))
+			return reads.Load()
+		}
+
+		m.direct.bytesMax = 500 // more than the estimate, which omits the tables' properties
+		if listingReads() == 0 || len(openDirectTables(m)) > 0 {
+			t.Fatal("the first listing did not load and refuse the tables")
+		}
+		setNumbered(t, m, 1, 2)
+		if n := listingReads(); n > 0 {
+			t.Errorf("got %d reads after a flush, want 0", n)
+		}
+
+		small := openTestPebble(t, vfs.NewMem())
+		setNumbered(t, small, 1, 1)
+		mustRestore(t, m, small.applied, streamOf(t, small))
+		if listingReads() == 0 {
+			t.Error("the tables of a smaller state are refused unread")
+		}
+	})
+}
+
+func TestFlushOvertakesListing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var stall atomic.Bool
+		resume := make(chan struct{})
+		m := openTestPebble(t, onTableRead(func() error {
+			if stall.CompareAndSwap(true, false) {
+				<-resume
+			}
+			return nil
+		}))
+		setNumbered(t, m, 10, 'o')
+		synctest.Wait()
+
+		stall.Store(true)
+		listed := make(chan error)
+		go func() { listed <- m.direct.list(m.db) }()
+		synctest.Wait()
+		setNumbered(t, m, 10, 'n') // hangs if the flush waits for the listing
+		close(resume)
+		mustSucceed(t, <-listed)
+
+		if got, _, _, err := lookUpUncached(m, numberedKey(0)); err != nil || got[0] != 'n' {
+			t.Errorf("got %q and error %v, want the flushed value", got, err)
+		}
+	})
+}
+
+func TestSecondFlushWithoutListingClosesTheTables(t *testing.T) {
+	m := openTestPebble(t, vfs.NewMem())
+	setNumbered(t, m, 10, 1)
+	iter, err := m.db.NewIter(nil) // keeps the tables, whose deletion would also close them
+	mustSucceed(t, err)
+	defer iter.Close()
+	mustSucceed(t, m.direct.list(m.db))
+
+	for flush, wantOpen := range []bool{true, false} {
+		setNumbered(t, m, 10, 2)
+		if open := len(openDirectTables(m)); (open > 0) != wantOpen {
+			t.Errorf("%d tables are open after flush %d", open, flush+1)
+		}
+	}
+}
+
+// A flush of mostly small values leaves the large ones in its tables.
+func TestRepeatedLookupsOfLargeValueInTableReadNoFile(t *testing.T) {
+	for _, c := range []struct {
+		valueBytes int
+		command    []byte
+	}{
+		{separatedBytesMin, AppendExists(nil, numberedKey(0))},
+		{4 * blockBytes, AppendExists(nil, numberedKey(0))},
+		{4 * blockBytes, AppendSet(nil, numberedKey(0), nil, FlagNX)},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			m, reads := openCountingReads(t)
+			for key := range 1000 {
+				mustApply(t, m, setLarge(1+key, 100, 1))
+			}
+			mustApply(t, m, setLarge(0, c.valueBytes, 1))
+			mustSucceed(t, m.flush())
+			mustSucceed(t, m.load(m.db)) // empties the write-back cache
+			synctest.Wait()
+			mustSucceed(t, m.direct.list(m.db))
+
+			for _, wantReads := range []bool{true, false} {
+				reads.Store(0)
+				if ReadOnly(c.command) {
+					_, err := m.Read(c.command)
+					mustSucceed(t, err)
+				} else {
+					mustApply(t, m, c.command)
+				}
+				if n := reads.Load(); (n > 0) != wantReads {
+					t.Errorf("command %q on %d B: got %d reads, want any: %v", c.command, c.valueBytes, n, wantReads)
+				}
+			}
+		})
 	}
 }
 
@@ -210,12 +340,12 @@ func TestDirectReadsDetectCorruption(t *testing.T) {
 func TestErrorOfDirectReadStopsTheStateMachine(t *testing.T) {
 	for _, listed := range []bool{false, true} {
 		var failing atomic.Bool
-		disk := errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
-			if failing.Load() && op.Kind == errorfs.OpFileReadAt && strings.HasSuffix(op.Path, ".sst") {
+		disk := onTableRead(func() error {
+			if failing.Load() {
 				return errorfs.ErrInjected
 			}
 			return nil
-		}))
+		})
 		m := openTestPebble(t, disk)
 		setNumbered(t, m, 100, 1)
 		mustSucceed(t, m.Close())

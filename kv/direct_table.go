@@ -13,6 +13,12 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
+// directBlockBytesMax is the size of the largest data block that a lookup reads directly. A larger block holds a large
+// value. Reading it again for each lookup would cost more than finding it in the engine's block cache.
+const directBlockBytesMax = 2 * blockBytes
+
+var errLargeBlock = errors.New("block is too large for a direct read")
+
 // directTable is an open table whose index and Bloom filter are in memory, so that a lookup reads at most one block
 // from the file. It is safe for concurrent use.
 type directTable struct {
@@ -23,7 +29,8 @@ type directTable struct {
 	filter            []byte // part of file.tail; nil if the table has none
 }
 
-// tailedFile serves the end of a table, which has all but the data blocks, from memory.
+// tailedFile serves the end of a table, which has all but the data blocks, from memory. Once it has that tail,
+// it refuses to read large blocks.
 type tailedFile struct {
 	vfs.File
 	tail       []byte
@@ -34,6 +41,9 @@ type tailedFile struct {
 func (f *tailedFile) ReadAt(p []byte, offset int64) (int, error) {
 	if start := offset - f.tailOffset; start >= 0 && int(start)+len(p) <= len(f.tail) {
 		return copy(p, f.tail[start:]), nil
+	}
+	if f.tail != nil && len(p) > directBlockBytesMax {
+		return 0, errLargeBlock
 	}
 	return f.File.ReadAt(p, offset)
 }

@@ -27,8 +27,8 @@ type valueChoice int
 
 const (
 	allValues valueChoice = iota
-	// smallValues suits commands that ask only whether a key exists. A large value stays in its blob file, and the
-	// command then finds its key in the engine's block cache.
+	// smallValues suits commands that ask only whether a key exists. A large value stays in the engine, and the command
+	// then finds its key in the engine's block cache. Direct reads bypass that cache, so their values are always loaded.
 	smallValues
 )
 
@@ -181,7 +181,7 @@ func (l *keyLoad) load(engine *engineReader, key []byte) error {
 		bytesMax = separatedBytesMin - 1
 	}
 	value, valueBytes, found, err := engine.lookUp(key, bytesMax)
-	if err != nil || valueBytes > bytesMax {
+	if err != nil || len(value) < valueBytes {
 		return err
 	}
 

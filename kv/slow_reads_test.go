@@ -38,6 +38,45 @@ func TestLookupsCountOnlyTheirOwnReads(t *testing.T) {
 	}
 }
 
+func TestDirectLookupsCountTheirReads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var wait atomic.Bool
+		m := openTestPebble(t, onTableRead(func() error {
+			if wait.Load() {
+				time.Sleep(slowReadsPeriod / 8)
+			}
+			return nil
+		}))
+		setNumbered(t, m, 100, 1)
+		synctest.Wait()
+		mustSucceed(t, m.direct.list(m.db))
+
+		wait.Store(true)
+		for key := range 100 {
+			if _, _, direct, err := lookUpUncached(m, numberedKey(key)); err != nil || !direct {
+				t.Fatalf("key %d: direct %v, error %v", key, direct, err)
+			}
+		}
+		wait.Store(false)
+		if !m.reads.slow.Load() {
+			t.Error("reads are not slow")
+		}
+	})
+}
+
+func TestRareStallsDoNotMakeReadsSlow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var reads slowReads
+		for stall := range 2 * periodsToSwitch {
+			reads.observeLookup(time.Second, 128)
+			time.Sleep(timeToSwitch + 2*slowReadsPeriod)
+			if reads.slow.Load() || reads.counting.Load() {
+				t.Fatalf("reads are slow or still counted after stall %d", stall)
+			}
+		}
+	})
+}
+
 func TestReadsAreSlowOnlyWhileLookupsKeepWaitingForTheDisk(t *testing.T) {
 	type lookup struct {
 		took       time.Duration
@@ -53,6 +92,9 @@ func TestReadsAreSlowOnlyWhileLookupsKeepWaitingForTheDisk(t *testing.T) {
 		"slow disk, mostly cached":    {slices.Concat(cached(7), waited(1)), true},
 		"slow disk, with gaps":        {slices.Concat(waited(600), cached(3500)), true},
 		"rotating disk":               {[]lookup{{20 * time.Millisecond, 128}}, true},
+		"overloaded disk":             {[]lookup{{60 * time.Millisecond, 128}}, true},
+		"failing disk":                {[]lookup{{250 * time.Millisecond, 128}}, true},
+		"page cache, throttled CPU":   {slices.Concat(cached(500), []lookup{{60 * time.Millisecond, 128}}), false},
 		"page cache":                  {cached(1), false},
 		"page cache, preempted":       {slices.Concat(cached(99), waited(1)), false},
 		"page cache, short bursts":    {slices.Concat(waited(34), cached(1250)), false},
@@ -62,12 +104,13 @@ func TestReadsAreSlowOnlyWhileLookupsKeepWaitingForTheDisk(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var reads slowReads
 			began := time.Now()
-			for i := 0; time.Since(began) < 3*timeToSwitch; i++ {
+			decided := (periodsToSwitch + 1) * max(slowReadsPeriod, c.pattern[0].took)
+			for i := 0; time.Since(began) < 3*decided; i++ {
 				l := c.pattern[i%len(c.pattern)]
 				time.Sleep(l.took)
 				reads.observeLookup(l.took, l.valueBytes)
 
-				undecided := c.want && time.Since(began) < timeToSwitch+slowReadsPeriod
+				undecided := c.want && time.Since(began) < decided
 				if got := reads.slow.Load(); got != c.want && !undecided {
 					t.Fatalf("%s: slow is %v after %v, want %v", name, got, time.Since(began), c.want)
 				}
