@@ -212,7 +212,8 @@ type Config struct {
 	// it is flushed at a time, and may have to be replayed after a crash. Default: 128MiB.
 	StateCacheBytes ByteLimit `yaml:"state_cache_bytes,omitempty" json:"state_cache_bytes,omitempty" role:"tested"`
 	// BlockCacheBytes is the size of the cache for the state machine's tables. With at least 2 B per key, it holds their
-	// Bloom filters, which makes reads of absent keys several times faster. Default: 32MiB.
+	// Bloom filters, which makes reads of absent keys several times faster. It also holds the tables' indexes for direct
+	// reads, which are used while indexes and filters fit in half of it. Default: 32MiB.
 	BlockCacheBytes ByteLimit `yaml:"block_cache_bytes,omitempty" json:"block_cache_bytes,omitempty" role:"tested"`
 	// TraceOneIn is the sampling interval of the stage traces in /stages: one entry in this many, or none with -1. All
 	// nodes need the same value. -1 also disables /telemetry, which raftmark explain reads. Default: 16.
