@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"github.com/raftmark/raftmark/internal/descriptors"
 	"github.com/raftmark/raftmark/internal/procs"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -28,20 +27,16 @@ type valueChoice int
 
 const (
 	allValues valueChoice = iota
-	// smallValues suits commands that ask only whether a key exists. A large value stays in its blob file, and the
-	// command then finds its key in the engine's block cache.
+	// smallValues suits commands that ask only whether a key exists. A large value stays in the engine, and the command
+	// then finds its key in the engine's block cache. Direct reads bypass that cache, so their values are always loaded.
 	smallValues
 )
 
 // newLoadHelpers returns the limit on the goroutines that help all callers of loadKeys together. Each blocks a thread,
 // and keeps the files of one lookup open, even if the engine's cache of open files has dropped them.
-func newLoadHelpers() (*semaphore.Weighted, error) {
+func newLoadHelpers(tableFiles int) *semaphore.Weighted {
 	const filesPerLookup = 8 // most of which other lookups share
-	limit, err := descriptors.Limit()
-	if err != nil {
-		return nil, err
-	}
-	return semaphore.NewWeighted(int64(min(procs.BlockedMax, descriptors.BudgetOf(limit).Tables/filesPerLookup))), nil
+	return semaphore.NewWeighted(int64(min(procs.BlockedMax, tableFiles/filesPerLookup)))
 }
 
 // Prefetch loads keys into the cache, so that GetCached can serve them. That is faster than reading them one by one. It
@@ -186,7 +181,7 @@ func (l *keyLoad) load(engine *engineReader, key []byte) error {
 		bytesMax = separatedBytesMin - 1
 	}
 	value, valueBytes, found, err := engine.lookUp(key, bytesMax)
-	if err != nil || valueBytes > bytesMax {
+	if err != nil || len(value) < valueBytes {
 		return err
 	}
 
