@@ -1,7 +1,7 @@
 package raft
 
 // disconnect tracks a broken connection to the leader, which this server treats as a hint that the leader has failed
-// ([Config.DisconnectHints]).
+// (see [Config.NoDisconnectHints]).
 //
 // The connections of a crashed process close immediately, a full election timeout before the followers would notice the
 // missing heartbeats. But connections also break for other reasons, so the hint only triggers a pre-vote (thesis §9.6).
@@ -12,6 +12,10 @@ package raft
 // pre-vote to any server that ranks higher (see outranks), and rejects lower-ranked servers. If such
 // a server rejected this follower earlier, the follower retries its own pre-vote, because the request shows that the
 // sender has now lost the leader too. Rejecting is harmless here, unlike in order.go, because the hint expires soon.
+//
+// If a proxy has reset the connections of a live leader, the leader may reconnect during that election. The followers
+// that hear from it again then ignore the candidate, whose term still deposes the leader. The cluster would lack a
+// leader for an election timeout, so the deposed leader campaigns itself; see deposed.
 type disconnect struct {
 	ticks int  // ticks until the hint expires; other servers may get theirs slightly later
 	wait  int  // ticks until the next pre-vote
@@ -32,7 +36,7 @@ const (
 )
 
 // Disconnected tells a follower that its connections to the server id broke or that the server's port is closed, as
-// happens when a process exits. It has no effect unless [Config.DisconnectHints] is set and id is the leader.
+// happens when a process exits. It has no effect unless [Config.UsesDisconnectHints] is true and id is the leader.
 func (c *Core) Disconnected(id NodeID) {
 	if id != c.leader || !c.acceptsHint() {
 		return
@@ -56,7 +60,7 @@ func (c *Core) hintTicks() int {
 
 // acceptsHint reports whether a hint about the leader would have an effect.
 func (c *Core) acceptsHint() bool {
-	return c.cfg.DisconnectHints && c.role == Follower && c.leader != None && c.electionElapsed < c.hintTicks()
+	return c.role == Follower && c.leader != None && c.electionElapsed < c.hintTicks() && c.cfg.UsesDisconnectHints()
 }
 
 // loseLeader treats the leader as failed, and requests pre-votes for the given number of ticks.
@@ -66,6 +70,20 @@ func (c *Core) loseLeader(lasts int) {
 	if c.disconnect.wait == 0 {
 		c.requestPreVotes()
 	}
+}
+
+// deposed makes a leader that has stepped down for a newer term request pre-votes, unless it hears from a successor
+// within a heartbeat interval. The delay only has to cover the fsync of a vote, whatever the round-trip time: the
+// candidate's requests left no later than the message that carried its term.
+func (c *Core) deposed() {
+	wait := max(c.cfg.HeartbeatTicks, c.pauseTicks())
+	c.disconnect = disconnect{ticks: wait + c.hintTicks(), wait: wait, term: c.currentTerm}
+}
+
+// showsDeposedLeader reports whether the pre-vote m comes from this server's leader, and shows that it has moved to a
+// newer term.
+func (c *Core) showsDeposedLeader(m Message) bool {
+	return m.From == c.leader && m.Term > c.currentTerm+1 && c.cfg.UsesDisconnectHints()
 }
 
 // disconnected reports whether this server has no leader because of a hint that is still valid.

@@ -185,6 +185,9 @@ func (c *Core) ownVoteDurable() bool {
 // handlePreVote replies whether this server would vote for the sender (thesis §9.6). It changes neither the term nor
 // the vote.
 func (c *Core) handlePreVote(m Message) {
+	if c.showsDeposedLeader(m) {
+		c.enterRole(Follower, None)
+	}
 	if c.recovering() || c.hasRecentLeader() || m.Term <= c.currentTerm || !m.Last.UpToDate(c.tail.last()) {
 		c.replyAfterSync(m, Message{Kind: MsgPreVoteReply, Reject: true})
 		return

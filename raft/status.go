@@ -42,6 +42,7 @@ type PeerStatus struct {
 	InflightMessages int
 	InflightBytes    int
 	Active           bool
+	Window           int // how many messages may be in flight now
 	Learner          bool
 	Lost             bool   // the server lost acknowledged entries, as after a disk replacement
 	SnapshotBytes    uint64 // bytes of the current snapshot that the follower has stored
@@ -67,6 +68,9 @@ func (c *Core) Configuration() (Configuration, Index) {
 
 // TransferTo returns the target of the leadership transfer in progress, or None.
 func (c *Core) TransferTo() NodeID { return c.transfer.to }
+
+// Returning reports whether the transfer in progress returns leadership to a higher priority.
+func (c *Core) Returning() bool { return c.transfer.active() && c.transfer.returns }
 
 // TermCommitted reports whether this server is the leader and has committed an entry of its term.
 func (c *Core) TermCommitted() bool { return c.role == Leader && c.commitIndex >= c.termStart }
@@ -116,6 +120,7 @@ func (c *Core) Status() Status {
 			Next:             Index(p.progress.Next),
 			InflightMessages: p.progress.Window.Len(),
 			InflightBytes:    p.progress.Window.Bytes(),
+			Window:           p.progress.Window.Capacity(),
 			Active:           p.progress.RecentlyActive(),
 			Learner:          !p.counts(),
 			Lost:             p.lost,

@@ -205,8 +205,14 @@ func (c *Core) handleNewerTerm(m Message) bool {
 // leader stickiness requires (thesis §4.2.3). That is harmless: a follower expects no reply, and a leader of the newer
 // term will contact it.
 func (c *Core) adoptTerm(term Term) {
-	if c.role != Follower || !c.hasRecentLeader() {
-		c.becomeFollower(term, None)
+	if c.role == Follower && c.hasRecentLeader() {
+		return
+	}
+
+	deposed := c.role == Leader && !c.transfer.active()
+	c.becomeFollower(term, None)
+	if deposed && c.cfg.UsesDisconnectHints() {
+		c.deposed()
 	}
 }
 

@@ -216,7 +216,7 @@ func (w *world) reset(a, b *node) {
 // disconnectMean is the mean time until a server notices a broken connection.
 const disconnectMean = 2 * time.Millisecond
 
-// disconnect tells a server that its connection to a peer broke, if it is up and has raft.Config.DisconnectHints set.
+// disconnect tells a server that its connection to a peer broke, if it is up and uses disconnect hints.
 func (w *world) disconnect(n, from *node) {
 	if n == from || !n.Up() || !n.settings.hints {
 		return

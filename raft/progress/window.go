@@ -49,6 +49,9 @@ func (w *Window) shrink() { w.limit = max(w.limit-1, w.floor) }
 // Limit returns how many messages may be in flight now.
 func (w *Window) Limit() int { return w.limit }
 
+// Capacity is like Limit, but includes the extra messages of a long round trip.
+func (w *Window) Capacity() int { return w.limit + w.pace.stretch(w.limit) }
+
 // Full reports whether the window has reached its message or byte limit.
 func (w *Window) Full() bool {
 	return (w.n >= w.limit && w.n-w.limit >= w.pace.stretch(w.limit)) || (w.n > 0 && w.bytes >= w.bytesMax)
