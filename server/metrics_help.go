@@ -96,7 +96,7 @@ replica_sync_p99_seconds p99 latency of a log write, including fsync.
 replica_trace_one_in Sampling interval of the stage traces, in entries; -1 if sampling is off.
 replica_traced_proposals Stage traces held in memory.
 replica_transfers_failed_total Requested leadership transfers that failed.
-replica_transfers_total Leadership transfers started on request.
+replica_transfers_total Leadership transfers started, including returns to a node with a higher priority.
 replica_writes_total Log writes completed.
 replica_written_bytes_total Bytes of entries written to the log.
 replica_written_entries_total Entries written to the log.

@@ -109,7 +109,7 @@ type Metrics struct {
 	SnapshotsAborted      uint64 // chunks that could not be read or stored
 	SnapshotBytesSent     uint64
 	SnapshotBytesReceived uint64
-	Transfers             uint64 // requested leadership transfers
+	Transfers             uint64 // leadership transfers, including returns to a higher priority
 	TransfersFailed       uint64 // failed transfers that a caller waited for
 	ConfigChanges         uint64 // requested membership changes
 

@@ -8,6 +8,7 @@ type seen struct {
 	term          raft.Term
 	leader        raft.NodeID
 	termCommitted bool
+	returning     bool
 }
 
 // members is the configuration last reported to Options.Observe.
@@ -23,6 +24,7 @@ func (l *loop) observeRole() {
 		term:          l.core.Term(),
 		leader:        l.core.Leader(),
 		termCommitted: l.core.TermCommitted(),
+		returning:     l.core.Returning(),
 	}
 
 	was := l.seen
@@ -33,6 +35,9 @@ func (l *loop) observeRole() {
 	l.seen = now
 	if now.role != was.role || now.term != was.term || now.leader != was.leader {
 		l.reportRole(now)
+	}
+	if now.returning && !was.returning {
+		l.meter.transfers.Add(1)
 	}
 	if now.termCommitted && (!was.termCommitted || now.term != was.term) {
 		l.report(Event{Kind: EventTermCommitted, Term: now.term})
