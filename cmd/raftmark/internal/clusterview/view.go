@@ -69,16 +69,15 @@ type Progress struct {
 	Window   int        `json:"window"`
 }
 
-// ProgressOf converts a peer's status to a Progress. last is the leader's last log index, and window is its limit on
-// in-flight messages.
-func ProgressOf(p raft.PeerStatus, last raft.Index, window int) *Progress {
+// ProgressOf converts a peer's status to a Progress. last is the leader's last log index.
+func ProgressOf(p raft.PeerStatus, last raft.Index) *Progress {
 	return &Progress{
 		State:    p.State,
 		Match:    p.Match,
 		Next:     p.Next,
 		Lag:      last - min(last, p.Match),
 		Inflight: p.InflightMessages,
-		Window:   window,
+		Window:   p.Window,
 	}
 }
 

@@ -66,7 +66,7 @@ func (s *simulation) frame(say string) frame {
 
 	if leader := s.world.Leader(); leader != nil && !s.stopped() {
 		for _, p := range leader.Core.Status().Peers {
-			f.Nodes[p.ID-1].Progress = clusterview.ProgressOf(p, leader.Core.LastIndex(), leader.Config.InflightMessagesMax)
+			f.Nodes[p.ID-1].Progress = clusterview.ProgressOf(p, leader.Core.LastIndex())
 		}
 	}
 

@@ -205,10 +205,9 @@ func (w *watcher) addNode(view *clusterview.View, n *cluster.Node, replied bool)
 // addProgress adds the leader's replication state for each follower. The parameter before is the leader's state at the
 // previous poll.
 func addProgress(view *clusterview.View, leader *server.Status, before server.Raft) {
-	window := raft.Config{InflightMessagesMax: leader.Config.Raft.InflightMessagesMax}.WithDefaults().InflightMessagesMax
 	for _, p := range leader.Raft.Peers {
 		if i := slices.IndexFunc(view.Nodes, func(n clusterview.Node) bool { return n.ID == p.ID }); i >= 0 {
-			view.Nodes[i].Progress = clusterview.ProgressOf(p, leader.Raft.LastIndex, window)
+			view.Nodes[i].Progress = clusterview.ProgressOf(p, leader.Raft.LastIndex)
 		}
 		if slices.ContainsFunc(before.Peers, func(o raft.PeerStatus) bool { return o.ID == p.ID && o.Match < p.Match }) {
 			view.Links = append(view.Links, clusterview.Link{From: leader.Node, To: p.ID, State: clusterview.LinkFlow})
