@@ -300,8 +300,8 @@ type RaftLimits struct {
 	ApplyBytesMax int `yaml:"apply_bytes_max,omitempty" json:"apply_bytes_max"`
 	// DisconnectHints makes a follower campaign as soon as its connections to the leader break, which shortens failover
 	// after a process crash. Over QUIC, the signal is ICMP port unreachable (Linux only). It needs pre-vote and
-	// CheckQuorum, and no node may use lease reads. Default: false.
-	DisconnectHints bool `yaml:"disconnect_hints,omitempty" json:"disconnect_hints"`
+	// CheckQuorum, and does not work with lease reads. Default: true if the other settings allow it.
+	DisconnectHints *bool `yaml:"disconnect_hints,omitempty" json:"disconnect_hints"`
 	// AdaptiveTimeout makes a follower campaign when the leader has been silent for twice the longest recent silence,
 	// and for at least four heartbeats. It needs the same [Config.Heartbeat] on all nodes, below a quarter of
 	// [Config.ElectionMin], and has the requirements of [RaftLimits.DisconnectHints]. Default: false.
@@ -317,7 +317,8 @@ type RaftLimits struct {
 	// latency. A negative value disables it. It is on by default only in raftmark node, if the host has no more CPUs than
 	// there are nodes on loopback addresses and GOMAXPROCS is not set. Default: 4ms on shared CPUs.
 	HoldMax time.Duration `yaml:"hold_max,omitempty" json:"hold_max,omitempty"`
-	// PromoteLagMax is how many entries a learner may lag behind when it is promoted. Default: 4096.
+	// PromoteLagMax is how many entries a learner may lag behind when it is promoted. Entries in flight count, so on a
+	// long link it must exceed the write rate times the round trip. Default: 4096.
 	PromoteLagMax int `yaml:"promote_lag_max,omitempty" json:"promote_lag_max"`
 	// SnapshotChunkBytes is the size of one chunk of a snapshot transfer. Default: 256KiB.
 	SnapshotChunkBytes int `yaml:"snapshot_chunk_bytes,omitempty" json:"snapshot_chunk_bytes"`
@@ -410,6 +411,9 @@ func (c Config) WithDefaults() Config {
 	c.Reads = cmp.Or(c.Reads, ReadsIndex)
 	if c.Reads == ReadsLease {
 		c.Lease = cmp.Or(c.Lease, min(c.ElectionMin/5*4, c.leaseMax()))
+	}
+	if c.Raft.DisconnectHints == nil {
+		c.Raft.DisconnectHints = new(!c.Raft.NoPreVote && !c.Raft.NoCheckQuorum && c.Reads != ReadsLease)
 	}
 
 	c.Client = c.Client.withDefaults()

@@ -99,7 +99,7 @@ func fastElections(c *Config) { c.ElectionMin = 600 * time.Millisecond }
 
 // electNode1 makes node 1 campaign without waiting for an election timeout. It sends MsgTimeoutNow from node 2, as in a
 // leadership transfer.
-func electNode1(t *testing.T, node *Node, link *transportmem.Transport) {
+func electNode1(t *testing.T, node *Node, link interface{ Send(raft.Message) bool }) {
 	t.Helper()
 	nextSendTime := time.Now()
 	var sentTerm raft.Term

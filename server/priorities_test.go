@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftmark/raftmark/internal/need"
+	"github.com/raftmark/raftmark/internal/poll"
 	"github.com/raftmark/raftmark/raft"
 )
 
@@ -31,5 +33,33 @@ func TestLeadershipReturnsUnlessDisabled(t *testing.T) {
 		if got := (Config{Raft: RaftLimits{NoLeaderReturn: off}}).WithDefaults().core().ReturnTicks; got != want {
 			t.Errorf("NoLeaderReturn = %v: got ReturnTicks = %d, want %d", off, got, want)
 		}
+	}
+}
+
+func TestLeadershipReturnsToTheRestartedNode(t *testing.T) {
+	need.FullSuite(t)
+	t.Parallel()
+	peers := freshPeers(t, 1, 3)
+	preferred := peers[1]
+	preferred.Priority = 1
+	peers[1] = preferred
+
+	nodes := map[raft.NodeID]*Node{}
+	for id := range peers {
+		nodes[id] = startTCPNode(t, Config{Node: id, DataDir: t.TempDir(), Peers: peers})
+	}
+	poll.Until(t, "node 1 leads", func() bool { return nodes[1].Status().IsLeader() })
+
+	stopped := nodes[1]
+	abortNodes(t, stopped)
+	delete(nodes, 1)
+	awaitLeader(t, nodes)
+	transfers := func() uint64 { return nodes[2].Replica().Metrics().Transfers + nodes[3].Replica().Metrics().Transfers }
+	before := transfers()
+
+	nodes[1] = startTCPNode(t, Config{Node: 1, DataDir: stopped.config.DataDir, Peers: peers})
+	poll.Until(t, "node 1 leads again", func() bool { return nodes[1].Status().IsLeader() })
+	if transfers() == before {
+		t.Error("the metrics count no transfer for the return")
 	}
 }

@@ -22,7 +22,7 @@ func TestNodeWatchesPortsOnlyWithDisconnectHints(t *testing.T) {
 	for hints, want := range map[bool]int32{false: 0, true: 1} {
 		var calls atomic.Int32
 		startCluster(t, 1, func(c *Config) {
-			c.Raft.DisconnectHints = hints
+			c.Raft.DisconnectHints = &hints
 			c.PeerTransport = watchCounter{c.PeerTransport, &calls}
 		})
 		if got := calls.Load(); got != want {

@@ -116,7 +116,7 @@ func settingType(field, goType string) string {
 		return "size"
 	case goType == "time.Duration" || goType == "StallLimit":
 		return "duration"
-	case goType == "bool":
+	case goType == "bool" || goType == "*bool":
 		return "boolean"
 	case strings.HasPrefix(goType, "[]"):
 		return "list"

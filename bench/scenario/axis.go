@@ -149,6 +149,11 @@ func (s *Scenario) Set(key, text string) error {
 		s.Load.Sizes = ""
 	case "load.preload":
 		s.Load.AllowMisses = !s.Load.Preload
+	case "system":
+		if text == SystemWithHints && s.Stops != nil {
+			s.System = SystemRaftmark
+			s.Raft.DisconnectHints = new(true)
+		}
 	}
 
 	s.normalizeFields()
@@ -181,6 +186,9 @@ func setText(target any, text string) error {
 			return errors.New("on, off, true or false")
 		}
 		*t = on
+	case **bool:
+		*t = new(bool)
+		return setText(*t, text)
 	case *int:
 		n, ok := quantity.Whole(text)
 		if !ok || n != int64(int(n)) {

@@ -116,7 +116,7 @@ func nodeSpelling(key, text string) string {
 // arm names of stored results have it.
 func (s Scenario) axisSpelling(key string, values []string) (canonical []string) {
 	switch setters(&Scenario{})[key].(type) {
-	case *bool, switchAxis:
+	case *bool, **bool, switchAxis:
 		return slices.Clone(values)
 	}
 	for _, value := range values {

@@ -195,7 +195,8 @@ func withRaftDefaults(l server.RaftLimits) server.RaftLimits {
 	defaults := replica.Options{}.WithDefaults()
 	for field, limit := range reflect.ValueOf(&l).Elem().Fields() {
 		for _, part := range []any{defaults, defaults.Core} {
-			if usual := reflect.ValueOf(part).FieldByName(field.Name); usual.IsValid() && limit.IsZero() {
+			usual := reflect.ValueOf(part).FieldByName(field.Name)
+			if usual.IsValid() && usual.Type() == field.Type && limit.IsZero() {
 				limit.Set(usual)
 			}
 		}

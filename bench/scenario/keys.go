@@ -23,6 +23,8 @@ func addValues(values map[string]any, key string, v reflect.Value) {
 	case v.Kind() == reflect.Pointer:
 		if !v.IsNil() {
 			addValues(values, key, v.Elem())
+		} else if v.Type().Elem().Kind() != reflect.Struct { // an optional value, and not a section
+			values[key] = nil
 		}
 	case v.Kind() == reflect.Map:
 		for name, value := range v.Seq2() {

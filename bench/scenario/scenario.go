@@ -25,6 +25,10 @@ const (
 	SystemFloor    = "floor"
 )
 
+// SystemWithHints is a value of the axis "system" in a scenario with [Stops]: raftmark with disconnect hints. Unlike
+// the axis "disconnect_hints", it does not repeat the other systems.
+const SystemWithHints = "raftmark-hints"
+
 // The values of Scenario.Tracing.
 const (
 	TracingOn  = "on"
@@ -152,6 +156,7 @@ func (s Scenario) Clone() Scenario {
 	s.Clients = slices.Clone(s.Clients)
 	s.Priorities = maps.Clone(s.Priorities)
 	s.Load.Steps = slices.Clone(s.Load.Steps)
+	s.Raft.DisconnectHints = copyOf(s.Raft.DisconnectHints)
 	s.Closed, s.Open, s.Stops, s.Course = s.Closed.clone(), s.Open.clone(), copyOf(s.Stops), copyOf(s.Course)
 	s.Exchange = s.Exchange.clone()
 	s.Capacity = s.Capacity.clone()

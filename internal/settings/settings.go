@@ -40,6 +40,9 @@ func Set(to any, key, text string, once bool) error {
 	if plainNumber(field.Type()) && !isWhole(text) {
 		return fmt.Errorf("%s: %q, want a whole number", key, text)
 	}
+	if field.Kind() == reflect.Pointer { // copies of the struct share the old value
+		field.SetZero()
+	}
 	if err := textfile.Unmarshal([]byte(text), field.Addr().Interface()); errors.Is(err, textfile.ErrEmpty) {
 		field.SetZero()
 	} else if err != nil {
