@@ -118,6 +118,7 @@ func TestEndToEndExperimentWithLeaderKill(t *testing.T) {
 	s := toyScenario(t)
 	s.Node = nil // use the default write-ahead log preallocation
 	s.Election = slowElection
+	s.Raft.DisconnectHints = new(false) // so that the outage has a known minimum
 	outcome, err := Run(t.Context(), Options{
 		Scenario:      s,
 		Dir:           dir,

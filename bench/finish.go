@@ -148,6 +148,7 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 			Validity:   []string{},
 		}
 		own := b.kind.Summarise(arm, &one)
+		recordHints(arm.Scenario, &b.manifest, &one)
 		findings := slices.Concat(own, b.stopped(interrupted, failed), b.storage(arm.Scenario), b.disturbances(),
 			systemFindings(b.manifest.Systems, arm, &one), b.omitted, b.runtimeDifferences(s.Arms, one),
 			bounds(&one, own))

@@ -123,9 +123,16 @@ func TestInprocLeaderStopCausesFailover(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
 	s := inprocScenario(scenario.SystemRaftmark)
-	s.Axes = map[string][]string{"system": {scenario.SystemFloor, scenario.SystemRaftmark}}
+	s.Axes = map[string][]string{"system": {scenario.SystemFloor, scenario.SystemRaftmark, scenario.SystemWithHints}}
+	s.Raft.DisconnectHints = new(false)
 	s.Stops = &scenario.Stops{Trials: 2, Rate: 200, Settle: scenario.Duration(200 * ms)}
 	r, _ := runInprocScenario(t, s)
+	for i, want := range []bool{false, false, true} {
+		if section, _ := r.Summary.Arms[i].Config["raft"].(map[string]any); section["disconnect_hints"] != want {
+			t.Errorf("%s: got the settings %v, want disconnect_hints %v", r.Summary.Arms[i].Name, section, want)
+		}
+	}
+
 	baselineArm := r.Summary.Arms[0]
 	raftmarkArm := r.Summary.Arms[1]
 	if len(baselineArm.Faults) != 0 || !strings.Contains(strings.Join(baselineArm.Validity, "\n"),
@@ -145,8 +152,8 @@ func TestInprocLeaderStopCausesFailover(t *testing.T) {
 			t.Errorf("got trial %+v, want acknowledgements before and after the stop, and the node caught up after its restart",
 				trial)
 		}
-		// No node campaigns before the minimum election timeout, counted from the last heartbeat.
-		if outageMinMs := 100.0; trial.OutageMs < outageMinMs {
+		// Without hints, no node campaigns before the minimum election timeout, counted from the last heartbeat.
+		if outageMinMs := 100.0; trial.Arm == raftmarkArm.Name && trial.OutageMs < outageMinMs {
 			t.Errorf("trial %d: got an outage of %.1f ms, want at least %v", trial.Trial, trial.OutageMs, outageMinMs)
 		}
 	}

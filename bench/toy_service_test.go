@@ -32,6 +32,8 @@ func startService(t *testing.T) Service {
 		Config: server.Config{
 			ElectionMin: 2 * time.Second,
 			ElectionMax: 4 * time.Second, // no spurious elections on a busy host
+
+			Raft: server.RaftLimits{DisconnectHints: new(false)}, // so that an outage has a known minimum
 		},
 	})
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -23,8 +24,10 @@ func whyUnranked(r *result.Result, c comparison) string {
 
 	m := &r.Manifest
 	otherSystem := SystemOf(m, winner).Name != SystemOf(m, loser).Name
+	otherLibrary := winner.Config["system"] != loser.Config["system"] // in one process, without a system file
 	timeout := ElectionTimeoutOf(m, winner)
 	ofFault := KeyOf(*c.from).OfFault()
+	crash := ofFault && faultkind.CrashesLeader(KeyOf(*c.from).At)
 	closedLoop := len(winner.Closed) > 0 && !ofFault
 	clientLimits := worse.Cause == result.ByClient || worse.Series.Flattered == finding.GeneratorLimit
 	leadersDiffer := slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool {
@@ -42,8 +45,8 @@ func whyUnranked(r *result.Result, c comparison) string {
 		return "the systems have different clients, whose retries decide what counts as an error"
 	case ofFault && otherSystem && (timeout == "" || timeout != ElectionTimeoutOf(m, loser)):
 		return "the election timeouts differ or are unknown"
-	case ofFault && otherSystem && hasDisconnectHints(winner):
-		return "only raftmark has disconnect hints"
+	case crash && hasDisconnectHints(winner) && (otherSystem || otherLibrary):
+		return "raftmark's disconnect hints skip its election timeout"
 	case ofFault && otherSystem && worse.Sample.Slack > 0:
 		return "the load is too sparse to resolve the longer outage"
 	case c.Metric == metric.PeakMemory && (!FillsCaches(winner) || !FillsCaches(loser)):

@@ -65,6 +65,11 @@ func TestUnequalConditionsRankNoSystem(t *testing.T) {
 		}, ""},
 		"generator limits this level":    {limitGenerator(8), metric.Throughput},
 		"generator limits another level": {limitGenerator(80), ""},
+		"winner is a library with disconnect hints": {func(r *result.Result) {
+			r.Manifest.Systems = nil
+			r.Summary.Arms[1].Config["system"] = "raftmark"
+			r.Summary.Arms[1].Config["raft"] = map[string]any{"disconnect_hints": true}
+		}, metric.Outage},
 		"winner has disconnect hints": {func(r *result.Result) {
 			r.Summary.Arms[1].Config["system"] = "raftmark"
 			r.Summary.Arms[1].Config["raft"] = map[string]any{"disconnect_hints": true}
@@ -86,6 +91,23 @@ func TestUnequalConditionsRankNoSystem(t *testing.T) {
 				t.Errorf("%s: got %+v, want the outcome %q", name, ratio, want)
 			}
 		}
+	}
+}
+
+func TestSilentFailureRanksSystemsDespiteHints(t *testing.T) {
+	r := twoSystems()
+	r.Summary.Arms[1].Config["system"] = "raftmark"
+	r.Summary.Arms[1].Config["raft"] = map[string]any{"disconnect_hints": true}
+	for i := range r.Summary.Arms {
+		r.Summary.Arms[i].Faults[0].Kind = faultkind.LeaderPause
+	}
+	for i := range r.Trials {
+		r.Trials[i].Kind = faultkind.LeaderPause
+	}
+
+	got, _ := Tabulate(r).Ratio(metric.Outage, faultkind.LeaderPause, "system=slow", "system=fast")
+	if got.Outcome != "better" {
+		t.Errorf("got %+v, want the outcome better", got)
 	}
 }
 

@@ -5,9 +5,11 @@ import "github.com/raftmark/raftmark/loadgen/connpool"
 // Arm holds the measurements of one configuration.
 type Arm struct {
 	// Name lists the axes and their values, for example "transport=tcp,nodes=3".
-	Name       string         `json:"name"`
-	Durability Durability     `json:"durability"` // fsync, none or mem
-	Config     map[string]any `json:"config"`     // the effective scenario
+	Name       string     `json:"name"`
+	Durability Durability `json:"durability"` // fsync, none or mem
+	// Config is the effective scenario. An arm with faults has raft.disconnect_hints: true if its nodes used the hints,
+	// even by default.
+	Config map[string]any `json:"config"`
 	// Workload names the preset or the files of the load, such as "ycsb-b". Config has the effective values, which flags
 	// and axes may have changed. It is absent if the load has no name, and in older results.
 	Workload string `json:"workload,omitempty"`

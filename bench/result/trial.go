@@ -84,7 +84,7 @@ type Trial struct {
 	// graceful faults (leader-shutdown, leader-transfer, rolling-restart).
 	InjectUs  int64 `csv:"inject_us"`
 	LastAckUs int64 `csv:"last_ack_us"` // the last acknowledged write before FirstAckUs
-	// DetectUs is when the first election timeout fired, a disk stall was detected, or a leadership transfer started.
+	// DetectUs is when the first follower campaigned, a disk stall was detected, or a leadership transfer started.
 	DetectUs int64 `csv:"detect_us"`
 	ElectUs  int64 `csv:"elect_us"`  // when the trial's final leader was elected
 	CommitUs int64 `csv:"commit_us"` // when that leader committed its no-op entry

@@ -6,6 +6,7 @@ transport: tcp
 log: pebble
 machine: pebble
 tick: 1ms
+raft: {disconnect_hints: false} # with them, a kill would not wait for the election timeout
 load: {rate: 200/s, schedule: poisson, payload: 128B, key_dist: sequential, read_share: 0.1, timeout: 10s}
 warmup: 3s
 steady: 5s

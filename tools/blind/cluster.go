@@ -77,6 +77,8 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 	vars := map[string]string{"election_timeout": fmt.Sprint(p.Election.Milliseconds())}
 	if p.Via == viaMetrics {
 		vars["api"] = "gateway" // the plants' rates and CPU limits are sized for it
+	} else if p.Outside.Crash {
+		vars["disconnect_hints"] = "false" // the planted cause is an election that takes a timeout
 	}
 
 	server, err := file.Product(vars)

@@ -24,3 +24,16 @@ func TransfersLeadership(name string) bool { return recorded(name).Orderly }
 // IsMixed reports whether this kind of fault has several steps, each of which may change the leader. Such trials are
 // not split into failover phases.
 func IsMixed(name string) bool { return recorded(name).Mixed }
+
+// CrashesLeader reports whether this kind of fault ends the leader's process without a transfer, while its host still
+// closes the connections. Disconnect hints shorten the outage of such a fault.
+func CrashesLeader(name string) bool {
+	t := recorded(name)
+	return t.Kills && !t.Follower && !t.All && !t.Orderly && !t.Lab && !t.Power
+}
+
+// SilencesLeader reports whether this kind of fault causes an election that only a timeout can start.
+func SilencesLeader(name string) bool {
+	t := recorded(name)
+	return t.Election == ElectionSure && !t.All && !t.Orderly && !CrashesLeader(name)
+}

@@ -84,7 +84,9 @@ func configValues(c server.Config) map[string]string {
 			values[key] = fmt.Sprint(value)
 		}
 		for name, value := range section {
-			values[key+"."+name] = fmt.Sprint(value)
+			if on, isSwitch := value.(bool); on || !isSwitch { // in a result, an absent switch is off
+				values[key+"."+name] = fmt.Sprint(value)
+			}
 		}
 	}
 

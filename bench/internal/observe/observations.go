@@ -50,7 +50,7 @@ func (o Observations) Closed(g Gap) Gap {
 }
 
 // Election scans the events in [from, to] until the first commit in a term greater than term. In the result, Detect is
-// the time of the first election timeout, disk stall or leadership transfer. Elect is the time at which the committing
+// the time of the first campaign, disk stall or leadership transfer. Elect is the time at which the committing
 // leader won its election. Rounds is the number of campaigns.
 func (o Observations) Election(term uint64, from, to time.Duration) Election {
 	e := Election{Detect: Never, Elect: Never, Commit: Never}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -95,7 +96,7 @@ func (f *flags) register(command *cobra.Command) {
 	set.StringSliceVar(&f.systems, "systems", names(), "systems to measure; floor is the baseline")
 	set.IntVar(&f.runs, "runs", 3, "interleaved runs per system")
 	set.IntVar(&f.trials, "trials", 10, "leader stops per system, over all runs; 0 skips them")
-	set.BoolVar(&f.hints, "hints", false, "enable raftmark's disconnect_hints, which detect a stopped leader sooner")
+	set.BoolVar(&f.hints, "hints", true, "measure raftmark's outage with disconnect hints, in addition to without them")
 	set.DurationVarP(&f.duration, "duration", "d", time.Second, "measured time per point")
 	set.DurationVarP(&f.warmup, "warmup", "w", 300*time.Millisecond, "warm-up time per point")
 	set.StringVarP(&f.dir, "output", "o", "", "result directory (default results/<utc>-peers)")
@@ -116,7 +117,7 @@ func (f *flags) scenario() (bench.Scenario, error) {
 	s.Name, s.Placement, s.Machine = "peers", scenario.PlacementInproc, "null"
 	s.Description = "Raft libraries and the baseline: 3 nodes in one process, real files and fsync, loopback TCP, " +
 		"a closed loop, an open loop, and the outage after an abrupt stop of the leader."
-	s.Runs, s.Raft.DisconnectHints = f.runs, f.hints
+	s.Runs = f.runs
 	closed := scenario.DefaultClosed()
 	closed.Proposers, closed.Warmup, closed.Duration = f.proposers, scenario.Duration(f.warmup), scenario.Duration(f.duration)
 	closed.Payloads = nil
@@ -144,6 +145,13 @@ func (f *flags) scenario() (bench.Scenario, error) {
 		f.systems[i] = choice.Match(name, names()...)
 	}
 	s.System = f.systems[0]
+	if s.Stops != nil && slices.Contains(f.systems, scenario.SystemRaftmark) {
+		// Without hints, raftmark waits for its election timeout like the other libraries, and as after a silent failure.
+		s.Raft.DisconnectHints = new(false)
+		if f.hints {
+			f.systems = append(f.systems, scenario.SystemWithHints)
+		}
+	}
 	if len(f.systems) > 1 {
 		s.Axes = map[string][]string{"system": f.systems}
 	}

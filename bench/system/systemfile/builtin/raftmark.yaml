@@ -5,6 +5,7 @@ server_version: "{{raftmark}} version"
 vars:
   election_timeout: 150
   durability: {default: hardened, one_of: [hardened, shipped, none]} # it ships hardened
+  disconnect_hints: {default: "true", one_of: ["true", "false"]}
   round_trips: {default: 1, one_of: [1, 2]} # 2 adds a PING to each write, as Redis adds WAITAOF
 promise: '{{if durability == "none"}}written without fsync on{{else}}synced to the disks of{{end}} a majority'
 durable: durability != "none"
@@ -16,7 +17,7 @@ start: >
   {{raftmark}} node --id {{id}} --data-dir {{dir}}/data
   {{each " "}}--peer {{id}}={{peer}}/{{client}}/{{admin}}{{end}}
   {{if election_timeout != 150}}--election-min {{election_timeout}}ms --heartbeat {{election_timeout | div 10}}ms{{end}}
-  --set client.connections_max=20000
+  --set client.connections_max=20000 --set raft.disconnect_hints={{disconnect_hints}}
   {{if durability == "none"}}--set sync=none{{end}}
   {{if host != "127.0.0.1"}}--insecure{{end}}
   {{if host != listen}}
