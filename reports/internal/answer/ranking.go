@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
@@ -58,12 +59,15 @@ func (r ranking) arm(name string) *model.Arm {
 	return r.s.Arms[slices.IndexFunc(r.s.Arms, func(a *model.Arm) bool { return a.Name == name })]
 }
 
-// outOfCompetition reports whether an arm must not win: the baseline, which is not a Raft, or the outage of raftmark
-// with disconnect hints next to another system, which lacks them.
+// outOfCompetition reports whether an arm must not win: the baseline, which is not a Raft, or raftmark with disconnect
+// hints next to another system. That applies to the outage after a crash. It applies to every metric if raftmark also
+// ran without hints, because it would otherwise compete with the better of two arms.
 func (r ranking) outOfCompetition(name string) bool {
 	a := r.arm(name)
 	otherSystem := func(other string) bool { return r.arm(other).System() != a.System() }
-	return a.Baseline() || (ofFault(r.key) && model.Hints(a) && slices.ContainsFunc(r.arms, otherSystem))
+	crash := ofFault(r.key) && faultkind.CrashesLeader(r.key.At)
+	hinted := model.Hints(a) && (crash || r.s.WithoutHints(a) != nil)
+	return a.Baseline() || (hinted && slices.ContainsFunc(r.arms, otherSystem))
 }
 
 func (r ranking) value(arm string) result.Value {

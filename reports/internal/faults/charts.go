@@ -97,7 +97,8 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 	}
 
 	band := plot.Band{Label: "election timeout"}
-	if low, high := s.electionTimeout(); electionBounds(kind) && high > 0 {
+	waits := slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return waitsForTimeout(a, kind) })
+	if low, high := s.electionTimeout(); waits && high > 0 {
 		band.Low = low
 		band.High = high
 		caption += " The band is the range of the randomized election timeout. It counts from the last message of the " +

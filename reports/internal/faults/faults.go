@@ -68,6 +68,11 @@ func electionBounds(kind string) bool {
 	return k.Election == faultkind.ElectionSure && !k.All && !k.Orderly
 }
 
+// waitsForTimeout is like electionBounds, but considers the arm's disconnect hints.
+func waitsForTimeout(a *model.Arm, kind string) bool {
+	return electionBounds(kind) && (!model.Hints(a) || !faultkind.CrashesLeader(kind))
+}
+
 // Metrics returns the key of the outage metric for each fault kind.
 func (s *Trials) Metrics() (keys []analysis.Key) {
 	for _, kind := range s.Kinds {

@@ -19,10 +19,6 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// hintsCaution is the caution of a result that has an arm with disconnect hints.
-const hintsCaution = "With disconnect hints, a follower campaigns as soon as the leader's connection or, over QUIC, " +
-	"its port closes; the setting is off by default."
-
 // value returns an arm's value of a metric of a fault kind.
 func (s *Trials) value(a *model.Arm, name, kind string) result.Value {
 	return lookup.Value(s.Study, a, analysis.Key{Name: name, At: kind})
@@ -85,6 +81,9 @@ func (s *Trials) title(a *model.Arm, kinds []string) string {
 	shortest, longest := outages.Ends()
 	order := kindOf(longest.Label).Order
 	title := strings.ToLower(order[:1]) + order[1:] + ", and the outage is " + longest.Text
+	if model.Hints(a) && faultkind.CrashesLeader(longest.Label) {
+		title += " with disconnect hints"
+	}
 	if len(outages) > 1 {
 		title = fmt.Sprintf("across %d fault types, the outage is %s (%s) to %s (%s)", len(outages), shortest.Text,
 			shortest.Label, longest.Text, longest.Label)
@@ -168,18 +167,38 @@ func (s *Trials) caveats() layout.Caveats {
 		add(layout.RankScope, "The leader was stopped in-process, which is not a crash.")
 	}
 
-	if i := slices.IndexFunc(s.Arms, model.Hints); i >= 0 && len(s.Kinds) > 0 {
-		hints := layout.Caveat{Rank: layout.RankScope, Topic: layout.TopicHints, Text: hintsCaution}
-		if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.System() != s.Arms[i].System() && !a.Baseline() }) {
-			hints.Rank = layout.RankUnfair
-			hints.Detail = "The other libraries have no such setting. They wait for their election timeout."
-			if s.Default(s.Arms[i]) == nil {
-				hints.Detail += " This result does not measure raftmark without hints."
-			}
-		}
-		all = append(all, hints)
+	if slices.ContainsFunc(s.Arms, model.Hints) && slices.ContainsFunc(s.Kinds, faultkind.CrashesLeader) {
+		all = append(all, s.hintsCaveat())
 	}
 	return all
+}
+
+// hintsCaveat explains the outage after a crash with disconnect hints, and what it can be compared with.
+func (s *Trials) hintsCaveat() layout.Caveat {
+	c := layout.Caveat{
+		Rank:  layout.RankScope,
+		Topic: layout.TopicHints,
+		Text: "With disconnect hints, a follower campaigns as soon as the leader's connection or, over QUIC, its port " +
+			"closes; a leader that falls silent costs an election timeout.",
+	}
+
+	hinted := s.Arms[slices.IndexFunc(s.Arms, model.Hints)]
+	plain := s.WithoutHints(hinted)
+	isOther := func(a *model.Arm) bool { return a.System() != hinted.System() && !a.Baseline() }
+	switch {
+	case slices.ContainsFunc(s.Arms, isOther):
+		c.Rank = layout.RankUnfair
+		c.Detail = "The other systems may wait for that timeout after a crash too."
+	case plain != nil && !slices.Contains(analysis.DifferingAxes(hinted.Name, plain.Name), "disconnect_hints"):
+		c.Rank = layout.RankUnfair // as with the program of an earlier release
+		c.Text = "Disconnect hints shorten the outage after a crash; " + format.Arm(hinted.Label) + " has them, and " +
+			format.Arm(plain.Label) + " does not."
+	}
+
+	if plain == nil && !slices.ContainsFunc(s.Kinds, faultkind.SilencesLeader) {
+		c.Detail = strings.TrimSpace(c.Detail + " To measure that, add the fault leader-pause, or turn disconnect_hints off.")
+	}
+	return c
 }
 
 // control states the longest gaps of the trials without a fault, which the result's table lacks.
@@ -192,7 +211,7 @@ func (s *Trials) control() string {
 }
 
 // timeoutShare describes the share of the outage time that is spent waiting for the election timeout. It covers only
-// the fault kinds that involve this wait. It omits arms with disconnect hints, where a closed connection or port
+// the fault kinds that involve this wait. It omits crashes with disconnect hints, where a closed connection or port
 // triggers the election early, and arms whose load was too sparse.
 func (s *Trials) timeoutShare(kinds ...string) string {
 	var shares model.Values
@@ -207,7 +226,7 @@ func (s *Trials) timeoutShare(kinds ...string) string {
 					all += t.OutageMs
 				}
 			}
-			if all > 0 && electionBounds(kind) && !kindOf(kind).Disk && !model.Hints(a) && !a.OutageCoarse(kind, .5) {
+			if all > 0 && waitsForTimeout(a, kind) && !kindOf(kind).Disk && !a.OutageCoarse(kind, .5) {
 				shares = append(shares, model.Value{X: detect / all, Text: fmt.Sprintf("%.0f", 100*detect/all)})
 				covered = format.Distinct(append(covered, kind)...)
 			}
@@ -222,7 +241,7 @@ func (s *Trials) timeoutShare(kinds ...string) string {
 	if len(kinds) > 1 {
 		text += " after " + format.Named(covered, "fault type")
 	}
-	if slices.ContainsFunc(s.Arms, model.Hints) {
+	if slices.ContainsFunc(s.Arms, model.Hints) && slices.ContainsFunc(covered, faultkind.CrashesLeader) {
 		text += " without hints"
 	}
 	return text + "."

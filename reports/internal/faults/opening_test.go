@@ -74,6 +74,33 @@ func TestLeadParagraphAttributesOutageToElectionTimeout(t *testing.T) {
 	}
 }
 
+// A reader must not take the outage after a crash with disconnect hints for that of a silent leader, or for the gain of
+// another setting.
+func TestOpeningNamesDisconnectHints(t *testing.T) {
+	const kill, pause = faultkind.LeaderKill, faultkind.LeaderPause
+	crash, silence := outagesWithMedian(18), outagesWithMedian(217)
+	for want, arms := range map[string][]outages{
+		" ms with disconnect hints":                          {{kill: crash}},
+		"falls silent costs an election timeout. To measure": {{kill: crash}},
+		"accounts for 90% of the outage after leader-pause.": {{kill: crash, pause: silence}},
+		"after a crash; TCP has them, and QUIC does not.":    {{kill: crash}, {kill: silence}},
+	} {
+		s := newTrials(arms...)
+		for i, a := range s.Arms {
+			a.Config = map[string]any{"system": "raftmark", "raft": map[string]any{"disconnect_hints": i == 0}}
+		}
+
+		o := s.Opening()
+		texts := append([]string{o.Title}, o.Lead...)
+		for _, c := range o.Caveats {
+			texts = append(texts, c.Text, c.Detail)
+		}
+		if got := strings.Join(texts, " "); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q in it", got, want)
+		}
+	}
+}
+
 // The report shows the median trial of the slower arm, because the median of the pooled trials would not be typical of
 // either arm.
 func TestMedianTrialBelongsToSlowerArm(t *testing.T) {

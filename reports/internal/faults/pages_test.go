@@ -12,7 +12,7 @@ import (
 // that starts with "!" must be absent.
 func TestPageMatchesFaultKind(t *testing.T) {
 	need.FullSuite(t)
-	const timeoutPhase, electionPhase, timeoutShare = "to the first election timeout", "lasting leader is elected",
+	const timeoutPhase, electionPhase, timeoutShare = "until a follower campaigns", "lasting leader is elected",
 		"accounts for"
 	for kind, phrases := range map[string][]string{
 		faultkind.LeaderDiskSlow: {"while leader-disk-slow lasted", "at the affected leader", "!outage-cdf", "!" +

@@ -32,7 +32,7 @@ func phasesOf(kind string) []phase {
 		return []phase{recovery, catchUp}
 	}
 
-	first := phase{result.PhaseDetect, "detect", "from the fault to the first election timeout"}
+	first := phase{result.PhaseDetect, "detect", "from the fault until a follower campaigns"}
 	switch {
 	case k.All:
 		first = phase{result.PhaseRestart, "restart", "from the start command to the first election timeout"}

@@ -27,6 +27,8 @@ var defaults = map[string]string{
 	"load.schedule":     "poisson",
 	"load.max_inflight": "8192",
 	"load.timeout":      "10s",
+
+	"raft.disconnect_hints": "true", // absent if the nodes did not use them, or if the arm has no faults
 }
 
 // described lists the settings and setting groups that are never reported as non-default. They either have their own

@@ -10,9 +10,8 @@ import (
 // the leader's connection or port closes.
 const withHints = " with hints"
 
-// labelHints adds withHints to the labels of such arms if the result compares several systems. The setting is off by
-// default and strongly affects the outage duration. labelHints also places the arm without hints before the arm with
-// hints.
+// labelHints adds withHints to the labels of such arms if the result compares several systems. They strongly affect
+// the outage after a crash. labelHints also places the arm without hints before the arm with hints.
 func (s *Study) labelHints() {
 	labels := map[string]string{}
 	taken := map[string]bool{}
@@ -47,7 +46,7 @@ func (s *Study) labelHints() {
 
 	s.Calls.Axis = "system"
 	hinted := s.Arms[slices.IndexFunc(s.Arms, Hints)]
-	if plain := s.Default(hinted); plain != nil {
+	if plain := s.WithoutHints(hinted); plain != nil {
 		isOne := func(a *Arm) bool { return a == plain || a == hinted }
 		at := slices.IndexFunc(s.Arms, isOne)
 		s.Arms = slices.Insert(slices.DeleteFunc(s.Arms, isOne), at, plain, hinted)
@@ -91,8 +90,8 @@ func Hints(a *Arm) bool {
 	return on && a.System() == "raftmark"
 }
 
-// Default returns the arm that runs the same system as the given arm but without disconnect hints, or nil.
-func (s *Study) Default(hinted *Arm) *Arm {
+// WithoutHints returns the arm that runs the same system as the given arm but without disconnect hints, or nil.
+func (s *Study) WithoutHints(hinted *Arm) *Arm {
 	i := slices.IndexFunc(s.Arms, func(a *Arm) bool { return Hints(hinted) && !Hints(a) && a.System() == hinted.System() })
 	if i < 0 {
 		return nil

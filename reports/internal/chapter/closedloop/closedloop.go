@@ -110,7 +110,9 @@ func (l *loops) latency(at point) (quantile, name string) {
 	return "p99", metric.ServiceP99
 }
 
-func (l *loops) isHintedTwin(a *model.Arm) bool { return a.Plain() != a.Label && l.Default(a) != nil }
+func (l *loops) isHintedTwin(a *model.Arm) bool {
+	return a.Plain() != a.Label && l.WithoutHints(a) != nil
+}
 
 // name describes a load level. If closed.saturate is set, the number of clients is an upper limit.
 func (l *loops) name(at point) string {

@@ -87,7 +87,7 @@ func TestSlowOutliersAreJudgedForEachArm(t *testing.T) {
 }
 
 // With disconnect hints, followers start an election as soon as the leader's connection closes. Hints shorten outages
-// but are off by default, so the report labels every outage measured with hints. The row without hints comes first.
+// only after a crash, so the report labels every outage measured with hints. The row without hints comes first.
 func TestLibraryComparisonLabelsHints(t *testing.T) {
 	need.FullSuite(t)
 	for _, options := range []resulttest.ClosedOptions{{}, {Hints: true}, {Hints: true, Default: true}} {
@@ -96,8 +96,8 @@ func TestLibraryComparisonLabelsHints(t *testing.T) {
 		if labeled := strings.Contains(text, "raftmark with hints"); labeled != options.Hints {
 			t.Errorf("%+v: the report has an arm with hints = %v", options, labeled)
 		}
-		if mentioned := strings.Contains(text, "off by default"); mentioned != options.Hints {
-			t.Errorf("%+v: the report says that hints are off by default = %v, want true only if hints were measured",
+		if mentioned := strings.Contains(text, "falls silent"); mentioned != options.Hints {
+			t.Errorf("%+v: the report mentions silent failures = %v, want true only if hints were measured",
 				options, mentioned)
 		}
 		defaultRow := strings.LastIndex(rendered.Headline, "\nraftmark  ")
@@ -121,22 +121,22 @@ func TestReportComparesRaftmarkWithEverySystem(t *testing.T) {
 // the conditions of the measurement.
 func TestVerdictStatesMeasurementConditions(t *testing.T) {
 	const (
-		inProcessCaveat   = "stopped in-process, which is not a crash"
-		hintsOffByDefault = "off by default. The other libraries have no such setting."
-		noDefaultArm      = "does not measure raftmark without hints"
+		inProcessCaveat = "stopped in-process, which is not a crash"
+		hintsCaveat     = "costs an election timeout. The other systems may wait"
+		noPlainArm      = "turn disconnect_hints off"
 	)
 
 	for _, test := range []struct {
 		options   resulttest.ClosedOptions
 		mentioned map[string]bool
 	}{
-		{resulttest.ClosedOptions{}, map[string]bool{inProcessCaveat: true, hintsOffByDefault: false, noDefaultArm: false}},
+		{resulttest.ClosedOptions{}, map[string]bool{inProcessCaveat: true, hintsCaveat: false, noPlainArm: false}},
 		{resulttest.ClosedOptions{Hints: true}, map[string]bool{
-			inProcessCaveat:   true,
-			hintsOffByDefault: true,
-			noDefaultArm:      true,
+			inProcessCaveat: true,
+			hintsCaveat:     true,
+			noPlainArm:      true,
 		}},
-		{resulttest.ClosedOptions{Hints: true, Default: true}, map[string]bool{hintsOffByDefault: true, noDefaultArm: false}},
+		{resulttest.ClosedOptions{Hints: true, Default: true}, map[string]bool{hintsCaveat: true, noPlainArm: false}},
 	} {
 		rendered := reporttest.Render(t, writeResult(t, test.options))
 		for phrase, want := range test.mentioned {

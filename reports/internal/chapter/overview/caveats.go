@@ -111,7 +111,7 @@ func (p Part) aboutOutages(all layout.Caveats) (kept layout.Caveats) {
 	for _, c := range all {
 		switch {
 		case c.Rank == layout.RankTail || c.Topic == layout.TopicLatency:
-		case p.comparesHints() && c.Topic == layout.TopicHints: // the answer explains the hints
+		case p.explainsHints() && c.Topic == layout.TopicHints: // the answer explains the hints
 			kept = append(kept, layout.CaveatsOf(c.Rank, c.Detail)...)
 		default:
 			kept = append(kept, c)

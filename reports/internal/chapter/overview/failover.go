@@ -14,7 +14,7 @@ import (
 
 func outageKey() analysis.Key { return analysis.Key{Name: metric.Outage, At: faultkind.LeaderKill} }
 
-// outage describes the outage under a light load, with and without disconnect hints.
+// outage describes the outage under a light load, after a crash and after a pause of the leader.
 func (p Part) outage() content {
 	c := content{metrics: []analysis.Key{outageKey()}, load: p.offered()}
 	c.rows = []row{{p, outageKey(), "leader-kill outage", "Leader kill " + c.load + "."}}
@@ -22,12 +22,17 @@ func (p Part) outage() content {
 		id:    "outages",
 		title: "Outage after a leader kill",
 		axis:  "outage",
-		caption: "The outage is the longest time between two acknowledged writes. It varies with the random election " +
-			"timeout.",
+		caption: "The outage is the longest time between two acknowledged writes. Without disconnect hints, it varies " +
+			"with the random election timeout.",
 		key: outageKey(),
 	}.of(p)}
 
-	if p.comparesHints() {
+	if slices.Contains(p.Kinds, faultkind.LeaderPause) {
+		silent := analysis.Key{Name: metric.Outage, At: faultkind.LeaderPause}
+		c.metrics = append(c.metrics, silent)
+		c.rows = append(c.rows, row{p, silent, "leader-pause outage", "A paused leader falls silent."})
+	}
+	if p.explainsHints() {
 		c.lead = "With the setting `disconnect_hints`, a follower that sees its leader crash does not wait for the " +
 			"election timeout. A host that fails silently gives no hint."
 	}
@@ -41,9 +46,12 @@ func (p Part) outage() content {
 	return c
 }
 
-// comparesHints reports whether the part has arms with disconnect hints, and arms without them.
-func (p Part) comparesHints() bool {
-	return slices.ContainsFunc(p.Arms, func(a *model.Arm) bool { return model.Hints(a) != model.Hints(p.Arms[0]) })
+// explainsHints reports whether the part has outages with disconnect hints, and outages that wait for the election
+// timeout.
+func (p Part) explainsHints() bool {
+	lacksHints := func(a *model.Arm) bool { return !model.Hints(a) }
+	return slices.ContainsFunc(p.Arms, model.Hints) &&
+		(slices.ContainsFunc(p.Arms, lacksHints) || slices.Contains(p.Kinds, faultkind.LeaderPause))
 }
 
 // loadedOutage describes a leader kill under a heavy load. If a trial did not recover, a caveat says so.

@@ -36,7 +36,7 @@ func (p Part) aroundKill() []page.Block {
 	kills := map[*model.Arm]*result.Trial{}
 	afterUs := int64(afterMinUs)
 	for _, a := range p.Arms {
-		if t := p.medianKill(a); t != nil && !model.Hints(a) {
+		if t := p.medianKill(a); t != nil && p.WithoutHints(a) == nil {
 			kills[a] = t
 			afterUs = max(afterUs, int64(1.3*1000*t.OutageMs), (t.RecoverUs-t.CommandUs)*6/5)
 		}
