@@ -32,7 +32,7 @@ func newAdviseCommand() *cobra.Command {
 		Use:   "advise",
 		Short: "Recommend an election timeout, heartbeat, window and transport for a network",
 		Long: `Recommend the shortest election timeout that keeps spurious elections within --spurious-per-day.
-For each candidate, the command simulates leader crashes, host pauses and packet losses on three nodes. It prints the
+For each candidate, the command simulates silent leaders, host pauses and packet losses on three nodes. It prints the
 outage and the rate of spurious elections with 95% confidence intervals, and the assumptions behind them.
 
 Give the network with --rtt, or measure it with --to. Host pauses are an assumption unless you measure them with

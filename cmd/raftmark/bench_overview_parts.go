@@ -125,7 +125,7 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 		}
 
 		if named[name] == nil && why == "" {
-			named[name], err = o.builtInPart(cmd, plan, name)
+			named[name], err = o.part(cmd, plan, name, "")
 			optional := name == overview.Batching || // most settings of node processes do not exist in one process
 				(name != overview.Latency && (errors.Is(err, errNoEffect) || (plan.File != nil && cannotFail(err))))
 			if err != nil && !optional {
@@ -162,22 +162,6 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 
 	parts[0].flags.notes = slices.Concat(given.notes, parts[0].flags.notes)
 	return parts, index, nil
-}
-
-// builtInPart loads a built-in part. It omits the arms with disconnect hints if the user's settings exclude them.
-func (o *overviewCommand) builtInPart(cmd *cobra.Command, plan sequence.Plan, name string) (*overviewPart, error) {
-	p, refusal := o.part(cmd, plan, name, "")
-	if refusal == nil || name != overview.Standard || plan.IsDeployment() {
-		return p, refusal
-	}
-	plan.NoHints = true
-	p, err := o.part(cmd, plan, name, "")
-	if err != nil {
-		return nil, err
-	}
-	p.flags.notes = append(p.flags.notes, name+": the arms with disconnect_hints are left out: "+
-		secrets(os.Args).Text(exit.OneLine(refusal).Error()))
-	return p, nil
 }
 
 // part loads one part from a file, or else from its built-in scenario.

@@ -246,14 +246,20 @@ func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
 	}
 }
 
-func TestOverviewOmitsHintsThatASettingExcludes(t *testing.T) {
-	for setting, excludes := range map[string]bool{"node.reads=lease": true, "log=segments": false} {
-		parts, _ := overviewParts(t, "-L", setting)
-		p := parts[overview.Standard]
-		noted := strings.Contains(fmt.Sprint(p.flags.notes), "disconnect_hints")
-		if omitted := p.Axes["disconnect_hints"] == nil; omitted != excludes || noted != excludes ||
-			len(p.Axes["transport"]) != 3 {
-			t.Errorf("-L %s: got the axes %v and the notes %q", setting, p.Axes, p.flags.notes)
+func TestOverviewShowsASilentFailureNextToTheCrash(t *testing.T) {
+	for args, want := range map[string]string{
+		"-L log=segments":        "[leader-kill leader-pause]",
+		"-L node.reads=lease":    "[leader-kill leader-pause]",
+		"--system etcd,raftmark": "[leader-kill leader-pause]",
+		"--system etcd":          "[leader-kill]",
+	} {
+		parts, _ := overviewParts(t, strings.Fields(args)...)
+		var kinds []string
+		for _, plan := range parts[overview.Standard].Faults {
+			kinds = append(kinds, plan.Kind)
+		}
+		if got := fmt.Sprint(kinds); got != want {
+			t.Errorf("%s: got the faults %s, want %s", args, got, want)
 		}
 	}
 }

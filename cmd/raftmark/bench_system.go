@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/analysis/overview"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/scenario/applies"
@@ -127,6 +128,12 @@ func (f *benchFlags) equalizeSystems(cmd *cobra.Command, name string, s *scenari
 	mayLengthen := bench.BuiltinYAML(name) != nil && !f.given(cmd)("duration")
 	if note := equalize.Systems(s, f.system.files, mayLengthen); note != "" {
 		f.notes = append(f.notes, s.Name+": "+note)
+	}
+
+	shownElsewhere := f.lenient && s.Name == overview.Loaded // the overview's other failover part has the pauses
+	if bench.BuiltinYAML(name) != nil && !shownElsewhere && equalize.AddSilentFailure(s, f.system.files) {
+		f.notes = append(f.notes, s.Name+": the fault leader-pause is added, because raftmark's disconnect hints shorten "+
+			"only the outage after a crash")
 	}
 }
 

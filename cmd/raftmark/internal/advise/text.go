@@ -54,7 +54,7 @@ func (a Answer) String() string {
 	}
 
 	b.WriteString(t.Text())
-	fmt.Fprintf(&b, "\nSimulated: %d crashes per row, and %d pauses and losses in total.\n"+
+	fmt.Fprintf(&b, "\nSimulated: %d host failures per row, and %d pauses and losses in total.\n"+
 		"The brackets are 95%% confidence intervals. They do not cover errors in these assumptions:\n\n%s",
 		a.Options.Trials, events, a.assumptions())
 	return b.String()
@@ -121,8 +121,9 @@ func (a Answer) elections() string {
 	}
 	p := a.Prices[a.Best]
 	return fmt.Sprintf("Elections: timeouts of %s with a heartbeat every %v are the shortest that stay within the limit "+
-		"of spurious elections (%g per day). A crash then causes a median outage of %.2f s (p95: %.2f s).", p.Timeouts,
-		p.Heartbeat(), a.Options.SpuriousPerDay, p.OutageP50.Value, p.OutageP95.Value)
+		"of spurious elections (%g per day). A leader that falls silent then causes a median outage of %.2f s (p95: "+
+		"%.2f s). After a crash of its process, disconnect hints skip the timeout.",
+		p.Timeouts, p.Heartbeat(), a.Options.SpuriousPerDay, p.OutageP50.Value, p.OutageP95.Value)
 }
 
 // transport returns the transport with the lowest p99, and the outcome of comparing it with the others by [stats.Rule].

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/system/systemfile"
 	"github.com/raftmark/raftmark/loadgen/connpool"
@@ -31,6 +32,21 @@ func Systems(s *scenario.Scenario, files []*systemfile.File, mayLengthen bool) s
 		return ""
 	}
 	return "for equal conditions, the systems run with " + format.Listed(flags)
+}
+
+// AddSilentFailure adds as many pauses of the leader as there are kills, if a scenario compares raftmark with another
+// system and has no silent failure. Disconnect hints shorten only the outage after a kill. It reports whether it did.
+func AddSilentFailure(s *scenario.Scenario, files []*systemfile.File) bool {
+	isOwn := func(f *systemfile.File) bool { return f.Name == scenario.SystemRaftmark }
+	isSilent := func(p scenario.FaultPlan) bool { return faultkind.SilencesLeader(p.Kind) }
+	kill := slices.IndexFunc(s.Faults, func(p scenario.FaultPlan) bool { return p.Kind == faultkind.LeaderKill })
+	if !compares(s, files) || !slices.ContainsFunc(files, isOwn) || kill < 0 || slices.ContainsFunc(s.Faults, isSilent) {
+		return false
+	}
+
+	pause := scenario.FaultPlan{Kind: faultkind.LeaderPause, Trials: s.Faults[kill].Trials}
+	s.Faults = slices.Insert(slices.Clone(s.Faults), kill+1, pause)
+	return true
 }
 
 // UseWholeRuns keeps compared systems from running at once, unless the user's own scenario sets the key interleave.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/bench/scenario/applies"
 )
@@ -16,7 +17,6 @@ type Plan struct {
 	Compared string        // the axis with several values, or ""
 	Features []string      // for package applies
 	Budget   time.Duration // of all parts together; 0 for the default
-	NoHints  bool          // a setting excludes the arms with disconnect hints
 	NoBBR    bool          // the kernel lacks that congestion control
 
 	File *scenario.Overlay // applies to all built-in parts; nil if there is none
@@ -117,10 +117,6 @@ func (p Plan) adapt(s *scenario.Scenario) {
 		s.Axes = nil
 		s.Description = ""
 	}
-	if p.NoHints {
-		delete(s.Axes, "disconnect_hints")
-		s.Description = ""
-	}
 	if p.budgeted(s.Name) {
 		s.Runs = 1
 		s.Interleave = "slices"
@@ -131,6 +127,8 @@ func (p Plan) adapt(s *scenario.Scenario) {
 	}
 
 	if p.Foreign() {
+		// A running server cannot always be paused. Package equalize restores the fault for a comparison with raftmark.
+		s.Faults = slices.DeleteFunc(s.Faults, func(f scenario.FaultPlan) bool { return f.Kind == faultkind.LeaderPause })
 		s.Trial.Settle = max(s.Trial.Settle, scenario.Duration(300*time.Millisecond)) // their catch-up is not observable
 		s.Tracing = scenario.Default().Tracing
 		if slices.Contains([]string{overview.Latency, overview.Standard}, s.Name) {

@@ -45,16 +45,18 @@ func Shorten(s *scenario.Scenario) {
 		s.Open = &scenario.Open{Rates: []scenario.Rate{1000}, Duration: scenario.Duration(400 * time.Millisecond)}
 
 	case overview.Standard:
-		s.Description = "Outage of each transport after a leader kill under a light load, with and without disconnect hints."
+		s.Description = "Outage of each transport under a light load, after a crash and after a pause of the leader."
 		s.Runs = 1
 		s.Warmup = scenario.Duration(300 * time.Millisecond)
 		s.Steady = scenario.Duration(time.Second) // only the baseline of the recovery; see sizeBaseline
 
-		s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 6}} // the minimum for an interval of the median
-		s.Trial.Settle = scenario.Duration(100 * time.Millisecond)               // each trial ends with a recovery
+		const trials = 6 // the minimum for an interval of the median
+		s.Faults = []scenario.FaultPlan{
+			{Kind: faultkind.LeaderKill, Trials: trials}, {Kind: faultkind.LeaderPause, Trials: trials},
+		}
+		s.Trial.Settle = scenario.Duration(100 * time.Millisecond) // each trial ends with a recovery
 		s.Trial.Watch = scenario.Duration(300 * time.Millisecond)
 		s.Axes["transport"] = []string{"tcp", "tls", "quic"}
-		s.Axes["disconnect_hints"] = []string{"false", "true"}
 	}
 }
 
