@@ -15,8 +15,9 @@ func recordHints(s Scenario, m *result.Manifest, arm *result.Arm) {
 	const name = "disconnect_hints"
 
 	used := slices.ContainsFunc(arm.NodeSettings, func(n result.NodeSettings) bool { return n.Config["raft."+name] != "" })
-	if s.Placement == scenario.PlacementTestbed && s.System == scenario.SystemRaftmark {
-		used = analysis.SystemOf(m, arm).Vars[name] != "false" // a file without the variable gets the default
+	if s.Placement == scenario.PlacementTestbed { // raftmark's file of an earlier release lacks the variable
+		value := analysis.SystemOf(m, arm).Vars[name]
+		used = value == "true" || (value == "" && s.System == scenario.SystemRaftmark)
 	}
 	if !used || (len(s.Faults) == 0 && s.Stops == nil) {
 		return

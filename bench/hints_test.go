@@ -34,3 +34,17 @@ func TestResultRecordsTheHintsThatNodesUsed(t *testing.T) {
 		}
 	}
 }
+
+func TestCopyOfTheSystemFileRecordsItsHints(t *testing.T) {
+	s := scenario.Default()
+	s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}}
+	s, _ = scenario.OnTestbed(s, "mine")
+	for _, value := range []string{"true", "false", ""} {
+		arm := result.Arm{Name: "system=mine", Config: config(s)}
+		m := result.Manifest{Systems: []result.System{{Arm: arm.Name, Vars: map[string]string{"disconnect_hints": value}}}}
+		recordHints(s, &m, &arm)
+		if (arm.Config["raft"] != nil) != (value == "true") {
+			t.Errorf("with the variable %q: got the section raft %v", value, arm.Config["raft"])
+		}
+	}
+}

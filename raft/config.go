@@ -39,20 +39,18 @@ type Config struct {
 	// NoCheckQuorum disables check-quorum (thesis §6.2) and leader stickiness: the followers' refusal to vote while they
 	// hear from a leader (thesis §4.2.3).
 	NoCheckQuorum bool
-	// NoDisconnectHints disables disconnect hints. With them, a follower starts a pre-vote as soon as its connections to
-	// the leader break (see [Core.Disconnected]). Other servers grant the pre-vote only if they have lost the leader too.
-	// Failover after a process crash then takes milliseconds, and a single broken connection costs one round of messages.
-	// Hints need pre-vote and check-quorum, and an early vote would violate another server's lease. They are therefore
-	// also off with NoPreVote, NoCheckQuorum, LeaseNanos or QuietTicks.
-	NoDisconnectHints bool
-	// DisconnectHints requires the hints: any of those settings is then an error, except QuietTicks.
+	// DisconnectHints makes a follower start a pre-vote as soon as its connections to the leader break (see
+	// [Core.Disconnected]). Other servers grant the pre-vote only if they have lost the leader too. Failover after a
+	// process crash then takes milliseconds, and a single broken connection costs one round of messages. This option
+	// requires pre-vote and check-quorum. No server may use leases, because an early vote would violate them. The
+	// core cannot know the other servers' settings, so the default is off. Package server compares them in its
+	// handshakes, and turns the hints on by default.
 	DisconnectHints bool
 	// AdaptiveTimeout makes a follower start a pre-vote once the leader has been silent for twice the longest recent gap
 	// between its messages, and for at least four heartbeat intervals. Other servers grant the pre-vote only if they
 	// suspect the leader too. The normal election timeout applies from ElectionTicksMin on, so HeartbeatTicks must be
 	// below a quarter of ElectionTicksMin and equal on all servers. This option detects a failed host sooner, but a pause
-	// longer than any in the last day may cause an election. It needs pre-vote and check-quorum, and no server may use
-	// leases.
+	// longer than any in the last day may cause an election. It has the same requirements as DisconnectHints.
 	AdaptiveTimeout bool
 	// ReturnTicks, if not 0, returns leadership to a voter with a higher [Member.Priority], once that voter has been
 	// caught up for this long. Each return doubles the delay, up to 200 times ReturnTicks, until there has been none
@@ -166,14 +164,6 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// UsesDisconnectHints reports whether [Core.Disconnected] can have an effect.
-func (c Config) UsesDisconnectHints() bool {
-	return c.DisconnectHints || (!c.NoDisconnectHints && c.mayVoteEarly() && c.QuietTicks == 0)
-}
-
-// mayVoteEarly reports whether this server may give up on its leader before the election timeout.
-func (c Config) mayVoteEarly() bool { return !c.NoPreVote && !c.NoCheckQuorum && c.LeaseNanos == 0 }
-
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (c Config) Validate() error {
 	var errs valid.Errors
@@ -193,11 +183,10 @@ func (c Config) Validate() error {
 	fault(c.QuietTicks >= 0, "QuietTicks: %d; want at least 0", c.QuietTicks)
 	fault(c.LeaseNanos == 0 || !c.NoCheckQuorum, "LeaseNanos: %d with NoCheckQuorum; leases require check-quorum",
 		c.LeaseNanos)
-	fault(!c.DisconnectHints || !c.NoDisconnectHints, "DisconnectHints: true with NoDisconnectHints; want at most one")
-	fault(!c.DisconnectHints || c.mayVoteEarly(),
+	fault(!c.DisconnectHints || (!c.NoPreVote && !c.NoCheckQuorum && c.LeaseNanos == 0),
 		"DisconnectHints: true with NoPreVote %v, NoCheckQuorum %v, LeaseNanos %d; want none of them",
 		c.NoPreVote, c.NoCheckQuorum, c.LeaseNanos)
-	fault(!c.AdaptiveTimeout || c.mayVoteEarly(),
+	fault(!c.AdaptiveTimeout || (!c.NoPreVote && !c.NoCheckQuorum && c.LeaseNanos == 0),
 		"AdaptiveTimeout: true with NoPreVote %v, NoCheckQuorum %v, LeaseNanos %d; want none of them",
 		c.NoPreVote, c.NoCheckQuorum, c.LeaseNanos)
 	fault(c.ElectionTicksMin >= 2, "ElectionTicksMin: %d; want at least 2", c.ElectionTicksMin)

@@ -1,7 +1,7 @@
 package raft
 
 // disconnect tracks a broken connection to the leader, which this server treats as a hint that the leader has failed
-// (see [Config.NoDisconnectHints]).
+// ([Config.DisconnectHints]).
 //
 // The connections of a crashed process close immediately, a full election timeout before the followers would notice the
 // missing heartbeats. But connections also break for other reasons, so the hint only triggers a pre-vote (thesis §9.6).
@@ -36,7 +36,7 @@ const (
 )
 
 // Disconnected tells a follower that its connections to the server id broke or that the server's port is closed, as
-// happens when a process exits. It has no effect unless [Config.UsesDisconnectHints] is true and id is the leader.
+// happens when a process exits. It has no effect unless [Config.DisconnectHints] is set and id is the leader.
 func (c *Core) Disconnected(id NodeID) {
 	if id != c.leader || !c.acceptsHint() {
 		return
@@ -60,7 +60,7 @@ func (c *Core) hintTicks() int {
 
 // acceptsHint reports whether a hint about the leader would have an effect.
 func (c *Core) acceptsHint() bool {
-	return c.role == Follower && c.leader != None && c.electionElapsed < c.hintTicks() && c.cfg.UsesDisconnectHints()
+	return c.cfg.DisconnectHints && c.role == Follower && c.leader != None && c.electionElapsed < c.hintTicks()
 }
 
 // loseLeader treats the leader as failed, and requests pre-votes for the given number of ticks.
@@ -83,7 +83,7 @@ func (c *Core) deposed() {
 // showsDeposedLeader reports whether the pre-vote m comes from this server's leader, and shows that it has moved to a
 // newer term.
 func (c *Core) showsDeposedLeader(m Message) bool {
-	return m.From == c.leader && m.Term > c.currentTerm+1 && c.cfg.UsesDisconnectHints()
+	return m.From == c.leader && m.Term > c.currentTerm+1 && c.cfg.DisconnectHints
 }
 
 // disconnected reports whether this server has no leader because of a hint that is still valid.

@@ -20,23 +20,12 @@ func followerOf2(t *testing.T, config raft.Config) *raft.Core {
 	return core
 }
 
-func TestHintsAreOnUnlessTheyCouldViolateALease(t *testing.T) {
-	for name, c := range map[string]struct {
-		config raft.Config
-		want   bool
-	}{
-		"default":         {raft.Config{}, true},
-		"off":             {raft.Config{NoDisconnectHints: true}, false},
-		"no pre-vote":     {raft.Config{NoPreVote: true}, false},
-		"no check-quorum": {raft.Config{NoCheckQuorum: true}, false},
-		"own lease":       {raft.Config{LeaseNanos: 1}, false},
-		"another's lease": {raft.Config{QuietTicks: 30}, false},
-	} {
-		core := followerOf2(t, c.config)
-		core.Disconnected(2)
-		if got := core.Leader() == raft.None; got != c.want {
-			t.Errorf("%s: the follower gave up on its leader: %v, want %v", name, got, c.want)
-		}
+// Another server may have a lease, which an early vote would violate.
+func TestCoreIgnoresHintsByDefault(t *testing.T) {
+	core := followerOf2(t, raft.Config{})
+	core.Disconnected(2)
+	if got := core.Leader(); got != 2 {
+		t.Errorf("got the leader %d, want 2", got)
 	}
 }
 
@@ -48,10 +37,10 @@ func TestFollowerGivesUpOnlyOnItsDeposedLeader(t *testing.T) {
 		term   raft.Term
 		want   bool
 	}{
-		"the leader, from a newer term": {raft.Config{}, 2, 3, true},
-		"the leader, from its own term": {raft.Config{}, 2, 2, false},
-		"another server":                {raft.Config{}, 3, 3, false},
-		"without hints":                 {raft.Config{NoDisconnectHints: true}, 2, 3, false},
+		"the leader, from a newer term": {raft.Config{DisconnectHints: true}, 2, 3, true},
+		"the leader, from its own term": {raft.Config{DisconnectHints: true}, 2, 2, false},
+		"another server":                {raft.Config{DisconnectHints: true}, 3, 3, false},
+		"without hints":                 {raft.Config{}, 2, 3, false},
 	} {
 		core := followerOf2(t, c.config)
 		if err := core.Step(raft.Message{Kind: raft.MsgPreVote, From: c.from, To: 1, Term: c.term}); err != nil {

@@ -211,7 +211,7 @@ func (c *Core) adoptTerm(term Term) {
 
 	deposed := c.role == Leader && !c.transfer.active()
 	c.becomeFollower(term, None)
-	if deposed && c.cfg.UsesDisconnectHints() {
+	if deposed && c.cfg.DisconnectHints {
 		c.deposed()
 	}
 }

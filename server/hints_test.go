@@ -31,7 +31,7 @@ func TestDisconnectHintsAreOnWhereTheyApply(t *testing.T) {
 		}
 
 		c = c.WithDefaults()
-		used := c.core().WithDefaults().UsesDisconnectHints()
+		used := c.core().DisconnectHints
 		got := map[bool]string{true: "on", false: "off"}[used]
 		if c.Validate() != nil {
 			got = "refused"

@@ -30,6 +30,7 @@ func (c Config) core() raft.Config {
 		ApplyUnsynced:         !c.Raft.AwaitLeaderSync,
 		NoPreVote:             c.Raft.NoPreVote,
 		NoCheckQuorum:         c.Raft.NoCheckQuorum,
+		DisconnectHints:       c.Raft.DisconnectHints != nil && *c.Raft.DisconnectHints,
 		AdaptiveTimeout:       c.Raft.AdaptiveTimeout,
 		AdaptiveWindow:        c.Raft.AdaptiveWindow,
 		MessageEntriesMax:     c.Raft.MessageEntriesMax,
@@ -44,10 +45,6 @@ func (c Config) core() raft.Config {
 		PromoteLagMax:         c.Raft.PromoteLagMax,
 		SnapshotChunkBytes:    c.Raft.SnapshotChunkBytes,
 		SnapshotInflightBytes: c.Raft.SnapshotInflightBytes,
-	}
-	if hints := c.Raft.DisconnectHints; hints != nil {
-		core.DisconnectHints = *hints
-		core.NoDisconnectHints = !*hints
 	}
 	if !c.Raft.NoLeaderReturn {
 		core.ReturnTicks = c.ticks(leaderReturnDelay)

@@ -125,7 +125,6 @@ func (w *world) configure(n *node) raft.Config {
 	cfg.LeaseNanos = int64(s.lease)
 	cfg.QuietTicks = n.quiet
 	cfg.DisconnectHints = s.hints
-	cfg.NoDisconnectHints = !s.hints
 	cfg.AdaptiveTimeout = s.silence
 	cfg.ApplyUnsynced = (cfg.Seed+uint64(n.ID)+uint64(n.incarnation))%4 != 0 // not every state machine supports it
 	n.peerInfo = nil

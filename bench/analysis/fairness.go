@@ -76,7 +76,8 @@ func concernsLevel(f result.Finding, level string) bool {
 
 func hasDisconnectHints(arm *result.Arm) bool {
 	raft, _ := arm.Config["raft"].(map[string]any)
-	return raft["disconnect_hints"] == true && arm.Config["system"] == "raftmark"
+	own := arm.Config["system"] == "raftmark" || arm.Config["placement"] == "testbed" // other libraries ignore the key
+	return own && raft["disconnect_hints"] == true
 }
 
 func armNamed(r *result.Result, name string) *result.Arm {

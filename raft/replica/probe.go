@@ -3,7 +3,7 @@ package replica
 import "github.com/raftmark/raftmark/raft"
 
 // Prober detects the exit of a peer's process for a transport whose connections do not break then, such as QUIC. The
-// replica uses it only with disconnect hints.
+// replica uses it only with Core.DisconnectHints.
 type Prober interface {
 	// WatchPorts is called once, before Transport.Start. The prober calls closed whenever a peer's port appears to be
 	// closed. The evidence need not be authenticated, because a report only starts a pre-vote. closed does not block.

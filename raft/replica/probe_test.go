@@ -40,7 +40,7 @@ func (p *portTransport) ProbePort(id raft.NodeID) {
 
 // withProbers runs test on three nodes that have a portTransport and a leader.
 func withProbers(t *testing.T, hints bool, test func(*cluster, map[raft.NodeID]*portTransport)) {
-	withCluster(t, 0, logmem.Options{}, raft.Config{NoDisconnectHints: !hints}, func(c *cluster) {
+	withCluster(t, 0, logmem.Options{}, raft.Config{DisconnectHints: hints}, func(c *cluster) {
 		ports := map[raft.NodeID]*portTransport{}
 		closedPort := new(atomic.Uint64)
 		c.options.Core.Voters = []raft.NodeID{1, 2, 3}

@@ -91,7 +91,7 @@ func Start(o Options) (*Replica, error) {
 	r := newReplica(o)
 	booted, err := r.boot(o.Core)
 	var prober Prober
-	if err == nil && o.Core.UsesDisconnectHints() && o.Prober != nil {
+	if err == nil && o.Core.DisconnectHints && o.Prober != nil {
 		prober = o.Prober
 		prober.WatchPorts(r.inbox.portClosed)
 	}

@@ -193,6 +193,7 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 		}
 
 		if t.part == overview.Standard {
+			was = c.withoutRetiredArms(was, now)
 			now = c.withoutAddedArms(t, was, now)
 		}
 

@@ -196,7 +196,7 @@ func (s *Trials) hintsCaveat() layout.Caveat {
 	}
 
 	if plain == nil && !slices.ContainsFunc(s.Kinds, faultkind.SilencesLeader) {
-		c.Detail = strings.TrimSpace(c.Detail + " To measure that, add the fault leader-pause, or turn disconnect_hints off.")
+		c.Detail = strings.TrimSpace(c.Detail + " To measure that, use the fault leader-pause, or turn disconnect_hints off.")
 	}
 	return c
 }

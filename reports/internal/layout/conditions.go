@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/reports/format"
@@ -197,6 +198,10 @@ func nonDefault(s *model.Study) string {
 	var parts []string
 	for _, a := range s.Arms {
 		axes, _ := analysis.Axes(a.Name)
+		if lacksHints(s, a) && !slices.Contains(axes, "disconnect_hints") {
+			parts = append(parts, "raftmark without disconnect hints")
+		}
+
 		for key, value := range a.Settings() {
 			group, _, _ := strings.Cut(key, ".")
 			isAxis := s.Setting(key) != value && // arm labels omit an axis that has only one value
@@ -215,6 +220,13 @@ func nonDefault(s *model.Study) string {
 
 	slices.Sort(parts)
 	return strings.Join(slices.Compact(parts), ", ")
+}
+
+// lacksHints reports whether all arms measured crashes without disconnect hints, and this arm of raftmark does not say
+// so. That was the default up to 0.6.0.
+func lacksHints(s *model.Study, a *model.Arm) bool {
+	return a.System() == "raftmark" && !s.OfService() && a.Settings()["raft.disconnect_hints"] == "" &&
+		!slices.ContainsFunc(s.Arms, model.Hints) && slices.ContainsFunc(s.Kinds, faultkind.CrashesLeader)
 }
 
 // promises describes the guarantee of each durability class.

@@ -87,7 +87,7 @@ func (a *Arm) System() string {
 // Hints reports whether an arm ran raftmark with disconnect hints.
 func Hints(a *Arm) bool {
 	on, _ := Flatten(a.Config)["raft.disconnect_hints"].(bool)
-	return on && a.System() == "raftmark"
+	return on && (a.System() == "raftmark" || a.Config["placement"] == "testbed") // other libraries ignore the key
 }
 
 // WithoutHints returns the arm that runs the same system as the given arm but without disconnect hints, or nil.

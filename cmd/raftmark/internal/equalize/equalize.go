@@ -37,7 +37,9 @@ func Systems(s *scenario.Scenario, files []*systemfile.File, mayLengthen bool) s
 // AddSilentFailure adds as many pauses of the leader as there are kills, if a scenario compares raftmark with another
 // system and has no silent failure. Disconnect hints shorten only the outage after a kill. It reports whether it did.
 func AddSilentFailure(s *scenario.Scenario, files []*systemfile.File) bool {
-	isOwn := func(f *systemfile.File) bool { return f.Name == scenario.SystemRaftmark }
+	isOwn := func(f *systemfile.File) bool {
+		return f.Name == scenario.SystemRaftmark || f.Vars()["disconnect_hints"] != ""
+	}
 	isSilent := func(p scenario.FaultPlan) bool { return faultkind.SilencesLeader(p.Kind) }
 	kill := slices.IndexFunc(s.Faults, func(p scenario.FaultPlan) bool { return p.Kind == faultkind.LeaderKill })
 	if !compares(s, files) || !slices.ContainsFunc(files, isOwn) || kill < 0 || slices.ContainsFunc(s.Faults, isSilent) {

@@ -36,7 +36,9 @@ func (p Part) aroundKill() []page.Block {
 	kills := map[*model.Arm]*result.Trial{}
 	afterUs := int64(afterMinUs)
 	for _, a := range p.Arms {
-		if t := p.medianKill(a); t != nil && p.WithoutHints(a) == nil {
+		axes, _ := analysis.Axes(a.Name)
+		isTwin := model.Hints(a) && len(axes) > 1 && slices.Contains(axes, "disconnect_hints") // as up to 0.6.0
+		if t := p.medianKill(a); t != nil && !isTwin {
 			kills[a] = t
 			afterUs = max(afterUs, int64(1.3*1000*t.OutageMs), (t.RecoverUs-t.CommandUs)*6/5)
 		}
