@@ -41,8 +41,10 @@ type Config struct {
 	NoCheckQuorum bool
 	// DisconnectHints makes a follower start a pre-vote as soon as its connections to the leader break (see
 	// [Core.Disconnected]). Other servers grant the pre-vote only if they have lost the leader too. Failover after a
-	// process crash then takes milliseconds, and any other broken connection costs one round of messages. This option
-	// requires pre-vote and check-quorum. No server may use leases, because an early vote would violate them.
+	// process crash then takes milliseconds, and a single broken connection costs one round of messages. This option
+	// requires pre-vote and check-quorum. No server may use leases, because an early vote would violate them. The
+	// core cannot know the other servers' settings, so the default is off. Package server compares them in its
+	// handshakes, and turns the hints on by default.
 	DisconnectHints bool
 	// AdaptiveTimeout makes a follower start a pre-vote once the leader has been silent for twice the longest recent gap
 	// between its messages, and for at least four heartbeat intervals. Other servers grant the pre-vote only if they

@@ -30,7 +30,7 @@ func (c Config) core() raft.Config {
 		ApplyUnsynced:         !c.Raft.AwaitLeaderSync,
 		NoPreVote:             c.Raft.NoPreVote,
 		NoCheckQuorum:         c.Raft.NoCheckQuorum,
-		DisconnectHints:       c.Raft.DisconnectHints,
+		DisconnectHints:       c.Raft.DisconnectHints != nil && *c.Raft.DisconnectHints,
 		AdaptiveTimeout:       c.Raft.AdaptiveTimeout,
 		AdaptiveWindow:        c.Raft.AdaptiveWindow,
 		MessageEntriesMax:     c.Raft.MessageEntriesMax,
