@@ -16,7 +16,6 @@ import (
 const (
 	readShareMax = 0.25
 	nodesMax     = 64
-	defaultTick  = 5 * time.Millisecond // of a raftmark node
 )
 
 // Baseline holds the model's inputs, taken from one arm (measured configuration) of a benchmark result.
@@ -28,24 +27,12 @@ type Baseline struct {
 	Nodes      int     `json:"nodes"`
 	Window     int     `json:"window"` // messages in flight per follower; 0 if it is unknown
 	Path       Path    `json:"path"`
-
-	tickUs float64 // 0 unless a long round trip stretches the window
-}
-
-// window returns the messages in flight per follower at a round trip. By default, raftmark adds one for each tick of
-// the round trip beyond half of the window.
-func (b *Baseline) window(h Hardware) int {
-	if b.tickUs == 0 {
-		return b.Window
-	}
-	return b.Window + max(0, int(h.RTTUs/b.tickUs)-b.Window/2)
 }
 
 // settings holds the scenario fields that the model uses.
 type settings struct {
 	Placement string
 	Nodes     int
-	Tick      string
 	SyncDelay quantity.Spread `json:"sync_delay"`
 	Link      map[string]any
 	Links     []any
@@ -55,7 +42,6 @@ type settings struct {
 	Slow      float64        `json:"slow_follower"`
 	Raft      struct {
 		AwaitLeaderSync bool `json:"await_leader_sync"`
-		AdaptiveWindow  bool `json:"adaptive_window"`
 	}
 	Load struct {
 		Schedule, Payload string
@@ -105,12 +91,7 @@ func BaselineOf(r *result.Result, arm *result.Arm, path Path) (Baseline, error) 
 			return cmp.Or(diagnosis.SettingsOf(arm.Config)[key], diagnosis.Defaults()[key])
 		}
 		payload, _ := quantity.Bytes(s.Load.Payload)
-		const messages = "raft.inflight_messages_max"
-		b.Window = int(max(1, min(limit(messages), limit("raft.inflight_bytes_max")/max(1, payload))))
-		if diagnosis.SettingsOf(arm.Config)[messages] == 0 && int64(b.Window) == limit(messages) && !s.Raft.AdaptiveWindow {
-			tick, _ := time.ParseDuration(s.Tick) // absent at its default
-			b.tickUs = microseconds(cmp.Or(tick, defaultTick))
-		}
+		b.Window = int(max(1, min(limit("raft.inflight_messages_max"), limit("raft.inflight_bytes_max")/max(1, payload))))
 		b.Path.LeaderDisk = s.Raft.AwaitLeaderSync
 		if arm.Durability != "fsync" {
 			b.Path.Serial = 0

@@ -141,7 +141,7 @@ func (b *Baseline) simulate(h Hardware) (medianUs, blocked float64) {
 			oldest++
 		}
 
-		if b.Window > 0 && i-oldest >= b.window(h) {
+		if b.Window > 0 && i-oldest >= b.Window {
 			blocked++
 		}
 	}

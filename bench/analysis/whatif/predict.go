@@ -112,7 +112,7 @@ func (b *Baseline) explained(h Hardware) (us float64, err error) {
 	us, blocked := b.simulate(h)
 	if blocked > blockedMax {
 		return 0, fmt.Errorf("%w: %.0f%% of the writes find its %d messages in use; "+
-			"measure with a higher inflight_messages_max or inflight_bytes_max", errWindow, 100*blocked, b.window(h))
+			"measure with a higher inflight_messages_max or inflight_bytes_max", errWindow, 100*blocked, b.Window)
 	}
 	return us, nil
 }

@@ -93,15 +93,9 @@ func TestBaselineIsDerivedFromBenchmarkResult(t *testing.T) {
 		return BaselineOf(r, arm, Raftmark())
 	}
 
-	want := Baseline{Hardware{2500, 6020}, 9000, 750, false, 5, 8, Raftmark(), 0}
+	want := Baseline{Hardware{2500, 6020}, 9000, 750, false, 5, 8, Raftmark()}
 	if got, err := baselineWith("name", "quick"); got != want || err != nil {
 		t.Errorf("got baseline %+v and error %v, want %+v", got, err, want)
-	}
-
-	// Small values leave the default window, which a round trip of 80 ticks stretches by 48 messages.
-	stretched, err := baselineWith("load", map[string]any{"schedule": "const", "payload": "128B"})
-	if got := stretched.window(Hardware{RTTUs: 400_000}); got != 112 || err != nil {
-		t.Errorf("got a window of %d messages and the error %v at 400 ms, want 112", got, err)
 	}
 
 	want.Path.LeaderDisk = true
