@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/bench/scenario/scenariodoc"
@@ -106,6 +107,8 @@ func (t topic) label(arm *result.Arm, k analysis.Key) string {
 		return overview.Combinations()[i] + map[bool]string{true: " ops/s", false: " p50"}[k.Name == metric.Throughput]
 	case k.Name == metric.Errors:
 		return t.label(arm, analysis.Key{Name: metric.Outage, At: k.At}) + ", errors"
+	case k.At == faultkind.LeaderPause:
+		return name + ", paused leader"
 	case t.part == overview.Loaded:
 		return name + ", heavy load"
 	case t.part == overview.Sustained && k.Name == metric.Throughput:
@@ -193,7 +196,7 @@ func CompareOverviews(base, fresh, floor string, o Options) (*Comparison, error)
 		}
 
 		if t.part == overview.Standard {
-			was = c.withoutRetiredArms(was, now)
+			was, now = c.sharedFailures(was, now)
 			now = c.withoutAddedArms(t, was, now)
 		}
 

@@ -58,6 +58,28 @@ func TestOverviewsAreComparedByQuestion(t *testing.T) {
 	}
 }
 
+func TestLimitsPassAgainstAnOverviewWithoutPauses(t *testing.T) {
+	t.Parallel()
+	killed := []string{"tcp", "quic"}
+	earlier := reporttest.Write(t, reporttest.Overview{Killed: killed}.Write)
+	limits := []gate.Limit{{Most: 10}}
+	for _, noHints := range []bool{false, true} {
+		fresh := reporttest.Write(t, reporttest.Overview{Killed: killed, Paused: true, NoHints: noHints}.Write)
+		c, text := compareOverviews(t, earlier, fresh)
+		reporttest.Contains(t, text, "pauses of the leader are left out", "other value of disconnect_hints", "!paused leader")
+		if outcome, lines, _ := checkLimits(c, limits); outcome != result.GatePassed || len(c.Doubtful) > 0 {
+			t.Errorf("NoHints %v: got gate %s and the doubts %q, want a pass: %q", noHints, outcome, c.Doubtful, lines)
+		}
+	}
+}
+
+func TestPausesHaveTheirOwnRows(t *testing.T) {
+	t.Parallel()
+	dir := reporttest.Write(t, reporttest.Overview{Paused: true}.Write)
+	_, text := compareOverviews(t, dir, dir)
+	reporttest.Contains(t, text, "TCP, paused leader", "!left out")
+}
+
 func TestPartsOfAnOverviewShareTheirWarnings(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{}.Write)

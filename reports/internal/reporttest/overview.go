@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -36,6 +37,9 @@ type Overview struct {
 	Kills func(*result.Trial)
 	// Killed lists the transports of the part "standard". The default is only TCP.
 	Killed []string
+	// Paused gives that part a pause of the leader, instead of the arms with and without disconnect hints that it had up
+	// to 0.6.0. Its nodes use the hints unless NoHints is set.
+	Paused, NoHints bool
 	// Families stores the families of the ratios, which earlier releases did not.
 	Families bool
 	// Findings has further findings for the parts "latency" and "capacity", by the name of the part.
@@ -60,8 +64,11 @@ func (o Overview) Write(dir string) error {
 	var errs []error
 	if !o.Released {
 		standard.Arms = o.killedArms()
+		if o.Paused {
+			standard.More = []string{faultkind.LeaderPause}
+		}
 		standard.Amend = func(s *result.Summary, trials *[]result.Trial) {
-			markHints(s, trials)
+			o.configureFailures(s)
 			for i := 0; o.Kills != nil && i < len(*trials); i++ {
 				o.Kills(&(*trials)[i])
 			}
@@ -187,17 +194,29 @@ func (o Overview) killedArms() (arms []string) {
 	if o.Killed == nil {
 		o.Killed = []string{"tcp"}
 	}
-	for _, hints := range []string{"false", "true"} {
+	prefixes := []string{"disconnect_hints=false,", "disconnect_hints=true,"}
+	if o.Paused {
+		prefixes = []string{""}
+	}
+	for _, prefix := range prefixes {
 		for _, transport := range o.Killed {
-			arms = append(arms, "disconnect_hints="+hints+",transport="+transport)
+			arms = append(arms, prefix+"transport="+transport)
 		}
 	}
 	return arms
 }
 
-func markHints(s *result.Summary, _ *[]result.Trial) {
-	for i, a := range s.Arms {
-		a.Config["system"], a.Config["raft"] = "raftmark", map[string]any{"disconnect_hints": 2*i >= len(s.Arms)}
+// configureFailures adds the disconnect hints and the faults to the settings of each arm.
+func (o Overview) configureFailures(s *result.Summary) {
+	for _, a := range s.Arms {
+		var plans []any
+		for _, f := range a.Faults {
+			plans = append(plans, map[string]any{"kind": f.Kind})
+		}
+		a.Config["faults"] = plans
+		_, a.Config["transport"], _ = strings.Cut(a.Name, "transport=")
+		a.Config["system"] = "raftmark"
+		a.Config["raft"] = map[string]any{"disconnect_hints": !o.NoHints && !strings.Contains(a.Name, "hints=false")}
 	}
 }
 
