@@ -245,6 +245,8 @@ func (d *directReads) tableDeleted(info pebble.TableDeleteInfo) {
 	if t := d.open[info.Path]; t != nil {
 		d.invalidate()
 		d.closeTable(t)
+	} else if len(d.open) == 0 {
+		d.unlisted.Store(0) // the tables may now be within the limits
 	}
 }
 

@@ -198,6 +198,24 @@ func TestDirectReadsStayWithinTheirLimits(t *testing.T) {
 	}
 }
 
+func TestDirectReadsBeginOnceCompactionsMeetTheLimits(t *testing.T) {
+	m := openTestPebble(t, vfs.NewMem())
+	setNumbered(t, m, 100, 1)
+	setNumbered(t, m, 100, 2)
+
+	filesMax := m.direct.filesMax
+	m.direct.filesMax = 0
+	for range lookupsBeforeListing {
+		_, _, _, err := lookUpUncached(m, []byte("absent"))
+		mustSucceed(t, err)
+	}
+	m.direct.listing.Wait()
+	m.direct.filesMax = filesMax
+
+	mustSucceed(t, m.db.Compact(t.Context(), appliedKey(), []byte{prefixEnd}, false))
+	awaitListing(t, m)
+}
+
 func TestRefusedTablesAreLoadedAgainOnlyAfterTheyShrink(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m, reads := openCountingReads(t)
