@@ -414,7 +414,7 @@ func (c Config) WithDefaults() Config {
 		c.Lease = cmp.Or(c.Lease, min(c.ElectionMin/5*4, c.leaseMax()))
 	}
 	if c.Raft.DisconnectHints == nil {
-		c.Raft.DisconnectHints = new(!c.Raft.NoPreVote && !c.Raft.NoCheckQuorum && c.Reads != ReadsLease)
+		c.Raft.DisconnectHints = new(c.allowsEarlyElections())
 	}
 
 	c.Client = c.Client.withDefaults()

@@ -87,6 +87,7 @@ func (c Config) Validate() error {
 	}
 
 	c.checkLinkFaults(&errs)
+	c.checkEarlyElections(&errs)
 	errs.Check(c.Raft.MessageBytesMax <= messageBytesLimit,
 		"raft.message_bytes_max: %d, want at most %d", c.Raft.MessageBytesMax, messageBytesLimit)
 	errs.Check(c.Raft.SnapshotChunkBytes <= messageBytesLimit,
@@ -98,6 +99,20 @@ func (c Config) Validate() error {
 		}
 	}
 	return errs.Err()
+}
+
+// checkEarlyElections repeats a rule of the core with the keys of the settings.
+func (c Config) checkEarlyElections(errs *valid.Errors) {
+	const want = "want false with reads: lease, raft.no_pre_vote or raft.no_check_quorum"
+	if !c.allowsEarlyElections() {
+		errs.Check(c.Raft.DisconnectHints == nil || !*c.Raft.DisconnectHints, "raft.disconnect_hints: true, %s", want)
+		errs.Check(!c.Raft.AdaptiveTimeout, "raft.adaptive_timeout: true, %s", want)
+	}
+}
+
+// allowsEarlyElections reports whether a follower may give up on its leader before the election timeout.
+func (c Config) allowsEarlyElections() bool {
+	return !c.Raft.NoPreVote && !c.Raft.NoCheckQuorum && c.Reads != ReadsLease
 }
 
 func (c Config) checkPeers(errs *valid.Errors) {
