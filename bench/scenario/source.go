@@ -24,9 +24,9 @@ type Source struct {
 }
 
 // Load parses the file and applies override, which may be nil. It returns a note for each key and axis of the file that
-// has no effect, for a load that exceeds a bandwidth, and for a jitter that exceeds its delay. An axis that yields
-// identical arms is an error, unless src.Stored is set or override caused the duplicates. In those cases the duplicate
-// values are removed. Call [Arms] to validate the modified scenario.
+// has no effect, for a load that exceeds a bandwidth, for a jitter that exceeds its delay, and for timeouts that
+// disconnect hints skip. An axis that yields identical arms is an error, unless src.Stored is set or override caused the
+// duplicates. In those cases the duplicate values are removed. Call [Arms] to validate the modified scenario.
 func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []string, err error) {
 	file, err := src.decode(Default())
 	if err != nil {
@@ -88,7 +88,7 @@ func (src Source) load(d decoded, override func(*Scenario) error) (s Scenario, n
 	if notes, err = s.reconcile(file, arms, src.Stored); err != nil {
 		return Scenario{}, nil, locate(src.Name, doc, err)
 	}
-	return s, slices.Concat(d.notes, notes, linkNotes(s)), nil
+	return s, slices.Concat(d.notes, notes, linkNotes(s), hintsNotes(s)), nil
 }
 
 // reconcile checks that the axes and keys that s inherited from a file still have an effect. It returns a note for each
