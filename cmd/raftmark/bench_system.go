@@ -132,8 +132,8 @@ func (f *benchFlags) equalizeSystems(cmd *cobra.Command, name string, s *scenari
 
 	shownElsewhere := f.lenient && s.Name == overview.Loaded // the overview's other failover part has the pauses
 	if bench.BuiltinYAML(name) != nil && !shownElsewhere && equalize.AddSilentFailure(s, f.system.files) {
-		f.notes = append(f.notes, s.Name+": the fault leader-pause is added, because raftmark's disconnect hints shorten "+
-			"only the outage after a crash")
+		f.notes = append(f.notes, s.Name+": the fault leader-pause is added, because a system can notice a crash "+
+			"sooner than a silent leader")
 	}
 }
 
