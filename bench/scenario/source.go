@@ -25,8 +25,8 @@ type Source struct {
 
 // Load parses the file and applies override, which may be nil. It returns a note for each key and axis of the file that
 // has no effect, for a load that exceeds a bandwidth, for a jitter that exceeds its delay, and for timeouts that
-// disconnect hints skip. An axis that yields identical arms is an error, unless src.Stored is set or override caused the
-// duplicates. In those cases the duplicate values are removed. Call [Arms] to validate the modified scenario.
+// disconnect hints skip. An axis that yields identical arms is an error, unless src.Stored is set or override caused
+// the duplicates. In those cases the duplicate values are removed. Call [Arms] to validate the modified scenario.
 func (src Source) Load(override func(*Scenario) error) (s Scenario, notes []string, err error) {
 	file, err := src.decode(Default())
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 )
 
 // sharedFailures reduces the parts standard of two overviews to the failures that both measured, if the base is from
-// 0.6.0 or earlier. Such a part varied the disconnect hints, and did not pause the leader. That difference must not keep
-// a limit from passing.
+// 0.6.0 or earlier. Such a part varied the disconnect hints, and did not pause the leader. That difference must not
+// keep a limit from passing.
 func (c *Comparison) sharedFailures(was, now *result.Result) (base, fresh *result.Result) {
 	if hasPauses(was) || !hasPauses(now) {
 		return was, now
