@@ -25,9 +25,9 @@
 //   - Each server runs raftmark's Raft core, ticked every Options.Tick. Package simworld drives the core, and sends
 //     votes and acknowledgements only after the state they depend on is synced. Messages are processed before ticks,
 //     and each sync covers all pending writes.
-//   - Message delays and sync times are uniformly distributed, and each lane preserves order. A link's delay drifts over
-//     time, so its mean does not depend on the load. The broadcast time is one round trip plus two syncs. The paper
-//     gives it as "roughly 15 ms" without a breakdown, so [Models] provides several alternatives.
+//   - Message delays and sync times are uniformly distributed, and each lane preserves order. A link's delay drifts
+//     over time, so its mean does not depend on the load. The broadcast time is one round trip plus two syncs. The
+//     paper gives it as "roughly 15 ms" without a breakdown, so [Models] provides several alternatives.
 //   - A paused server does nothing and receives no ticks, as with the real driver.
 //
 // # Other simulations
