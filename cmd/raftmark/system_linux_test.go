@@ -123,7 +123,7 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 
 	for args, want := range map[string]string{
 		"quick --system raftmark -L transport=tcp,quic": "transport applies only to raftmark's own nodes",
-		"quick --system raftmark --set timeot=1":        "its vars are durability, election_timeout",
+		"quick --system raftmark --set timeot=1":        "its vars are disconnect_hints, durability, election_timeout",
 		"own.yaml --system raftmark":                    "transport: must be left out with --system",
 		"closed --system raftmark":                      "closed is set: must be left out with a system file",
 		"quick --system raftmark,raftmark":              "both named raftmark",
