@@ -125,6 +125,10 @@ func (p Plan) adapt(s *scenario.Scenario) {
 	if p.Compared != "" && s.Name == overview.Standard {
 		s.Runs = 2
 	}
+	if s.Name == overview.Loaded && !p.Foreign() {
+		// The part shows the backlog of an election timeout. Under its load, send lag would also blur a shorter outage.
+		s.Raft.DisconnectHints = new(false)
+	}
 
 	if p.Foreign() {
 		// A running server cannot always be paused. Package equalize restores the fault for a comparison with raftmark.

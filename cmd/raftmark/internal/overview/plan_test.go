@@ -74,3 +74,17 @@ func TestComparedSystemsGetFewerClients(t *testing.T) {
 		}
 	}
 }
+
+func TestHeavyLoadWaitsForTheElectionTimeout(t *testing.T) {
+	for name, want := range map[string]bool{"failover-loaded": true, "standard": false} {
+		s, _, err := bench.LoadScenarioWith(name, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		Plan{}.Shape(&s)
+		if off := s.Raft.DisconnectHints != nil && !*s.Raft.DisconnectHints; off != want {
+			t.Errorf("%s: got disconnect hints turned off: %v, want %v", name, off, want)
+		}
+	}
+}

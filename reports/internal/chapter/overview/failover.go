@@ -57,7 +57,12 @@ func (p Part) explainsHints() bool {
 // loadedOutage describes a leader kill under a heavy load. If a trial did not recover, a caveat says so.
 func (p Part) loadedOutage() content {
 	c := content{metrics: []analysis.Key{outageKey()}, load: p.offered(), charts: p.aroundKill()}
-	c.rows = []row{{p, outageKey(), "outage, heavy load", "Heavy load " + c.load + "."}}
+	note := "Heavy load " + c.load
+	turnsHintsOff := func(a *model.Arm) bool { return model.Flatten(a.Config)["raft.disconnect_hints"] == false }
+	if slices.ContainsFunc(p.Arms, turnsHintsOff) && !slices.ContainsFunc(p.Arms, model.Hints) {
+		note += ", without disconnect hints"
+	}
+	c.rows = []row{{p, outageKey(), "outage, heavy load", note + "."}}
 
 	times := each(p.Arms, func(a *model.Arm) string {
 		if r := faults.RecoveryOf(p.Study, a, faultkind.LeaderKill); r.Trials > 0 && r.Unrecovered == 0 {
