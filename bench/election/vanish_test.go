@@ -71,9 +71,7 @@ func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 // The default timeouts cause about five spurious elections per hour on the busy host, so a short window has none.
 func TestAdaptiveTimeoutCausesFewerSpuriousElectionsOnABusyHost(t *testing.T) {
 	need.FullSuite(t)
-	if race.Enabled {
-		t.Skip("the simulation has one goroutine, and is too slow under the race detector")
-	}
+	race.SkipSequential(t)
 
 	busy := Places()[1:2]
 	defaults := Detections()[0]

@@ -36,7 +36,7 @@ type flushFilter struct {
 
 	mu      sync.Mutex
 	until   raft.Index      // first index after the memtable whose flush is delayed
-	delayed <-chan struct{} // closed at the end of that delay; nil if there is none
+	delayed <-chan struct{} // closed at the end of that delay; nil unless a flush is delayed
 	cancel  context.CancelFunc
 	resumed time.Time // when a flush last stopped waiting
 }
