@@ -28,6 +28,9 @@ func toyOperationalScenario(t *testing.T, name string) scenario.Scenario {
 	s.Warmup = second / 4
 	s.Steady = second
 	s.Course.Pause = second / 4
+	if name == scenario.CourseMembers { // the learners are then promoted before they have connected to each other
+		s.Course.Pause = 0
+	}
 	s.Course.After = second
 	s.Course.StepMax = 60 * second
 	s.Course.Backlog = scenario.Backlog{Entries: 5000, Clients: 64, Payload: 64, Keys: 2000}

@@ -59,7 +59,8 @@ type Nodes interface {
 	NodeStatus(ctx context.Context, node uint64) (NodeStatus, error)
 	// AddNode starts a node that waits to be added to the cluster, and returns when its ports accept connections.
 	AddNode(ctx context.Context) (uint64, error)
-	// Change applies the membership changes atomically, and returns when the final configuration is committed.
+	// Change applies the membership changes atomically, and returns when the final configuration is committed. It
+	// waits until the learners that it promotes have caught up, and are connected to the other voters.
 	Change(ctx context.Context, changes ...server.MemberChange) error
 }
 

@@ -219,8 +219,7 @@ func (p *processes) Change(ctx context.Context, changes ...server.MemberChange) 
 			changes[i].Peer = p.node(uint64(c.ID)).Config().Peers[c.ID]
 		}
 	}
-	_, err := p.Cluster.Control().Change(ctx, changes...)
-	return err
+	return p.Cluster.Control().Promote(ctx, nil, changes...)
 }
 
 // Release stops all processes and waits for them to exit, because a cluster is used for only one run. It kills
