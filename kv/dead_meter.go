@@ -14,6 +14,9 @@ const (
 	// A step of a [DeadMeter] scans for scanTime, or for urgentScanTime if it delays no command or the disk is full.
 	scanTime       = time.Millisecond
 	urgentScanTime = 500 * time.Millisecond
+	// Unless the disk is full, a step ends early if fewer than 1/replacedPartMin of its records were replaced. It checks
+	// that after each probeKeys keys. A state of new keys would otherwise be scanned in full after each burst of writes.
+	probeKeys, replacedPartMin = 2000, 8
 	// idleMeterSteps is the number of steps without a command after which a state machine is idle.
 	idleMeterSteps = 10
 	// keyTrailerBytes is what the engine's statistics add to each key, for its sequence number and kind.
@@ -67,7 +70,7 @@ func (m *Pebble) NewDeadMeter() *DeadMeter { return &DeadMeter{machine: m} }
 func (d *DeadMeter) Step(diskFull bool) (deadBytes uint64) {
 	m := d.machine
 	urgent := d.idleAfterStep() || diskFull
-	stored, viewOpen, err := d.advance(urgent)
+	stored, viewOpen, err := d.advance(urgent, diskFull)
 	if err != nil { // the error is sticky, or the state machine is closed
 		return 0
 	}
@@ -100,7 +103,7 @@ func (d *DeadMeter) idleAfterStep() bool {
 }
 
 // advance continues the current scan, or starts one if the state has changed since the last.
-func (d *DeadMeter) advance(urgent bool) (stored storedBytes, viewOpen bool, _ error) {
+func (d *DeadMeter) advance(urgent, diskFull bool) (stored storedBytes, viewOpen bool, _ error) {
 	m := d.machine
 	applied, err := m.Applied()
 	if err == nil {
@@ -129,28 +132,36 @@ func (d *DeadMeter) advance(urgent bool) (stored storedBytes, viewOpen bool, _ e
 		}
 
 		if !urgent {
-			return d.scan(scanTime)
+			return d.scan(scanTime, diskFull)
 		}
 		m.procs.Borrow()
 		defer m.procs.Return()
-		return d.scan(urgentScanTime)
+		return d.scan(urgentScanTime, diskFull)
 	})
 	return stored, viewOpen, err
 }
 
-// scan adds up live records for the given time. Pebble.mu must be read-locked.
-func (d *DeadMeter) scan(limit time.Duration) error {
+// scan adds up live records for at most the given time. Pebble.mu must be read-locked.
+func (d *DeadMeter) scan(limit time.Duration, diskFull bool) error {
 	iter, err := d.machine.db.NewIter(&pebble.IterOptions{LowerBound: d.next, UpperBound: []byte{prefixEnd}})
 	if err != nil {
 		return err
 	}
 
 	valid := iter.First()
+	var keys, intact uint64
 	for began := time.Now(); valid; {
 		value := iter.LazyValue()
-		d.current.live += d.machine.liveBytesOf(iter.Key(), value.Len())
+		live := d.machine.liveBytesOf(iter.Key(), value.Len())
+		d.current.live += live
+		keys++
+		if live >= recordBytes(iter.Key(), value.Len()) {
+			intact++
+		}
+
 		valid = iter.Next()
-		if time.Since(began) > limit {
+		futile := keys%probeKeys == 0 && !diskFull && fewReplaced(iter, intact)
+		if futile || time.Since(began) > limit {
 			break
 		}
 	}
@@ -162,6 +173,13 @@ func (d *DeadMeter) scan(limit time.Duration) error {
 		d.next = nil
 	}
 	return errors.Join(iter.Error(), iter.Close())
+}
+
+// fewReplaced reports whether nearly all records that iter has passed, including old versions, are intact. A record
+// is intact if neither a newer version nor the next flush frees any of its space.
+func fewReplaced(iter *pebble.Iterator, intact uint64) bool {
+	records := iter.Stats().InternalStats.PointCount
+	return intact > records-records/replacedPartMin
 }
 
 // liveBytesOf returns the size that a record of the engine will have after the next flush. An idle state machine never
@@ -179,6 +197,10 @@ func (m *Pebble) liveBytesOf(key []byte, valueBytes int) uint64 {
 			valueBytes = len(value)
 		}
 	}
+	return recordBytes(key, valueBytes)
+}
+
+func recordBytes(key []byte, valueBytes int) uint64 {
 	return uint64(len(key) + keyTrailerBytes + valueBytes)
 }
 

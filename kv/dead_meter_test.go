@@ -115,6 +115,37 @@ func TestMeterReportsOverwritesOfEqualSizeOnlyIfIdleOrFull(t *testing.T) {
 	})
 }
 
+func TestIdleMeterScansAtFullSpeedOnlyAmongReplacedValues(t *testing.T) {
+	const valueBytes = 200
+	for name, c := range map[string]struct {
+		replacedBytes     int // of every second value; 0 leaves them
+		flushed, diskFull bool
+		wantFullSpeed     bool
+	}{
+		"new keys":                {},
+		"new keys on a full disk": {diskFull: true, wantFullSpeed: true},
+		"shrunk in the cache":     {replacedBytes: 4, wantFullSpeed: true},
+		"overwritten in a table":  {replacedBytes: valueBytes, flushed: true, wantFullSpeed: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m, keys := compactedState(t, vfs.NewMem(), valueBytes)
+			for key := 0; key < keys && c.replacedBytes > 0; key += 2 {
+				mustApply(t, m, setLarge(key, c.replacedBytes, 2))
+			}
+			if c.flushed {
+				mustSucceed(t, m.flush())
+			}
+
+			meter := m.NewDeadMeter()
+			meter.next = []byte{prefixData}
+			mustSucceed(t, meter.scan(time.Hour, c.diskFull))
+			if complete := meter.next == nil; complete != c.wantFullSpeed {
+				t.Errorf("one step scanned all %d keys: got %v, want %v", keys, complete, c.wantFullSpeed)
+			}
+		})
+	}
+}
+
 func TestMeterOmitsValuesThatAViewNeeds(t *testing.T) {
 	m, keys := compactedState(t, vfs.NewMem(), 16<<10)
 	view, err := m.Snapshot()
