@@ -35,6 +35,7 @@ const (
 	Leaderless         = "leaderless"
 	LatencyDebt        = "latency_debt"
 	CommitP50          = "commit.p50"
+	CommitP90          = "commit.p90"
 	CommitP99          = "commit.p99"
 	Errors             = "errors"
 )
@@ -115,6 +116,7 @@ var metrics = []Metric{
 		Secondary:  true,
 		Optional:   true,
 	},
+	{Name: CommitP90, Label: "p90 commit latency", Unit: Micros, Secondary: true, Optional: true},
 	{Name: CommitP99, Label: "p99 commit latency", Unit: Micros, Secondary: true, Optional: true},
 	{Name: Outage, Label: "outage", Unit: Millis},
 	{Name: Leaderless, Label: "leaderless time", Unit: Millis},

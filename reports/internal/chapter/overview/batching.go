@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
 )
 
 // batching describes the throughput of each combination of batching and pipelining, and its latency at a fixed rate.
@@ -20,6 +21,12 @@ func (p Part) batching() content {
 		load:    "of the Raft core alone",
 		lead: p.sentence("the Raft core runs alone.") + " Without batching, a message carries one entry. Without " +
 			"pipelining, one message is in flight per follower, and a write waits for the previous round trip.",
+	}
+
+	if g, ok := gainsOf(p, c.metrics); ok && len(g.metrics) > 0 {
+		c.title = g.title()
+		c.lines = g.lines()
+		c.charts = []page.Block{page.Table{Table: g.table()}}
 	}
 
 	c.charts = append(c.charts, bars{

@@ -2,6 +2,7 @@ package overview
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
@@ -17,7 +18,7 @@ func outageKey() analysis.Key { return analysis.Key{Name: metric.Outage, At: fau
 // outage describes the outage under a light load, after a crash and after a pause of the leader.
 func (p Part) outage() content {
 	c := content{metrics: []analysis.Key{outageKey()}, load: p.offered()}
-	c.rows = []row{{p, outageKey(), "leader-kill outage", "Leader kill " + c.load + "."}}
+	c.rows = []row{{p, outageKey(), "leader-kill outage", "Leader failures " + c.load + "."}}
 	c.charts = []page.Block{bars{
 		id:    "outages",
 		title: "Outage after a leader kill",
@@ -41,7 +42,7 @@ func (p Part) outage() content {
 	}
 	c.lead = sentences(c.lead, p.clientErrors())
 	if p.drawsKill {
-		c.charts = append(c.charts, p.aroundKill()...)
+		c.charts = append(c.charts, p.aroundFault()...)
 	}
 	return c
 }
@@ -54,18 +55,25 @@ func (p Part) explainsHints() bool {
 		(slices.ContainsFunc(p.Arms, lacksHints) || slices.Contains(p.Kinds, faultkind.LeaderPause))
 }
 
-// loadedOutage describes a leader kill under a heavy load. If a trial did not recover, a caveat says so.
-func (p Part) loadedOutage() content {
-	c := content{metrics: []analysis.Key{outageKey()}, load: p.offered(), charts: p.aroundKill()}
-	note := "Heavy load " + c.load
-	turnsHintsOff := func(a *model.Arm) bool { return model.Flatten(a.Config)["raft.disconnect_hints"] == false }
-	if slices.ContainsFunc(p.Arms, turnsHintsOff) && !slices.ContainsFunc(p.Arms, model.Hints) {
-		note += ", without disconnect hints"
+// mainFault returns the kind of fault whose course the part shows: a leader kill, unless it has only pauses.
+func (p Part) mainFault() string {
+	if slices.Contains(p.Kinds, faultkind.LeaderPause) && !slices.Contains(p.Kinds, faultkind.LeaderKill) {
+		return faultkind.LeaderPause
 	}
-	c.rows = []row{{p, outageKey(), "outage, heavy load", note + "."}}
+	return faultkind.LeaderKill
+}
+
+// faultNoun returns "kill" or "pause".
+func faultNoun(kind string) string { return strings.TrimPrefix(kind, "leader-") }
+
+// loadedOutage describes a leader failure under a heavy load. If a trial did not recover, a caveat says so.
+func (p Part) loadedOutage() content {
+	key := analysis.Key{Name: metric.Outage, At: p.mainFault()}
+	c := content{metrics: []analysis.Key{key}, load: p.offered(), charts: p.aroundFault()}
+	c.rows = []row{{p, key, "outage, heavy load", "Heavy load: a leader " + faultNoun(key.At) + " " + c.load + "."}}
 
 	times := each(p.Arms, func(a *model.Arm) string {
-		if r := faults.RecoveryOf(p.Study, a, faultkind.LeaderKill); r.Trials > 0 && r.Unrecovered == 0 {
+		if r := faults.RecoveryOf(p.Study, a, key.At); r.Trials > 0 && r.Unrecovered == 0 {
 			return format.Duration(r.Us)
 		}
 		return ""

@@ -36,9 +36,10 @@ func (p Part) latency() content {
 		return p.latencyAtClients(c, note)
 	}
 
-	names := []string{metric.ResponseP50, metric.ResponseP99}
+	names := []string{metric.ResponseP50, metric.ResponseP90, metric.ResponseP99}
+	rows := len(names)
 	if p.traced() {
-		names = slices.Insert(names, 0, metric.CommitP50, metric.CommitP99)
+		names = slices.Insert(names, 0, metric.CommitP50, metric.CommitP90, metric.CommitP99)
 		atClient := each(p.Arms, func(a *model.Arm) string { return p.text(a, analysis.Key{Name: metric.ResponseP50}) })
 		c.lead = "The commit latency is timed at the leader. At the client, the p50 latency is " + atClient + "."
 		c.charts = []page.Block{p.breakdown()}
@@ -50,7 +51,7 @@ func (p Part) latency() content {
 	for i, name := range names {
 		key := analysis.Key{Name: name}
 		c.metrics = append(c.metrics, key)
-		if i < 2 || p.compared {
+		if i < rows || p.compared {
 			c.rows = append(c.rows, row{p, key, answer.MetricLabel(p.Study, key), note})
 			note = ""
 		}

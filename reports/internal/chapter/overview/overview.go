@@ -21,7 +21,7 @@ type Report struct {
 	PartAnswers map[string]string
 
 	decided   bool // the title says more than that the arms are equal, or cannot be ranked yet
-	continued bool // the second table of the first screen continues the first
+	continued bool // the second block of the first screen continues its table
 }
 
 // New builds the overview report.
@@ -33,7 +33,7 @@ func New(parts []Part, x overview.Index) Report {
 		r.Stamp = strings.ToUpper(string(status))
 	}
 
-	rows := r.addAnswers(named, x)
+	rows, lines := r.addAnswers(named, x)
 	var tables string // of the first screen, for a terminal
 	switch {
 	case status == result.StatusUnsafe:
@@ -42,9 +42,10 @@ func New(parts []Part, x overview.Index) Report {
 		tables = r.addDeployment(rows, named, *x.Deployment) + r.addErrors(parts)
 		r.addSystemTerms(parts)
 	default:
-		s := newSummary(rows)
-		r.addFirstScreen(s, named[overview.Latency])
-		tables = s.text() + r.addErrors(parts)
+		s, single := newSummary(rows).withoutSingleArms()
+		lines = append(single, lines...)
+		r.addFirstScreen(s, lines, named[overview.Latency])
+		tables = s.text() + layout.NumberLines(lines) + r.addErrors(parts)
 		r.addSystemTerms(parts)
 	}
 	r.Description = x.Description
@@ -119,15 +120,20 @@ func worstStatus(parts []Part) result.Status {
 	return result.StatusOK
 }
 
-// addFirstScreen sets the title, the table and the percentile curves. If nothing is compared, the title is that of the
-// latency.
-func (r *Report) addFirstScreen(s summary, latency Part) {
+// addFirstScreen sets the title, the table, the lines below it and the percentile curves. If nothing is compared, the
+// title is that of the latency.
+func (r *Report) addFirstScreen(s summary, lines []page.Number, latency Part) {
 	r.Title, r.Lead, r.decided = s.findings()
 	if r.Title == "" && len(s.columns) == 1 && latency.valid() {
 		r.Title = r.Answers[0].Findings[0].Title
 	}
 	r.Title = cmp.Or(r.Title, "Commit latency, throughput and failover")
-	r.First = append(layout.Tables(s.table()), latency.curves()...)
+	r.First = layout.Tables(s.table())
+	if len(lines) > 0 {
+		r.continued = len(r.First) > 0
+		r.First = append(r.First, page.Numbers(lines))
+	}
+	r.First = append(r.First, latency.curves()...)
 	if latency.Study != nil {
 		r.Next = layout.Present(page.Table{Table: layout.RoundTrips(latency.Hosts.Topology())})
 	}

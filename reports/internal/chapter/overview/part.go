@@ -134,6 +134,8 @@ func (p Part) addFinding(e *page.Excerpt, metrics []analysis.Key, c content) {
 	}
 
 	switch a := compare(p.Study, ranking); {
+	case c.title != "":
+		e.Title = c.title
 	case a.Title == "" || c.form == listed:
 		e.Lead = sentences(e.Lead, e.Key.Legend)
 	case c.form == pairwise:

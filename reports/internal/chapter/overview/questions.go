@@ -26,10 +26,12 @@ type content struct {
 	metrics []analysis.Key // of the part's excerpt, most important first
 	subject string         // replaces the label of the first metric
 	load    string         // the load of the first metric, such as "at 1,000 ops/s"
+	title   string         // replaces the comparison of the arms
 	lead    string
 	form    form
 	charts  []page.Block
-	rows    []row // of the first screen's table
+	rows    []row         // of the first screen's table
+	lines   []page.Number // below that table
 }
 
 // form says how an excerpt states its finding.
@@ -63,8 +65,8 @@ func questions(x overview.Index) []question {
 	}
 }
 
-// addAnswers answers each question, and returns the rows that the parts contribute to the first screen.
-func (r *Report) addAnswers(named map[string]Part, x overview.Index) (rows []row) {
+// addAnswers answers each question, and returns what the parts contribute to the first screen.
+func (r *Report) addAnswers(named map[string]Part, x overview.Index) (rows []row, lines []page.Number) {
 	for _, q := range questions(x) {
 		a := page.Answer{Question: q.text}
 		var omitted []string
@@ -84,6 +86,7 @@ func (r *Report) addAnswers(named map[string]Part, x overview.Index) (rows []row
 			a.Findings = append(a.Findings, e)
 			r.PartAnswers[t.part] = p.answerLine(e)
 			rows = append(rows, slices.DeleteFunc(c.rows, func(r row) bool { return !p.has(r.key) })...)
+			lines = append(lines, c.lines...)
 		}
 
 		if len(a.Findings)+len(omitted) == 0 { // it belongs to the other kind of overview
@@ -97,5 +100,5 @@ func (r *Report) addAnswers(named map[string]Part, x overview.Index) (rows []row
 		}
 		r.Answers = append(r.Answers, a)
 	}
-	return rows
+	return rows, lines
 }

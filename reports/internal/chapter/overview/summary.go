@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/label"
 	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -31,6 +32,7 @@ type summary struct {
 	rows    []row
 	columns []string
 	pairs   []pair
+	notes   []string // of the rows that became lines
 }
 
 // newSummary pairs each compared setting with the first, and each transport with the one before it. Those ratios of the
@@ -50,6 +52,33 @@ func newSummary(rows []row) summary {
 		s.pairs = append(s.pairs, pair{base, s.columns[i]})
 	}
 	return s
+}
+
+// withoutSingleArms removes the rows of the parts that measured only one of several columns. It returns a line for each
+// of those parts.
+func (s summary) withoutSingleArms() (summary, []page.Number) {
+	var kept []row
+	var lines []page.Number
+	var notes []string
+	for i, r := range s.rows {
+		_, arms := r.columns()
+		switch {
+		case len(arms) > 1 || len(s.columns) == 1:
+			kept = append(kept, r)
+		case i > 0 && s.rows[i-1].Name == r.Name:
+			lines[len(lines)-1].Value += " · " + r.label + " *" + r.text(arms[0], r.key) + "*"
+		default:
+			lines = append(lines, r.number(r.label, r.key))
+			notes = append(notes, r.note)
+		}
+	}
+
+	if len(kept) == 0 {
+		return s, nil
+	}
+	s = newSummary(kept)
+	s.notes = notes
+	return s, lines
 }
 
 // columns returns the arms that the first screen shows, including invalid ones, and the name of the column of each.
@@ -108,12 +137,16 @@ func (s summary) table() *table.Table {
 		t.Columns = append(t.Columns, table.Column{Name: x.side + " ÷ " + x.base, Text: true})
 	}
 
-	for _, r := range s.rows {
+	stalls := s.stallRow()
+	for i, r := range s.rows {
 		cells := []table.Cell{table.Of(r.label)}
 		quiet := []table.Cell{table.Of(r.label + ", undisturbed")}
 		for _, column := range s.columns {
 			cells = append(cells, r.valueCell(column))
 			quiet = append(quiet, r.undisturbedCell(column))
+		}
+		if i == stalls {
+			r.addStalls(cells, s.columns)
 		}
 		for _, x := range pairs {
 			cells = append(cells, r.ratioCell(x))
@@ -213,6 +246,10 @@ func (s summary) caption() string {
 		}
 	}
 
+	notes = append(notes, s.notes...)
+	if s.stallRow() >= 0 {
+		notes = append(notes, stallsNote())
+	}
 	notes = append(notes, legend, marks.String())
 	for _, reason := range format.Distinct(reasons...) {
 		notes = append(notes, "Not ranked, because "+reason+": "+format.Listed(unrankedRows[reason])+".")

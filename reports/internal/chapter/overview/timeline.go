@@ -7,7 +7,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/raftmark/raftmark/bench/analysis"
-	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/drawing"
@@ -15,31 +14,31 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// medianKill returns the leader kill of an arm that has the median outage, or nil.
-func (p Part) medianKill(a *model.Arm) *result.Trial {
-	kills := slices.DeleteFunc(slices.Clone(p.Trials), func(t result.Trial) bool {
-		return t.Arm != a.Name || t.Kind != faultkind.LeaderKill
+// medianTrial returns the trial of an arm's main fault that has the median outage, or nil.
+func (p Part) medianTrial(a *model.Arm) *result.Trial {
+	trials := slices.DeleteFunc(slices.Clone(p.Trials), func(t result.Trial) bool {
+		return t.Arm != a.Name || t.Kind != p.mainFault()
 	})
-	if len(kills) == 0 {
+	if len(trials) == 0 {
 		return nil
 	}
-	slices.SortFunc(kills, func(x, y result.Trial) int { return cmp.Compare(x.OutageMs, y.OutageMs) })
-	return &kills[len(kills)/2]
+	slices.SortFunc(trials, func(x, y result.Trial) int { return cmp.Compare(x.OutageMs, y.OutageMs) })
+	return &trials[len(trials)/2]
 }
 
-// aroundKill draws the throughput and the latency over time, around each arm's median kill. It uses the timeline, which
-// every published copy has.
-func (p Part) aroundKill() []page.Block {
+// aroundFault draws the throughput and the latency over time, around each arm's median trial. It uses the timeline,
+// which every published copy has.
+func (p Part) aroundFault() []page.Block {
 	const points, beforeUs, afterMinUs = 60, 250_000, 600_000
 	const operationsMin = 10 // per point; fewer would show the random arrivals instead of the throughput
 
-	kills := map[*model.Arm]*result.Trial{}
+	trials := map[*model.Arm]*result.Trial{}
 	afterUs := int64(afterMinUs)
 	for _, a := range p.Arms {
 		axes, _ := analysis.Axes(a.Name)
 		isTwin := model.Hints(a) && len(axes) > 1 && slices.Contains(axes, "disconnect_hints") // as up to 0.6.0
-		if t := p.medianKill(a); t != nil && !isTwin {
-			kills[a] = t
+		if t := p.medianTrial(a); t != nil && !isTwin {
+			trials[a] = t
 			afterUs = max(afterUs, int64(1.3*1000*t.OutageMs), (t.RecoverUs-t.CommandUs)*6/5)
 		}
 	}
@@ -47,7 +46,7 @@ func (p Part) aroundKill() []page.Block {
 	var rates, latencies drawing.Panel
 	var offered float64
 	for i, a := range p.Arms {
-		t := kills[a]
+		t := trials[a]
 		if t == nil {
 			continue
 		}
@@ -87,10 +86,11 @@ func (p Part) aroundKill() []page.Block {
 		return nil
 	}
 
+	fault := faultNoun(p.mainFault())
 	figure := func(id, title, caption string, panel drawing.Panel, y drawing.Axis) page.Block {
-		panel.Refs = []drawing.Ref{drawing.Dashed(0, drawing.Danger, "kill")}
+		panel.Refs = []drawing.Ref{drawing.Dashed(0, drawing.Danger, fault)}
 		l := drawing.Lines{
-			X:      drawing.Axis{Label: "ms since the kill", Unit: drawing.Count, Symbol: "ms", Ends: drawing.Tight},
+			X:      drawing.Axis{Label: "ms since the " + fault, Unit: drawing.Count, Symbol: "ms", Ends: drawing.Tight},
 			Y:      y,
 			Panels: []drawing.Panel{panel},
 			Height: 130,
@@ -99,10 +99,10 @@ func (p Part) aroundKill() []page.Block {
 	}
 
 	return []page.Block{
-		figure("kill-throughput", "Throughput around a leader kill", "The kill with the median outage, at "+
+		figure("kill-throughput", "Throughput around a leader "+fault, "The "+fault+" with the median outage, at "+
 			p.Arms[0].Offered()+". A peak after the election consists of operations that waited.", rates,
 			rateAxis(rates, offered)),
-		figure("kill-latency", "Latency around a leader kill", "The slowest operation that completed in each interval.",
+		figure("kill-latency", "Latency around a leader "+fault, "The slowest operation that completed in each interval.",
 			latencies, drawing.Axis{
 				Label: "maximum response time (log)",
 				Unit:  drawing.Microseconds,
