@@ -221,7 +221,7 @@ func (b *bench) resultOf(s result.Summary) *result.Result {
 	return r
 }
 
-// analyze is like resultOf, and adds what the comparisons are corrected for. With a budget, it compares the pairs.
+// analyze is like resultOf. With a budget, it also compares the pairs.
 func (b *bench) analyze(s result.Summary) *result.Result {
 	r := b.resultOf(s)
 	if b.Pairs != nil {
@@ -231,8 +231,6 @@ func (b *bench) analyze(s result.Summary) *result.Result {
 			r.Summary.Sequential.Extensions = e.Summary.Sequential.Extensions + 1
 		}
 		analysis.Decide(r)
-	} else {
-		r.Summary.Families = b.opts.Families
 	}
 
 	return r

@@ -34,7 +34,6 @@ type job struct {
 	Command       []string          `json:"command"`
 	Labels        map[string]string `json:"labels"`
 	CalibrateEach time.Duration     `json:"calibrate_each"`
-	Families      *result.Families  `json:"families,omitempty"`
 	Systems       carriedSystems    `json:"systems,omitzero"`
 }
 
@@ -92,7 +91,6 @@ func (o Options) runOnLoadHost(ctx context.Context, systems descriptions, secret
 		Command:       o.Command,
 		Labels:        o.Labels,
 		CalibrateEach: o.CalibrateEach,
-		Families:      o.Families,
 		Systems:       carried,
 	}, reach, func(text json.RawMessage) {
 		var u Update
@@ -203,7 +201,6 @@ func ServeCarried() error {
 			Command:       j.Command,
 			Labels:        j.Labels,
 			CalibrateEach: j.CalibrateEach,
-			Families:      j.Families,
 			Report:        func(u Update) { report(u) },
 			reach:         &reach,
 			clientsOn:     j.LoadHost,

@@ -75,9 +75,6 @@ type Options struct {
 	// Paired rounds are repeated only if the interference broke them, and a round in slices counts once. Default 0. A
 	// scenario with a budget repeats runs within that budget instead.
 	Again int
-	// Families chooses the headline comparisons, and is stored in the summary. It does not apply to a scenario with a
-	// budget, which has its own decisive metrics. Default: none.
-	Families *result.Families
 	// Profile stores a CPU profile of each node process for each steady phase, as cpu-*.pprof in the result.
 	Profile bool
 	// Resume adds rounds to the result in Dir, and replaces its files at the end. Scenario must be the one that

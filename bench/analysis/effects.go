@@ -31,11 +31,9 @@ type series struct {
 	values []result.Value // nil for the mean over the load levels
 }
 
-// Effects returns the effect of every axis on every metric, largest first, and the best arms. Confidence intervals are
-// corrected for multiple comparisons: primary metrics for the number of primary comparisons, and secondary metrics for
-// the total number. A headline comparison is corrected only for its family (see [Correct]). Only quotable arms
-// count, and only metrics that each of their runs has. An effect that compares only two arms is their ratio in the
-// table. With several axes, effects are averages, and omit the overloaded arms.
+// Effects returns the effect of every axis on every metric, largest first, and the best arms. Only quotable arms count,
+// and only metrics that each of their runs has. An effect that compares only two arms is their ratio in the table. With
+// several axes, effects are averages, and omit the overloaded arms.
 func Effects(r *result.Result) ([]result.Effect, []result.Best) {
 	effects, rankings := EffectsAmong(r, func(string) bool { return true })
 	var best []result.Best
@@ -58,7 +56,7 @@ type Ranking struct {
 	Key
 	Best     string  // the arm with the best estimate
 	Others   []Rival // best first
-	Affected bool    // an axis has a significant effect on the metric, or an overloaded arm is worse
+	Affected bool    // an axis has a confirmed effect on the metric, or an overloaded arm is worse
 }
 
 // Rival is an arm compared with the best arm.
@@ -79,11 +77,10 @@ func (k Ranking) With(outcome stats.Outcome) []string {
 }
 
 // EffectsAmong is like [Effects], but includes only the arms for which keep returns true, and ranks them by every
-// metric. The correction for multiple comparisons still counts all arms.
+// metric.
 func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []result.Effect, rankings []Ranking) {
 	t := Tabulate(r)
 	axes, all := seriesOf(r, t)
-	ruleOf := rules(r, all)
 	ratios := map[Key][]result.Ratio{}
 	for _, ratio := range t.Ratios {
 		key := Key{ratio.Metric, ratio.At}
@@ -93,7 +90,7 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []resul
 	for _, s := range all {
 		s = s.among(keep)
 		averaged := s.among(func(arm string) bool { return len(axes) == 1 || t.Arm(arm).Status == result.StatusOK })
-		rule := ruleOf(s)
+		rule := stats.Rule{HigherIsBetter: s.HigherIsBetter()}
 		detected := false
 		for _, e := range averaged.matrix(ratios[s.Key]).Effects(rule) {
 			effect := result.Effect{
@@ -108,7 +105,7 @@ func EffectsAmong(r *result.Result, keep func(arm string) bool) (effects []resul
 				effect.Given = append(effect.Given,
 					result.ConditionalEffect{Axis: axes[g.Axis], Value: g.Level, Estimate: Estimate(g.Comparison)})
 			}
-			effects, detected = append(effects, effect), detected || e.Differs() || len(e.Given) > 0
+			effects, detected = append(effects, effect), detected || e.Confirmed
 		}
 
 		if ranked := s.matrix(ratios[s.Key]).Ranking(rule); len(ranked) > 1 {
@@ -139,38 +136,6 @@ func (s *series) matrix(ratios []result.Ratio) *stats.Matrix {
 	return m
 }
 
-// rules returns a function that gives the rule for each series of a result.
-func rules(r *result.Result, all []*series) func(*series) stats.Rule {
-	primary := 0
-	total := 0
-	parts := 0
-	for _, s := range all {
-		n := stats.NewMatrix(s.cells).Comparisons()
-		if s.Part() {
-			parts += n
-		} else if total += n; !s.Secondary() {
-			primary += n
-		}
-	}
-
-	return func(s *series) stats.Rule {
-		rule := stats.Rule{Comparisons: primary, HigherIsBetter: s.HigherIsBetter()}
-		switch sequential := r.Summary.Sequential; {
-		case sequential != nil && s.Decisive(sequential): // one correction for all subsets of the arms, so that they agree
-			return PairRule(sequential, s.Key)
-		case sequential != nil:
-			rule.Comparisons = max(total, sequential.Comparisons)
-		case s.Secondary():
-			rule.Comparisons = total
-		}
-		if s.Part() {
-			rule.Comparisons += parts
-		}
-		rule.Comparisons = max(rule.Comparisons, otherFamily(r))
-		return rule
-	}
-}
-
 // sizeMax limits the number of arms and the number of axes; scenarios have the same limit on arms. The time to analyze
 // a matrix is cubic in the number of axis values.
 const sizeMax = 64
@@ -186,7 +151,7 @@ func seriesOf(r *result.Result, t *result.Table) (axes []string, all []*series) 
 	for _, arm := range t.Arms {
 		_, levels := Axes(arm.Name)
 		for _, v := range comparedValues(arm) {
-			if v.Series.Supplement || (v.At == BestLevel && !ComparesPeaksByRun(r)) {
+			if v.Series.Supplement {
 				continue
 			}
 			s := byKey[KeyOf(v)]

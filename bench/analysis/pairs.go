@@ -87,7 +87,7 @@ func (k Key) Decisive(s *result.Sequential) bool {
 // the former can reveal a difference of a few percent within a usual budget.
 const robustWeight = 3
 
-// PairRule returns the rule by which an experiment with a budget compares a decisive metric.
+// PairRule returns the rule by which an experiment with a budget stops measuring a decisive metric.
 func PairRule(s *result.Sequential, k Key) stats.Rule {
 	rule := stats.Rule{Comparisons: s.Comparisons, HigherIsBetter: k.HigherIsBetter()}
 	if s.Precision == 0 || len(s.Pairs) == 0 {
@@ -123,7 +123,8 @@ func pairRules(s *result.Sequential) func(name string) stats.Rule {
 
 // Decide completes r.Summary.Sequential. It compares each decisive metric between all valid arms with the same
 // [Conditions], unless their bounds leave no ratio, the arms mix real and [ModeledLoss], or one is ruled out by
-// its overload. Each pair has the ratio that the table of the result then has.
+// its overload. Each pair has the ratio that the table of the result then has. It stays [Open] until it is decided and
+// precise by its [PairRule] too.
 func Decide(r *result.Result) {
 	var arms []string
 	named := map[string]result.Arm{}
@@ -133,12 +134,10 @@ func Decide(r *result.Result) {
 
 	conditions := Conditions(arms)
 	pairs := []result.Pair{}
-	effects := 0
 	t := TabulateValues(r)
 	_, all := seriesOf(r, t)
 	for _, s := range slices.DeleteFunc(all, func(s *series) bool { return !s.Decisive(r.Summary.Sequential) }) {
 		s = s.among(func(arm string) bool { return !ruledOut(t, named[arm], conditions) })
-		effects += stats.NewMatrix(s.cells).Comparisons()
 		for a, from := range s.arms {
 			for b := a + 1; b < len(s.arms); b++ {
 				_, mixed := ModeledLoss(named[from], named[s.arms[b]])
@@ -151,14 +150,16 @@ func Decide(r *result.Result) {
 
 	s := r.Summary.Sequential
 	s.Pairs = pairs
-	s.Comparisons = max(len(pairs), effects)
+	s.Comparisons = len(pairs)
 	ruleOf := pairRules(s)
 	for i, p := range pairs {
 		from, _ := t.Arm(p.From).Value(p.Metric, p.At)
 		to, _ := t.Arm(p.To).Value(p.Metric, p.At)
-		c := Quotient(ruleOf(p.Metric), from, to)
-		pairs[i].Estimate = Estimate(c)
-		pairs[i].Imprecise = c.Imprecise
+		printed := Quotient(stats.Rule{}, from, to)
+		corrected := Quotient(ruleOf(p.Metric), from, to)
+		pairs[i].Estimate = Estimate(printed)
+		pairs[i].Imprecise = corrected.Imprecise ||
+			(corrected.Outcome == stats.Inconclusive && printed.Outcome != stats.Inconclusive)
 		if settledExceptForCPUWait(ruleOf(p.Metric), from, to) {
 			pairs[i].Estimate = notRanked(pairs[i].Estimate)
 			pairs[i].Imprecise = false

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
+	"github.com/raftmark/raftmark/internal/stats"
 )
 
 // Decide compares the arms (configurations) of a benchmark in pairs. It must pair two arms only if they ran under the
@@ -124,6 +125,30 @@ func TestDecidedPairStaysOpenUntilItIsPrecise(t *testing.T) {
 		if pairs := r.Summary.Sequential.Pairs; len(Open(pairs)) != want || len(Inconclusive(pairs)) > 0 {
 			t.Errorf("precision %g: got %+v, want both pairs decided and %d open", precision, pairs, want)
 		}
+	}
+}
+
+// Without a precision, only the outcome ends the rounds. The printed interval excludes 1 before the corrected one does.
+func TestPairStaysOpenUntilItsCorrectedIntervalDecides(t *testing.T) {
+	unconfirmed := 0
+	for rounds := 3; rounds < 30; rounds++ {
+		r := roundsResult(&result.Sequential{}, slices.Repeat([]float64{1.1, 1.9}, 15)[:rounds])
+		Decide(r)
+		table := Tabulate(r)
+		p := r.Summary.Sequential.Pairs[0]
+		from, _ := table.Arm(p.From).Value(p.Metric, p.At)
+		to, _ := table.Arm(p.To).Value(p.Metric, p.At)
+
+		decided := Quotient(stats.Rule{Comparisons: len(r.Summary.Sequential.Pairs)}, from, to).Differs()
+		if open := len(Open([]result.Pair{p})) > 0; open == decided {
+			t.Errorf("%d rounds: got %+v, want it open: %t", rounds, p, !decided)
+		}
+		if !decided && Comparison(p.Estimate).Differs() {
+			unconfirmed++
+		}
+	}
+	if unconfirmed == 0 {
+		t.Error("got no round in which only the printed interval excludes 1")
 	}
 }
 

@@ -37,20 +37,3 @@ const BestLevel = "peak"
 func HasLevels(r *result.Result) bool {
 	return slices.ContainsFunc(r.Summary.Arms, func(arm result.Arm) bool { return len(arm.Closed) > 1 })
 }
-
-// PeakInHeadline reports whether the peak is a headline comparison of the result.
-func PeakInHeadline(r *result.Result) bool {
-	f := r.Summary.Families
-	return f != nil && slices.ContainsFunc(f.Pairs, func(p result.HeadlinePair) bool { return p.At == BestLevel })
-}
-
-// ComparesPeaksByRun reports whether the peak is a headline comparison that must choose among several levels.
-func ComparesPeaksByRun(r *result.Result) bool { return PeakInHeadline(r) && HasLevels(r) }
-
-// peaksOfRuns returns the best level of each run. If per-run data is missing, it returns that of the medians.
-func peaksOfRuns(arm *result.Arm) (peaks []result.ClosedPoint) {
-	for _, levels := range closedRuns(arm) {
-		peaks = append(peaks, Peak(&result.Arm{Closed: levels}))
-	}
-	return peaks
-}

@@ -47,6 +47,7 @@ func effectAcrossSizes(random *rand.Rand, factor, runNoise float64) (combinedEff
 // sizes were treated as independent samples.
 func TestEffectAcrossMessageSizesIgnoresPerRunNoise(t *testing.T) {
 	const resultCount = 40
+	const falsePositivesMax = 4 // a 95% interval is expected to give 2
 	random := rand.New(rand.NewPCG(5, 6))
 	falsePositives := 0
 	detections := 0
@@ -58,7 +59,7 @@ func TestEffectAcrossMessageSizesIgnoresPerRunNoise(t *testing.T) {
 			detections++
 		}
 	}
-	if falsePositives > 1 || detections < resultCount-1 {
+	if falsePositives > falsePositivesMax || detections < resultCount-1 {
 		t.Errorf("of %d results, %d report a false effect and %d detect the injected effect", resultCount, falsePositives,
 			detections)
 	}

@@ -102,6 +102,12 @@ func simulateIdenticalArms(random *rand.Rand, design string) *result.Result {
 func TestIdenticalArmsRarelyDiffer(t *testing.T) {
 	for i, design := range []string{"unpaired", "paired", "budget", "wide precision"} {
 		random := rand.New(rand.NewPCG(1, uint64(i)))
-		checkErrorRate(t, design, errorRate, func() *result.Result { return simulateIdenticalArms(random, design) })
+		next := func() *result.Result { return simulateIdenticalArms(random, design) }
+		missed := checkErrorRate(t, design, errorRate, next)
+
+		// An early stop widens an interval. Otherwise, far fewer misses than 5% would reveal a correction.
+		if fixed := design == "unpaired" || design == "paired"; missed > 1.3*errorRate || (fixed && missed < errorRate/2) {
+			t.Errorf("%s: got %.1f%% of the intervals without 1, want about 5%%", design, 100*missed)
+		}
 	}
 }

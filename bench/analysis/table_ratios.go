@@ -2,6 +2,7 @@ package analysis
 
 import (
 	"math"
+	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
@@ -14,7 +15,30 @@ func Quotient(rule stats.Rule, from, to result.Value) stats.Comparison {
 	return rule.Around(rule.Compare(from.Sample, to.Sample), to.Value/from.Value)
 }
 
-// comparison is a ratio before it is estimated, which needs the number of all others.
+// errorsShare is the part of a title's error rate that belongs to the ratios of error rates. Their number depends on
+// which phases have errors, and must not change what the title says about its own metrics.
+const errorsShare = 0.1
+
+// Claim returns the outcome that a title may state for a ratio of the table. comparisons is the number of ratios from
+// which the title chooses: those of error rates if this is one, and otherwise the others.
+func Claim(t *result.Table, ratio result.Ratio, comparisons int) stats.Outcome {
+	printed := Comparison(ratio.Estimate)
+	if !printed.Differs() {
+		return printed.Outcome
+	}
+
+	rule := stats.Rule{Comparisons: comparisons, Weight: 1 - errorsShare}
+	if ratio.Metric == metric.Errors {
+		rule.Weight = errorsShare
+	}
+	valueOf := func(arm string) result.Value {
+		values := comparedValues(t.Arm(arm))
+		return values[slices.IndexFunc(values, func(v result.Value) bool { return KeyOf(v) == Key{ratio.Metric, ratio.At} })]
+	}
+	return printed.Claim(Quotient(rule, valueOf(ratio.From), valueOf(ratio.To)))
+}
+
+// comparison is a ratio before it is estimated.
 type comparison struct {
 	result.Ratio
 	from, to *result.Value
@@ -34,23 +58,21 @@ func ratios(r *result.Result, t *result.Table) []result.Ratio {
 
 	var planned []comparison
 	conditions := Conditions(armNames(t))
-	decided := decidedPairs(r)
 	noMatrix := comparedAxes(r) == nil // as if one axis listed the arms
 	for a, from := range t.Arms {
 		for b := a + 1; b < len(t.Arms); b++ {
-			// A ratio always belongs to named settings of the other axes.
+			// A ratio always belongs to named settings of the other axes. If no arms are alternatives, a budget decides all.
 			pair := result.Ratio{From: from.Name, To: t.Arms[b].Name}
-			alternatives := conditions != nil && conditions[pair.From] == conditions[pair.To]
-			related := alternatives || noMatrix || decided[pair] || len(DifferingAxes(pair.From, pair.To)) == 1
+			alternatives := (conditions != nil || r.Summary.Sequential != nil) && conditions[pair.From] == conditions[pair.To]
+			related := alternatives || noMatrix || len(DifferingAxes(pair.From, pair.To)) == 1
 			if _, mixed := ModeledLoss(r.Summary.Arms[a], r.Summary.Arms[b]); related && !mixed {
 				planned = append(planned, comparisons(pair, values[a], values[b])...)
 			}
 		}
 	}
 
-	ruleOf := corrections(r, planned, decided)
 	for _, p := range planned {
-		c := Quotient(ruleOf(p), *p.from, *p.to)
+		c := Quotient(stats.Rule{}, *p.from, *p.to)
 		p.Estimate = Estimate(c)
 		p.Imprecise = c.Imprecise
 		p.Unranked = whyUnranked(r, p)
@@ -123,61 +145,4 @@ func comparisons(pair result.Ratio, from, to []result.Value) (all []comparison) 
 		}
 	}
 	return all
-}
-
-// decidedPairs returns the comparisons that a budget had to decide, without their estimates. It also has each pair of
-// arms without a metric.
-func decidedPairs(r *result.Result) map[result.Ratio]bool {
-	decided := map[result.Ratio]bool{}
-	if s := r.Summary.Sequential; s != nil {
-		for _, p := range s.Pairs {
-			decided[result.Ratio{From: p.From, To: p.To}] = true
-			decided[result.Ratio{Metric: p.Metric, At: p.At, From: p.From, To: p.To}] = true
-		}
-	}
-	return decided
-}
-
-// corrections returns the rule for each of a table's comparisons. One that was chosen before the measurement keeps the
-// correction of its family. A primary metric is corrected for all primary comparisons, and any other for those too.
-func corrections(r *result.Result, all []comparison, decided map[result.Ratio]bool) func(comparison) stats.Rule {
-	var primary, secondary, parts, supplements int
-	for _, c := range all {
-		switch k := KeyOf(*c.from); {
-		case c.from.Series.Supplement:
-			supplements++
-		case k.Part():
-			parts++
-		case k.Secondary():
-			secondary++
-		default:
-			primary++
-		}
-	}
-
-	sequential := r.Summary.Sequential
-	pairRule := pairRules(sequential)
-	return func(c comparison) stats.Rule {
-		ratio := c.Ratio
-		k := Key{ratio.Metric, ratio.At}
-		n := primary
-		switch {
-		case InHeadline(r, k, ratio.From, ratio.To):
-			return stats.Rule{Comparisons: r.Summary.Families.Headline}
-		case decided[ratio]:
-			return pairRule(k.Name)
-		case sequential != nil:
-			n = max(primary+secondary, sequential.Comparisons)
-		case k.Secondary():
-			n += secondary
-		}
-
-		if k.Part() {
-			n += parts
-		}
-		if c.from.Series.Supplement {
-			n += supplements
-		}
-		return stats.Rule{Comparisons: max(n, otherFamily(r))}
-	}
 }

@@ -95,34 +95,49 @@ func TestResampledIdenticalArmsRarelyDiffer(t *testing.T) {
 		recorded := readRecording(t, name)
 		for i, design := range []string{"unpaired", "paired", "budget"} {
 			random := rand.New(rand.NewPCG(2, uint64(i)))
-			checkErrorRate(t, name+", "+design, limit, func() *result.Result { return resample(random, recorded, design) })
+			next := func() *result.Result { return resample(random, recorded, design) }
+			if checkErrorRate(t, name+", "+design, limit, next) > limit {
+				t.Errorf("%s, %s: got too many intervals that exclude 1, want at most %.1f%%", name, design, 100*limit)
+			}
 		}
 	}
 }
 
-// errorRate is the share of comparisons of identical arms that may find a difference.
+// errorRate is the share of the intervals of identical arms that may exclude 1, and of the claims that may find a
+// difference.
 const errorRate = 0.05
 
-// checkErrorRate fails if the share of the results that have a difference in a primary metric exceeds a limit.
-func checkErrorRate(t *testing.T, design string, limit float64, next func() *result.Result) {
+// checkErrorRate fails if the share of the results in which a claim about all primary metrics finds a difference
+// exceeds a limit. It returns the share of their printed intervals that exclude 1.
+func checkErrorRate(t *testing.T, design string, limit float64, next func() *result.Result) (missed float64) {
 	t.Helper()
 
-	wrong := 0.0
+	var wrong, intervals float64
 	for range *attempts {
-		ratios := Tabulate(next()).Ratios
+		table := Tabulate(next())
+		ratios := slices.DeleteFunc(table.Ratios, func(r result.Ratio) bool { return Key{Name: r.Metric}.Secondary() })
 		if len(ratios) == 0 {
 			t.Fatalf("%s: got a result without ratios", design)
 		}
 		if slices.ContainsFunc(ratios, func(r result.Ratio) bool {
-			return !(Key{Name: r.Metric}).Secondary() && Comparison(r.Estimate).Differs()
+			return stats.Comparison{Outcome: Claim(table, r, len(ratios))}.Differs()
 		}) {
 			wrong++
+		}
+
+		for _, r := range ratios {
+			intervals++
+			if c := Comparison(r.Estimate); c.Low > 1 || c.High < 1 {
+				missed++
+			}
 		}
 	}
 
 	n := float64(*attempts)
-	t.Logf("%s: %.2f%% of %d results have a false difference", design, 100*wrong/n, *attempts)
+	t.Logf("%s: %.2f%% of %d results have a false claim, and %.2f%% of the intervals exclude 1", design, 100*wrong/n,
+		*attempts, 100*missed/intervals)
 	if wrong/n > limit {
-		t.Errorf("%s: got too many false differences, want at most %.1f%%", design, 100*limit)
+		t.Errorf("%s: got too many false claims, want at most %.1f%%", design, 100*limit)
 	}
+	return missed / intervals
 }

@@ -1,6 +1,6 @@
 package result
 
-// Estimate is a ratio with its 95% confidence interval, corrected for multiple comparisons.
+// Estimate is a ratio with its own 95% confidence interval, which is not corrected for other ratios.
 type Estimate struct {
 	Ratio float64  `json:"ratio"`
 	Low   *float64 `json:"low"` // null if the interval is unbounded, as with one run per arm
@@ -37,7 +37,7 @@ type ConditionalEffect struct {
 	Estimate
 }
 
-// Best names the best arm for a metric that at least one axis affects.
+// Best names the best arm for a metric that at least one axis affects, after a correction for all of its effects.
 type Best struct {
 	Metric string `json:"metric"`
 	At     string `json:"at,omitempty"`
@@ -54,8 +54,7 @@ type Best struct {
 type Sequential struct {
 	// Final lists the arms that were still being measured when the budget ran out. It is empty if it did not.
 	Final []string `json:"final,omitempty"`
-	// Comparisons is the number of comparisons for which the intervals of the pairs, and of the effects on their metrics,
-	// are corrected.
+	// Comparisons is the number of comparisons for which the stopping rule is corrected.
 	Comparisons int    `json:"comparisons"`
 	Pairs       []Pair `json:"pairs"` // the comparisons that had to be decided
 	// Metrics lists the metrics that had to be decided. It is absent in older results, which decided the medians, the
@@ -75,26 +74,7 @@ type Pair struct {
 	From   string `json:"from"`         // an arm
 	To     string `json:"to"`           // a later arm
 	Estimate
-	// Imprecise is set if more rounds are needed to reach the precision, whatever the outcome.
+	// Imprecise is set if the stopping rule needs more rounds to reach the precision or to confirm the outcome. Its
+	// interval is corrected for all pairs, and so is wider than this one.
 	Imprecise bool `json:"imprecise,omitempty"`
-}
-
-// Families divides the ratios of a page into two families before the measurement. Each family has an error rate of 5%.
-// The page can quote several results, as an overview does, so the sizes can exceed what one result has. They do not
-// shrink if an arm is invalid.
-type Families struct {
-	// Headline is the number of comparisons for which each of Pairs is corrected.
-	Headline int `json:"headline"`
-	// Other is the minimum number of comparisons for which any other ratio is corrected.
-	Other int `json:"other"`
-	// Pairs lists the comparisons of the headline family that this result measures.
-	Pairs []HeadlinePair `json:"pairs,omitempty"`
-}
-
-// HeadlinePair names a comparison of the headline family.
-type HeadlinePair struct {
-	Metric string `json:"metric"`       // see Effect
-	At     string `json:"at,omitempty"` // see Effect; "peak" is the best level of each run of a closed loop
-	From   string `json:"from"`         // an arm
-	To     string `json:"to"`           // another arm
 }

@@ -62,8 +62,6 @@ type Summary struct {
 	Best    []Best   `json:"best,omitempty"` // the best arm for each metric in Effects
 	// Sequential is set if the scenario has a budget.
 	Sequential *Sequential `json:"sequential,omitempty"`
-	// Families is set if headline comparisons were chosen before the measurement.
-	Families *Families `json:"families,omitempty"`
 	// Gate is the outcome of the scenario's thresholds. It is absent without any, and in results of earlier releases.
 	Gate *Gate `json:"gate,omitempty"`
 }

@@ -199,7 +199,6 @@ func (o *overviewCommand) runParts(
 	for _, p := range parts {
 		all = append(all, p.flags.options(p.Scenario))
 	}
-	sequence.ChooseFamilies(all)
 
 	progress := o.newProgress(cmd)
 	return sequence.Run(cmd.Context(), all, func(i int, part bench.Options) (result.Summary, error) {

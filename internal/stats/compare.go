@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// alpha is the family-wise error rate: the probability that any of a set of intervals misses its true value.
+	// alpha is the error rate of one interval, and that of all comparisons of a corrected [Rule] together.
 	alpha = 0.05
 	// DefaultMargin is the relative difference below which two groups are equivalent.
 	DefaultMargin = 0.10
@@ -58,15 +58,17 @@ const (
 	Worse        Outcome = "worse"
 	Equivalent   Outcome = "equivalent"
 	Inconclusive Outcome = "inconclusive"
+	// Unconfirmed replaces Better or Worse in a claim, if the difference does not survive the claim's correction.
+	Unconfirmed Outcome = "unconfirmed"
 )
 
 // Rule holds the parameters for comparing two groups. The zero value describes a single comparison of a metric for
-// which lower is better.
+// which lower is better. A report prints only intervals without a correction.
 type Rule struct {
-	// Comparisons is the number of comparisons that are reported together, for the Bonferroni correction.
+	// Comparisons is the number of comparisons that one decision makes, for the Bonferroni correction.
 	Comparisons int
-	// Weight multiplies this comparison's part of the error rate. The weights of all comparisons must average 1. Zero
-	// means 1.
+	// Weight multiplies this comparison's part of the error rate. The weights of all comparisons must average at most
+	// 1. Zero means 1.
 	Weight         float64
 	HigherIsBetter bool
 	// Margin is the relative difference within which groups are equivalent. Zero means DefaultMargin.
@@ -105,6 +107,14 @@ type Comparison struct {
 
 // Differs reports whether the outcome is Better or Worse.
 func (c Comparison) Differs() bool { return c.Outcome == Better || c.Outcome == Worse }
+
+// Claim returns the outcome that a title may state, given the same comparison with the title's correction.
+func (c Comparison) Claim(corrected Comparison) Outcome {
+	if c.Differs() && !corrected.Differs() {
+		return Unconfirmed
+	}
+	return c.Outcome
+}
 
 // Compare returns the ratio of b to a. The outcome describes b relative to a. Equivalent takes precedence: a
 // significant difference whose whole interval is within the margin is reported as equivalent.

@@ -9,13 +9,16 @@
 //
 // Every statement that one configuration, build or system differs from another comes from [Rule]:
 //
-//	c := stats.Rule{Comparisons: 4}.Compare(stats.Group{Values: base}, stats.Group{Values: candidate})
+//	c := stats.Rule{}.Compare(stats.Group{Values: base}, stats.Group{Values: candidate})
 //	fmt.Println(c.Ratio, c.Low, c.High, c.Outcome)
 //
 // The sampling unit is one run, or one fault trial. The operations of one run are not independent and must not be
 // passed as values. The estimate is the ratio of the geometric means. Its interval is Welch's t interval on the
-// logarithms, with Bonferroni's correction: all intervals of one family contain their true ratios with a probability of
-// 95%. A lower bound among the values, such as a latency under overload, leaves one end of the interval open.
+// logarithms. A lower bound among the values, such as a latency under overload, leaves one end of the interval open.
+//
+// A printed interval has no correction, and contains its true ratio with a probability of 95%. A title, a gate or a
+// stopping rule decides from several comparisons. It sets [Rule.Comparisons] to their number, and Bonferroni's
+// correction then limits the probability of any false difference to 5%. [Comparison.Claim] combines the two.
 //
 // The interval assumes roughly log-normal values. A rank test assumes less, but cannot give a 95% interval for three
 // runs per side, however large the difference. An outlier widens the interval, so it tends to make the outcome
@@ -39,8 +42,8 @@
 // Near a ratio of 1, the interval must be narrower than the precision, so that a true difference of that size is found
 // 9 times in 10. With a precision above 5% or none, the outcome ends the rounds: the interval is then that of a
 // [Sequence], or at the budget's end paired t at half the error rate. The kth extension of a result divides the error
-// rate of a t interval by 2k(k+1). The error rate of 5% is divided among the pairs, and a median response time or a
-// throughput gets three times the share of any other metric, because only they can reveal a few percent in minutes.
+// rate of a t interval by 2k(k+1). The stopping rule divides its error rate among the pairs. A median response time or
+// a throughput gets three times the share of any other metric, because only they can reveal a few percent in minutes.
 // The numbers of stalls are compared by a sign test over the rounds.
 //
 // If groups have different rounds, [AdjustedMeans] gives each one value, and [Rule.Around] makes the quotient of two

@@ -71,9 +71,9 @@ func (m *Matrix) knownOf(matched []pair) (c Comparison, ok bool) {
 	return c, ok
 }
 
-// Comparisons returns the number of comparisons that [Matrix.Effects] considers: every pair of levels on every axis,
+// comparisons returns the number of comparisons that [Matrix.Effects] considers: every pair of levels on every axis,
 // and every interaction of two such pairs.
-func (m *Matrix) Comparisons() (n int) {
+func (m *Matrix) comparisons() (n int) {
 	before := 0
 	for _, levels := range m.levels {
 		n += pairs(len(levels)) * (1 + before)
@@ -93,6 +93,8 @@ type Effect struct {
 	// Given holds the effect at each level of every axis that interacts with this axis. It is empty if no interaction was
 	// detected.
 	Given []ConditionalEffect
+	// Confirmed is set if the axis has an effect or an interaction, after a correction for all those of the matrix.
+	Confirmed bool
 }
 
 // ConditionalEffect is an effect at one level of another axis.
@@ -102,9 +104,11 @@ type ConditionalEffect struct {
 	Comparison
 }
 
-// Effects returns the effect of each axis that has comparable cells, largest first. r.Comparisons must be at least
-// [Matrix.Comparisons].
+// Effects returns the effect of each axis that has comparable cells, largest first.
 func (m *Matrix) Effects(r Rule) []Effect {
+	corrected := r
+	corrected.Comparisons = m.comparisons()
+
 	var effects []Effect
 	for axis := range m.levels {
 		e, matched := m.largestChange(axis)
@@ -130,7 +134,7 @@ func (m *Matrix) Effects(r Rule) []Effect {
 
 		for other := range m.levels {
 			if other != axis {
-				e.Given = append(e.Given, m.interaction(r, matched, other)...)
+				e.Given = append(e.Given, m.interaction(r, corrected, matched, other)...)
 			}
 		}
 
@@ -138,6 +142,7 @@ func (m *Matrix) Effects(r Rule) []Effect {
 		if e.Outcome == Equivalent && slices.ContainsFunc(e.Given, ConditionalEffect.Differs) {
 			e.Outcome = Inconclusive
 		}
+		e.Confirmed = len(e.Given) > 0 || (e.Differs() && corrected.contrast(m.terms(matched, 1)).Differs())
 		effects = append(effects, e)
 	}
 
@@ -211,8 +216,8 @@ func (m *Matrix) terms(matched []pair, sign float64) []term {
 }
 
 // interaction returns the effect at each level of another axis. It returns nil unless the largest and the smallest of
-// these effects differ significantly.
-func (m *Matrix) interaction(r Rule, matched []pair, axis int) []ConditionalEffect {
+// these effects differ by the corrected rule.
+func (m *Matrix) interaction(r, corrected Rule, matched []pair, axis int) []ConditionalEffect {
 	var byLevel [][]pair
 	for _, level := range m.levels[axis] {
 		at := slices.DeleteFunc(slices.Clone(matched), func(p pair) bool { return m.cells[p.from].Levels[axis] != level })
@@ -224,7 +229,7 @@ func (m *Matrix) interaction(r Rule, matched []pair, axis int) []ConditionalEffe
 	order := func(a, b []pair) int { return cmp.Compare(estimate(m.terms(a, 1)), estimate(m.terms(b, 1))) }
 	smallest := slices.MinFunc(byLevel, order)
 	largest := slices.MaxFunc(byLevel, order)
-	if len(byLevel) < 2 || !r.contrast(append(m.terms(smallest, -1), m.terms(largest, 1)...)).Differs() {
+	if len(byLevel) < 2 || !corrected.contrast(append(m.terms(smallest, -1), m.terms(largest, 1)...)).Differs() {
 		return nil
 	}
 
@@ -241,8 +246,8 @@ type Ranked struct {
 	Comparison
 }
 
-// Ranking returns the cells ordered by their geometric means, best first. It corrects for at least all pairs of cells,
-// because the best cell is selected from the same data. If lower is better, cells that are only lower bounds rank last.
+// Ranking returns the cells ordered by their geometric means, best first. If lower is better, cells that are only lower
+// bounds rank last.
 func (m *Matrix) Ranking(r Rule) (ranking []Ranked) {
 	var usable []int
 	for i, s := range m.summaries {
@@ -263,7 +268,6 @@ func (m *Matrix) Ranking(r Rule) (ranking []Ranked) {
 		return cmp.Compare(m.change(pair{b, a}), 0)
 	})
 
-	r.Comparisons = max(r.Comparisons, pairs(len(usable)))
 	for place, i := range usable {
 		c := Comparison{Ratio: 1, Low: 1, High: 1, Outcome: Equivalent}
 		if place > 0 {

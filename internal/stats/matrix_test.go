@@ -29,8 +29,7 @@ func factorial(r *rand.Rand, sizes []int, spread noise, center func(levels []int
 }
 
 func effectsOf(cells []Cell) []Effect {
-	m := NewMatrix(cells)
-	return m.Effects(Rule{Comparisons: m.Comparisons(), HigherIsBetter: true})
+	return NewMatrix(cells).Effects(Rule{HigherIsBetter: true})
 }
 
 // Each simulated matrix has two or three axes with two or three levels each. The runs have 3% to 15% noise, and include
@@ -59,12 +58,12 @@ func TestLargestInjectedEffectRanksFirst(t *testing.T) {
 			}
 			return center
 		}))
-		if effects[0].Axis == largestAxis && effects[0].Outcome == Better {
+		if effects[0].Axis == largestAxis && effects[0].Outcome == Better && effects[0].Confirmed {
 			rankedFirstCount++
 		}
 
 		nullEffects := effectsOf(factorial(r, sizes, spread, func([]int) float64 { return 1000 }))
-		if slices.ContainsFunc(nullEffects, func(e Effect) bool { return e.Differs() || len(e.Given) > 0 }) {
+		if slices.ContainsFunc(nullEffects, func(e Effect) bool { return e.Confirmed }) {
 			falsePositives++
 		}
 	}

@@ -119,7 +119,7 @@ func (p pairing) halfWidth(alpha float64, more int) float64 {
 	}
 	t := anytimeQuantile(p.Blocks, p.freedom, (1-lastLookShare)*alpha)
 	n := float64(p.Blocks + more)
-	if share := p.share(alpha); share > 0 {
+	if share := p.share(); share > 0 {
 		t = min(t, tQuantile(1-share*alpha/2, n-1))
 	}
 	if math.IsInf(t, 1) {

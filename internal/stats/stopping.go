@@ -35,9 +35,9 @@ type Stopping struct {
 // be inconclusive, so with such a precision the estimate ends them.
 func (st Stopping) byWidth() bool { return st.Precision > 0 && st.Precision <= DefaultPrecision }
 
-// share returns the fraction of the error rate alpha at which an ordinary t interval is valid for p. It returns 0 if
-// only the confidence sequence is valid.
-func (p pairing) share(alpha float64) float64 {
+// share returns the fraction of an error rate at which an ordinary t interval is valid for p. It returns 0 if only the
+// confidence sequence is valid. That depends on what ended the rounds, and so is the same for every correction.
+func (p pairing) share() float64 {
 	switch {
 	case p.Fixed:
 		return 1

@@ -50,6 +50,7 @@ type experiment struct {
 type judged struct {
 	Comparison
 	metric, from, to int
+	printed          Comparison // without the correction
 }
 
 func (e experiment) missed(j judged) bool {
@@ -79,7 +80,8 @@ func (e experiment) run(random *rand.Rand) (all []judged, rounds int) {
 	var groups [3][2]Group // by arm and metric
 	compare := func() (all []judged) {
 		e.eachPair(func(m, from, to int) {
-			all = append(all, judged{e.rule(m).Compare(groups[from][m], groups[to][m]), m, from, to})
+			a, b := groups[from][m], groups[to][m]
+			all = append(all, judged{e.rule(m).Compare(a, b), m, from, to, Rule{}.Compare(a, b)})
 		})
 		return all
 	}
@@ -138,11 +140,23 @@ func (e experiment) rate(t *testing.T, name string, event func([]judged) bool) f
 	return n
 }
 
-// checkErrors fails if the intervals miss a true ratio more often than limit, beyond the error of the simulation.
+// checkErrors fails if any corrected interval, or a single printed one, misses its true ratio more often than limit,
+// beyond the error of the simulation. The corrected intervals end the rounds.
 func (e experiment) checkErrors(t *testing.T, name string, limit float64) {
-	got := e.rate(t, name, func(all []judged) bool { return slices.ContainsFunc(all, e.missed) })
-	if got > limit+2*math.Sqrt(limit/float64(*attempts)) {
-		t.Errorf("%s, %+v: an interval missed in %.1f%% of the attempts, want at most %g%%", name, e, 100*got, 100*limit)
+	var printed float64
+	got := e.rate(t, name, func(all []judged) bool {
+		for _, j := range all {
+			if j.Comparison = j.printed; e.missed(j) {
+				printed += 1 / float64(len(all)**attempts)
+			}
+		}
+		return slices.ContainsFunc(all, e.missed)
+	})
+
+	t.Logf("%.1f%% of the printed intervals missed", 100*printed)
+	if max(got, printed) > limit+2*math.Sqrt(limit/float64(*attempts)) {
+		t.Errorf("%s, %+v: got misses in %.1f%% of the attempts and %.1f%% of the printed intervals, want at most %g%%",
+			name, e, 100*got, 100*printed, 100*limit)
 	}
 }
 

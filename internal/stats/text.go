@@ -58,17 +58,20 @@ func (c Comparison) Bounds() string {
 
 // Method is the description of [Rule] for the methodology section of a report.
 const Method = "Each run, or each trial of a fault, contributes one value. The ratio is that of the geometric means. " +
-	"Its 95% confidence interval is Welch's t interval on the logarithms, with Bonferroni's correction for the number " +
-	"of comparisons. It assumes independent, roughly log-normal values; an outlier widens it. An interval within the " +
-	"margin means equivalent. Otherwise, one that excludes 1 means better or worse, and any other is inconclusive."
+	"Its 95% confidence interval is Welch's t interval on the logarithms. It assumes independent, roughly log-normal " +
+	"values; an outlier widens it. An interval within the margin means equivalent. Otherwise, one that excludes 1 " +
+	"means better or worse, and any other is inconclusive. " + uncorrected
+
+const uncorrected = "No interval is corrected for the others, so about 1 in 20 misses its true ratio. A title claims " +
+	"a difference only after Bonferroni's correction for the comparisons that it makes."
 
 // Method describes the comparison of groups with rounds. It replaces the constant [Method].
 func (st Stopping) Method() string {
 	const ratio = "The ratio is the geometric mean of the ratios in the rounds that both arms share. "
-	const rare = "It does not cover events that were too rare to occur."
+	const rare = "It does not cover events that were too rare to occur. " + uncorrected
 	if st.Fixed {
 		return "The arms took turns within each round. " + ratio + "Its 95% confidence interval is the paired t interval " +
-			"on the logarithms, with Bonferroni's correction. " + rare
+			"on the logarithms. " + rare
 	}
 
 	goal := "decided"
@@ -81,6 +84,5 @@ func (st Stopping) Method() string {
 	}
 
 	return "The arms were measured in rounds, with the same arrivals within a round, until the comparisons were " + goal +
-		" or the budget was spent. " + ratio + "Its 95% confidence interval is " + interval + ", with Bonferroni's " +
-		"correction. " + rare
+		" or the budget was spent. " + ratio + "Its 95% confidence interval is " + interval + ". " + rare
 }

@@ -53,11 +53,9 @@ type Comparison struct {
 	Unsafe, Doubtful []string
 
 	options       Options
-	dirs          []string         // of the compared results or overviews
-	news          []*result.Result // those to which thresholds apply
-	gatedRows     int
-	primaryRows   int
-	partRows      int                // see Row.widensNoOther
+	dirs          []string           // of the compared results or overviews
+	news          []*result.Result   // those to which thresholds apply
+	ratios        int                // the number of rows that have one
 	interleaved   bool               // the sides are arms of one result
 	within        *result.Result     // the result whose arms are compared, if any
 	sequential    *result.Sequential // of that result, if it was measured to a precision
@@ -66,6 +64,7 @@ type Comparison struct {
 	methods       []string           // for each part of two overviews, how its measurement changed
 	leftOut       []string           // the parts of two overviews that are not compared, and why
 	methodChanged bool               // see noteMethod
+	searched      bool               // the base is an overview of 0.5.0 or earlier
 	usualParts    []string           // of this kind of overview
 	inTurns       string             // the command that compares the sides of two overviews in turns, if there is one
 	unmatched     []unmatchedMetric
@@ -281,40 +280,15 @@ func (c *Comparison) finish() (*Comparison, error) {
 	c.collectWarnings()
 	c.Doubtful = append(c.Doubtful, c.Notes...)
 	for i := range c.Rows {
-		r := &c.Rows[i]
-		if !r.gated() {
-			continue
-		}
-
-		c.gatedRows++
-		if !r.secondary() {
-			c.primaryRows++
-		} else if r.widensNoOther() {
-			c.partRows++
-		}
-	}
-
-	for i := range c.Rows {
 		c.decide(&c.Rows[i])
 	}
+	c.confirm()
 	return c, nil
 }
 
-// rule returns the parameters of the statistical test for a row.
+// rule returns the parameters of the statistical test for a row, without a correction.
 func (c *Comparison) rule(r *Row) stats.Rule {
-	rule := stats.Rule{Margin: c.options.Threshold, Comparisons: c.primaryRows, Drift: r.drift}
-	if r.Key.Decisive(c.sequential) { // keep the correction by which the measurement stopped
-		stored := analysis.PairRule(c.sequential, r.Key)
-		rule.Comparisons = stored.Comparisons
-		rule.Weight = stored.Weight
-	} else if r.widensNoOther() {
-		rule.Comparisons = c.gatedRows
-	} else if c.sequential != nil || r.secondary() {
-		rule.Comparisons = c.gatedRows - c.partRows
-	}
-	if c.within != nil {
-		rule.Comparisons = analysis.Correct(c.within, r.Key, c.Base, r.Arm, rule.Comparisons)
-	}
+	rule := stats.Rule{Margin: c.options.Threshold, Drift: r.drift}
 	if r.Floor > 0 && !c.interleaved {
 		rule.Speedup = r.Floor
 	}

@@ -5,8 +5,9 @@
 //
 // A [Row] shows the values that the tables of the results have (see analysis.Tabulate). For the arms of one result, it
 // also takes the ratio, the interval and the outcome from that table, so it agrees with the result's page. Between
-// results, the ratio is the quotient of the values, and its interval is Welch's t interval on the logarithms, with
-// Bonferroni's correction for the number of primary rows. The outcome of a row is that of [stats.Rule].
+// results, the ratio is the quotient of the values, and its interval is Welch's t interval on the logarithms.
+// The outcome of a row is that of [stats.Rule], and follows from that interval. The title counts a difference only if
+// it survives Bonferroni's correction for all ratios, and a limit fails only after that for the rows that limits cover.
 //
 // The host drifts between two results, and the runs of one result cannot reveal that. The interval is therefore widened
 // by 50% (in a latency, of the part that is not injected delay), or by 5% for counts and the metrics of faults.

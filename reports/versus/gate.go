@@ -20,9 +20,16 @@ var ErrNoSuchMetric = errors.New("no such metric was compared")
 // Check applies regression limits to the rows, and thresholds to the new results, and sets Comparison.Gate. A limit or
 // a threshold that matches nothing is an error, because it could never fail.
 func (c *Comparison) Check(limits []gate.Limit, thresholds []gate.Threshold) error {
+	covered := 0
+	for i := range c.Rows {
+		if slices.ContainsFunc(limits, c.Rows[i].coveredBy) {
+			covered++
+		}
+	}
+
 	var checks []result.Check
 	for _, l := range limits {
-		own := c.checkLimit(l)
+		own := c.checkLimit(l, covered)
 		if len(own) == 0 {
 			names := format.DistinctOf(c.Rows, func(r Row) string { return r.Key.String() })
 			return fmt.Errorf("maximum regression of %q: %w; choose from %s", l.Metric, ErrNoSuchMetric,
@@ -55,14 +62,26 @@ func (c *Comparison) armOf(result, arm string) string {
 	return arm
 }
 
-// checkLimit returns a check for each metric that a limit covers.
-func (c *Comparison) checkLimit(l gate.Limit) (checks []result.Check) {
+// selects reports whether a limit names a series.
+func selects(l gate.Limit, s *result.Series) bool {
 	selector, err := gate.ParseSelector(l.Metric)
-	names := func(s *result.Series) bool { return err == nil && selector.Selects(s) }
+	return err == nil && selector.Selects(s)
+}
+
+// coveredBy reports whether a limit applies to the row.
+func (r *Row) coveredBy(l gate.Limit) bool {
+	named := selects(l, &result.Series{Metric: r.Key.Name, Point: r.Key.At}) ||
+		(selects(l, r.pair.Base) && selects(l, r.pair.New) && r.pair.Base.Alias == r.pair.New.Alias)
+	return r.gated() && (named || (l.Metric == "" && !r.secondary()))
+}
+
+// checkLimit returns a check for each metric that a limit covers. comparisons is the number of rows that any limit
+// covers, each of which could fail the gate by chance.
+func (c *Comparison) checkLimit(l gate.Limit, comparisons int) (checks []result.Check) {
 	describe := func(name string) string { return name + " regression<" + result.AsLimit(l.Most, metric.Fraction) }
 
 	for _, u := range c.unmatched {
-		if names(u.series) || (l.Metric == "" && !isSecondary(u.series)) {
+		if selects(l, u.series) || (l.Metric == "" && !isSecondary(u.series)) {
 			checks = append(checks, result.Check{
 				Threshold: describe(keyOf(u.series).String()),
 				Metric:    u.series.Metric,
@@ -73,13 +92,11 @@ func (c *Comparison) checkLimit(l gate.Limit) (checks []result.Check) {
 	}
 
 	for _, r := range slices.Concat(c.Rows, c.errorFree) {
-		named := names(&result.Series{Metric: r.Key.Name, Point: r.Key.At}) ||
-			(names(r.pair.Base) && names(r.pair.New) && r.pair.Base.Alias == r.pair.New.Alias)
-		if !r.gated() || (!named && (l.Metric != "" || r.secondary())) {
+		if !r.coveredBy(l) {
 			continue
 		}
 
-		check := c.checkRow(&r, l.Most)
+		check := c.checkRow(&r, l.Most, comparisons)
 		check.Threshold = describe(r.Key.Name)
 		check.Arm = c.armOf(r.New, r.Arm)
 		check.Metric = r.Key.Name
@@ -93,8 +110,9 @@ func (c *Comparison) checkLimit(l gate.Limit) (checks []result.Check) {
 }
 
 // checkRow applies a limit to one row. The note has the interval, and says what would decide an inconclusive limit.
-func (c *Comparison) checkRow(r *Row, limit float64) result.Check {
+func (c *Comparison) checkRow(r *Row, limit float64, comparisons int) result.Check {
 	rule := c.rule(r)
+	rule.Comparisons = comparisons
 	found := r.pair.Check(limit, rule)
 	switch {
 	case r.incomparable != "":

@@ -71,12 +71,8 @@ func (t topic) of(arm *result.Arm, all []*result.Series) (kept []*result.Series)
 	return kept
 }
 
-// hasPeak reports whether a closed loop looked for its highest throughput. A single level does so only if the overview
-// chose it as its peak.
-func hasPeak(r *result.Result) bool { return analysis.HasLevels(r) || analysis.PeakInHeadline(r) }
-
-// shared returns the selection of the topic's metrics for two results. If both have a peak, and it can lie at different
-// levels, the selection has the peak, and only those levels that both have.
+// shared returns the selection of the topic's metrics for two results. If their peaks can lie at different levels,
+// the selection has the peak, and only those levels that both have.
 func (t topic) shared(was, now *result.Result) selection {
 	levels := func(r *result.Result) (all []string) {
 		for i := range r.Summary.Arms {
@@ -87,7 +83,7 @@ func (t topic) shared(was, now *result.Result) selection {
 		return format.Distinct(all...)
 	}
 
-	withPeak := t.part == overview.Capacity && hasPeak(was) && hasPeak(now) &&
+	withPeak := t.part == overview.Capacity &&
 		(analysis.HasLevels(was) || analysis.HasLevels(now) || !slices.Equal(levels(was), levels(now)))
 	return func(arm *result.Arm, all []*result.Series) []*result.Series {
 		return slices.DeleteFunc(t.of(arm, all), func(s *result.Series) bool {
@@ -285,6 +281,7 @@ func (c *Comparison) noteMethod(base, fresh string) error {
 		c.usualParts = overview.DeploymentParts()
 	} else {
 		c.methodChanged = was.SearchIsHeadline() != now.SearchIsHeadline()
+		c.searched = was.SearchIsHeadline()
 	}
 	if c.methodChanged {
 		c.headlineDiffers = "the headline throughput is not compared, because its method differs"
@@ -331,7 +328,7 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 // withoutAddedArms omits the arms of a part that the base lacks because it comes from an earlier release. They must not
 // keep a limit from passing.
 func (c *Comparison) withoutAddedArms(t topic, was, now *result.Result) *result.Result {
-	if !c.methodChanged && (was.Summary.Families != nil || now.Summary.Families == nil) {
+	if !c.methodChanged && !c.searched {
 		return now
 	}
 

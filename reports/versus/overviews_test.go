@@ -171,7 +171,6 @@ func TestOverviewsWithDifferentMethodsAreComparedAndSayWhatChanged(t *testing.T)
 
 	earlier := reporttest.Write(t, reporttest.Overview{Capacity: withClients(256, 1024)}.Write)
 	later := reporttest.Write(t, reporttest.Overview{
-		Families: true,
 		Capacity: withClients(4096),
 		Latency:  func(a *result.Arm) { a.Config["steady"] = "1.5s" },
 		Findings: map[string][]result.Finding{overview.Latency: {sliced}},
@@ -198,12 +197,11 @@ func TestOverviewsWithDifferentMethodsAreComparedAndSayWhatChanged(t *testing.T)
 		added.Config = map[string]any{"transport": "tls"}
 		added.Faults = nil
 		s.Arms = append(s.Arms, added)
-		s.Families = &result.Families{Headline: 4, Other: 10}
 	})
 
 	c, text := compareOverviews(t, earlier, later)
 	reporttest.Contains(t, text,
-		"The method of latency changed: interleaved slices", "not whole runs; a headline family of 4 ratios", "steady 1.5s",
+		"The method of latency changed: interleaved slices", "not whole runs", "steady 1.5s",
 		"The method of throughput changed: one falling load, not one constant rate after another.",
 		"The method of capacity changed: one key in 16 read back, not all keys read back", "capacity.clients",
 		"QUIC, peak", "!256 clients", "did not measure TLS")

@@ -92,7 +92,7 @@ func (c *Comparison) tableBlocks() (blocks []page.Block) {
 	}
 
 	return append(blocks, page.Paragraph("The values are those of the reports: geometric means of n runs or trials. "+
-		"A ratio is new ÷ base. Its confidence interval (CI) is corrected for multiple comparisons."))
+		"A ratio is new ÷ base. Its confidence interval (CI) is not corrected for the other ratios."))
 }
 
 // figure plots the ratios.

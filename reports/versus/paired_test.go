@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/analysis/gate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
@@ -92,6 +93,35 @@ func TestComparedArmsAgreeWithStoredPairs(t *testing.T) {
 	for text, want := range map[string]int{"worse, but wider than ±5%": 1, "inconclusive: no long run": 2} {
 		if got := strings.Count(c.Text(), text); got != want {
 			t.Errorf("got %q %d times, want %d, in\n%s", text, got, want, c.Text())
+		}
+	}
+}
+
+// The p50 is 2.7 standard errors above 1. That suffices for one comparison, but not for all rows.
+func TestTitleAndGateCorrectForTheRowsThatTheyCover(t *testing.T) {
+	r := pairedResult(0)
+	r.Summary.Sequential = nil
+	for i := range r.Summary.Arms {
+		r.Summary.Arms[i].Config = map[string]any{"interleave": "rounds"}
+	}
+	for i, run := range r.Summary.Arms[1].SteadyRuns {
+		*run.ResponseUs.P50 = 1000 * math.Exp(0.27+0.3*float64(i%2*2-1))
+	}
+
+	c, err := CompareArms(r, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := c.Text(); strings.Contains(c.title(), "worse") || !strings.Contains(text, "worse, unconfirmed") ||
+		!strings.Contains(text, "1.31 [1.04, 1.64]") {
+		t.Errorf("want the uncorrected interval, and a difference that the title does not claim, in\n%s", text)
+	}
+
+	for metric, want := range map[string]result.GateOutcome{
+		"response.p50": result.GateFailed, "": result.GateInconclusive,
+	} {
+		if err := c.Check([]gate.Limit{{Metric: metric, Most: 0.01}}, nil); err != nil || c.Gate.Outcome != want {
+			t.Errorf("limit on %q: got %+v and error %v, want %s", metric, c.Gate, err, want)
 		}
 	}
 }

@@ -20,7 +20,9 @@ type Row struct {
 	// Comparison has the new value divided by that of the base, as the tables of the results have them. Its interval
 	// includes the drift between two results.
 	stats.Comparison
-	Floor float64 // the measured noise floor, such as 0.02, or NaN
+	// Claimed is the outcome that the title counts. It is Unconfirmed if the difference may be chance, given all rows.
+	Claimed stats.Outcome
+	Floor   float64 // the measured noise floor, such as 0.02, or NaN
 
 	pair               gate.Pair
 	whole, undisturbed gate.Sides // of pair
@@ -88,9 +90,6 @@ func (r *Row) secondary() bool {
 func isSecondary(s *result.Series) bool {
 	return s.Definition().Secondary || s.Supplement || s.Point == analysis.FixedRate
 }
-
-// widensNoOther reports whether the other rows are not corrected for this one.
-func (r *Row) widensNoOther() bool { return r.Key.Part() || r.pair.Base.Supplement }
 
 func (r *Row) unit() string {
 	if r.Key.OfFault() || slices.Contains(gate.FaultKinds(), r.Key.At) {

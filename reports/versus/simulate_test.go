@@ -59,7 +59,7 @@ func noisyCopy(base *result.Result, random *rand.Rand, runs int, sigma, factor f
 
 const simulatedSigma = .06 // 6% standard deviation between runs of identical code
 
-// With heavy-tailed noise, at most 5% of A/A comparisons report a difference in any metric of any arm, whatever the
+// With heavy-tailed noise, at most 5% of A/A comparisons have a difference in their title, whatever the
 // number of runs. The random seed is fixed, so the test is deterministic.
 func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 	need.FullSuite(t)
@@ -74,7 +74,7 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 			comparison := compare(t, versus.Options{Floor: a}, a, b) // a zero noise floor gives the minimum drift allowance
 			rows = len(comparison.Rows)
 			for i := range comparison.Rows {
-				if v := comparison.Rows[i].Outcome; v == stats.Better || v == stats.Worse {
+				if v := comparison.Rows[i].Claimed; v == stats.Better || v == stats.Worse {
 					falsePositives++
 					break
 				}
@@ -89,7 +89,7 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 }
 
 // A true latency increase of two standard deviations is detected in at least 75% of comparisons with 10 runs, and
-// always with 100 runs. The significance level is corrected for 8 metrics. The increase is in addition to the 5% that
+// always with 100 runs. The significance level is corrected for all rows. The increase is in addition to the 5% that
 // the comparison always allows for host drift.
 func TestTrueShiftIsDetected(t *testing.T) {
 	need.FullSuite(t)
@@ -104,7 +104,7 @@ func TestTrueShiftIsDetected(t *testing.T) {
 			a := noisyCopy(base, random, c.runs, simulatedSigma, 1)
 			b := noisyCopy(base, random, c.runs, simulatedSigma, 1.05*math.Exp(2*simulatedSigma))
 			got := findRow(t, compare(t, versus.Options{Floor: a}, a, b), "transport=tcp", metric)
-			switch got.Outcome {
+			switch got.Claimed {
 			case stats.Worse:
 				detections++
 			case stats.Better:
@@ -152,7 +152,7 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 			b := driftedResult(c.factor)
 			o := versus.Options{Floor: map[string]*result.Result{"repeat": driftedResult(1), "base": a}[c.noiseFloor]}
 			if slices.ContainsFunc(compare(t, o, a, b).Rows, func(r versus.Row) bool {
-				return r.Outcome == stats.Worse || (r.Outcome == stats.Better && c.factor == 1)
+				return r.Claimed == stats.Worse || (r.Claimed == stats.Better && c.factor == 1)
 			}) {
 				detections++
 			}

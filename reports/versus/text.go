@@ -47,8 +47,12 @@ func (c *Comparison) table(outcome func(*Row) string) *table.Table {
 
 		arm := table.Of(armLabel(r))
 		tone := map[stats.Outcome]table.Tone{stats.Better: table.Good, stats.Worse: table.Bad}[r.Outcome]
-		t.Add(arm, table.Of(r.caption()), valueCell(r.from), valueCell(r.to), ratio,
-			table.Cell{Text: outcome(r), Tone: tone}, table.Ofn("%d, %d", count(r.from), count(r.to)), drift)
+		verdict := table.Cell{Text: outcome(r), Tone: tone}
+		if r.Claimed == stats.Unconfirmed {
+			verdict = table.Of(string(r.Outcome) + ", unconfirmed")
+		}
+		t.Add(arm, table.Of(r.caption()), valueCell(r.from), valueCell(r.to), ratio, verdict,
+			table.Ofn("%d, %d", count(r.from), count(r.to)), drift)
 		if r.from.UndisturbedDiffers() || r.to.UndisturbedDiffers() {
 			t.Add(arm, table.Of("  undisturbed time only"), undisturbedCell(r.from), undisturbedCell(r.to),
 				blank, blank, blank, blank)
@@ -115,12 +119,13 @@ func (c *Comparison) title() string {
 
 	counts := map[stats.Outcome]int{}
 	for i := range c.Rows {
-		counts[c.Rows[i].Outcome]++
+		counts[c.Rows[i].Claimed]++
 	}
 
 	var parts []string
-	outcomes := []stats.Outcome{stats.Worse, stats.Better, stats.Equivalent, stats.Inconclusive, result.NotRanked}
-	for _, outcome := range outcomes {
+	for _, outcome := range []stats.Outcome{
+		stats.Worse, stats.Better, stats.Unconfirmed, stats.Equivalent, stats.Inconclusive, result.NotRanked,
+	} {
 		if counts[outcome] > 0 {
 			parts = append(parts, fmt.Sprintf("%s in %d", outcome, counts[outcome]))
 		}
@@ -140,6 +145,10 @@ func (c *Comparison) caveats() (lines []string) {
 		lines = append(lines, fmt.Sprintf("If all runs of one side are over %d times those of the other, a median or "+
 			"throughput is decided without its interval. A host that was disturbed for a whole run can cause that too.",
 			gate.GrossFactor))
+	}
+	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Claimed == stats.Unconfirmed }) {
+		lines = append(lines, fmt.Sprintf("Each interval is uncorrected. An unconfirmed difference may be chance, given %d "+
+			"comparisons.", c.ratios))
 	}
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Outcome == stats.Inconclusive }) {
 		lines = append(lines, "Inconclusive does not mean equal: the true ratio may be anywhere in the interval.")

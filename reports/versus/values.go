@@ -96,6 +96,10 @@ func pacedApart(was, now []result.Host, p pair) bool {
 func (r *Row) compared() (from, to result.Value, ok bool) {
 	from, hasFrom := analysis.Compared(r.pair.Base)
 	to, hasTo := analysis.Compared(r.pair.New)
+	if !r.pair.Interleaved { // different results share no rounds, and may differ in length
+		from.Sample.Rounds, to.Sample.Rounds = nil, nil
+		from.Sample.Stalls, to.Sample.Stalls = 0, 0
+	}
 	return from, to, hasFrom && hasTo && r.status.Quotable() && r.incomparable == "" && analysis.HaveRatio(from, to)
 }
 
@@ -110,6 +114,26 @@ func (c *Comparison) decide(r *Row) {
 		r.Comparison = c.withinResult(r, from, to)
 	default:
 		c.decideBetweenResults(r, from, to)
+	}
+}
+
+// confirm sets the outcome that the title counts for each row. The title covers all ratios, and corrects for them.
+func (c *Comparison) confirm() {
+	for i := range c.Rows {
+		if !math.IsNaN(c.Rows[i].Ratio) {
+			c.ratios++
+		}
+	}
+
+	for i := range c.Rows {
+		r := &c.Rows[i]
+		r.Claimed = r.Outcome
+		if r.Differs() && !r.byFactor {
+			rule := c.rule(r)
+			rule.Comparisons = c.ratios
+			from, to, _ := r.compared()
+			r.Claimed = r.Claim(analysis.Quotient(rule, from, to))
+		}
 	}
 }
 
@@ -150,8 +174,6 @@ func (c *Comparison) withinResult(r *Row, from, to result.Value) stats.Compariso
 func (c *Comparison) decideBetweenResults(r *Row, from, to result.Value) {
 	rule := c.rule(r)
 	rule.Noise = c.options.Threshold
-	from.Sample.Rounds, to.Sample.Rounds = nil, nil // different results share no rounds, and may differ in length
-	from.Sample.Stalls, to.Sample.Stalls = 0, 0
 	r.Comparison = analysis.Quotient(rule, from, to)
 
 	outcome := r.Outcome

@@ -97,7 +97,7 @@ type Regression struct {
 	Needed int
 }
 
-// Check applies a limit to the pair. The rule has the drift of the host and the number of comparisons.
+// Check applies a limit to the pair. The rule has the drift of the host and the number of pairs that the gate checks.
 func (p Pair) Check(limit float64, rule stats.Rule) Regression {
 	all, quiet := p.Whole(), p.Undisturbed()
 	found := all.check(limit, rule)

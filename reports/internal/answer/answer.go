@@ -50,9 +50,10 @@ func InOrder(s *model.Study, metrics []analysis.Key) Answer {
 	return comparison{direction: laterByEarlier, errors: true}.of(s, metrics)
 }
 
-// Sentence returns the title that [InOrder] would give for one metric, if the arms had no errors.
-func Sentence(s *model.Study, key analysis.Key) string {
-	return comparison{direction: laterByEarlier}.of(s, []analysis.Key{key}).Title
+// Sentence returns the title that [InOrder] would give for one metric, if the arms had no errors. comparisons is the
+// number of ratios from which the caller chooses its title.
+func Sentence(s *model.Study, key analysis.Key, comparisons int) string {
+	return comparison{direction: laterByEarlier, comparisons: comparisons}.of(s, []analysis.Key{key}).Title
 }
 
 // direction says which value of a pair is the dividend of its ratio.
@@ -67,6 +68,8 @@ const (
 type comparison struct {
 	direction direction
 	errors    bool // a difference in errors is a finding
+	// comparisons is the number of ratios for which a claim is corrected. The default is all those of the shown metrics.
+	comparisons int
 }
 
 func (c comparison) of(s *model.Study, metrics []analysis.Key) Answer {
@@ -79,11 +82,13 @@ func (c comparison) of(s *model.Study, metrics []analysis.Key) Answer {
 		return Answer{}
 	}
 
+	c.comparisons = cmp.Or(c.comparisons, countRatios(s, a.Columns))
+
 	// If no alternatives differ, the load or the network may still matter.
 	groups := alternatives(s)
-	rankings := rankAll(s, a.Columns, groups, c.direction)
+	rankings := c.rankAll(s, a.Columns, groups)
 	if across := acrossConditions(s); !slices.ContainsFunc(rankings, ranking.differs) {
-		if others := rankAll(s, a.Columns, across, c.direction); slices.ContainsFunc(others, ranking.differs) {
+		if others := c.rankAll(s, a.Columns, across); slices.ContainsFunc(others, ranking.differs) {
 			groups = across
 			rankings = append(others, rankings...)
 		}
@@ -207,13 +212,24 @@ func groupArms(s *model.Study, together func(a, b string) bool) (groups [][]stri
 	return groups
 }
 
+// countRatios returns the number of ratios that the table has for some metrics.
+func countRatios(s *model.Study, metrics []analysis.Key) (n int) {
+	for _, r := range s.Results.Ratios {
+		if slices.Contains(metrics, analysis.Key{Name: r.Metric, At: r.At}) {
+			n++
+		}
+	}
+	return n
+}
+
 // rankAll ranks each group that has several arms by each metric.
-func rankAll(s *model.Study, metrics []analysis.Key, groups [][]string, d direction) (rankings []ranking) {
+func (c comparison) rankAll(s *model.Study, metrics []analysis.Key, groups [][]string) (rankings []ranking) {
 	labels, _ := columnLabels(s, metrics)
 	for i, key := range metrics {
 		for _, arms := range groups {
-			if r := rank(s, key, arms, d); len(r.arms) > 1 {
+			if r := rank(s, key, arms, c.direction); len(r.arms) > 1 {
 				r.label = labels[i]
+				r.correctFor(c.comparisons)
 				rankings = append(rankings, r)
 			}
 		}
@@ -256,8 +272,8 @@ func findings(main ranking, all []ranking) []string {
 }
 
 // tradeOff returns a clause for the first metric in which the winner of the main ranking loses, or "". It belongs to
-// the title, because a terminal and a card omit the lead. A drawback counts even if its ratio is not ranked, so that a
-// title never shows only the side that favors its winner.
+// the title, because a terminal and a card omit the lead. A drawback counts even if it is unconfirmed or not ranked, so
+// that a title never shows only the side that favors its winner.
 func tradeOff(main ranking, all []ranking) string {
 	if !main.differs() {
 		return ""
@@ -269,6 +285,9 @@ func tradeOff(main ranking, all []ranking) string {
 		}
 	}
 	for _, r := range all {
+		if slices.Contains(r.rivals(stats.Unconfirmed), main.arms[0]) {
+			return "; its " + r.label + " may be worse"
+		}
 		ratio, ok := r.ratio(main.arms[0])
 		if ok && ratio.Unranked != "" && ratio.Low != nil && *ratio.Low > 1 {
 			return "; its " + r.label + " is worse, but not ranked"

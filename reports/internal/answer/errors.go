@@ -16,14 +16,14 @@ import (
 
 // Errors is what a first screen says about the operations that failed, had an unknown outcome or were shed.
 type Errors struct {
-	Finding string       // the largest decided difference between two arms, or ""
+	Finding string       // the largest confirmed difference between two arms, or ""
 	Table   *table.Table // nil if no arm has errors
 }
 
 // ErrorsOf counts each arm's errors in one phase: that of the finding, or else the one with the most errors. The
 // caption has the totals of the other phases. If compared is set, the arms are alternatives, and get ratios. part, if
-// not empty, names the result on a page that quotes several.
-func ErrorsOf(s *model.Study, compared bool, part string) (e Errors) {
+// not empty, names the result on a page that quotes several. comparisons is the sum of [ErrorRatios] over the page.
+func ErrorsOf(s *model.Study, compared bool, part string, comparisons int) (e Errors) {
 	s = s.Stored()
 	keys := errorKeys(s)
 	if len(keys) == 0 {
@@ -32,7 +32,7 @@ func ErrorsOf(s *model.Study, compared bool, part string) (e Errors) {
 
 	key := keys[0]
 	groups := alternatives(s)
-	if worst, ok := worstErrors(s, groups); ok && compared {
+	if worst, ok := worstErrors(s, groups, comparisons); ok && compared {
 		e.Finding = s.Sentence(worst.sentences()[0])
 		key = worst.key
 	}
@@ -61,13 +61,16 @@ func ErrorsOf(s *model.Study, compared bool, part string) (e Errors) {
 	}
 
 	if slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[len(row)-2].Blank }) {
-		t.Caption += ratioLegend(len(groups), false, "error rate") + " It counts a rate below 0.01% as 0.01%."
+		t.Caption += ratioLegend(s, key, len(groups), false, "error rate") + " It counts a rate below 0.01% as 0.01%."
 	}
 	t.Caption += otherErrors(s, slices.DeleteFunc(keys, func(k analysis.Key) bool { return k == key }))
 	legend.AddTo(t)
 	e.Table = t
 	return e
 }
+
+// ErrorRatios returns the number of ratios of error rates that a result has.
+func ErrorRatios(s *model.Study) int { return countRatios(s, errorKeys(s)) }
 
 // errorCells returns the row of an arm. An invalid arm keeps its counts, which are often the reason for its status.
 func errorCells(r ranking, arm string) []table.Cell {
@@ -118,9 +121,9 @@ func errorKeys(s *model.Study) (keys []analysis.Key) {
 	return keys
 }
 
-// withErrors adds the largest decided difference in errors to some rankings. Only those by the metric first precede it.
+// withErrors adds the largest confirmed difference in errors to some rankings. Only those by the metric first precede it.
 func withErrors(s *model.Study, rankings []ranking, first analysis.Key) []ranking {
-	worst, ok := worstErrors(s, alternatives(s))
+	worst, ok := worstErrors(s, alternatives(s), ErrorRatios(s))
 	if !ok {
 		return rankings
 	}
@@ -132,11 +135,12 @@ func withErrors(s *model.Study, rankings []ranking, first analysis.Key) []rankin
 	return slices.Insert(rankings, i, worst)
 }
 
-// worstErrors returns the ranking that has the largest decided difference in an error rate, if there is one.
-func worstErrors(s *model.Study, groups [][]string) (ranking, bool) {
+// worstErrors returns the ranking that has the largest confirmed difference in an error rate, if there is one.
+func worstErrors(s *model.Study, groups [][]string, comparisons int) (ranking, bool) {
+	c := comparison{direction: higherByLower, comparisons: comparisons}
 	var all []ranking
 	for _, key := range errorKeys(s) {
-		all = append(all, rankAll(s, []analysis.Key{key}, groups, higherByLower)...)
+		all = append(all, c.rankAll(s, []analysis.Key{key}, groups)...)
 	}
 
 	all = slices.DeleteFunc(all, func(r ranking) bool { return !r.differs() })

@@ -21,7 +21,9 @@ type ranking struct {
 	label string   // of the metric, as in the table of arms
 	arms  []string // best value first
 
-	direction direction
+	direction   direction
+	comparisons int                      // see correctFor
+	claims      map[string]stats.Outcome // of each arm that has a ratio to the best one
 }
 
 // rank returns the ranking of those arms that carried their load and have a value. The throughput of an open loop ranks
@@ -87,14 +89,20 @@ func (r ranking) ratio(arm string) (result.Ratio, bool) {
 	return ratio, ok
 }
 
-// rivals returns the arms that have an outcome relative to the best one, best first.
-func (r ranking) rivals(outcome stats.Outcome) (arms []string) {
+// correctFor decides what a sentence may claim about each arm, if it is chosen from the given number of ratios.
+func (r *ranking) correctFor(comparisons int) {
+	r.comparisons = comparisons
+	r.claims = map[string]stats.Outcome{}
 	for _, arm := range r.arms[1:] {
-		if ratio, ok := r.ratio(arm); ok && stats.Outcome(ratio.Outcome) == outcome {
-			arms = append(arms, arm)
+		if ratio, ok := r.ratio(arm); ok {
+			r.claims[arm] = analysis.Claim(r.s.Results, ratio, comparisons)
 		}
 	}
-	return arms
+}
+
+// rivals returns the arms for which a sentence may claim an outcome relative to the best one, best first.
+func (r ranking) rivals(outcome stats.Outcome) []string {
+	return slices.DeleteFunc(slices.Clone(r.arms), func(arm string) bool { return r.claims[arm] != outcome })
 }
 
 // leftOpenByCPUWait returns the arms whose difference from the best one may be only their waits for a CPU.
@@ -134,7 +142,7 @@ func (r ranking) winner() string {
 
 // form returns the outcome that the first sentence states, or "" if no arm can be compared with the best.
 func (r ranking) form() stats.Outcome {
-	for _, outcome := range []stats.Outcome{stats.Worse, stats.Inconclusive, stats.Equivalent} {
+	for _, outcome := range []stats.Outcome{stats.Worse, stats.Unconfirmed, stats.Inconclusive, stats.Equivalent} {
 		if len(r.rivals(outcome)) > 0 {
 			return outcome
 		}
@@ -153,6 +161,11 @@ func (r ranking) sentences() (all []string) {
 		given, labels := naming(r.s, []string{r.arms[0], loser})
 		all = append(all, fmt.Sprintf("%s%s %s %s, %s%s", given, labels[0], r.verb(loser), labels[1], r.margin(loser),
 			r.qualifier(r.arms[0], loser)))
+	}
+
+	if unconfirmed := r.rivals(stats.Unconfirmed); len(unconfirmed) > 0 {
+		given, labels := naming(r.s, r.withBest(unconfirmed))
+		all = append(all, fmt.Sprintf("%sthe difference in %s between %s %s", given, name, listed(labels), r.chance()))
 	}
 
 	if open := r.rivals(stats.Inconclusive); len(open) > 0 && r.onlyBounds(open) {
@@ -189,6 +202,9 @@ func (r ranking) brief() string {
 		return fmt.Sprintf("%s%s %s %s in %s%s", given, labels[0], r.verb(loser), labels[1], r.label,
 			r.qualifier(r.arms[0], loser))
 	}
+	if r.form() == stats.Unconfirmed {
+		return fmt.Sprintf("the difference in %s %s", r.label, r.chance())
+	}
 	if open := r.rivals(stats.Inconclusive); len(open) > 0 && !r.onlyBounds(open) {
 		given, _ := naming(r.s, r.withBest(open))
 		return fmt.Sprintf("%smore %ss are needed to compare the %s", given, sampleNoun(r.key), r.label)
@@ -197,6 +213,14 @@ func (r ranking) brief() string {
 		return fmt.Sprintf("the %s is not ranked, because %s", r.label, analysis.CPUWaitReason)
 	}
 	return ""
+}
+
+// chance says why a sentence does not claim a difference that the table shows.
+func (r ranking) chance() string {
+	if r.comparisons < 2 {
+		return "may be chance"
+	}
+	return fmt.Sprintf("may be chance, given %d comparisons", r.comparisons)
 }
 
 // verb says that the best arm is better than another. Loads and networks are not rivals.
@@ -211,16 +235,21 @@ func (r ranking) verb(arm string) string {
 // not leave out a rival that may be as good.
 func (r ranking) undecidedSystems() string {
 	var labels []string
+	clause := "; it does not beat "
 	for _, arm := range r.arms[1:] {
-		if r.arm(arm).System() != r.arm(r.arms[0]).System() && !slices.Contains(r.rivals(stats.Worse), arm) {
-			labels = append(labels, quoted(r.s.Calls.Of(arm)))
+		if r.arm(arm).System() == r.arm(r.arms[0]).System() || r.claims[arm] == stats.Worse {
+			continue
+		}
+		labels = append(labels, quoted(r.s.Calls.Of(arm)))
+		if r.claims[arm] == stats.Unconfirmed {
+			clause = "; it may not beat "
 		}
 	}
 
 	if !r.differs() || len(labels) == 0 {
 		return ""
 	}
-	return "; it does not beat " + listed(labels)
+	return clause + listed(labels)
 }
 
 func (r ranking) notComparable(arms []string) string {

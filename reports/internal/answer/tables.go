@@ -58,7 +58,7 @@ func (a *Answer) addArms(s *model.Study, groups [][]string, d direction) {
 
 	if slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[len(row)-2].Blank }) {
 		dividesReference := main.HigherIsBetter() && d == higherByLower
-		t.Caption += ratioLegend(len(groups), dividesReference, labels[slices.Index(metrics, main)])
+		t.Caption += ratioLegend(s, main, len(groups), dividesReference, labels[slices.Index(metrics, main)])
 	}
 	t.Caption += unrankedNotes(s, metrics, labels) + definitions(metrics)
 	legend.AddTo(t)
@@ -103,7 +103,7 @@ func definitions(metrics []analysis.Key) (text string) {
 }
 
 // ratioLegend says what the ratios of the table of arms divide.
-func ratioLegend(groups int, dividesReference bool, label string) string {
+func ratioLegend(s *model.Study, key analysis.Key, groups int, dividesReference bool, label string) string {
 	reference := "reference"
 	if groups > 1 {
 		reference += " of its group"
@@ -112,7 +112,23 @@ func ratioLegend(groups int, dividesReference bool, label string) string {
 	if dividesReference {
 		quotient = reference + " ÷ row"
 	}
-	return " Ratio of the " + label + ": " + quotient + " [95% confidence interval]."
+	return " Ratio of the " + label + ": " + quotient + " [" + Interval(Paired(s, key)) + "]."
+}
+
+// Interval names the interval of a ratio for a caption.
+func Interval(paired bool) string {
+	if paired {
+		return "paired 95% confidence interval, uncorrected"
+	}
+	return "95% confidence interval, uncorrected"
+}
+
+// Paired reports whether the ratios of a metric compare the arms round by round.
+func Paired(s *model.Study, key analysis.Key) bool {
+	return slices.ContainsFunc(s.Results.Arms, func(arm result.TableArm) bool {
+		v, ok := valueOf(arm, key)
+		return ok && v.Series.Whole().Rounds != nil
+	})
 }
 
 func empty() table.Cell { return table.Cell{Tone: table.Missing, Blank: true} }

@@ -172,7 +172,7 @@ func New(s *model.Study, c Chapter) Report {
 		d.Diagnosis = invalid.diagnosis(s, c.Diagnosis)
 	}
 	if !unquotable(s) && !c.Pinned && len(stored.Arms) > 1 {
-		d.Errors = answer.ErrorsOf(s, a.Arms != nil, "").Table
+		d.Errors = answer.ErrorsOf(s, a.Arms != nil, "", answer.ErrorRatios(stored)).Table
 	}
 	if !c.NoCluster {
 		d.Warnings = notDurable(stored)

@@ -31,8 +31,8 @@ func isMain(a answer.Answer, r result.Ratio) bool {
 }
 
 func mainRatios(s *model.Study, a answer.Answer) *table.Table {
-	return a.Ratios(s, "Ratios of the main metrics. Brackets hold the 95% confidence interval, which is corrected "+
-		"for multiple comparisons.", func(r result.Ratio) bool { return isMain(a, r) })
+	caption := "Ratios of the main metrics. Brackets hold the 95% confidence interval of each ratio, uncorrected."
+	return a.Ratios(s, caption, func(r result.Ratio) bool { return isMain(a, r) })
 }
 
 // informative reports whether a ratio says more than the values that it divides, and than that of all operations.

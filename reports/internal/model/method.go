@@ -6,7 +6,6 @@ import (
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/reports/format"
 )
 
 // MethodChange is a difference in how two results were measured.
@@ -16,11 +15,11 @@ func (c MethodChange) String() string { return c.Now + ", not " + c.Was }
 
 // Method describes how a result was measured, other than the lengths of its phases. An aspect that does not apply is
 // empty.
-type Method [4]string
+type Method [3]string
 
 // MethodOf returns the method of a result.
 func MethodOf(r *result.Result) Method {
-	return Method{turns(r), search(r), readBack(r), correction(r)}
+	return Method{turns(r), search(r), readBack(r)}
 }
 
 // Changes returns the aspects in which another method differs.
@@ -69,19 +68,4 @@ func readBack(r *result.Result) string {
 		}
 	}
 	return "all keys read back"
-}
-
-// correction says for which comparisons the result's own intervals are corrected, or returns "" if it cannot have a
-// headline family.
-func correction(r *result.Result) string {
-	switch f := r.Summary.Families; {
-	case len(r.Summary.Arms) < 2 || r.Summary.Sequential != nil:
-		return ""
-	case f == nil:
-		return "one correction for all ratios"
-	case len(f.Pairs) == 0:
-		return ""
-	default:
-		return "a headline family of " + format.Plural(f.Headline, "ratio")
-	}
 }

@@ -40,8 +40,6 @@ type Overview struct {
 	// Paused gives that part a pause of the leader, instead of the arms with and without disconnect hints that it had up
 	// to 0.6.0. Its nodes use the hints unless NoHints is set.
 	Paused, NoHints bool
-	// Families stores the families of the ratios, which earlier releases did not.
-	Families bool
 	// Findings has further findings for the parts "latency" and "capacity", by the name of the part.
 	Findings map[string][]result.Finding
 }
@@ -112,13 +110,8 @@ func (o Overview) Write(dir string) error {
 	)...)
 }
 
-// complete adds the families and the findings of a part that has an arm for each transport.
+// complete adds the findings of a part that has an arm for each transport.
 func (o Overview) complete(part string, s *result.Summary) {
-	if o.Families {
-		arms := []string{"transport=tcp", "transport=tls", "transport=quic"}
-		s.Families = overview.Families(map[string][]string{overview.Latency: arms, overview.Capacity: arms})[part]
-	}
-
 	for _, f := range o.Findings[part] {
 		s.Findings = append(s.Findings, f)
 		if f.Severity.Fails() {

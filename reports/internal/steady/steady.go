@@ -65,14 +65,10 @@ func Workload(s *model.Study) string {
 }
 
 // Metrics lists the metrics by which steady states are compared. With steps, those of each rate come first.
-// If a budget has found a difference in the tail, that metric follows the first median, because the p99 is rarely
-// decided.
+// With a budget, the tail that it decides follows the first median, because the p99 is rarely decided.
 func Metrics(s *model.Study) []analysis.Key {
 	keys := append(RateMetrics(s), OverallMetrics(s)...)
-	tailDiffers := func(p result.Pair) bool {
-		return p.Metric == metric.SlowestOf100 && analysis.Comparison(p.Estimate).Differs()
-	}
-	if budget := s.Summary.Sequential; budget != nil && slices.ContainsFunc(budget.Pairs, tailDiffers) {
+	if s.Summary.Sequential != nil {
 		return WithTail(keys)
 	}
 	return keys

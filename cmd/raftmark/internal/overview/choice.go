@@ -29,16 +29,19 @@ func improves(tables []*result.Table, incumbent, challenger string) (better bool
 		return false
 	}
 
+	metrics := []string{metric.ResponseP50, metric.SlowestOf100, metric.Outage}
+	arms := len(tables[0].Arms)
+	comparisons := len(metrics) * arms * (arms - 1) / 2
 	for _, t := range tables {
 		for _, v := range t.Arm(challenger).Values {
 			ratio, ok := t.Ratio(v.Metric, v.At, incumbent, challenger)
-			if !ok || !slices.Contains([]string{metric.ResponseP50, metric.SlowestOf100, metric.Outage}, v.Metric) {
+			if !ok || !slices.Contains(metrics, v.Metric) {
 				continue
 			}
 			if stats.Outcome(ratio.Outcome) == stats.Worse {
 				return false
 			}
-			better = better || stats.Outcome(ratio.Outcome) == stats.Better
+			better = better || analysis.Claim(t, ratio, comparisons) == stats.Better
 		}
 	}
 	return better

@@ -8,6 +8,18 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
+// armWith returns an arm whose median and tail both have the given runs.
+func armWith(name string, status result.Status, runs ...float64) result.TableArm {
+	arm := result.TableArm{Name: name, Status: status}
+	for _, name := range []string{metric.ResponseP50, metric.SlowestOf100} {
+		v := result.Value{Metric: name, Sample: stats.Group{Values: runs}}
+		v.Value = v.Sample.Mean()
+		arm.Values = append(arm.Values, v)
+		arm.Series = append(arm.Series, &result.Series{Compared: true, Value: v})
+	}
+	return arm
+}
+
 func TestFirstArmStaysUnlessAnotherIsConfirmedBetter(t *testing.T) {
 	const ok, overloaded = result.StatusOK, result.StatusOverloaded
 	for _, c := range []struct {
@@ -18,6 +30,7 @@ func TestFirstArmStaysUnlessAnotherIsConfirmedBetter(t *testing.T) {
 	}{
 		{"stack", ok, ok, stats.Equivalent, stats.Inconclusive, "stack=a"},
 		{"stack", ok, ok, stats.Equivalent, stats.Better, "stack=b"},
+		{"stack", ok, ok, stats.Equivalent, stats.Unconfirmed, "stack=a"},
 		{"stack", ok, ok, result.NotRanked, result.NotRanked, "stack=a"},
 		{"stack", ok, ok, stats.Worse, stats.Better, "stack=a"},
 		{"stack", ok, overloaded, stats.Better, stats.Better, "stack=a"},
@@ -25,9 +38,13 @@ func TestFirstArmStaysUnlessAnotherIsConfirmedBetter(t *testing.T) {
 		{"stack", overloaded, result.StatusInvalid, stats.Better, stats.Better, ""},
 		{"rate", ok, ok, stats.Better, stats.Better, "rate=a"},
 	} {
-		values := []result.Value{{Metric: metric.ResponseP50}, {Metric: metric.SlowestOf100}}
-		a := result.TableArm{Name: c.axis + "=a", Status: c.first, Values: values}
-		b := result.TableArm{Name: c.axis + "=b", Status: c.second, Values: values}
+		a := armWith(c.axis+"=a", c.first, 100, 100, 100)
+		b := armWith(c.axis+"=b", c.second, 49, 50, 51)
+		if c.tail == stats.Unconfirmed { // its uncorrected interval is [0.29, 0.87]
+			b = armWith(b.Name, c.second, 40, 50, 62.5)
+			c.tail = stats.Better
+		}
+
 		table := &result.Table{Arms: []result.TableArm{a, b}}
 		for name, outcome := range map[string]stats.Outcome{metric.ResponseP50: c.median, metric.SlowestOf100: c.tail} {
 			ratio := result.Ratio{

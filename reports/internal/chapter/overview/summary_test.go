@@ -27,10 +27,9 @@ import (
 // compactOf returns the compact summary on one line, with single spaces.
 func compactOf(r reports.Rendered) string { return strings.Join(strings.Fields(r.Compact), " ") }
 
-// renderOverview renders an overview that stores its families, and returns it with its directory.
+// renderOverview renders an overview, and returns it with its directory.
 func renderOverview(t *testing.T, o reporttest.Overview) (reports.Rendered, string) {
 	t.Helper()
-	o.Families = true
 	dir := reporttest.Write(t, o.Write)
 	r, err := reports.RenderVectors(dir)
 	if err != nil {
@@ -104,7 +103,6 @@ func TestFirstScreenHasOneTableAndTheCurves(t *testing.T) {
 func TestFirstScreenFormatsTheTablesOfTheParts(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{
-		Families: true,
 		Latency:  scatter,
 		Capacity: levels([3]float64{1000, 4000, 500}, [3]float64{3000, 2000, 1500}),
 		Killed:   []string{"tcp", "tls", "quic"},
@@ -191,7 +189,7 @@ func TestLimitedClientLeavesThePeakUnranked(t *testing.T) {
 func TestMissingPartLeavesTheOtherRatiosAsTheyWere(t *testing.T) {
 	need.FullSuite(t)
 	t.Parallel()
-	dir := reporttest.Write(t, reporttest.Overview{Families: true}.Write)
+	dir := reporttest.Write(t, reporttest.Overview{}.Write)
 	if err := os.RemoveAll(filepath.Join(dir, "..", "a-capacity")); err != nil {
 		t.Fatal(err)
 	}

@@ -33,7 +33,7 @@ func levels(others, quic [3]float64) func(*result.Arm) {
 
 func TestHeadlineIsTheClosedLoopAndTheCurveMarksWhatWasNotCarried(t *testing.T) {
 	t.Parallel()
-	r, _ := renderOverview(t, reporttest.Overview{Sustained: true, Families: true, Peak: .8})
+	r, _ := renderOverview(t, reporttest.Overview{Sustained: true, Peak: .8})
 	reporttest.Contains(t, compactOf(r), "throughput over 30 s 90,000/s", "its p99 service time 30.0 ms",
 		"throughput over 2 s", "CPU time per operation", "!p99 ≤", "!earlier release")
 	reporttest.Contains(t, unwrapped(r), "TLS beats QUIC, whose throughput is 0.", "!with 1.2",
