@@ -12,6 +12,13 @@ import (
 // addErrors adds the errors of all parts to the first screen. A decided difference opens the lead, or replaces a title
 // that has no finding. It returns the tables of those as plain text, because a terminal has no room for the others.
 func (r *Report) addErrors(parts []Part) (text string) {
+	comparisons := 0
+	for _, p := range parts {
+		if p.valid() {
+			comparisons += answer.ErrorRatios(p.Stored())
+		}
+	}
+
 	var tables []page.Block
 	var findings []string
 	for _, p := range parts {
@@ -19,7 +26,7 @@ func (r *Report) addErrors(parts []Part) (text string) {
 			continue
 		}
 
-		e := answer.ErrorsOf(p.Study, p.Report.Arms != nil, p.Name)
+		e := answer.ErrorsOf(p.Study, p.Report.Arms != nil, p.Name, comparisons)
 		if e.Table != nil {
 			tables = append(tables, page.Stacked{Table: e.Table})
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
+	"github.com/raftmark/raftmark/reports/internal/answer"
 	"github.com/raftmark/raftmark/reports/internal/label"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/table"
@@ -33,8 +34,7 @@ type summary struct {
 	pairs   []pair
 }
 
-// newSummary pairs each compared setting with the first, and each transport with the one before it. Those ratios of the
-// transports are chosen before the run, and so have the narrowest intervals.
+// newSummary pairs each compared setting with the first, and each transport with the one before it.
 func newSummary(rows []row) summary {
 	s := summary{rows: rows}
 	for _, r := range rows {
@@ -191,6 +191,7 @@ func (s summary) caption() string {
 	var notes, reasons []string
 	unrankedRows := map[string][]string{}
 	legend := means
+	paired := true
 	var marks format.Legend
 	for _, r := range s.rows {
 		for _, v := range r.values(s.columns) {
@@ -200,7 +201,8 @@ func (s summary) caption() string {
 		for _, x := range s.pairs {
 			_, reason, ok := r.ratio(x)
 			if ok {
-				legend = means + " A ratio has a 95% confidence interval, and is inconclusive unless marked."
+				paired = paired && answer.Paired(r.Study, r.key)
+				legend = means + " A ratio has its " + answer.Interval(paired) + ", and is inconclusive unless marked."
 			}
 			reasons = append(reasons, reason)
 			unrankedRows[reason] = format.Distinct(append(unrankedRows[reason], r.label)...)
