@@ -10,7 +10,7 @@
 //
 // Studies of releases up to dd7037bf have one load per network and no capacity. Their page is a heat map of QUIC's tail
 // latency relative to a reference, the TCP stack that was measured in the most networks, by the test described in
-// package reports/versus. Confidence intervals are corrected for the number of networks or, with a budget, within each
+// package reports/versus. A difference must survive a correction for all networks or, with a budget, within its
 // network. An invalid network is hatched, and excluded from all comparisons. That code is in legacy_*.go.
 // A current study uses it only to write the data file of that heat map.
 //

@@ -18,7 +18,7 @@ const quicStack = "quic"
 const tailMean = "tail mean"
 
 // family holds the comparisons of one stack (a transport configuration) with the reference stack, for one payload size.
-// The confidence intervals are corrected for the number of comparisons.
+// A difference is unconfirmed unless it survives the correction for the number of comparisons.
 type family struct {
 	stats.Rule
 	quantile string // p99; p95 if a run has too few writes for a p99; tailMean if the study had a budget
@@ -49,9 +49,16 @@ func (s *Study) compare(name string, payload int64) family {
 		if s.paired() { // keep the rule by which the measurement stopped
 			rule = analysis.PairRule(c.Summary.Sequential, analysis.Key{Name: metric.TailMean})
 		}
-		f.in[c] = rule.Compare(f.runs(c.stack(reference)), f.runs(c.stack(name)))
+		f.in[c] = claim(rule, f.runs(c.stack(reference)), f.runs(c.stack(name)))
 	}
 	return f
+}
+
+// claim returns the uncorrected interval of two stacks, with the outcome that a title may count under a rule.
+func claim(corrected stats.Rule, reference, other stats.Group) stats.Comparison {
+	c := stats.Rule{}.Compare(reference, other)
+	c.Outcome = c.Claim(corrected.Compare(reference, other))
+	return c
 }
 
 // medians compares QUIC's p50 with the reference's in the valid networks of a [Study.paired] study.
@@ -62,7 +69,7 @@ func (s *Study) medians() family {
 		quic := c.stack(quicStack)
 		if tcp.comparable() && quic.comparable() && tcp.medians.Values != nil && quic.medians.Values != nil {
 			rule := analysis.PairRule(c.Summary.Sequential, analysis.Key{Name: metric.ResponseP50})
-			f.in[c] = rule.Compare(tcp.medians, quic.medians)
+			f.in[c] = claim(rule, tcp.medians, quic.medians)
 		}
 	}
 	return f
@@ -82,7 +89,7 @@ func (s *Study) paired() bool {
 	return !slices.ContainsFunc(s.cells, func(c *cell) bool { return c.Summary.Sequential == nil })
 }
 
-// corrected says what the confidence intervals are corrected for.
+// corrected says what a difference is corrected for.
 func (f family) corrected() string {
 	if f.quantile == tailMean {
 		return "the comparisons within each network"
@@ -101,14 +108,16 @@ func (f family) runs(st *stack) stats.Group {
 	return stats.Group{Values: st.p99s, LowerBound: st.overloaded}
 }
 
-// title returns a sentence that counts the networks in which QUIC is better, worse, equivalent or inconclusive.
+// title returns a sentence that counts the networks in which QUIC has each outcome.
 func (f family) title() string {
 	if len(f.in) == 0 {
 		return "No valid network has both TCP and QUIC"
 	}
 	counts := f.count(slices.Collect(maps.Keys(f.in)))
 	var parts []string
-	for _, outcome := range []stats.Outcome{stats.Better, stats.Worse, stats.Equivalent, stats.Inconclusive} {
+	for _, outcome := range []stats.Outcome{
+		stats.Better, stats.Worse, stats.Unconfirmed, stats.Equivalent, stats.Inconclusive,
+	} {
 		if n := counts[outcome]; n > 0 {
 			parts = append(parts, fmt.Sprintf("%s in %d", f.Describe(stats.Comparison{Outcome: outcome}, ""), n))
 		}

@@ -64,8 +64,8 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 	return page.Figure{
 		Figure:  plot.DuelMap(plot.DuelOptions{ConfigOptions: options, First: "QUIC", Second: "TCP"}, cells),
 		Finding: "QUIC/TCP ratio of " + what,
-		Caption: "Intervals are corrected for " + f.corrected() + ". Latency is the response time " +
-			"that clients see, from the intended send time to the reply.",
+		Caption: "Intervals are uncorrected. An unconfirmed difference may be chance, given " + f.corrected() +
+			". Latency is the response time that clients see, from the intended send time to the reply.",
 		How: "Below 1 QUIC is faster, above 1 TCP is. Equivalent means that the interval lies within 10% of 1.",
 		Not: "Other payloads and rates, links with little bandwidth, CPU cost, and networks between the measured ones.",
 	}

@@ -142,10 +142,10 @@ func (s *Study) ratiosToTCP() *table.Table {
 		return "no ratio"
 	})
 
-	t.Caption = "p99 latency divided by that of " + words(s.plainTCP()) + ", with 95% confidence intervals corrected " +
-		"for the networks of each stack and payload."
+	t.Caption = "p99 latency divided by that of " + words(s.plainTCP()) + ", with uncorrected 95% intervals."
 	if s.paired() {
 		t.Caption = "Mean latency of the slowest 1% divided by that of " + words(s.plainTCP()) + ", with 95% intervals."
 	}
+	t.Caption += " An unconfirmed difference may be chance, given the other comparisons."
 	return t
 }
