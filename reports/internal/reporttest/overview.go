@@ -38,7 +38,7 @@ type Overview struct {
 	// Killed lists the transports of the part "standard". The default is only TCP.
 	Killed []string
 	// Paused gives that part a pause of the leader, instead of the arms with and without disconnect hints that it had up
-	// to 0.6.0. Its nodes use the hints unless NoHints is set.
+	// to 0.6.0. Its nodes use the hints unless NoHints is set. The heavy load then has pauses in the same arms.
 	Paused, NoHints bool
 	// Findings has further findings for the parts "latency" and "capacity", by the name of the part.
 	Findings map[string][]result.Finding
@@ -64,6 +64,7 @@ func (o Overview) Write(dir string) error {
 		standard.Arms = o.killedArms()
 		if o.Paused {
 			standard.More = []string{faultkind.LeaderPause}
+			loaded.Kind, loaded.Arms = faultkind.LeaderPause, standard.Arms
 		}
 		standard.Amend = func(s *result.Summary, trials *[]result.Trial) {
 			o.configureFailures(s)
@@ -238,6 +239,7 @@ func (o Overview) setLatencies(s *result.Summary, trials *[]result.Trial) {
 			N:    4000,
 			Min:  new(p50 / 2),
 			P50:  &p50,
+			P90:  new(2 * p50),
 			P99:  new(3 * p50),
 			P999: new(5 * p50),
 			Max:  new(6 * p50),

@@ -22,7 +22,7 @@ func TestOverviewAnswersFourQuestionsInOrder(t *testing.T) {
 		"TLS beats QUIC", "TLS is encrypted and TCP is not", "TLS ÷ TCP QUIC ÷ TLS", "Acknowledged writes lost",
 		"How long does a commit take", "At the client, the p50 latency is", "typical commit over TCP is fsync (62%)",
 		"How much does it sustain?", "whose maximum throughput is 0.",
-		"What do batching and pipelining buy?", "With a 10 ms round trip, the Raft core runs alone",
+		"What do batching and pipelining buy?", "With a 10 ms round trip, batching", "The Raft core runs alone",
 		"What does a leader failure cost?", "With the setting `disconnect_hints`", "median recovery time",
 	} {
 		var found bool

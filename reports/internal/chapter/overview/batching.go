@@ -19,8 +19,8 @@ func (p Part) batching() content {
 	c := content{
 		metrics: []analysis.Key{throughput, latency},
 		load:    "of the Raft core alone",
-		lead: p.sentence("the Raft core runs alone.") + " Without batching, a message carries one entry. Without " +
-			"pipelining, one message is in flight per follower, and a write waits for the previous round trip.",
+		lead: "The Raft core runs alone. Without batching, a message carries one entry. Without pipelining, one " +
+			"message is in flight per follower, and a write waits for the previous round trip.",
 	}
 
 	if g, ok := gainsOf(p, c.metrics); ok && len(g.metrics) > 0 {

@@ -64,42 +64,46 @@ func gainLabel(key analysis.Key) string {
 	return "p50 latency"
 }
 
-// title says what each feature changes, as far as that is confirmed.
+// title says what each feature changes.
 func (g gains) title() string {
 	var clauses []string
 	for _, f := range g.features {
 		effects := format.DistinctOf(g.metrics, func(key analysis.Key) string { return g.effect(f.without, key) })
-		clauses = append(clauses, f.name+" "+cmp.Or(format.Listed(effects), "has no confirmed effect"))
+		clauses = append(clauses, f.name+" "+cmp.Or(format.Listed(effects), "shows no clear effect"))
 	}
 	return g.sentence(strings.Join(clauses, "; "))
 }
 
-// effect words the confirmed difference between the default and another arm, or returns "".
+// effect words the difference between the default and another arm, or returns "" if the table shows none.
 func (g gains) effect(other *model.Arm, key analysis.Key) string {
 	ratio, ok := g.ratio(other, key)
 	if !ok {
 		return ""
 	}
-	claim := analysis.Claim(g.Results, ratio, len(g.features)*len(g.metrics))
-	if claim != stats.Better && claim != stats.Worse {
-		return ""
-	}
 
 	from, _ := g.value(other, key)
 	to, _ := g.value(g.both, key)
-	change := "raises the " + gainLabel(key)
+	verb, object := "raise", "the "+gainLabel(key)
 	if ratio.Ratio < 1 {
-		change = "cuts the " + gainLabel(key)
+		verb = "cut"
 	}
-
 	switch {
 	case from.Bound != result.Exact || to.Bound != result.Exact: // the direction is known, but not the size
 	case ratio.Ratio >= 2:
-		change = "gives " + format.Factor(ratio.Ratio) + " times the " + gainLabel(key)
+		verb, object = "give", format.Factor(ratio.Ratio)+" times "+object
 	default:
-		change += " by " + format.Percent(math.Round(100*math.Abs(ratio.Ratio-1))/100)
+		object += " by " + format.Percent(math.Round(100*math.Abs(ratio.Ratio-1))/100)
 	}
-	return change + answer.Qualifier(from, to)
+	object += answer.Qualifier(from, to)
+
+	switch analysis.Claim(g.Results, ratio, len(g.features)*len(g.metrics)) {
+	case stats.Better, stats.Worse:
+		return verb + "s " + object
+	case stats.Unconfirmed:
+		return "may " + verb + " " + object
+	default:
+		return ""
+	}
 }
 
 // lines returns a line of the first screen for each feature.
@@ -107,15 +111,15 @@ func (g gains) lines() (all []page.Number) {
 	for _, f := range g.features {
 		factors := format.DistinctOf(g.metrics, func(key analysis.Key) string {
 			if ratio, ok := g.ratio(f.without, key); ok {
-				return gainLabel(key) + " *" + format.Ratio(ratio.Estimate) + "*"
+				return gainLabel(key) + " × *" + format.Ratio(ratio.Estimate) + "*"
 			}
 			return ""
 		})
 		if len(factors) > 0 {
 			all = append(all, page.Number{
-				Name:   "With ÷ without " + f.name,
+				Name:   "What " + f.name + " buys",
 				Value:  strings.Join(factors, " · "),
-				Legend: g.sentence("batching and pipelining are measured in the Raft core alone."),
+				Legend: g.sentence("the factors compare the Raft core alone, with and without each feature."),
 			})
 		}
 	}

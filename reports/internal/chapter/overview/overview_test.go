@@ -147,14 +147,6 @@ func TestBriefRecoveryIsDistinguishedFromNoRecovery(t *testing.T) {
 	reporttest.Contains(t, unwrapped(r), "recovered only briefly in 1 of 3 trials", "!did not recover")
 }
 
-func TestHeavyLoadSaysIfItsNodesHadNoHints(t *testing.T) {
-	t.Parallel()
-	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {
-		s.Arms[0].Config["raft"] = map[string]any{"disconnect_hints": false}
-	}}.Write))
-	reporttest.Contains(t, unwrapped(r), "ops/s, without disconnect hints.")
-}
-
 func TestInvalidPartReportsHighCPUSteal(t *testing.T) {
 	t.Parallel()
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {

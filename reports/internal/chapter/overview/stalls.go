@@ -11,6 +11,9 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
+// stallsLabel follows the label of the row that counts the stalls.
+const stallsLabel = " (stalls)"
+
 // stallRow returns the index of the row that also counts the stalls, or -1. It is the first p99, whose noise comes
 // mostly from a few stalls. Earlier releases did not count them.
 func (s summary) stallRow() int {
@@ -23,7 +26,7 @@ func (s summary) stallRow() int {
 
 // addStalls extends the row's label and its value in each column.
 func (r row) addStalls(cells []table.Cell, columns []string) {
-	cells[0].Text += " (stalls)"
+	cells[0].Text += stallsLabel
 	for i, column := range columns {
 		if len(r.values([]string{column})) > 0 {
 			cells[1+i].Text += fmt.Sprintf(" (%d)", r.arm(column).Steady.Stalls)

@@ -2,6 +2,7 @@ package overview
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
@@ -275,7 +276,8 @@ func (s summary) text() string {
 		for _, cells := range t.Rows {
 			values.Add(cells[:first]...)
 			if filled(cells[first:]) {
-				ratios.Add(slices.Concat(cells[:1], cells[first:])...)
+				name := table.Of(strings.TrimSuffix(cells[0].Text, stallsLabel))
+				ratios.Add(append([]table.Cell{name}, cells[first:]...)...)
 			}
 		}
 		text = values.Fit(indent, format.ConsoleWidth) + "\n" + ratios.Fit(indent, format.ConsoleWidth)

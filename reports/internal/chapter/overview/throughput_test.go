@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/need"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/page"
 )
 
 // levels returns an edit that gives QUIC and the other arms the given throughputs with 8, 64 and 512 clients.
@@ -34,8 +35,10 @@ func levels(others, quic [3]float64) func(*result.Arm) {
 func TestHeadlineIsTheClosedLoopAndTheCurveMarksWhatWasNotCarried(t *testing.T) {
 	t.Parallel()
 	r, _ := renderOverview(t, reporttest.Overview{Sustained: true, Peak: .8})
-	reporttest.Contains(t, compactOf(r), "throughput over 30 s 90,000/s", "its p99 service time 30.0 ms",
-		"throughput over 2 s", "CPU time per operation", "!p99 ≤", "!earlier release")
+	line := r.Document.First[1].(page.Numbers)[0]
+	reporttest.Contains(t, line.Name+" "+line.Value, "over 30 s *90,000/s* TCP · its p99 service time *30.0 ms*")
+	reporttest.Contains(t, compactOf(r), "90,000/s", "throughput over 2 s", "CPU time per operation", "!not measured",
+		"!p99 ≤", "!earlier release")
 	reporttest.Contains(t, unwrapped(r), "TLS beats QUIC, whose throughput is 0.", "!with 1.2",
 		"!More runs are needed to compare the throughput")
 
