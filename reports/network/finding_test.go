@@ -105,7 +105,7 @@ func TestTitle(t *testing.T) {
 	}
 }
 
-// The same difference is significant in a study of one network, but inconclusive after correction for nine comparisons.
+// The same difference is significant in a study of one network, but unconfirmed after correction for nine comparisons.
 func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 	t.Parallel()
 	o := studyWithQUICRatio(constantRatio(1))
@@ -118,7 +118,7 @@ func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 	}
 
 	_, html := renderStudy(t, o)
-	contains(t, html, "inconclusive in 9 of 9 networks", "Inconclusive does not mean equal", "more runs needed")
+	contains(t, html, "unconfirmed in 9 of 9 networks", "may be chance", "1.17 [1.04, 1.32] unconfirmed")
 	if strings.Contains(html, "no difference") {
 		t.Error(`the page describes an inconclusive comparison as "no difference"`)
 	}
@@ -176,7 +176,7 @@ func TestInvalidNetworkHasNoNumbers(t *testing.T) {
 	}
 	_, html := renderStudy(t, o)
 	contains(t, html, "in 8 of 8 networks", "1 of the 9 networks measured (50 ms, 3% loss)")
-	contains(t, html, ">invalid<", "0.50 [0.49, 0.51] better")
+	contains(t, html, ">invalid<", "0.50 [0.50, 0.50] better")
 }
 
 // A study with a time budget runs the transports in paired rounds and compares their mean tail latency. It therefore

@@ -47,7 +47,7 @@ func contains(t *testing.T, html string, phrases ...string) {
 func TestNetworkMapGolden(t *testing.T) {
 	t.Parallel()
 	dir, html := renderStudy(t, resulttest.NetworkOptions{})
-	contains(t, html, ">OK</b>", "9 networks", "6 runs of each stack", "corrected for 9 comparisons",
+	contains(t, html, ">OK</b>", "9 networks", "6 runs of each stack", "may be chance, given 9 comparisons",
 		"<code>raftmark report DIR</code>")
 	for _, name := range []string{"quic-over-tcp.svg", "quic-over-tcp.csv"} {
 		reporttest.Golden(t, *update, strings.Replace(name, ".", ".golden.", 1), reporttest.Read(t, dir, "figures", name))

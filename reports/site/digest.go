@@ -22,7 +22,7 @@ import (
 // or to the replacement of names. The next Publish then cleans and renders the whole site.
 const (
 	digestFile    = "digest.jsonl"
-	digestVersion = 3
+	digestVersion = 4
 	dataDigest    = result.ReportDir + "/" + digestFile // of a result or an overview
 )
 

@@ -97,7 +97,7 @@ func TestComparedArmsAgreeWithStoredPairs(t *testing.T) {
 	}
 }
 
-// The p50 is 2.7 standard errors above 1. That suffices for one comparison, but not for all rows.
+// The p50 is 2.5 standard errors above 1. That suffices for one comparison, but not for all rows.
 func TestTitleAndGateCorrectForTheRowsThatTheyCover(t *testing.T) {
 	r := pairedResult(0)
 	r.Summary.Sequential = nil
@@ -105,7 +105,7 @@ func TestTitleAndGateCorrectForTheRowsThatTheyCover(t *testing.T) {
 		r.Summary.Arms[i].Config = map[string]any{"interleave": "rounds"}
 	}
 	for i, run := range r.Summary.Arms[1].SteadyRuns {
-		*run.ResponseUs.P50 = 1000 * math.Exp(0.27+0.3*float64(i%2*2-1))
+		*run.ResponseUs.P50 = 1000 * math.Exp(0.25+0.3*float64(i%2*2-1))
 	}
 
 	c, err := CompareArms(r, Options{})
@@ -113,7 +113,7 @@ func TestTitleAndGateCorrectForTheRowsThatTheyCover(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := c.Text(); strings.Contains(c.title(), "worse") || !strings.Contains(text, "worse, unconfirmed") ||
-		!strings.Contains(text, "1.31 [1.04, 1.64]") {
+		!strings.Contains(text, "1.28 [1.02, 1.61]") {
 		t.Errorf("want the uncorrected interval, and a difference that the title does not claim, in\n%s", text)
 	}
 

@@ -77,7 +77,7 @@ func TestFirstScreenHasOneTableAndTheCurves(t *testing.T) {
 	})
 
 	reporttest.Contains(t, compactOf(r), "TLS beats QUIC, whose p50 commit latency is 1.25 times as high.",
-		"TLS is encrypted and TCP is not", "metric TCP TLS QUIC", "TLS ÷ TCP QUIC ÷ TLS", "1.25 [1.21, 1.29] worse",
+		"TLS is encrypted and TCP is not", "metric TCP TLS QUIC", "TLS ÷ TCP QUIC ÷ TLS", "1.25 [1.22, 1.28] worse",
 		"!undisturbed")
 
 	top, _, _ := strings.Cut(reporttest.Read(t, r.Page), `<div class="answers">`)
@@ -195,7 +195,7 @@ func TestMissingPartLeavesTheOtherRatiosAsTheyWere(t *testing.T) {
 	}
 
 	reporttest.Contains(t, compactOf(reporttest.Render(t, dir)), "TLS beats QUIC", "no valid result for capacity",
-		"1.25 [1.21, 1.29]", "!peak throughput")
+		"1.25 [1.22, 1.28]", "!peak throughput")
 }
 
 func TestInvalidArmHidesNoOtherTransport(t *testing.T) {
@@ -214,7 +214,7 @@ func TestInvalidArmHidesNoOtherTransport(t *testing.T) {
 		want     []string
 	}{
 		"TCP in one part": {reporttest.Overview{Findings: invalid("tcp", overview.Latency)}, []string{
-			"TLS beats QUIC", "p50 commit latency invalid 820 µs", "1.25 [1.21, 1.29]", "latency: INVALID: “TCP”",
+			"TLS beats QUIC", "p50 commit latency invalid 820 µs", "1.25 [1.22, 1.28]", "latency: INVALID: “TCP”",
 		}},
 		"QUIC in both parts": {reporttest.Overview{Findings: invalid("quic", overview.Latency, overview.Capacity)}, []string{
 			"TCP and TLS are equal", "no valid result for latency (QUIC)", "820 µs 820 µs invalid", "!QUIC ÷",
