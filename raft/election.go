@@ -54,6 +54,12 @@ func (c *Core) resetElectionTimer() {
 	c.electionTimeout = c.cfg.ElectionTicksMin + c.rng.IntN(spread+1)
 }
 
+// SetElectionTimeout replaces the random draw of the current election timeout, so that an experiment can give several
+// clusters the same one. The ticks are limited to the configured range. Later timeouts are random again.
+func (c *Core) SetElectionTimeout(ticks int) {
+	c.electionTimeout = min(max(ticks, c.cfg.ElectionTicksMin), c.cfg.ElectionTicksMax)
+}
+
 // followLeader handles any message from the leader of the current term (§5.2): a candidate steps down, and the election
 // timer is reset.
 func (c *Core) followLeader(m Message) {

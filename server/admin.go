@@ -36,6 +36,7 @@ func newAdmin(n *Node) *http.Server {
 	mux.HandleFunc("POST /snapshot", n.serveSnapshot)
 	mux.HandleFunc("POST /backup", n.backupHandler())
 	mux.HandleFunc("POST /reclaim", n.serveReclaim)
+	mux.HandleFunc("POST /election/draw", n.serveElectionDraw)
 	mux.HandleFunc("GET /faults", n.serveFaults)
 	mux.HandleFunc("POST /faults/disk", n.serveAddFaults)
 	mux.HandleFunc("DELETE /faults/disk", n.serveClearFaults)

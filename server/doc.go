@@ -55,6 +55,7 @@
 //	GET    /members                      MembersAnswer
 //	POST   /members, /transfer           MembersRequest, TransferRequest; returns MembersAnswer
 //	POST   /snapshot, /reclaim, /backup  {}; returns SnapshotAnswer, ReclaimAnswer, a backup file
+//	POST   /election/draw                ElectionDrawRequest, for benchmarks
 //	GET    /faults                       FaultsAnswer; all /faults routes need Config.EnableFaults
 //	POST   /faults/disk, /faults/links   FaultsRequest, LinkFaultsRequest
 //	DELETE /faults/disk, /faults/links   removes all rules; ?name= selects link rules

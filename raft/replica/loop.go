@@ -20,6 +20,9 @@ type loop struct {
 	backlogBytes, pendingBytes int // sums of Proposal.size
 	limited                    int // number of backlog proposals that did not fit into the last batch
 
+	ticker       *time.Ticker
+	tickInterval time.Duration
+
 	turnStart  time.Duration // start of the current iteration
 	tracedUpto raft.Index    // last commit index passed to the tracer and the journal
 
@@ -51,6 +54,7 @@ type loop struct {
 	admission              admission
 	announcedWindow        int // see Options.OnAdmissionWindow
 
+	draw    electionDraw
 	lazy    lazyApply
 	stall   stall
 	probing probing
@@ -61,9 +65,9 @@ type loop struct {
 }
 
 // run executes a turn whenever the inbox has work or a tick is due, until the replica stops.
-func (l *loop) run(tick time.Duration) {
-	ticker := time.NewTicker(tick)
-	defer ticker.Stop()
+func (l *loop) run() {
+	l.ticker = time.NewTicker(l.tickInterval)
+	defer l.ticker.Stop()
 
 	for {
 		// Wait for work or a tick.
@@ -71,12 +75,12 @@ func (l *loop) run(tick time.Duration) {
 		select {
 		case <-l.inbox.wake:
 			select { // if a tick is also due, do not delay it by yielding
-			case <-ticker.C:
+			case <-l.ticker.C:
 				ticked = true
 			default:
 				l.gather()
 			}
-		case <-ticker.C:
+		case <-l.ticker.C:
 			ticked = true
 		case <-l.stop:
 			l.failOutstanding()
@@ -292,6 +296,9 @@ func (l *loop) step(m raft.Message) {
 	if err := l.core.Step(m); err != nil {
 		l.logger.Debug("invalid message dropped", "peer", m.From, "err", err)
 	}
+	if m.From == l.core.Leader() {
+		l.draw.heardAt = l.turnStart
+	}
 }
 
 // tick advances the core's time. The core's timers are suspended while a server that is out of space waits for another
@@ -303,6 +310,7 @@ func (l *loop) tick() {
 		l.core.Tick()
 	}
 
+	l.tickElectionDraw()
 	l.tickProbe()
 	l.tickApply()
 	l.tickDiskSpace()

@@ -111,6 +111,8 @@ func Start(o Options) (*Replica, error) {
 	l := &loop{
 		Replica:      r,
 		core:         booted.core,
+		tickInterval: o.TickInterval,
+		draw:         electionDraw{ticksMin: o.Core.ElectionTicksMin, ticksMax: o.Core.ElectionTicksMax},
 		appliedIndex: booted.applied.Index,
 		size:         booted.size,
 		proposalHold: hold{max: o.HoldMax},
@@ -129,7 +131,7 @@ func Start(o Options) (*Replica, error) {
 	r.running.Go(a.run)
 	r.running.Go(r.runFetcher)
 	r.running.Go(r.runCompactor)
-	r.running.Go(func() { l.run(o.TickInterval) })
+	r.running.Go(l.run)
 	r.running.Go(func() { r.runSnapshots(newSnapshotSender(r, o), newSnapshotReceiver(r)) })
 	go r.awaitStop()
 
