@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/analysis"
+	"github.com/raftmark/raftmark/bench/fault/faultkind"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/scenario"
 	"github.com/raftmark/raftmark/internal/finding"
@@ -92,5 +94,45 @@ func watchForStoppedProcess(dir string) (result func() bool) {
 	return func() bool {
 		close(done)
 		return <-seen
+	}
+}
+
+func TestFaultTrialsTakeTurns(t *testing.T) {
+	t.Parallel()
+	s := toyScenario(t)
+	s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: 1}, {Kind: faultkind.LeaderPause, Trials: 1}}
+	s.Interleave = "slices"
+	s.Axes = map[string][]string{"transport": {"tcp", "quic"}}
+
+	dir := filepath.Join(t.TempDir(), "result")
+	_, err := Run(t.Context(), Options{Scenario: s, Dir: dir, Executable: executable(t), CalibrateEach: 10 * ms})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := result.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	inTurns := slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool {
+		return f.Code == finding.TrialsInTurns
+	})
+	if r.Summary.Verdict == result.VerdictUnsafe || !inTurns || len(r.Trials) != 4 {
+		t.Fatalf("got %d trials and the findings %v, want 4 trials in turns", len(r.Trials), r.Summary.Findings)
+	}
+
+	trials := r.Trials
+	slices.SortFunc(trials, func(a, b result.Trial) int { return cmp.Compare(a.UnixUs, b.UnixUs) })
+	for i, trial := range trials {
+		pair := trials[i^1]
+		if pair.Arm == trial.Arm || pair.Kind != trial.Kind || pair.PhaseUs != trial.PhaseUs {
+			t.Errorf("got the adjacent trials %+v and %+v, want the same fault and delay in both arms", trial, pair)
+		}
+		if i > 0 && trials[i-1].UnixUs+trials[i-1].EndUs-trials[i-1].InjectUs > trial.UnixUs {
+			t.Errorf("the trial %+v began before the end of %+v", trial, trials[i-1])
+		}
+		if trial.OK == 0 || trial.CommitUs < trial.CommandUs || trial.FirstAckUs < trial.CommitUs {
+			t.Errorf("got the trial %+v, want its election and its operations on one clock", trial)
+		}
 	}
 }

@@ -30,8 +30,8 @@ func NeedsWholeRuns(s Scenario) string {
 	switch section := KindOf(s).Section; {
 	case section != "" && section != SectionClosed && section != SectionCapacity:
 		return "the scenario has a " + section + " section"
-	case len(s.Faults) > 0 || s.Stops != nil:
-		return "the scenario has faults; --no-faults removes them"
+	case s.Stops != nil || (len(s.Faults) > 0 && !Pausable(s)):
+		return "the scenario has faults, and its waiting clusters cannot be paused; --no-faults removes them"
 	case InLab(s):
 		return "waiting clusters in the network lab cannot be paused, and would delay the packets of the measured one"
 	case s.SlowFollower > 0:

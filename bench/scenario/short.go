@@ -34,7 +34,7 @@ func (s *Scenario) UseShortRuns() bool {
 		enough := time.Duration(min(shortOperations/float64(s.Load.Rate), 600)) * time.Second
 		warmup := shortWarmup
 		steady := shortSteady
-		if s.inShortSlices() {
+		if s.inShortSlices() && len(s.Faults) == 0 { // with faults, the steady phase is a single turn
 			warmup = slicedWarmup
 			steady = slicedSteady
 		}

@@ -37,7 +37,7 @@ func movingRate(s *scenario.Scenario) bool {
 // fixedSlices reports whether the arms of an open loop take turns in slices without a budget, at the request of the
 // scenario or of a flag.
 func fixedSlices(s *scenario.Scenario) bool {
-	needsWholeRuns := len(s.Faults) > 0 || movingRate(s) || scenario.InLab(*s) ||
+	needsWholeRuns := (len(s.Faults) > 0 && !scenario.Pausable(*s)) || movingRate(s) || scenario.InLab(*s) ||
 		scenario.Remote(*s) || s.Placement == scenario.PlacementService
 	return s.Interleave == "slices" && s.Budget == 0 && len(s.Axes) > 0 && !needsWholeRuns
 }

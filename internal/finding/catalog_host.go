@@ -267,6 +267,11 @@ var hostKinds = []Kind{
 		Message:  "the arms took turns in slices of {slice_ms:0} ms, each after {lead_ms:0} ms of uncounted load",
 	},
 	{
+		Code:     TrialsInTurns,
+		Severity: note,
+		Message:  "the arms took turns trial by trial, while the waiting clusters were paused",
+	},
+	{
 		Code:     StallDiscarded,
 		Severity: warning,
 		Message:  "a round was discarded because of this setting, so its tail may be worse than reported",

@@ -82,6 +82,7 @@ const (
 	HostBuild                = "host-build"
 	MeasuredAgain            = "measured-again"
 	InSlices                 = "interleaved-slices"
+	TrialsInTurns            = "trials-in-turns"
 	StallDiscarded           = "stall-discarded"
 	WholeRuns                = "whole-runs"
 	LeaderUnplaced           = "leader-unplaced"

@@ -31,6 +31,9 @@
 //
 // If the repeat fails too, whole runs follow for one round, and for twice as many after each further failure.
 //
-// The timeline, ops.csv.gz and intervals.hlog omit the time between the slices of an open loop. Histories and telemetry
+// With faults, a run takes one turn for its warm-up and its steady phase, and then one for each trial; see
+// [Participant.TakeTrialTurns]. The waiting clusters are always paused, and the reasons above discard no round.
+//
+// The timeline, ops.csv.gz and intervals.hlog omit the time between the turns of an open loop. Histories and telemetry
 // keep the host's clock. In an in-process closed loop, CPU time per command includes the idle clusters.
 package experiment

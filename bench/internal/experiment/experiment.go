@@ -129,11 +129,7 @@ func (e *Experiment) AddMeasured(w hostwatch.Window) {
 
 // Note reports a message about an arm's current run.
 func (e *Experiment) Note(arm *Arm, format string, args ...any) {
-	if arm.Participant != nil { // the progress line names no single arm
-		format = "%s  " + format
-		args = append([]any{arm.Name}, args...)
-	}
-	e.Progress.Note(format, args...)
+	arm.Participant.Note(e.Progress, fmt.Sprintf(format, args...))
 }
 
 // DataDir returns the directory for the nodes' data. It exists only while runs need it.

@@ -47,7 +47,7 @@ func (e *Experiment) wholeRuns(arms []*Arm) string {
 		if s.Capacity != nil {
 			bytes += float64(s.Nodes) * fullCacheBytes
 		} else if s.Closed == nil {
-			bytes += operationBytes * float64(s.Load.Rate) * time.Duration(s.Warmup+s.Steady).Seconds()
+			bytes += operationBytes * scenario.PlannedOperations(s)
 		}
 	}
 
@@ -189,8 +189,12 @@ func (g *group) run(ctx context.Context, arms []*Arm, number int, run RunFunc) (
 			again[i], errs[i] = g.e.runOnce(ctx, arm, number, run)
 			participant.leave(nil, !again[i], errs[i] != nil)
 			arm.Participant = nil
-			if !again[i] && errs[i] == nil && g.slicing.slice > 0 && !has(finding.InSlices)(arm) {
-				arm.Report(finding.InSlices, 0, g.slicing.values())
+			switch {
+			case again[i] || errs[i] != nil:
+			case len(arm.Scenario.Faults) > 0:
+				arm.ReportOnce(finding.TrialsInTurns, nil)
+			case g.slicing.slice > 0:
+				arm.ReportOnce(finding.InSlices, g.slicing.values())
 			}
 		}()
 	}
@@ -267,6 +271,14 @@ func (s *Participant) CatchUp(
 // s is nil.
 func (s *Participant) Paused() bool { return s != nil && s.group.paused }
 
+// Note reports a message about the run. It names the arm unless s is nil, because the progress line names none.
+func (s *Participant) Note(p *Progress, text string) {
+	if s != nil {
+		text = s.arm.Name + "  " + text
+	}
+	p.Note("%s", text)
+}
+
 // abandoned reports whether the turns were not completed.
 func (g *group) abandoned() bool { return g.failed || g.misleading != nil }
 
@@ -279,16 +291,13 @@ func (g *group) takeTurns() {
 			loads = append(loads, *s.load)
 		}
 		g.paused = pausable(loads) != nil
-		slicing, i, err := takeTurns(g.random, loads)
+		i, err := g.measure(loads)
 		if m, ok := errors.AsType[*MisleadingError](err); ok {
 			g.misleading = m
 			g.culprit = participants[i].arm
 		} else if err != nil {
 			participants[i].err = err
 			g.failed = true
-		}
-		if slicing.slice > 0 {
-			g.slicing = slicing
 		}
 	}
 
@@ -297,6 +306,22 @@ func (g *group) takeTurns() {
 	}
 	g.waiting = nil
 	g.changed.Broadcast()
+}
+
+// measure gives the loads their slices or their trials. After an error, failed is the index of the load that caused it.
+func (g *group) measure(loads []Load) (failed int, err error) {
+	if loads[0].trials != nil {
+		if len(g.disturbed) > 0 && !g.recorded && g.e.RepeatsLeft > 0 { // the round will be repeated
+			return 0, nil
+		}
+		return takeTrialTurns(g.random, loads)
+	}
+
+	slicing, failed, err := takeTurns(g.random, loads)
+	if slicing.slice > 0 {
+		g.slicing = slicing
+	}
+	return failed, err
 }
 
 // Keep replaces [Experiment.Replace] for a run that must be recorded, because it failed or violated safety. It does

@@ -47,6 +47,7 @@ type Load struct {
 	Review func() (latency time.Duration, trends []float64)
 
 	history *sliceHistory
+	trials  *Trials // if set, they replace the warm-up and the slices
 }
 
 // sliceHistory is what an arm's rounds in slices have shown.

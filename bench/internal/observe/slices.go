@@ -61,12 +61,19 @@ func (s Stitch) seamAfter(stitched time.Duration) (seam time.Duration, ok bool) 
 }
 
 // Ops returns the operations that were due in the spans. Each moves as a whole, and so keeps its latency. The result
-// is a view that copies nothing: each query reads ops again from its start.
+// is a view that copies nothing: each query reads ops again.
 func (s Stitch) Ops(ops Ops) Ops {
+	var longest time.Duration
+	for e := range ops.All() {
+		longest = max(longest, e.Done-e.Intended)
+	}
+
+	end := s.At(loadgen.Forever)
 	return func(from, to time.Duration) iter.Seq[*loadgen.Entry] {
+		earliest, latest := min(max(from, 0), end)-longest, min(to, end)
 		return func(yield func(*loadgen.Entry) bool) {
 			var e loadgen.Entry
-			for original := range ops.All() {
+			for original := range ops.InFlight(earliest+s.removedAt(earliest), latest+s.removedAt(latest)) {
 				e = *original
 				i := spanAt(s.spans, e.Intended)
 				if e.Intended >= s.spans[i].To {

@@ -61,7 +61,7 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		r.Repeatable = c.RepeatsLeft > 0 && time.Duration(r.Scenario.Steady) < series.LongRun
 		r.steadyOnly = arm.SteadyOnly
 		r.participant = arm.Participant
-		r.paired = c.Paired()
+		r.Paired = c.Paired()
 
 		closeSeries, err := c.openSeries(arm, r)
 		if err != nil {

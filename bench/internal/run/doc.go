@@ -7,6 +7,7 @@
 //	  UnderLoad: warm-up │ steady │ experiment steps │ drain       under one continuous load
 //
 // In interleaved slices, the warm-up and the steady phase run in turns with other arms instead; see slicedLoad.
+// With faults, they form one turn, and each trial is another; see trialTurns.
 //
 // # Clocks
 //

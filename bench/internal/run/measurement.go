@@ -27,7 +27,7 @@ type Measurement struct {
 	Scenario scenario.Scenario
 	Number   int
 	keys     string // see Run.keys
-	paired   bool   // see Run.paired
+	paired   bool   // see Run.Paired
 
 	// These fields use the run's clock. From is the same on both clocks.
 	From, To             time.Duration
@@ -78,7 +78,7 @@ func (r *Run) snapshot() Measurement {
 	m.Scenario = r.Scenario
 	m.Number = r.Number
 	m.keys = r.keys
-	m.paired = r.paired
+	m.paired = r.Paired
 	m.Host = r.Host
 	m.window.From, m.window.To = r.window.Window()
 	m.telemetry = r.telemetry
@@ -98,13 +98,18 @@ func (r *Run) finish() *Measurement {
 	}
 	r.telemetry = nil // the nodes' journals are large, and a run in slices keeps only their digest
 
-	if l := r.sliced; l != nil {
-		if len(l.slices) > 0 { // the nodes' journals use the host's clock, so they need the operations before stitching
-			digest := m.telemetry.digest(m.Ops, m.SteadyFrom, m.SteadyTo, l.loaded, r.Cluster.Pauses())
+	stitch := func(t turnTimes, loaded time.Duration) {
+		if len(t.slices) > 0 { // the nodes' journals use the host's clock, so they need the operations before stitching
+			digest := m.telemetry.digest(m.Ops, m.SteadyFrom, m.SteadyTo, loaded, r.Cluster.Pauses())
 			m.recorded = append(slices.Clip(m.recorded), digest)
 			m.telemetry = nil
 		}
-		m = m.stitched(l.turnTimes)
+		m = m.stitched(t)
+	}
+	if r.sliced != nil {
+		stitch(r.sliced.turnTimes, r.sliced.loaded)
+	} else if r.turns != nil {
+		stitch(r.turns.times(r.Steady()), 0)
 	}
 
 	if m.Ops != nil {
@@ -180,14 +185,30 @@ func (m *Measurement) interferenceOnHost() hostwatch.Interference {
 	return m.InterferenceBetween(m.SteadyFrom, m.SteadyTo)
 }
 
-// InterferenceBetween returns the interference that can have affected the time from from to to. The run's
-// clock must not be stitched.
+// Waited returns the time for which the run had waited for other arms before a time on the host's clock. The run's
+// clock omits it.
+func (m *Measurement) Waited(before time.Duration) time.Duration {
+	if m.sliced == nil {
+		return 0
+	}
+	return before - m.sliced.kept.At(before)
+}
+
+// WholeHost returns all samples of the host, on the host's clock, even if the run's clock is stitched.
+func (m *Measurement) WholeHost() *hostwatch.Meter {
+	if m.sliced != nil {
+		return m.sliced.meter
+	}
+	return m.Host
+}
+
+// InterferenceBetween returns the interference that can have affected a period. Both use the host's clock.
 func (m *Measurement) InterferenceBetween(from, to time.Duration) hostwatch.Interference {
-	return m.Host.Between(from-2*hostwatch.Margin, to+2*hostwatch.Margin).Interference()
+	return m.WholeHost().Between(from-2*hostwatch.Margin, to+2*hostwatch.Margin).Interference()
 }
 
 // hostUntil returns the host's samples from the start of the steady phase to the given time, on the host's clock. For a
-// run in slices, they end with its last slice, and cover the turns of all arms.
+// run in slices, they end with its last turn, and cover the turns of all arms.
 func (m *Measurement) hostUntil(to time.Duration) hostwatch.Window {
 	if m.sliced != nil {
 		return m.sliced.samples

@@ -18,7 +18,7 @@ import (
 func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) error {
 	r.cpuWait = r.Cluster.CPUWaitMeter()
 	defer r.cpuWait.Close()
-	if r.participant != nil { // the scenario has nothing but a steady phase
+	if r.participant != nil && len(r.Scenario.Faults) == 0 {
 		return r.inSlices(ctx)
 	}
 	if err := r.newGenerator(r.LoadOptions(), r.dashboard, r.series); err != nil {
@@ -29,7 +29,12 @@ func (r *Run) UnderLoad(ctx context.Context, then func(context.Context) error) e
 	defer stopLoad()
 
 	ended := make(chan error, 1)
-	go func() { ended <- r.generator.Run(load) }()
+	start := func() { go func() { ended <- r.generator.Run(load) }() }
+	if r.participant != nil {
+		return r.inTurns(ctx, start, stopLoad, ended, then)
+	}
+
+	start()
 	loaded, err := r.awaitPreload(ctx, ended)
 	defer r.cpuWait.Watch()()
 	r.Progress.Load(r.generator.Counters)

@@ -69,7 +69,7 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		e.Progress = experiment.StartProgress(nil, time.Second, 1)
 		r := New(scenario.Scenario{}, 3, clock.New(), e.Progress)
 		r.observed = Measurement{To: c.length, SteadyTo: 4000 * ms, Ops: observe.OpsOf(benchtest.Ops(0, 4000*ms, c.modifyOp))}
-		r.paired = c.paired
+		r.Paired = c.paired
 		r.Host = new(hostwatch.Meter)
 		if c.hostBusy {
 			r.Host.Add(hostwatch.Sample{To: 4 * time.Second, Others: 0.5})

@@ -15,11 +15,13 @@ type turnTimes struct {
 	ready  time.Duration  // when the cluster began to wait for its first turn
 	warmup hostwatch.Span // from the start of the first turn, including any preload
 	slices []hostwatch.Span
+	trials []hostwatch.Span // follow the steady phase, which is then a single slice
 }
 
 // slicedHost is the evidence about the host during a run in slices. It uses the host's clock, and covers the turns of
-// all arms from the run's first slice to its last.
+// all arms from the run's first slice to its last turn.
 type slicedHost struct {
+	meter        *hostwatch.Meter
 	samples      hostwatch.Window
 	interference hostwatch.Interference
 	kept         observe.Stitch  // converts from the host's clock to the stitched one
@@ -35,17 +37,17 @@ type slicedHost struct {
 func (m Measurement) stitched(t turnTimes) Measurement {
 	spans := []hostwatch.Span{{From: m.From, To: t.ready}}
 	if t.warmup.To > 0 {
-		spans = append(append(spans, t.warmup), t.slices...)
+		spans = slices.Concat(append(spans, t.warmup), t.slices, t.trials)
 	}
 	kept := observe.NewStitch(spans)
 
 	out := m
-	out.sliced = &slicedHost{kept: kept, events: m.Events}
+	out.sliced = &slicedHost{meter: m.Host, kept: kept, events: m.Events}
 	out.wall.Stitch = kept
 	if len(t.slices) > 0 {
 		out.SteadyFrom = kept.At(m.SteadyFrom)
 		out.SteadyTo = kept.At(m.SteadyTo)
-		out.sliced.samples = m.Host.Between(m.SteadyFrom, m.SteadyTo)
+		out.sliced.samples = m.Host.Between(m.SteadyFrom, spans[len(spans)-1].To)
 		out.sliced.interference = m.InterferenceBetween(m.SteadyFrom, m.SteadyTo)
 		out.Host = out.sliced.pauses(hostwatch.Span{From: out.SteadyFrom, To: out.SteadyTo})
 	}
@@ -65,7 +67,7 @@ func (m Measurement) stitched(t turnTimes) Measurement {
 	}
 
 	out.Actions = slices.Clone(m.Actions)
-	if len(t.slices) > 0 { // the turns record no phase of their own
+	if len(t.slices) > 0 && len(t.trials) == 0 { // short slices record no phase of their own
 		steady := observe.Action{At: t.slices[0].From, Kind: result.EventPhase, Note: observe.PhaseSteady}
 		out.Actions = append(out.Actions, steady)
 	}
@@ -79,12 +81,12 @@ func (m Measurement) stitched(t turnTimes) Measurement {
 }
 
 // pauses returns a meter with one sample, which spans the stitched steady phase. The sample lists the host's pauses
-// that overlap a turn of this run. They keep the host's clock, so only their lengths are comparable with the span.
+// that overlap a slice of this run. They keep the host's clock, so only their lengths are comparable with the span.
 func (h *slicedHost) pauses(steady hostwatch.Span) *hostwatch.Meter {
 	all := hostwatch.Sample{Span: steady}
 	for _, sample := range h.samples {
 		for _, pause := range sample.Pauses {
-			if h.kept.At(pause.From) != h.kept.At(pause.To) {
+			if from := h.kept.At(pause.From); from != h.kept.At(pause.To) && from < steady.To {
 				all.Pauses = append(all.Pauses, pause)
 			}
 		}

@@ -138,7 +138,7 @@ type syntheticRun struct {
 func newSyntheticRun(e *experiment.Experiment, inSlices bool) *syntheticRun {
 	r := New(e.Scenario, 2, e.Clock, e.Progress)
 	r.Host = e.Host
-	r.paired = inSlices
+	r.Paired = inSlices
 	return &syntheticRun{Run: r, system: &syntheticSystem{missing: map[uint64]bool{}}, inSlices: inSlices}
 }
 

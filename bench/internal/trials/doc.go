@@ -8,6 +8,9 @@
 // skipped. This check only paces the trials: the reported recovery time is computed from the recorded operations.
 // A trial also waits for the operations that its fault delayed.
 //
+// If the arms of a round take turns, each trial is one turn, and the last 400 ms may include the end of the previous
+// one. In paired rounds, the trials with the same number also get the same election timeouts; see electionDraws.
+//
 // A trial's outage is the longest gap between acknowledgements that belongs to its fault. A gap in the quiet period is
 // reported as a stall instead; see package bench/result/outage.
 //

@@ -55,17 +55,15 @@ func (r *trials) Record(m *run.Measurement, a *experiment.Arm) run.Notes {
 		return run.Notes{}
 	}
 
+	for i := range r.records { // KeepsAllOps needs the run's clock too
+		r.records[i].omitWait(m.Waited(r.records[i].command))
+	}
+
 	actions := slices.Clone(m.Actions)
 	records := observe.NewRecords(m.Ops, m.Events, r.Baseline)
 	for _, t := range r.records {
 		o := records.Against(cmp.Or(t.baseline, r.Baseline)).Around(t.from, t.end)
-		t.number = 1
-		for _, earlier := range a.Trials {
-			if earlier.Kind == t.kind {
-				t.number++
-			}
-		}
-
+		t.number = r.nextNumber(a.Trials, t.kind)
 		if onset := t.onset(o); onset < t.inject {
 			for i := range actions {
 				if actions[i].At == t.inject {
@@ -77,7 +75,8 @@ func (r *trials) Record(m *run.Measurement, a *experiment.Arm) run.Notes {
 
 		row, odd := assess(o, t, a.Clock)
 		out := t.effects(o).outage
-		disturbed := m.InterferenceBetween(out.From, out.To).Foreign.Within(out.From, out.To)
+		from, to := out.From+t.waited, out.To+t.waited
+		disturbed := m.InterferenceBetween(from, to).Foreign.Within(from, to)
 		row.DisturbedMs = float64(hostwatch.Total(disturbed).Microseconds()) / 1000
 		a.Trials = append(a.Trials, row)
 		r.recordUnder(m, a, &t)
@@ -90,4 +89,26 @@ func (r *trials) Record(m *run.Measurement, a *experiment.Arm) run.Notes {
 	}
 
 	return run.Notes{Actions: actions}
+}
+
+// nextNumber returns the number of an arm's next trial of a kind. Paired trials have the same number, so in paired
+// rounds, the trials that an earlier run has skipped leave a gap.
+func (r *trials) nextNumber(earlier []result.Trial, kind string) int {
+	var last result.Trial
+	for i := range earlier {
+		if earlier[i].Kind == kind {
+			last = earlier[i]
+		}
+	}
+	if !r.Paired || last.Run == r.Number {
+		return last.Trial + 1
+	}
+
+	perRun := 0
+	for _, plan := range r.Scenario.Faults {
+		if plan.Kind == kind {
+			perRun += plan.Trials
+		}
+	}
+	return (last.Trial+perRun-1)/perRun*perRun + 1
 }

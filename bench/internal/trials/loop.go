@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
+	"github.com/raftmark/raftmark/bench/internal/experiment"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/sut"
 	"github.com/raftmark/raftmark/bench/result"
@@ -18,6 +19,10 @@ import (
 
 // pausedTimeout bounds a status poll while a node is paused.
 const pausedTimeout = 250 * time.Millisecond
+
+// afterPolls separates a fault from the status requests before it. On a host with few CPUs, they delay replication,
+// so the fault would meet more operations in flight and more followers with unequal logs.
+const afterPolls = 10 * time.Millisecond
 
 // releaseLimit is the timeout for healing the fault of an aborted trial.
 const releaseLimit = 2 * time.Second
@@ -43,39 +48,49 @@ func (r *trials) runTrials(ctx context.Context) error {
 	}
 
 	r.Random.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
-	for i, kind := range kinds {
-		t := trialRecord{
-			kind:     kind,
-			command:  observe.Never,
-			inject:   observe.Never,
-			heal:     observe.Never,
-			caughtUp: observe.Never,
-			recover:  observe.Never,
-			end:      observe.Never,
-			wait:     randomPhase(r.Random, r.Cluster.FaultWithin()),
-			silent:   scenario.Foreign(r.Scenario),
-			inTurn:   r.Cluster.LeaderUnknown(),
-		}
-		err := r.trial(ctx, &t, i+1, len(kinds))
-		if t.injected {
-			if t.end == observe.Never {
-				t.end = r.Clock.Now()
-			}
-			r.records = append(r.records, t)
-			if kind != faultkind.NoOp && err == nil {
-				r.Progress.Note("%s", faultLine(&t, r.Recent))
-			}
-		}
-		if notSettled, ok := errors.AsType[notSettledError](err); ok {
-			r.Report(finding.NotSettled, finding.Values{"done": i, "trials": len(kinds), finding.Detail: notSettled.reason})
-			return nil
-		}
-		if err != nil {
-			return err
-		}
+	draws := make([][]float64, len(kinds))
+	if r.Paired {
+		draws = electionDraws(r.Seed, kinds, r.Scenario.Nodes-1)
 	}
 
-	return nil
+	return r.RunTrials(ctx, experiment.Trials{Kinds: kinds, Run: func(i int) (more bool, err error) {
+		err = r.recordTrial(ctx, kinds[i], draws[i], i+1, len(kinds))
+		if notSettled, ok := errors.AsType[notSettledError](err); ok {
+			r.Report(finding.NotSettled, finding.Values{"done": i, "trials": len(kinds), finding.Detail: notSettled.reason})
+			return false, nil
+		}
+		return true, err
+	}})
+}
+
+// recordTrial runs trial number n out of total, and keeps its record if its fault was injected.
+func (r *trials) recordTrial(ctx context.Context, kind string, draws []float64, n, total int) error {
+	t := trialRecord{
+		kind:     kind,
+		command:  observe.Never,
+		inject:   observe.Never,
+		heal:     observe.Never,
+		caughtUp: observe.Never,
+		recover:  observe.Never,
+		end:      observe.Never,
+		wait:     randomPhase(r.Random, r.Cluster.FaultWithin()),
+		draws:    draws,
+		silent:   scenario.Foreign(r.Scenario),
+		inTurn:   r.Cluster.LeaderUnknown(),
+	}
+	err := r.trial(ctx, &t, n, total)
+	if !t.injected {
+		return err
+	}
+
+	if t.end == observe.Never {
+		t.end = r.Clock.Now()
+	}
+	r.records = append(r.records, t)
+	if kind != faultkind.NoOp && err == nil {
+		r.Tell(faultLine(&t, r.Recent))
+	}
+	return err
 }
 
 // trial runs trial number n out of total.
@@ -100,10 +115,13 @@ func (r *trials) trial(ctx context.Context, t *trialRecord, n, total int) error 
 	}
 
 	t.from = r.Clock.Now()
-	if t.term, err = r.settle(ctx, t.wait); err != nil {
+	if t.term, err = r.settle(ctx, t); err != nil {
 		return err
 	}
 	if err := f.Prepare(ctx, r.Cluster.Faults()); err != nil {
+		return err
+	}
+	if err := await.Pause(ctx, afterPolls); err != nil {
 		return err
 	}
 
@@ -222,9 +240,9 @@ func (t *trialRecord) countLeaderChanges(leader sut.NodeStatus) {
 	}
 }
 
-// settle waits until the cluster is healthy, and then for the given delay. It returns the term after the delay, because
-// the leader can change in the meantime.
-func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, err error) {
+// settle waits until the cluster is healthy, and then for the trial's delay. It returns the term after the delay,
+// because the leader can change in the meantime.
+func (r *trials) settle(ctx context.Context, t *trialRecord) (term uint64, err error) {
 	if err := await.Pause(ctx, time.Duration(r.Scenario.Trial.Settle)); err != nil {
 		return 0, err
 	}
@@ -237,7 +255,9 @@ func (r *trials) settle(ctx context.Context, delay time.Duration) (term uint64, 
 	if unmet != "" {
 		return 0, notSettledError{unmet}
 	}
-	if err := await.Pause(ctx, delay); err != nil {
+
+	r.setElectionDraws(ctx, t.draws)
+	if err := await.Pause(ctx, t.wait); err != nil {
 		return 0, err
 	}
 
@@ -268,7 +288,12 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 	}
 	if t.node != 0 {
 		tookOver, err := await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
-			asked := r.Clock.Now()
+			// The old leader is already down or partitioned, so any write acknowledged from now on went through the new
+			// leader. Status requests wait until then, because they would take CPU time from the election.
+			if !r.AwaitServed(ctx, r.Clock.Now(), await.Every) {
+				return false
+			}
+
 			leader, ok := sut.LeaderOf(r.lookBriefly(ctx, t))
 			switch {
 			case !ok, t.silent && t.traits().Links && leader.Node == t.node: // a partitioned leader may still claim to lead
@@ -276,13 +301,11 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 			case leader.Term <= t.term && !t.silent: // only external systems may recover with the old leader
 				return false
 			}
-			// The old leader is already down or partitioned, so any write acknowledged from now on went through the new leader.
-			answered, _ := await.Until(ctx, await.Every, func() bool { return r.Recent.ServedSince(asked) })
-			if answered && !t.inTurn {
+			if !t.inTurn {
 				t.newLeader = leader.Node
 				t.countLeaderChanges(leader) // the query at the end of the trial may fail
 			}
-			return answered
+			return true
 		})
 		if err != nil {
 			return err
@@ -295,15 +318,28 @@ func (r *trials) watch(ctx context.Context, t *trialRecord) error {
 	return await.Pause(ctx, time.Duration(r.Scenario.Trial.Watch))
 }
 
-// lookBriefly is like Look, but uses a short timeout if the fault pauses a node, which would otherwise delay every
-// poll.
-func (r *trials) lookBriefly(ctx context.Context, t *trialRecord) []sut.NodeStatus {
-	if t.traits().Pauses {
-		within, cancel := context.WithTimeout(ctx, pausedTimeout)
-		defer cancel()
-		ctx = within
+// lookBriefly is like Look, but does not wait long for a node that the fault has paused. Other systems can only be
+// asked as a whole.
+func (r *trials) lookBriefly(ctx context.Context, t *trialRecord) (statuses []sut.NodeStatus) {
+	if !t.traits().Pauses {
+		return r.Look(ctx)
 	}
-	return r.Look(ctx)
+
+	ctx, cancel := context.WithTimeout(ctx, pausedTimeout)
+	defer cancel()
+	if r.Cluster.Own() == nil {
+		return r.Look(ctx)
+	}
+
+	for _, node := range r.Cluster.Members() {
+		if node == t.node {
+			continue
+		}
+		if status, err := r.Cluster.Nodes().NodeStatus(ctx, node); err == nil {
+			statuses = append(statuses, status)
+		}
+	}
+	return statuses
 }
 
 // randomPhase returns a fault's delay, uniform in [0, heartbeat), so that the benchmark's timing does not bias the

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario"
 )
 
 // The kill is confirmed late, and the trial has an anomaly, because the nodes report no election.
@@ -36,5 +37,21 @@ func TestRecordReturnsItsActionsAndLeavesTheMeasurementUnchanged(t *testing.T) {
 	}
 	if !slices.Equal(m.Actions, []observe.Action{kill}) {
 		t.Errorf("got the measurement's actions %+v, want only %+v", m.Actions, kill)
+	}
+}
+
+func TestSkippedTrialsDoNotShiftThePairsOfLaterRuns(t *testing.T) {
+	plans := []scenario.FaultPlan{{Kind: "kill", Trials: 3}, {Kind: "pause", Trials: 3}, {Kind: "noop", Trials: 1}}
+	earlier := []result.Trial{{Kind: "kill", Trial: 1, Run: 1}, {Kind: "pause", Trial: 3, Run: 1}}
+	for _, c := range []struct {
+		kind   string
+		run    int
+		paired bool
+		want   int
+	}{{"kill", 1, true, 2}, {"kill", 2, true, 4}, {"kill", 2, false, 2}, {"pause", 2, true, 4}, {"noop", 2, true, 1}} {
+		r := &trials{Run: &run.Run{Number: c.run, Paired: c.paired, Scenario: scenario.Scenario{Faults: plans}}}
+		if got := r.nextNumber(earlier, c.kind); got != c.want {
+			t.Errorf("%+v: got the number %d", c, got)
+		}
 	}
 }

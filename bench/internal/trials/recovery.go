@@ -43,11 +43,8 @@ func (r *trials) awaitRecovery(ctx context.Context, since time.Duration, t *tria
 		if t.caughtUp == observe.Never {
 			t.caughtUp = r.Clock.Now()
 		}
-		if r.Clock.Now()-since < recoveredWindow {
-			return fmt.Sprintf("the load was observed for less than %v", recoveredWindow)
-		}
 		t.baseline = r.baselineUnder(leader.Node)
-		return r.degradation(t.baseline)
+		return r.awaitBaseline(ctx, since, t.baseline)
 	}
 
 	_, err = await.Until(ctx, time.Duration(r.Scenario.Trial.Recover), func() bool {
@@ -55,6 +52,21 @@ func (r *trials) awaitRecovery(ctx context.Context, since time.Duration, t *tria
 		return unmet == ""
 	})
 	return unmet, err
+}
+
+// awaitBaseline waits for a recoveredWindow after since without degradation, or until the nodes are to be polled again.
+// It checks more often than that, because it needs no requests.
+func (r *trials) awaitBaseline(ctx context.Context, since time.Duration, baseline observe.Baseline) (unmet string) {
+	const checks = 4
+	for check := 1; ; check++ {
+		unmet = fmt.Sprintf("the load was observed for less than %v", recoveredWindow)
+		if r.Clock.Now()-since >= recoveredWindow {
+			unmet = r.degradation(baseline)
+		}
+		if unmet == "" || check == checks || await.Pause(ctx, await.Every/checks) != nil {
+			return unmet
+		}
+	}
 }
 
 // baselineUnder returns what a recovered cluster must serve under a leader. One that is farther away than the leader of
@@ -68,10 +80,10 @@ func (r *trials) baselineUnder(leader uint64) observe.Baseline {
 	return b
 }
 
-// degradation describes how the throughput or p99 of the last recoveredWindow is worse than the baseline. It returns ""
-// if both match.
+// degradation describes how the throughput or p99 of the last recoveredWindow of load is worse than the baseline. It
+// returns "" if both match.
 func (r *trials) degradation(baseline observe.Baseline) string {
-	n, p99 := r.Recent.Window(r.Clock.Now() - recoveredWindow)
+	n, p99 := r.Recent.Window(r.LoadedSince(recoveredWindow))
 	perS := float64(n) / recoveredWindow.Seconds()
 	switch limit := baseline.Limit(); {
 	case perS < recoveredShare*baseline.PerS:

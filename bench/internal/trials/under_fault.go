@@ -30,7 +30,9 @@ func (r *trials) recordUnder(m *run.Measurement, a *experiment.Arm, t *trialReco
 	}
 
 	period, stats := m.Period(from, t.heal)
-	period.Findings = observe.During(stats, m.Host)
+	stats.From += t.waited // for the pauses of the host
+	stats.To += t.waited
+	period.Findings = observe.During(stats, m.WholeHost())
 	a.Findings = append(a.Findings, t.locate(r.Number, period.Findings)...)
 
 	under := r.kind.under[a]

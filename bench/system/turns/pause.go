@@ -49,6 +49,13 @@ func (w *Waiting) ResumeAll() {
 	}
 }
 
+// KeepAlive lets all clusters run briefly. After the next [Waiting.RunOnly], none of them needs to run again for as
+// long as possible.
+func (w *Waiting) KeepAlive() {
+	w.ResumeAll()
+	time.Sleep(keepAliveRun)
+}
+
 func (w *Waiting) run(cluster int) {
 	if resume := w.resume[cluster]; resume != nil {
 		w.resume[cluster] = nil
