@@ -35,11 +35,16 @@ func (m Method) Changes(other Method) (all []MethodChange) {
 
 // turns says how the arms of a result shared the host.
 func turns(r *result.Result) string {
+	has := func(code result.FindingCode) bool {
+		return slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool { return f.Code == code })
+	}
 	switch {
 	case analysis.NextToIdleClusters(r):
 		return "interleaved slices next to idle clusters"
-	case slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.InSlices }):
+	case has(finding.InSlices):
 		return "interleaved slices with the waiting clusters paused"
+	case has(finding.TrialsInTurns):
+		return "trials in turns with the waiting clusters paused"
 	}
 	return "whole runs"
 }
