@@ -103,7 +103,8 @@ func (l *lister) readTrials(fault *result.FaultSummary, f metric.Field, trials [
 		case coarse:
 			r = r.DownTo(r.Value-t.ReadOutageIdleMs*scaleOf(f.Unit), result.BySparseLoad)
 		}
-		all = append(all, ofRun(i+1, l.boundedByFault(fault, f, r), t.DisturbedMs > 0 && fault.Undisturbed != nil))
+		number := max(t.Trial, i+1) // paired trials have the same
+		all = append(all, ofRun(number, l.boundedByFault(fault, f, r), t.DisturbedMs > 0 && fault.Undisturbed != nil))
 	}
 	return all
 }
