@@ -1,6 +1,7 @@
 package analysis
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
@@ -120,9 +121,21 @@ func (l *lister) boundedByFault(fault *result.FaultSummary, f metric.Field, r re
 		return r.AtMost(result.ByOldStall)
 	case f.Name == metric.LatencyDebt && l.has(finding.NotRecovered, ofKind):
 		return r.AtLeast(result.ByNoRecovery)
+	case isOutage && finding.Material(l.outageLagUs(), 1000*orZero(cmp.Or(fault.OutageMs.P50, fault.OutageMs.Min))):
+		return r.DownTo(r.Value-l.outageLagUs(), result.BySendLag)
 	default:
 		return r
 	}
+}
+
+// outageLagUs returns the highest p99 send lag that may have lengthened the arm's outages, or 0.
+func (l *lister) outageLagUs() (highest float64) {
+	for _, f := range l.findings {
+		if lag, _ := f.Values["lag_us"].(float64); f.Values[finding.BoundsOutage] == true {
+			highest = max(highest, lag)
+		}
+	}
+	return highest
 }
 
 // statisticOfTrials returns a statistic of one metric over the trials of a fault kind.

@@ -19,6 +19,10 @@ func TestEachBoundHasItsCause(t *testing.T) {
 	generator := result.NewFinding(finding.GeneratorLimit, 0, finding.Values{"clients": 1})
 	saturated := result.NewFinding(finding.LoadLimited, 0, finding.Values{"clients": 8})
 	unrecovered := result.NewFinding(finding.NotRecovered, 1, finding.Values{finding.Fault: faultkind.LeaderKill})
+	lag := func(us float64, boundsOutage bool) result.Finding {
+		values := finding.Values{"lag_us": us, finding.BoundsOutage: boundsOutage}
+		return result.NewFinding(finding.LatencyInflated, 1, values)
+	}
 
 	for _, c := range []struct {
 		finding result.Finding
@@ -39,13 +43,16 @@ func TestEachBoundHasItsCause(t *testing.T) {
 		{saturated, Key{metric.Throughput, eight}, result.AtLeast, result.ByClient},
 		{unrecovered, Key{metric.LatencyDebt, faultkind.LeaderKill}, result.AtLeast, result.ByNoRecovery},
 		{unrecovered, Key{metric.Outage, faultkind.LeaderKill}, result.Exact, ""},
+		{lag(30_000, true), Key{metric.Outage, faultkind.LeaderKill}, result.AtMost, result.BySendLag},
+		{lag(5000, true), Key{metric.Outage, faultkind.LeaderKill}, result.Exact, ""}, // material for another fault
+		{lag(30_000, false), Key{metric.Outage, faultkind.LeaderKill}, result.Exact, ""},
 	} {
 		r := resultOf(result.Arm{
 			Closed:     levels,
 			Open:       []result.OpenPoint{{OfferedPerS: 300, AchievedPerS: 300, P50Us: 5}},
 			Steady:     &result.Steady{OfferedPerS: 300, ResponseUs: result.Quantiles{P50: new(5.0)}},
 			Saturation: &result.Saturation{Runs: []result.SaturationRun{{KneePerS: new(300.0), Bound: result.BoundSystem}}},
-			Faults:     []result.FaultSummary{{Kind: faultkind.LeaderKill}},
+			Faults:     []result.FaultSummary{{Kind: faultkind.LeaderKill, OutageMs: result.Quantiles{Min: new(200.0)}}},
 		})
 		r.Trials = []result.Trial{{Kind: faultkind.LeaderKill, OutageMs: 200, LatencyDebtOpS: 3}}
 		r.Summary.Findings = []result.Finding{c.finding}

@@ -35,6 +35,8 @@ const (
 	Undisturbed, Absent, Unknown, Suspect = "undisturbed", "absent", "unknown", "suspect"
 	// Paused is true on InSlices if the clusters were paused between their turns, and did not slow each other down.
 	Paused = "paused"
+	// BoundsOutage is true on LatencyInflated if the send lag is material for a median outage too.
+	BoundsOutage = "bounds_outage"
 	// AfterFault is true if a fault had been injected, which may have caused the finding.
 	AfterFault = "after_fault"
 	// Backlog is true if the throughput shortfall is far larger than send lag can explain, or if latency rose

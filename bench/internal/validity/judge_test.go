@@ -126,7 +126,10 @@ func TestSeverityOfFindingsUnderEachCondition(t *testing.T) {
 			"no-new-leader/invalid generator-late/invalid"},
 		{"inflated tail", Conditions{}, one(finding.LatencyInflated, values{"lag_us": 1400}), "latency-inflated/warning"},
 		{"lag material for the outage", outage(plain, 200), one(finding.LatencyInflated, values{"lag_us": 30_000}),
-			"generator-late/invalid"},
+			"latency-inflated/warning"},
+		{"material lag and another failure", outage(plain, 200),
+			append(one(finding.NoNewLeader, nil), one(finding.LatencyInflated, values{"lag_us": 30_000})...),
+			"no-new-leader/invalid generator-late/invalid"},
 
 		{"missed rate", rounds(budget, 12), behind, "rate-not-achieved/overload"},
 		{"rate nearly met in one round", rounds(budget, 12),

@@ -39,8 +39,8 @@ func Rules() []Rule {
 			busyHost},
 		{"paired rounds", "Outside the network lab, drift and a rate above 90% are warnings in one round, or a quarter " +
 			"of them, unless a queue grew throughout.", fewRounds},
-		{"outage", "With faults, send lag is invalid only if it is material for the median outage, or its run has another " +
-			"failure.", weighLag},
+		{"outage", "With faults, send lag is invalid only if its run has another failure. If it is material for a " +
+			"median outage, that outage is an upper bound.", weighLag},
 		{"`load.lag_tolerance`", "Send lag within it is a warning.", tolerateLag},
 		{"lost host", "If a host is lost, the invalid findings of that run are warnings, as are symptoms that belong " +
 			"to no single run. `ended-early` invalidates the result.", set(result.SeverityWarning, symptomOfLostHost)},
@@ -193,9 +193,9 @@ func fewRounds(findings []result.Finding, c Conditions) []result.Finding {
 	return findings
 }
 
-// weighLag sets the severity of send lag in an experiment that measures outages. Send lag invalidates the result if it
-// is significant relative to a median outage. Otherwise it is only a warning that some latencies are upper bounds,
-// unless the same run has another failure, which the lag may have caused.
+// weighLag sets the severity of send lag in an experiment that measures outages. It is only a warning that some
+// latencies are upper bounds, as is a median outage for which the lag is material. That does not apply if the same run
+// has another failure, which the lag may have caused.
 func weighLag(findings []result.Finding, c Conditions) []result.Finding {
 	if !c.trials() {
 		return findings
@@ -212,13 +212,18 @@ func weighLag(findings []result.Finding, c Conditions) []result.Finding {
 	for i, f := range findings {
 		lag, late := f.Values["lag_us"].(float64)
 		failed := func(o result.Finding) bool { return o.Run == f.Run && o.Severity.Fails() && o.Code != f.Code }
+		material := f.Values[finding.Fault] == nil && finding.Material(lag, outageUs)
 		switch {
 		case !late || (math.IsInf(outageUs, 1) && f.Values[finding.Fault] == nil):
-		case f.Values[finding.Fault] == nil && finding.Material(lag, outageUs):
+		case !slices.ContainsFunc(findings, failed):
+			if material {
+				f.Values[finding.Detail] = "the lag is also a material part of the median outage"
+				f.Values[finding.BoundsOutage] = true
+			}
+			findings[i] = result.NewFinding(finding.LatencyInflated, f.Run, f.Values)
+		case material:
 			f.Values[finding.Detail] = "that is also a material part of the median outage"
 			findings[i] = result.NewFinding(finding.GeneratorLate, f.Run, f.Values)
-		case !slices.ContainsFunc(findings, failed):
-			findings[i] = result.NewFinding(finding.LatencyInflated, f.Run, f.Values)
 		}
 	}
 
