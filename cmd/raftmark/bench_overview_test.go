@@ -239,7 +239,7 @@ func TestOverviewAppliesFlagsWhereTheyHaveAnEffect(t *testing.T) {
 func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
 	all, _ := overviewParts(t, "-L", "transport=quic", "-L", "log=segments")
 	for _, s := range all {
-		varies := s.Name == overview.Latency || s.Name == overview.Standard || s.Name == overview.Capacity
+		varies := s.Name != overview.Batching && s.Name != overview.Sustained
 		if s.Log != "segments" || varies != (len(s.Axes["transport"]) > 1) || (!varies && s.Transport != "quic") {
 			t.Errorf("%s: got log %s, transport %s and axes %v", s.Name, s.Log, s.Transport, s.Axes)
 		}

@@ -125,15 +125,9 @@ func (p Plan) adapt(s *scenario.Scenario) {
 	if p.Compared != "" && s.Name == overview.Standard {
 		s.Runs = 2
 	}
-	if s.Name == overview.Loaded && !p.Foreign() {
-		// The part shows the backlog of an election timeout. Under its load, send lag would also blur a shorter outage.
-		s.Raft.DisconnectHints = new(false)
-	}
 
 	if p.Foreign() {
-		// A running server cannot always be paused. Package equalize restores the fault for a comparison with raftmark.
-		s.Faults = slices.DeleteFunc(s.Faults, func(f scenario.FaultPlan) bool { return f.Kind == faultkind.LeaderPause })
-		s.Trial.Settle = max(s.Trial.Settle, scenario.Duration(300*time.Millisecond)) // their catch-up is not observable
+		adaptTrials(s)
 		s.Tracing = scenario.Default().Tracing
 		if slices.Contains([]string{overview.Latency, overview.Standard}, s.Name) {
 			s.Load.Rate = foreignRate
@@ -147,6 +141,24 @@ func (p Plan) adapt(s *scenario.Scenario) {
 		s.Steady = scenario.Duration(time.Second)
 		s.Runs = min(s.Runs, 5)
 		s.Open = nil
+	}
+}
+
+// adaptTrials changes the trials of a part for other systems, which neither take turns nor share election timeouts.
+func adaptTrials(s *scenario.Scenario) {
+	if len(s.Faults) == 0 {
+		return
+	}
+
+	// A running server cannot always be paused. Package equalize restores the fault for a comparison with raftmark.
+	s.Faults = []scenario.FaultPlan{{Kind: faultkind.LeaderKill, Trials: s.Faults[0].Trials}}
+	s.Interleave = ""
+	s.Trial.Settle = scenario.Duration(300 * time.Millisecond) // their catch-up is not observable
+	s.Trial.Watch = scenario.Duration(300 * time.Millisecond)
+	if s.Name == overview.Loaded { // their clients open connections as the load needs them
+		s.Warmup = scenario.Duration(time.Second)
+		s.Steady = scenario.Duration(2 * time.Second)
+		s.Trial.Watch = scenario.Duration(700 * time.Millisecond)
 	}
 }
 

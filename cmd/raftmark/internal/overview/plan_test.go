@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/scenario/applies"
 )
 
 func TestDefaultsFollowTheRoundTripOfHosts(t *testing.T) {
@@ -75,16 +76,26 @@ func TestComparedSystemsGetFewerClients(t *testing.T) {
 	}
 }
 
-func TestHeavyLoadWaitsForTheElectionTimeout(t *testing.T) {
-	for name, want := range map[string]bool{"failover-loaded": true, "standard": false} {
-		s, _, err := bench.LoadScenarioWith(name, nil)
+func TestTrialsTakeTurnsWhereClustersCanBePaused(t *testing.T) {
+	for _, c := range []struct {
+		name, reads, want string
+		features          []string
+	}{
+		{"standard", "index", "slices [{leader-kill 6} {leader-pause 6}]", nil},
+		{"standard", "lease", "rounds [{leader-kill 6} {leader-pause 6}]", nil},
+		{"failover-loaded", "index", "slices [{leader-pause 4}]", nil},
+		{"failover-loaded", "index", " [{leader-kill 4}]", []string{applies.Service}},
+	} {
+		s, _, err := bench.LoadScenarioWith(c.name, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		Plan{}.Shape(&s)
-		if off := s.Raft.DisconnectHints != nil && !*s.Raft.DisconnectHints; off != want {
-			t.Errorf("%s: got disconnect hints turned off: %v, want %v", name, off, want)
+		s.Node = map[string]string{"reads": c.reads}
+		Plan{Features: c.features}.Shape(&s)
+		Size(&s, Host{}, func(string) bool { return false })
+		if got := fmt.Sprint(s.Interleave, " ", s.Faults); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
 		}
 	}
 }

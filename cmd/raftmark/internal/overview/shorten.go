@@ -17,10 +17,10 @@ func Shorten(s *scenario.Scenario) {
 		s.Interleave = "rounds"
 		s.Steady = scenario.Duration(2400 * time.Millisecond)
 
-	case overview.Loaded: // like the part sustained, whose throughput sets its rate
-		s.Description = "Throughput dip, backlog and recovery time after a leader kill under heavy load."
-		s.Transport = "tcp"
-		s.Axes = nil
+	case overview.Loaded:
+		s.Description = "Outage, backlog and recovery time of each transport after a pause of the leader under heavy load."
+		pairTrials(s, scenario.FaultPlan{Kind: faultkind.LeaderPause, Trials: 4})
+		s.Trial.Watch = scenario.Duration(300 * time.Millisecond) // the backlog drains before the old leader returns
 
 	case overview.Capacity:
 		s.Description = "Throughput of TCP, TLS and QUIC on a small state, and their latency at each load."
@@ -46,23 +46,29 @@ func Shorten(s *scenario.Scenario) {
 
 	case overview.Standard:
 		s.Description = "Outage of each transport under a light load, after a crash and after a pause of the leader."
-		s.Runs = 1
-		s.Warmup = scenario.Duration(300 * time.Millisecond)
-		s.Steady = scenario.Duration(time.Second) // only the baseline of the recovery; see sizeBaseline
 
 		const trials = 6 // the minimum for an interval of the median
-		s.Faults = []scenario.FaultPlan{
-			{Kind: faultkind.LeaderKill, Trials: trials}, {Kind: faultkind.LeaderPause, Trials: trials},
-		}
-		s.Trial.Settle = scenario.Duration(100 * time.Millisecond) // each trial ends with a recovery
-		s.Trial.Watch = scenario.Duration(300 * time.Millisecond)
-		s.Axes["transport"] = []string{"tcp", "tls", "quic"}
+		pairTrials(s, scenario.FaultPlan{Kind: faultkind.LeaderKill, Trials: trials},
+			scenario.FaultPlan{Kind: faultkind.LeaderPause, Trials: trials})
+		s.Trial.Watch = scenario.Duration(100 * time.Millisecond)
 	}
+}
+
+// pairTrials makes a part one round of short, paired trials of the three transports.
+func pairTrials(s *scenario.Scenario, faults ...scenario.FaultPlan) {
+	s.Axes = map[string][]string{"transport": {"tcp", "tls", "quic"}}
+	s.Runs = 1
+	s.Interleave = "rounds"
+	s.Warmup = scenario.Duration(300 * time.Millisecond)
+	s.Steady = scenario.Duration(time.Second) // only the baseline of the recovery; see sizeBaseline
+	s.Faults = faults
+	s.Trial.Settle = 0 // each trial ends with a recovery
 }
 
 // CopyTransports makes a shortened scenario measure the transports of another one.
 func CopyTransports(to, from *scenario.Scenario) {
 	to.Transport = from.Transport
+	delete(to.Axes, "transport")
 	if from.Axes["transport"] != nil {
 		to.Axes = map[string][]string{"transport": from.Axes["transport"]}
 	}

@@ -92,7 +92,10 @@ func Size(s *scenario.Scenario, host Host, given func(string) bool) string {
 	case s.Name == overview.Standard, s.Name == overview.Regions, s.Name == overview.RegionLoss:
 		z.sizeBaseline(arms)
 	case s.Name == overview.Loaded:
-		z.addConnections()                                                          // its rate follows the throughput
+		z.addConnections() // its rate follows the throughput
+		z.raise("warmup", "warmup", &z.Warmup, z.span(20, 8))
+		z.sizeBaseline(arms)
+		z.raise("trial.watch", "trial.watch", &s.Trial.Watch, z.span(8, 8))         // until the backlog has drained
 		z.raise("trial.recover", "trial.recover", &s.Trial.Recover, z.span(0, 240)) // a restart takes many fsyncs
 	}
 	if len(s.Faults) > 0 { // a trial must include the start of the operations that its fault interrupts
