@@ -204,7 +204,10 @@ func TestSlicesAreSizedFromWarmLatency(t *testing.T) {
 
 func TestUnsuitableScenarioIsMeasuredInWholeRuns(t *testing.T) {
 	for name, change := range map[string]func(*scenario.Scenario){
-		"faults":  func(s *scenario.Scenario) { s.Faults = []scenario.FaultPlan{{}} },
+		"faults with a lease": func(s *scenario.Scenario) {
+			s.Faults = []scenario.FaultPlan{{}}
+			s.Node = map[string]string{"reads": "lease"}
+		},
 		"ramp":    func(s *scenario.Scenario) { s.Load.Schedule = "ramp" },
 		"remote":  func(s *scenario.Scenario) { s.Placement = scenario.PlacementRemote },
 		"too big": func(s *scenario.Scenario) { s.Nodes = 1 << 20 },

@@ -61,6 +61,10 @@ func (r *Run) inTurns(
 func (r *Run) RunTrials(ctx context.Context, t experiment.Trials) error {
 	if run := t.Run; r.turns != nil {
 		t.Run = func(trial int) (more bool, err error) {
+			if ctx.Err() != nil { // the load may not have been paused
+				return false, context.Cause(ctx)
+			}
+
 			defer r.endTurn(ctx)
 			if err := r.beginTurn(ctx); err != nil {
 				return false, err
@@ -89,7 +93,10 @@ func (r *Run) beginTurn(ctx context.Context) error {
 // endTurn pauses the load, and waits for the operations in flight, each of which has a timeout. On the stitched clock,
 // their replies may overlap the next lead-in, but never the next trial, whose outage they would hide.
 func (r *Run) endTurn(ctx context.Context) {
-	r.turns.resume = r.generator.Pause()
+	if ctx.Err() == nil { // otherwise the run ends, and must not wait for a preload or a backlog
+		r.turns.resume = r.generator.Pause()
+	}
+
 	paused := r.Clock.Now()
 	select {
 	case <-r.Recent.Mark(uint64(r.generator.Counters().Offered)):
