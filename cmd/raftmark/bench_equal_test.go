@@ -52,8 +52,10 @@ func TestOverviewUsesSlicesIfItCanPauseClustersOrComparesSettings(t *testing.T) 
 		"--system etcd,raftmark --interleave slices": "slices",
 	} {
 		parts, _ := overviewParts(t, strings.Fields(args)...)
-		if got := parts[overview.Standard].Interleave; got == "rounds" {
-			t.Errorf("%q: got interleave %q for the leader kills, want them to remain independent samples", args, got)
+		// Only raftmark's own nodes share their election timeouts. Pairs of other trials would lose degrees of freedom.
+		own := !strings.Contains(args, "--system")
+		if got := parts[overview.Standard].Interleave; (own && got != want) || (!own && got == "rounds") {
+			t.Errorf("%q: got interleave %q for the trials, want %q only for raftmark's own nodes", args, got, want)
 		}
 		for _, name := range []string{overview.Latency, overview.Capacity} {
 			if got := parts[name].Interleave; got != want {
