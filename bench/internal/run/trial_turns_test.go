@@ -19,11 +19,12 @@ func TestTurnsOfTrialsJoinToOneLoad(t *testing.T) {
 		spans: []hostwatch.Span{{From: 1000 * ms, To: 1500 * ms}, {From: 3000 * ms, To: 3500 * ms}},
 	}
 	slow := func(e *loadgen.Entry) { e.Done = e.Intended + 10*ms }
+	ops := slices.Concat(benchtest.Ops(1000*ms, 1500*ms, slow), benchtest.Ops(3000*ms, 3500*ms, slow))
 	m := Measurement{
 		To:         9000 * ms,
 		SteadyFrom: 1100 * ms,
 		SteadyTo:   1400 * ms,
-		Ops:        observe.OpsOf(slices.Concat(benchtest.Ops(1000*ms, 1500*ms, slow), benchtest.Ops(3000*ms, 3500*ms, slow))),
+		Ops:        observe.OpsOf(ops),
 		Host:       &hostwatch.Meter{},
 	}
 	m.Host.Add(hostwatch.Sample{From: 3000 * ms, To: 3500 * ms, Others: 0.5})
@@ -57,7 +58,8 @@ func TestWindowOfLoadOmitsTheTurnsOfOtherArms(t *testing.T) {
 		r.turns = &trialTurns{spans: []hostwatch.Span{
 			{From: now - 5000*ms, To: now - 4000*ms}, {From: now - 2200*ms, To: now - 2000*ms}, {From: now - 100*ms},
 		}}
-		for length, want := range map[time.Duration]time.Duration{50 * ms: 50 * ms, 150 * ms: 2050 * ms, 400 * ms: 4100 * ms} {
+		ages := map[time.Duration]time.Duration{50 * ms: 50 * ms, 150 * ms: 2050 * ms, 400 * ms: 4100 * ms}
+		for length, want := range ages {
 			if got := now - r.LoadedSince(length); got != want {
 				t.Errorf("the last %v of load began %v ago, want %v", length, got, want)
 			}
