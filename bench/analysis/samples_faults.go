@@ -1,6 +1,7 @@
 package analysis
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/fault/faultkind"
@@ -103,7 +104,8 @@ func (l *lister) readTrials(fault *result.FaultSummary, f metric.Field, trials [
 		case coarse:
 			r = r.DownTo(r.Value-t.ReadOutageIdleMs*scaleOf(f.Unit), result.BySparseLoad)
 		}
-		all = append(all, ofRun(i+1, l.boundedByFault(fault, f, r), t.DisturbedMs > 0 && fault.Undisturbed != nil))
+		number := max(t.Trial, i+1) // paired trials have the same
+		all = append(all, ofRun(number, l.boundedByFault(fault, f, r), t.DisturbedMs > 0 && fault.Undisturbed != nil))
 	}
 	return all
 }
@@ -119,9 +121,21 @@ func (l *lister) boundedByFault(fault *result.FaultSummary, f metric.Field, r re
 		return r.AtMost(result.ByOldStall)
 	case f.Name == metric.LatencyDebt && l.has(finding.NotRecovered, ofKind):
 		return r.AtLeast(result.ByNoRecovery)
+	case isOutage && finding.Material(l.outageLagUs(), 1000*orZero(cmp.Or(fault.OutageMs.P50, fault.OutageMs.Min))):
+		return r.DownTo(r.Value-l.outageLagUs(), result.BySendLag)
 	default:
 		return r
 	}
+}
+
+// outageLagUs returns the highest p99 send lag that may have lengthened the arm's outages, or 0.
+func (l *lister) outageLagUs() (highest float64) {
+	for _, f := range l.findings {
+		if lag, _ := f.Values["lag_us"].(float64); f.Values[finding.BoundsOutage] == true {
+			highest = max(highest, lag)
+		}
+	}
+	return highest
 }
 
 // statisticOfTrials returns a statistic of one metric over the trials of a fault kind.

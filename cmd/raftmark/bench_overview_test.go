@@ -99,7 +99,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 }
 
 func TestOverviewDryRunAndUsageErrors(t *testing.T) {
-	wantRun(t, 0, "overview: 6 parts, expected duration 6m", "bench", "overview", "--dry-run")
+	wantRun(t, 0, "overview: 6 parts, expected duration 5m", "bench", "overview", "--dry-run")
 	wantRun(t, 2, `name "quick": must be the part that it replaces`, "bench", "overview", "--dry-run", "quick")
 	wantRun(t, 2, "its parts are latency, batching-pipelining", "list", "scenarios", "overview")
 	wantRun(t, 2, "-L nodes=3,5: must have one value, because the overview already compares log", "bench", "overview",
@@ -239,7 +239,7 @@ func TestOverviewAppliesFlagsWhereTheyHaveAnEffect(t *testing.T) {
 func TestOverviewSettingAppliesToPartsThatDoNotVaryIt(t *testing.T) {
 	all, _ := overviewParts(t, "-L", "transport=quic", "-L", "log=segments")
 	for _, s := range all {
-		varies := s.Name == overview.Latency || s.Name == overview.Standard || s.Name == overview.Capacity
+		varies := s.Name != overview.Batching && s.Name != overview.Sustained
 		if s.Log != "segments" || varies != (len(s.Axes["transport"]) > 1) || (!varies && s.Transport != "quic") {
 			t.Errorf("%s: got log %s, transport %s and axes %v", s.Name, s.Log, s.Transport, s.Axes)
 		}
