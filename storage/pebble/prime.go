@@ -7,16 +7,26 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/raftmark/raftmark/internal/stagger"
+	"github.com/raftmark/raftmark/storage"
 )
 
-// Parameters of Prime, which leaves Pebble with full-length WALs and memtables to recycle.
+// Parameters of Prime, which leaves Pebble with prefilled WALs and memtables to recycle.
 const (
+	// primedWALsMin is the number of WALs that Prime writes to. The last one stays active, and is only partly written.
 	primedWALsMin = 4
 	// primePieces is the number of writes that fill a WAL. The memtable receives all but one of them.
 	primePieces = 32
 )
 
-// Prime writes about size bytes of filler to a newly opened database and rotates its WALs and memtables, so that later
+// PrimeBytesFor returns the storage.Options.WALPrimeBytes with which the first appendBytes of a new log reuse a file
+// and memory, as on a long-running node. It returns at most the default.
+func PrimeBytesFor(appendBytes int) int {
+	const unitBytes = 4 << 20 // so that similar loads get the same value
+	needed := 2 * primedWALsMin * min(appendBytes, storage.WALPrimeBytesDefault)
+	return min((needed/unitBytes+1)*unitBytes, storage.WALPrimeBytesDefault)
+}
+
+// Prime writes up to size bytes of filler to a newly opened database and rotates its WALs and memtables, so that later
 // writes reuse files and memory. An fsync that overwrites a file writes no metadata, and memory that was written before
 // causes no page faults. On a VM whose host has not mapped the page yet, a page fault costs more than the rest of the
 // append. The filler is written under key, which must be otherwise unused, and is not retained.
@@ -25,19 +35,18 @@ const (
 func Prime(db *pebble.DB, key []byte, node uint64, memTableBytes, size int) error {
 	full := min(size/primedWALsMin, memTableBytes)
 	piece := make([]byte, max(1, full/primePieces))
-	if err := primeWAL(db, piece, primePieces); err != nil { // fill the current WAL
+
+	// Pebble recycles a memtable only if the next one has the same size. It doubles that size up to the maximum, unless
+	// the memtable is flushed less than half full. After this batch, the next memtable has a size at which it stays.
+	batch := min(full, memTableBytes/2-len(piece))
+	if err := primeMemTable(db, key, make([]byte, batch)); err != nil {
+		return err
+	}
+	if err := errors.Join(primeWAL(db, piece, (full-batch)/len(piece)), db.Flush()); err != nil {
 		return err
 	}
 
-	// Pebble starts with a small memtable and doubles the size of each new one. A batch of half the maximum size makes it
-	// reach the maximum at once.
-	if err := primeMemTable(db, key, make([]byte, full/2-full/primePieces)); err != nil {
-		return err
-	}
-	if err := errors.Join(primeWAL(db, piece, primePieces/2), db.Flush()); err != nil {
-		return err
-	}
-
+	// The second of these WALs recycles the file with which the database was opened, and so fills it too.
 	for range size/max(1, full) - primedWALsMin/2 {
 		for range primePieces - 1 {
 			if err := primeMemTable(db, key, piece); err != nil {
@@ -49,7 +58,11 @@ func Prime(db *pebble.DB, key []byte, node uint64, memTableBytes, size int) erro
 		}
 	}
 
-	for left := int(stagger.Share(node) * float64(full-len(piece))); left > 0; left -= len(piece) {
+	offset := stagger.Share(node) * float64(full-len(piece))
+	if full < memTableBytes { // appends get at least half of the prefilled part
+		offset /= 2
+	}
+	for left := int(offset); left > 0; left -= len(piece) {
 		if err := primeMemTable(db, key, piece[:min(left, len(piece))]); err != nil {
 			return err
 		}

@@ -57,6 +57,55 @@ func TestPrimePrefillsWALsAndLeavesNoData(t *testing.T) {
 	}
 }
 
+// The planned appends overwrite a prefilled file and a recycled memtable, whatever the node's offset. Node 8 has the
+// largest offset of the first ten.
+func TestPlannedAppendsReusePrefilledFileAndMemory(t *testing.T) {
+	const appendBytes = 1 << 10
+
+	for _, planned := range []int{100 << 10, 700 << 10, 1500 << 10} {
+		var active string
+		var recycled bool
+		fs := vfs.NewMem()
+		db, err := pebble.Open("store", &pebble.Options{
+			FS:                 fs,
+			MemTableSize:       storage.MemTableBytesDefault,
+			FormatMajorVersion: EngineFormat,
+			EventListener: &pebble.EventListener{
+				WALCreated: func(wal pebble.WALCreateInfo) { active, recycled = wal.Path, wal.RecycledFileNum != 0 },
+			},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if err := Prime(db, fillerKey(), 8, storage.MemTableBytesDefault, PrimeBytesFor(planned)); err != nil {
+			t.Fatal(err)
+		}
+		if m := db.Metrics().MemTable; m.ZombieCount != 1 || m.ZombieSize != m.Size {
+			t.Errorf("%d bytes: got the memtables %+v, want an active and a spare one of the same size", planned, m)
+		}
+
+		wal := active
+		for i := range planned / appendBytes {
+			if err := db.Set(runKey(raft.Index(i)), make([]byte, appendBytes-64), pebble.Sync); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		file, err := fs.Stat(wal)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if written := db.Metrics().WAL.Size; active != wal || !recycled || int64(written) >= file.Size() {
+			t.Errorf("%d bytes: got %d bytes in %s (recycled: %v), want them within the %d prefilled bytes of %s",
+				planned, written, active, recycled, file.Size(), wal)
+		}
+		if err := db.Close(); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // A new store prefills its WALs in Open. An existing store does so in the background after the first append, and must
 // lose no concurrent append.
 func TestRestartPrefillsInTheBackground(t *testing.T) {
