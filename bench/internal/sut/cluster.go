@@ -49,7 +49,7 @@ func Start(
 	case arm.Product != nil:
 		sys, err = startTestbed(ctx, e, dir, arm, seed)
 	default:
-		sys, err = startProcesses(ctx, e, dir, arm.Scenario, seed)
+		sys, err = startProcesses(ctx, e, dir, arm.ScenarioOfRun(), seed)
 	}
 	if err != nil {
 		return nil, err

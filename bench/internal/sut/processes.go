@@ -63,6 +63,7 @@ func startProcesses(
 ) (system.System, error) {
 	options := scenario.ClusterOptions(s, dir, cmp.Or(s.Program, e.Executable))
 	options.ReadyTimeout = experiment.BootMax
+	options.Config.WALPrimeBytes = cmp.Or(options.Config.WALPrimeBytes, prefillFor(s))
 	p := &processes{Rules: "trial", namedProgram: s.Program != ""}
 	var err error
 	if s.Placement == scenario.PlacementNetns {
