@@ -70,16 +70,18 @@ func (n *Node) serveStatus(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	status := n.Status()
+	var hash stateHash
 	if r.URL.Query().Get("hash") == "1" {
-		hash, err := n.stateHash()
-		if err != nil {
+		var err error
+		if hash, err = n.stateHash(); err != nil {
 			http.Error(w, "hash the state: "+err.Error(), http.StatusInternalServerError)
 			return
 		}
-		status.StateIndex = hash.index
-		status.StateHash = hash.sum
 	}
+
+	status := n.Status() // after the hash, whose flush can let the node compact its log
+	status.StateIndex = hash.index
+	status.StateHash = hash.sum
 	writeJSON(w, status)
 }
 
