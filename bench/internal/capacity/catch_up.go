@@ -1,5 +1,7 @@
 package capacity
 
+import "sync"
+
 const (
 	// An arm catches up if it lacks more than catchUpMin of its own operations, and at most catchUpMax.
 	catchUpMin, catchUpMax = 0.005, 0.5
@@ -26,3 +28,25 @@ func catchUp(missing, own int64, turn func(operations int64) (done int64, err er
 	}
 	return nil
 }
+
+// speeds holds the operations per second of the levels that are taking turns with each other. A slower arm lengthens
+// each of its turns by their ratio, so that little remains for catchUp. No other arm is measured near the time of those
+// last turns, so they cancel none of the host's noise. It is safe for concurrent use.
+type speeds struct{ byLevel sync.Map }
+
+// stretch records the speed of a level, and returns the factor by which its turn must be longer than the fastest's.
+func (s *speeds) stretch(l *level, perS float64) float64 {
+	s.byLevel.Store(l, perS)
+	fastest := perS
+	for _, other := range s.byLevel.Range {
+		fastest = max(fastest, other.(float64))
+	}
+
+	if perS == 0 || fastest > (1+catchUpMax)*perS {
+		return 1
+	}
+	return fastest / perS
+}
+
+// forget removes a level whose turns are over.
+func (s *speeds) forget(l *level) { s.byLevel.Delete(l) }

@@ -27,3 +27,15 @@ func TestSlowerArmCatchesUpUnlessItIsFarBehind(t *testing.T) {
 		}
 	}
 }
+
+func TestSlowerArmLengthensItsTurnsUnlessItIsFarBehind(t *testing.T) {
+	var s speeds
+	fastest, slower, farBehind, stalled := &level{}, &level{}, &level{}, &level{}
+	got := []float64{s.stretch(fastest, 1000), s.stretch(slower, 800), s.stretch(farBehind, 600), s.stretch(stalled, 0)}
+
+	s.forget(fastest)
+	got = append(got, s.stretch(slower, 800))
+	if want := []float64{1, 1.25, 1, 1, 1}; !slices.Equal(got, want) {
+		t.Errorf("got the factors %v, want %v", got, want)
+	}
+}

@@ -23,6 +23,7 @@ type Kind struct {
 	*run.Clusters
 	arms   map[*experiment.Arm]*armRuns
 	growth growth
+	speeds speeds
 }
 
 // armRuns holds the levels and the rates of each run of an arm.
@@ -73,7 +74,7 @@ func (r *levels) Do(ctx context.Context) error {
 				break
 			}
 
-			l := &level{Run: r.Run, load: load, clients: clients, work: work}
+			l := &level{Run: r.Run, load: load, clients: clients, work: work, speeds: &r.kind.speeds}
 			l.done = func(perS float64) { r.kind.growth.observe(i, throughput{clients, perS}) }
 			if complete, err := l.measure(ctx); !complete {
 				return err

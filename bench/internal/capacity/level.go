@@ -35,12 +35,13 @@ const (
 // The latencies are those of the operations that start in a slice, however late their replies. The throughput counts
 // the operations that overlap it; see [loadgen.ClosedWork]. A whole run is one slice. If the clusters are paused
 // between their turns, background work continues in the next turn, and is awaited after the last.
-// The slower arms then get a further turn; see catchUp.
+// The slower arms then get longer turns, and a further one; see speeds and catchUp.
 type level struct {
 	*run.Run
 	load    *loadgen.Generator
 	clients int
 	work    *background // nil if the nodes' CPU time is unknown
+	speeds  *speeds
 	// done receives an estimate of the throughput in the last turn, and so before any other arm continues.
 	done func(perS float64)
 
@@ -79,8 +80,9 @@ func (l *level) measure(ctx context.Context) (complete bool, err error) {
 		Length:  time.Duration(l.Scenario.Steady),
 		Cluster: l.Pausable(),
 		WarmUp:  func() (time.Duration, error) { return l.warmUp(ctx) },
-		Slice:   func(lead, length time.Duration) (time.Duration, error) { return l.turn(ctx, lead, length) },
+		Slice:   func(lead, length time.Duration) (time.Duration, error) { return l.evenTurn(ctx, lead, length) },
 	})
+	l.speeds.forget(l)
 
 	if !complete || l.work == nil || !l.Participant().Paused() {
 		return complete, err
@@ -95,17 +97,18 @@ func (l *level) measure(ctx context.Context) (complete bool, err error) {
 	return complete, err
 }
 
-// warmUp returns the latency by which the slices are sized. It derives the mean from Little's law.
+// warmUp returns the latency by which the slices are sized.
 func (l *level) warmUp(ctx context.Context) (time.Duration, error) {
-	began := l.Clock.Now()
-	before := l.load.Counters().Offered
+	half := max(warmupMin, time.Duration(l.Scenario.Warmup)) / 2
+	whole := l.timeLatency()
 	l.load.SetClients(l.clients)
-	err := await.Pause(ctx, max(warmupMin, time.Duration(l.Scenario.Warmup)))
+	err := await.Pause(ctx, half)
+	secondHalf := l.timeLatency()
+	err = cmp.Or(err, await.Pause(ctx, half))
 	l.load.SetClients(0)
 
-	operations := max(1, l.load.Counters().Offered-before)
-	l.latency = (l.Clock.Now() - began) * time.Duration(l.clients) / time.Duration(operations)
-	if len(l.ClientRegions()) > 0 { // the nearest clients dominate the mean, but a turn must also cover the farthest
+	l.latency = min(whole(), secondHalf()) // a cold start would lengthen the slices, which then cancel less noise
+	if len(l.ClientRegions()) > 0 {        // the nearest clients dominate the mean, but a turn must also cover the farthest
 		l.latency = max(l.latency, scenario.SlowestWriteTrip(l.Scenario, scenario.NodesByWriteTrip(l.Scenario)[0]))
 	}
 
@@ -122,6 +125,30 @@ func (l *level) warmUp(ctx context.Context) (time.Duration, error) {
 		return l.latency, err
 	}
 	return l.latency / loopbackSpeedup, err
+}
+
+// timeLatency returns a function that derives the mean latency from now on from Little's law. Call that function when
+// all operations have completed.
+func (l *level) timeLatency() func() time.Duration {
+	began := l.Clock.Now()
+	before := l.load.Counters().Offered
+	return func() time.Duration {
+		operations := max(1, l.load.Counters().Offered-before)
+		return (l.Clock.Now() - began) * time.Duration(l.clients) / time.Duration(operations)
+	}
+}
+
+// evenTurn is like turn, but a slower arm among paused clusters adds the time that it needs for as many operations as
+// the fastest. The result omits that time.
+func (l *level) evenTurn(ctx context.Context, lead, length time.Duration) (time.Duration, error) {
+	var added time.Duration
+	if l.loaded > 0 && l.work != nil && l.Participant().Paused() {
+		stretch := l.speeds.stretch(l, float64(l.used.ok)/l.loaded.Seconds())
+		added = time.Duration((stretch - 1) * float64(lead+length))
+	}
+
+	measured, err := l.turn(ctx, lead, length+added)
+	return measured - added, err
 }
 
 // turn measures at least one slice, and returns the measured time.
