@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/analysis"
@@ -70,7 +71,8 @@ type Experiment struct {
 	// Idle, if set, is called before a run, while no load runs and the arms hold only runs that will be kept.
 	Idle func()
 
-	tracked []tracked
+	tracked  []tracked
+	deleting sync.WaitGroup // see DeleteSoon
 }
 
 // Paired reports whether the arms are compared round by round. A disturbed round then stays in the sample.

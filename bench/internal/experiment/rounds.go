@@ -205,6 +205,7 @@ func (e *Experiment) runTogether(
 		e.Progress.BeginRun(name)
 	}
 	again, err := run()
+	e.deleting.Wait()
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -38,6 +37,7 @@ type processes struct {
 	place *hosts.Place // nil if the nodes run on this host
 	// disposable is set if the run has passed its checks, so that its data will be deleted.
 	disposable bool
+	deleteSoon func(dir string)
 	// namedProgram is set if the axis program chose the executable.
 	namedProgram bool
 	polled       turns.Polled // see reportedCPU
@@ -64,7 +64,7 @@ func startProcesses(
 	options := scenario.ClusterOptions(s, dir, cmp.Or(s.Program, e.Executable))
 	options.ReadyTimeout = experiment.BootMax
 	options.Config.WALPrimeBytes = cmp.Or(options.Config.WALPrimeBytes, prefillFor(s))
-	p := &processes{Rules: "trial", namedProgram: s.Program != ""}
+	p := &processes{Rules: "trial", namedProgram: s.Program != "", deleteSoon: e.DeleteSoon}
 	var err error
 	if s.Placement == scenario.PlacementNetns {
 		p.lab, err = openLab(e.Executable, s, seed)
@@ -247,7 +247,7 @@ func (p *processes) Release() error {
 func (p *processes) discard(node *cluster.Node) {
 	_, _, err := node.Kill()
 	if err == nil && filepath.Dir(node.DataDir()) == node.Dir() {
-		_ = os.RemoveAll(node.DataDir())
+		p.deleteSoon(node.DataDir())
 	}
 }
 
