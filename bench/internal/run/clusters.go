@@ -123,6 +123,9 @@ func (c *Clusters) conclude(arm *experiment.Arm, r *Run, p Procedure, err error)
 	histories := make(chan error, 1) // they take as long as all other records
 	go func() { histories <- r.checker.WriteHistories(arm, c.Writer) }()
 	labels := c.records[arm].take(m, p)
+
+	intervals := make(chan error, 1)
+	go func() { intervals <- observe.WriteIntervals(c.Intervals, arm.Clock, m.Ops, m.resolution(p), labels) }()
 	err = errors.Join(err,
 		observe.WriteOps(c.Ops, arm.Clock, m.Ops, m.ClientRegions(), m.resolution(p), labels, m.Scenario.AllOps))
 	if phases := c.records[arm].Steady; timed && c.Pairs == nil {
@@ -130,7 +133,7 @@ func (c *Clusters) conclude(arm *experiment.Arm, r *Run, p Procedure, err error)
 	}
 
 	arm.KeepData = arm.Product != nil && m.needsLogs(arm.Findings[before:])
-	return errors.Join(err, observe.WriteIntervals(c.Intervals, arm.Clock, m.Ops, m.resolution(p), labels), <-histories)
+	return errors.Join(err, <-intervals, <-histories)
 }
 
 // Summarise summarizes an arm, including its steady phases.
