@@ -27,14 +27,14 @@ func Shorten(s *scenario.Scenario) {
 		s.Axes = map[string][]string{"transport": {"tcp", "tls", "quic"}}
 		s.Capacity.Clients = []int{1024}
 		s.Capacity.CheckOneIn = 64
-		s.Runs = 7
+		s.Runs = 5
 		s.Interleave = "rounds"
-		s.Warmup, s.Steady = scenario.Duration(100*time.Millisecond), scenario.Duration(2*time.Second)
+		s.Warmup, s.Steady = scenario.Duration(100*time.Millisecond), scenario.Duration(time.Second)
 		s.Open = &scenario.Open{
 			Rates:    plannedRates(),
 			Warmup:   scenario.Duration(100 * time.Millisecond),
 			Duration: scenario.Duration(400 * time.Millisecond),
-			Runs:     3,
+			Runs:     1,
 		}
 
 	case overview.Batching:

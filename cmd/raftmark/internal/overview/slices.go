@@ -23,5 +23,8 @@ func (z *sizer) useSlices(arms []scenario.Arm) {
 	if z.Name == overview.Latency && !slices.ContainsFunc([]string{"runs", "duration", "rate", "threshold"}, z.given) {
 		z.Runs = 7
 		z.Steady = scenario.Duration(time.Second)
+		if !z.given("warmup") { // each slice has its own lead-in
+			z.Warmup = scenario.Duration(150 * time.Millisecond)
+		}
 	}
 }

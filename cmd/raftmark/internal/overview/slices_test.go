@@ -8,7 +8,12 @@ import (
 )
 
 func TestLatencyKeepsLongerRoundsForARateOrAThreshold(t *testing.T) {
-	for given, want := range map[string]string{"": "7 of 1s", "rate": "5 of 2.4s", "threshold": "5 of 2.4s"} {
+	for given, want := range map[string]string{
+		"":          "7 of 1s after 150ms",
+		"warmup":    "7 of 1s after 300ms",
+		"rate":      "5 of 2.4s after 300ms",
+		"threshold": "5 of 2.4s after 300ms",
+	} {
 		s, _, err := bench.LoadScenarioWith("latency", nil)
 		if err != nil {
 			t.Fatal(err)
@@ -16,7 +21,7 @@ func TestLatencyKeepsLongerRoundsForARateOrAThreshold(t *testing.T) {
 		Shorten(&s)
 		Size(&s, Host{}, func(flag string) bool { return flag == given })
 
-		if got := fmt.Sprintf("%d of %s", s.Runs, s.Steady); got != want || s.Interleave != "slices" {
+		if got := fmt.Sprintf("%d of %s after %s", s.Runs, s.Steady, s.Warmup); got != want || s.Interleave != "slices" {
 			t.Errorf("given %q: got rounds %s in %s, want %s in slices", given, got, s.Interleave, want)
 		}
 	}
