@@ -107,8 +107,9 @@ func (l *level) warmUp(ctx context.Context) (time.Duration, error) {
 	err = cmp.Or(err, await.Pause(ctx, half))
 	l.load.SetClients(0)
 
-	l.latency = min(whole(), secondHalf()) // a cold start would lengthen the slices, which then cancel less noise
-	if len(l.ClientRegions()) > 0 {        // the nearest clients dominate the mean, but a turn must also cover the farthest
+	// A cold start would lengthen the slices, which then cancel less of the host's noise.
+	l.latency = min(whole(), secondHalf())
+	if len(l.ClientRegions()) > 0 { // the nearest clients dominate the mean, but a turn must also cover the farthest
 		l.latency = max(l.latency, scenario.SlowestWriteTrip(l.Scenario, scenario.NodesByWriteTrip(l.Scenario)[0]))
 	}
 
