@@ -194,7 +194,12 @@ func (c *Core) handlePreVote(m Message) {
 	if c.showsDeposedLeader(m) {
 		c.enterRole(Follower, None)
 	}
-	if c.recovering() || c.hasRecentLeader() || m.Term <= c.currentTerm || !m.Last.UpToDate(c.tail.last()) {
+	if c.recovering() || c.hasRecentLeader() || m.Term <= c.currentTerm {
+		c.replyAfterSync(m, Message{Kind: MsgPreVoteReply, Reject: true})
+		return
+	}
+	if !m.Last.UpToDate(c.tail.last()) {
+		c.takeOverFromRival()
 		c.replyAfterSync(m, Message{Kind: MsgPreVoteReply, Reject: true})
 		return
 	}

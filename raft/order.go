@@ -38,6 +38,15 @@ func (c *Core) noteRival(m Message) {
 	}
 }
 
+// takeOverFromRival records that this server refuses a pre-vote because of the rival's shorter log. If it has missed
+// the leader for the minimum timeout too, its own timeout ends at the next tick, because nothing else would end the
+// outage. That timeout forgets the leader, so a rival hastens at most one.
+func (c *Core) takeOverFromRival() {
+	if c.role == Follower && c.leader != None && c.electionElapsed >= c.cfg.ElectionTicksMin {
+		c.electionTimeout = min(c.electionTimeout, c.electionElapsed+1)
+	}
+}
+
 // pausing reports whether this server delays a pre-vote that was due the given number of ticks ago. Further requests
 // cannot extend the delay beyond one pause.
 func (c *Core) pausing(overdue int) bool {

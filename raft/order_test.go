@@ -247,3 +247,45 @@ func TestCompetingPreVotesDelayElectionByBoundedTime(t *testing.T) {
 		t.Errorf("server 2 is %v after %d ticks, want leader", c.Node(2).Core().Role(), ticksMax)
 	}
 }
+
+// A leader that falls silent under load has often sent its last entries to only one follower.
+func TestFollowerWithALongerLogDoesNotWaitForItsOwnTimeout(t *testing.T) {
+	const ticksMin, ticksMax = 10, 20
+	for name, c := range map[string]struct{ silentTicks, wantTimeout int }{
+		"the leader is silent":   {ticksMin, ticksMin + 1},
+		"the leader was in time": {ticksMin - 1, ticksMax},
+	} {
+		t.Run(name, func(t *testing.T) {
+			config := raft.Config{ElectionTicksMin: ticksMin, ElectionTicksMax: ticksMax}
+			cluster, err := rafttest.New(rafttest.Options{Nodes: 3, Config: config})
+			if err != nil {
+				t.Fatal(err)
+			}
+			cluster.Timeout(1)
+			cluster.Settle()
+			cluster.Cut(1, 2)
+			cluster.Propose(1, "x")
+			cluster.Settle()
+			cluster.Crash(1, 0, 0)
+
+			longer := cluster.Node(3).Core()
+			longer.SetElectionTimeout(ticksMax)
+			for range c.silentTicks {
+				cluster.Tick(3)
+			}
+			cluster.Timeout(2)
+			cluster.Settle()
+			if _, timeout := longer.ElectionTimer(); timeout != c.wantTimeout {
+				t.Errorf("got a timeout of %d ticks, want %d", timeout, c.wantTimeout)
+			}
+
+			for range c.wantTimeout - c.silentTicks {
+				cluster.Tick(3)
+			}
+			cluster.Settle()
+			if err := cluster.Err(); err != nil || longer.Role() != raft.Leader {
+				t.Errorf("got the role %v and the error %v, want a leader", longer.Role(), err)
+			}
+		})
+	}
+}
