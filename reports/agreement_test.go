@@ -77,8 +77,8 @@ func TestAgreementFailsIfAnOutputHasAnotherEstimate(t *testing.T) {
 		"compare":  {&outputs.compare, mean, firstRun},
 		"CI file":  {&outputs.bigger, fmt.Sprint(v.Value), fmt.Sprint(v.PerRun[0])},
 		"title":    {&outputs.terminal, "1.99 times", "2.01 times"},
-		"interval": {&outputs.terminal, "2.18]", "2.16]"},
-		"outcome":  {&outputs.terminal, "inconclusive", "equivalent"},
+		"interval": {&outputs.terminal, "1.99 [1.", "1.99 [0."},
+		"outcome":  {&outputs.terminal, " worse", " equivalent"},
 		"status":   {&outputs.page, "<b>OK</b>", "<b>INVALID</b>"},
 	} {
 		original := *edit.text

@@ -231,10 +231,11 @@ func renderStoredComparison(t *testing.T) reports.Rendered {
 	return reporttest.Render(t, filepath.Join(root, name+"overview"))
 }
 
-func TestInconclusiveP99OfComparedSystemsIsNotAWin(t *testing.T) {
+func TestUnconfirmedP99OfComparedSystemsIsNotAWin(t *testing.T) {
 	t.Parallel()
 	reporttest.Contains(t, oneLine(reporttest.Read(t, renderStoredComparison(t).Markdown)),
-		"| p99 latency | 6.79 ms | 3.52 ms | 0.52 [0.237, 1.14] |", "inconclusive unless marked", "!whose p99")
+		"| p99 latency (stalls) | 6.79 ms (1) | 3.52 ms (1) | 0.52 [0.321, 0.84] better |", "inconclusive unless marked",
+		"!whose p99", "!times the p99")
 }
 
 func TestOutageAnswerHasNoCautionsAboutLatency(t *testing.T) {

@@ -137,6 +137,7 @@ var (
 	tradeOffForm     = regexp.MustCompile(`^(.+) wins in (.+)$`)
 	equalForm        = regexp.MustCompile(`^(.+) are equal within 10% in (.+)$`)
 	inconclusiveForm = regexp.MustCompile(`^(.*)[Mm]ore (?:run|trial)s are needed to compare the (.+?) of (.+)$`)
+	chanceForm       = regexp.MustCompile(`^(.*)[Tt]he difference in (.+) between (.+) may be chance, given \d+ \w+$`)
 	statusForm       = regexp.MustCompile(`^(.+) (did not carry the load|is invalid|are invalid)(?: \(.*\))?$`)
 	qualifierForm    = regexp.MustCompile(` on a busy host.*| \(only bounds were measured\)`)
 	noClaimForm      = regexp.MustCompile(` cannot be compared$|^\d settings compared by `)
@@ -155,6 +156,8 @@ func (a *agreement) checkClause(clause, caption string, rows []armRow) {
 		a.checkOutcome(m[1], a.keyOf(m[2], caption), stats.Equivalent)
 	} else if m := inconclusiveForm.FindStringSubmatch(clause); m != nil {
 		a.checkOutcome(m[1]+m[3], a.keyOf(m[2], caption), stats.Inconclusive)
+	} else if m := chanceForm.FindStringSubmatch(clause); m != nil {
+		a.checkOutcome(m[1]+m[3], a.keyOf(m[2], caption), stats.Worse)
 	} else if m := statusForm.FindStringSubmatch(clause); m != nil && strings.HasSuffix(m[2], "invalid") {
 		a.checkHaveStatus(m[1], result.StatusInvalid)
 	} else if m != nil {

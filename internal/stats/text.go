@@ -62,8 +62,7 @@ const Method = "Each run, or each trial of a fault, contributes one value. The r
 	"values; an outlier widens it. An interval within the margin means equivalent. Otherwise, one that excludes 1 " +
 	"means better or worse, and any other is inconclusive. " + uncorrected
 
-const uncorrected = "No interval is corrected for the others, so about 1 in 20 misses its true ratio. A title claims " +
-	"a difference only after Bonferroni's correction for the comparisons that it makes."
+const uncorrected = "The intervals are uncorrected. A title corrects for its own comparisons (Bonferroni)."
 
 // Method describes the comparison of groups with rounds. It replaces the constant [Method].
 func (st Stopping) Method() string {

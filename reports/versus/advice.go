@@ -88,6 +88,8 @@ func (c *Comparison) outcome(r *Row) string {
 		return string(r.status)
 	case r.identical:
 		return "identical"
+	case r.Claimed == stats.Unconfirmed:
+		return fmt.Sprintf("%s, %s", r.Outcome, r.Claimed)
 	case r.byFactor:
 		return fmt.Sprintf("%s, over %d times", r.Outcome, gate.GrossFactor)
 	case r.Outcome != stats.Inconclusive && r.Key.Decisive(c.sequential):

@@ -46,13 +46,9 @@ func (c *Comparison) table(outcome func(*Row) string) *table.Table {
 		}
 
 		arm := table.Of(armLabel(r))
-		tone := map[stats.Outcome]table.Tone{stats.Better: table.Good, stats.Worse: table.Bad}[r.Outcome]
-		verdict := table.Cell{Text: outcome(r), Tone: tone}
-		if r.Claimed == stats.Unconfirmed {
-			verdict = table.Of(string(r.Outcome) + ", unconfirmed")
-		}
-		t.Add(arm, table.Of(r.caption()), valueCell(r.from), valueCell(r.to), ratio, verdict,
-			table.Ofn("%d, %d", count(r.from), count(r.to)), drift)
+		tone := map[stats.Outcome]table.Tone{stats.Better: table.Good, stats.Worse: table.Bad}[r.Claimed]
+		t.Add(arm, table.Of(r.caption()), valueCell(r.from), valueCell(r.to), ratio,
+			table.Cell{Text: outcome(r), Tone: tone}, table.Ofn("%d, %d", count(r.from), count(r.to)), drift)
 		if r.from.UndisturbedDiffers() || r.to.UndisturbedDiffers() {
 			t.Add(arm, table.Of("  undisturbed time only"), undisturbedCell(r.from), undisturbedCell(r.to),
 				blank, blank, blank, blank)
@@ -222,7 +218,7 @@ func (c *Comparison) questionsText() string {
 		if !r.status.Quotable() {
 			return string(r.status)
 		}
-		return string(r.Outcome)
+		return string(r.Claimed)
 	})
 
 	t := columns(all, metricColumn, outcomeColumn+1)

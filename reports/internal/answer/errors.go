@@ -121,7 +121,7 @@ func errorKeys(s *model.Study) (keys []analysis.Key) {
 	return keys
 }
 
-// withErrors adds the largest confirmed difference in errors to some rankings. Only those by the metric first precede it.
+// withErrors adds the largest confirmed difference in errors to some rankings, after those by the metric first.
 func withErrors(s *model.Study, rankings []ranking, first analysis.Key) []ranking {
 	worst, ok := worstErrors(s, alternatives(s), ErrorRatios(s))
 	if !ok {

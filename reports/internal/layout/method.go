@@ -15,7 +15,6 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
@@ -24,8 +23,12 @@ import (
 
 func methodSection(s *model.Study, c Chapter) page.Section {
 	items := slices.Clone(c.Method)
-	if c.Conditions == nil {
-		items = append(items, cmp.Or(analysis.Method(s.Result), stats.Method), clockMethod(s))
+	if paired := analysis.Method(s.Result); c.Conditions == nil && paired != "" {
+		items = append(items, paired, clockMethod(s))
+	} else if c.Conditions == nil {
+		items = append(items, "Comparisons use one value per run, or per trial of a fault. The ratio of the geometric "+
+			"means has an uncorrected Welch t interval. A title corrects for its own comparisons. Inconclusive does "+
+			"not mean that there is no difference.", clockMethod(s))
 	}
 
 	items = append(items, "A quantile is an observed value. It needs enough samples for a finite 95% confidence "+

@@ -37,7 +37,7 @@ func mainRatios(s *model.Study, a answer.Answer) *table.Table {
 
 // informative reports whether a ratio says more than the values that it divides, and than that of all operations.
 func informative(r result.Ratio) bool {
-	const spanMax = 4 // of an inconclusive interval
+	const spanMax = 2 // of an inconclusive interval
 
 	narrow := r.Low != nil && r.High != nil && *r.High <= spanMax**r.Low
 	return decided(r) || (narrow && !keyOf(r).Part())
