@@ -157,7 +157,7 @@ check: vet lint cross tidy test-all ## run the checks that must pass before a co
 sim: build ## simulate SEEDS=1000 clusters for one virtual minute each; a failure prints the command that reproduces it
 	$(BIN) sim --seeds $(SEEDS) $(ARGS)
 
-bench: build ## measure latency, throughput, batching and failover (about 6 minutes on 2 cores); select with SCENARIO=failover ARGS="-r 500/s"
+bench: build ## measure latency, throughput, batching and failover (about 4 minutes on 2 cores); select with SCENARIO=failover ARGS="-r 500/s"
 	$(BIN) bench $(SCENARIO) $(ARGS)
 
 bench-smoke: build ## run a short first benchmark (under a minute)

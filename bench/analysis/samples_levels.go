@@ -127,7 +127,7 @@ func (l *lister) addOpenRuns(s *result.Series, f metric.Field, rate int, clientP
 			continue
 		}
 
-		p := &points[rate]
+		p := heldFor(f, points[rate], clientPort)
 		behind := fellBehind(p, clientPort)
 		anyBehind = anyBehind || behind
 		if !p.Valid() && !behind { // the omitted run may have been the slowest
@@ -151,6 +151,15 @@ func (l *lister) addOpenRuns(s *result.Series, f metric.Field, rate int, clientP
 			s.Samples[i] = ofRun(x.Run, x.Whole.AtLeast(result.ByOverload), x.Disturbed)
 		}
 	}
+}
+
+// heldFor returns a run in one process as valid for a metric, if its only flaw is send lag in higher percentiles.
+func heldFor(f metric.Field, p result.OpenPoint, clientPort bool) *result.OpenPoint {
+	_, statistic, _ := strings.Cut(f.Name, ".")
+	if !clientPort && p.Inflated != "" && !finding.Inflates(p.Inflated, statistic) {
+		p.Held = p.Runs
+	}
+	return &p
 }
 
 // fellBehind reports whether the system did not carry the rate of an open loop. In one process, a late generator makes

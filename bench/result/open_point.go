@@ -16,7 +16,8 @@ type OpenPoint struct {
 	Held int `json:"held,omitempty"`
 	// Disturbed is set if a host was busy, or the load's own host or link was saturated. The latencies are upper bounds.
 	Disturbed bool `json:"disturbed,omitempty"`
-	// Inflated is the lowest percentile that send lag inflated, such as "p99", if the nodes are other processes.
+	// Inflated is the lowest percentile that send lag inflated, such as "p99". In one process, it is set only if the run
+	// has no other flaw.
 	Inflated string `json:"inflated,omitempty"`
 	// Why is a human-readable explanation for the first run that Held does not count.
 	Why string `json:"why,omitempty"`

@@ -116,7 +116,7 @@ func (o *overviewCommand) parts(cmd *cobra.Command, files []string) ([]*overview
 			continue
 		}
 		if name == overview.Loaded && named[overview.Sustained] == nil {
-			why = cmp.Or(why, "The leader kill under a heavy load is left out, because it needs the sustained throughput.")
+			why = cmp.Or(why, "The failure under a heavy load is left out, because it needs the sustained throughput.")
 			if p := named[name]; p != nil && len(p.Thresholds) > 0 {
 				return nil, index, fmt.Errorf("%s: thresholds: cannot be checked without the part %s",
 					given.replacements[name], overview.Sustained)

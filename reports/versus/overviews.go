@@ -103,10 +103,10 @@ func (t topic) label(arm *result.Arm, k analysis.Key) string {
 		return overview.Combinations()[i] + map[bool]string{true: " ops/s", false: " p50"}[k.Name == metric.Throughput]
 	case k.Name == metric.Errors:
 		return t.label(arm, analysis.Key{Name: metric.Outage, At: k.At}) + ", errors"
-	case k.At == faultkind.LeaderPause:
-		return name + ", paused leader"
 	case t.part == overview.Loaded:
 		return name + ", heavy load"
+	case k.At == faultkind.LeaderPause:
+		return name + ", paused leader"
 	case t.part == overview.Sustained && k.Name == metric.Throughput:
 		return name + ", sustained"
 	case t.part == overview.Sustained:
@@ -288,7 +288,7 @@ func (c *Comparison) noteMethod(base, fresh string) error {
 		c.leftOut = append(c.leftOut, "The throughput through the client port and the leader kill under a heavy load are "+
 			"not compared, because their method differs. Overviews of 0.5.0 and earlier searched for the highest rate within a "+
 			"p99 limit, with ascending keys, and took their peak from bursts. Later ones give the means of closed loops "+
-			"over 30 s and 2 s, with scattered keys.")
+			"with scattered keys.")
 	}
 	return cmp.Or(errWas, errNow)
 }
@@ -309,6 +309,10 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 	case t.part == overview.Sustained && clientsOf(was) != clientsOf(now):
 		c.headlineDiffers = "the headline throughput is not compared, because its clients differ"
 		c.leftOut = append(c.leftOut, out+"the overviews measured it with different clients; set --clients.")
+	case t.part == overview.Capacity && settingOf(was, "steady") != settingOf(now, "steady"): // short rounds flush less
+		c.leftOut = append(c.leftOut, out+"the overviews measured it in rounds of different lengths.")
+	case t.part == overview.Loaded && hasPauses(was) != hasPauses(now):
+		c.leftOut = append(c.leftOut, out+"one overview kills the leader, and the other pauses it.")
 	case t.rateDiffers(was, now):
 		c.leftOut = append(c.leftOut, fmt.Sprintf("%sits rate follows the throughput, and was %s in %s but %s in %s.",
 			out, rateOf(was), c.Base, rateOf(now), c.News[0]))
@@ -360,21 +364,17 @@ func (t topic) connsDiffer(a, b *result.Result) bool {
 	return t.part != overview.Latency && connsOf(a) != connsOf(b)
 }
 
-// connsOf returns the configured connections of a result's first arm.
-func connsOf(r *result.Result) string {
+// settingOf returns a setting of a result's first arm, or "".
+func settingOf(r *result.Result, key string) string {
 	if len(r.Summary.Arms) == 0 {
 		return ""
 	}
-	return cmp.Or(model.Settings(r.Summary.Arms[0].Config)["load.conns"], "auto")
+	return model.Settings(r.Summary.Arms[0].Config)[key]
 }
 
-// clientsOf returns the configured clients of a result's first arm.
-func clientsOf(r *result.Result) string {
-	if len(r.Summary.Arms) == 0 {
-		return ""
-	}
-	return model.Settings(r.Summary.Arms[0].Config)["capacity.clients"]
-}
+func connsOf(r *result.Result) string { return cmp.Or(settingOf(r, "load.conns"), "auto") }
+
+func clientsOf(r *result.Result) string { return settingOf(r, "capacity.clients") }
 
 // rateOf returns the configured rate of a result's first arm.
 func rateOf(r *result.Result) string {

@@ -248,3 +248,12 @@ func TestHeadlineWithOtherClientsPassesNoLimit(t *testing.T) {
 		t.Errorf("got gate %s and error %v, want an inconclusive limit on the throughput", outcome, err)
 	}
 }
+
+func TestPartWithAnotherLengthOrFaultIsLeftOut(t *testing.T) {
+	t.Parallel()
+	base := reporttest.Write(t, reporttest.Overview{}.Write)
+	shorter := func(a *result.Arm) { a.Config["steady"] = "1s" }
+	_, text := compareOverviews(t, base, reporttest.Write(t, reporttest.Overview{Capacity: shorter, Paused: true}.Write))
+	reporttest.Contains(t, text, "capacity is left out: the overviews measured it in rounds of different lengths",
+		"failover-loaded is left out: one overview kills the leader, and the other pauses it", "!, peak", "!, heavy load")
+}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -99,6 +101,8 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		return nil
 	}
 
+	runtime.GC() // collecting the closed loop's garbage would delay the generator
+
 	var points []result.OpenPoint
 	sums := k.arms[arm]
 	defer func() { sums.Open = append(sums.Open, points) }()
@@ -154,6 +158,9 @@ func (k *Kind) runOpen(ctx context.Context, arm *experiment.Arm, number int, sys
 		point.Work = openWork(before, system)
 		if len(reasons) == 0 {
 			point.Held = 1
+		}
+		if !slices.ContainsFunc(reasons, func(f result.Finding) bool { return f.Code != finding.LatencyInflated }) {
+			point.Inflated = observe.Inflated(reasons)
 		}
 		if stats.ResponseUs.P50 == nil || stats.ResponseUs.P99 == nil {
 			return fmt.Errorf("open loop of %s: %d commands are too few for a p99", rate, stats.Offered)

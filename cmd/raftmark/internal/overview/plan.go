@@ -138,8 +138,7 @@ func (p Plan) adapt(s *scenario.Scenario) {
 	}
 	if s.Capacity != nil && slices.Contains(p.Features, applies.Service) {
 		s.Capacity.Clients = []int{fewClients}
-		s.Steady = scenario.Duration(time.Second)
-		s.Runs = min(s.Runs, 5)
+		s.Steady = scenario.Duration(time.Second) // also with a budget
 		s.Open = nil
 	}
 }

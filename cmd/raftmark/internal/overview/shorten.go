@@ -9,7 +9,7 @@ import (
 )
 
 // Shorten reduces the built-in scenario of a part to what the overview's page shows, so that all parts together take
-// about six minutes. [Size] changes the paired whole runs to slices where it can.
+// about four minutes. [Size] changes the paired whole runs to slices where it can.
 func Shorten(s *scenario.Scenario) {
 	switch s.Name {
 	case overview.Latency:

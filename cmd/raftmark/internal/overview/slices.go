@@ -21,8 +21,8 @@ func (z *sizer) useSlices(arms []scenario.Arm) {
 	// A round gives one value per arm, so more and shorter rounds decide more. They have fewer operations in total, which
 	// a lower rate or a threshold may need.
 	if z.Name == overview.Latency && !slices.ContainsFunc([]string{"runs", "duration", "rate", "threshold"}, z.given) {
-		z.Runs = 7
-		z.Steady = scenario.Duration(time.Second)
+		z.Runs = 10
+		z.Steady = scenario.Duration(600 * time.Millisecond)
 		if !z.given("warmup") { // each slice has its own lead-in
 			z.Warmup = scenario.Duration(150 * time.Millisecond)
 		}

@@ -9,8 +9,8 @@ import (
 
 func TestLatencyKeepsLongerRoundsForARateOrAThreshold(t *testing.T) {
 	for given, want := range map[string]string{
-		"":          "7 of 1s after 150ms",
-		"warmup":    "7 of 1s after 300ms",
+		"":          "10 of 600ms after 150ms",
+		"warmup":    "10 of 600ms after 300ms",
 		"rate":      "5 of 2.4s after 300ms",
 		"threshold": "5 of 2.4s after 300ms",
 	} {

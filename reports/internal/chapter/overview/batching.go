@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/analysis"
 	"github.com/raftmark/raftmark/bench/analysis/overview"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/reports/format"
 	"github.com/raftmark/raftmark/reports/internal/model"
@@ -43,16 +44,16 @@ func (p Part) batching() content {
 			axis:    "p50 latency at " + format.About(p.Arms[0].Open[0].OfferedPerS, math.Round) + " ops/s",
 			caption: "An open loop, timed from the intended start of each command.",
 			key:     latency,
-			absent:  missedFixedRate,
+			absent:  func(a *model.Arm) string { return p.missedFixedRate(a, latency) },
 		}.of(p))
 	}
 	return c
 }
 
 // missedFixedRate says why an arm has no valid latency at the first rate of the open loop, or returns "".
-func missedFixedRate(a *model.Arm) string {
-	switch {
-	case a.Open[0].Valid():
+func (p Part) missedFixedRate(a *model.Arm, latency analysis.Key) string {
+	switch v, ok := p.value(a, latency); {
+	case a.Open[0].Valid(), ok && v.Bound == result.Exact:
 		return ""
 	case overview.Overloaded(a.Open[0]):
 		return "cannot carry this rate"

@@ -128,8 +128,8 @@ func (g gains) lines() (all []page.Number) {
 
 // table has the values of each arm, and the default's ratios to them.
 func (g gains) table() *table.Table {
-	t := format.Table("Geometric means of the runs. A ratio has its "+answer.Interval(answer.Paired(g.Study, g.metrics[0]))+
-		".", 1, "setting")
+	interval := answer.Interval(answer.Paired(g.Study, g.metrics[0]))
+	t := format.Table("Geometric means of the runs. A ratio has its "+interval+".", 1, "setting")
 	for _, key := range g.metrics {
 		t.Columns = append(t.Columns, table.Column{Name: gainLabel(key)}, table.Column{Name: "both ÷ row"})
 	}

@@ -33,7 +33,7 @@ type Part struct {
 	compared   bool   // the overview compares the values of an axis, and not the transports
 	hasLatency bool   // the part also stands in for the part latency, as in earlier releases
 	deployment bool   // the part measures the user's network, and has no file of its own
-	drawsKill  bool   // the part shows the course of a leader kill, because the one under a heavy load is missing
+	drawsKill  bool   // the part shows the course of a leader kill, because the failure under a heavy load is missing
 	// searchIsHeadline is set in an overview of an earlier release, whose throughput came from a saturation search.
 	searchIsHeadline bool
 }
