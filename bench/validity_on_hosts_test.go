@@ -71,7 +71,7 @@ var rulesOnHosts = map[evidence][]string{
 		finding.LeftOut,
 	},
 	inSlices: {
-		finding.InSlices, finding.StallDiscarded, finding.WholeRuns,
+		finding.InSlices, finding.TrialsInTurns, finding.StallDiscarded, finding.WholeRuns,
 	},
 	inLab: {
 		finding.WireInflated, finding.WireLate, finding.WireSlow, finding.WireLoss,

@@ -34,10 +34,6 @@ func (k Key) OfFault() bool { return k.Definition().In(metric.Fault) }
 // Part reports whether the metric covers only the reads or only the writes.
 func (k Key) Part() bool { return k.Definition().PartOf != "" }
 
-// Secondary reports whether the metric only helps to explain other metrics. The leaderless time does, because it is
-// part of the outage.
-func (k Key) Secondary() bool { return k.Definition().Secondary || k.Name == metric.Leaderless }
-
 // HigherIsBetter reports whether higher values of the metric are better.
 func (k Key) HigherIsBetter() bool { return k.Definition().HigherIsBetter }
 

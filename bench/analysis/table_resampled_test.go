@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/bench/result/metric"
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
@@ -115,7 +116,9 @@ func checkErrorRate(t *testing.T, design string, limit float64, next func() *res
 	var wrong, intervals float64
 	for range *attempts {
 		table := Tabulate(next())
-		ratios := slices.DeleteFunc(table.Ratios, func(r result.Ratio) bool { return Key{Name: r.Metric}.Secondary() })
+		ratios := slices.DeleteFunc(table.Ratios, func(r result.Ratio) bool {
+			return metric.Named(r.Metric).Secondary || r.Metric == metric.Leaderless
+		})
 		if len(ratios) == 0 {
 			t.Fatalf("%s: got a result without ratios", design)
 		}

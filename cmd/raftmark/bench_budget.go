@@ -95,14 +95,21 @@ func printUndecided(out io.Writer, summary result.Summary, command []string) {
 		default:
 			open = fmt.Sprintf("%d of %s inconclusive, and %d %s", undecided, total, imprecise, wide)
 		}
-	} else if mixed || !slices.ContainsFunc(summary.Effects, func(e result.Effect) bool {
-		return stats.Outcome(e.Outcome) == stats.Inconclusive && !analysis.Key{Name: e.Metric}.Definition().Secondary
-	}) {
+	} else if mixed || !slices.ContainsFunc(summary.Effects, func(e result.Effect) bool { return isOpen(summary, e) }) {
 		return
 	}
 
 	say(out, "", "%s; to measure until %s:", open, goal)
 	fmt.Fprintf(out, "  %s\n", shellescape.QuoteCommand(command)) // on one line, so that it can be copied
+}
+
+// isOpen reports whether an effect on a primary metric is inconclusive, or a difference that may be chance. Only a
+// metric with a confirmed difference has a best arm.
+func isOpen(summary result.Summary, e result.Effect) bool {
+	hasBest := slices.ContainsFunc(summary.Best, func(b result.Best) bool { return b.Metric == e.Metric && b.At == e.At })
+	unconfirmed := analysis.Comparison(e.Estimate).Differs() && !hasBest
+	undecided := stats.Outcome(e.Outcome) == stats.Inconclusive || unconfirmed
+	return undecided && !analysis.Key{Name: e.Metric}.Definition().Secondary
 }
 
 // continuation returns the command that adds rounds to a result. If that is impossible, as for a result without

@@ -310,6 +310,7 @@ func (c *Comparison) leaveOut(t topic, was, now *result.Result) bool {
 		c.headlineDiffers = "the headline throughput is not compared, because its clients differ"
 		c.leftOut = append(c.leftOut, out+"the overviews measured it with different clients; set --clients.")
 	case t.part == overview.Capacity && settingOf(was, "steady") != settingOf(now, "steady"): // short rounds flush less
+		c.headlineDiffers = "the throughput of the rounds is not compared, because their lengths differ"
 		c.leftOut = append(c.leftOut, out+"the overviews measured it in rounds of different lengths.")
 	case t.part == overview.Loaded && hasPauses(was) != hasPauses(now):
 		c.leftOut = append(c.leftOut, out+"one overview kills the leader, and the other pauses it.")

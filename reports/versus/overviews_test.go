@@ -253,6 +253,11 @@ func TestPartWithAnotherLengthOrFaultIsLeftOut(t *testing.T) {
 	t.Parallel()
 	base := reporttest.Write(t, reporttest.Overview{}.Write)
 	shorter := func(a *result.Arm) { a.Config["steady"] = "1s" }
+	c, _ := compareOverviews(t, base, reporttest.Write(t, reporttest.Overview{Capacity: shorter}.Write))
+	if outcome, lines, _ := checkLimits(c, []gate.Limit{{Most: .1}}); outcome != result.GateInconclusive {
+		t.Errorf("got the gate %s without a throughput, want an inconclusive one: %q", outcome, lines)
+	}
+
 	_, text := compareOverviews(t, base, reporttest.Write(t, reporttest.Overview{Capacity: shorter, Paused: true}.Write))
 	reporttest.Contains(t, text, "capacity is left out: the overviews measured it in rounds of different lengths",
 		"failover-loaded is left out: one overview kills the leader, and the other pauses it", "!, peak", "!, heavy load")

@@ -47,7 +47,7 @@ func takeTrialTurns(random *rand.Rand, loads []Load) (failed int, err error) {
 				continue
 			}
 
-			waiting.KeepAlive() // now, rather than during the outage
+			waiting.KeepAlive() // now, so that the next one is as late in the trial as possible
 			waiting.RunOnly(i)
 			more, err := loads[i].trials.Run(trial)
 			if err != nil {

@@ -19,7 +19,7 @@ func Shorten(s *scenario.Scenario) {
 
 	case overview.Loaded:
 		s.Description = "Outage, backlog and recovery time of each transport after a pause of the leader under heavy load."
-		pairTrials(s, scenario.FaultPlan{Kind: faultkind.LeaderPause, Trials: 4})
+		pairTrials(s, scenario.FaultPlan{Kind: faultkind.LeaderPause, Trials: 3})
 		s.Trial.Watch = scenario.Duration(300 * time.Millisecond) // the backlog drains before the old leader returns
 
 	case overview.Capacity:
@@ -27,7 +27,7 @@ func Shorten(s *scenario.Scenario) {
 		s.Axes = map[string][]string{"transport": {"tcp", "tls", "quic"}}
 		s.Capacity.Clients = []int{1024}
 		s.Capacity.CheckOneIn = 64
-		s.Runs = 5
+		s.Runs = 4
 		s.Interleave = "rounds"
 		s.Warmup, s.Steady = scenario.Duration(100*time.Millisecond), scenario.Duration(time.Second)
 		s.Open = &scenario.Open{
